@@ -20,6 +20,9 @@ func (b *browser) casework(w *world) {
 		test func(officePage)
 	}{
 		{"call", officePage.callCase},
+		{"lost-call", officePage.callAfterLostAnswer},
+		{"colleague", officePage.claimAfterColleague},
+		{"stranger", officePage.reloadStranger},
 		{"decisions", officePage.proposeOnce},
 		{"recovery", officePage.recoverOnce},
 		{"areas", officePage.watchAreas},
@@ -79,6 +82,49 @@ func (o officePage) callCase() {
 	o.reloadAtWork()
 	o.holds("a reload returns to the record, which has every call", `["Called", "Nobody answered", "at work until six", "Taken back", "sun"].every((text) => $("events").textContent.includes(text))`)
 	o.look("office-calls")
+}
+
+// withoutAnswers runs steps during which the requests to a route arrive, and their answers do not.
+func (o officePage) withoutAnswers(route string, steps func()) {
+	o.t.Helper()
+	o.run(`window.realFetch = fetch;
+		fetch = (url, init) => realFetch(url, init).then((r) => String(url).includes(%q) ? Promise.reject(new TypeError()) : r)`, route)
+	steps()
+	o.run(`fetch = realFetch`)
+}
+
+func (o officePage) callAfterLostAnswer() {
+	d := o.positiveTwice("CASE-LOST-")
+	claim := func() {
+		o.tap(eval[string](o.browser, `ui.t("claim")`))
+		o.holds("the task is open", `$("taskNote")`)
+		o.findPerson(d.number, `$("case")`)
+	}
+	claim()
+	o.withoutAnswers("/v1/tasks/batch", func() {
+		o.tap("Called")
+		o.holds("no answer comes", `$("case").querySelector(".answer[data-tone=bad]")`)
+	})
+	o.findPerson(d.number, `$("case").textContent.includes("Take back")`)
+	o.tap("Take back")
+	claim()
+	o.tap("Called")
+	o.holds("the second call counts", `$("case").querySelector("li").dataset.done === "true"`)
+}
+
+func (o officePage) claimAfterColleague() {
+	o.positiveTwice("CASE-RACE-")
+	task := eval[string](o.browser, `read("/v1/tasks", { tube: "CASE-RACE-0" }).then((page) => page.tasks[0].task)`)
+	o.w.post("unicom-display-2", "/v1/tasks/batch?ack=replicated&wait=20s", map[string]any{"rows": []any{map[string]string{"task": task, "act": "claimed"}}}, new(any))
+	o.tap(eval[string](o.browser, `ui.t("claim")`))
+	o.holds("the refusal is in an officer's words", `$("case").textContent.includes("A colleague has taken this task")`)
+	o.expect("no refusal names a route", `!refusal(trouble("refused", { code: "appeal_closed", message: "it has its answer", fix: "GET /v1/appeals shows it" })).includes("/v1/")`)
+}
+
+func (o officePage) reloadStranger() {
+	o.findPerson(newResident().number, `$("restricting")`)
+	o.reloadAtWork()
+	o.expect("a record that does not say whose it is offers no decision", `redraw().then(() => !$("restricting"))`)
 }
 
 func (o officePage) proposeOnce() {
@@ -185,8 +231,12 @@ func (o officePage) takeRegister() {
 	}
 	give(first, "正常", "take")
 	o.holds("two people would be added", `$("register-added").tBodies[0].rows.length === 2`)
+	o.withoutAnswers("/v1/residents/batch", func() {
+		o.tap("Make these changes")
+		o.holds("no answer comes", `$("registerView").querySelector("[role=alert]").textContent`)
+	})
 	o.tap("Make these changes")
-	o.holds("they are entered", `$("registerReport").textContent.includes("Rows taken: 2")`)
+	o.holds("they are entered, although the first try has stored them", `$("registerReport").textContent.includes("Rows taken: 2")`)
 
 	give(head+"甲,"+stays+",正常\n乙,"+dies+",死亡\n丙,"+comes+",正常\n", "死亡", "remove")
 	o.holds("the next edition names whom it removes and adds", fmt.Sprintf(`$("register-removed").textContent.includes(%q) && $("register-added").textContent.includes(%q) &&

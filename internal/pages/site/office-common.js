@@ -91,7 +91,8 @@ function refusal(e) {
   if (followed_until) return dotted(word("refusals", e.code), ui.t("followedAtMost", followed_until));
   if (office) return ui.t("matterOf", placeName(office));
   const code = (e.problem.details || {}).cause || e.code, table = ["refusals", "grantRefusals", "outsideRefusals", "arrivalCodes", "vehicleCodes"].find((name) => T()[name][code]);
-  return table ? word(table, code) : !T().errors[e.code] && e.problem.message && faultOf(e.problem);
+  const fix = /\/v1\/|openapi/.test(e.problem.fix) ? "" : e.problem.fix; // advice that names a route is for programs
+  return table ? word(table, code) : !T().errors[e.code] && e.problem.message && faultOf({ ...e.problem, fix });
 }
 
 // outcome says what a receipt says: a row may be refused, wait for a second person, or leave its person restricted.

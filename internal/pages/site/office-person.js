@@ -129,6 +129,7 @@ views.person = async () => {
   remember("person", shownPerson);
   if (!shownPerson) return [];
   const record = await read("/v1/record", { person: shownPerson, lang: apiLang() }), code = record.code, entries = record.entries;
+  if (!code.known && recall("person") === record.person) remember("person", ""); // only the typed number says whose it is, and a reload forgets that
   const held = entries.filter((e) => e.restriction && /^(in_force|not_begun)$/.test(e.restriction.state)).map((e) => heldRestriction(e, record))
     .concat(heldFindings(record))
     .concat(entries.filter((e) => e.declaration && e.declaration.id && stillColours(code, e)).map((e) => heldDeclaration(e, record)))

@@ -48,6 +48,7 @@ Object.assign(TEXTS.zh, {
   },
   refusals: {
     scope_forbidden: "这件事不归本单位管：请交给作出决定的单位或其上级", role_forbidden: "您的角色不能办理这项业务：请交给有相应角色的人",
+    task_taken: "此任务已由同事认领，刷新后可以看到是谁",
     person_unknown: "没有此人的记录", person_preserved: "有保全令，不能删除", person_restricted: "此人有正在执行、即将开始或解除关联后可能恢复的管控，不能删除",
     decision_waits: "涉及此人的名单或事项还在等待审批，不能删除", person_coloured: "检测结果或申报正影响此人的码色，不能删除", result_awaited: "此人的采样还没有结果，不能删除",
     arrival_open: "仍在向外省查询此人，不能删除；请先停止同步，待该省答复",
@@ -396,6 +397,7 @@ Object.assign(TEXTS.en, {
   },
   refusals: {
     scope_forbidden: "This is another office's matter. Hand it to the office that decided or one above it", role_forbidden: "Your role may not do this. Hand it to somebody whose role may",
+    task_taken: "A colleague has taken this task. Reload to see who",
     person_unknown: "Nothing is held about this person", person_preserved: "Not erased: a preservation order is in force", person_restricted: "Not erased: a measure is in force or scheduled, or a parting could bring one back",
     decision_waits: "Not erased: a list or a proposal about this person waits", person_coloured: "Not erased: a test or a declaration colours the code", result_awaited: "Not erased: a swab awaits its result",
     arrival_open: "Not erased: another province is still asked about this person. End the arrival, and wait for its last answer",

@@ -10,6 +10,7 @@ test("after a whole tube, the next task comes from the officer's own township ag
     nav: { go: () => {} },
     read: async (_: string, { tube, division }: Record<string, string>) => ({ tasks: tube ? [] : [{ division }] }),
     write: async () => ({ rejected: 0 }),
+    unanswered: new Map(),
   });
   const { narrow, place, takeNext } = await import("../src/office/tasks/state");
   narrow({ division: "520113005" });

@@ -57,7 +57,8 @@ function Register() {
         <section id="registerReport" class="panel">
           <h2>{opened.source.name}</h2>
           {shown.applied ? (
-            <p role="status">{t.applied(shown.report.accepted, shown.report.rejected.length)}</p>
+            // A row counts as unchanged if an earlier try, whose answer was lost, has stored it.
+            <p role="status">{t.applied(shown.report.accepted + shown.report.unchanged, shown.report.rejected.length)}</p>
           ) : (
             <Preview report={shown.report} notes={classic.notesOf(opened.file)} busy={busy} onApply={() => apply(opened.file)} />
           )}

@@ -15,6 +15,9 @@ export interface Filter {
   tube?: string;
 }
 
+/** The keys of writes that got no answer, by what was sent. */
+declare const unanswered: Map<string, string>;
+
 const MAX_CLAIM_ATTEMPTS = 20;
 const MAX_SPREAD = 64;
 const OWN_TASKS_READ = 1000;
@@ -50,6 +53,10 @@ export async function actOn(tasks: Task[], act: string, more?: object) {
   const rows = tasks.map(({ task }) => ({ task, act, operator: me.operator, ...more }));
   const receipt = await write<{ rejected: number }>("/v1/tasks/batch", { rows });
   if (receipt.rejected === tasks.length) outcome(receipt);
+  // Once a task has moved on, the same act is a new one. Under its old key it would get the old receipt, and do nothing.
+  for (const sent of [...unanswered.keys()]) {
+    if (tasks.some(({ task }) => sent.includes(task))) unanswered.delete(sent);
+  }
   return receipt;
 }
 
