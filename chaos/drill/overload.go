@@ -32,8 +32,8 @@ func refusals(tries []traffic.Try) check.Finding {
 	return f
 }
 
-// shedding checks that an overload cost refusals and not timeouts, and that it ended. It allows one try in
-// twenty to fail otherwise, and one in twenty of the last tenth of the requests to need a second try.
+// shedding checks that an overload cost refusals and not timeouts, and that it ended. At most 5% of all tries may
+// fail other than as overloaded. Of the last tenth of the uploads, at most 5% may need a second try.
 func shedding(tries []traffic.Try) check.Finding {
 	writes := slices.DeleteFunc(slices.Clone(tries), func(t traffic.Try) bool { return !t.Write })
 	f := check.Finding{Name: check.Sheds, Looked: len(writes)}

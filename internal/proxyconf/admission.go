@@ -12,11 +12,11 @@ const (
 	// canWaitPerCore keeps a core busy, but builds no queue that the process would spend CPU on shedding.
 	canWaitPerCore = 24
 	urgentPerCore  = 96
-	// uploadsPerCore is larger than it takes to keep a core busy, because an upload mostly waits for its round.
+	// uploadsPerCore is larger than it takes to keep a core busy, because an upload mostly waits for raft.
 	uploadsPerCore = 48
 )
 
-// From storesWithRounds middle stores on, a code server collects up to lookupsPerBatch lookups for each
+// With storesWithRounds or more middle stores, a code server collects up to lookupsPerBatch lookups for each
 // store before it sends them. Those requests are in flight, but use no core.
 const (
 	storesWithRounds = 3

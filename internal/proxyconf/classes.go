@@ -35,7 +35,7 @@ func classes() string {
 	routes = append(routes, mapEntry(nucleicPrefix+"/v1/(?!monitor|status)", "uploads.nucleic"))
 	// A process never refuses its list of endpoints, but every new phone asks for it.
 	routes = append(routes, mapEntry(codesPrefix+"/v1/doors$", codeClass(false, "extras")))
-	// These uploads are slow during a partition, and must not fill their lane.
+	// Uploads that wait for the other carrier are slow during a partition, so they get a separate lane.
 	queries = append(queries, mapEntry(`^uploads\..*&ack=replicated`, "$qianma_route.replicated"))
 	return fmt.Sprintf("map $uri $qianma_route {\n%s}\nmap \"$qianma_route?&$args\" $qianma_class {\n%s    default $qianma_route;\n}\n",
 		strings.Join(routes, ""), strings.Join(queries, ""))

@@ -42,7 +42,7 @@ func (p *Profile) queueingBooths(plan schedule.Plan) *drive.Stream {
 	return w.s
 }
 
-// send uploads the oldest tubes of the backlog, and then the next. A request's response time counts from its oldest tube.
+// send uploads the oldest tubes of the backlog, and calls itself when they are answered. A request's response time counts from its oldest tube.
 func (b *booth) send(w *batch) {
 	p := w.p
 	if p.d.Abandoned() {

@@ -20,7 +20,7 @@ const (
 // The zero value is full.
 type retryBudget struct {
 	mu     sync.Mutex
-	fullAt time.Time
+	fullAt time.Time // when the bucket is full again; each spent retry moves it retryInterval later
 }
 
 // take spends a retry, and reports whether there was one.
@@ -43,8 +43,8 @@ func (b *retryBudget) earn() {
 }
 
 // AwaitRetry waits as Do does between two tries, for a caller that repeats Try itself. retries is how often
-// the request was repeated so far, and retryAfter is that of its last Error. AwaitRetry waits at least that
-// long, backs off with jitter, and then waits until the client's retry budget allows. Its only error is that of ctx.
+// the request was repeated so far, and retryAfter is the RetryAfter of its last Error. AwaitRetry waits at least that
+// long, backs off with jitter, and then waits until the client's retry budget allows. It fails only if ctx ends.
 func (c *Client) AwaitRetry(ctx context.Context, retries int, retryAfter time.Duration) error {
 	for ; ; retries, retryAfter = retries+1, 0 {
 		backoff := min(backoffMin<<min(retries, 10), backoffMax)

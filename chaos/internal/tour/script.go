@@ -36,7 +36,7 @@ func RateFor(speed float64) float64 {
 	return max(RateMin, 100*math.Floor(speed/slowShare/100))
 }
 
-// slowShare is how many answers of the bare server a slow machine needs for each test.
+// slowShare divides the bare server's rate to give the rate of tests on a slow machine.
 const slowShare = 14
 
 // Plant is a fault that the tour does not announce to its promises. The tour must then fail.

@@ -14,7 +14,7 @@ import (
 	"qianma/cluster/web"
 )
 
-// Rule says what a route's requests are worth under overload.
+// Rule gives the priority of a route's requests under overload.
 type Rule struct {
 	Pattern string    // of http.ServeMux
 	Class   web.Class // a request is urgent if this is web.Vital, unless a hint says that it can wait
@@ -86,8 +86,8 @@ func Route(pattern string, who access.Rule, handler web.HandlerFunc) web.Route {
 	return web.Route{Pattern: pattern, Class: rule.Class, Access: who, Handler: handler, Triage: rule.Hints != nil}
 }
 
-// Admit takes a slot for a request whose rule has hints, or returns the refusal. If requests are
-// waiting and the hints say that this request can wait, urgentAnyway decides. It may be nil.
+// Admit takes a slot for a request whose rule has hints, or returns the refusal. urgentAnyway may overrule
+// a hint that the request can wait. It is called only if the server is busy, and may be nil.
 func Admit(r *http.Request, urgentAnyway func() bool) error {
 	return web.Admit(r, func() bool {
 		return RuleOf(r.Pattern).IsUrgent(r.URL.RawQuery) || urgentAnyway != nil && urgentAnyway()

@@ -9,13 +9,13 @@ import (
 
 // Two data centres share no processors, but the carriers of `qianma up` do. A carrier that restarts has a dozen
 // processes to start and to catch up, and would starve the carrier that serves everybody meanwhile. So those
-// processes start behind all others, and regain their priority step by step once they are ready.
+// processes start with a higher niceness, and regain their priority step by step once they are ready.
 var rejoinSteps = [...]int{8, 4} // of niceness
 
 // rejoinStep is how long a ready process stays at each step.
 const rejoinStep = 3 * time.Second
 
-// rejoins reports whether another carrier on this host serves a process's subsystem, and its own carrier does not.
+// rejoins reports whether a process's subsystem is ready on this host at another carrier, but not at its own.
 func (s *Supervisor) rejoins(spec *Spec) (otherServes bool) {
 	for _, k := range s.keepers {
 		k.mu.Lock()
@@ -29,14 +29,15 @@ func (s *Supervisor) rejoins(spec *Spec) (otherServes bool) {
 	return otherServes
 }
 
-// yield puts a process further behind its own niceness.
+// yield sets a process's niceness to that of its spec plus steps.
 func (k *keeper) yield(c *child, steps int) {
 	renicing.Lock()
 	defer renicing.Unlock()
 	footprint.GiveWayForNow(c.PID, k.spec.Nice+steps)
 }
 
-// regainPriority undoes the yielding of a process that has become ready. It hurries if the supervisor closes.
+// regainPriority lowers a ready process's niceness step by step to that of its spec.
+// If the supervisor closes, it skips the waits between the steps.
 func (k *keeper) regainPriority(c *child) {
 	for i := range rejoinSteps {
 		select {
