@@ -4,8 +4,8 @@
 //
 // Promises: a call that is kept away fails at once as problem.Unavailable and
 // was not made; a breaker opens on what has failed lately, stays open for
-// about a second, then lets one call through to see; a call has failed only when
-// its own deadline says so, however slow it is; calls that were in flight together
+// about a second, then lets one call through to see; a slow call fails only when
+// its own deadline passes; calls that were in flight together
 // fail as one; a caller that gave up counts for nothing, and an answer that says
 // no is an answer; every kind names the fallback that takes its place, and states
 // and counts are shown.
@@ -39,7 +39,7 @@ type Config struct {
 	Window time.Duration
 	// Consecutive failures open a breaker, however few calls there were. 0: 3.
 	Consecutive uint32
-	// Calls within the window of which half failed open a breaker. 0: 20.
+	// Calls is how many calls the window must hold before failures of half of them open a breaker. 0: 20.
 	Calls uint32
 	// Metrics receives the set's metrics. Nil: none.
 	Metrics prometheus.Registerer

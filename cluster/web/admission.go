@@ -68,7 +68,7 @@ func (s *Server) acquire(r *http.Request, l *limiter, queue *list.List, weight i
 			return false
 		}
 		if s.socket(r).closed {
-			l.release(weight, l.Target)
+			l.releaseUnused(weight)
 			return false
 		}
 	}

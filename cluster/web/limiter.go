@@ -25,9 +25,10 @@ type limiter struct {
 	clock clock.Clock
 
 	mu       sync.Mutex
-	slots    float64 // at most Concurrent
-	taken    int     // slots; the last request to enter may exceed the limit
-	requests int     // in flight
+	slots    float64       // at most Concurrent
+	taken    int           // slots; the last request to enter may exceed the limit
+	requests int           // in flight
+	work     time.Duration // how long the last finished request held its slots
 	// Queues of *waiter, the oldest in front. No deferrable request gets a slot while another request waits.
 	waiting, deferrable list.List
 }
@@ -117,10 +118,23 @@ func (l *limiter) release(weight int, held time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.adapt(weight, held)
+	l.work = held
+	l.free(weight)
+}
+
+// releaseUnused frees the slots of a request that did not run, and so says nothing about capacity.
+func (l *limiter) releaseUnused(weight int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.free(weight)
+}
+
+// free hands a request's slots to the waiters that fit. The caller holds mu.
+func (l *limiter) free(weight int) {
 	l.requests--
 	l.taken -= weight
 	for float64(l.taken) < l.slots {
-		next := l.next(held)
+		next := l.next()
 		if next == nil {
 			return
 		}
@@ -131,16 +145,16 @@ func (l *limiter) release(weight int, held time.Duration) {
 	}
 }
 
-// next chooses the waiter that gets a slot, given how long work now takes. It is the oldest waiter, unless that
+// next chooses the waiter that gets a slot. It is the oldest waiter, unless that
 // waiter would finish after Wait and Target together, when its client is about to give up. The newest waiter then
 // has the most time left, and the older waiters are refused when their wait ends.
-func (l *limiter) next(work time.Duration) *list.Element {
+func (l *limiter) next() *list.Element {
 	oldest := cmp.Or(l.waiting.Front(), l.deferrable.Front())
 	if oldest == nil || l.Target == 0 {
 		return oldest
 	}
 	w := oldest.Value.(*waiter)
-	if waited := l.clock.Elapsed() - w.since; waited+work > l.Wait+l.Target {
+	if waited := l.clock.Elapsed() - w.since; waited+l.work > l.Wait+l.Target {
 		return w.queue.Back()
 	}
 	return oldest

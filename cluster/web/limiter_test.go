@@ -97,7 +97,7 @@ func TestASlotGoesToARequestThatCanStillFinishInTime(t *testing.T) {
 }
 
 func TestNoWorkIsDoneForAClientThatLeftWhileItWaited(t *testing.T) {
-	s := newServer(t, Config{Limits: map[Class]Limit{Vital: {Concurrent: 1, Queue: 1, Wait: time.Hour}}})
+	s := newServer(t, Config{Limits: map[Class]Limit{Vital: {Concurrent: 3, Queue: 1, Wait: time.Hour, Target: time.Second}}})
 	s.socket = func(*http.Request) socketState { return socketState{closed: true} }
 	s.HandleClass(Vital, "POST /v1/registrations", func(http.ResponseWriter, *http.Request) error {
 		t.Error("the handler ran")
@@ -107,9 +107,12 @@ func TestNoWorkIsDoneForAClientThatLeftWhileItWaited(t *testing.T) {
 	l.tryAcquire(1)
 	go func() { done <- do(s, "POST", "/v1/registrations", "{}").Code }()
 	until(t, func() bool { _, waiting := l.load(); return waiting == 1 })
-	l.release(1, 0)
+	l.release(1, 2*l.Target)
 	if code := <-done; code != 429 || !l.tryAcquire(1) {
 		t.Errorf("status %d, or its slot is lost", code)
+	}
+	if l.slots != l.usual() {
+		t.Errorf("a request that did not run moved the number of slots to %g", l.slots)
 	}
 }
 
