@@ -40,15 +40,15 @@ type File struct {
 	Check   bool   // open questions are shown, and not asked
 }
 
-// MayAsk reports whether somebody is at a terminal, and has not answered by options.
+// MayAsk reports whether somebody is at a terminal, and has not forbidden questions.
 func (c *Confirmation) MayAsk(out *term.Output) bool {
-	return out.TTY && term.IsTerminal(os.Stdin) && !c.NoQuestions && !c.IsGiven()
+	return out.TTY && term.IsTerminal(os.Stdin) && !c.NoQuestions
 }
 
 // Settle returns the options to read a file with. In a terminal it asks what the layout's profile leaves open.
 func (c *Confirmation) Settle(ctx context.Context, out *term.Output, f File) (sheet.Options, error) {
 	var keyboard io.Reader
-	if c.MayAsk(out) && !f.Check {
+	if c.MayAsk(out) && !c.IsGiven() && !f.Check {
 		keyboard = os.Stdin
 	}
 	return c.settle(ctx, out, keyboard, f)
