@@ -69,6 +69,8 @@ func (b *browser) savedCodes(w *world) {
 	b.holds("a late answer corrects the card's verdict", `says(T().stop)`)
 	b.holds("a server may pass a card on stale data", `judge({ colour: "green", instruction: "pass", stale: true }, []), says(T().pass)`)
 	b.holds("the server's instruction decides", `judge({ colour: "green", instruction: "ask" }, []), says(T().passManaged)`)
+	b.holds("a code under management keeps its step beside the check of a document",
+		`judge({ colour: "green", under_management: true }, [], "compare"), $("step").textContent === T().steps.compare + " " + T().steps.monitored`)
 
 	b.run(`$("rule").value = "48"`)
 	for minutesLeft, want := range map[int]string{60: "pass", -1: "testTooOld(48)"} {

@@ -106,7 +106,8 @@ function judge(code, notes, check, title) {
   const verdict = (colour, what, step, sound) => {
     const unconfirmed = saved && what === t.showCard; // from two steps away, a tick reads as "Pass"
     say(colour, unconfirmed ? SHAPES.unknown : SHAPES[colour], what, more.concat(notes).filter(Boolean).join(" · "), colour === "green" && step !== "pass");
-    $("step").textContent = spoken(t.steps[step]);
+    const steps = colour === "green" && code.under_management ? [...new Set([step, "monitored"])] : [step];
+    $("step").textContent = spoken(steps.map((name) => t.steps[name]).join(" "));
     answered(sound);
   };
   if (code.instruction === "register") return unsure(t.unknownGate);
