@@ -161,7 +161,7 @@ func (r *realm) deploy(command, pack string, more ...string) {
 // somebody is the person of the README; the test of somebodyElse is positive.
 const (
 	somebody     = "11010519491231002X"
-	somebodyElse = "11010519491231003X"
+	somebodyElse = "110105194912310038"
 )
 
 // serve uploads the tests of two people and a day of others, and wants the codes at both
@@ -340,7 +340,7 @@ func (r *realm) undo() {
 	results := result("T0001", 2)
 	for i := range wrong {
 		tube := fmt.Sprintf("W%04d", i)
-		fmt.Fprintf(&swabs, `{"tube":%q,"pool":1,"site":"gy-009","sampled_at":%q,"document":{"kind":"resident","number":"11010519491231%03dX"}}`+"\n", tube, now, i)
+		fmt.Fprintf(&swabs, `{"tube":%q,"pool":1,"site":"gy-009","sampled_at":%q,"document":{"kind":"resident","number":%q}}`+"\n", tube, now, newResident().number)
 		results += result(tube, 1)
 	}
 	r.file(r.desk, "root/wrong-swabs.json", swabs.String())

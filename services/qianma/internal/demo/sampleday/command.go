@@ -34,12 +34,12 @@ func (c *Command) Run() error {
 	}
 	ext := plan.extension()
 	fmt.Printf(`%s: %d people in %d households, sampled on %s
-  registrations%s  %d rows in %d tubes, %d documents with a wrong check digit
+  registrations%s  %d rows in %d tubes
   results%s        %d rows: %d tubes positive, %d tubes without a result, %d results without a registration
   doses%s          %d rows
 next:  qianma upload registrations %s/registrations%s
 note:  nobody in it can exist, so only qianma figures --division %s counts them
-`, c.Out, s.People, s.Households, day.Format(time.DateOnly), ext, s.Registrations, s.Tubes, s.BadCheckDigits,
+`, c.Out, s.People, s.Households, day.Format(time.DateOnly), ext, s.Registrations, s.Tubes,
 		ext, s.Results, s.Positive, s.Missing, s.Stray, ext, s.Doses, c.Out, ext, synthetic.Prefecture)
 	return nil
 }

@@ -69,9 +69,7 @@ func (w *writer) person(surname string, i int) person {
 		return person{passport, fmt.Sprintf("%c%08d", 'A'+rune(w.rng.IntN(26)), w.rng.IntN(100_000_000)), noCountry, "SAM " + surname}
 	}
 	number := w.documentNumber(counties[w.rng.IntN(len(counties))], w.birthday(i))
-	if w.rng.IntN(500) == 0 {
-		number = number[:17] + string(wrongDigit(w.rng, number[17]))
-	}
+	skipTypo(w.rng, number[17])
 	return person{resident, number, "", name}
 }
 
@@ -98,11 +96,9 @@ func checkDigit(body string) byte {
 	return "0123456789X"[(12-sum)%11]
 }
 
-// wrongDigit is any digit but the right one.
-func wrongDigit(rng *rand.Rand, right byte) byte {
-	for {
-		if d := byte('0' + rng.IntN(10)); d != right {
-			return d
-		}
+// skipTypo draws what release 0.6 drew for a wrong check digit, so that each seed keeps its day.
+func skipTypo(rng *rand.Rand, right byte) {
+	for isDue := rng.IntN(500) == 0; isDue; {
+		isDue = byte('0'+rng.IntN(10)) == right
 	}
 }

@@ -3,7 +3,7 @@
 //
 // Everything follows from (people, seed, day): the same three give the same
 // bytes on every machine. Nobody in it can exist (see package synthetic); the document numbers are valid
-// by their check digits, and a stated few are wrong on purpose.
+// by their check digits.
 package sampleday
 
 import (
@@ -48,9 +48,6 @@ const MaxPeople = 10_000_000
 // Summary counts what was written.
 type Summary struct {
 	People, Households, Registrations, Tubes, Results, Doses int
-	// BadCheckDigits is how many documents carry a wrong check digit: the
-	// system must flag them and still take the swab.
-	BadCheckDigits int
 	// Missing is how many tubes have no result, Stray how many results belong
 	// to a tube nobody registered: both belong on a worklist. A stray tube
 	// may miss its result too, so Results + Missing = Tubes + Stray.
@@ -192,9 +189,6 @@ func (w *writer) register(tube, pool string, s site, booth int, at time.Time, p 
 	w.registrations.row(tube, pool, s.id, p.kind, p.number, p.country, p.name, formatTime(at), channel,
 		fmt.Sprintf("op-%s-%d", s.division[:6], booth), fmt.Sprintf("dev-%s-%d", s.id, booth))
 	w.sum.Registrations++
-	if p.kind == resident && p.number[17] != checkDigit(p.number[:17]) {
-		w.sum.BadCheckDigits++
-	}
 	w.writeDoses(s, p)
 }
 

@@ -76,7 +76,7 @@ func TestPoolsAndCounts(t *testing.T) {
 // as many check digits are wrong as the summary admits.
 func TestNumbersAreValid(t *testing.T) {
 	dir := t.TempDir()
-	sum, err := Write(dir, plan)
+	_, err := Write(dir, plan)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -100,8 +100,8 @@ func TestNumbersAreValid(t *testing.T) {
 			bad++
 		}
 	}
-	if bad != sum.BadCheckDigits || bad == 0 {
-		t.Errorf("%d wrong check digits, summary says %d", bad, sum.BadCheckDigits)
+	if bad > 0 {
+		t.Errorf("%d wrong check digits, which an upload would reject", bad)
 	}
 }
 
