@@ -55,14 +55,13 @@ func (m *membership) askMembers(ctx context.Context) levelPoll {
 	return m.askLevel(ctx, slices.DeleteFunc(names, func(name string) bool { return name == m.cfg.Name }))
 }
 
-// firstLevelPatience is how long a group that is made new waits for every member
-// to say what it knows. A group is formed when all of them are up.
+// firstLevelPatience is how long a new group waits for every member to say what it knows.
 const firstLevelPatience = 30 * time.Second
 
 // firstLevel gives a new group the newest level that everybody knows, before its
 // first fact. Other carriers may not be up yet, and then count as no older than
 // this one: a fact that one of them does not understand waits there for a newer
-// build.
+// build. So does a member that stays silent.
 func (m *membership) firstLevel(ctx context.Context) error {
 	members := m.askMembers(ctx)
 	if len(members.silent) > 0 {
@@ -70,8 +69,7 @@ func (m *membership) firstLevel(ctx context.Context) error {
 		if time.Since(*m.unanswered.Load()) < firstLevelPatience {
 			return fmt.Errorf("replica: %v did not say what they know", members.silent)
 		}
-		m.log.Warn("a member is silent: the group begins as the first release would make it", "silent", members.silent)
-		return nil
+		m.log.Warn("the group begins without a silent member, which needs this release to join", "silent", members.silent)
 	}
 	first := members.knows
 	first.Rules = min(first.Rules, m.askLevel(ctx, m.layout.Load().Others).knows.Rules)

@@ -98,6 +98,4 @@
 //   - A count that arrives after a finding, for example after a partition, does not change that finding.
 //   - A booth's list of the day's tubes omits tubes that other devices filled for another disease.
 //   - A barcode holds 4,000 swabs and 4,000 findings. A request for counts reads at most a million tests.
-//   - If a new raft group's members do not all respond within 30 seconds, it returns 503 for other diseases
-//     until `qianma upgrade --finish`.
 package findings
