@@ -14,13 +14,13 @@ package mux
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"io"
 	"net"
 	"sync"
 	"time"
 
-	"qianma/cluster/pki"
 	"qianma/cluster/socket"
 )
 
@@ -64,8 +64,8 @@ type Mux struct {
 }
 
 // Gate says whether a process may connect to a raft group; "": to the RPC server. The
-// process is what its certificate proves, and "" where that proves none.
-type Gate func(process, group string) bool
+// certificate is one of the province's, but need not be a process's.
+type Gate func(caller *x509.Certificate, group string) bool
 
 // Listen opens the port. A nil config means plain text, for tests alone.
 func Listen(addr string, cfg *tls.Config) (*Mux, error) { return ListenFor(addr, cfg, nil) }
@@ -265,7 +265,11 @@ func (m *Mux) sniff(c net.Conn) (*door, net.Conn) {
 
 func (m *Mux) admits(c net.Conn, group string) bool {
 	t, secure := c.(*tls.Conn)
-	return m.may == nil || !secure || m.may(pki.PeerName(t.ConnectionState()), group)
+	if m.may == nil || !secure {
+		return true
+	}
+	shown := t.ConnectionState().PeerCertificates
+	return len(shown) > 0 && m.may(shown[0], group)
 }
 
 // unread is a connection whose first byte was looked at.

@@ -3,6 +3,7 @@ package mux
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -409,7 +410,7 @@ func FuzzSniff(f *testing.F) {
 // ask for.
 func TestTheGateJudgesCertificates(t *testing.T) {
 	server, client := configs(t) // the client's certificate is of "a"
-	m, err := ListenFor("127.0.0.1:0", server, func(process, group string) bool { return process == "a" && group != "votes" })
+	m, err := ListenFor("127.0.0.1:0", server, func(c *x509.Certificate, group string) bool { return pki.ProcessOf(c) == "a" && group != "votes" })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -438,7 +439,7 @@ func TestAServerThatIsNotOursIsNoProcess(t *testing.T) {
 		t.Fatal(err)
 	}
 	var caller string
-	m, err := ListenFor("127.0.0.1:0", server, func(process, _ string) bool { caller = process; return process != "" })
+	m, err := ListenFor("127.0.0.1:0", server, func(c *x509.Certificate, _ string) bool { caller = pki.ProcessOf(c); return caller != "" })
 	if err != nil {
 		t.Fatal(err)
 	}

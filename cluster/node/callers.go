@@ -1,12 +1,15 @@
 package node
 
 import (
+	"crypto/x509"
 	"maps"
+	"net"
 
 	"qianma/cluster/catalog"
 	"qianma/cluster/checksum"
 	"qianma/cluster/clock"
 	"qianma/cluster/member"
+	"qianma/cluster/pki"
 	"qianma/cluster/replica"
 	"qianma/cluster/rpc"
 	"qianma/cluster/topology"
@@ -94,9 +97,17 @@ func who(t *topology.Topology) func(name string) (rpc.Caller, bool) {
 func (b *Base) who(name string) (rpc.Caller, bool) { return who(b.Current())(name) }
 
 // admits lets every process of the province call, and those of this group into its raft.
-func (b *Base) admits(process, group string) bool {
-	from, ok := b.who(process)
-	return ok && (group == "" || from == b.caller())
+func (b *Base) admits(cert *x509.Certificate, group string) bool {
+	from, ok := b.who(pki.ProcessOf(cert))
+	return ok && !isReplaced(b.Current(), cert) && (group == "" || from == b.caller())
+}
+
+// isReplaced reports whether the topology gives a certificate's name to a process at another address.
+// Certificates cannot be revoked, and a replaced host starts its processes when it is powered on.
+func isReplaced(t *topology.Topology, cert *x509.Certificate) bool {
+	p, listed := t.Find(pki.ProcessOf(cert))
+	host, _, err := net.SplitHostPort(p.HTTP)
+	return listed && err == nil && cert.VerifyHostname(host) != nil
 }
 
 func (b *Base) caller() rpc.Caller {
