@@ -45,6 +45,9 @@ type Province struct {
 	Data     string                         `json:"data"` // its data directory; "" when it is not on this machine
 	Carriers map[string]map[string][]string `json:"carriers"`
 
+	// ID tells the province from every other. It survives restores and moves.
+	ID string `json:"id,omitempty"`
+
 	// Authority is the province's CA certificate in PEM, for HTTPS clients.
 	Authority string `json:"authority,omitempty"`
 
@@ -233,7 +236,9 @@ func saveEndpoints(l Layout, t *topology.Topology, plan Plan) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(replaceJSON(l.Endpoints(), endpoints(l, t, l.authority())), replaceJSON(l.Targets(), targets(t, hosts)), savePublic(l, t, plan))
+	inside := endpoints(l, t, l.authority())
+	inside.ID = l.provinceID()
+	return errors.Join(replaceJSON(l.Endpoints(), inside), replaceJSON(l.Targets(), targets(t, hosts)), savePublic(l, t, plan))
 }
 
 // target is an entry of Prometheus's file-based service discovery.

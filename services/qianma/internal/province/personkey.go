@@ -1,6 +1,8 @@
 package province
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"io/fs"
 	"os"
@@ -12,6 +14,16 @@ import (
 // personKey makes the pseudonyms that facts are stored by. A province keeps it for ever: under
 // another, no restriction is found and everybody is green.
 func (l Layout) personKey() string { return filepath.Join(l.Secrets(), "person.key") }
+
+// provinceID is a digest of the key that may be published, or "" if the key cannot be read.
+func (l Layout) provinceID() string {
+	key, err := os.ReadFile(l.personKey())
+	if err != nil {
+		return ""
+	}
+	sum := sha256.Sum256(append([]byte("qianma province id\x00"), key...))
+	return hex.EncodeToString(sum[:16])
+}
 
 // keepsPersonKey refuses a directory that has lost the key. Endpoints are written after it.
 func (l Layout) keepsPersonKey() error {

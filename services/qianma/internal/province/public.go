@@ -23,7 +23,7 @@ func savePublic(l Layout, t *topology.Topology, plan Plan) error {
 	if err := os.MkdirAll(l.Public(), 0o755); err != nil {
 		return err
 	}
-	outside := &Province{Name: t.Province}
+	outside := &Province{Name: t.Province, ID: l.provinceID()}
 	for _, p := range t.Processes {
 		if p.Public != "" {
 			outside.add(p.Carrier, p.Subsystem, p.Public)

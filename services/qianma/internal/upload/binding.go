@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"qianma/cluster/atomicfile"
 	"qianma/cluster/problem"
@@ -17,11 +18,25 @@ import (
 
 // Spooled rows are bound to their province, so that the rows of a practice never reach the real province.
 
-// provinceID lists a province's addresses and the digests of its CA certificates. Neither suffices alone: hosts and
-// CAs are replaced, and the endpoints of a proxy name no CA. An empty list means that the province is unknown.
+// provinceID lists a province's id, its addresses and the digests of its CA certificates. Releases up to 0.6 have no
+// id, and then neither of the others suffices alone: hosts and CAs are replaced, and the endpoints of a proxy name
+// no CA. An empty list means that the province is unknown.
 type provinceID []string
 
+const idPrefix = "id:"
+
+// declared returns the id that the province's endpoints named, or "".
+func (id provinceID) declared() string {
+	if i := slices.IndexFunc(id, func(part string) bool { return strings.HasPrefix(part, idPrefix) }); i >= 0 {
+		return id[i]
+	}
+	return ""
+}
+
 func (d *destination) id() (id provinceID) {
+	if d.ID != "" {
+		id = append(id, idPrefix+d.ID)
+	}
 	for _, subsystems := range d.Carriers {
 		for _, addresses := range subsystems {
 			id = append(id, addresses...)
@@ -34,10 +49,14 @@ func (d *destination) id() (id provinceID) {
 	return slices.Compact(id)
 }
 
-// differsFrom reports whether both provinces are known, and share neither an address nor a CA.
+// differsFrom reports whether both provinces are known, and have different ids. Without ids, provinces
+// differ if they share neither an address nor a CA.
 func (id provinceID) differsFrom(other provinceID) bool {
 	if len(id) == 0 || len(other) == 0 {
 		return false
+	}
+	if id.declared() != "" && other.declared() != "" {
+		return id.declared() != other.declared()
 	}
 	return !slices.ContainsFunc(id, func(part string) bool { return slices.Contains(other, part) })
 }

@@ -56,6 +56,36 @@ func TestPracticeRowsDoNotResumeAtAnotherProvince(t *testing.T) {
 	}
 }
 
+// Goal: the id decides, whatever the addresses: a province that was rebuilt in place is another, and one
+// that has moved is the same.
+func TestASpoolKnowsItsProvinceByItsID(t *testing.T) {
+	named := func(n *nucleic, id string) string {
+		_, address, _ := strings.Cut(n.flags.Endpoint[0], "=")
+		return write(t, "endpoints.json", fmt.Sprintf(`{"id":%q,"carriers":{"unicom":{"nucleic":[%q]}}}`, id, address))
+	}
+	inPlace, moved := newNucleic(t, influenza), newNucleic(t, influenza)
+	o := options{Flags: Flags{Pass: enrolledFolder(t), Endpoints: named(inPlace, "practice")}, Settle: time.Minute}
+	leaveUnfinished(t, o)
+	resumeAt := func(endpoints string) error {
+		o.Endpoints = endpoints
+		cfg, find, err := o.config(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		cfg.Tokens = nil
+		homes, _ := cfg.unfinished()
+		_, err = resume(t.Context(), cfg, find, homes[0])
+		return err
+	}
+	t.Chdir(t.TempDir())
+	if err := resumeAt(named(inPlace, "real")); !problem.Is(err, "spooled_elsewhere") || inPlace.held() != 0 {
+		t.Fatal("rebuilt at the same address:", err, inPlace.all())
+	}
+	if err := resumeAt(named(moved, "practice")); moved.held() == 0 {
+		t.Error("the same province at another address:", err)
+	}
+}
+
 func leaveUnfinished(t *testing.T, o options) {
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()

@@ -24,6 +24,7 @@ import (
 type destination struct {
 	Carriers  client.Endpoints `json:"carriers"`
 	Authority string           `json:"authority,omitempty"`
+	ID        string           `json:"id,omitempty"`
 
 	order  []string // of the carriers
 	passes *access.Passes

@@ -45,5 +45,5 @@ func locate(ctx context.Context, f Flags) (*destination, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &destination{Carriers: p.Carriers, Authority: p.Authority, order: p.Names(), passes: p.Passes}, nil
+	return &destination{Carriers: p.Carriers, Authority: p.Authority, ID: p.ID, order: p.Names(), passes: p.Passes}, nil
 }
