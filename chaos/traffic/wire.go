@@ -110,6 +110,9 @@ func (p *Probes) ask(ctx context.Context, node topology.Process, r request, key 
 	}
 	keyed := r.Request()
 	keyed.Key = key
+	if keyed.Body != nil && !strings.Contains(keyed.Path, "?") {
+		keyed.Path += "?ack=committed" // a probe times its own carrier, unless it asks for both
+	}
 	res, err := client.Send(ctx, caller, node.Base(), keyed)
 	if e, ok := errors.AsType[*client.Error](err); ok {
 		return nil, failedTry(e)

@@ -283,7 +283,7 @@ func TestWhoWaitsForTheOtherCarrierKeepsNobodyOut(t *testing.T) {
 	first := make(chan int)
 	go func() { first <- post("ack=replicated") }()
 	<-f.asked
-	if got := post(""); got != http.StatusOK {
+	if got := post("ack=committed"); got != http.StatusOK {
 		t.Errorf("beside one that waits: %d", got)
 	}
 	close(f.answer)

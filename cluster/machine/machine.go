@@ -138,6 +138,10 @@ const (
 	Replicated Level = 2 // committed at the other carrier too
 )
 
+// ReplicatedUnlessSilent is a level to wait for, and never that of a receipt. It is Replicated,
+// but the wait ends while the other carrier is silent.
+const ReplicatedUnlessSilent Level = 3
+
 // String is the level as receipts show it.
 func (l Level) String() string {
 	switch l {

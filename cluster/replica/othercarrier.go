@@ -40,6 +40,8 @@ type otherCarrier struct {
 	polling atomic.Bool // the leader is being asked for its marks
 	asked   uint64      // the leader's version, as of its last answer; owned by who polls
 
+	lastWord atomic.Int64 // when the other carrier last spoke, as the time since this process started
+
 	mu      sync.Mutex                // protects the fields below
 	told    map[fact.Origin]fact.Mark // what the other carrier has said
 	agreed  map[fact.Origin]fact.Mark // the newest of it that is ours too; see seq
@@ -50,11 +52,17 @@ func newOtherCarrier(s *shared, raft originLog, writes turns, reads freshState) 
 	return &otherCarrier{shared: s, raft: raft, writes: writes, reads: reads, told: map[fact.Origin]fact.Mark{}, agreed: map[fact.Origin]fact.Mark{}}
 }
 
-// hear takes in what the other carrier has committed. A mark ahead of ours
+// hear takes in a report that the other carrier has just sent.
+func (c *otherCarrier) hear(marks map[fact.Origin]fact.Mark) {
+	c.noteWord()
+	c.learn(marks)
+}
+
+// learn takes in what the other carrier has committed. A mark ahead of ours
 // in our own living origin means that we have forgotten facts that others
 // remember: this store was restored from a backup. Its next addresses are
 // taken, so the origin must end and a new one begin.
-func (c *otherCarrier) hear(marks map[fact.Origin]fact.Mark) {
+func (c *otherCarrier) learn(marks map[fact.Origin]fact.Mark) {
 	c.mu.Lock()
 	changed := false
 	for o, m := range marks {
@@ -68,6 +76,7 @@ func (c *otherCarrier) hear(marks map[fact.Origin]fact.Mark) {
 	}
 	c.mu.Unlock()
 	if changed {
+		c.noteWord() // also if only the leader was told
 		c.changed.notify()
 	}
 	if own, ok := c.fsm.Own(); ok && c.forgot(own, marks[own]) {

@@ -290,6 +290,11 @@ func TestAShardElsewhereReadsAsOneHere(t *testing.T) {
 	if level(later) != machine.Committed || level(repeat) != machine.Committed {
 		t.Error("replicated, and the other carrier lacks it")
 	}
+	for _, r := range []machine.Receipt{later, repeat} {
+		if got := b.Await(ctx, r, machine.ReplicatedUnlessSilent); got != machine.Committed || ctx.Err() != nil {
+			t.Errorf("the other carrier is silent: %v, %v", got, ctx.Err())
+		}
+	}
 	a.PeerMark(0, a.Marks(0))
 	if b.Await(ctx, later, machine.Replicated) != machine.Replicated || b.Await(ctx, repeat, machine.Replicated) != machine.Replicated {
 		t.Error("not replicated, and the other carrier has it")

@@ -19,6 +19,7 @@ type proxy struct {
 
 	mu         sync.Mutex
 	replicated map[fact.Origin]uint64
+	silentAt   time.Time // of the leader's last answer, if that called the other carrier silent
 }
 
 // openProxy starts one, which asks nobody by itself while isLocal.
@@ -77,22 +78,24 @@ func (p *proxy) inForce() state.Level {
 
 // await is otherCarrier.await. Waiters take turns to ask, and each answer serves them all.
 func (p *proxy) await(ctx context.Context, o fact.Origin, r machine.Receipt, want machine.Level) machine.Level {
-	if r.Level >= want || want <= machine.Committed {
+	if r.Level >= machine.Replicated || want <= machine.Committed {
 		return max(r.Level, machine.Committed)
 	}
+	unlessSilent := want == machine.ReplicatedUnlessSilent
+	givesUp := func() bool { return unlessSilent && p.isSilent() }
 	there := r.Last > 0 && p.isReplicated(o, r.Last) // also for a caller that does not wait
 	if r.Last == 0 {
-		there = p.askReplicated(ctx, o, 0)
+		there = !givesUp() && p.askReplicated(ctx, o, 0, unlessSilent)
 	}
 	for r.Last > 0 && !there && ctx.Err() == nil && p.ctx.Err() == nil {
 		change := p.changed.wait()
-		if there = p.isReplicated(o, r.Last); there {
+		if there = p.isReplicated(o, r.Last); there || givesUp() {
 			break
 		}
 		select {
 		case p.polling <- struct{}{}:
 			turn, cancel := context.WithTimeout(ctx, p.cfg.Tuning.RPCTimeout)
-			there = p.isReplicated(o, r.Last) || p.askReplicated(turn, o, r.Last)
+			there = p.isReplicated(o, r.Last) || p.askReplicated(turn, o, r.Last, unlessSilent)
 			cancel()
 			<-p.polling
 		case <-change:
@@ -105,6 +108,14 @@ func (p *proxy) await(ctx context.Context, o fact.Origin, r machine.Receipt, wan
 	return machine.Committed
 }
 
+// isSilent reports whether the leader has just called the other carrier silent. Its word holds for
+// as long as another waiter's turn can take.
+func (p *proxy) isSilent() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return time.Since(p.silentAt) < marksPoll
+}
+
 func (p *proxy) isReplicated(o fact.Origin, seq uint64) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -112,21 +123,26 @@ func (p *proxy) isReplicated(o fact.Origin, seq uint64) bool {
 }
 
 // askReplicated has the leader wait for a fact; for all that it holds if seq is 0.
-func (p *proxy) askReplicated(ctx context.Context, o fact.Origin, seq uint64) bool {
+func (p *proxy) askReplicated(ctx context.Context, o fact.Origin, seq uint64, unlessSilent bool) bool {
 	e := p.request()
 	e.str(o.String())
 	e.num(seq)
+	e.flag(unlessSilent)
 	raw, _, err := p.insist(ctx, methodAwait, e.b)
 	d := newDec(raw)
 	reached := d.num()
 	if err != nil || d.bad {
 		return false
 	}
+	gaveUp := d.flag() // a leader of release 0.6 never does
 	p.mu.Lock()
-	p.replicated[o] = max(p.replicated[o], reached)
+	p.replicated[o], p.silentAt = max(p.replicated[o], reached), time.Time{}
+	if gaveUp {
+		p.silentAt = time.Now()
+	}
 	p.mu.Unlock()
 	p.changed.notify()
-	return reached >= seq
+	return reached >= seq && !gaveUp
 }
 
 // view opens one at the leader. One that need not be linearizable may be any holder's.

@@ -17,7 +17,7 @@ func (c *otherCarrier) await(ctx context.Context, r machine.Receipt, want machin
 	if err != nil {
 		return machine.None
 	}
-	if r.Level >= want || want <= machine.Committed {
+	if r.Level >= machine.Replicated || want <= machine.Committed {
 		return max(r.Level, machine.Committed)
 	}
 	there := func() bool { return c.seq(o) >= r.Last }
@@ -37,13 +37,33 @@ func (c *otherCarrier) await(ctx context.Context, r machine.Receipt, want machin
 			return machine.Committed
 		}
 		c.followLeader()
+		var silent <-chan time.Time
+		if want == machine.ReplicatedUnlessSilent {
+			left := c.untilSilent()
+			if left <= 0 {
+				return machine.Committed
+			}
+			silent = time.After(left)
+		}
 		select {
 		case <-change:
+		case <-silent:
 		case <-ctx.Done():
 		case <-c.ctx.Done():
 		}
 	}
 }
+
+// silentAfter is how long the other carrier says nothing of a shard before it counts as silent. Its
+// leader reports each second, so this outlasts a lost report or an election.
+const silentAfter = 3 * time.Second
+
+// untilSilent is the time until the other carrier counts as silent, if it says nothing more.
+func (c *otherCarrier) untilSilent() time.Duration {
+	return time.Duration(c.lastWord.Load()) + silentAfter - time.Since(c.started)
+}
+
+func (c *otherCarrier) noteWord() { c.lastWord.Store(int64(time.Since(c.started))) }
 
 // marksPoll is how long one question after the leader's marks may hang.
 const marksPoll = 1 * time.Second
@@ -84,7 +104,7 @@ func (c *otherCarrier) poll() {
 	version, marks := d.num(), d.marks()
 	if d.err() == nil {
 		c.asked = version
-		c.hear(marks)
+		c.learn(marks)
 	}
 }
 

@@ -81,10 +81,17 @@ func serveAwait(ctx context.Context, g *raftGroup, d *dec) ([]byte, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
-	if g.carrier.await(ctx, machine.Receipt{Origin: o.String(), Last: seq}, machine.Replicated) < machine.Replicated && seq == 0 {
+	want := machine.Replicated
+	if d.flag() { // release 0.6 sends none
+		want = machine.ReplicatedUnlessSilent
+	}
+	missing := g.carrier.await(ctx, machine.Receipt{Origin: o.String(), Last: seq}, want) < machine.Replicated
+	silent := missing && g.carrier.untilSilent() <= 0
+	if missing && seq == 0 && (!silent || want == machine.Replicated) {
 		return nil, problem.New(problem.Unavailable, "the other carrier does not hold everything yet", "ask again")
 	}
 	e := newEnc()
 	e.num(g.carrier.seq(o))
+	e.flag(silent)
 	return e.b, nil
 }

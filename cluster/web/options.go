@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"net/http"
 	"net/url"
@@ -16,7 +17,7 @@ import (
 const (
 	MaxKey  = 128              // bytes of an idempotency key
 	MaxWait = 30 * time.Second // for a level of the receipt
-	// DefaultWait is how long ack=replicated waits when it does not say.
+	// DefaultWait is how long a write waits for the other carrier when it does not say.
 	DefaultWait = 5 * time.Second
 )
 
@@ -25,7 +26,7 @@ type Options struct {
 	Key    [16]byte // of the header Idempotency-Key, as machine.KeyOf has it
 	Body   [16]byte // digest of method, path and body; zero without a key
 	HasKey bool
-	Ack    machine.Level // Committed unless Replicated was asked for
+	Ack    machine.Level // ReplicatedUnlessSilent if the write names none
 	Wait   time.Duration // how long to wait for Replicated
 	// Caller is whose key it is. "": there is no pass, or the key is one that nobody else would choose.
 	Caller string
@@ -48,11 +49,9 @@ func (o *Options) Rest() {
 // and wait. With a key the body is read, because its digest tells a repeat
 // from another request under the same key.
 func WriteOptions(r *http.Request) (Options, error) {
-	o := Options{Ack: machine.Committed, slot: &bodyOf(r).slot}
-	if r.URL.RawQuery != "" {
-		if err := o.query(r.URL.Query()); err != nil {
-			return Options{}, err
-		}
+	o := Options{Ack: machine.ReplicatedUnlessSilent, Wait: DefaultWait, slot: &bodyOf(r).slot}
+	if err := o.query(r.URL.RawQuery); err != nil {
+		return Options{}, err
 	}
 	switch keys := r.Header["Idempotency-Key"]; {
 	case len(keys) == 0:
@@ -79,21 +78,42 @@ func isUUIDv7(text string, key [16]byte) bool {
 	return err == nil && u == key
 }
 
-func (o *Options) query(q url.Values) error {
-	for _, name := range [...]string{"ack", "wait"} {
-		if len(q[name]) > 1 {
-			return problem.New(problem.Malformed, "the parameter "+name+" appears twice", "send it once")
+// parameter finds a name's value in a query. Unlike url.ParseQuery it does not allocate, and every booth's write has a query.
+func parameter(query, name string) (value string, err error) {
+	found := false
+	for pair := range strings.SplitSeq(query, "&") {
+		key, text, _ := strings.Cut(pair, "=")
+		if key != name {
+			continue
 		}
+		if found {
+			return "", problem.New(problem.Malformed, "the parameter "+name+" appears twice", "send it once")
+		}
+		if value, err = url.QueryUnescape(text); err != nil {
+			value = text // which no parameter accepts
+		}
+		found = true
 	}
-	switch q.Get("ack") {
-	case "", "committed":
+	return value, nil
+}
+
+func (o *Options) query(raw string) error {
+	ack, errAck := parameter(raw, "ack")
+	wait, errWait := parameter(raw, "wait")
+	if err := cmp.Or(errAck, errWait); err != nil {
+		return err
+	}
+	switch ack {
+	case "":
+	case "committed":
+		o.Ack, o.Wait = machine.Committed, 0
 	case "replicated":
-		o.Ack, o.Wait = machine.Replicated, DefaultWait
+		o.Ack = machine.Replicated
 	default:
 		return problem.New(problem.Invalid, "the parameter ack is neither committed nor replicated", "send ack=committed or ack=replicated")
 	}
-	if w := q.Get("wait"); w != "" {
-		d, err := time.ParseDuration(w)
+	if wait != "" {
+		d, err := time.ParseDuration(wait)
 		if err != nil || d < 0 || d > MaxWait {
 			return problem.New(problem.Invalid, "the parameter wait is not a time of at most 30s", "send a number and a unit, such as wait=500ms or wait=5s")
 		}

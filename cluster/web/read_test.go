@@ -329,7 +329,7 @@ func TestWriteOptions(t *testing.T) {
 		}
 		return o
 	}
-	if o := must("/v1/x", "body"); o.HasKey || o.Ack != machine.Committed || o.Wait != 0 {
+	if o := must("/v1/x", "body"); o.HasKey || o.Ack != machine.ReplicatedUnlessSilent || o.Wait != DefaultWait {
 		t.Errorf("%+v", o)
 	}
 	if o := must("/v1/x?ack=replicated", ""); o.Ack != machine.Replicated || o.Wait != DefaultWait {
@@ -458,7 +458,7 @@ func FuzzWriteOptions(f *testing.F) {
 			}
 			return
 		}
-		if !o.HasKey || o.Wait < 0 || o.Wait > MaxWait || (o.Ack != machine.Committed && o.Ack != machine.Replicated) {
+		if !o.HasKey || o.Wait < 0 || o.Wait > MaxWait || o.Ack < machine.Committed || o.Ack > machine.ReplicatedUnlessSilent {
 			t.Fatalf("%q %q: %+v", query, key, o)
 		}
 	})

@@ -37,7 +37,7 @@ func (d door) send(path string, rows []object) error {
 			Summary map[string]int
 			Rows    []struct{ Status, Code string }
 		}
-		if err := d.ask(path, object{"rows": part}, &out); err != nil {
+		if err := d.ask(path+"?ack=committed", object{"rows": part}, &out); err != nil {
 			return err
 		}
 		for _, r := range out.Rows {

@@ -16,7 +16,7 @@ func (t *Target) writeSwabs(op *drive.Op) {
 	c.Pass, c.Key = t.devicePass(op.Device), t.appendKey(c.Key[:0], op)
 	t.scratch = population.AppendTube(t.scratch[:0], op.Samples[0].Tube)
 	c.Key = inShardOf(t.scratch, c.Key)
-	c.Path = append(c.Path, "/v1/registrations/batch?listed=true"...)
+	c.Path = append(c.Path, "/v1/registrations/batch?listed=true&ack=committed"...)
 	if len(booth.unconfirmed) > 0 {
 		c.Path = append(append(c.Path, "&confirm="...), booth.unconfirmed...)
 	}

@@ -157,6 +157,7 @@ func Open(cfg Config) (*Target, error) {
 	if cfg.Hasher == nil {
 		t.cfg.Format = NDJSON
 	}
+	t.suffix = "?ack=committed"
 	if cfg.Ack == "replicated" {
 		wait := cfg.Wait
 		if wait == 0 {

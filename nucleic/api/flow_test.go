@@ -449,7 +449,10 @@ func TestAReceiptNeverSaysMoreThanWasReached(t *testing.T) {
 		if a.str("receipt", "level") != "replicated" {
 			t.Fatalf("%s", a.body)
 		}
-		a = d.ok("POST", "/v1/results", result("TUBE2"))
+		if a = d.ok("POST", "/v1/results", result("TUBE3")); a.str("receipt", "level") != "replicated" {
+			t.Fatalf("a write without ack did not wait: %s", a.body)
+		}
+		a = d.ok("POST", "/v1/results?ack=committed", result("TUBE2"))
 		if a.str("receipt", "level") != "committed" {
 			t.Fatalf("more than was asked for: %s", a.body)
 		}

@@ -34,7 +34,7 @@ type receiptsAPI struct {
 // confirming lets a write ask for earlier receipts. The write never waits for them.
 func (a receiptsAPI) confirming(write web.HandlerFunc) web.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) error {
-		if r.URL.RawQuery == "" {
+		if !strings.Contains(r.URL.RawQuery, "confirm=") {
 			return write(w, r)
 		}
 		if list := r.URL.Query().Get("confirm"); list != "" {

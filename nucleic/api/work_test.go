@@ -205,8 +205,8 @@ func TestAllocationsOfATest(t *testing.T) {
 		tests              int
 		most, mostNoInline float64
 	}{
-		{"a single test", "/v1/registrations", web.JSON, 1, 32, 37},
-		{"a booth's tube", "/v1/registrations/batch?listed=true&confirm=unicom/nucleic/0/1f:3", web.JSON, 10, 15, 18},
+		{"a single test", "/v1/registrations?ack=committed", web.JSON, 1, 32, 37},
+		{"a booth's tube", "/v1/registrations/batch?listed=true&ack=committed&confirm=unicom/nucleic/0/1f:3", web.JSON, 10, 15, 18},
 		{"a machine's batch", "/v1/registrations/batch", web.Facts, 50, 5, 8},
 	} {
 		d := newDoor(t, 1)

@@ -35,7 +35,7 @@ func upload[T any](ctx context.Context, c *Client, subsystem, path string, rows 
 		for i := first; i < min(first+batchRows, len(rows)); i++ {
 			b.rows, b.places = append(b.rows, rows[i]), append(b.places, i)
 		}
-		if err := b.send(ctx, c, ""); err != nil {
+		if err := b.send(ctx, c, "?ack=committed"); err != nil {
 			return nil, err
 		}
 		u.batches = append(u.batches, b)

@@ -467,7 +467,7 @@ func TestReplicatedIsSaidOnlyWhenReached(t *testing.T) {
 	if r.body.Receipt.Level != "replicated" {
 		t.Fatalf("%d: %s", r.status, r.raw)
 	}
-	if r = h.post("/v1/doses", "", doseJSON(somebody(1), 3, "2022-01-07")); r.body.Receipt.Level != "committed" {
+	if r = h.post("/v1/doses?ack=committed", "", doseJSON(somebody(1), 3, "2022-01-07")); r.body.Receipt.Level != "committed" {
 		t.Fatalf("%d: %s", r.status, r.raw)
 	}
 }

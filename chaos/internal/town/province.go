@@ -161,6 +161,8 @@ func (p *province) write(ctx context.Context, by access.Caller, r client.Request
 	r.Key = client.NewKey()
 	if level == replicated {
 		r.Path += "?ack=replicated&wait=5s"
+	} else {
+		r.Path += "?ack=committed"
 	}
 	for {
 		res, err := p.call(ctx, by, r, nil)

@@ -52,8 +52,9 @@ components:
       in: query
       description: >-
         The durability to wait for. `committed`: a majority of this carrier's replicas have stored the write.
-        `replicated`: the other carrier has committed it too. The receipt reports the level reached.
-      schema: {type: string, enum: [committed, replicated], default: committed}
+        `replicated`: the other carrier has committed it too. Without `ack`, a write waits for `replicated`
+        unless the other carrier is silent. The receipt reports the level reached.
+      schema: {type: string, enum: [committed, replicated]}
     Wait:
       name: wait
       in: query

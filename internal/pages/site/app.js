@@ -65,7 +65,7 @@ function show() {
   const p = current(), form = !p || adding;
   $("ask").hidden = !form;
   $("back").hidden = !p;
-  $("slipline").hidden = !signIn.enforced() && !$("slip").value;
+  $("slipline").hidden = (!signIn.enforced() || passClaims().persons.includes("*")) && !$("slip").value;
   $("provider").hidden = !signIn.access.provider;
   $("fault").textContent = faultText(form ? undefined : p);
   const shown = !form && p.last ? p : undefined;

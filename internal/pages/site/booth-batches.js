@@ -119,7 +119,7 @@ async function sendBatch(rows) {
   if (!isRepeat) await queue.save(formBatch(rows)); // from now on a carrier may have them, whatever becomes of this page
   // Several tubes get a receipt from each shard, and a row cannot tell which is its own.
   const awaitsReplication = state === "safe" || rows.some((e) => e.body.tube !== body.tube);
-  const query = awaitsReplication ? ["listed=true", AWAIT_REPLICATED] : ["listed=true"];
+  const query = ["listed=true", awaitsReplication ? AWAIT_REPLICATED : COMMITTED];
   try {
     const options = { subsystem: "nucleic", body: { rows: rows.map((e) => e.body) }, key: rows[0].batch, limit: 8000 };
     const response = await receipts.askWith("/v1/registrations/batch", query, options), answer = await response.json();

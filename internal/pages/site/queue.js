@@ -2,7 +2,7 @@
 // own, until both carriers have it: sending one again changes nothing.
 "use strict";
 
-const AWAIT_REPLICATED = "ack=replicated&wait=2s";
+const AWAIT_REPLICATED = "ack=replicated&wait=2s", COMMITTED = "ack=committed";
 const SHARED_PATHS = ["/v1/registrations", "/v1/doses"], SHARE_RETRY = 30000;
 
 // An entry: {id, due, subsystem, path, body, tube, state, tried, mayBeHeld, meant, after, key, carrier, origin, code, text, proposal, details, note}.
@@ -156,9 +156,9 @@ const queue = {
       await queue.write((entries) => entries.put(entry));
     }
     const options = { subsystem: entry.subsystem, body: entry.body, key: entry.key || entry.id, limit: 8000 };
-    const again = entry.state === "safe" ? "?" + AWAIT_REPLICATED : "", confirms = entry.path === "/v1/registrations" && !again;
+    const again = entry.state === "safe", ack = again ? AWAIT_REPLICATED : COMMITTED, confirms = entry.path === "/v1/registrations" && !again;
     try {
-      const response = await (confirms ? receipts.askWith(entry.path, [], options) : askPaced(entry.path + again, options)).catch(asKept);
+      const response = await (confirms ? receipts.askWith(entry.path, [ack], options) : askPaced(entry.path + "?" + ack, options)).catch(asKept);
       const answer = await response.json();
       if (entry.state === "refused") return; // by an approver, while this was on its way
       if (answer.rows.length) Object.assign(entry, remarkOf(answer.rows[0]));

@@ -46,11 +46,12 @@ const session = {
   },
 
   // fromProvider turns the pass that the provider or a real-name service led to into sessions, and returns what open returns for each.
+  // A pass for "*" stays an account.
   async fromProvider() {
     const account = signIn.account(), claims = passClaims();
     const { owner, ended } = session.read(), hasOtherOwner = owner && !ended && !claims.persons.includes(owner);
     const linked = signIn.link.has("pass") && !new URLSearchParams(location.search).has("person") && !hasOtherOwner;
-    if (!account || claims.grant || !(linked || store.get("atProvider"))) return [];
+    if (!account || claims.grant || claims.persons.includes("*") || !(linked || store.get("atProvider"))) return [];
     const opened = [];
     for (const person of claims.persons) opened.push(await session.open({ person }, account.pass));
     store.set("atProvider", null);

@@ -23,7 +23,7 @@ async function shareRows(path, rows, answer, options, unshared = []) {
   answer.missingElsewhere = held;
   if (!carrier || !copied.length) return answer;
   const request = Object.assign({}, options, { carrier, body: { rows: copied.map((i) => rows[i]) }, key: newKey(), limit: 8000, within: 8000 });
-  const second = await ask(path, request).then((r) => r.json()).catch(() => null);
+  const second = await ask(path + (path.includes("?") ? "&" : "?") + "ack=committed", request).then((r) => r.json()).catch(() => null);
   if (!second || carrierOf(second) !== carrier) return answer;
   const refused = second.rows.filter((r) => r.status === "rejected" || r.status === "conflict").map((r) => copied[r.row]);
   answer.missingElsewhere = held.filter((i) => !copied.includes(i) || refused.includes(i));

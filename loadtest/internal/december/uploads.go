@@ -36,7 +36,7 @@ func (c *City) bounds(part int) (first, end int) {
 // write is call for a request whose rows must not be rejected.
 func (c caller) write(ctx context.Context, path string, body any) (*client.Response, error) {
 	var receipt client.Receipt
-	res, err := c.call(ctx, path, body, &receipt)
+	res, err := c.call(ctx, path+"?ack=committed", body, &receipt)
 	for _, row := range receipt.Rows {
 		if row.Status == "rejected" {
 			return nil, fmt.Errorf("%s: row %d was rejected: %s: %s", path, row.Row, row.Code, row.Message)

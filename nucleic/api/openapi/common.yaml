@@ -11,7 +11,8 @@ info:
     for each request, because time-ordered keys are the cheapest to store. After `unknown_outcome` or a lost
     response, retry the same request with the same key.
 
-    With `ack=replicated`, the server waits up to `wait` for the other carrier to store the write.
+    A write waits up to `wait` for the other carrier to store it, unless that carrier is silent.
+    With `ack=replicated` it waits even then, and with `ack=committed` never.
     The receipt reports the level reached.
 
     **Errors** have a stable `code`, a plain `message` and a `fix`.
@@ -48,7 +49,7 @@ components:
       in: header
       description: "1 to 128 visible ASCII characters, unique for each request."
       schema: {type: string, minLength: 1, maxLength: 128}
-    Ack: {name: ack, in: query, schema: {type: string, enum: [committed, replicated], default: committed}}
+    Ack: {name: ack, in: query, schema: {type: string, enum: [committed, replicated]}}
     Wait:
       name: wait
       in: query

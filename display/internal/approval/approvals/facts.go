@@ -184,7 +184,7 @@ func (s *Service) replay(ctx context.Context, o web.Options, p *proposal) result
 	res.receipts = nil
 	for _, r := range p.answer.Receipts {
 		receipt := machine.Receipt{Origin: r.Origin, First: r.First, Last: r.Last, Level: machine.Committed, Replayed: true}
-		if o.Ack == machine.Replicated {
+		if o.Ack >= machine.Replicated {
 			receipt = s.cfg.Remote.Share(ctx, o, receipt)
 		}
 		res.receipts = append(res.receipts, receipt)

@@ -90,7 +90,10 @@ func (h *Handler) addResidents(w http.ResponseWriter, r *http.Request) error {
 	batch.audit("")
 	batch.warnOfStaying(sent.Outcomes)
 	if len(receipts) == 0 && slices.ContainsFunc(batch.rows, office.Row.IsHeld) {
-		receipts = []machine.Receipt{{Level: req.Options.Ack}} // nothing was stored, so the sender has nothing to wait for
+		receipts = []machine.Receipt{{Level: machine.Committed}}
+		if req.Options.Ack == machine.Replicated { // nothing was stored, so the sender has nothing to wait for
+			receipts[0].Level = machine.Replicated
+		}
 	}
 	return web.WriteRows(w, receipts, sent.Outcomes, h.Explain)
 }

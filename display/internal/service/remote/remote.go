@@ -34,19 +34,20 @@ type Carrier struct {
 }
 
 // Share waits until the other carrier has a receipt's facts, and returns the receipt with the level that
-// was reached. If the request asked for replication, it waits up to o.Wait. Otherwise it waits up to
+// was reached. It waits as the request asks. If that asks for no replication, it waits up to
 // shareWait, and not at all during a partition.
 func (c *Carrier) Share(ctx context.Context, o web.Options, r machine.Receipt) machine.Receipt {
-	wait := shareWait
-	if o.Ack == machine.Replicated {
-		wait = o.Wait
-	} else if !c.Linked() {
+	if o.Ack != machine.Replicated && !c.Linked() {
 		return r
+	}
+	want, wait := machine.Replicated, shareWait
+	if o.Ack >= machine.Replicated {
+		want, wait = o.Ack, o.Wait
 	}
 	o.Rest()
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
-	r.Level = c.Proposer.Await(ctx, r, machine.Replicated)
+	r.Level = c.Proposer.Await(ctx, r, want)
 	return r
 }
 
@@ -88,7 +89,7 @@ func (c *Carrier) ConfirmAgain(ctx context.Context, o web.Options) machine.Recei
 	shard := fact.Origin{Carrier: "any", Subsystem: "display", Shard: rules.ListShard}
 	r := c.Confirm(ctx, o, machine.Receipt{Origin: shard.String(), Level: machine.Committed, Replayed: true})
 	r.Origin = ""
-	if o.Ack != machine.Replicated {
+	if o.Ack < machine.Replicated {
 		r.Level = machine.Committed
 	}
 	return r
