@@ -207,7 +207,7 @@ ci: ## all that CI runs; STAGES='unit race' runs only those
 	@RACE='$(RACE_CI)' .ci/stages $(STAGES)
 
 # Every suite that CI omits or shortens. TestEveryTestHasATarget fails if a test is in none.
-RELEASE_SUITES ?= upgrade compare-requests compare-data moves readers exchange years places system-demo system-bookings restore-erased \
+RELEASE_SUITES ?= upgrade compare-requests compare-data moves readers exchange years places carrier-kills system-bookings restore-erased \
         alert-drills model model-years model-faults sim-ci sim sim-bookings race fuzz drills tour-faults rehearsal libraries try-arm64 package six-hosts two-clouds guest upgrade-hosts
 .PHONY: release-check
 release-check: ## as root: every suite that CI omits, with one table of results; run it again to resume
@@ -331,7 +331,7 @@ compare-data: build ## data that BASE stored opens in this build, and gives the 
 
 # One rule runs the system tests and benchmarks that have a target of their own.
 # SYSTEM_ARGS are a target's arguments of `go test`, and SYSTEM_ENV is its environment.
-SYSTEM_TARGETS := alert-drills screenshots years upgrade readers six-hosts two-clouds moves system-demo system-bookings exchange places restore-erased \
+SYSTEM_TARGETS := alert-drills screenshots years upgrade readers six-hosts two-clouds moves carrier-kills system-bookings exchange places restore-erased \
         tour-faults bench-travel bench-exchange bench-pages bench-webhook bench-years bench-scale
 .PHONY: $(SYSTEM_TARGETS)
 $(SYSTEM_TARGETS):
@@ -368,8 +368,9 @@ two-clouds: SYSTEM_ENV = QIANMA_CLOUDS=1
 moves: build ## from three hosts to six and back under load, with a kill at each move of a shard
 moves: SYSTEM_ARGS = -run '^TestMoves'
 
-system-demo: build ## the links and stories of a demo that only observes access
-system-demo: SYSTEM_ARGS = -run '^TestDemoThatObserves$$'
+carrier-kills: build ## KILLS (20) kills of a carrier under plain HTTP senders: no acknowledged positive passes at the other
+carrier-kills: export QIANMA_KILLS = $(or $(KILLS),20)
+carrier-kills: SYSTEM_ARGS = -run '^TestAcknowledgedPositivesSurviveTheirCarrier$$'
 
 system-bookings: build ## bookings on a province, until they have left every file, and after a restore
 system-bookings: SYSTEM_ARGS = -run '^TestAppointments$$'

@@ -252,8 +252,8 @@ func (c *Suite) province(ctx context.Context, k *kong.Context, links string, fir
 		return c.Data, func() {}, nil
 	}
 	flags := []string{"--links", links}
-	if first.Town != nil {
-		flags = append(flags, "--access", "enforce")
+	if first.Town == nil && links != "namespaces" {
+		flags = append(flags, "--access", "observe")
 	}
 	if first.Traffic.Visits > 0 {
 		flags = append(flags, "--with", catalog.Places)

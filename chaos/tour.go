@@ -97,7 +97,7 @@ func (c *Tour) play(ctx context.Context, n *narrator, stderr io.Writer) (*tour.R
 	}
 	shards := catalog.Of(catalog.Nucleic).DeployedShards
 	n.say(fmt.Sprintf("Starting two carriers, with access control, TLS and %d shards.", shards))
-	data, down, err := startProvince(ctx, stderr, "--access", "enforce", "--shards", fmt.Sprintf("%s=%d", catalog.Nucleic, shards))
+	data, down, err := startProvince(ctx, stderr, "--shards", fmt.Sprintf("%s=%d", catalog.Nucleic, shards))
 	if err != nil {
 		return nil, err
 	}

@@ -72,5 +72,5 @@
 //   - Under `enforce`, a plain GET without a token from another machine is redirected to HTTPS. Other plain
 //     requests get `plain_http`. `/livez` and `/readyz` are always served.
 //   - `qianma apply` refuses a `secrets/https.key` that does not belong to `secrets/https.pem`.
-//   - `qianma up` warns if other machines can reach a province that only observes access.
+//   - Only `qianma up --access observe` starts a province that observes, and only on loopback.
 package access

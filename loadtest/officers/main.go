@@ -81,7 +81,7 @@ func run(o *options) (held bool, err error) {
 		b.down()
 		os.Exit(130)
 	}()
-	if _, err := b.command("up", "--detach"); err != nil {
+	if _, err := b.command("up", "--detach", "--access", "observe"); err != nil {
 		return false, err
 	}
 	if err := b.find(); err != nil {

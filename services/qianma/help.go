@@ -32,7 +32,7 @@ var groups = []kong.Group{
 
 // examples are the arguments that the help of everyday commands shows.
 var examples = map[string][]string{
-	"up":                   {"-d", "--access enforce --data /tmp/trial"},
+	"up":                   {"-d", "--with places --data /tmp/trial"},
 	"status":               {"--watch", "--detail", "--check -o json"},
 	"alerts":               {"-o json"},
 	"logs":                 {"--level warn --since 10m", "--subsystem nucleic --grep leader", "unicom-display-1 -f"},

@@ -203,9 +203,9 @@ func TestPlanAsksTheHosts(t *testing.T) {
 	c.apply()
 	c.plan(0, "as in the file")
 
-	c.add("access: observe")
+	c.add("grants: one-operator")
 	c.apply("--folders")
-	c.plan(3, `access changes from "enforce" to "observe"`, "u1: restarts unicom-nucleic-1")
+	c.plan(3, `grants changes from "two-operators" to "one-operator"`, "u1: restarts unicom-nucleic-1")
 	if out, code := c.qianma("apply", c.file, "--unattended"); code != 1 || !strings.Contains(out, "nothing was delivered") {
 		t.Errorf("the timer met another setting: exit code %d\n%s", code, out)
 	}

@@ -119,7 +119,7 @@ func TestAlerts(t *testing.T) {
 	if os.Getenv("QIANMA_ALERTS") == "" {
 		t.Skip("it takes minutes: make alert-drills")
 	}
-	w := start(t)
+	w := startObserving(t)
 	dir := w.day(300, 1)
 	for _, kind := range dayFiles {
 		w.must("upload", kind, filepath.Join(dir, kind+".csv"))

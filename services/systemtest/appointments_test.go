@@ -60,7 +60,7 @@ const firstToBook = "11010519491231002X"
 // -short the bookings then leave every file, with no policy, and a restored province sells no seat again.
 func TestAppointments(t *testing.T) {
 	t.Parallel()
-	w := start(t, "--access", "enforce", "--shards", "nucleic=2")
+	w := start(t, "--shards", "nucleic=2")
 	slot := w.booksFirst()
 	w.says("0.0", "site", "list", "--open", "--near", "26.571,106.72", "--datum", "gcj02")
 	m := newTable(t, w)

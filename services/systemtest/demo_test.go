@@ -77,14 +77,14 @@ func (l demoLinks) showColours(t testing.TB) {
 	}
 }
 
-// TestDemo runs the demo where access is enforced.
+// TestDemo runs the demo.
 //
 // Goal: its links work, and a second run doubles nothing. Method: the codes are asked for with
 // the links' passes; all links are opened in one browser; the demo is made to forget what it
 // has sent, as after an interruption, and the facts are counted.
 func TestDemo(t *testing.T) {
 	w := newWorld(t)
-	links := w.demo("--access", "enforce")
+	links := w.demo()
 	links.showColours(t)
 	// Bookings are confirmed, and voted on, a moment after the demo has made them.
 	(&epidemic{t: t, forgets: &world{t: t, data: w.data, enforced: true}}).await("", 1, -1)
@@ -107,9 +107,6 @@ func TestDemo(t *testing.T) {
 	links.showColours(t)
 	if again := w.equal(); again != facts+1 {
 		t.Errorf("%d facts after one run, %d after two; only a slip is new", facts, again)
-	}
-	if _, err := w.try("demo", "--access", "observe"); err == nil || !strings.Contains(err.Error(), "runs with --access enforce") {
-		t.Errorf("another mode for a demo that runs: %v", err)
 	}
 	t.Run("pages", func(t *testing.T) {
 		b := browse(t)
@@ -137,28 +134,6 @@ func TestDemo(t *testing.T) {
 	})
 	t.Run("round", func(t *testing.T) { browse(t).roundOfTheDemo(&world{t: t, data: w.data, enforced: true}, links) }) // it leaves the clocks ahead
 	t.Run("freed", func(t *testing.T) { browse(t).contactIsFreed(&world{t: t, data: w.data, enforced: true}, links) })
-}
-
-// Goal: in the default mode too, the links sign in, and the first story can be finished.
-func TestDemoThatObserves(t *testing.T) {
-	if testing.Short() {
-		t.Skip("make system-demo runs it")
-	}
-	w := newWorld(t)
-	links := w.demo()
-	t.Run("pages", func(t *testing.T) {
-		b := browse(t)
-		b.frontPage(w, links)
-		const atWork = `$("setup").hidden && $("where").textContent.includes("demo-")`
-		for title, signedIn := range map[string]string{
-			"office": atWork, "approver": atWork, "colleague": atWork, "operator": atWork,
-			"booth": `$("siteline").hidden`, "lab": `$("place").hidden`, "upload": `passClaims().unit`,
-		} {
-			b.open(links[title].url)
-			b.holds(title+" asks for no division, site or lab", signedIn)
-		}
-	})
-	t.Run("booking", func(t *testing.T) { browse(t).bookAndBeSwabbed(links) })
 }
 
 // openDemo opens each link, and presses no more than the button of a form that the pass has

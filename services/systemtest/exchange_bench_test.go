@@ -23,8 +23,8 @@ func BenchmarkTravelDay(b *testing.B) {
 	const swabs = 5
 	people := *exchangeArrivals
 	// Access is observed: one officer's pass could name only 600 people a minute.
-	from := &peerWorld{world: start(b, "--name", "tianjin", "--division", "120000"), division: "120000"}
-	to := &peerWorld{world: start(b, "--name", "guizhou", "--division", "520000"), division: "520000"}
+	from := &peerWorld{world: startObserving(b, "--name", "tianjin", "--division", "120000"), division: "120000"}
+	to := &peerWorld{world: startObserving(b, "--name", "guizhou", "--division", "520000"), division: "520000"}
 	for _, w := range []*peerWorld{from, to} {
 		w.must("exchange", "card", "--name", "省", "--telephone", "12345", "--out", w.data+".card")
 	}

@@ -199,7 +199,7 @@ func TestExchangeIsBackedUp(t *testing.T) {
 	o.world = newWorld(t)
 	o.enforced = true
 	o.must(restore...)
-	o.must("up", "--detach", "--access", "enforce", "--division", o.division, "--wait", patience.String())
+	o.must("up", "--detach", "--division", o.division, "--wait", patience.String())
 	o.must(restore...)
 	o.shows(came, "red confirmed")
 	o.mentions(o.exports(), q.Handle, outsiderDocument(1).Number)

@@ -26,7 +26,7 @@ type peerWorld struct {
 }
 
 func startPeer(t testing.TB, name, division string, args ...string) *peerWorld {
-	w := &peerWorld{start(t, append(args, "--access", "enforce", "--name", name, "--division", division)...), division, filepath.Join(t.TempDir(), "second", "pass")}
+	w := &peerWorld{start(t, append(args, "--name", name, "--division", division)...), division, filepath.Join(t.TempDir(), "second", "pass")}
 	w.must("access", "enrol", regexp.MustCompile(`code +(\S+)`).FindStringSubmatch(w.must("access", "grant", "second", "--role", "operator"))[1], "--out", filepath.Dir(w.second))
 	return w
 }

@@ -70,7 +70,7 @@ func tubeOf(day, n int) string { return fmt.Sprintf("Y%04d-%06d", day+1000, n) }
 var twoPeople = []string{"--operator", "op-1", "--approver", "op-2", "--source", "520000"}
 
 func newEpidemic(t testing.TB, people, first, erasedOn int) *epidemic {
-	e := &epidemic{t: t, forgets: start(t), keeps: start(t), people: people, began: time.Now(), first: first, erasedOn: erasedOn, colours: map[string]bool{}, looked: map[int]int{}}
+	e := &epidemic{t: t, forgets: startObserving(t), keeps: startObserving(t), people: people, began: time.Now(), first: first, erasedOn: erasedOn, colours: map[string]bool{}, looked: map[int]int{}}
 	e.both(func(w *world) {
 		var receipt any
 		for _, d := range []document{preservedOne, erasedOne} {
@@ -374,7 +374,7 @@ func (e *epidemic) recover() (restore, refill time.Duration) {
 	w := newWorld(e.t)
 	args := []string{"restore", e.forgets.backups(), "--key", filepath.Join(e.forgets.data, "ca", "backup.key"), "--wait", patience.String()}
 	w.must(args...)
-	w.must("up", "--detach", "--wait", patience.String())
+	w.up()
 	e.setDay(w)
 	began := time.Now()
 	w.must(args...)

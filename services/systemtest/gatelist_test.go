@@ -34,7 +34,7 @@ func missedBy(t *testing.T, list []byte, numbers ...string) string {
 func TestAGateWithoutANetworkKnowsWhomToAsk(t *testing.T) {
 	t.Parallel()
 	b := browse(t)
-	w := start(t, "--carrier", "unicom", "--access", "enforce")
+	w := start(t, "--carrier", "unicom")
 	const listed = "11010519491231002X"
 	door, accepted := "unicom-display-1", map[string]any{}
 	doc := map[string]string{"kind": "resident", "number": listed}

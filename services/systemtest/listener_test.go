@@ -113,7 +113,7 @@ func (h *hospital) killBeforeAnswer(b *background, port string) (front string) {
 // TestLabSystems has the programs of two labs send to one province.
 func TestLabSystems(t *testing.T) {
 	t.Parallel()
-	w := start(t, "--access", "enforce", "--shards", "nucleic=4")
+	w := start(t, "--shards", "nucleic=4")
 	w.run("guides", guidesWork)
 	w.run("listener", labSendsHL7)
 	w.run("any-language", exampleUploads)

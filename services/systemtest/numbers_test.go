@@ -124,7 +124,7 @@ func drawPatients(rng *rand.Rand, seed int) (patients []*patient) {
 
 func TestTwoHospitals(t *testing.T) {
 	t.Parallel()
-	w := start(t, "--access", "enforce", "--links", "proxied")
+	w := start(t, "--links", "proxied")
 	first, second := newNumberer(w, "520103"), newNumberer(w, "520113")
 	w.run("own-results", func(t *testing.T, w *world) { overlappingFiles(t, []*numberer{first.in(w), second.in(w)}) })
 	w.run("lab-alone", func(t *testing.T, w *world) { labWithoutSite(t, first.in(w), second.in(w)) })

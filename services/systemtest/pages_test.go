@@ -31,7 +31,9 @@ import (
 func TestPages(t *testing.T) {
 	t.Parallel()
 	needChromium(t)
-	w := start(t, "--access", "enforce")
+	w := newWorld(t)
+	w.enforced = true
+	printed := w.up()
 	dir := w.day(200, 5)
 	for _, kind := range []string{"registrations", "results"} {
 		w.must("upload", kind, dir+"/"+kind+".csv", "--carrier", "unicom")
@@ -43,6 +45,7 @@ func TestPages(t *testing.T) {
 	}{
 		{"phone", (*browser).phone},
 		{"family", (*browser).family},
+		{"links", func(b *browser, w *world) { b.followPrintedLinks(w, printed) }},
 		{"plain", (*browser).plain},
 		{"gate", (*browser).gate},
 		{"saved-codes", (*browser).savedCodes},
@@ -84,11 +87,11 @@ type usualPass string
 var usualRoles = map[string]string{
 	"registrations": "booth", "tubes": "booth", "boxes": "booth", "doses": "booth", "corrections": "booth", "worklists": "booth", "receptions": "lab", "results": "lab",
 	"approvals": "approver", "declarations": "citizen", "rule-sets": "operator", "access": "operator", "status": "sre", "marks": "sre", "mishaps": "sre", "audit": "auditor",
-	"sessions": "realname",
+	"sessions": "realname", "metrics": "sre",
 }
 
 func (data usualPass) RoundTrip(r *http.Request) (*http.Response, error) {
-	route, _, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/v1/"), "/")
+	route, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(r.URL.Path, "/"), "v1/"), "/")
 	pass, err := os.ReadFile(filepath.Join(string(data), "secrets", "passes", cmp.Or(usualRoles[route], "officer")+".pass"))
 	if err != nil {
 		return nil, err

@@ -18,7 +18,7 @@ var slow4G = network.Conditions{Latency: 150, DownloadThroughput: 1.6e6 / 8, Upl
 // BenchmarkPhoneOnSlow4G opens the phone's page for somebody whose document is kept on
 // the phone: "first" has no file of the page, "again" has them all.
 func BenchmarkPhoneOnSlow4G(b *testing.B) {
-	tab, w := browse(b), start(b, "--access", "enforce")
+	tab, w := browse(b), start(b)
 	dir := w.day(20, 5)
 	w.must("upload", "registrations", dir+"/registrations.csv", "--carrier", "unicom")
 	door := w.url("unicom-display-1")

@@ -19,11 +19,11 @@ func TestPlacesFromGainToRestore(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it starts a province three times: make places")
 	}
-	w, d, now := start(t), newResident(), time.Now().UTC().Add(8*time.Hour)
+	w, d, now := startObserving(t), newResident(), time.Now().UTC().Add(8*time.Hour)
 	stays := []string{"upload", "stays", w.tempFile("stays.csv", "身份证号,城市,日期\n"+d.number+",成都,"+now.Format(time.DateOnly)+"\n"), "--source", "hill-mobile"}
 	w.refuses("does not run places", stays...)
 	w.must("down", "--wait", patience.String())
-	w.must("up", "-d", "--with", "places", "--wait", patience.String())
+	w.up("--with", "places")
 	w.must(stays...)
 	w.must("upload", "venues", w.tempFile("venues.csv", "场所代码,场所名称,场所类型,区县\nA1,小店,超市,云岩区\n"), "--until", now.AddDate(0, 2, 0).Format(time.DateOnly))
 	w.says("hill-mobile", "trips", "sources")
@@ -46,7 +46,7 @@ func TestPlacesFromGainToRestore(t *testing.T) {
 	other := newWorld(t)
 	restore := []string{"restore", w.backups(), "--key", filepath.Join(w.data, "ca", "backup.key")}
 	other.must(restore...)
-	other.must("up", "-d", "--wait", patience.String())
+	other.up()
 	other.must(restore...)
 	other.saysSoon("小店", "venue", "list")
 	if out := other.must("trips", "sources"); strings.Contains(out, "hill-mobile") {

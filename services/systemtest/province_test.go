@@ -55,9 +55,26 @@ type world struct {
 func start(t testing.TB, args ...string) *world {
 	t.Helper()
 	w := newWorld(t)
-	w.enforced = slices.Contains(args, "enforce")
-	w.must(append([]string{"up", "--detach", "--wait", patience.String()}, args...)...)
+	w.enforced = true
+	w.up(args...)
 	return w
+}
+
+// startObserving is start for a test that sends no access tokens.
+func startObserving(t testing.TB, args ...string) *world {
+	t.Helper()
+	w := newWorld(t)
+	w.up(args...)
+	return w
+}
+
+// up starts the province, which enforces access only if the test sends access tokens.
+func (w *world) up(args ...string) (printed string) {
+	w.t.Helper()
+	if !w.enforced {
+		args = append(slices.Clip(args), "--access", "observe")
+	}
+	return w.must(append([]string{"up", "--detach", "--wait", patience.String()}, args...)...)
 }
 
 // newWorld is a place for a province that is taken down with the test.

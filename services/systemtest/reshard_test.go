@@ -19,7 +19,7 @@ import (
 // compacted their chains. It restores twice, as for a short interruption.
 func TestRestoreIntoOtherShards(t *testing.T) {
 	t.Parallel()
-	old := start(t, "--shards", "nucleic=3")
+	old := startObserving(t, "--shards", "nucleic=3")
 	h := writeHistory(old)
 	old.equal()
 	old.must("backup", h.backups)
@@ -36,7 +36,7 @@ func TestRestoreIntoOtherShards(t *testing.T) {
 	w := newWorld(t)
 	w.says("--shards nucleic=2 --shards vaccine=2", "restore", h.backups, "--backup", first, "--key", h.key, "--shards", "2")
 	w.isRefused("being restored into 2 shards", "up", "--detach", "--shards", "nucleic=3")
-	w.must("up", "--detach", "--wait", patience.String())
+	w.up()
 	if colour := w.colourOf("unicom", residentOf(0)); strings.HasPrefix(colour, "green") {
 		t.Errorf("before the facts are there, the code is %s", colour)
 	}

@@ -15,7 +15,7 @@ func TestARestoreBringsNoErasedPersonBack(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts two provinces: make restore-erased")
 	}
-	w, backups := start(t, "--access", "enforce", "--shards", "nucleic=2"), t.TempDir()
+	w, backups := start(t, "--shards", "nucleic=2"), t.TempDir()
 	day := w.day(60, 1)
 	for _, kind := range []string{"registrations", "results"} {
 		w.must("upload", kind, filepath.Join(day, kind+".csv"))

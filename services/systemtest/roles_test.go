@@ -37,7 +37,7 @@ type place struct{ division, unit, number, person string }
 // The requests are made from the contracts' schemas, and so is what each cell must answer.
 func TestEveryRoleMayWhatTheContractsSay(t *testing.T) {
 	t.Parallel()
-	w := start(t, "--access", "enforce", "--carrier", "unicom", "--with", "places")
+	w := start(t, "--carrier", "unicom", "--with", "places")
 	m := newTable(t, w)
 	cells := 0
 	for _, subsystem := range []string{"nucleic", "vaccine", "display", "middlestore", "places"} {

@@ -43,7 +43,7 @@ func newFarm(t testing.TB) *farm {
 
 // apply gives unicom so many hosts with nucleic and a display, of which three vote, and so many middle stores.
 func (f *farm) apply(shards string, hosts, stores int) string {
-	text := "province: guizhou\ndivision: \"520000\"\naccess: observe\nssh: me\nshards: " + shards + "\nhosts:\n"
+	text := "province: guizhou\ndivision: \"520000\"\nssh: me\nshards: " + shards + "\nhosts:\n"
 	host := func(carrier string, n int, more string) {
 		folder := fmt.Sprint(f.data, "-", n)
 		text += fmt.Sprintf("  h%02d: {carrier: %s, address: 127.47.%d.%d, folder: %s%s}\n", n, carrier, os.Getpid()%250, n+1, folder, more)

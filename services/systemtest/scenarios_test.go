@@ -15,9 +15,15 @@ import (
 
 // TestEndToEnd is the straight path through a new province.
 func TestEndToEnd(t *testing.T) {
-	w := start(t)
-	t.Run("what the pages tell a newcomer to type", func(t *testing.T) { examplesWork(t, &world{t: t, data: w.data}) })
-	t.Run("upload at one carrier, colour at the other", func(t *testing.T) { uploadHereColourThere(t, &world{t: t, data: w.data}) })
+	w := newWorld(t)
+	w.enforced = true
+	printed := w.up()
+	w.run("only the printed links sign in", func(t *testing.T, w *world) { onlyLinksSignIn(t, w, printed) })
+	w.run("what the pages tell a newcomer to type", examplesWork)
+	w.run("upload at one carrier, colour at the other", uploadHereColourThere)
+	w.must("down", "--wait", patience.String())
+	w.enforced = false // a restart with --access observe serves what sends no access tokens
+	w.up()
 	w.run("code servers follow positives", codeServersFollowPositives)
 	w.run("code servers outlive the displays", codeServersOutliveDisplays)
 }
@@ -27,7 +33,7 @@ func TestEndToEnd(t *testing.T) {
 // and each ends with the proof that all replicas hold the same facts.
 func TestProvince(t *testing.T) {
 	t.Parallel()
-	w := start(t)
+	w := startObserving(t)
 	for _, s := range []struct {
 		name string
 		run  func(*testing.T, *world)

@@ -29,7 +29,8 @@ func TestOwnServers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := country(t, root, "own", "access: observe\n", here.Replace(regexp.MustCompile("(?s)```yaml\n(.*?)```").FindStringSubmatch(string(page))[1]))
+	w := country(t, root, "own", here.Replace(regexp.MustCompile("(?s)```yaml\n(.*?)```").FindStringSubmatch(string(page))[1]))
+	w.enforced = true
 	w.says("NATS of unicom is not reached", "status")
 	if out, err := w.try("doctor"); err == nil || !strings.Contains(out+err.Error(), "etcd of mobile is not reached") {
 		t.Errorf("doctor: %v\n%s", err, out)
@@ -68,7 +69,7 @@ func TestOwnServers(t *testing.T) {
 		seed++
 		w.must("upload", "registrations", filepath.Join(w.day(20, seed), "registrations.csv"), "--carrier", "unicom")
 		w.equal()
-		res, err := client.Get(w.url("mobile-nucleic-1") + "/metrics")
+		res, err := w.client().Get(w.url("mobile-nucleic-1") + "/metrics")
 		if err != nil {
 			return false
 		}

@@ -77,7 +77,7 @@ func TestSingleTubes(t *testing.T) {
 	c := &collector{trace: id[:16]}
 	s := httptest.NewServer(c)
 	t.Cleanup(s.Close)
-	w := start(t, "--traces", s.URL, "--traces-ratio", "1")
+	w := startObserving(t, "--traces", s.URL, "--traces-ratio", "1")
 	w.run("a tube is one trace", c.tubeIsOneTrace)
 	w.run("an offline positive outlives an erasure", offlinePositiveOutlivesErasure)
 }

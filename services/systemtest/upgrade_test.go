@@ -55,7 +55,7 @@ func TestUpgradeFromRelease05WithTwelveShards(t *testing.T) {
 		f.arrive("this build, finished")
 	})
 	f.must("down", "--wait", patience.String())
-	f.must("up", "--detach", "--wait", patience.String())
+	f.up()
 	f.arrive("this build, started anew")
 	if shards, _ := filepath.Glob(filepath.Join(f.data, "unicom", "unicom-nucleic-1", "replica", "shard-*")); len(shards) != 12 {
 		t.Errorf("a replica of nucleic has %d shards after the upgrade", len(shards))
@@ -67,7 +67,7 @@ func TestUpgradeFromRelease05WithTwelveShards(t *testing.T) {
 	restored := &fleet{world: newWorld(t), people: backedUp}
 	restore := []string{"restore", f.backups(), "--key", filepath.Join(f.data, "ca", "backup.key"), "--wait", patience.String()}
 	restored.must(restore...) // the secrets
-	restored.must("up", "--detach", "--wait", patience.String())
+	restored.up()
 	restored.must(restore...) // the facts
 	restored.arrive("the restore")
 	restored.equal()
@@ -107,7 +107,7 @@ func upgradeFrom(t *testing.T, r release) {
 	})
 	// A supervisor of this build finds everything that the older one kept, and adds code servers.
 	f.must("down", "--wait", patience.String())
-	f.must("up", "--with", "codeserver", "--detach", "--wait", patience.String())
+	f.up("--with", "codeserver")
 	f.arrive("this build, started anew")
 	for _, p := range f.people {
 		f.awaitColour("mobile-codeserver-1", p.person, p.colour)

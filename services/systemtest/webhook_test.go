@@ -83,7 +83,7 @@ func BenchmarkWebhook(b *testing.B) {
 	if err := cmp.Or(badPeople, badOutage); err != nil {
 		b.Fatal(err)
 	}
-	w := start(b, "--access", "enforce")
+	w := start(b)
 	gateway := w.connectGateway()
 	gateway.failing.Store(true)
 	gateway.uneven.Store(true)

@@ -22,7 +22,7 @@ import (
 // that count. Codes are asked for without a pause, and each is answered. The short
 // form goes past the end of the first certificates, two months at a time.
 func TestThreeYears(t *testing.T) {
-	w := start(t)
+	w := startObserving(t)
 	processes := w.processes()
 	began := time.Now()
 	first := w.day(20, 1)

@@ -76,7 +76,7 @@ func startProcesses(t *testing.T) *processes {
 	data := filepath.Join(t.TempDir(), "data")
 	qianma := commandOf(t, os.Getenv("QIANMA_BIN"), data)
 	t.Cleanup(func() { qianma("down") })
-	qianma("up", "--detach", "--access", "enforce", "--links", "proxied", "--division", history.Division)
+	qianma("up", "--detach", "--links", "proxied", "--division", history.Division)
 	return openProcesses(t, data)
 }
 

@@ -25,7 +25,7 @@ func CanHost(ctx context.Context, data string, t *topology.Topology) error {
 		return err
 	}
 	if control.Mode != "enforce" {
-		return errors.New("a town needs a province that enforces access; start one with qianma up --access enforce")
+		return errors.New("a town needs a province that enforces access; start one with qianma up")
 	}
 	var declared struct {
 		Outbreaks []struct{ Disease, Division, State string }

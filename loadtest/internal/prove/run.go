@@ -141,6 +141,9 @@ func (r *stepRun) withProvince(ctx context.Context, f func() error, flags ...any
 		}
 		_ = os.RemoveAll(r.data())
 	}()
+	if !slices.Contains(flags, any("--access")) { // the plain shape
+		flags = append(slices.Clip(flags), "--access", "observe")
+	}
 	// An interrupted `up` may leave a supervisor that `down` cannot find yet.
 	if _, err := r.command(context.WithoutCancel(ctx), append([]any{"up", "--detach", "--wait", readyMax}, flags...)...); err != nil {
 		return err

@@ -1,7 +1,6 @@
 package backup
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -115,7 +114,6 @@ type Restore struct {
 	Subsystem string        `help:"Restore this subsystem alone, such as nucleic." placeholder:"NAME"`
 	Carrier   string        `help:"Restore to this carrier, from which the other replicates; default: the first reachable carrier." placeholder:"NAME"`
 	Key       string        `help:"Key that opens backups; ca/backup.key of the data directory by default." placeholder:"FILE" type:"path"`
-	Access    string        `help:"Access mode of a new province, in place of the backup's. Backups of release 0.2 name none: enforce." enum:",observe,enforce" default:"" placeholder:"MODE"`
 	Shards    []string      `help:"Restore into another number of shards: N for nucleic and vaccine, or such as nucleic=12." placeholder:"[NAME=]N"`
 	Wait      time.Duration `help:"Longest wait for a group to lead, or for a process to receive more facts." default:"1m"`
 
@@ -144,7 +142,6 @@ func (c *Restore) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	b.Plan.Access = cmp.Or(c.Access, b.Plan.Access)
 	erasures, err := c.erasures(out, b)
 	if err != nil {
 		return err

@@ -33,8 +33,7 @@ type opened struct {
 	secrets map[string][]byte
 }
 
-// openBackup opens the named backup, or the newest if name is empty. A backup without settings is assumed to enforce
-// access, because the opposite mistake would admit everybody.
+// openBackup opens the named backup, or the newest if name is empty.
 func openBackup(f folder, name string, l province.Layout, keyFile string) (o *opened, err error) {
 	o = &opened{f: f}
 	if o.Backup, err = f.load(name); err != nil {
@@ -46,7 +45,7 @@ func openBackup(f folder, name string, l province.Layout, keyFile string) (o *op
 	if o.secrets, err = secretsOf(f, o.Backup, o.id); err != nil {
 		return nil, err
 	}
-	o.Plan = province.Plan{Name: o.Province, Access: string(access.Enforce)}
+	o.Plan = province.Plan{Name: o.Province}
 	if o.Settings.File != "" {
 		raw, err := f.decrypt(o.Settings.File, o.id)
 		if err != nil {
@@ -57,7 +56,7 @@ func openBackup(f folder, name string, l province.Layout, keyFile string) (o *op
 			return nil, problem.Wrap(err, problem.Malformed, "the backup's settings cannot be read", "use the backup before it")
 		}
 	}
-	o.Plan.Shards, o.Plan.Access = o.Backup.Shards, cmp.Or(o.Plan.Access, string(access.Observe))
+	o.Plan.Shards = o.Backup.Shards
 	return o, o.checkNames()
 }
 
@@ -190,7 +189,7 @@ func quote(s string) string {
 // upCommand returns the command that creates the province. The seed has the same settings, in case the user omits
 // flags.
 func (o *opened) upCommand(data string) string {
-	s := "qianma up -d --data " + quote(data) + " --name " + quote(o.Province) + " --access " + quote(o.Plan.Access)
+	s := "qianma up -d --data " + quote(data) + " --name " + quote(o.Province)
 	if o.Plan.Division != "" {
 		s += " --division " + quote(o.Plan.Division)
 	}
@@ -229,7 +228,6 @@ func (o *opened) differences(now province.Plan) (all []string) {
 	}
 	for _, s := range []struct{ name, backup, here string }{
 		{"name", o.Plan.Name, now.Name},
-		{"access", o.Plan.Access, cmp.Or(now.Access, string(access.Observe))},
 		{"grants", cmp.Or(o.Plan.Grants, access.OneOperator), cmp.Or(now.Grants, access.OneOperator)},
 		{"division", o.Plan.Division, now.Division},
 		{"names", strings.Join(o.Plan.Names, ", "), strings.Join(now.Names, ", ")},

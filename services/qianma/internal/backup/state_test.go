@@ -73,7 +73,7 @@ func (t *trial) backupState(h *province.Home) *Backup {
 // and records of the former one, and an audit log that fits what a witness saw.
 func TestSeedMakesTheSameProvince(t *testing.T) {
 	w := begin(t)
-	old, p := makeHome(t, t.TempDir(), province.Wish{Name: "x", Access: "enforce", Division: "530000", Names: []string{"code.example"}, Shards: map[string]int{"nucleic": 2}})
+	old, p := makeHome(t, t.TempDir(), province.Wish{Name: "x", Division: "530000", Names: []string{"code.example"}, Shards: map[string]int{"nucleic": 2}})
 	check(t, os.WriteFile(filepath.Join(old.Process(p), localstate.Records), []byte("granted\nrevoked\ncut sh"), 0o600),
 		os.WriteFile(filepath.Join(old.Secrets(), "provider.json"), []byte("{}"), 0o600))
 	logEntries(t, old.Process(p), 1<<16+1) // two segments
@@ -93,8 +93,8 @@ func TestSeedMakesTheSameProvince(t *testing.T) {
 	if !reflect.DeepEqual(fresh.Plan, old.Plan) || o.differences(fresh.Plan) != nil {
 		t.Errorf("the plan is %+v, and was %+v", fresh.Plan, old.Plan)
 	}
-	if d := o.differences(province.Plan{Name: "x", Division: "530000", Names: old.Plan.Names}); len(d) != 1 || !strings.Contains(d[0], "observe") {
-		t.Errorf("beside a province that observes: %q", d)
+	if d := o.differences(province.Plan{Name: "x", Division: "520000", Names: old.Plan.Names}); len(d) != 1 || !strings.Contains(d[0], "division") {
+		t.Errorf("beside a province of another division: %q", d)
 	}
 	for _, name := range []string{"person.key", "issuers.json", "issuer-mobile.key", "provider.json"} {
 		was, _ := os.ReadFile(filepath.Join(old.Secrets(), name))
@@ -235,7 +235,7 @@ func TestBackupOfRelease03(t *testing.T) {
 	check(t, err)
 	check(t, o.seed(l))
 	h, p := makeHome(t, string(l), province.Wish{})
-	if h.Plan.Access == "enforce" || h.Plan.Division != "530000" || h.Plan.Shards["nucleic"] != 2 {
+	if h.Plan.Access != "enforce" || h.Plan.Division != "530000" || h.Plan.Shards["nucleic"] != 2 {
 		t.Errorf("the plan is %+v", h.Plan)
 	}
 	if raw, err := localstate.Read(h.Process(p), localstate.Records, 0); string(raw) != "granted\nrevoked\n" {

@@ -1,7 +1,6 @@
 package demo
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -10,11 +9,9 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/access"
 	"qianma/cluster/problem"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/host/control"
-	"qianma/services/qianma/internal/province"
 )
 
 // provinceName is the name of every demo's province. Pages recognise the name, and mark their data as invented.
@@ -23,7 +20,7 @@ const provinceName = "demo"
 // Command is `qianma demo`.
 type Command struct {
 	Data      string        `help:"Data directory of the demo: a new one, or that of an earlier demo." default:"./data-demo" placeholder:"DIR" type:"path"`
-	Access    string        `help:"observe refuses nobody; with enforce, everybody needs their link, and decisions need the approver. A new demo observes." enum:",observe,enforce" default:"" placeholder:"MODE"`
+	Access    string        `hidden:"" help:"Release 0.6 needed it." enum:"enforce" default:"enforce"`
 	Neighbour string        `help:"Start a second province in this directory, as a peer with two travellers." placeholder:"DIR" type:"path"`
 	Links     bool          `help:"Print what the demo holds and every link, as when the output is not a terminal."`
 	Wait      time.Duration `help:"How long starting and filling the province may take." default:"5m"`
@@ -38,8 +35,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	ctx, cancel := context.WithTimeout(ctx, c.Wait)
 	defer cancel()
 	out.Printf("%s: every person, test and decision in it is invented.\n\n", out.Paint(term.Bold, "A demo of Qianma"))
-	plan, err := c.start(ctx, out, guizhou)
-	if err != nil {
+	if err := c.start(ctx, out, guizhou); err != nil {
 		return err
 	}
 	s, err := newSession(c.Data, newWeek(st.End))
@@ -63,12 +59,12 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	if err := fill(ctx, details, s, st, all); err != nil {
 		return err
 	}
-	return c.printGuide(ctx, out, details, s, all, plan.Access == string(access.Enforce))
+	return c.printGuide(ctx, out, details, s, all)
 }
 
 // printGuide writes the demo's front page. It prints the links to details, and the way on to out.
-func (c *Command) printGuide(ctx context.Context, out, details *term.Output, s *session, all []part, enforced bool) error {
-	front := &frontPage{GuestTube: guestTube, Enforced: enforced, Program: program(), Data: c.Data}
+func (c *Command) printGuide(ctx context.Context, out, details *term.Output, s *session, all []part) error {
+	front := &frontPage{GuestTube: guestTube, Program: program(), Data: c.Data}
 	if err := printLinks(ctx, details, s, all, front); err != nil {
 		return err
 	}
@@ -98,24 +94,14 @@ func printNotes(ctx context.Context, out *term.Output, s *session, all []part) {
 	}
 }
 
-// start brings the province up unless it runs, and returns its plan.
-func (c *Command) start(ctx context.Context, out *term.Output, division string) (province.Plan, error) {
+// start brings the province up unless it runs.
+func (c *Command) start(ctx context.Context, out *term.Output, division string) error {
 	_, err := control.NewClient(c.Data).Processes(ctx, control.Selector{})
 	if problem.Is(err, control.NotRunning) {
 		out.Println("starting both carriers in " + c.Data)
-		err = c.up(ctx, out, division)
+		return c.up(ctx, out, division)
 	}
-	if err != nil {
-		return province.Plan{}, err
-	}
-	plan, err := province.Layout(c.Data).ReadPlan()
-	if err != nil {
-		return plan, err
-	}
-	if mode := cmp.Or(plan.Access, string(access.Observe)); c.Access != "" && c.Access != mode {
-		return plan, problem.New(problem.Conflict, "the demo runs with --access "+mode, "stop it first: qianma down --data "+c.Data)
-	}
-	return plan, nil
+	return err
 }
 
 // up runs `qianma up` in a child process, because that command detaches by repeating its own command line.
@@ -124,7 +110,7 @@ func (c *Command) up(ctx context.Context, out *term.Output, division string) err
 	if err != nil {
 		return err
 	}
-	cmd := exec.CommandContext(ctx, self, "up", "--detach", "--data="+c.Data, "--name="+provinceName, "--division="+division, "--access="+c.Access, "--wait="+c.Wait.String())
+	cmd := exec.CommandContext(ctx, self, "up", "--detach", "--data="+c.Data, "--name="+provinceName, "--division="+division, "--wait="+c.Wait.String())
 	if division == guizhou {
 		cmd.Args = append(cmd.Args, "--with=places")
 	}

@@ -34,7 +34,6 @@ type frontPage struct {
 	Roles     []role
 	Poster    string // the link on the inn's poster
 	GuestTube string
-	Enforced  bool
 	Program   string
 	Data      string
 }

@@ -19,21 +19,16 @@ func TestTheFrontPageHasTheManualsPicture(t *testing.T) {
 	}
 }
 
-func TestTheFrontPageSaysWhichModeAStoryNeeds(t *testing.T) {
-	for _, enforced := range []bool{false, true} {
-		p := frontPage{Roles: []role{{}}, Enforced: enforced, Program: "qianma", Data: filepath.Join(t.TempDir(), "a demo")}
-		if err := os.Mkdir(p.Data, 0o700); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := p.write(); err != nil {
-			t.Fatal(err)
-		}
-		page, _ := os.ReadFile(filepath.Join(p.Data, "demo.html"))
-		if warns := strings.Count(string(page), `class="mode"`) == 4; warns == enforced {
-			t.Errorf("enforced: %t; two stories warn in both languages: %t", enforced, warns)
-		}
-		if command := "qianma drill run carrier-lost --data &#39;" + p.Data + "&#39;"; strings.Count(string(page), command) != 2 {
-			t.Errorf("not both languages have %s", command)
-		}
+func TestTheFrontPageQuotesItsCommands(t *testing.T) {
+	p := frontPage{Roles: []role{{}}, Program: "qianma", Data: filepath.Join(t.TempDir(), "a demo")}
+	if err := os.Mkdir(p.Data, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := p.write(); err != nil {
+		t.Fatal(err)
+	}
+	page, _ := os.ReadFile(filepath.Join(p.Data, "demo.html"))
+	if command := "qianma drill run carrier-lost --data &#39;" + p.Data + "&#39;"; strings.Count(string(page), command) != 2 {
+		t.Errorf("not both languages have %s", command)
 	}
 }

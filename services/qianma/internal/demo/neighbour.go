@@ -28,7 +28,7 @@ func (c *Command) neighbour(ctx context.Context, out *term.Output) (part, error)
 		return part{}, err
 	}
 	other := Command{Data: c.Neighbour, Wait: c.Wait}
-	if _, err := other.start(ctx, out, tianjin); err != nil {
+	if err := other.start(ctx, out, tianjin); err != nil {
 		return part{}, err
 	}
 	there, err := newSession(c.Neighbour, &week{end: st.End})

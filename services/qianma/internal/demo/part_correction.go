@@ -8,7 +8,7 @@ import (
 
 var correctionPart = part{
 	name:    "mistake",
-	summary: "a booth takes somebody out of a tube that has its result; where access is enforced that waits for approval",
+	summary: "a booth takes somebody out of a tube that has its result, which waits for approval",
 	send: func(ctx context.Context, s *session) error {
 		at := s.sites[7]
 		swab := s.boxes(at)[lastDay].swabs[poolSize-1]

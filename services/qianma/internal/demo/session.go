@@ -95,7 +95,7 @@ func (u user) write(ctx context.Context, op operation) (location string, err err
 	return res.Header.Get("Location"), checkAccepted(receipt)
 }
 
-// decide sends an operation that needs two people, as the caller first. If access is enforced, the
+// decide sends an operation that needs two people, as the caller first. The
 // operation becomes a proposal, which the caller second approves.
 func (s *session) decide(ctx context.Context, first, second access.Caller, op operation) error {
 	location, err := s.as(first).write(ctx, op)

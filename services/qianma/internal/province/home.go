@@ -36,6 +36,8 @@ type Home struct {
 	// before anything is started.
 	Clock clock.Clock
 
+	observes bool // see Wish.Observe
+
 	lock  *os.File
 	block *Block
 	links *link.Config
@@ -53,7 +55,7 @@ func OpenHome(dir string, w Wish, running func(configs map[string]string) (map[s
 	if err != nil {
 		return nil, err
 	}
-	h := &Home{Layout: layout}
+	h := &Home{Layout: layout, observes: w.Observe}
 	if h.lock, err = takeLock(layout.Lock()); err != nil {
 		return nil, err
 	}
@@ -165,6 +167,9 @@ func (h *Home) assignPorts(running func(map[string]string) (map[string]bool, err
 	}
 	ours, err := running(Configs(h.Layout, old))
 	if err != nil {
+		return err
+	}
+	if err := h.checkRunningMode(old, ours); err != nil {
 		return err
 	}
 	h.block, err = claim(blockOf(old))

@@ -52,8 +52,8 @@ type Plan struct {
 	Insecure bool           `json:"insecure"`
 	NoDrills bool           `json:"no_drills,omitempty"` // drills cannot break processes from inside
 	Links    string         `json:"links"`
-	Division string         `json:"division,omitempty"` // GB/T 2260 code; Division and Access may change
-	Access   string         `json:"access,omitempty"`   // of callers without a valid access token: observe or enforce; empty: observe
+	Division string         `json:"division,omitempty"` // GB/T 2260 code; may change
+	Access   string         `json:"access,omitempty"`   // always enforce: after a rollback, release 0.6 would observe without it
 	Grants   string         `json:"grants,omitempty"`   // one-operator or two-operators; empty: one; may change
 	Proxies  []string       `json:"proxies,omitempty"`  // proxies that terminate TLS; may change
 	Names    []string       `json:"names,omitempty"`    // host names that clients use; may change
@@ -100,7 +100,7 @@ type Wish struct {
 	NoDrills bool
 	Links    string
 	Division string
-	Access   string
+	Observe  bool // refuse nobody until the next start; it is never stored
 	Grants   string
 	Proxies  []string // nil: as they are
 	Names    []string // nil: as they are
@@ -127,7 +127,7 @@ func (w Wish) newPlan() (Plan, error) {
 		p.Name = guizhou
 	}
 	p.With, p.Memory = union(catalog.Defaults(), w.With), w.Memory
-	p.Access, p.Grants, p.Proxies, p.Names = w.Access, w.Grants, w.Proxies, w.Names
+	p.Access, p.Grants, p.Proxies, p.Names = string(access.Enforce), w.Grants, w.Proxies, w.Names
 	p.HourlyLimits = overlay(access.DefaultHourlyLimits(), w.HourlyLimits)
 	if w.Proxy != nil {
 		p.Proxy = *w.Proxy
@@ -158,9 +158,6 @@ var division = regexp.MustCompile(`^[1-9][0-9]0000$`)
 
 func (p Plan) validate() error {
 	bad := func(message, fix string) error { return problem.New(problem.Invalid, message, fix) }
-	if _, err := access.ParseMode(p.Access); err != nil {
-		return err
-	}
 	if _, err := access.ParsePolicy(p.Grants, p.Division); err != nil {
 		return err
 	}
@@ -266,6 +263,9 @@ func (l Layout) ReadPlan() (p Plan, err error) {
 // loadPlan applies the requested settings with nextPlan, and saves the plan if it has changed.
 func loadPlan(l Layout, w Wish) (Plan, error) {
 	p, err := nextPlan(l, w)
+	if err == nil && w.Observe {
+		err = p.checkMayObserve()
+	}
 	if err != nil {
 		return Plan{}, err
 	}
@@ -299,7 +299,7 @@ func nextPlan(l Layout, w Wish) (Plan, error) {
 
 // update applies the requested settings that may change after the province has been created.
 func (p *Plan) update(w Wish) {
-	p.Division, p.Access = cmp.Or(w.Division, p.Division), cmp.Or(w.Access, p.Access)
+	p.Division, p.Access = cmp.Or(w.Division, p.Division), string(access.Enforce)
 	p.Grants, p.With = cmp.Or(w.Grants, p.Grants), union(p.With, w.With)
 	if w.Proxies != nil {
 		p.Proxies = w.Proxies

@@ -63,7 +63,7 @@ func (h *Home) config(p topology.Process, files pki.Files) config {
 		Names: h.Plan.Names, Via: h.via(p), MemoryMiB: cmp.Or(h.Plan.Memory[p.Subsystem], s.MemoryMiB), Procs: procs(),
 		Drills: !h.Plan.NoDrills && p.Subsystem != "backbone", // NATS and etcd have no fault-injection points
 	}
-	c.Access, c.Grants, c.Proxies, c.Division = h.Plan.Access, h.Plan.Grants, h.Plan.Proxies, h.Plan.Division
+	c.Access, c.Grants, c.Proxies, c.Division = string(h.accessMode()), h.Plan.Grants, h.Plan.Proxies, h.Plan.Division
 	if p.Subsystem != "backbone" { // which shows nobody
 		c.HourlyLimits = h.Plan.HourlyLimits
 	}

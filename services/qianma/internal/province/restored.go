@@ -47,7 +47,7 @@ func (l Layout) inherited() (Plan, error) {
 // withDefaults fills the unset fields of w from p. It skips the settings that depend on the old location: addresses,
 // links, and external NATS and etcd.
 func (w Wish) withDefaults(p Plan) Wish {
-	w.Name, w.Division, w.Access = cmp.Or(w.Name, p.Name), cmp.Or(w.Division, p.Division), cmp.Or(w.Access, p.Access)
+	w.Name, w.Division = cmp.Or(w.Name, p.Name), cmp.Or(w.Division, p.Division)
 	w.Grants, w.With = cmp.Or(w.Grants, p.Grants), union(w.With, p.With)
 	w.HourlyLimits = overlay(p.HourlyLimits, w.HourlyLimits)
 	w.NoDrills, w.Traces = w.NoDrills || p.NoDrills, cmp.Or(w.Traces, &p.Traces)

@@ -140,7 +140,7 @@ func DraftSite(dir string, s Site) (*Home, error) {
 	}
 	for i := range h.Topology.Processes {
 		p := &h.Topology.Processes[i]
-		p.HTTPS = h.Plan.Access == string(access.Enforce) && !strings.HasPrefix(p.HTTP, "127.")
+		p.HTTPS = !strings.HasPrefix(p.HTTP, "127.")
 	}
 	return h, nil
 }

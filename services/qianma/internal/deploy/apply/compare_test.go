@@ -48,7 +48,7 @@ func applied(t *testing.T, c Command, dir, more string) (r report, err error) {
 func TestEverySettingIsShownOnce(t *testing.T) {
 	const servers = "etcd: {unicom: ['https://e:2379'], mobile: ['https://f:2379']}\nnats: {mobile: ['tls://n:4222'], unicom: ['tls://li:%s@%s:4222']}\n"
 	for _, c := range []struct{ from, to, want string }{
-		{"", "access: observe", `access changes from "enforce" to "observe"`},
+		{"", "grants: one-operator", `grants changes from "two-operators" to "one-operator"`},
 		{"", "division: 520000", `division changes from none to "520000"`},
 		{"names: [a.example]", "", `names changes from ["a.example"] to none`},
 		{"memory: {vaccine: 100}", "memory: {vaccine: 200}", "vaccine's memory_mib changes from 100 to 200"},
@@ -68,25 +68,18 @@ func TestEverySettingIsShownOnce(t *testing.T) {
 	}
 }
 
-func TestARestoredProvinceKeepsItsAccessMode(t *testing.T) {
-	for _, c := range []struct {
-		backup, file, want string
-		notes              int
-	}{
-		{"enforce", "", "enforce", 0},
-		{"observe", "", "observe", 1},
-		{"observe", "access: enforce", "enforce", 0},
-	} {
-		dir := t.TempDir()
-		l := province.Layout(filepath.Join(dir, "data"))
-		if err := errors.Join(os.MkdirAll(string(l.Seed()), 0o700), l.Inherit(province.Plan{Name: "trial", Access: c.backup})); err != nil {
-			t.Fatal(err)
-		}
-		r, err := applied(t, Command{Folders: true}, dir, c.file)
-		plan, _ := l.ReadPlan()
-		if err != nil || plan.Access != c.want || strings.Count(list(r.Notes), "lets everybody in") != c.notes {
-			t.Errorf("%+v: access is %q; %q, %v", c, plan.Access, r.Notes, err)
-		}
+func TestADeploymentCannotObserve(t *testing.T) {
+	dir := t.TempDir()
+	l := province.Layout(filepath.Join(dir, "data"))
+	if err := errors.Join(os.MkdirAll(string(l.Seed()), 0o700), l.Inherit(province.Plan{Name: "trial", Access: "observe"})); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := applied(t, Command{Folders: true}, dir, "access: observe"); err == nil || !strings.Contains(err.Error(), "always enforces") {
+		t.Errorf("a file that asks to observe: %v", err)
+	}
+	_, err := applied(t, Command{Folders: true}, dir, "")
+	if plan, _ := l.ReadPlan(); err != nil || plan.Access != "enforce" {
+		t.Errorf("from the backup of a province that observed: access is %q, %v", plan.Access, err)
 	}
 }
 

@@ -122,7 +122,6 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 	if _, err := provincefiles.Read(l.Secrets(), d.home.Plan.Division); err != nil {
 		return nil, err
 	}
-	d.noteAccessProblems(l)
 	if err := d.checkProvider(l); err != nil {
 		return nil, err
 	}
@@ -158,13 +157,6 @@ func (d *draft) hostReports() map[string]control.Host {
 		hosts[h.Name] = d.answers[machineOf(h)].Host
 	}
 	return hosts
-}
-
-// noteAccessProblems warns if a restored province admits everybody.
-func (d *draft) noteAccessProblems(l province.Layout) {
-	if d.file.Access == "" && l.Restoring() && d.home.Plan.Access != string(access.Enforce) {
-		d.notes = append(d.notes, "the restored province lets everybody in, since its access is only observed: write access: enforce into the file to change that")
-	}
 }
 
 // read loads the province's current hosts and topology from the data directory.
@@ -239,7 +231,7 @@ func queryHost(ctx context.Context, l province.Layout, h province.Host) (answer,
 	return a, true
 }
 
-// desiredSite returns the site that the file describes. Only a new province gets the default access mode and grant
+// desiredSite returns the site that the file describes. Only a new province gets the default grant
 // policy; a restored province keeps the backup's.
 func (d *draft) desiredSite(restored bool) province.Site {
 	f := d.file
@@ -248,13 +240,13 @@ func (d *draft) desiredSite(restored bool) province.Site {
 	if !f.External() {
 		backbones = len(f.Running(province.Carriers[0], "backbone"))
 	}
-	mode, grants := f.Access, f.Grants
+	grants := f.Grants
 	if d.before == nil && !restored { // a province that exists keeps what it has
-		mode, grants = cmp.Or(mode, string(access.Enforce)), cmp.Or(grants, access.TwoOperators)
+		grants = cmp.Or(grants, access.TwoOperators)
 	}
 	return province.Site{
 		Wish: province.Wish{
-			Name: f.Province, Division: f.Division, Access: mode, Grants: grants, HourlyLimits: f.HourlyLimits,
+			Name: f.Province, Division: f.Division, Grants: grants, HourlyLimits: f.HourlyLimits,
 			Proxies: append([]string{}, f.Proxies...), Names: append([]string{}, f.Names...), // nil would keep the old values
 			Traces: &province.Traces{To: f.Traces, Ratio: f.Ratio},
 			Proxy:  &f.Proxy,

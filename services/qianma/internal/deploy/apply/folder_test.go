@@ -109,7 +109,7 @@ func TestATimerAppliesNoChangeOfTheFile(t *testing.T) {
 	if err := apply(strings.Replace(inventory.Example, "10.188.1.12", "10.188.1.22", 1), true); !problem.Is(err, problem.Conflict) {
 		t.Errorf("a host has another address: %v", err)
 	}
-	for _, line := range []string{"access: observe", "drills: true", "log_level: debug", "memory: {vaccine: 999}", "names: [code.example]", "sudo: true", "public: {unicom: 'https://a.example', mobile: 'https://b.example'}"} {
+	for _, line := range []string{"grants: one-operator", "drills: true", "log_level: debug", "memory: {vaccine: 999}", "names: [code.example]", "sudo: true", "public: {unicom: 'https://a.example', mobile: 'https://b.example'}"} {
 		if err := apply(inventory.Example+line, true); !problem.Is(err, problem.Conflict) {
 			t.Errorf("with %s: %v", line, err)
 		}

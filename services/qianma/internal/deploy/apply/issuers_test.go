@@ -87,9 +87,9 @@ func TestIssuersAreDeliveredAlone(t *testing.T) {
 		t.Error("each host is to have the new list, and the key of its own carrier alone")
 	}
 
-	write("access: observe")
+	write("grants: one-operator")
 	said := distrust()
-	if plan, err := u1.ReadPlan(); err != nil || plan.Access != "enforce" || !strings.Contains(said, "u1: its folder has other changes") {
-		t.Errorf("access is %q, %v: %s", plan.Access, err, said)
+	if plan, err := u1.ReadPlan(); err != nil || plan.Grants != access.TwoOperators || !strings.Contains(said, "u1: its folder has other changes") {
+		t.Errorf("grants are %q, %v: %s", plan.Grants, err, said)
 	}
 }

@@ -38,7 +38,7 @@ var Example string
 type File struct {
 	Province  string         `yaml:"province"`       // The province's name. It cannot be changed later.
 	Division  string         `yaml:"division"`       // The province's GB/T 2260 code, such as 520000.
-	Access    string         `yaml:"access"`         // enforce or observe. By default a new province enforces, and an existing province keeps its mode.
+	Access    string         `yaml:"access"`         // Can only be enforce, the default.
 	Grants    string         `yaml:"grants"`         // two-operators or one-operator. By default a new province needs two, and an existing province keeps its setting.
 	Proxies   []string       `yaml:"proxies"`        // Addresses or networks of the proxies that terminate TLS.
 	Names     []string       `yaml:"names"`          // Host names that clients use, such as code.example.

@@ -105,8 +105,8 @@ func (v *validator) validate(f *File) {
 	if _, err := access.ParseHourlyLimits(f.HourlyLimits); err != nil {
 		v.addFault("hourly_limits", "hourly_limits has an unknown name or a negative number", "limit people, outsiders or sign_in_codes, such as {outsiders: 10000}")
 	}
-	if _, err := access.ParseMode(f.Access); err != nil {
-		v.addFault("access", "access cannot be "+f.Access, "write observe or enforce")
+	if f.Access != "" && f.Access != string(access.Enforce) {
+		v.addFault("access", "access cannot be "+f.Access+": a deployment always enforces", "grant what qianma access show lists, and remove this line")
 	}
 	v.checkProxiesAndNames(f)
 	for field, t := range map[string]province.Traces{"traces": {To: f.Traces}, "traces_ratio": {Ratio: f.Ratio}} {

@@ -22,6 +22,8 @@ type console struct {
 	began  time.Time
 	ready  map[string]bool // processes already reported as ready
 	block  []string
+
+	logged bool // the output goes to a file that everybody may read, so it must have no access token
 }
 
 func newConsole(out *term.Output, events <-chan string, began time.Time) *console {
@@ -203,29 +205,14 @@ func (s *console) printEndpoints(r control.Report, home province.Layout) {
 		}
 	}
 	s.out.Table([]string{"CARRIER", "SUBSYSTEM", "HTTP"}, rows)
-	if exposed(home, r) {
-		s.out.Printf("\n%s: other machines reach these ports, and nobody is refused: qianma up --access enforce requires access tokens\n", s.out.Paint(term.Warn, "warning"))
+	if !s.logged && !isJournal(os.Stdout) {
+		printPages(s.out, r, home)
 	}
-	s.printPages(r)
 	stop := commandLine("down", home)
 	if s.events != nil { // the supervisor runs in the foreground
 		stop = "Ctrl-C, or " + stop
 	}
 	s.out.Printf("\nendpoints  %s\nlogs       %s\nlook       %s\nstop       %s\n\n", home.Endpoints(), home.Logs(), commandLine("status", home), stop)
-}
-
-// printPages prints the URL of each kind of user's page. Any display serves all pages.
-func (s *console) printPages(r control.Report) {
-	i := slices.IndexFunc(r.Processes, func(p control.Process) bool { return p.Subsystem == "display" && p.State == control.Ready })
-	if i < 0 {
-		return
-	}
-	var rows [][]string
-	for _, page := range [][2]string{{"a person with a phone", ""}, {"a testing site", "booth"}, {"a site with a spreadsheet", "upload"}, {"a lab", "lab"}, {"whoever checks codes", "gate"}, {"disease control", "office"}, {"an operator", "ops"}} {
-		rows = append(rows, []string{page[0], "http://" + r.Processes[i].HTTP + "/" + page[1]})
-	}
-	s.out.Println("")
-	s.out.Table([]string{"PAGE FOR", "IN A BROWSER"}, rows)
 }
 
 // commandLine returns a command for this province that works in the current directory.

@@ -16,6 +16,7 @@ import (
 	"syscall"
 	"time"
 
+	"qianma/cluster/access"
 	"qianma/cluster/catalog"
 	"qianma/cluster/clock"
 	"qianma/cluster/problem"
@@ -45,7 +46,7 @@ type Command struct {
 	NetNS     map[string]string `name:"netns" help:"Network namespace a carrier's processes run in." placeholder:"CARRIER=NAME" mapsep:","`
 	Name      string            `help:"Name of the province." placeholder:"NAME"`
 	Division  string            `help:"The province's own code of GB/T 2260: a restriction that holds in another province colours nobody here. 520000 where no --name is given." placeholder:"CODE"`
-	Access    string            `help:"For callers without a valid access token: observe admits and counts them, enforce refuses them. A new province observes." enum:",observe,enforce" default:"" placeholder:"MODE"`
+	Access    string            `help:"observe admits callers without a valid access token, and counts them. It is for trials on loopback, and holds for this start only." enum:"observe,enforce" default:"enforce" placeholder:"MODE"`
 	Grants    string            `help:"Whether a grant of officer, approver or operator takes one-operator or two-operators. A new province takes one." enum:",one-operator,two-operators" default:"" placeholder:"HOW"`
 	Limits    map[string]int    `name:"hourly-limits" help:"How many people, outsiders and sign_in_codes a grant may have in an hour, such as outsiders=5000; 0 lifts a limit." placeholder:"WHAT=N" mapsep:","`
 	Traces    string            `help:"Collector that spans of single tubes are sent to, OTLP over HTTP, such as http://127.0.0.1:4318; off ends it." placeholder:"URL"`
@@ -132,7 +133,7 @@ func (c *Command) requestedSettings() (province.Wish, error) {
 	default:
 		traces = &province.Traces{To: c.Traces, Ratio: c.Ratio}
 	}
-	return province.Wish{Name: c.Name, Backbone: c.Backbone, Shards: c.Shards, Insecure: c.Insecure, NoDrills: c.NoDrills, Links: c.Links, Division: c.Division, Access: c.Access, Grants: c.Grants,
+	return province.Wish{Name: c.Name, Backbone: c.Backbone, Shards: c.Shards, Insecure: c.Insecure, NoDrills: c.NoDrills, Links: c.Links, Division: c.Division, Observe: c.Access == string(access.Observe), Grants: c.Grants,
 		With: c.With, Memory: c.Memory, HourlyLimits: c.Limits, Traces: traces, NATS: nats, Etcd: etcd, Host: c.Host, NetNS: c.NetNS}, nil
 }
 
@@ -235,6 +236,7 @@ func (c *Command) run(ctx context.Context, out *term.Output, home *province.Home
 	serving.Go(func() { _ = server.Serve(listener) })
 
 	console := newConsole(out, events, began)
+	console.logged = c.Background
 	announceChanges(console, home)
 	var starting sync.WaitGroup
 	starting.Go(func() { _ = s.Start(ctx) })
