@@ -52,7 +52,7 @@ func TestCertificatesSayWhoMayCall(t *testing.T) {
 		{"operator", ca.Issue, nil},
 		{"unicom-words-3", ca.IssueServer, nil},
 	} {
-		files, err := c.issue(t.TempDir(), c.name)
+		files, err := c.issue(t.TempDir(), c.name, "127.0.0.1")
 		must(t, err)
 		config, err := pki.Client(files)
 		must(t, err)
