@@ -6,11 +6,10 @@ import (
 	"github.com/google/uuid"
 )
 
-// KeyOf is the form in which an idempotency key is kept. A UUID of version 7 (RFC
-// 9562) is kept as it is: it begins with its time, so the keys of one moment lie
-// side by side in a store, where those of a hash are strewn over all that was ever
-// kept. Every other key is hashed. Like every UUID, one of version 7 is the same
-// key in upper and in lower case.
+// KeyOf returns the stored form of an idempotency key. A version 7 UUID (RFC 9562) is stored
+// unchanged: it begins with its time, so recent keys are adjacent in the store, whereas hashes
+// would be scattered among all stored keys. Every other key is hashed. Like every UUID, a version 7
+// UUID is case-insensitive.
 func KeyOf(key string) (k [16]byte) {
 	if u, err := uuid.Parse(key); err == nil && len(key) == len(u.String()) && u.Version() == 7 && u.Variant() == uuid.RFC4122 {
 		return u
@@ -20,6 +19,6 @@ func KeyOf(key string) (k [16]byte) {
 	return k
 }
 
-// ShardOfRequest is the shard that keeps an idempotency key: by its end, because
-// it may begin with a time, which all of a moment have in common.
+// ShardOfRequest returns the shard that stores an idempotency key. It uses the key's last bytes,
+// because the first may be a timestamp that concurrent requests share.
 func ShardOfRequest(key [16]byte, shards int) int { return ShardOfKey(key[14:], shards) }

@@ -10,12 +10,12 @@ import (
 	"qianma/cluster/problem"
 )
 
-// Kind is what every subsystem declares about a kind of fact. A subsystem embeds it in a
-// type that adds the judge and the fold, whose arguments are its own.
+// Kind declares one kind of fact. A subsystem embeds it in a type that adds the functions to
+// validate and apply that kind, whose arguments differ between subsystems.
 type Kind struct {
-	Number    uint8  // of the kind in the contract; never reused
-	Name      string // in the contract
-	Since     uint32 // version of the rules from which commands of this kind are accepted
+	Number    uint8  // the kind's number in the contract; never reused
+	Name      string // the kind's name in the contract
+	Since     uint32 // first rules version that accepts commands of this kind
 	Signers   Signers
 	Retention Retention
 	// Refusals are the codes that this kind adds to those common to its subsystem.
@@ -32,29 +32,29 @@ type Declared interface {
 	Declaration() *Kind
 }
 
-// Signers says who must sign a fact. The zero value says nothing, and is refused.
+// Signers says who must sign a fact. NewKinds rejects the zero value.
 type Signers uint8
 
 // The signers.
 const (
-	OnePerson    Signers = iota + 1 // whoever may use the route, alone
+	OnePerson    Signers = iota + 1 // any one caller who may use the route
 	TwoPeople                       // its author and an approver, both named in it
-	SecondPerson                    // the fact is an approval: not by the author of what it names
+	SecondPerson                    // the fact is an approval, and the author of the approved fact may not sign it
 )
 
-// Retention is the class of facts whose period a kind shares; package retention has the
-// classes. The zero value says nothing, and is refused.
+// Retention is a kind's retention class; package retention defines the classes. NewKinds rejects
+// the zero value.
 type Retention uint8
 
 // Forever is the retention of facts that never expire.
 const Forever Retention = math.MaxUint8
 
-// Refusal is a code that a judge answers with, and its sentences. Codes are stored in
-// receipts and never change; the sentences may.
+// Refusal is an error code that Decide returns, with its texts. Codes are stored in receipts and
+// never change; the texts may.
 type Refusal struct {
 	Code    string
-	Message string // what happened
-	Fix     string // what to do about it
+	Message string // describes the error
+	Fix     string // tells the caller how to resolve it
 }
 
 // Kinds is the table of a subsystem's kinds of fact. It never changes, and is safe for
@@ -64,7 +64,7 @@ type Kinds[K Declared] struct {
 	all      []K
 	newest   uint32
 	codes    []string
-	problems map[string]*problem.Problem // made once: a refusal under load costs nothing
+	problems map[string]*problem.Problem // built once, so that a refusal under load costs nothing
 }
 
 // NewKinds makes the table, with the refusals that any kind may answer with. It reports
@@ -143,11 +143,11 @@ func (t *Kinds[K]) Accepts(number uint8, version uint32) (k K, ok bool) {
 // All yields the kinds in the order in which they were given.
 func (t *Kinds[K]) All() iter.Seq[K] { return slices.Values(t.all) }
 
-// Newest is the version of the rules that accepts every kind.
+// Newest returns the first rules version that accepts every kind.
 func (t *Kinds[K]) Newest() uint32 { return t.newest }
 
 // Codes lists every code that a row can carry.
 func (t *Kinds[K]) Codes() []string { return slices.Clone(t.codes) }
 
-// Explain finds the sentences of a code; nil: it is none of these kinds'.
+// Explain returns the message and fix of a code, or nil if no kind declares the code.
 func (t *Kinds[K]) Explain(code string) *problem.Problem { return t.problems[code] }

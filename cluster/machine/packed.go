@@ -1,6 +1,6 @@
 package machine
 
-// Packer is a Machine that can keep in one row what the first release kept in many. It
+// Packer is a Machine that can store in one row the data that the first release stored in many. It
 // reads both layouts at all times, and writes packed rows once it has been told to.
 type Packer interface {
 	Machine
@@ -10,7 +10,7 @@ type Packer interface {
 	UsePacked(bool)
 }
 
-// UsePacked tells a machine that is a Packer.
+// UsePacked calls m.UsePacked if m is a Packer.
 func UsePacked(m Machine, packed bool) {
 	if p, ok := m.(Packer); ok {
 		p.UsePacked(packed)
@@ -24,8 +24,8 @@ type Pack func(dst, value []byte) []byte
 // which many facts in turn add to is packed once.
 type PackingTx interface {
 	Tx
-	// SetPacked is Set of what pack makes of a value that is not empty. The value is
-	// not copied: its owner may append to it, but never changes it.
+	// SetPacked sets key to the packed form of value, which must not be empty. The value is not
+	// copied: its owner may append to it, but never changes it.
 	SetPacked(key, value []byte, pack Pack)
 }
 

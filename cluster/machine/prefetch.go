@@ -1,6 +1,7 @@
 package machine
 
-// Prefetcher is a Reader whose rows lie on another process, so that each read is a round trip.
+// Prefetcher is a Reader whose rows are stored on another process, so that each read is a round
+// trip.
 type Prefetcher interface {
 	Prefetch(reads func(Reader))
 }

@@ -2,9 +2,9 @@ package machine
 
 import "encoding/binary"
 
-// ShardOfKey is the shard that owns a hashed entity: its first two bytes,
-// big-endian, modulo the number of shards. Every caller uses this one rule, so
-// what was left is always looked up where it lies.
+// ShardOfKey is the shard that owns a hashed entity: its first two bytes, big-endian, modulo the
+// number of shards. Every caller uses this one rule, so an entity is always looked up in the shard
+// that stored it.
 func ShardOfKey(key []byte, shards int) int {
 	if shards <= 1 || len(key) < 2 {
 		return 0
@@ -12,9 +12,9 @@ func ShardOfKey(key []byte, shards int) int {
 	return int(binary.BigEndian.Uint16(key)) % shards
 }
 
-// ShardOfName is the shard of a key that is no hash: FNV-1a with its bits mixed
-// once more, because names are numbered one after the other and FNV's upper
-// bytes hardly notice the last digit.
+// ShardOfName is the shard of a key that is not a hash: FNV-1a with its bits mixed once more,
+// because names are numbered one after the other and FNV's upper bytes hardly notice the last
+// digit.
 func ShardOfName(id []byte, shards int) int {
 	if shards <= 1 {
 		return 0

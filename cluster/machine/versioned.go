@@ -1,16 +1,16 @@
 package machine
 
-// Versioned is a Machine whose rules differ from those of the first release. Each
-// change of them has a number, and Decide judges as before it until the floor
-// says that the number is reached: the package comment has the whole contract.
+// Versioned is a Machine whose rules differ from those of the first release. Each change has a
+// version number, and Decide keeps the old behaviour until the replica reports that version. The
+// package comment has the whole contract.
 type Versioned interface {
 	Machine
 	// RulesNewest returns the version of the rules that this build knows. It is a
 	// constant. The rules of the first release are version 0.
 	RulesNewest() uint32
-	// UseRules says which version Decide judges by from now on. It is never above
-	// RulesNewest. A machine that has not been told uses version 0. The calls come
-	// from the goroutine that uses the machine; Reset does not change the version.
+	// UseRules sets the version that Decide uses from now on. It is never above RulesNewest. A
+	// machine that has not been told uses version 0. The calls come from the goroutine that uses
+	// the machine; Reset does not change the version.
 	UseRules(version uint32)
 }
 
@@ -22,8 +22,7 @@ func RulesOf(m Machine) uint32 {
 	return 0
 }
 
-// UseRules has a machine judge by a version, or by the newest that it knows if
-// that is lower.
+// UseRules sets a machine's rules version, capped at the newest that the machine supports.
 func UseRules(m Machine, version uint32) {
 	if v, ok := m.(Versioned); ok {
 		v.UseRules(min(version, v.RulesNewest()))
