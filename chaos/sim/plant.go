@@ -53,7 +53,7 @@ var plants = map[string]plant{
 		{"cluster/replica/reconcile.go", "loop := i.times >= 2", `loop := i.times >= 2 && !planted("stale-tail")`},
 	}},
 	"stuck-transfer": {"hashicorp/raft#696: nobody sees that a leader refuses every entry", []replacement{
-		{"cluster/replica/guards.go", "if since := n.stuck.Load(); since != 0 &&", `if since := n.stuck.Load(); since != 0 && !planted("stuck-transfer") &&`},
+		{"cluster/replica/guards.go", "if since := n.transferStuckAt.Load(); since != 0 &&", `if since := n.transferStuckAt.Load(); since != 0 && !planted("stuck-transfer") &&`},
 	}},
 	"callers-forgotten": {"raft is stopped under calls that wait for it", []replacement{
 		{"cluster/replica/restart.go", "	if in != nil && in.uses == 0 {", `	if in != nil && (in.uses == 0 || planted("callers-forgotten")) {
@@ -83,7 +83,7 @@ var plants = map[string]plant{
 	t := time.NewTimer(c.cfg.Tuning.AwaitWord)`},
 	}},
 	"word-not-heeded": {"a restored replica that heard the other carrier before its election writes to its old origin", []replacement{
-		{"cluster/replica/othercarrier.go", "	if !c.forgot(own, there) {", `	if !c.forgot(own, there) || planted("word-not-heeded") {`},
+		{"cluster/replica/othercarrier.go", "	if !c.lostFacts(own, there) {", `	if !c.lostFacts(own, there) || planted("word-not-heeded") {`},
 	}},
 	"place-lost": {"a member's former life leaves before its new one is there", []replacement{
 		{"cluster/replica/members.go", "	if !member {\n", `	late := !member && planted("place-lost")
@@ -117,7 +117,7 @@ var plants = map[string]plant{
 	}},
 	"snapshot-of-an-election": {"raft's own barrier is counted by a snapshot and not by the state", []replacement{
 		{"cluster/replica/raftnode.go", "	h := n.header(state.KindRotate)\n", `	if planted("snapshot-of-an-election") {
-		in, done, err := n.use()
+		in, done, err := n.acquire()
 		if err != nil {
 			return err
 		}
@@ -152,7 +152,7 @@ var plants = map[string]plant{
 const orders = `package replica
 
 func (r *Replica) HandOver(to string) {
-	ra := r.slots[0].group.Load().raft.living()
+	ra := r.slots[0].group.Load().raft.currentRaft()
 	if ra == nil {
 		return
 	}
@@ -165,11 +165,11 @@ func (r *Replica) HandOver(to string) {
 
 func (r *Replica) Stand() { r.slots[0].group.Load().raft.campaign() }
 
-func (r *Replica) Renew() { r.slots[0].group.Load().raft.demand("schedule") }
+func (r *Replica) Renew() { r.slots[0].group.Load().raft.requestRestart("schedule") }
 
 func (r *Replica) Fill() {
 	n := r.slots[0].group.Load().raft
-	ra := n.living()
+	ra := n.currentRaft()
 	if ra == nil || !n.leads() {
 		return
 	}

@@ -244,7 +244,7 @@ func TestRotationKeepsPassesAndDistrustEndsThem(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		h.guard.forget()
+		h.guard.clearCache()
 		return h.issue("mobile", booth)
 	}
 	if young := refresh(false); h.code("Bearer "+old) != "" || h.code("Bearer "+young) != "" {

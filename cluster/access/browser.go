@@ -13,15 +13,15 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 )
 
-// A browser's key is ECDSA P-256, which every WebCrypto has. It enrols the key's SHA-256 in the
-// place of an Ed25519 key and sends the key itself with each proof, so records keep one form.
+// A browser's key is ECDSA P-256, which every WebCrypto has. It enrols the key's SHA-256 instead of
+// an Ed25519 key and sends the key itself with each proof, so records keep one form.
 
 // BrowserProof asks for the next pass with a key that a browser holds.
 type BrowserProof struct {
 	Grant     string
 	At        time.Time
 	Key       []byte // the uncompressed point
-	Signature []byte // of ProofOf: r and s, 32 bytes each
+	Signature []byte // signature of ProofOf: r and s, 32 bytes each
 	Binding   string // from Bind; "": the key was enrolled
 }
 
@@ -65,7 +65,8 @@ func (g *Grants) BindAt(grant string, keyDigest []byte, signedIn time.Time) (str
 	return g.keys.sign(bindingType, binding{jwt.RegisteredClaims{ID: grant, IssuedAt: jwt.NewNumericDate(signedIn)}, keyDigest})
 }
 
-// boundKey is the SHA-256 that a binding names for the grant; nil: it does not count.
+// boundKey returns the SHA-256 that a binding names for the grant, or nil if the binding is
+// invalid.
 func (g *Grants) boundKey(raw, grant string) []byte {
 	var b binding
 	if by, why := g.keys.open(raw, bindingType, &b); why != fine || by.Distrusted || b.ID != grant {
@@ -74,7 +75,7 @@ func (g *Grants) boundKey(raw, grant string) []byte {
 	return b.Key
 }
 
-// codeOf is the one-time code of a secret. The grant's id follows from the secret, so the
+// codeOf returns the one-time code of a secret. The grant's id follows from the secret, so the
 // secret is all that a person has to type. The pages' signin.js does the same.
 func codeOf(secret string) string {
 	sum := sha256.Sum256([]byte("qianma grant\n" + secret))
@@ -93,8 +94,8 @@ func ShortCode(code string) string {
 // typed drops separators, and reads the digits that no code has as the letters they look like.
 var typed = strings.NewReplacer(" ", "", "-", "", "0", "o", "1", "i", "8", "b")
 
-// FullCode is the one-time code of which somebody typed the ShortCode. Any other text is
-// returned as it is.
+// FullCode expands a typed ShortCode to the whole one-time code. Any other text is returned as it
+// is.
 func FullCode(text string) string {
 	if secret := typed.Replace(strings.ToLower(text)); len(secret) == 16 {
 		return codeOf(secret)

@@ -22,10 +22,10 @@ func PassFile(data string, r Role) string {
 // has one for each role. The zero value has none. It is safe for concurrent use.
 type Passes struct {
 	Data string // a data directory
-	File string // one pass, before Data
-	// Authority is the province's, in PEM, where there is no data directory with it.
+	File string // a file with one pass; takes precedence over Data
+	// Authority is the province's CA certificate, in PEM, for use without a data directory.
 	Authority string
-	// Fresh makes the passes of the data directory anew. nil: nobody can.
+	// Fresh reissues the passes of the data directory. nil: they cannot be reissued.
 	Fresh func() error
 
 	mu   sync.Mutex
@@ -38,10 +38,10 @@ type pass struct {
 	next time.Time // when to look at the file again
 }
 
-// passPace is how often a file is read again at most.
-const passPace = time.Minute
+// passReloadInterval is the least time between two reads of a file.
+const passReloadInterval = time.Minute
 
-// For is the role's pass; "": there is none.
+// For returns the role's pass, or "" if there is none.
 func (p *Passes) For(r Role) string {
 	if p == nil || p.Data == "" && p.File == "" {
 		return ""
@@ -57,7 +57,7 @@ func (p *Passes) For(r Role) string {
 	if p.File == "" && p.Fresh != nil && !now.Before(got.ends) && p.Fresh() == nil {
 		got = p.load(r)
 	}
-	got.next = now.Add(passPace)
+	got.next = now.Add(passReloadInterval)
 	if p.read == nil {
 		p.read = map[Role]pass{}
 	}
@@ -88,16 +88,16 @@ func (p *Passes) Transport(next http.RoundTripper, as ...Role) http.RoundTripper
 	if next == nil {
 		next = http.DefaultTransport
 	}
-	return &carrying{p, p.trusting(next), as}
+	return &passTransport{p, p.trusting(next), as}
 }
 
-type carrying struct {
+type passTransport struct {
 	passes *Passes
 	next   http.RoundTripper
 	as     []Role
 }
 
-func (c *carrying) RoundTrip(r *http.Request) (*http.Response, error) {
+func (c *passTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	// A redirect may lead to another host, which must not have the pass.
 	if r.Response != nil || r.Header.Get("Authorization") != "" {
 		return c.next.RoundTrip(r)
@@ -113,8 +113,8 @@ func (c *carrying) RoundTrip(r *http.Request) (*http.Response, error) {
 	return c.next.RoundTrip(r)
 }
 
-// CloseIdleConnections lets http.Client end what is idle.
-func (c *carrying) CloseIdleConnections() {
+// CloseIdleConnections lets http.Client close idle connections.
+func (c *passTransport) CloseIdleConnections() {
 	if t, ok := c.next.(interface{ CloseIdleConnections() }); ok {
 		t.CloseIdleConnections()
 	}

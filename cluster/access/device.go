@@ -10,10 +10,10 @@ import (
 	"qianma/cluster/problem"
 )
 
-// codeFor is how long after a grant came into force its one-time code counts.
-const codeFor = 24 * time.Hour
+// codeLifetime is how long a one-time code is valid after its grant came into force.
+const codeLifetime = 24 * time.Hour
 
-// errCode is one answer for all codes that do not count: it does not say why.
+// errCode is the one error for all invalid codes. It does not reveal the reason.
 var errCode = problem.New(problem.PassMissing, "the one-time code does not count: it is wrong, older than a day, used or revoked", "ask an operator for another grant")
 
 // Enrol signs that a device's key belongs to the grant of a one-time code.
@@ -32,14 +32,15 @@ func (g *Grants) Enrol(code string, key []byte, now time.Time) (line, id string,
 	switch state := g.state(e, now); {
 	case state == Waiting:
 		return "", "", problem.New(problem.Conflict, "the grant waits for a second operator", "use the code again after: qianma access confirm "+id)
-	case state != Granted || !now.Before(r.at().Add(codeFor)):
+	case state != Granted || !now.Before(r.at().Add(codeLifetime)):
 		return "", "", errCode
 	}
 	line, err = g.sign(record{Kind: enrolled, Grant: id, Key: key}, r.Subject, now, r.ExpiresAt.Time)
 	return line, id, err
 }
 
-// unsettled is the refusal of what may be mistyped, unless the process has just started.
+// unsettled returns the given refusal of a possibly mistyped value, or "unavailable" if the process
+// has just started and may lack records.
 func (g *Grants) unsettled(refusal error) error {
 	if g.Sync != nil && !g.Sync.Settled() {
 		return refusals[unjudged]
@@ -47,10 +48,11 @@ func (g *Grants) unsettled(refusal error) error {
 	return refusal
 }
 
-// proofLasts is how old a device's signature may be.
-const proofLasts = 2 * time.Minute
+// proofMaxAge is how old a device's signature may be.
+const proofMaxAge = 2 * time.Minute
 
-// ProofOf is what a device signs to get a pass, with the time in whole seconds of UTC.
+// ProofOf returns the text that a device signs to get a pass, with the time in whole seconds of
+// UTC.
 func ProofOf(grant string, at time.Time) []byte {
 	return proofText(grant, at.UTC().Format(time.RFC3339))
 }
@@ -96,10 +98,11 @@ func (g *Grants) RenewDevice(p DeviceProof, now time.Time) (string, error) {
 	return pass, err
 }
 
-// renew issues a pass if the grant counts and the proof does, given the enrolled key (nil: none).
-// A device that hears "revoked" gives up, so it is not told so for a record that may yet arrive.
+// renew issues a pass if the grant is in force and the proof is valid for the enrolled key (nil:
+// none). A device that hears "revoked" gives up, so it is not told so for a record that may yet
+// arrive.
 func (g *Grants) renew(id string, at, now time.Time, proves func(enrolled []byte) bool) (string, error) {
-	if off := now.Sub(at).Abs(); off > proofLasts {
+	if off := now.Sub(at).Abs(); off > proofMaxAge {
 		return "", refusals[early]
 	}
 	var key []byte

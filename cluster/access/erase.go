@@ -14,7 +14,7 @@ type Naming struct {
 	Staff   bool      // it has another role too
 }
 
-// Namings lists those that name somebody who fits.
+// Namings lists the grants that name a person for whom fits returns true.
 func (g *Grants) Namings(now time.Time, fits func(person string) bool) (all []Naming) {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
@@ -27,7 +27,7 @@ func (g *Grants) Namings(now time.Time, fits func(person string) bool) (all []Na
 	return all
 }
 
-// Erase signs a revocation that names nobody, and takes the place of all other records of a grant.
+// Erase signs a revocation that names nobody, and replaces all other records of a grant.
 func (g *Grants) Erase(id string, now time.Time) (line string, err error) {
 	g.mu.RLock()
 	defer g.mu.RUnlock()

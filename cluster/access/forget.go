@@ -6,10 +6,11 @@ import (
 	"time"
 )
 
-// keptUntil is when a record is dropped: well after its end, since HeldSince reads it. By then its
-// request has ended too, and so has a second confirmation of that, which would count in its place.
+// keptUntil returns when a record is dropped: well after its end, since HeldSince reads it. By then
+// its request has ended too, and so has a second confirmation of the request, which would otherwise
+// replace it.
 func (r *record) keptUntil() time.Time {
-	if r.Kind == revoking { // it outlasts a grant that was confirmed behind a cut
+	if r.Kind == revoking { // it must outlast a grant that was confirmed during a partition
 		return r.ExpiresAt.Add(consentMax + requestLasts)
 	}
 	return r.ExpiresAt.Add(consentMax)
@@ -27,7 +28,7 @@ func (e *entry) keep(line string, until time.Time) {
 	}
 }
 
-// matters reports whether a grant is kept after a time. One that was revoked stays as long as its
+// matters reports whether a grant is kept after a time. A revoked grant stays as long as its
 // revocation, or a repeat of its request would give it again.
 func (g *Grants) matters(e *entry, horizon time.Time) bool {
 	if e.keptUntil.After(horizon) || g.contested(e, horizon) {
@@ -40,8 +41,8 @@ func (g *Grants) matters(e *entry, horizon time.Time) bool {
 	return r != nil && r.keptUntil().After(horizon) && horizon.Before(e.keptUntil.AddDate(0, 0, maxDays))
 }
 
-// Needed is gossip.Config.Needed. The lines of a grant go together, so that a process that starts
-// knows what one that runs does.
+// Needed is gossip.Config.Needed. The lines of a grant are dropped together, so that a restarted
+// process has the same state as a running one.
 func (g *Grants) Needed(horizon time.Time) (lines []string) {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
@@ -81,10 +82,11 @@ func (g *Grants) Forget(horizon time.Time) {
 	maps.DeleteFunc(g.staff, over)
 }
 
-// contested reports whether a grant's name stands in other hands: it may show who had that first.
+// contested reports whether another holder has a grant of the same name. This grant may then show
+// who had the name first.
 func (g *Grants) contested(e *entry, now time.Time) bool {
 	return e.grant != nil && slices.ContainsFunc(e.grant.holds(), func(h holder) bool {
-		return slices.ContainsFunc(g.byHolder[h], func(o *entry) bool { return !o.grant.sameHands(e.grant) && g.stands(o, now) })
+		return slices.ContainsFunc(g.byHolder[h], func(o *entry) bool { return !o.grant.sameHolder(e.grant) && g.stands(o, now) })
 	})
 }
 

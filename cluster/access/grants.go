@@ -22,7 +22,7 @@ const (
 	requestLasts = 7 * 24 * time.Hour
 )
 
-// Wish is a grant that is asked for.
+// Wish is a request for a grant.
 type Wish struct {
 	Principal string   `json:"principal"`
 	Roles     []string `json:"roles"`
@@ -81,8 +81,8 @@ func name(s string) bool {
 	}) < 0
 }
 
-// Grant signs a grant, or the request for one where it takes a second operator, and gives
-// the one-time code that a device enrols with.
+// Grant signs a grant, or the request for one if it needs a second operator, and returns the
+// one-time code that a device enrols with.
 func (g *Grants) Grant(w Wish, by *Caller, now time.Time) (line, id, code string, err error) {
 	w.Unit = strings.TrimSpace(w.Unit) // no row names one with blanks around it
 	if err := w.check(g.Policy); err != nil {
@@ -142,7 +142,8 @@ func (g *Grants) give(r record, now time.Time) (string, error) {
 	return g.sign(r, r.Subject, now, until)
 }
 
-// Countersign is the grant that a second operator gives by confirming a request. It may be repeated.
+// Countersign signs the grant that a second operator gives by confirming a request. It may be
+// repeated.
 func (g *Grants) Countersign(id string, by *Caller, now time.Time) (line string, err error) {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
@@ -170,7 +171,8 @@ func (g *Grants) Countersign(id string, by *Caller, now time.Time) (line string,
 	return g.give(r, g.afterRevocation(r.Subject, now))
 }
 
-// unknown is the refusal for a record that is not here, unless it may yet arrive.
+// unknown returns the given refusal for a missing record, or "unavailable" if the record may yet
+// arrive.
 func (g *Grants) unknown(refusal error) error {
 	if !g.complete() {
 		return refusals[unjudged]
@@ -178,8 +180,8 @@ func (g *Grants) unknown(refusal error) error {
 	return refusal
 }
 
-// Revoke signs the end of one grant, or of all that a principal was given until now. A name
-// without a grant in force is the province's to revoke.
+// Revoke signs the end of one grant, or of all that a principal was given until now. Only a
+// province-wide operator may revoke a name without a grant in force.
 func (g *Grants) Revoke(what, reason string, by *Caller, now time.Time) (string, error) {
 	if !name(what) || len(reason) > maxReason {
 		return "", problem.New(problem.Invalid, "it is not said what is revoked, or the reason is too long", "send a grant or a principal, and a reason of at most 300 bytes").

@@ -15,18 +15,18 @@ import (
 	"qianma/cluster/problem"
 )
 
-// Mode says what becomes of callers who may not.
+// Mode says how unauthorised callers are treated.
 type Mode string
 
 // The modes.
 const (
-	// Observe refuses nobody, and counts who would be.
+	// Observe admits every caller, and counts would-be refusals.
 	Observe Mode = "observe"
-	// Enforce refuses them.
+	// Enforce refuses unauthorised callers.
 	Enforce Mode = "enforce"
 )
 
-// ParseMode reads a mode; none is Observe.
+// ParseMode reads a mode; the default is Observe.
 func ParseMode(s string) (Mode, error) {
 	switch Mode(s) {
 	case "", Observe:
@@ -37,44 +37,45 @@ func ParseMode(s string) (Mode, error) {
 	return "", problem.New(problem.Invalid, "access cannot be "+s, "use observe or enforce")
 }
 
-// Config is what a guard stands on.
+// Config configures a Guard.
 type Config struct {
 	Province string
 	Mode     Mode
 	Keys     *Keys
-	Grants   *Grants               // what was revoked; nil: nothing
+	Grants   *Grants               // grants and revocations; nil: nothing is revoked
 	Clock    clock.Clock           // nil: the machine's
 	Metrics  prometheus.Registerer // nil: none
-	// HourlyLimits bound what each principal does at this process. A zero count is not limited.
+	// HourlyLimits bound each principal's lookups and sign-in codes at this process. A zero count
+	// is not limited.
 	HourlyLimits Counts
 }
 
-// Note is something that is written down about a caller.
+// Note is an audit event about a caller.
 type Note struct {
-	Caller *Caller // nil: nobody proved who they are
+	Caller *Caller // nil: the caller is not authenticated
 	Route  string
-	Code   problem.Code // of a refusal; "": it was let in
-	Let    bool         // it was let in all the same
+	Code   problem.Code // code of a refusal; "": the request was admitted
+	Let    bool         // the request was admitted anyway
 	Person string       // pseudonym of the person who was looked at
 	Why    string       // as the caller says
 
 	Address string // the IP address, if the caller is staff
 }
 
-// Guard judges callers for one process.
+// Guard authenticates and authorises callers for one process.
 type Guard struct {
 	cfg Config
 
 	mu        sync.RWMutex
-	known     map[string]*verified // passes seen lately
-	older     map[string]*verified // and before
-	forgotten int                  // how often both were emptied
+	known     map[string]*verified // cache of recently verified passes
+	older     map[string]*verified // the previous generation of that cache
+	forgotten int                  // counts how often the cache was cleared
 
 	doors   sync.Map // pattern -> *Door
 	noted   atomic.Pointer[func(Note)]
 	flush   atomic.Pointer[func()]
-	rates   rates // looks at other people, by principal
-	from    rates // and by address
+	rates   rates // lookups of other people, by principal
+	from    rates // the same lookups, by address
 	signIns rates // by real-name service
 	hourly  hourly
 	homes   atomic.Pointer[Homes]
@@ -83,12 +84,13 @@ type Guard struct {
 // verified is a caller whose pass bears a good signature.
 type verified struct {
 	caller *Caller
-	judged atomic.Uint64 // version of the grants by which it was fine
+	judged atomic.Uint64 // version of the grants under which the pass was last accepted
 }
 
-// remembered is how many passes a generation holds: with their callers some 40 MiB. It takes
-// 100,000 booths to send 10,000 tests a second, and after a failover three processes serve them all.
-const remembered = 32 << 10
+// cacheSize is how many passes a generation of the cache holds: with their callers some 40 MiB. It
+// takes 100,000 booths to send 10,000 tests a second, and after a failover three processes serve
+// them all.
+const cacheSize = 32 << 10
 
 // NewGuard makes the guard of a process.
 func NewGuard(c Config) (*Guard, error) {
@@ -108,11 +110,12 @@ func NewGuard(c Config) (*Guard, error) {
 	return g, nil
 }
 
-// Listen has note hear of each refusal, also of those that Observe only counts, of each
-// look at another person, and of what handlers write down. It must not block.
+// Listen registers note for audit events: each refusal, including the refusals that Observe only
+// counts, each lookup of another person, and each event that a handler records. note must not
+// block.
 func (g *Guard) Listen(note func(Note)) { g.noted.Store(&note) }
 
-// OnFlush names what waits until the notes so far are on disk.
+// OnFlush registers a function that waits until the notes so far are on disk.
 func (g *Guard) OnFlush(flush func()) { g.flush.Store(&flush) }
 
 func (g *Guard) note(n Note) {
@@ -121,7 +124,7 @@ func (g *Guard) note(n Note) {
 	}
 }
 
-// Mode is what becomes of callers who may not.
+// Mode returns how unauthorised callers are treated.
 func (g *Guard) Mode() Mode { return g.cfg.Mode }
 
 // identify finds the caller of a pass.
@@ -152,7 +155,7 @@ func (g *Guard) identify(raw string) (*Caller, fault) {
 	return v.caller, fine
 }
 
-// verify checks a pass that is not among those seen lately, and keeps it if it is good.
+// verify checks a pass that is not in the cache, and caches it if it is valid.
 func (g *Guard) verify(raw string) (*verified, fault) {
 	g.mu.RLock()
 	v, forgotten := g.older[raw], g.forgotten
@@ -168,42 +171,41 @@ func (g *Guard) verify(raw string) (*verified, fault) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.forgotten != forgotten {
-		return v, fine // by keys that were replaced meanwhile: it is not kept
+		return v, fine // the keys were replaced meanwhile, so do not cache the result
 	}
-	if len(g.known) >= remembered {
-		g.older, g.known = g.known, make(map[string]*verified, remembered)
+	if len(g.known) >= cacheSize {
+		g.older, g.known = g.known, make(map[string]*verified, cacheSize)
 	}
-	g.known[strings.Clone(raw)] = v // raw lies in a buffer of the connection
+	g.known[strings.Clone(raw)] = v // raw points into the connection's buffer
 	return v, fine
 }
 
-// Refresh takes up issuers' keys that have changed; what is remembered of passes that
-// they signed is dropped.
+// Refresh reloads the issuers' keys, and clears the cache of passes if they have changed.
 func (g *Guard) Refresh() error {
 	news, err := g.cfg.Keys.Refresh()
 	if news {
-		g.forget()
+		g.clearCache()
 	}
 	return err
 }
 
-// forget drops what is remembered of passes.
-func (g *Guard) forget() {
+// clearCache drops all cached passes.
+func (g *Guard) clearCache() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.known, g.older = map[string]*verified{}, nil
 	g.forgotten++
 }
 
-// issuersPace is how soon a change of the issuers' keys counts.
-const issuersPace = time.Second
+// issuersInterval is how soon a change of the issuers' keys takes effect.
+const issuersInterval = time.Second
 
 // Watch calls Refresh until ctx ends.
 func (g *Guard) Watch(ctx context.Context, log *slog.Logger) {
 	told := ""
 	for {
 		select {
-		case <-g.cfg.Clock.After(issuersPace):
+		case <-g.cfg.Clock.After(issuersInterval):
 		case <-ctx.Done():
 			return
 		}
@@ -218,7 +220,7 @@ func (g *Guard) Watch(ctx context.Context, log *slog.Logger) {
 	}
 }
 
-// Door is a route with who may use it and who was refused.
+// Door holds one route's access rule and its counts of refusals.
 type Door struct {
 	guard   *Guard
 	pattern string
@@ -227,26 +229,26 @@ type Door struct {
 	last    [numFaults]atomic.Int64 // Unix seconds
 }
 
-// Door is the route's; it is made once.
+// Door creates the Door of a route. Call it once for each route.
 func (g *Guard) Door(pattern string, r Rule) *Door {
 	d := &Door{guard: g, pattern: pattern, rule: r}
 	g.doors.Store(pattern, d)
 	return d
 }
 
-// Rule is who may use the route.
+// Rule returns the route's access rule.
 func (d *Door) Rule() Rule { return d.rule }
 
-// Visit is a request and whoever makes it. The zero value is one that no guard has
-// seen: it is let everywhere and proves nothing.
+// Visit holds a request's caller, for the handler's own access checks. The zero value has not
+// passed a guard: every check allows it, and it proves nothing.
 type Visit struct {
-	Caller *Caller // nil: nobody proved who they are
+	Caller *Caller // nil: the caller is not authenticated
 	From   Addressed
 	About  fmt.Stringer // the pseudonym that a refusal is recorded with; nil or "": none
 	door   *Door
 }
 
-// Addressed is a request that knows from which machine it came; "": it does not.
+// Addressed is a request that knows its client's address. Address returns "" if it is unknown.
 type Addressed interface{ Address() string }
 
 const bearer = "Bearer "
@@ -260,7 +262,7 @@ func DeviceCredential(authorization []string) (credential string, ok bool) {
 	return credential, strings.EqualFold(scheme, "Device")
 }
 
-// Admit judges the header Authorization, which a request has at most once.
+// Admit checks the header Authorization, which a request has at most once.
 func (d *Door) Admit(v *Visit, authorization []string) *problem.Problem {
 	v.door = d
 	if d.rule.Devices {
@@ -303,7 +305,7 @@ func (v *Visit) Authenticated(c *Caller) *problem.Problem {
 	return nil
 }
 
-// refuse counts a refusal, and is its problem where refusals are enforced.
+// refuse counts a refusal, and returns its problem if refusals are enforced.
 func (v *Visit) refuse(why fault) *problem.Problem {
 	if v.door == nil {
 		return nil

@@ -21,13 +21,13 @@ func holderName(role Role, principal, unit string) string {
 	return principal
 }
 
-// holder is what consents are given to.
+// holder is the recipient of consents.
 type holder struct {
 	role Role
 	name string // folded
 }
 
-// holds is what a grant makes its principal the holder of.
+// holds returns the consent recipients that a grant makes its principal.
 func (r *record) holds() (all []holder) {
 	for _, role := range []Role{Community, Group} {
 		if r.roles().Has(role) {
@@ -42,9 +42,9 @@ func (r *record) near(o *record) bool {
 	return strings.HasPrefix(o.Division, r.Division) || strings.HasPrefix(r.Division, o.Division)
 }
 
-// sameHands reports whether two grants of a name can be one holder's. Two operators who each gave
-// a worker's name without seeing the other's grant have named two people.
-func (r *record) sameHands(o *record) bool {
+// sameHolder reports whether two grants of a name can belong to one holder. Two operators who each
+// granted a worker's name without seeing the other's grant have named two people.
+func (r *record) sameHolder(o *record) bool {
 	return r.near(o) && (r.NamedBy == o.NamedBy || r.NamedBy == "" || o.NamedBy == "" || fold(r.Subject) != fold(o.Subject))
 }
 
@@ -61,16 +61,16 @@ func (g *Grants) namedBy(r *record, now time.Time) string {
 	return fold(r.By)
 }
 
-// stands reports whether a grant was neither revoked nor has run out. One of a distrusted key does:
-// it is to be given again, and nothing says since when it has not counted.
+// stands reports whether a grant is neither revoked nor expired. A grant signed by a distrusted key
+// still stands: it is to be granted again, and no record says since when it has been invalid.
 func (g *Grants) stands(e *entry, now time.Time) bool {
 	return g.revocation(e) == nil && now.Before(e.grant.ExpiresAt.Time)
 }
 
-// rivals are those of a name's grants, of any state, that had it before one, in other hands.
+// rivals returns the grants, in any state, that gave the same name to another holder before e.
 func (g *Grants) rivals(e *entry, all []*entry) []*entry {
 	return slices.DeleteFunc(slices.Clone(all), func(o *entry) bool {
-		if o.grant.sameHands(e.grant) {
+		if o.grant.sameHolder(e.grant) {
 			return true
 		}
 		theirs, own := g.tenure(o, all), g.tenure(e, all)
@@ -78,8 +78,8 @@ func (g *Grants) rivals(e *entry, all []*entry) []*entry {
 	})
 }
 
-// displaced reports whether the name of a grant's consents is somebody else's, as after both carriers
-// gave it while they were cut apart.
+// displaced reports whether the name of a grant's consents belongs to another holder, for example
+// because both carriers granted it during a partition.
 func (g *Grants) displaced(e *entry, now time.Time) bool {
 	return slices.ContainsFunc(e.grant.holds(), func(h holder) bool {
 		return slices.ContainsFunc(g.rivals(e, g.byHolder[h]), func(o *entry) bool { return g.stands(o, now) })
@@ -100,7 +100,7 @@ func (g *Grants) mayHold(r *record, now time.Time) error {
 	return nil
 }
 
-// end is when a grant ceased to count, or will.
+// end returns when a grant ended, or will end.
 func (g *Grants) end(e *entry) time.Time {
 	if r := g.revocation(e); r != nil && r.at().Before(e.grant.ExpiresAt.Time) {
 		return r.at()
@@ -108,9 +108,10 @@ func (g *Grants) end(e *entry) time.Time {
 	return e.grant.ExpiresAt.Time
 }
 
-// HeldSince is since when the name of a community worker or a group has been in its present hands:
-// the caller's, if it has that name. A name can be granted again, so what was given to it
-// before is not theirs. Where it is in nobody's hands, it is since when; zero: it never was.
+// HeldSince returns since when the name of a community worker or a group has belonged to its
+// present holder: the caller, if the caller has that name. A name can be granted again, and earlier
+// consents to it do not pass to the new holder. If the name has no holder, it returns since when it
+// has had none, or zero if it never had one.
 func (c *Caller) HeldSince(role Role, name string) (since time.Time) {
 	if c == nil || c.guard == nil || c.guard.cfg.Grants == nil {
 		return since
@@ -123,7 +124,7 @@ func (c *Caller) HeldSince(role Role, name string) (since time.Time) {
 		return g.heldSince(own, all)
 	}
 	if c.Grant != "" && c.Roles.Has(role) && strings.EqualFold(holderName(role, c.Principal, c.Unit), name) {
-		return c.Issued // its grant is on the way here
+		return c.Issued // the caller's grant has not arrived here yet
 	}
 	var vacant time.Time
 	for _, e := range all {
@@ -141,8 +142,9 @@ func (c *Caller) HeldSince(role Role, name string) (since time.Time) {
 	return cmp.Or(since, vacant)
 }
 
-// HeldBy are the grants of a worker's or a group's name, by id: one that is in force, if any is, and those that
-// are or were in other hands than all in force. What was given to those, as behind a cut, is not the holder's.
+// HeldBy returns ids of the grants of a worker's or a group's name: a grant that is in force, if
+// any, and the grants of all holders that have none in force. Consents to those other grants, given
+// for example during a partition, do not belong to the present holder.
 func (c *Caller) HeldBy(role Role, name string) (grant string, others []string) {
 	if c == nil || c.guard == nil || c.guard.cfg.Grants == nil {
 		return "", nil
@@ -156,14 +158,15 @@ func (c *Caller) HeldBy(role Role, name string) (grant string, others []string) 
 		return "", nil
 	}
 	for _, o := range all {
-		if !o.grant.sameHands(all[i].grant) && !slices.ContainsFunc(all, func(e *entry) bool { return o.grant.sameHands(e.grant) && g.inForce(e, now) }) {
+		if !o.grant.sameHolder(all[i].grant) && !slices.ContainsFunc(all, func(e *entry) bool { return o.grant.sameHolder(e.grant) && g.inForce(e, now) }) {
 			others = append(others, o.grant.Grant)
 		}
 	}
 	return all[i].grant.Grant, others
 }
 
-// after is the first moment that is surely not a grant's: records count whole seconds.
+// after returns the first moment that is certainly after a grant's end. Records count whole
+// seconds.
 func (g *Grants) after(e *entry) time.Time { return g.end(e).Add(time.Second) }
 
 // heldSince is when a grant's tenure began, or else when the last rival left the name to it.
@@ -177,14 +180,14 @@ func (g *Grants) heldSince(e *entry, all []*entry) time.Time {
 	return since
 }
 
-// tenure is the first of a run of grants that leads to one, each given while the one before still counted,
-// and in the same hands.
+// tenure returns the first grant of the unbroken run that leads to e. Each grant of the run has the
+// same holder, and was given before the previous one ended.
 func (g *Grants) tenure(e *entry, all []*entry) *record {
 	first := e.grant
 	for longer := true; longer; {
 		longer = false
 		for _, o := range all {
-			if o.grant.sameHands(e.grant) && o.grant.before(first) && !g.end(o).Before(first.at()) {
+			if o.grant.sameHolder(e.grant) && o.grant.before(first) && !g.end(o).Before(first.at()) {
 				first, longer = o.grant, true
 			}
 		}
@@ -192,8 +195,8 @@ func (g *Grants) tenure(e *entry, all []*entry) *record {
 	return first
 }
 
-// afterHolders is the time that a new grant bears. Records count whole seconds, and one that follows
-// the revocation of its name's holder must not seem to continue that one.
+// afterHolders returns the issue time for a new grant. Records count whole seconds, and a grant
+// that follows the revocation of its name's holder must not seem to continue that holder's run.
 func (g *Grants) afterHolders(r *record, now time.Time) time.Time {
 	for _, h := range r.holds() {
 		for _, e := range g.byHolder[h] {
@@ -221,7 +224,7 @@ func (c *Caller) Origin() (by string, at time.Time) {
 			}
 		}
 	}
-	if at.IsZero() { // the grant is on the way here
+	if at.IsZero() { // the grant has not arrived here yet
 		at = c.Issued
 	}
 	return by, at.Add(time.Second - time.Millisecond) // records and passes count whole seconds

@@ -14,11 +14,11 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Counts are what a principal has done in an hour, or the limits for that.
+// Counts are a principal's lookups and sign-in codes in an hour, or the limits on them.
 type Counts struct {
 	People      int `json:"people"`        // different people who were looked up
-	Outsiders   int `json:"outsiders"`     // those of them who live outside the principal's territory
-	SignInCodes int `json:"sign_in_codes"` // that were issued
+	Outsiders   int `json:"outsiders"`     // the people among them who live outside the principal's territory
+	SignInCodes int `json:"sign_in_codes"` // sign-in codes that were issued
 }
 
 // The names of the counts in settings.
@@ -34,7 +34,7 @@ func DefaultHourlyLimits() map[string]int {
 	return map[string]int{limitPeople: 200_000, limitOutsiders: 10_000, limitSignInCodes: 600}
 }
 
-// unusualCounts are reported, whatever the limits are.
+// unusualCounts are reported, regardless of the limits.
 var unusualCounts = Counts{People: 10_000, Outsiders: 4_000, SignInCodes: 450}
 
 // ParseHourlyLimits validates the setting. A missing limit is the default, and 0 limits nothing.
@@ -68,7 +68,7 @@ func (c Counts) exceeded(more, limits Counts) (name string, limit int) {
 	return "", 0
 }
 
-// Reader is what one principal has done in one hour.
+// Reader holds one principal's counts for one hour.
 type Reader struct {
 	Principal string    `json:"principal"`
 	Division  string    `json:"division,omitempty"` // the territory or the unit's county; "": the province
@@ -110,7 +110,7 @@ const (
 	readersKept, maxReadersKept = 7 * 24 * time.Hour, 4096
 )
 
-// hourly counts what each principal does at this process, by the hour of the clock.
+// hourly holds each principal's counts at this process, by the hour of the clock.
 type hourly struct {
 	mu      sync.Mutex
 	hour    time.Time

@@ -36,10 +36,10 @@ type Issuer struct {
 	Public    string    `json:"x"`
 	Carrier   string    `json:"carrier"`
 	Since     time.Time `json:"since"`
-	// Retired is from when the key signs no more; what it signed before counts on.
+	// Retired is when the key stopped signing. Its earlier signatures stay valid.
 	Retired *time.Time `json:"retired,omitempty"`
-	// Distrusted is set once the private half is known to others: no pass that the
-	// key signed counts any more.
+	// Distrusted is set once the private half is known to others: no pass that the key signed is
+	// valid any more.
 	Distrusted bool `json:"distrusted,omitempty"`
 
 	key ed25519.PublicKey
@@ -72,8 +72,8 @@ type Keys struct {
 	own    atomic.Pointer[signer]
 }
 
-// OpenKeys reads the keys of a directory of secrets. Without files nobody's pass
-// counts until there are some.
+// OpenKeys reads the keys of a directory of secrets. Without files no pass is valid until the files
+// appear.
 func OpenKeys(dir, carrier string) (*Keys, error) {
 	k := &Keys{dir: dir, carrier: carrier}
 	k.known.Store(&map[string]*Issuer{})
@@ -165,8 +165,8 @@ func loadSigner(path string) (*signer, error) {
 	return &signer{p.ID, ed25519.NewKeyFromSeed(p.Seed)}, nil
 }
 
-// EnsureIssuer makes a carrier's key if the directory has none that signs. The caller
-// sees to it that nobody else changes keys meanwhile.
+// EnsureIssuer makes a carrier's key if the directory has none that signs. The caller must ensure
+// that no other process changes keys meanwhile.
 func EnsureIssuer(dir, carrier string, now time.Time) (made bool, err error) {
 	own, err := loadSigner(filepath.Join(dir, IssuerFile(carrier)))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -182,8 +182,8 @@ func EnsureIssuer(dir, carrier string, now time.Time) (made bool, err error) {
 	return true, RotateIssuer(dir, carrier, now, false)
 }
 
-// RotateIssuer has a carrier sign with a new key. With distrust nothing counts any
-// more that its old keys signed; else old passes count until they end.
+// RotateIssuer gives a carrier a new signing key. With distrust, all signatures of its old keys
+// become invalid. Otherwise old passes stay valid until they expire.
 func RotateIssuer(dir, carrier string, now time.Time, distrust bool) error {
 	list, err := loadIssuers(dir)
 	if err != nil {
@@ -209,8 +209,7 @@ func RotateIssuer(dir, carrier string, now time.Time, distrust bool) error {
 		Type: "OKP", Curve: "Ed25519", Algorithm: "EdDSA", Use: "sig", ID: id,
 		Public: base64.RawURLEncoding.EncodeToString(public), Carrier: carrier, Since: now.UTC(),
 	})
-	// The public half first: a process that signs with a key that nobody knows yet
-	// issues passes that are refused.
+	// Write the public key first, because passes signed with a still unknown key are refused.
 	if err := replaceJSON(filepath.Join(dir, IssuersFile), list); err != nil {
 		return err
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Grant is what somebody was given, with what became of it.
+// Grant describes a grant and its current state.
 type Grant struct {
 	ID          string    `json:"grant"`
 	Principal   string    `json:"principal"`
@@ -38,12 +38,13 @@ type Filter struct {
 	Principal string // or the id of a grant
 	State     string
 	Role      string
-	For       *Caller // only those in its territory
+	For       *Caller // only grants in this caller's territory
 	After     string  // as Find returned it
 	Limit     int
 }
 
-// Find lists grants by principal, the oldest first. next is where the list goes on; "": nowhere.
+// Find lists grants by principal, the oldest first. next is the cursor of the next page, or "" at
+// the end.
 func (g *Grants) Find(f Filter, now time.Time) (page []Grant, next string) {
 	type listed struct {
 		position string
@@ -73,13 +74,14 @@ func (g *Grants) Find(f Filter, now time.Time) (page []Grant, next string) {
 	return page, next
 }
 
-// List is what was granted, by principal; "": to all.
+// List returns the grants of a principal, or all grants if principal is "".
 func (g *Grants) List(principal string) []Grant {
 	all, _ := g.Find(Filter{Principal: principal}, time.Now())
 	return all
 }
 
-// GrantsOf lists all grants with a role, whoever asks. It returns nil where grants are not kept.
+// GrantsOf lists all grants with a role, regardless of the caller's territory. It returns nil where
+// grants are not kept.
 func (v *Visit) GrantsOf(role Role) []Grant {
 	if v == nil || v.door == nil || v.door.guard.cfg.Grants == nil {
 		return nil
@@ -105,7 +107,8 @@ func (v *Visit) Granted(role Role, name string, byUnit bool) bool {
 	return slices.ContainsFunc(g.named(name), holds) || byUnit && slices.ContainsFunc(g.named(""), holds) || g.Sync != nil && !g.Sync.Settled()
 }
 
-// named are the grant with this id, or else those of this principal; "": all.
+// named returns the grant with this id, or else the grants of this principal. For "" it returns all
+// grants.
 func (g *Grants) named(what string) (all []*entry) {
 	if e := g.byID[what]; e.terms() != nil {
 		return []*entry{e}

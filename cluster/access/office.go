@@ -49,8 +49,8 @@ func (v *Visit) Over(office string) *problem.Problem {
 	return v.refuse(wrongScope)
 }
 
-// Office is the office that acts: the claimed one, which has to lie in the territory of
-// the pass, or else that of the pass.
+// Office returns the acting office: the claimed office, which must be in the pass's territory, or
+// else the pass's own office.
 func (v *Visit) Office(claimed string) (string, *problem.Problem) {
 	if claimed == "" && v != nil && v.Caller != nil {
 		return v.Home(), nil
@@ -71,7 +71,7 @@ func (v *Visit) Did(what string, people ...identity.Person) {
 	}
 }
 
-// Flush waits until what the caller did is on disk.
+// Flush waits until the caller's audit entries are on disk.
 func (v *Visit) Flush() {
 	if v.door == nil || v.Caller == nil {
 		return

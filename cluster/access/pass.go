@@ -14,29 +14,29 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Caller is who a pass says somebody is.
+// Caller is the identity that a pass asserts.
 type Caller struct {
-	Principal string // stable: of a person, or of a device
+	Principal string // the stable name of a person or a device
 	Roles     Roles
 	Division  string   // prefix of a GB/T 2260 code; "": all of the province
 	Unit      string   // the site or lab; "": any
 	Persons   []string // pseudonyms of a citizen and the wards
 	own       []identity.Person
 	every     bool   // EveryPerson is among them
-	Carrier   string // whose key signed the pass
-	Grant     string // what the pass was issued for
+	Carrier   string // the carrier whose key signed the pass
+	Grant     string // id of the grant that the pass was issued for
 	Issued    time.Time
 	Ends      time.Time
-	guard     *Guard // that read the pass; nil: none did
+	guard     *Guard // the guard that verified the pass; nil: none did
 }
 
-// Types of what issuers sign: none can be taken for the other.
+// JWT types of the tokens that issuers sign, so that none can be mistaken for another.
 const (
 	passType   = "at+jwt" // RFC 9068
 	recordType = "qianma-access+jwt"
 )
 
-// claims are the pass's. Their names are those of RFC 7519 and 9068 where these have one.
+// claims are the JWT claims of a pass. They use the names of RFC 7519 and 9068 where these exist.
 type claims struct {
 	jwt.RegisteredClaims
 	Roles    []string `json:"roles"`
@@ -117,7 +117,7 @@ func (k *Keys) open(raw, kind string, into jwt.Claims) (*Issuer, fault) {
 	return nil, malformed
 }
 
-// read is the caller of a pass, whatever the time is.
+// read verifies a pass and returns its caller. It does not check the current time.
 func (k *Keys) read(raw, province string) (*Caller, fault) {
 	var c claims
 	by, why := k.open(raw, passType, &c)
@@ -165,8 +165,8 @@ func persons(names []string) (out []identity.Person, ok bool) {
 	return out, true
 }
 
-// Knows reports whether the key that a pass or record names is in the list. It is true of
-// what names no key.
+// Knows reports whether the key that a pass or record names is in the list. It also returns true
+// for a token that names no key.
 func (k *Keys) Knows(raw string) bool {
 	token, _, err := parser.ParseUnverified(raw, new(claims))
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 	"qianma/cluster/problem"
 )
 
-// person reports whether all roles are those of people, who can sign in with their name.
+// person reports whether all roles are for people, who can sign in with their name.
 func (s Roles) person() bool {
 	for r := range numRoles {
 		if s.Has(r) && !table[r].named {
@@ -22,9 +22,9 @@ func (s Roles) person() bool {
 	return s != 0
 }
 
-// standing is the newest grant that counts now of a person who proved the principal's
-// name, with one of the roles if some are asked for (a,b), and for how long it does. What
-// devices were granted is not a person's.
+// standing returns the newest grant in force of a person who proved the principal's name, and its
+// remaining time. If role lists roles (a,b), the grant must have one of them. Grants to devices are
+// ignored.
 func (g *Grants) standing(principal, role string, now time.Time) (c Caller, left time.Duration, ok bool) {
 	wanted, _ := ParseRoles(strings.Split(role, ",")) // none, if one is unknown
 	var newest *record
@@ -43,14 +43,14 @@ func (g *Grants) standing(principal, role string, now time.Time) (c Caller, left
 	return newest.caller(), newest.ExpiresAt.Sub(now), true
 }
 
-// errStanding tells somebody who proved who they are what is missing.
+// errStanding tells an authenticated person that they lack a grant.
 func errStanding(principal string) error {
 	return problem.New(problem.RoleForbidden, principal+" has no grant that counts for this", "ask an operator for: qianma access grant "+principal+" --role ROLE")
 }
 
-// SignedIn is the pass of somebody who proved the principal's name. persons are the
-// pseudonyms that the identity provider vouches for: a citizen needs no grant for them,
-// and may have a name of any form, such as auth0|5f7c: the pass then has its digest.
+// SignedIn issues a pass to a person who proved the principal's name. persons are the pseudonyms
+// that the identity provider vouches for: a citizen needs no grant for them, and may have a name of
+// any form, such as auth0|5f7c: the pass then has its digest.
 func (g *Grants) SignedIn(principal, role string, persons []string, now time.Time) (Caller, string, error) {
 	self := fitPass(persons) && (role == "" || role == Self.String())
 	if !name(principal) && (!self || principal == "") {
@@ -84,7 +84,7 @@ func fitPass(names []string) bool {
 // maxPersons is how many persons a pass has room for.
 const maxPersons = 32
 
-// emergencyType is what an operator signs for somebody who cannot sign in.
+// emergencyType is the JWT type of an operator's request for a person who cannot sign in.
 const emergencyType = "qianma-emergency+jwt"
 
 // Emergency is a pass that one operator asks for and another gives.
@@ -123,7 +123,7 @@ func (g *Grants) Vouch(principal, role, reason string, by *Caller, now time.Time
 	})
 }
 
-// Confirm is the pass that a second operator gives.
+// Confirm issues the emergency pass, on the request of a second operator.
 func (g *Grants) Confirm(request string, by *Caller, now time.Time) (e Emergency, pass string, err error) {
 	issuer, why := g.keys.open(request, emergencyType, &e)
 	if why != fine || issuer.Distrusted || len(e.Audience) != 1 || e.Audience[0] != g.province || e.ExpiresAt == nil || !now.Before(e.ExpiresAt.Time) {

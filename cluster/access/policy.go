@@ -11,7 +11,7 @@ import (
 	"qianma/cluster/problem"
 )
 
-// Policy is what a province has set for its grants.
+// Policy holds a province's settings for grants.
 type Policy struct {
 	TwoOperators bool   // a grant of the roles that decide waits for a second operator
 	Division     string // the province's own code; "": any province's divisions can be named
@@ -41,8 +41,8 @@ func IsLocal(principal string) bool {
 	return slices.ContainsFunc(AllRoles(), func(r Role) bool { return strings.EqualFold(principal, LocalPrincipal(r)) })
 }
 
-// administers reports whether the grants of a territory are the caller's to give, see and
-// end. A nil caller holds the issuer's key.
+// administers reports whether the caller may give, see and end the grants of a territory. A nil
+// caller holds the issuer's key.
 func (c *Caller) administers(territory string) bool {
 	return c == nil || strings.HasPrefix(territory, c.Division) || territory == "" && len(c.Division) <= 2
 }
@@ -79,7 +79,8 @@ func (g *Grants) mayGive(r *record, by *Caller, now time.Time) error {
 	return g.mayHold(r, now)
 }
 
-// mayGiveLocally is what holds for the operator of a prefecture, county or township alone.
+// mayGiveLocally checks the limits that apply only to the operator of a prefecture, county or
+// township.
 func (g *Grants) mayGiveLocally(r *record, by *Caller, now time.Time) error {
 	foreign := func(held *record) bool { return !by.administers(held.Division) }
 	refuse := func(cause, why string) error {
@@ -107,8 +108,8 @@ func (g *Grants) mayGiveLocally(r *record, by *Caller, now time.Time) error {
 	return nil
 }
 
-// lastHolders are the terms of those grants that are in force or may come to be, or else of those
-// that ended last. Facts and logs go by names, so one stays with its territory.
+// lastHolders returns the terms of the grants that are in force or pending, or else of the grants
+// that ended last. Facts and logs identify callers by name, so a name stays with its territory.
 func (g *Grants) lastHolders(among []*entry, now time.Time) (last []*record) {
 	var ended time.Time
 	for _, e := range among {
@@ -131,7 +132,7 @@ func (g *Grants) lastHolders(among []*entry, now time.Time) (last []*record) {
 	return last
 }
 
-// unit is the one that a grant acts for. A group that names none goes by its principal.
+// unit returns the unit that a grant acts for. A group without a unit uses its principal.
 func (r *record) unit() string {
 	if r.Unit == "" && r.roles().Has(Group) {
 		return r.Subject

@@ -3,7 +3,7 @@ package access
 import "qianma/cluster/problem"
 
 // SignInsPerMinute is how many people a real-name service may sign in at one process in a minute.
-// It bounds what a stolen pass can do, and is twice what a province's first day needs.
+// It bounds the damage from a stolen pass, and is twice the rate of a province's first day.
 const SignInsPerMinute = 120_000
 
 // CountSignIn counts a sign-in against the rate of the real-name service that is calling.

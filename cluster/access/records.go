@@ -21,8 +21,8 @@ const (
 	revoking  = "revoke"
 )
 
-// record is one line of what was granted and revoked, signed by an issuer. Records are
-// a set: their order does not matter.
+// record is one grant, request, enrolment or revocation, signed by an issuer. Records are a set:
+// their order does not matter.
 type record struct {
 	jwt.RegisteredClaims
 	Kind        string   `json:"kind"`
@@ -40,8 +40,8 @@ type record struct {
 	Key         []byte   `json:"key,omitempty"`
 	Reason      string   `json:"reason,omitempty"`
 	Erases      bool     `json:"erases,omitempty"`  // of a revocation: the other records of its grant go
-	Staff       string   `json:"staff,omitempty"`   // of one that erases a revoked grant of staff: digest of the folded name
-	Revoked     int64    `json:"revoked,omitempty"` // and when that was revoked, in Unix seconds
+	Staff       string   `json:"staff,omitempty"`   // of an erasure of a revoked staff grant: digest of the folded name
+	Revoked     int64    `json:"revoked,omitempty"` // when that grant was revoked, in Unix seconds
 
 	issuer string // id of the key that signed it
 }
@@ -71,13 +71,13 @@ func (r *record) before(o *record) bool {
 type entry struct {
 	request, grant, revocation *record
 	enrolments                 []*record
-	keptUntil                  time.Time // the latest of all its records, also of those that do not count
-	firstEnd                   time.Time // the earliest
+	keptUntil                  time.Time // the latest keptUntil of all its records, including superseded records
+	firstEnd                   time.Time // the earliest keptUntil
 	lines                      []string
 	erased                     bool
 }
 
-// terms is the record that says who gets what; nil: it has not arrived.
+// terms returns the grant's record, or else the request's, or nil if neither has arrived.
 func (e *entry) terms() *record {
 	if e == nil {
 		return nil
@@ -87,19 +87,20 @@ func (e *entry) terms() *record {
 
 // Sync says how far a process has compared its records with the others since it started.
 type Sync interface {
-	Settled() bool  // with most of them, or it has waited long enough
-	Complete() bool // with all of them
+	Settled() bool  // compared with a majority, or it has waited long enough
+	Complete() bool // compared with all other processes
 }
 
-// Grants holds what was granted and revoked in the province, of which every process
-// has all. The state of a grant is derived from the records, the keys and the time, so
-// processes that hold the same agree.
+// Grants holds all grants and revocations of the province. Every process has a full copy. The state
+// of a grant is derived from the records, the keys and the time, so processes with the same records
+// agree.
 type Grants struct {
-	// Policy and Sync are set before the first use. A nil Sync has nobody to wait for.
+	// Policy and Sync are set before the first use. A nil Sync has no peers to wait for.
 	Policy Policy
 	Sync   Sync
-	// Started is when the process began to ask the others. The record of a pass from before
-	// that nobody has is lost, and so may be its revocation. Zero: no record is taken for lost.
+	// Started is when the process began to ask its peers. If no process has the record of a pass
+	// from before then, that record is lost, and its revocation may be lost too. Zero: no record
+	// counts as lost.
 	Started time.Time
 
 	keys     *Keys
@@ -108,7 +109,7 @@ type Grants struct {
 	mu       sync.RWMutex
 	byID     map[string]*entry
 	byName   map[string][]*entry // by folded principal
-	byHolder map[holder][]*entry // those with a grant
+	byHolder map[holder][]*entry // entries that have a grant
 	ended    map[string]*record  // the latest revocation of a whole principal, by its folded name
 	staff    map[string]*record  // the erasure with the latest Revoked, by Staff
 	changes  atomic.Uint64       // records taken, and sweeps that dropped some
@@ -127,7 +128,7 @@ func fold(principal string) string { return strings.ToLower(principal) }
 
 var errRecord = errors.New("not a record that an issuer of this province signed")
 
-// Take takes in a record, and says until when it matters. It may come again.
+// Take adds a record, and returns until when it must be kept. A record may be added repeatedly.
 func (g *Grants) Take(line string) (until time.Time, err error) {
 	r := new(record)
 	by, why := g.keys.open(line, recordType, r)
@@ -172,7 +173,7 @@ func (g *Grants) add(r *record, line string) {
 		g.setGrant(e, g.first(e.grant, r))
 	case requested:
 		e.request = g.first(e.request, r)
-	case revoking: // also of a distrusted key: to believe it is the safe side
+	case revoking: // even from a distrusted key, because accepting a revocation is safe
 		e.revocation = g.first(e.revocation, r)
 	case enrolled:
 		e.enrolments = append(e.enrolments, r)
@@ -194,7 +195,7 @@ func (g *Grants) setGrant(e *entry, r *record) {
 	}
 }
 
-// first is the record that counts of two that say the same: the earlier, unless its key is distrusted.
+// first chooses between two records of the same kind: the earlier, unless its key is distrusted.
 func (g *Grants) first(old, r *record) *record {
 	if old == nil || g.trusts(r) && (!g.trusts(old) || r.before(old)) {
 		return r
@@ -215,7 +216,7 @@ const (
 	Enrolled   = "enrolled"
 	Ended      = "ended"
 	Revoked    = "revoked"
-	Distrusted = "distrusted" // the key that signed it is
+	Distrusted = "distrusted" // the key that signed it is distrusted
 	Excluded   = "excluded"   // an earlier grant has another administrator's role of the principal, or the name of its consents
 )
 
@@ -269,7 +270,7 @@ func (g *Grants) live(principal string, now time.Time) (all []*record) {
 	return all
 }
 
-// revocation is what ended a grant, by itself or with its principal; nil: nothing.
+// revocation returns the record that revoked a grant or its principal, or nil.
 func (g *Grants) revocation(e *entry) *record {
 	return cmp.Or(e.revocation, g.endedSince(e.terms().Subject, e.terms().began()))
 }
@@ -304,8 +305,8 @@ func (v *Visit) RevokedSince(principal string, at time.Time) bool {
 	return g.revokedSince(strings.TrimLeft(principal, Proven), at)
 }
 
-// afterRevocation is the time that a new grant or pass bears. Records count whole seconds,
-// and what is given right after a revocation must not fall under it.
+// afterRevocation returns the issue time for a new grant or pass. Records count whole seconds, and
+// a grant or pass issued right after a revocation must not fall under it.
 func (g *Grants) afterRevocation(principal string, now time.Time) time.Time {
 	if r := g.endedSince(principal, now); r != nil {
 		return r.at().Add(time.Second)
@@ -313,8 +314,8 @@ func (g *Grants) afterRevocation(principal string, now time.Time) time.Time {
 	return now
 }
 
-// deviceKey is the key that a grant is bound to; nil: none. A code that was used at both
-// carriers while they were cut apart belongs to whoever came first.
+// deviceKey returns the key that a grant is bound to, or nil. If a code was used at both carriers
+// during a partition, the earlier enrolment wins.
 func (g *Grants) deviceKey(e *entry) []byte {
 	var first *record
 	for _, r := range e.enrolments {
@@ -326,10 +327,11 @@ func (g *Grants) deviceKey(e *entry) []byte {
 	return first.Key
 }
 
-// complete reports whether a record that is not here is nowhere, as far as can be known.
+// complete reports whether all peers have been asked, so that a record missing here exists nowhere,
+// as far as can be known.
 func (g *Grants) complete() bool { return g.Sync == nil || g.Sync.Complete() }
 
-// version changes whenever judge may say something else of a pass that it found fine.
+// version changes whenever judge may refuse a pass that it accepted before.
 func (g *Grants) version() uint64 {
 	if g == nil {
 		return 1
@@ -337,8 +339,8 @@ func (g *Grants) version() uint64 {
 	return g.changes.Load() + 1
 }
 
-// judge says what the records hold against a pass. It is unjudged where one that
-// matters may not have arrived, or waits for a restore.
+// judge checks a pass against the records. It returns unjudged if a relevant record may not have
+// arrived, or awaits a restore.
 func (g *Grants) judge(c *Caller, now time.Time) fault {
 	if g == nil {
 		return fine

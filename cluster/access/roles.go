@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Role is what somebody does in the province.
+// Role is a caller's function in the province.
 type Role uint8
 
 // The roles.
@@ -14,13 +14,13 @@ const (
 	Booth       Role = iota // registers swabs and doses of its site
 	Lab                     // receives tubes and reports results
 	Officer                 // imposes and lifts restrictions, looks people up
-	Approver                // approves what an officer proposed
+	Approver                // approves an officer's proposals
 	Gate                    // checks codes that are shown to it
 	Citizen                 // sees the codes of the persons in the pass
-	Auditor                 // reads who did what
+	Auditor                 // reads the audit log
 	Operator                // grants and revokes, publishes rule sets
 	SRE                     // runs processes; sees no personal data
-	RuleService             // imposes what a published rule set demands
+	RuleService             // imposes the restrictions that a published rule set demands
 	Group                   // learns pass or ask of the people who consented, as a school or an employer
 	Community               // acts for the people who consented
 	Metrics                 // reads metrics, and nothing else
@@ -31,22 +31,23 @@ const (
 
 // The two roles that the rules of access themselves refer to.
 const (
-	Self  = Citizen // of whoever asks about the persons in the pass
-	staff = Officer // of whoever may look at others on a route that is open to anyone
+	Self  = Citizen // the role that may ask about the persons in its pass
+	staff = Officer // the role that may look at others on a route that is open to anyone
 )
 
 // staffRoles are the roles of the people who work in the province's offices.
 var staffRoles = RolesOf(Officer, Approver, Auditor, Operator, SRE, Community)
 
-// makesOffice reports whether a role, by its name, can see to what is handed to its division.
+// makesOffice reports whether a role, by its name, can handle the work that is assigned to its
+// division.
 func makesOffice(name string) bool { return name == Officer.String() || name == Approver.String() }
 
-// role is what the table of roles says of one.
+// role is one row of the table of roles.
 type role struct {
 	name string
 	life time.Duration // of a pass
-	// named: whoever acts is a person, and facts name the principal of the pass. The
-	// others are devices, whose staff the rows name.
+	// named means that the caller is a person, and facts name the principal of the pass. The other
+	// roles are devices, whose staff are named in the rows.
 	named bool
 	does  string
 }
@@ -101,7 +102,7 @@ func UsualRole(path string) Role {
 // String is the role's name in passes, contracts and files.
 func (r Role) String() string { return table[r].name }
 
-// Does says in words what the role is for.
+// Does describes the role's purpose.
 func (r Role) Does() string { return table[r].does }
 
 // ParseRole finds a role by its name.
@@ -158,14 +159,14 @@ func ParseRoles(names []string) (set Roles, ok bool) {
 	return set, set != 0
 }
 
-// administrators exclude one another: who grants does not run the machines, and
-// neither reads what is written about both.
+// administrators exclude one another: the operator who grants does not run the machines, and
+// neither of them reads the audit log.
 var administrators = RolesOf(Operator, SRE, Auditor)
 
 // The roles that the policy of grants tells apart.
 var (
 	deciders     = RolesOf(Officer, Approver, Operator, RuleService, Self)
-	provinceWide = RolesOf(Auditor, SRE, Metrics, Self, Feeder, RealName) // no territory bounds what they read
+	provinceWide = RolesOf(Auditor, SRE, Metrics, Self, Feeder, RealName) // no territory bounds their reads
 	unitBound    = RolesOf(Lab)                                           // a unit bounds them, and no territory
 )
 
@@ -199,7 +200,7 @@ func (s Roles) named() bool {
 	return false
 }
 
-// Scope is what of a request has to fit the pass, beside the role.
+// Scope is the part of a request that must match the pass, besides the role.
 type Scope string
 
 // The scopes. A pass without a site, lab or division is good for all of them.
@@ -208,7 +209,7 @@ const (
 	ScopeSite     Scope = "site"
 	ScopeLab      Scope = "lab"
 	ScopeDivision Scope = "division"
-	ScopePerson   Scope = "person" // a citizen's own; who looks at others has a rate
+	ScopePerson   Scope = "person" // a citizen's own persons; lookups of others are rate-limited
 )
 
 // scopeNames lists them in a sentence.

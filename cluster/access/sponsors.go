@@ -28,7 +28,8 @@ func (g *Grants) shareSponsor(a, b string) bool {
 	return slices.ContainsFunc(g.sponsors(a, nil), func(name string) bool { return slices.Contains(others, name) })
 }
 
-// sponsors adds an operator, whoever made them one alone, and so on. Grants that have ended count too.
+// sponsors appends an operator's name and, recursively, each operator who granted them the role
+// without a second operator. Grants that have ended count too.
 func (g *Grants) sponsors(name string, all []string) []string {
 	name = fold(strings.TrimLeft(name, Proven))
 	if name == "" || name == LocalPrincipal(Operator) || slices.Contains(all, name) {

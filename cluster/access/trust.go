@@ -9,8 +9,8 @@ import (
 	"slices"
 )
 
-// trusting has a client take HTTPS servers with a certificate of the province, beside those
-// that this machine trusts anyhow. A client that was told whom to trust keeps to that.
+// trusting makes a client trust the province's CA, in addition to this machine's roots. A client
+// with its own roots is left unchanged.
 func (p *Passes) trusting(next http.RoundTripper) http.RoundTripper {
 	t, ok := next.(*http.Transport)
 	authority := p.authority()

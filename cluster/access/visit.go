@@ -10,14 +10,14 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// EveryPerson stands in a pass that plays any phone: the load generator's and the
-// drills', made where the issuer's key lies. No grant gives it.
+// EveryPerson appears in a pass that plays any phone: the load generator's and the drills', made
+// where the issuer's key is stored. No grant gives it.
 const EveryPerson = "*"
 
-// Proven stands before a name in a fact that a pass has proved.
+// Proven is the prefix, in a fact, of a name that a pass has proved.
 const Proven = "@"
 
-// Place checks that a row's site or lab, and its division, are those of the pass.
+// Place checks that a row's site or lab, and its division, match the pass.
 func (v *Visit) Place(unit, division string) *problem.Problem {
 	if v == nil || v.Caller == nil {
 		return nil
@@ -29,7 +29,7 @@ func (v *Visit) Place(unit, division string) *problem.Problem {
 	return v.refuse(wrongScope)
 }
 
-// within reports whether a division lies in a territory; one that is not said does.
+// within reports whether a division is in a territory. An empty division always is.
 func within(division, territory string) bool {
 	return division == "" || strings.HasPrefix(division, territory)
 }
@@ -52,7 +52,8 @@ func (v *Visit) As(roles ...Role) *problem.Problem {
 	return v.refuse(wrongRole)
 }
 
-// Proved is As for what a route that is open to all does for some alone.
+// Proved is like As, but also requires a pass. It guards the restricted parts of a route that is
+// open to anyone.
 func (v *Visit) Proved(roles ...Role) *problem.Problem {
 	if v.Caller == nil && v.door != nil {
 		return v.refuse(noPass)
@@ -60,7 +61,7 @@ func (v *Visit) Proved(roles ...Role) *problem.Problem {
 	return v.As(roles...)
 }
 
-// Home is the scope of what an officer imposes without saying where it holds.
+// Home returns the default scope of an officer's decisions.
 func (v *Visit) Home() string {
 	if v.Caller == nil || len(v.Caller.Division) <= 2 {
 		return "province"
@@ -71,13 +72,13 @@ func (v *Visit) Home() string {
 // Enforced reports whether the request came to a process that enforces access.
 func (v *Visit) Enforced() bool { return v != nil && v.door != nil && v.door.guard.cfg.Mode == Enforce }
 
-// Waits reports whether what the caller decides needs another person's pass to be in
-// force: access is enforced, and the caller is no rule service.
+// Waits reports whether the caller's decisions need another person's approval: access is enforced,
+// and the caller is no rule service.
 func (v *Visit) Waits() bool {
 	return v.Caller != nil && v.Enforced() && !v.Caller.Roles.Has(RuleService)
 }
 
-// Approve checks that the caller may approve what another proposed for these scopes.
+// Approve checks that the caller may approve another person's proposal for these scopes.
 func (v *Visit) Approve(proposer string, scopes []string) *problem.Problem {
 	if v.Caller == nil {
 		return v.refuse(noPass)
@@ -93,8 +94,8 @@ func (v *Visit) Approve(proposer string, scopes []string) *problem.Problem {
 	return nil
 }
 
-// Reach checks that what holds in scope is the caller's to decide: a division, or
-// "province" and "national" for those whose territory is a whole province.
+// Reach checks that the caller may decide for a scope. A scope is a division, or "province" or
+// "national", which need a whole province as territory.
 func (v *Visit) Reach(scope string) *problem.Problem {
 	c := v.Caller
 	if c == nil || c.reaches(scope) {
@@ -110,8 +111,8 @@ func (c *Caller) reaches(scope string) bool {
 	return strings.HasPrefix(scope, c.Division)
 }
 
-// Person checks a look at a person: a citizen sees those in the pass; for the others
-// of the route's roles it is written down, and bounded by the minute.
+// Person checks a lookup of a person. A citizen may see the persons in the pass. For the route's
+// other roles, the lookup is audited and rate-limited.
 func (v *Visit) Person(person identity.Person) *problem.Problem {
 	return v.People([]identity.Person{person})
 }
@@ -165,7 +166,7 @@ func (v *Visit) Operator(claimed string) (string, *problem.Problem) {
 	return Proven + c.Principal, nil
 }
 
-// Wrote writes down what the caller did: a grant, an approval.
+// Wrote audits an action of the caller, such as a grant or an approval.
 func (v *Visit) Wrote(what string) {
 	if v.door != nil && v.Caller != nil {
 		v.note(Note{Let: true, Why: what})
@@ -176,18 +177,18 @@ func (v *Visit) Wrote(what string) {
 // desk has one every few seconds, and the load generator has none of this.
 const LooksPerMinute = 600
 
-// LooksPerAddress is how many all principals of one address may look at in a minute: ten
-// desks behind one router, each as fast as it may be. It stops who has many passes.
+// LooksPerAddress is how many all principals of one address may look at in a minute: ten desks
+// behind one router, each as fast as it may be. It stops a client that has many passes.
 const LooksPerAddress = 10 * LooksPerMinute
 
-// rates counts looks by minute and by who takes them.
+// rates counts lookups by minute and by caller.
 type rates struct {
 	mu     sync.Mutex
 	minute time.Duration
 	looks  map[string]int
 }
 
-// take counts one look, and says how long to wait where there were more than most.
+// take counts one lookup, and returns how long to wait if there were more than most.
 func (r *rates) take(who string, most int, now time.Duration) time.Duration {
 	if who == "" {
 		return 0

@@ -26,9 +26,9 @@ const CopiesDir = "audit-copies"
 // Batch is entries that a log sends to the holder of its copy.
 type Batch struct {
 	Log    string    `json:"log"`
-	After  Position  `json:"after"` // what the entries follow; the batch is ignored unless the copy ends there
+	After  Position  `json:"after"` // the position that the entries follow; the batch is ignored unless the copy ends there
 	Lines  []byte    `json:"lines,omitempty"`
-	End    Position  `json:"end"`              // with them; entries that were changed on the sender's disk do not lead there
+	End    Position  `json:"end"`              // the position after the entries; it does not match if they were changed on the sender's disk
 	Anew   bool      `json:"anew,omitempty"`   // the copy is of another log: it is kept, and another begins
 	Until  time.Time `json:"until,omitzero"`   // with these entries the copy has all until then
 	Cut    Cut       `json:"cut,omitzero"`     // where the log begins; a copy that ends before it is kept, and another begins
@@ -105,7 +105,7 @@ func (l *Log) segmentOf(n int64) (int64, error) {
 
 var newline = []byte{'\n'}
 
-// position is that of the first n entries, or of all if there are fewer.
+// position returns the position after the first n entries, or after all if there are fewer.
 func (l *Log) position(n int64) (p Position, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -134,7 +134,7 @@ func (l *Log) positionWith(lines []byte) Position {
 // batchBytes is the size from which a batch takes no further span.
 const batchBytes = 1 << 20
 
-// linesAfter reads some of the entries behind the first n. last: no other follows them.
+// linesAfter reads some of the entries after the first n. last reports that no entry follows them.
 func (l *Log) linesAfter(n int64) (lines []byte, last bool, err error) {
 	l.mu.Lock()
 	total := l.n
@@ -185,7 +185,7 @@ type Coverage struct {
 	// Unread says that the copy could not be searched, and that no process has its log any more.
 	Unread bool   `json:"unread,omitempty"`
 	Size   int64  `json:"size,omitempty"`  // of the copy, in the answer to a search
-	Holds  []Held `json:"holds,omitempty"` // what the process has had of other logs
+	Holds  []Held `json:"holds,omitempty"` // the process's irreplaceable copies of other logs
 }
 
 const coverageFile = "coverage"
@@ -205,7 +205,7 @@ type Copies struct {
 	closed bool
 }
 
-// OpenCopies opens those in a directory. One that is damaged is left as it is, for Verify.
+// OpenCopies opens the copies in a directory. A damaged copy is left unchanged, for Verify.
 func OpenCopies(dir string) (*Copies, error) {
 	c := &Copies{dir: dir, byLog: map[string][]*logCopy{}}
 	logs, err := os.ReadDir(dir)
@@ -320,8 +320,8 @@ func (c *logCopy) save() error {
 	return atomicfile.Replace(filepath.Join(c.dir, coverageFile), raw, 0o600)
 }
 
-// Search is Log.Search of each copy, with what the copies cover. Beside an error it returns what
-// the other copies have.
+// Search runs Log.Search on each copy, and returns the copies' coverage too. If a copy fails, it
+// returns the error together with the other copies' results.
 func (c *Copies) Search(q Query) (found Found, err error) {
 	var all []logCopy
 	c.mu.Lock()

@@ -20,8 +20,8 @@ import (
 	"qianma/cluster/atomicfile"
 )
 
-// Cut is what stays of the entries that expired: enough of the tree to prove all later ones.
-// The zero value is that of a whole log.
+// Cut summarises the expired entries: it keeps enough of the tree to prove all later entries. The
+// zero value means that no entry has expired.
 type Cut struct {
 	Size   int64       `json:"size"`   // entries that are gone
 	Before time.Time   `json:"before"` // the horizon, which all of them were older than
@@ -46,7 +46,7 @@ func (c *Cut) edge() (e edge) {
 // Drops reports whether the segment with a file name lies before the cut.
 func (c *Cut) Drops(name string) bool { return name < segment("", c.Size) }
 
-// ReadCut reads that of the log in a directory.
+// ReadCut reads the cut of the log in a directory.
 func ReadCut(dir string) (c Cut, err error) {
 	raw, err := os.ReadFile(filepath.Join(dir, cutFile))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -58,7 +58,7 @@ func ReadCut(dir string) (c Cut, err error) {
 	return c, err
 }
 
-// Write has the log in a directory begin at the cut.
+// Write makes the log in a directory begin at the cut.
 func (c *Cut) Write(dir string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil || c.Size == 0 {
 		return err
@@ -73,7 +73,7 @@ func (c *Cut) Write(dir string) error {
 // ID is a digest of the first entry that the log in a directory ever had, by which backups tell
 // the logs of a process apart; "": there is none.
 func ID(dir string) (string, error) {
-	if c, _ := ReadCut(dir); c.Size > 0 { // a damaged log is named by what is left of it
+	if c, _ := ReadCut(dir); c.Size > 0 { // a damaged log is named by its first remaining entry
 		return c.ID, nil
 	}
 	all, err := segments(dir)
@@ -91,8 +91,8 @@ func ID(dir string) (string, error) {
 	return "", err
 }
 
-// against says why witnesses know that the cut was made without right; "": they do not.
-// One that met the log only after the cut knows nothing of it.
+// against returns the witnesses' evidence that the cut was not allowed, or "". A witness that first
+// saw the log after the cut has none.
 func (c *Cut) against(marks []Mark) string {
 	for _, m := range marks {
 		if k := m.Kept; k.Entry < c.Size && !k.At.IsZero() && !k.At.Before(c.Before) {

@@ -1,5 +1,4 @@
-// Package audit keeps what is written down about callers: looks at other people,
-// refusals, grants and approvals.
+// Package audit stores the audit log: lookups of other people, refusals, grants and approvals.
 //
 // A process appends entries to a log of its own. The log is a Merkle tree as in
 // Certificate Transparency (golang.org/x/mod/sumdb/tlog): a process of the other carrier
@@ -10,7 +9,7 @@
 //
 // Under a retention policy the oldest segments expire, and a Cut stands for them.
 //
-// It refuses to know who may read them. All types are safe for concurrent use.
+// The package does not decide who may read entries. All types are safe for concurrent use.
 //
 // # What is recorded
 //

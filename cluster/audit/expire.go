@@ -79,7 +79,7 @@ func (l *Log) expired(before time.Time) (int64, error) {
 	return n, nil
 }
 
-// cutAt is the step that decides: after a crash, Open removes what lies before the cut.
+// cutAt is the commit point of an expiry: after a crash, Open removes the files before the cut.
 func (l *Log) cutAt(n int64, before time.Time) (err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -103,7 +103,7 @@ func (l *Log) cutAt(n int64, before time.Time) (err error) {
 }
 
 // shortenTree writes the stored hashes anew once a sixteenth of them are of expired entries.
-// Appends wait only while those are copied that came meanwhile.
+// Appends wait only while the hashes that were added meanwhile are copied.
 func (l *Log) shortenTree() (err error) {
 	l.mu.Lock()
 	old, n := l.tree, l.n
@@ -208,7 +208,7 @@ func (c *Copies) Expire(before time.Time, w *Witness) (err error) {
 			err = errors.Join(err, one.expireDamaged(before))
 			continue
 		}
-		if !one.Ended.IsZero() && one.Ended.Before(before) { // what was lost would have expired
+		if !one.Ended.IsZero() && one.Ended.Before(before) { // the lost entries would have expired
 			one.Ended = time.Time{}
 			err = errors.Join(err, one.save())
 		}

@@ -17,8 +17,9 @@ func ProcessOf(dir string) string {
 	return process
 }
 
-// HandOver sends to one holder what would leave the province with a process: its own log, which has
-// all until a time, and the copies that no process that stays can make again. It may be repeated.
+// HandOver sends to one holder the logs that would otherwise leave the province with a process: its
+// own log, which is complete until the given time, and the copies that no remaining process can
+// make again. It may be repeated.
 func (c *Copies) HandOver(process string, own *Log, until time.Time, stays func(process string) bool, send func(*Batch) (Position, error)) error {
 	all := []logCopy{{log: own, Coverage: Coverage{Log: process, Until: until}}}
 	c.mu.Lock()

@@ -8,8 +8,9 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 )
 
-// Held names a copy that nobody can make again: its log was handed over, or is lost. A process
-// names those it has to the holder of its own log's copy, so that searches miss them without it.
+// Held names an irreplaceable copy: its log was handed over, or is lost. A process reports these
+// copies to the holder of its own log's copy, so that searches can report them as missing when the
+// process is gone.
 type Held struct {
 	Log    string    `json:"log"`
 	First  tlog.Hash `json:"first"`
@@ -18,7 +19,7 @@ type Held struct {
 	Before time.Time `json:"before"`         // entries and gap are earlier
 }
 
-// Held lists those that have not expired.
+// Held lists the irreplaceable copies that have not expired.
 func (c *Copies) Held(now time.Time) (all []Held) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -18,14 +18,14 @@ import (
 	"qianma/cluster/atomicfile"
 )
 
-// index says of one segment who stands where, and which part of it is of which time.
+// index maps callers and persons to offsets in one segment, and times to parts of it.
 type index struct {
 	spans  []span
 	places []place
 	n      int // entries noted
 }
 
-// place is where an entry about somebody begins.
+// place is the offset of an entry that names a caller or a person.
 type place struct {
 	key uint64
 	at  uint32
@@ -41,7 +41,7 @@ type span struct {
 // perSpan is how many entries a span has: some 60 KiB.
 const perSpan = 256
 
-// note takes up the entry that follows, which begins at a place.
+// note indexes the next entry, which begins at the given offset.
 func (x *index) note(at uint32, when time.Time, by, person string) {
 	t := when.UnixNano()
 	if x.n%perSpan == 0 {
@@ -57,7 +57,8 @@ func (x *index) note(at uint32, when time.Time, by, person string) {
 	x.n++
 }
 
-// read takes up the entries of a segment from a place on. What is no entry stands for nobody.
+// read indexes the entries of a segment from an offset on. A line that is not an entry is indexed
+// under no name.
 func (x *index) read(at int, raw []byte) {
 	for line := range bytes.Lines(raw) {
 		var e struct {
@@ -84,14 +85,14 @@ func (x *index) readWritten(at int, raw []byte) {
 	}
 }
 
-// textAfter returns what lies between an opening and the next quotation mark, or nil.
+// textAfter returns the bytes between an opening and the next quotation mark, or nil.
 func textAfter(line []byte, opening string) []byte {
 	_, rest, _ := bytes.Cut(line, []byte(opening))
 	text, _, _ := bytes.Cut(rest, []byte{'"'})
 	return text
 }
 
-// keyOf is what an index knows somebody by; 0: nobody.
+// keyOf returns the index key of a name, or 0 for an empty name.
 func keyOf(kind, name string) uint64 {
 	if name == "" {
 		return 0
@@ -146,7 +147,7 @@ func (x *index) write(path string) error { return atomicfile.Replace(path, x.byt
 
 var errIndex = errors.New("not an index of the audit log")
 
-// load reads the spans of a closed segment's index, and of the places those of the keys.
+// load reads the spans of a closed segment's index, and the places of the given keys.
 func (x *index) load(path string, keys []uint64) error {
 	f, err := os.Open(path)
 	if err != nil {

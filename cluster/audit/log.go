@@ -17,11 +17,11 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 )
 
-// Entry is one thing that somebody did, or was refused.
+// Entry is one action of a caller, or one refusal.
 type Entry struct {
 	At      time.Time `json:"at"`
 	Process string    `json:"process"`
-	By      string    `json:"by,omitempty"` // principal of a pass; "": nobody proved who they are
+	By      string    `json:"by,omitempty"` // principal of a pass; "": not authenticated
 	Roles   []string  `json:"roles,omitempty"`
 	Did     string    `json:"did"`            // the route
 	Code    string    `json:"code,omitempty"` // why it was refused
@@ -78,8 +78,8 @@ func numbered(dir, ext string) (out []int64, err error) {
 	return out, err
 }
 
-// Open opens the log in a directory, or begins one. A last entry that a crash cut short
-// is taken away: nobody was told that it is held.
+// Open opens the log in a directory, or begins one. A last entry that a crash cut short is removed,
+// because it was never acknowledged.
 func Open(dir string) (_ *Log, err error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
@@ -230,7 +230,8 @@ func (l *Log) Mark(process string) (m Mark, err error) {
 	return m, err
 }
 
-// Proof shows that the log of n entries begins with that of before. There is none from before the cut.
+// Proof shows that the log of n entries begins with the log of before entries. There is none from
+// before the cut.
 func (l *Log) Proof(n, before int64) (tlog.TreeProof, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

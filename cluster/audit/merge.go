@@ -7,14 +7,14 @@ import (
 	"time"
 )
 
-// Found is what one process finds, in its own log and in its copies of others.
+// Found is one process's search result, from its own log and its copies of other logs.
 type Found struct {
 	Entries []Entry    `json:"entries"`
 	Copies  []Coverage `json:"copies,omitempty"`
 }
 
-// Newest sorts entries, the newest first, and keeps that many. One that a log and its copy
-// both gave is kept once.
+// Newest sorts entries, the newest first, and keeps that many. An entry found in both a log and its
+// copy is kept once.
 func Newest(entries []Entry, most int) []Entry {
 	order := func(a, b Entry) int {
 		if d := b.At.Compare(a.At); d != 0 {
@@ -35,8 +35,9 @@ type Gap struct {
 	Before  time.Time `json:"before,omitzero"` // zero: until now
 }
 
-// Gaps are those that concern a query: after the copies of a silent process end, between a log
-// that was lost and the next, and for what a process has held of other logs and nobody shows.
+// Gaps returns the gaps that concern a query: the time after the copies of an unreachable process
+// end, the time between a lost log and the next, and irreplaceable copies that no search has
+// covered.
 func Gaps(q Query, silent []string, copies []Coverage) []Gap {
 	gaps := []Gap{}
 	until := map[begun]time.Time{} // of the best copy of a log

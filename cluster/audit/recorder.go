@@ -12,7 +12,7 @@ import (
 	"qianma/cluster/clock"
 )
 
-// Recorder gathers entries for a log, so that only those who ask for it wait for the disk.
+// Recorder batches entries for a log, so that a caller waits for the disk only if it asks to.
 type Recorder struct {
 	log     *Log
 	clock   clock.Clock
@@ -23,7 +23,7 @@ type Recorder struct {
 	pending atomic.Int64 // entries that were noted, and are not in the log yet
 	until   atomic.Int64 // Unix nanoseconds at which the last gathering ended
 	stop    chan struct{}
-	flush   chan chan struct{} // each is closed once what waited is written
+	flush   chan chan struct{} // each is closed once the queued entries are written
 	once    sync.Once
 	wg      sync.WaitGroup
 }
@@ -43,7 +43,7 @@ func Record(l *Log, c clock.Clock, say *slog.Logger) *Recorder {
 	return r
 }
 
-// Note writes something down. It never waits.
+// Note queues an entry. It never blocks.
 func (r *Recorder) Note(e Entry) {
 	r.pending.Add(1)
 	e.At = r.clock.Now().UTC()
@@ -63,7 +63,7 @@ func (r *Recorder) Keep(e Entry) {
 	r.Note(e)
 }
 
-// Flush waits until what was noted is in the log.
+// Flush waits until all queued entries are in the log.
 func (r *Recorder) Flush() {
 	done := make(chan struct{})
 	select {
@@ -117,7 +117,7 @@ func (r *Recorder) run() {
 	}
 }
 
-// gather adds what waits.
+// gather adds the queued entries, and merges identical entries.
 func (r *Recorder) gather(first []Entry) (out []Entry, noted int64) {
 	same := map[string]int{}
 	add := func(e Entry) {
@@ -147,7 +147,7 @@ func (r *Recorder) gather(first []Entry) (out []Entry, noted int64) {
 	}
 }
 
-// Stop writes what waits, and nothing after it.
+// Stop writes the queued entries, and no later entry.
 func (r *Recorder) Stop() {
 	r.once.Do(func() { close(r.stop) })
 	r.wg.Wait()

@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// Query is which entries are looked for: by everything that is said in it.
+// Query selects entries. An entry must match every field that is set.
 type Query struct {
 	Person string    `json:"person,omitempty"`
 	By     string    `json:"by,omitempty"`

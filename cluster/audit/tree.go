@@ -31,7 +31,7 @@ func edgeOf(n int64, tree reader) (edge, error) {
 	return (&Cut{Size: n, Edge: hashes}).edge(), err
 }
 
-// add appends to out what entry n adds to the stored hashes.
+// add appends to out the stored hashes that entry n adds.
 func (e *edge) add(out []byte, n int64, line []byte) []byte {
 	h, level := tlog.RecordHash(line), 0
 	for out = append(out, h[:]...); n>>level&1 == 1; level++ {
@@ -54,8 +54,8 @@ func (e *edge) root(n int64) tlog.Hash {
 	return h
 }
 
-// entriesOf is how many entries a tree of that many bytes has; what a crash left of
-// another is not counted.
+// entriesOf is how many entries a tree of that many bytes has; the incomplete hashes that a crash
+// left are not counted.
 func entriesOf(size int64) int64 {
 	have := size / tlog.HashSize
 	lo, hi := int64(0), have
@@ -86,7 +86,7 @@ func treePath(dir string, base int64) string {
 	return numberedPath(dir, base, treeExt)
 }
 
-// openTree opens the newest file of stored hashes. One that is created begins at the cut.
+// openTree opens the newest file of stored hashes. A new file begins at the cut.
 func openTree(dir string, flag int) (r reader, err error) {
 	bases, err := numbered(dir, treeExt)
 	if err != nil {
@@ -112,7 +112,7 @@ func (r reader) offset(n int64) int64 {
 	return (tlog.StoredHashCount(n) - tlog.StoredHashCount(r.base)) * tlog.HashSize
 }
 
-// entries is how many the tree has, those that expired too.
+// entries returns the number of entries in the tree, including expired entries.
 func (r reader) entries() (int64, error) {
 	st, err := r.f.Stat()
 	if err != nil {

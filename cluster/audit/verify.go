@@ -14,10 +14,9 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 )
 
-// Verify holds the log in a directory against its tree, against what witnesses remember
-// of it, and against the indexes that searches use. It returns the entry at which it ended,
-// and the first fault; "": none. The log may be written to meanwhile. It reads one
-// segment at a time.
+// Verify checks the log in a directory against its tree, against its witnesses' marks, and against
+// the indexes that searches use. It returns the entry at which it ended, and the first fault; "":
+// none. The log may be written to meanwhile. It reads one segment at a time.
 func Verify(dir string, marks []Mark) (n int64, fault string, err error) {
 	was, _ := ReadCut(dir) // verify says why there is none
 	n, fault, err = verify(dir, marks)
@@ -83,7 +82,7 @@ func verify(dir string, marks []Mark) (n int64, fault string, err error) {
 	}
 	first, _ := firstOf(tree) // an empty log has none
 	return c.n, against(marks, &tree.cut, c.n, first, func(n int64) tlog.Hash {
-		h, _ := tlog.TreeHash(n, tree) // one that cannot be read is not the mark's
+		h, _ := tlog.TreeHash(n, tree) // an unreadable hash does not match the mark
 		return h
 	}), nil
 }
@@ -166,8 +165,8 @@ func (c *check) entries(raw []byte) (bool, error) {
 	return true, nil
 }
 
-// indexed reports whether a segment's index is what its entries say. One that is missing
-// is made anew by the next search.
+// indexed reports whether a segment's index matches its entries. A missing index is rebuilt by the
+// next search.
 func indexed(path string, raw []byte) (bool, error) {
 	got, err := os.ReadFile(indexOf(path))
 	if errors.Is(err, fs.ErrNotExist) || err == nil && !bytes.HasPrefix(got, []byte(magic)) {
@@ -178,7 +177,7 @@ func indexed(path string, raw []byte) (bool, error) {
 	return bytes.Equal(got, x.bytes()), err
 }
 
-// against compares a tree with what witnesses saw of it.
+// against compares a tree with its witnesses' marks.
 func against(marks []Mark, cut *Cut, n int64, first tlog.Hash, root func(n int64) tlog.Hash) string {
 	for _, m := range slices.Backward(marks) {
 		switch {

@@ -16,14 +16,14 @@ import (
 	"qianma/cluster/problem"
 )
 
-// Mark is what a witness remembers of a log: how long it was, and the hash of all of it.
+// Mark is a witness's record of a log: its length and its root hash.
 type Mark struct {
 	Log  string    `json:"log"` // the process whose log it is
 	Size int64     `json:"size"`
 	Hash tlog.Hash `json:"hash"`
 	At   time.Time `json:"at"`
-	// First is the hash of the first entry. It tells the log of a process from one that
-	// the process began after its disk was lost.
+	// First is the hash of the first entry. It distinguishes a process's log from the log that it
+	// began after its disk was lost.
 	First tlog.Hash `json:"first,omitzero"`
 	// From is how many entries had expired; in a witness's file, when it first saw the log.
 	From int64 `json:"from,omitempty"`
@@ -40,8 +40,8 @@ type begun struct {
 
 func (m *Mark) begun() begun { return begun{m.Log, m.First} }
 
-// Statement is a mark that a log gives its witness, with the proof that it begins with
-// what the witness has seen.
+// Statement is a mark that a log gives its witness, with the proof that it extends the witness's
+// previous mark.
 type Statement struct {
 	Mark
 	Before int64          `json:"before"`
@@ -51,8 +51,8 @@ type Statement struct {
 // MarksFile is the file of a witness, in its own audit directory.
 const MarksFile = "witnessed"
 
-// Witness remembers the logs of other processes. One mark a log is enough: whoever is to
-// get another proves that its log begins with what was seen before.
+// Witness remembers the logs of other processes. One mark for each log is enough, because each new
+// mark comes with a proof that it extends the previous mark.
 type Witness struct {
 	path  string
 	mu    sync.Mutex
@@ -60,10 +60,10 @@ type Witness struct {
 	lines int
 }
 
-// maxLines is how many marks the file has before those that others replaced go.
+// maxLines is how many marks the file has before the superseded marks are removed.
 const maxLines = 1024
 
-// OpenWitness reads what was witnessed before.
+// OpenWitness reads the recorded marks.
 func OpenWitness(dir string) (*Witness, error) {
 	w := &Witness{path: filepath.Join(dir, MarksFile), last: map[begun]Mark{}}
 	marks, err := ReadMarks(w.path)
@@ -94,8 +94,8 @@ func ParseMarks(raw []byte) (out []Mark) {
 	return out
 }
 
-// See takes a statement. It returns how much of the log it has seen: where that is not
-// what the statement begins with, it is to be made anew from there.
+// See takes a statement. It returns how much of the log it has seen: if the statement's proof
+// starts elsewhere, the sender must send a new proof from there.
 func (w *Witness) See(s Statement) (seen int64, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -1,20 +1,17 @@
-// Package feed carries committed facts from where they were born to whoever
-// follows them, and promises that a follower ends with exactly what its
-// sources hold: every block once, in order per origin.
+// Package feed delivers committed facts from their origin to their followers. A follower ends with
+// exactly the blocks that its sources hold: every block once, in order for each origin.
 //
-// The broker is the road and may do anything: drop, repeat, reorder, lose its
-// store, be absent for ever. The truth is what the sources hold, and a
-// follower that sees a gap, a stall or no broker pulls the missing range from
-// them. So nothing here trusts a broker for correctness; a broker only makes
-// it fast.
+// The broker is unreliable: it may drop, repeat or reorder messages, lose its store, or be absent
+// for ever. The sources are authoritative, and a follower that sees a gap, a stall or no broker
+// pulls the missing range from them. Correctness never depends on the broker, which only makes
+// delivery fast.
 //
-// Promises to the sink: blocks of one origin arrive in order, each extends
-// what the sink says it holds, and a block that contradicts what is held is
-// reported and never folded. Between origins there is no order. A follower
-// calls its sink from one goroutine.
+// Invariants for the sink: blocks of one origin arrive in order, and each extends the sink's mark.
+// A block that contradicts the sink's facts is reported and never folded. There is no order between
+// origins. A follower calls its sink from one goroutine.
 //
-// The package knows blocks and marks; it refuses to know what a fact means,
-// who stores it, and which broker carries it.
+// The package handles blocks and marks. It does not interpret or store facts, and depends on no
+// particular broker.
 package feed
 
 import (
@@ -24,8 +21,8 @@ import (
 	"qianma/cluster/fact"
 )
 
-// Topic is what a broker carries as one ordered line: the facts of one shard
-// of one subsystem at one carrier, whatever their incarnation.
+// Topic is one ordered stream in the broker: the facts of one shard of one subsystem at one
+// carrier, of all incarnations.
 type Topic struct {
 	Carrier   string
 	Subsystem string
@@ -38,29 +35,27 @@ func TopicOf(o fact.Origin) Topic { return Topic{o.Carrier, o.Subsystem, int(o.S
 // String is "unicom/nucleic/0".
 func (t Topic) String() string { return fmt.Sprintf("%s/%s/%d", t.Carrier, t.Subsystem, t.Shard) }
 
-// Source holds committed blocks and hands out ranges of them: a replica of
-// the origin, or of the other carrier that has taken them in. Implementations
-// are safe for concurrent use and honour ctx.
+// Source holds committed blocks and serves ranges of them. It is a replica of the origin, or a
+// replica at the other carrier that has ingested them. Implementations are safe for concurrent use
+// and honour ctx.
 type Source interface {
-	// Catalog says how far the source holds each origin it knows, and for
-	// which moment it vouches.
+	// Catalog returns the source's mark for each origin, and the time up to which it vouches that
+	// they are complete.
 	Catalog(ctx context.Context) (fact.Catalog, error)
-	// Pull returns the blocks of o behind sequence number after, in order and
-	// without a gap, up to about maxBytes and at least one if there is one. No
-	// blocks and no error means the source holds nothing behind after. The
-	// caller may keep the blocks.
+	// Pull returns the blocks of o after sequence number after, in order and without a gap, up to
+	// about maxBytes and at least one if there is one. No blocks and no error means the source
+	// holds nothing newer. The caller may keep the blocks.
 	Pull(ctx context.Context, o fact.Origin, after uint64, maxBytes int) ([]fact.Block, error)
 }
 
-// Sink takes what a follower found.
+// Sink receives a follower's blocks.
 type Sink interface {
-	// Marks says how far the sink holds each origin, all that Fold has taken
-	// included. The map is the caller's. It must be quick.
+	// Marks returns the sink's mark for each origin, including every block that Fold has accepted.
+	// The caller owns the map. It must be fast.
 	Marks() map[fact.Origin]fact.Mark
-	// Fold takes blocks in order per origin. When it returns nil they are
-	// durable, or the sink will answer Marks without them after a crash. When
-	// it fails any part may have been taken: the follower asks Marks again and
-	// repeats what is missing. The sink may keep the blocks.
+	// Fold takes blocks in order per origin. When it returns nil they are durable, or the sink will
+	// answer Marks without them after a crash. When it fails any part may have been taken: the
+	// follower asks Marks again and repeats the missing blocks. The sink may keep the blocks.
 	Fold(ctx context.Context, blocks []fact.Block) error
 }
 
@@ -79,8 +74,8 @@ func foldInto(ctx context.Context, sink Sink, blocks []fact.Block, sums []fact.D
 	return sink.Fold(ctx, blocks)
 }
 
-// Broker carries blocks from publishers to subscribers and owes them nothing
-// but an honest try. Implementations are safe for concurrent use.
+// Broker carries blocks from publishers to subscribers on a best-effort basis. Implementations are
+// safe for concurrent use.
 type Broker interface {
 	// Publish carries blocks of one origin and returns when the broker has
 	// stored them. After an error any part may have been stored; repeating is
@@ -98,10 +93,10 @@ type Broker interface {
 	Subscribe(ctx context.Context, carrier, subsystem string, shard int, fn func([]fact.Block)) (stop func(), err error)
 }
 
-// sizeOf is about what a block weighs in a queue.
+// sizeOf estimates a block's size in a queue.
 func sizeOf(b *fact.Block) int { return len(b.Body) + 128 }
 
-// SizeOf is about what blocks weigh in a queue or a message.
+// SizeOf estimates the size of blocks in a queue or a message.
 func SizeOf(blocks []fact.Block) int {
 	n := 0
 	for i := range blocks {

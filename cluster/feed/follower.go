@@ -18,7 +18,7 @@ import (
 	"qianma/cluster/fact"
 )
 
-// Peer is a Source with a name for people and the carrier it stands at.
+// Peer is a Source with its display name and its carrier.
 type Peer struct {
 	Name    string // "unicom-nucleic-2"
 	Carrier string // a source at an origin's own carrier can tell that nothing newer exists; empty: at every carrier
@@ -26,12 +26,12 @@ type Peer struct {
 	Far     bool // it is reached over the link between the carriers, which may be narrow
 }
 
-// Divergence says that a source contradicts what the sink holds: two stores
-// that should be equal are not. It needs a person.
+// Divergence reports that a source contradicts the sink: two stores that should be equal are not.
+// It needs an operator.
 type Divergence struct {
 	Origin fact.Origin
-	Held   fact.Mark // what the sink holds
-	Told   fact.Mark // what the source told: of the same sequence number, or of the block that does not fit
+	Held   fact.Mark // the sink's mark
+	Told   fact.Mark // the source's mark, at the same sequence number or at the block that does not fit
 	Source string    // the peer's name, or "sink" when the sink itself refused a block
 }
 
@@ -40,18 +40,17 @@ func (d Divergence) String() string {
 	return fmt.Sprintf("%s: held %d (%s), but %s tells of %d (%s)", d.Origin, d.Held.Seq, d.Held.Digest, d.Source, d.Told.Seq, d.Told.Digest)
 }
 
-// FollowerConfig is what a follower is made of. Sink and at least one of
-// Broker and Sources are needed.
+// FollowerConfig configures a Follower. Sink is required, and at least one of Broker and Sources.
 type FollowerConfig struct {
 	Name    string  // label of the metrics and logs: "nucleic/0"
-	Topics  []Topic // what to listen to on the broker
+	Topics  []Topic // topics to subscribe to
 	Broker  Broker  // nil: poll the sources
 	Sources []Peer  // asked in this order
 	Sink    Sink
 	// SourcesNow, if set, replaces Sources before each round of asking. Peers are told apart by name.
 	SourcesNow func() []Peer
-	// Want picks the origins to follow out of what sources and broker tell of;
-	// nil: those of Topics. It must refuse origins that the sink writes itself.
+	// Want selects the origins to follow among those that sources and broker report; nil: the
+	// origins of Topics. It must refuse origins that the sink writes itself.
 	Want func(fact.Origin) bool
 	// Own returns the origin that the sink writes itself, whose earlier incarnations are retired.
 	// It must be safe for concurrent use. nil: the sink writes none.
@@ -64,13 +63,13 @@ type FollowerConfig struct {
 	Logger  *slog.Logger          // nil: silent
 	Metrics prometheus.Registerer // nil: none
 
-	WatchInterval time.Duration // how often sources are asked how far they are; 0: 1 s
+	WatchInterval time.Duration // how often sources are asked for their marks; 0: 1 s
 	PollInterval  time.Duration // the same while the broker does not deliver; 0: 150 ms
 	GapDelay      time.Duration // how long a hole may wait for the broker before it is pulled; 0: 20 ms
-	StallDelay    time.Duration // how long the broker may lag behind what a source told; 0: 300 ms
+	StallDelay    time.Duration // how long the broker may lag behind a source's mark; 0: 300 ms
 	CallTimeout   time.Duration // longest wait for a source; 0: 5 s
-	RetryMin      time.Duration // first rest of a source or sink that failed; 0: 100 ms
-	RetryMax      time.Duration // longest such rest; 0: 3 s
+	RetryMin      time.Duration // first back-off after a source or sink failed; 0: 100 ms
+	RetryMax      time.Duration // longest back-off; 0: 3 s
 	BarDelay      time.Duration // how long a source that diverged is not asked for that origin; 0: 15 s
 
 	// LocalWait is for read models, whose near sources fetch the same facts over the link. A far
@@ -78,14 +77,14 @@ type FollowerConfig struct {
 	// nothing for this long. 0: far sources are used at once.
 	LocalWait time.Duration
 
-	// Gather is the least time between two calls of Fold: what arrives in
-	// between is folded together. 0: none.
+	// Gather is the least time between two calls of Fold. Blocks that arrive in between are folded
+	// together. 0: none.
 	Gather time.Duration
 
 	FoldBytes   int // most bytes of one Fold; 0: 4 MiB
 	PullBytes   int // the most that one Pull asks for; 0: 2 MiB
 	BufferBytes int // most bytes waiting for the sink, and as many behind holes; 0: 16 MiB
-	PullsMax    int // pulls under way at once; 0: 4
+	PullsMax    int // concurrent pulls; 0: 4
 }
 
 func (c *FollowerConfig) fill() error {
@@ -118,9 +117,9 @@ func (c *FollowerConfig) fill() error {
 	return nil
 }
 
-// Follower keeps a sink level with its sources. One goroutine owns all
-// decisions and calls the sink; calls to sources run beside it, so that a
-// source that hangs holds up nothing that another way can bring.
+// Follower keeps a sink up to date with its sources. One goroutine makes all decisions and calls
+// the sink. Calls to sources run concurrently, so that a hanging source delays no blocks that can
+// arrive another way.
 type Follower struct {
 	cfg    FollowerConfig
 	cancel context.CancelFunc
@@ -131,18 +130,18 @@ type Follower struct {
 	live    chan []fact.Block // from the broker; a full channel makes it wait
 	results chan func(now time.Duration)
 
-	mu      sync.Mutex // held by the loop while it changes what follows
+	mu      sync.Mutex // held by the loop while it changes the fields below
 	tracks  map[fact.Origin]*track
 	order   []*track // tracks in a fixed order, so that folding is fair
-	lines   map[Topic]*line
+	subs    map[Topic]*subscription
 	sources []*source
 	count   counts
-	watchAt time.Duration // deadlines are of what has elapsed: the time may be put back
+	watchAt time.Duration // deadlines are clock.Elapsed values, because the wall clock may be set back
 	single  bool          // fold one origin at a time, until a failure is pinned down
 	turn    int           // whose turn it is to be first in a fold
 	rounds  int           // rounds of watch, so that each asks another source
 	quiet   int           // rounds since a pull brought something
-	pulls   int           // under way
+	pulls   int           // pulls in flight
 
 	farWatchAt time.Duration // when far sources are asked again at the latest
 	farRounds  int           // rounds that asked them
@@ -161,8 +160,8 @@ type counts struct {
 	Divergences uint64 `json:"divergences"`
 }
 
-// OpenFollower starts a follower. A broker or sources that are away are no
-// error: the follower goes on trying.
+// OpenFollower starts a follower. A broker or sources that are unreachable are not an error: the
+// follower goes on trying.
 func OpenFollower(cfg FollowerConfig) (*Follower, error) {
 	if err := cfg.fill(); err != nil {
 		return nil, err
@@ -173,20 +172,20 @@ func OpenFollower(cfg FollowerConfig) (*Follower, error) {
 		live:    make(chan []fact.Block, 16),
 		results: make(chan func(time.Duration), 16),
 		tracks:  map[fact.Origin]*track{},
-		lines:   map[Topic]*line{},
+		subs:    map[Topic]*subscription{},
 	}
 	for _, p := range cfg.Sources {
 		f.sources = append(f.sources, &source{Peer: p, told: map[fact.Origin]uint64{}})
 	}
-	unhook, err := hook(cfg.Metrics, cfg.Name, &followerCollector{f})
+	unhook, err := registerCollector(cfg.Metrics, cfg.Name, &followerCollector{f})
 	if err != nil {
 		cancel()
 		return nil, err
 	}
 	f.unhook = unhook
 	for _, t := range cfg.Topics {
-		l := &line{topic: t}
-		f.lines[t] = l
+		l := &subscription{topic: t}
+		f.subs[t] = l
 		if cfg.Broker != nil {
 			f.wg.Go(func() { f.listen(ctx, l) })
 		}
@@ -205,7 +204,7 @@ func (f *Follower) Close() error {
 }
 
 // listen keeps one subscription open until the end.
-func (f *Follower) listen(ctx context.Context, l *line) {
+func (f *Follower) listen(ctx context.Context, l *subscription) {
 	hand := func(blocks []fact.Block) {
 		select {
 		case f.live <- blocks:
@@ -234,7 +233,7 @@ func (f *Follower) listen(ctx context.Context, l *line) {
 // run is the loop that owns all decisions.
 func (f *Follower) run(ctx context.Context) {
 	f.mu.Lock()
-	f.look()
+	f.readSinkMarks()
 	f.mu.Unlock()
 	for ctx.Err() == nil {
 		f.mu.Lock()
@@ -242,11 +241,11 @@ func (f *Follower) run(ctx context.Context) {
 		f.watch(ctx, now)
 		f.pull(ctx, now)
 		p := f.gather(now)
-		live, wait := f.openDoor(), f.idle(now)
+		live, wait := f.liveChannel(), f.idle(now)
 		f.mu.Unlock()
 		if len(p.blocks) > 0 {
 			f.fold(ctx, p)
-			f.rest(ctx, p)
+			f.pauseToBatch(ctx, p)
 			f.drain(false)
 			continue
 		}
@@ -267,12 +266,12 @@ func (f *Follower) run(ctx context.Context) {
 	}
 }
 
-// drain takes in what has already arrived, so that the next fold carries it
-// all; more also takes live blocks.
+// drain processes the results that have already arrived, so that the next fold includes them. If
+// more is set, it also takes live blocks.
 func (f *Follower) drain(more bool) {
 	for range cap(f.results) + cap(f.live) {
 		f.mu.Lock()
-		live := f.openDoor()
+		live := f.liveChannel()
 		f.mu.Unlock()
 		if !more {
 			live = nil
@@ -294,9 +293,9 @@ func (f *Follower) apply(fn func(time.Duration)) {
 	fn(f.cfg.Clock.Elapsed())
 }
 
-// openDoor is the broker's channel, or nil while enough waits for the sink:
-// then the broker has to wait too.
-func (f *Follower) openDoor() chan []fact.Block {
+// liveChannel returns the broker's channel, or nil while the sink's buffer is full, which makes the
+// broker wait too.
+func (f *Follower) liveChannel() chan []fact.Block {
 	ready, _ := f.waiting()
 	if ready >= f.cfg.BufferBytes {
 		return nil
@@ -312,10 +311,9 @@ func (f *Follower) waiting() (ready, ahead int) {
 	return ready, ahead
 }
 
-// rest lets blocks collect behind a small parcel: to take in a parcel costs
-// the sink about the same whether it holds one block or many. What arrives
-// meanwhile waits in the bounded door.
-func (f *Follower) rest(ctx context.Context, p parcel) {
+// pauseToBatch lets blocks collect after a small batch, because a batch costs the sink about the
+// same whether it has one block or many. Blocks that arrive meanwhile wait in the bounded channel.
+func (f *Follower) pauseToBatch(ctx context.Context, p foldBatch) {
 	if f.cfg.Gather <= 0 || SizeOf(p.blocks) >= f.cfg.FoldBytes/4 {
 		return
 	}
@@ -325,7 +323,7 @@ func (f *Follower) rest(ctx context.Context, p parcel) {
 	}
 }
 
-// idle is how long nothing will be due.
+// idle returns the time until the next deadline.
 func (f *Follower) idle(now time.Duration) time.Duration {
 	next := f.watchAt
 	sooner := func(at time.Duration) {
@@ -344,7 +342,7 @@ func (f *Follower) idle(now time.Duration) time.Duration {
 	return max(next-now, time.Millisecond)
 }
 
-// take takes in blocks that the broker brought.
+// take accepts blocks that the broker brought.
 func (f *Follower) take(blocks []fact.Block) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -355,7 +353,7 @@ func (f *Follower) take(blocks []fact.Block) {
 			if !f.cfg.Want(b.Origin) {
 				continue
 			}
-			f.look()
+			f.readSinkMarks()
 			t = f.track(b.Origin)
 		}
 		f.takeOne(t, item{b, true}, now)
@@ -367,14 +365,14 @@ func (f *Follower) takeOne(t *track, it item, now time.Duration) {
 	switch t.offer(it, f.cfg.BufferBytes-ahead) {
 	case taken:
 		t.bypassAt = 0
-		f.lively(t)
+		f.markLive(t)
 		if len(t.ahead) == 0 && t.tail.Seq >= t.want {
 			t.due = 0
 		}
 	case repeated:
 		f.count.Repeats++
 		if it.block.Last() == t.tail.Seq {
-			f.lively(t)
+			f.markLive(t)
 		}
 	case kept:
 		t.arm(now + f.cfg.GapDelay)
@@ -382,23 +380,23 @@ func (f *Follower) takeOne(t *track, it item, now time.Duration) {
 		f.count.Overflow++
 		t.arm(now + f.cfg.GapDelay)
 	case refused:
-		// The broker is not believed: go back to what the sink holds and let
-		// a source say what follows.
+		// Distrust the broker: return to the sink's mark, and pull the following blocks from a
+		// source.
 		t.reset(t.held)
 		t.want = max(t.want, it.block.Last())
 		t.arm(now)
 	}
 }
 
-// lively notes that the broker keeps up with what is known.
-func (f *Follower) lively(t *track) {
-	if t.line != nil {
-		t.line.stalled = false
+// markLive records that the broker keeps up with the known facts.
+func (f *Follower) markLive(t *track) {
+	if t.sub != nil {
+		t.sub.stalled = false
 	}
 }
 
-// look reads the sink's marks and moves every track to where the sink is.
-func (f *Follower) look() {
+// readSinkMarks moves every track to the sink's mark.
+func (f *Follower) readSinkMarks() {
 	marks := f.cfg.Sink.Marks()
 	for o := range marks {
 		if f.cfg.Want(o) {
@@ -414,15 +412,15 @@ func (f *Follower) look() {
 func (f *Follower) track(o fact.Origin) *track {
 	t := f.tracks[o]
 	if t == nil {
-		t = &track{origin: o, line: f.lines[TopicOf(o)]}
+		t = &track{origin: o, sub: f.subs[TopicOf(o)]}
 		f.tracks[o] = t
 		f.order = append(f.order, t)
 	}
 	return t
 }
 
-// parcel is one call to the sink: how many ready blocks of which tracks.
-type parcel struct {
+// foldBatch is one call to the sink: a number of ready blocks from each track.
+type foldBatch struct {
 	blocks []fact.Block
 	sums   []fact.Digest // of each block
 	parts  []part
@@ -433,11 +431,10 @@ type part struct {
 	n int
 }
 
-// gather picks what the sink gets next: everything that waits, up to a bound,
-// so that a sink that was busy catches up in few calls. Each time another
-// track is first.
-func (f *Follower) gather(now time.Duration) parcel {
-	var p parcel
+// gather builds the next batch from all ready blocks, up to a bound, so that a sink that was busy
+// catches up in few calls. Each time another track is first.
+func (f *Follower) gather(now time.Duration) foldBatch {
+	var p foldBatch
 	bytes := 0
 	for i := range f.order {
 		t := f.order[(i+f.turn)%len(f.order)]
@@ -462,8 +459,8 @@ func (f *Follower) gather(now time.Duration) parcel {
 	return p
 }
 
-// fold hands a parcel to the sink.
-func (f *Follower) fold(ctx context.Context, p parcel) {
+// fold hands a batch to the sink.
+func (f *Follower) fold(ctx context.Context, p foldBatch) {
 	err := foldInto(ctx, f.cfg.Sink, p.blocks, p.sums)
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -478,7 +475,7 @@ func (f *Follower) fold(ctx context.Context, p parcel) {
 	f.foldFailed(p, err, f.cfg.Clock.Elapsed())
 }
 
-func (f *Follower) folded(p parcel) {
+func (f *Follower) folded(p foldBatch) {
 	for _, part := range p.parts {
 		for _, it := range part.t.ready[:part.n] {
 			if it.live {
@@ -493,10 +490,10 @@ func (f *Follower) folded(p parcel) {
 	f.single = slices.ContainsFunc(f.order, func(t *track) bool { return t.foldDelay > 0 })
 }
 
-// foldFailed lets the tracks of a failed parcel rest and asks the sink again
-// where it stands. A parcel of several origins is repeated one origin at a
-// time, so that one bad origin cannot hold up the others.
-func (f *Follower) foldFailed(p parcel, err error, now time.Duration) {
+// foldFailed backs off the tracks of a failed batch, and reads the sink's marks again. A batch of
+// several origins is retried one origin at a time, so that one bad origin cannot hold up the
+// others.
+func (f *Follower) foldFailed(p foldBatch, err error, now time.Duration) {
 	f.count.Faults++
 	f.cfg.Logger.Warn("the sink did not take blocks; will repeat", "feed", f.cfg.Name, "origins", len(p.parts), "err", err)
 	f.single = true
@@ -511,21 +508,20 @@ func (f *Follower) foldFailed(p parcel, err error, now time.Duration) {
 			f.diverged(t, nil, p.blocks[0].Mark(), now)
 		}
 	}
-	f.look()
+	f.readSinkMarks()
 }
 
 // Lag is how far a follower is with one origin.
 type Lag struct {
 	Origin    fact.Origin
 	Held      uint64    // last fact the sink holds
-	Known     uint64    // last fact anyone told of
+	Known     uint64    // last fact that any source or the broker has reported
 	Stamp     time.Time // when the newest folded block was proposed; zero: none since the start
 	Confirmed time.Time // for which the origin's carrier last vouched that there was nothing newer; zero: not yet
 	Diverged  bool
 }
 
-// AsOf is the latest time at which the sink is known to have held all there
-// was; zero: not known.
+// AsOf is the latest time at which the sink is known to have held all facts; zero: not known.
 func (l Lag) AsOf() time.Time {
 	if l.Confirmed.After(l.Stamp) {
 		return l.Confirmed

@@ -8,7 +8,7 @@ import (
 	"qianma/cluster/fact"
 )
 
-// ErrBrokerDown is what a Memory broker answers while it is stopped.
+// ErrBrokerDown is returned by a stopped Memory broker.
 var ErrBrokerDown = errors.New("feed: the broker is down")
 
 // Memory is a Broker inside one process, for tests and for a province that
@@ -18,13 +18,13 @@ type Memory struct {
 
 	mu     sync.Mutex
 	down   bool
-	topics map[Topic]*reel
+	topics map[Topic]*memoryTopic
 	moved  chan struct{} // closed and replaced at every change
 }
 
-// reel is one topic: the tail of what was published, and the number of the
-// first block in it, so that a reader that fell behind skips.
-type reel struct {
+// memoryTopic holds the newest published blocks of one topic, and the number of the first, so that
+// a reader that fell behind can skip.
+type memoryTopic struct {
 	first  uint64
 	blocks []fact.Block
 }
@@ -35,7 +35,7 @@ func NewMemory(keep int) *Memory {
 	if keep <= 0 {
 		keep = 1024
 	}
-	return &Memory{keep: keep, topics: map[Topic]*reel{}, moved: make(chan struct{})}
+	return &Memory{keep: keep, topics: map[Topic]*memoryTopic{}, moved: make(chan struct{})}
 }
 
 // Publish implements Broker.
@@ -74,8 +74,8 @@ func (m *Memory) Last(_ context.Context, o fact.Origin) (uint64, error) {
 	return 0, nil
 }
 
-// Subscribe implements Broker. Each subscription reads at its own pace and
-// skips what the tail no longer holds.
+// Subscribe implements Broker. Each subscription reads at its own pace and skips blocks that the
+// tail no longer holds.
 func (m *Memory) Subscribe(_ context.Context, carrier, subsystem string, shard int, fn func([]fact.Block)) (func(), error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -134,7 +134,7 @@ func (m *Memory) read(t Topic, at uint64) ([]fact.Block, uint64, <-chan struct{}
 	return append([]fact.Block(nil), blocks...), at + uint64(len(blocks)), m.moved
 }
 
-// Stop makes the broker unreachable; it keeps what it holds.
+// Stop makes the broker unreachable; it keeps its blocks.
 func (m *Memory) Stop() { m.set(func() { m.down = true }) }
 
 // Start makes a stopped broker reachable again.
@@ -157,10 +157,10 @@ func (m *Memory) set(change func()) {
 	m.move()
 }
 
-func (m *Memory) reel(t Topic) *reel {
+func (m *Memory) reel(t Topic) *memoryTopic {
 	l := m.topics[t]
 	if l == nil {
-		l = new(reel)
+		l = new(memoryTopic)
 		m.topics[t] = l
 	}
 	return l

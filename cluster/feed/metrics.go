@@ -9,9 +9,9 @@ import (
 	"qianma/cluster/fact"
 )
 
-// hook registers a collector under a feed's name and returns how to take it
-// back; a nil registerer is fine.
-func hook(reg prometheus.Registerer, name string, c prometheus.Collector) (func(), error) {
+// registerCollector registers a collector under a feed's name, and returns a function that
+// unregisters it. reg may be nil.
+func registerCollector(reg prometheus.Registerer, name string, c prometheus.Collector) (func(), error) {
 	if reg == nil {
 		return func() {}, nil
 	}
@@ -79,7 +79,7 @@ func (c *followerCollector) Collect(ch chan<- prometheus.Metric) {
 		o := l.Origin.String()
 		gauge(ch, heldDesc, float64(l.Held), o)
 		gauge(ch, knownDesc, float64(l.Known), o)
-		gauge(ch, divergedDesc, truth(l.Diverged), o)
+		gauge(ch, divergedDesc, boolToFloat(l.Diverged), o)
 		retired := s.isRetired(l.Origin) || c.f.isFormerSelf(l.Origin)
 		if retired && l.Held == l.Known {
 			continue // it is complete, and does not age
@@ -101,7 +101,7 @@ func (c *followerCollector) Collect(ch chan<- prometheus.Metric) {
 	counter(ch, overflowDesc, s.Overflow)
 	counter(ch, pullsDesc, s.Pulls)
 	counter(ch, faultsDesc, s.Faults)
-	gauge(ch, pollingDesc, truth(s.Polling))
+	gauge(ch, pollingDesc, boolToFloat(s.Polling))
 }
 
 // isRetired reports whether a later incarnation has replaced an origin. Its last facts may have been
@@ -118,7 +118,7 @@ func gauge(ch chan<- prometheus.Metric, d *prometheus.Desc, v float64, labels ..
 	ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 }
 
-func truth(b bool) float64 {
+func boolToFloat(b bool) float64 {
 	if b {
 		return 1
 	}

@@ -16,23 +16,23 @@ import (
 	"qianma/cluster/mishap"
 )
 
-// Outbox is what a publisher reads: the committed blocks of the shard this
-// node leads. Implementations are safe for concurrent use.
+// Outbox gives a publisher the committed blocks of the shard this node leads. Implementations are
+// safe for concurrent use.
 type Outbox interface {
 	// Own is the origin this node may publish for; false while it does not
 	// lead.
 	Own() (fact.Origin, bool)
 	// Marks says how far each origin is committed. The map is the caller's.
 	Marks() map[fact.Origin]fact.Mark
-	// Blocks returns the committed blocks of o behind after, up to about
-	// maxBytes and at least one if there is one.
+	// Blocks returns the committed blocks of o that follow after, up to about maxBytes and at least
+	// one if there is one.
 	Blocks(o fact.Origin, after uint64, maxBytes int) ([]fact.Block, error)
 	// Changed returns a channel that is closed at the next commit or change
 	// of leadership.
 	Changed() <-chan struct{}
 }
 
-// PublisherConfig is what a publisher is made of. Outbox and Broker are needed.
+// PublisherConfig configures a Publisher. Outbox and Broker are required.
 type PublisherConfig struct {
 	Outbox Outbox
 	Broker Broker
@@ -45,13 +45,13 @@ type PublisherConfig struct {
 	// Replicated says how far the other carrier holds an origin. If it is set, blocks are published
 	// only while that carrier keeps up: see window.
 	Replicated  func(fact.Origin) uint64
-	WindowBytes int // what may be under way to that carrier however slow the link is
+	WindowBytes int // bytes that may be in flight to that carrier, however slow the link is
 
 	// Interval replaces Gather if it is set. After a publication the next waits until the time is a multiple of
 	// Interval, so that the publishers of many shards wake the broker and its followers together.
 	Interval time.Duration
 
-	BatchBytes   int           // most bytes handed to the broker at once, which bounds what is in flight; 0: 4 MiB
+	BatchBytes   int           // most bytes handed to the broker at once, which bounds the bytes in flight; 0: 4 MiB
 	BacklogFacts uint64        // a broker further behind than this is not filled up: followers pull; 0: 200,000
 	Gather       time.Duration // least time between two publications, so that small blocks travel together; 0: none
 	CallTimeout  time.Duration // longest wait for the broker; 0: 5 s
@@ -73,16 +73,16 @@ func (c *PublisherConfig) fill() error {
 	return nil
 }
 
-// Publisher carries the committed blocks of a led shard to the broker, in
-// order, in batches. It only reads, so no commit ever waits for it. A broker
-// that is gone costs it retries; a broker that has lost its store is carried
-// on with where the log stands, because followers pull what a broker lost.
+// Publisher carries the committed blocks of a led shard to the broker, in order, in batches. It
+// only reads, so no commit ever waits for it. If the broker is unreachable, it retries. If the
+// broker has lost its store, it continues from the log's current position, because followers pull
+// the lost blocks.
 type Publisher struct {
 	cfg    PublisherConfig
 	cancel context.CancelFunc
 	done   chan struct{}
 	unhook func()
-	window window // of run alone
+	window window // used only by run
 
 	mu     sync.Mutex
 	status PublisherStatus
@@ -96,7 +96,7 @@ type PublisherStatus struct {
 	Facts   uint64      `json:"facts"`   // published since the start
 	Skipped uint64      `json:"skipped"` // facts left to pulling because the broker or the other carrier was too far behind
 	Errors  uint64      `json:"errors"`
-	Fault   string      `json:"fault,omitempty"` // what the last attempt failed with; empty when it did not
+	Fault   string      `json:"fault,omitempty"` // error of the last attempt; empty after a success
 }
 
 // OpenPublisher starts a publisher. It publishes whenever its outbox leads and
@@ -107,7 +107,7 @@ func OpenPublisher(cfg PublisherConfig) (*Publisher, error) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	p := &Publisher{cfg: cfg, cancel: cancel, done: make(chan struct{}), window: window{minBytes: cfg.WindowBytes}}
-	unhook, err := hook(cfg.Metrics, cfg.Name, &publisherCollector{p})
+	unhook, err := registerCollector(cfg.Metrics, cfg.Name, &publisherCollector{p})
 	if err != nil {
 		cancel()
 		return nil, err
@@ -169,10 +169,10 @@ func (p *Publisher) run(ctx context.Context) {
 // busyFacts in one publication mean a steady stream of uploads.
 const busyFacts = 50
 
-// gather waits after a publication of so many facts. Each publication costs both brokers and
-// the other carrier's replicas an fsync, whatever its size, so a busy publisher waits longer.
-// Its followers, which gather too, then take each publication at once. With an Interval, the
-// publisher waits for its next multiple instead.
+// gather waits after a publication of so many facts. Each publication costs both brokers and the
+// other carrier's replicas an fsync, regardless of its size, so a busy publisher waits longer. Its
+// followers, which gather too, then take each publication at once. With an Interval, the publisher
+// waits for its next multiple instead.
 func (p *Publisher) gather(ctx context.Context, facts uint64) {
 	switch {
 	case p.cfg.Interval > 0:

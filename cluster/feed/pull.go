@@ -10,10 +10,10 @@ import (
 	"qianma/cluster/fact"
 )
 
-// source is a Peer with what the follower remembers of it.
+// source is a Peer with the follower's state for it.
 type source struct {
 	Peer
-	told    map[fact.Origin]uint64 // how far it was when last asked
+	told    map[fact.Origin]uint64 // its marks in its last catalog
 	asking  bool                   // a catalog call is under way
 	retryAt time.Duration          // not asked before then, after a failure
 	delay   time.Duration
@@ -25,11 +25,11 @@ func (s *source) answers() bool { return s.delay == 0 }
 
 func (s *source) answered() { s.delay, s.retryAt = 0, 0 }
 
-// speaksFor says whether the source's word that nothing newer exists counts:
-// only the origin's own carrier can know, and of it only who vouches.
+// speaksFor reports whether the source can confirm that no newer facts exist. Only the origin's own
+// carrier can know, and only a replica that vouches.
 func (s *source) speaksFor(o fact.Origin) bool { return s.Carrier == "" || s.Carrier == o.Carrier }
 
-// failed lets a source rest.
+// failed records a source's failure, and backs off.
 func (f *Follower) failed(s *source, now time.Duration, call string, err error) {
 	f.count.Faults++
 	if s.delay == 0 {
@@ -44,7 +44,7 @@ func (f *Follower) polling() bool {
 	if f.cfg.Broker == nil {
 		return true
 	}
-	for _, l := range f.lines {
+	for _, l := range f.subs {
 		if !l.subscribed || l.stalled {
 			return true
 		}
@@ -52,15 +52,15 @@ func (f *Follower) polling() bool {
 	return false
 }
 
-// watch asks, when it is time, one source of each carrier how far it is, each
-// time another, so that neither a lagging nor a lying one is the only witness.
+// watch asks one source of each carrier for its marks, when a round is due. It rotates through the
+// sources, so that a lagging or wrong source is never the only witness.
 func (f *Follower) watch(ctx context.Context, now time.Duration) {
 	if now < f.watchAt {
 		return
 	}
 	f.watchAt = now + f.pace()
 	f.renewSources()
-	f.look()
+	f.readSinkMarks()
 	for _, t := range f.order {
 		t.sweep()
 		f.forgetLost(t, now)
@@ -90,7 +90,7 @@ func (f *Follower) askInTurn(ctx context.Context, far bool, round int, now time.
 	}
 }
 
-// renewSources keeps what is remembered of the sources that stay.
+// renewSources reloads the sources, and keeps the state of each source that stays.
 func (f *Follower) renewSources() {
 	if f.cfg.SourcesNow == nil {
 		return
@@ -122,7 +122,7 @@ func (f *Follower) pace() time.Duration {
 // ask starts a catalog call.
 func (f *Follower) ask(ctx context.Context, s *source) {
 	s.asking = true
-	asked := f.cfg.Clock.Now() // the time: what a source vouches for is told to people
+	asked := f.cfg.Clock.Now() // wall time, because the vouched time is shown to people
 	f.call(ctx, f.cfg.CallTimeout, func(ctx context.Context) func(time.Duration) {
 		told, err := s.Source.Catalog(ctx)
 		return func(now time.Duration) {
@@ -137,7 +137,7 @@ func (f *Follower) ask(ctx context.Context, s *source) {
 	})
 }
 
-// call runs do beside the loop and gives the loop what do returns.
+// call runs do in its own goroutine, and passes the function that do returns to the loop.
 func (f *Follower) call(ctx context.Context, timeout time.Duration, do func(context.Context) func(now time.Duration)) {
 	f.wg.Go(func() {
 		bounded, cancel := context.WithTimeout(ctx, timeout)
@@ -150,7 +150,7 @@ func (f *Follower) call(ctx context.Context, timeout time.Duration, do func(cont
 	})
 }
 
-// compare holds what a source told against what the sink holds.
+// compare checks a source's catalog against the sink's marks.
 func (f *Follower) compare(s *source, told fact.Catalog, asked time.Time, now time.Duration) {
 	vouched := told.Since(asked)
 	s.leaderless = !told.Vouched || told.Age > leaderlessAfter
@@ -180,8 +180,8 @@ func (f *Follower) compare(s *source, told fact.Catalog, asked time.Time, now ti
 	}
 }
 
-// behind sees to a pull: at once for history and while the broker does not
-// deliver, else only if the broker has not brought the blocks a little later.
+// behind schedules a pull: at once for history and while the broker does not deliver, else only if
+// the broker has not brought the blocks a little later.
 func (f *Follower) behind(t *track, now time.Duration) {
 	if t.settled && t.liveExpected() {
 		t.arm(now + f.cfg.StallDelay)
@@ -207,7 +207,7 @@ func (f *Follower) pull(ctx context.Context, now time.Duration) {
 			continue
 		}
 		if t.settled && len(t.ahead) == 0 && t.liveExpected() {
-			t.line.stalled = true // the broker had its time
+			t.sub.stalled = true // the broker had its time
 			f.watchAt = now
 		}
 		f.pullFrom(ctx, t, f.choose(t, now), now)
@@ -234,8 +234,7 @@ func (f *Follower) choose(t *track, now time.Duration) *source {
 	return cmp.Or(far, maybe)
 }
 
-// pullFrom starts one pull. With nobody to ask, the next round of watch sees
-// to it again.
+// pullFrom starts one pull. Without a source, the next round of watch tries again.
 func (f *Follower) pullFrom(ctx context.Context, t *track, s *source, now time.Duration) {
 	if s == nil {
 		return
@@ -271,7 +270,7 @@ func (f *Follower) pullFrom(ctx context.Context, t *track, s *source, now time.D
 	})
 }
 
-// pulled takes in what a source answered.
+// pulled processes the blocks that a source returned.
 func (f *Follower) pulled(t *track, s *source, blocks []fact.Block, now time.Duration) {
 	before := t.tail.Seq
 	for _, b := range blocks {
@@ -285,7 +284,7 @@ func (f *Follower) pulled(t *track, s *source, blocks []fact.Block, now time.Dur
 		if t.tail == t.held {
 			f.diverged(t, s, b.Mark(), now)
 		}
-		t.reset(t.held) // what waited may have been wrong: start from what is held
+		t.reset(t.held) // the waiting blocks may be wrong, so restart from the sink's mark
 		return
 	}
 	t.sweep()
@@ -303,8 +302,8 @@ func (f *Follower) pulled(t *track, s *source, blocks []fact.Block, now time.Dur
 	}
 }
 
-// diverged reports that a source (nil: the sink itself) contradicts what is
-// held, once until they agree again, and leaves the source alone for a while.
+// diverged reports that a source (nil: the sink itself) contradicts the sink, once until they agree
+// again, and leaves the source alone for a while.
 func (f *Follower) diverged(t *track, s *source, told fact.Mark, now time.Duration) {
 	_, known := t.barred[s]
 	if t.barred == nil {

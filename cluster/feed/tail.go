@@ -10,12 +10,11 @@ import (
 
 // Tail keeps the newest blocks that a Sink has taken, and is a Source of them.
 //
-// It is for a reader that keeps what facts mean and not the facts. Such a reader
-// may be the last that has some: it asked a carrier a moment before that carrier
-// burned, and the replicas of its own had not asked yet. What it shows would
-// then never be level with them again. So it hands on what it took last. The
-// blocks are in memory alone and bounded: who was away for longer pulls from
-// replicas, as ever, and what is forgotten here was owed to nobody, because
+// It is for a read model, which stores derived rows and not the facts. A read model may hold the
+// last copy of some facts: it pulled them just before their carrier was destroyed, and its own
+// carrier's replicas had not pulled them yet. Its rows would then never match the replicas again.
+// So it serves its most recent blocks. They are kept only in memory, and bounded. A follower that
+// is further behind pulls from replicas as usual. Dropping a block breaks no promise, because
 // nothing is `replicated` before a replica has it.
 //
 // It is safe for concurrent use.
@@ -34,8 +33,7 @@ func NewTail(limit int) *Tail {
 	return &Tail{limit: limit, kept: map[fact.Origin][]fact.Block{}, marks: map[fact.Origin]fact.Mark{}}
 }
 
-// Before is a Sink that hands all to the one it is given, and has the tail keep
-// what that took.
+// Before returns a Sink that passes all blocks to sink, and keeps the accepted blocks in the tail.
 func (t *Tail) Before(sink Sink) Sink { return tapped{sink, t} }
 
 type tapped struct {
@@ -43,8 +41,8 @@ type tapped struct {
 	tail *Tail
 }
 
-// Fold implements Sink. Where it fails some blocks may have been taken that the
-// tail has not: to whoever pulls, that hole is a gap.
+// Fold implements Sink. After a failure the sink may have blocks that the tail lacks. A follower
+// that pulls from the tail sees them as a gap.
 func (s tapped) Fold(ctx context.Context, blocks []fact.Block) error {
 	return s.FoldHashed(ctx, blocks, nil)
 }
@@ -103,8 +101,8 @@ func (t *Tail) Catalog(context.Context) (fact.Catalog, error) {
 	return fact.Catalog{Marks: maps.Clone(t.marks)}, nil
 }
 
-// Pull implements Source. Where the tail does not reach back to after it gives
-// nothing, as one that holds nothing behind it.
+// Pull implements Source. If the tail does not reach back to after, it returns no blocks, as if it
+// had nothing newer.
 func (t *Tail) Pull(_ context.Context, o fact.Origin, after uint64, maxBytes int) ([]fact.Block, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -7,29 +7,28 @@ import (
 	"qianma/cluster/fact"
 )
 
-// track is what a follower knows of one origin. It is plain data: the
-// follower's loop drives it.
+// track is a follower's state for one origin. It is plain data: the follower's loop drives it.
 //
 //	sink holds ..held | ready: chained, waiting for the sink ..tail | (hole) ahead
 type track struct {
 	origin fact.Origin
-	line   *line // how its live blocks come; nil: they do not
+	sub    *subscription // the subscription that delivers its live blocks; nil: none
 
-	held  fact.Mark // what the sink has
+	held  fact.Mark // the sink's mark
 	tail  fact.Mark // end of ready; held when ready is empty
 	ready []item
 	ahead map[uint64]item // blocks behind a hole, by First
 
 	readyBytes, aheadBytes int
 
-	known   uint64        // highest sequence number anyone told of
+	known   uint64        // highest sequence number that any source or the broker has reported
 	want    uint64        // highest sequence number a source told of: pull up to here
 	due     time.Duration // when to see whether a pull is needed; zero: no reason to
 	pulling bool
-	settled bool             // has been level with its sources once: what is missing now is news, not history
+	settled bool             // has caught up with its sources once, so missing facts are new and not history
 	tried   map[*source]bool // sources that had nothing for us since the last progress
-	// barred are the sources that contradict what is held, each with the time
-	// before which it is not asked for this origin. The nil source is the sink.
+	// barred are the sources that contradict the sink, each with the time before which it is not
+	// asked for this origin. The nil source is the sink.
 	barred map[*source]time.Duration
 
 	nearSeq  uint64        // highest sequence number a near source told of
@@ -49,26 +48,26 @@ type item struct {
 	live  bool
 }
 
-// line is how the broker is doing for one topic.
-type line struct {
+// subscription is the state of the broker's delivery for one topic.
+type subscription struct {
 	topic      Topic
 	subscribed bool
 	stalled    bool // sources told of blocks that the broker did not bring
 }
 
-// verdict is what became of an offered block.
-type verdict int
+// offerResult is the outcome of offering a block to a track.
+type offerResult int
 
 const (
-	taken    verdict = iota // ready for the sink, and perhaps more behind it
-	repeated                // held already
-	kept                    // behind a hole
-	dropped                 // behind a hole, and no room to keep it
-	refused                 // contradicts the tail
+	taken    offerResult = iota // ready for the sink, and perhaps more behind it
+	repeated                    // held already
+	kept                        // behind a hole
+	dropped                     // behind a hole, and no room to keep it
+	refused                     // contradicts the tail
 )
 
 // offer takes a block in. room is how many bytes may still be kept ahead.
-func (t *track) offer(it item, room int) verdict {
+func (t *track) offer(it item, room int) offerResult {
 	b := &it.block
 	t.known = max(t.known, b.Last())
 	switch err := b.Follows(t.tail); {
@@ -92,8 +91,8 @@ func (t *track) push(it item) {
 	t.tried = nil
 }
 
-// join moves blocks that the tail has reached. One that contradicts the tail
-// is dropped: it came from a broker, and a source will say what is true.
+// join moves blocks that the tail has reached. A block that contradicts the tail is dropped: it
+// came from the broker, and a source will supply the right block.
 func (t *track) join() {
 	for {
 		it, ok := t.ahead[t.tail.Seq+1]
@@ -108,7 +107,7 @@ func (t *track) join() {
 	}
 }
 
-func (t *track) keep(it item, room int) verdict {
+func (t *track) keep(it item, room int) offerResult {
 	if _, ok := t.ahead[it.block.First]; ok {
 		return repeated
 	}
@@ -156,7 +155,7 @@ func (t *track) sweep() {
 // needs says whether a pull would help.
 func (t *track) needs() bool { return t.tail.Seq < t.want || len(t.ahead) > 0 }
 
-// arm sees to it that the need for a pull is looked at by then.
+// arm schedules a check for a pull no later than at.
 func (t *track) arm(at time.Duration) {
 	if t.due == 0 || at < t.due {
 		t.due = at
@@ -165,10 +164,9 @@ func (t *track) arm(at time.Duration) {
 
 // liveExpected says whether the broker should bring the missing blocks by
 // itself.
-func (t *track) liveExpected() bool { return t.line != nil && t.line.subscribed && !t.line.stalled }
+func (t *track) liveExpected() bool { return t.sub != nil && t.sub.subscribed && !t.sub.stalled }
 
-// follow moves to where the sink says it is. What is ready beyond it stays, if
-// it still chains.
+// follow moves to the sink's mark. Ready blocks beyond that mark stay, if they still chain.
 func (t *track) follow(m fact.Mark) {
 	if m == t.held {
 		return
@@ -202,8 +200,7 @@ func (t *track) cut(n int) {
 	}
 }
 
-// reset moves to a mark the sink says it holds and drops what was chained to
-// the old one.
+// reset moves to the sink's mark, and drops the blocks that were chained to the old mark.
 func (t *track) reset(m fact.Mark) {
 	t.held, t.tail, t.ready, t.readyBytes = m, m, nil, 0
 	t.known = max(t.known, m.Seq)

@@ -9,8 +9,8 @@ const windowSpan = 2 * time.Second
 //
 // The broker sends the other carrier everything that it is given, in one queue for all subsystems,
 // and cannot recall a message. A backlog in that queue would delay every other topic, and would
-// cross the link a second time after followers have pulled it. So the broker gets only what the
-// link will deliver soon, and a backlog is left to pulls.
+// cross the link a second time after followers have pulled it. So the broker gets only as much as
+// the link will deliver soon, and a backlog is left to pulls.
 type window struct {
 	minBytes int
 	acks     []ack // of the last windowSpan, oldest first

@@ -17,7 +17,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Rules says who may use the routes that every process has.
+// Rules are the access rules of the routes that every process has.
 var Rules = map[string]access.Rule{
 	"GET /v1/doors":   access.Anyone,
 	"GET /v1/status":  access.Only(access.SRE),
@@ -27,7 +27,7 @@ var Rules = map[string]access.Rule{
 	"GET /v1/audit":   access.Only(access.Auditor, access.Self).Within(access.ScopePerson).Strict(),
 }
 
-// openAccess makes what judges callers.
+// openAccess creates the guard that checks callers, with its keys and grants.
 func (b *Base) openAccess(metrics prometheus.Registerer) error {
 	mode, err := access.ParseMode(b.Config.Access)
 	if err != nil {
@@ -62,13 +62,13 @@ func (b *Base) OnProviderDocument(keep func(context.Context, identity.Document))
 	b.access.KeepDocument = keep
 }
 
-// GrantsNaming is access.Grants.Namings, and whether this process can rely on its records yet.
+// GrantsNaming returns access.Grants.Namings, and whether this process can rely on its records yet.
 func (b *Base) GrantsNaming(fits func(person string) bool) (all []access.Naming, settled bool) {
 	settled = b.access.Lines.Settled()
 	return b.access.Grants.Namings(b.Clock.Now(), fits), settled
 }
 
-// EraseGrant ends a grant, and has all processes delete its records.
+// EraseGrant ends a grant, and makes all processes delete its records.
 func (b *Base) EraseGrant(ctx context.Context, id string) error {
 	line, err := b.access.Grants.Erase(id, b.Clock.Now())
 	if err == nil {
@@ -77,7 +77,7 @@ func (b *Base) EraseGrant(ctx context.Context, id string) error {
 	return err
 }
 
-// shareAccess holds what was granted and revoked together with all other processes.
+// shareAccess replicates grants and revocations among all processes, by gossip.
 func (b *Base) shareAccess() (err error) {
 	peers := func(t *topology.Topology) (names []string) {
 		for _, p := range t.Processes {
@@ -95,7 +95,7 @@ func (b *Base) shareAccess() (err error) {
 	}
 	b.OnTopology(func(t *topology.Topology) { b.access.Lines.SetPeers(peers(t)) })
 	b.access.Lines.Register(b.RPC)
-	b.RPC.Handle(methodReaders, b.tellReaders)
+	b.RPC.Handle(methodReaders, b.serveReaders)
 	b.access.Grants.Sync = b.access.Lines
 	b.access.Register(b.Web)
 	if b.access.Guard.Mode() == access.Enforce {

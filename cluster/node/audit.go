@@ -24,7 +24,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Methods of the audit between processes.
+// RPC methods of the audit.
 const (
 	methodWitness = "audit.Witness"
 	methodCopy    = member.MethodAuditCopy
@@ -33,25 +33,26 @@ const (
 	methodAuditHorizon = "audit.Horizon"
 )
 
-// auditing is a process's log of what callers did, and what it remembers of others' logs.
+// auditing holds a process's audit log, and its witness records and copies of other processes'
+// logs.
 type auditing struct {
-	log     *audit.Log
-	records *audit.Recorder
-	witness *audit.Witness
-	copies  *audit.Copies
-	copying sync.WaitGroup                  // of followAuditHorizon, and of copyLog, which alone uses held while it runs
-	held    map[string]audit.Position       // where each holder's copy of this log was last known to end
-	heir    atomic.Pointer[member.HandOver] // nil unless this process is leaving
-	own     OwnSearch
-	joined  func(identity.Person) ([]identity.Person, error)
+	log       *audit.Log
+	records   *audit.Recorder
+	witness   *audit.Witness
+	copies    *audit.Copies
+	copying   sync.WaitGroup                  // waits for followAuditHorizon and copyLog; only copyLog uses held while it runs
+	held      map[string]audit.Position       // where each holder's copy of this log was last known to end
+	successor atomic.Pointer[member.HandOver] // nil unless this process is leaving
+	own       OwnSearch
+	joined    func(identity.Person) ([]identity.Person, error)
 }
 
-// openAudit begins to write down what callers do.
+// openAudit opens the audit log, and starts recording callers' actions.
 func (b *Base) openAudit() error {
 	dir := filepath.Join(b.Config.Dir, "audit")
 	l, err := audit.Open(dir)
 	if errors.Is(err, audit.ErrDamaged) {
-		// It is kept for whoever looks into it; what follows goes into a new log.
+		// The damaged log is kept for investigation, and later entries go into a new log.
 		b.Log.Error("the audit log was cut short, and a new one begins", "error", err)
 		if err = os.Rename(dir, fmt.Sprintf("%s.damaged-%d", dir, b.Clock.Now().Unix())); err == nil {
 			l, err = audit.Open(dir)
@@ -68,14 +69,14 @@ func (b *Base) openAudit() error {
 		return fmt.Errorf("the copies of other audit logs: %w", err)
 	}
 	b.audit.held = map[string]audit.Position{}
-	b.RPC.Handle(methodCopy, b.takeCopy)
+	b.RPC.Handle(methodCopy, b.serveCopy)
 	b.RPC.Handle(member.MethodHandOver, b.serveHandOver)
 	b.RPC.Handle(member.MethodLostLog, b.serveLostLog)
-	b.access.Guard.Listen(b.writeDown)
+	b.access.Guard.Listen(b.recordAudit)
 	b.access.Guard.OnFlush(b.audit.records.Flush)
-	b.RPC.Handle(methodWitness, b.seeLog)
-	b.RPC.Handle(methodAuditHorizon, b.tellAuditHorizon)
-	b.RPC.Handle(methodSearch, b.searchOwn)
+	b.RPC.Handle(methodWitness, b.serveWitness)
+	b.RPC.Handle(methodAuditHorizon, b.serveAuditHorizon)
+	b.RPC.Handle(methodSearch, b.serveSearch)
 	b.Web.HandleClass(web.Operations, "GET /v1/audit", b.showAudit)
 	return nil
 }
@@ -90,9 +91,9 @@ func (b *Base) closeAudit() error {
 	if peers := b.auditPeers(); len(peers) > 0 && len(b.audit.held) > 0 {
 		ctx, cancel := context.WithTimeout(context.Background(), copyLastMax)
 		defer cancel()
-		_ = b.copyTo(ctx, peers[0]) // what is left is sent after the next start
+		_ = b.copyTo(ctx, peers[0]) // the rest is sent after the next start
 	}
-	if h := b.audit.heir.Load(); h != nil {
+	if h := b.audit.successor.Load(); h != nil {
 		ctx, cancel := context.WithTimeout(context.Background(), copyCallMax)
 		defer cancel()
 		if err := b.handOver(ctx, h); err != nil {
@@ -109,31 +110,31 @@ func (b *Base) closeAudit() error {
 // OwnSearch finds entries that are in no audit log, and names the processes that did not answer.
 type OwnSearch func(context.Context, *access.Caller, audit.Query) (entries []audit.Entry, silent []string)
 
-// OnOwnSearch adds entries to GET /v1/audit where a citizen asks about a person in the
-// pass. Auditors never get them. It is called before Serve.
+// OnOwnSearch adds entries to GET /v1/audit when a citizen asks about a person named in their pass.
+// Auditors never get them. It is called before Serve.
 func (b *Base) OnOwnSearch(search OwnSearch) { b.audit.own = search }
 
-// OnJoined has a search by person follow the pseudonyms that joined returns, the person's own among
-// them. It is called before Serve.
+// OnJoined makes a search by person cover all pseudonyms that joined returns, which include the
+// person's own. It is called before Serve.
 func (b *Base) OnJoined(joined func(identity.Person) ([]identity.Person, error)) {
 	b.audit.joined = joined
 }
 
-// writeDown is what the guard tells.
-func (b *Base) writeDown(n access.Note) {
+// recordAudit writes an audit entry for a note from the guard.
+func (b *Base) recordAudit(n access.Note) {
 	e := audit.Entry{Process: b.Config.Name, Did: n.Route, Code: string(n.Code), Let: n.Let && n.Code != "", Person: n.Person, Why: n.Why, Address: n.Address}
 	if n.Caller != nil {
 		e.By, e.Roles = n.Caller.Principal, n.Caller.Roles.Names()
 	}
-	if n.Code != "" || n.Caller == nil || !n.Caller.Roles.Decides() { // they never wait for the disk
+	if n.Code != "" || n.Caller == nil || !n.Caller.Roles.Decides() { // these entries never wait for the disk
 		b.audit.records.Note(e)
 		return
 	}
 	b.audit.records.Keep(e)
 }
 
-// seeLog answers a process of the other carrier that has this one as its witness.
-func (b *Base) seeLog(_ context.Context, req []byte) ([]byte, error) {
+// serveWitness answers a process of the other carrier that uses this process as its witness.
+func (b *Base) serveWitness(_ context.Context, req []byte) ([]byte, error) {
 	var s audit.Statement
 	if err := json.Unmarshal(req, &s); err != nil {
 		return nil, problem.New(problem.Malformed, "not a statement about an audit log", "check that both processes run versions that belong together")
@@ -146,20 +147,20 @@ func (b *Base) seeLog(_ context.Context, req []byte) ([]byte, error) {
 	return strconv.AppendInt(nil, seen, 10), err
 }
 
-// witnessPace is how long entries are without a witness.
-const witnessPace = 5 * time.Second
+// witnessInterval is how long new entries stay without a witness.
+const witnessInterval = 5 * time.Second
 
-// findWitness has another carrier's process remember this log, as it grows.
-func (b *Base) findWitness(ctx context.Context) {
+// runWitness reports this log's growth to a witness at another carrier, until ctx ends.
+func (b *Base) runWitness(ctx context.Context) {
 	others := b.auditPeers()
 	if len(others) == 0 {
 		return
 	}
-	// The same witness as long as it answers: proofs begin with what it has seen.
+	// Keep the same witness while it answers, because proofs start from the size that it has seen.
 	at, told := 0, int64(0)
 	for {
 		select {
-		case <-b.Clock.After(witnessPace):
+		case <-b.Clock.After(witnessInterval):
 		case <-ctx.Done():
 			return
 		}
@@ -179,7 +180,7 @@ func (b *Base) findWitness(ctx context.Context) {
 }
 
 func (b *Base) tellWitness(ctx context.Context, who string, m audit.Mark) bool {
-	ctx, cancel := context.WithTimeout(ctx, witnessPace)
+	ctx, cancel := context.WithTimeout(ctx, witnessInterval)
 	defer cancel()
 	s := audit.Statement{Mark: m}
 	for range 2 { // the first answer says from where the witness wants a proof
@@ -213,8 +214,9 @@ type auditSearch struct {
 	Copies bool `json:"copies,omitempty"`
 }
 
-// searchOwn answers another process with what this one wrote down, and has copies of.
-func (b *Base) searchOwn(_ context.Context, req []byte) ([]byte, error) {
+// serveSearch answers another process's search, from this process's log and its copies of other
+// logs.
+func (b *Base) serveSearch(_ context.Context, req []byte) ([]byte, error) {
 	var q auditSearch
 	if err := json.Unmarshal(req, &q); err != nil {
 		return nil, problem.New(problem.Malformed, "not a question about the audit", "check that both processes run versions that belong together")
@@ -234,19 +236,20 @@ func (b *Base) searchOwn(_ context.Context, req []byte) ([]byte, error) {
 	return json.Marshal(&found)
 }
 
-// AuditAnswer is GET /v1/audit: what callers did, at all processes, the newest first.
+// AuditAnswer is the response of GET /v1/audit: the audit entries of all processes, newest first.
 type AuditAnswer struct {
 	Entries []audit.Entry `json:"entries"`
 	Silent  []string      `json:"silent"` // processes that did not answer: their entries come from copies
 	Missing []audit.Gap   `json:"missing"`
-	// Persons are those that a search by person has covered; none where this process knows no joins.
+	// Persons are the pseudonyms that a search by person has covered. It is empty if this process
+	// knows no joins.
 	Persons []string `json:"persons,omitempty"`
 	// Next is the value of the parameter "to" that finds older entries; zero: there are none.
 	Next time.Time `json:"next,omitzero"`
 }
 
-// showAudit is GET /v1/audit. To look is written down as well. A citizen sees who looked
-// at the own code.
+// showAudit serves GET /v1/audit. The search is itself audited. Citizens can see who looked at
+// their own code.
 func (b *Base) showAudit(w http.ResponseWriter, r *http.Request) error {
 	q, err := auditQuery(r.URL.Query())
 	if err != nil {
@@ -290,24 +293,25 @@ func (a *AuditAnswer) hideAddresses() {
 	}
 }
 
-// SearchAudit returns a page of what all processes wrote down, AuditAnswer.Next, and whether all
-// that is still held was searched. The caller decides who may see it. Addresses are left out.
+// SearchAudit returns a page of all processes' entries, AuditAnswer.Next, and whether every entry
+// that still exists was searched. The caller decides who may see it. Addresses are left out.
 func (b *Base) SearchAudit(ctx context.Context, q audit.Query) (entries []audit.Entry, next time.Time, whole bool) {
 	page := auditPage(q, func(q audit.Query) AuditAnswer { return b.searchAll(ctx, q) })
 	page.hideAddresses()
 	return page.Entries, page.Next, page.isAllHeld()
 }
 
-// isAllHeld is true beside the gaps of logs that are lost: no later search would find more.
+// isAllHeld reports whether the search was complete, except for logs that are lost: no later search
+// would find more.
 func (a *AuditAnswer) isAllHeld() bool {
 	return len(a.Silent) == 0 && !slices.ContainsFunc(a.Missing, func(g audit.Gap) bool { return g.Before.IsZero() })
 }
 
-// auditPage is what a search finds, and where it goes on. The next page begins before a time, so
-// this one has all entries of its last moment, also beyond the limit.
+// auditPage returns one page of a search. The next page begins before a time, so this page has all
+// entries of its last instant, even beyond the limit.
 func auditPage(q audit.Query, search func(audit.Query) AuditAnswer) AuditAnswer {
 	most := q.Most()
-	q.Limit = most + 1 // one more than is shown says whether there are more
+	q.Limit = most + 1 // an extra entry shows whether there are more
 	out := search(q)
 	if len(out.Entries) < q.Most() {
 		return out
@@ -323,12 +327,12 @@ func auditPage(q audit.Query, search func(audit.Query) AuditAnswer) AuditAnswer 
 	return out
 }
 
-// add takes in what another search has found, and keeps so many entries.
+// add merges another search's results, and keeps the newest most entries.
 func (a *AuditAnswer) add(more AuditAnswer, most int) {
 	a.Entries, a.Silent = audit.Newest(append(a.Entries, more.Entries...), most), append(a.Silent, more.Silent...)
 	slices.Sort(a.Silent)
 	a.Silent = slices.Compact(a.Silent)
-	for _, gap := range more.Missing { // those of one process differ by how far its copy had come
+	for _, gap := range more.Missing { // one process's gaps differ by how far each copy had got
 		if !slices.ContainsFunc(a.Missing, func(g audit.Gap) bool { return g.Process == gap.Process }) {
 			a.Missing = append(a.Missing, gap)
 		}
@@ -387,11 +391,11 @@ func auditQuery(given url.Values) (q audit.Query, err error) {
 // searchWait is how long the other processes may take.
 const searchWait = 3 * time.Second
 
-// searchAll asks every process for what it wrote down.
+// searchAll searches the audit logs of all processes.
 func (b *Base) searchAll(ctx context.Context, q audit.Query) AuditAnswer {
 	ctx, cancel := context.WithTimeout(ctx, searchWait)
 	defer cancel()
-	raw, _ := json.Marshal(&auditSearch{q, true}) // strings, times and a number
+	raw, _ := json.Marshal(&auditSearch{q, true}) // strings, times and a number cannot fail
 	out := AuditAnswer{Entries: []audit.Entry{}, Silent: []string{}}
 	var mu sync.Mutex
 	var wg sync.WaitGroup
@@ -416,7 +420,7 @@ func (b *Base) searchAll(ctx context.Context, q audit.Query) AuditAnswer {
 			take(name, answer, err)
 		})
 	}
-	answer, err := b.searchOwn(ctx, raw)
+	answer, err := b.serveSearch(ctx, raw)
 	take(b.Config.Name, answer, err)
 	wg.Wait()
 	out.Entries, out.Missing = audit.Newest(out.Entries, q.Most()), audit.Gaps(q, out.Silent, copies)

@@ -39,7 +39,7 @@ func TestAnAuditEntryOutlivesItsDisk(t *testing.T) {
 			}
 		}
 	}
-	p.nodes[writer.Name].writeDown(access.Note{Route: "GET /v1/code", Person: q.Person})
+	p.nodes[writer.Name].recordAudit(access.Note{Route: "GET /v1/code", Person: q.Person})
 	wait("the log and its copy give one entry", func(AuditAnswer, audit.Gap) bool {
 		found, err := asker.audit.copies.Search(q)
 		return err == nil && len(found.Entries) == 1
@@ -67,7 +67,7 @@ func TestASearchFollowsJoinedPersons(t *testing.T) {
 	n, card, passport := p.nodes[process.Name], identity.Person{1}, identity.Person{2}
 	n.OnJoined(func(identity.Person) ([]identity.Person, error) { return []identity.Person{card, passport}, nil })
 	for _, who := range []identity.Person{{3}, card, passport} {
-		n.writeDown(access.Note{Route: "GET /v1/code", Person: who.String()})
+		n.recordAudit(access.Note{Route: "GET /v1/code", Person: who.String()})
 	}
 	persons, err := n.joinedTo(card)
 	must(t, err)
@@ -118,7 +118,7 @@ func TestAnAuditLogExpiresAsFarAsItsWitnessAllows(t *testing.T) {
 		p.openOne(process)
 	}
 	writer, witness := p.nodes["unicom-words-1"], p.nodes["mobile-words-1"]
-	writer.writeDown(access.Note{Route: "GET /v1/code", Person: "p_1"})
+	writer.recordAudit(access.Note{Route: "GET /v1/code", Person: "p_1"})
 	p.until("the entry is copied", func() bool {
 		found, _ := witness.audit.copies.Search(audit.Query{})
 		return len(found.Entries) == 1
@@ -155,7 +155,7 @@ func TestWhatAnHeirHeldIsMissedWithoutIt(t *testing.T) {
 	must(t, err)
 	_, err = heir.audit.copies.End("lost", time.Now(), true)
 	must(t, err)
-	heir.writeDown(access.Note{Route: "GET /v1/code", Person: "p_1"})
+	heir.recordAudit(access.Note{Route: "GET /v1/code", Person: "p_1"})
 	p.until("the entry is copied", func() bool {
 		found, _ := asker.audit.copies.Search(audit.Query{})
 		return len(found.Entries) == 1

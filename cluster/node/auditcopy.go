@@ -11,13 +11,13 @@ import (
 	"qianma/cluster/problem"
 )
 
-// Times of copying the audit log.
+// Timing of the audit log's replication.
 const (
-	copyRetry    = time.Second      // after a failure
-	copyIdle     = 10 * time.Second // without new entries, so that a holder that lost its disk is filled again
+	copyRetry    = time.Second      // pause after a failure
+	copyIdle     = 10 * time.Second // interval without new entries, so that a holder that lost its disk is resynchronised
 	copyCallMax  = 5 * time.Second
-	copyFailover = 30 * time.Second // until a second holder is used: it needs the whole log
-	copyLastMax  = time.Second      // of the last entries, when the process stops
+	copyFailover = 30 * time.Second // time until a second holder is used, which needs the whole log
+	copyLastMax  = time.Second      // timeout for the last entries, when the process stops
 )
 
 // auditPeers are the processes of this subsystem at the other carrier, in the order in which
@@ -110,7 +110,7 @@ func (b *Base) serveHandOver(ctx context.Context, req []byte) ([]byte, error) {
 		return nil, err
 	}
 	b.audit.records.Flush()
-	b.audit.heir.Store(h)
+	b.audit.successor.Store(h)
 	return nil, b.handOver(ctx, h)
 }
 
@@ -132,8 +132,8 @@ func (b *Base) serveLostLog(_ context.Context, req []byte) ([]byte, error) {
 	return json.Marshal(noted)
 }
 
-// takeCopy answers a process of the other carrier that has its copy here.
-func (b *Base) takeCopy(_ context.Context, req []byte) ([]byte, error) {
+// serveCopy answers a process of the other carrier that keeps the copy of its log here.
+func (b *Base) serveCopy(_ context.Context, req []byte) ([]byte, error) {
 	var batch audit.Batch
 	if err := json.Unmarshal(req, &batch); err != nil {
 		return nil, problem.New(problem.Malformed, "not entries of an audit log", "check that both processes run versions that belong together")

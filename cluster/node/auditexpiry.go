@@ -16,17 +16,17 @@ import (
 )
 
 const (
-	auditExpiryPace = time.Minute
-	// segmentSpan is the longest time that a segment is written to under a policy, and so for
-	// how long an entry may outlast the horizon.
+	auditExpiryInterval = time.Minute
+	// segmentSpan is the longest time that a segment is written to under a policy, and thus the
+	// longest that an entry may outlast the horizon.
 	segmentSpan = 6 * 24 * time.Hour
 )
 
-// followAuditHorizon removes what expires of the audit until ctx ends.
+// followAuditHorizon removes expired audit entries until ctx ends.
 func (b *Base) followAuditHorizon(ctx context.Context) {
 	for failures := 0; ; {
 		select {
-		case <-b.Clock.After(auditExpiryPace):
+		case <-b.Clock.After(auditExpiryInterval):
 		case <-ctx.Done():
 			return
 		}
@@ -43,7 +43,7 @@ func (b *Base) followAuditHorizon(ctx context.Context) {
 	}
 }
 
-// expireAudit cuts the process's own log only as far as a witness has recorded that it may.
+// expireAudit truncates the process's own log only as far as a witness has recorded as allowed.
 func (b *Base) expireAudit(ctx context.Context, before time.Time) error {
 	err := errors.Join(
 		b.audit.copies.Expire(before, b.audit.witness),
@@ -56,7 +56,8 @@ func (b *Base) expireAudit(ctx context.Context, before time.Time) error {
 	return err
 }
 
-// witnessedHorizon is the earlier of this process's horizon and a witness's; zero: none tells its own.
+// witnessedHorizon returns the earlier of this process's horizon and a witness's, or zero if no
+// witness reports one.
 func (b *Base) witnessedHorizon(ctx context.Context, own time.Time) time.Time {
 	m, err := b.audit.log.Mark(b.Config.Name)
 	if err != nil || m.Size == m.From {
@@ -68,7 +69,7 @@ func (b *Base) witnessedHorizon(ctx context.Context, own time.Time) time.Time {
 	}
 	req, _ := json.Marshal(&m) // a name, numbers and hashes
 	for _, peer := range peers {
-		short, cancel := context.WithTimeout(ctx, askLimit)
+		short, cancel := context.WithTimeout(ctx, callTimeout)
 		raw, err := b.Calls.Call(short, peer, methodAuditHorizon, req)
 		cancel()
 		var theirs time.Time
@@ -79,7 +80,7 @@ func (b *Base) witnessedHorizon(ctx context.Context, own time.Time) time.Time {
 	return time.Time{}
 }
 
-func (b *Base) tellAuditHorizon(_ context.Context, req []byte) ([]byte, error) {
+func (b *Base) serveAuditHorizon(_ context.Context, req []byte) ([]byte, error) {
 	var m audit.Mark
 	if err := member.Read(req, &m); err != nil {
 		return nil, err
@@ -87,7 +88,7 @@ func (b *Base) tellAuditHorizon(_ context.Context, req []byte) ([]byte, error) {
 	return json.Marshal(b.audit.witness.Horizon(m.Log, m.First))
 }
 
-// expireDamagedLogs removes those that openAudit set aside before a time.
+// expireDamagedLogs removes the damaged logs that openAudit set aside before a time.
 func (b *Base) expireDamagedLogs(before time.Time) error {
 	all, err := os.ReadDir(b.Config.Dir)
 	for _, e := range all {

@@ -38,14 +38,14 @@ var Version = "dev"
 // Build names the release and the commit of this build.
 func Build() string { return release.Of(Version) }
 
-// Base is what every daemon has. Its fields are for the daemon to use; Close
-// is the only method that ends them.
+// Base holds the parts that every daemon has. The daemon may use its fields, but only Close may
+// close them.
 type Base struct {
 	Config   Config
 	Topology *topology.Topology // as at the start; see Current
 	Log      *slog.Logger
 	Clock    clock.Clock // the time that the peers agree on
-	FS       vfs.FS      // where every store of this process lies
+	FS       vfs.FS      // the file system of every store of this process
 	Web      *web.Server
 	RPC      *rpc.Server
 	Calls    *rpc.Pool
@@ -54,20 +54,20 @@ type Base struct {
 	Breakers *breaker.Set
 	Registry *registry.Registry
 	Broker   feed.Broker   // nil: facts are pulled
-	Traces   *trace.Tracer // nil: nobody is followed
+	Traces   *trace.Tracer // nil: tracing is off
 
-	live   liveTopology
-	access desk.Desk
-	audit  auditing
-	road   *broker.JetStream
-	kit    *mishap.Kit // nil unless the process was started for drills
-	common *clock.Common
-	asks   clockCalls
-	wg     sync.WaitGroup
-	watch  context.CancelFunc // ends the comparing of clocks; nil before Serve
-	fatal  chan error
-	closed sync.Once
-	err    error
+	live       liveTopology
+	access     desk.Desk
+	audit      auditing
+	jetStream  *broker.JetStream
+	kit        *mishap.Kit // nil unless the process was started for drills
+	common     *clock.Common
+	clockCalls clockCalls
+	wg         sync.WaitGroup
+	stopLoops  context.CancelFunc // stops the background loops that Serve starts; nil before Serve
+	fatal      chan error
+	closed     sync.Once
+	err        error
 
 	monitor  *monitor.Monitor
 	sampling sync.WaitGroup
@@ -75,7 +75,7 @@ type Base struct {
 	doorsVersion atomic.Pointer[string]
 }
 
-// OpenBase makes the parts; nothing is served until Serve.
+// OpenBase opens the parts. Nothing is served until Serve.
 func OpenBase(cfg Config) (_ *Base, err error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -94,7 +94,7 @@ func OpenBase(cfg Config) (_ *Base, err error) {
 			return nil, err
 		}
 	}
-	b.keepTime(b.kit.Clock())
+	b.useCommonClock(b.kit.Clock())
 	b.FS = b.kit.FS(vfs.Default)
 	if b.Topology, err = topology.Load(cfg.Topology); err != nil {
 		return nil, err
@@ -131,17 +131,17 @@ func (b *Base) open() (err error) {
 		b.Web.Ends("certificate", func() (time.Time, error) { return pki.Expiry(files) })
 		b.Web.Ends("authority", func() (time.Time, error) { return pki.AuthorityExpiry(files) })
 	}
-	b.Web.Metrics().MustRegister(room{b.FS, b.Config.Dir})
+	b.Web.Metrics().MustRegister(diskCollector{b.FS, b.Config.Dir})
 	b.showDoors()
 	b.openMonitor()
-	b.obey()
+	b.serveMishaps()
 	if b.Registry, err = registry.Open(registry.Config{
 		Carrier: b.Config.Carrier, Name: b.Config.Name, Topology: b.Topology, Endpoints: b.Config.Etcd, TLS: clientTLS,
 		File: filepath.Join(b.Config.Dir, "registry.json"), Clock: b.Clock, Logger: b.Log, Metrics: b.Web.Metrics(),
 	}); err != nil {
 		return err
 	}
-	b.showCircumstances()
+	b.registerContextMetrics()
 	b.Dialer = &mux.Dialer{TLS: clientTLS, Resolve: b.resolve, From: b.Config.DialFrom, Wrap: b.kit.Link}
 	b.Calls = rpc.NewPool(b.Dialer, rpc.PoolConfig{Metrics: b.Web.Metrics()})
 	if err = b.openClockCalls(files); err != nil {
@@ -150,7 +150,7 @@ func (b *Base) open() (err error) {
 	b.Breakers = breaker.NewSet(breaker.Config{Metrics: b.Web.Metrics(), Logger: b.Log})
 	b.RPC = rpc.NewServer(rpc.ServerConfig{Logger: b.Log, Metrics: b.Web.Metrics(), Self: b.caller(), Who: b.who})
 	b.RPC.Permit(callersOf(b.Config.Subsystem))
-	b.tellTime()
+	b.serveTime()
 	if err := b.shareAccess(); err != nil {
 		return err
 	}
@@ -163,19 +163,19 @@ func (b *Base) open() (err error) {
 		}
 	}
 	if len(b.Config.NATS) > 0 {
-		if b.road, err = broker.Connect(broker.Config{
+		if b.jetStream, err = broker.Connect(broker.Config{
 			URLs: b.Config.NATS, Carrier: b.Config.Carrier, Others: b.Topology.Others(b.Config.Carrier),
 			TLS: clientTLS, Name: b.Config.Name, Logger: b.Log, Metrics: b.Web.Metrics(),
 		}); err != nil {
 			return err
 		}
-		b.Broker = b.road
+		b.Broker = b.jetStream
 	}
 	return nil
 }
 
-// resolve says where a process listens, for this process: a fault proxy on the
-// link comes first, then what the registry knows, then the topology's file.
+// resolve returns the address at which this process reaches another. It prefers a fault proxy on
+// the link, then the registry, then the topology file.
 func (b *Base) resolve(name string) (string, error) {
 	if via, ok := b.Config.Via[name]; ok {
 		return via, nil
@@ -187,8 +187,8 @@ func (b *Base) resolve(name string) (string, error) {
 	return addr, err
 }
 
-// Serve opens the doors: RPC first, because peers need it to form a quorum,
-// then the public HTTP API. The process is in the registry from then on.
+// Serve opens the listeners: RPC first, because peers need it to form a quorum, then the public
+// HTTP API. The process is in the registry from then on.
 func (b *Base) Serve() {
 	if b.Mux != nil {
 		b.wg.Go(func() { b.stopOn(b.RPC.Serve(b.Mux.RPC())) })
@@ -199,11 +199,11 @@ func (b *Base) Serve() {
 	}
 	b.wg.Go(func() { b.stopOn(b.Web.Serve()) })
 	ctx, cancel := context.WithCancel(context.Background())
-	b.watch = cancel
+	b.stopLoops = cancel
 	b.wg.Go(func() { b.compareClocks(ctx) })
 	b.wg.Go(func() { b.watchTopology(ctx) })
 	b.wg.Go(func() { b.access.Guard.Watch(ctx, b.Log) })
-	b.wg.Go(func() { b.findWitness(ctx) })
+	b.wg.Go(func() { b.runWitness(ctx) })
 	b.runMonitor(ctx)
 	b.audit.copying.Go(func() { b.copyLog(ctx) })
 	b.audit.copying.Go(func() { b.followAuditHorizon(ctx) })
@@ -218,8 +218,8 @@ func (b *Base) self() topology.Process {
 	return topology.Process{Name: b.Config.Name, Carrier: b.Config.Carrier, Subsystem: b.Config.Subsystem, Node: b.Config.Listen, HTTP: b.Config.HTTP}
 }
 
-// Fatal ends the process: a disk failed, or data contradicts itself. The first
-// reason is the one that is told; Fatal never blocks.
+// Fatal ends the process: a disk failed, or data contradicts itself. Only the first error is
+// returned by Wait. Fatal never blocks.
 func (b *Base) Fatal(err error) {
 	b.Log.Error("this process must stop", "error", err)
 	if b.Config.Stopping != nil {
@@ -237,7 +237,7 @@ func (b *Base) stopOn(err error) {
 	}
 }
 
-// Wait returns when ctx ends (nil) or when the process must stop (why).
+// Wait returns nil when ctx ends, or the error for which the process must stop.
 func (b *Base) Wait(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
@@ -247,26 +247,27 @@ func (b *Base) Wait(ctx context.Context) error {
 	}
 }
 
-// graceful is how long requests under way may take to finish.
-const graceful = 3 * time.Second
+// shutdownGrace is how long requests in flight may take to finish.
+const shutdownGrace = 3 * time.Second
 
-// Close ends the parts, the door before the cellar. It is safe to call twice.
+// Close closes the inbound parts, then the outbound parts. It is safe to call twice.
 func (b *Base) Close() error { return b.CloseAround(func() error { return nil }) }
 
-// CloseAround closes the door (public requests under way, then the registry,
-// so that nobody is sent here any more, then calls from peers), then whatever
-// stands on the floor, then the cellar (our own calls, the road, the port).
+// CloseAround closes in three steps. First it closes the inbound parts: public requests, then the
+// registry, so that no more callers are sent here, then calls from peers. Next it calls middle,
+// which closes the daemon's own parts. Last it closes the outbound parts (our own calls and the
+// broker) and the port.
 func (b *Base) CloseAround(middle func() error) error {
-	b.closed.Do(func() { b.err = errors.Join(b.closeDoor(), middle(), b.closeCellar()) })
+	b.closed.Do(func() { b.err = errors.Join(b.closeInbound(), middle(), b.closeOutbound()) })
 	return b.err
 }
 
-func (b *Base) closeDoor() (err error) {
-	if b.watch != nil {
-		b.watch()
+func (b *Base) closeInbound() (err error) {
+	if b.stopLoops != nil {
+		b.stopLoops()
 	}
 	if b.Web != nil {
-		ctx, cancel := context.WithTimeout(context.Background(), graceful)
+		ctx, cancel := context.WithTimeout(context.Background(), shutdownGrace)
 		defer cancel()
 		err = b.Web.Close(ctx)
 	}
@@ -283,15 +284,15 @@ func (b *Base) closeDoor() (err error) {
 	return errors.Join(err, b.closeAudit())
 }
 
-func (b *Base) closeCellar() (err error) {
+func (b *Base) closeOutbound() (err error) {
 	if b.Calls != nil {
 		err = errors.Join(err, b.Calls.Close())
 	}
-	if b.asks.expired != nil {
-		err = errors.Join(err, b.asks.expired.Close())
+	if b.clockCalls.expired != nil {
+		err = errors.Join(err, b.clockCalls.expired.Close())
 	}
-	if b.road != nil {
-		err = errors.Join(err, b.road.Close())
+	if b.jetStream != nil {
+		err = errors.Join(err, b.jetStream.Close())
 	}
 	if b.Mux != nil {
 		err = errors.Join(err, b.Mux.Close())

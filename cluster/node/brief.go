@@ -13,8 +13,8 @@ import (
 
 // Facts of the class retention.Brief reach no read model, and expire without a policy.
 const (
-	methodExpireBrief = "retention.expire_brief" // of the governor's processes
-	methodBriefOf     = "retention.brief_of"     // of those who hold such facts
+	methodExpireBrief = "retention.expire_brief" // served by the governor's processes
+	methodBriefOf     = "retention.brief_of"     // served by the processes that hold such facts
 )
 
 // WhileLeading calls step once a second while this node leads a shard whose upgrade is finished.
@@ -30,8 +30,9 @@ func (n *Node) votesBrief(ctx context.Context, shard int) (bool, error) {
 	return slices.ContainsFunc(retention.Votes(v), func(v retention.Vote) bool { return v.Carrier == n.Config.Carrier && v.HasBrief() }), v.Close()
 }
 
-// ExpireBrief asks this carrier to vote on brief facts, unless a shard shows that it does. Who holds
-// such facts calls it again and again: the wish is kept in memory until the first vote.
+// ExpireBrief asks this carrier to vote on brief facts, unless the shard shows that it already
+// does. A subsystem with such facts calls it repeatedly, because the request is kept only in memory
+// until the first vote.
 func (n *Node) ExpireBrief(ctx context.Context, shard int) error {
 	votes, err := n.votesBrief(ctx, shard)
 	if votes || err != nil {
@@ -45,7 +46,7 @@ func (n *Node) ExpireBrief(ctx context.Context, shard int) error {
 }
 
 func (n *Node) callBriefly(ctx context.Context, process, method string, req []byte) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, askLimit)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	return n.Calls.Call(ctx, process, method, req)
 }
@@ -60,8 +61,8 @@ func (n *Node) ServeBrief(of func(context.Context, identity.Person) ([]byte, err
 	})
 }
 
-// BriefOf is for the governor: it asks a subsystem for a person's brief facts, which lie in its
-// shard 0. A province that has none asks nobody.
+// BriefOf is for the governor: it asks a subsystem for a person's brief facts, which are in its
+// shard 0. In a province without brief facts it makes no call.
 func (n *Node) BriefOf(ctx context.Context, subsystem string, p identity.Person) (answer []byte, err error) {
 	if votes, err := n.votesBrief(ctx, 0); err != nil || !votes && !n.briefWanted.Load() {
 		return nil, err

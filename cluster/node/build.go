@@ -7,12 +7,12 @@ import (
 	"sync"
 )
 
-// buildHead is where Go's linker puts a build's identity, and where its own tools
-// look for it: within the first 32 KiB of the executable.
+// buildHead is how much of the executable is hashed. Go's linker puts the build id within the first
+// 32 KiB, where Go's own tools look for it.
 const buildHead = 32 << 10
 
-// buildOf names the executable that this process runs: two of the same name are
-// the same build. Zero where it cannot be read.
+// buildOf returns an id of this process's executable, or zero if it cannot be read. Equal ids mean
+// the same build.
 var buildOf = sync.OnceValue(func() (id [16]byte) {
 	path, err := os.Executable()
 	if err != nil {

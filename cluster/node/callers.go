@@ -15,12 +15,12 @@ import (
 	"qianma/cluster/topology"
 )
 
-// backbones ask others for the time alone.
+// backbones may ask other processes only for the time.
 var backbones = catalog.OfKind(catalog.Transport)
 
-// Callers says who may call the methods of every process and of every replica. Whoever
-// follows the facts of a replica reads them; the rest is for the others of its group, and
-// for the operator, who calls with the certificate of one of them.
+// Callers says who may call the methods of every process and of every replica. The followers of a
+// replica's facts may read them. The other methods are for the members of its group, and for the
+// operator, who calls with the certificate of one of them.
 var Callers = map[string]rpc.Callers{
 	clock.Method:           {Every: true},
 	"gossip.access.Push":   {Every: true, Not: backbones},
@@ -76,7 +76,8 @@ var Callers = map[string]rpc.Callers{
 	member.MethodExpect:    {Members: true},
 }
 
-// callersOf is Callers for one subsystem: of the others, its followers alone read its facts.
+// callersOf returns Callers for one subsystem. Of the other subsystems, only its followers may read
+// its facts.
 func callersOf(subsystem string) map[string]rpc.Callers {
 	table := maps.Clone(Callers)
 	if catalog.Of(subsystem).Kind == catalog.Raft {
@@ -86,7 +87,7 @@ func callersOf(subsystem string) map[string]rpc.Callers {
 	return table
 }
 
-// who finds the process that a certificate names.
+// who returns a function that finds the process that a certificate names.
 func who(t *topology.Topology) func(name string) (rpc.Caller, bool) {
 	return func(name string) (rpc.Caller, bool) {
 		carrier, subsystem, ok := t.Belongs(name)
@@ -96,7 +97,8 @@ func who(t *topology.Topology) func(name string) (rpc.Caller, bool) {
 
 func (b *Base) who(name string) (rpc.Caller, bool) { return who(b.Current())(name) }
 
-// admits lets every process of the province call, and those of this group into its raft.
+// admits lets every process of the province make RPCs, but only members of this group open raft
+// connections.
 func (b *Base) admits(cert *x509.Certificate, group string) bool {
 	from, ok := b.who(pki.ProcessOf(cert))
 	return ok && !isReplaced(b.Current(), cert) && (group == "" || from == b.caller())

@@ -16,14 +16,14 @@ import (
 	"qianma/cluster/topology"
 )
 
-// keepTime makes the process's clock the one that it and its peers agree on.
-func (b *Base) keepTime(machine clock.Clock) {
+// useCommonClock makes the process use the time that it and its peers agree on.
+func (b *Base) useCommonClock(machine clock.Clock) {
 	b.common = clock.NewCommon(machine)
 	b.Clock = b.common
 }
 
-// tellTime lets peers compare, and operators see.
-func (b *Base) tellTime() {
+// serveTime lets peers compare their clocks with this one, and exports the offset as a metric.
+func (b *Base) serveTime() {
 	b.RPC.Handle(clock.Method, func(context.Context, []byte) ([]byte, error) { return b.common.Answer(), nil })
 	b.Web.Metrics().MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "qianma_clock_off_seconds",
@@ -31,9 +31,8 @@ func (b *Base) tellTime() {
 	}, func() float64 { return b.common.Off().Seconds() }))
 }
 
-// clockCalls asks peers for their time. If by this machine's clock their
-// certificates or its own have ended, the usual connections are refused; the
-// expired ones are not.
+// clockCalls asks peers for their time. If this machine's clock says that a certificate has
+// expired, the usual connections fail, so it falls back to connections that ignore expiry.
 type clockCalls struct{ usual, expired *rpc.Pool }
 
 // Call implements clock.Caller.
@@ -46,7 +45,7 @@ func (c clockCalls) Call(ctx context.Context, peer, method string, req []byte) (
 }
 
 func (b *Base) openClockCalls(files pki.Files) error {
-	b.asks = clockCalls{usual: b.Calls}
+	b.clockCalls = clockCalls{usual: b.Calls}
 	if b.Config.Insecure {
 		return nil
 	}
@@ -54,11 +53,11 @@ func (b *Base) openClockCalls(files pki.Files) error {
 	if err != nil {
 		return err
 	}
-	b.asks.expired = rpc.NewPool(&mux.Dialer{TLS: config, Resolve: b.resolve, From: b.Config.DialFrom}, rpc.PoolConfig{})
+	b.clockCalls.expired = rpc.NewPool(&mux.Dialer{TLS: config, Resolve: b.resolve, From: b.Config.DialFrom}, rpc.PoolConfig{})
 	return nil
 }
 
-// compareClocks runs until ctx ends, and begins anew with each topology.
+// compareClocks runs until ctx ends, and restarts with each topology.
 func (b *Base) compareClocks(ctx context.Context) {
 	var restart atomic.Pointer[context.CancelFunc]
 	b.OnTopology(func(*topology.Topology) {
@@ -69,13 +68,13 @@ func (b *Base) compareClocks(ctx context.Context) {
 	for ctx.Err() == nil {
 		round, cancel := context.WithCancel(ctx)
 		restart.Store(&cancel)
-		b.common.Compare(round, b.asks, b.clockPeers(), b.Log)
+		b.common.Compare(round, b.clockCalls, b.clockPeers(), b.Log)
 		<-round.Done()
 	}
 }
 
-// clockPeers are the processes of the same subsystem at every carrier. A mirror goes by the
-// replicas that it follows, which are enough to outvote a wrong clock.
+// clockPeers are the processes of the same subsystem at every carrier. A mirror uses the replicas
+// that it follows, which are enough to outvote a wrong clock.
 func (b *Base) clockPeers() (out []string) {
 	subsystem := cmp.Or(catalog.Of(b.Config.Subsystem).Store(), b.Config.Subsystem)
 	for _, carrier := range append([]string{b.Config.Carrier}, b.Topology.Others(b.Config.Carrier)...) {
@@ -88,14 +87,14 @@ func (b *Base) clockPeers() (out []string) {
 	return out
 }
 
-// Heard is replica.Heard by the common clock.
+// Heard returns replica.Heard, converted to the common clock.
 func (n *Node) Heard(shard int) time.Time {
-	return since(n.Clock, n.Replica.Heard(shard))
+	return onClock(n.Clock, n.Replica.Heard(shard))
 }
 
-// since is a moment that was read from the machine's clock, by another one:
-// the time that has passed is the same for both.
-func since(c clock.Clock, at time.Time) time.Time {
+// onClock converts a time that was read from the machine's clock to clock c, keeping the elapsed
+// time.
+func onClock(c clock.Clock, at time.Time) time.Time {
 	if at.IsZero() {
 		return at
 	}

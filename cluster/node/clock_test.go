@@ -72,12 +72,12 @@ func TestAClockYearsOff(t *testing.T) {
 }
 
 func TestSinceIsByTheOtherClock(t *testing.T) {
-	if !since(clock.Real, time.Time{}).IsZero() {
+	if !onClock(clock.Real, time.Time{}).IsZero() {
 		t.Error("never became a moment")
 	}
 	c := clock.NewManual(time.Unix(1_000_000, 0))
 	began := time.Now()
-	got := since(c, began.Add(-time.Minute))
+	got := onClock(c, began.Add(-time.Minute))
 	if over := c.Now().Add(-time.Minute).Sub(got); over < 0 || over > time.Since(began) {
 		t.Error(got)
 	}

@@ -10,8 +10,8 @@ import (
 	"qianma/cluster/web"
 )
 
-// Config is all that a daemon is told. `qianma up` writes one as JSON for each
-// process; a production unit file points at one written by hand.
+// Config is a daemon's whole configuration. `qianma up` writes one as JSON for each process; a
+// production unit file points at one written by hand.
 type Config struct {
 	Name      string `json:"name"`      // of this process in the topology: "unicom-nucleic-1"
 	Carrier   string `json:"carrier"`   // "unicom"
@@ -30,7 +30,7 @@ type Config struct {
 	NATS []string `json:"nats"` // URLs of this carrier's NATS servers; empty: facts are pulled
 	Etcd []string `json:"etcd"` // endpoints of this carrier's etcd; empty: the topology file alone
 
-	// Access is what becomes of callers without a valid access token: observe lets them in and
+	// Access says how to treat callers without a valid access token: observe lets them in and
 	// counts them, enforce refuses them. Empty: observe.
 	Access string `json:"access,omitempty"`
 
@@ -41,17 +41,17 @@ type Config struct {
 	// HourlyLimits bound the people, outsiders and sign_in_codes of each principal in an hour. A missing limit is the default; 0 lifts it.
 	HourlyLimits map[string]int `json:"hourly_limits,omitempty"`
 
-	// Operations is where those who run the process look at it, apart from the public port:
-	// the path of a Unix socket or host:port. Empty: operations.sock in Dir.
+	// Operations is the address of the operators' listener, separate from the public port: the path
+	// of a Unix socket or host:port. Empty: operations.sock in Dir.
 	Operations string `json:"operations,omitempty"`
 
-	// Proxies are the machines in front that end TLS, as addresses or networks: where
-	// access is enforced, other machines have to ask over HTTPS.
+	// Proxies are the reverse proxies that terminate TLS, as addresses or networks: where access is
+	// enforced, other machines must use HTTPS.
 	Proxies []string `json:"proxies,omitempty"`
 
-	// Names are those that browsers and programs ask this process by, beside addresses and
-	// the names of the operator's own certificate; "*.example" is every name right below.
-	// Where access is enforced, a request for another name is refused.
+	// Names are the host names under which browsers and programs reach this process, besides
+	// addresses and the names in the operator's own certificate. "*.example" matches every direct
+	// subdomain. Where access is enforced, a request for another name is refused.
 	Names []string `json:"names,omitempty"`
 
 	// Division is the province's own code of GB/T 2260, "520000", which tells its decisions
@@ -61,7 +61,8 @@ type Config struct {
 	// LastKnownMiB bounds a display's last-known copy on disk. 0: 16 GiB.
 	LastKnownMiB int `json:"last_known_mib,omitempty"`
 
-	// Serves narrows what the process serves, in its subsystem's words. Empty: everything.
+	// Serves limits the process to some of its subsystem's services, named as the subsystem names
+	// them. Empty: everything.
 	Serves []string `json:"serves,omitempty"`
 
 	// DialFrom is a local address that outgoing node-to-node connections are
@@ -75,11 +76,11 @@ type Config struct {
 	// http://10.188.0.1:4318. Empty: there are none.
 	Traces      string  `json:"traces,omitempty"`
 	TracesRatio float64 `json:"traces_ratio,omitempty"` // share of subjects; 0: trace.Ratio
-	// Subject finds whom a fact is about. The subsystem says it, no file does.
+	// Subject finds whom a fact is about. The subsystem sets it; it is not in the file.
 	Subject func(fact []byte) (name []byte, kind string) `json:"-"`
 
-	// Alerts are what the process watches itself for. The program says them, no file does.
-	// Nil: it takes no samples, and GET /v1/monitor stays empty.
+	// Alerts are the rules that the process checks on itself. The program sets them; they are not
+	// in the file. Nil: it takes no samples, and GET /v1/monitor stays empty.
 	Alerts []monitor.Rule `json:"-"`
 	// Charted name the subsystem's own metrics of which GET /v1/monitor keeps an hour.
 	Charted []string `json:"-"`
@@ -87,9 +88,8 @@ type Config struct {
 	// Stopping, if set, is called by Base.Fatal, also while the process opens its stores.
 	Stopping func(why error) `json:"-"`
 
-	// Drills lets drills break this process from inside (package mishap). A
-	// process that is not told so cannot be reached by them: leave it out where
-	// nobody is meant to rehearse.
+	// Drills lets drills break this process from inside (package mishap). Without it, drills cannot
+	// reach the process, so leave it out where no drills should run.
 	Drills bool `json:"drills,omitempty"`
 
 	MemoryMiB int    `json:"memory_mib"` // soft limit of the Go heap, not counting memory for waiting connections; 0: 256

@@ -1,13 +1,21 @@
-// Package node assembles the floor into a daemon.
+// Package node assembles the packages of cluster into a daemon.
 //
-// A Base is what every daemon has: a log, the topology with the registry laid
-// over it, one port for raft and RPC, a pool of calls to the other processes,
-// breakers, the public HTTP server and a road to the broker. A Node is a Base
-// that holds replicated groups: it publishes what its shards commit, takes in
-// what the other carriers committed, and tells them how far it has got.
+// A Base holds the parts that every daemon has: a logger, the topology overlaid with the registry,
+// one port for raft and RPC, a pool of RPC connections, circuit breakers, the public HTTP server
+// and a connection to the broker. A Node is a Base with replicated groups. It publishes the facts
+// that its shards commit, ingests the facts of the other carriers, and reports its marks back to
+// them.
 //
-// Its Clock is the time that the process and its peers agree on (clock.Common).
+// # Invariants
 //
-// Nothing here knows what a fact means. Open starts; Run waits until the
-// process must end; Close shuts the door before the cellar.
+//   - Clock is the time that the process and its peers agree on (clock.Common).
+//   - Only a shard's leader publishes its facts, ingests the other carriers' facts, and reports
+//     marks.
+//   - Node.Proposer refuses a linearizable view of a shard that came back empty, until the shard
+//     has caught up with the other carriers.
+//   - Close stops inbound requests first and outbound connections last, because a group must reach
+//     its peers until it has stopped.
+//
+// The package does not interpret facts. Open builds a node, Serve starts serving, Wait blocks until
+// the process must end, and Close stops it.
 package node

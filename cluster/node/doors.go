@@ -12,7 +12,7 @@ import (
 	"qianma/cluster/web"
 )
 
-// Door is where one process of the province answers browsers and programs.
+// Door is the public HTTP endpoint of one process of the province.
 type Door struct {
 	Name      string `json:"name"`
 	Carrier   string `json:"carrier"`
@@ -20,8 +20,8 @@ type Door struct {
 	URL       string `json:"url"`
 }
 
-// DoorsAnswer is GET /v1/doors: who there is at both carriers. A page keeps the
-// list, so that it knows whom else to ask when the process it came from is gone.
+// DoorsAnswer is the response of GET /v1/doors: the endpoints at both carriers. A page keeps the
+// list, so that it can fail over when the process that served it is gone.
 type DoorsAnswer struct {
 	Province string `json:"province"`
 	Process  string `json:"process"`
@@ -46,7 +46,7 @@ func (b *Base) Doors() []Door {
 // DoorsVersion is a digest of Doors. It is the same at all processes that have the same topology.
 func (b *Base) DoorsVersion() string { return *b.doorsVersion.Load() }
 
-// showDoors answers GET /v1/doors, and lets the pages of all these doors ask here.
+// showDoors serves GET /v1/doors, and trusts the origins of all these endpoints.
 func (b *Base) showDoors() {
 	var plain, secure atomic.Pointer[DoorsAnswer]
 	b.OnTopology(func(t *topology.Topology) {
@@ -59,7 +59,7 @@ func (b *Base) showDoors() {
 		}
 		b.doorsVersion.Store(new(fmt.Sprintf("%.4x", sha256.Sum256(digested))))
 		answer.Doors = slices.Clone(answer.Doors)
-		for i, d := range answer.Doors { // a page that came over HTTPS may ask no other way
+		for i, d := range answer.Doors { // a page that came over HTTPS may only use HTTPS
 			_, address, _ := strings.Cut(d.URL, "://")
 			answer.Doors[i].URL = "https://" + address
 		}

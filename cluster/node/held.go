@@ -13,17 +13,17 @@ import (
 	"qianma/cluster/topology"
 )
 
-// heldPace is between two looks at a shard of which no origin is noted yet.
-const heldPace = 250 * time.Millisecond
+// heldInterval is the interval between checks of a shard that has no recorded origin yet.
+const heldInterval = 250 * time.Millisecond
 
-// expected are the numbers of facts that the province is known to have had.
+// expected holds, by origin, the number of facts that the province is known to have had.
 type expected struct {
-	mu      sync.Mutex
-	held    topology.Held
-	given   map[fact.Origin]uint64       // by Expect
-	all     map[fact.Origin]uint64       // and by held
-	tell    func(map[fact.Origin]uint64) // nil: nobody is told
-	changed chan struct{}                // closed when held has been read again
+	mu       sync.Mutex
+	held     topology.Held
+	given    map[fact.Origin]uint64       // passed to Expect
+	all      map[fact.Origin]uint64       // given, merged with held
+	onChange func(map[fact.Origin]uint64) // called when the numbers change; may be nil
+	changed  chan struct{}                // closed when held has been read again
 }
 
 // Expect adds to the numbers of facts that the province is known to have had. tell gets them
@@ -32,11 +32,11 @@ func (n *Node) Expect(more map[fact.Origin]uint64, tell func(map[fact.Origin]uin
 	e := &n.expected
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.given, e.tell = more, tell
+	e.given, e.onChange = more, tell
 	return e.read()
 }
 
-// read takes in the folder. The caller holds mu.
+// read reloads the folder of topology.Held. The caller holds mu.
 func (e *expected) read() error {
 	noted, err := e.held.Facts()
 	if err != nil {
@@ -49,8 +49,8 @@ func (e *expected) read() error {
 			e.all[o] = max(e.all[o], seq)
 		}
 	}
-	if e.tell != nil {
-		e.tell(maps.Clone(e.all))
+	if e.onChange != nil {
+		e.onChange(maps.Clone(e.all))
 	}
 	close(e.changed)
 	e.changed = make(chan struct{})
@@ -81,8 +81,8 @@ func (e *expected) serve(_ context.Context, raw []byte) ([]byte, error) {
 	return nil, e.read()
 }
 
-// note adds an origin to the folder and to the status. Nobody is told: a replica that lags
-// would take itself for emptied.
+// note adds an origin to the folder and to the status. It does not call onChange, because a lagging
+// replica would conclude that it had lost its data.
 func (e *expected) note(o fact.Origin) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -90,11 +90,12 @@ func (e *expected) note(o fact.Origin) error {
 	return e.held.Note(o.String())
 }
 
-// has reports whether the folder names an origin of a shard, and when that may have changed.
+// has reports whether the folder names an origin of a shard, and returns a channel that is closed
+// when that may have changed.
 func (e *expected) has(subsystem string, shard int) (bool, <-chan struct{}) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	noted, _ := e.held.Facts() // noting it again does no harm
+	noted, _ := e.held.Facts() // after an error the origin is recorded again, which is harmless
 	for name := range noted {
 		if o, err := fact.ParseOrigin(name); err == nil && o.Subsystem == subsystem && int(o.Shard) == shard {
 			return true, e.changed
@@ -103,8 +104,8 @@ func (e *expected) has(subsystem string, shard int) (bool, <-chan struct{}) {
 	return false, e.changed
 }
 
-// openHeld expects the facts of topology.Held, and has an origin noted there for each shard
-// that has none.
+// openHeld expects the facts of topology.Held, and records an origin there for each shard that has
+// none.
 func (n *Node) openHeld() error {
 	n.expected.held, n.expected.changed = topology.HeldBeside(n.Config.Topology), make(chan struct{})
 	if err := n.Expect(nil, nil); err != nil {
@@ -130,11 +131,11 @@ func (n *Node) openHeld() error {
 	return nil
 }
 
-// noteHeld ends when it has noted an origin of the shard.
+// noteHeld returns once it has recorded an origin of the shard.
 func (n *Node) noteHeld(shard int) {
 	for n.awaitFacts(shard) {
 		select {
-		case <-n.Clock.After(heldPace):
+		case <-n.Clock.After(heldInterval):
 		case <-n.stop:
 			return
 		}
@@ -165,7 +166,8 @@ func (n *Node) awaitFacts(shard int) bool {
 	return false
 }
 
-// sharedOrigin is one of which this replica and one of another carrier both hold facts.
+// sharedOrigin returns an origin of which both this replica and a replica at another carrier hold
+// facts.
 func (n *Node) sharedOrigin(shard int) (fact.Origin, bool) {
 	here := map[fact.Origin]bool{}
 	for o, m := range n.Replica.Marks(shard) {
@@ -186,8 +188,8 @@ func (n *Node) sharedOrigin(shard int) (fact.Origin, bool) {
 		if len(here) == 0 {
 			break
 		}
-		ctx, cancel := context.WithTimeout(context.Background(), levelAsk)
-		there, _ := replica.Remote{Calls: n.Calls, Process: p.Name, Shard: shard}.Catalog(ctx) // a silent one holds nothing
+		ctx, cancel := context.WithTimeout(context.Background(), levelCallTimeout)
+		there, _ := replica.Remote{Calls: n.Calls, Process: p.Name, Shard: shard}.Catalog(ctx) // an unreachable replica counts as empty
 		cancel()
 		for o, m := range there.Marks {
 			if m.Seq > 0 && here[o] {

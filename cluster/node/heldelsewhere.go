@@ -14,8 +14,9 @@ import (
 // methodShared asks a holder of a shard for Node.sharedOrigin. The answer is empty without one.
 const methodShared = "held.shared"
 
-// sharedPace is between two such questions. Middle stores have as long to fold a shard's first fact.
-const sharedPace = 3 * time.Second
+// sharedInterval is the interval between two such calls. Middle stores have that long to fold a
+// shard's first fact.
+const sharedInterval = 3 * time.Second
 
 func (n *Node) serveShared(_ context.Context, req []byte) ([]byte, error) {
 	shard, err := strconv.Atoi(string(req))
@@ -53,12 +54,12 @@ func (n *Node) expectShard(subsystem string, shard int) {
 		var again <-chan time.Time
 		known, changed := n.expected.knows(subsystem, shard)
 		if !known {
-			again = n.Clock.After(sharedPace)
+			again = n.Clock.After(sharedInterval)
 			holders := n.Current().Holders(n.Config.Carrier, subsystem, shard)
-			raw, _ := n.callBriefly(context.Background(), holders[turn%len(holders)].Name, methodShared, []byte(strconv.Itoa(shard))) // a silent one names none
+			raw, _ := n.callBriefly(context.Background(), holders[turn%len(holders)].Name, methodShared, []byte(strconv.Itoa(shard))) // an unreachable holder names no origin
 			o, err := fact.ParseOrigin(string(raw))
 			if err == nil && found {
-				if err := n.expected.demand(o); err != nil {
+				if err := n.expected.noteAndNotify(o); err != nil {
 					n.Log.Warn("it cannot be noted that the province has facts: the loss of all its disks would not be noticed", "error", err)
 				}
 			}
@@ -73,7 +74,8 @@ func (n *Node) expectShard(subsystem string, shard int) {
 	}
 }
 
-// knows reports whether facts of a shard are expected, and when that may have changed.
+// knows reports whether facts of a shard are expected, and returns a channel that is closed when
+// that may have changed.
 func (e *expected) knows(subsystem string, shard int) (bool, <-chan struct{}) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -85,11 +87,12 @@ func (e *expected) knows(subsystem string, shard int) (bool, <-chan struct{}) {
 	return false, e.changed
 }
 
-// demand is note, and tells: this process goes on running when other hosts lose their disks.
-func (e *expected) demand(o fact.Origin) error {
+// noteAndNotify is like note, but calls onChange, because this process keeps running when other
+// hosts lose their disks.
+func (e *expected) noteAndNotify(o fact.Origin) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.all[o] = max(e.all[o], 1)
-	e.tell(maps.Clone(e.all))
+	e.onChange(maps.Clone(e.all))
 	return e.held.Note(o.String())
 }

@@ -15,45 +15,43 @@ import (
 	"qianma/cluster/replica"
 )
 
-// Level tells how far this process has taken in what the other carriers hold.
-// A replica of a carrier that comes back empty hears from its own majority at
-// once, and still knows nothing: whoever shows people what is held here must
-// be able to say so.
+// Level tracks how far this process has caught up with the other carriers. After a carrier comes
+// back empty, its replicas have a quorum at once but no data. Code that shows this data to people
+// must be able to say that it is incomplete.
 //
-// It asks every other carrier how far it holds each origin, and notes the
-// moment that is vouched for once all of that is held here too. The times are kept in a
-// file beside the data, because a process that restarts while the other
-// carrier is away has lost nothing; the file goes when the disks go.
+// Level asks every other carrier for its marks. Once this process has all facts up to these marks,
+// it records the time that the carrier vouched for. The times are saved in a file beside the data,
+// because a process that restarts while the other carrier is unreachable has lost nothing. The file
+// is lost together with the disks.
 type Level struct {
 	node  *Node
 	path  string
-	keys  [][]string                                                                 // of each shard, those of the other carriers: a code asks with every answer
-	marks func(ctx context.Context, process string, shard int) (fact.Catalog, error) // of one replica elsewhere
+	keys  [][]string                                                                 // for each shard, the other carriers' keys in at; precomputed, because every code request reads them
+	marks func(ctx context.Context, process string, shard int) (fact.Catalog, error) // fetches the marks of one remote replica
 
-	behind []atomic.Int32 // of each shard, the carriers that it has yet to catch up with since the start
+	behind []atomic.Int32 // for each shard, how many carriers it has yet to catch up with since the start
 
 	mu      sync.Mutex
 	at      map[string]int64 // carrier/shard -> Unix nanoseconds
 	heard   map[string]bool  // has answered since the start
-	started time.Duration    // of Elapsed
+	started time.Duration    // a clock.Elapsed value
 }
 
-// The paces of asking: quick until level, then easy; and of keeping the file.
+// Intervals and timeouts. Polling is fast until the process has caught up, and slow afterwards.
 const (
-	levelSync  = 10 * time.Millisecond
-	levelEager = 100 * time.Millisecond
-	levelPace  = 2 * time.Second
-	levelLimit = 2 * time.Second
-	levelAsk   = 700 * time.Millisecond
-	levelKeep  = 5 * time.Second
-	// levelPatience is how long a carrier that has never answered may keep a
-	// process from believing what it holds; and levelDoubt how old that is
-	// then said to be.
-	levelPatience = 15 * time.Second
-	levelDoubt    = time.Hour
+	levelSyncInterval   = 10 * time.Millisecond
+	levelFastInterval   = 100 * time.Millisecond
+	levelSlowInterval   = 2 * time.Second
+	levelCatchUpTimeout = 2 * time.Second
+	levelCallTimeout    = 700 * time.Millisecond
+	levelSaveInterval   = 5 * time.Second
+	// levelStartupWait is how long a carrier that has never answered keeps this process from
+	// trusting its own data. After that the data is reported as levelAssumedAge old.
+	levelStartupWait = 15 * time.Second
+	levelAssumedAge  = time.Hour
 )
 
-// WatchLevel starts asking. It ends with the node.
+// WatchLevel starts polling the other carriers. It stops when the node closes.
 func (n *Node) WatchLevel() *Level {
 	l := &Level{node: n, path: filepath.Join(n.Config.Dir, "level.json"), at: map[string]int64{}, heard: map[string]bool{}, started: n.Clock.Elapsed(), marks: n.marksAt}
 	if raw, err := os.ReadFile(l.path); err == nil && json.Unmarshal(raw, &l.at) != nil {
@@ -69,15 +67,14 @@ func (n *Node) WatchLevel() *Level {
 			n.wg.Go(func() { l.watch(carrier, shard) })
 		}
 	}
-	n.wg.Go(l.keep)
+	n.wg.Go(l.saveLoop)
 	n.level.Store(l)
 	return l
 }
 
-// AsOf is the moment up to which this process surely holds what every other
-// carrier held of the shard; applies is false where there is no other carrier.
-// The zero time means that others are known to hold more, or may, and nothing
-// of it was ever taken in.
+// AsOf returns the time up to which this process certainly has every other carrier's facts of the
+// shard. applies is false if there is no other carrier. The zero time means that other carriers
+// have, or may have, more facts, and this process has never caught up with them.
 func (l *Level) AsOf(shard int) (at time.Time, applies bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -89,8 +86,8 @@ func (l *Level) AsOf(shard int) (at time.Time, applies bool) {
 	return at, applies
 }
 
-// CatchingUp reports whether this process is still taking in what it missed of a shard: from
-// its own leader, or, since its start, from another carrier that answers.
+// CatchingUp reports whether this process is still fetching missed facts of a shard: from its own
+// leader, or, since its start, from another carrier that answers.
 func (l *Level) CatchingUp(shard int) bool {
 	return l.Starting(shard) || l.node.Replica.CatchingUp(shard)
 }
@@ -99,17 +96,18 @@ func (l *Level) CatchingUp(shard int) bool {
 // when the process started.
 func (l *Level) Starting(shard int) bool { return l.behind[shard].Load() > 0 }
 
-// Sync waits until this process holds what the other carriers hold of a shard now, and reports
-// whether it does. Every replica is asked, because a follower may be a moment behind its leader.
+// Sync waits until this process has all facts of a shard that the other carriers have now, and
+// reports whether it does. Every replica is asked, because a follower may be a moment behind its
+// leader.
 func (l *Level) Sync(ctx context.Context, shard int) bool {
 	for _, carrier := range l.node.Topology.Others(l.node.Config.Carrier) {
 		vouched := false
 		for _, p := range l.node.Current().Holders(carrier, l.node.Config.Subsystem, shard) {
-			short, cancel := context.WithTimeout(ctx, levelAsk)
+			short, cancel := context.WithTimeout(ctx, levelCallTimeout)
 			told, err := l.marks(short, p.Name, shard)
 			cancel()
-			for err == nil && !covers(l.served(ctx, shard), told.Marks) {
-				if ctx.Err() != nil || !l.sleep(levelSync) {
+			for err == nil && !covers(l.servedMarks(ctx, shard), told.Marks) {
+				if ctx.Err() != nil || !l.sleep(levelSyncInterval) {
 					return false
 				}
 			}
@@ -122,14 +120,15 @@ func (l *Level) Sync(ctx context.Context, shard int) bool {
 	return true
 }
 
-// catchUp ends when all is held that a carrier had at its first answer, or when it gives none.
+// catchUp returns when this process has all facts that a carrier had at its first answer, or when
+// the carrier does not answer.
 func (l *Level) catchUp(carrier string, shard int) {
 	defer l.behind[shard].Add(-1)
 	if !l.node.Replica.Holds(shard) {
 		return
 	}
 	first, answers := l.ask(carrier, shard)
-	for answers && l.node.Replica.Holds(shard) && !l.holds(shard, first.Marks) && l.sleep(levelEager) {
+	for answers && l.node.Replica.Holds(shard) && !l.holds(shard, first.Marks) && l.sleep(levelFastInterval) {
 		_, answers = l.ask(carrier, shard)
 	}
 }
@@ -138,11 +137,11 @@ func (l *Level) asOf(key string) time.Time {
 	switch t := l.at[key]; {
 	case t != 0:
 		return time.Unix(0, t)
-	case l.heard[key] || l.node.Clock.Elapsed()-l.started < levelPatience:
+	case l.heard[key] || l.node.Clock.Elapsed()-l.started < levelStartupWait:
 		return time.Time{}
 	}
-	// Nobody can say whether there is more. What is here is shown, and called old.
-	return l.node.Clock.Now().Add(-levelDoubt)
+	// It is unknown whether there are more facts. Show the local data, and report it as stale.
+	return l.node.Clock.Now().Add(-levelAssumedAge)
 }
 
 func levelKeys(carriers []string, shards int) [][]string {
@@ -162,7 +161,7 @@ func levelKey(carrier string, shard int) string {
 // watch asks one carrier about one shard until the node closes.
 func (l *Level) watch(carrier string, shard int) {
 	key := levelKey(carrier, shard)
-	retry := levelEager // doubles: a carrier that is starved or down must not be asked more than one that answers
+	retry := levelFastInterval // doubles, so that a starved or stopped carrier is not polled more often than a healthy one
 	for l.awaitCopy(key, shard) {
 		asked, begun := l.node.Clock.Now(), l.node.Clock.Elapsed()
 		target, ok := l.ask(carrier, shard)
@@ -173,20 +172,20 @@ func (l *Level) watch(carrier string, shard int) {
 			l.mu.Unlock()
 		}
 		for ok && !l.holds(shard, target.Marks) {
-			if !l.sleep(levelEager) {
+			if !l.sleep(levelFastInterval) {
 				return
 			}
-			if l.node.Clock.Elapsed()-begun > levelLimit {
+			if l.node.Clock.Elapsed()-begun > levelCatchUpTimeout {
 				ok = false // it may have moved on, or be gone: ask again
 			}
 		}
 		pace := retry
-		retry = min(2*retry, levelPace/2)
+		retry = min(2*retry, levelSlowInterval/2)
 		if ok {
 			l.mu.Lock()
 			l.at[key] = vouched.UnixNano()
 			l.mu.Unlock()
-			pace, retry = levelPace, levelEager
+			pace, retry = levelSlowInterval, levelFastInterval
 		}
 		if !l.sleep(pace) {
 			return
@@ -194,7 +193,7 @@ func (l *Level) watch(carrier string, shard int) {
 	}
 }
 
-// awaitCopy forgets what was known of a copy that has gone, and waits for the next.
+// awaitCopy forgets the state of a copy that was dropped, and waits for a new copy.
 func (l *Level) awaitCopy(key string, shard int) bool {
 	if !l.node.Replica.Holds(shard) {
 		l.mu.Lock()
@@ -214,14 +213,12 @@ func (l *Level) sleep(d time.Duration) bool {
 	}
 }
 
-// ask returns the word of the first replica at the carrier that vouches for
-// what it says: one that lags, or is cut off from its leader, does not know
-// what the carrier holds.
+// ask returns the catalog of the first replica at the carrier that vouches for it. A replica that
+// lags, or is partitioned from its leader, does not know the carrier's marks.
 func (l *Level) ask(carrier string, shard int) (fact.Catalog, bool) {
 	for _, p := range l.node.Current().Holders(carrier, l.node.Config.Subsystem, shard) {
-		// Each has a limit of its own: one that is paused must not use up the
-		// time of those that would answer.
-		ctx, cancel := context.WithTimeout(context.Background(), levelAsk)
+		// Each call has its own timeout, so that a paused replica does not use up the others' time.
+		ctx, cancel := context.WithTimeout(context.Background(), levelCallTimeout)
 		told, err := l.marks(ctx, p.Name, shard)
 		cancel()
 		if err == nil && told.Vouched {
@@ -231,8 +228,7 @@ func (l *Level) ask(carrier string, shard int) (fact.Catalog, bool) {
 	return fact.Catalog{}, false
 }
 
-// marksAt asks one replica how far it holds each origin but the one this group
-// itself is writing.
+// marksAt fetches one replica's marks, except for the origin that this group is writing.
 func (n *Node) marksAt(ctx context.Context, process string, shard int) (fact.Catalog, error) {
 	own, _ := n.Replica.Own(shard)
 	told, err := replica.Remote{Calls: n.Calls, Process: process, Shard: shard}.Catalog(ctx)
@@ -244,16 +240,17 @@ func (l *Level) holds(shard int, target map[fact.Origin]fact.Mark) bool {
 	return covers(l.node.Replica.Marks(shard), target)
 }
 
-// served are the marks of the copy that this process's views of a shard are of; none if it is silent.
-func (l *Level) served(ctx context.Context, shard int) map[fact.Origin]fact.Mark {
+// servedMarks returns the marks of the copy that serves this process's views of a shard, or none if
+// that copy is unreachable.
+func (l *Level) servedMarks(ctx context.Context, shard int) map[fact.Origin]fact.Mark {
 	if l.node.serves(shard) {
 		return l.node.Replica.Marks(shard)
 	}
-	told, _ := l.marks(ctx, l.node.Config.Name, shard) // which relays the question
+	told, _ := l.marks(ctx, l.node.Config.Name, shard) // this process relays the request
 	return told.Marks
 }
 
-// refilling reports whether the copy here has never been level with the other carriers.
+// refilling reports whether the local copy has never caught up with the other carriers.
 func (l *Level) refilling(shard int) bool {
 	at, applies := l.AsOf(shard)
 	return applies && at.IsZero()
@@ -268,10 +265,10 @@ func covers(have, target map[fact.Origin]fact.Mark) bool {
 	return true
 }
 
-// keep writes the file now and then. It is not synced: after a power cut it
-// may be older than it was, which errs on the side of calling data old.
-func (l *Level) keep() {
-	for l.sleep(levelKeep) {
+// saveLoop writes the file periodically. It does not sync: after a power cut the times may be older
+// than they were, which errs on the side of reporting data as stale.
+func (l *Level) saveLoop() {
+	for l.sleep(levelSaveInterval) {
 		l.mu.Lock()
 		raw, err := json.Marshal(l.at)
 		empty := len(l.at) == 0
@@ -288,24 +285,23 @@ func (l *Level) keep() {
 	}
 }
 
-// Proposer is the node's replica for those who show what it holds: it refuses
-// a linearizable view of a shard that has come back empty and is not level
-// with the other carriers yet. Its own group agrees on what little it has, and
-// to show that as everything would be a lie. Writes are taken at once.
+// Proposer returns the node's replica for code that shows its data. It refuses a linearizable view
+// of a shard that came back empty and has not caught up with the other carriers: the local group
+// agrees on the little that it has, but that is not all the data. Writes are accepted at once.
 func (n *Node) Proposer(l *Level) machine.Proposer {
 	if n.Traces == nil {
-		return honest{n.Replica, l}
+		return syncedProposer{n.Replica, l}
 	}
-	return tracedProposer{honest{n.Replica, l}, n.Base}
+	return tracedProposer{syncedProposer{n.Replica, l}, n.Base}
 }
 
-type honest struct {
+type syncedProposer struct {
 	*replica.Replica
 	level *Level
 }
 
 // View implements machine.Proposer.
-func (h honest) View(ctx context.Context, shard int, linearizable bool) (machine.View, error) {
+func (h syncedProposer) View(ctx context.Context, shard int, linearizable bool) (machine.View, error) {
 	if linearizable && h.level.node.serves(shard) && h.level.refilling(shard) {
 		return nil, replica.ErrRefilling
 	}

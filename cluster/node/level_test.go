@@ -19,12 +19,12 @@ func TestLevelIsNeverClaimed(t *testing.T) {
 	if at, applies := l.AsOf(0); !applies || !at.IsZero() {
 		t.Errorf("nothing heard yet: %v %v, want the zero time", at, applies)
 	}
-	if _, err := (honest{level: l}).View(t.Context(), 0, true); !problem.Is(err, problem.Unavailable) {
+	if _, err := (syncedProposer{level: l}).View(t.Context(), 0, true); !problem.Is(err, problem.Unavailable) {
 		t.Errorf("a view of a shard that nobody can vouch for: %v", err)
 	}
 	now.Set(now.Now().Add(-2 * time.Hour)) // outvoted: patience is not two hours longer for it
-	now.Advance(levelPatience)
-	if at, _ := l.AsOf(0); !at.Equal(now.Now().Add(-levelDoubt)) {
+	now.Advance(levelStartupWait)
+	if at, _ := l.AsOf(0); !at.Equal(now.Now().Add(-levelAssumedAge)) {
 		t.Errorf("never heard from: %v, want to be called old", at)
 	}
 	l.heard[levelKey("mobile", 0)] = true

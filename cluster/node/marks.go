@@ -13,7 +13,7 @@ const methodMarks = "node.Marks"
 
 var errMarks = errors.New("node: malformed marks")
 
-// maxOrigins bounds one word; a shard has one origin a carrier and incarnation.
+// maxOrigins bounds one report. A shard has one origin for each carrier and incarnation.
 const maxOrigins = 1 << 12
 
 func (n *Node) register() {

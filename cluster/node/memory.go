@@ -1,11 +1,11 @@
 package node
 
-// smallMiB is the largest default of MemoryMiB. Stores get a share of what is given beyond it.
+// smallMiB is the largest default of MemoryMiB. Stores get a share of any memory above it.
 const smallMiB = 320
 
 func (c Config) spareMiB() int { return max(0, c.MemoryMiB-smallMiB) }
 
-// stateCacheMiB is a replica's block cache. It lies in the heap, of which the caches of a
+// stateCacheMiB is a replica's block cache. It is part of the heap, of which the caches of a
 // display take seven tenths.
 func (c Config) stateCacheMiB() int { return 24 + c.spareMiB()/8 }
 
@@ -17,8 +17,8 @@ func (c Config) memTableMiB(shards int) int {
 	return min(max(share, least), most)
 }
 
-// OpenFiles is how many files each of so many stores of this process may keep open. Most of what
-// the system allows is left to connections.
+// OpenFiles is how many files each store may keep open, given the number of stores in this process.
+// Most of the system's limit is left to connections.
 func (c Config) OpenFiles(stores int) int {
 	return 512 + min(4*c.spareMiB(), filesAllowed()/8)/max(1, stores)
 }

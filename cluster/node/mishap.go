@@ -7,17 +7,16 @@ import (
 	"qianma/cluster/web"
 )
 
-// MishapsAnswer is GET /v1/mishaps: the orders of drills that this process is
-// under. A process that was not started for drills has no such page.
+// MishapsAnswer is the response of GET /v1/mishaps: the drill orders in force in this process. A
+// process that was not started for drills lacks the route.
 type MishapsAnswer struct {
 	Process string         `json:"process"`
 	Orders  []mishap.Order `json:"orders"`
 }
 
-// obey lets a drill ask which orders are in force. To be asked is to look: an
-// order that was given or taken back takes hold with the question, so that
-// what is answered is what is so.
-func (b *Base) obey() {
+// serveMishaps lets a drill ask which orders are in force. Each request reloads the orders, so a
+// new or cancelled order takes effect before the response, and the response is accurate.
+func (b *Base) serveMishaps() {
 	if b.kit == nil {
 		return
 	}

@@ -37,8 +37,9 @@ func (b *Base) openMonitor() {
 	})
 }
 
-// showCircumstances registers the metrics that explain other trouble: a host without idle CPU, and a drill.
-func (b *Base) showCircumstances() {
+// registerContextMetrics registers the metrics that explain other trouble: a host without idle CPU,
+// and a drill.
+func (b *Base) registerContextMetrics() {
 	const ticksPerSecond = 100 // of /proc/stat
 	b.Web.Metrics().MustRegister(
 		prometheus.NewCounterFunc(prometheus.CounterOpts{Name: hostIdleMetric, Help: "Idle time of all processors of this process's host."}, func() float64 {

@@ -19,11 +19,11 @@ type Node struct {
 	*Base
 	Replica *replica.Replica
 
-	lines []*line // one for each shard
+	feeds []*shardFeed // one for each shard
 	stop  chan struct{}
 	wg    sync.WaitGroup
 
-	level    atomic.Pointer[Level] // nil: none is watched
+	level    atomic.Pointer[Level] // nil until WatchLevel
 	expected expected
 	sums     checksum.Server
 
@@ -54,11 +54,11 @@ func Open(cfg Config, machines func(shard int) machine.Machine) (_ *Node, err er
 	n.register()
 	n.publishStatus()
 	for shard := range n.Replica.Shards() {
-		l, err := n.openLine(shard)
+		l, err := n.openFeed(shard)
 		if err != nil {
 			return nil, err
 		}
-		n.lines = append(n.lines, l)
+		n.feeds = append(n.feeds, l)
 	}
 	if err := n.openHeld(); err != nil {
 		return nil, err
@@ -70,7 +70,7 @@ func Open(cfg Config, machines func(shard int) machine.Machine) (_ *Node, err er
 
 func (n *Node) replicaConfig(machines func(int) machine.Machine) replica.Config {
 	layout, shards := n.layoutOf(n.Topology), n.Topology.ShardsOf(n.Config.Subsystem)
-	patience := raftPatience(n.Config.Subsystem)
+	patience := raftTimeout(n.Config.Subsystem)
 	return replica.Config{
 		Name:       n.Config.Name,
 		Carrier:    n.Config.Carrier,
@@ -91,7 +91,7 @@ func (n *Node) replicaConfig(machines func(int) machine.Machine) replica.Config 
 		Metrics:    n.Web.Metrics(),
 		Fatal:      n.Fatal,
 		Build:      buildOf(),
-		Repeatable: true, // identity follows from content: a fact judged again is a duplicate
+		Repeatable: true, // identity follows from content: a fact validated again is a duplicate
 		Tuning: replica.Tuning{
 			Leaderless: leaderless, Election: patience, Lease: patience,
 			StateCache: n.Config.stateCacheMiB(), StateMemTable: n.Config.memTableMiB(shards), StateFiles: n.Config.OpenFiles(shards),
@@ -99,25 +99,25 @@ func (n *Node) replicaConfig(machines func(int) machine.Machine) replica.Config 
 	}
 }
 
-// leaderless is how long a write waits for somebody to lead here before its
-// sender is told to go to another carrier: the whole of this one may just be
-// coming back.
+// leaderless is how long a write waits for a local leader before its sender is told to try another
+// carrier. This whole carrier may just be restarting.
 const leaderless = 1500 * time.Millisecond
 
-// raftPatience is how long raft's leaders and followers wait for each other. On a starved virtual machine a message
+// raftTimeout is how long raft's leaders and followers wait for each other. On a starved virtual machine a message
 // can take seconds, and each election then stops a shard's writes and adds work. The followers' probes still replace
 // a killed leader within a second, and a silent one within two. A long lease is safe, because a linearizable read asks a majority anyway.
 //
-// A subsystem that tells how old its data may be (replica.Heard) gets 0, which means replica's short defaults.
-func raftPatience(subsystem string) time.Duration {
+// A subsystem that reports how stale its data may be (replica.Heard) gets 0, which means replica's
+// short defaults.
+func raftTimeout(subsystem string) time.Duration {
 	if catalog.Of(subsystem).ShortLease {
 		return 0
 	}
 	return 3 * time.Second
 }
 
-// LeaderHTTP is the base address of the process that leads the shard, as the
-// public reaches it; "" while nobody is known to.
+// LeaderHTTP is the base address of the process that leads the shard, as the public reaches it; ""
+// while no leader is known.
 func (n *Node) LeaderHTTP(shard int) string {
 	name, _ := n.Replica.Leader(shard)
 	if p, ok := n.Current().Find(name); ok && p.HTTP != "" {
@@ -126,14 +126,14 @@ func (n *Node) LeaderHTTP(shard int) string {
 	return ""
 }
 
-// Close ends the node: doors, then what moves facts, then the groups (which
-// must be able to reach their peers until they have stopped), then the rest.
+// Close stops the listeners, then the feeds, then the groups, then the rest. The groups must be
+// able to reach their peers until they have stopped.
 func (n *Node) Close() error {
 	return n.CloseAround(func() (err error) {
 		n.sums.Close()
 		close(n.stop)
 		n.wg.Wait()
-		for _, l := range n.lines {
+		for _, l := range n.feeds {
 			err = errors.Join(err, l.close())
 		}
 		if n.Replica != nil {

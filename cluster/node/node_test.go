@@ -228,7 +228,7 @@ func TestBurnedCarrierComesBack(t *testing.T) {
 	}
 	p.until("level", func() bool { // not only shown as old, because nobody has answered for long
 		at, _ := level.AsOf(0)
-		return !at.IsZero() && time.Since(at) < levelDoubt/2
+		return !at.IsZero() && time.Since(at) < levelAssumedAge/2
 	})
 	for o, m := range held {
 		if back.Replica.Marks(0)[o].Seq < m.Seq {
@@ -250,9 +250,9 @@ func TestBurnedCarrierComesBack(t *testing.T) {
 func TestFollowerIsTriedAgain(t *testing.T) {
 	p := newPair(t)
 	p.open("unicom")
-	var lines []*line
+	var lines []*shardFeed
 	for _, n := range p.nodes { // whoever comes to lead
-		l := &line{node: n, topic: "again"}
+		l := &shardFeed{node: n, topic: "again"}
 		tries := 0
 		l.open = func() (*feed.Follower, error) {
 			if tries++; tries < 3 {
@@ -264,7 +264,7 @@ func TestFollowerIsTriedAgain(t *testing.T) {
 		lines = append(lines, l)
 	}
 	p.until("the follower is opened", func() bool {
-		return slices.ContainsFunc(lines, func(l *line) bool { return l.follower.Load() != nil })
+		return slices.ContainsFunc(lines, func(l *shardFeed) bool { return l.follower.Load() != nil })
 	})
 }
 

@@ -9,7 +9,7 @@ import (
 	"qianma/cluster/topology"
 )
 
-// layoutOf is what a topology says of this node's groups.
+// layoutOf returns the layout of this node's groups in a topology.
 func (n *Node) layoutOf(t *topology.Topology) replica.Layout {
 	m, _ := t.Placement(n.Config.Carrier, n.Config.Subsystem)
 	l := replica.Layout{Version: m.Version, Holders: m.Holders, MoveRate: int64(t.MoveMiB) << 20}
@@ -26,7 +26,7 @@ func (n *Node) layoutOf(t *topology.Topology) replica.Layout {
 	return l
 }
 
-// followTopology hands each new topology to the groups and their lines.
+// followTopology hands each new topology to the groups and their feeds.
 func (n *Node) followTopology() {
 	changed := make(chan struct{}, 1)
 	n.OnTopology(func(t *topology.Topology) {
@@ -45,7 +45,7 @@ func (n *Node) followTopology() {
 			case <-n.stop:
 				return
 			}
-			for _, l := range n.lines {
+			for _, l := range n.feeds {
 				l.startReporters(n.Current())
 			}
 		}

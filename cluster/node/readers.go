@@ -16,12 +16,12 @@ const methodReaders = "access.Readers"
 // readersWait is how long UnusualReaders waits for a process.
 const readersWait = 2 * time.Second
 
-func (b *Base) tellReaders(context.Context, []byte) ([]byte, error) {
+func (b *Base) serveReaders(context.Context, []byte) ([]byte, error) {
 	return json.Marshal(b.access.Guard.Readers())
 }
 
-// UnusualReaders adds up what each principal has read at all processes, and returns the unusual hours. silent names
-// the processes that did not answer.
+// UnusualReaders adds up each principal's reads at all processes, and returns the unusual hours.
+// silent names the processes that did not answer.
 func (b *Base) UnusualReaders(ctx context.Context) (unusual []access.Reader, silent []string) {
 	ctx, cancel := context.WithTimeout(ctx, readersWait)
 	defer cancel()

@@ -25,13 +25,13 @@ const (
 )
 
 const (
-	votePace  = time.Second // also how soon an erasure hides in the other subsystems
-	voteLimit = 30 * time.Second
-	askLimit  = 2 * time.Second
+	voteInterval = time.Second // also how soon an erasure takes effect in the other subsystems
+	voteTimeout  = 30 * time.Second
+	callTimeout  = 2 * time.Second
 )
 
-// Govern makes shard 0 the one where people decide what is kept: its leader votes by orders, and
-// all other shards of the carrier copy from it. Call it before Serve.
+// Govern makes shard 0 the source of retention decisions: its leader votes according to orders, and
+// all other shards of the carrier copy its votes. Call it before Serve.
 func (n *Node) Govern(orders func(context.Context) (retention.Orders, error)) {
 	n.RPC.Handle(methodVotes, func(ctx context.Context, raw []byte) ([]byte, error) {
 		var q retention.Query
@@ -52,27 +52,28 @@ func (n *Node) Govern(orders func(context.Context) (retention.Orders, error)) {
 	steady := func(now time.Time) bool { return watch.Steady(now.UnixMilli(), n.Clock.Elapsed().Milliseconds()) }
 	steady(n.Clock.Now())
 	n.vote(0, func(ctx context.Context, v *retention.Voter) error {
-		if err := n.restored(nil); err != nil {
+		if err := n.checkRestored(nil); err != nil {
 			return err
 		}
 		before := n.Clock.Now()
 		decided, err := orders(ctx)
-		if err != nil || n.Clock.Now().Sub(before).Abs() > voteLimit { // they are of another time than the vote
+		if err != nil || n.Clock.Now().Sub(before).Abs() > voteTimeout { // the orders are from a different time than the vote
 			return err
 		}
 		return v.Cast(ctx, retention.Ballot{Carrier: v.Carrier, Carriers: carriers, Now: before.UnixMilli(), Orders: decided, Brief: n.briefWanted.Load(), Steady: steady(before)})
 	})
 }
 
-// votes answers methodVotes.
+// votes is the response of methodVotes.
 type votes struct {
 	retention.Page
 	Expected map[string]uint64 `json:"expected,omitempty"` // only the governor has a backup's numbers from its start
 }
 
-// restored fails while this subsystem lacks facts that the province has had. During a restore both
-// carriers lack the same, such as a preservation order, so one's vote would not correct the other's.
-func (n *Node) restored(more map[string]uint64) error {
+// checkRestored fails while this subsystem lacks facts that the province has had. During a restore
+// both carriers lack the same facts, such as a preservation order, so one carrier's vote would not
+// correct the other's.
+func (n *Node) checkRestored(more map[string]uint64) error {
 	for _, expected := range []map[string]uint64{n.expected.byName(), more} {
 		for name, seq := range expected {
 			if o, err := fact.ParseOrigin(name); err == nil && o.Subsystem == n.Config.Subsystem && n.answersFor(int(o.Shard)) && n.Replica.Marks(int(o.Shard))[o].Seq < seq {
@@ -83,14 +84,15 @@ func (n *Node) restored(more map[string]uint64) error {
 	return nil
 }
 
-// answersFor leaves out a copy that is elsewhere, or still being filled.
+// answersFor reports whether this process leads or serves a shard. It is false for a copy that is
+// elsewhere, or still being resynchronised.
 func (n *Node) answersFor(shard int) bool {
 	_, leads := n.Replica.Leader(shard)
 	return leads || n.serves(shard)
 }
 
-// answerDecided reads shard 0. Most questions find nothing new, and those cost no quorum while
-// this replica is in touch with one.
+// answerDecided reads shard 0. Most requests find nothing new, and skip the linearizable read while
+// this replica is in contact with its leader.
 func (n *Node) answerDecided(ctx context.Context, known uint64, read func(machine.Reader) any) ([]byte, error) {
 	v, err := n.Replica.View(ctx, 0, false)
 	if err != nil {
@@ -108,12 +110,12 @@ func (n *Node) answerDecided(ctx context.Context, known uint64, read func(machin
 	return raw, errors.Join(err, v.Close())
 }
 
-// copyVotes has each shard follow the governor's.
+// copyVotes makes each shard copy the governor's votes.
 func (n *Node) copyVotes(machines func(shard int) machine.Machine) {
 	ask := func(ctx context.Context, q retention.Query) (retention.Page, error) {
 		var v votes
 		err := n.askGovernor(ctx, methodVotes, q, &v)
-		return v.Page, errors.Join(err, n.restored(v.Expected))
+		return v.Page, errors.Join(err, n.checkRestored(v.Expected))
 	}
 	for shard := range n.Replica.Shards() {
 		if shard > 0 || n.Config.Subsystem != catalog.Governor {
@@ -146,14 +148,14 @@ func (n *Node) vote(shard int, step func(context.Context, *retention.Voter) erro
 		v := &retention.Voter{Group: n.Replica, Shard: shard, Carrier: n.Config.Carrier}
 		for failures := 0; n.awaitCopy(shard); {
 			select {
-			case <-n.Clock.After(votePace):
+			case <-n.Clock.After(voteInterval):
 			case <-ctx.Done():
 				return
 			}
 			if _, leads := n.Replica.Leader(shard); !leads || n.Replica.Format(shard) < state.FormatRelease03 {
 				continue
 			}
-			bounded, done := context.WithTimeout(ctx, voteLimit)
+			bounded, done := context.WithTimeout(ctx, voteTimeout)
 			err := step(bounded, v)
 			done()
 			if failures++; err == nil {
@@ -165,7 +167,7 @@ func (n *Node) vote(shard int, step func(context.Context, *retention.Voter) erro
 	})
 }
 
-// retentionLag is for how long deletion has stood still.
+// retentionLag returns how long deletion has been stalled.
 func (n *Node) retentionLag() (lag time.Duration) {
 	for _, s := range n.Replica.Status() {
 		if !s.SweepStuck.IsZero() {
@@ -182,7 +184,7 @@ func (n *Node) retentionLag() (lag time.Duration) {
 			since := time.UnixMilli(min(vote.Trusted, s.Swept.UnixMilli()))
 			lag = max(lag, n.Clock.Now().Sub(since))
 		}
-		_ = v.Close() // a store that cannot be read has told its owner
+		_ = v.Close() // a store that cannot be read has reported that to its owner
 	}
 	return lag
 }
@@ -194,7 +196,7 @@ func (b *Base) askGovernor(ctx context.Context, method string, question, answer 
 		return err
 	}
 	for _, p := range b.Current().Select(b.Config.Carrier, catalog.Governor) {
-		short, cancel := context.WithTimeout(ctx, askLimit)
+		short, cancel := context.WithTimeout(ctx, callTimeout)
 		var raw []byte
 		raw, err = b.Calls.Call(short, p.Name, method, req)
 		cancel()

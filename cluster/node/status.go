@@ -16,14 +16,15 @@ import (
 	"qianma/cluster/web"
 )
 
-// MarksAnswer is GET /v1/marks: how far this process holds every origin.
+// MarksAnswer is the response of GET /v1/marks: this process's mark for every origin.
 type MarksAnswer struct {
 	Process string              `json:"process"`
 	Origins map[string]MarkJSON `json:"origins"`
 	Shards  []ShardJSON         `json:"shards,omitempty"`
 	// Holders has the processes of this carrier for each shard, where shards are placed.
 	Holders [][]string `json:"holders,omitempty"`
-	// Moving are the shards whose copy here is being filled or on its way out, and may lack anything.
+	// Moving are the shards whose copy here is being resynchronised or removed, and may be
+	// incomplete.
 	Moving []int `json:"moving,omitempty"`
 }
 
@@ -33,7 +34,7 @@ type MarkJSON struct {
 	Digest string `json:"digest"`
 }
 
-// ShardJSON is what a process says of one replicated group.
+// ShardJSON is a process's status of one replicated group.
 type ShardJSON struct {
 	Shard   int    `json:"shard"`
 	Role    string `json:"role"`
@@ -42,7 +43,7 @@ type ShardJSON struct {
 	Applied uint64 `json:"applied"`
 }
 
-// StatusAnswer is GET /v1/status: what operations look at.
+// StatusAnswer is the response of GET /v1/status, for operators.
 type StatusAnswer struct {
 	Process   string                 `json:"process"`
 	Carrier   string                 `json:"carrier"`
@@ -54,11 +55,11 @@ type StatusAnswer struct {
 	Alarms    []string               `json:"etcd_alarms,omitempty"`    // with nospace it takes no writes
 	Breakers  []breaker.State        `json:"breakers"`
 	Feeds     map[string]feed.Status `json:"feeds"`
-	Ends      []web.End              `json:"ends,omitempty"` // what has to be renewed, and before when
+	Ends      []web.End              `json:"ends,omitempty"` // expiries of certificates and keys that must be renewed
 	Shards    []replica.Status       `json:"shards,omitempty"`
 	Expected  map[string]uint64      `json:"expected,omitempty"` // facts that the province is known to have had, by origin
-	// Placements are the versions of the maps that the process goes by, under carrier/subsystem.
-	// A build that reads its topology only at its start lacks the field.
+	// Placements are the versions of the maps that the process uses, under carrier/subsystem. A
+	// build that reads its topology only at its start lacks the field.
 	Placements map[string]uint64 `json:"placements"`
 	// Exercises are the drill and the load run that are under way.
 	Exercises []exercise.Run `json:"exercises,omitempty"`
@@ -71,19 +72,19 @@ func Marks(marks map[fact.Origin]fact.Mark, into map[string]MarkJSON) {
 	}
 }
 
-// Describe fills in what every daemon says of itself.
+// Describe returns the part of the status that every daemon has.
 func (b *Base) Describe() StatusAnswer {
 	a := StatusAnswer{
 		Process: b.Config.Name, Carrier: b.Config.Carrier, Subsystem: b.Config.Subsystem, Version: Build(),
-		Broker: b.road != nil && b.road.Connected(), Registry: b.Registry.Up(), Alarms: b.Registry.Alarms(), Breakers: b.Breakers.States(), Feeds: map[string]feed.Status{},
+		Broker: b.jetStream != nil && b.jetStream.Connected(), Registry: b.Registry.Up(), Alarms: b.Registry.Alarms(), Breakers: b.Breakers.States(), Feeds: map[string]feed.Status{},
 		Ends: b.Web.EndsNow(), Exercises: exercise.UnderWay(b.Registry, b.Clock.Now()),
 	}
 	a.Placements = map[string]uint64{}
 	for _, m := range b.Current().Placements {
 		a.Placements[m.Carrier+"/"+m.Subsystem] = m.Version
 	}
-	if b.road != nil {
-		a.Refusal = b.road.Refusal()
+	if b.jetStream != nil {
+		a.Refusal = b.jetStream.Refusal()
 	}
 	return a
 }
@@ -128,7 +129,7 @@ func (n *Node) marks() MarksAnswer {
 func (n *Node) status() StatusAnswer {
 	a := n.Describe()
 	a.Shards, a.Expected = n.Replica.Status(), n.expected.byName()
-	for _, l := range n.lines {
+	for _, l := range n.feeds {
 		if f := l.follower.Load(); f != nil {
 			a.Feeds[l.topic] = f.Status()
 		}

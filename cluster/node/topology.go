@@ -12,19 +12,19 @@ import (
 	"qianma/cluster/topology"
 )
 
-// topologyPace is between two looks at the topology's file.
-const topologyPace = time.Second
+// topologyInterval is the interval between checks of the topology file.
+const topologyInterval = time.Second
 
-// liveTopology is the topology's file as it was last taken.
+// liveTopology is the topology file as it was last loaded.
 type liveTopology struct {
 	now atomic.Pointer[topology.Topology] // nil: as at the start
 
-	mu    sync.Mutex // held while a file is taken
+	mu    sync.Mutex // held while the file is loaded
 	hooks []func(*topology.Topology)
 }
 
-// Current is the topology as its file has it now. It must not be changed, and is the same
-// pointer until the file changes.
+// Current returns the topology as last loaded from its file. It must not be changed, and is the
+// same pointer until the file changes.
 func (b *Base) Current() *topology.Topology {
 	if t := b.live.now.Load(); t != nil {
 		return t
@@ -40,7 +40,7 @@ func (b *Base) OnTopology(fn func(*topology.Topology)) {
 	fn(b.Current())
 }
 
-// reload takes the file, unless this process cannot go on by it.
+// reload loads the file, unless this process cannot switch to that topology.
 func (b *Base) reload() error {
 	b.live.mu.Lock()
 	defer b.live.mu.Unlock()
@@ -65,7 +65,7 @@ func (b *Base) reload() error {
 
 // watchTopology reloads the file whenever it has changed, until ctx ends.
 func (b *Base) watchTopology(ctx context.Context) {
-	tick := time.NewTicker(topologyPace)
+	tick := time.NewTicker(topologyInterval)
 	defer tick.Stop()
 	var taken os.FileInfo
 	for refusal := ""; ; {

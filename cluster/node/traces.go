@@ -9,8 +9,8 @@ import (
 	"qianma/cluster/machine"
 )
 
-// Traced is a sink whose facts get a span when it has taken them: named for the step, and as
-// long as they were on their way.
+// Traced wraps a sink so that each fact gets a span once the sink has taken it. The span is named
+// step, and lasts from the fact's commit until then.
 func (b *Base) Traced(step string, sink feed.Sink) feed.Sink {
 	if b.Traces == nil {
 		return sink
@@ -44,7 +44,7 @@ func (s tracedSink) Fold(ctx context.Context, blocks []fact.Block) error {
 	return nil
 }
 
-// tracedProposer gives what is committed through it a span.
+// tracedProposer records a span for each command that is committed through it.
 type tracedProposer struct {
 	machine.Proposer
 	base *Base

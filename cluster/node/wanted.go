@@ -6,8 +6,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// showWanted has a gauge for every shard, held here or not: one whose holders are all down
-// shows in no other series.
+// showWanted exports a gauge for every shard, even if it is not held here, because a shard whose
+// holders are all down appears in no other series.
 func (n *Node) showWanted() {
 	for shard := range n.Replica.Shards() {
 		n.Web.Metrics().MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{

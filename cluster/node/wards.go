@@ -10,7 +10,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// methodGuardian is of the governor's processes, which keep consents.
+// methodGuardian is served by the governor's processes, which keep consents.
 const methodGuardian = "consent.guardian"
 
 type guardianQuery struct {
@@ -33,13 +33,14 @@ func (n *Node) ServeGuardians(is func(*access.Caller, identity.Person) (bool, er
 	})
 }
 
-// IsGuardian asks whether somebody whom a pass names has a guardian's consent of a person whom it does not.
+// IsGuardian asks whether a person named in a pass has a guardian's consent for ward, whom the pass
+// does not name.
 func (n *Node) IsGuardian(ctx context.Context, c *access.Caller, ward identity.Person) (yes bool, err error) {
 	err = n.askGovernor(ctx, methodGuardian, guardianQuery{c.Persons, ward}, &yes)
 	return yes, err
 }
 
-// methodHistory is of the governor's processes, which keep sessions.
+// methodHistory is served by the governor's processes, which keep sessions.
 const methodHistory = "session.history"
 
 type historyQuery struct {
@@ -63,8 +64,8 @@ func (n *Node) ServeHistory(historyFrom func(context.Context, *access.Caller, id
 	})
 }
 
-// HistoryFrom asks for the time, in Unix ms, from which a citizen may see where a person has been. Whoever issues
-// a sign-in code can use it, so one code opens no earlier places.
+// HistoryFrom asks for the time, in Unix ms, from which a citizen may see where a person has been.
+// The issuer of a sign-in code could use it too, so one code opens no earlier places.
 func (n *Node) HistoryFrom(ctx context.Context, c *access.Caller, p identity.Person) (int64, error) {
 	from := int64(math.MaxInt64) // if no governor runs
 	err := n.askGovernor(ctx, methodHistory, historyQuery{c.Principal, c.Persons, p}, &from)

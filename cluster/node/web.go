@@ -56,7 +56,7 @@ func (b *Base) openWeb(files pki.Files, metrics *prometheus.Registry) (err error
 	return err
 }
 
-// ownCertificate is the one that the operator has for browsers; nil: none.
+// ownCertificate returns the operator's certificate for browsers, or nil if there is none.
 func (b *Base) ownCertificate(files pki.Files) (*pki.Files, error) {
 	if b.Config.Secrets == "" {
 		return nil, nil

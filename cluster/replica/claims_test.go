@@ -26,8 +26,8 @@ func TestOnlyRareClaimsEndTheGathering(t *testing.T) {
 			if err := q.push(&call{proposal: machine.Proposal{Key: newKey()}, since: now}); err != nil {
 				t.Fatal(err)
 			}
-			count += len(q.ripe)
-			if q.take(1<<20, entryCommands); len(q.ripe) > 0 {
+			count += len(q.full)
+			if q.take(1<<20, entryCommands); len(q.full) > 0 {
 				t.Fatal("a claim has left, and the next call would not gather")
 			}
 		}

@@ -63,7 +63,7 @@ func TestProposalsRoundTrip(t *testing.T) {
 // Goal: receipts survive their compact form.
 func TestReceiptsRoundTrip(t *testing.T) {
 	rng := rand.New(rand.NewPCG(2, 1))
-	var sent []verdict
+	var sent []callResult
 	for i := range 100 {
 		rows := make([]machine.Row, rng.IntN(20))
 		for j := range rows {
@@ -73,10 +73,10 @@ func TestReceiptsRoundTrip(t *testing.T) {
 			}
 		}
 		first := rng.Uint64() >> 1
-		sent = append(sent, verdict{receipt: machine.Receipt{Origin: "unicom/toy/0/1", First: first, Last: first + uint64(rng.IntN(9)), Level: machine.Committed, Replayed: i%2 == 0, Rows: rows}})
-		sent = append(sent, verdict{err: problem.New(problem.KeyReused, "m", "f").After(time.Second)})
+		sent = append(sent, callResult{receipt: machine.Receipt{Origin: "unicom/toy/0/1", First: first, Last: first + uint64(rng.IntN(9)), Level: machine.Committed, Replayed: i%2 == 0, Rows: rows}})
+		sent = append(sent, callResult{err: problem.New(problem.KeyReused, "m", "f").After(time.Second)})
 	}
-	got, err := decodeVerdicts(encodeVerdicts(sent))
+	got, err := decodeResults(encodeResults(sent))
 	if err != nil || len(got) != len(sent) {
 		t.Fatalf("%d verdicts, %v", len(got), err)
 	}
@@ -216,7 +216,7 @@ func TestKeysSurviveAWrongClock(t *testing.T) {
 	m.rotated = time.Now().Add(-2 * minRotation)
 	m.mu.Unlock()
 	m.rotate()
-	until(t, "what it began to be done", func() bool { return !m.snapping.Load() })
+	until(t, "what it began to be done", func() bool { return !m.snapshotting.Load() })
 	if n := generation(lead); n != 2 {
 		t.Errorf("the right clock began generation %d at once", n)
 	}
@@ -253,11 +253,11 @@ func TestClosed(t *testing.T) {
 
 func FuzzWire(f *testing.F) {
 	f.Add((&hello{members: []Member{{Name: "a", Life: "1", Voter: true}}}).encode())
-	f.Add(encodeVerdicts([]verdict{{receipt: machine.Receipt{Origin: "o", Rows: []machine.Row{{Status: 1}}}}, {err: errNotLeader}}))
+	f.Add(encodeResults([]callResult{{receipt: machine.Receipt{Origin: "o", Rows: []machine.Row{{Status: 1}}}}, {err: errNotLeader}}))
 	f.Add(encodeForward(1, []*call{{proposal: machine.Proposal{Commands: [][]byte{{1}}}}}))
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		_, _ = decodeHello(raw)
-		_, _ = decodeVerdicts(raw)
+		_, _ = decodeResults(raw)
 		_, _, _ = decodeForward(raw)
 		_ = newDec(raw).marks()
 		_ = newDec(raw).catalog()

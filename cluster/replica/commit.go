@@ -8,8 +8,8 @@ import (
 	"qianma/cluster/replica/state"
 )
 
-// commit makes one entry of the calls and hands each its verdict. The caller has
-// the turn.
+// commit writes the calls as one entry and sends each call its result. The caller holds the write
+// turn.
 func (w *writer) commit(calls []*call) {
 	if !w.raft.leads() {
 		w.retry(calls, errNotLeader, true)
@@ -17,7 +17,7 @@ func (w *writer) commit(calls []*call) {
 	}
 	if w.isSealed() {
 		for _, c := range calls {
-			c.answer <- c.told(verdict{err: errSealed})
+			c.result <- c.forCaller(callResult{err: errSealed})
 		}
 		return
 	}
@@ -34,7 +34,7 @@ func (w *writer) commit(calls []*call) {
 	}
 	answer, err := w.raft.applyEntry(nonce, data)
 	if err != nil {
-		w.retry(calls, err, surelyNot(err))
+		w.retry(calls, err, isNotWritten(err))
 		return
 	}
 	m := w.metrics
@@ -47,14 +47,14 @@ func (w *writer) commit(calls []*call) {
 		return
 	}
 	for i, c := range calls {
-		c.answer <- w.verdict(&out[i])
+		c.result <- w.resultOf(&out[i])
 	}
 }
 
-// entry writes what calls ask for as the group's members can read it: judged, or
-// for every replica to judge.
+// entry encodes the calls in a format that all members can read: either already validated by this
+// leader, or as raw proposals for every replica to validate.
 func (w *writer) entry(calls []*call, size int) (nonce uint64, entry []byte, err error) {
-	if w.reached().Format >= state.FormatJudged {
+	if w.activeLevel().Format >= state.FormatJudged {
 		return w.judge(calls, size)
 	}
 	h := w.raft.header(state.KindPropose)
@@ -65,8 +65,8 @@ func (w *writer) entry(calls []*call, size int) (nonce uint64, entry []byte, err
 	return h.Nonce, entry, nil
 }
 
-// judge has the state judge the calls. The caller has the turn, so that nothing is
-// under way that these would have to be judged behind.
+// judge validates the calls against the state. The caller holds the write turn, so no entry is in
+// flight whose facts could change the outcome.
 func (w *writer) judge(calls []*call, size int) (nonce uint64, entry []byte, err error) {
 	proposals := make([]*machine.Proposal, len(calls))
 	for i, c := range calls {
@@ -77,12 +77,12 @@ func (w *writer) judge(calls []*call, size int) (nonce uint64, entry []byte, err
 	return nonce, entry, err
 }
 
-func (w *writer) verdict(o *state.Outcome) verdict {
+func (w *writer) resultOf(o *state.Outcome) callResult {
 	if o.Refused != "" {
 		w.metrics.refused.WithLabelValues(string(o.Refused)).Inc()
-		return verdict{err: refusal(o.Refused)}
+		return callResult{err: refusal(o.Refused)}
 	}
-	return verdict{receipt: o.Receipt}
+	return callResult{receipt: o.Receipt}
 }
 
 var errSealed = problem.New(problem.Unavailable, "this process is leaving the province; nothing was written", "send it to the other carrier, or again in a minute").After(millis(1000))

@@ -27,7 +27,7 @@ func (p logPosition) orLater(other logPosition) logPosition {
 	return p
 }
 
-// announce has the heartbeats of a term tell that an index is committed.
+// announce makes the heartbeats of a term carry index as committed.
 func (c *commitNotices) announce(term, index uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -44,7 +44,8 @@ func (c *commitNotices) accepted(id raft.ServerID, req *raft.AppendEntriesReques
 	c.matched[id] = c.matched[id].orLater(logPosition{req.Term, req.PrevLogEntry + uint64(len(req.Entries))})
 }
 
-// forget is for a follower whose connection has failed: it may restart with another log.
+// forget drops the match index of a follower whose connection has failed, because it may restart
+// with a different log.
 func (c *commitNotices) forget(id raft.ServerID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

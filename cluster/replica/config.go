@@ -37,19 +37,20 @@ type Calls interface {
 	Call(ctx context.Context, to, method string, request []byte) ([]byte, error)
 }
 
-// Config is what a Replica is told. Fields without a stated default are needed.
+// Config configures a Replica. Fields without a stated default are required.
 type Config struct {
 	Name      string   // of this process: "unicom-nucleic-1"
 	Carrier   string   // "unicom"
 	Subsystem string   // "nucleic"
-	Peers     []string // the processes the groups are first formed of; Name among them unless it joins later
+	Peers     []string // the groups' initial members; includes Name unless this process joins later
 	Others    []string // the subsystem's processes at other carriers: new rules wait until all of them know them
 	Shards    int      // groups; default 1. Fixed for the life of the data.
 
-	// Layout is the first one; see Replica.SetLayout. Its Peers and Others are those above.
+	// Layout is the initial layout; see Replica.SetLayout. Its Peers and Others are taken from the
+	// fields above.
 	Layout Layout
-	// Refilling reports whether this carrier's copy of a shard came back empty and is not whole
-	// yet: other processes then get no linearizable view of it. Default: never.
+	// Refilling reports whether this carrier's copy of a shard came back empty and is still being
+	// resynchronised. Other processes then get no linearizable view of the shard. Default: never.
 	Refilling func(shard int) bool
 
 	Dir string // this replica's own directory; made if missing
@@ -71,54 +72,52 @@ type Config struct {
 	// and must not wait for Close. Default: only logged.
 	Fatal func(error)
 
-	// Build is the same for processes of the same build alone: by it replicas know
-	// that they judge alike, and check samples of what their leader judged. Zero:
-	// nothing is checked.
+	// Build identifies the binary. Replicas with the same Build validate alike, so followers check
+	// samples of their leader's decisions. Zero disables the checks.
 	Build [16]byte
 
-	// Repeatable says that a command judged a second time is a Duplicate, so
-	// that a proposal whose outcome was lost may be sent again without an
-	// idempotency key. With a key it always is.
+	// Repeatable says that a command validated a second time is a Duplicate, so that a proposal
+	// whose outcome was lost may be sent again without an idempotency key. With a key it always is.
 	Repeatable bool
 
 	Tuning Tuning
 
-	plays *state.Level // what a build knows that a test plays; nil: this one
+	testMaxLevel *state.Level // for tests: the versions that this build pretends to support; nil: the real ones
 }
 
-// Heartbeat is Tuning.Heartbeat where nothing else is said.
+// Heartbeat is the default of Tuning.Heartbeat.
 const Heartbeat = 1200 * time.Millisecond
 
-// patience is how long a call may wait for a leader, whatever its ctx allows.
-const patience = 30 * time.Second
+// maxLeaderWait is how long a call may wait for a leader, even if its ctx allows more.
+const maxLeaderWait = 30 * time.Second
 
 // Tuning has a good default for every field that is zero.
 type Tuning struct {
 	Heartbeat     time.Duration // paces the ticks and probes by which followers replace a dead leader; 1.2 s
-	Election      time.Duration // silence after which a follower stands although no probe has told it to; Heartbeat
+	Election      time.Duration // silence after which a follower campaigns without a probe; Heartbeat
 	Lease         time.Duration // silence after which a leader steps down; half of Election; raft allows all of it
 	CommitTimeout time.Duration // how soon an idle follower hears of a commit; 400 ms
-	RPCTimeout    time.Duration // of one raft message; 3 s
-	// Leaderless is how long nobody may be known to lead before a write is
-	// refused, nothing written, so that its caller goes elsewhere: longer than
-	// most elections, shorter than people wait. Where it is given, a process
-	// that has known of nobody since it started refuses at once. 30 s.
+	RPCTimeout    time.Duration // for one raft message; 3 s
+	// Leaderless is how long the leader may be unknown before a write is refused unwritten, so that
+	// the caller tries elsewhere. It should be longer than most elections and shorter than people
+	// wait. If it is set, a process that has known no leader since it started refuses at once. 30
+	// s.
 	Leaderless time.Duration
 
-	SnapshotEntries uint64 // entries after which the log may be cut; 4096
-	SnapshotBytes   int    // entry bytes after which it is; 64 MiB
+	SnapshotEntries uint64 // entries after which the log may be truncated; 4096
+	SnapshotBytes   int    // entry bytes after which the log may be truncated; 64 MiB
 	TrailingLogs    uint64 // entries kept behind a snapshot; 10240
 	TrailingBytes   int    // fewer are kept if they are large; 256 MiB
-	HeldBytes       int64  // of log kept beyond that for members that catch up, shared evenly by the groups; 8 GiB
+	HeldBytes       int64  // further log retained for members that catch up, shared evenly by the groups; 8 GiB
 
 	EntryBytes int // commands gathered into one entry; 1 MiB
-	Inflight   int // entries (or forwarded calls) under way; 4
-	// Gather is the usual time between two entries (or forwarded calls) of one
-	// process: what arrives in between travels together. A call that finds
-	// nothing sent lately leaves at once, and so do a few batches. 80 ms.
+	Inflight   int // entries (or forwarded calls) in flight; 4
+	// Gather is the usual time between two entries (or forwarded calls) of one process: calls that
+	// arrive in between are batched. After an idle period a call is sent at once, and so are a few
+	// batches. 80 ms.
 	Gather     time.Duration
 	QueueCalls int // callers that may wait in one group; 8192
-	QueueBytes int // and the bytes they may hold; 32 MiB
+	QueueBytes int // bytes that the waiting callers may hold; 32 MiB
 
 	// Sample is how many entries come between two that followers check. 64.
 	Sample int
@@ -126,11 +125,11 @@ type Tuning struct {
 	LogMemTable   int // MiB; 16
 	StateMemTable int // MiB; 16
 	StateCache    int // MiB, for all groups of the process; 24
-	StateFiles    int // that each group keeps open; 512
+	StateFiles    int // files that each group keeps open; 512
 
-	// AwaitWord is how long a leader whose process has just started waits for
-	// the other carrier to say how far it holds this origin, before it writes.
-	// It costs nothing while the other carrier answers, or is not known. 2 s.
+	// AwaitWord is how long a leader whose process has just started waits for the other carrier to
+	// report its mark of this origin, before it writes. It costs nothing while the other carrier
+	// answers, or is not known. 2 s.
 	AwaitWord time.Duration
 
 	// KeyAge is how long an idempotency key is remembered at least; it is
@@ -153,7 +152,7 @@ func (t *Tuning) setDefaults() {
 	t.Lease = cmp.Or(t.Lease, t.Election/2)
 	t.CommitTimeout = cmp.Or(t.CommitTimeout, 400*time.Millisecond)
 	t.RPCTimeout = cmp.Or(t.RPCTimeout, 3*time.Second)
-	t.Leaderless = cmp.Or(t.Leaderless, patience)
+	t.Leaderless = cmp.Or(t.Leaderless, maxLeaderWait)
 	t.SnapshotEntries = cmp.Or(t.SnapshotEntries, 4096)
 	t.SnapshotBytes = cmp.Or(t.SnapshotBytes, 64<<20)
 	t.TrailingLogs = cmp.Or(t.TrailingLogs, 10240)

@@ -9,9 +9,9 @@ import (
 	"qianma/cluster/problem"
 )
 
-// members of the group as far as this replica knows; none before it is formed.
+// members returns the group's members as this replica knows them; none before the group is formed.
 func (n *raftNode) members() []Member {
-	ra := n.living()
+	ra := n.currentRaft()
 	if ra == nil {
 		return nil
 	}
@@ -28,16 +28,17 @@ func (n *raftNode) isMember() bool {
 	return slices.ContainsFunc(n.members(), func(m Member) bool { return serverID(m.Name, m.Life) == n.self })
 }
 
-// hello is what this replica tells others of itself.
+// hello returns this replica's status, for its peers.
 func (n *raftNode) hello() hello {
 	h := n.greeting()
 	h.life, h.applied, h.members, h.leads = n.life, n.applied(), n.members(), n.leads()
-	h.knows, h.reached = n.fsm.Knows(), n.reached()
+	h.maxLevel, h.activeLevel = n.fsm.MaxVersions(), n.activeLevel()
 	h.leader, _ = n.leader()
 	h.last, _ = n.logs.LastIndex()
-	// While raft restarts no members are known. Peers that are told of no group then would form a new one over it.
+	// While raft restarts no members are known. If this replica then reported no group, its peers
+	// would bootstrap a second one.
 	h.formed = len(h.members) > 0 || h.last > 0 || n.fsm.LastSnapshot() != nil
-	if ra := n.living(); ra != nil {
+	if ra := n.currentRaft(); ra != nil {
 		h.term = ra.CurrentTerm()
 		if ra.State() != raft.Leader {
 			h.silent = time.Since(ra.LastContact())
@@ -46,14 +47,14 @@ func (n *raftNode) hello() hello {
 	return h
 }
 
-// bootstrap forms the group of its first members.
+// bootstrap forms the group from its initial members.
 func (n *raftNode) bootstrap(members []Member) error {
 	var conf raft.Configuration
 	for _, m := range members {
 		id := serverID(m.Name, m.Life)
 		conf.Servers = append(conf.Servers, raft.Server{ID: id, Address: raft.ServerAddress(id)})
 	}
-	in, done, err := n.use()
+	in, done, err := n.acquire()
 	if err != nil {
 		return err
 	}
@@ -61,7 +62,7 @@ func (n *raftNode) bootstrap(members []Member) error {
 	return in.await(in.raft.BootstrapCluster(conf))
 }
 
-// addNonvoter has a process follow without a vote.
+// addNonvoter adds a process as a non-voter.
 func (n *raftNode) addNonvoter(name, life string) error {
 	id := serverID(name, life)
 	return n.change(func(ra *raft.Raft) raft.Future {
@@ -77,7 +78,7 @@ func (n *raftNode) addVoter(name, life string) error {
 	})
 }
 
-// demote takes a member's vote.
+// demote makes a voter a non-voter.
 func (n *raftNode) demote(name, life string) error {
 	return n.change(func(ra *raft.Raft) raft.Future {
 		return ra.DemoteVoter(serverID(name, life), 0, n.cfg.Tuning.RPCTimeout)
@@ -93,7 +94,7 @@ func (n *raftNode) removeServer(name, life string) error {
 
 // change asks raft for one change of the membership and waits for its commit.
 func (n *raftNode) change(f func(*raft.Raft) raft.Future) error {
-	in, done, err := n.use()
+	in, done, err := n.acquire()
 	if err != nil {
 		return err
 	}
@@ -104,14 +105,14 @@ func (n *raftNode) change(f func(*raft.Raft) raft.Future) error {
 	switch err := in.await(f(in.raft)); {
 	case err == nil:
 		return nil
-	case surelyNot(err):
+	case isNotWritten(err):
 		return errNotLeader
 	default:
 		return problem.Wrap(err, problem.Unknown, "the membership may or may not have changed", "look at the status and try again")
 	}
 }
 
-// rateTo is Layout.rateTo as things stand.
+// rateTo calls Layout.rateTo with the current layout and members.
 func (n *raftNode) rateTo(id raft.ServerID) int64 {
 	name, _ := splitID(id)
 	return n.layout.Load().rateTo(n.shard, name, n.members())

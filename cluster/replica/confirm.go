@@ -2,10 +2,10 @@ package replica
 
 import "time"
 
-// confirm says up to which entry this replica holds all that was acknowledged before
-// the call, here or under any leader before. A leader that was ready in this term has
-// applied all of that; if a majority still follows it after the question, nobody else
-// had acknowledged anything before it. So what it has applied when asked is the index.
+// confirm returns a read index: an entry at or after every write that any leader acknowledged
+// before the call. A leader that became ready in this term has applied all such writes. If a quorum
+// still follows it after the call, no other leader had acknowledged anything before the call. So
+// its applied index at the time of the call is the read index.
 func (n *raftNode) confirm() (index uint64, err error) {
 	term := n.ready.Load()
 	if term == 0 {
@@ -15,11 +15,11 @@ func (n *raftNode) confirm() (index uint64, err error) {
 	return index, n.confirmTerm(term, index)
 }
 
-// confirmTerm returns nil when a majority has followed this leader in its term at some
-// moment after the call. VerifyLeader has a heartbeat sent to every follower;
-// whoever answers that, or anything later, counts. The heartbeats announce that applied is committed.
+// confirmTerm returns nil when a majority has followed this leader in its term at some moment after
+// the call. VerifyLeader sends a heartbeat to every follower; a reply to that heartbeat, or to any
+// later message, counts. The heartbeats announce that applied is committed.
 func (n *raftNode) confirmTerm(term, applied uint64) error {
-	in, done, err := n.use()
+	in, done, err := n.acquire()
 	if err != nil {
 		return err
 	}

@@ -247,7 +247,7 @@ func TestDamagedReplicaIsRefilled(t *testing.T) {
 	}
 	w.equal()
 	// What it was sent it knows, as if it had written it: nothing is new a second time.
-	until(t, "the new life to know what it holds", func() bool { return back.group0().fsm.Filled() })
+	until(t, "the new life to know what it holds", func() bool { return back.group0().fsm.BloomReady() })
 	for i := range 30 {
 		r := w.leader().put(t, toyCommand(uint64(i), "x"))
 		if r.Rows[0].Status != machine.Duplicate {

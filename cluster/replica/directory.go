@@ -14,7 +14,7 @@ import (
 // shardPrefix begins the name of each shard's directory.
 const shardPrefix = "shard-"
 
-// droppedPrefix takes its place while a shard that has moved away is deleted.
+// droppedPrefix replaces shardPrefix while a shard that has moved away is deleted.
 const droppedPrefix = "dropped-"
 
 // lifePrefix begins the key, in the log store, of the life of a shard that was dropped before.
@@ -26,12 +26,12 @@ func newLife() []byte {
 	return hex.AppendEncode(nil, b[:])
 }
 
-// Format is that of the whole directory: logs, states, and what an entry and a
-// fact are. docs/operate/upgrade.md says what each number stands for.
+// Format is the version of the whole directory: logs, states, and the encoding of entries and
+// facts. docs/operate/upgrade.md describes each number.
 const Format = 1
 
-// checkFormat refuses a directory that a later build wrote, or that holds another
-// number of shards. One without numbers is of format 1, with the shards it holds.
+// checkFormat refuses a directory that a later build wrote, or that holds another number of shards.
+// A directory without recorded numbers has format 1, with the shards it holds.
 func checkFormat(cfg *Config) error {
 	if err := raftlog.MakeDir(cfg.FS, cfg.Dir); err != nil {
 		return err
@@ -55,9 +55,9 @@ func damaged(err error) bool {
 
 const damagedDir = "damaged"
 
-// setAside moves damaged data out of the way; one such copy is kept, for those
-// who want to look. The new directory will have a new life, so nothing this
-// replica promised in its old one can be held against the group.
+// setAside moves damaged data out of the way; one such copy is kept, for inspection. The new
+// directory will have a new life, so nothing this replica promised in its old one can be held
+// against the group.
 func setAside(cfg *Config) error {
 	fs := cfg.FS
 	aside := fs.PathJoin(cfg.Dir, damagedDir)

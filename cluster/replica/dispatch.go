@@ -2,10 +2,9 @@ package replica
 
 import "time"
 
-// dispatch is the group-commit batcher. Whatever has gathered while entries
-// were under way, or in the current round, becomes the next entry;
-// when nothing was sent lately, a call leaves at once. Calls are held while
-// nobody is known to lead.
+// dispatch is the group-commit batcher. The calls that queued up while entries were in flight, or
+// during the current round, become the next entry. After an idle period a call is sent at once.
+// Calls stay queued while no leader is known.
 func (w *writer) dispatch() {
 	var sent time.Time
 	for {
@@ -17,8 +16,8 @@ func (w *writer) dispatch() {
 		if !w.router.await() {
 			return
 		}
-		if wait := w.cool.Load() - time.Now().UnixNano(); wait > 0 {
-			pause(w.ctx, min(coolDown, time.Duration(wait)))
+		if wait := w.retryAt.Load() - time.Now().UnixNano(); wait > 0 {
+			pause(w.ctx, min(retryBackoff, time.Duration(wait)))
 		}
 		select {
 		case w.slots <- struct{}{}:
@@ -43,7 +42,7 @@ func (w *writer) gather(sent time.Time) {
 	defer t.Stop()
 	select {
 	case <-t.C:
-	case <-w.queue.ripe:
+	case <-w.queue.full:
 	case <-w.ctx.Done():
 	}
 }
@@ -51,8 +50,8 @@ func (w *writer) gather(sent time.Time) {
 // ManyShards is the number of shards from which their entries cost more than the facts in them.
 const ManyShards = 4
 
-// round is the time between two messages of a busy writer. Each shard pays for its own entries, so many shards
-// gather for longer.
+// round returns the interval between two messages of a busy writer. Each shard pays for its own
+// entries, so the interval is longer with many shards.
 func (w *writer) round() time.Duration {
 	round := w.layout.Load().round(w.cfg.Tuning.Gather)
 	if w.cfg.Shards >= ManyShards {
@@ -61,9 +60,9 @@ func (w *writer) round() time.Duration {
 	return round
 }
 
-// untilTurn is how long it is until a busy writer sends. All forward when a round begins by their
-// clocks, and leaders commit a little later: each process wakes once for all its shards, and a
-// forwarded call waits once. A wrong clock costs a round at most.
+// untilTurn returns the time until a busy writer sends. All processes forward when a round begins
+// by their clocks, and leaders commit a little later: each process wakes once for all its shards,
+// and a forwarded call waits once. A wrong clock costs a round at most.
 func untilTurn(now time.Time, round time.Duration, leads bool) time.Duration {
 	if leads {
 		now = now.Add(-round / 4)
@@ -74,7 +73,7 @@ func untilTurn(now time.Time, round time.Duration, leads bool) time.Duration {
 // entryCommands bounds the commands of one entry.
 const entryCommands = 4096
 
-// send takes what has gathered and lets it go; it holds one slot meanwhile.
+// send commits or forwards the queued calls. It holds one in-flight slot meanwhile.
 func (w *writer) send() {
 	release := func() { <-w.slots }
 	to, here := w.router.route()
@@ -97,7 +96,7 @@ func (w *writer) send() {
 		w.fork(func() { defer release(); w.commit(calls) })
 	case to == "":
 		release()
-		w.queue.back(calls)
+		w.queue.requeue(calls)
 	default:
 		if calls = refuseForwarded(calls); len(calls) == 0 {
 			release()
@@ -107,13 +106,13 @@ func (w *writer) send() {
 	}
 }
 
-// refuseForwarded answers calls that another replica sent here believing that
-// this one leads; sending them on could go round for ever.
+// refuseForwarded answers calls that another replica sent here believing that this one leads;
+// forwarding them again could loop for ever.
 func refuseForwarded(calls []*call) []*call {
 	kept := calls[:0]
 	for _, c := range calls {
-		if c.here {
-			c.answer <- c.told(verdict{err: errNotLeader})
+		if c.forwarded {
+			c.result <- c.forCaller(callResult{err: errNotLeader})
 		} else {
 			kept = append(kept, c)
 		}

@@ -1,56 +1,60 @@
-// Package replica keeps the groups of one subsystem replicated inside one
-// carrier: hashicorp/raft for agreement, Pebble for the log and the state.
+// Package replica replicates the shards of one subsystem inside one carrier: hashicorp/raft for
+// consensus, Pebble for the log and the state.
 //
-// Promises. A receipt means that the facts are fsynced by a majority, applied
-// here, and at the address the receipt names, for ever. Facts of one origin
-// have gapless sequence numbers and a running digest; every replica of a group
-// holds the same. The same idempotency key with the same body gets the same
-// receipt for a day at least. A linearizable view sees every write that was
-// acknowledged before it was asked for. An address is given once: a group that
-// lost its disks, or that others remember more of than it does itself, goes on
-// as a new incarnation. Any node takes any request.
+// # Invariants
 //
-// Order. Proposals of one caller that wait for each other commit in order;
-// others in any. Changed closes after what it tells of can be seen.
+//   - A receipt means that the facts are fsynced by a majority, applied here, and at the address
+//     that the receipt names, for ever.
+//   - Facts of one origin have gapless sequence numbers and a running digest. Every replica of a
+//     group holds the same facts.
+//   - An address is assigned once. A group continues as a new incarnation if it lost its disks, or
+//     if others remember more of its facts than it does.
+//   - The same idempotency key with the same body gets the same receipt for at least a day.
+//   - A linearizable view sees every write that was acknowledged before the view was requested.
+//   - Any node accepts any request.
 //
-// Trouble. A disk that fails once, data that contradicts the leader's and an
-// entry that this build does not understand stop the node, through
-// Config.Fatal: the cluster goes on without it. An outcome that is not known
-// is reported as unknown, never as failed.
+// Ordering: proposals that one caller makes one after another commit in that order; concurrent
+// proposals commit in any order. The channel from Changed closes after the change is visible.
 //
-// It refuses to know what a fact means, how the other carrier is reached, and
-// who may call. See docs/internals/replication.md for the flow of a write, and for the
-// guards around the raft library with their price.
+// Failures: a disk error, data that contradicts the leader's, or an entry that this build does not
+// understand stops the node, through Config.Fatal. The cluster continues without it. An unknown
+// outcome is reported as unknown, never as failed.
+//
+// The package does not interpret facts, connect to the other carrier, or authorise callers. See
+// docs/internals/replication.md for the flow of a write, and for the guards around the raft library
+// and their cost.
 //
 // # Parts
 //
-// A group is one shard on this process. It wires eight parts, of which each has its own
-// fields and reads no other's:
+// A group is one shard on this process. It consists of eight parts. Each part has its own fields
+// and reads no other part's:
 //
 //   - raftNode is the server in the raft group, with every guard around hashicorp/raft.
-//   - writer gathers proposals into entries, or forwards them to the leader.
-//   - reader shows the state, and knows how fresh it is.
-//   - otherCarrier knows what is replicated, and takes in the other carrier's facts.
-//   - membership brings processes in and out, and sees to levels, snapshots and keys.
-//   - sweeper finds, at the leader, what has expired or is erased.
-//   - purger removes what was swept from the files of state and log.
-//   - mover brings, at the leader, a placed group to its holders.
+//   - writer batches proposals into entries, or forwards them to the leader.
+//   - reader serves reads, and tracks how fresh the state is.
+//   - otherCarrier tracks which facts are replicated, and ingests the other carrier's facts.
+//   - membership adds and removes members, raises versions, takes snapshots and rotates keys.
+//   - sweeper, on the leader, finds expired and erased facts.
+//   - purger removes swept facts from the files of the state and the log.
+//   - mover, on the leader, moves a placed group to its holders.
 //
 // A slot has a shard's group while this process holds it, and a proxy for when it does not
 // (docs/internals/placement.md).
 //
-// A part uses only those above it in this list, through a small interface that it
-// declares itself. A file uses only what stands in files below it: no use of a name closes
-// a circle between files.
+// A life is the random id of a replica's directory, and part of its raft server id. A process that
+// loses its disk returns with a new life, as a different server.
+//
+// A part uses only the parts above it in this list, through a small interface that it declares
+// itself. The files have no dependency cycles either.
 //
 // # Locks
 //
-// They are taken in this order. No part holds its own while it calls another part.
+// Locks are taken in this order. No part holds its own while it calls another part.
 //
-//  1. the lock under which package state applies entries (it asks raftNode.isMine);
+//  1. the lock under which package state applies entries (it asks raftNode.hasWaiter);
 //  2. the mu of one part; the writer's is that of its queue;
-//  3. what is locked for a moment, and calls nothing: tasks, notifier, followers,
-//     ingestLimit, layer, and what package state has published.
+//  3. leaf locks, which are held briefly and call nothing: tasks, notifier, followers, ingestLimit,
+//     streamLayer, and the published metadata of package state.
 //
 // # Snapshots
 //
@@ -61,9 +65,9 @@
 // A transfer has its own connection. Either end aborts after 30 s without progress, or at shutdown. During the
 // transfer, the receiver answers no other raft message and closes new raft connections.
 //
-// An interrupted transfer resumes. The receiver keeps the complete files, and the leader skips those whose checksums
-// match (`replica.offer`). The receiver deletes kept files at a restart, or at its first snapshot after catching up
-// from the log.
+// An interrupted transfer resumes. The receiver keeps the complete files, and the leader skips the
+// files whose checksums match (`replica.offer`). The receiver deletes kept files at a restart, or
+// at its first snapshot after catching up from the log.
 //
 // # Catching up
 //

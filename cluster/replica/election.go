@@ -12,9 +12,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Raft's own timeouts (Tuning.Election) are long, so that a group on a starved host keeps its leader. This file
-// replaces a dead leader sooner. A follower that hears nothing asks the leader and the other voters, and stands
-// only on their answers. If the answers are slow too, the group is short of CPU, and an election would not help.
+// Raft's own timeouts (Tuning.Election) are long, so that a group on a starved host keeps its
+// leader. This file replaces a dead leader sooner. A follower that hears nothing asks the leader
+// and the other voters, and campaigns only if their answers justify it. If the answers are slow
+// too, the group is short of CPU, and an election would not help.
 
 // slowLeaderFactor is how many times as long as the other followers a silent leader may take to answer.
 const slowLeaderFactor = 10
@@ -22,11 +23,11 @@ const slowLeaderFactor = 10
 // silenceBeforeProbe is how long a follower waits before it asks. Raft sends a heartbeat within a fifth of Election.
 func (t *Tuning) silenceBeforeProbe() time.Duration { return max(t.Heartbeat/3, t.Election/4) }
 
-// leaderState is what a follower learns by asking its leader.
+// leaderState is the result of a follower's probe of its leader.
 type leaderState int
 
 const (
-	leaderAnswers leaderState = iota // and still leads
+	leaderAnswers leaderState = iota // the leader answers, and still leads
 	leaderGone                       // its port refuses, or the process no longer leads
 	leaderSilent
 )
@@ -39,7 +40,7 @@ func (n *raftNode) watchLeader() {
 	}
 	n.spawnOnce(&n.probing, func() {
 		_, leader := in.raft.LeaderWithID()
-		why, wait := n.reasonToStand(in.raft, leader)
+		why, wait := n.reasonToCampaign(in.raft, leader)
 		if why == "" {
 			return
 		}
@@ -67,12 +68,12 @@ func votersOf(ra *raft.Raft) (ids []raft.ServerID) {
 	return ids
 }
 
-// reasonToStand returns why this follower should stand, or "", and how long it should wait first.
-// The leader is "" if none is known: after a start, or after an election that nobody won.
+// reasonToCampaign returns why this follower should campaign, or "", and how long it should wait
+// first. The leader is "" if none is known: after a start, or after an election without a winner.
 //
 // Each rank waits one turn, so that the members do not split the vote. A turn exceeds the time by which their
 // probes can differ: a tick, and the wait for a silent leader.
-func (n *raftNode) reasonToStand(ra *raft.Raft, leader raft.ServerID) (why string, wait time.Duration) {
+func (n *raftNode) reasonToCampaign(ra *raft.Raft, leader raft.ServerID) (why string, wait time.Duration) {
 	state, turn := leaderGone, n.cfg.Tuning.Heartbeat/3
 	if leader != "" {
 		state = n.askLeader(leader, 2*turn)
@@ -127,11 +128,11 @@ func (n *raftNode) ping(ctx context.Context, name, life string) error {
 	return err
 }
 
-// poll is what the other voters have answered to a member that misses its leader.
+// poll summarises the other voters' answers to a member that has lost contact with its leader.
 type poll struct {
 	agreed bool          // a majority misses a leader
-	took   time.Duration // until that majority had answered
-	rank   int           // of this member among those who miss a leader
+	took   time.Duration // time until that majority had answered
+	rank   int           // this member's rank among the voters that miss a leader
 }
 
 // pollVoters asks the voters other than the leader. Longer logs rank first, because a candidate with a shorter log would lose.
@@ -178,7 +179,7 @@ func (n *raftNode) campaign() {
 	}
 }
 
-// logLeader logs who leads if that is no longer previous, and returns who it is.
+// logLeader returns the current leader, and logs it if it differs from previous.
 func (n *raftNode) logLeader(previous string) string {
 	leader, _ := n.leader()
 	if leader == previous {

@@ -142,7 +142,7 @@ func keepsItsLead(t *testing.T, leaderDelay, followerDelay time.Duration) (ledTh
 	w.split([]string{lead.name}, w.besides(lead))
 	leads := func() bool { return raftOf(lead).State() == raft.Leader }
 	until(t, "a majority to miss the leader", func() bool { return !leads() || n.pollVoters(raftOf(follower), leader).agreed })
-	why, _ := n.reasonToStand(raftOf(follower), leader)
+	why, _ := n.reasonToCampaign(raftOf(follower), leader)
 	if ledThroughout = leads(); ledThroughout && why != "" {
 		t.Fatalf("a follower stands because %s", why)
 	}
@@ -168,7 +168,7 @@ func TestTheLongerLogStandsFirst(t *testing.T) {
 		var why string
 		var wait time.Duration
 		until(t, name+" to find a reason to stand", func() bool {
-			why, wait = n.reasonToStand(n.living(), "")
+			why, wait = n.reasonToCampaign(n.currentRaft(), "")
 			return why != ""
 		})
 		if waits := wait > 0; waits != (name == behind) {

@@ -7,11 +7,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// followers knows which of a leader's messages each member has answered last as
-// its follower. Only an answer to what was sent after a question says anything
-// about the time of the question: raft's own VerifyLeader counts any that comes
-// in, also one that has lain unread while this process was stopped, another was
-// elected and writes were acknowledged there.
+// followers records the latest message that each member has acknowledged as a follower of this
+// leader. Only a reply to a message sent after a read began proves leadership at the time of the
+// read. Raft's own VerifyLeader counts any reply that arrives, even a reply that lay unread while
+// this process was paused and a new leader acknowledged writes.
 type followers struct {
 	sent atomic.Uint64 // messages begun so far
 
@@ -46,8 +45,8 @@ func (f *followers) follows(id raft.ServerID, term, message uint64) {
 	f.changed.notify()
 }
 
-// majority reports whether most of the voters, this one among them, followed in
-// the term when they answered a message that was begun after another.
+// majority reports whether a majority of the voters, including self, followed in the term when they
+// answered a message numbered above after.
 func (f *followers) majority(members []raft.Server, self raft.ServerID, term, after uint64) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()

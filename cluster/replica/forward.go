@@ -11,21 +11,21 @@ import (
 	"qianma/cluster/replica/state"
 )
 
-// forward sends the calls to the leader in one message. A leader that hangs is
-// waited for until another leads.
+// forward sends the calls to the leader in one message. If the leader hangs, it waits until another
+// is elected.
 func (w *writer) forward(to string, calls []*call) {
 	ctx, cancel := context.WithTimeout(w.ctx, 2*w.cfg.Tuning.RPCTimeout)
 	var watch sync.WaitGroup
 	defer watch.Wait()
 	defer cancel()
-	watch.Go(func() { w.abandon(ctx, cancel, to) })
+	watch.Go(func() { w.cancelOnNewLeader(ctx, cancel, to) })
 	raw, err := w.cfg.Calls.Call(ctx, to, methodPropose, encodeForward(w.shard, calls))
 	if err != nil {
-		w.router.doubt()
+		w.router.suspectLeader()
 		w.retry(calls, err, problem.Is(err, problem.Unavailable) || problem.Is(err, problem.Overloaded))
 		return
 	}
-	out, err := decodeVerdicts(raw)
+	out, err := decodeResults(raw)
 	if err != nil || len(out) != len(calls) {
 		w.retry(calls, errors.Join(errWire, err), false)
 		return
@@ -38,25 +38,24 @@ func (w *writer) forward(to string, calls []*call) {
 		case problem.Is(v.err, problem.Unknown):
 			unknown = append(unknown, c)
 		default:
-			c.answer <- c.told(v)
+			c.result <- c.forCaller(v)
 		}
 	}
 	w.retry(notDone, errNotLeader, true)
 	w.retry(unknown, errLost, false)
 }
 
-// abandonEvery is how often a forwarded call that takes its time looks whether
-// the one it waits for still leads.
-const abandonEvery = 50 * time.Millisecond
+// leaderCheckInterval is how often a slow forwarded call checks that its target still leads.
+const leaderCheckInterval = 50 * time.Millisecond
 
-// abandon gives a call up once the group has another leader than the one it was
-// sent to: nothing that the old one has not committed yet will be.
-func (w *writer) abandon(ctx context.Context, give context.CancelFunc, from string) {
-	// A call that is answered in its usual time wakes nobody.
+// cancelOnNewLeader cancels a forwarded call once the group has a different leader, because the old
+// leader will commit nothing more.
+func (w *writer) cancelOnNewLeader(ctx context.Context, give context.CancelFunc, from string) {
+	// A call that is answered in its usual time causes no wake-up.
 	began := time.Now()
-	for pause(ctx, 2*w.cfg.Tuning.Gather); ctx.Err() == nil; pause(ctx, abandonEvery) {
+	for pause(ctx, 2*w.cfg.Tuning.Gather); ctx.Err() == nil; pause(ctx, leaderCheckInterval) {
 		if time.Since(began) > w.cfg.Tuning.Heartbeat {
-			w.router.doubt()
+			w.router.suspectLeader()
 			began = time.Now()
 		}
 		if now, _ := w.router.raft.leader(); now != "" && now != from {
@@ -66,8 +65,7 @@ func (w *writer) abandon(ctx context.Context, give context.CancelFunc, from stri
 	}
 }
 
-// A forwarded call carries proposals as an entry does, and brings back what
-// became of each.
+// A forwarded call encodes its proposals as an entry does. The reply has the outcome of each.
 func encodeForward(shard int, calls []*call) []byte {
 	size := 16
 	for _, c := range calls {
@@ -97,7 +95,7 @@ func decodeForward(p []byte) (shard int, out []machine.Proposal, err error) {
 	return shard, out, d.err()
 }
 
-func encodeVerdicts(vs []verdict) []byte {
+func encodeResults(vs []callResult) []byte {
 	e := newEnc()
 	e.num(uint64(len(vs)))
 	for i := range vs {
@@ -122,17 +120,17 @@ func encodeVerdicts(vs []verdict) []byte {
 	return e.b
 }
 
-func decodeVerdicts(p []byte) (out []verdict, err error) {
+func decodeResults(p []byte) (out []callResult, err error) {
 	d := newDec(p)
 	n := d.count()
 	origin := "" // most verdicts name the same one: make the string once
 	for ; n > 0 && !d.bad; n-- {
 		if d.flag() {
 			q := problem.New(problem.Code(d.str()), d.str(), d.str())
-			out = append(out, verdict{err: q.After(millis(d.num()))})
+			out = append(out, callResult{err: q.After(millis(d.num()))})
 			continue
 		}
-		var v verdict
+		var v callResult
 		if raw := d.raw(); string(raw) != origin {
 			origin = string(raw)
 		}

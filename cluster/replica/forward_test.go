@@ -23,7 +23,7 @@ func (c thenCrowded) Call(ctx context.Context, to, method string, req []byte) ([
 	case c.tries.Add(1) == 1:
 		return nil, outcomeUnknown(errLost)
 	}
-	return encodeVerdicts([]verdict{{err: errCrowded}}), nil
+	return encodeResults([]callResult{{err: errQueueFull}}), nil
 }
 
 // Goal: a write of which one try was lost is never called undone because a
@@ -49,11 +49,11 @@ func TestOnceLostNeverUndone(t *testing.T) {
 // has to send back whoever sent it.
 func TestOnceLostNeverRefusedAsForwarded(t *testing.T) {
 	for maybe, want := range map[bool]problem.Code{false: problem.Unavailable, true: problem.Unknown} {
-		c := &call{here: true, maybe: maybe, answer: make(chan verdict, 1)}
+		c := &call{forwarded: true, maybeCommitted: maybe, result: make(chan callResult, 1)}
 		if kept := refuseForwarded([]*call{c}); len(kept) != 0 {
 			t.Fatal("a forwarded call is sent on")
 		}
-		if v := <-c.answer; !problem.Is(v.err, want) {
+		if v := <-c.result; !problem.Is(v.err, want) {
 			t.Errorf("an earlier try was lost: %v; told %v, want %s", maybe, v.err, want)
 		}
 	}

@@ -2,52 +2,53 @@ package replica
 
 import "time"
 
-// outOfTouch is the silence after which a replica may have missed something and
-// has to catch up before it counts what it hears.
-const outOfTouch = time.Second
+// contactTimeout is the silence after which a replica may have missed entries, and must catch up
+// before it counts as fresh again.
+const contactTimeout = time.Second
 
-// freshness tells contact from knowledge: a replica that was away, by its own fault or
-// another's, hears its leader again before it has what it missed. Its owner locks.
+// freshness distinguishes being in contact with the leader from being up to date. A replica that
+// was unreachable, for any reason, hears from its leader before it has the entries that it missed.
+// The owner must synchronise access.
 type freshness struct {
-	level  bool      // holds, but for what is under way, what the leader has committed
-	at     time.Time // last in touch while level
-	looked time.Time
-	woke   time.Time // when this process last went on after it was stopped
+	upToDate  bool      // the replica has the leader's committed entries, except any in flight
+	at        time.Time // last contact while up to date
+	checkedAt time.Time
+	resumedAt time.Time // when this process last resumed after a pause
 }
 
-// heard is how far knowledge reaches.
-func (f *freshness) heard(now, contact time.Time) time.Time {
-	if !f.level || now.Sub(f.looked) > outOfTouch { // nobody has looked: this process was stopped
+// freshAsOf returns the last time at which the replica was known to be up to date.
+func (f *freshness) freshAsOf(now, contact time.Time) time.Time {
+	if !f.upToDate || now.Sub(f.checkedAt) > contactTimeout { // no recent check: this process was paused
 		return f.at
 	}
 	return contact
 }
 
-// stopped reports whether nobody has looked for so long that the process must have stood still.
-func (f *freshness) stopped(now time.Time) bool {
-	return !f.looked.IsZero() && now.Sub(f.looked) > outOfTouch
+// wasPaused reports whether the last check is so old that the process must have been paused.
+func (f *freshness) wasPaused(now time.Time) bool {
+	return !f.checkedAt.IsZero() && now.Sub(f.checkedAt) > contactTimeout
 }
 
-// catchingUp reports whether the replica may have missed something and has a leader to get
-// it from, or was stopped and has not had the time to hear one.
+// catchingUp reports whether the replica may have missed entries and has a leader to get them from,
+// or was paused and has not had time to hear from a leader.
 func (f *freshness) catchingUp(now, contact time.Time) bool {
-	return f.stopped(now) || !f.level && (now.Sub(contact) <= outOfTouch || now.Sub(f.woke) <= outOfTouch)
+	return f.wasPaused(now) || !f.upToDate && (now.Sub(contact) <= contactTimeout || now.Sub(f.resumedAt) <= contactTimeout)
 }
 
-// look notes the contact, and reports whether catching up is called for.
-func (f *freshness) look(now, contact time.Time) (behind bool) {
-	if f.stopped(now) {
-		f.level, f.woke = false, now
+// check records the last contact, and reports whether the replica must catch up.
+func (f *freshness) check(now, contact time.Time) (behind bool) {
+	if f.wasPaused(now) {
+		f.upToDate, f.resumedAt = false, now
 	}
-	if now.Sub(contact) > outOfTouch {
-		f.level = false
+	if now.Sub(contact) > contactTimeout {
+		f.upToDate = false
 	}
-	f.looked = now
-	if f.level {
+	f.checkedAt = now
+	if f.upToDate {
 		f.at = contact
 	}
-	return !f.level
+	return !f.upToDate
 }
 
-// caughtUp notes that all was held that had been committed at a moment.
-func (f *freshness) caughtUp(at time.Time) { f.level, f.at, f.looked = true, at, time.Now() }
+// caughtUp records that the replica has every entry that was committed at the given time.
+func (f *freshness) caughtUp(at time.Time) { f.upToDate, f.at, f.checkedAt = true, at, time.Now() }

@@ -11,30 +11,30 @@ import (
 func TestFreshnessNeedsCatchingUp(t *testing.T) {
 	at := func(ms int) time.Time { return time.Unix(1_700_000_000, 0).Add(time.Duration(ms) * time.Millisecond) }
 	var c freshness
-	if !c.look(at(0), at(0)) || !c.heard(at(0), at(0)).IsZero() {
+	if !c.check(at(0), at(0)) || !c.freshAsOf(at(0), at(0)).IsZero() {
 		t.Error("a replica that has never caught up claims to know something")
 	}
 	level := func(ms int) {
 		c.caughtUp(at(ms))
-		c.looked = at(ms)
+		c.checkedAt = at(ms)
 	}
 	level(100)
-	if c.look(at(200), at(190)) || !c.heard(at(250), at(240)).Equal(at(240)) {
+	if c.check(at(200), at(190)) || !c.freshAsOf(at(250), at(240)).Equal(at(240)) {
 		t.Error("one that is level and in touch does not say so")
 	}
-	if !c.look(at(1300), at(240)) {
+	if !c.check(at(1300), at(240)) {
 		t.Error("one that was out of touch is not asked to catch up")
 	}
-	if got := c.heard(at(1310), at(1305)); !got.Equal(at(190)) {
+	if got := c.freshAsOf(at(1310), at(1305)); !got.Equal(at(190)) {
 		t.Errorf("back in touch, and not level: heard at %s", got)
 	}
 	level(1400)
 	// The process is stopped: nobody looks. The first word of its leader comes
 	// before it has looked again.
-	if got := c.heard(at(9000), at(8999)); !got.Equal(at(1400)) {
+	if got := c.freshAsOf(at(9000), at(8999)); !got.Equal(at(1400)) {
 		t.Errorf("just resumed: heard at %s", got)
 	}
-	if !c.look(at(9001), at(9000)) {
+	if !c.check(at(9001), at(9000)) {
 		t.Error("one that was stopped is not asked to catch up")
 	}
 }
@@ -42,7 +42,7 @@ func TestFreshnessNeedsCatchingUp(t *testing.T) {
 // Goal: a replica is catching up from its return until it is level, and not while it is alone.
 func TestCatchingUpEndsLevelOrAlone(t *testing.T) {
 	at := func(ms int) time.Time { return time.Unix(1_700_000_000, 0).Add(time.Duration(ms) * time.Millisecond) }
-	c := freshness{level: true, looked: at(0)}
+	c := freshness{upToDate: true, checkedAt: at(0)}
 	for _, step := range []struct {
 		what         string
 		now, contact int
@@ -57,7 +57,7 @@ func TestCatchingUpEndsLevelOrAlone(t *testing.T) {
 		if got := c.catchingUp(at(step.now), at(step.contact)); got != step.want {
 			t.Errorf("%s: %v", step.what, got)
 		}
-		c.look(at(step.now), at(step.contact))
+		c.check(at(step.now), at(step.contact))
 	}
 }
 
@@ -99,7 +99,7 @@ func TestHeardAsksForKnowledge(t *testing.T) {
 	}
 	for range 20 {
 		g.reader.mu.Lock()
-		g.reader.fresh.level, g.reader.fresh.at = false, time.Time{}
+		g.reader.fresh.upToDate, g.reader.fresh.at = false, time.Time{}
 		g.reader.mu.Unlock()
 		if f.Heard(0).IsZero() {
 			return

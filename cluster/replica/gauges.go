@@ -22,7 +22,7 @@ var (
 	syncDesc   = gaugeDesc("sync_seconds", "Seconds that syncs of the log to the disk took.")
 )
 
-// gauges are what the groups show of themselves, read when somebody asks.
+// gauges collects the groups' status when metrics are scraped.
 type gauges struct {
 	groups func() []Status
 	syncs  func() prometheus.Histogram
@@ -48,20 +48,20 @@ func (c gauges) Collect(ch chan<- prometheus.Metric) {
 				voters++
 			}
 		}
-		tell(ledDesc, truth(s.Leader != ""))
-		tell(leadsDesc, truth(s.Role == "leader"))
+		tell(ledDesc, boolToFloat(s.Leader != ""))
+		tell(leadsDesc, boolToFloat(s.Role == "leader"))
 		tell(termDesc, float64(s.Term))
 		tell(votersDesc, float64(voters))
 		tell(queueDesc, float64(s.Queue))
 		tell(asideGauge, float64(s.Quarantined))
-		tell(lostDesc, truth(len(s.Lost) > 0))
+		tell(lostDesc, boolToFloat(len(s.Lost) > 0))
 	}
 	if h := c.syncs(); h != nil {
 		ch <- seconds(h)
 	}
 }
 
-// seconds gives the store's histogram, which counts nanoseconds, a name.
+// seconds exports the store's histogram, which counts nanoseconds, as a named metric in seconds.
 func seconds(h prometheus.Histogram) prometheus.Metric {
 	var m dto.Metric
 	if err := h.Write(&m); err != nil {
@@ -74,7 +74,7 @@ func seconds(h prometheus.Histogram) prometheus.Metric {
 	return prometheus.MustNewConstHistogram(syncDesc, m.GetHistogram().GetSampleCount(), m.GetHistogram().GetSampleSum()/1e9, buckets)
 }
 
-func truth(b bool) float64 {
+func boolToFloat(b bool) float64 {
 	if b {
 		return 1
 	}

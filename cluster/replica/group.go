@@ -12,20 +12,20 @@ import (
 	"qianma/cluster/replica/state"
 )
 
-// raftGroup is one shard of the subsystem on this process: its parts and what wires them.
+// raftGroup is one shard of the subsystem on this process. It wires the parts together.
 type raftGroup struct {
 	*shared
-	raft       *raftNode
-	writer     *writer
-	reader     *reader
-	carrier    *otherCarrier
-	membership *membership
-	purger     *purger
-	sweeper    *sweeper
-	mover      *mover
-	views      lentViews
-	seeking    atomic.Bool // see endOrphan
-	filled     atomic.Bool // this copy has its place in the group, and has caught up since it got it
+	raft           *raftNode
+	writer         *writer
+	reader         *reader
+	carrier        *otherCarrier
+	membership     *membership
+	purger         *purger
+	sweeper        *sweeper
+	mover          *mover
+	views          lentViews
+	checkingOrphan atomic.Bool // see endOrphan
+	synced         atomic.Bool // this copy has its intended role in the group, and has caught up since it got that role
 }
 
 func openGroup(p *process, shard int, life string) (*raftGroup, error) {
@@ -44,14 +44,14 @@ func openGroup(p *process, shard int, life string) (*raftGroup, error) {
 	g.purger = &purger{shared: s, raft: g.raft}
 	g.mover = &mover{shared: s, raft: g.raft, changes: g.membership, writes: g.writer}
 	if err := g.openState(); err != nil {
-		return nil, errors.Join(err, g.closeState(closePatience))
+		return nil, errors.Join(err, g.closeState(closeTimeout))
 	}
 	if err := g.raft.open(); err != nil {
-		return nil, errors.Join(err, g.closeState(closePatience))
+		return nil, errors.Join(err, g.closeState(closeTimeout))
 	}
-	g.filled.Store(g.hasPlace())
+	g.synced.Store(g.hasPlace())
 	g.fork(g.writer.dispatch)
-	g.fork(func() { g.raft.keep(g.upkeep) })
+	g.fork(func() { g.raft.supervise(g.upkeep) })
 	g.fork(g.membership.form)
 	return g, nil
 }
@@ -62,15 +62,15 @@ func (g *raftGroup) openState() (err error) {
 		Carrier: c.Carrier, Subsystem: c.Subsystem, Shard: g.shard,
 		FS: c.FS, Dir: c.FS.PathJoin(c.Dir, shardPrefix+strconv.Itoa(g.shard)),
 		Failure: g.fail, Cache: g.cache, MemTable: c.Tuning.StateMemTable << 20, Files: c.Tuning.StateFiles,
-		Machine: c.Machine(g.shard), Knows: c.plays, Build: c.Build, Sample: c.Tuning.Sample,
+		Machine: c.Machine(g.shard), Knows: c.testMaxLevel, Build: c.Build, Sample: c.Tuning.Sample,
 		Facts: g.metrics.facts, Log: g.log,
-		IsLocal: g.raft.isMine, Changed: g.changed.notify, Installed: g.raft.installed, Doubt: g.membership.doubt, Stop: g.fatal,
+		IsLocal: g.raft.hasWaiter, Changed: g.changed.notify, Installed: g.raft.installed, Doubt: g.membership.reportMismatch, Stop: g.fatal,
 	})
 	return err
 }
 
-// closePatience is how long a process that stops waits for the last reader.
-const closePatience = 5 * time.Second
+// closeTimeout is how long a process that stops waits for the last reader.
+const closeTimeout = 5 * time.Second
 
 func (g *raftGroup) closeState(patience time.Duration) error {
 	if g.fsm == nil {
@@ -79,20 +79,20 @@ func (g *raftGroup) closeState(patience time.Duration) error {
 	return g.fsm.Close(patience)
 }
 
-// prepare is what a new leader does before it takes writes.
+// prepare runs on a new leader before it accepts writes.
 func (g *raftGroup) prepare(ctx context.Context) error {
 	if err := g.membership.begin(ctx); err != nil {
 		return err
 	}
-	g.carrier.awaitWord(ctx)
-	return g.carrier.heedWord()
+	g.carrier.awaitMarks(ctx)
+	return g.carrier.checkMarks()
 }
 
-// upkeep has each part do what has its time.
+// upkeep runs the periodic work of each part that is due at this tick.
 func (g *raftGroup) upkeep(tick int) {
 	g.reader.stayFresh()
 	g.writer.upkeep(tick)
-	g.filled.Store(g.hasPlace() && (g.filled.Load() || !g.reader.heard().IsZero()))
+	g.synced.Store(g.hasPlace() && (g.synced.Load() || !g.reader.freshAsOf().IsZero()))
 	if tick%2 == 0 {
 		g.mover.upkeep()
 	}
@@ -130,7 +130,7 @@ func (g *raftGroup) close(patience time.Duration) error {
 }
 
 func (g *raftGroup) status() Status {
-	m, knows := g.fsm.Meta(), g.fsm.Knows()
+	m, knows := g.fsm.Meta(), g.fsm.MaxVersions()
 	s := Status{Shard: g.shard, Applied: m.Index, Quarantined: m.Aside, Queue: g.writer.depth(), Members: g.raft.members(),
 		Format: m.Level.Format, FormatKnown: knows.Format, Rules: m.Level.Rules, RulesKnown: knows.Rules, Differs: g.fsm.Differs()}
 	if m.Stamp != 0 {
@@ -154,13 +154,14 @@ func (g *raftGroup) status() Status {
 	return s
 }
 
-// endOrphan ends this process if it is one, once the new group has all its facts.
+// endOrphan stops this process if its copy is an orphan, once the new group has all of the copy's
+// facts.
 func (g *raftGroup) endOrphan() {
 	l := g.layout.Load()
 	if leader, _ := g.raft.leader(); leader != "" || !l.isNonvoter(g.cfg.Name) {
 		return
 	}
-	g.spawnOnce(&g.seeking, func() {
+	g.spawnOnce(&g.checkingOrphan, func() {
 		for name, h := range g.hellos(l.Peers, g.cfg.Tuning.Heartbeat) {
 			if h.leads && isOrphan(g.life, g.raft.members(), h.members) && g.isCoveredBy(name) {
 				g.fatal(errors.Join(errOrphan, g.disk.Set(orphanKey, []byte{1})))

@@ -12,21 +12,19 @@ const (
 	guardSnapshot = "stale_tail"     // hashicorp/raft#697
 )
 
-// watchTransfer ends a leader that has answered "leadership transfer in
-// progress" for longer than a transfer can take: an interrupted transfer
-// leaves the flag set, and the leader refuses every entry for ever
-// (hashicorp/raft#696).
+// watchTransfer restarts raft on a leader that has answered "leadership transfer in progress" for
+// longer than a transfer can take: an interrupted transfer leaves the flag set, and the leader
+// refuses every entry for ever (hashicorp/raft#696).
 func (n *raftNode) watchTransfer() {
-	if since := n.stuck.Load(); since != 0 && time.Since(time.Unix(0, since)) > 2*n.cfg.Tuning.Election {
-		n.renew(guardTransfer)
+	if since := n.transferStuckAt.Load(); since != 0 && time.Since(time.Unix(0, since)) > 2*n.cfg.Tuning.Election {
+		n.restartInstance(guardTransfer)
 	}
 }
 
-// installed hears of every received snapshot, on raft's goroutine. A tail that
-// contradicts the snapshot is gone from the log now, but raft still believes
-// in it: the instance must be restarted, else it refuses every entry and is
-// sent the same snapshot for ever (hashicorp/raft#697). The same snapshot
-// twice is that loop, whatever caused it.
+// installed is called for every received snapshot, on raft's goroutine. A tail that contradicts the
+// snapshot is gone from the log now, but raft still believes in it: the instance must be restarted,
+// else it refuses every entry and is sent the same snapshot for ever (hashicorp/raft#697). The same
+// snapshot twice indicates that loop, regardless of its cause.
 func (n *raftNode) installed(meta *raft.SnapshotMeta) {
 	stale, err := reconcile(n.logs, meta)
 	if err != nil {
@@ -37,14 +35,14 @@ func (n *raftNode) installed(meta *raft.SnapshotMeta) {
 	loop := n.installs.loop(meta)
 	n.mu.Unlock()
 	if stale || loop {
-		n.demand(guardSnapshot)
+		n.requestRestart(guardSnapshot)
 	}
 }
 
-// demand asks for a restart of the raft instance.
-func (n *raftNode) demand(why string) {
+// requestRestart asks for a restart of the raft instance.
+func (n *raftNode) requestRestart(why string) {
 	select {
 	case n.restart <- why:
-	default: // one is asked for already
+	default: // a restart is already pending
 	}
 }

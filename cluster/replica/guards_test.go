@@ -32,7 +32,7 @@ func TestGuardHeartbeatsThroughMainLoop(t *testing.T) {
 	dialer := dialFunc(func(ctx context.Context, name, group string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, "tcp", l.Addr().String())
 	})
-	lay := newLayer(d, serverID("a", "1"), dialer, func(life string) string { return life })
+	lay := newStreamLayer(d, serverID("a", "1"), dialer, func(life string) string { return life })
 	tr := newTransport(lay, time.Minute, newQuietLog(newWorld(t).log), new(followers), new(heldLog))
 	defer tr.Close()
 	var _ raft.Transport = tr

@@ -88,7 +88,7 @@ func three(t testing.TB, tune func(*Config)) *world {
 	w.startAll()
 	first := w.node(abc[0]).group0()
 	until(t, "the group to be formed", first.raft.isMember)
-	if first.raft.living().State() == raft.Follower {
+	if first.raft.currentRaft().State() == raft.Follower {
 		first.raft.campaign()
 	}
 	w.leader()
@@ -534,7 +534,7 @@ func (n *node) group0() *raftGroup { return n.Replica.slots[0].group.Load() }
 func raftOf(n *node) (ra *raft.Raft) {
 	n.w.t.Helper()
 	until(n.w.t, "a raft instance", func() bool {
-		ra = n.group0().raft.living()
+		ra = n.group0().raft.currentRaft()
 		return ra != nil
 	})
 	return ra

@@ -12,37 +12,36 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// quietLog gives raft's log to slog, two levels quieter: what raft calls an
-// error (a peer that is down, say) is its daily bread. A sentence is not
-// repeated within some seconds.
+// quietLog adapts raft's logger to slog and lowers each level by two, because raft logs routine
+// events, such as a peer that is down, as errors. A message is not repeated within a few seconds.
 type quietLog struct {
-	out  *slog.Logger
-	args []any
-	said *said
+	out    *slog.Logger
+	args   []any
+	recent *recentMessages
 }
 
-type said struct {
+type recentMessages struct {
 	mu sync.Mutex
 	at map[string]time.Time
 }
 
 const (
-	sayAgain = 5 * time.Second
-	saidMax  = 256
+	repeatInterval    = 5 * time.Second
+	recentMessagesMax = 256
 )
 
 func newQuietLog(out *slog.Logger) hclog.Logger {
-	return &quietLog{out: out, said: &said{at: map[string]time.Time{}}}
+	return &quietLog{out: out, recent: &recentMessages{at: map[string]time.Time{}}}
 }
 
-func (s *said) already(msg string) bool {
+func (s *recentMessages) isRepeat(msg string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := time.Now()
-	if now.Sub(s.at[msg]) < sayAgain {
+	if now.Sub(s.at[msg]) < repeatInterval {
 		return true
 	}
-	if len(s.at) >= saidMax {
+	if len(s.at) >= recentMessagesMax {
 		clear(s.at)
 	}
 	s.at[msg] = now
@@ -58,7 +57,7 @@ var quieter = map[hclog.Level]slog.Level{
 // Log implements hclog.Logger.
 func (l *quietLog) Log(level hclog.Level, msg string, args ...any) {
 	to, ok := quieter[level]
-	if !ok || !l.out.Enabled(context.Background(), to) || l.said.already(msg) {
+	if !ok || !l.out.Enabled(context.Background(), to) || l.recent.isRepeat(msg) {
 		return
 	}
 	text := make([]any, 0, len(l.args)+len(args))
@@ -93,7 +92,7 @@ func (l *quietLog) ResetNamed(string) hclog.Logger { return l }
 func (l *quietLog) SetLevel(hclog.Level)           {}
 func (l *quietLog) GetLevel() hclog.Level          { return hclog.Info }
 func (l *quietLog) With(args ...any) hclog.Logger {
-	return &quietLog{out: l.out, said: l.said, args: append(append([]any(nil), l.args...), args...)}
+	return &quietLog{out: l.out, recent: l.recent, args: append(append([]any(nil), l.args...), args...)}
 }
 func (l *quietLog) StandardLogger(*hclog.StandardLoggerOptions) *log.Logger {
 	return log.New(io.Discard, "", 0)

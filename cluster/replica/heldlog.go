@@ -9,31 +9,31 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// heldLog is the log as raft sees it. It keeps the entries that follow a snapshot
-// until the member that is sent the snapshot has them. Raft alone cuts them meanwhile,
-// and a snapshot that outlasts the trailing log is followed by another, for ever.
+// heldLog is the log as raft sees it. It keeps the entries that follow a snapshot until the member
+// that is sent the snapshot has them. Raft alone would truncate them meanwhile, and a snapshot that
+// outlasts the trailing log is followed by another, for ever.
 //
-// A hold only makes a cut of the head shorter. What it kept goes with the first cut
-// after its end.
+// A hold only shortens a truncation of the log's head. The retained entries are deleted by the
+// first truncation after the hold ends.
 type heldLog struct {
 	raft.LogStore
-	limit int64 // of a hold's bytes
+	limit int64 // maximum bytes of one hold
 	log   *slog.Logger
 
-	mu    sync.Mutex // protects holds; held during a cut
+	mu    sync.Mutex // protects holds; held during a truncation
 	holds map[raft.ServerID]*logHold
 }
 
-// heldSilence is how long a member that has its snapshot may take no entries before it
+// holdTimeout is how long a member that has its snapshot may take no entries before it
 // counts as gone: longer than a restart.
-const heldSilence = 5 * time.Minute
+const holdTimeout = 5 * time.Minute
 
-// logHold is what one member lacks.
+// logHold describes the entries that one member still needs.
 type logHold struct {
-	index uint64    // the last entry that it has, or will have with the snapshot
-	began uint64    // the last entry of the log when the hold began
-	bytes int64     // of the entries after both
-	heard time.Time // when index last moved; zero while the snapshot travels
+	index      uint64    // the last entry that it has, or will have with the snapshot
+	began      uint64    // the last entry of the log when the hold began
+	bytes      int64     // size of the entries after both index and began
+	progressAt time.Time // when index last moved; zero while the snapshot travels
 }
 
 func newHeldLog(under raft.LogStore, limit int64, log *slog.Logger) *heldLog {
@@ -42,8 +42,8 @@ func newHeldLog(under raft.LogStore, limit int64, log *slog.Logger) *heldLog {
 
 var errOvertaken = errors.New("replica: the log was cut while a snapshot was opened; a newer one will be sent")
 
-// hold keeps the entries after a snapshot that is about to be sent. The caller says
-// by sent whether it was installed.
+// hold keeps the entries after a snapshot that is about to be sent. The caller calls sent to report
+// whether the snapshot was installed.
 func (l *heldLog) hold(id raft.ServerID, index uint64) (sent func(installed bool), err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -56,7 +56,7 @@ func (l *heldLog) hold(id raft.ServerID, index uint64) (sent func(installed bool
 	return func(installed bool) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		h.heard = time.Now()
+		h.progressAt = time.Now()
 		if !installed && l.holds[id] == h { // a later term may have begun another
 			delete(l.holds, id)
 		}
@@ -80,7 +80,7 @@ func (l *heldLog) appended(id raft.ServerID, entries []*raft.Log) {
 		}
 		h.index = max(h.index, e.Index)
 	}
-	h.heard = time.Now()
+	h.progressAt = time.Now()
 	if last, _ := l.LastIndex(); h.index >= last {
 		delete(l.holds, id)
 	}
@@ -101,31 +101,32 @@ func (l *heldLog) StoreLogs(entries []*raft.Log) error {
 	return l.LogStore.StoreLogs(entries)
 }
 
-// DeleteRange implements raft.LogStore. A tail goes whatever is held: it contradicts
-// the leader. Of a head raftlog keeps the last entry, whose term the next message names.
+// DeleteRange implements raft.LogStore. A tail is deleted regardless of holds, because it
+// contradicts the leader. When the head is truncated, raftlog keeps the last entry, whose term the
+// next message needs.
 func (l *heldLog) DeleteRange(lo, hi uint64) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if last, _ := l.LastIndex(); hi >= last {
 		return l.LogStore.DeleteRange(lo, hi)
 	}
-	return l.cutLocked(lo, hi)
+	return l.truncateLocked(lo, hi)
 }
 
-// cutHead cuts the entries before one, unless that is the last.
-func (l *heldLog) cutHead(index uint64) error {
+// truncateHead deletes the entries before index, unless index is the last entry.
+func (l *heldLog) truncateHead(index uint64) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if last, _ := l.LastIndex(); index >= last {
 		return nil
 	}
-	return l.cutLocked(0, index)
+	return l.truncateLocked(0, index)
 }
 
-func (l *heldLog) cutLocked(lo, hi uint64) error {
+func (l *heldLog) truncateLocked(lo, hi uint64) error {
 	for id, h := range l.holds {
 		switch {
-		case !h.heard.IsZero() && time.Since(h.heard) > heldSilence:
+		case !h.progressAt.IsZero() && time.Since(h.progressAt) > holdTimeout:
 			delete(l.holds, id)
 		case h.bytes > l.limit:
 			delete(l.holds, id)

@@ -11,9 +11,9 @@ import (
 	"qianma/cluster/replica/state"
 )
 
-// ingest commits blocks of other origins here. Repeats are dropped before they
-// reach the log; gaps and contradictions are refused, and what came before them is
-// committed: whoever sent it may have nothing else to send.
+// ingest commits blocks of other origins here. Repeats are dropped before they reach the log; gaps
+// and contradictions are refused, and the blocks before them are committed, because the sender may
+// have nothing else to send.
 func (c *otherCarrier) ingest(ctx context.Context, blocks []fact.Block) error {
 	at := maps.Clone(c.fsm.Marks())
 	var payload []byte
@@ -47,12 +47,12 @@ func (c *otherCarrier) ingest(ctx context.Context, blocks []fact.Block) error {
 	return errors.Join(refused, c.ingestEntry(ctx, payload))
 }
 
-// yieldToWrites rests between two entries of others' facts for as long as the last one
-// was under way, if a write waits or is under way: what an entry costs in disk
-// and processor goes on after it, at the other replicas too.
+// yieldToWrites pauses between two ingest entries for as long as the last one took, if a local
+// write is queued or in flight. An entry keeps using disk and CPU after it commits, also on the
+// other replicas.
 func (c *otherCarrier) yieldToWrites(took time.Duration) {
 	if c.writes.isBusy() {
-		c.metrics.madeWay.Inc()
+		c.metrics.yields.Inc()
 		_ = pace.Rest(c.ctx, pace.Share{Least: 0.5, Most: 0.5, MaxRest: ingestTime}, took)
 	}
 }
@@ -80,7 +80,7 @@ func (c *otherCarrier) ingestEntry(ctx context.Context, payload []byte) error {
 	answer, err := c.raft.apply(state.KindIngest, payload)
 	switch {
 	case err == nil:
-	case surelyNot(err):
+	case isNotWritten(err):
 		return errNotLeader
 	default:
 		return outcomeUnknown(err)

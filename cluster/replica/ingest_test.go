@@ -101,7 +101,7 @@ func TestCatchingUpYieldsToWrites(t *testing.T) {
 	rests := 0.0
 	for _, node := range home.up() { // another may have been elected meanwhile
 		<-node.group0().writer.slots
-		rests += counted(t, node.group0().metrics.madeWay)
+		rests += counted(t, node.group0().metrics.yields)
 	}
 	if rests == 0 {
 		t.Error("no rest between the entries that take in eight blocks beside a write")
@@ -117,7 +117,7 @@ func TestCatchingUpYieldsToWritesOnly(t *testing.T) {
 	c := newOtherCarrier(s, nil, w, nil)
 	rests := func() float64 {
 		c.yieldToWrites(time.Nanosecond)
-		return counted(t, s.metrics.madeWay)
+		return counted(t, s.metrics.yields)
 	}
 	if n := rests(); n != 0 {
 		t.Errorf("%v rests for nobody", n)

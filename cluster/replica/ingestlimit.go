@@ -5,18 +5,17 @@ import (
 	"time"
 )
 
-// ingestLimit is how much of other origins one entry takes in. A write that is
-// proposed meanwhile waits behind the entry, because a log has one order: so an
-// entry may hold what three replicas, as busy as they are, take in within a
-// moment, and not what a carrier that was cut off for an hour has to catch up on.
-// Only one such entry is under way, and writes go between two.
+// ingestLimit bounds the bytes of other origins' facts in one entry. The log is ordered, so a write
+// that is proposed meanwhile waits behind that entry. An entry therefore holds only as much as
+// three replicas can apply within ingestTime at their current load, and not the whole backlog of an
+// hour's partition. Only one such entry is in flight, and writes go between them.
 type ingestLimit struct {
 	mu    sync.Mutex
 	bytes int // 0: ingestMin
 }
 
-// The least is enough for a carrier's own pace even where each entry waits for a
-// slow disk; the most is what one entry may hold at all.
+// The minimum keeps up with a carrier's own write rate even if each entry waits for a slow disk.
+// The maximum is the size limit of any entry.
 const (
 	ingestTime = 100 * time.Millisecond
 	ingestMin  = 128 << 10
@@ -30,9 +29,8 @@ func (l *ingestLimit) next() int {
 	return max(l.bytes, ingestMin)
 }
 
-// took notes how long an entry was under way. One that was not nearly full says
-// nothing about a larger one; one that was quick lets the next be larger, but not
-// by much at once.
+// took adjusts the limit to the time that an entry took. An entry far below the limit says nothing
+// about larger entries. A fast entry raises the limit, to at most double.
 func (l *ingestLimit) took(bytes int, d time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

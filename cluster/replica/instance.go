@@ -11,13 +11,13 @@ import (
 	"qianma/cluster/replica/state"
 )
 
-// raftInstance is one raft.Raft with what belongs to it alone. The guards replace it when
-// the library is stuck.
+// raftInstance is one raft.Raft and the resources that it owns. The guards replace it when the
+// library is stuck.
 type raftInstance struct {
 	raft    *raft.Raft
 	started time.Time
 	trans   *transport
-	notify  chan bool // whether it leads
+	notify  chan bool // reports gaining and losing leadership
 	obs     *raft.Observer
 	seen    chan raft.Observation
 	done    chan struct{}
@@ -45,7 +45,7 @@ func raftConfig(t *Tuning, self raft.ServerID) *raft.Config {
 }
 
 // newInstance starts raft on a log and a state.
-func newInstance(conf *raft.Config, logs *heldLog, votes raft.StableStore, fsm *state.FSM, l *layer, timeout time.Duration, f *followers, resume resumer, rate func(raft.ServerID) int64) (*raftInstance, error) {
+func newInstance(conf *raft.Config, logs *heldLog, votes raft.StableStore, fsm *state.FSM, l *streamLayer, timeout time.Duration, f *followers, resume resumer, rate func(raft.ServerID) int64) (*raftInstance, error) {
 	in := &raftInstance{started: time.Now(), notify: make(chan bool, 64), seen: make(chan raft.Observation, 16),
 		done: make(chan struct{}), idle: make(chan struct{})}
 	conf.NotifyCh = in.notify
@@ -68,8 +68,9 @@ func newInstance(conf *raft.Config, logs *heldLog, votes raft.StableStore, fsm *
 	return in, nil
 }
 
-// await is the error of a call, or raft.ErrRaftShutdown once the instance has ended: raft never answers
-// what is still queued then. Its futures have a field for that, which it sets for snapshots alone.
+// await returns the error of a future, or raft.ErrRaftShutdown once the instance has stopped. Raft
+// never completes futures that are still queued at shutdown. Its futures have a ShutdownCh field
+// for this purpose, but it sets the field only for snapshots.
 func (in *raftInstance) await(f raft.Future) error {
 	if v := reflect.ValueOf(f); v.Kind() == reflect.Pointer {
 		if ended := v.Elem().FieldByName("ShutdownCh"); ended.CanSet() && ended.IsNil() {
@@ -79,7 +80,7 @@ func (in *raftInstance) await(f raft.Future) error {
 	return f.Error()
 }
 
-// stop ends the instance and waits for everything it started. Nobody uses it any more.
+// stop ends the instance and waits for everything it started. The instance must have no users left.
 func (in *raftInstance) stop() error {
 	in.raft.DeregisterObserver(in.obs)
 	in.trans.endSnapshots()

@@ -44,7 +44,7 @@ func TestOtherRulesFollowThenLead(t *testing.T) {
 // otherwise stops.
 func TestOldFormatDivergenceStops(t *testing.T) {
 	t.Parallel()
-	old := func(c *Config) { c.plays = &state.Level{} }
+	old := func(c *Config) { c.testMaxLevel = &state.Level{} }
 	w := three(t, old)
 	w.leader().put(t, toyCommand(1, "x"))
 	w.equal()
@@ -333,7 +333,7 @@ func TestALeaderThatJudgesWronglyIsFound(t *testing.T) {
 				return
 			}
 			until(t, "the leader that judges wrongly to stop", func() bool { return a.fatal.Load() != nil })
-			if err := *a.fatal.Load(); !errors.Is(err, errDoubted) {
+			if err := *a.fatal.Load(); !errors.Is(err, errOutlier) {
 				t.Errorf("stopped because: %v", err)
 			}
 			a.shut()

@@ -6,14 +6,15 @@ import (
 	"time"
 )
 
-// Layout is who there is and who is to hold what. It may change while a replica runs; one that
-// was handed over is not written to.
+// Layout lists the processes and the shards that each should hold. It may be replaced while a
+// replica runs, but a Layout that was passed to a replica must not be modified.
 type Layout struct {
 	Peers     []string // as in Config
 	Others    []string // as in Config
 	Nonvoters []string // processes beside Peers that follow every shard without a vote
 
-	// Version is that of Holders, and never falls. 0: every process holds every shard.
+	// Version is the version of Holders, and never decreases. 0 means that every process holds
+	// every shard.
 	Version uint64
 	// Holders are the Peers that are to hold each shard. The first leads while it can.
 	Holders [][]string
@@ -34,8 +35,8 @@ func (l *Layout) covers(shards int) bool {
 	return !l.placed() || len(l.Holders) == shards && !slices.ContainsFunc(l.Holders, func(names []string) bool { return len(names) == 0 })
 }
 
-// round is between two messages of a busy writer. Where processes hold only some shards,
-// each forwards to each leader, so more processes gather for longer: up to twice as long.
+// round returns the interval between two messages of a busy writer. Where processes hold only some
+// shards, each forwards to each leader, so more processes batch for longer: up to twice as long.
 func (l *Layout) round(gather time.Duration) time.Duration {
 	if l == nil || !l.placed() || len(l.Peers) <= len(l.Holders[0]) {
 		return gather
@@ -43,8 +44,8 @@ func (l *Layout) round(gather time.Duration) time.Duration {
 	return gather * time.Duration(12+min(len(l.Peers), 12)) / 12
 }
 
-// compareLeaders orders two processes by which should rather lead a shard. Without a placement, each shard
-// begins at another process, so that the leaders are spread.
+// compareLeaders orders two processes by their preference as leader of a shard. Without a
+// placement, each shard begins at another process, so that the leaders are spread.
 func (l *Layout) compareLeaders(shard int, a, b string) int {
 	names, first := l.holders(shard), 0
 	if !l.placed() {

@@ -35,8 +35,8 @@ func (n *raftNode) watch(in *raftInstance) {
 	}
 }
 
-// lead makes a new leader ready: everything committed before it is applied
-// here, and what the group has to do first is done.
+// lead makes a new leader ready: everything committed before it is applied here, and prepare has
+// run.
 func (n *raftNode) lead(ctx context.Context, in *raftInstance) {
 	for ctx.Err() == nil {
 		term := in.raft.CurrentTerm()
@@ -65,7 +65,8 @@ func (n *raftNode) becomeLeader(ctx context.Context, term uint64) bool {
 	return true
 }
 
-// stepDown ends a lead. It is ready no more, and will not be.
+// stepDown ends a term of leadership. The replica is no longer ready, and cannot become ready in
+// that term.
 func (n *raftNode) stepDown(stop context.CancelFunc) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -73,11 +74,11 @@ func (n *raftNode) stepDown(stop context.CancelFunc) {
 	n.ready.Store(0)
 }
 
-// transferLeadership hands the lead over before this node goes, so that writers wait for
-// milliseconds instead of an election. The instance is at its end, so a
-// transfer that hangs (hashicorp/raft#696) harms nobody.
+// transferLeadership hands leadership over before this node stops, so that writers wait for
+// milliseconds instead of an election. The instance is about to stop, so a transfer that hangs
+// (hashicorp/raft#696) does no harm.
 func (n *raftNode) transferLeadership() {
-	ra := n.living()
+	ra := n.currentRaft()
 	if ra == nil || !n.leads() || n.fail.Err() != nil || len(ra.GetConfiguration().Configuration().Servers) < 2 {
 		return
 	}
@@ -95,7 +96,7 @@ func (n *raftNode) transferLeadership() {
 
 // handOver makes a voter the leader. A transfer that hangs is left to watchTransfer.
 func (n *raftNode) handOver(to Member) error {
-	in, done, err := n.use()
+	in, done, err := n.acquire()
 	if err != nil {
 		return err
 	}

@@ -32,11 +32,11 @@ func TestLeaderlessWritesAreRefusedSoon(t *testing.T) {
 			t.Errorf("refused after %s", took)
 		}
 	}
-	refused(patience) // who led is called for until it is known to be gone
+	refused(maxLeaderWait) // who led is called for until it is known to be gone
 	refused(leaderless * 4 / 5)
 	w.split(others[:1], others[1:]) // nobody has a majority
 	last.shut()
-	leaderless = patience - time.Second
+	leaderless = maxLeaderWait - time.Second
 	last = w.start(last.name)
 	refused(leaderless * 4 / 5)
 	w.heal()
@@ -62,7 +62,7 @@ func TestLeadersThatTakeNothingAreNoLeaders(t *testing.T) {
 	until(t, "a follower to be asked", func() bool {
 		began := time.Now()
 		_, err := w.follower().Propose(ctxFor(t), 0, machine.Proposal{Key: newKey(), Commands: [][]byte{toyCommand(1, "x")}})
-		if took := time.Since(began); took > patience*4/5 {
+		if took := time.Since(began); took > maxLeaderWait*4/5 {
 			t.Errorf("refused after %s", took)
 		}
 		if err != nil && !problem.Is(err, problem.Unavailable) {

@@ -119,7 +119,7 @@ func TestAnUpgradeIsFinishedByHand(t *testing.T) {
 	old := map[string]bool{"a": true, "b": true, "c": true}
 	w := three(t, func(c *Config) {
 		if old[c.Name] {
-			c.plays = &state.Level{}
+			c.testMaxLevel = &state.Level{}
 		}
 	})
 	w.leader().put(t, plain(1)...)
@@ -176,7 +176,7 @@ func TestRulesWaitUntilTheUpgradeIsFinished(t *testing.T) {
 	w := three(t, func(c *Config) {
 		c.Machine = func(int) machine.Machine { return &toy{newest: 2} }
 		if old[c.Name] {
-			c.plays = &before
+			c.testMaxLevel = &before
 		}
 	})
 	w.leader().put(t, toyCommand(1, "1:x"))

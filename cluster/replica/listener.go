@@ -9,8 +9,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// listener takes in raft's connections for one group. It outlives raft instances,
-// which come and go when a guard restarts one.
+// listener accepts raft's connections for one group. It outlives raft instances, which come and go
+// when a guard restarts one.
 type listener struct {
 	under net.Listener
 	conns chan net.Conn
@@ -50,10 +50,9 @@ func (l *listener) close() {
 	l.wait.Wait()
 }
 
-// layer is the raft.StreamLayer of one raft instance. Closing it hangs up on
-// every connection the instance had, in both directions: the library leaves
-// its connection goroutines to that.
-type layer struct {
+// streamLayer is the raft.StreamLayer of one raft instance. Closing it closes every connection the
+// instance had, in both directions: the library relies on this to end its connection goroutines.
+type streamLayer struct {
 	listener *listener
 	self     raft.ServerID
 	dialer   Dialer
@@ -62,17 +61,17 @@ type layer struct {
 	mu     sync.Mutex
 	closed bool
 	done   chan struct{}
-	conns  map[*tracked]struct{}
+	conns  map[*trackedConn]struct{}
 }
 
-var _ raft.StreamLayer = (*layer)(nil)
+var _ raft.StreamLayer = (*streamLayer)(nil)
 
-func newLayer(from *listener, self raft.ServerID, dialer Dialer, group func(life string) string) *layer {
-	return &layer{listener: from, self: self, dialer: dialer, group: group, done: make(chan struct{}), conns: map[*tracked]struct{}{}}
+func newStreamLayer(from *listener, self raft.ServerID, dialer Dialer, group func(life string) string) *streamLayer {
+	return &streamLayer{listener: from, self: self, dialer: dialer, group: group, done: make(chan struct{}), conns: map[*trackedConn]struct{}{}}
 }
 
 // Accept implements net.Listener.
-func (l *layer) Accept() (net.Conn, error) {
+func (l *streamLayer) Accept() (net.Conn, error) {
 	select {
 	case c := <-l.listener.conns:
 		return l.track(c)
@@ -84,7 +83,7 @@ func (l *layer) Accept() (net.Conn, error) {
 }
 
 // Dial implements raft.StreamLayer.
-func (l *layer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
+func (l *streamLayer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
 	name, life := splitID(address)
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
@@ -95,20 +94,20 @@ func (l *layer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Con
 	return l.track(c)
 }
 
-func (l *layer) track(c net.Conn) (net.Conn, error) {
+func (l *streamLayer) track(c net.Conn) (net.Conn, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.closed {
 		c.Close()
 		return nil, net.ErrClosed
 	}
-	t := &tracked{Conn: c, layer: l}
+	t := &trackedConn{Conn: c, layer: l}
 	l.conns[t] = struct{}{}
 	return t, nil
 }
 
 // Close implements net.Listener.
-func (l *layer) Close() error {
+func (l *streamLayer) Close() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.closed {
@@ -124,19 +123,19 @@ func (l *layer) Close() error {
 }
 
 // Addr implements net.Listener: the name other members know this one by.
-func (l *layer) Addr() net.Addr { return serverAddr(l.self) }
+func (l *streamLayer) Addr() net.Addr { return serverAddr(l.self) }
 
 type serverAddr string
 
 func (serverAddr) Network() string  { return "qianma" }
 func (a serverAddr) String() string { return string(a) }
 
-type tracked struct {
+type trackedConn struct {
 	net.Conn
-	layer *layer
+	layer *streamLayer
 }
 
-func (t *tracked) Close() error {
+func (t *trackedConn) Close() error {
 	t.layer.mu.Lock()
 	delete(t.layer.conns, t)
 	t.layer.mu.Unlock()

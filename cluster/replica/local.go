@@ -6,7 +6,7 @@ import (
 	"qianma/cluster/fact"
 )
 
-// Source returns this process's own copy of a shard, in the same shape.
+// Source returns this process's own copy of a shard, with the same interface as Remote.
 func (r *Replica) Source(shard int) Local { return Local{r, shard} }
 
 // Local reads the blocks of one shard from this replica.
@@ -15,8 +15,8 @@ type Local struct {
 	shard   int
 }
 
-// Catalog says how far this replica holds each origin of the shard, and for
-// which moment it vouches.
+// Catalog returns this replica's mark for each origin of the shard, and the time up to which it is
+// known to be complete.
 func (l Local) Catalog(ctx context.Context) (fact.Catalog, error) {
 	g, err := l.replica.group(l.shard)
 	if err != nil {
@@ -25,7 +25,7 @@ func (l Local) Catalog(ctx context.Context) (fact.Catalog, error) {
 	return g.reader.catalog(ctx), nil
 }
 
-// Pull returns the blocks of an origin behind a sequence number.
+// Pull returns the blocks of an origin after a sequence number.
 func (l Local) Pull(_ context.Context, o fact.Origin, after uint64, maxBytes int) ([]fact.Block, error) {
 	return l.replica.Blocks(l.shard, o, after, maxBytes)
 }

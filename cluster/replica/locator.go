@@ -8,19 +8,19 @@ import (
 	"qianma/cluster/replica/state"
 )
 
-// The paces of looking for the leader of a shard that lies elsewhere.
+// Intervals between searches for the leader of a shard that is held elsewhere.
 const (
 	locateEager = 50 * time.Millisecond // while callers fail or wait
-	locateIdle  = time.Second           // while nobody leads
+	locateIdle  = time.Second           // while there is no leader
 	locateCalm  = 10 * time.Second      // while all is well
 )
 
-// locator knows who leads a group of which raft tells this process nothing.
+// locator finds the leader of a group that this process is not a raft member of.
 type locator struct {
 	*shared
-	known  atomic.Pointer[string]
-	level  atomic.Pointer[state.Level] // in force there; nil: no leader has said
-	doubts chan struct{}               // holds one
+	known     atomic.Pointer[string]
+	level     atomic.Pointer[state.Level] // versions in force in the group; nil until a leader reports them
+	refreshes chan struct{}               // capacity 1
 }
 
 func (l *locator) leader() (name string, self bool) {
@@ -33,17 +33,17 @@ func (l *locator) leader() (name string, self bool) {
 func (*locator) leads() bool    { return false }
 func (*locator) isMember() bool { return false }
 
-// doubt has the leader looked for soon.
-func (l *locator) doubt() {
+// requestRefresh asks for a new search for the leader soon.
+func (l *locator) requestRefresh() {
 	select {
-	case l.doubts <- struct{}{}:
+	case l.refreshes <- struct{}{}:
 	default:
 	}
 }
 
-// look asks the last leader; if need be the holders; and everybody if none of those is in the
-// group, which then has yet to move, or has moved by a newer map.
-func (l *locator) look() (found bool) {
+// refresh asks the last known leader, then if necessary the holders. If none of them is in the
+// group, it asks all peers: the group has yet to move, or has moved under a newer map.
+func (l *locator) refresh() (found bool) {
 	was, _ := l.leader()
 	layout := l.layout.Load()
 	name, sure, formed := l.ask(union([]string{was}), l.cfg.Tuning.Heartbeat/6)
@@ -64,12 +64,13 @@ func (l *locator) look() (found bool) {
 	return name != ""
 }
 
-// ask ends at the first process that leads. Without one, the word of the highest term counts.
+// ask returns the first process that says it leads. If none does, it returns the leader named by
+// the answer with the highest term.
 func (l *locator) ask(names []string, limit time.Duration) (leader string, sure, formed bool) {
 	var term uint64
 	for name, h := range l.hellos(names, limit) {
 		if h.leads {
-			l.level.Store(&h.reached)
+			l.level.Store(&h.activeLevel)
 			return name, true, true
 		}
 		if formed = formed || h.formed; h.leader != "" && h.term >= term {
@@ -79,7 +80,7 @@ func (l *locator) ask(names []string, limit time.Duration) (leader string, sure,
 	return leader, false, formed
 }
 
-// callLeader is one try.
+// callLeader calls the known leader once.
 func (l *locator) callLeader(ctx context.Context, method string, req []byte) (raw []byte, to string, err error) {
 	if to, _ = l.leader(); to == "" {
 		err = errUnreached
@@ -87,13 +88,13 @@ func (l *locator) callLeader(ctx context.Context, method string, req []byte) (ra
 		raw, err = l.cfg.Calls.Call(ctx, to, method, req)
 	}
 	if err != nil {
-		l.doubt()
+		l.requestRefresh()
 	}
 	return raw, to, err
 }
 
-// insist repeats a question until a leader answers or ctx ends.
-func (l *locator) insist(ctx context.Context, method string, req []byte) (raw []byte, to string, err error) {
+// callUntilAnswered retries a call until a leader answers or ctx ends.
+func (l *locator) callUntilAnswered(ctx context.Context, method string, req []byte) (raw []byte, to string, err error) {
 	for {
 		if raw, to, err = l.callLeader(ctx, method, req); err == nil || ctx.Err() != nil || l.ctx.Err() != nil {
 			return raw, to, err

@@ -47,13 +47,13 @@ func (m *membership) loss(ctx context.Context) member.Loss {
 	return l
 }
 
-// watchLoss looks, while nobody leads, whether anybody ever can.
+// watchLoss checks, while there is no leader, whether the quorum is permanently lost.
 func (m *membership) watchLoss() {
 	if name, _ := m.raft.leader(); name != "" || !m.raft.isMember() {
 		m.lost.Store(nil)
 		return
 	}
-	m.spawnOnce(&m.looking, func() {
+	m.spawnOnce(&m.checkingLoss, func() {
 		if l := m.loss(m.ctx); l.Final() {
 			m.lost.Store(&l)
 		} else {
@@ -62,7 +62,7 @@ func (m *membership) watchLoss() {
 	})
 }
 
-// lostMembers are those that came back without their disks, when those were most.
+// lostMembers returns the members that came back without their disks, if they are a majority.
 func (m *membership) lostMembers() []string {
 	if l := m.lost.Load(); l != nil {
 		return l.Lost
@@ -70,9 +70,9 @@ func (m *membership) lostMembers() []string {
 	return nil
 }
 
-// recover makes this replica the only voter of its group, when the others' disks are
-// gone and with them every majority. They are members still, so each is taken in
-// again as after any loss of a disk.
+// recover makes this replica the only voter of its group, when the others' disks are gone and no
+// quorum is possible. The others remain members, so each is resynchronised as after any loss of a
+// disk.
 func (m *membership) recover(ctx context.Context, how member.Recover) error {
 	l := m.loss(ctx)
 	if err := recoverable(&l, how.Force); err != nil || how.Check {

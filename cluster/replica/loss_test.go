@@ -166,7 +166,7 @@ func TestAReplicaWithoutRaftStillSaysThatItsGroupExists(t *testing.T) {
 	w.leader().put(t, toyCommand(0, "x"))
 	w.equal()
 	n, said := w.follower().group0().raft, make(chan hello)
-	n.orders <- func() {
+	n.instanceOps <- func() {
 		n.stopInstance()
 		h := n.hello()
 		if err := n.start(); err != nil {

@@ -12,15 +12,14 @@ import (
 
 // form brings this replica into its group.
 //
-// A group is formed once, by the first of its Peers, when every other peer has
-// said that it has never been part of one. Members are named with the life of
-// their directory, so a peer that later comes back empty is not a member: it
-// neither votes nor forms a second group, but asks the leader to put its new
-// life in the place of the old one. It asks until it has its vote, because the leader
-// that took it in may have lost its place before the last step.
+// A group is formed once, by the first of its Peers, when every other peer has said that it has
+// never been part of one. Members are named with the life of their directory, so a peer that later
+// comes back empty is not a member: it neither votes nor forms a second group, but asks the leader
+// to put its new life in the place of the old one. It asks until it is a voter, because the leader
+// that added it may have lost leadership before the last step.
 //
-// A placed group is formed by the first of its holders, when every process of the carrier has
-// said so under the same map: the group may still lie where an earlier map had it.
+// A placed group is formed by the first of its holders, when every process of the carrier has said
+// so under the same map: the group may still be where an earlier map placed it.
 func (m *membership) form() {
 	for m.ctx.Err() == nil {
 		members := m.raft.members()
@@ -93,8 +92,8 @@ func (m *membership) rejoin(h hello) error {
 	return m.askForPlace(h.leader)
 }
 
-// askForPlace asks a leader to see to this life's place in the group. Replacing takes as
-// long as copying the state does; the answer is not waited for, it is seen in the members.
+// askForPlace asks the leader to give this life its role in the group. A replacement takes as long
+// as copying the state, so the call does not wait for it: the result shows in the configuration.
 func (m *membership) askForPlace(leader string) error {
 	if leader == "" {
 		return errors.New("replica: the group has no leader")
@@ -108,9 +107,8 @@ func (m *membership) askForPlace(leader string) error {
 	return err
 }
 
-// add takes a process into the group: first as a follower without a vote, so
-// that it does not count while it is empty, then as a voter when it has caught
-// up. It may be repeated.
+// add adds a process to the group: first as a non-voter, so that it does not count while it is
+// empty, then as a voter when it has caught up. It may be repeated.
 func (m *membership) add(ctx context.Context, name string) error {
 	if !m.layout.Load().wants(m.shard, name) {
 		return errPlaced
@@ -149,8 +147,8 @@ func (m *membership) addLife(ctx context.Context, name, life string) error {
 			return err
 		}
 	}
-	// A former life leaves once the new one is there: if this leader loses its place
-	// between the two, the next one still finds the process among the members.
+	// A former life is removed only after the new life is added. If leadership changes in between,
+	// the next leader still finds the process among the members.
 	for _, one := range former {
 		if err := m.raft.removeServer(one.Name, one.Life); err != nil {
 			return err
@@ -172,8 +170,8 @@ func (m *membership) addLife(ctx context.Context, name, life string) error {
 	return m.raft.addVoter(name, life)
 }
 
-// behindMax is how many entries behind a follower may be to get a vote.
-const behindMax = 256
+// maxPromotionLag is how many entries a follower may lag and still be promoted to voter.
+const maxPromotionLag = 256
 
 func (m *membership) awaitCaughtUp(ctx context.Context, name, life string) (hello, error) {
 	for {
@@ -181,7 +179,7 @@ func (m *membership) awaitCaughtUp(ctx context.Context, name, life string) (hell
 		case err != nil:
 		case h.life != life:
 			return h, problem.New(problem.Unavailable, "the new member has lost its copy while catching up", "repeat the request")
-		case h.formed && h.applied+behindMax > m.applied():
+		case h.formed && h.applied+maxPromotionLag > m.applied():
 			return h, nil
 		}
 		if !m.raft.leads() {
@@ -200,7 +198,7 @@ func (m *membership) replace(name, life string) error {
 		return errNotLeader
 	}
 	l := m.layout.Load()
-	if l.placed() { // the mover sees to it
+	if l.placed() { // the mover handles it
 		m.asked.Store(true)
 		return nil
 	}
@@ -211,7 +209,7 @@ func (m *membership) replace(name, life string) error {
 		return nil
 	}
 	m.spawn(func() {
-		ctx, cancel := context.WithTimeout(m.ctx, replacePatience)
+		ctx, cancel := context.WithTimeout(m.ctx, replaceTimeout)
 		defer cancel()
 		if err := m.addLife(ctx, name, life); err != nil {
 			m.log.Info("a member's new life is not in its place yet", "member", name, "error", err)
@@ -223,9 +221,8 @@ func (m *membership) replace(name, life string) error {
 // wasAsked reports whether a process has asked for its place since the last call.
 func (m *membership) wasAsked() bool { return m.asked.Swap(false) }
 
-// replacePatience bounds one try to bring a member's new life in; the member
-// asks again.
-const replacePatience = 10 * time.Minute
+// replaceTimeout bounds one attempt to add a member's new life; the member asks again.
+const replaceTimeout = 10 * time.Minute
 
 // remove takes a process out of the group.
 func (m *membership) remove(name string) error {

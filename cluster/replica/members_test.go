@@ -327,8 +327,8 @@ func TestAMarkBehindIsHeldAgainstOurHistory(t *testing.T) {
 			}
 			other := m
 			other.Digest[0]++
-			if g.carrier.forgot(own, m) || !g.carrier.forgot(own, other) {
-				t.Errorf("remembered %v: at %d our own mark is forgotten %v, another %v", remembered, m.Seq, g.carrier.forgot(own, m), g.carrier.forgot(own, other))
+			if g.carrier.lostFacts(own, m) || !g.carrier.lostFacts(own, other) {
+				t.Errorf("remembered %v: at %d our own mark is forgotten %v, another %v", remembered, m.Seq, g.carrier.lostFacts(own, m), g.carrier.lostFacts(own, other))
 			}
 		}
 	}

@@ -10,8 +10,8 @@ import (
 	"qianma/cluster/replica/state"
 )
 
-// configuration is what membership needs of the node in the raft group, whose members
-// raft calls its configuration.
+// configuration is the part of raftNode that membership uses. Raft calls a group's members its
+// configuration.
 type configuration interface {
 	leadership
 	members() []Member
@@ -29,29 +29,29 @@ type configuration interface {
 // otherCopy counts the facts of this carrier that would be lost with its disks.
 type otherCopy interface{ lacks() uint64 }
 
-// membership brings processes into the group and out of it, and sees to what the members
-// have to agree on now and then: levels, snapshots, generations of idempotency keys.
+// membership adds and removes members. It also runs the group's periodic work: raising versions,
+// taking snapshots, and rotating generations of idempotency keys.
 type membership struct {
 	*shared
-	raft     configuration
-	carrier  otherCopy
-	lost     atomic.Pointer[member.Loss] // no majority can come together any more; nil while one may
-	looking  atomic.Bool                 // for such a loss
-	changing atomic.Bool                 // a change of the membership is under way
-	asked    atomic.Bool                 // a process waits for its place in a placed group
-	snapping atomic.Bool                 // so is a snapshot or a rotation
-	raising  atomic.Bool                 // others are being asked whether they know newer rules
+	raft         configuration
+	carrier      otherCopy
+	lost         atomic.Pointer[member.Loss] // set if the quorum is permanently lost
+	checkingLoss atomic.Bool                 // a check for such a loss is running
+	changing     atomic.Bool                 // a membership change is running
+	asked        atomic.Bool                 // a process waits for its place in a placed group
+	snapshotting atomic.Bool                 // a snapshot or a key rotation is running
+	raising      atomic.Bool                 // others are being asked whether they know newer rules
 
-	unanswered atomic.Pointer[time.Time] // when a member of the new group first did not say what it knows
+	unanswered atomic.Pointer[time.Time] // when a member of the new group first failed to report its versions
 
-	mu       sync.Mutex // protects the fields below
-	rotated  time.Time  // when this process last saw keys rotate
-	seenKeys uint32     // the generation of keys it saw last; 0: none
-	doubts   doubts
+	mu         sync.Mutex // protects the fields below
+	rotated    time.Time  // when this process last saw keys rotate
+	seenKeys   uint32     // the last generation of keys seen; 0: none
+	mismatches mismatchReports
 }
 
-// doubts are what the others say of one entry that this leader judged.
-type doubts struct {
+// mismatchReports lists the replicas that validated one entry differently from this leader.
+type mismatchReports struct {
 	entry uint64
 	by    map[string]bool
 }

@@ -20,9 +20,9 @@ import (
 	"qianma/cluster/replica/state"
 )
 
-// Mirror is a read-only copy of all shards of a subsystem, in a process that is no member of raft.
+// Mirror is a read-only copy of all shards of a subsystem, in a process that is not a raft member.
 // It takes committed facts from a feed, and keeps them as a replica does: the same rules make the
-// same rows, and the same sweeps delete what has expired or is erased.
+// same rows, and the same sweeps delete expired and erased facts.
 //
 // A mirror has no log. A crash loses the facts of the last seconds together with their marks, so
 // the feed brings them again. It is safe for concurrent use.
@@ -74,7 +74,7 @@ func (m *Mirror) Close() (err error) {
 	for _, s := range m.shards {
 		s.end()
 		if s.fsm != nil {
-			s.views.change(func() { err = errors.Join(err, s.fsm.Close(closePatience)) })
+			s.views.change(func() { err = errors.Join(err, s.fsm.Close(closeTimeout)) })
 		}
 	}
 	m.cache.Unref()
@@ -152,7 +152,7 @@ func (m *Mirror) Peek(shard int, key []byte) (value []byte, found bool, err erro
 	return value, found, closing(err)
 }
 
-// Pin takes a snapshot of a shard, to be compared with those of replicas.
+// Pin takes a snapshot of a shard, to be compared with the replicas' snapshots.
 func (m *Mirror) Pin(shard int) (checksum.Snapshot, error) { return m.shards[shard].pin() }
 
 // mirrorShard is one shard of a Mirror. To its sweeper and purger it is a group with one member,
@@ -176,7 +176,7 @@ func (s *mirrorShard) open() (err error) {
 	}
 	s.views.open = s.fsm.View
 	// No other process reads this store, so it need not wait for an upgrade to finish.
-	if _, err := s.apply(state.KindLevel, s.fsm.Knows().Append(nil)); err != nil {
+	if _, err := s.apply(state.KindLevel, s.fsm.MaxVersions().Append(nil)); err != nil {
 		return err
 	}
 	s.fork(s.maintain)

@@ -13,7 +13,7 @@ import (
 	"qianma/cluster/problem"
 )
 
-// movable is what the mover needs of the node in the raft group.
+// movable is the part of raftNode that the mover uses.
 type movable interface {
 	leadership
 	members() []Member
@@ -21,61 +21,61 @@ type movable interface {
 	handOver(to Member) error
 }
 
-// changes is what it needs of membership.
-type changes interface {
+// memberChanger is the part of membership that the mover uses.
+type memberChanger interface {
 	addLife(ctx context.Context, name, life string) error
 	remove(name string) error
 	wasAsked() bool
 }
 
-// Paces of handing the lead over, in heartbeats.
+// Timing of leadership transfers, in heartbeats.
 const (
-	steadyFor     = 2  // a successor has kept up for so long
+	steadyFor     = 2  // how long a successor must have kept up
 	handOverPause = 50 // between two tries under one map, so that a sick process cannot keep a group electing
 )
 
-// mover brings, at the leader, a placed group to the holders that the map names. It takes each
-// step from what the members are now, so any leader goes on where another has stopped.
+// mover runs on the leader, and moves a placed group to the holders that the map names. It derives
+// each step from the current members, so a new leader continues where the old leader stopped.
 type mover struct {
 	*shared
-	raft    movable
-	changes changes
-	writes  turns
-	running atomic.Bool
-	stuck   atomic.Pointer[error] // of the last step
-	kept    atomic.Pointer[error] // of the last request to delete this copy
+	raft       movable
+	changes    memberChanger
+	writes     writeTurns
+	running    atomic.Bool
+	stepErr    atomic.Pointer[error] // error of the last step
+	releaseErr atomic.Pointer[error] // error of the last request to delete this copy
 
-	// Owned by who runs.
+	// Owned by the goroutine that set running.
 	successor Member
-	steady    time.Time // since when it has kept up
+	steady    time.Time // since when the successor has kept up
 	handed    time.Time
-	handedBy  uint64 // the version of the map then
+	handedBy  uint64 // the map's version at the last transfer
 }
 
 func (m *mover) upkeep() {
 	if l := m.layout.Load(); l.placed() && m.raft.leads() {
 		m.spawnOnce(&m.running, func() {
 			was, err := m.waits(), m.step(l)
-			if m.stuck.Store(&err); err != nil && m.waits() != was {
+			if m.stepErr.Store(&err); err != nil && m.waits() != was {
 				m.log.Info("the shard is not in its place yet", "error", err)
 			}
 		})
 	}
 }
 
-// waits is Status.MoveWaits.
+// waits returns Status.MoveWaits.
 func (m *mover) waits() string {
-	if err := m.stuck.Load(); err != nil && *err != nil && m.raft.leads() {
+	if err := m.stepErr.Load(); err != nil && *err != nil && m.raft.leads() {
 		return (*err).Error()
 	}
-	if err := m.kept.Load(); err != nil && problem.Is(*err, problem.Conflict) && !m.layout.Load().wants(m.shard, m.cfg.Name) {
+	if err := m.releaseErr.Load(); err != nil && problem.Is(*err, problem.Conflict) && !m.layout.Load().wants(m.shard, m.cfg.Name) {
 		return problem.From(*err).Message + ": " + problem.From(*err).Fix
 	}
 	return ""
 }
 
-// unfit says why the first holder that is not fit is not.
-func unfit(holders []string, fit []Member, heard map[string]hello, version uint64) error {
+// whyUnfit returns an error that explains the first holder missing from fit.
+func whyUnfit(holders []string, fit []Member, heard map[string]hello, version uint64) error {
 	for _, name := range holders {
 		switch h, answers := heard[name]; {
 		case votes(fit, name):
@@ -116,7 +116,7 @@ func (m *mover) step(l *Layout) error {
 		h := heard[name]
 		switch one := (Member{Name: name, Life: h.life, Voter: !l.isNonvoter(name)}); {
 		case slices.Contains(members, one):
-			if one.Voter && h.applied+behindMax > reached {
+			if one.Voter && h.applied+maxPromotionLag > reached {
 				fit = append(fit, one)
 			}
 		case h.life != "" && h.version == l.Version:
@@ -128,7 +128,7 @@ func (m *mover) step(l *Layout) error {
 		return cmp.Or(added...)
 	case !whole || len(fit) <= len(holders)/2:
 		m.successor = Member{}
-		return unfit(holders, fit, heard, l.Version)
+		return whyUnfit(holders, fit, heard, l.Version)
 	case !slices.Contains(holders, m.cfg.Name):
 		return m.handOver(fit[0], l)
 	case len(leaving) > 0:
@@ -155,7 +155,8 @@ func (m *mover) add(one Member) error {
 	}
 }
 
-// handOver lets no entry with facts be under way, so that no write's outcome is lost.
+// handOver transfers leadership while no entry with facts is in flight, so that no write's outcome
+// is lost.
 func (m *mover) handOver(to Member, l *Layout) error {
 	if m.successor != to {
 		m.successor, m.steady = to, time.Now()

@@ -2,8 +2,8 @@ package replica
 
 import "sync"
 
-// notifier wakes everybody who waits for something to change. A waiter takes the
-// channel first, then looks, then waits: a change in between is not missed.
+// notifier wakes all goroutines that wait for a change. A waiter takes the channel, checks its
+// condition, and then waits, so it cannot miss a change in between.
 type notifier struct {
 	mu sync.Mutex
 	ch chan struct{}

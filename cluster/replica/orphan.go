@@ -8,16 +8,17 @@ import (
 	"qianma/cluster/problem"
 )
 
-// A process without a vote outlives its group when all voters lose their disks and form another.
-// Raft tells logs apart by index and term alone, so it would take the old entries for the new
-// group's and skip those. Such an orphan is not taken in, and begins again empty.
+// A non-voter outlives its group when all voters lose their disks and form another. Raft tells logs
+// apart by index and term alone, so it would take the old entries for the new group's and skip the
+// new entries. Such an orphan is not admitted, and restarts empty.
 
-// orphanKey, in the log store, has the next start set the directory aside.
+// orphanKey, in the log store, makes the next start set the directory aside.
 const orphanKey = "orphan"
 
 var errOrphan = errors.New("replica: this copy is of a group whose voters have all lost their disks; it begins again empty")
 
-// isOrphan reports whether a copy, which knows these members, is not of a leader's group.
+// isOrphan reports whether a copy, whose configuration is known, belongs to a different group than
+// the leader's.
 func isOrphan(life string, known, group []Member) bool {
 	has := func(life string) bool {
 		return slices.ContainsFunc(group, func(m Member) bool { return m.Life == life })

@@ -12,62 +12,61 @@ import (
 	"qianma/cluster/replica/state"
 )
 
-// originLog is what otherCarrier needs of the node in the raft group.
+// originLog is the part of raftNode that otherCarrier uses.
 type originLog interface {
 	leadership
 	barrier() error
 	apply(state.Kind, []byte) (any, error)
 }
 
-// turns are shared with the writer: one entry with facts is under way at a time.
-type turns interface {
+// writeTurns is the writer's lock, which allows one entry with facts in flight at a time.
+type writeTurns interface {
 	reserve(context.Context) (release func(), err error)
 	isBusy() bool
 }
 
-// freshState has the state hold all that was acknowledged before the call.
+// freshState waits until the state has every write that was acknowledged before the call.
 type freshState interface{ catchUp(context.Context) error }
 
-// otherCarrier knows how far the other carrier has committed what is held here. That
-// is what makes a receipt "replicated". It also takes in the other carrier's facts.
+// otherCarrier tracks how many of the local facts the other carrier has committed, which decides
+// when a receipt is "replicated". It also ingests the other carrier's facts.
 type otherCarrier struct {
 	*shared
-	raft    originLog
-	writes  turns
-	reads   freshState
-	limit   ingestLimit
-	heard   atomic.Bool // the other carrier has said what it holds; a leader has acted upon it
-	polling atomic.Bool // the leader is being asked for its marks
-	asked   uint64      // the leader's version, as of its last answer; owned by who polls
+	raft         originLog
+	writes       writeTurns
+	reads        freshState
+	limit        ingestLimit
+	marksHandled atomic.Bool // the other carrier has reported its marks, and a leader has acted on them
+	polling      atomic.Bool // the leader is being asked for its marks
+	asked        uint64      // the leader's version in its last answer; owned by the polling goroutine
 
-	lastWord atomic.Int64 // when the other carrier last spoke, as the time since this process started
+	lastReport atomic.Int64 // when the other carrier last reported, as the time since this process started
 
-	mu      sync.Mutex                // protects the fields below
-	told    map[fact.Origin]fact.Mark // what the other carrier has said
-	agreed  map[fact.Origin]fact.Mark // the newest of it that is ours too; see seq
-	version uint64                    // of told
+	mu       sync.Mutex                // protects the fields below
+	reported map[fact.Origin]fact.Mark // marks that the other carrier has reported
+	agreed   map[fact.Origin]fact.Mark // the newest reported marks that match our history; see seq
+	version  uint64                    // counts changes of reported
 }
 
-func newOtherCarrier(s *shared, raft originLog, writes turns, reads freshState) *otherCarrier {
-	return &otherCarrier{shared: s, raft: raft, writes: writes, reads: reads, told: map[fact.Origin]fact.Mark{}, agreed: map[fact.Origin]fact.Mark{}}
+func newOtherCarrier(s *shared, raft originLog, writes writeTurns, reads freshState) *otherCarrier {
+	return &otherCarrier{shared: s, raft: raft, writes: writes, reads: reads, reported: map[fact.Origin]fact.Mark{}, agreed: map[fact.Origin]fact.Mark{}}
 }
 
-// hear takes in a report that the other carrier has just sent.
-func (c *otherCarrier) hear(marks map[fact.Origin]fact.Mark) {
-	c.noteWord()
-	c.learn(marks)
+// recordMarks handles a report that the other carrier has just sent.
+func (c *otherCarrier) recordMarks(marks map[fact.Origin]fact.Mark) {
+	c.noteReport()
+	c.mergeMarks(marks)
 }
 
-// learn takes in what the other carrier has committed. A mark ahead of ours
-// in our own living origin means that we have forgotten facts that others
-// remember: this store was restored from a backup. Its next addresses are
-// taken, so the origin must end and a new one begin.
-func (c *otherCarrier) learn(marks map[fact.Origin]fact.Mark) {
+// mergeMarks records the marks that the other carrier has committed. A mark ahead of ours in our
+// own current origin means that we have forgotten facts that others remember: this store was
+// restored from a backup. Its next addresses are taken, so the origin must end and a new one begin.
+func (c *otherCarrier) mergeMarks(marks map[fact.Origin]fact.Mark) {
 	c.mu.Lock()
 	changed := false
 	for o, m := range marks {
-		if old := c.told[o]; m.Seq > old.Seq {
-			c.told[o] = m
+		if old := c.reported[o]; m.Seq > old.Seq {
+			c.reported[o] = m
 			changed = true
 		}
 	}
@@ -76,38 +75,38 @@ func (c *otherCarrier) learn(marks map[fact.Origin]fact.Mark) {
 	}
 	c.mu.Unlock()
 	if changed {
-		c.noteWord() // also if only the leader was told
+		c.noteReport() // also if only the leader was told
 		c.changed.notify()
 	}
-	if own, ok := c.fsm.Own(); ok && c.forgot(own, marks[own]) {
+	if own, ok := c.fsm.Own(); ok && c.lostFacts(own, marks[own]) {
 		c.spawn(func() {
 			c.reincarnate(own)
-			c.actedUpon()
+			c.setMarksHandled()
 		})
 		return
 	}
-	c.actedUpon()
+	c.setMarksHandled()
 }
 
-func (c *otherCarrier) actedUpon() {
-	if c.heard.CompareAndSwap(false, true) {
+func (c *otherCarrier) setMarksHandled() {
+	if c.marksHandled.CompareAndSwap(false, true) {
 		c.changed.notify()
 	}
 }
 
-// forgot reports whether somebody else's mark of our living origin is ahead of
-// ours, or contradicts it.
-func (c *otherCarrier) forgot(own fact.Origin, there fact.Mark) bool {
+// lostFacts reports whether a peer's mark of our current origin is ahead of ours, or contradicts
+// it.
+func (c *otherCarrier) lostFacts(own fact.Origin, there fact.Mark) bool {
 	if there.Seq == 0 {
 		return false
 	}
-	same, known := c.remembers(own, there)
-	return known && !same // what is not known now will be told again
+	same, known := c.inHistory(own, there)
+	return known && !same // a mark that cannot be checked now will be reported again
 }
 
-// remembers reports whether somebody else's mark of an origin is one that our own
-// history of it has gone through; known is false where that cannot be read now.
-func (c *otherCarrier) remembers(o fact.Origin, there fact.Mark) (same, known bool) {
+// inHistory reports whether a peer's mark of an origin occurs in our own history of that origin.
+// known is false if that history cannot be read now.
+func (c *otherCarrier) inHistory(o fact.Origin, there fact.Mark) (same, known bool) {
 	here := c.fsm.Marks()[o]
 	if there == here || there.Seq >= here.Seq {
 		return there == here, true
@@ -124,17 +123,17 @@ func (c *otherCarrier) remembers(o fact.Origin, there fact.Mark) (same, known bo
 	return next[0].First == there.Seq+1 && next[0].Prev == there.Digest, true
 }
 
-// reincarnate ends the life of an origin, if this replica leads. A mark that
-// was read while an entry was being applied may be ahead of us for a moment:
-// what counts is that it still is when everything committed has been applied.
+// reincarnate ends an origin's incarnation, if this replica leads. A mark that was read while an
+// entry was being applied may be ahead of us for a moment, so it counts only if it is still ahead
+// after everything committed has been applied.
 func (c *otherCarrier) reincarnate(from fact.Origin) {
 	if _, self := c.raft.leader(); !self || c.raft.barrier() != nil {
 		return
 	}
 	c.mu.Lock()
-	there := c.told[from]
+	there := c.reported[from]
 	c.mu.Unlock()
-	if own, _ := c.fsm.Own(); own != from || !c.forgot(from, there) {
+	if own, _ := c.fsm.Own(); own != from || !c.lostFacts(from, there) {
 		return
 	}
 	if _, err := c.raft.apply(state.KindReincarnate, appendLives(nil, from, c.cfg.Clock.Now())); err == nil {
@@ -146,16 +145,15 @@ func (c *otherCarrier) reincarnate(from fact.Origin) {
 // coldStart is how long after its start a process still counts as fresh.
 const coldStart = 10 * time.Second
 
-// awaitWord gives the other carrier a moment to say what it remembers, when
-// this process has only just started and there is another carrier. If the data
-// came from a backup, that word ends the old origin before anything is written
-// to addresses that were taken.
-func (c *otherCarrier) awaitWord(ctx context.Context) {
+// awaitMarks waits briefly for the other carrier's marks, if this process has just started and
+// there is another carrier. If the data came from a backup, these marks end the old origin before
+// anything is written to addresses that are already taken.
+func (c *otherCarrier) awaitMarks(ctx context.Context) {
 	t := time.NewTimer(c.cfg.Tuning.AwaitWord)
 	defer t.Stop()
-	for time.Since(c.started) < coldStart && c.isKnown() && !c.heard.Load() {
+	for time.Since(c.started) < coldStart && c.isKnown() && !c.marksHandled.Load() {
 		change := c.changed.wait()
-		if c.heard.Load() {
+		if c.marksHandled.Load() {
 			return
 		}
 		select {
@@ -168,14 +166,14 @@ func (c *otherCarrier) awaitWord(ctx context.Context) {
 	}
 }
 
-// heedWord acts on what this replica was told before it led, when it could not end an
-// origin. After an error it must not take writes yet.
-func (c *otherCarrier) heedWord() error {
+// checkMarks acts on the marks that this replica received before it led, when it could not end an
+// origin. After an error the replica must not accept writes yet.
+func (c *otherCarrier) checkMarks() error {
 	own, _ := c.fsm.Own()
 	c.mu.Lock()
-	there := c.told[own]
+	there := c.reported[own]
 	c.mu.Unlock()
-	if !c.forgot(own, there) {
+	if !c.lostFacts(own, there) {
 		return nil
 	}
 	c.reincarnate(own)
@@ -185,7 +183,7 @@ func (c *otherCarrier) heedWord() error {
 	return nil
 }
 
-// isKnown reports whether facts of another carrier were ever taken in.
+// isKnown reports whether facts of another carrier were ever ingested.
 func (c *otherCarrier) isKnown() bool {
 	for o := range c.fsm.Marks() {
 		if o.Carrier != c.cfg.Carrier {
@@ -195,17 +193,17 @@ func (c *otherCarrier) isKnown() bool {
 	return false
 }
 
-// seq is how far the other carrier has committed what we hold of an origin. Of
-// one that was given other facts there (this store was restored from a backup) no
-// larger number means ours: only a mark that our history has gone through counts.
+// seq returns the sequence number up to which the other carrier has committed our facts of an
+// origin. If this store was restored from a backup, the other carrier may hold different facts at
+// the same numbers, so only a mark that occurs in our history counts.
 func (c *otherCarrier) seq(o fact.Origin) uint64 {
 	c.mu.Lock()
-	told, agreed := c.told[o], c.agreed[o]
+	told, agreed := c.reported[o], c.agreed[o]
 	c.mu.Unlock()
 	if told == agreed {
 		return agreed.Seq
 	}
-	if same, _ := c.remembers(o, told); !same {
+	if same, _ := c.inHistory(o, told); !same {
 		return agreed.Seq
 	}
 	c.mu.Lock()
@@ -216,8 +214,8 @@ func (c *otherCarrier) seq(o fact.Origin) uint64 {
 	return told.Seq
 }
 
-// holds reports whether the other carrier has all of our own carrier's origins up to
-// some marks, those also that have ended.
+// holds reports whether the other carrier has all of our own carrier's origins up to the given
+// marks, including origins that have ended.
 func (c *otherCarrier) holds(marks map[fact.Origin]fact.Mark) bool {
 	for o, m := range marks {
 		if o.Carrier == c.cfg.Carrier && c.seq(o) < m.Seq {
@@ -237,7 +235,7 @@ func (c *otherCarrier) lacks() (n uint64) {
 	return n
 }
 
-// level is what is known of a fresh receipt, without waiting.
+// level returns the known durability of a new receipt, without waiting.
 func (c *otherCarrier) level(r *machine.Receipt) machine.Level {
 	c.mu.Lock()
 	version := c.version

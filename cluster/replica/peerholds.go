@@ -2,8 +2,8 @@ package replica
 
 import "qianma/cluster/fact"
 
-// PeerHolds is how far the other carrier has said that it holds an origin, or 0 before its first
-// report. It is for pacing. A receipt needs more: the digests have to match too.
+// PeerHolds returns the sequence number that the other carrier has reported for an origin, or 0
+// before its first report. It is for pacing. A receipt needs more: the digests have to match too.
 func (r *Replica) PeerHolds(shard int, o fact.Origin) uint64 {
 	g, err := r.group(shard)
 	if err != nil {
@@ -11,5 +11,5 @@ func (r *Replica) PeerHolds(shard int, o fact.Origin) uint64 {
 	}
 	g.carrier.mu.Lock()
 	defer g.carrier.mu.Unlock()
-	return g.carrier.told[o].Seq
+	return g.carrier.reported[o].Seq
 }

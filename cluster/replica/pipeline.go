@@ -6,18 +6,17 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// messageBytes bounds the entries of one message, unless one alone is larger. A
-// message must be sent and answered within Tuning.RPCTimeout, and heartbeats wait
-// behind what a follower does with it: entries of a megabyte, 64 at a time, never
-// reached a follower on a slow line.
+// messageBytes bounds the entries of one message, unless one alone is larger. A message must be
+// sent and answered within Tuning.RPCTimeout, and heartbeats wait while the follower processes it:
+// entries of a megabyte, 64 at a time, never reached a follower on a slow link.
 const messageBytes = 2 << 20
 
-// messageEntries bounds their number, which is all that raft itself knows. A leader
-// reads as many into memory for each follower that is behind.
+// messageEntries bounds the number of entries in a message, the only limit that raft itself has. A
+// leader reads as many into memory for each follower that is behind.
 const messageEntries = 16
 
-// fitting is how many of some entries go into one message.
-func fitting(entries []*raft.Log) int {
+// entriesThatFit returns how many of the entries fit into one message.
+func entriesThatFit(entries []*raft.Log) int {
 	size := 0
 	for i, l := range entries {
 		if size += len(l.Data) + len(l.Extensions); size > messageBytes && i > 0 {
@@ -27,15 +26,15 @@ func fitting(entries []*raft.Log) int {
 	return len(entries)
 }
 
-// pipeline sends entries to a follower without waiting for the answer to the last
-// ones. What raft hands over as one message leaves as several if it is large.
+// pipeline sends entries to a follower without waiting for the answer to the last ones. It splits a
+// large message from raft into several.
 //
-// After a refusal raft reads no more answers, but may send on for a while: with two
-// messages under way it then waits for ever, and so does who shuts it down. A
-// refusal therefore ends the pipeline here, and raft begins another.
+// After a refusal raft reads no more answers, but may keep sending for a while: with two messages
+// in flight it then waits for ever, and so does its shutdown. A refusal therefore ends the pipeline
+// here, and raft begins another.
 type pipeline struct {
 	raft.AppendPipeline
-	stored  func(*raft.AppendEntriesRequest) // is told what the follower has taken
+	stored  func(*raft.AppendEntriesRequest) // called with each request that the follower has stored
 	answers chan raft.AppendFuture
 	stop    chan struct{}
 	once    sync.Once
@@ -51,7 +50,7 @@ func newPipeline(under raft.AppendPipeline, stored func(*raft.AppendEntriesReque
 // AppendEntries implements raft.AppendPipeline.
 func (p *pipeline) AppendEntries(req *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	for {
-		n := fitting(req.Entries)
+		n := entriesThatFit(req.Entries)
 		if n == len(req.Entries) {
 			return p.AppendPipeline.AppendEntries(req, resp)
 		}

@@ -21,7 +21,7 @@ func toSelf(t *testing.T, answer func(*raft.AppendEntriesRequest) bool) *transpo
 	dialer := dialFunc(func(ctx context.Context, name, group string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, "tcp", l.Addr().String())
 	})
-	tr := newTransport(newLayer(d, serverID("a", "1"), dialer, func(life string) string { return life }),
+	tr := newTransport(newStreamLayer(d, serverID("a", "1"), dialer, func(life string) string { return life }),
 		time.Minute, newQuietLog(newWorld(t).log), new(followers), new(heldLog))
 	done := make(chan struct{})
 	t.Cleanup(func() {

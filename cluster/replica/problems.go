@@ -7,19 +7,19 @@ import (
 	"qianma/cluster/problem"
 )
 
-// What callers are told. "Unavailable" and "overloaded" promise that nothing was written.
+// Errors for callers. "Unavailable" and "overloaded" guarantee that nothing was written.
 var (
 	errNotLeader = problem.New(problem.Unavailable, "this node does not lead the group", "ask another node").After(millis(50))
 	errClosing   = problem.New(problem.Unavailable, "this node is stopping", "send the request to another node")
-	errNobody    = problem.New(problem.Unavailable, "no leader could take the write in time; nothing was written", "send it again").After(millis(500))
-	errCrowded   = problem.New(problem.Overloaded, "too many writes are waiting", "slow down and send it again").After(millis(200))
+	errNoLeader  = problem.New(problem.Unavailable, "no leader could take the write in time; nothing was written", "send it again").After(millis(500))
+	errQueueFull = problem.New(problem.Overloaded, "too many writes are waiting", "slow down and send it again").After(millis(200))
 )
 
-// What callers are told of shards that are placed.
+// Errors about placed shards.
 var (
-	errElsewhere = problem.New(problem.Unavailable, "this process does not hold that shard", "ask one of its holders: qianma status names them").After(millis(50))
-	errUnreached = problem.New(problem.Unavailable, "no process that holds this shard has answered", "try again, or ask the other carrier").After(millis(500))
-	errPlaced    = problem.New(problem.Conflict, "this shard is placed, and its map says otherwise; nothing was changed", "change the hosts in province.yaml, then run qianma apply")
+	errShardNotHeld = problem.New(problem.Unavailable, "this process does not hold that shard", "ask one of its holders: qianma status names them").After(millis(50))
+	errUnreached    = problem.New(problem.Unavailable, "no process that holds this shard has answered", "try again, or ask the other carrier").After(millis(500))
+	errPlaced       = problem.New(problem.Conflict, "this shard is placed, and its map says otherwise; nothing was changed", "change the hosts in province.yaml, then run qianma apply")
 )
 
 func unreached(cause error) error {
@@ -42,7 +42,7 @@ func malformed() error {
 	return problem.New(problem.Malformed, "the message is not what this method reads", "run the same build on both sides")
 }
 
-// refusal is what a caller is told whose proposal was refused when it was applied.
+// refusal returns the error for a proposal that was refused when it was applied.
 func refusal(code problem.Code) error {
 	switch code {
 	case problem.KeyReused:

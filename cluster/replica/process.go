@@ -12,27 +12,27 @@ import (
 	"qianma/cluster/replica/state"
 )
 
-// process is what the groups of this process share. Nothing in it changes once they
-// run, but for dying, sealed and layout.
+// process is the state that all groups of this process share. Once they run, only dying, sealed and
+// layout change.
 type process struct {
 	cfg     Config
-	life    string // of Config.Dir
+	life    string // life of Config.Dir
 	started time.Time
 	disk    *raftlog.Store   // the logs of all groups
-	fail    *raftlog.Failure // of the states
+	fail    *raftlog.Failure // records a failure of any group's state store
 	cache   *pebble.Cache
 	metrics *metrics
-	purging chan struct{} // holds one while a group purges
+	purging chan struct{} // semaphore: one group purges at a time
 	dying   atomic.Bool   // Config.Fatal was called
 
-	sealed atomic.Pointer[time.Time] // until when no write is committed here
+	sealed atomic.Pointer[time.Time] // no write is committed here until this time
 
-	knows  func() state.Level // of this build
-	layout atomic.Pointer[Layout]
-	laying sync.Mutex // held to replace layout, or to act on its not being replaced
+	maxLevel func() state.Level // newest versions that this build supports
+	layout   atomic.Pointer[Layout]
+	layoutMu sync.Mutex // held to replace layout, or to act while it cannot be replaced
 }
 
-// fatal ends this node, once. What is under way is answered with "unknown".
+// fatal stops this node, once. Requests in flight are answered with "unknown".
 func (p *process) fatal(err error) {
 	if !p.dying.CompareAndSwap(false, true) {
 		return
@@ -43,7 +43,7 @@ func (p *process) fatal(err error) {
 	go p.cfg.Fatal(fmt.Errorf("replica: this node must stop: %w", err))
 }
 
-// failed is why this node must stop; nil while it is well.
+// failed returns the reason why this node must stop, or nil while it is healthy.
 func (p *process) failed() error {
 	if err := p.disk.Failed(); err != nil {
 		return err

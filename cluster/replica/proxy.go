@@ -10,27 +10,28 @@ import (
 	"qianma/cluster/replica/state"
 )
 
-// proxy stands in for a shard that this process does not serve. Writes gather and are forwarded
-// as a follower's are; views and waits are the leader's.
+// proxy stands in for a shard that this process does not serve. It batches and forwards writes as a
+// follower does, and passes views and waits to the leader.
 type proxy struct {
 	*locator
 	writer  *writer
-	polling chan struct{} // holds one while the leader is asked what is replicated
+	polling chan struct{} // semaphore: one poll of the leader's replicated marks at a time
 
 	mu         sync.Mutex
 	replicated map[fact.Origin]uint64
 	silentAt   time.Time // of the leader's last answer, if that called the other carrier silent
 }
 
-// openProxy starts one, which asks nobody by itself while isLocal.
+// openProxy starts a proxy. While isLocal reports true, it does not search for the leader
+// unprompted.
 func openProxy(of *process, shard int, isLocal func() bool) *proxy {
 	s := newShared(of, shard)
-	p := &proxy{locator: &locator{shared: s, doubts: make(chan struct{}, 1)}, polling: make(chan struct{}, 1), replicated: map[fact.Origin]uint64{}}
+	p := &proxy{locator: &locator{shared: s, refreshes: make(chan struct{}, 1)}, polling: make(chan struct{}, 1), replicated: map[fact.Origin]uint64{}}
 	to := newRouter(s, p.locator)
-	to.doubt = p.doubt
+	to.suspectLeader = p.requestRefresh
 	p.writer = newWriter(s, nil, to) // it never leads, and has no log
 	p.fork(p.writer.dispatch)
-	p.fork(func() { p.keep(isLocal) })
+	p.fork(func() { p.trackLeader(isLocal) })
 	return p
 }
 
@@ -39,19 +40,19 @@ func (p *proxy) close() {
 	p.end()
 }
 
-// keep looks for the leader, and lets go of writes that have waited too long for one.
-func (p *proxy) keep(isLocal func() bool) {
+// trackLeader searches for the leader, and fails writes that have waited too long for one.
+func (p *proxy) trackLeader(isLocal func() bool) {
 	for needed := !isLocal(); p.ctx.Err() == nil; {
 		wait := locateCalm
-		if needed && !p.look() {
+		if needed && !p.refresh() {
 			p.writer.queue.expire(time.Now().Add(-p.cfg.Tuning.Leaderless))
 			if wait = locateIdle; p.writer.isBusy() {
-				p.doubt()
+				p.requestRefresh()
 			}
 		}
 		pause(p.ctx, locateEager)
 		select {
-		case <-p.doubts:
+		case <-p.refreshes:
 			needed = true
 		case <-time.After(wait):
 			needed = !isLocal() || p.writer.isBusy()
@@ -62,18 +63,19 @@ func (p *proxy) keep(isLocal func() bool) {
 
 func (p *proxy) propose(ctx context.Context, proposal machine.Proposal) (machine.Receipt, error) {
 	if name, _ := p.leader(); name == "" {
-		p.doubt()
+		p.requestRefresh()
 	}
 	return p.writer.propose(ctx, proposal)
 }
 
-// inForce is the group's level. Until a leader has said, it is this build's: only a group whose
-// upgrade is finished is placed, and its leader refuses what its own rules do not know.
+// inForce returns the group's versions. Until a leader has reported them, it returns this build's:
+// only a group whose upgrade is finished is placed, and its leader refuses commands that its own
+// rules do not know.
 func (p *proxy) inForce() state.Level {
 	if l := p.level.Load(); l != nil {
 		return *l
 	}
-	return p.knows()
+	return p.maxLevel()
 }
 
 // await is otherCarrier.await. Waiters take turns to ask, and each answer serves them all.
@@ -108,7 +110,7 @@ func (p *proxy) await(ctx context.Context, o fact.Origin, r machine.Receipt, wan
 	return machine.Committed
 }
 
-// isSilent reports whether the leader has just called the other carrier silent. Its word holds for
+// isSilent reports whether the leader has just called the other carrier silent. Its answer holds for
 // as long as another waiter's turn can take.
 func (p *proxy) isSilent() bool {
 	p.mu.Lock()
@@ -128,7 +130,7 @@ func (p *proxy) askReplicated(ctx context.Context, o fact.Origin, seq uint64, un
 	e.str(o.String())
 	e.num(seq)
 	e.flag(unlessSilent)
-	raw, _, err := p.insist(ctx, methodAwait, e.b)
+	raw, _, err := p.callUntilAnswered(ctx, methodAwait, e.b)
 	d := newDec(raw)
 	reached := d.num()
 	if err != nil || d.bad {
@@ -145,7 +147,7 @@ func (p *proxy) askReplicated(ctx context.Context, o fact.Origin, seq uint64, un
 	return reached >= seq && !gaveUp
 }
 
-// view opens one at the leader. One that need not be linearizable may be any holder's.
+// view opens a view at the leader. A non-linearizable view may be opened at any holder.
 func (p *proxy) view(ctx context.Context, linearizable bool) (machine.View, error) {
 	if _, ok := ctx.Deadline(); !ok {
 		var cancel context.CancelFunc
@@ -156,7 +158,7 @@ func (p *proxy) view(ctx context.Context, linearizable bool) (machine.View, erro
 	e.flag(linearizable)
 	ask := p.callAny
 	if linearizable {
-		ask = p.insist
+		ask = p.callUntilAnswered
 	}
 	raw, at, err := ask(ctx, methodView, e.b)
 	if err != nil {
@@ -187,7 +189,8 @@ func (p *proxy) callAny(ctx context.Context, method string, req []byte) (raw []b
 	return raw, to, err
 }
 
-// relay passes a request on for a caller whose map is another. It is passed on no further.
+// relay forwards a request for a caller that has a different map. The request is not forwarded
+// again.
 func (p *proxy) relay(ctx context.Context, method string, req []byte) ([]byte, error) {
 	e := p.request()
 	e.str(method)
@@ -196,8 +199,8 @@ func (p *proxy) relay(ctx context.Context, method string, req []byte) ([]byte, e
 	return raw, err
 }
 
-// tell passes the other carrier's word on to the leader. One that is lost is said again.
-func (p *proxy) tell(marks map[fact.Origin]fact.Mark) {
+// forwardMarks sends the other carrier's marks to the leader. A lost report is repeated later.
+func (p *proxy) forwardMarks(marks map[fact.Origin]fact.Mark) {
 	ctx, cancel := context.WithTimeout(p.ctx, p.cfg.Tuning.Heartbeat)
 	defer cancel()
 	e := p.request()

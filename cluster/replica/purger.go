@@ -13,22 +13,25 @@ import (
 )
 
 const (
-	// purgeLimit has a purge that is stuck say so, and give way to the other groups.
+	// purgeLimit is the timeout after which a stuck purge is reported, and yields to the other
+	// groups.
 	purgeLimit = 24 * time.Hour
-	// logGrace is how long the log keeps the entries before a sweep, for a follower that is away.
+	// logGrace is how long the log keeps the entries before a sweep, for a follower that is
+	// unreachable.
 	logGrace = 12 * time.Hour
 	// damagedAge is how long damaged data is kept after the first sweep that meets it.
 	damagedAge = 3 * retention.Day
 )
 
-// purgedLog is what the purger needs of the raft log.
+// purgedLog is the part of the raft log that the purger uses.
 type purgedLog interface {
-	// purgeBefore reports whether the entries before one are gone; if not, it is asked again later.
+	// purgeBefore reports whether the entries before index are gone. If not, it is called again
+	// later.
 	purgeBefore(ctx context.Context, index uint64) (bool, error)
 }
 
-// purger removes, on every replica, the copies of what a sweep has deleted: old files of the
-// state, entries of the log, and data that was set aside as damaged.
+// purger removes, on every replica, the remaining copies of swept facts: old files of the state,
+// entries of the log, and data that was set aside as damaged.
 type purger struct {
 	*shared
 	raft    purgedLog
@@ -36,10 +39,10 @@ type purger struct {
 	cut     atomic.Pointer[state.Swept] // the last sweep that has no entry before it
 	purged  atomic.Int64                // the stamp of the last sweep that the state is purged of
 
-	// Owned by who runs.
+	// Owned by the goroutine that set running.
 	aged    uint64      // the sweep after which damaged data was last looked at
-	next    state.Swept // before which the log is cut next; later sweeps do not put that off
-	noticed time.Time   // next, by this process's own timers
+	next    state.Swept // the sweep before which the log is truncated next; later sweeps do not postpone it
+	noticed time.Time   // when next was set, by the monotonic clock
 }
 
 // upkeep lets the groups of a process purge one at a time.
@@ -63,7 +66,7 @@ func (p *purger) upkeep() {
 	})
 }
 
-// through is the time of the last sweep that both the log and the state are purged of.
+// through returns the time of the last sweep that both the log and the state are purged of.
 func (p *purger) through() time.Time {
 	if cut, purged := p.cut.Load(), p.purged.Load(); cut != nil && purged != 0 {
 		return time.Unix(0, min(cut.Stamp, purged))
@@ -71,7 +74,8 @@ func (p *purger) through() time.Time {
 	return time.Time{}
 }
 
-// since also counts backwards: a clock that was set back must not keep copies for ever.
+// since returns the absolute distance from t: a clock that was set back must not keep copies for
+// ever.
 func (p *purger) since(t time.Time) time.Duration { return p.cfg.Clock.Now().Sub(t).Abs() }
 
 func (p *purger) purgeState(ctx context.Context) error {
@@ -147,9 +151,10 @@ func (p *purger) ageDamaged() error {
 	return p.cfg.FS.RemoveAll(dir)
 }
 
-// purgeBefore implements purgedLog. It leaves alone what is held for a member that takes a snapshot.
+// purgeBefore implements purgedLog. It leaves alone the entries retained for a member that receives
+// a snapshot.
 func (n *raftNode) purgeBefore(ctx context.Context, index uint64) (bool, error) {
-	if err := n.cutBefore(index); err != nil {
+	if err := n.truncateBefore(index); err != nil {
 		return false, err
 	}
 	if first, _ := n.logs.FirstIndex(); first != 0 && first < index {
@@ -158,8 +163,8 @@ func (n *raftNode) purgeBefore(ctx context.Context, index uint64) (bool, error) 
 	return true, n.logs.Purge(ctx)
 }
 
-func (n *raftNode) cutBefore(index uint64) error {
-	in, done, err := n.use()
+func (n *raftNode) truncateBefore(index uint64) error {
+	in, done, err := n.acquire()
 	if err != nil {
 		return nil // between two instances
 	}
@@ -176,5 +181,5 @@ func (n *raftNode) cutBefore(index uint64) error {
 			return err
 		}
 	}
-	return in.trans.logs.cutHead(index)
+	return in.trans.logs.truncateHead(index)
 }

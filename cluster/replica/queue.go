@@ -12,23 +12,23 @@ import (
 	"qianma/cluster/replica/state"
 )
 
-// verdict is what became of one proposal, at whoever asks: a receipt or an error.
-type verdict struct {
+// callResult is the outcome of one proposal: a receipt or an error.
+type callResult struct {
 	receipt machine.Receipt
 	err     error
 }
 
-// call is one caller's proposal on its way.
+// call is one caller's pending proposal.
 type call struct {
-	proposal machine.Proposal
-	size     int
-	hurried  bool // a claim that does not wait for a round
-	here     bool // came from another replica: must not be forwarded again
-	tries    int
-	since    time.Time
-	maybe    bool         // an earlier try was lost: it may have been done
-	gone     atomic.Bool  // nobody waits for the answer any more
-	answer   chan verdict // holds one
+	proposal       machine.Proposal
+	size           int
+	expedited      bool // a claim that does not wait for a round
+	forwarded      bool // came from another replica: must not be forwarded again
+	tries          int
+	since          time.Time
+	maybeCommitted bool            // an earlier attempt was lost, and may have committed
+	abandoned      atomic.Bool     // the caller has stopped waiting
+	result         chan callResult // capacity 1
 
 	// Guarded by the queue.
 	next, prev *call
@@ -46,29 +46,29 @@ type callQueue struct {
 	tail   *call
 	calls  int
 	bytes  int
-	bulk   int // commands of the calls that are batches, and ripeCommands for each hurried call
+	bulk   int // commands in queued batches, plus flushCommands for each expedited call
 	claims claimRate
 	closed bool
-	wake   chan struct{} // holds one
-	ripe   chan struct{} // holds one while bulk is enough for an entry
+	wake   chan struct{} // capacity 1
+	full   chan struct{} // has a value while bulk is enough for an entry
 }
 
-// A call of batchCommands or more is a batch. Its sender has few in flight, so gathering would
-// limit its rate: batches leave as soon as they come to ripeCommands.
+// A call of batchCommands or more is a batch. Its sender has few in flight, so waiting for a round
+// would limit its rate: batches are sent as soon as they total flushCommands.
 const (
 	batchCommands = 50
-	ripeCommands  = 300
+	flushCommands = 300
 )
 
 func newQueue(maxCalls, maxBytes int) *callQueue {
-	return &callQueue{maxCalls: maxCalls, maxBytes: maxBytes, wake: make(chan struct{}, 1), ripe: make(chan struct{}, 1)}
+	return &callQueue{maxCalls: maxCalls, maxBytes: maxBytes, wake: make(chan struct{}, 1), full: make(chan struct{}, 1)}
 }
 
-// told is what a caller may be told when a try ended so: that nothing was written
-// is true of that try alone, if an earlier one was lost.
-func (c *call) told(v verdict) verdict {
-	if c.maybe && (problem.Is(v.err, problem.Unavailable) || problem.Is(v.err, problem.Overloaded)) {
-		return verdict{err: outcomeUnknown(v.err)}
+// forCaller adjusts the result of the last attempt for the caller. If an earlier attempt was lost,
+// "nothing was written" holds only for the last attempt, so the outcome is unknown.
+func (c *call) forCaller(v callResult) callResult {
+	if c.maybeCommitted && (problem.Is(v.err, problem.Unavailable) || problem.Is(v.err, problem.Overloaded)) {
+		return callResult{err: outcomeUnknown(v.err)}
 	}
 	return v
 }
@@ -81,17 +81,17 @@ func (q *callQueue) push(c *call) error {
 	case q.closed:
 		return errClosing
 	case q.calls >= q.maxCalls || q.bytes+c.size > q.maxBytes && q.calls > 0:
-		return errCrowded
+		return errQueueFull
 	}
-	c.hurried = len(c.proposal.Commands) == 0 && q.claims.add(c.since)
+	c.expedited = len(c.proposal.Commands) == 0 && q.claims.add(c.since)
 	q.link(c, q.tail, nil)
 	q.signal()
 	return nil
 }
 
-// back puts calls that were taken in front again, whatever the bounds: they
-// were counted before.
-func (q *callQueue) back(calls []*call) {
+// requeue puts calls back at the front. It ignores the bounds, because the calls were already
+// admitted.
+func (q *callQueue) requeue(calls []*call) {
 	q.mu.Lock()
 	closed := q.closed
 	if !closed {
@@ -120,7 +120,7 @@ func (q *callQueue) link(c, prev, next *call) {
 	}
 	q.calls++
 	q.bytes += c.size
-	q.ripen(c, 1)
+	q.countBulk(c, 1)
 }
 
 func (q *callQueue) unlink(c *call) {
@@ -137,24 +137,24 @@ func (q *callQueue) unlink(c *call) {
 	c.prev, c.next, c.queued = nil, nil, false
 	q.calls--
 	q.bytes -= c.size
-	q.ripen(c, -1)
+	q.countBulk(c, -1)
 }
 
-// ripen counts a call in or out of the bulk.
-func (q *callQueue) ripen(c *call, sign int) {
+// countBulk adds a call to q.bulk or subtracts it, and updates q.full.
+func (q *callQueue) countBulk(c *call, sign int) {
 	n := len(c.proposal.Commands)
-	if c.hurried {
-		n = ripeCommands
+	if c.expedited {
+		n = flushCommands
 	}
 	if n < batchCommands {
 		return
 	}
 	select {
-	case <-q.ripe:
+	case <-q.full:
 	default:
 	}
-	if q.bulk += sign * n; q.bulk >= ripeCommands {
-		q.ripe <- struct{}{}
+	if q.bulk += sign * n; q.bulk >= flushCommands {
+		q.full <- struct{}{}
 	}
 }
 
@@ -165,12 +165,12 @@ func (q *callQueue) signal() {
 	}
 }
 
-// waiting has a value when a call may be waiting.
+// waiting returns a channel that has a value when a call may be queued.
 func (q *callQueue) waiting() <-chan struct{} { return q.wake }
 
-// leave takes a call out, if it is still waiting. False means that it is under
-// way, or answered.
-func (q *callQueue) leave(c *call) bool {
+// remove takes a call out of the queue. It returns false if the call is already in flight or
+// answered.
+func (q *callQueue) remove(c *call) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if !c.queued {
@@ -202,7 +202,7 @@ func (q *callQueue) take(maxBytes, maxCommands int) []*call {
 	return out
 }
 
-// holds reports whether at least so many bytes wait.
+// holds reports whether at least the given number of bytes are queued.
 func (q *callQueue) holds(bytes int) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -215,7 +215,7 @@ func (q *callQueue) depth() int {
 	return q.calls
 }
 
-// close refuses new calls and answers those that wait: nothing was done.
+// close refuses new calls and fails the queued calls, which were not sent.
 func (q *callQueue) close() {
 	q.mu.Lock()
 	q.closed = true
@@ -229,8 +229,8 @@ func (q *callQueue) close() {
 	answerClosing(left)
 }
 
-// expire answers calls that have waited since before a time. The oldest stand
-// in front, but for calls that came back.
+// expire answers calls that have waited since before a time. The oldest are at the front, except
+// for requeued calls.
 func (q *callQueue) expire(before time.Time) {
 	q.mu.Lock()
 	var old []*call
@@ -240,80 +240,80 @@ func (q *callQueue) expire(before time.Time) {
 	}
 	q.mu.Unlock()
 	for _, c := range old {
-		if c.maybe {
-			c.answer <- verdict{err: outcomeUnknown(context.DeadlineExceeded)}
+		if c.maybeCommitted {
+			c.result <- callResult{err: outcomeUnknown(context.DeadlineExceeded)}
 		} else {
-			c.answer <- verdict{err: errNobody}
+			c.result <- callResult{err: errNoLeader}
 		}
 	}
 }
 
 func answerClosing(calls []*call) {
 	for _, c := range calls {
-		if c.maybe {
-			c.answer <- verdict{err: outcomeUnknown(errClosing)}
+		if c.maybeCommitted {
+			c.result <- callResult{err: outcomeUnknown(errClosing)}
 		} else {
-			c.answer <- verdict{err: errClosing}
+			c.result <- callResult{err: errClosing}
 		}
 	}
 }
 
-// enter queues a proposal.
-func (q *callQueue) enter(p machine.Proposal, here bool) (*call, error) {
-	c := &call{proposal: p, size: state.ProposalSize(&p), here: here, since: time.Now(), answer: make(chan verdict, 1)}
+// enqueue queues a proposal.
+func (q *callQueue) enqueue(p machine.Proposal, here bool) (*call, error) {
+	c := &call{proposal: p, size: state.ProposalSize(&p), forwarded: here, since: time.Now(), result: make(chan callResult, 1)}
 	return c, q.push(c)
 }
 
-// wait returns the call's verdict, or what is known when ctx ends or the time that
-// the proposal gives is over.
+// wait returns the call's result. If ctx ends or Proposal.Wait expires first, the error says
+// whether the call may have committed.
 func (q *callQueue) wait(ctx context.Context, c *call) (machine.Receipt, error) {
 	v, err := c.await(ctx)
 	if err == nil {
 		return v.receipt, v.err
 	}
-	c.gone.Store(true)
-	switch left := q.leave(c); {
-	case left && c.maybe:
+	c.abandoned.Store(true)
+	switch left := q.remove(c); {
+	case left && c.maybeCommitted:
 		return machine.Receipt{}, outcomeUnknown(err)
 	case left && errors.Is(err, context.DeadlineExceeded):
-		return machine.Receipt{}, errNobody
+		return machine.Receipt{}, errNoLeader
 	case left:
 		return machine.Receipt{}, problem.Wrap(err, problem.Unavailable, "the caller left; nothing was written", "send it again")
 	}
 	select {
-	case v := <-c.answer: // it came in this very moment
+	case v := <-c.result: // it came in this very moment
 		return v.receipt, v.err
 	default:
 		return machine.Receipt{}, outcomeUnknown(err)
 	}
 }
 
-// timers are for waits that have an end of their own: making a context for each
-// was a fortieth of what a registration costs.
+// timers serves waits with their own timeout. Creating a context for each took a fortieth of the
+// cost of a registration.
 var timers = sync.Pool{New: func() any {
 	t := time.NewTimer(time.Hour)
 	t.Stop()
 	return t
 }}
 
-// await is the wait alone; an error says why it ended without a verdict.
-func (c *call) await(ctx context.Context) (verdict, error) {
+// await blocks until the call has a result. An error says why it returned without one.
+func (c *call) await(ctx context.Context) (callResult, error) {
 	var over <-chan time.Time
 	if c.proposal.Wait > 0 {
 		t := timers.Get().(*time.Timer)
 		t.Reset(c.proposal.Wait)
 		defer func() {
-			t.Stop() // whatever it was about to send is not received by the next
+			t.Stop() // after Stop, the timer's next user receives no stale value
 			timers.Put(t)
 		}()
 		over = t.C
 	}
 	select {
-	case v := <-c.answer:
+	case v := <-c.result:
 		return v, nil
 	case <-over:
-		return verdict{}, context.DeadlineExceeded
+		return callResult{}, context.DeadlineExceeded
 	case <-ctx.Done():
-		return verdict{}, ctx.Err()
+		return callResult{}, ctx.Err()
 	}
 }

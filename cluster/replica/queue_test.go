@@ -11,7 +11,7 @@ import (
 
 func entered(t *testing.T, q *callQueue, wait time.Duration) *call {
 	t.Helper()
-	c, err := q.enter(machine.Proposal{Key: newKey(), Wait: wait}, false)
+	c, err := q.enqueue(machine.Proposal{Key: newKey(), Wait: wait}, false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,8 +33,8 @@ func TestAWaitEndsByItself(t *testing.T) {
 		"in the queue": {t.Context(), time.Millisecond, func(*callQueue, *call) {}, problem.Unavailable},
 		"under way":    {t.Context(), time.Millisecond, func(q *callQueue, _ *call) { q.take(1<<20, 10) }, problem.Unknown},
 		"lost once": {t.Context(), time.Millisecond, func(q *callQueue, c *call) {
-			c.maybe = true
-			q.back(q.take(1<<20, 10))
+			c.maybeCommitted = true
+			q.requeue(q.take(1<<20, 10))
 		}, problem.Unknown},
 		"its caller leaves": {left, time.Hour, func(*callQueue, *call) {}, problem.Unavailable},
 	} {
@@ -45,8 +45,8 @@ func TestAWaitEndsByItself(t *testing.T) {
 			if _, err := q.wait(c.ctx, one); !problem.Is(err, c.want) {
 				t.Errorf("%v, want %s", err, c.want)
 			}
-			if !one.gone.Load() || q.depth() != 0 {
-				t.Errorf("gone %v, and %d still wait", one.gone.Load(), q.depth())
+			if !one.abandoned.Load() || q.depth() != 0 {
+				t.Errorf("gone %v, and %d still wait", one.abandoned.Load(), q.depth())
 			}
 		})
 	}
@@ -58,10 +58,10 @@ func TestAWaitIsNotEndedForAnother(t *testing.T) {
 	q := newQueue(4, 1<<20)
 	for range 2000 {
 		short := entered(t, q, time.Microsecond)
-		go func() { short.answer <- verdict{} }()
+		go func() { short.result <- callResult{} }()
 		_, _ = q.wait(t.Context(), short) // its answer or its end, whichever is first
 		long := entered(t, q, time.Hour)
-		long.answer <- verdict{receipt: machine.Receipt{Last: 7}}
+		long.result <- callResult{receipt: machine.Receipt{Last: 7}}
 		if r, err := q.wait(t.Context(), long); err != nil || r.Last != 7 {
 			t.Fatalf("%+v, %v", r, err)
 		}
@@ -75,12 +75,12 @@ func TestNobodyIsServedWhoHasLeft(t *testing.T) {
 	w := &writer{shared: &shared{process: &process{}}, queue: newQueue(4, 1<<20)}
 	w.cfg.Tuning.Leaderless = time.Hour
 	here, left := entered(t, w.queue, 0), entered(t, w.queue, 0)
-	left.gone.Store(true)
+	left.abandoned.Store(true)
 	w.retry(w.queue.take(1<<20, 10), errLost, false)
 	if again := w.queue.take(1<<20, 10); len(again) != 1 || again[0] != here {
 		t.Errorf("%d calls are tried again, want the one that is waited for", len(again))
 	}
-	if v := <-left.answer; !problem.Is(v.err, problem.Unknown) {
+	if v := <-left.result; !problem.Is(v.err, problem.Unknown) {
 		t.Errorf("%v, want unknown", v.err)
 	}
 }
@@ -95,19 +95,19 @@ func TestOnlyEnoughBatchesEndTheGathering(t *testing.T) {
 		w.cfg.Tuning = Tuning{Gather: time.Hour, EntryBytes: 1 << 20}
 		enter := func() {
 			for range c.calls {
-				if _, err := w.queue.enter(machine.Proposal{Commands: make([][]byte, c.rows)}, false); err != nil {
+				if _, err := w.queue.enqueue(machine.Proposal{Commands: make([][]byte, c.rows)}, false); err != nil {
 					t.Fatal(err)
 				}
 			}
 		}
-		if enter(); len(w.queue.ripe) > 0 != c.ripe {
+		if enter(); len(w.queue.full) > 0 != c.ripe {
 			t.Fatalf("%d calls of %d rows: ripe is not %v", c.calls, c.rows, c.ripe)
 		}
 		if c.ripe {
 			w.gather(time.Now())
 		}
 		enter()
-		if w.queue.take(1<<20, entryCommands); len(w.queue.ripe) > 0 {
+		if w.queue.take(1<<20, entryCommands); len(w.queue.full) > 0 {
 			t.Errorf("%d calls of %d rows have left, and the next would not gather", c.calls, c.rows)
 		}
 	}

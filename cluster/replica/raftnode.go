@@ -16,34 +16,33 @@ import (
 	"qianma/cluster/replica/state"
 )
 
-// raftNode is this process's server in one raft group, and all that is known here of
-// hashicorp/raft: the other parts put entries into the log and ask who leads. Its
-// guards replace the library's instance when that is stuck; a call that comes in
-// between is told that nobody leads here.
+// raftNode is this process's server in one raft group. It encapsulates hashicorp/raft: the other
+// parts only append entries and ask for the leader. Its guards replace the library's instance when
+// that is stuck; a call that comes in between is told that this replica does not lead.
 type raftNode struct {
 	*shared
 	self      raft.ServerID
 	logs      *raftlog.Group
 	listener  *listener
 	followers followers
-	prepare   func(context.Context) error // what a new leader has to do before it takes writes
+	prepare   func(context.Context) error // runs on a new leader before it accepts writes
 
-	ready   atomic.Uint64 // the term in which this replica leads and has applied what came before it; 0: none
-	nonce   atomic.Uint64 // of the last entry
-	stuck   atomic.Int64  // when "transfer in progress" was first answered; 0: it is not
-	probing atomic.Bool   // the leader's process is being looked at
-	restart chan string   // why; holds one
-	orders  chan func()   // what is to be done by whoever may replace the instance
+	ready           atomic.Uint64 // the term in which this replica leads and has applied all earlier entries; 0: none
+	nonce           atomic.Uint64 // nonce of the last entry
+	transferStuckAt atomic.Int64  // when "transfer in progress" was first answered; 0: it is not
+	probing         atomic.Bool   // a probe of the leader is running
+	restart         chan string   // reason for a pending restart; capacity 1
+	instanceOps     chan func()   // operations that replace the instance, run by supervise
 
 	mu       sync.Mutex // protects the fields below
 	inst     *raftInstance
-	mine     map[uint64]struct{} // nonces of entries somebody here waits for
+	awaited  map[uint64]struct{} // nonces of the entries that local callers wait for
 	installs installs
 }
 
 func newRaftNode(s *shared, logs *raftlog.Group, prepare func(context.Context) error) *raftNode {
-	n := &raftNode{shared: s, self: serverID(s.cfg.Name, s.life), logs: logs, prepare: prepare, mine: map[uint64]struct{}{},
-		restart: make(chan string, 1), orders: make(chan func())}
+	n := &raftNode{shared: s, self: serverID(s.cfg.Name, s.life), logs: logs, prepare: prepare, awaited: map[uint64]struct{}{},
+		restart: make(chan string, 1), instanceOps: make(chan func())}
 	n.nonce.Store(seed())
 	return n
 }
@@ -55,11 +54,12 @@ func seed() uint64 {
 	return binary.BigEndian.Uint64(b[:])
 }
 
-// groupID is what this group's port is called at a process.
+// groupID returns the name of this group's port at the process with the given life.
 func (n *raftNode) groupID(life string) string { return groupID(n.cfg.Subsystem, n.shard, life) }
 
-// use hands out the living instance for a call that waits for its answer.
-func (n *raftNode) use() (in *raftInstance, done func(), err error) {
+// acquire returns the current instance for a blocking call. The instance is not stopped until done
+// is called, or stopInstance times out.
+func (n *raftNode) acquire() (in *raftInstance, done func(), err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if in = n.inst; in == nil {
@@ -75,24 +75,24 @@ func (n *raftNode) use() (in *raftInstance, done func(), err error) {
 	}, nil
 }
 
-// instance is the current instance, for looking at; nil while there is none.
+// instance returns the current instance for non-blocking reads, or nil if there is none.
 func (n *raftNode) instance() *raftInstance {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.inst
 }
 
-// living is raft for looking at; nil while there is none.
-func (n *raftNode) living() *raft.Raft {
+// currentRaft returns the current raft.Raft for non-blocking reads, or nil if there is none.
+func (n *raftNode) currentRaft() *raft.Raft {
 	if in := n.instance(); in != nil {
 		return in.raft
 	}
 	return nil
 }
 
-// leader is who leads, as far as this replica knows; "" when it does not.
+// leader returns the leader that this replica knows, or "".
 func (n *raftNode) leader() (name string, self bool) {
-	ra := n.living()
+	ra := n.currentRaft()
 	if ra == nil {
 		return "", false
 	}
@@ -101,9 +101,9 @@ func (n *raftNode) leader() (name string, self bool) {
 	return name, id == n.self
 }
 
-// role is what this replica is to raft, for operators.
+// role returns this replica's raft state, for operators.
 func (n *raftNode) role() (role string, term, commit uint64) {
-	ra := n.living()
+	ra := n.currentRaft()
 	if ra == nil {
 		return "stopped", 0, 0
 	}
@@ -115,9 +115,9 @@ var roles = map[raft.RaftState]string{raft.Leader: "leader", raft.Follower: "fol
 // leads reports whether this replica is the leader, and ready.
 func (n *raftNode) leads() bool { return n.ready.Load() != 0 }
 
-// contact is when this replica last knew that it follows, or leads, a majority.
+// contact returns when this replica was last known to follow or lead a majority.
 func (n *raftNode) contact() time.Time {
-	ra := n.living()
+	ra := n.currentRaft()
 	if ra == nil {
 		return time.Time{}
 	}
@@ -127,7 +127,7 @@ func (n *raftNode) contact() time.Time {
 	return ra.LastContact()
 }
 
-// nextNonce names an entry.
+// nextNonce returns the identifier of a new entry.
 func (n *raftNode) nextNonce() uint64 { return n.nonce.Add(1) }
 
 // header stamps a new entry.
@@ -135,8 +135,8 @@ func (n *raftNode) header(k state.Kind) state.Header {
 	return n.fsm.Header(k, n.cfg.Clock.Now().UnixNano(), n.nextNonce())
 }
 
-// apply puts one entry into the log and waits until it is applied here. Its
-// answer is what the state machine said.
+// apply puts one entry into the log and waits until it is applied here. It returns the state
+// machine's response.
 func (n *raftNode) apply(k state.Kind, payload []byte) (any, error) {
 	h := n.header(k)
 	data := append(h.Append(make([]byte, 0, state.HeaderSize+len(payload))), payload...)
@@ -144,28 +144,28 @@ func (n *raftNode) apply(k state.Kind, payload []byte) (any, error) {
 }
 
 func (n *raftNode) applyEntry(nonce uint64, data []byte) (any, error) {
-	in, done, err := n.use()
+	in, done, err := n.acquire()
 	if err != nil {
 		return nil, err
 	}
 	defer done()
 	n.mu.Lock()
-	n.mine[nonce] = struct{}{}
+	n.awaited[nonce] = struct{}{}
 	n.mu.Unlock()
 	defer func() {
 		n.mu.Lock()
-		delete(n.mine, nonce)
+		delete(n.awaited, nonce)
 		n.mu.Unlock()
 	}()
-	if n.reached().Format >= state.FormatCompressed {
+	if n.activeLevel().Format >= state.FormatCompressed {
 		data = state.Compress(data)
 	}
 	f := in.raft.Apply(data, n.cfg.Tuning.RPCTimeout)
 	err = in.await(f)
 	if errors.Is(err, raft.ErrLeadershipTransferInProgress) {
-		n.stuck.CompareAndSwap(0, time.Now().UnixNano())
+		n.transferStuckAt.CompareAndSwap(0, time.Now().UnixNano())
 	} else {
-		n.stuck.Store(0)
+		n.transferStuckAt.Store(0)
 	}
 	if err != nil {
 		return nil, err
@@ -176,35 +176,34 @@ func (n *raftNode) applyEntry(nonce uint64, data []byte) (any, error) {
 	return f.Response(), nil
 }
 
-// isMine reports whether somebody here waits for an entry.
-func (n *raftNode) isMine(nonce uint64) bool {
+// hasWaiter reports whether a local caller waits for the entry.
+func (n *raftNode) hasWaiter(nonce uint64) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	_, ok := n.mine[nonce]
+	_, ok := n.awaited[nonce]
 	return ok
 }
 
-// surelyNot reports whether err says that the entry was never written.
-func surelyNot(err error) bool {
+// isNotWritten reports whether err guarantees that the entry was never written.
+func isNotWritten(err error) bool {
 	return errors.Is(err, raft.ErrNotLeader) || errors.Is(err, raft.ErrLeadershipTransferInProgress) ||
 		errors.Is(err, raft.ErrEnqueueTimeout) || errors.Is(err, errNotLeader)
 }
 
-// barrier returns when everything committed before it is applied here. It is an
-// entry that changes nothing (it ends generation 0 of the keys, which is none)
-// and not raft's own barrier: that one raft counts as applied without showing it
-// to the state, so a snapshot taken right then would stand one entry beyond the
-// state it is of, and the next start would call the state damaged.
+// barrier returns when everything committed before it is applied here. It writes a no-op entry,
+// which ends the nonexistent generation 0 of the keys. It does not use raft's own barrier, which
+// raft counts as applied without passing it to the state. A snapshot taken right after that barrier
+// would be one entry ahead of its state, and the next start would report the state as damaged.
 func (n *raftNode) barrier() error {
 	h := n.header(state.KindRotate)
-	h.Held = fact.Mark{} // what is held here may be old: that is why one waits
+	h.Held = fact.Mark{} // the local mark may be stale, which is the reason for the barrier
 	_, err := n.applyEntry(h.Nonce, append(h.Append(make([]byte, 0, state.HeaderSize+4)), 0, 0, 0, 0))
 	return err
 }
 
-// snapshot records a snapshot, and keeps so many entries behind it.
+// snapshot records a snapshot, and keeps trailing entries before it.
 func (n *raftNode) snapshot(trailing uint64) error {
-	in, done, err := n.use()
+	in, done, err := n.acquire()
 	if err != nil {
 		return err
 	}

@@ -13,32 +13,32 @@ import (
 	"qianma/cluster/replica/state"
 )
 
-// quorum is what the reader needs of the node in the raft group.
+// quorum is the part of raftNode that the reader uses.
 type quorum interface {
 	leadership
 	confirm() (index uint64, err error)
 	contact() time.Time
 }
 
-// reader shows the state: as it is here, with how old that may be, or such that it holds
-// every write that was acknowledged anywhere before (a linearizable read).
+// reader serves two kinds of read. A local read sees the state as it is here, with a known
+// staleness. A linearizable read sees every write that was acknowledged anywhere before it.
 type reader struct {
 	*shared
 	raft     quorum
 	catching atomic.Bool // this replica is catching up, to be in touch again
 
-	mu      sync.Mutex // protects the fields below
-	next    *round     // readers gather in it while one is under way
-	running bool
-	fresh   freshness
-	vouched time.Time     // all that was acknowledged before is in the state; zero: never known
-	learns  chan struct{} // closed at the end of the round that renews vouched; nil: none is under way
+	mu         sync.Mutex // protects the fields below
+	next       *readRound // collects readers while another round is running
+	running    bool
+	fresh      freshness
+	completeAt time.Time     // the state has every write acknowledged before this time; zero: never known
+	vouchDone  chan struct{} // closed when the round that renews completeAt ends; nil: none is running
 }
 
 func newReader(s *shared, raft quorum) *reader { return &reader{shared: s, raft: raft} }
 
-// round is one question to the members, which serves all readers that came before it.
-type round struct {
+// readRound is one read-index request, which serves all readers that arrived before it.
+type readRound struct {
 	done  chan struct{}
 	index uint64
 	err   error
@@ -49,7 +49,7 @@ type round struct {
 func (r *reader) readIndex(ctx context.Context) (uint64, error) {
 	r.mu.Lock()
 	if r.next == nil {
-		r.next = &round{done: make(chan struct{})}
+		r.next = &readRound{done: make(chan struct{})}
 	}
 	mine := r.next
 	if !r.running {
@@ -81,7 +81,7 @@ func (r *reader) rounds() {
 	}
 }
 
-// ask is one round: the leader confirms with a majority, others ask the leader.
+// ask runs one round: the leader confirms with a quorum, and a follower asks the leader.
 func (r *reader) ask() (uint64, error) {
 	if r.raft.leads() {
 		return r.raft.confirm()
@@ -101,7 +101,8 @@ func (r *reader) ask() (uint64, error) {
 	return index, d.err()
 }
 
-// serveReadIndex answers a follower. The heartbeats that confirm the lead also tell the follower that the index is committed.
+// serveReadIndex answers a follower. The heartbeats that confirm leadership also tell the follower
+// that the index is committed.
 func (r *reader) serveReadIndex(ctx context.Context) (uint64, error) {
 	if !r.raft.leads() {
 		return 0, errNotLeader
@@ -175,8 +176,8 @@ func (r *reader) view(ctx context.Context, linearizable bool) (machine.View, err
 			ctx, cancel = context.WithTimeout(ctx, 2*r.cfg.Tuning.RPCTimeout)
 			defer cancel()
 		}
-		// A machine notifies its watchers while it folds. Whoever reads because of such a notification
-		// must see the change, although nobody has had it acknowledged yet.
+		// A machine notifies its watchers while it folds. A caller that reads because of such a
+		// notification must see the change, although it has not been acknowledged yet.
 		folding := r.fsm.Applying()
 		err := r.catchUp(ctx)
 		if err == nil {
@@ -209,7 +210,7 @@ func (r *reader) blocks(o fact.Origin, after uint64, maxBytes int) ([]fact.Block
 	return out, closing(err)
 }
 
-// closing is what callers are told of a state that is closed.
+// closing translates state.ErrClosed into an error for callers.
 func closing(err error) error {
 	if errors.Is(err, state.ErrClosed) {
 		return errClosing

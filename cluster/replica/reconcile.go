@@ -6,13 +6,12 @@ import (
 	"qianma/cluster/raftlog"
 )
 
-// reconcile makes a log agree with the snapshot the state stands on. Raft
-// keeps whatever a follower has behind an installed snapshot; when that tail
-// contradicts the snapshot, the follower can never append to it and is sent
-// the same snapshot for ever (hashicorp/raft#697). The rule of the paper: the
-// tail stays if the log has the snapshot's last entry with its term, else the
-// whole log goes. stale says that a running raft instance still believes in a
-// tail that is gone, and must be restarted.
+// reconcile makes a log agree with the snapshot the state is based on. Raft keeps a follower's
+// entries after an installed snapshot; when that tail contradicts the snapshot, the follower can
+// never append to it and is sent the same snapshot for ever (hashicorp/raft#697). This function
+// follows the Raft paper: the tail stays if the log has the snapshot's last entry with its term,
+// else the whole log goes. stale says that a running raft instance still believes in a tail that is
+// gone, and must be restarted.
 func reconcile(log *raftlog.Group, meta *raft.SnapshotMeta) (stale bool, err error) {
 	first, _ := log.FirstIndex()
 	last, _ := log.LastIndex()

@@ -7,16 +7,16 @@ import (
 	"qianma/cluster/fact"
 )
 
-// Remote reads the blocks of one shard from a replica of it on another
-// process, at this carrier or the other, or from what ServeSource serves.
+// Remote reads the blocks of one shard from a replica of it on another process, at this carrier or
+// the other, or from a process that runs ServeSource.
 type Remote struct {
 	Calls   Calls
 	Process string
 	Shard   int
 }
 
-// Catalog says how far that replica holds each origin of the shard, and for
-// which moment it vouches.
+// Catalog returns the remote replica's mark for each origin of the shard, and the time up to which
+// it is known to be complete.
 func (m Remote) Catalog(ctx context.Context) (fact.Catalog, error) {
 	e := newEnc()
 	e.num(uint64(m.Shard))
@@ -29,7 +29,7 @@ func (m Remote) Catalog(ctx context.Context) (fact.Catalog, error) {
 	return told, d.err()
 }
 
-// Pull returns the blocks of an origin behind a sequence number.
+// Pull returns the blocks of an origin after a sequence number.
 func (m Remote) Pull(ctx context.Context, o fact.Origin, after uint64, maxBytes int) ([]fact.Block, error) {
 	e := newEnc()
 	e.num(uint64(m.Shard))

@@ -13,10 +13,10 @@ import (
 // Bounds of reading a view on another process.
 const (
 	pageFirst      = 128     // rows of a scan's first page: most scans stop early
-	pageLater      = 4096    // of the others
-	fetchRanges    = 2048    // in one request
-	keptBytes      = 4 << 20 // beyond which a view forgets what it has fetched
-	prefetchRounds = 6       // how deep reads may depend on one another and still go together
+	pageLater      = 4096    // rows of each later page
+	fetchRanges    = 2048    // ranges in one request
+	keptBytes      = 4 << 20 // cache size above which a view drops its fetched pages
+	prefetchRounds = 6       // depth of dependent reads that are still batched
 )
 
 // rowPage is the beginning of a keyRange.
@@ -35,8 +35,8 @@ type remoteView struct {
 	err    error
 
 	pages  map[keyRange]rowPage
-	bytes  int               // of pages
-	missed map[keyRange]bool // not nil while reads are only noted
+	bytes  int               // size of pages
+	missed map[keyRange]bool // non-nil while Prefetch only records reads
 }
 
 var _ machine.Prefetcher = (*remoteView)(nil)
@@ -155,7 +155,7 @@ func (v *remoteView) call(method string, req []byte) ([]byte, error) {
 // AsOf implements machine.View.
 func (v *remoteView) AsOf() int64 { return v.asOf }
 
-// Err is what Close would say of the reads so far.
+// Err returns the error that Close would return for the reads so far.
 func (v *remoteView) Err() error { return v.err }
 
 // Close implements machine.View. A holder that is not told closes its side after viewIdle.

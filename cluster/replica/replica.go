@@ -25,7 +25,7 @@ import (
 type Replica struct {
 	*process
 	slots     []*slot // by shard
-	placing   *tasks  // that have the slots follow a map
+	placing   *tasks  // goroutines that make the slots follow the map
 	closed    bool    // guarded by laying
 	closeOnce sync.Once
 	closeErr  error
@@ -36,9 +36,9 @@ type Replica struct {
 
 var _ machine.Proposer = (*Replica)(nil)
 
-// Open starts the replica and returns; joining its groups goes on behind it
-// until Leader names one. A directory whose data is damaged is set aside and
-// the replica starts empty, to be filled by its peers as a new life.
+// Open starts the replica and returns; it joins its groups in the background, until Leader names a
+// leader. A directory whose data is damaged is set aside and the replica starts empty, to be filled
+// by its peers as a new life.
 func Open(cfg Config) (*Replica, error) {
 	cfg.setDefaults()
 	if err := cfg.Validate(); err != nil {
@@ -55,12 +55,12 @@ func Open(cfg Config) (*Replica, error) {
 	return openDirectory(cfg)
 }
 
-// openDirectory is one try.
+// openDirectory makes one attempt to open the replica.
 func openDirectory(cfg Config) (*Replica, error) {
 	r := &Replica{process: &process{cfg: cfg, metrics: newMetrics(cfg.Metrics), started: time.Now(), purging: make(chan struct{}, 1)}, placing: newTasks()}
 	r.layout.Store(&cfg.Layout)
-	r.knows = sync.OnceValue(func() state.Level {
-		return *cmp.Or(cfg.plays, &state.Level{Format: state.FormatNewest, Rules: machine.RulesOf(cfg.Machine(0))})
+	r.maxLevel = sync.OnceValue(func() state.Level {
+		return *cmp.Or(cfg.testMaxLevel, &state.Level{Format: state.FormatNewest, Rules: machine.RulesOf(cfg.Machine(0))})
 	})
 	t := &cfg.Tuning
 	err := checkFormat(&cfg)
@@ -81,13 +81,13 @@ func openDirectory(cfg Config) (*Replica, error) {
 		return nil, errors.Join(err, r.Close())
 	}
 	if cfg.Metrics != nil {
-		_ = cfg.Metrics.Register(r.gauges()) // a second replica in one process (tests) stays unseen
+		_ = cfg.Metrics.Register(r.gauges()) // a second replica in one process (tests) is not exported
 	}
 	return r, nil
 }
 
 func (r *Replica) openGroups() error {
-	if err := r.born(); err != nil {
+	if err := r.loadLife(); err != nil {
 		return err
 	}
 	for shard := range r.cfg.Shards {
@@ -100,10 +100,10 @@ func (r *Replica) openGroups() error {
 	return r.SetLayout(r.cfg.Layout)
 }
 
-// SetLayout has the replica go by another layout. Shards move behind the call.
+// SetLayout replaces the layout. Shards move in the background.
 func (r *Replica) SetLayout(l Layout) error {
-	r.laying.Lock()
-	defer r.laying.Unlock()
+	r.layoutMu.Lock()
+	defer r.layoutMu.Unlock()
 	if len(l.Peers) == 0 || !l.covers(r.cfg.Shards) || l.Version < r.layout.Load().Version {
 		return errors.New("replica: the layout lacks the holders of a shard, or is older than the one in use")
 	}
@@ -120,14 +120,14 @@ func (r *Replica) SetLayout(l Layout) error {
 	for _, s := range r.slots {
 		s.changed.notify()
 		if l.placed() {
-			s.proxy.doubt()
+			s.proxy.requestRefresh()
 		}
 	}
 	return nil
 }
 
-// born reads the life of the directory, or gives it one.
-func (r *Replica) born() error {
+// loadLife reads the life of the directory, or creates it.
+func (r *Replica) loadLife() error {
 	if _, orphan, err := r.disk.Get(orphanKey); orphan || err != nil {
 		return cmp.Or(err, errOrphan)
 	}
@@ -149,9 +149,9 @@ func (r *Replica) born() error {
 // then raft, then the disks. It may be called twice.
 func (r *Replica) Close() error {
 	r.closeOnce.Do(func() {
-		r.laying.Lock()
+		r.layoutMu.Lock()
 		r.closed = true
-		r.laying.Unlock()
+		r.layoutMu.Unlock()
 		r.placing.end()
 		errs := make([]error, len(r.slots))
 		var wait sync.WaitGroup
@@ -167,7 +167,7 @@ func (r *Replica) Close() error {
 	return r.closeErr
 }
 
-// serving finds who answers for a shard: the group here, or else the proxy.
+// serving returns the local group that serves a shard, or else the shard's proxy.
 func (r *Replica) serving(shard int) (*raftGroup, *proxy, error) {
 	if shard < 0 || shard >= len(r.slots) {
 		return nil, nil, problem.New(problem.NotFound, "there is no such shard", "ask for the number of shards")
@@ -178,19 +178,19 @@ func (r *Replica) serving(shard int) (*raftGroup, *proxy, error) {
 	return nil, r.slots[shard].proxy, nil
 }
 
-// group is this process's copy of a shard, whether it serves or not.
+// group returns this process's copy of a shard, whether it serves or not.
 func (r *Replica) group(shard int) (*raftGroup, error) {
 	g, p, err := r.serving(shard)
 	if p != nil {
 		if g = r.slots[shard].group.Load(); g == nil {
-			return nil, errElsewhere
+			return nil, errShardNotHeld
 		}
 	}
 	return g, err
 }
 
 // Holds reports whether this process has a copy of a shard. Own, Marks, Blocks, Heard and Status
-// tell of such copies alone; what implements machine.Proposer works for every shard.
+// report only on such copies. The methods of machine.Proposer work for every shard.
 func (r *Replica) Holds(shard int) bool {
 	_, err := r.group(shard)
 	return err == nil
@@ -202,7 +202,7 @@ func (r *Replica) Serves(shard int) bool {
 	return g != nil
 }
 
-// Holding says what is on this process's disk.
+// Holding lists the shards on this process's disk.
 func (r *Replica) Holding() member.Holding {
 	h := member.Holding{Version: r.layout.Load().Version}
 	for shard, s := range r.slots {
@@ -239,9 +239,10 @@ func (r *Replica) Claim(ctx context.Context, key, body [16]byte) error {
 	return err
 }
 
-// NoteKey remembers an idempotency key that is about to be claimed, and reports whether the request's commands should
-// go beside the claim. They should if claims are too frequent to be hurried, and this process has neither applied
-// nor noted the key before. If in doubt, as without a copy of the key's shard, it reports false.
+// NoteKey remembers an idempotency key that is about to be claimed, and reports whether the
+// request's commands should be sent concurrently with the claim. They should if claims are too
+// frequent to be expedited, and this process has neither applied nor noted the key before. If in
+// doubt, as without a copy of the key's shard, it reports false.
 func (r *Replica) NoteKey(key [16]byte) (beside bool) {
 	r.notingKeys.Lock()
 	rare := r.notedKeys.add(time.Now())
@@ -290,8 +291,7 @@ func (r *Replica) Peek(shard int, key []byte) (value []byte, found bool, err err
 	return g.reader.peek(key)
 }
 
-// Own returns the shard's own living origin; ok is false before the group has
-// one.
+// Own returns the shard's own current origin; ok is false before the group has one.
 func (r *Replica) Own(shard int) (o fact.Origin, ok bool) {
 	if g, err := r.group(shard); err == nil {
 		return g.fsm.Own()
@@ -299,8 +299,8 @@ func (r *Replica) Own(shard int) (o fact.Origin, ok bool) {
 	return fact.Origin{}, false
 }
 
-// Marks says how far this replica holds each origin of the shard. The map is
-// shared: it must not be changed.
+// Marks returns this replica's mark for each origin of the shard. The map is shared: it must not be
+// changed.
 func (r *Replica) Marks(shard int) map[fact.Origin]fact.Mark {
 	if g, err := r.group(shard); err == nil {
 		return g.fsm.Marks()
@@ -308,8 +308,8 @@ func (r *Replica) Marks(shard int) map[fact.Origin]fact.Mark {
 	return nil
 }
 
-// Blocks returns the blocks of an origin behind a sequence number, up to about
-// maxBytes and at least one if there is one. The first holds after+1.
+// Blocks returns the blocks of an origin after a sequence number, up to about maxBytes and at least
+// one if there is one. The first holds after+1.
 func (r *Replica) Blocks(shard int, o fact.Origin, after uint64, maxBytes int) ([]fact.Block, error) {
 	g, err := r.group(shard)
 	if err != nil {
@@ -318,10 +318,9 @@ func (r *Replica) Blocks(shard int, o fact.Origin, after uint64, maxBytes int) (
 	return g.reader.blocks(o, after, maxBytes)
 }
 
-// Ingest commits blocks of other origins in the shard. It works on the leader
-// alone (problem.Unavailable elsewhere). Repeats are dropped; fact.ErrGap and
-// fact.ErrDivergent refuse the first block that does not follow and all after
-// it. It may be repeated whatever it returned.
+// Ingest commits blocks of other origins in the shard. It works on the leader alone
+// (problem.Unavailable elsewhere). Repeats are dropped; fact.ErrGap and fact.ErrDivergent refuse
+// the first block that does not follow and all after it. It may be repeated after any result.
 func (r *Replica) Ingest(ctx context.Context, shard int, blocks []fact.Block) error {
 	g, err := r.group(shard)
 	if err != nil {
@@ -333,35 +332,36 @@ func (r *Replica) Ingest(ctx context.Context, shard int, blocks []fact.Block) er
 	return err
 }
 
-// PeerMark tells what the other carrier has committed: this is what makes a
-// receipt Replicated. Every replica is told; one that was not asks the leader.
+// PeerMark records the marks that the other carrier has committed, which make receipts Replicated.
+// Every replica gets these reports; a replica that missed one asks the leader.
 func (r *Replica) PeerMark(shard int, marks map[fact.Origin]fact.Mark) {
 	mishap.BeforePeerMark.Hit()
 	if g, err := r.group(shard); err == nil {
-		g.carrier.hear(marks)
+		g.carrier.recordMarks(marks)
 	}
-	// The other carrier tells those whom its copy of the map names, which need not lead.
+	// The other carrier reports to the processes that its copy of the map names, which need not
+	// lead.
 	if l := r.layout.Load(); l.placed() && shard >= 0 && shard < len(r.slots) {
 		if leader, self := r.Leader(shard); !self && (!r.Serves(shard) || !l.wants(shard, leader)) {
-			r.slots[shard].proxy.tell(marks)
+			r.slots[shard].proxy.forwardMarks(marks)
 		}
 	}
 }
 
-// Heard is when this process last knew that it held what the group's majority
-// had committed: how old what a non-linearizable View shows may be. The zero
-// time means never since it started: a state that was left by a crash lacks
-// what only its log has, and a word from the leader does not fill it.
+// Heard returns when this process last knew that it had all of the group's committed entries. This
+// bounds the staleness of a non-linearizable View. The zero time means never since the start: after
+// a crash, the state lacks entries that only the log has, and contact with the leader alone does
+// not apply them.
 func (r *Replica) Heard(shard int) time.Time {
 	if g, err := r.group(shard); err == nil {
-		return g.reader.heard()
+		return g.reader.freshAsOf()
 	}
 	return time.Time{}
 }
 
-// CatchingUp reports whether this process was away, is back in touch with the shard's
-// leader, and does not hold yet what it missed. One that reaches no leader is not catching
-// up: Heard says how old it is.
+// CatchingUp reports whether this process was unreachable, is back in contact with the shard's
+// leader, and still lacks entries that it missed. A process that reaches no leader is not catching
+// up: Heard says how stale it is.
 func (r *Replica) CatchingUp(shard int) bool {
 	g, err := r.group(shard)
 	return err == nil && g.reader.catchingUp()
@@ -380,13 +380,13 @@ func (r *Replica) Leader(shard int) (name string, self bool) {
 	return name, self
 }
 
-// Rules is the version that the shard's commands are judged by, as far as this
-// replica has applied (machine.Versioned).
+// Rules returns the rules version that validates the shard's commands, as of this replica's applied
+// index (machine.Versioned).
 func (r *Replica) Rules(shard int) uint32 {
 	return r.level(shard).Rules
 }
 
-// Format is that of the shard's log, as far as this replica has applied.
+// Format returns the format of the shard's log, as of this replica's applied index.
 func (r *Replica) Format(shard int) uint32 {
 	return r.level(shard).Format
 }
@@ -399,12 +399,12 @@ func (r *Replica) level(shard int) state.Level {
 	case far != nil:
 		return far.inForce()
 	}
-	return g.reached()
+	return g.activeLevel()
 }
 
-// Changed returns a channel that is closed when next something is applied,
-// leadership changes, the other carrier reports, or the copy here comes or goes.
-// Take it, look, then wait.
+// Changed returns a channel that is closed when next something is applied, leadership changes, the
+// other carrier reports, or the copy here comes or goes. Take the channel, check the condition,
+// then wait.
 func (r *Replica) Changed(shard int) <-chan struct{} {
 	if _, _, err := r.serving(shard); err == nil {
 		return r.slots[shard].wait()
@@ -412,9 +412,9 @@ func (r *Replica) Changed(shard int) <-chan struct{} {
 	return nil
 }
 
-// AddMember takes a process into the shard's group while it runs. The process
-// must be up, with this subsystem and shard. It returns when the process has a
-// vote; a ctx that ends before leaves it following without one.
+// AddMember takes a process into the shard's group while it runs. The process must be up, with this
+// subsystem and shard. It returns when the process has a vote; a ctx that ends before leaves it a
+// non-voter.
 func (r *Replica) AddMember(ctx context.Context, shard int, name string) error {
 	return r.changeMember(ctx, shard, name, true)
 }
@@ -424,12 +424,11 @@ func (r *Replica) RemoveMember(ctx context.Context, shard int, name string) erro
 	return r.changeMember(ctx, shard, name, false)
 }
 
-// FinishUpgrade has the shard's group write what only this build and later ones
-// read. It refuses while a member runs an older build, or is silent. It may be
-// repeated.
+// FinishUpgrade lets the shard's group write formats that only this build and later ones read. It
+// refuses while a member runs an older build, or is unreachable. It may be repeated.
 func (r *Replica) FinishUpgrade(ctx context.Context, shard int) error {
 	g, err := r.group(shard)
-	if err == error(errElsewhere) {
+	if err == error(errShardNotHeld) {
 		far := r.slots[shard].proxy
 		_, _, err = far.callLeader(ctx, methodFinish, far.request().b)
 		return err

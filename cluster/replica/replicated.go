@@ -9,9 +9,9 @@ import (
 	"qianma/cluster/machine"
 )
 
-// await waits until the other carrier has what the receipt names. A receipt
-// without facts of its own says that its rows were held already; where, it
-// does not say, so all that is held now has to be over there.
+// await waits until the other carrier has the receipt's facts. A receipt without new facts means
+// that its rows were already stored, but not at which addresses, so the other carrier must have
+// every fact that is stored now.
 func (c *otherCarrier) await(ctx context.Context, r machine.Receipt, want machine.Level) machine.Level {
 	o, err := fact.ParseOrigin(r.Origin)
 	if err != nil {
@@ -60,23 +60,22 @@ const silentAfter = 3 * time.Second
 
 // untilSilent is the time until the other carrier counts as silent, if it says nothing more.
 func (c *otherCarrier) untilSilent() time.Duration {
-	return time.Duration(c.lastWord.Load()) + silentAfter - time.Since(c.started)
+	return time.Duration(c.lastReport.Load()) + silentAfter - time.Since(c.started)
 }
 
-func (c *otherCarrier) noteWord() { c.lastWord.Store(int64(time.Since(c.started))) }
+func (c *otherCarrier) noteReport() { c.lastReport.Store(int64(time.Since(c.started))) }
 
-// marksPoll is how long one question after the leader's marks may hang.
+// marksPoll bounds one long poll for the leader's marks.
 const marksPoll = 1 * time.Second
 
-// followLeader asks the leader what the other carrier has, as long as somebody
-// here waits for it: each replica is told, and a word that was lost here may have
-// reached the leader.
+// followLeader polls the leader for the other carrier's marks while a local caller waits for them.
+// Every replica gets the reports, but a report that was lost here may have reached the leader.
 func (c *otherCarrier) followLeader() {
 	if to, self := c.raft.leader(); self || to == "" || !c.polling.CompareAndSwap(false, true) {
 		return
 	}
 	if !c.spawn(func() {
-		defer c.changed.notify() // who still waits asks again
+		defer c.changed.notify() // remaining waiters poll again
 		defer c.polling.Store(false)
 		c.poll()
 	}) {
@@ -104,18 +103,18 @@ func (c *otherCarrier) poll() {
 	version, marks := d.num(), d.marks()
 	if d.err() == nil {
 		c.asked = version
-		c.learn(marks)
+		c.mergeMarks(marks)
 	}
 }
 
-// serveMarks answers such a question as soon as there is something new.
+// serveMarks answers such a poll as soon as the marks change.
 func (c *otherCarrier) serveMarks(ctx context.Context, since uint64) (uint64, map[fact.Origin]fact.Mark) {
 	ctx, cancel := context.WithTimeout(ctx, marksPoll)
 	defer cancel()
 	for {
 		change := c.changed.wait()
 		c.mu.Lock()
-		version, marks := c.version, maps.Clone(c.told)
+		version, marks := c.version, maps.Clone(c.reported)
 		c.mu.Unlock()
 		if version != since || ctx.Err() != nil || c.ctx.Err() != nil {
 			return version, marks

@@ -20,14 +20,14 @@ func (n *raftNode) open() error {
 	return err
 }
 
-// close ends what open began. Nobody calls any more.
+// close undoes open. There must be no callers left.
 func (n *raftNode) close() {
 	n.stopInstance()
 	n.listener.close()
 }
 
-// checkLog demands that log and state fit together: raft must be able to go on
-// from the state with the entries the log has.
+// checkLog checks that log and state fit together: raft must be able to go on from the state with
+// the entries the log has.
 func (n *raftNode) checkLog() error {
 	from := uint64(1)
 	if meta := n.fsm.LastSnapshot(); meta != nil {
@@ -50,7 +50,7 @@ func (n *raftNode) start() error {
 	t := &n.cfg.Tuning
 	conf := raftConfig(t, n.self)
 	conf.Logger = newQuietLog(n.log)
-	l := newLayer(n.listener, n.self, n.cfg.Dialer, n.groupID)
+	l := newStreamLayer(n.listener, n.self, n.cfg.Dialer, n.groupID)
 	logs := newHeldLog(n.logs, t.HeldBytes/int64(n.cfg.Shards), n.log)
 	in, err := newInstance(conf, logs, n.logs, n.fsm, l, t.RPCTimeout, &n.followers, n.resume, n.rateTo)
 	if err != nil {
@@ -65,9 +65,9 @@ func (n *raftNode) start() error {
 
 // stopInstance ends the raft instance and waits for everything it started.
 //
-// Raft forgets to answer calls that it is shut down under. So the instance is
-// retired first: no new calls, and those under way get their answer, which
-// takes at most a lease when there is no majority.
+// Raft never answers calls that are pending at its shutdown. So the instance is retired first: it
+// takes no new calls, and pending calls get their answer, which takes at most a lease when there is
+// no majority.
 func (n *raftNode) stopInstance() {
 	n.mu.Lock()
 	in := n.inst
@@ -93,12 +93,12 @@ func (n *raftNode) stopInstance() {
 	n.changed.notify()
 }
 
-// renew replaces the raft instance with a fresh one on the same log and state.
-func (n *raftNode) renew(why string) {
+// restartInstance replaces the raft instance with a fresh one on the same log and state.
+func (n *raftNode) restartInstance(why string) {
 	n.log.Warn("raft is restarted", "guard", why)
 	n.metrics.restarts.WithLabelValues(why).Inc()
 	n.stopInstance()
-	n.stuck.Store(0)
+	n.transferStuckAt.Store(0)
 	if meta := n.fsm.LastSnapshot(); meta != nil {
 		if _, err := reconcile(n.logs, meta); err != nil {
 			n.fatal(err)

@@ -14,7 +14,8 @@ import (
 
 var errReceiving = errors.New("replica: the member still receives an earlier snapshot")
 
-// resumer shortens a snapshot, and its request, by what a member has of an interrupted one.
+// resumer shortens a snapshot, and its request, by the files that a member kept from an interrupted
+// transfer.
 type resumer func(ctx context.Context, to raft.ServerID, req *raft.InstallSnapshotRequest, snapshot io.Reader) error
 
 // resume is a resumer. A member of release 0.2 gets the whole snapshot.
@@ -28,7 +29,7 @@ func (s *shared) resume(ctx context.Context, to raft.ServerID, req *raft.Install
 	switch {
 	case err != nil && problem.From(err).Code == problem.Unsupported:
 		return nil
-	case err != nil || d.bad: // a whole snapshot would discard what the member has
+	case err != nil || d.bad: // a whole snapshot would discard the member's kept files
 		return cmp.Or(err, errWire)
 	case !known:
 		return errReceiving

@@ -5,24 +5,24 @@ import (
 	"time"
 )
 
-// following is what a router needs of the node in the raft group.
-type following interface {
+// routerNode is the part of raftNode that a router uses.
+type routerNode interface {
 	leadership
 	isMember() bool
 }
 
-// router knows where writes go.
+// router decides where writes are sent.
 type router struct {
 	*shared
-	raft    following
-	doubt   func() // hears that a forwarded call has failed, or takes long
-	hint    atomic.Pointer[hint]
-	looking atomic.Bool // for a hint
-	routed  time.Time   // when writes last had somewhere to go; owned by who calls isLeaderless
+	raft          routerNode
+	suspectLeader func() // called when a forwarded call fails or is slow
+	hint          atomic.Pointer[hint]
+	looking       atomic.Bool // a search for a hint is running
+	routed        time.Time   // when writes last had a destination; owned by the caller of isLeaderless
 }
 
-// hint is who leads according to another process. It serves a process that is
-// not a member (any more, or yet), whom raft tells nothing, and a member that has just restarted.
+// hint is the leader according to another process. It serves a process that is not a member (any
+// more, or yet), whom raft tells nothing, and a member that has just restarted.
 type hint struct {
 	leader string
 	at     time.Time
@@ -30,11 +30,11 @@ type hint struct {
 
 const hintAge = 2 * time.Second
 
-func newRouter(s *shared, raft following) *router {
-	r := &router{shared: s, raft: raft, doubt: func() {}}
-	if s.cfg.Tuning.Leaderless >= patience {
+func newRouter(s *shared, raft routerNode) *router {
+	r := &router{shared: s, raft: raft, suspectLeader: func() {}}
+	if s.cfg.Tuning.Leaderless >= maxLeaderWait {
 		r.routed = time.Now()
-	} // else: who has just started knows nobody, and callers have elsewhere to go
+	} // otherwise a process that has just started refuses at once, and callers go elsewhere
 	return r
 }
 
@@ -64,15 +64,15 @@ func (r *router) await() bool {
 		}
 		select {
 		case <-change:
-		case <-time.After(r.cfg.Tuning.Heartbeat): // being notified is a help, not the truth
+		case <-time.After(r.cfg.Tuning.Heartbeat): // a fallback: notifications are only an optimisation
 		case <-r.ctx.Done():
 			return false
 		}
 	}
 }
 
-// isLeaderless reports whether nobody has been known to lead for so long that a caller
-// does better to go elsewhere.
+// isLeaderless reports whether no leader has been known for so long that callers should try
+// elsewhere.
 func (r *router) isLeaderless(now time.Time) bool {
 	if to, here := r.route(); here || to != "" {
 		r.routed = now
@@ -81,9 +81,10 @@ func (r *router) isLeaderless(now time.Time) bool {
 	return now.Sub(r.routed) > r.cfg.Tuning.Leaderless
 }
 
-// lookAround looks for a hint, if this process knows no leader. Raft calls a restarted member only after its
-// back-off. A member takes only a leader's own word, because the others may still name a dead one.
-func (r *router) lookAround() {
+// refreshHint looks for a hint, if this process knows no leader. Raft calls a restarted member only
+// after its back-off. A member trusts only the leader's own answer, because the others may still
+// name a dead leader.
+func (r *router) refreshHint() {
 	if h := r.hint.Load(); h != nil && time.Since(h.at) < hintAge/2 {
 		return
 	}

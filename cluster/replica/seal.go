@@ -8,7 +8,7 @@ import (
 	"qianma/cluster/member"
 )
 
-// serveSeal answers member.Seal, when no entry that began before it is under way.
+// serveSeal answers member.Seal, when no entry that began before it is in flight.
 func (r *Replica) serveSeal(ctx context.Context, req []byte) ([]byte, error) {
 	var in member.Seal
 	if err := member.Read(req, &in); err != nil {

@@ -74,32 +74,33 @@ func (r *Replica) registerFeed(s *rpc.Server) {
 		switch {
 		case d.bad || h == nil:
 			return nil, malformed()
-		case !g.raft.leads() && !g.filled.Load():
-			return nil, errElsewhere
+		case !g.raft.leads() && !g.synced.Load():
+			return nil, errShardNotHeld
 		}
 		return h(ctx, g, &dec{p: req})
 	})
 }
 
-// serveHello also answers for a shard that is not here: that it is not, and what this build knows.
+// serveHello also answers for a shard that is not held here, with an empty life and this build's
+// supported versions.
 func (r *Replica) serveHello(_ context.Context, req []byte) ([]byte, error) {
 	d, h := newDec(req), r.greeting()
 	switch g, err := r.group(int(d.num())); {
 	case d.bad:
 		return nil, malformed()
 	case err == nil:
-		version := h.version // from before the copy was found: one that is being dropped is never offered under a newer map
+		version := h.version // read before the copy was found, so that a copy being dropped is never offered under a newer map
 		h = g.raft.hello()
 		h.version = version
-	case err == error(errElsewhere):
-		h.knows = r.knows()
+	case err == error(errShardNotHeld):
+		h.maxLevel = r.maxLevel()
 	default:
 		return nil, err
 	}
 	return h.encode(), nil
 }
 
-// handle puts on the server a method that is about one group.
+// handle registers a method that concerns one group.
 func (r *Replica) handle(s *rpc.Server, method string, h groupHandler) {
 	s.Handle(method, func(ctx context.Context, req []byte) ([]byte, error) {
 		d := newDec(req)
@@ -114,7 +115,7 @@ func (r *Replica) handle(s *rpc.Server, method string, h groupHandler) {
 	})
 }
 
-// registerMembers puts on the server what members of a group ask each other as such.
+// registerMembers registers the methods that members of a group call on each other.
 func (r *Replica) registerMembers(s *rpc.Server) {
 	s.Handle(methodHello, r.serveHello)
 	r.handle(s, methodOffer, serveOffer)
@@ -141,12 +142,12 @@ func (r *Replica) registerMembers(s *rpc.Server) {
 		if d.bad {
 			return nil, malformed()
 		}
-		g.membership.doubted(entry, by)
+		g.membership.handleMismatch(entry, by)
 		return newEnc().b, nil
 	})
 }
 
-// registerOperators puts on the server what operators may ask.
+// registerOperators registers the methods for operators.
 func (r *Replica) registerOperators(s *rpc.Server) {
 	s.Handle(member.MethodList, r.serveMembers)
 	s.Handle(member.MethodChange, r.serveChange)
@@ -251,7 +252,7 @@ func (r *Replica) serveRestore(ctx context.Context, req []byte) ([]byte, error) 
 	return []byte("{}"), r.Ingest(ctx, shard, blocks)
 }
 
-// servePropose takes in the proposals another replica has gathered.
+// servePropose accepts a batch of proposals that another replica has forwarded.
 func (r *Replica) servePropose(ctx context.Context, req []byte) ([]byte, error) {
 	shard, proposals, err := decodeForward(req)
 	if err != nil {
@@ -265,7 +266,7 @@ func (r *Replica) servePropose(ctx context.Context, req []byte) ([]byte, error) 
 	if err != nil {
 		return nil, err
 	}
-	return encodeVerdicts(verdicts), nil
+	return encodeResults(verdicts), nil
 }
 
 func serveBlocks(d *dec, pull func(o fact.Origin, after uint64, maxBytes int) ([]fact.Block, error)) ([]byte, error) {
@@ -284,14 +285,14 @@ func serveBlocks(d *dec, pull func(o fact.Origin, after uint64, maxBytes int) ([
 	return e.b, nil
 }
 
-// Source is what holds blocks and hands out ranges of them (feed.Source).
+// Source stores blocks and serves ranges of them (feed.Source).
 type Source interface {
 	Catalog(ctx context.Context) (fact.Catalog, error)
 	Pull(ctx context.Context, o fact.Origin, after uint64, maxBytes int) ([]fact.Block, error)
 }
 
-// ServeSource lets Remote read from a process that is no replica. It is asked
-// for a shard as replicas are, and tells of all it has: an origin names its own.
+// ServeSource lets Remote read from a process that is not a replica. Requests name a shard, as they
+// do for replicas, but the catalog covers all shards: each origin names its own shard.
 func ServeSource(s *rpc.Server, src Source) {
 	s.Handle(MethodCatalog, func(ctx context.Context, req []byte) ([]byte, error) {
 		if d := newDec(req); d.bad {

@@ -7,10 +7,10 @@ import (
 	"qianma/cluster/problem"
 )
 
-// groupHandler answers a method that is about one group; d stands behind the shard's number.
+// groupHandler answers a method that concerns one group. d is positioned after the shard's number.
 type groupHandler = func(ctx context.Context, g *raftGroup, d *dec) ([]byte, error)
 
-// proxyMethods are what a group answers the proxies of other processes.
+// proxyMethods are the methods that a group serves to the proxies of other processes.
 var proxyMethods = map[string]groupHandler{
 	methodView:   serveView,
 	methodAwait:  serveAwait,
@@ -25,7 +25,7 @@ var proxyMethods = map[string]groupHandler{
 		if d.bad {
 			return nil, malformed()
 		}
-		g.carrier.hear(marks)
+		g.carrier.recordMarks(marks)
 		if _, self := g.raft.leader(); !self {
 			return nil, errNotLeader
 		}
@@ -40,13 +40,13 @@ var proxyMethods = map[string]groupHandler{
 	},
 }
 
-// serveView answers with the view's name and time; with 0 for ErrRefilling.
+// serveView answers with the view's id and time, or with id 0 for ErrRefilling.
 func serveView(ctx context.Context, g *raftGroup, d *dec) ([]byte, error) {
 	var id, asOf uint64
 	switch linearizable := d.flag(); {
 	case d.bad:
 		return nil, malformed()
-	case !g.raft.leads() && (linearizable || !g.filled.Load()):
+	case !g.raft.leads() && (linearizable || !g.synced.Load()):
 		return nil, errNotLeader
 	case !linearizable || g.cfg.Refilling == nil || !g.cfg.Refilling(g.shard):
 		ctx, cancel := context.WithTimeout(ctx, g.cfg.Tuning.RPCTimeout)
@@ -76,7 +76,7 @@ func serveAwait(ctx context.Context, g *raftGroup, d *dec) ([]byte, error) {
 		return nil, errNotLeader
 	}
 	wait := marksPoll
-	if seq == 0 { // each try would wait for what is held by then
+	if seq == 0 { // a retry would wait for all facts stored by then
 		wait = g.cfg.Tuning.RPCTimeout
 	}
 	ctx, cancel := context.WithTimeout(ctx, wait)

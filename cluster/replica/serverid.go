@@ -18,8 +18,8 @@ func splitID[T ~string](id T) (name, life string) {
 	return name, life
 }
 
-// groupID is how the port tells groups apart. It holds the life of the
-// directory, so that a message for a former life finds nobody.
+// groupID is how the port tells groups apart. It holds the life of the directory, so that a message
+// for a former life finds no listener.
 func groupID(subsystem string, shard int, life string) string {
 	return fmt.Sprintf("%s/%d/%s", subsystem, shard, life)
 }

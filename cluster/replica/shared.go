@@ -9,13 +9,13 @@ import (
 	"qianma/cluster/replica/state"
 )
 
-// shared is what every part of a group is given. Nothing in it changes once the group
-// runs; what it points to has its own locks.
+// shared is the state that all parts of a group share. Its fields do not change once the group
+// runs, and the values that they point to have their own locks.
 type shared struct {
 	*process
 	*tasks
 	shard   int
-	life    string // of this copy: the process's, unless it has dropped one before
+	life    string // life of this copy: the process's, unless it has dropped a copy before
 	log     *slog.Logger
 	fsm     *state.FSM // nil in a proxy
 	changed notifier   // commits, leadership, the other carrier's marks
@@ -25,17 +25,17 @@ func newShared(p *process, shard int) *shared {
 	return &shared{process: p, tasks: newTasks(), shard: shard, log: p.cfg.Logger.With("subsystem", p.cfg.Subsystem, "shard", shard)}
 }
 
-// leadership is who leads the group. Every part asks for it.
+// leadership reports the group's leader. Every part uses it.
 type leadership interface {
-	leader() (name string, self bool) // as far as this replica knows; "" when it does not
-	leads() bool                      // this replica does, and is ready
+	leader() (name string, self bool) // as far as this replica knows; "" if unknown
+	leads() bool                      // this replica leads, and is ready
 }
 
 // applied is the index of the last entry in the state.
 func (s *shared) applied() uint64 { return s.fsm.Meta().Index }
 
-// reached is the level in force here.
-func (s *shared) reached() state.Level { return s.fsm.Meta().Level }
+// activeLevel returns the format and rules version in force here.
+func (s *shared) activeLevel() state.Level { return s.fsm.Meta().Level }
 
 // request begins a call to this group on another process.
 func (s *shared) request() *enc {
@@ -44,7 +44,7 @@ func (s *shared) request() *enc {
 	return e
 }
 
-// askHello asks another process how its replica of this group is.
+// askHello asks another process for the status of its replica of this group.
 func (s *shared) askHello(ctx context.Context, process string) (hello, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.cfg.Tuning.RPCTimeout)
 	defer cancel()
@@ -55,7 +55,7 @@ func (s *shared) askHello(ctx context.Context, process string) (hello, error) {
 	return decodeHello(raw)
 }
 
-// hellos asks processes side by side, and yields the answers as they come. It is for the group's
+// hellos asks processes concurrently, and yields the answers as they come. It is for the group's
 // own goroutines.
 func (s *shared) hellos(names []string, limit time.Duration) iter.Seq2[string, hello] {
 	return func(yield func(string, hello) bool) {

@@ -13,23 +13,23 @@ import (
 	"qianma/cluster/raftlog"
 )
 
-// dropPatience is how long a copy that is to be deleted waits for its last reader.
-const dropPatience = time.Hour
+// dropTimeout is how long a copy that is to be deleted waits for its last reader.
+const dropTimeout = time.Hour
 
-// slot is one shard as this process has it: a group, a proxy, or both.
+// slot holds this process's group for one shard, its proxy, or both.
 type slot struct {
 	*process
 	shard   int
 	group   atomic.Pointer[raftGroup] // nil: there is no copy here
 	proxy   *proxy                    // set before the first placed layout is
-	onDisk  atomic.Bool               // until the last file has gone
-	changed notifier                  // the layout has, or group
+	onDisk  atomic.Bool               // true until the last file is deleted
+	changed notifier                  // notified when the layout or group changes
 
-	unreserve func() // gives the cache back its room for this shard's memtables; nil: it has it
+	unreserve func() // returns the space for this shard's memtables to the cache; nil: not reserved
 }
 
-// start opens the copy that is here or should be. One that the map no longer names is opened
-// too: it may still have a vote.
+// start opens the shard if it is on disk or the layout assigns it here. A copy that the map no
+// longer names is opened too: it may still have a vote.
 func (s *slot) start(l *Layout) error {
 	names, err := s.cfg.FS.List(s.cfg.Dir)
 	if err == nil && slices.Contains(names, s.name(droppedPrefix)) {
@@ -80,16 +80,16 @@ func (s *slot) close() error {
 	}
 	s.free()
 	if g := s.group.Load(); g != nil {
-		return g.close(closePatience)
+		return g.close(closeTimeout)
 	}
 	return nil
 }
 
-// local is the group if it serves this process's callers, and nil if the proxy does. A copy
-// that is being filled or is on its way out serves nobody.
+// local returns the group if it serves this process's callers, and nil if the proxy does. A copy
+// that is being resynchronised or removed serves no callers.
 func (s *slot) local() *raftGroup {
 	g, l := s.group.Load(), s.layout.Load()
-	if !l.placed() || g != nil && g.filled.Load() && l.wants(s.shard, s.cfg.Name) {
+	if !l.placed() || g != nil && g.synced.Load() && l.wants(s.shard, s.cfg.Name) {
 		return g
 	}
 	return nil
@@ -120,7 +120,7 @@ func (s *slot) follow(ctx context.Context) {
 		case !wanted && g != nil:
 			again = time.After(s.cfg.Tuning.Heartbeat / 2)
 			why := s.askRelease(ctx, g)
-			if g.mover.kept.Store(&why); why == nil {
+			if g.mover.releaseErr.Store(&why); why == nil {
 				err = s.drop(ctx, g, l)
 			} else if problem.Is(why, problem.Conflict) && !warned {
 				warned = true
@@ -149,17 +149,17 @@ func (s *slot) askRelease(ctx context.Context, g *raftGroup) error {
 	return err
 }
 
-// drop deletes a copy that was released under a layout, unless another has come since. Renaming
-// the directory commits that: a start finishes what it finds renamed.
+// drop deletes a copy that was released under a layout, unless another has come since. Renaming the
+// directory commits the deletion: the next start erases any renamed directory.
 func (s *slot) drop(ctx context.Context, g *raftGroup, under *Layout) error {
-	s.laying.Lock()
+	s.layoutMu.Lock()
 	stands := s.layout.Load() == under && s.group.CompareAndSwap(g, nil)
-	s.laying.Unlock()
+	s.layoutMu.Unlock()
 	if !stands {
 		return nil
 	}
 	g.changed.notify()
-	if err := g.close(dropPatience); err != nil {
+	if err := g.close(dropTimeout); err != nil {
 		return err
 	}
 	s.reserve()
@@ -170,7 +170,7 @@ func (s *slot) drop(ctx context.Context, g *raftGroup, under *Layout) error {
 	return s.erase(ctx)
 }
 
-// erase removes a dropped copy. A later one gets another life, since it has forgotten its votes.
+// erase removes a dropped copy. A later copy gets another life, since it has forgotten its votes.
 func (s *slot) erase(ctx context.Context) error {
 	select {
 	case s.purging <- struct{}{}:

@@ -16,14 +16,14 @@ import (
 // away for a large state, gives the receiver none, and waits for both when it shuts down.
 
 const (
-	stallTimeouts   = 10       // times Tuning.RPCTimeout without progress end a transfer
-	progressBytes   = 16 << 10 // count as progress
+	stallTimeouts   = 10       // a transfer ends after this many Tuning.RPCTimeout without progress
+	progressBytes   = 16 << 10 // bytes that count as progress
 	installSnapshot = 2        // the first byte of that message in raft's protocol
 )
 
-// snapshotConns is what the transfers of one raft instance share.
+// snapshotConns is the state that the transfers of one raft instance share.
 type snapshotConns struct {
-	ctx      context.Context // its end is theirs
+	ctx      context.Context // cancelling it ends the transfers
 	stall    time.Duration
 	arriving atomic.Int32
 }
@@ -92,8 +92,9 @@ type receivingLayer struct {
 	*snapshotConns
 }
 
-// Accept implements net.Listener. It hangs up while a snapshot arrives. Raft answers nobody
-// then, and each heartbeat that timed out would leave a socket and 256 KiB until the end.
+// Accept implements net.Listener. It closes new connections while a snapshot arrives. Raft answers
+// no messages then, and each heartbeat that timed out would leave a socket and 256 KiB until the
+// end.
 func (l receivingLayer) Accept() (net.Conn, error) {
 	for {
 		c, err := l.StreamLayer.Accept()
@@ -123,7 +124,7 @@ func (c *receivingConn) Read(p []byte) (n int, err error) {
 		c.begun = true
 		if p[0] == installSnapshot {
 			c.arriving.Add(1)
-			// Reading alone is ended: a snapshot that is installed already is still answered.
+			// Only reading is interrupted: a snapshot that is installed already is still answered.
 			forget := context.AfterFunc(c.ctx, func() { _ = c.SetReadDeadline(time.Now()) })
 			c.over = sync.OnceFunc(func() {
 				forget()
@@ -145,7 +146,7 @@ func (c *receivingConn) readSnapshot(p []byte) (n int, err error) {
 	return n, c.err
 }
 
-// Write is of an answer, so the snapshot is over.
+// Write sends raft's response, which means that the snapshot has arrived.
 func (c *receivingConn) Write(p []byte) (int, error) {
 	if c.over != nil {
 		c.over()

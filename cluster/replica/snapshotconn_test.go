@@ -24,7 +24,7 @@ type travelling struct {
 
 func travel(t *testing.T, size int64, data io.Reader, tune ...func(*transport)) travelling {
 	in := &listener{conns: make(chan net.Conn)}
-	l := newLayer(in, "a/1", dialFunc(func(context.Context, string, string) (net.Conn, error) {
+	l := newStreamLayer(in, "a/1", dialFunc(func(context.Context, string, string) (net.Conn, error) {
 		near, far := net.Pipe()
 		in.conns <- far
 		return near, nil

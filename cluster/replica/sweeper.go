@@ -23,7 +23,7 @@ const (
 	sweepBytes = 256 << 10
 	// pacedFacts is the least remainder of a chain that is paced. A small store is swept at once.
 	pacedFacts = 1000
-	// usualStep stands for the duration of a step until one has been measured.
+	// usualStep is the assumed duration of a step until one has been measured.
 	usualStep = 20 * time.Millisecond
 	// sweepPasses bounds how often a round walks the chains, for facts that go only after others.
 	sweepPasses = 4
@@ -32,7 +32,7 @@ const (
 )
 
 // sweeper finds, at the leader, the blocks that have something to delete, and has the group sweep
-// them. It reads beside the goroutine that applies.
+// them. It reads concurrently with the goroutine that applies entries.
 type sweeper struct {
 	*shared
 	raft    originLog
@@ -40,21 +40,22 @@ type sweeper struct {
 	running atomic.Bool
 	stuck   atomic.Pointer[leftover] // nil: its last round left nothing
 
-	// Owned by who runs.
+	// Owned by the goroutine that set running.
 	rules   retention.Forgetter // its own machine, made at the first sweep
 	terms   retention.TermsCache
-	spans   map[fact.Origin][]span // of each chain from its beginning, without a gap
-	spansOf [3]uint64              // the terms that they hold for; see forgetSpans
-	took    time.Duration          // by the last paced step
+	spans   map[fact.Origin][]span // the spans of each chain, contiguous from its beginning
+	spansOf [3]uint64              // the terms for which spans is valid; see forgetSpans
+	took    time.Duration          // duration of the last paced step
 }
 
-// reserver gives an entry its turn between those of the writer.
+// reserver gives an entry its turn between the writer's entries.
 type reserver interface {
 	reserve(context.Context) (release func(), err error)
 }
 
-// waiter is a retention.Forgetter with facts that an erasure takes only after something else has happened.
-// Each sweep reads those: the weekly reading of everything would miss the day of the erasure's receipt.
+// waiter is a retention.Forgetter with facts that an erasure deletes only after something else has
+// happened. Each sweep reads these facts, because the weekly full scan would miss the day of the
+// erasure's receipt.
 type waiter interface{ Waits(fact []byte) bool }
 
 // leftover is a round that left facts which were due, and since when every round has.
@@ -89,7 +90,7 @@ func (s *span) due(t *retention.Terms) bool {
 }
 
 func (s *sweeper) upkeep() {
-	if !s.raft.leads() || s.reached().Format < state.FormatRelease03 {
+	if !s.raft.leads() || s.activeLevel().Format < state.FormatRelease03 {
 		return
 	}
 	s.spawnOnce(&s.running, func() {
@@ -118,7 +119,7 @@ func (s *sweeper) round() error {
 			return err
 		}
 	}
-	if found { // the round ends all the same, so that what did go is purged
+	if found { // the round ends all the same, so that the deleted facts are purged
 		s.log.Warn("the sweep has left facts that are due; the next one tries again")
 		s.stuck.Store(&leftover{round, cmp.Or(s.stuckSince(), s.cfg.Clock.Now())})
 	} else {
@@ -140,8 +141,8 @@ func (s *sweeper) openRules() bool {
 	return s.rules != nil
 }
 
-// forgetSpans has everything read anew when an erasure may find something: an erased person's
-// facts have any date. That is also once a week, for those that the rules had to keep a while.
+// forgetSpans forces a full scan when an erasure may find something: an erased person's facts have
+// any date. A full scan also runs once a week, for facts that the rules had to keep a while.
 func (s *sweeper) forgetSpans(t *retention.Terms) {
 	var of [3]uint64
 	if t.ErasedSum != 0 {
@@ -193,7 +194,7 @@ func (s *sweeper) step(t *retention.Terms, o fact.Origin, after uint64, paced bo
 	return next, swept, err
 }
 
-// read reports whether something goes from the blocks after a sequence number.
+// read reports whether there is something to delete in the blocks after a sequence number.
 func (s *sweeper) read(t *retention.Terms, o fact.Origin, after uint64) (out span, goes bool, err error) {
 	blocks, err := s.fsm.Blocks(o, after, sweepBytes)
 	if err != nil || len(blocks) == 0 {
@@ -221,7 +222,7 @@ func (s *sweeper) read(t *retention.Terms, o fact.Origin, after uint64) (out spa
 	return out, goes, err
 }
 
-// note adds a fact to a span, and reports whether it may go.
+// note adds a fact to a span, and reports whether it may be due for deletion.
 func (s *sweeper) note(in *span, t *retention.Terms, data []byte) bool {
 	if retention.Is(data) {
 		v, _ := retention.DecodeVote(data)

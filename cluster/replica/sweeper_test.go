@@ -130,7 +130,7 @@ func TestSweepsCompactTheChain(t *testing.T) {
 	if err != nil || !slices.Equal(ranges, [][2]uint64{{1, 5}, {7, 7}, {10, 11}}) {
 		t.Errorf("compacted: %v, %v", ranges, err)
 	}
-	if home.leader().group0().carrier.forgot(o, whole[0].Mark()) {
+	if home.leader().group0().carrier.lostFacts(o, whole[0].Mark()) {
 		t.Error("a mark inside a compacted block ends the origin")
 	}
 

@@ -11,12 +11,11 @@ import (
 	"qianma/cluster/replica/state"
 )
 
-// takeOver makes this replica the only voter of its group, when no majority can come
-// together any more.
+// takeOver makes this replica the only voter of its group, when the quorum is permanently lost.
 func (n *raftNode) takeOver(ctx context.Context) error {
 	done := make(chan error, 1)
 	select {
-	case n.orders <- func() { done <- n.rewrite() }:
+	case n.instanceOps <- func() { done <- n.rewrite() }:
 	case <-ctx.Done():
 		return ctx.Err()
 	case <-n.ctx.Done():
@@ -27,15 +26,15 @@ func (n *raftNode) takeOver(ctx context.Context) error {
 
 // rewrite replaces the end of the log while raft is stopped.
 func (n *raftNode) rewrite() error {
-	ra := n.living()
+	ra := n.currentRaft()
 	if ra == nil {
 		return errNotLeader
 	}
 	members := ra.GetConfiguration().Configuration().Servers
 	n.stopInstance()
-	entries, err := n.succession(members)
+	entries, err := n.recoveryEntries(members)
 	if err == nil {
-		err = n.logs.StoreLogs(entries) // takes the place of the old end in the same write
+		err = n.logs.StoreLogs(entries) // replaces the old tail in the same write
 	}
 	if again := n.start(); again != nil {
 		n.fatal(again)
@@ -48,11 +47,10 @@ func (n *raftNode) rewrite() error {
 	return nil
 }
 
-// succession is the new end of the log, from the first entry on that has not been
-// applied here. It leaves this replica the only vote; it ends the origin, whose next
-// addresses may have been given out by those that are gone; and it keeps every
-// command of the old end, which may have been acknowledged.
-func (n *raftNode) succession(members []raft.Server) ([]*raft.Log, error) {
+// recoveryEntries returns the new tail of the log, starting at the first unapplied entry. The tail
+// makes this replica the only voter. It ends the origin, whose next addresses the lost members may
+// have assigned. And it keeps every command of the old tail, which may have been acknowledged.
+func (n *raftNode) recoveryEntries(members []raft.Server) ([]*raft.Log, error) {
 	var conf raft.Configuration
 	for _, m := range members {
 		if m.Suffrage = raft.Nonvoter; m.ID == n.self {

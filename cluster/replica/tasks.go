@@ -9,7 +9,7 @@ import (
 
 // tasks are the goroutines of one group: they end when it closes, and it waits for them.
 type tasks struct {
-	spawning sync.Mutex // keeps spawn and end apart
+	spawning sync.Mutex // serialises spawn and end
 	ctx      context.Context
 	stop     context.CancelFunc
 	wait     sync.WaitGroup
@@ -21,7 +21,7 @@ func newTasks() *tasks {
 	return t
 }
 
-// spawn starts a goroutine from anywhere; false when it is too late.
+// spawn starts a goroutine from any caller. It returns false once the group is closing.
 func (t *tasks) spawn(fn func()) bool {
 	t.spawning.Lock()
 	defer t.spawning.Unlock()

@@ -8,11 +8,11 @@ import (
 	"time"
 )
 
-// moveRate is Layout.MoveRate where that is 0: about half of a gigabit link.
+// moveRate is the default of Layout.MoveRate: about half of a gigabit link.
 const moveRate = 64 << 20
 
-// rateTo is how many bytes of a snapshot a member is sent in a second; 0: all that it takes. Only
-// a move is limited: a group that is short of a voter, or whose voter lags, is in a hurry.
+// rateTo returns the rate limit, in bytes a second, for a snapshot sent to a member; 0 means
+// unlimited. Only a move is limited, because a missing or lagging voter is urgent.
 func (l *Layout) rateTo(shard int, name string, members []Member) int64 {
 	voters := namesOf(slices.DeleteFunc(slices.Clone(members), func(one Member) bool { return !one.Voter }))
 	if !l.placed() || slices.Contains(voters, name) || len(voters) < len(l.holders(shard)) {
@@ -29,7 +29,7 @@ type throttled struct {
 	io.Reader
 	ctx  context.Context
 	rate func() int64
-	due  time.Time // when all that was read is paid for
+	due  time.Time // when the bytes read so far are within the rate
 }
 
 func (t *throttled) Read(p []byte) (int, error) {

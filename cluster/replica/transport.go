@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// transport is raft's network transport with one thing taken out of it.
+// transport is raft's network transport without the heartbeat fast path.
 //
 // hashicorp/raft handles heartbeats on the connection's goroutine when the
 // transport offers to. There they change the term while the main loop is
@@ -23,13 +23,13 @@ import (
 // found by a type assertion, and hiding it would turn pre-vote off.
 type transport struct {
 	*raft.NetworkTransport
-	followers *followers                // is told who answers this leader
-	logs      *heldLog                  // is told what they have
+	followers *followers                // records which members acknowledge this leader
+	logs      *heldLog                  // records which entries they have stored
 	commits   commitNotices             // for its heartbeats
 	snapshots *raft.NetworkTransport    // sends nothing else
 	resume    resumer                   // nil: snapshots are sent whole
 	rate      func(raft.ServerID) int64 // as Layout.rateTo; nil: no limit
-	ctx       context.Context           // of snapshotConns
+	ctx       context.Context           // context of snapshotConns
 	cancel    func()                    // ends snapshotConns
 }
 
@@ -39,13 +39,13 @@ var (
 	_ raft.WithClose   = (*transport)(nil)
 )
 
-// SetHeartbeatHandler implements raft.Transport by not doing it.
+// SetHeartbeatHandler implements raft.Transport as a no-op.
 func (*transport) SetHeartbeatHandler(func(raft.RPC)) {}
 
-// AppendEntries implements raft.Transport. Heartbeats come this way, too. Entries
-// that do not fit are taken out of the request, where raft looks for what was sent.
+// AppendEntries implements raft.Transport. Heartbeats come this way, too. Entries that do not fit
+// are taken out of the request, where raft looks for the entries that were sent.
 func (t *transport) AppendEntries(id raft.ServerID, to raft.ServerAddress, req *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
-	req.Entries = req.Entries[:fitting(req.Entries)]
+	req.Entries = req.Entries[:entriesThatFit(req.Entries)]
 	if isHeartbeat := req.PrevLogEntry == 0 && len(req.Entries) == 0; isHeartbeat {
 		notice := *req // raft sends its request again
 		notice.LeaderCommitIndex = t.commits.index(id, req.Term)

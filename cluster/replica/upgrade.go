@@ -12,19 +12,19 @@ import (
 	"qianma/cluster/replica/state"
 )
 
-// levelPoll is what was heard from processes that were asked what they know.
+// levelPoll summarises the versions that a set of processes support.
 type levelPoll struct {
-	knows  state.Level // of all that answered, and of this process
-	silent []string    // did not answer
-	older  []string    // cannot read the newest format that this process can
+	maxLevel    state.Level // newest versions that this process and all responders support
+	unreachable []string    // processes that did not answer
+	older       []string    // processes that cannot read this build's newest format
 }
 
-// levelAsk bounds one question after what a process knows.
-const levelAsk = time.Second
+// levelTimeout bounds one request for a process's supported versions.
+const levelTimeout = time.Second
 
-// askLevel asks processes what their builds know.
+// askLevel asks processes which versions their builds support.
 func (m *membership) askLevel(ctx context.Context, processes []string) levelPoll {
-	ctx, cancel := context.WithTimeout(ctx, min(levelAsk, m.cfg.Tuning.RPCTimeout))
+	ctx, cancel := context.WithTimeout(ctx, min(levelTimeout, m.cfg.Tuning.RPCTimeout))
 	defer cancel()
 	answers, errs := make([]hello, len(processes)), make([]error, len(processes))
 	var wait sync.WaitGroup
@@ -32,21 +32,22 @@ func (m *membership) askLevel(ctx context.Context, processes []string) levelPoll
 		wait.Go(func() { answers[i], errs[i] = m.askHello(ctx, p) })
 	}
 	wait.Wait()
-	out := levelPoll{knows: m.fsm.Knows()}
+	out := levelPoll{maxLevel: m.fsm.MaxVersions()}
 	for i, p := range processes {
 		if errs[i] != nil {
-			out.silent = append(out.silent, p)
+			out.unreachable = append(out.unreachable, p)
 			continue
 		}
-		out.knows = out.knows.Meet(answers[i].knows)
-		if answers[i].knows.Format < m.fsm.Knows().Format {
+		out.maxLevel = out.maxLevel.Meet(answers[i].maxLevel)
+		if answers[i].maxLevel.Format < m.fsm.MaxVersions().Format {
 			out.older = append(out.older, p)
 		}
 	}
 	return out
 }
 
-// askMembers asks the other members of the group, and those who read a placed one from outside.
+// askMembers asks the other members of the group, and the processes that read a placed group from
+// outside.
 func (m *membership) askMembers(ctx context.Context) levelPoll {
 	names := union(namesOf(m.raft.members()))
 	if l := m.layout.Load(); l.placed() {
@@ -55,24 +56,24 @@ func (m *membership) askMembers(ctx context.Context) levelPoll {
 	return m.askLevel(ctx, slices.DeleteFunc(names, func(name string) bool { return name == m.cfg.Name }))
 }
 
-// firstLevelPatience is how long a new group waits for every member to say what it knows.
-const firstLevelPatience = 30 * time.Second
+// firstLevelTimeout is how long a new group waits for every member to report its versions.
+const firstLevelTimeout = 30 * time.Second
 
-// firstLevel gives a new group the newest level that everybody knows, before its
+// firstLevel gives a new group the newest level that all support, before its
 // first fact. Other carriers may not be up yet, and then count as no older than
 // this one: a fact that one of them does not understand waits there for a newer
 // build. So does a member that stays silent.
 func (m *membership) firstLevel(ctx context.Context) error {
 	members := m.askMembers(ctx)
-	if len(members.silent) > 0 {
+	if len(members.unreachable) > 0 {
 		m.unanswered.CompareAndSwap(nil, new(time.Now()))
-		if time.Since(*m.unanswered.Load()) < firstLevelPatience {
-			return fmt.Errorf("replica: %v did not say what they know", members.silent)
+		if time.Since(*m.unanswered.Load()) < firstLevelTimeout {
+			return fmt.Errorf("replica: %v did not say what they know", members.unreachable)
 		}
-		m.log.Warn("the group begins without a silent member, which needs this release to join", "silent", members.silent)
+		m.log.Warn("the group begins without a silent member, which needs this release to join", "silent", members.unreachable)
 	}
-	first := members.knows
-	first.Rules = min(first.Rules, m.askLevel(ctx, m.layout.Load().Others).knows.Rules)
+	first := members.maxLevel
+	first.Rules = min(first.Rules, m.askLevel(ctx, m.layout.Load().Others).maxLevel.Rules)
 	if first == (state.Level{}) {
 		return nil
 	}
@@ -80,7 +81,7 @@ func (m *membership) firstLevel(ctx context.Context) error {
 	return err
 }
 
-// begin gives a new group what it needs before its first fact: a level and an origin.
+// begin gives a new group a level and an origin, which it needs before its first fact.
 func (m *membership) begin(ctx context.Context) error {
 	if _, ok := m.fsm.Own(); ok {
 		return nil
@@ -93,18 +94,18 @@ func (m *membership) begin(ctx context.Context) error {
 	return err
 }
 
-// raiseRules has the group judge by the newest rules that every member and every
-// process of the other carriers knows. The version stays until the upgrade is finished:
-// up to then a member may go back to a release that cannot fold the new kinds of fact.
+// raiseRules moves the group to the newest rules that every member and every process of the other
+// carriers knows. The version stays until the upgrade is finished: up to then a member may go back
+// to a release that cannot fold the new kinds of fact.
 func (m *membership) raiseRules() {
-	now, knows := m.reached(), m.fsm.Knows()
+	now, knows := m.activeLevel(), m.fsm.MaxVersions()
 	if now.Rules >= knows.Rules || now.Format < max(knows.Format, state.FormatJudged) || !m.raft.leads() {
 		return
 	}
 	m.spawnOnce(&m.raising, func() {
 		members, others := m.askMembers(m.ctx), m.askLevel(m.ctx, m.layout.Load().Others)
-		newest := min(members.knows.Rules, others.knows.Rules)
-		if len(members.silent)+len(others.silent) > 0 || newest <= now.Rules {
+		newest := min(members.maxLevel.Rules, others.maxLevel.Rules)
+		if len(members.unreachable)+len(others.unreachable) > 0 || newest <= now.Rules {
 			pause(m.ctx, rulesPause*m.cfg.Tuning.Heartbeat)
 			return
 		}
@@ -114,7 +115,8 @@ func (m *membership) raiseRules() {
 	})
 }
 
-// rulesPause is between two questions whether all know newer rules, in heartbeats.
+// rulesPause is the interval, in heartbeats, between checks whether all processes support newer
+// rules.
 const rulesPause = 8
 
 // finish raises the format of a group that an older build made. Afterwards its
@@ -123,21 +125,21 @@ func (m *membership) finish(ctx context.Context) error {
 	if !m.raft.leads() {
 		return errNotLeader
 	}
-	if m.reached().Format >= m.fsm.Knows().Format {
+	if m.activeLevel().Format >= m.fsm.MaxVersions().Format {
 		return nil
 	}
 	members := m.askMembers(ctx)
-	if len(members.silent) > 0 {
-		slices.Sort(members.silent)
-		return problem.New(problem.Unavailable, fmt.Sprintf("%s of shard %d did not answer; nothing was changed", listed(members.silent), m.shard),
+	if len(members.unreachable) > 0 {
+		slices.Sort(members.unreachable)
+		return problem.New(problem.Unavailable, fmt.Sprintf("%s of shard %d did not answer; nothing was changed", listed(members.unreachable), m.shard),
 			"start every process of the group, then finish the upgrade").After(time.Second)
 	}
 	if len(members.older) > 0 {
 		slices.Sort(members.older)
 		return m.tooOld(members.older)
 	}
-	_, err := m.raft.apply(state.KindLevel, state.Level{Format: members.knows.Format}.Append(nil))
-	if surelyNot(err) {
+	_, err := m.raft.apply(state.KindLevel, state.Level{Format: members.maxLevel.Format}.Append(nil))
+	if isNotWritten(err) {
 		return errNotLeader
 	}
 	if err != nil {
@@ -151,18 +153,18 @@ func (m *membership) tooOld(names []string) error {
 		"start the new build there, then finish the upgrade")
 }
 
-// canFinish refuses where the leader is of a build that cannot be asked.
+// canFinish refuses if the leader's build is too old to be asked.
 func (m *membership) canFinish(ctx context.Context, leader string) error {
 	h, err := m.askHello(ctx, leader)
-	if err == nil && h.knows.Format < m.fsm.Knows().Format {
+	if err == nil && h.maxLevel.Format < m.fsm.MaxVersions().Format {
 		return m.tooOld([]string{leader})
 	}
 	return err
 }
 
-// admit refuses a process whose build cannot read what the group's log holds.
+// admit refuses a process whose build cannot read the format of the group's log.
 func (m *membership) admit(ctx context.Context, name string) error {
-	if h, err := m.askHello(ctx, name); err == nil && h.knows.Format < m.reached().Format {
+	if h, err := m.askHello(ctx, name); err == nil && h.maxLevel.Format < m.activeLevel().Format {
 		return problem.New(problem.Conflict, name+" runs a build that cannot read this group's log", "start a build there that the group's other members run")
 	}
 	return nil

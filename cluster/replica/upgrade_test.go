@@ -43,11 +43,11 @@ func TestAGroupThatFormsLateWaitsForItsMembers(t *testing.T) {
 		if m.firstLevel(t.Context()) == nil {
 			t.Fatal("the group begins after one missed answer")
 		}
-		<-time.After(firstLevelPatience)
+		<-time.After(firstLevelTimeout)
 		if err := m.firstLevel(t.Context()); err != nil {
 			t.Fatal("a member that stays away keeps the group from beginning:", err)
 		}
-		if want := m.fsm.Knows().Append(nil); !bytes.Equal(group.level, want) {
+		if want := m.fsm.MaxVersions().Append(nil); !bytes.Equal(group.level, want) {
 			t.Errorf("the group begins at level %v, want %v", group.level, want)
 		}
 	})

@@ -7,7 +7,7 @@ import (
 	"qianma/cluster/replica/state"
 )
 
-// upkeep is what has its time now and then.
+// upkeep runs membership's periodic work.
 func (m *membership) upkeep() {
 	m.compact()
 	m.rotate()
@@ -24,7 +24,7 @@ func (m *membership) compact() {
 	if bytes < t.SnapshotBytes {
 		return
 	}
-	m.spawnOnce(&m.snapping, func() {
+	m.spawnOnce(&m.snapshotting, func() {
 		before := uint64(0)
 		if meta := m.fsm.LastSnapshot(); meta != nil {
 			before = meta.Index
@@ -40,10 +40,10 @@ func (m *membership) compact() {
 // generations of keys at once.
 const minRotation = time.Hour
 
-// rotate begins a new generation of idempotency keys when the living one has
-// its age. One that was begun by a clock that ran ahead of ours gets its whole
-// age by this process's own timers: were it ended at once, one wrong clock and
-// one right one would take turns and forget every key between them.
+// rotate begins a new generation of idempotency keys when the current generation reaches
+// Tuning.KeyAge. A generation that was begun by a clock ahead of ours gets its full age by this
+// process's monotonic clock. If it were ended at once, a wrong clock and a right clock would
+// alternate and forget every key between them.
 func (m *membership) rotate() {
 	age := m.cfg.Tuning.KeyAge
 	now := m.fsm.Meta()
@@ -61,7 +61,7 @@ func (m *membership) rotate() {
 	if !old || now.Generation == 0 || !m.raft.leads() {
 		return
 	}
-	m.spawnOnce(&m.snapping, func() {
+	m.spawnOnce(&m.snapshotting, func() {
 		if _, err := m.raft.apply(state.KindRotate, binary.BigEndian.AppendUint32(nil, now.Generation)); err == nil {
 			m.mu.Lock()
 			m.rotated = time.Now()

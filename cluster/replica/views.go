@@ -15,8 +15,8 @@ import (
 // Bounds of the views that a group holds open for other processes.
 const (
 	viewsMax   = 4096
-	viewIdle   = 30 * time.Second // after which one is closed: its reader has gone
-	fetchBytes = 1 << 20          // of an answer; it may be exceeded by one row
+	viewIdle   = 30 * time.Second // idle time after which a view is closed: its reader has gone
+	fetchBytes = 1 << 20          // size of an answer; it may be exceeded by one row
 )
 
 // keyRange is one read of a view: the key from, a scan up to to, or a scan to the end.
@@ -31,7 +31,7 @@ const (
 	rangeOpen
 )
 
-// lentViews are the views that other processes read a group by.
+// lentViews are the views of a group that are open for other processes.
 type lentViews struct {
 	mu     sync.Mutex
 	open   map[uint64]*lentView
@@ -46,7 +46,7 @@ type lentView struct {
 
 var errViewGone = problem.New(problem.Unavailable, "the shard was closed while it was being read", "ask again").After(millis(50))
 
-// lend takes a view over, and names it. No name is 0.
+// lend takes ownership of a view and returns its id, which is never 0.
 func (l *lentViews) lend(v machine.View) (uint64, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

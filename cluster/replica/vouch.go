@@ -7,12 +7,12 @@ import (
 	"qianma/cluster/fact"
 )
 
-// heard is when this process last knew that it held what the majority had committed.
-func (r *reader) heard() time.Time {
+// freshAsOf returns when this process last knew that it had all committed entries.
+func (r *reader) freshAsOf() time.Time {
 	contact := r.raft.contact()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.fresh.heard(time.Now(), contact)
+	return r.fresh.freshAsOf(time.Now(), contact)
 }
 
 func (r *reader) catchingUp() bool {
@@ -22,12 +22,12 @@ func (r *reader) catchingUp() bool {
 	return r.fresh.catchingUp(time.Now(), contact)
 }
 
-// stayFresh has this replica catch up when it was out of touch. That takes as long as a
-// majority lets it, and holds nothing else up.
+// stayFresh starts a catch-up if this replica was out of contact. It runs in the background, and
+// takes as long as the quorum needs.
 func (r *reader) stayFresh() {
 	asked, contact := time.Now(), r.raft.contact()
 	r.mu.Lock()
-	behind := r.fresh.look(asked, contact)
+	behind := r.fresh.check(asked, contact)
 	r.mu.Unlock()
 	if !behind {
 		return
@@ -43,23 +43,22 @@ func (r *reader) stayFresh() {
 	})
 }
 
-// The pace and patience of vouching: one question to the leader serves whoever
-// asks within the pace, and nobody is kept from the marks for longer than the
-// patience.
+// One read-index request serves all catalog calls within vouchInterval, and no call waits longer
+// than vouchWait for it.
 const (
-	vouchPace = 250 * time.Millisecond
-	vouchWait = 250 * time.Millisecond
+	vouchInterval = 250 * time.Millisecond
+	vouchWait     = 250 * time.Millisecond
 )
 
-// catalog says how far this replica holds each origin, and for which moment it
-// vouches. A leader knows after it has asked its followers, a follower after it
-// has asked its leader and applied what that one had; one that lags or is cut
-// off tells its marks, and an older moment or none. Nobody keeps that up by itself: a
-// group that nobody follows costs nothing.
+// catalog returns this replica's mark for each origin, and vouches that the marks were complete at
+// a given time. A leader learns that time by asking its followers. A follower asks its leader, and
+// applies the leader's entries. A replica that lags or is partitioned returns its marks with an
+// older time, or none. The time is refreshed only on demand, so a group without consumers costs
+// nothing.
 func (r *reader) catalog(ctx context.Context) fact.Catalog {
 	r.vouch(ctx)
 	r.mu.Lock()
-	at := r.vouched // before the marks: they only grow
+	at := r.completeAt // read before the marks, which only grow
 	r.mu.Unlock()
 	marks := r.fsm.Marks()
 	if at.IsZero() {
@@ -68,8 +67,8 @@ func (r *reader) catalog(ctx context.Context) fact.Catalog {
 	return fact.Catalog{Marks: marks, Vouched: true, Age: time.Since(at)}
 }
 
-// vouch waits a little for a round that begins now or is under way, unless the
-// last one is young. A round that takes longer serves the next question.
+// vouch waits briefly for a new or running round, unless the last round is recent. A round that
+// takes longer serves the next call.
 func (r *reader) vouch(ctx context.Context) {
 	done := r.vouchRound()
 	if done == nil {
@@ -85,35 +84,35 @@ func (r *reader) vouch(ctx context.Context) {
 	}
 }
 
-// vouchRound is the end of a round, or nil when none is called for.
+// vouchRound returns a channel that is closed when the round ends, or nil if no round is needed.
 func (r *reader) vouchRound() <-chan struct{} {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.learns != nil {
-		return r.learns
+	if r.vouchDone != nil {
+		return r.vouchDone
 	}
 	asked := time.Now()
-	if asked.Sub(r.vouched) < vouchPace {
+	if asked.Sub(r.completeAt) < vouchInterval {
 		return nil
 	}
 	done := make(chan struct{})
-	if !r.spawn(func() { r.learn(asked, done) }) {
+	if !r.spawn(func() { r.runVouchRound(asked, done) }) {
 		return nil
 	}
-	r.learns = done
+	r.vouchDone = done
 	return done
 }
 
-// learn is one round.
-func (r *reader) learn(asked time.Time, done chan struct{}) {
+// runVouchRound catches up, and then records that the state was complete at asked.
+func (r *reader) runVouchRound(asked time.Time, done chan struct{}) {
 	ctx, cancel := context.WithTimeout(r.ctx, r.cfg.Tuning.RPCTimeout)
 	defer cancel()
 	err := r.catchUp(ctx)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if err == nil {
-		r.vouched = asked
+		r.completeAt = asked
 	}
-	r.learns = nil
+	r.vouchDone = nil
 	close(done)
 }

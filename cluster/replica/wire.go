@@ -10,10 +10,9 @@ import (
 	"qianma/cluster/replica/state"
 )
 
-// The calls between replicas of one subsystem are flat records: a version,
-// then fields in a fixed order. A reader ignores what follows the fields it
-// knows, so a newer peer may append fields; one that must be understood gets a
-// new version.
+// The calls between replicas of one subsystem are flat records: a version, then fields in a fixed
+// order. A reader ignores trailing fields that it does not know, so a newer peer may append fields;
+// a field that must be understood gets a new version.
 
 const wireVersion = 1
 
@@ -62,8 +61,7 @@ func (e *enc) marks(m map[fact.Origin]fact.Mark) {
 	}
 }
 
-// catalog appends the age behind the marks; a reader that does not know of it
-// ignores it.
+// catalog appends the age after the marks; a reader that does not know of it ignores it.
 func (e *enc) catalog(c *fact.Catalog) {
 	e.marks(c.Marks)
 	e.flag(c.Vouched)
@@ -154,8 +152,7 @@ func (d *dec) marks() map[fact.Origin]fact.Mark {
 	return out
 }
 
-// catalog reads what is vouched for too, if the other end is of a build that
-// says it.
+// catalog also reads Vouched and Age, if the peer's build sends them.
 func (d *dec) catalog() (c fact.Catalog) {
 	c.Marks = d.marks()
 	if d.bad || len(d.p) == 0 {
@@ -165,22 +162,22 @@ func (d *dec) catalog() (c fact.Catalog) {
 	return c
 }
 
-// hello is what a process says of one of its groups.
+// hello is a process's status report for one of its groups.
 type hello struct {
-	life    string // of its directory; "": it has no copy of the shard
-	formed  bool   // it has a configuration, entries or a snapshot: the group exists
-	leader  string // process, as far as it knows
-	leads   bool   // it is the leader, and ready
-	term    uint64
-	applied uint64
-	last    uint64 // newest entry of its log
-	members []Member
-	silent  time.Duration // since it last heard from a leader
-	knows   state.Level   // the newest that its build knows
+	life     string // life of its directory; "": it has no copy of the shard
+	formed   bool   // it has a configuration, entries or a snapshot: the group exists
+	leader   string // the leader, as far as it knows
+	leads    bool   // it is the leader, and ready
+	term     uint64
+	applied  uint64
+	last     uint64 // newest entry of its log
+	members  []Member
+	silent   time.Duration // time since it last heard from a leader
+	maxLevel state.Level   // newest versions that its build supports
 
-	reached  state.Level // in force in its copy
-	version  uint64      // of its map
-	nonvoter bool        // it is to have no vote
+	activeLevel state.Level // versions in force in its copy
+	version     uint64      // version of its map
+	nonvoter    bool        // it is to have no vote
 }
 
 func (h *hello) encode() []byte {
@@ -199,8 +196,8 @@ func (h *hello) encode() []byte {
 		e.flag(m.Voter)
 	}
 	e.num(uint64(max(h.silent, 0)))
-	e.level(h.knows)
-	e.level(h.reached)
+	e.level(h.maxLevel)
+	e.level(h.activeLevel)
 	e.num(h.version)
 	e.flag(h.nonvoter)
 	return e.b
@@ -217,10 +214,10 @@ func decodeHello(p []byte) (h hello, err error) {
 		h.silent = time.Duration(d.num())
 	}
 	if len(d.p) > 0 { // the first release does not say
-		h.knows = d.level()
+		h.maxLevel = d.level()
 	}
 	if len(d.p) > 0 { // nor does 0.2
-		h.reached, h.version, h.nonvoter = d.level(), d.num(), d.flag()
+		h.activeLevel, h.version, h.nonvoter = d.level(), d.num(), d.flag()
 	}
 	return h, d.err()
 }

@@ -11,7 +11,7 @@ import (
 	"qianma/cluster/replica/state"
 )
 
-// entryLog is what the writer needs of the node in the raft group.
+// entryLog is the part of raftNode that the writer uses.
 type entryLog interface {
 	leadership
 	header(state.Kind) state.Header
@@ -19,16 +19,16 @@ type entryLog interface {
 	applyEntry(nonce uint64, data []byte) (any, error)
 }
 
-// writer takes proposals and sees them committed. Calls gather in its queue; those that
-// leave together become one entry at the leader, and one message elsewhere.
+// writer queues proposals and commits them in batches. A batch becomes one entry on the leader, and
+// one forwarded message on any other replica.
 type writer struct {
 	*shared
-	raft   entryLog
-	router *router
-	queue  *callQueue
-	slots  chan struct{} // entries and forwarded calls that may be under way
-	turn   chan struct{} // held for an entry with facts, from before it is judged until it is applied
-	cool   atomic.Int64  // calls that came back are not sent again before this time
+	raft    entryLog
+	router  *router
+	queue   *callQueue
+	slots   chan struct{} // semaphore for entries and forwarded calls in flight
+	turn    chan struct{} // held for an entry with facts, from before it is validated until it is applied
+	retryAt atomic.Int64  // requeued calls are not sent again before this time
 }
 
 func newWriter(s *shared, raft entryLog, to *router) *writer {
@@ -37,12 +37,12 @@ func newWriter(s *shared, raft entryLog, to *router) *writer {
 		slots: make(chan struct{}, t.Inflight), turn: make(chan struct{}, 1)}
 }
 
-// propose is one caller's way in.
+// propose queues one local caller's proposal and waits for its result.
 func (w *writer) propose(ctx context.Context, p machine.Proposal) (machine.Receipt, error) {
 	if err := checkSize(&p); err != nil {
 		return machine.Receipt{}, err
 	}
-	c, err := w.queue.enter(p, false)
+	c, err := w.queue.enqueue(p, false)
 	if err != nil {
 		return machine.Receipt{}, err
 	}
@@ -58,16 +58,16 @@ func checkSize(p *machine.Proposal) error {
 	return nil
 }
 
-// proposeMany is the way in for what another replica has gathered.
-func (w *writer) proposeMany(ctx context.Context, ps []machine.Proposal) ([]verdict, error) {
+// proposeMany queues the proposals that another replica has forwarded, and waits for their results.
+func (w *writer) proposeMany(ctx context.Context, ps []machine.Proposal) ([]callResult, error) {
 	if !w.raft.leads() {
 		return nil, errNotLeader
 	}
-	out := make([]verdict, len(ps))
+	out := make([]callResult, len(ps))
 	calls := make([]*call, len(ps))
 	for i, p := range ps {
 		if out[i].err = checkSize(&p); out[i].err == nil {
-			calls[i], out[i].err = w.queue.enter(p, true)
+			calls[i], out[i].err = w.queue.enqueue(p, true)
 		}
 	}
 	for i, c := range calls {
@@ -78,8 +78,8 @@ func (w *writer) proposeMany(ctx context.Context, ps []machine.Proposal) ([]verd
 	return out, nil
 }
 
-// takeTurn waits until no entry with facts is under way here: what is judged next
-// rests on all that was written. False when ctx or the group ends first.
+// takeTurn waits until no entry with facts is in flight here, so that the next validation sees
+// every earlier write. It returns false if ctx or the group ends first.
 func (w *writer) takeTurn(ctx context.Context) bool {
 	select {
 	case w.turn <- struct{}{}:
@@ -92,7 +92,8 @@ func (w *writer) takeTurn(ctx context.Context) bool {
 
 func (w *writer) endTurn() { <-w.turn }
 
-// reserve waits for the turn of an entry with facts that nobody here has proposed.
+// reserve takes a slot and the write turn, for an entry with facts that does not come from the
+// queue.
 func (w *writer) reserve(ctx context.Context) (release func(), err error) {
 	select {
 	case w.slots <- struct{}{}:
@@ -108,57 +109,55 @@ func (w *writer) reserve(ctx context.Context) (release func(), err error) {
 	return func() { w.endTurn(); <-w.slots }, nil
 }
 
-// depth is how many callers wait.
+// depth returns the number of queued calls.
 func (w *writer) depth() int { return w.queue.depth() }
 
-// close refuses new callers and answers those that wait.
+// close refuses new callers and fails the queued calls.
 func (w *writer) close() { w.queue.close() }
 
-// isBusy reports whether a write waits or is under way.
+// isBusy reports whether a write is queued or in flight.
 func (w *writer) isBusy() bool { return w.queue.depth() > 0 || len(w.slots) > 0 }
 
-// maxTries bounds how often a call is sent again after it was refused or lost.
-// With the pauses in between it is far beyond an election; the caller's ctx
-// usually ends first.
+// maxTries bounds how often a call is sent again after it was refused or lost. With the pauses in
+// between it is far beyond an election; the caller's ctx usually ends first.
 const maxTries = 1000
 
-// coolDown keeps calls that come back from spinning: an election takes longer.
-const coolDown = 20 * time.Millisecond
+// retryBackoff keeps requeued calls from spinning during an election, which takes longer.
+const retryBackoff = 20 * time.Millisecond
 
-// retry sends calls once more: those that were surely not done, and those that
-// may be repeated because a second time changes nothing. The others' outcome
-// is unknown, and they are told so.
+// retry requeues the calls that were certainly not written, and the calls that are idempotent. The
+// other calls fail with an unknown outcome.
 func (w *writer) retry(calls []*call, why error, notDone bool) {
 	var again []*call
 	for _, c := range calls {
 		c.tries++
-		c.maybe = c.maybe || !notDone
+		c.maybeCommitted = c.maybeCommitted || !notDone
 		repeatable := notDone || w.cfg.Repeatable || c.proposal.Key != ([16]byte{})
 		switch {
-		case notDone && time.Since(c.since) > w.cfg.Tuning.Leaderless && !c.maybe:
-			c.answer <- verdict{err: errNobody} // who is said to lead does not, for long enough
-		case repeatable && c.tries < maxTries && !c.gone.Load() && !(c.here && notDone):
+		case notDone && time.Since(c.since) > w.cfg.Tuning.Leaderless && !c.maybeCommitted:
+			c.result <- callResult{err: errNoLeader} // the supposed leader has refused for too long
+		case repeatable && c.tries < maxTries && !c.abandoned.Load() && !(c.forwarded && notDone):
 			again = append(again, c)
-		case !c.maybe:
-			c.answer <- verdict{err: problem.Wrap(why, problem.Unavailable, "nobody could take the write; nothing was written", "send it again").After(millis(200))}
+		case !c.maybeCommitted:
+			c.result <- callResult{err: problem.Wrap(why, problem.Unavailable, "nobody could take the write; nothing was written", "send it again").After(millis(200))}
 		default:
-			c.answer <- verdict{err: outcomeUnknown(why)}
+			c.result <- callResult{err: outcomeUnknown(why)}
 		}
 	}
 	if len(again) == 0 {
 		return
 	}
-	w.cool.Store(time.Now().Add(coolDown).UnixNano())
-	w.queue.back(again)
+	w.retryAt.Store(time.Now().Add(retryBackoff).UnixNano())
+	w.queue.requeue(again)
 }
 
-// upkeep lets go of whoever has waited too long for a leader, and looks for one.
+// upkeep fails the calls that have waited too long for a leader, and searches for one.
 func (w *writer) upkeep(tick int) {
 	if now := time.Now(); w.router.isLeaderless(now) {
 		w.queue.expire(now)
 	}
 	if tick%4 == 0 {
-		w.queue.expire(time.Now().Add(-patience))
-		w.router.lookAround()
+		w.queue.expire(time.Now().Add(-maxLeaderWait))
+		w.router.refreshHint()
 	}
 }

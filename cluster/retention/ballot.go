@@ -9,7 +9,7 @@ import (
 	"qianma/cluster/machine"
 )
 
-// Orders are what people have decided, as it holds now.
+// Orders are the retention decisions that are now in force.
 type Orders struct {
 	// Days is the period of each class that expires.
 	Days map[Class]int
@@ -27,7 +27,7 @@ const (
 	// for that much longer than their period, so such a step deletes nothing early.
 	Margin = 2 * Day
 	// briefAhead is how far ahead Brief facts are dated. So many days stay expired when all clocks
-	// come back from the future: what was swept of them would else count as never having been.
+	// come back from the future: their swept facts would otherwise count as never having existed.
 	briefAhead = 3 * Day
 	// renewal is the age at which a vote is cast again, though it allows the same.
 	renewal = Day / 2
@@ -40,7 +40,7 @@ func dayOf(at int64) int64 { return (at+zone)/Day*Day - zone }
 // HorizonAt is the horizon of a period at a time: a midnight in China.
 func HorizonAt(now int64, days int) int64 { return dayOf(now - Margin - int64(days)*Day) }
 
-// Ballot is what a carrier knows when it votes.
+// Ballot is a carrier's input to a vote.
 type Ballot struct {
 	Carrier  string
 	Carriers []string // all of the province, in order
@@ -48,7 +48,7 @@ type Ballot struct {
 	Orders
 	// Brief says that a subsystem has facts of that class. After one vote on them, all are.
 	Brief bool
-	// Steady is what a Watch says of the clock.
+	// Steady is the result of Watch.Steady for the carrier's clock.
 	Steady bool
 }
 
@@ -105,8 +105,8 @@ func (b *Ballot) plausible(votes []Vote) bool {
 	return len(votes) == 0 && b.Confirmed == 0 || near(b.Confirmed) || slices.ContainsFunc(votes, func(v Vote) bool { return near(v.Trusted) })
 }
 
-// pause has v allow no more than the last vote did. A wrong clock also ends preservation orders,
-// so those of the last vote stay.
+// pause makes v allow no more than the last vote did. A wrong clock also ends preservation orders,
+// so the last vote's orders stay.
 func (v *Vote) pause(last *Vote) {
 	v.Trusted = last.Trusted
 	for c, before := range v.Horizons {

@@ -42,7 +42,7 @@ func unwrap(tag, fact []byte) ([]byte, bool) {
 	return body, ok && n == len(rest)
 }
 
-// Horizons has, for each class, the time before which its facts have expired. A class that is
+// Horizons holds, for each class, the time before which its facts have expired. A class that is
 // left out keeps everything.
 type Horizons map[Class]int64
 
@@ -84,7 +84,8 @@ func (p *Preserved) covers(c Class, from, until int64) bool {
 	return (p.Class == 0 || p.Class == c) && until >= p.From && (p.Until == 0 || from < p.Until) && (floor == nil || until >= *floor)
 }
 
-// Vote is what one carrier allows. It replaces that carrier's votes of lower numbers.
+// Vote states which deletions one carrier allows. It replaces that carrier's votes of lower
+// numbers.
 type Vote struct {
 	Carrier  string   `json:"carrier"`
 	Carriers []string `json:"carriers"` // whose votes are needed
@@ -92,11 +93,11 @@ type Vote struct {
 	At       int64    `json:"at"`
 	Trusted  int64    `json:"trusted"` // the time that Horizons are counted from; not At while it is Paused
 	Horizons Horizons `json:"horizons,omitempty"`
-	Erasures int64    `json:"erasures,omitempty"` // those up to this Until may be carried out
+	Erasures int64    `json:"erasures,omitempty"` // erasures up to this Until may be carried out
 	// Uneven are earlier horizons, behind which this vote keeps something that had expired.
 	Uneven Horizons `json:"uneven,omitempty"`
-	// Held is how far the shard held each origin. Who holds less may lack the fact that ties
-	// others to a preserved person, and must not sweep.
+	// Held is how far the shard held each origin. A replica that holds less may lack the fact that
+	// ties others to a preserved person, and must not sweep.
 	Held      map[string]uint64 `json:"held,omitempty"`
 	Preserved []Preserved       `json:"-"`
 }
@@ -107,11 +108,12 @@ func (v *Vote) Paused() bool { return v.Trusted != v.At }
 // HasBrief reports whether the vote lets Brief facts expire.
 func (v Vote) HasBrief() bool { return v.Horizons[Brief] > 0 }
 
-// Transient reports whether the vote is deleted once it is replaced. One that only allows erasures
-// stays: it is small and names nobody, and each deletion outdates the backups before it.
+// Transient reports whether the vote is deleted once it is replaced. A vote that only allows
+// erasures stays: it is small and names no person, and each deletion outdates the backups before
+// it.
 func (v *Vote) Transient() bool { return len(v.Horizons) > 0 || len(v.Preserved) > 0 }
 
-// Fact encodes the vote: JSON after its length, then what is preserved.
+// Fact encodes the vote: JSON after its length, then the preservations.
 func (v *Vote) Fact() []byte {
 	stored, kept := storedVote{v, map[int]int64{}, map[int]int64{}, map[int]int64{}, map[int]int64{}}, make([]storedPreserved, len(v.Preserved))
 	for i, p := range v.Preserved {
@@ -155,8 +157,9 @@ type Erasure struct {
 	// Measured is the time of the newest measure within its term that the erasure's check saw; 1: it
 	// saw none. A later one was on its way, and stays. 0: not stated, and none stays.
 	Measured int64 `json:",omitempty"`
-	// Traceless says that a backup from before the erasure was restored. It may lack what the erasure
-	// took, so nothing tells an old file from a late one. Rows have it apart: see TracelessUntil.
+	// Traceless says that a backup from before the erasure was restored. It may lack the facts that
+	// the erasure deleted, so nothing tells an old file from a late one. Rows have it apart: see
+	// TracelessUntil.
 	Traceless bool `json:",omitempty"`
 }
 
@@ -167,7 +170,7 @@ func (e Erasure) Covers(at, term int64) bool {
 
 func (e Erasure) measured() int64 { return cmp.Or(e.Measured, e.Until) }
 
-// With is what two erasures of a person cover together. Either may be the zero value.
+// With merges two erasures of a person. Either may be the zero value.
 func (e Erasure) With(o Erasure) Erasure {
 	both := Erasure{Until: max(e.Until, o.Until), Person: cmp.Or(e.Person, o.Person), Measured: max(e.measured(), o.measured())}
 	if both.Measured == both.Until {

@@ -2,9 +2,11 @@ package retention
 
 import "slices"
 
-// Holders sweep days apart, and behind a cut by votes that the other side has not heard. An order that reached behind
-// a horizon would keep at some what others have deleted, for as long as it lasts. So no order takes back what its
-// carrier's last vote let go. A fact then goes if both carriers once let it, whichever votes a holder has seen.
+// Replicas sweep days apart, and during a partition they use votes that the other side has not
+// seen. A preservation order that reached back before a horizon would keep, on some replicas, facts
+// that others have deleted, for as long as it lasts. So no order protects facts that its carrier's
+// last vote allowed to expire. A fact is then deleted if both carriers once allowed it, whichever
+// votes a replica has seen.
 
 // lapsing are the classes that this holds for. An old measure can be kept by a newer one, so an order keeps all of those.
 var lapsing = [...]Class{Tests, Declarations, Travel}
@@ -22,7 +24,7 @@ func (p *Preserved) floor(c Class) *int64 {
 	return nil
 }
 
-// setFloors sets those of the orders in the vote that follows last.
+// setFloors sets the floors of the orders in the vote that follows last.
 func (v *Vote) setFloors(last *Vote) {
 	before := map[Person][]Preserved{}
 	for _, p := range last.Preserved {

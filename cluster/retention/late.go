@@ -10,9 +10,9 @@ import (
 	"qianma/cluster/machine"
 )
 
-// An erasure reaches a shard some time after its check. What the shard takes meanwhile may be dated
-// before the erasure, and nobody has seen it. So the shard says it again, as outliving the erasure,
-// before its vote lets the first one be deleted.
+// An erasure reaches a shard some time after its check. A fact that the shard accepts meanwhile may
+// be dated before the erasure, although the check never saw it. So the shard stores that fact
+// again, marked as outliving the erasure, before its vote allows the original to be deleted.
 
 // Restater is a Machine whose facts can outlive an erasure.
 type Restater interface {
@@ -38,7 +38,8 @@ const (
 	lateBytes = 256 << 10
 )
 
-// restate reads what this carrier has committed since each erasure that its vote may not have waited for.
+// restate reads the facts that this carrier has committed since each erasure that its vote may not
+// have waited for.
 func (l *Latecomers) restate(ctx context.Context, v *Voter) error {
 	recent, open, from := map[Erasure]bool{}, map[Person]int64{}, int64(0)
 	if err := v.read(ctx, func(r machine.Reader) {
@@ -87,7 +88,7 @@ func (l *Latecomers) seek(shard int, o fact.Origin, all uint64, at int64) (_ uin
 	return uint64(n), failed
 }
 
-// step restates what some blocks have of the erased, and returns where they end.
+// step restates the erased people's facts in the next blocks, and returns where these blocks end.
 func (l *Latecomers) step(ctx context.Context, v *Voter, o fact.Origin, after uint64, erased map[Person]int64) (_ uint64, err error) {
 	blocks, err := l.Blocks(v.Shard, o, after, lateBytes)
 	if err != nil || len(blocks) == 0 {

@@ -1,8 +1,8 @@
 // Package retention says which facts a province may delete.
 //
-// People decide in one subsystem (Orders). Each carrier turns that into a Vote by its own
-// clock, and copies its votes and all erasures into every shard, as facts. The Terms of a shard
-// are what the newest votes of all carriers allow. So a cut line or one wrong clock stops
+// People decide in one subsystem (Orders). Each carrier turns that into a Vote by its own clock,
+// and copies its votes and all erasures into every shard, as facts. The Terms of a shard are the
+// deletions that the newest votes of all carriers allow. So a partition or one wrong clock stops
 // deletion, and cannot hasten it.
 //
 // A machine hands these facts to Decide and Fold, and implements Forgetter. The package reads
@@ -46,14 +46,14 @@ const (
 	Audit
 	// Brief facts go after their day. No policy names them.
 	Brief
-	// Travel is what is exchanged with other provinces. No policy sets its period.
+	// Travel facts are exchanged with other provinces. No policy sets its period.
 	Travel
 )
 
 // TravelDays is the period of Travel.
 const TravelDays = 14
 
-// Limit is what a policy may say of a class.
+// Limit bounds the period that a policy may set for a class.
 type Limit struct {
 	Class   Class
 	Name    string
@@ -86,19 +86,19 @@ var (
 // Forgetter is a Machine that can delete.
 //
 // A sweep offers it the facts of one origin after another, oldest first, in many transactions,
-// while other facts are folded. It may stop anywhere, offer a fact twice, and have other terms
-// when it goes on. A holder that fills meanwhile gets any part of what is going, so no answer
-// may depend on which part that is. After a whole sweep the rows must equal those of a holder
-// that folded only the facts that are left.
+// while other facts are folded. It may stop anywhere, offer a fact twice, and have other terms when
+// it goes on. A replica that is resynchronised meanwhile may get any subset of the facts being
+// deleted, so no answer may depend on which part that is. After a whole sweep the rows must equal
+// the rows of a replica that folded only the facts that are left.
 //
-// The facts of this package are never offered. One that the build does not understand is kept.
+// The facts of this package are never offered. A fact that the build does not understand is kept.
 type Forgetter interface {
 	machine.Machine
 	// Dated returns a fact's class and a time: unless somebody is erased, the fact is kept
 	// while the horizon of that class is not after the time. It reads the fact alone.
 	Dated(fact []byte) (Class, int64)
-	// Keep returns what stays of a fact: the fact itself, nil, or a replacement that leaves
-	// somebody out, and is at most three times as long. It does not write.
+	// Keep returns the part of a fact that is kept: the fact itself, nil, or a replacement that
+	// leaves somebody out, and is at most three times as long. It does not write.
 	Keep(r machine.Reader, t *Terms, fact []byte) []byte
 	// Forget changes the rows for a fact of which Keep has just returned kept, which differs.
 	Forget(tx machine.Tx, t *Terms, fact, kept []byte)

@@ -40,7 +40,7 @@ func (e Erasure) key() []byte {
 	return e.appendMeasured(Erasure{Until: ^e.Until, Person: e.Person}.append(bytes.Clone(keyErasures)))
 }
 
-// Head is what a judge needs, in one small row. It changes only in Fold.
+// Head holds the retention state that Decide needs, in one small row. It changes only in Fold.
 type Head struct {
 	Horizons    Horizons `json:"horizons,omitempty"` // that all carriers allow
 	Erasures    uint64   `json:"erasures,omitempty"` // how many there are
@@ -57,7 +57,7 @@ func HeadOf(r machine.Reader) (h Head) {
 	return h
 }
 
-// Unordered reports whether nothing is deleted but what goes without a policy or an erasure.
+// Unordered reports whether the only deletions are the ones that need no policy or erasure.
 func (h Head) Unordered() bool { return h.Erasures == 0 && !h.HasPolicy() }
 
 // HasPolicy reports whether anything expires by one.
@@ -84,7 +84,7 @@ func (h *Head) Refuses(r machine.Reader, c Class, p Person, at int64) string {
 // ErasedUntil is the time up to which readers hide a person's facts; 0 for most people.
 func ErasedUntil(r machine.Reader, p Person) int64 { return ErasureOf(r, p).Until }
 
-// ErasureOf is all of a person's in one; the zero value for most people.
+// ErasureOf returns all erasures of a person merged into one; the zero value for most people.
 func ErasureOf(r machine.Reader, p Person) Erasure {
 	if raw, _ := r.Get(key(keyErased, p[:])); len(raw) >= 8 {
 		return Erasure{Until: timeIn(raw), Person: p, Measured: timeIn(raw[8:])}
@@ -106,7 +106,8 @@ func (e Erasure) isNewlyTraceless(r machine.Reader) bool {
 	return e.Traceless && e.Until > TracelessUntil(r, e.Person)
 }
 
-// Erasures calls fn with those after one, or with all after the zero value, newest first.
+// Erasures calls fn with the erasures that follow after, newest first. For the zero value it starts
+// with the newest.
 func Erasures(r machine.Reader, after Erasure, fn func(Erasure) bool) {
 	start := keyErasures
 	if after != (Erasure{}) {
@@ -135,14 +136,15 @@ func VoteOf(r machine.Reader, carrier string) (Vote, bool) {
 	return DecodeVote(raw)
 }
 
-// compareHeld orders a vote against the one that is held of its carrier.
+// compareHeld orders a vote against the stored vote of its carrier.
 func compareHeld(r machine.Reader, v *Vote, fact []byte) int {
 	raw, _ := r.Get(key(keyVotes, []byte(v.Carrier)))
 	held, _ := DecodeVote(raw)
 	return cmp.Or(cmp.Compare(v.Number, held.Number), bytes.Compare(fact, raw))
 }
 
-// CodeTooYoung refuses a vote that, by the clock of the shard's leader, expires what no policy may.
+// CodeTooYoung refuses a vote that, by the clock of the shard's leader, expires facts younger than
+// any policy allows.
 const CodeTooYoung = "horizon_too_young"
 
 // Decide is Machine.Decide for a command that Is of this package.

@@ -10,14 +10,14 @@ import (
 	"qianma/cluster/machine"
 )
 
-// Terms are what all carriers allow a sweep to delete. The zero value allows nothing. They never
+// Terms are the deletions that all carriers allow. The zero value allows nothing. They never
 // change, and are safe for concurrent use.
 type Terms struct {
 	Horizons Horizons
 	At       int64 // of the oldest vote; 0 while one is missing
 	// ErasedSum changes with the people who are to be erased; 0: nobody.
 	ErasedSum uint64
-	// PreservedSum changes with what is preserved.
+	// PreservedSum changes with the preservations.
 	PreservedSum uint64
 	// Uneven are the times before which holders need not have the same facts.
 	Uneven Horizons
@@ -34,7 +34,7 @@ func TermsOf(r machine.Reader) *Terms {
 	return Agree(Votes(r), all)
 }
 
-// Agree returns what every one of the votes allows, and nothing while a carrier has none.
+// Agree returns the deletions that all votes allow, and none while a carrier has no vote.
 func Agree(votes []Vote, erasures []Erasure) *Terms {
 	if len(votes) == 0 || len(Missing(votes)) > 0 {
 		return &Terms{}
@@ -85,8 +85,8 @@ func Missing(votes []Vote) (carriers []string) {
 	return carriers
 }
 
-// Round names the sweep that the terms ask for. It changes with what they allow, and once a day
-// for facts that came late; "" asks for none.
+// Round names the sweep that the terms ask for. It changes with the terms, and once a day for facts
+// that came late; "" asks for none.
 func (t *Terms) Round() string {
 	if t.At == 0 {
 		return ""
@@ -117,7 +117,7 @@ func (t *Terms) PreservesFinding(p Person, at, expiry int64) bool {
 	return slices.ContainsFunc(t.preserved[Person{}], covers) || slices.ContainsFunc(t.preserved[p], covers)
 }
 
-// PreservedPeople lists those who are preserved by name, in order.
+// PreservedPeople lists the people who are preserved by name, in order.
 func (t *Terms) PreservedPeople() (people []Person) {
 	for p := range t.preserved {
 		if p != (Person{}) {
@@ -136,7 +136,7 @@ func (t *Terms) Expires(c Class, p Person, at int64) bool {
 // ErasedUntil is the time up to which all carriers allow a person's erasure; 0 for most people.
 func (t *Terms) ErasedUntil(p Person) int64 { return t.erased[p].Until }
 
-// ErasureOf is all of a person's that are allowed, in one.
+// ErasureOf returns all allowed erasures of a person, merged into one.
 func (t *Terms) ErasureOf(p Person) Erasure { return t.erased[p] }
 
 // Erases reports whether a fact falls under its person's erasure, and is not preserved.
@@ -155,8 +155,9 @@ func (t *Terms) DropsLate(c Class, p Person, at, outlives int64) bool {
 	return t.Expires(c, p, at) || Hidden(t.ErasedUntil(p), at, outlives) && t.Erases(c, p, at)
 }
 
-// Hidden reports whether an erasure up to a time covers a swab or a dose. One that is older than an
-// erasure and was first sent after it says so: outlives is that erasure's Until, and else 0.
+// Hidden reports whether an erasure up to a time covers a swab or a dose. A swab or dose that is
+// older than an erasure and was first sent after it says so: outlives is that erasure's Until, and
+// else 0.
 func Hidden(until, at, outlives int64) bool { return at <= until && outlives < until }
 
 // Keep is m.Keep for any fact of a shard: of this package's own, transient votes go once they are replaced.
@@ -170,7 +171,7 @@ func (t *Terms) Keep(m Forgetter, r machine.Reader, fact []byte) []byte {
 	return fact
 }
 
-// Sweep deletes the rows of a fact that goes, and returns what stays of it.
+// Sweep deletes the rows of a fact that is due, and returns the part of the fact that is kept.
 func (t *Terms) Sweep(m Forgetter, tx machine.Tx, fact []byte) []byte {
 	kept := t.Keep(m, tx, fact)
 	if !Is(fact) && !bytes.Equal(kept, fact) {

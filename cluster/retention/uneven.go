@@ -2,8 +2,9 @@ package retention
 
 import "slices"
 
-// Holders sweep at different times. Where a vote keeps what the one before let expire, some have
-// deleted that and others have not. Votes say so, lest a comparison take it for damage.
+// Replicas sweep at different times. If a vote keeps facts that the previous vote let expire, some
+// replicas have deleted them and others have not. Votes record this, so that a comparison does not
+// report it as damage.
 
 // unevenSince is Vote.Uneven for the vote that follows last.
 func (v *Vote) unevenSince(last *Vote) (uneven Horizons) {

@@ -8,8 +8,8 @@ import (
 	"qianma/cluster/access"
 )
 
-// Permit says who may use routes, by pattern. It is called before the handlers are
-// registered; a server that enforces access and has a route without a rule does not serve.
+// Permit sets the access rules of routes, by pattern. Call it before the handlers are registered. A
+// server that enforces access does not serve if a route has no rule.
 func (s *Server) Permit(table map[string]access.Rule) {
 	if s.rules == nil {
 		s.rules = map[string]access.Rule{}
@@ -25,18 +25,18 @@ func (s *Server) door(pattern string) *access.Door {
 	}
 	r, ok := s.rules[pattern]
 	if !ok {
-		s.unruled = append(s.unruled, pattern)
+		s.withoutRule = append(s.withoutRule, pattern)
 	}
 	return s.cfg.Guard.Door(pattern, r)
 }
 
-// ruled says which routes have no rule. Where access is only observed they work all the
-// same, as they did before there were rules.
-func (s *Server) ruled() error {
-	if len(s.unruled) == 0 {
+// checkRules returns an error if a route has no access rule. If access is only observed, it logs
+// the error instead, and such routes work as they did before there were rules.
+func (s *Server) checkRules() error {
+	if len(s.withoutRule) == 0 {
 		return nil
 	}
-	err := fmt.Errorf("it is not said who may use %s: a table of rules (Permit) needs an entry", strings.Join(s.unruled, ", "))
+	err := fmt.Errorf("it is not said who may use %s: a table of rules (Permit) needs an entry", strings.Join(s.withoutRule, ", "))
 	if s.cfg.Guard.Mode() == access.Enforce {
 		return err
 	}
@@ -44,8 +44,8 @@ func (s *Server) ruled() error {
 	return nil
 }
 
-// Visit is what is known of whoever makes a request: who it is, and what the pass is
-// good for. It is the handler's until it returns.
+// Visit returns the request's caller and the permissions of its pass. It is valid until the handler
+// returns.
 func Visit(r *http.Request) *access.Visit { return &bodyOf(r).visit }
 
 // Enforced reports whether the server enforces access.

@@ -9,18 +9,19 @@ import (
 	"qianma/cluster/problem"
 )
 
-// busyHeader is on the answers of an overloaded process. It asks clients that have
-// a saved code or a spool to hold back for so many seconds.
+// busyHeader is set on the responses of an overloaded process. It asks clients that have a saved
+// code or a spool to back off for that many seconds.
 const busyHeader = "X-Busy"
 
 var busySeconds = []string{"30"}
 
-// While requests lie unread in a standing queue, a request is refused if that queue's delay exceeds its patience.
-// The least patient requests are thus refused first, and that keeps the queue short for the others.
-// A vital request's patience is the Wait of its class. An optional request has none.
+// While requests wait unread in a standing queue, a request is refused if that queue's delay
+// exceeds the request's maximum delay. Requests with the lowest maximum are thus refused first,
+// which keeps the queue short for the others. A vital request's maximum is the Wait of its class.
+// An optional request tolerates no delay.
 const (
-	patienceDeferrable = 250 * time.Millisecond // also for a slot
-	patienceNormal     = 500 * time.Millisecond
+	maxDelayDeferrable = 250 * time.Millisecond // also bounds the wait for a slot
+	maxDelayNormal     = 500 * time.Millisecond
 )
 
 // Refusals are made once, since past capacity most requests get one.
@@ -39,7 +40,7 @@ func (e *endpoint) admit(w http.ResponseWriter, r *http.Request, into *slot) err
 	s, l := e.s, e.s.limiters[e.class]
 	var unread time.Duration
 	if e.class != Operations {
-		s.turnstile.Load().pass()
+		s.pacer.Load().wait()
 		unread = s.congestion.observe(s.cfg.Clock.Elapsed(), func() time.Duration { return s.socket(r).delay })
 		busy := unread > 0 || s.limiters[Vital].longestWait() > lateAfter
 		if busy {
@@ -48,7 +49,7 @@ func (e *endpoint) admit(w http.ResponseWriter, r *http.Request, into *slot) err
 		if e.class == Vital {
 			pace.Serving(busy)
 		}
-		if e.class == Optional && busy || e.class == Normal && unread > patienceNormal || unread > l.Wait {
+		if e.class == Optional && busy || e.class == Normal && unread > maxDelayNormal || unread > l.Wait {
 			return s.refuse(e.class)
 		}
 	}
@@ -81,7 +82,7 @@ func (s *Server) refuse(c Class) error {
 	s.meter.shed[c].Inc()
 	switch c {
 	case Vital:
-		s.shed.Store(int64(s.cfg.Clock.Elapsed() + recently))
+		s.shedUntil.Store(int64(s.cfg.Clock.Elapsed() + overloadMemory))
 	case Optional:
 		return errOverloadedOptional
 	}
@@ -93,7 +94,8 @@ func (s *Server) queueDelay(c Class) time.Duration {
 	return s.congestion.delay(s.cfg.Clock.Elapsed()) + s.limiters[c].longestWait()
 }
 
-// Overloaded reports whether requests lie unread in a standing queue, or vital requests wait long for a slot.
+// Overloaded reports whether requests wait unread in a standing queue, or vital requests wait long
+// for a slot.
 func (s *Server) Overloaded() bool {
 	return s.congestion.delay(s.cfg.Clock.Elapsed()) > 0 || s.limiters[Vital].longestWait() > lateAfter
 }

@@ -121,7 +121,7 @@ func TestAnOverloadedServerWarnsThoseItServes(t *testing.T) {
 	if w := do(m.Server, "GET", "/v1/vital", ""); w.Code != 200 || w.Header().Get(busyHeader) == "" {
 		t.Errorf("in a crowd: %d %v", w.Code, w.Header())
 	}
-	if m.clock.Advance(recently); m.Overloaded() {
+	if m.clock.Advance(overloadMemory); m.Overloaded() {
 		t.Error("still overloaded when nobody asks")
 	}
 }
@@ -192,10 +192,10 @@ func TestAnAdmittedRequestIsShedLateOnlyNearAnOverload(t *testing.T) {
 	want("before an overload", 200)
 	m.offer(6000, 2, "code/saved")
 	want("during it", 429)
-	at.Advance(recently / 2)
+	at.Advance(overloadMemory / 2)
 	m.arrival = at.Elapsed()
 	want("just after it", 429)
-	at.Advance(recently / 2)
+	at.Advance(overloadMemory / 2)
 	m.arrival = at.Elapsed()
 	want("later", 200)
 }

@@ -18,32 +18,32 @@ const (
 	MaxJSON  = 1 << 20 // one object
 	MaxBatch = 4 << 20 // many rows
 	MaxRow   = 64 << 10
-	// firstStep is how much is set aside before a byte has come.
+	// firstStep is the most that is allocated before the first byte arrives.
 	firstStep = 64 << 10
 	// maxKept is the largest buffer that is kept for the next request.
 	maxKept = 64 << 10
 )
 
-// body reads a request's body once into memory, in step with what the whole
-// server may hold, and gives it as often as it is asked for.
+// body reads a request's body into memory once, within the server's budget for bodies, and returns
+// the same bytes on every later call.
 type body struct {
-	from   io.ReadCloser
-	length int64 // as declared; -1: unknown
-	srv    *Server
-	held   int64  // reserved of the server's budget
-	buf    []byte // what was read
-	own    []byte // a buffer to read into
-	loaded bool
-	err    error
-	slot   slot
-	visit  access.Visit
-	r      *http.Request // what it is the body of, within a Server
+	from     io.ReadCloser
+	length   int64 // as declared; -1: unknown
+	srv      *Server
+	reserved int64  // bytes reserved from the server's budget
+	buf      []byte // the bytes that were read
+	own      []byte // a buffer to read into
+	loaded   bool
+	err      error
+	slot     slot
+	visit    access.Visit
+	r        *http.Request // the request; set only within a Server
 }
 
 var bodies = sync.Pool{New: func() any { return new(body) }}
 
-// lend gives a request a body to read.
-func (s *Server) lend(r *http.Request) *body {
+// acquireBody replaces a request's body with a pooled body.
+func (s *Server) acquireBody(r *http.Request) *body {
 	b := bodies.Get().(*body)
 	*b = body{from: r.Body, length: r.ContentLength, srv: s, own: b.own}
 	b.r, b.visit.From = r, b
@@ -51,11 +51,11 @@ func (s *Server) lend(r *http.Request) *body {
 	return b
 }
 
-// giveBack ends the use of the buffer and of the slot: the handler has returned.
-func (b *body) giveBack() {
+// release frees the buffer and the slot, after the handler has returned.
+func (b *body) release() {
 	b.slot.release()
-	if b.held != 0 {
-		b.srv.held.Add(-b.held)
+	if b.reserved != 0 {
+		b.srv.bodyBytes.Add(-b.reserved)
 	}
 	own := b.own
 	if cap(own) > maxKept {
@@ -75,7 +75,7 @@ func (b *body) Read(p []byte) (int, error) {
 
 func (b *body) Close() error { return b.from.Close() }
 
-// bodyOf is the request's body; outside a Server it is made here.
+// bodyOf returns the request's body. Outside a Server it creates one.
 func bodyOf(r *http.Request) *body {
 	if b, ok := r.Body.(*body); ok {
 		return b
@@ -88,8 +88,8 @@ func bodyOf(r *http.Request) *body {
 	return b
 }
 
-// Body is the whole body of a request, up to MaxBatch. It may be asked for
-// again. The bytes are valid until the handler returns.
+// Body returns the whole body of a request, up to MaxBatch. It may be called again. The bytes are
+// valid until the handler returns.
 func Body(r *http.Request) ([]byte, error) { return bodyOf(r).load(MaxBatch) }
 
 func (b *body) load(limit int) ([]byte, error) {
@@ -98,7 +98,7 @@ func (b *body) load(limit int) ([]byte, error) {
 			return nil, tooLarge()
 		}
 		b.loaded = true
-		b.take()
+		b.fill()
 	}
 	if b.err == nil && len(b.buf) > limit {
 		return nil, tooLarge()
@@ -106,8 +106,8 @@ func (b *body) load(limit int) ([]byte, error) {
 	return b.buf, b.err
 }
 
-// take has the whole body in buf: where the connection's buffer has it, there.
-func (b *body) take() {
+// fill sets buf to the whole body, without a copy if the connection's buffer holds all of it.
+func (b *body) fill() {
 	if all, ok := plain.Whole(b.from); ok {
 		b.buf = all
 		return
@@ -121,8 +121,8 @@ func (b *body) read() ([]byte, error) {
 	if b.length > MaxBatch {
 		return buf, tooLarge()
 	}
-	// One byte more than declared, so that the end is seen without growing;
-	// but a mere declaration reserves no more than a first step.
+	// One byte more than declared, so that the end is seen without growing; but a declared length
+	// alone allocates no more than firstStep.
 	step := 4 << 10
 	if b.length >= 0 {
 		step = min(int(b.length)+1, firstStep)
@@ -150,17 +150,17 @@ func (b *body) read() ([]byte, error) {
 	}
 }
 
-// reserve raises what this body holds of the server's budget to n bytes.
+// reserve raises this body's share of the server's budget to n bytes.
 func (b *body) reserve(n int64) error {
-	if b.srv == nil || n <= b.held {
+	if b.srv == nil || n <= b.reserved {
 		return nil
 	}
-	more := n - b.held
-	if b.srv.held.Add(more) > b.srv.cfg.BodyBytes {
-		b.srv.held.Add(-more)
+	more := n - b.reserved
+	if b.srv.bodyBytes.Add(more) > b.srv.cfg.BodyBytes {
+		b.srv.bodyBytes.Add(-more)
 		return problem.New(problem.Overloaded, "too many request bodies are being sent at the same time", "wait as long as Retry-After says, then repeat").After(errOverloaded.RetryAfter)
 	}
-	b.held = n
+	b.reserved = n
 	return nil
 }
 

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Class says what a request is worth when there is not room for all.
+// Class is a request's priority under overload.
 type Class uint8
 
 // The classes.
@@ -17,8 +17,8 @@ const (
 	Vital
 	// Optional is shed first.
 	Optional
-	// Operations is for those who look after the province: few requests, and the more
-	// needed the busier it is. It is shed for nobody and waits behind nobody.
+	// Operations is for the province's operators. They send few requests, and need them most under
+	// load. These requests are never shed for, or queued behind, other classes.
 	Operations
 	numClasses
 )
@@ -31,7 +31,7 @@ type Limit struct {
 	Concurrent int           // the most slots; most requests take one, see weightOf
 	Queue      int           // requests that wait for a slot
 	Wait       time.Duration // how long a request waits before it is shed
-	Target     time.Duration // the number of slots adapts, so that admitted requests take this long; 0: it is Concurrent
+	Target     time.Duration // the number of slots adapts, so that admitted requests take this long; 0: fixed at Concurrent
 }
 
 // An upload's wait and its work end well within five seconds, the shortest timeout of our clients.
@@ -40,7 +40,7 @@ const (
 	uploadTarget = time.Second
 )
 
-// limits has the slots for each processor that the process may use.
+// limits are the default limits. Concurrent is per processor that the process may use.
 var limits = [numClasses]Limit{
 	Normal:     {Concurrent: 512, Queue: 4096, Wait: uploadWait, Target: uploadTarget},
 	Vital:      {Concurrent: 512, Queue: 16384, Wait: uploadWait, Target: uploadTarget},
@@ -48,7 +48,8 @@ var limits = [numClasses]Limit{
 	Operations: {Concurrent: 32, Queue: 256, Wait: 5 * time.Second},
 }
 
-// Bound sets the most slots of a class for each processor, where the subsystem knows better. It is called before Serve.
+// Bound sets a class's maximum slots per processor, for a subsystem that needs a different limit.
+// Call it before Serve.
 func (s *Server) Bound(c Class, perProcessor int) {
 	l := s.limiters[c].Limit
 	l.Concurrent = perProcessor * runtime.GOMAXPROCS(0)

@@ -8,20 +8,22 @@ import (
 const (
 	// lateAfter is the queueing delay that may mean overload.
 	lateAfter = 100 * time.Millisecond
-	// sampleEvery is how long requests share a measurement of their delay, which takes a system call.
+	// sampleEvery is how long requests share a measurement of their delay, which takes a system
+	// call.
 	sampleEvery = 2 * time.Millisecond
-	// recently is how long an overload is remembered. It outlasts a circuit breaker that the overload has opened.
-	recently = 2 * time.Second
+	// overloadMemory is how long an overload counts as recent. It outlasts a circuit breaker that
+	// the overload has opened.
+	overloadMemory = 2 * time.Second
 )
 
-// congestion notices that a process reads requests more slowly than they arrive. Those requests lie
+// congestion notices that a process reads requests more slowly than they arrive. The requests wait
 // unread in their sockets, where no limiter sees them.
 //
 // A stall leaves a queue too, but that queue drains. As in CoDel, only a standing queue counts. The
-// queue clocks the test itself: it stands if a request that arrived after a late request was read is
-// nearly as late. It has ended when a request is read in time.
+// test needs no timer: the queue is standing if a request that arrived after a late request was
+// read is nearly as late. It has ended when a request is read in time.
 //
-// Times are as elapsed. It is safe for concurrent use.
+// Times are clock.Elapsed values. It is safe for concurrent use.
 type congestion struct {
 	mu       sync.Mutex
 	last     delaySample
@@ -61,7 +63,7 @@ func (c *congestion) add(s delaySample) {
 func (c *congestion) delay(now time.Duration) time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.standing || now-c.last.at >= recently {
+	if !c.standing || now-c.last.at >= overloadMemory {
 		return 0
 	}
 	return c.last.delay

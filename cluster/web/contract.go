@@ -8,8 +8,8 @@ import (
 	"qianma/cluster/access"
 )
 
-// SharedContract describes the routes that every process has, as a subsystem's contract
-// does its own. It leans on the subsystem's components/responses/Problem.
+// SharedContract describes the routes that every process has, in the form of a subsystem's
+// contract. It refers to the subsystem's components/responses/Problem.
 //
 //go:embed shared.yaml
 var SharedContract []byte

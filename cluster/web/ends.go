@@ -11,38 +11,38 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// End is when something ends that somebody has to renew before: a certificate,
-// an authority, a key.
+// End is the expiry of something that must be renewed in time, such as a certificate, a CA or a
+// key.
 type End struct {
 	What string    `json:"what"`
 	At   time.Time `json:"at"`
 }
 
-// ends are what ends, each known by whoever uses it.
-type ends struct {
+// expiries holds the functions that report each expiry, by name.
+type expiries struct {
 	mu   sync.Mutex
 	list map[string]func() (time.Time, error)
 }
 
-// Ends has /readyz?verbose, /metrics and EndsNow say when something ends. It makes
-// nobody unready: connections that are open go on, and all of a carrier would be
-// taken for dead on one day. An error is what at returns when it is not known.
+// Ends registers an expiry, for /readyz?verbose, /metrics and EndsNow. An expiry never makes the
+// process unready: open connections keep working, and a whole carrier would otherwise appear dead
+// on the same day. at returns an error if the time is unknown.
 func (s *Server) Ends(what string, at func() (time.Time, error)) {
-	s.ends.mu.Lock()
-	defer s.ends.mu.Unlock()
-	if s.ends.list == nil {
-		s.ends.list = map[string]func() (time.Time, error){}
-		s.cfg.Metrics.MustRegister(endsCollector{s})
+	s.expiries.mu.Lock()
+	defer s.expiries.mu.Unlock()
+	if s.expiries.list == nil {
+		s.expiries.list = map[string]func() (time.Time, error){}
+		s.cfg.Metrics.MustRegister(expiryCollector{s})
 	}
-	s.ends.list[what] = at
+	s.expiries.list[what] = at
 }
 
-// EndsNow is what ends and when, the soonest first. What is not known is left out.
+// EndsNow returns the expiries whose time is known, soonest first.
 func (s *Server) EndsNow() []End {
-	s.ends.mu.Lock()
-	defer s.ends.mu.Unlock()
-	out := make([]End, 0, len(s.ends.list))
-	for what, at := range s.ends.list {
+	s.expiries.mu.Lock()
+	defer s.expiries.mu.Unlock()
+	out := make([]End, 0, len(s.expiries.list))
+	for what, at := range s.expiries.list {
 		if t, err := at(); err == nil {
 			out = append(out, End{what, t.UTC()})
 		}
@@ -51,7 +51,7 @@ func (s *Server) EndsNow() []End {
 	return out
 }
 
-// line is an end as /readyz?verbose says it.
+// line formats an expiry for /readyz?verbose.
 func (e End) line(now time.Time) string {
 	days := int(e.At.Sub(now).Hours() / 24)
 	if !e.At.After(now) {
@@ -60,14 +60,14 @@ func (e End) line(now time.Time) string {
 	return fmt.Sprintf("[+] %s ends %s, in %d days\n", e.What, e.At.Format(time.RFC3339), days)
 }
 
-type endsCollector struct{ s *Server }
+type expiryCollector struct{ s *Server }
 
-var endsDesc = prometheus.NewDesc("qianma_ends_timestamp_seconds", "When what has to be renewed before ends, in Unix time.", []string{"what"}, nil)
+var expiryDesc = prometheus.NewDesc("qianma_ends_timestamp_seconds", "When what has to be renewed before ends, in Unix time.", []string{"what"}, nil)
 
-func (endsCollector) Describe(ch chan<- *prometheus.Desc) { ch <- endsDesc }
+func (expiryCollector) Describe(ch chan<- *prometheus.Desc) { ch <- expiryDesc }
 
-func (c endsCollector) Collect(ch chan<- prometheus.Metric) {
+func (c expiryCollector) Collect(ch chan<- prometheus.Metric) {
 	for _, e := range c.s.EndsNow() {
-		ch <- prometheus.MustNewConstMetric(endsDesc, prometheus.GaugeValue, float64(e.At.Unix()), e.What)
+		ch <- prometheus.MustNewConstMetric(expiryDesc, prometheus.GaugeValue, float64(e.At.Unix()), e.What)
 	}
 }

@@ -17,15 +17,15 @@ import (
 	"qianma/cluster/problem"
 )
 
-// checkTimeout bounds one named check, and checkFor is how long the outcome is
-// good for: a crowd of probes costs one look.
+// checkTimeout bounds one named check, and checkTTL is how long the outcomes are cached, so that
+// many probes cost one run.
 const (
 	checkTimeout = 2 * time.Second
-	checkFor     = 100 * time.Millisecond
+	checkTTL     = 100 * time.Millisecond
 )
 
 type checks struct {
-	mu   sync.Mutex // held through a look, so that there is one at a time
+	mu   sync.Mutex // held while the checks run, so that one run happens at a time
 	list []check
 	at   time.Time
 	last []outcome
@@ -42,9 +42,8 @@ type outcome struct {
 	took time.Duration
 }
 
-// Check adds a named condition to /readyz: the process is ready while every
-// one returns nil. An error is shown to whoever asks for ?verbose, so it must
-// not hold a secret.
+// Check adds a named condition to /readyz: the process is ready while every condition returns nil.
+// An error is shown to any client that asks for ?verbose, so it must not hold a secret.
 func (s *Server) Check(name string, fn func(ctx context.Context) error) {
 	s.checks.mu.Lock()
 	defer s.checks.mu.Unlock()
@@ -52,16 +51,15 @@ func (s *Server) Check(name string, fn func(ctx context.Context) error) {
 	s.checks.at = time.Time{}
 }
 
-// Note adds a line to /readyz?verbose, about what makes nobody unready. It is called
+// Note adds an informational line to /readyz?verbose, which does not affect readiness. Call it
 // before Serve.
 func (s *Server) Note(line func() string) { s.notes = append(s.notes, line) }
 
-// run makes every check at once and returns the outcomes in the order the
-// checks were added.
+// run runs all checks concurrently, and returns the outcomes in the order the checks were added.
 func (c *checks) run(ctx context.Context, now time.Time) []outcome {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.at.IsZero() && now.Sub(c.at) < checkFor && now.Sub(c.at) >= 0 {
+	if !c.at.IsZero() && now.Sub(c.at) < checkTTL && now.Sub(c.at) >= 0 {
 		return c.last
 	}
 	// A probe that hangs up must not spoil the outcome for the others.
@@ -78,8 +76,8 @@ func (c *checks) run(ctx context.Context, now time.Time) []outcome {
 			done <- i
 		}()
 	}
-	// A check that does not keep to its context is waited for all the same:
-	// to leave it running would pile up one for each probe.
+	// Wait even for a check that ignores its context, or each probe would leave one more goroutine
+	// running.
 	for range c.list {
 		<-done
 	}
@@ -95,38 +93,39 @@ var HealthRules = map[string]access.Rule{
 	"GET /debug/pprof/": access.Only(access.SRE),
 }
 
-// health registers what every process answers. These do not pass admission:
-// a process under load must still say that it lives.
-func (s *Server) health() {
-	s.mux.HandleFunc("GET /livez", s.plain(func(w http.ResponseWriter, _ *http.Request) { text(w, http.StatusOK, "ok\n") }))
-	s.mux.HandleFunc("GET /readyz", s.plain(s.readyz))
+// registerHealth registers the health, metrics and profiling routes of every process. They bypass
+// admission, because an overloaded process must still report that it is alive.
+func (s *Server) registerHealth() {
+	s.mux.HandleFunc("GET /livez", s.withoutAdmission(func(w http.ResponseWriter, _ *http.Request) { text(w, http.StatusOK, "ok\n") }))
+	s.mux.HandleFunc("GET /readyz", s.withoutAdmission(s.readyz))
 	metrics := promhttp.HandlerFor(s.cfg.Metrics, promhttp.HandlerOpts{MaxRequestsInFlight: 4, Timeout: 10 * time.Second})
-	s.mux.HandleFunc("GET /metrics", s.plain(s.inside("GET /metrics", HealthRules["GET /metrics"], metrics.ServeHTTP)))
+	s.mux.HandleFunc("GET /metrics", s.withoutAdmission(s.withAccessRule("GET /metrics", HealthRules["GET /metrics"], metrics.ServeHTTP)))
 	for path, h := range map[string]http.HandlerFunc{
 		"/debug/pprof/": pprof.Index, "/debug/pprof/cmdline": pprof.Cmdline, "/debug/pprof/profile": pprof.Profile,
 		"/debug/pprof/symbol": pprof.Symbol, "/debug/pprof/trace": pprof.Trace,
 	} {
-		s.mux.HandleFunc("GET "+path, s.plain(s.inside("GET "+path, HealthRules["GET /debug/pprof/"], local(h))))
+		s.mux.HandleFunc("GET "+path, s.withoutAdmission(s.withAccessRule("GET "+path, HealthRules["GET /debug/pprof/"], loopbackOnly(h))))
 	}
 }
 
-// plain marks a request as matched without passing admission.
-func (s *Server) plain(h http.HandlerFunc) http.HandlerFunc {
+// withoutAdmission marks a request as matched, and bypasses admission.
+func (s *Server) withoutAdmission(h http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		w.(*recorder).held = false
+		w.(*recorder).suppressed = false
 		h(w, r)
 	}
 }
 
-// inside is for those who run the processes, where access is enforced.
-func (s *Server) inside(pattern string, rule access.Rule, h http.HandlerFunc) http.HandlerFunc {
+// withAccessRule checks the caller's pass against a rule, unless the request came through the
+// operations socket.
+func (s *Server) withAccessRule(pattern string, rule access.Rule, h http.HandlerFunc) http.HandlerFunc {
 	if s.cfg.Guard == nil {
 		return h
 	}
 	door := s.cfg.Guard.Door(pattern, rule)
 	return func(w http.ResponseWriter, r *http.Request) {
 		var v access.Visit
-		if own(r) {
+		if viaOwnSocket(r) {
 			h(w, r)
 			return
 		}
@@ -138,8 +137,9 @@ func (s *Server) inside(pattern string, rule access.Rule, h http.HandlerFunc) ht
 	}
 }
 
-// local hides what only the machine's own people may see. A proxy on it speaks for others.
-func local(h http.HandlerFunc) http.HandlerFunc {
+// loopbackOnly answers 404 unless the request comes from this machine. A request that a local proxy
+// has forwarded counts as remote.
+func loopbackOnly(h http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		host, _, err := net.SplitHostPort(r.RemoteAddr)
 		if ip := net.ParseIP(host); err != nil || ip == nil || !ip.IsLoopback() || r.Header["X-Forwarded-For"] != nil {
@@ -150,11 +150,11 @@ func local(h http.HandlerFunc) http.HandlerFunc {
 	}
 }
 
-// TimeHeader is what time it is for the process, on every answer of /readyz: who
-// keeps processes goes by their time.
+// TimeHeader carries the process's time on every response of /readyz. Tools that manage processes
+// use this time.
 const TimeHeader = "Qianma-Time"
 
-// readyz says yes or no, and with ?verbose why: one line a check.
+// readyz reports readiness. With ?verbose, it adds one line for each check.
 func (s *Server) readyz(w http.ResponseWriter, r *http.Request) {
 	outcomes := s.checks.run(r.Context(), s.cfg.Clock.Now())
 	if s.draining.Load() {

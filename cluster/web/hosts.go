@@ -13,10 +13,10 @@ import (
 // UnknownHost is the code of a request for a name that the server does not have.
 const UnknownHost problem.Code = "unknown_host"
 
-// hosts are the names that a server is asked by. A page of another site whose name was led
-// to this machine (DNS rebinding) passes for the server's own page in a browser; the name
-// gives it away. The zero value takes every name.
-type hosts map[string]bool // "*.example" stands for every name right below
+// hosts is the set of host names that a server accepts. After DNS rebinding, a browser treats
+// another site's page as the server's own, and only the Host header reveals it. The zero value
+// accepts every name.
+type hosts map[string]bool // "*.example" matches every direct subdomain
 
 func (c *Config) hosts() hosts {
 	if c.Guard == nil || c.Guard.Mode() != access.Enforce {
@@ -33,8 +33,8 @@ func newHosts(names []string) hosts {
 	return h
 }
 
-// has reports whether the header Host names this server. An address does: rebinding needs a
-// name.
+// has reports whether the header Host names this server. An IP address always does, because
+// rebinding needs a name.
 func (h hosts) has(host string) bool {
 	if h == nil {
 		return true
@@ -55,12 +55,12 @@ func (h hosts) named(host string) bool {
 	return h[host] || h["*."+above]
 }
 
-// addressed is false where the request was for another name, and has been answered.
-func (s *Server) addressed(rec *recorder, r *http.Request) bool {
-	if s.hosts.has(r.Host) || own(r) || r.URL.Path == "/livez" || r.URL.Path == "/readyz" {
+// checkHost reports whether the request names this server. If not, it has answered the request.
+func (s *Server) checkHost(rec *recorder, r *http.Request) bool {
+	if s.hosts.has(r.Host) || viaOwnSocket(r) || r.URL.Path == "/livez" || r.URL.Path == "/readyz" {
 		return true
 	}
-	rec.held = false
+	rec.suppressed = false
 	writeProblem(rec, problem.New(UnknownHost, "the province does not have the name that was asked for", "ask by an address, or write the name into the field names of province.yaml"), http.StatusMisdirectedRequest)
 	return false
 }

@@ -9,23 +9,22 @@ import (
 	"sync/atomic"
 )
 
-// ids names requests: eight random characters of this life of the process and
-// a count. A caller may bring a name of its own, so that one name runs through
-// a chain of processes.
-type ids struct {
+// requestIDs generates request ids: eight random characters, chosen at start, and a counter. A
+// caller may send its own id, so that one id follows a request through several processes.
+type requestIDs struct {
 	prefix string
 	count  *atomic.Uint64
 }
 
 const maxID = 64
 
-func newIDs() ids {
+func newRequestIDs() requestIDs {
 	var b [5]byte
 	_, _ = rand.Read(b[:]) // never fails; the process ends if the system has no randomness
-	return ids{strings.ToLower(base32.StdEncoding.EncodeToString(b[:])) + "-", new(atomic.Uint64)}
+	return requestIDs{strings.ToLower(base32.StdEncoding.EncodeToString(b[:])) + "-", new(atomic.Uint64)}
 }
 
-func (i ids) take(r *http.Request) string {
+func (i requestIDs) take(r *http.Request) string {
 	if v := r.Header["X-Request-Id"]; len(v) == 1 && len(v[0]) > 0 && len(v[0]) <= maxID && visible(v[0]) {
 		return v[0]
 	}

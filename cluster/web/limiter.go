@@ -15,9 +15,10 @@ import (
 // limiter bounds the work in flight of one class, so that admitted requests finish in time. The others
 // wait. A waiting request costs no CPU and occupies its client's connection, whereas a refused request comes back.
 //
-// The number of slots follows how long admitted requests take, whatever they wait for. Every request that
-// finishes moves it, as an acknowledgement moves TCP's congestion window. So the limiter needs no timer or
-// minimum rate, and a stall counts only for the requests that were in flight.
+// The number of slots follows the latency of admitted requests, regardless of its cause. Every
+// request that finishes moves it, as an acknowledgement moves TCP's congestion window. So the
+// limiter needs no timer or minimum rate, and a stall counts only for the requests that were in
+// flight.
 //
 // It is safe for concurrent use.
 type limiter struct {
@@ -37,7 +38,7 @@ type limiter struct {
 type waiter struct {
 	queue   *list.List
 	weight  int
-	since   time.Duration // as elapsed
+	since   time.Duration // a clock.Elapsed value
 	granted chan struct{} // closed once it has its slots
 }
 
@@ -48,7 +49,7 @@ func newLimiter(limit Limit, c clock.Clock) *limiter {
 	return l
 }
 
-// reset sets the limit of a limiter that nobody uses yet.
+// reset sets the limit of a limiter that is not in use yet.
 func (l *limiter) reset(limit Limit) {
 	l.Limit, l.slots = limit, float64(limit.Concurrent)
 	if l.Target > 0 {
@@ -199,11 +200,12 @@ func (l *limiter) load() (inFlight, waiting int) {
 	return l.requests, l.waiting.Len() + l.deferrable.Len()
 }
 
-// slot is what an admitted request holds until it is done, or only waits for the other carrier.
+// slot is the capacity that an admitted request holds until it finishes, or until it only waits for
+// the other carrier.
 type slot struct {
 	limiter  *limiter // nil: not admitted yet
 	weight   int
-	since    time.Duration // as elapsed
+	since    time.Duration // a clock.Elapsed value
 	released atomic.Bool
 }
 

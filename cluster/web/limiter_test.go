@@ -143,7 +143,7 @@ func TestTheOrderOfThoseWhoWait(t *testing.T) {
 	waits("saved1")
 	putBack(at)
 	until(t, func() bool { return at.Waiting() == 1 })
-	at.Advance(patienceDeferrable)
+	at.Advance(maxDelayDeferrable)
 	if code := <-done; code != 429 {
 		t.Errorf("a phone with a saved code, after its wait: %d", code)
 	}

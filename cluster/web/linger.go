@@ -6,11 +6,11 @@ import (
 	"time"
 )
 
-// lingerFor is how long a request goes on without its client.
+// lingerFor is how long a request continues after its client has disconnected.
 const lingerFor = 5 * time.Second
 
-// Lingering lets a handler go on for some seconds after its client has hung up, so that it
-// learns what it has committed and can record that.
+// Lingering lets a handler continue for a few seconds after its client has disconnected, so that it
+// learns and can record the outcome of its commit.
 func Lingering(handle HandlerFunc) HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		ctx, cancel := context.WithCancel(context.WithoutCancel(r.Context()))

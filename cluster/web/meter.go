@@ -54,7 +54,7 @@ func newMeter(s *Server) *meter {
 	}
 	pressure := func() float64 {
 		switch {
-		case s.queueDelay(Vital) > patienceNormal:
+		case s.queueDelay(Vital) > maxDelayNormal:
 			return 2
 		case s.Overloaded():
 			return 1
@@ -62,7 +62,7 @@ func newMeter(s *Server) *meter {
 		return 0
 	}
 	reg.MustRegister(
-		gauge("qianma_http_body_bytes", "Bytes of request bodies held.", nil, func() float64 { return float64(s.held.Load()) }),
+		gauge("qianma_http_body_bytes", "Bytes of request bodies held.", nil, func() float64 { return float64(s.bodyBytes.Load()) }),
 		gauge("qianma_http_pressure", "Overload: 0 none, 1 optional requests are refused, 2 vital requests also wait over half a second.", nil, pressure),
 		gauge("qianma_build_info", "Name, version and Go version of this process; always 1.", prometheus.Labels{"name": s.cfg.Name, "version": s.cfg.Version, "go": runtime.Version()}, func() float64 { return 1 }))
 	return m

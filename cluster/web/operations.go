@@ -13,23 +13,23 @@ import (
 	"qianma/cluster/access"
 )
 
-// operated are the paths that the listener of operations answers.
-var operated = []string{"/livez", "/readyz", "/metrics", "/debug/pprof/", "/v1/status", "/v1/marks", "/v1/monitor", "/v1/mishaps"}
+// operationsPaths are the paths that the operations listener serves.
+var operationsPaths = []string{"/livez", "/readyz", "/metrics", "/debug/pprof/", "/v1/status", "/v1/marks", "/v1/monitor", "/v1/mishaps"}
 
-// profileMax is more than the longest profile that anybody takes.
+// profileMax is more than the longest profile in use.
 const profileMax = 10 * time.Minute
 
-// operations is the listener of those who run the process: health, metrics, profiles and
-// status, apart from the public port and from its bounds. On a Unix socket whoever may open
-// the file needs no pass.
+// operations is the operators' listener for health, metrics, profiles and status. It is separate
+// from the public port and its limits. On a Unix socket, permission to open the file replaces a
+// pass.
 type operations struct {
 	net.Listener
 	http *http.Server
-	done chan struct{} // closed once it serves no more; nil before
+	done chan struct{} // closed when it has stopped serving; nil before it starts
 }
 
-// Socket is where a process with a directory of its own listens for operations; "": the
-// path is too long for a socket.
+// Socket returns the path of the operations socket in a process's directory, or "" if that path is
+// too long for a socket.
 func Socket(dir string) string {
 	at, err := filepath.Abs(filepath.Join(dir, "operations.sock"))
 	if err != nil || len(at) > 100 {
@@ -38,7 +38,7 @@ func Socket(dir string) string {
 	return at
 }
 
-// openOperations listens on a path or, with a port in it, on an address.
+// openOperations listens on a Unix socket if at is a path, and otherwise on a TCP address.
 func (s *Server) openOperations(at string) (err error) {
 	if at == "" {
 		return nil
@@ -46,11 +46,11 @@ func (s *Server) openOperations(at string) (err error) {
 	network, mine := "tcp", isSocket(at)
 	if mine {
 		network = "unix"
-		if err := os.Remove(at); err != nil && !errors.Is(err, os.ErrNotExist) { // of a process that was killed
+		if err := os.Remove(at); err != nil && !errors.Is(err, os.ErrNotExist) { // left by a process that was killed
 			return err
 		}
 	}
-	o := &operations{http: &http.Server{Handler: s.operate(mine), ReadHeaderTimeout: headerTimeout, WriteTimeout: profileMax, IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeader}}
+	o := &operations{http: &http.Server{Handler: s.operationsHandler(mine), ReadHeaderTimeout: headerTimeout, WriteTimeout: profileMax, IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeader}}
 	if o.Listener, err = net.Listen(network, at); err != nil {
 		return err
 	}
@@ -65,33 +65,33 @@ func (s *Server) openOperations(at string) (err error) {
 
 func isSocket(at string) bool { return strings.Contains(at, "/") }
 
-// operate answers what operators look at, and nothing else.
-func (s *Server) operate(mine bool) http.Handler {
+// operationsHandler serves only operationsPaths.
+func (s *Server) operationsHandler(mine bool) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		known := false
-		for _, path := range operated {
+		for _, path := range operationsPaths {
 			known = known || r.URL.Path == path || strings.HasSuffix(path, "/") && strings.HasPrefix(r.URL.Path, path)
 		}
 		if !known {
-			text(w, http.StatusNotFound, "Only operations are answered here: "+strings.Join(operated, " ")+"\n")
+			text(w, http.StatusNotFound, "Only operations are answered here: "+strings.Join(operationsPaths, " ")+"\n")
 			return
 		}
 		if mine {
-			r = r.WithContext(context.WithValue(r.Context(), ownKey{}, true))
+			r = r.WithContext(context.WithValue(r.Context(), ownSocketKey{}, true))
 			r.RemoteAddr = "127.0.0.1:0"
 		}
 		s.ServeHTTP(w, r)
 	})
 }
 
-// ownKey marks a request that came by the process's own socket.
-type ownKey struct{}
+// ownSocketKey marks a request that came through the process's Unix socket.
+type ownSocketKey struct{}
 
-// operator is who may open the process's own socket.
+// operator is the caller of every request on the process's Unix socket.
 var operator = &access.Caller{Principal: "the machine's operator", Roles: access.RolesOf(access.SRE)}
 
-// own reports whether a request came by the process's own socket.
-func own(r *http.Request) bool { return r.Context().Value(ownKey{}) != nil }
+// viaOwnSocket reports whether a request came through the process's Unix socket.
+func viaOwnSocket(r *http.Request) bool { return r.Context().Value(ownSocketKey{}) != nil }
 
 func (s *Server) serveOperations() {
 	if s.operations != nil {

@@ -23,22 +23,21 @@ const (
 
 // Options are what a write asks for beside its body.
 type Options struct {
-	Key    [16]byte // of the header Idempotency-Key, as machine.KeyOf has it
+	Key    [16]byte // the header Idempotency-Key, as machine.KeyOf returns it
 	Body   [16]byte // digest of method, path and body; zero without a key
 	HasKey bool
 	Ack    machine.Level // ReplicatedUnlessSilent if the write names none
 	Wait   time.Duration // how long to wait for Replicated
-	// Caller is whose key it is. "": there is no pass, or the key is one that nobody else would choose.
+	// Caller identifies the key's owner. It is "" if there is no pass, or if the key is unique.
 	Caller string
-	// UniqueKey says that the key is a UUID of version 7, which nobody else would choose.
+	// UniqueKey reports that the key is a version 7 UUID, which no other caller would choose.
 	UniqueKey bool
 
 	slot *slot
 }
 
-// Rest gives the request's slot in its class to another: what is left of it
-// is to wait. It may be called once the work is done and until the handler
-// returns.
+// Rest releases the request's slot early, because the request will now only wait. It may be called
+// after the work is done, until the handler returns.
 func (o *Options) Rest() {
 	if o.slot != nil {
 		o.slot.release()
@@ -72,7 +71,8 @@ func WriteOptions(r *http.Request) (Options, error) {
 	return o, nil
 }
 
-// isUUIDv7 knows one by machine.KeyOf, which hashes every other text.
+// isUUIDv7 recognises a version 7 UUID by its stored key, because machine.KeyOf hashes every other
+// text.
 func isUUIDv7(text string, key [16]byte) bool {
 	u, err := uuid.Parse(text)
 	return err == nil && u == key

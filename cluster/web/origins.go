@@ -10,11 +10,11 @@ import (
 	"qianma/cluster/problem"
 )
 
-// CrossOrigin is the code of a write that a page of another site asked a browser for.
+// CrossOrigin is the error code for a write that a browser sent for another site's page.
 const CrossOrigin problem.Code = "cross_origin"
 
-// origins are the pages that may use this server from a browser: its own, those
-// under one of its names, and those of the origins that Trust was told.
+// origins is the set of origins that may use this server from a browser: its own, origins under one
+// of its host names, and origins passed to Trust.
 type origins struct {
 	trusted *atomic.Pointer[[]string]
 	names   hosts
@@ -25,11 +25,11 @@ func newOrigins(names []string) origins {
 	return origins{trusted: new(atomic.Pointer[[]string]), names: newHosts(names), guard: http.NewCrossOriginProtection()}
 }
 
-// Trust lets pages of these origins, such as "http://10.0.0.1:8080", ask this
-// server and read its answers, over HTTPS too. What is no origin is passed over.
+// Trust lets pages of these origins, such as "http://10.0.0.1:8080", call this server and read its
+// responses, over HTTPS too. Entries that are not origins are ignored.
 func (s *Server) Trust(list []string) { s.TrustOnly(slices.Concat(s.origins.listed(), list)) }
 
-// TrustOnly is Trust in the place of all calls before. It may be called while serving.
+// TrustOnly is like Trust, but replaces the earlier list. It may be called while serving.
 func (s *Server) TrustOnly(list []string) {
 	judge := http.NewCrossOriginProtection()
 	s.origins.trusted.Store(new(slices.DeleteFunc(BothSchemes(list), func(o string) bool { return judge.AddTrustedOrigin(o) != nil })))
@@ -42,8 +42,8 @@ func (o *origins) listed() []string {
 	return nil
 }
 
-// BothSchemes are addresses of processes, each with http:// and with https://: a port
-// answers both.
+// BothSchemes returns each URL with http:// and with https://, because a process's port serves
+// both.
 func BothSchemes(urls []string) (out []string) {
 	for _, u := range urls {
 		if _, at, ok := strings.Cut(u, "://"); ok {
@@ -53,8 +53,8 @@ func BothSchemes(urls []string) (out []string) {
 	return out
 }
 
-// trusts reports whether an origin is the province's. Every port of a name is: each
-// process has its own.
+// trusts reports whether an origin belongs to the province. Any port of a trusted name does,
+// because each process has its own port.
 func (o *origins) trusts(origin string) bool {
 	if slices.Contains(o.listed(), origin) {
 		return true
@@ -63,13 +63,12 @@ func (o *origins) trusts(origin string) bool {
 	return err == nil && (u.Scheme == "https" || u.Scheme == "http") && o.names.named(u.Hostname())
 }
 
-// readable are the headers of an answer that pages of trusted origins may read.
-const readable = "Date, Retry-After, X-Busy, X-Receipt-Levels, X-Request-Id, X-Served-By, X-Token-Expires-At, X-Token-Kind"
+// exposedHeaders are the response headers that pages of trusted origins may read.
+const exposedHeaders = "Date, Retry-After, X-Busy, X-Receipt-Levels, X-Request-Id, X-Served-By, X-Token-Expires-At, X-Token-Kind"
 
-// admit adds what a browser wants to know before it shows an answer to a page.
-// It is false where the request has been answered: a question beforehand, or a
-// write that a stranger's page sent. Programs that are no browsers send none of
-// the headers that this looks at.
+// admit adds the CORS headers. It returns false if it has answered the request: a preflight, or a
+// write from an untrusted origin. Clients other than browsers send none of the headers that it
+// checks.
 func (o *origins) admit(rec *recorder, r *http.Request) bool {
 	from := r.Header["Origin"]
 	if len(from) == 0 && len(r.Header["Sec-Fetch-Site"]) == 0 {
@@ -80,12 +79,12 @@ func (o *origins) admit(rec *recorder, r *http.Request) bool {
 		h.Add("Vary", "Origin")
 		if o.trusts(from[0]) {
 			h.Set("Access-Control-Allow-Origin", from[0])
-			h.Set("Access-Control-Expose-Headers", readable)
+			h.Set("Access-Control-Expose-Headers", exposedHeaders)
 			if r.Method == http.MethodOptions && r.Header.Get("Access-Control-Request-Method") != "" {
 				h.Set("Access-Control-Allow-Methods", "GET, POST")
 				h.Set("Access-Control-Allow-Headers", "Authorization, Content-Type, Idempotency-Key")
 				h.Set("Access-Control-Max-Age", "600")
-				rec.held = false
+				rec.suppressed = false
 				rec.WriteHeader(http.StatusNoContent)
 				return false
 			}
@@ -95,7 +94,7 @@ func (o *origins) admit(rec *recorder, r *http.Request) bool {
 	if o.guard.Check(r) == nil {
 		return true
 	}
-	rec.held = false
+	rec.suppressed = false
 	writeProblem(rec, problem.New(CrossOrigin, "a page of another site asked for this write", "open this service's own page; a program leaves the header Origin out"), http.StatusForbidden)
 	return false
 }

@@ -15,7 +15,7 @@ import (
 	"qianma/internal/domain/moment"
 )
 
-// Time is a moment in a body: every spelling that can be read in one way only.
+// Time is a time in a request body. It accepts every unambiguous spelling.
 type Time = moment.Time
 
 // Media types that batches come in.
@@ -25,9 +25,8 @@ const (
 	Facts  = "application/x-qianma-facts" // length-prefixed facts of a contract
 )
 
-// strict refuses what a careless client may not notice: names the endpoint
-// does not have, names that stand twice, other cases of a name, and text that
-// is not UTF-8.
+// strict rejects mistakes that a client may not notice: unknown field names, duplicate names, names
+// in the wrong case, and invalid UTF-8.
 var strict = json.JoinOptions(json.RejectUnknownMembers(true), jsontext.AllowDuplicateNames(false), jsontext.AllowInvalidUTF8(false))
 
 // ReadJSON decodes the body, one JSON value of at most MaxJSON bytes, into v.
@@ -42,7 +41,7 @@ func ReadJSON(r *http.Request, v any) error {
 	return Decode(raw, v)
 }
 
-// Decode is the strictness of ReadJSON for bytes at hand, such as a row.
+// Decode decodes bytes, such as a row, as strictly as ReadJSON.
 func Decode(raw []byte, v any) error {
 	if s := bytes.TrimSpace(raw); len(s) == 0 || string(s) == "null" {
 		return problem.New(problem.Malformed, "there is no JSON value", "send the object that /openapi.yaml describes")
@@ -53,7 +52,7 @@ func Decode(raw []byte, v any) error {
 	return nil
 }
 
-// MediaType is the body's media type; none stands for JSON.
+// MediaType returns the body's media type. The default is JSON.
 func MediaType(r *http.Request) string {
 	v := r.Header["Content-Type"]
 	if len(v) == 0 || v[0] == JSON {
@@ -63,7 +62,7 @@ func MediaType(r *http.Request) string {
 	if err != nil {
 		return ""
 	}
-	// What curl -d says when it is told nothing.
+	// curl -d sends this type by default.
 	if t == "application/x-www-form-urlencoded" {
 		return JSON
 	}
@@ -74,30 +73,30 @@ func wrongType(want ...string) error {
 	return problem.New(problem.Malformed, "the body's Content-Type is not one this endpoint reads", "send "+strings.Join(want, " or "))
 }
 
-// explain turns a decoder's error into words. It tells where, never what:
-// what stands there may be a person's number.
+// explain converts a decoder's error to a problem. It gives the position but never the value, which
+// may be a person's number.
 func explain(err error) error {
 	var semantic *json.SemanticError
 	var syntax *jsontext.SyntacticError
-	var known *problem.Problem // of a value that judged itself, such as a Time
+	var known *problem.Problem // from a value that validates itself, such as a Time
 	switch {
 	case errors.As(err, &semantic) && errors.As(err, &known):
-		return problem.New(problem.Malformed, known.Message+at(semantic.JSONPointer), known.Fix)
+		return problem.New(problem.Malformed, known.Message+atPointer(semantic.JSONPointer), known.Fix)
 	case errors.As(err, &semantic) && errors.Is(err, json.ErrUnknownName):
-		return problem.New(problem.UnknownField, "the body names a field that this endpoint does not have"+at(semantic.JSONPointer), "check its spelling in /openapi.yaml, or leave it out")
+		return problem.New(problem.UnknownField, "the body names a field that this endpoint does not have"+atPointer(semantic.JSONPointer), "check its spelling in /openapi.yaml, or leave it out")
 	case errors.As(err, &semantic):
-		return problem.New(problem.Malformed, "a value is not of the type it should be"+at(semantic.JSONPointer), "see /openapi.yaml for the type of each field")
+		return problem.New(problem.Malformed, "a value is not of the type it should be"+atPointer(semantic.JSONPointer), "see /openapi.yaml for the type of each field")
 	case errors.As(err, &syntax) && errors.Is(err, jsontext.ErrDuplicateName):
-		return problem.New(problem.Malformed, "a field appears twice"+at(syntax.JSONPointer), "send each field once")
+		return problem.New(problem.Malformed, "a field appears twice"+atPointer(syntax.JSONPointer), "send each field once")
 	case errors.As(err, &syntax):
 		return problem.New(problem.Malformed, "the body is not valid JSON near byte "+strconv.FormatInt(syntax.ByteOffset, 10), "check brackets, quotes and commas, and that the text is UTF-8 and complete")
 	}
 	return problem.New(problem.Malformed, "the body cannot be read", "see /openapi.yaml for what this endpoint reads")
 }
 
-// at names a place if it is made of nothing but field names and positions:
-// anything else in it is the client's own text.
-func at(p jsontext.Pointer) string {
+// atPointer formats a JSON pointer for a message, if it consists only of field names and indexes.
+// Anything else in it is the client's own text.
+func atPointer(p jsontext.Pointer) string {
 	if p == "" || len(p) > 64 {
 		return ""
 	}
@@ -110,10 +109,9 @@ func at(p jsontext.Pointer) string {
 	return " at " + string(p)
 }
 
-// EachRow calls fn with each row of a batch: the elements of {"rows":[…]}, or
-// the lines of NDJSON. An element is one well-formed JSON value; a line is
-// whatever stands there, for Decode to judge. The bytes are valid until the
-// handler returns. An error of fn ends the walk and is returned as it is.
+// EachRow calls fn with each row of a batch: the elements of {"rows":[…]}, or the lines of NDJSON.
+// An element is one well-formed JSON value; a line is passed unchecked, for Decode to validate. The
+// bytes are valid until the handler returns. An error of fn ends the walk and is returned as it is.
 func EachRow(r *http.Request, maxRows int, fn func(i int, raw []byte) error) error {
 	raw, err := Body(r)
 	if err != nil {
@@ -130,7 +128,7 @@ func EachRow(r *http.Request, maxRows int, fn func(i int, raw []byte) error) err
 
 func eachElement(raw []byte, maxRows int, fn func(int, []byte) error) error {
 	d := jsontext.NewDecoder(bytes.NewBuffer(raw), strict)
-	if err := open(d); err != nil {
+	if err := readRowsStart(d); err != nil {
 		return err
 	}
 	n := 0
@@ -148,11 +146,11 @@ func eachElement(raw []byte, maxRows int, fn func(int, []byte) error) error {
 			return err
 		}
 	}
-	return shut(d, n)
+	return readRowsEnd(d, n)
 }
 
-// open reads up to the first row.
-func open(d *jsontext.Decoder) error {
+// readRowsStart reads up to the first row.
+func readRowsStart(d *jsontext.Decoder) error {
 	t, err := d.ReadToken()
 	switch {
 	case err != nil:
@@ -178,8 +176,8 @@ func open(d *jsontext.Decoder) error {
 	return nil
 }
 
-// shut reads what stands behind the last row: two brackets and nothing else.
-func shut(d *jsontext.Decoder, rows int) error {
+// readRowsEnd checks that only the two closing brackets follow the last row.
+func readRowsEnd(d *jsontext.Decoder, rows int) error {
 	if _, err := d.ReadToken(); err != nil {
 		return explain(err)
 	}
@@ -249,8 +247,8 @@ func eachLine(raw []byte, maxRows int, fn func(int, []byte) error) error {
 	return nil
 }
 
-// EachFact is EachRow for machines: facts of a contract, each behind its
-// length as a uvarint.
+// EachFact is EachRow for machines: facts of a contract, each prefixed with its length as a
+// uvarint.
 func EachFact(r *http.Request, maxRows int, fn func(i int, fact []byte) error) error {
 	if MediaType(r) != Facts {
 		return wrongType(Facts)

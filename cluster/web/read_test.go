@@ -131,8 +131,8 @@ func TestBodyIsReadOnce(t *testing.T) {
 			t.Fatal(w.Body)
 		}
 	}
-	if s.held.Load() != 0 {
-		t.Fatalf("%d bytes are held by nobody", s.held.Load())
+	if s.bodyBytes.Load() != 0 {
+		t.Fatalf("%d bytes are held by nobody", s.bodyBytes.Load())
 	}
 }
 
@@ -210,8 +210,8 @@ func TestBodiesTogetherAreBounded(t *testing.T) {
 	if got := <-first; got != 200 {
 		t.Fatal(got)
 	}
-	if w := do(s, "POST", "/v1/rows", body); w.Code != 200 || s.held.Load() != 0 {
-		t.Fatalf("%d, %d bytes held", w.Code, s.held.Load())
+	if w := do(s, "POST", "/v1/rows", body); w.Code != 200 || s.bodyBytes.Load() != 0 {
+		t.Fatalf("%d, %d bytes held", w.Code, s.bodyBytes.Load())
 	}
 }
 

@@ -10,18 +10,17 @@ import (
 	"qianma/cluster/problem"
 )
 
-// Outcome is what became of one row of a request. A row that never became a
-// command carries its Problem and no status; beside a status, Problem is the words
-// for this row in place of those of its code.
+// Outcome is the result of one row of a request. A row that never became a command has a Problem
+// and no status. With a status, Problem replaces the standard message of the row's code.
 type Outcome struct {
 	Status  machine.Status
 	Code    string
 	Problem *problem.Problem
 }
 
-// WriteReceipt answers a write whose every row became a command: rows are
-// counted through the receipts in order. explain turns a code that the
-// subsystem's rules gave into words; it may return nil.
+// WriteReceipt answers a write whose every row became a command: rows are counted through the
+// receipts in order. explain turns a code from the subsystem's rules into a message; it may return
+// nil.
 func WriteReceipt(w http.ResponseWriter, receipts []machine.Receipt, explain func(code string) *problem.Problem) error {
 	n := 0
 	for i := range receipts {
@@ -40,7 +39,7 @@ func WriteReceipt(w http.ResponseWriter, receipts []machine.Receipt, explain fun
 // plainly accepted nor a duplicate.
 func WriteRows(w http.ResponseWriter, receipts []machine.Receipt, rows []Outcome, explain func(code string) *problem.Problem) error {
 	b := buffers.Get().(*[]byte)
-	defer keep(b)
+	defer putBuffer(b)
 	*b = appendReceipts(append((*b)[:0], '{'), receipts)
 	*b = append(appendOutcomes(*b, rows, explain), '}', '\n')
 	WriteRaw(w, http.StatusOK, *b)
@@ -64,10 +63,10 @@ func WriteOne(w http.ResponseWriter, receipt machine.Receipt, explain func(code 
 	if len(receipt.Rows) == 1 {
 		switch row := receipt.Rows[0]; row.Status {
 		case machine.Rejected:
-			p := because(row.Code, explain)
+			p := problemFor(row.Code, explain)
 			return &refusal{p, p.Status(), receipt}
 		case machine.Conflicts:
-			p := *because(row.Code, explain)
+			p := *problemFor(row.Code, explain)
 			p.Message += "; what you sent is kept beside it, and both are shown"
 			return &refusal{&p, http.StatusConflict, receipt}
 		}
@@ -87,15 +86,15 @@ func (f *refusal) Unwrap() error { return f.problem }
 
 func writeRefusal(w http.ResponseWriter, p *problem.Problem, f *refusal) {
 	b := buffers.Get().(*[]byte)
-	defer keep(b)
+	defer putBuffer(b)
 	*b = appendProblem((*b)[:0], p, RequestID(w))
 	*b = appendReceipt(append(*b, `,"receipt":`...), &f.receipt)
 	*b = append(*b, '}', '\n')
 	finishProblem(w, p, f.status, *b)
 }
 
-// CodeUnconfirmed remarks on a withdrawal or refusal that would lose against an approval at the
-// other carrier, where that carrier has not said that it took none.
+// CodeUnconfirmed is the warning on a withdrawal or refusal that would lose against an approval at
+// the other carrier, if that carrier has not confirmed that it accepted none.
 const CodeUnconfirmed = "unconfirmed"
 
 var unconfirmed = problem.New(CodeUnconfirmed, "it holds at this carrier only: the other has not confirmed it, and an approval there would stand",
@@ -107,8 +106,8 @@ func Unconfirmed(r machine.Receipt) machine.Receipt {
 	return r
 }
 
-// because finds the words of a code.
-func because(code string, explain func(string) *problem.Problem) *problem.Problem {
+// problemFor returns the message and fix of a code.
+func problemFor(code string, explain func(string) *problem.Problem) *problem.Problem {
 	if code == CodeUnconfirmed {
 		return unconfirmed
 	}
@@ -147,7 +146,7 @@ func appendReceipt(b []byte, r *machine.Receipt) []byte {
 	return append(b, '}')
 }
 
-// appendOutcomes writes the counts, and the rows worth a word.
+// appendOutcomes writes the counts, and each row that was neither plainly accepted nor a duplicate.
 func appendOutcomes(b []byte, rows []Outcome, explain func(string) *problem.Problem) []byte {
 	var count [5]int
 	for i := range rows {
@@ -183,7 +182,7 @@ func (o *Outcome) status() machine.Status {
 func appendRow(b []byte, i int, s machine.Status, o *Outcome, explain func(string) *problem.Problem) []byte {
 	p := o.Problem
 	if p == nil {
-		p = because(o.Code, explain)
+		p = problemFor(o.Code, explain)
 	}
 	b = strconv.AppendInt(append(b, `{"row":`...), int64(i), 10)
 	b = appendField(b, `,"status":`, s.String())

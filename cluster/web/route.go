@@ -12,16 +12,16 @@ import (
 // Route is an endpoint, declared once: the mux, admission and the permissions are
 // made from it.
 type Route struct {
-	Pattern string      // of http.ServeMux, with its method
-	Class   Class       // what happens to it under load
-	Access  access.Rule // roles and scope; access.Anyone has to be said too
+	Pattern string      // an http.ServeMux pattern, with its method
+	Class   Class       // priority under overload
+	Access  access.Rule // roles and scope; access.Anyone must be explicit
 	Handler HandlerFunc
 	// Triage: the handler calls Admit itself, once it knows how urgent the request is.
 	Triage bool
 }
 
-// Mount adds routes, before Serve. A server that was given a route which says nothing
-// of who may call it does not serve, whether it enforces access or observes it.
+// Mount adds routes, before Serve. If a route has no access rule, the server does not serve,
+// whether it enforces access or observes it.
 func (s *Server) Mount(routes ...Route) {
 	s.Permit(RulesOf(routes))
 	for _, r := range routes {
@@ -50,7 +50,7 @@ func RulesOf(routes []Route) map[string]access.Rule {
 	return rules
 }
 
-// Binding is a route without its access rule: what the subsystems export as Route.
+// Binding is a route without its access rule. The subsystems export it as Route.
 type Binding = struct {
 	Class   Class
 	Pattern string // of http.ServeMux

@@ -14,24 +14,24 @@ import (
 // PlainHTTP is the code of a request that may not go over plain HTTP.
 const PlainHTTP problem.Code = "plain_http"
 
-// returnByTLS has browsers come back over HTTPS alone, for a year.
-var returnByTLS = []string{"max-age=31536000"}
+// hstsHeader makes browsers use only HTTPS for a year.
+var hstsHeader = []string{"max-age=31536000"}
 
 // Secure reports whether a request came over HTTPS, here or at a proxy in front.
 func Secure(r *http.Request) bool {
 	return r.TLS != nil || len(r.Header["X-Forwarded-Proto"]) == 1 && r.Header["X-Forwarded-Proto"][0] == "https"
 }
 
-// secured holds a request to HTTPS where access is enforced: whoever reads a pass on its
-// way has it. It is false where the request has been answered.
-func (s *Server) secured(rec *recorder, r *http.Request) bool {
+// checkTLS requires HTTPS where access is enforced, because an eavesdropper could reuse a pass. If
+// it returns false, it has answered the request.
+func (s *Server) checkTLS(rec *recorder, r *http.Request) bool {
 	if Secure(r) {
-		rec.Header()["Strict-Transport-Security"] = returnByTLS
+		rec.Header()["Strict-Transport-Security"] = hstsHeader
 	}
-	if r.TLS != nil || !s.strict || s.near(r) || r.URL.Path == "/livez" || r.URL.Path == "/readyz" {
+	if r.TLS != nil || !s.requireTLS || s.isLocalOrProxy(r) || r.URL.Path == "/livez" || r.URL.Path == "/readyz" {
 		return true
 	}
-	rec.held = false
+	rec.suppressed = false
 	if (r.Method == http.MethodGet || r.Method == http.MethodHead) && len(r.Header["Authorization"]) == 0 {
 		rec.Header()["Location"] = []string{"https://" + r.Host + r.URL.RequestURI()}
 		text(rec, http.StatusTemporaryRedirect, "This address is served over HTTPS.\n")
@@ -41,13 +41,14 @@ func (s *Server) secured(rec *recorder, r *http.Request) bool {
 	return false
 }
 
-// strict is whether plain HTTP is for this machine and for proxies alone.
-func (c *Config) strict() bool {
+// requiresTLS reports whether plain HTTP is limited to this machine and proxies.
+func (c *Config) requiresTLS() bool {
 	return c.TLS != nil && c.Guard != nil && c.Guard.Mode() == access.Enforce
 }
 
-// near reports whether a request comes from this machine or from a proxy that ends TLS.
-func (s *Server) near(r *http.Request) bool {
+// isLocalOrProxy reports whether a request comes from this machine or from a proxy that terminates
+// TLS.
+func (s *Server) isLocalOrProxy(r *http.Request) bool {
 	if strings.HasPrefix(r.RemoteAddr, "127.") {
 		return true
 	}
@@ -56,7 +57,7 @@ func (s *Server) near(r *http.Request) bool {
 		return false
 	}
 	addr := from.Addr().Unmap()
-	if s.proxy(addr) {
+	if s.isProxy(addr) {
 		return true
 	}
 	here, ok := r.Context().Value(http.LocalAddrContextKey).(net.Addr)
@@ -67,14 +68,15 @@ func (s *Server) near(r *http.Request) bool {
 	return err == nil && to.Addr().Unmap() == addr
 }
 
-// proxy reports whether a machine may speak for others: this one, or one that is named.
-func (s *Server) proxy(addr netip.Addr) bool {
+// isProxy reports whether a machine may forward requests for others: it is this machine, or in
+// Config.Proxies.
+func (s *Server) isProxy(addr netip.Addr) bool {
 	return addr.IsLoopback() || slices.ContainsFunc(s.cfg.Proxies, func(p netip.Prefix) bool { return p.Contains(addr) })
 }
 
-// Address is the machine that a request came from, as the last proxy says that is not
-// known to speak for others. "": a proxy does not say for whom it asks, or a program on this
-// machine does. Of IPv6 it is the network, which one household has.
+// Address returns the client's address: the last hop, following X-Forwarded-For, that is not a
+// trusted proxy. It returns "" if a proxy does not name its client, or if the client is a program
+// on this machine. For IPv6 it returns the /64 network, which one household shares.
 func (b *body) Address() string {
 	from, err := netip.ParseAddrPort(b.r.RemoteAddr)
 	if err != nil {
@@ -82,14 +84,14 @@ func (b *body) Address() string {
 	}
 	addr := from.Addr().Unmap()
 	told := strings.Split(strings.Join(b.r.Header["X-Forwarded-For"], ","), ",")
-	for i := len(told) - 1; i >= 0 && b.srv.proxy(addr); i-- {
+	for i := len(told) - 1; i >= 0 && b.srv.isProxy(addr); i-- {
 		before, err := netip.ParseAddr(strings.TrimSpace(told[i]))
 		if err != nil {
 			break
 		}
 		addr = before.Unmap()
 	}
-	if b.srv.proxy(addr) {
+	if b.srv.isProxy(addr) {
 		return ""
 	}
 	if addr.Is6() {

@@ -116,7 +116,7 @@ func TestHTTP1OverTLSTakesTheFastPath(t *testing.T) {
 	if _, err := client.Do(r); err == nil {
 		t.Fatal("a request that was cancelled was answered")
 	}
-	until(t, func() bool { return s.flying.Load() == 0 })
+	until(t, func() bool { return s.inFlight.Load() == 0 })
 }
 
 // TestPlainHTTPIsForThisMachine where access is enforced, and for the proxies that are named.

@@ -45,10 +45,10 @@ func (s *Server) handle(r Route) {
 // ServeHTTP implements http.Handler, so that tests can do without a port.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	rec := recorders.Get().(*recorder)
-	*rec = recorder{ResponseWriter: w, id: s.ids.take(r), held: true}
-	s.flying.Add(1)
+	*rec = recorder{ResponseWriter: w, id: s.ids.take(r), suppressed: true}
+	s.inFlight.Add(1)
 	defer func() {
-		s.flying.Add(-1)
+		s.inFlight.Add(-1)
 		*rec = recorder{}
 		recorders.Put(rec)
 	}()
@@ -60,21 +60,21 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		// that by now, so every chunked request is its connection's last.
 		h["Connection"] = []string{"close"}
 	}
-	if !s.addressed(rec, r) || !s.secured(rec, r) || !s.origins.admit(rec, r) {
+	if !s.checkHost(rec, r) || !s.checkTLS(rec, r) || !s.origins.admit(rec, r) {
 		return
 	}
 	s.mux.ServeHTTP(rec, r)
-	if rec.held {
+	if rec.suppressed {
 		s.unmatched(rec)
 	}
 }
 
-// unmatched answers what no endpoint did. The mux has said why in its own
-// words, which the recorder has held back.
+// unmatched answers a request that matched no endpoint. The recorder has suppressed the mux's own
+// response and kept its status.
 func (s *Server) unmatched(rec *recorder) {
 	s.meter.unmatched.Inc()
 	status := rec.status
-	rec.held, rec.status = false, 0
+	rec.suppressed, rec.status = false, 0
 	switch {
 	case status == http.StatusMethodNotAllowed:
 		allow := strings.ReplaceAll(rec.Header().Get("Allow"), " ", "")
@@ -97,16 +97,16 @@ type endpoint struct {
 	pattern string
 	h       HandlerFunc
 	meter   *endpointMeter
-	door    *access.Door // nil: anybody may
+	door    *access.Door // nil: no access check
 }
 
 func (e *endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	rec := w.(*recorder)
-	rec.held = false
+	rec.suppressed = false
 	start := time.Now()
 	defer func() {
 		took := time.Since(start)
-		if rec.status == 0 { // a handler that writes nothing says 200
+		if rec.status == 0 { // a handler that writes nothing answers 200
 			rec.status = http.StatusOK
 		}
 		e.meter.done(rec.status, took)
@@ -127,7 +127,8 @@ func (e *endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// maxDiscarded bounds what is read of a body that was refused as too large. readTimeout bounds the time.
+// maxDiscarded bounds the bytes read from a body that was refused as too large. readTimeout bounds
+// the time.
 const maxDiscarded = 8 * MaxBatch
 
 // discardRefused sends the refusal, and then reads the rest of the body. Many clients read no response until they
@@ -144,8 +145,8 @@ func discardRefused(w http.ResponseWriter, r *http.Request, sent io.Reader) {
 
 // answer admits the request, checks its pass and calls the handler, in this order.
 func (e *endpoint) answer(rec *recorder, r *http.Request) (err error) {
-	b := e.s.lend(r)
-	defer b.giveBack()
+	b := e.s.acquireBody(r)
+	defer b.release()
 	if err := e.admit(rec, r, &b.slot); err != nil {
 		return err
 	}
@@ -154,7 +155,7 @@ func (e *endpoint) answer(rec *recorder, r *http.Request) (err error) {
 			err = e.panicked(rec, v)
 		}
 	}()
-	if e.class == Operations && own(r) {
+	if e.class == Operations && viaOwnSocket(r) {
 		b.visit.Caller = operator
 	} else if e.door != nil {
 		if bad := e.door.Admit(&b.visit, r.Header["Authorization"]); bad != nil {
@@ -169,7 +170,7 @@ func (e *endpoint) panicked(rec *recorder, v any) error {
 		panic(v)
 	}
 	e.s.meter.panics.Inc()
-	// The value may hold what was sent; its type and the stack do not.
+	// The value may hold request data; its type and the stack do not.
 	e.s.cfg.Logger.Error("handler panicked", "pattern", e.pattern, "request_id", rec.id,
 		"kind", fmt.Sprintf("%T", v), "stack", string(debug.Stack()))
 	return problem.New(problem.Internal, "something went wrong on our side", "try again; if it stays, tell operations the time and the request id")
@@ -177,7 +178,7 @@ func (e *endpoint) panicked(rec *recorder, v any) error {
 
 // fail answers with a problem, or cuts the connection when an answer had begun.
 func (e *endpoint) fail(rec *recorder, err error) {
-	err = settle(err)
+	err = timeoutAsUnknown(err)
 	p := problem.From(err)
 	if p.Code == problem.Internal {
 		e.s.cfg.Logger.Error("request failed", "pattern", e.pattern, "request_id", rec.id, "error", err)
@@ -193,9 +194,9 @@ func (e *endpoint) fail(rec *recorder, err error) {
 	writeProblem(rec, p, p.Status())
 }
 
-// settle gives an end of time its meaning: what was asked for may have been
-// done. It is no fault of ours either, so it is not logged as one.
-func settle(err error) error {
+// timeoutAsUnknown converts a cancelled or expired context to problem.Unknown, because the request
+// may have taken effect. It is not a fault of the server, so it is not logged as one.
+func timeoutAsUnknown(err error) error {
 	var p *problem.Problem
 	if !errors.As(err, &p) && (errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)) {
 		return problem.Wrap(err, problem.Unknown, "no answer came in time", "it may have been done: repeat with the same Idempotency-Key")
@@ -203,23 +204,23 @@ func settle(err error) error {
 	return err
 }
 
-// recorder keeps what became of an answer.
+// recorder records the status and size of a response.
 type recorder struct {
 	http.ResponseWriter
-	id     string
-	status int
-	bytes  int64
-	held   bool // no endpoint has been found: it is the mux that speaks
+	id         string
+	status     int
+	bytes      int64
+	suppressed bool // no endpoint has matched, so the mux's own output is discarded
 }
 
 var recorders = sync.Pool{New: func() any { return new(recorder) }}
 
-// WriteHeader notes the status, and holds back what the mux says in its own words.
+// WriteHeader records the status, and suppresses the mux's own responses.
 func (r *recorder) WriteHeader(status int) {
 	if r.status == 0 && status >= 200 {
 		r.status = status
 	}
-	if !r.held {
+	if !r.suppressed {
 		r.ResponseWriter.WriteHeader(status)
 	}
 }
@@ -228,7 +229,7 @@ func (r *recorder) Write(p []byte) (int, error) {
 	if r.status == 0 {
 		r.WriteHeader(http.StatusOK)
 	}
-	if r.held {
+	if r.suppressed {
 		return len(p), nil
 	}
 	n, err := r.ResponseWriter.Write(p)

@@ -27,7 +27,7 @@ type Static struct {
 type staticFile struct {
 	raw       []byte
 	zipped    func() []byte // compresses at its first call
-	kind, tag []string      // header values; nobody may write to them
+	kind, tag []string      // header values; must not be modified
 }
 
 // staticKinds are the types of the files that a page may consist of.
@@ -36,8 +36,7 @@ var staticKinds = map[string]string{
 	".svg": "image/svg+xml", ".png": "image/png", ".webmanifest": "application/manifest+json", ".txt": "text/plain; charset=utf-8",
 }
 
-// NewStatic reads all files of fsys. A file of a type that no page consists of
-// is a fault of the build.
+// NewStatic reads all files of fsys. A file whose type is not in staticKinds is a build error.
 func NewStatic(fsys fs.FS) (*Static, error) {
 	s, all := new(Static), sha256.New()
 	err := fs.WalkDir(fsys, ".", func(name string, d fs.DirEntry, err error) error {
@@ -94,23 +93,23 @@ func (s *Static) Has(name string) bool {
 	return err == nil
 }
 
-// zip is the compressed form, or nil where it saves nothing.
+// zip returns the compressed form, or nil if it saves too little.
 func zip(raw []byte) []byte {
 	var b bytes.Buffer
-	w, _ := gzip.NewWriterLevel(&b, gzip.BestCompression) // the level is one that exists
+	w, _ := gzip.NewWriterLevel(&b, gzip.BestCompression) // the level is valid
 	if _, err := w.Write(raw); err != nil || w.Close() != nil || b.Len() >= len(raw)*9/10 {
 		return nil
 	}
 	return b.Bytes()
 }
 
-// Version changes with every file, so that a browser can tell whether what it
-// keeps is of one build.
+// Version changes when any file does, so that a browser can tell whether its cached files are from
+// one build.
 func (s *Static) Version() string { return s.version }
 
-// Serve answers with a file, under the headers that the handler has set. A
-// browser asks each time whether its copy still holds, which costs it an empty answer.
-// Files under assets/ must be named by their content: browsers and proxies keep them for a year.
+// Serve answers with a file, under the headers that the handler has set. A browser revalidates its
+// copy each time, which costs an empty response. Files under assets/ must be named by their
+// content: browsers and proxies keep them for a year.
 func (s *Static) Serve(w http.ResponseWriter, r *http.Request, name string) error {
 	f, err := s.file(name)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -27,10 +27,10 @@ func withSocket(ctx context.Context, c net.Conn) context.Context {
 	}
 }
 
-// socketState is what the kernel knows of a request's connection.
+// socketState is the kernel's state of a request's connection.
 type socketState struct {
-	delay  time.Duration // since its last byte arrived
-	closed bool          // by the client
+	delay  time.Duration // time since its last byte arrived
+	closed bool          // the client has closed it
 }
 
 // socketOf returns the zero value if the kernel does not tell.

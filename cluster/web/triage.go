@@ -14,7 +14,7 @@ func Admit(r *http.Request, urgent func() bool) error {
 	unread := s.congestion.delay(s.cfg.Clock.Elapsed())
 	queue, wait := &l.waiting, l.Wait-unread
 	if mayWait := unread > 0 || l.isFull(); mayWait && urgent != nil && !urgent() {
-		queue, wait = &l.deferrable, patienceDeferrable-unread
+		queue, wait = &l.deferrable, maxDelayDeferrable-unread
 	}
 	if wait < 0 || !s.acquire(r, l, queue, 1, wait, &b.slot) {
 		return s.refuse(Vital)
@@ -22,16 +22,16 @@ func Admit(r *http.Request, urgent func() bool) error {
 	return nil
 }
 
-// ShedLate is for an admitted request whose answer would be of no use, because what it
-// depends on did not answer. It returns the refusal if overload is the likely cause: the
-// server is overloaded, or has recently refused others. Else it returns nil.
+// ShedLate is for an admitted request whose answer would be of no use, because a dependency did not
+// answer. It returns the refusal if overload is the likely cause: the server is overloaded, or has
+// recently refused others. Else it returns nil.
 func ShedLate(r *http.Request) error {
 	b, ok := r.Body.(*body)
 	if !ok || b.srv == nil {
 		return nil
 	}
 	s := b.srv
-	if refusedRecently := int64(s.cfg.Clock.Elapsed()) < s.shed.Load(); !refusedRecently && !s.Overloaded() {
+	if refusedRecently := int64(s.cfg.Clock.Elapsed()) < s.shedUntil.Load(); !refusedRecently && !s.Overloaded() {
 		return nil
 	}
 	s.meter.shed[Vital].Inc()

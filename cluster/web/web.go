@@ -1,16 +1,20 @@
-// Package web is the public HTTP door of a process.
+// Package web is the public HTTP server of a process.
 //
-// Promises: every answer that is not what was asked for is a problem in JSON
-// with a stable code, a plain sentence, a fix and the request's id; every
-// body, header, wait, connection and queue has a bound; admitted requests finish in
-// time, and the others wait briefly and are refused with Retry-After, by class,
-// before a pass is checked (admission.go); a handler that panics costs one request; Close lets what is
-// under way finish. Logs and metrics name patterns and codes, never paths, queries or
-// bodies: those may name people.
+// # Invariants
 //
-// A request, its header and its body are the handler's until it returns, and are
-// another's then (plain/). It refuses to know what is asked or answered. All types are safe for
-// concurrent use.
+//   - Every error response is a JSON problem with a stable code, a plain message, a fix and the
+//     request's id.
+//   - Every body, header, wait, connection and queue is bounded.
+//   - Admitted requests finish in time. Other requests wait briefly and are refused with
+//     Retry-After, by class, before their pass is checked (admission.go).
+//   - A handler that panics fails only its own request.
+//   - Close lets requests in flight finish.
+//   - Logs and metrics name patterns and codes, never paths, queries or bodies, which may identify
+//     people.
+//
+// A handler owns its request, header and body until it returns. They are then reused for another
+// request (package plain). The package does not interpret requests or responses. All types are safe
+// for concurrent use.
 package web
 
 import (
@@ -33,60 +37,57 @@ import (
 	"qianma/cluster/web/plain"
 )
 
-// Config tunes a server.
+// Config configures a Server.
 type Config struct {
 	// Addr is the host:port to listen on.
 	Addr string
 	// OpenLater makes New only check that Addr is free. The kernel refuses connections until Open,
 	// so clients of a process that is starting go to another process instead of waiting.
 	OpenLater bool
-	// Name is the process's name in the topology, Version its build. Every
-	// answer carries the name, so that a reader knows who spoke.
+	// Name is the process's name in the topology, Version its build. Every answer carries the name,
+	// so that a client knows which process answered.
 	Name, Version string
-	// Frozen has the routes of Mount refuse all but GET: the province is being closed.
+	// Frozen makes the routes of Mount refuse all but GET: the province is being closed.
 	Frozen bool
-	// Logger hears of faults, and at debug of every request. Nil: nobody does.
+	// Logger logs faults, and every request at debug level. Nil: no logging.
 	Logger *slog.Logger
-	// Clock bounds the waits of admission. Nil: the machine's.
+	// Clock bounds the waits of admission. Nil: the real clock.
 	Clock clock.Clock
 	// Metrics is the registry shown at /metrics. Nil: a new one.
 	Metrics *prometheus.Registry
 	// Limits replaces the bounds of the classes it names.
 	Limits map[Class]Limit
-	// BodyBytes bounds the bodies held at one time, over all requests of all
-	// classes, but those of plain requests: they lie in their connections' 4 KiB.
-	// 0: 64 MiB.
+	// BodyBytes bounds the bodies held at one time, over all requests of all classes, except the
+	// bodies of plain requests, which stay in their connections' 4 KiB buffers. 0: 64 MiB.
 	BodyBytes int64
-	// Connections bounds open connections. Beyond it the one that has been idle for
-	// longest is closed for whoever comes; where none is idle, more wait in the
-	// kernel. 0: 8192.
+	// Connections bounds open connections. At the limit, the longest-idle connection is closed for
+	// a new client. If none is idle, new connections wait in the kernel. 0: 8192.
 	Connections int
-	// Notice is how long Close keeps serving while /readyz already says no,
-	// so that whoever balances can look away. 0: not at all.
+	// Notice is how long Close keeps serving after /readyz starts to fail, so that load balancers
+	// can remove the process. 0: no delay.
 	Notice time.Duration
-	// Operations is where those who run the process look at it, apart from the public port:
-	// the path of a Unix socket, for whoever may open the file, or host:port, with a pass.
-	// Empty: at the public port alone.
+	// Operations is the address of the operators' listener, separate from the public port. It is
+	// either the path of a Unix socket, protected by file permissions, or host:port, which needs a
+	// pass. Empty: only the public port.
 	Operations string
-	// TLS is what HTTPS is answered with, on the same port as plain HTTP. Nil: there is none.
+	// TLS configures HTTPS, on the same port as plain HTTP. Nil: no HTTPS.
 	TLS *tls.Config
-	// Proxies are the machines in front that end TLS: plain HTTP from there is taken where
-	// access is enforced, and they say whom they ask for (X-Forwarded-For). Those on this
-	// machine need not be named.
+	// Proxies are the reverse proxies that terminate TLS. Their plain HTTP is accepted even where
+	// access is enforced, and their X-Forwarded-For is trusted. Proxies on this machine need not be
+	// listed.
 	Proxies []netip.Prefix
-	// Hosts are the names that the server is asked by where access is enforced, beside its
-	// addresses; "*.example" is every name right below.
+	// Hosts are the host names that the server accepts where access is enforced, besides IP
+	// addresses. "*.example" matches every direct subdomain.
 	Hosts []string
-	// Guard judges who asks. Nil: nobody does, as in tests of handlers.
+	// Guard checks each caller's access. Nil: no checks, as in tests of handlers.
 	Guard *access.Guard
 }
 
-// CrowdMiB is what a server with as many connections as it takes holds beside its
-// work while a request waits on each: a goroutine, a buffer and the request, 14 KiB
-// where it is plain, and 12 more with a batch; two goroutines and two buffers, 22 KiB,
-// where net/http serves it.
-// A heap limit needs room for it, or the collector runs without end just when
-// everybody asks.
+// CrowdMiB is the memory that a server needs, besides its work, when it has the maximum number of
+// connections and a request waits on each. A plain connection takes a goroutine, a buffer and the
+// request: 14 KiB, and 12 more with a batch. Under net/http it takes two goroutines and two
+// buffers: 22 KiB. A heap limit needs room for this, or the garbage collector runs continuously at
+// peak load.
 const (
 	CrowdMiB      = connections * perConnection >> 20
 	connections   = 8192
@@ -100,46 +101,46 @@ const (
 	writeTimeout  = 60 * time.Second // more than the longest wait a write may ask for
 	idleTimeout   = 2 * time.Minute
 	maxHeader     = 16 << 10
-	settleTime    = 2 * time.Second // for handlers to see that they were cut
+	cancelGrace   = 2 * time.Second // for handlers to notice that they were cancelled
 )
 
-// plainPaths are those under which nothing streams: an answer leaves whole.
+// plainPaths is the prefix of the paths whose responses never stream, and are written whole.
 const plainPaths = "/v1/"
 
 // Server is a process's HTTP server. Handlers are registered before Serve.
 type Server struct {
-	cfg    Config
-	mux    *http.ServeMux
-	http   *http.Server
-	server *plain.Server // serves, and leaves to http what is not plain
-	lis    *door
-	shed   atomic.Int64 // until when the last refusal of a vital request counts as recent, as elapsed
-	meter  *meter
-	ids    ids
-	held   atomic.Int64 // bytes of bodies
+	cfg       Config
+	mux       *http.ServeMux
+	http      *http.Server
+	server    *plain.Server // serves plain requests, and hands the others to http
+	lis       *limitListener
+	shedUntil atomic.Int64 // the clock.Elapsed until which the last refusal of a vital request counts as recent
+	meter     *meter
+	ids       requestIDs
+	bodyBytes atomic.Int64 // bytes of bodies
 
-	turnstile  atomic.Pointer[turnstile] // nil before Serve
+	pacer      atomic.Pointer[startPacer] // nil before Serve
 	limiters   [numClasses]*limiter
 	congestion congestion
 	socket     func(*http.Request) socketState // socketOf, except in tests
 
 	operations *operations // nil: none
 
-	hosts   hosts
-	strict  bool    // plain HTTP is for this machine and for proxies alone
-	origins origins // of pages that may ask from a browser
-	rules   map[string]access.Rule
-	classes map[string]Class // by pattern
-	unruled []string         // patterns that nobody said who may use
-	faults  []error          // of routes that were not mounted
+	hosts       hosts
+	requireTLS  bool    // plain HTTP is limited to this machine and proxies
+	origins     origins // origins that may call from a browser
+	rules       map[string]access.Rule
+	classes     map[string]Class // by pattern
+	withoutRule []string         // patterns without an access rule
+	faults      []error          // errors of routes that were not mounted
 
-	// Header values that every answer shares; nobody may write to them.
+	// Header values that every response shares. They must not be modified.
 	servedBy []string
 
-	flying   atomic.Int64 // requests being answered
+	inFlight atomic.Int64 // requests being answered
 	draining atomic.Bool
 	checks   checks
-	ends     ends
+	expiries expiries
 	notes    []func() string
 	abort    context.CancelFunc // ends every request's context
 	closing  sync.Once
@@ -170,8 +171,8 @@ func New(cfg Config) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{cfg: cfg, mux: http.NewServeMux(), classes: map[string]Class{}, ids: newIDs(), servedBy: []string{cfg.Name}, strict: cfg.strict(), hosts: cfg.hosts(), origins: newOrigins(cfg.Hosts)}
-	s.lis = newDoor(l, cfg.Connections)
+	s := &Server{cfg: cfg, mux: http.NewServeMux(), classes: map[string]Class{}, ids: newRequestIDs(), servedBy: []string{cfg.Name}, requireTLS: cfg.requiresTLS(), hosts: cfg.hosts(), origins: newOrigins(cfg.Hosts)}
+	s.lis = newLimitListener(l, cfg.Connections)
 	for c := range s.limiters {
 		s.limiters[c] = newLimiter(cfg.limit(Class(c)), cfg.Clock)
 	}
@@ -188,14 +189,14 @@ func New(cfg Config) (*Server, error) {
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    maxHeader,
 		ConnContext:       withSocket,
-		ConnState:         s.lis.note,
+		ConnState:         s.lis.connState,
 		BaseContext:       func(net.Listener) context.Context { return base },
 		ErrorLog:          slog.NewLogLogger(cfg.Logger.Handler(), slog.LevelDebug),
 	}
 	s.server = plain.New(s.http, plainPaths)
-	s.health()
+	s.registerHealth()
 	switch err := s.openOperations(cfg.Operations); {
-	case err != nil && isSocket(cfg.Operations): // some file systems have none, and nobody else needs it
+	case err != nil && isSocket(cfg.Operations): // some file systems do not support sockets, and only operators need this one
 		cfg.Logger.Warn("operations have no socket of their own: the public port answers them", "error", err)
 	case err != nil:
 		return nil, errors.Join(fmt.Errorf("the listener of operations: %w", err), s.lis.Close())
@@ -221,15 +222,15 @@ func (s *Server) Metrics() *prometheus.Registry { return s.cfg.Metrics }
 
 // Serve answers requests until Close, and then returns nil.
 func (s *Server) Serve() error {
-	if err := errors.Join(append(s.faults, s.ruled())...); err != nil {
+	if err := errors.Join(append(s.faults, s.checkRules())...); err != nil {
 		return errors.Join(err, s.lis.Close())
 	}
-	turns, err := newTurnstile()
+	turns, err := newStartPacer()
 	if err != nil {
 		return errors.Join(err, s.lis.Close())
 	}
 	defer turns.close()
-	s.turnstile.Store(turns)
+	s.pacer.Store(turns)
 	s.serveOperations()
 	err = s.server.Serve(s.lis)
 	if errors.Is(err, http.ErrServerClosed) {
@@ -238,8 +239,8 @@ func (s *Server) Serve() error {
 	return err
 }
 
-// Close stops in this order: /readyz says no, the port is closed, requests
-// under way finish or, when ctx ends first, are cut. It may be called twice.
+// Close stops in this order: /readyz fails, the port is closed, requests in flight finish or, when
+// ctx ends first, are cancelled. It may be called twice.
 func (s *Server) Close(ctx context.Context) error {
 	s.closing.Do(func() {
 		s.draining.Store(true)
@@ -252,16 +253,16 @@ func (s *Server) Close(ctx context.Context) error {
 		s.closeErr = s.server.Shutdown(ctx)
 		s.abort()
 		s.closeErr = errors.Join(s.closeErr, s.server.Close(), s.lis.Close())
-		s.settle()
+		s.awaitHandlers()
 		s.closeErr = errors.Join(s.closeErr, s.closeOperations())
 	})
 	return s.closeErr
 }
 
-// settle waits for handlers whose requests were cut, so that what they use may
-// be closed behind them. It gives up on one that ignores its context.
-func (s *Server) settle() {
-	for end := time.Now().Add(settleTime); s.flying.Load() > 0 && time.Now().Before(end); {
+// awaitHandlers waits for cancelled handlers, so that their dependencies can be closed afterwards.
+// It gives up on a handler that ignores its context.
+func (s *Server) awaitHandlers() {
+	for end := time.Now().Add(cancelGrace); s.inFlight.Load() > 0 && time.Now().Before(end); {
 		<-time.After(time.Millisecond)
 	}
 }

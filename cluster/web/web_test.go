@@ -247,7 +247,7 @@ func TestHealth(t *testing.T) {
 	if looks != 1 {
 		t.Fatalf("a crowd of probes cost %d looks", looks)
 	}
-	at.Advance(checkFor)
+	at.Advance(checkTTL)
 	for _, path := range []string{"/readyz", "/readyz?verbose"} {
 		w = do(s, "GET", path, "")
 		if w.Code != 503 || !strings.Contains(w.Body.String(), "[-] disk: no room; left\n") {
@@ -474,7 +474,7 @@ func TestCloseCutsWhatDoesNotEnd(t *testing.T) {
 	if err := s.Close(ctx); !errors.Is(err, context.Canceled) {
 		t.Fatalf("Close: %v", err)
 	}
-	if s.flying.Load() != 0 {
+	if s.inFlight.Load() != 0 {
 		t.Fatal("Close returned before the handler")
 	}
 	wg.Wait()

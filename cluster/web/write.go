@@ -10,7 +10,7 @@ import (
 	"qianma/cluster/problem"
 )
 
-// Header values that answers share; nobody may write to them.
+// Header values that responses share. They must not be modified.
 var (
 	typeJSON = []string{"application/json"}
 	noStore  = []string{"no-store"}
@@ -19,8 +19,8 @@ var (
 
 var buffers = sync.Pool{New: func() any { b := make([]byte, 0, 2048); return &b }}
 
-// keep puts a buffer back unless one giant answer has made it a burden.
-func keep(b *[]byte) {
+// putBuffer returns a buffer to the pool, unless a large response has grown it too much.
+func putBuffer(b *[]byte) {
 	if cap(*b) <= 64<<10 {
 		buffers.Put(b)
 	}
@@ -45,13 +45,13 @@ func WriteRaw(w http.ResponseWriter, status int, raw []byte) {
 	h["X-Content-Type-Options"] = noSniff
 	h["Content-Length"] = []string{strconv.Itoa(len(raw))}
 	w.WriteHeader(status)
-	_, _ = w.Write(raw) // a reader that went away is no fault of ours
+	_, _ = w.Write(raw) // a client that has gone is not a server error
 }
 
 // writeProblem answers with a problem and a status.
 func writeProblem(w http.ResponseWriter, p *problem.Problem, status int) {
 	b := buffers.Get().(*[]byte)
-	defer keep(b)
+	defer putBuffer(b)
 	*b = append(appendProblem((*b)[:0], p, RequestID(w)), '}', '\n')
 	finishProblem(w, p, status, *b)
 }

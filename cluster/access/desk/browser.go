@@ -21,7 +21,7 @@ func keyDigest(text string) ([]byte, error) {
 	return digest, nil
 }
 
-// failed answers a sign-in that did not succeed. A page that brought a key is led back to, and
+// failed answers a sign-in that did not succeed. A page that brought a key gets a redirect, and
 // says why in its reader's language.
 func (b *begun) failed(w http.ResponseWriter, err error) error {
 	if b.Key == nil {
@@ -30,8 +30,8 @@ func (b *begun) failed(w http.ResponseWriter, err error) error {
 	return redirect(w, b.To+"#refused="+url.QueryEscape(string(problem.From(err).Code)))
 }
 
-// arrive leads a browser to its page with the pass, and with what renews it where the page
-// brought a key.
+// arrive redirects a browser to its page with the pass. If the page sent a key, it adds the binding
+// that renews the pass.
 func (d *Desk) arrive(w http.ResponseWriter, b *begun, grant, pass string) error {
 	to := b.To + "#pass=" + url.QueryEscape(pass)
 	if b.Key != nil && grant != "" {

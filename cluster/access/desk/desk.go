@@ -17,7 +17,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Desk answers. It is safe for concurrent use.
+// Desk serves the routes under /v1/access. It is safe for concurrent use.
 type Desk struct {
 	Province string
 	Guard    *access.Guard
@@ -103,14 +103,14 @@ func (d *Desk) self(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-// Shared is what every change answers: who holds it by now.
+// Shared is the response to every change. It says which processes have the record so far.
 type Shared struct {
 	Grant   string   `json:"grant,omitempty"`
 	Code    string   `json:"code,omitempty"`  // to enrol with, once, within a day
 	Waits   bool     `json:"waits,omitempty"` // for a second operator; the code counts from then
 	Pass    string   `json:"pass,omitempty"`
 	With    int      `json:"with"`              // other processes that hold it
-	Missing []string `json:"missing,omitempty"` // those that do not yet: they ask for it themselves
+	Missing []string `json:"missing,omitempty"` // processes that lack it, and will fetch it themselves
 }
 
 func (d *Desk) share(r *http.Request, line string, out *Shared) error {

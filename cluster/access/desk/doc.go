@@ -1,9 +1,9 @@
-// Package desk is where a process takes grants and revocations, lets devices enrol,
-// and issues passes.
+// Package desk serves the routes that accept grants and revocations, enrol devices, and issue
+// passes.
 //
-// Every process of the province has it, and every process holds all that was granted
-// (package gossip), so that no one of them is needed. What is said here is enforced in
-// either mode of access: a grant that anybody could give would outlive the mode.
+// Every process of the province has it, and every process holds all that was granted (package
+// gossip), so no single process is needed. These routes enforce access in both modes, because a
+// grant that anybody could give would outlive the mode.
 //
 // # Grants
 //

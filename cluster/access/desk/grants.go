@@ -103,7 +103,7 @@ func (d *Desk) give(w http.ResponseWriter, r *http.Request, verb, line string, o
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 
-// find is the grant with an id, or those of a principal.
+// find returns the grant with an id, or the grants of a principal.
 func (d *Desk) find(what string) []access.Grant {
 	found, _ := d.Grants.Find(access.Filter{Principal: what}, d.Clock.Now())
 	return found

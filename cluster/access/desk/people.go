@@ -21,7 +21,7 @@ const (
 	cookie   = "qianma-sign-in"
 )
 
-// begun is what a browser carries from the first step of a sign-in to the second.
+// begun is the state that a browser carries from the first step of a sign-in to the second.
 type begun struct {
 	signin.Attempt
 	To   string `json:"to"`
@@ -86,7 +86,7 @@ func sameOrigin(a, b string) bool {
 	return origin(a) == origin(b)
 }
 
-// redirect sends a browser on. Nobody keeps the answer: it may hold a pass.
+// redirect sends a browser on. The response must not be cached, because it may hold a pass.
 func redirect(w http.ResponseWriter, address string) error {
 	w.Header().Set("Cache-Control", "no-store")
 	w.Header().Set("Location", address)
@@ -94,8 +94,8 @@ func redirect(w http.ResponseWriter, address string) error {
 	return nil
 }
 
-// browsed is GET /v1/access/sign-in/done, where the provider sends the browser. The pass
-// goes behind #, which a browser sends to nobody.
+// browsed is GET /v1/access/sign-in/done, where the provider sends the browser. The pass goes in
+// the URL fragment, which a browser never sends.
 func (d *Desk) browsed(w http.ResponseWriter, r *http.Request) error {
 	var b begun
 	c, err := r.Cookie(cookie)
@@ -218,7 +218,7 @@ func (d *Desk) emergency(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, &Shared{Pass: pass})
 }
 
-// Requested is what the second operator needs.
+// Requested carries the signed request, which the second operator needs.
 type Requested struct {
 	Request string `json:"request"`
 }

@@ -90,7 +90,8 @@ func (p *Provider) load() (k *known, err error) {
 	return k, nil
 }
 
-// Check reports a mistake in a provider's file, if there is such a file. It asks nobody.
+// Check reports a mistake in a provider's file, if there is such a file. It does not contact the
+// provider.
 func Check(path string) error {
 	if _, err := New(path, clock.Real).load(); err != errNone {
 		return err

@@ -1,10 +1,9 @@
 // Package signin has people prove who they are with an identity provider, by OpenID
 // Connect with PKCE.
 //
-// Staff must show two factors; a citizen needs only the provider's claim. Nothing is kept
-// between the two steps of a sign-in: whoever begins one carries the Attempt, so that any
-// process of the province can end it. It refuses to know what somebody may do. A Provider
-// is safe for concurrent use.
+// Staff must show two factors; a citizen needs only the provider's claim. Nothing is kept between
+// the two steps of a sign-in: the client carries the Attempt, so that any process of the province
+// can end it. The package does not decide permissions. A Provider is safe for concurrent use.
 //
 // # Roles
 //

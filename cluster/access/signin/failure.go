@@ -29,8 +29,8 @@ func (p *Provider) log(cause string, detail error) {
 	p.Log.Error("sign-in: "+cause, "error", fmt.Sprintf("%.400v", detail))
 }
 
-// mistake logs one in the configuration, and is the answer that names it.
-// Its details are for the log alone.
+// mistake logs a configuration error, and returns the problem that names it. The details go only to
+// the log.
 func (p *Provider) mistake(what, fix string, details ...error) error {
 	p.log(File+": "+what, errors.Join(append(details, errors.New(fix))...))
 	return problem.New(problem.Internal, "signing in is not set up rightly ("+File+"): "+what, "for the province's operators: "+fix)

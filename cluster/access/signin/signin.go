@@ -31,7 +31,7 @@ import (
 // the next sign-in.
 const File = "provider.json"
 
-// Config is what the file says.
+// Config is the content of the file.
 type Config struct {
 	Issuer string `json:"issuer"`
 	Client string `json:"client"`           // the province's id at the provider
@@ -70,7 +70,7 @@ func (c *Config) maxAgeSelf() int { return max(c.maxAgeStaff(), maxAgeDefault) }
 // attemptMax is how long a sign-in may take, from the provider's form to the end.
 const attemptMax = 10 * time.Minute
 
-// Attempt is a sign-in that has begun. It is the user's own and nobody else's.
+// Attempt is a sign-in that has begun. Only the user may hold it.
 type Attempt struct {
 	Redirect string `json:"redirect"`
 	State    string `json:"state"`
@@ -87,8 +87,8 @@ type Person struct {
 	checkStaff func() error
 }
 
-// CheckStaff returns an error unless the person has shown what staff must show: two factors, within
-// max_age. Whoever gives a Person more than a citizen's own rights must call it.
+// CheckStaff returns an error unless the person has met the requirements for staff: two factors,
+// within max_age. A caller that gives a Person more than a citizen's own rights must call it.
 func (who Person) CheckStaff() error {
 	if who.checkStaff == nil {
 		return errOne
@@ -98,8 +98,8 @@ func (who Person) CheckStaff() error {
 
 // Provider is the identity provider of a province.
 type Provider struct {
-	// Log hears why sign-ins fail where the cause is not the user's. It is set before the
-	// first use; nil: nobody hears.
+	// Log records why sign-ins fail, unless the user is the cause. It is set before the first use;
+	// nil: no logging.
 	Log *slog.Logger
 
 	path      string
@@ -124,7 +124,7 @@ var (
 	errOld  = problem.New(problem.Unauthenticated, "your session at the identity provider is too old", "sign out there, then sign in again")
 )
 
-// private reports whether what is sent to a URL is read by nobody on the way.
+// private reports whether a URL is safe from eavesdropping.
 func private(s string) bool {
 	u, err := url.Parse(s)
 	return err == nil && (u.Scheme == "https" || u.Scheme == "http" && Loopback(s))
@@ -152,7 +152,7 @@ func Host(path string) string {
 	return public.Hostname()
 }
 
-// Files are the names of a provider's file and of the one that it refers to, if any.
+// Files are the names of a provider's file and of the CA file that it refers to, if any.
 func Files(path string) []string {
 	if name := peek(path).Authority; beside(name) {
 		return []string{File, name}
@@ -163,7 +163,7 @@ func Files(path string) []string {
 // peek is as much of a file as can be read.
 func peek(path string) (c Config) {
 	if raw, err := textfile.Read(path); err == nil {
-		_ = json.Unmarshal(raw, &c) // a sign-in says what is wrong
+		_ = json.Unmarshal(raw, &c) // a sign-in reports the error
 	}
 	return c
 }
@@ -177,7 +177,8 @@ func (p *Provider) Public(ctx context.Context) (string, error) {
 	return k.Config.Public, nil
 }
 
-// Begin is an attempt, and the address where the person signs in. It asks for what staff must show.
+// Begin starts a sign-in with the requirements for staff. It returns the attempt, and the address
+// where the person signs in.
 func (p *Provider) Begin(ctx context.Context, redirect string) (a Attempt, address string, err error) {
 	return p.BeginAs(ctx, redirect, "")
 }
@@ -200,8 +201,8 @@ func (p *Provider) BeginAs(ctx context.Context, redirect, role string) (a Attemp
 	return a, k.flow.AuthCodeURL(a.State, options...), nil
 }
 
-// Finish is who an attempt has shown somebody to be. A citizen, for whom the provider names
-// persons, need not pass Person.CheckStaff; everybody else has passed it.
+// Finish completes an attempt, and returns the authenticated person. A citizen, for whom the
+// provider names persons, need not pass Person.CheckStaff; everybody else has passed it.
 func (p *Provider) Finish(ctx context.Context, a Attempt, state, code string) (who Person, err error) {
 	k, err := p.open(ctx)
 	if err != nil {
@@ -211,8 +212,8 @@ func (p *Provider) Finish(ctx context.Context, a Attempt, state, code string) (w
 		return who, errNot
 	}
 	ctx = oidc.ClientContext(ctx, k.client)
-	// Of what the provider answers only the code of an error is passed on: the rest may hold
-	// what it knows of somebody.
+	// Only the error code of the provider's response is passed on, because the rest may hold
+	// personal data.
 	token, err := k.flow.Exchange(ctx, code, redirectTo(a.Redirect), oauth2.VerifierOption(a.Verifier))
 	if refused, ok := errors.AsType[*oauth2.RetrieveError](err); ok {
 		return who, p.tokenRefusal(refused)
@@ -250,7 +251,7 @@ func (p *Provider) addUserInfo(ctx context.Context, k *known, token *oauth2.Toke
 	var more map[string]any
 	info, err := k.found.UserInfo(ctx, oauth2.StaticTokenSource(token))
 	if err != nil || info.Claims(&more) != nil {
-		p.log("the provider's UserInfo endpoint gives no claims", errAway) // its own error may quote what it knows of somebody
+		p.log("the provider's UserInfo endpoint gives no claims", errAway) // its own error may quote personal data
 		return true
 	}
 	for _, name := range missing {
@@ -285,7 +286,7 @@ func (p *Provider) checkStaff(k *known, a authentication) error {
 	return nil
 }
 
-// read takes from an identity what the province wants to know.
+// read extracts the person from the identity's claims.
 func (p *Provider) read(k *known, id *oidc.IDToken, all map[string]any) (who Person, err error) {
 	var shown authentication
 	if id.Claims(&shown) != nil {
@@ -318,7 +319,7 @@ func (p *Provider) read(k *known, id *oidc.IDToken, all map[string]any) (who Per
 	return who, err
 }
 
-// kinds are the methods of RFC 8176 by what they prove: what somebody knows, has or is.
+// kinds groups the methods of RFC 8176 by factor: knowledge, possession or inherence.
 var kinds = map[string]int{
 	"pwd": 1, "pin": 1, "kba": 1,
 	"otp": 2, "hwk": 2, "swk": 2, "sms": 2, "sc": 2, "tel": 2, "pop": 2,

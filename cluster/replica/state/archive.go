@@ -21,8 +21,8 @@ import (
 // each file's name and size, the contents in the same order, and a SHA-256 of
 // all that. Its length is known before the first byte is read.
 //
-// A resumed one has another magic, and a byte after each size. Where that is 1, the
-// file's SHA-256 follows and its content is left out.
+// A resumed archive has another magic, and a byte after each size. Where that is 1, the file's
+// SHA-256 follows and its content is left out.
 
 const (
 	archiveMagic    = "qianma state 1\n"
@@ -35,7 +35,7 @@ var errArchive = errors.New("replica: damaged snapshot stream")
 type archiveFile struct {
 	name string
 	size int64
-	sum  string // of a file that the receiver has
+	sum  string // checksum, set for a file that the receiver already has
 }
 
 // pack returns a stream of the directory, which must not change, and its length.
@@ -95,11 +95,11 @@ func archiveHead(files []archiveFile) []byte {
 type packer struct {
 	fs    vfs.FS
 	dir   string
-	files []archiveFile // not begun yet
+	files []archiveFile // files that have not been started
 	sum   hash.Hash
 	now   io.Reader
 	file  vfs.File
-	done  bool // now is the checksum
+	done  bool // the current reader is the checksum
 }
 
 // Read implements io.Reader.
@@ -151,14 +151,15 @@ func (p *packer) closeFile() error {
 // Close implements io.Closer.
 func (p *packer) Close() error { return p.closeFile() }
 
-// unpack writes a stream into a fresh directory and returns when every byte
-// has been checked and is on disk. p is what had arrived before, and then what has by now.
+// unpack writes a stream into a fresh directory and returns when every byte has been checked and is
+// on disk. On entry p lists the files kept from an earlier transfer; on return, all files received
+// so far.
 func (p *partial) unpack(fs vfs.FS, dir string, r io.Reader) error {
 	if err := raftlog.MakeDir(fs, dir); err != nil {
 		return err
 	}
 	sum := sha256.New()
-	in := &summed{r: bufio.NewReaderSize(r, 256<<10), sum: sum}
+	in := &hashingReader{r: bufio.NewReaderSize(r, 256<<10), sum: sum}
 	files, err := readArchiveHead(in)
 	if err != nil {
 		return err
@@ -186,19 +187,19 @@ func (p *partial) unpack(fs vfs.FS, dir string, r io.Reader) error {
 	return raftlog.SyncDir(fs, dir)
 }
 
-// summed digests what is read through it.
-type summed struct {
+// hashingReader hashes the bytes that are read through it.
+type hashingReader struct {
 	r   *bufio.Reader
 	sum hash.Hash
 }
 
-func (s *summed) Read(p []byte) (int, error) {
+func (s *hashingReader) Read(p []byte) (int, error) {
 	n, err := s.r.Read(p)
 	s.sum.Write(p[:n])
 	return n, err
 }
 
-func (s *summed) ReadByte() (byte, error) {
+func (s *hashingReader) ReadByte() (byte, error) {
 	b, err := s.r.ReadByte()
 	if err == nil {
 		s.sum.Write([]byte{b})
@@ -206,7 +207,7 @@ func (s *summed) ReadByte() (byte, error) {
 	return b, err
 }
 
-func readArchiveHead(r *summed) ([]archiveFile, error) {
+func readArchiveHead(r *hashingReader) ([]archiveFile, error) {
 	magic := make([]byte, len(archiveMagic))
 	if _, err := io.ReadFull(r, magic); err != nil || string(magic) != archiveMagic && string(magic) != resumedMagic {
 		return nil, errors.Join(errArchive, err)
@@ -215,7 +216,7 @@ func readArchiveHead(r *summed) ([]archiveFile, error) {
 	if err != nil {
 		return nil, errors.Join(errArchive, err)
 	}
-	var files []archiveFile // grows with what arrives, not with what n claims
+	var files []archiveFile // grows as entries arrive, because n is not trusted
 	for range n {
 		size, err := binary.ReadUvarint(r)
 		if err != nil || size == 0 || size > archiveFileName {
@@ -237,13 +238,13 @@ func readArchiveHead(r *summed) ([]archiveFile, error) {
 		}
 		files = append(files, f)
 	}
-	if len(byName(files)) < len(files) { // one would overwrite another that counts as whole
+	if len(byName(files)) < len(files) { // a duplicate name would overwrite a file that counts as complete
 		return nil, errArchive
 	}
 	return files, nil
 }
 
-func readSum(r *summed) (string, error) {
+func readSum(r *hashingReader) (string, error) {
 	if has, err := r.ReadByte(); err != nil || has == 0 {
 		return "", err
 	}

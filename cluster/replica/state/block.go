@@ -12,15 +12,15 @@ import (
 	"qianma/cluster/fact"
 )
 
-// blockWriter gathers the facts of one entry into blocks of the own origin.
+// blockWriter gathers the facts of one entry into blocks of the group's own origin.
 type blockWriter struct {
-	f     *FSM
-	chain *chain
-	stamp int64
-	next  uint64 // sequence number of the next fact
-	first uint64 // of the block under construction
-	count uint32
-	ahead bool // the facts were folded when they were judged
+	f      *FSM
+	chain  *chain
+	stamp  int64
+	next   uint64 // sequence number of the next fact
+	first  uint64 // first sequence number of the block under construction
+	count  uint32
+	folded bool // the leader already folded the facts when it validated them
 }
 
 func (w *blockWriter) add(data []byte) error {
@@ -36,13 +36,13 @@ func (w *blockWriter) add(data []byte) error {
 	f.block = fact.AppendFact(f.block, data)
 	w.count++
 	w.next++
-	if w.ahead {
+	if w.folded {
 		return nil
 	}
 	return f.fold(w.chain, w.next-1, data)
 }
 
-// addAll adds so many facts from the front of p, each behind its length.
+// addAll adds count length-prefixed facts from the front of p.
 func (w *blockWriter) addAll(count int, p []byte) (rest []byte, err error) {
 	for range count {
 		var data []byte
@@ -63,12 +63,12 @@ func (w *blockWriter) seal() error {
 	b := fact.Block{Origin: w.chain.origin, First: w.first, Count: w.count, Stamp: w.stamp, Prev: w.chain.mark.Digest, Body: w.f.block}
 	w.count = 0
 	w.f.put(w.chain, &b)
-	w.f.trail.add(w.chain.mark)
+	w.f.history.add(w.chain.mark)
 	return nil
 }
 
-// compressedBlock stands in front of a stored block that is compressed. One that is not
-// begins with the version of its encoding.
+// compressedBlock is the first byte of a compressed stored block. An uncompressed block begins with
+// the version of its encoding.
 const compressedBlock = 0x80
 
 // put adds a block to the end of its chain.
@@ -82,7 +82,7 @@ func (f *FSM) put(c *chain, b *fact.Block) {
 func (f *FSM) storeBlock(c *chain, b *fact.Block) {
 	f.encoded = b.Append(f.encoded[:0])
 	value := f.encoded
-	if f.led.Level.Format >= FormatPacked && len(value) >= compressMin {
+	if f.ledger.Level.Format >= FormatPacked && len(value) >= compressMin {
 		f.compressed = appendCompressed(append(f.compressed[:0], compressedBlock), value)
 		value = f.compressed
 	}
@@ -103,8 +103,8 @@ func decodeBlock(value []byte) (b fact.Block, err error) {
 	return b, err
 }
 
-// readBlocks returns the blocks of an origin from the one that holds after+1
-// on, up to about maxBytes and at least one if there is one.
+// readBlocks returns the blocks of an origin starting with the block that holds after+1, up to
+// about maxBytes and at least one if there is one.
 func readBlocks(db pebble.Reader, id uint32, after uint64, maxBytes int) ([]fact.Block, error) {
 	return readRange(db, id, after, math.MaxUint64-1, maxBytes)
 }

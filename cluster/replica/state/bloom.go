@@ -9,96 +9,93 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// Bloom filter tells keys that are surely not in the store from those that the store
-// must be asked for: idempotency keys, of which nearly every one is new, and rows
-// of the tables that a machine says it asks for before they are there. To learn
-// that from the store means a walk through each memtable and a filter of each
-// level; three replicas did so for every write. It holds what has been kept since
-// it was filled, and is filled from the store in the background; until then it
-// answers "perhaps" to everything.
+// bloomFilter avoids store lookups for keys that are certainly absent. It is used for idempotency
+// keys, which are nearly all new, and for the rows of a machine.Seeker's tables. A store lookup
+// walks each memtable and checks a filter on each level, on three replicas for every write. The
+// filter is loaded from the store in the background, and every later key is added to it. Until it
+// is loaded, it answers "maybe" for every key.
 //
-// It is a stack of Bloom filters, each twice the size of the one below, so
-// that a quiet group pays for little. The last one is as large as may be and
-// takes the rest: beyond its capacity it only says "perhaps" more often.
+// It is a stack of Bloom filters, each twice the size of the previous one, so that a quiet group
+// pays for little. The last filter has the maximum size and takes the rest: beyond its capacity it
+// only answers "maybe" more often.
 //
-// A wrong "perhaps" costs only time. It is safe for concurrent use.
+// A false positive costs only time. It is safe for concurrent use.
 type bloomFilter struct {
-	mu     sync.Mutex
-	young  filters // keys of the living generation
-	old    filters // of the one before
-	filled bool
+	mu       sync.Mutex
+	current  filters // keys of the current generation
+	previous filters // keys of the previous generation
+	loaded   bool
 }
 
-// maybe reports whether the key may be in a living generation.
-func (s *bloomFilter) maybe(key *[16]byte) bool {
+// mayContain reports whether the key may be in the current or the previous generation.
+func (s *bloomFilter) mayContain(key *[16]byte) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return !s.filled || s.young.holds(key) || s.old.holds(key)
+	return !s.loaded || s.current.mayContain(key) || s.previous.mayContain(key)
 }
 
-func (s *bloomFilter) isFilled() bool {
+func (s *bloomFilter) isLoaded() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.filled
+	return s.loaded
 }
 
-// add notes a key of the living generation.
+// add adds a key to the current generation.
 func (s *bloomFilter) add(key *[16]byte) {
 	s.mu.Lock()
-	s.young.add(key)
+	s.current.add(key)
 	s.mu.Unlock()
 }
 
-// hashed is the key of a Bloom filter for what has been hashed to 64 bits.
+// hashed converts a 64-bit hash to a Bloom filter key.
 func hashed(hash uint64) (key [16]byte) {
 	binary.BigEndian.PutUint64(key[:], hash)
 	return key
 }
 
-// rotate follows the ledger: the generation before the last is forgotten.
+// rotate follows the ledger's key rotation, and drops the oldest generation.
 func (s *bloomFilter) rotate() {
 	s.mu.Lock()
-	s.old, s.young = s.young, nil
+	s.previous, s.current = s.current, nil
 	s.mu.Unlock()
 }
 
-// fillChunk is how many keys are noted between two looks at stop.
-const fillChunk = 4096
+// loadChunk is how many keys are added between two checks of stop.
+const loadChunk = 4096
 
-// fill notes every key that the store holds in the given ranges, as keyOf names
-// it. All go into the younger generation: one of the older is then remembered a
-// rotation too long, which costs a look at the store; the other way round one
-// would be forgotten. Of more keys than a Bloom filter can tell apart it notes no more:
-// then it is never filled, and each key is looked up.
-func (s *bloomFilter) fill(db *pebble.DB, ranges []pebble.KeyRange, keyOf func(stored []byte) ([16]byte, bool), stop <-chan struct{}) error {
+// load adds every key that the store holds in the given ranges, as converted by keyOf. All keys go
+// into the current generation. An older key is then remembered for one rotation too long, which
+// costs a store lookup, whereas the opposite error would forget a key. If the filter saturates,
+// load stops: the filter never counts as loaded, and every key is looked up.
+func (s *bloomFilter) load(db *pebble.DB, ranges []pebble.KeyRange, keyOf func(stored []byte) ([16]byte, bool), stop <-chan struct{}) error {
 	for _, r := range ranges {
-		if done, err := s.fillRange(db, r, keyOf, stop); !done || err != nil {
+		if done, err := s.loadRange(db, r, keyOf, stop); !done || err != nil {
 			return err
 		}
 	}
 	s.mu.Lock()
-	s.filled = true
+	s.loaded = true
 	s.mu.Unlock()
 	return nil
 }
 
-// fillRange reports whether all of the range has been noted.
-func (s *bloomFilter) fillRange(db *pebble.DB, r pebble.KeyRange, keyOf func(stored []byte) ([16]byte, bool), stop <-chan struct{}) (done bool, err error) {
+// loadRange reports whether it added the whole range.
+func (s *bloomFilter) loadRange(db *pebble.DB, r pebble.KeyRange, keyOf func(stored []byte) ([16]byte, bool), stop <-chan struct{}) (done bool, err error) {
 	it, err := db.NewIter(&pebble.IterOptions{LowerBound: r.Start, UpperBound: r.End})
 	if err != nil {
 		return false, err
 	}
 	defer func() { err = errors.Join(err, it.Close()) }()
-	var some [fillChunk][16]byte
+	var some [loadChunk][16]byte
 	for more := it.First(); more; {
 		n := 0
-		for ; more && n < fillChunk; more = it.Next() {
+		for ; more && n < loadChunk; more = it.Next() {
 			if k, ok := keyOf(it.Key()); ok {
 				some[n] = k
 				n++
 			}
 		}
-		if s.addAll(some[:n]); s.blind() {
+		if s.addAll(some[:n]); s.isSaturated() {
 			return false, nil
 		}
 		select {
@@ -114,29 +111,29 @@ func (s *bloomFilter) addAll(keys [][16]byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for i := range keys {
-		s.young.add(&keys[i])
+		s.current.add(&keys[i])
 	}
 }
 
-// blind reports whether the Bloom filter holds too much to be of use: four times what
-// its last filter has room for, when it takes every third new key for an old one.
-func (s *bloomFilter) blind() bool {
+// isSaturated reports whether the Bloom filter is too full to be useful: its last filter holds four
+// times its capacity, and a third of new keys are false positives.
+func (s *bloomFilter) isSaturated() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.young.blind()
+	return s.current.isSaturated()
 }
 
 // filters are filters of growing size, the newest last.
 type filters []*filter
 
-// filter is a Bloom filter whose bits of one key lie in one cache line.
+// filter is a blocked Bloom filter: all bits of one key are in one cache line.
 type filter struct {
 	lines [][8]uint64
-	room  int // keys it still takes before the next filter is begun
+	room  int // remaining capacity, in keys, before the next filter is started
 }
 
-// Sizes of a filter. At 12 bits a key one new key in 150 is taken for an old
-// one; the largest two of a generation come to 32 MiB and 22 million keys.
+// Sizes of a filter. At 12 bits a key the false-positive rate is 1 in 150; the largest two of a
+// generation come to 32 MiB and 22 million keys.
 const (
 	filterMin    = 256 << 10 / 64 // lines
 	filterMax    = 16 << 20 / 64
@@ -144,9 +141,9 @@ const (
 	probesPerKey = 6
 )
 
-func (l filters) holds(key *[16]byte) bool {
+func (l filters) mayContain(key *[16]byte) bool {
 	for _, one := range l {
-		if one.holds(key) {
+		if one.mayContain(key) {
 			return true
 		}
 	}
@@ -164,7 +161,7 @@ func (l *filters) add(key *[16]byte) {
 	(*l)[len(*l)-1].add(key)
 }
 
-func (l filters) blind() bool {
+func (l filters) isSaturated() bool {
 	n := len(l)
 	return n > 0 && l[n-1].room < -3*filterMax*keysPerLine
 }
@@ -173,10 +170,9 @@ func newFilter(lines int) *filter {
 	return &filter{lines: make([][8]uint64, lines), room: lines * keysPerLine}
 }
 
-// place returns the line of a key and the source of its bits. The first half of
-// a key may be a time, which neighbours share, and the second what a careless
-// caller counts: each of the two answers depends on all of both (multiplied to
-// twice the width, high xor low).
+// place returns a key's cache line and the source of its bits. The first half of a key may be a
+// timestamp that neighbours share, and the second half may be a careless caller's counter. Both
+// results therefore depend on all bits of both halves (a 128-bit product, high xor low).
 func (l *filter) place(key *[16]byte) (line *[8]uint64, source uint64) {
 	a, b := binary.BigEndian.Uint64(key[:]), binary.BigEndian.Uint64(key[8:])
 	mix := func(x, y uint64) uint64 {
@@ -187,7 +183,7 @@ func (l *filter) place(key *[16]byte) (line *[8]uint64, source uint64) {
 	return &l.lines[h%uint64(len(l.lines))], mix(h^0xbf58476d1ce4e5b9, b^0x94d049bb133111eb)
 }
 
-func (l *filter) holds(key *[16]byte) bool {
+func (l *filter) mayContain(key *[16]byte) bool {
 	line, source := l.place(key)
 	for range probesPerKey {
 		if line[source&7]>>(source>>3&63)&1 == 0 {

@@ -29,7 +29,7 @@ func TestBloomFilterNeverForgetsALivingKey(t *testing.T) {
 			t.Fatal(err)
 		}
 		living := map[uint32]map[[16]byte]bool{0: {}, 1: {}}
-		generation, s := uint32(1), &bloomFilter{filled: true}
+		generation, s := uint32(1), &bloomFilter{loaded: true}
 		keep := func() {
 			k := randomKey(r)
 			living[generation][k] = true
@@ -50,7 +50,7 @@ func TestBloomFilterNeverForgetsALivingKey(t *testing.T) {
 				rotate()
 			case 1: // the process starts again
 				s = new(bloomFilter)
-				if err := s.fill(db, []pebble.KeyRange{receipts}, keyOfReceipt, nil); err != nil {
+				if err := s.load(db, []pebble.KeyRange{receipts}, keyOfReceipt, nil); err != nil {
 					t.Fatal(err)
 				}
 			default:
@@ -58,7 +58,7 @@ func TestBloomFilterNeverForgetsALivingKey(t *testing.T) {
 			}
 			for g, keys := range living {
 				for k := range keys {
-					if !s.maybe(&k) {
+					if !s.mayContain(&k) {
 						t.Fatalf("a key of generation %d is called new in generation %d", g, generation)
 					}
 				}
@@ -73,7 +73,7 @@ func TestBloomFilterNeverForgetsALivingKey(t *testing.T) {
 // Until everything has been read ahead, nothing may be called new.
 func TestBloomFilterThatIsNotFilledSaysPerhaps(t *testing.T) {
 	k := [16]byte{1}
-	if s := new(bloomFilter); !s.maybe(&k) {
+	if s := new(bloomFilter); !s.mayContain(&k) {
 		t.Error("an empty Bloom filter that was never filled calls a key new")
 	}
 }
@@ -87,11 +87,11 @@ func TestABloomFilterThatWouldBeBlindIsNotFilled(t *testing.T) {
 	x.Set([]byte("h"), nil)
 	commitTx(t, x, db)
 	last := newFilter(filterMax)
-	s := &bloomFilter{young: filters{last}}
+	s := &bloomFilter{current: filters{last}}
 	last.room = -3 * last.room // as if four times as many had been noted
 	k := [16]byte{1}
-	if err := s.fill(db, x.ranges(), x.nameOf, nil); err != nil || s.filled || !s.maybe(&k) {
-		t.Errorf("filled %v, %v", s.filled, err)
+	if err := s.load(db, x.ranges(), x.bloomKey, nil); err != nil || s.loaded || !s.mayContain(&k) {
+		t.Errorf("filled %v, %v", s.loaded, err)
 	}
 }
 
@@ -112,7 +112,7 @@ func TestBloomFilterTellsNewKeys(t *testing.T) {
 		"times, counted":   func() [16]byte { return ordered(n << 2) },
 		"counted in front": func() (k [16]byte) { n++; binary.BigEndian.PutUint64(k[:], n); return k },
 	} {
-		s := &bloomFilter{filled: true}
+		s := &bloomFilter{loaded: true}
 		for range 3 * filterMin * keysPerLine {
 			k := key()
 			s.add(&k)
@@ -120,25 +120,25 @@ func TestBloomFilterTellsNewKeys(t *testing.T) {
 		wrong := 0
 		const asked = 20000
 		for range asked {
-			if k := key(); s.maybe(&k) {
+			if k := key(); s.mayContain(&k) {
 				wrong++
 			}
 		}
-		if len(s.young) < 2 || wrong > asked/30 {
-			t.Errorf("%s: %d of %d new keys were not called new, over %d filters", name, wrong, asked, len(s.young))
+		if len(s.current) < 2 || wrong > asked/30 {
+			t.Errorf("%s: %d of %d new keys were not called new, over %d filters", name, wrong, asked, len(s.current))
 		}
 	}
 }
 
 func BenchmarkBloomFilter(b *testing.B) {
 	r := rand.New(rand.NewPCG(7, 7))
-	s := &bloomFilter{filled: true}
+	s := &bloomFilter{loaded: true}
 	for range 4 << 20 {
 		k := randomKey(r)
 		s.add(&k)
 	}
 	for b.Loop() {
 		k := randomKey(r)
-		s.maybe(&k)
+		s.mayContain(&k)
 	}
 }

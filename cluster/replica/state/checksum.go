@@ -19,19 +19,19 @@ import (
 type pinned struct {
 	*view
 	rules    machine.Machine
-	led      *ledger
+	ledger   *ledger
 	terms    *retention.Terms
 	throttle checksum.Throttle
 }
 
-// Pin takes a snapshot to be summed. The rules are for it alone.
+// Pin takes a snapshot to be summed. The snapshot needs its own instance of the rules.
 func (f *FSM) Pin(rules machine.Machine) (checksum.Snapshot, error) {
 	v, err := f.View()
 	if err != nil {
 		return nil, err
 	}
 	p := &pinned{view: v.(*view), rules: rules, terms: retention.TermsOf(v)}
-	if p.led, err = loadLedger(p.snap); err != nil {
+	if p.ledger, err = loadLedger(p.snap); err != nil {
 		return nil, errors.Join(err, v.Close())
 	}
 	return p, nil
@@ -39,16 +39,16 @@ func (f *FSM) Pin(rules machine.Machine) (checksum.Snapshot, error) {
 
 func (p *pinned) Basis() checksum.Basis {
 	_, forgets := p.rules.(retention.Forgetter)
-	round, marks := p.terms.Round(), p.led.marks()
+	round, marks := p.terms.Round(), p.ledger.marks()
 	return checksum.Basis{
-		Marks: checksum.OfMarks(marks), Aside: p.led.Aside,
-		Sweeping: forgets && round != "" && round != p.led.Swept.Round && p.terms.Reached(marks),
+		Marks: checksum.OfMarks(marks), Aside: p.ledger.Aside,
+		Sweeping: forgets && round != "" && round != p.ledger.Swept.Round && p.terms.Reached(marks),
 	}
 }
 
 func (p *pinned) Sum(ctx context.Context) (out checksum.Sums, err error) {
 	out.Facts = map[string]checksum.Sum{}
-	for _, c := range p.led.chains {
+	for _, c := range p.ledger.chains {
 		if err := p.sumChain(ctx, c, &out); err != nil {
 			return out, err
 		}
@@ -64,7 +64,7 @@ func (p *pinned) Sum(ctx context.Context) (out checksum.Sums, err error) {
 	return out, errors.Join(err, p.Err())
 }
 
-// sumRow counts a row that the rules panic on as it is, so that it shows as a difference.
+// sumRow sums a row unchanged if the rules panic on it, so that it shows as a difference.
 func (p *pinned) sumRow(key, value []byte, add func(key, value []byte)) {
 	defer func() {
 		if recover() != nil {
@@ -93,7 +93,7 @@ func (p *pinned) sumChain(ctx context.Context, c *chain, into *checksum.Sums) er
 			break
 		}
 		at, err = b.Mark(), b.Facts(func(seq uint64, data []byte) bool {
-			if retention.Is(data) { // the rows have those that count, and a replaced vote goes at any time
+			if retention.Is(data) { // the votes that count are in the rows, and a replaced vote may be deleted at any time
 				if _, erasure := retention.DecodeErasure(data); !erasure {
 					return true
 				}

@@ -13,13 +13,13 @@ const Compressed Kind = 0x80
 
 const (
 	compressMin = 512      // payloads below this are not worth it
-	compressMax = 32 << 20 // of a payload before it is compressed; larger ones are written as they are
+	compressMax = 32 << 20 // largest payload that is compressed; larger payloads are written unchanged
 )
 
 var compressors = sync.Pool{New: func() any { return new([]byte) }}
 
-// Compress shrinks the payload of an entry, where that makes it smaller. The entry
-// it returns is the caller's; the one given may be returned.
+// Compress shrinks the payload of an entry, where that makes it smaller. The caller owns the
+// result, which may be the given entry.
 func Compress(entry []byte) []byte {
 	payload := entry[HeaderSize:]
 	if len(payload) < compressMin || len(payload) > compressMax {
@@ -32,7 +32,7 @@ func Compress(entry []byte) []byte {
 	if len(small) >= len(payload) {
 		return entry
 	}
-	out := make([]byte, 0, HeaderSize+len(small)) // raft keeps it: no larger than it must be
+	out := make([]byte, 0, HeaderSize+len(small)) // raft retains the slice, so allocate no spare capacity
 	out = append(append(out, entry[:HeaderSize]...), small...)
 	out[0] |= byte(Compressed)
 	return out

@@ -1,17 +1,27 @@
-// Package state is the state machine of one raft group, and the store that it lives in:
-// what committed entries have made of the subsystem's facts. It knows Pebble and the
-// rules (machine.Machine), and no network, leader or other replica.
+// Package state is the state machine of one raft group, and the store in which it keeps the result
+// of the committed entries. It depends on Pebble and on the rules (machine.Machine), and knows
+// nothing of networks, leaders or other replicas.
 //
-// Promises. Equal entries in equal order make equal facts, addresses, digests and
-// receipts on every replica. A batch of entries is in the store whole or not at all, with
-// the index of the last one. An entry that this build does not understand, and one whose
-// proposer holds other facts, stop the replica (Config.Stop).
+// # Invariants
 //
-// Where to read. entry.go: what the log may hold. fsm.go: how entries are applied; each
-// kind has its own file (propose.go, judge.go and judged.go, ingest.go, life.go, level.go).
-// tx.go: what rules read and write. state.go: the keys of the store. store.go and
-// snapshot.go: its files. published.go and view.go: what other goroutines may ask.
+//   - The same entries in the same order produce the same facts, addresses, digests and receipts on
+//     every replica.
+//   - A batch of entries is stored atomically, together with the index of its last entry.
+//   - The replica stops (Config.Stop) at an entry that this build does not understand, or whose
+//     proposer holds different facts.
 //
-// One goroutine applies. A leader's Judge runs beside it, under the same lock (FSM.work);
-// the lock FSM.mu guards what is published, and is taken last.
+// # Files
+//
+//   - entry.go defines the entries of the log.
+//   - fsm.go applies them. Each kind has its own file: propose.go, judge.go and judged.go,
+//     ingest.go, life.go, level.go. To judge a command is to validate it with
+//     machine.Machine.Decide.
+//   - tx.go is the transaction that the rules read and write.
+//   - state.go defines the keys of the store; store.go and snapshot.go manage its files.
+//   - published.go and view.go have the methods for other goroutines.
+//
+// # Locks
+//
+// One goroutine applies entries. A leader's Judge runs on another, under the same lock
+// (FSM.applyMu). FSM.mu guards the published metadata, and is taken last.
 package state

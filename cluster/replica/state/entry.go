@@ -8,8 +8,7 @@ import (
 	"qianma/cluster/machine"
 )
 
-// Kind says what an entry of the raft log asks the state to do. The numbers
-// are on disk: they never change.
+// Kind is the type of an entry in the raft log. The numbers are on disk: they never change.
 type Kind byte
 
 const (
@@ -19,24 +18,24 @@ const (
 	KindRotate      Kind = 4 // payload: the generation of keys to end
 	KindReincarnate Kind = 5 // payload: the incarnation to end, the one to begin
 	KindLevel       Kind = 6 // payload: a level
-	kindJudged      Kind = 7 // payload: facts, and what became of each command (judged.go)
+	kindJudged      Kind = 7 // payload: facts, and the outcome of each command (judged.go)
 	KindSweep       Kind = 8 // payload: a Sweep
 )
 
-// Header stands before every payload.
+// Header precedes every payload.
 type Header struct {
 	Kind  Kind
 	stamp int64  // the proposer's time
-	Nonce uint64 // by which the proposer knows its own entry again
-	// A mark of the group's own origin that the proposer held. A replica that
-	// has been there and saw another digest has diverged, and stops.
+	Nonce uint64 // lets the proposer recognise its own entry
+	// A mark of the group's own origin that the proposer held. A replica that has a different
+	// digest at this mark has diverged, and stops.
 	incarnation uint64
 	Held        fact.Mark
 }
 
-// takenOver marks a judged entry that `recover` has put behind the end of its
-// origin: it counts, although it names no place in the new one.
-func (h *Header) takenOver() { h.incarnation, h.Held = 0, fact.Mark{} }
+// markTakenOver marks a judged entry that `recover` has placed after the end of its origin. The
+// entry is applied although it names no position in the new origin.
+func (h *Header) markTakenOver() { h.incarnation, h.Held = 0, fact.Mark{} }
 
 func (h *Header) isTakenOver() bool { return h.incarnation == 0 }
 
@@ -72,9 +71,8 @@ func decodeHeader(p []byte) (h Header, payload []byte, err error) {
 	return h, p[HeaderSize:], nil
 }
 
-// A proposal in an entry (and in a forwarded call): a flag, the key and body
-// digests if it has them, the number of commands, and each command behind its
-// length.
+// A proposal in an entry (and in a forwarded call): a flag, the key and body digests if it has
+// them, the number of commands, and the length-prefixed commands.
 const flagKeyed = 1
 
 func AppendProposal(dst []byte, p *machine.Proposal) []byte {
@@ -93,7 +91,7 @@ func AppendProposal(dst []byte, p *machine.Proposal) []byte {
 	return dst
 }
 
-// ProposalSize is an upper bound of what AppendProposal adds.
+// ProposalSize returns an upper bound on the bytes that AppendProposal adds.
 func ProposalSize(p *machine.Proposal) int {
 	n := 1 + 32 + binary.MaxVarintLen32
 	for _, c := range p.Commands {
@@ -102,7 +100,7 @@ func ProposalSize(p *machine.Proposal) int {
 	return n
 }
 
-// Proposal is a decoded proposal whose commands are walked in place.
+// proposal is a decoded proposal whose commands are walked in place.
 type proposal struct {
 	key, body [16]byte
 	keyed     bool
@@ -148,8 +146,7 @@ func nextCommand(p []byte) (command, rest []byte, err error) {
 	return p[w : w+int(n) : w+int(n)], p[w+int(n):], nil
 }
 
-// Proposal turns what was decoded back into what a caller hands in; the
-// commands alias the payload.
+// Proposal converts p back to a machine.Proposal. The commands alias the payload.
 func (p *proposal) Proposal() machine.Proposal {
 	out := machine.Proposal{Key: p.key, Body: p.body, Commands: make([][]byte, p.count)}
 	rest := p.commands

@@ -85,9 +85,9 @@ func TestStoredReceipts(t *testing.T) {
 				rows[j] = machine.Row{Status: machine.Rejected, Code: "tube_full"}
 			}
 		}
-		s := stored{body: [16]byte{byte(i)}, origin: uint32(i), first: rng.Uint64() >> 1, rows: rows}
+		s := storedReceipt{body: [16]byte{byte(i)}, origin: uint32(i), first: rng.Uint64() >> 1, rows: rows}
 		s.last = s.first + uint64(rng.IntN(9))
-		got, err := decodeStored(s.append(nil))
+		got, err := decodeStoredReceipt(s.append(nil))
 		if err != nil || fmt.Sprint(got) != fmt.Sprint(s) {
 			t.Fatalf("%+v became %+v, %v", s, got, err)
 		}
@@ -119,12 +119,12 @@ func FuzzEntry(f *testing.F) {
 }
 
 func FuzzStored(f *testing.F) {
-	f.Add((&stored{rows: []machine.Row{{Status: 2, Code: "c"}}}).append(nil))
+	f.Add((&storedReceipt{rows: []machine.Row{{Status: 2, Code: "c"}}}).append(nil))
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		_, _ = decodeChain(0, raw)
 		_ = new(meta).decode(raw)
-		if s, err := decodeStored(raw); err == nil {
-			if again, err := decodeStored(s.append(nil)); err != nil || fmt.Sprint(again) != fmt.Sprint(s) {
+		if s, err := decodeStoredReceipt(raw); err == nil {
+			if again, err := decodeStoredReceipt(s.append(nil)); err != nil || fmt.Sprint(again) != fmt.Sprint(s) {
 				t.Fatalf("%+v does not round-trip", s)
 			}
 		}

@@ -21,7 +21,7 @@ import (
 	"qianma/cluster/retention"
 )
 
-// Config is what a state machine is told.
+// Config configures an FSM.
 type Config struct {
 	Carrier   string
 	Subsystem string
@@ -29,69 +29,68 @@ type Config struct {
 
 	FS       vfs.FS
 	Dir      string
-	Failure  *raftlog.Failure // of the process's disks
+	Failure  *raftlog.Failure // records a failure of the process's disks
 	Cache    *pebble.Cache
 	MemTable int // bytes
-	Files    int // kept open; default 512
+	Files    int // files kept open; default 512
 
 	Machine machine.Machine // the rules
-	Knows   *Level          // what this build can do, where a test plays another; nil: this one
+	Knows   *Level          // for tests: the versions that this build pretends to support; nil: the real ones
 	Build   [16]byte        // see replica.Config
-	Sample  int             // entries between two that carry their commands
+	Sample  int             // entries between two samples, which also carry their commands
 
-	Facts prometheus.Counter // folded into the state
+	Facts prometheus.Counter // counts facts folded into the state
 	Log   *slog.Logger
 
-	// What follows is called by the goroutine that applies, and must not wait.
+	// The callbacks below run on the goroutine that applies entries, and must not block.
 
-	IsLocal   func(nonce uint64) bool  // does somebody here wait for this entry?
-	Changed   func()                   // something was published
-	Installed func(*raft.SnapshotMeta) // a snapshot was received, and the state stands on it
-	Doubt     func(entry uint64)       // the leader judged otherwise than this replica does
+	IsLocal   func(nonce uint64) bool  // reports whether a local caller waits for this entry
+	Changed   func()                   // new metadata was published
+	Installed func(*raft.SnapshotMeta) // a received snapshot was installed
+	Doubt     func(entry uint64)       // the leader validated an entry differently from this replica
 	Stop      func(error)              // the node must stop
 }
 
-// FSM is the state of one group: what committed entries have made of it. It
-// sees entries and its own state, nothing else. Raft calls it from one
-// goroutine; what other goroutines may see is published after each batch.
+// FSM is the state machine of one group. Its state depends only on the committed entries. Raft
+// calls it from one goroutine; metadata for other goroutines is published after each batch.
 type FSM struct {
 	applying atomic.Uint64 // see Applying
 
-	cfg     Config
-	machine machine.Machine
-	knows   Level // what this build can do
-	store   *store
-	snaps   *snapshots
+	cfg      Config
+	machine  machine.Machine
+	maxLevel Level // newest versions that this build supports
+	store    *store
+	snaps    *snapshots
 
-	// Held by whoever uses what stands below: the goroutine that applies, and at
-	// the leader the one that judges.
-	work    sync.Mutex
-	gen     *generation
-	led     *ledger
-	tx      *tx
-	ahead   ahead
-	folded  uint64        // the last entry with facts since the state was opened; 0: none yet
-	differs atomic.Uint64 // calls that the leader judged otherwise than this replica
-	batch   *pebble.Batch
-	dirty   map[*chain]struct{}
-	recent  map[[16]byte][]byte // receipts of this batch, in kept
-	kept    []byte
-	block   []byte // body under construction
-	rows    []machine.Row
-	trail   trail
-	terms   retention.TermsCache
-	keys    *bloomFilter // of idempotency keys
-	filling func()       // ends what fills the Bloom filters, and waits for it
-	scratch []byte
-	stopped error
+	// applyMu guards the fields below. It is held to apply entries and, on the leader, to validate
+	// proposals.
+	applyMu     sync.Mutex
+	gen         *generation
+	ledger      *ledger
+	tx          *tx
+	spec        speculation
+	folded      uint64        // the last entry with facts since the state was opened; 0: none yet
+	differs     atomic.Uint64 // counts calls that the leader validated differently from this replica
+	batch       *pebble.Batch
+	dirty       map[*chain]struct{}
+	recent      map[[16]byte][]byte // receipts of this batch; the values point into receiptBuf
+	receiptBuf  []byte
+	block       []byte // body under construction
+	rows        []machine.Row
+	history     markHistory
+	terms       retention.TermsCache
+	keys        *bloomFilter // filter of idempotency keys
+	stopLoading func()       // stops the goroutine that loads the Bloom filters, and waits for it
+	scratch     []byte
+	stopped     error
 
 	encoded, compressed []byte // scratch: the block that is being stored
 
-	mu    sync.RWMutex
-	shown meta
-	marks map[fact.Origin]fact.Mark // replaced, never changed
-	own   fact.Origin
-	bytes int // entry bytes applied since the last snapshot was recorded
+	mu        sync.RWMutex
+	published meta
+	marks     map[fact.Origin]fact.Mark // replaced, never changed
+	own       fact.Origin
+	bytes     int // entry bytes applied since the last snapshot was recorded
 }
 
 var (
@@ -102,8 +101,8 @@ var (
 	errForeign = errors.New("replica: a block of another subsystem or shard")
 )
 
-// Open opens a state, loads what it needs in memory, and folds what was set aside by
-// an older build. Close it also after an error, if it is not nil.
+// Open opens a state, loads its ledger, and folds the facts that an older build quarantined. If it
+// returns an FSM with an error, the caller must still close the FSM.
 func Open(cfg Config) (*FSM, error) {
 	s, err := openStore(cfg.FS, cfg.Dir, cfg.Failure, cfg.Cache, cfg.MemTable, cfg.Files)
 	if err != nil {
@@ -111,12 +110,12 @@ func Open(cfg Config) (*FSM, error) {
 	}
 	f := &FSM{cfg: cfg, machine: cfg.Machine, store: s, snaps: newSnapshots(s)}
 	f.snaps.installed = cfg.Installed
-	f.knows = Level{Format: FormatNewest, Rules: machine.RulesOf(f.machine)}
+	f.maxLevel = Level{Format: FormatNewest, Rules: machine.RulesOf(f.machine)}
 	if cfg.Knows != nil {
-		f.knows = *cfg.Knows
+		f.maxLevel = *cfg.Knows
 	}
 	f.tx = newTx(spaceUser, soughtBy(f.machine))
-	f.ahead = newAhead(f.machine, f.tx)
+	f.spec = newSpeculation(f.machine, f.tx)
 	f.dirty = map[*chain]struct{}{}
 	f.recent = map[[16]byte][]byte{}
 	return f, f.adopt(f.store.acquire())
@@ -131,15 +130,15 @@ func (f *FSM) adopt(gen *generation) error {
 	if f.gen != nil {
 		err = f.gen.release()
 	}
-	f.gen, f.led = gen, led
-	f.trail.reset()
+	f.gen, f.ledger = gen, led
+	f.history.reset()
 	if c := f.ownChain(); c != nil {
-		f.trail.add(c.mark)
+		f.history.add(c.mark)
 	}
-	f.ahead.entry, f.folded = 0, 0
+	f.spec.entry, f.folded = 0, 0
 	f.machine.Reset()
 	err = errors.Join(err, f.useLevel())
-	f.fillFilters()
+	f.loadFilters()
 	if led.Aside > 0 {
 		err = errors.Join(err, f.refold())
 	}
@@ -154,37 +153,37 @@ func soughtBy(m machine.Machine) []byte {
 	return nil
 }
 
-// fillFilters begins new Bloom filters for the generation of the store just adopted.
-func (f *FSM) fillFilters() {
-	if f.filling != nil {
-		f.filling()
+// loadFilters starts loading new Bloom filters for the generation that was just adopted.
+func (f *FSM) loadFilters() {
+	if f.stopLoading != nil {
+		f.stopLoading()
 	}
-	keys, rows, gen := new(bloomFilter), new(bloomFilter), f.gen.share()
-	ranges, nameOf := f.tx.ranges(), f.tx.nameOf
+	keys, rows, gen := new(bloomFilter), new(bloomFilter), f.gen.ref()
+	ranges, nameOf := f.tx.ranges(), f.tx.bloomKey
 	stop, done := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(done)
 		err := errors.Join(
-			keys.fill(gen.db, []pebble.KeyRange{receipts}, keyOfReceipt, stop),
-			rows.fill(gen.db, ranges, nameOf, stop),
+			keys.load(gen.db, []pebble.KeyRange{receipts}, keyOfReceipt, stop),
+			rows.load(gen.db, ranges, nameOf, stop),
 			gen.release(),
 		)
 		if err != nil {
 			f.cfg.Log.Warn("what the store holds could not be read ahead: it is asked each time", "error", err)
 		}
 	}()
-	f.keys, f.tx.known, f.ahead.tx.known = keys, rows, rows
+	f.keys, f.tx.bloom, f.spec.tx.bloom = keys, rows, rows
 	gen.keys.Store(keys)
 	gen.sought.Store(&soughtRows{f.tx.sought, f.tx.seed, rows})
-	f.filling = func() { close(stop); <-done }
+	f.stopLoading = func() { close(stop); <-done }
 }
 
-// Close flushes, so that the next start has nothing to replay, and waits until no
-// view is open, but not for ever.
+// Close flushes, so that the next start has nothing to replay, and waits up to the timeout for open
+// views to close.
 func (f *FSM) Close(patience time.Duration) error {
 	var err error
 	if f.gen != nil {
-		f.filling()
+		f.stopLoading()
 		if f.stopped == nil && f.store.fail.Err() == nil {
 			err = f.gen.flush()
 		}
@@ -196,13 +195,13 @@ func (f *FSM) Close(patience time.Duration) error {
 // Apply implements raft.FSM.
 func (f *FSM) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 
-// ApplyBatch implements raft.BatchingFSM: many entries, one Pebble batch. The
-// answer to an entry somebody here waits for is a []outcome or an error.
+// ApplyBatch implements raft.BatchingFSM: many entries, one Pebble batch. The response to an entry
+// that a local caller waits for is a []Outcome or an error.
 func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	mishap.BeforeApply.Hit()
 	out := make([]any, len(logs))
-	f.work.Lock()
-	defer f.work.Unlock()
+	f.applyMu.Lock()
+	defer f.applyMu.Unlock()
 	if len(logs) > 0 {
 		f.applying.Store(logs[len(logs)-1].Index)
 		defer f.applying.Store(0)
@@ -210,22 +209,22 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	size := 0
 	f.begin()
 	for i, l := range logs {
-		if l.Index <= f.led.Index || f.stopped != nil {
+		if l.Index <= f.ledger.Index || f.stopped != nil {
 			continue // the state holds it already: raft replays from the last snapshot
 		}
 		if l.Type == raft.LogCommand {
-			answer, err := f.entry(l.Index, l.Data)
+			answer, err := f.applyEntry(l.Index, l.Data)
 			if err != nil {
 				f.halt(fmt.Errorf("entry %d: %w", l.Index, err))
 				break
 			}
 			out[i] = answer
 			size += len(l.Data)
-			if folds(l) {
+			if mayHaveFacts(l) {
 				f.folded = l.Index
 			}
 		}
-		f.led.Index, f.led.term = l.Index, l.Term
+		f.ledger.Index, f.ledger.term = l.Index, l.Term
 	}
 	if err := f.commit(); err != nil {
 		f.halt(err)
@@ -244,7 +243,7 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 // Applying returns the last index of the batch that is being applied, or 0. Views do not show that batch yet.
 func (f *FSM) Applying() uint64 { return f.applying.Load() }
 
-// halt ends this node: a stopped node is cheaper than two truths.
+// halt stops this node, because a stopped node is cheaper than replicas that diverge.
 func (f *FSM) halt(err error) {
 	if f.stopped == nil {
 		f.stopped = err
@@ -256,11 +255,11 @@ func (f *FSM) begin() {
 	f.tx.begin(f.gen.db)
 	f.batch = f.gen.db.NewBatch()
 	clear(f.recent)
-	f.kept = f.kept[:0]
+	f.receiptBuf = f.receiptBuf[:0]
 }
 
-// commit writes the batch. Nothing is synced: the raft log is, and the state
-// is flushed before the log is cut.
+// commit writes the batch. Nothing is synced: the raft log is, and the state is flushed before the
+// log is truncated.
 func (f *FSM) commit() error {
 	defer func() {
 		f.batch.Close()
@@ -277,7 +276,7 @@ func (f *FSM) commit() error {
 		f.scratch = c.append(f.scratch[:0])
 		f.tx.fail(f.batch.Set(originKey(c.id), f.scratch, nil))
 	}
-	f.scratch = f.led.meta.append(f.scratch[:0])
+	f.scratch = f.ledger.meta.append(f.scratch[:0])
 	f.tx.fail(f.batch.Set([]byte{spaceMeta}, f.scratch, nil))
 	if f.tx.err != nil {
 		return f.tx.err
@@ -288,13 +287,13 @@ func (f *FSM) commit() error {
 	return f.store.fail.Err()
 }
 
-// publish shows other goroutines what is now in the store.
+// publish makes the committed batch's metadata visible to other goroutines.
 func (f *FSM) publish(size int, all bool) {
 	f.mu.Lock()
-	f.shown = f.led.meta
+	f.published = f.ledger.meta
 	f.bytes += size
 	if len(f.dirty) > 0 || all {
-		f.marks = f.led.marks()
+		f.marks = f.ledger.marks()
 		f.own = f.ownOrigin()
 	}
 	f.mu.Unlock()
@@ -302,24 +301,24 @@ func (f *FSM) publish(size int, all bool) {
 	f.cfg.Changed()
 }
 
-// entry applies one entry. An error means that this build must not go on.
-func (f *FSM) entry(index uint64, data []byte) (any, error) {
+// applyEntry applies one entry. An error means that this build must not go on.
+func (f *FSM) applyEntry(index uint64, data []byte) (any, error) {
 	h, payload, err := DecodeEntry(data)
 	if err != nil {
 		return nil, err
 	}
-	if err := f.compare(&h); err != nil {
+	if err := f.checkDigest(&h); err != nil {
 		return nil, err
 	}
-	f.led.Stamp = h.stamp
+	f.ledger.Stamp = h.stamp
 	switch h.Kind {
 	case KindGenesis:
 		return nil, f.genesis(&h, payload)
 	case KindPropose:
-		f.dropAhead()
+		f.dropSpeculation()
 		return f.propose(&h, payload)
 	case KindIngest:
-		f.dropAhead()
+		f.dropSpeculation()
 		return f.ingest(payload)
 	case KindRotate:
 		return nil, f.rotate(&h, payload)
@@ -330,48 +329,48 @@ func (f *FSM) entry(index uint64, data []byte) (any, error) {
 	case KindLevel:
 		return nil, f.raise(payload)
 	case kindJudged:
-		return f.judged(&h, payload)
+		return f.applyJudged(&h, payload)
 	}
 	return nil, fmt.Errorf("entry of kind %d is not understood by this build", h.Kind)
 }
 
-// compare holds the proposer's history of our own origin against ours. Two
-// replicas that applied the same entries and hold other digests are a fault in
-// the rules or in the hardware; the one that disagrees with the leader stops.
-func (f *FSM) compare(h *Header) error {
-	if h.Held.Seq == 0 || h.incarnation != f.led.incarnation {
+// checkDigest compares the proposer's history of our own origin with ours. If two replicas applied
+// the same entries and have different digests, the rules or the hardware are faulty. The replica
+// that disagrees with the leader stops.
+func (f *FSM) checkDigest(h *Header) error {
+	if h.Held.Seq == 0 || h.incarnation != f.ledger.incarnation {
 		return nil
 	}
-	if c := f.ownChain(); c == nil || !f.trail.agrees(h.Held) || c.mark.Seq < h.Held.Seq {
+	if c := f.ownChain(); c == nil || !f.history.agrees(h.Held) || c.mark.Seq < h.Held.Seq {
 		return fmt.Errorf("this replica's facts differ from the leader's at sequence %d: %w", h.Held.Seq, fact.ErrDivergent)
 	}
 	return nil
 }
 
-// Snapshot implements raft.FSM. The state is on disk but for its memtables, so
-// there is nothing to capture: Persist flushes them.
+// Snapshot implements raft.FSM. The state is on disk except for its memtables, so there is nothing
+// to capture: Persist flushes them.
 func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
-	f.work.Lock()
-	defer f.work.Unlock()
+	f.applyMu.Lock()
+	defer f.applyMu.Unlock()
 	if f.stopped != nil {
 		return nil, f.stopped
 	}
-	gen := f.gen.share()
+	gen := f.gen.ref()
 	f.mu.Lock()
 	f.bytes = 0
 	f.mu.Unlock()
-	return &frozen{gen: gen}, nil
+	return &fsmSnapshot{gen: gen}, nil
 }
 
-// Restore implements raft.FSM: the snapshot was unpacked while it was
-// received; what is read here is its name.
+// Restore implements raft.FSM. The snapshot was unpacked while it was received, so r yields only
+// its id.
 func (f *FSM) Restore(r io.ReadCloser) error {
 	id, err := io.ReadAll(io.LimitReader(r, 256))
 	if err != nil {
 		return err
 	}
-	f.work.Lock()
-	defer f.work.Unlock()
+	f.applyMu.Lock()
+	defer f.applyMu.Unlock()
 	if f.stopped != nil {
 		return f.stopped
 	}

@@ -110,11 +110,11 @@ func TestTheLevelOutlivesAnOlderBuild(t *testing.T) {
 	if d.enter(d.Header(KindLevel, 2, 2), want.Append(nil)); d.Meta().Level != want {
 		t.Fatalf("%+v", d.Meta())
 	}
-	if err := d.gen.db.Set([]byte{spaceMeta}, d.led.meta.append(nil)[:1+7*8], pebble.NoSync); err != nil {
+	if err := d.gen.db.Set([]byte{spaceMeta}, d.ledger.meta.append(nil)[:1+7*8], pebble.NoSync); err != nil {
 		t.Fatal(err)
 	}
 	led, err := loadLedger(d.gen.db)
-	if err != nil || led.Level != want || led.Index != d.led.Index {
+	if err != nil || led.Level != want || led.Index != d.ledger.Index {
 		t.Errorf("%+v, %v", led.meta, err)
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"qianma/cluster/fact"
 )
 
-// ingest takes in blocks of other origins: repeats are dropped, and what does
-// not follow is refused without an effect. The answer is the first refusal.
+// ingest applies blocks of other origins. Repeats are dropped, and a block that does not follow its
+// chain is refused without effect. The response is the first refusal.
 func (f *FSM) ingest(p []byte) (any, error) {
 	var refused error
 	for len(p) > 0 {
@@ -16,7 +16,7 @@ func (f *FSM) ingest(p []byte) (any, error) {
 			return nil, err
 		}
 		p = rest
-		if err := f.take(&b); err != nil && refused == nil {
+		if err := f.ingestBlock(&b); err != nil && refused == nil {
 			refused = err
 		}
 	}
@@ -26,12 +26,12 @@ func (f *FSM) ingest(p []byte) (any, error) {
 	return nil, nil
 }
 
-func (f *FSM) take(b *fact.Block) error {
-	if err := f.welcome(b.Origin); err != nil {
+func (f *FSM) ingestBlock(b *fact.Block) error {
+	if err := f.checkOrigin(b.Origin); err != nil {
 		return err
 	}
 	var at fact.Mark
-	c := f.led.byName[b.Origin]
+	c := f.ledger.byName[b.Origin]
 	if c != nil {
 		at = c.mark
 	}
@@ -55,8 +55,8 @@ func (f *FSM) take(b *fact.Block) error {
 	return nil
 }
 
-// welcome says whether blocks of an origin may come from elsewhere.
-func (f *FSM) welcome(o fact.Origin) error {
+// checkOrigin returns an error if blocks of the origin must not be ingested here.
+func (f *FSM) checkOrigin(o fact.Origin) error {
 	switch {
 	case o.Subsystem != f.cfg.Subsystem || int(o.Shard) != f.cfg.Shard:
 		return errForeign

@@ -9,23 +9,23 @@ import (
 	"qianma/cluster/mishap"
 )
 
-// ahead is what the leader has judged, and folded, of an entry that is not
-// committed yet. It lives beside the state: nothing of it is in the store, in a
-// view or in a snapshot.
-type ahead struct {
-	machine machine.Machine // judges: the fsm's own, or one with its rules that tells nobody
-	shared  bool            // it is the fsm's own
-	tx      *tx             // what was folded, over the store
-	entry   uint64          // nonce of the entry; 0: there is none
-	whole   bool            // no fact of it was refused by Fold
-	keys    map[[16]byte]struct{}
-	calls   []byte // of the entry, as it will hold them
-	repeats []bool // by call: its key was known
-	since   int    // entries since one carried its commands
+// speculation holds the result of the leader's validation of an entry that is not committed yet,
+// including its folded facts. It is separate from the state: none of it is in the store, in a view
+// or in a snapshot.
+type speculation struct {
+	machine   machine.Machine // validates: the FSM's own machine, or an unobserved machine with the same rules
+	shared    bool            // machine is the FSM's own
+	tx        *tx             // the folded writes, as an overlay on the store
+	entry     uint64          // nonce of the entry; 0: there is none
+	allFolded bool            // Fold accepted every fact of the entry
+	keys      map[[16]byte]struct{}
+	calls     []byte // the entry's encoded calls
+	repeats   []bool // for each call, whether its key was already known
+	since     int    // entries since the last sample
 }
 
-func newAhead(m machine.Machine, t *tx) ahead {
-	a := ahead{machine: m, shared: true, tx: t.twin(), keys: map[[16]byte]struct{}{}}
+func newSpeculation(m machine.Machine, t *tx) speculation {
+	a := speculation{machine: m, shared: true, tx: t.twin(), keys: map[[16]byte]struct{}{}}
 	if o, ok := m.(machine.Observed); ok {
 		a.machine = o.Unobserved()
 		a.shared = a.machine == m
@@ -33,24 +33,26 @@ func newAhead(m machine.Machine, t *tx) ahead {
 	return a
 }
 
-// dropAhead forgets what was looked ahead. The machine may remember some of it.
-func (f *FSM) dropAhead() {
-	if f.ahead.entry == 0 {
+// dropSpeculation discards the speculative result, and resets the machine if it may have cached
+// some of it.
+func (f *FSM) dropSpeculation() {
+	if f.spec.entry == 0 {
 		return
 	}
-	f.ahead.entry = 0
-	if f.ahead.shared {
+	f.spec.entry = 0
+	if f.spec.shared {
 		f.machine.Reset()
 	}
 }
 
-// takeAhead puts what was folded when an entry was judged in the place of folding
-// it again. It may where the state is the one that was judged on, which the
-// caller knows, and where nothing is written in this batch yet.
-func (f *FSM) takeAhead(entry uint64) bool {
-	a := &f.ahead
-	if a.entry != entry || !a.whole || !a.shared || len(f.tx.written) > 0 {
-		f.dropAhead()
+// useSpeculation reuses the writes that were folded when an entry was validated, instead of folding
+// its facts again. The caller must have checked that the state is unchanged since the validation.
+// It returns false if the writes cannot be reused, for example because this batch already has
+// writes.
+func (f *FSM) useSpeculation(entry uint64) bool {
+	a := &f.spec
+	if a.entry != entry || !a.allFolded || !a.shared || len(f.tx.written) > 0 {
+		f.dropSpeculation()
 		return false
 	}
 	a.entry = 0
@@ -60,12 +62,12 @@ func (f *FSM) takeAhead(entry uint64) bool {
 	return true
 }
 
-// Judge makes an entry of some proposals, with what became of each command, and the
-// facts; size is about theirs. Nothing that these would have to be judged behind may
-// be under way.
+// Judge validates proposals, and returns an entry with their facts and the outcome of each command.
+// size is the approximate size of the proposals. No entry with facts may be in flight, because it
+// could change the outcome.
 func (f *FSM) Judge(stamp int64, nonce uint64, proposals []*machine.Proposal, size int) ([]byte, error) {
-	f.work.Lock()
-	defer f.work.Unlock()
+	f.applyMu.Lock()
+	defer f.applyMu.Unlock()
 	if f.stopped != nil {
 		return nil, ErrStopped
 	}
@@ -78,16 +80,16 @@ func (f *FSM) Judge(stamp int64, nonce uint64, proposals []*machine.Proposal, si
 	if checked {
 		entry = f.appendSample(entry, proposals)
 	}
-	if err := f.ahead.tx.end(); err != nil {
+	if err := f.spec.tx.end(); err != nil {
 		f.halt(err)
 		return nil, ErrStopped
 	}
 	return entry, nil
 }
 
-// isSampled says whether the next entry carries its commands too.
+// isSampled reports whether the next entry carries its commands too.
 func (f *FSM) isSampled() bool {
-	a := &f.ahead
+	a := &f.spec
 	a.since++
 	if a.since < f.cfg.Sample || f.cfg.Build == ([16]byte{}) {
 		return false
@@ -97,13 +99,13 @@ func (f *FSM) isSampled() bool {
 }
 
 func (f *FSM) judge(h *Header, dst []byte, proposals []*machine.Proposal) []byte {
-	a := &f.ahead
-	f.dropAhead()
+	a := &f.spec
+	f.dropSpeculation()
 	if !a.shared {
-		a.machine.Reset() // others' facts have been folded since it judged last
+		a.machine.Reset() // other facts have been folded since its last validation
 	}
 	a.tx.begin(f.gen.db)
-	a.entry, a.whole = h.Nonce, true
+	a.entry, a.allFolded = h.Nonce, true
 	clear(a.keys)
 	a.calls, a.repeats = a.calls[:0], a.repeats[:0]
 	head := len(dst)
@@ -116,17 +118,17 @@ func (f *FSM) judge(h *Header, dst []byte, proposals []*machine.Proposal) []byte
 	return append(dst, a.calls...)
 }
 
-// judgeCall appends the facts of one proposal to dst, and what became of it to the
-// calls. Of a key that is known only the key is kept: the receipt of then is looked
-// up when the entry is applied.
+// judgeCall appends the facts of one proposal to dst, and its outcome to the calls. If the
+// idempotency key is already known, only the key is recorded: the original receipt is looked up
+// when the entry is applied.
 func (f *FSM) judgeCall(at int64, dst []byte, p *machine.Proposal) []byte {
-	a := &f.ahead
+	a := &f.spec
 	flags := byte(0)
 	if p.Key != ([16]byte{}) {
 		flags = flagKeyed
 		_, known := a.keys[p.Key]
 		if !known {
-			_, known, _ = f.receipt(a.tx, p.Key) // an error is the tx's, and stops this node
+			_, known, _ = f.receipt(a.tx, p.Key) // the tx records an error, which stops this node
 			a.keys[p.Key] = struct{}{}
 		}
 		if known {
@@ -150,14 +152,13 @@ func (f *FSM) judgeCall(at int64, dst []byte, p *machine.Proposal) []byte {
 	return dst
 }
 
-// judgeOne judges one command, and folds and appends the fact that it becomes. The
-// rules see the command where it will stand in the entry, because most facts are
-// their command.
+// judgeOne validates one command, and folds and appends the fact that it becomes. The rules see the
+// command in its final place in the entry, because most facts are identical to their command.
 func (f *FSM) judgeOne(at int64, dst, command []byte) (machine.Row, []byte) {
-	a, before := &f.ahead, len(dst)
+	a, before := &f.spec, len(dst)
 	dst = fact.AppendFact(dst, command)
 	placed := dst[len(dst)-len(command):]
-	row, data := f.verdict(a.machine, a.tx, at, placed)
+	row, data := f.validate(a.machine, a.tx, at, placed)
 	if data != nil && mishap.JudgeFact.Omitted() {
 		row, data = machine.Row{Status: machine.Duplicate}, nil
 	}
@@ -168,11 +169,11 @@ func (f *FSM) judgeOne(at int64, dst, command []byte) (machine.Row, []byte) {
 		dst = fact.AppendFact(dst[:before], bytes.Clone(data))
 		data = dst[len(dst)-len(data):]
 	}
-	a.tx.mark()
+	a.tx.savepoint()
 	if safeFold(a.machine, a.tx, data) != nil {
 		a.tx.rollback()
 		a.machine.Reset()
-		a.whole = false
+		a.allFolded = false
 	}
 	return row, dst
 }

@@ -9,24 +9,24 @@ import (
 	"qianma/cluster/problem"
 )
 
-// A judged entry is the size of its facts, the size of its calls, the facts, each
-// behind its length, and the calls: of each its flags, its key and the digest of its
-// body if it has them, and its rows as receipts keep them. The rows say how many of
-// the facts are its own. What follows the calls is for builds that know it.
+// A judged entry consists of the size of its facts, the size of its calls, the length-prefixed
+// facts, and the calls. Each call has its flags, its key and body digest if it is keyed, and its
+// rows in the encoding of receipts. The rows determine how many of the facts belong to the call. A
+// build ignores any bytes after the calls that it does not understand.
 const judgedHead = 4 + 4
 
 // flagRepeat says that the leader knew the key: there are no rows.
 const flagRepeat = 2
 
-// ErrStale is the answer to an entry that was judged before something else was
-// committed. It has no effect.
+// ErrStale is the response to an entry that was validated before another change was committed. Such
+// an entry has no effect.
 var ErrStale = errors.New("replica: the entry was judged on an older state")
 
 // judgedCall is one call of a judged entry.
 type judgedCall struct {
 	key, body [16]byte
 	flags     byte
-	rows      []byte // as receipts keep them
+	rows      []byte // in the encoding of receipts
 	facts     int    // how many commands became facts
 }
 
@@ -63,9 +63,9 @@ func nextJudged(p []byte) (out judgedCall, rest []byte, err error) {
 	return out, rest, nil
 }
 
-// judged commits what the leader has judged: the same facts on every replica,
-// whatever their rules would have said.
-func (f *FSM) judged(h *Header, p []byte) (any, error) {
+// applyJudged applies an entry that the leader has validated. Every replica stores the same facts,
+// even if its own rules would have decided differently.
+func (f *FSM) applyJudged(h *Header, p []byte) (any, error) {
 	c := f.ownChain()
 	if c == nil {
 		return nil, errors.New("a judged entry stands before genesis")
@@ -74,14 +74,14 @@ func (f *FSM) judged(h *Header, p []byte) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !h.isTakenOver() && (h.incarnation != f.led.incarnation || h.Held != c.mark) {
-		f.dropAhead()
+	if !h.isTakenOver() && (h.incarnation != f.ledger.incarnation || h.Held != c.mark) {
+		f.dropSpeculation()
 		return ErrStale, nil
 	}
 	local := f.cfg.IsLocal(h.Nonce)
-	w := blockWriter{f: f, chain: c, stamp: h.stamp, next: c.mark.Seq + 1, ahead: f.takeAhead(h.Nonce)}
+	w := blockWriter{f: f, chain: c, stamp: h.stamp, next: c.mark.Seq + 1, folded: f.useSpeculation(h.Nonce)}
 	var check *sample
-	if !w.ahead && !local {
+	if !w.folded && !local {
 		check = f.sampleOf(rest)
 	}
 	differs := f.differs.Load()
@@ -92,7 +92,7 @@ func (f *FSM) judged(h *Header, p []byte) (any, error) {
 			return nil, err
 		}
 		var res Outcome
-		if res, facts, err = f.settle(&w, &one, facts, check, local); err != nil {
+		if res, facts, err = f.applyCall(&w, &one, facts, check, local); err != nil {
 			return nil, err
 		}
 		if local {
@@ -111,15 +111,15 @@ func (f *FSM) judged(h *Header, p []byte) (any, error) {
 	return out, nil
 }
 
-// settle commits one call; rest are the facts behind its own.
-func (f *FSM) settle(w *blockWriter, one *judgedCall, facts []byte, check *sample, local bool) (res Outcome, rest []byte, err error) {
+// applyCall applies one call. rest holds the facts of the following calls.
+func (f *FSM) applyCall(w *blockWriter, one *judgedCall, facts []byte, check *sample, local bool) (res Outcome, rest []byte, err error) {
 	known := false
 	if one.flags&flagKeyed != 0 {
 		if res, known, err = f.repeated(one); err != nil {
 			return res, nil, err
 		}
 	}
-	if known && one.facts > 0 && w.ahead {
+	if known && one.facts > 0 && w.folded {
 		return res, nil, fmt.Errorf("%w: a key became known while its entry was under way", ErrDamaged)
 	}
 	if known { // committed under this key already
@@ -140,7 +140,7 @@ func (f *FSM) settle(w *blockWriter, one *judgedCall, facts []byte, check *sampl
 		first, last = 0, 0
 	}
 	if one.flags&flagKeyed != 0 {
-		f.keep(one.key, stored{body: one.body, origin: w.chain.id, first: first, last: last, encoded: one.rows})
+		f.storeReceipt(one.key, storedReceipt{body: one.body, origin: w.chain.id, first: first, last: last, encoded: one.rows})
 	}
 	if !local {
 		return res, facts, nil
@@ -169,7 +169,7 @@ func (f *FSM) skip(one *judgedCall, facts []byte, check *sample) (rest []byte, e
 	return facts, err
 }
 
-// repeated looks up the key of a call; known says that nothing of it is to be done.
+// repeated looks up the key of a call; known means that the call must not be applied.
 func (f *FSM) repeated(one *judgedCall) (res Outcome, known bool, err error) {
 	s, known, err := f.receipt(f.tx, one.key)
 	switch {

@@ -10,22 +10,22 @@ import (
 	"qianma/cluster/machine"
 )
 
-// Level is what all members of a group can do. It stands in the state, rises by an
-// entry of its own, and never falls. The first release is level 0 of both.
+// Level holds the versions that all members of a group support. It is stored in the state, is
+// raised by a KindLevel entry, and never decreases. The first release has version 0 of both.
 type Level struct {
-	Format uint32 // of log entries: the newest that the log may hold
-	Rules  uint32 // version by which commands are judged (machine.Versioned)
+	Format uint32 // the newest entry format that the log may hold
+	Rules  uint32 // rules version that validates commands (machine.Versioned)
 }
 
-// Formats of the log and the state. A build reads all up to FormatNewest, and halts at one
-// that is newer: what the log holds of a format cannot be gone back from.
+// Formats of the log and the state. A build reads all formats up to FormatNewest, and halts at a
+// newer one. A log cannot return to an older format.
 const (
 	// 0: kinds 1 to 5, as the first release wrote them
 	FormatCompressed = 1 // payloads may be compressed (compress.go)
-	FormatJudged     = 2 // the leader judges, and entries carry facts (judged.go)
+	FormatJudged     = 2 // the leader validates, and entries carry facts (judged.go)
 	FormatPacked     = 3 // the state has compressed blocks (block.go) and packed rows (machine.Packer)
 	FormatRelease03  = 4 // sweeps (sweep.go), and facts of kinds that release 0.2 does not know
-	FormatRelease05  = 5 // as format 4, with facts that release 0.4 would set aside or never delete
+	FormatRelease05  = 5 // as format 4, with facts that release 0.4 would quarantine or never delete
 
 	FormatNewest = FormatRelease05
 )
@@ -38,32 +38,32 @@ func (l *Level) decode(p []byte) {
 	l.Format, l.Rules = binary.BigEndian.Uint32(p), binary.BigEndian.Uint32(p[4:])
 }
 
-// Meet is what both can do.
+// Meet returns the newest versions that both levels support.
 func (l Level) Meet(other Level) Level {
 	return Level{min(l.Format, other.Format), min(l.Rules, other.Rules)}
 }
 
-// join is the higher of both.
+// join returns the higher of each version.
 func (l Level) join(other Level) Level {
 	return Level{max(l.Format, other.Format), max(l.Rules, other.Rules)}
 }
 
-// raise applies an entry that raises the level. What a later build appends is
-// ignored.
+// raise applies an entry that raises the level. It ignores trailing bytes, which a later build may
+// add.
 func (f *FSM) raise(p []byte) error {
 	if len(p) < 8 {
 		return errEntry
 	}
 	var l Level
 	l.decode(p)
-	f.dropAhead() // its rows are of the level before
-	f.led.Level = f.led.Level.join(l)
-	f.tx.fail(f.batch.Set(levelKey, f.led.Level.Append(nil), nil))
+	f.dropSpeculation() // its rows were folded at the previous level
+	f.ledger.Level = f.ledger.Level.join(l)
+	f.tx.fail(f.batch.Set(levelKey, f.ledger.Level.Append(nil), nil))
 	return f.useLevel()
 }
 
-// levelKey is where a state keeps its level: not with the rest of what it knows of
-// itself, which a build of the first release would write again without it.
+// levelKey is the key of the state's level. It is separate from meta, which a build of the first
+// release would rewrite without the level.
 var levelKey = []byte{spaceMeta, 'l'}
 
 func readLevel(db pebble.Reader) (l Level, err error) {
@@ -83,15 +83,15 @@ func readLevel(db pebble.Reader) (l Level, err error) {
 
 var ErrNewer = errors.New("replica: this group's log is of a newer build")
 
-// useLevel has this replica work at the level of its state. A build that cannot
-// read what the log holds must not go on; one with older rules may.
+// useLevel configures the machines for the state's level. A build that cannot read the log's format
+// must stop, but a build with older rules may continue.
 func (f *FSM) useLevel() error {
-	if l := f.led.Level; l.Format > f.knows.Format {
-		return fmt.Errorf("%w: it is in format %d, and this build reads formats up to %d; start the build that ran before", ErrNewer, l.Format, f.knows.Format)
+	if l := f.ledger.Level; l.Format > f.maxLevel.Format {
+		return fmt.Errorf("%w: it is in format %d, and this build reads formats up to %d; start the build that ran before", ErrNewer, l.Format, f.maxLevel.Format)
 	}
-	for _, m := range []machine.Machine{f.machine, f.ahead.machine} {
-		machine.UseRules(m, f.led.Level.Rules)
-		machine.UsePacked(m, f.led.Level.Format >= FormatPacked)
+	for _, m := range []machine.Machine{f.machine, f.spec.machine} {
+		machine.UseRules(m, f.ledger.Level.Rules)
+		machine.UsePacked(m, f.ledger.Level.Format >= FormatPacked)
 	}
 	return nil
 }

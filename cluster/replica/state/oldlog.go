@@ -6,17 +6,17 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// OldLog walks over the entries that a recovered group keeps of its old log. Their
-// facts get addresses of a new origin. A judged entry names the address that it was
-// judged at, and would have no effect there: where it counted in the old log, it is
-// marked as taken over.
+// OldLog walks over the entries that a recovered group keeps from its old log. Their facts get
+// addresses of a new origin. A judged entry names the address that it was validated at, and would
+// have no effect in the new origin. So if it took effect in the old log, it is marked as taken
+// over.
 type OldLog struct {
 	Incarnation uint64
-	Seq         uint64 // of the last fact of the old origin
+	Seq         uint64 // sequence number of the old origin's last fact
 	unknown     bool   // an entry before format 2 does not say how many facts it makes
 }
 
-// Keeps says whether an entry counted in the old log.
+// Keeps reports whether an entry took effect in the old log.
 func (b *OldLog) Keeps(l *raft.Log) (bool, error) {
 	h, payload, err := DecodeEntry(l.Data)
 	if err != nil {
@@ -38,8 +38,8 @@ func (b *OldLog) Keeps(l *raft.Log) (bool, error) {
 			return false, err
 		}
 		b.Seq, b.unknown = h.Held.Seq+uint64(facts), false
-		h.Kind = Kind(l.Data[0]) // compressed as it was
-		h.takenOver()
+		h.Kind = Kind(l.Data[0]) // keep the compression flag
+		h.markTakenOver()
 		l.Data = append(h.Append(make([]byte, 0, len(l.Data))), l.Data[HeaderSize:]...)
 	}
 	return true, nil

@@ -58,7 +58,7 @@ func (l *layouts) Fold(tx machine.Tx, fact []byte) error {
 // between its judging and the commit.
 func TestRowsAreOfTheFormatAtTheirCommit(t *testing.T) {
 	d, rules := drive(t), new(layouts)
-	d.machine, d.ahead.machine = rules, rules
+	d.machine, d.spec.machine = rules, rules
 	for i, want := range []string{"plain", "packed"} {
 		entry, err := d.Judge(2, 7, []*machine.Proposal{{Commands: [][]byte{[]byte(want)}}}, 0)
 		if err != nil {

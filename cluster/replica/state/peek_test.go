@@ -27,8 +27,8 @@ func TestPeekAsksTheFilterFirst(t *testing.T) {
 	d.close()
 
 	d = openOn(t, disk)
-	d.index = d.led.Index
-	for end := time.Now().Add(time.Minute); !d.tx.known.isFilled(); runtime.Gosched() {
+	d.index = d.ledger.Index
+	for end := time.Now().Add(time.Minute); !d.tx.bloom.isLoaded(); runtime.Gosched() {
 		if time.Now().After(end) {
 			t.Fatal("the filter was never filled")
 		}

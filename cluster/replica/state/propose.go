@@ -8,15 +8,15 @@ import (
 	"qianma/cluster/problem"
 )
 
-// Outcome is what became of one proposal.
+// Outcome is the result of one proposal.
 type Outcome struct {
 	Receipt machine.Receipt
-	Refused problem.Code // "" or why nothing was done
+	Refused problem.Code // why nothing was done; "" on success
 }
 
-// propose judges each proposal's commands in order and commits the facts they
-// became as one block (or more, at a block's bounds): what every replica does
-// until the group is at FormatJudged.
+// propose validates each proposal's commands in order, and commits their facts as one block, or
+// several if they exceed a block's bounds. Every replica does this until the group reaches
+// FormatJudged.
 func (f *FSM) propose(h *Header, p []byte) (any, error) {
 	c := f.ownChain()
 	if c == nil {
@@ -31,7 +31,7 @@ func (f *FSM) propose(h *Header, p []byte) (any, error) {
 		if one, p, err = NextProposal(p); err != nil {
 			return nil, err
 		}
-		res, err := f.one(&w, &one, local)
+		res, err := f.applyProposal(&w, &one, local)
 		if err != nil {
 			return nil, err
 		}
@@ -48,7 +48,7 @@ func (f *FSM) propose(h *Header, p []byte) (any, error) {
 	return out, nil
 }
 
-func (f *FSM) one(w *blockWriter, p *proposal, local bool) (Outcome, error) {
+func (f *FSM) applyProposal(w *blockWriter, p *proposal, local bool) (Outcome, error) {
 	if p.keyed {
 		s, known, err := f.receipt(f.tx, p.key)
 		switch {
@@ -69,7 +69,7 @@ func (f *FSM) one(w *blockWriter, p *proposal, local bool) (Outcome, error) {
 	for range p.count {
 		var command []byte
 		command, rest, _ = nextCommand(rest)
-		row, err := f.command(w, command)
+		row, err := f.applyCommand(w, command)
 		if err != nil {
 			return Outcome{}, err
 		}
@@ -85,66 +85,66 @@ func (f *FSM) one(w *blockWriter, p *proposal, local bool) (Outcome, error) {
 		first, last = 0, 0
 	}
 	if p.keyed {
-		f.keep(p.key, stored{body: p.body, origin: w.chain.id, first: first, last: last, rows: rows})
+		f.storeReceipt(p.key, storedReceipt{body: p.body, origin: w.chain.id, first: first, last: last, rows: rows})
 	}
 	return Outcome{Receipt: machine.Receipt{Origin: w.chain.name, First: first, Last: last, Level: machine.Committed, Rows: rows}}, nil
 }
 
-func (f *FSM) replay(s *stored) (Outcome, error) {
-	if int(s.origin) >= len(f.led.chains) {
+func (f *FSM) replay(s *storedReceipt) (Outcome, error) {
+	if int(s.origin) >= len(f.ledger.chains) {
 		return Outcome{}, errReceipt
 	}
 	return Outcome{Receipt: machine.Receipt{
-		Origin: f.led.chains[s.origin].name, First: s.first, Last: s.last,
+		Origin: f.ledger.chains[s.origin].name, First: s.first, Last: s.last,
 		Level: machine.Committed, Replayed: true, Rows: s.rows,
 	}}, nil
 }
 
-// Receipt looks a key up in the batch and, through t, in both living generations.
-func (f *FSM) receipt(t *tx, key [16]byte) (s stored, known bool, err error) {
+// receipt looks a key up in the batch and, through t, in the current and the previous generation.
+func (f *FSM) receipt(t *tx, key [16]byte) (s storedReceipt, known bool, err error) {
 	if raw, ok := f.recent[key]; ok {
-		s, err = decodeStored(raw)
+		s, err = decodeStoredReceipt(raw)
 		return s, true, err
 	}
-	if !f.keys.maybe(&key) {
+	if !f.keys.mayContain(&key) {
 		return s, false, nil
 	}
-	oldest := f.led.Generation
+	oldest := f.ledger.Generation
 	if oldest > 1 {
 		oldest--
 	}
-	for g := f.led.Generation; g >= oldest; g-- {
+	for g := f.ledger.Generation; g >= oldest; g-- {
 		f.scratch = appendReceiptKey(f.scratch[:0], g, key)
 		if raw, ok := t.lookup(f.scratch); ok {
-			s, err = decodeStored(raw)
+			s, err = decodeStoredReceipt(raw)
 			return s, true, err
 		}
 	}
 	return s, false, t.err
 }
 
-func (f *FSM) keep(key [16]byte, s stored) {
-	n := len(f.kept)
-	f.kept = s.append(f.kept)
-	raw := f.kept[n:len(f.kept):len(f.kept)]
-	f.scratch = appendReceiptKey(f.scratch[:0], f.led.Generation, key)
+func (f *FSM) storeReceipt(key [16]byte, s storedReceipt) {
+	n := len(f.receiptBuf)
+	f.receiptBuf = s.append(f.receiptBuf)
+	raw := f.receiptBuf[n:len(f.receiptBuf):len(f.receiptBuf)]
+	f.scratch = appendReceiptKey(f.scratch[:0], f.ledger.Generation, key)
 	f.tx.fail(f.batch.Set(f.scratch, raw, nil))
 	f.recent[key] = raw
 	f.keys.add(&key)
 }
 
-// command judges one command and folds the fact it became.
-func (f *FSM) command(w *blockWriter, command []byte) (machine.Row, error) {
-	row, fact := f.verdict(f.machine, f.tx, w.stamp, command)
+// applyCommand validates one command and folds the fact it became.
+func (f *FSM) applyCommand(w *blockWriter, command []byte) (machine.Row, error) {
+	row, fact := f.validate(f.machine, f.tx, w.stamp, command)
 	if fact == nil {
 		return row, nil
 	}
 	return row, w.add(fact)
 }
 
-// verdict is what rules say of one command, in the form that receipts keep, and the
-// fact it becomes; nil if none.
-func (f *FSM) verdict(m machine.Machine, r machine.Reader, at int64, command []byte) (machine.Row, []byte) {
+// validate runs the rules on one command. It returns the row for the receipt, and the fact that the
+// command becomes, or nil.
+func (f *FSM) validate(m machine.Machine, r machine.Reader, at int64, command []byte) (machine.Row, []byte) {
 	d := f.decide(m, r, at, command)
 	switch d.Status {
 	case machine.Accepted, machine.Conflicts:
@@ -162,8 +162,8 @@ func (f *FSM) verdict(m machine.Machine, r machine.Reader, at int64, command []b
 	return machine.Row{Status: d.Status, Code: d.Code}, d.Fact
 }
 
-// decide shields the group from rules that panic: every replica would, for
-// ever, on the same entry.
+// decide recovers from a panic in the rules, which would otherwise crash every replica on the same
+// entry, at every start.
 func (f *FSM) decide(m machine.Machine, r machine.Reader, at int64, command []byte) (d machine.Decision) {
 	defer func() {
 		if r := recover(); r != nil {
@@ -175,17 +175,17 @@ func (f *FSM) decide(m machine.Machine, r machine.Reader, at int64, command []by
 	return m.Decide(r, at, command)
 }
 
-// fold merges one fact, or sets it aside: in its place in the block, without
-// effect, counted, and tried again when the store is next opened.
+// fold applies one fact, or quarantines it if Fold fails. A quarantined fact stays in its block
+// without effect, is counted, and is tried again when the store is next opened.
 func (f *FSM) fold(c *chain, seq uint64, fact []byte) error {
-	f.tx.mark()
+	f.tx.savepoint()
 	err := safeFold(f.machine, f.tx, fact)
 	if err == nil {
 		return nil
 	}
 	f.tx.rollback()
 	f.machine.Reset()
-	f.led.Aside++
+	f.ledger.Aside++
 	f.cfg.Log.Warn("a fact was set aside", "origin", c.name, "seq", seq, "error", err)
 	return f.batch.Set(seqKey(spaceAside, c.id, seq), nil, nil)
 }

@@ -8,37 +8,38 @@ import (
 	"qianma/cluster/fact"
 )
 
-// What every goroutine may ask of a state: it answers as of the last batch.
+// Any goroutine may call the methods in this file. They report the state as of the last applied
+// batch.
 
-// Own is the group's own living origin; false before genesis.
+// Own returns the group's own current origin, or false before genesis.
 func (f *FSM) Own() (fact.Origin, bool) {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
 	return f.own, f.own.Incarnation != 0
 }
 
-// Marks are of every origin in the state. The map is shared and never changed.
+// Marks returns the mark of every origin in the state. The map is shared and never modified.
 func (f *FSM) Marks() map[fact.Origin]fact.Mark {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
 	return f.marks
 }
 
-// Meta is what the state knows of itself.
+// Meta returns the state's metadata, such as the applied index and the level.
 func (f *FSM) Meta() meta {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
-	return f.shown
+	return f.published
 }
 
-// Unsaved is how many bytes of entries were applied since the last snapshot.
+// Unsaved returns how many bytes of entries were applied since the last snapshot.
 func (f *FSM) Unsaved() int {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
 	return f.bytes
 }
 
-// Header begins an entry of this group.
+// Header returns the header for a new entry of this group.
 func (f *FSM) Header(k Kind, stamp int64, nonce uint64) Header {
 	h := Header{Kind: k, stamp: stamp, Nonce: nonce}
 	f.mu.RLock()
@@ -49,29 +50,29 @@ func (f *FSM) Header(k Kind, stamp int64, nonce uint64) Header {
 	return h
 }
 
-// MarkAt is a mark that the own origin has gone through, where it is remembered.
-func (f *FSM) MarkAt(seq uint64) (fact.Mark, bool) { return f.trail.at(seq) }
+// MarkAt returns the own origin's mark at seq, if it is among the recent marks.
+func (f *FSM) MarkAt(seq uint64) (fact.Mark, bool) { return f.history.at(seq) }
 
-// Filled reports whether it is known which rows and keys the store holds, so that most
-// that are new need not be looked up.
-func (f *FSM) Filled() bool { return f.tx.known.isFilled() }
+// BloomReady reports whether the Bloom filters are loaded, so that most new rows and keys need no
+// lookup.
+func (f *FSM) BloomReady() bool { return f.tx.bloom.isLoaded() }
 
-// Differs is how many calls the leader judged otherwise than this replica.
+// Differs returns how many calls the leader validated differently from this replica.
 func (f *FSM) Differs() uint64 { return f.differs.Load() }
 
-// Knows is what this build can do.
-func (f *FSM) Knows() Level { return f.knows }
+// MaxVersions returns the newest log format and rules version that this build supports.
+func (f *FSM) MaxVersions() Level { return f.maxLevel }
 
-// Snapshots are for raft.
+// Snapshots returns the snapshot store for raft.
 func (f *FSM) Snapshots() raft.SnapshotStore { return f.snaps }
 
-// LastSnapshot is nil before the first.
+// LastSnapshot returns the newest snapshot's metadata, or nil before the first.
 func (f *FSM) LastSnapshot() *raft.SnapshotMeta { return f.store.snapshot() }
 
 var ErrClosed = errors.New("replica: the state is closed")
 
-// Blocks reads blocks of an origin from the one that holds after+1 on, up to about
-// maxBytes and at least one if there is one.
+// Blocks reads blocks of an origin starting with the block that holds after+1, up to about maxBytes
+// and at least one if there is one.
 func (f *FSM) Blocks(o fact.Origin, after uint64, maxBytes int) ([]fact.Block, error) {
 	gen := f.store.acquire()
 	if gen == nil {

@@ -5,7 +5,7 @@ import (
 	"errors"
 )
 
-// Purged is the last sweep whose deletions are in no file of the state. An installed snapshot
+// Purged returns the last sweep whose deletions are in no file of the state. An installed snapshot
 // brings another replica's files, and begins at 0.
 func (f *FSM) Purged() uint64 {
 	f.store.mu.Lock()
@@ -23,7 +23,7 @@ func (f *FSM) DiskBytes() uint64 {
 	return gen.db.Metrics().DiskSpaceUsage()
 }
 
-// Flush writes what has been applied to disk, for a state that has no log to replay.
+// Flush writes the applied entries to disk, for a state that has no log to replay.
 func (f *FSM) Flush() error {
 	gen := f.store.acquire()
 	if gen == nil {
@@ -32,8 +32,8 @@ func (f *FSM) Flush() error {
 	return errors.Join(gen.flush(), gen.release())
 }
 
-// Purge removes from the files what the sweeps so far have deleted. Entries are applied
-// meanwhile. It must have returned before Close.
+// Purge removes swept data from the store's files. Entries are still applied meanwhile. It must
+// return before Close is called.
 func (f *FSM) Purge(ctx context.Context) (err error) {
 	gen := f.store.acquire()
 	if gen == nil {

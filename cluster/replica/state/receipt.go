@@ -7,8 +7,8 @@ import (
 	"qianma/cluster/machine"
 )
 
-// Rows are stored as runs: a count and a status, and where the status is not
-// plain, its code. A batch that was accepted whole takes three bytes.
+// Rows are run-length encoded: a count and a status, and where the status is not plain, its code. A
+// batch that was accepted whole takes three bytes.
 
 var errReceipt = errors.New("replica: malformed receipt")
 
@@ -55,7 +55,7 @@ func DecodeRows(p []byte) (rows []machine.Row, rest []byte, err error) {
 	return rows, p, nil
 }
 
-// countFacts walks the rows in front of p and counts those that became facts.
+// countFacts walks the rows at the front of p and counts the rows that became facts.
 func countFacts(p []byte) (facts int, rest []byte, err error) {
 	total, w := binary.Uvarint(p)
 	if w <= 0 || total > MaxCommands {
@@ -76,16 +76,16 @@ func countFacts(p []byte) (facts int, rest []byte, err error) {
 	return facts, p, nil
 }
 
-// stored is a receipt under its idempotency key.
-type stored struct {
+// storedReceipt is a receipt as it is stored under its idempotency key.
+type storedReceipt struct {
 	body        [16]byte
 	origin      uint32 // id of the origin in this store
 	first, last uint64
 	rows        []machine.Row
-	encoded     []byte // the rows as they are stored, where they come so
+	encoded     []byte // the rows, if they are already encoded
 }
 
-func (s *stored) append(dst []byte) []byte {
+func (s *storedReceipt) append(dst []byte) []byte {
 	dst = append(dst, s.body[:]...)
 	dst = binary.AppendUvarint(dst, uint64(s.origin))
 	dst = binary.AppendUvarint(dst, s.first)
@@ -96,7 +96,7 @@ func (s *stored) append(dst []byte) []byte {
 	return AppendRows(dst, s.rows)
 }
 
-func decodeStored(p []byte) (s stored, err error) {
+func decodeStoredReceipt(p []byte) (s storedReceipt, err error) {
 	if len(p) < len(s.body) {
 		return s, errReceipt
 	}

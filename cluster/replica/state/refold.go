@@ -10,7 +10,7 @@ import (
 // refoldMax bounds how many facts are tried in one batch.
 const refoldMax = 4096
 
-// refold tries the facts that were set aside once more.
+// refold tries again to fold the quarantined facts.
 func (f *FSM) refold() error {
 	from := []byte{spaceAside}
 	for from != nil {
@@ -60,13 +60,13 @@ func (f *FSM) refoldOne(key []byte) error {
 		if at != seq {
 			return true
 		}
-		f.tx.mark()
+		f.tx.savepoint()
 		if safeFold(f.machine, f.tx, data) != nil {
 			f.tx.rollback()
 			f.machine.Reset()
 			return false
 		}
-		f.led.Aside--
+		f.ledger.Aside--
 		f.tx.fail(f.batch.Delete(key, nil))
 		return false
 	})

@@ -11,16 +11,16 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// Tables never change, so two checkpoints of one store share most of their files. A replica
-// keeps those of an interrupted transfer and offers them, and the next transfer leaves them out.
+// Tables never change, so two checkpoints of one store share most of their files. A replica keeps
+// the files of an interrupted transfer and offers them, and the next transfer leaves them out.
 
 // maxOffered keeps an offer within one message.
 const maxOffered = 250_000
 
-// partial is what has arrived of a snapshot.
+// partial is the part of a snapshot that has been received.
 type partial struct {
-	dir   string        // "": nothing has
-	files []archiveFile // those that are whole and on disk, with their sums
+	dir   string        // "": nothing was received
+	files []archiveFile // files that are complete and on disk, with their checksums
 }
 
 func (p *partial) remove(fs vfs.FS) error {
@@ -31,7 +31,8 @@ func (p *partial) remove(fs vfs.FS) error {
 	return fs.RemoveAll(dir)
 }
 
-// moveTo takes the files that an archive leaves out to a fresh directory, and removes the others.
+// moveTo moves the kept files, which the archive omits, to a fresh directory, and removes the
+// others.
 func (p *partial) moveTo(fs vfs.FS, dir string, files []archiveFile) error {
 	held, next := byName(p.files), partial{dir: dir}
 	for _, f := range files {
@@ -62,7 +63,8 @@ func byName(files []archiveFile) map[string]archiveFile {
 	return all
 }
 
-// receive unpacks a snapshot. If the stream fails, its whole files are kept for the next.
+// receive unpacks a snapshot. If the stream fails, its complete files are kept for the next
+// transfer.
 func (s *snapshots) receive(dir string, index uint64, r io.Reader) error {
 	fs := s.store.fs
 	s.mu.Lock()
@@ -86,8 +88,9 @@ func (s *snapshots) receive(dir string, index uint64, r io.Reader) error {
 	return err
 }
 
-// reached drops what has arrived of a snapshot that the log has made needless.
-func (s *snapshots) reached(index uint64) error {
+// dropPartial deletes a partly received snapshot once the state has reached its index through the
+// log.
+func (s *snapshots) dropPartial(index uint64) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if index < s.partialAt {
@@ -96,7 +99,8 @@ func (s *snapshots) reached(index uint64) error {
 	return s.partial.remove(s.store.fs)
 }
 
-// Offer names the files that an interrupted transfer has left, for Resume. It is not known while a snapshot arrives.
+// Offer names the files that an interrupted transfer has left, for Resume. known is false while a
+// snapshot arrives.
 func (f *FSM) Offer() (offer []byte, known bool) {
 	s := f.snaps
 	s.mu.Lock()
@@ -104,14 +108,15 @@ func (f *FSM) Offer() (offer []byte, known bool) {
 	return archiveHead(s.partial.files[:min(len(s.partial.files), maxOffered)]), !s.receiving
 }
 
-// Resume takes the files that its receiver offers out of a snapshot that is opened and unread, and returns
-// its new length. It compares contents: another store has other tables of the same names.
+// Resume removes the files that the receiver offers from an opened, unread snapshot, and returns
+// its new length. It compares contents, because another store has different tables with the same
+// names.
 func Resume(ctx context.Context, snapshot io.Reader, offer []byte) (int64, error) {
 	e, ok := snapshot.(*exported)
 	if !ok {
 		return 0, errors.New("replica: only a snapshot of the living state can be resumed")
 	}
-	offered, err := readArchiveHead(&summed{r: bufio.NewReader(bytes.NewReader(offer)), sum: sha256.New()})
+	offered, err := readArchiveHead(&hashingReader{r: bufio.NewReader(bytes.NewReader(offer)), sum: sha256.New()})
 	if err != nil {
 		return 0, err
 	}

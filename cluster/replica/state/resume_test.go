@@ -101,7 +101,7 @@ func TestATransferResumesAfterAnyFault(t *testing.T) {
 			r.refuses(spoil(r.stream(earlier)))
 			r.refuses(spoil(r.stream(later)))
 			r.must(r.take(r.stream(later)))
-			r.must(r.snaps.reached(7))
+			r.must(r.snaps.dropPartial(7))
 			r.holds(later)
 		}
 	}
@@ -115,12 +115,12 @@ func TestWhatHasArrivedIsKeptUntilTheLogOvertakesIt(t *testing.T) {
 	}
 	r.refuses(whole[:bytes.Index(whole, []byte("compacted"))])
 	r.refuses(whole[:3])
-	r.must(r.snaps.reached(6))
+	r.must(r.snaps.dropPartial(6))
 	rest := r.stream(later)
 	if !bytes.HasPrefix(rest, []byte("qianma state 2\n\x05\x011\x0e\x01")) || bytes.Contains(rest, []byte(later["1"])) {
 		t.Errorf("it resumes with %q", rest)
 	}
-	r.must(r.snaps.reached(7))
+	r.must(r.snaps.dropPartial(7))
 	r.refuses(rest)
 	r.holds(nil)
 }

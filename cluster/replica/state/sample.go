@@ -9,17 +9,17 @@ import (
 	"qianma/cluster/machine"
 )
 
-// Only the leader judges, so one entry in Tuning.Sample also carries its commands. A
-// follower of the same build, whose state is the one that was judged on, judges them
-// too and compares. A difference is a fault of that leader's hardware or of rules
-// that are no pure function: it is counted, logged and shown, and the follower goes
-// on with the leader's facts. A leader that every follower contradicts stops.
+// Only the leader validates commands, so one entry in Tuning.Sample also carries its commands. A
+// follower that has the same build and the same state validates them too, and compares the results.
+// A difference means that the leader's hardware is faulty or that the rules are not deterministic.
+// It is counted, logged and shown, and the follower continues with the leader's facts. A leader
+// that every follower contradicts stops.
 
-// sample is what follows the calls of such an entry.
+// sample is the part of a sampled entry that follows its calls.
 type sample struct {
-	build    [16]byte // of the leader
-	base     uint64   // the last entry with facts that it had applied
-	commands []byte   // those that were judged, each behind its length
+	build    [16]byte // the leader's build
+	base     uint64   // the last entry with facts that the leader had applied
+	commands []byte   // the validated commands, each length-prefixed
 }
 
 const sampleHead = 16 + 8
@@ -28,7 +28,7 @@ func (f *FSM) appendSample(dst []byte, proposals []*machine.Proposal) []byte {
 	dst = append(dst, f.cfg.Build[:]...)
 	dst = binary.BigEndian.AppendUint64(dst, f.folded)
 	for i, p := range proposals {
-		if f.ahead.repeats[i] {
+		if f.spec.repeats[i] {
 			continue
 		}
 		for _, command := range p.Commands {
@@ -38,8 +38,8 @@ func (f *FSM) appendSample(dst []byte, proposals []*machine.Proposal) []byte {
 	return dst
 }
 
-// sampleOf returns the commands of an entry that this replica can judge as its
-// leader did; nil where it carries none, or they would be judged otherwise rightly.
+// sampleOf returns an entry's sample, or nil if it has none or if this replica could legitimately
+// decide differently from the leader.
 func (f *FSM) sampleOf(rest []byte) *sample {
 	if len(rest) < sampleHead {
 		return nil
@@ -52,8 +52,8 @@ func (f *FSM) sampleOf(rest []byte) *sample {
 	return s
 }
 
-// addChecked is settle's work on the facts of a call, with each command judged
-// before the fact that the leader made of it is folded.
+// addChecked adds the facts of a sampled call. It validates each command before it folds the
+// leader's fact for that command, and counts any difference.
 func (f *FSM) addChecked(w *blockWriter, s *sample, one *judgedCall, facts []byte) (rest []byte, err error) {
 	rows, _, err := DecodeRows(one.rows)
 	if err != nil {
@@ -65,7 +65,7 @@ func (f *FSM) addChecked(w *blockWriter, s *sample, one *judgedCall, facts []byt
 		if command, s.commands, err = nextCommand(s.commands); err != nil {
 			return nil, err
 		}
-		mine, made := f.verdict(f.machine, f.tx, w.stamp, command)
+		mine, made := f.validate(f.machine, f.tx, w.stamp, command)
 		if row.Status == machine.Accepted || row.Status == machine.Conflicts {
 			if data, facts, err = nextCommand(facts); err != nil {
 				return nil, err
@@ -84,8 +84,8 @@ func (f *FSM) addChecked(w *blockWriter, s *sample, one *judgedCall, facts []byt
 	return facts, nil
 }
 
-// folds reports whether an entry may bring facts.
-func folds(l *raft.Log) bool {
+// mayHaveFacts reports whether an entry may contain facts.
+func mayHaveFacts(l *raft.Log) bool {
 	switch Kind(l.Data[0]) &^ Compressed {
 	case KindPropose, KindIngest, kindJudged, KindSweep:
 		return true

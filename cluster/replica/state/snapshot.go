@@ -12,22 +12,21 @@ import (
 	"qianma/cluster/mishap"
 )
 
-// snapshots implements raft.SnapshotStore over the living state.
+// snapshots implements raft.SnapshotStore over the live state.
 //
-// A local snapshot is a few lines in CURRENT: the state is on disk already, so
-// recording one means flushing it. Sending one means a Pebble checkpoint (hard
-// links), streamed with its exact size and a checksum. Receiving one unpacks
-// the stream into a fresh generation as it arrives; only Restore, when every
-// byte has proved itself, makes that generation the living one.
+// A local snapshot is a few lines in CURRENT: the state is on disk already, so recording one means
+// flushing it. Sending one means a Pebble checkpoint (hard links), streamed with its exact size and
+// a checksum. Receiving one unpacks the stream into a fresh generation as it arrives; only Restore,
+// when every byte has been verified, makes that generation the live one.
 type snapshots struct {
 	store *store
-	// installed is told of a received snapshot once the state stands on it.
+	// installed is called once a received snapshot has been installed.
 	installed func(*raft.SnapshotMeta)
 
 	mu        sync.Mutex
-	arrived   map[string]*arrival // received whole, not installed yet
+	arrived   map[string]*arrival // completely received, not installed yet
 	partial   partial
-	partialAt uint64 // the index of its snapshot
+	partialAt uint64 // index of the partial snapshot
 	receiving bool
 }
 
@@ -58,8 +57,8 @@ func (s *snapshots) Create(version raft.SnapshotVersion, index, term uint64, con
 	return &sink{snaps: s, number: number, dir: dir, meta: meta}, nil
 }
 
-// Open implements raft.SnapshotStore. Raft opens the living snapshot to send
-// it, and one that has arrived to hand it to Restore, which needs its name.
+// Open implements raft.SnapshotStore. Raft opens the local snapshot to send it, and a received
+// snapshot to pass it to Restore, which needs only its id.
 func (s *snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	s.mu.Lock()
 	a := s.arrived[id]
@@ -80,7 +79,7 @@ func (s *snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	return &sized, out, nil
 }
 
-// install makes an arrived snapshot the living state.
+// install makes a received snapshot the live state.
 func (s *snapshots) install(id string, f *FSM) error {
 	s.mu.Lock()
 	a := s.arrived[id]
@@ -89,8 +88,8 @@ func (s *snapshots) install(id string, f *FSM) error {
 	if a == nil {
 		return fmt.Errorf("replica: snapshot %s has not arrived", id)
 	}
-	if f.led.Index >= a.meta.Index {
-		// What is here contains the snapshot: keep it, it may be ahead.
+	if f.ledger.Index >= a.meta.Index {
+		// The local state already contains the snapshot. Keep it, because it may be ahead.
 		err := errors.Join(f.gen.flush(), f.store.fail.Err())
 		if err == nil {
 			err = s.store.record(f.gen, a.meta)
@@ -109,8 +108,8 @@ func (s *snapshots) install(id string, f *FSM) error {
 		f.halt(err) // the old state is gone and the new one cannot be read
 		return err
 	}
-	if f.led.Index < a.meta.Index {
-		err := fmt.Errorf("%w: a snapshot at %d holds a state at %d", ErrDamaged, a.meta.Index, f.led.Index)
+	if f.ledger.Index < a.meta.Index {
+		err := fmt.Errorf("%w: a snapshot at %d holds a state at %d", ErrDamaged, a.meta.Index, f.ledger.Index)
 		f.halt(err)
 		return err
 	}
@@ -120,14 +119,14 @@ func (s *snapshots) install(id string, f *FSM) error {
 	return nil
 }
 
-// frozen is a raft.FSMSnapshot: a promise that the generation's memtables will
-// be on disk before the snapshot is recorded and the log is cut.
-type frozen struct {
+// fsmSnapshot implements raft.FSMSnapshot. It flushes the generation's memtables before the
+// snapshot is recorded and the log is truncated.
+type fsmSnapshot struct {
 	gen *generation
 }
 
 // Persist implements raft.FSMSnapshot.
-func (z *frozen) Persist(out raft.SnapshotSink) error {
+func (z *fsmSnapshot) Persist(out raft.SnapshotSink) error {
 	if err := z.gen.db.Flush(); err != nil {
 		return err
 	}
@@ -144,10 +143,10 @@ func (z *frozen) Persist(out raft.SnapshotSink) error {
 }
 
 // Release implements raft.FSMSnapshot.
-func (z *frozen) Release() { _ = z.gen.release() }
+func (z *fsmSnapshot) Release() { _ = z.gen.release() }
 
-// sink implements raft.SnapshotSink. Raft makes one for a local snapshot,
-// which writes nothing, and for one that is received, which is unpacked.
+// sink implements raft.SnapshotSink. Raft makes one for a local snapshot, which writes nothing, and
+// for a received snapshot, which is unpacked.
 type sink struct {
 	snaps  *snapshots
 	number uint64
@@ -172,7 +171,7 @@ func (s *sink) Write(p []byte) (int, error) {
 		go func() {
 			err := s.snaps.receive(s.dir, s.meta.Index, r)
 			if !errors.Is(err, errArchive) {
-				s.snaps.store.fail.Report(err) // what came was well: it is our disk that refused
+				s.snaps.store.fail.Report(err) // the stream was intact, so our disk failed
 			}
 			r.CloseWithError(errors.Join(err, io.ErrClosedPipe))
 			s.done <- err
@@ -191,7 +190,7 @@ func (s *sink) Close() error {
 	}
 	s.over = true
 	if s.local != nil {
-		return errors.Join(s.snaps.store.record(s.local, s.meta), s.snaps.reached(s.meta.Index))
+		return errors.Join(s.snaps.store.record(s.local, s.meta), s.snaps.dropPartial(s.meta.Index))
 	}
 	if s.pipe == nil {
 		return errArchive
@@ -202,7 +201,7 @@ func (s *sink) Close() error {
 	}
 	s.snaps.mu.Lock()
 	defer s.snaps.mu.Unlock()
-	for id, old := range s.snaps.arrived { // one that raft gave up on
+	for id, old := range s.snaps.arrived { // a snapshot that raft gave up on
 		delete(s.snaps.arrived, id)
 		_ = s.snaps.store.fs.RemoveAll(s.snaps.store.path(old.number))
 	}
@@ -224,15 +223,15 @@ func (s *sink) Cancel() error {
 	return nil
 }
 
-// export returns a stream of the living state as it is now, or a little later
-// than the snapshot it is sent for: whoever receives it skips what it holds.
+// export returns a stream of the current state, which may be slightly newer than the snapshot that
+// it is sent for. The receiver skips the entries that the state already contains.
 func (s *store) export() (io.ReadCloser, int64, error) {
 	gen := s.acquire()
 	if gen == nil {
 		return nil, 0, ErrStopped
 	}
 	_, dir := s.reserve()
-	err := gen.flush() // without a WAL, a checkpoint holds only what was flushed
+	err := gen.flush() // without a WAL, a checkpoint holds only flushed data
 	if err == nil {
 		err = gen.db.Checkpoint(dir)
 	}

@@ -10,30 +10,30 @@ import (
 	"qianma/cluster/fact"
 )
 
-// The spaces of a state store. A subsystem's keys live in their own.
+// The key spaces of a state store. A subsystem's keys have their own space.
 const (
 	spaceMeta      = 'm' // one value: meta
 	spaceOrigin    = 'o' // origin id (4) -> name, mark
 	spaceBlock     = 'b' // origin id (4), first sequence (8) -> block
 	spaceCompacted = 'c' // likewise -> compactedRow
 	spaceReceipt   = 'k' // generation (4), key digest (16) -> stored receipt
-	spaceAside     = 'q' // origin id (4), sequence (8) -> nothing: a fact no build here understood yet
+	spaceAside     = 'q' // origin id (4), sequence (8) -> nothing: a quarantined fact
 	spaceUser      = 'u' // the machine's keys
 )
 
-// ErrDamaged says that the store holds what this code never writes.
+// ErrDamaged means that the store holds data that this code never writes.
 var ErrDamaged = errors.New("replica: damaged state")
 
-// meta is what the state knows of itself. It changes with every batch, in it.
+// meta is the state's metadata. It is written in every batch.
 type meta struct {
-	Index, term uint64 // of the last raft entry applied
+	Index, term uint64 // index and term of the last raft entry applied
 	Stamp       int64  // proposer's time of that entry
-	incarnation uint64 // of the group's own origin; 0 before genesis
-	Generation  uint32 // of idempotency keys being written
+	incarnation uint64 // incarnation of the group's own origin; 0 before genesis
+	Generation  uint32 // current generation of idempotency keys
 	Rotated     int64  // when that generation began
-	Aside       uint64 // facts set aside
-	Level       Level  // agreed on by all members; stored by itself
-	Swept       Swept  // stored by itself
+	Aside       uint64 // number of quarantined facts
+	Level       Level  // agreed on by all members; stored under its own key
+	Swept       Swept  // stored under its own key
 }
 
 const metaVersion = 1
@@ -64,7 +64,7 @@ type chain struct {
 	origin fact.Origin
 	name   string // origin.String(), made once
 	mark   fact.Mark
-	stamp  int64 // of the last block
+	stamp  int64 // time of the last block
 }
 
 func (c *chain) append(dst []byte) []byte {

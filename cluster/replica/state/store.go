@@ -26,17 +26,16 @@ import (
 	"qianma/cluster/raftlog"
 )
 
-// store is where one group keeps its state: a directory with a file CURRENT
-// that names the living generation, and one directory for each generation. A
-// snapshot that is received becomes a new generation beside the living one,
-// and CURRENT is swapped atomically.
+// store is where one group keeps its state: a directory with a file CURRENT that names the live
+// generation, and one directory for each generation. A snapshot that is received becomes a new
+// generation beside the live one, and CURRENT is swapped atomically.
 type store struct {
 	fs    vfs.FS
 	dir   string
 	fail  *raftlog.Failure
 	cache *pebble.Cache
 	mem   int // bytes of a memtable
-	files int // kept open; 0: 512
+	files int // files kept open; 0: 512
 
 	mu   sync.Mutex
 	next uint64 // number of the next generation
@@ -45,9 +44,9 @@ type store struct {
 	open sync.WaitGroup // generations that are not closed yet
 }
 
-// current is what the file CURRENT says: which generation lives, and the raft
-// snapshot it stands for. They change together, because raft believes that the
-// state is at least as new as the newest snapshot it is told of.
+// current is the content of the file CURRENT: the live generation, and the raft snapshot that it
+// represents. They change together, because raft assumes that the state is at least as new as the
+// newest snapshot that it knows.
 type current struct {
 	Generation uint64             `json:"generation"`
 	Snapshot   *raft.SnapshotMeta `json:"snapshot,omitempty"`
@@ -68,7 +67,7 @@ func openStore(fs vfs.FS, dir string, fail *raftlog.Failure, cache *pebble.Cache
 		return nil, err
 	}
 	s.head, s.next = head, head.Generation+1
-	if err := s.sweep(); err != nil {
+	if err := s.removeUnused(); err != nil {
 		return nil, err
 	}
 	if s.gen, err = s.openGeneration(head.Generation); err != nil {
@@ -104,8 +103,7 @@ func (s *store) readCurrent() (current, error) {
 	return c, json.Unmarshal([]byte(body), &c)
 }
 
-// writeCurrent leaves the old file or the new one, whatever happens. A disk
-// that refuses it has failed.
+// writeCurrent replaces CURRENT atomically. An error is reported as a disk failure.
 func (s *store) writeCurrent(c current) error {
 	err := s.replaceCurrent(c)
 	s.fail.Report(err)
@@ -132,9 +130,9 @@ func (s *store) replaceCurrent(c current) error {
 	return raftlog.SyncDir(s.fs, s.dir)
 }
 
-// sweep removes generations that nothing points at: received halfway, or
-// replaced before a crash.
-func (s *store) sweep() error {
+// removeUnused removes generations that CURRENT does not name: partly received, or replaced before
+// a crash.
+func (s *store) removeUnused() error {
 	names, err := s.fs.List(s.dir)
 	if err != nil {
 		return err
@@ -173,7 +171,7 @@ func (s *store) options() *pebble.Options {
 		L0StopWritesThreshold:       64,
 		BytesPerSync:                1 << 20,
 	}
-	o.Experimental.SpanPolicyFunc = blocksApart
+	o.Experimental.SpanPolicyFunc = splitAtChains
 	for i := range o.Levels {
 		o.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
 		// Keys are digests and facts are dense: compressing them costs more of
@@ -183,12 +181,11 @@ func (s *store) options() *pebble.Options {
 	return o
 }
 
-// blocksApart has a table end where a chain of blocks begins or ends. Blocks come
-// in the order of their keys and are never changed, so tables of one chain alone
-// do not overlap, and need not be merged with one another when the rows beside
-// them are.
-func blocksApart(start []byte) (policy pebble.SpanPolicy, end []byte, err error) {
-	var key [blockKeySize]byte // a range that is deleted may start with less
+// splitAtChains makes Pebble end a table where a chain of blocks begins or ends. Blocks arrive in
+// key order and never change, so tables that hold a single chain do not overlap, and need no
+// compaction when the rows beside them do.
+func splitAtChains(start []byte) (policy pebble.SpanPolicy, end []byte, err error) {
+	var key [blockKeySize]byte // the start of a deleted range may be shorter
 	copy(key[:], start)
 	switch id := binary.BigEndian.Uint32(key[1:]); {
 	case key[0] < spaceBlock:
@@ -212,8 +209,7 @@ func (s *store) openGeneration(number uint64) (*generation, error) {
 	return &generation{store: s, number: number, db: db, pace: pace, refs: 1}, nil
 }
 
-// acquire returns the living generation; the caller must release it. It is nil
-// after close.
+// acquire returns the live generation; the caller must release it. It is nil after close.
 func (s *store) acquire() *generation {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -224,16 +220,16 @@ func (s *store) acquire() *generation {
 	return s.gen
 }
 
-// snapshot returns what raft may be told of; nil before the first.
+// snapshot returns the recorded snapshot's metadata, or nil before the first.
 func (s *store) snapshot() *raft.SnapshotMeta {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.head.Snapshot
 }
 
-// record writes down a snapshot that the given generation stands for. It does
-// nothing when that generation has been replaced meanwhile, nor when a newer one is
-// known: the log may be cut behind that, and an older one would leave a hole.
+// record records a snapshot of the given generation. It does nothing if that generation has been
+// replaced meanwhile, or if a newer snapshot is recorded: the log may be truncated up to the newer
+// one, so an older one would leave a gap.
 func (s *store) record(gen *generation, meta *raft.SnapshotMeta) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -248,8 +244,8 @@ func (s *store) record(gen *generation, meta *raft.SnapshotMeta) error {
 	return nil
 }
 
-// swap makes a received generation the living one. Views on the old one stay
-// valid; its files go when the last of them is closed.
+// swap makes a received generation the live one. Views on the old one stay valid; its files are
+// deleted when the last of them is closed.
 func (s *store) swap(number uint64, meta *raft.SnapshotMeta) (*generation, error) {
 	gen, err := s.openGeneration(number)
 	if err != nil {
@@ -264,13 +260,12 @@ func (s *store) swap(number uint64, meta *raft.SnapshotMeta) (*generation, error
 	}
 	old := s.gen
 	s.head, s.gen = head, gen
-	old.doomed = true
+	old.obsolete = true
 	s.mu.Unlock()
 	return gen, old.release()
 }
 
-// close lets go of the living generation and waits until no view holds one,
-// but not for ever.
+// close releases the live generation, and waits up to the timeout until no view holds a generation.
 func (s *store) close(patience time.Duration) error {
 	s.mu.Lock()
 	gen := s.gen
@@ -293,7 +288,7 @@ func (s *store) close(patience time.Duration) error {
 	}
 }
 
-// Generation is one Pebble. It is closed when the last holder releases it.
+// generation is one Pebble database. It is closed when the last holder releases it.
 type generation struct {
 	store  *store
 	number uint64
@@ -301,18 +296,18 @@ type generation struct {
 	pace   *compaction.Pace
 	// Both are nil until the state machine has adopted the generation.
 	sought atomic.Pointer[soughtRows]
-	keys   atomic.Pointer[bloomFilter] // of idempotency keys
+	keys   atomic.Pointer[bloomFilter] // filter of idempotency keys
 
 	// Guarded by store.mu.
-	refs   int
-	doomed bool // replaced: its directory goes with it
+	refs     int
+	obsolete bool // the generation was replaced, and its directory is deleted when it closes
 }
 
-// flush puts what is in memory on disk, for somebody who waits.
+// flush writes the memtables to disk, for a caller that waits.
 func (g *generation) flush() error { return g.pace.Flush(g.db) }
 
-// share is one more reference for somebody who holds one.
-func (g *generation) share() *generation {
+// ref adds a reference. The caller must already hold one.
+func (g *generation) ref() *generation {
 	g.store.mu.Lock()
 	g.refs++
 	g.store.mu.Unlock()
@@ -322,7 +317,7 @@ func (g *generation) share() *generation {
 func (g *generation) release() error {
 	g.store.mu.Lock()
 	g.refs--
-	last, doomed := g.refs == 0, g.doomed
+	last, doomed := g.refs == 0, g.obsolete
 	g.store.mu.Unlock()
 	if !last {
 		return nil

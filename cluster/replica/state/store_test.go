@@ -168,7 +168,7 @@ func processorTime(b *testing.B) time.Duration {
 // would never be written.
 func TestEveryKeyHasAnEndOfItsTable(t *testing.T) {
 	for _, key := range [][]byte{{}, {'a'}, {spaceBlock}, {spaceBlock, 0, 0}, seqKey(spaceBlock, 0, 0), seqKey(spaceBlock, 255, 1<<60), originKey(3), {spaceUser}} {
-		_, end, err := blocksApart(key)
+		_, end, err := splitAtChains(key)
 		if err != nil || end != nil && string(end) <= string(key) {
 			t.Errorf("% x ends at % x, %v", key, end, err)
 		}

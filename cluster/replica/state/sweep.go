@@ -21,19 +21,19 @@ type Sweep struct {
 	Origin string `json:"origin,omitempty"`
 	After  uint64 `json:"after,omitempty"`
 	Last   uint64 `json:"last,omitempty"`
-	Ends   string `json:"ends,omitempty"` // instead: the retention.Terms.Round that is done
+	Ends   string `json:"ends,omitempty"` // if set, the entry instead ends this retention.Terms.Round
 }
 
-// Payload encodes it.
+// Payload encodes the sweep.
 func (s Sweep) Payload() []byte {
-	raw, _ := json.Marshal(s) // strings and numbers
+	raw, _ := json.Marshal(s) // strings and numbers cannot fail
 	return raw
 }
 
 // ErrNotLevel answers a sweep while the state lacks facts that a voter held.
 var ErrNotLevel = errors.New("replica: facts that the carriers voted on have not arrived yet")
 
-// mergedBytes is up to which size compacted neighbours become one block.
+// mergedBytes is the size up to which adjacent compacted blocks are merged.
 const mergedBytes = 64 << 10
 
 // sweptKey has the index and the stamp of the entry that ended the last sweep, and its round.
@@ -46,23 +46,23 @@ func (f *FSM) sweep(index uint64, p []byte) (any, error) {
 		return nil, errEntry
 	}
 	if s.Ends != "" {
-		f.led.Swept = Swept{index, f.led.Stamp, s.Ends}
-		return nil, f.batch.Set(sweptKey, f.led.Swept.append(nil), nil)
+		f.ledger.Swept = Swept{index, f.ledger.Stamp, s.Ends}
+		return nil, f.batch.Set(sweptKey, f.ledger.Swept.append(nil), nil)
 	}
 	m, forgets := f.machine.(retention.Forgetter)
 	o, err := fact.ParseOrigin(s.Origin)
-	c := f.led.byName[o]
+	c := f.ledger.byName[o]
 	if !forgets || err != nil || c == nil {
 		return nil, errEntry
 	}
-	f.dropAhead()
+	f.dropSpeculation()
 	err = f.commit() // blocks are read from the store, and this batch may have changed them
 	f.begin()
 	if err != nil {
 		return nil, err
 	}
 	terms := f.terms.Of(f.tx)
-	if !terms.Reached(f.led.marks()) {
+	if !terms.Reached(f.ledger.marks()) {
 		return ErrNotLevel, nil
 	}
 	// With a neighbour on each side, to merge with.
@@ -78,9 +78,9 @@ func (f *FSM) sweep(index uint64, p []byte) (any, error) {
 	})
 }
 
-// sweepFact returns what stays of a fact. One that the rules panic on stays whole.
+// sweepFact returns the part of a fact that is kept. If the rules panic, the whole fact is kept.
 func (f *FSM) sweepFact(m retention.Forgetter, t *retention.Terms, c *chain, seq uint64, data []byte) (kept []byte) {
-	f.tx.mark()
+	f.tx.savepoint()
 	defer func() {
 		if r := recover(); r != nil {
 			f.cfg.Log.Error("the rules panicked in a sweep; the fact is kept", "origin", c.name, "seq", seq, "panic", fmt.Sprint(r))
@@ -90,17 +90,17 @@ func (f *FSM) sweepFact(m retention.Forgetter, t *retention.Terms, c *chain, seq
 		}
 	}()
 	kept = t.Sweep(m, f.tx, data)
-	if kept == nil && f.led.Aside > 0 {
+	if kept == nil && f.ledger.Aside > 0 {
 		key := seqKey(spaceAside, c.id, seq)
 		if _, aside := f.tx.lookup(key); aside {
-			f.led.Aside--
+			f.ledger.Aside--
 			f.tx.fail(f.batch.Delete(key, nil))
 		}
 	}
 	return kept
 }
 
-// rewrite compacts those of consecutive blocks in which keep changes a fact.
+// rewrite compacts each of the consecutive blocks in which keep changes a fact.
 func (f *FSM) rewrite(c *chain, blocks []fact.Block, keep func(seq uint64, data []byte) []byte) error {
 	var run fact.Block
 	runChanged := false
@@ -171,8 +171,8 @@ func readSwept(db pebble.Reader) (Swept, error) {
 // Swept is the index of the entry that ended the last sweep.
 func (f *FSM) Swept() uint64 { return f.Meta().Swept.Index }
 
-// compactedRow is what the index of compacted blocks has of one: its last sequence number, and
-// a sum of its facts.
+// compactedRow returns a block's row in the index of compacted blocks: its last sequence number,
+// and a checksum of its facts.
 func compactedRow(b *fact.Block) []byte {
 	sum := sha256.Sum256(b.Body)
 	return append(binary.BigEndian.AppendUint64(nil, b.Last()), sum[:8]...)

@@ -13,19 +13,18 @@ import (
 	"qianma/cluster/machine"
 )
 
-// tx is a machine.Tx over the state of one group: an overlay of what the
-// entries being applied have written, in front of the store as it was before
-// them. One tx lives as long as the group and is reset for every batch, so its
-// table and its arena are allocated once.
+// tx is a machine.Tx over the state of one group: an overlay of the writes of the entries being
+// applied, on top of the store as it was before them. One tx lives as long as the group and is
+// reset for every batch, so its table and its arena are allocated once.
 //
 // An overlay was measured against Pebble's indexed batch (BenchmarkTx): reads
 // of own writes are a hash lookup instead of a skiplist search through an
 // iterator, and only the last value of a key reaches the store.
 //
-// It is used by one goroutine, the one that applies.
+// It is used only by the goroutine that applies entries.
 type tx struct {
 	db    *pebble.DB
-	space byte // all keys live behind this byte
+	space byte // prefix of all keys
 	err   error
 
 	arena   []byte
@@ -33,15 +32,15 @@ type tx struct {
 	last    int32   // the position that was replaced last, and may well be next
 	table   []int32 // open addressing: position in written plus one
 	seed    maphash.Seed
-	journal []undo       // what the current fact changed, to take it back
-	sought  []byte       // the tables of which known has the rows
-	known   *bloomFilter // by the hash of their stored keys
+	journal []undo       // the current fact's changes, for rollback
+	sought  []byte       // the tables that the Bloom filter covers
+	bloom   *bloomFilter // keyed by the hash of each stored key
 	order   order
 	key     []byte           // scratch
 	packed  []byte           // scratch
 	points  *pebble.Iterator // for lookups
 	iter    *pebble.Iterator // for scans
-	inUse   bool             // iter is walked by a Scan
+	inUse   bool             // a Scan is using iter
 }
 
 type write struct {
@@ -59,46 +58,45 @@ type undo struct {
 
 var _ machine.PackingTx = (*tx)(nil)
 
-// newTx returns a tx whose keys live behind space, and whose machine asks the
-// tables that sought names for rows that are not there.
+// newTx returns a tx whose keys have the prefix space. sought names the tables that the Bloom
+// filter covers (machine.Seeker).
 func newTx(space byte, sought []byte) *tx {
 	return &tx{space: space, sought: sought, seed: maphash.MakeSeed(), table: make([]int32, 1024)}
 }
 
-// twin returns a tx that can take this one's place: both name rows alike.
+// twin returns a tx that can replace t: both use the same hash seed and Bloom filter.
 func (t *tx) twin() *tx {
 	out := newTx(t.space, t.sought)
-	out.seed, out.known = t.seed, t.known
+	out.seed, out.bloom = t.seed, t.bloom
 	return out
 }
 
-// isSought reports whether a stored key is of a table that is asked for rows that
-// are not there.
+// isSought reports whether a stored key belongs to a table that the Bloom filter covers.
 func (t *tx) isSought(full []byte) bool {
 	return len(full) > 1 && bytes.IndexByte(t.sought, full[1]) >= 0
 }
 
-// ranges are the stored keys of the tables sought.
+// ranges returns the key ranges of the tables that the Bloom filter covers.
 func (t *tx) ranges() []pebble.KeyRange {
 	out := make([]pebble.KeyRange, len(t.sought))
 	for i, table := range t.sought {
-		out[i] = pebble.KeyRange{Start: []byte{t.space, table}, End: after(t.space, table)}
+		out[i] = pebble.KeyRange{Start: []byte{t.space, table}, End: tableEnd(t.space, table)}
 	}
 	return out
 }
 
-// after is the first key behind a table.
-func after(space, table byte) []byte {
+// tableEnd returns the first key after a table.
+func tableEnd(space, table byte) []byte {
 	if table == 0xff {
 		return []byte{space + 1}
 	}
 	return []byte{space, table + 1}
 }
 
-// nameOf is what a stored row is known by.
-func (t *tx) nameOf(full []byte) ([16]byte, bool) { return hashed(maphash.Bytes(t.seed, full)), true }
+// bloomKey returns a stored row's key in the Bloom filter.
+func (t *tx) bloomKey(full []byte) ([16]byte, bool) { return hashed(maphash.Bytes(t.seed, full)), true }
 
-// begin starts over on db.
+// begin resets the tx for a new batch on db.
 func (t *tx) begin(db *pebble.DB) {
 	t.db, t.err = db, nil
 	t.arena, t.written, t.journal = t.arena[:0], t.written[:0], t.journal[:0]
@@ -106,7 +104,7 @@ func (t *tx) begin(db *pebble.DB) {
 	t.order.reset()
 }
 
-// end lets go of the store. It must be called before the store changes.
+// end closes the iterators. It must be called before the store changes.
 func (t *tx) end() error {
 	for _, it := range []**pebble.Iterator{&t.iter, &t.points} {
 		if *it != nil {
@@ -123,10 +121,10 @@ func (t *tx) fail(err error) {
 	}
 }
 
-// mark forgets how to undo what was written so far.
-func (t *tx) mark() { t.journal = t.journal[:0] }
+// savepoint sets the point to which rollback returns.
+func (t *tx) savepoint() { t.journal = t.journal[:0] }
 
-// rollback takes back what was written since mark.
+// rollback undoes the writes since the last savepoint.
 func (t *tx) rollback() {
 	for i := len(t.journal) - 1; i >= 0; i-- {
 		u := t.journal[i]
@@ -135,11 +133,11 @@ func (t *tx) rollback() {
 			t.written[u.at].value = absent
 		}
 	}
-	t.mark()
+	t.savepoint()
 }
 
-// absent marks a key whose only write was rolled back. It is told from other
-// values by its address.
+// absent marks a key whose only write was rolled back. It is distinguished from other values by its
+// address.
 var absent = []byte("absent")
 
 func isAbsent(v []byte) bool { return len(v) == len(absent) && &v[0] == &absent[0] }
@@ -173,17 +171,17 @@ func (t *tx) Get(key []byte) ([]byte, bool) {
 			return slices.Clone(v), v != nil
 		}
 	}
-	if t.known != nil && t.isSought(full) {
-		if name := hashed(hash); !t.known.maybe(&name) {
+	if t.bloom != nil && t.isSought(full) {
+		if name := hashed(hash); !t.bloom.mayContain(&name) {
 			return nil, false
 		}
 	}
 	return t.lookup(full)
 }
 
-// lookup asks the store. It goes through one iterator for the whole batch, not
-// through DB.Get: only an iterator can be told to ask the bloom filters of the
-// last level too, and nearly every key that rules ask for is in no level.
+// lookup reads from the store. It goes through one iterator for the whole batch, not through
+// DB.Get: only an iterator can be told to use the Bloom filters of the last level too, and nearly
+// every key that rules ask for is in no level.
 func (t *tx) lookup(full []byte) ([]byte, bool) {
 	if t.points == nil {
 		it, err := t.db.NewIter(&pebble.IterOptions{UseL6Filters: true})
@@ -208,7 +206,7 @@ func (t *tx) Set(key, value []byte) { t.put(key, t.keep(value), nil) }
 // SetPacked implements machine.PackingTx.
 func (t *tx) SetPacked(key, value []byte, pack machine.Pack) { t.put(key, value, pack) }
 
-// stored is the value of a write as the store will have it.
+// stored returns the stored form of a write's value.
 func (t *tx) stored(w *write) []byte {
 	if w.pack != nil {
 		t.packed = w.pack(t.packed[:0], w.value)
@@ -251,7 +249,7 @@ func (t *tx) replace(at int32, value []byte, pack machine.Pack) {
 // keep copies p into the arena; the copy is not nil.
 func (t *tx) keep(p []byte) []byte {
 	if t.arena == nil || len(t.arena)+len(p) > cap(t.arena) {
-		// What was handed out lives on in the old arena.
+		// Slices that were handed out keep the old arena alive.
 		t.arena = make([]byte, 0, max(64<<10, 2*cap(t.arena), len(p)))
 	}
 	n := len(t.arena)
@@ -282,9 +280,9 @@ func (t *tx) flush(b *pebble.Batch) {
 			t.fail(b.Delete(w.key, nil))
 		default:
 			t.fail(b.Set(w.key, t.stored(w), nil))
-			if t.known != nil && t.isSought(w.key) {
+			if t.bloom != nil && t.isSought(w.key) {
 				name := hashed(w.hash)
-				t.known.add(&name)
+				t.bloom.add(&name)
 			}
 		}
 	}
@@ -402,10 +400,10 @@ func (o *order) merge(t *tx) {
 	o.spare, o.sorted, o.tail = o.sorted, out, o.tail[:0]
 }
 
-// sortTail sorts the tail. The keys of a table begin alike (codes of one site, a
-// time), so a rank is the table and what follows behind that.
+// sortTail sorts the tail. The keys of a table share a prefix (codes of one site, a time), so a
+// rank consists of the table and the bytes after that prefix.
 func (o *order) sortTail(t *tx) {
-	var alike [256]common
+	var alike [256]commonPrefix
 	for _, at := range o.tail {
 		if k := t.written[at].key; len(k) > 1 {
 			alike[k[1]].add(k[2:])
@@ -431,13 +429,13 @@ func (o *order) sortTail(t *tx) {
 	}
 }
 
-// common is what keys begin with, all of them.
-type common struct {
+// commonPrefix is the longest prefix of all added keys.
+type commonPrefix struct {
 	prefix []byte
 	known  bool
 }
 
-func (c *common) add(key []byte) {
+func (c *commonPrefix) add(key []byte) {
 	if !c.known {
 		c.prefix, c.known = key, true
 	}
@@ -448,9 +446,9 @@ func (c *common) add(key []byte) {
 	c.prefix = c.prefix[:n]
 }
 
-// rank is the first eight bytes of a key behind what is common, with zeros after
-// its end: of two keys with different ranks the one with the lower comes first.
-func (c *common) rank(key []byte) uint64 {
+// rank returns the eight bytes of a key after the common prefix, padded with zeros. If two keys
+// have different ranks, the lower rank sorts first.
+func (c *commonPrefix) rank(key []byte) uint64 {
 	rest := key[len(c.prefix):]
 	if len(rest) >= 8 {
 		return binary.BigEndian.Uint64(rest)

@@ -52,7 +52,7 @@ func playTxAgainstMap(t *testing.T, seed uint64) {
 	key := func() []byte { return fmt.Appendf(nil, "%03d", rng.IntN(200)) }
 	for batch := range 6 {
 		if batch == 0 || rng.IntN(3) == 0 {
-			x.known = readAhead(t, x, db)
+			x.bloom = readAhead(t, x, db)
 		}
 		x.begin(db)
 		for range 120 { // facts
@@ -64,7 +64,7 @@ func playTxAgainstMap(t *testing.T, seed uint64) {
 					before.Set([]byte(k), v)
 				}
 			}
-			x.mark()
+			x.savepoint()
 			for range rng.IntN(5) {
 				if k := key(); rng.IntN(3) == 0 {
 					x.Delete(k)
@@ -95,7 +95,7 @@ func playTxAgainstMap(t *testing.T, seed uint64) {
 func readAhead(t testing.TB, x *tx, db *pebble.DB) *bloomFilter {
 	t.Helper()
 	s := new(bloomFilter)
-	if err := s.fill(db, x.ranges(), x.nameOf, nil); err != nil || !s.filled {
+	if err := s.load(db, x.ranges(), x.bloomKey, nil); err != nil || !s.loaded {
 		t.Fatal("not read ahead", err)
 	}
 	return s
@@ -106,7 +106,7 @@ func readAhead(t testing.TB, x *tx, db *pebble.DB) *bloomFilter {
 func TestRowsThatAreNotThereAreNotLookedFor(t *testing.T) {
 	db := txDB(t, vfs.NewMem(), "db")
 	x := newTx('u', []byte{'h', 0xff})
-	x.known = readAhead(t, x, db)
+	x.bloom = readAhead(t, x, db)
 	for _, key := range []string{"h one", "\xff one", "x one"} {
 		x.begin(db)
 		x.Set([]byte(key), []byte("first"))

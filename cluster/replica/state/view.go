@@ -19,16 +19,15 @@ func (f *FSM) View() (machine.View, error) {
 		return nil, ErrClosed
 	}
 	sought := gen.sought.Load()
-	if sought != nil && !sought.known.isFilled() {
-		sought = nil // the filter may never learn of a row that is deleted after the snapshot
+	if sought != nil && !sought.bloom.isLoaded() {
+		sought = nil // the filter may never get a row that is deleted after the snapshot
 	}
 	snap := gen.db.NewSnapshot()
 	return &view{gen: gen, from: snap, snap: snap, sought: sought}, nil
 }
 
-// Peek reads one key. A read by itself is of one moment without a snapshot, and
-// closing a snapshot has Pebble look for compactions: half of what a reader of one
-// key cost.
+// Peek reads one key. A single read is consistent without a snapshot. Closing a snapshot makes
+// Pebble look for compactions, which was half the cost of reading one key.
 func (f *FSM) Peek(key []byte) (value []byte, found bool, err error) {
 	gen := f.store.acquire()
 	if gen == nil {
@@ -49,7 +48,7 @@ func (f *FSM) NoteKey(key [16]byte) (isNew bool) {
 		return false
 	}
 	keys := gen.keys.Load()
-	if isNew = keys != nil && !keys.maybe(&key); isNew {
+	if isNew = keys != nil && !keys.mayContain(&key); isNew {
 		keys.add(&key)
 	}
 	return gen.release() == nil && isNew
@@ -60,17 +59,17 @@ func (f *FSM) NoteKey(key [16]byte) (isNew bool) {
 type soughtRows struct {
 	tables []byte
 	seed   maphash.Seed
-	known  *bloomFilter
+	bloom  *bloomFilter
 }
 
-// lacks reports whether the store surely has no such row.
+// lacks reports whether the store certainly has no such row.
 func (s *soughtRows) lacks(key []byte) bool {
 	if s == nil || len(key) == 0 || !slices.Contains(s.tables, key[0]) {
 		return false
 	}
 	var room [64]byte
 	name := hashed(maphash.Bytes(s.seed, append(append(room[:0], spaceUser), key...)))
-	return !s.known.maybe(&name)
+	return !s.bloom.mayContain(&name)
 }
 
 // view is a consistent reader on one generation. It stays valid when that
@@ -83,8 +82,8 @@ type view struct {
 	err  error
 
 	sought *soughtRows // may be nil
-	// idle are the iterators of finished scans. Most scans read a few rows, and opening an iterator
-	// costs more than that. Each table has its own, which keeps the table's files open.
+	// idle holds the iterators of finished scans. Most scans read a few rows, and opening an
+	// iterator costs more than that. Each table has its own, which keeps the table's files open.
 	idle []tableIterator
 }
 
@@ -161,8 +160,8 @@ func (v *view) AsOf() int64 {
 	return m.Stamp
 }
 
-// fail keeps the first error for Close. A reader has no way to return one, and
-// a store that cannot be read has told its owner already.
+// fail keeps the first error for Close. A reader has no way to return one, and a store that cannot
+// be read has already reported the failure to its owner.
 func (v *view) fail(err error) {
 	if err != nil && !errors.Is(err, pebble.ErrNotFound) && v.err == nil {
 		v.err = fmt.Errorf("replica: read: %w", err)
@@ -170,7 +169,7 @@ func (v *view) fail(err error) {
 	}
 }
 
-// Err is what Close would say of the reads so far.
+// Err returns the error that Close would return for the reads so far.
 func (v *view) Err() error { return v.err }
 
 // Close implements machine.View.

@@ -16,7 +16,7 @@ func (reserved) GetDiskUsage(string) (vfs.DiskUsage, error) {
 
 func TestReservedBlocksDoNotMakeADiskFull(t *testing.T) {
 	registry := prometheus.NewRegistry()
-	registry.MustRegister(room{fs: reserved{}})
+	registry.MustRegister(diskCollector{fs: reserved{}})
 	families, err := registry.Gather()
 	if err != nil {
 		t.Fatal(err)

@@ -10,17 +10,17 @@ var (
 	sizeDesc = prometheus.NewDesc("qianma_disk_size_bytes", "Bytes that are used or free on that disk. Reserved blocks do not count, as in the Use% of df.", nil, nil)
 )
 
-// room tells how full the disk is that a process writes to.
-type room struct {
+// diskCollector exports the free space of the disk that a process writes to.
+type diskCollector struct {
 	fs  vfs.FS
 	dir string
 }
 
 // Describe implements prometheus.Collector.
-func (room) Describe(ch chan<- *prometheus.Desc) { ch <- freeDesc; ch <- sizeDesc }
+func (diskCollector) Describe(ch chan<- *prometheus.Desc) { ch <- freeDesc; ch <- sizeDesc }
 
-// Collect implements prometheus.Collector. A disk that does not say tells nothing.
-func (r room) Collect(ch chan<- prometheus.Metric) {
+// Collect implements prometheus.Collector. It exports nothing if the disk's usage is unavailable.
+func (r diskCollector) Collect(ch chan<- prometheus.Metric) {
 	if use, err := r.fs.GetDiskUsage(r.dir); err == nil {
 		ch <- prometheus.MustNewConstMetric(freeDesc, prometheus.GaugeValue, float64(use.AvailBytes))
 		ch <- prometheus.MustNewConstMetric(sizeDesc, prometheus.GaugeValue, float64(use.UsedBytes+use.AvailBytes))

@@ -35,25 +35,24 @@ func (b *Base) StallDelay(subsystem string) time.Duration {
 	return 300*time.Millisecond + publishInterval(b.Topology.ShardsOf(subsystem))
 }
 
-// windowBytes is what a subsystem may have under way in the broker on a link of unknown speed:
-// two seconds at 2 Mbit/s.
+// windowBytes is how many bytes a subsystem may have in flight in the broker on a link of unknown
+// speed: two seconds at 2 Mbit/s.
 const windowBytes = 512 << 10
 
-// line moves the facts of one shard: out to the broker while this node leads
-// the shard, in from the other carriers while it does, and word back of how
-// far it has got.
-type line struct {
+// shardFeed moves the facts of one shard while this node leads it. It publishes them to the broker,
+// ingests the other carriers' facts, and reports its marks back.
+type shardFeed struct {
 	node      *Node
 	shard     int
 	topic     string
 	publisher *feed.Publisher
-	open      func() (*feed.Follower, error) // follow, or what a test puts in its place
+	open      func() (*feed.Follower, error) // follow, except in tests
 	follower  atomic.Pointer[feed.Follower]  // nil while this node does not lead
-	reporters map[string]chan struct{}       // by peer, closed to end one; owned by who calls startReporters
+	reporters map[string]chan struct{}       // by peer; closing a channel stops its reporter; owned by the caller of startReporters
 }
 
-func (n *Node) openLine(shard int) (*line, error) {
-	l := &line{node: n, shard: shard, topic: fmt.Sprintf("%s/%d", n.Config.Subsystem, shard)}
+func (n *Node) openFeed(shard int) (*shardFeed, error) {
+	l := &shardFeed{node: n, shard: shard, topic: fmt.Sprintf("%s/%d", n.Config.Subsystem, shard)}
 	l.open = l.follow
 	if n.Broker != nil {
 		cfg := feed.PublisherConfig{
@@ -70,32 +69,32 @@ func (n *Node) openLine(shard int) (*line, error) {
 		}
 	}
 	n.wg.Go(l.lead)
-	// Only where no backbone of ours does it, and one line of each subsystem is
-	// plenty.
-	if n.road != nil && shard == 0 && len(n.Topology.Select(n.Config.Carrier, "backbone")) == 0 {
-		n.wg.Go(l.tend)
+	// Maintain the broker only if this carrier has no backbone to do it. One shard of each
+	// subsystem is enough.
+	if n.jetStream != nil && shard == 0 && len(n.Topology.Select(n.Config.Carrier, "backbone")) == 0 {
+		n.wg.Go(l.maintainBroker)
 	}
 	return l, nil
 }
 
-func (l *line) close() error {
+func (l *shardFeed) close() error {
 	if l.publisher == nil {
 		return nil
 	}
 	return l.publisher.Close()
 }
 
-// A follower that cannot be opened is tried again after a pause that doubles,
-// whatever else happens: nothing may ever be committed here until it runs.
+// A follower that cannot be opened is retried on a timer, with exponential back-off. Waiting for a
+// change would not do, because nothing may be committed here until the follower runs.
 const (
 	followRetryMin = 100 * time.Millisecond
 	followRetryMax = 10 * time.Second
 )
 
-// lead runs a follower of the other carriers while this node leads the shard,
-// because only a leader can take facts in.
-func (l *line) lead() {
-	defer l.rest()
+// lead runs a follower of the other carriers while this node leads the shard, because only a leader
+// can ingest facts.
+func (l *shardFeed) lead() {
+	defer l.stopFollower()
 	wait := followRetryMin
 	for {
 		changed := l.node.Replica.Changed(l.shard)
@@ -103,7 +102,7 @@ func (l *line) lead() {
 		var again <-chan time.Time
 		switch {
 		case !leads:
-			l.rest()
+			l.stopFollower()
 			wait = followRetryMin
 		case l.follower.Load() == nil:
 			f, err := l.open()
@@ -123,11 +122,11 @@ func (l *line) lead() {
 	}
 }
 
-// tendEvery is between two looks at the road.
-const tendEvery = 5 * time.Second
+// maintainInterval is the interval between checks of the broker.
+const maintainInterval = 5 * time.Second
 
-// tend keeps the road from the other carriers open while this node leads.
-func (l *line) tend() {
+// maintainBroker keeps the broker's streams from the other carriers working while this node leads.
+func (l *shardFeed) maintainBroker() {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	l.node.wg.Go(func() { <-l.node.stop; cancel() })
@@ -137,40 +136,40 @@ func (l *line) tend() {
 		case !leads:
 			k = nil
 		case k == nil:
-			k = l.node.road.Keeper(broker.KeeperConfig{})
+			k = l.node.jetStream.Keeper(broker.KeeperConfig{})
 		}
 		if k != nil {
 			if err := k.Keep(ctx); err != nil {
 				l.node.Log.Debug("tending the road", "error", err)
 			}
-			if err := l.node.road.EmptyIfSwept(ctx, catalog.Governor); err != nil && ctx.Err() == nil {
+			if err := l.node.jetStream.EmptyIfSwept(ctx, catalog.Governor); err != nil && ctx.Err() == nil {
 				l.node.Log.Warn("deleted facts stay in NATS until they expire there; allow this process to purge its streams", "error", err)
 			}
 		}
 		select {
-		case <-l.node.Clock.After(tendEvery):
+		case <-l.node.Clock.After(maintainInterval):
 		case <-l.node.stop:
 			return
 		}
 	}
 }
 
-// rest ends the follower, if one runs.
-func (l *line) rest() {
+// stopFollower stops the follower, if one runs.
+func (l *shardFeed) stopFollower() {
 	if f := l.follower.Swap(nil); f != nil {
 		l.log("follower", f.Close())
 	}
 }
 
-func (l *line) log(part string, err error) {
+func (l *shardFeed) log(part string, err error) {
 	if err != nil {
 		l.node.Log.Warn("moving facts", "line", l.topic, "part", part, "error", err)
 	}
 }
 
-// follow takes in the facts of every other origin of this shard, this
-// carrier's own former incarnations among them.
-func (l *line) follow() (*feed.Follower, error) {
+// follow opens a follower that ingests the facts of every other origin of this shard, including
+// this carrier's former incarnations.
+func (l *shardFeed) follow() (*feed.Follower, error) {
 	n := l.node
 	others := n.Topology.Others(n.Config.Carrier)
 	if len(others) == 0 {
@@ -187,22 +186,22 @@ func (l *line) follow() (*feed.Follower, error) {
 	return feed.OpenFollower(cfg)
 }
 
-func (l *line) sources() (all []feed.Peer) {
+func (l *shardFeed) sources() (all []feed.Peer) {
 	n := l.node
 	for _, carrier := range n.Topology.Others(n.Config.Carrier) {
 		all = append(all, n.Sources(carrier, n.Config.Subsystem, l.shard)...)
 	}
-	// A reader of this carrier may have asked a carrier that burned for facts a
-	// moment before we would have (feed.Tail).
+	// A read model at this carrier may have pulled facts from the other carrier just before that
+	// carrier was destroyed, and before we pulled them (feed.Tail).
 	for _, reader := range catalog.Followers(n.Config.Subsystem) {
 		all = append(all, n.Sources(n.Config.Carrier, reader, l.shard)...)
 	}
 	return all
 }
 
-// foreign picks what this shard takes in: every origin of the same subsystem
-// and shard but the one this group itself is writing.
-func (l *line) foreign(o fact.Origin) bool {
+// foreign reports whether this shard ingests an origin: it has the same subsystem and shard, and is
+// not the origin that this group is writing.
+func (l *shardFeed) foreign(o fact.Origin) bool {
 	own, known := l.node.Replica.Own(l.shard)
 	return known && o != own && o.Subsystem == l.node.Config.Subsystem && int(o.Shard) == l.shard
 }
@@ -217,7 +216,7 @@ func (b *Base) Sources(carrier, subsystem string, shard int) []feed.Peer {
 	return out
 }
 
-// outbox shows one shard to its publisher.
+// outbox adapts one shard to feed's publisher.
 type outbox struct {
 	r     *replica.Replica
 	shard int
@@ -238,7 +237,7 @@ func (o outbox) Blocks(origin fact.Origin, after uint64, maxBytes int) ([]fact.B
 
 func (o outbox) Changed() <-chan struct{} { return o.r.Changed(o.shard) }
 
-// ingest is where one shard takes in the facts of others.
+// ingest adapts one shard to feed.Sink, to receive other origins' facts.
 type ingest struct {
 	r     *replica.Replica
 	shard int
@@ -250,16 +249,16 @@ func (i ingest) Fold(ctx context.Context, blocks []fact.Block) error {
 	return i.r.Ingest(ctx, i.shard, blocks)
 }
 
-// The pace of telling other carriers how far we hold their facts. The first is
-// the price of `replicated` in time, the second repairs a word that was lost.
+// Timing of the reports of our marks to other carriers. reportInterval adds to the latency of
+// `replicated`, and reportRepeat makes up for a lost report.
 const (
-	reportPace   = 20 * time.Millisecond
-	reportRepeat = time.Second
-	reportLimit  = 2 * time.Second
+	reportInterval = 20 * time.Millisecond
+	reportRepeat   = time.Second
+	reportTimeout  = 2 * time.Second
 )
 
-// startReporters has one run for each holder of the shard at the other carriers, and no other.
-func (l *line) startReporters(t *topology.Topology) {
+// startReporters runs exactly one reporter for each holder of the shard at the other carriers.
+func (l *shardFeed) startReporters(t *topology.Topology) {
 	before := l.reporters
 	l.reporters = map[string]chan struct{}{}
 	for _, carrier := range t.Others(l.node.Config.Carrier) {
@@ -278,14 +277,13 @@ func (l *line) startReporters(t *topology.Topology) {
 	}
 }
 
-// report tells one replica at another carrier how far this shard holds that
-// carrier's facts, while this node leads it. Each replica there has a reporter
-// of its own: any of them may hold a caller who waits for `replicated`, and one
-// that is paused must not hold up the word to the others.
-func (l *line) report(peer, carrier string, end <-chan struct{}) {
+// report tells one replica at another carrier how far this shard holds that carrier's facts, while
+// this node leads it. Each replica there has a reporter of its own: any of them may have a caller
+// that waits for `replicated`, and a paused replica must not delay the reports to the others.
+func (l *shardFeed) report(peer, carrier string, end <-chan struct{}) {
 	told := map[fact.Origin]fact.Mark{}
 	var last time.Time
-	var next time.Duration // of Elapsed: nothing is told before it
+	var next time.Duration // a clock.Elapsed value: no report is sent before it
 	for {
 		changed := l.node.Replica.Changed(l.shard)
 		var repeat <-chan time.Time
@@ -299,8 +297,8 @@ func (l *line) report(peer, carrier string, end <-chan struct{}) {
 					}
 					continue
 				}
-				l.tell(peer, marks)
-				next = l.node.Clock.Elapsed() + reportPace
+				l.sendMarks(peer, marks)
+				next = l.node.Clock.Elapsed() + reportInterval
 				told, last = marks, now
 			}
 			repeat = l.node.Clock.After(reportRepeat)
@@ -311,16 +309,15 @@ func (l *line) report(peer, carrier string, end <-chan struct{}) {
 	}
 }
 
-func (l *line) marksOf(carrier string) map[fact.Origin]fact.Mark {
+func (l *shardFeed) marksOf(carrier string) map[fact.Origin]fact.Mark {
 	marks := maps.Clone(l.node.Replica.Marks(l.shard))
 	maps.DeleteFunc(marks, func(o fact.Origin, _ fact.Mark) bool { return o.Carrier != carrier })
 	return marks
 }
 
-// tell sends the word. One that is lost is said again: within a second, or at
-// the next change.
-func (l *line) tell(peer string, marks map[fact.Origin]fact.Mark) {
-	ctx, cancel := context.WithTimeout(context.Background(), reportLimit)
+// sendMarks sends one report. A lost report is repeated within a second, or at the next change.
+func (l *shardFeed) sendMarks(peer string, marks map[fact.Origin]fact.Mark) {
+	ctx, cancel := context.WithTimeout(context.Background(), reportTimeout)
 	defer cancel()
 	if _, err := l.node.Calls.Call(ctx, peer, methodMarks, encodeMarks(l.shard, marks)); err != nil {
 		l.node.Log.Debug("a carrier was not told how far we hold its facts", "peer", peer, "error", err)
@@ -328,10 +325,10 @@ func (l *line) tell(peer string, marks map[fact.Origin]fact.Mark) {
 }
 
 // pause waits for a change or the time of a repeat; false when the reporter ends.
-func (l *line) pause(end, changed <-chan struct{}, repeat <-chan time.Time) bool {
+func (l *shardFeed) pause(end, changed <-chan struct{}, repeat <-chan time.Time) bool {
 	select {
 	case <-changed:
-	case <-repeat: // nil while another node leads: a change says that we do
+	case <-repeat: // nil while another node leads: changed fires when we do
 	case <-end:
 		return false
 	case <-l.node.stop:

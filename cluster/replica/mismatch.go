@@ -5,8 +5,8 @@ import (
 	"errors"
 )
 
-// doubt tells the leader that this replica would have judged an entry otherwise.
-func (m *membership) doubt(entry uint64) {
+// reportMismatch tells the leader that this replica would have validated an entry differently.
+func (m *membership) reportMismatch(entry uint64) {
 	m.metrics.differs.Inc()
 	m.log.Error("the leader judged commands otherwise than this replica, which runs the same build", "entry", entry)
 	m.spawn(func() {
@@ -25,11 +25,11 @@ func (m *membership) doubt(entry uint64) {
 	})
 }
 
-var errDoubted = errors.New("replica: every other replica of the same build judges otherwise than this one")
+var errOutlier = errors.New("replica: every other replica of the same build judges otherwise than this one")
 
-// doubted stops this node once all others, and two at least, have judged one of its
-// entries otherwise: then it is the odd one.
-func (m *membership) doubted(entry uint64, by string) {
+// handleMismatch stops this node once all other voters, and at least two, have validated one of its
+// entries differently: this node is then the outlier.
+func (m *membership) handleMismatch(entry uint64, by string) {
 	others := 0
 	for _, one := range m.raft.members() {
 		if one.Voter && one.Name != m.cfg.Name {
@@ -37,13 +37,13 @@ func (m *membership) doubted(entry uint64, by string) {
 		}
 	}
 	m.mu.Lock()
-	if m.doubts.entry != entry {
-		m.doubts = doubts{entry: entry, by: map[string]bool{}}
+	if m.mismatches.entry != entry {
+		m.mismatches = mismatchReports{entry: entry, by: map[string]bool{}}
 	}
-	m.doubts.by[by] = true
-	all := len(m.doubts.by) >= max(2, others)
+	m.mismatches.by[by] = true
+	all := len(m.mismatches.by) >= max(2, others)
 	m.mu.Unlock()
 	if all {
-		m.fatal(errDoubted)
+		m.fatal(errOutlier)
 	}
 }

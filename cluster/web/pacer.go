@@ -7,19 +7,19 @@ import (
 	"syscall"
 )
 
-// turnRequests is how many requests start in one turn, for each processor.
-const turnRequests = 64
+// startBatch is how many requests start in one turn, for each processor.
+const startBatch = 64
 
-// turnstile keeps a crowd of new requests from delaying the work that a process has admitted.
+// startPacer keeps a burst of new requests from delaying the work that a process has admitted.
 //
 // Go runs goroutines in the order in which their sockets became readable. Behind thousands of
 // requests, even if all are refused, each raft message or store's answer would wait for seconds.
 // Leaders would lose their leases, and nothing would finish.
 //
-// So requests start in turns. Between two turns, the turnstile waits for a byte that it has sent
-// to itself through a pipe. Every socket that was readable before that byte is served meanwhile.
-// A nil turnstile lets everything pass.
-type turnstile struct {
+// So requests start in turns. Between two turns, the pacer waits for a byte that it has sent to
+// itself through a pipe. Every socket that was readable before that byte is served meanwhile. A nil
+// startPacer never waits.
+type startPacer struct {
 	in, out *os.File
 	polled  syscall.RawConn // of out
 	perTurn int
@@ -27,12 +27,12 @@ type turnstile struct {
 	left chan int
 }
 
-func newTurnstile() (*turnstile, error) {
+func newStartPacer() (*startPacer, error) {
 	out, in, err := os.Pipe()
 	if err != nil {
 		return nil, err
 	}
-	t := &turnstile{in: in, out: out, perTurn: turnRequests * runtime.GOMAXPROCS(0), left: make(chan int, 1)}
+	t := &startPacer{in: in, out: out, perTurn: startBatch * runtime.GOMAXPROCS(0), left: make(chan int, 1)}
 	if t.polled, err = out.SyscallConn(); err != nil {
 		return nil, errors.Join(err, t.close())
 	}
@@ -40,8 +40,8 @@ func newTurnstile() (*turnstile, error) {
 	return t, nil
 }
 
-// pass returns when a request may start.
-func (t *turnstile) pass() {
+// wait returns when a request may start.
+func (t *startPacer) wait() {
 	if t == nil {
 		return
 	}
@@ -55,7 +55,7 @@ func (t *turnstile) pass() {
 
 // awaitPoller blocks until the runtime has polled the network. runtime.Gosched would not do: the
 // runtime rarely polls while a goroutine can run. Once the pipe is closed, it returns at once.
-func (t *turnstile) awaitPoller() {
+func (t *startPacer) awaitPoller() {
 	var mark [1]byte
 	sent := false
 	err := t.polled.Read(func(uintptr) (done bool) {
@@ -71,4 +71,4 @@ func (t *turnstile) awaitPoller() {
 	}
 }
 
-func (t *turnstile) close() error { return errors.Join(t.in.Close(), t.out.Close()) }
+func (t *startPacer) close() error { return errors.Join(t.in.Close(), t.out.Close()) }

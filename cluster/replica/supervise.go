@@ -2,11 +2,10 @@ package replica
 
 import "time"
 
-// keep looks after the raft instance until the group closes: the watchdogs for what
-// the library gets stuck in, and whoever has to replace the instance. Its tick also
-// drives upkeep, the small duties of the other parts, because most of what an idle
-// process costs is being woken.
-func (n *raftNode) keep(upkeep func(tick int)) {
+// supervise runs until the group closes. It runs the watchdogs for the raft library's known hangs,
+// and every operation that replaces the instance. Its tick also drives upkeep, the other parts'
+// periodic work, because wake-ups are most of the cost of an idle process.
+func (n *raftNode) supervise(upkeep func(tick int)) {
 	tick := time.NewTicker(n.cfg.Tuning.Heartbeat / 6)
 	defer tick.Stop()
 	leader := ""
@@ -16,9 +15,9 @@ func (n *raftNode) keep(upkeep func(tick int)) {
 			return
 		case why := <-n.restart:
 			if !n.dying.Load() {
-				n.renew(why)
+				n.restartInstance(why)
 			}
-		case do := <-n.orders:
+		case do := <-n.instanceOps:
 			do()
 		case <-tick.C:
 			if n.dying.Load() {

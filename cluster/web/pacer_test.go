@@ -10,7 +10,7 @@ import (
 
 func TestAMessageDoesNotWaitBehindACrowd(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-	turns, err := newTurnstile()
+	turns, err := newStartPacer()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -21,7 +21,7 @@ func TestAMessageDoesNotWaitBehindACrowd(t *testing.T) {
 	}
 	defer from.Close()
 
-	const crowd = 30 * turnRequests
+	const crowd = 30 * startBatch
 	var started, sentAt, readAt atomic.Int64
 	var all sync.WaitGroup
 	all.Go(func() {
@@ -33,7 +33,7 @@ func TestAMessageDoesNotWaitBehindACrowd(t *testing.T) {
 	for range crowd {
 		all.Go(func() {
 			<-arrive
-			turns.pass()
+			turns.wait()
 			if started.Add(1) == 1 {
 				_ = to.Close() // the message
 				sentAt.Store(started.Load())
@@ -42,13 +42,13 @@ func TestAMessageDoesNotWaitBehindACrowd(t *testing.T) {
 	}
 	close(arrive)
 	all.Wait()
-	if behind := readAt.Load() - sentAt.Load(); behind > 4*turnRequests {
+	if behind := readAt.Load() - sentAt.Load(); behind > 4*startBatch {
 		t.Errorf("the message waited behind %d of %d requests", behind, crowd)
 	}
 }
 
 func TestAClosedTurnstileHoldsNobody(t *testing.T) {
-	turns, err := newTurnstile()
+	turns, err := newStartPacer()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,7 +56,7 @@ func TestAClosedTurnstileHoldsNobody(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range turns.perTurn + 1 {
-		turns.pass()
+		turns.wait()
 	}
 	if left := <-turns.left; left != turns.perTurn-1 {
 		t.Errorf("the second turn has %d requests left, want %d", left, turns.perTurn-1)

@@ -47,7 +47,7 @@ func (p *phone) hear() error {
 }
 
 // resting is how many connections are idle.
-func (d *door) resting() int {
+func (d *limitListener) resting() int {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.idle.Len()
@@ -123,7 +123,7 @@ func TestAPlaceIsGivenBackOnce(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := newDoor(l, 2)
+	d := newLimitListener(l, 2)
 	defer d.Close()
 	for range 2 {
 		c, err := net.Dial("tcp", l.Addr().String())
@@ -141,10 +141,10 @@ func TestAPlaceIsGivenBackOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer b.Close()
-	d.note(a, http.StateIdle)
+	d.connState(a, http.StateIdle)
 	a.Close()
 	a.Close()
-	d.note(a, http.StateIdle) // the server finds out later
+	d.connState(a, http.StateIdle) // the server finds out later
 	if n := d.resting(); n != 0 || len(d.slots) != 1 {
 		t.Errorf("%d idle and %d taken; one is there and at work", n, len(d.slots))
 	}
