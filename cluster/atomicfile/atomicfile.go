@@ -1,9 +1,8 @@
 // Package atomicfile replaces small files whole.
 //
-// It promises that a reader, and whoever comes after a crash, finds the old file or the
-// new one, never a part of either; that a file which cannot be replaced stays as it was;
-// and that the new file belongs to whom the old one did. It knows nothing of what is in
-// a file, and is not for what does not fit in memory.
+// A reader finds the old file or the new one, never a part of either, even after a crash. A file
+// that cannot be replaced stays unchanged. The new file has the old file's owner. The package does
+// not interpret content, and is only for files that fit in memory.
 package atomicfile
 
 import (

@@ -10,7 +10,7 @@ import (
 	"qianma/cluster/problem"
 )
 
-// ProcessOf says whose log a directory of CopiesDir holds. One that was handed over is called
+// ProcessOf says whose log a directory of CopiesDir holds. A log that was handed over is called
 // PROCESS@ID, so that it ends no copy that its holder has of the same process.
 func ProcessOf(dir string) string {
 	process, _, _ := strings.Cut(dir, "@")

@@ -22,8 +22,8 @@ import (
 // Version is shown in the status; the main package sets it before Open.
 var Version = "dev"
 
-// Format is that of the directory: raised when an older build's NATS or etcd can no
-// longer read it. docs/operate/upgrade.md says what each number stands for.
+// Format is that of the directory: raised when an older build's NATS or etcd can no longer read it.
+// docs/operate/upgrade.md describes each number.
 const Format = 1
 
 // Backbone is a running backbone.
@@ -44,7 +44,7 @@ type Backbone struct {
 	once   sync.Once
 
 	mu     sync.Mutex
-	faults map[string]string // by part: what its keeper failed with last
+	faults map[string]string // by part: its keeper's last error
 
 	mended bool // streams have been compared with the configuration; of keepNATS alone
 	missed int  // heartbeats in a row that our own stream did not take; of keepLinks alone
@@ -157,7 +157,7 @@ func (b *Backbone) Close() error {
 	b.once.Do(func() {
 		if b.web != nil {
 			ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
-			_ = b.web.Close(ctx) // what could not finish was cut
+			_ = b.web.Close(ctx) // unfinished requests were cancelled
 			cancel()
 		}
 		b.cancel()
@@ -245,8 +245,7 @@ func (b *Backbone) storeGone(streams []broker.Stream) bool {
 	return b.nats.storeGone(streams)
 }
 
-// keepEtcd brings back a member that stopped or lost its store, and makes room in
-// one that is full.
+// keepEtcd restarts a member that stopped or lost its store, and frees space in a full member.
 func (b *Backbone) keepEtcd(ctx context.Context) error {
 	why, clean := b.etcd.trouble()
 	if why == "" {

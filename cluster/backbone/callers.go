@@ -9,9 +9,9 @@ import (
 	"qianma/cluster/topology"
 )
 
-// callers judges who connects to the NATS server, by certificate. A process publishes
-// the facts of its own subsystem and reads those that it follows; it neither changes nor
-// deletes a stream. A certificate for a server that is not ours opens nothing.
+// callers authorises connections to the NATS server, by certificate. A process publishes the facts
+// of its own subsystem and reads the facts that it follows; it neither changes nor deletes a
+// stream. A certificate for a server that is not ours opens nothing.
 type callers struct {
 	province *topology.Topology
 	carrier  string // this server's

@@ -1,13 +1,10 @@
-// Package backbone is what a carrier's other processes lean on and can do
-// without: an embedded NATS JetStream server and an embedded etcd member in
-// one small process.
+// Package backbone runs an embedded NATS JetStream server and an embedded etcd member in one small
+// process. A carrier's other processes use it, but can work without it.
 //
-// It promises to come back by itself: a store that was deleted is made again,
-// streams that are missing are made again, a leaf link that has gone stale is
-// dialled again, a certificate authority that was rotated is taken up. It does
-// not promise to keep anything: every fact lives in the subsystems' own logs,
-// and what the registry says is cached by whoever read it. So nothing is lost
-// with a backbone, and nobody waits for one.
+// A backbone repairs itself: it recreates a deleted store and missing streams, redials a stale leaf
+// link, and loads a rotated CA. It guarantees no durability: every fact is in the subsystems' own
+// logs, and the registry's readers cache its content. So losing a backbone loses no data, and
+// blocks no process.
 //
 // A production carrier that runs its own NATS and etcd clusters needs no
 // backbone at all.
@@ -43,7 +40,7 @@ type Config struct {
 	Key      string `json:"key"`      // PEM file: its private key
 	Insecure bool   `json:"insecure"` // plain text everywhere: never outside a test
 
-	// Names are those that pages are opened by, beside the public addresses.
+	// Names are the host names that pages are opened under, besides the public addresses.
 	Names []string `json:"names,omitempty"`
 
 	// Access and Proxies say who may ask the HTTP port, and how. Access tokens are checked
@@ -63,7 +60,7 @@ type Config struct {
 
 	Province *topology.Topology `json:"-"` // read from Topology when nil
 	Logger   *slog.Logger       `json:"-"` // nil: silent
-	Clock    clock.Clock        `json:"-"` // of this machine, which is compared with those of the carrier's other processes; nil: the real one
+	Clock    clock.Clock        `json:"-"` // this machine's clock, which is compared with the carrier's other processes; nil: the real one
 
 	EtcdQuota int64 `json:"-"` // bytes at which etcd takes no more writes; 0: 128 MiB
 
@@ -171,9 +168,9 @@ func (c *Config) layout() (layout, error) {
 // bind is where this backbone listens for one of its advertised addresses.
 func (l *layout) bind(addr string) string { return topology.Bind(l.self.Listen, addr) }
 
-// solicits says whether this carrier dials the leaf link to the other. Of two
-// carriers exactly one does, because two links would carry everything twice:
-// the one that stands later in the list of carriers.
+// solicits says whether this carrier dials the leaf link to the other. Of two carriers exactly one
+// does, because two links would carry everything twice: the carrier that comes later in the list of
+// carriers.
 func (l *layout) solicits(other string) bool { return l.rank > l.ranks[other] }
 
 func (l *layout) otherCarriers() []string {

@@ -82,8 +82,7 @@ func (h *etcdHost) stop() {
 	}
 }
 
-// restart stops the member and starts it again; clean first removes what is
-// left of its store.
+// restart stops the member and starts it again; clean first deletes its store.
 func (h *etcdHost) restart(ctx context.Context, why string, clean bool) error {
 	h.log.Warn("restarting etcd", "why", why, "clean", clean)
 	h.stop()
@@ -123,8 +122,8 @@ func (h *etcdHost) trouble() (why string, clean bool) {
 	return "", false
 }
 
-// turn is how long after the one before a member starts anew for a new authority,
-// so that the others are there meanwhile.
+// turn is the delay between the members' restarts for a new authority, so that the others stay
+// available.
 const turn = 20 * time.Second
 
 func (h *etcdHost) myTurn() bool {
@@ -225,10 +224,9 @@ func (h *etcdHost) url(addr string) url.URL {
 	return url.URL{Scheme: "https", Host: addr}
 }
 
-// rejoin prepares a member without a store to enter a cluster that may already
-// run: a member that lost its log must come back as a new member, because the
-// others remember what the old one promised. When nobody answers, the cluster
-// is taken to be new.
+// rejoin prepares a member without a store to enter a cluster that may already run: a member that
+// lost its log must come back as a new member, because the others remember the old member's
+// promises. When no member answers, the cluster is taken to be new.
 func (h *etcdHost) rejoin(ctx context.Context, cfg *embed.Config) error {
 	ctx, cancel := context.WithTimeout(ctx, h.cfg.ReadyAfter)
 	defer cancel()

@@ -57,7 +57,7 @@ func (b *Backbone) openHTTP(ctx context.Context) error {
 
 // keepOrigins lets the pages of processes that were added since the start ask here.
 func (b *Backbone) keepOrigins(context.Context) error {
-	if t, err := topology.Load(b.cfg.Topology); err == nil { // without a good file, those of the start stay
+	if t, err := topology.Load(b.cfg.Topology); err == nil { // without a valid file, the values from the start stay
 		b.web.TrustOnly(t.URLs())
 	}
 	return nil
@@ -91,8 +91,8 @@ type check struct {
 	fn   func(context.Context) error
 }
 
-// checks are what makes this backbone useful to its own carrier. The link to
-// the other carrier is not among them: its absence is no fault of ours.
+// checks returns the readiness checks of the parts that this backbone's own carrier needs. The link
+// to the other carrier is not among them: its absence is no fault of ours.
 func (b *Backbone) checks() []check {
 	var all []check
 	if b.nats != nil {
@@ -133,8 +133,8 @@ type Status struct {
 	NATS    *NATSStatus       `json:"nats,omitempty"`
 	Etcd    *EtcdStatus       `json:"etcd,omitempty"`
 	Links   []LinkStatus      `json:"links"`
-	Faults  map[string]string `json:"faults"`         // by part: what its keeper failed with last
-	Ends    []web.End         `json:"ends,omitempty"` // what has to be renewed, and before when
+	Faults  map[string]string `json:"faults"`         // by part: its keeper's last error
+	Ends    []web.End         `json:"ends,omitempty"` // expiries of certificates that must be renewed
 }
 
 // NATSStatus is how the NATS server is doing.
@@ -151,10 +151,10 @@ type EtcdStatus struct {
 	Leader   bool   `json:"leader"`
 	Restarts int    `json:"restarts"`
 	Fault    string `json:"fault,omitempty"`
-	// Alarms are those that etcd raised: with nospace it takes no writes.
+	// Alarms are etcd's active alarms. With nospace it accepts no writes.
 	Alarms []string `json:"alarms,omitempty"`
 	Bytes  int64    `json:"bytes"` // of its store
-	Used   int64    `json:"used"`  // of them, by what it holds
+	Used   int64    `json:"used"`  // bytes of the store that are in use
 	Quota  int64    `json:"quota"`
 }
 

@@ -14,15 +14,13 @@ import (
 	"qianma/cluster/topology"
 )
 
-// The leaf link between two carriers has been seen to hang for hours with
-// both ends believing in it. So a heartbeat travels the whole road that facts
-// travel (a publish into OUT, the link, the source, the other's IN), and what
-// is judged is its arrival, not what the server says of its connections.
+// The leaf link between two carriers has been seen to hang for hours with both ends believing in
+// it. So a heartbeat travels the same path as facts (a publish into OUT, the link, the source, the
+// other's IN), and the watchdog trusts its arrival, not the server's report of its connections.
 //
-// When heartbeats stop the watchdog first finds out where the road is cut.
-// A line that is down needs no remedy: the server dials on by itself. What is
-// left gets one remedy at a time, each with time to work: kick the link's
-// connections, make the IN stream anew, restart the server.
+// When heartbeats stop the watchdog first finds out where the path is broken. A link that is down
+// needs no remedy: the server dials on by itself. Any other fault gets one remedy at a time, each
+// with time to work: kick the link's connections, make the IN stream anew, restart the server.
 
 // remedy is one step of the watchdog.
 type remedy string
@@ -34,7 +32,7 @@ const (
 	restartServer remedy = "restart the NATS server"
 )
 
-// sight is what the watchdog sees of one link at one moment.
+// sight is the watchdog's observation of one link at one moment.
 type sight struct {
 	quiet     time.Duration // since the last heartbeat from there
 	solicits  bool          // we dial; else it dials us
@@ -61,8 +59,7 @@ func newLink(other string, now time.Time) *link {
 	return &link{other: other, beat: now, done: map[remedy]int{}}
 }
 
-// heard notes the place of the newest heartbeat or facts; one that has not moved is no
-// news.
+// heard records the position of the newest heartbeat or facts. An unchanged position is ignored.
 func (k *link) heard(seq uint64, now time.Time) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -77,9 +74,8 @@ func (k *link) quiet(now time.Time) time.Duration {
 	return now.Sub(k.beat)
 }
 
-// judge picks the remedy for what is seen, at most one per actAfter and each
-// time after a longer wait: a remedy that did not help must not become the
-// next outage.
+// judge picks the remedy for an observation, at most one per actAfter and each time after a longer
+// wait: a remedy that did not help must not become the next outage.
 func (k *link) judge(s sight, now time.Time, quietMax, actAfter time.Duration) remedy {
 	k.mu.Lock()
 	defer k.mu.Unlock()

@@ -28,8 +28,8 @@ func (l natsLog) Warnf(f string, v ...any) {
 	}
 }
 
-// Fatalf does not end the process: the server that could not start is noticed
-// by whoever waits for it.
+// Fatalf does not end the process: the code that waits for the server notices that it could not
+// start.
 func (l natsLog) Fatalf(f string, v ...any) { l.log.Error(fmt.Sprintf(f, v...)) }
 
 // etcdLog gives etcd's log to slog, a level quieter than it thinks of itself,

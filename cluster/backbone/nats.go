@@ -27,7 +27,7 @@ type natsHost struct {
 	log   *slog.Logger
 	ready time.Duration
 
-	changing sync.Mutex // held by whoever replaces the server, until the next one runs
+	changing sync.Mutex // held while the server is replaced, until the next one runs
 
 	mu       sync.Mutex
 	s        *server.Server
@@ -96,10 +96,9 @@ func (h *natsHost) stop() {
 	}
 }
 
-// restart stops the server and starts it again; clean first removes what is
-// left of its store. old is the server the caller has judged: several keepers
-// may find fault with one, and the first is enough. A second one under way
-// would empty the directory that the first has just started a server on.
+// restart stops the server and starts it again; clean first deletes its store. old is the server
+// the caller has judged: several keepers may find fault with one, and the first is enough. A second
+// one under way would empty the directory that the first has just started a server on.
 func (h *natsHost) restart(old *server.Server, why string, clean bool) error {
 	h.changing.Lock()
 	defer h.changing.Unlock()
@@ -225,8 +224,8 @@ func secure(o *server.Options, f pki.Files) error {
 	if err != nil {
 		return err
 	}
-	// A route uses one configuration for both of its ends. The checks against
-	// today's files are the same; only who shows what first differs.
+	// A route uses one configuration for both of its ends. The checks against today's files are the
+	// same; only the order in which the certificates are presented differs.
 	both := in.Clone()
 	both.GetClientCertificate = out.GetClientCertificate
 	both.InsecureSkipVerify = true // as pki.Client: VerifyConnection is the check

@@ -33,9 +33,9 @@ func (h *etcdHost) running() *embed.Etcd {
 	return h.e
 }
 
-// makeRoom ends this member's alarm for want of space, if there is one: it drops
-// the history, which nobody here asks for, and gives the file's empty pages back.
-// When what is left still fills the quota, the alarm stays and is told.
+// makeRoom ends this member's alarm for want of space, if there is one: it drops the history, which
+// nobody here asks for, and gives the file's empty pages back. If the remaining data still fills
+// the quota, the alarm stays and is reported.
 func (h *etcdHost) makeRoom(ctx context.Context) error {
 	e := h.running()
 	if e == nil || !slices.ContainsFunc(e.Server.Alarms(), func(a *pb.AlarmMember) bool {
@@ -61,7 +61,7 @@ func (h *etcdHost) makeRoom(ctx context.Context) error {
 	return err
 }
 
-// alarms are those of the whole cluster, by name, each once.
+// alarms returns the names of the whole cluster's alarms, each once.
 func alarms(e *embed.Etcd) (names []string) {
 	for _, a := range e.Server.Alarms() {
 		names = append(names, strings.ToLower(a.Alarm.String()))

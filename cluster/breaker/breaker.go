@@ -2,16 +2,13 @@
 // breaker for each (peer, kind of call), so that a dead process costs its
 // callers nothing while their fallback answers.
 //
-// Promises: a call that is kept away fails at once as problem.Unavailable and
-// was not made; a breaker opens on what has failed lately, stays open for
-// about a second, then lets one call through to see; a slow call fails only when
-// its own deadline passes; calls that were in flight together
-// fail as one; a caller that gave up counts for nothing, and an answer that says
-// no is an answer; every kind names the fallback that takes its place, and states
-// and counts are shown.
+// Invariants: a call that a breaker blocks is not made, and fails at once as problem.Unavailable. A
+// breaker opens on recent failures, stays open for about a second, and then lets one trial call
+// through. A slow call fails only at its own deadline. Calls that were in flight together count as
+// one failure. A call whose caller gave up does not count, and a refusal counts as an answer. Every
+// kind of call names its fallback, and states and counts are exported.
 //
-// It refuses to know what a call does and never makes one twice. A Set is safe
-// for concurrent use.
+// The package does not interpret calls, and never retries one. A Set is safe for concurrent use.
 package breaker
 
 import (
@@ -77,7 +74,7 @@ type Set struct {
 
 type key struct{ peer, kind string }
 
-// one is a breaker and what is known of it.
+// one is a breaker with its statistics.
 type one struct {
 	cb       *gobreaker.TwoStepCircuitBreaker[struct{}]
 	since    atomic.Int64 // of its state, Unix nanoseconds
@@ -110,8 +107,8 @@ func NewSet(cfg Config) *Set {
 	return s
 }
 
-// Do makes the call unless the peer has been failing at this kind of call.
-// fn must have a deadline, its own or that of ctx. Its error is returned as it is.
+// Do makes the call unless the peer has been failing at this kind of call. fn must have a deadline,
+// either its own or from ctx. Its error is returned as it is.
 func (s *Set) Do(ctx context.Context, peer, kind string, fn func(ctx context.Context) error) error {
 	b := s.get(key{peer, kind})
 	b.asked.Store(time.Now().UnixNano())
@@ -138,7 +135,7 @@ func (s *Set) Do(ctx context.Context, peer, kind string, fn func(ctx context.Con
 // errFailed is the outcome of a call that never came back.
 var errFailed = errors.New("breaker: the call did not come back")
 
-// Fallback names what takes the place of a kind of call that fails.
+// Fallback names the substitute for a kind of call that fails.
 func (s *Set) Fallback(kind, name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -153,9 +150,8 @@ func (s *Set) Fell(kind string) {
 	s.fell.WithLabelValues(kind, name).Inc()
 }
 
-// States lists the breakers in order of kind and peer. One that is not closed
-// and that nobody has used for a window is forgotten instead: nothing is known
-// of its peer any more.
+// States lists the breakers in order of kind and peer. A breaker that is not closed and has been
+// unused for a window is forgotten instead: nothing is known of its peer any more.
 func (s *Set) States() []State {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -225,7 +221,7 @@ func (s *Set) trips(c gobreaker.Counts) bool {
 	return c.ConsecutiveFailures >= s.cfg.Consecutive || (calls >= s.cfg.Calls && 2*c.TotalFailures >= calls)
 }
 
-// verdict is what a call's outcome says about the peer.
+// verdict is the effect of a call's outcome on the peer's breaker.
 type verdict uint8
 
 const (

@@ -50,8 +50,7 @@ func (j *JetStream) Arrived(ctx context.Context, carrier string) (uint64, error)
 	return s.CachedInfo().State.LastSeq, nil
 }
 
-// Remake deletes a stream and makes it anew. What it held is pulled by whoever
-// still needs it.
+// Remake deletes a stream and makes it anew. Followers that still need its blocks pull them.
 func (j *JetStream) Remake(ctx context.Context, stream string) error {
 	// A server that is asked to make a stream while it deletes it may delete the new one's files.
 	j.ensuring.Lock()

@@ -1,17 +1,15 @@
 // Package broker carries blocks over NATS JetStream: the feed.Broker of a
 // real province.
 //
-// Each carrier has its own JetStream domain with two kinds of streams:
-// OUT_<carrier> takes what this carrier's leaders publish, and IN_<other>
-// sources the other carrier's OUT through the leaf link. An IN is never
-// sourced, so nothing travels in a circle, and subjects carry the carrier's
-// name, so nothing is stored twice.
+// Each carrier has its own JetStream domain with two kinds of streams: OUT_<carrier> takes the
+// blocks that this carrier's leaders publish, and IN_<other> sources the other carrier's OUT
+// through the leaf link. An IN is never sourced, so nothing travels in a circle, and subjects carry
+// the carrier's name, so nothing is stored twice.
 //
-// The package promises what feed.Broker promises and no more: a message may
-// be lost, repeated or late. It keeps no position at the server: consumers are
-// ephemeral and unacknowledged, because the follower's own marks are what
-// make it correct. A connection that is lost is dialled again for ever; a
-// stream that is gone is made again. It refuses to know what a block says.
+// The package guarantees no more than feed.Broker: a message may be lost, repeated or late. It
+// keeps no position at the server: consumers are ephemeral and unacknowledged, because the
+// follower's own marks make it correct. A connection that is lost is dialled again for ever; a
+// stream that is gone is made again. It does not interpret blocks.
 package broker
 
 import (
@@ -35,7 +33,7 @@ import (
 	"qianma/cluster/socket"
 )
 
-// Config is what a connection is made of.
+// Config configures a connection.
 type Config struct {
 	Name    string   // of this process, for the server's list of connections
 	Carrier string   // own carrier
@@ -52,8 +50,8 @@ type Config struct {
 	Domain      string
 	OtherDomain func(carrier string) string
 
-	// Limits of each stream. A stream needs to outlast a restart, not a day of
-	// absence: what it no longer holds is pulled.
+	// Limits of each stream. A stream needs to outlast a restart, not a day of absence: followers
+	// pull older blocks.
 	MaxAge   time.Duration // 0: 24 h
 	MaxBytes int64         // 0: 512 MiB
 	Replicas int           // 0: 3 on a cluster of servers that has them, else 1
@@ -65,8 +63,8 @@ type Config struct {
 	Metrics prometheus.Registerer // nil: none
 }
 
-// payloadMost bounds a message whatever the server would take, and with it
-// what a subscriber must be ready to buffer.
+// payloadMost bounds a message, even if the server would accept more, and thus bounds a
+// subscriber's buffer.
 const payloadMost = 2 << 20
 
 func (c *Config) fill() error {
@@ -177,9 +175,9 @@ func options(cfg Config) []nats.Option {
 		nats.MaxReconnects(-1),
 		nats.ReconnectWait(250 * time.Millisecond),
 		nats.ReconnectJitter(250*time.Millisecond, 250*time.Millisecond),
-		// A new certificate may mend what an old one broke.
+		// A new certificate may fix an authentication error, so keep reconnecting.
 		nats.IgnoreAuthErrorAbort(),
-		// What cannot be sent now must fail now: the publisher keeps it.
+		// A message that cannot be sent now must fail now: the publisher still has it.
 		nats.ReconnectBufSize(-1),
 		nats.IgnoreDiscoveredServers(),
 		nats.CustomInboxPrefix(Inbox(cfg.Name)),

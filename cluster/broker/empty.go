@@ -11,13 +11,14 @@ import (
 
 // MaxAge goes by the server's clock, and an expired message stays in its file until all others
 // there have expired: for a week, in a quiet stream. So a province that forgets has its streams
-// emptied daily. Whoever misses a message by that pulls it.
+// emptied daily. A follower that misses a message because of that pulls it.
 
 func sweptSubject(carrier, subsystem string) string {
 	return "fact." + carrier + "." + subsystem + ".swept"
 }
 
-// Swept asks whoever keeps this carrier's streams to empty them. A subsystem may not do that itself.
+// Swept asks the keeper of this carrier's streams to empty them. A subsystem may not do that
+// itself.
 func (j *JetStream) Swept(ctx context.Context, subsystem string) error {
 	if _, err := j.js.Publish(ctx, sweptSubject(j.cfg.Carrier, subsystem), nil, jetstream.WithRetryAttempts(0)); err != nil {
 		return fmt.Errorf("broker: swept: %w", err)

@@ -14,11 +14,10 @@ type KeeperConfig struct {
 	ActAfter time.Duration // between one remedy and the next, and longer each time; 0: 20 s
 }
 
-// Keeper keeps the road from other carriers open over servers that no backbone
-// of ours looks after. A sourced stream has been seen to stall for good after
-// its leaf link came back (its flow control waits for replies that do not
-// arrive), and the server only says so in its log. What a client can do then
-// is to make the stream anew.
+// Keeper keeps the path from other carriers open over servers that no backbone of ours looks after.
+// A sourced stream has been seen to stall for good after its leaf link came back (its flow control
+// waits for replies that do not arrive), and the server only says so in its log. A client can then
+// only recreate the stream.
 //
 // It judges by the arrival of beats, like a backbone, and any number of
 // keepers may look after one road: who finds the stream just made leaves it
@@ -31,7 +30,7 @@ type Keeper struct {
 	roads map[string]*road
 }
 
-// road is what a keeper remembers of the way from one other carrier.
+// road is a keeper's state for the path from one other carrier.
 type road struct {
 	seq   uint64    // place of the newest message heard
 	beat  time.Time // when it was heard
@@ -39,7 +38,7 @@ type road struct {
 	tries int
 }
 
-// Keeper returns one that holds every road to be fine until it has watched it.
+// Keeper returns a Keeper, which assumes that every path works until it has observed otherwise.
 func (j *JetStream) Keeper(cfg KeeperConfig) *Keeper {
 	cfg.QuietMax, cfg.ActAfter = cmp.Or(cfg.QuietMax, 15*time.Second), cmp.Or(cfg.ActAfter, 20*time.Second)
 	k := &Keeper{j: j, cfg: cfg, roads: map[string]*road{}}

@@ -13,8 +13,8 @@ import (
 	"qianma/cluster/fact"
 )
 
-// sumHeader carries the CRC-32C of a message: the road may drop and repeat,
-// but what it delivers must be what was sent.
+// sumHeader carries the CRC-32C of a message: the broker may drop and repeat messages, but must not
+// change them.
 const sumHeader = "Qianma-Crc"
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
@@ -23,9 +23,8 @@ func sumOf(data []byte) string {
 	return strconv.FormatUint(uint64(crc32.Checksum(data, castagnoli)), 16)
 }
 
-// Publish implements feed.Broker. All messages are sent before the first
-// acknowledgement is awaited, so a call costs one round trip and few fsyncs;
-// what is in flight is what the caller passed.
+// Publish implements feed.Broker. All messages are sent before the first acknowledgement is
+// awaited, so a call costs one round trip and few fsyncs. Only the caller's blocks are in flight.
 func (j *JetStream) Publish(ctx context.Context, blocks []fact.Block) error {
 	if err := ctx.Err(); err != nil {
 		return err
@@ -36,7 +35,7 @@ func (j *JetStream) Publish(ctx context.Context, blocks []fact.Block) error {
 		ack, err := j.js.PublishMsgAsync(m, jetstream.WithRetryAttempts(0))
 		if err != nil {
 			faults = append(faults, err)
-			break // what follows would only arrive out of order
+			break // later messages would only arrive out of order
 		}
 		j.stats.sent.Add(1)
 		j.stats.sentBytes.Add(uint64(len(m.Data)))
@@ -107,7 +106,7 @@ func message(blocks []fact.Block, size int) *nats.Msg {
 	return m
 }
 
-// unpack decodes a message; ok is false when it is not what was sent.
+// unpack decodes a message; ok is false when it is corrupt.
 func unpack(header nats.Header, data []byte) (blocks []fact.Block, ok bool) {
 	if header.Get(sumHeader) != sumOf(data) {
 		return nil, false

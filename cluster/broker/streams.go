@@ -10,7 +10,8 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// sourceSince is how much of the other's OUT a new IN starts with. Followers have pulled what is older.
+// sourceSince is how much of the other's OUT a new IN starts with. Followers have pulled the older
+// blocks.
 const sourceSince = 15 * time.Second
 
 // streams are the streams this carrier should have.
@@ -22,8 +23,8 @@ func (j *JetStream) streams() []jetstream.StreamConfig {
 	for _, other := range j.cfg.Others {
 		in := j.shape(In(other))
 		in.Description = "facts born at " + other + ", sourced from there"
-		// A new IN starts a little before now: history is pulled by those who
-		// need it, not carried to everyone.
+		// A new IN starts a little before now: followers that need history pull it, so it is not
+		// sent to all.
 		since := time.Now().Add(-sourceSince)
 		in.Sources = []*jetstream.StreamSource{{
 			Name:         Out(other),
@@ -35,7 +36,7 @@ func (j *JetStream) streams() []jetstream.StreamConfig {
 	return all
 }
 
-// shape is what all our streams share.
+// shape returns the configuration that all our streams share.
 func (j *JetStream) shape(name string) jetstream.StreamConfig {
 	return jetstream.StreamConfig{
 		Name: name, Storage: jetstream.FileStorage, Retention: jetstream.LimitsPolicy, Discard: jetstream.DiscardOld,
@@ -52,9 +53,8 @@ func (j *JetStream) replicas() int {
 	return max(1, j.cfg.Replicas)
 }
 
-// Ensure makes the streams that are missing, and where they differ from what
-// they should be (mend) puts them right. It returns the names of those it
-// made.
+// Ensure creates the missing streams. With mend, it also corrects the configuration of existing
+// streams. It returns the names of the streams that it created.
 func (j *JetStream) Ensure(ctx context.Context, mend bool) (made []string, err error) {
 	var faults []error
 	for _, want := range j.streams() {
@@ -107,7 +107,7 @@ func (j *JetStream) create(ctx context.Context, want jetstream.StreamConfig) (bo
 	return err == nil, err
 }
 
-// alike compares what we care about; a server fills in the rest.
+// alike compares the fields that we set; a server fills in the rest.
 func alike(want, have jetstream.StreamConfig) bool {
 	sameSource := func(a, b *jetstream.StreamSource) bool {
 		return a.Name == b.Name && (a.External == nil) == (b.External == nil) && (a.External == nil || a.External.APIPrefix == b.External.APIPrefix)
@@ -116,8 +116,8 @@ func alike(want, have jetstream.StreamConfig) bool {
 		slices.Equal(want.Subjects, have.Subjects) && slices.EqualFunc(want.Sources, have.Sources, sameSource)
 }
 
-// remake makes missing streams on behalf of somebody who has just missed one,
-// at most once a second. Its failure shows in what that somebody tries next.
+// remake creates missing streams for a caller that has just missed one, at most once a second. A
+// failure shows in that caller's next attempt.
 func (j *JetStream) remake(ctx context.Context) {
 	j.ensuring.Lock()
 	defer j.ensuring.Unlock()
@@ -144,7 +144,7 @@ type refusal struct {
 	reason string
 }
 
-// refusalLasts is longer than whoever misses a stream waits before asking for it again.
+// refusalLasts is longer than a caller that misses a stream waits before asking for it again.
 const refusalLasts = 30 * time.Second
 
 // Refusal is why the server does not make the streams, in its words; "": it has not refused lately.

@@ -13,8 +13,8 @@ import (
 	"qianma/cluster/feed"
 )
 
-// Bounds of one subscription's read-ahead: what the server may have under way
-// to us while the follower is busy.
+// Bounds of one subscription's read-ahead: how much the server may have in flight to us while the
+// follower is busy.
 const (
 	aheadMessages = 64
 	aheadBytes    = 2 * payloadMost
@@ -129,8 +129,8 @@ func (s *subscription) read(ctx context.Context, messages jetstream.MessagesCont
 	}
 }
 
-// take hands the blocks of one message on. What is not what was sent, or not
-// of this topic, is dropped: the follower will see a gap and pull.
+// take hands the blocks of one message on. A message that is corrupt, or of another topic, is
+// dropped: the follower will see a gap and pull.
 func (s *subscription) take(m jetstream.Msg) {
 	if meta, err := m.Metadata(); err == nil {
 		s.from = meta.Timestamp.Add(-time.Second)

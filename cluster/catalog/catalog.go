@@ -1,9 +1,9 @@
 // Package catalog declares each subsystem of a province once.
 //
-// Whatever starts, places, watches, compares or backs up processes reads this table and
-// keeps no list of its own; docs/internals/add-a-capability.md says how a row is added. The table
-// says what a build can run. What a province does run stands in its topology, which an
-// older build may have written.
+// All code that starts, places, watches, compares or backs up processes reads this table and keeps
+// no list of its own; docs/internals/add-a-capability.md says how a row is added. The table lists
+// the subsystems that a build can run. The subsystems that a province does run are in its topology,
+// which an older build may have written.
 package catalog
 
 import "slices"
@@ -19,7 +19,7 @@ const (
 	CodeServer  = "codeserver"
 )
 
-// Governor is the subsystem in which people decide what the province keeps.
+// Governor is the subsystem that records the province's retention decisions.
 const Governor = Display
 
 // All are the subsystems. A new one goes to the end: addresses of fault proxies are
@@ -41,7 +41,7 @@ var All = []Subsystem{
 		// It yields to nucleic: a raft leader that gets the processor late is taken for dead,
 		// and nobody's swab is bound until another leads.
 		Nice: 3,
-		// Whoever leads counts as in touch, and a code says how old its data may be.
+		// A leader always counts as up to date, and a code says how old its data may be.
 		ShortLease: true,
 		Omissions:  map[string]string{"show-restriction": "a restriction is held, and a code is shown as if it were not"},
 	},
@@ -97,7 +97,7 @@ type Subsystem struct {
 	// Beside is set for a subsystem that provinces were made without. Where province.yaml
 	// does not name it, it runs on the hosts of this one.
 	Beside string
-	// Optional is set for one that runs only where a province asks for it.
+	// Optional is set for a subsystem that runs only where a province asks for it.
 	Optional bool
 	// Default is set for an optional subsystem that every new province gets. A province that was
 	// made without it still has to ask.
@@ -107,7 +107,8 @@ type Subsystem struct {
 	OneShard bool // it cannot be cut into more
 	// DeployedShards is how many shards a new deployment has, unless its hosts need more. 0 means one.
 	DeployedShards int
-	// Stage is when it stops: the highest first, so callers before those they call.
+	// Stage orders shutdown: the highest stops first, so callers stop before the subsystems that
+	// they call.
 	Stage     int
 	MemoryMiB int      // soft limit of a process's heap
 	Nice      int      // how far it yields the processor to others on its machine; negative: it goes first
@@ -163,13 +164,13 @@ func Of(name string) Subsystem {
 // Names lists all subsystems.
 func Names() []string { return names(func(Subsystem) bool { return true }) }
 
-// Optional lists those that run only where a province asks.
+// Optional lists the subsystems that run only where a province asks.
 func Optional() []string { return names(func(s Subsystem) bool { return s.Optional }) }
 
 // Defaults lists the optional subsystems that every new province gets.
 func Defaults() []string { return names(func(s Subsystem) bool { return s.Default }) }
 
-// With lists what a province runs that has asked for some of those.
+// With lists the subsystems of a province that has asked for the given optional subsystems.
 func With(asked ...string) []Subsystem {
 	return slices.DeleteFunc(slices.Clone(All), func(s Subsystem) bool { return s.Optional && !slices.Contains(asked, s.Name) })
 }

@@ -29,7 +29,7 @@ type Pinned struct {
 	Numbers []int `json:"numbers,omitempty"`
 }
 
-// Pin has a process take a snapshot of each shard, in the place of those that it held.
+// Pin makes a process take a snapshot of each shard, which replaces its earlier snapshots.
 func Pin(ctx context.Context, c member.Calls, process string) (p Pinned, err error) {
 	err = call(ctx, c, process, MethodPin, 0, &p)
 	return p, err

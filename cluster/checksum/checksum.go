@@ -1,5 +1,5 @@
-// Package checksum sums up what a store really holds, so that stores can be compared. Equal marks
-// prove that they were given the same facts, and not what has become of those since.
+// Package checksum sums a store's actual content, so that stores can be compared. Equal marks prove
+// only that stores were given the same facts, not that they still hold them.
 //
 // A caller pins a snapshot of each store, which is quick, and has them summed, which may take
 // hours: no call waits for that. The sums find faults of programs and disks, and no forgery.
@@ -30,7 +30,8 @@ func (s *Sum) Add(key, value []byte) {
 	s.Count, s.Hash = s.Count+1, s.Hash+(hi^lo)
 }
 
-// Basis is what a snapshot was made from. Two of one basis must hold the same, unless they are Sweeping.
+// Basis identifies the facts that a snapshot was made from. Two snapshots with the same basis must
+// be equal, unless they are Sweeping.
 type Basis struct {
 	Marks    Sum    `json:"marks"`
 	Aside    uint64 `json:"aside,omitempty"` // facts that the build does not understand
@@ -47,7 +48,7 @@ func OfMarks(marks map[fact.Origin]fact.Mark) (s Sum) {
 	return s
 }
 
-// Sums are what a snapshot holds.
+// Sums are the checksums of a snapshot's content.
 type Sums struct {
 	Facts map[string]Sum `json:"facts,omitempty"` // by origin
 	Rows  map[string]Sum `json:"rows,omitempty"`  // by table
@@ -55,7 +56,7 @@ type Sums struct {
 	Newer map[string]Sum `json:"newer"`
 	// Due are the facts or rows that the next sweep changes: they came after the last one.
 	Due Sum `json:"due"`
-	// Uneven is that of the retention.Terms.
+	// Uneven is retention.Terms.Uneven.
 	Uneven retention.Horizons `json:"uneven,omitempty"`
 	// Damage has a sentence for each chain whose blocks do not lead to its mark.
 	Damage []string `json:"damage,omitempty"`

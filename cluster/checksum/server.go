@@ -33,7 +33,7 @@ type job struct {
 	start  func()
 	cancel func()
 	idle   *time.Timer
-	done   chan struct{} // closed when the snapshots are, and what follows is set
+	done   chan struct{} // closed when the snapshots are closed and the fields below are set
 	sums   []Sums
 	err    error
 }

@@ -1,11 +1,10 @@
-// Package clock is the floor's notion of time, so that a test can own it.
+// Package clock abstracts time, so that a test can control it.
 //
-// State machines never read a clock: whoever proposes stamps the time. Code
-// around them takes a Clock and asks it, never the time package.
+// State machines never read a clock: the proposer stamps the time. Code around them takes a Clock
+// and asks it, never the time package.
 //
-// There are two questions. What time it is, for stamps and ages that people or
-// other processes see, is Now: it may be set, there and back. How long something
-// has taken or has still to wait is Elapsed: it only ever goes on.
+// A Clock has two readings. Now is the wall time, for stamps and ages that people or other
+// processes see. It may be set forwards or back. Elapsed is monotonic, for durations and deadlines.
 package clock
 
 import (

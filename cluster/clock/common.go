@@ -11,9 +11,9 @@ import (
 // that was set wrong makes honest swabs come from the future and a restriction
 // begin tomorrow, and no process can tell from its own clock.
 //
-// What runs evenly is the monotonic clock, which nobody sets. Readings that
-// leave it between two comparisons are not believed until the peers confirm
-// them, so a jump harms nobody even for the moment until it is noticed.
+// The monotonic clock runs evenly, and is never set. Wall readings that depart from it between two
+// comparisons are not believed until the peers confirm them, so a jump does no harm even before it
+// is noticed.
 //
 // Fewer than PeersMin of them cannot tell who is wrong, and change nothing. Waits
 // are this machine's. It is safe for concurrent use.
@@ -23,7 +23,7 @@ type Common struct {
 	agreed  atomic.Pointer[agreement]
 }
 
-// agreement is what time it was when a majority last agreed.
+// agreement is the time at which a majority last agreed.
 type agreement struct {
 	wall time.Time     // without a monotonic reading: it is compared by the wall
 	run  time.Duration // then
@@ -69,15 +69,14 @@ func (c *Common) even(run time.Duration) (time.Time, bool) {
 	return a.wall.Add(run - a.run), true
 }
 
-// Elapsed is the machine's: what peers say of the time does not change how much
-// of it has passed.
+// Elapsed returns the machine's elapsed time, which the peers' clocks do not affect.
 func (c *Common) Elapsed() time.Duration { return c.run() }
 
 // After is the machine's.
 func (c *Common) After(d time.Duration) <-chan time.Time { return c.machine.After(d) }
 
-// Machine is what the machine's own clock shows: this is what peers are told,
-// so that a vote is one of clocks and not of opinions.
+// Machine returns the machine's own time. Peers are told this reading, so that the vote is among
+// clocks and not among agreed times.
 func (c *Common) Machine() time.Time { return c.machine.Now() }
 
 // Hear takes in how far the clocks of peers are ahead of this machine's, as
@@ -95,7 +94,7 @@ func (c *Common) Hear(ahead []time.Duration) (off time.Duration) {
 	if m.Abs() > apart {
 		wall, off = common, -m
 	} else if even, ok := c.even(run); ok && even.Sub(common).Abs() < m.Abs() {
-		wall = even // one that drifts away is not followed while it is still near
+		wall = even // a drifting clock is not followed, even while it is still near
 	}
 	c.agreed.Store(&agreement{wall, run, off})
 	return off

@@ -9,8 +9,7 @@ import (
 	"time"
 )
 
-// Method is what a process is called with to tell what its machine shows for the
-// time; Answer is what it says.
+// Method is the RPC that asks a process for its machine's time. Answer is the response.
 const Method = "node.Clock"
 
 // Answer is the machine's time, as a peer is told it.
@@ -79,7 +78,7 @@ func note(log *slog.Logger, was, off time.Duration) time.Duration {
 	return off
 }
 
-// ask is how far the clocks of those that answer in time are ahead.
+// ask returns how far ahead the clock of each peer is that answers in time.
 func (c *Common) ask(ctx context.Context, calls Caller, peers []string) (ahead []time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, way)
 	defer cancel()

@@ -2,10 +2,10 @@
 // else's: it says when the store may compact, and how fast tables are written.
 // A machine holds some sixty of these stores, where Pebble supposes one.
 //
-// When: scheduler grants what the store itself allows, as Pebble's own does, and
-// is woken by what changes that; only while a compaction runs, or somebody was
-// refused, does it look again by itself. Pebble's own looks ten times a second for as long as the
-// store is open, which was half of all wake-ups of an idle province.
+// When: scheduler grants the compactions that the store allows, as Pebble's own scheduler does, and
+// is woken by the events that change that limit. It polls only while a compaction runs or one was
+// refused. Pebble's own scheduler polls ten times a second while the store is open, which was half
+// of all wake-ups of an idle province.
 //
 // How fast: tables are written at a walk (pace.go) until the store falls behind.
 // Replicas of one log fill their memtables at the same moment, and Pebble writes
@@ -13,7 +13,7 @@
 // answer waited. The limit brings the p99 of batches at 14,000 tests a second
 // from some 400 ms to 180.
 //
-// Pace.Purge removes from the files what was deleted from the store.
+// Pace.Purge removes deleted data from the store's files.
 package compaction
 
 import (
@@ -28,15 +28,15 @@ import (
 	"qianma/cluster/problem"
 )
 
-// lookAgain is between two looks while a compaction waits: what a store allows
-// also grows without a word, with the compactions that are owed.
+// lookAgain is the polling interval while a compaction waits. A store's limit also grows without an
+// event, as its compaction debt grows.
 const lookAgain = 100 * time.Millisecond
 
 // scheduler is for one store, and for one life of it. It implements
 // pebble.CompactionScheduler, and the handle of every grant.
 //
-// Pebble calls it with its own locks held. It is asked what it allows with ours
-// held, which it permits, and for nothing else.
+// Pebble calls it with its own locks held. With our lock held we ask Pebble only for its limit,
+// which it permits.
 type scheduler struct {
 	pace  Pace
 	db    pebble.DBForCompaction // set by Register, before any other call
@@ -60,12 +60,12 @@ var (
 // a release can be taken back, and replicas of two releases can fill each other.
 const Format = pebble.FormatValueSeparation
 
-// Open is pebble.Open for a store that works beside others. It sets the format, the file
-// system, the listener and the scheduler in the options, from what is in them,
-// so they are for one opening. A store of a format that this build does not know is
-// refused with format.Newer. One compaction runs at a time, but for those that
-// only delete, and the first when the store is open: Pebble's Open waits for what
-// runs, which at a walk is minutes for a large store. Open returns an error if the disk is full.
+// Open is pebble.Open for a store that works beside others. It sets the format, the file system,
+// the listener and the scheduler in the options, based on their current values, so use the options
+// only once. A store of a format that this build does not know is refused with format.Newer. One
+// compaction runs at a time, except for delete-only compactions, and the first when the store is
+// open: Pebble's Open waits for a running compaction, which when paced takes minutes for a large
+// store. Open returns an error if the disk is full.
 func Open(dir string, o *pebble.Options) (*pebble.DB, *Pace, error) {
 	s := calm(o)
 	s.pace.opening.Store(true)
@@ -89,8 +89,8 @@ func Exists(fs vfs.FS, dir string) (bool, error) {
 	return found.Exists, nil
 }
 
-// explained gives words to the one refusal that people can do something about.
-// Pebble has none but its own.
+// explained converts the one error that an operator can fix into a problem. Pebble reports it only
+// as text.
 func explained(dir string, err error) error {
 	if !strings.Contains(err.Error(), "unknown format major version") {
 		return err
@@ -194,7 +194,7 @@ func (s *scheduler) giveBack() {
 	s.running--
 }
 
-// run grants what was refused before.
+// run retries the compactions that were refused.
 func (s *scheduler) run() {
 	defer close(s.ended)
 	var again <-chan time.Time
@@ -212,9 +212,9 @@ func (s *scheduler) run() {
 	}
 }
 
-// grant hands out what is allowed now, and reports whether somebody may still
-// wait. A place is taken before the store is asked; whoever is refused for its
-// sake while it turns out to be for nobody has poked, and is asked next.
+// grant starts the compactions that are allowed now, and reports whether one may still be waiting.
+// It takes a slot before it asks the store. A compaction that is refused because of that slot,
+// which then goes unused, has poked the scheduler and is considered next.
 func (s *scheduler) grant() (waits bool) {
 	for s.take() {
 		waiting, _ := s.db.GetWaitingCompaction()

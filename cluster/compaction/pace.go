@@ -19,9 +19,9 @@ const (
 	flushShare = 1.0 / 11
 	flushMax   = 100 * time.Millisecond
 
-	// These hold for a compaction while no flush has come since it began. The more have,
-	// the shorter it rests: it takes most of the time that there is until the next
-	// one is due, whatever the load, and never more.
+	// These hold for a compaction while no flush has come since it began. The more have, the
+	// shorter it rests: it takes most of the time that there is until the next one is due, at any
+	// load, and never more.
 	compactionShare = 1.0 / 31
 	compactionMax   = 300 * time.Millisecond
 
@@ -31,15 +31,14 @@ const (
 	eagerShare = 0.5
 )
 
-// Pace says whether a store's tables are written at a walk. They are until the
-// store falls behind, because its writers would wait for it then and every read
-// look through what was not compacted, and until somebody waits for a flush. It
-// learns of the first by Pebble's events, which come with Pebble's locks held.
-// It is safe for concurrent use.
+// Pace throttles the writing of a store's tables. It stops throttling when the store falls behind,
+// because writers would then stall and every read would search the uncompacted tables. It also
+// stops while a caller waits for a flush. It learns of a backlog from Pebble's events, which arrive
+// with Pebble's locks held. It is safe for concurrent use.
 type Pace struct {
 	limit   int32        // flushes that one compaction may let come
 	stalled atomic.Bool  // writers wait for a flush or a compaction
-	opening atomic.Bool  // whoever opens the store waits for what runs
+	opening atomic.Bool  // Open waits for running compactions
 	closing atomic.Bool  // and so does who closes it
 	factor  atomic.Int32 // of SetRestFactor; 0: none
 	waiting atomic.Int32 // callers of Hurry
@@ -119,7 +118,7 @@ func (p *Pace) isBacklog(i pebble.FlushInfo) bool {
 	return i.Input > 1 && i.InputBytes >= p.memTableBytes
 }
 
-// share returns the share of whoever writes a table of the category.
+// share returns the share for writing a table of the category.
 func (p *Pace) share(category vfs.DiskWriteCategory) pace.Share {
 	unpaced := pace.Share{Least: 1}
 	if p.opening.Load() || p.stalled.Load() || p.closing.Load() {
@@ -143,14 +142,14 @@ func (p *Pace) share(category vfs.DiskWriteCategory) pace.Share {
 	return pace.Share{Least: raised(least), Most: raised(most), MaxRest: time.Duration(left * float64(compactionMax))}
 }
 
-// Pebble's own names for what it writes tables for.
+// Pebble's write categories for tables.
 const (
 	categoryFlush      vfs.DiskWriteCategory = "pebble-memtable-flush"
 	categoryCompaction vfs.DiskWriteCategory = "pebble-compaction"
 )
 
-// paced is a store's file system, on which flushes and compactions write at a
-// walk. What was synced or closed without an error has been written, as ever.
+// paced is a store's file system, on which flushes and compactions are throttled. As usual, data
+// has been written once Sync or Close succeeds.
 type paced struct {
 	vfs.FS
 	pace *Pace
@@ -178,11 +177,11 @@ type walker struct {
 	category vfs.DiskWriteCategory
 	buf      *[stepBytes]byte // nil once closed
 	held     int              // bytes of buf that are not written yet
-	failed   error            // of a write: some of what was taken is not there
+	failed   error            // a write failed, so some accepted bytes are missing
 	since    time.Time        // the end of the last rest
 }
 
-// Write implements vfs.File. An error may be about what an earlier call brought.
+// Write implements vfs.File. An error may concern the bytes of an earlier call.
 func (w *walker) Write(p []byte) (int, error) {
 	n := 0
 	for n < len(p) {
@@ -235,7 +234,7 @@ func (w *walker) SyncTo(length int64) (fullSync bool, err error) {
 // Close implements vfs.File.
 func (w *walker) Close() error {
 	if w.buf == nil {
-		return w.File.Close() // whatever a second close is told
+		return w.File.Close() // the file decides the result of a second close
 	}
 	err := w.flush()
 	steps.Put(w.buf)

@@ -16,7 +16,7 @@ const spanBytes = 256 << 20
 // keyEnd is above the keys of every store.
 var keyEnd = bytes.Repeat([]byte{0xff}, 32)
 
-// Purge returns when what was deleted or overwritten before the call is in no file of the
+// Purge returns when all data that was deleted or overwritten before the call is in no file of the
 // store: no table, write-ahead log or manifest. Checkpoints are their owner's to remove.
 //
 // The store stays in use, but must not be closed meanwhile, and must have no range keys. Purge
@@ -117,9 +117,9 @@ func (p purge) prefix(key []byte) []byte { return p.options.Comparer.Split.Prefi
 
 // clean leaves only living keys in the tables of a span, of the writes up to newest.
 //
-// Compacting is not enough. Pebble moves a table to the last level unread if nothing is in its
-// way, and leaves alone what lies there already: with tombstones, which name their keys, or with
-// values that a snapshot once needed. Deleting range keys, of which there are none, changes
+// Compacting is not enough. Pebble moves a table to the last level unread if nothing is in its way,
+// and leaves alone the tables that are already there: with tombstones, which name their keys, or
+// with values that a snapshot once needed. Deleting range keys, of which there are none, changes
 // nothing and has such a table rewritten.
 func (p purge) clean(ctx context.Context, span pebble.KeyRange, newest pebble.SeqNum) error {
 	for first := true; ; first = false {
@@ -149,7 +149,7 @@ func (p purge) clean(ctx context.Context, span pebble.KeyRange, newest pebble.Se
 	}
 }
 
-// after is the first key behind those with a prefix, or end if that comes first.
+// after returns the first key after all keys with a prefix, or end if that comes first.
 func after(prefix, end []byte) []byte {
 	for i, b := range slices.Backward(prefix) {
 		if b < 0xff {

@@ -13,7 +13,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// outlive calls step until the files that now match a pattern are gone, but for those that step lets stay.
+// outlive calls step until the files that now match a pattern are gone, except for the files that
+// step exempts.
 func (p purge) outlive(ctx context.Context, pattern string, step func(old map[string]bool) error) error {
 	var old map[string]bool
 	return until(ctx, func() (bool, error) {

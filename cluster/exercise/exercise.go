@@ -1,5 +1,5 @@
-// Package exercise tells a province that a drill or a load run is under way, so that
-// whoever is on call does not take it for an outage.
+// Package exercise tells a province that a drill or a load run is under way, so that the on-call
+// engineer does not mistake it for an outage.
 //
 // A run announces itself in the registry of every carrier, and renews the announcement
 // while it lasts. The announcement of a run that has died expires within half a minute.
@@ -21,7 +21,7 @@ import (
 	"qianma/cluster/topology"
 )
 
-// Kind is what sort of run is under way.
+// Kind is the type of a run.
 type Kind string
 
 // The kinds.

@@ -2,10 +2,9 @@ package fact
 
 import "time"
 
-// Catalog is what a holder of facts says of itself. Its marks say what it has
-// and nothing of what it lacks: a replica that lags tells old ones in good
-// faith. So it also says for which moment it vouches: all that had been
-// acknowledged by then is within the marks.
+// Catalog is a store's report of its facts. Its marks alone do not show whether facts are missing:
+// a lagging replica reports old marks in good faith. So it also vouches for a moment: every fact
+// that was acknowledged by then is within the marks.
 //
 // The moment is told as an age, because the clocks of two machines differ and
 // lengths of time hardly do.
@@ -15,8 +14,8 @@ type Catalog struct {
 	Age     time.Duration // of the moment, when the answer was given
 }
 
-// Since is that moment on the clock of whoever asked for the catalog, or
-// before it; asked is when. The zero time: nothing is vouched for.
+// Since returns that moment, or an earlier one, on the requester's clock. asked is when the catalog
+// was requested. The zero time means that nothing is vouched for.
 func (c *Catalog) Since(asked time.Time) time.Time {
 	if !c.Vouched {
 		return time.Time{}

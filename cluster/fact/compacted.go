@@ -13,7 +13,8 @@ const versionCompacted = 2
 // digest no longer proves the facts that are left.
 func (b *Block) Compacted() bool { return b.End != Digest{} }
 
-// Compact returns b with what keep makes of each fact: the fact, a replacement, or nil.
+// Compact returns b with each fact replaced by the result of keep: the fact itself, a replacement,
+// or nil.
 func (b *Block) Compact(keep func(seq uint64, fact []byte) []byte) (Block, error) {
 	return b.CompactHashed(b.Sum(), keep)
 }

@@ -1,11 +1,10 @@
 // Package fact gives every committed fact an address and proves that two
 // stores hold the same facts.
 //
-// A fact is an opaque, immutable string of bytes. Facts commit in blocks. A
-// block belongs to one origin, carries a gapless run of sequence numbers and
-// a digest that covers the block and every block of that origin before it.
-// Whoever holds a Mark (sequence, digest) of an origin can tell a repeat, a
-// gap and a divergence apart, without asking anyone.
+// A fact is an opaque, immutable string of bytes. Facts commit in blocks. A block belongs to one
+// origin, carries a gapless run of sequence numbers and a digest that covers the block and every
+// block of that origin before it. A Mark (sequence, digest) of an origin is enough to tell a
+// repeat, a gap and a divergence apart.
 //
 // The package knows no transport and no store. All values
 // are plain data; nothing here is safe for concurrent mutation.
@@ -36,7 +35,7 @@ func (o Origin) String() string {
 	return o.Carrier + "/" + o.Subsystem + "/" + strconv.Itoa(int(o.Shard)) + "/" + strconv.FormatUint(o.Incarnation, 16)
 }
 
-// ParseOrigin reads what String wrote.
+// ParseOrigin parses the result of Origin.String.
 func ParseOrigin(s string) (Origin, error) {
 	carrier, rest, _ := strings.Cut(s, "/")
 	subsystem, rest, _ := strings.Cut(rest, "/")
@@ -84,7 +83,7 @@ type Block struct {
 	End    Digest // the running digest after a block that is Compacted; else zero
 }
 
-// Bounds of a block; a decoder refuses what exceeds them.
+// Bounds of a block; a decoder refuses a block that exceeds them.
 const (
 	MaxFacts = 1 << 16
 	MaxBody  = 8 << 20
@@ -119,9 +118,9 @@ func (b *Block) Sum() Digest {
 // Mark is the mark of a holder that has folded the block.
 func (b *Block) Mark() Mark { return Mark{b.Last(), b.Sum()} }
 
-// Follows says what b is to a holder standing at m: nil (fold it), ErrRepeat,
-// ErrGap, or ErrDivergent. A block that straddles m is divergent, because
-// blocks are cut once, by their origin, unless it is compacted: see After.
+// Follows classifies b for a store whose mark is m: nil (fold it), ErrRepeat, ErrGap, or
+// ErrDivergent. A block that straddles m is divergent, because blocks are cut once, by their
+// origin, unless it is compacted: see After.
 func (b *Block) Follows(m Mark) error {
 	switch {
 	case b.First == m.Seq+1 && b.Prev == m.Digest:
@@ -197,8 +196,8 @@ func (b *Block) Append(dst []byte) []byte {
 	return append(dst, b.Body...)
 }
 
-// Decode reads one block from the front of p and returns what follows it. The
-// block's Body aliases p.
+// Decode reads one block from the front of p and returns the remaining bytes. The block's Body
+// aliases p.
 func Decode(p []byte) (b Block, rest []byte, err error) {
 	r := reader{p: p}
 	v := r.byte()

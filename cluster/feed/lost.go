@@ -7,8 +7,8 @@ import (
 	"qianma/cluster/fact"
 )
 
-// lostAfter is how long no source must have offered a fact before it counts as lost. In that time every
-// source is asked, and replicas fetch what only a read model holds.
+// lostAfter is how long no source must have offered a fact before it counts as lost. In that time
+// every source is asked, and replicas fetch any facts that only a read model holds.
 const lostAfter = 30 * time.Second
 
 // replaces reports whether an origin is a later incarnation of another origin.

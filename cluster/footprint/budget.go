@@ -9,7 +9,7 @@ import (
 type Cache interface {
 	// Bytes estimates how much the cache holds.
 	Bytes() int64
-	// Resize sets the cache's bound, and evicts what exceeds it.
+	// Resize sets the cache's bound, and evicts entries beyond it.
 	Resize(bound int64)
 }
 

@@ -2,10 +2,9 @@
 // may use at once, how large its heap may grow, in which pages it lies, and how
 // late its timers may be.
 //
-// Promises. Settle is called once, before the process serves; Unhurried by
-// whoever starts the process. They change speed and never what is computed.
-// Whatever the machine does not offer is left as it was, in silence: a process
-// without huge pages is slower, not wrong.
+// Settle is called once, before the process serves. Unhurried is called by the process's parent.
+// Both change only speed, never results. A setting that the machine does not support is skipped
+// silently: a process without huge pages is slower, not wrong.
 //
 // Why. A province on one machine is two dozen processes on few cores. Each of
 // them waking a second thread to look for work costs more than the work, and a
@@ -18,7 +17,7 @@ import (
 	"runtime/debug"
 )
 
-// Config says what a process may take of its machine.
+// Config bounds a process's share of its machine.
 type Config struct {
 	// Procs is how many processors run Go code at the same time. 0: as many as
 	// there are.
@@ -27,9 +26,9 @@ type Config struct {
 	HeapMiB int
 }
 
-// gcPercent lets the heap grow by three quarters between two collections. Stores
-// keep their memtables and blocks in it (there is no C), so it turns over quickly,
-// and to touch memory for the first time costs more than to collect what is there.
+// gcPercent lets the heap grow by three quarters between two collections. Stores keep their
+// memtables and blocks in it (there is no C), so it turns over quickly, and to touch memory for the
+// first time costs more than to collect garbage.
 const gcPercent = 75
 
 // files is how many descriptors a busy server has.

@@ -11,8 +11,8 @@ import (
 // every 64-bit Linux.
 const arena = 64 << 20
 
-// hugePages asks for huge pages where the heap is going to lie. The runtime
-// does not ask for any, and most machines give them only to those who ask.
+// hugePages asks for huge pages where the heap will be. The runtime does not ask for any, and most
+// machines give them only on request.
 //
 // The heap grows arena by arena, and the advice is given to addresses: so the
 // heap is made to grow to its limit once, with memory that is never touched and

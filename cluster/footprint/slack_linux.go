@@ -11,11 +11,10 @@ import (
 // are those of every process that start brings to life: the kernel hands the
 // slack down. It undoes the change for its own thread.
 //
-// It is given to a process from outside because the thread that gains most by
-// it runs before main: the Go scheduler's watchdog, which otherwise looks every
-// 70 µs for as long as anything happens, in each of two dozen processes. All
-// other timers gain company: what is due at about the same time is one wake-up.
-// A unit of systemd says TimerSlackNSec= instead.
+// The slack is given to a process from outside because the thread that gains most by it runs before
+// main: the Go scheduler's watchdog, which otherwise looks every 70 µs for as long as anything
+// happens, in each of two dozen processes. Other timers are coalesced: timers that are due at about
+// the same time share one wake-up. A unit of systemd says TimerSlackNSec= instead.
 func Unhurried(slack time.Duration, start func() error) error {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()

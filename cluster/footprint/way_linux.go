@@ -10,9 +10,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// GiveWay has a process that was just started go behind others by so many steps
-// of niceness, each worth a fifth of its share, where processors are short. It
-// does what the kernel lets it: negative steps need CAP_SYS_NICE or RLIMIT_NICE.
+// GiveWay has a process that was just started go behind others by so many steps of niceness, each
+// worth a fifth of its share, where processors are short. It goes as far as the kernel allows:
+// negative steps need CAP_SYS_NICE or RLIMIT_NICE.
 //
 // A process with a session of its own is an autogroup of its own to most
 // kernels, and within it niceness means nothing: there it is the group that has

@@ -4,7 +4,7 @@
 // Promises: a store that is refused has not been touched; the mark is there, whole,
 // before anything else is written into a new store.
 //
-// It refuses to know what the files hold, and how one format becomes the next.
+// The package does not interpret a store's files, or migrate them between formats.
 package format
 
 import (
@@ -24,9 +24,9 @@ import (
 // File is the name of the mark in a store's directory.
 const File = "FORMAT"
 
-// Numbers are what a store is marked with.
+// Numbers are the format and the shard count that a store is marked with.
 type Numbers struct {
-	// Format is raised when older builds can no longer read what this one writes.
+	// Format is raised when older builds can no longer read this build's files.
 	Format int `json:"format"`
 	// Shards is into how many groups the rows are cut; 0 where they are not.
 	Shards int `json:"shards,omitempty"`
@@ -65,10 +65,10 @@ func checksum(body string) string {
 	return fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(body)))
 }
 
-// Check refuses a store with other numbers than this build and its configuration
-// have. The directory must be there. A store without numbers counts as what
-// unmarked says, the zero value for one that is new. One that is accepted has the
-// wanted numbers from then on: this build may write its own format into it.
+// Check refuses a store with other numbers than this build and its configuration have. The
+// directory must be there. A store without numbers has the numbers that unmarked returns, which are
+// zero for a new store. An accepted store is marked with the wanted numbers, because this build may
+// write its own format into it.
 func Check(fs vfs.FS, dir string, want Numbers, unmarked func() (Numbers, error)) error {
 	has, marked, err := Read(fs, dir)
 	if err == nil && !marked {
@@ -104,7 +104,7 @@ func shards(n int) string {
 	return fmt.Sprintf("%d shards", n)
 }
 
-// write leaves no mark or a whole one, whatever happens.
+// write writes the mark atomically.
 func write(fs vfs.FS, dir string, n Numbers) error {
 	raw, err := json.Marshal(n)
 	if err != nil {

@@ -37,7 +37,7 @@ func (s *Set) hold(l entry) {
 	s.lines, s.held[l.text] = append(s.lines, l), true
 }
 
-// load takes in the file's lines, and writes it anew without those that have ended.
+// load reads the file's lines, and rewrites it without the expired lines.
 func (s *Set) load() error {
 	raw, err := os.ReadFile(s.cfg.File)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -84,7 +84,7 @@ func (s *Set) rewrite() error {
 	if err := atomicfile.Replace(s.cfg.File, join(s.lines), 0o600); err != nil {
 		return err
 	}
-	s.damaged = true // what is appended is lost unless the new file is open, and its name on disk
+	s.damaged = true // appended lines are lost unless the new file is open, and its name is on disk
 	dir, err := os.Open(filepath.Dir(s.cfg.File))
 	if err != nil {
 		return err

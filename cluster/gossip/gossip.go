@@ -1,18 +1,17 @@
 // Package gossip keeps a set of lines that a group of processes all hold.
 //
-// A line that is added is on this process's disk when Add returns, and was sent to
-// every other process of the group at once. Each asks the others in turn for what came
-// since: every five seconds, and a second after one of them was out of reach. Lines are
-// never changed; each has a time after which it does not matter and is dropped. There is
-// no leader and no majority: any process takes lines and any two that can talk come to
-// hold the same.
+// A line that is added is on this process's disk when Add returns, and was sent to every other
+// process of the group at once. Each asks the others in turn for new lines: every five seconds, and
+// a second after one of them was out of reach. Lines are never changed; each has a time after which
+// it does not matter and is dropped. There is no leader and no majority: any process takes lines
+// and any two that can talk come to hold the same.
 //
-// A process that starts asks all others at once, and goes on asking those that have not
+// A process that starts asks all others at once, and goes on asking the peers that have not
 // answered: Settled and Complete say how far it has come.
 //
-// It refuses to know what the lines say: Take judges them. It suits what is small, rare
-// and in no order, such as grants: every process holds all of it. A Set is safe for
-// concurrent use.
+// The package does not interpret lines: Take validates them. It suits small, rare and unordered
+// records, such as grants, because every process holds all of them. A Set is safe for concurrent
+// use.
 package gossip
 
 import (
@@ -52,7 +51,7 @@ type Caller interface {
 	Call(ctx context.Context, peer, method string, request []byte) ([]byte, error)
 }
 
-// Config is what a set stands on.
+// Config configures a Set.
 type Config struct {
 	Name  string   // of the set; all of the group call it so
 	File  string   // where the lines are kept
@@ -60,11 +59,12 @@ type Config struct {
 	Calls Caller
 	Clock clock.Clock  // nil: the machine's
 	Log   *slog.Logger // nil: nobody hears
-	// Take judges a line and takes in what it says. It is called for each that is not held, one
-	// at a time, and returns until when the line matters. A line it refuses is not held.
+	// Take validates and applies a line. It is called for each line that is not held, one at a
+	// time, and returns until when the line matters. A line it refuses is not held.
 	Take func(line string) (until time.Time, err error)
-	// Needed lists lines that stay although their time may be over, and Void those that go before
-	// their time, each once. Neither is called beside Take, and both may be nil.
+	// Needed lists lines that stay although their time may be over, and Void lists lines that are
+	// dropped before their time, each once. Neither is called concurrently with Take, and both may
+	// be nil.
 	Needed func(horizon time.Time) []string
 	Void   func() []string
 	// Newest is when the latest line that was taken was made; zero: none was. It stands in for the time
@@ -139,7 +139,7 @@ func (s *Set) Run() {
 			if s.cfg.Clock.Elapsed()-began >= settle && s.reading.Load() == 0 {
 				s.settled.Store(true)
 			}
-			// One that hangs holds up nobody.
+			// A peer that hangs delays no other.
 			peers := s.Peers()
 			for i, peer := range peers {
 				if s.begin(peer, i == next%len(peers)) {
@@ -162,8 +162,8 @@ func (s *Set) Run() {
 	})
 }
 
-// Settled reports whether this process may act on its lines: since it started it has read
-// those of a majority of the group, itself included, or has tried to for five seconds.
+// Settled reports whether this process may act on its lines: since it started it has read the lines
+// of a majority of the group, itself included, or has tried to for five seconds.
 func (s *Set) Settled() bool { return s.settled.Load() }
 
 // Complete reports whether it has read the lines of every other process since it started.
@@ -246,8 +246,8 @@ func (s *Set) Lines() int {
 	return len(s.lines)
 }
 
-// Add holds a line here and tells all others, and returns who has it by now. Those that
-// did not answer ask for it themselves once they can.
+// Add holds a line here and tells all others, and returns who has it by now. Peers that did not
+// answer ask for it themselves once they can.
 func (s *Set) Add(ctx context.Context, line string) (with []string, err error) {
 	if !s.holds(line) && s.Lines() >= maxLines { // a peer's line is never refused: it was acknowledged
 		return nil, problem.New(problem.Unavailable, "this process holds as many records as it can; nothing was stored", "try again when older ones have ended")
@@ -284,8 +284,8 @@ func (s *Set) AddUrgent(ctx context.Context, line string) (with []string, err er
 	return with, nil
 }
 
-// push sends a line to a peer, and says once who has it. One that is busy, or out of
-// reach for a moment, is told after the answer.
+// push sends a line to a peer, and says once who has it. A peer that is busy, or out of reach for a
+// moment, is told after the answer.
 func (s *Set) push(peer, line string, told chan<- string) {
 	ctx, cancel := context.WithTimeout(s.ctx, callMax)
 	defer cancel()
@@ -339,7 +339,7 @@ func (s *Set) take(lines []string) (news int, err error) {
 	return len(fresh), err
 }
 
-// ErrEnded is what Add says of a line whose time has passed.
+// ErrEnded is Add's error for a line whose time has passed.
 var ErrEnded error = problem.New(problem.Conflict, "this has ended already, and was not stored", "check the clock of this host, and send it again")
 
 // takeOwn is take for a line that nobody else has.
@@ -392,8 +392,7 @@ func position(s string) (run, at uint64, err error) {
 	return run, at, nil
 }
 
-// pull asks one process for what came since it was last asked, and reports whether it
-// answered.
+// pull asks one process for the lines added since the last pull, and reports whether it answered.
 func (s *Set) pull(ctx context.Context, peer string) (answered bool) {
 	s.mu.Lock()
 	at := s.positions[peer]

@@ -12,7 +12,7 @@ import (
 // maxStop is the longest time between two runs for which the clock is believed.
 const maxStop = 7 * 24 * time.Hour
 
-// start is what a run counts its horizon from.
+// start is the reference point from which a run computes its horizon.
 type start struct {
 	elapsed time.Duration
 	clock   time.Time

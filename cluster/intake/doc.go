@@ -1,12 +1,9 @@
-// Package intake commits what a request brought: rows that are judged one by
-// one, of which some cannot even become commands and the others belong to one
-// shard or to several.
+// Package intake commits the rows of a request. Each row is validated on its own. Some rows cannot
+// become commands, and the others belong to one shard or to several.
 //
-// It promises that a request which is sent again under its idempotency key
-// ends as if it had been sent once, and that an outcome which is not known is
-// called unknown, never failed: also where a part of the rows is committed and
-// of the rest it is not known. It refuses to know what a command says, and how
-// an answer is written.
+// Invariants: a request that is repeated under its idempotency key has the same effect as a single
+// request. An unknown outcome is reported as unknown, never as failed, even if some of the rows are
+// known to be committed. The package does not interpret commands or write responses.
 //
 // # Idempotency keys
 //

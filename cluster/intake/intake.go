@@ -18,12 +18,12 @@ type Row struct {
 	Shard   int
 	Command []byte
 	Problem *problem.Problem
-	// Doubt is the code of what is odd about a row that is taken all the same: its
-	// sender is told when it is accepted. "" where nothing is.
+	// Doubt is the code of a warning about a row, which the sender gets if the row is accepted. "":
+	// no warning.
 	Doubt string
 }
 
-// doubted adds the row's doubt to what became of it.
+// doubted adds the row's doubt to its outcome.
 func (r *Row) doubted(row machine.Row) machine.Row {
 	if row.Status == machine.Accepted && row.Code == "" {
 		row.Code = r.Doubt
@@ -34,11 +34,11 @@ func (r *Row) doubted(row machine.Row) machine.Row {
 // Intake is a way to commit rows. It is safe for concurrent use.
 type Intake struct {
 	Proposer machine.Proposer
-	// Wait bounds how long a request waits for its commit. Of what has been proposed
-	// and not answered by then it is unknown whether it is committed.
+	// Wait bounds how long a request waits for its commit. A proposal without an answer by then has
+	// an unknown outcome.
 	Wait time.Duration
-	// Look says how to find out what became of rows, as the beginning of a
-	// sentence: "ask for the tubes concerned".
+	// Look says how to find out the outcome of rows, as the beginning of a sentence: "ask for the
+	// tubes concerned".
 	Look string
 	// Replays has every shard keep its receipt under a request's key, as the key's own shard does.
 	// Without it the others judge a repeat again, and may take a row that they had rejected.
@@ -67,9 +67,8 @@ func (in *Intake) One(ctx context.Context, o web.Options, row Row) (machine.Rece
 	return receipt, err
 }
 
-// Many commits rows, those of one shard together, and says in the order of the
-// rows what became of each. Rows that cannot become commands are told so in
-// their place and keep nothing from the others.
+// Many commits rows, grouped by shard, and returns each row's outcome in the order of the rows. A
+// row that cannot become a command gets its problem, and does not block the others.
 func (in *Intake) Many(ctx context.Context, o web.Options, rows []Row) ([]machine.Receipt, []web.Outcome, error) {
 	parts, short := split(rows, in.Proposer.Shards()), ctx
 	// A tube's rows are one proposal, which bounds its own wait more cheaply.
@@ -104,7 +103,7 @@ func pointers(receipts []machine.Receipt) []*machine.Receipt {
 	return out
 }
 
-// part is what a request asks of one shard.
+// part holds a request's commands for one shard.
 type part struct {
 	shard    int
 	commands [][]byte
@@ -151,7 +150,7 @@ func (in *Intake) all(ctx context.Context, o web.Options, parts []part) (_ []mac
 	return in.claimAndCommit(ctx, o, parts)
 }
 
-// together makes one error of those of several shards.
+// together combines the errors of several shards.
 func together(errs []error) error {
 	var first error
 	failed := 0
@@ -183,7 +182,8 @@ func (in *Intake) propose(ctx context.Context, shard int, p machine.Proposal) (m
 	return receipt, err
 }
 
-// otherRows says that the key's receipt is that of a build which cut this body otherwise.
+// otherRows is the error for a key whose receipt comes from a build that split this body
+// differently.
 func (in *Intake) otherRows() error {
 	return problem.New(problem.Unknown, "the answer to this request was given by an older build and cannot be shown again",
 		in.Look+", or send the rows again under a new Idempotency-Key: repeats do no harm")
@@ -199,8 +199,8 @@ func unknown(err error) error {
 	return problem.Wrap(err, problem.Unknown, "the request timed out; it may have been committed", "send the same request again with the same Idempotency-Key")
 }
 
-// await waits for the level that was asked for, over all receipts no longer
-// than asked, and writes into each what it has reached.
+// await waits for the requested level, at most o.Wait for all receipts together, and sets each
+// receipt's level to the level reached.
 func (in *Intake) await(ctx context.Context, o web.Options, receipts ...*machine.Receipt) {
 	if o.Ack <= machine.Committed {
 		return

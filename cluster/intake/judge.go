@@ -9,9 +9,9 @@ import (
 	"qianma/cluster/web"
 )
 
-// Judge says what would become of rows if they were committed now, each behind those
-// before it, and changes nothing. at is the time they are judged at, in Unix
-// nanoseconds; rules makes the subsystem's machine, view opens a shard.
+// Judge is a dry run: it returns the outcomes that rows would have if they were committed now, in
+// order, and changes nothing. at is the time of validation, in Unix nanoseconds. rules makes the
+// subsystem's machine, and view opens a shard.
 func Judge(ctx context.Context, rows []Row, at int64, rules func() machine.Machine, view func(ctx context.Context, shard int) (machine.View, error)) ([]web.Outcome, error) {
 	outcomes := make([]web.Outcome, len(rows))
 	byShard := map[int][]int{}
@@ -80,7 +80,7 @@ func (s *scratch) Scan(start, end []byte, fn func(key, value []byte) bool) {
 		}
 	}
 	slices.Sort(own)
-	// before hands out what was written here of the keys up to one of the store's.
+	// before yields the scratch writes up to and including a key of the store.
 	before := func(key []byte) (goOn, covered bool) {
 		for len(own) > 0 && (key == nil || own[0] <= string(key)) {
 			next := own[0]

@@ -33,9 +33,9 @@ func (in *Intake) ownKey(ctx context.Context, o web.Options) ([16]byte, error) {
 	return o.Key, err
 }
 
-// A receipt answers commands by their order. Which rows of a request become commands can depend on what is held,
-// and so change before a repeat. With Replays a receipt is therefore kept for the rows that it answers, and
-// other rows are judged again.
+// A receipt answers commands by their order. Which rows of a request become commands can depend on
+// the stored data, and so change before a repeat. With Replays a receipt is therefore kept for the
+// rows that it answers, and other rows are validated again.
 
 // keyed commits the only part of a request. A key is kept with the facts when it
 // belongs to the same shard, and claimed in its own shard when not.

@@ -11,8 +11,8 @@ import (
 // readWait bounds how long a read waits to be sure it sees everything.
 const readWait = 2 * time.Second
 
-// View opens a reader of a shard that sees every acknowledged write. Where no majority
-// confirms that in time, it opens what this process has and reports it as stale.
+// View opens a reader of a shard that sees every acknowledged write. Where no majority confirms
+// that in time, it opens this process's local state and reports it as stale.
 func (in *Intake) View(ctx context.Context, shard int) (v machine.View, stale bool, err error) {
 	sure, cancel := context.WithTimeout(ctx, readWait)
 	defer cancel()

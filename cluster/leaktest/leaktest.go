@@ -1,8 +1,8 @@
 // Package leaktest finds goroutines that a test leaves behind.
 //
-// It is goleak with patience: a goroutine that has been told to end may have to
-// wait seconds for a processor on a busy machine, and goleak by itself gives up
-// after half of one. What ends late is no leak; what never ends is one.
+// It is goleak with patience: a goroutine that has been told to end may have to wait seconds for a
+// processor on a busy machine, and goleak by itself gives up after half of one. A goroutine that
+// ends late is not a leak.
 package leaktest
 
 import (

@@ -97,8 +97,8 @@ type Decision struct {
 	Fact []byte
 }
 
-// Machine is a subsystem's rules. A machine is used by one goroutine at a
-// time. It may keep caches of what it reads, but Reset must drop them.
+// Machine is a subsystem's rules. A machine is used by one goroutine at a time. It may keep caches
+// of its reads, but Reset must drop them.
 type Machine interface {
 	// Decide validates a command at the proposer's time (Unix nanoseconds). It does not write. When
 	// the decision carries a fact, the replica folds it before the next command is validated. The

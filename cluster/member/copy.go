@@ -32,7 +32,7 @@ func (r Facts) Ask(ctx context.Context, c Calls, process string) ([]fact.Block, 
 	return blocks(raw)
 }
 
-// Expect tells a process that a backup's facts take the place of those that a subsystem has lost.
+// Expect tells a process that a backup's facts replace the facts that a subsystem has lost.
 type Expect struct {
 	Subsystem string            `json:"subsystem"`
 	Facts     map[string]uint64 `json:"facts"` // by origin
@@ -44,9 +44,8 @@ func (r Expect) Tell(ctx context.Context, c Calls, process string) error {
 	return err
 }
 
-// Restore has the leader of a group take in facts that were read before, of any origin
-// but the one that the group itself writes. Repeats are fine; what does not follow on
-// what is held is refused.
+// Restore makes the leader of a group ingest facts that were read earlier, of any origin except the
+// group's own. Repeats are ignored. A block that does not follow the stored facts is refused.
 func Restore(ctx context.Context, c Calls, process string, shard int, facts []fact.Block) error {
 	req := binary.AppendUvarint(nil, uint64(shard))
 	for i := range facts {

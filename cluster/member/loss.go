@@ -13,11 +13,11 @@ const (
 	MethodRecover = "member.recover"
 )
 
-// OnlyCopy refuses a recovery from a replica that holds what nobody else has.
+// OnlyCopy refuses a recovery from a replica that holds facts that no other process has.
 const OnlyCopy problem.Code = "only_copy"
 
-// Loss is what is left of a group, as one of its voters finds the others. Nobody has
-// voters but a process that still has the disk it voted with.
+// Loss is the state of a group's voters, as one voter finds them. Only a process that still has the
+// disk it voted with knows any voters.
 type Loss struct {
 	Shard  int      `json:"shard"`
 	Leader string   `json:"leader"` // process; "" while none is known
@@ -27,12 +27,12 @@ type Loss struct {
 	Alone  uint64   `json:"alone"`  // facts that no other carrier is known to hold
 }
 
-// Final reports whether no majority can come together any more, whoever is started.
+// Final reports whether the quorum is lost for good, even if all processes are started.
 func (l *Loss) Final() bool {
 	return l.Leader == "" && len(l.Lost) >= (len(l.Kept)+len(l.Lost)+len(l.Away)+1)/2
 }
 
-// AskLoss asks a process what is left of a group.
+// AskLoss asks a process for the state of a group's voters.
 func AskLoss(ctx context.Context, c Calls, process string, shard int) (Loss, error) {
 	raw, err := ask(ctx, c, process, MethodLoss, Group{shard})
 	if err != nil {
@@ -46,7 +46,7 @@ func AskLoss(ctx context.Context, c Calls, process string, shard int) (Loss, err
 // them in again.
 type Recover struct {
 	Shard int  `json:"shard"`
-	Force bool `json:"force"` // although it holds what nobody else has
+	Force bool `json:"force"` // even if it holds the only copy of some facts
 	Check bool `json:"check"` // only say whether it would
 }
 

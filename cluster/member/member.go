@@ -1,7 +1,6 @@
-// Package member is how operators change, over the network, who votes in a
-// raft group, and how they finish its upgrade: the messages, and the client that
-// sends them. The server is in package replica; whoever may speak to a process's
-// RPC port at all (mutual TLS) may ask.
+// Package member is how operators change, over the network, who votes in a raft group, and how they
+// finish its upgrade: the messages, and the client that sends them. The server is in package
+// replica; callers reach it through a process's RPC port (mutual TLS).
 //
 // A change is asked of any replica of the group, which passes it on to its
 // leader. It may be repeated: adding who votes already, and removing who is not
@@ -63,8 +62,8 @@ func (ch Change) Ask(ctx context.Context, c Calls, process string) error {
 	return err
 }
 
-// Finish asks a process to finish the upgrade of a group: from then on the group
-// writes what builds before this one cannot read.
+// Finish asks a process to finish the upgrade of a group: from then on the group writes formats
+// that older builds cannot read.
 func Finish(ctx context.Context, c Calls, process string, shard int) error {
 	_, err := ask(ctx, c, process, MethodFinish, Group{shard})
 	return err

@@ -12,13 +12,13 @@ import (
 	"qianma/cluster/topology"
 )
 
-// MethodHolding has a replica read its topology file at once, and say what it holds.
+// MethodHolding makes a replica reload its topology file at once, and list its shards.
 const MethodHolding = "member.holding"
 
-// Holding is what one process has of its subsystem.
+// Holding lists the shards of its subsystem that one process holds.
 type Holding struct {
 	Version uint64 `json:"version"` // of the placement that it goes by; 0: none
-	Shards  []Held `json:"shards"`  // those on its disk
+	Shards  []Held `json:"shards"`  // the shards on its disk
 }
 
 // Held is one shard on a process's disk.
@@ -26,7 +26,7 @@ type Held struct {
 	Shard   int      `json:"shard"`
 	Leads   bool     `json:"leads"`
 	Members []Member `json:"members"`
-	Waits   string   `json:"waits,omitempty"` // what this process knows a move to wait for
+	Waits   string   `json:"waits,omitempty"` // why a move is blocked, as far as this process knows
 }
 
 // AskHolding fails where the process refuses its topology file.
@@ -41,9 +41,9 @@ func AskHolding(ctx context.Context, c Calls, process string) (h Holding, err er
 // holdingWait is how long Pending waits for a process.
 const holdingWait = 3 * time.Second
 
-// Pending asks the processes of a placed subsystem at a carrier, and says for each shard what
-// its move waits for. It is empty when the voters of every shard are its holders, and no other
-// process that answers has a copy. Who leads does not count.
+// Pending asks the processes of a placed subsystem at a carrier, and returns for each shard why its
+// move is unfinished. It is empty when the voters of every shard are its holders, and no other
+// process that answers has a copy. Leadership is ignored.
 func Pending(ctx context.Context, c Calls, t *topology.Topology, carrier, subsystem string) map[int]string {
 	ctx, cancel := context.WithTimeout(ctx, holdingWait)
 	defer cancel()
@@ -64,7 +64,7 @@ func Pending(ctx context.Context, c Calls, t *topology.Topology, carrier, subsys
 	return out
 }
 
-// told is what a shard's own processes say that it waits for.
+// told returns the reason that a shard's own processes give for its wait.
 func told(shard int, answers []Holding) string {
 	for _, a := range answers {
 		for _, h := range a.Shards {

@@ -22,11 +22,12 @@ type Retention struct {
 	Stalled int64 `json:"stalled,omitempty"`
 	// Unordered says that the carriers vote, but on no policy and no erasure. That costs no backup.
 	Unordered bool `json:"unordered,omitempty"`
-	// Erasing changes with what erasures may delete. It is 0 without any, and under a policy.
+	// Erasing changes with the facts that erasures may delete. It is 0 without any, and under a
+	// policy.
 	Erasing uint64 `json:"erasing,omitempty,string"`
 }
 
-// AskRetention asks a replica for that of its first shard.
+// AskRetention asks a replica for the Retention of its first shard.
 func AskRetention(ctx context.Context, c Calls, process string) (r Retention, err error) {
 	raw, err := ask(ctx, c, process, MethodRetention, nil)
 	if err == nil {

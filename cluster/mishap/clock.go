@@ -6,11 +6,10 @@ import (
 	"qianma/cluster/clock"
 )
 
-// Clock is the process's clock: the machine's, unless an order makes it wrong.
-// Waits and what has elapsed are never wrong, as a machine's monotonic clock is
-// not set. A duration between two readings of Now does show a jump that fell
-// between them, which the machine's own readings would not: what holds under this
-// holds under those.
+// Clock is the process's clock: the machine's, unless an order makes it wrong. Waits and Elapsed
+// are never wrong, as a machine's monotonic clock is not set. A duration between two readings of
+// Now does show a jump that fell between them, which the machine's own readings would not. Code
+// that is correct under this clock is therefore correct under the machine's.
 func (k *Kit) Clock() clock.Clock {
 	if k == nil {
 		return clock.Real

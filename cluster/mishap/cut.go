@@ -12,14 +12,13 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// disk knows what of a process's files was never synced. It holds the disk to
-// no more than it promises: bytes are there after a power cut if their file was
-// synced after they were written, and a name is there if its directory was
-// synced after it was made. Of what is removed nothing comes back.
+// disk tracks the unsynced parts of a process's files. It holds the disk to no more than it
+// promises: bytes are there after a power cut if their file was synced after they were written, and
+// a name is there if its directory was synced after it was made. Removed files never come back.
 type disk struct {
 	kit *Kit
-	// power is held for reading by whoever changes anything. The cut takes it
-	// and never gives it back: nobody writes after it.
+	// power is held for reading during every change. A power cut locks it for good, so that nothing
+	// is written afterwards.
 	power sync.RWMutex
 
 	mu    sync.Mutex
@@ -33,7 +32,7 @@ func newDisk(k *Kit) *disk {
 	return &disk{kit: k, files: map[string]*extent{}, names: map[string][]change{}}
 }
 
-// extent is what of one file is only in memory.
+// extent is the part of one file that is only in memory.
 type extent struct {
 	mu     sync.Mutex
 	length int64 // of the file on disk
@@ -51,7 +50,7 @@ func (e *extent) wrote(from, to int64) {
 	e.lo, e.hi = min(e.lo, from), max(e.hi, to)
 }
 
-// syncing takes what a sync that begins now would make durable.
+// syncing takes the range that a sync that begins now would make durable.
 func (e *extent) syncing() (mark [2]int64) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -84,7 +83,7 @@ type change struct {
 	n        int
 	made     string // this name, file or directory
 	from, to string // or this renaming
-	aside    string // what to named before; "" for nothing
+	aside    string // the saved file that to named before; "" if there was none
 }
 
 // The methods below are called with mu held.
@@ -100,7 +99,7 @@ func (d *disk) note(c change) {
 	d.names[at] = append(d.names[at], c)
 }
 
-// namesMax bounds what is remembered of one directory.
+// namesMax bounds the changes that are remembered for one directory.
 const namesMax = 4096
 
 func (d *disk) made(name string) *extent {
@@ -138,7 +137,7 @@ func (d *disk) renamed(from, to, aside string) {
 	d.moved(from, to)
 }
 
-// moved takes along what is known of files in a directory that was renamed.
+// moved updates the tracked files of a directory that was renamed.
 func (d *disk) moved(from, to string) {
 	for name, e := range d.files {
 		if rest, ok := strings.CutPrefix(name, from+"/"); ok {
@@ -183,7 +182,7 @@ func (d *disk) removed(name string) {
 	}
 }
 
-// forget gives up what was kept for the case of a power cut.
+// forget deletes the files that were saved in case of a power cut.
 func forget(list []change) {
 	for _, c := range list {
 		if c.aside != "" {
@@ -215,10 +214,10 @@ func (d *disk) closed(e *extent) {
 	}
 }
 
-// asideDir keeps what a renaming replaced until its directory is synced.
+// asideDir keeps the files that a rename replaced, until its directory is synced.
 const asideDir = "aside"
 
-// aside keeps what a name stands for, before another file takes it.
+// aside saves the file with a name, before another file takes that name.
 func (d *disk) aside(fs vfs.FS, name string) (string, error) {
 	info, err := fs.Stat(name)
 	if err != nil || info.IsDir() {
@@ -235,7 +234,7 @@ func (d *disk) aside(fs vfs.FS, name string) (string, error) {
 	return path, fs.Link(name, path)
 }
 
-// lost is what a power cut took.
+// lost counts the losses of a power cut.
 type lost struct {
 	files, names int
 	bytes        int64
@@ -245,8 +244,8 @@ func (l lost) String() string {
 	return fmt.Sprintf("%d bytes of %d files and %d names were never synced and are gone", l.bytes, l.files, l.names)
 }
 
-// cut makes the files what they would be had the power failed now. Whoever
-// writes after it waits for ever.
+// cut puts the files in the state that a power failure would leave now. Every later write blocks
+// for ever.
 func (d *disk) cut() (l lost) {
 	d.power.Lock()
 	d.mu.Lock()
@@ -271,8 +270,8 @@ func (d *disk) cut() (l lost) {
 	return l
 }
 
-// shorten takes from a file what was never synced. Bytes over older ones, as in
-// a log file that is used again, become zeros: the disk promises neither.
+// shorten removes the unsynced bytes from a file. Bytes over older ones, as in a log file that is
+// used again, become zeros: the disk promises neither.
 func (d *disk) shorten(name string, e *extent) {
 	f, err := os.OpenFile(name, os.O_RDWR, 0)
 	if err != nil {
@@ -288,7 +287,7 @@ func (d *disk) shorten(name string, e *extent) {
 	}
 }
 
-// undo takes a name back. What cannot be is gone already.
+// undo reverts a change of a name. If that fails, the file is already gone.
 func (c *change) undo() {
 	if c.made != "" {
 		_ = os.RemoveAll(c.made)

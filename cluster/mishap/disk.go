@@ -9,8 +9,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// FS is under with the process's orders upon it. What is written through it is
-// followed from the first byte on, so that a power cut knows what was synced.
+// FS wraps under so that it obeys the process's orders. It tracks every write from the first byte
+// on, so that a power cut knows which bytes were synced.
 func (k *Kit) FS(under vfs.FS) vfs.FS {
 	if k == nil {
 		return under
@@ -18,7 +18,7 @@ func (k *Kit) FS(under vfs.FS) vfs.FS {
 	return &diskFS{FS: under, disk: k.disk}
 }
 
-// diskFS passes on what only reads.
+// diskFS intercepts writes, and passes reads through.
 type diskFS struct {
 	vfs.FS
 	*disk
@@ -26,7 +26,7 @@ type diskFS struct {
 
 var _ vfs.FS = (*diskFS)(nil)
 
-// refuse is what an order makes of a write.
+// refuse applies the orders in force to a write: it may delay it, or return an error.
 func (d *disk) refuse() error {
 	f := d.kit.force.Load()
 	if f == nil {
@@ -61,8 +61,8 @@ func (d *disk) sync(do func() error) (done bool, err error) {
 	return err == nil, err
 }
 
-// change does what changes names, unless an order refuses it. then, when it
-// was done, notes what a power cut would undo.
+// change runs do, an operation that changes names, unless an order refuses it. After a success,
+// then records the change that a power cut would undo.
 func (d *disk) change(do func() error, then func()) error {
 	if err := d.refuse(); err != nil {
 		return err
@@ -142,7 +142,7 @@ func (f *diskFS) Rename(from, to string) error {
 	}, func() { f.renamed(from, to, aside) })
 }
 
-// Remove implements vfs.FS. What is removed counts as gone at once.
+// Remove implements vfs.FS. A removed file counts as gone at once.
 func (f *diskFS) Remove(name string) error {
 	return f.change(func() error { return f.FS.Remove(name) }, func() { f.removed(name) })
 }
@@ -272,8 +272,8 @@ func (h *handle) synced(do func() error) error {
 	return err
 }
 
-// SyncTo implements vfs.File. Only what the disk calls a full sync is one: the
-// other kind hands pages to the disk and asks it for nothing.
+// SyncTo implements vfs.File. Only a sync that the disk reports as full counts: the other kind
+// hands pages to the disk and asks it for nothing.
 func (h *handle) SyncTo(length int64) (full bool, err error) {
 	h.power.RLock()
 	defer h.power.RUnlock()
@@ -286,7 +286,7 @@ func (h *handle) SyncTo(length int64) (full bool, err error) {
 	return full, err
 }
 
-// Close implements vfs.File. What was written and not synced is still followed.
+// Close implements vfs.File. The file's unsynced writes are still tracked.
 func (h *handle) Close() error {
 	h.closed(h.extent)
 	return h.File.Close()

@@ -19,7 +19,7 @@ const (
 	PublishFacts Job = "publish-facts"
 )
 
-// Jobs says what is left out, and what is pretended.
+// Jobs describes the effect of skipping each job.
 var Jobs = withSubsystems(map[Job]string{
 	FoldFact:     "a middle store takes a fact in, its mark moves on, and what it shows lacks the fact",
 	JudgeFact:    "a leader calls a new fact a duplicate, and nobody holds it",

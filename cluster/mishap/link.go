@@ -19,7 +19,7 @@ func (k *Kit) Link(peer string, c net.Conn) net.Conn {
 	return &link{Conn: c, kit: k, peer: peer}
 }
 
-// link delays what it reads. For calls and their replies that equals a delay in either direction.
+// link delays its reads. For calls and their replies that equals a delay in either direction.
 type link struct {
 	net.Conn
 	kit    *Kit

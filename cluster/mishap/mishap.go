@@ -1,20 +1,17 @@
-// Package mishap is the harm that a drill may do to a process from inside: a
-// panic at a named point, a disk that is full, slow, failing or lying, a power
-// cut that takes what was never synced, a clock that is wrong, work that is left
-// out in silence, a background scan that panics or never ends.
+// Package mishap injects faults into a process, for drills: a panic at a named point, a disk that
+// is full, slow, failing or lying, a power cut that loses unsynced data, a clock that is wrong,
+// work that is left out in silence, a background scan that panics or never ends.
 //
-// An order is a file in the process's own directory. It comes into force when
-// the process starts on it or is asked for its orders, and it ends when the
-// file is gone and the process is asked again, or at its own end, which every
-// order has. So an order outlives the process that it ends (a full disk is
-// still full for the next one), can be taken back while no process runs, and
-// whether it is in force is what the process itself says.
+// An order is a file in the process's own directory. It comes into force when the process starts on
+// it or is asked for its orders, and it ends when the file is gone and the process is asked again,
+// or at its own end, which every order has. So an order outlives the process that it ends (a full
+// disk is still full for the next one), can be taken back while no process runs, and the process
+// itself reports whether it is in force.
 //
-// Promises: a process that has no Kit cannot be reached by an order, whatever
-// lies in its directory, and only one that was started for drills has one.
-// Without an order in force a point and a job cost one load, and nothing else is
-// changed. Whoever may write into the directory may give orders: it is the
-// one that holds the data itself.
+// Invariants: only a process that was started for drills has a Kit, and no order reaches a process
+// without one, even if order files are in its directory. Without an order in force, a point or a
+// job costs one atomic load, and nothing else changes. Permission to write to the directory, which
+// also holds the data, is permission to give orders.
 //
 // It refuses to know why somebody would want that.
 package mishap
@@ -37,7 +34,7 @@ import (
 	"qianma/cluster/atomicfile"
 )
 
-// Kind is what goes wrong. The names are stable.
+// Kind is the type of a fault. The names are stable.
 type Kind string
 
 // The kinds.
@@ -47,7 +44,7 @@ const (
 	DiskSlow   Kind = "disk-slow"   // every write and sync waits for Delay
 	SyncError  Kind = "fsync-error" // every sync fails
 	SyncLie    Kind = "fsync-lie"   // every sync says that it was done, and nothing is
-	PowerCut   Kind = "power-cut"   // at At: what was never synced is gone, and so is the process
+	PowerCut   Kind = "power-cut"   // at At: unsynced data is lost, and the process ends
 	ClockJump  Kind = "clock-jump"  // the wall clock is Jump ahead
 	ClockDrift Kind = "clock-drift" // it gains Rate seconds each second
 	Omit       Kind = "omit"        // of Job, every Nth piece is left out in silence
@@ -147,7 +144,7 @@ func Write(dir string, o Order) error {
 	return atomicfile.Replace(file(dir, o.ID), raw, 0o600)
 }
 
-// Remove takes an order back. One that is not there is fine.
+// Remove cancels an order. A missing order is not an error.
 func Remove(dir, id string) error {
 	if err := os.Remove(file(dir, id)); !errors.Is(err, os.ErrNotExist) {
 		return err
@@ -194,8 +191,8 @@ func read(path string) (o Order, err error) {
 	return o, o.Validate()
 }
 
-// Kit is what a process that was started for drills carries. A nil Kit is that
-// of every other process: it changes nothing and obeys nobody.
+// Kit injects the ordered faults into a process that was started for drills. Every other process
+// has a nil Kit, which does nothing.
 type Kit struct {
 	dir  string
 	log  *slog.Logger
@@ -208,7 +205,7 @@ type Kit struct {
 	force   atomic.Pointer[force] // nil: nothing is wrong
 }
 
-// force is what is wrong now.
+// force holds the faults that are active now.
 type force struct {
 	orders              []Order
 	points              map[Point]Order
@@ -247,7 +244,7 @@ func (k *Kit) Close() {
 	k.enforce(nil)
 }
 
-// Look reads the orders anew and returns those that are in force or will be.
+// Look rereads the orders, and returns the orders that are in force or will be.
 func (k *Kit) Look() ([]Order, error) {
 	k.looking.Lock()
 	defer k.looking.Unlock()
@@ -338,7 +335,7 @@ func (k *Kit) cut(o Order) {
 	k.end("power cut: " + k.disk.cut().String())
 }
 
-// exitCut is what a process leaves with whose power was cut.
+// exitCut is a process's exit status after a power cut.
 const exitCut = 9
 
 func end(why string) {

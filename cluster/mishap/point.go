@@ -27,7 +27,7 @@ const (
 	BeforePeerMark Point = "before-peer-mark"
 )
 
-// Points says what lies around each.
+// Points describes the state of a process at each point.
 var Points = map[Point]string{
 	BeforeLogSync:  "entries were handed to the raft log, none is on disk",
 	AfterLogSync:   "entries are on this disk, nobody has been told",

@@ -27,7 +27,7 @@ const (
 	Retention = time.Hour
 )
 
-// Config says what is watched.
+// Config selects the metrics and rules to watch.
 type Config struct {
 	Metrics prometheus.Gatherer
 	Clock   clock.Clock
@@ -35,7 +35,7 @@ type Config struct {
 	// Offset is how long after each multiple of Step a sample is taken. A sample takes several
 	// milliseconds of CPU, so the processes of a host would stall requests by sampling together.
 	Offset time.Duration
-	// Counts reports whether the requests of a pattern are traffic. Those of whoever watches are not.
+	// Counts reports whether the requests of a pattern are traffic. Monitoring requests are not.
 	Counts func(pattern string) bool
 	// Gauges name metrics without labels whose last values are reported.
 	Gauges []string
@@ -45,7 +45,7 @@ type Config struct {
 	Rules []Rule
 }
 
-// Report is what a process knows of its last hour.
+// Report is a process's record of its last hour.
 type Report struct {
 	StepSeconds float64            `json:"step_seconds"`
 	SampledAt   time.Time          `json:"sampled_at,omitzero"` // zero before the first sample

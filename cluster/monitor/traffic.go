@@ -13,11 +13,11 @@ type Point struct {
 	Requests uint64    `json:"requests,omitempty"`
 	Failed   uint64    `json:"failed,omitempty"`  // of them, with 5xx
 	Refused  uint64    `json:"refused,omitempty"` // of them, with 429: overload or a rate limit
-	// Latency counts the requests in each of Report.Bounds, and last those above all of them.
-	// Counts add up over processes, as percentiles do not.
+	// Latency counts the requests in each of Report.Bounds, and last the requests above all of
+	// them. Counts add up over processes, as percentiles do not.
 	Latency []uint64 `json:"latency,omitempty"`
-	// Metrics has those of Config.Charted that the process has: the growth of a counter, the greatest
-	// series of a gauge, and the growth of a histogram's NAME_sum and NAME_count.
+	// Metrics has the metrics of Config.Charted that the process has: the growth of a counter, the
+	// greatest series of a gauge, and the growth of a histogram's NAME_sum and NAME_count.
 	Metrics map[string]float64 `json:"metrics,omitempty"`
 }
 
@@ -80,8 +80,8 @@ func (t totals) since(before totals, at time.Time, took time.Duration) Point {
 
 func growth(from, to uint64) uint64 { return to - min(from, to) }
 
-// keep returns a new slice of the hour that ends with p. What seems to come later than p was
-// sampled before the clock was put back, and goes.
+// keep returns a new slice of the hour that ends with p. A point that seems later than p was
+// sampled before the clock was set back, and is dropped.
 func keep(points []Point, p Point) []Point {
 	kept := make([]Point, 0, len(points)+1)
 	for _, old := range points {

@@ -34,7 +34,7 @@ type View struct {
 	Now time.Time
 
 	families          map[string]*dto.MetricFamily
-	values            map[string][]Series // what Value has returned for this sample
+	values            map[string][]Series // Value's results for this sample
 	elapsed, previous time.Duration       // of this sample and the one before
 	started           time.Duration       // when the monitor was made
 	history           map[window]map[string]Range
@@ -103,8 +103,8 @@ func (v *View) Value(name string) (out []Series) {
 	return out
 }
 
-// Range is some series over the window that ends now. Only what a rule asks for is kept, so it
-// has to ask at every sample. A counter that appears was 0 at the sample before.
+// Range is some series over the window that ends now. Only the series that a rule asks for are
+// kept, so the rule has to ask at every sample. A counter that appears was 0 at the sample before.
 func (v *View) Range(selector Selector, length time.Duration) (out []Range) {
 	w, kept := window{fmt.Sprint(selector), length}, map[string]Range{}
 	for _, s := range selector.Filter(v.Value(selector.Name)) {

@@ -45,7 +45,7 @@ func (d *Dialer) RPC(ctx context.Context, name string) (net.Conn, error) {
 
 // RPCWithin is RPC with another time limit. Only the TLS handshake may use more than DialTimeout.
 func (d *Dialer) RPCWithin(ctx context.Context, name string, limit time.Duration) (net.Conn, error) {
-	// The caller's HTTP/2 preface is what tells the mux.
+	// The mux recognises RPC by the caller's HTTP/2 preface.
 	return d.dial(ctx, name, limit, nil)
 }
 
@@ -122,7 +122,7 @@ func (d *Dialer) tcp(ctx context.Context, addr string) (net.Conn, error) {
 	return nd.DialContext(ctx, "tcp", addr)
 }
 
-// greet secures the connection and says what it is for. It closes c on error.
+// greet secures the connection and sends its purpose. It closes c on error.
 func (d *Dialer) greet(ctx context.Context, c net.Conn, name string, hello []byte) (net.Conn, error) {
 	deadline, _ := ctx.Deadline()
 	err := c.SetDeadline(deadline)

@@ -1,14 +1,13 @@
 // Package mux lets the raft groups and the RPC server of a process share one
 // TCP port.
 //
-// Promises: a caller is told apart by the first bytes it sends, after TLS; it
-// has a bounded time to do so, and a bounded number may be at it at once, so
-// callers who say nothing delay the others by no more than that time; a caller
-// that asks for what is not here is hung up on; Close waits for everything
-// that was started.
+// Invariants: connections are dispatched by their first bytes, after TLS. The time for these bytes
+// and the number of concurrent handshakes are bounded, so silent callers delay others by no more
+// than that time. A connection to an unknown group is closed. Close waits for everything that was
+// started.
 //
-// It refuses to know what flows through a connection once that has been
-// handed over. All types are safe for concurrent use.
+// The package does not read a connection after handing it over. All types are safe for concurrent
+// use.
 package mux
 
 import (
@@ -209,11 +208,11 @@ func (m *Mux) release(c net.Conn) {
 	delete(m.young, c)
 }
 
-// open learns what the caller wants and hands the connection over, or hangs up.
+// open reads the caller's destination and hands the connection over, or closes it.
 func (m *Mux) open(raw net.Conn) {
 	d, c := m.greet(raw)
-	// From here on the connection is not ours to cut any more: whoever accepts
-	// it may already be reading.
+	// From here on the mux must not close the connection, because its acceptor may already be
+	// reading.
 	m.release(raw)
 	if d == nil || c.SetDeadline(time.Time{}) != nil || !d.offer(c) {
 		c.Close()
@@ -233,7 +232,7 @@ func (m *Mux) greet(raw net.Conn) (*door, net.Conn) {
 	return m.sniff(t)
 }
 
-// sniff reads no further than it must: what follows belongs to the next reader.
+// sniff reads no further than it must, because the following bytes belong to the next reader.
 func (m *Mux) sniff(c net.Conn) (*door, net.Conn) {
 	var head [1 + MaxGroupID]byte
 	if _, err := io.ReadFull(c, head[:1]); err != nil {
@@ -287,8 +286,8 @@ func (u *unread) Read(p []byte) (int, error) {
 	return u.Conn.Read(p)
 }
 
-// ConnectionState is what the peer of a connection made by this package
-// proved; ok is false where there is no TLS.
+// ConnectionState returns the TLS state of a connection made by this package; ok is false where
+// there is no TLS.
 func ConnectionState(c net.Conn) (cs tls.ConnectionState, ok bool) {
 	if u, is := c.(*unread); is {
 		c = u.Conn
@@ -325,8 +324,8 @@ func (d *door) offer(c net.Conn) bool {
 	default:
 		return false
 	}
-	// Close may have drained the queue between the look and the send; whoever
-	// comes second empties it.
+	// Close may have drained the queue between the check and the send, so the later of the two
+	// drains it.
 	select {
 	case <-d.done:
 		d.drain()

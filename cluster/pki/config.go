@@ -64,9 +64,9 @@ func ClientOf(f Files, host string) (*tls.Config, error) {
 	}, nil
 }
 
-// ClientIgnoringExpiry is Client for asking a peer what time it is, and for nothing
-// else: a certificate that has ended is no reason to refuse. A process whose clock
-// is years off would otherwise refuse everybody who could tell it so.
+// ClientIgnoringExpiry is like Client, but accepts expired certificates. Use it only to ask a peer
+// for the time. A process whose clock is years off would otherwise refuse every peer that could
+// correct it.
 func ClientIgnoringExpiry(f Files) (*tls.Config, error) {
 	s, err := open(f)
 	if err != nil {
@@ -100,8 +100,8 @@ func PeerName(cs tls.ConnectionState) string {
 	return ProcessOf(cs.PeerCertificates[0])
 }
 
-// ProcessOf is the process that a certificate is of; "": of none, as those of servers
-// that are not ours.
+// ProcessOf returns the process that a certificate names, or "" if it names none, as for
+// third-party servers.
 func ProcessOf(cert *x509.Certificate) string {
 	for _, u := range cert.URIs {
 		if u.Scheme == scheme {
@@ -142,8 +142,8 @@ func open(f Files) (*source, error) {
 func (s *source) current() (*tls.Certificate, *x509.CertPool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	// Files that cannot be read or do not fit together yet leave what we
-	// have: a rotation under way must not close the door.
+	// If the files are unreadable or do not match yet, keep the current certificate: a rotation in
+	// progress must not block connections.
 	_ = s.refresh()
 	return s.cert, s.roots
 }
@@ -187,8 +187,8 @@ func (s *source) refresh() error {
 	return nil
 }
 
-// own is the certificate to show. Showing one that has ended would only make
-// the other side hang up without a reason, so it is refused here, in words.
+// own returns the certificate to present. It refuses an expired certificate with a clear error,
+// because the peer would only close the connection without a reason.
 func (s *source) own() (*tls.Certificate, error) {
 	cert, _ := s.current()
 	if now := s.files.now(); now.After(cert.Leaf.NotAfter) {
@@ -224,7 +224,7 @@ func (s *source) verifyAt(now time.Time, cs tls.ConnectionState, usage x509.ExtK
 
 func stamped(at time.Time) string { return at.UTC().Format(time.RFC3339) }
 
-// explain says in words what a failed verification means for operations.
+// explain turns a failed verification into a message for operators.
 func explain(leaf *x509.Certificate, host string, now time.Time, err error) error {
 	var (
 		unknown x509.UnknownAuthorityError

@@ -1,17 +1,15 @@
 // Package pki makes the province's certificates and the TLS configurations
 // that use them.
 //
-// Promises: every connection between nodes is mutual TLS 1.3; each side has
-// proved that the province's authority named it; a file that is rotated on
-// disk is taken up by the next handshake, without a restart, and connections
-// already up are left alone; while the bundle holds an old and a new authority
-// both are trusted; a file caught half-written is ignored until it is whole.
-// What has ended is judged by the clock that is given, never by the machine's
-// behind its back. Private keys are written with mode 0600.
+// Invariants: every connection between nodes is mutual TLS 1.3, and each side proves that the
+// province's CA issued its name. A rotated file is used from the next handshake, without a restart,
+// and open connections are unaffected. While the bundle holds an old and a new CA, both are
+// trusted. A half-written file is ignored until it is complete. Expiry is checked against the
+// configured clock, never directly against the machine's. Private keys are written with mode 0600.
 //
-// It refuses to know what a process does: a certificate says who, never what
-// they may. All functions and the configurations they return are safe for
-// concurrent use; an Authority is for one goroutine at a time.
+// The package does not authorise: a certificate states an identity, never permissions. All
+// functions and the configurations they return are safe for concurrent use; an Authority is for one
+// goroutine at a time.
 //
 // # Expiry and callers
 //

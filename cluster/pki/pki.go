@@ -27,7 +27,7 @@ type Files struct {
 	CA    string      // every authority that is trusted
 	Cert  string      // this process's certificate
 	Key   string      // its private key, mode 0600
-	Clock clock.Clock // says what has ended; nil: the machine's
+	Clock clock.Clock // decides expiry; nil: the machine's clock
 }
 
 func (f Files) now() time.Time {
@@ -39,8 +39,8 @@ func (f Files) now() time.Time {
 
 const day = 24 * time.Hour
 
-// How long certificates live. Those of processes differ by up to spread, so
-// that what was issued on one day does not end on one day.
+// Lifetimes of certificates. The lifetimes of processes' certificates vary by up to spread, so that
+// certificates issued on one day do not all expire on one day.
 const (
 	authorityLife = 10 * 365 * day
 	processLife   = 365 * day
@@ -64,7 +64,7 @@ type Authority struct {
 	// Life is how long the certificates it issues are valid; 0: nine months to a
 	// year, each another time.
 	Life time.Duration
-	// Clock says what time it is; nil: the machine's.
+	// Clock gives the current time; nil: the machine's clock.
 	Clock clock.Clock
 
 	dir  string
@@ -73,8 +73,8 @@ type Authority struct {
 	next *x509.Certificate // the successor, trusted already; nil: there is none
 }
 
-// NewAuthority makes an authority in dir (ca.pem, ca.key). It refuses to
-// replace one that is there: use Rotate on that.
+// NewAuthority makes an authority in dir (ca.pem, ca.key). It refuses to replace an existing
+// authority: use Rotate for that.
 func NewAuthority(dir string) (*Authority, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
@@ -128,16 +128,15 @@ func belongs(certs []*x509.Certificate, key crypto.Signer) *x509.Certificate {
 // Bundle is the file that holds every trusted authority.
 func (a *Authority) Bundle() string { return filepath.Join(a.dir, authorityCert) }
 
-// Issue makes a certificate for the process of that name, reachable as hosts
-// (names or IP addresses), and writes it to dir as name.pem and name.key. A
-// certificate that is there is replaced; whoever serves it takes it up at the
-// next handshake.
+// Issue makes a certificate for the process of that name, reachable as hosts (names or IP
+// addresses), and writes it to dir as name.pem and name.key. It replaces an existing certificate,
+// and the process uses the new one from the next handshake.
 func (a *Authority) Issue(dir, name string, hosts ...string) (Files, error) {
 	return a.issue(scheme, dir, name, hosts)
 }
 
-// IssueServer is Issue for a server that is not ours, such as a NATS or an etcd. Its
-// certificate proves no process, whatever its name and hosts are.
+// IssueServer is Issue for a server that is not ours, such as a NATS or an etcd. Its certificate
+// proves no process, regardless of its name and hosts.
 func (a *Authority) IssueServer(dir, name string, hosts ...string) (Files, error) {
 	return a.issue(schemeServer, dir, name, hosts)
 }
@@ -194,7 +193,7 @@ func (a *Authority) now() time.Time {
 	return a.Clock.Now()
 }
 
-// template is what all certificates share. Who makes one sets its time.
+// template returns the fields that all certificates share. The caller sets the validity period.
 func template(name string) (*x509.Certificate, error) {
 	serial, err := cryptorand.Int(cryptorand.Reader, new(big.Int).Lsh(big.NewInt(1), 120))
 	if err != nil {

@@ -12,9 +12,9 @@ const (
 )
 
 // Public returns the configuration of a listener for browsers and programs: it shows the
-// certificate in f, and asks for none. Where there are files of own, their certificate is
-// shown to whoever asks for a name, or at an address, that it is good for: browsers do not
-// know the province's authority. Both are read again when they change.
+// certificate in f, and asks for none. Where there are files of own, their certificate is shown to
+// clients that ask for a name or address for which it is valid, because browsers do not know the
+// province's authority. Both are read again when they change.
 func Public(f Files, own *Files) (*tls.Config, error) {
 	s, err := open(f)
 	if err != nil {

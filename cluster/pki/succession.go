@@ -15,16 +15,15 @@ import (
 	"qianma/cluster/atomicfile"
 )
 
-// An authority is followed by another in three steps, each long after the one
-// before: the successor is trusted, then it issues, then the old one goes.
-// Whoever reads the bundle once in a long time, be it a replica that was off, a
-// server that is not ours or a host that has a copy, goes on through all three.
+// An authority is followed by another in three steps, each long after the one before: the successor
+// is trusted, then it issues, then the old one goes. A reader that rarely loads the bundle, such as
+// a replica that was off, a third-party server or a host with a copy, keeps working through all
+// three.
 const (
 	successorKey = "next.key"
 
-	// trustBefore and issueBefore are how long before the end of an authority
-	// its successor is trusted, and issues. What the old one issued last ends
-	// before it does.
+	// trustBefore and issueBefore are how long before the end of an authority its successor is
+	// trusted, and issues. The old authority's last certificates expire before it does.
 	trustBefore = 3 * 365 * day
 	issueBefore = 2 * 365 * day
 	// trustAtLeast is how long a successor that came late is trusted before it
@@ -33,8 +32,8 @@ const (
 	hurryBefore  = 180 * day
 )
 
-// Tend takes the step that is due, and says what it did; nothing most of the
-// time. It is safe to repeat, also after a crash in its middle.
+// Tend takes the step that is due, if any, and describes it. It is safe to repeat, also after a
+// crash in its middle.
 func (a *Authority) Tend() (done []string, err error) {
 	now := a.now()
 	left := a.cert.NotAfter.Sub(now)
@@ -60,8 +59,8 @@ func (a *Authority) Tend() (done []string, err error) {
 	return done, err
 }
 
-// Announce makes the next authority, which is trusted from now on and issues
-// nothing until TakeOver. One that is there already stays.
+// Announce makes the next authority, which is trusted from now on and issues nothing until
+// TakeOver. An existing successor is kept.
 func (a *Authority) Announce() error {
 	if a.next != nil {
 		return nil
@@ -105,8 +104,8 @@ func (a *Authority) announce(trusted []*x509.Certificate) error {
 	return nil
 }
 
-// TakeOver makes the successor the one that issues. The key of the old
-// authority is gone with that; what it issued counts on.
+// TakeOver makes the successor the issuing authority. The old authority's key is deleted, but its
+// certificates stay valid.
 func (a *Authority) TakeOver() error {
 	if a.next == nil {
 		return errors.New("pki: there is no next authority to take over: announce it first")
@@ -117,10 +116,9 @@ func (a *Authority) TakeOver() error {
 	return a.load()
 }
 
-// Rotate replaces the authority by a new one at once. The bundle keeps the old
-// certificates behind the new, so everything issued before stays valid until
-// Retire. Whoever has a copy of the bundle needs the new one now; Announce and,
-// later, TakeOver leave the time for that.
+// Rotate replaces the authority by a new one at once. The bundle keeps the old certificates behind
+// the new, so everything issued before stays valid until Retire. Every copy of the bundle must be
+// updated at once; Announce and, later, TakeOver leave the time for that.
 func (a *Authority) Rotate() error {
 	if err := a.Announce(); err != nil {
 		return err
@@ -128,15 +126,14 @@ func (a *Authority) Rotate() error {
 	return a.TakeOver()
 }
 
-// Retire drops every authority but the present one, and the next, from the
-// bundle. Whatever the others issued is refused from the next handshake on.
+// Retire drops every authority but the present one, and the next, from the bundle. The dropped
+// authorities' certificates are refused from the next handshake on.
 func (a *Authority) Retire() error {
 	_, err := a.forget(func(*x509.Certificate) bool { return true })
 	return err
 }
 
-// forget drops authorities from the bundle, but never the one that issues nor
-// the one that is to follow.
+// forget drops authorities from the bundle, but never the issuing authority or its successor.
 func (a *Authority) forget(drop func(*x509.Certificate) bool) (gone int, err error) {
 	trusted, err := readCerts(a.Bundle())
 	if err != nil {
@@ -162,8 +159,8 @@ func AuthorityExpiry(f Files) (end time.Time, err error) {
 	return end, err
 }
 
-// Expiry is when the certificate in f ends, so that whoever runs the province
-// can issue the next one in time.
+// Expiry returns when the certificate in f expires, so that operators can issue the next one in
+// time.
 func Expiry(f Files) (time.Time, error) {
 	certs, err := readCerts(f.Cert)
 	if err != nil {

@@ -1,8 +1,8 @@
-// Package problem is the one kind of error that crosses a wall of the house.
+// Package problem defines the one error type that crosses process and subsystem boundaries.
 //
-// A Problem has a stable code (for programs), the side it is on, a plain
-// sentence and what to do (for people), and a cause (for our log only: it
-// never crosses the wire). It never carries a name or a document number.
+// A Problem has a stable code (for programs), the side it is on, a plain message and a fix (for
+// people), and a cause (for our log only: it never crosses the wire). It never carries a name or a
+// document number.
 package problem
 
 import (
@@ -16,9 +16,9 @@ import (
 // and their meaning never changes. Subsystems declare their own.
 type Code string
 
-// Codes of the floor.
+// Codes that all subsystems share.
 const (
-	Malformed       Code = "malformed"       // the body is not what the endpoint reads
+	Malformed       Code = "malformed"       // the body is not in the form that the endpoint reads
 	UnknownField    Code = "unknown_field"   // the body names a field the endpoint does not have
 	TooLarge        Code = "too_large"       // over a stated bound
 	Invalid         Code = "invalid"         // well-formed, but a value breaks a rule
@@ -62,8 +62,8 @@ const (
 // Problem is an error as strangers see it.
 type Problem struct {
 	Code       Code          // stable, for programs
-	Message    string        // one plain sentence: what happened
-	Fix        string        // what the reader can do about it
+	Message    string        // one plain sentence that describes the error
+	Fix        string        // how the reader can resolve it
 	Op         string        // where, for our log: "nucleic.Register"
 	RetryAfter time.Duration // 0: not worth waiting
 	Cause      error         // for our log only
@@ -138,8 +138,8 @@ func (p *Problem) Side() Side {
 	return Client
 }
 
-// statuses maps the floor's codes; a code that is not here is a rule of some
-// subsystem that the request broke: 422.
+// statuses maps the shared codes; a code that is not here is a rule of some subsystem that the
+// request broke: 422.
 var statuses = map[Code]int{
 	Malformed:       http.StatusBadRequest,
 	UnknownField:    http.StatusBadRequest,
@@ -184,7 +184,7 @@ type reported interface {
 	Problem() (code, message, fix string)
 }
 
-// Find returns the Problem in err's chain, also one that a client reports.
+// Find returns the Problem in err's chain, including a problem that a client reports.
 func Find(err error) (*Problem, bool) {
 	if p, ok := errors.AsType[*Problem](err); ok {
 		return p, true

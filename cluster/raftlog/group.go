@@ -121,8 +121,8 @@ func (g *Group) StoreLogs(logs []*raft.Log) error {
 	first, last := g.first, g.last
 	g.mu.RUnlock()
 	from, to := logs[0].Index, logs[len(logs)-1].Index
-	// A gap means that a snapshot stands for what is missing, and what lies
-	// before the gap is out of use. An overlap replaces the tail.
+	// A gap means that a snapshot covers the missing entries, so the entries before the gap are
+	// obsolete. An overlap replaces the tail.
 	gap, overlap := last != 0 && from > last+1, last != 0 && from <= last
 	err := g.store.write(func(b *pebble.Batch) error {
 		var err error
@@ -165,9 +165,9 @@ func (g *Group) putLog(b *pebble.Batch, l *raft.Log) {
 // DeleteRange implements raft.LogStore. It is not synced: a truncation that a
 // crash undoes leaves entries that were there before it, which is safe.
 //
-// Of a head that is cut the last entry stays, the one at the snapshot. Raft looks for
-// its term in the log alone when a leader's entries follow on it: a follower without
-// it refused them, was sent a snapshot older than its own, and so on for ever.
+// When the head is truncated, its last entry, which is at the snapshot, stays. Raft looks for that
+// entry's term only in the log when a leader's entries follow it. A follower without the entry
+// refused them, was sent a snapshot older than its own, and so on for ever.
 func (g *Group) DeleteRange(lo, hi uint64) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -234,8 +234,7 @@ func (g *Group) Set(key, value []byte) error {
 	return err
 }
 
-// Get implements raft.StableStore. It sees what is durable, never what is
-// staged.
+// Get implements raft.StableStore. It sees only durable values, never staged values.
 func (g *Group) Get(key []byte) ([]byte, error) {
 	v, ok, err := g.store.read(g.stableKey(key))
 	if err == nil && !ok {

@@ -1,15 +1,13 @@
 // Package raftlog keeps the raft logs and votes of every group of a process in
 // one Pebble store.
 //
-// Promises: what StoreLogs and Set have returned for is on disk (fsynced);
-// groups that write at the same moment share one fsync; a vote's term and its
-// candidate become durable together or not at all; a store whose disk failed
-// once never acknowledges anything again.
+// Invariants: data is fsynced when StoreLogs or Set returns. Groups that write at the same moment
+// share one fsync. A vote's term and its candidate become durable atomically. After a disk failure,
+// the store never acknowledges anything again.
 //
-// It refuses to know what entries mean, who leads, and how to recover from a
-// failed disk: Config.Fatal is told once, and the process must stop. An fsync
-// that failed is never tried again, because its second success would prove
-// nothing about the pages the first one lost.
+// The package does not interpret entries, track leaders, or recover from a failed disk:
+// Config.Fatal is called once, and the process must stop. An fsync that failed is never tried
+// again, because its second success would prove nothing about the pages the first one lost.
 //
 // A Store is safe for concurrent use. A Group is used by one raft instance.
 package raftlog
@@ -124,8 +122,8 @@ func Open(cfg Config) (*Store, error) {
 		return nil, fmt.Errorf("raftlog: open: %w", err)
 	}
 	if !exists {
-		// Pebble begins its first log before it takes up compaction.Format, in
-		// which chunks vouch for what was synced before them: begin another.
+		// Pebble creates its first WAL before it adopts compaction.Format, in which each chunk
+		// records the synced offset. Flush to start another.
 		if err := s.db.Flush(); err != nil {
 			return nil, errors.Join(err, s.db.Close())
 		}
@@ -294,10 +292,9 @@ func (s *Store) write(fill func(*pebble.Batch) error) error {
 	return nil
 }
 
-// Failure is a Pebble logger that turns a fatal error into one call of a
-// function and a flag, instead of the end of the process. Whoever writes
-// through a Pebble that has this logger must look at Err before it
-// acknowledges, because Pebble itself goes on after Fatalf.
+// Failure is a Pebble logger that turns a fatal error into one call of a function and a flag,
+// instead of the end of the process. Code that writes through a Pebble with this logger must check
+// Err before it acknowledges, because Pebble itself goes on after Fatalf.
 type Failure struct {
 	log   *slog.Logger
 	fatal func(error)
@@ -331,7 +328,7 @@ func (f *Failure) Report(err error) {
 // Refuse has the store take nothing more because of err, for which no disk is to blame.
 func (f *Failure) Refuse(err error) { f.first.CompareAndSwap(nil, &err) }
 
-// Infof implements pebble.Logger. What Pebble says while it is well is noise.
+// Infof implements pebble.Logger. It discards Pebble's routine messages.
 func (f *Failure) Infof(string, ...any) {}
 
 // Errorf implements pebble.Logger.
@@ -380,9 +377,9 @@ func IsCorruption(err error) bool {
 	return errors.As(err, &c) || pebble.IsCorruptionError(err)
 }
 
-// OpenDB is compaction.Open, and so Pebble's, which says only in words that a table is gone or cut
-// short: here that is a CorruptError, as a wrong bit in it would be. Whoever
-// could do without the file would not have written it.
+// OpenDB wraps compaction.Open. Pebble reports a missing or truncated table only as text. OpenDB
+// returns it as a CorruptError, like a flipped bit, because the store needs every file that it
+// wrote.
 func OpenDB(dir string, opts *pebble.Options) (*pebble.DB, *compaction.Pace, error) {
 	db, pace, err := compaction.Open(dir, opts)
 	if errors.Is(err, fs.ErrNotExist) || err != nil && strings.Contains(err.Error(), "object size mismatch") {

@@ -29,12 +29,11 @@ const (
 
 var errTail = errors.New("raftlog: entries that were synced cannot be read")
 
-// checkTail returns a CorruptError if the newest log file was damaged where it
-// had been synced. What cannot be told from a write that was under way is the
-// last chunk, for nothing after it vouches for it, and at times the one before:
-// Pebble lets a writer go a moment before it notes how far the file is synced,
-// so a chunk that follows at once may vouch only for what lies before its
-// predecessor. Its successor was flushed after that note and vouches for all.
+// checkTail returns a CorruptError if the newest log file was damaged where it had been synced.
+// Damage to the last chunk looks like an interrupted write, because no later chunk records it as
+// synced. Sometimes the same holds for the chunk before: Pebble releases a writer just before it
+// records the synced offset, so a chunk that follows at once may cover only the bytes before its
+// predecessor. The chunk after that was flushed later, and covers all.
 func checkTail(fs vfs.FS, dir string) error {
 	path, number, err := newestLog(fs, dir)
 	if err != nil || path == "" {
@@ -89,8 +88,8 @@ func readable(block []byte, number uint32) (at int) {
 	}
 }
 
-// vouched reports whether a chunk further on says that more than what begins
-// here, at this offset of the file, had been synced.
+// vouched reports whether a later chunk records that the file was synced beyond the chunk header at
+// this offset.
 func vouched(rest []byte, number uint32, offset int64) bool {
 	for at := 1; at+walHead <= len(rest); at++ {
 		if _, synced, ok := chunk(rest[at:], number); ok && int64(synced) > offset+walHead {
@@ -102,7 +101,8 @@ func vouched(rest []byte, number uint32, offset int64) bool {
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// chunk reads the chunk that begins here: its size and what it vouches for.
+// chunk reads the chunk at the start of b, and returns its size and the synced offset that it
+// records.
 func chunk(b []byte, number uint32) (size int, synced uint64, ok bool) {
 	if len(b) < walHead || b[6] < walEncoding || b[6] >= walEncoding+walEncodings || binary.LittleEndian.Uint32(b[7:]) != number {
 		return 0, 0, false

@@ -5,16 +5,16 @@ import (
 	"strings"
 )
 
-// Alarms are those that etcd has raised, by name. With nospace it takes no writes:
-// no process can register anew, and no pointer changes.
+// Alarms returns the names of etcd's active alarms. With nospace it takes no writes: no process can
+// register anew, and no pointer changes.
 func (r *Registry) Alarms() []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.Clone(r.alarms)
 }
 
-// askAlarms looks for alarms as often as everything is read again. An etcd that
-// does not tell them to this process keeps what was known.
+// askAlarms looks for alarms as often as everything is read again. If etcd does not report them to
+// this process, the last known alarms stay.
 func (r *Registry) askAlarms() {
 	ctx, cancel := r.call(r.ctx)
 	defer cancel()

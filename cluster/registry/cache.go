@@ -11,14 +11,14 @@ import (
 	"qianma/cluster/atomicfile"
 )
 
-// remembered is the file: what was last known, for a start without etcd.
+// remembered is the cache file's content: the last known state, for a start without etcd.
 type remembered struct {
 	Entries  map[string]*entry  `json:"entries"`
 	Pointers map[string]Pointer `json:"pointers"`
 }
 
-// readFile takes in what was remembered. An entry whose process the topology
-// file describes differently now is dropped: the file is newer.
+// readFile loads the cache file. An entry whose process the topology file describes differently now
+// is dropped: the file is newer.
 func (r *Registry) readFile() error {
 	if r.cfg.File == "" {
 		return nil

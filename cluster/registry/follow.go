@@ -18,15 +18,15 @@ const (
 	lockKeys     = "lock/"
 )
 
-// registration is what a process writes of itself.
+// registration is a process's own entry in etcd.
 type registration struct {
 	Process topology.Process `json:"process"`
 	Left    bool             `json:"left,omitempty"` // it said that it stops
 }
 
-// follow reads everything, then watches, and starts over whenever the watch
-// ends or RelistEvery has passed. Reading again heals what no watch can see: a
-// store that was lost and counts from one again.
+// follow reads everything, then watches, and starts over whenever the watch ends or RelistEvery has
+// passed. Reading again covers a case that no watch can see: a store that was lost and counts from
+// one again.
 func (r *Registry) follow() {
 	wait := 100 * time.Millisecond
 	for r.ctx.Err() == nil {
@@ -45,7 +45,7 @@ func (r *Registry) follow() {
 	}
 }
 
-// list reads everything once and lays it over what is known.
+// list reads everything once and merges it into the known state.
 func (r *Registry) list() (rev int64, err error) {
 	ctx, cancel := r.call(r.ctx)
 	defer cancel()
@@ -120,8 +120,7 @@ func (r *Registry) apply(events []*clientv3.Event) {
 	r.change()
 }
 
-// put takes one key in. What cannot be read is left alone: a newer build may
-// have written it.
+// put applies one key. An unreadable value is ignored: a newer build may have written it.
 func (r *Registry) put(key string, value []byte) {
 	if name, ok := strings.CutPrefix(key, endpointKeys); ok {
 		var reg registration
@@ -139,8 +138,7 @@ func (r *Registry) put(key string, value []byte) {
 	}
 }
 
-// vanish notes that a registration is gone. One that said it stops is taken at
-// its word.
+// vanish notes that a registration is gone. A process that announced its stop is removed at once.
 func (r *Registry) vanish(name string, now time.Time) {
 	e := r.entries[name]
 	switch {

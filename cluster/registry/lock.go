@@ -11,10 +11,10 @@ import (
 	"qianma/cluster/problem"
 )
 
-// Lock is held until Release or until Done is closed. Its Token is higher than
-// that of every holder before: whoever is commanded under the lock remembers
-// the highest token seen and refuses lower ones, so that a holder that was
-// asleep while its lease ran out does no harm.
+// Lock is held until Release or until Done is closed. Its Token is higher than every earlier
+// holder's (a fencing token). A process that takes commands under the lock remembers the highest
+// token seen and refuses lower ones, so that a holder that was asleep while its lease ran out does
+// no harm.
 type Lock struct {
 	Name  string
 	Token uint64
@@ -24,7 +24,7 @@ type Lock struct {
 	release func()
 }
 
-// Done is closed when the lock is no longer held, for whatever reason.
+// Done is closed when the lock is no longer held, for any reason.
 func (l *Lock) Done() <-chan struct{} { return l.done }
 
 // Release gives the lock up. With etcd away it returns at once all the same,
@@ -96,8 +96,8 @@ func (r *Registry) claim(ctx context.Context, key, name string, lease clientv3.L
 		return 0, false, err
 	}
 	fence.Version = version + 1
-	// The lock itself is compared too: somebody may have taken it, and moved
-	// the fence, between our look at the one and our look at the other.
+	// The lock itself is compared too: somebody may have taken it, and moved the fence, between our
+	// reads of the lock and of the fence.
 	done, err = r.swap(ctx, fence, rev, rider{
 		when: clientv3.Compare(clientv3.CreateRevision(key), "=", 0), // no such key
 		then: clientv3.OpPut(key, r.cfg.Name, clientv3.WithLease(lease)),

@@ -21,7 +21,7 @@ type Pointer struct {
 	By      string    `json:"by"` // the process that put it
 }
 
-// Newest makes Put replace whatever is there.
+// Newest makes Put replace any version.
 const Newest = ^uint64(0)
 
 // valueMost bounds a pointer's value. A pointer points; it does not hold.
@@ -69,10 +69,9 @@ func (r *Registry) Watch(ctx context.Context, key string) <-chan Pointer {
 	return out
 }
 
-// Put changes a pointer from version after (0: there is none yet; Newest:
-// whatever is there). Problems: problem.Conflict (somebody else changed it
-// first), problem.Unavailable (etcd is away; nothing was done),
-// problem.Unknown (etcd went away while it was asked: read, then repeat).
+// Put changes a pointer from version after (0: there is none yet; Newest: any version). Problems:
+// problem.Conflict (somebody else changed it first), problem.Unavailable (etcd is away; nothing was
+// done), problem.Unknown (etcd went away while it was asked: read, then repeat).
 func (r *Registry) Put(ctx context.Context, key string, value []byte, after uint64) (Pointer, error) {
 	if len(value) > valueMost || key == "" {
 		return Pointer{}, problem.New(problem.TooLarge, fmt.Sprintf("a pointer needs a key and holds at most %d bytes", valueMost), "store the value elsewhere and point to it")
@@ -123,8 +122,8 @@ func (r *Registry) putShared(ctx context.Context, p Pointer, after uint64) (Poin
 	return p, nil
 }
 
-// stored is the version a pointer is at, and etcd's revision of it to compare
-// with. What we remember counts when etcd has forgotten it.
+// stored is the version a pointer is at, and etcd's revision of it to compare with. Our cached
+// version counts if etcd has lost it.
 func (r *Registry) stored(ctx context.Context, key string) (version uint64, rev int64, err error) {
 	got, err := r.cli.Get(ctx, r.prefix+pointerKeys+key)
 	if err != nil {
@@ -146,14 +145,14 @@ func versionOf(value []byte) uint64 {
 	return p.Version
 }
 
-// rider is what is written with a pointer, and only if its own condition holds
-// as well.
+// rider is an operation that is written together with a pointer, only if its own condition holds
+// too.
 type rider struct {
 	when clientv3.Cmp
 	then clientv3.Op
 }
 
-// swap writes p, and what rides with it, if etcd's revision of p is still rev.
+// swap writes p, and its riders, if etcd's revision of p is still rev.
 func (r *Registry) swap(ctx context.Context, p Pointer, rev int64, riders ...rider) (bool, error) {
 	raw, err := json.Marshal(p)
 	if err != nil {
@@ -193,8 +192,8 @@ func (r *Registry) lost(stored map[string]uint64) []Pointer {
 	return lost
 }
 
-// restore writes back what etcd has lost. Others may be doing the same: the
-// first wins, and everybody else sees that it is done.
+// restore writes back the pointers that etcd has lost. Others may be doing the same: the first
+// wins, and everybody else sees that it is done.
 func (r *Registry) restore(lost []Pointer) {
 	for _, p := range lost {
 		ctx, cancel := r.call(r.ctx)

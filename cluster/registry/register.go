@@ -12,9 +12,9 @@ import (
 	"qianma/cluster/topology"
 )
 
-// Register says, from now until Close, where this process is. It returns at
-// once. A lease that is lost, for whatever reason, is taken anew and the
-// registration written again: etcd forgets, the process does not.
+// Register says, from now until Close, where this process is. It returns at once. A lease that is
+// lost, for any reason, is taken anew and the registration written again: etcd forgets, the process
+// does not.
 func (r *Registry) Register(p topology.Process) {
 	r.mu.Lock()
 	seed, _ := r.cfg.Topology.Find(p.Name)

@@ -1,16 +1,15 @@
 // Package registry knows where a carrier's processes are now, and a few small
 // things that change while they run: pointers and locks.
 //
-// It is a convenience laid over the topology file, never a condition for
-// work. Everything read from etcd is also kept in a file; without etcd, for a
-// minute or for ever, names resolve to the last address known, pointers read
-// as they last were, and nothing blocks. A lease that ran out says that etcd
-// and a process lost touch, not that the process is dead: an expired lease
-// alone never empties a list, and after an outage of etcd nothing is dropped
-// until those who are alive have had time to register again.
+// It is a convenience laid over the topology file, never a condition for work. Everything read from
+// etcd is also kept in a file; without etcd, for a minute or for ever, names resolve to the last
+// address known, pointers read as they last were, and nothing blocks. A lease that ran out says
+// that etcd and a process lost touch, not that the process is dead: an expired lease alone never
+// empties a list, and after an outage of etcd nothing is dropped until the live processes have had
+// time to register again.
 //
-// Versions of pointers and tokens of locks only grow, even when etcd loses its
-// store: whoever remembers the highest writes it back.
+// Versions of pointers and tokens of locks only grow, even when etcd loses its store: a process
+// that remembers the highest writes it back.
 //
 // All methods are safe for concurrent use. The package refuses to judge
 // whether a process is healthy: callers find out by calling it.
@@ -38,14 +37,14 @@ import (
 	"qianma/cluster/topology"
 )
 
-// Config is what a registry is made of. Topology is needed.
+// Config configures a Registry. Topology is required.
 type Config struct {
 	Carrier   string
 	Name      string             // of this process
 	Topology  *topology.Topology // the seed
-	Endpoints []string           // of this carrier's etcd; empty: none, what is put stays in this process and its file
+	Endpoints []string           // this carrier's etcd; empty: none, and values stay in this process and its file
 	TLS       *tls.Config        // nil: plain text
-	File      string             // where to keep what was read; empty: nowhere
+	File      string             // cache file; empty: none
 
 	TTL time.Duration // of registrations; 0: 15 s
 	// Grace is how long a registration may be missing, with etcd there all the
@@ -103,8 +102,8 @@ type counts struct{ relists, registrations, dropped, guarded uint64 }
 // entry is one registered process.
 type entry struct {
 	Process topology.Process `json:"process"`
-	// Seed is what the topology file said of the process when it registered.
-	// When the file says something else later, the file is newer.
+	// Seed is the process's entry in the topology file when it registered. When the file says
+	// something else later, the file is newer.
 	Seed    topology.Process `json:"seed"`
 	missing time.Time        // its registration is gone since then; zero: it is there
 	left    bool             // it said that it stops
@@ -279,7 +278,7 @@ func (r *Registry) rest(d time.Duration) bool {
 	}
 }
 
-// away is what a caller is told when etcd is needed and not there.
+// away is the error for a call that needs etcd while it is unreachable.
 func away(err error) error {
 	return problem.Wrap(err, problem.Unavailable, "the registry cannot be reached", "nothing was changed; try again in a few seconds").After(2 * time.Second)
 }

@@ -28,8 +28,8 @@ func (c *otherCarrier) ingest(ctx context.Context, blocks []fact.Block) error {
 			refused = err
 			break
 		}
-		// The digest is proved when the entry is applied; here only the order
-		// is looked at, and the next block says what it expects.
+		// The digest is verified when the entry is applied. Here only the order is checked, using
+		// the digest that the next block expects.
 		at[b.Origin] = fact.Mark{Seq: b.Last(), Digest: nextPrev(blocks[i+1:], b)}
 		if len(payload) > 0 && len(payload)+len(b.Body) > c.limit.next() {
 			start := time.Now()

@@ -42,7 +42,7 @@ func (r *Replica) Register(s *rpc.Server) {
 	r.registerOperators(s)
 }
 
-// feedMethods are answered by every process: one that does not serve the shard relays them.
+// feedMethods are answered by every process. A process that does not serve the shard relays them.
 var feedMethods = map[string]groupHandler{
 	MethodCatalog: func(ctx context.Context, g *raftGroup, _ *dec) ([]byte, error) {
 		told := g.reader.catalog(ctx)

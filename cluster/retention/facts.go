@@ -16,7 +16,7 @@ const (
 	fieldVote    protowire.Number = 2000
 	fieldErasure protowire.Number = 2001
 	fieldRestore protowire.Number = 2002
-	// fieldRestated is of a command alone: the fact in it is what is stored.
+	// fieldRestated occurs only in a command: the fact inside it is stored.
 	fieldRestated protowire.Number = 2003
 )
 

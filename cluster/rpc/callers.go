@@ -12,11 +12,11 @@ type Caller struct{ Carrier, Subsystem string }
 
 // Callers says who may call a method. The zero value is nobody.
 type Callers struct {
-	Every      bool     // every process of the province, but those of Not
+	Every      bool     // every process of the province, except the subsystems in Not
 	Not        []string // subsystems
-	Kin        bool     // those of the same subsystem, at each carrier
-	Members    bool     // those of the same subsystem at this carrier
-	Subsystems []string // those of other subsystems, at each carrier
+	Kin        bool     // processes of the same subsystem, at each carrier
+	Members    bool     // processes of the same subsystem at this carrier
+	Subsystems []string // processes of these other subsystems, at each carrier
 }
 
 // Has reports whether from may call a process self.
@@ -48,7 +48,8 @@ func (s *Server) mustPermit(method string) {
 	}
 }
 
-// admits judges whoever makes a call. Plain text proves nobody, and is for tests.
+// admits reports whether the caller may make a call. Plain text authenticates no caller, and is for
+// tests.
 func (s *Server) admits(ctx context.Context, may Callers) bool {
 	if s.cfg.Who == nil {
 		return true

@@ -252,7 +252,7 @@ func (p *Pool) watch() {
 	}
 }
 
-// look asks quiet peers for a sign of life and cuts those that gave none.
+// look pings quiet peers, and closes the connections of peers that did not answer.
 func (p *Pool) look(now int64) (busy bool) {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
@@ -270,7 +270,7 @@ func (p *Pool) look(now int64) (busy bool) {
 	return busy
 }
 
-// verdict is what a look at a peer says to do.
+// verdict is the action that a check of a peer calls for.
 type verdict int
 
 const (

@@ -1,17 +1,15 @@
 // Package rpc calls handlers on other processes: named methods over bytes,
 // on gRPC, through the shared port of package mux.
 //
-// Promises: a *problem.Problem that a handler returns reaches the caller with
-// its code, sentence, fix and retry time (never its cause); a call that surely
-// did not reach the peer fails as problem.Unavailable, and one that may have
-// as problem.Unknown; the caller's deadline reaches the handler, and a call
-// without one gets a default; a peer that is dead, cut off or frozen is
-// noticed in about two seconds while calls to it are waiting; a peer that
-// comes back is used within a second.
+// Invariants: a *problem.Problem from a handler reaches the caller with its code, message, fix and
+// retry time, but never its cause. A call that certainly did not reach the peer fails as
+// problem.Unavailable, and any other lost call as problem.Unknown. The caller's deadline reaches
+// the handler, and a call without a deadline gets a default. A dead, partitioned or frozen peer is
+// noticed in about two seconds while calls to it are waiting. A peer that comes back is used within
+// a second.
 //
-// It never repeats a call: whether that is safe only the caller knows. It
-// refuses to know what the bytes mean. Server and Pool are safe for concurrent
-// use.
+// The package never retries a call, because only the caller knows whether that is safe. It does not
+// interpret the bytes. Server and Pool are safe for concurrent use.
 package rpc
 
 import (
@@ -31,13 +29,13 @@ const (
 	MaxMessage = 16 << 20
 	// CallTimeout is the deadline of a call whose caller set none.
 	CallTimeout = 10 * time.Second
-	// HandleTimeout bounds a handler whatever the caller's deadline says.
+	// HandleTimeout bounds a handler regardless of the caller's deadline.
 	HandleTimeout = 60 * time.Second
 	// MaxInFlight is how many calls a pool makes to one peer at a time, and
 	// maxHandling how many a server works on.
 	MaxInFlight = 2048
 	maxHandling = 8192
-	// maxHead is what may stand in front of a message, with a method of 255 bytes.
+	// maxHead is the largest header of a message, with a method of 255 bytes.
 	maxHead = 9 + 255
 )
 
@@ -48,7 +46,7 @@ const service = "qianma.rpc"
 // once returned, to the server: it must not be changed any more.
 type Handler func(ctx context.Context, req []byte) ([]byte, error)
 
-// An answer opens with one byte that says what follows.
+// An answer opens with one byte that gives its kind.
 const (
 	kindAnswer  = 0
 	kindProblem = 1
@@ -56,8 +54,8 @@ const (
 	kindStreamed = 0x80 // is added to either on a stream of many calls
 )
 
-// message is what the codec moves. It stands for a request or an
-// answer. The bytes are never copied on the way out, and once on the way in.
+// message is a request or an answer, as the codec handles it. The bytes are never copied on the way
+// out, and once on the way in.
 type message struct {
 	head mem.SliceBuffer // nil for a request on a stream of its own
 	body []byte
@@ -66,8 +64,7 @@ type message struct {
 	sent bool
 }
 
-// codec moves messages without a schema: contracts are the business of the
-// `…pb` packages of whoever calls.
+// codec moves messages without a schema: contracts belong to the callers' `…pb` packages.
 type codec struct{}
 
 func (codec) Name() string { return "qianma" }
@@ -131,8 +128,8 @@ func open(answer []byte) ([]byte, error) {
 	return nil, malformed("an answer of an unknown kind")
 }
 
-// malformed is an answer this build cannot read: the call was made, so what
-// came of it is unknown.
+// malformed is the error for an answer that this build cannot read. The call was made, so its
+// outcome is unknown.
 func malformed(what string) error {
 	return problem.New(problem.Unknown, "a peer sent "+what, "check that both run versions that belong together, then repeat with the same key")
 }

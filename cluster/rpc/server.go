@@ -33,8 +33,8 @@ type ServerConfig struct {
 	Handling int
 	// Drain is how long Close lets calls finish. 0: 2 s.
 	Drain time.Duration
-	// Self is the process that answers, and Who finds the one that a certificate names.
-	// Who is nil: everybody may call everything, as where there is no TLS.
+	// Self is the process that answers, and Who finds the process that a certificate names. Who is
+	// nil: everybody may call everything, as where there is no TLS.
 	Self Caller
 	Who  func(name string) (Caller, bool)
 }
@@ -81,8 +81,8 @@ func NewServer(cfg ServerConfig) *Server {
 		grpc.ReadBufferSize(readBufferBytes),
 		grpc.ConnectionTimeout(mux.HelloTimeout),
 		grpc.WaitForHandlers(true),
-		// The watch for dead peers is the caller's (see Pool): these only
-		// free what callers that vanished without a word have left behind.
+		// Callers detect dead peers (see Pool). These settings only free the resources of callers
+		// that vanished without closing.
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: time.Minute, Timeout: 10 * time.Second}),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: 5 * time.Second}),
 		grpc.UnknownServiceHandler(s.stream),
@@ -123,8 +123,8 @@ func (s *Server) Serve(l net.Listener) error {
 	return err
 }
 
-// Close refuses new calls, lets those under way finish for a bounded time,
-// ends the rest and waits for their handlers. It may be called twice.
+// Close refuses new calls, lets calls in flight finish for a bounded time, ends the rest and waits
+// for their handlers. It may be called twice.
 func (s *Server) Close() error {
 	s.closing.Do(func() {
 		timer := time.AfterFunc(s.cfg.Drain, s.grpc.Stop)

@@ -1,5 +1,5 @@
-// Package seal encrypts what a disk must not tell, under a ring of keys: the newest
-// seals, and those before it still open.
+// Package seal encrypts confidential data on disk, under a ring of keys: the newest key encrypts,
+// and older keys still decrypt.
 //
 // AES-256-GCM with random nonces. NIST SP 800-38D allows 2^32 seals under one key; a
 // spool seals once for 500 rows, a province once for each name that it is told.
@@ -161,15 +161,15 @@ func (r *Ring) Derive(key, label string) (cipher.AEAD, error) {
 // away.
 func (r *Ring) Keys() []string { return r.keys.Load().order }
 
-// Seal encrypts, and names the key that did. place is what the text belongs to: it opens
-// for no other.
+// Seal encrypts, and names the key that did. place identifies the text's owner, and the result
+// decrypts only for the same place.
 func (r *Ring) Seal(text, place []byte) (key string, sealed []byte) {
-	_ = r.read() // what was read before stays in force
+	_ = r.read() // on an error, the keys that were read before stay in force
 	k := r.keys.Load()
 	return k.newest, k.by[k.newest].Seal(nil, nil, text, place)
 }
 
-// Open decrypts what Seal made for the same place.
+// Open decrypts the result of Seal for the same place.
 func (r *Ring) Open(key string, sealed, place []byte) ([]byte, error) {
 	aead := r.keys.Load().by[key]
 	if aead == nil { // another process may have a newer one
@@ -185,8 +185,8 @@ func (r *Ring) Open(key string, sealed, place []byte) ([]byte, error) {
 	return text, nil
 }
 
-// Rotate has a ring seal with a new key. The old one is kept first: whatever ends this
-// early, all that was sealed can be opened.
+// Rotate gives a ring a new key. It saves the old key first, so that all sealed data stays readable
+// if it is interrupted.
 func Rotate(path string) error {
 	lines, err := linesOf(path)
 	if err != nil {

@@ -14,8 +14,8 @@ import (
 	"qianma/cluster/simulated/contract"
 )
 
-// disk is the process's disk. It outlives the process, and the host knows what
-// of it a power cut leaves.
+// disk is the process's disk. It outlives the process, and the host knows which of its data
+// survives a power cut.
 type disk struct{}
 
 var _ vfs.FS = disk{}

@@ -8,7 +8,7 @@ import (
 
 func dieAt(point string) { mishap.DieAt(mishap.Point(point)) }
 
-// The host's functions. Those of the disk return a failure as a negative number.
+// The host's functions. The disk's functions return a failure as a negative number.
 
 //go:wasmimport sim dial
 func hostDial(to string) (conn uint64)

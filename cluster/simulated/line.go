@@ -189,7 +189,7 @@ func (r *road) Last(_ context.Context, o fact.Origin) (uint64, error) {
 	return uint64(n), nil
 }
 
-// Subscribe implements feed.Broker. What a subscriber is too slow for it misses.
+// Subscribe implements feed.Broker. A slow subscriber misses blocks.
 func (r *road) Subscribe(_ context.Context, carrier, _ string, _ int, fn func([]fact.Block)) (func(), error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -28,7 +28,7 @@ func newNetwork(name string, asked func(uint64, []byte)) *network {
 	return &network{name: name, incoming: make(chan net.Conn, 1024), asked: asked, conns: map[uint64]*conn{}}
 }
 
-// hear hands on what the host says, until the end.
+// hear dispatches the host's frames until the input ends.
 func (n *network) hear(from io.Reader) error {
 	var head [contract.FrameHead]byte
 	for {

@@ -16,7 +16,7 @@ import (
 
 const noHost = "this process runs in the simulation alone: make sim"
 
-// What a process ends with by itself.
+// Exit statuses of a process that stops by itself.
 const (
 	exitBoot  = 3 // it could not start
 	exitFatal = 4 // it had to stop: replica.Config.Fatal

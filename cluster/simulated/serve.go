@@ -67,8 +67,8 @@ func (p *process) do(ctx context.Context, req *contract.Request, out *contract.A
 	return errors.New("a request that this process does not know: " + req.Do)
 }
 
-// order has the replica do what it does by itself alone, if the simulation has built it
-// to take orders.
+// order makes the replica take an action that it normally takes only by itself, if the simulation
+// has built it to take orders.
 func (p *process) order(req *contract.Request) error {
 	r, ok := any(p.replica).(interface {
 		HandOver(to string)

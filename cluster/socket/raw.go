@@ -1,7 +1,7 @@
 //go:build linux && !386 && !race
 
-// The race detector learns from the calls of package syscall that what one side wrote
-// before it sent comes before what the other does with it; these tell it nothing.
+// The race detector learns from package syscall's calls that a sender's writes happen before the
+// receiver's reads. These raw calls do not tell it that.
 
 package socket
 
@@ -25,8 +25,8 @@ type conn struct {
 // way is one direction.
 type way struct {
 	mu   sync.Mutex
-	p    []byte // what is left to read into, or to write
-	n    int    // what was transferred
+	p    []byte // the remaining buffer to read into, or to write
+	n    int    // bytes transferred
 	err  syscall.Errno
 	move func(fd uintptr) bool // made once, and not for each call
 }
@@ -69,7 +69,7 @@ func (w *way) try(call, fd, flags uintptr) bool {
 	}
 }
 
-// begin takes the way for one call, and end says what came of it.
+// begin takes the way for one call, and end returns its result.
 func (w *way) begin(p []byte) {
 	w.mu.Lock()
 	w.p, w.n, w.err = p, 0, 0

@@ -12,10 +12,10 @@ import (
 	"qianma/cluster/atomicfile"
 )
 
-// Held is a folder beside the topology's file, outside of every process's own. It has a
-// file for each of a few origins of which two carriers have held facts. No loss of one carrier
-// takes those away, so a province that lacks them is not a new one: it has lost its disks.
-// A file has the number of facts that a restore brings back; an empty one stands for one fact.
+// Held is a folder beside the topology's file, outside of every process's own. It has a file for
+// each of a few origins of which two carriers have held facts. No loss of one carrier destroys
+// these facts, so a province that lacks them is not a new one: it has lost its disks. A file has
+// the number of facts that a restore brings back; an empty one stands for one fact.
 type Held string
 
 // HeldBeside is the folder that belongs to a topology's file.
@@ -53,8 +53,8 @@ func (h Held) Note(origins ...string) error {
 	return err
 }
 
-// Replace puts the facts that a backup has of a subsystem in the place of those that were lost.
-// What the backup lacks goes last, so that a failure leaves no less than there was.
+// Replace records a backup's facts of a subsystem in place of the lost facts. Origins that the
+// backup lacks are removed last, so that a failure leaves no less than there was.
 func (h Held) Replace(subsystem string, backup map[string]uint64) error {
 	meant := func(origin string) bool { return strings.Contains(origin, "/"+subsystem+"/") }
 	before, err := h.Facts()

@@ -1,10 +1,9 @@
 // Package topology is the list of a province's processes: who there is, at
 // which carrier, and where each listens.
 //
-// Raft members, RPC peers and feeds name processes, never addresses; a name is
-// resolved here at every dial, so a process may move without any state being
-// rewritten. The file is the seed: what the registry learns later is laid over
-// it, and losing the registry loses nothing that the file says.
+// Raft members, RPC peers and feeds name processes, never addresses; a name is resolved here at
+// every dial, so a process may move without any state being rewritten. The file is the seed: the
+// registry's later entries override it, and losing the registry loses nothing that the file says.
 package topology
 
 import (
@@ -68,7 +67,7 @@ func (t *Topology) Runs(subsystem string) bool {
 	return slices.ContainsFunc(t.Processes, func(p Process) bool { return p.Subsystem == subsystem })
 }
 
-// Replicated lists the subsystems of raft groups that the province runs. One that was made
+// Replicated lists the subsystems of raft groups that the province runs. A province that was made
 // by an older build may lack some of the catalogue's.
 func (t *Topology) Replicated() []string {
 	return slices.DeleteFunc(catalog.OfKind(catalog.Raft), func(s string) bool { return !t.Runs(s) })
@@ -83,8 +82,8 @@ func (t *Topology) Find(name string) (Process, bool) {
 	return t.Processes[i], true
 }
 
-// Belongs finds the group of a process that proved its name. One that has joined since
-// the file was written is known by the form of its name.
+// Belongs finds the group of a process that proved its name. A process that has joined since the
+// file was written is known by the form of its name.
 func (t *Topology) Belongs(name string) (carrier, subsystem string, ok bool) {
 	if p, ok := t.Find(name); ok {
 		return p.Carrier, p.Subsystem, true
@@ -123,7 +122,7 @@ func (p *Process) URL() string {
 	return p.Base()
 }
 
-// Base is where the process's HTTP API is asked, whatever its address stands for.
+// Base returns the base URL of the process's HTTP API.
 func (p *Process) Base() string {
 	if p.HTTPS {
 		return "https://" + p.HTTP

@@ -41,12 +41,12 @@ const Ratio = 0.001
 // years of them, and a code is looked at for weeks.
 const Lasts = 15 * time.Minute
 
-// Config says who follows what, and where spans go.
+// Config selects the traced subjects, and the destination of spans.
 type Config struct {
 	Endpoint string  // of a collector, OTLP over HTTP: http://10.188.0.1:4318; empty: nobody is followed
 	Ratio    float64 // share of subjects, up to 1; 0: Ratio
-	// Subject finds the name of whom a fact is about, and says in a word what kind of fact
-	// it is. The name may alias the fact; without one the fact is not followed.
+	// Subject finds the name of whom a fact is about, and returns the fact's kind as one word. The
+	// name may alias the fact; without one the fact is not followed.
 	Subject func(fact []byte) (name []byte, kind string)
 
 	Carrier, Subsystem, Process, Version string
@@ -84,7 +84,7 @@ func Open(c Config) (*Tracer, error) {
 	}
 	t := &Tracer{subject: c.Subject, picks: sdk.TraceIDRatioBased(c.Ratio)}
 	t.provider = sdk.NewTracerProvider(
-		sdk.WithSampler(sdk.AlwaysSample()), // whoever is not picked gets no span at all
+		sdk.WithSampler(sdk.AlwaysSample()), // a subject that is not picked gets no span at all
 		sdk.WithIDGenerator(ids{}),
 		sdk.WithBatcher(&exporter{SpanExporter: road, log: c.Logger}),
 		sdk.WithResource(resource.NewSchemaless(
@@ -99,14 +99,14 @@ func Open(c Config) (*Tracer, error) {
 // closing bounds the wait for a collector when a process ends.
 const closing = time.Second
 
-// Close sends what is left, if somebody takes it soon.
+// Close sends the remaining spans, if the collector accepts them soon.
 func (t *Tracer) Close() {
 	if t == nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), closing)
 	defer cancel()
-	_ = t.provider.Shutdown(ctx) // what is lost is spans
+	_ = t.provider.Shutdown(ctx) // a failure loses only spans
 }
 
 // ID is the id of a subject's trace: the first half of the SHA-256 of its name.
@@ -115,7 +115,7 @@ func ID(name []byte) otel.TraceID {
 	return otel.TraceID(sum[:16])
 }
 
-// picked is the id of the subject's trace, if it is among those that are followed.
+// picked returns the id of the subject's trace, if the subject is traced.
 func (t *Tracer) picked(name []byte) (id otel.TraceID, ok bool) {
 	if t == nil || len(name) == 0 {
 		return id, false
@@ -140,8 +140,8 @@ func spanOf(fact []byte) otel.SpanID {
 	return otel.SpanID(sum[:8])
 }
 
-// Committed adds the span of a fact that somebody sent and that was committed here, or why it
-// was not. The spans of those who take it over hang on it.
+// Committed adds the span of a fact that somebody sent and that was committed here, or why it was
+// not. The spans of the processes that receive the fact are its children.
 func (t *Tracer) Committed(fact []byte, from, to time.Time, failed error) {
 	id, kind, ok := t.about(fact)
 	if !ok {
@@ -187,14 +187,14 @@ func (t *Tracer) Shown(name, what string, news, from, to time.Time) {
 	span.End(otel.WithTimestamp(to))
 }
 
-// beginning is what the ids of a span without a parent are to be; it is its own key in a
-// context. A span id of zero leaves it to chance.
+// beginning holds the ids for a span without a parent. It is its own key in a context. A span id of
+// zero leaves it to chance.
 type beginning struct {
 	trace otel.TraceID
 	span  otel.SpanID
 }
 
-// ids gives spans the ids that follow from what they are about.
+// ids derives the ids of spans from their subjects.
 type ids struct{}
 
 // NewIDs implements sdk.IDGenerator.

@@ -13,7 +13,7 @@ import (
 	"qianma/cluster/problem"
 )
 
-// Bounds of what a write may ask for.
+// Bounds of a write's options.
 const (
 	MaxKey  = 128              // bytes of an idempotency key
 	MaxWait = 30 * time.Second // for a level of the receipt
@@ -21,7 +21,7 @@ const (
 	DefaultWait = 5 * time.Second
 )
 
-// Options are what a write asks for beside its body.
+// Options are a write's parameters besides its body.
 type Options struct {
 	Key    [16]byte // the header Idempotency-Key, as machine.KeyOf returns it
 	Body   [16]byte // digest of method, path and body; zero without a key

@@ -91,7 +91,7 @@ func appendField(b []byte, name, value string) []byte {
 	return appendString(append(b, name...), value)
 }
 
-// appendString quotes s; what is not UTF-8 becomes the replacement character.
+// appendString quotes s; invalid UTF-8 becomes the replacement character.
 func appendString(b []byte, s string) []byte {
 	out, err := jsontext.AppendQuote(b, s)
 	if err != nil { // invalid UTF-8: the quoted form is written all the same

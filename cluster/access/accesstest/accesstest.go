@@ -13,7 +13,7 @@ import (
 	"qianma/cluster/web"
 )
 
-// operation is what a contract says of who may.
+// operation is a route's access rule in a contract.
 type operation struct {
 	Roles []string `yaml:"x-roles"`
 	Scope string   `yaml:"x-scope"`

@@ -1,6 +1,5 @@
-// Package feedtest holds what every feed must pass: one conformance suite for
-// brokers, and a store that plays source, sink and outbox and is merciless
-// about order, gaps and repeats.
+// Package feedtest holds the tests that every feed must pass: one conformance suite for brokers,
+// and a store that plays source, sink and outbox and strictly checks order, gaps and repeats.
 package feedtest
 
 import (
@@ -35,7 +34,7 @@ func Next(o fact.Origin, m fact.Mark, count uint32, size int) fact.Block {
 	return b
 }
 
-// ErrInjected is what a store told to fail answers.
+// ErrInjected is returned by a store that was told to fail.
 var ErrInjected = errors.New("feedtest: injected failure")
 
 // Store holds blocks in memory. It is a feed.Source, a feed.Sink and, for the
@@ -45,9 +44,8 @@ type Store struct {
 	// answer of true makes the call fail. "torn" is asked per block inside a
 	// fold, so that a part of it is taken. Set it before use.
 	Fail func(call string) bool
-	// Vouches is the age of what the store says of itself in a catalog; 0 is
-	// that of a leader. A negative one is that of a replica which cannot tell
-	// whether it lacks something. Set it before use.
+	// Vouches is the age that the store reports in its catalog. 0 models a leader. A negative age
+	// models a replica that cannot tell whether it lacks facts. Set it before use.
 	Vouches time.Duration
 
 	mu      sync.Mutex
@@ -160,8 +158,8 @@ func (s *Store) Pull(ctx context.Context, o fact.Origin, after uint64, maxBytes 
 	return s.Blocks(o, after, maxBytes)
 }
 
-// Fold implements feed.Sink. A block that does not follow what is held is a
-// fault: a follower owes its sink order, no gaps and no repeats.
+// Fold implements feed.Sink. A block that does not follow the stored blocks is a fault: a follower
+// owes its sink order, no gaps and no repeats.
 func (s *Store) Fold(_ context.Context, blocks []fact.Block) error {
 	if s.Fail("fold") {
 		return ErrInjected
@@ -233,14 +231,14 @@ func Dir(t testing.TB) string {
 	return dir
 }
 
-// Remove removes what a stopped server has left.
+// Remove removes a stopped server's directory.
 func Remove(t testing.TB, dir string) {
 	t.Helper()
 	Eventually(t, dir+" is removed", func() bool { return os.RemoveAll(dir) == nil })
 }
 
-// Level waits until sink holds exactly what source holds, and fails the test
-// if the sink was ever given a block it should not have been given.
+// Level waits until sink holds exactly the source's facts, and fails the test if the sink was ever
+// given a block it should not have been given.
 func Level(t testing.TB, source, sink *Store) {
 	t.Helper()
 	defer func() {

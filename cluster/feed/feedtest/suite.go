@@ -52,7 +52,7 @@ func bounded(t *testing.T) context.Context {
 	return ctx
 }
 
-// ear collects what a subscription brings.
+// ear collects the blocks that a subscription delivers.
 type ear struct {
 	mu     sync.Mutex
 	blocks []fact.Block
@@ -249,7 +249,7 @@ func carriesOnWiped(t *testing.T, h Harness) {
 	e, _ := listen(t, h, o)
 	Eventually(t, "heard before", func() bool { return e.reach(o) == blocks[4].Mark() })
 	h.Wipe()
-	// Repeating is the publisher's job: what the dying store took is lost.
+	// The publisher must repeat: blocks that the dying store accepted are lost.
 	Eventually(t, "an old subscription hears on", func() bool {
 		ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 		defer cancel()

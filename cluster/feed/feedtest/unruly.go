@@ -9,8 +9,7 @@ import (
 	"qianma/cluster/feed"
 )
 
-// Unruly is a broker that drops, repeats and reorders what it delivers, each
-// with the given chance.
+// Unruly is a broker that drops, repeats and reorders blocks, each with the given chance.
 type Unruly struct {
 	feed.Broker
 	Drop, Repeat, Swap float64

@@ -1,6 +1,6 @@
-// Package machinetest lets a subsystem's rules be driven without the floor: a
-// sorted map for a store, and the property every machine owes (any order, any
-// repetition, any split of the same facts leaves the same keys).
+// Package machinetest runs a subsystem's rules without replication. It has a sorted map as the
+// store, and checks the property that every machine must have (any order, any repetition, any split
+// of the same facts leaves the same keys).
 package machinetest
 
 import (

@@ -10,9 +10,9 @@ type Reporter interface {
 	Fatalf(format string, args ...any)
 }
 
-// FoldAll folds the facts in order into an empty store and returns it. A fact
-// that the machine does not understand is left out, as the floor sets it
-// aside. resets names the positions before which the machine loses its caches.
+// FoldAll folds the facts in order into an empty store and returns it. A fact that the machine does
+// not understand is left out, as a replica quarantines it. resets names the positions before which
+// the machine loses its caches.
 func FoldAll(m machine.Machine, facts [][]byte, resets map[int]bool) *Mem {
 	mem := NewMem()
 	for i, f := range facts {
@@ -38,9 +38,9 @@ func SameState(t Reporter, factory func() machine.Machine, a, b [][]byte, resets
 	}
 }
 
-// SplitState fails unless two stores that each folded a part of the facts by
-// themselves, and then what the other had, end in the same state. It is what
-// two carriers do while the line between them is cut and after it heals.
+// SplitState fails unless two stores that each folded a part of the facts by themselves, and then
+// the other's part, end in the same state. This models two carriers during a partition and after it
+// heals.
 func SplitState(t Reporter, factory func() machine.Machine, facts [][]byte, left func(i int) bool) {
 	t.Helper()
 	var a, b [][]byte

@@ -9,9 +9,9 @@ import (
 	"qianma/cluster/problem"
 )
 
-// Proposer is a machine.Proposer in memory: shards, idempotency keys and
-// blocks as the floor keeps them, without raft, disk or network. It is safe
-// for concurrent use. It keeps every block for ever, so it is for tests.
+// Proposer is a machine.Proposer in memory: shards, idempotency keys and blocks as a replica keeps
+// them, without raft, disk or network. It is safe for concurrent use. It keeps every block for
+// ever, so it is for tests.
 type Proposer struct {
 	// Now stamps proposals, in Unix nanoseconds. Set it before first use; nil
 	// counts up from 1.
@@ -39,7 +39,7 @@ type shard struct {
 	aside    int // facts the machine did not understand
 }
 
-// outcome is what is remembered of an idempotency key.
+// outcome is the stored result under an idempotency key.
 type outcome struct {
 	body    [16]byte
 	receipt machine.Receipt
@@ -69,7 +69,7 @@ func (p *Proposer) Replicate() {
 	p.replicated = true
 }
 
-// Blocks returns what the shard has committed itself, in order.
+// Blocks returns the blocks that the shard has committed itself, in order.
 func (p *Proposer) Blocks(shard int) []fact.Block {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -90,8 +90,8 @@ func (p *Proposer) Aside(shard int) int {
 	return p.shards[shard].aside
 }
 
-// Ingest folds another carrier's blocks into a shard, as the floor does with
-// what a feed brings: Fold only, no Decide.
+// Ingest folds another carrier's blocks into a shard, as a replica does with blocks from a feed:
+// Fold only, no Decide.
 func (p *Proposer) Ingest(shard int, blocks []fact.Block) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -238,7 +238,7 @@ func (s *shard) commit(o fact.Origin, at int64, commands [][]byte) machine.Recei
 	return r
 }
 
-// fold gives the machine its own copy, because the floor reuses its buffers.
+// fold gives the machine its own copy, because a replica reuses its buffers.
 func (s *shard) fold(f []byte) {
 	lent := append([]byte(nil), f...)
 	if s.machine.Fold(s.mem, lent) != nil {

@@ -8,8 +8,8 @@ import (
 	"qianma/cluster/retention"
 )
 
-// Sweep deletes what the terms of a shard allow, from its rows and from the blocks that it has
-// committed or taken in.
+// Sweep deletes the facts that the terms of a shard allow it to, from its rows and from the blocks
+// that it has committed or taken in.
 func (p *Proposer) Sweep(shard int) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -18,7 +18,7 @@ func Votes(at int64, h retention.Horizons, preserved ...retention.Preserved) (fa
 	return facts
 }
 
-// Sweep offers a machine the facts that it has folded into rows, and returns those that stay.
+// Sweep offers a machine the facts that it has folded into rows, and returns the facts that stay.
 func Sweep(m retention.Forgetter, rows *machinetest.Mem, facts [][]byte) (left [][]byte) {
 	t := retention.TermsOf(rows)
 	for _, f := range facts {

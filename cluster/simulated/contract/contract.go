@@ -1,5 +1,4 @@
-// Package contract is what a simulated process and the host of the simulation
-// say to each other.
+// Package contract defines the messages between a simulated process and the host of the simulation.
 //
 // The host writes frames to the process's standard input; the process calls the
 // host's functions (cluster/simulated). The host decides when either happens.
@@ -15,7 +14,7 @@ import (
 	"qianma/cluster/retention"
 )
 
-// Boot is what a process is started with: its one argument, as JSON.
+// Boot is a process's one argument, as JSON.
 type Boot struct {
 	Name      string
 	Carrier   string
@@ -24,10 +23,10 @@ type Boot struct {
 	Other     string          // the other carrier; "" for none
 	Others    []string        // its processes
 	Tuning    json.RawMessage // of replica.Tuning
-	Debug     bool            // log all there is: it changes what happens next
+	Debug     bool            // log everything; this changes the course of the run
 }
 
-// Kind is what a frame brings.
+// Kind is the type of a frame.
 type Kind byte
 
 // The kinds of frames. The id is the connection's, or the request's.
@@ -41,7 +40,7 @@ const (
 	Asked                    // a Request, as JSON; the answer goes to the host's function
 )
 
-// FrameHead is the size of a frame's head: kind, id, length of what follows.
+// FrameHead is the size of a frame's head: kind, id, length of the body.
 const FrameHead = 1 + 8 + 4
 
 // AppendFrame puts a frame behind dst.
@@ -52,13 +51,12 @@ func AppendFrame(dst []byte, kind Kind, id uint64, body []byte) []byte {
 	return append(dst, body...)
 }
 
-// ReadHead reads what AppendFrame puts in front of a body.
+// ReadHead reads the head that AppendFrame writes before a body.
 func ReadHead(head []byte) (kind Kind, id uint64, size int) {
 	return Kind(head[0]), binary.LittleEndian.Uint64(head[1:]), int(binary.LittleEndian.Uint32(head[9:]))
 }
 
-// Request is what the host wants of a process, in place of the people and
-// processes that would.
+// Request is the host's request to a process. It stands in for a user or another process.
 type Request struct {
 	Do       string        // one of the verbs
 	Patience time.Duration // how long the process may take
@@ -95,7 +93,7 @@ const (
 	Fill     = "fill"      // an entry that changes nothing is written
 )
 
-// Answer is what came of a Request.
+// Answer is the result of a Request.
 type Answer struct {
 	Sent    time.Duration `json:"-"` // when the turn began in which it was sent, by the host's clock
 	Problem string        // code of the problem; "" when all was well

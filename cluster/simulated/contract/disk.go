@@ -8,7 +8,7 @@ const (
 	OpenDir
 )
 
-// What changes names on a disk.
+// Operations that change names on a disk.
 const (
 	MakeDirs = iota
 	Remove

@@ -12,10 +12,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// The ports lie below those that outgoing connections take, and below those in
-// which provinces look for a block (services/qianma/internal/province), so that
-// what runs beside the test does not take them before the test does. Each test
-// binary has a band of its own: an address is free for a moment whenever its
+// The ports lie below the ephemeral ports, and below the range in which provinces look for a block
+// (services/qianma/internal/province), so that other programs do not take them before the test
+// does. Each test binary has a band of its own: an address is free for a moment whenever its
 // process is restarted, and a test of another package must not find it then.
 const (
 	firstPort = 2000

@@ -9,14 +9,14 @@ import (
 	"time"
 )
 
-// answer is what a handler says: an http.ResponseWriter. It is whole before its
-// first byte leaves, and used again and again.
+// answer implements http.ResponseWriter. It buffers the whole response before the first byte is
+// sent, and is reused.
 type answer struct {
 	header http.Header
 	status int
 	out    *[]byte  // the status and the header as they were when the status was said
 	body   *[]byte  // nil: nothing was written
-	way    []string // what the header says of the connection
+	way    []string // values of the Connection header
 	typed  bool     // the type of the body needs no guess
 	dated  bool     // the handler has said the date
 }
@@ -43,8 +43,8 @@ func (a *answer) begin() {
 // Header implements http.ResponseWriter.
 func (a *answer) Header() http.Header { return a.header }
 
-// WriteHeader implements http.ResponseWriter: the first status counts, with the
-// header as it is then, and one that only announces another is not sent.
+// WriteHeader implements http.ResponseWriter: the first status counts, with the header as it is
+// then, and a 1xx status is not sent.
 func (a *answer) WriteHeader(status int) {
 	if status < 100 || status > 999 {
 		panic("plain: a status of other than three digits")
@@ -138,8 +138,8 @@ func appendStatus(b []byte, status int) []byte {
 	return strconv.AppendInt(append(b, "status code "...), int64(status), 10)
 }
 
-// appendField appends a header's lines. What is no name has none, and what would
-// end a line is a blank.
+// appendField appends a header's lines. It skips an invalid name, and replaces line breaks with
+// spaces.
 func appendField(b []byte, name string, values []string) []byte {
 	if !named(name) && !token(name) {
 		return b
@@ -161,7 +161,7 @@ func token(s string) bool {
 	return s != ""
 }
 
-// oneLine is a header's value without what would end its line.
+// oneLine replaces the line breaks in a header's value with spaces.
 func oneLine(v string) string {
 	if strings.IndexByte(v, '\n') >= 0 || strings.IndexByte(v, '\r') >= 0 {
 		v = strings.NewReplacer("\n", " ", "\r", " ").Replace(v)

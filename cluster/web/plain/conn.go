@@ -74,7 +74,7 @@ func newConn(s *Server, base context.Context, nc net.Conn) *conn {
 	}
 	c.ctx, c.cancel = context.WithCancel(context.WithValue(base, http.LocalAddrContextKey, nc.LocalAddr()))
 	c.blank = (&http.Request{RemoteAddr: nc.RemoteAddr().String()}).WithContext(c.ctx)
-	c.state.Store(reading) // a silent new connection gets the shorter timeout of a head, not that of an idle one
+	c.state.Store(reading) // a silent new connection gets the shorter timeout of a head, not the idle timeout
 	c.since.Store(time.Now().UnixNano())
 	c.told(http.StateNew)
 	return c
@@ -129,8 +129,8 @@ func (c *conn) next() bool {
 	}
 }
 
-// keep has what follows a request at the front of the buffer. Old callers send an
-// empty line after the body of a POST, and net/http overlooks it there.
+// keep moves the bytes after a request to the front of the buffer. Old callers send an empty line
+// after the body of a POST, and net/http overlooks it there.
 func (c *conn) keep(rest []byte) int {
 	if c.posted {
 		rest = bytes.TrimLeft(rest, "\r\n")
@@ -138,8 +138,8 @@ func (c *conn) keep(rest []byte) int {
 	return copy(c.buf, rest)
 }
 
-// wake notes that a request begins; false when the connection was closed in that
-// moment. The warden looks at any: what since says is of no earlier state than state.
+// wake notes that a request begins; false when the connection was closed in that moment. The warden
+// may check at any moment, so since is stored first, and is never older than state.
 func (c *conn) wake() bool {
 	if c.state.Load() == idle {
 		c.since.Store(time.Now().UnixNano())
@@ -152,8 +152,8 @@ func (c *conn) wake() bool {
 	return true
 }
 
-// answer has the handler answer the request, sends what it said, and is ready for
-// the next. It is false at the end of the connection.
+// answer runs the handler, sends its response, and prepares for the next request. It is false at
+// the end of the connection.
 func (c *conn) answer() bool {
 	c.a.begin()
 	c.posted = c.r.Method == http.MethodPost
@@ -183,7 +183,7 @@ func (c *conn) answer() bool {
 	return true
 }
 
-// hand gives the connection to net/http, with what has been read of it.
+// hand gives the connection to net/http, with the bytes already read.
 func (c *conn) hand() {
 	rest := resumed{Conn: c.stream, ahead: c.buf[:c.held]}
 	if c.encrypted.Load() {

@@ -9,13 +9,13 @@ import (
 	"strings"
 )
 
-// verdict is what the bytes of a connection are.
+// verdict classifies the bytes of a connection.
 type verdict int
 
 const (
 	unfinished verdict = iota // the beginning of a request, so far
 	plain                     // a whole request of the kind that is answered here
-	other                     // anything else: net/http knows what to do
+	other                     // anything else, which is left to net/http
 )
 
 // message is a request taken apart. It is used for one after another of a
@@ -24,7 +24,7 @@ type message struct {
 	size   int // bytes of all of it
 	url    url.URL
 	header http.Header
-	values [maxFields]string // what header's lists are cut from
+	values [maxFields]string // backing array of header's value slices
 	used   int
 	body   body
 }
@@ -59,9 +59,8 @@ func Whole(r io.Reader) (all []byte, ok bool) {
 	return b.all, true
 }
 
-// parse takes apart the request that buf begins with and puts it into r, which is
-// empty but for its context and caller. Of an unfinished request size is what it
-// will have, where that is known.
+// parse takes apart the request that buf begins with and puts it into r, which is empty but for its
+// context and caller. For an incomplete request, size is its final size, if known.
 //
 // Plain is a GET without a body, or a POST that says how long its body is, of
 // HTTP/1.1, to one host, for a served path, with nothing in it that asks something of
@@ -134,8 +133,8 @@ func (m *message) target(line, prefix string, r *http.Request) bool {
 	return true
 }
 
-// isServed reports whether a path is answered here. A proxy sends /livez over the connections that it
-// keeps for the API, and net/http would never give those back.
+// isServed reports whether a path is answered here. A proxy sends /livez over the connections that
+// it keeps for the API, and net/http would never give these connections back.
 func isServed(path, prefix string) bool { return strings.HasPrefix(path, prefix) || path == "/livez" }
 
 // clean reports whether a path stands for itself: it begins at the root, nothing in
@@ -162,7 +161,7 @@ func clean(path string) bool {
 	return true
 }
 
-// fields reads the header lines. length is that of the body, if it is sized.
+// fields reads the header lines. length is the body's length, if sized is true.
 func (m *message) fields(lines string, r *http.Request) (length int, sized, ok bool) {
 	if m.header == nil {
 		m.header = make(http.Header, 8)

@@ -45,7 +45,7 @@ type resumed struct {
 	ahead []byte
 }
 
-// Read gives again what has been read.
+// Read first replays the bytes that were already read.
 func (c *resumed) Read(p []byte) (int, error) {
 	if len(c.ahead) == 0 {
 		return c.Conn.Read(p)

@@ -1,5 +1,5 @@
-// Package plain answers plain HTTP/1.1 requests for a fraction of what net/http
-// takes, and leaves every other to net/http.
+// Package plain answers plain HTTP/1.1 requests at a fraction of net/http's cost, and leaves every
+// other request to net/http.
 //
 // A province's load is millions of small requests alike: a GET with a query, a POST
 // of a few hundred bytes. net/http is made for all that HTTP can be: a second
@@ -8,18 +8,17 @@
 // third of what its process did. Here one goroutine has one connection, one buffer
 // and one request that is used again and again.
 //
-// It promises that whoever asks sees no difference: what is not plain (parse.go
-// says what is) is read again from its first byte by net/http, which keeps that
-// connection. It refuses nothing and answers nothing by itself, so there is nothing
-// in which it could differ from net/http but what it takes; a fuzz test holds that
-// against http.ReadRequest.
+// Clients see no difference. A request that is not plain (see parse.go) is read again from its
+// first byte by net/http, which keeps that connection. This package refuses nothing and answers
+// nothing by itself, so it can differ from net/http only in which requests it accepts. A fuzz test
+// checks that against http.ReadRequest.
 //
-// A handler sees more. The request and its header and body are its own until it
-// returns, and not a moment longer. Its answer leaves when it returns, in one piece,
-// with the length that it has, whatever was declared: there is nothing to flush or to
-// hijack, no status of 1xx, no trailer. So what streams belongs under a path that is
-// not taken. Its context is the connection's: it ends, within a second, when the
-// caller has gone, and not when the handler returns.
+// Handlers see some differences. The request, its header and its body are valid only until the
+// handler returns. The response is sent in one piece when the handler returns, with its actual
+// length, regardless of any declared length. There is no flushing, hijacking, 1xx status or
+// trailer, so a streaming handler belongs under a path that this package does not serve. The
+// request's context is the connection's: it ends within a second after the client has gone, and not
+// when the handler returns.
 package plain
 
 import (
@@ -51,9 +50,9 @@ type Server struct {
 }
 
 // New makes a server of the paths that begin with prefix, and of /livez. Everything else, the
-// handler, the bounds of time and the hooks ConnState and BaseContext are those of
-// hs, which belongs to it from here on. With a TLSConfig the same port answers HTTPS too:
-// the first byte of a connection tells.
+// handler, the bounds of time and the hooks ConnState and BaseContext come from hs, which belongs
+// to it from here on. With a TLSConfig the same port answers HTTPS too: the first byte of a
+// connection tells.
 func New(hs *http.Server, prefix string) *Server {
 	s := &Server{http: hs, prefix: prefix, turns: newTurns(), open: map[*conn]struct{}{}, empty: make(chan struct{})}
 	s.rest = &rest{conns: make(chan net.Conn), done: make(chan struct{})}
@@ -174,8 +173,8 @@ func (s *Server) mayBeEmpty() {
 	}
 }
 
-// Shutdown closes the port and the connections on which nothing is asked, and
-// waits until what is asked has been answered, or ctx ends.
+// Shutdown closes the port and the idle connections, and waits until the requests in flight are
+// answered or ctx ends.
 func (s *Server) Shutdown(ctx context.Context) error {
 	err := s.stop((*conn).endIdle)
 	err = errors.Join(err, s.http.Shutdown(ctx))

@@ -8,7 +8,7 @@ import (
 // handshake is the first byte of TLS. No request begins with it.
 const handshake = 0x16
 
-// beginsTLS reports whether what has been read is the start of a handshake.
+// beginsTLS reports whether the bytes read so far are the start of a handshake.
 func (c *conn) beginsTLS() bool {
 	return c.buf[0] == handshake && c.blank.TLS == nil && c.s.http.TLSConfig != nil
 }

@@ -26,8 +26,8 @@ func (s *Server) watch() {
 	}
 }
 
-// look ends what has taken too long, and the requests of those who have gone. It is
-// false when nothing is open, and then nobody watches.
+// look closes connections that have timed out, and cancels the requests of clients that have gone.
+// It returns false when no connection is open, and the warden then stops.
 func (s *Server) look(now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

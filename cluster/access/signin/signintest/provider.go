@@ -1,5 +1,5 @@
-// Package signintest is a small identity provider on loopback, for tests: whoever visits
-// it is signed in at once as the identity that was set.
+// Package signintest is a small identity provider on loopback, for tests: every visitor is signed
+// in at once as the identity that was set.
 package signintest
 
 import (
@@ -37,7 +37,7 @@ type Provider struct {
 
 	mu    sync.Mutex
 	who   Identity
-	codes map[string]url.Values // what was asked for, by code
+	codes map[string]url.Values // parameters of each request, by code
 }
 
 // Start starts a provider that ends with the test.
