@@ -1,7 +1,7 @@
 // Package format marks the directory of a store with the numbers that say how
 // its files are to be read, and refuses a store whose numbers are others.
 //
-// Promises: a store that is refused has not been touched; the mark is there, whole,
+// Invariants: a store that is refused has not been touched; the mark is there, whole,
 // before anything else is written into a new store.
 //
 // The package does not interpret a store's files, or migrate them between formats.

@@ -12,8 +12,6 @@
 // without one, even if order files are in its directory. Without an order in force, a point or a
 // job costs one atomic load, and nothing else changes. Permission to write to the directory, which
 // also holds the data, is permission to give orders.
-//
-// It refuses to know why somebody would want that.
 package mishap
 
 import (

@@ -1,7 +1,7 @@
 // Package monitor lets a process watch itself where no Prometheus does: it samples the
 // process's metrics, keeps an hour of its traffic, and evaluates alert rules.
 //
-// Promises: requests pay nothing for it, since it reads only the metrics that there are; its
+// Invariants: requests pay nothing for it, since it reads only the metrics that there are; its
 // memory is bounded; a report never waits for a sample; windows and waits go by elapsed time, so
 // a clock that is set changes no rate and fires no alert. It keeps nothing over a restart, and
 // knows nothing of other processes. A Monitor is safe for concurrent use.

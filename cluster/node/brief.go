@@ -64,7 +64,8 @@ func (n *Node) ServeBrief(of func(context.Context, identity.Person) ([]byte, err
 // BriefOf is for the governor: it asks a subsystem for a person's brief facts, which are in its
 // shard 0. In a province without brief facts it makes no call.
 func (n *Node) BriefOf(ctx context.Context, subsystem string, p identity.Person) (answer []byte, err error) {
-	if votes, err := n.votesBrief(ctx, 0); err != nil || !votes && !n.briefWanted.Load() {
+	votes, err := n.votesBrief(ctx, 0)
+	if mayHaveBrief := votes || n.briefWanted.Load(); err != nil || !mayHaveBrief {
 		return nil, err
 	}
 	for _, holder := range n.Current().Holders(n.Config.Carrier, subsystem, 0) {

@@ -76,7 +76,9 @@ type votes struct {
 func (n *Node) checkRestored(more map[string]uint64) error {
 	for _, expected := range []map[string]uint64{n.expected.byName(), more} {
 		for name, seq := range expected {
-			if o, err := fact.ParseOrigin(name); err == nil && o.Subsystem == n.Config.Subsystem && n.answersFor(int(o.Shard)) && n.Replica.Marks(int(o.Shard))[o].Seq < seq {
+			o, err := fact.ParseOrigin(name)
+			isOurs := err == nil && o.Subsystem == n.Config.Subsystem && n.answersFor(int(o.Shard))
+			if isOurs && n.Replica.Marks(int(o.Shard))[o].Seq < seq {
 				return fmt.Errorf("facts of %s are not restored yet", name)
 			}
 		}

@@ -75,7 +75,7 @@ func (b *Base) watchTopology(ctx context.Context) {
 			return
 		}
 		now, err := os.Stat(b.Config.Topology)
-		if err != nil || taken != nil && os.SameFile(now, taken) && now.ModTime().Equal(taken.ModTime()) && now.Size() == taken.Size() {
+		if err != nil || isUnchanged(taken, now) {
 			continue
 		}
 		if err := b.reload(); err == nil {
@@ -85,4 +85,8 @@ func (b *Base) watchTopology(ctx context.Context) {
 			b.Log.Warn("this process goes on by the topology that it had", "error", err)
 		}
 	}
+}
+
+func isUnchanged(before, now os.FileInfo) bool {
+	return before != nil && os.SameFile(now, before) && now.ModTime().Equal(before.ModTime()) && now.Size() == before.Size()
 }

@@ -56,7 +56,8 @@ func (f *followers) majority(members []raft.Server, self raft.ServerID, term, af
 			continue
 		}
 		voters++
-		if a := f.answered[m.ID]; m.ID == self || a.term == term && a.message > after {
+		a := f.answered[m.ID]
+		if ackedSince := a.term == term && a.message > after; m.ID == self || ackedSince {
 			agree++
 		}
 	}

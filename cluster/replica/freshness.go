@@ -32,7 +32,9 @@ func (f *freshness) wasPaused(now time.Time) bool {
 // catchingUp reports whether the replica may have missed entries and has a leader to get them from,
 // or was paused and has not had time to hear from a leader.
 func (f *freshness) catchingUp(now, contact time.Time) bool {
-	return f.wasPaused(now) || !f.upToDate && (now.Sub(contact) <= contactTimeout || now.Sub(f.resumedAt) <= contactTimeout)
+	inContact := now.Sub(contact) <= contactTimeout
+	justResumed := now.Sub(f.resumedAt) <= contactTimeout
+	return f.wasPaused(now) || !f.upToDate && (inContact || justResumed)
 }
 
 // check records the last contact, and reports whether the replica must catch up.

@@ -97,7 +97,8 @@ func (m *mover) step(l *Layout) error {
 	holders, members := l.holders(m.shard), m.raft.members()
 	leaving := slices.DeleteFunc(slices.Clone(members), func(one Member) bool { return l.wants(m.shard, one.Name) })
 	whole := !slices.ContainsFunc(holders, func(name string) bool { return !votes(members, name) })
-	if !m.changes.wasAsked() && whole && len(leaving) == 0 && holders[0] == m.cfg.Name {
+	inPlace := whole && len(leaving) == 0 && holders[0] == m.cfg.Name
+	if !m.changes.wasAsked() && inPlace {
 		return nil
 	}
 	reached := m.applied()
@@ -123,6 +124,7 @@ func (m *mover) step(l *Layout) error {
 			added = append(added, m.add(one))
 		}
 	}
+	mayHandOverAgain := m.handedBy != l.Version || time.Since(m.handed) > handOverPause*m.cfg.Tuning.Heartbeat
 	switch {
 	case len(added) > 0:
 		return cmp.Or(added...)
@@ -134,7 +136,7 @@ func (m *mover) step(l *Layout) error {
 	case len(leaving) > 0:
 		m.log.Info("a former holder leaves the group", "member", leaving[0].Name, "placement", l.Version)
 		return m.changes.remove(leaving[0].Name)
-	case fit[0].Name == holders[0] && holders[0] != m.cfg.Name && (m.handedBy != l.Version || time.Since(m.handed) > handOverPause*m.cfg.Tuning.Heartbeat):
+	case fit[0].Name == holders[0] && holders[0] != m.cfg.Name && mayHandOverAgain:
 		return m.handOver(fit[0], l)
 	}
 	m.successor = Member{}

@@ -23,7 +23,8 @@ func isOrphan(life string, known, group []Member) bool {
 	has := func(life string) bool {
 		return slices.ContainsFunc(group, func(m Member) bool { return m.Life == life })
 	}
-	return len(known) > 0 && !has(life) && !slices.ContainsFunc(known, func(m Member) bool { return m.Voter && has(m.Life) })
+	sharesVoter := slices.ContainsFunc(known, func(m Member) bool { return m.Voter && has(m.Life) })
+	return len(known) > 0 && !has(life) && !sharesVoter
 }
 
 func (m *membership) refuseOrphan(ctx context.Context, name string) error {

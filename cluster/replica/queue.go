@@ -77,10 +77,11 @@ func (c *call) forCaller(v callResult) callResult {
 func (q *callQueue) push(c *call) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	overBytes := q.bytes+c.size > q.maxBytes && q.calls > 0
 	switch {
 	case q.closed:
 		return errClosing
-	case q.calls >= q.maxCalls || q.bytes+c.size > q.maxBytes && q.calls > 0:
+	case q.calls >= q.maxCalls || overBytes:
 		return errQueueFull
 	}
 	c.expedited = len(c.proposal.Commands) == 0 && q.claims.add(c.since)

@@ -45,7 +45,8 @@ func Open(cfg Config) (*Replica, error) {
 		return nil, err
 	}
 	r, err := openDirectory(cfg)
-	if refill := errors.Is(err, errOrphan) || err != nil && damaged(err) && len(cfg.Peers) > 1; !refill {
+	peersCanRepair := err != nil && damaged(err) && len(cfg.Peers) > 1
+	if refill := errors.Is(err, errOrphan) || peersCanRepair; !refill {
 		return r, err
 	}
 	cfg.Logger.Error("this replica's data is damaged; it is set aside and fetched from the peers", "error", err)

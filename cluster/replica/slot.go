@@ -89,7 +89,7 @@ func (s *slot) close() error {
 // that is being resynchronised or removed serves no callers.
 func (s *slot) local() *raftGroup {
 	g, l := s.group.Load(), s.layout.Load()
-	if !l.placed() || g != nil && g.synced.Load() && l.wants(s.shard, s.cfg.Name) {
+	if isSynced := g != nil && g.synced.Load(); !l.placed() || isSynced && l.wants(s.shard, s.cfg.Name) {
 		return g
 	}
 	return nil

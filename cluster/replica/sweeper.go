@@ -109,8 +109,12 @@ func (s *sweeper) round() error {
 	}
 	t := s.terms.Of(v)
 	round := t.Round()
-	if err := v.Close(); err != nil || round == "" || round == s.fsm.Meta().Swept.Round || !t.Reached(s.fsm.Marks()) || !s.openRules() {
+	if err := v.Close(); err != nil {
 		return err
+	}
+	isDue := round != "" && round != s.fsm.Meta().Swept.Round
+	if !isDue || !t.Reached(s.fsm.Marks()) || !s.openRules() {
+		return nil
 	}
 	s.forgetSpans(t)
 	found := true

@@ -57,8 +57,10 @@ func (m *membership) rotate() {
 	lived := time.Since(m.rotated)
 	m.mu.Unlock()
 	since := m.cfg.Clock.Now().Sub(time.Unix(0, now.Rotated))
-	old := since >= age && (now.Generation == 1 || lived >= min(minRotation, age)) || since < 0 && lived >= age
-	if !old || now.Generation == 0 || !m.raft.leads() {
+	mayRotateAgain := now.Generation == 1 || lived >= min(minRotation, age)
+	agedByClock := since >= age && mayRotateAgain
+	agedByTimer := since < 0 && lived >= age
+	if due := agedByClock || agedByTimer; !due || now.Generation == 0 || !m.raft.leads() {
 		return
 	}
 	m.spawnOnce(&m.snapshotting, func() {

@@ -133,10 +133,11 @@ func (w *writer) retry(calls []*call, why error, notDone bool) {
 		c.tries++
 		c.maybeCommitted = c.maybeCommitted || !notDone
 		repeatable := notDone || w.cfg.Repeatable || c.proposal.Key != ([16]byte{})
+		senderRetries := c.forwarded && notDone
 		switch {
 		case notDone && time.Since(c.since) > w.cfg.Tuning.Leaderless && !c.maybeCommitted:
 			c.result <- callResult{err: errNoLeader} // the supposed leader has refused for too long
-		case repeatable && c.tries < maxTries && !c.abandoned.Load() && !(c.forwarded && notDone):
+		case repeatable && c.tries < maxTries && !c.abandoned.Load() && !senderRetries:
 			again = append(again, c)
 		case !c.maybeCommitted:
 			c.result <- callResult{err: problem.Wrap(why, problem.Unavailable, "nobody could take the write; nothing was written", "send it again").After(millis(200))}

@@ -49,7 +49,9 @@ func (e *endpoint) admit(w http.ResponseWriter, r *http.Request, into *slot) err
 		if e.class == Vital {
 			pace.Serving(busy)
 		}
-		if e.class == Optional && busy || e.class == Normal && unread > maxDelayNormal || unread > l.Wait {
+		shedOptional := e.class == Optional && busy
+		shedNormal := e.class == Normal && unread > maxDelayNormal
+		if shedOptional || shedNormal || unread > l.Wait {
 			return s.refuse(e.class)
 		}
 	}

@@ -108,6 +108,8 @@ func (s *Server) registerHealth() {
 	}
 }
 
+func isHealthProbe(r *http.Request) bool { return r.URL.Path == "/livez" || r.URL.Path == "/readyz" }
+
 // withoutAdmission marks a request as matched, and bypasses admission.
 func (s *Server) withoutAdmission(h http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
@@ -142,7 +144,8 @@ func (s *Server) withAccessRule(pattern string, rule access.Rule, h http.Handler
 func loopbackOnly(h http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		host, _, err := net.SplitHostPort(r.RemoteAddr)
-		if ip := net.ParseIP(host); err != nil || ip == nil || !ip.IsLoopback() || r.Header["X-Forwarded-For"] != nil {
+		isLoopback := err == nil && net.ParseIP(host).IsLoopback()
+		if isForwarded := r.Header["X-Forwarded-For"] != nil; !isLoopback || isForwarded {
 			writeProblem(w, problem.New(problem.NotFound, "there is nothing at this path", "see /openapi.yaml for what there is"), http.StatusNotFound)
 			return
 		}

@@ -57,7 +57,7 @@ func (h hosts) named(host string) bool {
 
 // checkHost reports whether the request names this server. If not, it has answered the request.
 func (s *Server) checkHost(rec *recorder, r *http.Request) bool {
-	if s.hosts.has(r.Host) || viaOwnSocket(r) || r.URL.Path == "/livez" || r.URL.Path == "/readyz" {
+	if s.hosts.has(r.Host) || viaOwnSocket(r) || isHealthProbe(r) {
 		return true
 	}
 	rec.suppressed = false

@@ -70,7 +70,8 @@ func (s *Server) operationsHandler(mine bool) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		known := false
 		for _, path := range operationsPaths {
-			known = known || r.URL.Path == path || strings.HasSuffix(path, "/") && strings.HasPrefix(r.URL.Path, path)
+			isBelow := strings.HasSuffix(path, "/") && strings.HasPrefix(r.URL.Path, path)
+			known = known || r.URL.Path == path || isBelow
 		}
 		if !known {
 			text(w, http.StatusNotFound, "Only operations are answered here: "+strings.Join(operationsPaths, " ")+"\n")

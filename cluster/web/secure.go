@@ -19,7 +19,9 @@ var hstsHeader = []string{"max-age=31536000"}
 
 // Secure reports whether a request came over HTTPS, here or at a proxy in front.
 func Secure(r *http.Request) bool {
-	return r.TLS != nil || len(r.Header["X-Forwarded-Proto"]) == 1 && r.Header["X-Forwarded-Proto"][0] == "https"
+	proto := r.Header["X-Forwarded-Proto"]
+	secureAtProxy := len(proto) == 1 && proto[0] == "https"
+	return r.TLS != nil || secureAtProxy
 }
 
 // checkTLS requires HTTPS where access is enforced, because an eavesdropper could reuse a pass. If
@@ -28,11 +30,11 @@ func (s *Server) checkTLS(rec *recorder, r *http.Request) bool {
 	if Secure(r) {
 		rec.Header()["Strict-Transport-Security"] = hstsHeader
 	}
-	if r.TLS != nil || !s.requireTLS || s.isLocalOrProxy(r) || r.URL.Path == "/livez" || r.URL.Path == "/readyz" {
+	if r.TLS != nil || !s.requireTLS || s.isLocalOrProxy(r) || isHealthProbe(r) {
 		return true
 	}
 	rec.suppressed = false
-	if (r.Method == http.MethodGet || r.Method == http.MethodHead) && len(r.Header["Authorization"]) == 0 {
+	if isRead := r.Method == http.MethodGet || r.Method == http.MethodHead; isRead && len(r.Header["Authorization"]) == 0 {
 		rec.Header()["Location"] = []string{"https://" + r.Host + r.URL.RequestURI()}
 		text(rec, http.StatusTemporaryRedirect, "This address is served over HTTPS.\n")
 		return false

@@ -198,7 +198,8 @@ func (e *endpoint) fail(rec *recorder, err error) {
 // may have taken effect. It is not a fault of the server, so it is not logged as one.
 func timeoutAsUnknown(err error) error {
 	var p *problem.Problem
-	if !errors.As(err, &p) && (errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)) {
+	contextEnded := errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
+	if contextEnded && !errors.As(err, &p) {
 		return problem.Wrap(err, problem.Unknown, "no answer came in time", "it may have been done: repeat with the same Idempotency-Key")
 	}
 	return err

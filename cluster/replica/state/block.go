@@ -25,7 +25,8 @@ type blockWriter struct {
 
 func (w *blockWriter) add(data []byte) error {
 	f := w.f
-	if w.count == fact.MaxFacts || (w.count > 0 && len(f.block)+len(data)+binary.MaxVarintLen32 > fact.MaxBody) {
+	bodyFull := w.count > 0 && len(f.block)+len(data)+binary.MaxVarintLen32 > fact.MaxBody
+	if w.count == fact.MaxFacts || bodyFull {
 		if err := w.seal(); err != nil {
 			return err
 		}

@@ -124,5 +124,6 @@ func (p *pinned) due(data []byte) bool {
 			m.Reset()
 		}
 	}()
-	return (p.terms.ErasedSum != 0 || p.terms.Horizons.Passed(m.Dated(data))) && !bytes.Equal(m.Keep(p.view, p.terms, data), data)
+	mayChange := p.terms.ErasedSum != 0 || p.terms.Horizons.Passed(m.Dated(data))
+	return mayChange && !bytes.Equal(m.Keep(p.view, p.terms, data), data)
 }

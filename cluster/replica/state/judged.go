@@ -74,7 +74,8 @@ func (f *FSM) applyJudged(h *Header, p []byte) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !h.isTakenOver() && (h.incarnation != f.ledger.incarnation || h.Held != c.mark) {
+	stateChanged := h.incarnation != f.ledger.incarnation || h.Held != c.mark
+	if stateChanged && !h.isTakenOver() {
 		f.dropSpeculation()
 		return ErrStale, nil
 	}

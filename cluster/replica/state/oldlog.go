@@ -30,7 +30,7 @@ func (b *OldLog) Keeps(l *raft.Log) (bool, error) {
 			b.Incarnation, b.Seq, b.unknown = binary.BigEndian.Uint64(payload[8:]), 0, false
 		}
 	case kindJudged:
-		if h.incarnation != b.Incarnation || (h.Held.Seq != b.Seq && !b.unknown) {
+		if atOtherSeq := h.Held.Seq != b.Seq && !b.unknown; h.incarnation != b.Incarnation || atOtherSeq {
 			return false, nil
 		}
 		facts, err := judgedFacts(payload)

@@ -233,7 +233,7 @@ func (s *store) snapshot() *raft.SnapshotMeta {
 func (s *store) record(gen *generation, meta *raft.SnapshotMeta) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.gen != gen || s.head.Snapshot != nil && s.head.Snapshot.Index > meta.Index {
+	if hasNewer := s.head.Snapshot != nil && s.head.Snapshot.Index > meta.Index; s.gen != gen || hasNewer {
 		return nil
 	}
 	head := current{Generation: gen.number, Snapshot: meta, Purged: s.head.Purged}
