@@ -9,12 +9,12 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// A beat is a message without facts on a subject of the OUT stream. It takes
-// the whole road that facts take, so its arrival at the other carrier proves
-// the road, which no connection's state does.
+// A beat is a message without facts on a subject of the OUT stream. It takes the same path as
+// facts, so its arrival at the other carrier proves that the path works, which no connection's
+// state does.
 func beatSubject(carrier string) string { return "fact." + carrier + ".backbone.beat" }
 
-// Beat sends one and returns when the stream has stored it.
+// Beat sends a beat and returns when the stream has stored it.
 func (j *JetStream) Beat(ctx context.Context) error {
 	_, err := j.js.Publish(ctx, beatSubject(j.cfg.Carrier), []byte(time.Now().UTC().Format(time.RFC3339Nano)), jetstream.WithRetryAttempts(0))
 	if err != nil {
@@ -23,8 +23,8 @@ func (j *JetStream) Beat(ctx context.Context) error {
 	return nil
 }
 
-// BeatOf is the place in our stream of a carrier's newest beat, which changes
-// with every beat that arrives; 0: none is held.
+// BeatOf returns the sequence number in our stream of a carrier's newest beat, which changes with
+// every beat that arrives; 0: none is held.
 func (j *JetStream) BeatOf(ctx context.Context, carrier string) (uint64, error) {
 	s, err := j.js.Stream(ctx, j.streamOf(carrier))
 	if err != nil {
@@ -40,8 +40,8 @@ func (j *JetStream) BeatOf(ctx context.Context, carrier string) (uint64, error) 
 	return m.Sequence, nil
 }
 
-// Arrived is the place in our stream of a carrier's newest message, be it a beat or facts. On a busy
-// link a beat waits behind facts, whose arrival proves the link just as well.
+// Arrived returns the sequence number in our stream of a carrier's newest message, be it a beat or
+// facts. On a busy link a beat waits behind facts, whose arrival proves the link just as well.
 func (j *JetStream) Arrived(ctx context.Context, carrier string) (uint64, error) {
 	s, err := j.js.Stream(ctx, j.streamOf(carrier))
 	if err != nil {

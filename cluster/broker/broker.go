@@ -153,7 +153,8 @@ func open(conn *nats.Conn, domain string) (jetstream.JetStream, error) {
 
 const dialTimeout = 2 * time.Second
 
-// dialer gives the client of NATS connections as all others of a process are.
+// dialer gives the NATS client the same kind of connections as the rest of the process (package
+// socket).
 type dialer struct{ net.Dialer }
 
 // Dial implements nats.CustomDialer.
@@ -215,7 +216,7 @@ func (j *JetStream) Close() error {
 // Connected says whether a server is there now.
 func (j *JetStream) Connected() bool { return j.conn.IsConnected() }
 
-// Inbox is where a process is answered. Nobody else may listen there.
+// Inbox returns the prefix of a process's reply subjects. No other process may subscribe to it.
 func Inbox(process string) string {
 	if !isToken(process) {
 		return nats.InboxPrefix[:len(nats.InboxPrefix)-1]
@@ -237,7 +238,7 @@ func (j *JetStream) streamOf(carrier string) string {
 	return In(carrier)
 }
 
-// subjects are "fact.<carrier>.<subsystem>.<shard>".
+// subjectOf returns "fact.<carrier>.<subsystem>.<shard>".
 func subjectOf(carrier, subsystem string, shard int) string {
 	return "fact." + carrier + "." + subsystem + "." + strconv.Itoa(shard)
 }

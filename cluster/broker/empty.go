@@ -33,7 +33,7 @@ func (j *JetStream) EmptyIfSwept(ctx context.Context, subsystem string) error {
 		_, err = out.GetLastMsgForSubject(ctx, sweptSubject(j.cfg.Carrier, subsystem))
 	}
 	if err != nil {
-		return nil // nobody has asked, or the stream is away, which a beat reports
+		return nil // no request, or the stream is unreachable, which a beat reports
 	}
 	for _, want := range slices.Backward(j.streams()) {
 		s, err := j.js.Stream(ctx, want.Name)

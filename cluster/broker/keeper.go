@@ -8,9 +8,9 @@ import (
 	"time"
 )
 
-// KeeperConfig is how patient a Keeper is.
+// KeeperConfig holds a Keeper's timeouts.
 type KeeperConfig struct {
-	QuietMax time.Duration // no beat for so long makes a road suspect; 0: 15 s
+	QuietMax time.Duration // time without a beat after which a path is suspect; 0: 15 s
 	ActAfter time.Duration // between one remedy and the next, and longer each time; 0: 20 s
 }
 
@@ -19,20 +19,20 @@ type KeeperConfig struct {
 // waits for replies that do not arrive), and the server only says so in its log. A client can then
 // only recreate the stream.
 //
-// It judges by the arrival of beats, like a backbone, and any number of
-// keepers may look after one road: who finds the stream just made leaves it
-// alone. A link between servers that hangs is theirs to mend.
+// It relies on the arrival of beats, like a backbone. Any number of keepers may watch one path,
+// because a keeper leaves a newly created stream alone. The servers must repair a hanging link
+// between them themselves.
 //
 // A Keeper is not safe for concurrent use.
 type Keeper struct {
 	j     *JetStream
 	cfg   KeeperConfig
-	roads map[string]*road
+	paths map[string]*pathState
 }
 
-// road is a keeper's state for the path from one other carrier.
-type road struct {
-	seq   uint64    // place of the newest message heard
+// pathState is a keeper's state for the path from one other carrier.
+type pathState struct {
+	seq   uint64    // sequence number of the newest message that arrived
 	beat  time.Time // when it was heard
 	acted time.Time
 	tries int
@@ -41,15 +41,15 @@ type road struct {
 // Keeper returns a Keeper, which assumes that every path works until it has observed otherwise.
 func (j *JetStream) Keeper(cfg KeeperConfig) *Keeper {
 	cfg.QuietMax, cfg.ActAfter = cmp.Or(cfg.QuietMax, 15*time.Second), cmp.Or(cfg.ActAfter, 20*time.Second)
-	k := &Keeper{j: j, cfg: cfg, roads: map[string]*road{}}
+	k := &Keeper{j: j, cfg: cfg, paths: map[string]*pathState{}}
 	for _, other := range j.cfg.Others {
-		k.roads[other] = &road{beat: time.Now()}
+		k.paths[other] = &pathState{beat: time.Now()}
 	}
 	return k
 }
 
-// Keep sends a beat and looks at every road once. To be called every few
-// seconds, more often than QuietMax.
+// Keep sends a beat and checks every path once. Call it every few seconds, more often than
+// QuietMax.
 func (k *Keeper) Keep(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
@@ -58,13 +58,13 @@ func (k *Keeper) Keep(ctx context.Context) error {
 		k.j.remake(ctx)
 	}
 	faults := []error{err}
-	for other, r := range k.roads {
+	for other, r := range k.paths {
 		faults = append(faults, k.keep(ctx, other, r))
 	}
 	return errors.Join(faults...)
 }
 
-func (k *Keeper) keep(ctx context.Context, other string, r *road) error {
+func (k *Keeper) keep(ctx context.Context, other string, r *pathState) error {
 	seq, err := k.j.Arrived(ctx, other)
 	if streamless(err) {
 		k.j.remake(ctx)
@@ -77,7 +77,7 @@ func (k *Keeper) keep(ctx context.Context, other string, r *road) error {
 		return err
 	}
 	if err := k.j.OtherAnswers(ctx, other); err != nil {
-		return fmt.Errorf("broker: the line to %s: %w", other, err) // nothing of ours can mend it
+		return fmt.Errorf("broker: the line to %s: %w", other, err) // we cannot repair it
 	}
 	s, err := k.j.js.Stream(ctx, In(other))
 	if err != nil {

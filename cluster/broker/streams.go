@@ -87,8 +87,8 @@ func (j *JetStream) ensure(ctx context.Context, want jetstream.StreamConfig, men
 	return false, err
 }
 
-// notClustered is the answer to several copies of a single server, which has a cluster's name
-// if it has a leaf link.
+// notClustered is a single server's error for a stream with several copies. Such a server has a
+// cluster name if it has a leaf link.
 const notClustered jetstream.ErrorCode = 10074
 
 // create makes a stream. A cluster that has too few servers for three copies

@@ -16,9 +16,9 @@ import (
 // Clock tells the time and waits. Implementations are safe for concurrent use.
 type Clock interface {
 	Now() time.Time
-	// Elapsed is how long the process has run, by a clock that nobody sets: a
-	// deadline or an age kept by Now lasts for hours when the time is put back.
-	// It is above zero, so that a zero can stand for never.
+	// Elapsed is the monotonic time since the process started. A deadline or an age based on Now
+	// would last for hours after the clock is set back. It is above zero, so that zero can mean
+	// never.
 	Elapsed() time.Duration
 	// After behaves as time.After.
 	After(d time.Duration) <-chan time.Time

@@ -19,20 +19,20 @@ import (
 // are this machine's. It is safe for concurrent use.
 type Common struct {
 	machine Clock
-	run     func() time.Duration // the machine's Elapsed; a test puts a stop in between
+	run     func() time.Duration // the machine's Elapsed; tests use it to simulate a pause
 	agreed  atomic.Pointer[agreement]
 }
 
 // agreement is the time at which a majority last agreed.
 type agreement struct {
-	wall time.Time     // without a monotonic reading: it is compared by the wall
-	run  time.Duration // then
+	wall time.Time     // without a monotonic reading, so that it compares as wall time
+	run  time.Duration // the monotonic reading at that time
 	off  time.Duration // of the machine's clock from the majority's; 0: close enough
 }
 
-// How far two clocks that are kept in time may be apart, with what a busy
-// machine adds to the comparison; and how far one may move from even running
-// between two comparisons.
+// apart is how far two synchronised clocks may differ, including the error that a busy machine adds
+// to the comparison. step is how far a clock may depart from the monotonic clock between two
+// comparisons.
 const (
 	apart = 250 * time.Millisecond
 	step  = 50 * time.Millisecond
@@ -59,8 +59,8 @@ func (c *Common) Now() time.Time {
 	return now
 }
 
-// even is the last agreement, gone on with by the monotonic clock; false before
-// there was one.
+// even extrapolates the last agreement by the monotonic clock. It returns false before the first
+// agreement.
 func (c *Common) even(run time.Duration) (time.Time, bool) {
 	a := c.agreed.Load()
 	if a == nil {
@@ -79,8 +79,8 @@ func (c *Common) After(d time.Duration) <-chan time.Time { return c.machine.Afte
 // clocks and not among agreed times.
 func (c *Common) Machine() time.Time { return c.machine.Now() }
 
-// Hear takes in how far the clocks of peers are ahead of this machine's, as
-// compared now. It returns how far this one is off, 0 when it is not.
+// Hear records how far the clocks of peers are ahead of this machine's, as compared now. It returns
+// how far this one is off, 0 when it is not.
 func (c *Common) Hear(ahead []time.Duration) (off time.Duration) {
 	if len(ahead) < PeersMin {
 		return c.Off()
@@ -108,8 +108,8 @@ func (c *Common) Off() time.Duration {
 	return 0
 }
 
-// middle is the median of all clocks, our own among them; of the two in the
-// middle of an even number, the one nearer to ours.
+// middle returns the median of all clocks, including our own. For an even number, it returns the
+// middle clock that is nearer to ours.
 func middle(ahead []time.Duration) time.Duration {
 	all := slices.Sorted(slices.Values(append([]time.Duration{0}, ahead...)))
 	low, high := all[(len(all)-1)/2], all[len(all)/2]

@@ -24,14 +24,14 @@ type Caller interface {
 
 var errMalformed = errors.New("clock: malformed time")
 
-// The paces of comparing clocks: quick until the first comparison, calm while this
-// machine's clock runs evenly, which it can tell without a call. And the longest way
-// to an answer that still says something: half of it is the error.
+// Intervals between comparisons: short until the first comparison, and long while this machine's
+// clock runs evenly, which it can tell without a call. maxRoundTrip is the longest round trip that
+// still gives a useful answer: half of it is the error.
 const (
-	eager = 200 * time.Millisecond
-	pace  = 2 * time.Second
-	calm  = 10 * time.Second
-	way   = 200 * time.Millisecond
+	eager        = 200 * time.Millisecond
+	pace         = 2 * time.Second
+	calm         = 10 * time.Second
+	maxRoundTrip = 200 * time.Millisecond
 )
 
 // PeersMax is how many peers it is worth to ask.
@@ -80,7 +80,7 @@ func note(log *slog.Logger, was, off time.Duration) time.Duration {
 
 // ask returns how far ahead the clock of each peer is that answers in time.
 func (c *Common) ask(ctx context.Context, calls Caller, peers []string) (ahead []time.Duration) {
-	ctx, cancel := context.WithTimeout(ctx, way)
+	ctx, cancel := context.WithTimeout(ctx, maxRoundTrip)
 	defer cancel()
 	var mu sync.Mutex
 	var wg sync.WaitGroup
@@ -99,7 +99,7 @@ func (c *Common) ask(ctx context.Context, calls Caller, peers []string) (ahead [
 	return ahead
 }
 
-// askOne compares with one peer, as of the middle of the way there and back.
+// askOne compares with one peer, as of the middle of the round trip.
 func (c *Common) askOne(ctx context.Context, calls Caller, peer string) (ahead time.Duration, err error) {
 	asked := time.Now()
 	raw, err := calls.Call(ctx, peer, Method, nil)
@@ -110,7 +110,7 @@ func (c *Common) askOne(ctx context.Context, calls Caller, peer string) (ahead t
 		return 0, err
 	case len(raw) != 8:
 		return 0, errMalformed
-	case took > way:
+	case took > maxRoundTrip:
 		return 0, context.DeadlineExceeded
 	}
 	told := time.Unix(0, int64(binary.BigEndian.Uint64(raw)))

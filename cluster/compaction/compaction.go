@@ -1,17 +1,16 @@
-// Package compaction has a Pebble store do its own work beside everybody
-// else's: it says when the store may compact, and how fast tables are written.
-// A machine holds some sixty of these stores, where Pebble supposes one.
+// Package compaction schedules and throttles a Pebble store's background work: when the store may
+// compact, and how fast tables are written. A machine holds some sixty of these stores, whereas
+// Pebble assumes one.
 //
 // When: scheduler grants the compactions that the store allows, as Pebble's own scheduler does, and
 // is woken by the events that change that limit. It polls only while a compaction runs or one was
 // refused. Pebble's own scheduler polls ten times a second while the store is open, which was half
 // of all wake-ups of an idle province.
 //
-// How fast: tables are written at a walk (pace.go) until the store falls behind.
-// Replicas of one log fill their memtables at the same moment, and Pebble writes
-// as fast as it can: all processors did nothing else meanwhile, and every
-// answer waited. The limit brings the p99 of batches at 14,000 tests a second
-// from some 400 ms to 180.
+// How fast: tables are written at a throttled rate (pace.go) until the store falls behind. Replicas
+// of one log fill their memtables at the same moment, and Pebble writes as fast as it can: all
+// processors did nothing else meanwhile, and every answer waited. The limit brings the p99 of
+// batches at 14,000 tests a second from some 400 ms to 180.
 //
 // Pace.Purge removes deleted data from the store's files.
 package compaction
@@ -40,7 +39,7 @@ const lookAgain = 100 * time.Millisecond
 type scheduler struct {
 	pace  Pace
 	db    pebble.DBForCompaction // set by Register, before any other call
-	poke  chan struct{}          // holds one: there may be something to grant
+	poke  chan struct{}          // capacity 1: there may be a compaction to grant
 	stop  chan struct{}
 	ended chan struct{}
 
@@ -54,10 +53,10 @@ var (
 	_ pebble.CompactionGrantHandle = (*scheduler)(nil)
 )
 
-// Format is how every store is written. A build reads stores of all formats that
-// its Pebble knows, and writes none that the release before it cannot read: the
-// constant is raised one release after the Pebble that brings the format, so that
-// a release can be taken back, and replicas of two releases can fill each other.
+// Format is how every store is written. A build reads stores of all formats that its Pebble knows,
+// and writes none that the release before it cannot read: the constant is raised one release after
+// the Pebble that brings the format, so that a release can be rolled back, and replicas of two
+// releases can send each other snapshots.
 const Format = pebble.FormatValueSeparation
 
 // Open is pebble.Open for a store that works beside others. It sets the format, the file system,
@@ -67,7 +66,7 @@ const Format = pebble.FormatValueSeparation
 // open: Pebble's Open waits for a running compaction, which when paced takes minutes for a large
 // store. Open returns an error if the disk is full.
 func Open(dir string, o *pebble.Options) (*pebble.DB, *Pace, error) {
-	s := calm(o)
+	s := configure(o)
 	s.pace.opening.Store(true)
 	db, err := openOrAbandon(dir, o, s)
 	if err != nil {
@@ -76,7 +75,7 @@ func Open(dir string, o *pebble.Options) (*pebble.DB, *Pace, error) {
 	s.pace.dir, s.pace.options = dir, o.Clone()
 	s.pace.options.EnsureDefaults()
 	s.pace.opening.Store(false)
-	s.wake() // for who was refused meanwhile
+	s.wake() // for compactions that were refused meanwhile
 	return db, &s.pace, nil
 }
 
@@ -98,7 +97,7 @@ func explained(dir string, err error) error {
 	return problem.Wrap(err, format.Newer, "the files in "+dir+" were written by a later build", "start the build that wrote them, or a later one")
 }
 
-func calm(o *pebble.Options) *scheduler {
+func configure(o *pebble.Options) *scheduler {
 	s := newScheduler()
 	s.pace.purging = make(chan struct{}, 1)
 	o.FormatMajorVersion, o.MaxManifestFileSize = Format, manifestBytes
@@ -143,13 +142,13 @@ func (s *scheduler) Unregister() {
 	<-s.ended
 }
 
-// TrySchedule implements pebble.CompactionScheduler. Who is refused waits, and
-// is remembered by the store, not here.
+// TrySchedule implements pebble.CompactionScheduler. The store, not the scheduler, remembers a
+// refused compaction.
 func (s *scheduler) TrySchedule() (bool, pebble.CompactionGrantHandle) {
 	if s.take() {
 		return true, s
 	}
-	s.wake() // to look again until nobody waits
+	s.wake() // poll until no compaction waits
 	return false, nil
 }
 
@@ -174,7 +173,7 @@ func (s *scheduler) CumulativeStats(pebble.CompactionGrantHandleStats) {}
 func (s *scheduler) wake() {
 	select {
 	case s.poke <- struct{}{}:
-	default: // it will look anyway
+	default: // a wake-up is already pending
 	}
 }
 

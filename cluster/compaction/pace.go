@@ -39,7 +39,7 @@ type Pace struct {
 	limit   int32        // flushes that one compaction may let come
 	stalled atomic.Bool  // writers wait for a flush or a compaction
 	opening atomic.Bool  // Open waits for running compactions
-	closing atomic.Bool  // and so does who closes it
+	closing atomic.Bool  // Close waits for them too
 	factor  atomic.Int32 // of SetRestFactor; 0: none
 	waiting atomic.Int32 // callers of Hurry
 	queued  atomic.Bool  // the flush under way is a backlog
@@ -52,8 +52,8 @@ type Pace struct {
 	purging chan struct{} // holds one while Purge runs
 }
 
-// Flush is db.Flush for somebody who waits for it: nothing rests meanwhile. db
-// is the store that was opened at this pace.
+// Flush runs db.Flush without throttling, for a caller that waits. db must be the store that was
+// opened with this Pace.
 func (p *Pace) Flush(db *pebble.DB) error { return p.FlushUnless(db, nil) }
 
 // FlushUnless is Flush that also ends when broken is closed: Pebble tries a flush
@@ -71,7 +71,7 @@ func (p *Pace) FlushUnless(db *pebble.DB, broken <-chan struct{}) error {
 	return nil
 }
 
-// Hurry says that somebody waits for a flush: none rests until done is called.
+// Hurry suspends the throttling of flushes until done is called.
 func (p *Pace) Hurry() (done func()) {
 	p.waiting.Add(1)
 	return func() { p.waiting.Add(-1) }
@@ -161,7 +161,7 @@ func (p paced) Create(name string, category vfs.DiskWriteCategory) (vfs.File, er
 	if err != nil || category != categoryFlush && category != categoryCompaction {
 		return f, err
 	}
-	return &walker{File: f, pace: p.pace, category: category, buf: steps.Get().(*[stepBytes]byte), since: time.Now()}, nil
+	return &throttledFile{File: f, pace: p.pace, category: category, buf: steps.Get().(*[stepBytes]byte), since: time.Now()}, nil
 }
 
 // Unwrap implements vfs.FS.
@@ -169,9 +169,9 @@ func (p paced) Unwrap() vfs.FS { return p.FS }
 
 var steps = sync.Pool{New: func() any { return new([stepBytes]byte) }}
 
-// walker is a table in the making. Like every file that Pebble writes it has
-// one writer at a time.
-type walker struct {
+// throttledFile is a table that is being written. Like every file that Pebble writes, it has one
+// writer at a time.
+type throttledFile struct {
 	vfs.File
 	pace     *Pace
 	category vfs.DiskWriteCategory
@@ -182,7 +182,7 @@ type walker struct {
 }
 
 // Write implements vfs.File. An error may concern the bytes of an earlier call.
-func (w *walker) Write(p []byte) (int, error) {
+func (w *throttledFile) Write(p []byte) (int, error) {
 	n := 0
 	for n < len(p) {
 		took := copy(w.buf[w.held:], p[n:])
@@ -199,7 +199,7 @@ func (w *walker) Write(p []byte) (int, error) {
 	return n, nil
 }
 
-func (w *walker) flush() error {
+func (w *throttledFile) flush() error {
 	if w.held > 0 && w.failed == nil {
 		_, w.failed = w.File.Write(w.buf[:w.held])
 		w.held = 0
@@ -208,7 +208,7 @@ func (w *walker) flush() error {
 }
 
 // Sync implements vfs.File.
-func (w *walker) Sync() error {
+func (w *throttledFile) Sync() error {
 	if err := w.flush(); err != nil {
 		return err
 	}
@@ -216,7 +216,7 @@ func (w *walker) Sync() error {
 }
 
 // SyncData implements vfs.File.
-func (w *walker) SyncData() error {
+func (w *throttledFile) SyncData() error {
 	if err := w.flush(); err != nil {
 		return err
 	}
@@ -224,7 +224,7 @@ func (w *walker) SyncData() error {
 }
 
 // SyncTo implements vfs.File.
-func (w *walker) SyncTo(length int64) (fullSync bool, err error) {
+func (w *throttledFile) SyncTo(length int64) (fullSync bool, err error) {
 	if err := w.flush(); err != nil {
 		return false, err
 	}
@@ -232,7 +232,7 @@ func (w *walker) SyncTo(length int64) (fullSync bool, err error) {
 }
 
 // Close implements vfs.File.
-func (w *walker) Close() error {
+func (w *throttledFile) Close() error {
 	if w.buf == nil {
 		return w.File.Close() // the file decides the result of a second close
 	}

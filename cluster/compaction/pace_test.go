@@ -346,7 +346,7 @@ func TestAFirstFlushOfSmallMemtablesRests(t *testing.T) {
 	const memTable = 16 << 20
 	for bytes, rests := range map[uint64]bool{memTable * 9 / 10: true, 2 * memTable * 9 / 10: false} {
 		o := &pebble.Options{FS: vfs.NewMem(), MemTableSize: memTable}
-		p := &calm(o).pace
+		p := &configure(o).pace
 		o.EventListener.FlushBegin(pebble.FlushInfo{Input: 6, InputBytes: bytes})
 		if got := p.rest(categoryFlush, time.Millisecond) > 0; got != rests {
 			t.Errorf("a flush of %d bytes rests: %v, want %v", bytes, got, rests)

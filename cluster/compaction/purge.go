@@ -115,7 +115,7 @@ func (p purge) split(keys pebble.KeyRange) (spans []pebble.KeyRange, err error) 
 
 func (p purge) prefix(key []byte) []byte { return p.options.Comparer.Split.Prefix(key) }
 
-// clean leaves only living keys in the tables of a span, of the writes up to newest.
+// clean leaves only live keys in the tables of a span, of the writes up to newest.
 //
 // Compacting is not enough. Pebble moves a table to the last level unread if nothing is in its way,
 // and leaves alone the tables that are already there: with tombstones, which name their keys, or
@@ -186,7 +186,7 @@ func compact(ctx context.Context, db *pebble.DB, span pebble.KeyRange) error {
 	return db.Compact(late, span.Start, span.End, false)
 }
 
-// until asks again and again: Pebble does not tell when a snapshot or an iterator is closed.
+// until polls done, because Pebble does not report when a snapshot or an iterator is closed.
 func until(ctx context.Context, done func() (bool, error)) error {
 	for wait := time.Millisecond; ; wait = min(2*wait, lookAgain) {
 		if ok, err := done(); ok || err != nil {

@@ -46,7 +46,7 @@ func (s *Set) load() error {
 	for line := range bytes.Lines(raw) {
 		text, whole := strings.CutSuffix(string(line), "\n")
 		if !whole {
-			break // a crash cut it short: nobody was told that it is held
+			break // a crash cut the line short, so it was never acknowledged
 		}
 		if until, err := s.cfg.Take(text); err == nil && !s.held[text] {
 			s.hold(entry{text: text, until: until})
@@ -103,7 +103,8 @@ func (s *Set) rewrite() error {
 	return nil
 }
 
-// OnSweep has forget called each hour, never beside Take, with the time up to which lines are dropped.
+// OnSweep registers forget, which is called each hour, never concurrently with Take, with the time
+// up to which lines are dropped.
 func (s *Set) OnSweep(forget func(horizon time.Time)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

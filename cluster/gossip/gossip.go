@@ -37,9 +37,9 @@ import (
 // Bounds.
 const (
 	MaxLine  = 1 << 20
-	maxLines = 1 << 20         // held, from which Add refuses
+	maxLines = 1 << 20         // number of lines from which Add refuses
 	maxPart  = 4 << 20         // bytes of one answer
-	pace     = 5 * time.Second // of asking, while all answer
+	pace     = 5 * time.Second // polling interval while all peers answer
 	eager    = time.Second     // the same after a call that failed
 	pushMax  = time.Second     // how long an answer waits for all to have a line
 	callMax  = 5 * time.Second // on a machine that is busy a second is too short
@@ -53,12 +53,12 @@ type Caller interface {
 
 // Config configures a Set.
 type Config struct {
-	Name  string   // of the set; all of the group call it so
+	Name  string   // name of the set, the same at all processes
 	File  string   // where the lines are kept
 	Peers []string // the other processes
 	Calls Caller
 	Clock clock.Clock  // nil: the machine's
-	Log   *slog.Logger // nil: nobody hears
+	Log   *slog.Logger // nil: no logging
 	// Take validates and applies a line. It is called for each line that is not held, one at a
 	// time, and returns until when the line matters. A line it refuses is not held.
 	Take func(line string) (until time.Time, err error)

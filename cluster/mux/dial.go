@@ -13,7 +13,7 @@ import (
 	"qianma/cluster/socket"
 )
 
-// DialTimeout bounds a dial whose context is more patient.
+// DialTimeout bounds a dial whose context allows more time.
 const DialTimeout = 3 * time.Second
 
 // ErrHandshakeTimeout means that the peer's host accepted the connection, but the TLS handshake did
@@ -49,8 +49,8 @@ func (d *Dialer) RPCWithin(ctx context.Context, name string, limit time.Duration
 	return d.dial(ctx, name, limit, nil)
 }
 
-// Group connects to one raft group of a process. A process that does not have
-// the group hangs up.
+// Group connects to one raft group of a process. A process that does not have the group closes the
+// connection.
 func (d *Dialer) Group(ctx context.Context, name, group string) (net.Conn, error) {
 	if len(group) > MaxGroupID {
 		return nil, fmt.Errorf("mux: the id of group %q is longer than %d bytes", group, MaxGroupID)
@@ -131,7 +131,7 @@ func (d *Dialer) greet(ctx context.Context, c net.Conn, name string, hello []byt
 		cfg.ServerName = name
 		t := tls.Client(c, cfg)
 		err, c = t.HandshakeContext(ctx), t
-		// The name alone may stand in the certificate of a server that is not ours.
+		// A third-party server's certificate may have the same host name.
 		if is := pki.PeerName(t.ConnectionState()); err == nil && is != name {
 			err = fmt.Errorf("what answers there has a certificate that is not of %s", name)
 		}

@@ -29,11 +29,11 @@ const (
 	openGroup = 0x01 // then one byte of length and the id of the group
 )
 
-// Bounds; at each the caller is hung up on and may dial again.
+// Bounds. A connection that exceeds one is closed, and the caller may dial again.
 const (
 	MaxGroupID     = 255              // bytes of a group's id
 	HelloTimeout   = 15 * time.Second // from accept to the first bytes after TLS
-	maxHandshakes  = 256              // callers that have not opened yet
+	maxHandshakes  = 256              // callers that have not sent their first bytes yet
 	backlog        = 128              // connections waiting for one Accept
 	acceptPauseMax = 1 * time.Second  // between two failing accepts
 	keepIdle       = 10 * time.Second // TCP keepalive: find peers that vanished
@@ -54,12 +54,12 @@ type Mux struct {
 	cancel context.CancelFunc
 	slots  chan struct{}
 	wait   sync.WaitGroup
-	rpc    *door
+	rpc    *subListener
 
-	mu     sync.Mutex
-	closed bool
-	groups map[string]*door
-	young  map[net.Conn]struct{} // accepted, not handed over yet
+	mu      sync.Mutex
+	closed  bool
+	groups  map[string]*subListener
+	pending map[net.Conn]struct{} // accepted, not handed over yet
 }
 
 // Gate says whether a process may connect to a raft group; "": to the RPC server. The
@@ -69,7 +69,7 @@ type Gate func(caller *x509.Certificate, group string) bool
 // Listen opens the port. A nil config means plain text, for tests alone.
 func Listen(addr string, cfg *tls.Config) (*Mux, error) { return ListenFor(addr, cfg, nil) }
 
-// ListenFor is Listen for whom may lets in, where there is TLS. The others are hung up on.
+// ListenFor is like Listen, but with TLS it closes the connections that may refuses.
 func ListenFor(addr string, cfg *tls.Config, may Gate) (*Mux, error) {
 	lc := net.ListenConfig{KeepAliveConfig: keepAlive}
 	l, err := lc.Listen(context.Background(), "tcp", addr)
@@ -86,10 +86,10 @@ func serve(l net.Listener, cfg *tls.Config, may Gate, hello time.Duration) *Mux 
 	m := &Mux{
 		inner: l, tls: cfg, may: may, hello: hello,
 		slots:  make(chan struct{}, maxHandshakes),
-		groups: map[string]*door{}, young: map[net.Conn]struct{}{},
+		groups: map[string]*subListener{}, pending: map[net.Conn]struct{}{},
 	}
 	m.ctx, m.cancel = context.WithCancel(context.Background())
-	m.rpc = m.newDoor(nil)
+	m.rpc = m.newSubListener(nil)
 	m.wait.Go(m.accept)
 	return m
 }
@@ -100,17 +100,16 @@ func (m *Mux) Addr() net.Addr { return m.inner.Addr() }
 // RPC is the listener of the RPC server.
 func (m *Mux) RPC() net.Listener { return m.rpc }
 
-// Group is the listener of one raft group. Asking again for the same group
-// returns the same listener until that is closed. Closing it forgets the
-// group: callers who ask for it are hung up on.
+// Group is the listener of one raft group. Asking again for the same group returns the same
+// listener until that is closed. Closing it forgets the group: connections to it are closed.
 func (m *Mux) Group(id string) net.Listener {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if d, ok := m.groups[id]; ok {
 		return d
 	}
-	var d *door
-	d = m.newDoor(func() {
+	var d *subListener
+	d = m.newSubListener(func() {
 		m.mu.Lock()
 		defer m.mu.Unlock()
 		if m.groups[id] == d {
@@ -125,9 +124,8 @@ func (m *Mux) Group(id string) net.Listener {
 	return d
 }
 
-// Close closes the port and every listener, hangs up on callers that were not
-// handed over yet, and waits. Connections that were handed over belong to who
-// accepted them and stay up.
+// Close closes the port and every listener, closes the connections that were not handed over yet,
+// and waits. Connections that were handed over belong to their acceptors and stay up.
 func (m *Mux) Close() error {
 	m.mu.Lock()
 	if m.closed {
@@ -136,11 +134,11 @@ func (m *Mux) Close() error {
 		return nil
 	}
 	m.closed = true
-	doors := []*door{m.rpc}
+	listeners := []*subListener{m.rpc}
 	for _, d := range m.groups {
-		doors = append(doors, d)
+		listeners = append(listeners, d)
 	}
-	for c := range m.young {
+	for c := range m.pending {
 		c.Close()
 	}
 	m.mu.Unlock()
@@ -148,7 +146,7 @@ func (m *Mux) Close() error {
 	m.cancel()
 	err := m.inner.Close()
 	m.wait.Wait()
-	for _, d := range doors { // after the wait: nobody can put a connection in any more
+	for _, d := range listeners { // after the wait, no connection can be queued any more
 		d.Close()
 	}
 	return err
@@ -198,14 +196,14 @@ func (m *Mux) adopt(c net.Conn) bool {
 	if m.closed {
 		return false
 	}
-	m.young[c] = struct{}{}
+	m.pending[c] = struct{}{}
 	return true
 }
 
 func (m *Mux) release(c net.Conn) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	delete(m.young, c)
+	delete(m.pending, c)
 }
 
 // open reads the caller's destination and hands the connection over, or closes it.
@@ -219,8 +217,8 @@ func (m *Mux) open(raw net.Conn) {
 	}
 }
 
-// greet finds the door the caller wants within the time it has.
-func (m *Mux) greet(raw net.Conn) (*door, net.Conn) {
+// greet completes the handshake and finds the caller's listener, within the hello timeout.
+func (m *Mux) greet(raw net.Conn) (*subListener, net.Conn) {
 	_ = raw.SetDeadline(time.Now().Add(m.hello))
 	if m.tls == nil {
 		return m.sniff(raw)
@@ -233,7 +231,7 @@ func (m *Mux) greet(raw net.Conn) (*door, net.Conn) {
 }
 
 // sniff reads no further than it must, because the following bytes belong to the next reader.
-func (m *Mux) sniff(c net.Conn) (*door, net.Conn) {
+func (m *Mux) sniff(c net.Conn) (*subListener, net.Conn) {
 	var head [1 + MaxGroupID]byte
 	if _, err := io.ReadFull(c, head[:1]); err != nil {
 		return nil, c
@@ -243,7 +241,7 @@ func (m *Mux) sniff(c net.Conn) (*door, net.Conn) {
 		if !m.admits(c, "") {
 			return nil, c
 		}
-		return m.rpc, &unread{Conn: c, first: openRPC, full: true}
+		return m.rpc, &peekedConn{Conn: c, first: openRPC, full: true}
 	case openGroup:
 		if _, err := io.ReadFull(c, head[:1]); err != nil {
 			return nil, c
@@ -271,14 +269,14 @@ func (m *Mux) admits(c net.Conn, group string) bool {
 	return len(shown) > 0 && m.may(shown[0], group)
 }
 
-// unread is a connection whose first byte was looked at.
-type unread struct {
+// peekedConn is a connection whose first byte was already read, and is replayed.
+type peekedConn struct {
 	net.Conn
 	first byte
 	full  bool
 }
 
-func (u *unread) Read(p []byte) (int, error) {
+func (u *peekedConn) Read(p []byte) (int, error) {
 	if u.full && len(p) > 0 {
 		p[0], u.full = u.first, false
 		return 1, nil
@@ -289,7 +287,7 @@ func (u *unread) Read(p []byte) (int, error) {
 // ConnectionState returns the TLS state of a connection made by this package; ok is false where
 // there is no TLS.
 func ConnectionState(c net.Conn) (cs tls.ConnectionState, ok bool) {
-	if u, is := c.(*unread); is {
+	if u, is := c.(*peekedConn); is {
 		c = u.Conn
 	}
 	t, is := c.(*tls.Conn)
@@ -299,8 +297,8 @@ func ConnectionState(c net.Conn) (cs tls.ConnectionState, ok bool) {
 	return t.ConnectionState(), true
 }
 
-// door is a listener fed by the mux.
-type door struct {
+// subListener is a listener that the mux feeds.
+type subListener struct {
 	addr   net.Addr
 	conns  chan net.Conn
 	done   chan struct{}
@@ -308,12 +306,13 @@ type door struct {
 	forget func()
 }
 
-func (m *Mux) newDoor(forget func()) *door {
-	return &door{addr: m.inner.Addr(), conns: make(chan net.Conn, backlog), done: make(chan struct{}), forget: forget}
+func (m *Mux) newSubListener(forget func()) *subListener {
+	return &subListener{addr: m.inner.Addr(), conns: make(chan net.Conn, backlog), done: make(chan struct{}), forget: forget}
 }
 
-// offer never waits: when nobody accepts, the caller is better off elsewhere.
-func (d *door) offer(c net.Conn) bool {
+// offer queues a connection without blocking. If the backlog is full, the caller is better off
+// elsewhere.
+func (d *subListener) offer(c net.Conn) bool {
 	select {
 	case <-d.done:
 		return false
@@ -335,7 +334,7 @@ func (d *door) offer(c net.Conn) bool {
 }
 
 // Accept returns the next connection.
-func (d *door) Accept() (net.Conn, error) {
+func (d *subListener) Accept() (net.Conn, error) {
 	select {
 	case <-d.done:
 		return nil, net.ErrClosed
@@ -349,8 +348,8 @@ func (d *door) Accept() (net.Conn, error) {
 	}
 }
 
-// Close hangs up on who was not accepted yet. It may be called twice.
-func (d *door) Close() error {
+// Close closes the connections that were not accepted yet. It may be called twice.
+func (d *subListener) Close() error {
 	if d.forget != nil {
 		d.forget()
 	}
@@ -358,12 +357,12 @@ func (d *door) Close() error {
 	return nil
 }
 
-func (d *door) shut() {
+func (d *subListener) shut() {
 	d.once.Do(func() { close(d.done) })
 	d.drain()
 }
 
-func (d *door) drain() {
+func (d *subListener) drain() {
 	for {
 		select {
 		case c := <-d.conns:
@@ -375,4 +374,4 @@ func (d *door) drain() {
 }
 
 // Addr is the port's address.
-func (d *door) Addr() net.Addr { return d.addr }
+func (d *subListener) Addr() net.Addr { return d.addr }

@@ -301,7 +301,7 @@ func TestDialNamesWhatFailed(t *testing.T) {
 // A listener nobody accepts from holds a bounded number of connections.
 func TestBacklogIsBounded(t *testing.T) {
 	m, d := pair(t, false)
-	g := m.Group("slow").(*door)
+	g := m.Group("slow").(*subListener)
 	var conns []net.Conn
 	for range backlog {
 		conns = append(conns, dialGroup(t, d, "slow"))
@@ -341,7 +341,7 @@ func TestCloseEndsEverything(t *testing.T) {
 		})
 	}
 	silent := dialRPC(t, d) // has not opened yet
-	until(t, func() bool { m.mu.Lock(); defer m.mu.Unlock(); return len(m.young) == 1 })
+	until(t, func() bool { m.mu.Lock(); defer m.mu.Unlock(); return len(m.pending) == 1 })
 	closed := make(chan error, 1)
 	go func() { closed <- m.Close() }()
 	select {
@@ -380,9 +380,9 @@ func FuzzSniff(f *testing.F) {
 	for _, s := range []string{"", "P", "PRI * HTTP/2.0", "\x01", "\x01\x00", "\x01\x01gx", "\x01\xffshort", "GET"} {
 		f.Add([]byte(s))
 	}
-	m := &Mux{groups: map[string]*door{}}
-	m.rpc = &door{}
-	m.groups["g"] = &door{}
+	m := &Mux{groups: map[string]*subListener{}}
+	m.rpc = &subListener{}
+	m.groups["g"] = &subListener{}
 	f.Fuzz(func(t *testing.T, in []byte) {
 		a, b := net.Pipe()
 		go func() {

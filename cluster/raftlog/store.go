@@ -32,7 +32,7 @@ import (
 	"qianma/cluster/mishap"
 )
 
-// Config says where a Store lives and whom it tells when its disk fails.
+// Config configures a Store.
 type Config struct {
 	Dir    string       // the store's own directory; made if missing
 	FS     vfs.FS       // default: the operating system's
@@ -113,7 +113,7 @@ func Open(cfg Config) (*Store, error) {
 		MemTableStopWritesThreshold: 4,
 		CacheSize:                   int64(cfg.CacheBytes),
 		MaxOpenFiles:                256,
-		L0CompactionThreshold:       16,   // most of it is cut before it would pay to be sorted
+		L0CompactionThreshold:       16,   // most entries are truncated before a compaction would pay off
 		L0StopWritesThreshold:       1000, // entries die by truncation; never stall the log for compactions
 		BytesPerSync:                1 << 20,
 	}
@@ -187,7 +187,7 @@ func (s *Store) Close() error {
 	return s.err
 }
 
-// Failed says why the disk is out of use; nil while it is well.
+// Failed returns why the disk is out of use, or nil while it is healthy.
 func (s *Store) Failed() error { return s.fail.Err() }
 
 // Group returns the log and votes of one group. The same id gives the same
@@ -325,7 +325,7 @@ func (f *Failure) Report(err error) {
 	}
 }
 
-// Refuse has the store take nothing more because of err, for which no disk is to blame.
+// Refuse makes the store refuse all further writes because of err, which is not a disk failure.
 func (f *Failure) Refuse(err error) { f.first.CompareAndSwap(nil, &err) }
 
 // Infof implements pebble.Logger. It discards Pebble's routine messages.
@@ -341,8 +341,8 @@ func (f *Failure) Fatalf(format string, args ...any) {
 	f.Report(fmt.Errorf(format, args...))
 }
 
-// Listener hears of failures in the background. Pebble would try a failed
-// flush again; a disk that has refused once is not asked twice.
+// Listener reports background failures. Pebble would retry a failed flush, but a disk that has
+// failed once is not trusted again.
 func (f *Failure) Listener() *pebble.EventListener {
 	return &pebble.EventListener{
 		BackgroundError: func(err error) {

@@ -13,11 +13,10 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// Pebble takes a chunk that it cannot read for the end of its log, unless a
-// block behind it proves that it was synced. Within the last block (32 KiB)
-// nothing is behind, so one wrong bit there would take every acknowledged entry
-// and vote after it, without a word. The proof is in the block too: each chunk
-// says how much of the file had been synced when it was written.
+// Pebble treats an unreadable chunk as the end of its log, unless a later block proves that the
+// chunk was synced. The last block (32 KiB) has no later block, so one flipped bit there would
+// silently drop every acknowledged entry and vote after it. But the block holds the proof too: each
+// chunk records how much of the file had been synced when it was written.
 
 // The format of Pebble's log files (package record), as of compaction.Format.
 const (

@@ -41,7 +41,7 @@ func (s *Server) Permit(table map[string]Callers) {
 	maps.Copy(s.callers, table)
 }
 
-// mustPermit holds the program to naming who may call a method.
+// mustPermit panics if no Callers were set for a method.
 func (s *Server) mustPermit(method string) {
 	if _, ok := s.callers[method]; !ok && s.cfg.Who != nil {
 		panic(fmt.Sprintf("rpc: nobody said who may call %q: Permit comes before Handle", method))

@@ -25,12 +25,11 @@ type PoolConfig struct {
 	InFlight int
 }
 
-// How a peer that has died, or is frozen, is found: when calls to it wait and
-// nothing at all has come from it for quiet, it is asked for a sign of life;
-// when none comes in time (see timeouts), its connection is closed.
+// Detection of a dead or frozen peer: if calls to it are waiting and it has sent nothing for quiet,
+// it is pinged. If no reply comes in time (see timeouts), its connection is closed.
 const (
 	quiet = 1 * time.Second
-	watch = 250 * time.Millisecond // between two looks
+	watch = 250 * time.Millisecond // interval between two checks
 	ping  = "rpc.ping"
 )
 
@@ -82,12 +81,12 @@ func (p *Pool) call(ctx context.Context, peer, method string, req []byte) ([]byt
 	if err != nil {
 		return nil, unreachable(err)
 	}
-	if l.flying.Add(1) > int64(p.cfg.InFlight) {
-		l.flying.Add(-1)
+	if l.inFlight.Add(1) > int64(p.cfg.InFlight) {
+		l.inFlight.Add(-1)
 		return nil, problem.New(problem.Overloaded, "too many calls to one process are waiting", "wait a moment and repeat").After(200 * time.Millisecond)
 	}
-	defer l.flying.Add(-1)
-	// Most calls are over before the watcher would look: it is not woken for them.
+	defer l.inFlight.Add(-1)
+	// Most calls end before the watcher's first check, so it is not woken for them.
 	defer time.AfterFunc(watch, p.wake).Stop()
 	if _, ok := ctx.Deadline(); !ok {
 		var cancel context.CancelFunc
@@ -163,11 +162,11 @@ func (p *Pool) link(peer string) (*link, error) {
 
 // link is the connection to one peer.
 type link struct {
-	cc      *grpc.ClientConn
-	flying  atomic.Int64 // calls under way
-	heard   atomic.Int64 // when bytes last came from the peer, Unix nanoseconds
-	asked   atomic.Int64 // when it was asked for a sign of life; 0: it was not
-	current atomic.Pointer[heardConn]
+	cc       *grpc.ClientConn
+	inFlight atomic.Int64 // calls in flight
+	heard    atomic.Int64 // when bytes last came from the peer, Unix nanoseconds
+	asked    atomic.Int64 // when it was pinged; 0: it was not
+	current  atomic.Pointer[heardConn]
 
 	timeouts timeouts
 
@@ -234,7 +233,7 @@ func (p *Pool) wake() {
 	}
 }
 
-// watch looks after the peers while calls wait for long, and sleeps while none do.
+// watch checks the peers while calls wait for long, and sleeps otherwise.
 func (p *Pool) watch() {
 	for {
 		select {
@@ -257,7 +256,7 @@ func (p *Pool) look(now int64) (busy bool) {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	for _, l := range p.peers {
-		busy = l.flying.Load() > 0 || busy
+		busy = l.inFlight.Load() > 0 || busy
 		switch l.judge(now) {
 		case ask:
 			p.wait.Go(func() { p.ping(l) })
@@ -274,15 +273,15 @@ func (p *Pool) look(now int64) (busy bool) {
 type verdict int
 
 const (
-	leave verdict = iota // nobody waits, or it was heard lately, or it has been asked
-	ask                  // calls wait and it is quiet
-	cut                  // it was asked and has stayed quiet
+	leave verdict = iota // no call waits, or the peer was heard lately, or it has been pinged
+	ask                  // calls wait and the peer is quiet
+	cut                  // the peer was pinged and has stayed quiet
 )
 
 func (l *link) judge(now int64) verdict {
 	heard, asked := l.heard.Load(), l.asked.Load()
 	switch {
-	case l.flying.Load() == 0:
+	case l.inFlight.Load() == 0:
 		l.asked.Store(0)
 	case asked > heard && now-asked >= int64(l.timeouts.ping(now)):
 		l.asked.Store(0)
@@ -295,8 +294,7 @@ func (l *link) judge(now int64) verdict {
 	return leave
 }
 
-// ping is only sent to be answered: that something came back is seen by the
-// connection, not here.
+// ping provokes a reply. The connection records the reply, so the result is ignored here.
 func (p *Pool) ping(l *link) {
 	ctx, cancel := context.WithTimeout(p.ctx, pingTimeoutSlow)
 	defer cancel()

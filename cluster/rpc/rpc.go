@@ -90,7 +90,7 @@ func (codec) Unmarshal(data mem.BufferSlice, v any) error {
 	return nil
 }
 
-// wire is a problem between two processes. The cause stays at home.
+// wire is a problem between two processes. The cause is not sent.
 type wire struct {
 	Code    problem.Code `json:"code"`
 	Message string       `json:"message,omitempty"`

@@ -376,7 +376,7 @@ func TestVerdicts(t *testing.T) {
 	}
 	l.heard.Store(10 * s)
 	step(99*s, leave) // nobody waits
-	l.flying.Store(1)
+	l.inFlight.Store(1)
 	step(10*s+s/2, leave)
 	step(11*s, ask)
 	step(11*s+s/2, leave)
@@ -386,9 +386,9 @@ func TestVerdicts(t *testing.T) {
 	step(13*s, leave)
 	step(13*s+s/2, cut)
 	step(13*s+s/2, ask) // the next connection is asked anew
-	l.flying.Store(0)
+	l.inFlight.Store(0)
 	step(20*s, leave)
-	l.flying.Store(1)
+	l.inFlight.Store(1)
 	step(20*s, ask) // and so is a peer that was left alone meanwhile
 }
 
@@ -415,11 +415,11 @@ func TestInFlightIsBounded(t *testing.T) {
 		t.Error(err)
 	}
 	l, _ := f.link("b")
-	l.flying.Add(1) // as if a third were under way: the pool's bound
+	l.inFlight.Add(1) // as if a third were under way: the pool's bound
 	if _, err := f.Call(patience(t), "b", "echo", nil); code(err) != problem.Overloaded || !strings.Contains(err.Error(), "to one process") {
 		t.Error(err)
 	}
-	l.flying.Add(-1)
+	l.inFlight.Add(-1)
 	close(hold)
 	wg.Wait()
 	_, err = f.Call(patience(t), "b", "echo", nil)

@@ -24,7 +24,7 @@ import (
 
 // ServerConfig tunes a server; the zero value is good.
 type ServerConfig struct {
-	// Logger hears of handlers that panic. Nil: nobody does.
+	// Logger logs handlers that panic. Nil: no logging.
 	Logger *slog.Logger
 	// Metrics receives the server's metrics. Nil: none.
 	Metrics prometheus.Registerer
@@ -200,7 +200,7 @@ func (s *Server) answer(ctx context.Context, method string, req []byte) (answer 
 	if err == nil && len(answer) > MaxMessage {
 		return nil, problem.New(problem.TooLarge, "the answer is too large for one message", "ask for less at a time")
 	}
-	return answer, settle(err)
+	return answer, timeoutAsUnknown(err)
 }
 
 // rescue turns a panic into an answer: one bad call must not end the process.
@@ -211,8 +211,9 @@ func (s *Server) rescue(method string, err *error) {
 	}
 }
 
-// settle gives an end of time its meaning: the handler may have done its work.
-func settle(err error) error {
+// timeoutAsUnknown converts a cancelled or expired context to problem.Unknown, because the handler
+// may have done its work.
+func timeoutAsUnknown(err error) error {
 	var p *problem.Problem
 	if err == nil || errors.As(err, &p) {
 		return err

@@ -33,7 +33,7 @@ func TestAPeerWithSlowHandshakesIsReached(t *testing.T) {
 
 func TestAPeerThatMissedAPingGetsLongerForAWhile(t *testing.T) {
 	var l link
-	l.flying.Store(1)
+	l.inFlight.Store(1)
 	secondsUntilClosed := func(from time.Duration) (seconds int) {
 		for now := from; l.judge(int64(now)) != cut; now += time.Second {
 			seconds++

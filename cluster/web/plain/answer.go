@@ -14,16 +14,16 @@ import (
 type answer struct {
 	header http.Header
 	status int
-	out    *[]byte  // the status and the header as they were when the status was said
+	out    *[]byte  // the status and the header, as they were at WriteHeader
 	body   *[]byte  // nil: nothing was written
 	way    []string // values of the Connection header
 	typed  bool     // the type of the body needs no guess
-	dated  bool     // the handler has said the date
+	dated  bool     // the handler has set Date
 }
 
 var buffers = sync.Pool{New: func() any { b := make([]byte, 0, 2<<10); return &b }}
 
-// putBack keeps a buffer unless one giant answer has made it a burden.
+// putBack returns a buffer to the pool, unless a large response has grown it too much.
 func putBack(b *[]byte) {
 	if cap(*b) <= 64<<10 {
 		*b = (*b)[:0]
@@ -31,7 +31,7 @@ func putBack(b *[]byte) {
 	}
 }
 
-// begin makes it ready for the next request.
+// begin resets the response for the next request.
 func (a *answer) begin() {
 	if a.header == nil {
 		a.header = make(http.Header, 8)
@@ -56,7 +56,7 @@ func (a *answer) WriteHeader(status int) {
 	*a.out = append(appendStatus(append(*a.out, "HTTP/1.1 "...), status), "\r\n"...)
 	for name, values := range a.header {
 		switch name {
-		case "Content-Length": // it has the length that it has
+		case "Content-Length": // replaced by the body's actual length
 			continue
 		case "Transfer-Encoding":
 			a.typed = true
@@ -101,7 +101,7 @@ func (a *answer) Write(p []byte) (int, error) {
 // last reports whether the handler ends the connection.
 func (a *answer) last() bool { return len(a.way) > 0 && a.way[0] == "close" }
 
-// end is the answer as it goes over the line. It is to be put back.
+// end returns the encoded response. The caller must pass it to putBack.
 func (a *answer) end(now time.Time, last bool) *[]byte {
 	var body []byte
 	if a.body != nil {

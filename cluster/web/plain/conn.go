@@ -15,11 +15,11 @@ import (
 	"qianma/cluster/socket"
 )
 
-// room is the buffer of a connection, and so the largest plain head. It grows to roomMax
-// where a body fills it: that holds a batch of some 200 facts.
+// bufSize is the size of a connection's buffer, and so of the largest plain head. It grows to
+// bufSizeMax if a body fills it, which holds a batch of some 200 facts.
 const (
-	room    = 4 << 10
-	roomMax = 16 << 10
+	bufSize    = 4 << 10
+	bufSizeMax = 16 << 10
 )
 
 // Connection states. Only the connection's own goroutine advances the state; any
@@ -48,7 +48,7 @@ type conn struct {
 	cancel context.CancelFunc
 
 	buf    []byte
-	held   int  // bytes of buf
+	held   int  // bytes used in buf
 	posted bool // the last request was a POST
 	blank  *http.Request
 	r      http.Request
@@ -68,7 +68,7 @@ func newConn(s *Server, base context.Context, nc net.Conn) *conn {
 	if err != nil {
 		return nil
 	}
-	c := &conn{Conn: nc, stream: nc, s: s, raw: raw, buf: make([]byte, room)}
+	c := &conn{Conn: nc, stream: nc, s: s, raw: raw, buf: make([]byte, bufSize)}
 	if with := s.http.ConnContext; with != nil {
 		base = with(base, nc)
 	}
@@ -76,7 +76,7 @@ func newConn(s *Server, base context.Context, nc net.Conn) *conn {
 	c.blank = (&http.Request{RemoteAddr: nc.RemoteAddr().String()}).WithContext(c.ctx)
 	c.state.Store(reading) // a silent new connection gets the shorter timeout of a head, not the idle timeout
 	c.since.Store(time.Now().UnixNano())
-	c.told(http.StateNew)
+	c.notifyState(http.StateNew)
 	return c
 }
 
@@ -93,8 +93,8 @@ func (c *conn) serve() {
 	}
 }
 
-// next waits for a whole request and takes it apart. It is false at the end of the
-// connection, and after it was handed on.
+// next waits for a whole request and parses it. It is false at the end of the connection, and after
+// it was handed on.
 func (c *conn) next() bool {
 	for {
 		if c.held > 0 {
@@ -105,13 +105,13 @@ func (c *conn) next() bool {
 			switch v, size := c.m.parse(c.buf[:c.held], c.s.prefix, &c.r); {
 			case v == plain:
 				return c.state.CompareAndSwap(reading, serving) || c.state.CompareAndSwap(filling, serving)
-			case v == other, size > roomMax, size == 0 && c.held >= room:
+			case v == other, size > bufSizeMax, size == 0 && c.held >= bufSize:
 				c.hand()
 				return false
 			case size > 0:
 				c.state.CompareAndSwap(reading, filling)
 				if c.held == len(c.buf) {
-					c.buf = slices.Grow(c.buf, roomMax-c.held)[:roomMax]
+					c.buf = slices.Grow(c.buf, bufSizeMax-c.held)[:bufSizeMax]
 				}
 			}
 		} else if c.s.closing.Load() {
@@ -138,8 +138,8 @@ func (c *conn) keep(rest []byte) int {
 	return copy(c.buf, rest)
 }
 
-// wake notes that a request begins; false when the connection was closed in that moment. The warden
-// may check at any moment, so since is stored first, and is never older than state.
+// wake notes that a request begins; false when the connection was closed in that moment. The
+// watchdog may check at any moment, so since is stored first, and is never older than state.
 func (c *conn) wake() bool {
 	if c.state.Load() == idle {
 		c.since.Store(time.Now().UnixNano())
@@ -148,7 +148,7 @@ func (c *conn) wake() bool {
 	if c.state.Load() != reading {
 		return false
 	}
-	c.told(http.StateActive)
+	c.notifyState(http.StateActive)
 	return true
 }
 
@@ -179,7 +179,7 @@ func (c *conn) answer() bool {
 	if !c.state.CompareAndSwap(serving, idle) {
 		return false
 	}
-	c.told(http.StateIdle)
+	c.notifyState(http.StateIdle)
 	return true
 }
 
@@ -198,7 +198,7 @@ func (c *conn) handOver(to net.Conn) {
 		return
 	}
 	c.cancel()
-	if !c.s.rest.take(to) {
+	if !c.s.fallback.take(to) {
 		c.close()
 	}
 }
@@ -210,7 +210,7 @@ func (c *conn) end() {
 	}
 }
 
-// endIdle closes it if nothing is asked.
+// endIdle closes the connection if it is idle.
 func (c *conn) endIdle() {
 	if c.state.CompareAndSwap(idle, over) {
 		c.close()
@@ -220,10 +220,10 @@ func (c *conn) endIdle() {
 func (c *conn) close() {
 	_ = c.Conn.Close() // first, or a handler that hears of it might still answer
 	c.cancel()
-	c.told(http.StateClosed)
+	c.notifyState(http.StateClosed)
 }
 
-func (c *conn) told(state http.ConnState) {
+func (c *conn) notifyState(state http.ConnState) {
 	if hook := c.s.http.ConnState; hook != nil {
 		hook(c.Conn, state)
 	}

@@ -4,7 +4,8 @@ package plain
 
 import "syscall"
 
-// supported: nobody can look here whether a caller has gone, so net/http serves.
+// supported is false because this platform cannot detect that a client has gone, so net/http
+// serves.
 const supported = false
 
 func gone(syscall.RawConn) bool { return false }

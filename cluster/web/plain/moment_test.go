@@ -243,7 +243,7 @@ func TestWhatNobodyTakesIsClosed(t *testing.T) {
 	p := call(t, s.lis)
 	p.say("HE")
 	until(t, "it was read", func() bool { return s.lis.read.Load() == 2 })
-	_ = s.rest.Close()
+	_ = s.fallback.Close()
 	p.say("AD / HTTP/1.1\r\n\r\n")
 	p.cut()
 	until(t, "it is told", func() bool { return told.so(http.StateNew, http.StateActive, http.StateClosed) })

@@ -18,8 +18,8 @@ const (
 	other                     // anything else, which is left to net/http
 )
 
-// message is a request taken apart. It is used for one after another of a
-// connection, so that they cost next to nothing.
+// message is a parsed request. A connection reuses it for all its requests, so that they cost next
+// to nothing.
 type message struct {
 	size   int // bytes of all of it
 	url    url.URL
@@ -32,7 +32,7 @@ type message struct {
 // maxFields bounds the header lines of a plain request.
 const maxFields = 32
 
-// body is a request's body, of which all has come.
+// body is a request's body that has arrived completely.
 type body struct {
 	all  []byte
 	read int
@@ -49,8 +49,8 @@ func (b *body) Read(p []byte) (int, error) {
 
 func (b *body) Close() error { return nil }
 
-// Whole is the body of a request that has come whole. The bytes are valid until
-// the handler returns. It is false for a request of net/http.
+// Whole returns the body of a plain request. The bytes are valid until the handler returns. It is
+// false for a request of net/http.
 func Whole(r io.Reader) (all []byte, ok bool) {
 	b, ok := r.(*body)
 	if !ok {
@@ -59,7 +59,7 @@ func Whole(r io.Reader) (all []byte, ok bool) {
 	return b.all, true
 }
 
-// parse takes apart the request that buf begins with and puts it into r, which is empty but for its
+// parse parses the request that buf begins with and puts it into r, which is empty except for its
 // context and caller. For an incomplete request, size is its final size, if known.
 //
 // Plain is a GET without a body, or a POST that says how long its body is, of

@@ -5,8 +5,8 @@ import (
 	"sync"
 )
 
-// rest is the listener of net/http: the connections that are not plain.
-type rest struct {
+// fallbackListener is net/http's listener. It delivers the connections that are not plain.
+type fallbackListener struct {
 	conns chan net.Conn
 	done  chan struct{}
 	once  sync.Once
@@ -14,7 +14,7 @@ type rest struct {
 }
 
 // take hands a connection on. It is false after the end.
-func (l *rest) take(c net.Conn) bool {
+func (l *fallbackListener) take(c net.Conn) bool {
 	select {
 	case l.conns <- c:
 		return true
@@ -23,7 +23,7 @@ func (l *rest) take(c net.Conn) bool {
 	}
 }
 
-func (l *rest) Accept() (net.Conn, error) {
+func (l *fallbackListener) Accept() (net.Conn, error) {
 	select {
 	case c := <-l.conns:
 		return c, nil
@@ -32,12 +32,12 @@ func (l *rest) Accept() (net.Conn, error) {
 	}
 }
 
-func (l *rest) Close() error {
+func (l *fallbackListener) Close() error {
 	l.once.Do(func() { close(l.done) })
 	return nil
 }
 
-func (l *rest) Addr() net.Addr { return l.addr }
+func (l *fallbackListener) Addr() net.Addr { return l.addr }
 
 // resumed is a connection of which something has been read.
 type resumed struct {
@@ -57,8 +57,8 @@ func (c *resumed) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// CloseWrite ends one direction: net/http does so before it closes a connection of
-// which it has not read all, or the caller might not hear why.
+// CloseWrite half-closes the connection. net/http does this before it closes a connection with
+// unread data, or the client might miss the response.
 func (c *resumed) CloseWrite() error {
 	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
 		return half.CloseWrite()

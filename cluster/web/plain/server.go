@@ -1,12 +1,11 @@
 // Package plain answers plain HTTP/1.1 requests at a fraction of net/http's cost, and leaves every
 // other request to net/http.
 //
-// A province's load is millions of small requests alike: a GET with a query, a POST
-// of a few hundred bytes. net/http is made for all that HTTP can be: a second
-// goroutine for each request that looks whether the caller has gone, its own
-// deadlines, headers and bodies made anew. Of a booth's registration that was a
-// third of what its process did. Here one goroutine has one connection, one buffer
-// and one request that is used again and again.
+// A province's load is millions of small, similar requests: a GET with a query, or a POST of a few
+// hundred bytes. net/http supports all of HTTP, so each request gets a second goroutine that
+// watches for a disconnect, its own deadlines, and new headers and bodies. That was a third of a
+// process's work for a booth's registration. Here each connection has one goroutine, one buffer and
+// one reused request.
 //
 // Clients see no difference. A request that is not plain (see parse.go) is read again from its
 // first byte by net/http, which keeps that connection. This package refuses nothing and answers
@@ -34,10 +33,10 @@ import (
 
 // Server serves the connections of a listener. It is safe for concurrent use.
 type Server struct {
-	http   *http.Server
-	prefix string
-	rest   *rest
-	turns  turns
+	http     *http.Server
+	prefix   string
+	fallback *fallbackListener
+	turns    turns
 
 	closing atomic.Bool
 	emptied sync.Once
@@ -46,7 +45,7 @@ type Server struct {
 	mu       sync.Mutex // protects the fields below, and that closing comes to be set
 	listener net.Listener
 	open     map[*conn]struct{}
-	watched  bool // a warden is at work
+	watched  bool // the watchdog is running
 }
 
 // New makes a server of the paths that begin with prefix, and of /livez. Everything else, the
@@ -55,7 +54,7 @@ type Server struct {
 // connection tells.
 func New(hs *http.Server, prefix string) *Server {
 	s := &Server{http: hs, prefix: prefix, turns: newTurns(), open: map[*conn]struct{}{}, empty: make(chan struct{})}
-	s.rest = &rest{conns: make(chan net.Conn), done: make(chan struct{})}
+	s.fallback = &fallbackListener{conns: make(chan net.Conn), done: make(chan struct{})}
 	if told := hs.ConnState; told != nil {
 		hs.ConnState = func(c net.Conn, state http.ConnState) {
 			if r, secure := c.(*resumedTLS); secure {
@@ -84,14 +83,14 @@ func (s *Server) Serve(l net.Listener) error {
 	if !supported {
 		return s.http.Serve(l)
 	}
-	s.rest.addr = l.Addr()
+	s.fallback.addr = l.Addr()
 	if !s.listens(l) {
 		_ = l.Close()
 		return http.ErrServerClosed
 	}
 	others := make(chan error, 1)
-	go func() { others <- s.http.Serve(s.rest) }()
-	err := errors.Join(s.accept(l), l.Close(), s.rest.Close(), <-others)
+	go func() { others <- s.http.Serve(s.fallback) }()
+	err := errors.Join(s.accept(l), l.Close(), s.fallback.Close(), <-others)
 	if s.closing.Load() {
 		return http.ErrServerClosed
 	}
@@ -117,21 +116,20 @@ func (s *Server) accept(l net.Listener) error {
 		case err == nil:
 			pause = 0
 			s.admit(base, c)
-		case !passes(err):
+		case !isTemporary(err):
 			return err
 		default:
 			pause = min(max(2*pause, 5*time.Millisecond), time.Second)
 			select {
 			case <-time.After(pause):
-			case <-s.rest.done:
+			case <-s.fallback.done:
 			}
 		}
 	}
 }
 
-// passes reports whether Accept may work again in a moment: too many open files,
-// usually.
-func passes(err error) bool {
+// isTemporary reports whether Accept may work again in a moment, usually after too many open files.
+func isTemporary(err error) bool {
 	var t interface{ Temporary() bool }
 	return errors.As(err, &t) && t.Temporary()
 }
@@ -140,7 +138,7 @@ func passes(err error) bool {
 func (s *Server) admit(base context.Context, nc net.Conn) {
 	c := newConn(s, base, nc)
 	if c == nil {
-		if !s.rest.take(nc) {
+		if !s.fallback.take(nc) {
 			_ = nc.Close()
 		}
 		return

@@ -13,12 +13,12 @@ func (c *conn) beginsTLS() bool {
 	return c.buf[0] == handshake && c.blank.TLS == nil && c.s.http.TLSConfig != nil
 }
 
-// startTLS completes the handshake, within the warden's bound for a request's head. It is
-// false if that fails, or if the connection was handed to net/http for HTTP/2.
+// startTLS completes the handshake, within the watchdog's bound for a request's head. It is false
+// if that fails, or if the connection was handed to net/http for HTTP/2.
 func (c *conn) startTLS() bool {
 	under := &handshakeConn{Conn: &resumed{Conn: c.Conn, ahead: c.buf[:c.held]}, raw: c.raw, turns: c.s.turns}
 	secure := tls.Server(under, c.s.http.TLSConfig)
-	c.buf, c.held = make([]byte, room), 0
+	c.buf, c.held = make([]byte, bufSize), 0
 	if err := under.handshake(secure); err != nil {
 		if !errors.Is(err, errClientLeft) {
 			c.logf("plain: TLS handshake: %v", err)

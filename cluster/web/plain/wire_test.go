@@ -127,12 +127,12 @@ var scripts = []script{
 	{"cut in the end of a head", []string{toEcho(get[:len(get)-1]), get[len(get)-1:]}, []string{"GET"}},
 	{"one and a half, and the rest", []string{toEcho(get) + "GET /v1/ec", "ho/more HTTP/1.1\r\nHost: a\r\n\r\n"}, []string{"GET", "GET"}},
 	one("a body that fits", toEcho(sent(strings.Repeat("x", 3000), "Content-Length: 3000"))),
-	one("a body for which the buffer grows", toEcho(sent(strings.Repeat("x", room), fmt.Sprint("Content-Length: ", room)))),
-	one("a body that does not fit", toEcho(sent(strings.Repeat("x", roomMax), fmt.Sprint("Content-Length: ", roomMax)))),
+	one("a body for which the buffer grows", toEcho(sent(strings.Repeat("x", bufSize), fmt.Sprint("Content-Length: ", bufSize)))),
+	one("a body that does not fit", toEcho(sent(strings.Repeat("x", bufSizeMax), fmt.Sprint("Content-Length: ", bufSizeMax)))),
 	one("a large body", toEcho(sent(strings.Repeat("x", large), fmt.Sprint("Content-Length: ", large)))),
 	{"a large body apart", []string{toEcho(sent("", fmt.Sprint("Content-Length: ", large))), strings.Repeat("x", large)}, []string{"POST"}},
-	one("a head as large as there is room for", padded(room)),
-	one("a head that is one byte larger", padded(room+1)),
+	one("a head as large as there is room for", padded(bufSize)),
+	one("a head that is one byte larger", padded(bufSize+1)),
 	one("a large head", padded(6<<10)),
 	one("a head that is too large", padded(40<<10)),
 	one("a large query", asked("/v1/echo/code?"+strings.Repeat("q", 6<<10))),
@@ -184,7 +184,7 @@ func TestALargeBodyIsNotWaitedFor(t *testing.T) {
 	o := newOffice()
 	s := start(t, &http.Server{Handler: o})
 	p := call(t, s.lis)
-	body := strings.Repeat("x", roomMax)
+	body := strings.Repeat("x", bufSizeMax)
 	p.say(sent("", fmt.Sprint("Content-Length: ", len(body))))
 	<-o.began
 	close(o.free)
@@ -198,7 +198,7 @@ func TestTheBufferGrowsForASmallBatch(t *testing.T) {
 		_, _ = fmt.Fprintf(w, "%T", w)
 	})})
 	p := call(t, s.lis)
-	p.say(sent(strings.Repeat("x", 3*room), fmt.Sprint("Content-Length: ", 3*room)))
+	p.say(sent(strings.Repeat("x", 3*bufSize), fmt.Sprint("Content-Length: ", 3*bufSize)))
 	p.hears("*plain.answer")
 }
 

@@ -5,19 +5,18 @@ import (
 	"time"
 )
 
-// The warden of a server looks at all connections every so often, in place of a
-// deadline and a reader beside each: most requests are over before it has looked
-// once.
+// A server's watchdog checks all connections periodically. It replaces a deadline and a reading
+// goroutine for each, because most requests end before the first check.
 const (
-	lookEvery = 500 * time.Millisecond
-	// goneAfter is how long a request may take before it is looked whether its
-	// caller is still there.
-	goneAfter = lookEvery
+	watchInterval = 500 * time.Millisecond
+	// goneAfter is how long a request may take before the watchdog checks whether its client is
+	// still there.
+	goneAfter = watchInterval
 )
 
-// watch looks until nothing is open.
+// watch checks the connections until none is open.
 func (s *Server) watch() {
-	tick := time.NewTicker(lookEvery)
+	tick := time.NewTicker(watchInterval)
 	defer tick.Stop()
 	for now := range tick.C {
 		if !s.look(now) {
@@ -27,7 +26,7 @@ func (s *Server) watch() {
 }
 
 // look closes connections that have timed out, and cancels the requests of clients that have gone.
-// It returns false when no connection is open, and the warden then stops.
+// It returns false when no connection is open, and the watchdog then stops.
 func (s *Server) look(now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
