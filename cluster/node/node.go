@@ -70,7 +70,7 @@ func Open(cfg Config, machines func(shard int) machine.Machine) (_ *Node, err er
 
 func (n *Node) replicaConfig(machines func(int) machine.Machine) replica.Config {
 	layout, shards := n.layoutOf(n.Topology), n.Topology.ShardsOf(n.Config.Subsystem)
-	patience := raftTimeout(n.Config.Subsystem)
+	timeout := raftTimeout(n.Config.Subsystem)
 	return replica.Config{
 		Name:       n.Config.Name,
 		Carrier:    n.Config.Carrier,
@@ -93,7 +93,7 @@ func (n *Node) replicaConfig(machines func(int) machine.Machine) replica.Config 
 		Build:      buildOf(),
 		Repeatable: true, // identity follows from content: a fact validated again is a duplicate
 		Tuning: replica.Tuning{
-			Leaderless: leaderless, Election: patience, Lease: patience,
+			Leaderless: leaderless, Election: timeout, Lease: timeout,
 			StateCache: n.Config.stateCacheMiB(), StateMemTable: n.Config.memTableMiB(shards), StateFiles: n.Config.OpenFiles(shards),
 		},
 	}

@@ -33,8 +33,8 @@ func (n *raftNode) confirmTerm(term, applied uint64) error {
 	if in.await(ra.VerifyLeader()) != nil {
 		return errNotLeader
 	}
-	patience := time.NewTimer(n.cfg.Tuning.RPCTimeout)
-	defer patience.Stop()
+	timeout := time.NewTimer(n.cfg.Tuning.RPCTimeout)
+	defer timeout.Stop()
 	for {
 		heard, change := f.wait(), n.changed.wait()
 		if n.ready.Load() != term || ra.CurrentTerm() != term {
@@ -46,7 +46,7 @@ func (n *raftNode) confirmTerm(term, applied uint64) error {
 		select {
 		case <-heard:
 		case <-change:
-		case <-patience.C:
+		case <-timeout.C:
 			return errNotLeader
 		case <-n.ctx.Done():
 			return errClosing

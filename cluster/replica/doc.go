@@ -44,7 +44,7 @@
 // A life is the random id of a replica's directory, and part of its raft server id. A process that
 // loses its disk returns with a new life, as a different server.
 //
-// A part uses only the parts above it in this list, through a small interface that it declares
+// A part uses only the parts that are listed before it, through a small interface that it declares
 // itself. The files have no dependency cycles either.
 //
 // # Locks

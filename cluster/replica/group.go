@@ -72,11 +72,11 @@ func (g *raftGroup) openState() (err error) {
 // closeTimeout is how long a process that stops waits for the last reader.
 const closeTimeout = 5 * time.Second
 
-func (g *raftGroup) closeState(patience time.Duration) error {
+func (g *raftGroup) closeState(timeout time.Duration) error {
 	if g.fsm == nil {
 		return nil
 	}
-	return g.fsm.Close(patience)
+	return g.fsm.Close(timeout)
 }
 
 // prepare runs on a new leader before it accepts writes.
@@ -120,13 +120,13 @@ func (g *raftGroup) propose(ctx context.Context, p machine.Proposal) (machine.Re
 }
 
 // close stops the group: callers first, then raft, then the disk.
-func (g *raftGroup) close(patience time.Duration) error {
+func (g *raftGroup) close(timeout time.Duration) error {
 	g.views.close()
 	g.writer.close()
 	g.raft.transferLeadership()
 	g.end()
 	g.raft.close()
-	return g.closeState(patience)
+	return g.closeState(timeout)
 }
 
 func (g *raftGroup) status() Status {

@@ -180,7 +180,7 @@ func (f *FSM) loadFilters() {
 
 // Close flushes, so that the next start has nothing to replay, and waits up to the timeout for open
 // views to close.
-func (f *FSM) Close(patience time.Duration) error {
+func (f *FSM) Close(timeout time.Duration) error {
 	var err error
 	if f.gen != nil {
 		f.stopLoading()
@@ -189,7 +189,7 @@ func (f *FSM) Close(patience time.Duration) error {
 		}
 		err = errors.Join(err, f.gen.release())
 	}
-	return errors.Join(err, f.store.close(patience))
+	return errors.Join(err, f.store.close(timeout))
 }
 
 // Apply implements raft.FSM.

@@ -266,7 +266,7 @@ func (s *store) swap(number uint64, meta *raft.SnapshotMeta) (*generation, error
 }
 
 // close releases the live generation, and waits up to the timeout until no view holds a generation.
-func (s *store) close(patience time.Duration) error {
+func (s *store) close(timeout time.Duration) error {
 	s.mu.Lock()
 	gen := s.gen
 	s.gen = nil
@@ -283,7 +283,7 @@ func (s *store) close(patience time.Duration) error {
 	select {
 	case <-done:
 		return err
-	case <-time.After(patience):
+	case <-time.After(timeout):
 		return errors.Join(err, errors.New("replica: a view was not closed"))
 	}
 }

@@ -34,7 +34,7 @@ func (c *conn) is(t *testing.T, state int32) {
 	until(t, "the connection is there", func() bool { return c.state.Load() == state })
 }
 
-// lookAfter has the warden look so long after the connection came to be at what it is at.
+// lookAfter has the watchdog look so long after the connection came to be at what it is at.
 func (c *conn) lookAfter(took time.Duration) { c.s.look(time.Unix(0, c.since.Load()).Add(took)) }
 
 const bound = time.Hour
@@ -80,7 +80,7 @@ func comeTo(t *testing.T, hs *http.Server, age int) (*conn, *caller, *office) {
 	return c, p, o
 }
 
-// Goal: what takes too long is cut, and not before. Method: the warden looks at a
+// Goal: what takes too long is cut, and not before. Method: the watchdog looks at a
 // moment that the test chooses; all other bounds are shorter.
 func TestWhatTakesTooLongIsCut(t *testing.T) {
 	for i, age := range ages {
@@ -137,7 +137,7 @@ func TestReadTimeoutStandsForOthers(t *testing.T) {
 
 // Goal: a connection that was idle for longer than a request may take to come is not
 // cut in the moment in which one comes. Method: one that is told to be idle for long
-// asks again and again while the warden does nothing but look.
+// asks again and again while the watchdog does nothing but look.
 func TestWhoWakesHasItsTime(t *testing.T) {
 	s := start(t, &http.Server{ReadHeaderTimeout: bound, Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})})
 	p := call(t, s.lis)

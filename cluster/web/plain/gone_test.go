@@ -27,7 +27,7 @@ func TestWhoGoesEndsItsRequest(t *testing.T) {
 			c := s.only(t)
 			p.say(post)
 			r := <-o.began
-			c.since.Store(time.Now().Add(bound).UnixNano()) // the warden that looks by itself is early
+			c.since.Store(time.Now().Add(bound).UnixNano()) // the watchdog that looks by itself is early
 			leave(p)
 			until(t, "it is gone", func() bool { return gone(c.raw) })
 			c.lookAfter(goneAfter)
@@ -64,7 +64,7 @@ func waiting(socket syscall.RawConn) (some bool) {
 	return some
 }
 
-// Goal: who waits, and who asks for more meanwhile, has not gone. Method: the warden
+// Goal: who waits, and who asks for more meanwhile, has not gone. Method: the watchdog
 // looks late at a request under way, before and after another one has come.
 func TestWhoStaysHasNotGone(t *testing.T) {
 	o := newOffice()

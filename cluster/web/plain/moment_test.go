@@ -163,7 +163,7 @@ func TestAConnectionEndsOnce(t *testing.T) {
 
 func cutAll(s *Server) { s.each((*conn).end) }
 
-// cutIdle ends who is idle, as the warden does.
+// cutIdle ends who is idle, as the watchdog does.
 func cutIdle(s *Server) { s.each((*conn).endIdle) }
 
 // closeIdle is what Shutdown does first.
