@@ -93,7 +93,7 @@ paths:
         - name: counts
           in: query
           schema: {type: boolean}
-          description: For a division, return only the counts `open` and `late`, without personal data.
+          description: For a division, return only `open`, `late` and `digest`, without personal data.
         - {name: after, in: query, schema: {type: string}, description: The `next` value of the previous page.}
         - {name: person, in: query, schema: {$ref: "#/components/schemas/Person"}}
         - {name: division, in: query, schema: {$ref: "#/components/schemas/Division"}}
@@ -109,6 +109,7 @@ paths:
                 properties:
                   open: {type: integer, description: The number of open appeals on all pages.}
                   late: {type: integer}
+                  digest: {type: integer, format: int64, description: "With `counts`, a number that changes when an appeal is opened, closed or transferred."}
                   next: {type: string}
                   appeals: {type: array, items: {$ref: "#/components/schemas/Appeal"}}
               example:
@@ -5893,8 +5894,7 @@ components:
       name: ack
       in: query
       description: >-
-        The durability to wait for. `committed`: a majority of this carrier's replicas have stored the write. `replicated`: the other carrier has committed it too. Without `ack`, a write waits for `replicated`
-        unless the other carrier is silent. The receipt reports the level reached.
+        The durability to wait for. `committed`: a majority of this carrier's replicas have stored the write. `replicated`: the other carrier has committed it too. Without `ack`, a write waits for `replicated` unless the other carrier is silent. The receipt reports the level reached.
       schema: {type: string, enum: [committed, replicated]}
     Wait:
       name: wait

@@ -27,9 +27,11 @@ func (b *browser) casework(w *world) {
 		{"recovery", officePage.recoverOnce},
 		{"areas", officePage.watchAreas},
 		{"appeals", officePage.watchAppeals},
+		{"equal-counts", officePage.watchReplacements},
 		{"list", officePage.previewTerms},
 		{"withdrawal", officePage.withdrawOnce},
 		{"register", officePage.takeRegister},
+		{"register-at-terminal", func(o officePage) { o.w.previewRegisterAtTerminal() }},
 	} {
 		whole.(*testing.T).Run(part.name, func(t *testing.T) {
 			b.t = t
@@ -184,6 +186,47 @@ func (o officePage) watchAppeals() {
 	o.holds("the open view shows the appeal", `$("appeals").tBodies[0].rows.length === 1`)
 }
 
+// watchReplacements has one waiting decision replace another between two polls, so that no count changes.
+func (o officePage) watchReplacements() {
+	const display, confirmed = "unicom-display-2", "?ack=replicated&wait=20s"
+	first, second := o.positiveTwice("CASE-FIRST-"), o.positiveTwice("CASE-SECOND-")
+	betweenPolls := func(change func()) {
+		o.holds("the page has polled, and stops", `!looking && (looking = true, look().then(() => true))`)
+		change()
+		o.run(`looking = false`)
+	}
+	appeal := func(d document, tube string) {
+		o.w.post(display, "/v1/appeals"+confirmed, map[string]any{"document": d.json(), "tube": tube, "text": "not my swab"}, new(any))
+	}
+	appeal(first, "CASE-FIRST-0")
+	o.view("appeals", "the first appeal waits", `$("appeals").textContent.includes("CASE-FIRST-0")`)
+	betweenPolls(func() {
+		var own struct{ Appeals []struct{ Appeal string } }
+		person := o.w.person(first)
+		o.w.get(display, "/v1/appeals?person="+person, &own)
+		o.w.post(display, "/v1/appeals/"+own.Appeals[0].Appeal+"/answer"+confirmed, map[string]any{"person": person, "outcome": "refused", "reason": "it is theirs"}, new(any))
+		appeal(second, "CASE-SECOND-0")
+	})
+	o.holds("the view shows the second appeal instead", `$("appeals").textContent.includes("CASE-SECOND-0") && !$("appeals").textContent.includes("CASE-FIRST-0")`)
+
+	approver := officePage{o.stranger(), o.w}
+	approver.signIn(o.w, o.w.url(display)+"/office", "approver-casework", "--role", "approver", "--division", "520113")
+	approver.holds("the office is at work", `looked`)
+	propose := func(d document) {
+		o.findPerson(d.number, `$("diagnose")`)
+		o.decide("#diagnose", "awaits", "ward 5")
+	}
+	const shown = `Array.from($("proposals").querySelectorAll("a[href*='approvals/display.']"), (a) => a.hash)`
+	propose(first)
+	approver.view("approvals", "the first proposal waits", shown+".length")
+	approver.holds("the page has polled, and stops", `!looking && (looking = true, look().then(() => window.before = `+shown+`))`)
+	o.approveOwn()
+	propose(second)
+	approver.run(`looking = false`)
+	approver.holds("the view shows the second proposal instead", shown+`.some((hash) => !before.includes(hash))`)
+	o.approveOwn()
+}
+
 func (o officePage) previewTerms() {
 	o.previewFile("姓名,身份证号\n甲," + newResident().number + "\n乙,52010319900\n")
 	o.holds("the list is previewed", `previewed`)
@@ -241,5 +284,21 @@ func (o officePage) takeRegister() {
 	give(head+"甲,"+stays+",正常\n乙,"+dies+",死亡\n丙,"+comes+",正常\n", "死亡", "remove")
 	o.holds("the next edition names whom it removes and adds", fmt.Sprintf(`$("register-removed").textContent.includes(%q) && $("register-added").textContent.includes(%q) &&
 		$("registerReport").textContent.includes("Unchanged 1")`, dies, comes))
+	o.expect("no role or profile is shown by its id", `!/document\.|residents-[0-9a-f]{8}/.test($("registerView").textContent)`)
 	o.look("office-register")
+}
+
+// previewRegisterAtTerminal wants the uploader to ask before it removes a resident, unless questions are forbidden.
+func (w *world) previewRegisterAtTerminal() {
+	spool, file, number := w.t.TempDir(), filepath.Join(w.t.TempDir(), "register.csv"), newResident().number
+	upload := func(status, meaning string) string {
+		writeFile(w.t, file, "姓名,身份证号,户籍状态\n甲,"+number+","+status+"\n")
+		return fmt.Sprintf("qianma upload residents %s --spool %s --division 520113 --confirm --answer 户籍状态:%s=%s", file, spool, status, meaning)
+	}
+	w.follow(upload("正常", "take"))
+	remove := upload("死亡", "remove")
+	w.followWith(inTerminal, remove+" || true", "removes 1", "y: make these changes", "nothing was sent")
+	w.follow(remove+" --check", "removes 1")
+	w.followWith(inTerminal, remove+" --no-questions")
+	w.follow(remove + " --check | (! grep 'removes 1')")
 }

@@ -59,7 +59,7 @@ paths:
         - name: counts
           in: query
           schema: {type: boolean}
-          description: For a division, return only the counts `open` and `late`, without personal data.
+          description: For a division, return only `open`, `late` and `digest`, without personal data.
         - {name: after, in: query, schema: {type: string}, description: The `next` value of the previous page.}
         - {name: person, in: query, schema: {$ref: "common.yaml#/components/schemas/Person"}}
         - {name: division, in: query, schema: {$ref: "common.yaml#/components/schemas/Division"}}
@@ -75,6 +75,7 @@ paths:
                 properties:
                   open: {type: integer, description: The number of open appeals on all pages.}
                   late: {type: integer}
+                  digest: {type: integer, format: int64, description: "With `counts`, a number that changes when an appeal is opened, closed or transferred."}
                   next: {type: string}
                   appeals: {type: array, items: {$ref: "#/components/schemas/Appeal"}}
               example:

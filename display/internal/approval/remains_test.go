@@ -133,7 +133,7 @@ func TestAppealsAreCountedWithoutNames(t *testing.T) {
 	g, p := NewEnforced(t), Somebody(1)
 	g.Restrict(p, "")
 	g.Appealed(p, "")
-	g.Told(Maker, "/v1/appeals?division=520103&counts=true", `{"appeals":[],"open":1,"late":0}`, "")
+	g.Told(Maker, "/v1/appeals?division=520103&counts=true", `{"appeals":[],"open":1,"late":0,"digest":`, "")
 }
 
 func TestWorklistsSayWhenTestsAreUnknown(t *testing.T) {

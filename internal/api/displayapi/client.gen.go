@@ -2287,7 +2287,7 @@ type Seen = string
 
 // ShowAppealsParams holds parameters of ShowAppeals.
 type ShowAppealsParams struct {
-	// Counts For a division, return only the counts `open` and `late`, without personal data.
+	// Counts For a division, return only `open`, `late` and `digest`, without personal data.
 	Counts bool `json:"counts,omitzero"`
 
 	// After The `next` value of the previous page.
@@ -2299,8 +2299,11 @@ type ShowAppealsParams struct {
 // ShowAppealsResponse is the response of ShowAppeals.
 type ShowAppealsResponse struct {
 	Appeals []Appeal `json:"appeals"`
-	Late    int      `json:"late"`
-	Next    string   `json:"next,omitzero"`
+
+	// Digest With `counts`, a number that changes when an appeal is opened, closed or transferred.
+	Digest int64  `json:"digest,omitzero"`
+	Late   int    `json:"late"`
+	Next   string `json:"next,omitzero"`
 
 	// Open The number of open appeals on all pages.
 	Open int `json:"open"`

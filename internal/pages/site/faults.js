@@ -93,7 +93,7 @@ function faultOf(r) {
 
 // NOTES word what the province's reader says about a file as a whole; $1 is a note's first value.
 const NOTES = {
-  profile: "已按保存的表格设置读取$1",
+  profile: "已按保存的表格设置读取",
   column_new: "“$1”是新出现的一列，请确认它的含义",
   columns_rival: "这几列意思相同，请确认以哪一列为准：$1",
   vaccine_unexplained: "第 $1 行的疫苗名称中有认不出的字或代码，已按新冠疫苗收下，请核对",
@@ -134,10 +134,12 @@ const NOTES = {
 // profileWords words a profile's values, such as reported_at=tested_at. A generated name means nothing to a clerk.
 function profileWords(text) {
   const values = text.replace(/^[a-z]+-[0-9a-f]{8}(, |$)/, "");
-  return values && `（${values.replace(/\w+/g, (id) => typeof (T().fields || {})[id] === "string" ? ui.t("fields." + id) : id)}）`;
+  const worded = values.replace(/\w+/g, (id) => typeof (T().fields || {})[id] === "string" ? ui.t("fields." + id) : id);
+  return worded && (lang === "en" ? ` (${worded})` : `（${worded}）`);
 }
 
 const notesOf = (file) => file.notes.map((note, i) => {
   const { code, values } = (file.note_details || [])[i] || {};
-  return lang !== "en" && NOTES[code] ? spoken(NOTES[code]).replace(/\$(\d)/g, (_, n) => code === "profile" ? profileWords(values[n - 1]) : values[n - 1]) : note;
+  if (code === "profile") return (lang === "en" ? "read with the saved profile" : spoken(NOTES.profile)) + profileWords(values[0]);
+  return lang !== "en" && NOTES[code] ? spoken(NOTES[code]).replace(/\$(\d)/g, (_, n) => values[n - 1]) : note;
 });

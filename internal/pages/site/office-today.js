@@ -10,10 +10,11 @@ async function readWaiting() {
     passed.name && may("approver", "operator") ? readProposals({ for_me: true, counts: true }) : { proposals: [] }, readWaitingGrants(), readWaitingSearches(),
   ]);
   const sums = Object.values(today.counts).reduce(addTo, { open: 0, overdue: 0 });
+  const proposals = [...inbox.proposals.map((p) => p.proposal), ...grants.map((g) => g.grant), ...asked.searches.map((s) => s.search)];
   waiting = {
     vehicles: await countWaitingVehicles(), positivesUnknown: today.positives_unknown, followUpsUnknown: today.follow_ups_unknown,
     kinds: today.counts, open: sums.open, overdue: sums.overdue, lists: today.lists_waiting,
-    appeals: { open: appeals.open, late: appeals.late }, proposals: inbox.proposals.length + grants.length + asked.searches.length,
+    appeals: { open: appeals.open, late: appeals.late, digest: appeals.digest }, proposals: proposals.length, proposalIDs: proposals.sort(),
   };
 }
 

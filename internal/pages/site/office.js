@@ -45,11 +45,11 @@ const navItems = (group) => NAVIGATION[group].map(([id, label, roles]) => ({
 }));
 const nav = ui.nav($("nav"), [].concat(...Object.keys(NAVIGATION).map(navItems)), openView);
 
-const decisionCounts = () => JSON.stringify([waiting.appeals, waiting.proposals, waiting.vehicles]);
+const decisionsWaiting = () => JSON.stringify([waiting.appeals, waiting.proposalIDs, waiting.vehicles]);
 
 // look reads the counts. They name nobody, so no audit entry comes of it.
 async function look() {
-  const decisionsBefore = decisionCounts();
+  const decisionsBefore = decisionsWaiting();
   await readWaiting();
   looked = time.now();
   nav.count("inbox", waiting.open, waiting.overdue ? "bad" : "info");
@@ -60,7 +60,7 @@ async function look() {
   const shown = opened, outdated = await freshness.isDue(shown.view) && shown === opened;
   if (failed || await openSearchWasDecided()) await redraw();
   else if (outdated) await openView(opened.view, opened.rest, true);
-  else await refreshInbox(decisionCounts() !== decisionsBefore);
+  else await refreshInbox(decisionsWaiting() !== decisionsBefore);
 }
 
 let looking = false;

@@ -68,11 +68,16 @@ test("a case is called only once its task is done", () => {
 test("an open view is read again when what it follows changes, but not while somebody types in it", async () => {
   const waiting = { appeals: { open: 0 }, vehicles: 0 };
   const own = { proposal: "q_1", state: "waiting" };
+  const answers = new Map<string, object>();
+  Object.assign(globalThis, { waitingAnswers: async () => answers });
   Object.assign(globalThis, { waiting, passed: { name: "wang" }, read: async () => ({ proposals: [own] }) });
   assert.equal(await freshness.isDue("appeals"), false);
   waiting.vehicles = 1;
   assert.equal(await freshness.isDue("appeals"), false);
   waiting.appeals = { open: 3 };
+  assert.equal(await freshness.isDue("appeals"), true);
+  freshness.reset();
+  answers.set("f_1", {}); // a colleague proposes to accept an appeal, which stays open
   assert.equal(await freshness.isDue("appeals"), true);
   freshness.reset();
   assert.equal(await freshness.isDue("person"), false);

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 import { createContext, runInContext } from "node:vm";
 import { catalogue } from "../src/shared/catalogue";
+import { t as upload } from "../src/upload/texts";
 
 function keysOf(texts: object, prefix = ""): string[] {
   return Object.entries(texts).flatMap(([key, text]) =>
@@ -27,4 +28,12 @@ test("a catalogue follows the language", () => {
   assert.deepEqual([texts.code, texts.codes(2)], ["code", "2 codes"]);
   Object.assign(globalThis, { lang: "hant" });
   assert.deepEqual([texts.code, texts.codes(2)], ["碼", "2 碼"]);
+});
+
+test("no English text of the upload page counts one thing in the plural", () => {
+  Object.assign(globalThis, { lang: "en", spoken: String });
+  for (const [key, text] of Object.entries(upload)) {
+    if (typeof text !== "function") continue;
+    assert.doesNotMatch((text as (...counts: number[]) => string)(1, 1, 1, 1), /\b1 (\w+ )?(rows|children)\b/, key);
+  }
 });

@@ -2,6 +2,7 @@ package appeals
 
 import (
 	"fmt"
+	"hash/crc32"
 	"net/http"
 	"slices"
 	"strings"
@@ -67,6 +68,7 @@ type page struct {
 	Appeals []Answer `json:"appeals"`
 	Open    int      `json:"open"` // across all pages
 	Late    int      `json:"late"`
+	Digest  uint32   `json:"digest,omitempty"` // of a division's open appeals and their offices, in any order
 	Next    string   `json:"next,omitempty"`
 }
 
@@ -172,7 +174,9 @@ func (h *Handler) queue(snap *office.Snapshot, v *access.Visit, division, after 
 	out := &page{Appeals: []Answer{}}
 	err := h.eachOpen(snap, division, func(a Appeal) {
 		out.count(true, snap.At > a.Due())
-		if !onlyCounts && a.rank() > after {
+		if onlyCounts {
+			out.Digest += crc32.ChecksumIEEE(append(a.ID[:], a.Division...))
+		} else if a.rank() > after {
 			open = append(open, a)
 		}
 	})

@@ -1,4 +1,4 @@
-import { catalogue } from "../shared/catalogue";
+import { catalogue, counted } from "../shared/catalogue";
 
 export const t = catalogue(
   {
@@ -63,7 +63,6 @@ export const t = catalogue(
     swabIsOthers: (who) => `Nothing changed. The swab of ${who} is now somebody else's`,
     rowsUnsettled: "Nothing changed. First see to this tube's rows that wait for approval or were not taken",
     stillWaits: "Not undone. The change still waits for approval; try again in a moment",
-    notUploaded: (rows) =>
-      `${rows === 1 ? "1 row is" : `${rows} rows are`} not uploaded, and uploading needs this site's sign-in. `,
+    notUploaded: (rows) => `${counted(rows, "row is", "rows are")} not uploaded, and uploading needs this site's sign-in. `,
   },
 );

@@ -1,13 +1,15 @@
-// Keeps the open view current. Reading a view that names people is audited, so the page polls only counts and
-// proposals' states. It reads the view again when those change, but not while the user is working in it.
+// Keeps the open view current. Reading a view that names people is audited, so the page polls only counts, digests
+// and proposals' states. It reads the view again when those change, but not while the user is working in it.
 
 import type { components } from "@api/display";
 
-/** What each view follows: the fields of `waiting`, and `decided` for the caller's own proposals. */
+declare function waitingAnswers(): Promise<Map<string, unknown>>;
+
+/** What each view follows: the fields of `waiting`, the caller's own `decided` proposals, and the proposed `answers` to appeals. */
 const FOLLOWED: Record<string, string[]> = {
   today: ["kinds", "lists", "appeals", "proposals", "positivesUnknown", "followUpsUnknown"],
-  appeals: ["appeals", "decided"],
-  approvals: ["proposals", "decided"],
+  appeals: ["appeals", "answers", "decided"],
+  approvals: ["proposalIDs", "decided"],
   lists: ["lists", "decided"],
   restricted: ["lists", "decided"],
   vehicles: ["vehicles"],
@@ -52,6 +54,7 @@ export const freshness = {
     const before = seen;
     const now: Record<string, unknown> = { ...before, ...waiting };
     if (passed.name && followed.includes("decided")) now.decided = await readDecided().catch(() => before.decided);
+    if (followed.includes("answers")) now.answers = [...(await waitingAnswers()).keys()];
     const hasChanged = (key: string) => JSON.stringify(now[key]) !== JSON.stringify(before[key]);
     // The first reading of `waiting` outdates only Today, which is drawn from it. Other views have fetched their own data.
     outdated ||= followed.some((key) => hasChanged(key) && (view === "today" || before[key] !== undefined));

@@ -2,7 +2,7 @@
 
 import type { operations } from "@api/display";
 import { useEffect, useState } from "preact/hooks";
-import { catalogue } from "../shared/catalogue";
+import { catalogue, counted } from "../shared/catalogue";
 import { mount } from "./classic";
 
 type Report = operations["showUnusual"]["responses"][200]["content"]["application/json"];
@@ -19,9 +19,9 @@ const t = catalogue(
   },
   {
     title: "For the office above",
-    office: (office, people) => `${office} restricts ${people} people who live elsewhere`,
+    office: (office, people) => `${office} restricts ${counted(people, "person who lives", "people who live")} elsewhere`,
     reader: (r) =>
-      `In one hour, ${r.principal} looked up ${r.people} people, ${r.outsiders} of them from elsewhere, and issued ${r.sign_in_codes} sign-in codes`,
+      `In one hour, ${r.principal} looked up ${counted(r.people, "person", "people")}, ${r.outsiders} of them from elsewhere, and issued ${counted(r.sign_in_codes, "sign-in code")}`,
     refused: "Reached a limit",
     more: (hours) => `${hours} more`,
   },

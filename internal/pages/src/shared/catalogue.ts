@@ -14,6 +14,9 @@ export function catalogue<Texts extends Record<keyof Texts, Message>>(zh: Texts,
   });
 }
 
+/** Words a number in English: counted(1, "row is", "rows are") is "1 row is". */
+export const counted = (count: number, one: string, many = `${one}s`) => `${count} ${count === 1 ? one : many}`;
+
 type Widened<Texts> = {
   [Key in keyof Texts]: Texts[Key] extends (...args: infer Args) => string ? (...args: Args) => string : string;
 };

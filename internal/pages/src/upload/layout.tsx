@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import { useAction } from "./action";
 import { classic } from "./classic";
 import { type Answers, forgetProfile, importProfile, keepProfile, type Question, type Survey, storedProfiles } from "./profiles";
+import { roleName } from "./roles";
 import { Table } from "./table";
 import { t } from "./texts";
 
@@ -99,7 +100,7 @@ function wording({ id, topic, subject, rival, rows = 0 }: Question): string {
   if (topic === "missing") return t.aboutMissing(subject);
   if (topic === "value") return t.aboutValue(subject, rows);
   if (topic === "word") return t.aboutWord(subject, rows);
-  if (topic === "field") return t.aboutField(subject);
+  if (topic === "field") return t.aboutField(lang === "en" ? `“${roleName(id.replace("set:", ""))}”` : subject);
   return topic === "text" ? t.aboutText(subject) : subject;
 }
 
@@ -117,12 +118,14 @@ function AnswerField({ question, roles, disabled, onAnswer }: AnswerProps) {
   const shared = { name: question.id, "aria-label": label, value: question.answer, disabled };
   if (!choices)
     return <input {...shared} placeholder={t.fillIn} onChange={(event) => onAnswer(event.currentTarget.value.trim())} />;
+  const inEnglish = (value: string) =>
+    isAboutColumn(question) || (question.topic === "field" && value.endsWith("_at")) ? roleName(value) : value;
   return (
     <select {...shared} onChange={(event) => onAnswer(event.currentTarget.value)}>
       {!question.answer && <option value="">{t.choose}</option>}
       {choices.map(({ value, label }) => (
         <option key={value} value={value}>
-          {lang === "en" ? value : spoken(label)}
+          {lang === "en" ? inEnglish(value) : spoken(label)}
         </option>
       ))}
     </select>

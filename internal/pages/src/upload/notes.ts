@@ -1,5 +1,6 @@
 import type { ParsedFile, Part } from "./api";
 import { classic } from "./classic";
+import { roleName } from "./roles";
 
 /** Words the notes about a file. A column that one part reads as a field is not called unread for another part. */
 export function notesOfParts(parts: Part[]): string[] {
@@ -21,7 +22,5 @@ function readsField({ rows, survey }: ParsedFile, header?: string): boolean {
 
 /** Translates the fields among a profile's values: pool=10, tested_at=reported_at. */
 function withFieldLabels(note: string, { survey }: ParsedFile): string {
-  if (lang === "en") return note;
-  const labelOf = (field: string) => spoken(survey?.roles.find(({ value }) => value === field)?.label ?? field);
-  return note.replace(/\w+(?==)|\w+_at\b/g, labelOf);
+  return note.replace(/[\w.]+(?==)|\w+_at\b/g, (field) => roleName(field, survey?.roles));
 }

@@ -1,4 +1,4 @@
-import { catalogue } from "../shared/catalogue";
+import { catalogue, counted } from "../shared/catalogue";
 
 export const t = catalogue(
   {
@@ -99,8 +99,8 @@ export const t = catalogue(
     onlySwabs: "Only swabs were read. To send the file's results too, also sign in as a lab, and confirm their columns:",
     labPage: "the lab's page",
     withSwabs: "Does the file also hold the swabs? Upload both here",
-    positives: (rows) => (rows === 1 ? "1 row is positive." : `${rows} rows are positive.`),
-    positivesHeld: (rows) => `${rows === 1 ? "1 positive row is" : `${rows} positive rows are`} NOT sent. Fix that first.`,
+    positives: (rows) => `${counted(rows, "row is", "rows are")} positive.`,
+    positivesHeld: (rows) => `${counted(rows, "positive row is", "positive rows are")} NOT sent. Fix that first.`,
     positive: "POSITIVE",
     doses: "Upload doses",
     pupils: "Check a class",
@@ -113,7 +113,7 @@ export const t = catalogue(
     chooseFile: "Choose a file",
     reading: "Reading…",
     noRows: "No rows have been read.",
-    hiddenRows: (rows) => `${rows} rows are hidden or struck through:`,
+    hiddenRows: (rows) => `${counted(rows, "row is", "rows are")} hidden or struck through:`,
     readHidden: "Read them",
     skipHidden: "Skip them",
     layout: "Confirm the columns",
@@ -124,8 +124,8 @@ export const t = catalogue(
     question: "Question",
     cell: "Cell",
     answer: "Answer",
-    aboutValue: (column, rows) => `${rows} rows with this value under ${column}`,
-    aboutWord: (column, rows) => `An unknown word under ${column} (${rows} rows)`,
+    aboutValue: (column, rows) => `${counted(rows, "row")} with this value under ${column}`,
+    aboutWord: (column, rows) => `An unknown word under ${column} (${counted(rows, "row")})`,
     aboutField: (field) => `No column holds ${field}`,
     aboutText: (text) => `The text or worksheet “${text}”`,
     aboutRival: (column) => `${column} (another column means the same: choose which counts)`,
@@ -167,8 +167,8 @@ export const t = catalogue(
     mayRepeat: "Sending again stores no row twice.",
     send: "Send",
     saveRejected: "Download the rejected rows",
-    moreRows: (rows) => `${rows} more rows are not listed.`,
-    check: (count) => `Check ${count} children`,
+    moreRows: (rows) => `${counted(rows, "more row is", "more rows are")} not listed.`,
+    check: (count) => `Check ${counted(count, "child", "children")}`,
     name: "Name",
     result: "Result",
     lacking: "Lacking",
