@@ -202,8 +202,8 @@ func TestMessagesRegisterTheirSwabs(t *testing.T) {
 		oru("4711", covid):   "patient_unclear, T1 negative",
 		oru(pid, hiv):        "(not_nucleic_acid)",
 
-		oru("110105194912310021", covid):                    "T1, T1 negative", // the check digit is wrong
-		oru("110105194913310021^^^CN^NI", covid):            "T1, T1 negative", // and so is the month
+		oru("110105194912310021", covid):                    "id_doubtful, T1 negative", // the check digit is wrong
+		oru("110105194913310021^^^CN^NI", covid):            "id_doubtful, T1 negative", // and so is the month
 		oru("110105194912310021~"+pid, covid):               "T1, T1 negative",
 		oru("202201109999990021^^^H^MR", covid):             "patient_unclear, T1 negative",
 		oru("110105194912310021~110105194912310022", covid): "patient_unclear, T1 negative",

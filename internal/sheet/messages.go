@@ -90,6 +90,10 @@ func (m *Messages) Read(message []byte) ([]record.Row, error) {
 				Fix: "correct the patient's number in the lab's system, and send the message again; for another document, register the swab at a booth and upload the result from the file of rejected rows",
 			}
 		}
+		if doubt := rejectDoubtfulID("", s.Swab.Resident); doubt != nil && s.Reject == nil && !onlyWithdraws(rows, s.Cells[0]) {
+			doubt.Row = s.Number
+			s.JSON, s.Reject = nil, doubt
+		}
 		if s.Reject == nil {
 			s.JSON = askAlone(s.JSON, rows)
 		}
@@ -98,6 +102,15 @@ func (m *Messages) Read(message []byte) ([]record.Row, error) {
 		}
 	}
 	return append(swabs, rows...), err
+}
+
+// onlyWithdraws reports whether every result for a tube is a withdrawal. Those register nobody, and a mistyped number may
+// be their very cause.
+func onlyWithdraws(rows []record.Row, tube string) bool {
+	return !slices.ContainsFunc(rows, func(row record.Row) bool {
+		var result struct{ Tube, Status string }
+		return json.Unmarshal(row.JSON, &result) == nil && result.Tube == tube && result.Status != "withdrawn"
+	})
 }
 
 // register adds the swab of a row. Each disease gets its own, since the province keeps only those of an outbreak.

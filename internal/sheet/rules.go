@@ -62,16 +62,23 @@ func (s *swabRules) Prepare(values []string) *reject.Reject {
 	return nil
 }
 
-// Validate keeps back a resident number that cannot be right: once stored, it would be another person than the corrected
-// number. A few cards have such numbers, so a file of rejected rows may confirm them.
+// Validate keeps back a doubtful number. A few cards have such numbers, so a file of rejected rows may confirm them.
 func (s *swabRules) Validate(values []string) *reject.Reject {
 	m := s.meaning
-	number := values[m.Kind.At(parse.DocumentNumber)]
-	flags, hasForm := parse.ResidentFlags(number)
-	if !hasForm || flags&(identity.CheckDigit|identity.BirthDate) == 0 || m.Mended || m.TakesUnconfirmed {
+	if m.Mended || m.TakesUnconfirmed {
 		return nil
 	}
-	if d, _, err := parse.Document(values[m.Kind.At(parse.DocumentKind)], number, ""); err != nil || d.Kind != identity.Resident {
+	return rejectDoubtfulID(values[m.Kind.At(parse.DocumentKind)], values[m.Kind.At(parse.DocumentNumber)])
+}
+
+// rejectDoubtfulID rejects a resident number that cannot be right: once stored, it would be another person than the
+// corrected number.
+func rejectDoubtfulID(kind, number string) *reject.Reject {
+	flags, hasForm := parse.ResidentFlags(number)
+	if !hasForm || flags&(identity.CheckDigit|identity.BirthDate) == 0 {
+		return nil
+	}
+	if d, _, err := parse.Document(kind, number, ""); err != nil || d.Kind != identity.Resident {
 		return nil
 	}
 	return &reject.Reject{Code: "id_doubtful", Message: "the ID number's check digit or birth date cannot be right, so the swab is not stored yet",

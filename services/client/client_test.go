@@ -199,6 +199,17 @@ func TestAnUploadOutlivesItsCarrier(t *testing.T) {
 	})
 }
 
+func TestAResultNamesItsSiteAndPatientOnlyIfGiven(t *testing.T) {
+	for want, result := range map[string]Result{
+		`{"tube":"T1","lab":""}`: {Tube: "T1"},
+		`{"tube":"T1","site":"S","document":{"kind":"resident","number":"1"},"lab":""}`: {Tube: "T1", Site: "S", Document: Document{Kind: "resident", Number: "1"}},
+	} {
+		if got, err := json.Marshal(result); err != nil || string(got) != want {
+			t.Errorf("%s, %v; want %s", got, err, want)
+		}
+	}
+}
+
 func TestRejectedRowsMakeAnError(t *testing.T) {
 	r := Receipt{Conflict: 1, Rows: []RowOutcome{{Row: 0, Status: "conflict", Code: "differs"}}}
 	if err := r.Err(); err != nil {

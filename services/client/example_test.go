@@ -19,7 +19,7 @@ func Example() {
 	c.Pass = client.Device("/etc/lis/qianma") // written by: qianma access enrol CODE --out DIR
 
 	ctx, now := context.Background(), time.Now()
-	upload, err := c.Report(ctx, client.Result{Tube: "T0001", Lab: "lab-1", Outcome: "negative", TestedAt: now, ReportedAt: now})
+	upload, err := c.Report(ctx, client.Result{Tube: "T0001", Site: "520103-01", Lab: "lab-1", Outcome: "negative", TestedAt: now, ReportedAt: now})
 	if err != nil {
 		log.Fatal(err)
 	}

@@ -23,9 +23,12 @@ type Registration struct {
 	Device    string    `json:"device,omitempty"`
 }
 
-// Result is a lab's nucleic-acid result for SARS-CoV-2 in a tube.
+// Result is a lab's nucleic-acid result for SARS-CoV-2 in a tube. Several sites may use the same number, so give Site,
+// Document or both.
 type Result struct {
 	Tube       string    `json:"tube"`
+	Site       string    `json:"site,omitempty"`    // that took the swab
+	Document   Document  `json:"document,omitzero"` // of a patient who must be in the tube
 	Lab        string    `json:"lab"`
 	Outcome    string    `json:"outcome,omitempty"` // "negative", "positive", "inconclusive" or "invalid"
 	Status     string    `json:"status,omitempty"`  // "corrected" or "withdrawn"; empty: final

@@ -375,7 +375,7 @@ const (
 )
 
 // residentNumbers returns the valid residents' numbers in PID-3. If there are none, it returns the mistyped numbers,
-// which the province accepts and flags: those whose only fault is the check digit, and those of the type nationalID.
+// which their sender must correct or confirm: those whose only fault is the check digit, and those of the type nationalID.
 // A hospital's own patient number is never taken for a mistyped number.
 func residentNumbers(pid *hl7.Segment) []string {
 	var valid, mistyped []string

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"qianma/internal/sheet"
 )
 
 func TestAResultIsNotSentToTheTubeOfAnotherPatient(t *testing.T) {
@@ -16,7 +18,7 @@ func TestAResultIsNotSentToTheTubeOfAnotherPatient(t *testing.T) {
 		{"94500-6", other, "rejected tube_full", true}, {"85477-8", other, "rejected tube_full", true},
 		{"94500-6", other, "rejected tube_sealed", true}, {"85477-8", other, "rejected tube_sealed", true},
 		{"94500-6", other, "rejected pool_mismatch", true}, {"85477-8", other, "conflict tube_shared", true},
-		{"94500-6", mistyped, "accepted check_digit", false}, {"94500-6", mistyped, "rejected tube_full", true},
+		{"94500-6", mistyped, "accepted check_digit", true}, {"94500-6", mistyped, "rejected tube_full", true},
 		{"94500-6", other + "~" + resident, "", true},
 		{"94500-6", other[:17] + "^^^CN^NI", "", true}, {"94500-6", other + "1", "", true},
 		{"85477-8", other, "accepted counted", false}, {"94500-6", mistyped + "^^^H^MR", "", true},
@@ -45,6 +47,38 @@ func TestAResultIsNotSentToTheTubeOfAnotherPatient(t *testing.T) {
 		if isHeld != c.held || !strings.Contains(sent, `"positive"`) || !strings.Contains(sent, `"negative"`) || strings.Contains(string(toMend), "swab_rejected") != c.held {
 			t.Errorf("%+v: sent\n%s\nto mend\n%s", c, sent, toMend)
 		}
+	}
+}
+
+// A stored mistyped number would fill the tube, and the corrected message could never reach its patient.
+func TestAMistypedNumberInAMessageWaits(t *testing.T) {
+	const mistyped = "520103199003070012"
+	n := newNucleic(t, influenza)
+	l := listen(t, listenCommand{Flags: n.flags, Site: "S"})
+	ack := l.send(strings.Replace(message("T1", "94500-6 阳性 F"), resident, mistyped, 1))
+	l.drained()
+	if !strings.HasPrefix(ack, "MSA|AE|1|id_doubtful") || strings.Contains(n.all(), mistyped) || len(n.waiting) != 1 {
+		t.Fatalf("%q, sent\n%s", ack, n.all())
+	}
+	if ack := l.send(strings.Replace(message("T2", "94500-6 阳性 W"), resident, mistyped, 1)); !strings.HasPrefix(ack, "MSA|AA") {
+		t.Errorf("a withdrawal: %q", ack)
+	}
+	l.drained()
+	files, _ := filepath.Glob(filepath.Join(l.data, "spool", "rejected", "*-registrations.rejected.csv"))
+	if len(files) != 1 {
+		t.Fatal(files)
+	}
+	f, err := sheet.Open(files[0], swabKind, sheet.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	confirmed := 0
+	err = f.Each(func(row sheet.Row) error {
+		confirmed += strings.Count(string(row.JSON), mistyped)
+		return nil
+	})
+	if err != nil || confirmed != 1 {
+		t.Errorf("the unchanged file of rejected rows confirms %d numbers: %v", confirmed, err)
 	}
 }
 

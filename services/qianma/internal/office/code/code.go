@@ -13,6 +13,7 @@ import (
 	"qianma/internal/api/displayapi"
 	"qianma/internal/domain/identity"
 	"qianma/services/client"
+	"qianma/services/qianma/internal/cli/document"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/office/officer"
 	"qianma/services/qianma/internal/province"
@@ -30,10 +31,10 @@ type Command struct {
 
 type showCommand struct {
 	province.Flags
-	Who     string `arg:"" optional:"" help:"A person's pseudonym (p_…), or the number of a document."`
-	Person  string `help:"The pseudonym, instead of WHO." xor:"who" placeholder:"P"`
-	Number  string `help:"The document's number, instead of WHO." xor:"who" placeholder:"N"`
-	Kind    string `help:"Kind of the document: ${enum}." enum:"resident,hk_macau_permit,taiwan_permit,residence_permit,foreign_permanent,passport,birth_certificate,guardian_child" default:"resident"`
+	Who    string `arg:"" optional:"" help:"A person's pseudonym (p_…), or the number of a document."`
+	Person string `help:"The pseudonym, instead of WHO." xor:"who" placeholder:"P"`
+	Number string `help:"The document's number, instead of WHO." xor:"who" placeholder:"N"`
+	document.KindFlag
 	Country string `help:"Three letters of the country that issued a passport." placeholder:"ABC"`
 	Carrier string `help:"Ask only this carrier." placeholder:"NAME"`
 	Output  string `short:"o" help:"text or json." enum:"text,json" default:"text"`
@@ -139,8 +140,7 @@ func (c *showCommand) Run(ctx context.Context, out *term.Output) error {
 func (c *showCommand) ask(ctx context.Context, api *client.Client) (code json.RawMessage, err error) {
 	person, number := c.who()
 	if person == "" {
-		document := client.Document{Kind: c.Kind, Number: number, Country: c.Country}
-		resolved, err := displayapi.ResolvePerson(displayapi.ResolvePersonRequest{Document: document}).Try(ctx, api)
+		resolved, err := displayapi.ResolvePerson(displayapi.ResolvePersonRequest{Document: c.Document(number, c.Country)}).Try(ctx, api)
 		if err != nil {
 			return nil, err
 		}

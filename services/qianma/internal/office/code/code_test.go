@@ -205,7 +205,7 @@ func TestAListOfTheDayIsKeptAndAsked(t *testing.T) {
 		t.Error("a list without positives has replaced a whole one")
 	}
 	check := func(number string) (string, error) {
-		c := gateCheck{verifyKeys: verifyKeys{Keys: filepath.Join(dir, token.KeySetFile)}, Number: number, Kind: "resident", List: file}
+		c := gateCheck{verifyKeys: verifyKeys{Keys: filepath.Join(dir, token.KeySetFile)}, Number: number, List: file}
 		return output(t, func() error { return c.Run(t.Context(), term.New(os.Stdout, os.Stderr)) })
 	}
 	if out, err := check("5201 0319 9003 0745 14"); err != nil || !strings.HasPrefix(out, "ASK") {

@@ -15,6 +15,7 @@ import (
 	"qianma/internal/api/displayapi"
 	"qianma/internal/domain/identity"
 	"qianma/internal/domain/moment"
+	"qianma/services/qianma/internal/cli/document"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -99,8 +100,8 @@ func readList(file string) (l token.GateList, err error) {
 type gateCheck struct {
 	verifyKeys
 	Number string `arg:"" help:"The number of the document."`
-	Kind   string `help:"Kind of the document: ${enum}." enum:"resident,hk_macau_permit,taiwan_permit,residence_permit,foreign_permanent,passport,birth_certificate,guardian_child" default:"resident"`
-	List   string `required:"" help:"List that 'qianma code gate-list' has fetched." type:"existingfile" placeholder:"FILE"`
+	document.KindFlag
+	List string `required:"" help:"List that 'qianma code gate-list' has fetched." type:"existingfile" placeholder:"FILE"`
 }
 
 // maxList bounds the size of a list. The longest list that a display makes has two million people, and takes about
@@ -113,7 +114,7 @@ func (c *gateCheck) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	d, anomalies, err := identity.Document{Kind: identity.Kind(c.Kind), Number: c.Number, Country: "XXX"}.Normalize()
+	d, anomalies, err := identity.Document{Kind: identity.Kind(c.Document(c.Number, "").Kind), Number: c.Number, Country: "XXX"}.Normalize()
 	if err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/services/client"
+	"qianma/services/qianma/internal/cli/document"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -22,9 +23,9 @@ const requestMax = 5 * time.Second
 // Command is `qianma trace`.
 type Command struct {
 	province.Flags
-	Who     string `arg:"" optional:"" help:"A person's document number or pseudonym (p_…). Their newest swab is traced."`
-	Tube    string `help:"Trace this tube, for that person or else for its last member." placeholder:"BARCODE"`
-	Kind    string `help:"Kind of the document: ${enum}." enum:"resident,hk_macau_permit,taiwan_permit,residence_permit,foreign_permanent,passport,birth_certificate,guardian_child" default:"resident"`
+	Who  string `arg:"" optional:"" help:"A person's document number or pseudonym (p_…). Their newest swab is traced."`
+	Tube string `help:"Trace this tube, for that person or else for its last member." placeholder:"BARCODE"`
+	document.KindFlag
 	Country string `help:"Three letters of the country that issued a passport." placeholder:"ABC"`
 	Output  string `short:"o" help:"text or json." enum:"text,json" default:"text"`
 }
@@ -54,8 +55,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 		e.carriers = append(e.carriers, &carrier{name: name, api: p.API(name, requestMax, access.Officer)})
 	}
 	if c.Who != "" {
-		document := client.Document{Kind: c.Kind, Number: c.Who, Country: c.Country}
-		if e.person, err = resolve(ctx, p.API("", requestMax, access.Officer), document); err != nil {
+		if e.person, err = resolve(ctx, p.API("", requestMax, access.Officer), c.Document(c.Who, c.Country)); err != nil {
 			return err
 		}
 	}

@@ -7,19 +7,20 @@ import (
 	"qianma/cluster/access"
 	"qianma/internal/api/displayapi"
 	"qianma/services/client"
+	"qianma/services/qianma/internal/cli/document"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
 
 // documentArgs name a citizen.
 type documentArgs struct {
-	Number  string `arg:"" help:"The number of the person's document."`
-	Kind    string `help:"Kind of the document: ${enum}." enum:"resident,hk_macau_permit,taiwan_permit,residence_permit,foreign_permanent,passport,birth_certificate,guardian_child" default:"resident"`
+	Number string `arg:"" help:"The number of the person's document."`
+	document.KindFlag
 	Country string `help:"Three letters of the country that issued a passport." placeholder:"ABC"`
 }
 
 func (d *documentArgs) document() client.Document {
-	return client.Document{Kind: d.Kind, Number: d.Number, Country: d.Country}
+	return d.Document(d.Number, d.Country)
 }
 
 type slipCommand struct {
