@@ -127,23 +127,31 @@ func (m *Messages) register(swabs []record.Row, row *record.Row) []record.Row {
 }
 
 // askAlone adds the times of a swab's results to it, so that the province says whether they could count for somebody else.
+// A first result for SARS-CoV-2 that names its patient needs no such question: the province parts it from other people's
+// swabs, as in a backlog of daily serial numbers.
 func askAlone(registration []byte, rows []record.Row) []byte {
 	type subject struct {
-		Tube, Disease string
-		Tested        json.RawMessage `json:"tested_at"`
-		Received      json.RawMessage `json:"received_at"`
+		Tube, Disease, Status string
+		Document              json.RawMessage
+		Tested                json.RawMessage `json:"tested_at"`
+		Received              json.RawMessage `json:"received_at"`
 	}
 	var own subject
 	_ = json.Unmarshal(registration, &own) // encode wrote it
 	var times []string
+	needsAsking := own.Disease != ""
 	for i := range rows {
 		var of subject
 		if rows[i].Reject != nil || json.Unmarshal(rows[i].JSON, &of) != nil || of.Tube != own.Tube || of.Disease != own.Disease {
 			continue
 		}
+		needsAsking = needsAsking || of.Status != "" || of.Document == nil
 		if times = append(times, cmp.Or(string(of.Tested), "null")); of.Received != nil {
 			times = append(times, string(of.Received))
 		}
+	}
+	if !needsAsking {
+		return registration
 	}
 	slices.Sort(times)
 	return slices.Concat(registration[:len(registration)-1], []byte(`,"alone_at":[`+strings.Join(slices.Compact(times), ",")+"]}"))

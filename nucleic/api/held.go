@@ -60,7 +60,7 @@ func needsOffice(m *nucleicpb.Resulted) bool {
 }
 
 // causeOfRejection returns the cause with which a rejected report is held, or "" if the rejection needs no task.
-func causeOfRejection(code problem.Code, r *report) string {
+func (s *space) causeOfRejection(code problem.Code, r *report) string {
 	switch code {
 	case numberAmbiguous:
 		return causeSites
@@ -68,8 +68,10 @@ func causeOfRejection(code problem.Code, r *report) string {
 		return causePatient
 	case heldBySender:
 		return causeFault
-	case problem.ScopeForbidden, problem.NameContradicts: // the sender does not speak for that lab
-		return ""
+	case problem.ScopeForbidden, problem.NameContradicts: // often the lab's name in place of its ID
+		if c := s.visit.Caller; c == nil || c.Unit == "" { // heldResult would have to trust the row's lab
+			return ""
+		}
 	case notNucleicAcid, wrongKind, retention.CodeExpired, rules.ResultVoid, rules.ReceptionDiffers, rules.ProposalEnded, rules.UpgradeUnfinished:
 		return "" // it is not meant to count, or an office has seen it
 	}
@@ -88,7 +90,12 @@ func (s *space) salvage(raw []byte) {
 	if json.Unmarshal(raw, &cells) != nil {
 		return
 	}
-	text := func(name string) string { return strings.Trim(string(cells[name]), `"`) }
+	text := func(name string) (value string) {
+		if json.Unmarshal(cells[name], &value) != nil {
+			return string(cells[name]) // a barcode may come as a number
+		}
+		return value
+	}
 	when := func(name string) int64 {
 		var t web.Time
 		if web.Decode(cells[name], &t) != nil {
@@ -101,13 +108,28 @@ func (s *space) salvage(raw []byte) {
 	}
 	status, _ := nucleicpb.ParseStatus(text("status"))
 	m := nucleicpb.Resulted{
-		Tube: []byte(text("tube")), Status: status, Outcome: outcomeOf(strings.ToLower(text("outcome"))),
+		Tube: []byte(text("tube")), Status: status, Outcome: likelyOutcome(text("outcome")),
 		TestedAt: when("tested_at"), ReportedAt: when("reported_at"),
 	}
 	var lab string
 	_ = json.Unmarshal(cells["lab"], &lab) // heldResult falls back on the sender's
 	m.Lab = []byte(lab)
 	s.reports = append(s.reports, report{row: s.row, result: m, refused: true})
+}
+
+// likelyOutcome reads the outcome of a rejected row, which may be in the lab's own words.
+func likelyOutcome(text string) nucleicpb.Outcome {
+	text = strings.ToLower(text)
+	has := func(words ...string) bool {
+		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(text, word) })
+	}
+	switch {
+	case has("阳", "陽", "pos", "+"), has("检出", "detected") && !has("未", "not", "un", "non"):
+		return nucleicpb.OutcomePositive
+	case has("疑", "inconclusive", "indeterminate", "equivocal"):
+		return nucleicpb.OutcomeInconclusive
+	}
+	return outcomeOf(text)
 }
 
 // holdPositives returns the marker that stores the rejected positives among a request's reports, and tells their sender.
@@ -122,7 +144,7 @@ func (a *API) holdPositives(s *space, o web.Options) marker {
 			if why == nil || !needsOffice(&report.result) {
 				continue
 			}
-			if cause := causeOfRejection(why.Code, report); cause != "" {
+			if cause := s.causeOfRejection(why.Code, report); cause != "" {
 				held, rejected = append(held, a.rowOfReport(s, a.heldResult(s, &report.result, cause), report.finding)), append(rejected, outcome)
 			}
 		}

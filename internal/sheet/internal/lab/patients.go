@@ -21,8 +21,11 @@ func (r *ResultRows) NameOrigins() {
 	known := swabs.Columns[swabs.At(parse.DocumentNumber)].Headers
 	for i, header := range r.summary.Header {
 		isSame := func(name string) bool { return r.meaning.Key(name) == r.meaning.Key(header) }
-		if r.summary.Fields[i] == "" && slices.ContainsFunc(known, isSame) {
+		isPatient := r.summary.Fields[i] == "" && slices.ContainsFunc(known, isSame)
+		if isPatient {
 			r.patientCells = append(r.patientCells, i)
+		}
+		if isPatient || i == r.siteCell {
 			r.summary.Ignored = slices.DeleteFunc(slices.Clone(r.summary.Ignored), func(name string) bool { return name == celltext.Clip(header) })
 		}
 	}
@@ -78,6 +81,9 @@ func (r *ResultRows) holdPositive() {
 	}
 	for _, o := range r.observations {
 		row := &r.rows[o.row]
+		if o.err != nil && lexicon.SoundsPositive(o.value) { // such as 弱阳性?
+			o.outcome = "positive"
+		}
 		needsOffice := o.outcome == "positive" || o.outcome == "inconclusive"
 		isResult := o.status <= lexicon.Corrected && o.rank() >= rankGene && row.Wanted
 		if !needsOffice || !isResult || row.Reject == nil || row.Reject.Omitted {

@@ -107,7 +107,7 @@
 // message gets AE. A specimen whose results all got AE is not registered.
 //
 // A result counts for everybody in its tube, so it is sent only after its swab is accepted or a duplicate.
-// Otherwise it is rejected with `swab_rejected`. Each swab carries its results' times in `alone_at`, and
+// Otherwise it is rejected with `swab_rejected`. A first result for SARS-CoV-2 names its patient. For any other, the swab carries its results' times in `alone_at`, and
 // gets `tube_shared` if somebody else is in any sampling that those times span.
 //
 //   - If a booth registered the patient alone in the tube, at any site or time, the result is sent.

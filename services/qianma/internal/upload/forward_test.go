@@ -40,8 +40,8 @@ func TestAResultIsNotSentToTheTubeOfAnotherPatient(t *testing.T) {
 			toMend, _ = os.ReadFile(files[0])
 		}
 		sent := n.all()
-		if !strings.Contains(sent, `"alone_at":["2022-01-10`) {
-			t.Errorf("the swab lacks the time of its test: %s", sent)
+		if isFlu := c.test == "85477-8"; strings.Contains(sent, `"alone_at":["2022-01-10`) != isFlu {
+			t.Errorf("only a swab of another disease has the time of its test: %s", sent)
 		}
 		isHeld := n.stored(`"positive"`) == nil && len(n.waiting) == 1
 		if isHeld != c.held || !strings.Contains(sent, `"positive"`) || !strings.Contains(sent, `"negative"`) || strings.Contains(string(toMend), "swab_rejected") != c.held {

@@ -23,6 +23,16 @@ func TestAPositiveThatIsRejectedHereIsStillReported(t *testing.T) {
 	}
 }
 
+func TestAnUnknownWordThatSoundsPositiveIsStillReported(t *testing.T) {
+	for word, want := range map[string]int{"弱阳性?": 1, "阴牲": 0} {
+		n := newNucleic(t, influenza)
+		said := uploadCombined(t, n, "files", "条码,送检单位,实验室,结果,检测时间,报告时间\nT0001,520103-01,L,"+word+",2022-01-10 12:00,2022-01-10 13:00\n")
+		if len(n.waiting) != want || n.stored(`"outcome"`) != nil || strings.Contains(said, "ignored columns") {
+			t.Errorf("%s: held %s, stored %s\n%s", word, n.waiting, n.all(), said)
+		}
+	}
+}
+
 func TestAListenerReportsAPositiveWithoutAPatient(t *testing.T) {
 	n := newNucleic(t, influenza)
 	l := listen(t, listenCommand{Flags: n.flags, Site: "S"})

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/services/client"
 	"qianma/services/qianma/internal/cli/document"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
