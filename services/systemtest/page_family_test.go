@@ -102,7 +102,7 @@ func (b *browser) leaveForm(*world, document) {
 	for _, back := range []string{`history.back()`, `$("back").click()`} {
 		b.goTo("Add family")
 		b.holds("the form is open", `!$("ask").hidden`)
-		b.run(back)
+		b.run("%s", back)
 		b.holds(back+" returns to the code", `$("ask").hidden && !history.state && `+live+` === "green"`)
 	}
 }
