@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// PrefixStamped opens an offline token as a phone shows it: behind a stamp that changes every StampStep.
+// PrefixStamped begins the text that a phone shows offline: a stamp, which changes every StampStep, and then the token.
 // The stamp is not signed. Only the issuing province knows the secret that checks it.
 const PrefixStamped = "QM3:"
 
@@ -33,7 +33,8 @@ func (s Saved) At(now time.Time) string {
 	return PrefixStamped + s.Locator + proofAt(s.Secret, now) + s.Token
 }
 
-// proofAt needs no HMAC: the digest is cut too short to be extended. So a phone needs only one block of SHA-256.
+// proofAt returns the proof for the step that contains at. It needs no HMAC, because a truncated digest allows no
+// length extension. A phone thus computes only one block of SHA-256.
 func proofAt(secret string, at time.Time) string {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%s:%d", secret, at.Unix()/int64(StampStep/time.Second)))
 	return fmt.Sprintf("%X", sum[:proofLength/2])

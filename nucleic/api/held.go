@@ -206,7 +206,7 @@ func (a *API) heldResult(s *space, m *nucleicpb.Resulted, cause string) *nucleic
 
 func hourOf(at int64) int64 { return at - at%time.Hour.Milliseconds() }
 
-// wasPlacedSince reports whether the lab has sent a held result again, and the result has found a code of its number.
+// wasPlacedSince reports whether the lab has a copy of a held result under an ordinary code of the same number.
 // That copy has the task from then on, also if the lab withdraws it.
 func (q *query) wasPlacedSince(code string, held *nucleicpb.Resulted) bool {
 	number, _ := nucleicpb.NumberOf(code)

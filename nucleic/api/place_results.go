@@ -15,7 +15,7 @@ import (
 )
 
 // A result counts for everybody in the tube under whose code it is stored, and a printed number may stand for the
-// tubes of several sites. This file chooses the code, for every sender. The package comment has the order in words.
+// tubes of several sites. To place a result is to choose that code. The package comment lists the rules in order.
 
 // provenance is what the row of a result or finding may say about whose specimen it is.
 type provenance struct {
@@ -35,10 +35,10 @@ type report struct {
 	ownSite string // the sender's, which is only a default
 	refused bool   // the row is rejected already, and is kept for holdPositives
 
-	codes  [][]byte    // that the number may stand for
+	codes  [][]byte    // the stored codes that the number may stand for
 	beside []*report   // the request's reports with this number
 	placed []byte      // the code that it was given
-	move   *separation // what that code relies on; may be nil
+	move   *separation // the move that must be committed before that code is safe; may be nil
 }
 
 // claim is a live swab that a report may be about.
@@ -309,8 +309,9 @@ func (q *query) claimsOn(r *report) []claim {
 	return before
 }
 
-// placeByPatient follows the patient's swab. Without one, a result waits for it, unless other people's swabs are in its
-// place. It returns nil and nil for a report that is placed as if it named nobody.
+// placeByPatient returns the code of the patient's swab. If the patient has none, the result waits for it, but is
+// rejected if other people have a swab where the patient's should be. It returns nil, nil if the caller must place
+// the report as if it named nobody.
 func (q *query) placeByPatient(r *report, site string, claims []claim) ([]byte, *problem.Problem) {
 	open := slices.DeleteFunc(slices.Clone(claims), r.isOverFor)
 	own := slices.DeleteFunc(slices.Clone(open), func(c claim) bool { return !bytes.Equal(c.Person, r.patient) })
@@ -372,8 +373,8 @@ func (r *report) mayBeOfBacklog(c, last claim) bool {
 	return !slices.ContainsFunc(reportsIn(c.label), isItsTest) && !slices.ContainsFunc(r.beside, bringsItsTest)
 }
 
-// follow returns the code of the swab that a report names, unless the report could count there for one that isOther.
-// If the query may move, it notes in the report the move that makes the code safe.
+// follow returns the code of the swab that a report names. isOther selects the swabs for which the report must not
+// count. If such a swab shares the code, follow sets r.move to separate the two, or rejects the report if it cannot.
 func (q *query) follow(r *report, swab claim, isOther func(*nucleicpb.Registered) bool) ([]byte, *problem.Problem) {
 	isSharing := r.reaches(swab, isOther, q.api.now())
 	if isDue := isSharing || q.mayMeetNextSwab(r, swab); q.mayMove && (isDue || q.mayMeetUnseenSwab(swab)) {
@@ -444,7 +445,8 @@ func (r *report) openClaimsOf(site string, claims []claim) (open []claim) {
 	return open
 }
 
-// isOverFor reports whether a swab had its result so long before a new test that the test is of the number's next use.
+// isOverFor reports whether a swab is too old for the report and already has a result. The report is then about a
+// later use of the number.
 func (r *report) isOverFor(c claim) bool {
 	if r.mayBeOf(c.SampledAt) || !r.result.IsFirst() || r.isStoredIn(c.label) {
 		return false
@@ -457,12 +459,13 @@ func (r *report) mayBeOf(sampledAt int64) bool {
 	return r.result.TestedAt-sampledAt <= swabAgeMax.Milliseconds()
 }
 
-// reaches reports whether the report, stored beside a swab, could count for one that isOther.
+// reaches reports whether the report, if stored under c's code, could also count for a swab that isOther selects.
 func (r *report) reaches(c claim, isOther func(*nucleicpb.Registered) bool, now int64) bool {
 	return reachesOthers(c.label, &c.Registered, r.times(now), isOther, true)
 }
 
-// testedBy returns the time of the test. For a day, that is the time whose allowance for clocks ends with the day.
+// testedBy returns the time of the test. If only its day is known, that is the day's last second minus
+// nucleicpb.Skew, so that a comparison which allows for skew covers that day and no more.
 func (r *report) testedBy(now int64) int64 {
 	if r.dayOnly && r.result.TestedAt != 0 {
 		return r.result.TestedAt + (24*time.Hour - nucleicpb.Skew - time.Second).Milliseconds()

@@ -44,10 +44,11 @@ type separation struct {
 	swabs    []nucleicpb.Registered
 	from, to []byte
 	lab      []byte
-	isDue    bool // otherwise it is needed only if the other carrier cannot be compared with
+	isDue    bool // if false, the move is made only if the other carrier's swabs cannot be fetched
 }
 
-// moveOf returns nil if a specimen must stay: a move never escapes a result, or another lab's reception.
+// moveOf plans the move of c's specimen to its own code. It returns nil if the specimen must stay, for example
+// because it has a result or another lab has received it.
 func (q *query) moveOf(r *report, c claim) *separation {
 	m := &separation{from: c.code, to: specimenCode(c.number(), &c.Registered), lab: r.result.Lab}
 	if r.finding != nil || !r.result.IsFirst() || len(c.label.Found) > 0 || bytes.Equal(m.from, m.to) {
