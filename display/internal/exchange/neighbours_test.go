@@ -67,6 +67,8 @@ func TestAPeersCodeIsToldApartOnlineAndOffline(t *testing.T) {
 	trustCodesOf(g, "120000", next)
 	want(green, "pass")
 	want(red, "card")
+	g.Hears(Maker, "/v1/verify?neighbours=true", fmt.Sprintf(`{"token":%q}`, green), `"valid":true`)
+	g.Hears(Maker, "/v1/verify?neighbours=true", fmt.Sprintf(`{"token":%q}`, red), `"valid":false`, `"holder_unconfirmed"`)
 	if v := g.Verify(g.CodeNow(Somebody(1)).Token); !v.Valid || v.Neighbour != nil {
 		t.Errorf("our own: %+v", v)
 	}

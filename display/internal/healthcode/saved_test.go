@@ -264,3 +264,15 @@ func TestAFastClockDelaysNoRestriction(t *testing.T) {
 		}
 	}
 }
+
+func TestALiveCodeFromOldDataOpensNoTurnstile(t *testing.T) {
+	g, p := NewEnforced(t), Somebody(1)
+	g.Stores.Know(p, negative())
+	if v := scannedAtGate(g, g.CodeNow(p).Token, ""); !v.Valid {
+		t.Fatalf("a current green code: %+v", v)
+	}
+	g.Stores.Kill("own", "other")
+	if v := scannedAtGate(g, g.LastKnown(p, "green").Token, ""); v.Valid || v.Reason != "holder_unconfirmed" {
+		t.Errorf("a code from the last-known copy: %+v", v)
+	}
+}

@@ -25,15 +25,17 @@ func (h *handler) checkHolder(r *http.Request, c *token.Claims, stamp token.Stam
 	case hasCard && *out.Belongs:
 		out.follow(out.Present.Instruction, out.Present.Colour)
 	case hasCard:
-		out.Valid, out.Reason, out.Message = false, reasonUnconfirmed, "the token is not that of the person who was named: present is their code"
+		out.unconfirmed("the token is not that of the person who was named: present is their code")
 	case c.Kind == token.Offline:
 		if out.Current, err = h.current(r, c, stamp); out.Current != nil {
 			out.follow(out.Current.Instruction, out.Current.Colour)
 		} else {
-			out.Valid, out.Reason, out.Message = false, reasonUnconfirmed, "this saved code may be a copy, or its holder's present code is not known: look up their document"
+			out.unconfirmed("this saved code may be a copy, or its holder's present code is not known: look up their document")
 		}
 	case c.Colour != token.Green || out.Claims.UnderManagement:
 		out.follow("ask", out.Claims.Colour)
+	case out.Claims.Stale:
+		out.unconfirmed("this code was made from old data: look up its holder's document")
 	}
 	return err
 }
@@ -43,4 +45,9 @@ func (v *Verification) follow(instruction, colour string) {
 	if instruction != "pass" {
 		v.Valid, v.Reason, v.Message = false, reasonMayNotPass, "the holder's code is "+colour+", and they may not pass on it alone: call a guard"
 	}
+}
+
+// unconfirmed refuses a token that does not prove that its holder may pass.
+func (v *Verification) unconfirmed(why string) {
+	v.Valid, v.Reason, v.Message = false, reasonUnconfirmed, why
 }

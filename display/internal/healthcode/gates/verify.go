@@ -98,9 +98,13 @@ func (h *handler) verify(w http.ResponseWriter, r *http.Request) error {
 		}
 		out.explainPresent(in.Token != "")
 	}
+	mayOpenGate := out.Valid && admitsPeople(web.Visit(r))
 	if neighbour != nil {
 		out.setNeighbour(neighbour, c.Colour)
-	} else if out.Valid && admitsPeople(web.Visit(r)) {
+		if mayOpenGate && out.Neighbour.Instruction != "pass" {
+			out.unconfirmed(out.Message)
+		}
+	} else if mayOpenGate {
 		stamp, _ := token.CutStamp(in.Token)
 		if err := h.checkHolder(r, &c, stamp, &out); err != nil {
 			return err

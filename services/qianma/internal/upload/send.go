@@ -66,11 +66,6 @@ func (b *batch) part(suffix string, rows []sheet.Row) *batch {
 	return &batch{number: b.number, key: b.key + suffix, rows: rows, unshared: b.unshared}
 }
 
-// only is part for the rows that keep selects.
-func (b *batch) only(suffix string, keep func(sheet.Row) bool) *batch {
-	return b.part(suffix, slices.DeleteFunc(slices.Clone(b.rows), func(row sheet.Row) bool { return !keep(row) }))
-}
-
 // answer is the server's result for a batch.
 type answer struct {
 	counts
