@@ -233,6 +233,20 @@ func TestAPositiveWhoseSwabWasTooOldForItsTestIsAStray(t *testing.T) {
 	}
 }
 
+// No swab ever comes for the code of a rejected positive, and its sender was told that the county has a task.
+func TestARejectedPositiveIsAStrayAtOnce(t *testing.T) {
+	base := NewEnforced(t)
+	middle, src := newCursorStores(t, base)
+	g := base.Peer(func(c *api.Config) { c.Source = src })
+	for _, code := range []string{"N1-FAULTAAA", "N2-SITESAAA", "N3-OTHERAAA", "N4-GZQNH7S4", "OTHER"} {
+		middle.reports = append(middle.reports, pb.Positive{ReportedAt: Now.UnixMilli(), Tube: code})
+		middle.swabs[code] = pb.Swab{Tube: code, SampledAt: Now.UnixMilli(), Site: "520103-LAB", Division: "520103", UnmatchedSince: Now.UnixMilli()}
+	}
+	if owed := g.OwedBy(Maker); len(owed) != 3 {
+		t.Errorf("%+v", owed)
+	}
+}
+
 func TestAPrintedNumberFindsTheTasksOfItsCodes(t *testing.T) {
 	base := NewEnforced(t)
 	middle, src := newCursorStores(t, base)

@@ -2,6 +2,7 @@ package tasks
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -27,6 +28,9 @@ const (
 	resultWithin = 24 * time.Hour   // from a retest's swab until it counts as lost
 	swabWithin   = 15 * time.Minute // from the report of a result without a swab until it is a stray
 )
+
+// rejectedCode matches the codes under which nucleic stores rejected positives. No swab ever has such a code.
+var rejectedCode = regexp.MustCompile(`-(SITES|OTHER|FAULT)[0-9A-Z]{3}$`)
 
 // taskOf returns the task that a swab calls for, or nil. It also counts the person in their pool.
 // It runs for every person of a wave, so it takes their records from the evaluation.
@@ -182,7 +186,10 @@ func (p *tubeReader) strayTask(snap *office.Snapshot, s *pb.Swab, reportedAt int
 		Since: min(reportedAt, snap.At), SampledAt: s.SampledAt, Home: p.placeOf(s),
 	}
 	if s.UnmatchedSince != 0 {
-		c.Lab, c.Since = s.Site, s.UnmatchedSince+swabWithin.Milliseconds()
+		c.Lab, c.Since = s.Site, s.UnmatchedSince
+		if !rejectedCode.MatchString(s.Tube) {
+			c.Since += swabWithin.Milliseconds()
+		}
 	}
 	applyActs(c, t)
 	return c, nil
