@@ -69,8 +69,8 @@ func readRow(s *space, kind nucleicpb.Kind, fromJSON func(s *space, raw []byte) 
 	if err != nil {
 		one = row{Problem: problem.From(err)}
 	}
-	if one.Problem != nil && kind == nucleicpb.KindResulted {
-		s.salvage(raw)
+	if one.Problem != nil && (kind == nucleicpb.KindResulted || kind == nucleicpb.KindFound) {
+		s.salvage(kind, raw)
 	}
 	return one
 }

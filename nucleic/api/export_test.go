@@ -1,6 +1,10 @@
 package api
 
-import "qianma/cluster/problem"
+import (
+	"context"
+
+	"qianma/cluster/problem"
+)
 
 // Words shows the table of codes to its test.
 func Words() map[string]*problem.Problem { return problems }
@@ -13,4 +17,11 @@ func LookAt(n int) (back func()) {
 	was := lookMax
 	lookMax = n
 	return func() { lookMax = was }
+}
+
+// CodesOf lists the codes under which a printed number may be stored.
+func (a *API) CodesOf(number string) []string {
+	q := a.newQuery(context.Background())
+	defer q.close()
+	return each(q.codesOf(number, true), func(code *[]byte) string { return string(*code) })
 }

@@ -299,7 +299,7 @@ func appendAssaySwabs(dst []nucleicpb.Swab, q *query, code string) []nucleicpb.S
 		dst = append(dst, swab)
 	}
 	for _, r := range unclaimed {
-		if isHeldCode(code) && q.wasPlacedSince(code, &r) {
+		if q.wasPlacedSince(code, &r) {
 			continue
 		}
 		if !retention.HeadOf(v).Horizons.Passed(retention.Tests, r.TestedAt-retention.Margin) { // else its swab may just have expired

@@ -120,6 +120,9 @@ func TestAFindingInDoubtIsRefusedWithItsCause(t *testing.T) {
 		"scope_forbidden":    {found("lab", "lab-2")},
 	} {
 		for _, row := range rows {
+			if row["outcome"] != nil {
+				row["outcome"] = "negative" // a positive would be kept for its task
+			}
 			c.lab.told("rejected "+code, "/v1/findings", row)
 		}
 	}

@@ -3,6 +3,7 @@ package api
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -14,12 +15,15 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
+	"qianma/nucleic/internal/findings"
 	"qianma/nucleic/nucleicpb"
 	"qianma/nucleic/rules"
 )
 
 // A rejected positive or inconclusive result is stored under a held code: its number, with a suffix that names the
-// cause and differs by lab and test. No swab has such a code, so the result colours nobody and is a stray for the lab's county.
+// cause and differs by lab, test and owner. No swab has such a code, so the result colours nobody and is a stray for the
+// lab's county. The owner is the patient whom the row names, or else its site, as the suffix of their waiting code.
 
 // The causes, as a held code spells them.
 const (
@@ -30,9 +34,9 @@ const (
 
 const causeSize = len(causeFault)
 
-// heldCode returns the code under which a lab's rejected result is stored.
-func heldCode(number, lab string, testedAt int64, cause string) []byte {
-	code := []byte(nucleicpb.SiteTube(fmt.Sprint(lab, " ", testedAt), number))
+// heldCode returns the code under which a lab's rejected result is stored. The owner may be "".
+func heldCode(number, lab string, testedAt int64, owner, cause string) []byte {
+	code := []byte(nucleicpb.SiteTube(fmt.Sprint(lab, " ", testedAt, owner), number))
 	prefix, _ := nucleicpb.CutSiteTube(string(code))
 	copy(code[len(prefix):], cause)
 	return code
@@ -53,6 +57,32 @@ func causeOf(code string) string {
 
 func isHeldCode(code string) bool { return causeOf(code) != "" }
 
+// isHeldFor reports whether a result lies under the held code of this owner.
+func isHeldFor(code string, held *nucleicpb.Resulted, owner string) bool {
+	number, _ := nucleicpb.NumberOf(code)
+	return isHeldCode(code) && code == string(heldCode(number, string(held.Lab), held.TestedAt, owner, causeOf(code)))
+}
+
+func suffixOf(code string) string {
+	prefix, _ := nucleicpb.CutSiteTube(code)
+	return code[len(prefix):]
+}
+
+func patientOwner(patient []byte) string { return suffixOf(string(patientCode(nil, patient))) }
+
+func siteOwner(site string) string { return suffixOf(nucleicpb.SiteTube(site, "")) }
+
+// ownerOf returns the owner of a rejected report. A mistyped ID number names none, because the mended row has another.
+func (a *API) ownerOf(r *report) string {
+	if patient, flags, bad := a.known(&r.named); bad == nil && (flags&^identity.OtherKind).Doubt() == "" {
+		return patientOwner(patient[:])
+	}
+	if r.site != "" {
+		return siteOwner(r.site)
+	}
+	return ""
+}
+
 // needsOffice reports whether somebody must be found and called about a result.
 func needsOffice(m *nucleicpb.Resulted) bool {
 	found := m.Outcome == nucleicpb.OutcomePositive || m.Outcome == nucleicpb.OutcomeInconclusive
@@ -60,7 +90,7 @@ func needsOffice(m *nucleicpb.Resulted) bool {
 }
 
 // causeOfRejection returns the cause with which a rejected report is held, or "" if the rejection needs no task.
-func (s *space) causeOfRejection(code problem.Code, r *report) string {
+func (s *space) causeOfRejection(code problem.Code) string {
 	switch code {
 	case numberAmbiguous:
 		return causeSites
@@ -74,15 +104,14 @@ func (s *space) causeOfRejection(code problem.Code, r *report) string {
 		}
 	case notNucleicAcid, wrongKind, retention.CodeExpired, rules.ResultVoid, rules.ReceptionDiffers, rules.ProposalEnded, rules.UpgradeUnfinished:
 		return "" // it is not meant to count, or an office has seen it
-	}
-	if r.finding != nil { // its disease may have no outbreak, and the mended row would be counted twice
+	case findings.SwabCounted, findings.ReportCounted: // rows from before the outbreak are being sent again, and are counted already
 		return ""
 	}
 	return causeFault
 }
 
-// salvage keeps what can be read of a result that was rejected before it became a report.
-func (s *space) salvage(raw []byte) {
+// salvage keeps what can be read of a result or finding that was rejected before it became a report.
+func (s *space) salvage(kind nucleicpb.Kind, raw []byte) {
 	if n := len(s.reports); n > 0 && s.reports[n-1].row == s.row {
 		return
 	}
@@ -114,7 +143,12 @@ func (s *space) salvage(raw []byte) {
 	var lab string
 	_ = json.Unmarshal(cells["lab"], &lab) // heldResult falls back on the sender's
 	m.Lab = []byte(lab)
-	s.reports = append(s.reports, report{row: s.row, result: m, refused: true})
+	r := report{row: s.row, result: m, site: text("site"), refused: true}
+	_ = json.Unmarshal(raw, &r.named) // ownerOf checks it
+	if kind == nucleicpb.KindFound {
+		r.finding = &nucleicpb.Found{Disease: []byte(text("disease")), Test: []byte(text("test"))}
+	}
+	s.reports = append(s.reports, r)
 }
 
 // likelyOutcome reads the outcome of a rejected row, which may be in the lab's own words.
@@ -137,6 +171,7 @@ func (a *API) holdPositives(s *space, o web.Options) marker {
 	return func(r *http.Request, _ []row, outcomes []web.Outcome) error {
 		var held []row
 		var rejected []*web.Outcome
+		hasFindings := false
 		for i := range s.reports {
 			report := &s.reports[i]
 			outcome := &outcomes[report.row]
@@ -144,15 +179,23 @@ func (a *API) holdPositives(s *space, o web.Options) marker {
 			if why == nil || !needsOffice(&report.result) {
 				continue
 			}
-			if cause := s.causeOfRejection(why.Code, report); cause != "" {
-				held, rejected = append(held, a.rowOfReport(s, a.heldResult(s, &report.result, cause), report.finding)), append(rejected, outcome)
+			if cause := s.causeOfRejection(why.Code); cause != "" {
+				held, rejected = append(held, a.heldRow(s, report, cause)), append(rejected, outcome)
+				hasFindings = hasFindings || report.finding != nil
 			}
 		}
 		if held == nil {
 			return nil
 		}
 		o.HasKey = false // the key is that of the request's own rows, and a held result repeats harmlessly
-		_, stored, err := a.intake.Many(r.Context(), o, held)
+		var stored []web.Outcome
+		var err error
+		if hasFindings {
+			err = a.refuseCounted(r.Context(), held)
+		}
+		if err == nil {
+			_, stored, err = a.intake.Many(r.Context(), o, held)
+		}
 		if err != nil {
 			return problem.Wrap(err, problem.Unknown, "a positive was rejected, and its task may not be stored", "send the same request again with the same Idempotency-Key")
 		}
@@ -163,6 +206,26 @@ func (a *API) holdPositives(s *space, o web.Options) marker {
 		}
 		return nil
 	}
+}
+
+// refuseCounted takes out the held findings of diseases without an outbreak. They open no task, and the mended row
+// would be counted a second time.
+func (a *API) refuseCounted(ctx context.Context, held []row) error {
+	outcomes, err := a.try(ctx, held)
+	for i := range outcomes {
+		if outcomes[i].Code == findings.Counted {
+			held[i].Problem = explain(heldBySender)
+		}
+	}
+	return err
+}
+
+func (a *API) heldRow(s *space, r *report, cause string) row {
+	m := a.heldResult(s, &r.result, a.ownerOf(r), cause)
+	if r.finding == nil {
+		return a.rowOfReport(s, m, nil)
+	}
+	return a.rowOfReport(s, m, &nucleicpb.Found{Disease: r.finding.Disease, Test: r.finding.Test}) // its value may be the fault
 }
 
 // rejectionOf returns why a row was rejected, or nil.
@@ -181,8 +244,8 @@ func waitingPositive(why *problem.Problem) *problem.Problem {
 }
 
 // heldResult returns a valid first result with as much of a rejected one as is valid. Without a valid time it has the
-// start of this hour, so that a retry is a duplicate.
-func (a *API) heldResult(s *space, m *nucleicpb.Resulted, cause string) *nucleicpb.Resulted {
+// start of this hour, so that a retry is a duplicate. A number that its code has to shorten is kept as its Operator.
+func (a *API) heldResult(s *space, m *nucleicpb.Resulted, owner, cause string) *nucleicpb.Resulted {
 	now := a.now()
 	valid := func(at int64) int64 {
 		if at < rules.Epoch || at > now {
@@ -198,18 +261,28 @@ func (a *API) heldResult(s *space, m *nucleicpb.Resulted, cause string) *nucleic
 	isForeign := func(b byte) bool { return !rules.IsInTubeCode(b) }
 	number := cmp.Or(string(slices.DeleteFunc(bytes.Clone(m.Tube), isForeign)), "NONE")
 	tested := cmp.Or(valid(m.TestedAt), valid(m.ReportedAt), hourOf(now))
-	return &nucleicpb.Resulted{
-		Tube: heldCode(number, lab, tested, cause), Lab: []byte(lab), Revision: 1, Outcome: m.Outcome,
+	held := &nucleicpb.Resulted{
+		Tube: heldCode(number, lab, tested, owner, cause), Lab: []byte(lab), Revision: 1, Outcome: m.Outcome,
 		TestedAt: tested, ReportedAt: max(tested, cmp.Or(valid(m.ReportedAt), hourOf(now))), DoorAt: now,
 	}
+	if short, _ := nucleicpb.NumberOf(string(held.Tube)); short != number && len(number) <= rules.MaxTube {
+		held.Operator = []byte(number)
+	}
+	return held
 }
 
 func hourOf(at int64) int64 { return at - at%time.Hour.Milliseconds() }
 
-// wasPlacedSince reports whether the lab has a copy of a held result under an ordinary code of the same number.
-// That copy has the task from then on, also if the lab withdraws it.
+// wasPlacedSince reports whether the lab has a copy of a held result under an ordinary code of the same number
+// and owner. That copy has the task from then on, also if the lab withdraws it. It does the same for a waiting finding.
 func (q *query) wasPlacedSince(code string, held *nucleicpb.Resulted) bool {
-	number, _ := nucleicpb.NumberOf(code)
+	number, hasSuffix := nucleicpb.NumberOf(code)
+	if !hasSuffix {
+		return false
+	}
+	if isHeldCode(code) {
+		number = cmp.Or(string(held.Operator), number)
+	}
 	codes := q.codesOf(number, true)
 	if bare, hasSuffix := nucleicpb.NumberOf(number); hasSuffix {
 		codes = append(codes, q.codesOf(bare, true)...)
@@ -222,7 +295,16 @@ func (q *query) wasPlacedSince(code string, held *nucleicpb.Resulted) bool {
 		repeats := r.Outcome == held.Outcome && (sameTime || isMended)
 		return bytes.Equal(r.Lab, held.Lab) && (amends || repeats)
 	}
+	isOwner := func(owner string) bool { return isHeldFor(code, held, owner) || owner == suffixOf(code) }
+	isOwners := func(s nucleicpb.Specimen) bool {
+		return isOwner(patientOwner(s.Person)) || isOwner(siteOwner(string(s.Site)))
+	}
 	return slices.ContainsFunc(codes, func(other []byte) bool {
-		return !isHeldCode(string(other)) && slices.ContainsFunc(reportsIn(q.label(other)), isCopy)
+		if isHeldCode(string(other)) || string(other) == code {
+			return false
+		}
+		label := q.label(other)
+		hasSameOwner := isOwner("") || isOwner(suffixOf(string(other))) || slices.ContainsFunc(label.Swabs, isOwners)
+		return hasSameOwner && slices.ContainsFunc(reportsIn(label), isCopy)
 	})
 }

@@ -30,6 +30,7 @@ type report struct {
 	result  nucleicpb.Resulted // its Tube is the number as it was sent
 	finding *nucleicpb.Found   // nil: COVID-19. Its Result is not used
 	dayOnly bool
+	named   who    // the patient as the row has them
 	patient []byte // nil: not named
 	site    string // "": not named
 	ownSite string // the sender's, which is only a default
@@ -55,7 +56,7 @@ func (a *API) await(s *space, r report, from *provenance) row {
 		if bad != nil {
 			return row{Problem: bad}
 		}
-		r.patient = person[:]
+		r.named, r.patient = from.who, person[:]
 	}
 	r.row, r.site, r.ownSite, r.refused = s.row, from.Site, s.ownSite, from.Held
 	s.reports = append(s.reports, r)
@@ -324,7 +325,7 @@ func (q *query) placeByPatient(r *report, site string, claims []claim) ([]byte, 
 		return waiting, nil
 	}
 	if r.result.Status == nucleicpb.StatusWithdrawn { // a wrong patient is a reason to withdraw
-		return nil, nil
+		return q.heldCodeOfPatient(r), nil
 	}
 	isInItsPlace := func(c claim) bool {
 		if site != "" {
@@ -335,13 +336,23 @@ func (q *query) placeByPatient(r *report, site string, claims []claim) ([]byte, 
 	if slices.ContainsFunc(open, isInItsPlace) {
 		return nil, explain(otherPatient)
 	}
-	if number, _ := nucleicpb.NumberOf(string(waiting)); r.finding == nil && number == string(r.result.Tube) { // else PlaceWaiting could not find the swab
+	if number, _ := nucleicpb.NumberOf(string(waiting)); r.finding != nil || number == string(r.result.Tube) { // else PlaceWaiting could not find the swab
 		return waiting, nil
 	}
 	if own := cmp.Or(site, r.ownSite); own != "" {
 		return r.waitingCode(own), nil
 	}
 	return nil, nil
+}
+
+// heldCodeOfPatient returns the code under which the report's test is held for its patient, or nil.
+func (q *query) heldCodeOfPatient(r *report) []byte {
+	for _, code := range r.codes {
+		if isHeldFor(string(code), &r.result, patientOwner(r.patient)) && r.isStoredIn(q.label(code)) {
+			return code
+		}
+	}
+	return nil
 }
 
 // placeAtSite follows the site's swab. Without one, the report waits under the site's code, where the swab will join it.

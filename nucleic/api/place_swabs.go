@@ -137,6 +137,13 @@ func (q *query) codeOfSwab(f *filling, swab nucleicpb.Registered, placed map[str
 		label.Swabs = slices.Concat(label.Swabs, placed[string(code)])
 		return &label
 	}
+	if f.otherDisease && swab.Pool.Single() { // PlaceWaiting moves no findings, so the swab goes to them
+		waiting := patientCode(f.number, swab.Person)
+		isItsTest := func(o nucleicpb.Found) bool { return mayBeTestOf(o.Result.TestedAt, swab.SampledAt) }
+		if slices.ContainsFunc(q.label(waiting).Found, isItsTest) {
+			return waiting
+		}
+	}
 	one, printed := specimen{swab: swab}, f.number
 	hasSuffix := nucleicpb.IsSiteTube(string(f.number), string(f.site))
 	if number, _ := nucleicpb.NumberOf(string(f.number)); hasSuffix {

@@ -74,8 +74,7 @@ func (r *findingRows) hand(row labRow, fn func(record.Row) error) error {
 		own := *row.Reject
 		own.Row, row.Reject = row.Number, &own
 	}
-	row.JSON = r.withPatient(&row.Row)
-	row.JSON = r.withSite(&row.Row)
+	r.nameOrigin(&row.Row)
 	return fn(row.Row)
 }
 
@@ -113,6 +112,9 @@ func (r *findingRows) flush(fn func(record.Row) error) error {
 		if f.row.Reject == nil {
 			r.conclude(f, all[:i], all[i+1:], failed)
 		}
+	}
+	for _, f := range all {
+		r.holdFinding(f, all)
 	}
 	for _, row := range r.lines {
 		whole := row

@@ -1,31 +1,40 @@
 package lab
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 
+	"qianma/internal/domain/identity"
 	"qianma/internal/sheet/internal/celltext"
 	"qianma/internal/sheet/internal/lexicon"
 	"qianma/internal/sheet/internal/parse"
 	"qianma/internal/sheet/internal/record"
+	"qianma/internal/sheet/internal/reject"
 	"qianma/internal/sheet/internal/schema"
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// NameOrigins has each result carry the resident number in its ID column or in PID-3, and the site's ID under 送检单位
+// NameOrigins has each result carry the document in its ID column or in PID-3, and the site's ID under 送检单位
 // or in ORC-21, so that the province can find its tube among others with that number.
 func (r *ResultRows) NameOrigins() {
 	r.namesPatients = true
 	r.siteCell = slices.IndexFunc(r.summary.Header, func(header string) bool { return r.meaning.Key(header) == r.meaning.Key(siteHeader) })
 	swabs := schema.Kinds["registrations"]
-	known := swabs.Columns[swabs.At(parse.DocumentNumber)].Headers
-	for i, header := range r.summary.Header {
-		isSame := func(name string) bool { return r.meaning.Key(name) == r.meaning.Key(header) }
-		isPatient := r.summary.Fields[i] == "" && slices.ContainsFunc(known, isSame)
-		if isPatient {
-			r.patientCells = append(r.patientCells, i)
+	cellsOf := func(field string) (cells []int) {
+		for i, header := range r.summary.Header {
+			isSame := func(name string) bool { return r.meaning.Key(name) == r.meaning.Key(header) }
+			if r.summary.Fields[i] == "" && slices.ContainsFunc(swabs.Columns[swabs.At(field)].Headers, isSame) {
+				cells = append(cells, i)
+			}
 		}
-		if isPatient || i == r.siteCell {
+		return cells
+	}
+	r.patientCells = cellsOf(parse.DocumentNumber)
+	r.kindCell, r.countryCell = append(cellsOf(parse.DocumentKind), -1)[0], append(cellsOf(parse.DocumentCountry), -1)[0]
+	for i, header := range r.summary.Header {
+		explainsPatient := r.patientCells != nil && (i == r.kindCell || i == r.countryCell)
+		if slices.Contains(r.patientCells, i) || explainsPatient || i == r.siteCell {
 			r.summary.Ignored = slices.DeleteFunc(slices.Clone(r.summary.Ignored), func(name string) bool { return name == celltext.Clip(header) })
 		}
 	}
@@ -33,44 +42,90 @@ func (r *ResultRows) NameOrigins() {
 
 const siteHeader = "送检单位"
 
-// withSite returns a row's JSON with its site. Only an ID that begins with a county's code names one: names of wards
-// and a lab's own codes stand in the same place.
-func (r *ResultRows) withSite(row *record.Row) []byte {
-	if !r.namesPatients || row.JSON == nil {
-		return row.JSON
+// nameOrigin adds its patient and its site to a row. It rejects a result whose only clue is an unreadable document,
+// which by its number alone could reach somebody else.
+func (r *ResultRows) nameOrigin(row *record.Row) {
+	if !r.namesPatients || row.JSON == nil && row.Held == nil {
+		return
 	}
-	site := row.Swab.Site
-	if r.siteCell >= 0 && r.siteCell < len(row.Cells) {
-		site = celltext.Clean(row.Cells[r.siteCell])
+	var fields []byte
+	patient, isUnclear := r.patientOf(row)
+	if patient != nil {
+		fields = append([]byte(`,"document":`), patient...)
 	}
-	if !siteID.MatchString(site) {
-		return row.JSON
+	if site := cmp.Or(cellAt(row, r.siteCell), row.Swab.Site); siteID.MatchString(site) {
+		fields = append(fields, `,"site":"`+site+`"`...)
 	}
-	return slices.Concat(row.JSON[:len(row.JSON)-1], []byte(`,"site":"`+site+`"}`))
+	if isUnclear && fields == nil && row.JSON != nil {
+		var sent struct{ Outcome, Status string }
+		_ = json.Unmarshal(row.JSON, &sent) // the encoder wrote it
+		if needsOffice(sent.Outcome) && sent.Status != lexicon.Withdrawn.String() {
+			row.Held = withFields(row.JSON, []byte(`,"held":true`))
+		}
+		row.RejectWith(&reject.Reject{
+			Code: "patient_unclear", Message: "the patient's document cannot be read, and the row names no site",
+			Fix: "correct the number; for another document than an identity card, add columns 证件类型 and 国籍, or the site's ID under 送检单位",
+		})
+	}
+	row.JSON, row.Held = withFields(row.JSON, fields), withFields(row.Held, fields)
 }
 
+func withFields(object, fields []byte) []byte {
+	if object == nil || fields == nil {
+		return object
+	}
+	return slices.Concat(object[:len(object)-1], fields, []byte("}"))
+}
+
+func cellAt(row *record.Row, i int) string {
+	if i < 0 || i >= len(row.Cells) {
+		return ""
+	}
+	return celltext.Clean(row.Cells[i])
+}
+
+func needsOffice(outcome string) bool { return outcome == "positive" || outcome == "inconclusive" }
+
+// Only an ID that begins with a county's code names a site: names of wards and a lab's own codes stand in the same place.
 var siteID = lazyregexp.New(`^[1-9][0-9]{5}(?:[0-9]{3}){0,2}-[0-9A-Za-z_.-]{1,48}$`)
 
-// withPatient returns a row's JSON with its patient. Only a valid resident number names one: a hospital's own
-// numbers stand in the same places.
-func (r *ResultRows) withPatient(row *record.Row) []byte {
-	if !r.namesPatients || row.JSON == nil {
-		return row.JSON
-	}
+// documentLike matches a resident's number with too few or too many digits, and the number of a passport or permit.
+// A masked number does not match, and neither do most of a hospital's own numbers.
+var documentLike = lazyregexp.New(`^(?i:[0-9]{13,19}[0-9X]|[A-Z]{1,2}[0-9]{7,10})$`)
+
+// patientOf returns the JSON of the row's document, or nil. A mistyped resident number is sent as it is: it fits only
+// a swab with the same mistake. isUnclear says that a cell looks like a document, and cannot be read.
+func (r *ResultRows) patientOf(row *record.Row) (document []byte, isUnclear bool) {
 	cells := []string{row.Swab.Resident}
 	for _, i := range r.patientCells {
-		cells = append(cells, row.Cells[i])
+		cells = append(cells, cellAt(row, i))
+	}
+	if i := slices.IndexFunc(cells, parse.IsResident); i >= 0 {
+		cells = cells[i : i+1]
 	}
 	for _, cell := range cells {
-		if !parse.IsResident(cell) {
+		if cell == "" {
 			continue
 		}
-		if d, _, err := parse.Document("", celltext.Clean(cell), ""); err == nil {
-			document, _ := json.Marshal(map[string]string{"kind": string(d.Kind), "number": d.Number})
-			return slices.Concat(row.JSON[:len(row.JSON)-1], []byte(`,"document":`), document, []byte("}"))
+		kind := cellAt(row, r.kindCell)
+		if _, hasForm := parse.ResidentFlags(cell); hasForm {
+			kind = string(identity.Resident)
 		}
+		d, _, err := parse.Document(kind, cell, cellAt(row, r.countryCell))
+		if err == nil {
+			_, _, err = d.Normalize()
+		}
+		if err == nil {
+			fields := map[string]string{"kind": string(d.Kind), "number": d.Number}
+			if d.Country != "" {
+				fields["country"] = d.Country
+			}
+			document, _ = json.Marshal(fields)
+			return document, false
+		}
+		isUnclear = isUnclear || documentLike.MatchString(cell)
 	}
-	return row.JSON
+	return nil, isUnclear
 }
 
 // holdPositive gives a Held to one row of the specimen at hand, if the specimen is not negative and no row says so
@@ -84,17 +139,37 @@ func (r *ResultRows) holdPositive() {
 		if o.err != nil && lexicon.SoundsPositive(o.value) { // such as 弱阳性?
 			o.outcome = "positive"
 		}
-		needsOffice := o.outcome == "positive" || o.outcome == "inconclusive"
 		isResult := o.status <= lexicon.Corrected && o.rank() >= rankGene && row.Wanted
-		if !needsOffice || !isResult || row.Reject == nil || row.Reject.Omitted {
+		if !needsOffice(o.outcome) || !isResult || row.Reject == nil || row.Reject.Omitted {
 			continue
 		}
-		held := map[string]any{"tube": row.Values[r.at.tube], "lab": row.Values[r.at.lab], "outcome": o.outcome, "held": true}
-		tested := &r.results.Kind.Columns[r.at.tested]
-		if at, err := tested.Read(row.Values[r.at.tested], r.results.Zone); err == nil {
-			held["tested_at"] = at
-		}
-		row.Held, _ = json.Marshal(held)
+		row.Held, _ = json.Marshal(r.heldFields(row.Values, o.outcome))
 		return
 	}
+}
+
+// holdFinding gives a Held to a rejected positive of a published test, unless another row reports that positive.
+func (r *findingRows) holdFinding(f *finding, all []*finding) {
+	isRejected := f.row.Reject != nil && !f.row.Reject.Omitted
+	isResult := f.test.IsKnown() && f.status <= lexicon.Corrected
+	reportsIt := func(g *finding) bool {
+		return g.test == f.test && g.Outcome == f.Outcome && (g.row.JSON != nil || g.row.Held != nil)
+	}
+	if !isRejected || !isResult || f.Outcome != "positive" || slices.ContainsFunc(all, reportsIt) {
+		return
+	}
+	held := r.heldFields(f.values, f.Outcome)
+	held["disease"], held["test"] = f.test.Disease, f.test.ID
+	f.row.Held, _ = json.Marshal(held)
+}
+
+func (r *ResultRows) heldFields(values []string, outcome string) map[string]any {
+	held := map[string]any{"tube": values[r.at.tube], "lab": values[r.at.lab], "outcome": outcome, "held": true}
+	for _, c := range []int{r.at.tested, r.at.reported} {
+		column := &r.results.Kind.Columns[c]
+		if at, err := column.Read(values[c], r.results.Zone); err == nil {
+			held[column.Field] = at
+		}
+	}
+	return held
 }

@@ -38,6 +38,8 @@ type ResultRows struct {
 
 	namesPatients bool
 	siteCell      int   // the column of sites, or -1
+	kindCell      int   // of the kinds of documents, or -1
+	countryCell   int   // of their countries, or -1
 	patientCells  []int // the columns of ID numbers
 
 	rows         []labRow // of the specimen at hand

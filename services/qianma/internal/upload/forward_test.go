@@ -57,7 +57,7 @@ func TestAMistypedNumberInAMessageWaits(t *testing.T) {
 	l := listen(t, listenCommand{Flags: n.flags, Site: "S"})
 	ack := l.send(strings.Replace(message("T1", "94500-6 阳性 F"), resident, mistyped, 1))
 	l.drained()
-	if !strings.HasPrefix(ack, "MSA|AE|1|id_doubtful") || strings.Contains(n.all(), mistyped) || len(n.waiting) != 1 {
+	if !strings.HasPrefix(ack, "MSA|AE|1|id_doubtful") || n.stored(mistyped) != nil || len(n.waiting) != 1 {
 		t.Fatalf("%q, sent\n%s", ack, n.all())
 	}
 	if ack := l.send(strings.Replace(message("T2", "94500-6 阳性 W"), resident, mistyped, 1)); !strings.HasPrefix(ack, "MSA|AA") {
