@@ -72,8 +72,11 @@ func patientOwner(patient []byte) string { return suffixOf(string(patientCode(ni
 
 func siteOwner(site string) string { return suffixOf(nucleicpb.SiteTube(site, "")) }
 
-// ownerOf returns the owner of a rejected report. A mistyped ID number names none, because the mended row has another.
-func (a *API) ownerOf(r *report) string {
+// ownerOf returns the owner of a rejected report. It avoids an ID number that the mended row is likely to change.
+func (a *API) ownerOf(r *report, cause string) string {
+	if cause == causePatient && r.site != "" {
+		return siteOwner(r.site)
+	}
 	if patient, flags, bad := a.known(&r.named); bad == nil && (flags&^identity.OtherKind).Doubt() == "" {
 		return patientOwner(patient[:])
 	}
@@ -221,7 +224,7 @@ func (a *API) refuseCounted(ctx context.Context, held []row) error {
 }
 
 func (a *API) heldRow(s *space, r *report, cause string) row {
-	m := a.heldResult(s, &r.result, a.ownerOf(r), cause)
+	m := a.heldResult(s, &r.result, a.ownerOf(r, cause), cause)
 	if r.finding == nil {
 		return a.rowOfReport(s, m, nil)
 	}
@@ -299,12 +302,14 @@ func (q *query) wasPlacedSince(code string, held *nucleicpb.Resulted) bool {
 	isOwners := func(s nucleicpb.Specimen) bool {
 		return isOwner(patientOwner(s.Person)) || isOwner(siteOwner(string(s.Site)))
 	}
+	hasOwnersSwab := func(other []byte) bool { return slices.ContainsFunc(q.label(other).Swabs, isOwners) }
+	mayBeWrongPatient := causeOf(code) == causePatient && !slices.ContainsFunc(codes, hasOwnersSwab)
+	fitsAnybody := isOwner("") || mayBeWrongPatient
 	return slices.ContainsFunc(codes, func(other []byte) bool {
 		if isHeldCode(string(other)) || string(other) == code {
 			return false
 		}
-		label := q.label(other)
-		hasSameOwner := isOwner("") || isOwner(suffixOf(string(other))) || slices.ContainsFunc(label.Swabs, isOwners)
-		return hasSameOwner && slices.ContainsFunc(reportsIn(label), isCopy)
+		hasSameOwner := fitsAnybody || isOwner(suffixOf(string(other))) || hasOwnersSwab(other)
+		return hasSameOwner && slices.ContainsFunc(reportsIn(q.label(other)), isCopy)
 	})
 }

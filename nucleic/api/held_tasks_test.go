@@ -106,3 +106,15 @@ func TestAFindingBeforeItsSwabWaitsForItsPatient(t *testing.T) {
 		c.wantStrays("TUBE1", 0)
 	}
 }
+
+func TestAPositiveOfAnotherPatientIsAStrayOnceItsOwnSwabShowsThat(t *testing.T) {
+	c := newCarrier(t, access.Observe)
+	c.door.ok("POST", "/v1/registrations", c.swab(1, "site", "520102-H", "pool", "1"))
+	c.door.told("rejected other_patient", "/v1/results", result("TUBE1", "outcome", "positive", "person", c.someone(2)))
+	c.door.ok("POST", "/v1/registrations", c.swab(2, "site", "520103-H", "pool", "1"))
+	for n := 1; n <= 2; n++ {
+		c.wantStrays("TUBE1", 1)
+		c.door.told("accepted", "/v1/results", result("TUBE1", "outcome", "positive", "person", c.someone(n)))
+	}
+	c.wantStrays("TUBE1", 0)
+}
