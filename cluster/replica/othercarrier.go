@@ -58,6 +58,8 @@ func (c *otherCarrier) recordMarks(marks map[fact.Origin]fact.Mark) {
 	c.mergeMarks(marks)
 }
 
+func (c *otherCarrier) noteReport() { c.lastReport.Store(int64(time.Since(c.started))) }
+
 // mergeMarks records the marks that the other carrier has committed. A mark ahead of ours in our
 // own current origin means that we have forgotten facts that others remember: this store was
 // restored from a backup. Its next addresses are taken, so the origin must end and a new one begin.

@@ -63,8 +63,6 @@ func (c *otherCarrier) untilSilent() time.Duration {
 	return time.Duration(c.lastReport.Load()) + silentAfter - time.Since(c.started)
 }
 
-func (c *otherCarrier) noteReport() { c.lastReport.Store(int64(time.Since(c.started))) }
-
 // marksPoll bounds one long poll for the leader's marks.
 const marksPoll = 1 * time.Second
 

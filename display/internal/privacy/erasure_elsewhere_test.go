@@ -17,14 +17,17 @@ import (
 
 // Goal: the receipt promises no day on which another person's reference still names the erased.
 func TestTheReceiptCountsOtherPeoplesRecords(t *testing.T) {
+	// The 15-digit number of somebody born before 1930 could be a case number, so a reference keeps it as typed.
+	const number, oldForm = "110105192912310020", "110105291231002"
 	other := Somebody(1)
 	for name, names := range map[string]func(*Enforced, identity.Person){
-		"a number":    func(g *Enforced, _ identity.Person) { g.Restrict(other, `,"reference":"110105491231002"`) },
+		"a number":    func(g *Enforced, _ identity.Person) { g.Restrict(other, `,"reference":"`+oldForm+`"`) },
 		"a pseudonym": func(g *Enforced, p identity.Person) { g.Restrict(other, fmt.Sprintf(`,"reference":%q`, p)) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			g := NewEnforced(t)
-			p, _ := g.Resident()
+			g.Accept("/v1/citizens", `{"document":`+Resident(number)+`,"name":"测试员","phone":"13800000000","division":"520103001"}`)
+			p := g.PersonOf(number)
 			early := g.ProposeAs(Provincial, "/v1/erasures", Naming(p, ""))
 			names(g, p)
 			g.Passes(time.Minute)
