@@ -188,7 +188,7 @@ func (w *tree) prose(file, line string, at func(string, ...any)) {
 			at("the link %s leads nowhere", m[1])
 		}
 		if strings.HasSuffix(m[1], "/doc.go") && !strings.HasPrefix(file, "docs/internals/") {
-			at("the link %s sends a user to Go source: link to its page in docs/reference/rules", m[1])
+			at("the link %s sends a user to Go source: state the rule in the page, or in the entry of its error", m[1])
 		}
 	}
 }

@@ -613,7 +613,7 @@
   summary: '{{ $labels.process }} does not learn of published tests and outbreaks'
   en:
     title: Nucleic hears of no new tests and outbreaks
-    effect: For 15 minutes a shard of nucleic has not heard from its display [which tests and outbreaks are published](reference/rules/nucleic-findings.md). Uploads use the last known state, so the findings of a new outbreak may be counted but not stored.
+    effect: For 15 minutes a shard of nucleic has not heard from its display which tests and outbreaks are published. Uploads use the last known state, so the findings of a new outbreak may be counted but not stored.
     advice: Bring back this carrier's display; the process logs the reason. Then have booths and labs resend the rows that got the code `counted`.
   zh:
     title: 核酸服务收不到病种和疫情的更新

@@ -23,7 +23,7 @@ var (
 func TestPagesNameCommandsThatExist(t *testing.T) {
 	root := model(t)
 	var pages []string
-	for _, pattern := range []string{"README*.md", "docs/*.md", "docs/*/*.md", "docs/*/*/*.md"} {
+	for _, pattern := range []string{"README*.md", "docs/*.md", "docs/*/*.md", "docs/zh/*/*.md"} {
 		found, err := filepath.Glob("../../" + pattern)
 		if err != nil || len(found) == 0 {
 			t.Fatalf("no pages %s: %v", pattern, err)

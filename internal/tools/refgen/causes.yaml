@@ -5,10 +5,20 @@ already_booked: >-
   A new request for the slot that the person already holds gets this code too.
 already_ended: >-
   The row of a list is stored. It takes effect if the ending is undone, for example because a negative result is voided.
+approver_missing: Under an existing reference, a rule service also cannot lower the level, shorten the term or narrow the scope.
 area_changed: The area changed while the proposal was pending, or after the request's `revision`.
 area_ended: A lifted place also gets this code if it is declared with an earlier start, or by a proposal from before the lifting.
 area_exists: An unchanged repeat is a duplicate, unless the area has been regraded since.
 area_shape: Rings cross, a hole lies outside its polygon, or the shape has over 500 vertices.
+awaits_approval: |
+  These changes to a tube need approval:
+
+  - A swab that adds a person to a sampling with people and a result. If the result came first, swabs that arrive within ten minutes of the first swab need none.
+  - A swab that starts a new sampling and so takes a non-negative result from somebody, revises another site's row, or moves a row that has a result.
+  - A swab that restores a void swab to a result with pooled and single swapped.
+  - A negative, withdrawal or void from a lab that does not own the tube, and any other result of such a lab that lowers an outcome.
+  - Any lab's row that lowers an outcome which rests on another lab's non-negative result, or whose sampling is ambiguous.
+  - Voiding or reassigning a swab, if a result is affected, and an officer's void of a result.
 backup_not_forgotten: |
   | Cause | Fix |
   |---|---|
@@ -18,9 +28,26 @@ backup_not_forgotten: |
   | The backup has facts, or after an erasure grants, that no process holds | Restore the newest backup, or start a new folder and delete the old folder. |
   | A carrier's vote is over two days from the clock | Follow `qianma retention show`. |
   | Files cannot be deleted | Grant permission to delete. |
+booking_paused: After a restore, the days that were open are paused. After both clocks have jumped ahead and returned, the pause lasts at most three days.
+case_corrected: >-
+  For one contact day, the new version removed exactly one case and added exactly one.
+  Or the person has exactly one old and one new row of that kind, and not both the case and the day have changed.
 changed: >-
   The row has other values or another `division`. An unchanged row also gets this warning if it ends a stricter restriction
   that a rule service or lead has added.
+conflict: |
+  An office's *task* of the kind `conflict` gives its cause in `why`. The first four causes follow a partition between the carriers.
+
+  | `why` | What happened | What to do |
+  |---|---|---|
+  | `rows_late` | Some rows arrived too late to be approved with the list. | Send the file again, including anybody identified from a lead. |
+  | `rows_kept` | A removed person was approved with the list. | Release them. |
+  | `twin_withdrawn` | One file made a list at each carrier, and only one list was withdrawn. | Withdraw the remaining list. |
+  | `milder_unseen` | This version relaxes another version, which its approver did not know was in force. | Withdraw it, or send a version with both sets of rows. |
+  | `sender_withdrew` | Another county handed a list over to you, and has withdrawn the original. | Withdraw your list if it is wrong. |
+  | `not_taken` | The receiving county refused its list, or let it lapse. | Ask that county, or send again. |
+  | `terms_kept` | The list inherited dates or tests from another office's withdrawn version. | Ask that office. |
+  | `leads_kept` | A pending list was withdrawn after another office matched its lead. | Release the person. |
 contact_expired: >-
   A row that continues an active restriction is still accepted if it has the same contact day.
   So is a lower-risk exposure, which then ends the restriction.
@@ -56,6 +83,8 @@ hours_unreadable: |
   - No clock times: `与企业协商`, `全天`, `节假日除外`.
   - Times with two readings: `8:00-5:00`, `8.30-11.30`, `9-17`.
   - Days whose hours are unclear: `8:00-12:00，14:00-17:00（周六）`, `8:00-17:00，周末开放`, `9:00-17:00 周一至周五，周日休息`.
+key_reused: >-
+  At a peak, a different request that repeats a key at once, at another process of nucleic, gets this code although its rows may be stored.
 no_conclusion: |
   Qianma never derives an outcome from a number. It rejects:
 
@@ -75,6 +104,23 @@ person_restricted: |
 person_unknown: Nothing is stored about the person, not even a booking or a void swab. Lookups by gates do not count, and expire by themselves.
 pool_mismatch: >-
   The size is compared with the opening of the tube, or else with its first swab. Repeated, revised and reassigned swabs are checked too.
+proposal_outdated: |
+  The proposal shows the cause in `outdated`, and blocks the same request until it is refused or withdrawn.
+
+  | Proposal | What has changed |
+  |---|---|
+  | Discharge | The test has another time, is no longer a pool, or has neither a positive outcome nor one of the named results. |
+  | Accepted appeal | The swab is void, the pool became the person's own positive, the restriction has a higher-risk version or a new copy, or an unlinked document would be freed. |
+  | Restriction, match of a lead | Its values come from reverted rules, or a list version, link or other match changes what it inherits. |
+  | Link, unlink | It would now change a level differently, share a new reason, reach a new document, end another reason, or reconnect unlinked documents. |
+  | Link, unlink, correction, guardian's consent | Another office is now responsible for the person. |
+  | Guardian's consent | An earlier consent or binding to that guardian has changed. |
+  | Rule set | It could never become current, would need merging with another approved proposal, or has a value that was reverted since. |
+  | Change to a tube | Its effect is different now. |
+  | Erasure | See `details.cause`. |
+quorum_at_risk: "`apply` also refuses to remove the only replicas of both carriers together."
+rate_exceeded: >-
+  At each process, a gate or booth may make 600 lookups in each fixed minute. At each display, a caller may make ten exports an hour.
 reference_closed: A restriction also gets this code at approval, if its reference was released while it was pending.
 report_counted: |
   Outside an outbreak, rows are counted but not stored. The report is rejected if a counted correction or withdrawal might apply to it.
@@ -96,6 +142,33 @@ results_differ: |
   - A Ct value below 35 under `FAM` or `O基因Ct`, or in two other channels.
   - A sign of a failed or unreviewed test: `标本状态: 不合格`, `是否审核: 否`, `扩增曲线: 异常`, `质控结果: 失控`, `漏液`, `内标未出`, or HL7's SPM-21.
   - `是否阳性: 是`, or a flag such as `P`, `POS`, `A`, `H` or `+` in OBX-8 or under `标志`.
+revision_unclear: The revision would move the swab by 12 hours or more.
+row_excluded: |
+  These texts omit a row:
+
+  - A yes or no that voids it: 是否排除密接: 是, 是否接种: 否.
+  - A status, outcome or remark that says nothing else: 已作废, 解除观察, 未采样, 已预约, 已退票.
+  - A control or an object instead of a person: 样本类型: 环境样本, 姓名: 阳性对照.
+  - The worksheet's name: 已解除, 作废.
+
+  Columns about something else, such as 关联病例状态 or 打印状态, do not count.
+row_in_doubt: |
+  Some text near the row suggests that it does not mean what its columns say.
+
+  | File | Text | Example |
+  |---|---|---|
+  | Any | A control as the kind of patient, or a no that may mean "not yet" | 患者类型: 质控; 是否赋码: 否 |
+  | Any | A voiding word under another header, after a name, in a title, or in a longer remark | 去向: 取消; 张三（已排除）; 应急演练数据 |
+  | Any | A filled column of why or when the row was voided | 排除原因 |
+  | Any | A later header with different columns | |
+  | Swabs, doses | A status that is not known to mean "done", or a remark that the person may not have come | 接种状态: 禁忌; 请假 |
+  | Swabs, doses | Another test or vaccine, if the row does not name its own | 检测项目: 新冠抗原 |
+  | Results | Blood, a specimen that may be a control, or a title about antigen or antibodies | |
+  | Lists | A heading, header or cell that names another kind of person, a positive, or a higher colour than the row has | 备注: 12月27日转为密接; Ct值: 23.5 |
+  | Doses of other vaccines | A planned day, an amount of 0, a batch without a digit, or one document number under two names | 接种日期(计划) |
+  | Testing sites | A county or a closure that only a heading or another column names | |
+rules_reach_further: >-
+  Validity that is counted from reception or report needs 30 more days. A positive's term counts three times if a numeric value can end it.
 spooled_elsewhere: >-
   The endpoints share neither an address nor a CA with those for which the rows were spooled. That is also true of a province
   that was restored at new addresses. The rows stay in the spool.
@@ -118,6 +191,11 @@ tube_shared: >-
 unknown_host: >-
   This check prevents DNS rebinding. An enforcing process accepts its addresses, `localhost`, the public addresses, `names`,
   the names in `https.pem`, and the identity provider's `public`.
+unknown_test: >-
+  The row has no test name, only 新冠 with an unknown method, or a name that mentions a published disease but matches none of its tests.
+  One negative for a whole panel, a withdrawal that names no test, and a method or order that does not fit the test get this code too.
+use_unclear: >-
+  Only a negative or a withdrawal is rejected. Any other outcome is accepted with `use_in_doubt`.
 value_out_of_range: >-
   For a titre such as `1:160`, the dilution, 160, is compared with the range.
 withdrawal_unclear: >-

@@ -87,7 +87,6 @@ func writeCodes(p *page, s *source) error {
 
 A code on an accepted row is a warning: the row was stored. A refused request has HTTP status 422 unless its entry or its route
 names another. See [handling errors](../clients/api.md#errors).`)
-	rules := rulesByCode(s)
 	for _, code := range slices.Sorted(maps.Keys(codes)) {
 		entry := codes[code]
 		p.paragraph("## %s", code)
@@ -97,9 +96,6 @@ names another. See [handling errors](../clients/api.md#errors).`)
 		writeExplanations(p, entry)
 		if cause, ok := causes[code]; ok {
 			p.paragraph("%s", strings.TrimSpace(cause))
-		}
-		if links := rules[code]; len(links) > 0 {
-			p.paragraph("Rules: %s.", strings.Join(links, ", "))
 		}
 	}
 	return nil
@@ -122,23 +118,6 @@ func writeExplanations(p *page, entry codeEntry) {
 			p.paragraph("The code also comes with other, similar messages.")
 		}
 	}
-}
-
-var quotedWord = regexp.MustCompile("`([a-z0-9_]+)`")
-
-// rulesByCode returns, for each word in backticks, links to the package comments in doc.go files that mention it.
-func rulesByCode(s *source) map[string][]string {
-	links := map[string][]string{}
-	for _, f := range s.files {
-		if f.base != "doc.go" {
-			continue
-		}
-		link := fmt.Sprintf("[%s](rules/%s)", strings.Join(rulesPath(f.dir), " / "), rulesFile(f.dir))
-		for _, match := range quotedWord.FindAllStringSubmatch(f.Doc.Text(), -1) {
-			links[match[1]] = slices.Compact(append(links[match[1]], link))
-		}
-	}
-	return links
 }
 
 //go:embed causes.yaml

@@ -58,12 +58,6 @@ func main() {
 			status = 1
 		}
 	}
-	if flag.NArg() == 0 || slices.Contains(flag.Args(), "rules") { // last, because errors.md links to rules
-		if err := storeRules(src, *check); err != nil {
-			log.Printf("%s: %v", rulesDir, err)
-			status = 1
-		}
-	}
 	os.Exit(status)
 }
 

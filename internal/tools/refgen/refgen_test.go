@@ -15,7 +15,6 @@ func sample(t *testing.T) *source {
 			const Invalid Code = "invalid"
 			func New(code Code, message, fix string) {}
 			func (s *Summary) Note(code, format string) {}`)},
-		"nucleic/doc.go":      {Data: []byte("// Package api says `tube_full`, and `tube_full` again.\npackage api")},
 		"nucleic/api_test.go": {Data: []byte(`package api; const codeOfTest = "of_test"`)},
 		"nucleic/api.go": {Data: []byte(`package api
 			import "qianma/cluster/problem"
@@ -49,13 +48,6 @@ func TestCodesAreFoundWithTheirMessages(t *testing.T) {
 		"late":        {comment: "the swab is old\n"},
 	}
 	if got := findCodes(sample(t)); !reflect.DeepEqual(got, want) {
-		t.Errorf("got %q\nwant %q", got, want)
-	}
-}
-
-func TestACodeLinksToThePackageCommentThatNamesIt(t *testing.T) {
-	want := map[string][]string{"tube_full": {"[nucleic](rules/nucleic.md)"}}
-	if got := rulesByCode(sample(t)); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %q\nwant %q", got, want)
 	}
 }
