@@ -4,7 +4,7 @@
 //
 // It promises that a code is shown as long as this one process lives. It knows
 // nothing of nucleic or vaccine: what it knows of tests and doses, a middle store
-// told it. Only the office asks nucleic, for who a swab is of. See docs/internals/display.md.
+// told it. Only the office asks nucleic, for who a swab is of. See docs/internals/codes.md.
 package display
 
 import (

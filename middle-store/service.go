@@ -4,7 +4,7 @@
 //
 // It promises to answer nobody before it has once held all there was to hold. It
 // needs neither nucleic nor vaccine to run: when they are gone it goes on
-// answering with what it has, and says how old that is. See docs/internals/middle-store.md.
+// answering with what it has, and says how old that is. See docs/internals/codes.md.
 package middlestore
 
 import (

@@ -46,7 +46,7 @@ func TestFactsOfRelease03KeepTheirMeaning(t *testing.T) {
 }
 
 func TestTheGuidesKindOfFactHasAFreeNumber(t *testing.T) {
-	page, err := os.ReadFile("../docs/internals/add-a-capability.md")
+	page, err := os.ReadFile("../docs/reference/extending.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -57,6 +57,6 @@ func TestTheGuidesKindOfFactHasAFreeNumber(t *testing.T) {
 		t.Fatal(err)
 	}
 	if f := factOf(t, "display").Fields().ByNumber(protoreflect.FieldNumber(number)); f != nil && f.Name() != "note_taken" {
-		t.Errorf("docs/internals/add-a-capability.md calls %d free, and it is %s", number, f.Name())
+		t.Errorf("docs/reference/extending.md calls %d free, and it is %s", number, f.Name())
 	}
 }

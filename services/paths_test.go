@@ -27,7 +27,7 @@ func TestCommandsAndDrillsUseTheGeneratedClients(t *testing.T) {
 			continue
 		}
 		for _, literal := range pathLiterals(t, filepath.Join(root, file), nil) {
-			t.Errorf("%s has the path %s: call the generated client instead (docs/internals/openapi.md)", file, literal)
+			t.Errorf("%s has the path %s: call the generated client instead (docs/reference/extending.md)", file, literal)
 		}
 	}
 }

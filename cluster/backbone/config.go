@@ -8,6 +8,16 @@
 //
 // A production carrier that runs its own NATS and etcd clusters needs no
 // backbone at all.
+//
+// # Streams
+//
+// Each carrier has a JetStream domain, whose stream IN sources the other carrier's stream OUT over a leaf link. The
+// carrier that is listed later in topology.json dials. Streams keep 512 MiB and 24 hours. A subscription starts half a
+// minute before now; older facts are pulled, which is quicker than a replay.
+//
+// A leaf link can hang while both ends call it connected. After 15 s without facts or heartbeats, the backbone
+// reconnects the link, then recreates the incoming stream, then restarts the server. It also restarts the server if a
+// stream refuses four heartbeats in a row, because a stream that met an I/O error stays frozen.
 package backbone
 
 import (

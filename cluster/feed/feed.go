@@ -12,6 +12,38 @@
 //
 // The package handles blocks and marks. It does not interpret or store facts, and depends on no
 // particular broker.
+//
+// # Publishing
+//
+// A publication costs both brokers and the other carrier's replicas an fsync, whatever its size. The publisher
+// therefore pauses for 100 ms after each, or 175 ms after 50 facts or more, which caps a shard at about 23 MiB/s. With
+// four or more shards, all publishers wake together every 240 ms, which caps a shard at 17 MiB/s. If the broker lags by
+// over 200,000 facts, the publisher skips ahead.
+//
+// # Following
+//
+// A follower polls its sources once a second, which detects a stalled broker, measures freshness and compares digests.
+// In these cases it does more:
+//
+//   - A gap precedes a new block: pulls after 20 ms, unless the broker fills the gap.
+//   - A source is ahead, and the broker should deliver the blocks: pulls after 300 ms, or 540 ms with four or more
+//     shards, and marks the topic as stalled.
+//   - The topic is stalled, or there is no broker: polls the sources every 150 ms and pulls at once.
+//   - An origin has a later incarnation, and for 30 s no source has offered facts that it announced: logs them as lost,
+//     and stops counting them as lag.
+//
+// # A narrow link
+//
+// A fact crosses the link about once: a backlog is pulled by the shard's leader alone. Each subsystem pulls over its
+// own connections, so restrictions do not queue behind tests.
+//
+//   - The publisher's window: the broker has one queue for all subsystems. A publisher may be ahead of the other
+//     carrier's watermark by what that carrier confirmed in the last 2 s, or by its shard's part of 512 KiB. Beyond
+//     that it skips blocks, and followers at both carriers poll.
+//   - The size of a pull: a pull across the link asks for what arrives in about a second, from 16 KiB to 2 MiB. Its
+//     time limit is 30 s and doubles after a timeout, because a block cannot be split.
+//   - Read models: they pull from their own carrier's replicas. They cross the link if those replicas are down or
+//     leaderless, or bring nothing for 15 s (code servers: 5 s).
 package feed
 
 import (

@@ -1,5 +1,5 @@
 // Package pace makes a process's background work yield to the requests of its whole host. The work runs in
-// short steps, and calls Rest between them. docs/internals/overload.md states the shares.
+// short steps, and calls Rest between them. docs/reference/admission.md states the shares.
 //
 // A process has one pacer, which goes by the machine's time. Until Start is called, there is never pressure.
 package pace

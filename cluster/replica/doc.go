@@ -39,7 +39,7 @@
 //   - mover, on the leader, moves a placed group to its holders.
 //
 // A slot has a shard's group while this process holds it, and a proxy for when it does not
-// (docs/internals/placement.md).
+// (docs/internals/replication.md).
 //
 // A life is the random id of a replica's directory, and part of its raft server id. A process that
 // loses its disk returns with a new life, as a different server.
@@ -110,4 +110,84 @@
 //   - A shard serves 4,096 remote views at a time, each until 30 seconds after its last read.
 //   - `move_mib_per_s` limits a move's snapshot, but not log replication or the resynchronisation of a lost disk.
 //   - A map cannot be removed. Instead, name every process for every shard.
+//
+// # Writes
+//
+// Followers forward their calls when a round begins, and the leader commits a quarter of a round later, so a call waits
+// only once. Batches of at least 50 rows are also sent as soon as they total 300 rows. The state has no write-ahead
+// log: a restart replays the entries that were not flushed, and a snapshot every 64 MiB or 4,096 entries bounds the
+// replay.
+//
+// The last two bytes of an idempotency key choose the shard that keeps the key. A request for another shard also claims
+// its key there, which is a second commit. The rows wait for the claim, which skips its round unless claims are
+// frequent. If they are, a version 7 UUID that the process's Bloom filter lacks is claimed in the round of its rows.
+// The booth page avoids the claim by ending a batch's key with the hash of its tube.
+//
+// If the outcome of a call is unknown, a replica retries the call only if it has an idempotency key, or if the rules
+// are known to treat a repeat as a duplicate.
+//
+// # Validation
+//
+// The leader has one entry of facts in flight at a time. It applies each new fact to a private overlay, so that the
+// next command sees the fact. No view or snapshot includes the overlay.
+//
+// An entry names the last fact that the leader held when it validated. If the group has committed another fact since,
+// the entry has no effect and its calls are validated again. No caller is therefore told `duplicate` because of a fact
+// that was never committed.
+//
+// Rules with observers (`machine.Observed`) are applied at commit, also on the leader. For example, a display must drop
+// a cached code when the new code can be read, and not before.
+//
+// Each entry carries the digest of its proposer's history. If Fold refuses a fact, the replica keeps the fact and
+// retries it at the next start. Later facts are still applied. Blocks from the other carrier are applied without
+// Decide, in entries of about 100 ms of work, and yield to new writes.
+//
+// # Members and elections
+//
+// The first process in the topology, or a placed shard's preferred replica, forms the group once every other process
+// has reported that it is empty.
+//
+// Raft's timeouts and the leader's lease are 3 s. After 0.75 s of silence, a follower calls the leader (election.go).
+// If the leader refuses the connection or no longer leads, and a majority misses it too, the follower with the longest
+// log stands. A leader that does not answer in 0.8 s gets ten times as long as that majority needed to answer.
+//
+// Display has timeouts of 1.2 s and a lease of 0.6 s, and asks after 0.4 s. A code states the age of its data, so a
+// partitioned display must soon stop counting as current.
+//
+// # Moves and remote views
+//
+// A move adds the new replica as a non-voter, promotes it within 256 entries of the leader, transfers leadership if
+// necessary, and removes the old replica (mover.go). The old process deletes its data once the leader confirms that the
+// removal is committed and that it has all of that replica's facts. A process ignores a map that is invalid, changes
+// the number of shards, or changes without a higher version.
+//
+// A shard that is elsewhere is read through a snapshot that its leader pins (proxy.go). A failed remote view reads as
+// empty, so check the error from Close before acting. Use machine.Prefetch for many keys: each Get or Scan is otherwise
+// a round trip.
+//
+// Forwarding whole HTTP requests would save round trips, but worklists and boxes span shards, and the receiving process
+// must check access and write the audit entry.
+//
+// # Reasons for the store's settings
+//
+//   - A process's shards share about a quarter of `memory` for memtables, of 4 to 16 MiB each: each shard keeps two
+//     memtables in the heap. At 16 MiB, twelve shards would take 384 MiB.
+//   - No value separation in Pebble: it saves little. CockroachDB has open issues about damaged or missing value files
+//     (#160675, #164121, #172184), and a missing one is found when it is read, not when the store opens.
+//   - The block cache is larger by two memtables a shard: Pebble counts memtables against its cache; a cache of their
+//     size holds nothing else.
+//   - The block cache is 24 MiB, plus an eighth of `memory` beyond 320 MiB: it shares the heap with the subsystem's own
+//     caches.
+//   - A shard keeps 512 files open; the shards share four more for each MiB of `memory` beyond 320: a large state has
+//     many tables. The addition is at most an eighth of `ulimit -n`, which leaves room for connections. Middle stores
+//     do the same.
+//   - Compaction begins at eight flushes, not four: half as many bytes are written. Looking up an unknown tube checks
+//     four more Bloom filters.
+//   - Blocks are compressed once, and tables not at all: Pebble would compress the same bytes again at each compaction.
+//   - A tube's people are one row, packed once for each batch: each row has a fixed overhead. A result for an uncached
+//     tube reads two rows instead of 21.
+//   - Blocks of facts lie in tables of their own: they never change, and would be compacted again with the rows beside
+//     them.
+//   - Flushes and compactions are rate-limited (`cluster/compaction`) until the store falls behind: replicas of one log
+//     flush at the same moment, and unthrottled flushes would delay responses.
 package replica

@@ -27,6 +27,28 @@
 //
 // A new swab or dose can arrive after an erasure is ordered, but before the shard records the erasure as a tombstone.
 // The leader identifies such rows by its own clock, and stores them again, marked as exempt from the erasure.
+//
+// # Faults
+//
+//   - Both clocks jump by up to two days: nothing is deleted early, because horizons have a two-day margin.
+//   - Both clocks jump further: both carriers repeat their last horizons until the clocks return, or the policy is
+//     published again.
+//   - A store is being resynchronised: it does not sweep until it has reached the watermarks in the vote. Otherwise it
+//     could delete a result before the preserved swab arrives.
+//   - A restore is unfinished: the subsystem does not vote.
+//   - Display was restored: both carriers pause until a policy is published, because a preservation order may have been
+//     lost.
+//
+// # Sweeps
+//
+// A group sweeps daily, and whenever the votes change. Each raft entry of a sweep names 256 KiB of the chain. The
+// leader remembers the oldest date in each part, so it normally reads a fact twice; a new leader or erasure causes a
+// full read. A fact that mentions an erased person is replaced by a redacted copy, whose field `former` holds its
+// earlier IDs. Applying a fact never consults the votes, so facts still commute. Tombstones are never deleted.
+//
+// Blocks are compacted in place. Rewriting the live facts and truncating the chain would give every protocol a lower
+// bound, below which a follower needs a rebuild. The price is that the running digest no longer proves a compacted
+// block's contents; checksums and `qianma verify --deep` still cover them.
 package retention
 
 import (

@@ -12,7 +12,7 @@ import (
 const Copies = 3
 
 // Placement says which processes of one carrier are to hold each shard of a subsystem. The
-// groups move there by themselves (docs/internals/placement.md); raft's membership says where they are.
+// groups move there by themselves (docs/internals/replication.md); raft's membership says where they are.
 type Placement struct {
 	Carrier   string `json:"carrier"`
 	Subsystem string `json:"subsystem"`

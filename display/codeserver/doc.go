@@ -6,7 +6,7 @@
 // the client asks elsewhere: it shows nobody green, and nobody yellow, for that reason.
 //
 // Read handler.go for the routes, follow.go for how facts arrive, and freshness.go for how old
-// they are. See docs/internals/code-server.md.
+// they are. See docs/internals/codes.md.
 //
 // # The age of the data
 //
@@ -44,4 +44,13 @@
 // catching up with a peer. If no process knows the restrictions, as before a restore, it passes after about
 // 17 seconds, and requests still get 503. For up to ten minutes after a start, `/readyz` also waits until the
 // sessions are in memory; codes are answered meanwhile.
+//
+// # Memory
+//
+// The heap stays within `memory` (at least 256 MiB), plus 32 KiB for each connection. Live objects may use 55% of that,
+// and sessions up to two fifths, less 32 MiB. In a wave of infections, the mirror's caches, remembered positives (16
+// MiB) and about 10 bytes for each listed person grow, and the cache of tokens shrinks to make room.
+//
+// Bookings (16 MiB, about a million) and notices (8 MiB, about 600,000) are copied in the background, and can be
+// minutes old. Beyond those limits, the latest days and the oldest searches are omitted.
 package codeserver

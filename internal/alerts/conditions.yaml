@@ -585,7 +585,7 @@
   summary: '{{ $labels.process }} does not delete what has expired or is erased'
   en:
     title: Deletion has stopped
-    effect: Expired records have not been deleted for two days, or for six hours before the first sweep. Either a carrier has not [confirmed the date](internals/deletion.md#votes), or sweeps do not finish. The day on an erasure's receipt may be missed.
+    effect: Expired records have not been deleted for two days, or for six hours before the first sweep. Either a carrier has not [confirmed the date](internals/replication.md#deletion), or sweeps do not finish. The day on an erasure's receipt may be missed.
     advice: '`qianma retention show` names a carrier that is unreachable or paused. After a pause, check the clocks and publish the policy again. Otherwise the log of the shard''s leader says why it does not sweep.'
   zh:
     title: 数据删除已停止
@@ -691,7 +691,7 @@
   summary: the key of a day is held past its date
   en:
     title: The key of a day is overdue
-    effect: A [key for one day's trips and visits](internals/places.md#keys-of-the-day) should have been destroyed. It is disabled, but still on disk. Either the clocks are ahead, or all of places was down.
+    effect: A [key for one day's trips and visits](reference/places.md#keys-of-the-day) should have been destroyed. It is disabled, but still on disk. Either the clocks are ahead, or all of places was down.
     advice: Check the clocks. If they are right, run `qianma trips keys --today DATE`.
   zh:
     title: 有密钥逾期未销毁
@@ -731,7 +731,7 @@
   summary: the background job {{ $labels.name }} of {{ $labels.process }} keeps failing, panics or does not end
   en:
     title: A background job keeps failing
-    effect: A [background job](internals/display.md#background-jobs) of a display keeps failing, panics, or runs on past its deadline. Codes are shown; its figures, tasks and offline restriction lists grow old.
+    effect: A [background job](reference/jobs.md) of a display keeps failing, panics, or runs on past its deadline. Codes are shown; its figures, tasks and offline restriction lists grow old.
     advice: '`qianma logs --grep job` has the error, or the stack of a panic, which you should report. A job that does not end keeps a processor busy until `qianma restart` of that process.'
   zh:
     title: 后台任务出错或卡住

@@ -52,4 +52,39 @@
 //   - The other carrier is destroyed: the store offers its newest 8 MiB of blocks to its own carrier's leaders, since it
 //     may hold the only copy of the last facts. These blocks are in memory; a sweep drops those over an hour
 //     old.
+//
+// # Reach of a lookup
+//
+// Codes, counts, previews of rules and the tasks of positive pools read the tubes within the rule set's reach, which is
+// 14 days in the built-in rules. If no negative lies within the reach, they read back to the newest negative. Their
+// cost therefore does not grow with the retention period. These lookups read at least the newest 32 tubes instead:
+//
+//   - A person with an unexpired restriction, linked documents, a paper report or an arrival from another province:
+//     older tests can end a restriction, or match another record.
+//   - Any person, if the rules count validity from reception or report, or during an outbreak of another disease: an
+//     older swab's result may decide.
+//   - The task of a positive single tube, an officer's view of a person, rounds, and figures by day: they use older
+//     tests themselves.
+//
+// # Restarts and office work
+//
+// A restarted store first fetches the tests from before its start, so that it misses no positive. It waits 6 seconds
+// for an unreachable carrier, and 30 seconds for tests that have stopped arriving. It is cold, and `/readyz` fails,
+// until its cache is full.
+//
+// A store runs eight lookups at a time for each processor, and refuses a lookup that has waited 200 ms. Scans use at
+// most a quarter of the processors, and only free entries of the tube cache.
+//
+// Labs report late, so the index by report time cannot serve as a cursor. Followers of positives poll a list of the
+// 65,536 most recently applied reports instead (reports.go).
+//
+// # Sweeps
+//
+// Every table has rows of every day, so a sweep rewrites the whole store. A store above 4 MiB therefore sweeps every
+// fifth night, or when `qianma verify --deep` asks. Until then it still shows expired tests.
+//
+// Sweeps begin between 01:00 and 06:00 China time. Each store of either carrier has one night in five. With ten stores,
+// two share a night, and begin at 01:00 and 03:30. The stores do not coordinate, so a longer sweep overlaps the next. A
+// store that was down during its turn sweeps in the following night, or at any hour once ten days have passed without a
+// sweep.
 package store

@@ -1,5 +1,5 @@
 // Command placesd is one replica of the places subsystem at one carrier: trips, visits and the keys
-// that seal them. No code waits for it. See docs/internals/places.md.
+// that seal them. No code waits for it. See docs/reference/places.md.
 package main
 
 import "qianma/services/internal/daemon"

@@ -3,7 +3,7 @@
 // over HTTP, to a Province; their answers and everybody's code at both carriers have to agree.
 //
 // A seed always gives the same history, and every part of a history is a history too: a step
-// that names what was never made is passed over. It imports no subsystem. See docs/internals/model.md.
+// that names what was never made is passed over. It imports no subsystem. See docs/reference/tests.md.
 package history
 
 import (
@@ -58,7 +58,7 @@ func Parse(story string) (steps []Step, err error) {
 		}
 		s, ok := parseStep(words)
 		if !ok {
-			return nil, fmt.Errorf("%q is no step: write NUMBER CARRIER WHO VERB NAME=VALUE…, with the names of docs/internals/model.md", strings.TrimSpace(text))
+			return nil, fmt.Errorf("%q is no step: write NUMBER CARRIER WHO VERB NAME=VALUE…, with the names of docs/reference/tests.md", strings.TrimSpace(text))
 		}
 		steps = append(steps, s)
 	}

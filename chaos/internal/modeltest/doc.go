@@ -3,7 +3,7 @@
 //
 // It holds tests alone. It is the one place where the subsystems meet in
 // a process, and no program links it. Its requests come one at a time, so the race detector
-// would see nothing, and it is left out there. See docs/internals/model.md.
+// would see nothing, and it is left out there. See docs/reference/tests.md.
 //
 // # Checks on the model
 //

@@ -1,7 +1,7 @@
 // Apigen writes the files that derive from the OpenAPI sources. It joins each subsystem's domain
 // files into the document that the servers embed, and runs oapi-codegen for the Go clients.
 //
-// Run it from the repository's root with `make api`. See docs/internals/openapi.md.
+// Run it from the repository's root with `make api`. See docs/internals/add-a-capability.md.
 package main
 
 import (

@@ -4,7 +4,7 @@ import "strings"
 
 func writeScenarios(p *page, s *source) error {
 	p.paragraph("Each scenario states a rule and the expected result of every step. `make test` runs them all.\n" +
-		"Where a scenario and a guide disagree, the scenario is right. See [how to read a scenario](../internals/model.md#reading-a-scenario).")
+		"Where a scenario and a guide disagree, the scenario is right. See [how to read a scenario](tests.md#reading-a-scenario).")
 	scenario := func(name string, text []byte) error {
 		lines := strings.Split(strings.TrimSpace(string(text)), "\n")
 		var rule []string

@@ -11,6 +11,11 @@
 //   - Package figures scans all records for follow-ups, and adds them to the same store through a [Survey].
 //
 // All three may lag, so a worklist reads the current state of each task on the page that it returns.
+//
+// A display polls a middle store once a second for new reports, and for the tubes whose people or boxes have changed.
+// The store asks nucleic who is in a tube, because a row from tube to person would double the cost of every swab. A
+// slow walk over all tubes catches missed changes. With over 1,000 positive tubes, only the leader of the first shard
+// reads new tubes, and the other displays copy its tasks (sharing.go).
 package tasks
 
 import (
