@@ -14,7 +14,7 @@ import (
 )
 
 // schedulesPage is named by the built-in vaccine schedules, whose bytes cannot change within a version.
-// It must keep resolving, but no index has to list it.
+// The page must therefore keep its path.
 const schedulesPage = "docs/schedules.md"
 
 // TestPagesAreTrue reads every page. Goal: what a page names exists, each page
@@ -122,7 +122,7 @@ func collect(t *testing.T, file string, what *regexp.Regexp, into map[string]boo
 // unlisted reports the pages that neither the README nor one of its indexes links to.
 func (w *tree) unlisted(t *testing.T) (out []string) {
 	t.Helper()
-	listed := []string{"docs/README.md", schedulesPage}
+	listed := []string{"docs/README.md"}
 	for _, page := range w.links(t, "README.md") {
 		listed = append(listed, page)
 		if path.Base(page) == "README.md" {

@@ -599,7 +599,7 @@
   summary: '{{ $labels.process }} cannot sell or confirm bookings'
   en:
     title: Bookings are not confirmed
-    effect: '[Bookings](features/appointments.md) have been stuck for 15 minutes: they stay provisional, a recovering carrier accepts none, or their expiry cannot start. Testing is not affected.'
+    effect: '[Bookings](features/mass-testing.md#testing-sites) have been stuck for 15 minutes: they stay provisional, a recovering carrier accepts none, or their expiry cannot start. Testing is not affected.'
     advice: Restore the inter-carrier link, the other carrier's nucleic, or this carrier's display. The process logs the reason as `appointments wait`.
   zh:
     title: 预约无法确认
@@ -705,7 +705,7 @@
   en:
     title: Another province is silent
     effect: Another province or the hub has sent nothing for 15 minutes, or for 36 hours if it sends only files. Its earlier records still count; new tests, measures and releases are missing.
-    advice: '`qianma exchange status` shows when its last message arrived. Check the link, and call its operators. Until it is back, import its daily files or [enter tests](features/visitors.md#entering-a-test).'
+    advice: '`qianma exchange status` shows when its last message arrived. Check the link, and call its operators. Until it is back, import its daily files or [enter tests](features/exchange.md#entering-a-test).'
   zh:
     title: 互认省份没有消息
     effect: 已收到的信息仍然有效；新的检测、管控和解除收不到。
@@ -914,7 +914,7 @@
   summary: the supplier {{ $labels.supplier }} is overdue
   en:
     title: A supplier is overdue
-    effect: A [supplier's](features/suppliers.md) delivery is overdue. Codes carry a note but keep their colours, so people on the missing list are still green.
+    effect: A [supplier's](office/lists.md#suppliers) delivery is overdue. Codes carry a note but keep their colours, so people on the missing list are still green.
     advice: '`qianma suppliers list` names its office, and any list that is not approved. Have such a list approved, or call the supplier. If the supplier had nobody to report, an officer runs `qianma suppliers nothing-new ID`.'
   zh:
     title: 供数单位逾期未报

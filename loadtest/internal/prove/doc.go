@@ -5,7 +5,7 @@
 // of its run. A step that fails is reported as not measured, and the next one begins. The
 // province is taken down whatever ends a step, an interrupt included.
 //
-// See docs/testing/method.md.
+// See docs/reference/method.md.
 //
 // # Response times
 //

@@ -2,7 +2,7 @@
 // has published, the swabs and findings that are kept during an outbreak, and the counts that are kept outside one.
 //
 // The stored state depends only on the set of facts, not on their order. A row that is only counted stores no
-// barcode or person. nucleicpb.Label decides which swabs a finding applies to. See docs/features/findings.md.
+// barcode or person. nucleicpb.Label decides which swabs a finding applies to. See docs/reference/diseases.md.
 //
 // # Terms
 //

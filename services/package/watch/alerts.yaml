@@ -518,7 +518,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the peer {{ $labels.province }} is silent"
-          description: "Another province or the hub has sent nothing for 15 minutes, or for 36 hours if it sends only files. Its earlier records still count; new tests, measures and releases are missing. `qianma exchange status` shows when its last message arrived. Check the link, and call its operators. Until it is back, import its daily files or enter tests (`docs/features/visitors.md`)."
+          description: "Another province or the hub has sent nothing for 15 minutes, or for 36 hours if it sends only files. Its earlier records still count; new tests, measures and releases are missing. `qianma exchange status` shows when its last message arrived. Check the link, and call its operators. Until it is back, import its daily files or enter tests (`docs/features/exchange.md`)."
           runbook: docs/alerts.md#qianmapeersilent
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaPeerSilent'
       - alert: QianmaGatewayFails

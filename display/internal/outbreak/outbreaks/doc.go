@@ -3,7 +3,7 @@
 // An edition is a published version of a disease's file. A decision declares, renews or ends the outbreak of
 // one disease in one division. Editions and decisions need an approver, and are public. A decision reaches at
 // most 90 days ahead. COVID-19 starts with a province-wide outbreak that lasts until it is ended. The package
-// holds no personal data. See docs/features/outbreaks.md.
+// holds no personal data. See docs/features/diseases.md.
 //
 // Outbreaks are not stored, but computed by replaying the decisions. For example:
 //

@@ -2,7 +2,7 @@
 // tested.
 //
 // A round itself changes no colour. The people who missed it go on an ordinary list of restrictions, which
-// needs an approver. Nobody is listed while any of their data is in doubt. See docs/features/rounds.md.
+// needs an approver. Nobody is listed while any of their data is in doubt. See docs/features/mass-testing.md.
 //
 // A round's "opening" and "closing" bound the time for taking swabs. A person's "standing" is their status in
 // the round, such as tested or due. An "excuse" exempts one person from one round. For example:

@@ -14,7 +14,7 @@
 // A disease affects only people whom one of its outbreaks covers. A result for one disease never ends a
 // measure for another. While only COVID-19 is declared, the package adds no read to the evaluation of a
 // code. Measures are not stored as restrictions, so lists, rule sets and other provinces do not see them.
-// See docs/features/outbreaks.md.
+// See docs/features/diseases.md.
 //
 // # Measures
 //

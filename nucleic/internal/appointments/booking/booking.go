@@ -8,7 +8,7 @@
 //
 // A "life" is an incarnation of a carrier's raft group. A carrier that loses its disks starts a new life, and
 // has forgotten its sales. A life may therefore sell only after an Opened fact records that it has caught up.
-// See docs/features/appointments.md.
+// See docs/features/mass-testing.md.
 package booking
 
 import (
