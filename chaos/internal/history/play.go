@@ -103,6 +103,9 @@ func (c *client) play(v *verb, s Step, want oracle.Answer, before map[oracle.Per
 	}
 	if id := got.proposal(); id != "" {
 		c.proposals[s.N] = proposal{got.subsystem, id}
+		if err := c.compareProposal(s.N); err != nil {
+			return err
+		}
 	}
 	if err := c.province.Settle(); err != nil {
 		return err

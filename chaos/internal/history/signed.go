@@ -132,3 +132,18 @@ func (c *client) compareTerms(rows []seenRow, p oracle.Person, was, is standing)
 	}
 	return nil
 }
+
+// compareProposal checks that a step got an earlier step's proposal exactly if the model says that it repeats it.
+func (c *client) compareProposal(step int) error {
+	own := c.model.ProposalOf(step)
+	for n, p := range c.proposals {
+		other := c.model.ProposalOf(n)
+		if own == 0 || other == 0 || p.subsystem != catalog.Display {
+			continue
+		}
+		if got, want := p == c.proposals[step], own == other; got != want {
+			return fmt.Errorf("that the step repeats the proposal of step %d is %t, and %t in the model", n, got, want)
+		}
+	}
+	return nil
+}

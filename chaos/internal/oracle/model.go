@@ -78,6 +78,7 @@ type Model struct {
 
 	leads        map[int]*lead
 	proposals    map[int]*proposal
+	repeats      map[int]int // the proposals that steps got instead of their own
 	lists        map[int]*list
 	tubes        map[int]*tube
 	ruleSets     map[int]*ruleSet
@@ -98,7 +99,7 @@ type Model struct {
 
 // New is a province in which nothing has happened to these people.
 func New(homes map[Person]Office) *Model {
-	return &Model{homes: homes, erased: map[Person]int{}, times: map[int]time.Time{}, leads: map[int]*lead{}, proposals: map[int]*proposal{}, lists: map[int]*list{}, tubes: map[int]*tube{}, ruleSets: map[int]*ruleSet{}}
+	return &Model{homes: homes, erased: map[Person]int{}, times: map[int]time.Time{}, leads: map[int]*lead{}, proposals: map[int]*proposal{}, repeats: map[int]int{}, lists: map[int]*list{}, tubes: map[int]*tube{}, ruleSets: map[int]*ruleSet{}}
 }
 
 // At says when, and at which carrier, the following calls happen.

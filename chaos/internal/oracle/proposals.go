@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"maps"
 	"slices"
 	"time"
 )
@@ -11,6 +12,7 @@ type proposal struct {
 	role    string   // of the second person
 	offices []Office // that both have to cover
 	subject string   // see contested
+	effect  string   // equal for proposals that decide the same; "": it is never compared
 	// undoable: its withdrawal undoes an approval at the other carrier, whichever has changed the subject.
 	undoable bool
 	commit   func() Answer
@@ -32,12 +34,40 @@ func (m *Model) propose(by Hand, role string, p proposal) Answer {
 	if !by.Is(role, p.offices...) {
 		return Refused
 	}
+	if first, ok := m.waitingWith(by, p.effect); ok {
+		m.repeats[m.step] = first
+		return Waits
+	}
 	if p.role = "approver"; role == "operator" {
 		p.role = role
 	}
 	p.maker, p.at, p.made = by.Name, m.now, m.recorded()
 	m.proposals[m.step] = &p
 	return Waits
+}
+
+// waitingWith returns the oldest proposal with an effect that the hand may see, and that can still be approved.
+func (m *Model) waitingWith(by Hand, effect string) (n int, ok bool) {
+	for _, n := range slices.Sorted(maps.Keys(m.proposals)) {
+		p := m.proposals[n]
+		if effect == "" || p.effect != effect || !m.waits(p) {
+			continue
+		}
+		isVisible := by.Name == p.maker || by.Is("officer", p.offices...)
+		if isVisible && (p.outdated == nil || !p.outdated()) {
+			return n, true
+		}
+	}
+	return 0, false
+}
+
+// ProposalOf returns the step that made a step's proposal, or 0. The same decision does not wait twice, so that may be
+// an earlier step.
+func (m *Model) ProposalOf(step int) int {
+	if m.proposals[step] != nil {
+		return step
+	}
+	return m.repeats[step]
 }
 
 func (m *Model) waits(p *proposal) bool {

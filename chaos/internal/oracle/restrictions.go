@@ -2,6 +2,7 @@ package oracle
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 	"time"
@@ -277,10 +278,23 @@ func (m *Model) Restrict(by Hand, p Person, o Order) Answer {
 	if m.closed(r) {
 		return Refused
 	}
+	if slices.ContainsFunc(m.rows, func(e *row) bool { return m.waitsAsSameDiagnosis(e, r) }) {
+		return Unspecified // it is a repeat only if the product receives each request in the millisecond that it states
+	}
 	for _, e := range where(m.allEditions(r), func(e *row) bool { return e.person != p && m.decided(e) }) {
 		r.sawJoined, r.sawUnder = later(r.sawJoined, e.at), append(r.sawUnder, e.person)
 	}
 	return m.proposeRow(by, r, proposal{offices: []Office{r.Source}})
+}
+
+// waitsAsSameDiagnosis reports whether e is proposed, and differs from the diagnosis r only in its evidence and times.
+func (m *Model) waitsAsSameDiagnosis(e, r *row) bool {
+	p := m.proposals[e.n]
+	if p == nil || !m.waits(p) || r.Reason != "confirmed" || e.Reason != r.Reason {
+		return false
+	}
+	sameTerms := e.Level == r.Level && e.Negatives == r.Negatives && e.Hours == r.Hours
+	return sameTerms && e.person == r.person && e.Source == r.Source && e.Reference == r.Reference
 }
 
 func (m *Model) proposeRow(by Hand, r *row, p proposal) Answer {
@@ -378,7 +392,12 @@ func (m *Model) Release(by Hand, p Person, n int) Answer {
 	}
 	r, step := found[0], m.step
 	lifts := m.endingWith(map[*row]time.Time{r: m.horizon(r)})
-	return m.propose(by, "officer", proposal{offices: []Office{by.Office, r.Source}, commit: func() Answer {
+	var ends []string
+	for lifted, horizon := range lifts {
+		ends = append(ends, fmt.Sprint(lifted.n, lifted.person, horizon.UnixMilli()))
+	}
+	slices.Sort(ends)
+	return m.propose(by, "officer", proposal{offices: []Office{by.Office, r.Source}, effect: fmt.Sprint("release ", p, ends), commit: func() Answer {
 		m.release(p, lifts, m.proposals[step])
 		return Done
 	}})

@@ -356,7 +356,12 @@ func (m *Model) Discharge(by Hand, p Person, n int) Answer {
 	if county != unsure && !by.Office.Covers(county) {
 		county = t.booth.Office
 	}
-	return m.propose(by, "officer", proposal{offices: []Office{by.Office, county}, subject: "discharge " + string(p), outdated: func() bool { return !m.unchanged(t.person, t) }, commit: func() Answer {
+	effect := fmt.Sprint("discharge ", p, n, t.sampled.UnixMilli(), t.outcome)
+	for _, r := range t.found {
+		effect += fmt.Sprint(" ", r.n)
+	}
+	outdated := func() bool { return !m.unchanged(t.person, t) }
+	return m.propose(by, "officer", proposal{offices: []Office{by.Office, county}, subject: "discharge " + string(p), effect: effect, outdated: outdated, commit: func() Answer {
 		if t.outcome == Positive {
 			m.record(&t.discharged)
 		} else {
