@@ -11,7 +11,7 @@ import (
 
 // The manual's test vector was signed with Node.js.
 func TestTheManualsRenewalVerifies(t *testing.T) {
-	page, err := os.ReadFile("../../docs/clients/upload.md")
+	page, err := os.ReadFile("../../docs/clients/api.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,7 +18,7 @@ import (
 	goclient "qianma/services/client"
 )
 
-// exampleUploads runs the example of docs/clients/upload.md, which shares no code with the product.
+// exampleUploads runs the example of docs/clients/api.md, which shares no code with the product.
 // The first node that it knows is down.
 func exampleUploads(t *testing.T, w *world) {
 	if _, err := exec.LookPath("node"); err != nil {
