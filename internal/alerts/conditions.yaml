@@ -640,7 +640,7 @@
   en:
     title: Somebody reads in bulk
     effect: A grant has [looked up unusually many people](operate/access.md#bulk-reading), or issued unusually many sign-in codes, in this hour or the last.
-    advice: The office's page and `GET /v1/reports/unusual` name the grant. Ask the office above it why. If the work does not explain the numbers, run `qianma access revoke NAME`, and have an auditor search the [audit log](operate/audit.md).
+    advice: The office's page and `GET /v1/reports/unusual` name the grant. Ask the office above it why. If the work does not explain the numbers, run `qianma access revoke NAME`, and have an auditor search the [audit log](operate/personal-data.md#the-audit-log).
   zh:
     title: 有人在大量查阅
     effect: 某个授权在一小时内查看的人数或发放的登录码异常多。
@@ -787,7 +787,7 @@
   en:
     title: NATS is not reached
     effect: Processes do not reach NATS, or it refuses their streams. Facts are pulled, about a second later.
-    advice: 'Start the backbones, or [your own servers](operate/own-servers.md). `qianma status` has the reason for a refusal: most often `max_file_store` is too small.'
+    advice: 'Start the backbones, or [your own servers](reference/own-servers.md). `qianma status` has the reason for a refusal: most often `max_file_store` is too small.'
   zh:
     title: 连不上 NATS
     effect: 记录改为拉取，约慢一秒。
@@ -801,7 +801,7 @@
   en:
     title: etcd is not reached
     effect: Processes do not reach etcd. Addresses come from files, so a host that moves is found only after a restart.
-    advice: Start the backbones, or [your own servers](operate/own-servers.md).
+    advice: Start the backbones, or [your own servers](reference/own-servers.md).
   zh:
     title: 连不上 etcd
     effect: 地址改从文件读取，换了地址的主机要重启后才能找到。

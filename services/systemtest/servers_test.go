@@ -14,7 +14,7 @@ import (
 	"testing"
 )
 
-// TestOwnServers follows docs/operate/own-servers.md with the configurations of the package: three NATS
+// TestOwnServers follows docs/reference/own-servers.md with the configurations of the package: three NATS
 // and three etcd a carrier, which start after the province.
 func TestOwnServers(t *testing.T) {
 	t.Parallel()
@@ -25,7 +25,7 @@ func TestOwnServers(t *testing.T) {
 	}
 	root, net := t.TempDir(), os.Getpid()%100
 	here := strings.NewReplacer("10.188.", fmt.Sprintf("127.%d.", 145+net))
-	page, err := os.ReadFile("../../docs/operate/own-servers.md")
+	page, err := os.ReadFile("../../docs/reference/own-servers.md")
 	if err != nil {
 		t.Fatal(err)
 	}

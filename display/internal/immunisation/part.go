@@ -68,7 +68,7 @@ func (h *handler) publish(req *office.Request, in *publication) error {
 		err = e.catalogue.Check(f)
 	}
 	if err != nil {
-		return problem.New(codeInvalid, strings.ReplaceAll(err.Error(), "\n", "; ")+"; nothing was done", "fix the file; docs/features/vaccines.md describes it")
+		return problem.New(codeInvalid, strings.ReplaceAll(err.Error(), "\n", "; ")+"; nothing was done", "fix the file; docs/reference/schedules.md describes it")
 	}
 	return req.SubmitOne(h.RowIn(shard, &displaypb.SchedulePublished{Name: f.ID, Version: f.Version, File: f.Bytes(), Operator: in.Operator, Approver: in.Approver, At: req.At}))
 }

@@ -54,7 +54,7 @@ contact_expired: >-
 contact_in_future: The last contact is over a day ahead.
 decision_waits: An erasure also waits until the rows of an approved decision are committed.
 deletion_paused: >-
-  See [when deletion is paused](../operate/retention.md#when-deletion-is-paused).
+  See [when deletion is paused](retention.md#when-deletion-is-paused).
   Where nothing expires, the clock at the display's start is trusted. A clock error of under two days at both carriers is not detected.
 division_unknown: |
   Under `enforce`, a division's city and county must be known. Guizhou's 88 counties are built in, from the National Bureau of Statistics' 2023 edition.

@@ -17,7 +17,7 @@ var configurations = []struct {
 		"yaml", symbol{"services/qianma/internal/deploy/inventory", "File"}},
 	{"A host in province.yaml", "Each entry of `hosts` has these fields.",
 		"yaml", symbol{"services/qianma/internal/deploy/inventory", "Host"}},
-	{"A daemon's config.json", "Qianma overwrites this file. Edit it only if you [run the daemons yourself](../operate/hosts.md#running-daemons-without-the-supervisor).",
+	{"A daemon's config.json", "Qianma overwrites this file. Edit it only if you [run the daemons yourself](hosts.md#running-daemons-without-the-supervisor).",
 		"json", symbol{"cluster/node", "Config"}},
 	{"A backbone's config.json", "`backboned` has a file of its own.",
 		"json", symbol{"cluster/backbone", "Config"}},

@@ -36,7 +36,7 @@ func writePersonalData(p *page, s *source) error {
 		slices.Sort(all)
 		return strings.Join(slices.Compact(all), ", ")
 	}
-	p.paragraph("A response has a full name, telephone or document number only for one of these purposes, and the [audit log](../operate/audit.md) records it.\n"+
+	p.paragraph("A response has a full name, telephone or document number only for one of these purposes, and the [audit log](../operate/personal-data.md#the-audit-log) records it.\n"+
 		"A test calls every route as every role, and fails on anything that `%s` does not allow.", purposesFile)
 	p.table("Purpose", "Who reads full details", "Routes")
 	for _, purpose := range slices.Sorted(maps.Keys(table.Purposes)) {

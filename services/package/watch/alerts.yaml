@@ -468,7 +468,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} grants have looked up unusually many people, or issued unusually many sign-in codes"
-          description: "A grant has looked up unusually many people, or issued unusually many sign-in codes, in this hour or the last. The office's page and `GET /v1/reports/unusual` name the grant. Ask the office above it why. If the work does not explain the numbers, run `qianma access revoke NAME`, and have an auditor search the audit log (`docs/operate/audit.md`)."
+          description: "A grant has looked up unusually many people, or issued unusually many sign-in codes, in this hour or the last. The office's page and `GET /v1/reports/unusual` name the grant. Ask the office above it why. If the work does not explain the numbers, run `qianma access revoke NAME`, and have an auditor search the audit log (`docs/operate/personal-data.md`)."
           runbook: docs/alerts.md#qianmabulkreading
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaBulkReading'
       - alert: QianmaRowsRejected
@@ -585,7 +585,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} processes of {{ $labels.carrier }} have no NATS"
-          description: "Processes do not reach NATS, or it refuses their streams. Facts are pulled, about a second later. Start the backbones, or your own servers (`docs/operate/own-servers.md`). `qianma status` has the reason for a refusal: most often `max_file_store` is too small."
+          description: "Processes do not reach NATS, or it refuses their streams. Facts are pulled, about a second later. Start the backbones, or your own servers (`docs/reference/own-servers.md`). `qianma status` has the reason for a refusal: most often `max_file_store` is too small."
           runbook: docs/alerts.md#qianmanatsaway
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaNATSAway'
       - alert: QianmaEtcdAway
@@ -597,7 +597,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} processes of {{ $labels.carrier }} have no etcd"
-          description: "Processes do not reach etcd. Addresses come from files, so a host that moves is found only after a restart. Start the backbones, or your own servers (`docs/operate/own-servers.md`)."
+          description: "Processes do not reach etcd. Addresses come from files, so a host that moves is found only after a restart. Start the backbones, or your own servers (`docs/reference/own-servers.md`)."
           runbook: docs/alerts.md#qianmaetcdaway
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaEtcdAway'
       - alert: QianmaProbeStale

@@ -3,7 +3,7 @@
 //
 // Each carrier commits either a cancellation ("calling off") or its signature, whichever comes first. A host
 // needs the signatures of all carriers, so a cancellation at one carrier is effective even during a partition.
-// See docs/operate/closing.md.
+// See docs/operate/personal-data.md.
 //
 // With the default wait, a closing produces these facts:
 //

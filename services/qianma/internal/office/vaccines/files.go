@@ -36,14 +36,14 @@ func readFile(path string, to *schedule.Catalogue) (*schedule.File, error) {
 		err = to.Check(f)
 	}
 	if err != nil {
-		return nil, problem.New("schedule_invalid", path+": "+strings.ReplaceAll(err.Error(), "\n", "; "), "fix the file; docs/features/vaccines.md describes it")
+		return nil, problem.New("schedule_invalid", path+": "+strings.ReplaceAll(err.Error(), "\n", "; "), "fix the file; docs/reference/schedules.md describes it")
 	}
 	return f, nil
 }
 
 type publish struct {
 	options
-	File     string `arg:"" type:"existingfile" help:"JSON, as docs/features/vaccines.md describes it."`
+	File     string `arg:"" type:"existingfile" help:"JSON, as docs/reference/schedules.md describes it."`
 	Check    bool   `help:"Validate the file against the published ones, and change nothing."`
 	Operator string `help:"Who does it; taken from the access token where access is enforced." placeholder:"NAME"`
 	Approver string `help:"A second person; where access is enforced, they approve it themselves." placeholder:"NAME"`

@@ -3,11 +3,11 @@
 //
 // It promises that every refusal is looked for before anything is deleted, and that a run which
 // was interrupted can be repeated. The carriers judge the order, and each host (package teardown)
-// their warrant. See docs/operate/closing.md.
+// their warrant. See docs/operate/personal-data.md.
 //
 // # The steps
 //
-// Besides the prerequisites in docs/operate/closing.md, these conditions stop the command:
+// Besides the prerequisites in docs/operate/personal-data.md, these conditions stop the command:
 //
 //   - An upgrade or restore is unfinished.
 //   - A backup destination is unreachable, empty or another province's.

@@ -82,7 +82,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	case r.count(Copy) > 0 && province.Layout(c.Data).IsClosed():
 		return problem.New(CopiesFound, "the files hold copies", "repeat qianma close --yes, with --backup for each folder of backups, and delete the copies that it leaves")
 	case r.count(Copy) > 0:
-		return problem.New(CopiesFound, "the files hold copies", "if they should be gone by now, run qianma retention show and qianma status, and take a backup into each folder; for copies of places see qianma trips keys, whose --today destroys overdue keys; docs/operate/scan.md says what outlasts an erasure")
+		return problem.New(CopiesFound, "the files hold copies", "if they should be gone by now, run qianma retention show and qianma status, and take a backup into each folder; for copies of places see qianma trips keys, whose --today destroys overdue keys; docs/operate/personal-data.md says what outlasts an erasure")
 	case len(r.Unread) > 0:
 		return problem.New(Incomplete, "no copy was found, but not everything could be read", "see why above; a file that was being written can be read by another scan")
 	}

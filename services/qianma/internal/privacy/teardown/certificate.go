@@ -3,7 +3,7 @@
 //
 // A directory is destroyed only for a warrant that both carriers signed and that names it. Only
 // files with Qianma's own names are deleted, and none through a symbolic link. Every step may be
-// repeated. It knows nothing of other directories, or of backups. See docs/operate/closing.md.
+// repeated. It knows nothing of other directories, or of backups. See docs/operate/personal-data.md.
 package teardown
 
 import (
