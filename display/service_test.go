@@ -1,6 +1,7 @@
 package display_test
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -43,7 +44,7 @@ type province struct {
 	top      *topology.Topology
 	services map[string]*display.Service
 	client   *http.Client
-	access   string // the mode of the processes that are opened
+	access   string // the mode of the processes that are opened; empty: observe
 }
 
 var nodes = map[string]int{"unicom": 3, "mobile": 1}
@@ -88,7 +89,7 @@ func (p *province) open(carrier string) {
 	for _, proc := range p.top.Select(carrier, "display") {
 		s, err := display.Open(node.Config{
 			Name: proc.Name, Carrier: proc.Carrier, Subsystem: "display", Dir: filepath.Join(p.dir, proc.Name), Listen: proc.Node, HTTP: proc.HTTP,
-			Topology: filepath.Join(p.dir, "topology.json"), Secrets: p.dir, Insecure: true, LogLevel: "error", Access: p.access,
+			Topology: filepath.Join(p.dir, "topology.json"), Secrets: p.dir, Insecure: true, LogLevel: "error", Access: cmp.Or(p.access, "observe"),
 		}, nil)
 		must(p.t, err)
 		p.services[proc.Name] = s

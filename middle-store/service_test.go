@@ -83,7 +83,7 @@ func newProvince(t *testing.T) *province {
 func (p *province) config(name string) node.Config {
 	proc, _ := p.top.Find(name)
 	return node.Config{Name: name, Carrier: proc.Carrier, Subsystem: proc.Subsystem, Dir: filepath.Join(p.dir, name), Listen: proc.Node, HTTP: proc.HTTP,
-		Topology: filepath.Join(p.dir, "topology.json"), Insecure: true}
+		Topology: filepath.Join(p.dir, "topology.json"), Insecure: true, Access: "observe"}
 }
 
 func (p *province) openNodes(names ...string) {

@@ -78,7 +78,7 @@ func openAlone(b *testing.B) alone {
 	must(b, (&topology.Topology{Province: "test", Carriers: []string{p.Carrier}, Processes: []topology.Process{p}}).Save(filepath.Join(dir, "topology.json")))
 	must(b, identity.NewKey(filepath.Join(dir, nucleic.PersonKey)))
 	s, err := nucleic.Open(node.Config{Name: p.Name, Carrier: p.Carrier, Subsystem: p.Subsystem, Dir: filepath.Join(dir, p.Name), Listen: p.Node, HTTP: p.HTTP,
-		Topology: filepath.Join(dir, "topology.json"), Secrets: dir, Insecure: true, LogLevel: "error"}, nil)
+		Topology: filepath.Join(dir, "topology.json"), Secrets: dir, Insecure: true, Access: "observe", LogLevel: "error"}, nil)
 	must(b, err)
 	b.Cleanup(func() { must(b, s.Close()) })
 	return alone{s, b}

@@ -32,7 +32,7 @@ func TestNucleicLearnsOutbreaksFromDisplayAndGoesOnWithoutIt(t *testing.T) {
 	p.start()
 	display, err := node.OpenBase(node.Config{
 		Name: proc.Name, Carrier: proc.Carrier, Subsystem: proc.Subsystem, Dir: filepath.Join(p.dir, proc.Name), Listen: proc.Node, HTTP: proc.HTTP,
-		Topology: filepath.Join(p.dir, "topology.json"), Secrets: p.dir, Insecure: true, LogLevel: "error",
+		Topology: filepath.Join(p.dir, "topology.json"), Secrets: p.dir, Insecure: true, Access: "observe", LogLevel: "error",
 	})
 	must(t, err)
 	defer display.Close()

@@ -86,7 +86,7 @@ func (p *province) start() {
 		}
 		cfg := node.Config{
 			Name: proc.Name, Carrier: proc.Carrier, Subsystem: "nucleic", Dir: filepath.Join(dir, proc.Name), Listen: proc.Node, HTTP: proc.HTTP,
-			Topology: filepath.Join(dir, "topology.json"), Secrets: dir, Insecure: true, LogLevel: "error",
+			Topology: filepath.Join(dir, "topology.json"), Secrets: dir, Insecure: true, Access: "observe", LogLevel: "error",
 		}
 		s, err := nucleic.Open(cfg, nil)
 		must(t, err)

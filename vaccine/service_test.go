@@ -60,7 +60,7 @@ func newProvince(t *testing.T, shards int) *province {
 	for _, proc := range p.top.Processes {
 		s, err := vaccine.Open(node.Config{
 			Name: proc.Name, Carrier: proc.Carrier, Subsystem: "vaccine", Dir: filepath.Join(dir, proc.Name), Listen: proc.Node, HTTP: proc.HTTP,
-			Topology: filepath.Join(dir, "topology.json"), Secrets: dir, Insecure: true,
+			Topology: filepath.Join(dir, "topology.json"), Secrets: dir, Insecure: true, Access: "observe",
 		})
 		must(t, err)
 		p.services[proc.Name] = s

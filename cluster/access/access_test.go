@@ -158,6 +158,15 @@ func text(t *testing.T, part string) string {
 	return string(raw)
 }
 
+func TestAnUnsetModeEnforces(t *testing.T) {
+	if mode, err := ParseMode(""); mode != Enforce || err != nil {
+		t.Errorf("a configuration without access: %q, %v", mode, err)
+	}
+	if mode := open(t, "").guard.Mode(); mode != Enforce {
+		t.Errorf("a guard without a mode: %q", mode)
+	}
+}
+
 func TestObserveLetsInAndCounts(t *testing.T) {
 	h := open(t, Observe)
 	d := h.guard.Door("POST /v1/registrations", Only(Booth))

@@ -26,13 +26,13 @@ const (
 	Enforce Mode = "enforce"
 )
 
-// ParseMode reads a mode; the default is Observe.
+// ParseMode reads a mode; the default is Enforce.
 func ParseMode(s string) (Mode, error) {
 	switch Mode(s) {
-	case "", Observe:
-		return Observe, nil
-	case Enforce:
+	case "", Enforce:
 		return Enforce, nil
+	case Observe:
+		return Observe, nil
 	}
 	return "", problem.New(problem.Invalid, "access cannot be "+s, "use observe or enforce")
 }
@@ -98,7 +98,7 @@ func NewGuard(c Config) (*Guard, error) {
 		c.Clock = clock.Real
 	}
 	if c.Mode == "" {
-		c.Mode = Observe
+		c.Mode = Enforce
 	}
 	if c.Mode == Enforce && c.Keys.Empty() {
 		return nil, fmt.Errorf("access is to be enforced, and the secrets hold no %s: nobody could get in", IssuersFile)

@@ -102,7 +102,7 @@ func (p *province) config(name string) backbone.Config {
 		p.t.Fatal(err)
 	}
 	c := backbone.Config{
-		Name: name, Carrier: proc.Carrier, Dir: filepath.Join(p.dir, name), HTTP: proc.HTTP, Province: p.topo,
+		Name: name, Carrier: proc.Carrier, Dir: filepath.Join(p.dir, name), HTTP: proc.HTTP, Province: p.topo, Access: "observe",
 		CA: f.CA, Cert: f.Cert, Key: f.Key, StoreMiB: 16, Logger: slog.New(slog.NewTextHandler(p.t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn})),
 		KeepEvery: 100 * time.Millisecond, BeatEvery: 200 * time.Millisecond, QuietMax: 2 * time.Second, ActAfter: 3 * time.Second, ReadyAfter: time.Minute,
 	}

@@ -31,7 +31,7 @@ type Config struct {
 	Etcd []string `json:"etcd"` // endpoints of this carrier's etcd; empty: the topology file alone
 
 	// Access says how to treat callers without a valid access token: observe lets them in and
-	// counts them, enforce refuses them. Empty: observe.
+	// counts them, enforce refuses them. Empty: enforce.
 	Access string `json:"access,omitempty"`
 
 	// Grants says whether a grant of officer, approver or operator takes one-operator or

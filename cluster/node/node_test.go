@@ -94,7 +94,7 @@ func (p *pair) start(proc topology.Process) *Node {
 	must(p.t, err)
 	config := Config{
 		Name: proc.Name, Carrier: proc.Carrier, Subsystem: proc.Subsystem, Dir: dir, Listen: proc.Node, HTTP: proc.HTTP,
-		Topology: filepath.Join(p.dir, "topology.json"), CA: files.CA, Cert: files.Cert, Key: files.Key, LogLevel: "error", Drills: p.drills,
+		Topology: filepath.Join(p.dir, "topology.json"), CA: files.CA, Cert: files.Cert, Key: files.Key, LogLevel: "error", Drills: p.drills, Access: "observe",
 	}
 	if p.configure != nil {
 		p.configure(&config)

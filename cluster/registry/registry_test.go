@@ -52,7 +52,7 @@ func seed() *topology.Topology {
 
 func (k *keeper) start() {
 	k.t.Helper()
-	b, err := backbone.Open(backbone.Config{Name: "unicom-backbone-1", Carrier: "unicom", Dir: k.dir, Province: k.topo, Insecure: true})
+	b, err := backbone.Open(backbone.Config{Name: "unicom-backbone-1", Carrier: "unicom", Dir: k.dir, Province: k.topo, Insecure: true, Access: "observe"})
 	if err != nil {
 		k.t.Fatal(err)
 	}

@@ -71,7 +71,7 @@ func write(t *testing.T) (config string, p topology.Process) {
 	}
 	raw, err := json.Marshal(map[string]any{
 		"name": p.Name, "carrier": p.Carrier, "subsystem": "backbone", "dir": filepath.Join(dir, "data"), "http": p.HTTP,
-		"topology": filepath.Join(dir, "topology.json"), "insecure": true, "secrets": "unused", "store_mib": 16,
+		"topology": filepath.Join(dir, "topology.json"), "insecure": true, "access": "observe", "secrets": "unused", "store_mib": 16,
 	})
 	if err != nil {
 		t.Fatal(err)

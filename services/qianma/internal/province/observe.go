@@ -35,6 +35,7 @@ func (p Plan) checkMayObserve() error {
 }
 
 // checkRunningMode refuses to adopt a process that an earlier supervisor started in the other mode.
+// Only release 0.6 left the mode out of a configuration, and its processes then observe.
 func (h *Home) checkRunningMode(t *topology.Topology, running map[string]bool) error {
 	for _, p := range t.Processes {
 		var c config
