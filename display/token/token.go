@@ -105,8 +105,17 @@ func Subject(person [16]byte, issued int64) (s [SubjectSize]byte) {
 	return s
 }
 
+// OnlineDigestSize is how many bytes of Subject an online token keeps. The rest is for the issuing province.
+const OnlineDigestSize = 8
+
 // Belongs reports whether the token was issued for the person.
-func (c *Claims) Belongs(person [16]byte) bool { return Subject(person, c.Issued) == c.Subject }
+func (c *Claims) Belongs(person [16]byte) bool {
+	want := Subject(person, c.Issued)
+	if c.Kind == Online {
+		copy(want[OnlineDigestSize:], c.Subject[OnlineDigestSize:])
+	}
+	return want == c.Subject
+}
 
 // Holder tells whether a document is that of the person whom a token was issued for. It
 // is 16 bits under the day of issue: some hundred people of a province share one, so

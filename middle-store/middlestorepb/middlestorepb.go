@@ -19,6 +19,7 @@ import (
 const (
 	MethodLookup          = "middlestore.Lookup"
 	MethodChanges         = "middlestore.Changes"
+	MethodPseudonyms      = "middlestore.Pseudonyms"
 	MethodPeople          = "middlestore.People"
 	MethodHistory         = "middlestore.History"
 	MethodPositives       = "middlestore.Positives"

@@ -17,6 +17,7 @@ var showCodes = []string{catalog.Display, catalog.CodeServer}
 // other middle stores copy it, and replicas read the tail of the facts that it took.
 var Callers = map[string]rpc.Callers{
 	middlestorepb.MethodLookup:          {Subsystems: showCodes},
+	middlestorepb.MethodPseudonyms:      {Subsystems: showCodes},
 	middlestorepb.MethodChanges:         {Subsystems: showCodes},
 	middlestorepb.MethodPeople:          {Subsystems: []string{"display"}},
 	middlestorepb.MethodHistory:         {Subsystems: showCodes},

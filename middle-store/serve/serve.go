@@ -91,6 +91,7 @@ func (s *Server) Register(r *rpc.Server) {
 	r.Handle(middlestorepb.MethodChanges, s.changes)
 	r.Handle(middlestorepb.MethodPeople, s.scans.limit(s.people))
 	r.Handle(middlestorepb.MethodHistory, s.history)
+	r.Handle(middlestorepb.MethodPseudonyms, s.pseudonyms)
 	r.Handle(middlestorepb.MethodPositives, s.Positives)
 	r.Handle(middlestorepb.MethodSwabs, s.Swabs)
 	r.Handle(middlestorepb.MethodAssayPositives, s.assayPositives)

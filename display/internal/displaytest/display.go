@@ -107,6 +107,9 @@ func (s *Stores) Call(_ context.Context, peer, method string, raw []byte) ([]byt
 	if method == pb.MethodHistory {
 		return s.history(peer, raw)
 	}
+	if method == pb.MethodPseudonyms {
+		return s.everybody(peer, (&pb.PeopleRequest{Limit: pb.MaxPersons}).Append(nil))
+	}
 	if method == pb.MethodPeople {
 		return s.everybody(peer, raw)
 	}

@@ -143,12 +143,42 @@ func TestAGateIsToldThatARestrictedHoldersCodeIsNotValid(t *testing.T) {
 			"saved, with the card":      scannedAtGate(g, before.OfflineToken, card),
 			"saved, with a stranger's":  scannedAtGate(g, before.OfflineToken, fmt.Sprintf(`,"person":%q`, Somebody(2))),
 			"seconds old, and the card": scannedAtGate(g, before.Token, card),
+			"seconds old":               scannedAtGate(g, before.Token, ""),
 			"fresh":                     scannedAtGate(g, g.Show(p, "").Token, ""),
 		} {
 			if v.Valid || v.Message == "" || v.Claims == nil {
 				t.Errorf("%s, %s: %+v", reason, name, v)
 			}
 		}
+	}
+}
+
+// The holder has no session here, so each case is found in another place: in display's records, or at a middle store.
+func TestALiveCodeEndsWhenItsHolderTurnsRed(t *testing.T) {
+	p, linked := Somebody(1), Somebody(2)
+	for name, c := range map[string]struct {
+		change func(*Display)
+		reason string
+	}{
+		"healthy":                   {func(*Display) {}, ""},
+		"another person is listed":  {func(h *Display) { h.ApprovedList(linked) }, ""},
+		"middle stores are down":    {func(h *Display) { h.Stores.Kill("own", "other") }, ""},
+		"one carrier's tests lag":   {func(h *Display) { h.Stores.Change(func(s *Stores) { s.Fresh[0].AsOf = Now.UnixMilli() }) }, ""},
+		"listed":                    {func(h *Display) { h.ApprovedList(p) }, "holder_may_not_pass"},
+		"listed, and stores down":   {func(h *Display) { h.ApprovedList(p); h.Stores.Kill("own", "other") }, "holder_may_not_pass"},
+		"linked document is listed": {func(h *Display) { h.ApprovedList(linked); h.Join(p, linked) }, "holder_may_not_pass"},
+		"positive":                  {func(h *Display) { setTest(h, p, pb.OutcomePositive, 1, 7*time.Hour) }, "holder_may_not_pass"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := NewEnforced(t)
+			setTest(g.Display, p, pb.OutcomeNegative, 10, 20*time.Hour)
+			live := g.Show(p, "").Token
+			advanceWithData(g.Display, 31*time.Second)
+			c.change(g.Display)
+			if v := scannedAtGate(g, live, ""); v.Reason != c.reason || v.Valid != (c.reason == "") {
+				t.Errorf("%+v, want the reason %q", v, c.reason)
+			}
+		})
 	}
 }
 

@@ -78,6 +78,8 @@ func (h *Handler) sign(kind token.Kind, c *Evaluation, p identity.Person, now in
 		if start := c.nextRestriction(); start != 0 {
 			claims.Expires = min(claims.Expires, start/1000)
 		}
+	} else {
+		locator.Embed(h.Hasher, &claims, p)
 	}
 	text, err := token.Sign(h.Keys.At(issued).Signer, claims)
 	if err != nil {

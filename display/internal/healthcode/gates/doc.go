@@ -12,9 +12,8 @@
 // # Lookups by gates and booths
 //
 //   - `POST /v1/verify` checks a QR token. With `document` or `person`, it also returns the current code in
-//     `present`. Checking an online token is not recorded.
-//   - A gate's check of an offline token counts as a lookup unless its instruction is `pass`. These checks have a rate
-//     limit of their own, as high as that of lookups.
+//     `present`. A gate's check of a token counts as a lookup if the server finds that its holder may not pass.
+//   - Checks of offline tokens have a rate limit of their own, as high as that of lookups.
 //   - A gate that looks up a card gets the colour, the masked name and an `instruction`: `pass`, `ask`,
 //     `stop`, or `register` for an unknown person. It gets no reasons, no risk level, and a test's age
 //     only with a green code.

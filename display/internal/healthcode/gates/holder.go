@@ -36,6 +36,8 @@ func (h *handler) checkHolder(r *http.Request, c *token.Claims, stamp token.Stam
 		out.follow("ask", out.Claims.Colour)
 	case out.Claims.Stale:
 		out.unconfirmed("this code was made from old data: look up its holder's document")
+	default:
+		err = h.checkLiveHolder(r, c, out)
 	}
 	return err
 }

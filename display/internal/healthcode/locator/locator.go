@@ -1,9 +1,12 @@
-// Package locator lets the servers, and nobody else, find the holder of an offline token that a phone shows right now.
+// Package locator lets the servers, and nobody else, find the holder of a token that a phone shows right now.
 //
-// A phone gets two values with its token. The locator is the holder's pseudonym, encrypted with a pad. The secret
+// A phone gets two values with its offline token. The locator is the holder's pseudonym, encrypted with a pad. The secret
 // makes the token's stamps (token.Saved). Pad and secret derive from the province's key and the token's subject, so
 // servers store nothing, and two tokens of one person look unrelated. A wrong locator finds nobody, because the
 // subject decides.
+//
+// An online token has no stamp, because gates that verify it themselves would refuse every code. The end of its subject
+// is instead the pseudonym's first four bytes, encrypted with a pad that derives from the rest of the subject.
 package locator
 
 import (
@@ -19,6 +22,7 @@ import (
 const (
 	padKind    = "stamp pad"
 	secretKind = "stamp secret"
+	prefixKind = "prefix pad"
 )
 
 // Digits is 16 bytes in upper-case hexadecimal, which a QR code packs as densely as a token.
@@ -53,4 +57,31 @@ func Holder(key *identity.Hasher, c *token.Claims, stamp token.Stamp, now time.T
 	pad := derive(key, padKind, c)
 	subtle.XORBytes(p[:], encrypted, pad[:])
 	return p, c.Belongs(p)
+}
+
+// Prefix is the start of a pseudonym. Among 38 million people, it is shared by one in a hundred.
+type Prefix [token.SubjectSize - token.OnlineDigestSize]byte
+
+// crypt encrypts or decrypts a prefix for an online token.
+func crypt(key *identity.Hasher, c *token.Claims, in Prefix) (out Prefix) {
+	pad := key.Person(identity.Document{Kind: prefixKind, Number: string(c.Subject[:token.OnlineDigestSize])})
+	subtle.XORBytes(out[:], in[:], pad[:])
+	return out
+}
+
+// Embed puts p's prefix into the subject of an online token.
+func Embed(key *identity.Hasher, c *token.Claims, p identity.Person) {
+	encrypted := crypt(key, c, Prefix(p[:]))
+	copy(c.Subject[token.OnlineDigestSize:], encrypted[:])
+}
+
+// Range returns the pseudonyms, from first to last inclusive, among which an online token's holder is.
+func Range(key *identity.Hasher, c *token.Claims) (first, last identity.Person) {
+	prefix := crypt(key, c, Prefix(c.Subject[token.OnlineDigestSize:]))
+	for i := range last {
+		last[i] = 0xff
+	}
+	copy(first[:], prefix[:])
+	copy(last[:], prefix[:])
+	return first, last
 }
