@@ -107,6 +107,28 @@ func (v *Visit) Granted(role Role, name string, byUnit bool) bool {
 	return slices.ContainsFunc(g.named(name), holds) || byUnit && slices.ContainsFunc(g.named(""), holds) || g.Sync != nil && !g.Sync.Settled()
 }
 
+// UnitHas reports whether the caller has a unit, and the caller's token or a grant in force gives that unit a role.
+func (v *Visit) UnitHas(role Role) bool {
+	if v == nil || v.Caller == nil || v.Caller.Unit == "" {
+		return false
+	}
+	if v.Caller.Roles.Has(role) {
+		return true
+	}
+	if v.door == nil || v.door.guard.cfg.Grants == nil {
+		return false
+	}
+	g, now := v.door.guard.cfg.Grants, v.door.guard.cfg.Clock.Now()
+	g.mu.RLock()
+	defer g.mu.RUnlock()
+	for _, e := range g.byID {
+		if e.grant != nil && e.grant.Unit == v.Caller.Unit && e.grant.roles().Has(role) && g.inForce(e, now) {
+			return true
+		}
+	}
+	return false
+}
+
 // named returns the grant with this id, or else the grants of this principal. For "" it returns all
 // grants.
 func (g *Grants) named(what string) (all []*entry) {

@@ -17,9 +17,10 @@
 //     Otherwise it waits for the patient's swab, and follows that swab within seconds.
 //  2. The tube of its `site`. Without a swab there, it waits for one. If the site has used the number on several of the
 //     last three days, and an earlier swab is untested, it is rejected (`number_ambiguous`).
-//  3. Likewise, the tube of the sender's own site: `own_site`, or a site with the lab's ID.
+//  3. Likewise, the tube of the sender's own site, or of a site with the lab's ID. The own site is `own_site`, or else
+//     the token's unit if that unit also has the role of a booth.
 //  4. The tube in which its lab has stored the same test.
-//  5. With `own_site`, a tube that a booth has opened, sealed or packed. Otherwise it waits for that site's swab.
+//  5. With an own site, a tube that a booth has opened, sealed or packed. Otherwise it waits for that site's swab.
 //  6. The latest swab with the number. If another site has an untested swab from the three days before that one, the
 //     result is rejected (`number_ambiguous`).
 //

@@ -147,7 +147,7 @@ func outcomeOf(s string) nucleicpb.Outcome {
 }
 
 func (a *API) rebinding(in *rebinding) ([]byte, *problem.Problem) {
-	person, flags, bad := a.known(&in.who)
+	person, flags, bad := a.swabbed(&in.who)
 	if bad != nil {
 		return nil, bad
 	}

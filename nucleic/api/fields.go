@@ -68,6 +68,16 @@ func (a *API) known(w *who) (p identity.Person, flags identity.Flags, bad *probl
 	return a.hasher.Person(doc), flags, nil
 }
 
+// swabbed is known for the person of a new swab. Under the wrong kind of document, the swab would be that of a
+// pseudonym which no gate or phone asks about.
+func (a *API) swabbed(w *who) (identity.Person, identity.Flags, *problem.Problem) {
+	person, flags, bad := a.known(w)
+	if flags.Has(identity.OtherKind) {
+		bad = explain(otherKind)
+	}
+	return person, flags, bad
+}
+
 // coded gives a floor's problem this subsystem's code for it.
 func coded(err error, code problem.Code) *problem.Problem {
 	p := *problem.From(err)

@@ -96,7 +96,7 @@ type FileRow struct {
 	Cells   []string        `json:"cells"`
 
 	Registration json.RawMessage `json:"registration,omitempty"` // a row of POST /v1/registrations/batch
-	Positive     json.RawMessage `json:"positive,omitempty"`     // a row of POST /v1/results/batch that reports this rejected row as held
+	Positive     json.RawMessage `json:"positive,omitempty"`     // the result or finding that reports this rejected row as held
 	Warning      *FileWarning    `json:"warning,omitempty"`
 }
 

@@ -103,7 +103,7 @@ func (a findingsAPI) foundRow(s *space, f *nucleicpb.Fact, dayOnly bool, from *p
 	if bad := s.place(string(res.Lab), "", &operator); bad != nil {
 		return row{Problem: bad}
 	}
-	res.Operator = []byte(operator)
+	res.Operator, f.Found.Digest = []byte(operator), nil
 	if bad := check(f); bad != nil {
 		return row{Problem: bad}
 	}

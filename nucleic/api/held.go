@@ -107,8 +107,6 @@ func (s *space) causeOfRejection(code problem.Code) string {
 		}
 	case notNucleicAcid, wrongKind, retention.CodeExpired, rules.ResultVoid, rules.ReceptionDiffers, rules.ProposalEnded, rules.UpgradeUnfinished:
 		return "" // it is not meant to count, or an office has seen it
-	case findings.SwabCounted, findings.ReportCounted: // rows from before the outbreak are being sent again, and are counted already
-		return ""
 	}
 	return causeFault
 }
@@ -174,7 +172,6 @@ func (a *API) holdPositives(s *space, o web.Options) marker {
 	return func(r *http.Request, _ []row, outcomes []web.Outcome) error {
 		var held []row
 		var rejected []*web.Outcome
-		hasFindings := false
 		for i := range s.reports {
 			report := &s.reports[i]
 			outcome := &outcomes[report.row]
@@ -184,7 +181,6 @@ func (a *API) holdPositives(s *space, o web.Options) marker {
 			}
 			if cause := s.causeOfRejection(why.Code); cause != "" {
 				held, rejected = append(held, a.heldRow(s, report, cause)), append(rejected, outcome)
-				hasFindings = hasFindings || report.finding != nil
 			}
 		}
 		if held == nil {
@@ -192,10 +188,7 @@ func (a *API) holdPositives(s *space, o web.Options) marker {
 		}
 		o.HasKey = false // the key is that of the request's own rows, and a held result repeats harmlessly
 		var stored []web.Outcome
-		var err error
-		if hasFindings {
-			err = a.refuseCounted(r.Context(), held)
-		}
+		err := a.refuseCounted(r.Context(), held)
 		if err == nil {
 			_, stored, err = a.intake.Many(r.Context(), o, held)
 		}
@@ -211,7 +204,7 @@ func (a *API) holdPositives(s *space, o web.Options) marker {
 	}
 }
 
-// refuseCounted takes out the held findings of diseases without an outbreak. They open no task, and the mended row
+// refuseCounted takes out the held reports of diseases without an outbreak. They open no task, and the mended row
 // would be counted a second time.
 func (a *API) refuseCounted(ctx context.Context, held []row) error {
 	outcomes, err := a.try(ctx, held)
@@ -228,7 +221,8 @@ func (a *API) heldRow(s *space, r *report, cause string) row {
 	if r.finding == nil {
 		return a.rowOfReport(s, m, nil)
 	}
-	return a.rowOfReport(s, m, &nucleicpb.Found{Disease: r.finding.Disease, Test: r.finding.Test}) // its value may be the fault
+	found := &nucleicpb.Found{Disease: r.finding.Disease, Test: r.finding.Test, Digest: findings.Uncounted[:]} // its value may be the fault
+	return a.rowOfReport(s, m, found)
 }
 
 // rejectionOf returns why a row was rejected, or nil.
@@ -247,7 +241,7 @@ func waitingPositive(why *problem.Problem) *problem.Problem {
 }
 
 // heldResult returns a valid first result with as much of a rejected one as is valid. Without a valid time it has the
-// start of this hour, so that a retry is a duplicate. A number that its code has to shorten is kept as its Operator.
+// start of this hour, so that a retry is a duplicate.
 func (a *API) heldResult(s *space, m *nucleicpb.Resulted, owner, cause string) *nucleicpb.Resulted {
 	now := a.now()
 	valid := func(at int64) int64 {
@@ -268,9 +262,7 @@ func (a *API) heldResult(s *space, m *nucleicpb.Resulted, owner, cause string) *
 		Tube: heldCode(number, lab, tested, owner, cause), Lab: []byte(lab), Revision: 1, Outcome: m.Outcome,
 		TestedAt: tested, ReportedAt: max(tested, cmp.Or(valid(m.ReportedAt), hourOf(now))), DoorAt: now,
 	}
-	if short, _ := nucleicpb.NumberOf(string(held.Tube)); short != number && len(number) <= rules.MaxTube {
-		held.Operator = []byte(number)
-	}
+	keepNumber(held, number)
 	return held
 }
 
@@ -279,13 +271,10 @@ func hourOf(at int64) int64 { return at - at%time.Hour.Milliseconds() }
 // wasPlacedSince reports whether the lab has a copy of a held result under an ordinary code of the same number
 // and owner. That copy has the task from then on, also if the lab withdraws it. It does the same for a waiting finding.
 func (q *query) wasPlacedSince(code string, held *nucleicpb.Resulted) bool {
-	number, hasSuffix := nucleicpb.NumberOf(code)
-	if !hasSuffix {
+	if _, hasSuffix := nucleicpb.NumberOf(code); !hasSuffix {
 		return false
 	}
-	if isHeldCode(code) {
-		number = cmp.Or(string(held.Operator), number)
-	}
+	number, _ := cutNumber(code, held.Operator)
 	codes := q.codesOf(number, true)
 	if bare, hasSuffix := nucleicpb.NumberOf(number); hasSuffix {
 		codes = append(codes, q.codesOf(bare, true)...)

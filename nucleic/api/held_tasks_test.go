@@ -118,3 +118,33 @@ func TestAPositiveOfAnotherPatientIsAStrayOnceItsOwnSwabShowsThat(t *testing.T) 
 	}
 	c.wantStrays("TUBE1", 0)
 }
+
+func TestAPositiveThatWaitsForCountedRowsIsAStray(t *testing.T) {
+	c := newCarrier(t, access.Enforce)
+	c.hears(measles)
+	early := c.rash(1, "pool", "5", "sampled_at", stamp(-9*time.Hour))
+	c.booth.told("accepted counted", "/v1/registrations", early)
+	c.hears(outbreakOf(measles, time.Hour, 0))
+	c.booth.told("accepted", "/v1/registrations", c.rash(2, "pool", "5"))
+	c.lab.told("rejected swab_counted", "/v1/findings", found())
+	c.wantStrays("TUBE1", 1)
+	c.booth.told("accepted", "/v1/registrations", early)
+	c.lab.told("rejected report_counted", "/v1/findings", found())
+	c.wantStrays("TUBE1", 1)
+	c.booth.atOnce("/v1/corrections", c.void(2, "rebind", m{"person": c.someone(2)}))
+	c.lab.told("accepted", "/v1/findings", found())
+	c.wantStrays("TUBE1", 0)
+}
+
+func TestAHeldFindingIsCountedOnlyOnceItIsFixed(t *testing.T) {
+	c := newCarrier(t, access.Enforce)
+	c.hears(outbreakOf(measles, 24*time.Hour, -time.Hour))
+	c.booth.told("accepted", "/v1/registrations", c.rash(1))
+	answer := c.lab.ok("POST", "/v1/findings/batch", m{"rows": []m{found("held", true)}})
+	if !strings.Contains(string(answer.body), `"details":{"remark":"positive_held"}`) {
+		t.Errorf("the sender is not told of the task: %s", answer.body)
+	}
+	c.counts()
+	c.lab.told("accepted", "/v1/findings", found())
+	c.counts("2022-01-19 measles positive 1")
+}

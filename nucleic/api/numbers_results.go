@@ -39,6 +39,9 @@ func (a *API) chooseResultTubes(w http.ResponseWriter, r *http.Request) error {
 	if numbersAreOwn && site == "" {
 		return problem.New(problem.Invalid, "numbers is own, and site is missing", "name the site that assigns the numbers")
 	}
+	if site == "" {
+		site = siteOfToken(web.Visit(r))
+	}
 	tubes, waiting := []string{}, []int{}
 	var reports []*report
 	err = web.EachRow(r, MaxRows, func(_ int, raw []byte) error {

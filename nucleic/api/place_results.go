@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
@@ -58,7 +59,7 @@ func (a *API) await(s *space, r report, from *provenance) row {
 		}
 		r.named, r.patient = from.who, person[:]
 	}
-	r.row, r.site, r.ownSite, r.refused = s.row, from.Site, s.ownSite, from.Held
+	r.row, r.site, r.refused = s.row, from.Site, from.Held
 	s.reports = append(s.reports, r)
 	if from.Held {
 		return row{Problem: explain(heldBySender)}
@@ -77,6 +78,12 @@ func (a *API) placeReports(s *space, rows []row) error {
 	}
 	if len(reports) == 0 {
 		return nil
+	}
+	if s.request != nil {
+		ownSite := s.ownSite()
+		for _, r := range reports {
+			r.ownSite = ownSite
+		}
 	}
 	q := a.newQuery(s.ctx)
 	q.local, q.mayMove = routine && !a.isCatchingUpAnywhere(), true
@@ -129,6 +136,9 @@ func (q *query) reportRow(s *space, r *report) row {
 	}
 	m := r.result
 	m.Tube, r.placed = code, code
+	if !bytes.Equal(code, r.result.Tube) && len(q.label(code).Swabs) == 0 {
+		keepNumber(&m, string(r.result.Tube))
+	}
 	if r.dayOnly {
 		needsSwab := r.finding == nil // outside an outbreak no swab of another disease is stored
 		if bad := q.dateBySwab(&m, needsSwab); bad != nil {
@@ -168,6 +178,7 @@ func (q *query) findCodes(reports []*report) {
 	}
 	anyDisease := slices.ContainsFunc(reports, func(r *report) bool { return r.finding != nil })
 	q.prefetchSiteTubes(numbers, anyDisease)
+	q.prefetchSpellings(numbers)
 	var all [][]byte
 	byNumber := map[string][]*report{}
 	for i, r := range reports {
@@ -204,10 +215,8 @@ func (q *query) readSuffix(r *report) {
 // codesOf lists the codes under which a printed number may be stored. The number itself is the first.
 func (q *query) codesOf(number string, anyDisease bool) (codes [][]byte) {
 	codes = [][]byte{[]byte(number)}
-	for _, spelling := range spellingsOf(number)[1:] {
-		if code := []byte(spelling); rules.Holds(q.view(q.api.shardOf(code)), code, nil) {
-			codes = append(append(codes, code), q.siteTubesOf(spelling)...)
-		}
+	for _, spelling := range q.otherSpellingsOf(number) {
+		codes = append(append(codes, []byte(spelling)), q.siteTubesOf(spelling)...)
 	}
 	codes = append(codes, q.siteTubesOf(number)...)
 	for shard := 0; anyDisease && shard < q.api.proposer.Shards(); shard++ {
@@ -215,6 +224,26 @@ func (q *query) codesOf(number string, anyDisease bool) (codes [][]byte) {
 	}
 	slices.SortFunc(codes[1:], bytes.Compare)
 	return slices.CompactFunc(codes, bytes.Equal)
+}
+
+// otherSpellingsOf lists the stored codes that differ from a number only in case. It searches for mixed case only if
+// the number itself is not stored, because that takes a few scans of every shard.
+func (q *query) otherSpellingsOf(number string) (stored []string) {
+	if !q.needsSearchByCase(number) {
+		return slices.DeleteFunc(spellingsOf(number)[1:], func(spelling string) bool { return !q.holds(spelling) })
+	}
+	for shard := range q.api.proposer.Shards() {
+		stored = append(stored, rules.SpellingsOf(q.view(shard), number)...)
+	}
+	return stored
+}
+
+func (q *query) needsSearchByCase(number string) bool {
+	return strings.ContainsFunc(number, unicode.IsLetter) && !q.holds(number)
+}
+
+func (q *query) holds(code string) bool {
+	return rules.Holds(q.view(q.api.shardOf([]byte(code))), []byte(code), nil)
 }
 
 // spellingsOf lists a number as it was sent, and in either case: scanners and typists differ in that.
@@ -336,13 +365,7 @@ func (q *query) placeByPatient(r *report, site string, claims []claim) ([]byte, 
 	if slices.ContainsFunc(open, isInItsPlace) {
 		return nil, explain(otherPatient)
 	}
-	if number, _ := nucleicpb.NumberOf(string(waiting)); r.finding != nil || number == string(r.result.Tube) { // else PlaceWaiting could not find the swab
-		return waiting, nil
-	}
-	if own := cmp.Or(site, r.ownSite); own != "" {
-		return r.waitingCode(own), nil
-	}
-	return nil, nil
+	return waiting, nil
 }
 
 // heldCodeOfPatient returns the code under which the report's test is held for its patient, or nil.
@@ -529,12 +552,29 @@ func (q *query) prefetchSiteTubes(numbers []string, anyDisease bool) {
 	for shard := range q.api.proposer.Shards() {
 		machine.Prefetch(q.view(shard), func(ahead machine.Reader) {
 			for _, number := range numbers {
-				for _, spelling := range spellingsOf(number)[1:] {
-					rules.Holds(ahead, []byte(spelling), nil)
+				for _, spelling := range spellingsOf(number) {
+					if code := []byte(spelling); q.api.shardOf(code) == shard {
+						rules.Holds(ahead, code, nil)
+					}
 				}
 				if rules.SiteTubesOf(ahead, number, numberSitesMax); anyDisease {
 					rules.DiseaseSiteTubesOf(ahead, number, numberSitesMax)
 				}
+			}
+		})
+	}
+}
+
+// prefetchSpellings fetches what otherSpellingsOf searches, from shards that lie elsewhere.
+func (q *query) prefetchSpellings(numbers []string) {
+	searched := slices.DeleteFunc(slices.Clone(numbers), func(number string) bool { return !q.needsSearchByCase(number) })
+	if len(searched) == 0 {
+		return
+	}
+	for shard := range q.api.proposer.Shards() {
+		machine.Prefetch(q.view(shard), func(ahead machine.Reader) {
+			for _, number := range searched {
+				rules.SpellingsOf(ahead, number)
 			}
 		})
 	}

@@ -20,6 +20,7 @@ const (
 	numberAmbiguous = "number_ambiguous"
 	otherPatient    = "other_patient"
 	heldBySender    = "held_by_sender"
+	otherKind       = "other_kind"
 	unknownList     = "unknown_worklist"
 	invalidHours    = "invalid_hours"
 	invalidLimit    = "invalid_limit"
@@ -33,7 +34,6 @@ const (
 	// (identity.Flags).
 	checkDigit = "check_digit"
 	birthDate  = "birth_date"
-	otherKind  = "other_kind"
 )
 
 // words is what happened, and what to do about it.
@@ -122,7 +122,7 @@ var table = map[string]words{
 	whoStandsTwice:  {"the row says both person and document", "send one of them"},
 	invalidDocument: {"the document cannot be read", "check kind and number"},
 	checkDigit:      {"the row was accepted, but the document's check digit does not fit its number", "compare the number with the document; if it was typed wrong, give the swab to the right number with a correction"},
-	otherKind:       {"the row was accepted, but the number is that of another kind of document", "compare the kind with the document; if it is wrong, give the swab to the right one with a correction"},
+	otherKind:       {"the number is that of another kind of document, so the swab would not count for its holder; it was not stored", "send residence_permit for a number that begins with 810000, 820000 or 830000, foreign_permanent if it begins with 9, and resident for an identity card"},
 	birthDate:       {"the row was accepted, but the document's number names a birthday that no calendar has", "compare the number with the document; if it was typed wrong, give the swab to the right number with a correction"},
 	wrongKind:       {"the fact is not of the kind this endpoint takes", "send registrations and results to their own endpoints"},
 	notNucleicAcid:  {"the method says that this is a test for antigen or antibodies; only a nucleic-acid test counts", "leave the row out, and swab whoever was positive for a nucleic-acid test; if it is one, name its method, such as RT-PCR"},

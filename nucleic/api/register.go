@@ -59,7 +59,7 @@ func (a *API) registration(s *space, in *registration) row {
 	if bad := s.placeAtSite(in.Site, in.Division, &in.Operator); bad != nil {
 		return row{Problem: bad}
 	}
-	person, flags, bad := a.known(&in.who)
+	person, flags, bad := a.swabbed(&in.who)
 	if bad != nil {
 		return row{Problem: bad}
 	}

@@ -70,7 +70,6 @@ type space struct {
 	row     int      // the index of the row being read
 	reports []report // of the rows so far, for placeReports and holdPositives
 	stores  bool     // the request is not merely checked
-	ownSite string   // the site that the sender of results says it is
 	request *http.Request
 	heard   []byte // the lab that noteLab recorded last
 	// swab is the registration being read; each row reuses its memory.
@@ -85,13 +84,27 @@ type space struct {
 // spaceOf is the space of a request.
 func spaceOf(r *http.Request) *space {
 	s := &space{visit: web.Visit(r), ctx: r.Context(), request: r, stores: true}
-	if strings.Contains(r.URL.RawQuery, "own_site") {
-		s.ownSite = r.URL.Query().Get("own_site")
-	}
 	if enforced(s.visit) {
 		s.asks.By = nameOf(s.visit)
 	}
 	return s
+}
+
+// ownSite returns the site that the sender of results says it is, or else the site of its token. An empty own_site
+// says that the sender tests any site's tubes.
+func (s *space) ownSite() string {
+	if query := s.request.URL.Query(); query.Has("own_site") {
+		return query.Get("own_site")
+	}
+	return siteOfToken(s.visit)
+}
+
+// siteOfToken returns the ID of the caller's lab if that is also the ID of a site, as in a hospital, and otherwise "".
+func siteOfToken(v *access.Visit) string {
+	if !v.UnitHas(access.Booth) {
+		return ""
+	}
+	return v.Caller.Unit
 }
 
 // division is that of a swab: what its row says, else the territory of the booth's pass.

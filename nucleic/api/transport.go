@@ -111,8 +111,9 @@ func (a *API) receive(w http.ResponseWriter, r *http.Request) error {
 // receivedCodes returns the codes under which a lab's results for some numbers would be stored. A number that is in
 // doubt, or that this process cannot read about, stays as it is.
 func (a *API) receivedCodes(s *space, m *nucleicpb.LabReceived, numbers []string) [][]byte {
+	ownSite := s.ownSite()
 	reports := each(numbers, func(number *string) *report {
-		return &report{result: nucleicpb.Resulted{Tube: []byte(*number), Lab: m.Lab, Revision: 1, TestedAt: m.ReceivedAt}, ownSite: s.ownSite}
+		return &report{result: nucleicpb.Resulted{Tube: []byte(*number), Lab: m.Lab, Revision: 1, TestedAt: m.ReceivedAt}, ownSite: ownSite}
 	})
 	q := a.newQuery(s.ctx)
 	q.local = true

@@ -26,6 +26,35 @@ func patientCode(number, patient []byte) []byte {
 	return []byte(nucleicpb.SiteTube("patient "+string(patient), string(number)))
 }
 
+// keepNumber appends a number to a result's Operator if the result's code has only a digest of it. The operator is
+// dropped if both do not fit.
+func keepNumber(m *nucleicpb.Resulted, number string) {
+	if !isShortenedIn(string(m.Tube), number) {
+		return
+	}
+	if len(m.Operator) == 0 || len(m.Operator)+len(" ")+len(number) > rules.MaxID {
+		m.Operator = []byte(number)
+		return
+	}
+	m.Operator = slices.Concat(m.Operator, []byte(" "+number))
+}
+
+// cutNumber undoes keepNumber. It returns the whole number in a code with a suffix, and the operator as it was sent.
+func cutNumber(code string, operator []byte) (number string, sent []byte) {
+	space := bytes.LastIndexByte(operator, ' ')
+	if kept := string(operator[space+1:]); isShortenedIn(code, kept) {
+		return kept, operator[:max(space, 0)]
+	}
+	number, _ = nucleicpb.NumberOf(code)
+	return number, operator
+}
+
+func isShortenedIn(code, number string) bool {
+	prefix, hasSuffix := nucleicpb.CutSiteTube(code)
+	isLong := hasSuffix && len(prefix) <= len(number) && len(number) <= rules.MaxTube
+	return isLong && prefix == nucleicpb.SiteTubePrefix(number)
+}
+
 // waiter is a waiting result whose swab has arrived.
 type waiter struct {
 	report
@@ -74,11 +103,11 @@ func (q *query) findWaiters(codes [][]byte) map[string][]*waiter {
 		if !held || len(t.Members) > 0 {
 			continue
 		}
-		number, _ := nucleicpb.NumberOf(string(code))
 		for _, result := range t.Results {
 			if !result.Voided {
 				w := &waiter{report{result: result.Resulted}, code}
-				w.result.Tube, w.result.Again, w.result.Alone = []byte(number), 0, 0
+				number, operator := cutNumber(string(code), result.Operator)
+				w.result.Tube, w.result.Operator, w.result.Again, w.result.Alone = []byte(number), operator, 0, 0
 				all, reports = append(all, w), append(reports, &w.report)
 			}
 		}

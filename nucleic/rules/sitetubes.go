@@ -3,6 +3,8 @@ package rules
 import (
 	"bytes"
 	"encoding/binary"
+	"slices"
+	"unicode"
 
 	"qianma/cluster/machine"
 	"qianma/nucleic/internal/findings"
@@ -27,6 +29,38 @@ func SiteTubesOf(r machine.Reader, number string, limit int) (codes [][]byte) {
 // DiseaseSiteTubesOf is SiteTubesOf for the codes that hold swabs or findings of other diseases.
 func DiseaseSiteTubesOf(r machine.Reader, number string, limit int) [][]byte {
 	return findings.TubesLike(r, []byte(nucleicpb.SiteTubePrefix(number)), len(nucleicpb.SiteTube("", number)), limit)
+}
+
+// SpellingsOf lists the codes in a shard that equal a number apart from letter case. At each letter it follows only
+// the cases that some stored code has.
+func SpellingsOf(r machine.Reader, number string) []string {
+	spellings := []string{""}
+	for _, char := range number {
+		upper, lower := unicode.ToUpper(char), unicode.ToLower(char)
+		var longer []string
+		for _, begun := range spellings {
+			if upper == lower {
+				longer = append(longer, begun+string(char))
+				continue
+			}
+			for _, prefix := range []string{begun + string(upper), begun + string(lower)} {
+				if holdsPrefix(r, prefix) {
+					longer = append(longer, prefix)
+				}
+			}
+		}
+		spellings = longer
+	}
+	return slices.DeleteFunc(spellings, func(code string) bool { return !Holds(r, []byte(code), nil) })
+}
+
+func holdsPrefix(r machine.Reader, prefix string) (held bool) {
+	from := plainKey(nil, tableHead, []byte(prefix))
+	r.Scan(from, append(bytes.Clone(from), 0xff), func(_, _ []byte) bool {
+		held = true
+		return false
+	})
+	return held
 }
 
 // Getter reads single rows of a shard.

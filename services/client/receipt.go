@@ -37,7 +37,13 @@ type RowOutcome struct {
 	Code    string `json:"code"`
 	Message string `json:"message"`
 	Fix     string `json:"fix"`
+	Details struct {
+		Remark string `json:"remark"`
+	} `json:"details,omitzero"`
 }
+
+// RemarkPositiveHeld is the remark of a rejected positive or inconclusive result for which the county has a task.
+const RemarkPositiveHeld = "positive_held"
 
 // CodeAwaits is the code of a row that is accepted, and has no effect until somebody approves it.
 const CodeAwaits = "awaits_approval"

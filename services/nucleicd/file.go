@@ -75,7 +75,7 @@ func readRows(file []byte, kind sheet.Kind, opt sheet.Options, maxRows int) (*ap
 		}
 		row := api.FileRow{Line: r.Line, Sheet: r.Sheet, Result: r.JSON, Positive: r.Held, Cells: r.Cells}
 		if r.Path == sheet.FindingsPath {
-			row.Result, row.Finding, row.Positive = nil, r.JSON, nil // the pages would send it as a result of COVID-19
+			row.Result, row.Finding = nil, r.JSON
 		} else if !kind.Tested() {
 			row.Result, row.Registration, row.Warning = nil, r.JSON, (*api.FileWarning)(fileform.WarningOf(&r))
 		}

@@ -264,7 +264,7 @@ func labPageWithOwnNumbers(t *testing.T, first, second *numberer) {
 	b.holds("the county is told of it", `!busy && file.rows[0].reported && $("send").hidden`)
 	b.run(`nav.go("single"); $("oneTube").value = %q; $("oneOutcome").value = "positive"`, typed.number)
 	const check = `($("oneTest").value = $("oneTest").required ? "covid-19" : "", $("oneCheck").click(), false)`
-	b.holds("the typed result is held back", `$("single").textContent.includes(faultOf(NUMBER_AMBIGUOUS)) ? !previewed : `+check)
+	b.holds("the typed positive is rejected, and can be sent for a task", `$("single").textContent.includes(faultOf(NUMBER_AMBIGUOUS)) ? !$("oneSend").hidden : `+check)
 
 	b.run(`$("ownSite").value = "mistyped"; $("ownSite").dispatchEvent(new Event("change"))`)
 	b.holds("the row is listed", `!busy && file.rows[0].odd?.code === "positive_without_swab"`)

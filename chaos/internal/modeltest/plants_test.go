@@ -97,7 +97,7 @@ var plants = map[string][]overlay.Edit{
 		first("nucleic/api/place_results.go", "return nil, explain(numberAmbiguous)\n\t}\n\treturn last.code, nil", "return last.code, nil"),
 	},
 	"a-patient-is-forgotten-before-the-swab": {
-		first("nucleic/api/place_results.go", "if number, _ := nucleicpb.NumberOf(string(waiting));", "return nil, nil"),
+		first("nucleic/api/place_results.go", "return waiting, nil\n}\n\n// heldCodeOfPatient", "return nil, nil"),
 	},
 	"a-patient-of-today-gets-yesterdays-result": {
 		first("nucleic/api/place_results.go", "hasMoved := !bytes.Equal(c.code, last.code)", "return false"),

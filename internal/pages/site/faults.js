@@ -56,7 +56,7 @@ const FAULTS = {
   unsupported_message: "不读这类消息，请用 ORU^R01 或 OUL^R22", not_a_result: "这是应答消息，不是结果", batch_count: "消息条数与 BTS-1 不符，请重新导出",
   check_digit: "证件号码的校验位不对，此行照常上报：请与证件核对，录错的请更正",
   birth_date: "证件号码里的出生日期不存在，此行照常上报：请与证件核对，录错的请更正",
-  other_kind: "号码像是另一种证件的，此行照常上报：请核对证件类型，录错的请更正",
+  other_kind: "号码是另一种证件的：请核对证件类型并更正",
   number_masked: "已收下，但文字中的身份证号已被遮盖：请改写病例编号", appeal_passed_up: "此人住在外地，申诉连同您的理由已转上级单位答复",
   person_missing: "没有写是谁", invalid_document: "证件号码与证件类型不符，请核对", doubtful: "已收下，但证件号码存疑：请与证件核对（表格会把末几位变成零）", rounded: "表格把号码的末几位变成了零，请重新输入",
   reference_closed: "此名单编号下的管控已解除：需要再管控的，请用新编号", out_of_territory: "此人住在别处，请转给居住地；外省的请另行通知", changed: "此人已在名单中，审批后以新内容为准", already_restricted: "此人已因其他原因受同级管控",

@@ -4,13 +4,15 @@
 // ownSiteQuery is the part of a query that names the lab's own site. A profile of release 0.6 may say that a file needs none.
 function ownSiteQuery(profile) {
   const site = $("ownSite").value.trim();
-  return site && !(profile && profile.numbers === "shared") ? "own_site=" + encodeURIComponent(site) : "";
+  if (profile && profile.numbers === "shared" || hasSharedBarcodes()) return "own_site=";
+  return site && "own_site=" + encodeURIComponent(site);
 }
+
+const needsOffice = (result) => ["positive", "inconclusive"].includes(result.outcome) && result.status !== "withdrawn";
 
 // heldPositive returns the row that tells the province of a rejected row, or nothing if nobody needs to be called.
 function heldPositive({ positive, result }) {
-  const needsOffice = result && ["positive", "inconclusive"].includes(result.outcome) && result.status !== "withdrawn";
-  return positive || (needsOffice && Object.assign({}, result, { held: true }));
+  return positive || (result && needsOffice(result) && Object.assign({}, result, { held: true }));
 }
 
 const unreported = () => bad().filter((r) => !r.reported && heldPositive(r));
@@ -23,15 +25,22 @@ async function reportHeld() {
   }
 }
 
+const hasSharedBarcodes = () => store.get("numbers:" + lab) === "shared"; // as release 0.6 kept it
+
 function showOwnSite() {
-  const hasSharedBarcodes = store.get("numbers:" + lab) === "shared"; // as release 0.6 kept it
-  $("ownSite").value = (!hasSharedBarcodes && store.get("site:" + lab)) || "";
+  $("ownSite").value = (!hasSharedBarcodes() && store.get("site:" + lab)) || "";
 }
 
 // tubeOf returns the code of a typed result's tube, for its preview, or "" where its number may mean several tubes.
 async function tubeOf(result) {
-  const site = encodeURIComponent($("ownSite").value.trim());
-  return (await patient("/v1/results/tubes?numbers=unknown&site=" + site, { body: { rows: [result] } })).tubes[0];
+  const query = "numbers=" + (result.site ? "own" : "unknown") + "&site=" + encodeURIComponent(result.site || $("ownSite").value.trim());
+  return (await patient("/v1/results/tubes?" + query, { body: { rows: [result] } })).tubes[0];
+}
+
+// typedOrigin returns the site and the patient that a typed result names.
+function typedOrigin() {
+  const site = $("oneSite").value.trim(), number = $("onePatient").value.trim();
+  return { site: site || undefined, document: number ? { kind: kindOf("resident", number), number } : undefined };
 }
 
 const NUMBER_AMBIGUOUS = {

@@ -3,6 +3,7 @@
 
 Object.assign(TEXTS.zh, {
   lab: "检测结果", labName: "检测机构名称（文件里没有这一列时使用）", begin: "开始", change: "更改",
+  oneSite: "送检单位的采样点编号（可不填）", onePatient: "患者的身份证号（可不填）",
   ownSite: "本院的采样点编号（本院自己给样本编号时填写）",
   labViews: { file: "上报结果", receive: "收样", single: "单管与更正", receipts: "回执" },
   surplusCell: "多出的一格：移到应在的栏，再清空",
@@ -55,6 +56,7 @@ Object.assign(TEXTS.zh, {
 
 Object.assign(TEXTS.en, {
   lab: "Lab results", labName: "Name of the lab (used where the file has no such column)", begin: "Begin", change: "Change",
+  oneSite: "ID of the site that took the swab (optional)", onePatient: "Patient's ID number (optional)",
   ownSite: "ID of your own site, if it numbers its specimens itself",
   labViews: { file: "Report", receive: "Receive", single: "One tube", receipts: "Receipts" },
   surplusCell: "A cell too many: move its text, then empty it",

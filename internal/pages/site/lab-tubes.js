@@ -153,7 +153,7 @@ function mayMeanAnother(result, statedAt, ifNew) {
   return Boolean(result.disease || counts || $("oneTested").value) && Math.abs(Date.parse(statedAt) - Date.parse(result.tested_at)) > 3600e3;
 }
 
-const remarkOn = async (result) => (await patient(routeOf(result) + "/check", { body: { rows: [result] } })).rows[0];
+const remarkOn = async (result) => (await patient(routeOf(result) + "/check?" + ownSiteQuery(), { body: { rows: [result] } })).rows[0];
 
 // codesOfNumber lists this lab's tubes with a printed number. A site that numbers its own specimens adds a suffix to it.
 const codesOfNumber = (number) => getJSON("/v1/tubes?printed=" + number).then(({ tubes }) => tubes.map((t) => t.tube), () => []);
@@ -163,19 +163,18 @@ async function checkSingle() {
   let tube = $("oneTube").value.trim();
   const status = $("oneStatus").value, now = new Date(time.now()).toISOString(), edit = edits;
   const result = { tube, lab, status, tested_at: $("oneTested").value ? $("oneTested").value.slice(0, 16) + ":00+08:00" : now, reported_at: now };
-  Object.assign(result, chosenTest());
+  Object.assign(result, chosenTest(), typedOrigin());
   if (status !== "withdrawn") result.outcome = $("oneOutcome").value;
   if (!/^[0-9A-Za-z-]{4,32}$/.test(tube)) return ui.invalid($("oneTube"), ui.t("tubeForm"));
   if (status === "final") {
-    tube = await tubeOf(result);
-    if (!tube) return { tone: "bad", text: faultOf(NUMBER_AMBIGUOUS) };
+    tube = await tubeOf(result); // the result keeps its printed number, and the province places it
   } else {
     const codes = await codesOfNumber(tube);
     if (codes.length) tube = codes.length === 1 ? codes[0] : await tubeOf(result);
     if (codes.length && !codes.includes(tube)) return { tone: "bad", text: ui.t("severalTubes", codes.join(" ")) };
+    result.tube = tube;
   }
-  result.tube = tube;
-  const held = result.disease ? null : await getJSON("/v1/tubes/" + tube).catch(orNothing); // its uses and outcome are COVID-19's
+  const held = result.disease || !tube ? null : await getJSON("/v1/tubes/" + tube).catch(orNothing); // its uses and outcome are COVID-19's
   if (status === "final" && held && isForOtherDiseases(held)) return { tone: "bad", text: ui.t("notForCovid") };
   if (status !== "final") {
     const statedAt = result.tested_at;
@@ -186,14 +185,16 @@ async function checkSingle() {
     if (held) result.received_at = receptionOfRerun(held, result.tested_at);
   }
   const remark = await remarkOn(result);
-  if (remark && remark.status === "rejected") return { tone: "bad", text: faultOf(remark) };
-  if (edit === edits) previewed = { result, key: newKey(), held, remark };
+  const isRejected = remark && remark.status === "rejected";
+  const maySend = !isRejected || needsOffice(result); // a rejected positive becomes the county's task
+  if (edit === edits && maySend) previewed = isRejected ? { result, key: newKey() } : { result, key: newKey(), held, remark };
   showSingle();
+  if (isRejected) return { tone: "bad", text: faultOf(remark.code === NUMBER_AMBIGUOUS.code ? NUMBER_AMBIGUOUS : remark) };
 }
 
 async function sendSingle() {
   const { result, key } = previewed, edit = edits;
-  const answer = await patient(routeOf(result) + "/batch" + REPLICATED, { body: { rows: [result] }, key });
+  const answer = await patient(routeOf(result) + "/batch" + REPLICATED + "&" + ownSiteQuery(), { body: { rows: [result] }, key });
   const status = receiptStatus(addToReceipt(newReceipt(result.status, result.tube), answer, [result]));
   if (edit === edits) $("single").reset();
   previewed = null;

@@ -47,12 +47,13 @@ async function patient(path, options) {
 // partsOf cuts rows into those of one request each.
 function partsOf(rows) {
   const parts = [];
-  for (const same of [rows.filter((r) => !r.finding), rows.filter((r) => r.finding)]) {
+  for (const same of [rows.filter((r) => !isFinding(r)), rows.filter(isFinding)]) {
     for (let from = 0; from < same.length; from += PART) parts.push(same.slice(from, from + PART));
   }
   return parts;
 }
-const batchRouteOf = (part) => part[0].finding ? "/v1/findings" : "/v1/results";
+const isFinding = (r) => Boolean(r.finding || r.positive && r.positive.disease);
+const batchRouteOf = (part) => isFinding(part[0]) ? "/v1/findings" : "/v1/results";
 
 // inParts hands rows to the province, some at a time, and notes what it refuses or finds odd.
 async function inParts(route, rows, each) {

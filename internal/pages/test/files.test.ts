@@ -154,3 +154,48 @@ test("a lab is not told that it owes nothing while pages of the list remain", as
   await device.wait(5000);
   assert.match(device.$("owing").textContent, /may be owed/);
 });
+
+/** Opens the lab's page against a province that reads any file as `rows`, and rejects every result. */
+async function openRejecting(rows: object[]) {
+  const sent: { url: URL; row: Record<string, unknown> }[] = [];
+  const server = ({ url, body }: Call): Reply => {
+    const [, , kind, route] = url.pathname.split("/");
+    if (route === "file") {
+      const read = readFile(kind, body as FormData, {}).body as object;
+      return { body: { ...read, rows } };
+    }
+    if (!body) return { status: 404, body: { code: "not_found" } };
+    if (route === "tubes") return { body: { tubes: [""] } };
+    const [row] = JSON.parse(String(body)).rows;
+    if (route === "batch") sent.push({ url, row });
+    const fault = { row: 0, status: "rejected", code: "other_patient", message: "another patient", fix: "check it" };
+    return { body: { accepted: 0, duplicate: 0, conflict: 0, rejected: 1, rows: [fault], receipt: { level: "replicated" } } };
+  };
+  const device = new Device("lab", ["lab"], server);
+  await device.load();
+  return { device, sent };
+}
+
+test("/lab reports a positive finding whose row it cannot read", async () => {
+  const positive = { tube: "T1", disease: "measles", test: "rna", outcome: "positive", held: true };
+  const { device, sent } = await openRejecting([{ line: 2, cells: ["T1"], code: "invalid", message: "no time", positive }]);
+  device.$("file").files = [Object.assign(new Blob(["tube"]), { name: "day.csv" })];
+  device.$("file").fire("change");
+  await device.wait(2000);
+  await device.tap("send", 2000);
+  assert.deepEqual(
+    sent.map(({ url, row }) => [url.pathname, row]),
+    [["/v1/findings/batch", positive]],
+  );
+});
+
+test("a typed positive names its site and patient, and can be sent although it is rejected", async () => {
+  const { device, sent } = await openRejecting([]);
+  const typed = { oneTube: "TUBE1", oneStatus: "final", oneOutcome: "positive", oneSite: "S2", onePatient: "810000198001017179" };
+  for (const [id, value] of Object.entries({ ...typed, ownSite: "S1" })) device.$(id).value = value;
+  device.run(`$("single").reset = () => {}; checkSingle().then(sendSingle)`);
+  await device.wait(2000);
+  const [{ url, row }] = sent;
+  assert.equal(url.searchParams.get("own_site"), "S1");
+  assert.deepEqual([row.tube, row.site, row.document], ["TUBE1", "S2", { kind: "residence_permit", number: typed.onePatient }]);
+});

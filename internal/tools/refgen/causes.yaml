@@ -70,7 +70,7 @@ doubtful: |
   | Request | Warning |
   |---|---|
   | A write to display | `doubtful` on the row, unless the row has another warning |
-  | A swab, a reassigned swab or a dose | `check_digit`, `birth_date` or `other_kind` on the row |
+  | A swab, a reassigned swab or a dose | `check_digit` or `birth_date` on the row. A dose can also get `other_kind`. |
   | A request that awaits approval | `details.remark` is `doubtful` |
   | A lookup, a group check, a sign-in code, ending sessions | `doubtful: true`. `POST /v1/persons/resolve` tests only the check digit. |
   | Unlinking documents, removing a list's row, voiding a swab or dose | None |

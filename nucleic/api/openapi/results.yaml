@@ -806,8 +806,8 @@ components:
                 type: object
                 additionalProperties: true
                 description: >-
-                  The row is a rejected positive or inconclusive result. Send this to POST /v1/results/batch with the other
-                  rows. It counts for nobody, and opens a task for the county.
+                  The row is a rejected positive or inconclusive result. Send this to POST /v1/results/batch, or to
+                  /v1/findings/batch if it has a `disease`. It counts for nobody, and opens a task for the county.
               held:
                 type: string
                 enum: [unknown_test, results_differ, row_in_doubt]

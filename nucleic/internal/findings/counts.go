@@ -13,6 +13,9 @@ import (
 	pb "qianma/nucleic/nucleicpb"
 )
 
+// Uncounted is the digest of a stored finding that adds to no sum, because its test will be reported again.
+var Uncounted [pb.DigestSize]byte
+
 // digest identifies what is counted once a day: a lab's test of a tube, or a person's swab in a tube.
 func (x *Rules) digest(tube, who, disease, test []byte, at int64) []byte {
 	content := fmt.Sprintf("%q %q %q %q %d", tube, who, disease, test, pb.DayOf(at))
@@ -105,6 +108,9 @@ type talliedReport struct {
 
 func (t *tally) add(m *pb.Counted) {
 	digest := [pb.DigestSize]byte(m.Digest)
+	if digest == Uncounted {
+		return
+	}
 	existing, seen := t.reports[digest]
 	if seen && !supersedes(m, &pb.Counted{Outcome: existing.outcome, Status: existing.status, ReportedAt: existing.at}) {
 		return

@@ -61,6 +61,7 @@ func (x *Rules) DecideFound(q Request, m pb.Found) machine.Decision {
 		return rejected(code)
 	}
 	res.Revision, res.Method, res.Alone, res.Again, res.DoorAt = 0, nil, 0, 0, 0
+	isUncounted := bytes.Equal(m.Digest, Uncounted[:])
 	m.Digest = x.reportDigest(&m, res.TestedAt)
 
 	l := x.Label(q.Reader, res.Tube)
@@ -95,6 +96,9 @@ func (x *Rules) DecideFound(q Request, m pb.Found) machine.Decision {
 		return rejected(tubeCrowded)
 	}
 	m.Division = swabbedIn(l, res.TestedAt)
+	if isUncounted {
+		m.Digest = Uncounted[:]
+	}
 	return addAndDecide(q, l, &pb.Fact{Kind: pb.KindFound, Found: m})
 }
 

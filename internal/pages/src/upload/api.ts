@@ -169,7 +169,7 @@ async function prepare(kind: RecordKind, rows: FileRow[], route: Route, pairing?
 async function reportHeld(rows: FileRow[], options: AskOptions) {
   const positives = rows.filter(heldPositive);
   for (const name of ["results", "findings"]) {
-    const ofRoute = positives.filter(({ isFinding }) => (isFinding ? "findings" : "results") === name);
+    const ofRoute = positives.filter((r) => (heldPositive(r)?.disease ? "findings" : "results") === name);
     for (const batch of batches(ofRoute, RECORDS_AT_ONCE))
       await post(name, "batch", batch.map(heldPositive) as Fields[], options);
   }

@@ -26,7 +26,10 @@ const (
 
 // advise translates the province's notice about a row that was sent to path, and fits its advice to a file.
 func advise(t Notice, path string, row *sheet.Row) Notice {
-	t.Message = locale.Fault(t.Code, t.Message)
+	english := t.Message
+	if t.Message = locale.Fault(t.Code, english); t.HasTask && t.Message != english {
+		t.Message += aboutPositive(&t)
+	}
 	switch {
 	case t.Code == "tube_full" && isSingleSwab(row.JSON):
 		t.Message, t.Fix = locale.Pick(t.Message, singleTubeFullChinese), singleTubeFullFix

@@ -73,7 +73,8 @@ func (s *sender) read(res *client.Response, b *batch) (*answer, error) {
 			a.counted = append(a.counted, b.rows[r.Row].Number)
 		} else {
 			row := &b.rows[r.Row]
-			a.addNotice(advise(Notice{Status: r.Status, Code: r.Code, Message: r.Message, Fix: r.Fix}, s.path, row), row.Number)
+			t := Notice{Status: r.Status, Code: r.Code, Message: r.Message, Fix: r.Fix, HasTask: r.Details.Remark == client.RemarkPositiveHeld}
+			a.addNotice(advise(t, s.path, row), row.Number)
 		}
 	}
 	return a, nil

@@ -81,7 +81,7 @@ func (c *checker) add(ctx context.Context, f *sheet.File, row *sheet.Row) error 
 		} else {
 			c.report.Rejected++
 		}
-		c.report.add(row, noticeOfReject(bad))
+		c.report.add(row, noticeOfRow(row, nil))
 		return ctx.Err()
 	}
 	c.cfg.markListed(f, row)

@@ -212,10 +212,11 @@ func (f *forwarder) recordHeld(ctx context.Context, s *sender, state *progress, 
 		return nil
 	}
 	b := &batch{number: state.batchNumber(), key: key(state.name, rows[0].Number, 0, fmt.Sprint(f.nonce, sumOf(rows)))}
-	if sendErr := s.reportHeld(ctx, b, rows); sendErr != nil {
+	tasks, sendErr := s.reportHeld(ctx, b, rows)
+	if sendErr != nil {
 		return sendErr
 	}
-	return f.record(state, rows, &answer{level: levelReplicated, counts: sum})
+	return f.record(state, rows, &answer{level: levelReplicated, counts: sum, notices: tasks})
 }
 
 // batchNumber selects the first carrier.
@@ -333,7 +334,7 @@ func (f *forwarder) record(state *progress, rows []sheet.Row, a *answer) error {
 	for i := range rows {
 		row := &rows[i]
 		if row.Reject != nil {
-			byRow[row.Number] = noticeOfReject(row.Reject)
+			byRow[row.Number] = noticeOfRow(row, byRow[row.Number])
 		}
 		if t := byRow[row.Number]; t != nil && (!state.answered[row.Number] || t.Status == statusRejected) {
 			remarks = append(remarks, remark{row, t})

@@ -18,7 +18,8 @@ type Notice struct {
 	Code    string `json:"code"`
 	Message string `json:"message"`
 	Fix     string `json:"fix"`
-	Rows    []int  `json:"rows"` // their numbers
+	Rows    []int  `json:"rows"`              // their numbers
+	HasTask bool   `json:"has_task,omitzero"` // the rows are rejected positives, and the county has a task for each
 }
 
 // What a row's status may be, as the APIs write it.
@@ -41,7 +42,11 @@ func noticeOfReject(r *sheet.Reject) *Notice {
 // noticeOfRow returns what to report about a row, or nil. The server's notice, which may be nil, replaces a warning.
 func noticeOfRow(row *sheet.Row, fromServer *Notice) *Notice {
 	if row.Reject != nil {
-		return noticeOfReject(row.Reject)
+		t := noticeOfReject(row.Reject)
+		if row.Held != nil {
+			t.Message += aboutPositive(fromServer)
+		}
+		return t
 	}
 	if w := row.Warning; w != nil && fromServer == nil {
 		return &Notice{Status: statusAccepted, Code: w.Code, Message: w.Message, Fix: w.Fix}

@@ -8,6 +8,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/internal/sheet"
 	"qianma/internal/sheet/profile"
+	"qianma/services/qianma/internal/cli/locale"
 )
 
 // Two hospitals may print the same number, so each result tells the province what the sender knows about whose it is.
@@ -23,14 +24,6 @@ type numbering struct {
 }
 
 const numbersUnknown = "unknown"
-
-// ownSite returns the site whose swabs a result follows by default, or "". Shared barcodes need none.
-func (n numbering) ownSite() string {
-	if n.Numbers == profile.Shared {
-		return ""
-	}
-	return n.Site
-}
 
 // deliver sends a batch. Its answer has the batch's row numbers.
 func (s *sender) deliver(ctx context.Context, b *batch) (*answer, *sendError) {
@@ -62,8 +55,8 @@ func (s *sender) deliverResults(ctx context.Context, b *batch) (*answer, *sendEr
 		if s.numbering.holdsResult(refusals[result.Number]) {
 			held.Rejected++
 			holdBack(&result, swabRejected(result.Number))
+			result.Reject = locale.Reject(result.Reject)
 			keptBack = append(keptBack, result)
-			held.addNotice(*noticeOfReject(rejectionOf(&result)), result.Number)
 			continue
 		}
 		if result.Registration != nil && !isRefused(result.Number) {
@@ -72,11 +65,16 @@ func (s *sender) deliverResults(ctx context.Context, b *batch) (*answer, *sendEr
 		results.rows = append(results.rows, result)
 	}
 	a, sendErr := s.deliverRows(ctx, results)
-	if sendErr == nil {
-		sendErr = s.reportHeld(ctx, b.part("k", nil), keptBack)
-	}
 	if sendErr != nil {
 		return nil, sendErr
+	}
+	tasks, sendErr := s.reportHeld(ctx, b.part("k", nil), keptBack)
+	if sendErr != nil {
+		return nil, sendErr
+	}
+	taskOf := noticesByRow(tasks)
+	for _, result := range keptBack {
+		held.addNotice(*noticeOfRow(&result, taskOf[result.Number]), result.Number)
 	}
 	if s.checks { // the upload would have stored the swabs first
 		a.dropNotices(func(t *Notice, number int) bool {

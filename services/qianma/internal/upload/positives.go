@@ -28,28 +28,29 @@ func holdBack(result *sheet.Row, why *sheet.Reject) {
 	result.RejectWith(why)
 }
 
-// rejectionOf returns a row's Reject in the sender's language. It says so if the row is a positive.
-func rejectionOf(row *sheet.Row) *sheet.Reject {
-	why := locale.Reject(row.Reject)
-	if why == nil || row.Held == nil {
-		return why
+// aboutPositive returns the words that end the message of a rejected positive. answered may be nil.
+func aboutPositive(answered *Notice) string {
+	if answered != nil && answered.HasTask {
+		return locale.Text("; a POSITIVE or inconclusive result is waiting and colours nobody, so the county has a task until the row is sent again")
 	}
-	told := *why
-	told.Message += locale.Text("; a POSITIVE or inconclusive result is waiting and colours nobody, so the county has a task until the row is sent again")
-	return &told
+	return locale.Text("; this POSITIVE or inconclusive result colours nobody, and no office has a task for it, so fix the row now")
 }
 
-// reportHeld sends the Held of rows. The province rejects each of them by design, so only a failure is returned.
-func (s *sender) reportHeld(ctx context.Context, b *batch, rows []sheet.Row) *sendError {
+// reportHeld sends the Held of rows. The province rejects each of them by design. reportHeld returns the notices of
+// those for which it has opened a task.
+func (s *sender) reportHeld(ctx context.Context, b *batch, rows []sheet.Row) ([]Notice, *sendError) {
+	if s.checks {
+		return nil, nil
+	}
 	held := b.part("h", nil)
 	for _, row := range rows {
 		if row.Held != nil {
 			held.rows = append(held.rows, sheet.Row{Number: row.Number, Path: row.Path, JSON: row.Held})
 		}
 	}
-	if s.checks {
-		return nil
+	a, sendErr := s.deliverRows(ctx, held)
+	if sendErr != nil {
+		return nil, sendErr
 	}
-	_, sendErr := s.deliverRows(ctx, held)
-	return sendErr
+	return slices.DeleteFunc(a.notices, func(t Notice) bool { return !t.HasTask }), nil
 }

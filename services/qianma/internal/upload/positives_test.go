@@ -23,6 +23,19 @@ func TestAPositiveThatIsRejectedHereIsStillReported(t *testing.T) {
 	}
 }
 
+func TestASenderIsToldOfATaskOnlyIfTheProvinceHasOpenedIt(t *testing.T) {
+	for _, id := range []string{"5201", resident} { // rejected here, and by the province
+		for remark, want := range map[string]string{"positive_held": "the county has a task", "": "no office has a task"} {
+			n := newNucleic(t, influenza)
+			n.heldAs, n.judge = remark, func(string) string { return "rejected tube_full" }
+			said := uploadCombined(t, n, "files", combinedHeader+combinedRow("T0001", id, "阳性"))
+			if !strings.Contains(said, want) || strings.Count(said, "has a task") != 1 {
+				t.Errorf("with the remark %q:\n%s", remark, said)
+			}
+		}
+	}
+}
+
 func TestAnUnknownWordThatSoundsPositiveIsStillReported(t *testing.T) {
 	for word, want := range map[string]int{"弱阳性?": 1, "阴牲": 0} {
 		n := newNucleic(t, influenza)

@@ -129,8 +129,9 @@ func (r *run) settle(ctx context.Context, number int, level string) error {
 	hasHeld := slices.ContainsFunc(rows, func(row sheet.Row) bool { return row.Held != nil })
 	for try := 0; len(b.rows) > 0 || hasHeld; try++ {
 		a, failure := r.sender.deliver(ctx, b)
+		var tasks []Notice
 		if failure == nil {
-			failure = r.sender.reportHeld(ctx, b, rows)
+			tasks, failure = r.sender.reportHeld(ctx, b, rows)
 		}
 		switch {
 		case ctx.Err() != nil:
@@ -141,6 +142,7 @@ func (r *run) settle(ctx context.Context, number int, level string) error {
 		case failure == nil:
 			r.lastAnswer.Store(time.Now().UnixNano())
 			r.detectRestore(a.origins)
+			a.notices = append(a.notices, tasks...)
 			mayBeOutdated := !recheck && e.resumed && a.replayed
 			return r.finish(number, rows, old, a, !mayBeOutdated)
 		case failure.kind == failureBadCaller:

@@ -17,6 +17,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
 	"qianma/internal/sheet"
+	"qianma/internal/sheet/profile"
 	"qianma/services/client"
 )
 
@@ -100,7 +101,7 @@ func (a *answer) join(o *answer) {
 // addNotice records a notice for one row. Rows with identical notices share an entry.
 func (a *answer) addNotice(t Notice, row int) {
 	i := slices.IndexFunc(a.notices, func(o Notice) bool {
-		return o.Status == t.Status && o.Code == t.Code && o.Message == t.Message && o.Fix == t.Fix
+		return o.Status == t.Status && o.Code == t.Code && o.Message == t.Message && o.Fix == t.Fix && o.HasTask == t.HasTask
 	})
 	if i < 0 {
 		i = len(a.notices)
@@ -339,8 +340,10 @@ func (s *sender) query(shares bool) string {
 	if shares || !s.awaitReplication && time.Since(s.lastUnreplicated) < committedOnlyFor {
 		q = url.Values{"ack": {levelCommitted}}
 	}
-	if site := s.numbering.ownSite(); site != "" {
-		q.Set("own_site", site)
+	if s.numbering.Numbers == profile.Shared { // not even the token's site is a default
+		q.Set("own_site", "")
+	} else if s.numbering.Site != "" {
+		q.Set("own_site", s.numbering.Site)
 	}
 	return q.Encode()
 }

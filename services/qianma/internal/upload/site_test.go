@@ -33,6 +33,7 @@ type site struct {
 	after   func(n int) (lose bool)
 	level   string
 	waiting []string // the rows that came marked as held
+	heldAs  string   // their remark
 	posts   int
 	life    int // how often it was restored
 }
@@ -117,11 +118,13 @@ func (s *site) commit(body []byte) string {
 	for i, raw := range in.Rows {
 		row := aloneAt.ReplaceAllString(string(raw), "")
 		status, code, odd := strings.Cut(s.judge(row), " ")
+		remark := ""
 		if strings.Contains(row, `"held":true`) {
 			s.waiting, status, code, odd = append(s.waiting, row), statusRejected, "held_by_sender", true
+			remark = s.heldAs
 		}
 		if odd && (status == statusRejected || s.rows[row] == 0 || code == "tube_shared") {
-			told = append(told, fmt.Sprintf(`{"row":%d,"status":%q,"code":%q,"message":"why","fix":"how"}`, i, status, code))
+			told = append(told, fmt.Sprintf(`{"row":%d,"status":%q,"code":%q,"message":"why","fix":"how","details":{"remark":%q}}`, i, status, code, remark))
 		}
 		switch {
 		case status == statusRejected:

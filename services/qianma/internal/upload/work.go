@@ -211,7 +211,7 @@ func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 			return writeErr
 		}
 		entered.spare(&r)
-		r.Reject, r.Warning = rejectionOf(&r), locale.Reject(r.Warning)
+		r.Reject, r.Warning = locale.Reject(r.Reject), locale.Reject(r.Warning)
 		if r.Warning != nil {
 			m.Format = formatWarnings
 		}
