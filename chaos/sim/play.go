@@ -104,7 +104,7 @@ func (s *Schedule) tuning() json.RawMessage {
 // tuning has the processes do in a minute what they do in a day: entries are cut
 // into snapshots, and who was away needs one. Times are those of production.
 const tuning = `{
-	"SnapshotEntries": 64, "SnapshotBytes": 8192, "TrailingLogs": 24, "TrailingBytes": 1,
+	"SnapshotEntries": 64, "SnapshotBytes": 8192, "TrailingLogs": 24, "TrailingBytes": 1, "AbsentBytes": 1,
 	"Sample": 4, "KeyAge": 20000000000, "LogMemTable": 1, "StateMemTable": 1, "StateCache": 2, "Leaderless": 1500000000,
 	"Election": 3000000000, "Lease": 3000000000
 }`

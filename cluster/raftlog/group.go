@@ -85,6 +85,20 @@ func (g *Group) LastIndex() (uint64, error) {
 	return g.last, nil
 }
 
+// Bytes estimates the size of the log, and reads no entry for that. It may miss a memtable's worth.
+func (g *Group) Bytes() (uint64, error) {
+	g.mu.RLock()
+	first, last, newest := g.first, g.last, uint64(g.window.bytes)
+	g.mu.RUnlock()
+	g.store.mu.RLock()
+	defer g.store.mu.RUnlock()
+	if g.store.closed {
+		return 0, ErrClosed
+	}
+	stored, err := g.store.db.EstimateDiskUsage(g.logKey(first), g.logKey(last))
+	return max(stored, newest), err
+}
+
 // GetLog implements raft.LogStore.
 func (g *Group) GetLog(index uint64, out *raft.Log) error {
 	g.mu.RLock()

@@ -108,7 +108,8 @@ type Tuning struct {
 	SnapshotBytes   int    // entry bytes after which the log may be truncated; 64 MiB
 	TrailingLogs    uint64 // entries kept behind a snapshot; 10240
 	TrailingBytes   int    // fewer are kept if they are large; 256 MiB
-	HeldBytes       int64  // further log retained for members that catch up, shared evenly by the groups; 8 GiB
+	AbsentBytes     int64  // log kept for a member that is away, shared evenly by the groups; 12 GiB
+	HeldBytes       int64  // further log retained for members that receive a snapshot, shared evenly by the groups; 8 GiB
 
 	EntryBytes int // commands gathered into one entry; 1 MiB
 	Inflight   int // entries (or forwarded calls) in flight; 4
@@ -157,6 +158,7 @@ func (t *Tuning) setDefaults() {
 	t.SnapshotBytes = cmp.Or(t.SnapshotBytes, 64<<20)
 	t.TrailingLogs = cmp.Or(t.TrailingLogs, 10240)
 	t.TrailingBytes = cmp.Or(t.TrailingBytes, 256<<20)
+	t.AbsentBytes = cmp.Or(t.AbsentBytes, 12<<30)
 	t.HeldBytes = cmp.Or(t.HeldBytes, 8<<30)
 	t.EntryBytes = cmp.Or(t.EntryBytes, 1<<20)
 	t.Inflight = cmp.Or(t.Inflight, 4)

@@ -71,8 +71,16 @@
 //
 // # Catching up
 //
-// The log normally keeps 10,240 entries or 256 MiB, and more may be written during a large transfer. The leader
-// therefore retains every entry after the snapshot that it sends (`heldLog`), until one of these happens:
+// While all members keep up, the log keeps 10,240 entries or 256 MiB. After each snapshot, a replica asks the
+// other members how far they have come, and keeps the log for the slowest. A member that was away therefore needs
+// no snapshot, whoever leads when it returns, unless one of these happens first:
+//
+//   - The log reaches 12 GiB, or the disk's free space, divided by the number of shards.
+//   - The log is larger than both the state and 256 MiB.
+//   - A sweep that the member has missed is 12 hours old. Deletion waits for no member.
+//
+// The leader makes a checkpoint only once the member has answered. It retains every entry after the snapshot that
+// it sends (`heldLog`), until one of these happens:
 //
 //   - The replica has caught up.
 //   - The transfer fails, or the replica accepts no entry for five minutes after it.

@@ -216,6 +216,7 @@ func (w *world) config(name string, n *node) Config {
 		Tuning: Tuning{
 			Heartbeat: 400 * time.Millisecond, CommitTimeout: 30 * time.Millisecond, RPCTimeout: time.Second,
 			LogMemTable: 1, StateMemTable: 1, StateCache: 4,
+			AbsentBytes: 1, // so that a test can make a member need a snapshot
 		},
 	}
 	if w.tune != nil {

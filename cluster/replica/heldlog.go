@@ -19,6 +19,9 @@ type heldLog struct {
 	raft.LogStore
 	limit int64 // maximum bytes of one hold
 	log   *slog.Logger
+	// cutLimit returns how far raft may truncate the head, for the sake of members that are behind.
+	// It does not restrain truncateHead, by which swept facts leave the log. nil: no limit.
+	cutLimit func() uint64
 
 	mu    sync.Mutex // protects holds; held during a truncation
 	holds map[raft.ServerID]*logHold
@@ -105,12 +108,16 @@ func (l *heldLog) StoreLogs(entries []*raft.Log) error {
 // contradicts the leader. When the head is truncated, raftlog keeps the last entry, whose term the
 // next message needs.
 func (l *heldLog) DeleteRange(lo, hi uint64) error {
+	limit := hi
+	if l.cutLimit != nil {
+		limit = min(hi, l.cutLimit()) // outside the lock, for which writes wait
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if last, _ := l.LastIndex(); hi >= last {
 		return l.LogStore.DeleteRange(lo, hi)
 	}
-	return l.truncateLocked(lo, hi)
+	return l.truncateLocked(lo, limit)
 }
 
 // truncateHead deletes the entries before index, unless index is the last entry.

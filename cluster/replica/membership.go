@@ -23,6 +23,7 @@ type configuration interface {
 	removeServer(name, life string) error
 	apply(state.Kind, []byte) (any, error)
 	snapshot(trailing uint64) error
+	watchMembers()
 	takeOver(context.Context) error
 }
 

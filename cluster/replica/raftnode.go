@@ -25,6 +25,7 @@ type raftNode struct {
 	logs      *raftlog.Group
 	listener  *listener
 	followers followers
+	progress  memberProgress
 	prepare   func(context.Context) error // runs on a new leader before it accepts writes
 
 	ready           atomic.Uint64 // the term in which this replica leads and has applied all earlier entries; 0: none
@@ -38,6 +39,17 @@ type raftNode struct {
 	inst     *raftInstance
 	awaited  map[uint64]struct{} // nonces of the entries that local callers wait for
 	installs installs
+}
+
+// memberProgress is how far the group's members have come. Every replica keeps the log for the
+// slowest member, so that a member that was away needs no snapshot, whoever leads when it returns.
+// While all members keep up, the log stays short, and its store has nothing to compact.
+type memberProgress struct {
+	asking  atomic.Bool
+	slowest atomic.Uint64 // the last entry that all members have; 0 until they were asked
+	askedAt atomic.Uint64 // the index of the snapshot after which they were last asked
+
+	applied map[raft.ServerID]uint64 // as each member last answered; owned by the goroutine that set asking
 }
 
 func newRaftNode(s *shared, logs *raftlog.Group, prepare func(context.Context) error) *raftNode {

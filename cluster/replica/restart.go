@@ -52,6 +52,7 @@ func (n *raftNode) start() error {
 	conf.Logger = newQuietLog(n.log)
 	l := newStreamLayer(n.listener, n.self, n.cfg.Dialer, n.groupID)
 	logs := newHeldLog(n.logs, t.HeldBytes/int64(n.cfg.Shards), n.log)
+	logs.cutLimit = n.cutLimit
 	in, err := newInstance(conf, logs, n.logs, n.fsm, l, t.RPCTimeout, &n.followers, n.resume, n.rateTo)
 	if err != nil {
 		return err

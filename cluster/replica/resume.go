@@ -14,8 +14,8 @@ import (
 
 var errReceiving = errors.New("replica: the member still receives an earlier snapshot")
 
-// resumer shortens a snapshot, and its request, by the files that a member kept from an interrupted
-// transfer.
+// resumer prepares a snapshot once its member has answered, and puts its size into the request. It
+// leaves out the files that the member kept from an interrupted transfer.
 type resumer func(ctx context.Context, to raft.ServerID, req *raft.InstallSnapshotRequest, snapshot io.Reader) error
 
 // resume is a resumer. A member of release 0.2 gets the whole snapshot.
@@ -28,15 +28,15 @@ func (s *shared) resume(ctx context.Context, to raft.ServerID, req *raft.Install
 	offer, known := d.raw(), d.flag()
 	switch {
 	case err != nil && problem.From(err).Code == problem.Unsupported:
-		return nil
+		offer = nil
 	case err != nil || d.bad: // a whole snapshot would discard the member's kept files
 		return cmp.Or(err, errWire)
 	case !known:
 		return errReceiving
 	}
-	whole := req.Size
-	if req.Size, err = state.Resume(ctx, snapshot, offer); err == nil && req.Size < whole {
-		s.log.Info("resuming a snapshot", "member", name, "bytes", whole, "left", req.Size)
+	whole, size, err := state.Prepare(ctx, snapshot, offer)
+	if req.Size = size; err == nil && size < whole {
+		s.log.Info("resuming a snapshot", "member", name, "bytes", whole, "left", size)
 	}
 	return err
 }

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/hashicorp/raft"
+
 	"qianma/cluster/problem"
 )
 
@@ -73,10 +75,21 @@ func (c failingCalls) Call(context.Context, string, string, []byte) ([]byte, err
 }
 
 func TestOnlyAnOlderReleaseGetsASnapshotWithoutAnOffer(t *testing.T) {
+	t.Parallel()
+	w := three(t, nil)
+	w.leader().put(t, toyCommand(1, "x"))
+	snapshotNow(t, w.leader())
+	fsm := w.leader().group0().fsm
 	for failure, sent := range map[error]bool{problem.New(problem.Unsupported, "no such method", "upgrade"): true, context.DeadlineExceeded: false} {
 		s := &shared{process: &process{cfg: Config{Calls: failingCalls{failure}}}}
-		if err := s.resume(t.Context(), serverID("a", "1"), nil, nil); (err == nil) != sent {
-			t.Errorf("after %v: %v", failure, err)
+		_, snapshot, err := fsm.Snapshots().Open(fsm.LastSnapshot().ID)
+		if err != nil {
+			t.Fatal(err)
 		}
+		var req raft.InstallSnapshotRequest
+		if err := s.resume(t.Context(), serverID("a", "1"), &req, snapshot); (err == nil) != sent || (req.Size > 0) != sent {
+			t.Errorf("after %v: %d bytes, %v", failure, req.Size, err)
+		}
+		snapshot.Close()
 	}
 }

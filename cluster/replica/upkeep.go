@@ -10,6 +10,7 @@ import (
 // upkeep runs membership's periodic work.
 func (m *membership) upkeep() {
 	m.compact()
+	m.raft.watchMembers()
 	m.rotate()
 	m.watchLoss()
 	m.raiseRules()

@@ -1,12 +1,16 @@
 package state
 
 import (
+	"bytes"
+	"context"
 	"encoding/binary"
 	"errors"
 	"math/bits"
 	"sync"
 
 	"github.com/cockroachdb/pebble/v2"
+
+	"qianma/cluster/pace"
 )
 
 // bloomFilter avoids store lookups for keys that are certainly absent. It is used for idempotency
@@ -60,17 +64,27 @@ func (s *bloomFilter) rotate() {
 	s.mu.Unlock()
 }
 
-// loadChunk is how many keys are added between two checks of stop.
+// loadChunk is how many keys one step of a load reads.
 const loadChunk = 4096
 
 // load adds every key that the store holds in the given ranges, as converted by keyOf. All keys go
 // into the current generation. An older key is then remembered for one rotation too long, which
 // costs a store lookup, whereas the opposite error would forget a key. If the filter saturates,
 // load stops: the filter never counts as loaded, and every key is looked up.
-func (s *bloomFilter) load(db *pebble.DB, ranges []pebble.KeyRange, keyOf func(stored []byte) ([16]byte, bool), stop <-chan struct{}) error {
+//
+// A load is background work. It rests between its steps, and holds no iterator meanwhile, which
+// would pin memtables and deleted tables.
+func (s *bloomFilter) load(ctx context.Context, db *pebble.DB, ranges []pebble.KeyRange, keyOf func(stored []byte) ([16]byte, bool)) error {
+	steps := pace.Loop{Share: pace.Awaited}
 	for _, r := range ranges {
-		if done, err := s.loadRange(db, r, keyOf, stop); !done || err != nil {
-			return err
+		for r.Start != nil {
+			var err error
+			if r.Start, err = s.loadStep(db, r, keyOf); err != nil {
+				return err
+			}
+			if s.isSaturated() || steps.Next(ctx) != nil {
+				return nil
+			}
 		}
 	}
 	s.mu.Lock()
@@ -79,32 +93,25 @@ func (s *bloomFilter) load(db *pebble.DB, ranges []pebble.KeyRange, keyOf func(s
 	return nil
 }
 
-// loadRange reports whether it added the whole range.
-func (s *bloomFilter) loadRange(db *pebble.DB, r pebble.KeyRange, keyOf func(stored []byte) ([16]byte, bool), stop <-chan struct{}) (done bool, err error) {
+// loadStep adds the first keys of a range. It returns the next key, or nil at the range's end.
+func (s *bloomFilter) loadStep(db *pebble.DB, r pebble.KeyRange, keyOf func(stored []byte) ([16]byte, bool)) (next []byte, err error) {
 	it, err := db.NewIter(&pebble.IterOptions{LowerBound: r.Start, UpperBound: r.End})
 	if err != nil {
-		return false, err
+		return nil, err
 	}
-	defer func() { err = errors.Join(err, it.Close()) }()
 	var some [loadChunk][16]byte
-	for more := it.First(); more; {
-		n := 0
-		for ; more && n < loadChunk; more = it.Next() {
-			if k, ok := keyOf(it.Key()); ok {
-				some[n] = k
-				n++
-			}
-		}
-		if s.addAll(some[:n]); s.isSaturated() {
-			return false, nil
-		}
-		select {
-		case <-stop:
-			return false, nil
-		default:
+	n, more := 0, it.First()
+	for ; more && n < loadChunk; more = it.Next() {
+		if k, ok := keyOf(it.Key()); ok {
+			some[n] = k
+			n++
 		}
 	}
-	return it.Error() == nil, it.Error()
+	s.addAll(some[:n])
+	if more {
+		next = bytes.Clone(it.Key())
+	}
+	return next, errors.Join(it.Error(), it.Close())
 }
 
 func (s *bloomFilter) addAll(keys [][16]byte) {

@@ -1,12 +1,17 @@
 package state
 
 import (
+	"context"
 	"encoding/binary"
+	"errors"
+	"log/slog"
 	"math/rand/v2"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"qianma/cluster/raftlog"
 )
 
 func randomKey(r *rand.Rand) (k [16]byte) {
@@ -50,7 +55,7 @@ func TestBloomFilterNeverForgetsALivingKey(t *testing.T) {
 				rotate()
 			case 1: // the process starts again
 				s = new(bloomFilter)
-				if err := s.load(db, []pebble.KeyRange{receipts}, keyOfReceipt, nil); err != nil {
+				if err := s.load(t.Context(), db, []pebble.KeyRange{receipts}, keyOfReceipt); err != nil {
 					t.Fatal(err)
 				}
 			default:
@@ -67,6 +72,77 @@ func TestBloomFilterNeverForgetsALivingKey(t *testing.T) {
 		if err := db.Close(); err != nil {
 			t.Fatal(err)
 		}
+	}
+}
+
+// Goal: a load reads each key once, and can be stopped after a step.
+func TestABloomFilterIsLoadedInSteps(t *testing.T) {
+	const keys = 2*loadChunk + 1
+	x, db := newTx('u', []byte("h")), txDB(t, vfs.NewMem(), "db")
+	x.begin(db)
+	for i := range uint32(keys) {
+		x.Set(binary.BigEndian.AppendUint32([]byte("h"), i), nil)
+	}
+	commitTx(t, x, db)
+	stopped, stop := context.WithCancel(t.Context())
+	stop()
+	for ctx, want := range map[context.Context]int{t.Context(): keys, stopped: loadChunk} {
+		s, reads, seen := new(bloomFilter), 0, map[string]bool{}
+		err := s.load(ctx, db, x.ranges(), func(stored []byte) ([16]byte, bool) {
+			reads++
+			seen[string(stored)] = true
+			return x.bloomKey(stored)
+		})
+		if err != nil || reads != want || len(seen) != want || s.loaded != (want == keys) {
+			t.Errorf("%d reads of %d keys, want %d; loaded: %v, %v", reads, len(seen), want, s.loaded, err)
+		}
+	}
+}
+
+// BenchmarkAbsentKey weighs what a filter costs at a start against what it saves afterwards. The
+// store has a million keys, in a bottom level and four flushes. Its block cache is to its keys as
+// 24 MiB are to 50 million.
+func BenchmarkAbsentKey(b *testing.B) {
+	const keys = 1 << 20
+	r := rand.New(rand.NewPCG(7, 7))
+	row := func() []byte { return binary.BigEndian.AppendUint64([]byte("h"), r.Uint64()) }
+	o := (&store{fs: vfs.Default, mem: 64 << 20, fail: raftlog.NewFailure(slog.Default(), nil)}).options()
+	o.CacheSize = 512 << 10
+	db, err := pebble.Open(b.TempDir(), o)
+	if err != nil {
+		b.Fatal(err)
+	}
+	defer db.Close()
+	x := newTx('u', []byte("h"))
+	for _, count := range []int{keys * 3 / 4, keys / 16, keys / 16, keys / 16, keys / 16} {
+		for range count {
+			err = errors.Join(err, db.Set(x.full(row()), make([]byte, 40), pebble.NoSync))
+		}
+		if err = errors.Join(err, db.Flush()); count > keys/2 {
+			err = errors.Join(err, db.Compact(b.Context(), []byte("u"), []byte("v"), false))
+		}
+	}
+	if err != nil {
+		b.Fatal(err)
+	}
+	var loaded *bloomFilter
+	b.Run("load", func(b *testing.B) {
+		for b.Loop() {
+			loaded = new(bloomFilter)
+			if err := loaded.load(b.Context(), db, x.ranges(), x.bloomKey); err != nil {
+				b.Fatal(err)
+			}
+		}
+		b.ReportMetric(float64(b.Elapsed())/float64(b.N)/keys, "ns/key")
+	})
+	for name, filter := range map[string]*bloomFilter{"with the filter": loaded, "without": nil} {
+		b.Run(name, func(b *testing.B) {
+			x.begin(db)
+			for x.bloom = filter; b.Loop(); {
+				x.Get(row())
+			}
+			commitTx(b, x, db)
+		})
 	}
 }
 
@@ -90,7 +166,7 @@ func TestABloomFilterThatWouldBeBlindIsNotFilled(t *testing.T) {
 	s := &bloomFilter{current: filters{last}}
 	last.room = -3 * last.room // as if four times as many had been noted
 	k := [16]byte{1}
-	if err := s.load(db, x.ranges(), x.bloomKey, nil); err != nil || s.loaded || !s.mayContain(&k) {
+	if err := s.load(t.Context(), db, x.ranges(), x.bloomKey); err != nil || s.loaded || !s.mayContain(&k) {
 		t.Errorf("filled %v, %v", s.loaded, err)
 	}
 }

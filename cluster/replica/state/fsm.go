@@ -1,6 +1,7 @@
 package state
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -160,12 +161,13 @@ func (f *FSM) loadFilters() {
 	}
 	keys, rows, gen := new(bloomFilter), new(bloomFilter), f.gen.ref()
 	ranges, nameOf := f.tx.ranges(), f.tx.bloomKey
-	stop, done := make(chan struct{}), make(chan struct{})
+	ctx, stop := context.WithCancel(context.Background())
+	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		err := errors.Join(
-			keys.load(gen.db, []pebble.KeyRange{receipts}, keyOfReceipt, stop),
-			rows.load(gen.db, ranges, nameOf, stop),
+			keys.load(ctx, gen.db, []pebble.KeyRange{receipts}, keyOfReceipt),
+			rows.load(ctx, gen.db, ranges, nameOf),
 			gen.release(),
 		)
 		if err != nil {
@@ -175,7 +177,7 @@ func (f *FSM) loadFilters() {
 	f.keys, f.tx.bloom, f.spec.tx.bloom = keys, rows, rows
 	gen.keys.Store(keys)
 	gen.sought.Store(&soughtRows{f.tx.sought, f.tx.seed, rows})
-	f.stopLoading = func() { close(stop); <-done }
+	f.stopLoading = func() { stop(); <-done }
 }
 
 // Close flushes, so that the next start has nothing to replay, and waits up to the timeout for open

@@ -99,7 +99,7 @@ func (s *snapshots) dropPartial(index uint64) error {
 	return s.partial.remove(s.store.fs)
 }
 
-// Offer names the files that an interrupted transfer has left, for Resume. known is false while a
+// Offer names the files that an interrupted transfer has left, for Prepare. known is false while a
 // snapshot arrives.
 func (f *FSM) Offer() (offer []byte, known bool) {
 	s := f.snaps
@@ -108,31 +108,43 @@ func (f *FSM) Offer() (offer []byte, known bool) {
 	return archiveHead(s.partial.files[:min(len(s.partial.files), maxOffered)]), !s.receiving
 }
 
-// Resume removes the files that the receiver offers from an opened, unread snapshot, and returns
-// its new length. It compares contents, because another store has different tables with the same
-// names.
-func Resume(ctx context.Context, snapshot io.Reader, offer []byte) (int64, error) {
+// Prepare makes an opened local snapshot readable, and returns its length with and without the files
+// that the receiver offers, which are left out. A receiver may have no offer.
+func Prepare(ctx context.Context, snapshot io.Reader, offer []byte) (whole, size int64, err error) {
 	e, ok := snapshot.(*exported)
 	if !ok {
-		return 0, errors.New("replica: only a snapshot of the living state can be resumed")
+		return 0, 0, errors.New("replica: only a snapshot of the living state can be sent")
 	}
+	if e.packer, err = e.store.export(); err != nil {
+		return 0, 0, err
+	}
+	if whole = e.begin(); offer == nil {
+		return whole, whole, nil
+	}
+	size, err = e.leaveOut(ctx, offer)
+	return whole, size, err
+}
+
+// leaveOut removes the offered files from an unread stream, and returns its new length. It compares
+// contents, because another store has different tables with the same names.
+func (p *packer) leaveOut(ctx context.Context, offer []byte) (int64, error) {
 	offered, err := readArchiveHead(&hashingReader{r: bufio.NewReader(bytes.NewReader(offer)), sum: sha256.New()})
 	if err != nil {
 		return 0, err
 	}
 	held := byName(offered)
-	for i, f := range e.files {
+	for i, f := range p.files {
 		if theirs, ok := held[f.name]; ok && theirs.size == f.size {
-			sum, err := sumOfFile(e.fs, e.fs.PathJoin(e.dir, f.name))
+			sum, err := sumOfFile(p.fs, p.fs.PathJoin(p.dir, f.name))
 			if err = errors.Join(err, ctx.Err()); err != nil {
 				return 0, err
 			}
 			if sum == theirs.sum {
-				e.files[i] = theirs
+				p.files[i] = theirs
 			}
 		}
 	}
-	return e.begin(), nil
+	return p.begin(), nil
 }
 
 func sumOfFile(fs vfs.FS, path string) (string, error) {

@@ -42,7 +42,7 @@ func (r *receiver) stream(files map[string]string) []byte {
 	p, _, err := pack(fs, "from")
 	r.must(err)
 	offer, _ := r.Offer()
-	size, err := Resume(r.t.Context(), &exported{p}, offer)
+	size, err := p.leaveOut(r.t.Context(), offer)
 	r.must(err)
 	raw, err := io.ReadAll(p)
 	if r.must(err); int64(len(raw)) != size {

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -142,6 +143,9 @@ func send(from, to *replicaState) error {
 		return err
 	}
 	defer stream.Close()
+	if _, _, err := Prepare(context.Background(), stream, nil); err != nil {
+		return err
+	}
 	sink, err := to.Snapshots().Create(meta.Version, meta.Index, meta.Term, meta.Configuration, meta.ConfigurationIndex, nil)
 	if err != nil {
 		return err

@@ -58,7 +58,8 @@ func (s *snapshots) Create(version raft.SnapshotVersion, index, term uint64, con
 }
 
 // Open implements raft.SnapshotStore. Raft opens the local snapshot to send it, and a received
-// snapshot to pass it to Restore, which needs only its id.
+// snapshot to pass it to Restore, which needs only its id. Raft opens the local snapshot every ten
+// seconds for a member that is down, so that costs nothing: Prepare makes the checkpoint.
 func (s *snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	s.mu.Lock()
 	a := s.arrived[id]
@@ -70,13 +71,7 @@ func (s *snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	if meta == nil || meta.ID != id {
 		return nil, nil, fmt.Errorf("replica: no snapshot %s", id)
 	}
-	out, size, err := s.store.export()
-	if err != nil {
-		return nil, nil, err
-	}
-	sized := *meta
-	sized.Size = size
-	return &sized, out, nil
+	return new(*meta), &exported{store: s.store}, nil
 }
 
 // install makes a received snapshot the live state.
@@ -225,10 +220,10 @@ func (s *sink) Cancel() error {
 
 // export returns a stream of the current state, which may be slightly newer than the snapshot that
 // it is sent for. The receiver skips the entries that the state already contains.
-func (s *store) export() (io.ReadCloser, int64, error) {
+func (s *store) export() (*packer, error) {
 	gen := s.acquire()
 	if gen == nil {
-		return nil, 0, ErrStopped
+		return nil, ErrStopped
 	}
 	_, dir := s.reserve()
 	err := gen.flush() // without a WAL, a checkpoint holds only flushed data
@@ -236,19 +231,25 @@ func (s *store) export() (io.ReadCloser, int64, error) {
 		err = gen.db.Checkpoint(dir)
 	}
 	if err = errors.Join(err, gen.release()); err != nil {
-		return nil, 0, errors.Join(err, s.fs.RemoveAll(dir))
+		return nil, errors.Join(err, s.fs.RemoveAll(dir))
 	}
-	out, size, err := pack(s.fs, dir)
+	out, _, err := pack(s.fs, dir)
 	if err != nil {
-		return nil, 0, errors.Join(err, s.fs.RemoveAll(dir))
+		return nil, errors.Join(err, s.fs.RemoveAll(dir))
 	}
-	return &exported{out}, size, nil
+	return out, nil
 }
 
-// exported removes its checkpoint when it has been sent.
-type exported struct{ *packer }
+// exported is the opened local snapshot. It removes its checkpoint when it has been sent.
+type exported struct {
+	store   *store
+	*packer // nil before Prepare
+}
 
 // Close implements io.Closer.
 func (e *exported) Close() error {
+	if e.packer == nil {
+		return nil
+	}
 	return errors.Join(e.packer.Close(), e.fs.RemoveAll(e.dir))
 }
