@@ -40,7 +40,7 @@ var examples = map[string][]string{
 	"probe":                {"--direct"},
 	"verify":               {"--wait 60s"},
 	"restart":              {"unicom-display-1", "--subsystem display"},
-	"plan":                 {"--example", "province.yaml"},
+	"plan":                 {"--population 38000000", "--example", "province.yaml"},
 	"apply":                {"province.yaml"},
 	"backup":               {"/srv/backups --keep 48", "s3://backups/guizhou --verify"},
 	"restore":              {"/srv/backups --data restored --key backup.key"},

@@ -17,7 +17,7 @@ import (
 
 // startMockProxy runs the shipped configuration in front of a mockCarrier, whose display is listed twice.
 // edits are pairs of old and new text for that configuration.
-func startMockProxy(t *testing.T, before func(string, *http.Request), edits ...string) (*proxy, *http.Client) {
+func startMockProxy(t testing.TB, before func(string, *http.Request), edits ...string) (*proxy, *http.Client) {
 	if nginxPath() == "" {
 		t.Skip("nginx is not installed")
 	}
@@ -43,7 +43,7 @@ func startMockProxy(t *testing.T, before func(string, *http.Request), edits ...s
 var withoutTimeouts = []string{" 2s;", " 10m;", "timeout 1s;", "timeout 1m;"}
 
 // send returns a response with its body. After a failure the status is 0.
-func send(t *testing.T, client *http.Client, method, url string, header http.Header) (*http.Response, []byte) {
+func send(t testing.TB, client *http.Client, method, url string, header http.Header) (*http.Response, []byte) {
 	req, _ := http.NewRequestWithContext(t.Context(), method, url, nil)
 	req.Header = header
 	res, err := client.Do(req)

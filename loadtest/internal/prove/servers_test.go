@@ -36,7 +36,7 @@ func TestTheSigningServerIsMetered(t *testing.T) {
 // mockCarrier returns a data directory and a process of each subsystem. A process answers with its
 // name, the path and the body, and with the status that the query gives for its name. At /resumed it
 // says whether the TLS session was resumed, and closes the connection. before, if not nil, sees each request first.
-func mockCarrier(t *testing.T, before func(process string, r *http.Request)) (data string, processes map[string][]string) {
+func mockCarrier(t testing.TB, before func(process string, r *http.Request)) (data string, processes map[string][]string) {
 	data, processes = t.TempDir(), map[string][]string{}
 	dir := filepath.Join(data, "ca")
 	authority, errWrite := writeCertificate(dir)

@@ -2,6 +2,7 @@
 //
 //   - inventory reads province.yaml.
 //   - placement assigns shards to processes.
+//   - sizing calculates the machines that a population needs.
 //   - apply is qianma plan and qianma apply.
 //   - member changes the voters of raft groups.
 //   - upgrade is qianma upgrade.

@@ -27,6 +27,7 @@ type Source struct {
 // Plan is `qianma plan`.
 type Plan struct {
 	Source
+	Sizing
 	Example  bool `help:"Print a file to begin with."`
 	ExitCode bool `help:"Exit with status 3 if apply would change something."`
 	Lost     bool `help:"Validate the file as apply --lost would."`
@@ -43,6 +44,9 @@ func (c *Plan) Run(ctx context.Context, out *term.Output) error {
 	if c.Example {
 		out.Printf("%s", inventory.Example)
 		return nil
+	}
+	if c.Sizing != (Sizing{}) {
+		return c.Sizing.print(out, c.Output == "json")
 	}
 	if province.Layout(c.Data).HasKeysOnly() {
 		term.New(out.Err, out.Err).Println("note: this directory has only keys, so every host looks new; if the province runs, first run qianma adopt")
@@ -70,7 +74,7 @@ type Command struct {
 	Source
 	Yes bool `short:"y" help:"Remove hosts and processes, and start stopped processes, without asking."`
 	// A timer must not carry out a file that somebody is still editing.
-	Unattended bool          `help:"Only renew, for timers: deliver the keys and certificates of qianma renew. It installs, starts and changes nothing, and refuses a file that differs from the province. To apply without questions, use --yes."`
+	Unattended bool          `help:"Only renew, for timers: deliver the keys and certificates of qianma renew, and replace the proxies' ticket keys. It installs, starts and changes nothing, and refuses a file that differs from the province. To apply without questions, use --yes."`
 	Lost       bool          `help:"Machines that do not answer are gone for good, with their disks. What nobody else holds is lost."`
 	Folders    bool          `help:"Write the folder of each host, and touch no host."`
 	SkipChecks bool          `help:"Install new hosts without checking their network, disks and versions."`
@@ -136,7 +140,7 @@ func (j *job) run(ctx context.Context) error {
 
 func (j *job) updateProxiesAndTimers(ctx context.Context) error {
 	if j.Unattended {
-		return nil
+		return j.rotateTickets(ctx)
 	}
 	j.enableTimers(ctx)
 	if err := saveProxyHosts(province.Layout(j.Data), proxyHostsOf(j.file)); err != nil {

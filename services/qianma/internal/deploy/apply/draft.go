@@ -12,11 +12,13 @@ import (
 	"time"
 
 	"qianma/cluster/access"
+	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
 	"qianma/internal/provincefiles"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/deploy/inventory"
+	"qianma/services/qianma/internal/deploy/sizing"
 	"qianma/services/qianma/internal/host/control"
 	"qianma/services/qianma/internal/host/fleet"
 	"qianma/services/qianma/internal/operate/status"
@@ -137,7 +139,7 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 		}
 	}
 	d.compare(s.Package, o.unattended)
-	d.notes = append(f.Notes(), d.notes...)
+	d.notes = slices.Concat(f.Notes(), sizing.Shortfalls(f, d.site.Topology.ShardsOf(catalog.Nucleic)), d.notes)
 	return d, d.keepDraining()
 }
 

@@ -2,6 +2,7 @@ package apply
 
 import (
 	"context"
+	"crypto/rand"
 	_ "embed"
 	"encoding/json"
 	"errors"
@@ -65,9 +66,37 @@ func (j *job) updateProxies(ctx context.Context) error {
 	if err := l.RefreshPublic(); err != nil { // another build may have generated the files
 		return err
 	}
+	write := func(dir, carrier string) error { return writeProxyFolder(dir, l, carrier) }
+	return j.sendToProxies(ctx, hosts, write, "qianma apply")
+}
+
+// ticketKeyBytes is the size of a key with which nginx encrypts session tickets by AES-256.
+const ticketKeyBytes = 80
+
+// rotateTickets gives each carrier's proxies a new key for session tickets. Only the daily timer does that, so a
+// province without the timer has no stored key that could grow old. The control machine keeps no copy.
+func (j *job) rotateTickets(ctx context.Context) error {
+	hosts, err := readProxyHosts(province.Layout(j.Data))
+	if err != nil {
+		return err
+	}
+	keys := map[string][]byte{}
+	for _, carrier := range province.Carriers {
+		keys[carrier] = make([]byte, ticketKeyBytes)
+		rand.Read(keys[carrier])
+	}
+	write := func(dir, carrier string) error {
+		return os.WriteFile(filepath.Join(dir, "ticket.key"), keys[carrier], 0o600)
+	}
+	return j.sendToProxies(ctx, hosts, write, "qianma apply, and qianma apply --unattended")
+}
+
+// sendToProxies runs proxy.sh on one proxy after another, in a folder that write has filled. retry is what
+// an operator runs after a failure.
+func (j *job) sendToProxies(ctx context.Context, hosts []province.Host, write func(dir, carrier string) error, retry string) error {
 	var failed []string
 	for _, h := range hosts {
-		if said, err := j.updateProxy(ctx, h); err != nil {
+		if said, err := j.sendToProxy(ctx, h, write); err != nil {
 			failed = append(failed, h.Name+": "+lastLines(said, err))
 		} else {
 			j.out.Println("proxy " + h.Name + ": " + lastLine(said))
@@ -76,26 +105,26 @@ func (j *job) updateProxies(ctx context.Context) error {
 	if len(failed) == 0 {
 		return nil
 	}
-	return problem.New(Pending, "these proxies were not updated:\n  "+strings.Join(failed, "\n  "), "fix that, then run qianma apply")
+	return problem.New(Pending, "these proxies were not updated:\n  "+strings.Join(failed, "\n  "), "fix that, then run "+retry)
 }
 
-func (j *job) updateProxy(ctx context.Context, h province.Host) (said string, err error) {
+func (j *job) sendToProxy(ctx context.Context, h province.Host, write func(dir, carrier string) error) (said string, err error) {
 	dir, err := os.MkdirTemp("", "qianma-proxy-")
 	if err != nil {
 		return "", err
 	}
 	defer os.RemoveAll(dir)
-	if err := writeProxyFolder(dir, province.Layout(j.Data), h.Carrier); err != nil {
+	script := os.WriteFile(filepath.Join(dir, "install.sh"), installProxy, 0o700)
+	if err := errors.Join(script, write(dir, h.Carrier)); err != nil {
 		return "", err
 	}
 	return j.runFolder(ctx, h, dir)
 }
 
-// writeProxyFolder writes install.sh, and a folder nginx that is laid out like /etc/nginx.
+// writeProxyFolder writes a folder nginx that is laid out like /etc/nginx.
 func writeProxyFolder(dir string, l province.Layout, carrier string) error {
 	at := func(name string) string { return filepath.Join(dir, "nginx", name) }
 	err := errors.Join(
-		os.WriteFile(filepath.Join(dir, "install.sh"), installProxy, 0o700),
 		os.CopyFS(dir, shipped.Nginx),
 		os.Mkdir(at("conf.d"), 0o755),
 		os.Rename(at("qianma.conf"), at("conf.d/qianma.conf")),

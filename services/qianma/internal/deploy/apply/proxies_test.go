@@ -1,12 +1,18 @@
 package apply
 
 import (
+	"cmp"
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+	"time"
+
+	"qianma/services/qianma/internal/cli/term"
+	"qianma/services/qianma/internal/province"
 )
 
 // Goal: several proxies share a carrier, although nginx cannot bind another machine's address.
@@ -49,5 +55,45 @@ func TestAProxyListensOnItsOwnReservedAddresses(t *testing.T) {
 		if got != c.want || refused != (c.want == "") {
 			t.Errorf("%+v: listens on %q: %v\n%s", c, got, err, said)
 		}
+	}
+}
+
+// Goal: the timer gives a carrier's proxies one new ticket key, which nobody else gets, and a key is gone after two
+// rotations. Method: a script in the place of ssh gives each proxy a folder, and a stand-in for nginx.
+func TestTheTimerRotatesTicketKeys(t *testing.T) {
+	dir := t.TempDir()
+	hosts := []province.Host{{Carrier: "unicom", SSH: "u@1"}, {Carrier: "unicom", SSH: "u@2"}, {Carrier: "mobile", SSH: "m@1"}}
+	err := errors.Join(
+		os.WriteFile(dir+"/login", []byte(`mkdir -p `+dir+`/$1/qianma; PROXY=$1 PATH=`+dir+`:$PATH exec sh -c "$2"`), 0o600),
+		os.WriteFile(dir+"/nginx", []byte(`[ "$1" = -V ] && touch `+dir+`/$PROXY/nginx.conf && echo --conf-path=`+dir+`/$PROXY/nginx.conf`), 0o700),
+		saveProxyHosts(province.Layout(dir), hosts))
+	if err != nil {
+		t.Fatal(err)
+	}
+	j := &job{Command: &Command{Source: Source{Data: dir}, Unattended: true, SSH: "sh " + dir + "/login", Wait: time.Hour}, out: term.New(t.Output(), t.Output())}
+	key := func(proxy, name string) string {
+		path := filepath.Join(dir, proxy, "qianma/tickets", name+".key")
+		raw, err := os.ReadFile(path)
+		if info, _ := os.Stat(path); err != nil || len(raw) != ticketKeyBytes || info.Mode().Perm() != 0o600 {
+			t.Fatalf("%s is not a secret key: %v", path, err)
+		}
+		return string(raw)
+	}
+	last := ""
+	for day := range 3 {
+		if err := j.updateProxiesAndTimers(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		current := key("u@1", "current")
+		if current == last || current != key("u@2", "current") || current == key("m@1", "current") {
+			t.Errorf("day %d: the key is old, differs within a carrier, or is shared with the other carrier", day)
+		}
+		if key("u@1", "previous") != cmp.Or(last, current) {
+			t.Errorf("day %d: the previous key is not the key of the day before", day)
+		}
+		last = current
+	}
+	if files, _ := filepath.Glob(dir + "/u@1/qianma/tickets/*"); len(files) != 3 {
+		t.Errorf("want two keys and their configuration: %v", files)
 	}
 }

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Installs the folder nginx beside this script as the proxy's configuration. nginx tests a
 # copy first, so a configuration that it rejects never replaces the one that works.
+# With a ticket.key beside it, the script only rotates the keys of session tickets.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 PATH=$PATH:/usr/sbin:/usr/local/sbin
@@ -53,10 +54,32 @@ keep_own_listeners() {
 		fail "this machine has none of the reserved addresses: add its own to proxy.reserved, or set ip_nonlocal_bind=1 for a floating address"
 }
 
-command -v nginx >/dev/null || install_nginx || fail "nginx could not be installed: install your distribution's package"
+# The previous key only opens tickets. The key before it is overwritten, and has no other copy.
+rotate_tickets() {
+	[ -d "$live/qianma" ] || fail "this proxy has no configuration yet"
+	tickets=$live/qianma/tickets
+	umask 077
+	mkdir -p "$tickets"
+	[ -e "$tickets/current.key" ] || cp "$here/ticket.key" "$tickets/current.key"
+	cp "$tickets/current.key" "$tickets/new"
+	mv "$tickets/new" "$tickets/previous.key"
+	cp "$here/ticket.key" "$tickets/new"
+	mv "$tickets/new" "$tickets/current.key"
+	printf 'ssl_session_ticket_key qianma/tickets/%s.key;\n' current previous >"$tickets/new"
+	mv "$tickets/new" "$tickets/keys.conf"
+	if nginx -s reopen 2>/dev/null; then reload; fi
+	echo "replaced the key of session tickets"
+}
+
+[ -e "$here/ticket.key" ] || command -v nginx >/dev/null || install_nginx || fail "nginx could not be installed: install your distribution's package"
 main=$(nginx -V 2>&1 | sed -n 's/.*--conf-path=\([^ ]*\).*/\1/p')
 [ -f "$main" ] || fail "nginx -V names no configuration file: use your distribution's nginx"
 live=${main%/*}
+
+if [ -e "$here/ticket.key" ]; then
+	rotate_tickets
+	exit
+fi
 
 user=$(sed -n 's/^[[:space:]]*user[[:space:]]\{1,\}\([^;]*\);.*/\1/p' "$main")
 sed -i "s/^user [^;]*;/user ${user:-nobody};/" "$here/nginx/nginx.conf"

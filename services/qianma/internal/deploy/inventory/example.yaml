@@ -2,6 +2,7 @@
 # file would do, `qianma apply` does it.
 province: guizhou
 division: 520000          # GB/T 2260: restrictions of other provinces colour nobody here
+# population: 38000000    # notes what is too small; `qianma plan --population 38000000` prints `memory` and more
 
 folder: /var/lib/qianma   # where each host keeps its data
 port: 7100                # each host uses this port and the 59 behind it, for the hosts and the gateways alone

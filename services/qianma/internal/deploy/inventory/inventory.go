@@ -56,6 +56,8 @@ type File struct {
 	LogLevel  string         `yaml:"log_level"`      // debug, info, warn or error. Default: info.
 	LastKnown int            `yaml:"last_known_mib"` // Disk space for each last-known copy. Default: 16384.
 	Memory    map[string]int `yaml:"memory"`         // The soft memory limit in MiB by subsystem, such as {nucleic: 4096}.
+	// The number of residents. plan and apply then note too few hosts, too little memory and too few shards.
+	Population int `yaml:"population"`
 	// HourlyLimits bound each grant's lookups. A limit that was never set is as in {people: 200000, outsiders: 10000, sign_in_codes: 600}. 0 lifts a limit.
 	HourlyLimits map[string]int `yaml:"hourly_limits"`
 	// With are the optional subsystems to run. One that a host's runs name is among them.
@@ -103,6 +105,9 @@ type Host struct {
 
 	DNS string `yaml:"-"` // the name that Resolve looked Address up by
 }
+
+// PopulationMax is more than any province has.
+const PopulationMax = 200_000_000
 
 // Defaults for omitted fields.
 const (

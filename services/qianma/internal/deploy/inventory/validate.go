@@ -162,7 +162,7 @@ func (v *validator) checkProxiesAndNames(f *File) {
 // maxMemoryMiB is 16 TiB. The lowest limit, written in bytes, is a larger number.
 const maxMemoryMiB = 16 << 20
 
-// checkSubsystems validates the optional subsystems, and each subsystem's shards and memory.
+// checkSubsystems validates the optional subsystems, the population, and each subsystem's shards and memory.
 func (v *validator) checkSubsystems(f *File) {
 	for _, s := range f.With {
 		if !catalog.Of(s).Optional {
@@ -176,6 +176,9 @@ func (v *validator) checkSubsystems(f *File) {
 		if catalog.Of(s).Kind != catalog.Raft || n < 1 || n > 64 {
 			v.addFault("shards."+s, fmt.Sprintf("%s cannot be cut into %d shards", s, n), province.And(catalog.OfKind(catalog.Raft))+" have 1 to 64")
 		}
+	}
+	if f.Population < 0 || f.Population > PopulationMax {
+		v.addFault("population", fmt.Sprintf("a province cannot have %d people", f.Population), "write the number of residents, such as 38000000")
 	}
 	for s, n := range f.Memory {
 		if !slices.Contains(catalog.Names(), s) || n < memory.MinSetting {
