@@ -63,6 +63,7 @@ func (a *API) showWorklist(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	p.lab = []byte(params.Get("lab"))
 	out := worklistAnswer{Worklist: r.PathValue("list")}
 	err = a.read(r, func(q *query) error {
 		var entries []rules.Entry
@@ -129,6 +130,7 @@ func (q *query) worklistFilter(list rules.Worklist, lab string) func(*rules.Entr
 type page struct {
 	after []byte
 	limit int
+	lab   []byte // if set, the filter keeps only tubes that this lab has received
 }
 
 func readPage(params url.Values) (p page, err error) {
@@ -184,21 +186,40 @@ func (p page) of(v machine.Reader, list rules.Range, keep func(*rules.Entry) boo
 		return list.List(v, p.after, p.limit+1), nil
 	}
 	looked := list.List(v, p.after, lookMax)
-	for i := range looked {
-		if i%prefetchTubes == 0 {
-			prefetch(v, looked[i:min(i+prefetchTubes, len(looked))])
-		}
-		if !keep(&looked[i]) {
-			continue
-		}
-		if listed = append(listed, looked[i]); len(listed) > p.limit {
-			return listed, nil
+	for some := range slices.Chunk(looked, prefetchTubes) {
+		some = p.candidates(v, some)
+		prefetch(v, some)
+		for i := range some {
+			if !keep(&some[i]) {
+				continue
+			}
+			if listed = append(listed, some[i]); len(listed) > p.limit {
+				return listed, nil
+			}
 		}
 	}
 	if len(looked) == lookMax {
 		end = looked[lookMax-1].Place
 	}
 	return listed, end
+}
+
+// candidates leaves out the tubes of other labs, which are most of a province's, without reading their people.
+func (p page) candidates(v machine.Reader, entries []rules.Entry) (own []rules.Entry) {
+	if len(p.lab) == 0 {
+		return entries
+	}
+	machine.Prefetch(v, func(r machine.Reader) {
+		for _, e := range entries {
+			rules.MayHaveReached(r, e.Tube, p.lab)
+		}
+	})
+	for _, e := range entries {
+		if rules.MayHaveReached(v, e.Tube, p.lab) {
+			own = append(own, e)
+		}
+	}
+	return own
 }
 
 func answerEntry(e *rules.Entry, now int64) entryAnswer {

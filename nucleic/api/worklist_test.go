@@ -1,11 +1,16 @@
 package api_test
 
 import (
+	"context"
+	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"qianma/cluster/access"
+	"qianma/cluster/machine"
+	"qianma/nucleic/api"
 )
 
 const (
@@ -121,5 +126,53 @@ func TestASyntheticTubeIsOnNoOfficesWorklist(t *testing.T) {
 	c.booth.atOnce("/v1/registrations", c.swabAt(1, -40, "tube", "SYN-0001"))
 	if body := c.get(withoutResult); strings.Contains(body, "SYN-0001") {
 		t.Errorf("the province's officer gets %s", body)
+	}
+}
+
+// countedReads counts the lookups and scans of its views.
+type countedReads struct {
+	machine.Proposer
+	reads *atomic.Int64
+}
+
+func (p countedReads) View(ctx context.Context, shard int, linearizable bool) (machine.View, error) {
+	v, err := p.Proposer.View(ctx, shard, linearizable)
+	return countedView{v, p.reads}, err
+}
+
+type countedView struct {
+	machine.View
+	reads *atomic.Int64
+}
+
+func (v countedView) Get(key []byte) ([]byte, bool) {
+	v.reads.Add(1)
+	return v.View.Get(key)
+}
+
+func (v countedView) Scan(start, end []byte, fn func(key, value []byte) bool) {
+	v.reads.Add(1)
+	v.View.Scan(start, end, fn)
+}
+
+func TestALabsWorklistReadsOneKeyOfAnotherLabsTube(t *testing.T) {
+	const others = 20
+	var reads atomic.Int64
+	c := newCarrier(t, access.Enforce, func(c *api.Config) { c.Proposer = countedReads{c.Proposer, &reads} })
+	list := func() int64 {
+		before := reads.Load()
+		c.lab.lists(withoutResult+"?lab=lab-1", 1)
+		return reads.Load() - before
+	}
+	c.booth.atOnce("/v1/registrations", c.swabAt(1, -10))
+	c.lab.atOnce("/v1/receptions", m{"lab": "lab-1", "tubes": []string{"TUBE1"}, "received_at": stamp(-9 * time.Hour)})
+	alone := list()
+	for n := range others {
+		tube := fmt.Sprint("OTHER", n)
+		c.booth.atOnce("/v1/registrations", c.swabAt(2+n, -10, "tube", tube))
+		c.lab2.atOnce("/v1/receptions", m{"lab": "lab-2", "tubes": []string{tube}, "received_at": stamp(-9 * time.Hour)})
+	}
+	if more := list() - alone; more > others {
+		t.Errorf("%d tubes of another lab cost %d reads", others, more)
 	}
 }

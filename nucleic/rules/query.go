@@ -150,6 +150,14 @@ func ReadTube(r machine.Reader, code []byte) (*Tube, bool) {
 	return t, true
 }
 
+// MayHaveReached reports whether a lab may have received a tube, by one key instead of the whole tube. The
+// tube's head has all its receptions, also those of its boxes, and so the lab's name.
+func MayHaveReached(r machine.Reader, code, lab []byte) bool {
+	var key [128]byte
+	head, _ := r.Get(plainKey(key[:], tableHead, code))
+	return bytes.Contains(head, lab)
+}
+
 // addRecalled lists the swabs that have lost their place in the roster, and still count in a use of their own.
 func (t *Tube) addRecalled(held *tube) {
 	l := t.life
