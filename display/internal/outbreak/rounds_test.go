@@ -10,8 +10,10 @@ import (
 	"time"
 
 	"qianma/cluster/access"
+	"qianma/cluster/machine"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
+	"qianma/display/internal/service/core"
 	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
@@ -491,5 +493,22 @@ func TestARegisterCountsInARoundUnlessASwabOrARemovalSaysOtherwise(t *testing.T)
 				t.Errorf("%v with %d people named, want %q", page.Counts, len(page.People), want)
 			}
 		})
+	}
+}
+
+// Goal: a walk over residents, which keeps the time of its start, does not make itself and the codes beside it read
+// what is declared for everybody again for each person.
+func TestALongWalkSharesTheReadingOfOtherRequests(t *testing.T) {
+	h := NewDisplay(t, 1)
+	c, reads := h.API.Internals().Core, 0
+	declared := core.NewRecent(c, func(machine.Reader) int { reads++; return reads })
+	began := c.Now()
+	h.Clock.Advance(5 * time.Second)
+	for range 100 {
+		declared.Get(began)
+		declared.Get(c.Now())
+	}
+	if reads != 1 {
+		t.Errorf("%d reads for 100 people", reads)
 	}
 }

@@ -20,6 +20,12 @@ type readAt[T any] struct {
 	at, changes int64
 }
 
+func (r *readAt[T]) age(now int64) int64 { return max(now-r.at, r.at-now) }
+
+func (r *readAt[T]) isFresh(now, changes int64) bool {
+	return r.age(now) < recentFor && changes == r.changes
+}
+
 // A value is fresh for recentFor milliseconds. While another caller refreshes it, it is served up to the
 // age of recentMeanwhile.
 const recentFor, recentMeanwhile = 1000, 10_000
@@ -33,15 +39,21 @@ func NewRecent[T any](c *Core, read func(machine.Reader) T) *Recent[T] {
 
 // Get returns the value, and refreshes it first if it is due. It takes no lock. If the replica cannot be
 // read, it returns the previous value.
+//
+// now only spares most callers a look at the clock. A long scan keeps the time of its start, by which the value
+// would be due for each person.
 func (r *Recent[T]) Get(now int64) T {
 	last, changes := r.last.Load(), r.config.Changes.Shared.Load()
-	age := max(now-last.at, last.at-now)
+	if last.isFresh(now, changes) {
+		return last.value
+	}
+	now = r.config.Now()
 	switch {
-	case age < recentFor && changes == last.changes:
+	case last.isFresh(now, changes):
 		return last.value
 	case r.reading.CompareAndSwap(false, true):
 		defer r.reading.Store(false)
-	case age < recentMeanwhile:
+	case last.age(now) < recentMeanwhile:
 		return last.value
 	}
 	next := &readAt[T]{at: now, changes: changes}
