@@ -16,9 +16,9 @@ const (
 	testCPU      = 530e-6
 	seeksPerCode = 1.23
 
-	// One opening at a proxy with an ECDSA certificate, with TLS 1.3 and a new connection.
-	fullOpeningCPU    = 760e-6
-	resumedOpeningCPU = 690e-6
+	// One opening at a proxy with an ECDSA certificate, with TLS 1.3 and a new connection: the dearer of two runs.
+	fullOpeningCPU    = 940e-6
+	resumedOpeningCPU = 850e-6
 )
 
 // Assumed costs.
