@@ -31,6 +31,7 @@ import (
 	"qianma/chaos/report"
 	"qianma/cluster/mishap"
 	"qianma/cluster/problem"
+	"qianma/cluster/topology"
 	"qianma/internal/admin"
 	"qianma/internal/domain/synthetic"
 	"qianma/loadtest/console"
@@ -129,12 +130,17 @@ func (c *Show) Run(k *kong.Context) error {
 
 // Validate is `qianma drill validate`.
 type Validate struct {
+	Where
 	File string `arg:"" type:"existingfile"`
 }
 
-// Run reads the file.
+// Run reads the file, and checks its steps against the province's topology, if there is a province.
 func (c *Validate) Run(k *kong.Context) error {
 	d, err := drill.Load(c.File)
+	if err == nil {
+		t, _ := topology.Load(filepath.Join(c.Data, "topology.json")) // nil without a province
+		err = d.Check(t)
+	}
 	if err == nil {
 		steps := fmt.Sprintf("%d steps", len(d.Steps))
 		if d.Mix != nil {
@@ -254,7 +260,8 @@ func rehearse(ctx context.Context, d *drill.Drill, data string, seed uint64, out
 // runOptions are those of a drill whose agents are this program.
 func runOptions(data string, seed uint64, out string) (drill.Options, error) {
 	self, err := os.Executable()
-	return drill.Options{Data: data, Seed: seed, Out: out, Agent: []string{self, "drill", "agent", "--data", data}}, err
+	return drill.Options{Data: data, Seed: seed, Out: out,
+		Agent: []string{self, "drill", "agent", "--data", data}, Alerts: []string{self, "alerts", "-o", "json", "--data", data}}, err
 }
 
 func outcome(r *report.Report) error {

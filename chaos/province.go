@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"syscall"
@@ -76,6 +77,14 @@ func (c *keeper) Run(ctx context.Context) error {
 		cancel()
 	}()
 
+	unmount := func() {}
+	if i := slices.Index(c.Flags, ownDisks); i >= 0 {
+		c.Flags = slices.Delete(c.Flags, i, i+1)
+		if unmount, err = mountDisks(data); err != nil {
+			return errors.Join(err, os.RemoveAll(dir))
+		}
+	}
+
 	// `up` is not interrupted: `down` might miss a supervisor that is still starting.
 	errUp := qianma(upMax+time.Minute, append([]string{"up", "--detach", "--wait", upMax.String(), "--data", data}, c.Flags...)...)
 	if errUp == nil {
@@ -86,7 +95,40 @@ func (c *keeper) Run(ctx context.Context) error {
 	if _, err := os.Stat(filepath.Join(data, "topology.json")); err == nil && errDown != nil {
 		return errors.Join(errUp, fmt.Errorf("%s is left: %w", dir, errDown))
 	}
+	unmount()
 	return errors.Join(errUp, os.RemoveAll(dir))
+}
+
+// ownDisks, among the keeper's flags, gives each carrier a small file system in memory.
+const ownDisks = "--own-disks"
+
+func canMount() error {
+	if runtime.GOOS != "linux" || os.Geteuid() != 0 {
+		return errors.New("only root on Linux can mount file systems")
+	}
+	return nil
+}
+
+func mountDisks(data string) (unmount func(), err error) {
+	var mounted []string
+	unmount = func() {
+		for _, folder := range mounted {
+			_ = exec.Command("umount", "--lazy", folder).Run() // what stays fails the removal of the directory
+		}
+	}
+	for _, carrier := range []string{"unicom", "mobile"} {
+		folder := filepath.Join(data, carrier)
+		if err := os.MkdirAll(folder, 0o700); err != nil {
+			unmount()
+			return nil, err
+		}
+		if out, err := exec.Command("mount", "-t", "tmpfs", "-o", "size=1g,mode=700", "tmpfs", folder).CombinedOutput(); err != nil {
+			unmount()
+			return nil, fmt.Errorf("mounting %s: %w: %s", folder, err, out)
+		}
+		mounted = append(mounted, folder)
+	}
+	return unmount, nil
 }
 
 // qianma runs this program. Its output is shown only if it fails.

@@ -54,8 +54,9 @@ var stands = []struct {
 	takes func(d *drill.Drill) bool
 }{
 	{"proxied", func() error { return nil }, func(d *drill.Drill) bool {
-		return d.Needs != fault.Namespaces && d.Traffic.Visits == 0 && d.Town == nil
+		return d.Needs != fault.Namespaces && d.Needs != fault.Disks && d.Traffic.Visits == 0 && d.Town == nil
 	}},
+	{"direct", canMount, func(d *drill.Drill) bool { return d.Needs == fault.Disks }},
 	{"proxied", func() error { return nil }, func(d *drill.Drill) bool { return d.Needs != fault.Namespaces && d.Traffic.Visits > 0 }},
 	{"proxied", func() error { return nil }, func(d *drill.Drill) bool { return d.Needs != fault.Namespaces && d.Town != nil }},
 	{"namespaces", wire.Able, func(d *drill.Drill) bool { return d.Needs == fault.Namespaces }},
@@ -252,6 +253,9 @@ func (c *Suite) province(ctx context.Context, k *kong.Context, links string, fir
 		return c.Data, func() {}, nil
 	}
 	flags := []string{"--links", links}
+	if first.Needs == fault.Disks {
+		flags = append(flags, ownDisks)
+	}
 	if first.Town == nil && links != "namespaces" {
 		flags = append(flags, "--access", "observe")
 	}

@@ -2,8 +2,10 @@ package drill
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -79,8 +81,11 @@ func TestEveryDrillCanBePlanned(t *testing.T) {
 	}
 	planned := 0
 	for _, d := range all {
+		if err := d.Check(nil); err != nil {
+			t.Errorf("%s is not valid: %v", d.Name, err)
+		}
 		_, err := d.Drawn(1, w.Topology.Carriers).Plan(t.Context(), w, 1)
-		if err != nil && strings.Contains(err.Error(), "has no leader") { // nobody leads in a province made of nothing
+		if errors.Is(err, fault.ErrNoLeader) || errors.Is(err, fault.ErrNoDisks) { // a province made of nothing has neither
 			continue
 		}
 		planned++
@@ -363,5 +368,19 @@ func TestTheCalmEndsWithItsDrill(t *testing.T) {
 	calm <- since
 	if r.converge(t.Context(), calm); r.rep.ConvergedMS < millis(time.Hour) {
 		t.Errorf("an hour after the calm all are equal; it said %v ms", r.rep.ConvergedMS)
+	}
+}
+
+func TestValidationFindsWhatARunRefuses(t *testing.T) {
+	d, err := Parse([]byte(`{name: x, says: y, steps: [
+		{at: 1s, fault: disk-slow, target: leader(nucleic@unicom), for: 5s},
+		{at: 10s, fault: kill, target: all(nucleic@unicom)},
+		{at: 20s, fault: kill, target: unicom-nucleic-9},
+		{at: 30s, fault: kill, target: follower(nucleic@unicom)}]}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := d.Check(nil); err == nil || !regexp.MustCompile(`^step 1: .*delay.*\nstep 2: .*limits.processes.*\nstep 3: .*names nothing$`).MatchString(err.Error()) {
+		t.Errorf("the check says: %v", err)
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"io"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -32,6 +33,7 @@ import (
 	"qianma/chaos/report"
 	"qianma/chaos/traffic"
 	"qianma/cluster/problem"
+	"qianma/internal/alerts"
 	"qianma/internal/domain/textfile"
 )
 
@@ -52,7 +54,7 @@ type Drill struct {
 	Owes       model.Level       `yaml:"owes" json:"owes"`                     // what may not be lost: committed, or only what is replicated
 	Plant      string            `yaml:"plant" json:"plant,omitempty"`         // canary: the lie told to the checkers
 	MustFail   string            `yaml:"must_fail" json:"must_fail,omitempty"` // the invariant that a canary breaks
-	Needs      string            `yaml:"needs" json:"needs,omitempty"`         // of the province: links that are proxied, or carriers in namespaces
+	Needs      string            `yaml:"needs" json:"needs,omitempty"`         // of the province: links, namespaces or disks
 	Town       *Town             `yaml:"town" json:"town,omitempty"`           // in place of traffic
 	Shards     int               `yaml:"shards" json:"shards,omitempty"`       // of nucleic, if a suite starts the province; 0: one
 
@@ -63,8 +65,8 @@ type Drill struct {
 
 // Step is a fault at its time.
 type Step struct {
-	At         fault.Duration `yaml:"at" json:"at"`               // after the steady time
-	Then       bool           `yaml:"then" json:"then,omitempty"` // and not before the step before it is over
+	At         fault.Duration `yaml:"at" json:"at"`               // When the fault begins, after the steady time.
+	Then       bool           `yaml:"then" json:"then,omitempty"` // Also wait until the previous step is over.
 	fault.Spec `yaml:",inline"`
 
 	// DrainAfter notes what has been written so long into the fault. The fault ends when every holder
@@ -105,6 +107,8 @@ const (
 	lengthMax = fault.Duration(2 * time.Hour)
 )
 
+var unknownField = regexp.MustCompile(`field (\S+) not found in type \S+`)
+
 // Parse reads a drill and reports every fault of the file at once.
 func Parse(raw []byte) (*Drill, error) {
 	dec := yaml.NewDecoder(io.LimitReader(bytes.NewReader(raw), fileMax))
@@ -115,7 +119,7 @@ func Parse(raw []byte) (*Drill, error) {
 		Owes: model.Committed,
 	}
 	if err := dec.Decode(d); err != nil {
-		return nil, err
+		return nil, errors.New(unknownField.ReplaceAllString(err.Error(), "there is no field $1 here; see reference/drills.md of the manual"))
 	}
 	return d, d.Validate()
 }
@@ -183,8 +187,19 @@ func (d *Drill) Validate() error {
 			bad("there is no invariant %q; there are %s", name, strings.Join(known, ", "))
 		}
 	}
-	if !slices.Contains([]string{"", fault.Links, fault.Namespaces}, d.Needs) {
-		bad("needs is %q: write %s or %s", d.Needs, fault.Links, fault.Namespaces)
+	if !slices.Contains([]string{"", fault.Links, fault.Namespaces, fault.Disks}, d.Needs) {
+		bad("needs is %q: write %s, %s or %s", d.Needs, fault.Links, fault.Namespaces, fault.Disks)
+	}
+	if name := d.Objectives.Alert; name != "" {
+		c := alerts.Named(name)
+		switch {
+		case c == nil || c.Severity == "none" || !c.IsCheckedBy(alerts.Process) && !c.IsCheckedBy(alerts.Status):
+			bad("objectives.alert is %q, which qianma alerts cannot list", name)
+		case d.Town != nil:
+			bad("a drill with a town cannot assert an alert")
+		case (d.Length() + d.After).D() < c.For:
+			bad("%s waits %s, so the drill ends before it can fire", name, c.For)
+		}
 	}
 	if d.Plant != "" && plants[d.Plant] == nil {
 		bad("there is no plant %q", d.Plant)

@@ -131,22 +131,33 @@ func (l Limits) most(t *topology.Topology) int {
 // Plan finds every step's targets as they are now and says what would be done.
 // It changes nothing.
 func (d *Drill) Plan(ctx context.Context, w *admin.World, seed uint64) ([]fault.Plan, error) {
+	return d.plan(w, seed, func(id string, s fault.Spec, seed uint64) (fault.Plan, error) {
+		return fault.Prepare(ctx, w, id, s, seed)
+	})
+}
+
+// plan lays out each step with prepare, and reports every step that is refused.
+func (d *Drill) plan(w *admin.World, seed uint64, prepare func(id string, s fault.Spec, seed uint64) (fault.Plan, error)) ([]fault.Plan, error) {
 	var out []fault.Plan
+	var refusals []error
 	for i, s := range d.Steps {
-		p, err := fault.Prepare(ctx, w, fmt.Sprintf("%splan-%d", agent.Marked, i+1), s.Spec, stepSeed(seed, i))
-		if err != nil {
-			return nil, fmt.Errorf("step %d: %w", i+1, err)
-		}
 		var beside []fault.Plan
 		for k, o := range out {
 			if at := d.Steps[k]; at.At <= s.At && s.At < at.At+max(at.For, 1) {
 				beside = append(beside, o)
 			}
 		}
-		if err := d.admit(w, p, beside); err != nil {
-			return nil, fmt.Errorf("step %d: %w", i+1, err)
+		p, err := prepare(fmt.Sprintf("%splan-%d", agent.Marked, i+1), s.Spec, stepSeed(seed, i))
+		if err == nil {
+			err = d.admit(w, p, beside)
+		}
+		if err != nil {
+			p, refusals = fault.Plan{}, append(refusals, fmt.Errorf("step %d: %w", i+1, err))
 		}
 		out = append(out, p)
+	}
+	if len(refusals) > 0 {
+		return nil, errors.Join(refusals...)
 	}
 	return out, nil
 }

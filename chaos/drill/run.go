@@ -26,12 +26,13 @@ import (
 
 // Options are a run of a drill.
 type Options struct {
-	Data  string
-	Seed  uint64
-	Out   string   // directory of the report; empty: a new one under the province's
-	Agent []string // command that becomes an agent
-	Say   func(format string, args ...any)
-	Again string // the command that repeats the run; empty: qianma drill run
+	Data   string
+	Seed   uint64
+	Out    string   // directory of the report; empty: a new one under the province's
+	Agent  []string // command that becomes an agent
+	Alerts []string // command that lists the alerts as JSON
+	Say    func(format string, args ...any)
+	Again  string // the command that repeats the run; empty: qianma drill run
 	// Temporary says that the province is deleted afterwards, so the drill need not withdraw its lists.
 	Temporary bool
 
@@ -236,6 +237,7 @@ func (r *run) rehearse(ctx context.Context) error {
 	r.reach(Loaded, 0)
 	r.o.Say("sending %s tests and %s codes a second", console.Count(r.Traffic.Tests), console.Count(r.Traffic.Displays))
 	stopProtecting := r.protectUsers(ctx, cancel)
+	stopWatching := r.watchAlerts(ctx)
 	failed := r.steps(ctx)
 	switch {
 	case failed != nil:
@@ -245,6 +247,7 @@ func (r *run) rehearse(ctx context.Context) error {
 	default:
 		wait(ctx, r.begun+r.Duration()-r.h.Now())
 	}
+	stopWatching()
 	failed = errors.Join(stopProtecting(), failed)
 	until := r.h.Now()
 	probes.Close()

@@ -23,6 +23,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"qianma/cluster/mishap"
+	"qianma/cluster/topology"
 	"qianma/internal/admin"
 	"qianma/internal/netfault/link"
 	"qianma/internal/netfault/wire"
@@ -62,22 +63,22 @@ func (d *Duration) UnmarshalJSON(raw []byte) error {
 
 // Spec is a fault as a drill asks for it.
 type Spec struct {
-	Fault  string   `yaml:"fault" json:"fault"`
-	Target string   `yaml:"target" json:"target,omitempty"`
-	For    Duration `yaml:"for" json:"for,omitzero"`       // how long it lasts; 0: it is over once it is done
-	Kind   string   `yaml:"kind" json:"kind,omitempty"`    // of links: node, nats, leaf, etcd; empty: all
-	Delay  Duration `yaml:"delay" json:"delay,omitzero"`   // of links
-	Jitter Duration `yaml:"jitter" json:"jitter,omitzero"` // up to this much more
-	Share  float64  `yaml:"share" json:"share,omitzero"`   // of new connections that are lost, of packets that are harmed, of one CPU that is left
-	Bytes  int      `yaml:"bytes" json:"bytes,omitzero"`   // a second, each connection; a second, on the line; of memory
-	Every  Duration `yaml:"every" json:"every,omitzero"`   // of what comes and goes
-	Point  string   `yaml:"point" json:"point,omitempty"`  // of a panic
-	Job    string   `yaml:"job" json:"job,omitempty"`      // of which pieces are left out
-	Nth    uint64   `yaml:"nth" json:"nth,omitzero"`       // piece of it that is
-	Part   string   `yaml:"part" json:"part,omitempty"`    // of what a process stores: log, state; empty: any
-	Jump   Shift    `yaml:"jump" json:"jump,omitzero"`     // of a clock, ahead or back
-	Rate   float64  `yaml:"rate" json:"rate,omitzero"`     // seconds that a clock gains each second
-	Times  float64  `yaml:"times" json:"times,omitzero"`   // of a surge or a morning: how many times the traffic
+	Fault  string   `yaml:"fault" json:"fault"`             // One of the faults below.
+	Target string   `yaml:"target" json:"target,omitempty"` // What the fault hits.
+	For    Duration `yaml:"for" json:"for,omitzero"`        // How long it lasts. Without it, the fault is over once it is done.
+	Kind   string   `yaml:"kind" json:"kind,omitempty"`     // Of links: node, nats, leaf or etcd. By default all.
+	Delay  Duration `yaml:"delay" json:"delay,omitzero"`    // Of links, packets or a disk.
+	Jitter Duration `yaml:"jitter" json:"jitter,omitzero"`  // Up to this much more delay.
+	Share  float64  `yaml:"share" json:"share,omitzero"`    // Of new connections that are lost, of packets that are harmed, or of one CPU that is left.
+	Bytes  int      `yaml:"bytes" json:"bytes,omitzero"`    // A second on a connection or on the line, or of memory.
+	Every  Duration `yaml:"every" json:"every,omitzero"`    // The period of a fault that comes and goes.
+	Point  string   `yaml:"point" json:"point,omitempty"`   // Where a process panics. `qianma drill faults` lists the points.
+	Job    string   `yaml:"job" json:"job,omitempty"`       // The work of which pieces are omitted. `qianma drill faults` lists the jobs.
+	Nth    uint64   `yaml:"nth" json:"nth,omitzero"`        // Every so-manieth piece is omitted.
+	Part   string   `yaml:"part" json:"part,omitempty"`     // Of what a process stores: log or state. By default any.
+	Jump   Shift    `yaml:"jump" json:"jump,omitzero"`      // Of a clock, such as 2h or -2h.
+	Rate   float64  `yaml:"rate" json:"rate,omitzero"`      // The seconds that a clock gains each second.
+	Times  float64  `yaml:"times" json:"times,omitzero"`    // Of a surge or a morning: how many times the traffic.
 }
 
 // Action is one thing that is done. It is plain data.
@@ -164,7 +165,7 @@ type Plan struct {
 type Fault struct {
 	Name  string
 	Says  string // in plain words
-	Needs string // what the province must have: Links, Namespaces
+	Needs string // what the province must have: Links, Namespaces, Disks
 	plan  func(p *Plan, s Spec, t Targets) error
 	tells string // Plan.Tells
 }
@@ -179,20 +180,15 @@ func Names() []string { return slices.Sorted(maps.Keys(Catalogue)) }
 
 // Prepare finds the targets and lays out the plan. It changes nothing.
 func Prepare(ctx context.Context, w *admin.World, id string, s Spec, seed uint64) (Plan, error) {
-	f, ok := Catalogue[s.Fault]
-	if !ok {
-		return Plan{}, fmt.Errorf("there is no fault %q; there are %v", s.Fault, Names())
-	}
-	if err := Meets(w, f.Needs); err != nil {
+	if err := Meets(w, Catalogue[s.Fault].Needs); err != nil {
 		return Plan{}, err
 	}
-	p := Plan{ID: id, Spec: s, Seed: seed, Tells: f.tells}
 	t, err := Find(ctx, w, s.Target, seed)
 	if err != nil {
-		return p, err
+		return Plan{}, err
 	}
-	p.Targets = t.Names()
-	if err := f.plan(&p, s, t); err != nil {
+	p, err := layOut(id, s, seed, t)
+	if err != nil {
 		return p, err
 	}
 	if w.Hosts != nil {
@@ -203,10 +199,31 @@ func Prepare(ctx context.Context, w *admin.World, id string, s Spec, seed uint64
 	return p, p.obeyed(ctx, w)
 }
 
+// Sketch is Prepare for a province that need not run. The first voter of a group stands for its leader.
+func Sketch(t *topology.Topology, id string, s Spec, seed uint64) (Plan, error) {
+	firstVoter := func(voters []topology.Process, _ int) string { return voters[0].Name }
+	targets, err := find(&admin.World{Topology: t}, firstVoter, s.Target, seed)
+	if err != nil {
+		return Plan{}, err
+	}
+	return layOut(id, s, seed, targets)
+}
+
+func layOut(id string, s Spec, seed uint64, t Targets) (Plan, error) {
+	f, ok := Catalogue[s.Fault]
+	if !ok {
+		return Plan{}, fmt.Errorf("there is no fault %q; there are %v", s.Fault, Names())
+	}
+	p := Plan{ID: id, Spec: s, Seed: seed, Tells: f.tells, Targets: t.Names()}
+	err := f.plan(&p, s, t)
+	return p, err
+}
+
 // What a fault may need of a province.
 const (
 	Links      = "links"      // they are proxied
 	Namespaces = "namespaces" // each carrier is in one
+	Disks      = "disks"      // each carrier has a file system of its own
 )
 
 // ErrNoLinks is returned when a fault needs links that are not proxied,
@@ -223,6 +240,8 @@ func Meets(w *admin.World, needs string) error {
 		return ErrNoLinks
 	case needs == Namespaces && w.Wire() == nil:
 		return ErrNoNamespaces
+	case needs == Disks && !hasDisks(w):
+		return ErrNoDisks
 	}
 	return nil
 }

@@ -41,6 +41,7 @@ var specs = map[string]Spec{
 	"lose-grants":         {Target: "carrier:unicom", For: Duration(time.Minute)},
 	"panic":               {Target: "unicom-nucleic-2", Point: "before-apply"},
 	"disk-full":           {Target: "unicom-nucleic-2", For: Duration(time.Minute)},
+	"fill-disk":           {Target: "carrier:unicom", For: Duration(time.Minute)},
 	"disk-slow":           {Target: "unicom-nucleic-2", For: Duration(time.Minute), Delay: Duration(time.Second)},
 	"fsync-error":         {Target: "unicom-nucleic-2", For: Duration(time.Minute)},
 	"fsync-lie":           {Target: "unicom-nucleic-2", For: Duration(time.Minute)},
@@ -87,6 +88,12 @@ func TestEveryFaultHasAWayBack(t *testing.T) {
 		}
 		s.Fault = name
 		p, err := Prepare(t.Context(), w, "id", s, 1)
+		if Catalogue[name].Needs == Disks {
+			if err != ErrNoDisks {
+				t.Errorf("%s is not refused on a shared file system: %v", name, err)
+			}
+			p, err = Sketch(w.Topology, "id", s, 1)
+		}
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 			continue

@@ -12,7 +12,7 @@ import (
 )
 
 // localActs need the files or the process ids of the machine that runs the drill.
-var localActs = []string{"wipe", "flip", "halve-streams", "squeeze", "rotate-authority", "publish", "expire"}
+var localActs = []string{"wipe", "flip", "halve-streams", "squeeze", "rotate-authority", "publish", "expire", "fill"}
 
 // adaptToHosts rewrites a plan for a deployed province, or refuses a fault that hosts cannot inject.
 func (p *Plan) adaptToHosts(w *admin.World) error {

@@ -14,23 +14,24 @@ import (
 	"qianma/internal/netfault/link"
 )
 
+// TargetForms is the grammar of targets. The reference prints it.
+const TargetForms = `
+unicom-nucleic-1          that process
+leader(nucleic@unicom)    the leader of the cluster at that moment
+follower(nucleic@unicom)  a voter that does not lead
+one(nucleic@unicom)       any one process of the cluster
+one(*)                    any one process of any cluster that has several
+minority(nucleic@unicom)  as many voters as may be lost
+all(nucleic@unicom)       the whole cluster; all(nucleic) is that of every carrier
+all(SUBSYSTEM/3@unicom)   the holders of shard 3; leader, follower and minority default to shard 0
+host(unicom)              everything on one host; on a single machine, one process of each subsystem
+carrier:unicom            every process of a carrier
+everything                every process
+link:unicom-mobile        the link between the carriers, both ways
+link:A->B, link:A<->B     A and B are any of the above, or *
+`
+
 // Targets are what a target expression means now.
-//
-//	unicom-nucleic-1         that process
-//	leader(nucleic@unicom)   who leads the cluster now
-//	follower(nucleic@unicom) one who does not
-//	one(nucleic@unicom)      any one
-//	one(*)                   any one of any cluster that has more than one
-//	minority(nucleic@unicom) as many as may be lost
-//	all(nucleic@unicom)      the whole cluster; all(nucleic): of every carrier
-//	all(nucleic/3@unicom)    the holders of shard 3, and so for the others; leader, follower
-//	                         and minority are of shard 0 where none is named
-//	host(unicom)             everything on one of a carrier's machines; on one machine for all,
-//	                         one process of each kind
-//	carrier:unicom           everything of a carrier
-//	everything               every process
-//	link:unicom-mobile       the way between two, both ways
-//	link:A->B, link:A<->B    A and B are any of the above, or *
 //
 // Chance is drawn from the drill's seed, so the same seed on the same province
 // means the same processes.
@@ -63,11 +64,18 @@ var ErrNoLeader = errors.New("has no leader now")
 
 // Find finds out what a target expression means now.
 func Find(ctx context.Context, w *admin.World, text string, seed uint64) (Targets, error) {
+	leader := func(voters []topology.Process, shard int) string {
+		return w.Leader(ctx, voters[0].Carrier, voters[0].Subsystem, shard)
+	}
+	return find(w, leader, text, seed)
+}
+
+func find(w *admin.World, leader leaderFunc, text string, seed uint64) (Targets, error) {
 	t := Targets{Text: text}
 	if text == "" {
 		return t, nil
 	}
-	f := finder{ctx, w, rand.New(rand.NewPCG(seed, 0x7a7))}
+	f := finder{leader, w, rand.New(rand.NewPCG(seed, 0x7a7))}
 	var err error
 	if rest, ok := strings.CutPrefix(text, "link:"); ok {
 		err = f.ways(&t, rest)
@@ -83,10 +91,13 @@ func Find(ctx context.Context, w *admin.World, text string, seed uint64) (Target
 	return t, err
 }
 
+// leaderFunc names the leader of a shard among its voters.
+type leaderFunc func(voters []topology.Process, shard int) string
+
 type finder struct {
-	ctx  context.Context
-	w    *admin.World
-	rand *rand.Rand
+	leader leaderFunc
+	w      *admin.World
+	rand   *rand.Rand
 }
 
 func (f finder) processes(text string) ([]topology.Process, error) {
@@ -169,7 +180,7 @@ func (f finder) few(how string, all []topology.Process, shard int) ([]topology.P
 		f.rand.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 		return all[:max(1, (len(all)-1)/2)], nil
 	case "leader", "follower":
-		name := f.w.Leader(f.ctx, all[0].Carrier, all[0].Subsystem, shard)
+		name := f.leader(all, shard)
 		i := slices.IndexFunc(all, func(p topology.Process) bool { return p.Name == name })
 		if i < 0 {
 			return nil, fmt.Errorf("%s at %s: %w", all[0].Subsystem, all[0].Carrier, ErrNoLeader)

@@ -17,6 +17,7 @@ import (
 	"qianma/chaos/check"
 	"qianma/chaos/fault"
 	"qianma/chaos/traffic"
+	"qianma/internal/alerts"
 	"qianma/loadtest/drive"
 	"qianma/loadtest/ledger"
 	loads "qianma/loadtest/report"
@@ -54,14 +55,14 @@ func Worse(a, b Verdict) Verdict {
 
 // Objectives are what a drill must measure up to; 0: not asked.
 type Objectives struct {
-	WriteGap       fault.Duration `yaml:"longest_write_gap" json:"longest_write_gap,omitzero"`
-	UploadSuccess  float64        `yaml:"upload_success" json:"upload_success,omitzero"`   // in a hundred
-	DisplaySuccess float64        `yaml:"display_success" json:"display_success,omitzero"` // in a hundred
-	DisplayP99     fault.Duration `yaml:"display_p99" json:"display_p99,omitzero"`
-	Detected       fault.Duration `yaml:"detected" json:"detected,omitzero"` // a fault that nobody feels shows nothing
-	Recovered      fault.Duration `yaml:"recovered" json:"recovered,omitzero"`
-	Converged      fault.Duration `yaml:"converged" json:"converged,omitzero"`
-	UploadsRefused bool           `yaml:"uploads_refused" json:"uploads_refused,omitzero"` // while it lasts, clearly
+	WriteGap       fault.Duration `yaml:"longest_write_gap" json:"longest_write_gap,omitzero"` // The longest time in which one carrier's clients have no successful upload.
+	UploadSuccess  float64        `yaml:"upload_success" json:"upload_success,omitzero"`       // The least percentage of uploads that succeed.
+	DisplaySuccess float64        `yaml:"display_success" json:"display_success,omitzero"`     // The least percentage of codes that are served.
+	DisplayP99     fault.Duration `yaml:"display_p99" json:"display_p99,omitzero"`             // The highest p99 of codes.
+	Detected       fault.Duration `yaml:"detected" json:"detected,omitzero"`                   // The longest time until the fault's first sign. A fault that nobody feels shows none.
+	Recovered      fault.Duration `yaml:"recovered" json:"recovered,omitzero"`                 // The longest time until the last slow or failed request.
+	Converged      fault.Duration `yaml:"converged" json:"converged,omitzero"`                 // The longest time until all replicas are equal, after the faults and the traffic.
+	Alert          string         `yaml:"alert" json:"alert,omitempty"`                        // An alert that must fire, while no other alert pages. The fault must outlast the alert's wait.
 }
 
 // Fault is a fault as it came and went.
@@ -143,6 +144,7 @@ type Report struct {
 	Failed     map[string]int   `json:"failed"` // tries that did not succeed, by reason
 	Operations int              `json:"operations"`
 	LostRefs   []string         `json:"lost_refs,omitempty"`
+	Alerts     []string         `json:"alerts,omitempty"` // that fired; watched only if the objectives name an alert
 	Notes      []string         `json:"notes,omitempty"`
 	Changes    []traffic.Change `json:"changes"` // of processes and leaders
 	Streams    []Stream         `json:"streams"`
@@ -214,7 +216,20 @@ func (r *Report) Judged() Verdict {
 	return r.Verdict
 }
 
+func (r *Report) judgeAlerts() {
+	wanted := r.Objectives.Alert
+	if wanted != "" && !slices.Contains(r.Alerts, wanted) {
+		r.Why = append(r.Why, wanted+" did not fire")
+	}
+	for _, name := range r.Alerts {
+		if c := alerts.Named(name); name != wanted && c != nil && c.Severity == "critical" {
+			r.Why = append(r.Why, name+" paged too")
+		}
+	}
+}
+
 func (r *Report) objectives() {
+	r.judgeAlerts()
 	for _, m := range r.measures() {
 		switch {
 		case m.met():

@@ -23,21 +23,32 @@ var configurations = []struct {
 		"json", symbol{"cluster/backbone", "Config"}},
 }
 
-var typeInWords = strings.NewReplacer("map[string]", "map of ", "[]", "list of ", "*", "", "float64", "number", "int64", "integer", "int", "integer", "bool", "boolean")
+var typeInWords = strings.NewReplacer("map[string]", "map of ", "[]", "list of ", "*", "", "float64", "number", "int64", "integer", "int", "integer", "bool", "boolean",
+	"uint64", "integer", "fault.Duration", "duration", "Duration", "duration", "Shift", "duration")
 
 func writeConfiguration(p *page, s *source) error {
 	for _, c := range configurations {
-		fields := fieldsOf(s, c.structure)
-		if len(fields) == 0 {
-			return fmt.Errorf("%s has no struct %s", c.structure.dir, c.structure.name)
-		}
 		p.paragraph("## %s\n\n%s", c.title, c.intro)
-		p.table("Field", "Type", "Meaning")
+		if err := writeFields(p, s, c.tag, c.structure); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// writeFields writes one table with the fields of the structs, under the names that they have in a tag.
+func writeFields(p *page, s *source, tag string, structures ...symbol) error {
+	p.table("Field", "Type", "Meaning")
+	for _, structure := range structures {
+		fields := fieldsOf(s, structure)
+		if len(fields) == 0 {
+			return fmt.Errorf("%s has no struct %s", structure.dir, structure.name)
+		}
 		for _, field := range fields {
 			if field.Tag == nil || len(field.Names) == 0 {
 				continue
 			}
-			name, _, _ := strings.Cut(reflect.StructTag(strings.Trim(field.Tag.Value, "`")).Get(c.tag), ",")
+			name, _, _ := strings.Cut(reflect.StructTag(strings.Trim(field.Tag.Value, "`")).Get(tag), ",")
 			if name == "-" {
 				continue
 			}

@@ -1,0 +1,35 @@
+package drill
+
+import (
+	"fmt"
+
+	"qianma/chaos/fault"
+	"qianma/cluster/catalog"
+	"qianma/cluster/topology"
+	"qianma/internal/admin"
+)
+
+// Check reports every step that a run would refuse on a province of this topology. It asks no process.
+// A nil topology stands for what `qianma up` starts, with all optional subsystems.
+func (d *Drill) Check(t *topology.Topology) error {
+	if t == nil {
+		t = d.usualTopology()
+	}
+	_, err := d.Drawn(1, t.Carriers).plan(&admin.World{Topology: t}, 1, func(id string, s fault.Spec, seed uint64) (fault.Plan, error) {
+		return fault.Sketch(t, id, s, seed)
+	})
+	return err
+}
+
+func (d *Drill) usualTopology() *topology.Topology {
+	t := &topology.Topology{Carriers: []string{"unicom", "mobile"}, Shards: map[string]int{catalog.Nucleic: d.Shards}}
+	for _, carrier := range t.Carriers {
+		for _, s := range catalog.All {
+			for i := range max(1, s.Replicas) {
+				name := fmt.Sprintf("%s-%s-%d", carrier, s.Name, i+1)
+				t.Processes = append(t.Processes, topology.Process{Name: name, Carrier: carrier, Subsystem: s.Name, Ordinal: i + 1})
+			}
+		}
+	}
+	return t
+}
