@@ -417,3 +417,30 @@ func TestACodeIsRepeatedOnlyForTheSameLiveGrant(t *testing.T) {
 		}
 	}
 }
+
+func TestGrantsThatEndSoonAreCounted(t *testing.T) {
+	h := open(t, Enforce)
+	enrol := func(principal string, days int) {
+		w := wish(principal, "booth", "")
+		w.Days = days
+		_, code := h.give(w, nil)
+		line, _, err := h.grants.Enrol(code, make([]byte, ed25519.PublicKeySize), h.clock.Now())
+		h.take(line, err)
+	}
+	after := func(days, want int) {
+		t.Helper()
+		h.clock.Set(noon.AddDate(0, 0, days))
+		if got := h.grants.Ending(h.clock.Now()); got != want {
+			t.Errorf("after %d days, %d grants are ending, want %d", days, got, want)
+		}
+	}
+	enrol("gy-001", 365)
+	enrol("gy-002", 365)
+	enrol("for-a-week", 7)
+	h.give(wish("never-enrolled", "booth", ""), nil)
+	after(1, 0)
+	after(340, 2)
+	enrol("gy-001", 365)
+	after(341, 1)
+	after(366, 0)
+}

@@ -356,13 +356,19 @@ var refusedDesc = prometheus.NewDesc("qianma_access_refused_total", "Callers ref
 
 var unusualDesc = prometheus.NewDesc("qianma_access_unusual_readers", "Principals that have looked up unusually many people, or issued unusually many sign-in codes, in this hour or the last.", nil, nil)
 
+var endingDesc = prometheus.NewDesc("qianma_access_grants_ending", "Enrolled grants of over 60 days that end within 30 days, and have no successor.", nil, nil)
+
 func (collector) Describe(ch chan<- *prometheus.Desc) {
 	ch <- refusedDesc
 	ch <- unusualDesc
+	ch <- endingDesc
 }
 
 func (c collector) Collect(ch chan<- prometheus.Metric) {
 	ch <- prometheus.MustNewConstMetric(unusualDesc, prometheus.GaugeValue, float64(c.g.unusualReaders()))
+	if grants := c.g.cfg.Grants; grants != nil {
+		ch <- prometheus.MustNewConstMetric(endingDesc, prometheus.GaugeValue, float64(grants.Ending(c.g.cfg.Clock.Now())))
+	}
 	sums := map[problem.Code]int64{}
 	for _, r := range c.g.Refused() {
 		sums[r.Code] += r.Count

@@ -74,6 +74,27 @@ func (g *Grants) Find(f Filter, now time.Time) (page []Grant, next string) {
 	return page, next
 }
 
+// endingNotice is how long before its end a grant counts as ending.
+const endingNotice = 30 * 24 * time.Hour
+
+// Ending counts the enrolled grants that end soon, and whose principal has no grant that lasts longer.
+// A grant that was given for a short time ends on purpose, and does not count.
+func (g *Grants) Ending(now time.Time) (count int) {
+	g.mu.RLock()
+	defer g.mu.RUnlock()
+	lasts := func(r *record) bool { return r.ExpiresAt.Sub(now) > endingNotice }
+	for _, e := range g.byID {
+		r := e.grant
+		if r == nil || lasts(r) || r.ExpiresAt.Sub(r.at()) <= 2*endingNotice || r.roles().Has(Citizen) {
+			continue
+		}
+		if g.state(e, now) == Enrolled && !slices.ContainsFunc(g.live(r.Subject, now), lasts) {
+			count++
+		}
+	}
+	return count
+}
+
 // List returns the grants of a principal, or all grants if principal is "".
 func (g *Grants) List(principal string) []Grant {
 	all, _ := g.Find(Filter{Principal: principal}, time.Now())

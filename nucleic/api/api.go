@@ -134,7 +134,7 @@ func New(c Config) *API {
 	a.historyFrom = c.HistoryFrom
 	a.labs = cmp.Or(c.Labs, new(labs.Register))
 	a.appointments, a.tests = a.newAppointments(&c), newTestsCounter()
-	a.rowCounter = newRowCounter(c.Log)
+	a.rowCounter = newRowCounter(c.Log, c.Clock)
 	return a
 }
 

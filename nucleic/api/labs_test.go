@@ -14,3 +14,15 @@ func TestALabIsSilentADayAfterItsLastResult(t *testing.T) {
 		d.shows("/v1/labs", true, `"silent":true`)
 	})
 }
+
+func TestSendersAreListedForADayAfterARejection(t *testing.T) {
+	d := newDoor(t, 4)
+	unreadable := result("TUBE2")
+	unreadable["outcome"] = "no such word"
+	for range 2 {
+		d.ok("POST", "/v1/results/batch", m{"rows": []m{result("TUBE1"), unreadable, unreadable}})
+	}
+	d.shows("/v1/senders", true, `"kind":"results"`, `"rows":4`, `"silent":[]`)
+	d.clock.Set(noon.Add(25 * time.Hour))
+	d.shows("/v1/senders", true, `"rejected":[]`, `"lab":"lab-1"`)
+}

@@ -512,6 +512,44 @@ paths:
                 complete: true
                 labs: [{lab: lab-01, last_result_at: "2022-09-03T06:00:00Z", grant_until: "2023-03-01T00:00:00Z", silent: true}]
         default: {$ref: "#/components/responses/Problem"}
+  /v1/senders:
+    get:
+      operationId: listSenders
+      tags: [results]
+      x-roles: [sre]
+      summary: List the senders whose rows this process has rejected, and the silent labs
+      description: >-
+        Rejections are counted by the hour, for a day or since the process started. Add up the answers of all processes.
+      parameters:
+        - name: hours
+          in: query
+          description: A lab is silent after this many hours without a result.
+          schema: {type: integer, minimum: 0, maximum: 8760, default: 24}
+      responses:
+        "200":
+          description: The senders.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [rejected, silent]
+                properties:
+                  rejected:
+                    type: array
+                    items:
+                      type: object
+                      required: [sender, kind, code, rows, last_at]
+                      properties:
+                        sender: {type: string, description: "The site or lab of the caller's grant, or else the grant's id."}
+                        kind: {type: string}
+                        code: {type: string}
+                        rows: {type: integer}
+                        last_at: {type: string, format: date-time}
+                  silent: {type: array, items: {$ref: "#/components/schemas/LabActivity"}}
+              example:
+                rejected: [{sender: lab-02, kind: results, code: invalid, rows: 1000, last_at: "2022-09-05T06:00:00Z"}]
+                silent: [{lab: lab-01, last_result_at: "2022-09-03T06:00:00Z", silent: true}]
+        default: {$ref: "#/components/responses/Problem"}
   /v1/findings:
     post:
       operationId: reportFinding
@@ -2108,17 +2146,16 @@ components:
       required: [labs, complete]
       properties:
         complete: {type: boolean, description: "False if a process did not answer, so that a lab may wrongly look silent."}
-        labs:
-          type: array
-          items:
-            type: object
-            required: [lab, silent]
-            properties:
-              lab: {type: string}
-              division: {type: string}
-              last_result_at: {type: string, format: date-time, description: Absent if no result arrived within 30 days.}
-              grant_until: {type: string, format: date-time, description: When the lab's last grant ends.}
-              silent: {type: boolean}
+        labs: {type: array, items: {$ref: "#/components/schemas/LabActivity"}}
+    LabActivity:
+      type: object
+      required: [lab, silent]
+      properties:
+        lab: {type: string}
+        division: {type: string}
+        last_result_at: {type: string, format: date-time, description: Absent if no result arrived within 30 days.}
+        grant_until: {type: string, format: date-time, description: When the lab's last grant ends.}
+        silent: {type: boolean}
     LayoutChoices:
       type: array
       items:

@@ -36,6 +36,7 @@ func (a *API) routes() []web.Route {
 		urgency.Route("POST /v1/results/tubes", access.Only(access.Lab), a.chooseResultTubes),
 		{Pattern: "POST /v1/results/file", Class: web.Optional, Access: access.Only(access.Lab), Handler: a.readFile},
 		{Pattern: "GET /v1/labs", Class: web.Optional, Access: access.Only(access.Officer, access.Operator), Handler: a.listLabs},
+		{Pattern: "GET /v1/senders", Class: web.Optional, Access: access.Only(access.SRE), Handler: a.listSenders},
 		{Pattern: "POST /v1/results/origins", Class: web.Optional, Access: access.Only(access.Citizen).Within(access.ScopePerson), Handler: a.showOrigins},
 		{Pattern: "POST /v1/corrections", Class: web.Normal, Access: access.Only(access.Booth, access.Lab, access.Officer).Within(access.ScopeLab), Handler: a.correct},
 		{Pattern: "GET /v1/tubes", Class: web.Optional, Access: access.Only(access.Booth, access.Lab, access.Officer, access.Approver), Handler: a.findTubes},

@@ -8,6 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"qianma/cluster/clock"
 	"qianma/cluster/machine"
 	"qianma/cluster/web"
 )
@@ -16,15 +17,19 @@ import (
 const rejectedBatchMin = 10
 
 // rowCounter makes a failing sender visible, whose requests succeed while their rows do not.
-// The sender is named in the log, because a label for each would be thousands of series.
+// The sender is named in the log and by GET /v1/senders, because a label for each would be thousands of series.
 type rowCounter struct {
 	rows, rejectedBatches *prometheus.CounterVec
+	rejections            *rejectionLog
+	clock                 clock.Clock
 	log                   *slog.Logger // may be nil
 }
 
-func newRowCounter(log *slog.Logger) rowCounter {
+func newRowCounter(log *slog.Logger, now clock.Clock) rowCounter {
 	c := rowCounter{
 		log:             log,
+		clock:           now,
+		rejections:      &rejectionLog{entries: map[rejectionKey]rejections{}},
 		rows:            prometheus.NewCounterVec(prometheus.CounterOpts{Name: "qianma_rows_total", Help: "Uploaded rows, by the kind in their path and their outcome."}, []string{"kind", "outcome"}),
 		rejectedBatches: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "qianma_batches_rejected_total", Help: "Batches of ten or more rows in which every row was rejected."}, []string{"kind"}),
 	}
@@ -45,19 +50,32 @@ func (c rowCounter) count(r *http.Request, outcomes []web.Outcome) {
 			c.rows.WithLabelValues(kind, machine.Status(status).String()).Add(float64(n))
 		}
 	}
-	if len(outcomes) < rejectedBatchMin || byStatus[machine.Rejected] < len(outcomes) {
+	if byStatus[machine.Rejected] == 0 {
 		return
 	}
-	c.rejectedBatches.WithLabelValues(kind).Inc()
 	var unit, grant string
 	if caller := web.Visit(r).Caller; caller != nil {
 		unit, grant = caller.Unit, caller.Grant
 	}
-	code := outcomes[0].Code
-	if p := outcomes[0].Problem; p != nil {
-		code = string(p.Code)
+	rowsByCode := map[string]int{}
+	for _, o := range outcomes {
+		if cmp.Or(o.Status, machine.Rejected) == machine.Rejected {
+			rowsByCode[codeOfOutcome(o)]++
+		}
 	}
+	c.rejections.add(cmp.Or(unit, grant, "no grant"), kind, rowsByCode, c.clock.Now())
+	if len(outcomes) < rejectedBatchMin || byStatus[machine.Rejected] < len(outcomes) {
+		return
+	}
+	c.rejectedBatches.WithLabelValues(kind).Inc()
 	if c.log != nil {
-		c.log.Warn("every row of a batch was rejected", "kind", kind, "rows", len(outcomes), "code", code, "unit", unit, "grant", grant)
+		c.log.Warn("every row of a batch was rejected", "kind", kind, "rows", len(outcomes), "code", codeOfOutcome(outcomes[0]), "unit", unit, "grant", grant)
 	}
+}
+
+func codeOfOutcome(o web.Outcome) string {
+	if o.Problem != nil {
+		return string(o.Problem.Code)
+	}
+	return o.Code
 }

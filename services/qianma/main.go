@@ -64,14 +64,15 @@ type commands struct {
 	SampleDay   sampleday.Command `cmd:"" name:"sample-day" group:"start" help:"Write a synthetic testing day as spreadsheets."`
 	ShowVersion versionCommand    `cmd:"" name:"version" group:"start" help:"Print the version and the platform."`
 
-	Status status.Command `cmd:"" group:"oncall" help:"Show whether people are served, what is wrong, and a row for each host."`
-	Alerts status.Alerts  `cmd:"" group:"oncall" help:"List the alerts that are firing or pending, with their runbooks."`
-	Logs   logs.Command   `cmd:"" group:"oncall" help:"Show the logs of processes, merged by time."`
-	Trace  trace.Command  `cmd:"" group:"oncall" help:"Find where a test result stopped on its way to the code, and who must act. Audited."`
-	Probe  probe.Command  `cmd:"" group:"oncall" help:"Send a synthetic swab and its result through each carrier, and wait for the code."`
-	Doctor doctor.Command `cmd:"" group:"oncall" help:"Check the machines: disk, clock, network, certificates, limits."`
-	Verify equal.Command  `cmd:"" group:"oncall" help:"Check that all replicas of both carriers hold the same data."`
-	Debug  debug.Command  `cmd:"" group:"oncall" help:"Write a support bundle, without personal data."`
+	Status  status.Command `cmd:"" group:"oncall" help:"Show whether people are served, what is wrong, and a row for each host."`
+	Alerts  status.Alerts  `cmd:"" group:"oncall" help:"List the alerts that are firing or pending, with their runbooks."`
+	Senders status.Senders `cmd:"" group:"oncall" help:"List the senders with the most rejected rows, and the silent labs."`
+	Logs    logs.Command   `cmd:"" group:"oncall" help:"Show the logs of processes, merged by time."`
+	Trace   trace.Command  `cmd:"" group:"oncall" help:"Find where a test result stopped on its way to the code, and who must act. Audited."`
+	Probe   probe.Command  `cmd:"" group:"oncall" help:"Send a synthetic swab and its result through each carrier, and wait for the code."`
+	Doctor  doctor.Command `cmd:"" group:"oncall" help:"Check the machines: disk, clock, network, certificates, limits."`
+	Verify  equal.Command  `cmd:"" group:"oncall" help:"Check that all replicas of both carriers hold the same data."`
+	Debug   debug.Command  `cmd:"" group:"oncall" help:"Write a support bundle, without personal data."`
 
 	Processes ops.Processes `cmd:"" group:"processes" help:"List the processes and their states."`
 	Start     ops.Start     `cmd:"" group:"processes" help:"Start processes that are down."`
@@ -98,7 +99,7 @@ type commands struct {
 
 	Access      access.Command      `cmd:"" group:"security" help:"Grant and revoke access, and approve proposals."`
 	Audit       audit.Command       `cmd:"" group:"security" help:"Search the audit logs, and check them for tampering."`
-	Keys        keys.Command        `cmd:"" group:"security" help:"List and rotate the keys that sign access tokens."`
+	Keys        keys.Command        `cmd:"" group:"security" help:"List the province's keys, and rotate those that sign access tokens or encrypt names."`
 	Renew       renew.Command       `cmd:"" group:"security" help:"Renew certificates and keys before they expire; 'up' does this automatically."`
 	Certificate certificate.Command `cmd:"" group:"security" help:"Issue a certificate for a NATS or etcd server of your own."`
 

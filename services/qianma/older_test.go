@@ -51,7 +51,7 @@ func TestAnOlderDirectoryIsRefused(t *testing.T) {
 	c.apply()
 	for file, rotate := range map[string][]string{
 		"contact.key":  {"keys", "rotate", "--names"},
-		"issuers.json": {"keys", "rotate", "--carrier", "mobile", "--distrust"},
+		"issuers.json": {"keys", "rotate", "--carrier", "mobile", "--distrust", "--yes"},
 		"keys.json":    {"renew", "--token-keys"},
 	} {
 		old, backups := c.copied(), filepath.Join(t.TempDir(), "backups")

@@ -204,6 +204,7 @@ routes:
     GET /v1/findings/counts: [none]
     GET /v1/findings/tubes/{tube}: [none]
     GET /v1/labs: [none]
+    GET /v1/senders: [none]
     GET /v1/receipts: [none]
     POST /v1/receptions: [none]
     POST /v1/registrations: [none]

@@ -249,6 +249,19 @@ type Finding struct {
 // ID defines model for Id.
 type ID = string
 
+// LabActivity defines model for LabActivity.
+type LabActivity struct {
+	Division string `json:"division,omitzero"`
+
+	// GrantUntil When the lab's last grant ends.
+	GrantUntil string `json:"grant_until,omitzero"`
+	Lab        string `json:"lab"`
+
+	// LastResultAt Absent if no result arrived within 30 days.
+	LastResultAt string `json:"last_result_at,omitzero"`
+	Silent       bool   `json:"silent"`
+}
+
 // Listing defines model for Listing.
 type Listing struct {
 	Address string `json:"address,omitzero"`
@@ -741,6 +754,33 @@ func Register(body Registration) Operation[WriteAnswer] {
 func Report(body Result) Operation[WriteAnswer] {
 	path := "/v1/results"
 	return newOperation[WriteAnswer]("POST", path, body)
+}
+
+// ListSendersParams holds parameters of ListSenders.
+type ListSendersParams struct {
+	// Hours A lab is silent after this many hours without a result.
+	Hours int `json:"hours,omitzero"`
+}
+
+// ListSendersResponse is the response of ListSenders.
+type ListSendersResponse struct {
+	Rejected []struct {
+		Code   string `json:"code"`
+		Kind   string `json:"kind"`
+		LastAt string `json:"last_at"`
+		Rows   int    `json:"rows"`
+
+		// Sender The site or lab of the caller's grant, or else the grant's id.
+		Sender string `json:"sender"`
+	} `json:"rejected"`
+	Silent []LabActivity `json:"silent"`
+}
+
+// ListSenders is GET /v1/senders: list the senders whose rows this process has rejected, and the silent labs.
+func ListSenders(params ListSendersParams) Operation[ListSendersResponse] {
+	path := "/v1/senders"
+	path = withQuery(path, map[string]any{"hours": params.Hours})
+	return newOperation[ListSendersResponse]("GET", path, nil)
 }
 
 // ListSitesParams holds parameters of ListSites.

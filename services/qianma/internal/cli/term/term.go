@@ -7,6 +7,7 @@
 package term
 
 import (
+	"bufio"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -44,6 +45,16 @@ func IsTerminal(w io.Writer) bool {
 		return false
 	}
 	return xterm.IsTerminal(int(f.Fd()))
+}
+
+// Confirm asks a question, and reports whether the answer is yes. Without a terminal it asks nothing, and the answer is no.
+func (o *Output) Confirm(question string) bool {
+	if !o.TTY || !IsTerminal(os.Stdin) {
+		return false
+	}
+	o.Printf("%s [y/N] ", question)
+	answer, _ := bufio.NewReader(os.Stdin).ReadString('\n')
+	return strings.HasPrefix(strings.ToLower(strings.TrimSpace(answer)), "y")
 }
 
 // Width is how many cells a line of the terminal has.

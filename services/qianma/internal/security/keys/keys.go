@@ -1,20 +1,26 @@
-// Package keys is `qianma keys`. It lists and rotates the keys that sign access tokens and encrypt names.
+// Package keys is `qianma keys`. It lists a province's keys, and rotates those that sign access tokens and encrypt names.
 package keys
 
 import (
 	"cmp"
 	"context"
+	"crypto/x509"
+	"encoding/hex"
+	"encoding/pem"
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"qianma/cluster/access"
+	"qianma/cluster/access/desk"
 	"qianma/cluster/problem"
 	"qianma/cluster/seal"
+	"qianma/display/token"
 	"qianma/internal/api/nodeapi"
 	"qianma/services/client"
 	"qianma/services/qianma/internal/cli/term"
@@ -26,7 +32,7 @@ import (
 
 // Command is `qianma keys`.
 type Command struct {
-	List   listCommand   `cmd:"" help:"List the keys that sign access tokens and encrypt names."`
+	List   listCommand   `cmd:"" help:"List the province's keys, without revealing them."`
 	Rotate rotateCommand `cmd:"" help:"Have carriers sign access tokens, or displays encrypt names, with a new key."`
 }
 
@@ -42,7 +48,7 @@ func (c *listCommand) Run(out *term.Output) error {
 		return err
 	}
 	for _, i := range known.List() {
-		state := "signs"
+		state := "signs access tokens"
 		switch {
 		case i.Distrusted:
 			state = "distrusted: nothing it signed counts"
@@ -51,7 +57,52 @@ func (c *listCommand) Run(out *term.Output) error {
 		}
 		out.Println(fmt.Sprintf("%s  %-8s since %s  %s", i.ID, i.Carrier, term.Time(i.Since), state))
 	}
-	return printRings(out, k.Secrets())
+	return errors.Join(printRings(out, k.Secrets()), printQRKeys(out, k.Layout), printAuthorities(out, k.Layout), printLasting(out, k.Layout))
+}
+
+func printQRKeys(out *term.Output, l province.Layout) error {
+	raw, err := os.ReadFile(filepath.Join(l.Secrets(), token.KeySetFile))
+	if err != nil {
+		return err
+	}
+	set, err := token.ParseKeySet(raw)
+	if err != nil {
+		return err
+	}
+	fingerprints, err := l.Fingerprints()
+	for _, key := range set.Keys() {
+		id, state := hex.EncodeToString(key.ID), "verifies QR tokens"
+		if fingerprints.Signers[token.PrivateFile(key.Carrier)] == id {
+			state = "signs QR tokens"
+		}
+		out.Printf("%s  %-8s since %s  %s, until %s\n", id, key.Carrier, term.Time(key.NotBefore), state, term.Time(key.NotAfter))
+	}
+	return err
+}
+
+func printAuthorities(out *term.Output, l province.Layout) error {
+	rest, err := os.ReadFile(filepath.Join(l.CA(), "ca.pem"))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil // an --insecure province has none
+	}
+	for block, rest := pem.Decode(rest); block != nil; block, rest = pem.Decode(rest) {
+		ca, err := x509.ParseCertificate(block.Bytes)
+		if err != nil {
+			return err
+		}
+		out.Printf("%x  is a trusted CA, until %s\n", ca.SubjectKeyId, term.Time(ca.NotAfter))
+	}
+	return err
+}
+
+// printLasting lists the keys that are never rotated.
+func printLasting(out *term.Output, l province.Layout) error {
+	fingerprints, err := l.Fingerprints()
+	out.Println(fingerprints.Person + "  turns ID numbers into pseudonyms")
+	if _, missing := os.Stat(filepath.Join(l.CA(), "backup.key")); missing == nil {
+		out.Println("ca/backup.key  decrypts backups")
+	}
+	return err
 }
 
 // printRings lists the encryption keys.
@@ -82,6 +133,7 @@ type rotateCommand struct {
 	province.Flags
 	Carrier  string `help:"Only this carrier's key." placeholder:"NAME"`
 	Distrust bool   `help:"The old key has become known: no access token or grant that it signed counts any more."`
+	Yes      bool   `help:"With --distrust, do not ask before grants are ended."`
 	Names    bool   `help:"Instead, encrypt names, and rows that wait in the spool, with a new key. Older keys still decrypt what they encrypted."`
 }
 
@@ -103,7 +155,53 @@ func (c *rotateCommand) Run(ctx context.Context, out *term.Output) error {
 	if c.Names {
 		return k.Locked(func() error { return rotateRings(k.Secrets(), hosts != nil, out) })
 	}
+	if c.Distrust {
+		if err := c.confirmDistrust(ctx, out); err != nil {
+			return err
+		}
+	}
 	return c.rotateIssuers(ctx, k, out)
+}
+
+// confirmDistrust says how many grants will end, and asks unless there are none.
+func (c *rotateCommand) confirmDistrust(ctx context.Context, out *term.Output) error {
+	count, err := c.countGrants(ctx)
+	switch {
+	case err != nil:
+		out.Println("this ends the grants that the old keys signed, which cannot be counted now: " + problem.From(err).Message)
+	case count == 0:
+		out.Println("no grant is in force")
+		return nil
+	case c.Carrier != "":
+		out.Printf("this ends those of the %d grants in force that %s signed; each of their devices then needs a new code\n", count, c.Carrier)
+	default:
+		out.Printf("this ends all %d grants in force; each of their devices then needs a new code\n", count)
+	}
+	if c.Yes || out.Confirm("distrust the old keys?") {
+		return nil
+	}
+	return problem.New(problem.Invalid, "no key was rotated", "qianma access list shows the grants; to end them, add --yes")
+}
+
+func (c *rotateCommand) countGrants(ctx context.Context) (count int, err error) {
+	p, err := c.Find(ctx)
+	if err != nil {
+		return 0, err
+	}
+	for params := (nodeapi.ShowGrantsParams{Limit: desk.MaxPage}); ; {
+		page, err := nodeapi.ShowGrants(params).Try(ctx, p.API("", awaitMax))
+		if err != nil {
+			return 0, err
+		}
+		for _, grant := range page.Grants {
+			if grant.State == access.Granted || grant.State == access.Enrolled {
+				count++
+			}
+		}
+		if params.After = page.Next; page.Next == "" {
+			return count, nil
+		}
+	}
 }
 
 // rotateIssuers replaces the keys that sign access tokens, and delivers the new keys to the hosts.
