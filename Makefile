@@ -208,7 +208,7 @@ ci: ## all that CI runs; STAGES='unit race' runs only those
 
 # Every suite that CI omits or shortens. TestEveryTestHasATarget fails if a test is in none.
 RELEASE_SUITES ?= upgrade compare-requests compare-data moves readers exchange years places carrier-kills system-bookings restore-erased \
-        alert-drills model model-years model-faults sim-ci sim sim-bookings race fuzz drills tour-faults rehearsal libraries try-arm64 package six-hosts two-clouds guest upgrade-hosts
+        pager alert-drills model model-years model-faults sim-ci sim sim-bookings race fuzz drills tour-faults rehearsal libraries try-arm64 package six-hosts two-clouds guest upgrade-hosts
 .PHONY: release-check
 release-check: ## as root: every suite that CI omits, with one table of results; run it again to resume
 	@.ci/release-check $(RELEASE_SUITES)
@@ -331,7 +331,7 @@ compare-data: build ## data that BASE stored opens in this build, and gives the 
 
 # One rule runs the system tests and benchmarks that have a target of their own.
 # SYSTEM_ARGS are a target's arguments of `go test`, and SYSTEM_ENV is its environment.
-SYSTEM_TARGETS := alert-drills screenshots years upgrade readers six-hosts two-clouds moves carrier-kills system-bookings exchange places restore-erased \
+SYSTEM_TARGETS := pager alert-drills screenshots years upgrade readers six-hosts two-clouds moves carrier-kills system-bookings exchange places restore-erased \
         tour-faults bench-travel bench-exchange bench-pages bench-webhook bench-years bench-scale
 .PHONY: $(SYSTEM_TARGETS)
 $(SYSTEM_TARGETS):
@@ -340,7 +340,10 @@ $(SYSTEM_TARGETS):
 # $(call benchmark,PATTERN,BENCHTIME)
 benchmark = -run '^$$' -bench '$(1)' -benchtime $(2) -timeout 0
 
-alert-drills: build ## cause what alerts are for, on a province that Prometheus watches: each fires, and is silent otherwise
+pager: has-chromium build ## as root: eleven incidents under Prometheus and Alertmanager, each paged by its cause; ONLY=carrier SPEED=1
+pager: SYSTEM_ARGS = -run '^TestPager$$/$(ONLY)' -pager.speed $(or $(SPEED),4)
+
+alert-drills: build ## cause what the other alerts are for, on a province that Prometheus watches: each fires, and is silent otherwise
 alert-drills: SYSTEM_ARGS = -run TestAlerts
 alert-drills: SYSTEM_ENV = QIANMA_ALERTS=1
 

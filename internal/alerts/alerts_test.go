@@ -103,7 +103,7 @@ func TestRulesFireAsInPrometheus(t *testing.T) {
 		}
 	}
 	read(t, "alerts_test.yaml", &file)
-	untested := Rules()
+	untested := Rules("display")
 	for _, c := range file.Tests {
 		if condition := Named(c.Name); condition != nil && !condition.IsCheckedBy(Process) || strings.HasPrefix(c.Name, "Prometheus") {
 			continue
@@ -123,7 +123,7 @@ func TestRulesFireAsInPrometheus(t *testing.T) {
 		}
 		m := monitor.New(monitor.Config{
 			Metrics: prometheus.GathererFunc(gather), Clock: now, Logger: slog.New(slog.DiscardHandler),
-			Counts: func(string) bool { return true }, Rules: Rules(),
+			Counts: func(string) bool { return true }, Rules: Rules("display"),
 		})
 		for now.Elapsed() < c.Checks[0].At {
 			now.Advance(c.Interval)
@@ -144,5 +144,25 @@ func TestRulesFireAsInPrometheus(t *testing.T) {
 	}
 	for _, r := range untested {
 		t.Errorf("alerts_test.yaml has no case for %s", r.Name)
+	}
+}
+
+// Goal: a code server's 503s raise no alert there, because the proxy then asks a display.
+func TestOnlyADisplaysRefusalsFailCodes(t *testing.T) {
+	for subsystem, want := range map[string]bool{"display": true, "codeserver": false} {
+		now, refusals := clock.NewManual(time.Unix(0, 0)), input{`qianma_http_requests_total{pattern="GET /v1/code", status="503"}`, "0+100x9"}
+		m := monitor.New(monitor.Config{
+			Metrics: prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
+				return []*dto.MetricFamily{refusals.at(now.Elapsed().Seconds())}, nil
+			}),
+			Clock: now, Logger: slog.New(slog.DiscardHandler), Counts: func(string) bool { return true }, Rules: Rules(subsystem),
+		})
+		for range 3 {
+			now.Advance(monitor.Step)
+			m.Sample()
+		}
+		if got := slices.ContainsFunc(m.Report(time.Time{}).Alerts, func(a monitor.Alert) bool { return a.Name == "QianmaCodesFail" }); got != want {
+			t.Errorf("at a %s, codes fail: %v", subsystem, got)
+		}
 	}
 }

@@ -101,11 +101,12 @@ func (c *Condition) Runbook() string {
 	return "docs/alerts.md#" + strings.ToLower(c.Name)
 }
 
-// Rules are the conditions that a process evaluates. One about a metric that the process lacks never holds.
-func Rules() (rules []monitor.Rule) {
+// Rules are the conditions that a process of a subsystem evaluates. One about a metric that the process lacks never holds.
+func Rules(subsystem string) (rules []monitor.Rule) {
 	for _, c := range Conditions() {
 		if c.IsCheckedBy(Process) {
-			when := mustCompile(c.When)
+			// Only Prometheus adds the label subsystem, so a matcher of the process's own is dropped.
+			when := mustCompile(strings.ReplaceAll(c.When, fmt.Sprintf("{subsystem=%q, ", subsystem), "{"))
 			rules = append(rules, monitor.Rule{Name: c.Name, Severity: c.Severity, For: c.For, When: func(v *monitor.View) []monitor.Series {
 				return when(metrics{now: v.Now, value: v.Value, history: v})
 			}})

@@ -6,12 +6,12 @@
 
 - name: QianmaHeartbeat
   severity: none
-  when: vector(1)
+  when: vector(1) and on () up{job="qianma"}
   checked_by: [prometheus]
   summary: monitoring works
   en:
     title: Monitoring works
-    effect: It always fires, so that a watcher outside the province notices when it stops.
+    effect: It fires while Prometheus has processes to watch, so that a watcher outside the province notices when it stops.
     advice: If the watcher misses it, check the control machine, Prometheus and Alertmanager. See [the control machine is lost](incidents/control-machine-lost.md).
   zh:
     title: 监控正常
@@ -62,21 +62,6 @@
 
 # Pages about causes.
 
-- name: QianmaNoTargets
-  severity: critical
-  when: absent(up{job="qianma"})
-  for: 5m
-  checked_by: [prometheus]
-  summary: Prometheus watches no process of the province
-  en:
-    title: Prometheus watches nothing
-    effect: Prometheus has no target in the job `qianma`, so no other alert can fire.
-    advice: Check that Prometheus can read `targets.json`, and that the job has this name.
-  zh:
-    title: Prometheus 没有监控对象
-    effect: 其他告警都不会触发。
-    advice: 检查 Prometheus 能否读取 `targets.json`，任务名是否为 `qianma`。
-
 - name: QianmaNoCodes
   severity: critical
   when: >-
@@ -97,8 +82,10 @@
 
 - name: QianmaDiskFull
   severity: critical
-  # The last value counts, because a full disk ends the processes that report it.
-  when: min by (carrier, host) (last_over_time(qianma_disk_free_bytes[30m]) / last_over_time(qianma_disk_size_bytes[30m])) < 0.01
+  # A full disk ends the processes that report it, and each frees a little space as it restarts.
+  when: >-
+    min by (carrier, host) ((min_over_time(qianma_disk_free_bytes[45s]) or last_over_time(qianma_disk_free_bytes[30m]))
+    / last_over_time(qianma_disk_size_bytes[30m])) < 0.01
   for: 15s
   checked_by: [process, status]
   problem: disk_full
@@ -217,20 +204,6 @@
     effect: 在另一运营商录入的阳性结果或管控措施尚未到达，相关人员在本侧可能仍是绿码。
     advice: 运行 `qianma status`。若两侧都在运行，请检查两地之间的线路，不要重启进程。
 
-- name: QianmaDiverged
-  severity: critical
-  when: max by (process, origin) (qianma_feed_diverged) == 1
-  for: 1m
-  summary: '{{ $labels.process }} holds other facts of {{ $labels.origin }} than its peers'
-  en:
-    title: Stores hold different facts
-    effect: Two stores hold different facts under the same event id. Neither is overwritten.
-    advice: '`qianma verify` names the replicas that differ. See [an old copy of the disks](incidents/recovery.md#an-old-copy-of-the-disks).'
-  zh:
-    title: 数据不一致
-    effect: 两个存储在同一位置的记录不同。两份都不会被覆盖。
-    advice: '`qianma verify` 会指出谁不一致，然后按 `docs/incidents/recovery.md` 处理。'
-
 - name: QianmaOverloaded
   severity: critical
   when: >-
@@ -275,35 +248,19 @@
     (sum by (carrier) (rate(qianma_http_requests_total{pattern=~"GET /v1/(code|opening)", status=~"5..|429"}[$window])
       unless rate(qianma_http_requests_total{subsystem="codeserver", status="503"}[$window])) > 0.03)
     / sum by (carrier) (rate(qianma_http_requests_total{pattern=~"GET /v1/(code|opening)"}[$window])) > 0.0144
-  for: 75s
-  caused_by: {QianmaNoCodes: [], QianmaDiskFull: [carrier], QianmaMiddleStoresDown: [], QianmaOverloaded: [carrier]}
-  checked_by: [prometheus]
-  summary: '{{ $value | humanizePercentage }} of codes at {{ $labels.carrier }} fail'
-  en:
-    title: Codes fail
-    effect: Over 1.44% of requests for codes at one carrier get 429 or 5xx. The [objective](operate/monitoring.md#objectives) allows 0.1%.
-    advice: Run `qianma status`. Start the processes that are down. If all are ready, follow [overload](incidents/overload.md).
-  zh:
-    title: 亮码失败增多
-    effect: 一家运营商超过 1.44% 的亮码请求失败。
-    advice: 运行 `qianma status`，启动已停止的进程。全部就绪的，按过载处理。
-
-- name: QianmaCodesSlow
-  severity: critical
-  when: >-
-    1 - sum by (carrier) (rate(qianma_http_seconds_bucket{pattern=~"GET /v1/(code|opening)", le=~"1|1[.]0"}[$window]))
+    or 1 - sum by (carrier) (rate(qianma_http_seconds_bucket{pattern=~"GET /v1/(code|opening)", le=~"1|1[.]0"}[$window]))
     / (sum by (carrier) (rate(qianma_http_seconds_bucket{pattern=~"GET /v1/(code|opening)", le="+Inf"}[$window])) > 0.2) > 0.144
   for: 75s
-  caused_by: {QianmaMiddleStoresDown: [], QianmaOverloaded: [carrier], QianmaOldCodes: [carrier], QianmaCodesFail: [carrier]}
-  summary: '{{ $value | humanizePercentage }} of codes at {{ $labels.carrier }} take over a second'
+  caused_by: {QianmaNoCodes: [], QianmaDiskFull: [carrier], QianmaMiddleStoresDown: [], QianmaOverloaded: [carrier], QianmaOldCodes: [carrier]}
+  summary: '{{ $value | humanizePercentage }} of codes at {{ $labels.carrier }} fail, or take over a second'
   en:
-    title: Codes are slow
-    effect: Over 14.4% of codes at one carrier take more than a second. The objective allows 1%.
-    advice: Follow [overload](incidents/overload.md).
+    title: Codes fail or are slow
+    effect: Over 1.44% of requests for codes at one carrier get 429 or 5xx, or over 14.4% take more than a second. The [objectives](operate/monitoring.md#objectives) allow 0.1% and 1%.
+    advice: Run `qianma status`. Start the processes that are down. If all are ready, follow [overload](incidents/overload.md).
   zh:
-    title: 亮码缓慢
-    effect: 一家运营商超过 14.4% 的亮码用时超过一秒。
-    advice: 用 `qianma status` 查看各主机空闲的处理器，按过载处理。
+    title: 亮码失败或缓慢
+    effect: 一家运营商超过 1.44% 的亮码请求失败，或超过 14.4% 用时超过一秒。
+    advice: 运行 `qianma status`，启动已停止的进程。全部就绪的，按过载处理。
 
 - name: QianmaUploadsFail
   severity: critical
@@ -402,6 +359,19 @@
     effect: 这一组不能自行恢复。
     advice: 先用 `qianma recover --dry-run` 看会做什么，再运行 `qianma recover`。
 
+- name: QianmaDiverged
+  when: max by (process, origin) (qianma_feed_diverged) == 1
+  for: 1m
+  summary: '{{ $labels.process }} holds other facts of {{ $labels.origin }} than its peers'
+  en:
+    title: Stores hold different facts
+    effect: Two stores hold different facts under the same event id. Neither is overwritten.
+    advice: '`qianma verify` names the replicas that differ. See [an old copy of the disks](incidents/recovery.md#an-old-copy-of-the-disks).'
+  zh:
+    title: 数据不一致
+    effect: 两个存储在同一位置的记录不同。两份都不会被覆盖。
+    advice: '`qianma verify` 会指出谁不一致，然后按 `docs/incidents/recovery.md` 处理。'
+
 - name: QianmaProcessDown
   when: up{job="qianma"} == 0
   for: 2m
@@ -466,7 +436,7 @@
     or 1 - sum by (carrier) (rate(qianma_http_seconds_bucket{pattern=~"GET /v1/(code|opening)", le=~"1|1[.]0"}[$long]))
     / (sum by (carrier) (rate(qianma_http_seconds_bucket{pattern=~"GET /v1/(code|opening)", le="+Inf"}[$long])) > 0.2) > 0.06
   for: 15m
-  caused_by: {QianmaOverloaded: [carrier], QianmaCodesFail: [carrier], QianmaCodesSlow: [carrier]}
+  caused_by: {QianmaOverloaded: [carrier], QianmaCodesFail: [carrier]}
   checked_by: [prometheus]
   summary: codes at {{ $labels.carrier }} use their error budget six times too fast
   en:
@@ -537,6 +507,19 @@
     title: 证书或密钥即将到期
     effect: 它早就该续期了。
     advice: '`qianma renew` 会说明没能续期的原因。有多台主机的，再运行 `qianma apply` 下发。`secrets/https.pem` 须自行更换。'
+
+- name: QianmaGrantsEnd
+  when: max(qianma_access_grants_ending) > 0
+  for: 15m
+  summary: '{{ $value }} grants end within 30 days'
+  en:
+    title: Grants end soon
+    effect: Booths, labs or staff lose their access within 30 days. Grants that were given on one day end together.
+    advice: '`qianma access list --state enrolled` and the office''s page show when each grant ends. Give each principal a new grant with `qianma access grant`, and have its device enrol again. Revoke the grants that nobody needs.'
+  zh:
+    title: 有授权即将到期
+    effect: 采样点、实验室或工作人员将在 30 天内无法登录。同一天发放的授权会同时到期。
+    advice: '`qianma access list --state enrolled` 和疾控页面列有到期日。用 `qianma access grant` 重新授权，并让设备重新登记；不再需要的，收回授权。'
 
 - name: QianmaFactsAside
   when: qianma_replica_aside_facts > 0 or qianma_middlestore_aside_facts > 0
@@ -653,11 +636,11 @@
   en:
     title: A sender's rows are all rejected
     effect: A batch of ten or more rows had no row accepted. Those people get no result, although the request succeeded.
-    advice: '`qianma logs --subsystem nucleic --grep "every row"` names the sender and the code. Call the sender.'
+    advice: '`qianma senders` names the sender and the code. Call the sender.'
   zh:
     title: 有单位的数据被整批拒收
     effect: 一批十行以上的数据没有一行被接收。请求本身成功，但这些人收不到结果。
-    advice: '`qianma logs --subsystem nucleic --grep "every row"` 会给出单位和原因。请联系该单位。'
+    advice: '`qianma senders` 会给出单位和原因。请联系该单位。'
 
 - name: QianmaExchangeFails
   when: qianma_exchange_failing > 0
@@ -820,6 +803,20 @@
     title: 探测已停止
     effect: 公网地址和结果到码的用时无人测量。
     advice: 在控制机上查看 `journalctl -u 'qianma-probe@*'`。
+
+- name: QianmaNoTargets
+  when: absent(up{job="qianma"})
+  for: 5m
+  checked_by: [prometheus]
+  summary: Prometheus watches no process of the province
+  en:
+    title: Prometheus watches nothing
+    effect: Prometheus has no target in the job `qianma`, so no other alert can fire, and the heartbeat stops.
+    advice: Check that Prometheus can read `targets.json`, and that the job has this name.
+  zh:
+    title: Prometheus 没有监控对象
+    effect: 其他告警都不会触发。
+    advice: 检查 Prometheus 能否读取 `targets.json`，任务名是否为 `qianma`。
 
 - name: QianmaScrapesRare
   when: max(count_over_time(up{job="qianma"}[5m])) < 15

@@ -1,6 +1,7 @@
 package alerts
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"regexp"
@@ -91,6 +92,14 @@ func compileFunction(e *metricsql.FuncExpr) query {
 	switch e.Name {
 	case "last_over_time": // only Prometheus outlives the series of a process
 		return compile(rollup.Expr)
+	case "min_over_time":
+		current, least := compile(rollup.Expr), overRange(minimum)
+		return func(m metrics) []series {
+			if m.history == nil {
+				return current(m)
+			}
+			return least(m)
+		}
 	case "rate":
 		return func(m metrics) []series { return m.history.Rate(s, window) }
 	case "increase":
@@ -108,6 +117,10 @@ func mapValues(all []series, f func(float64) float64) (out []series) {
 		out = append(out, series{Labels: s.Labels, Value: f(s.Value)})
 	}
 	return out
+}
+
+func minimum(samples []monitor.Sample) float64 {
+	return slices.MinFunc(samples, func(a, b monitor.Sample) int { return cmp.Compare(a.Value, b.Value) }).Value
 }
 
 func changes(samples []monitor.Sample) float64 {
@@ -164,7 +177,7 @@ var (
 
 func compileOperator(e *metricsql.BinaryOpExpr) query {
 	calculate, compare := arithmetic[e.Op], comparisons[e.Op]
-	known := calculate != nil || compare != nil || e.Op == "and" || e.Op == "or"
+	known := calculate != nil || compare != nil || e.Op == "and" || e.Op == "or" || e.Op == "unless"
 	if modified := e.Bool || e.JoinModifier.Op != "" || e.GroupModifier.Op == "ignoring"; modified || !known {
 		panic(unsupported(e))
 	}
@@ -177,13 +190,19 @@ func compileOperator(e *metricsql.BinaryOpExpr) query {
 		}
 		return keyOf(s.Labels)
 	}
+	unmatched := func(all, others []series) []series {
+		return slices.DeleteFunc(slices.Clone(all), func(s series) bool {
+			return slices.ContainsFunc(others, func(other series) bool { return key(other) == key(s) })
+		})
+	}
 	leftQuery, rightQuery := compile(e.Left), compile(e.Right)
 	return func(m metrics) (out []series) {
 		left, right := leftQuery(m), rightQuery(m)
-		if e.Op == "or" {
-			return append(left, slices.DeleteFunc(right, func(r series) bool {
-				return slices.ContainsFunc(left, func(l series) bool { return key(l) == key(r) })
-			})...)
+		switch e.Op {
+		case "or":
+			return slices.Concat(left, unmatched(right, left))
+		case "unless":
+			return unmatched(left, right)
 		}
 		partners := map[string][]series{}
 		for _, r := range right {

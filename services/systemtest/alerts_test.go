@@ -43,24 +43,20 @@ type watcher struct {
 	client     http.Client
 }
 
-func watchOver(t *testing.T, data string) *watcher {
+// startMonitor starts Prometheus or Alertmanager on loopback, and returns its address.
+func startMonitor(t *testing.T, name string, args ...string) string {
 	t.Helper()
-	program, err := exec.LookPath("prometheus")
+	program, err := exec.LookPath(name)
 	if err != nil {
-		t.Skip("there is no prometheus here: install Debian's package of that name")
+		t.Skipf("there is no %s here: install Debian's package of that name", name)
 	}
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	addr, dir := l.Addr().String(), t.TempDir()
+	addr := l.Addr().String()
 	l.Close()
-	p := &watcher{t: t, url: "http://" + addr, rules: filepath.Join(dir, "alerts.yaml"), client: http.Client{Timeout: 5 * time.Second}}
-	p.rule("", "")
-	config := filepath.Join(dir, "prometheus.yaml")
-	write(t, config, fmt.Sprintf("global: {scrape_interval: 2s, scrape_timeout: 2s, evaluation_interval: 2s}\nrule_files: [%s]\nscrape_configs:\n  - job_name: qianma\n    file_sd_configs: [{files: [%s]}]\n",
-		p.rules, filepath.Join(data, "targets.json")))
-	c := exec.Command(program, "--config.file="+config, "--storage.tsdb.path="+filepath.Join(dir, "data"), "--web.listen-address="+addr, "--web.enable-lifecycle", "--log.level=warn")
+	c := exec.Command(program, append(args, "--web.listen-address="+addr, "--log.level=warn")...)
 	c.Stdout, c.Stderr = os.Stderr, os.Stderr
 	if err := c.Start(); err != nil {
 		t.Fatal(err)
@@ -69,6 +65,18 @@ func watchOver(t *testing.T, data string) *watcher {
 		_ = c.Process.Kill()
 		_ = c.Wait()
 	})
+	return addr
+}
+
+func watchOver(t *testing.T, data string) *watcher {
+	t.Helper()
+	dir := t.TempDir()
+	p := &watcher{t: t, rules: filepath.Join(dir, "alerts.yaml"), client: http.Client{Timeout: 5 * time.Second}}
+	p.rule("", "")
+	config := filepath.Join(dir, "prometheus.yaml")
+	write(t, config, fmt.Sprintf("global: {scrape_interval: 2s, scrape_timeout: 2s, evaluation_interval: 2s}\nrule_files: [%s]\nscrape_configs:\n  - job_name: qianma\n    file_sd_configs: [{files: [%s]}]\n",
+		p.rules, filepath.Join(data, "targets.json")))
+	p.url = "http://" + startMonitor(t, "prometheus", "--config.file="+config, "--storage.tsdb.path="+filepath.Join(dir, "data"), "--web.enable-lifecycle")
 	return p
 }
 
@@ -113,8 +121,7 @@ func (p *watcher) firing() (names []string, err error) {
 	return names, err
 }
 
-// TestAlerts causes what each alert is for, on a province that is watched as docs/alerts.md
-// says: the alert fires, and is silent before and after.
+// TestAlerts causes what the alerts are for that TestPager leaves out: each fires, and is silent before and after.
 func TestAlerts(t *testing.T) {
 	if os.Getenv("QIANMA_ALERTS") == "" {
 		t.Skip("it takes minutes: make alert-drills")
@@ -124,7 +131,6 @@ func TestAlerts(t *testing.T) {
 	for _, kind := range dayFiles {
 		w.must("upload", kind, filepath.Join(dir, kind+".csv"))
 	}
-	somebody := people(t, dir, 1)[0]
 	p := watchOver(t, w.data)
 	eventually(t, "everything is watched", func() bool {
 		var a struct {
@@ -166,16 +172,10 @@ func TestAlerts(t *testing.T) {
 		cause, undo func()
 		meanwhile   func()
 	}{
-		{"QianmaProcessDown", types("stop", "unicom-vaccine-1"), types("start", "unicom-vaccine-1"), nil},
 		{"QianmaNoLeader", types("stop", "unicom-nucleic-2", "unicom-nucleic-3"), types("start", "unicom-nucleic-2", "unicom-nucleic-3"), nil},
-		{"QianmaCarrierDown", types("stop", "--carrier", "mobile"), types("start", "--carrier", "mobile"), nil},
 		{"QianmaLostMajority", destroyed("mobile-vaccine-1", "mobile-vaccine-3"), types("recover", "--carrier", "mobile", "--subsystem", "vaccine"), nil},
 		{"QianmaElections", func() {}, func() {}, func() { _, _ = w.try("restart", w.leader("mobile", "vaccine")) }},
-		{"QianmaOverloaded", func() {
-			w.background("load", "scan", "--rate", "30000", "--duration", "40s", "--read-back=-1", "--quiet")
-		}, func() {}, nil},
 		{"QianmaVoteMissing", types("member", "remove", "unicom-vaccine-3"), types("member", "add", "unicom-vaccine-3"), nil},
-		{"QianmaMiddleStoresDown", types("stop", "--subsystem", "middlestore"), types("start", "--subsystem", "middlestore"), func() { _, _ = w.code(somebody) }},
 		{"QianmaClockOff", drill("fault: clock-jump, target: mobile-nucleic-2, jump: 2h"), over, nil},
 		{"QianmaSyncSlow", drill("fault: disk-slow, target: unicom-nucleic-1, delay: 1s"), over, nil},
 		// A province renews what ends: a certificate that is over is seen for seconds.

@@ -80,15 +80,17 @@ func (w *world) up(args ...string) (printed string) {
 // newWorld is a place for a province that is taken down with the test.
 func newWorld(t testing.TB) *world {
 	w := &world{t: t, data: filepath.Join(t.TempDir(), "data")}
-	t.Cleanup(func() {
-		if t.Failed() {
-			w.explain()
-		}
-		if out, err := w.try("down", "--wait", patience.String()); err != nil {
-			t.Errorf("down: %v\n%s", err, out)
-		}
-	})
+	t.Cleanup(w.end)
 	return w
+}
+
+func (w *world) end() {
+	if w.t.Failed() {
+		w.explain()
+	}
+	if out, err := w.try("down", "--wait", patience.String()); err != nil {
+		w.t.Errorf("down: %v\n%s", err, out)
+	}
 }
 
 // run runs a subtest on this province, and reports whether it passed.

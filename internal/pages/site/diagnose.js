@@ -59,10 +59,14 @@ function exercisesNow() {
   return ["drill", "load"].map((kind) => all.find((run) => run.kind === kind)).filter(Boolean);
 }
 
+// hostsNow has the names of each host's processes. It is empty where one machine runs all.
+const hostsNow = () => Object.values(doors.list.filter(answers).map((p) => (seenOf(p).status || {}).hosts).find(Boolean) || {});
+const labelOf = (p, label) => label === "host" ? hostsNow().findIndex((names) => names.includes(p.name)) : p[label];
+
 // explains reports whether a cause, {name, process}, is declared to inhibit an alert.
 function explains(cause, a) {
   const equal = (CAUSED_BY[a.name] || {})[cause.name];
-  return Boolean(equal) && equal.every((label) => cause.process[label] === a.process[label]);
+  return Boolean(equal) && equal.every((label) => labelOf(cause.process, label) === labelOf(a.process, label));
 }
 
 // alertOf names the alert for processes that are unseen.
@@ -70,7 +74,8 @@ function alertOf(unseen) {
   const all = (processes) => processes.length > 0 && processes.every((p) => unseen.includes(p));
   if (carriersOf(unseen).some((carrier) => all(processesOf(carrier)))) return "QianmaCarrierDown";
   if (all(processesOf("", "middlestore"))) return "QianmaMiddleStoresDown";
-  return SERVICES.concat("places").some((s) => all(processesOf("", s))) ? "QianmaSubsystemDown" : "QianmaProcessDown";
+  if (SERVICES.concat("places").some((s) => all(processesOf("", s)))) return "QianmaSubsystemDown";
+  return hostsNow().some((names) => all(doors.list.filter((p) => names.includes(p.name)))) ? "QianmaHostDown" : "QianmaProcessDown";
 }
 
 // follows reports whether an alert follows from an outage, or from the quorum that the outage costs.
@@ -155,5 +160,7 @@ function diagnose(steps) {
   const mute = doors.list.filter((p) => isReady(p) && reports(p) && silent(seenOf(p).report));
   if (mute.length) causes.push({ kind: "mute", tone: "", minor: true, processes: mute, alerts: [], since: 0 });
   const rank = (c) => c.tone === "bad" ? 0 : c.minor ? 2 : 1;
-  return { services, alerts, causes: flatten([0, 1, 2].map((r) => causes.filter((c) => rank(c) === r))) };
+  const explained = (name, process) => alerts.some((cause) => shown(cause) && explains(cause, { name, process }));
+  const symptom = (c) => c.kind !== "mute" && c.processes.length > 0 && c.processes.every((p) => explained(c.alert || "QianmaProcessDown", p));
+  return { services, alerts, causes: flatten([0, 1, 2].map((r) => causes.filter((c) => rank(c) === r && !symptom(c)))) };
 }

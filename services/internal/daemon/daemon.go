@@ -84,7 +84,7 @@ func run(ctx context.Context, name, what string, args []string, out io.Writer, o
 func serve(ctx context.Context, cfg node.Config, open func(node.Config) (Service, error)) error {
 	footprint.Settle(footprint.Config{Procs: cfg.Procs, HeapMiB: memory.SoftLimit(cfg.Subsystem, cfg.MemoryMiB)})
 	pace.Start(filepath.Join(filepath.Dir(cfg.Topology), "serving"))
-	cfg.Alerts = alerts.Rules()
+	cfg.Alerts = alerts.Rules(cfg.Subsystem)
 	own, err := provincefiles.Read(cfg.Secrets, cfg.Division)
 	if err != nil {
 		return err

@@ -5,12 +5,12 @@ groups:
     rules:
       - alert: QianmaHeartbeat
         expr: >-
-          vector(1)
+          vector(1) and on () up{job="qianma"}
         for: 0s
         labels: {severity: none}
         annotations:
           summary: "monitoring works"
-          description: "It always fires, so that a watcher outside the province notices when it stops. If the watcher misses it, check the control machine, Prometheus and Alertmanager. See the control machine is lost (`docs/incidents/control-machine-lost.md`)."
+          description: "It fires while Prometheus has processes to watch, so that a watcher outside the province notices when it stops. If the watcher misses it, check the control machine, Prometheus and Alertmanager. See the control machine is lost (`docs/incidents/control-machine-lost.md`)."
           runbook: docs/alerts.md#qianmaheartbeat
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaHeartbeat'
       - alert: QianmaDrill
@@ -43,16 +43,6 @@ groups:
           description: "Alerts about that host are silenced for four hours. Running `qianma drain` again renews the silence. When the work is done, run `qianma drain --undo HOST`."
           runbook: docs/alerts.md#qianmadrain
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaDrain'
-      - alert: QianmaNoTargets
-        expr: >-
-          absent(up{job="qianma"})
-        for: 5m
-        labels: {severity: critical}
-        annotations:
-          summary: "Prometheus watches no process of the province"
-          description: "Prometheus has no target in the job `qianma`, so no other alert can fire. Check that Prometheus can read `targets.json`, and that the job has this name."
-          runbook: docs/alerts.md#qianmanotargets
-          runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaNoTargets'
       - alert: QianmaNoCodes
         expr: >-
           max(up{job="qianma", subsystem=~"display|codeserver"}) == 0 or max(qianma_probe_code_success and time() - qianma_probe_timestamp_seconds < 180) == 0 and max(up{job="qianma", subsystem="middlestore"}) == 1
@@ -65,7 +55,7 @@ groups:
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaNoCodes'
       - alert: QianmaDiskFull
         expr: >-
-          min by (carrier, host) (last_over_time(qianma_disk_free_bytes[30m]) / last_over_time(qianma_disk_size_bytes[30m])) < 0.01
+          min by (carrier, host) ((min_over_time(qianma_disk_free_bytes[45s]) or last_over_time(qianma_disk_free_bytes[30m])) / last_over_time(qianma_disk_size_bytes[30m])) < 0.01
         for: 15s
         labels: {severity: critical}
         annotations:
@@ -144,16 +134,6 @@ groups:
           description: "Both carriers run, but one's copy of the other's results or restrictions is over 20 seconds old. Somebody who tested positive there may still be green here. Follow partition (`docs/incidents/partition.md`): check the link, and restart nothing. The alert lasts until the backlog has drained."
           runbook: docs/alerts.md#qianmapartition
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaPartition'
-      - alert: QianmaDiverged
-        expr: >-
-          max by (process, origin) (qianma_feed_diverged) == 1
-        for: 1m
-        labels: {severity: critical}
-        annotations:
-          summary: "{{ $labels.process }} holds other facts of {{ $labels.origin }} than its peers"
-          description: "Two stores hold different facts under the same event id. Neither is overwritten. `qianma verify` names the replicas that differ. See an old copy of the disks (`docs/incidents/recovery.md`)."
-          runbook: docs/alerts.md#qianmadiverged
-          runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaDiverged'
       - alert: QianmaOverloaded
         expr: >-
           (((sum by (carrier) (rate(qianma_http_shed_total{class!="optional"}[45s])) > 0.03) / sum by (carrier) (rate(qianma_http_requests_total[45s])) > 0.0144 or max by (carrier) (qianma_probe_refused_ratio > 0.1 and time() - qianma_probe_timestamp_seconds < 180))
@@ -183,32 +163,19 @@ groups:
         expr: >-
           (((sum by (carrier) (rate(qianma_http_requests_total{pattern=~"GET /v1/(code|opening)", status=~"5..|429"}[45s])
             unless rate(qianma_http_requests_total{subsystem="codeserver", status="503"}[45s])) > 0.03)
-          / sum by (carrier) (rate(qianma_http_requests_total{pattern=~"GET /v1/(code|opening)"}[45s])) > 0.0144)
+          / sum by (carrier) (rate(qianma_http_requests_total{pattern=~"GET /v1/(code|opening)"}[45s])) > 0.0144 or 1 - sum by (carrier) (rate(qianma_http_seconds_bucket{pattern=~"GET /v1/(code|opening)", le=~"1|1[.]0"}[45s])) / (sum by (carrier) (rate(qianma_http_seconds_bucket{pattern=~"GET /v1/(code|opening)", le="+Inf"}[45s])) > 0.2) > 0.144)
           and ((sum by (carrier) (rate(qianma_http_requests_total{pattern=~"GET /v1/(code|opening)", status=~"5..|429"}[5m])
             unless rate(qianma_http_requests_total{subsystem="codeserver", status="503"}[5m])) > 0.03)
-          / sum by (carrier) (rate(qianma_http_requests_total{pattern=~"GET /v1/(code|opening)"}[5m])) > 0.0144))
+          / sum by (carrier) (rate(qianma_http_requests_total{pattern=~"GET /v1/(code|opening)"}[5m])) > 0.0144 or 1 - sum by (carrier) (rate(qianma_http_seconds_bucket{pattern=~"GET /v1/(code|opening)", le=~"1|1[.]0"}[5m])) / (sum by (carrier) (rate(qianma_http_seconds_bucket{pattern=~"GET /v1/(code|opening)", le="+Inf"}[5m])) > 0.2) > 0.144))
           unless on () last_over_time(ALERTS{alertstate="firing", alertname=~"QianmaMiddleStoresDown|QianmaNoCodes"}[2m])
-          unless on (carrier) last_over_time(ALERTS{alertstate="firing", alertname=~"QianmaDiskFull|QianmaOverloaded"}[2m])
+          unless on (carrier) last_over_time(ALERTS{alertstate="firing", alertname=~"QianmaDiskFull|QianmaOldCodes|QianmaOverloaded"}[2m])
         for: 1m15s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of codes at {{ $labels.carrier }} fail"
-          description: "Over 1.44% of requests for codes at one carrier get 429 or 5xx. The objective allows 0.1%. Run `qianma status`. Start the processes that are down. If all are ready, follow overload (`docs/incidents/overload.md`)."
+          summary: "{{ $value | humanizePercentage }} of codes at {{ $labels.carrier }} fail, or take over a second"
+          description: "Over 1.44% of requests for codes at one carrier get 429 or 5xx, or over 14.4% take more than a second. The objectives allow 0.1% and 1%. Run `qianma status`. Start the processes that are down. If all are ready, follow overload (`docs/incidents/overload.md`)."
           runbook: docs/alerts.md#qianmacodesfail
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaCodesFail'
-      - alert: QianmaCodesSlow
-        expr: >-
-          ((1 - sum by (carrier) (rate(qianma_http_seconds_bucket{pattern=~"GET /v1/(code|opening)", le=~"1|1[.]0"}[45s])) / (sum by (carrier) (rate(qianma_http_seconds_bucket{pattern=~"GET /v1/(code|opening)", le="+Inf"}[45s])) > 0.2) > 0.144)
-          and (1 - sum by (carrier) (rate(qianma_http_seconds_bucket{pattern=~"GET /v1/(code|opening)", le=~"1|1[.]0"}[5m])) / (sum by (carrier) (rate(qianma_http_seconds_bucket{pattern=~"GET /v1/(code|opening)", le="+Inf"}[5m])) > 0.2) > 0.144))
-          unless on () last_over_time(ALERTS{alertstate="firing", alertname=~"QianmaMiddleStoresDown"}[2m])
-          unless on (carrier) last_over_time(ALERTS{alertstate="firing", alertname=~"QianmaCodesFail|QianmaOldCodes|QianmaOverloaded"}[2m])
-        for: 1m15s
-        labels: {severity: critical}
-        annotations:
-          summary: "{{ $value | humanizePercentage }} of codes at {{ $labels.carrier }} take over a second"
-          description: "Over 14.4% of codes at one carrier take more than a second. The objective allows 1%. Follow overload (`docs/incidents/overload.md`)."
-          runbook: docs/alerts.md#qianmacodesslow
-          runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaCodesSlow'
       - alert: QianmaUploadsFail
         expr: >-
           (((sum by (carrier) (rate(qianma_http_requests_total{pattern=~"POST /v1/(registrations|results|doses)(/batch)?", status=~"5..|429"}[45s])) > 0.03) / sum by (carrier) (rate(qianma_http_requests_total{pattern=~"POST /v1/(registrations|results|doses)(/batch)?"}[45s])) > 0.0144)
@@ -277,6 +244,16 @@ groups:
           description: "Most replicas of a shard came back with empty disks. The group cannot elect a leader by itself. Preview the repair with `qianma recover --dry-run`, then run `qianma recover`. See quorum lost (`docs/incidents/quorum-lost.md`)."
           runbook: docs/alerts.md#qianmalostmajority
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaLostMajority'
+      - alert: QianmaDiverged
+        expr: >-
+          max by (process, origin) (qianma_feed_diverged) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.process }} holds other facts of {{ $labels.origin }} than its peers"
+          description: "Two stores hold different facts under the same event id. Neither is overwritten. `qianma verify` names the replicas that differ. See an old copy of the disks (`docs/incidents/recovery.md`)."
+          runbook: docs/alerts.md#qianmadiverged
+          runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaDiverged'
       - alert: QianmaProcessDown
         expr: >-
           (up{job="qianma"} == 0)
@@ -332,7 +309,7 @@ groups:
           and (sum by (carrier) (rate(qianma_http_requests_total{pattern=~"GET /v1/(code|opening)", status=~"5..|429"}[6h])
             unless rate(qianma_http_requests_total{subsystem="codeserver", status="503"}[6h]))
           / sum by (carrier) (rate(qianma_http_requests_total{pattern=~"GET /v1/(code|opening)"}[6h])) > 0.006 or 1 - sum by (carrier) (rate(qianma_http_seconds_bucket{pattern=~"GET /v1/(code|opening)", le=~"1|1[.]0"}[6h])) / (sum by (carrier) (rate(qianma_http_seconds_bucket{pattern=~"GET /v1/(code|opening)", le="+Inf"}[6h])) > 0.2) > 0.06))
-          unless on (carrier) last_over_time(ALERTS{alertstate="firing", alertname=~"QianmaCodesFail|QianmaCodesSlow|QianmaOverloaded"}[2m])
+          unless on (carrier) last_over_time(ALERTS{alertstate="firing", alertname=~"QianmaCodesFail|QianmaOverloaded"}[2m])
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -386,6 +363,16 @@ groups:
           description: "A certificate or key should have been renewed a month ago, or `secrets/https.pem` or a proxy's certificate has less than 14 days left. `qianma renew` says what prevents the renewal. With several hosts, `qianma apply` then copies the renewed files to the hosts. You replace `secrets/https.pem` yourself. See certificates (`docs/operate/certificates.md`)."
           runbook: docs/alerts.md#qianmaendssoon
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaEndsSoon'
+      - alert: QianmaGrantsEnd
+        expr: >-
+          max(qianma_access_grants_ending) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} grants end within 30 days"
+          description: "Booths, labs or staff lose their access within 30 days. Grants that were given on one day end together. `qianma access list --state enrolled` and the office's page show when each grant ends. Give each principal a new grant with `qianma access grant`, and have its device enrol again. Revoke the grants that nobody needs."
+          runbook: docs/alerts.md#qianmagrantsend
+          runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaGrantsEnd'
       - alert: QianmaFactsAside
         expr: >-
           qianma_replica_aside_facts > 0 or qianma_middlestore_aside_facts > 0
@@ -478,7 +465,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "every row of a batch of {{ $labels.kind }} was rejected"
-          description: "A batch of ten or more rows had no row accepted. Those people get no result, although the request succeeded. `qianma logs --subsystem nucleic --grep \"every row\"` names the sender and the code. Call the sender."
+          description: "A batch of ten or more rows had no row accepted. Those people get no result, although the request succeeded. `qianma senders` names the sender and the code. Call the sender."
           runbook: docs/alerts.md#qianmarowsrejected
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaRowsRejected'
       - alert: QianmaExchangeFails
@@ -610,6 +597,16 @@ groups:
           description: "The probe has stopped running, so nothing measures the public addresses or the time from result to code. Read `journalctl -u 'qianma-probe@*'` on the control machine, and check the timer (`docs/operate/monitoring.md`)."
           runbook: docs/alerts.md#qianmaprobestale
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaProbeStale'
+      - alert: QianmaNoTargets
+        expr: >-
+          absent(up{job="qianma"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Prometheus watches no process of the province"
+          description: "Prometheus has no target in the job `qianma`, so no other alert can fire, and the heartbeat stops. Check that Prometheus can read `targets.json`, and that the job has this name."
+          runbook: docs/alerts.md#qianmanotargets
+          runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaNoTargets'
       - alert: QianmaScrapesRare
         expr: >-
           max(count_over_time(up{job="qianma"}[5m])) < 15

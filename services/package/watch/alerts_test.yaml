@@ -143,6 +143,12 @@ tests:
       - {series: 'qianma_access_unusual_readers{carrier="unicom", instance="10.0.0.1:7110", job="qianma", process="unicom-display-1", subsystem="display"}', values: '1x500'}
     promql_expr_test:
       - {expr: 'count(ALERTS{alertname="QianmaBulkReading", alertstate="firing"})', eval_time: 20m, exp_samples: [{labels: '{}', value: 1}]}
+  - name: QianmaGrantsEnd
+    interval: 1m
+    input_series:
+      - {series: 'qianma_access_grants_ending{carrier="unicom", process="unicom-display-1"}', values: '3x500'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="QianmaGrantsEnd", alertstate="firing"})', eval_time: 20m, exp_samples: [{labels: '{}', value: 1}]}
   - name: QianmaExchangeFails
     interval: 1m
     input_series:
@@ -301,13 +307,13 @@ tests:
       - {series: 'qianma_display_answers_total{carrier="unicom", source="middle_store"}', values: '0+1000x50'}
     promql_expr_test:
       - {expr: 'count(ALERTS{alertname="QianmaOldCodes", alertstate="firing"})', eval_time: 10m, exp_samples: [{labels: '{}', value: 1}]}
-  - name: QianmaCodesSlow
+  - name: QianmaCodesFail
     interval: 15s
     input_series:
       - {series: 'qianma_http_seconds_bucket{carrier="unicom", pattern="GET /v1/code", le="1.0"}', values: '0+800x50'}
       - {series: 'qianma_http_seconds_bucket{carrier="unicom", pattern="GET /v1/code", le="+Inf"}', values: '0+1000x50'}
     promql_expr_test:
-      - {expr: 'count(ALERTS{alertname="QianmaCodesSlow", alertstate="firing"})', eval_time: 10m, exp_samples: [{labels: '{}', value: 1}]}
+      - {expr: 'count(ALERTS{alertname="QianmaCodesFail", alertstate="firing"})', eval_time: 10m, exp_samples: [{labels: '{}', value: 1}]}
   - name: QianmaUploadsFail
     interval: 15s
     input_series:

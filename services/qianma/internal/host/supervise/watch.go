@@ -248,9 +248,10 @@ func crashMessage(path string) string {
 	return clip(strings.TrimSpace(string(message)), 240)
 }
 
+// clip leaves out the middle of a long text. An error begins with what failed, and ends with why.
 func clip(s string, limit int) string {
 	if len(s) <= limit {
 		return s
 	}
-	return strings.ToValidUTF8(s[:limit], "") + "…"
+	return strings.ToValidUTF8(s[:limit/2]+"…"+s[len(s)-limit/2:], "")
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"strings"
@@ -61,8 +62,8 @@ func (c *Down) Run(ctx context.Context, out *term.Output) error {
 // stopSupervisor asks the local supervisor, if there is one, to stop all processes, and waits until it has exited.
 func stopSupervisor(ctx context.Context, out *term.Output, cl fleet.Supervisor) error {
 	err := cl.Shutdown(ctx)
-	if errors.Is(err, syscall.ECONNRESET) {
-		err = cl.Shutdown(ctx) // the supervisor died during the call; a second call reports NotRunning
+	if errors.Is(err, syscall.ECONNRESET) || errors.Is(err, io.EOF) {
+		err = cl.Shutdown(ctx) // the supervisor ended during the call; a second call reports NotRunning
 	}
 	switch {
 	case problem.Is(err, control.NotRunning):

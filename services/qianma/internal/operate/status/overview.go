@@ -251,7 +251,7 @@ func machines(ctx context.Context, p *province.Province, r Report) (out []Machin
 		return out
 	}
 	for _, carrier := range p.Names() {
-		m := Machine{Name: carrier, Carrier: carrier, Disk: control.DiskOf(p.Data)}
+		m := Machine{Name: carrier, Carrier: carrier, Disk: carrierDisk(p.Data, carrier)}
 		for _, process := range r.Processes {
 			if process.Carrier == carrier {
 				m.Processes = append(m.Processes, process.Name)
@@ -260,6 +260,14 @@ func machines(ctx context.Context, p *province.Province, r Report) (out []Machin
 		out = append(out, m)
 	}
 	return out
+}
+
+// carrierDisk measures a carrier's folder, which may be a file system of its own.
+func carrierDisk(data, carrier string) control.Disk {
+	if data == "" {
+		return control.Disk{}
+	}
+	return control.DiskOf(filepath.Join(data, carrier))
 }
 
 // lastBackup reads the metric that `qianma backup` leaves.
