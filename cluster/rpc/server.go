@@ -182,7 +182,7 @@ func (s *Server) answer(ctx context.Context, method string, req []byte) (answer 
 		return nil, problem.New(problem.Unsupported, "this process has no method "+method, "check that both processes run versions that belong together")
 	}
 	if !s.admits(ctx, may) {
-		return nil, problem.New(problem.Unauthenticated, "the process that calls may not call "+method, "call with the certificate of a process that may: docs/operate/certificates.md lists them")
+		return nil, problem.New(problem.Unauthenticated, "the process that calls may not call "+method, "call with the certificate of a process that may: go doc qianma/cluster/pki lists them")
 	}
 	select {
 	case s.slots <- struct{}{}:

@@ -338,7 +338,7 @@
   en:
     title: A proxy's certificate expires
     effect: The certificate at a carrier's public address expires within 7 days. Then no phone or booth can connect, usually at both carriers at once.
-    advice: '[replace the proxies'' certificate](operate/certificates.md#enable-renewal), and run `qianma probe`.'
+    advice: '[replace the proxies'' certificate](operate/access.md#certificates-and-keys), and run `qianma probe`.'
   zh:
     title: 代理的证书即将到期
     effect: 公网地址的证书七天内到期，届时手机和采样点都无法连接。
@@ -502,7 +502,7 @@
   en:
     title: A certificate or key expires soon
     effect: A certificate or key should have been renewed a month ago, or `secrets/https.pem` or a proxy's certificate has less than 14 days left.
-    advice: '`qianma renew` says what prevents the renewal. With several hosts, `qianma apply` then copies the renewed files to the hosts. You replace `secrets/https.pem` yourself. See [certificates](operate/certificates.md).'
+    advice: '`qianma renew` says what prevents the renewal. With several hosts, `qianma apply` then copies the renewed files to the hosts. You replace `secrets/https.pem` yourself. See [certificates](operate/access.md#certificates-and-keys).'
   zh:
     title: 证书或密钥即将到期
     effect: 它早就该续期了。

@@ -63,7 +63,7 @@ func (p *Provider) load() (k *known, err error) {
 	}
 	err = json.Unmarshal(k.file, &k.Config)
 	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && wrong.Field != "" {
-		return nil, p.mistake("the field "+wrong.Field+" is a JSON "+wrong.Value, "see the table of fields in docs/operate/access.md")
+		return nil, p.mistake("the field "+wrong.Field+" is a JSON "+wrong.Value, "see the table of fields in docs/reference/keys.md")
 	}
 	_, staffErr := parseStaffPolicy(k.file)
 	switch {
@@ -72,7 +72,7 @@ func (p *Provider) load() (k *known, err error) {
 	case errors.Is(staffErr, errSettingOutsideStaff):
 		return nil, p.mistake(staffErr.Error(), `check the spelling of "staff", and its braces`)
 	case staffErr != nil:
-		return nil, p.mistake("the field staff has an unknown setting", "see the table of settings in docs/operate/access.md")
+		return nil, p.mistake("the field staff has an unknown setting", "see the table of settings in docs/reference/keys.md")
 	case !private(k.Issuer):
 		return nil, p.mistake("the field issuer is missing, or does not begin with https://", "copy it from the provider's /.well-known/openid-configuration")
 	case k.Client == "":

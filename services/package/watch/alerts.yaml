@@ -231,7 +231,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "the certificate of the proxy of {{ $labels.carrier }} has {{ $value | humanize }} days left"
-          description: "The certificate at a carrier's public address expires within 7 days. Then no phone or booth can connect, usually at both carriers at once. replace the proxies' certificate (`docs/operate/certificates.md`), and run `qianma probe`."
+          description: "The certificate at a carrier's public address expires within 7 days. Then no phone or booth can connect, usually at both carriers at once. replace the proxies' certificate (`docs/operate/access.md`), and run `qianma probe`."
           runbook: docs/alerts.md#qianmaproxycertificate
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaProxyCertificate'
       - alert: QianmaLostMajority
@@ -360,7 +360,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the {{ or $labels.what \"proxy certificate\" }} of {{ or $labels.process $labels.carrier }} ends in {{ $value | humanize }} days"
-          description: "A certificate or key should have been renewed a month ago, or `secrets/https.pem` or a proxy's certificate has less than 14 days left. `qianma renew` says what prevents the renewal. With several hosts, `qianma apply` then copies the renewed files to the hosts. You replace `secrets/https.pem` yourself. See certificates (`docs/operate/certificates.md`)."
+          description: "A certificate or key should have been renewed a month ago, or `secrets/https.pem` or a proxy's certificate has less than 14 days left. `qianma renew` says what prevents the renewal. With several hosts, `qianma apply` then copies the renewed files to the hosts. You replace `secrets/https.pem` yourself. See certificates (`docs/operate/access.md`)."
           runbook: docs/alerts.md#qianmaendssoon
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaEndsSoon'
       - alert: QianmaGrantsEnd

@@ -283,7 +283,7 @@ func (d *Deep) print(out io.Writer) error {
 	if d.Verdict == Same {
 		fmt.Fprintf(w, "equal in depth: %d stored facts and %d rows, and every chain matches its digests\n", d.Facts, d.Rows)
 	}
-	list("differs in depth: docs/operate/verify.md says what to do", d.Differences)
+	list("differs in depth: docs/operate/monitoring.md says what to do", d.Differences)
 	list("not comparable yet: repeat with --wait, when uploads pause", d.Uncompared)
 	list("not comparable: an order or a longer period keeps records that some holders may have deleted already. The sums cannot tell that from damage: empty no holder that has more", d.Uneven)
 	return w.Flush()
