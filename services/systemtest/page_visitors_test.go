@@ -15,6 +15,7 @@ import (
 // visitors gives the demo a neighbour, and goes through what its travellers meet.
 func (b *browser) visitors(w *world) {
 	there := newWorld(b.t)
+	there.enforced = true
 	links := w.demo("--neighbour", there.data)
 	traveller := func(colour string) document {
 		_, number, _ := strings.Cut(links[colour+" traveller"].hint, "; ID ")
