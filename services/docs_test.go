@@ -74,6 +74,7 @@ type tree struct {
 var (
 	testName   = regexp.MustCompile(`(?m)^func ((?:Test|Benchmark|Fuzz)\w+)\(`)
 	target     = regexp.MustCompile(`(?m)^([a-z][a-z-]*):`)
+	suiteRow   = regexp.MustCompile(`(?m)^row ([a-z0-9-]+) `)
 	fence      = regexp.MustCompile("^ *```")
 	span       = regexp.MustCompile("`[^`]+`")
 	link       = regexp.MustCompile(`\]\(([^)\s]+)\)`)
@@ -104,6 +105,7 @@ func open(t *testing.T, root string) *tree {
 		}
 	}
 	collect(t, filepath.Join(root, "Makefile"), target, w.targets)
+	collect(t, filepath.Join(root, ".ci/suites"), suiteRow, w.targets)
 	return w
 }
 

@@ -14,7 +14,7 @@ import (
 	"testing"
 )
 
-// TestEveryTestHasATarget finds the tests that `make unit` and `make system` leave out. The recipes
+// TestEveryTestHasATarget finds the tests that `make unit` and `make system` leave out. The commands
 // of `make release-check` or of CI must select each of those tests by its name.
 func TestEveryTestHasATarget(t *testing.T) {
 	selectors := testSelectors(t)
@@ -30,7 +30,7 @@ func TestEveryTestHasATarget(t *testing.T) {
 			}
 			omitted++
 			if !slices.ContainsFunc(selectors, func(s *regexp.Regexp) bool { return s.MatchString(name) }) {
-				t.Errorf("no target runs %s of %s: select it with -run in a target of RELEASE_SUITES in the Makefile", name, dir)
+				t.Errorf("no target runs %s of %s: select it in a row of .ci/suites whose use is release", name, dir)
 			}
 		}
 	}
@@ -39,24 +39,18 @@ func TestEveryTestHasATarget(t *testing.T) {
 	}
 }
 
-// testSelectors returns the names and patterns of tests in the recipes.
+// testSelectors returns the names and patterns of tests in the suites' commands.
 func testSelectors(t *testing.T) (selectors []*regexp.Regexp) {
 	t.Helper()
-	recipes := func(targets ...string) string {
-		dryRun := exec.Command("make", append([]string{"--dry-run"}, targets...)...)
-		dryRun.Dir, dryRun.Env = root(t), []string{"PATH=" + os.Getenv("PATH"), "HOME=" + os.Getenv("HOME")}
-		out, err := dryRun.Output()
-		if err != nil {
-			t.Fatalf("make --dry-run %s: %v", targets, err)
-		}
-		return string(out)
+	suites, err := exec.Command(filepath.Join(root(t), ".ci/suite"), "commands", "ci", "background", "release").Output()
+	if err != nil {
+		t.Fatalf(".ci/suite commands: %v", err)
 	}
-	suites := strings.Fields(recipes("release-check"))[1:] // the script's arguments
 	compareScript, err := os.ReadFile(filepath.Join(root(t), "chaos/compare"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	commands := recipes(append(suites, "system")...) + string(compareScript)
+	commands := string(suites) + string(compareScript)
 	for _, pattern := range regexp.MustCompile(`\bTest[A-Z]\w*\$?`).FindAllString(commands, -1) {
 		selectors = append(selectors, regexp.MustCompile("^"+pattern))
 	}
