@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"qianma/cluster/catalog"
-	"qianma/cluster/problem"
 	"qianma/display/internal/service/swabbed"
 	"qianma/internal/contract/particulars"
 )
@@ -34,9 +33,6 @@ func (s *Service) callNucleic(ctx context.Context, carrier string, request []byt
 			ctx, cancel := context.WithTimeout(ctx, particularsLimit)
 			defer cancel()
 			answer, err = s.Calls.Call(ctx, p.Name, particulars.Method, request)
-			if problem.Is(err, problem.Unsupported) { // release 0.4, so the upgrade is not finished, and no swab has any
-				answer, err = []byte("[]"), nil
-			}
 			return err
 		})
 		if err == nil {

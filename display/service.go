@@ -215,7 +215,7 @@ func (s *Service) askCounts(ctx context.Context) ([]byte, bool) {
 }
 
 // hurryLeader tells the same leader that its count has readers. A failure only leaves the count slower
-// until the next read. Release 0.3 does not know the method, and always counts hourly.
+// until the next read.
 func (s *Service) hurryLeader(ctx context.Context) {
 	if leader, self := s.Replica.Leader(0); !self && leader != "" {
 		_, _ = s.Calls.Call(ctx, leader, methodHurry, nil)

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -207,8 +206,7 @@ func (b *Base) tellWitness(ctx context.Context, who string, m audit.Mark) bool {
 	return false
 }
 
-// auditSearch is the request of methodSearch. A process of release 0.2 ignores Copies, and
-// answers with a list of entries instead of an audit.Found.
+// auditSearch is the request of methodSearch. Copies is always true; release 0.6 requires it.
 type auditSearch struct {
 	audit.Query
 	Copies bool `json:"copies,omitempty"`
@@ -224,9 +222,6 @@ func (b *Base) serveSearch(_ context.Context, req []byte) ([]byte, error) {
 	own, err := b.audit.log.Search(q.Query)
 	if err != nil {
 		return nil, err
-	}
-	if !q.Copies {
-		return json.Marshal(own)
 	}
 	found, err := b.audit.copies.Search(q.Query)
 	if err != nil {
@@ -402,9 +397,7 @@ func (b *Base) searchAll(ctx context.Context, q audit.Query) AuditAnswer {
 	var copies []audit.Coverage
 	take := func(name string, answer []byte, err error) {
 		var found audit.Found
-		if err == nil && bytes.HasPrefix(answer, []byte("[")) {
-			err = json.Unmarshal(answer, &found.Entries)
-		} else if err == nil {
+		if err == nil {
 			err = json.Unmarshal(answer, &found)
 		}
 		mu.Lock()

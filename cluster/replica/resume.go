@@ -8,7 +8,6 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"qianma/cluster/problem"
 	"qianma/cluster/replica/state"
 )
 
@@ -18,7 +17,7 @@ var errReceiving = errors.New("replica: the member still receives an earlier sna
 // leaves out the files that the member kept from an interrupted transfer.
 type resumer func(ctx context.Context, to raft.ServerID, req *raft.InstallSnapshotRequest, snapshot io.Reader) error
 
-// resume is a resumer. A member of release 0.2 gets the whole snapshot.
+// resume is a resumer.
 func (s *shared) resume(ctx context.Context, to raft.ServerID, req *raft.InstallSnapshotRequest, snapshot io.Reader) error {
 	name, _ := splitID(to)
 	asking, cancel := context.WithTimeout(ctx, stallTimeouts*s.cfg.Tuning.RPCTimeout)
@@ -27,8 +26,6 @@ func (s *shared) resume(ctx context.Context, to raft.ServerID, req *raft.Install
 	d := newDec(raw)
 	offer, known := d.raw(), d.flag()
 	switch {
-	case err != nil && problem.From(err).Code == problem.Unsupported:
-		offer = nil
 	case err != nil || d.bad: // a whole snapshot would discard the member's kept files
 		return cmp.Or(err, errWire)
 	case !known:

@@ -7,10 +7,6 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
-
-	"github.com/hashicorp/raft"
-
-	"qianma/cluster/problem"
 )
 
 // brittleLink breaks once it has carried so many bytes of a snapshot.
@@ -74,22 +70,9 @@ func (c failingCalls) Call(context.Context, string, string, []byte) ([]byte, err
 	return nil, c.err
 }
 
-func TestOnlyAnOlderReleaseGetsASnapshotWithoutAnOffer(t *testing.T) {
-	t.Parallel()
-	w := three(t, nil)
-	w.leader().put(t, toyCommand(1, "x"))
-	snapshotNow(t, w.leader())
-	fsm := w.leader().group0().fsm
-	for failure, sent := range map[error]bool{problem.New(problem.Unsupported, "no such method", "upgrade"): true, context.DeadlineExceeded: false} {
-		s := &shared{process: &process{cfg: Config{Calls: failingCalls{failure}}}}
-		_, snapshot, err := fsm.Snapshots().Open(fsm.LastSnapshot().ID)
-		if err != nil {
-			t.Fatal(err)
-		}
-		var req raft.InstallSnapshotRequest
-		if err := s.resume(t.Context(), serverID("a", "1"), &req, snapshot); (err == nil) != sent || (req.Size > 0) != sent {
-			t.Errorf("after %v: %d bytes, %v", failure, req.Size, err)
-		}
-		snapshot.Close()
+func TestNoSnapshotIsSentWithoutAnOffer(t *testing.T) {
+	s := &shared{process: &process{cfg: Config{Calls: failingCalls{context.DeadlineExceeded}}}}
+	if err := s.resume(t.Context(), serverID("a", "1"), nil, nil); err == nil {
+		t.Error("a member that did not answer would get the whole snapshot")
 	}
 }

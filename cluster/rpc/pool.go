@@ -174,16 +174,6 @@ type link struct {
 	idle []*stream
 }
 
-// invokeAlone makes a call on a stream of its own.
-func (l *link) invokeAlone(ctx context.Context, method string, req []byte) ([]byte, error) {
-	out, in := message{body: req}, message{}
-	err := l.cc.Invoke(ctx, "/"+service+"/"+method, &out, &in)
-	if err == nil {
-		return open(in.body)
-	}
-	return nil, failed(ctx, err, out.sent)
-}
-
 // failed is the problem of a call without an answer, which the peer may have seen or not.
 func failed(ctx context.Context, err error, seen bool) error {
 	// gRPC's own error does not unwrap to the end of the caller's context,
@@ -206,8 +196,7 @@ func outcomeUnknown(err error) *problem.Problem {
 // heardConn notes when bytes come in, and can be cut.
 type heardConn struct {
 	net.Conn
-	link    *link
-	oldPeer atomic.Bool // it has a stream for each call
+	link *link
 }
 
 func (c *heardConn) Read(p []byte) (int, error) {

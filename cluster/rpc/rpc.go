@@ -51,17 +51,14 @@ const (
 	kindAnswer  = 0
 	kindProblem = 1
 
-	kindStreamed = 0x80 // is added to either on a stream of many calls
+	kindStreamed = 0x80 // is added to either; callers of release 0.6 require it
 )
 
 // message is a request or an answer, as the codec handles it. The bytes are never copied on the way
 // out, and once on the way in.
 type message struct {
-	head mem.SliceBuffer // nil for a request on a stream of its own
+	head mem.SliceBuffer // nil in a message that was received
 	body []byte
-	// sent becomes true when gRPC has a stream to the peer and asks for the
-	// bytes: from here on the peer may have seen the call.
-	sent bool
 }
 
 // codec moves messages without a schema: contracts belong to the callers' `…pb` packages.
@@ -73,10 +70,6 @@ func (codec) Marshal(v any) (mem.BufferSlice, error) {
 	m, ok := v.(*message)
 	if !ok {
 		return nil, fmt.Errorf("rpc: cannot send a %T", v)
-	}
-	m.sent = true
-	if m.head == nil {
-		return mem.BufferSlice{mem.SliceBuffer(m.body)}, nil
 	}
 	return mem.BufferSlice{m.head, mem.SliceBuffer(m.body)}, nil
 }

@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"net"
 	"runtime/debug"
-	"strings"
 	"sync"
 	"time"
 
@@ -85,7 +84,7 @@ func NewServer(cfg ServerConfig) *Server {
 		// that vanished without closing.
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: time.Minute, Timeout: 10 * time.Second}),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: 5 * time.Second}),
-		grpc.UnknownServiceHandler(s.stream),
+		grpc.UnknownServiceHandler(s.calls),
 	)
 	s.Handle(ping, func(context.Context, []byte) ([]byte, error) { return nil, nil })
 	return s
@@ -149,28 +148,15 @@ func callerOf(ctx context.Context) callerInfo {
 	return info
 }
 
-func (s *Server) stream(_ any, st grpc.ServerStream) error {
-	full, _ := grpc.MethodFromServerStream(st)
-	method := strings.TrimPrefix(full, "/"+service+"/")
-	if method == methodCalls {
-		return s.calls(st)
-	}
-	var req message
-	if err := st.RecvMsg(&req); err != nil {
-		return err
-	}
-	return st.SendMsg(s.reply(st.Context(), method, req.body, 0))
-}
-
-// reply is the message that answers a call, with flags added to its kind.
-func (s *Server) reply(ctx context.Context, method string, req []byte, flags byte) *message {
+// reply is the message that answers a call.
+func (s *Server) reply(ctx context.Context, method string, req []byte) *message {
 	start := time.Now()
 	answer, err := s.answer(ctx, method, req)
 	s.measured.done(method, start, err)
 	if err != nil {
-		return &message{head: []byte{flags | kindProblem}, body: encodeProblem(problem.From(err))}
+		return &message{head: []byte{kindStreamed | kindProblem}, body: encodeProblem(problem.From(err))}
 	}
-	return &message{head: []byte{flags | kindAnswer}, body: answer}
+	return &message{head: []byte{kindStreamed | kindAnswer}, body: answer}
 }
 
 func (s *Server) answer(ctx context.Context, method string, req []byte) (answer []byte, err error) {

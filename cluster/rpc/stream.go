@@ -16,18 +16,14 @@ import (
 // goroutines cost more than most calls do. Each request begins with the nanoseconds that
 // its caller waits, and with its method behind a length. A caller that gives up ends the
 // stream, and with it the handler's context.
-//
-// Release 0.1 has a stream for each call, named after the method. A server answers both
-// forms, and a pool uses the old one on a connection whose peer knows no other.
 const (
 	methodCalls = "rpc.calls"
 	idleStreams = 8 // kept for each peer
 )
 
 var (
-	errOldPeer = errors.New("rpc: the peer has a stream for each call")
-	errEnded   = errors.New("rpc: the stream ended before the peer took the call")
-	errHead    = errors.New("rpc: a request without a method")
+	errEnded = errors.New("rpc: the stream ended before the peer took the call")
+	errHead  = errors.New("rpc: a request without a method")
 )
 
 // stream is the caller's end. One call at a time uses it.
@@ -40,9 +36,6 @@ type stream struct {
 // invoke makes a call whose context has a deadline.
 func (l *link) invoke(ctx context.Context, method string, req []byte) ([]byte, error) {
 	for ctx.Err() == nil {
-		if c := l.current.Load(); c != nil && c.oldPeer.Load() {
-			return l.invokeAlone(ctx, method, req)
-		}
 		s := l.take()
 		fresh, stop := s.ClientStream == nil, context.AfterFunc(ctx, s.cancel)
 		answer, taken, err := s.call(ctx, l.cc, method, req)
@@ -52,8 +45,6 @@ func (l *link) invoke(ctx context.Context, method string, req []byte) ([]byte, e
 		switch {
 		case err == nil:
 			return open(answer)
-		case errors.Is(err, errOldPeer):
-			l.current.Load().oldPeer.Store(true)
 		case taken || fresh: // else the stream had ended while it was idle
 			return nil, failed(ctx, err, taken)
 		}
@@ -104,8 +95,6 @@ func (s *stream) call(ctx context.Context, cc *grpc.ClientConn, method string, r
 		return nil, false, errEnded
 	case err != nil:
 		return nil, true, err
-	case len(in.body) > 0 && in.body[0]&kindStreamed == 0:
-		return nil, false, errOldPeer // it has said that there is no methodCalls
 	}
 	return in.body, true, nil
 }
@@ -125,7 +114,7 @@ func cutHead(p []byte) (method string, wait time.Duration, req []byte, ok bool) 
 
 // calls answers the calls of one stream until its caller or the server ends it. They are
 // read by another goroutine, because only the return of this one interrupts a read.
-func (s *Server) calls(st grpc.ServerStream) error {
+func (s *Server) calls(_ any, st grpc.ServerStream) error {
 	var busy sync.Mutex // held during a call, and for good once the stream is to end
 	broken := make(chan error, 1)
 	s.readers.Go(func() {
@@ -167,5 +156,5 @@ func (s *Server) streamed(st grpc.ServerStream, raw []byte) error {
 	}
 	ctx, cancel := context.WithTimeout(st.Context(), min(wait, HandleTimeout))
 	defer cancel()
-	return st.SendMsg(s.reply(ctx, method, req, kindStreamed))
+	return st.SendMsg(s.reply(ctx, method, req))
 }

@@ -2,14 +2,10 @@ package rpc
 
 import (
 	"context"
-	"slices"
-	"strings"
-	"sync"
 	"testing"
 
 	"google.golang.org/grpc"
 
-	"qianma/cluster/mux"
 	"qianma/cluster/problem"
 )
 
@@ -66,56 +62,5 @@ func TestAnEndedStreamIsPassedOver(t *testing.T) {
 	}
 	if got, err := f.Call(patience(t), "b", "echo", []byte("x")); err != nil || string(got) != "x" {
 		t.Errorf("%q, %v", got, err)
-	}
-}
-
-func TestACallerOfRelease01IsAnswered(t *testing.T) {
-	f := newFixture(t, ServerConfig{}, PoolConfig{})
-	l, err := f.link("b")
-	must(t, err)
-	var in message
-	must(t, l.cc.Invoke(patience(t), "/qianma.rpc/echo", &message{body: []byte("x")}, &in))
-	if string(in.body) != "\x00x" {
-		t.Errorf("%q", in.body)
-	}
-}
-
-// Goal: a server of release 0.1 gets each call once, and is tried in the new form once.
-func TestAServerOfRelease01IsCalledInItsForm(t *testing.T) {
-	var mu sync.Mutex
-	var asked []string
-	old := grpc.NewServer(grpc.ForceServerCodecV2(codec{}), grpc.UnknownServiceHandler(func(_ any, st grpc.ServerStream) error {
-		var req message
-		if err := st.RecvMsg(&req); err != nil {
-			return err
-		}
-		full, _ := grpc.MethodFromServerStream(st)
-		method := strings.TrimPrefix(full, "/qianma.rpc/")
-		mu.Lock()
-		defer mu.Unlock()
-		if method != ping {
-			asked = append(asked, method)
-		}
-		if method != "echo" {
-			return st.SendMsg(&message{head: []byte{1}, body: []byte(`{"code":"unsupported"}`)})
-		}
-		return st.SendMsg(&message{head: []byte{0}, body: req.body})
-	}))
-	m, err := mux.Listen("127.0.0.1:0", nil)
-	must(t, err)
-	defer m.Close()
-	go func() { _ = old.Serve(m.RPC()) }()
-	defer old.Stop()
-	pool := NewPool(&mux.Dialer{Resolve: func(string) (string, error) { return m.Addr().String(), nil }}, PoolConfig{})
-	defer pool.Close()
-	for _, word := range []string{"one", "two"} {
-		if got, err := pool.Call(patience(t), "b", "echo", []byte(word)); err != nil || string(got) != word {
-			t.Fatalf("%q, %v", got, err)
-		}
-	}
-	mu.Lock()
-	defer mu.Unlock()
-	if !slices.Equal(asked, []string{methodCalls, "echo", "echo"}) {
-		t.Errorf("it was asked %q", asked)
 	}
 }

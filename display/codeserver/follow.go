@@ -17,7 +17,6 @@ import (
 	"qianma/cluster/feed"
 	"qianma/cluster/machine"
 	"qianma/cluster/node"
-	"qianma/cluster/problem"
 	"qianma/cluster/replica"
 	"qianma/cluster/topology"
 	"qianma/display/internal/codepath"
@@ -218,12 +217,6 @@ func (f *follower) ask(ctx context.Context, process, method string) (report, err
 	defer cancel()
 	r := report{from: process, asked: f.base.Clock.Elapsed()}
 	raw, err := f.base.Calls.Call(ctx, process, method, nil)
-	if problem.Is(err, problem.Unsupported) {
-		// A display of release 0.3 takes restrictions and gives no facts to a code server. It is
-		// not dead, so it counts as holding a fact that never arrives.
-		r.Checkpoint = codepath.Checkpoint{Known: true, Facts: counts{process: 1}}
-		return r, nil
-	}
 	if err == nil {
 		err = json.Unmarshal(raw, &r.Checkpoint)
 	}

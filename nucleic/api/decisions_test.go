@@ -18,16 +18,6 @@ import (
 	"qianma/nucleic/rules"
 )
 
-func TestTheUndoOfTheLastReleaseLearnsThatItsRowWaits(t *testing.T) {
-	c := newCarrier(t, access.Enforce)
-	c.test("positive")
-	void := m{"tube": "TUBE1", "revision": 1, "reason": "wrong file", "operator": "li"}
-	c.officer.refused(422, rules.AwaitsApproval, "POST", "/v1/corrections", void, "Idempotency-Key", "undo-ABCDEFGHIJKLMNOPQRSTUVWXYZ-0")
-	c.outcome("positive")
-	c.approver.shows("/v1/approvals", true, "voided_result")
-	c.officer.waits("/v1/corrections", void, "Idempotency-Key", "undo-1")
-}
-
 const takenBack = "/v1/worklists/positives-taken-back"
 
 // Goal: no route lets one hand take a positive away. Method: each way is tried on a positive

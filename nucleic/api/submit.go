@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"net/http"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -194,8 +193,6 @@ func (a *API) submitOne(w http.ResponseWriter, r *http.Request, o web.Options, o
 	}
 	a.lead(w, one.Shard)
 	switch _, waits := rules.Awaited(outcomes[0].Code); {
-	case waits && isOlderUndo(r):
-		return explain(rules.AwaitsApproval)
 	case outcomes[0].Code == rules.RegistrationVoid:
 		return web.WriteOne(w, receipt, func(code string) *problem.Problem { return a.withVoidedSwab(r, one, explain(code)) })
 	case outcomes[0].Status == machine.Rejected && outcomes[0].Problem != nil:
@@ -223,14 +220,6 @@ func (a *API) withVoidedSwab(r *http.Request, one row, p *problem.Problem) *prob
 	}
 	return p.With("sampled_at", *moment(last.SampledAt)).With("pool", last.Pool.String()).With("revision", strconv.Itoa(int(last.Voided)+1))
 }
-
-// isOlderUndo knows `qianma upload undo` of release 0.2 by its keys. It reads no answer but an error,
-// and would call a row that waits taken back.
-func isOlderUndo(r *http.Request) bool {
-	return olderUndoKey.MatchString(r.Header.Get("Idempotency-Key"))
-}
-
-var olderUndoKey = regexp.MustCompile(`^undo-[A-Z2-7]{26}-[0-9]+$`)
 
 // explainDoubtful is explain for a row that waits with a number that cannot be right: its approval will not say it.
 func explainDoubtful(code string) *problem.Problem {

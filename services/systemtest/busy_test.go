@@ -137,7 +137,7 @@ func (r *realm) look(client *http.Client, p shown) (answers int, wrong string) {
 				continue // whoever asked goes to the next one
 			}
 			here++
-			if a.Colour != p.colour && !(r.hasty && a.Colour == "yellow") {
+			if a.Colour != p.colour {
 				wrong = fmt.Sprintf("%s at %s shows %+v to somebody who is %s", base, carrier, a, p.colour)
 			}
 		}

@@ -23,7 +23,7 @@ type realm struct {
 	people   []shown
 	loads    []string // that went on while something was changed
 	gaps     []string // the longest time without an upload in each
-	hasty    bool     // displays of release 0.1 begin: they show "Data missing" until they know who is restricted
+
 }
 
 // newRealm has the operator's machine hold the package, and nothing else be there yet.
@@ -74,28 +74,26 @@ func TestSixHosts(t *testing.T) {
 	r.told()
 }
 
-// TestSixHostsFromRelease01 has six hosts begin with the programs of release 0.1, which come
+// TestSixHostsFromRelease06 has six hosts begin with the programs of release 0.6, which come
 // to this build, go back, and come again for good.
-func TestSixHostsFromRelease01(t *testing.T) {
+func TestSixHostsFromRelease06(t *testing.T) {
 	r := newRealm(t)
-	older, lastWithoutCodeServers := olderBuild(t, release01), olderBuild(t, release03)
+	older := olderBuild(t, release06)
 	defer r.explain()
 	r.step("deploy", func() {
 		r.unpack()
-		r.types("cp -al next/qianma-next next/qianma-0.1")
-		for _, name := range daemons {
+		r.types("cp -al next/qianma-next next/qianma-0.6")
+		for _, name := range daemonsIn(older) {
 			r.copy(filepath.Join(older, name), name)
-			r.types("install -m 755 " + name + " next/qianma-0.1/lib/qianma/" + name)
+			r.types("install -m 755 " + name + " next/qianma-0.6/lib/qianma/" + name)
 		}
-		r.types(packed("0.1"))
-		// Release 0.1 cannot deploy. This build would add code servers, which cannot follow such old displays.
-		r.copy(filepath.Join(lastWithoutCodeServers, "qianma"), "qianma-0.3")
-		r.types("chmod +x qianma-0.3")
-		r.deploy("./qianma-0.3", "0.1.tar.gz", "access: observe  # release 0.1 knows no passes", "shards: {nucleic: 1}  # and places no shards")
+		r.types(packed("0.6"))
+		r.copy(filepath.Join(older, "qianma"), "qianma-0.6")
+		r.types("chmod +x qianma-0.6")
+		r.deploy("./qianma-0.6", "0.6.tar.gz")
 		r.serve()
 	})
-	for _, way := range []struct{ name, build string }{{"forward", "next"}, {"back", "0.1"}, {"again", "next"}} {
-		r.hasty = way.build == "0.1"
+	for _, way := range []struct{ name, build string }{{"forward", "next"}, {"back", "0.6"}, {"again", "next"}} {
 		r.busy(way.name, func() {
 			if out := r.types("qianma upgrade " + way.build + ".tar.gz"); !strings.Contains(out, "all processes run qianma-"+way.build) {
 				r.t.Error("the upgrade did not end well")

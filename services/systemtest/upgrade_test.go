@@ -23,24 +23,23 @@ import (
 // name a directory with its programs.
 type release struct {
 	name, commit, toolchain, variable string
-	hasNewestLog                      bool // it writes this build's log format
 }
 
 var (
-	release01 = release{"release 0.1", "c990a14", "go1.26.8", "QIANMA_RELEASE_01", false}
-	release02 = release{"release 0.2", "186629e", "go1.27.3", "QIANMA_RELEASE_02", false}
-	release03 = release{"release 0.3", "61cf561c", "go1.27.3", "QIANMA_RELEASE_03", false}
-	release04 = release{"release 0.4", "3866c856", "go1.27.3", "QIANMA_RELEASE_04", false}
-	release05 = release{"release 0.5", "068f4a32", "go1.27.3", "QIANMA_RELEASE_05", true}
-	release06 = release{"release 0.6", "44ee895f", "go1.27.5", "QIANMA_RELEASE_06", true}
+	release01 = release{"release 0.1", "c990a14", "go1.26.8", "QIANMA_RELEASE_01"}
+	release02 = release{"release 0.2", "186629e", "go1.27.3", "QIANMA_RELEASE_02"}
+	release03 = release{"release 0.3", "61cf561c", "go1.27.3", "QIANMA_RELEASE_03"}
+	release04 = release{"release 0.4", "3866c856", "go1.27.3", "QIANMA_RELEASE_04"}
+	release05 = release{"release 0.5", "068f4a32", "go1.27.3", "QIANMA_RELEASE_05"}
+	release06 = release{"release 0.6", "44ee895f", "go1.27.5", "QIANMA_RELEASE_06"}
 )
 
-func TestUpgradeFromRelease01(t *testing.T) { upgradeFrom(t, release01) }
-func TestUpgradeFromRelease02(t *testing.T) { upgradeFrom(t, release02) }
-func TestUpgradeFromRelease03(t *testing.T) { upgradeFrom(t, release03) }
-func TestUpgradeFromRelease04(t *testing.T) { upgradeFrom(t, release04) }
-func TestUpgradeFromRelease05(t *testing.T) { upgradeFrom(t, release05) }
-func TestUpgradeFromRelease06(t *testing.T) { upgradeFrom(t, release06) }
+func TestUpgradeFromRelease01(t *testing.T) { stopAndUpgradeFrom(t, release01) }
+func TestUpgradeFromRelease02(t *testing.T) { stopAndUpgradeFrom(t, release02) }
+func TestUpgradeFromRelease03(t *testing.T) { stopAndUpgradeFrom(t, release03) }
+func TestUpgradeFromRelease04(t *testing.T) { stopAndUpgradeFrom(t, release04) }
+func TestUpgradeFromRelease05(t *testing.T) { stopAndUpgradeFrom(t, release05) }
+func TestUpgradeFromRelease06(t *testing.T) { rollFrom(t, release06) }
 
 // A deployment of release 0.5 has twelve shards, and keeps them. Its backup restores into this build.
 func TestUpgradeFromRelease05WithTwelveShards(t *testing.T) {
@@ -49,14 +48,7 @@ func TestUpgradeFromRelease05WithTwelveShards(t *testing.T) {
 	f.under(func() { f.arrive(release05.name) })
 	backedUp := slices.Clone(f.people)
 	f.mustWith(older, "backup", f.backups())
-	f.under(func() {
-		f.roll(bin, 1, 2, 3)
-		f.must("upgrade", "--finish")
-		f.arrive("this build, finished")
-	})
-	f.must("down", "--wait", patience.String())
-	f.up()
-	f.arrive("this build, started anew")
+	f.restartFinished()
 	if shards, _ := filepath.Glob(filepath.Join(f.data, "unicom", "unicom-nucleic-1", "replica", "shard-*")); len(shards) != 12 {
 		t.Errorf("a replica of nucleic has %d shards after the upgrade", len(shards))
 	}
@@ -74,14 +66,34 @@ func TestUpgradeFromRelease05WithTwelveShards(t *testing.T) {
 	restored.halted()
 }
 
-// upgradeFrom takes a province that a release made to this build while
+// stopAndUpgradeFrom stops a province that a release made, and starts it with this build. All that it stored must open.
+func stopAndUpgradeFrom(t *testing.T, r release) {
+	f := newFleet(t, olderBuild(t, r))
+	f.under(func() { f.arrive(r.name) })
+	f.restartFinished()
+	f.startWithCodeServers()
+}
+
+// restartFinished stops the older release, starts this build, and finishes the upgrade under load.
+func (f *fleet) restartFinished() {
+	f.t.Helper()
+	f.mustWith(f.programs, "down", "--wait", patience.String())
+	f.up()
+	f.arrive("this build, not finished")
+	f.under(func() {
+		f.must("upgrade", "--finish")
+		f.arrive("this build, finished")
+	})
+}
+
+// rollFrom takes a province that a release made to this build while
 // tests are uploaded and codes are shown: process by process, back again, over for
 // good, and then `qianma upgrade --finish`.
 //
 // Nothing that was acknowledged may be lost, no replica may halt, and nobody may be
 // shown a wrong colour by any display of either build. Afterwards a replica whose
 // rules differ follows the others, and leads by its own.
-func upgradeFrom(t *testing.T, r release) {
+func rollFrom(t *testing.T, r release) {
 	older := olderBuild(t, r)
 	f := newFleet(t, older)
 	f.arrive(r.name)
@@ -94,18 +106,19 @@ func upgradeFrom(t *testing.T, r release) {
 		f.arrive("back at " + r.name)
 		f.roll(bin, 2, 1, 3)
 	})
-	want := "can still go back" // no group has risen by itself
-	if r.hasNewestLog {
-		want = "every group is at the newest format"
-	}
-	f.says(want, "upgrade")
+	f.says("every group is at the newest format", "upgrade")
 	f.under(func() {
 		out := f.must("upgrade", "--finish")
 		t.Log(strings.TrimSpace(out))
 		f.arrive("this build, finished")
 		f.odd()
 	})
-	// A supervisor of this build finds everything that the older one kept, and adds code servers.
+	f.startWithCodeServers()
+}
+
+// startWithCodeServers has a supervisor of this build find everything that was stored, and add code servers.
+func (f *fleet) startWithCodeServers() {
+	f.t.Helper()
 	f.must("down", "--wait", patience.String())
 	f.up("--with", "codeserver")
 	f.arrive("this build, started anew")

@@ -10,7 +10,6 @@ import (
 
 	"qianma/cluster/clock"
 	"qianma/cluster/topology"
-	"qianma/services/client"
 )
 
 const evidence = "a drill"
@@ -158,10 +157,6 @@ func (r *Rehearsal) discharge(ctx context.Context, cases []*person) error {
 	err := forEach(ctx, cases, func(p *person) error {
 		body := object{"document": p.document, "evidence": evidence}
 		err := r.decide(ctx, supervisor, "/v1/discharges", body)
-		if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Code == "test_unknown" { // as release 0.5 answers
-			body["tube"] = p.positiveTube().barcode
-			err = r.decide(ctx, supervisor, "/v1/discharges", body)
-		}
 		p.discharged = err == nil
 		return err
 	})

@@ -6,7 +6,6 @@ import (
 	"encoding/csv"
 	"errors"
 	"fmt"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -86,25 +85,11 @@ func (r *Rehearsal) sendSwabs(ctx context.Context, tubes []*tube, times schedule
 
 func (r *Rehearsal) postSwabs(ctx context.Context, b booth, tubes []*tube, times schedule, level ack) error {
 	for batch := range slices.Chunk(tubes, tubesPerRequest) {
-		post := func(names bool) error {
-			_, err := r.postRows(ctx, unit(access.Booth, b.site()), "/v1/registrations/batch", r.swabRows(batch, times, names), level)
-			return err
-		}
-		err := post(b.sendsNames())
-		if b.sendsNames() && isRefusal(err) { // as release 0.4 does; the town can still count whom it misses
-			r.tally.record(checkAccepted, topic("names with swabs"), err)
-			err = post(false)
-		}
-		if err != nil {
+		if _, err := r.postRows(ctx, unit(access.Booth, b.site()), "/v1/registrations/batch", r.swabRows(batch, times, b.sendsNames()), level); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-// isRefusal reports whether the province answered, and did not take a request or some of its rows.
-func isRefusal(err error) bool {
-	return errors.Is(err, errRejected) || statusOf(err) == http.StatusBadRequest
 }
 
 func statusOf(err error) int {

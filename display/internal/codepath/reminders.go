@@ -7,7 +7,6 @@ import (
 
 	"qianma/cluster/catalog"
 	"qianma/cluster/node"
-	"qianma/cluster/problem"
 	"qianma/display/internal/jobs"
 	"qianma/internal/contract/reminder"
 )
@@ -40,9 +39,6 @@ func askReminders(n *node.Base, subsystem string) reminder.Ask {
 		reply, err := n.Calls.Call(ctx, holders[turn%uint(len(holders))].Name, reminder.Method, cursor)
 		if err != nil {
 			turn++
-		}
-		if problem.Is(err, problem.Unsupported) { // release 0.4
-			return nil, nil
 		}
 		return reply, err
 	}

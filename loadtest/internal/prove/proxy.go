@@ -114,9 +114,6 @@ func (p *proxy) configure(shippedFile, data string, carriers map[string]map[stri
 	if err := errors.Join(errShipped, errAuthority, p.choosePorts()); err != nil {
 		return err
 	}
-	if !strings.Contains(string(shipped), "admission.conf") { // release 0.4 has one listener
-		p.reserved = p.address
-	}
 	p.settings.Reserved = map[string][]string{p.carrier: {p.reserved}}
 	local := strings.NewReplacer("listen 443", "listen "+p.address, "/var/log/nginx/", "", "/var/lib/nginx/qianma", "cache")
 	files := map[string]string{"nginx.conf": mainConf, "qianma.conf": local.Replace(string(shipped)), "qianma/ca.pem": string(authority)}

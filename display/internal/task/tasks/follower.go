@@ -218,10 +218,8 @@ func (f *follower) followReports(ctx context.Context) (ready bool, err error) {
 	if err := f.markChanged(updatedSubjects(resp.Updates)); err != nil {
 		return false, err
 	}
-	changes := resp.Cursor.Subjects - req.Cursor.Subjects  // a store names none of them if they are too many
-	if hasCursors := resp.Cursor.Epoch != 0; !hasCursors { // release 0.3: a recheck would never end
-		f.noteMissedChanges()
-	} else if !resp.Resumed || uint64(len(resp.Changed)) != changes {
+	changes := resp.Cursor.Subjects - req.Cursor.Subjects // a store names none of them if they are too many
+	if !resp.Resumed || uint64(len(resp.Changed)) != changes {
 		f.beginRecheck()
 	}
 	progress.Recheck = f.store.Progress().Recheck

@@ -102,12 +102,7 @@ type Fields = Record<string, unknown>;
 async function post(name: string, route: Route, rows: Fields[], options: AskOptions, unshared?: number[]) {
   const path = `/v1/${name}/${route}`;
   const query = route === "batch" ? "?ack=replicated&wait=5s" : "";
-  const send = async () => (await ask(path + query, { ...options, body: { rows }, key: newKey() })).json();
-  let answer = await send();
-  if (answer.rows.some(({ code }: Fault) => code === "unknown_field")) {
-    rows = rows.map((row) => ({ ...row, name: undefined, phone: undefined })); // release 0.4 knows neither
-    answer = await send();
-  }
+  const answer = await (await ask(path + query, { ...options, body: { rows }, key: newKey() })).json();
   return route === "batch" ? shareRows(path, rows, answer, options, unshared) : answer;
 }
 

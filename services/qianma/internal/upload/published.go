@@ -3,8 +3,6 @@ package upload
 import (
 	"bytes"
 	"context"
-	"errors"
-	"net/http"
 	"os"
 	"path/filepath"
 	"sync"
@@ -64,10 +62,7 @@ func (p *published) now(ctx context.Context) *sheet.Published {
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*wait)
 	defer cancel()
-	res, err := p.api.Try(ctx, nucleicapi.ListTests().At("").Request())                    // the client has only the nodes that take this upload
-	if e, ok := errors.AsType[*client.Error](err); ok && e.Status == http.StatusNotFound { // release 0.2 knows only the test for COVID-19
-		res, err = &client.Response{Body: []byte(`{"diseases":[]}`)}, nil
-	}
+	res, err := p.api.Try(ctx, nucleicapi.ListTests().At("").Request()) // the client has only the nodes that take this upload
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.unreachable = err != nil || p.update(res.Body) != nil

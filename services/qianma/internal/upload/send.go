@@ -241,9 +241,6 @@ func (s *sender) deliverParts(ctx context.Context, parts ...*batch) (*answer, *s
 // deliverOne bisects the batch, so that only the invalid rows are rejected.
 func (s *sender) deliverOne(ctx context.Context, b *batch) (*answer, *sendError) {
 	a, sendErr := s.send(ctx, b)
-	if sendErr == nil && cmp.Or(b.rows[0].Path, s.path) == registrationsPath {
-		a, sendErr = s.resendWithoutNames(ctx, b, a)
-	}
 	switch {
 	case sendErr == nil:
 		return a, nil

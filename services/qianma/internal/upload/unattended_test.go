@@ -219,22 +219,6 @@ func TestAStoredRowWithAWarningOpens(t *testing.T) {
 	}
 }
 
-func TestAProvinceThatKnowsNoNamesStillGetsTheSwabs(t *testing.T) {
-	s := newSite(t)
-	s.judge = func(row string) string {
-		if strings.Contains(row, `"name"`) {
-			return "rejected unknown_field"
-		}
-		return ""
-	}
-	cfg := config(t.TempDir(), s)
-	cfg.Reading.SendNames = true
-	r := upload(t, cfg, write(t, "day.csv", "姓名,"+header+"张三,T0001,10,s1,hk_macau_permit,H00000001,2022-01-10 08:30:00\n"))
-	if r.Replicated != 1 || r.Rejected != 0 || s.posts != 2 {
-		t.Errorf("%+v after %d requests", r, s.posts)
-	}
-}
-
 // As on Windows: Excel holds the file open for writing, beside its owner file.
 func TestAFileThatExcelShowsIsSentOnceAndMovedLater(t *testing.T) {
 	s, dir := newSite(t), t.TempDir()

@@ -13,7 +13,6 @@ import (
 	"qianma/cluster/access/signin"
 	"qianma/cluster/topology"
 	"qianma/services/qianma/internal/host/control"
-	"qianma/services/qianma/internal/operate/status"
 	"qianma/services/qianma/internal/province"
 )
 
@@ -97,7 +96,7 @@ func (d *draft) compareHost(h province.Host, topologyChanged, unattended bool) {
 	}
 	restarts := d.compareParcel(h, current, topologyChanged)
 	restarts = slices.DeleteFunc(slices.Clone(h.Processes), func(name string) bool {
-		return !slices.Contains(restarts, name) && !slices.Contains(mustRestart(a.Host, d.initialStatus), name)
+		return !slices.Contains(restarts, name) && !slices.Contains(without(a.Stale, a.Reload), name)
 	})
 	if len(restarts) > 0 && answers && !unattended {
 		d.add(h.Name, change{Kind: kindRestart, Sign: "~", What: "restarts " + list(restarts) + ", one at a time"})
@@ -251,16 +250,8 @@ func (d *draft) cannotReload(h province.Host, current json.RawMessage) []string 
 	if a, _ := d.answer(h); a.Reload == nil || json.Unmarshal(current, &old) != nil {
 		return h.Processes
 	}
-	reload := slices.DeleteFunc(slices.Clone(h.Processes), func(name string) bool {
-		return !province.Reloadable(province.SubsystemOf(name), &old, d.site.Topology)
-	})
-	return mustRestart(control.Host{Stale: h.Processes, Reload: reload}, d.initialStatus)
-}
-
-// mustRestart returns the host's stale processes that cannot reload their changed files.
-func mustRestart(h control.Host, initialStatus func() *status.Report) []string {
-	return slices.DeleteFunc(slices.Clone(h.Stale), func(name string) bool {
-		return slices.Contains(h.Reload, name) && !initialStatus().Find(name).ReadsTopologyOnce()
+	return slices.DeleteFunc(slices.Clone(h.Processes), func(name string) bool {
+		return province.Reloadable(province.SubsystemOf(name), &old, d.site.Topology)
 	})
 }
 

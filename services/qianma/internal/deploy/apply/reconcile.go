@@ -303,7 +303,8 @@ func (j *job) staleProcesses(ctx context.Context) (names []string, r status.Repo
 		if err := silent[h.Name]; err != nil && !j.isDraining(h) && !j.skips(h) {
 			return nil, r, fmt.Errorf("host %s: %w", h.Name, err)
 		}
-		names = append(names, without(mustRestart(hosts[h.Name], func() *status.Report { return &r }), j.draining)...)
+		mustRestart := without(hosts[h.Name].Stale, hosts[h.Name].Reload)
+		names = append(names, without(mustRestart, j.draining)...)
 	}
 	return restartOrder(r, names), r, nil
 }

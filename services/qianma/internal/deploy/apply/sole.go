@@ -98,8 +98,6 @@ func (j *job) refusePromotion(r status.Report) error {
 // sealMax is for how long a sole holder refuses writes if apply is killed.
 const sealMax = 3 * electionWait
 
-const cannotSealNote = " is of an earlier release, and takes uploads until it stops: send those of the last minute again"
-
 // stopSoleVoters seals a machine's sole voters against writes, and stops them once the other carrier has all their
 // facts. On failure it unseals them.
 func (d *departure) stopSoleVoters(ctx context.Context, old province.Host) (err error) {
@@ -120,10 +118,6 @@ func (d *departure) stopSoleVoters(ctx context.Context, old province.Host) (err 
 	}()
 	for _, name := range names {
 		_, err := member.Seal{For: sealMax}.Ask(ctx, d.calls, name)
-		if problem.Is(err, problem.Unsupported) {
-			d.note(name + cannotSealNote)
-			continue
-		}
 		sealed = append(sealed, name)
 		if err != nil {
 			return err

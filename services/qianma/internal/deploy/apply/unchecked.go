@@ -97,9 +97,7 @@ func (d *departure) rescueOne(ctx context.Context, old province.Host, p topology
 // fetchFacts seals a process against writes, and copies all its facts to the remaining leaders.
 func (d *departure) fetchFacts(ctx context.Context, from *admin.World, calls member.Calls, name string) error {
 	seal := member.Seal{For: sealMax}
-	_, err := seal.Ask(ctx, calls, name)
-	older := problem.Is(err, problem.Unsupported)
-	if err != nil && !older {
+	if _, err := seal.Ask(ctx, calls, name); err != nil {
 		return err
 	}
 	has, err := from.Marks(ctx, name)
@@ -111,9 +109,7 @@ func (d *departure) fetchFacts(ctx context.Context, from *admin.World, calls mem
 			return err
 		}
 	}
-	if older {
-		d.note(name + cannotSealNote)
-	} else if still, err := seal.Ask(ctx, calls, name); !still {
+	if still, err := seal.Ask(ctx, calls, name); !still {
 		return problem.Wrap(err, Risk, "it may have taken uploads again", "apply again")
 	}
 	return nil

@@ -41,6 +41,13 @@ func Upgrade(ctx context.Context, out *term.Output, data string, files []string,
 	if err != nil {
 		return err
 	}
+	r, err := j.gatherStatus(ctx, status.Gather)
+	if err != nil {
+		return err
+	}
+	if err := refuseTooOld(r); err != nil {
+		return err
+	}
 	packed, err := province.SubsystemsIn(files[0])
 	if err != nil {
 		return err
@@ -76,6 +83,20 @@ func Upgrade(ctx context.Context, out *term.Output, data string, files []string,
 	}
 	out.Printf("%s run %s; they can go back to the older build until: qianma upgrade --finish\n", who, build)
 	return j.updateProxies(ctx)
+}
+
+// oldestPeer is the oldest release whose processes can run beside those of this build.
+var oldestPeer = []int{0, 6}
+
+// refuseTooOld fails if a process runs a release before oldestPeer.
+func refuseTooOld(r status.Report) error {
+	for _, p := range r.Processes {
+		if p.Version != "" && slices.Compare(p.Release(), oldestPeer) < 0 {
+			return problem.New(problem.Conflict, p.Name+" runs "+p.Version+", and a rolling upgrade starts from release 0.6; nothing was changed",
+				"upgrade to 0.6 first, with the qianma of 0.6")
+		}
+	}
+	return nil
 }
 
 // commonBuild returns the build of packages that differ only in their processors.

@@ -151,28 +151,13 @@ func olderReaders(r status.Report, g admin.Group) []string {
 func olderStores(r status.Report, carrier, subsystem string) (names []string) {
 	for _, store := range r.Processes {
 		newer := func(p status.Process) bool {
-			return catalog.Of(p.Subsystem).Kind == catalog.Raft && slices.Compare(releaseOf(p), releaseOf(store)) > 0
+			return catalog.Of(p.Subsystem).Kind == catalog.Raft && slices.Compare(p.Release(), store.Release()) > 0
 		}
 		if store.Subsystem == subsystem && store.Carrier == carrier && store.Version != "" && slices.ContainsFunc(r.Processes, newer) {
 			names = append(names, store.Name)
 		}
 	}
 	return names
-}
-
-// misnumbered04 begins the version that release 0.4 reports. Only its commit tells it from 0.3.
-const misnumbered04 = "0.3+3866c85"
-
-// releaseOf is the two numbers of a version such as 0.2+c0ffee1; nil where it names no release.
-func releaseOf(p status.Process) []int {
-	if strings.HasPrefix(p.Version, misnumbered04) {
-		return []int{0, 4}
-	}
-	var major, minor int
-	if _, err := fmt.Sscanf(p.Version, "%d.%d+", &major, &minor); err != nil {
-		return nil
-	}
-	return []int{major, minor}
 }
 
 func newest(groups []group) (n uint32) {

@@ -58,9 +58,8 @@ func TestAnOlderStoreIsNamed(t *testing.T) {
 	}
 }
 
-// Release 0.4 reports itself as 0.3, and is still ordered between 0.3 and 0.5.
 func TestReleasesAreOrdered(t *testing.T) {
-	versions := []string{"0.3+61cf561c", "0.3+3866c856", "0.5+c0ffee1"}
+	versions := []string{"0.6+44ee895f", "0.7+c0ffee1", "0.10+c0ffee2"}
 	for i, replicaVersion := range versions {
 		for j, storeVersion := range versions {
 			a := replica("a", 4, 4)

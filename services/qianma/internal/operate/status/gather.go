@@ -11,6 +11,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"os"
 	"slices"
@@ -173,11 +174,13 @@ type Breaker struct {
 // it may be healthy and slow, or on a machine that is gone.
 func (p *Process) Late() bool { return p.late }
 
-// ReadsTopologyOnce reports whether the process is of release 0.2 or earlier, which learns of other
-// processes only when it starts. Release 0.1 named its commit alone.
-func (p *Process) ReadsTopologyOnce() bool {
-	release, _, named := strings.Cut(p.Version, "+")
-	return p.Version != "" && (!named || release == "0.1" || release == "0.2")
+// Release returns the two numbers of a version such as 0.6+c0ffee1, or nil if the version names no release.
+func (p *Process) Release() []int {
+	var major, minor int
+	if _, err := fmt.Sscanf(p.Version, "%d.%d+", &major, &minor); err != nil {
+		return nil
+	}
+	return []int{major, minor}
 }
 
 // Gather queries all processes once.

@@ -89,8 +89,7 @@ type answer struct {
 	Entries []audit.Entry
 	Next    string
 	Persons []string
-	Silent  []string
-	Missing []audit.Gap // nil from a process of release 0.2
+	Missing []audit.Gap
 }
 
 func (c *searchCommand) show(out *term.Output, raw []byte) error {
@@ -115,7 +114,7 @@ func (c *searchCommand) show(out *term.Output, raw []byte) error {
 		}
 		out.Println(strings.Join(strings.Fields(strings.Join(fields, " ")), " "))
 	}
-	for _, gap := range result.gaps() {
+	for _, gap := range result.Missing {
 		out.Println(describe(gap))
 	}
 	if c.Person != "" && result.Persons == nil {
@@ -125,14 +124,6 @@ func (c *searchCommand) show(out *term.Output, raw []byte) error {
 		out.Println("the list is cut here; for older entries add: --before " + result.Next)
 	}
 	return nil
-}
-
-// gaps returns the parts of the logs that may be missing. Release 0.2 reports only unreachable processes.
-func (a *answer) gaps() []audit.Gap {
-	if a.Missing == nil {
-		return audit.Gaps(audit.Query{}, a.Silent, nil)
-	}
-	return a.Missing
 }
 
 func describe(g audit.Gap) string {

@@ -42,7 +42,7 @@ func (c *exportCommand) Run(ctx context.Context, out *term.Output) error {
 	missing := map[string]bool{}
 	fetch := func(from, to time.Time) (answer, error) {
 		result, err := h.page(ctx, from, to)
-		for _, gap := range result.gaps() {
+		for _, gap := range result.Missing {
 			wholeLogMissing := gap.After.IsZero() && gap.Before.IsZero()
 			if wholeLogMissing && !c.Partial {
 				return result, problem.New(problem.Unavailable, describe(gap), "start it and export again, or add --partial")

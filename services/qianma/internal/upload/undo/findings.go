@@ -3,9 +3,7 @@ package undo
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"sync"
 	"time"
@@ -15,7 +13,6 @@ import (
 	"qianma/internal/api/nucleicapi"
 	"qianma/internal/sheet"
 	"qianma/nucleic/nucleicpb"
-	"qianma/services/client"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -169,9 +166,6 @@ func (c *Command) published(ctx context.Context) func() *sheet.Published {
 			return sheet.NotKnown
 		}
 		res, err := p.API("", askMax).Try(ctx, nucleicapi.ListTests().At(subsystems[c.Kind]).Request())
-		if e, ok := errors.AsType[*client.Error](err); ok && e.Status == http.StatusNotFound { // release 0.2
-			return nil
-		}
 		if err == nil {
 			if tests, err := sheet.ParsePublished(res.Body); err == nil {
 				return tests
