@@ -5,9 +5,6 @@
 package control
 
 import (
-	"cmp"
-	"slices"
-	"strings"
 	"time"
 )
 
@@ -111,10 +108,3 @@ const (
 	Pause   Verb = "pause"   // SIGSTOP
 	Resume  Verb = "resume"  // SIGCONT
 )
-
-// Sort orders processes by carrier, subsystem and name.
-func Sort(ps []Process) {
-	slices.SortFunc(ps, func(a, b Process) int {
-		return cmp.Or(strings.Compare(a.Carrier, b.Carrier), strings.Compare(a.Subsystem, b.Subsystem), strings.Compare(a.Name, b.Name))
-	})
-}
