@@ -248,7 +248,7 @@ func (d *draft) refuseOlderBuilds() error {
 	if !firstPlacement && !firstNonvoter {
 		return nil
 	}
-	if d.initialStatus().Upgrading {
+	if r := d.initialStatus(); r.Upgrading || refuseTooOld(*r) != nil {
 		return problem.New(problem.Conflict, "the file asks for placed shards or displays without a vote, and the province's upgrade to this release is not finished; nothing was changed",
 			"run qianma upgrade with its package, then qianma upgrade --finish, then apply again")
 	}

@@ -116,7 +116,7 @@ func TestARestoredProvinceHasTheShardsOfItsBackup(t *testing.T) {
 }
 
 func TestAFirstMapWaitsForTheUpgrade(t *testing.T) {
-	for i, r := range []status.Report{{Processes: []status.Process{{Version: "0.3+c0ffee1"}}}, {Processes: []status.Process{{Version: "0.2+c0ffee1"}}}, {Upgrading: true}} {
+	for i, r := range []status.Report{{Processes: []status.Process{{Version: "0.6+c0ffee1"}}}, {Processes: []status.Process{{Version: "0.5+c0ffee1"}}}, {Upgrading: true}} {
 		for _, next := range []topology.Topology{{Placements: []topology.Placement{{}}}, {Processes: []topology.Process{{Nonvoter: true}}}} {
 			d := draft{old: &topology.Topology{}, site: province.Site{Topology: &next}, initialStatus: func() *status.Report { return &r }}
 			if err := d.refuseOlderBuilds(); (err != nil) != (i > 0) {
