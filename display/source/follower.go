@@ -74,15 +74,19 @@ func (s *Source) MayLackFinding(person pb.PersonID, a *Answer) bool {
 	}
 	f := s.follower.Load()
 	if f == nil {
-		return s.positivesUnread.Load()
+		return s.positivesUnread.Load() || a.Kind == None && s.inWave.Load()
 	}
 	completeAt := f.completeAt.Load()
 	return completeAt == nil || time.Duration(s.heardAt.Load())-*completeAt > maxFollowerLag
 }
 
 // SetPositivesUnread is for a process that finds positives by building tasks. unread says that the process
-// knows of positive tubes whose people it has yet to look up.
-func (s *Source) SetPositivesUnread(unread bool) { s.positivesUnread.Store(unread) }
+// knows of positive tubes whose people it has yet to look up. wave says that it remembers only the positives
+// of people whom it has kept (UpdateKnown).
+func (s *Source) SetPositivesUnread(unread, wave bool) {
+	s.positivesUnread.Store(unread)
+	s.inWave.Store(wave)
+}
 
 // Step does a bounded piece of work. It returns true if nothing is left to do, or a call has failed.
 func (f *Follower) Step(ctx context.Context) (done bool) {

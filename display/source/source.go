@@ -42,6 +42,7 @@ type Source struct {
 	places   placeCache
 
 	positivesUnread atomic.Bool
+	inWave          atomic.Bool
 }
 
 type assayNeeds struct {

@@ -103,6 +103,9 @@ func TestTasksOfAWaveFollowChanges(t *testing.T) {
 	want("after one step", pb.MaxSwabTubes, true)
 	g.MustPass("positives")
 	want("after a pass", positives, false)
+	if !src.MayLackFinding(pb.PersonID(oneOfMany(positives)), &source.Answer{Kind: source.None}) {
+		t.Error("without a middle store, a positive whom the wave did not keep could be green")
+	}
 	middle.tubesRead = 0
 	g.Later(time.Minute)
 	const walked = 2 * 50 // a batch of the walk, and the previous batch, which was read while it was fresh

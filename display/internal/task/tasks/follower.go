@@ -113,8 +113,8 @@ func (f *follower) step(ctx context.Context) (done bool, err error) {
 			f.markIncomplete()
 		}
 		// After a restart the walk has a debt, and the last-known copy may have lost the positives of any tube.
-		_, unread := f.store.Size()
-		f.reader.Source.SetPositivesUnread(unread > 0 || f.walker.debt > 0)
+		stored, unread := f.store.Size()
+		f.reader.Source.SetPositivesUnread(unread > 0 || f.walker.debt > 0, stored > waveTubes)
 	}()
 	if err := f.open(); err != nil {
 		return false, err
