@@ -26,7 +26,7 @@ type Filter struct {
 	List      displaypb.ID
 	Source    string
 	Reference string
-	// Hasher is set if Reference has a hidden ID number, which a stored reference may have as typed.
+	// Hasher lets Reference match a stored reference in which other numbers are hidden. It may be nil.
 	Hasher   *identity.Hasher
 	Cause    displaypb.Cause
 	Level    displaypb.Level
@@ -53,7 +53,7 @@ func (f *Filter) fits(t traits) bool {
 
 // FitsReference reports whether a stored reference is the filter's, or the filter has none.
 func (f *Filter) FitsReference(stored string) bool {
-	return isUnsetOr(f.Reference, stored) || f.Hasher != nil && rest.HideNumbers(f.Hasher, stored) == f.Reference
+	return isUnsetOr(f.Reference, stored) || f.Hasher != nil && rest.SameReference(f.Hasher, stored, f.Reference)
 }
 
 // fitsHome checks the fields that depend on where the person lives.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"net/http"
 	"reflect"
+	"regexp"
 	"strings"
 
 	"qianma/cluster/web"
@@ -20,12 +21,46 @@ const (
 // HideNumbers returns a reference with a digest in place of each valid resident number.
 func HideNumbers(hasher *identity.Hasher, reference string) string {
 	return replaceNumbers(reference, func(number string) string {
-		digest := hasher.Person(identity.Document{Kind: hiddenKind, Number: number}).String()
-		return (hiddenPrefix + strings.TrimPrefix(digest, "p_"))[:len(number)]
+		return digestOf(hasher, number)[:len(number)]
 	})
 }
 
-// HasHiddenNumber reports whether a result of HideNumbers may stand for a stored reference that has the number itself.
+// wordInReference finds a digest, or a word that may be the number of a passport or permit.
+var wordInReference = regexp.MustCompile(hiddenPrefix + `[a-z2-7]+|[A-Za-z0-9]{6,}`)
+
+// hideWords returns a reference with a digest in place of each word that is chosen.
+func hideWords(hasher *identity.Hasher, reference string, chosen func(word string) bool) string {
+	return wordInReference.ReplaceAllStringFunc(reference, func(word string) string {
+		if HasHiddenNumber(word) || !chosen(word) {
+			return word
+		}
+		return digestOf(hasher, word)[:residentLength]
+	})
+}
+
+func digestOf(hasher *identity.Hasher, number string) string {
+	return hiddenPrefix + strings.TrimPrefix(hasher.Person(identity.Document{Kind: hiddenKind, Number: number}).String(), "p_")
+}
+
+// HideDocument returns a reference with a digest in place of the number of d, which may be nil. The numbers of
+// passports and permits look like case numbers, so only the document of the same row reveals them.
+func HideDocument(hasher *identity.Hasher, reference string, d *identity.Document) string {
+	if d == nil {
+		return reference
+	}
+	normal, _, err := d.Normalize()
+	return hideWords(hasher, reference, func(word string) bool { return err == nil && strings.EqualFold(word, normal.Number) })
+}
+
+// SameReference reports whether two references differ only in which of their numbers are hidden.
+func SameReference(hasher *identity.Hasher, a, b string) bool {
+	allHidden := func(reference string) string {
+		return hideWords(hasher, HideNumbers(hasher, reference), func(string) bool { return true })
+	}
+	return a == b || (HasHiddenNumber(a) || HasHiddenNumber(b)) && allHidden(a) == allHidden(b)
+}
+
+// HasHiddenNumber reports whether a reference has a digest in place of a number.
 func HasHiddenNumber(hidden string) bool { return strings.Contains(hidden, hiddenPrefix) }
 
 // ReferenceIn returns the field reference of a decoded request, or nil. request points to a struct.
