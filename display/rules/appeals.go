@@ -36,7 +36,7 @@ func (j *judge) appealed(f *displaypb.Appealed) (machine.Status, string) {
 		return machine.Rejected, CodeTime
 	case !IsDivision(f.Division):
 		return machine.Rejected, CodeDivision
-	case !text(f.Reference, 0, MaxSentence) || !text(f.Declarant, 0, MaxText) || !text(f.KeyID, 1, MaxText):
+	case !j.text(f.Reference, 0, MaxSentence) || !j.text(f.Declarant, 0, MaxText) || !j.text(f.KeyID, 1, MaxText):
 		return machine.Rejected, CodeText
 	case len(f.Sealed) < 28 || len(f.Sealed) > MaxSealed:
 		return machine.Rejected, CodeSealed
@@ -68,7 +68,7 @@ func (j *judge) appealAnswered(f *displaypb.AppealAnswered) (machine.Status, str
 	switch {
 	case a.Closed != nil:
 		return machine.Rejected, CodeAppealClosed
-	case f.Outcome.String() == "unknown" || f.Outcome == 0 || !text(f.Reason, 1, MaxSentence) || !text(f.Operator, 1, MaxText) || !text(f.Approver, 0, MaxText):
+	case f.Outcome.String() == "unknown" || f.Outcome == 0 || !j.text(f.Reason, 1, MaxSentence) || !j.text(f.Operator, 1, MaxText) || !j.text(f.Approver, 0, MaxText):
 		return machine.Rejected, CodeText
 	case !j.time(f.At) || f.At < a.Since:
 		return machine.Rejected, CodeTime

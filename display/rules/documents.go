@@ -26,7 +26,7 @@ func (j *judge) documented(f *displaypb.Documented) (machine.Status, string) {
 	switch {
 	case !j.time(f.At):
 		return machine.Rejected, CodeTime
-	case !text(f.DocumentKind, 1, MaxText) || !text(f.KeyID, 1, MaxText):
+	case !j.text(f.DocumentKind, 1, MaxText) || !j.text(f.KeyID, 1, MaxText):
 		return machine.Rejected, CodeText
 	case len(f.Sealed) < 28 || len(f.Sealed) > MaxSealed:
 		return machine.Rejected, CodeSealed

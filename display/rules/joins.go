@@ -14,7 +14,7 @@ const MaxJoins = 64
 // answerFor checks what is always done by two people: why, where, when and who.
 func (j *judge) answerFor(evidence, source string, at int64, operator, approver string) string {
 	switch {
-	case !text(evidence, 1, MaxSentence):
+	case !j.text(evidence, 1, MaxSentence):
 		return CodeText
 	case !IsDivision(source):
 		return CodeDivision
@@ -68,7 +68,7 @@ func (j *judge) parted(f *displaypb.Parted) (machine.Status, string) {
 }
 
 func (j *judge) discharged(f *displaypb.Discharged) (machine.Status, string) {
-	if !text(f.Tube, 4, MaxText) || f.SampledAt < epoch || f.SampledAt > j.latest {
+	if !j.text(f.Tube, 4, MaxText) || f.SampledAt < epoch || f.SampledAt > j.latest {
 		return machine.Rejected, CodeTest
 	}
 	if code := j.answerFor(f.Evidence, f.Source, f.At, f.Operator, f.Approver); code != "" {

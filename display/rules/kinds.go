@@ -26,6 +26,10 @@ const (
 	versionGrace   = 8 // grace and validity_in_tokens in a rule set
 )
 
+// versionCharacters is the first version under which lengths count characters. Release 0.6 counts bytes under
+// every version, but a group has this version only once its leader alone validates, so replicas cannot differ.
+const versionCharacters = 6
+
 // codeStillOpen refuses the match of a lead whose restriction was refused.
 const codeStillOpen = "task_still_open"
 
@@ -53,7 +57,7 @@ var common = []machine.Refusal{
 	{Code: CodeMalformed, Message: "the row is not one of this system's facts", Fix: "send JSON as /openapi.yaml describes it"},
 	{Code: CodeUnsupported, Message: "not every process of the province knows this kind of fact yet", Fix: "finish the upgrade of both carriers, then send it again"},
 	{Code: CodePerson, Message: "nobody is named", Fix: "send person (p_…) or document"},
-	{Code: CodeText, Message: "a text is empty or too long", Fix: "send operators and references of 1 to 64 bytes, reasons and evidence of 1 to 300; a restriction needs evidence, a release both reason and evidence"},
+	{Code: CodeText, Message: "a text is empty or too long", Fix: "send operators and references of 1 to 64 characters, reasons and evidence of 1 to 300; a restriction needs evidence, a release both reason and evidence"},
 	{Code: CodeDivision, Message: "the division is missing, or not a code of GB/T 2260", Fix: "send its 6, 9 or 12 digits, such as 520103"},
 	{Code: CodeTime, Message: "a time is in the future or before the epidemic", Fix: "check the date and the clock of the device"},
 	{Code: CodePeriod, Message: "the restriction ends before it begins, lasts over a year, or its end is not known", Fix: "send an end after the beginning and within 366 days"},

@@ -163,13 +163,13 @@ func (j *judge) proposed(f *displaypb.Proposed) (machine.Status, string) {
 	if !ok || r.Person != f.Person {
 		return machine.Rejected, CodeMalformed
 	}
-	if code := checkRestricted(r); code != "" {
+	if code := j.checkRestricted(r); code != "" {
 		return machine.Rejected, code
 	}
 	switch {
 	case !j.time(r.At):
 		return machine.Rejected, CodeTime
-	case !text(r.Operator, 1, MaxText) || r.Approver != "" || r.Rule != "":
+	case !j.text(r.Operator, 1, MaxText) || r.Approver != "" || r.Rule != "":
 		return machine.Rejected, CodeText
 	case stored.RecordOf(j.r, f.Person).Count(stored.TagProposed) >= MaxProposed:
 		return machine.Rejected, CodeTooMany
@@ -179,7 +179,7 @@ func (j *judge) proposed(f *displaypb.Proposed) (machine.Status, string) {
 
 func (j *judge) listOpened(f *displaypb.ListOpened) (machine.Status, string) {
 	switch {
-	case !text(f.Reference, 1, MaxText) || !text(f.Operator, 1, MaxText) || !text(f.Title, 0, MaxSentence) || !text(f.Sender, 0, MaxSentence):
+	case !j.text(f.Reference, 1, MaxText) || !j.text(f.Operator, 1, MaxText) || !j.text(f.Title, 0, MaxSentence) || !j.text(f.Sender, 0, MaxSentence):
 		return machine.Rejected, CodeText
 	case !IsDivision(f.Source) || f.Territory != "" && !IsDivision(f.Territory):
 		return machine.Rejected, CodeDivision
@@ -207,7 +207,7 @@ func (j *judge) listApproved(f *displaypb.ListApproved) (machine.Status, string)
 		return machine.Rejected, CodeListEmpty
 	case !j.time(f.At):
 		return machine.Rejected, CodeTime
-	case !text(f.Approver, 1, MaxText) || !TwoPeople(l.Opened.Operator, f.Approver):
+	case !j.text(f.Approver, 1, MaxText) || !TwoPeople(l.Opened.Operator, f.Approver):
 		return machine.Rejected, CodeTwoPeople
 	}
 	return machine.Accepted, ""
@@ -220,7 +220,7 @@ func (j *judge) listWithdrawn(f *displaypb.ListWithdrawn) (machine.Status, strin
 		return machine.Rejected, CodeListUnknown
 	case l.Withdrawn != nil:
 		return machine.Duplicate, ""
-	case !text(f.Reason, 1, MaxSentence) || !text(f.Evidence, 0, MaxSentence) || !text(f.Operator, 1, MaxText) || !text(f.Approver, 0, MaxText):
+	case !j.text(f.Reason, 1, MaxSentence) || !j.text(f.Evidence, 0, MaxSentence) || !j.text(f.Operator, 1, MaxText) || !j.text(f.Approver, 0, MaxText):
 		return machine.Rejected, CodeText
 	case !j.time(f.At):
 		return machine.Rejected, CodeTime

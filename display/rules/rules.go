@@ -14,6 +14,7 @@ package rules
 
 import (
 	"time"
+	"unicode/utf8"
 
 	"qianma/cluster/machine"
 	"qianma/display/colour"
@@ -70,8 +71,8 @@ const (
 
 // Bounds of a fact. A row outside them is refused.
 const (
-	MaxText         = 64  // bytes of operators, references, names
-	MaxSentence     = 300 // bytes of a reason or an evidence
+	MaxText         = 64  // characters of operators, references, names
+	MaxSentence     = 300 // characters of a reason or an evidence
 	MaxSealed       = 1024
 	MaxNamed        = 64  // restrictions that one release names
 	MaxRestrictions = 256 // about one person that this carrier's door lets in
@@ -93,7 +94,23 @@ type judge struct {
 
 func (j *judge) time(ms int64) bool { return ms >= epoch && ms <= j.latest }
 
-func text(s string, least, most int) bool { return len(s) >= least && len(s) <= most }
+// Length is the number of characters in a text, which MaxText and MaxSentence limit.
+func Length(s string) int { return utf8.RuneCountInString(s) }
+
+func (j *judge) text(s string, least, most int) bool {
+	if j.version < versionCharacters {
+		return len(s) >= least && len(s) <= most
+	}
+	return len(s) >= least && Length(s) <= most
+}
+
+// maxNote limits the bytes of an encrypted note with its name and telephone.
+func (j *judge) maxNote() int {
+	if j.version < versionCharacters {
+		return MaxSealed
+	}
+	return 2 * MaxSealed
+}
 
 // IsDivision reports whether s can be the code of a division.
 func IsDivision(s string) bool { return colour.IsDivision(s) }
@@ -105,7 +122,7 @@ func TwoPeople(operator, approver string) bool { return signer.TwoPeople(operato
 // approved; by rule, an operator (a service counts) and a rule set held here.
 func (j *judge) hands(operator, approver, rule string, version uint32) string {
 	switch {
-	case !text(operator, 1, MaxText) || !text(approver, 0, MaxText) || !text(rule, 0, MaxText) || signer.Blank(operator):
+	case !j.text(operator, 1, MaxText) || !j.text(approver, 0, MaxText) || !j.text(rule, 0, MaxText) || signer.Blank(operator):
 		return CodeText
 	case rule == "" && !TwoPeople(operator, approver):
 		return CodeTwoPeople
@@ -121,7 +138,7 @@ func (j *judge) citizen(f *displaypb.CitizenApplied) (machine.Status, string) {
 		return machine.Rejected, CodeTime
 	case !IsDivision(f.Division):
 		return machine.Rejected, CodeDivision
-	case !text(f.DocumentKind, 1, MaxText) || !text(f.KeyID, 1, MaxText):
+	case !j.text(f.DocumentKind, 1, MaxText) || !j.text(f.KeyID, 1, MaxText):
 		return machine.Rejected, CodeText
 	case len(f.Sealed) < 28 || len(f.Sealed) > MaxSealed:
 		return machine.Rejected, CodeSealed
@@ -140,7 +157,7 @@ func (j *judge) declared(f *displaypb.Declared) (machine.Status, string) {
 		return machine.Rejected, CodeTime
 	case f.Symptoms&^displaypb.AllSymptoms != 0 || f.Temperature != 0 && (f.Temperature < 300 || f.Temperature > 450):
 		return machine.Rejected, CodeSymptoms
-	case !text(f.Declarant, 0, MaxText):
+	case !j.text(f.Declarant, 0, MaxText):
 		return machine.Rejected, CodeText
 	}
 	if stored.RecordOf(j.r, f.Person).Has(declaredTag(f), stored.OrderedKey(f.At, j.id)) {
@@ -150,7 +167,7 @@ func (j *judge) declared(f *displaypb.Declared) (machine.Status, string) {
 }
 
 func (j *judge) restricted(f *displaypb.Restricted) (machine.Status, string) {
-	if code := checkRestricted(f); code != "" {
+	if code := j.checkRestricted(f); code != "" {
 		return machine.Rejected, code
 	}
 	if !j.time(f.At) || f.From < epoch {
@@ -185,13 +202,13 @@ func (j *judge) held(rec stored.Record) (n int) {
 }
 
 // checkRestricted looks at what needs neither clock nor store.
-func checkRestricted(f *displaypb.Restricted) string {
+func (j *judge) checkRestricted(f *displaypb.Restricted) string {
 	switch {
 	case f.Level < displaypb.Yellow || f.Level > displaypb.Purple:
 		return CodeLevel
 	case f.Cause.String() == "unknown":
 		return CodeCause
-	case !text(f.Evidence, 1, MaxSentence) || !text(f.Reference, 0, MaxText):
+	case !j.text(f.Evidence, 1, MaxSentence) || !j.text(f.Reference, 0, MaxText):
 		return CodeText
 	case !IsDivision(f.Source):
 		return CodeDivision
@@ -208,7 +225,7 @@ func (j *judge) released(f *displaypb.Released) (machine.Status, string) {
 	switch {
 	case !stored.Ascending(named, MaxNamed):
 		return machine.Rejected, CodeNoNames
-	case !text(f.Reason, 1, MaxSentence) || !text(f.Evidence, 1, MaxSentence):
+	case !j.text(f.Reason, 1, MaxSentence) || !j.text(f.Evidence, 1, MaxSentence):
 		return machine.Rejected, CodeText
 	case !IsDivision(f.Source):
 		return machine.Rejected, CodeDivision
@@ -266,7 +283,7 @@ func (j *judge) guardian(f *displaypb.GuardianBound) (machine.Status, string) {
 		return machine.Rejected, CodeGuardian
 	case !j.time(f.At):
 		return machine.Rejected, CodeTime
-	case !text(f.Operator, 0, MaxText):
+	case !j.text(f.Operator, 0, MaxText):
 		return machine.Rejected, CodeText
 	case stored.RecordOf(j.r, f.Person).Has(stored.TagGuardian, stored.OrderedKey(f.At, j.id)):
 		return machine.Duplicate, ""
@@ -276,7 +293,7 @@ func (j *judge) guardian(f *displaypb.GuardianBound) (machine.Status, string) {
 
 func (j *judge) corrected(f *displaypb.Corrected) (machine.Status, string) {
 	switch {
-	case !text(f.Operator, 1, MaxText) || !text(f.Reason, 1, MaxSentence):
+	case !j.text(f.Operator, 1, MaxText) || !j.text(f.Reason, 1, MaxSentence):
 		return machine.Rejected, CodeText
 	case !j.time(f.At):
 		return machine.Rejected, CodeTime

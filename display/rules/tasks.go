@@ -43,9 +43,9 @@ func (j *judge) lead(f *displaypb.Lead) (machine.Status, string) {
 		return machine.Rejected, CodeDivision
 	case f.Hours == 0 || f.Hours > MaxTaskHours:
 		return machine.Rejected, CodePeriod
-	case !text(f.Operator, 1, MaxText) || !text(f.KeyID, 1, MaxText):
+	case !j.text(f.Operator, 1, MaxText) || !j.text(f.KeyID, 1, MaxText):
 		return machine.Rejected, CodeText
-	case len(f.Sealed) < 28 || len(f.Sealed) > MaxSealed:
+	case len(f.Sealed) < 28 || len(f.Sealed) > j.maxNote():
 		return machine.Rejected, CodeSealed
 	case TaskOf(j.r, f.List, f.Person).Lead != nil: // sealed twice, it has other bytes
 		return machine.Duplicate, ""
@@ -59,9 +59,9 @@ func (j *judge) followedUp(f *displaypb.FollowedUp) (machine.Status, string) {
 		return machine.Rejected, CodeTaskUnknown
 	case !j.time(f.At):
 		return machine.Rejected, CodeTime
-	case !text(f.Operator, 1, MaxText) || signer.Blank(f.Operator) || !text(f.KeyID, 0, MaxText):
+	case !j.text(f.Operator, 1, MaxText) || signer.Blank(f.Operator) || !j.text(f.KeyID, 0, MaxText):
 		return machine.Rejected, CodeText
-	case len(f.Sealed) > 0 && len(f.Sealed) < 28 || len(f.Sealed) > MaxSealed || f.Act == displaypb.Noted && len(f.Sealed) == 0:
+	case len(f.Sealed) > 0 && len(f.Sealed) < 28 || len(f.Sealed) > j.maxNote() || f.Act == displaypb.Noted && len(f.Sealed) == 0:
 		return machine.Rejected, CodeSealed
 	case f.Act.String() == "unknown" || f.Act == displaypb.Returned && f.Returned.String() == "unknown":
 		return machine.Rejected, CodeAct

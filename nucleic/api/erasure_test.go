@@ -45,6 +45,15 @@ func TestAnErasureHidesAtOnce(t *testing.T) {
 	}
 }
 
+func TestAReasonCountsCharacters(t *testing.T) {
+	c := newCarrier(t, access.Enforce)
+	c.test("positive")
+	if a := c.booth.do("POST", "/v1/corrections", c.void(1, "reason", strings.Repeat("错", 501))); a.str("code") != "invalid_reason" {
+		t.Errorf("501 characters: %d %s", a.status, a.body)
+	}
+	c.booth.waits("/v1/corrections", c.void(1, "reason", strings.Repeat("错", 500)))
+}
+
 // No sweep of nucleic reads a reason, so none may keep another person's number.
 func TestAReasonKeepsNoNumber(t *testing.T) {
 	const reason = "it is 11010519491231002X"

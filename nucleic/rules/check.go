@@ -14,8 +14,8 @@ const (
 
 	MaxTube     = 32   // bytes of a tube's code
 	MaxID       = 64   // bytes of a site, lab, box, operator, device, method
-	MaxName     = 128  // bytes of a site's name
-	MaxReason   = 500  // bytes of a correction's reason
+	MaxName     = 128  // characters of a site's name
+	MaxReason   = 500  // characters of a correction's reason
 	MaxRevision = 1000 // of a result or a binding
 
 	// MaxMembers bounds how many people one use of a tube has ever been bound to, and
@@ -113,7 +113,7 @@ func (c *checker) maybeWhen(ms int64) {
 
 func (c *checker) site(m *nucleicpb.SiteOpened) {
 	c.id(m.Site, InvalidSite)
-	c.optional(m.Name, MaxName, InvalidName)
+	c.need(validWords(m.Name, MaxName), InvalidName)
 	c.need(validDivision(m.Division), InvalidDivision)
 	c.optional(m.Operator, MaxID, InvalidOperator)
 	c.when(m.OpenedAt)
@@ -188,7 +188,7 @@ func (c *checker) resulted(m *nucleicpb.Resulted) {
 func (c *checker) corrected(m *nucleicpb.Corrected) {
 	c.tube(m.Tube)
 	c.id(m.Operator, InvalidOperator)
-	c.need(len(m.Reason) > 0 && validText(m.Reason, MaxReason), InvalidReason)
+	c.need(len(m.Reason) > 0 && validWords(m.Reason, MaxReason), InvalidReason)
 	c.need(m.Revision <= MaxRevision, InvalidRevision)
 	c.when(m.CorrectedAt)
 	if len(m.Person) > 0 {
@@ -209,7 +209,7 @@ func (c *checker) decided(m *nucleicpb.Decided) {
 	c.id(m.ID, Malformed)
 	c.id(m.By, InvalidOperator)
 	c.need(m.Decision >= nucleicpb.DecisionApproved && m.Decision <= nucleicpb.DecisionWithdrawn, InvalidDecision)
-	c.need(validText(m.Reason, MaxReason) && (len(m.Reason) > 0 || m.Decision != nucleicpb.DecisionRefused), InvalidReason)
+	c.need(validWords(m.Reason, MaxReason) && (len(m.Reason) > 0 || m.Decision != nucleicpb.DecisionRefused), InvalidReason)
 	c.when(m.DecidedAt)
 }
 
@@ -260,6 +260,21 @@ func validText(p []byte, limit int) bool {
 		all |= b
 	}
 	return all < utf8.RuneSelf || utf8.Valid(p)
+}
+
+// validWords is validText with a limit in characters.
+func validWords(p []byte, limit int) bool { return utf8.RuneCount(p) <= limit && validText(p, len(p)) }
+
+// checkBytes limits words in bytes, as release 0.6 does. Before versionAmendments, every replica of a group may
+// still validate commands, and all of them must agree.
+func checkBytes(f *nucleicpb.Fact) string {
+	switch {
+	case f.Kind == nucleicpb.KindSiteOpened && len(f.SiteOpened.Name) > MaxName:
+		return InvalidName
+	case f.Kind == nucleicpb.KindCorrected && len(f.Corrected.Reason) > MaxReason:
+		return InvalidReason
+	}
+	return ""
 }
 
 // validDivision: a GB/T 2260 code of 6 to 12 digits, or none.

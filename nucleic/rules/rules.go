@@ -115,6 +115,9 @@ func (m *Machine) decide(r machine.Reader, at int64, f *nucleicpb.Fact, command 
 	if code := Check(f, at); code != "" {
 		return rejected(code)
 	}
+	if code := checkBytes(f); code != "" && m.version < versionAmendments {
+		return rejected(code)
+	}
 	if f.Kind == nucleicpb.KindRegistered {
 		if until := m.findings.Outlives(r, m.retention(r), &f.Registered); until != f.Registered.Outlives {
 			f.Registered.Outlives = until

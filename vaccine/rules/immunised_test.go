@@ -3,6 +3,7 @@ package rules_test
 import (
 	"encoding/hex"
 	"slices"
+	"strings"
 	"testing"
 
 	"qianma/cluster/machine"
@@ -29,6 +30,16 @@ func TestOtherVaccinesWaitForTheirVersion(t *testing.T) {
 		m.UseRules(uint32(version))
 		if got := m.Decide(holding(t), at, immunised("mmr", 100, "")).Status; got != want || m.Decide(holding(t), at, dose(1, today)).Status != machine.Accepted {
 			t.Errorf("version %d: %v", version, got)
+		}
+	}
+}
+
+func TestAReasonCountsCharactersOnceTheLeaderValidates(t *testing.T) {
+	m, long := new(rules.Machine), corrected(nil, func(c *vaccinepb.Corrected) { c.Reason = strings.Repeat("错", rules.MaxReason) })
+	for version, want := range []string{rules.CodeInvalid, rules.CodeUnknownFact} {
+		m.UseRules(uint32(version))
+		if got := m.Decide(holding(t), at, long).Code; got != want {
+			t.Errorf("version %d: %s, want %s", version, got, want)
 		}
 	}
 }

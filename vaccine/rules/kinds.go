@@ -20,7 +20,7 @@ var kinds = machine.MustKinds(
 	[]machine.Refusal{
 		{Code: CodeMalformed, Message: "the row is not a fact of the contract", Fix: "send what /openapi.yaml describes"},
 		{Code: CodeUnsupported, Message: "this kind of fact is not known here yet", Fix: "send it again when the upgrade is over"},
-		{Code: CodeInvalid, Message: "a field is empty, too long or out of range", Fix: "product, batch and site have 1 to 64 bytes, operator at most 64, dose is 1 to 20; another vaccine than COVID-19's needs no batch or dose, and its product has at most 200 bytes; a correction needs operator and a reason of at most 300 bytes"},
+		{Code: CodeInvalid, Message: "a field is empty, too long or out of range", Fix: "product, batch and site have 1 to 64 bytes, operator at most 64, dose is 1 to 20; another vaccine than COVID-19's needs no batch or dose, and its product has at most 200 bytes; a correction needs operator and a reason of at most 300 characters"},
 		{Code: CodeFutureDay, Message: "the day or time has not come yet", Fix: "check the calendar and the clock of the machine that sends"},
 		retention.Erased,
 		{Code: CodeTooMany, Message: "this person has as many records as one may have", Fix: "look at the person's doses: somebody else's may have been sent under this document"},

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 	"time"
+	"unicode/utf8"
 
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
@@ -28,7 +29,7 @@ const (
 // Bounds of a fact. A row outside them is refused.
 const (
 	MaxText    = 64  // bytes of product, batch, site, operator
-	MaxReason  = 300 // bytes of a correction's reason
+	MaxReason  = 300 // characters of a correction's reason
 	MaxDose    = 20  // highest dose number
 	MaxRecords = 64  // facts about one person that this carrier's door lets in
 )
@@ -71,6 +72,10 @@ func decide(r machine.Reader, at int64, command []byte, version uint32) machine.
 	}
 	if code := k.check(&f, at); code != "" {
 		return reject(code)
+	}
+	// Release 0.6 counts bytes. Under version 0, every replica of a group may still validate, and all must agree.
+	if c := f.Correction(); version == 0 && c != nil && len(c.Reason) > MaxReason {
+		return reject(CodeInvalid)
 	}
 	erased := retention.ErasedUntil(r, f.PersonOf())
 	if d := f.Given(); d != nil && (erased != 0 || d.Outlives != 0) {
@@ -172,7 +177,7 @@ func checkDose(f *vaccinepb.Fact, at int64) string {
 
 func checkCorrected(f *vaccinepb.Fact, at int64) string {
 	switch c := f.Correction(); {
-	case c.Target == (vaccinepb.ID{}), !filled(c.Operator), c.Reason == "", len(c.Reason) > MaxReason:
+	case c.Target == (vaccinepb.ID{}), !filled(c.Operator), c.Reason == "", utf8.RuneCountInString(c.Reason) > MaxReason:
 		return CodeInvalid
 	case c.At <= 0:
 		return CodeInvalid

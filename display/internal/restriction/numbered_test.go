@@ -2,6 +2,7 @@ package restriction_test
 
 import (
 	"fmt"
+	"net/url"
 	"strings"
 	"testing"
 	"time"
@@ -36,6 +37,34 @@ func TestAnIDNumberInAReferenceIsNeitherStoredNorShown(t *testing.T) {
 	for _, path := range []string{"/v1/restrictions?person=" + p.String(), "/v1/restricted?reference=MJ-" + MotherID, "/v1/lists/" + list} {
 		if said := g.Told(Maker, path, `"reference":"MJ-`, ""); strings.Contains(said, MotherID) {
 			t.Errorf("%s: %s", path, said)
+		}
+	}
+}
+
+func TestARowsOwnPassportNumberIsHiddenInItsReference(t *testing.T) {
+	const number, typed = "K48213907", "入境-K48213907"
+	g, passport := NewEnforced(t), identity.Document{Kind: identity.Passport, Country: "GBR", Number: number}
+	p := g.API.Hasher.Person(passport)
+	byPseudonym := RestrictionJSON(p, `,"reference":"`+typed+`"`)
+	g.Accept("/v1/restrictions", strings.Replace(byPseudonym, fmt.Sprintf(`"person":%q`, p), `"document":{"kind":"passport","country":"GBR","number":"`+number+`"}`, 1))
+	g.Accept("/v1/restrictions", strings.Replace(byPseudonym, "close_contact", "confirmed", 1))
+	stored := referencesOf(g, p)
+	if len(stored) != 2 || stored[0] != stored[1] || strings.Contains(stored[0], number) {
+		t.Fatalf("stored: %q", stored)
+	}
+	g.Told(Maker, "/v1/restricted?reference="+url.QueryEscape(typed), p.String(), "")
+}
+
+func TestLengthsCountCharacters(t *testing.T) {
+	g := NewEnforced(t)
+	row := func(evidence, reference int) string {
+		more := `,"reference":"` + strings.Repeat("号", reference) + `"`
+		return strings.Replace(RestrictionJSON(Somebody(1), more), "case 17", strings.Repeat("证", evidence), 1)
+	}
+	g.Accept("/v1/restrictions", row(rules.MaxSentence, rules.MaxText))
+	for _, tooLong := range []string{row(rules.MaxSentence+1, 1), row(1, rules.MaxText+1)} {
+		if r := g.Send("POST", "/v1/restrictions", "application/json", "", tooLong, true); r.Body.Code != rules.CodeText {
+			t.Errorf("%d %s", r.Status, r.Raw)
 		}
 	}
 }

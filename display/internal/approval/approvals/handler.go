@@ -38,8 +38,8 @@ func (in *decisionInput) check() error {
 	switch {
 	case in.Refuse && in.Withdraw:
 		return problem.New(problem.Invalid, "the request both refuses and withdraws; nothing was done", "send refuse with a reason, or withdraw")
-	case in.Refuse && (signer.Blank(in.Reason) || len(in.Reason) > rules.MaxSentence):
-		return problem.New(rules.CodeText, "a refusal needs a reason, which its maker is shown; nothing was done", "send a reason of 1 to 300 bytes")
+	case in.Refuse && (signer.Blank(in.Reason) || rules.Length(in.Reason) > rules.MaxSentence):
+		return problem.New(rules.CodeText, "a refusal needs a reason, which its maker is shown; nothing was done", "send a reason of 1 to 300 characters")
 	case !in.Refuse && in.Reason != "":
 		return problem.New(problem.Invalid, "only a refusal has a reason; nothing was done", "send refuse: true, or leave the reason out")
 	}

@@ -245,7 +245,7 @@ func validateDecided(c *kinds.Command, f *displaypb.ProposalDecided) (machine.St
 		return machine.Duplicate, ""
 	case before != nil || f.At >= made.At+lifetime:
 		return machine.Rejected, codeClosed
-	case !isName(f.By) || len(f.Carrier) > rules.MaxText || len(f.Reason) > rules.MaxSentence:
+	case !isName(f.By) || len(f.Carrier) > rules.MaxText || rules.Length(f.Reason) > rules.MaxSentence:
 		return machine.Rejected, rules.CodeText
 	case !isTime(c, f.At):
 		return machine.Rejected, rules.CodeTime

@@ -131,9 +131,9 @@ func validateVoid(c *kinds.Command, f *displaypb.EnteredTestVoided) (machine.Sta
 // checkSigned validates a decision's evidence, office and signers. It returns an error code, or "".
 func checkSigned(evidence, source, operator, approver string) (code string) {
 	switch {
-	case signer.Blank(evidence) || len(evidence) > rules.MaxSentence:
+	case signer.Blank(evidence) || rules.Length(evidence) > rules.MaxSentence:
 		return rules.CodeText
-	case signer.Blank(operator) || max(len(operator), len(approver)) > rules.MaxText:
+	case signer.Blank(operator) || max(rules.Length(operator), rules.Length(approver)) > rules.MaxText:
 		return rules.CodeText
 	case !rules.IsDivision(source):
 		return rules.CodeDivision

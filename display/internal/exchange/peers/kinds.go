@@ -143,7 +143,7 @@ func validateDecision(c *kinds.Command, f *displaypb.PeerDecided) (machine.Statu
 	switch current, ok := decisionOf(c, f.Province); {
 	case !protocol.IsProvince(f.Province):
 		return machine.Rejected, rules.CodeDivision
-	case len(f.Card) > protocol.MaxCard || len(f.Reason) > rules.MaxSentence:
+	case len(f.Card) > protocol.MaxCard || rules.Length(f.Reason) > rules.MaxSentence:
 		return machine.Rejected, rules.CodeText
 	case len(f.Card) == 0 && f.Reason == "": // ending trust needs a reason
 		return machine.Rejected, rules.CodeText

@@ -144,7 +144,7 @@ func validateArrival(c *kinds.Command, f *displaypb.Arrived) (machine.Status, st
 
 func validateSetAside(c *kinds.Command, f *displaypb.SetAside) (machine.Status, string) {
 	switch all := factsIn[*displaypb.SetAside](Entries(c, f.Person), stored.TagSetAside); {
-	case strings.TrimSpace(f.Evidence) == "" || len(f.Evidence) > rules.MaxSentence:
+	case strings.TrimSpace(f.Evidence) == "" || rules.Length(f.Evidence) > rules.MaxSentence:
 		return machine.Rejected, rules.CodeText
 	case !rules.IsDivision(f.Source):
 		return machine.Rejected, rules.CodeDivision

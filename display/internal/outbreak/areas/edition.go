@@ -83,7 +83,7 @@ func isInvalidPlace(p displaypb.EditionPlace) bool {
 	switch {
 	case !rules.IsDivision(p.Province) || p.Province[provinceDigits:] != "0000":
 		return true
-	case !isText(p.City, rules.MaxSentence) || len(p.County) > rules.MaxSentence:
+	case !isText(p.City, rules.MaxSentence) || rules.Length(p.County) > rules.MaxSentence:
 		return true
 	case !isGrade(p.Grade) || p.Count == 0 || p.Count > countMax:
 		return true

@@ -18,7 +18,7 @@ const (
 	shard = 0
 	since = 7 // version of the rules
 
-	wordsMax = 1500 // bytes
+	wordsMax = 1500 // characters
 )
 
 // Spans, in milliseconds.
@@ -75,7 +75,7 @@ var Kinds = []*kinds.Kind{
 			}
 		},
 		Refusals: []machine.Refusal{
-			{Code: codeWords, Message: "the words of the area are missing, or longer than 1,500 bytes", Fix: "name the building, estate or village as its residents know it, and no person"},
+			{Code: codeWords, Message: "the words of the area are missing, or longer than 1,500 characters", Fix: "name the building, estate or village as its residents know it, and no person"},
 			{Code: codeDivision, Message: "an area lies in one county, within the office that declares it", Fix: "name its county, township or community by a code of 6, 9 or 12 digits"},
 			{Code: codeGrade, Message: "the grade is neither high nor medium", Fix: "say one of them; an area that has become low is lifted"},
 			{Code: codeTimes, Message: "the area's beginning or end is missing or out of range", Fix: "let it begin at most seven days ahead, and end in the future, within 90 days of its beginning"},
@@ -137,10 +137,10 @@ func extentOf(f *displaypb.AreaDeclared) string {
 	return fmt.Sprintf("%.0f m², %.4f°N %.4f°E (WGS-84)", s.SquareMetres, middle.Lat, middle.Lon)
 }
 
-func isText(s string, maxBytes int) bool { return strings.TrimSpace(s) != "" && len(s) <= maxBytes }
+func isText(s string, most int) bool { return strings.TrimSpace(s) != "" && rules.Length(s) <= most }
 
 func areNames(operator, approver string) bool {
-	return isText(operator, rules.MaxText) && len(approver) <= rules.MaxText
+	return isText(operator, rules.MaxText) && rules.Length(approver) <= rules.MaxText
 }
 
 func isGrade(s string) bool { return s == high || s == medium }

@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"qianma/cluster/problem"
+	"qianma/display/rules"
 	"qianma/internal/domain/divisions"
 	"qianma/internal/domain/geo"
 )
@@ -53,7 +54,7 @@ func oneLine(s string) string {
 // checkExtent refuses a declaration whose description or shape is invalid or too large. It returns the parsed
 // shape, which is empty if the request has none.
 func (h handler) checkExtent(in *declaration) (s geo.Shape, bad *problem.Problem) {
-	if len(in.Words) <= wordsMax && wholeCounty().MatchString(strings.ReplaceAll(in.Words, " ", "")) {
+	if rules.Length(in.Words) <= wordsMax && wholeCounty().MatchString(strings.ReplaceAll(in.Words, " ", "")) {
 		return s, h.Explain(codeTooLarge)
 	}
 	if noArea.MatchString(in.Words) {

@@ -94,7 +94,7 @@ func officesOf(lookup kinds.Lookup, f *displaypb.OutbreakDecided) []string {
 }
 
 func areNames(operator, approver string) bool {
-	return !signer.Blank(operator) && max(len(operator), len(approver)) <= rules.MaxText
+	return !signer.Blank(operator) && max(rules.Length(operator), rules.Length(approver)) <= rules.MaxText
 }
 
 func validateEdition(c *kinds.Command, f *displaypb.DiseasePublished) (machine.Status, string) {
@@ -119,7 +119,7 @@ func validateEdition(c *kinds.Command, f *displaypb.DiseasePublished) (machine.S
 // checkDecision validates the fields of a decision, without regard to earlier decisions. It returns an error code, or "".
 func checkDecision(c *kinds.Command, f *displaypb.OutbreakDecided) string {
 	switch {
-	case !areNames(f.Operator, f.Approver) || signer.Blank(f.Reason) || len(f.Reason) > rules.MaxSentence:
+	case !areNames(f.Operator, f.Approver) || signer.Blank(f.Reason) || rules.Length(f.Reason) > rules.MaxSentence:
 		return rules.CodeText
 	case f.Act != declared && f.Act != renewed && f.Act != ended:
 		return rules.CodeMalformed

@@ -116,12 +116,12 @@ var Kinds = []*kinds.Kind{
 	}),
 }
 
-func isText(s string, maxBytes int) bool { return strings.TrimSpace(s) != "" && len(s) <= maxBytes }
+func isText(s string, most int) bool { return strings.TrimSpace(s) != "" && rules.Length(s) <= most }
 
 // faultOf validates the fields that all three kinds of fact share. It returns an error code, or "".
 func faultOf(sentence, operator, approver, source string) string {
 	switch {
-	case !isText(sentence, rules.MaxSentence) || !isText(operator, rules.MaxText) || len(approver) > rules.MaxText:
+	case !isText(sentence, rules.MaxSentence) || !isText(operator, rules.MaxText) || rules.Length(approver) > rules.MaxText:
 		return rules.CodeText
 	case !rules.IsDivision(source):
 		return rules.CodeDivision

@@ -67,7 +67,7 @@ func validateApplied(c *kinds.Command, f *displaypb.VehicleApplied) (machine.Sta
 		return machine.Rejected, codeCrew
 	case !rules.IsDivision(f.Office):
 		return machine.Rejected, rules.CodeDivision
-	case len(f.Operator) > rules.MaxText:
+	case rules.Length(f.Operator) > rules.MaxText:
 		return machine.Rejected, rules.CodeText
 	case f.Until <= max(f.From, c.Now) || f.Until > f.From+maxTerm || f.From > c.Now+maxTerm:
 		return machine.Rejected, codeDates
@@ -106,7 +106,7 @@ func validateDecided(c *kinds.Command, f *displaypb.VehicleDecided) (machine.Sta
 		return machine.Rejected, rules.CodeMalformed
 	case f.Until != p.Until || !slices.Equal(f.Crew, p.Crew):
 		return machine.Rejected, rules.CodeMalformed
-	case len(f.Operator) > rules.MaxText, byOffice && signer.Blank(f.Operator):
+	case rules.Length(f.Operator) > rules.MaxText, byOffice && signer.Blank(f.Operator):
 		return machine.Rejected, rules.CodeText
 	case advancesPass && p.ending(c.Now) != "":
 		return machine.Rejected, codeEnded

@@ -151,7 +151,7 @@ func appliedAt(req *office.Request, p identity.Person, stated web.Time) int64 {
 // application validates an application, and returns its row with the personal data encrypted.
 func (h *Handler) application(req *office.Request, in *application, person identity.Person, flags identity.Flags, at int64) office.Row {
 	name, phone := strings.TrimSpace(in.Name), strings.TrimSpace(in.Phone)
-	if name == "" || len(name) > rest.MaxName || len(phone) > rest.MaxPhone {
+	if name == "" || rules.Length(name) > rest.MaxName || len(phone) > rest.MaxPhone {
 		return office.Refused(rest.Explain(rest.CodeNameOrPhone))
 	}
 	if bad := req.CheckSynthetic(person, in.Document, in.Division); bad != nil {

@@ -75,7 +75,7 @@ func (h *Handler) declare(req *office.Request, in *declareInput) error {
 
 // declarationOf validates the body of a declaration, and converts it to a fact.
 func (h *Handler) declarationOf(req *office.Request, in *declareInput, person identity.Person) (*displaypb.Declared, error) {
-	if len(in.Declarant) > rules.MaxText {
+	if rules.Length(in.Declarant) > rules.MaxText {
 		return nil, rest.Explain(rules.CodeText)
 	}
 	if in.Temperature < 0 || in.Temperature > 100 {

@@ -43,7 +43,7 @@ type Reported struct {
 // Validate trims the details, and checks those that are not empty.
 func (in *Reported) Validate() *problem.Problem {
 	in.Name, in.Phone = strings.TrimSpace(in.Name), strings.TrimSpace(in.Phone)
-	if len(in.Name) > rest.MaxName || len(in.Phone) > rest.MaxPhone {
+	if rules.Length(in.Name) > rest.MaxName || len(in.Phone) > rest.MaxPhone {
 		return rest.Explain(rest.CodeNameOrPhone)
 	}
 	if in.Division != "" && !rules.IsDivision(in.Division) {

@@ -162,9 +162,9 @@ func validateConsent(c *kinds.Command, f *displaypb.Consented) (machine.Status, 
 	switch {
 	case f.Person == displaypb.Person{}:
 		return machine.Rejected, rules.CodePerson
-	case !known || f.Holder == "" || len(f.Holder) > rules.MaxText:
+	case !known || f.Holder == "" || rules.Length(f.Holder) > rules.MaxText:
 		return machine.Rejected, codeInvalid
-	case len(f.By) > 2*rules.MaxText || len(f.Evidence) > rules.MaxSentence:
+	case len(f.By) > 2*rules.MaxText || rules.Length(f.Evidence) > rules.MaxSentence:
 		return machine.Rejected, rules.CodeText
 	case f.At <= 0 || f.At > c.Now+rules.Skew.Milliseconds():
 		return machine.Rejected, rules.CodeTime

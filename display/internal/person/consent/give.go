@@ -162,7 +162,7 @@ func (h *Handler) give(req *office.Request, in *giveInput) error {
 	if f.Evidence == "" && req.Visit.Caller != nil && core.ByOfficer(req.Visit, person) {
 		return rest.Invalid("an officer enters a consent that the person has signed, and none is named", "send evidence: the number of the form")
 	}
-	if len(f.Evidence) > rules.MaxSentence { // before a guardian is bound
+	if rules.Length(f.Evidence) > rules.MaxSentence { // before a guardian is bound
 		return h.Explain(rules.CodeText)
 	}
 	if err := h.setTerm(req, f, in.Days); err != nil {

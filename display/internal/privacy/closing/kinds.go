@@ -105,7 +105,7 @@ var Kinds = []*kinds.Kind{
 }
 
 func validateOrder(c *kinds.Command, f *displaypb.ClosingOrdered) (machine.Status, string) {
-	isSentence := func(s string) bool { return strings.TrimSpace(s) != "" && len(s) <= rules.MaxSentence }
+	isSentence := func(s string) bool { return strings.TrimSpace(s) != "" && rules.Length(s) <= rules.MaxSentence }
 	validKey := strings.HasPrefix(f.DosesKey, "age1") && len(f.DosesKey) <= maxKeyLength
 	exported := !f.DestroyDoses && isSentence(f.DosesTo) && validKey
 	destroyed := f.DestroyDoses && f.DosesTo == "" && f.DosesKey == ""

@@ -115,7 +115,7 @@ func hasValidSpan(f *displaypb.PreservationOrdered) bool {
 func validateOrder(c *kinds.Command, f *displaypb.PreservationOrdered) (machine.Status, string) {
 	refusal := validateSigners(c, f.Operator, f.Approver, f.At)
 	switch orders, id := OrdersInForce(c, c.Now), orderID(f); {
-	case signer.Blank(f.Case) || len(f.Case) > rules.MaxText:
+	case signer.Blank(f.Case) || rules.Length(f.Case) > rules.MaxText:
 		refusal = rules.CodeText
 	case !rules.IsDivision(f.Source):
 		refusal = rules.CodeDivision

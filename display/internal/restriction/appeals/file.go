@@ -86,7 +86,7 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 	if bad := h.ActFor(req.Visit, person); bad != nil {
 		return bad
 	}
-	if !rest.IsStatement(in.Text) || len(in.Declarant) > rules.MaxText {
+	if !rest.IsStatement(in.Text) || rules.Length(in.Declarant) > rules.MaxText {
 		return rest.Explain(rules.CodeText)
 	}
 	if !core.ByOfficer(req.Visit, person) {

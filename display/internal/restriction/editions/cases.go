@@ -31,7 +31,7 @@ func (t *Table) Others(f *displaypb.Restricted) (others []displaypb.OtherRow) {
 		if other == otherRow(f) || slices.Contains(others, other) {
 			continue
 		}
-		if len(others) < maxOthers && len(other.Evidence) <= rules.MaxSentence {
+		if len(others) < maxOthers && rules.Length(other.Evidence) <= rules.MaxSentence {
 			others = append(others, other)
 		}
 	}

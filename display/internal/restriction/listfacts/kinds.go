@@ -22,7 +22,7 @@ var Kinds = []*kinds.Kind{
 		Since: rulesVersion, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
 		Lifetime: func(f *displaypb.RowWithdrawn) kinds.Lifetime { return kinds.From(f.At).AsDependent() },
 		Judge: func(c *kinds.Command, f *displaypb.RowWithdrawn) (machine.Status, string) {
-			if f.Operator == "" || len(f.Operator) > rules.MaxText {
+			if f.Operator == "" || rules.Length(f.Operator) > rules.MaxText {
 				return machine.Rejected, rules.CodeText
 			}
 			return validateTime(c, f.At)

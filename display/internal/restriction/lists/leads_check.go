@@ -60,7 +60,7 @@ func (in *LeadInput) Read(v *access.Visit, l *rules.List) (hours uint32, bad *pr
 		return 0, rest.Invalid("the urgency is not one", "send normal, urgent or immediate")
 	case in.Phone == "":
 		return 0, rest.Explain(rest.CodePhone)
-	case len(in.Name) > rest.MaxName || len(in.Note) > rules.MaxSentence || len(in.Reference) > rules.MaxText:
+	case rules.Length(in.Name) > rest.MaxName || rules.Length(in.Note) > rules.MaxSentence || rules.Length(in.Reference) > rules.MaxText:
 		return 0, rest.Explain(rules.CodeText)
 	case !rules.IsDivision(in.Division):
 		return 0, rest.Explain(rules.CodeDivision)

@@ -88,8 +88,8 @@ var errInForce = problem.New(problem.Conflict, "the withdrawal came too late: th
 // proposal, which loses against an approval at the other carrier.
 func (h *Handler) withdrawOwn(req *office.Request, all []rules.List, f displaypb.ListWithdrawn) error {
 	l, own := &all[0], f
-	evidence := strings.TrimSpace(approvals.ListID(l.ID, approvals.Seen{}) + " " + f.Evidence)
-	own.List, own.Evidence, own.Approver = l.ID, strings.ToValidUTF8(evidence[:min(len(evidence), rules.MaxSentence)], ""), ""
+	evidence := []rune(strings.TrimSpace(approvals.ListID(l.ID, approvals.Seen{}) + " " + f.Evidence))
+	own.List, own.Evidence, own.Approver = l.ID, string(evidence[:min(len(evidence), rules.MaxSentence)]), ""
 	if l.Opened.Parent != (displaypb.ID{}) { // the sender of a handed-over list need not cover the receiving office
 		req.Delegated = l.Opened.Source
 	}

@@ -195,9 +195,9 @@ func heldIn(r machine.Reader, p displaypb.Person) (h Held) {
 
 func checkSigned(evidence, source, operator, approver string) (code string) {
 	switch {
-	case signer.Blank(evidence) || len(evidence) > rules.MaxSentence:
+	case signer.Blank(evidence) || rules.Length(evidence) > rules.MaxSentence:
 		return rules.CodeText
-	case signer.Blank(operator) || max(len(operator), len(approver)) > rules.MaxText:
+	case signer.Blank(operator) || max(rules.Length(operator), rules.Length(approver)) > rules.MaxText:
 		return rules.CodeText
 	case !rules.IsDivision(source):
 		return rules.CodeDivision

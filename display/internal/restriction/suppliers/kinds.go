@@ -69,7 +69,7 @@ var Kinds = []*kinds.Kind{
 		},
 		Summary: summarize,
 		Refusals: []machine.Refusal{
-			{Code: codeInvalid, Message: "the supplier's id, name or period cannot be", Fix: "send an id of up to 32 small letters, digits and dashes, a name of up to 64 bytes, and due_hours from 1 to 744"},
+			{Code: codeInvalid, Message: "the supplier's id, name or period cannot be", Fix: "send an id of up to 32 small letters, digits and dashes, a name of up to 64 characters, and due_hours from 1 to 744"},
 			{Code: codeOutdated, Message: "a later decision about this supplier is in force", Fix: "look at qianma suppliers list, and propose it again if it is still wanted"},
 			{Code: codeTooMany, Message: "the province has 64 suppliers, which is the most", Fix: "retire one first"},
 		},
@@ -96,7 +96,7 @@ func validateSupplier(c *kinds.Command, f *displaypb.SupplierNamed) (machine.Sta
 		return machine.Rejected, codeInvalid
 	case f.DueHours < 1 || f.DueHours > maxDueHours:
 		return machine.Rejected, codeInvalid
-	case !isText(f.Operator) || len(f.Approver) > rules.MaxText:
+	case !isText(f.Operator) || rules.Length(f.Approver) > rules.MaxText:
 		return machine.Rejected, rules.CodeText
 	case !rules.IsDivision(f.Source):
 		return machine.Rejected, rules.CodeDivision
@@ -116,7 +116,7 @@ func withoutSigners(f displaypb.SupplierNamed) displaypb.SupplierNamed {
 	return f
 }
 
-func isText(s string) bool { return !signer.Blank(s) && len(s) <= rules.MaxText }
+func isText(s string) bool { return !signer.Blank(s) && rules.Length(s) <= rules.MaxText }
 
 // oldestDelivery is how far back a delivery may be dated.
 const oldestDelivery = 366 * retention.Day

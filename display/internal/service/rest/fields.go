@@ -41,7 +41,7 @@ func WithCode(err error, code problem.Code) *problem.Problem {
 
 // Limits of the personal details that are stored encrypted.
 const (
-	MaxName  = 150 // bytes: 50 characters, as certificates allow
+	MaxName  = 150 // characters
 	MaxPhone = 32
 )
 

@@ -80,7 +80,7 @@ var table = map[string]words{
 	CodeInvalidPerson:   {"the person is not a pseudonym of this system", "send the person as answers of this system give it, or send the document instead"},
 	CodeInvalidDocument: {"the document cannot be read", "check kind and number"},
 	CodeInvalidFact:     {"that is not the id of a fact", "send it as answers of this system give it: f_ and 26 characters"},
-	CodeNameOrPhone:     {"the name is missing or too long, or the telephone number is", "send a name of at most 150 bytes and a number of at most 32"},
+	CodeNameOrPhone:     {"the name is missing or too long, or the telephone number is", "send a name of at most 150 characters and a number of at most 32"},
 
 	CodeDoubtful:        {"the document's number is doubtful: its check digit, its birth date or its kind cannot be right", "compare it with the document; a spreadsheet makes zeros of the last digits. If it is wrong, release this restriction and impose it on the right number"},
 	CodeNumberMasked:    {"a text had an ID number, which was masked before it was stored", "other offices read this text: write a case number instead"},

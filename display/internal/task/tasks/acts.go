@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"qianma/cluster/access"
 	"qianma/cluster/machine"
@@ -113,7 +112,7 @@ func (h *Handler) actOf(req *office.Request, in *actInput) (*displaypb.FollowedU
 			return nil, rest.Explain(rules.CodeAct)
 		}
 	}
-	if utf8.RuneCountInString(in.Note) > rules.MaxSentence {
+	if rules.Length(in.Note) > rules.MaxSentence {
 		return nil, rest.Explain(rules.CodeText)
 	}
 	isFailedCall := f.Act == displaypb.Noted && in.Reason != "" // the rules accept no note without a ciphertext
