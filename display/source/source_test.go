@@ -427,7 +427,8 @@ func TestAFullDiskEndsTheCopyAndNobodyElse(t *testing.T) {
 			var full errorfs.Toggle
 			full.Injector = errorfs.InjectorFunc(func(op errorfs.Op) error {
 				writes := op.Kind == errorfs.OpFileWrite || op.Kind == errorfs.OpFileSync || op.Kind == errorfs.OpFileSyncData
-				if writes && strings.Contains(op.Path, file) {
+				beginsAnew := op.Kind == errorfs.OpRemoveAll // the advancing clock may let the copy try that before it is closed
+				if beginsAnew || writes && strings.Contains(op.Path, file) {
 					return syscall.ENOSPC
 				}
 				return nil
