@@ -88,3 +88,16 @@ func TestASwabUnderTheWrongKindOfDocumentIsRejected(t *testing.T) {
 	c.booth.told("accepted", "/v1/registrations", c.swab(2))
 	c.booth.refused(422, "other_kind", "POST", "/v1/corrections", c.void(2, "rebind", m{"document": permit("resident")}))
 }
+
+func TestTwoSpellingsInOneBatchFillOnePool(t *testing.T) {
+	for first, second := range map[string]string{"ab12": "AB12", "AB12": "ab12"} {
+		c := newCarrier(t, access.Enforce)
+		rows := []any{c.swab(1, "tube", first, "pool", "10"), c.swab(2, "tube", second, "pool", "10")}
+		c.booth.ok("POST", "/v1/registrations/batch", map[string]any{"rows": rows})
+		c.lab.told("accepted", "/v1/results", result(second, "outcome", "positive"))
+		c.wantOutcome(first, "positive")
+		if tube := string(c.ok("GET", "/v1/tubes/"+first, nil).body); strings.Count(tube, `"live":true`) != 2 {
+			t.Errorf("%s does not hold both people: %s", first, tube)
+		}
+	}
+}

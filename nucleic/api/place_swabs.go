@@ -3,6 +3,7 @@ package api
 import (
 	"bytes"
 	"slices"
+	"unicode"
 
 	"qianma/cluster/access"
 	"qianma/cluster/machine"
@@ -28,7 +29,8 @@ func (a *API) placeSwabs(s *space, rows []row) {
 	p := a.newPeeker()
 	defer p.release()
 	fillings := p.fillingsOf(rows)
-	if len(fillings) <= peekedMax && !hasSeveralSites(fillings) && p.arePlain(fillings) {
+	mayMeet := hasSeveralSites(fillings) || hasSeveralSpellings(fillings)
+	if len(fillings) <= peekedMax && !mayMeet && p.arePlain(fillings) {
 		return
 	}
 	q := a.newQuery(s.ctx)
@@ -36,13 +38,15 @@ func (a *API) placeSwabs(s *space, rows []row) {
 	defer q.close()
 	q.prefetchFillings(fillings)
 	var placed map[string][]nucleicpb.Specimen // by this request
-	if hasSeveralSites(fillings) {
+	if mayMeet {
 		placed = map[string][]nucleicpb.Specimen{}
 	}
+	isPlaced := func(code string) bool { return placed[code] != nil }
 	fact := &p.fact
 	for i := range fillings {
 		f := &fillings[i]
-		isPlain := placed[string(f.number)] == nil && p.isPlain(f)
+		meetsAnother := mayMeet && slices.ContainsFunc(spellingsOf(string(f.number)), isPlaced)
+		isPlain := !meetsAnother && p.isPlain(f)
 		if isPlain && placed == nil {
 			continue
 		}
@@ -70,6 +74,23 @@ func hasSeveralSites(fillings []filling) bool {
 		if !bytes.Equal(fillings[i].site, fillings[0].site) {
 			return true
 		}
+	}
+	return false
+}
+
+// hasSeveralSpellings reports whether two fillings' numbers differ only in letter case.
+func hasSeveralSpellings(fillings []filling) bool {
+	hasLowerCase := func(f filling) bool { return bytes.ContainsFunc(f.number, unicode.IsLower) }
+	if len(fillings) < 2 || !slices.ContainsFunc(fillings, hasLowerCase) {
+		return false
+	}
+	seen := map[string][]byte{}
+	for _, f := range fillings {
+		upper := string(bytes.ToUpper(f.number))
+		if other, ok := seen[upper]; ok && !bytes.Equal(other, f.number) {
+			return true
+		}
+		seen[upper] = f.number
 	}
 	return false
 }
