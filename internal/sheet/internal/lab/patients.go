@@ -139,7 +139,7 @@ func (r *ResultRows) holdPositive() {
 		if o.err != nil && lexicon.SoundsPositive(o.value) { // such as 弱阳性?
 			o.outcome = "positive"
 		}
-		isResult := o.status <= lexicon.Corrected && o.rank() >= rankGene && row.Wanted
+		isResult := o.status <= lexicon.Preliminary && o.rank() >= rankGene && row.Wanted
 		if !needsOffice(o.outcome) || !isResult || row.Reject == nil || row.Reject.Omitted {
 			continue
 		}
@@ -151,7 +151,7 @@ func (r *ResultRows) holdPositive() {
 // holdFinding gives a Held to a rejected positive of a published test, unless another row reports that positive.
 func (r *findingRows) holdFinding(f *finding, all []*finding) {
 	isRejected := f.row.Reject != nil && !f.row.Reject.Omitted
-	isResult := f.test.IsKnown() && f.status <= lexicon.Corrected
+	isResult := f.test.IsKnown() && f.status <= lexicon.Preliminary
 	reportsIt := func(g *finding) bool {
 		return g.test == f.test && g.Outcome == f.Outcome && (g.row.JSON != nil || g.row.Held != nil)
 	}

@@ -11,6 +11,7 @@ func TestAPositiveThatIsRejectedHereIsStillReported(t *testing.T) {
 		"its swab is unreadable": {combinedHeader + combinedRow("T0001", "5201", "OUTCOME"), ""},
 		"its swab is refused":    {combinedHeader + combinedRow("T0001", resident, "OUTCOME"), "rejected tube_full"},
 		"its time is unreadable": {results + "T0001,L,OUTCOME,2022-01-10 12:00,soon\n", ""},
+		"it is preliminary":      {"报告状态," + results + "未审核,T0001,L,OUTCOME,2022-01-10 12:00,2022-01-10 13:00\n", ""},
 	} {
 		for outcome, want := range map[string]int{"阳性": 1, "阴性": 0} {
 			n := newNucleic(t, influenza)
