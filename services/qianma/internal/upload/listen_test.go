@@ -28,11 +28,13 @@ import (
 
 const influenza = `{"diseases":[{"id":"influenza","tests":[{"id":"a","codes":["85477-8"],"words":["甲流核酸"],"number":{"unit":"Ct","min":0,"max":50}}]}]}`
 
+const noDiseases = `{"diseases":[]}`
+
 // nucleic is a site that also says its tests, and may be away.
 type nucleic struct {
 	*site
 	flags province.Flags
-	tests string   // "": it is of release 0.2
+	tests string
 	away  string   // begins the paths that it does not answer
 	sent  []string // path and body of each write
 }
@@ -54,9 +56,6 @@ func newNucleic(t testing.TB, tests string) *nucleic {
 		case r.URL.Path != "/v1/tests":
 			r.Body = io.NopCloser(bytes.NewReader(body))
 			n.serve(w, r)
-		case tests == "":
-			w.WriteHeader(http.StatusNotFound)
-			fmt.Fprint(w, `{"code":"not_found","message":"m"}`)
 		default:
 			fmt.Fprint(w, tests)
 		}
@@ -231,8 +230,8 @@ func TestNoAnswerWhileTheTestsAreNotKnown(t *testing.T) {
 	if got := l.send(message("T1", "94500-6 阴性 F"), message("T2", "85477-8 阳性 F")); got != taken {
 		t.Errorf("%q", got)
 	}
-	if got := listen(t, listenCommand{Flags: newNucleic(t, "").flags}).send(message("T2", "85477-8 阳性 F")); got != taken {
-		t.Errorf("with release 0.2: %q", got)
+	if got := listen(t, listenCommand{Flags: newNucleic(t, noDiseases).flags}).send(message("T2", "85477-8 阳性 F")); got != taken {
+		t.Errorf("with no published disease: %q", got)
 	}
 }
 
@@ -334,7 +333,7 @@ func TestAFileAgainSendsWhatIsPublishedSince(t *testing.T) {
 		want                []string
 	}{
 		{influenza, "/v1/tests", "", []string{"accepted 1 + duplicate 0 + conflict 0 + rejected 2 =", "tests_unknown"}},
-		{"", "", "", []string{"duplicate 1 + conflict 0 + rejected 0 + omitted 2 ="}},
+		{noDiseases, "", "", []string{"duplicate 1 + conflict 0 + rejected 0 + omitted 2 ="}},
 		{influenza, "", "accepted counted", []string{"omitted 1 =", "results of COVID-19 0 + findings of other diseases 0 + only counted 1"}},
 		{influenza, "/v1/tests", "", []string{"omitted 1 =", "findings of other diseases 1 + only counted 0", "did not say which tests are published"}},
 	} {
