@@ -38,7 +38,7 @@ func (j *judge) appealed(f *displaypb.Appealed) (machine.Status, string) {
 		return machine.Rejected, CodeDivision
 	case !j.text(f.Reference, 0, MaxSentence) || !j.text(f.Declarant, 0, MaxText) || !j.text(f.KeyID, 1, MaxText):
 		return machine.Rejected, CodeText
-	case len(f.Sealed) < 28 || len(f.Sealed) > MaxSealed:
+	case len(f.Sealed) < 28 || len(f.Sealed) > j.maxNote():
 		return machine.Rejected, CodeSealed
 	}
 	status, code, open := machine.Accepted, "", 0

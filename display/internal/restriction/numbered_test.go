@@ -95,3 +95,15 @@ func TestAStoredReferenceWithAnIDNumberIsHiddenAndStillMatches(t *testing.T) {
 		t.Errorf("later editions have another reference: %q", stored)
 	}
 }
+
+func TestAnAppealTakesItsLongestTextsInChinese(t *testing.T) {
+	g, p := NewEnforced(t), Somebody(1)
+	g.Imposed(p, "520103", "close_contact", "")
+	g.Told(Maker, "/v1/appeals", Taken, `{"person":%q,"text":%q,"declarant":%q}`, p, strings.Repeat("诉", rules.MaxSentence), strings.Repeat("代", rules.MaxText))
+}
+
+func TestAnIDNumberInAListsSenderIsMasked(t *testing.T) {
+	g := NewEnforced(t)
+	g.Told(Maker, "/v1/lists", Taken, `{"source":"520103","reference":"MJ-1","reason":"close_contact","sender":"from %s"}`, MotherID)
+	g.Told(Maker, "/v1/lists", `"sender":"from `+identity.MaskNumber(MotherID)+`"`, "")
+}
