@@ -145,11 +145,12 @@ function rowsOutcome(receipt, done) {
 const action = (label, run, more) => ui.action(Object.assign({ label: ui.t(label), run, why: refusal }, more));
 
 // input is a field of a form. A text that is longer than the province takes is not cut: the field says so.
-const TEXT_BYTES = 300;
+// A field with its own maxlength has that limit instead.
+const TEXT_CHARACTERS = 300;
 function input(label, more) {
   const field = ui.field(Object.assign({ label: ui.t(label), required: true }, more));
   field.input.addEventListener("input", () => {
-    const tooLong = new Blob([field.input.value]).size > TEXT_BYTES;
+    const tooLong = !field.input.hasAttribute("maxlength") && Array.from(field.input.value).length > TEXT_CHARACTERS;
     field.input.setCustomValidity(tooLong ? ui.t("textTooLong") : "");
     if (tooLong) field.input.reportValidity();
   });
