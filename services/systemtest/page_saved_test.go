@@ -26,11 +26,15 @@ func (b *browser) savedCodes(w *world) {
 	origin, healthy, restricted := w.url("unicom-display-1"), w.green(), newResident()
 	b.signInCitizen(w, origin, restricted)
 	good, outdated := w.savedCode(healthy), w.savedCode(restricted)
-	w.restrict("mobile-display-1", restricted)
 	b.signIn(w, origin+"/gate", "gate-saved", "--role", "gate")
 	b.holds("the gate is ready", `keys.keys.length && doors.list.length`)
 	b.run(`ready = () => {}; last.text = "scan"; window.realFetch = fetch; window.says = (text) => $("say").textContent === text`)
 	scanSays := func(token, text string) string { return fmt.Sprintf(`check(%q).then(() => says(T().%s))`, token, text) }
+	live := w.token(restricted, "green")
+	w.restrict("mobile-display-1", restricted)
+	w.token(restricted, "red")
+	b.run(`await check(%q)`, live)
+	b.holds("a live code ends when its holder turns red", `says(T().showCard)`)
 	b.holds("a healthy person needs no document", scanSays(good.At(time.Now()), "pass"))
 	b.holds("a screenshot needs a document", scanSays(good.At(time.Now().Add(-2*time.Minute)), "showCard"))
 	b.holds("a restricted person is stopped", scanSays(outdated.At(time.Now()), "stop"))
@@ -53,7 +57,7 @@ func (b *browser) savedCodes(w *world) {
 	b.run(`ask = (path, o) => path.includes("current") ? new Promise((go) => { window.release = go; }).then(() => realAsk(path, { body: o.body })) : realAsk(path, o)`)
 	b.run(`await check(%q); release()`, outdated.At(time.Now()))
 	b.holds("a late answer corrects the verdict", `says(T().stop)`)
-	b.run(`await check(%q); await check(%q); fill($("callBack"), []); release()`, outdated.At(time.Now()), w.token(healthy, "green"))
+	b.run(`await check(%q); const first = release; await check(%q); fill($("callBack"), []); first()`, outdated.At(time.Now()), w.token(healthy, "green"))
 	b.holds("after the next scan it calls the person back", `says(T().pass) && $("callBack").textContent.includes(T().stop)`)
 	b.holds("a full-screen verdict does not cover the warning", `(() => {
 		document.body.dataset.full = "true";

@@ -179,7 +179,22 @@ async function checkCode(text) {
   shown = { claims: c, token: saved ? code : "", at: time.now() };
   if (!c) return refuse(answer.reason);
   if (saved) await checkSaved(code, c);
-  else judge(c, []);
+  else checkLive(code, c);
+}
+
+// checkLive judges a live code at once. It corrects that verdict if a server knows that the holder may no longer pass.
+function checkLive(token, claims) {
+  const t = T(), mine = checks, scannedAt = time.now();
+  judge(claims, []);
+  if (claims.colour !== "green" || claims.under_management) return;
+  const askForCard = () => {
+    say("unknown", SHAPES.unknown, t.showCard, "");
+    $("step").textContent = spoken(t.steps.card);
+    answered("bad");
+  };
+  ask("/v1/verify?current=true", { body: { token }, within: QUICK.within }).then((r) => r.json()).then(({ reason }) => {
+    if (reason === "holder_may_not_pass") correctVerdict(mine, scannedAt, { instruction: "ask" }, askForCard);
+  }, () => { /* the code is under a minute old, so its verdict stands */ });
 }
 
 // currentOf is the present code of a saved code's holder; undefined in any doubt.
