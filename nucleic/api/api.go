@@ -28,6 +28,8 @@
 // day. So is any specimen but a booth's that may yet come to share it: while the other carrier does not answer, or if its
 // named patient was tested over eleven hours after the swab. A specimen that has a result, or that another lab has
 // received, is not moved: if it shares its code, the result is rejected with `number_ambiguous`.
+//
+// Swabs of the same pool that lie under another code, for example after a partition, follow the result in the background.
 package api
 
 import (

@@ -134,6 +134,9 @@ func (q *query) reportRow(s *space, r *report) row {
 	if bad != nil {
 		return row{Problem: bad}
 	}
+	if q.mayMove && (r.move == nil || !r.move.isDue) {
+		r.move = cmp.Or(q.moveBeforeResult(r, code), r.move)
+	}
 	m := r.result
 	m.Tube, r.placed = code, code
 	if !bytes.Equal(code, r.result.Tube) && len(q.label(code).Swabs) == 0 {

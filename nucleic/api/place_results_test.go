@@ -21,6 +21,9 @@ func (c *carrier) placeWaiting() {
 		if _, err := c.api.PlaceWaiting(c.t.Context(), shard, nil); err != nil {
 			c.t.Fatal(err)
 		}
+		if _, err := c.api.GatherPools(c.t.Context(), shard, nil); err != nil {
+			c.t.Fatal(err)
+		}
 	}
 }
 

@@ -50,8 +50,15 @@ type separation struct {
 // moveOf plans the move of c's specimen to its own code. It returns nil if the specimen must stay, for example
 // because it has a result or another lab has received it.
 func (q *query) moveOf(r *report, c claim) *separation {
-	m := &separation{from: c.code, to: specimenCode(c.number(), &c.Registered), lab: r.result.Lab}
-	if r.finding != nil || !r.result.IsFirst() || len(c.label.Found) > 0 || bytes.Equal(m.from, m.to) {
+	if r.finding != nil || !r.result.IsFirst() {
+		return nil
+	}
+	return q.planMove(c, specimenCode(c.number(), &c.Registered), r.result.Lab)
+}
+
+func (q *query) planMove(c claim, to, lab []byte) *separation {
+	m := &separation{from: c.code, to: to, lab: lab}
+	if len(c.label.Found) > 0 || bytes.Equal(m.from, m.to) {
 		return nil
 	}
 	var times []int64

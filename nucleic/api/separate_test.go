@@ -49,11 +49,7 @@ func TestAResultWaitsForItsPatientsSwab(t *testing.T) {
 	c.lab.ok("POST", "/v1/results", result("TUBE1", "outcome", "positive", "person", c.someone(2)))
 	c.boothA.atOnce("/v1/registrations", c.swab(1, "site", siteA))
 	c.booth.atOnce("/v1/registrations", c.swab(2))
-	for shard := range 2 {
-		if _, err := c.api.PlaceWaiting(t.Context(), shard, nil); err != nil {
-			t.Fatal(err)
-		}
-	}
+	c.placeWaiting()
 	c.boothA.shows("/v1/tubes/TUBE1", false, "positive")
 	c.booth.shows("/v1/tubes/TUBE1", true, c.someone(2), "positive")
 	c.shows("/v1/worklists/results-without-registration", false, "TUBE1")

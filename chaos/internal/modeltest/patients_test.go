@@ -165,6 +165,7 @@ func (d *clinicDay) advance(isCut bool) {
 	for _, carrier := range d.carriers {
 		d.replicate()
 		must(carrier.api.PlaceWaiting(context.Background(), 0, nil))
+		must(carrier.api.GatherPools(context.Background(), 0, nil))
 	}
 	d.replicate()
 	for _, s := range d.specimens {
