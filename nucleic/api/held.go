@@ -236,7 +236,7 @@ func rejectionOf(o *web.Outcome) *problem.Problem {
 
 func waitingPositive(why *problem.Problem) *problem.Problem {
 	told := why.With("remark", positiveHeld)
-	told.Message += "; a POSITIVE or inconclusive result is waiting and colours nobody, so the county has a task until the row is sent again"
+	told.Message += "; a POSITIVE or inconclusive result is waiting and colours nobody, so an office has a task until the row is sent again"
 	return told
 }
 

@@ -148,3 +148,15 @@ func TestAHeldFindingIsCountedOnlyOnceItIsFixed(t *testing.T) {
 	c.lab.told("accepted", "/v1/findings", found())
 	c.counts("2022-01-19 measles positive 1")
 }
+
+// The uploader sends a preliminary positive as a held row with its times, if it has any.
+func TestTheFinalPositiveEndsAPreliminaryPositivesTask(t *testing.T) {
+	for _, times := range [][]any{nil, {"tested_at", stamp(-2 * time.Hour), "reported_at", stamp(-90 * time.Minute)}} {
+		c := newCarrier(t, access.Enforce)
+		c.test("")
+		c.lab.ok("POST", "/v1/results/batch", m{"rows": []m{with(m{"tube": "TUBE1", "lab": "lab-1", "outcome": "positive", "held": true}, times...)}})
+		c.wantStrays("TUBE1", 1)
+		c.lab.atOnce("/v1/results", result("TUBE1", "outcome", "positive"))
+		c.wantStrays("TUBE1", 0)
+	}
+}

@@ -42,7 +42,7 @@ type RowOutcome struct {
 	} `json:"details,omitzero"`
 }
 
-// RemarkPositiveHeld is the remark of a rejected positive or inconclusive result for which the county has a task.
+// RemarkPositiveHeld is the remark of a rejected positive or inconclusive result for which an office has a task.
 const RemarkPositiveHeld = "positive_held"
 
 // CodeAwaits is the code of a row that is accepted, and has no effect until somebody approves it.

@@ -19,7 +19,7 @@ type Notice struct {
 	Message string `json:"message"`
 	Fix     string `json:"fix"`
 	Rows    []int  `json:"rows"`              // their numbers
-	HasTask bool   `json:"has_task,omitzero"` // the rows are rejected positives, and the county has a task for each
+	HasTask bool   `json:"has_task,omitzero"` // the rows are rejected positives, and an office has a task for each
 }
 
 // What a row's status may be, as the APIs write it.

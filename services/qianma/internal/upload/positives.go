@@ -31,7 +31,7 @@ func holdBack(result *sheet.Row, why *sheet.Reject) {
 // aboutPositive returns the words that end the message of a rejected positive. answered may be nil.
 func aboutPositive(answered *Notice) string {
 	if answered != nil && answered.HasTask {
-		return locale.Text("; a POSITIVE or inconclusive result is waiting and colours nobody, so the county has a task until the row is sent again")
+		return locale.Text("; a POSITIVE or inconclusive result is waiting and colours nobody, so an office has a task until the row is sent again")
 	}
 	return locale.Text("; this POSITIVE or inconclusive result colours nobody, and no office has a task for it, so fix the row now")
 }

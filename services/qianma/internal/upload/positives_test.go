@@ -26,7 +26,7 @@ func TestAPositiveThatIsRejectedHereIsStillReported(t *testing.T) {
 
 func TestASenderIsToldOfATaskOnlyIfTheProvinceHasOpenedIt(t *testing.T) {
 	for _, id := range []string{"5201", resident} { // rejected here, and by the province
-		for remark, want := range map[string]string{"positive_held": "the county has a task", "": "no office has a task"} {
+		for remark, want := range map[string]string{"positive_held": "an office has a task", "": "no office has a task"} {
 			n := newNucleic(t, influenza)
 			n.heldAs, n.judge = remark, func(string) string { return "rejected tube_full" }
 			said := uploadCombined(t, n, "files", combinedHeader+combinedRow("T0001", id, "阳性"))
