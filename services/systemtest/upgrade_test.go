@@ -95,7 +95,7 @@ func (f *fleet) restartFinished() {
 // rules differ follows the others, and leads by its own.
 func rollFrom(t *testing.T, r release) {
 	older := olderBuild(t, r)
-	f := newFleet(t, older)
+	f := newFleet(t, older, "--access", "observe")
 	f.arrive(r.name)
 	f.under(func() {
 		f.roll(bin, 1, 2, 3)
