@@ -87,7 +87,7 @@ type usualPass string
 var usualRoles = map[string]string{
 	"registrations": "booth", "tubes": "booth", "boxes": "booth", "doses": "booth", "corrections": "booth", "worklists": "booth", "receptions": "lab", "results": "lab",
 	"approvals": "approver", "declarations": "citizen", "rule-sets": "operator", "access": "operator", "status": "sre", "marks": "sre", "mishaps": "sre", "audit": "auditor",
-	"sessions": "realname", "metrics": "sre",
+	"sessions": "realname", "metrics": "sre", "exchange": "operator",
 }
 
 func (data usualPass) RoundTrip(r *http.Request) (*http.Response, error) {
