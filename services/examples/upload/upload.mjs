@@ -1,4 +1,4 @@
-// A sender that needs only Node.js 18: docs/clients/api.md explains each step.
+// A sender that needs only Node.js 26: docs/clients/api.md explains each step.
 //
 //   node upload.mjs endpoints.json device.json enrol CODE
 //   node upload.mjs endpoints.json device.json results|registrations ROWS.json

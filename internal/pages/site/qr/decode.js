@@ -1,4 +1,4 @@
-// qr 0.7.2, bundled for older browsers by services/package/libraries.
+// qr 0.7.3, bundled for older browsers by services/package/libraries.
 var __defProp = Object.defineProperty;
 var __defProps = Object.defineProperties;
 var __getOwnPropDescs = Object.getOwnPropertyDescriptors;
@@ -441,6 +441,7 @@ for (const [id, name] of Object.entries(ECI_ENCODINGS)) {
 var NUMERIC_LENGTH_BITS = Uint8Array.of(10, 12, 14);
 var ALPHANUMERIC_LENGTH_BITS = Uint8Array.of(9, 11, 13);
 var BYTE_LENGTH_BITS = Uint8Array.of(8, 16, 16);
+var KANJI_LENGTH_BITS = Uint8Array.of(8, 10, 12);
 var Payload = {
   create() {
     const bytes = new Uint8Array(0);
@@ -547,6 +548,21 @@ var Payload = {
             state.bytes[i] = read(8);
           res += decoder.decode(view);
         }
+      } else if (mode === 8) {
+        const length = read(KANJI_LENGTH_BITS[cls]);
+        if (length < 0 || state.position + 13 * length > dataLen * 8)
+          return FAIL.data;
+        const sjis = new Uint8Array(2 * length);
+        for (let i = 0; i < length; i++) {
+          const value = read(13);
+          const high = value / 192 | 0;
+          const low = value % 192 + 64;
+          if (low === 127 || low > 252)
+            return FAIL.data;
+          sjis[2 * i] = high + (high < 31 ? 129 : 193);
+          sjis[2 * i + 1] = low;
+        }
+        res += (ECI_DECODERS[20] || new TextDecoder(ECI_ENCODINGS[20])).decode(sjis);
       } else
         return FAIL.data;
     }
