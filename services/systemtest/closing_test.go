@@ -50,7 +50,7 @@ func TestAProvinceCloses(t *testing.T) {
 	for _, name := range []string{"li", "wu"} {
 		w.must("access", "enrol", regexp.MustCompile(`code +(\S+)`).FindStringSubmatch(w.must("access", "grant", name, "--role", "operator"))[1], "--out", filepath.Join(root, name))
 	}
-	recipient, err := age.GenerateX25519Identity()
+	recipient, err := age.GenerateX25519Identity() //lint:ignore SA1019 the kind of key that users hold
 	lock, unopened := os.Open(filepath.Join(backups, ".lock"))
 	if err := errors.Join(err, unopened, syscall.Flock(int(lock.Fd()), syscall.LOCK_EX)); err != nil {
 		t.Fatal(err)

@@ -26,7 +26,7 @@ func inGuizhou(c *api.Config) { c.Division = "520000" }
 // trustCodesOf makes a house a peer that sends only files.
 func trustCodesOf(g *Enforced, province string, h *Display) {
 	g.T.Helper()
-	key, err := age.GenerateX25519Identity()
+	key, err := age.GenerateX25519Identity() //lint:ignore SA1019 the protocol's keys are X25519
 	if err != nil {
 		g.T.Fatal(err)
 	}

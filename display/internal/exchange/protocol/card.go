@@ -113,7 +113,7 @@ func CheckRenewal(tokenKeys []byte, authorities string) error {
 }
 
 func isBadKey(k PublicKey) bool {
-	_, err := age.ParseX25519Recipient(k.Encrypt)
+	_, err := age.ParseX25519Recipient(k.Encrypt) //lint:ignore SA1019 the protocol's keys are X25519
 	return err != nil || len(k.Sign) != ed25519.PublicKeySize
 }
 

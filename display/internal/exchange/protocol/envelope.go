@@ -31,7 +31,7 @@ type Key struct {
 
 // NewSecret generates a Key, in the encoding that ParseKey reads.
 func NewSecret() ([]byte, error) {
-	decrypt, err := age.GenerateX25519Identity()
+	decrypt, err := age.GenerateX25519Identity() //lint:ignore SA1019 the protocol's keys are X25519
 	if err != nil {
 		return nil, err
 	}
@@ -65,7 +65,7 @@ func (s Self) Seal(m Message, to *Card) ([]byte, error) {
 	m.Version, m.From, m.To = Version, s.Province, to.Province
 	var recipients []age.Recipient
 	for _, k := range to.Keys {
-		r, err := age.ParseX25519Recipient(k.Encrypt)
+		r, err := age.ParseX25519Recipient(k.Encrypt) //lint:ignore SA1019 the protocol's keys are X25519
 		if err != nil {
 			return nil, err
 		}

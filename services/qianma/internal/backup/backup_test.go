@@ -70,7 +70,7 @@ type trial struct {
 }
 
 func newKey(t *testing.T) keyring {
-	id, err := age.GenerateX25519Identity()
+	id, err := age.GenerateX25519Identity() //lint:ignore SA1019 the kind of key that users hold
 	if err != nil {
 		t.Fatal(err)
 	}

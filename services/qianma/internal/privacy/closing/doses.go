@@ -22,6 +22,7 @@ import (
 )
 
 func recipientOf(key string) (age.Recipient, error) {
+	//lint:ignore SA1019 organisations hold X25519 keys
 	all, err := age.ParseRecipients(strings.NewReader(key))
 	if err != nil || len(all) != 1 { // do not wrap err: it quotes the input, which may be a private key
 		return nil, problem.New(problem.Invalid, "the key for the doses is no recipient of age", "order it with what age-keygen -y KEY-FILE prints: age1…")

@@ -49,7 +49,7 @@ func TestTheRecipientReadsTheDosesThatStand(t *testing.T) {
 	all := factsOf(dose(1, day), dose(2, day), dose(3, day-9), dose(3, day), undo(1, dose(1, day)), undo(2, dose(2, day)), undo(2, undo(2, dose(2, day))),
 		other(1), other(2), other(3), retracted.AppendFact(nil),
 		retention.Erasure{Person: retention.Person{3}, Until: (day - 5) * retention.Day}.Fact())
-	id := must(age.GenerateX25519Identity())
+	id := must(age.GenerateX25519Identity()) //lint:ignore SA1019 the kind of key that users hold
 	var file bytes.Buffer
 	rows := must(writeDoses(&file, id.Recipient().String(), []byte("key"), all))
 	plain := must(io.ReadAll(must(age.Decrypt(&file, id))))

@@ -57,12 +57,12 @@ func TestTheWrongPlaceIsNotClean(t *testing.T) {
 			return problem.NotFound
 		},
 		"backups that are not mounted": func(c *Command) problem.Code {
-			write(c.Data+"/ca/backup.key", []byte(must(age.GenerateX25519Identity()).String()))
+			write(c.Data+"/ca/backup.key", []byte(must(age.GenerateX25519Identity()).String())) //lint:ignore SA1019 the kind of key that users hold
 			c.Backups = []string{t.TempDir()}
 			return problem.NotFound
 		},
 		"a disk without backups": func(c *Command) problem.Code {
-			write(c.Data+"/ca/backup.key", []byte(must(age.GenerateX25519Identity()).String()))
+			write(c.Data+"/ca/backup.key", []byte(must(age.GenerateX25519Identity()).String())) //lint:ignore SA1019 the kind of key that users hold
 			c.Backups = []string{t.TempDir()}
 			succeed(os.Mkdir(c.Backups[0]+"/lost+found", 0o700))
 			return Incomplete

@@ -130,7 +130,7 @@ var hidingPlaces = map[string]func(c *Command){
 		write(c.Data+"/_js_/S/msgs/1.blk", binary.LittleEndian.AppendUint32([]byte("head"), uint32(len(message)+2)), []byte{0, 13}, message, []byte("sum"))
 	},
 	"a piece that no backup names": func(c *Command) {
-		key, piece := must(age.GenerateX25519Identity()), new(bytes.Buffer)
+		key, piece := must(age.GenerateX25519Identity()), new(bytes.Buffer) //lint:ignore SA1019 the kind of key that users hold
 		fill(must(age.Encrypt(piece, key.Recipient())), must(zstd.NewWriter(nil)).EncodeAll(crowd, nil))
 		write(c.Data+"/ca/backup.key", []byte(key.String()))
 		write(c.Data+"/backups/pieces/1", piece.Bytes())
