@@ -25,15 +25,6 @@ import (
 // cause and differs by lab, test and owner. No swab has such a code, so the result colours nobody and is a stray for the
 // lab's county. The owner is the patient whom the row names, or else its site, as the suffix of their waiting code.
 
-// The causes, as a held code spells them.
-const (
-	causeSites   = "SITES" // several sites use the number
-	causePatient = "OTHER" // the tube holds other people than the named patient
-	causeFault   = "FAULT" // something else is wrong with the row
-)
-
-const causeSize = len(causeFault)
-
 // heldCode returns the code under which a lab's rejected result is stored. The owner may be "".
 func heldCode(number, lab string, testedAt int64, owner, cause string) []byte {
 	code := []byte(nucleicpb.SiteTube(fmt.Sprint(lab, " ", testedAt, owner), number))
@@ -42,25 +33,10 @@ func heldCode(number, lab string, testedAt int64, owner, cause string) []byte {
 	return code
 }
 
-// causeOf returns the cause that a code names, or "" if it is no held code.
-func causeOf(code string) string {
-	prefix, hasSuffix := nucleicpb.CutSiteTube(code)
-	if !hasSuffix {
-		return ""
-	}
-	switch cause := code[len(prefix):][:causeSize]; cause {
-	case causeSites, causePatient, causeFault:
-		return cause
-	}
-	return ""
-}
-
-func isHeldCode(code string) bool { return causeOf(code) != "" }
-
 // isHeldFor reports whether a result lies under the held code of this owner.
 func isHeldFor(code string, held *nucleicpb.Resulted, owner string) bool {
 	number, _ := nucleicpb.NumberOf(code)
-	return isHeldCode(code) && code == string(heldCode(number, string(held.Lab), held.TestedAt, owner, causeOf(code)))
+	return nucleicpb.IsHeldCode(code) && code == string(heldCode(number, string(held.Lab), held.TestedAt, owner, nucleicpb.CauseOf(code)))
 }
 
 func suffixOf(code string) string {
@@ -74,7 +50,7 @@ func siteOwner(site string) string { return suffixOf(nucleicpb.SiteTube(site, ""
 
 // ownerOf returns the owner of a rejected report. It avoids an ID number that the mended row is likely to change.
 func (a *API) ownerOf(r *report, cause string) string {
-	if cause == causePatient && r.site != "" {
+	if cause == nucleicpb.CausePatient && r.site != "" {
 		return siteOwner(r.site)
 	}
 	if patient, flags, bad := a.known(&r.named); bad == nil && (flags&^identity.OtherKind).Doubt() == "" {
@@ -96,11 +72,11 @@ func needsOffice(m *nucleicpb.Resulted) bool {
 func (s *space) causeOfRejection(code problem.Code) string {
 	switch code {
 	case numberAmbiguous:
-		return causeSites
+		return nucleicpb.CauseSites
 	case otherPatient:
-		return causePatient
+		return nucleicpb.CausePatient
 	case heldBySender:
-		return causeFault
+		return nucleicpb.CauseFault
 	case problem.ScopeForbidden, problem.NameContradicts: // often the lab's name in place of its ID
 		if c := s.visit.Caller; c == nil || c.Unit == "" { // heldResult would have to trust the row's lab
 			return ""
@@ -108,7 +84,7 @@ func (s *space) causeOfRejection(code problem.Code) string {
 	case notNucleicAcid, wrongKind, retention.CodeExpired, rules.ResultVoid, rules.ReceptionDiffers, rules.ProposalEnded, rules.UpgradeUnfinished:
 		return "" // it is not meant to count, or an office has seen it
 	}
-	return causeFault
+	return nucleicpb.CauseFault
 }
 
 // salvage keeps what can be read of a result or finding that was rejected before it became a report.
@@ -255,8 +231,7 @@ func (a *API) heldResult(s *space, m *nucleicpb.Resulted, owner, cause string) *
 		lab = c.Unit
 	}
 	lab = cmp.Or(lab, "unknown")
-	isForeign := func(b byte) bool { return !rules.IsInTubeCode(b) }
-	number := cmp.Or(string(slices.DeleteFunc(bytes.Clone(m.Tube), isForeign)), "NONE")
+	number := nucleicpb.HeldNumber(m.Tube)
 	tested := cmp.Or(valid(m.TestedAt), valid(m.ReportedAt), hourOf(now))
 	held := &nucleicpb.Resulted{
 		Tube: heldCode(number, lab, tested, owner, cause), Lab: []byte(lab), Revision: 1, Outcome: m.Outcome,
@@ -292,10 +267,10 @@ func (q *query) wasPlacedSince(code string, held *nucleicpb.Resulted) bool {
 		return isOwner(patientOwner(s.Person)) || isOwner(siteOwner(string(s.Site)))
 	}
 	hasOwnersSwab := func(other []byte) bool { return slices.ContainsFunc(q.label(other).Swabs, isOwners) }
-	mayBeWrongPatient := causeOf(code) == causePatient && !slices.ContainsFunc(codes, hasOwnersSwab)
+	mayBeWrongPatient := nucleicpb.CauseOf(code) == nucleicpb.CausePatient && !slices.ContainsFunc(codes, hasOwnersSwab)
 	fitsAnybody := isOwner("") || mayBeWrongPatient
 	return slices.ContainsFunc(codes, func(other []byte) bool {
-		if isHeldCode(string(other)) || string(other) == code {
+		if nucleicpb.IsHeldCode(string(other)) || string(other) == code {
 			return false
 		}
 		hasSameOwner := fitsAnybody || isOwner(suffixOf(string(other))) || hasOwnersSwab(other)

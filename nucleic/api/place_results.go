@@ -455,7 +455,7 @@ func (q *query) codeOfTest(r *report, orEmpty bool) []byte {
 		case !r.isStoredIn(label):
 		case len(label.Swabs) > 0:
 			filled = append(filled, code)
-		case !isHeldCode(string(code)) || r.result.Status == nucleicpb.StatusWithdrawn:
+		case !nucleicpb.IsHeldCode(string(code)) || r.result.Status == nucleicpb.StatusWithdrawn:
 			empty = append(empty, code)
 		}
 	}

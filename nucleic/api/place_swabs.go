@@ -264,7 +264,7 @@ func (q *query) codeOfCorrection(c *nucleicpb.Corrected) []byte {
 			if slices.ContainsFunc(q.label(code).Swabs, isPersons) {
 				return code
 			}
-			if len(c.Person) > 0 || isHeldCode(string(code)) {
+			if len(c.Person) > 0 || nucleicpb.IsHeldCode(string(code)) {
 				continue
 			}
 			if t, held := q.tube(code); held && slices.ContainsFunc(t.Results, isLabs) {

@@ -39,7 +39,7 @@ func isPositive(command []byte) bool {
 // already makes an office look at the tube.
 func (q *query) appendUnmatched(dst []nucleicpb.Swab, t *rules.Tube, strays []nucleicpb.Registered) []nucleicpb.Swab {
 	wasResent := func(r *nucleicpb.Resulted) bool {
-		if isHeldCode(string(t.Code)) {
+		if nucleicpb.IsHeldCode(string(t.Code)) {
 			return q.wasPlacedSince(string(t.Code), r)
 		}
 		return q.wasResentUnderNumber(t.Code, r)

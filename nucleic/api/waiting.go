@@ -84,7 +84,7 @@ func (q *query) waitingCodes(shard int, after []byte) (codes [][]byte, next []by
 	span := rules.ResultsWithoutRegistration.Range(now-waitsFor.Milliseconds(), now+rules.Ahead.Milliseconds()+1)
 	entries := span.List(q.view(shard), after, waitingListed)
 	for i, e := range entries {
-		if _, hasSuffix := nucleicpb.NumberOf(string(e.Tube)); hasSuffix && !isHeldCode(string(e.Tube)) {
+		if _, hasSuffix := nucleicpb.NumberOf(string(e.Tube)); hasSuffix && !nucleicpb.IsHeldCode(string(e.Tube)) {
 			codes = append(codes, e.Tube)
 		}
 		if len(codes) == waitingPerCall || i == waitingListed-1 {

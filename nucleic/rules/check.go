@@ -235,16 +235,11 @@ func validTube(p []byte) bool {
 		return false
 	}
 	for _, b := range p {
-		if !IsInTubeCode(b) {
+		if !nucleicpb.IsInTubeCode(b) {
 			return false
 		}
 	}
 	return true
-}
-
-// IsInTubeCode reports whether a byte may stand in a tube's code.
-func IsInTubeCode(b byte) bool {
-	return '0' <= b && b <= '9' || 'A' <= b && b <= 'Z' || 'a' <= b && b <= 'z' || b == '-'
 }
 
 // validText: printable, bounded; empty is fine.

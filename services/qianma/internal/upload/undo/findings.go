@@ -42,7 +42,7 @@ func (l *ledger) addFinding(o fact.Origin, at time.Time, f *nucleicpb.Fact) {
 		l.withdrawn[string(m.Tube)] = append(l.withdrawn[string(m.Tube)], &f.Found)
 		return
 	}
-	if l.picks(at, map[string]string{"lab": string(m.Lab), "operator": string(m.Operator)}) && !l.spares(findingKey(&f.Found)) {
+	if l.picks(at, map[string]string{"lab": string(m.Lab), "operator": string(m.Operator)}) && !l.sparesHeld(m) && !l.spares(findingKey(&f.Found)) {
 		l.selectRow([]byte(findingKey(&f.Found)), row{
 			at: at, carrier: o.Carrier, finding: &f.Found,
 			shown: []string{string(m.Tube), string(m.Lab), fmt.Sprintf("%s/%s %s", f.Found.Disease, f.Found.Test, m.Outcome), term.Time(time.UnixMilli(m.TestedAt))},

@@ -52,6 +52,10 @@ func resultKeys(m nucleicpb.Resulted) (all []string) {
 	return all
 }
 
+// heldKey returns the key of a rejected positive. Such a result is stored with little but its number, so it stays, and
+// keeps its task, if the file has any positive or inconclusive result of that number.
+func heldKey(prefix string) string { return "held " + prefix }
+
 // doseKey uses exactly the fields that make a dose a duplicate.
 func doseKey(m *vaccinepb.DoseGiven, vaccine, day string) string {
 	if vaccine != schedule.Covid {
@@ -128,6 +132,9 @@ func (c *Command) addKeptRows(f *sheet.File, hasher *identity.Hasher, kept map[s
 		if row.Reject != nil && row.Reject.Code == "tests_unknown" {
 			return problem.New(problem.Unavailable, "without the published tests the findings of --keep cannot be recognized; nothing was retracted", "run the command again when nucleic answers")
 		}
+		if number, isPositive := positiveNumber(&row); isPositive {
+			kept[heldKey(nucleicpb.SiteTubePrefix(number))] = true
+		}
 		if row.Reject != nil || json.Unmarshal(row.JSON, &in) != nil {
 			unread++
 			return nil
@@ -142,6 +149,22 @@ func (c *Command) addKeptRows(f *sheet.File, hasher *identity.Hasher, kept map[s
 		return nil
 	})
 	return unread, err
+}
+
+// positiveNumber returns the number under which the province would hold a row, and whether the row is a positive or
+// inconclusive result.
+func positiveNumber(row *sheet.Row) (number string, isPositive bool) {
+	raw := row.JSON
+	if row.Held != nil {
+		raw = row.Held
+	}
+	var in struct{ Tube, Outcome string }
+	if json.Unmarshal(raw, &in) != nil {
+		return "", false
+	}
+	outcome, _ := nucleicpb.ParseOutcome(in.Outcome)
+	isFound := outcome == nucleicpb.OutcomePositive || outcome == nucleicpb.OutcomeInconclusive
+	return nucleicpb.HeldNumber([]byte(in.Tube)), isFound || row.Held != nil
 }
 
 // found converts a row of results to a finding. For COVID-19, only Result is set.

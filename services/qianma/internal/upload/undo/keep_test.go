@@ -100,6 +100,30 @@ func TestRowsThatTheMendedFileRepeatsStay(t *testing.T) {
 	}
 }
 
+// Goal: a positive that the province has rejected keeps its task while the fixed file reports a positive of that number.
+func TestARejectedPositiveThatTheFileRepeatsStays(t *testing.T) {
+	c := &Command{Flags: province.Flags{Data: t.TempDir()}, Kind: "results", Keep: []string{filepath.Join(t.TempDir(), "mended.csv")}}
+	key := filepath.Join(province.Layout(c.Data).Secrets(), "person.key")
+	const file = `tube,lab,outcome,tested_at,reported_at
+UNREAD,lab-1,阳性,no time,2022-03-12 20:00
+READ,lab-1,阳性,2022-03-12 19:00,2022-03-12 20:00
+NEGATIVE,lab-1,阴性,2022-03-12 20:00,2022-03-12 20:00`
+	if err := errors.Join(os.MkdirAll(filepath.Dir(key), 0o700), identity.NewKey(key), os.WriteFile(c.Keep[0], []byte(file), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	l, at := newLedger(c.Kind, picker{from: noon, to: noon.Add(time.Hour)}), noon.UnixMilli()
+	var err error
+	l.keepKeys, _, err = c.readKept(nil)
+	for _, number := range []string{"UNREAD", "READ", "NEGATIVE", "ABSENT"} {
+		held := nucleicpb.Resulted{Tube: []byte(number + "-FAULTAAA"), Lab: []byte("lab-1"), Revision: 1, Outcome: nucleicpb.OutcomePositive, TestedAt: at, ReportedAt: at}
+		err = errors.Join(err, l.fold(fact.Origin{}, noon, held.AppendFact(nil)))
+	}
+	rows, _ := l.remaining()
+	if err != nil || len(rows) != 2 || rows[0].body.Tube != "ABSENT-FAULTAAA" || rows[1].body.Tube != "NEGATIVE-FAULTAAA" {
+		t.Errorf("taken back: %+v, %v", rows, err)
+	}
+}
+
 func TestNoFindingIsTakenBackWithoutThePublishedTests(t *testing.T) {
 	c := &Command{Flags: province.Flags{Data: t.TempDir()}, Kind: "results", Keep: []string{filepath.Join(t.TempDir(), "mended.csv")}}
 	key := filepath.Join(province.Layout(c.Data).Secrets(), "person.key")

@@ -230,7 +230,7 @@ func (l *ledger) addResult(o fact.Origin, at time.Time, f *nucleicpb.Fact) {
 	if f.Again() {
 		l.repeated[string(m.Tube)] = true
 	}
-	if !l.picks(at, map[string]string{"lab": string(m.Lab), "operator": string(m.Operator)}) || slices.ContainsFunc(resultKeys(*m), l.spares) {
+	if !l.picks(at, map[string]string{"lab": string(m.Lab), "operator": string(m.Operator)}) || l.sparesHeld(m) || slices.ContainsFunc(resultKeys(*m), l.spares) {
 		return
 	}
 	tested, outcome, label := time.UnixMilli(m.TestedAt), m.Outcome.String(), m.Outcome.String()
@@ -288,6 +288,12 @@ func (l *ledger) spares(key string) bool {
 		l.kept[key] = true
 	}
 	return l.keepKeys[key]
+}
+
+// sparesHeld reports whether m is a rejected positive that a file of --keep repeats.
+func (l *ledger) sparesHeld(m *nucleicpb.Resulted) bool {
+	prefix, _ := nucleicpb.CutSiteTube(string(m.Tube))
+	return nucleicpb.IsHeldCode(string(m.Tube)) && l.spares(heldKey(prefix))
 }
 
 // selectRow adds a row to retract. If both carriers accepted the row, the earlier copy wins.
