@@ -93,10 +93,14 @@ func (h *numberer) upload(patients []*patient, columns string, cells func(*patie
 	return out
 }
 
-// status is the state of a person's newest test at a carrier.
+// status is the state of a person's newest test in a middle store. A display that stalls answers from its older copy.
 func (w *world) status(carrier string, d document) string {
 	var code answer
-	w.get(carrier+"-display-1", "/v1/code?person="+w.person(d), &code)
+	eventually(w.t, "a middle store answers", func() bool {
+		code = answer{}
+		w.get(carrier+"-display-1", "/v1/code?person="+w.person(d), &code)
+		return code.Data.Source == "middle_store" || code.Data.Source == "other_carrier"
+	})
 	if code.Nucleic == nil {
 		return "none"
 	}

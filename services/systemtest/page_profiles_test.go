@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 )
 
 // recordRequests counts what a page fetches, by method and path. A request that is repeated at
@@ -50,7 +51,7 @@ func (b *browser) loadProfiles(w *world) {
 	b.holds("the gate is ready", `JSON.parse(localStorage.keys || "{}").keys`)
 	b.run(`QUICK.limit = QUICK.within = %d; fetched.clear()`, patience.Milliseconds())
 	for range 3 {
-		b.run(`last.text = ""; await take(%q)`, w.savedCode(citizen))
+		b.run(`last.text = ""; await take(%q)`, w.savedCode(citizen).At(time.Now()))
 	}
 	w.wantProfile("gate --people 1 --rate 3 --duration 1s", b.sentRequests(polls...))
 
