@@ -78,7 +78,8 @@ func parseRecipients(names []string) (to recipients, err error) {
 	slices.Sort(to.names)
 	to.names = slices.Compact(to.names)
 	// The cause is left out: it quotes what was typed, which may be a private key.
-	if to.keys, err = age.ParseRecipients(strings.NewReader(strings.Join(to.names, "\n"))); err != nil || len(to.keys) != len(to.names) { //lint:ignore SA1019 operators hold X25519 keys
+	//lint:ignore SA1019 operators hold X25519 keys
+	if to.keys, err = age.ParseRecipients(strings.NewReader(strings.Join(to.names, "\n"))); err != nil || len(to.keys) != len(to.names) {
 		return to, problem.New(problem.Invalid, "that is no recipient of age", "age-keygen -y KEY-FILE prints it: age1…")
 	}
 	if _, err := seal(nil, to); err != nil {
@@ -102,7 +103,8 @@ func chooseRecipients(l province.Layout, named []string, first bool) (to recipie
 				"put it back, or name its public half with --recipient; for a new key, begin a new folder")
 		}
 		var id *age.X25519Identity
-		if id, err = age.GenerateX25519Identity(); err == nil { //lint:ignore SA1019 older releases of age open only X25519
+		//lint:ignore SA1019 older releases of age open only X25519
+		if id, err = age.GenerateX25519Identity(); err == nil {
 			k = keyring{fmt.Appendln(nil, id), []age.Identity{id}}
 			made, err = k.install(l)
 		}
