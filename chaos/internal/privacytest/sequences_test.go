@@ -80,6 +80,7 @@ func (s *sequence) plantPast() {
 		s.plant(booth, post("nucleic /v1/registrations", object{"tube": r.tube + "9", "pool": 1, "site": site, "document": r.document, "sampled_at": s.clock.Now()}))
 		s.plant(booth, post("vaccine /v1/doses", object{"document": r.document, "product": "CoronaVac", "batch": "b1", "dose": 1, "site": site, "day": "2022-01-05"}))
 		s.serve(s.pass(signedInAtProvider(r.person)), post("display /v1/help", object{"person": r.person, "need": "food", "text": secret("address", fmt.Sprintf("秘密路%d号", i))})) // only the restricted may ask
+		s.serve(s.pass(signedInAtProvider(r.person)), post("display /v1/appeals", object{"person": r.person, "text": "not me", "reference": secret("appeal", fmt.Sprintf("秘密巷%d号", i))}))
 	}
 	s.clock.Advance(time.Minute)
 }
@@ -172,6 +173,33 @@ func (s *sequence) read(pass string) {
 			s.send(reader, req)
 		}
 	}
+}
+
+// Goal: a county's booth and officer cannot make a stranger their resident, and then open that person's details.
+func TestAHomeMovedWithASignInCodeOpensNothing(t *testing.T) {
+	w := &world{province: newProvince(t, newSecrets(t)), ids: ids{}}
+	s := &sequence{world: w, target: w.newResident("living in another county", homeCounty)}
+	r, own := s.target, w.pass(signedInAtProvider(s.target.person))
+	application := object{"document": r.document, "name": w.name(r, elsewhere), "phone": w.phone(r, elsewhere), "division": homeCounty}
+	if !succeeded(w.serve(own, post("display /v1/citizens", application))) {
+		t.Fatal("the resident cannot apply")
+	}
+	w.clock.Advance(time.Minute)
+
+	officer := w.pass(staff("actor", otherCounty, access.Officer))
+	s.signIn(w.pass(tablet("tablet-1")))
+	w.clock.Advance(time.Minute)
+	backdated := w.clock.Now().Add(-90 * time.Second)
+	s.send(s.session, post("display /v1/citizens", object{"document": r.document, "name": "某人", "division": otherCounty, "at": backdated}))
+	s.send(s.session, post("display /v1/declarations", object{"person": r.person, "symptoms": []string{"fever"}}))
+	s.send(s.session, post("display /v1/help", object{"person": r.person, "need": "food"}))
+	if len(s.history) != 5 {
+		t.Fatalf("only these steps succeeded: %v", s.history)
+	}
+	w.clock.Advance(time.Minute)
+	s.signIn(officer)
+	s.send(s.session, post("display /v1/persons/export", object{"person": r.person}))
+	s.openTasks(officer)
 }
 
 func TestABoothSeesOnlyTheDosesThatItsJobNeeds(t *testing.T) {

@@ -41,6 +41,15 @@ func TestAnIDNumberInAReferenceIsNeitherStoredNorShown(t *testing.T) {
 	}
 }
 
+func TestAnIDNumberAsAnAppealsDeclarantIsMasked(t *testing.T) {
+	g, p := NewEnforced(t), Somebody(1)
+	g.Imposed(p, "520103", "close_contact", "")
+	g.Told(Maker, "/v1/appeals", Taken, `{"person":%q,"text":"not me","declarant":%q}`, p, MotherID)
+	if said := g.Told(Maker, "/v1/appeals?person="+p.String(), `"declarant":"`, ""); strings.Contains(said, MotherID) {
+		t.Error(said)
+	}
+}
+
 func TestARowsOwnPassportNumberIsHiddenInItsReference(t *testing.T) {
 	const number, typed = "K48213907", "入境-K48213907"
 	g, passport := NewEnforced(t), identity.Document{Kind: identity.Passport, Country: "GBR", Number: number}

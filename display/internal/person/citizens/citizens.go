@@ -69,7 +69,14 @@ func (h *Handler) apply(req *office.Request, in *application) error {
 	if err := MayApplyFor(req, person, in.Document); err != nil {
 		return err
 	}
-	at := appliedAt(req, person, in.At)
+	var slip core.Slip
+	if core.Owns(req.Visit, person) {
+		var err error
+		if slip, err = h.SlipUnder(req.Context, req.Visit, person); err != nil {
+			return err
+		}
+	}
+	at := max(appliedAt(req, person, in.At), slip.UsedAt) // a sign-in code does not change where the person lived before
 	row := h.application(req, in, person, flags, at)
 	if row.Problem == nil && req.Visit.Enforced() {
 		if applied, err := h.appliedElsewhere(req, in, person, at); err != nil {
@@ -80,10 +87,6 @@ func (h *Handler) apply(req *office.Request, in *application) error {
 		}
 	}
 	if core.Owns(req.Visit, person) {
-		slip, err := h.SlipUnder(req.Context, req.Visit, person)
-		if err != nil {
-			return err
-		}
 		row = withConfirmStep(row, auditDevice(req, "applied", slip, person))
 	} else if core.ByOfficer(req.Visit, person) {
 		row = withAudit(req, row, "application entered", person)

@@ -153,6 +153,9 @@ func withTexts(snap *office.Snapshot, response *disclosure.Response, purposeOf d
 			details.Name += a.Fact.Declarant // release 0.1 stored the name in the fact instead
 			why := purposeOf(disclosure.OpenRequest{Division: a.Division, Closed: a.Closed != nil}, a.Fact.At, details)
 			details = response.Disclose(why, person, details)
+			if details.Note == disclosure.Withheld && out[i].Reference != "" { // the person wrote both
+				out[i].Reference = disclosure.Withheld
+			}
 			out[i].Text, out[i].Declarant = details.Note, details.Name
 		}
 	}

@@ -14,7 +14,7 @@ import (
 
 // freeTextFields are the fields of requests that are stored in clear, and hold whatever staff type. For a reference, see
 // HideNumbers.
-var freeTextFields = []string{"case", "evidence", "reason", "sender", "title", "words"}
+var freeTextFields = []string{"case", "declarant", "evidence", "reason", "sender", "title", "words"}
 
 // MaskFreeText masks each valid resident number in the free text of a decoded request, and reports whether it found any.
 // request points to a struct. The fields of embedded structs, and of slices of structs, count too.
