@@ -67,7 +67,7 @@ func (o officePage) callCase() {
 	o.expect("nobody has called, so Call is not ticked", "!("+ticked+")")
 	o.expect("the record speaks to the officer", `!/Your/.test($("reasons").textContent)`)
 	o.tap(eval[string](o.browser, `ui.t("claim")`))
-	o.holds("the task is open", `$("taskNote")`)
+	o.holds("the task is open", `$("taskNote")?.checkVisibility()`)
 	o.reloadAtWork()
 	o.holds("a reload returns to the task", `$("taskNote")`)
 	o.enter("Note", strings.Repeat("长", 300))
@@ -101,7 +101,7 @@ func (o officePage) callAfterLostAnswer() {
 	d := o.positiveTwice("CASE-LOST-")
 	claim := func() {
 		o.tap(eval[string](o.browser, `ui.t("claim")`))
-		o.holds("the task is open", `$("taskNote")`)
+		o.holds("the task is open", `$("taskNote")?.checkVisibility()`)
 		o.findPerson(d.number, `$("case")`)
 	}
 	claim()
