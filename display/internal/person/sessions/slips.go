@@ -116,12 +116,13 @@ func checkEarlierHomes(req *office.Request, p identity.Person) error {
 		return true
 	})
 	for _, at := range usedAt {
-		known, err := req.SourcesAt(p, at-1)
+		known, err := req.SourcesAt(p, at-1) // the session can date an application at its own start
 		if err != nil {
 			return err
 		}
 		home := known.Home("").Division
-		if known.IsStated() && roster.SameProvince(home, v.Home()) && core.County(home) != core.County(v.Home()) && !v.Covers(home) {
+		isInTerritory := core.County(home) == core.County(v.Home()) || v.Covers(home)
+		if known.IsStated() && roster.SameProvince(home, v.Home()) && !isInTerritory {
 			return errMovedHere
 		}
 	}

@@ -157,7 +157,7 @@ func (c *Command) printOmissions(out *term.Output, r *reader, l *ledger, unread 
 		out.Printf("%d %s stay, because --keep repeats them\n", len(l.kept), c.Kind)
 	}
 	if unread > 0 {
-		out.Printf("%d rows of --keep cannot be read, and keep only the tasks of their positives: qianma upload %s FILE --check says why\n", unread, c.Kind)
+		out.Printf("%d rows of --keep cannot be read, and keep nothing but a rejected positive's task: qianma upload %s FILE --check says why\n", unread, c.Kind)
 	}
 }
 
