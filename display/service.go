@@ -19,10 +19,8 @@ import (
 	"sync/atomic"
 
 	"qianma/cluster/catalog"
-	"qianma/cluster/gossip"
 	"qianma/cluster/node"
 	"qianma/cluster/rpc"
-	"qianma/cluster/topology"
 	"qianma/cluster/web"
 	"qianma/display/api"
 	"qianma/display/internal/codepath"
@@ -43,12 +41,11 @@ type Service struct {
 	tests   *codepath.Tests
 	awaited atomic.Pointer[awaited]
 
-	api       *api.API
-	proposals *api.Proposals
-	stop      context.CancelFunc // of the jobs
-	jobs      sync.WaitGroup
-	minutes   *minutes.Log
-	shown     *minutes.Log
+	api     *api.API
+	stop    context.CancelFunc // of the jobs
+	jobs    sync.WaitGroup
+	minutes *minutes.Log
+	shown   *minutes.Log
 }
 
 // servesCodesOnly reads the field serves.
@@ -107,9 +104,6 @@ func OpenWithReaders(cfg node.Config, pages *web.Static, read Readers) (*Service
 	if cfg.Division != "" && !rules.IsDivision(cfg.Division) {
 		return nil, errors.Join(fmt.Errorf("division %q is not a code of GB/T 2260", cfg.Division), s.Close())
 	}
-	if err := s.shareProposals(); err != nil {
-		return nil, errors.Join(err, s.Close())
-	}
 	tasks, err := s.taskStorage(codesOnly)
 	if err != nil {
 		return nil, errors.Join(err, s.Close())
@@ -121,7 +115,7 @@ func OpenWithReaders(cfg node.Config, pages *web.Static, read Readers) (*Service
 	s.minutes, s.shown = minutes.Open(filepath.Join(cfg.Dir, "figures")), minutes.Open(filepath.Join(cfg.Dir, "figures", "shown"))
 	level := n.WatchLevel()
 	door := api.New(api.Config{
-		Proposals: s.proposals, Version: n.Replica.Rules, Minutes: s.minutes, Shown: s.shown, AskCounts: s.askCounts, HurryLeader: s.hurryLeader, CodesOnly: codesOnly, IssuePass: n.IssuePass, Grants: n,
+		LegacyProposals: filepath.Join(cfg.Dir, "proposals"), Version: n.Replica.Rules, Minutes: s.minutes, Shown: s.shown, AskCounts: s.askCounts, HurryLeader: s.hurryLeader, CodesOnly: codesOnly, IssuePass: n.IssuePass, Grants: n,
 		Closing:        api.Closing{Topology: *n.Topology, Current: n.Current, Rehearsal: cfg.Drills, Sign: n.SignStatement},
 		AskParticulars: s.askParticulars(),
 		Webhook:        webhook,
@@ -150,7 +144,6 @@ func OpenWithReaders(cfg node.Config, pages *web.Static, read Readers) (*Service
 	n.ServeHistory(door.HistoryFrom)
 	n.Govern(door.Orders)
 	n.ExpectPlaced(catalog.Nucleic)
-	n.OnTopology(func(*topology.Topology) { s.proposals.Lines.SetPeers(s.peers()) })
 	s.api = door
 	s.answerPlaces()
 	s.answerTubes()
@@ -228,23 +221,6 @@ func reports(province string) map[string]fs.FS {
 	return map[string]fs.FS{"drill": os.DirFS(filepath.Join(province, "drills", "reports")), "load": os.DirFS(filepath.Join(province, "load"))}
 }
 
-// shareProposals holds proposals in the form of release 0.2, together with the other displays.
-func (s *Service) shareProposals() (err error) {
-	n := s.Node
-	s.proposals = api.NewProposals()
-	err = s.proposals.Open(gossip.Config{
-		Name: "proposals", File: filepath.Join(n.Config.Dir, "proposals"), Peers: s.peers(), Calls: n.Calls, Clock: n.Clock, Log: n.Log,
-	})
-	if err != nil {
-		return err
-	}
-	n.RPC.Permit(map[string]rpc.Callers{"gossip.proposals.Push": {Kin: true}, "gossip.proposals.Pull": {Kin: true}})
-	s.proposals.Lines.Register(n.RPC)
-	s.proposals.Lines.OnSweep(s.proposals.Forget)
-	s.proposals.Lines.Run()
-	return nil
-}
-
 // Close ends the service: the door, what answers behind it, then the floor.
 // It may be called twice.
 func (s *Service) Close() error {
@@ -261,9 +237,6 @@ func (s *Service) Close() error {
 	}
 	if s.minutes != nil {
 		err = errors.Join(err, s.minutes.Close(), s.shown.Close())
-	}
-	if s.proposals != nil && s.proposals.Lines != nil {
-		err = errors.Join(err, s.proposals.Lines.Close())
 	}
 	return err
 }

@@ -140,7 +140,7 @@ func New(c Config) *API {
 	taskStore := taskstore.New(taskstore.Config{FS: c.Tasks.FS, Dir: c.Tasks.Dir, CacheBytes: c.Tasks.CacheBytes, Clock: c.Clock, Logger: c.Logger})
 	taskPart := tasks.New(listPart, restricted, codes, declared, &c.Cache.activity, taskStore, c.AskTubes)
 	o.Approvals = approvals.New(approvals.Config{
-		Carrier: c.Carrier, Kinds: allKinds, Intake: shared.Intake, Vault: c.Vault, Gossip: c.Proposals, Lists: rounds.Guard(tracing.Guard(o, listPart.ForApprovals(), c.AskBasis), o, codes, forRounds), Clock: c.Clock, Logger: c.Logger,
+		Carrier: c.Carrier, Kinds: allKinds, Intake: shared.Intake, Vault: c.Vault, LegacyFile: c.LegacyProposals, Lists: rounds.Guard(tracing.Guard(o, listPart.ForApprovals(), c.AskBasis), o, codes, forRounds), Clock: c.Clock, Logger: c.Logger,
 		Version: c.Version, Explain: o.Explain, Lookup: shared.Begin, Preview: previewer, AcquireBulk: shared.AcquireBulkSlot, Remote: o.Remote,
 		CheckNew: appeals.CheckNew(o), Moot: appeals.Moot(o), Heads: shared.Lists.Finder, Erased: replica.Erasure,
 		Recheck: func(ctx context.Context, facts []displaypb.Body, made approvals.Premises) error {

@@ -25,9 +25,7 @@ import (
 	"qianma/display/internal/service/keyring"
 	"qianma/display/internal/service/swabbed"
 	"qianma/display/internal/store/forget"
-	"qianma/display/internal/store/legacyproposal"
 	"qianma/display/minutes"
-	"qianma/display/rules"
 	"qianma/display/source"
 	"qianma/display/vault"
 	"qianma/internal/domain/identity"
@@ -122,16 +120,16 @@ type Config struct {
 	AskBasis tracing.Method
 	// Grants are erased with the people whom they name. Nil: there are none.
 	Grants datapolicy.Grants
-	// Version is that of the rules which a shard judges by. Nil: the newest; or, where Proposals
-	// are given, that of rules.Factory, whose machines know no proposals.
+	// Version is that of the rules which a shard judges by. Nil: the newest.
 	Version func(shard int) uint32
-	// Proposals are those in the form of release 0.2. Nil: none, and none can be made.
-	Proposals *Proposals
-	Minutes   *minutes.Log // figures by the minute; nil: none are kept
-	Shown     *minutes.Log // codes shown by the minute; nil: the same
-	Clock     clock.Clock  // nil: the machine's
-	Logger    *slog.Logger
-	Traces    *trace.Tracer // nil: no tube is followed
+	// LegacyProposals is the file in which an earlier release may have left proposals; "": there is none.
+	LegacyProposals string
+
+	Minutes *minutes.Log // figures by the minute; nil: none are kept
+	Shown   *minutes.Log // codes shown by the minute; nil: the same
+	Clock   clock.Clock  // nil: the machine's
+	Logger  *slog.Logger
+	Traces  *trace.Tracer // nil: no tube is followed
 }
 
 // fill gives what was left out its default.
@@ -154,13 +152,7 @@ func (c *Config) fill() {
 	}
 	if c.Version == nil {
 		newest := forget.New(allKinds, nil).RulesNewest()
-		if c.Proposals != nil {
-			newest = rules.New(nil).RulesNewest()
-		}
 		c.Version = func(int) uint32 { return newest }
-	}
-	if c.Proposals == nil {
-		c.Proposals = NewProposals()
 	}
 	if c.AskLooks == nil {
 		c.AskLooks = func(context.Context, []byte) ([][]byte, []string) { return nil, nil }
@@ -221,13 +213,6 @@ type Keyring = keyring.Keyring
 
 // OpenKeyring reads the files of a secrets directory.
 func OpenKeyring(dir, carrier string) (*Keyring, error) { return keyring.Open(dir, carrier) }
-
-// Proposals are those that displays share beside raft, until an upgrade from release 0.2 is
-// finished.
-type Proposals = legacyproposal.Gossip
-
-// NewProposals is an empty list.
-func NewProposals() *Proposals { return legacyproposal.NewGossip() }
 
 // TaskStorage is a directory of its own, and the memory for its cache.
 type TaskStorage struct {

@@ -31,22 +31,21 @@ func TestAKeyIsItsCallers(t *testing.T) {
 }
 
 func TestAReleaseByMatchThatIsSentAgain(t *testing.T) {
-	inBothForms(t, func(t *testing.T, g *Enforced) {
-		p := Somebody(1)
-		send := func() string {
-			g.Clock.Advance(time.Second)
-			_, said, _ := g.As(Maker, "POST", "/v1/releases/matching", `{"match":{"source":"520103"},"people":1,"reason":"mistake","evidence":"wrong train"}`, "k1")
-			return said
+	g := NewEnforced(t)
+	p := Somebody(1)
+	send := func() string {
+		g.Clock.Advance(time.Second)
+		_, said, _ := g.As(Maker, "POST", "/v1/releases/matching", `{"match":{"source":"520103"},"people":1,"reason":"mistake","evidence":"wrong train"}`, "k1")
+		return said
+	}
+	for _, reference := range []string{"first", "imposed since"} { // the approval of one says nothing of the next
+		g.MustDecide(First, g.Propose("/v1/restrictions", ContactJSON(p, `,"reference":"`+reference+`"`)), false)
+		if said, again := send(), send(); said != again || len(g.Waiting()) != 1 {
+			t.Fatalf("%s: %s, then %s", reference, said, again)
 		}
-		for _, reference := range []string{"first", "imposed since"} { // the approval of one says nothing of the next
-			g.MustDecide(First, g.Propose("/v1/restrictions", ContactJSON(p, `,"reference":"`+reference+`"`)), false)
-			if said, again := send(), send(); said != again || len(g.Waiting()) != 1 {
-				t.Fatalf("%s: %s, then %s", reference, said, again)
-			}
-			g.MustDecide(First, g.Waiting()[0], false)
-			if said := send(); !strings.Contains(said, "rows_differ") || len(g.InForce(p))+len(g.Waiting()) != 0 {
-				t.Fatalf("%s, after the approval: %s", reference, said)
-			}
+		g.MustDecide(First, g.Waiting()[0], false)
+		if said := send(); !strings.Contains(said, "rows_differ") || len(g.InForce(p))+len(g.Waiting()) != 0 {
+			t.Fatalf("%s, after the approval: %s", reference, said)
 		}
-	})
+	}
 }

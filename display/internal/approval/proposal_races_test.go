@@ -28,18 +28,16 @@ func TestAnApprovalAndAWithdrawalRace(t *testing.T) {
 		return g.Waiting()[0]
 	}
 	for name, c := range map[string]struct {
-		config  func(*api.Config)
 		propose func(*Enforced, identity.Person) string
 		races   int
-	}{"facts": {func(*api.Config) {}, restriction, 100}, "lists": {func(*api.Config) {}, list, 20}, "during an upgrade": {Unfinished, restriction, 20}} {
+	}{"facts": {restriction, 100}, "lists": {list, 20}} {
 		t.Run(name, func(t *testing.T) {
 			g := NewEnforced(t)
 			var found sync.WaitGroup // both have seen it waiting before either writes
 			meet := func(cfg *api.Config) {
-				c.config(cfg)
 				cfg.Proposer = &Hooked{Proposer: g.Proposer}
 			}
-			setup, a, b := g.Peer(c.config), g.Peer(meet), g.Peer(meet)
+			setup, a, b := g, g.Peer(meet), g.Peer(meet)
 			for i := range c.races {
 				p := identity.Person{1, byte(i)}
 				id := c.propose(setup, p)

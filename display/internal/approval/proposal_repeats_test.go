@@ -82,20 +82,19 @@ func TestARepeatOfAnApprovedRuleSetIsADuplicate(t *testing.T) {
 }
 
 func TestARepeatWithAnotherGoodRow(t *testing.T) {
-	inBothForms(t, func(t *testing.T, g *Enforced) {
-		one, other := identity.Person{1}, identity.Person{2}
-		for _, p := range []identity.Person{one, other} {
-			g.MustDecide(First, g.Propose("/v1/restrictions", ContactJSON(p, "")), false)
-			_, said, head := g.As(Maker, "POST", "/v1/releases/batch", ReleasesJSON(one, other), "train-12")
-			_, id, waits := strings.Cut(head.Get("Location"), "proposal=")
-			if !waits {
-				t.Fatalf("the release of %s does not wait: %s", p, said)
-			}
-			if g.MustDecide(First, id, false); len(g.InForce(p)) != 0 {
-				t.Errorf("%s is still restricted", p)
-			}
+	g := NewEnforced(t)
+	one, other := identity.Person{1}, identity.Person{2}
+	for _, p := range []identity.Person{one, other} {
+		g.MustDecide(First, g.Propose("/v1/restrictions", ContactJSON(p, "")), false)
+		_, said, head := g.As(Maker, "POST", "/v1/releases/batch", ReleasesJSON(one, other), "train-12")
+		_, id, waits := strings.Cut(head.Get("Location"), "proposal=")
+		if !waits {
+			t.Fatalf("the release of %s does not wait: %s", p, said)
 		}
-	})
+		if g.MustDecide(First, id, false); len(g.InForce(p)) != 0 {
+			t.Errorf("%s is still restricted", p)
+		}
+	}
 }
 
 // Goal: a decision that is made again, later, by a colleague and in other words, joins the proposal that waits.

@@ -3,37 +3,30 @@ package approval_test
 import (
 	"bytes"
 	"context"
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"os"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
+	"qianma/cluster/problem"
 	"qianma/display/api"
+	"qianma/display/displaypb"
 	"qianma/display/internal/approval/approvals"
 	. "qianma/display/internal/displaytest"
+	"qianma/display/internal/store/forget"
 	"qianma/display/rules"
 	"qianma/internal/domain/identity"
 )
-
-// Goal: a program that assembles a display with the names of release 0.2 takes proposals.
-func TestProposalsOverTheMachinesOfFactory(t *testing.T) {
-	g, p := NewEnforced(t), identity.Person{1, 1}
-	old := g.Peer(func(c *api.Config) {
-		replica := machinetest.NewProposer(g.Proposer.Shards(), rules.Factory(c.Cache))
-		replica.Now = g.Proposer.Now
-		c.Proposer, c.Version = replica, nil
-	})
-	if old.MustDecide(First, old.Propose("/v1/restrictions", ContactJSON(p, "")), false); len(old.InForce(p)) != 1 {
-		t.Error("it is not in force")
-	}
-}
 
 // counting counts the keys that views hand out.
 type counting struct {
@@ -101,7 +94,7 @@ func sample(t *testing.T, suffix string) []byte {
 	return raw
 }
 
-// Goal: what waited in release 0.2 is shown as it was, before and after the upgrade is finished,
+// Goal: what waited in release 0.2 is shown as it was once the upgrade is finished,
 // and is approved at a display that never had the file.
 func TestProposalsOfRelease02AreCarriedOver(t *testing.T) {
 	fresh := NewEnforced(t)
@@ -121,18 +114,19 @@ func TestProposalsOfRelease02AreCarriedOver(t *testing.T) {
 			t.Fatalf("%s: %+v, want %+v", when, got.Proposals, want.Proposals)
 		}
 	}
-	before, _ := fresh.WithFile(sample(t, ""), Unfinished)
+	before, file := fresh.WithFile(sample(t, ""), Unfinished)
 	Reconcile(before)
-	if same(before, "before the finish"); len(fresh.Proposer.Blocks(approvals.Shard)) != 0 {
-		t.Fatal("a fact was made that release 0.2 does not know")
+	if !exists(file) || len(fresh.Proposer.Blocks(approvals.Shard)) != 0 {
+		t.Fatal("the file was migrated before the finish")
 	}
 	// A display that missed the two ends carries over all four. One that has them mends that.
 	unaware := slices.DeleteFunc(slices.Collect(bytes.Lines(sample(t, ""))), func(l []byte) bool { return bytes.Contains(l, []byte(`"ended"`)) })
-	stale, _ := fresh.WithFile(bytes.Join(unaware, nil), func(*api.Config) {})
-	after, _ := fresh.WithFile(sample(t, ""), func(*api.Config) {})
-	Reconcile(stale)
-	same(after, "after the finish")
-	Reconcile(after, stale)
+	stale, _ := fresh.WithFile(bytes.Join(unaware, nil), finished)
+	after := before.Peer(func(c *api.Config) { c.Version = fresh.API.Version })
+	Reconcile(stale, after)
+	if exists(file) {
+		t.Error("the file is kept")
+	}
 	same(fresh, "without the file")
 	for _, id := range fresh.Waiting() {
 		fresh.MustDecide(First, id, false)
@@ -148,13 +142,101 @@ func TestProposalsOfRelease02AreCarriedOver(t *testing.T) {
 	}
 }
 
-// Goal: until the upgrade is finished a proposal is the very line that release 0.2 writes, so
-// that release approves it, beside this one or after going back.
-func TestProposalsStayInTheFormOfRelease02UntilTheFinish(t *testing.T) {
-	g, file := NewEnforced(t).WithFile(nil, Unfinished)
-	g.Propose("/v1/restrictions", strings.Replace(ContactJSON(identity.Person{1, 1}, `,"scope":"520103"`), "seat 12", "train G1, seat 1", 1))
-	want, _, _ := bytes.Cut(sample(t, ""), []byte("\n"))
-	if got, err := os.ReadFile(file); err != nil || !bytes.Equal(bytes.TrimSpace(got), want) {
-		t.Errorf("the line is %s (%v), want %s", got, err, want)
+func finished(*api.Config) {}
+
+func exists(file string) bool {
+	_, err := os.Stat(file)
+	return err == nil
+}
+
+// states counts the maker's proposals by state.
+func states(g *Enforced) map[string]int {
+	count := map[string]int{}
+	for _, p := range g.Listed(Maker, "?mine=true") {
+		count[p.State]++
+	}
+	return count
+}
+
+// Goal: a decided proposal does not wait again, although a display that missed the decision migrates later.
+func TestEndedProposalsOfRelease02StayEnded(t *testing.T) {
+	g := NewEnforced(t)
+	cutShort := append(sample(t, ""), `{"id":"q_cut","by":"@zh`...)
+	aware, _ := g.WithFile(cutShort, finished)
+	unaware := slices.DeleteFunc(slices.Collect(bytes.Lines(sample(t, ""))), func(l []byte) bool { return bytes.Contains(l, []byte(`"ended"`)) })
+	stale, _ := g.WithFile(bytes.Join(unaware, nil), finished)
+	Reconcile(aware, stale)
+	if got, want := states(g), map[string]int{"waiting": 2, "approved": 1, "withdrawn": 1}; !maps.Equal(got, want) {
+		t.Errorf("the maker sees %v, want %v", got, want)
+	}
+}
+
+// Goal: both carriers may migrate the same file before they hear of each other.
+func TestBothCarriersMigrateTheSameProposals(t *testing.T) {
+	g := NewEnforced(t)
+	here, _ := g.WithFile(sample(t, ""), finished)
+	there, _ := g.OtherCarrier().WithFile(sample(t, ""), finished)
+	Reconcile(here, there)
+	Exchange(here, there)
+	if got, want := states(there), map[string]int{"waiting": 2, "approved": 1, "withdrawn": 1}; !maps.Equal(got, want) {
+		t.Errorf("the maker sees %v, want %v", got, want)
+	}
+}
+
+// The sample has an approval of which rows were refused, and a refusal.
+func TestDecisionsOfRelease03AreCarriedOver(t *testing.T) {
+	decisions, err := os.ReadFile("testdata/proposals-0.3")
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines := slices.Collect(bytes.Lines(sample(t, "")))
+	const approved, refused = "q_y5p3zljgrhoiw7gqelsidukj", "q_sj45rtekytvmm7bgfagrid2p"
+	answer := displaypb.ProposalAnswer{Outcomes: []displaypb.RowOutcome{{Status: uint32(machine.Rejected), Code: rules.CodeText}}}
+	decided := strings.NewReplacer(`"a"`, strconv.Quote(approved), `"b"`, strconv.Quote(refused),
+		"2026-12-01T08", "2022-03-01T12", "AQI=", base64.StdEncoding.EncodeToString(answer.Append(nil))).Replace(string(decisions))
+	g, _ := NewEnforced(t).WithFile(slices.Concat(lines[0], lines[1], []byte(decided)), finished)
+	Reconcile(g)
+	if p := g.Proposal(Maker, approved); p.State != "approved" || p.Rejected != 2 {
+		t.Errorf("the approval: %+v", p)
+	}
+	if p := g.Proposal(Maker, refused); p.State != "refused" || p.Reason != "no evidence" {
+		t.Errorf("the refusal: %+v", p)
+	}
+}
+
+// Goal: the file is deleted only once its proposals are facts, whatever the clock says.
+func TestAFailedMigrationIsRepeated(t *testing.T) {
+	g := NewEnforced(t)
+	var outage error = problem.New(problem.Unavailable, "there is no leader", "try again")
+	old, file := g.WithFile(sample(t, ""), func(c *api.Config) {
+		c.Proposer = &Hooked{Proposer: g.Proposer, Before: func() error { return outage }}
+	})
+	g.Clock.Advance(8 * 24 * time.Hour)
+	if old.Pass("approvals") == nil || !exists(file) {
+		t.Fatal("the failure is not reported, or the file is gone")
+	}
+	outage = nil
+	Reconcile(old)
+	if got, want := states(g), map[string]int{"expired": 2, "approved": 1, "withdrawn": 1}; !maps.Equal(got, want) || exists(file) {
+		t.Errorf("the maker sees %v, want %v; the file exists: %t", got, want, exists(file))
+	}
+}
+
+// Goal: a shard with the rules of release 0.2 stores no proposal, and the refusal says what to do.
+func TestNothingIsProposedUntilTheFinish(t *testing.T) {
+	g := NewEnforced(t)
+	before := g.Peer(func(c *api.Config) {
+		Unfinished(c)
+		replica := machinetest.NewProposer(g.Proposer.Shards(), func(shard int) machine.Machine {
+			m := forget.New(Static.Kinds, c.Cache).Keyed(c.Hasher)
+			m.UseRules(c.Version(shard))
+			return m
+		})
+		replica.Now = g.Proposer.Now
+		c.Proposer = replica
+	})
+	before.Answers(Maker, "/v1/restrictions", ContactJSON(identity.Person{1, 1}, ""), "finish the upgrade")
+	if blocks := before.Proposer.Blocks(approvals.Shard); len(blocks) != 0 {
+		t.Errorf("the facts: %v", blocks)
 	}
 }

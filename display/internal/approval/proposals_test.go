@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"qianma/cluster/access"
+	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
@@ -58,7 +59,8 @@ func TestWhatWaitsComesInPages(t *testing.T) {
 	for i := range 501 {
 		lines = append(append(lines, bytes.Replace(one, []byte(`"q_`), fmt.Appendf(nil, `"q_%03d`, i), 1)...), '\n')
 	}
-	g, _ := NewEnforced(t).WithFile(lines, Unfinished)
+	g, _ := NewEnforced(t).WithFile(lines, func(*api.Config) {})
+	Reconcile(g)
 	var page struct{ Proposals []struct{} }
 	g.GetAs(First, "/v1/approvals", &page)
 	if all := g.Waiting(); len(page.Proposals) != 500 || len(slices.Compact(all)) != 501 || len(all) != 501 {
@@ -66,28 +68,18 @@ func TestWhatWaitsComesInPages(t *testing.T) {
 	}
 }
 
-// inBothForms runs a test with proposals as facts, and as the lines of an unfinished upgrade.
-func inBothForms(t *testing.T, test func(t *testing.T, g *Enforced)) {
-	t.Run("facts", func(t *testing.T) { test(t, NewEnforced(t)) })
-	t.Run("lines", func(t *testing.T) {
-		g, _ := NewEnforced(t).WithFile(nil, Unfinished)
-		test(t, g)
-	})
-}
-
 func TestARestrictionWhoseReferenceWasClosedWhileItWaited(t *testing.T) {
-	inBothForms(t, func(t *testing.T, g *Enforced) {
-		p := identity.Person{1}
-		g.MustDecide(First, g.Propose("/v1/restrictions", ContactJSON(p, `,"reference":"G1"`)), false)
-		longer := g.Propose("/v1/restrictions", ContactJSON(p, `,"reference":"G1","until":"2022-05-01T00:00:00Z"`))
-		g.MustDecide(First, g.Propose("/v1/releases/batch", ReleasesJSON(p)), false)
-		for _, try := range []string{"approved", "repeated"} {
-			_, said, _ := g.As(First, "POST", "/v1/approvals", fmt.Sprintf(`{"proposal":%q}`, longer), "approval-1")
-			if !strings.Contains(said, `"rejected":1`) || !strings.Contains(said, rest.Explain(rest.CodeReferenceClosed).Message) || len(g.InForce(p)) != 0 {
-				t.Errorf("%s: %s; in force: %v", try, said, g.InForce(p))
-			}
+	g := NewEnforced(t)
+	p := identity.Person{1}
+	g.MustDecide(First, g.Propose("/v1/restrictions", ContactJSON(p, `,"reference":"G1"`)), false)
+	longer := g.Propose("/v1/restrictions", ContactJSON(p, `,"reference":"G1","until":"2022-05-01T00:00:00Z"`))
+	g.MustDecide(First, g.Propose("/v1/releases/batch", ReleasesJSON(p)), false)
+	for _, try := range []string{"approved", "repeated"} {
+		_, said, _ := g.As(First, "POST", "/v1/approvals", fmt.Sprintf(`{"proposal":%q}`, longer), "approval-1")
+		if !strings.Contains(said, `"rejected":1`) || !strings.Contains(said, rest.Explain(rest.CodeReferenceClosed).Message) || len(g.InForce(p)) != 0 {
+			t.Errorf("%s: %s; in force: %v", try, said, g.InForce(p))
 		}
-	})
+	}
 }
 
 func TestARestrictionThatWasOvertakenWhileItWaited(t *testing.T) {

@@ -13,7 +13,6 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/fact"
-	"qianma/cluster/gossip"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/problem"
@@ -160,16 +159,11 @@ func ReleasesJSON(people ...identity.Person) string {
 // WithFile is a display that starts with a file of proposals, as release 0.2 leaves it.
 func (g *Enforced) WithFile(lines []byte, change func(*api.Config)) (_ *Enforced, file string) {
 	g.T.Helper()
-	file, p := filepath.Join(memoryDir(g.T), "proposals"), api.NewProposals()
-	err := os.WriteFile(file, lines, 0o600)
-	if err == nil {
-		p.Lines, err = gossip.Open(gossip.Config{Name: "p", File: file, Clock: g.Clock, Take: p.Take})
-	}
-	if err != nil {
+	file = filepath.Join(memoryDir(g.T), "proposals")
+	if err := os.WriteFile(file, lines, 0o600); err != nil {
 		g.T.Fatal(err)
 	}
-	g.T.Cleanup(func() { _ = p.Lines.Close() })
-	return g.Peer(func(c *api.Config) { c.Proposals = p; change(c) }), file
+	return g.Peer(func(c *api.Config) { c.LegacyProposals = file; change(c) }), file
 }
 
 var (

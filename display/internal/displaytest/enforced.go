@@ -4,12 +4,10 @@ import (
 	"context"
 	"net/http"
 	"net/http/httptest"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"qianma/cluster/access"
-	"qianma/cluster/gossip"
 	"qianma/cluster/web"
 	"qianma/display/api"
 )
@@ -40,12 +38,8 @@ func NewEnforced(t *testing.T, options ...func(*api.Config)) *Enforced {
 	if g.Server, err = web.New(web.Config{Addr: "127.0.0.1:0", Guard: g.Guard, Hosts: []string{"example.com"}, Clock: g.Clock}); err != nil {
 		t.Fatal(err)
 	}
-	p := g.API.Proposals
-	if p.Lines, err = gossip.Open(gossip.Config{Name: "p", File: filepath.Join(g.Secrets, "proposals"), Clock: g.Clock, Take: p.Take}); err != nil {
-		t.Fatal(err)
-	}
 	g.API.Register(g.Server)
-	t.Cleanup(func() { _ = g.Server.Close(context.Background()); _ = p.Lines.Close() })
+	t.Cleanup(func() { _ = g.Server.Close(context.Background()) })
 	return g
 }
 

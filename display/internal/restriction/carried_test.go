@@ -101,16 +101,3 @@ func TestAnEditionOfRelease02AndTheWithdrawalOfItsGround(t *testing.T) {
 		g.Colours("red", p)
 	})
 }
-
-func TestAMakerSeesARefusalFromBeforeTheFinish(t *testing.T) {
-	before, _ := NewEnforced(t).WithFile(nil, Unfinished)
-	id := before.Propose("/v1/restrictions", ContactJSON(Somebody(1), ""))
-	before.Answers(First, "/v1/approvals", `{"proposal":"`+id+`","refuse":true,"reason":"wrong train"}`, `"rejected":0`)
-	after := before.Peer(func(c *api.Config) { c.Version = NewEnforced(t).API.Version })
-	Reconcile(after)
-	for when, g := range map[string]*Enforced{"before": before, "after": after} {
-		if mine := g.Listed(Maker, "?mine=true"); len(mine) != 1 || mine[0].State != "refused" || mine[0].Reason != "wrong train" || len(g.Waiting()) != 0 {
-			t.Errorf("%s the finish the maker sees %+v", when, mine)
-		}
-	}
-}

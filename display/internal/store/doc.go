@@ -18,7 +18,6 @@
 //   - rowset names the rows of a list that an approval covers.
 //   - rulemerge merges rule sets that were published during a partition.
 //   - signer reports whether two signatures are by the same person.
-//   - legacyproposal reads and writes proposals in the format of release 0.2.
 //
 // # Terms
 //

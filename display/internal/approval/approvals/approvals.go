@@ -21,8 +21,8 @@ import (
 	"qianma/display/internal/service/remote"
 	"qianma/display/internal/store/forget"
 	"qianma/display/internal/store/kinds"
-	"qianma/display/internal/store/legacyproposal"
 	"qianma/display/internal/store/listindex"
+	"qianma/display/internal/store/stored"
 	"qianma/display/rules"
 	"qianma/display/vault"
 )
@@ -31,18 +31,17 @@ const (
 	// Shard holds all proposals, beside the lists.
 	Shard = rules.ListShard
 	// lifetime is how long a proposal waits, in milliseconds.
-	lifetime = int64(legacyproposal.Lifetime / time.Millisecond)
+	lifetime = int64(stored.ProposalLifetime / time.Millisecond)
 	// maxContent bounds the encoded rows of one proposal.
 	maxContent = 2 << 20
 )
 
-// Config holds the dependencies of a Service. Every field is required.
+// Config holds the dependencies of a Service. Every field but LegacyFile is required.
 type Config struct {
 	Carrier string
 	Kinds   *kinds.Table // all of display's kinds of fact
 	Intake  *intake.Intake
 	Vault   *vault.Vault
-	Gossip  *legacyproposal.Gossip
 	Lists   Lists
 	Heads   listindex.Finder
 	Preview *preview.Previewer
@@ -52,6 +51,8 @@ type Config struct {
 	Recheck Recheck
 	Erased  forget.Erased
 
+	// LegacyFile is where an earlier release may have left proposals that are not facts (migrate.go).
+	LegacyFile string
 	// Version returns a shard's rules version.
 	Version func(shard int) uint32
 	// Explain returns the message and fix for an error code.
@@ -70,11 +71,11 @@ type Config struct {
 type Service struct {
 	Acts AuditLog
 
-	cfg Config
-	// sources are searched in order, so a proposal's fact takes precedence over the legacy line that it was migrated from.
+	cfg      Config
 	sources  []source
 	open     openLists
 	subjects atomic.Value // of type subjects
+	migrated atomic.Bool  // LegacyFile is gone
 }
 
 // source is a store of proposals.
@@ -108,7 +109,7 @@ const (
 	contested // approved at one carrier and withdrawn at the other
 )
 
-// proposal is a proposal from any source. For an ended legacy proposal, only the first group of fields is set.
+// proposal is a proposal from any source.
 type proposal struct {
 	id, by                  string
 	at, decidedAt           int64 // Unix ms

@@ -7,7 +7,6 @@
 //   - A decision ends a proposal. It is an approval, a withdrawal, or a refusal, which is stored as a
 //     withdrawal with a reason.
 //   - A proposal is contested if one carrier approved it while the other carrier withdrew it.
-//   - A line is a legacy proposal, or its decision, in the format of release 0.2. Lines are not facts.
 //
 // # Example
 //
@@ -28,8 +27,9 @@
 // A proposal and its decision are facts in the same shard. If an approval races with a withdrawal, the
 // shard's leader therefore accepts the first and rejects the second. The approved rows are committed
 // afterwards; if the process that accepted the approval dies first, any other process commits them
-// (reconcile.go). A pending list is approved through the same routes and checks (lists.go). Until an
-// upgrade from release 0.2 is finished, proposals are stored as lines (gossip.go).
+// (reconcile.go). A pending list is approved through the same routes and checks (lists.go). Release 0.2
+// kept proposals in a file, which becomes facts once the upgrade is finished (migrate.go). Until then the
+// state machine refuses new proposals.
 //
 // The package knows only as much about the proposed facts as their kinds declare. Evaluating a health
 // code reads none of its data. A Service is safe for concurrent use.

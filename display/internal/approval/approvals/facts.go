@@ -33,9 +33,6 @@ func (s factSource) find(_ context.Context, v view, id string) (*proposal, error
 		return nil, nil
 	}
 	p := &proposal{id: id, by: rec.made().By, at: rec.made().At, state: rec.state(s.now()), version: rec.first}
-	if end := s.cfg.Gossip.End(id); end != nil && p.state == waiting { // a migrated proposal whose decision is still only a line
-		return proposalOf(end), nil
-	}
 	if d := rec.withdrawal; d != nil {
 		p.withdrawnBy, p.reason, p.decidedAt, p.key = d.By, d.Reason, d.At, d.Key
 	}
@@ -90,11 +87,6 @@ func (s factSource) store(ctx context.Context, made displaypb.ProposalMade, cont
 }
 
 func (s factSource) decide(ctx context.Context, o web.Options, p *proposal, d decision) (result, error) {
-	if s.cfg.Gossip.Get(p.id) != nil { // a process that has not seen the migration may be deciding the line
-		if err := gossipSource(s).claim(ctx, p, d); err != nil {
-			return result{}, translateKeyReused(p, err)
-		}
-	}
 	now := s.now()
 	if len(p.facts) > 0 && p.facts[0].Kind() == displaypb.KindPersonErased {
 		// An erasure must not cover records that are newer than its recheck, so it is dated before the

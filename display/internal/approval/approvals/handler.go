@@ -116,7 +116,7 @@ func (s *Service) commitDecision(ctx context.Context, o web.Options, p *proposal
 }
 
 // repeats reports whether d is a retry, with the same idempotency key, of the decision that ended p.
-// Lists and legacy proposals store no key, so for them any key matches.
+// Lists and migrated decisions store no key, so for them any key matches.
 func (d *decision) repeats(p *proposal) bool {
 	otherKey := p.key != displaypb.ID{} && p.key != d.key
 	if d.key == (displaypb.ID{}) || otherKey {

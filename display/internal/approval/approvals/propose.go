@@ -189,11 +189,7 @@ func (s *Service) propose(r *http.Request, o web.Options, rows []Row, outcomes [
 // storeAndAudit stores a new proposal, and records it in the audit log. p is the decoded content.
 func (s *Service) storeAndAudit(ctx context.Context, visit *access.Visit, id string, content *displaypb.ProposalContent, p *proposal) (receipt machine.Receipt, err error) {
 	made := displaypb.ProposalMade{Proposal: id, By: access.Proven + visit.Caller.Principal, Office: visit.Home(), At: s.now()}
-	if s.usesFacts() {
-		receipt, err = factSource{s}.store(ctx, made, content)
-	} else {
-		err = gossipSource{s}.store(ctx, made, content)
-	}
+	receipt, err = factSource{s}.store(ctx, made, content)
 	if err == nil {
 		s.Acts.Record(ctx, visit, "proposed "+id, p.facts, p.list)
 	} else if problem.Is(err, problem.Unknown) {

@@ -7,12 +7,9 @@ import (
 	"maps"
 	"time"
 
-	"qianma/cluster/access"
 	"qianma/cluster/machine"
 	"qianma/cluster/web"
-	"qianma/display/displaypb"
 	"qianma/display/internal/jobs"
-	"qianma/display/internal/store/legacyproposal"
 	"qianma/display/rules"
 )
 
@@ -46,6 +43,11 @@ func (s *Service) Reconcile(ctx context.Context) error {
 			err = errors.Join(err, fmt.Errorf("%s: %w", st.proposal, failed))
 		}
 	}
+	if s.cfg.LegacyFile != "" && !s.migrated.Load() {
+		failed := s.migrate(ctx)
+		s.migrated.Store(failed == nil)
+		err = errors.Join(err, failed)
+	}
 	return err
 }
 
@@ -70,7 +72,7 @@ func (s *Service) plan(ctx context.Context, linearizable bool) (steps []step, er
 			steps = append(steps, step{id, func(ctx context.Context) error { return s.complete(ctx, id) }})
 		}
 	}
-	return append(steps, gossipSource{s}.planMigration(v, now)...), nil
+	return steps, nil
 }
 
 // isGraceOver reports whether this process may commit the rows of a proposal that was approved age milliseconds ago.
@@ -104,43 +106,5 @@ func (s *Service) complete(ctx context.Context, id string) error {
 	if err == nil {
 		s.cfg.Logger.Info("the rows of an approved proposal were committed", "proposal", id, "rows", len(res.outcomes), "refused", res.refused(), "contested", p.state == contested)
 	}
-	return err
-}
-
-// planMigration returns the steps that migrate legacy lines to facts. It migrates waiting proposals, and
-// decisions that were written as lines after their proposal had been migrated.
-func (s gossipSource) planMigration(v machine.Reader, now int64) (steps []step) {
-	if s.cfg.Gossip.Lines == nil || s.cfg.Gossip.Lines.Lines() == 0 {
-		return nil
-	}
-	for _, l := range s.cfg.Gossip.List(now-lifetime+1, false) {
-		if recordOf(v, l.ID).made() == nil {
-			steps = append(steps, step{l.ID, func(ctx context.Context) error { return s.migrate(ctx, l) }})
-		}
-	}
-	for id := range maps.Collect(indexWaiting.since(v, now-lifetime+1)) {
-		if end := s.cfg.Gossip.End(id); end != nil {
-			made := recordOf(v, id).first
-			steps = append(steps, step{id, func(ctx context.Context) error { return s.migrateDecision(ctx, end, made) }})
-		}
-	}
-	return steps
-}
-
-func (s gossipSource) migrate(ctx context.Context, l *legacyproposal.Line) error {
-	made := displaypb.ProposalMade{Proposal: l.ID, By: l.By, At: l.At.UnixMilli(), Office: "province"}
-	if len(l.Scopes) == 1 && rules.IsDivision(l.Scopes[0]) {
-		made.Office = l.Scopes[0]
-	}
-	_, err := factSource(s).store(ctx, made, l.Content())
-	return err
-}
-
-func (s gossipSource) migrateDecision(ctx context.Context, end *legacyproposal.Line, made displaypb.ID) error {
-	facts := []displaypb.Body{&displaypb.ProposalDecided{Proposal: end.ID, Made: made, Approved: end.Ended == legacyproposal.Approved, By: access.Proven + end.By, At: s.now(), Carrier: s.cfg.Carrier, Reason: end.Reason}}
-	if end.Ended == legacyproposal.Approved { // such a line is written after the rows
-		facts = append(facts, &displaypb.ProposalApplied{Proposal: end.ID, At: s.now(), Refused: end.Refused, Answer: end.Answer})
-	}
-	_, _, err := s.commit(ctx, facts...)
 	return err
 }

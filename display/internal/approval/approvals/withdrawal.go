@@ -33,9 +33,6 @@ func (s *Service) confirmWithdrawal(ctx context.Context, o web.Options, p *propo
 // replayWithdrawal returns the response to a retry of a withdrawal or refusal. It asks the other carrier
 // for confirmation again.
 func (s *Service) replayWithdrawal(ctx context.Context, o web.Options, p *proposal) (result, error) {
-	if _, isLine := p.source.(gossipSource); isLine {
-		return resultOf(s.cfg.Remote.Unasked(machine.Receipt{Level: machine.Committed, Replayed: true})), nil
-	}
 	res := resultOf(s.cfg.Remote.ConfirmAgain(ctx, o))
 	return res, s.checkUncontested(ctx, p.id)
 }

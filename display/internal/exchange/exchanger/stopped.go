@@ -3,7 +3,7 @@ package exchanger
 import (
 	"math"
 
-	"qianma/display/internal/store/legacyproposal"
+	"qianma/display/internal/store/stored"
 )
 
 // While no outbreak is in force, the province neither sends questions nor accepts new questions. Statements for
@@ -22,7 +22,7 @@ func (s *Service) isStopped() bool {
 // treats an omitted record as void.
 func (s *Service) statedUntil() int64 {
 	if p := s.declared.Period(s.Now()); p.IsOver(s.Now()) {
-		return p.Until + legacyproposal.Lifetime.Milliseconds()
+		return p.Until + stored.ProposalLifetime.Milliseconds()
 	}
 	return math.MaxInt64
 }

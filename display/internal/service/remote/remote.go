@@ -94,12 +94,3 @@ func (c *Carrier) ConfirmAgain(ctx context.Context, o web.Options) machine.Recei
 	}
 	return r
 }
-
-// Unasked marks the receipt of a withdrawal as unconfirmed, if there is another carrier. Use it when
-// Confirm is not possible.
-func (c *Carrier) Unasked(r machine.Receipt) machine.Receipt {
-	if c.Alone() {
-		return r
-	}
-	return web.Unconfirmed(r)
-}

@@ -13,7 +13,6 @@ import (
 	"qianma/display/internal/jobs"
 	"qianma/display/internal/store/index"
 	"qianma/display/internal/store/kinds"
-	"qianma/display/internal/store/legacyproposal"
 	"qianma/display/internal/store/stored"
 	"qianma/display/vault"
 	"qianma/internal/domain/identity"
@@ -73,7 +72,7 @@ func (c *candidate) isOpen() bool {
 	if c.t.At < c.At+retention.Day {
 		return true
 	}
-	withinLifetime := c.t.At < c.At+legacyproposal.Lifetime.Milliseconds()
+	withinLifetime := c.t.At < c.At+stored.ProposalLifetime.Milliseconds()
 	return withinLifetime && len(c.kind.Indexes(c.r, c.body)) > 0
 }
 

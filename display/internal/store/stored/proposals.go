@@ -5,10 +5,14 @@ import (
 	"iter"
 	"math"
 	"slices"
+	"time"
 
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 )
+
+// ProposalLifetime is how long a proposal waits.
+const ProposalLifetime = 7 * 24 * time.Hour
 
 var byMaker = []byte{SpaceProposal, 'm'}
 
