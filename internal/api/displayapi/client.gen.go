@@ -5,15 +5,11 @@
 package displayapi
 
 import (
-	"context"
 	"encoding/json"
-	"fmt"
 	"net/url"
-	"reflect"
-	"strings"
-	"time"
 
 	"qianma/display/displaypb"
+	"qianma/internal/api/operation"
 	"qianma/internal/api/whatif"
 	"qianma/internal/contract/placespb"
 	"qianma/internal/domain/geo"
@@ -21,64 +17,10 @@ import (
 )
 
 // Operation is a request whose response decodes into T.
-type Operation[T any] struct{ request client.Request }
+type Operation[T any] = operation.Operation[T]
 
 func newOperation[T any](method, path string, body any) Operation[T] {
-	return Operation[T]{client.Request{Subsystem: "display", Method: method, Path: path, Body: body}}
-}
-
-// Request returns the request, for a caller that needs the headers or bytes of the response.
-func (o Operation[T]) Request() client.Request { return o.request }
-
-// At sends the operation to the nodes of the given subsystem.
-func (o Operation[T]) At(subsystem string) Operation[T] {
-	o.request.Subsystem = subsystem
-	return o
-}
-
-// Replicated makes a write wait, for a limited time, until the other carrier has committed it.
-func (o Operation[T]) Replicated(wait time.Duration) Operation[T] {
-	separator := "?"
-	if strings.Contains(o.request.Path, "?") {
-		separator = "&"
-	}
-	o.request.Path += separator + "ack=replicated&wait=" + wait.Truncate(time.Millisecond).String()
-	return o
-}
-
-// Try asks each node at most once. See [client.Client.Try].
-func (o Operation[T]) Try(ctx context.Context, c *client.Client) (response T, err error) {
-	err = o.TryInto(ctx, c, &response)
-	return response, err
-}
-
-// TryInto is Try for a caller that decodes the response into its own type.
-func (o Operation[T]) TryInto(ctx context.Context, c *client.Client, response any) error {
-	raw, err := c.Try(ctx, o.request)
-	if err != nil {
-		return err
-	}
-	return raw.Decode(response)
-}
-
-// Do retries temporary failures until ctx ends. See [client.Client.Do].
-func (o Operation[T]) Do(ctx context.Context, c *client.Client) (response T, err error) {
-	raw, err := c.Do(ctx, o.request)
-	if err == nil {
-		err = raw.Decode(&response)
-	}
-	return response, err
-}
-
-// withQuery appends the parameters that are not zero to a path.
-func withQuery(path string, params map[string]any) string {
-	query := url.Values{}
-	for name, param := range params {
-		if value := reflect.ValueOf(param); !value.IsZero() {
-			query.Set(name, fmt.Sprint(reflect.Indirect(value)))
-		}
-	}
-	return strings.TrimSuffix(path+"?"+query.Encode(), "?")
+	return operation.New[T]("display", method, path, body)
 }
 
 // Acted defines model for Acted.
@@ -2312,7 +2254,7 @@ type ShowAppealsResponse struct {
 // ShowAppeals is GET /v1/appeals: list a person's appeals or a division's open appeals, urgent first and then oldest first.
 func ShowAppeals(params ShowAppealsParams) Operation[ShowAppealsResponse] {
 	path := "/v1/appeals"
-	path = withQuery(path, map[string]any{"counts": params.Counts, "after": params.After, "person": params.Person, "division": params.Division})
+	path = operation.WithQuery(path, map[string]any{"counts": params.Counts, "after": params.After, "person": params.Person, "division": params.Division})
 	return newOperation[ShowAppealsResponse]("GET", path, nil)
 }
 
@@ -2405,7 +2347,7 @@ type ShowProposalsResponse struct {
 // ShowProposals is GET /v1/approvals: list the proposals that await approval in the caller's territory, oldest first.
 func ShowProposals(params ShowProposalsParams) Operation[ShowProposalsResponse] {
 	path := "/v1/approvals"
-	path = withQuery(path, map[string]any{"proposal": params.Proposal, "after": params.After, "limit": params.Limit, "for_me": params.ForMe, "mine": params.Mine})
+	path = operation.WithQuery(path, map[string]any{"proposal": params.Proposal, "after": params.After, "limit": params.Limit, "for_me": params.ForMe, "mine": params.Mine})
 	return newOperation[ShowProposalsResponse]("GET", path, nil)
 }
 
@@ -2440,7 +2382,7 @@ type ShowProposalParams struct {
 func ShowProposal(proposal string, params ShowProposalParams) Operation[Proposal] {
 	segment0 := url.PathEscape(proposal)
 	path := "/v1/approvals/" + segment0
-	path = withQuery(path, map[string]any{"after": params.After})
+	path = operation.WithQuery(path, map[string]any{"after": params.After})
 	return newOperation[Proposal]("GET", path, nil)
 }
 
@@ -2459,7 +2401,7 @@ type ShowAreasParams struct {
 // ShowAreas is GET /v1/areas: list the risk areas that overlap a division, 200 per page.
 func ShowAreas(params ShowAreasParams) Operation[Areas] {
 	path := "/v1/areas"
-	path = withQuery(path, map[string]any{"division": params.Division, "ended": params.Ended, "after": params.After})
+	path = operation.WithQuery(path, map[string]any{"division": params.Division, "ended": params.Ended, "after": params.After})
 	return newOperation[Areas]("GET", path, nil)
 }
 
@@ -2478,7 +2420,7 @@ type DeclareAreasParams struct {
 // DeclareAreas is POST /v1/areas/batch: declare up to 1000 risk areas.
 func DeclareAreas(params DeclareAreasParams, body AreaDeclarations) Operation[Written] {
 	path := "/v1/areas/batch"
-	path = withQuery(path, map[string]any{"preview": params.Preview})
+	path = operation.WithQuery(path, map[string]any{"preview": params.Preview})
 	return newOperation[Written]("POST", path, body)
 }
 
@@ -2497,7 +2439,7 @@ type TakeAreaEditionParams struct {
 // TakeAreaEdition is POST /v1/areas/editions: replace the national list of risk areas with a new version.
 func TakeAreaEdition(params TakeAreaEditionParams, body AreaEdition) Operation[Written] {
 	path := "/v1/areas/editions"
-	path = withQuery(path, map[string]any{"preview": params.Preview})
+	path = operation.WithQuery(path, map[string]any{"preview": params.Preview})
 	return newOperation[Written]("POST", path, body)
 }
 
@@ -2603,7 +2545,7 @@ type ShowArrivalsResponse struct {
 // ShowArrivals is GET /v1/arrivals: list a person's arrivals, the data received about them, and the provinces that follow them.
 func ShowArrivals(params ShowArrivalsParams) Operation[ShowArrivalsResponse] {
 	path := "/v1/arrivals"
-	path = withQuery(path, map[string]any{"person": params.Person})
+	path = operation.WithQuery(path, map[string]any{"person": params.Person})
 	return newOperation[ShowArrivalsResponse]("GET", path, nil)
 }
 
@@ -2749,7 +2691,7 @@ type ShowCodeParams struct {
 // ShowCode is GET /v1/code: get a person's health code, with its reasons, data age and signed QR token.
 func ShowCode(params ShowCodeParams) Operation[Answer] {
 	path := "/v1/code"
-	path = withQuery(path, map[string]any{"person": params.Person, "place": params.Place, "include": params.Include, "holder": params.Holder, "lang": params.Lang, "seen": params.Seen})
+	path = operation.WithQuery(path, map[string]any{"person": params.Person, "place": params.Place, "include": params.Include, "holder": params.Holder, "lang": params.Lang, "seen": params.Seen})
 	return newOperation[Answer]("GET", path, nil)
 }
 
@@ -2808,7 +2750,7 @@ type ShowConsentsResponse struct {
 // ShowConsents is GET /v1/consents: list the consents that a person gave, or the consents given to the caller.
 func ShowConsents(params ShowConsentsParams) Operation[ShowConsentsResponse] {
 	path := "/v1/consents"
-	path = withQuery(path, map[string]any{"person": params.Person, "after": params.After})
+	path = operation.WithQuery(path, map[string]any{"person": params.Person, "after": params.After})
 	return newOperation[ShowConsentsResponse]("GET", path, nil)
 }
 
@@ -3160,7 +3102,7 @@ type ShowFiguresResponse struct {
 // ShowFigures is GET /v1/figures: count people by colour, county and reason.
 func ShowFigures(params ShowFiguresParams) Operation[ShowFiguresResponse] {
 	path := "/v1/figures"
-	path = withQuery(path, map[string]any{"exact": params.Exact, "division": params.Division, "days": params.Days, "after": params.After})
+	path = operation.WithQuery(path, map[string]any{"exact": params.Exact, "division": params.Division, "days": params.Days, "after": params.After})
 	return newOperation[ShowFiguresResponse]("GET", path, nil)
 }
 
@@ -3206,7 +3148,7 @@ type ShowHistoryResponse struct {
 // ShowHistory is GET /v1/figures/history: get per-minute figures for up to a month.
 func ShowHistory(params ShowHistoryParams) Operation[ShowHistoryResponse] {
 	path := "/v1/figures/history"
-	path = withQuery(path, map[string]any{"from": params.From, "until": params.Until, "step": params.Step, "division": params.Division, "exact": params.Exact})
+	path = operation.WithQuery(path, map[string]any{"from": params.From, "until": params.Until, "step": params.Step, "division": params.Division, "exact": params.Exact})
 	return newOperation[ShowHistoryResponse]("GET", path, nil)
 }
 
@@ -3247,7 +3189,7 @@ type ShowGateListResponse struct {
 // ShowGateList is GET /v1/gate-list: get today's offline restriction list for a gate.
 func ShowGateList(params ShowGateListParams) Operation[ShowGateListResponse] {
 	path := "/v1/gate-list"
-	path = withQuery(path, map[string]any{"division": params.Division})
+	path = operation.WithQuery(path, map[string]any{"division": params.Division})
 	return newOperation[ShowGateListResponse]("GET", path, nil)
 }
 
@@ -3425,7 +3367,7 @@ type ShowListsParams struct {
 // ShowLists is GET /v1/lists: list the restriction lists of the caller's office and lower offices, newest first.
 func ShowLists(params ShowListsParams) Operation[Lists] {
 	path := "/v1/lists"
-	path = withQuery(path, map[string]any{"after": params.After, "limit": params.Limit, "state": params.State, "source": params.Source})
+	path = operation.WithQuery(path, map[string]any{"after": params.After, "limit": params.Limit, "state": params.State, "source": params.Source})
 	return newOperation[Lists]("GET", path, nil)
 }
 
@@ -3484,7 +3426,7 @@ type ShowListRowsParams struct {
 func ShowListRows(listID string, params ShowListRowsParams) Operation[ListRows] {
 	segment0 := url.PathEscape(listID)
 	path := "/v1/lists/" + segment0 + "/rows"
-	path = withQuery(path, map[string]any{"limit": params.Limit, "after": params.After, "missing": params.Missing, "milder": params.Milder})
+	path = operation.WithQuery(path, map[string]any{"limit": params.Limit, "after": params.After, "missing": params.Missing, "milder": params.Milder})
 	return newOperation[ListRows]("GET", path, nil)
 }
 
@@ -3524,7 +3466,7 @@ type ShowMeasuresParams struct {
 // ShowMeasures is GET /v1/measures: list the people under disease measures as of a few seconds ago, 1000 per page.
 func ShowMeasures(params ShowMeasuresParams) Operation[Measures] {
 	path := "/v1/measures"
-	path = withQuery(path, map[string]any{"division": params.Division, "disease": params.Disease, "after": params.After})
+	path = operation.WithQuery(path, map[string]any{"division": params.Division, "disease": params.Disease, "after": params.After})
 	return newOperation[Measures]("GET", path, nil)
 }
 
@@ -3715,7 +3657,7 @@ type ShowPositivesParams struct {
 // ShowPositives is GET /v1/positives: count the tubes whose result is not negative, by state.
 func ShowPositives(params ShowPositivesParams) Operation[Ledger] {
 	path := "/v1/positives"
-	path = withQuery(path, map[string]any{"division": params.Division})
+	path = operation.WithQuery(path, map[string]any{"division": params.Division})
 	return newOperation[Ledger]("GET", path, nil)
 }
 
@@ -3785,7 +3727,7 @@ type ShowRecordParams struct {
 // ShowRecord is GET /v1/record: get a person's code and the records behind it, across all linked documents.
 func ShowRecord(params ShowRecordParams) Operation[Record] {
 	path := "/v1/record"
-	path = withQuery(path, map[string]any{"person": params.Person, "lang": params.Lang})
+	path = operation.WithQuery(path, map[string]any{"person": params.Person, "lang": params.Lang})
 	return newOperation[Record]("GET", path, nil)
 }
 
@@ -3914,7 +3856,7 @@ type ShowReportResponse struct {
 // ShowReport is GET /v1/reports/evening: get the daily report of restricted people, with the changes since the previous day.
 func ShowReport(params ShowReportParams) Operation[ShowReportResponse] {
 	path := "/v1/reports/evening"
-	path = withQuery(path, map[string]any{"exact": params.Exact, "hour": params.Hour, "edition": params.Edition, "division": params.Division, "after": params.After})
+	path = operation.WithQuery(path, map[string]any{"exact": params.Exact, "hour": params.Hour, "edition": params.Edition, "division": params.Division, "after": params.After})
 	return newOperation[ShowReportResponse]("GET", path, nil)
 }
 
@@ -3955,7 +3897,7 @@ type ShowRestrictionsParams struct {
 // ShowRestrictions is GET /v1/restrictions: list a person's restrictions, with who imposed them and why.
 func ShowRestrictions(params ShowRestrictionsParams) Operation[Restrictions] {
 	path := "/v1/restrictions"
-	path = withQuery(path, map[string]any{"person": params.Person})
+	path = operation.WithQuery(path, map[string]any{"person": params.Person})
 	return newOperation[Restrictions]("GET", path, nil)
 }
 
@@ -4114,7 +4056,7 @@ type ShowRoundMissedParams struct {
 func ShowRoundMissed(round string, params ShowRoundMissedParams) Operation[Turnout] {
 	segment0 := url.PathEscape(round)
 	path := "/v1/rounds/" + segment0 + "/missed"
-	path = withQuery(path, map[string]any{"division": params.Division, "after": params.After})
+	path = operation.WithQuery(path, map[string]any{"division": params.Division, "after": params.After})
 	return newOperation[Turnout]("GET", path, nil)
 }
 
@@ -4134,7 +4076,7 @@ type ShowRoundProgressParams struct {
 func ShowRoundProgress(round string, params ShowRoundProgressParams) Operation[Turnout] {
 	segment0 := url.PathEscape(round)
 	path := "/v1/rounds/" + segment0 + "/progress"
-	path = withQuery(path, map[string]any{"division": params.Division, "after": params.After, "names": params.Names})
+	path = operation.WithQuery(path, map[string]any{"division": params.Division, "after": params.After, "names": params.Names})
 	return newOperation[Turnout]("GET", path, nil)
 }
 
@@ -4147,7 +4089,7 @@ type ShowRuleSetsParams struct {
 // ShowRuleSets is GET /v1/rule-sets: list all rule sets, ordered by effective date.
 func ShowRuleSets(params ShowRuleSetsParams) Operation[RuleSets] {
 	path := "/v1/rule-sets"
-	path = withQuery(path, map[string]any{"changes": params.Changes})
+	path = operation.WithQuery(path, map[string]any{"changes": params.Changes})
 	return newOperation[RuleSets]("GET", path, nil)
 }
 
@@ -4220,7 +4162,7 @@ type PreviewRuleSetResponse struct {
 // PreviewRuleSet is POST /v1/rule-sets/what-if: preview the effect of a draft rule set on current codes.
 func PreviewRuleSet(params PreviewRuleSetParams, body PreviewRuleSetRequest) Operation[PreviewRuleSetResponse] {
 	path := "/v1/rule-sets/what-if"
-	path = withQuery(path, map[string]any{"division": params.Division, "after": params.After})
+	path = operation.WithQuery(path, map[string]any{"division": params.Division, "after": params.After})
 	return newOperation[PreviewRuleSetResponse]("POST", path, body)
 }
 
@@ -4317,7 +4259,7 @@ type ShowSessionsResponse struct {
 // ShowSessions is GET /v1/sessions: list a person's latest 100 sessions.
 func ShowSessions(params ShowSessionsParams) Operation[ShowSessionsResponse] {
 	path := "/v1/sessions"
-	path = withQuery(path, map[string]any{"person": params.Person})
+	path = operation.WithQuery(path, map[string]any{"person": params.Person})
 	return newOperation[ShowSessionsResponse]("GET", path, nil)
 }
 
@@ -4525,7 +4467,7 @@ type ShowTasksParams struct {
 // ShowTasks is GET /v1/tasks: list a division's tasks, urgent requests first and then by due time.
 func ShowTasks(params ShowTasksParams) Operation[Tasks] {
 	path := "/v1/tasks"
-	path = withQuery(path, map[string]any{"division": params.Division, "kind": params.Kind, "tube": params.Tube, "names": params.Names, "after": params.After, "limit": params.Limit, "state": params.State, "mine": params.Mine, "operator": params.Operator, "urgency": params.Urgency, "purpose": params.Purpose})
+	path = operation.WithQuery(path, map[string]any{"division": params.Division, "kind": params.Kind, "tube": params.Tube, "names": params.Names, "after": params.After, "limit": params.Limit, "state": params.State, "mine": params.Mine, "operator": params.Operator, "urgency": params.Urgency, "purpose": params.Purpose})
 	return newOperation[Tasks]("GET", path, nil)
 }
 
@@ -4557,7 +4499,7 @@ type VehiclesOfOfficeParams struct {
 // VehiclesOfOffice is GET /v1/vehicles/office: list a territory's vehicle passes by county, latest expiry first.
 func VehiclesOfOffice(params VehiclesOfOfficeParams) Operation[VehiclePasses] {
 	path := "/v1/vehicles/office"
-	path = withQuery(path, map[string]any{"division": params.Division, "pass": params.Pass, "after": params.After, "limit": params.Limit})
+	path = operation.WithQuery(path, map[string]any{"division": params.Division, "pass": params.Pass, "after": params.After, "limit": params.Limit})
 	return newOperation[VehiclePasses]("GET", path, nil)
 }
 

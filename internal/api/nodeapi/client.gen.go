@@ -5,75 +5,14 @@
 package nodeapi
 
 import (
-	"context"
-	"fmt"
-	"net/url"
-	"reflect"
-	"strings"
-	"time"
-
-	"qianma/services/client"
+	"qianma/internal/api/operation"
 )
 
 // Operation is a request whose response decodes into T.
-type Operation[T any] struct{ request client.Request }
+type Operation[T any] = operation.Operation[T]
 
 func newOperation[T any](method, path string, body any) Operation[T] {
-	return Operation[T]{client.Request{Subsystem: "", Method: method, Path: path, Body: body}}
-}
-
-// Request returns the request, for a caller that needs the headers or bytes of the response.
-func (o Operation[T]) Request() client.Request { return o.request }
-
-// At sends the operation to the nodes of the given subsystem.
-func (o Operation[T]) At(subsystem string) Operation[T] {
-	o.request.Subsystem = subsystem
-	return o
-}
-
-// Replicated makes a write wait, for a limited time, until the other carrier has committed it.
-func (o Operation[T]) Replicated(wait time.Duration) Operation[T] {
-	separator := "?"
-	if strings.Contains(o.request.Path, "?") {
-		separator = "&"
-	}
-	o.request.Path += separator + "ack=replicated&wait=" + wait.Truncate(time.Millisecond).String()
-	return o
-}
-
-// Try asks each node at most once. See [client.Client.Try].
-func (o Operation[T]) Try(ctx context.Context, c *client.Client) (response T, err error) {
-	err = o.TryInto(ctx, c, &response)
-	return response, err
-}
-
-// TryInto is Try for a caller that decodes the response into its own type.
-func (o Operation[T]) TryInto(ctx context.Context, c *client.Client, response any) error {
-	raw, err := c.Try(ctx, o.request)
-	if err != nil {
-		return err
-	}
-	return raw.Decode(response)
-}
-
-// Do retries temporary failures until ctx ends. See [client.Client.Do].
-func (o Operation[T]) Do(ctx context.Context, c *client.Client) (response T, err error) {
-	raw, err := c.Do(ctx, o.request)
-	if err == nil {
-		err = raw.Decode(&response)
-	}
-	return response, err
-}
-
-// withQuery appends the parameters that are not zero to a path.
-func withQuery(path string, params map[string]any) string {
-	query := url.Values{}
-	for name, param := range params {
-		if value := reflect.ValueOf(param); !value.IsZero() {
-			query.Set(name, fmt.Sprint(reflect.Indirect(value)))
-		}
-	}
-	return strings.TrimSuffix(path+"?"+query.Encode(), "?")
+	return operation.New[T]("", method, path, body)
 }
 
 // ShowAccessResponse is the response of ShowAccess.
@@ -243,7 +182,7 @@ type ShowGrantsResponse struct {
 // ShowGrants is GET /v1/access/grants: list the grants and revocations in the caller's territory, ordered by principal.
 func ShowGrants(params ShowGrantsParams) Operation[ShowGrantsResponse] {
 	path := "/v1/access/grants"
-	path = withQuery(path, map[string]any{"principal": params.Principal, "state": params.State, "role": params.Role, "limit": params.Limit, "after": params.After})
+	path = operation.WithQuery(path, map[string]any{"principal": params.Principal, "state": params.State, "role": params.Role, "limit": params.Limit, "after": params.After})
 	return newOperation[ShowGrantsResponse]("GET", path, nil)
 }
 
@@ -429,7 +368,7 @@ type SearchAuditResponse struct {
 // SearchAudit is GET /v1/audit: search the audit logs of all processes, newest entries first.
 func SearchAudit(params SearchAuditParams) Operation[SearchAuditResponse] {
 	path := "/v1/audit"
-	path = withQuery(path, map[string]any{"person": params.Person, "by": params.By, "from": params.From, "to": params.To, "limit": params.Limit})
+	path = operation.WithQuery(path, map[string]any{"person": params.Person, "by": params.By, "from": params.From, "to": params.To, "limit": params.Limit})
 	return newOperation[SearchAuditResponse]("GET", path, nil)
 }
 
@@ -534,7 +473,7 @@ type ShowMonitorResponse struct {
 // ShowMonitor is GET /v1/monitor: get the process's traffic in the last hour, and the alerts from its own metrics.
 func ShowMonitor(params ShowMonitorParams) Operation[ShowMonitorResponse] {
 	path := "/v1/monitor"
-	path = withQuery(path, map[string]any{"after": params.After})
+	path = operation.WithQuery(path, map[string]any{"after": params.After})
 	return newOperation[ShowMonitorResponse]("GET", path, nil)
 }
 

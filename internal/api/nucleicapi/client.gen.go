@@ -5,76 +5,18 @@
 package nucleicapi
 
 import (
-	"context"
-	"fmt"
 	"net/url"
-	"reflect"
-	"strings"
-	"time"
 
+	"qianma/internal/api/operation"
 	"qianma/internal/domain/geo"
 	"qianma/services/client"
 )
 
 // Operation is a request whose response decodes into T.
-type Operation[T any] struct{ request client.Request }
+type Operation[T any] = operation.Operation[T]
 
 func newOperation[T any](method, path string, body any) Operation[T] {
-	return Operation[T]{client.Request{Subsystem: "nucleic", Method: method, Path: path, Body: body}}
-}
-
-// Request returns the request, for a caller that needs the headers or bytes of the response.
-func (o Operation[T]) Request() client.Request { return o.request }
-
-// At sends the operation to the nodes of the given subsystem.
-func (o Operation[T]) At(subsystem string) Operation[T] {
-	o.request.Subsystem = subsystem
-	return o
-}
-
-// Replicated makes a write wait, for a limited time, until the other carrier has committed it.
-func (o Operation[T]) Replicated(wait time.Duration) Operation[T] {
-	separator := "?"
-	if strings.Contains(o.request.Path, "?") {
-		separator = "&"
-	}
-	o.request.Path += separator + "ack=replicated&wait=" + wait.Truncate(time.Millisecond).String()
-	return o
-}
-
-// Try asks each node at most once. See [client.Client.Try].
-func (o Operation[T]) Try(ctx context.Context, c *client.Client) (response T, err error) {
-	err = o.TryInto(ctx, c, &response)
-	return response, err
-}
-
-// TryInto is Try for a caller that decodes the response into its own type.
-func (o Operation[T]) TryInto(ctx context.Context, c *client.Client, response any) error {
-	raw, err := c.Try(ctx, o.request)
-	if err != nil {
-		return err
-	}
-	return raw.Decode(response)
-}
-
-// Do retries temporary failures until ctx ends. See [client.Client.Do].
-func (o Operation[T]) Do(ctx context.Context, c *client.Client) (response T, err error) {
-	raw, err := c.Do(ctx, o.request)
-	if err == nil {
-		err = raw.Decode(&response)
-	}
-	return response, err
-}
-
-// withQuery appends the parameters that are not zero to a path.
-func withQuery(path string, params map[string]any) string {
-	query := url.Values{}
-	for name, param := range params {
-		if value := reflect.ValueOf(param); !value.IsZero() {
-			query.Set(name, fmt.Sprint(reflect.Indirect(value)))
-		}
-	}
-	return strings.TrimSuffix(path+"?"+query.Encode(), "?")
+	return operation.New[T]("nucleic", method, path, body)
 }
 
 // Booked defines model for Booked.
@@ -740,7 +682,7 @@ type ReceiveParams struct {
 // Receive is POST /v1/receptions: record that a lab received tubes or a box.
 func Receive(params ReceiveParams, body Receiving) Operation[WriteAnswer] {
 	path := "/v1/receptions"
-	path = withQuery(path, map[string]any{"own_site": params.OwnSite})
+	path = operation.WithQuery(path, map[string]any{"own_site": params.OwnSite})
 	return newOperation[WriteAnswer]("POST", path, body)
 }
 
@@ -779,7 +721,7 @@ type ListSendersResponse struct {
 // ListSenders is GET /v1/senders: list the senders whose rows this process has rejected, and the silent labs.
 func ListSenders(params ListSendersParams) Operation[ListSendersResponse] {
 	path := "/v1/senders"
-	path = withQuery(path, map[string]any{"hours": params.Hours})
+	path = operation.WithQuery(path, map[string]any{"hours": params.Hours})
 	return newOperation[ListSendersResponse]("GET", path, nil)
 }
 
@@ -795,7 +737,7 @@ type ListSitesParams struct {
 // ListSites is GET /v1/sites: list published sites and their queues, 1000 per page and up to 30 seconds old.
 func ListSites(params ListSitesParams) Operation[PublicSites] {
 	path := "/v1/sites"
-	path = withQuery(path, map[string]any{"division": params.Division, "after": params.After})
+	path = operation.WithQuery(path, map[string]any{"division": params.Division, "after": params.After})
 	return newOperation[PublicSites]("GET", path, nil)
 }
 
@@ -826,7 +768,7 @@ type ListBookedParams struct {
 func ListBooked(site string, params ListBookedParams) Operation[Booked] {
 	segment0 := url.PathEscape(site)
 	path := "/v1/sites/" + segment0 + "/bookings"
-	path = withQuery(path, map[string]any{"after": params.After})
+	path = operation.WithQuery(path, map[string]any{"after": params.After})
 	return newOperation[Booked]("GET", path, nil)
 }
 
@@ -881,7 +823,7 @@ type FindTubesResponse struct {
 // FindTubes is GET /v1/tubes: find the tubes that have a printed number.
 func FindTubes(params FindTubesParams) Operation[FindTubesResponse] {
 	path := "/v1/tubes"
-	path = withQuery(path, map[string]any{"printed": params.Printed})
+	path = operation.WithQuery(path, map[string]any{"printed": params.Printed})
 	return newOperation[FindTubesResponse]("GET", path, nil)
 }
 

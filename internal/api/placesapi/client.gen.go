@@ -5,75 +5,17 @@
 package placesapi
 
 import (
-	"context"
-	"fmt"
 	"net/url"
-	"reflect"
-	"strings"
-	"time"
 
+	"qianma/internal/api/operation"
 	"qianma/services/client"
 )
 
 // Operation is a request whose response decodes into T.
-type Operation[T any] struct{ request client.Request }
+type Operation[T any] = operation.Operation[T]
 
 func newOperation[T any](method, path string, body any) Operation[T] {
-	return Operation[T]{client.Request{Subsystem: "places", Method: method, Path: path, Body: body}}
-}
-
-// Request returns the request, for a caller that needs the headers or bytes of the response.
-func (o Operation[T]) Request() client.Request { return o.request }
-
-// At sends the operation to the nodes of the given subsystem.
-func (o Operation[T]) At(subsystem string) Operation[T] {
-	o.request.Subsystem = subsystem
-	return o
-}
-
-// Replicated makes a write wait, for a limited time, until the other carrier has committed it.
-func (o Operation[T]) Replicated(wait time.Duration) Operation[T] {
-	separator := "?"
-	if strings.Contains(o.request.Path, "?") {
-		separator = "&"
-	}
-	o.request.Path += separator + "ack=replicated&wait=" + wait.Truncate(time.Millisecond).String()
-	return o
-}
-
-// Try asks each node at most once. See [client.Client.Try].
-func (o Operation[T]) Try(ctx context.Context, c *client.Client) (response T, err error) {
-	err = o.TryInto(ctx, c, &response)
-	return response, err
-}
-
-// TryInto is Try for a caller that decodes the response into its own type.
-func (o Operation[T]) TryInto(ctx context.Context, c *client.Client, response any) error {
-	raw, err := c.Try(ctx, o.request)
-	if err != nil {
-		return err
-	}
-	return raw.Decode(response)
-}
-
-// Do retries temporary failures until ctx ends. See [client.Client.Do].
-func (o Operation[T]) Do(ctx context.Context, c *client.Client) (response T, err error) {
-	raw, err := c.Do(ctx, o.request)
-	if err == nil {
-		err = raw.Decode(&response)
-	}
-	return response, err
-}
-
-// withQuery appends the parameters that are not zero to a path.
-func withQuery(path string, params map[string]any) string {
-	query := url.Values{}
-	for name, param := range params {
-		if value := reflect.ValueOf(param); !value.IsZero() {
-			query.Set(name, fmt.Sprint(reflect.Indirect(value)))
-		}
-	}
-	return strings.TrimSuffix(path+"?"+query.Encode(), "?")
+	return operation.New[T]("places", method, path, body)
 }
 
 // Card defines model for Card.
@@ -266,7 +208,7 @@ type ShowDaysParams struct {
 // ShowDays is GET /v1/days: list the days for which this process has an encryption key.
 func ShowDays(params ShowDaysParams) Operation[Days] {
 	path := "/v1/days"
-	path = withQuery(path, map[string]any{"all": params.All})
+	path = operation.WithQuery(path, map[string]any{"all": params.All})
 	return newOperation[Days]("GET", path, nil)
 }
 
@@ -306,7 +248,7 @@ type CountSearchesResponse struct {
 // CountSearches is GET /v1/reports/searches: count searches, people found and refusals by office.
 func CountSearches(params CountSearchesParams) Operation[CountSearchesResponse] {
 	path := "/v1/reports/searches"
-	path = withQuery(path, map[string]any{"month": params.Month})
+	path = operation.WithQuery(path, map[string]any{"month": params.Month})
 	return newOperation[CountSearchesResponse]("GET", path, nil)
 }
 
@@ -328,7 +270,7 @@ type ListSearchesResponse struct {
 // ListSearches is GET /v1/searches: list the searches of the last 14 days, newest first.
 func ListSearches(params ListSearchesParams) Operation[ListSearchesResponse] {
 	path := "/v1/searches"
-	path = withQuery(path, map[string]any{"state": params.State, "person": params.Person, "after": params.After})
+	path = operation.WithQuery(path, map[string]any{"state": params.State, "person": params.Person, "after": params.After})
 	return newOperation[ListSearchesResponse]("GET", path, nil)
 }
 
@@ -395,7 +337,7 @@ type ShowTripsParams struct {
 // ShowTrips is GET /v1/trips: get a person's trip card.
 func ShowTrips(params ShowTripsParams) Operation[Card] {
 	path := "/v1/trips"
-	path = withQuery(path, map[string]any{"person": params.Person})
+	path = operation.WithQuery(path, map[string]any{"person": params.Person})
 	return newOperation[Card]("GET", path, nil)
 }
 
@@ -440,7 +382,7 @@ type ListVenuesResponse struct {
 // ListVenues is GET /v1/venues: list venues and their posters.
 func ListVenues(params ListVenuesParams) Operation[ListVenuesResponse] {
 	path := "/v1/venues"
-	path = withQuery(path, map[string]any{"division": params.Division, "q": params.Q, "after": params.After})
+	path = operation.WithQuery(path, map[string]any{"division": params.Division, "q": params.Q, "after": params.After})
 	return newOperation[ListVenuesResponse]("GET", path, nil)
 }
 

@@ -5,75 +5,15 @@
 package vaccineapi
 
 import (
-	"context"
-	"fmt"
-	"net/url"
-	"reflect"
-	"strings"
-	"time"
-
+	"qianma/internal/api/operation"
 	"qianma/services/client"
 )
 
 // Operation is a request whose response decodes into T.
-type Operation[T any] struct{ request client.Request }
+type Operation[T any] = operation.Operation[T]
 
 func newOperation[T any](method, path string, body any) Operation[T] {
-	return Operation[T]{client.Request{Subsystem: "vaccine", Method: method, Path: path, Body: body}}
-}
-
-// Request returns the request, for a caller that needs the headers or bytes of the response.
-func (o Operation[T]) Request() client.Request { return o.request }
-
-// At sends the operation to the nodes of the given subsystem.
-func (o Operation[T]) At(subsystem string) Operation[T] {
-	o.request.Subsystem = subsystem
-	return o
-}
-
-// Replicated makes a write wait, for a limited time, until the other carrier has committed it.
-func (o Operation[T]) Replicated(wait time.Duration) Operation[T] {
-	separator := "?"
-	if strings.Contains(o.request.Path, "?") {
-		separator = "&"
-	}
-	o.request.Path += separator + "ack=replicated&wait=" + wait.Truncate(time.Millisecond).String()
-	return o
-}
-
-// Try asks each node at most once. See [client.Client.Try].
-func (o Operation[T]) Try(ctx context.Context, c *client.Client) (response T, err error) {
-	err = o.TryInto(ctx, c, &response)
-	return response, err
-}
-
-// TryInto is Try for a caller that decodes the response into its own type.
-func (o Operation[T]) TryInto(ctx context.Context, c *client.Client, response any) error {
-	raw, err := c.Try(ctx, o.request)
-	if err != nil {
-		return err
-	}
-	return raw.Decode(response)
-}
-
-// Do retries temporary failures until ctx ends. See [client.Client.Do].
-func (o Operation[T]) Do(ctx context.Context, c *client.Client) (response T, err error) {
-	raw, err := c.Do(ctx, o.request)
-	if err == nil {
-		err = raw.Decode(&response)
-	}
-	return response, err
-}
-
-// withQuery appends the parameters that are not zero to a path.
-func withQuery(path string, params map[string]any) string {
-	query := url.Values{}
-	for name, param := range params {
-		if value := reflect.ValueOf(param); !value.IsZero() {
-			query.Set(name, fmt.Sprint(reflect.Indirect(value)))
-		}
-	}
-	return strings.TrimSuffix(path+"?"+query.Encode(), "?")
+	return operation.New[T]("vaccine", method, path, body)
 }
 
 // Code A stable code. Codes of rows: check_digit, birth_date, other_kind and read_as_covid (warnings on accepted rows), malformed, unsupported, invalid, future_day, too_early, too_many, unknown_fact, dose_differs, dose_repeated, dose_voided, erased, unknown_vaccine, before_birth. Additional codes of requests: unknown_field, too_large, not_found, key_reused, overloaded, unavailable, unknown_outcome, internal.
@@ -163,7 +103,7 @@ type ListMisreadDosesResponse struct {
 // ListMisreadDoses is GET /v1/doses/misread: list doses in the officer's territory whose Chinese vaccine code was stored as another vaccine.
 func ListMisreadDoses(params ListMisreadDosesParams) Operation[ListMisreadDosesResponse] {
 	path := "/v1/doses/misread"
-	path = withQuery(path, map[string]any{"site": params.Site, "after": params.After})
+	path = operation.WithQuery(path, map[string]any{"site": params.Site, "after": params.After})
 	return newOperation[ListMisreadDosesResponse]("GET", path, nil)
 }
 
