@@ -49,3 +49,11 @@ func TestAnUnevenVoteIsRead(t *testing.T) {
 		t.Errorf("%+v", v)
 	}
 }
+
+// The class 5 is Brief. Release 0.6 reads such a vote, and never writes one.
+func TestAVoteWithUnevenFindingsIsRead(t *testing.T) {
+	stored := "\x82\x7d\x56\x55" + `{"carrier":"a","carriers":["a"],"number":1,"at":2,"trusted":3,"uneven":{"1":4,"5":6}}`
+	if v, ok := DecodeVote([]byte(stored)); !ok || v.Uneven[Tests] != 4 || v.Uneven[Brief] != 6 || string(v.Fact()) != stored {
+		t.Errorf("%+v", v)
+	}
+}
