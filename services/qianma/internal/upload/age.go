@@ -28,7 +28,7 @@ func leftOver(home string) bool {
 	m, err := metaOf(home)
 	if errors.Is(err, os.ErrNotExist) {
 		known = append(known, rowFiles...) // nothing says what they are, and none was sent
-	} else if err != nil || m.Format > formatNewest {
+	} else if err != nil || m.Format > format {
 		return false
 	}
 	files, err := os.ReadDir(home)

@@ -174,7 +174,7 @@ func TestASpoolThatCannotBeOpened(t *testing.T) {
 	if err != nil || len(left) != 1 {
 		t.Fatal(left, err)
 	}
-	put(t, left[0], "meta.json", strings.Replace(text(t, filepath.Join(left[0], "meta.json")), `"format":4`, `"format":7`, 1))
+	put(t, left[0], "meta.json", strings.Replace(text(t, filepath.Join(left[0], "meta.json")), `"format":6`, `"format":7`, 1))
 	if _, err := Run(t.Context(), config(spool, s), source(path)); !problem.Is(err, storeformat.Newer) {
 		t.Errorf("%v, want %s", err, storeformat.Newer)
 	}

@@ -61,12 +61,9 @@ type meta struct {
 	numbering
 }
 
-// An entry gets the oldest format that holds it, so that earlier builds can finish most entries.
-const (
-	format         = 4
-	formatWarnings = 5 // a row has a warning
-	formatNewest   = 6 // it has a numbering, and its results may have their swabs
-)
+// format is the format that this build writes, and the newest that it reads. Format 5 added the warnings of
+// rows. Format 6 added the numbering, and results that have their swabs.
+const format = 6
 
 // blocksFile and journalFile are names within an entry.
 const (
@@ -124,8 +121,8 @@ func (e *entry) load() error {
 	if err != nil {
 		return fmt.Errorf("spool entry %s: %w", e.id, err)
 	}
-	if e.meta.Format > formatNewest {
-		return problem.New("store_newer", fmt.Sprintf("the spool entry %s has format %d, and this build reads formats up to %d", e.id, e.meta.Format, formatNewest),
+	if e.meta.Format > format {
+		return problem.New("store_newer", fmt.Sprintf("the spool entry %s has format %d, and this build reads formats up to %d", e.id, e.meta.Format, format),
 			"go on with the build that wrote it, or a later one")
 	}
 	if e.meta.Format < 2 {

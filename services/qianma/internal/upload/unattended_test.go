@@ -203,7 +203,7 @@ func TestASwabWithANewRemarkIsSentAndListed(t *testing.T) {
 		t.Fatal(err)
 	}
 	homes, _ := pending(spool)
-	if m, err := metaOf(homes[0]); m.Format != 5 {
+	if m, err := metaOf(homes[0]); m.Format != 6 {
 		t.Fatal(m, err)
 	}
 	r, err := resume(t.Context(), cfg, func(string) []Carrier { return cfg.Carriers }, homes[0])

@@ -212,9 +212,6 @@ func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 		}
 		entered.spare(&r)
 		r.Reject, r.Warning = locale.Reject(r.Reject), locale.Reject(r.Warning)
-		if r.Warning != nil {
-			m.Format = formatWarnings
-		}
 		writeErr = b.add(&r)
 		return writeErr
 	})
@@ -223,9 +220,6 @@ func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 	}
 	if err := errors.Join(writeErr, b.flush(), b.out.Flush(), out.Sync()); err != nil {
 		return err
-	}
-	if m.Numbers != "" {
-		m.Format = formatNewest
 	}
 	s := f.Summary()
 	m.Header, m.Type, m.List = s.Header, s.Format, cfg.editionOf(&s)
