@@ -56,16 +56,6 @@ func servesCodesOnly(serves []string) (bool, error) {
 	return len(serves) > 0 && !slices.Contains(serves, "office"), nil
 }
 
-// Open starts a replica and opens its doors. Browsers are shown pages; nil: none.
-func Open(cfg node.Config, pages *web.Static) (*Service, error) {
-	return OpenWithReader(cfg, pages, nil)
-}
-
-// OpenWithReader is Open for a replica that also reads the files of lists.
-func OpenWithReader(cfg node.Config, pages *web.Static, lists api.ListReader) (*Service, error) {
-	return OpenWithReaders(cfg, pages, Readers{Lists: lists})
-}
-
 // Readers read the files that pages send. Any may be nil.
 type Readers struct {
 	Lists   api.ListReader
@@ -73,8 +63,8 @@ type Readers struct {
 	Senders api.SenderFiles
 }
 
-// OpenWithReaders is OpenWithReader for all kinds of file.
-func OpenWithReaders(cfg node.Config, pages *web.Static, read Readers) (*Service, error) {
+// Open starts a replica and its listeners. pages is what browsers are shown, and may be nil.
+func Open(cfg node.Config, pages *web.Static, read Readers) (*Service, error) {
 	codesOnly, err := servesCodesOnly(cfg.Serves)
 	if err != nil {
 		return nil, err

@@ -90,7 +90,7 @@ func (p *province) open(carrier string) {
 		s, err := display.Open(node.Config{
 			Name: proc.Name, Carrier: proc.Carrier, Subsystem: "display", Dir: filepath.Join(p.dir, proc.Name), Listen: proc.Node, HTTP: proc.HTTP,
 			Topology: filepath.Join(p.dir, "topology.json"), Secrets: p.dir, Insecure: true, LogLevel: "error", Access: cmp.Or(p.access, "observe"),
-		}, nil)
+		}, nil, display.Readers{})
 		must(p.t, err)
 		p.services[proc.Name] = s
 	}
@@ -216,12 +216,12 @@ func TestCodeFromBothCarriersDownToTheLastProcess(t *testing.T) {
 func TestOpenNeedsTheProvincesSecrets(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{display.PersonKey, vault.KeyFile} {
-		if _, err := display.Open(node.Config{Name: "unicom-display-1", Carrier: "unicom", Secrets: dir}, nil); !errors.Is(err, os.ErrNotExist) {
+		if _, err := display.Open(node.Config{Name: "unicom-display-1", Carrier: "unicom", Secrets: dir}, nil, display.Readers{}); !errors.Is(err, os.ErrNotExist) {
 			t.Fatalf("opened without %s: %v", name, err)
 		}
 		must(t, identity.NewKey(filepath.Join(dir, name)))
 	}
-	if _, err := display.Open(node.Config{Name: "unicom-display-1", Carrier: "unicom", Secrets: dir}, nil); !errors.Is(err, os.ErrNotExist) {
+	if _, err := display.Open(node.Config{Name: "unicom-display-1", Carrier: "unicom", Secrets: dir}, nil, display.Readers{}); !errors.Is(err, os.ErrNotExist) {
 		t.Fatalf("opened without token keys: %v", err)
 	}
 }

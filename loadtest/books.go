@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"qianma/cluster/clock"
 	"qianma/loadtest/cost"
 	"qianma/loadtest/report"
 )
@@ -34,7 +35,7 @@ func (r *run) openBooks(ctx context.Context) *books {
 func openBooks(ctx context.Context, watch *observer) *books {
 	b := &books{watch: watch}
 	early, why := watch.committed(ctx)
-	sleep(ctx, stillness)
+	clock.Wait(ctx, clock.Real, stillness)
 	if b.before, b.why = watch.committed(ctx); b.why == "" {
 		b.why = why
 	}
@@ -139,7 +140,7 @@ func settle(ctx context.Context, watch *observer, meter *cost.Meter) (float64, e
 	for took < 0 && time.Since(start) < settleMost {
 		if watch.level(ctx) {
 			took = time.Since(start).Seconds()
-		} else if !sleep(ctx, settleLook) {
+		} else if !clock.Wait(ctx, clock.Real, settleLook) {
 			break
 		}
 	}

@@ -29,7 +29,7 @@ func (r *Reach) peer(*Shape) (System, func(), error) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
 	defer cancel()
-	p, err := peers.StartCopies(ctx, r.Target, dir, r.PeerCopies, r.PeerSet)
+	p, err := peers.Start(ctx, r.Target, dir, r.PeerCopies, r.PeerSet)
 	if err != nil {
 		return System{}, nil, fmt.Errorf("%s: %w", r.Target, errors.Join(err, r.sweep(dir)))
 	}

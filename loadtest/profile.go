@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"qianma/cluster/access"
+	"qianma/cluster/clock"
 	"qianma/loadtest/internal/crash"
 	"qianma/services/client"
 )
@@ -55,19 +56,8 @@ func (c *RunCommand) profileProcesses(ctx context.Context, s System) func() {
 	return wg.Wait
 }
 
-func sleep(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-ctx.Done():
-		return false
-	case <-t.C:
-		return true
-	}
-}
-
 func profileSelf(ctx context.Context, path string, wait, length time.Duration) {
-	if !sleep(ctx, wait) {
+	if !clock.Wait(ctx, clock.Real, wait) {
 		return
 	}
 	f, err := os.Create(path)
@@ -76,13 +66,13 @@ func profileSelf(ctx context.Context, path string, wait, length time.Duration) {
 	}
 	defer f.Close()
 	if pprof.StartCPUProfile(f) == nil {
-		sleep(ctx, length)
+		clock.Wait(ctx, clock.Real, length)
 		pprof.StopCPUProfile()
 	}
 }
 
 func fetchProfile(ctx context.Context, sre *http.Client, url, path string, wait, limit time.Duration) {
-	if !sleep(ctx, wait) {
+	if !clock.Wait(ctx, clock.Real, wait) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit)

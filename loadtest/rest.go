@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"time"
 
+	"qianma/cluster/clock"
 	"qianma/loadtest/cost"
 )
 
@@ -33,7 +34,7 @@ func Rest(ctx context.Context, system System, shared bool) (note string, err err
 	return untilIdle(ctx, int(restMost/restLook), func() (share float64, err error) {
 		before := used(meter)
 		start := time.Now()
-		sleep(ctx, restLook)
+		clock.Wait(ctx, clock.Real, restLook)
 		if err := meter.Sample(); err != nil {
 			return 0, err
 		}

@@ -28,14 +28,8 @@ const PersonKey = "person.key"
 // end, Close ends it; both are the node's.
 type Service struct{ *node.Node }
 
-// Open starts a replica and opens its doors. files reads what labs send as a file; nil:
-// nothing does.
-func Open(cfg node.Config, files api.ReadFile) (*Service, error) {
-	return OpenWithReader(cfg, files.Reader())
-}
-
-// OpenWithReader is Open with a reader of files that takes all options.
-func OpenWithReader(cfg node.Config, files api.FileReader) (*Service, error) {
+// Open starts a replica and its listeners. files reads the files that labs send, and may be nil.
+func Open(cfg node.Config, files api.FileReader) (*Service, error) {
 	hasher, err := identity.LoadHasher(filepath.Join(cfg.Secrets, PersonKey))
 	if err != nil {
 		return nil, fmt.Errorf("the province's secret of pseudonyms: %w", err)

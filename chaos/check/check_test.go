@@ -1,8 +1,12 @@
 package check
 
 import (
+	"bufio"
+	"encoding/json"
 	"fmt"
+	"io"
 	"math/rand/v2"
+	"os"
 	"path/filepath"
 	"reflect"
 	"testing"
@@ -268,7 +272,7 @@ func TestAHistoryIsKept(t *testing.T) {
 	if err := h.Save(path); err != nil {
 		t.Fatal(err)
 	}
-	got, err := model.Load(path)
+	got, err := loadHistory(path)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -317,5 +321,28 @@ func TestWhatIsOwed(t *testing.T) {
 		if f := checkLost(h, model.Replicated); f.Broken != broken {
 			t.Errorf("%s: %+v", level, f)
 		}
+	}
+}
+
+// loadHistory reads what History.Save wrote.
+func loadHistory(path string) (*model.History, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	dec := json.NewDecoder(bufio.NewReader(f))
+	h := new(model.History)
+	if err := dec.Decode(h); err != nil {
+		return nil, err
+	}
+	for {
+		var op model.Op
+		if err := dec.Decode(&op); err == io.EOF {
+			return h, nil
+		} else if err != nil {
+			return nil, err
+		}
+		h.Ops = append(h.Ops, op)
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"bufio"
 	"encoding/json"
 	"errors"
-	"io"
 	"os"
 	"sync"
 	"time"
@@ -166,27 +165,4 @@ func (h *History) Save(path string) error {
 		err = enc.Encode(&h.Ops[i])
 	}
 	return errors.Join(err, w.Flush(), f.Close())
-}
-
-// Load reads a history.
-func Load(path string) (*History, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	dec := json.NewDecoder(bufio.NewReader(f))
-	h := new(History)
-	if err := dec.Decode(h); err != nil {
-		return nil, err
-	}
-	for {
-		var op Op
-		if err := dec.Decode(&op); err == io.EOF {
-			return h, nil
-		} else if err != nil {
-			return nil, err
-		}
-		h.Ops = append(h.Ops, op)
-	}
 }

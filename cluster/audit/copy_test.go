@@ -124,7 +124,7 @@ func TestEntriesAloneAreHeldAgainstMarks(t *testing.T) {
 	for name, entries := range map[string][]byte{
 		"whole": raw, "changed": bytes.Replace(raw, []byte("p_40"), []byte("p_41"), 1), "short": raw[:bytes.LastIndexByte(raw[:len(raw)-1], '\n')+1], "gone": nil,
 	} {
-		_, fault, err := VerifyEntries(func(yield func([]byte, error) bool) { yield(entries, nil) }, marks)
+		_, fault, err := new(Cut).VerifyEntries(func(yield func([]byte, error) bool) { yield(entries, nil) }, marks)
 		if err != nil || (fault == "") != (name == "whole") {
 			t.Errorf("%s: %q, %v", name, fault, err)
 		}

@@ -87,13 +87,8 @@ func verify(dir string, marks []Mark) (n int64, fault string, err error) {
 	}), nil
 }
 
-// VerifyEntries is Verify of a log on another machine, of which only the entries are read:
-// segments are its files in order. It returns the log's own mark.
-func VerifyEntries(segments iter.Seq2[[]byte, error], marks []Mark) (m Mark, fault string, err error) {
-	return new(Cut).VerifyEntries(segments, marks)
-}
-
-// VerifyEntries is the function of that name for a log that begins at the cut.
+// VerifyEntries is Verify for a log on another machine that begins at the cut. Only the entries are read:
+// segments are the log's files in order. It returns the log's own mark.
 func (c *Cut) VerifyEntries(segments iter.Seq2[[]byte, error], marks []Mark) (m Mark, fault string, err error) {
 	if !c.valid() {
 		return m, faultCut, nil

@@ -167,7 +167,7 @@ func TestDivergenceAtEqualLengthIsSeen(t *testing.T) {
 // not fit is dropped, and a source says what follows.
 func TestForgedLiveBlockIsDropped(t *testing.T) {
 	o := feedtest.Origin("unicom", 0, 1)
-	source, sink, broker := feedtest.NewStore(), feedtest.NewStore(), feed.NewMemory(0)
+	source, sink, broker := feedtest.NewStore(), feedtest.NewStore(), NewMemory(0)
 	growth(source, o, 3)
 	var r recorder
 	follow(t, feed.FollowerConfig{
@@ -203,7 +203,7 @@ func (h *hung) Pull(ctx context.Context, _ fact.Origin, _ uint64, _ int) ([]fact
 
 func TestHungSourceHoldsUpNothing(t *testing.T) {
 	o := feedtest.Origin("unicom", 0, 1)
-	source, sink, broker, stuck := feedtest.NewStore(), feedtest.NewStore(), feed.NewMemory(0), new(hung)
+	source, sink, broker, stuck := feedtest.NewStore(), feedtest.NewStore(), NewMemory(0), new(hung)
 	follow(t, feed.FollowerConfig{
 		Topics: topics(o), Broker: broker, Sink: sink, CallTimeout: time.Hour,
 		Sources: []feed.Peer{peer("stuck", "unicom", stuck)},
@@ -260,7 +260,7 @@ func TestOneBadOriginDoesNotHoldUpOthers(t *testing.T) {
 // one's failure and must be told apart.
 func TestOneBadOriginIsToldApart(t *testing.T) {
 	good, bad, plug := feedtest.Origin("unicom", 0, 1), feedtest.Origin("mobile", 0, 1), feedtest.Origin("unicom", 1, 1)
-	source, broker := feedtest.NewStore(), &counting{Memory: feed.NewMemory(0)}
+	source, broker := feedtest.NewStore(), &counting{Memory: NewMemory(0)}
 	store := feedtest.NewStore()
 	sink := &gate{Store: store, inner: &picky{store, "mobile", errors.New("disk on fire")}}
 	sink.mu.Lock()
@@ -285,7 +285,7 @@ func TestOneBadOriginIsToldApart(t *testing.T) {
 // A long backlog of one origin does not keep another's single block waiting.
 func TestOriginsTakeTurns(t *testing.T) {
 	long, short, plug := feedtest.Origin("unicom", 0, 1), feedtest.Origin("mobile", 0, 1), feedtest.Origin("unicom", 1, 1)
-	source, broker := feedtest.NewStore(), &counting{Memory: feed.NewMemory(0)}
+	source, broker := feedtest.NewStore(), &counting{Memory: NewMemory(0)}
 	sink := &gate{Store: feedtest.NewStore()}
 	var behind atomic.Uint64 // how far the long one was when the short one came
 	sink.saw = func(b fact.Block) {
@@ -327,7 +327,7 @@ func (shy) Catalog(context.Context) (fact.Catalog, error) { return fact.Catalog{
 // A source that has nothing to give does not keep the others from being asked.
 func TestNextSourceIsAsked(t *testing.T) {
 	o := feedtest.Origin("unicom", 0, 1)
-	source, empty, sink, broker := feedtest.NewStore(), feedtest.NewStore(), feedtest.NewStore(), feed.NewMemory(0)
+	source, empty, sink, broker := feedtest.NewStore(), feedtest.NewStore(), feedtest.NewStore(), NewMemory(0)
 	follow(t, feed.FollowerConfig{
 		Topics: topics(o), Broker: broker, Sink: sink,
 		Sources: []feed.Peer{peer("empty", "unicom", empty), peer("shy", "unicom", shy{source})},
@@ -341,7 +341,7 @@ func TestNextSourceIsAsked(t *testing.T) {
 
 // counting is a broker that counts the blocks that subscribers have taken.
 type counting struct {
-	*feed.Memory
+	*Memory
 	handed atomic.Int32
 }
 
@@ -381,7 +381,7 @@ func (g *gate) Fold(ctx context.Context, blocks []fact.Block) error {
 // few large folds.
 func TestBlocksGatherWhileTheSinkIsBusy(t *testing.T) {
 	o := feedtest.Origin("unicom", 0, 1)
-	source, broker := feedtest.NewStore(), feed.NewMemory(10_000)
+	source, broker := feedtest.NewStore(), NewMemory(10_000)
 	sink := &gate{Store: feedtest.NewStore()}
 	sink.mu.Lock()
 	f := follow(t, feed.FollowerConfig{Topics: topics(o), Broker: broker, Sink: sink, Sources: []feed.Peer{peer("a", "unicom", source)}})
@@ -450,7 +450,7 @@ func TestFreshnessNeedsAVouch(t *testing.T) {
 
 func TestCloseInterruptsEverything(t *testing.T) {
 	o := feedtest.Origin("unicom", 0, 1)
-	stuck, broker := new(hung), feed.NewMemory(0)
+	stuck, broker := new(hung), NewMemory(0)
 	reg := prometheus.NewRegistry()
 	f := follow(t, feed.FollowerConfig{
 		Topics: topics(o), Broker: broker, Sink: feedtest.NewStore(), CallTimeout: time.Hour, Metrics: reg, Name: "ledger/0",

@@ -163,7 +163,7 @@ func TestTheBrokerGetsNoBacklog(t *testing.T) {
 		store.Lead(o, true)
 		var replicated atomic.Uint64
 		p := publisher(t, feed.PublisherConfig{
-			Outbox: store, Broker: feed.NewMemory(0), WindowBytes: 32 << 10, Clock: simulated,
+			Outbox: store, Broker: NewMemory(0), WindowBytes: 32 << 10, Clock: simulated,
 			Replicated: func(fact.Origin) uint64 { return replicated.Load() },
 		})
 		// upload commits 10,000 facts in ten seconds, and returns how many were published. A carrier

@@ -39,7 +39,7 @@ type world struct {
 	truth   *feedtest.Store // the leader's
 	lagging *feedtest.Store // a replica that holds a prefix
 	sink    *feedtest.Store
-	broker  *feed.Memory
+	broker  *Memory
 	pub     *feed.Publisher
 	fol     *feed.Follower
 	healed  bool // the sink was restored once: it may then see a block out of place
@@ -53,7 +53,7 @@ type world struct {
 func newWorld(rt *rapid.T, seed uint64) *world {
 	w := &world{
 		origin: feedtest.Origin("unicom", 0, 1), truth: feedtest.NewStore(), lagging: feedtest.NewStore(), sink: feedtest.NewStore(),
-		broker: feed.NewMemory(rapid.IntRange(4, 200).Draw(rt, "broker keeps")),
+		broker: NewMemory(rapid.IntRange(4, 200).Draw(rt, "broker keeps")),
 		rng:    rand.New(rand.NewPCG(seed, 2)), lossy: rapid.Float64Range(0, 0.3).Draw(rt, "failures"),
 	}
 	w.truth.Fail, w.lagging.Fail, w.sink.Fail = w.fail, w.fail, w.fail

@@ -35,7 +35,7 @@ func last(t *testing.T, b feed.Broker, o fact.Origin) uint64 {
 
 func TestPublisherFollowsLeadership(t *testing.T) {
 	o := feedtest.Origin("unicom", 0, 1)
-	store, broker := feedtest.NewStore(), feed.NewMemory(0)
+	store, broker := feedtest.NewStore(), NewMemory(0)
 	reg := prometheus.NewRegistry()
 	p := publisher(t, feed.PublisherConfig{Outbox: store, Broker: broker, Metrics: reg, Name: "ledger/0"})
 	growth(store, o, 5)
@@ -65,7 +65,7 @@ func TestPublisherFollowsLeadership(t *testing.T) {
 // Goal: an idle shard publishes at once, and busy shards publish at the same moment.
 func TestPublishersOfManyShardsPublishTogether(t *testing.T) {
 	const interval = 240 * time.Millisecond
-	now, broker := clock.NewManual(time.Unix(0, 0).Truncate(interval)), feed.NewMemory(0)
+	now, broker := clock.NewManual(time.Unix(0, 0).Truncate(interval)), NewMemory(0)
 	var origins []fact.Origin
 	for shard := range 2 {
 		now.Advance(interval / 3)
@@ -91,7 +91,7 @@ func TestPublishersOfManyShardsPublishTogether(t *testing.T) {
 // A broker that lost much is not filled with history.
 func TestPublisherLeavesHistoryToPulling(t *testing.T) {
 	o := feedtest.Origin("unicom", 0, 1)
-	store, broker := feedtest.NewStore(), feed.NewMemory(0)
+	store, broker := feedtest.NewStore(), NewMemory(0)
 	growth(store, o, 100)
 	p := publisher(t, feed.PublisherConfig{Outbox: store, Broker: broker, BacklogFacts: 50})
 	store.Lead(o, true)
@@ -105,7 +105,7 @@ func TestPublisherLeavesHistoryToPulling(t *testing.T) {
 
 func TestPublisherOutlivesTheBroker(t *testing.T) {
 	o := feedtest.Origin("unicom", 0, 1)
-	store, broker := feedtest.NewStore(), feed.NewMemory(0)
+	store, broker := feedtest.NewStore(), NewMemory(0)
 	p := publisher(t, feed.PublisherConfig{Outbox: store, Broker: broker})
 	store.Lead(o, true)
 	broker.Stop()
@@ -121,7 +121,7 @@ func TestPublisherOutlivesTheBroker(t *testing.T) {
 // leaves a long absence to pulling.
 func TestPublisherAsksAgainAfterAnAbsence(t *testing.T) {
 	o := feedtest.Origin("unicom", 0, 1)
-	store, broker := feedtest.NewStore(), feed.NewMemory(0)
+	store, broker := feedtest.NewStore(), NewMemory(0)
 	p := publisher(t, feed.PublisherConfig{Outbox: store, Broker: broker, BacklogFacts: 50})
 	store.Lead(o, true)
 	growth(store, o, 1)

@@ -70,8 +70,6 @@ type Config struct {
 	// Newest is when the latest line that was taken was made; zero: none was. It stands in for the time
 	// of the last sweep where that is not known. Nil: the clock is believed then.
 	Newest func() time.Time
-	// MaxDoubt is how long a run may doubt the clock that it began with; 0: until its horizon has caught up.
-	MaxDoubt time.Duration
 }
 
 // Set is the lines as this process holds them.

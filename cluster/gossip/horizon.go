@@ -26,7 +26,7 @@ func (s start) doubtful() bool { return !s.saved.IsZero() && s.clock.Sub(s.saved
 func (s *Set) horizon() time.Time {
 	run := s.cfg.Clock.Elapsed() - s.start.elapsed
 	horizon := earlier(s.cfg.Clock.Now().Round(0), s.start.clock.Add(run))
-	if s.start.doubtful() && (s.cfg.MaxDoubt == 0 || run < s.cfg.MaxDoubt) {
+	if s.start.doubtful() {
 		return earlier(horizon, s.start.saved.Add(2*run))
 	}
 	return horizon

@@ -17,6 +17,8 @@ const (
 	FoldFact     Job = "fold-fact"
 	JudgeFact    Job = "judge-fact"
 	PublishFacts Job = "publish-facts"
+
+	ShowRestriction Job = "show-restriction" // display declares it in the catalogue
 )
 
 // Jobs describes the effect of skipping each job.

@@ -225,14 +225,6 @@ func (s *Store) Set(key string, value []byte) error {
 	})
 }
 
-// DestroyGroups removes every group's log and votes and keeps the store's own
-// values. It is for a replica that starts over; no Group may be in use.
-func (s *Store) DestroyGroups() error {
-	return s.write(func(b *pebble.Batch) error {
-		return b.DeleteRange([]byte{0}, []byte{storeSpace}, nil)
-	})
-}
-
 // Drop removes one group's log and votes, from the files too. The Group must not be in use, and
 // the store must not be closed meanwhile.
 func (s *Store) Drop(ctx context.Context, id uint16) error {

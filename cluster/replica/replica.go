@@ -413,18 +413,6 @@ func (r *Replica) Changed(shard int) <-chan struct{} {
 	return nil
 }
 
-// AddMember takes a process into the shard's group while it runs. The process must be up, with this
-// subsystem and shard. It returns when the process has a vote; a ctx that ends before leaves it a
-// non-voter.
-func (r *Replica) AddMember(ctx context.Context, shard int, name string) error {
-	return r.changeMember(ctx, shard, name, true)
-}
-
-// RemoveMember takes a process out of the shard's group.
-func (r *Replica) RemoveMember(ctx context.Context, shard int, name string) error {
-	return r.changeMember(ctx, shard, name, false)
-}
-
 // FinishUpgrade lets the shard's group write formats that only this build and later ones read. It
 // refuses while a member runs an older build, or is unreachable. It may be repeated.
 func (r *Replica) FinishUpgrade(ctx context.Context, shard int) error {

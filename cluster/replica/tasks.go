@@ -5,6 +5,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"qianma/cluster/clock"
 )
 
 // tasks are the goroutines of one group: they end when it closes, and it waits for them.
@@ -54,11 +56,4 @@ func (t *tasks) end() {
 }
 
 // pause waits a little, unless ctx ends.
-func pause(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-ctx.Done():
-	}
-}
+func pause(ctx context.Context, d time.Duration) { clock.Wait(ctx, clock.Real, d) }

@@ -135,10 +135,6 @@ func (s *Server) Close() error {
 	return nil
 }
 
-// Peer is the process that makes the call, as its certificate proves it; ""
-// without TLS.
-func Peer(ctx context.Context) string { return callerOf(ctx).name }
-
 func callerOf(ctx context.Context) callerInfo {
 	p, ok := peer.FromContext(ctx)
 	if !ok {

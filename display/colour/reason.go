@@ -62,9 +62,6 @@ var codeNumber = func() map[Code]int {
 	return m
 }()
 
-// Codes returns every reason.
-func Codes() []Code { return append([]Code(nil), codes[:]...) }
-
 // defaultWords are the sentences where a rule set does not state its own.
 //
 // {hours}: whole hours since the time that counts; {since}, {until}: moments;

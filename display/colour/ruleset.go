@@ -355,18 +355,9 @@ func Mistaken(sets []*RuleSet, rs *RuleSet) bool {
 	return laterRetraction && began(sets, rs) && !slices.Contains(upheld(sets, nil), rs)
 }
 
-// TakeBack makes the rule set that puts in force the newest rules before the named one that were
-// never taken back: from now on, or from when that one was to begin. nil: it is not in force and is
-// not going to be, or there are no such rules.
-func TakeBack(sets []*RuleSet, ref string, now int64) *RuleSet {
-	at := slices.IndexFunc(sets, func(rs *RuleSet) bool { return rs.Ref() == ref && Active(sets, max(now, rs.Begins())) == rs })
-	if at < 0 {
-		return nil
-	}
-	return Retraction(sets, sets[at], now)
-}
-
-// Retraction is TakeBack for a rule set that is in force or going to be.
+// Retraction makes the rule set that takes back one that is in force, or is going to be. It puts in force the
+// newest earlier rules that were never taken back: from now on, or from when the mistaken set was to begin.
+// It returns nil if there are no such rules.
 func Retraction(sets []*RuleSet, named *RuleSet, now int64) *RuleSet {
 	var version uint32
 	for _, rs := range sets {

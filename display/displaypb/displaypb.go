@@ -58,15 +58,6 @@ const (
 var causes = [...]string{"", "confirmed", "asymptomatic", "initial_positive", "close_contact", "secondary_contact",
 	"entrant", "spacetime", "sealed_zone", "control_zone", "risk_area", "symptomatic", "recovered", "missed_test"}
 
-// Causes returns every known cause.
-func Causes() []Cause {
-	out := make([]Cause, 0, len(causes)-1)
-	for i := range causes[1:] {
-		out = append(out, Cause(i+1))
-	}
-	return out
-}
-
 // String is the name of the cause; "unknown" for one only a newer build knows.
 func (c Cause) String() string {
 	if c == 0 || int(c) >= len(causes) {

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"qianma/loadtest/internal/digits"
 )
 
@@ -58,19 +60,14 @@ func Spark(series []float64, top float64, cells int) string {
 }
 
 // Clip shortens a line to a width.
-func Clip(line string, width int) string {
-	if runes := []rune(line); len(runes) > width && width > 0 {
-		return string(runes[:width-1]) + "…"
-	}
-	return line
-}
+func Clip(line string, width int) string { return ansi.Truncate(line, width, "…") }
 
 // Wrap breaks text between words, so that it fits a width with indent before each line but the first.
 func Wrap(text, indent string, width int) string {
 	var b strings.Builder
 	column := len(indent)
 	for i, word := range strings.Fields(text) {
-		letters := len([]rune(word))
+		letters := ansi.StringWidth(word)
 		switch {
 		case i == 0:
 		case column+1+letters > width:

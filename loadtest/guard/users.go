@@ -4,12 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
 
 	"qianma/cluster/catalog"
+	"qianma/internal/metrictext"
 )
 
 // A run stops at the thresholds of the critical burn-rate alerts:
@@ -92,43 +91,34 @@ func (u Users) countCodes(ctx context.Context) map[string]codeCounts {
 	return counts
 }
 
-func parseCodeCounts(subsystem, metrics string) (c codeCounts) {
-	isDisplay := subsystem == catalog.Display
-	for line := range strings.Lines(metrics) {
-		if text, ok := strings.CutPrefix(line, "process_start_time_seconds "); ok {
-			c.startedAt, _ = strconv.ParseFloat(strings.TrimSpace(text), 64)
+func parseCodeCounts(subsystem, text string) (c codeCounts) {
+	metrics := metrictext.Parse([]byte(text))
+	requests := func(labels ...string) (sum float64) {
+		for _, pattern := range codePatterns {
+			sum += metrics.Sum("qianma_http_requests_total", append(labels, pattern)...)
 		}
-		series, text, _ := strings.Cut(line, "} ")
-		name, labels, _ := strings.Cut(series, "{")
-		has := func(label string) bool { return strings.Contains(labels, label) }
-		value, err := strconv.ParseFloat(strings.TrimSpace(text), 64)
-		switch {
-		case err != nil:
-		case name == "qianma_display_answers_total" && has(`source="none"`) && isDisplay:
-			c.withoutTests += value // a code server declines instead
-		case !has(`pattern="GET /v1/code"`) && !has(`pattern="GET /v1/opening"`):
-		case name == "qianma_http_requests_total":
-			c.all += value
-			switch {
-			case has(`status="503"`) && !isDisplay:
-				c.declined += value
-			case has(`status="503"`), has(`status="504"`) && isDisplay:
-				c.unavailable += value
-				c.failed += value
-			case has(`status="5`), has(`status="429"`):
-				c.failed += value
-			}
-		case has(`le="+Inf"`): // buckets are cumulative: slow is all requests minus those within a second
-			c.slow += value
-		case has(`le="1"`):
-			c.slow -= value
-		}
+		return sum
 	}
-	if isDisplay {
-		c.atDisplays = c.all
+	c.startedAt, c.all = metrics.Sum("process_start_time_seconds"), requests()
+	for _, pattern := range codePatterns {
+		c.slow += metrics.Above("qianma_http_seconds", 1, pattern)
 	}
+	c.failed = requests("status=429")
+	for status := 500; status <= 511; status++ {
+		c.failed += requests(fmt.Sprint("status=", status))
+	}
+	if subsystem != catalog.Display { // a code server declines what it cannot answer
+		c.declined = requests("status=503")
+		c.failed -= c.declined
+		return c
+	}
+	c.atDisplays, c.unavailable = c.all, requests("status=503")+requests("status=504")
+	c.withoutTests = metrics.Sum("qianma_display_answers_total", "source=none")
 	return c
 }
+
+// codePatterns are the labels of the routes that show a code.
+var codePatterns = []string{"pattern=GET /v1/code", "pattern=GET /v1/opening"}
 
 // codeWindow holds what the province answered in its last few samples.
 type codeWindow struct {

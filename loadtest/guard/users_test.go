@@ -13,9 +13,11 @@ func TestADrillStopsWhenCodesSuffer(t *testing.T) {
 		return map[string]codeCounts{"display": parseCodeCounts(catalog.Display, fmt.Sprintf(`qianma_http_requests_total{pattern="GET /v1/code",status="200"} %d
 qianma_http_requests_total{pattern="GET /v1/code",status="429"} %d
 qianma_http_requests_total{pattern="GET /v1/figures",status="503"} %[1]d
+# TYPE qianma_http_seconds histogram
 qianma_http_seconds_bucket{pattern="GET /v1/code",le="1"} %[3]d
 qianma_http_seconds_bucket{pattern="GET /v1/code",le="10"} %[4]d
 qianma_http_seconds_bucket{pattern="GET /v1/code",le="+Inf"} %[4]d
+qianma_http_seconds_count{pattern="GET /v1/code"} %[4]d
 `, good, failed, good+failed-slow, good+failed))}
 	}
 	declining := func(n int, counts map[string]codeCounts) map[string]codeCounts {

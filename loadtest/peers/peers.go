@@ -98,16 +98,12 @@ func view(sampledMS int64, pool, outcome uint8) drive.View {
 	return v
 }
 
-// Start brings PostgreSQL up in a directory of its own.
-func Start(ctx context.Context, name, dir string, extra []string) (*Peer, error) {
-	return StartCopies(ctx, name, dir, QuorumCopies, extra)
-}
-
 // QuorumCopies are the primary and the two standbys of which a commit waits for one.
 const QuorumCopies = 3
 
-// StartCopies is Start with more copies. Those beyond QuorumCopies follow asynchronously, as the other carrier does.
-func StartCopies(ctx context.Context, name, dir string, copies int, extra []string) (*Peer, error) {
+// Start brings PostgreSQL up in a directory of its own. Copies beyond QuorumCopies follow asynchronously, as
+// the other carrier does.
+func Start(ctx context.Context, name, dir string, copies int, extra []string) (*Peer, error) {
 	if name != "postgres" {
 		return nil, fmt.Errorf("no peer %q", name)
 	}

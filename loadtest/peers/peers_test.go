@@ -41,7 +41,7 @@ func TestPostgresDoesTheSameJob(t *testing.T) {
 	if err := os.Chmod(dir, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	p, err := Start(ctx, "postgres", dir, nil)
+	p, err := Start(ctx, "postgres", dir, QuorumCopies, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

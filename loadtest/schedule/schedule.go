@@ -29,22 +29,6 @@ type Plan []Phase
 // Constant offers one rate.
 func Constant(rate float64, d time.Duration) Plan { return Plan{{rate, rate, d}} }
 
-// Ramp goes from one rate to another in a straight line.
-func Ramp(from, to float64, d time.Duration) Plan { return Plan{{from, to, d}} }
-
-// Steps climbs from one rate to another in n equal steps.
-func Steps(from, to float64, n int, d time.Duration) Plan {
-	var p Plan
-	for i := range n {
-		rate := from
-		if n > 1 {
-			rate += (to - from) * float64(i) / float64(n-1)
-		}
-		p = append(p, Phase{rate, rate, d / time.Duration(n)})
-	}
-	return p
-}
-
 // Surge holds a base rate, climbs to its multiple, holds that, falls back at
 // once and stays there, so that the recovery can be seen.
 func Surge(base, times float64, before, climb, hold, after time.Duration) Plan {
@@ -134,17 +118,6 @@ func (p Plan) Arrivals() float64 {
 		n += ph.area()
 	}
 	return n
-}
-
-// RateAt is the rate asked for at an offset.
-func (p Plan) RateAt(at time.Duration) float64 {
-	for _, ph := range p {
-		if at < ph.For {
-			return ph.From + (ph.To-ph.From)*at.Seconds()/ph.For.Seconds()
-		}
-		at -= ph.For
-	}
-	return 0
 }
 
 // Peak is the highest rate of the plan.

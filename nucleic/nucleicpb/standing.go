@@ -80,12 +80,6 @@ var basisNames = [...]string{"sampled", "received", "reported"}
 // String is the basis as configuration writes it.
 func (b Basis) String() string { return name(basisNames[:], int(b)) }
 
-// ParseBasis reads what String writes.
-func ParseBasis(s string) (Basis, bool) {
-	i := number(basisNames[:], s)
-	return Basis(i), basisNames[i] == s
-}
-
 // Since is the time from which the test's validity counts. Where the chosen
 // time was not given it counts from sampling, the earliest of the three, so a
 // missing time never makes a test look younger.

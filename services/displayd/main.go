@@ -25,7 +25,7 @@ func main() {
 		if err != nil {
 			return nil, err
 		}
-		s, err := display.OpenWithReaders(cfg, site, display.Readers{Lists: readList, Areas: areafile.Answer, Senders: senderFiles{}})
+		s, err := display.Open(cfg, site, display.Readers{Lists: readList, Areas: areafile.Answer, Senders: senderFiles{}})
 		if err == nil && !s.Topology.Runs(catalog.CodeServer) { // else the crowd goes to the code servers
 			footprint.Headroom(headroomMiB)
 		}

@@ -9,6 +9,6 @@ import (
 
 func main() {
 	daemon.Main("nucleicd", "sites, tubes, registrations, lab reception and results", func(cfg node.Config) (*nucleic.Service, error) {
-		return nucleic.OpenWithReader(cfg, readFile)
+		return nucleic.Open(cfg, readFile)
 	})
 }

@@ -12,6 +12,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
+	"qianma/cluster/clock"
 	"qianma/internal/domain/synthetic"
 )
 
@@ -47,20 +48,10 @@ func (c *City) Work(ctx context.Context, desks int, t *Tally) error {
 	return all.Wait()
 }
 
-// sleep reports whether ctx has lasted so long.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
-}
-
 // keepPageOpen sends what readWaiting of the office's page sends for a county's officer.
 func (c *City) keepPageOpen(ctx context.Context, desk int, t *Tally) {
 	officer, county := c.as(access.Officer, c.nth(catalog.Display, desk)), counties[desk%len(counties)]
-	for wait := rand.N(deskInterval); sleep(ctx, wait); wait = deskInterval {
+	for wait := rand.N(deskInterval); clock.Wait(ctx, clock.Real, wait); wait = deskInterval {
 		var err error
 		for _, path := range []string{"/v1/today?limit=1", "/v1/appeals?counts=true", "/v1/tasks?kind=pool&limit=200"} {
 			err = errors.Join(err, officer.Get(ctx, "", path+"&division="+county, nil))
@@ -74,7 +65,7 @@ func (c *City) keepPageOpen(ctx context.Context, desk int, t *Tally) {
 }
 
 func (c *City) checkColours(ctx context.Context, t *Tally) {
-	for turn := 0; sleep(ctx, checkInterval); turn++ {
+	for turn := 0; clock.Wait(ctx, clock.Real, checkInterval); turn++ {
 		person := rand.N(int(c.people.N))
 		colour, err := c.Colour(ctx, c.nth(catalog.CodeServer, turn), person)
 		if err != nil {
@@ -121,7 +112,7 @@ func (c caller) repeatScan(ctx context.Context, path string, body any, pages *at
 		pages.Add(1)
 		if page.Next != "" {
 			after = "&after=" + url.QueryEscape(page.Next)
-		} else if after = ""; !sleep(ctx, scanPause) {
+		} else if after = ""; !clock.Wait(ctx, clock.Real, scanPause) {
 			return nil
 		}
 	}

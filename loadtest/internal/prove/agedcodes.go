@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"qianma/cluster/catalog"
+	"qianma/cluster/clock"
 	"qianma/loadtest/internal/december"
 )
 
@@ -109,7 +110,7 @@ func judgeFresh(g *goal, l load) measurement {
 
 // costs measures a wave's seeks, and a count's CPU.
 func (m *agedMorning) costs(ctx context.Context) error {
-	pause(ctx, m.pause) // the booths sign in and connect
+	clock.Wait(ctx, clock.Real, m.pause) // the booths sign in and connect
 	l, err := m.wave(ctx)
 	if err != nil {
 		return err
@@ -176,7 +177,7 @@ func (m *agedMorning) whileRestarting(ctx context.Context) error {
 		return err
 	}
 	err = m.waveWhile(ctx, duringRoll, "restarts", func(ctx context.Context, turn int) error {
-		pause(ctx, m.length/time.Duration(2*len(stores)))
+		clock.Wait(ctx, clock.Real, m.length/time.Duration(2*len(stores)))
 		if _, err := m.command(ctx, "restart", stores[turn%len(stores)].Name); err != nil {
 			return err
 		}

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"qianma/cluster/catalog"
+	"qianma/cluster/clock"
+	"qianma/internal/metrictext"
 	"qianma/loadtest/cost"
 )
 
@@ -27,7 +29,7 @@ const (
 // agedOpenings is the step openings. Before each run it restarts the code servers, which empties their caches.
 func (r *stepRun) agedOpenings(ctx context.Context) error {
 	return r.duringMorning(ctx, openingGoals, func(m *agedMorning) error {
-		pause(ctx, m.pause) // the booths sign in and connect
+		clock.Wait(ctx, clock.Real, m.pause) // the booths sign in and connect
 		if err := m.measureOpeningCost(ctx); err != nil {
 			return err
 		}
@@ -79,7 +81,7 @@ func (m *agedMorning) peopleRead(ctx context.Context, stores []process) (people 
 		if err != nil {
 			return nil, err
 		}
-		people = append(people, counterIn(string(metrics), "qianma_middlestore_read_people_total", "code"))
+		people = append(people, metrictext.Parse(metrics).Sum("qianma_middlestore_read_people_total", "purpose=code"))
 	}
 	return people, nil
 }

@@ -4,11 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"path/filepath"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"qianma/cluster/catalog"
@@ -17,6 +14,7 @@ import (
 	"qianma/cluster/pki"
 	"qianma/cluster/rpc"
 	"qianma/cluster/topology"
+	"qianma/internal/metrictext"
 )
 
 func (r *stepRun) middleStores(ctx context.Context) ([]process, error) {
@@ -32,23 +30,13 @@ func (m *agedMorning) seeksEach(ctx context.Context, purpose string) (float64, e
 		if err != nil {
 			return 0, err
 		}
-		seeks += counterIn(string(metrics), "qianma_middlestore_seeks_total", purpose)
-		people += counterIn(string(metrics), "qianma_middlestore_read_people_total", purpose)
+		seeks += metrictext.Parse(metrics).Sum("qianma_middlestore_seeks_total", "purpose="+purpose)
+		people += metrictext.Parse(metrics).Sum("qianma_middlestore_read_people_total", "purpose="+purpose)
 	}
 	if people == 0 {
 		return 0, errors.New("this build counts no seeks")
 	}
 	return seeks / people, nil
-}
-
-// counterIn returns 0 if the metrics lack the counter.
-func counterIn(metrics, name, purpose string) (value float64) {
-	for line := range strings.Lines(metrics) {
-		if text, ok := strings.CutPrefix(line, fmt.Sprintf("%s{purpose=%q} ", name, purpose)); ok {
-			value, _ = strconv.ParseFloat(strings.TrimSpace(text), 64)
-		}
-	}
-	return value
 }
 
 type sweepStatus struct {

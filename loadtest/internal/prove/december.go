@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"qianma/cluster/catalog"
+	"qianma/cluster/clock"
 	"qianma/cluster/web"
 	"qianma/loadtest/internal/december"
 )
@@ -79,7 +80,7 @@ func (r *stepRun) withRetries(ctx context.Context, do func(part int) error) func
 	return func(part int) error {
 		for try := 1; ; try++ {
 			err := do(part)
-			if err == nil || try == partTries || !pause(ctx, r.pause) {
+			if err == nil || try == partTries || !clock.Wait(ctx, clock.Real, r.pause) {
 				return err
 			}
 			r.note(fmt.Sprintf("part %d was repeated: %s", part+1, oneLine(err)))

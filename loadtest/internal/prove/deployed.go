@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"qianma/cluster/clock"
 	"qianma/loadtest/cost"
 	"qianma/loadtest/report"
 )
@@ -129,7 +130,7 @@ func (r *stepRun) idleUse(ctx context.Context) (float64, error) {
 		return 0, err
 	}
 	start := time.Now()
-	pause(ctx, r.pause)
+	clock.Wait(ctx, clock.Real, r.pause)
 	err = meter.Sample()
 	return totalCPU(meter) / time.Since(start).Seconds(), err
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"qianma/cluster/catalog"
+	"qianma/cluster/clock"
 	"qianma/loadtest"
 	"qianma/loadtest/cost"
 )
@@ -143,7 +144,7 @@ func (r *stepRun) await(ctx context.Context, interval, limit time.Duration, chec
 		if err == nil {
 			return nil
 		}
-		if time.Since(start) > limit || !pause(ctx, interval) {
+		if time.Since(start) > limit || !clock.Wait(ctx, clock.Real, interval) {
 			return fmt.Errorf("after %s: %w", time.Since(start).Round(time.Second), err)
 		}
 		if time.Since(said) > 30*time.Second {

@@ -18,6 +18,7 @@ import (
 	"syscall"
 	"time"
 
+	"qianma/cluster/clock"
 	"qianma/cluster/topology"
 	"qianma/internal/proxyconf"
 	"qianma/loadtest/internal/crowd"
@@ -182,7 +183,7 @@ func (p *proxy) start(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
-	for pause(ctx, 50*time.Millisecond) {
+	for clock.Wait(ctx, clock.Real, 50*time.Millisecond) {
 		if conn, err := net.Dial("tcp", p.address); err == nil {
 			_ = conn.Close()
 			return nil
@@ -201,7 +202,7 @@ func (p *proxy) stop() {
 func (p *proxy) worker(ctx context.Context) (int, error) {
 	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
-	for pause(ctx, 50*time.Millisecond) {
+	for clock.Wait(ctx, clock.Real, 50*time.Millisecond) {
 		titles, _ := filepath.Glob("/proc/[0-9]*/cmdline") // the pattern is valid
 		for _, file := range titles {
 			pid, _ := strconv.Atoi(filepath.Base(filepath.Dir(file)))

@@ -14,6 +14,7 @@ import (
 	"syscall"
 	"time"
 
+	"qianma/cluster/clock"
 	"qianma/loadtest"
 	"qianma/loadtest/cost"
 	"qianma/loadtest/report"
@@ -169,7 +170,7 @@ func (r *stepRun) ready(ctx context.Context) error {
 		if i < 0 {
 			return nil
 		}
-		if !pause(ctx, time.Second) {
+		if !clock.Wait(ctx, clock.Real, time.Second) {
 			return fmt.Errorf("%s is still %s", all[i].Name, all[i].State)
 		}
 	}
@@ -198,16 +199,6 @@ func (r *stepRun) rest(ctx context.Context) error {
 		r.note(busy)
 	}
 	return errors.Join(err, ctx.Err())
-}
-
-// pause is false if it was interrupted.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }
 
 // load is a finished `qianma load run`.

@@ -7,6 +7,7 @@ import (
 	"math"
 	"time"
 
+	"qianma/cluster/clock"
 	"qianma/loadtest/baseline"
 	"qianma/loadtest/province"
 	"qianma/loadtest/report"
@@ -113,7 +114,7 @@ func (r *stepRun) boothsAndKill(ctx context.Context) (l load, at time.Duration, 
 	var dead time.Time
 	done := make(chan error, 1)
 	go func() {
-		pause(ctx, time.Until(start)+r.length/3)
+		clock.Wait(ctx, clock.Real, time.Until(start)+r.length/3)
 		_, err := r.command(ctx, "kill", "--hold", "--carrier", carriers[0])
 		dead = time.Now()
 		done <- err

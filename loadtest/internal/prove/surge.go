@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"qianma/cluster/clock"
 	"qianma/loadtest/cost"
 	"qianma/loadtest/internal/crowd"
 	"qianma/loadtest/population"
@@ -131,7 +132,7 @@ func (m *morningRun) runWithGate(ctx context.Context, c *crowd.Crowd, p *proxy, 
 	var running sync.WaitGroup
 	running.Go(func() { m.gate.watch(overloaded, p) })
 	running.Go(func() { visits = c.Run(ctx, phases...) })
-	if group != healthyGroup && pause(ctx, phases[0].Length/4) {
+	if group != healthyGroup && clock.Wait(ctx, clock.Real, phases[0].Length/4) {
 		err = m.gate.turnRed(ctx, group)
 	}
 	running.Wait()
@@ -223,7 +224,7 @@ func (m *morningRun) loseCarrier(ctx context.Context, c *crowd.Crowd, survivor, 
 	c.Route(survivor.origins(), lost.origins())
 	killed := make(chan error, 1)
 	go func() {
-		pause(ctx, time.Second)
+		clock.Wait(ctx, clock.Real, time.Second)
 		c.Route(survivor.origins())
 		_, err := m.command(ctx, "kill", "--hold", "--carrier", lost.carrier)
 		killed <- err

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"qianma/cluster/access"
+	"qianma/cluster/clock"
 	"qianma/display/token"
 	"qianma/loadtest/internal/crowd"
 	"qianma/loadtest/province"
@@ -91,7 +92,7 @@ func (g *gate) watch(ctx context.Context, p *proxy) {
 	defer client.CloseIdleConnections()
 	var scans sync.WaitGroup
 	defer scans.Wait()
-	for i := 0; pause(ctx, scanInterval/time.Duration(len(g.holders))); i++ {
+	for i := 0; clock.Wait(ctx, clock.Real, scanInterval/time.Duration(len(g.holders))); i++ {
 		scans.Go(func() { g.scan(ctx, client, p, g.holders[i%len(g.holders)]) })
 	}
 }

@@ -68,12 +68,6 @@ func (h Holder) shouldHold(a *marksResponse, origin string) bool {
 	return slices.Contains(h.Subsystems, subsystem(origin))
 }
 
-// Check compares the holders once. During writes they are rarely equal at any instant; see proof.
-func Check(ctx context.Context, client *http.Client, holders []Holder) Report {
-	r, _ := check(ctx, client, holders)
-	return r
-}
-
 func check(ctx context.Context, client *http.Client, holders []Holder) (Report, []*marksResponse) {
 	r := Report{Origins: map[string]Mark{}, Holders: len(holders), Unreachable: map[string]string{}}
 	answers := make([]*marksResponse, len(holders))

@@ -1,4 +1,4 @@
-package feed
+package feed_test
 
 import (
 	"context"
@@ -6,19 +6,19 @@ import (
 	"sync"
 
 	"qianma/cluster/fact"
+	"qianma/cluster/feed"
 )
 
 // ErrBrokerDown is returned by a stopped Memory broker.
 var ErrBrokerDown = errors.New("feed: the broker is down")
 
-// Memory is a Broker inside one process, for tests and for a province that
-// fits in one. It keeps a bounded tail of each topic.
+// Memory is a feed.Broker inside one process. It keeps a bounded tail of each topic.
 type Memory struct {
 	keep int // blocks kept per topic
 
 	mu     sync.Mutex
 	down   bool
-	topics map[Topic]*memoryTopic
+	topics map[feed.Topic]*memoryTopic
 	moved  chan struct{} // closed and replaced at every change
 }
 
@@ -35,7 +35,7 @@ func NewMemory(keep int) *Memory {
 	if keep <= 0 {
 		keep = 1024
 	}
-	return &Memory{keep: keep, topics: map[Topic]*memoryTopic{}, moved: make(chan struct{})}
+	return &Memory{keep: keep, topics: map[feed.Topic]*memoryTopic{}, moved: make(chan struct{})}
 }
 
 // Publish implements Broker.
@@ -49,7 +49,7 @@ func (m *Memory) Publish(ctx context.Context, blocks []fact.Block) error {
 		return ErrBrokerDown
 	}
 	for _, b := range blocks {
-		l := m.reel(TopicOf(b.Origin))
+		l := m.reel(feed.TopicOf(b.Origin))
 		l.blocks = append(l.blocks, b)
 		if over := len(l.blocks) - m.keep; over > 0 {
 			l.blocks = append([]fact.Block(nil), l.blocks[over:]...)
@@ -67,7 +67,7 @@ func (m *Memory) Last(_ context.Context, o fact.Origin) (uint64, error) {
 	if m.down {
 		return 0, ErrBrokerDown
 	}
-	blocks := m.reel(TopicOf(o)).blocks
+	blocks := m.reel(feed.TopicOf(o)).blocks
 	if n := len(blocks); n > 0 && blocks[n-1].Origin == o {
 		return blocks[n-1].Last(), nil
 	}
@@ -85,7 +85,7 @@ func (m *Memory) Subscribe(_ context.Context, carrier, subsystem string, shard i
 	stop, done := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(done)
-		m.deliver(Topic{carrier, subsystem, shard}, stop, fn)
+		m.deliver(feed.Topic{carrier, subsystem, shard}, stop, fn)
 	}()
 	var once sync.Once
 	return func() {
@@ -94,7 +94,7 @@ func (m *Memory) Subscribe(_ context.Context, carrier, subsystem string, shard i
 	}, nil
 }
 
-func (m *Memory) deliver(t Topic, stop <-chan struct{}, fn func([]fact.Block)) {
+func (m *Memory) deliver(t feed.Topic, stop <-chan struct{}, fn func([]fact.Block)) {
 	at := uint64(0)
 	for {
 		blocks, next, moved := m.read(t, at)
@@ -121,7 +121,7 @@ func (m *Memory) deliver(t Topic, stop <-chan struct{}, fn func([]fact.Block)) {
 // readMost bounds how many blocks one call to a subscriber carries.
 const readMost = 64
 
-func (m *Memory) read(t Topic, at uint64) ([]fact.Block, uint64, <-chan struct{}) {
+func (m *Memory) read(t feed.Topic, at uint64) ([]fact.Block, uint64, <-chan struct{}) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.down {
@@ -157,7 +157,7 @@ func (m *Memory) set(change func()) {
 	m.move()
 }
 
-func (m *Memory) reel(t Topic) *memoryTopic {
+func (m *Memory) reel(t feed.Topic) *memoryTopic {
 	l := m.topics[t]
 	if l == nil {
 		l = new(memoryTopic)
