@@ -41,13 +41,22 @@ func Read(dir, division string) (f Files, err error) {
 	if err != nil || table == "" {
 		return f, err
 	}
-	if f.Divisions, err = divisions.ParseTable([]byte(table)); err != nil {
+	if f.Divisions, err = divisions.ParseTable([]byte(asCSV(table))); err != nil {
 		return Files{}, problem.New(problem.Malformed, divisionsFile+" is invalid: "+err.Error(), "write a code and a name on each line, such as 430102,芙蓉区")
 	}
 	if division != "" && !strings.HasPrefix(division, f.Divisions[0].Code) {
 		return Files{}, problem.New(problem.Conflict, divisionsFile+" does not describe the province "+division, "correct the file, or the setting division")
 	}
 	return f, nil
+}
+
+// asCSV converts the line ends and separators that spreadsheets also write. No code or name contains them.
+func asCSV(table string) string {
+	table = strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(table)
+	if strings.Contains(table, ",") {
+		return table
+	}
+	return strings.NewReplacer("\t", ",", ";", ",").Replace(table)
 }
 
 func readText(dir, name string) (string, error) {

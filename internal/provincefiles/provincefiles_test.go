@@ -39,3 +39,21 @@ func TestRead(t *testing.T) {
 		}
 	}
 }
+
+func TestDivisionsAsSpreadsheetsSaveThem(t *testing.T) {
+	want := divisions.Table{{Code: "43", Name: "湖南省"}, {Code: "4301", Name: "长沙市"}}
+	for _, file := range []string{
+		"code,name\r43,湖南省\r4301,长沙市\r",
+		"code;name\r\n43;湖南省\r\n4301;长沙市\r\n",
+		"43\t湖南省\n4301\t长沙市\n",
+		"\t43,湖南省\n\t4301,长沙市\n", // a tab keeps a code from becoming a number
+	} {
+		dir := t.TempDir()
+		if err := os.WriteFile(filepath.Join(dir, divisionsFile), []byte(file), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := Read(dir, "430000"); err != nil || !reflect.DeepEqual(got.Divisions, want) {
+			t.Errorf("%q gives %v, %v", file, got.Divisions, err)
+		}
+	}
+}
