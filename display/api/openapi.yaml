@@ -2896,7 +2896,7 @@ paths:
                   masked:
                     type: boolean
                     description: >-
-                      Names, telephones and numbers that the caller did not send are masked. A sign-in code from a second issuer, if one of the two is an officer, or a sign-in at the identity provider, shows them.
+                      The caller rests on a sign-in code or a consent. Names, telephones and numbers that it did not send are masked, and most earlier records are left out. A second code from the province's office, or a sign-in at the identity provider, shows them.
                   missing:
                     type: array
                     items: {type: string, enum: [display, tests_and_doses, audit, gate_looks, bookings, places]}
@@ -6066,7 +6066,7 @@ components:
     Code:
       type: string
       description: >-
-        A stable code. Codes of rows: restriction_not_here_yet, restriction_replaced, join_not_here_yet, still_restricted, still_joined, colour_unknown, unconfirmed, number_masked, appeal_passed_up, doubtful (warnings on accepted rows), reference_closed, event_decided, event_joined, awaits_approval, proposal_unknown, proposal_closed, proposal_outdated, other_row_refused, restriction_unknown, ending_invalid, test_invalid, test_unknown, join_invalid, join_unknown, search_changed, list_unknown, list_closed, taken_off, list_withdrawn, list_empty, expired, erased, rows_differ, appeal_unknown, appeal_closed, task_unknown, task_closed, task_taken, not_in_charge, act_invalid, invalid_phone, not_restricted, task_still_open, out_of_territory, division_unknown, list_superseded, still_listed, handed_over, already_ended, begins_again, end_kept, terms_left_over, case_corrected, cell_unread, contact_expired, contact_in_future, outside_period, below_rules, listed_twice, added, list_waits, home_unknown, changed and already_restricted (warnings on accepted rows), malformed, unsupported, person_missing, person_twice, invalid_person, invalid_document, invalid_fact, invalid_name, text_length, division_invalid, time_out_of_range, period_invalid, level_invalid, cause_unknown, scope_invalid, rule_unknown, approver_missing, restrictions_missing, too_many, guardian_invalid, sealed_invalid, symptoms_invalid, unknown_fact, restriction_needs_release, schedule_invalid, rule_set_invalid, version_taken. Additional codes of requests: slip_invalid, slip_needed, signed_in_later, unknown_field, too_large, invalid, not_found, key_reused, overloaded, unavailable, unknown_outcome, internal.
+        A stable code. Codes of rows: restriction_not_here_yet, restriction_replaced, join_not_here_yet, still_restricted, still_joined, colour_unknown, unconfirmed, number_masked, appeal_passed_up, doubtful (warnings on accepted rows), reference_closed, event_decided, event_joined, awaits_approval, proposal_unknown, proposal_closed, proposal_outdated, other_row_refused, restriction_unknown, ending_invalid, test_invalid, test_unknown, join_invalid, join_unknown, search_changed, list_unknown, list_closed, taken_off, list_withdrawn, list_empty, expired, erased, rows_differ, appeal_unknown, appeal_closed, task_unknown, task_closed, task_taken, not_in_charge, act_invalid, invalid_phone, not_restricted, task_still_open, out_of_territory, division_unknown, list_superseded, still_listed, handed_over, already_ended, begins_again, end_kept, terms_left_over, case_corrected, cell_unread, contact_expired, contact_in_future, outside_period, below_rules, listed_twice, added, list_waits, home_unknown, changed and already_restricted (warnings on accepted rows), malformed, unsupported, person_missing, person_twice, invalid_person, invalid_document, invalid_fact, invalid_name, text_length, division_invalid, time_out_of_range, period_invalid, level_invalid, cause_unknown, scope_invalid, rule_unknown, approver_missing, restrictions_missing, too_many, guardian_invalid, sealed_invalid, symptoms_invalid, unknown_fact, restriction_needs_release, schedule_invalid, rule_set_invalid, version_taken. Additional codes of requests: slip_invalid, slip_needed, signed_in_later, verified_elsewhere, unknown_field, too_large, invalid, not_found, key_reused, overloaded, unavailable, unknown_outcome, internal.
     Named:
       type: object
       additionalProperties: false
@@ -7365,6 +7365,10 @@ components:
         person: {$ref: "#/components/schemas/Person"}
         code: {$ref: "#/components/schemas/Presence"}
         whole: {type: boolean, description: False if tests or doses are missing.}
+        masked:
+          type: boolean
+          description: >-
+            The caller rests on a sign-in code or a consent. Of the time before, the record has only the tests and doses of COVID-19, the appeals, and the restrictions in force.
         tasks:
           type: array
           items: {$ref: "#/components/schemas/TaskRow"}
@@ -8289,7 +8293,7 @@ components:
       type: array
       items:
         type: string
-        enum: [no_record, no_birth_date, birth_date_differs, doubtful_number, stale, cut, adult, clinic_decides]
+        enum: [no_record, no_birth_date, birth_date_differs, doubtful_number, stale, cut, withheld, adult, clinic_decides]
     VehicleApplication:
       type: object
       additionalProperties: false

@@ -15,7 +15,6 @@ import (
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
-	"qianma/display/internal/service/residence"
 	"qianma/display/vault"
 	"qianma/internal/domain/identity"
 )
@@ -130,7 +129,7 @@ func TestAnApprovedListMovesARegisteredPersonAtOnce(t *testing.T) {
 	p.callRoundAndArea()
 	who, device := resident(1)
 	entry := p.application(who, "520102", p.now()-dayMS)
-	entry.KeyID, entry.Sealed, _ = p.secrets.Vault.Seal(who, vault.Citizen{Origin: residence.RegisterOrigin}) // strings always encode
+	entry.KeyID, entry.Sealed, _ = p.secrets.Vault.Seal(who, vault.Citizen{Origin: vault.RegisterOrigin}) // strings always encode
 	list := p.commit(&displaypb.ListOpened{Source: "520103", Reference: "list", Cause: displaypb.CloseContact, Operator: "a", At: p.now()})
 	restriction := &displaypb.Restricted{
 		Person: displaypb.Person(who), Level: displaypb.Red, Cause: displaypb.CloseContact, Source: "520103", Reference: "list", Scope: "province",
@@ -194,7 +193,7 @@ func (w *town) act() {
 		const unlistedCounty, city = "520199", "520100"
 		f := w.application(who, oneOf(w.random, "520103001", "520103002", "520103", "520102", unlistedCounty, city), now-oneOf(w.random, 0, 30*dayMS))
 		if w.random.IntN(3) == 0 {
-			f.KeyID, f.Sealed, _ = w.secrets.Vault.Seal(who, vault.Citizen{Name: "张三", Origin: residence.RegisterOrigin}) // strings always encode
+			f.KeyID, f.Sealed, _ = w.secrets.Vault.Seal(who, vault.Citizen{Name: "张三", Origin: vault.RegisterOrigin}) // strings always encode
 		}
 		if w.random.IntN(4) == 0 {
 			f.Guardian = displaypb.Person(oneOf(w.random, w.people...))

@@ -6725,12 +6725,13 @@ func (m *Documented) read(r reader) bool {
 
 // A booth or office has seen a person's document, and hands over a slip to sign in with, once.
 type SlipIssued struct {
-	Person   Person
-	Slip     ID     // digest of its digits
-	Issuer   string // principal of the pass
-	Operator string // who works there
-	At       int64
-	Until    int64
+	Person     Person
+	Slip       ID     // digest of its digits
+	Issuer     string // principal of the pass
+	Operator   string // who works there
+	At         int64
+	Until      int64
+	ByProvince bool // the issuer is an officer of the province's own office
 }
 
 // Reset empties the message and keeps its memory.
@@ -6751,6 +6752,9 @@ func (m *SlipIssued) Append(dst []byte) []byte {
 	}
 	if m.Until != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.Until))
+	}
+	if m.ByProvince {
+		dst = append(dst, 0x38, 1)
 	}
 	return dst
 }
@@ -6779,8 +6783,10 @@ func (m *SlipIssued) read(r reader) bool {
 			m.At = int64(r.v)
 		case 6<<3 | varint:
 			m.Until = int64(r.v)
+		case 7<<3 | varint:
+			m.ByProvince = r.v != 0
 		default:
-			r.skip(0x7e)
+			r.skip(0xfe)
 		}
 	}
 	return !r.bad

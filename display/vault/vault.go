@@ -31,10 +31,24 @@ type Citizen struct {
 	Origin    string `json:"origin,omitempty"`     // of an application that nobody typed, such as a household register
 	Sender    string `json:"from,omitempty"`       // a digest of the principal who sent an application, arrival, appeal or request for help
 	ByOfficer bool   `json:"by_officer,omitempty"` // an officer entered the application
+	Unproven  bool   `json:"unproven,omitempty"`   // the sender of an arrival or a request for help may not read the person's details
 
 	// The province's own lists share their source with older reports of real-name services. These say what a list had.
 	NameListed  bool `json:"name_listed,omitempty"`
 	PhoneListed bool `json:"phone_listed,omitempty"`
+}
+
+// RegisterOrigin is the Origin of an application that is an entry of a household register.
+const RegisterOrigin = "register"
+
+// IsByOffice reports whether an office has entered an application, by its register or by an officer.
+func (c Citizen) IsByOffice() bool { return c.Origin == RegisterOrigin || c.ByOfficer }
+
+// Opens reports whether the task of a request may show other details of its person. An officer can send a request for
+// anybody, also with their own sign-in code. Such a request opens only what an office or the same sender has sent.
+func (c Citizen) Opens(details Citizen) bool {
+	hasSameSender := c.Sender != "" && c.Sender == details.Sender
+	return !c.Unproven || hasSameSender || details.IsByOffice()
 }
 
 // Format implements fmt.Formatter: no verb shows anything.

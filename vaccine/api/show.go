@@ -80,14 +80,16 @@ func (a *API) showDoses(w http.ResponseWriter, r *http.Request) error {
 			Batch: d.Batch, Site: d.Site, Day: formatDay(d.Day), Operator: d.Operator, day: moment.Day(d.Day),
 		})
 	}
-	a.limit(r, person, &out)
+	if err := a.limit(r, person, &out); err != nil {
+		return err
+	}
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 
 // limit removes what the caller's job does not need. A booth needs the COVID-19 doses to give the next one, and its own
 // site's records to correct them. An officer below the province needs the sites of their territory.
-// A citizen's session may have been opened by the issuer of its sign-in code.
-func (a *API) limit(r *http.Request, person identity.Person, h *history) {
+// A citizen's session may have been opened by the issuer of its sign-in code, so it gets no more of the past than a booth.
+func (a *API) limit(r *http.Request, person identity.Person, h *history) error {
 	caller := web.Visit(r).Caller
 	switch {
 	case caller == nil:
@@ -99,8 +101,14 @@ func (a *API) limit(r *http.Request, person identity.Person, h *history) {
 		h.Others = slices.DeleteFunc(h.Others, isElsewhere)
 	case a.historyFrom != nil:
 		from, err := a.historyFrom(r.Context(), caller, person)
-		h.hideSites(func(d shownDose) bool { return err != nil || d.day.Start() < from })
+		isEarlier := func(d shownDose) bool { return d.day.Start() < from }
+		h.hideSites(func(d shownDose) bool { return err != nil || isEarlier(d) })
+		if err != nil && len(h.Others) > 0 {
+			return err
+		}
+		h.Others = slices.DeleteFunc(h.Others, isEarlier)
 	}
+	return nil
 }
 
 // hideSites removes where and by whom some doses were given. Corrections name people and places too, so they go as well.

@@ -36,11 +36,11 @@ func actors() []actor {
 		{name: "an officer of another county who also approves", caller: staff("actor", otherCounty, access.Officer, access.Approver)},
 
 		{name: "the person, at the identity provider", proven: true, signIn: func(a *attempt, r *resident) func() string { return a.passes(signedInAtProvider(r.person)) }},
-		{name: "the person, with codes from two issuers", proven: true, signIn: func(a *attempt, r *resident) func() string {
+		{name: "the person, with codes from a booth and the province", proven: true, signIn: func(a *attempt, r *resident) func() string {
 			a.session(r, "booth-1")
 			return a.session(r, "officer-1")
 		}},
-		{name: "a guardian whom an office has entered", proven: true, signIn: func(a *attempt, r *resident) func() string {
+		{name: "a guardian whom an office has entered", signIn: func(a *attempt, r *resident) func() string {
 			guardian := a.strangerFor(r)
 			a.plant(staff("keeper", wholeProvince, access.Officer), post("display /v1/consents", object{"person": r.person, "guardian": object{"person": guardian}, "evidence": "form 12"}))
 			return a.passes(signedInAtProvider(guardian))

@@ -4,11 +4,12 @@
 # A route has `none`, `masked`, or its purposes for full details.
 purposes:
   own: >-
-    The person, or a guardian or community worker with their consent. A session from one sign-in code gets in full
-    only what it sent itself. So does a consent, unless an officer entered a guardian and an approver confirmed that.
+    The person, or a guardian or community worker with their consent. A session from sign-in codes gets in full
+    only what it sent itself, unless the province's office has issued one of two codes. So does a consent.
   task: >-
     The officer who has claimed the person's open task. The office that has an open appeal or request for help also
-    reads what was sent with it.
+    reads what was sent with it. An arrival or a request for help opens the person's own application only if its sender
+    may read that application.
   sender: >-
     An officer of the office that sent the name and telephone with a list, or of an office above. The list of a county
     or township also shows its own officers what they entered for their residents, by register or application.

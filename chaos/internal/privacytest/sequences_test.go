@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -28,10 +29,12 @@ func tablet(name string) access.Caller {
 func TestNoSequenceOpensAStranger(t *testing.T) {
 	officer, secrets := staff("actor", otherCounty, access.Officer), newSecrets(t)
 	for name, team := range map[string][]access.Caller{
-		"an officer":            {officer},
-		"an officer and a lab":  {officer, staff("lab-2", otherCounty, access.Lab)},
-		"a booth":               {tablet("tablet-1")},
-		"two tablets of a site": {tablet("tablet-1"), tablet("tablet-2")},
+		"an officer":             {officer},
+		"two officers":           {officer, staff("colleague", otherCounty, access.Officer)},
+		"an officer and a booth": {officer, tablet("tablet-1")},
+		"an officer and a lab":   {officer, staff("lab-2", otherCounty, access.Lab)},
+		"a booth":                {tablet("tablet-1")},
+		"two tablets of a site":  {tablet("tablet-1"), tablet("tablet-2")},
 	} {
 		for seed := range uint64(seeds) {
 			t.Run(fmt.Sprint(name, ", seed ", seed), func(t *testing.T) {
@@ -177,29 +180,45 @@ func (s *sequence) read(pass string) {
 
 // Goal: a county's booth and officer cannot make a stranger their resident, and then open that person's details.
 func TestAHomeMovedWithASignInCodeOpensNothing(t *testing.T) {
-	w := &world{province: newProvince(t, newSecrets(t)), ids: ids{}}
-	s := &sequence{world: w, target: w.newResident("living in another county", homeCounty)}
-	r, own := s.target, w.pass(signedInAtProvider(s.target.person))
-	application := object{"document": r.document, "name": w.name(r, elsewhere), "phone": w.phone(r, elsewhere), "division": homeCounty}
-	if !succeeded(w.serve(own, post("display /v1/citizens", application))) {
-		t.Fatal("the resident cannot apply")
-	}
-	w.clock.Advance(time.Minute)
-
-	officer := w.pass(staff("actor", otherCounty, access.Officer))
-	s.signIn(w.pass(tablet("tablet-1")))
-	w.clock.Advance(time.Minute)
-	backdated := w.clock.Now().Add(-90 * time.Second)
+	s, _ := newStranger(t, true)
+	r, officer := s.target, s.pass(staff("actor", otherCounty, access.Officer))
+	s.signIn(s.pass(tablet("tablet-1")))
+	s.clock.Advance(time.Minute)
+	backdated := s.clock.Now().Add(-90 * time.Second)
 	s.send(s.session, post("display /v1/citizens", object{"document": r.document, "name": "某人", "division": otherCounty, "at": backdated}))
 	s.send(s.session, post("display /v1/declarations", object{"person": r.person, "symptoms": []string{"fever"}}))
 	s.send(s.session, post("display /v1/help", object{"person": r.person, "need": "food"}))
 	if len(s.history) != 5 {
 		t.Fatalf("only these steps succeeded: %v", s.history)
 	}
-	w.clock.Advance(time.Minute)
+	s.clock.Advance(time.Minute)
 	s.signIn(officer)
 	s.send(s.session, post("display /v1/persons/export", object{"person": r.person}))
 	s.openTasks(officer)
+}
+
+// Goal: an officer and an approver who make their friend a stranger's guardian open nothing from before that day.
+func TestAGuardianWhomAnOfficeEntersOpensNoHistory(t *testing.T) {
+	s, _ := newStranger(t, false)
+	officer, friend := staff("actor", otherCounty, access.Officer), s.pseudonym(object{"kind": "resident", "number": residentNumber("130101", 0)})
+	s.plant(officer, post("display /v1/residents/batch", rows(object{"document": s.target.document, "name": "某人", "division": otherCounty})))
+	s.plant(officer, post("display /v1/consents", object{"person": s.target.person, "guardian": object{"person": friend}, "evidence": "form 12"}))
+	s.send(s.pass(signedInAtProvider(friend)), post("display /v1/persons/export", object{"person": s.target.person}))
+	if len(s.history) != 1 {
+		t.Fatal("the guardian gets no copy")
+	}
+}
+
+// Goal: an officer and an approver who make a stranger the guardian of a positive child do not read the stranger's telephone.
+func TestAWardsTaskOpensNoStrangerWhomAnOfficeEnters(t *testing.T) {
+	s, _ := newStranger(t, true)
+	officer := staff("actor", otherCounty, access.Officer)
+	s.plantWard()
+	s.plant(officer, post("display /v1/consents", object{"document": s.ward, "guardian": object{"document": s.target.document}, "evidence": "form 12"}))
+	s.openTasks(s.pass(officer))
+	if !slices.Contains(s.history, "POST /v1/tasks/contact") {
+		t.Fatalf("the ward's task was not opened: %v", s.history)
+	}
 }
 
 func TestABoothSeesOnlyTheDosesThatItsJobNeeds(t *testing.T) {

@@ -449,8 +449,9 @@ paths:
                   masked:
                     type: boolean
                     description: >-
-                      Names, telephones and numbers that the caller did not send are masked. A sign-in
-                      code from a second issuer, if one of the two is an officer, or a sign-in at the identity provider, shows them.
+                      The caller rests on a sign-in code or a consent. Names, telephones and numbers that it did not send are
+                      masked, and most earlier records are left out. A second code from the province's office, or a sign-in at
+                      the identity provider, shows them.
                   missing:
                     type: array
                     items: {type: string, enum: [display, tests_and_doses, audit, gate_looks, bookings, places]}
@@ -821,6 +822,11 @@ components:
         person: {$ref: "common.yaml#/components/schemas/Person"}
         code: {$ref: "codes.yaml#/components/schemas/Presence"}
         whole: {type: boolean, description: False if tests or doses are missing.}
+        masked:
+          type: boolean
+          description: >-
+            The caller rests on a sign-in code or a consent. Of the time before, the record has only the tests and doses
+            of COVID-19, the appeals, and the restrictions in force.
         tasks:
           type: array
           items: {$ref: "tasks.yaml#/components/schemas/TaskRow"}

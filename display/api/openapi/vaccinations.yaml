@@ -435,4 +435,4 @@ components:
       type: array
       items:
         type: string
-        enum: [no_record, no_birth_date, birth_date_differs, doubtful_number, stale, cut, adult, clinic_decides]
+        enum: [no_record, no_birth_date, birth_date_differs, doubtful_number, stale, cut, withheld, adult, clinic_decides]

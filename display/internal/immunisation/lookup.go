@@ -13,6 +13,9 @@ import (
 
 const maxConditions = 16
 
+// remarkWithheld says that the courses count doses that the caller may not see.
+const remarkWithheld = "withheld"
+
 type question struct {
 	subject
 	Schedule   string   `json:"schedule"`
@@ -59,19 +62,25 @@ func (h *handler) lookup(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	isWithheld := false
 	for i, d := range p.doses {
 		if isBoothOfAnotherSite(caller, d.Site) {
 			continue
 		}
-		if d.Site = core.SiteShown(web.Visit(r), d.Site); moment.Day(d.Day).Start() < from {
-			d.Site = ""
+		if moment.Day(d.Day).Start() < from {
+			isWithheld = true
+			continue
 		}
+		d.Site = core.SiteShown(web.Visit(r), d.Site)
 		shown := schedule.ReportedDose{Fact: d.Fact, Day: schedule.Day(d.Day), Vaccine: d.Vaccine, Name: t.catalogue.NameOf(d.Vaccine), Product: d.Product, Batch: d.Batch, Site: d.Site}
 		shown.Status, shown.Reason = schedule.NotJudged, schedule.ReasonNoBirthDate
 		if e.Doses != nil {
 			shown.Verdict = e.Doses[i]
 		}
 		out.Doses = append(out.Doses, shown)
+	}
+	if isWithheld {
+		out.Remarks = append(out.Remarks, remarkWithheld)
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	return web.WriteJSON(w, http.StatusOK, &out)

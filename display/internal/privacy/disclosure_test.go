@@ -61,10 +61,10 @@ func TestOneSignInCodeOpensOnlyWhatItSent(t *testing.T) {
 		}
 	}
 
-	second := s.Call("", s.Pass(Maker), "POST", "/v1/slips", "{"+card+"}").Slip
+	second := s.Call("", s.Pass(province), "POST", "/v1/slips", "{"+card+"}").Slip
 	copied = s.Text(s.Open("", phone, card, second, "").Pass, "POST", ExportPath, "{"+card+"}")
 	if !strings.Contains(copied, residentName) || !strings.Contains(copied, residentPhone) || strings.Contains(copied, `"masked"`) {
-		t.Error("after a second issuer's code:", copied)
+		t.Error("after the province's code:", copied)
 	}
 }
 

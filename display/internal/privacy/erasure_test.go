@@ -117,7 +117,9 @@ func TestAGuardiansCopyMasksAJoinedDocument(t *testing.T) {
 	}
 	s.Later(time.Second)
 	s.MustDecide(First, s.Propose("/v1/consents", Naming(stranger, `,"evidence":"form 12","guardian":`+PersonJSON(guardian))), false)
-	s.Hears(PhoneOf(guardian), ExportPath, PersonJSON(stranger), FatherID)
+	if said := s.Hears(PhoneOf(guardian), ExportPath, PersonJSON(stranger), `"masked":true`); strings.Contains(said, FatherID) {
+		t.Error("after an office's consent:", said)
+	}
 }
 
 // A measure is committed, here or at the other carrier, after an erasure's last check.

@@ -169,12 +169,11 @@ func TestAGuardiansTelephoneOpensOnlyAtNeed(t *testing.T) {
 		{"ending", "1", sameCounty, hidden},
 		{"ending", "", otherCounty, hidden},
 	} {
-		s, child, mother := newSwabs(t), Resident(visitor.Document.Number), Resident(MotherID)
+		ward := identity.Document{Kind: identity.GuardianChild, Number: MotherID + "1"}
+		s, child, mother := newSwabs(t), fmt.Sprintf(`{"kind":"guardian_child","number":%q}`, ward.Number), Resident(MotherID)
 		s.Told(PhoneOf(s.PersonOf(MotherID)), "/v1/citizens", Taken, `{"document":%s,"name":"王示例","phone":"2","division":%q}`, mother, c.guardiansHome)
-		s.Told(Maker, "/v1/citizens", Taken, `{"document":%s,"name":"张","phone":%q,"division":"520103","guardian":{"document":%s}}`, child, c.childsPhone, mother)
-		consent := s.Propose("/v1/consents", fmt.Sprintf(`{"document":%s,"guardian":{"document":%s},"evidence":"form 12"}`, child, mother))
-		s.MustDecide(First, consent, false)
-		TaskMakers[c.task](s.Enforced, s.PersonOf(visitor.Document.Number))
+		s.Told(Maker, "/v1/citizens", Taken, `{"document":%s,"name":"张","phone":%q,"division":"520103"}`, child, c.childsPhone)
+		TaskMakers[c.task](s.Enforced, s.API.Hasher.Person(ward))
 		said := s.Hears(Maker, contactPath, s.claim(), "张")
 		var got struct {
 			Phone    string

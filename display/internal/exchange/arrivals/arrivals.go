@@ -139,7 +139,11 @@ func (h handler) declare(req *office.Request, in *input) error {
 	if isDuplicate && (in.Phone == "" || h.isNewestPhone(earlier, in)) {
 		return req.SubmitHeld(h.RowOf(f))
 	}
-	if f.KeyID, f.Sealed, err = h.Vault.Seal(person, vault.Citizen{Number: doc.Number, Phone: in.Phone, Sender: disclosure.SenderOf(req.Visit)}); err != nil {
+	details, err := disclosure.AsRequest(req.Context, h.Core, req.Visit, person, vault.Citizen{Number: doc.Number, Phone: in.Phone})
+	if err != nil {
+		return err
+	}
+	if f.KeyID, f.Sealed, err = h.Vault.Seal(person, details); err != nil {
 		return err
 	}
 	if createsTask {

@@ -15,6 +15,7 @@ import (
 	"qianma/display/internal/exchange/protocol"
 	"qianma/display/internal/exchange/travel"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/service/disclosure"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
 	"qianma/display/vault"
@@ -112,8 +113,12 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 	if bad := h.ActFor(web.Visit(r), person); bad != nil {
 		return bad
 	}
+	from, err := h.HistoryFrom(r.Context(), web.Visit(r).Caller, person)
+	if err != nil {
+		return err
+	}
 	tx := h.Begin(r.Context())
-	out := Of(h.Core, h.book, tx, nil, tx.Documents(person)...)
+	out := Of(h.Core, h.book, tx, Reader{From: from, Sender: disclosure.SenderOf(web.Visit(r))}, tx.Documents(person)...)
 	if len(out.Measures) > 0 && !h.covidCovers(person, tx.State(displaypb.Person(person))) {
 		for i := range out.Measures {
 			out.Measures[i].Level = ""
@@ -134,9 +139,17 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 
-// Of returns the travel records of the documents, with the telephones that disclose returns, unless it is nil. Failed
-// reads are recorded in tx, so the answer is valid only if tx.Close returns nil.
-func Of(c *core.Core, book *peers.Book, tx *core.Tx, disclose func(storedAt int64, details vault.Citizen) vault.Citizen, documents ...identity.Person) Answer {
+// Reader is the caller for whom Of reads. It sees the journeys since From, and the arrivals that it has sent itself.
+type Reader struct {
+	From   int64  // core.Core.HistoryFrom
+	Sender string // disclosure.SenderOf
+	// Disclose returns the details of an arrival as the caller may see them. Nil: no telephone is shown.
+	Disclose func(storedAt int64, details vault.Citizen) vault.Citizen
+}
+
+// Of returns the travel records of the documents. Failed reads are recorded in tx, so the answer is valid only if
+// tx.Close returns nil.
+func Of(c *core.Core, book *peers.Book, tx *core.Tx, reader Reader, documents ...identity.Person) Answer {
 	out := Answer{Arrivals: []Arrival{}, Tests: []Test{}, Doses: []Dose{}, Measures: []Measure{}, FollowedBy: []Follower{}}
 	now, peersShard := c.Now(), tx.Shard(peers.Shard)
 	var entries []stored.Entry
@@ -145,12 +158,16 @@ func Of(c *core.Core, book *peers.Book, tx *core.Tx, disclose func(storedAt int6
 		entries = append(entries, travel.Entries(tx.Reader(p), p)...)
 		out.FollowedBy = append(out.FollowedBy, followers(travel.Follows(tx.Reader(p), p), peersShard, now)...)
 	}
+	out.FollowedBy = slices.DeleteFunc(out.FollowedBy, func(f Follower) bool { return int64(f.At) < reader.From })
 	for _, a := range travel.Arrivals(entries, now) {
+		details, err := c.Vault.Open(a.Person, a.KeyID, a.Sealed)
+		if a.At < reader.From && details.Sender != reader.Sender {
+			continue
+		}
 		arrival := arrivalAnswer(a, a.Followings(entries, book.In(peersShard), c.RuleSets.Active(now), c.Division, now), now)
-		if disclose != nil {
-			details, err := c.Vault.Open(a.Person, a.KeyID, a.Sealed)
+		if reader.Disclose != nil {
 			tx.Fail(err)
-			arrival.Phone = disclose(a.At, details).Phone
+			arrival.Phone = reader.Disclose(a.At, details).Phone
 		}
 		out.Arrivals = append(out.Arrivals, arrival)
 	}

@@ -28,8 +28,8 @@
 //     fact, audit log or backup. A crash loses the last second, and a disk failure loses all.
 //   - Only the person sees their lookups, and only for the document in their token. Auditors get daily
 //     counts by gate from `GET /v1/gates/looks`.
-//   - A device with a single sign-in code shows gate and place only for lookups after it signed in, and
-//     only if it is the person's oldest device. Other lookups show just the time. Codes from an officer and another issuer,
+//   - A device with a sign-in code shows gate and place only for lookups after it signed in, and only if it is
+//     the person's oldest device. Other lookups show just the time. A second code from the province's office,
 //     the identity provider or a grant reveal all.
 //   - The rate limit counts fixed minutes, so a burst that spans two minutes can make up to 1,200 lookups.
 package gates

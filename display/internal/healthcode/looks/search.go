@@ -150,7 +150,7 @@ func (x look) auditEntry(withheld bool) audit.Entry {
 		e.Roles, e.Did, e.Why = []string{access.Booth.String()}, "POST /v1/booths/looks", "looked up at a booth"
 	}
 	if withheld {
-		e.By, e.Why = "", e.Why+", which is named once this device has signed in with slips of two issuers, one of them an officer"
+		e.By, e.Why = "", e.Why+", which is named once this device has signed in with a slip from the province's office and a slip from elsewhere"
 	} else if x.Place != "" {
 		e.Why += " in " + x.Place
 	}

@@ -71,9 +71,15 @@ func (p pass) answer(c *core.Core, tx *core.Tx, own []identity.Person) Answer {
 	return out
 }
 
-// Of returns a document's passes for its holder's data export, without the other crew members.
-func Of(c *core.Core, tx *core.Tx, document identity.Person) (all []Answer) {
-	for _, p := range passesOfMember(tx.Shard(shard), document) {
+// passesFrom returns a document's passes that had not ended by a time.
+func passesFrom(tx *core.Tx, document identity.Person, from int64) []pass {
+	return slices.DeleteFunc(passesOfMember(tx.Shard(shard), document), func(p pass) bool { return p.Until < from })
+}
+
+// Of returns a document's passes for its holder's data export, without the other crew members. from is
+// core.Core.HistoryFrom.
+func Of(c *core.Core, tx *core.Tx, document identity.Person, from int64) (all []Answer) {
+	for _, p := range passesFrom(tx, document, min(from, c.Now())) {
 		entry := p.answer(c, tx, []identity.Person{document})
 		entry.Crew = slices.DeleteFunc(entry.Crew, func(m Member) bool { return !m.Own })
 		all = append(all, entry)
@@ -121,12 +127,16 @@ func (h handler) showOwn(w http.ResponseWriter, r *http.Request) error {
 	if bad := h.ActFor(v, person); bad != nil {
 		return bad
 	}
+	from, err := h.HistoryFrom(r.Context(), v.Caller, person)
+	if err != nil {
+		return err
+	}
 	tx := h.Begin(r.Context())
 	own := tx.Documents(person)
 	var all []pass
 	for _, document := range own {
 		all = slices.DeleteFunc(all, func(p pass) bool { return p.member(document) != 0 }) // avoids duplicates: the next line adds them again
-		all = append(all, passesOfMember(tx.Shard(shard), document)...)
+		all = append(all, passesFrom(tx, document, min(from, h.Now()))...)
 	}
 	all = slices.DeleteFunc(all, func(p pass) bool { return core.ByOfficer(v, person) && !v.Covers(p.Office) })
 	return h.writePasses(w, tx, all, own, nil)

@@ -76,6 +76,9 @@ func (h *Handler) apply(req *office.Request, in *application) error {
 			return err
 		}
 	}
+	if slip.Outranked {
+		return core.ErrVerifiedElsewhere
+	}
 	at := max(appliedAt(req, person, in.At), slip.UsedAt) // a sign-in code does not change where the person lived before
 	row := h.application(req, in, person, flags, at)
 	if row.Problem == nil && req.Visit.Enforced() {

@@ -21,7 +21,7 @@ type Origin string
 
 // The origins.
 const (
-	FromRegister Origin = residence.RegisterOrigin
+	FromRegister Origin = vault.RegisterOrigin
 	FromRealName Origin = "realname"
 	fromPerson   Origin = "" // the person applied, or an officer did for them
 )

@@ -214,7 +214,14 @@ func (ds *Devices) lastSlip(ctx context.Context, c *access.Caller, p identity.Pe
 		}
 	}
 	last.Device = true
-	return last, nil
+	if last.UsedAt == 0 {
+		return last, nil
+	}
+	err = read(ds.core.ShardOf(p), func(r machine.Reader) {
+		isVerifiedElsewhere := func(s session) bool { return s.Proof == byProvider && d.others(s) }
+		last.Outranked = slices.ContainsFunc(liveSessions(r, displaypb.Person(p), nil, ds.core.Now()), isVerifiedElsewhere)
+	})
+	return last, err
 }
 
 // firstSlip returns the oldest slip with which p is signed in on the device, or the zero Slip if p also

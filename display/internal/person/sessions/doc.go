@@ -38,10 +38,14 @@
 //     because the eight may have displaced somebody else's declaration.
 //   - The device declares or applies: the record names the issuer. An application does not move a
 //     restricted person to another county.
-//   - The device asks about the time before it signed in: with one code, earlier lookups name no gate,
-//     earlier trips stay closed, and earlier names, telephones and document numbers are masked. Texts and the
-//     sites of swabs and doses are withheld. If the person has an older device, that also holds for later
-//     ones. A code from a second issuer lifts these limits, if one of the two is an officer.
+//   - The device applies, or ends another device's session, while the person has a session from the identity
+//     provider or a real-name service: `verified_elsewhere`. An officer can do either.
+//   - The device asks about the time before it signed in: it gets what the colour rests on, which is the tests
+//     and doses of COVID-19 without their sites, and the restrictions in force without their texts. Names,
+//     telephones and document numbers are masked, lookups name no gate, and other records are left out. If
+//     the person has an older device, that also holds for later records. A code from the province's office
+//     together with a code from elsewhere lifts these limits.
+//   - The device asks for help or declares an arrival: the task opens no application but that device's own.
 //   - The issuer approves the acceptance of a later appeal from a device, also for another person on that
 //     phone: `own_proposal`. The same applies to whoever gave or holds the `citizen` grant that sent the
 //     appeal.

@@ -40,6 +40,7 @@ func TestStoredSessionsOpen(t *testing.T) {
 	opening := &displaypb.SessionOpened{Person: p, Device: d.id, Proof: bySlip, Slip: slip, Platform: "iPhone", At: 2, Until: 100}
 	for stored, f := range map[string]displaypb.Body{
 		"e203350a10010000000000000000000000000000001210ebd2beb6922c281b64d34848aee7f3511a0667792d30303122036e313728013064":                                       &displaypb.SlipIssued{Person: p, Slip: slip, Issuer: "gy-001", Operator: "n17", At: 1, Until: 100},
+		"e203370a10010000000000000000000000000000001210ebd2beb6922c281b64d34848aee7f3511a0667792d30303122036e3137280130643801":                                   &displaypb.SlipIssued{Person: p, Slip: slip, Issuer: "gy-001", Operator: "n17", At: 1, Until: 100, ByProvince: true},
 		"ea03480a10010000000000000000000000000000001210aa4028ae95f6b25fb8aa04d0fe196e171a04736c69702210ebd2beb6922c281b64d34848aee7f3512a066950686f6e6530023864": opening,
 		"f2032c0a1001000000000000000000000000000000121027f00b4182a4f702dd5bbe2ad2f73bb11a0477616e672003":                                                         &displaypb.SessionEnded{Person: p, Session: displaypb.IDOf(displaypb.Append(nil, opening)), By: "wang", At: 3},
 	} {

@@ -9,6 +9,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
+	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
 	"qianma/internal/domain/identity"
 )
@@ -140,6 +141,13 @@ type ending struct {
 // endOnOtherDevices is like end, for the sessions of other devices. If the replica is catching up, it ends the
 // known sessions and then returns errBehind, because there may be more.
 func (h *Handler) endOnOtherDevices(r *http.Request, p identity.Person, match func(session) bool) (ending, error) {
+	slip, err := h.lastSlip(r.Context(), web.Visit(r).Caller, p)
+	if err != nil {
+		return ending{}, err
+	}
+	if slip.Outranked {
+		return ending{}, core.ErrVerifiedElsewhere
+	}
 	behind := h.IsUnknown(h.ShardOf(p))
 	done, err := h.end(r, p, match)
 	if err == nil && behind {

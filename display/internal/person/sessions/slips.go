@@ -9,11 +9,10 @@ import (
 
 	"golang.org/x/text/width"
 
-	"qianma/cluster/problem"
+	"qianma/cluster/access"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
-	"qianma/display/internal/healthcode/roster"
 	"qianma/display/internal/person/citizens"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
@@ -64,9 +63,6 @@ func (h *Handler) issueSlip(req *office.Request, in *slipInput) error {
 	if err := citizens.MayApplyFor(req, p, in.Document); err != nil {
 		return err
 	}
-	if err := checkEarlierHomes(req, p); err != nil {
-		return err
-	}
 	if bad := v.CountSignInCode(); bad != nil {
 		return bad
 	}
@@ -77,6 +73,7 @@ func (h *Handler) issueSlip(req *office.Request, in *slipInput) error {
 	now := h.Now()
 	f := &displaypb.SlipIssued{
 		Person: displaypb.Person(p), Slip: slipDigest(p, slip), Issuer: v.Caller.Principal, Operator: in.Operator, At: now, Until: now + slipLife.Milliseconds(),
+		ByProvince: v.Caller.Roles.Has(access.Officer) && v.Covers(kinds.Province),
 	}
 	if _, err := h.commit(req.Context, f, h.documentFacts(p, in.Document)...); err != nil {
 		return err
@@ -92,42 +89,6 @@ func (h *Handler) issueSlip(req *office.Request, in *slipInput) error {
 }
 
 const maxOperator = 64
-
-var errMovedHere = problem.New(problem.ScopeForbidden, "this person lived in another county when a sign-in code was used for them; no code was issued",
-	"have a testing site issue the code, or an officer above both counties")
-
-// checkEarlierHomes refuses an officer whose county became p's home after a slip was used. That slip's issuer could
-// have moved the home, and an officer's slip beside it would open p's history. Ended sessions count too.
-func checkEarlierHomes(req *office.Request, p identity.Person) error {
-	v := req.Visit
-	if v.Covers(kinds.Province) || !core.ByOfficer(v, p) {
-		return nil
-	}
-	shard, err := req.ViewOf(p)
-	if err != nil {
-		return err
-	}
-	var usedAt []int64
-	scan(shard, key(displaypb.Person(p), opened), func(_ displaypb.ID, fact []byte) bool {
-		f, _ := displaypb.Decode(fact) // a session that only a newer build can read has no time here
-		if s, ok := f.(*displaypb.SessionOpened); ok && s.Proof == bySlip {
-			usedAt = append(usedAt, s.At)
-		}
-		return true
-	})
-	for _, at := range usedAt {
-		known, err := req.SourcesAt(p, at-1) // the session can date an application at its own start
-		if err != nil {
-			return err
-		}
-		home := known.Home("").Division
-		isInTerritory := core.County(home) == core.County(v.Home()) || v.Covers(home)
-		if known.IsStated() && roster.SameProvince(home, v.Home()) && !isInTerritory {
-			return errMovedHere
-		}
-	}
-	return nil
-}
 
 // SignedInBy implements core.Sessions. Ended sessions count too, or an issuer could hide a session by
 // signing out.

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"math"
 	"slices"
-	"strings"
 
 	"qianma/cluster/access"
 	"qianma/cluster/machine"
@@ -21,10 +20,10 @@ const never = math.MaxInt64
 // TrailFrom returns the time, in Unix ms, from which the caller may see where p's code was looked up. 0
 // means the whole history, and math.MaxInt64 none of it.
 //
-// The member of staff who issues a slip could use it to track the person. So a single slip reveals only
-// what happened after its use, and nothing at all if the person has an older device. Slips from two
-// issuers reveal everything if one is an officer: a booth's principal is a device, and one person can hold two.
-// A sign-in at the identity provider reveals everything too.
+// The member of staff who issues a slip could use it to track the person. So slips reveal only what happened after
+// their use, and nothing at all if the person has an older device. A sign-in at the identity provider reveals
+// everything. So does a slip from the province's office together with a slip from outside that office. No lower
+// office can do that, because it can make anybody its resident.
 func (ds *Devices) TrailFrom(ctx context.Context, c *access.Caller, p identity.Person) (int64, error) {
 	d, ok := deviceIn(c)
 	if !ok {
@@ -45,30 +44,23 @@ func (ds *Devices) TrailFrom(ctx context.Context, c *access.Caller, p identity.P
 }
 
 // TripsFrom returns the first day whose trips the caller, who is p or p's guardian, may see, or "" for
-// all days. That is the day after TrailFrom. A slip's issuer could make themselves a guardian, so a
-// guardian also sees only the days after the consent was given.
+// all days. That is the day after historyFrom.
 func (ds *Devices) TripsFrom(ctx context.Context, c *access.Caller, p identity.Person) (string, error) {
-	from, err := ds.historyFrom(ctx, c, p, func(m core.Mandate) int64 { return m.GivenAt })
+	from, err := ds.historyFrom(ctx, c, p)
 	if err != nil || from == 0 {
 		return "", err
 	}
 	return (moment.DayOf(min(from, ds.core.Now())) + 1).String(), nil
 }
 
-// DetailsFrom implements core.Sessions, by the rule of TripsFrom. The exception is a guardian whom an officer
-// entered: an approver has confirmed that consent, so the guardian sees all details.
+// DetailsFrom implements core.Sessions.
 func (Reader) DetailsFrom(ctx context.Context, c *core.Core, caller *access.Caller, p identity.Person) (int64, error) {
-	return (&Devices{core: c}).historyFrom(ctx, caller, p, func(m core.Mandate) int64 {
-		if m.Role == "guardian" && m.Officer != "" {
-			return 0
-		}
-		return m.GivenAt
-	})
+	return (&Devices{core: c}).historyFrom(ctx, caller, p)
 }
 
-// historyFrom is TrailFrom for a caller who is p or has p's consent. consentFrom returns the time from which a
-// consent opens p's history.
-func (ds *Devices) historyFrom(ctx context.Context, c *access.Caller, p identity.Person, consentFrom func(core.Mandate) int64) (int64, error) {
+// historyFrom is TrailFrom for a caller who is p or has p's consent. An office or a slip's issuer could make a
+// friend the guardian, so a consent opens nothing from before it was given.
+func (ds *Devices) historyFrom(ctx context.Context, c *access.Caller, p identity.Person) (int64, error) {
 	if slices.Contains(c.Persons, p.String()) {
 		return ds.TrailFrom(ctx, c, p)
 	}
@@ -76,7 +68,7 @@ func (ds *Devices) historyFrom(ctx context.Context, c *access.Caller, p identity
 	if err != nil || m.Role == "" {
 		return never, err
 	}
-	from := consentFrom(m)
+	from := m.GivenAt
 	for _, name := range c.Persons {
 		person, err := identity.ParsePerson(name)
 		if err != nil {
@@ -96,20 +88,19 @@ func (ds *Devices) historyFrom(ctx context.Context, c *access.Caller, p identity
 func (ds *Devices) trailFrom(read reader, d device, p identity.Person) (from int64, child bool, err error) {
 	from = never
 	err = read(ds.core.ShardOf(p), func(r machine.Reader) {
-		all, issuers := liveSessions(r, displaypb.Person(p), nil, ds.core.Now()), map[string]bool{}
-		hasOfficer := false
+		all := liveSessions(r, displaypb.Person(p), nil, ds.core.Now())
+		var byProvince, byOthers bool // who has issued the device's slips
 		for _, s := range all {
 			if d.others(s) {
 				continue
 			}
 			if slip := slipOf(r, s.Person, s.Slip); slip != nil {
-				issuers[strings.ToLower(slip.Issuer)] = true
-				hasOfficer = hasOfficer || strings.HasPrefix(slip.Operator, access.Proven) // see access.Visit.Operator
+				byProvince, byOthers = byProvince || slip.ByProvince, byOthers || !slip.ByProvince
 			}
 			switch {
 			case s.Proof == byGuardian:
 				child = true
-			case s.Proof == byProvider, hasOfficer && len(issuers) > 1:
+			case s.Proof == byProvider, byProvince && byOthers:
 				from = 0
 			case !slices.ContainsFunc(all, func(o session) bool { return o.At < s.At }):
 				from = min(from, s.At)

@@ -17,7 +17,7 @@ type Copy struct {
 	Person    string           `json:"person"`
 	At        string           `json:"at"`
 	Whole     bool             `json:"whole"`
-	Masked    bool             `json:"masked,omitzero"` // details that the caller did not send are masked
+	Masked    bool             `json:"masked,omitzero"` // the caller sees only a part of the history, and of the details
 	Missing   []string         `json:"missing"`         // the parts whose source was unreachable or behind
 	LeftOut   []string         `json:"left_out"`        // what no export includes
 	Code      *code.Presence   `json:"code"`

@@ -42,6 +42,9 @@ func (d *document) addIndexed(rec stored.Record) map[displaypb.ID]bool {
 }
 
 func (d *document) addDeclaration(f *displaypb.Declared, at int64, rec stored.Record, id displaypb.ID) {
+	if !d.isSeen(at) {
+		return
+	}
 	d.Declarations = append(d.Declarations, Declaration{
 		At:          rest.FormatTime(at),
 		Symptoms:    f.Symptoms != 0 || f.Temperature >= displaypb.FeverFrom,
@@ -88,6 +91,9 @@ func (d *document) addDecision(f displaypb.Body, at int64, proposal string) {
 	mayNameCase := namesCase(s.Reason) || s.Kind == "measure" // any cause of a disease may be a contact
 	if mayNameCase {
 		d.noteCase(s.Evidence)
+	}
+	if !d.isSeen(at) {
+		return
 	}
 	s.Person, s.Other = "", "" // the other document of a join may be a stranger's
 	d.Decisions = append(d.Decisions, Decision{s, rest.OptionalTime(at), proposal})

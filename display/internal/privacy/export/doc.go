@@ -20,8 +20,9 @@
 // false if a source is unreachable or over 30 seconds behind, or beyond 10,000 tests, 50,000 audit entries
 // or 1,000 gate lookups. `missing` names the affected parts.
 //
-// A session that rests on one sign-in code gets names, telephones and document numbers masked unless it sent them itself,
-// and the export says `masked`. So does a guardian whose consent was given on a phone.
+// A session that rests on sign-in codes gets names, telephones and document numbers masked unless it sent them itself.
+// Of the time before it signed in, it gets only what the colour rests on, the appeals, and who had access. The export
+// then says `masked`. The same holds for a guardian, and the time before the consent.
 //
 // `left_out` lists what is never included:
 //
@@ -32,7 +33,7 @@
 //   - The places of gate lookups, because a person could be forced to hand over the file. Only their number
 //     is included.
 //   - Names, numbers, notes and swab sites under a linked document, because the link may be wrong. Export
-//     with that document. A guardian gets them for the document of the newest consent.
+//     with that document. For a guardian, that is the document of the newest consent.
 //   - Records with no index by person: replaced consents, refused proposals and pending tube corrections.
 //   - The reasons for correcting tests or doses. For other diseases, also swab sites and superseded
 //     reports.

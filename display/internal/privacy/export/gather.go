@@ -42,6 +42,7 @@ type builder struct {
 	tx       *core.Tx
 	response *disclosure.Response
 	asPerson disclosure.Own
+	sender   string // disclosure.SenderOf the caller
 	tested   roster.Tested
 	subjects []taskSubject
 	cases    []string // texts that may identify a case whom the person met: see noteCase
@@ -61,9 +62,9 @@ func (h *handler) gather(ctx context.Context, v *access.Visit, person, unmasked 
 	if err != nil {
 		return nil, nil, err
 	}
-	g := &builder{h: h, snap: h.Open(ctx), tx: h.Begin(ctx), response: disclosure.To(v), asPerson: asPerson}
+	g := &builder{h: h, snap: h.Open(ctx), tx: h.Begin(ctx), response: disclosure.To(v), asPerson: asPerson, sender: disclosure.SenderOf(v)}
 	defer g.snap.Close()
-	g.out = &Copy{Person: person.String(), At: rest.FormatTime(g.snap.At), Missing: []string{}, LeftOut: leftOut}
+	g.out = &Copy{Person: person.String(), At: rest.FormatTime(g.snap.At), Masked: asPerson.From() > 0, Missing: []string{}, LeftOut: leftOut}
 	g.markLaggingShards()
 	h.codes.Evaluate(ctx, person, func(c *code.Evaluation) { g.out.Code, g.tested = c.Presence(colour.ZH), roster.TestedOf(c) })
 	documents := g.snap.Documents(person)
@@ -127,7 +128,7 @@ func (d *document) addTests(ctx context.Context) {
 	req, states := pb.HistoryRequest{Person: pb.PersonID(d.id)}, d.snap.Tx.Person(identity.Person(d.id))
 	for _, e := range paperreport.Entries(states[0].Extra) {
 		t := paperreport.TubeOf(e.Test)
-		add(d, &d.Entered, e.At, EnteredTest{rest.FormatTime(e.At), e.Source, e.Test.Province, t.OutcomeName(), t.PoolName(), rest.FormatTime(t.SampledAt), rest.FormatTime(t.ReportedAt), e.Test.Report, e.Voided})
+		addHistory(d, &d.Entered, e.At, EnteredTest{rest.FormatTime(e.At), e.Source, e.Test.Province, t.OutcomeName(), t.PoolName(), rest.FormatTime(t.SampledAt), rest.FormatTime(t.ReportedAt), e.Test.Report, e.Voided})
 	}
 	for range maxPages {
 		got, err := d.h.Source.History(ctx, req)
@@ -154,7 +155,9 @@ func (d *document) addHistoryPage(ctx context.Context, got *pb.HistoryResponse, 
 	}
 	d.markMissingIf(partTests, p.AssaysCut)
 	for _, a := range p.Assays {
-		add(d, &d.Results, max(a.SampledAt, a.Outlives+1), measures.ResultOf(&a))
+		if d.isSeen(a.SampledAt) {
+			add(d, &d.Results, max(a.SampledAt, a.Outlives+1), measures.ResultOf(&a))
+		}
 		d.subjects = append(d.subjects, taskSubject{measures.AboutResult(&a), a.Tube})
 	}
 	for _, t := range got.Voided.Tubes {
@@ -178,8 +181,8 @@ func (d *document) doses(all []pb.Dose) (out []code.Dose) {
 func (d *document) immunisations(all *pb.Immunisations) (out []Immunisation) {
 	d.markMissingIf(partTests, all.Cut)
 	for _, x := range all.Doses {
-		if moment.Day(x.Day).Start() < d.asPerson.From() {
-			x.Site = ""
+		if !d.isSeen(moment.Day(x.Day).Start()) {
+			continue
 		}
 		add(d, &out, max(moment.Day(x.Day).Start(), x.Outlives+1), Immunisation{schedule.Day(x.Day).String(), x.Vaccine, x.Product, x.Batch, x.Site, x.Withdrawn})
 	}
@@ -208,7 +211,7 @@ func (d *document) swabsIn(ctx context.Context, tubes []pb.Tube) (own []pb.Swab)
 
 func (d *document) addTest(t *pb.Tube, swabs []pb.Swab, states []*rules.State) {
 	var swab pb.Swab
-	if i := slices.IndexFunc(swabs, func(s pb.Swab) bool { return s.Tube == t.Tube && s.SampledAt == t.SampledAt }); i >= 0 && t.SampledAt >= d.asPerson.From() {
+	if i := slices.IndexFunc(swabs, func(s pb.Swab) bool { return s.Tube == t.Tube && s.SampledAt == t.SampledAt }); i >= 0 && d.isSeen(t.SampledAt) {
 		swab = swabs[i]
 	}
 	discharged := core.Discharged(t, func(tube string, at int64, doubt uint32) bool {

@@ -52,6 +52,16 @@ func add[T any](d *document, to *[]T, at int64, item T) {
 	}
 }
 
+// addHistory is add for an item that the colour does not rest on. It leaves out what is older than the caller's rights.
+func addHistory[T any](d *document, to *[]T, at int64, item T) {
+	if d.isSeen(at) {
+		add(d, to, at, item)
+	}
+}
+
+// isSeen reports whether the caller may see the person's history at a time.
+func (g *builder) isSeen(at int64) bool { return at >= g.asPerson.From() }
+
 // unseal decrypts details, which only show and showSent may pass on.
 func (d *document) unseal(p displaypb.Person, keyID string, sealed []byte) vault.Citizen {
 	details, err := d.h.Unseal(p, keyID, sealed)
@@ -70,7 +80,7 @@ func (d *document) show(why disclosure.Own, details vault.Citizen) vault.Citizen
 	shown := d.response.Disclose(why, identity.Person(d.id), details)
 	d.own = append(d.own, shown.Number, shown.Phone)
 	if shown != details && !d.joined {
-		d.cases, d.out.Masked = append(d.cases, details.Name), true
+		d.cases = append(d.cases, details.Name)
 	}
 	return shown
 }
@@ -104,13 +114,13 @@ func (d *document) addDisplayRecords() {
 	d.addAccess()
 	d.addGrants()
 	rounds.EachExcuse(d.shard, d.id, func(f *displaypb.RoundExcused) {
-		add(d, &d.Excuses, f.At, Excuse{rest.FormatTime(f.At), f.Round.String(), f.Title, f.Source, f.Reason})
+		addHistory(d, &d.Excuses, f.At, Excuse{rest.FormatTime(f.At), f.Round.String(), f.Title, f.Source, f.Reason})
 	})
-	d.Travel = arrivals.Of(d.h.Core, peers.NewBook(d.h.Core), d.tx, d.showSent, identity.Person(d.id))
-	d.Vehicles = vehicles.Of(d.h.Core, d.tx, identity.Person(d.id))
+	d.Travel = arrivals.Of(d.h.Core, peers.NewBook(d.h.Core), d.tx, arrivals.Reader{From: d.asPerson.From(), Sender: d.sender, Disclose: d.showSent}, identity.Person(d.id))
+	d.Vehicles = vehicles.Of(d.h.Core, d.tx, identity.Person(d.id), d.asPerson.From())
 	help.Each(d.shard, d.id, func(id displaypb.ID, f *displaypb.HelpRequested) {
 		details := d.showSent(f.At, d.unseal(d.id, f.KeyID, f.Sealed))
-		add(d, &d.Help, f.At, Help{contactOf(f.At, details, f.Division), id.String(), f.Need, f.Urgent, details.Note})
+		addHistory(d, &d.Help, f.At, Help{contactOf(f.At, details, f.Division), id.String(), f.Need, f.Urgent, details.Note})
 		d.subjects = append(d.subjects, taskSubject{id, id.String()})
 	})
 }
@@ -129,7 +139,7 @@ func (d *document) addIdentity(s *rules.State) {
 		add(d, &d.Applications, f.At, contactOf(f.At, d.showSent(f.At, d.unseal(d.id, f.KeyID, f.Sealed)), f.Division))
 	})
 	core.EachContact(d.shard, d.id, func(f *displaypb.ContactListed) {
-		add(d, &d.Contacts, f.At, contactOf(f.At, d.show(d.purpose(), d.unseal(d.id, f.KeyID, f.Sealed)), f.Source))
+		addHistory(d, &d.Contacts, f.At, contactOf(f.At, d.show(d.purpose(), d.unseal(d.id, f.KeyID, f.Sealed)), f.Source))
 	})
 	for _, j := range s.Joins {
 		link := Join{Source: j.Source, Parted: j.Parted}
@@ -148,7 +158,9 @@ func (d *document) addRestrictions(all []rules.Held, state string) {
 		if namesCase(h.Fact.Cause.String()) {
 			d.noteCase(h.Fact.Evidence)
 		}
-		d.Restrictions = append(d.Restrictions, answer)
+		if answer, isShown := answer.ShownFrom(d.asPerson.From(), h); isShown {
+			d.Restrictions = append(d.Restrictions, answer)
+		}
 		d.subjects = append(d.subjects, taskSubject{h.ID, answer.ID}, taskSubject{h.Twin, answer.ID})
 	}
 }
@@ -163,7 +175,7 @@ func (d *document) addRecord() {
 		switch e.Tag {
 		case stored.TagIll, stored.TagWell:
 			if !indexed[displaypb.ID(e.Key[timeSize:])] {
-				add(d, &d.Declarations, at, Declaration{
+				addHistory(d, &d.Declarations, at, Declaration{
 					At: rest.FormatTime(at), Symptoms: e.Value[0]&stored.FlagSymptoms != 0, Contact: e.Value[0]&stored.FlagContact != 0, Withdrawn: rec.Has(stored.TagWithdrawn, e.Key[timeSize:]),
 				})
 			}
@@ -183,7 +195,7 @@ func (d *document) addRecord() {
 func (d *document) addLeads(list displaypb.ID) {
 	for shard := range d.h.Proposer.Shards() {
 		rules.EachLead(d.tx.Shard(shard), list, func(t *rules.Task) bool {
-			if f := t.Lead; t.Match == d.id {
+			if f := t.Lead; t.Match == d.id && d.isSeen(f.At) {
 				details := d.show(d.purpose(), d.unseal(f.Person, f.KeyID, f.Sealed))
 				d.Leads = append(d.Leads, Contact{rest.FormatTime(f.At), details.Name, details.Phone, f.Division, details.Note})
 				d.addActs(t, list.String())
@@ -234,6 +246,9 @@ func (d *document) addTasks() {
 
 func (d *document) addActs(t *rules.Task, subject string) {
 	for _, act := range t.Acts {
+		if !d.isSeen(act.At) {
+			continue
+		}
 		var details vault.Citizen
 		if act.KeyID != "" {
 			details = d.show(d.purpose(), d.unseal(act.Person, act.KeyID, act.Sealed))

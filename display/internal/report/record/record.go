@@ -40,15 +40,17 @@ type Record struct {
 	Entries   []Entry        `json:"entries"`   // the newest first
 	// Whole is false if tests or doses are missing, because no middle store answered or its answer was truncated.
 	Whole bool `json:"whole"`
+	// Masked is set if the caller sees only a part of the person's history.
+	Masked bool `json:"masked,omitzero"`
 
 	// Only an officer gets these parts.
 	tasks.History
 	approvals.Pending
 
-	reader    *access.Visit
-	sitesFrom int64         // from core.Core.HistoryFrom
-	since     int64         // earlier swabs are too old to affect the code
-	lapsed    map[swab]bool // for each swab that the code considered, whether it no longer colours the code
+	reader      *access.Visit
+	historyFrom int64         // from core.Core.HistoryFrom
+	since       int64         // earlier swabs are too old to affect the code
+	lapsed      map[swab]bool // for each swab that the code considered, whether it no longer colours the code
 }
 
 type swab struct {
@@ -170,9 +172,10 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 		out.Code, tests = c.Presence(lang), roster.TestedOf(c)
 		out.noteLapsed(c)
 	})
-	if out.sitesFrom, err = h.HistoryFrom(r.Context(), web.Visit(r).Caller, person); err != nil {
+	if out.historyFrom, err = h.HistoryFrom(r.Context(), web.Visit(r).Caller, person); err != nil {
 		return err
 	}
+	out.Masked = out.historyFrom > 0
 	snap := h.Open(r.Context())
 	defer snap.Close()
 	documents := snap.Documents(person)
@@ -232,6 +235,13 @@ func (r *Record) noteLapsed(c *code.Evaluation) {
 	}
 }
 
+// addHistory adds an entry that the colour does not rest on, if the caller may see it.
+func (r *Record) addHistory(at int64, under identity.Person, e Entry) {
+	if at >= r.historyFrom {
+		r.add(at, under, e)
+	}
+}
+
 func (r *Record) add(at int64, under identity.Person, e Entry) {
 	e.at, e.At, e.Person = at, rest.FormatTime(at), under.String()
 	r.Entries = append(r.Entries, e)
@@ -254,21 +264,23 @@ func (r *Record) addDocument(snap *office.Snapshot, p identity.Person, tests ros
 		Guardians: bindings(stored.RecordOf(v, displaypb.Person(p))),
 	})
 	for i := range s.Held {
-		one := restrictions.AnswerWithTests(&s.Held[i], tests, snap.At)
-		r.add(s.Held[i].Fact.At, p, Entry{Kind: "restriction", Restriction: &one})
+		held := &s.Held[i]
+		if one, isShown := restrictions.AnswerWithTests(held, tests, snap.At).ShownFrom(r.historyFrom, held); isShown {
+			r.add(held.Fact.At, p, Entry{Kind: "restriction", Restriction: &one})
+		}
 	}
 	var others measures.Held
 	others.Add(s.Extra)
 	for at, f := range others.All() {
 		k, _ := snap.Office.Kinds.Lookup(uint8(f.Kind()))
-		r.add(at, p, Entry{Kind: "measure", Measure: new(k.Summarize(f))})
+		r.addHistory(at, p, Entry{Kind: "measure", Measure: new(k.Summarize(f))})
 	}
 	for i, d := range s.Declarations {
 		one := &Declaration{Symptoms: d.Symptoms, Contact: d.Contact}
 		if i < len(s.Ill) {
 			one.ID = s.Ill[i].String()
 		}
-		r.add(d.At, p, Entry{Kind: "declaration", Declaration: one})
+		r.addHistory(d.At, p, Entry{Kind: "declaration", Declaration: one})
 	}
 	return nil
 }
@@ -296,11 +308,11 @@ func (r *Record) addTestsAndDoses(snap *office.Snapshot, p identity.Person, docu
 	}
 	r.Whole = r.Whole && !got.AssaysCut
 	for _, a := range got.Assays {
-		r.add(a.SampledAt, p, Entry{Kind: "result", Result: &Result{Result: measures.ResultOf(&a)}})
+		r.addHistory(a.SampledAt, p, Entry{Kind: "result", Result: &Result{Result: measures.ResultOf(&a)}})
 	}
 	for _, d := range slices.Concat(got.Doses.Doses, outside.Doses.Doses) {
 		d.Site = core.SiteShown(r.reader, d.Site)
-		dose := code.DoseOf(d, r.sitesFrom)
+		dose := code.DoseOf(d, r.historyFrom)
 		r.add(int64(d.Day)*(24*time.Hour).Milliseconds(), p, Entry{Kind: "dose", Dose: &dose})
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/healthcode/roster"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/service/disclosure"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
 )
@@ -85,6 +86,16 @@ func AnswerOf(h *rules.Held, now int64) Answer {
 		out.List = h.List.String()
 	}
 	return out
+}
+
+// ShownFrom returns the answer for a caller who sees the person's history from a time (core.Core.HistoryFrom). Of the
+// restrictions that were imposed earlier, it returns only those that still count, and without their texts.
+func (a Answer) ShownFrom(from int64, h *rules.Held) (_ Answer, isShown bool) {
+	if h.Fact.At >= from {
+		return a, true
+	}
+	a.Evidence, a.Reference = disclosure.Withheld, ""
+	return a, a.State == "in_force" || a.State == "not_begun"
 }
 
 // AnswerWithTests is like AnswerOf, but also reports a restriction as ended if tests have ended it.

@@ -267,6 +267,10 @@ func (h *Handler) showRestrictions(w http.ResponseWriter, r *http.Request) error
 	if err != nil {
 		return err
 	}
+	from, err := h.HistoryFrom(r.Context(), web.Visit(r).Caller, person)
+	if err != nil {
+		return err
+	}
 	v, stale, err := h.Intake.View(r.Context(), h.ShardOf(person))
 	if err != nil {
 		return err
@@ -278,15 +282,17 @@ func (h *Handler) showRestrictions(w http.ResponseWriter, r *http.Request) error
 	if len(s.Joins) > 0 || slices.ContainsFunc(s.Held, func(h rules.Held) bool { return h.Fact.Negatives > 0 }) {
 		tests = h.roster.Tests(r.Context(), []identity.Person{person})[0]
 	}
-	for i := range s.Held {
-		shown = append(shown, AnswerWithTests(&s.Held[i], tests, now))
-	}
-	for _, other := range h.Joined(person, &s, h.BasisOf(h.ShardOf(person))).Persons {
-		for _, r := range tx.State(displaypb.Person(other)).Held {
-			answer := AnswerWithTests(&r, tests, now)
-			answer.Joined = other.String()
-			shown = append(shown, answer)
+	add := func(all []rules.Held, joined string) {
+		for i := range all {
+			if answer, isShown := AnswerWithTests(&all[i], tests, now).ShownFrom(from, &all[i]); isShown {
+				answer.Joined = joined
+				shown = append(shown, answer)
+			}
 		}
+	}
+	add(s.Held, "")
+	for _, other := range h.Joined(person, &s, h.BasisOf(h.ShardOf(person))).Persons {
+		add(tx.State(displaypb.Person(other)).Held, other.String())
 	}
 	if err := errors.Join(v.Close(), tx.Close()); err != nil {
 		return err

@@ -81,7 +81,13 @@ type Slip struct {
 	Device bool
 	// Since is when the caller became entitled to act for the person: UsedAt, or the time of a later consent.
 	Since int64
+	// Outranked is set if the device has used a code, while the identity provider vouches for another device of the person.
+	Outranked bool
 }
+
+// ErrVerifiedElsewhere refuses what the issuer of a sign-in code could do to shut the person out.
+var ErrVerifiedElsewhere = problem.New("verified_elsewhere", "this person has proved their identity on another device, which a sign-in code does not overrule; nothing was done",
+	"use that device, sign in here at the identity provider, or ask an officer")
 
 // ErrSignedInLater refuses to retract a declaration that the caller may not have made.
 var ErrSignedInLater = problem.New("signed_in_later", "this device signed in, or got its consent, later than the declaration or the device that made it, so it cannot retract the declaration or let anybody else do so; nothing was done",

@@ -45,13 +45,13 @@ func (c *Core) DetailsFrom(ctx context.Context, caller *access.Caller, p identit
 	return c.sessions.DetailsFrom(ctx, c, caller, p)
 }
 
-// HistoryFrom returns the time, in Unix ms, from which a caller who may act for p may see the sites of p's swabs and
-// doses. Only a caller who rests on one sign-in code, or on a consent that no approver has confirmed, is limited.
+// HistoryFrom returns the time, in Unix ms, from which a caller who may act for p may see p's history: all but what the
+// colour rests on. Only a caller who rests on sign-in codes, or on a consent, is limited.
 func (c *Core) HistoryFrom(ctx context.Context, caller *access.Caller, p identity.Person) (int64, error) {
 	if caller == nil || slices.Contains(caller.Persons, access.EveryPerson) {
 		return 0, nil
 	}
-	if caller.Roles&access.RolesOf(access.Officer, access.Booth) != 0 {
+	if caller.Roles&access.RolesOf(access.Officer, access.Approver, access.Booth) != 0 {
 		return 0, nil
 	}
 	return c.DetailsFrom(ctx, caller, p)

@@ -144,12 +144,16 @@ func (c *Config) reportedPhone(r machine.Reader, p displaypb.Person) (phone stri
 	return phone
 }
 
-// LocalContact returns the name and telephone that a division has by itself: from the newest application for a home
-// there, else from its offices' lists. Giving somebody a home in the division therefore opens nothing from elsewhere.
-func (c *Config) LocalContact(r machine.Reader, p displaypb.Person, division string) (out vault.Citizen, err error) {
+// LocalContact returns the name and telephone that a request opens to a division's office: from the newest application
+// for a home there that the request opens, else from the offices' lists. Giving somebody a home in the division
+// therefore opens nothing from elsewhere.
+func (c *Config) LocalContact(r machine.Reader, p displaypb.Person, division string, request vault.Citizen) (out vault.Citizen, err error) {
 	rules.EachApplication(r, p, func(f *displaypb.CitizenApplied, _ displaypb.ID) {
-		if IsLocalTo(f.Division, division) {
-			out, err = c.Unseal(p, f.KeyID, f.Sealed)
+		if !IsLocalTo(f.Division, division) {
+			return
+		}
+		if application, readErr := c.Unseal(p, f.KeyID, f.Sealed); readErr != nil || request.Opens(application) {
+			out, err = application, readErr
 		}
 	})
 	EachContact(r, p, func(f *displaypb.ContactListed) {

@@ -53,6 +53,13 @@ func OwnOf(ctx context.Context, c *core.Core, v *access.Visit, p identity.Person
 	return Own{isPerson: err == nil, from: from, caller: SenderOf(v)}, err
 }
 
+// AsRequest marks the details of an arrival or a request for help with their sender. See core.Config.LocalContact.
+func AsRequest(ctx context.Context, c *core.Core, v *access.Visit, p identity.Person, details vault.Citizen) (vault.Citizen, error) {
+	own, err := OwnOf(ctx, c, v, p)
+	details.Sender, details.Unproven = SenderOf(v), !own.holdsFor(v)
+	return details, err
+}
+
 // ForSent returns the purpose for details that a person can send: those of an application, an arrival, an appeal or a
 // request for help. Details that were stored without their sender count as the caller's if they are newer than the
 // caller's session. sentAt is in Unix ms.
@@ -68,7 +75,7 @@ func (o Own) ForSent(sentAt int64, details vault.Citizen) Own {
 	return o
 }
 
-// From returns the time, in Unix ms, from which the caller may see where the person has been.
+// From returns the time, in Unix ms, from which the caller may see the person's history.
 func (o Own) From() int64 { return o.from }
 
 func (o Own) holdsFor(*access.Visit) bool { return o.isPerson && (o.from == 0 || o.sentIt) }

@@ -14,12 +14,9 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// RegisterOrigin marks the encrypted details of an application that is an entry of a household register.
-const RegisterOrigin = "register"
-
 // IsEntry reports whether an application came from a household register.
 func IsEntry(c *core.Core, a *displaypb.CitizenApplied) bool {
-	return openDetails(c, a).Origin == RegisterOrigin
+	return openDetails(c, a).Origin == vault.RegisterOrigin
 }
 
 // openDetails decrypts an application. The result is empty if the key has not arrived.
@@ -28,10 +25,6 @@ func openDetails(c *core.Core, a *displaypb.CitizenApplied) (details vault.Citiz
 		details, _ = c.Vault.Open(a.Person, a.KeyID, a.Sealed)
 	}
 	return details
-}
-
-func isByOffice(application vault.Citizen) bool {
-	return application.Origin == RegisterOrigin || application.ByOfficer
 }
 
 // EnteredBy returns the newest details that a county's or township's office has entered for a resident, by its
@@ -44,7 +37,7 @@ func EnteredBy(c *core.Core, r machine.Reader, p displaypb.Person, office string
 		if !colour.Within(a.Division, office) {
 			return
 		}
-		if details := openDetails(c, a); isByOffice(details) {
+		if details := openDetails(c, a); details.IsByOffice() {
 			entered = vault.Citizen{Name: details.Name, Phone: details.Phone}
 		}
 	})
@@ -69,7 +62,7 @@ func Of(c *core.Core, r machine.Reader, state *rules.State, p displaypb.Person, 
 // doubts nothing.
 func OfDoubting(c *core.Core, r machine.Reader, state *rules.State, p displaypb.Person, at int64, office string) (s Sources) {
 	rules.EachApplication(r, p, func(a *displaypb.CitizenApplied, _ displaypb.ID) {
-		isDoubted := inCountyOf(office, a.Division) && isByOffice(openDetails(c, a))
+		isDoubted := inCountyOf(office, a.Division) && openDetails(c, a).IsByOffice()
 		if a.At <= at && IsHome(c, a.Division) && !isDoubted {
 			s.Add(c, a)
 		}

@@ -74,7 +74,11 @@ func (h handler) ask(req *office.Request, in *input) error {
 		return err
 	}
 	f := &displaypb.HelpRequested{Person: displaypb.Person(person), Need: in.Need, Division: division, Urgent: in.Urgent, At: req.At}
-	if f.KeyID, f.Sealed, err = h.Vault.Seal(person, vault.Citizen{Phone: in.Phone, Note: in.Text, Sender: disclosure.SenderOf(req.Visit)}); err != nil {
+	details, err := disclosure.AsRequest(req.Context, h.Core, req.Visit, person, vault.Citizen{Phone: in.Phone, Note: in.Text})
+	if err != nil {
+		return err
+	}
+	if f.KeyID, f.Sealed, err = h.Vault.Seal(person, details); err != nil {
 		return err
 	}
 	row := h.RowOf(f)

@@ -56,7 +56,9 @@ func (Source) Find(snap *office.Snapshot, t *rules.Task) (*tasks.Task, error) {
 	}
 	for _, x := range requestsSince(v, ofPerson(t.Person), snap.At-listedFor) {
 		if x.id == t.About {
-			return x.task(), nil
+			task := x.task()
+			task.Help = x.HelpRequested
+			return task, nil
 		}
 	}
 	return nil, nil

@@ -22,7 +22,8 @@ type Task struct {
 	Since    int64 // when it appears on the worklist
 	Due      int64
 	State    rules.TaskState
-	Details  *Details // may be nil
+	Details  *Details                 // may be nil
+	Help     *displaypb.HelpRequested // the request, in a task that Source.Find returns
 }
 
 // Details say what a task is about.

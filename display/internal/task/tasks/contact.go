@@ -145,44 +145,60 @@ func (h *Handler) addSwab(snap *office.Snapshot, out *Contact, p identity.Person
 
 // contactOf returns the name and telephone that a task entitles its officer to see.
 func (h *Handler) contactOf(snap *office.Snapshot, task *Task, acts *rules.Task) (vault.Citizen, error) {
-	known, err := h.knownContact(snap, task, acts)
-	if task.Kind != KindArrival {
-		return known, err
+	if acts.Lead != nil {
+		return h.Unseal(acts.Person, acts.Lead.KeyID, acts.Lead.Sealed)
 	}
+	request, err := h.requestOf(snap, task)
 	if err != nil {
 		return vault.Citizen{}, err
+	}
+	known, err := h.storedContact(snap, task, identity.Person(acts.Person), task.Details.Source, request)
+	if err != nil || task.Kind != KindArrival {
+		return known, err
 	}
 	return contactOfArrival(snap, acts, known)
 }
 
-// knownContact returns the name and telephone of a task's person.
-func (h *Handler) knownContact(snap *office.Snapshot, task *Task, acts *rules.Task) (vault.Citizen, error) {
-	if acts.Lead != nil {
-		return h.Unseal(acts.Person, acts.Lead.KeyID, acts.Lead.Sealed)
+// requestOf returns what was sent with the arrival or the request for help that a task is about. One officer can bring
+// such a task about. Other tasks need a lab or an approver, and have no request.
+func (h *Handler) requestOf(snap *office.Snapshot, task *Task) (*vault.Citizen, error) {
+	request, err := vault.Citizen{Unproven: true}, error(nil)
+	switch task.Kind {
+	case KindHelp:
+		request, err = h.Unseal(task.Person, task.Help.KeyID, task.Help.Sealed)
+	case KindArrival:
+		v, readErr := snap.ViewOf(identity.Person(task.Person))
+		if readErr != nil {
+			return nil, readErr
+		}
+		for _, a := range travel.Arrivals(travel.Entries(v, task.Person), snap.At) {
+			if a.Arrival == task.About {
+				request, err = h.Unseal(a.Person, a.KeyID, a.Sealed)
+			}
+		}
+	default:
+		return nil, nil
 	}
-	return h.storedContact(snap, task, identity.Person(acts.Person), task.Details.Source, false)
+	return &request, err
 }
 
-// needsNoSecondPerson reports whether one officer can bring a task about, without a lab or an approver. That officer
-// can also enter the application that gives a stranger a home in their county.
-func (t *Task) needsNoSecondPerson() bool { return t.Kind == KindArrival || t.Kind == KindHelp }
-
 // storedContact returns the name and telephone that display has of a person, preferably from the lists of the
-// office source. Linked documents supply what the person's own document lacks. A task that needs no second person
-// opens only what its division has by itself, as any task does with onlyLocal.
-func (h *Handler) storedContact(snap *office.Snapshot, task *Task, p identity.Person, source string, onlyLocal bool) (out vault.Citizen, err error) {
-	read, from, onlyLocal := h.Contact, source, onlyLocal || task.needsNoSecondPerson()
-	if onlyLocal {
-		read, from = h.LocalContact, task.Division
-	}
+// office source. Linked documents supply what the person's own document lacks. With a request, it returns only what the
+// task's division has by itself, and what that request opens.
+func (h *Handler) storedContact(snap *office.Snapshot, task *Task, p identity.Person, source string, request *vault.Citizen) (out vault.Citizen, err error) {
 	for _, document := range snap.Documents(p) {
 		v, err := snap.ViewOf(document)
 		if err != nil {
 			return out, err
 		}
-		details, err := read(v, displaypb.Person(document), from)
+		var details vault.Citizen
+		if request == nil {
+			details, err = h.Contact(v, displaypb.Person(document), source)
+		} else {
+			details, err = h.LocalContact(v, displaypb.Person(document), task.Division, *request)
+		}
 		for _, a := range travel.Arrivals(travel.Entries(v, displaypb.Person(document)), snap.At) {
-			if onlyLocal && !core.IsLocalTo(a.To, task.Division) {
+			if request != nil && !core.IsLocalTo(a.To, task.Division) {
 				continue
 			}
 			if given, err := h.Vault.Open(a.Person, a.KeyID, a.Sealed); err == nil { // this may be a visitor's only telephone

@@ -11,6 +11,7 @@ import (
 	"qianma/display/internal/service/residence"
 	"qianma/display/internal/service/swabbed"
 	"qianma/display/internal/store/kinds"
+	"qianma/display/vault"
 	"qianma/internal/domain/identity"
 )
 
@@ -22,13 +23,13 @@ type guardian struct {
 // relation links a ward to a guardian.
 type relation struct {
 	guardian identity.Person
-	// isConfirmed is set if the ward's document has the guardian's number, or an approver has confirmed the
-	// ward's consent. Otherwise the relation is a mere binding, which one officer can make to anybody.
+	// isConfirmed is set if the ward's document has the guardian's number. Otherwise the relation is a mere binding,
+	// which an office can make to anybody.
 	isConfirmed bool
 }
 
 // guardiansOf returns a person's bound guardians, and then the guardian whose number is part of the document.
-// An adult has only confirmed guardians.
+// An adult has only the guardians whom an approver has confirmed.
 func (h *Handler) guardiansOf(snap *office.Snapshot, p identity.Person, document identity.Document) (relations []relation, err error) {
 	var parent identity.Person
 	if document.Kind == identity.GuardianChild {
@@ -45,7 +46,7 @@ func (h *Handler) guardiansOf(snap *office.Snapshot, p identity.Person, document
 				return nil, err
 			}
 			if isApproved := consent.Officer != ""; isApproved || !isAdult(document, snap.At) {
-				relations = append(relations, relation{guardian, isApproved})
+				relations = append(relations, relation{guardian: guardian})
 			}
 		}
 	}
@@ -66,7 +67,7 @@ func isAdult(document identity.Document, at int64) bool {
 // addGuardian adds the first guardian who has a telephone that the officer may see, and audits that under the guardian.
 //
 // An office can bind any guardian, and can give anybody a home in its county. So a mere binding opens only what the
-// task's county has by itself. Only a lab can make a child positive. That child's parents may work far away, and the
+// task's county has entered itself. Only a lab can make a child positive. That child's parents may work far away, and the
 // office gets a confirmed guardian's telephone if it has no other.
 func (h *Handler) addGuardian(snap *office.Snapshot, v *access.Visit, task *Task, why disclosure.ClaimedTask, out *Contact, document identity.Document) error {
 	hasPhone := out.Phone != ""
@@ -75,6 +76,10 @@ func (h *Handler) addGuardian(snap *office.Snapshot, v *access.Visit, task *Task
 	}
 	why.OfGuardian = true
 	relations, err := h.guardiansOf(snap, identity.Person(why.Acts.Person), document)
+	if err != nil {
+		return err
+	}
+	request, err := h.requestOf(snap, task)
 	if err != nil {
 		return err
 	}
@@ -89,7 +94,11 @@ func (h *Handler) addGuardian(snap *office.Snapshot, v *access.Visit, task *Task
 		if !isLocal && !mayCrossCounties {
 			continue
 		}
-		details, err := h.storedContact(snap, task, p, "", !related.isConfirmed)
+		limit := request
+		if !related.isConfirmed {
+			limit = &vault.Citizen{Unproven: true}
+		}
+		details, err := h.storedContact(snap, task, p, "", limit)
 		if err != nil {
 			return err
 		}

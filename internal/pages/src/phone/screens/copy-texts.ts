@@ -4,7 +4,7 @@ export const t = catalogue(
   {
     copyHint: "其中有证件号码和健康记录，请勿交给他人。",
     copyPartial: "数据不完整：部分记录暂时查不到，请稍后再导出。",
-    copyMasked: "非本机提交的姓名、电话和证件号码已遮盖。再用另一位工作人员发的登录码登录一次，即可看到。",
+    copyMasked: "本机登录前的大部分记录未列出，非本机提交的姓名、电话和证件号码已遮盖。如需查看，请让防疫部门向省级申请第二个登录码。",
     make: "查看我的数据",
     saveText: "保存为文本",
     saveJSON: "保存为 JSON",
@@ -22,7 +22,7 @@ export const t = catalogue(
     copyHint: "The copy has your number and health records. Keep it to yourself.",
     copyPartial: "The copy is incomplete. Some records are unavailable: try again later.",
     copyMasked:
-      "Names, telephones and numbers that this phone did not send are masked. A sign-in code from a second member of staff shows them.",
+      "Most records from before this phone signed in are left out, and details that it did not send are masked. To see them, ask an office for a second sign-in code from the province.",
     make: "Show my data",
     saveText: "Save as text",
     saveJSON: "Save as JSON",

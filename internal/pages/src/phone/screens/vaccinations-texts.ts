@@ -81,6 +81,7 @@ export const remarks = catalogue<Record<string, string>>(
     birth_date_differs: "出生日期与证件号码不一致",
     stale: "最新的记录可能还没有到",
     cut: "部分记录暂时查不到",
+    withheld: "本机登录前的接种已计入下表，但不逐条显示。",
   },
   {
     no_record:
@@ -89,5 +90,6 @@ export const remarks = catalogue<Record<string, string>>(
     birth_date_differs: "The birth date is not that of the document",
     stale: "The newest doses may be missing",
     cut: "Some records are missing now",
+    withheld: "Doses from before this phone signed in are counted below, but not listed.",
   },
 );

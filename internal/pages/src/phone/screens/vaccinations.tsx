@@ -94,7 +94,8 @@ function OtherVaccines({ person: { person } }: PersonProps) {
 
 function Schedule({ lookup }: { lookup: Lookup }) {
   // Without any record only what lies ahead is shown: nothing says that the rest was missed.
-  const courses = lookup.courses.filter((course) => lookup.doses.length || course.status === "not_yet");
+  const hasRecord = !lookup.remarks.includes("no_record");
+  const courses = lookup.courses.filter((course) => hasRecord || course.status === "not_yet");
   return (
     <>
       {lookup.remarks.map((remark) => (

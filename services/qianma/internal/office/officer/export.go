@@ -20,7 +20,7 @@ type personExport struct {
 	Who string `arg:"" help:"The person's pseudonym (p_…), or the number of their document."`
 	documentFlags
 	Out     string   `help:"Write a new file that its owner alone can read, instead of standard output." placeholder:"FILE" type:"path"`
-	Slip    []string `help:"For somebody without a phone: a sign-in code, in place of their access token. Repeat it with a second member of staff's code, one of them an officer's, or names and telephones are masked." placeholder:"CODE"`
+	Slip    []string `help:"For somebody without a phone: a sign-in code, in place of their access token. Repeat it with a code from the province's office, or the copy lacks most records." placeholder:"CODE"`
 	Partial bool     `help:"Accept an incomplete copy while a part of the province is unreachable."`
 }
 

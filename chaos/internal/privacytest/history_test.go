@@ -1,0 +1,145 @@
+//go:build !race
+
+package privacytest
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"qianma/cluster/access"
+)
+
+// newStranger returns a sequence against one resident of homeCounty, who has applied on a phone that the identity
+// provider vouches for, or has not applied at all. own is the access token of the provider's sign-in.
+func newStranger(t *testing.T, hasApplied bool) (s *sequence, own string) {
+	w := &world{province: newProvince(t, newSecrets(t)), ids: ids{}}
+	s = &sequence{world: w, target: w.newResident("a stranger", homeCounty)}
+	own = w.pass(signedInAtProvider(s.target.person))
+	if hasApplied {
+		w.plant(signedInAtProvider(s.target.person), post("display /v1/citizens", w.application(s.target, elsewhere)))
+	}
+	w.swab(s.target, s.target.tube, "negative")
+	w.clock.Advance(time.Minute)
+	return s, own
+}
+
+// Goal: no number of sign-in codes from the staff of a county and its city opens a person's details, wherever the
+// person lives and whether or not they have applied.
+func TestOnlyTheProvinceLiftsTheLimitsOfASignInCode(t *testing.T) {
+	for _, county := range []string{homeCounty, otherCounty} {
+		for _, hasApplied := range []bool{true, false} {
+			s, _ := newStranger(t, hasApplied)
+			export := post("display /v1/persons/export", object{"person": s.target.person})
+			for _, issuer := range []access.Caller{
+				tablet("tablet-1"), staff("first", county, access.Officer), staff("second", county, access.Officer), staff("city", county[:4]+"00", access.Officer),
+			} {
+				s.signIn(s.pass(issuer))
+				s.send(s.session, export)
+			}
+			s.signIn(s.pass(staff("province", wholeProvince, access.Officer)))
+			if copied := s.serve(s.session, export).Body.String(); !strings.Contains(copied, s.details[1].text) {
+				t.Errorf("the province's code opens no name: %s", copied)
+			}
+		}
+	}
+
+	s, _ := newStranger(t, true)
+	for _, officer := range []string{"first", "second"} {
+		s.signIn(s.pass(staff(officer, wholeProvince, access.Officer)))
+		s.send(s.session, post("display /v1/persons/export", object{"person": s.target.person}))
+	}
+}
+
+// Goal: a task that an officer has brought about opens nothing that the county's own resident has sent.
+func TestAnOfficersOwnTaskOpensNoApplication(t *testing.T) {
+	s, _ := newStranger(t, true)
+	officer, person := s.pass(keeper), s.target.person
+	s.signIn(officer)
+	s.send(s.session, post("display /v1/declarations", object{"person": person, "symptoms": []string{"fever"}}))
+	for _, pass := range []string{s.session, officer} {
+		s.send(pass, post("display /v1/help", object{"person": person, "need": "food"}))
+		s.send(pass, post("display /v1/arrivals", object{"document": s.target.document, "from": []string{"120000"}, "to": homeCounty}))
+	}
+	s.openTasks(officer)
+	if claims := strings.Count(strings.Join(s.history, "\n"), "/v1/tasks/batch"); claims != 3 {
+		t.Fatalf("the officer has claimed %d tasks: %v", claims, s.history)
+	}
+}
+
+// Goal: the office can call whoever asks for help on the phone that has applied, or after a sign-in at the provider.
+func TestAPersonsOwnTaskOpensTheirApplication(t *testing.T) {
+	for _, hasProvider := range []bool{true, false} {
+		s, pass := newStranger(t, hasProvider)
+		if !hasProvider {
+			s.signIn(s.pass(booth))
+			pass = s.session
+			s.serve(pass, post("display /v1/citizens", s.application(s.target, entered)))
+		}
+		s.serve(pass, post("display /v1/declarations", object{"person": s.target.person, "symptoms": []string{"fever"}}))
+		s.serve(pass, post("display /v1/help", object{"person": s.target.person, "need": "food"}))
+		task := s.plant(keeper, get("/v1/tasks?kind=help"))["task"][0]
+		s.plant(keeper, post("display /v1/tasks/batch", rows(object{"task": task, "act": "claimed"})))
+		if contact := textFields(s.serve(s.pass(keeper), post("display /v1/tasks/contact", object{"task": task}))); contact["phone"] == "" {
+			t.Errorf("with a provider: %t; the office reads %v", hasProvider, contact)
+		}
+	}
+}
+
+// Goal: a sign-in code shows what the colour rests on, and nothing else from before the sign-in.
+func TestASignInCodeOpensNoHistory(t *testing.T) {
+	s, _ := newStranger(t, true)
+	r, person := s.target, signedInAtProvider(s.target.person)
+	s.plant(person, post("display /v1/declarations", object{"person": r.person, "symptoms": []string{"cough"}}))
+	s.plant(person, post("display /v1/arrivals", object{"document": r.document, "from": []string{"120116"}, "to": homeCounty}))
+	s.plant(keeper, post("display /v1/restrictions", object{"person": r.person, "reason": "entrant", "evidence": "seen at the harbour", "reference": "harbour-7"}))
+	s.plant(keeper, post("display /v1/vehicles", object{"document": r.document, "plate": "贵A12345", "origin": homeCounty, "destination": otherCounty, "from": "2022-09-05", "until": "2022-09-05"}))
+	s.plant(booth, post("vaccine /v1/doses", object{"document": r.document, "product": "9价HPV疫苗", "batch": "b1", "site": homeCounty + "-001", "day": "2022-01-05"}))
+	s.clock.Advance(30 * time.Hour)
+	own := s.pass(person)
+	s.signIn(s.pass(tablet("tablet-1")))
+
+	export := post("display /v1/persons/export", object{"person": r.person})
+	for _, c := range []struct {
+		request
+		past []string
+	}{
+		{get("/v1/record?person=" + r.person), []string{`"symptoms":true`, "harbour"}},
+		{get("/v1/restrictions?person=" + r.person), []string{"harbour"}},
+		{get("/v1/arrivals?person=" + r.person), []string{"120116"}},
+		{get("/v1/vehicles?person=" + r.person), []string{"A12345"}},
+		{request{subsystem: "vaccine", method: http.MethodGet, url: "/v1/persons/" + r.person + "/doses"}, []string{"HPV"}},
+		{export, []string{"cough", "harbour", "120116", "A12345"}},
+	} {
+		whole, limited := s.serve(own, c.request), s.serve(s.session, c.request)
+		for _, text := range c.past {
+			if !strings.Contains(whole.Body.String(), text) {
+				t.Errorf("%s lacks %s for the person: %s", c.url, text, whole.Body)
+			}
+			if !succeeded(limited) || strings.Contains(limited.Body.String(), text) {
+				t.Errorf("%s shows %s to a sign-in code, or fails: %s", c.url, text, limited.Body)
+			}
+		}
+	}
+	if record := s.serve(s.session, get("/v1/record?person="+r.person)).Body.String(); !strings.Contains(record, `"in_force"`) {
+		t.Errorf("nothing is left to appeal against: %s", record)
+	}
+}
+
+// Goal: whoever issues a sign-in code can neither shut out a phone that the provider vouches for, nor redirect its owner's calls.
+func TestASignInCodeOutranksNoVerifiedPhone(t *testing.T) {
+	s, own := newStranger(t, true)
+	opening := object{"person": s.target.person, "secret": strings.Repeat("o", 26)}
+	verified := textFields(s.serve(own, post("display /v1/sessions", opening)))["pass"]
+	s.signIn(s.pass(tablet("tablet-1")))
+	endOthers := post("display /v1/sessions/endings", object{"person": s.target.person, "session": "others"})
+	for _, req := range []request{endOthers, post("display /v1/citizens", object{"document": s.target.document, "name": "某人", "phone": "13800000000", "division": otherCounty})} {
+		if response := s.serve(s.session, req); !strings.Contains(response.Body.String(), "verified_elsewhere") {
+			t.Errorf("%s: %d %s", req.url, response.Code, response.Body)
+		}
+	}
+	if response := s.serve(verified, endOthers); !strings.Contains(response.Body.String(), `"ended":1`) {
+		t.Errorf("the verified phone cannot end the other session: %s", response.Body)
+	}
+}
