@@ -88,6 +88,11 @@ func (b *browser) followLinkWhenFull(w *world, owner document) {
 	b.open(w.url("unicom-display-1") + "/?person=" + w.person(newResident()))
 	b.holds("a refused link removes nobody", `$("fault").textContent && `+kept)
 	b.says("The link's person is not signed in")
+
+	// Another tab, or the page that the link has replaced, saves the family before the refusal arrives.
+	b.run(`notice = null; include({ person: %q }); dispatchEvent(new StorageEvent("storage", { key: "people" })); await refresh()`, w.person(newResident()))
+	b.says("The link's person is not signed in")
+	b.holds("the family is still there", kept)
 }
 
 func (b *browser) removeUnheard(*world, document) {

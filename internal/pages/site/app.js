@@ -335,8 +335,9 @@ setInterval(() => {
 }, 1000);
 addEventListener("storage", (event) => { // what another tab has learnt is not written over
   if (event.key !== "people") return;
-  const shown = current();
+  const shown = current(), unsaved = people.slice(MOST); // whom a link has named on a full phone
   people = store.read("people", []).map((kept) => Object.assign(people.find((p) => p.person === kept.person) || {}, kept));
+  people = people.concat(unsaved.filter((p) => !people.includes(p)));
   at = Math.max(0, people.indexOf(shown));
   show();
   if (current() !== shown) resume();
