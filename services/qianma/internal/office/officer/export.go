@@ -63,7 +63,7 @@ func (c *personExport) Run(ctx context.Context, out *term.Output) error {
 		fmt.Fprintln(out.Err, lack)
 	}
 	if got.Masked {
-		fmt.Fprintln(out.Err, "names, telephones and numbers are masked; sign-in codes from two members of staff, one of them an officer, show them")
+		fmt.Fprintln(out.Err, "names, telephones and numbers are masked, and most records are left out; a second sign-in code, from the province's office, shows them")
 	}
 	if c.Out == "" {
 		out.Println(text.String())

@@ -37,7 +37,7 @@ func TestACopyAtAnOfficeLeavesNoSession(t *testing.T) {
 	if err := c.Run(t.Context(), &term.Output{Out: io.Discard, Err: &warned}); err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(*last, `"session":"current"`) || !strings.Contains(warned.String(), "two members of staff") {
+	if !strings.Contains(*last, `"session":"current"`) || !strings.Contains(warned.String(), "the province's office") {
 		t.Errorf("last request %s, warning %q", *last, &warned)
 	}
 }
