@@ -82,6 +82,7 @@ func (s *Server) acquire(r *http.Request, l *limiter, queue *list.List, weight i
 // refuse counts a refusal, and returns it.
 func (s *Server) refuse(c Class) error {
 	s.meter.shed[c].Inc()
+	s.logOverload(c)
 	switch c {
 	case Vital:
 		s.shedUntil.Store(int64(s.cfg.Clock.Elapsed() + overloadMemory))
@@ -89,6 +90,14 @@ func (s *Server) refuse(c Class) error {
 		return errOverloadedOptional
 	}
 	return errOverloaded
+}
+
+// logOverload writes one line a minute at most, however many requests are refused.
+func (s *Server) logOverload(c Class) {
+	now, due := s.cfg.Clock.Elapsed(), s.overloadLogDue.Load()
+	if int64(now) >= due && s.overloadLogDue.CompareAndSwap(due, int64(now+time.Minute)) {
+		s.cfg.Logger.Warn("overloaded: requests are refused", "class", c.String(), "queue_delay", s.queueDelay(c))
+	}
 }
 
 // queueDelay is how long the requests of a class now wait before they start.

@@ -115,9 +115,11 @@ type Server struct {
 	server    *plain.Server // serves plain requests, and hands the others to http
 	lis       *limitListener
 	shedUntil atomic.Int64 // the clock.Elapsed until which the last refusal of a vital request counts as recent
-	meter     *meter
-	ids       requestIDs
-	bodyBytes atomic.Int64 // bytes of bodies
+
+	overloadLogDue atomic.Int64 // the clock.Elapsed from which a refusal is logged again
+	meter          *meter
+	ids            requestIDs
+	bodyBytes      atomic.Int64 // bytes of bodies
 
 	pacer      atomic.Pointer[startPacer] // nil before Serve
 	limiters   [numClasses]*limiter

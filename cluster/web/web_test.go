@@ -358,6 +358,19 @@ func TestFullClassIsShedAtOnce(t *testing.T) {
 	}
 }
 
+func TestOverloadIsLoggedOnceAMinute(t *testing.T) {
+	var log bytes.Buffer
+	at := clock.NewManual(time.Unix(1e9, 0))
+	s := newServer(t, Config{Clock: at, Logger: slog.New(slog.NewTextHandler(&log, nil))})
+	for range 90 {
+		_ = s.refuse(Vital)
+		at.Advance(time.Second)
+	}
+	if lines := strings.Count(log.String(), `level=WARN msg="overloaded: requests are refused" class=vital`); lines != 2 {
+		t.Errorf("%d lines in 90 s:\n%s", lines, &log)
+	}
+}
+
 // --- bounds of a connection
 
 func TestHeadersAreBounded(t *testing.T) {

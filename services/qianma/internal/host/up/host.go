@@ -344,6 +344,7 @@ func (d *hostAPI) handler() http.Handler {
 	})
 	mux.HandleFunc("POST /reach", serveReach)
 	mux.HandleFunc("GET /logs/{name}", d.serveLog)
+	mux.HandleFunc("GET /profiles/{name}", d.serveProfile)
 	mux.HandleFunc("GET /state/{name}", func(w http.ResponseWriter, r *http.Request) {
 		v, err := localState(d.t, r.PathValue("name"), r.URL.Query())
 		supervise.Answer(w, v, err)
@@ -395,6 +396,16 @@ func (d *hostAPI) serveLog(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	supervise.Answer(w, control.Tail(filepath.Join(d.t.Logs(), name+".log")), nil)
+}
+
+func (d *hostAPI) serveProfile(w http.ResponseWriter, r *http.Request) {
+	p, known := d.t.Topology.Find(r.PathValue("name"))
+	if !known || !slices.Contains(d.t.Host.Processes, p.Name) {
+		supervise.Answer(w, nil, problem.New(problem.NotFound, "no process here has that name", "qianma processes lists the names"))
+		return
+	}
+	profile, err := control.Profile(r.Context(), d.t.Layout.Process(p))
+	supervise.Answer(w, profile, err)
 }
 
 // serveUseBuild switches a process to another build, and restarts the process if its files have changed.

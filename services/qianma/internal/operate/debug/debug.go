@@ -1,5 +1,5 @@
 // Package debug implements `qianma debug`, which writes a support bundle. The bundle contains no personal data: no
-// secret is read, and document numbers, telephone numbers and pseudonyms are redacted from every file.
+// secret is read, and document numbers, telephone numbers and pseudonyms are redacted from every text.
 package debug
 
 import (
@@ -14,7 +14,9 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"qianma/cluster/topology"
@@ -91,11 +93,36 @@ func (b *bundle) addProvince(ctx context.Context, p *province.Province) {
 	hosts, err := fleet.Open(l)
 	if err != nil || hosts == nil {
 		b.addLocal(ctx, l, t)
+		b.addProfiles(t.Processes, func(p topology.Process) ([]byte, error) { return control.Profile(ctx, l.Process(p)) })
 		return
 	}
 	b.addFile("hosts.json", l.HostsFile())
 	for _, h := range hosts.Hosts {
 		b.addHost(ctx, l, t, h, hosts.Host(h.Name))
+	}
+	b.addProfiles(t.Processes, func(p topology.Process) ([]byte, error) {
+		i := slices.IndexFunc(hosts.Hosts, func(h province.Host) bool { return slices.Contains(h.Processes, p.Name) })
+		if i < 0 {
+			return nil, errors.New("no host runs it")
+		}
+		return hosts.Host(hosts.Hosts[i].Name).Profile(ctx, p.Name)
+	})
+}
+
+// addProfiles adds CPU profiles of the same few seconds. A profile has only stacks of functions, so it needs no redaction.
+func (b *bundle) addProfiles(processes []topology.Process, record func(topology.Process) ([]byte, error)) {
+	profiles, errs := make([][]byte, len(processes)), make([]error, len(processes))
+	var wg sync.WaitGroup
+	for i, p := range processes {
+		wg.Go(func() { profiles[i], errs[i] = record(p) })
+	}
+	wg.Wait()
+	for i, p := range processes {
+		if errs[i] != nil {
+			b.add("processes/"+p.Name+"/no-profile.txt", errs[i].Error())
+		} else {
+			b.write("processes/"+p.Name+"/cpu.pprof", string(profiles[i]))
+		}
 	}
 }
 
@@ -155,8 +182,9 @@ func (b *bundle) addJSON(name string, v any) {
 	b.add(name, string(raw))
 }
 
-func (b *bundle) add(name, text string) {
-	text = Clean(text)
+func (b *bundle) add(name, text string) { b.write(name, Clean(text)) }
+
+func (b *bundle) write(name, text string) {
 	if b.err != nil {
 		return
 	}
