@@ -81,7 +81,7 @@ var usual = map[string]Role{
 	"/v1/suppliers/names": Operator, "/v1/suppliers/retirements": Operator,
 	"/v1/": Officer, "/v1/approvals": Approver,
 	"/v1/rule-sets": Operator, "/v1/retention": Operator, "/v1/access": Operator,
-	"/v1/status": SRE, "/v1/marks": SRE, "/v1/monitor": SRE, "/v1/mishaps": SRE, "/metrics": SRE, "/debug/": SRE,
+	"/v1/status": SRE, "/v1/marks": SRE, "/v1/monitor": SRE, "/v1/diagnosis": SRE, "/v1/mishaps": SRE, "/metrics": SRE, "/debug/": SRE,
 	"/v1/diseases": Operator, "/v1/exchange": Operator, "/v1/audit": Auditor, "/v1/closing": Operator,
 }
 

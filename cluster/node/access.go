@@ -19,12 +19,13 @@ import (
 
 // Rules are the access rules of the routes that every process has.
 var Rules = map[string]access.Rule{
-	"GET /v1/doors":   access.Anyone,
-	"GET /v1/status":  access.Only(access.SRE),
-	"GET /v1/marks":   access.Only(access.SRE),
-	"GET /v1/monitor": access.Only(access.SRE),
-	"GET /v1/mishaps": access.Only(access.SRE),
-	"GET /v1/audit":   access.Only(access.Auditor, access.Self).Within(access.ScopePerson).Strict(),
+	"GET /v1/doors":      access.Anyone,
+	"GET /v1/status":     access.Only(access.SRE),
+	"GET /v1/marks":      access.Only(access.SRE),
+	"GET /v1/monitor":    access.Only(access.SRE),
+	"POST /v1/diagnosis": access.Only(access.SRE),
+	"GET /v1/mishaps":    access.Only(access.SRE),
+	"GET /v1/audit":      access.Only(access.Auditor, access.Self).Within(access.ScopePerson).Strict(),
 }
 
 // openAccess creates the guard that checks callers, with its keys and grants.

@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"time"
 
 	"qianma/cluster/monitor"
+	"qianma/cluster/topology"
 	"qianma/cluster/web"
 )
 
@@ -82,6 +84,8 @@ type Config struct {
 	// Alerts are the rules that the process checks on itself. The program sets them; they are not
 	// in the file. Nil: it takes no samples, and GET /v1/monitor stays empty.
 	Alerts []monitor.Rule `json:"-"`
+	// Diagnose answers POST /v1/diagnosis. The program sets it.
+	Diagnose func(time.Time, *topology.Topology, monitor.Look) any `json:"-"`
 	// Charted name the subsystem's own metrics of which GET /v1/monitor keeps an hour.
 	Charted []string `json:"-"`
 

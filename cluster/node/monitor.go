@@ -17,7 +17,7 @@ import (
 
 const hostIdleMetric, hostTimeMetric = "qianma_host_cpu_idle_seconds_total", "qianma_host_cpu_seconds_total"
 
-// openMonitor answers GET /v1/monitor: the process's last hour, and its alerts.
+// openMonitor answers GET /v1/monitor with the process's last hour and its alerts, and POST /v1/diagnosis.
 func (b *Base) openMonitor() {
 	b.monitor = monitor.New(monitor.Config{
 		Metrics: b.Web.Metrics(), Clock: b.Clock, Logger: b.Log, Rules: b.Config.Alerts,
@@ -34,6 +34,16 @@ func (b *Base) openMonitor() {
 			}
 		}
 		return web.WriteJSON(w, http.StatusOK, b.monitor.Report(after))
+	})
+	b.Web.HandleClass(web.Operations, "POST /v1/diagnosis", func(w http.ResponseWriter, r *http.Request) error {
+		var look monitor.Look
+		if err := web.ReadJSON(r, &look); err != nil {
+			return err
+		}
+		if b.Config.Diagnose == nil {
+			return problem.New(problem.Unavailable, "this process knows no alerts", "ask another process")
+		}
+		return web.WriteJSON(w, http.StatusOK, b.Config.Diagnose(b.Clock.Now(), b.Current(), look))
 	})
 }
 

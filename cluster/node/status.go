@@ -5,7 +5,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"slices"
 
@@ -14,7 +13,6 @@ import (
 	"qianma/cluster/fact"
 	"qianma/cluster/feed"
 	"qianma/cluster/replica"
-	"qianma/cluster/topology"
 	"qianma/cluster/web"
 )
 
@@ -63,8 +61,6 @@ type StatusAnswer struct {
 	// Placements are the versions of the maps that the process uses, under carrier/subsystem. A
 	// build that reads its topology only at its start lacks the field.
 	Placements map[string]uint64 `json:"placements"`
-	// Hosts has the names of the processes at each address. It is absent where one machine runs all.
-	Hosts map[string][]string `json:"hosts,omitempty"`
 	// Exercises are the drill and the load run that are under way.
 	Exercises []exercise.Run `json:"exercises,omitempty"`
 }
@@ -83,7 +79,7 @@ func (b *Base) Describe() StatusAnswer {
 		Broker: b.jetStream != nil && b.jetStream.Connected(), Registry: b.Registry.Up(), Alarms: b.Registry.Alarms(), Breakers: b.Breakers.States(), Feeds: map[string]feed.Status{},
 		Ends: b.Web.EndsNow(), Exercises: exercise.UnderWay(b.Registry, b.Clock.Now()),
 	}
-	a.Hosts, a.Placements = hostsOf(b.Current()), map[string]uint64{}
+	a.Placements = map[string]uint64{}
 	for _, m := range b.Current().Placements {
 		a.Placements[m.Carrier+"/"+m.Subsystem] = m.Version
 	}
@@ -91,18 +87,6 @@ func (b *Base) Describe() StatusAnswer {
 		a.Refusal = b.jetStream.Refusal()
 	}
 	return a
-}
-
-func hostsOf(t *topology.Topology) map[string][]string {
-	hosts := map[string][]string{}
-	for _, p := range t.Processes {
-		address, _, _ := net.SplitHostPort(p.HTTP)
-		hosts[address] = append(hosts[address], p.Name)
-	}
-	if len(hosts) < 2 {
-		return nil
-	}
-	return hosts
 }
 
 func (n *Node) publishStatus() {

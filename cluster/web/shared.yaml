@@ -656,6 +656,73 @@ paths:
                 alerts: []
                 gauges: {}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/diagnosis:
+    post:
+      operationId: diagnose
+      tags: [operations]
+      x-roles: [sre]
+      summary: Evaluate the alerts over what the caller has seen of all processes
+      description: The page `/ops` calls it. It stores nothing, and asks no other process.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [processes]
+              additionalProperties: false
+              properties:
+                runbook: {type: boolean, description: Also return the texts of all alerts.}
+                processes:
+                  type: object
+                  description: What each process has told the caller, by its name. Unknown names are ignored.
+                  additionalProperties:
+                    type: object
+                    additionalProperties: false
+                    properties:
+                      answers: {type: boolean}
+                      ready: {type: boolean}
+                      leaders: {type: object, additionalProperties: {type: string}, description: "The leader of each of its shards, or an empty string."}
+                      held: {type: object, additionalProperties: {type: integer}, description: "The sequence numbers of `GET /v1/marks`, by origin."}
+                      expected: {type: object, additionalProperties: {type: integer}, description: "The field of `GET /v1/status`, read before any process's marks."}
+                      metrics: {type: object, additionalProperties: {type: number}, description: "The gauges and the last metrics of `GET /v1/monitor`."}
+                      alerts: {type: array, items: {type: object}, description: "The alerts of `GET /v1/monitor`."}
+            example: {processes: {unicom-nucleic-1: {answers: false}, unicom-nucleic-2: {answers: true, ready: true}}}
+      responses:
+        "200":
+          description: The alerts that no other alert explains. Critical alerts come first, and causes before their symptoms.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [findings]
+                properties:
+                  findings:
+                    type: array
+                    items:
+                      type: object
+                      required: [name, severity, firing, processes, runbook]
+                      properties:
+                        name: {type: string, description: The alert's name in the Prometheus rules.}
+                        severity: {type: string, enum: [warning, critical]}
+                        firing: {type: boolean, description: False while the alert is pending.}
+                        since: {type: string, format: date-time, description: Missing unless a process has reported the alert.}
+                        processes: {type: array, items: {type: string}}
+                        runbook: {type: string, description: The alert's section of the manual.}
+                  runbook:
+                    type: array
+                    items:
+                      type: object
+                      required: [name, by_drill, en, zh]
+                      properties:
+                        name: {type: string}
+                        by_drill: {type: boolean, description: A drill silences the alert.}
+                        en: {type: object, additionalProperties: {type: string}, description: "The title, effect and advice in English."}
+                        zh: {type: object, additionalProperties: {type: string}, description: The same in Chinese.}
+              example:
+                findings:
+                  - {name: QianmaProcessDown, severity: warning, firing: true, processes: [unicom-nucleic-1], runbook: "docs/alerts.md#qianmaprocessdown"}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/mishaps:
     get:
       operationId: showMishaps

@@ -38,14 +38,14 @@ func TestConditionsAreWellFormed(t *testing.T) {
 				t.Errorf("%s: its cause %s must stand before it, and wait no longer", c.Name, name)
 			}
 		}
-		if slices.Contains(slices.Concat(c.En.withoutLinks(), c.Zh.withoutLinks(), []string{c.Summary}), "") {
+		if slices.Contains([]string{c.En.Title, c.En.Effect, c.En.Advice, c.Zh.Title, c.Zh.Effect, c.Zh.Advice, c.Summary}, "") {
 			t.Errorf("%s lacks a text", c.Name)
 		}
 		if c.Problem != "" && (!c.IsCheckedBy(Status) || strings.Contains(c.Summary, "$value")) {
 			t.Errorf("status cannot list %s among its problems", c.Name)
 		}
 	}
-	if found := Diagnose(time.Now(), nil, nil); len(found) > 0 {
+	if found := new(Observation).Diagnose(time.Now()); len(found) > 0 {
 		t.Errorf("without metrics: %v", found)
 	}
 }

@@ -1,7 +1,7 @@
 // Package alerts declares every condition that Qianma alerts on, once, in conditions.yaml.
 //
-// Prometheus's rules, docs/alerts.md and the runbook of /ops are generated from that file. Each process
-// evaluates the same expressions over its own metrics, and `qianma status` over what it sees of the province.
+// Prometheus's rules and docs/alerts.md are generated from that file. Each process evaluates the same
+// expressions over its own metrics. `qianma status` and /ops get them evaluated over what they see of the province.
 package alerts
 
 import (
@@ -34,6 +34,8 @@ type Condition struct {
 	CausedBy map[string][]string `yaml:"caused_by"`
 	// CheckedBy is who evaluates it beside Prometheus. The default is Process.
 	CheckedBy []Checker `yaml:"checked_by"`
+	// NoRule is set where Prometheus has no metric for it.
+	NoRule bool `yaml:"no_rule"`
 	// Problem is the code under which `qianma status` lists it among the problems.
 	Problem string
 	// Summary is a Prometheus template. That of a Problem may use only labels.
@@ -42,7 +44,23 @@ type Condition struct {
 }
 
 // Text tells a person what an alert means. It is Markdown, with links relative to docs/.
-type Text struct{ Title, Effect, Advice string }
+type Text struct {
+	Title  string `json:"title"`
+	Effect string `json:"effect"`
+	Advice string `json:"advice"`
+}
+
+var link = regexp.MustCompile(`\[([^]]+)\]\(([^)#]+)[^)]*\)`)
+
+func (t Text) withoutLinks() Text {
+	return Text{t.Title, link.ReplaceAllString(t.Effect, "$1"), link.ReplaceAllString(t.Advice, "$1 (`docs/$2`)")}
+}
+
+// Metrics that both observers supply.
+const (
+	MissingMetric         = "qianma_facts_missing" // no process exports it
+	OtherCarrierAgeMetric = "qianma_feed_other_carrier_age_seconds"
+)
 
 // Checker is who evaluates a condition.
 type Checker string
@@ -50,7 +68,7 @@ type Checker string
 // The checkers. A condition that names neither has the checker prometheus.
 const (
 	Process Checker = "process" // each process, over its own metrics
-	Status  Checker = "status"  // `qianma status`, over one look at the province
+	Status  Checker = "status"  // `qianma status` and /ops, over one look at the province
 )
 
 //go:embed conditions.yaml
@@ -113,33 +131,4 @@ func Rules(subsystem string) (rules []monitor.Rule) {
 		}
 	}
 	return rules
-}
-
-// Diagnose evaluates the conditions of Status over metrics that were observed at one moment, so these
-// fire without waiting. It adds the other alerts that processes have reported, and leaves out those that
-// a cause explains. Causes come first.
-func Diagnose(now time.Time, observed map[string][]monitor.Series, reported []monitor.Alert) (found []monitor.Alert) {
-	m := metrics{now: now, value: func(name string) []monitor.Series { return observed[name] }}
-	for _, c := range Conditions() {
-		var own []monitor.Alert
-		if c.IsCheckedBy(Status) {
-			for _, s := range mustCompile(c.When)(m) {
-				own = append(own, monitor.Alert{Name: c.Name, Severity: c.Severity, Firing: true, Series: s})
-			}
-		} else {
-			own = slices.DeleteFunc(slices.Clone(reported), func(a monitor.Alert) bool { return a.Name != c.Name })
-		}
-		found = append(found, slices.DeleteFunc(own, func(a monitor.Alert) bool { return c.isExplained(a, found) })...)
-	}
-	found = append(found, slices.DeleteFunc(slices.Clone(reported), func(a monitor.Alert) bool { return Named(a.Name) != nil })...)
-	return slices.DeleteFunc(found, func(a monitor.Alert) bool { return a.Severity == "none" })
-}
-
-// isExplained reports whether one of the alerts inhibits a symptom. A pending cause hides no firing symptom.
-func (c *Condition) isExplained(symptom monitor.Alert, alerts []monitor.Alert) bool {
-	return slices.ContainsFunc(alerts, func(cause monitor.Alert) bool {
-		equal, isCause := c.CausedBy[cause.Name]
-		asFarAlong := cause.Firing || !symptom.Firing
-		return isCause && asFarAlong && keyOf(only(cause.Labels, equal)) == keyOf(only(symptom.Labels, equal))
-	})
 }

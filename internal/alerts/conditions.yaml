@@ -222,6 +222,21 @@
     effect: 请求超过了进程或代理的能力，一部分被拒绝。手机显示已保存的码，上传会自动重试。
     advice: 用 `qianma status` 查看各主机空闲的处理器。暂停批量任务和压测，或给主机增加处理器。
 
+- name: QianmaFactsMissing
+  severity: critical
+  when: qianma_facts_missing == 1
+  no_rule: true
+  checked_by: [status]
+  summary: facts of {{ $labels.subsystem }} are missing
+  en:
+    title: Facts that the province has had are missing
+    effect: No process that answers holds them. While those of nucleic or display are missing, nobody is green.
+    advice: If a restore is under way, run `qianma restore` again. Otherwise start what is down. If all disks are lost, see [recovery](incidents/recovery.md).
+  zh:
+    title: 本省有过的数据不见了
+    effect: 有回应的进程都没有这些数据。缺少核酸或亮码的数据时，没有人是绿码。
+    advice: 正在恢复备份的，再运行一次 `qianma restore`。否则先启动停止的进程；磁盘全部丢失的，见 `docs/incidents/recovery.md`。
+
 # Pages about what people feel. 1.44% is 14.4 times what an objective of 99.9% allows, and 0.03 a second is ten in five minutes.
 
 - name: QianmaOldCodes
@@ -230,7 +245,7 @@
     (sum by (carrier) (rate(qianma_display_answers_total{source=~"last_known|none"}[$window])) > 0.03)
     / sum by (carrier) (rate(qianma_display_answers_total[$window])) > 0.0144
   for: 75s
-  caused_by: {QianmaDiskFull: [], QianmaMiddleStoresDown: [], QianmaOverloaded: [carrier]}
+  caused_by: {QianmaDiskFull: [], QianmaMiddleStoresDown: [], QianmaOverloaded: [carrier], QianmaFactsMissing: []}
   summary: '{{ $value | humanizePercentage }} of codes at {{ $labels.carrier }} come from last-known copies, or lack their data'
   en:
     title: Codes were shown from old data

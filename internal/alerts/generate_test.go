@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -20,7 +19,6 @@ func TestGeneratedFilesAreCurrent(t *testing.T) {
 	for file, want := range map[string]string{
 		"../../services/package/watch/alerts.yaml": prometheusRules(),
 		"../../docs/alerts.md":                     manualPage(),
-		"../pages/site/runbook-texts.js":           pageScript(),
 	} {
 		if *rewrite {
 			if err := os.WriteFile(file, []byte(want), 0o644); err != nil {
@@ -41,19 +39,14 @@ func quoted(value any) string {
 	return strings.TrimSpace(b.String())
 }
 
-var link = regexp.MustCompile(`\[([^]]+)\]\(([^)#]+)[^)]*\)`)
-
-func (t Text) withoutLinks() []string {
-	return []string{t.Title, link.ReplaceAllString(t.Effect, "$1"), link.ReplaceAllString(t.Advice, "$1 (`docs/$2`)")}
-}
-
 // inhibited is the condition unless a cause fires, or has fired in the last two minutes. Alertmanager's own
 // inhibition ends with the cause, and would then page for the symptoms that outlast a repair by some seconds.
 func (c *Condition) inhibited() string {
 	byLabels := map[string][]string{}
 	for _, cause := range slices.Sorted(maps.Keys(c.CausedBy)) {
-		labels := strings.Join(c.CausedBy[cause], ", ")
-		byLabels[labels] = append(byLabels[labels], cause)
+		if labels := strings.Join(c.CausedBy[cause], ", "); !Named(cause).NoRule {
+			byLabels[labels] = append(byLabels[labels], cause)
+		}
 	}
 	expr := c.When
 	if len(byLabels) > 0 {
@@ -69,6 +62,9 @@ func prometheusRules() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# %s\ngroups:\n  - name: qianma\n    interval: 15s\n    rules:\n", notice)
 	for _, c := range Conditions() {
+		if c.NoRule {
+			continue
+		}
 		labels, text := "severity: "+c.Severity, c.En.withoutLinks()
 		if c.Team != "" {
 			labels += ", team: " + c.Team
@@ -83,7 +79,7 @@ func prometheusRules() string {
           description: %[6]s
           runbook: docs/alerts.md#%[7]s
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/%[1]s'
-`, c.Name, c.inhibited(), c.wait(), labels, quoted(c.Summary), quoted(text[1]+" "+text[2]), strings.ToLower(c.Name))
+`, c.Name, c.inhibited(), c.wait(), labels, quoted(c.Summary), quoted(text.Effect+" "+text.Advice), strings.ToLower(c.Name))
 	}
 	return b.String()
 }
@@ -102,23 +98,10 @@ func manualPage() string {
 		if c.Team != "" {
 			kind = "Goes to the " + c.Team + " after %s."
 		}
+		if c.NoRule {
+			kind = "Only `qianma status` and `/ops` show it.%.0s"
+		}
 		fmt.Fprintf(&b, "\n## %s\n\n**%s.** %s "+kind+"\n\nWhat to do: %s\n", c.Name, c.En.Title, c.En.Effect, c.wait(), c.En.Advice)
 	}
-	return b.String()
-}
-
-func pageScript() string {
-	var b strings.Builder
-	object := func(begin string, value func(*Condition) any) {
-		b.WriteString("\n" + begin + " = {\n")
-		for _, c := range Conditions() {
-			fmt.Fprintf(&b, "  %s: %s,\n", c.Name, quoted(value(c)))
-		}
-		b.WriteString("};\n")
-	}
-	fmt.Fprintf(&b, "// %s\n\"use strict\";\n", notice)
-	object("const CAUSED_BY", func(c *Condition) any { return c.CausedBy })
-	object("TEXTS.zh.runbook", func(c *Condition) any { return c.Zh.withoutLinks() })
-	object("TEXTS.en.runbook", func(c *Condition) any { return c.En.withoutLinks() })
 	return b.String()
 }

@@ -132,11 +132,12 @@
 //
 // Every process except the backbones samples its own metrics every 15 seconds, keeps an hour in memory, and evaluates
 // its own alerts with the same thresholds as Prometheus. `/ops` reads them from `GET /v1/monitor` every two seconds.
+// The page judges nothing: it sends what it has seen to `POST /v1/diagnosis` of any process that answers, and shows
+// what package alerts concludes there. So it needs no leader, and no process in particular.
 //
 //   - A restart clears a process's history and its pending alerts. Charts omit an unreachable process, unless the
 //     page was already open.
-//   - Rates cover one minute, where Prometheus uses five. They exclude the page's own requests and sign-ins. Latency
-//     buckets are a factor of three apart.
+//   - The charts exclude the page's own requests and sign-ins. Latency buckets are a factor of three apart.
 //   - Reports of drills and load tests are written where the command ran. To see a report on the page, copy its
 //     folder to a display's host.
 //

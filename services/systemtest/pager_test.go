@@ -182,7 +182,7 @@ func rowsRejected(_ *testing.T, w *world) func() {
 }
 
 func overloaded(_ *testing.T, w *world) func() {
-	return w.keepLoading("day", "--rate", "15000", "--impatient")
+	return w.keepLoading("day", "--rate", "15000")
 }
 
 // keepLoading sends traffic until it is stopped, or the test ends.
@@ -233,8 +233,7 @@ func (w *world) statusLacks(alert string) string {
 // opsLacks returns what /ops says, unless that begins with the alert. Processes wait in real time,
 // so an alert that Prometheus has fired may still be pending there.
 func (b *browser) opsLacks(alert string) string {
-	names := eval[[]string](b, `Array.from(document.querySelectorAll(".cause"), (cause) => cause.dataset.alert || cause.firstChild.textContent)
-		.concat(distinct(alertsNow().filter((a) => !a.firing).map((a) => a.name)))`)
+	names := eval[[]string](b, `Array.from(document.querySelectorAll("#alerts [data-alert]"), (finding) => finding.dataset.alert)`)
 	names = slices.DeleteFunc(names, isAboutMachine)
 	return unless(len(names) > 0 && names[0] == alert, fmt.Sprint(names))
 }

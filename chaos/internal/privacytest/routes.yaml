@@ -293,6 +293,7 @@ routes:
     GET /v1/access/sign-in/done: [none]
     POST /v1/access/sign-in/done: [none]
     GET /v1/audit: [none]
+    POST /v1/diagnosis: [none]
     GET /v1/doors: [none]
     GET /v1/marks: [none]
     GET /v1/mishaps: [none]

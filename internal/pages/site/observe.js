@@ -8,9 +8,12 @@ const holds = (subsystem) => FOLLOWS[subsystem] || [subsystem];
 const reports = (p) => p.subsystem !== "backbone"; // people ask no backbone, and its clients have its alerts
 const distinct = (list) => Array.from(new Set(list));
 const flatten = (lists) => [].concat(...lists);
+const processesOf = (carrier, subsystem) => doors.list.filter((p) => (!carrier || p.carrier === carrier) && (!subsystem || p.subsystem === subsystem));
+const carriersOf = (processes) => distinct(processes.map((p) => p.carrier)).sort();
+const groupsOf = (processes) => distinct(processes.map((p) => p.carrier + " " + p.subsystem)).map((key) => processesOf(...key.split(" ")));
 
 // seen has, by process, what it said last: {at, missed, ready, faults, refused, status, marks, shards,
-// holders, behind, misses, report, traffic}, and its state with the time at which this page saw it change.
+// holders, behind, expected, report, traffic}, and its state with the time at which this page saw it change.
 const seen = {};
 let observedAt = -Infinity; // when the last round ended, by performance.now()
 let changes = store.read("past", []); // the newest first: {at, name, state}
@@ -20,6 +23,13 @@ const observing = () => navigator.onLine !== false && performance.now() - observ
 const seenOf = (p) => seen[p.name] = seen[p.name] || { name: p.name, missed: 0, faults: [], traffic: [] };
 const stateOf = (p) => (observing() && seenOf(p).state) || "unseen";
 const answers = (p) => stateOf(p) !== "unseen";
+const isReady = (p) => stateOf(p) === "ready";
+
+// exercisesNow are the drill and the load run that any process knows of: {kind, name, since}, the drill first.
+function exercisesNow() {
+  const all = flatten(doors.list.filter(answers).map((p) => (seenOf(p).status || {}).exercises || []));
+  return ["drill", "load"].map((kind) => all.find((run) => run.kind === kind)).filter(Boolean);
+}
 
 async function look(p, pass) {
   const s = seenOf(p), get = (path) => once(p.url + path, { cache: "default" }, POLL_LIMIT, pass); // with no-store a browser repeats each preflight
@@ -31,6 +41,7 @@ async function look(p, pass) {
   const status = await get("/v1/status");
   s.refused = status.status === 401 || status.status === 403;
   if (!status.ok) return;
+  s.expected = (s.status || {}).expected; // of the look before, so that all marks are newer
   s.status = await status.json();
   const marks = holds(p.subsystem).length ? await get("/v1/marks") : {};
   if (marks.ok) Object.assign(s, await marks.json().then((m) => ({ marks: m.origins, shards: m.shards, holders: m.holders })));
@@ -61,7 +72,7 @@ async function observeOne(p, pass) {
   const state = navigator.onLine === false ? undefined : !s.at || s.missed >= 2 ? "unseen" : s.ready ? "ready" : "unready";
   if (state === s.state) return;
   s.changedAt = s.state && state && observing() ? time.now() : 0; // 0: it was so when the page began to look
-  Object.assign(s, { state, noticedAt: time.now() });
+  s.state = state;
   if (!s.changedAt) return;
   changes = [{ at: s.changedAt, name: p.name, state }].concat(changes).slice(0, 200);
   store.write("past", changes);
@@ -69,18 +80,14 @@ async function observeOne(p, pass) {
 
 const owes = (p, subsystem, shard) => holds(p.subsystem).includes(subsystem) && ((seenOf(p).holders || [])[shard] || [p.name]).includes(p.name);
 
-// compareMarks finds by how many facts each process is behind the most that any holds, and the origins of
-// which it expects more than that though a holder is ready. Both count at two looks in a row.
+// compareMarks finds by how many facts each process is behind the most that any holds, at two looks in a row.
 function compareMarks() {
   const newest = {}, marked = doors.list.filter((p) => answers(p) && seenOf(p).marks);
   for (const p of marked) for (const [origin, mark] of Object.entries(seenOf(p).marks)) newest[origin] = Math.max(newest[origin] || 0, mark.seq);
-  const held = (origin) => marked.some((p) => stateOf(p) === "ready" && owes(p, ...origin.split("/").slice(1)));
   for (const p of marked) {
     const s = seenOf(p), origins = Object.keys(newest).filter((origin) => owes(p, ...origin.split("/").slice(1)));
     const lag = origins.reduce((n, origin) => n + newest[origin] - ((s.marks[origin] || {}).seq || 0), 0);
-    const expected = (s.status || {}).expected || {};
-    const short = Object.keys(expected).filter((origin) => expected[origin] > (newest[origin] || 0) && held(origin));
-    Object.assign(s, { behind: Math.min(lag, s.lag || 0), lag, misses: short.filter((origin) => (s.short || []).includes(origin)), short });
+    Object.assign(s, { behind: Math.min(lag, s.lag || 0), lag });
   }
 }
 
@@ -93,6 +100,7 @@ async function observe(changed) {
     const pass = await signIn.pass({ subsystem: alive.subsystem, within: POLL });
     const soon = setTimeout(changed, 1000); // who is gone shows without waiting for who is slow
     await Promise.all(doors.list.map((p) => observeOne(p, pass)));
+    await diagnose(pass);
     clearTimeout(soon);
     observedAt = performance.now();
     compareMarks();

@@ -56,11 +56,3 @@ function percentile(sum, share) {
   }
   return 1000 * bounds[bounds.length - 1];
 }
-
-// failingSince is when the steps began, unbroken until the last, in which more than one request in twenty
-// failed or was refused (kind), and ten at least; 0 if the last step is not such a one.
-function failingSince(sums, steps, kind) {
-  let i = sums.length;
-  while (sums[i - 1] && sums[i - 1][kind] > sums[i - 1].requests / 20 && sums[i - 1][kind] * STEP / 1000 >= 10) i--;
-  return i < sums.length ? steps[i] - STEP : 0;
-}

@@ -16,9 +16,11 @@ import (
 	"time"
 
 	"qianma/cluster/footprint"
+	"qianma/cluster/monitor"
 	"qianma/cluster/node"
 	"qianma/cluster/pace"
 	"qianma/cluster/problem"
+	"qianma/cluster/topology"
 	"qianma/internal/alerts"
 	"qianma/internal/domain/divisions"
 	"qianma/internal/provincefiles"
@@ -85,6 +87,7 @@ func serve(ctx context.Context, cfg node.Config, open func(node.Config) (Service
 	footprint.Settle(footprint.Config{Procs: cfg.Procs, HeapMiB: memory.SoftLimit(cfg.Subsystem, cfg.MemoryMiB)})
 	pace.Start(filepath.Join(filepath.Dir(cfg.Topology), "serving"))
 	cfg.Alerts = alerts.Rules(cfg.Subsystem)
+	cfg.Diagnose = func(now time.Time, t *topology.Topology, look monitor.Look) any { return alerts.Judge(now, t, look) }
 	own, err := provincefiles.Read(cfg.Secrets, cfg.Division)
 	if err != nil {
 		return err

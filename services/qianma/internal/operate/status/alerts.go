@@ -1,14 +1,11 @@
 package status
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"strings"
-	"time"
 
 	"qianma/cluster/monitor"
 	"qianma/internal/alerts"
@@ -20,107 +17,47 @@ import (
 	"qianma/cluster/problem"
 )
 
-// Alert is one alert rule, over all processes at which its condition holds.
-type Alert struct {
-	Name      string    `json:"name"`
-	Severity  string    `json:"severity"`
-	Firing    bool      `json:"firing"` // false: pending, because the condition is too recent
-	Since     time.Time `json:"since,omitzero"`
-	Processes []string  `json:"processes"`
-	Runbook   string    `json:"runbook"`
-}
-
-// labelsOf are the labels that Prometheus gives to the metrics of a process.
-func (o *Overview) labelsOf(p Process) map[string]string {
-	labels := map[string]string{"job": "qianma", "carrier": p.Carrier, "subsystem": p.Subsystem, "process": p.Name}
-	for _, m := range o.Machines {
-		if slices.Contains(m.Processes, p.Name) {
-			labels["host"] = m.Name
+// observe turns what status has seen into the metrics that the alerts' conditions name.
+func (o *Overview) observe(monitors []monitor.Report) (seen alerts.Observation) {
+	for i, p := range o.Processes {
+		labels := alerts.Labels{"carrier": p.Carrier, "subsystem": p.Subsystem, "process": p.Name}
+		if k := slices.IndexFunc(o.Machines, func(m Machine) bool { return slices.Contains(m.Processes, p.Name) }); k >= 0 {
+			labels["host"] = o.Machines[k].Name
 		}
-	}
-	return labels
-}
-
-// observed is what status has seen, as the metrics that the alerts' conditions name.
-func (o *Overview) observed() map[string][]monitor.Series {
-	metrics := map[string][]monitor.Series{}
-	add := func(name string, labels map[string]string, value float64) {
-		metrics[name] = append(metrics[name], monitor.Series{Labels: labels, Value: value})
-	}
-	number := map[bool]float64{true: 1}
-	for _, p := range o.Processes {
+		var reported []monitor.Alert
+		if i < len(monitors) {
+			reported = monitors[i].Alerts
+		}
 		if !p.unlisted {
-			add("up", o.labelsOf(p), number[p.isAlive()])
+			seen.AddProcess(labels, p.isAlive(), reported)
 		}
 	}
 	for _, g := range o.Groups {
-		add("qianma_replica_has_leader", map[string]string{"carrier": g.Carrier, "subsystem": g.Subsystem, "shard": fmt.Sprint(g.Shard)}, number[!o.lacksQuorum(g)])
+		seen.AddBool("qianma_replica_has_leader", alerts.Labels{"carrier": g.Carrier, "subsystem": g.Subsystem, "shard": fmt.Sprint(g.Shard)}, !o.lacksQuorum(g))
+	}
+	for _, subsystem := range o.Missing {
+		seen.Add(alerts.MissingMetric, alerts.Labels{"subsystem": subsystem}, 1)
 	}
 	for _, m := range o.Machines {
-		host, disk := map[string]string{"carrier": m.Carrier, "host": m.Name}, m.Disk
+		host, disk := alerts.Labels{"carrier": m.Carrier, "host": m.Name}, m.Disk
 		if o.count(m.Processes, Process.isOutOfSpace) > 0 {
 			disk = control.Disk{Size: 1}
 		}
-		add("qianma_disk_free_bytes", host, float64(disk.Free))
-		add("qianma_disk_size_bytes", host, float64(disk.Size))
+		seen.Add("qianma_disk_free_bytes", host, float64(disk.Free))
+		seen.Add("qianma_disk_size_bytes", host, float64(disk.Size))
 		if o.count(m.Processes, Process.isStopped) == len(m.Processes) {
-			add(alerts.MaintenanceMetric, host, math.Inf(1))
+			seen.Add(alerts.MaintenanceMetric, host, math.Inf(1))
 		}
 	}
 	for _, s := range o.Service { // status has asked for a code, as the probe does
-		carrier := map[string]string{"carrier": s.Carrier}
-		add("qianma_probe_timestamp_seconds", carrier, float64(o.At.Unix()))
-		add("qianma_probe_code_success", carrier, number[s.Codes != codesDown || len(o.stalled(s.Carrier)) > 0])
+		carrier := alerts.Labels{"carrier": s.Carrier}
+		seen.Add("qianma_probe_timestamp_seconds", carrier, float64(o.At.Unix()))
+		seen.AddBool("qianma_probe_code_success", carrier, s.Codes != codesDown || len(o.stalled(s.Carrier)) > 0)
 		if s.Codes != codesOld {
-			add("qianma_feed_other_carrier_age_seconds", map[string]string{"carrier": s.Carrier, "origin": "other/nucleic/0"}, s.otherAge.Seconds())
+			seen.Add(alerts.OtherCarrierAgeMetric, alerts.Labels{"carrier": s.Carrier, "origin": "other/nucleic/0"}, s.otherAge.Seconds())
 		}
 	}
-	return metrics
-}
-
-// reported are the alerts that the processes have found in their own metrics.
-func (o *Overview) reported(monitors []monitor.Report) (all []monitor.Alert) {
-	for i, m := range monitors {
-		for _, a := range m.Alerts {
-			labels := o.labelsOf(o.Processes[i])
-			maps.Copy(labels, a.Labels)
-			a.Labels = labels
-			all = append(all, a)
-		}
-	}
-	return all
-}
-
-// merge makes one Alert of all that have the same name and state. Critical alerts come first.
-func (o *Overview) merge(found []monitor.Alert) []Alert {
-	all := []Alert{}
-	for _, a := range found {
-		k := slices.IndexFunc(all, func(known Alert) bool { return known.Name == a.Name && known.Firing == a.Firing })
-		if k < 0 {
-			k = len(all)
-			all = append(all, Alert{Name: a.Name, Severity: a.Severity, Firing: a.Firing, Since: a.Since, Runbook: "docs/alerts.md#" + strings.ToLower(a.Name)})
-		}
-		if a.Since.Before(all[k].Since) {
-			all[k].Since = a.Since
-		}
-		for _, p := range o.Processes {
-			if o.concerns(a, p) && !slices.Contains(all[k].Processes, p.Name) {
-				all[k].Processes = append(all[k].Processes, p.Name)
-			}
-		}
-	}
-	slices.SortStableFunc(all, func(a, b Alert) int { return cmp.Compare(a.Severity, b.Severity) })
-	return all
-}
-
-// concerns reports whether no label of an alert excludes a process.
-func (o *Overview) concerns(a monitor.Alert, p Process) bool {
-	for label, value := range o.labelsOf(p) {
-		if cmp.Or(a.Labels[label], value) != value {
-			return false
-		}
-	}
-	return true
+	return seen
 }
 
 // Alerts is `qianma alerts`.

@@ -46,8 +46,13 @@ func (o *Overview) has(code string) bool {
 // diagnose lists the alerts and the problems, causes before their effects. The problems are the alerts that
 // package alerts declares as such, followed by what status has found in its own requests.
 func (o *Overview) diagnose(monitors []monitor.Report) {
-	found := alerts.Diagnose(o.At, o.observed(), o.reported(monitors))
-	o.Alerts, o.Problems = o.merge(found), problemsOf(found)
+	seen := o.observe(monitors)
+	o.Alerts, o.Problems = seen.Diagnose(o.At), []Problem{}
+	for _, f := range o.Alerts {
+		if c := alerts.Named(f.Name); c != nil && c.Problem != "" {
+			o.reportFinding(c, f.Alerts)
+		}
+	}
 	if o.has("no_codes") || o.has("disk_full") || o.has("partition") {
 		o.Healthy = false
 	}
@@ -57,7 +62,7 @@ func (o *Overview) diagnose(monitors []monitor.Report) {
 	for _, s := range up {
 		o.diagnoseService(s)
 	}
-	o.diagnoseProcesses(found)
+	o.diagnoseProcesses()
 	for _, e := range o.Ends {
 		if e.Error != "" {
 			o.report("expiring", "a certificate may expire unnoticed, because the %s of %s cannot be read: see --detail", e.What, e.Of)
@@ -76,29 +81,23 @@ func (o *Overview) diagnose(monitors []monitor.Report) {
 
 var firstLabel = regexp.MustCompile(`{{ (?:or )?\$labels\.(\w+)[^}]*}}`)
 
-// problemsOf has one problem for each alert and carrier, to keep the screen short.
-func problemsOf(found []monitor.Alert) []Problem {
-	problems := []Problem{}
+// reportFinding reports one problem for each carrier, to keep the screen short.
+func (o *Overview) reportFinding(c *alerts.Condition, found []monitor.Alert) {
 	for _, a := range found {
-		c := alerts.Named(a.Name)
-		if c == nil || c.Problem == "" {
-			continue
-		}
 		what := firstLabel.ReplaceAllStringFunc(c.Summary, func(action string) string {
 			var values []string
 			for _, other := range found {
 				value := other.Labels[firstLabel.FindStringSubmatch(action)[1]]
-				if alike := other.Name == a.Name && other.Labels["carrier"] == a.Labels["carrier"]; alike && !slices.Contains(values, value) {
+				if other.Labels["carrier"] == a.Labels["carrier"] && !slices.Contains(values, value) {
 					values = append(values, value)
 				}
 			}
 			return few(values)
 		})
-		if p := (Problem{c.Problem, what, c.Runbook()}); !slices.Contains(problems, p) {
-			problems = append(problems, p)
+		if p := (Problem{c.Problem, what, c.Runbook()}); !slices.Contains(o.Problems, p) {
+			o.Problems = append(o.Problems, p)
 		}
 	}
-	return problems
 }
 
 // isStalled reports whether a process timed out although its supervisor sees it running.
@@ -180,11 +179,11 @@ func (o *Overview) recentProbe(carrier string) probe.Result {
 }
 
 // diagnoseProcesses reports the processes that are not ready, unless a problem has said why.
-func (o *Overview) diagnoseProcesses(found []monitor.Alert) {
+func (o *Overview) diagnoseProcesses() {
 	plain := new(term.Output)
 	for _, p := range o.Processes {
 		has := func(name string) bool {
-			return slices.ContainsFunc(found, func(a monitor.Alert) bool { return a.Name == name && o.concerns(a, p) })
+			return slices.ContainsFunc(o.Alerts, func(f alerts.Finding) bool { return f.Name == name && slices.Contains(f.Processes, p.Name) })
 		}
 		switch {
 		case p.Ready || p.isStopped():

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"qianma/cluster/catalog"
-	"qianma/cluster/fact"
 	"qianma/cluster/topology"
+	"qianma/internal/alerts"
 	"qianma/services/qianma/internal/province"
 )
 
@@ -41,18 +41,11 @@ func (r *Report) Expected() map[string]uint64 {
 
 // Lacking are the subsystems that have had facts which no process that answers holds.
 func (r *Report) Lacking() []string {
-	expected, found := r.Expected(), map[string]bool{}
+	held := map[string]uint64{}
 	for _, o := range r.Origins {
-		if o.Newest >= expected[o.Origin] {
-			delete(expected, o.Origin)
-		}
+		held[o.Origin] = o.Newest
 	}
-	for name := range expected {
-		if o, err := fact.ParseOrigin(name); err == nil {
-			found[o.Subsystem] = true
-		}
-	}
-	return slices.Sorted(maps.Keys(found))
+	return alerts.Lacking(r.Expected(), held)
 }
 
 // missing is Lacking without the subsystems of which no holder is ready: they may have all yet.

@@ -16,6 +16,7 @@ import (
 	"qianma/cluster/catalog"
 	"qianma/cluster/exercise"
 	"qianma/cluster/monitor"
+	"qianma/internal/alerts"
 	"qianma/internal/api/nodeapi"
 	"qianma/services/client"
 	"qianma/services/qianma/internal/host/control"
@@ -27,13 +28,13 @@ import (
 // Overview is a Report with what users experience. It is the answer of `qianma status -o json`.
 type Overview struct {
 	Report
-	Service  []Service      `json:"service"`
-	Problems []Problem      `json:"problems"` // likely causes first
-	Alerts   []Alert        `json:"alerts"`
-	Machines []Machine      `json:"machines"`
-	BackupAt time.Time      `json:"backup_at,omitzero"` // of the last backup taken from this data directory
-	Probe    []probe.Result `json:"probe,omitempty"`
-	Flow     Flow           `json:"flow"`
+	Service  []Service        `json:"service"`
+	Problems []Problem        `json:"problems"` // likely causes first
+	Alerts   []alerts.Finding `json:"alerts"`
+	Machines []Machine        `json:"machines"`
+	BackupAt time.Time        `json:"backup_at,omitzero"` // of the last backup taken from this data directory
+	Probe    []probe.Result   `json:"probe,omitempty"`
+	Flow     Flow             `json:"flow"`
 	// Exercises are the drill and the load run that are under way. They may be the cause of the problems.
 	Exercises []exercise.Run `json:"exercises,omitempty"`
 }

@@ -1,0 +1,100 @@
+package alerts
+
+import (
+	"fmt"
+	"net"
+	"slices"
+	"time"
+
+	"qianma/cluster/catalog"
+	"qianma/cluster/monitor"
+	"qianma/cluster/topology"
+)
+
+// Diagnosis is the answer of POST /v1/diagnosis.
+type Diagnosis struct {
+	Findings []Finding `json:"findings"`
+	Runbook  []Entry   `json:"runbook,omitempty"`
+}
+
+// Entry is an alert's part of the runbook. Its texts have no links.
+type Entry struct {
+	Name    string `json:"name"`
+	ByDrill bool   `json:"by_drill"` // a drill silences it
+	En      Text   `json:"en"`
+	Zh      Text   `json:"zh"`
+}
+
+// Judge diagnoses what /ops has seen. It ignores the processes that the topology lacks.
+func Judge(now time.Time, t *topology.Topology, look monitor.Look) Diagnosis {
+	var o Observation
+	expected, held, readyHolder := map[string]uint64{}, map[string]uint64{}, map[string]bool{}
+	for _, p := range t.Processes {
+		s, seen := look.Processes[p.Name]
+		if !seen {
+			continue
+		}
+		placed, _ := t.Placement(p.Carrier, p.Subsystem)
+		o.addSighting(Labels{"carrier": p.Carrier, "subsystem": p.Subsystem, "process": p.Name, "host": hostOf(t, p)}, s, len(placed.Holders))
+		raise(expected, s.Expected)
+		raise(held, s.Held)
+		for _, subsystem := range catalog.Of(p.Subsystem).Holds() {
+			readyHolder[subsystem] = readyHolder[subsystem] || s.Ready && s.Held != nil
+		}
+	}
+	for _, subsystem := range Lacking(expected, held) {
+		o.AddBool(MissingMetric, Labels{"subsystem": subsystem}, readyHolder[subsystem])
+	}
+	d := Diagnosis{Findings: o.Diagnose(now)}
+	if look.Runbook {
+		for _, c := range Conditions() {
+			_, byDrill := c.CausedBy["QianmaDrill"]
+			d.Runbook = append(d.Runbook, Entry{c.Name, byDrill, c.En.withoutLinks(), c.Zh.withoutLinks()})
+		}
+	}
+	return d
+}
+
+func (o *Observation) addSighting(labels Labels, s monitor.Sighting, placedShards int) {
+	o.AddProcess(labels, s.Answers, s.Alerts)
+	if size := s.Metrics["qianma_disk_size_bytes"]; size > 0 {
+		free := s.Metrics["qianma_disk_free_bytes"]
+		if slices.ContainsFunc(s.Alerts, func(a monitor.Alert) bool { return a.Name == "QianmaDiskFull" }) {
+			free = 0 // the process knows its last 45 seconds
+		}
+		o.Add("qianma_disk_free_bytes", labels, free)
+		o.Add("qianma_disk_size_bytes", labels, size)
+	}
+	if age, known := s.Metrics[OtherCarrierAgeMetric]; known && s.Answers {
+		o.Add(OtherCarrierAgeMetric, Labels{"carrier": labels["carrier"], "origin": "other/nucleic/0"}, age)
+	}
+	group := func(shard int) Labels {
+		return Labels{"carrier": labels["carrier"], "subsystem": labels["subsystem"], "shard": fmt.Sprint(shard)}
+	}
+	for shard, leader := range s.Leaders {
+		o.AddBool("qianma_replica_has_leader", group(shard), leader != "")
+	}
+	if s.Leaders != nil {
+		for shard := range placedShards { // all holders of a shard may be down
+			o.Add("qianma_replica_voters_wanted", group(shard), 1)
+		}
+	}
+}
+
+// hostOf is a process's address, or "" where one machine runs all.
+func hostOf(t *topology.Topology, p topology.Process) string {
+	address := func(p topology.Process) string {
+		host, _, _ := net.SplitHostPort(p.HTTP)
+		return host
+	}
+	if !slices.ContainsFunc(t.Processes, func(other topology.Process) bool { return address(other) != address(p) }) {
+		return ""
+	}
+	return address(p)
+}
+
+func raise(most, by map[string]uint64) {
+	for origin, facts := range by {
+		most[origin] = max(most[origin], facts)
+	}
+}

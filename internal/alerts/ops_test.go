@@ -1,0 +1,134 @@
+package alerts
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"qianma/cluster/monitor"
+	"qianma/cluster/topology"
+)
+
+// scene is a healthy province of six hosts, and what /ops sees of it.
+type scene struct {
+	topology.Topology
+	monitor.Look
+}
+
+func newScene() *scene {
+	s := &scene{Look: monitor.Look{Processes: map[string]monitor.Sighting{}}}
+	for c, carrier := range []string{"unicom", "mobile"} {
+		for _, subsystem := range []string{"nucleic", "vaccine", "display", "middlestore", "codeserver", "places"} {
+			for host := 1; host <= 3; host++ {
+				name := fmt.Sprintf("%s-%s-%d", carrier, subsystem, host)
+				s.Topology.Processes = append(s.Topology.Processes, topology.Process{Name: name, Carrier: carrier, Subsystem: subsystem, HTTP: fmt.Sprintf("10.0.%d.%d:80", c, host)})
+				s.Look.Processes[name] = monitor.Sighting{Answers: true, Ready: true, Held: map[string]uint64{"unicom/nucleic/0/1": 4}}
+			}
+		}
+	}
+	s.set("nucleic|vaccine|display|places", func(p *monitor.Sighting) { p.Leaders = map[int]string{0: "somebody"} })
+	return s
+}
+
+func (s *scene) set(pattern string, change func(*monitor.Sighting)) {
+	for name, p := range s.Look.Processes {
+		if regexp.MustCompile(pattern).MatchString(name) {
+			change(&p)
+			s.Look.Processes[name] = p
+		}
+	}
+}
+
+func (s *scene) unseen(pattern string) {
+	s.set(pattern, func(p *monitor.Sighting) { *p = monitor.Sighting{Metrics: p.Metrics} })
+}
+
+func (s *scene) leaderless(pattern string) {
+	s.set(pattern, func(p *monitor.Sighting) { p.Ready, p.Leaders = false, map[int]string{0: ""} })
+}
+
+func (s *scene) report(pattern, name string) {
+	s.set(pattern, func(p *monitor.Sighting) {
+		p.Alerts = append(p.Alerts, monitor.Alert{Name: "Qianma" + name, Severity: Named("Qianma" + name).Severity, Firing: true})
+	})
+}
+
+func (s *scene) lags(pattern string) {
+	s.set(pattern, func(p *monitor.Sighting) { p.Metrics = map[string]float64{OtherCarrierAgeMetric: 99} })
+}
+
+func (s *scene) disk(pattern string, free float64) {
+	s.set(pattern, func(p *monitor.Sighting) {
+		p.Metrics = map[string]float64{"qianma_disk_free_bytes": free, "qianma_disk_size_bytes": 1000}
+	})
+}
+
+func (s *scene) expects(facts uint64) {
+	s.set("display", func(p *monitor.Sighting) { p.Expected = map[string]uint64{"unicom/nucleic/0/1": facts} })
+}
+
+// place gives each process of unicom's nucleic one shard of its own.
+func (s *scene) place() {
+	holders := [][]string{{"unicom-nucleic-1"}, {"unicom-nucleic-2"}, {"unicom-nucleic-3"}}
+	s.Placements = append(s.Placements, topology.Placement{Carrier: "unicom", Subsystem: "nucleic", Holders: holders})
+	for shard, names := range holders {
+		s.set(names[0], func(p *monitor.Sighting) { p.Leaders = map[int]string{shard: names[0]} })
+	}
+}
+
+// Goal: from what a page can see, the declaration names each incident's cause, and none of its symptoms.
+func TestWhatThePageSeesIsJudged(t *testing.T) {
+	for _, c := range []struct {
+		want     string
+		incident func(*scene)
+	}{
+		{"", func(*scene) {}},
+		{"ProcessDown", func(s *scene) { s.unseen("mobile-nucleic-1") }},
+		{"HostDown", func(s *scene) { s.unseen("mobile-.*-1") }},
+		{"CarrierDown", func(s *scene) { s.unseen("unicom"); s.lags("mobile-nucleic"); s.report("mobile", "Behind") }},
+		{"Partition", func(s *scene) { s.lags("nucleic"); s.report(".", "BreakerOpen") }},
+		{"MiddleStoresDown", func(s *scene) { s.unseen("middlestore"); s.report("display", "OldCodes") }},
+		{"SubsystemDown", func(s *scene) { s.unseen("places") }},
+		{"SubsystemDown", func(s *scene) { s.unseen("display") }},
+		{"NoCodes SubsystemDown ProcessDown", func(s *scene) { s.unseen("display|codeserver") }},
+		{"NoLeader ProcessDown", func(s *scene) { s.unseen("unicom-display") }},
+		{"NoLeader ProcessDown", func(s *scene) { s.unseen("unicom-nucleic-[12]"); s.leaderless("unicom-nucleic-3") }},
+		{"NoLeader", func(s *scene) { s.leaderless("vaccine") }},
+		{"", func(s *scene) { s.leaderless("unicom-nucleic-3"); s.report("unicom-nucleic-3", "NoLeader") }},
+		{"", func(s *scene) { s.place() }},
+		{"NoLeader ProcessDown", func(s *scene) { s.place(); s.unseen("unicom-nucleic-2") }},
+		{"DiskFull", func(s *scene) { s.disk("unicom", 0); s.unseen("unicom-nucleic") }},
+		{"DiskFull", func(s *scene) { s.disk("unicom", 50); s.report("unicom-display", "DiskFull") }},
+		{"Overloaded", func(s *scene) { s.report("unicom", "Overloaded"); s.report("unicom", "SyncSlow") }},
+		{"DiskLow ClockOff", func(s *scene) { s.report("unicom", "ClockOff"); s.report("mobile", "DiskLow") }},
+		{"", func(s *scene) { s.expects(4) }},
+		{"FactsMissing", func(s *scene) { s.expects(5); s.report("display", "OldCodes") }},
+		{"MiddleStoresDown SubsystemDown", func(s *scene) { s.expects(5); s.unseen("nucleic|middlestore") }},
+	} {
+		s := newScene()
+		c.incident(s)
+		var names []string
+		for _, f := range Judge(time.Now(), &s.Topology, s.Look).Findings {
+			names = append(names, strings.TrimPrefix(f.Name, "Qianma"))
+		}
+		if got := strings.Join(names, " "); got != c.want {
+			t.Errorf("found %q, want %q", got, c.want)
+		}
+	}
+}
+
+func TestTheRunbookIsSentOnRequest(t *testing.T) {
+	s := newScene()
+	if d := Judge(time.Now(), &s.Topology, s.Look); d.Runbook != nil {
+		t.Error("the runbook comes unasked")
+	}
+	s.Runbook = true
+	runbook := Judge(time.Now(), &s.Topology, s.Look).Runbook
+	e := runbook[slices.IndexFunc(runbook, func(e Entry) bool { return e.Name == "QianmaCarrierDown" })]
+	if !e.ByDrill || e.Zh.Effect == "" || !strings.Contains(e.En.Advice, "`docs/incidents/carrier-down.md`") {
+		t.Errorf("%+v", e)
+	}
+}
