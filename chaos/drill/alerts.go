@@ -29,7 +29,7 @@ func (f *firedAlerts) see(listed []listedAlert, now time.Time) {
 	since := map[string]time.Time{}
 	for _, a := range listed {
 		c := alerts.Named(a.Name)
-		if c == nil || !a.Firing {
+		if c == nil || c.NoRule || !a.Firing {
 			continue
 		}
 		began, seen := f.since[a.Name]

@@ -16,6 +16,7 @@ func TestADrillAssertsItsAlertAndNoOtherPage(t *testing.T) {
 		why   string
 	}{
 		{"a ticket and a short election beside it", [][]string{{carrier, leader}, {carrier, clock}, {carrier, leader}}, ""},
+		{"facts that only status misses", [][]string{{carrier, "QianmaFactsMissing"}, {carrier}, {carrier}}, ""},
 		{"too short", [][]string{{carrier}, {carrier}, {}, {carrier}}, carrier + " did not fire"},
 		{"a second page", [][]string{{carrier, leader}, {carrier, leader}, {carrier, leader}}, leader + " paged too"},
 	} {

@@ -193,8 +193,8 @@ func (d *Drill) Validate() error {
 	if name := d.Objectives.Alert; name != "" {
 		c := alerts.Named(name)
 		switch {
-		case c == nil || c.Severity == "none" || !c.IsCheckedBy(alerts.Process) && !c.IsCheckedBy(alerts.Status):
-			bad("objectives.alert is %q, which qianma alerts cannot list", name)
+		case c == nil || c.NoRule || c.Severity == "none" || !c.IsCheckedBy(alerts.Process) && !c.IsCheckedBy(alerts.Status):
+			bad("objectives.alert is %q, which qianma alerts cannot list or Prometheus lacks", name)
 		case d.Town != nil:
 			bad("a drill with a town cannot assert an alert")
 		case (d.Length() + d.After).D() < c.For:

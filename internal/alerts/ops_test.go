@@ -15,7 +15,7 @@ import (
 // scene is a healthy province of six hosts, and what /ops sees of it.
 type scene struct {
 	topology.Topology
-	monitor.Look
+	Look monitor.Look
 }
 
 func newScene() *scene {
@@ -125,7 +125,7 @@ func TestTheRunbookIsSentOnRequest(t *testing.T) {
 	if d := Judge(time.Now(), &s.Topology, s.Look); d.Runbook != nil {
 		t.Error("the runbook comes unasked")
 	}
-	s.Runbook = true
+	s.Look.Runbook = true
 	runbook := Judge(time.Now(), &s.Topology, s.Look).Runbook
 	e := runbook[slices.IndexFunc(runbook, func(e Entry) bool { return e.Name == "QianmaCarrierDown" })]
 	if !e.ByDrill || e.Zh.Effect == "" || !strings.Contains(e.En.Advice, "`docs/incidents/carrier-down.md`") {
