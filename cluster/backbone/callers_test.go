@@ -8,10 +8,15 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
 
+	"qianma/cluster/backbone"
 	"qianma/cluster/broker"
 	"qianma/cluster/feed/feedtest"
 	"qianma/cluster/pki"
+	"qianma/cluster/topology"
 )
 
 // Goal: who holds one process's certificate reaches that process's facts alone.
@@ -95,4 +100,52 @@ func union(may, mayNot []string) map[string]bool {
 		out[s] = false
 	}
 	return out
+}
+
+// Goal: when the topology file gives a name to another host, neither NATS nor etcd serves the earlier host, and both
+// serve its successor. The backbone is not restarted.
+func TestAReplacedHostIsRefused(t *testing.T) {
+	t.Parallel()
+	const name, earlier, successor = "unicom-nucleic-1", "192.0.2.12", "192.0.2.22"
+	p := newProvince(t, 1)
+	file := filepath.Join(p.dir, "topology.json")
+	p.tuned = func(c *backbone.Config) { c.Topology = file }
+	p.start("unicom-backbone-1")
+	feedtest.Eventually(t, "the backbone is ready", p.ready("unicom-backbone-1"))
+	proc, _ := p.topo.Find("unicom-backbone-1")
+	for _, current := range []string{earlier, successor} {
+		moved := topology.Topology{Province: "test", Carriers: []string{"unicom"}, Processes: []topology.Process{
+			{Name: name, Carrier: "unicom", Subsystem: "nucleic", Ordinal: 1, HTTP: current + ":7110"},
+		}}
+		if err := moved.Save(file); err != nil {
+			t.Fatal(err)
+		}
+		for _, host := range []string{earlier, successor} {
+			files, err := p.auth.Issue(t.TempDir(), name, host, "127.0.0.1")
+			if err != nil {
+				t.Fatal(err)
+			}
+			conf, err := pki.Client(files)
+			if err != nil {
+				t.Fatal(err)
+			}
+			c, natsErr := nats.Connect("nats://"+proc.NATS, nats.Secure(conf), nats.Timeout(time.Minute))
+			c.Close()
+			cli, err := clientv3.New(clientv3.Config{Endpoints: []string{"https://" + proc.Etcd}, TLS: conf, Logger: zap.NewNop()})
+			if err != nil {
+				t.Fatal(err)
+			}
+			_, putErr := cli.Put(bounded(t), "key", host)
+			stream, streamErr := etcdserverpb.NewMaintenanceClient(cli.ActiveConnection()).Snapshot(bounded(t), new(etcdserverpb.SnapshotRequest))
+			if streamErr == nil {
+				_, streamErr = stream.Recv()
+			}
+			cli.Close()
+			for what, err := range map[string]error{"NATS": natsErr, "a call of etcd": putErr, "a stream of etcd": streamErr} {
+				if (err == nil) != (host == current) {
+					t.Errorf("%s from %s, while the name is at %s: %v", what, host, current, err)
+				}
+			}
+		}
+	}
 }

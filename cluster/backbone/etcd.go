@@ -192,6 +192,7 @@ func (h *etcdHost) options() *embed.Config {
 			*info.cert, *info.key, *info.ca = h.cfg.Cert, h.cfg.Key, h.cfg.CA
 		}
 		c.ClientTLSInfo.ClientCertAuth, c.PeerTLSInfo.ClientCertAuth = true, true
+		c.GRPCAdditionalServerOptions = newHosts(h.cfg).guardCalls()
 		// A peer proves that it is of the province; it may dial from any of
 		// its host's addresses.
 		c.PeerTLSInfo.SkipClientSANVerify = true

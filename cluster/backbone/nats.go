@@ -177,7 +177,7 @@ func natsOptions(c *Config, l layout) (*server.Options, error) {
 	}
 	if !c.Insecure {
 		o.CustomClientAuthentication = &callers{province: c.Province, carrier: c.Carrier}
-		faults = append(faults, secure(o, c.files()))
+		faults = append(faults, secure(o, c.files(), newHosts(c)))
 	}
 	return o, errors.Join(faults...)
 }
@@ -215,7 +215,7 @@ func remote(c *Config, others []topology.Process) *server.RemoteLeafOpts {
 }
 
 // secure puts mutual TLS on every listener and every dial.
-func secure(o *server.Options, f pki.Files) error {
+func secure(o *server.Options, f pki.Files, known *hosts) error {
 	in, err := pki.Server(f)
 	if err != nil {
 		return err
@@ -224,6 +224,7 @@ func secure(o *server.Options, f pki.Files) error {
 	if err != nil {
 		return err
 	}
+	known.guardTLS(in)
 	// A route uses one configuration for both of its ends. The checks against today's files are the
 	// same; only the order in which the certificates are presented differs.
 	both := in.Clone()

@@ -3,7 +3,6 @@ package node
 import (
 	"crypto/x509"
 	"maps"
-	"net"
 
 	"qianma/cluster/catalog"
 	"qianma/cluster/checksum"
@@ -100,16 +99,9 @@ func (b *Base) who(name string) (rpc.Caller, bool) { return who(b.Current())(nam
 // admits lets every process of the province make RPCs, but only members of this group open raft
 // connections.
 func (b *Base) admits(cert *x509.Certificate, group string) bool {
-	from, ok := b.who(pki.ProcessOf(cert))
-	return ok && !isReplaced(b.Current(), cert) && (group == "" || from == b.caller())
-}
-
-// isReplaced reports whether the topology gives a certificate's name to a process at another address.
-// Certificates cannot be revoked, and a replaced host starts its processes when it is powered on.
-func isReplaced(t *topology.Topology, cert *x509.Certificate) bool {
-	p, listed := t.Find(pki.ProcessOf(cert))
-	host, _, err := net.SplitHostPort(p.HTTP)
-	return listed && err == nil && cert.VerifyHostname(host) != nil
+	name := pki.ProcessOf(cert)
+	from, ok := b.who(name)
+	return ok && !b.Current().IsReplaced(name, cert) && (group == "" || from == b.caller())
 }
 
 func (b *Base) caller() rpc.Caller {

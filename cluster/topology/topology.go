@@ -96,6 +96,14 @@ func (t *Topology) Belongs(name string) (carrier, subsystem string, ok bool) {
 	return part[0], part[1], err == nil
 }
 
+// IsReplaced reports whether a certificate for a name lacks the address that the topology gives that name.
+// Certificates cannot be revoked, and a replaced host starts its processes when it is powered on.
+func (t *Topology) IsReplaced(name string, cert interface{ VerifyHostname(string) error }) bool {
+	p, listed := t.Find(name)
+	host, _, err := net.SplitHostPort(p.HTTP)
+	return listed && err == nil && cert.VerifyHostname(host) != nil
+}
+
 // Select returns the processes of a carrier and subsystem in order of their
 // ordinals. An empty string matches all; the order is then the file's.
 func (t *Topology) Select(carrier, subsystem string) []Process {
