@@ -206,9 +206,8 @@ func (in *Intake) await(ctx context.Context, o web.Options, receipts ...*machine
 		return
 	}
 	o.Rest()
-	ctx, cancel := context.WithTimeout(ctx, o.Wait)
-	defer cancel()
+	deadline := time.Now().Add(o.Wait)
 	for _, r := range receipts {
-		r.Level = in.Proposer.Await(ctx, *r, o.Ack)
+		r.Level = in.Proposer.Await(ctx, *r, o.Ack, deadline)
 	}
 }

@@ -248,10 +248,10 @@ type far struct {
 	asked, answer chan struct{}
 }
 
-func (f far) Await(ctx context.Context, r machine.Receipt, want machine.Level) machine.Level {
+func (f far) Await(ctx context.Context, r machine.Receipt, want machine.Level, deadline time.Time) machine.Level {
 	close(f.asked)
 	<-f.answer
-	return f.door.Await(ctx, r, want)
+	return f.door.Await(ctx, r, want, deadline)
 }
 
 // TestWhoWaitsForTheOtherCarrierKeepsNobodyOut: its work here is done.

@@ -198,9 +198,10 @@ type Proposer interface {
 	// another body, and nil both the first time and on a repeat. A later Propose under the key in
 	// that shard commits nothing: it is a repeat of the claim.
 	Claim(ctx context.Context, key, body [16]byte) error
-	// Await blocks until the receipt has reached the level or ctx ends, and
-	// returns the level that was reached. It never fails.
-	Await(ctx context.Context, r Receipt, level Level) Level
+	// Await blocks until the receipt has reached the level, ctx ends or the deadline passes, and
+	// returns the level that was reached. It never fails. The deadline may be zero; like Proposal.Wait,
+	// it spares a write the cost of a context.
+	Await(ctx context.Context, r Receipt, level Level, deadline time.Time) Level
 	// View opens a consistent reader on a shard. A linearizable view sees every write acknowledged
 	// before the call, or fails with problem.Unavailable; any other view sees this replica's
 	// current state, without waiting.

@@ -154,7 +154,7 @@ func (p *pair) await(node string, r machine.Receipt) {
 	p.t.Helper()
 	ctx, cancel := context.WithTimeout(p.t.Context(), patience)
 	defer cancel()
-	if got := p.nodes[node].Replica.Await(ctx, r, machine.Replicated); got != machine.Replicated {
+	if got := p.nodes[node].Replica.Await(ctx, r, machine.Replicated, time.Time{}); got != machine.Replicated {
 		p.t.Fatalf("%s: the receipt is %v after %s, want replicated", node, got, patience)
 	}
 }

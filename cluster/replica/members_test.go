@@ -228,7 +228,7 @@ func TestRestoredFromBackup(t *testing.T) {
 	w.leader().PeerMark(0, map[fact.Origin]fact.Mark{own: w.leader().Marks(0)[own], old: mark})
 	repeat := w.leader().put(t, toyCommand(77, "z"))
 	repeat.Level, repeat.Last = machine.Committed, 0
-	if got := w.leader().Await(t.Context(), repeat, machine.Replicated); got != machine.Replicated {
+	if got := w.leader().Await(t.Context(), repeat, machine.Replicated, time.Time{}); got != machine.Replicated {
 		t.Errorf("all is over there, and a repeat is %v", got)
 	}
 	w.leader().put(t, toyCommand(78, "z"))
@@ -283,14 +283,14 @@ func TestOtherFactsAtAnAddressAreNotReplicated(t *testing.T) {
 	}
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
-	if got := lead.Await(ended, receipt, machine.Replicated); got == machine.Replicated {
+	if got := lead.Await(ended, receipt, machine.Replicated, time.Time{}); got == machine.Replicated {
 		t.Errorf("awaited, %+v is %v", receipt, got)
 	}
 	repeat := receipt
 	repeat.Last = 0
 	short, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 	defer cancel()
-	if got := lead.Await(short, repeat, machine.Replicated); got == machine.Replicated {
+	if got := lead.Await(short, repeat, machine.Replicated, time.Time{}); got == machine.Replicated {
 		t.Errorf("a repeat of it is %v", got)
 	}
 }

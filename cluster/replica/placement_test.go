@@ -283,7 +283,7 @@ func TestAShardElsewhereReadsAsOneHere(t *testing.T) {
 	level := func(r machine.Receipt) machine.Level {
 		short, cancel := context.WithTimeout(ctx, 100*time.Millisecond)
 		defer cancel()
-		return b.Await(short, r, machine.Replicated)
+		return b.Await(short, r, machine.Replicated, time.Time{})
 	}
 	repeat := b.put(t, toyCommand(999, "x"))
 	until(t, "the first write to be replicated", func() bool { b.PeerMark(0, marks); return level(r) == machine.Replicated })
@@ -291,12 +291,12 @@ func TestAShardElsewhereReadsAsOneHere(t *testing.T) {
 		t.Error("replicated, and the other carrier lacks it")
 	}
 	for _, r := range []machine.Receipt{later, repeat} {
-		if got := b.Await(ctx, r, machine.ReplicatedUnlessSilent); got != machine.Committed || ctx.Err() != nil {
+		if got := b.Await(ctx, r, machine.ReplicatedUnlessSilent, time.Time{}); got != machine.Committed || ctx.Err() != nil {
 			t.Errorf("the other carrier is silent: %v, %v", got, ctx.Err())
 		}
 	}
 	a.PeerMark(0, a.Marks(0))
-	if b.Await(ctx, later, machine.Replicated) != machine.Replicated || b.Await(ctx, repeat, machine.Replicated) != machine.Replicated {
+	if b.Await(ctx, later, machine.Replicated, time.Time{}) != machine.Replicated || b.Await(ctx, repeat, machine.Replicated, time.Time{}) != machine.Replicated {
 		t.Error("not replicated, and the other carrier has it")
 	}
 

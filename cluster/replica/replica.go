@@ -253,7 +253,7 @@ func (r *Replica) NoteKey(key [16]byte) (beside bool) {
 }
 
 // Await implements machine.Proposer.
-func (r *Replica) Await(ctx context.Context, rc machine.Receipt, level machine.Level) machine.Level {
+func (r *Replica) Await(ctx context.Context, rc machine.Receipt, level machine.Level, deadline time.Time) machine.Level {
 	o, err := fact.ParseOrigin(rc.Origin)
 	if err != nil {
 		return machine.None
@@ -263,9 +263,11 @@ func (r *Replica) Await(ctx context.Context, rc machine.Receipt, level machine.L
 	case err != nil:
 		return machine.None
 	case far != nil:
+		ctx, cancel := withDeadline(ctx, deadline)
+		defer cancel()
 		return far.await(ctx, o, rc, level)
 	}
-	return g.carrier.await(ctx, rc, level)
+	return g.carrier.await(ctx, rc, level, deadline)
 }
 
 // View implements machine.Proposer.

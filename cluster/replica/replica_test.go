@@ -350,13 +350,13 @@ func TestIngestAndReplicated(t *testing.T) {
 	r := home.follower().put(t, toyCommand(50, "home"))
 	ctx, cancel := context.WithTimeout(context.Background(), 50*time.Millisecond)
 	defer cancel()
-	if got := home.follower().Await(ctx, r, machine.Replicated); got != machine.Committed {
+	if got := home.follower().Await(ctx, r, machine.Replicated, time.Time{}); got != machine.Committed {
 		t.Fatalf("replicated before the other carrier said so: %v", got)
 	}
 	done := make(chan machine.Level, 3)
 	var wg sync.WaitGroup
 	for _, n := range home.up() {
-		wg.Go(func() { done <- n.Await(ctxFor(t), r, machine.Replicated) })
+		wg.Go(func() { done <- n.Await(ctxFor(t), r, machine.Replicated, time.Time{}) })
 	}
 	until(t, "every replica to hear of it", func() bool { // from whoever leads by then
 		lead := home.leader()
@@ -374,7 +374,7 @@ func TestIngestAndReplicated(t *testing.T) {
 	if dup.Last != 0 {
 		t.Fatalf("receipt of a duplicate: %+v", dup)
 	}
-	if got := home.follower().Await(ctxFor(t), dup, machine.Replicated); got != machine.Replicated {
+	if got := home.follower().Await(ctxFor(t), dup, machine.Replicated, time.Time{}); got != machine.Replicated {
 		t.Fatalf("level of a duplicate: %v", got)
 	}
 }

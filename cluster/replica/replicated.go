@@ -12,7 +12,7 @@ import (
 // await waits until the other carrier has the receipt's facts. A receipt without new facts means
 // that its rows were already stored, but not at which addresses, so the other carrier must have
 // every fact that is stored now.
-func (c *otherCarrier) await(ctx context.Context, r machine.Receipt, want machine.Level) machine.Level {
+func (c *otherCarrier) await(ctx context.Context, r machine.Receipt, want machine.Level, deadline time.Time) machine.Level {
 	o, err := fact.ParseOrigin(r.Origin)
 	if err != nil {
 		return machine.None
@@ -22,12 +22,19 @@ func (c *otherCarrier) await(ctx context.Context, r machine.Receipt, want machin
 	}
 	there := func() bool { return c.seq(o) >= r.Last }
 	if r.Last == 0 {
-		if c.reads.catchUp(ctx) != nil {
+		short, cancel := withDeadline(ctx, deadline)
+		defer cancel()
+		if c.reads.catchUp(short) != nil {
 			return machine.Committed
 		}
 		held := c.fsm.Marks()
 		there = func() bool { return c.holds(held) }
 	}
+	timer := timers.Get().(*time.Timer)
+	defer func() {
+		timer.Stop()
+		timers.Put(timer)
+	}()
 	for {
 		change := c.changed.wait()
 		if there() {
@@ -37,21 +44,32 @@ func (c *otherCarrier) await(ctx context.Context, r machine.Receipt, want machin
 			return machine.Committed
 		}
 		c.followLeader()
-		var silent <-chan time.Time
-		if want == machine.ReplicatedUnlessSilent {
-			left := c.untilSilent()
-			if left <= 0 {
-				return machine.Committed
-			}
-			silent = time.After(left)
+		left := time.Hour
+		if !deadline.IsZero() {
+			left = time.Until(deadline)
 		}
+		if want == machine.ReplicatedUnlessSilent {
+			left = min(left, c.untilSilent())
+		}
+		if left <= 0 {
+			return machine.Committed
+		}
+		timer.Reset(left)
 		select {
 		case <-change:
-		case <-silent:
+		case <-timer.C:
 		case <-ctx.Done():
 		case <-c.ctx.Done():
 		}
 	}
+}
+
+// withDeadline is context.WithDeadline, but a zero deadline never passes.
+func withDeadline(ctx context.Context, deadline time.Time) (context.Context, context.CancelFunc) {
+	if deadline.IsZero() {
+		return ctx, func() {}
+	}
+	return context.WithDeadline(ctx, deadline)
 }
 
 // silentAfter is how long the other carrier says nothing of a shard before it counts as silent. Its

@@ -2,6 +2,7 @@ package replica
 
 import (
 	"context"
+	"time"
 
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
@@ -85,7 +86,7 @@ func serveAwait(ctx context.Context, g *raftGroup, d *dec) ([]byte, error) {
 	if d.flag() { // release 0.6 sends none
 		want = machine.ReplicatedUnlessSilent
 	}
-	missing := g.carrier.await(ctx, machine.Receipt{Origin: o.String(), Last: seq}, want) < machine.Replicated
+	missing := g.carrier.await(ctx, machine.Receipt{Origin: o.String(), Last: seq}, want, time.Time{}) < machine.Replicated
 	silent := missing && g.carrier.untilSilent() <= 0
 	if missing && seq == 0 && (!silent || want == machine.Replicated) {
 		return nil, problem.New(problem.Unavailable, "the other carrier does not hold everything yet", "ask again")

@@ -52,7 +52,7 @@ func (p *process) do(ctx context.Context, req *contract.Request, out *contract.A
 		return p.state(ctx, req, out)
 	case contract.Await:
 		out.Receipt = req.Receipt
-		out.Receipt.Level = p.replica.Await(ctx, req.Receipt, machine.Replicated)
+		out.Receipt.Level = p.replica.Await(ctx, req.Receipt, machine.Replicated, time.Time{})
 		return nil
 	case contract.Facts:
 		return p.facts(req, out)

@@ -76,6 +76,6 @@ func (*follower) Propose(context.Context, int, machine.Proposal) (machine.Receip
 func (*follower) Claim(context.Context, [16]byte, [16]byte) error { return errReadOnly }
 
 // Await implements machine.Proposer.
-func (*follower) Await(context.Context, machine.Receipt, machine.Level) machine.Level {
+func (*follower) Await(context.Context, machine.Receipt, machine.Level, time.Time) machine.Level {
 	return machine.None
 }

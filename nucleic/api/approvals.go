@@ -216,7 +216,7 @@ func (a *API) confirmEnded(r *http.Request, p *proposal, receipt *machine.Receip
 	// A carrier that holds the decision takes no approval any more, but may have taken one.
 	sharing, cancel := context.WithTimeout(r.Context(), shareWait)
 	defer cancel()
-	shared := a.proposer.Await(sharing, *receipt, machine.Replicated) >= machine.Replicated
+	shared := a.proposer.Await(sharing, *receipt, machine.Replicated, time.Time{}) >= machine.Replicated
 	syncing, cancel := context.WithTimeout(r.Context(), syncWait)
 	defer cancel()
 	if !shared || !a.sync(syncing, a.shardOf(p.Tube)) {

@@ -76,11 +76,11 @@ type line struct {
 	from *carrier
 }
 
-func (l line) Await(ctx context.Context, r machine.Receipt, level machine.Level) machine.Level {
+func (l line) Await(ctx context.Context, r machine.Receipt, level machine.Level, deadline time.Time) machine.Level {
 	if l.from.linked != nil {
 		return machine.Replicated
 	}
-	return l.Proposer.Await(ctx, r, level)
+	return l.Proposer.Await(ctx, r, level, deadline)
 }
 
 func (c *carrier) sync(context.Context, int) bool {

@@ -82,7 +82,7 @@ func (a receiptsAPI) level(ctx context.Context, origin fact.Origin, last uint64)
 	if origin.Carrier != a.carrier || origin.Subsystem != catalog.Nucleic {
 		return machine.None
 	}
-	return a.proposer.Await(ctx, machine.Receipt{Origin: origin.String(), Last: last}, machine.Replicated)
+	return a.proposer.Await(ctx, machine.Receipt{Origin: origin.String(), Last: last}, machine.Replicated, time.Time{})
 }
 
 // parseReceipt reads ORIGIN:LAST.

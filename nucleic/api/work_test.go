@@ -206,6 +206,7 @@ func TestAllocationsOfATest(t *testing.T) {
 		most, mostNoInline float64
 	}{
 		{"a single test", "/v1/registrations?ack=committed", web.JSON, 1, 32, 37},
+		{"a single test that waits for the other carrier", "/v1/registrations", web.JSON, 1, 32, 37},
 		{"a booth's tube", "/v1/registrations/batch?listed=true&ack=committed&confirm=unicom/nucleic/0/1f:3", web.JSON, 10, 15, 18},
 		{"a machine's batch", "/v1/registrations/batch", web.Facts, 50, 5, 8},
 	} {

@@ -163,7 +163,7 @@ func (g *group) start(factory func(shard int) machine.Machine) {
 }
 
 // Await implements machine.Proposer.
-func (g *group) Await(_ context.Context, _ machine.Receipt, level machine.Level) machine.Level {
+func (g *group) Await(_ context.Context, _ machine.Receipt, level machine.Level, _ time.Time) machine.Level {
 	if connected, _ := g.p.replicate(); connected {
 		return min(level, machine.Replicated)
 	}

@@ -3,6 +3,7 @@ package machinetest
 import (
 	"context"
 	"sync"
+	"time"
 
 	"qianma/cluster/fact"
 	"qianma/cluster/machine"
@@ -155,7 +156,7 @@ func (p *Proposer) Claim(ctx context.Context, key, body [16]byte) error {
 
 // Await implements machine.Proposer: without Replicate it stays committed, at
 // once, as if ctx had ended.
-func (p *Proposer) Await(_ context.Context, r machine.Receipt, level machine.Level) machine.Level {
+func (p *Proposer) Await(_ context.Context, r machine.Receipt, level machine.Level, _ time.Time) machine.Level {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.replicated && level >= machine.Replicated {

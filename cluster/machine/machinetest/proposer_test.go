@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"testing"
+	"time"
 
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
@@ -123,11 +124,11 @@ func TestRefusalsAwaitAndView(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := p.Await(ctx, r, machine.Replicated); got != machine.Committed {
+	if got := p.Await(ctx, r, machine.Replicated, time.Time{}); got != machine.Committed {
 		t.Fatalf("reached %v without the other carrier", got)
 	}
 	p.Replicate()
-	if got := p.Await(ctx, r, machine.Replicated); got != machine.Replicated {
+	if got := p.Await(ctx, r, machine.Replicated, time.Time{}); got != machine.Replicated {
 		t.Fatalf("reached %v", got)
 	}
 	v, err := p.View(ctx, 0, true)

@@ -188,7 +188,7 @@ func TestRowsThatAJobCouldNotCommitAreTold(t *testing.T) {
 // replicating says of every write that the other carrier holds it.
 type replicating struct{ machine.Proposer }
 
-func (replicating) Await(context.Context, machine.Receipt, machine.Level) machine.Level {
+func (replicating) Await(context.Context, machine.Receipt, machine.Level, time.Time) machine.Level {
 	return machine.Replicated
 }
 

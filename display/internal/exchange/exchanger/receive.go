@@ -125,7 +125,9 @@ func (s *Service) receive(w http.ResponseWriter, r *http.Request) error {
 func (s *Service) awaitReplication(ctx context.Context, commits []machine.Receipt) bool {
 	ctx, cancel := context.WithTimeout(ctx, replicationWait)
 	defer cancel()
-	behind := func(r machine.Receipt) bool { return s.Proposer.Await(ctx, r, machine.Replicated) < machine.Replicated }
+	behind := func(r machine.Receipt) bool {
+		return s.Proposer.Await(ctx, r, machine.Replicated, time.Time{}) < machine.Replicated
+	}
 	if s.Alone() {
 		return true
 	}

@@ -47,7 +47,7 @@ func (c *Carrier) Share(ctx context.Context, o web.Options, r machine.Receipt) m
 	o.Rest()
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
-	r.Level = c.Proposer.Await(ctx, r, want)
+	r.Level = c.Proposer.Await(ctx, r, want, time.Time{})
 	return r
 }
 

@@ -148,7 +148,7 @@ func (s *Seller) sell(ctx context.Context, b *pb.Booked, beforeWait func()) (Tic
 	ctx, cancel := context.WithTimeout(ctx, confirmWait)
 	defer cancel()
 	// If any step below fails, the booking is reported as provisional, and Tend confirms it later.
-	replicated := len(s.Carriers) == 1 || s.Proposer.Await(ctx, receipt, machine.Replicated) == machine.Replicated
+	replicated := len(s.Carriers) == 1 || s.Proposer.Await(ctx, receipt, machine.Replicated, time.Time{}) == machine.Replicated
 	if !replicated {
 		return t, nil
 	}
@@ -175,7 +175,7 @@ func (s *Seller) Cancel(ctx context.Context, ref booking.Ref, beforeWait func())
 	beforeWait()
 	ctx, cancel := context.WithTimeout(ctx, confirmWait)
 	defer cancel()
-	t.OneCarrier = s.Proposer.Await(ctx, receipt, machine.Replicated) != machine.Replicated
+	t.OneCarrier = s.Proposer.Await(ctx, receipt, machine.Replicated, time.Time{}) != machine.Replicated
 	return t, nil
 }
 

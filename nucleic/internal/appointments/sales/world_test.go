@@ -117,7 +117,7 @@ func (c *carrier) Propose(_ context.Context, _ int, p machine.Proposal) (r machi
 	return r, nil
 }
 
-func (c *carrier) Await(context.Context, machine.Receipt, machine.Level) machine.Level {
+func (c *carrier) Await(context.Context, machine.Receipt, machine.Level, time.Time) machine.Level {
 	if c.w.cut {
 		return machine.Committed
 	}
