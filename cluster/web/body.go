@@ -34,6 +34,7 @@ type body struct {
 	buf      []byte // the bytes that were read
 	own      []byte // a buffer to read into
 	loaded   bool
+	edit     func([]byte) // see EditBody
 	err      error
 	slot     slot
 	visit    access.Visit
@@ -92,6 +93,9 @@ func bodyOf(r *http.Request) *body {
 // valid until the handler returns.
 func Body(r *http.Request) ([]byte, error) { return bodyOf(r).load(MaxBatch) }
 
+// EditBody has edit change a request's body in place, before the next caller of Body or ReadJSON gets it.
+func EditBody(r *http.Request, edit func(body []byte)) { bodyOf(r).edit = edit }
+
 func (b *body) load(limit int) ([]byte, error) {
 	if !b.loaded {
 		if b.length > int64(limit) {
@@ -99,6 +103,10 @@ func (b *body) load(limit int) ([]byte, error) {
 		}
 		b.loaded = true
 		b.fill()
+	}
+	if b.edit != nil && b.err == nil {
+		b.edit(b.buf)
+		b.edit = nil
 	}
 	if b.err == nil && len(b.buf) > limit {
 		return nil, tooLarge()

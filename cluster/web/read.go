@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"qianma/cluster/problem"
+	"qianma/internal/domain/identity"
 	"qianma/internal/domain/moment"
 )
 
@@ -29,27 +30,40 @@ const (
 // in the wrong case, and invalid UTF-8.
 var strict = json.JoinOptions(json.RejectUnknownMembers(true), jsontext.AllowDuplicateNames(false), jsontext.AllowInvalidUTF8(false))
 
-// ReadJSON decodes the body, one JSON value of at most MaxJSON bytes, into v.
+// ReadJSON decodes the body, one JSON value of at most MaxJSON bytes, into v. It masks the ID numbers in v's
+// texts, as identity.MaskFields says.
 func ReadJSON(r *http.Request, v any) error {
+	_, err := ReadMasked(r, v)
+	return err
+}
+
+// ReadMasked is ReadJSON, and also reports whether a text had an ID number.
+func ReadMasked(r *http.Request, v any) (masked bool, err error) {
 	if t := MediaType(r); t != JSON {
-		return wrongType(JSON)
+		return false, wrongType(JSON)
 	}
 	raw, err := bodyOf(r).load(MaxJSON)
 	if err != nil {
-		return err
+		return false, err
 	}
-	return Decode(raw, v)
+	return DecodeMasked(raw, v)
 }
 
-// Decode decodes bytes, such as a row, as strictly as ReadJSON.
+// Decode decodes bytes, such as a row, as ReadJSON does.
 func Decode(raw []byte, v any) error {
+	_, err := DecodeMasked(raw, v)
+	return err
+}
+
+// DecodeMasked is Decode, and also reports whether a text had an ID number.
+func DecodeMasked(raw []byte, v any) (masked bool, err error) {
 	if s := bytes.TrimSpace(raw); len(s) == 0 || string(s) == "null" {
-		return problem.New(problem.Malformed, "there is no JSON value", "send the object that /openapi.yaml describes")
+		return false, problem.New(problem.Malformed, "there is no JSON value", "send the object that /openapi.yaml describes")
 	}
 	if err := json.Unmarshal(raw, v, strict); err != nil {
-		return explain(err)
+		return false, explain(err)
 	}
-	return nil
+	return identity.MaskFields(v), nil
 }
 
 // MediaType returns the body's media type. The default is JSON.

@@ -63,13 +63,13 @@ import (
 	"qianma/display/internal/service/listfile"
 	"qianma/display/internal/service/pages"
 	"qianma/display/internal/service/remote"
-	"qianma/display/internal/service/rest"
 	"qianma/display/internal/service/swabbed"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/task/help"
 	"qianma/display/internal/task/tasks"
 	"qianma/display/internal/task/taskstore"
 	"qianma/display/rules"
+	"qianma/internal/contract/redact"
 	"qianma/internal/domain/identity"
 )
 
@@ -223,16 +223,16 @@ var degradingRoutes = []string{
 // routes are all routes. Those that this process does not serve say so with the status at which
 // every client goes on to the next.
 func (a *API) routes() []web.Route {
-	all := []web.Route{web.ContractRoute(openAPI)}
+	all, redactor := []web.Route{web.ContractRoute(openAPI)}, redact.Redactor{Hasher: a.core.Hasher}
 	for _, p := range a.parts {
 		for _, r := range p.PhoneRoutes {
 			if !slices.Contains(degradingRoutes, r.Pattern) {
-				r.Handler = a.path.Reads.Guard(rest.HidingNumbers(a.core.Hasher, r.Handler))
+				r.Handler = a.path.Reads.Guard(redactor.Handler(r.Handler))
 			}
 			all = append(all, r)
 		}
 		for _, r := range p.Routes {
-			r.Handler = a.path.Reads.Guard(rest.HidingNumbers(a.core.Hasher, r.Handler))
+			r.Handler = a.path.Reads.Guard(redactor.Handler(r.Handler))
 			if strings.HasPrefix(r.Pattern, http.MethodPost) {
 				r.Handler = web.Lingering(r.Handler)
 			}

@@ -5,6 +5,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/web"
+	"qianma/internal/contract/redact"
 )
 
 //go:embed openapi.yaml
@@ -13,11 +14,11 @@ var openAPI []byte
 // routes lists the endpoints. They are for people and tools of operations:
 // display asks over RPC.
 func (s *Server) routes() []web.Route {
-	return []web.Route{
+	return redact.Redactor{}.Routes([]web.Route{
 		{Pattern: "POST /v1/lookup", Class: web.Normal, Access: access.Only(access.Officer).Within(access.ScopePerson), Handler: s.lookUp},
 		{Pattern: "GET /v1/persons/{person}", Class: web.Optional, Access: access.Only(access.Officer).Within(access.ScopePerson), Handler: s.showPerson},
 		web.ContractRoute(openAPI),
-	}
+	})
 }
 
 // RegisterHTTP adds the endpoints to a server.

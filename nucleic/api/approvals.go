@@ -274,7 +274,7 @@ type proposalsAnswer struct {
 // listProposals is GET /v1/approvals: what waits in the caller's territory or is the caller's own.
 func (a *API) listProposals(w http.ResponseWriter, r *http.Request) error {
 	now, params := a.now(), r.URL.Query()
-	page, err := readPage(params)
+	page, err := a.readPage(params)
 	if err != nil {
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
 	"qianma/nucleic/nucleicpb"
 )
 
@@ -105,6 +106,19 @@ type placement struct {
 	operator                []byte // as it is stored
 }
 
+// maskTexts masks the ID numbers in a machine's fact, as web.Decode does in JSON.
+func maskTexts(f *nucleicpb.Fact) {
+	result := f.Result()
+	if f.Kind == nucleicpb.KindFound {
+		result = &f.Found.Result
+	}
+	if m := &f.Registered; result == nil {
+		m.Operator, m.Device = identity.MaskBytes(m.Operator), identity.MaskBytes(m.Device)
+		return
+	}
+	result.Operator, result.Method = identity.MaskBytes(result.Operator), identity.MaskBytes(result.Method)
+}
+
 // fromFact turns a fact that a machine built into a row. The door writes it
 // anew in the contract's one form and stamps it: it trusts nobody's bytes.
 func (a *API) fromFact(s *space, f *nucleicpb.Fact, kind nucleicpb.Kind, now int64, raw []byte) row {
@@ -113,7 +127,8 @@ func (a *API) fromFact(s *space, f *nucleicpb.Fact, kind nucleicpb.Kind, now int
 		return row{Problem: explain("malformed")}
 	case got != kind && (got != nucleicpb.KindAmended || kind != nucleicpb.KindResulted):
 		return row{Problem: explain(wrongKind)}
-	case got == nucleicpb.KindFound:
+	}
+	if maskTexts(f); f.Kind == nucleicpb.KindFound {
 		return findingsAPI{a}.foundRow(s, f, false, new(provenance))
 	}
 	if bad := check(f); bad != nil {

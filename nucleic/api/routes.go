@@ -2,9 +2,11 @@ package api
 
 import (
 	_ "embed"
+	"net/http"
 
 	"qianma/cluster/access"
 	"qianma/cluster/web"
+	"qianma/internal/contract/redact"
 	"qianma/internal/contract/urgency"
 )
 
@@ -16,7 +18,7 @@ var openAPI []byte
 func (a *API) routes() []web.Route {
 	readers := access.Only(access.Booth, access.Lab, access.Officer)
 	parties := access.Only(access.Booth, access.Lab, access.Officer, access.Approver, access.Operator).Strict()
-	return append([]web.Route{
+	return redact.Redactor{Hasher: a.hasher, HoldsTubes: holdsTubes}.Routes(append([]web.Route{
 		urgency.Route("POST /v1/registrations", access.Only(access.Booth).Within(access.ScopeSite), a.receipts.confirming(a.register)),
 		urgency.Route("POST /v1/registrations/batch", access.Only(access.Booth).Within(access.ScopeSite), a.receipts.confirming(a.registerBatch)),
 		{Pattern: "GET /v1/receipts", Class: web.Normal, Access: access.Only(access.Booth, access.Lab), Handler: a.receipts.show},
@@ -49,7 +51,13 @@ func (a *API) routes() []web.Route {
 		{Pattern: "GET /v1/approvals/{proposal}", Class: web.Normal, Access: parties.Within(access.ScopeDivision), Handler: a.showProposal},
 		{Pattern: "POST /v1/approvals", Class: web.Normal, Access: parties.Within(access.ScopeDivision), Handler: a.decide},
 		web.ContractRoute(openAPI),
-	}, append(findingsAPI{a}.routes(), a.appointments.Routes()...)...)
+	}, append(findingsAPI{a}.routes(), a.appointments.Routes()...)...))
+}
+
+// holdsTubes reports whether the caller is a booth or a lab. One without an access token, on trial, may be either.
+func holdsTubes(r *http.Request) bool {
+	c := web.Visit(r).Caller
+	return c == nil || c.Roles&access.RolesOf(access.Booth, access.Lab) != 0
 }
 
 // Register adds the endpoints to a server.

@@ -104,7 +104,7 @@ type siteTubesAnswer struct {
 // showSiteTubes pages through the tubes that a site's booths filled on a day, each with its rows.
 func (a *API) showSiteTubes(w http.ResponseWriter, r *http.Request) error {
 	site, day := []byte(r.PathValue("site")), a.clock.Now()
-	p, err := readPage(r.URL.Query())
+	p, err := a.readPage(r.URL.Query())
 	if err != nil {
 		return err
 	}

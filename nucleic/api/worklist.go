@@ -59,7 +59,7 @@ func (a *API) showWorklist(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	p, err := readPage(params)
+	p, err := a.readPage(params)
 	if err != nil {
 		return err
 	}
@@ -133,7 +133,7 @@ type page struct {
 	lab   []byte // if set, the filter keeps only tubes that this lab has received
 }
 
-func readPage(params url.Values) (p page, err error) {
+func (a *API) readPage(params url.Values) (p page, err error) {
 	if p.limit, err = number(params.Get("limit"), pageDefault, 1, pageMax, invalidLimit); err != nil {
 		return p, err
 	}
@@ -141,6 +141,7 @@ func readPage(params url.Values) (p page, err error) {
 	if err != nil || len(p.after) > placeMax {
 		return p, explain(invalidAfter)
 	}
+	p.after = []byte(a.hasher.PrintedBarcode(string(p.after)))
 	return p, nil
 }
 
@@ -173,7 +174,7 @@ func (q *query) page(list rules.Range, p page, keep func(*rules.Entry) bool) (en
 	if len(entries) > p.limit {
 		entries, end = entries[:p.limit], entries[p.limit-1].Place
 	}
-	return entries, base64.RawURLEncoding.EncodeToString(end)
+	return entries, base64.RawURLEncoding.EncodeToString([]byte(q.api.hasher.AliasBarcode(string(end)))) // a place ends with a tube's code
 }
 
 // lookMax bounds the entries of a shard that are filtered for one page.

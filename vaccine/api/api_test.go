@@ -559,7 +559,7 @@ func TestAReasonKeepsNoNumber(t *testing.T) {
 	h := newHouse(t, 1)
 	h.post("/v1/doses", "", doseJSON(somebody(1), 1, "2022-01-05"))
 	h.post("/v1/corrections", "", fmt.Sprintf(`{"person":%q,"fact":%q,"operator":"n17","reason":"应为11010519491231002x，%s"}`, somebody(1), h.read(somebody(1)).Doses[0].Fact, somebody(2)))
-	if got := h.read(somebody(1)).Corrections[0].Reason; !strings.HasPrefix(got, "应为110***********002x，p_") || strings.Contains(got, somebody(2)) {
+	if got := h.read(somebody(1)).Corrections[0].Reason; !strings.HasPrefix(got, "应为110***********002X，p_") || strings.Contains(got, somebody(2)) {
 		t.Error(got)
 	}
 }

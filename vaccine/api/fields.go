@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"strings"
 	"time"
 
 	"qianma/cluster/access"
@@ -80,7 +81,7 @@ func (a *API) doseRow(ctx context.Context, v *access.Visit, in *dose) row {
 	if in.Revision > 1 { // the first has one spelling, or it would be two facts
 		d.Revision = in.Revision
 	}
-	out := a.rowOf(person, factOf(&d, vaccine))
+	out := a.rowOf(person, factOf(a.asStored(ctx, &d), vaccine))
 	if out.Doubt = flags.Doubt(); out.Doubt == "" && in.Vaccine == "" {
 		out.Doubt = a.doubtAbout(ctx, in.Product, vaccine)
 	}
@@ -115,12 +116,14 @@ func (a *API) factRow(ctx context.Context, v *access.Visit, raw []byte) row {
 		return refused(problem.New(problem.Malformed, "not a fact of vaccine.proto in canonical form", "write fields in the order of their numbers, each once, and leave out what is empty"))
 	}
 	if c := f.Correction(); c != nil {
+		c.Operator, c.Reason = identity.MaskNumbers(c.Operator), identity.MaskText(c.Reason)
 		if err := v.Named(&c.Operator); err != nil {
 			return refused(err)
 		}
 		return a.rowOf(c.Person, c.AppendFact(nil)) // the rules give it the kind of what it names
 	}
 	d := f.Given()
+	d.Product, d.Batch, d.Operator = identity.MaskNumbers(d.Product), identity.MaskNumbers(d.Batch), identity.MaskNumbers(d.Operator)
 	if err := place(v, d.Site, &d.Operator); err != nil {
 		return refused(err)
 	}
@@ -134,7 +137,22 @@ func (a *API) factRow(ctx context.Context, v *access.Visit, raw []byte) row {
 	if err != nil {
 		return refused(err)
 	}
-	return a.rowOf(d.Person, factOf(d, vaccine))
+	return a.rowOf(d.Person, factOf(a.asStored(ctx, d), vaccine))
+}
+
+// asStored gives a dose with a masked batch the batch of the same dose, if an earlier release has stored that with an
+// ID number. The dose would otherwise contradict itself when it is sent again.
+func (a *API) asStored(ctx context.Context, d *vaccinepb.DoseGiven) *vaccinepb.DoseGiven {
+	if !strings.Contains(d.Batch, "***") {
+		return d
+	}
+	h, _ := a.history(ctx, machine.ShardOfKey(d.Person[:], a.proposer.Shards()), d.Person) // unread, it has no doses
+	for i := range h.Doses {
+		if held := &h.Doses[i]; held.State != vaccinepb.Withdrawn && held.Day == d.Day && identity.MaskNumbers(held.Batch) == d.Batch {
+			d.Batch = held.Batch
+		}
+	}
+	return d
 }
 
 // person finds out who is meant: by a document, or by the name this system

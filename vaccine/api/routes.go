@@ -5,6 +5,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/web"
+	"qianma/internal/contract/redact"
 )
 
 //go:embed openapi.yaml
@@ -13,7 +14,7 @@ var openAPI []byte
 // routes lists the endpoints. History is what is shed first of all: displays
 // have its summary from the middle store.
 func (a *API) routes() []web.Route {
-	return []web.Route{
+	return redact.Redactor{}.Routes([]web.Route{
 		{Pattern: "POST /v1/doses", Class: web.Normal, Access: access.Only(access.Booth).Within(access.ScopeSite), Handler: a.give},
 		{Pattern: "POST /v1/doses/batch", Class: web.Normal, Access: access.Only(access.Booth).Within(access.ScopeSite), Handler: a.giveBatch},
 		{Pattern: "POST /v1/doses/check", Class: web.Optional, Access: access.Only(access.Booth).Within(access.ScopeSite), Handler: a.checkDoses},
@@ -22,7 +23,7 @@ func (a *API) routes() []web.Route {
 		{Pattern: "GET /v1/doses/misread", Class: web.Optional, Access: access.Only(access.Officer), Handler: a.listMisread},
 		{Pattern: "POST /v1/doses/misread/corrections", Class: web.Normal, Access: access.Only(access.Officer), Handler: a.correctMisread},
 		web.ContractRoute(openAPI),
-	}
+	})
 }
 
 // Register adds the endpoints to a server.

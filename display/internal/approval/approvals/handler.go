@@ -54,13 +54,13 @@ func (s *Service) decide(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if err := web.ReadJSON(r, &in); err != nil {
+	masked, err := web.ReadMasked(r, &in)
+	if err != nil {
 		return err
 	}
 	if err := in.check(); err != nil {
 		return err
 	}
-	masked := rest.MaskFreeText(&in)
 	p, err := s.lookUp(r.Context(), in.Proposal)
 	if err != nil {
 		return err

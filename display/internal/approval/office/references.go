@@ -12,7 +12,7 @@ import (
 // stored in another spelling of it, it returns that spelling: editions and releases find each other by equal references.
 func (req *Request) referenceToStore(typed string) string {
 	hasher := req.Office.Hasher
-	hidden := rest.HideNumbers(hasher, typed)
+	hidden := hasher.HideNumbers(typed)
 	if hidden == "" {
 		return ""
 	}

@@ -39,14 +39,14 @@ type Request struct {
 	who *rest.Who // the person that the current input names; nil if it names none
 }
 
-// prepare masks the ID numbers in an input's free text and reference. It returns the warning code for that, or for a document
+// prepare hides the ID numbers in an input's reference. It returns the warning code for a masked text, or for a document
 // number that looks mistyped, or "". Inputs get the method Doubtful by embedding rest.Who. An input with a second
 // document defines its own.
-func (req *Request) prepare(in any) (warning string) {
+func (req *Request) prepare(in any, masked bool) (warning string) {
 	if reference := rest.ReferenceIn(in); reference != nil {
 		*reference = req.referenceToStore(*reference)
 	}
-	if rest.MaskFreeText(in) {
+	if masked {
 		warning = rest.CodeNumberMasked
 	}
 	if typed, ok := in.(interface{ Doubtful() bool }); ok && typed.Doubtful() {
@@ -124,14 +124,15 @@ func Write[T any](o *Office, handle func(*Request, *T) error) web.HandlerFunc {
 			return err
 		}
 		var in T
-		if err := web.ReadJSON(r, &in); err != nil {
+		masked, err := web.ReadMasked(r, &in)
+		if err != nil {
 			return err
 		}
 		req.Snapshot = o.Open(r.Context())
 		defer req.Close()
 		req.setSubject(&in)
 		defer req.setSubject(nil)
-		req.Doubt = req.prepare(&in)
+		req.Doubt = req.prepare(&in, masked)
 		if err = handle(req, &in); err == nil || problem.Is(err, problem.Unknown) {
 			return err
 		}
@@ -166,13 +167,14 @@ func ReadBatch[T any](o *Office, w http.ResponseWriter, r *http.Request, p Prior
 	defer req.Close()
 	err = web.EachRow(r, rest.MaxRows, func(i int, raw []byte) error {
 		var in T
-		if err := web.Decode(raw, &in); err != nil {
+		masked, err := web.DecodeMasked(raw, &in)
+		if err != nil {
 			rows = append(rows, Refused(problem.From(err)))
 			return nil
 		}
 		req.Index = i
 		req.setSubject(&in)
-		warning := req.prepare(&in)
+		warning := req.prepare(&in, masked)
 		row := rowOf(req, &in)
 		req.setSubject(nil)
 		row.Doubt = cmp.Or(row.Doubt, warning)

@@ -16,7 +16,7 @@ var (
 	// commonWords stand beside a name in the evidence of an exposure.
 	commonWords = regexp.MustCompile(`关联|病例|确诊|阳性|无症状|感染者|密切|接触者?|密接|(?i:\b(case|close|contact|of|the|with)\b)`)
 	hanRun      = regexp.MustCompile(`\p{Han}{2,}`)
-	// maskedNumber is what rest.MaskFreeText leaves of a number, beside which a name may stand.
+	// maskedNumber is what identity.MaskFields leaves of a number, beside which a name may stand.
 	maskedNumber = regexp.MustCompile(`\d{3}\*{11}\d{3}`)
 	latinName    = regexp.MustCompile(`\p{Lu}\p{Latin}+`)
 )

@@ -41,7 +41,7 @@ func (m *match) compile(hasher *identity.Hasher) error {
 	if m.Reason != "" && !known {
 		return rest.Explain(rules.CodeCause)
 	}
-	m.filter = roster.Filter{Source: m.Source, Reference: rest.HideNumbers(hasher, m.Reference), Cause: cause, Division: m.Division, Hasher: hasher}
+	m.filter = roster.Filter{Source: m.Source, Reference: hasher.HideNumbers(m.Reference), Cause: cause, Division: m.Division, Hasher: hasher}
 	if m.List != "" {
 		var err error
 		if m.filter.List, err = displaypb.ParseID(m.List); err != nil {
