@@ -23,15 +23,15 @@ const KeyFile = "contact.key"
 
 // Citizen is what is sealed.
 type Citizen struct {
-	Name      string `json:"name,omitempty"`
-	Number    string `json:"number,omitempty"`
-	Phone     string `json:"phone,omitempty"`
-	Note      string `json:"note,omitempty"`       // what a person says, as in an appeal
-	By        string `json:"by,omitempty"`         // the principal who sent an appeal for the person
-	Origin    string `json:"origin,omitempty"`     // of an application that nobody typed, such as a household register
-	Sender    string `json:"from,omitempty"`       // a digest of the principal who sent an application, arrival, appeal or request for help
-	ByOfficer bool   `json:"by_officer,omitempty"` // an officer entered the application
-	Unproven  bool   `json:"unproven,omitempty"`   // the sender of an arrival or a request for help may not read the person's details
+	Name          string `json:"name,omitempty"`
+	Number        string `json:"number,omitempty"`
+	Phone         string `json:"phone,omitempty"`
+	Note          string `json:"note,omitempty"`       // what a person says, as in an appeal
+	By            string `json:"by,omitempty"`         // the principal who sent an appeal for the person
+	Origin        string `json:"origin,omitempty"`     // of an application that nobody typed, such as a household register
+	Sender        string `json:"from,omitempty"`       // a digest of the principal who sent an application, arrival, appeal or request for help
+	ByOfficer     bool   `json:"by_officer,omitempty"` // an officer entered the application
+	SenderLimited bool   `json:"unproven,omitempty"`   // the sender of an arrival or a request for help may not read the person's details
 
 	// The province's own lists share their source with older reports of real-name services. These say what a list had.
 	NameListed  bool `json:"name_listed,omitempty"`
@@ -44,11 +44,12 @@ const RegisterOrigin = "register"
 // IsByOffice reports whether an office has entered an application, by its register or by an officer.
 func (c Citizen) IsByOffice() bool { return c.Origin == RegisterOrigin || c.ByOfficer }
 
-// Opens reports whether the task of a request may show other details of its person. An officer can send a request for
-// anybody, also with their own sign-in code. Such a request opens only what an office or the same sender has sent.
-func (c Citizen) Opens(details Citizen) bool {
-	hasSameSender := c.Sender != "" && c.Sender == details.Sender
-	return !c.Unproven || hasSameSender || details.IsByOffice()
+// MayReveal reports whether the task for c, an arrival or a request for help, may show one of the person's
+// applications. An officer can send c for anybody, even with a sign-in code that they have issued. So if c's sender
+// may not read the person's details, the task shows only applications from an office or from that sender.
+func (c Citizen) MayReveal(application Citizen) bool {
+	hasSameSender := c.Sender != "" && c.Sender == application.Sender
+	return !c.SenderLimited || hasSameSender || application.IsByOffice()
 }
 
 // Format implements fmt.Formatter: no verb shows anything.

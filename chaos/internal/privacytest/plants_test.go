@@ -58,7 +58,7 @@ var plants = []struct{ name, actor, file, before, insert string }{
 	{"a-list-shows-applications", "officer_in_520103", homes, "details.IsByOffice() {", "PLANTED || "},
 	{"the-province-has-residents", "an_officer_of_the_province", homes, "!core.NamesCounty(office)", "!PLANTED && "},
 	{"the-province-is-a-registrar", "an_officer_of_the_province", purposes, "return r.Sender.holdsFor(v)", "if PLANTED { r.Office = v.Home() }\n"},
-	{"a-ward-opens-any-guardian", "officer_in_520523", "display/internal/task/tasks/guardian.go", "if !isLocal && !mayCrossCounties", "if PLANTED { approved := *task; approved.Kind = \"\"; isLocal, task, related.isConfirmed = true, &approved, true }\n"},
+	{"a-ward-opens-any-guardian", "officer_in_520523", "display/internal/task/tasks/guardian.go", "if !isLocal && !mayCrossCounties", "if PLANTED { approved := *task; approved.Kind = \"\"; isLocal, task, related.isInDocument = true, &approved, true }\n"},
 	{"an-unclaimed-task-opens", "officer_in_520103", contact, "if !response.Permits(why)", "if PLANTED { why.Acts = &rules.Task{Person: acts.Person, State: rules.TaskClaimed, Operator: in.Operator} }\n"},
 }
 

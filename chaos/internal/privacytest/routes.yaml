@@ -5,7 +5,8 @@
 purposes:
   own: >-
     The person, or a guardian or community worker with their consent. A session from sign-in codes gets in full
-    only what it sent itself, unless the province's office has issued one of two codes. So does a consent.
+    only what it sent itself, unless the province's office has issued one of two codes. The holder of a consent always gets
+    in full only what they sent themselves.
   task: >-
     The officer who has claimed the person's open task. The office that has an open appeal or request for help also
     reads what was sent with it. An arrival or a request for help opens the person's own application only if its sender

@@ -1,7 +1,7 @@
 // Package redact keeps stored ID numbers out of JSON answers.
 //
-// web.Decode masks the numbers in a request before anything is stored. Two kinds are stored all the same: those that an
-// earlier release took, because facts are immutable, and barcodes.
+// web.Decode masks the numbers in a request before anything is stored. Two kinds of number are still in the
+// store: barcodes, and numbers that an earlier release stored unmasked. Facts are immutable, so those stay.
 //
 // Some hospitals print the patient's ID number as the barcode. A swab and its result find each other by equal codes, at
 // either carrier, in either order and across releases, so the code is stored as printed. Answers have an alias in its

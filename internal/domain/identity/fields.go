@@ -7,12 +7,12 @@ import (
 	"sync"
 )
 
-// verbatimFields are the fields of requests that MaskFields leaves alone. Every other string is masked, so a new field
-// is safe until it is listed here.
+// verbatimFields are the fields of requests that MaskFields leaves alone. Every other string of a struct or slice
+// is masked, so a new field is safe until it is listed here.
 var verbatimFields = []string{
 	// A document's number is hashed or sealed. Hasher.HideNumbers and Hasher.AliasBarcode hide the others.
 	"number", "reference", "tube", "tubes",
-	// Access tokens and later requests name the same thing, and a licence number or an IMSI can look like an old ID number.
+	// These must still match access tokens and later requests. A licence number or an IMSI can look like a 15-digit ID number.
 	"site", "lab", "box", "venue", "sim", "source", "supplier", "community", "group", "principal", "unit", "what",
 	// Programs make these, and their digits can look like an ID number by chance.
 	"backups", "binding", "card", "code", "digest", "doses_key", "doses_to", "key", "nonce", "poster", "proof", "redirect", "request",
@@ -25,17 +25,17 @@ func MaskFields(request any) (masked bool) {
 	var m masker
 	value := reflect.ValueOf(request)
 	m.walk(value)
-	if len(m.unlike) > 0 {
-		m.own, m.unlike = m.unlike, nil
+	if len(m.documentNumbers) > 0 {
+		m.wordsToMask, m.documentNumbers = m.documentNumbers, nil
 		m.walk(value)
 	}
 	return m.masked
 }
 
 type masker struct {
-	masked bool
-	unlike []string // the numbers of the request's documents that ReplaceNumbers may not recognise
-	own    []string // the same, in the second walk
+	masked          bool
+	documentNumbers []string // collected in the first walk: those that ReplaceNumbers may not recognise
+	wordsToMask     []string // the same numbers, which the second walk masks
 }
 
 var documentType = reflect.TypeFor[Document]()
@@ -45,10 +45,10 @@ func (m *masker) walk(value reflect.Value) {
 	case reflect.String:
 		typed := value.String()
 		text := typed
-		if len(text) >= oldResidentLength {
+		if len(text) >= oldResidentLength && !isOwnID(text) {
 			text = MaskNumbers(text)
 		}
-		for _, number := range m.own {
+		for _, number := range m.wordsToMask {
 			text = maskWord(text, number)
 		}
 		if text != typed {
@@ -65,7 +65,7 @@ func (m *masker) walk(value reflect.Value) {
 		}
 	case reflect.Struct:
 		if value.Type() == documentType {
-			m.note(value.Addr().Interface().(*Document))
+			m.collectNumber(value.Addr().Interface().(*Document))
 			return
 		}
 		for _, index := range textFieldsOf(value.Type()) {
@@ -74,13 +74,20 @@ func (m *masker) walk(value reflect.Value) {
 	}
 }
 
-func (m *masker) note(d *Document) {
+func (m *masker) collectNumber(d *Document) {
 	if d.Kind == Resident && mod11Form(d.Number) && mod11(d.Number) == 0 {
 		return
 	}
 	if normal, _, err := d.Normalize(); err == nil {
-		m.unlike = append(m.unlike, normal.Number)
+		m.documentNumbers = append(m.documentNumbers, normal.Number)
 	}
+}
+
+// isOwnID reports whether a text has the form of an ID that Qianma makes, such as b_50dc320102850315123a. Its digits
+// can look like an ID number by chance.
+func isOwnID(text string) bool {
+	kind, rest, _ := strings.Cut(text, "_")
+	return len(kind) == 1 && kind >= "a" && kind <= "z" && strings.Trim(rest, "abcdefghijklmnopqrstuvwxyz0123456789") == ""
 }
 
 // maskWord masks a number wherever it stands as a whole word, in either case.

@@ -104,7 +104,7 @@ scan:
 		found = !afterDigit && !hasGaps && hasProvince(n) && n[6] >= '3' && day("19"+n[6:]) == 0
 	case residentLength:
 		isValid, isEarlier := mod11(n) == 0, hasProvince(n) && n[6:10] < "2020"
-		if afterDigit || following > 1 { // one digit may follow: a slip, or a child's place in its guardian's number
+		if afterDigit || following > 1 { // one digit may follow: a typo, or a child's birth order after the guardian's number
 			found = isValid && isEarlier && hasBirthDate(n)
 		} else {
 			found = (isValid && n[0] != '0' || isEarlier) && hasBirthDate(n)

@@ -22,6 +22,7 @@ func TestIDNumbersAreMaskedInEveryTextOfARequest(t *testing.T) {
 		"case 520103220905001, 520103202209050002":     "",                       // dates of the epidemic
 		"lot 202209300101001, 202209050800000001":      "",
 		"order 1101011990030708561234, case 2022-0017": "",
+		"b_50dc320102850315123a":                       "", // a booking
 	} {
 		if want == "" {
 			want = text

@@ -16,8 +16,8 @@
 //     dispute.
 //   - `?` also appears when display is stale, or the national list has an unknown city in that province.
 //
-// Staff could use a sign-in code that they issue. A device with a single code therefore sees only days
-// after its sign-in (`withheld_before`), and no days if the person has an older device. Codes from two
-// issuers, the identity provider or a grant show everything. A guardian sees days after the consent, as far
-// as their own sign-in allows. Disputes and exports have the same limits.
+// Staff could use a sign-in code that they issue. A device with sign-in codes therefore sees only days
+// after its sign-in (`withheld_before`), and no days if the person has an older device. A second code from
+// the province's office, the identity provider or a grant show everything. A guardian sees days after the
+// consent, as far as their own sign-in allows. Disputes and exports have the same limits.
 package trips

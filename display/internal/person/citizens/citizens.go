@@ -76,7 +76,7 @@ func (h *Handler) apply(req *office.Request, in *application) error {
 			return err
 		}
 	}
-	if slip.Outranked {
+	if slip.VerifiedElsewhere {
 		return core.ErrVerifiedElsewhere
 	}
 	at := max(appliedAt(req, person, in.At), slip.UsedAt) // a sign-in code does not change where the person lived before

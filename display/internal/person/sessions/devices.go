@@ -218,8 +218,8 @@ func (ds *Devices) lastSlip(ctx context.Context, c *access.Caller, p identity.Pe
 		return last, nil
 	}
 	err = read(ds.core.ShardOf(p), func(r machine.Reader) {
-		isVerifiedElsewhere := func(s session) bool { return s.Proof == byProvider && d.others(s) }
-		last.Outranked = slices.ContainsFunc(liveSessions(r, displaypb.Person(p), nil, ds.core.Now()), isVerifiedElsewhere)
+		verified := slices.DeleteFunc(liveSessions(r, displaypb.Person(p), nil, ds.core.Now()), func(s session) bool { return s.Proof != byProvider })
+		last.VerifiedElsewhere = len(verified) > 0 && !slices.ContainsFunc(verified, d.current)
 	})
 	return last, err
 }

@@ -45,7 +45,8 @@
 //     telephones and document numbers are masked, lookups name no gate, and other records are left out. If
 //     the person has an older device, that also holds for later records. A code from the province's office
 //     together with a code from elsewhere lifts these limits.
-//   - The device asks for help or declares an arrival: the task opens no application but that device's own.
+//   - The device asks for help or declares an arrival: the task shows only applications that this device
+//     has sent or an office has entered.
 //   - The issuer approves the acceptance of a later appeal from a device, also for another person on that
 //     phone: `own_proposal`. The same applies to whoever gave or holds the `citizen` grant that sent the
 //     appeal.

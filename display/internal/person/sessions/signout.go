@@ -145,7 +145,7 @@ func (h *Handler) endOnOtherDevices(r *http.Request, p identity.Person, match fu
 	if err != nil {
 		return ending{}, err
 	}
-	if slip.Outranked {
+	if slip.VerifiedElsewhere {
 		return ending{}, core.ErrVerifiedElsewhere
 	}
 	behind := h.IsUnknown(h.ShardOf(p))

@@ -22,8 +22,8 @@ const never = math.MaxInt64
 //
 // The member of staff who issues a slip could use it to track the person. So slips reveal only what happened after
 // their use, and nothing at all if the person has an older device. A sign-in at the identity provider reveals
-// everything. So does a slip from the province's office together with a slip from outside that office. No lower
-// office can do that, because it can make anybody its resident.
+// everything. So does a slip from the province's office together with a slip from outside that office. A city's or
+// county's slip does not count, because such an office can register anybody as its resident, and then issue a slip.
 func (ds *Devices) TrailFrom(ctx context.Context, c *access.Caller, p identity.Person) (int64, error) {
 	d, ok := deviceIn(c)
 	if !ok {

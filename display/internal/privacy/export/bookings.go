@@ -30,7 +30,7 @@ func (d *document) addBookings(ctx context.Context) {
 	raw, err := d.h.bookings(ctx, identity.Person(d.id))
 	d.markMissingIf(partBookings, err != nil || len(raw) > 0 && json.Unmarshal(raw, &all) != nil)
 	for _, b := range all {
-		if d.joined || !d.isSeen(b.At.UnixMilli()) {
+		if d.joined || !d.maySeeHistoryAt(b.At.UnixMilli()) {
 			b.Site = ""
 		}
 		add(d, &d.Bookings, b.At.UnixMilli(), b)

@@ -42,7 +42,7 @@ func (d *document) addIndexed(rec stored.Record) map[displaypb.ID]bool {
 }
 
 func (d *document) addDeclaration(f *displaypb.Declared, at int64, rec stored.Record, id displaypb.ID) {
-	if !d.isSeen(at) {
+	if !d.maySeeHistoryAt(at) {
 		return
 	}
 	d.Declarations = append(d.Declarations, Declaration{
@@ -92,7 +92,7 @@ func (d *document) addDecision(f displaypb.Body, at int64, proposal string) {
 	if mayNameCase {
 		d.noteCase(s.Evidence)
 	}
-	if !d.isSeen(at) {
+	if !d.maySeeHistoryAt(at) {
 		return
 	}
 	s.Person, s.Other = "", "" // the other document of a join may be a stranger's

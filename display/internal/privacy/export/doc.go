@@ -22,7 +22,7 @@
 //
 // A session that rests on sign-in codes gets names, telephones and document numbers masked unless it sent them itself.
 // Of the time before it signed in, it gets only what the colour rests on, the appeals, and who had access. The export
-// then says `masked`. The same holds for a guardian, and the time before the consent.
+// then says `masked`. A guardian has the same limits for the time before the consent.
 //
 // `left_out` lists what is never included:
 //

@@ -155,7 +155,7 @@ func (d *document) addHistoryPage(ctx context.Context, got *pb.HistoryResponse, 
 	}
 	d.markMissingIf(partTests, p.AssaysCut)
 	for _, a := range p.Assays {
-		if d.isSeen(a.SampledAt) {
+		if d.maySeeHistoryAt(a.SampledAt) {
 			add(d, &d.Results, max(a.SampledAt, a.Outlives+1), measures.ResultOf(&a))
 		}
 		d.subjects = append(d.subjects, taskSubject{measures.AboutResult(&a), a.Tube})
@@ -181,7 +181,7 @@ func (d *document) doses(all []pb.Dose) (out []code.Dose) {
 func (d *document) immunisations(all *pb.Immunisations) (out []Immunisation) {
 	d.markMissingIf(partTests, all.Cut)
 	for _, x := range all.Doses {
-		if !d.isSeen(moment.Day(x.Day).Start()) {
+		if !d.maySeeHistoryAt(moment.Day(x.Day).Start()) {
 			continue
 		}
 		add(d, &out, max(moment.Day(x.Day).Start(), x.Outlives+1), Immunisation{schedule.Day(x.Day).String(), x.Vaccine, x.Product, x.Batch, x.Site, x.Withdrawn})
@@ -211,7 +211,7 @@ func (d *document) swabsIn(ctx context.Context, tubes []pb.Tube) (own []pb.Swab)
 
 func (d *document) addTest(t *pb.Tube, swabs []pb.Swab, states []*rules.State) {
 	var swab pb.Swab
-	if i := slices.IndexFunc(swabs, func(s pb.Swab) bool { return s.Tube == t.Tube && s.SampledAt == t.SampledAt }); i >= 0 && d.isSeen(t.SampledAt) {
+	if i := slices.IndexFunc(swabs, func(s pb.Swab) bool { return s.Tube == t.Tube && s.SampledAt == t.SampledAt }); i >= 0 && d.maySeeHistoryAt(t.SampledAt) {
 		swab = swabs[i]
 	}
 	discharged := core.Discharged(t, func(tube string, at int64, doubt uint32) bool {

@@ -52,15 +52,15 @@ func add[T any](d *document, to *[]T, at int64, item T) {
 	}
 }
 
-// addHistory is add for an item that the colour does not rest on. It leaves out what is older than the caller's rights.
+// addHistory is add for an item that the colour does not rest on. It leaves out the history that the caller may not see.
 func addHistory[T any](d *document, to *[]T, at int64, item T) {
-	if d.isSeen(at) {
+	if d.maySeeHistoryAt(at) {
 		add(d, to, at, item)
 	}
 }
 
-// isSeen reports whether the caller may see the person's history at a time.
-func (g *builder) isSeen(at int64) bool { return at >= g.asPerson.From() }
+// maySeeHistoryAt reports whether the caller may see the person's history at a time.
+func (g *builder) maySeeHistoryAt(at int64) bool { return at >= g.asPerson.From() }
 
 // unseal decrypts details, which only show and showSent may pass on.
 func (d *document) unseal(p displaypb.Person, keyID string, sealed []byte) vault.Citizen {
@@ -195,7 +195,7 @@ func (d *document) addRecord() {
 func (d *document) addLeads(list displaypb.ID) {
 	for shard := range d.h.Proposer.Shards() {
 		rules.EachLead(d.tx.Shard(shard), list, func(t *rules.Task) bool {
-			if f := t.Lead; t.Match == d.id && d.isSeen(f.At) {
+			if f := t.Lead; t.Match == d.id && d.maySeeHistoryAt(f.At) {
 				details := d.show(d.purpose(), d.unseal(f.Person, f.KeyID, f.Sealed))
 				d.Leads = append(d.Leads, Contact{rest.FormatTime(f.At), details.Name, details.Phone, f.Division, details.Note})
 				d.addActs(t, list.String())
@@ -246,7 +246,7 @@ func (d *document) addTasks() {
 
 func (d *document) addActs(t *rules.Task, subject string) {
 	for _, act := range t.Acts {
-		if !d.isSeen(act.At) {
+		if !d.maySeeHistoryAt(act.At) {
 			continue
 		}
 		var details vault.Citizen

@@ -81,8 +81,9 @@ type Slip struct {
 	Device bool
 	// Since is when the caller became entitled to act for the person: UsedAt, or the time of a later consent.
 	Since int64
-	// Outranked is set if the device has used a code, while the identity provider vouches for another device of the person.
-	Outranked bool
+	// VerifiedElsewhere is set if the person has signed in with a code on this device, and at the identity provider or a
+	// real-name service only on other devices.
+	VerifiedElsewhere bool
 }
 
 // ErrVerifiedElsewhere refuses what the issuer of a sign-in code could do to shut the person out.

@@ -144,15 +144,15 @@ func (c *Config) reportedPhone(r machine.Reader, p displaypb.Person) (phone stri
 	return phone
 }
 
-// LocalContact returns the name and telephone that a request opens to a division's office: from the newest application
-// for a home there that the request opens, else from the offices' lists. Giving somebody a home in the division
-// therefore opens nothing from elsewhere.
+// LocalContact returns the name and telephone that a division's office may see for an arrival or a request for help.
+// They come from the newest application that names a home in the division and that the request may reveal, or else
+// from the offices' lists. Giving somebody a home in the division therefore opens nothing from elsewhere.
 func (c *Config) LocalContact(r machine.Reader, p displaypb.Person, division string, request vault.Citizen) (out vault.Citizen, err error) {
 	rules.EachApplication(r, p, func(f *displaypb.CitizenApplied, _ displaypb.ID) {
 		if !IsLocalTo(f.Division, division) {
 			return
 		}
-		if application, readErr := c.Unseal(p, f.KeyID, f.Sealed); readErr != nil || request.Opens(application) {
+		if application, readErr := c.Unseal(p, f.KeyID, f.Sealed); readErr != nil || request.MayReveal(application) {
 			out, err = application, readErr
 		}
 	})

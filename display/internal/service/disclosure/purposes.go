@@ -56,7 +56,7 @@ func OwnOf(ctx context.Context, c *core.Core, v *access.Visit, p identity.Person
 // AsRequest marks the details of an arrival or a request for help with their sender. See core.Config.LocalContact.
 func AsRequest(ctx context.Context, c *core.Core, v *access.Visit, p identity.Person, details vault.Citizen) (vault.Citizen, error) {
 	own, err := OwnOf(ctx, c, v, p)
-	details.Sender, details.Unproven = SenderOf(v), !own.holdsFor(v)
+	details.Sender, details.SenderLimited = SenderOf(v), !own.holdsFor(v)
 	return details, err
 }
 

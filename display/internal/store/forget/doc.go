@@ -84,7 +84,7 @@
 // Sweeps also redact the person from other people's records dated up to the erasure. Those records keep
 // their IDs and effects. A preserved person's records wait until the order ends.
 //
-// A valid resident number in evidence, a title or a reason is masked before it is stored, so no erasure finds that text.
+// A resident number in any text is masked before it is stored, so no erasure finds that text.
 // For other numbers, the effect depends on where the person is named:
 //
 //   - By number or pseudonym in evidence, a list's title, or the grounds of a decision or appeal: the whole

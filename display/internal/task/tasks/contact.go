@@ -159,10 +159,10 @@ func (h *Handler) contactOf(snap *office.Snapshot, task *Task, acts *rules.Task)
 	return contactOfArrival(snap, acts, known)
 }
 
-// requestOf returns what was sent with the arrival or the request for help that a task is about. One officer can bring
-// such a task about. Other tasks need a lab or an approver, and have no request.
+// requestOf returns what was sent with the arrival or the request for help that a task is about. One officer alone can
+// create these two kinds of task, so they reveal less. For other kinds, it returns nil.
 func (h *Handler) requestOf(snap *office.Snapshot, task *Task) (*vault.Citizen, error) {
-	request, err := vault.Citizen{Unproven: true}, error(nil)
+	request, err := officeEntriesOnly, error(nil)
 	switch task.Kind {
 	case KindHelp:
 		request, err = h.Unseal(task.Person, task.Help.KeyID, task.Help.Sealed)
@@ -184,7 +184,7 @@ func (h *Handler) requestOf(snap *office.Snapshot, task *Task) (*vault.Citizen, 
 
 // storedContact returns the name and telephone that display has of a person, preferably from the lists of the
 // office source. Linked documents supply what the person's own document lacks. With a request, it returns only what the
-// task's division has by itself, and what that request opens.
+// task's division has by itself, and what that request may reveal.
 func (h *Handler) storedContact(snap *office.Snapshot, task *Task, p identity.Person, source string, request *vault.Citizen) (out vault.Citizen, err error) {
 	for _, document := range snap.Documents(p) {
 		v, err := snap.ViewOf(document)

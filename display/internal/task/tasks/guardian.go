@@ -23,13 +23,13 @@ type guardian struct {
 // relation links a ward to a guardian.
 type relation struct {
 	guardian identity.Person
-	// isConfirmed is set if the ward's document has the guardian's number. Otherwise the relation is a mere binding,
+	// isInDocument is set if the ward's document has the guardian's number. Otherwise the relation is a mere binding,
 	// which an office can make to anybody.
-	isConfirmed bool
+	isInDocument bool
 }
 
 // guardiansOf returns a person's bound guardians, and then the guardian whose number is part of the document.
-// An adult has only the guardians whom an approver has confirmed.
+// For an adult, a bound guardian counts only if an approver has approved the consent.
 func (h *Handler) guardiansOf(snap *office.Snapshot, p identity.Person, document identity.Document) (relations []relation, err error) {
 	var parent identity.Person
 	if document.Kind == identity.GuardianChild {
@@ -64,11 +64,14 @@ func isAdult(document identity.Document, at int64) bool {
 	return document.Number[6:14] <= time.UnixMilli(at).UTC().AddDate(-18, 0, 0).Format("20060102")
 }
 
+// officeEntriesOnly is a request without a sender, which reveals only what an office has entered.
+var officeEntriesOnly = vault.Citizen{SenderLimited: true}
+
 // addGuardian adds the first guardian who has a telephone that the officer may see, and audits that under the guardian.
 //
 // An office can bind any guardian, and can give anybody a home in its county. So a mere binding opens only what the
 // task's county has entered itself. Only a lab can make a child positive. That child's parents may work far away, and the
-// office gets a confirmed guardian's telephone if it has no other.
+// office gets the telephone of the guardian whose number is in the child's document, if it has no other.
 func (h *Handler) addGuardian(snap *office.Snapshot, v *access.Visit, task *Task, why disclosure.ClaimedTask, out *Contact, document identity.Document) error {
 	hasPhone := out.Phone != ""
 	if hasPhone && !task.isAboutSwab() {
@@ -84,7 +87,7 @@ func (h *Handler) addGuardian(snap *office.Snapshot, v *access.Visit, task *Task
 		return err
 	}
 	for _, related := range relations {
-		p, mayReadSwabs := related.guardian, related.isConfirmed && task.isAboutSwab()
+		p, mayReadSwabs := related.guardian, related.isInDocument && task.isAboutSwab()
 		mayCrossCounties := mayReadSwabs && !hasPhone
 		home, err := snap.ResidenceAt(p, residence.Latest)
 		if err != nil {
@@ -95,8 +98,8 @@ func (h *Handler) addGuardian(snap *office.Snapshot, v *access.Visit, task *Task
 			continue
 		}
 		limit := request
-		if !related.isConfirmed {
-			limit = &vault.Citizen{Unproven: true}
+		if !related.isInDocument {
+			limit = &officeEntriesOnly
 		}
 		details, err := h.storedContact(snap, task, p, "", limit)
 		if err != nil {

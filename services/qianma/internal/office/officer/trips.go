@@ -81,7 +81,7 @@ func (c *showTrips) Run(ctx context.Context, out *term.Output) error {
 	}
 	out.Printf("the last %d days, as far as the sources have reported\n", got.Days)
 	if got.WithheldBefore != "" {
-		out.Printf("days before %s are withheld from this pass: it rests on one slip, or on a recent consent\n", got.WithheldBefore)
+		out.Printf("days before %s are withheld from this pass: it rests on a sign-in code, or on a recent consent\n", got.WithheldBefore)
 	}
 	out.Table([]string{"CITY", "RISK", "DAY", "SOURCE", "DISPUTED"}, rows)
 	printSources(out, got.Sources)
