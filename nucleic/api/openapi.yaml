@@ -1180,7 +1180,7 @@ paths:
       x-scope: person
       summary: Name the sites and labs of a person's own tests
       description: >-
-        Take the tubes from display's GET /v1/record. A site or lab has the name under which an office has registered its id with POST /v1/sites. Otherwise it appears as its sender wrote it. A session from one sign-in code gets an empty site for swabs from before it signed in.
+        Take the tubes from display's GET /v1/record. A site or lab has the name under which an office has registered its id with POST /v1/sites. Otherwise it appears as its sender wrote it. A session from a sign-in code gets an empty site for swabs from before it signed in.
       requestBody:
         required: true
         content:

@@ -143,3 +143,86 @@ func TestASignInCodeOutranksNoVerifiedPhone(t *testing.T) {
 		t.Errorf("the verified phone cannot end the other session: %s", response.Body)
 	}
 }
+
+// ownPhone signs a person in on a phone with a code from their own county's booth, and returns the access token.
+// owner is the phone's first person.
+func (s *sequence) ownPhone(secret string, owner string, document object) string {
+	slip := textFields(s.serve(s.pass(booth), post("display /v1/slips", object{"document": document})))["slip"]
+	opening := object{"document": document, "owner": owner, "slip": slip, "secret": strings.Repeat(secret, 26)}
+	return textFields(s.serve("", post("display /v1/sessions", opening)))["pass"]
+}
+
+// contact claims the only task of a kind as an officer, and returns what it shows.
+func (s *sequence) contact(officer access.Caller, kind string) string {
+	s.findTasks()
+	task := s.plant(officer, get("/v1/tasks?kind="+kind))["task"][0]
+	s.plant(officer, post("display /v1/tasks/batch", rows(object{"task": task, "act": "claimed"})))
+	return s.serve(s.pass(officer), post("display /v1/tasks/contact", object{"task": task})).Body.String()
+}
+
+func TestAPositiveChildsTaskHasTheParentWhosePhoneShowsTheChild(t *testing.T) {
+	s, _ := newStranger(t, false)
+	parent, application := s.target, s.application(s.target, elsewhere)
+	application["division"] = otherCounty
+	s.serve(s.ownPhone("p", parent.person, parent.document), post("display /v1/citizens", application))
+	s.plantWard()
+	child := object{"document": s.ward, "name": "某人", "division": otherCounty, "guardian": object{"document": parent.document}}
+	s.serve(s.ownPhone("p", parent.person, s.ward), post("display /v1/citizens", child))
+	if said := s.contact(staff("actor", otherCounty, access.Officer), "positive"); !strings.Contains(said, application["phone"].(string)) {
+		t.Error(said)
+	}
+}
+
+func TestARequestForHelpFromANewPhoneCanBeAnswered(t *testing.T) {
+	for _, isRestricted := range []bool{true, false} {
+		s, _ := newStranger(t, true)
+		r := s.target
+		phone, help, want := s.ownPhone("n", r.person, r.document), object{"person": r.person, "need": "medicine"}, s.details[2].text
+		if isRestricted {
+			s.plant(keeper, post("display /v1/restrictions", object{"person": r.person, "reason": "close_contact", "evidence": "case 12"}))
+		} else {
+			s.serve(phone, post("display /v1/declarations", object{"person": r.person, "symptoms": []string{"fever"}}))
+			want = "13800000000"
+			help["phone"] = want
+		}
+		s.serve(phone, post("display /v1/help", help))
+		if said := s.contact(keeper, "help"); !strings.Contains(said, want) {
+			t.Errorf("restricted: %t; the office reads %s", isRestricted, said)
+		}
+	}
+}
+
+func TestALinkToAPositiveOpensNoOtherCountysRegister(t *testing.T) {
+	s, _ := newStranger(t, false)
+	officer := staff("actor", otherCounty, access.Officer)
+	s.plant(keeper, post("display /v1/residents/batch", rows(s.application(s.target, entered))))
+	s.plantWard()
+	s.plant(officer, post("display /v1/residents/batch", rows(object{"document": s.target.document, "name": "某人", "division": otherCounty})))
+	s.plant(officer, post("display /v1/joins", object{"document": s.ward, "other": object{"document": s.target.document}, "evidence": "both were checked"}))
+	s.openTasks(s.pass(officer))
+}
+
+// Goal: a booth that has shut out a person's phone does not follow the person once they have signed in again.
+func TestEndingAnOlderPhoneOpensNoLaterSites(t *testing.T) {
+	s, _ := newStranger(t, false)
+	r := s.target
+	s.ownPhone("o", r.person, r.document)
+	s.signIn(s.pass(tablet("tablet-1")))
+	s.send(s.session, post("display /v1/sessions/endings", object{"person": r.person, "session": "others"}))
+	s.ownPhone("n", r.person, r.document)
+	s.plantPast()
+	s.read(s.session)
+}
+
+func TestABoothsCodeReplacesNoOtherDevicesApplication(t *testing.T) {
+	s, _ := newStranger(t, true)
+	apply := post("display /v1/citizens", object{"document": s.target.document, "name": "某人", "division": otherCounty})
+	s.signIn(s.pass(tablet("tablet-1")))
+	if said := s.serve(s.session, apply).Body.String(); !strings.Contains(said, "applied_elsewhere") {
+		t.Error("with a booth's code:", said)
+	}
+	s.signIn(s.pass(keeper))
+	if response := s.serve(s.session, apply); !succeeded(response) {
+		t.Error("with a code from the person's county:", response.Body)
+	}
+}

@@ -180,8 +180,9 @@ func (s *sequence) read(pass string) {
 
 // Goal: a county's booth and officer cannot make a stranger their resident, and then open that person's details.
 func TestAHomeMovedWithASignInCodeOpensNothing(t *testing.T) {
-	s, _ := newStranger(t, true)
+	s, _ := newStranger(t, false)
 	r, officer := s.target, s.pass(staff("actor", otherCounty, access.Officer))
+	s.plant(keeper, post("display /v1/residents/batch", rows(s.application(r, entered))))
 	s.signIn(s.pass(tablet("tablet-1")))
 	s.clock.Advance(time.Minute)
 	backdated := s.clock.Now().Add(-90 * time.Second)

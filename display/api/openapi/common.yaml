@@ -230,8 +230,8 @@ components:
         text_length, division_invalid, time_out_of_range, period_invalid, level_invalid, cause_unknown, scope_invalid,
         rule_unknown, approver_missing, restrictions_missing, too_many, guardian_invalid, sealed_invalid,
         symptoms_invalid, unknown_fact, restriction_needs_release, schedule_invalid, rule_set_invalid, version_taken.
-        Additional codes of requests: slip_invalid, slip_needed, signed_in_later, verified_elsewhere, unknown_field, too_large,
-        invalid, not_found, key_reused, overloaded, unavailable, unknown_outcome, internal.
+        Additional codes of requests: slip_invalid, slip_needed, signed_in_later, verified_elsewhere, applied_elsewhere,
+        unknown_field, too_large, invalid, not_found, key_reused, overloaded, unavailable, unknown_outcome, internal.
     Named:
       type: object
       additionalProperties: false

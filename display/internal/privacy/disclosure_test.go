@@ -51,7 +51,8 @@ func TestOneSignInCodeOpensOnlyWhatItSent(t *testing.T) {
 	s.Resident()
 	s.Later(time.Minute)
 	phone, card := NewPhone("a"), ResidentCard(MotherID)
-	pass := s.Open("", phone, card, s.Slip(MotherID), "").Pass
+	first := s.Call("", s.Pass(Maker), "POST", "/v1/slips", "{"+card+"}").Slip
+	pass := s.Open("", phone, card, first, "").Pass
 	s.Later(time.Minute)
 	s.Call("", pass, "POST", "/v1/citizens", `{`+card+`,"name":"王小明","phone":"13911112222","division":"520103001"}`)
 	copied := s.Text(pass, "POST", ExportPath, "{"+card+"}")

@@ -28,7 +28,7 @@ type Card struct {
 	NoVisits bool     `json:"no_visits,omitzero"`
 	Sources  []Source `json:"sources,omitzero"`
 
-	// WithheldBefore The first day shown, if access by a single sign-in code or a recent consent does not cover earlier days.
+	// WithheldBefore The first day shown, if access by a sign-in code or a recent consent does not cover earlier days.
 	WithheldBefore string `json:"withheld_before,omitzero"`
 }
 

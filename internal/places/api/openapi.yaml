@@ -822,7 +822,7 @@ components:
         no_visits: {type: boolean, description: "No COVID-19 outbreak is active, so phones must not send visits."}
         withheld_before:
           type: string
-          description: The first day shown, if access by a single sign-in code or a recent consent does not cover earlier days.
+          description: The first day shown, if access by a sign-in code or a recent consent does not cover earlier days.
         sources: {type: array, items: {$ref: "#/components/schemas/Source"}}
     Venue:
       type: object

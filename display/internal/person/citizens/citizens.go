@@ -76,8 +76,8 @@ func (h *Handler) apply(req *office.Request, in *application) error {
 			return err
 		}
 	}
-	if slip.VerifiedElsewhere {
-		return core.ErrVerifiedElsewhere
+	if err := h.mayReplace(req, person, slip); err != nil {
+		return err
 	}
 	at := max(appliedAt(req, person, in.At), slip.UsedAt) // a sign-in code does not change where the person lived before
 	row := h.application(req, in, person, flags, at)
@@ -95,6 +95,37 @@ func (h *Handler) apply(req *office.Request, in *application) error {
 		row = withAudit(req, row, "application entered", person)
 	}
 	return req.SubmitOne(row)
+}
+
+var errAppliedElsewhere = problem.New("applied_elsewhere", "this person has applied from another device, whose application a testing site's sign-in code cannot replace; nothing was done",
+	"use that device, or ask an officer of the person's county, who updates the application or issues a sign-in code")
+
+// mayReplace keeps the issuer of a sign-in code from redirecting a person's calls. A booth serves anybody, so its code
+// replaces only a register's entry, or an application that the device may read.
+func (h *Handler) mayReplace(req *office.Request, p identity.Person, slip core.Slip) error {
+	if slip.VerifiedElsewhere {
+		return core.ErrVerifiedElsewhere
+	}
+	if !slip.ByBooth {
+		return nil
+	}
+	shard, err := req.ViewOf(p)
+	if err != nil {
+		return err
+	}
+	last, _, hasApplied := rules.Citizen(shard, displaypb.Person(p))
+	if !hasApplied {
+		return nil
+	}
+	details, readErr := h.Unseal(last.Person, last.KeyID, last.Sealed)
+	own, err := disclosure.OwnOf(req.Context, h.Core, req.Visit, p)
+	if err := cmp.Or(readErr, err); err != nil {
+		return err
+	}
+	if details.Origin == vault.RegisterOrigin || disclosure.To(req.Visit).Permits(own.ForSent(last.At, details)) {
+		return nil
+	}
+	return errAppliedElsewhere
 }
 
 // appliedElsewhere reports whether the other carrier has already committed this request, including any

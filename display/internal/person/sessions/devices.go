@@ -218,8 +218,17 @@ func (ds *Devices) lastSlip(ctx context.Context, c *access.Caller, p identity.Pe
 		return last, nil
 	}
 	err = read(ds.core.ShardOf(p), func(r machine.Reader) {
-		verified := slices.DeleteFunc(liveSessions(r, displaypb.Person(p), nil, ds.core.Now()), func(s session) bool { return s.Proof != byProvider })
-		last.VerifiedElsewhere = len(verified) > 0 && !slices.ContainsFunc(verified, d.current)
+		var isVerified, isVerifiedHere, hasBoothsCode, hasOfficersCode bool
+		for _, s := range liveSessions(r, displaypb.Person(p), nil, ds.core.Now()) {
+			isVerified = isVerified || s.Proof == byProvider
+			isVerifiedHere = isVerifiedHere || s.Proof == byProvider && d.current(s)
+			if slip := slipOf(r, s.Person, s.Slip); slip != nil && d.current(s) {
+				byOfficer := strings.HasPrefix(slip.Operator, access.Proven) // see access.Visit.Operator
+				hasBoothsCode, hasOfficersCode = hasBoothsCode || !byOfficer, hasOfficersCode || byOfficer
+			}
+		}
+		last.VerifiedElsewhere = isVerified && !isVerifiedHere
+		last.ByBooth = hasBoothsCode && !hasOfficersCode && !isVerifiedHere
 	})
 	return last, err
 }

@@ -40,11 +40,14 @@
 //     restricted person to another county.
 //   - The device applies, or ends another device's session, while the person has a session from the identity
 //     provider or a real-name service: `verified_elsewhere`. An officer can do either.
+//   - The device has only a booth's code, and applies for somebody who has applied from another device:
+//     `applied_elsewhere`. An officer can update the application, or issue a code.
 //   - The device asks about the time before it signed in: it gets what the colour rests on, which is the tests
 //     and doses of COVID-19 without their sites, and the restrictions in force without their texts. Names,
 //     telephones and document numbers are masked, lookups name no gate, and other records are left out. If
-//     the person has an older device, that also holds for later records. A code from the province's office
-//     together with a code from elsewhere lifts these limits.
+//     the person has an older device, that also holds for later records. So it does if an older device was
+//     ended, while the person has any other device. A code from the province's office together with a code
+//     from elsewhere lifts these limits.
 //   - The device asks for help or declares an arrival: the task shows only applications that this device
 //     has sent or an office has entered.
 //   - The issuer approves the acceptance of a later appeal from a device, also for another person on that

@@ -147,8 +147,8 @@ type session struct {
 	id displaypb.ID
 }
 
-// liveSessions returns a person's valid sessions on a device, or on all devices if device is nil.
-func liveSessions(r machine.Reader, p displaypb.Person, device []byte, now int64) (all []session) {
+// unexpiredSessions returns a person's sessions on a device, or on all devices if device is nil, also those that were ended.
+func unexpiredSessions(r machine.Reader, p displaypb.Person, device []byte, now int64) (all []session) {
 	scan(r, key(p, opened, device), func(id displaypb.ID, fact []byte) bool {
 		f, _ := displaypb.Decode(fact)
 		if s, ok := f.(*displaypb.SessionOpened); ok && now < s.Until {
@@ -156,7 +156,12 @@ func liveSessions(r machine.Reader, p displaypb.Person, device []byte, now int64
 		}
 		return true
 	})
-	return slices.DeleteFunc(all, func(s session) bool {
+	return all
+}
+
+// liveSessions returns those of unexpiredSessions that are valid.
+func liveSessions(r machine.Reader, p displaypb.Person, device []byte, now int64) []session {
+	return slices.DeleteFunc(unexpiredSessions(r, p, device, now), func(s session) bool {
 		if _, hasEnded := r.Get(key(p, ended, s.id[:])); hasEnded {
 			return true
 		}

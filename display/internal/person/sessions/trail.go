@@ -90,6 +90,11 @@ func (ds *Devices) trailFrom(read reader, d device, p identity.Person) (from int
 	err = read(ds.core.ShardOf(p), func(r machine.Reader) {
 		all := liveSessions(r, displaypb.Person(p), nil, ds.core.Now())
 		var byProvince, byOthers bool // who has issued the device's slips
+		// Any device can end the others. So while the person has another device, ended sessions count as older too.
+		rivals := all
+		if slices.ContainsFunc(all, d.others) {
+			rivals = unexpiredSessions(r, displaypb.Person(p), nil, ds.core.Now())
+		}
 		for _, s := range all {
 			if d.others(s) {
 				continue
@@ -102,10 +107,22 @@ func (ds *Devices) trailFrom(read reader, d device, p identity.Person) (from int
 				child = true
 			case s.Proof == byProvider, byProvince && byOthers:
 				from = 0
-			case !slices.ContainsFunc(all, func(o session) bool { return o.At < s.At }):
+			case !slices.ContainsFunc(rivals, func(o session) bool { return d.others(o) && o.At < s.At }):
 				from = min(from, s.At)
 			}
 		}
 	})
 	return from, child, err
+}
+
+// SharedDevice implements core.Sessions.
+func (Reader) SharedDevice(tx *core.Tx, owner, p identity.Person, now int64) (principal string, isVerified bool) {
+	ofOwner, ofPerson := displaypb.Person(owner), displaypb.Person(p)
+	for _, s := range liveSessions(tx.Reader(ofOwner), ofOwner, nil, now) {
+		if isVerified || len(liveSessions(tx.Reader(ofPerson), ofPerson, s.Device[:], now)) == 0 {
+			continue
+		}
+		principal, isVerified = device{owner, s.Device}.caller(owner).Principal, s.Proof == byProvider
+	}
+	return principal, isVerified
 }

@@ -81,6 +81,8 @@ type Slip struct {
 	Device bool
 	// Since is when the caller became entitled to act for the person: UsedAt, or the time of a later consent.
 	Since int64
+	// ByBooth is set if the person is signed in on this device only with codes from booths.
+	ByBooth bool
 	// VerifiedElsewhere is set if the person has signed in with a code on this device, and at the identity provider or a
 	// real-name service only on other devices.
 	VerifiedElsewhere bool

@@ -28,6 +28,9 @@ type Sessions interface {
 	// SignedInBy reports whether any device had signed in for p, by the time at, with a sign-in code from
 	// issuer. It returns ErrFilerUnknown if a session or a code cannot be read.
 	SignedInBy(tx *Tx, issuer string, p identity.Person, at int64) (bool, error)
+	// SharedDevice returns the principal of a device on which both owner and p are signed in, or "". isVerified is set
+	// if owner signed in there at the identity provider or a real-name service.
+	SharedDevice(tx *Tx, owner, p identity.Person, now int64) (principal string, isVerified bool)
 }
 
 // Delegation is Consents.Mandate.
@@ -68,4 +71,9 @@ func SiteShown(v *access.Visit, site string) string {
 // SignedInBy is Sessions.SignedInBy.
 func (c *Core) SignedInBy(tx *Tx, issuer string, p identity.Person, at int64) (bool, error) {
 	return c.sessions.SignedInBy(tx, issuer, p, at)
+}
+
+// SharedDevice is Sessions.SharedDevice.
+func (c *Core) SharedDevice(tx *Tx, owner, p identity.Person) (principal string, isVerified bool) {
+	return c.sessions.SharedDevice(tx, owner, p, c.Now())
 }

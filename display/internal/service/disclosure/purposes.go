@@ -60,6 +60,16 @@ func AsRequest(ctx context.Context, c *core.Core, v *access.Visit, p identity.Pe
 	return details, err
 }
 
+// RequestOfGuardian returns what stands for a request when a ward's task shows a bound guardian. A guardian who has the
+// ward on their phone counts as having sent it from there. Otherwise it has no sender, and reveals only what an office has entered.
+func RequestOfGuardian(c *core.Core, tx *core.Tx, guardian, ward identity.Person) *vault.Citizen {
+	principal, isVerified := c.SharedDevice(tx, guardian, ward)
+	if principal == "" {
+		return &vault.Citizen{SenderLimited: true}
+	}
+	return &vault.Citizen{Sender: senderNamed(principal), SenderLimited: !isVerified}
+}
+
 // ForSent returns the purpose for details that a person can send: those of an application, an arrival, an appeal or a
 // request for help. Details that were stored without their sender count as the caller's if they are newer than the
 // caller's session. sentAt is in Unix ms.

@@ -61,12 +61,13 @@ func (h handler) ask(req *office.Request, in *input) error {
 	if len(in.Phone) > rest.MaxPhone || in.Phone != "" && rest.Telephone(in.Phone) == "" {
 		return rest.Explain(rest.CodePhone)
 	}
+	level := h.levelOf(req, person)
 	switch asked, err := attempt(req, person); {
 	case err != nil:
 		return err
 	case asked.Elsewhere:
 		return req.SubmitOne(office.Held())
-	case !asked.Here && !h.restricted(req, person):
+	case !asked.Here && level == colour.Green:
 		return rest.Explain(rest.CodeNotRestricted)
 	}
 	division, err := h.divisionOf(req, person, in.Document)
@@ -77,6 +78,9 @@ func (h handler) ask(req *office.Request, in *input) error {
 	details, err := disclosure.AsRequest(req.Context, h.Core, req.Visit, person, vault.Citizen{Phone: in.Phone, Note: in.Text})
 	if err != nil {
 		return err
+	}
+	if level > colour.Yellow { // no declaration gives that level, so the office is in charge of the person anyway
+		details.SenderLimited = false
 	}
 	if f.KeyID, f.Sealed, err = h.Vault.Seal(person, details); err != nil {
 		return err
@@ -96,11 +100,11 @@ func attempt(req *office.Request, p identity.Person) (citizens.Attempts, error) 
 	})
 }
 
-// restricted reports whether a person's code is anything but plain green. That includes a code that lacks
-// data, so that nobody goes without medicine because a store is down.
-func (h handler) restricted(req *office.Request, p identity.Person) (is bool) {
-	h.codes.Evaluate(req.Context, p, func(c *code.Evaluation) { is = c.Verdict.Level > colour.Green })
-	return is
+// levelOf returns the level of a person's code. A code that lacks data is not green, so nobody goes without medicine
+// because a store is down.
+func (h handler) levelOf(req *office.Request, p identity.Person) (level colour.Level) {
+	h.codes.Evaluate(req.Context, p, func(c *code.Evaluation) { level = c.Verdict.Level })
+	return level
 }
 
 // divisionOf returns the division that must help a person: their township, else their county, else the province.

@@ -122,6 +122,8 @@ func errNoContact(task *Task) error {
 	switch {
 	case task.Kind == KindArrival:
 		return errNoArrivalContact
+	case task.Kind == KindHelp:
+		return problem.New(problem.NotFound, "no telephone was sent with this request, and no other is known or shown to this county", "read the request's text, or ask the person's community")
 	case task.isAboutSwab():
 		return problem.New(problem.NotFound, "no document, name or telephone of this person is known: the swab was sent without them, or they have expired",
 			"ask the site that took the swab to send its row again, with the document, name and telephone")
@@ -153,6 +155,9 @@ func (h *Handler) contactOf(snap *office.Snapshot, task *Task, acts *rules.Task)
 		return vault.Citizen{}, err
 	}
 	known, err := h.storedContact(snap, task, identity.Person(acts.Person), task.Details.Source, request)
+	if task.Kind == KindHelp && acts.DoneAt == 0 {
+		known.Phone = cmp.Or(request.Phone, known.Phone)
+	}
 	if err != nil || task.Kind != KindArrival {
 		return known, err
 	}
@@ -162,7 +167,7 @@ func (h *Handler) contactOf(snap *office.Snapshot, task *Task, acts *rules.Task)
 // requestOf returns what was sent with the arrival or the request for help that a task is about. One officer alone can
 // create these two kinds of task, so they reveal less. For other kinds, it returns nil.
 func (h *Handler) requestOf(snap *office.Snapshot, task *Task) (*vault.Citizen, error) {
-	request, err := officeEntriesOnly, error(nil)
+	request, err := vault.Citizen{SenderLimited: true}, error(nil)
 	switch task.Kind {
 	case KindHelp:
 		request, err = h.Unseal(task.Person, task.Help.KeyID, task.Help.Sealed)
@@ -183,13 +188,17 @@ func (h *Handler) requestOf(snap *office.Snapshot, task *Task) (*vault.Citizen, 
 }
 
 // storedContact returns the name and telephone that display has of a person, preferably from the lists of the
-// office source. Linked documents supply what the person's own document lacks. With a request, it returns only what the
-// task's division has by itself, and what that request may reveal.
+// office source. Linked documents supply what the person's own document lacks, from what the task's division has by
+// itself. With a request, that limit holds for every document, and the request must be one that may reveal the details.
 func (h *Handler) storedContact(snap *office.Snapshot, task *Task, p identity.Person, source string, request *vault.Citizen) (out vault.Citizen, err error) {
 	for _, document := range snap.Documents(p) {
 		v, err := snap.ViewOf(document)
 		if err != nil {
 			return out, err
+		}
+		request := request
+		if document != p {
+			request = cmp.Or(request, new(vault.Citizen)) // an office can link anybody to a positive
 		}
 		var details vault.Citizen
 		if request == nil {

@@ -11,7 +11,6 @@ import (
 	"qianma/display/internal/service/residence"
 	"qianma/display/internal/service/swabbed"
 	"qianma/display/internal/store/kinds"
-	"qianma/display/vault"
 	"qianma/internal/domain/identity"
 )
 
@@ -64,13 +63,11 @@ func isAdult(document identity.Document, at int64) bool {
 	return document.Number[6:14] <= time.UnixMilli(at).UTC().AddDate(-18, 0, 0).Format("20060102")
 }
 
-// officeEntriesOnly is a request without a sender, which reveals only what an office has entered.
-var officeEntriesOnly = vault.Citizen{SenderLimited: true}
-
 // addGuardian adds the first guardian who has a telephone that the officer may see, and audits that under the guardian.
 //
 // An office can bind any guardian, and can give anybody a home in its county. So a mere binding opens only what the
-// task's county has entered itself. Only a lab can make a child positive. That child's parents may work far away, and the
+// task's county has entered itself, unless the guardian has the ward on their phone.
+// Only a lab can make a child positive. That child's parents may work far away, and the
 // office gets the telephone of the guardian whose number is in the child's document, if it has no other.
 func (h *Handler) addGuardian(snap *office.Snapshot, v *access.Visit, task *Task, why disclosure.ClaimedTask, out *Contact, document identity.Document) error {
 	hasPhone := out.Phone != ""
@@ -99,7 +96,7 @@ func (h *Handler) addGuardian(snap *office.Snapshot, v *access.Visit, task *Task
 		}
 		limit := request
 		if !related.isInDocument {
-			limit = &officeEntriesOnly
+			limit = disclosure.RequestOfGuardian(h.Core, snap.Tx, p, identity.Person(why.Acts.Person))
 		}
 		details, err := h.storedContact(snap, task, p, "", limit)
 		if err != nil {
