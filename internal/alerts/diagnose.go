@@ -60,7 +60,7 @@ type Finding struct {
 }
 
 // Diagnose evaluates the conditions of Status, which fire without waiting, and adds the other alerts that
-// processes have reported. It leaves out what a cause explains. Pages come first, and causes before their symptoms.
+// processes have reported. It leaves out what a cause explains. Critical alerts come first, and causes before their symptoms.
 func (o *Observation) Diagnose(now time.Time) []Finding {
 	m := metrics{now: now, value: func(name string) []series { return o.metrics[name] }}
 	var found []monitor.Alert

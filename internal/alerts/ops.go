@@ -36,8 +36,8 @@ func Judge(now time.Time, t *topology.Topology, look monitor.Look) Diagnosis {
 		}
 		placed, _ := t.Placement(p.Carrier, p.Subsystem)
 		o.addSighting(Labels{"carrier": p.Carrier, "subsystem": p.Subsystem, "process": p.Name, "host": hostOf(t, p)}, s, len(placed.Holders))
-		raise(expected, s.Expected)
-		raise(held, s.Held)
+		keepMax(expected, s.Expected)
+		keepMax(held, s.Held)
 		for _, subsystem := range catalog.Of(p.Subsystem).Holds() {
 			readyHolder[subsystem] = readyHolder[subsystem] || s.Ready && s.Held != nil
 		}
@@ -60,7 +60,7 @@ func (o *Observation) addSighting(labels Labels, s monitor.Sighting, placedShard
 	if size := s.Metrics["qianma_disk_size_bytes"]; size > 0 {
 		free := s.Metrics["qianma_disk_free_bytes"]
 		if slices.ContainsFunc(s.Alerts, func(a monitor.Alert) bool { return a.Name == "QianmaDiskFull" }) {
-			free = 0 // the process knows its last 45 seconds
+			free = 0 // the process's alert covers 45 seconds, and a restart frees a little space
 		}
 		o.Add("qianma_disk_free_bytes", labels, free)
 		o.Add("qianma_disk_size_bytes", labels, size)
@@ -93,7 +93,7 @@ func hostOf(t *topology.Topology, p topology.Process) string {
 	return address(p)
 }
 
-func raise(most, by map[string]uint64) {
+func keepMax(most, by map[string]uint64) {
 	for origin, facts := range by {
 		most[origin] = max(most[origin], facts)
 	}

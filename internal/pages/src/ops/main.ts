@@ -110,7 +110,7 @@ function openRunbook() {
   if (details) Object.assign(details, { open: true }).scrollIntoView();
 }
 
-/** The overview omits only the tickets that are still pending. */
+/** The overview omits only pending warnings. */
 function showDiagnosis() {
   const findings = (observing() && diagnosis.findings) || [];
   const causes = findings.filter((finding) => finding.firing || isCritical(finding));
