@@ -119,9 +119,9 @@ func (b *Base) OnJoined(joined func(identity.Person) ([]identity.Person, error))
 	b.audit.joined = joined
 }
 
-// recordAudit writes an audit entry for a note from the guard.
+// recordAudit writes an audit entry for a note from the guard. The note may name a barcode that is an ID number.
 func (b *Base) recordAudit(n access.Note) {
-	e := audit.Entry{Process: b.Config.Name, Did: n.Route, Code: string(n.Code), Let: n.Let && n.Code != "", Person: n.Person, Why: n.Why, Address: n.Address}
+	e := audit.Entry{Process: b.Config.Name, Did: n.Route, Code: string(n.Code), Let: n.Let && n.Code != "", Person: n.Person, Why: identity.MaskNumbers(n.Why), Address: n.Address}
 	if n.Caller != nil {
 		e.By, e.Roles = n.Caller.Principal, n.Caller.Roles.Names()
 	}
@@ -276,10 +276,18 @@ func (b *Base) showAudit(w http.ResponseWriter, r *http.Request) error {
 		}
 		return found
 	})
+	out.maskNumbers()
 	if v.Caller == nil || !v.Caller.Roles.Has(access.Auditor) {
 		out.hideAddresses()
 	}
 	return web.WriteJSON(w, http.StatusOK, &out)
+}
+
+// maskNumbers masks the ID numbers that an earlier release has logged.
+func (a *AuditAnswer) maskNumbers() {
+	for i := range a.Entries {
+		a.Entries[i].Why = identity.MaskNumbers(a.Entries[i].Why)
+	}
 }
 
 func (a *AuditAnswer) hideAddresses() {
@@ -292,6 +300,7 @@ func (a *AuditAnswer) hideAddresses() {
 // that still exists was searched. The caller decides who may see it. Addresses are left out.
 func (b *Base) SearchAudit(ctx context.Context, q audit.Query) (entries []audit.Entry, next time.Time, whole bool) {
 	page := auditPage(q, func(q audit.Query) AuditAnswer { return b.searchAll(ctx, q) })
+	page.maskNumbers()
 	page.hideAddresses()
 	return page.Entries, page.Next, page.isAllHeld()
 }

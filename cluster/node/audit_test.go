@@ -181,3 +181,21 @@ func TestWhatAnHeirHeldIsMissedWithoutIt(t *testing.T) {
 	must(t, asker.audit.copies.Expire(time.Now().Add(time.Hour), asker.audit.witness))
 	misses(false)
 }
+
+func TestTheAuditLogKeepsNoIDNumber(t *testing.T) {
+	p := newPair(t)
+	process, _ := p.top.Find("unicom-words-1")
+	p.openOne(process)
+	n := p.nodes[process.Name]
+	n.recordAudit(access.Note{Route: "POST /v1/results", Person: "p_1", Why: "result of tube 11010519491231002X"})
+	for deadline := time.Now().Add(time.Minute); ; <-time.After(20 * time.Millisecond) {
+		a := n.searchAll(t.Context(), audit.Query{Person: "p_1"})
+		if len(a.Entries) == 0 && time.Now().Before(deadline) {
+			continue
+		}
+		if len(a.Entries) != 1 || a.Entries[0].Why != "result of tube 110***********002X" {
+			t.Fatalf("%+v", a)
+		}
+		return
+	}
+}

@@ -226,3 +226,13 @@ func TestABoothsCodeReplacesNoOtherDevicesApplication(t *testing.T) {
 		t.Error("with a code from the person's county:", response.Body)
 	}
 }
+
+func TestAPhoneUpdatesItsApplicationAfterAnOfficerHas(t *testing.T) {
+	s, _ := newStranger(t, false)
+	phone, apply := s.ownPhone("o", s.target.person, s.target.document), object{"document": s.target.document, "name": "某人", "division": homeCounty}
+	for i, pass := range []string{phone, s.pass(keeper), phone} {
+		if response := s.serve(pass, post("display /v1/citizens", apply)); !succeeded(response) {
+			t.Errorf("application %d: %s", i, response.Body)
+		}
+	}
+}

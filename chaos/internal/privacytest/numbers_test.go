@@ -335,8 +335,14 @@ func TestABarcodeThatIsAnIDNumber(t *testing.T) {
 				}
 			}
 		}
-		if tasks := p.plant(keeper, get("/v1/tasks?tube="+shown[1])); len(tasks["task"]) == 0 {
-			t.Errorf("%s leads to no task", shown[1])
+		tasks := p.plant(keeper, get("/v1/tasks?tube="+shown[1]))["task"]
+		if len(tasks) == 0 {
+			t.Fatalf("%s leads to no task", shown[1])
+		}
+		p.plant(staff("keeper", wholeProvince, access.Officer), post("display /v1/tasks/batch", rows(object{"task": tasks[0], "act": "claimed"})))
+		copied := p.serve(p.pass(signedInAtProvider(r.person)), post("display /v1/persons/export", object{"person": r.person})).Body.String()
+		if !strings.Contains(copied, `"about":"`+shown[1]+`"`) {
+			t.Errorf("the export of %s: %s", barcode, copied)
 		}
 		p.clock.Advance(time.Minute)
 		p.plant(keeper, post("display /v1/discharges", object{"person": r.person, "tube": shown[1], "evidence": "two negative tests"}))

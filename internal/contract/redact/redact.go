@@ -92,7 +92,7 @@ func (w writer) Write(body []byte) (int, error) {
 // hide goes by a list of fields, because other answers return a sender's own file, or a document to its holder.
 func (w writer) hide(field, text []byte) (string, bool) {
 	switch string(field) {
-	case "tube", "tubes", "barcode", "decided_by":
+	case "tube", "tubes", "barcode", "decided_by", "about":
 		return w.hasher.AliasBarcode(string(text)), !w.holdsTubes
 	case "reference", "title", "evidence": // a title and evidence default to their reference
 		if w.hasher != nil {

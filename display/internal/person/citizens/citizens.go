@@ -97,11 +97,11 @@ func (h *Handler) apply(req *office.Request, in *application) error {
 	return req.SubmitOne(row)
 }
 
-var errAppliedElsewhere = problem.New("applied_elsewhere", "this person has applied from another device, whose application a testing site's sign-in code cannot replace; nothing was done",
-	"use that device, or ask an officer of the person's county, who updates the application or issues a sign-in code")
+var errAppliedElsewhere = problem.New("applied_elsewhere", "this person has applied on another device or at an office, and a testing site's sign-in code cannot replace that application; nothing was done",
+	"ask an officer of the person's county, who updates the application or issues a sign-in code")
 
 // mayReplace keeps the issuer of a sign-in code from redirecting a person's calls. A booth serves anybody, so its code
-// replaces only a register's entry, or an application that the device may read.
+// replaces only a register's entry, unless the device has applied for the person before.
 func (h *Handler) mayReplace(req *office.Request, p identity.Person, slip core.Slip) error {
 	if slip.VerifiedElsewhere {
 		return core.ErrVerifiedElsewhere
@@ -109,23 +109,22 @@ func (h *Handler) mayReplace(req *office.Request, p identity.Person, slip core.S
 	if !slip.ByBooth {
 		return nil
 	}
-	shard, err := req.ViewOf(p)
-	if err != nil {
-		return err
-	}
-	last, _, hasApplied := rules.Citizen(shard, displaypb.Person(p))
-	if !hasApplied {
-		return nil
-	}
-	details, readErr := h.Unseal(last.Person, last.KeyID, last.Sealed)
+	shard, readErr := req.ViewOf(p)
 	own, err := disclosure.OwnOf(req.Context, h.Core, req.Visit, p)
 	if err := cmp.Or(readErr, err); err != nil {
 		return err
 	}
-	if details.Origin == vault.RegisterOrigin || disclosure.To(req.Visit).Permits(own.ForSent(last.At, details)) {
-		return nil
+	var hasApplied, hasAppliedHere bool
+	rules.EachApplication(shard, displaypb.Person(p), func(f *displaypb.CitizenApplied, _ displaypb.ID) {
+		details, readErr := h.Unseal(f.Person, f.KeyID, f.Sealed)
+		err = cmp.Or(err, readErr)
+		hasApplied = hasApplied || details.Origin != vault.RegisterOrigin
+		hasAppliedHere = hasAppliedHere || disclosure.To(req.Visit).Permits(own.ForSent(f.At, details))
+	})
+	if err == nil && hasApplied && !hasAppliedHere {
+		return errAppliedElsewhere
 	}
-	return errAppliedElsewhere
+	return err
 }
 
 // appliedElsewhere reports whether the other carrier has already committed this request, including any

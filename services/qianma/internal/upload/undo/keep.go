@@ -61,7 +61,7 @@ func doseKey(m *vaccinepb.DoseGiven, vaccine, day string) string {
 	if vaccine != schedule.Covid {
 		m = &vaccinepb.DoseGiven{Person: m.Person, Batch: m.Batch, Site: m.Site}
 	}
-	return fmt.Sprintf("%x %q %q %q %d %q %s", m.Person[:], vaccine, m.Product, m.Batch, m.Dose, m.Site, day)
+	return fmt.Sprintf("%x %q %q %q %d %q %s", m.Person[:], vaccine, m.Product, identity.MaskNumbers(m.Batch), m.Dose, m.Site, day)
 }
 
 func dayOf(m *vaccinepb.DoseGiven) string {

@@ -56,12 +56,20 @@ type row struct {
 	carrier string    // the carrier that accepted it
 	person  [16]byte  // zero for a result
 	dated   int64     // the time that is compared with an erasure's
-	shown   []string  // the cells to print, without personal data
+	shown   []string  // see cells
 	body    correction
 	result  *nucleicpb.Resulted // set for a result
 	finding *nucleicpb.Found
 	sampled *nucleicpb.Registered // set for a swab for another disease
 	refusal error                 // why the row cannot be retracted
+}
+
+// cells returns what is printed of the row, without personal data. A barcode may be an ID number.
+func (r row) cells() (cells []string) {
+	for _, cell := range r.shown {
+		cells = append(cells, identity.MaskNumbers(cell))
+	}
+	return cells
 }
 
 // correction is the body of POST /v1/corrections, of nucleic and of vaccine.
@@ -109,7 +117,7 @@ type picker struct {
 
 func (p *picker) picks(at time.Time, has map[string]string) bool {
 	for name, want := range p.source {
-		if has[name] != want {
+		if has[name] != want && has[name] != identity.MaskNumbers(want) { // the province masks an ID number in a text
 			return false
 		}
 	}

@@ -193,7 +193,7 @@ func show(out *term.Output, kind string, rows []row, corrected int) {
 	n := min(samples, len(rows))
 	for i := range n {
 		at := i * (len(rows) - 1) / max(1, n-1) // evenly spaced from the first row to the last
-		lines = append(lines, rows[at].shown)
+		lines = append(lines, rows[at].cells())
 	}
 	out.Table(heads[kind], lines)
 }

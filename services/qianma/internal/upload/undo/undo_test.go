@@ -375,3 +375,17 @@ func TestAMissingOperatorNamesItsFlag(t *testing.T) {
 		t.Error(why)
 	}
 }
+
+// Goal: an operator who typed their ID number is found by that number, and no ID number is printed.
+func TestRowsWithIDNumbers(t *testing.T) {
+	const number = "11010519491231002X"
+	l := newLedger("registrations", picker{source: map[string]string{"operator": number}, from: noon, to: noon})
+	m := nucleicpb.Registered{Tube: []byte(number), Person: person(1), Site: []byte("S"), Operator: []byte(identity.MaskNumber(number))}
+	if err := l.fold(fact.Origin{}, noon, m.AppendFact(nil)); err != nil {
+		t.Fatal(err)
+	}
+	rows, _ := l.remaining()
+	if len(rows) != 1 || rows[0].body.Tube != number || rows[0].cells()[0] != identity.MaskNumber(number) {
+		t.Errorf("%+v", rows)
+	}
+}
