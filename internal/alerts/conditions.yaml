@@ -110,11 +110,11 @@
   en:
     title: A carrier is down
     effect: The other carrier serves everybody, without a spare.
-    advice: Follow [a carrier is down](incidents/carrier-down.md). Nothing has to be switched.
+    advice: Run `qianma probe`, and follow [a carrier is down](incidents/carrier-down.md). Clients fail over by themselves. If its proxy is down too, take its address out of DNS.
   zh:
     title: 一家运营商中断
     effect: 由另一家运营商承担全部服务，已没有备用。
-    advice: 在控制机上运行 `qianma status`，分清是机房故障还是线路中断。不必手动切换；留意另一方是否出现限流。恢复后用 `qianma verify` 核对两地数据。
+    advice: 在控制机上运行 `qianma status`，分清是机房故障还是线路中断。客户端会自动切换；如果它的代理也已中断，请从 DNS 中摘除其地址。留意另一方是否出现限流。恢复后用 `qianma verify` 核对两地数据。
 
 - name: QianmaMiddleStoresDown
   severity: critical
@@ -395,12 +395,12 @@
   summary: '{{ $labels.process }} does not answer'
   en:
     title: A process does not answer
-    effect: A process does not answer. The other replicas of its group keep serving.
-    advice: '`qianma status` and `qianma logs PROCESS` say why it went down. If the machine is lost, [replace it](operate/deploy.md#changing-the-province).'
+    effect: People notice nothing while its group has a majority.
+    advice: '`qianma status` and `qianma logs PROCESS` say why it went down. Fix that, and run `qianma start PROCESS`, or `qianma release PROCESS` if it is held. If the machine is lost, [replace it](operate/deploy.md#changing-the-province).'
   zh:
     title: 进程没有回应
-    effect: 同组的其他进程继续服务。
-    advice: 运行 `qianma status` 查看它是否停止及原因，日志在所在主机的 `logs/`。机器已损坏的，改 `province.yaml` 里的 `address` 后运行 `qianma apply`。
+    effect: 只要同组仍有多数进程，群众不受影响。
+    advice: 运行 `qianma status` 查看它是否停止及原因，日志在所在主机的 `logs/`。排除原因后运行 `qianma start 进程名`；状态为 `held` 的，运行 `qianma release 进程名`。机器已损坏的，改 `province.yaml` 里的 `address` 后运行 `qianma apply`。
 
 - name: QianmaVoteMissing
   when: max by (carrier, subsystem, shard) (qianma_replica_voters) < min by (carrier, subsystem, shard) (qianma_replica_voters_wanted)
@@ -651,11 +651,11 @@
   en:
     title: A sender's rows are all rejected
     effect: A batch of ten or more rows had no row accepted. Those people get no result, although the request succeeded.
-    advice: '`qianma senders` names the sender and the code. Call the sender.'
+    advice: '`qianma senders` names the sender and the code. Have the sender correct the rows, and send them again. The alert ends 15 minutes after the last rejected batch.'
   zh:
     title: 有单位的数据被整批拒收
     effect: 一批十行以上的数据没有一行被接收。请求本身成功，但这些人收不到结果。
-    advice: '`qianma senders` 会给出单位和原因。请联系该单位。'
+    advice: '`qianma senders` 会给出单位和原因。请该单位改正后重新上传。最后一次整批拒收 15 分钟后，告警解除。'
 
 - name: QianmaExchangeFails
   when: qianma_exchange_failing > 0

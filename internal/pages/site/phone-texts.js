@@ -46,3 +46,11 @@ Object.assign(TEXTS.en, {
   refusals: { once_a_day: "Only once in 24 hours", signed_in_later: "This phone cannot take that back. Use one that signed in earlier, or ask an office to correct it", not_restricted: "No restriction or test to appeal against",
     invalid_phone: "Not sent. The telephone number is incomplete", too_many_requests_for_help: "Not sent. You can ask six times in 24 hours. If it is urgent, call 12345 or 120" },
 });
+Object.assign(TEXTS.zh.errors, {
+  verified_elsewhere: "没有办理：此人已在另一部手机上实名登录。请用那部手机，或找防疫部门",
+  applied_elsewhere: "没有修改：此人已在别处登记。请找所在区县的防疫部门",
+});
+Object.assign(TEXTS.en.errors, {
+  verified_elsewhere: "Not done. This person has proved their identity on another phone. Use that phone, or ask an office",
+  applied_elsewhere: "Not changed. This person applied elsewhere. Ask their county's office",
+});

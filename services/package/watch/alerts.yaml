@@ -71,7 +71,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "carrier {{ $labels.carrier }} is down or unreachable: none of its processes answers"
-          description: "The other carrier serves everybody, without a spare. Follow a carrier is down (`docs/incidents/carrier-down.md`). Nothing has to be switched."
+          description: "The other carrier serves everybody, without a spare. Run `qianma probe`, and follow a carrier is down (`docs/incidents/carrier-down.md`). Clients fail over by themselves. If its proxy is down too, take its address out of DNS."
           runbook: docs/alerts.md#qianmacarrierdown
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaCarrierDown'
       - alert: QianmaMiddleStoresDown
@@ -266,7 +266,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.process }} does not answer"
-          description: "A process does not answer. The other replicas of its group keep serving. `qianma status` and `qianma logs PROCESS` say why it went down. If the machine is lost, replace it (`docs/operate/deploy.md`)."
+          description: "People notice nothing while its group has a majority. `qianma status` and `qianma logs PROCESS` say why it went down. Fix that, and run `qianma start PROCESS`, or `qianma release PROCESS` if it is held. If the machine is lost, replace it (`docs/operate/deploy.md`)."
           runbook: docs/alerts.md#qianmaprocessdown
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaProcessDown'
       - alert: QianmaVoteMissing
@@ -465,7 +465,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "every row of a batch of {{ $labels.kind }} was rejected"
-          description: "A batch of ten or more rows had no row accepted. Those people get no result, although the request succeeded. `qianma senders` names the sender and the code. Call the sender."
+          description: "A batch of ten or more rows had no row accepted. Those people get no result, although the request succeeded. `qianma senders` names the sender and the code. Have the sender correct the rows, and send them again. The alert ends 15 minutes after the last rejected batch."
           runbook: docs/alerts.md#qianmarowsrejected
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaRowsRejected'
       - alert: QianmaExchangeFails

@@ -86,7 +86,7 @@ func checkDisk(u usage, historyFile string, now time.Time) []control.Finding {
 		return []control.Finding{finding("disk", control.Bad, "cannot be asked: "+u.err.Error(), "check the mount")}
 	}
 	free, size := u.free, u.size
-	f := finding("disk", control.Fine, fmt.Sprintf("%d of %d GiB are free", free>>30, size>>30), "")
+	f := finding("disk", control.Fine, fmt.Sprintf("%.1f of %.1f GiB are free", float64(free)/(1<<30), float64(size)/(1<<30)), "")
 	switch {
 	case free < size/20 || free < 2<<30:
 		f.Level, f.Fix = control.Bad, "make room now: a process stops when its disk is full, and its group goes on without it"

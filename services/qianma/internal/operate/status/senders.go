@@ -127,7 +127,7 @@ func (a sendersAnswer) print(out *term.Output, hours int) {
 		silent = append(silent, []string{lab.Lab, last})
 	}
 	if rejected == nil {
-		out.Println("no row was rejected in the last day")
+		out.Println("no row was rejected in the last day, or since the processes last started")
 	} else {
 		out.Table([]string{"SENDER", "KIND", ">REJECTED IN A DAY", "COMMONEST CODE", "LAST"}, rejected)
 	}

@@ -162,7 +162,7 @@ func TestWhatMayBeStoppedInAHealthyProvince(t *testing.T) {
 	ready := Process{Carrier: "unicom", Subsystem: "nucleic", State: "ready", Answers: true, Ready: true}
 	for want, other := range map[string]Process{
 		"":                                    {Carrier: "mobile", Subsystem: "nucleic", State: "stopped"},
-		"every process is stopped of display": {Carrier: "mobile", Subsystem: "display", State: "stopped"},
+		"every process of display is stopped": {Carrier: "mobile", Subsystem: "display", State: "stopped"},
 		"but running: b":                      {Name: "b", Carrier: "unicom", Subsystem: "nucleic", State: "stopped", Answers: true, Ready: true},
 	} {
 		r := Report{Processes: []Process{ready, other, {Carrier: "unicom", Subsystem: "vaccine", State: "stopped", unlisted: true}}}

@@ -26,7 +26,7 @@ func (r *Report) stopped() (faults []string) {
 		}
 	}
 	if slices.Sort(off); len(off) > 0 {
-		faults = append(faults, "every process is stopped of "+province.And(slices.Compact(off))+": qianma start")
+		faults = append(faults, "every process of "+province.And(slices.Compact(off))+" is stopped: qianma start")
 	}
 	if len(unkept) > 0 {
 		faults = append(faults, "stopped by the supervisor's word, but running: "+province.And(unkept)+"; end each by hand, then qianma start")
