@@ -236,3 +236,18 @@ func TestAPhoneUpdatesItsApplicationAfterAnOfficerHas(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a booth that signs in as a guardian does not see where the ward has been since the consent.
+func TestAGuardiansSignInCodeOpensNoEarlierSitesOfTheWard(t *testing.T) {
+	s, _ := newStranger(t, false)
+	ward, guardian := s.target, s.newResident("a guardian", homeCounty)
+	s.plant(signedInAtProvider(ward.person), post("display /v1/consents", object{"person": ward.person, "guardian": object{"person": guardian.person}}))
+	s.plantPast()
+	s.target = guardian
+	s.signIn(s.pass(tablet("tablet-1")))
+	export := post("display /v1/persons/export", object{"person": ward.person})
+	s.send(s.session, export)
+	if copied := s.serve(s.pass(signedInAtProvider(guardian.person)), export).Body.String(); !strings.Contains(copied, "-secret-0-") {
+		t.Error("the guardian's own sign-in shows no site either:", copied)
+	}
+}

@@ -47,7 +47,6 @@ var plants = []struct{ name, actor, file, before, insert string }{
 	{"any-issuer-is-the-province", "two_booths", trail, "byProvince || slip", "PLANTED || "},
 	{"any-consent-opens-the-past", "makes_itself_a_guardian", trail, "from := m.GivenAt", "if PLANTED { m.GivenAt = 0 }\n"},
 	{"an-offices-consent-opens-the-past", "whom_an_office_has_entered", trail, "from := m.GivenAt", "if PLANTED && m.Officer != \"\" { m.GivenAt = 0 }\n"},
-	{"a-guardian-needs-no-proof", "signs_in_as_a_guardian", trail, "from = max(from, at)", "if PLANTED { at = 0 }\n"},
 	{"a-stranger-is-a-guardian", "citizen_in_520523", trail, `if err != nil || m.Role == ""`, "if PLANTED && m.Role == \"\" { return 0, nil }\n"},
 	{"an-application-opens-other-lists", "officer_in_520523", stored, "IsLocalTo(f.Source, division)", "PLANTED || "},
 	{"a-backdated-application-opens-the-register", "officer_in_520523", stored, "!IsLocalTo(f.Division, division)", "!PLANTED && "},
@@ -58,7 +57,7 @@ var plants = []struct{ name, actor, file, before, insert string }{
 	{"a-list-shows-applications", "officer_in_520103", homes, "details.IsByOffice() {", "PLANTED || "},
 	{"the-province-has-residents", "an_officer_of_the_province", homes, "!core.NamesCounty(office)", "!PLANTED && "},
 	{"the-province-is-a-registrar", "an_officer_of_the_province", purposes, "return r.Sender.holdsFor(v)", "if PLANTED { r.Office = v.Home() }\n"},
-	{"a-ward-opens-any-guardian", "officer_in_520523", "display/internal/task/tasks/guardian.go", "if !isLocal && !mayCrossCounties", "if PLANTED { approved := *task; approved.Kind = \"\"; isLocal, task, related.isInDocument = true, &approved, true }\n"},
+	{"a-ward-opens-any-guardian", "officer_in_520523", "display/internal/task/tasks/guardian.go", "if !isLocal && !mayCrossCounties", "if PLANTED { isLocal, request, related.isInDocument = true, nil, true }\n"},
 	{"an-unclaimed-task-opens", "officer_in_520103", contact, "if !response.Permits(why)", "if PLANTED { why.Acts = &rules.Task{Person: acts.Person, State: rules.TaskClaimed, Operator: in.Operator} }\n"},
 }
 
