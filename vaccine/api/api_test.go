@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -561,5 +562,41 @@ func TestAReasonKeepsNoNumber(t *testing.T) {
 	h.post("/v1/corrections", "", fmt.Sprintf(`{"person":%q,"fact":%q,"operator":"n17","reason":"应为11010519491231002x，%s"}`, somebody(1), h.read(somebody(1)).Doses[0].Fact, somebody(2)))
 	if got := h.read(somebody(1)).Corrections[0].Reason; !strings.HasPrefix(got, "应为110***********002X，p_") || strings.Contains(got, somebody(2)) {
 		t.Error(got)
+	}
+}
+
+// Goal: a dose that release 0.6 stored with an ID number as its batch never contradicts itself when it is sent again.
+// If the stored dose cannot be read, the request fails as a whole, because senders do not repeat a rejected row.
+func TestAResentDoseWaitsUntilItsStoredBatchIsRead(t *testing.T) {
+	const number = "11010519491231002X"
+	person, err := identity.ParsePerson(somebody(1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	day, err := parseDay("2022-01-05")
+	if err != nil {
+		t.Fatal(err)
+	}
+	stored := vaccinepb.DoseGiven{Person: vaccinepb.Person(person), Product: "BBIBP-CorV", Batch: number, Dose: 1, Site: "520103-01", Day: day, Operator: "n17"}
+	fact, row := stored.AppendFact(nil), strings.Replace(doseJSON(somebody(1), 1, "2022-01-05"), "202108B2715", number, 1)
+	for _, c := range []struct{ path, kind, body string }{
+		{"/v1/doses", web.JSON, row},
+		{"/v1/doses/batch", web.JSON, `{"rows":[` + row + `]}`},
+		{"/v1/doses/batch", web.Facts, string(binary.AppendUvarint(nil, uint64(len(fact)))) + string(fact)},
+	} {
+		h := newHouse(t, 1)
+		if _, err := h.proposer.Propose(t.Context(), 0, machine.Proposal{Commands: [][]byte{fact}}); err != nil {
+			t.Fatal(err)
+		}
+		h.proposer.Refuse(1, errors.New("the disk cannot be read"))
+		if r := h.send("POST", c.path, c.kind, "", c.body, false); r.status != http.StatusServiceUnavailable || r.body.Code != "unavailable" {
+			t.Errorf("%s as %s, unread: %d %s", c.path, c.kind, r.status, r.raw)
+		}
+		if r := h.send("POST", c.path, c.kind, "", c.body, false); r.status != http.StatusOK || r.body.Duplicate != 1 {
+			t.Errorf("%s as %s, again: %d %s", c.path, c.kind, r.status, r.raw)
+		}
+		if got := h.read(somebody(1)); got.Conflict || len(got.Doses) != 1 {
+			t.Errorf("%s as %s: %+v", c.path, c.kind, got)
+		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/intake"
 	"qianma/cluster/machine"
+	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/vaccine/rules"
 )
@@ -51,6 +52,7 @@ func (a *API) checkDoses(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteRows(w, nil, outcomes, explain)
 }
 
+// rows reads a batch. A row that cannot be judged now fails the request, because senders do not repeat a rejected row.
 func (a *API) rows(r *http.Request) (rows []row, err error) {
 	v := web.Visit(r)
 	if web.MediaType(r) == web.Facts {
@@ -64,7 +66,15 @@ func (a *API) rows(r *http.Request) (rows []row, err error) {
 			return nil
 		})
 	}
-	return rows, err
+	if err != nil {
+		return nil, err
+	}
+	for _, one := range rows {
+		if one.Problem != nil && one.Problem.Code == problem.Unavailable {
+			return nil, one.Problem
+		}
+	}
+	return rows, nil
 }
 
 func (a *API) readRow(ctx context.Context, v *access.Visit, raw []byte) row {

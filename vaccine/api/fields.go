@@ -81,7 +81,10 @@ func (a *API) doseRow(ctx context.Context, v *access.Visit, in *dose) row {
 	if in.Revision > 1 { // the first has one spelling, or it would be two facts
 		d.Revision = in.Revision
 	}
-	out := a.rowOf(person, factOf(a.asStored(ctx, &d), vaccine))
+	if err := a.useStoredBatch(ctx, &d); err != nil {
+		return refused(err)
+	}
+	out := a.rowOf(person, factOf(&d, vaccine))
 	if out.Doubt = flags.Doubt(); out.Doubt == "" && in.Vaccine == "" {
 		out.Doubt = a.doubtAbout(ctx, in.Product, vaccine)
 	}
@@ -137,22 +140,28 @@ func (a *API) factRow(ctx context.Context, v *access.Visit, raw []byte) row {
 	if err != nil {
 		return refused(err)
 	}
-	return a.rowOf(d.Person, factOf(a.asStored(ctx, d), vaccine))
+	if err := a.useStoredBatch(ctx, d); err != nil {
+		return refused(err)
+	}
+	return a.rowOf(d.Person, factOf(d, vaccine))
 }
 
-// asStored gives a dose with a masked batch the batch of the same dose, if an earlier release has stored that with an
-// ID number. The dose would otherwise contradict itself when it is sent again.
-func (a *API) asStored(ctx context.Context, d *vaccinepb.DoseGiven) *vaccinepb.DoseGiven {
+// useStoredBatch gives a dose with a masked batch the batch of the same dose, if an earlier release has stored that
+// with an ID number. The dose would otherwise contradict itself when it is sent again.
+func (a *API) useStoredBatch(ctx context.Context, d *vaccinepb.DoseGiven) error {
 	if !strings.Contains(d.Batch, "***") {
-		return d
+		return nil
 	}
-	h, _ := a.history(ctx, machine.ShardOfKey(d.Person[:], a.proposer.Shards()), d.Person) // unread, it has no doses
+	h, err := a.history(ctx, machine.ShardOfKey(d.Person[:], a.proposer.Shards()), d.Person)
+	if err != nil {
+		return problem.Wrap(err, problem.Unavailable, "this process cannot read whether a dose is already stored; nothing was stored", "send the request again, or to another process")
+	}
 	for i := range h.Doses {
 		if held := &h.Doses[i]; held.State != vaccinepb.Withdrawn && held.Day == d.Day && identity.MaskNumbers(held.Batch) == d.Batch {
 			d.Batch = held.Batch
 		}
 	}
-	return d
+	return nil
 }
 
 // person finds out who is meant: by a document, or by the name this system
