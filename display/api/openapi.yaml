@@ -1074,6 +1074,10 @@ paths:
                   stopped:
                     type: boolean
                     description: No outbreak is active, so arrivals are rejected and no province is queried.
+                  masked:
+                    type: boolean
+                    description: >-
+                      The caller rests on a sign-in code or a consent. Earlier arrivals that it did not send, and the provinces that asked earlier, are left out. It is set whether or not anything was left out.
                   followed_by:
                     type: array
                     items:
@@ -5462,6 +5466,10 @@ paths:
                   schedule: {type: string, example: cn@1}
                   as_of: {type: string}
                   remarks: {$ref: "#/components/schemas/ImmunisationRemarks"}
+                  masked:
+                    type: boolean
+                    description: >-
+                      The caller rests on a sign-in code or a consent. Earlier doses count in `courses`, but are not listed. It is set whether or not anything was left out.
                   doses:
                     type: array
                     items:
@@ -7666,6 +7674,10 @@ components:
         stale:
           type: boolean
           description: No quorum confirmed that the data is current, so acknowledged writes may be missing.
+        masked:
+          type: boolean
+          description: >-
+            The caller rests on a sign-in code or a consent. Of earlier restrictions, it gets only those that have not ended, without their texts. It is set whether or not anything was left out.
         restrictions: {type: array, items: {$ref: "#/components/schemas/HeldRestriction"}}
     HeldRestriction:
       type: object
@@ -8293,7 +8305,7 @@ components:
       type: array
       items:
         type: string
-        enum: [no_record, no_birth_date, birth_date_differs, doubtful_number, stale, cut, withheld, adult, clinic_decides]
+        enum: [no_record, no_birth_date, birth_date_differs, doubtful_number, stale, cut, adult, clinic_decides]
     VehicleApplication:
       type: object
       additionalProperties: false
@@ -8354,6 +8366,10 @@ components:
       required: [passes]
       properties:
         passes: {type: array, items: {$ref: "#/components/schemas/VehiclePass"}}
+        masked:
+          type: boolean
+          description: >-
+            The caller rests on a sign-in code or a consent. Passes that ended earlier are left out. It is set whether or not anything was left out.
         next: {type: string}
     VehiclePass:
       type: object

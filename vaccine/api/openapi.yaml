@@ -208,7 +208,7 @@ paths:
       description: >-
         The response includes every dose that this carrier acknowledged before the request, or has `stale` set. An
         overloaded server rejects this request first. Of other sites' doses, a booth gets only those against COVID-19, with
-        an empty site. A session from one sign-in code gets an empty site for doses from before it signed in.
+        an empty site. A citizen's response may be limited in the same way, and then has `masked` set.
       parameters:
         - {name: person, in: path, required: true, schema: {$ref: "#/components/schemas/Person"}}
       responses:
@@ -406,6 +406,12 @@ components:
         stale:
           type: boolean
           description: No quorum confirmed that the data is current, so acknowledged writes may be missing.
+        masked:
+          type: boolean
+          description: >-
+            The caller rests on a sign-in code or a consent. Of the time before, the response has only the doses against
+            COVID-19, with an empty site. While no display answers, that holds for every citizen and for all doses. It is
+            set whether or not anything was left out.
         doses:
           type: array
           items:

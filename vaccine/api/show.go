@@ -1,6 +1,7 @@
 package api
 
 import (
+	"math"
 	"net/http"
 	"slices"
 	"time"
@@ -25,6 +26,7 @@ type history struct {
 	Corrections []shownCorrection `json:"corrections"`
 	AsOf        string            `json:"as_of,omitempty"`
 	Stale       bool              `json:"stale"`
+	Masked      bool              `json:"masked,omitzero"` // the citizen's session is limited, whether or not that hid anything
 }
 
 type shownDose struct {
@@ -80,16 +82,15 @@ func (a *API) showDoses(w http.ResponseWriter, r *http.Request) error {
 			Batch: d.Batch, Site: d.Site, Day: formatDay(d.Day), Operator: d.Operator, day: moment.Day(d.Day),
 		})
 	}
-	if err := a.limit(r, person, &out); err != nil {
-		return err
-	}
+	a.limit(r, person, &out)
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 
 // limit removes what the caller's job does not need. A booth needs the COVID-19 doses to give the next one, and its own
 // site's records to correct them. An officer below the province needs the sites of their territory.
 // A citizen's session may have been opened by the issuer of its sign-in code, so it gets no more of the past than a booth.
-func (a *API) limit(r *http.Request, person identity.Person, h *history) error {
+// So does every citizen while no display can say what their session may see.
+func (a *API) limit(r *http.Request, person identity.Person, h *history) {
 	caller := web.Visit(r).Caller
 	switch {
 	case caller == nil:
@@ -101,14 +102,13 @@ func (a *API) limit(r *http.Request, person identity.Person, h *history) error {
 		h.Others = slices.DeleteFunc(h.Others, isElsewhere)
 	case a.historyFrom != nil:
 		from, err := a.historyFrom(r.Context(), caller, person)
-		isEarlier := func(d shownDose) bool { return d.day.Start() < from }
-		h.hideSites(func(d shownDose) bool { return err != nil || isEarlier(d) })
-		if err != nil && len(h.Others) > 0 {
-			return err
+		if err != nil {
+			from = math.MaxInt64
 		}
-		h.Others = slices.DeleteFunc(h.Others, isEarlier)
+		isEarlier := func(d shownDose) bool { return d.day.Start() < from }
+		h.hideSites(isEarlier)
+		h.Others, h.Masked = slices.DeleteFunc(h.Others, isEarlier), from > 0
 	}
-	return nil
 }
 
 // hideSites removes where and by whom some doses were given. Corrections name people and places too, so they go as well.

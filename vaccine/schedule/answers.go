@@ -7,7 +7,8 @@ type Report struct {
 	AsOf     Day            `json:"as_of"`
 	Remarks  []string       `json:"remarks"`
 	Doses    []ReportedDose `json:"doses"`
-	Courses  []Standing     `json:"courses"` // none without a birth date
+	Courses  []Standing     `json:"courses"`         // none without a birth date
+	Masked   bool           `json:"masked,omitzero"` // the courses may count doses that the caller may not see
 }
 
 // ReportedDose is a dose that stands, and what it is worth.

@@ -127,6 +127,45 @@ func TestASignInCodeOpensNoHistory(t *testing.T) {
 	}
 }
 
+// Goal: vaccine answers by itself while no display can say what a session may see, and shows no more than to a sign-in code.
+func TestDosesAreShownWhileNoDisplayAnswers(t *testing.T) {
+	s, own := newStranger(t, true)
+	r, site := s.target, homeCounty+"-001"
+	for _, dose := range []object{{"product": "CoronaVac", "dose": 1}, {"product": "9价HPV疫苗"}} {
+		dose["document"], dose["batch"], dose["site"], dose["day"] = r.document, "b1", site, "2022-01-05"
+		s.plant(booth, post("vaccine /v1/doses", dose))
+	}
+	s.isDisplayDown = true
+	response := s.serve(own, request{subsystem: "vaccine", method: http.MethodGet, url: "/v1/persons/" + r.person + "/doses"})
+	said := response.Body.String()
+	if !succeeded(response) || !strings.Contains(said, "CoronaVac") || !strings.Contains(said, `"masked":true`) {
+		t.Errorf("the COVID-19 dose is missing, or nothing says that the rest is withheld: %d %s", response.Code, said)
+	}
+	if strings.Contains(said, "HPV") || strings.Contains(said, site) {
+		t.Errorf("a session with unknown limits reads %s", said)
+	}
+}
+
+// Goal: a list says that it may leave out the past, and that mark reveals no past. The person here has none.
+func TestASignInCodesListsSayThatTheyAreMasked(t *testing.T) {
+	s, own := newStranger(t, true)
+	person := s.target.person
+	s.signIn(s.pass(tablet("tablet-1")))
+	for _, req := range []request{
+		get("/v1/record?person=" + person), get("/v1/restrictions?person=" + person),
+		get("/v1/arrivals?person=" + person), get("/v1/vehicles?person=" + person),
+		post("display /v1/immunisations/lookup", object{"person": person}),
+		{subsystem: "vaccine", method: http.MethodGet, url: "/v1/persons/" + person + "/doses"},
+	} {
+		for pass, isLimited := range map[string]bool{s.session: true, own: false, s.pass(keeper): false} {
+			response := s.serve(pass, req)
+			if !succeeded(response) || strings.Contains(response.Body.String(), `"masked":true`) != isLimited {
+				t.Errorf("%s, limited: %t: %d %s", req.url, isLimited, response.Code, response.Body)
+			}
+		}
+	}
+}
+
 // Goal: whoever issues a sign-in code can neither shut out a phone that the provider vouches for, nor redirect its owner's calls.
 func TestASignInCodeOutranksNoVerifiedPhone(t *testing.T) {
 	s, own := newStranger(t, true)

@@ -81,6 +81,8 @@ type province struct {
 	display *display.API
 	records *machinetest.Proposer // display's
 	vault   *vault.Vault
+
+	isDisplayDown bool // for nucleic and vaccine
 }
 
 func newProvince(t *testing.T, secrets string) *province {
@@ -90,6 +92,9 @@ func newProvince(t *testing.T, secrets string) *province {
 		p.servers[subsystem] = p.newServer(access.Enforce)
 	}
 	historyFrom := func(ctx context.Context, c *access.Caller, person identity.Person) (int64, error) {
+		if p.isDisplayDown {
+			return 0, errors.New("no display answers")
+		}
 		return p.display.HistoryFrom(ctx, c, person)
 	}
 	p.tubes = p.newLog("nucleic", func(int) machine.Machine { return nucleicrules.New(1 << 20) })

@@ -212,6 +212,11 @@ paths:
                   stopped:
                     type: boolean
                     description: No outbreak is active, so arrivals are rejected and no province is queried.
+                  masked:
+                    type: boolean
+                    description: >-
+                      The caller rests on a sign-in code or a consent. Earlier arrivals that it did not send, and the
+                      provinces that asked earlier, are left out. It is set whether or not anything was left out.
                   followed_by:
                     type: array
                     items:

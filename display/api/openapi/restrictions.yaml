@@ -557,6 +557,11 @@ components:
         stale:
           type: boolean
           description: No quorum confirmed that the data is current, so acknowledged writes may be missing.
+        masked:
+          type: boolean
+          description: >-
+            The caller rests on a sign-in code or a consent. Of earlier restrictions, it gets only those that have not
+            ended, without their texts. It is set whether or not anything was left out.
         restrictions: {type: array, items: {$ref: "#/components/schemas/HeldRestriction"}}
     HeldRestriction:
       type: object

@@ -135,6 +135,11 @@ paths:
                   schedule: {type: string, example: cn@1}
                   as_of: {type: string}
                   remarks: {$ref: "#/components/schemas/ImmunisationRemarks"}
+                  masked:
+                    type: boolean
+                    description: >-
+                      The caller rests on a sign-in code or a consent. Earlier doses count in `courses`, but are not
+                      listed. It is set whether or not anything was left out.
                   doses:
                     type: array
                     items:
@@ -435,4 +440,4 @@ components:
       type: array
       items:
         type: string
-        enum: [no_record, no_birth_date, birth_date_differs, doubtful_number, stale, cut, withheld, adult, clinic_decides]
+        enum: [no_record, no_birth_date, birth_date_differs, doubtful_number, stale, cut, adult, clinic_decides]

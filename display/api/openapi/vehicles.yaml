@@ -304,6 +304,11 @@ components:
       required: [passes]
       properties:
         passes: {type: array, items: {$ref: "#/components/schemas/VehiclePass"}}
+        masked:
+          type: boolean
+          description: >-
+            The caller rests on a sign-in code or a consent. Passes that ended earlier are left out. It is set whether
+            or not anything was left out.
         next: {type: string}
     VehiclePass:
       type: object

@@ -13,9 +13,6 @@ import (
 
 const maxConditions = 16
 
-// remarkWithheld says that the courses count doses that the caller may not see.
-const remarkWithheld = "withheld"
-
 type question struct {
 	subject
 	Schedule   string   `json:"schedule"`
@@ -62,13 +59,9 @@ func (h *handler) lookup(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	isWithheld := false
+	out.Masked = from > 0
 	for i, d := range p.doses {
-		if isBoothOfAnotherSite(caller, d.Site) {
-			continue
-		}
-		if moment.Day(d.Day).Start() < from {
-			isWithheld = true
+		if isBoothOfAnotherSite(caller, d.Site) || moment.Day(d.Day).Start() < from {
 			continue
 		}
 		d.Site = core.SiteShown(web.Visit(r), d.Site)
@@ -78,9 +71,6 @@ func (h *handler) lookup(w http.ResponseWriter, r *http.Request) error {
 			shown.Verdict = e.Doses[i]
 		}
 		out.Doses = append(out.Doses, shown)
-	}
-	if isWithheld {
-		out.Remarks = append(out.Remarks, remarkWithheld)
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	return web.WriteJSON(w, http.StatusOK, &out)

@@ -1700,6 +1700,8 @@ type Restriction struct {
 
 // Restrictions defines model for Restrictions.
 type Restrictions struct {
+	// Masked The caller rests on a sign-in code or a consent. Of earlier restrictions, it gets only those that have not ended, without their texts. It is set whether or not anything was left out.
+	Masked       bool              `json:"masked,omitzero"`
 	Person       Person            `json:"person"`
 	Restrictions []HeldRestriction `json:"restrictions"`
 
@@ -2155,6 +2157,8 @@ type VehiclePass struct {
 
 // VehiclePasses defines model for VehiclePasses.
 type VehiclePasses struct {
+	// Masked The caller rests on a sign-in code or a consent. Passes that ended earlier are left out. It is set whether or not anything was left out.
+	Masked bool          `json:"masked,omitzero"`
 	Next   string        `json:"next,omitzero"`
 	Passes []VehiclePass `json:"passes"`
 }
@@ -2511,6 +2515,9 @@ type ShowArrivalsResponse struct {
 		Unasked  bool     `json:"unasked,omitzero"`
 		Until    string   `json:"until,omitzero"`
 	} `json:"followed_by,omitzero"`
+
+	// Masked The caller rests on a sign-in code or a consent. Earlier arrivals that it did not send, and the provinces that asked earlier, are left out. It is set whether or not anything was left out.
+	Masked   bool `json:"masked,omitzero"`
 	Measures []struct {
 		Cause string `json:"cause,omitzero"`
 		From  string `json:"from,omitzero"`
@@ -3328,6 +3335,9 @@ type LookUpImmunisationsResponse struct {
 		Status  string         `json:"status"`
 		Vaccine string         `json:"vaccine"`
 	} `json:"doses"`
+
+	// Masked The caller rests on a sign-in code or a consent. Earlier doses count in `courses`, but are not listed. It is set whether or not anything was left out.
+	Masked  bool                `json:"masked,omitzero"`
 	Person  Person              `json:"person"`
 	Remarks ImmunisationRemarks `json:"remarks"`
 

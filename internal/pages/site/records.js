@@ -4,6 +4,9 @@
 
 const readAbout = async (path, person, more) => (await ask(path + "?" + new URLSearchParams({ person, ...more }), { person, limit: 8000 })).json();
 
+// maskedHint says that an answer may lack the past, and what to do.
+const maskedHint = (answer) => answer.masked && ui.el("p", { class: "hint" }, ui.t("masked"), ui.t("seeAll"));
+
 // timelineIn fills a screen when it is opened. load returns {rows: [[when, what]], whole, next, hint},
 // and gets next back for the older rows.
 function timelineIn(id, load) {
@@ -63,5 +66,5 @@ timelineIn("looks", async (t, person, to) => {
     return [dated(e.at), who + t.colon + deedOf(t, e)];
   };
   others.sort((a, b) => Date.parse(b.at) - Date.parse(a.at));
-  return { rows: others.map(row), next: log.next, hint: others.some(unnamed) && t.gatesUnnamed, whole: !(log.silent || []).length && !(log.missing || []).length };
+  return { rows: others.map(row), next: log.next, hint: others.some(unnamed) && t.gatesUnnamed + t.seeAll, whole: !(log.silent || []).length && !(log.missing || []).length };
 });

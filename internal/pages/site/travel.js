@@ -83,7 +83,7 @@ screens.travel = async (box, p) => {
     try {
       const got = await readAbout("/v1/arrivals", p.person);
       if (!wanted()) return;
-      ui.put(lists, travelLists(got, (a) => send("/v1/arrivals/end", { person: p.person, arrival: a.id })));
+      ui.put(lists, maskedHint(got), travelLists(got, (a) => send("/v1/arrivals/end", { person: p.person, arrival: a.id })));
       if (got.stopped) return ui.put(form, ui.notice("info", "", ui.t("arrivalCodes.no_outbreak")));
       const asking = got.arrivals.some((a) => (a.state === "checking" && tries === 1) || a.provinces.some((o) => o.state === "asking"));
       if (asking && tries < ASKING_READS) setTimeout(() => wanted() && read(tries + 1), 1000 << tries);

@@ -12,7 +12,7 @@ screens.vehicles = async (box, p) => {
   const item = (v) => ui.el("div", { class: "next" }, vehicleSheet(v), vehiclePrinter(v), /^(awaits|approved)/.test(v.state) && [
     v.crew.some((m) => m.own && !m.agreed) && button(v, "agreement", "vehicleAgree", { kind: "main" }), button(v, "withdrawal", "vehicleLeave", { confirm: ui.t("vehicleLeaveSure") }),
   ]);
-  const read = (note) => readAbout("/v1/vehicles", p.person).then(({ passes }) => ui.put(list, note, passes.map(item)), (e) => ui.put(list, ui.notice("bad", "", ui.why(e))));
+  const read = (note) => readAbout("/v1/vehicles", p.person).then((got) => ui.put(list, note, maskedHint(got), got.passes.map(item)), (e) => ui.put(list, ui.notice("bad", "", ui.why(e))));
   ui.put(box, ui.el("p", { class: "hint" }, ui.t("vehicleConsent")), list, vehicleForm(false, (body) => send("", body), vehicleFault));
   return read();
 };

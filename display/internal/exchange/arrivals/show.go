@@ -30,6 +30,7 @@ type Answer struct {
 	Measures   []Measure  `json:"measures"`
 	FollowedBy []Follower `json:"followed_by"`
 	Stopped    bool       `json:"stopped,omitempty"` // no outbreak is in force
+	Masked     bool       `json:"masked,omitzero"`   // the caller sees only a part of the person's history
 }
 
 // IsZero reports whether the answer has no records.
@@ -136,6 +137,7 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	out.Stopped = h.declared.Period(h.Now()).IsOver(h.Now())
+	out.Masked = from > 0
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 

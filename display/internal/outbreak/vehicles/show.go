@@ -45,6 +45,7 @@ type Member struct {
 type page struct {
 	Passes []Answer `json:"passes"`
 	Next   string   `json:"next,omitempty"`
+	Masked bool     `json:"masked,omitzero"` // the caller sees only a part of the person's history
 }
 
 func dayOf(ms int64) string { return moment.DayOf(ms).String() }
@@ -100,9 +101,9 @@ func (h handler) signToken(p pass, a Answer) (string, error) {
 	})
 }
 
-// writePasses closes tx, and responds with the passes.
-func (h handler) writePasses(w http.ResponseWriter, tx *core.Tx, all []pass, own []identity.Person, next []byte) (err error) {
-	out := page{[]Answer{}, hex.EncodeToString(next)}
+// writePasses closes tx, and responds with out, to which it adds the passes.
+func (h handler) writePasses(w http.ResponseWriter, tx *core.Tx, all []pass, own []identity.Person, out page) (err error) {
+	out.Passes = []Answer{}
 	for _, p := range all {
 		entry := p.answer(h.Core, tx, own)
 		if entry.State == approved && !h.IsUnknown(shard) { // else a revocation may be missing
@@ -139,7 +140,7 @@ func (h handler) showOwn(w http.ResponseWriter, r *http.Request) error {
 		all = append(all, passesFrom(tx, document, min(from, h.Now()))...)
 	}
 	all = slices.DeleteFunc(all, func(p pass) bool { return core.ByOfficer(v, person) && !v.Covers(p.Office) })
-	return h.writePasses(w, tx, all, own, nil)
+	return h.writePasses(w, tx, all, own, page{Masked: from > 0})
 }
 
 // showOffice is GET /v1/vehicles/office.
@@ -164,11 +165,11 @@ func (h handler) showOffice(w http.ResponseWriter, r *http.Request) error {
 	territory, tx := divisions.Code(division).Prefix(), h.Begin(r.Context())
 	if q.Get("pass") == "" {
 		all, next := scanIndex(tx.Shard(shard), key(tableByOffice, []byte(territory)), after, limit)
-		return h.writePasses(w, tx, all, nil, next)
+		return h.writePasses(w, tx, all, nil, page{Next: hex.EncodeToString(next)})
 	}
 	id, _ := displaypb.ParseID(q.Get("pass")) // no pass has the zero id
 	if p := passOf(tx.Shard(shard), id); p.VehicleApplied != nil && strings.HasPrefix(p.Office, territory) {
-		return h.writePasses(w, tx, []pass{p}, nil, nil)
+		return h.writePasses(w, tx, []pass{p}, nil, page{})
 	}
-	return h.writePasses(w, tx, nil, nil, nil)
+	return h.writePasses(w, tx, nil, nil, page{})
 }

@@ -301,5 +301,6 @@ func (h *Handler) showRestrictions(w http.ResponseWriter, r *http.Request) error
 		Person       identity.Person `json:"person"`
 		Restrictions []Answer        `json:"restrictions"`
 		Stale        bool            `json:"stale"`
-	}{person, shown, stale})
+		Masked       bool            `json:"masked,omitzero"` // the caller sees only a part of the person's history
+	}{person, shown, stale, from > 0})
 }

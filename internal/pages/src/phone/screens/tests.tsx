@@ -4,6 +4,7 @@ import type { components } from "@api/display";
 import { catalogue } from "../../shared/catalogue";
 import type { PersonProps } from "../model";
 import { Pending, useRequest } from "../request";
+import { Masked } from "./masked";
 import { type Origin, originOf, readOrigins } from "./origins";
 
 type PersonRecord = components["schemas"]["Record"];
@@ -26,6 +27,8 @@ const t = catalogue(
     entered: "外省检测，凭报告录入",
     lapsed: "此结果已不影响健康码",
     none: "没有检测记录",
+    noneOfCovid: "没有新冠核酸检测记录",
+    masked: "为保护隐私，本机可能不显示其他疾病的检测结果，例如登录前的结果。",
     incomplete: "部分记录暂时查不到",
   },
   {
@@ -43,6 +46,8 @@ const t = catalogue(
     entered: "Entered from a report of another province",
     lapsed: "This result no longer affects the code",
     none: "No test is on record",
+    noneOfCovid: "No COVID-19 test is on record",
+    masked: "For privacy, this phone may not show results for other diseases, such as those from before it signed in. ",
     incomplete: "Some records are unavailable now",
   },
 );
@@ -76,7 +81,8 @@ export function Tests({ person: { person, tail } }: PersonProps) {
     <div id="records">
       <Pending request={request} />
       {record?.whole === false && <p class="notice">{t.incomplete}</p>}
-      {record?.whole && !entries.length && <p class="empty">{t.none}</p>}
+      {record?.masked && <Masked what={t.masked} />}
+      {record?.whole && !entries.length && <p class="empty">{record.masked ? t.noneOfCovid : t.none}</p>}
       {entries.map((entry) => (
         <TestCard
           key={entry}

@@ -7,7 +7,7 @@ export const t = catalogue(
     line: (source: string, days: string) => `${source}：${days}`,
     none: "已收到的数据中没有记录",
     incomplete: "不完整",
-    withheld: (day: string) => `为保护隐私，${day} 之前的行程未显示。要看全部，请换一个地点再领一张登录条，在本机登录。`,
+    withheld: (day: string) => `为保护隐私，${day} 之前的行程未显示。`,
     disputed: "（有异议）",
     starMeans: "* 该城市有风险区，不表示您去过风险区",
     riskUnknown: "? 该城市的风险情况不详",
@@ -26,8 +26,7 @@ export const t = catalogue(
     line: (source, days) => `${source}: ${days}`,
     none: "Nothing in the data received",
     incomplete: "Incomplete",
-    withheld: (day) =>
-      `For privacy, days before ${day} are hidden. To see them, sign in here again with a slip from another site.`,
+    withheld: (day) => `For privacy, days before ${day} are hidden. `,
     disputed: " (disputed)",
     starMeans: "* The city has a risk area. You need not have been in it",
     riskUnknown: "? The city's risk is not known",

@@ -9,6 +9,7 @@ import { Icon } from "../icons";
 import type { Person, PersonProps } from "../model";
 import { Pending, useRequest } from "../request";
 import { Unbroken } from "../unbroken";
+import { Masked } from "./masked";
 import { sourceKinds, t } from "./trips-texts";
 
 type Card = components["schemas"]["Card"];
@@ -79,7 +80,7 @@ function Summary({ person, card }: PersonProps & { card: Card }) {
       </div>
       <p class="hint">{t.heading(days)}</p>
       <p id="cities">{cities.length ? t.list(cities.map(cityLabel)) : withoutCities}</p>
-      {withheldBefore && <p class="hint">{t.withheld(withheldBefore)}</p>}
+      {withheldBefore && <Masked what={t.withheld(withheldBefore)} />}
       {marks.includes("*") && <p class="hint">{t.starMeans}</p>}
       {marks.includes("?") && <p class="hint">{t.riskUnknown}</p>}
       {gapsOf(card).length > 0 && <p class="hint">{t.gaps}</p>}

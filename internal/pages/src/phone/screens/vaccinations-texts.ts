@@ -7,6 +7,7 @@ export const t = catalogue(
     dose: (number: number) => `第 ${number} 剂`,
     others: "其他疫苗",
     hint: "接种安排以接种门诊为准。",
+    masked: "本机登录前如有接种，已计入下表，但不逐条显示。",
     given: "接种记录",
     birthDate: "出生日期（只用于本次查询，不保存）",
     showDue: "查看应种疫苗",
@@ -19,6 +20,7 @@ export const t = catalogue(
     dose: (number) => `Dose ${number}`,
     others: "Other vaccines",
     hint: "Your clinic decides what is given.",
+    masked: "Any doses from before this phone signed in are counted below, but not listed. ",
     given: "Doses",
     birthDate: "Birth date (it is not stored)",
     showDue: "Show what is due",
@@ -81,7 +83,6 @@ export const remarks = catalogue<Record<string, string>>(
     birth_date_differs: "出生日期与证件号码不一致",
     stale: "最新的记录可能还没有到",
     cut: "部分记录暂时查不到",
-    withheld: "本机登录前的接种已计入下表，但不逐条显示。",
   },
   {
     no_record:
@@ -90,6 +91,5 @@ export const remarks = catalogue<Record<string, string>>(
     birth_date_differs: "The birth date is not that of the document",
     stale: "The newest doses may be missing",
     cut: "Some records are missing now",
-    withheld: "Doses from before this phone signed in are counted below, but not listed.",
   },
 );

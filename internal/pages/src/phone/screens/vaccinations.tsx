@@ -5,6 +5,7 @@ import { useState } from "preact/hooks";
 import { SiteName } from "../../shared/site-name";
 import type { PersonProps } from "../model";
 import { Pending, useRequest } from "../request";
+import { Masked } from "./masked";
 import { courseStates, doseReasons, doseStates, remarks, t } from "./vaccinations-texts";
 
 type Lookup = operations["lookUpImmunisations"]["responses"][200]["content"]["application/json"];
@@ -103,6 +104,7 @@ function Schedule({ lookup }: { lookup: Lookup }) {
           {remarks[remark]}
         </p>
       ))}
+      {lookup.masked && <Masked what={t.masked} />}
       <ul class="rows">
         {courses
           .sort((a, b) => rank(a) - rank(b))
