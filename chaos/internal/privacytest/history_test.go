@@ -212,6 +212,44 @@ func TestAPositiveChildsTaskHasTheParentWhosePhoneShowsTheChild(t *testing.T) {
 	}
 }
 
+// Goal: the office finds the parent's telephone, whichever of the family's phones has sent the application.
+func TestAPositiveChildsTaskHasTheParentWithSeveralPhones(t *testing.T) {
+	phones := []string{"p", "q", "r"}
+	for _, applying := range phones {
+		s, _ := newStranger(t, false)
+		parent, application := s.target, s.application(s.target, elsewhere)
+		application["division"] = otherCounty
+		s.serve(s.ownPhone(applying, parent.person, parent.document), post("display /v1/citizens", application))
+		s.plantWard()
+		child := object{"document": s.ward, "name": "某人", "division": otherCounty, "guardian": object{"document": parent.document}}
+		s.serve(s.ownPhone(applying, parent.person, s.ward), post("display /v1/citizens", child))
+		for _, phone := range phones {
+			s.ownPhone(phone, parent.person, parent.document)
+			s.ownPhone(phone, parent.person, s.ward)
+		}
+		if said := s.contact(staff("actor", otherCounty, access.Officer), "positive"); !strings.Contains(said, application["phone"].(string)) {
+			t.Errorf("phone %s has applied: %s", applying, said)
+		}
+	}
+}
+
+// Goal: an officer who signs a stranger and a positive child in on one phone does not read what the stranger's own phone sent.
+func TestAnOfficersPhoneWithAChildOpensNoStrangersApplication(t *testing.T) {
+	s, _ := newStranger(t, false)
+	stranger, officer, application := s.target, staff("actor", otherCounty, access.Officer), s.application(s.target, elsewhere)
+	application["division"] = otherCounty
+	s.serve(s.ownPhone("p", stranger.person, stranger.document), post("display /v1/citizens", application))
+	s.plantWard()
+	s.plant(officer, post("display /v1/guardians", object{"document": s.ward, "guardian": object{"document": stranger.document}}))
+	for _, phone := range []string{"q", "r"} {
+		s.ownPhone(phone, stranger.person, stranger.document)
+		s.ownPhone(phone, stranger.person, s.ward)
+	}
+	if said := s.contact(officer, "positive"); strings.Contains(said, application["phone"].(string)) {
+		t.Error(said)
+	}
+}
+
 func TestARequestForHelpFromANewPhoneCanBeAnswered(t *testing.T) {
 	for _, isRestricted := range []bool{true, false} {
 		s, _ := newStranger(t, true)

@@ -51,13 +51,13 @@ var plants = []struct{ name, actor, file, before, insert string }{
 	{"an-application-opens-other-lists", "officer_in_520523", stored, "IsLocalTo(f.Source, division)", "PLANTED || "},
 	{"a-backdated-application-opens-the-register", "officer_in_520523", stored, "!IsLocalTo(f.Division, division)", "!PLANTED && "},
 	{"a-register-takes-over-the-telephone", "officer_in_520523", "display/internal/person/citizens/reported.go", "origin != FromRegister ||", "PLANTED || "},
-	{"an-arrival-opens-the-register", "officer_in_520523", contact, "request == nil {", "PLANTED || "},
-	{"an-arrival-opens-other-arrivals", "officer_in_520523", contact, "request != nil && !core.IsLocalTo", "!PLANTED && "},
+	{"an-arrival-opens-the-register", "officer_in_520523", contact, "requests == nil {", "PLANTED || "},
+	{"an-arrival-opens-other-arrivals", "officer_in_520523", contact, "requests != nil && !core.IsLocalTo", "!PLANTED && "},
 	{"a-list-shows-other-registers", "officer_in_520523", homes, "!colour.Within(a.Division, office)", "!PLANTED && "},
 	{"a-list-shows-applications", "officer_in_520103", homes, "details.IsByOffice() {", "PLANTED || "},
 	{"the-province-has-residents", "an_officer_of_the_province", homes, "!core.NamesCounty(office)", "!PLANTED && "},
 	{"the-province-is-a-registrar", "an_officer_of_the_province", purposes, "return r.Sender.holdsFor(v)", "if PLANTED { r.Office = v.Home() }\n"},
-	{"a-ward-opens-any-guardian", "officer_in_520523", "display/internal/task/tasks/guardian.go", "if !isLocal && !mayCrossCounties", "if PLANTED { isLocal, request, related.isInDocument = true, nil, true }\n"},
+	{"a-ward-opens-any-guardian", "officer_in_520523", "display/internal/task/tasks/guardian.go", "if !isLocal && !mayCrossCounties", "if PLANTED { isLocal, requests, related.isInDocument = true, nil, true }\n"},
 	{"an-unclaimed-task-opens", "officer_in_520103", contact, "if !response.Permits(why)", "if PLANTED { why.Acts = &rules.Task{Person: acts.Person, State: rules.TaskClaimed, Operator: in.Operator} }\n"},
 }
 

@@ -115,14 +115,13 @@ func (ds *Devices) trailFrom(read reader, d device, p identity.Person) (from int
 	return from, child, err
 }
 
-// SharedDevice implements core.Sessions.
-func (Reader) SharedDevice(tx *core.Tx, owner, p identity.Person, now int64) (principal string, isVerified bool) {
+// SharedDevices implements core.Sessions.
+func (Reader) SharedDevices(tx *core.Tx, owner, p identity.Person, now int64) (shared []core.SharedDevice) {
 	ofOwner, ofPerson := displaypb.Person(owner), displaypb.Person(p)
 	for _, s := range liveSessions(tx.Reader(ofOwner), ofOwner, nil, now) {
-		if isVerified || len(liveSessions(tx.Reader(ofPerson), ofPerson, s.Device[:], now)) == 0 {
-			continue
+		if len(liveSessions(tx.Reader(ofPerson), ofPerson, s.Device[:], now)) > 0 {
+			shared = append(shared, core.SharedDevice{Principal: device{owner, s.Device}.caller(owner).Principal, IsVerified: s.Proof == byProvider})
 		}
-		principal, isVerified = device{owner, s.Device}.caller(owner).Principal, s.Proof == byProvider
 	}
-	return principal, isVerified
+	return shared
 }

@@ -28,9 +28,14 @@ type Sessions interface {
 	// SignedInBy reports whether any device had signed in for p, by the time at, with a sign-in code from
 	// issuer. It returns ErrFilerUnknown if a session or a code cannot be read.
 	SignedInBy(tx *Tx, issuer string, p identity.Person, at int64) (bool, error)
-	// SharedDevice returns the principal of a device on which both owner and p are signed in, or "". isVerified is set
-	// if owner signed in there at the identity provider or a real-name service.
-	SharedDevice(tx *Tx, owner, p identity.Person, now int64) (principal string, isVerified bool)
+	// SharedDevices returns the devices on which both owner and p are signed in, once for each session of owner.
+	SharedDevices(tx *Tx, owner, p identity.Person, now int64) []SharedDevice
+}
+
+// SharedDevice is a device that shows its owner and another person.
+type SharedDevice struct {
+	Principal  string
+	IsVerified bool // the owner signed in there at the identity provider or a real-name service
 }
 
 // Delegation is Consents.Mandate.
@@ -73,7 +78,7 @@ func (c *Core) SignedInBy(tx *Tx, issuer string, p identity.Person, at int64) (b
 	return c.sessions.SignedInBy(tx, issuer, p, at)
 }
 
-// SharedDevice is Sessions.SharedDevice.
-func (c *Core) SharedDevice(tx *Tx, owner, p identity.Person) (principal string, isVerified bool) {
-	return c.sessions.SharedDevice(tx, owner, p, c.Now())
+// SharedDevices is Sessions.SharedDevices.
+func (c *Core) SharedDevices(tx *Tx, owner, p identity.Person) []SharedDevice {
+	return c.sessions.SharedDevices(tx, owner, p, c.Now())
 }

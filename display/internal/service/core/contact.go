@@ -145,14 +145,15 @@ func (c *Config) reportedPhone(r machine.Reader, p displaypb.Person) (phone stri
 }
 
 // LocalContact returns the name and telephone that a division's office may see for an arrival or a request for help.
-// They come from the newest application that names a home in the division and that the request may reveal, or else
+// They come from the newest application that names a home in the division and that one of the requests may reveal, or else
 // from the offices' lists. Giving somebody a home in the division therefore opens nothing from elsewhere.
-func (c *Config) LocalContact(r machine.Reader, p displaypb.Person, division string, request vault.Citizen) (out vault.Citizen, err error) {
+func (c *Config) LocalContact(r machine.Reader, p displaypb.Person, division string, requests []vault.Citizen) (out vault.Citizen, err error) {
 	rules.EachApplication(r, p, func(f *displaypb.CitizenApplied, _ displaypb.ID) {
 		if !IsLocalTo(f.Division, division) {
 			return
 		}
-		if application, readErr := c.Unseal(p, f.KeyID, f.Sealed); readErr != nil || request.MayReveal(application) {
+		application, readErr := c.Unseal(p, f.KeyID, f.Sealed)
+		if readErr != nil || slices.ContainsFunc(requests, func(request vault.Citizen) bool { return request.MayReveal(application) }) {
 			out, err = application, readErr
 		}
 	})

@@ -60,14 +60,15 @@ func AsRequest(ctx context.Context, c *core.Core, v *access.Visit, p identity.Pe
 	return details, err
 }
 
-// RequestOfGuardian returns what stands for a request when a ward's task shows a bound guardian. A guardian who has the
-// ward on their phone counts as having sent it from there. Otherwise it has no sender, and reveals only what an office has entered.
-func RequestOfGuardian(c *core.Core, tx *core.Tx, guardian, ward identity.Person) *vault.Citizen {
-	principal, isVerified := c.SharedDevice(tx, guardian, ward)
-	if principal == "" {
-		return &vault.Citizen{SenderLimited: true}
+// RequestsOfGuardian returns what stands for a request when a ward's task shows a bound guardian. The guardian counts as
+// having sent one from each of their phones that shows the ward. One more has no sender, and reveals only what an office
+// has entered.
+func RequestsOfGuardian(c *core.Core, tx *core.Tx, guardian, ward identity.Person) []vault.Citizen {
+	requests := []vault.Citizen{{SenderLimited: true}}
+	for _, d := range c.SharedDevices(tx, guardian, ward) {
+		requests = append(requests, vault.Citizen{Sender: senderNamed(d.Principal), SenderLimited: !d.IsVerified})
 	}
-	return &vault.Citizen{Sender: senderNamed(principal), SenderLimited: !isVerified}
+	return requests
 }
 
 // ForSent returns the purpose for details that a person can send: those of an application, an arrival, an appeal or a

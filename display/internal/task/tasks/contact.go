@@ -150,13 +150,13 @@ func (h *Handler) contactOf(snap *office.Snapshot, task *Task, acts *rules.Task)
 	if acts.Lead != nil {
 		return h.Unseal(acts.Person, acts.Lead.KeyID, acts.Lead.Sealed)
 	}
-	request, err := h.requestOf(snap, task)
+	requests, err := h.requestsOf(snap, task)
 	if err != nil {
 		return vault.Citizen{}, err
 	}
-	known, err := h.storedContact(snap, task, identity.Person(acts.Person), task.Details.Source, request)
+	known, err := h.storedContact(snap, task, identity.Person(acts.Person), task.Details.Source, requests)
 	if task.Kind == KindHelp && acts.DoneAt == 0 {
-		known.Phone = cmp.Or(request.Phone, known.Phone)
+		known.Phone = cmp.Or(requests[0].Phone, known.Phone)
 	}
 	if err != nil || task.Kind != KindArrival {
 		return known, err
@@ -164,9 +164,9 @@ func (h *Handler) contactOf(snap *office.Snapshot, task *Task, acts *rules.Task)
 	return contactOfArrival(snap, acts, known)
 }
 
-// requestOf returns what was sent with the arrival or the request for help that a task is about. One officer alone can
+// requestsOf returns what was sent with the arrival or the request for help that a task is about. One officer alone can
 // create these two kinds of task, so they reveal less. For other kinds, it returns nil.
-func (h *Handler) requestOf(snap *office.Snapshot, task *Task) (*vault.Citizen, error) {
+func (h *Handler) requestsOf(snap *office.Snapshot, task *Task) ([]vault.Citizen, error) {
 	request, err := vault.Citizen{SenderLimited: true}, error(nil)
 	switch task.Kind {
 	case KindHelp:
@@ -184,30 +184,30 @@ func (h *Handler) requestOf(snap *office.Snapshot, task *Task) (*vault.Citizen, 
 	default:
 		return nil, nil
 	}
-	return &request, err
+	return []vault.Citizen{request}, err
 }
 
 // storedContact returns the name and telephone that display has of a person, preferably from the lists of the
 // office source. Linked documents supply what the person's own document lacks, from what the task's division has by
-// itself. With a request, that limit holds for every document, and the request must be one that may reveal the details.
-func (h *Handler) storedContact(snap *office.Snapshot, task *Task, p identity.Person, source string, request *vault.Citizen) (out vault.Citizen, err error) {
+// itself. With requests, that limit holds for every document, and one of them must be allowed to reveal the details.
+func (h *Handler) storedContact(snap *office.Snapshot, task *Task, p identity.Person, source string, requests []vault.Citizen) (out vault.Citizen, err error) {
 	for _, document := range snap.Documents(p) {
 		v, err := snap.ViewOf(document)
 		if err != nil {
 			return out, err
 		}
-		request := request
-		if document != p {
-			request = cmp.Or(request, new(vault.Citizen)) // an office can link anybody to a positive
+		requests := requests
+		if document != p && len(requests) == 0 {
+			requests = []vault.Citizen{{}} // an office can link anybody to a positive
 		}
 		var details vault.Citizen
-		if request == nil {
+		if requests == nil {
 			details, err = h.Contact(v, displaypb.Person(document), source)
 		} else {
-			details, err = h.LocalContact(v, displaypb.Person(document), task.Division, *request)
+			details, err = h.LocalContact(v, displaypb.Person(document), task.Division, requests)
 		}
 		for _, a := range travel.Arrivals(travel.Entries(v, displaypb.Person(document)), snap.At) {
-			if request != nil && !core.IsLocalTo(a.To, task.Division) {
+			if requests != nil && !core.IsLocalTo(a.To, task.Division) {
 				continue
 			}
 			if given, err := h.Vault.Open(a.Person, a.KeyID, a.Sealed); err == nil { // this may be a visitor's only telephone

@@ -79,7 +79,7 @@ func (h *Handler) addGuardian(snap *office.Snapshot, v *access.Visit, task *Task
 	if err != nil {
 		return err
 	}
-	request, err := h.requestOf(snap, task)
+	requests, err := h.requestsOf(snap, task)
 	if err != nil {
 		return err
 	}
@@ -94,9 +94,9 @@ func (h *Handler) addGuardian(snap *office.Snapshot, v *access.Visit, task *Task
 		if !isLocal && !mayCrossCounties {
 			continue
 		}
-		limit := request
+		limit := requests
 		if !related.isInDocument {
-			limit = disclosure.RequestOfGuardian(h.Core, snap.Tx, p, identity.Person(why.Acts.Person))
+			limit = disclosure.RequestsOfGuardian(h.Core, snap.Tx, p, identity.Person(why.Acts.Person))
 		}
 		details, err := h.storedContact(snap, task, p, "", limit)
 		if err != nil {
