@@ -45,7 +45,7 @@ const (
 	OlderThanSeen     Code = "older_than_seen"
 )
 
-// codes gives every reason a number, so that an evaluation compares no text.
+// codes gives every reason a number, so that an evaluation compares no text. The causes of restrictions come first.
 var codes = [...]Code{Confirmed, Asymptomatic, InitialPositive, CloseContact, SecondaryContact, Entrant, Spacetime, SealedZone,
 	ControlZone, RiskArea, Symptomatic, Recovered, MissedTest, Restricted,
 	Positive, PoolPositive, ResultsConflict, Inconclusive, InvalidSample, ResultPending, NegativeValid, NegativeExpired, NeverTested, NoResult,
@@ -61,6 +61,12 @@ var codeNumber = func() map[Code]int {
 	}
 	return m
 }()
+
+// IsRestriction reports whether a code is the cause of a restriction.
+func (c Code) IsRestriction() bool {
+	number, isKnown := codeNumber[c]
+	return isKnown && number <= codeNumber[Restricted]
+}
 
 // defaultWords are the sentences where a rule set does not state its own.
 //

@@ -3,7 +3,10 @@
 package privacytest
 
 import (
+	"encoding/json"
 	"net/http"
+	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -65,6 +68,36 @@ func TestAnOfficersOwnTaskOpensNoApplication(t *testing.T) {
 	s.openTasks(officer)
 	if claims := strings.Count(strings.Join(s.history, "\n"), "/v1/tasks/batch"); claims != 3 {
 		t.Fatalf("the officer has claimed %d tasks: %v", claims, s.history)
+	}
+}
+
+// Goal: no rule set lets an officer open an application by a level that needs no restriction and no result.
+func TestAnOrangeCodeAloneOpensNoApplication(t *testing.T) {
+	for name, change := range map[string][2]string{
+		"symptoms": {`"symptoms": {"level": "yellow"`, `"symptoms": {"level": "orange"`},
+		"no test":  {`"unproven": "green"`, `"unproven": "orange"`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, _ := newStranger(t, true)
+			from := s.clock.Now().Add(time.Minute).Format(time.RFC3339)
+			draft := strings.NewReplacer(change[0], change[1], `"version": 0`, `"version": 1`, "1970-01-01T00:00:00Z", from).
+				Replace(string(must(os.ReadFile("../../../display/colour/guizhou.json"))))
+			proposed := s.serve(s.pass(staff("op-1", wholeProvince, access.Operator)), post("display /v1/rule-sets", object{"rule_set": json.RawMessage(draft)}))
+			s.plant(staff("op-2", wholeProvince, access.Operator), post("display /v1/approvals", object{"proposal": idsIn(proposed)["proposal"][0]}))
+			s.clock.Advance(100 * time.Hour) // the negative test lapses
+
+			officer, person := s.pass(keeper), s.target.person
+			s.signIn(officer)
+			s.send(s.session, post("display /v1/declarations", object{"person": person, "symptoms": []string{"fever"}}))
+			if record := s.serve(officer, get("/v1/record?person="+person)).Body.String(); !strings.Contains(record, `"level":"orange"`) {
+				t.Fatalf("the code is not orange: %s", record)
+			}
+			s.send(s.session, post("display /v1/help", object{"person": person, "need": "food"}))
+			s.openTasks(officer)
+			if !slices.Contains(s.history, "POST /v1/tasks/batch") {
+				t.Fatalf("no task was claimed: %v", s.history)
+			}
+		})
 	}
 }
 
@@ -251,20 +284,23 @@ func TestAnOfficersPhoneWithAChildOpensNoStrangersApplication(t *testing.T) {
 }
 
 func TestARequestForHelpFromANewPhoneCanBeAnswered(t *testing.T) {
-	for _, isRestricted := range []bool{true, false} {
+	for _, ground := range []string{"a restriction", "a positive", "symptoms"} {
 		s, _ := newStranger(t, true)
 		r := s.target
 		phone, help, want := s.ownPhone("n", r.person, r.document), object{"person": r.person, "need": "medicine"}, s.details[2].text
-		if isRestricted {
+		switch ground {
+		case "a restriction":
 			s.plant(keeper, post("display /v1/restrictions", object{"person": r.person, "reason": "close_contact", "evidence": "case 12"}))
-		} else {
+		case "a positive":
+			s.swab(r, r.tube+"8", "positive")
+		case "symptoms":
 			s.serve(phone, post("display /v1/declarations", object{"person": r.person, "symptoms": []string{"fever"}}))
 			want = "13800000000"
 			help["phone"] = want
 		}
 		s.serve(phone, post("display /v1/help", help))
 		if said := s.contact(keeper, "help"); !strings.Contains(said, want) {
-			t.Errorf("restricted: %t; the office reads %s", isRestricted, said)
+			t.Errorf("with %s, the office reads %s", ground, said)
 		}
 	}
 }

@@ -61,7 +61,7 @@ func (h handler) ask(req *office.Request, in *input) error {
 	if len(in.Phone) > rest.MaxPhone || in.Phone != "" && rest.Telephone(in.Phone) == "" {
 		return rest.Explain(rest.CodePhone)
 	}
-	level := h.levelOf(req, person)
+	level, isInCharge := h.evaluate(req, person)
 	switch asked, err := attempt(req, person); {
 	case err != nil:
 		return err
@@ -79,7 +79,7 @@ func (h handler) ask(req *office.Request, in *input) error {
 	if err != nil {
 		return err
 	}
-	if level > colour.Yellow { // no declaration gives that level, so the office is in charge of the person anyway
+	if isInCharge {
 		details.SenderLimited = false
 	}
 	if f.KeyID, f.Sealed, err = h.Vault.Seal(person, details); err != nil {
@@ -100,11 +100,27 @@ func attempt(req *office.Request, p identity.Person) (citizens.Attempts, error) 
 	})
 }
 
-// levelOf returns the level of a person's code. A code that lacks data is not green, so nobody goes without medicine
-// because a store is down.
-func (h handler) levelOf(req *office.Request, p identity.Person) (level colour.Level) {
-	h.codes.Evaluate(req.Context, p, func(c *code.Evaluation) { level = c.Verdict.Level })
-	return level
+// evaluate returns the level of a person's code, and whether the office is in charge of the person anyway. A code that
+// lacks data is not green, so nobody goes without medicine because a store is down.
+func (h handler) evaluate(req *office.Request, p identity.Person) (level colour.Level, isInCharge bool) {
+	h.codes.Evaluate(req.Context, p, func(c *code.Evaluation) {
+		level, isInCharge = c.Verdict.Level, slices.ContainsFunc(c.Verdict.Reasons, putsOfficeInCharge)
+	})
+	return level, isInCharge
+}
+
+// putsOfficeInCharge reports whether a reason is a restriction or a positive result that keeps its person from moving
+// freely. One officer cannot bring those about. A code's level says nothing of that: a rule set may give any level to a
+// declaration, to a missing test or to missing data.
+func putsOfficeInCharge(r colour.Reason) bool {
+	if r.Level <= colour.Yellow { // a whole district may have missed a test
+		return false
+	}
+	switch r.Code {
+	case colour.Positive, colour.PoolPositive, colour.ResultsConflict, colour.DiseasePositive, colour.DiseaseRetest, colour.DiseaseMeasure:
+		return true
+	}
+	return r.Code.IsRestriction()
 }
 
 // divisionOf returns the division that must help a person: their township, else their county, else the province.
