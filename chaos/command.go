@@ -137,9 +137,9 @@ type Validate struct {
 // Run reads the file, and checks its steps against the province's topology, if there is a province.
 func (c *Validate) Run(k *kong.Context) error {
 	d, err := drill.Load(c.File)
-	if err == nil {
+	if d != nil {
 		t, _ := topology.Load(filepath.Join(c.Data, "topology.json")) // nil without a province
-		err = d.Check(t)
+		err = errors.Join(err, d.Check(t))
 	}
 	if err == nil {
 		steps := fmt.Sprintf("%d steps", len(d.Steps))
@@ -462,20 +462,24 @@ type Engage struct {
 }
 
 // Run pulls the lever.
-func (c *Engage) Run() error {
-	return errors.Join(c.home().Make(), os.WriteFile(c.home().Lever(), fmt.Appendf(nil, "%s, %s\n", c.By, time.Now().Format(time.RFC3339)), 0o644))
+func (c *Engage) Run(k *kong.Context) error {
+	err := errors.Join(c.home().Make(), os.WriteFile(c.home().Lever(), fmt.Appendf(nil, "%s, %s\n", c.By, time.Now().Format(time.RFC3339)), 0o644))
+	if err == nil {
+		fmt.Fprintln(k.Stdout, "the lever is pulled: drills and load runs stop, and none may start until: qianma drill lever release")
+	}
+	return err
 }
 
 // Release is `qianma drill lever release`.
 type Release struct{ Where }
 
 // Run lets drills run again.
-func (c *Release) Run() error {
-	err := os.Remove(c.home().Lever())
-	if errors.Is(err, os.ErrNotExist) {
-		return nil
+func (c *Release) Run(k *kong.Context) error {
+	if err := os.Remove(c.home().Lever()); err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err
 	}
-	return err
+	fmt.Fprintln(k.Stdout, "the lever is released: drills and load runs may run")
+	return nil
 }
 
 // Agent is what a drill starts beside the target.

@@ -380,7 +380,7 @@ func TestValidationFindsWhatARunRefuses(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := d.Check(nil); err == nil || !regexp.MustCompile(`^step 1: .*delay.*\nstep 2: .*limits.processes.*\nstep 3: .*names nothing$`).MatchString(err.Error()) {
+	if err := d.Check(nil); err == nil || !regexp.MustCompile(`^step 1: .*delay.*\nstep 2: .*limits.processes.*\n.*quorum.*\nstep 3: .*names nothing$`).MatchString(err.Error()) {
 		t.Errorf("the check says: %v", err)
 	}
 }

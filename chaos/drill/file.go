@@ -109,7 +109,8 @@ const (
 
 var unknownField = regexp.MustCompile(`field (\S+) not found in type \S+`)
 
-// Parse reads a drill and reports every fault of the file at once.
+// Parse reads a drill and reports every fault of the file at once. It returns the drill beside
+// its faults, unless the file is no YAML.
 func Parse(raw []byte) (*Drill, error) {
 	dec := yaml.NewDecoder(io.LimitReader(bytes.NewReader(raw), fileMax))
 	dec.KnownFields(true)
@@ -118,10 +119,16 @@ func Parse(raw []byte) (*Drill, error) {
 		Limits: Limits{Processes: 1, Quorum: "keep"}, Traffic: traffic.Shape{Tests: 60, Displays: 120},
 		Owes: model.Committed,
 	}
-	if err := dec.Decode(d); err != nil {
-		return nil, errors.New(unknownField.ReplaceAllString(err.Error(), "there is no field $1 here; see reference/drills.md of the manual"))
+	var faults []error
+	err := dec.Decode(d)
+	if fields, ok := errors.AsType[*yaml.TypeError](err); ok {
+		for _, text := range fields.Errors {
+			faults = append(faults, errors.New(unknownField.ReplaceAllString(text, "there is no field $1 here; see reference/drills.md of the manual")))
+		}
+	} else if err != nil {
+		return nil, err
 	}
-	return d, d.Validate()
+	return d, errors.Join(append(faults, d.Validate())...)
 }
 
 // Validate reports every fault of the drill at once.
@@ -230,7 +237,7 @@ func (d *Drill) invariants() []string {
 	return check.Names
 }
 
-// Load finds a drill by its name among those in the binary, or reads a file.
+// Load finds a drill by its name among those in the binary, or reads a file. As Parse, it may return a drill beside its faults.
 func Load(name string) (*Drill, error) {
 	raw, err := drills.Files.ReadFile(name + ".yaml")
 	if errors.Is(err, fs.ErrNotExist) || strings.ContainsAny(name, "/.") {
@@ -243,9 +250,9 @@ func Load(name string) (*Drill, error) {
 	}
 	d, err := Parse(raw)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", name, err)
+		err = fmt.Errorf("%s: %w", name, err)
 	}
-	return d, nil
+	return d, err
 }
 
 // All returns every drill in the binary, by name.

@@ -100,13 +100,14 @@ func (d *Drill) admit(w *admin.World, p fault.Plan, others []fault.Plan) error {
 		touched, down = append(touched, o.Targets...), append(down, o.Down...)
 	}
 	slices.Sort(touched)
+	var refusals []error
 	if n, most := len(slices.Compact(touched)), d.Limits.most(w.Topology); n > most && len(down) > 0 && clustersOf(w.Topology, touched[:n]) > d.Limits.Clusters {
-		return fmt.Errorf("%s would touch %d processes at once; limits.processes allows %d", p.Spec.Fault, n, most)
+		refusals = append(refusals, fmt.Errorf("%s would touch %d processes at once; limits.processes allows %d", p.Spec.Fault, n, most))
 	}
 	if _, lost := Left(w, down); len(lost) > 0 && d.Limits.Quorum != mayLose {
-		return fmt.Errorf("%s would take the quorum of %v; a drill that means it says limits: {quorum: %s}", p.Spec.Fault, lost, mayLose)
+		refusals = append(refusals, fmt.Errorf("%s would take the quorum of %v; a drill that means it says limits: {quorum: %s}", p.Spec.Fault, lost, mayLose))
 	}
-	return nil
+	return errors.Join(refusals...)
 }
 
 // clustersOf counts the clusters that processes belong to.

@@ -12,6 +12,13 @@ import (
 // Check reports every step that a run would refuse on a province of this topology. It asks no process.
 // A nil topology stands for what `qianma up` starts, with all optional subsystems.
 func (d *Drill) Check(t *topology.Topology) error {
+	canDraw := true
+	if d.Mix != nil {
+		d.Mix.validate(func(string, ...any) { canDraw = false })
+	}
+	if !canDraw {
+		return nil // Validate says why
+	}
 	if t == nil {
 		t = d.usualTopology()
 	}
@@ -22,7 +29,7 @@ func (d *Drill) Check(t *topology.Topology) error {
 }
 
 func (d *Drill) usualTopology() *topology.Topology {
-	t := &topology.Topology{Carriers: []string{"unicom", "mobile"}, Shards: map[string]int{catalog.Nucleic: d.Shards}}
+	t := &topology.Topology{Carriers: []string{"unicom", "mobile"}, Shards: map[string]int{catalog.Nucleic: min(max(d.Shards, 0), shardsMax)}}
 	for _, carrier := range t.Carriers {
 		for _, s := range catalog.All {
 			for i := range max(1, s.Replicas) {

@@ -40,11 +40,16 @@ func (d Duration) String() string { return time.Duration(d).String() }
 // UnmarshalYAML reads 1.5s.
 func (d *Duration) UnmarshalYAML(n *yaml.Node) error {
 	v, err := time.ParseDuration(n.Value)
-	if err == nil && v < 0 {
-		err = fmt.Errorf("%s is before it begins", n.Value)
+	if err != nil || v < 0 {
+		return badValue(n, "a duration of 0s or more, such as 1.5s")
 	}
 	*d = Duration(v)
-	return err
+	return nil
+}
+
+// badValue is an error after which the decoder reads on, and so finds the file's other faults.
+func badValue(n *yaml.Node, want string) error {
+	return &yaml.TypeError{Errors: []string{fmt.Sprintf("line %d: %q is not %s", n.Line, n.Value, want)}}
 }
 
 // MarshalJSON writes 1.5s.
@@ -203,7 +208,7 @@ func Prepare(ctx context.Context, w *admin.World, id string, s Spec, seed uint64
 func Sketch(t *topology.Topology, id string, s Spec, seed uint64) (Plan, error) {
 	firstVoter := func(voters []topology.Process, _ int) string { return voters[0].Name }
 	targets, err := find(&admin.World{Topology: t}, firstVoter, s.Target, seed)
-	if err != nil {
+	if _, known := Catalogue[s.Fault]; err != nil || !known { // a drill's validation names an unknown fault
 		return Plan{}, err
 	}
 	return layOut(id, s, seed, targets)

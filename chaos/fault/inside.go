@@ -48,8 +48,11 @@ type Shift time.Duration
 // UnmarshalYAML reads -2h.
 func (d *Shift) UnmarshalYAML(n *yaml.Node) error {
 	v, err := time.ParseDuration(n.Value)
+	if err != nil {
+		return badValue(n, "a duration, such as -2h")
+	}
 	*d = Shift(v)
-	return err
+	return nil
 }
 
 // MarshalJSON writes -2h.
