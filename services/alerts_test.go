@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"go.yaml.in/yaml/v3"
+	"qianma/internal/alerts"
 )
 
 var (
@@ -16,7 +16,7 @@ var (
 )
 
 // TestAlertsAreAboutWhatThereIs holds every metric that the alerts and the board name to
-// those that the code has, and every alert to its part of docs/alerts.md. Whether an
+// those that the code has, and every alert to its runbook. Whether an
 // alert fires when it should is tested by make alerts.
 func TestAlertsAreAboutWhatThereIs(t *testing.T) {
 	tree := open(t, root(t))
@@ -32,24 +32,9 @@ func TestAlertsAreAboutWhatThereIs(t *testing.T) {
 			}
 		}
 	}
-	raw, err := os.ReadFile("package/watch/alerts.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var rules struct {
-		Groups []struct {
-			Rules []struct {
-				Alert, Expr string
-				Annotations struct{ Runbook string }
-			}
-		}
-	}
-	if err := yaml.Unmarshal(raw, &rules); err != nil || len(rules.Groups) != 1 || len(rules.Groups[0].Rules) < 10 {
-		t.Fatalf("the rules cannot be read: %v", err)
-	}
-	for _, r := range rules.Groups[0].Rules {
-		if !tree.leads("README.md", r.Annotations.Runbook) {
-			t.Errorf("%s: %s leads nowhere", r.Alert, r.Annotations.Runbook)
+	for _, c := range alerts.Conditions() {
+		if !tree.leads("README.md", c.Runbook()) {
+			t.Errorf("%s: %s leads nowhere", c.Name, c.Runbook())
 		}
 	}
 	if known("qianma_nothing_of_the_kind") {

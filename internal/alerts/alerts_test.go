@@ -30,12 +30,12 @@ func read(t *testing.T, name string, into any) {
 	}
 }
 
-// Goal: a symptom cannot fire before its cause, and every condition can be shown and evaluated.
+// Goal: a cause is evaluated before its symptoms, and every condition can be shown and evaluated.
 func TestConditionsAreWellFormed(t *testing.T) {
 	for i, c := range Conditions() {
 		for name := range c.CausedBy {
-			if cause := Named(name); cause == nil || slices.Index(Conditions(), cause) >= i || cause.For > c.For {
-				t.Errorf("%s: its cause %s must stand before it, and wait no longer", c.Name, name)
+			if cause := Named(name); cause == nil || slices.Index(Conditions(), cause) >= i {
+				t.Errorf("%s: its cause %s must stand before it", c.Name, name)
 			}
 		}
 		if slices.Contains([]string{c.En.Title, c.En.Effect, c.En.Advice, c.Zh.Title, c.Zh.Effect, c.Zh.Advice, c.Summary}, "") {

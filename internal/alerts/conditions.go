@@ -109,6 +109,15 @@ func Named(name string) *Condition {
 // IsCheckedBy reports whether a checker evaluates the condition.
 func (c *Condition) IsCheckedBy(who Checker) bool { return slices.Contains(c.CheckedBy, who) }
 
+// Wait is For as Prometheus writes it.
+func (c *Condition) Wait() string {
+	return strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(c.For.String())
+}
+
+// yieldsToPending reports whether a cause inhibits the condition even before it fires. A cause that waits
+// longer must, or else its symptom would page first.
+func (c *Condition) yieldsToPending(cause string) bool { return Named(cause).For > c.For }
+
 var incidentLink = regexp.MustCompile(`\]\((incidents/[\w-]+\.md)\)`)
 
 // Runbook is the page to follow: the incident page that the advice links to, or else the alert's own section.

@@ -103,7 +103,7 @@
   severity: critical
   when: max by (carrier) (up{job="qianma"}) == 0
   for: 45s
-  caused_by: {QianmaDrill: []}
+  caused_by: {QianmaDiskFull: [carrier], QianmaDrill: []}
   checked_by: [status]
   problem: carrier_down
   summary: 'carrier {{ $labels.carrier }} is down or unreachable: none of its processes answers'
@@ -120,7 +120,7 @@
   severity: critical
   when: max by (subsystem) (up{job="qianma", subsystem="middlestore"}) == 0 and on () up{job="qianma"} == 1
   for: 45s
-  caused_by: {QianmaDrill: []}
+  caused_by: {QianmaDiskFull: [], QianmaDrill: []}
   checked_by: [status]
   problem: old_data
   summary: 'every middle store is down: green codes turn yellow'
@@ -137,7 +137,7 @@
   severity: critical
   when: max by (subsystem) (up{job="qianma", subsystem=~"nucleic|vaccine|display|places"}) == 0 and on () up{job="qianma"} == 1
   for: 45s
-  caused_by: {QianmaDrill: []}
+  caused_by: {QianmaDiskFull: [], QianmaDrill: []}
   checked_by: [status]
   problem: quorum_lost
   summary: '{{ $labels.subsystem }} is down at every carrier'
@@ -187,23 +187,6 @@
     effect: 同一运营商的其他主机继续服务。再停一台，可能就不能写入。
     advice: 恢复机器或网络，进程会自行启动。维护中的，运行 `qianma drain --undo HOST`。机器已损坏的，改 `province.yaml` 里的 `address` 后运行 `qianma apply`。
 
-- name: QianmaPartition
-  severity: critical
-  when: max by (carrier) (min by (carrier, origin) (qianma_feed_other_carrier_age_seconds{origin=~"[^/]+/(nucleic|display)/.*"})) > 20
-  for: 1m
-  caused_by: {QianmaDiskFull: [], QianmaCarrierDown: [], QianmaSubsystemDown: [], QianmaNoLeader: [], QianmaDrill: []}
-  checked_by: [process, status]
-  problem: partition
-  summary: 'partition: results or restrictions of the other carrier do not reach {{ $labels.carrier }}'
-  en:
-    title: The other carrier's data does not arrive
-    effect: Both carriers run, but one's copy of the other's results or restrictions is over 20 seconds old. Somebody who tested positive there may still be green here.
-    advice: 'Follow [partition](incidents/partition.md): check the link, and restart nothing. The alert lasts until the backlog has drained.'
-  zh:
-    title: 收不到另一运营商的数据
-    effect: 在另一运营商录入的阳性结果或管控措施尚未到达，相关人员在本侧可能仍是绿码。
-    advice: 运行 `qianma status`。若两侧都在运行，请检查两地之间的线路，不要重启进程。
-
 - name: QianmaOverloaded
   severity: critical
   when: >-
@@ -221,6 +204,26 @@
     title: 过载
     effect: 请求超过了进程或代理的能力，一部分被拒绝。手机显示已保存的码，上传会自动重试。
     advice: 用 `qianma status` 查看各主机空闲的处理器。暂停批量任务和压测，或给主机增加处理器。
+
+- name: QianmaPartition
+  severity: critical
+  # A process that has just returned is still catching up.
+  when: >-
+    max by (carrier) (min by (carrier, origin) (qianma_feed_other_carrier_age_seconds{origin=~"[^/]+/(nucleic|display)/.*"}
+      unless on (process) min_over_time(up{job="qianma"}[45s]) == 0)) > 20
+  for: 1m
+  caused_by: {QianmaDiskFull: [], QianmaCarrierDown: [], QianmaSubsystemDown: [], QianmaNoLeader: [], QianmaOverloaded: [], QianmaDrill: []}
+  checked_by: [process, status]
+  problem: partition
+  summary: 'partition: results or restrictions of the other carrier do not reach {{ $labels.carrier }}'
+  en:
+    title: The other carrier's data does not arrive
+    effect: Both carriers run, but one's copy of the other's results or restrictions is over 20 seconds old. Somebody who tested positive there may still be green here.
+    advice: 'Follow [partition](incidents/partition.md): check the link, and restart nothing. The alert lasts until the backlog has drained.'
+  zh:
+    title: 收不到另一运营商的数据
+    effect: 在另一运营商录入的阳性结果或管控措施尚未到达，相关人员在本侧可能仍是绿码。
+    advice: 运行 `qianma status`。若两侧都在运行，请检查两地之间的线路，不要重启进程。
 
 - name: QianmaFactsMissing
   severity: critical
@@ -298,7 +301,7 @@
   severity: critical
   when: max by (carrier) (qianma_probe_code_success == 0 and time() - qianma_probe_timestamp_seconds < 180)
   for: 75s
-  caused_by: {QianmaNoCodes: [], QianmaCarrierDown: [carrier], QianmaMiddleStoresDown: [], QianmaOverloaded: [carrier], QianmaOldCodes: [carrier], QianmaCodesFail: [carrier], QianmaDrill: []}
+  caused_by: {QianmaDiskFull: [], QianmaNoCodes: [], QianmaCarrierDown: [carrier], QianmaMiddleStoresDown: [], QianmaOverloaded: [carrier], QianmaOldCodes: [carrier], QianmaCodesFail: [carrier], QianmaDrill: []}
   checked_by: [prometheus]
   summary: the probe gets no code through the public address of {{ $labels.carrier }}
   en:
@@ -390,7 +393,7 @@
 - name: QianmaProcessDown
   when: up{job="qianma"} == 0
   for: 2m
-  caused_by: {QianmaDiskFull: [carrier, host], QianmaCarrierDown: [carrier], QianmaMiddleStoresDown: [subsystem], QianmaSubsystemDown: [subsystem], QianmaHostDown: [carrier, host], QianmaDrain: [host], QianmaDrill: [], QianmaUpgrade: []}
+  caused_by: {QianmaDiskFull: [carrier, host], QianmaCarrierDown: [carrier], QianmaMiddleStoresDown: [subsystem], QianmaSubsystemDown: [subsystem], QianmaNoLeader: [carrier, subsystem], QianmaHostDown: [carrier, host], QianmaDrain: [host], QianmaDrill: [], QianmaUpgrade: []}
   checked_by: [status]
   summary: '{{ $labels.process }} does not answer'
   en:
@@ -451,7 +454,7 @@
     or 1 - sum by (carrier) (rate(qianma_http_seconds_bucket{pattern=~"GET /v1/(code|opening)", le=~"1|1[.]0"}[$long]))
     / (sum by (carrier) (rate(qianma_http_seconds_bucket{pattern=~"GET /v1/(code|opening)", le="+Inf"}[$long])) > 0.2) > 0.06
   for: 15m
-  caused_by: {QianmaOverloaded: [carrier], QianmaCodesFail: [carrier]}
+  caused_by: {QianmaDiskFull: [carrier], QianmaOverloaded: [carrier], QianmaCodesFail: [carrier]}
   checked_by: [prometheus]
   summary: codes at {{ $labels.carrier }} use their error budget six times too fast
   en:
@@ -552,7 +555,7 @@
 - name: QianmaBehind
   when: qianma_feed_age_seconds > 300
   for: 5m
-  caused_by: {QianmaDiskFull: [], QianmaCarrierDown: [], QianmaSubsystemDown: [], QianmaNoLeader: [], QianmaPartition: [], QianmaDrill: []}
+  caused_by: {QianmaDiskFull: [], QianmaCarrierDown: [], QianmaSubsystemDown: [], QianmaNoLeader: [], QianmaOverloaded: [], QianmaPartition: [], QianmaDrill: []}
   summary: what {{ $labels.process }} knows of {{ $labels.origin }} is {{ $value | humanizeDuration }} old
   en:
     title: Facts do not arrive
@@ -593,7 +596,7 @@
 - name: QianmaBookingsStalled
   when: qianma_bookings_stalled > 0
   for: 15m
-  caused_by: {QianmaDiskFull: [], QianmaCarrierDown: [], QianmaSubsystemDown: [], QianmaNoLeader: [], QianmaPartition: []}
+  caused_by: {QianmaDiskFull: [], QianmaCarrierDown: [], QianmaSubsystemDown: [], QianmaNoLeader: [], QianmaOverloaded: [], QianmaPartition: []}
   summary: '{{ $labels.process }} cannot sell or confirm bookings'
   en:
     title: Bookings are not confirmed
@@ -607,7 +610,7 @@
 - name: QianmaDiseasesStalled
   when: qianma_diseases_stalled > 0
   for: 15m
-  caused_by: {QianmaSubsystemDown: [], QianmaNoLeader: [carrier]}
+  caused_by: {QianmaDiskFull: [carrier], QianmaSubsystemDown: [], QianmaNoLeader: [carrier]}
   summary: '{{ $labels.process }} does not learn of published tests and outbreaks'
   en:
     title: Nucleic hears of no new tests and outbreaks
@@ -725,7 +728,7 @@
 - name: QianmaJobFails
   when: max by (carrier, process, name) (qianma_display_job_stuck == 1 or qianma_display_job_failing == 1 or increase(qianma_display_job_failures_total{cause="panic"}[20m]) > 0)
   for: 15m
-  caused_by: {QianmaMiddleStoresDown: [], QianmaSubsystemDown: [], QianmaNoLeader: [carrier]}
+  caused_by: {QianmaDiskFull: [], QianmaMiddleStoresDown: [], QianmaSubsystemDown: [], QianmaNoLeader: [carrier]}
   summary: the background job {{ $labels.name }} of {{ $labels.process }} keeps failing, panics or does not end
   en:
     title: A background job keeps failing
@@ -766,7 +769,7 @@
 - name: QianmaBreakerOpen
   when: max by (process, peer) (qianma_breaker_state) > 0
   for: 10m
-  caused_by: {QianmaDiskFull: [], QianmaCarrierDown: [], QianmaMiddleStoresDown: [], QianmaSubsystemDown: [], QianmaHostDown: [], QianmaPartition: [], QianmaProcessDown: [], QianmaDrain: [], QianmaDrill: []}
+  caused_by: {QianmaDiskFull: [], QianmaCarrierDown: [], QianmaMiddleStoresDown: [], QianmaSubsystemDown: [], QianmaNoLeader: [], QianmaHostDown: [], QianmaOverloaded: [], QianmaPartition: [], QianmaProcessDown: [], QianmaDrain: [], QianmaDrill: []}
   summary: '{{ $labels.process }} has stopped calling {{ $labels.peer }}'
   en:
     title: A circuit breaker is open

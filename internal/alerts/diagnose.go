@@ -79,12 +79,15 @@ func (o *Observation) Diagnose(now time.Time) []Finding {
 	return o.merge(slices.DeleteFunc(found, func(a monitor.Alert) bool { return a.Severity == "none" }))
 }
 
-// isExplained reports whether one of the alerts inhibits a symptom. A pending cause hides no firing symptom.
+// isExplained reports whether one of the alerts inhibits a symptom.
 func (c *Condition) isExplained(symptom monitor.Alert, alerts []monitor.Alert) bool {
 	return slices.ContainsFunc(alerts, func(cause monitor.Alert) bool {
 		equal, isCause := c.CausedBy[cause.Name]
-		asFarAlong := cause.Firing || !symptom.Firing
-		return isCause && asFarAlong && maps.Equal(only(cause.Labels, equal), only(symptom.Labels, equal))
+		if !isCause {
+			return false
+		}
+		inTime := cause.Firing || !symptom.Firing || c.yieldsToPending(cause.Name)
+		return inTime && maps.Equal(only(cause.Labels, equal), only(symptom.Labels, equal))
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 var rewrite = flag.Bool("rewrite", false, "write the files that are generated from conditions.yaml")
@@ -39,24 +40,54 @@ func quoted(value any) string {
 	return strings.TrimSpace(b.String())
 }
 
-// inhibited is the condition unless a cause fires, or has fired in the last two minutes. Alertmanager's own
-// inhibition ends with the cause, and would then page for the symptoms that outlast a repair by some seconds.
-func (c *Condition) inhibited() string {
-	byLabels := map[string][]string{}
+// grace is how long after the end of its cause a symptom that has never stopped may fire. Backlogs, rates and
+// the probe outlast a repair, and Alertmanager's own inhibition would page for them as soon as the cause ends.
+const grace = 2 * time.Minute
+
+// current selects what a rule has written in this evaluation, and nothing from before a restart of Prometheus.
+func current(selector string) string { return "last_over_time(" + selector + "[5s])" }
+
+// unlessCaused is an expression without the series that a cause explains now.
+func (c *Condition) unlessCaused(expr string) string {
+	causes := map[string][]string{} // by the clause that selects them
 	for _, cause := range slices.Sorted(maps.Keys(c.CausedBy)) {
-		if labels := strings.Join(c.CausedBy[cause], ", "); !Named(cause).NoRule {
-			byLabels[labels] = append(byLabels[labels], cause)
+		state := `alertstate="firing", `
+		if c.yieldsToPending(cause) {
+			state = ""
+		}
+		if !Named(cause).NoRule {
+			clause := fmt.Sprintf("\nunless on (%s) %s", strings.Join(c.CausedBy[cause], ", "), current("ALERTS{"+state+"alertname=~%q}"))
+			causes[clause] = append(causes[clause], cause)
 		}
 	}
-	expr := c.When
-	if len(byLabels) > 0 {
-		expr = "(" + expr + ")"
+	for _, clause := range slices.Sorted(maps.Keys(causes)) {
+		expr += fmt.Sprintf(clause, strings.Join(causes[clause], "|"))
 	}
-	for _, labels := range slices.Sorted(maps.Keys(byLabels)) {
-		expr += fmt.Sprintf("\nunless on (%s) last_over_time(ALERTS{alertstate=\"firing\", alertname=~%q}[2m])", labels, strings.Join(byLabels[labels], "|"))
-	}
-	return strings.ReplaceAll(expr, "\n", "\n          ")
+	return expr
 }
+
+// inhibited returns the alert's expression, and the recording rules that must come before it. A series that a cause
+// has explained stays explained while it holds without a break, until it would fire at the end of the grace.
+// A series that begins after the cause has ended is a new fault, and waits no longer than usual.
+func (c *Condition) inhibited() (expr, records string) {
+	if len(c.CausedBy) == 0 {
+		return c.When, ""
+	}
+	if c.For >= grace {
+		return c.unlessCaused("(" + c.When + ")"), ""
+	}
+	record := func(name, expr string) string {
+		records += fmt.Sprintf("      - record: %s\n        labels: {alertname: %s}\n        expr: %s\n", name, c.Name, folded(expr))
+		return fmt.Sprintf("%s{alertname=%q}", name, c.Name)
+	}
+	holds := current(record("qianma:condition", c.When))
+	const lastExplained = "qianma:explained:timestamp_seconds"
+	explained := record(lastExplained, fmt.Sprintf("timestamp(%[1]s unless (%[2]s))\nor %[3]s{alertname=%[4]q} > time() - %[5]d and %[1]s",
+		holds, c.unlessCaused(holds), lastExplained, c.Name, int((grace-c.For+5*time.Second).Seconds()))) // the margin is for rounding
+	return holds + " unless " + explained, records
+}
+
+func folded(expr string) string { return strings.ReplaceAll(">-\n"+expr, "\n", "\n          ") }
 
 func prometheusRules() string {
 	var b strings.Builder
@@ -69,23 +100,19 @@ func prometheusRules() string {
 		if c.Team != "" {
 			labels += ", team: " + c.Team
 		}
+		expr, records := c.inhibited()
+		b.WriteString(records)
 		fmt.Fprintf(&b, `      - alert: %[1]s
-        expr: >-
-          %[2]s
+        expr: %[2]s
         for: %[3]s
         labels: {%[4]s}
         annotations:
           summary: %[5]s
           description: %[6]s
-          runbook: docs/alerts.md#%[7]s
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/%[1]s'
-`, c.Name, c.inhibited(), c.wait(), labels, quoted(c.Summary), quoted(text.Effect+" "+text.Advice), strings.ToLower(c.Name))
+`, c.Name, folded(expr), c.Wait(), labels, quoted(c.Summary), quoted(text.Effect+" "+text.Advice))
 	}
 	return b.String()
-}
-
-func (c *Condition) wait() string {
-	return strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(c.For.String())
 }
 
 func manualPage() string {
@@ -101,7 +128,7 @@ func manualPage() string {
 		if c.NoRule {
 			kind = "Only `qianma status` and `/ops` show it.%.0s"
 		}
-		fmt.Fprintf(&b, "\n## %s\n\n**%s.** %s "+kind+"\n\nWhat to do: %s\n", c.Name, c.En.Title, c.En.Effect, c.wait(), c.En.Advice)
+		fmt.Fprintf(&b, "\n## %s\n\n**%s.** %s "+kind+"\n\nWhat to do: %s\n", c.Name, c.En.Title, c.En.Effect, c.Wait(), c.En.Advice)
 	}
 	return b.String()
 }

@@ -57,7 +57,7 @@ var signals = []signal{
 
 type values = map[string]float64
 
-var overload = fault{values: values{"shed unicom": 500, "failed-codes unicom": 500, "failed-uploads unicom": 10, "quick unicom": 20, "old unicom": 9}, probe: "swab"}
+var overload = fault{values: values{"shed unicom": 500, "failed-codes unicom": 500, "failed-uploads unicom": 10, "quick unicom": 20, "old unicom": 9}, lingers: values{"age .": 99}, probe: "swab"}
 
 // Goal: in each incident only the cause is announced, within two minutes, and nothing after the repair.
 // Method: promtool runs the shipped rules over a simulated province, on simulated time.
@@ -70,17 +70,21 @@ func TestIncidentsAnnounceTheirCause(t *testing.T) {
 	drilled := carrierLost
 	drilled.values = values{"drill mobile": 1}
 	hostLost := fault{down: "unicom-.*-2", values: values{"breaker unicom": 2}}
+	noQuorum := fault{values: values{"leader unicom-nucleic": 0, "failed-uploads unicom": 10}, lingers: values{"age mobile": 99}, probe: "swab"}
+	noStores := fault{down: "middlestore", lingers: values{"old .": 100}, probe: "code", both: true}
+	partition := fault{values: values{"age .": 99, "breaker .": 2}}
 	incidents := []incident{
 		{name: "a dead process", fault: fault{down: "unicom-nucleic-1"}, lasts: long, alert: "ProcessDown", within: 2 * time.Minute},
 		{name: "a dead host", fault: hostLost, lasts: long, alert: "HostDown"},
 		{name: "a dead carrier", fault: carrierLost, lasts: long, alert: "CarrierDown"},
-		{name: "a partition", fault: fault{values: values{"age .": 99, "breaker .": 2}}, lasts: long, alert: "Partition"},
-		{name: "all middle stores down", fault: fault{down: "middlestore", lingers: values{"old .": 100}, probe: "code", both: true}, lasts: 142 * time.Second, alert: "MiddleStoresDown"},
+		{name: "a partition", fault: partition, lasts: long, alert: "Partition"},
+		{name: "all middle stores down", fault: noStores, lasts: 142 * time.Second, alert: "MiddleStoresDown"},
 		{name: "all of nucleic down", fault: fault{down: "nucleic", lingers: values{"age .": 99}, probe: "swab", both: true}, lasts: long, alert: "SubsystemDown"},
 		{name: "all of places down", fault: fault{down: "places"}, lasts: long, alert: "SubsystemDown"},
-		{name: "no quorum", fault: fault{values: values{"leader unicom-nucleic": 0, "failed-uploads unicom": 10}, lingers: values{"age mobile": 99}, probe: "swab"}, lasts: long, alert: "NoLeader"},
+		{name: "no quorum", fault: noQuorum, lasts: long, alert: "NoLeader"},
 		{name: "overload", fault: overload, lasts: long, alert: "Overloaded"},
 		{name: "a full disk", fault: fault{down: "unicom-(nucleic-1|middlestore)", values: values{"free unicom": 0, "leader unicom": 0, "failed-uploads unicom": 10}, lingers: values{"age mobile": 99}, probe: "swab"}, lasts: long, alert: "DiskFull"},
+		{name: "a full disk under all", fault: fault{down: "nucleic|middlestore", values: values{"free .": 0, "failed-codes .": 50}, probe: "code", both: true}, lasts: long, alert: "DiskFull"},
 		{name: "a dead proxy", fault: fault{probe: "code"}, lasts: long, alert: "ProbeFails", within: 2 * time.Minute},
 		{name: "both proxies dead", fault: fault{probe: "code", both: true}, lasts: long, alert: "NoCodes"},
 		{name: "results do not arrive", fault: fault{probe: "delivery"}, lasts: long, alert: "ResultsLate"},
@@ -91,6 +95,12 @@ func TestIncidentsAnnounceTheirCause(t *testing.T) {
 		{name: "a drain", fault: hostLost, lasts: 15 * time.Minute, drained: "unicom2"},
 		{name: "a dead host beside a drained one", fault: fault{down: "-2"}, lasts: long, drained: "unicom2", alert: "HostDown"},
 		{name: "a drill", fault: drilled, lasts: 5 * time.Minute},
+		{name: "a quorum lost to dead processes", fault: fault{down: "unicom-nucleic", values: values{"breaker .": 2}}, lasts: long, alert: "NoLeader"},
+		{name: "no quorum as a carrier returns", before: carrierLost, fault: noQuorum, lasts: long, alert: "NoLeader"},
+		{name: "a dead host just after its carrier returned", before: carrierLost, pause: scrape, fault: hostLost, lasts: long, alert: "HostDown"},
+		{name: "a partition just after a lost quorum", before: noQuorum, pause: scrape, fault: partition, lasts: long, alert: "Partition"},
+		{name: "a dead carrier just after a drill", before: drilled, pause: scrape, fault: carrierLost, lasts: long, alert: "CarrierDown"},
+		{name: "a host that does not return with its carrier", before: carrierLost, fault: hostLost, lasts: long, alert: "HostDown", within: 2 * time.Minute},
 	}
 	rules, err := filepath.Abs("../../services/package/watch/alerts.yaml")
 	if err != nil {
@@ -112,6 +122,8 @@ type incident struct {
 	name string
 	fault
 	lasts    time.Duration
+	before   fault         // an earlier fault, which is repaired when this one begins
+	pause    time.Duration // or so much sooner
 	drained  string        // a host that is drained meanwhile
 	alert    string        // the only one that may fire; empty: none
 	within   time.Duration // from the first scrape that shows the fault; 0: 90 s, which leaves 30 s for that scrape and for Alertmanager
@@ -124,6 +136,16 @@ func (in incident) promtoolTest() string {
 	repaired := faultBegins + in.lasts
 	end := repaired + aftermath
 	during := func(at, extra time.Duration) bool { return faultBegins <= at && at < repaired+extra }
+	// active returns the fault that shows at a time. The later of two hides the earlier.
+	active := func(at, extra time.Duration) fault {
+		switch {
+		case during(at, extra):
+			return in.fault
+		case time.Minute <= at && at < faultBegins-in.pause+extra:
+			return in.before
+		}
+		return fault{}
+	}
 	add := func(series string, value func(at time.Duration) any) {
 		var samples []string
 		for at := time.Duration(0); at <= end; at += scrape {
@@ -137,21 +159,25 @@ func (in incident) promtoolTest() string {
 			subsystem, host, _ := strings.Cut(process, "-")
 			name := carrier + "-" + process
 			labels := fmt.Sprintf(`job="qianma",carrier=%q,host=%q,subsystem=%q,process=%q}`, carrier, carrier+host, subsystem, name)
-			dies := in.down != "" && regexp.MustCompile(in.down).MatchString(name)
-			add("up{"+labels, func(at time.Duration) any { return number[!dies || !during(at, 0)] })
+			dead := func(at time.Duration) bool {
+				down := active(at, 0).down
+				return down != "" && regexp.MustCompile(down).MatchString(name)
+			}
+			add("up{"+labels, func(at time.Duration) any { return number[!dead(at)] })
 			for _, s := range signals {
 				if !slices.Contains(strings.Split(s.subsystems, "|"), subsystem) {
 					continue
 				}
-				faulty, lingering, total := s.in(in.values, name), s.in(in.lingers, name), 0.0
+				total := 0.0
 				add(s.series+labels, func(at time.Duration) any {
 					value := s.healthy
+					faulty, lingering := s.in(active(at, 0).values, name), s.in(active(at, 90*time.Second).lingers, name)
 					switch {
-					case dies && during(at, 0):
+					case dead(at):
 						return "stale"
-					case faulty != nil && during(at, 0):
+					case faulty != nil:
 						value = *faulty
-					case lingering != nil && during(at, 90*time.Second):
+					case lingering != nil:
 						value = *lingering
 					}
 					if isCounter := strings.Contains(s.series, "_total{") || strings.Contains(s.series, "_bucket{"); isCounter {
@@ -163,13 +189,16 @@ func (in incident) promtoolTest() string {
 			}
 		}
 		probed := func(at time.Duration) time.Duration { return at.Truncate(time.Minute) }
-		fails := func(at time.Duration) bool {
-			return in.probe != "" && (in.both || carrier == "unicom") && during(probed(at), 0)
+		failedStep := func(at time.Duration) string {
+			if f := active(probed(at), 0); f.both || carrier == "unicom" {
+				return f.probe
+			}
+			return ""
 		}
 		labels := fmt.Sprintf("{carrier=%q}", carrier)
 		add("qianma_probe_timestamp_seconds"+labels, func(at time.Duration) any { return probed(at).Seconds() })
-		add("qianma_probe_success"+labels, func(at time.Duration) any { return number[!fails(at)] })
-		add("qianma_probe_code_success"+labels, func(at time.Duration) any { return number[!fails(at) || in.probe != "code"] })
+		add("qianma_probe_success"+labels, func(at time.Duration) any { return number[failedStep(at) == ""] })
+		add("qianma_probe_code_success"+labels, func(at time.Duration) any { return number[failedStep(at) != "code"] })
 	}
 	if in.drained != "" {
 		add(fmt.Sprintf(`%s{carrier="unicom",host=%q}`, MaintenanceMetric, in.drained), func(at time.Duration) any { return 99999 * number[during(at, 0)] })
@@ -184,7 +213,10 @@ func (in incident) promtoolTest() string {
 		fmt.Fprintf(&b, "      - {expr: 'group by (alertname) (%s) # %s', eval_time: %ds, exp_samples: [%s]}\n", expr, strings.ReplaceAll(in.name, "'", ""), int(at.Seconds()), alert)
 	}
 	expect(faultBegins+max(in.within, 90*time.Second), announced, in.alert)
-	expect(end, "last_over_time("+announced+"[1h])", in.alert)
+	expect(end, fmt.Sprintf("last_over_time(%s[%ds])", announced, int((end-faultBegins).Seconds())), in.alert)
+	if in.before.down == "" && in.before.values == nil {
+		expect(faultBegins, "last_over_time("+announced+"[1h])", "")
+	}
 	if !in.outlasts {
 		expect(repaired+time.Minute+scrape, announced, "")
 	}

@@ -43,6 +43,7 @@ func TestPager(t *testing.T) {
 		{"process", "QianmaProcessDown", upWith(), killed("unicom-nucleic-1")},
 		{"host", "QianmaHostDown", fourHosts, hostDown},
 		{"carrier", "QianmaCarrierDown", upWith(), killed("--carrier", "unicom")},
+		{"quorum-after-repair", "QianmaNoLeader", upWith(), killed("unicom-nucleic-1", "unicom-nucleic-2")},
 		{"partition", "QianmaPartition", upWith("--links", "proxied"), cutCarriers},
 		{"middle-stores", "QianmaMiddleStoresDown", upWith(), killed("--subsystem", "middlestore")},
 		{"nucleic", "QianmaSubsystemDown", upWith(), killed("--subsystem", "nucleic")},
@@ -61,6 +62,9 @@ func TestPager(t *testing.T) {
 			p := startPager(t, w)
 			p.await("the probe is scraped", func() string { return unless(len(p.query("qianma_probe_success == 1")) == 2, "not yet") })
 			p.awaitNo("calm before the fault", `ALERTS{severity="critical"}`, 45*time.Second)
+			if strings.HasSuffix(in.name, "-after-repair") {
+				p.outlive(killed("--carrier", "unicom")(t, w))
+			}
 
 			caused := time.Now()
 			repair := in.cause(t, w)
@@ -76,7 +80,7 @@ func TestPager(t *testing.T) {
 
 			repaired := time.Now()
 			repair()
-			p.awaitNo("calm after the repair", `ALERTS{severity="critical"}`, 150*time.Second) // a cause hides its symptoms for two minutes
+			p.awaitNo("calm after the repair", `ALERTS{severity="critical"}`, 150*time.Second) // a symptom may outlast its cause by two minutes
 			pages := 0
 			for _, n := range p.received() {
 				t.Logf("%s: %s, %s after the fault", n.receiver, n.alert, n.at.Sub(caused).Round(time.Second))
@@ -257,7 +261,7 @@ func scaled(d time.Duration) time.Duration { return d / time.Duration(*pagerSpee
 
 var (
 	waitOrWindow = regexp.MustCompile(`(for: |interval: |group_wait: |\[)((?:\d+[hms])+)`)
-	probeAge     = regexp.MustCompile(`(qianma_probe_timestamp_seconds [<>] )(\d+)`)
+	ageLimit     = regexp.MustCompile(`(qianma_probe_timestamp_seconds [<>] |> time\(\) - )(\d+)`)
 )
 
 // speedUp divides all waits, windows and intervals of a configuration by the speed.
@@ -267,7 +271,7 @@ func speedUp(config string) string {
 		d, _ := time.ParseDuration(parts[2]) // the pattern admits nothing else
 		return fmt.Sprintf("%s%dms", parts[1], scaled(d).Milliseconds())
 	})
-	return probeAge.ReplaceAllString(config, fmt.Sprintf("${1}${2} / %d", *pagerSpeed))
+	return ageLimit.ReplaceAllString(config, fmt.Sprintf("${1}${2} / %d", *pagerSpeed))
 }
 
 func shipped(t *testing.T, name string) string {
@@ -346,6 +350,16 @@ func (p *pager) receive(_ http.ResponseWriter, r *http.Request) {
 	if len(p.announced) > known && !isAboutMachine(message.GroupLabels.Alertname) {
 		p.notifications = append(p.notifications, notification{message.Receiver, message.GroupLabels.Alertname, time.Now()})
 	}
+}
+
+// outlive repairs an earlier fault once it has paged, and forgets that page.
+func (p *pager) outlive(repair func()) {
+	p.await("the earlier fault pages", func() string { return unless(len(p.received()) > 0, "none has come") })
+	repair()
+	p.await("it is repaired", func() string { return unless(len(p.query(`up == 0 or qianma_replica_has_leader == 0`)) == 0, "not yet") })
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.notifications = p.notifications[min(1, len(p.notifications)):]
 }
 
 func (p *pager) received() []notification {

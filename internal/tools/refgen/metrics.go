@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
+	"qianma/internal/alerts"
 )
 
 var (
@@ -71,29 +71,13 @@ func writeMetrics(p *page, s *source) error {
 	for _, name := range slices.Sorted(maps.Keys(metrics)) {
 		p.row(literal(name), plain(metrics[name]))
 	}
-	p.paragraph("## Alert rules\n\nEach name links to its runbook.")
+	p.paragraph("## Alert rules\n\nEach name links to its runbook. The rules add each alert's inhibition to its condition.")
 	p.table("Alert", "Severity", "Condition", "For")
-	return eachFile(s, "services/package/watch/alerts.yaml", func(_ string, text []byte) error {
-		var file struct {
-			Groups []struct {
-				Rules []struct {
-					Alert, Expr, For string
-					Labels           struct{ Severity string }
-					Annotations      struct{ Runbook string }
-				}
-			}
+	for _, c := range alerts.Conditions() {
+		if !c.NoRule {
+			link := fmt.Sprintf("[%s](../alerts.md#%s)", c.Name, strings.ToLower(c.Name))
+			p.row(link, c.Severity, literal(c.When), c.Wait())
 		}
-		if err := yaml.Unmarshal(text, &file); err != nil {
-			return err
-		}
-		for _, group := range file.Groups {
-			for _, rule := range group.Rules {
-				if rule.Alert != "" { // else a recording rule
-					link := fmt.Sprintf("[%s](../../%s)", rule.Alert, rule.Annotations.Runbook)
-					p.row(link, rule.Labels.Severity, literal(rule.Expr), rule.For)
-				}
-			}
-		}
-		return nil
-	})
+	}
+	return nil
 }
