@@ -17,23 +17,19 @@ const (
 	again       = time.Second // new threads are as everybody until they are found
 )
 
-// prefer puts this process before the system it shares the processors with, as
-// far as it may, and says how and how to undo it. It stands for the machine of
-// its own that a generator should have. It flatters: an answer that has come is
-// taken up at once, where a generator with no priority would leave it lying in
-// the socket while the system works, so response times measured this way are
-// shorter on a busy machine, and the same system on a machine of its own is what
-// they come near to. In return the system gets what processor time is left, so
-// what it can do at most is not flattered. Without it a busy machine makes
-// arrivals late and the run invalid. All threads are put
-// first, not the driver's alone: the collector stops it from another one, and
-// when that one has to wait for its turn, the driver does.
+// prefer gives this process priority over the servers that share its CPUs, as far as it may. It returns the
+// priority's name, and a function that undoes the change.
+//
+// The priority stands in for a machine of the generator's own. Without it, a busy machine makes arrivals late, and the run
+// invalid. Response times come close to those of separate machines. The servers get the CPU time that is left, so their
+// capacity is not flattered. Every thread gets the priority, because the driver waits for the collector's threads.
+//
+// Go's runtime spins while it waits for the thread of another processor. A real-time thread that spins keeps its CPU
+// for 100 ms, or for nearly a second if the other thread is new. So under real-time scheduling, GOMAXPROCS stays at the
+// number of CPUs.
 func prefer() (how string, restore func()) {
 	if !setScheduler(roundRobin|resetOnFork, 1) {
-		if syscall.Setpriority(syscall.PRIO_PROCESS, 0, nicer) == nil {
-			return "nice -10", func() { _ = syscall.Setpriority(syscall.PRIO_PROCESS, 0, 0) }
-		}
-		return "as everybody", func() {}
+		return preferFairly()
 	}
 	stop, stopped := make(chan struct{}), make(chan struct{})
 	go func() {
@@ -54,6 +50,18 @@ func prefer() (how string, restore func()) {
 		close(stop)
 		<-stopped
 		setScheduler(0, 0)
+	}
+}
+
+// preferFairly is prefer without real-time scheduling.
+func preferFairly() (how string, restore func()) {
+	restoreProcs := addSpareProcs()
+	if syscall.Setpriority(syscall.PRIO_PROCESS, 0, nicer) != nil {
+		return "as everybody", restoreProcs
+	}
+	return "nice -10", func() {
+		_ = syscall.Setpriority(syscall.PRIO_PROCESS, 0, 0)
+		restoreProcs()
 	}
 }
 

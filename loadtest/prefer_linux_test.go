@@ -2,6 +2,7 @@ package loadtest
 
 import (
 	"os"
+	"runtime"
 	"strconv"
 	"strings"
 	"syscall"
@@ -27,11 +28,15 @@ func TestAllThreadsGoFirst(t *testing.T) {
 		}
 		return out
 	}
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(runtime.NumCPU()))
 	how, restore := prefer()
-	first := policies()
+	first, procs := policies(), runtime.GOMAXPROCS(0)
 	restore()
 	if !strings.HasPrefix(how, "real-time") {
 		t.Skipf("this process may not: it goes %s", how)
+	}
+	if procs > runtime.NumCPU() {
+		t.Errorf("%d processors on %d CPUs: a real-time thread can spin while the thread that it waits for has no CPU", procs, runtime.NumCPU())
 	}
 	raised := 0
 	for _, p := range first {

@@ -199,9 +199,6 @@ func (r *run) load(ctx context.Context) (*report.Result, error) {
 func (r *run) drive(ctx context.Context) error {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	// With as many processors as cores, a goroutine that the kernel has put
-	// aside holds one, and the driver waits for it on its way back from a call.
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(spareProcs))
 	how, restore := prefer()
 	defer restore()
 	r.machine.Generator = how
@@ -220,7 +217,12 @@ func (r *run) drive(ctx context.Context) error {
 	return err
 }
 
-const spareProcs = 8
+// addSpareProcs raises GOMAXPROCS. With as many processors as CPUs, a thread that the kernel has preempted holds a
+// processor, and the driver waits for it when it returns from a system call.
+func addSpareProcs() (restore func()) {
+	before := runtime.GOMAXPROCS(8)
+	return func() { runtime.GOMAXPROCS(before) }
+}
 
 func (r *run) tick(second int) {
 	select {
