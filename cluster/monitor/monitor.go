@@ -25,6 +25,8 @@ const (
 	Step = 15 * time.Second
 	// Retention is how long traffic is kept.
 	Retention = time.Hour
+	// StartGauge is in every report, even before the first sample.
+	StartGauge = "process_start_time_seconds"
 )
 
 // Config selects the metrics and rules to watch.
@@ -72,11 +74,12 @@ type Monitor struct {
 // New returns a monitor that has taken no sample. It is made when the process starts: the
 // first sample counts all requests so far.
 func New(cfg Config) *Monitor {
+	gauges := map[string]float64{StartGauge: float64(cfg.Clock.Now().Unix())}
 	return &Monitor{
 		cfg:     cfg,
 		charted: map[string]float64{},
 		view:    View{started: cfg.Clock.Elapsed(), elapsed: cfg.Clock.Elapsed()},
-		report:  Report{StepSeconds: Step.Seconds(), Bounds: []float64{}, Traffic: []Point{}, Alerts: []Alert{}, Gauges: map[string]float64{}},
+		report:  Report{StepSeconds: Step.Seconds(), Bounds: []float64{}, Traffic: []Point{}, Alerts: []Alert{}, Gauges: gauges},
 	}
 }
 
@@ -104,9 +107,10 @@ func (m *Monitor) Sample() {
 	total := totalsOf(v, m.cfg.Counts)
 	point := total.since(m.total, v.Now.Add(-m.cfg.Offset).Round(Step).UTC(), v.elapsed-v.previous)
 	m.total, point.Metrics = total, m.chart()
+	last := m.Report(time.Time{})
 	report := Report{
 		StepSeconds: Step.Seconds(), SampledAt: v.Now.UTC(), Bounds: total.bounds,
-		Traffic: keep(m.Report(time.Time{}).Traffic, point), Alerts: m.evaluate(), Gauges: map[string]float64{},
+		Traffic: keep(last.Traffic, point), Alerts: m.evaluate(), Gauges: map[string]float64{StartGauge: last.Gauges[StartGauge]},
 	}
 	for _, name := range m.cfg.Gauges {
 		for _, s := range v.Value(name) {

@@ -41,7 +41,7 @@ func TestConditionsAreWellFormed(t *testing.T) {
 		if slices.Contains([]string{c.En.Title, c.En.Effect, c.En.Advice, c.Zh.Title, c.Zh.Effect, c.Zh.Advice, c.Summary}, "") {
 			t.Errorf("%s lacks a text", c.Name)
 		}
-		if c.Problem != "" && (!c.IsCheckedBy(Status) || strings.Contains(c.Summary, "$value")) {
+		if c.Problem != "" && strings.Contains(valueRemark.ReplaceAllString(c.Summary, ""), "$value") {
 			t.Errorf("status cannot list %s among its problems", c.Name)
 		}
 	}

@@ -34,11 +34,13 @@ type Condition struct {
 	CausedBy map[string][]string `yaml:"caused_by"`
 	// CheckedBy is who evaluates it beside Prometheus. The default is Process.
 	CheckedBy []Checker `yaml:"checked_by"`
+	// Backlog is set where the condition outlasts a repair, until a backlog has drained.
+	Backlog bool
 	// NoRule is set where Prometheus has no metric for it.
 	NoRule bool `yaml:"no_rule"`
 	// Problem is the code under which `qianma status` lists it among the problems.
 	Problem string
-	// Summary is a Prometheus template. That of a Problem may use only labels.
+	// Summary is a Prometheus template. That of a Problem may use $value only in a last parenthesis, which status omits.
 	Summary string
 	En, Zh  Text
 }

@@ -195,7 +195,8 @@
     or max by (carrier) (qianma_probe_refused_ratio > 0.1 and time() - qianma_probe_timestamp_seconds < 180)
   for: 75s
   caused_by: {QianmaNoLeader: [carrier]}
-  summary: '{{ $labels.carrier }} is overloaded, and refuses {{ $value | humanizePercentage }} of requests'
+  problem: overload
+  summary: '{{ $labels.carrier }} is overloaded ({{ $value | humanizePercentage }} of requests are refused)'
   en:
     title: Overload
     effect: The processes refuse over 1.44% of requests, or the proxy refuses a tenth of the probe's. Phones show their saved codes, and uploads are repeated.
@@ -213,6 +214,7 @@
       unless on (process) min_over_time(up{job="qianma"}[45s]) == 0)) > 20
   for: 1m
   caused_by: {QianmaDiskFull: [], QianmaCarrierDown: [], QianmaSubsystemDown: [], QianmaNoLeader: [], QianmaOverloaded: [], QianmaDrill: []}
+  backlog: true
   checked_by: [process, status]
   problem: partition
   summary: 'partition: results or restrictions of the other carrier do not reach {{ $labels.carrier }}'
@@ -249,7 +251,8 @@
     / sum by (carrier) (rate(qianma_display_answers_total[$window])) > 0.0144
   for: 75s
   caused_by: {QianmaDiskFull: [], QianmaMiddleStoresDown: [], QianmaOverloaded: [carrier], QianmaFactsMissing: []}
-  summary: '{{ $value | humanizePercentage }} of codes at {{ $labels.carrier }} come from last-known copies, or lack their data'
+  problem: old_data
+  summary: codes at {{ $labels.carrier }} use old data or none ({{ $value | humanizePercentage }})
   en:
     title: Codes were shown from old data
     effect: Middle stores run, but do not answer the displays. Over 1.44% of codes are shown with their age, or are yellow for missing data.
@@ -270,7 +273,8 @@
     / (sum by (carrier) (rate(qianma_http_seconds_bucket{pattern=~"GET /v1/(code|opening)", le="+Inf"}[$window])) > 0.2) > 0.144
   for: 75s
   caused_by: {QianmaNoCodes: [], QianmaDiskFull: [carrier], QianmaMiddleStoresDown: [], QianmaOverloaded: [carrier], QianmaOldCodes: [carrier]}
-  summary: '{{ $value | humanizePercentage }} of codes at {{ $labels.carrier }} fail, or take over a second'
+  problem: overload
+  summary: codes at {{ $labels.carrier }} fail or are slow ({{ $value | humanizePercentage }})
   en:
     title: Codes fail or are slow
     effect: Over 1.44% of requests for codes at one carrier get 429 or 5xx, or over 14.4% take more than a second. The [objectives](operate/monitoring.md#objectives) allow 0.1% and 1%.
@@ -287,7 +291,8 @@
     / sum by (carrier) (rate(qianma_http_requests_total{pattern=~"POST /v1/(registrations|results|doses)(/batch)?"}[$window])) > 0.0144
   for: 75s
   caused_by: {QianmaDiskFull: [carrier], QianmaNoLeader: [carrier], QianmaOverloaded: [carrier], QianmaDrill: []}
-  summary: '{{ $value | humanizePercentage }} of uploads at {{ $labels.carrier }} fail'
+  problem: uploads_fail
+  summary: uploads at {{ $labels.carrier }} fail ({{ $value | humanizePercentage }})
   en:
     title: Uploads fail
     effect: Over 1.44% of swabs, results and doses at one carrier get 429 or 5xx. Senders keep them, and try again at both carriers.
@@ -302,15 +307,16 @@
   when: max by (carrier) (qianma_probe_code_success == 0 and time() - qianma_probe_timestamp_seconds < 180)
   for: 75s
   caused_by: {QianmaDiskFull: [], QianmaNoCodes: [], QianmaCarrierDown: [carrier], QianmaMiddleStoresDown: [], QianmaOverloaded: [carrier], QianmaOldCodes: [carrier], QianmaCodesFail: [carrier], QianmaDrill: []}
-  checked_by: [prometheus]
+  checked_by: [status]
+  problem: probe_failed
   summary: the probe gets no code through the public address of {{ $labels.carrier }}
   en:
     title: A public address serves no code
-    effect: Two probes in a row got no code at one carrier. Phones have to fail over to the other.
-    advice: Run `qianma probe --direct`. If that passes, check the carrier's [proxy](operate/proxy.md), its certificate and DNS. Otherwise run `qianma status`.
+    effect: The probe got no code at one carrier. Phones have to fail over to the other.
+    advice: Follow [the probe fails](incidents/probe-failed.md). If `qianma probe --direct` passes, the fault is in the carrier's proxy, its certificate or DNS.
   zh:
     title: 一个公网地址无法亮码
-    effect: 连续两次探测在一家运营商取不到码。手机要改连另一家。
+    effect: 探测在一家运营商取不到码。手机要改连另一家。
     advice: 运行 `qianma probe --direct`。能通过的，检查该运营商的代理、证书和 DNS；否则运行 `qianma status`。
 
 - name: QianmaResultsLate
@@ -318,15 +324,16 @@
   when: max by (carrier) ((qianma_probe_success == 0 or qianma_probe_delivery_seconds > 10) and qianma_probe_code_success == 1 and time() - qianma_probe_timestamp_seconds < 180)
   for: 75s
   caused_by: {QianmaDiskFull: [], QianmaMiddleStoresDown: [], QianmaSubsystemDown: [], QianmaNoLeader: [carrier], QianmaOverloaded: [carrier], QianmaUploadsFail: [carrier], QianmaDrill: []}
-  checked_by: [prometheus]
+  checked_by: [status]
+  problem: probe_failed
   summary: results at {{ $labels.carrier }} take over 10 s to reach the code
   en:
     title: Results are late
-    effect: Two probes in a row could not upload, or waited over 10 seconds for their result to reach the code.
+    effect: The probe could not upload, or waited over 10 seconds for its result to reach the code.
     advice: Run `qianma probe`, which names the failing step. For `delivery`, [trace the tube](incidents/missing-result.md) that it prints.
   zh:
     title: 结果迟迟不到码
-    effect: 连续两次探测无法上传，或结果超过十秒才到码。
+    effect: 探测无法上传，或结果超过十秒才到码。
     advice: 运行 `qianma probe`，它会指出失败的步骤。
 
 # Pages about what is about to run out.
@@ -351,8 +358,9 @@
   # The last hour counts, so that a failed handshake does not resolve the alert.
   when: (max_over_time(qianma_probe_certificate_expiry_timestamp_seconds[1h]) - time()) / 86400 < 7
   for: 5m
-  checked_by: [prometheus]
-  summary: the certificate of the proxy of {{ $labels.carrier }} has {{ $value | humanize }} days left
+  checked_by: [status]
+  problem: proxy_certificate
+  summary: the certificate of the proxy of {{ $labels.carrier }} expires soon ({{ $value | humanize }} days are left)
   en:
     title: A proxy's certificate expires
     effect: The certificate at a carrier's public address expires within 7 days. Then no phone or booth can connect, usually at both carriers at once.
@@ -853,7 +861,7 @@
 - name: QianmaBackupOld
   when: time() - qianma_backup_taken_timestamp_seconds > 3 * 3600
   for: 10m
-  checked_by: [prometheus]
+  checked_by: [status]
   summary: the last backup of {{ $labels.province }} is {{ $value | humanizeDuration }} old
   en:
     title: The last backup is old

@@ -3,6 +3,7 @@ package alerts
 import (
 	"cmp"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -17,9 +18,15 @@ type Labels = map[string]string
 // Observation is a province at one moment, as the metrics that the conditions name. `qianma status`
 // and /ops each fill one with what they can see. The zero value is empty.
 type Observation struct {
-	processes []Labels
+	processes []process
 	metrics   map[string][]series
 	reported  []monitor.Alert
+	suspected []monitor.Alert
+}
+
+type process struct {
+	labels  Labels
+	started time.Time
 }
 
 // Add adds one series of a metric.
@@ -35,17 +42,26 @@ func (o *Observation) AddBool(metric string, labels Labels, holds bool) {
 	o.Add(metric, labels, map[bool]float64{true: 1}[holds])
 }
 
-// AddProcess adds whether a process is up, and the alerts that it has found in its own metrics.
-func (o *Observation) AddProcess(labels Labels, up bool, reported []monitor.Alert) {
+// AddProcess adds whether a process is up, when it started, and the alerts that it has found in its own metrics.
+func (o *Observation) AddProcess(labels Labels, up bool, r monitor.Report) {
 	labels["job"] = "qianma"
-	o.processes = append(o.processes, labels)
+	o.processes = append(o.processes, process{labels, time.Unix(int64(r.Gauges[monitor.StartGauge]), 0)})
 	o.AddBool("up", labels, up)
-	for _, a := range reported {
+	for _, a := range r.Alerts {
 		own := a.Labels
 		a.Labels = maps.Clone(labels)
 		maps.Copy(a.Labels, own)
 		o.reported = append(o.reported, a)
 	}
+}
+
+// Suspect adds an alert that the observer's own request shows. It is pending unless Status checks it.
+func (o *Observation) Suspect(name string, labels Labels) {
+	o.suspected = append(o.suspected, Named(name).alert(series{Labels: labels}))
+}
+
+func (c *Condition) alert(s series) monitor.Alert {
+	return monitor.Alert{Name: c.Name, Severity: c.Severity, Firing: c.IsCheckedBy(Status), Series: s}
 }
 
 // Finding is one alert, over all processes at which its condition holds.
@@ -59,24 +75,60 @@ type Finding struct {
 	Alerts    []monitor.Alert `json:"-"` // one for each series
 }
 
-// Diagnose evaluates the conditions of Status, which fire without waiting, and adds the other alerts that
-// processes have reported. It leaves out what a cause explains. Critical alerts come first, and causes before their symptoms.
+// afterRepair is how long the rates and samples of processes may still show a fault that has been repaired.
+const afterRepair = 75 * time.Second
+
+// Diagnose evaluates the conditions over one look. Those of Status fire without waiting; the others are pending, unless a
+// process reports that they fire. It leaves out what a cause explains, or explained until its processes returned.
+// Critical alerts come first, and causes before their symptoms.
 func (o *Observation) Diagnose(now time.Time) []Finding {
-	m := metrics{now: now, value: func(name string) []series { return o.metrics[name] }}
+	repaired, repairedAt := o.repairedCauses(now)
 	var found []monitor.Alert
 	for _, c := range Conditions() {
-		var own []monitor.Alert
-		if c.IsCheckedBy(Status) {
-			for _, s := range mustCompile(c.When)(m) {
-				own = append(own, monitor.Alert{Name: c.Name, Severity: c.Severity, Firing: true, Series: s})
-			}
-		} else {
-			own = slices.DeleteFunc(slices.Clone(o.reported), func(a monitor.Alert) bool { return a.Name != c.Name })
+		own := slices.Concat(c.evaluate(now, o.metrics), named(o.suspected, c.Name))
+		if !c.IsCheckedBy(Status) {
+			own = append(own, named(o.reported, c.Name)...)
 		}
-		found = append(found, slices.DeleteFunc(own, func(a monitor.Alert) bool { return c.isExplained(a, found) })...)
+		found = append(found, slices.DeleteFunc(own, func(a monitor.Alert) bool {
+			beganBeforeRepair := c.Backlog || !a.Since.IsZero() && a.Since.Before(repairedAt)
+			return c.isExplained(a, found) || beganBeforeRepair && c.isExplained(a, repaired)
+		})...)
 	}
 	found = append(found, slices.DeleteFunc(slices.Clone(o.reported), func(a monitor.Alert) bool { return Named(a.Name) != nil })...)
 	return o.merge(slices.DeleteFunc(found, func(a monitor.Alert) bool { return a.Severity == "none" }))
+}
+
+func named(all []monitor.Alert, name string) []monitor.Alert {
+	return slices.DeleteFunc(slices.Clone(all), func(a monitor.Alert) bool { return a.Name != name })
+}
+
+func (c *Condition) evaluate(now time.Time, all map[string][]series) (found []monitor.Alert) {
+	if c.IsCheckedBy(Status) || c.IsCheckedBy(Process) {
+		for _, s := range mustCompile(c.When)(metrics{now: now, value: func(name string) []series { return all[name] }}) {
+			found = append(found, c.alert(s))
+		}
+	}
+	return found
+}
+
+// repairedCauses returns the alerts that held while the processes that have just started were down, and the last start.
+func (o *Observation) repairedCauses(now time.Time) (causes []monitor.Alert, at time.Time) {
+	up := slices.Clone(o.metrics["up"])
+	for i, p := range o.processes {
+		if now.Sub(p.started).Abs() < afterRepair {
+			up[i].Value = 0
+			if p.started.After(at) {
+				at = p.started
+			}
+		}
+	}
+	if at.IsZero() {
+		return nil, at
+	}
+	for _, c := range Conditions() {
+		causes = append(causes, c.evaluate(now, map[string][]series{"up": up})...)
+	}
+	return causes, at
 }
 
 // isExplained reports whether one of the alerts inhibits a symptom.
@@ -91,28 +143,59 @@ func (c *Condition) isExplained(symptom monitor.Alert, alerts []monitor.Alert) b
 	})
 }
 
-// merge makes one Finding of all alerts that have the same name and state.
+// merge makes one Finding of all alerts that have the same name. Where some fire, it leaves out the pending.
 func (o *Observation) merge(found []monitor.Alert) []Finding {
 	all := []Finding{}
 	for _, a := range found {
-		i := slices.IndexFunc(all, func(f Finding) bool { return f.Name == a.Name && f.Firing == a.Firing })
+		if !a.Firing && slices.ContainsFunc(found, func(other monitor.Alert) bool { return other.Firing && other.Name == a.Name }) {
+			continue
+		}
+		i := slices.IndexFunc(all, func(f Finding) bool { return f.Name == a.Name })
 		if i < 0 {
 			i = len(all)
-			all = append(all, Finding{Name: a.Name, Severity: a.Severity, Firing: a.Firing, Since: a.Since, Runbook: "docs/alerts.md#" + strings.ToLower(a.Name)})
+			all = append(all, Finding{Name: a.Name, Severity: a.Severity, Firing: a.Firing, Runbook: "docs/alerts.md#" + strings.ToLower(a.Name)})
 		}
 		f := &all[i]
 		f.Alerts = append(f.Alerts, a)
-		if a.Since.Before(f.Since) {
+		if f.Since.IsZero() || !a.Since.IsZero() && a.Since.Before(f.Since) {
 			f.Since = a.Since
 		}
 		for _, p := range o.processes {
-			if concerns(a, p) && !slices.Contains(f.Processes, p["process"]) {
-				f.Processes = append(f.Processes, p["process"])
+			if name := p.labels["process"]; concerns(a, p.labels) && !slices.Contains(f.Processes, name) {
+				f.Processes = append(f.Processes, name)
 			}
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Finding) int { return cmp.Compare(a.Severity, b.Severity) })
 	return all
+}
+
+// Pages reports whether the pager fires for the finding, or will once its wait is over.
+func (f Finding) Pages() bool { return f.Firing && f.Severity == "critical" }
+
+var (
+	labelAction = regexp.MustCompile(`{{ (?:or )?\$labels\.(\w+)[^}]*}}`)
+	valueRemark = regexp.MustCompile(` \({{ \$value.*\)$`)
+)
+
+// Summarise fills in the summary once for each carrier.
+func (c *Condition) Summarise(found []monitor.Alert, join func([]string) string) (lines []string) {
+	for _, a := range found {
+		line := labelAction.ReplaceAllStringFunc(valueRemark.ReplaceAllString(c.Summary, ""), func(action string) string {
+			var values []string
+			for _, other := range found {
+				value := other.Labels[labelAction.FindStringSubmatch(action)[1]]
+				if other.Labels["carrier"] == a.Labels["carrier"] && !slices.Contains(values, value) {
+					values = append(values, value)
+				}
+			}
+			return join(values)
+		})
+		if !slices.Contains(lines, line) {
+			lines = append(lines, line)
+		}
+	}
+	return lines
 }
 
 // concerns reports whether no label of an alert excludes a process.

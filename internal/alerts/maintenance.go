@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"time"
 
 	"qianma/cluster/atomicfile"
@@ -38,6 +39,20 @@ func (m Maintenance) endAt(end time.Time) error {
 		return err
 	}
 	return atomicfile.Replace(filepath.Join(dir, "qianma_maintenance-"+url.PathEscape(m.Host)+".prom"), []byte(text), 0o644)
+}
+
+var maintenanceSeries = regexp.MustCompile(`(?m)^` + MaintenanceMetric + `\{carrier="(.*)",host="(.*)"\} (\d+)$`)
+
+// AddMaintenance adds the planned work that a data directory announces to Prometheus.
+func (o *Observation) AddMaintenance(data string) {
+	files, _ := filepath.Glob(filepath.Join(textfileDir(data), "qianma_maintenance-*.prom"))
+	for _, file := range files {
+		text, _ := os.ReadFile(file) // what cannot be read silences nothing
+		if found := maintenanceSeries.FindStringSubmatch(string(text)); found != nil {
+			end, _ := strconv.ParseFloat(found[3], 64)
+			o.Add(MaintenanceMetric, Labels{"carrier": found[1], "host": found[2]}, end)
+		}
+	}
 }
 
 var metricsSetting = regexp.MustCompile(`(?m)^QIANMA_METRICS=["']?([^"'\n]+)`)

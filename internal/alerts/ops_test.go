@@ -52,7 +52,17 @@ func (s *scene) leaderless(pattern string) {
 
 func (s *scene) report(pattern, name string) {
 	s.set(pattern, func(p *monitor.Sighting) {
-		p.Alerts = append(p.Alerts, monitor.Alert{Name: "Qianma" + name, Severity: Named("Qianma" + name).Severity, Firing: true})
+		p.Alerts = append(p.Alerts, monitor.Alert{Name: "Qianma" + name, Severity: Named("Qianma" + name).Severity, Firing: true, Since: time.Now().Add(-5 * time.Minute)})
+	})
+}
+
+func (s *scene) pend(pattern string) {
+	s.set(pattern, func(p *monitor.Sighting) { p.Alerts[0].Firing = false })
+}
+
+func (s *scene) started(pattern string, ago time.Duration) {
+	s.set(pattern, func(p *monitor.Sighting) {
+		p.Metrics = map[string]float64{"process_start_time_seconds": float64(time.Now().Add(-ago).Unix())}
 	})
 }
 
@@ -105,6 +115,12 @@ func TestWhatThePageSeesIsJudged(t *testing.T) {
 		{"Overloaded", func(s *scene) { s.report("unicom", "Overloaded"); s.report("unicom", "SyncSlow") }},
 		{"Overloaded", func(s *scene) { s.report("unicom", "Overloaded"); s.lags("nucleic") }},
 		{"DiskFull", func(s *scene) { s.disk(".", 0); s.unseen("nucleic|middlestore") }},
+		{"HostBusy", func(s *scene) { s.report("unicom", "HostBusy"); s.report("mobile", "HostBusy"); s.pend("mobile") }},
+		{"", func(s *scene) { s.report("display", "OldCodes"); s.started("middlestore", 10*time.Second) }},
+		{"OldCodes", func(s *scene) { s.report("display", "OldCodes"); s.started("middlestore", time.Hour) }},
+		{"OldCodes", func(s *scene) { s.report("display", "OldCodes"); s.started("vaccine", 10*time.Second) }},
+		{"", func(s *scene) { s.lags("mobile-nucleic"); s.started("unicom", 10*time.Second) }},
+		{"NoLeader", func(s *scene) { s.started("unicom", 10*time.Second); s.leaderless("unicom-nucleic") }},
 		{"DiskLow ClockOff", func(s *scene) { s.report("unicom", "ClockOff"); s.report("mobile", "DiskLow") }},
 		{"", func(s *scene) { s.expects(4) }},
 		{"FactsMissing", func(s *scene) { s.expects(5); s.report("display", "OldCodes") }},

@@ -83,6 +83,9 @@ func compileFunction(e *metricsql.FuncExpr) query {
 	s, window := selectorOf(rollup.Expr.(*metricsql.MetricExpr)), time.Duration(rollup.Window.Duration(0))*time.Millisecond
 	overRange := func(reduce func([]monitor.Sample) float64) query {
 		return func(m metrics) (out []series) {
+			if m.history == nil {
+				return nil
+			}
 			for _, r := range m.history.Range(s, window) {
 				out = append(out, series{Labels: r.Labels, Value: reduce(r.Samples)})
 			}
@@ -90,7 +93,7 @@ func compileFunction(e *metricsql.FuncExpr) query {
 		}
 	}
 	switch e.Name {
-	case "last_over_time": // only Prometheus outlives the series of a process
+	case "last_over_time", "max_over_time": // only Prometheus outlives the series of a process
 		return compile(rollup.Expr)
 	case "min_over_time":
 		current, least := compile(rollup.Expr), overRange(minimum)
@@ -101,7 +104,12 @@ func compileFunction(e *metricsql.FuncExpr) query {
 			return least(m)
 		}
 	case "rate":
-		return func(m metrics) []series { return m.history.Rate(s, window) }
+		return func(m metrics) []series {
+			if m.history == nil {
+				return nil
+			}
+			return m.history.Rate(s, window)
+		}
 	case "increase":
 		return overRange(func(samples []monitor.Sample) float64 { return samples[len(samples)-1].Value - samples[0].Value })
 	case "changes":

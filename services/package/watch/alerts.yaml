@@ -175,7 +175,7 @@ groups:
         for: 1m15s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.carrier }} is overloaded, and refuses {{ $value | humanizePercentage }} of requests"
+          summary: "{{ $labels.carrier }} is overloaded ({{ $value | humanizePercentage }} of requests are refused)"
           description: "The processes refuse over 1.44% of requests, or the proxy refuses a tenth of the probe's. Phones show their saved codes, and uploads are repeated. Follow overload (`docs/incidents/overload.md`)."
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaOverloaded'
       - record: qianma:condition
@@ -217,7 +217,7 @@ groups:
         for: 1m15s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of codes at {{ $labels.carrier }} come from last-known copies, or lack their data"
+          summary: "codes at {{ $labels.carrier }} use old data or none ({{ $value | humanizePercentage }})"
           description: "Middle stores run, but do not answer the displays. Over 1.44% of codes are shown with their age, or are yellow for missing data. `qianma status` says whether the middle stores are still catching up, or lack facts. If they are ready, check the network between them and the displays."
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaOldCodes'
       - record: qianma:condition
@@ -242,7 +242,7 @@ groups:
         for: 1m15s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of codes at {{ $labels.carrier }} fail, or take over a second"
+          summary: "codes at {{ $labels.carrier }} fail or are slow ({{ $value | humanizePercentage }})"
           description: "Over 1.44% of requests for codes at one carrier get 429 or 5xx, or over 14.4% take more than a second. The objectives allow 0.1% and 1%. Run `qianma status`. Start the processes that are down. If all are ready, follow overload (`docs/incidents/overload.md`)."
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaCodesFail'
       - record: qianma:condition
@@ -263,7 +263,7 @@ groups:
         for: 1m15s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of uploads at {{ $labels.carrier }} fail"
+          summary: "uploads at {{ $labels.carrier }} fail ({{ $value | humanizePercentage }})"
           description: "Over 1.44% of swabs, results and doses at one carrier get 429 or 5xx. Senders keep them, and try again at both carriers. Run `qianma status`, and read `qianma logs --subsystem nucleic --level warn`."
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaUploadsFail'
       - record: qianma:condition
@@ -284,7 +284,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "the probe gets no code through the public address of {{ $labels.carrier }}"
-          description: "Two probes in a row got no code at one carrier. Phones have to fail over to the other. Run `qianma probe --direct`. If that passes, check the carrier's proxy (`docs/operate/proxy.md`), its certificate and DNS. Otherwise run `qianma status`."
+          description: "The probe got no code at one carrier. Phones have to fail over to the other. Follow the probe fails (`docs/incidents/probe-failed.md`). If `qianma probe --direct` passes, the fault is in the carrier's proxy, its certificate or DNS."
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaProbeFails'
       - record: qianma:condition
         labels: {alertname: QianmaResultsLate}
@@ -304,7 +304,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "results at {{ $labels.carrier }} take over 10 s to reach the code"
-          description: "Two probes in a row could not upload, or waited over 10 seconds for their result to reach the code. Run `qianma probe`, which names the failing step. For `delivery`, trace the tube (`docs/incidents/missing-result.md`) that it prints."
+          description: "The probe could not upload, or waited over 10 seconds for its result to reach the code. Run `qianma probe`, which names the failing step. For `delivery`, trace the tube (`docs/incidents/missing-result.md`) that it prints."
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaResultsLate'
       - alert: QianmaDiskLow
         expr: >-
@@ -322,7 +322,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "the certificate of the proxy of {{ $labels.carrier }} has {{ $value | humanize }} days left"
+          summary: "the certificate of the proxy of {{ $labels.carrier }} expires soon ({{ $value | humanize }} days are left)"
           description: "The certificate at a carrier's public address expires within 7 days. Then no phone or booth can connect, usually at both carriers at once. replace the proxies' certificate (`docs/operate/access.md`), and run `qianma probe`."
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaProxyCertificate'
       - alert: QianmaLostMajority

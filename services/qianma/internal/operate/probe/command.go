@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -137,26 +138,39 @@ func (c *Command) save(name string, results []Result) error {
 	return errors.Join(os.MkdirAll(own, 0o755), atomicfile.Replace(lastFile(c.Data), raw, 0o644), atomicfile.Replace(textfile, []byte(metrics(name, results)), 0o644))
 }
 
-func metrics(name string, results []Result) string {
-	var b strings.Builder
-	gauge := func(metric, help string, value func(Result) float64) {
-		fmt.Fprintf(&b, "# HELP %[1]s %[2]s\n# TYPE %[1]s gauge\n", metric, help)
-		for _, r := range results {
-			fmt.Fprintf(&b, "%s{province=%q,carrier=%q} %.3f\n", metric, name, r.Carrier, value(r))
+// Gauge is one metric of a result.
+type Gauge struct {
+	Name, Help string
+	Value      float64
+}
+
+// Gauges returns the metrics that Prometheus and `qianma status` evaluate.
+func (r Result) Gauges() (all []Gauge) {
+	gauge := func(name, help string, value float64) { all = append(all, Gauge{name, help, value}) }
+	number := map[bool]float64{true: 1}
+	gauge("qianma_probe_timestamp_seconds", "When the last probe began.", float64(r.At.Unix()))
+	gauge("qianma_probe_success", "1 if the probe passed.", number[r.Failed == ""])
+	gauge("qianma_probe_code_success", "1 if the probe got a code from current data.", number[r.Failed != StepCode])
+	gauge("qianma_probe_code_seconds", "How long the probe waited for a code; 0 if it got none.", r.CodeSeconds)
+	gauge("qianma_probe_delivery_seconds", "Time from the probe's result to its code; 0 if the probe failed or sent no swab.", r.DeliverySeconds)
+	gauge("qianma_probe_refused_ratio", "Share of ten requests through the proxy, as from phones with a saved code, that were refused for overload.", r.RefusedShare)
+	if !r.CertificateExpires.IsZero() {
+		gauge("qianma_probe_certificate_expiry_timestamp_seconds", "When the certificate at the carrier's public address expires; absent without a proxy or a handshake.", float64(r.CertificateExpires.Unix()))
+	}
+	if r.Replication != nil {
+		gauge("qianma_probe_replication_success", "1 if the probe's result reached the other carrier's code; absent if that carrier serves no codes.", number[r.Replication.Arrived])
+		gauge("qianma_probe_replication_seconds", "Time from the probe's result to the other carrier's code, or until the probe gave up.", r.Replication.Seconds)
+	}
+	return all
+}
+
+func metrics(province string, results []Result) string {
+	families := map[string]string{}
+	for _, r := range results {
+		for _, g := range r.Gauges() {
+			header := fmt.Sprintf("# HELP %[1]s %[2]s\n# TYPE %[1]s gauge\n", g.Name, g.Help)
+			families[g.Name] = cmp.Or(families[g.Name], header) + fmt.Sprintf("%s{province=%q,carrier=%q} %.3f\n", g.Name, province, r.Carrier, g.Value)
 		}
 	}
-	number := map[bool]float64{true: 1}
-	gauge("qianma_probe_timestamp_seconds", "When the last probe began.", func(r Result) float64 { return float64(r.At.Unix()) })
-	gauge("qianma_probe_success", "1 if the probe passed.", func(r Result) float64 { return number[r.Failed == ""] })
-	gauge("qianma_probe_code_success", "1 if the probe got a code from current data.", func(r Result) float64 { return number[r.Failed != StepCode] })
-	gauge("qianma_probe_code_seconds", "How long the probe waited for a code; 0 if it got none.", func(r Result) float64 { return r.CodeSeconds })
-	gauge("qianma_probe_delivery_seconds", "Time from the probe's result to its code; 0 if the probe failed or sent no swab.", func(r Result) float64 { return r.DeliverySeconds })
-	gauge("qianma_probe_refused_ratio", "Share of ten requests through the proxy, as from phones with a saved code, that were refused for overload.", func(r Result) float64 { return r.RefusedShare })
-	all := results
-	results = slices.DeleteFunc(slices.Clone(all), func(r Result) bool { return r.CertificateExpires.IsZero() })
-	gauge("qianma_probe_certificate_expiry_timestamp_seconds", "When the certificate at the carrier's public address expires; absent without a proxy or a handshake.", func(r Result) float64 { return float64(r.CertificateExpires.Unix()) })
-	results = slices.DeleteFunc(slices.Clone(all), func(r Result) bool { return r.Replication == nil })
-	gauge("qianma_probe_replication_success", "1 if the probe's result reached the other carrier's code; absent if that carrier serves no codes.", func(r Result) float64 { return number[r.Replication.Arrived] })
-	gauge("qianma_probe_replication_seconds", "Time from the probe's result to the other carrier's code, or until the probe gave up.", func(r Result) float64 { return r.Replication.Seconds })
-	return b.String()
+	return strings.Join(slices.Sorted(maps.Values(families)), "")
 }

@@ -3,10 +3,10 @@ package status
 import (
 	"context"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
+	"qianma/cluster/catalog"
 	"qianma/cluster/monitor"
 	"qianma/internal/alerts"
 	"qianma/services/qianma/internal/cli/term"
@@ -24,9 +24,9 @@ func (o *Overview) observe(monitors []monitor.Report) (seen alerts.Observation) 
 		if k := slices.IndexFunc(o.Machines, func(m Machine) bool { return slices.Contains(m.Processes, p.Name) }); k >= 0 {
 			labels["host"] = o.Machines[k].Name
 		}
-		var reported []monitor.Alert
+		var reported monitor.Report
 		if i < len(monitors) {
-			reported = monitors[i].Alerts
+			reported = monitors[i]
 		}
 		if !p.unlisted {
 			seen.AddProcess(labels, p.isAlive(), reported)
@@ -45,19 +45,47 @@ func (o *Overview) observe(monitors []monitor.Report) (seen alerts.Observation) 
 		}
 		seen.Add("qianma_disk_free_bytes", host, float64(disk.Free))
 		seen.Add("qianma_disk_size_bytes", host, float64(disk.Size))
-		if o.count(m.Processes, Process.isStopped) == len(m.Processes) {
-			seen.Add(alerts.MaintenanceMetric, host, math.Inf(1))
-		}
 	}
-	for _, s := range o.Service { // status has asked for a code, as the probe does
-		carrier := alerts.Labels{"carrier": s.Carrier}
-		seen.Add("qianma_probe_timestamp_seconds", carrier, float64(o.At.Unix()))
-		seen.AddBool("qianma_probe_code_success", carrier, s.Codes != codesDown || len(o.stalled(s.Carrier)) > 0)
-		if s.Codes != codesOld {
-			seen.Add(alerts.OtherCarrierAgeMetric, alerts.Labels{"carrier": s.Carrier, "origin": "other/nucleic/0"}, s.otherAge.Seconds())
-		}
+	if o.Data != "" {
+		seen.AddMaintenance(o.Data)
 	}
+	if !o.BackupAt.IsZero() {
+		seen.Add("qianma_backup_taken_timestamp_seconds", nil, float64(o.BackupAt.Unix()))
+	}
+	o.observeCodes(&seen)
+	o.observeProbe(&seen)
 	return seen
+}
+
+// observeCodes adds what became of status's own requests.
+func (o *Overview) observeCodes(seen *alerts.Observation) {
+	alertOf := map[string]string{codesShed: "QianmaOverloaded", codesSlow: "QianmaCodesFail", codesOld: "QianmaOldCodes"}
+	noneServes := slices.ContainsFunc(o.Processes, func(p Process) bool { return catalog.Of(p.Subsystem).SignsTokens && p.Answers })
+	for _, s := range o.Service {
+		carrier := alerts.Labels{"carrier": s.Carrier}
+		if o.isOverrun(s.Carrier) {
+			s.Codes = codesShed
+		}
+		if name := alertOf[s.Codes]; name != "" {
+			seen.Suspect(name, carrier)
+		}
+		noneServes = noneServes && s.Codes == codesDown
+		seen.Add(alerts.OtherCarrierAgeMetric, alerts.Labels{"carrier": s.Carrier, "origin": "other/nucleic/0"}, s.otherAge.Seconds())
+	}
+	if noneServes {
+		seen.Suspect("QianmaNoCodes", nil)
+	}
+}
+
+// observeProbe adds the metrics of the last probe, unless a process has started since, which may have been the repair.
+func (o *Overview) observeProbe(seen *alerts.Observation) {
+	for _, r := range o.Probe {
+		if !slices.ContainsFunc(o.Processes, func(p Process) bool { return p.Started.After(r.At) }) {
+			for _, g := range r.Gauges() {
+				seen.Add(g.Name, alerts.Labels{"carrier": r.Carrier}, g.Value)
+			}
+		}
+	}
 }
 
 // Alerts is `qianma alerts`.
@@ -84,6 +112,9 @@ func (c *Alerts) Run(ctx context.Context, out *term.Output) error {
 		out.Println("no alert is firing or pending")
 	}
 	for _, a := range found {
+		if i := slices.IndexFunc(r.Processes, func(p Process) bool { return p.Subsystem == catalog.Display && p.Answers }); i >= 0 {
+			a.Runbook = r.Processes[i].URL + "/ops#alerts/" + a.Name
+		}
 		state := "pending"
 		if a.Firing {
 			state = out.Paint(term.Bad, "firing")

@@ -88,8 +88,8 @@ func notices(out *term.Output, r Report) []string {
 	if what, fix := r.Incomplete(); what != "" {
 		lines = append(lines, out.Paint(term.Bad, what)+"; "+fix)
 	}
-	for _, fault := range r.stopped() {
-		lines = append(lines, out.Paint(term.Bad, fault))
+	if names := r.unsupervised(); names != nil {
+		lines = append(lines, out.Paint(term.Bad, "stopped by the supervisor's word, but running: "+province.And(names)+"; end each by hand, then qianma start"))
 	}
 	for _, a := range r.Away {
 		lines = append(lines, out.Paint(term.Bad, a.String()))

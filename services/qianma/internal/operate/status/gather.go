@@ -40,7 +40,7 @@ type Report struct {
 	Province   string      `json:"province"`
 	Data       string      `json:"data,omitempty"`
 	At         time.Time   `json:"at"`
-	Healthy    bool        `json:"healthy"` // every process that should run is ready and no other runs, no subsystem is wholly stopped, no shard is halted, nobody stays behind, every breaker is closed, no server is away, nothing is missing, nothing ends within two weeks
+	Healthy    bool        `json:"healthy"` // every process that should run is ready and no other runs, no alert pages, no shard is halted, nobody stays behind, every breaker is closed, no server is away, nothing is missing, nothing ends within two weeks
 	Supervisor *Supervisor `json:"supervisor"`
 	Hosts      int         `json:"hosts,omitempty"` // number of hosts; omitted for a single-machine province
 	Processes  []Process   `json:"processes"`
@@ -424,12 +424,22 @@ func (r *Report) evaluate() {
 	r.Ends = soonest(r.Ends)
 	r.Away = away(r.Processes)
 	r.Missing, r.Groups = r.missing(), r.ByShard()
-	faults := len(r.Breakers) + len(r.Away) + len(r.Missing) + len(r.stopped()) + len(r.Halted())
+	faults := len(r.Breakers) + len(r.Away) + len(r.Missing) + len(r.unsupervised()) + len(r.Halted())
 	expiresSoon := slices.ContainsFunc(r.Ends, func(e End) bool { return e.Days < badDays })
 	if faults > 0 || r.Restoring || expiresSoon {
 		r.healthyExceptLag = false
 	}
 	r.Healthy = r.healthyExceptLag && !behind
+}
+
+// unsupervised names the processes that run although they were stopped, so that nobody would restart them.
+func (r *Report) unsupervised() (names []string) {
+	for _, p := range r.Processes {
+		if p.isStopped() && p.Answers {
+			names = append(names, p.Name)
+		}
+	}
+	return names
 }
 
 // compareOrigins fills in Origins, and each process's Lag.

@@ -90,13 +90,8 @@ func (m *Machine) addSaturation(r monitor.Report) {
 	m.QueueSeconds = max(m.QueueSeconds, last["qianma_http_queue_seconds"])
 }
 
-// Thresholds of the critical burn-rate alerts: 14.4 times what 99.9% available and 99% within a second allow.
-const (
-	slowSeconds    = 1
-	failedShareMax = 14.4 * 0.001
-	slowShareMax   = 14.4 * 0.01
-	badRequestsMin = 10 // fewer are no evidence
-)
+// slowSeconds is the bound of Service.Slow.
+const slowSeconds = 1
 
 // codeMax bounds the check of one carrier's codes, over all its displays.
 const codeMax = 3 * requestTimeout
@@ -122,7 +117,6 @@ func Survey(ctx context.Context, p *province.Province, r Report) Overview {
 				o.Service[i].addTraffic(process.Subsystem, monitors[k])
 			}
 		}
-		o.Service[i].rateTraffic()
 	}
 	if p.Data != "" {
 		o.BackupAt, o.Probe = lastBackup(p), probe.Last(p.Data)
@@ -173,7 +167,7 @@ func checkService(ctx context.Context, p *province.Province, r Report, carrier s
 		s.Codes, s.CodeSeconds = codesServed, time.Since(began).Seconds()
 	}
 	for name, data := range code.Data.Carriers {
-		if name != carrier {
+		if name != carrier && s.Codes == codesServed {
 			s.otherAge = time.Duration(data.Age) * time.Second
 		}
 	}
@@ -199,27 +193,6 @@ func (s *Service) addNucleicTraffic(m monitor.Report) {
 	for _, point := range m.Traffic {
 		s.NucleicRequests += point.Requests
 		s.NucleicRefused += point.Refused
-	}
-}
-
-// nucleicIsOverloaded reports whether nucleic has a quorum, but refused too many of the last minute's requests.
-func (s *Service) nucleicIsOverloaded() bool {
-	return s.Uploads && exceeds(s.NucleicRefused, s.NucleicRequests, failedShareMax)
-}
-
-// exceeds reports whether the bad requests are more than a share of all requests.
-func exceeds(bad, all uint64, share float64) bool {
-	return bad >= badRequestsMin && float64(bad) > share*float64(all)
-}
-
-// rateTraffic downgrades Codes if the last minute's requests, or the check itself, missed the objectives.
-func (s *Service) rateTraffic() {
-	switch {
-	case s.Codes == codesDown || s.Codes == codesOld:
-	case exceeds(s.Failed, s.Requests, failedShareMax):
-		s.Codes = codesShed
-	case exceeds(s.Slow, s.Requests, slowShareMax) || s.CodeSeconds > slowSeconds:
-		s.Codes = codesSlow
 	}
 }
 

@@ -158,17 +158,10 @@ func TestAProcessThatIsRunByHandIsCountedOnBothSides(t *testing.T) {
 	}
 }
 
-func TestWhatMayBeStoppedInAHealthyProvince(t *testing.T) {
-	ready := Process{Carrier: "unicom", Subsystem: "nucleic", State: "ready", Answers: true, Ready: true}
-	for want, other := range map[string]Process{
-		"":                                    {Carrier: "mobile", Subsystem: "nucleic", State: "stopped"},
-		"every process of display is stopped": {Carrier: "mobile", Subsystem: "display", State: "stopped"},
-		"but running: b":                      {Name: "b", Carrier: "unicom", Subsystem: "nucleic", State: "stopped", Answers: true, Ready: true},
-	} {
-		r := Report{Processes: []Process{ready, other, {Carrier: "unicom", Subsystem: "vaccine", State: "stopped", unlisted: true}}}
-		r.evaluate()
-		if text := strings.Join(Lines(&term.Output{}, r), "\n"); r.Healthy != (want == "") || !strings.Contains(text, want) {
-			t.Errorf("want %q:\n%s", want, text)
-		}
+func TestAStoppedProcessThatRunsIsUnhealthy(t *testing.T) {
+	r := Report{Processes: []Process{{Name: "b", Carrier: "unicom", Subsystem: "nucleic", State: "stopped", Answers: true, Ready: true}}}
+	r.evaluate()
+	if text := strings.Join(Lines(&term.Output{}, r), "\n"); r.Healthy || !strings.Contains(text, "but running: b") {
+		t.Error(text)
 	}
 }

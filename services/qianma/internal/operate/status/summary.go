@@ -5,17 +5,13 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
+	"qianma/internal/alerts"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/operate/ops"
-	"qianma/services/qianma/internal/operate/probe"
 )
 
-const (
-	problemsMax = 4             // on the first screen
-	backupOld   = 3 * time.Hour // as QianmaBackupOld
-)
+const problemsMax = 4 // on the first screen
 
 // summary is the first screen of an incident.
 func (o *Overview) summary(out *term.Output) []string {
@@ -29,20 +25,14 @@ func (o *Overview) summary(out *term.Output) []string {
 
 func (o *Overview) verdict(out *term.Output) string {
 	at := map[string][]string{}
-	var probeGotNone []string // status bypasses the proxies, so only the probe sees them fail
 	for _, s := range o.Service {
-		if s.Codes == codesServed && o.recentProbe(s.Carrier).Overloaded() {
-			s.Codes = codesShed
-		}
 		at[s.Codes] = append(at[s.Codes], s.Carrier)
-		if o.recentProbe(s.Carrier).Failed == probe.StepCode {
-			probeGotNone = append(probeGotNone, s.Carrier)
-		}
 	}
 	tone, text := term.Warn, "Codes are degraded"
 	switch all := len(o.Service); {
-	case len(at[codesServed]) == all && len(probeGotNone) > 0:
-		text = "Codes may not reach residents: the last probe got none from " + few(probeGotNone)
+	case len(at[codesServed]) == all && o.hasAlert("QianmaProbeFails", "QianmaNoCodes"): // status bypasses the proxies
+		text = "Codes may not reach residents: the last probe got none"
+	case len(at[codesServed]) == all && o.hasAlert("QianmaOverloaded", "QianmaCodesFail", "QianmaOldCodes"):
 	case len(at[codesServed]) == all:
 		tone, text = term.Good, "Codes are served"
 	case len(at[codesDown]) == all:
@@ -56,6 +46,10 @@ func (o *Overview) verdict(out *term.Output) string {
 		tone, text = term.Bad, text+"; UPLOADS FAIL"
 	}
 	return out.Paint(tone, text) + "  (" + term.Time(o.At) + ")"
+}
+
+func (o *Overview) hasAlert(names ...string) bool {
+	return slices.ContainsFunc(o.Alerts, func(f alerts.Finding) bool { return slices.Contains(names, f.Name) })
 }
 
 func (o *Overview) problemLines(out *term.Output, limit int) (lines []string) {
@@ -81,8 +75,8 @@ func (o *Overview) serviceTable(out *term.Output) []string {
 		}
 		if !s.Uploads {
 			uploads = out.Paint(term.Bad, "no quorum")
-		} else if s.nucleicIsOverloaded() {
-			uploads = out.Paint(term.Warn, "overloaded")
+		} else if s.NucleicRefused > 0 {
+			uploads += fmt.Sprintf(", %d of %d refused", s.NucleicRefused, s.NucleicRequests)
 		}
 		rows = append(rows, []string{s.Carrier, codes, uploads, ops.Count(s.Requests), ops.Count(s.Failed), ops.Count(s.Slow)})
 	}
@@ -149,7 +143,7 @@ func (o *Overview) backupLine(out *term.Output) string {
 		return out.Paint(term.Warn, "none taken from this directory")
 	}
 	line := ops.Ago(o.BackupAt) + " ago"
-	if o.At.Sub(o.BackupAt) > backupOld {
+	if o.hasAlert("QianmaBackupOld") {
 		return out.Paint(term.Bad, line+", overdue")
 	}
 	return line

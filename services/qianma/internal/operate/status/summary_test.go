@@ -2,12 +2,14 @@ package status
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"qianma/cluster/monitor"
+	"qianma/internal/alerts"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/host/control"
 	"qianma/services/qianma/internal/operate/probe"
@@ -58,10 +60,7 @@ func TestTheFirstScreenNamesTheCause(t *testing.T) {
 		"nucleic is down at every carrier":                    func(o *Overview) { o.kill("nucleic"); o.Service[0].otherAge = time.Hour },
 		"partition":                                           func(o *Overview) { o.Service[0].otherAge, o.Service[1].otherAge = time.Minute, time.Minute },
 		"no code is served":                                   func(o *Overview) { o.Service[0].Codes, o.Service[1].Codes = codesDown, codesDown },
-		"codes at unicom are slow": func(o *Overview) {
-			o.Service[0].addTraffic("display", monitor.Report{Bounds: []float64{1, 3}, Traffic: []monitor.Point{{Requests: 100, Latency: []uint64{80, 10, 10}}}})
-			o.Service[0].rateTraffic()
-		},
+		"codes at unicom fail or are slow":                    func(o *Overview) { o.Service[0].Codes = codesSlow },
 	} {
 		o := sixHosts()
 		incident(o)
@@ -78,21 +77,58 @@ func TestTheFirstScreenNamesTheCause(t *testing.T) {
 	}
 }
 
+// Goal: status is unhealthy whenever the pager fires, whoever stopped the processes. Only a drain silences that.
+func TestWhatMayBeStoppedInAHealthyProvince(t *testing.T) {
+	t.Setenv("QIANMA_METRICS", "")
+	for _, c := range []struct {
+		stopped, drained, alert string
+		healthy                 bool
+	}{
+		{"unicom-nucleic-2", "", "QianmaProcessDown", true},
+		{"unicom-.*-2", "u2", "", true},
+		{"unicom-.*-2", "", "QianmaHostDown", false},
+		{"unicom-.*-2", "u3", "QianmaHostDown", false},
+		{"unicom-nucleic-[12]", "", "QianmaNoLeader", false},
+		{"vaccine", "", "QianmaSubsystemDown", false},
+		{"unicom", "", "QianmaCarrierDown", false},
+	} {
+		o := sixHosts()
+		o.Data = t.TempDir()
+		for i := range o.Processes {
+			if p := &o.Processes[i]; regexp.MustCompile(c.stopped).MatchString(p.Name) {
+				p.Answers, p.Ready, p.State = false, false, string(control.Stopped)
+			}
+		}
+		if c.drained != "" {
+			if err := (alerts.Maintenance{Data: o.Data, Carrier: "unicom", Host: c.drained}).Begin(); err != nil {
+				t.Fatal(err)
+			}
+		}
+		o.evaluate()
+		o.diagnose(nil)
+		var names []string
+		for _, f := range o.Alerts {
+			names = append(names, f.Name)
+		}
+		if o.Healthy != c.healthy || strings.Join(names, " ") != c.alert {
+			t.Errorf("%+v: healthy: %t, alerts: %v", c, o.Healthy, names)
+		}
+	}
+}
+
 // Goal: the effects of an incident do not push its causes off the first screen.
 func TestCausesComeBeforeEffects(t *testing.T) {
 	o := sixHosts()
 	o.lose("u2", "u3")
 	o.Find("unicom-nucleic-1").Ready = false
 	o.Probe = []probe.Result{{Carrier: "unicom", At: o.At, Failed: "swab"}}
-	o.Service[0].addTraffic("codeserver", monitor.Report{Traffic: []monitor.Point{{Requests: 100, Failed: 50}}})
-	o.Service[0].rateTraffic()
 	o.Groups = o.ByShard()
 	o.diagnose(nil)
 	var codes []string
 	for _, p := range o.Problems {
 		codes = append(codes, p.Code)
 	}
-	if want := []string{"quorum_lost", "host_down", "probe_failed"}; !slices.Equal(slices.Compact(codes), want) {
+	if want := []string{"quorum_lost", "host_down"}; !slices.Equal(slices.Compact(codes), want) {
 		t.Errorf("the problems are %v, want %v", o.Problems, want)
 	}
 }
@@ -112,26 +148,26 @@ func TestStalledProcessesAreOverload(t *testing.T) {
 			o.Groups = o.ByShard()
 			o.diagnose(nil)
 			other := func(p Problem) bool { return p.Code != "overload" }
-			if len(o.Problems) == 0 || slices.ContainsFunc(o.Problems, other) || len(o.Alerts) > 0 {
+			if len(o.Problems) == 0 || slices.ContainsFunc(o.Problems, other) || len(o.Alerts) != 1 || o.Alerts[0].Name != "QianmaOverloaded" {
 				t.Errorf("%s* stalled, codes %s: %v", stalled, codes, o.Problems)
 			}
 		}
 	}
 }
 
-// Goal: a broken or slow proxy shows on the first screen, although every process serves.
+// Goal: a broken or overloaded proxy shows on the first screen, although every process serves.
 func TestTheProbeShowsAProxyFault(t *testing.T) {
 	now := time.Now()
 	for want, result := range map[string]probe.Result{
-		"Codes may not reach residents":           {Carrier: "mobile", At: now, Failed: probe.StepCode},
-		"! the last probe of mobile waited 3.0 s": {Carrier: "mobile", At: now, CodeSeconds: 3},
-		"! the proxy of mobile refuses about 90%": {Carrier: "mobile", At: now, RefusedShare: 0.9},
-		"proxy of mobile expires in 2.0 days":     {Carrier: "mobile", At: now, CertificateExpires: now.Add(48 * time.Hour)},
-		"Codes are degraded":                      {Carrier: "mobile", At: now, RefusedShare: 0.9},
-		"Codes are served  ":                      {Carrier: "mobile", At: now.Add(-time.Hour), Failed: probe.StepCode},
+		"Codes may not reach residents":      {Carrier: "mobile", At: now, Failed: probe.StepCode},
+		"! results at mobile take over 10 s": {Carrier: "mobile", At: now, DeliverySeconds: 11},
+		"! mobile is overloaded  (":          {Carrier: "mobile", At: now, RefusedShare: 0.9},
+		"proxy of mobile expires soon  (":    {Carrier: "mobile", At: now, CertificateExpires: now.Add(48 * time.Hour)},
+		"Codes are degraded":                 {Carrier: "mobile", At: now, RefusedShare: 0.9},
+		"Codes are served  ":                 {Carrier: "mobile", At: now.Add(-time.Hour), Failed: probe.StepCode},
 	} {
 		o := sixHosts()
-		o.Probe = []probe.Result{result}
+		o.Probe = []probe.Result{{Carrier: "unicom", At: now}, result}
 		o.diagnose(nil)
 		if screen := strings.Join(o.summary(new(term.Output)), "\n"); !strings.Contains(screen, want) {
 			t.Errorf("want %q:\n%s", want, screen)
@@ -139,21 +175,17 @@ func TestTheProbeShowsAProxyFault(t *testing.T) {
 	}
 }
 
+// Goal: an overload is a problem at once, and unhealthy once the pager fires.
 func TestTheFirstScreenShowsAnOverloadedNucleic(t *testing.T) {
-	for refused, wantsProblem := range map[uint64]bool{0: false, 12: false, 400: true} {
+	for _, firing := range []bool{false, true} {
 		o := sixHosts()
-		for range 2 { // replicas
-			o.Service[1].addNucleicTraffic(monitor.Report{Traffic: []monitor.Point{{Requests: 1000, Refused: refused}}})
-		}
-		o.diagnose(nil)
+		o.Service[0].addNucleicTraffic(monitor.Report{Traffic: []monitor.Point{{Requests: 1000, Refused: 400}}})
+		o.diagnose([]monitor.Report{{Alerts: []monitor.Alert{{Name: "QianmaOverloaded", Severity: "critical", Firing: firing}}}})
 		screen := strings.Join(o.summary(new(term.Output)), "\n")
-		for _, sign := range []string{"! nucleic at mobile refuses 40% of its requests  (docs/incidents/overload.md)", "overloaded"} {
-			if strings.Contains(screen, sign) != wantsProblem {
-				t.Errorf("with %d of 1000 refused, want %q: %t\n%s", refused, sign, wantsProblem, screen)
+		for _, sign := range []string{"! unicom is overloaded  (docs/incidents/overload.md)", "400 of 1000 refused"} {
+			if !strings.Contains(screen, sign) || o.Healthy == firing {
+				t.Errorf("firing: %t, want %q:\n%s", firing, sign, screen)
 			}
-		}
-		if !o.Healthy || (len(o.Problems) > 0) != wantsProblem {
-			t.Errorf("with %d of 1000 refused: healthy %t, problems %v", refused, o.Healthy, o.Problems)
 		}
 	}
 }
