@@ -81,7 +81,7 @@ stage:
 	@mkdir -p $(STAGE)/share/qianma && cp services/package/watch/{alerts.yaml,board.json,prometheus.yaml,set-up-monitoring} $(STAGE)/share/qianma/
 	@cp -r services/package/nginx $(STAGE)/share/qianma/
 	@cp -r services/package/servers $(STAGE)/share/qianma/
-	@cp -r README.md README.zh-CN.md CHANGELOG.md LICENSE docs $(STAGE)/share/doc/qianma/
+	@cp -r README.md README.zh-CN.md CHANGELOG.md LICENSE docs $(STAGE)/share/doc/qianma/; rm $(STAGE)/share/doc/qianma/docs/*.go
 	@GOARCH= go run ./internal/tools/notices -version "$$($(NATIVE) --version)" -out $(STAGE)/share/doc/qianma $(STAGE)/lib/qianma/*
 	@# The manual links to package comments. go.mod keeps their copies out of ./...
 	@touch dist/go.mod; find cluster internal nucleic vaccine middle-store display services chaos loadtest -name doc.go -exec cp --parents -t $(STAGE)/share/doc/qianma/ {} +

@@ -47,15 +47,17 @@ type Condition struct {
 
 // Text tells a person what an alert means. It is Markdown, with links relative to docs/.
 type Text struct {
-	Title  string `json:"title"`
-	Effect string `json:"effect"`
-	Advice string `json:"advice"`
+	Title, Effect string
+	// EffectOf continues Effect, by the subsystem that the alert is about.
+	EffectOf map[string]string `yaml:"effect_of"`
+	// Advice may have the word SUBSYSTEM, which stands for that subsystem.
+	Advice string
 }
 
 var link = regexp.MustCompile(`\[([^]]+)\]\(([^)#]+)[^)]*\)`)
 
 func (t Text) withoutLinks() Text {
-	return Text{t.Title, link.ReplaceAllString(t.Effect, "$1"), link.ReplaceAllString(t.Advice, "$1 (`docs/$2`)")}
+	return Text{t.Title, link.ReplaceAllString(t.Effect, "$1"), t.EffectOf, link.ReplaceAllString(t.Advice, "$1 (`docs/$2`)")}
 }
 
 // Metrics that both observers supply.
@@ -120,7 +122,7 @@ func (c *Condition) Wait() string {
 // longer must, or else its symptom would page first.
 func (c *Condition) yieldsToPending(cause string) bool { return Named(cause).For > c.For }
 
-var incidentLink = regexp.MustCompile(`\]\((incidents/[\w-]+\.md)\)`)
+var incidentLink = regexp.MustCompile(`\]\((incidents/[\w-]+\.md)`)
 
 // Runbook is the page to follow: the incident page that the advice links to, or else the alert's own section.
 func (c *Condition) Runbook() string {

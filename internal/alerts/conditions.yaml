@@ -143,12 +143,22 @@
   summary: '{{ $labels.subsystem }} is down at every carrier'
   en:
     title: A subsystem is down at every carrier
-    effect: Without nucleic, swabs and results wait. Without vaccine, doses wait. Without places, trip cards and visits fail on phones. Without display, offices cannot work.
-    advice: Run `qianma start --subsystem NAME`. If its processes exit again, `qianma logs --subsystem NAME` says why.
+    effect: No carrier can stand in.
+    effect_of:
+      nucleic: Without nucleic, swabs and results wait.
+      vaccine: Without vaccine, doses wait.
+      places: Without places, trip cards and visits fail on phones.
+      display: Without display, offices cannot work.
+    advice: Run `qianma start --subsystem SUBSYSTEM`. If its processes exit again, `qianma logs --subsystem SUBSYSTEM` says why.
   zh:
     title: 一个子系统在两地都已中断
-    effect: 核酸中断，采样和结果无法上传；疫苗中断，接种无法登记；行程和场所中断，手机上的行程卡和场所登记不可用；亮码中断，疾控无法办公。
-    advice: 运行 `qianma start --subsystem NAME`。再次退出的，用 `qianma logs --subsystem NAME` 查看原因。
+    effect: 两家运营商都无法接替。
+    effect_of:
+      nucleic: 核酸中断，采样和结果无法上传。
+      vaccine: 疫苗中断，接种无法登记。
+      places: 行程和场所中断，手机上的行程卡和场所登记不可用。
+      display: 亮码中断，疾控无法办公。
+    advice: 运行 `qianma start --subsystem SUBSYSTEM`。再次退出的，用 `qianma logs --subsystem SUBSYSTEM` 查看原因。
 
 - name: QianmaNoLeader
   severity: critical

@@ -110,9 +110,18 @@ func prometheusRules() string {
           summary: %[5]s
           description: %[6]s
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/%[1]s'
-`, c.Name, folded(expr), c.Wait(), labels, quoted(c.Summary), quoted(text.Effect+" "+text.Advice))
+`, c.Name, folded(expr), c.Wait(), labels, quoted(c.Summary), quoted(text.description()))
 	}
 	return b.String()
+}
+
+// description is a Prometheus template, which tells only of the alert's own subsystem.
+func (t Text) description() string {
+	effect := t.Effect
+	for _, subsystem := range slices.Sorted(maps.Keys(t.EffectOf)) {
+		effect += fmt.Sprintf("{{ if eq $labels.subsystem %q }} %s{{ end }}", subsystem, t.EffectOf[subsystem])
+	}
+	return effect + " " + strings.ReplaceAll(t.Advice, "SUBSYSTEM", "{{ $labels.subsystem }}")
 }
 
 func manualPage() string {
@@ -128,7 +137,11 @@ func manualPage() string {
 		if c.NoRule {
 			kind = "Only `qianma status` and `/ops` show it.%.0s"
 		}
-		fmt.Fprintf(&b, "\n## %s\n\n**%s.** %s "+kind+"\n\nWhat to do: %s\n", c.Name, c.En.Title, c.En.Effect, c.Wait(), c.En.Advice)
+		effect := c.En.Effect
+		for _, subsystem := range slices.Sorted(maps.Keys(c.En.EffectOf)) {
+			effect += " " + c.En.EffectOf[subsystem]
+		}
+		fmt.Fprintf(&b, "\n## %s\n\n**%s.** %s "+kind+"\n\nWhat to do: %s\n", c.Name, c.En.Title, effect, c.Wait(), c.En.Advice)
 	}
 	return b.String()
 }

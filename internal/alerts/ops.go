@@ -1,14 +1,18 @@
 package alerts
 
 import (
+	"bytes"
 	"fmt"
+	"maps"
 	"net"
 	"slices"
+	"strings"
 	"time"
 
 	"qianma/cluster/catalog"
 	"qianma/cluster/monitor"
 	"qianma/cluster/topology"
+	"qianma/docs"
 )
 
 // Diagnosis is the answer of POST /v1/diagnosis.
@@ -17,12 +21,25 @@ type Diagnosis struct {
 	Runbook  []Entry   `json:"runbook,omitempty"`
 }
 
-// Entry is an alert's part of the runbook. Its texts have no links.
+// Entry is an alert's part of the runbook. In each language it has the title, effect and advice without links,
+// the steps of its incident page, and the effects by subsystem.
 type Entry struct {
-	Name    string `json:"name"`
-	ByDrill bool   `json:"by_drill"` // a drill silences it
-	En      Text   `json:"en"`
-	Zh      Text   `json:"zh"`
+	Name    string            `json:"name"`
+	ByDrill bool              `json:"by_drill"` // a drill silences it
+	En      map[string]string `json:"en"`
+	Zh      map[string]string `json:"zh"`
+}
+
+// texts is one language of an Entry. folder is that language's part of the manual.
+func (c *Condition) texts(t Text, folder string) map[string]string {
+	t = t.withoutLinks()
+	texts := map[string]string{"title": t.Title, "effect": t.Effect, "advice": t.Advice}
+	maps.Copy(texts, t.EffectOf)
+	page, _ := docs.Incidents.ReadFile(folder + strings.TrimPrefix(c.Runbook(), "docs/")) // most alerts have none
+	if steps := page[max(0, bytes.Index(page, []byte("\n## "))):]; len(steps) > 0 {       // without the introduction
+		texts["steps"] = link.ReplaceAllString(string(bytes.TrimSpace(steps)), "$1 ($2)")
+	}
+	return texts
 }
 
 // Judge diagnoses what /ops has seen. It ignores the processes that the topology lacks.
@@ -49,7 +66,7 @@ func Judge(now time.Time, t *topology.Topology, look monitor.Look) Diagnosis {
 	if look.Runbook {
 		for _, c := range Conditions() {
 			_, byDrill := c.CausedBy["QianmaDrill"]
-			d.Runbook = append(d.Runbook, Entry{c.Name, byDrill, c.En.withoutLinks(), c.Zh.withoutLinks()})
+			d.Runbook = append(d.Runbook, Entry{c.Name, byDrill, c.texts(c.En, ""), c.texts(c.Zh, "zh/")})
 		}
 	}
 	return d

@@ -146,7 +146,15 @@ func TestTheRunbookIsSentOnRequest(t *testing.T) {
 	s.Look.Runbook = true
 	runbook := Judge(time.Now(), &s.Topology, s.Look).Runbook
 	e := runbook[slices.IndexFunc(runbook, func(e Entry) bool { return e.Name == "QianmaCarrierDown" })]
-	if !e.ByDrill || e.Zh.Effect == "" || !strings.Contains(e.En.Advice, "`docs/incidents/carrier-down.md`") {
+	if !e.ByDrill || e.Zh["effect"] == "" || !strings.Contains(e.En["advice"], "`docs/incidents/carrier-down.md`") {
+		t.Errorf("%+v", e)
+	}
+	for _, e := range runbook {
+		if strings.Contains(e.En["advice"], "docs/incidents/") && e.En["steps"] == "" {
+			t.Errorf("the runbook of %s ends at a path", e.Name)
+		}
+	}
+	if !strings.Contains(e.En["steps"], "1. Run `qianma probe`") || !strings.Contains(e.Zh["steps"], "步骤") {
 		t.Errorf("%+v", e)
 	}
 }

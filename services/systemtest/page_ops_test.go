@@ -116,6 +116,7 @@ func (b *browser) outlivesItsCarrier(w *world) {
 
 	b.open("about:blank")
 	b.open(w.url("mobile-display-2") + "/ops#alerts/QianmaDiskFull")
-	b.holds("an alert's link opens its runbook", `$("QianmaDiskFull").open && $("QianmaDiskFull").textContent.includes("docs/incidents/disk-full.md")`)
+	b.holds("an alert's link opens its runbook", `$("QianmaDiskFull").open && $("QianmaDiskFull").textContent.includes("docs/incidents/disk-full.md") &&
+		$("QianmaDiskFull").querySelector("pre").textContent.includes("1. ")`)
 	eval[bool](b, `nav.go("overview"); true`)
 }

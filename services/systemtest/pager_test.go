@@ -75,6 +75,9 @@ func TestPager(t *testing.T) {
 			p.await("status names the cause", func() string { return w.statusLacks(in.alert) })
 			b.open(ops)
 			p.await("/ops names the cause", func() string { return b.opsLacks(in.alert) })
+			if said := eval[string](b, `$("causes").textContent`); in.name == "places" && (!strings.Contains(said, "--subsystem places") || strings.Contains(said, "nucleic")) {
+				t.Errorf("/ops does not tell of places alone: %s", said)
+			}
 			b.open("about:blank")
 			p.awaitNo("symptoms have had time to page", `ALERTS{alertstate="pending", severity="critical"}`, 45*time.Second)
 
@@ -356,7 +359,9 @@ func (p *pager) receive(_ http.ResponseWriter, r *http.Request) {
 func (p *pager) outlive(repair func()) {
 	p.await("the earlier fault pages", func() string { return unless(len(p.received()) > 0, "none has come") })
 	repair()
-	p.await("it is repaired", func() string { return unless(len(p.query(`up == 0 or qianma_replica_has_leader == 0`)) == 0, "not yet") })
+	p.await("it is repaired", func() string {
+		return unless(len(p.query(`up == 0 or qianma_replica_has_leader == 0`)) == 0, "not yet")
+	})
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.notifications = p.notifications[min(1, len(p.notifications)):]

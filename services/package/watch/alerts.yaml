@@ -113,7 +113,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.subsystem }} is down at every carrier"
-          description: "Without nucleic, swabs and results wait. Without vaccine, doses wait. Without places, trip cards and visits fail on phones. Without display, offices cannot work. Run `qianma start --subsystem NAME`. If its processes exit again, `qianma logs --subsystem NAME` says why."
+          description: "No carrier can stand in.{{ if eq $labels.subsystem \"display\" }} Without display, offices cannot work.{{ end }}{{ if eq $labels.subsystem \"nucleic\" }} Without nucleic, swabs and results wait.{{ end }}{{ if eq $labels.subsystem \"places\" }} Without places, trip cards and visits fail on phones.{{ end }}{{ if eq $labels.subsystem \"vaccine\" }} Without vaccine, doses wait.{{ end }} Run `qianma start --subsystem {{ $labels.subsystem }}`. If its processes exit again, `qianma logs --subsystem {{ $labels.subsystem }}` says why."
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaSubsystemDown'
       - record: qianma:condition
         labels: {alertname: QianmaNoLeader}

@@ -25,6 +25,21 @@ tests:
       - {series: 'qianma_replica_voters_wanted{carrier="unicom", instance="10.0.0.1:7110", job="qianma", process="unicom-nucleic-1", shard="1", subsystem="nucleic"}', values: '3x500'}
     promql_expr_test:
       - {expr: 'count by (shard) (ALERTS{alertname="QianmaNoLeader", alertstate="firing"})', eval_time: 20m, exp_samples: [{labels: '{shard="1"}', value: 1}]}
+  - name: Prometheus tells only of the subsystem that is down
+    interval: 1m
+    input_series:
+      - {series: 'up{job="qianma", subsystem="vaccine"}', values: '0x9'}
+      - {series: 'up{job="qianma", subsystem="nucleic"}', values: '1x9'}
+    external_labels: {ops_url: 'https://code.example'}
+    alert_rule_test:
+      - alertname: QianmaSubsystemDown
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: critical, subsystem: vaccine}
+            exp_annotations:
+              summary: vaccine is down at every carrier
+              description: No carrier can stand in. Without vaccine, doses wait. Run `qianma start --subsystem vaccine`. If its processes exit again, `qianma logs --subsystem vaccine` says why.
+              runbook_url: https://code.example/ops#alerts/QianmaSubsystemDown
   - name: QianmaLostMajority
     interval: 1m
     input_series:

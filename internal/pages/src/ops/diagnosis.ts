@@ -13,7 +13,8 @@ export interface Finding {
 export interface Entry {
   name: string;
   by_drill: boolean;
-  en: Record<"title" | "effect" | "advice", string>;
+  /** The title, effect, advice and steps, and more of the effect under the names of subsystems. */
+  en: Record<string, string | undefined>;
   zh: Entry["en"];
 }
 

@@ -1,7 +1,7 @@
 // Shows the diagnosis: the verdict, the causes, the list of alerts and the runbook. It judges nothing itself.
 
 import type { Content, Process, Seen } from "./classic";
-import { diagnose, diagnosis, type Entry, entryOf, type Finding } from "./diagnosis";
+import { diagnose, diagnosis, entryOf, type Finding } from "./diagnosis";
 import { t } from "./texts";
 
 declare const doors: { list: Process[] };
@@ -29,11 +29,26 @@ type Verdict = [well: "" | "true" | "false", tone: Tone, headline: string, more?
 
 const DETAILS_MAX = 3;
 
-const textOf = (name: string, part: keyof Entry["en"]) =>
-  spoken(entryOf(name)?.[apiLang()][part] ?? (part === "title" ? name : ""));
+const textOf = (name: string, part: string) => spoken(entryOf(name)?.[apiLang()][part] ?? (part === "title" ? name : ""));
 const isCritical = (finding: Finding) => finding.severity === "critical";
 const toneOf = (finding: Finding): Tone => (finding.firing && isCritical(finding) ? "bad" : "warn");
 const concerned = (finding: Finding) => doors.list.filter((p) => finding.processes?.includes(p.name));
+
+const subsystemsOf = (finding: Finding) => Array.from(new Set(concerned(finding).map((p) => p.subsystem)));
+
+const effectOf = (finding: Finding) =>
+  ["effect", ...subsystemsOf(finding)]
+    .map((part) => textOf(finding.name, part))
+    .filter(Boolean)
+    .join(" ");
+
+function adviceOf(finding: Finding): string {
+  const advice = textOf(finding.name, "advice");
+  if (!advice.includes("SUBSYSTEM")) return advice;
+  return subsystemsOf(finding)
+    .map((subsystem) => advice.replace(/SUBSYSTEM/g, subsystem))
+    .join(" ");
+}
 
 function verdictOf(causes: Finding[]): Verdict {
   if (navigator.onLine === false) return ["", "", t.offline, t.notKnown];
@@ -45,7 +60,7 @@ function verdictOf(causes: Finding[]): Verdict {
   const [first] = causes;
   if (!first) return well ? ["true", "good", t.allWell, ready] : ["false", "warn", t.noAlert, ready];
   const more = causes.length > 1 ? ` ${t.more(causes.length - 1)}` : "";
-  return [`${well}`, toneOf(first), textOf(first.name, "title"), textOf(first.name, "effect") + more];
+  return [`${well}`, toneOf(first), textOf(first.name, "title"), effectOf(first) + more];
 }
 
 /** When a process first reported it, or else when this page saw the first of its processes fail. */
@@ -67,7 +82,7 @@ function panelOf(finding: Finding, attributes: object): Node {
   const { name } = finding;
   const processes = concerned(finding);
   const byDrill = entryOf(name)?.by_drill && exercisesNow().some((run) => run.kind === "drill");
-  const advice = withCode((byDrill ? t.drill : "") + textOf(name, "advice"));
+  const advice = withCode((byDrill ? t.drill : "") + adviceOf(finding));
   return ui.el(
     "section",
     { ...attributes, "data-tone": toneOf(finding), "data-alert": name },
@@ -75,28 +90,34 @@ function panelOf(finding: Finding, attributes: object): Node {
     ui.facts([
       [t.where, [processes.length > 0 && whoIs(processes), detailsOf(finding)]],
       [t.since, sinceOf(finding)],
-      [t.effect, withCode(textOf(name, "effect"))],
+      [t.effect, withCode(effectOf(finding))],
       [t.advice, [advice, !processes.every(answers) && ui.el("p", { class: "hint" }, withCode(t.checkOwnLine))]],
       [t.alert, ui.el("a", { href: `#alerts/${name}` }, name)],
     ]),
   );
 }
 
-let runbookDrawn: unknown[] = [];
+let runbookDrawn = "";
 
-/** Draws the runbook only if it has changed, so that its open entries stay open. */
+/** An entry is about its alert's finding, if there is one. Only a change is drawn, so that open entries stay open. */
 function showRunbook() {
-  if (runbookDrawn[0] === diagnosis.runbook && runbookDrawn[1] === lang) return;
-  runbookDrawn = [diagnosis.runbook, lang];
-  const entries = diagnosis.runbook.map(({ name }) =>
+  const texts = diagnosis.runbook.map(({ name }) => {
+    const finding = diagnosis.findings?.find((finding) => finding.name === name);
+    const effect = finding ? effectOf(finding) : textOf(name, "effect");
+    return { name, effect, advice: finding ? adviceOf(finding) : textOf(name, "advice"), steps: textOf(name, "steps") };
+  });
+  if (runbookDrawn === JSON.stringify(texts)) return;
+  runbookDrawn = JSON.stringify(texts);
+  const entries = texts.map(({ name, effect, advice, steps }) =>
     ui.el(
       "details",
       { id: name },
       ui.el("summary", {}, textOf(name, "title"), " ", ui.el("code", {}, name)),
       ui.facts([
-        [t.effect, withCode(textOf(name, "effect"))],
-        [t.advice, withCode(textOf(name, "advice"))],
+        [t.effect, withCode(effect)],
+        [t.advice, withCode(advice)],
       ]),
+      steps !== "" && ui.el("pre", {}, steps),
     ),
   );
   update($("runbook"), entries);
