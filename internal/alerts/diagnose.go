@@ -43,11 +43,11 @@ func (o *Observation) AddBool(metric string, labels Labels, holds bool) {
 }
 
 // AddProcess adds whether a process is up, when it started, and the alerts that it has found in its own metrics.
-func (o *Observation) AddProcess(labels Labels, up bool, r monitor.Report) {
+func (o *Observation) AddProcess(labels Labels, up bool, started time.Time, reported []monitor.Alert) {
 	labels["job"] = "qianma"
-	o.processes = append(o.processes, process{labels, time.Unix(int64(r.Gauges[monitor.StartGauge]), 0)})
+	o.processes = append(o.processes, process{labels, started})
 	o.AddBool("up", labels, up)
-	for _, a := range r.Alerts {
+	for _, a := range reported {
 		own := a.Labels
 		a.Labels = maps.Clone(labels)
 		maps.Copy(a.Labels, own)
@@ -82,7 +82,7 @@ const afterRepair = 75 * time.Second
 // process reports that they fire. It leaves out what a cause explains, or explained until its processes returned.
 // Critical alerts come first, and causes before their symptoms.
 func (o *Observation) Diagnose(now time.Time) []Finding {
-	repaired, repairedAt := o.repairedCauses(now)
+	repaired := o.repairedCauses(now)
 	var found []monitor.Alert
 	for _, c := range Conditions() {
 		own := slices.Concat(c.evaluate(now, o.metrics), named(o.suspected, c.Name))
@@ -90,8 +90,8 @@ func (o *Observation) Diagnose(now time.Time) []Finding {
 			own = append(own, named(o.reported, c.Name)...)
 		}
 		found = append(found, slices.DeleteFunc(own, func(a monitor.Alert) bool {
-			beganBeforeRepair := c.Backlog || !a.Since.IsZero() && a.Since.Before(repairedAt)
-			return c.isExplained(a, found) || beganBeforeRepair && c.isExplained(a, repaired)
+			mayOutlast := c.Backlog || !a.Since.IsZero() // only what processes report has a beginning
+			return c.isExplained(a, found) || mayOutlast && c.isExplained(a, repaired)
 		})...)
 	}
 	found = append(found, slices.DeleteFunc(slices.Clone(o.reported), func(a monitor.Alert) bool { return Named(a.Name) != nil })...)
@@ -111,24 +111,21 @@ func (c *Condition) evaluate(now time.Time, all map[string][]series) (found []mo
 	return found
 }
 
-// repairedCauses returns the alerts that held while the processes that have just started were down, and the last start.
-func (o *Observation) repairedCauses(now time.Time) (causes []monitor.Alert, at time.Time) {
-	up := slices.Clone(o.metrics["up"])
+// repairedCauses returns the alerts that held while the processes that have just started were down.
+func (o *Observation) repairedCauses(now time.Time) (causes []monitor.Alert) {
+	up, returned := slices.Clone(o.metrics["up"]), 0
 	for i, p := range o.processes {
 		if now.Sub(p.started).Abs() < afterRepair {
-			up[i].Value = 0
-			if p.started.After(at) {
-				at = p.started
-			}
+			up[i].Value, returned = 0, returned+1
 		}
 	}
-	if at.IsZero() {
-		return nil, at
+	if returned == 0 || returned == len(up) { // the start of a province is no repair
+		return nil
 	}
 	for _, c := range Conditions() {
 		causes = append(causes, c.evaluate(now, map[string][]series{"up": up})...)
 	}
-	return causes, at
+	return causes
 }
 
 // isExplained reports whether one of the alerts inhibits a symptom.

@@ -73,7 +73,7 @@ func Judge(now time.Time, t *topology.Topology, look monitor.Look) Diagnosis {
 }
 
 func (o *Observation) addSighting(labels Labels, s monitor.Sighting, placedShards int) {
-	o.AddProcess(labels, s.Answers, monitor.Report{Alerts: s.Alerts, Gauges: s.Metrics})
+	o.AddProcess(labels, s.Answers, time.Unix(int64(s.Metrics[monitor.StartGauge]), 0), s.Alerts)
 	if size := s.Metrics["qianma_disk_size_bytes"]; size > 0 {
 		free := s.Metrics["qianma_disk_free_bytes"]
 		if slices.ContainsFunc(s.Alerts, func(a monitor.Alert) bool { return a.Name == "QianmaDiskFull" }) {

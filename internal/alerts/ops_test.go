@@ -52,7 +52,7 @@ func (s *scene) leaderless(pattern string) {
 
 func (s *scene) report(pattern, name string) {
 	s.set(pattern, func(p *monitor.Sighting) {
-		p.Alerts = append(p.Alerts, monitor.Alert{Name: "Qianma" + name, Severity: Named("Qianma" + name).Severity, Firing: true, Since: time.Now().Add(-5 * time.Minute)})
+		p.Alerts = append(p.Alerts, monitor.Alert{Name: "Qianma" + name, Severity: Named("Qianma" + name).Severity, Firing: true, Since: time.Now()})
 	})
 }
 
@@ -121,6 +121,8 @@ func TestWhatThePageSeesIsJudged(t *testing.T) {
 		{"OldCodes", func(s *scene) { s.report("display", "OldCodes"); s.started("vaccine", 10*time.Second) }},
 		{"", func(s *scene) { s.lags("mobile-nucleic"); s.started("unicom", 10*time.Second) }},
 		{"NoLeader", func(s *scene) { s.started("unicom", 10*time.Second); s.leaderless("unicom-nucleic") }},
+		{"", func(s *scene) { s.started("unicom", 10*time.Second); s.report("unicom-nucleic", "UploadsFail") }},
+		{"Overloaded", func(s *scene) { s.started(".", 10*time.Second); s.report("unicom", "Overloaded") }},
 		{"DiskLow ClockOff", func(s *scene) { s.report("unicom", "ClockOff"); s.report("mobile", "DiskLow") }},
 		{"", func(s *scene) { s.expects(4) }},
 		{"FactsMissing", func(s *scene) { s.expects(5); s.report("display", "OldCodes") }},

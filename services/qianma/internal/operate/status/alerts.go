@@ -24,12 +24,12 @@ func (o *Overview) observe(monitors []monitor.Report) (seen alerts.Observation) 
 		if k := slices.IndexFunc(o.Machines, func(m Machine) bool { return slices.Contains(m.Processes, p.Name) }); k >= 0 {
 			labels["host"] = o.Machines[k].Name
 		}
-		var reported monitor.Report
+		var reported []monitor.Alert
 		if i < len(monitors) {
-			reported = monitors[i]
+			reported = monitors[i].Alerts
 		}
 		if !p.unlisted {
-			seen.AddProcess(labels, p.isAlive(), reported)
+			seen.AddProcess(labels, p.isAlive(), p.Started, reported)
 		}
 	}
 	for _, g := range o.Groups {

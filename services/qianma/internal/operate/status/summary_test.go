@@ -207,6 +207,19 @@ func TestAnAlertIsListedOnceAndNotBesideItsCause(t *testing.T) {
 	}
 }
 
+func TestASymptomEndsWithTheRepairOfItsCause(t *testing.T) {
+	o := sixHosts()
+	for i := range o.Processes {
+		if p := &o.Processes[i]; p.Subsystem == "middlestore" {
+			p.Started = o.At // and it does not report yet
+		}
+	}
+	o.diagnose([]monitor.Report{{Alerts: []monitor.Alert{{Name: "QianmaOldCodes", Severity: "critical", Firing: true, Since: o.At.Add(-time.Hour)}}}})
+	if len(o.Alerts) > 0 {
+		t.Errorf("%+v", o.Alerts)
+	}
+}
+
 func TestTheFirstScreenShowsSaturation(t *testing.T) {
 	o := sixHosts()
 	o.Machines[0].addSaturation(monitor.Report{Traffic: []monitor.Point{{Metrics: map[string]float64{
