@@ -149,11 +149,11 @@ func Nap(d time.Duration) {
 	_, _, _ = syscall.RawSyscall(syscall.SYS_NANOSLEEP, uintptr(unsafe.Pointer(&ts)), 0, 0)
 }
 
-// briefly is how long the thread may sleep in the kernel without telling the
-// runtime. Told, the runtime lends the thread's processor to another goroutine,
-// and the thread comes back to a queue: on a full machine that made arrivals late
-// by tens of milliseconds. Not told, a stop of the world waits this long.
-const briefly = time.Millisecond
+// briefly is how long the thread may sleep in the kernel without telling the runtime. If told, the runtime lends the
+// thread's processor to another goroutine, and the thread returns to a queue: on a full machine, that made arrivals late
+// by tens of milliseconds. The runtime's monitor then also wakes every 20 µs, which takes a twentieth of a CPU.
+// If not told, the runtime interrupts the sleep with a signal when it needs the processor.
+const briefly = 10 * time.Millisecond
 
 // sysEpollPwait2 has the same number on every architecture Go runs on.
 const sysEpollPwait2 = 441
