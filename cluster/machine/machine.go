@@ -130,6 +130,10 @@ type Seeker interface {
 	Sought() []byte
 }
 
+// PrefixEnd ends the prefixes that a Seeker's Bloom filter holds besides whole keys. A view's scan from such
+// a prefix to the prefix followed by 0xff reaches the store only if a key may begin with the prefix.
+const PrefixEnd = '-'
+
 // Level is the known durability of a receipt's facts.
 type Level uint8
 

@@ -235,8 +235,11 @@ func (q *query) otherSpellingsOf(number string) (stored []string) {
 	if !q.needsSearchByCase(number) {
 		return slices.DeleteFunc(spellingsOf(number)[1:], func(spelling string) bool { return !q.holds(spelling) })
 	}
-	for shard := range q.api.proposer.Shards() {
-		stored = append(stored, rules.SpellingsOf(q.view(shard), number)...)
+	for shard := len(q.spellings); shard < q.api.proposer.Shards(); shard++ {
+		q.spellings = append(q.spellings, rules.NewSpellings(q.view(shard)))
+	}
+	for _, inShard := range q.spellings {
+		stored = append(stored, inShard.Of(number)...)
 	}
 	return stored
 }
@@ -576,8 +579,9 @@ func (q *query) prefetchSpellings(numbers []string) {
 	}
 	for shard := range q.api.proposer.Shards() {
 		machine.Prefetch(q.view(shard), func(ahead machine.Reader) {
+			spellings := rules.NewSpellings(ahead)
 			for _, number := range searched {
-				rules.SpellingsOf(ahead, number)
+				spellings.Of(number)
 			}
 		})
 	}

@@ -25,8 +25,9 @@ type query struct {
 	stale   bool
 	err     error // of the first view that did not open; its shard reads as empty
 
-	offices map[string]string // by site; the swabs of a query share a few sites
-	labels  map[string]*nucleicpb.Label
+	offices   map[string]string // by site; the swabs of a query share a few sites
+	labels    map[string]*nucleicpb.Label
+	spellings []*rules.Spellings // by shard, from the first search on
 }
 
 func (a *API) newQuery(ctx context.Context) *query {

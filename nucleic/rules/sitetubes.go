@@ -31,9 +31,20 @@ func DiseaseSiteTubesOf(r machine.Reader, number string, limit int) [][]byte {
 	return findings.TubesLike(r, []byte(nucleicpb.SiteTubePrefix(number)), len(nucleicpb.SiteTube("", number)), limit)
 }
 
-// SpellingsOf lists the codes in a shard that equal a number apart from letter case. At each letter it follows only
-// the cases that some stored code has.
-func SpellingsOf(r machine.Reader, number string) []string {
+// Spellings searches a shard for the codes that equal a number apart from letter case. It remembers which
+// prefixes the shard holds, because the numbers of one request mostly begin alike.
+type Spellings struct {
+	shard    machine.Reader
+	prefixes map[string]bool
+}
+
+// NewSpellings returns a search that is valid as long as the shard's reader.
+func NewSpellings(shard machine.Reader) *Spellings {
+	return &Spellings{shard: shard, prefixes: map[string]bool{}}
+}
+
+// Of lists the stored spellings of a number. At each letter it follows only the cases that some stored code has.
+func (s *Spellings) Of(number string) []string {
 	spellings := []string{""}
 	for _, char := range number {
 		upper, lower := unicode.ToUpper(char), unicode.ToLower(char)
@@ -44,22 +55,27 @@ func SpellingsOf(r machine.Reader, number string) []string {
 				continue
 			}
 			for _, prefix := range []string{begun + string(upper), begun + string(lower)} {
-				if holdsPrefix(r, prefix) {
+				if s.holdsPrefix(prefix) {
 					longer = append(longer, prefix)
 				}
 			}
 		}
 		spellings = longer
 	}
-	return slices.DeleteFunc(spellings, func(code string) bool { return !Holds(r, []byte(code), nil) })
+	return slices.DeleteFunc(spellings, func(code string) bool { return !Holds(s.shard, []byte(code), nil) })
 }
 
-func holdsPrefix(r machine.Reader, prefix string) (held bool) {
+func (s *Spellings) holdsPrefix(prefix string) bool {
+	held, isKnown := s.prefixes[prefix]
+	if isKnown {
+		return held
+	}
 	from := plainKey(nil, tableHead, []byte(prefix))
-	r.Scan(from, append(bytes.Clone(from), 0xff), func(_, _ []byte) bool {
+	s.shard.Scan(from, append(bytes.Clone(from), 0xff), func(_, _ []byte) bool {
 		held = true
 		return false
 	})
+	s.prefixes[prefix] = held
 	return held
 }
 

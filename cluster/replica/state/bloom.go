@@ -67,19 +67,22 @@ func (s *bloomFilter) rotate() {
 // loadChunk is how many keys one step of a load reads.
 const loadChunk = 4096
 
-// load adds every key that the store holds in the given ranges, as converted by keyOf. All keys go
+// keysOf appends the filter's keys for a stored key to dst. previous is the stored key before it, or empty.
+type keysOf func(dst [][16]byte, stored, previous []byte) [][16]byte
+
+// load adds every key that the store holds in the given ranges, as converted by keys. All keys go
 // into the current generation. An older key is then remembered for one rotation too long, which
 // costs a store lookup, whereas the opposite error would forget a key. If the filter saturates,
 // load stops: the filter never counts as loaded, and every key is looked up.
 //
 // A load is background work. It rests between its steps, and holds no iterator meanwhile, which
 // would pin memtables and deleted tables.
-func (s *bloomFilter) load(ctx context.Context, db *pebble.DB, ranges []pebble.KeyRange, keyOf func(stored []byte) ([16]byte, bool)) error {
+func (s *bloomFilter) load(ctx context.Context, db *pebble.DB, ranges []pebble.KeyRange, keys keysOf) error {
 	steps := pace.Loop{Share: pace.Awaited}
 	for _, r := range ranges {
 		for r.Start != nil {
 			var err error
-			if r.Start, err = s.loadStep(db, r, keyOf); err != nil {
+			if r.Start, err = s.loadStep(db, r, keys); err != nil {
 				return err
 			}
 			if s.isSaturated() || steps.Next(ctx) != nil {
@@ -94,20 +97,18 @@ func (s *bloomFilter) load(ctx context.Context, db *pebble.DB, ranges []pebble.K
 }
 
 // loadStep adds the first keys of a range. It returns the next key, or nil at the range's end.
-func (s *bloomFilter) loadStep(db *pebble.DB, r pebble.KeyRange, keyOf func(stored []byte) ([16]byte, bool)) (next []byte, err error) {
+func (s *bloomFilter) loadStep(db *pebble.DB, r pebble.KeyRange, keys keysOf) (next []byte, err error) {
 	it, err := db.NewIter(&pebble.IterOptions{LowerBound: r.Start, UpperBound: r.End})
 	if err != nil {
 		return nil, err
 	}
-	var some [loadChunk][16]byte
-	n, more := 0, it.First()
-	for ; more && n < loadChunk; more = it.Next() {
-		if k, ok := keyOf(it.Key()); ok {
-			some[n] = k
-			n++
-		}
+	some, more := make([][16]byte, 0, loadChunk), it.First()
+	var previous []byte
+	for read := 0; more && read < loadChunk; read, more = read+1, it.Next() {
+		some = keys(some, it.Key(), previous)
+		previous = append(previous[:0], it.Key()...)
 	}
-	s.addAll(some[:n])
+	s.addAll(some)
 	if more {
 		next = bytes.Clone(it.Key())
 	}

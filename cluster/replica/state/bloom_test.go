@@ -55,7 +55,7 @@ func TestBloomFilterNeverForgetsALivingKey(t *testing.T) {
 				rotate()
 			case 1: // the process starts again
 				s = new(bloomFilter)
-				if err := s.load(t.Context(), db, []pebble.KeyRange{receipts}, keyOfReceipt); err != nil {
+				if err := s.load(t.Context(), db, []pebble.KeyRange{receipts}, appendIdempotencyKey); err != nil {
 					t.Fatal(err)
 				}
 			default:
@@ -88,10 +88,10 @@ func TestABloomFilterIsLoadedInSteps(t *testing.T) {
 	stop()
 	for ctx, want := range map[context.Context]int{t.Context(): keys, stopped: loadChunk} {
 		s, reads, seen := new(bloomFilter), 0, map[string]bool{}
-		err := s.load(ctx, db, x.ranges(), func(stored []byte) ([16]byte, bool) {
+		err := s.load(ctx, db, x.ranges(), func(dst [][16]byte, stored, previous []byte) [][16]byte {
 			reads++
 			seen[string(stored)] = true
-			return x.bloomKey(stored)
+			return x.appendBloomKeys(dst, stored, previous)
 		})
 		if err != nil || reads != want || len(seen) != want || s.loaded != (want == keys) {
 			t.Errorf("%d reads of %d keys, want %d; loaded: %v, %v", reads, len(seen), want, s.loaded, err)
@@ -129,7 +129,7 @@ func BenchmarkAbsentKey(b *testing.B) {
 	b.Run("load", func(b *testing.B) {
 		for b.Loop() {
 			loaded = new(bloomFilter)
-			if err := loaded.load(b.Context(), db, x.ranges(), x.bloomKey); err != nil {
+			if err := loaded.load(b.Context(), db, x.ranges(), x.appendBloomKeys); err != nil {
 				b.Fatal(err)
 			}
 		}
@@ -166,7 +166,7 @@ func TestABloomFilterThatWouldBeBlindIsNotFilled(t *testing.T) {
 	s := &bloomFilter{current: filters{last}}
 	last.room = -3 * last.room // as if four times as many had been noted
 	k := [16]byte{1}
-	if err := s.load(t.Context(), db, x.ranges(), x.bloomKey); err != nil || s.loaded || !s.mayContain(&k) {
+	if err := s.load(t.Context(), db, x.ranges(), x.appendBloomKeys); err != nil || s.loaded || !s.mayContain(&k) {
 		t.Errorf("filled %v, %v", s.loaded, err)
 	}
 }

@@ -160,14 +160,14 @@ func (f *FSM) loadFilters() {
 		f.stopLoading()
 	}
 	keys, rows, gen := new(bloomFilter), new(bloomFilter), f.gen.ref()
-	ranges, nameOf := f.tx.ranges(), f.tx.bloomKey
+	ranges, rowKeys := f.tx.ranges(), f.tx.appendBloomKeys
 	ctx, stop := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		err := errors.Join(
-			keys.load(ctx, gen.db, []pebble.KeyRange{receipts}, keyOfReceipt),
-			rows.load(ctx, gen.db, ranges, nameOf),
+			keys.load(ctx, gen.db, []pebble.KeyRange{receipts}, appendIdempotencyKey),
+			rows.load(ctx, gen.db, ranges, rowKeys),
 			gen.release(),
 		)
 		if err != nil {

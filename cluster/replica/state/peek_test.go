@@ -20,19 +20,7 @@ import (
 // an earlier one, and it spares the store the question about a row that nobody wrote.
 // Method: a row that is put into the store behind the filter's back shows who was asked.
 func TestPeekAsksTheFilterFirst(t *testing.T) {
-	disk, long := vfs.NewMem(), strings.Repeat("s", 100)
-	d := openOn(t, disk)
-	d.enter(d.Header(KindGenesis, 1, 1), binary.BigEndian.AppendUint64(nil, 1))
-	d.propose(d.Header(KindPropose, 2, 2), "s-earlier")
-	d.close()
-
-	d = openOn(t, disk)
-	d.index = d.ledger.Index
-	for end := time.Now().Add(time.Minute); !d.tx.bloom.isLoaded(); runtime.Gosched() {
-		if time.Now().After(end) {
-			t.Fatal("the filter was never filled")
-		}
-	}
+	d, long := reopenedWith(t, "s-earlier"), strings.Repeat("s", 100)
 	for i, key := range []string{"s-now", long, "other table"} {
 		d.propose(d.Header(KindPropose, 3, uint64(3+i)), key)
 	}
@@ -49,6 +37,47 @@ func TestPeekAsksTheFilterFirst(t *testing.T) {
 			t.Errorf("%q: a view found %v, want %v", key, found, want)
 		}
 	}
+}
+
+// Goal: the Bloom filter hides no row from a scan of a prefix, and spares the store a prefix that no row has.
+// Method: as for Peek.
+func TestAPrefixScanAsksTheFilterFirst(t *testing.T) {
+	d := reopenedWith(t, "s-1-a", "s-1-b", "s-2-a")
+	for i, key := range []string{"s-3-a", "s-3-a-b"} {
+		d.propose(d.Header(KindPropose, 3, uint64(10+i)), key)
+	}
+	if err := d.gen.db.Set(append([]byte{spaceUser}, "s-unseen-a"...), []byte{1}, pebble.NoSync); err != nil {
+		t.Fatal(err)
+	}
+	v := openView(t, d.FSM)
+	defer v.Close()
+	for prefix, want := range map[string]int{"s-1-": 2, "s-2-": 1, "s-3-": 2, "s-3-a-": 1, "s-": 6, "s-unseen": 1, "s-unseen-": 0} {
+		rows := 0
+		v.Scan([]byte(prefix), []byte(prefix+"\xff"), func(_, _ []byte) bool { rows++; return true })
+		if rows != want {
+			t.Errorf("%q: %d rows, want %d", prefix, rows, want)
+		}
+	}
+}
+
+// reopenedWith returns a state that has loaded its Bloom filter from rows of an earlier run.
+func reopenedWith(t *testing.T, keys ...string) *driven {
+	disk := vfs.NewMem()
+	d := openOn(t, disk)
+	d.enter(d.Header(KindGenesis, 1, 1), binary.BigEndian.AppendUint64(nil, 1))
+	for i, key := range keys {
+		d.propose(d.Header(KindPropose, 2, uint64(2+i)), key)
+	}
+	d.close()
+
+	d = openOn(t, disk)
+	d.index = d.ledger.Index
+	for end := time.Now().Add(time.Minute); !d.tx.bloom.isLoaded(); runtime.Gosched() {
+		if time.Now().After(end) {
+			t.Fatal("the filter was never filled")
+		}
+	}
+	return d
 }
 
 func openView(t *testing.T, f *FSM) machine.View {

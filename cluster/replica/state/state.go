@@ -120,12 +120,12 @@ func appendReceiptKey(dst []byte, generation uint32, key [16]byte) []byte {
 // receipts are the stored receipts of every generation.
 var receipts = pebble.KeyRange{Start: []byte{spaceReceipt}, End: []byte{spaceReceipt + 1}}
 
-// keyOfReceipt is the idempotency key of a stored receipt.
-func keyOfReceipt(stored []byte) (key [16]byte, ok bool) {
-	if ok = len(stored) == receiptKeySize; ok {
-		copy(key[:], stored[receiptKeySize-16:])
+// appendIdempotencyKey is the keysOf of receipts.
+func appendIdempotencyKey(dst [][16]byte, stored, _ []byte) [][16]byte {
+	if len(stored) != receiptKeySize {
+		return dst
 	}
-	return key, ok
+	return append(dst, [16]byte(stored[receiptKeySize-16:]))
 }
 
 // ledger is the small part of the state that is kept in memory: it is read at

@@ -93,8 +93,16 @@ func tableEnd(space, table byte) []byte {
 	return []byte{space, table + 1}
 }
 
-// bloomKey returns a stored row's key in the Bloom filter.
-func (t *tx) bloomKey(full []byte) ([16]byte, bool) { return hashed(maphash.Bytes(t.seed, full)), true }
+// appendBloomKeys is the keysOf of rows. It appends the hash of the stored key, and of each prefix that ends with
+// machine.PrefixEnd, unless the previous key has that prefix too.
+func (t *tx) appendBloomKeys(dst [][16]byte, stored, previous []byte) [][16]byte {
+	for i, char := range stored {
+		if char == machine.PrefixEnd && !bytes.HasPrefix(previous, stored[:i+1]) {
+			dst = append(dst, hashed(maphash.Bytes(t.seed, stored[:i+1])))
+		}
+	}
+	return append(dst, hashed(maphash.Bytes(t.seed, stored)))
+}
 
 // begin resets the tx for a new batch on db.
 func (t *tx) begin(db *pebble.DB) {
@@ -272,6 +280,7 @@ func (t *tx) grow() {
 // flush puts the overlay into a batch, in key order: a sorted batch goes into
 // the memtable faster.
 func (t *tx) flush(b *pebble.Batch) {
+	var previous []byte // the last key that entered the Bloom filter
 	for _, at := range t.order.all(t) {
 		w := &t.written[at]
 		switch {
@@ -281,8 +290,9 @@ func (t *tx) flush(b *pebble.Batch) {
 		default:
 			t.fail(b.Set(w.key, t.stored(w), nil))
 			if t.bloom != nil && t.isSought(w.key) {
-				name := hashed(w.hash)
-				t.bloom.add(&name)
+				var room [4][16]byte
+				t.bloom.addAll(t.appendBloomKeys(room[:0], w.key, previous))
+				previous = w.key
 			}
 		}
 	}

@@ -95,7 +95,7 @@ func playTxAgainstMap(t *testing.T, seed uint64) {
 func readAhead(t testing.TB, x *tx, db *pebble.DB) *bloomFilter {
 	t.Helper()
 	s := new(bloomFilter)
-	if err := s.load(t.Context(), db, x.ranges(), x.bloomKey); err != nil || !s.loaded {
+	if err := s.load(t.Context(), db, x.ranges(), x.appendBloomKeys); err != nil || !s.loaded {
 		t.Fatal("not read ahead", err)
 	}
 	return s

@@ -72,6 +72,13 @@ func (s *soughtRows) lacks(key []byte) bool {
 	return !s.bloom.mayContain(&name)
 }
 
+// lacksRange reports whether the store certainly has no row in a range. See machine.PrefixEnd.
+func (s *soughtRows) lacksRange(start, end []byte) bool {
+	rest, hasPrefix := bytes.CutPrefix(end, start)
+	isPrefixScan := hasPrefix && string(rest) == "\xff" && bytes.HasSuffix(start, []byte{machine.PrefixEnd})
+	return isPrefixScan && s.lacks(start)
+}
+
 // view is a consistent reader on one generation. It stays valid when that
 // generation is replaced, until it is closed.
 type view struct {
@@ -112,7 +119,7 @@ func (v *view) Get(key []byte) ([]byte, bool) {
 
 // Scan implements machine.Reader.
 func (v *view) Scan(start, end []byte, fn func(key, value []byte) bool) {
-	if end != nil && bytes.Compare(start, end) >= 0 {
+	if isEmpty := end != nil && bytes.Compare(start, end) >= 0; isEmpty || v.sought.lacksRange(start, end) {
 		return
 	}
 	it, err := v.takeIterator(start, end)
