@@ -717,7 +717,7 @@ paths:
                       properties:
                         name: {type: string}
                         by_drill: {type: boolean, description: A drill silences the alert.}
-                        en: {type: object, additionalProperties: {type: string}, description: "The title, effect and advice in English."}
+                        en: {type: object, additionalProperties: {type: string}, description: "In English: `title`, `effect`, `advice`, the incident's `steps` if it has a page, and an effect under each subsystem's name if the effects differ."}
                         zh: {type: object, additionalProperties: {type: string}, description: The same in Chinese.}
               example:
                 findings:
