@@ -8,10 +8,10 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
-	"unicode"
 )
 
 const prefectureDigits = 4
@@ -65,7 +65,8 @@ func (t Table) PrefecturesAndCounties() Table {
 	return slices.DeleteFunc(slices.Clone(t), func(d Division) bool { return len(d.Code) != prefectureDigits && len(d.Code) != countyDigits })
 }
 
-// ParseTable reads decoded CSV text whose first two columns are a code and a name. A header is optional.
+// ParseTable reads decoded CSV text whose first two columns are a code and a name, in either order. Titles and a header
+// are optional.
 // Codes may be padded with zeros, as the statistics bureau writes them. Villages are skipped.
 func ParseTable(file []byte) (Table, error) {
 	rows := csv.NewReader(bytes.NewReader(file))
@@ -80,8 +81,11 @@ func ParseTable(file []byte) (Table, error) {
 			return nil, err
 		}
 		line, _ := rows.FieldPos(0)
-		isHeader := line == 1 && !strings.ContainsFunc(cells[0], unicode.IsDigit)
-		if isHeader || strings.TrimSpace(strings.Join(cells, "")) == "" {
+		if len(cells) > 1 && isNumber(cells[1]) && !isNumber(cells[0]) {
+			cells[0], cells[1] = cells[1], cells[0]
+		}
+		isHeading := len(names) == 0 && !isNumber(cells[0])
+		if isHeading || strings.TrimSpace(strings.Join(cells, "")) == "" {
 			continue
 		}
 		d, err := parseRow(cells)
@@ -95,6 +99,12 @@ func ParseTable(file []byte) (Table, error) {
 			names[d.Code] = d.Name
 		}
 	}
+}
+
+// isNumber also holds for a code that a spreadsheet has turned into 4.31002E+11, so that its row is refused.
+func isNumber(cell string) bool {
+	_, err := strconv.ParseFloat(strings.TrimSpace(cell), 64)
+	return err == nil
 }
 
 func parseRow(cells []string) (Division, error) {
