@@ -14,19 +14,19 @@ const (
 	roundRobin  = 2
 	resetOnFork = 0x40000000
 	nicer       = -10
-	again       = time.Second // new threads are as everybody until they are found
+	rescanEvery = time.Second // a new thread has normal priority until the next scan
 )
 
-// prefer gives this process priority over the servers that share its CPUs, as far as it may. It returns the
+// prefer gives this process priority over the servers that share its CPUs, if it is permitted to. It returns the
 // priority's name, and a function that undoes the change.
 //
-// The priority stands in for a machine of the generator's own. Without it, a busy machine makes arrivals late, and the run
-// invalid. Response times come close to those of separate machines. The servers get the CPU time that is left, so their
-// capacity is not flattered. Every thread gets the priority, because the driver waits for the collector's threads.
+// The priority imitates a separate machine for the generator. Without it, a busy machine delays arrivals, which makes the run
+// invalid. With it, response times come close to those of separate machines. The servers get only the remaining CPU time, so their
+// capacity is not overstated. Real-time priority goes to every thread, because the driver waits for the garbage collector's threads.
 //
-// Go's runtime spins while it waits for the thread of another processor. A real-time thread that spins keeps its CPU
-// for 100 ms, or for nearly a second if the other thread is new. So under real-time scheduling, GOMAXPROCS stays at the
-// number of CPUs.
+// Go's runtime sometimes spins while it waits for another thread. A spinning real-time thread keeps its CPU for
+// 100 ms, or for nearly a second if the awaited thread is new. So only preferFairly calls addSpareProcs: under real-time
+// scheduling, GOMAXPROCS stays at the number of CPUs.
 func prefer() (how string, restore func()) {
 	if !setScheduler(roundRobin|resetOnFork, 1) {
 		return preferFairly()
@@ -35,7 +35,7 @@ func prefer() (how string, restore func()) {
 	go func() {
 		defer crash.Guard()
 		defer close(stopped)
-		tick := time.NewTicker(again)
+		tick := time.NewTicker(rescanEvery)
 		defer tick.Stop()
 		for {
 			select {
@@ -65,8 +65,8 @@ func preferFairly() (how string, restore func()) {
 	}
 }
 
-// setScheduler gives every thread of this process a policy; false when the first
-// one could not be given it.
+// setScheduler sets the scheduling policy of every thread of this process.
+// It returns false if that fails for the first thread.
 func setScheduler(policy, priority int32) bool {
 	threads, err := os.ReadDir("/proc/self/task")
 	if err != nil {

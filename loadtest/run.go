@@ -217,8 +217,8 @@ func (r *run) drive(ctx context.Context) error {
 	return err
 }
 
-// addSpareProcs raises GOMAXPROCS. With as many processors as CPUs, a thread that the kernel has preempted holds a
-// processor, and the driver waits for it when it returns from a system call.
+// addSpareProcs sets GOMAXPROCS to 8. Without spare processors, threads that the kernel has preempted can hold
+// them all, and the driver must wait for a processor whenever it returns from a system call.
 func addSpareProcs() (restore func()) {
 	before := runtime.GOMAXPROCS(8)
 	return func() { runtime.GOMAXPROCS(before) }

@@ -130,8 +130,8 @@ type Seeker interface {
 	Sought() []byte
 }
 
-// PrefixEnd ends the prefixes that a Seeker's Bloom filter holds besides whole keys. A view's scan from such
-// a prefix to the prefix followed by 0xff reaches the store only if a key may begin with the prefix.
+// PrefixEnd marks the key prefixes that a Seeker's Bloom filter holds in addition to whole keys: those that end with this
+// byte, such as "A-" of "A-1". A view's Scan(prefix, prefix+"\xff") skips the store if the filter lacks such a prefix.
 const PrefixEnd = '-'
 
 // Level is the known durability of a receipt's facts.

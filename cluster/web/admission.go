@@ -15,16 +15,16 @@ const busyHeader = "X-Busy"
 
 var busySeconds = []string{"30"}
 
-// While requests wait unread in a standing queue, a request is refused if that queue's delay
-// exceeds the request's maximum delay. Requests with the lowest maximum are thus refused first,
-// which keeps the queue short for the others. A vital request's maximum is the Wait of its class.
-// An optional request tolerates no delay.
+// While requests wait unread in a standing queue, a request is refused if the queue's delay exceeds
+// the maximum for its class, which the manual calls patience. The classes with the lowest maximum are
+// thus refused first, which keeps the queue short for the other classes. The maximum of the vital class
+// is its Wait. The optional class tolerates no delay.
 const (
 	maxDelayDeferrable = 250 * time.Millisecond // also bounds the wait for a slot
 	maxDelayNormal     = 500 * time.Millisecond
 )
 
-// Refusals are made once, since past capacity most requests get one.
+// These errors are allocated once, because an overloaded process refuses most requests.
 var (
 	errOverloaded         = overloaded(time.Second)
 	errOverloadedOptional = overloaded(3 * time.Second)
@@ -34,8 +34,8 @@ func overloaded(pause time.Duration) *problem.Problem {
 	return problem.New(problem.Overloaded, "the system is overloaded right now", "wait as long as Retry-After says, then repeat").After(pause)
 }
 
-// admit takes a request's slots, or returns the refusal. It looks at neither the pass nor
-// the body. The handler of a route with Triage takes the slot itself.
+// admit takes a request's slots, or returns the refusal. It reads neither the access token nor
+// the body. On a route with Triage it takes no slot: the handler calls Admit.
 func (e *endpoint) admit(w http.ResponseWriter, r *http.Request, into *slot) error {
 	s, l := e.s, e.s.limiters[e.class]
 	var unread time.Duration

@@ -17,8 +17,8 @@ const (
 	Vital
 	// Optional is shed first.
 	Optional
-	// Operations is for the province's operators. They send few requests, and need them most under
-	// load. These requests are never shed for, or queued behind, other classes.
+	// Operations is for the province's operators, who send few requests and need the answers most
+	// under load. These requests have their own slots, so other classes never delay or displace them.
 	Operations
 	numClasses
 )
@@ -28,13 +28,13 @@ func (c Class) String() string { return [...]string{"normal", "vital", "optional
 
 // Limit bounds one class.
 type Limit struct {
-	Concurrent int           // the most slots; most requests take one, see weightOf
-	Queue      int           // requests that wait for a slot
+	Concurrent int           // the maximum number of slots; a request usually takes one, see weightOf
+	Queue      int           // how many requests may wait for a slot
 	Wait       time.Duration // how long a request waits before it is shed
 	Target     time.Duration // the number of slots adapts, so that admitted requests take this long; 0: fixed at Concurrent
 }
 
-// An upload's wait and its work end well within five seconds, the shortest timeout of our clients.
+// Together, an upload's wait and target stay well below five seconds, our clients' shortest timeout for uploads.
 const (
 	uploadWait   = 2500 * time.Millisecond
 	uploadTarget = time.Second
@@ -56,7 +56,7 @@ func (s *Server) Bound(c Class, perProcessor int) {
 	s.limiters[c].reset(l)
 }
 
-// BoundTimes sets the Wait and the Target of a class. It is called before Serve.
+// BoundTimes sets the Wait and the Target of a class. Call it before Serve.
 func (s *Server) BoundTimes(c Class, wait, target time.Duration) {
 	l := s.limiters[c].Limit
 	l.Wait, l.Target = wait, target

@@ -8,11 +8,11 @@ import (
 const (
 	// lateAfter is the queueing delay that may mean overload.
 	lateAfter = 100 * time.Millisecond
-	// sampleEvery is how long requests share a measurement of their delay, which takes a system
-	// call.
+	// sampleEvery is the shortest interval between two measurements of the delay. Each
+	// measurement takes a system call.
 	sampleEvery = 2 * time.Millisecond
-	// overloadMemory is how long an overload counts as recent. It outlasts a circuit breaker that
-	// the overload has opened.
+	// overloadMemory is how long an overload counts as recent. It is longer than a circuit breaker
+	// stays open after the overload has tripped it.
 	overloadMemory = 2 * time.Second
 )
 
@@ -20,8 +20,8 @@ const (
 // unread in their sockets, where no limiter sees them.
 //
 // A stall leaves a queue too, but that queue drains. As in CoDel, only a standing queue counts. The
-// test needs no timer: the queue is standing if a request that arrived after a late request was
-// read is nearly as late. It has ended when a request is read in time.
+// test needs no timer: once a late request has been read, the queue is standing if a request that arrives
+// afterwards is nearly as late. The queue stops standing when a request is read in time.
 //
 // Times are clock.Elapsed values. It is safe for concurrent use.
 type congestion struct {
@@ -59,7 +59,7 @@ func (c *congestion) add(s delaySample) {
 	}
 }
 
-// delay returns the delay of a queue that stood recently, or 0.
+// delay returns the delay of the standing queue, or 0 if there is none or its last sample is too old.
 func (c *congestion) delay(now time.Duration) time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()

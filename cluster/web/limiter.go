@@ -12,13 +12,13 @@ import (
 	"qianma/cluster/clock"
 )
 
-// limiter bounds the work in flight of one class, so that admitted requests finish in time. The others
-// wait. A waiting request costs no CPU and occupies its client's connection, whereas a refused request comes back.
+// limiter bounds the work in flight of one class, so that admitted requests finish in time. Other requests wait, which is
+// cheaper than refusing them: a waiting request costs no CPU and occupies its connection, whereas a refused request is retried.
 //
-// The number of slots follows the latency of admitted requests, regardless of its cause. Every
-// request that finishes moves it, as an acknowledgement moves TCP's congestion window. So the
-// limiter needs no timer or minimum rate, and a stall counts only for the requests that were in
-// flight.
+// The number of slots follows the latency of admitted requests, whatever causes that latency. Every
+// finished request adjusts the number, as an acknowledgement adjusts TCP's congestion window. So the
+// limiter needs no timer or minimum rate, and a stall lowers the number only once for each request
+// that was in flight.
 //
 // It is safe for concurrent use.
 type limiter struct {
@@ -27,7 +27,7 @@ type limiter struct {
 
 	mu       sync.Mutex
 	slots    float64       // at most Concurrent
-	taken    int           // slots; the last request to enter may exceed the limit
+	taken    int           // slots in use; the last admitted request may take more than were free
 	requests int           // in flight
 	work     time.Duration // how long the last finished request held its slots
 	// Queues of *waiter, the oldest in front. No deferrable request gets a slot while another request waits.
@@ -39,7 +39,7 @@ type waiter struct {
 	queue   *list.List
 	weight  int
 	since   time.Duration // a clock.Elapsed value
-	granted chan struct{} // closed once it has its slots
+	granted chan struct{} // closed once the waiter has its slots
 }
 
 func newLimiter(limit Limit, c clock.Clock) *limiter {
@@ -57,8 +57,8 @@ func (l *limiter) reset(limit Limit) {
 	}
 }
 
-// usual is where the number of slots starts. With fewer slots, raft's entries hold fewer rows, and each row costs more.
-// So the number falls below this only if requests take twice the target, and their clients would soon give up.
+// usual is the initial number of slots. With fewer slots, raft's entries hold fewer rows, and each row costs more.
+// So the number falls below usual only if requests take over twice the target, when their clients would soon give up.
 func (l *limiter) usual() float64 { return math.Ceil(float64(l.Concurrent) / 3) }
 
 // isFull reports whether a request would have to wait.
@@ -68,14 +68,14 @@ func (l *limiter) isFull() bool {
 	return float64(l.taken) >= l.slots
 }
 
-// tryAcquire takes weight slots if a slot is free.
+// tryAcquire takes weight slots if at least one slot is free.
 func (l *limiter) tryAcquire(weight int) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.take(weight)
 }
 
-// acquire takes weight slots, or reports that none became free within the wait.
+// acquire takes weight slots. It returns false if the queue is full, the wait expires or ctx ends.
 func (l *limiter) acquire(ctx context.Context, queue *list.List, weight int, wait time.Duration) bool {
 	l.mu.Lock()
 	free := l.take(weight)
@@ -96,7 +96,7 @@ func (l *limiter) acquire(ctx context.Context, queue *list.List, weight int, wai
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	select {
-	case <-w.granted: // in this very moment
+	case <-w.granted: // granted just as the wait ended
 		return true
 	default:
 		queue.Remove(place)
@@ -114,7 +114,7 @@ func (l *limiter) take(weight int) bool {
 	return free
 }
 
-// release frees the slots of a request that held them for a time, and lets in the waiters that then fit.
+// release frees the slots of a finished request, adapts the number of slots to its latency, and admits waiters.
 func (l *limiter) release(weight int, held time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -146,9 +146,9 @@ func (l *limiter) free(weight int) {
 	}
 }
 
-// next chooses the waiter that gets a slot. It is the oldest waiter, unless that
-// waiter would finish after Wait and Target together, when its client is about to give up. The newest waiter then
-// has the most time left, and the older waiters are refused when their wait ends.
+// next chooses the waiter that gets a slot. That is the oldest waiter, unless its wait plus the last request's latency
+// exceeds Wait plus Target, so that its client is about to give up. Then next chooses the newest waiter of that queue,
+// which has the most time left. The older waiters are refused when their wait ends.
 func (l *limiter) next() *list.Element {
 	oldest := cmp.Or(l.waiting.Front(), l.deferrable.Front())
 	if oldest == nil || l.Target == 0 {
@@ -161,11 +161,11 @@ func (l *limiter) next() *list.Element {
 	return oldest
 }
 
-// adapt moves the number of slots by up to half of a finished request's weight. While all requests in flight
-// are replaced once, the number thus halves if they take twice the target, and grows by half if they take no time.
+// adapt changes the number of slots by up to half of a finished request's weight. By the time all requests in flight have
+// finished, the number has thus halved if they took twice the target, and has grown by half if they took no time.
 //
-// Slots that are mostly free say nothing about capacity, and slowly go. Otherwise a crowd that arrives
-// after a quiet hour would be admitted all at once, and a starved process would answer it too late.
+// While most slots are free, latency says nothing about capacity, so the number sinks slowly to usual. Otherwise
+// a crowd that arrives after a quiet hour would be admitted all at once, and a starved process would answer too late.
 func (l *limiter) adapt(weight int, held time.Duration) {
 	if l.Target == 0 {
 		return
@@ -200,8 +200,8 @@ func (l *limiter) load() (inFlight, waiting int) {
 	return l.requests, l.waiting.Len() + l.deferrable.Len()
 }
 
-// slot is the capacity that an admitted request holds until it finishes, or until it only waits for
-// the other carrier.
+// slot is the capacity that an admitted request holds until it finishes, or until all that is left
+// is to wait for the other carrier.
 type slot struct {
 	limiter  *limiter // nil: not admitted yet
 	weight   int

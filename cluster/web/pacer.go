@@ -12,18 +12,18 @@ const startBatch = 64
 
 // startPacer keeps a burst of new requests from delaying the work that a process has admitted.
 //
-// Go runs goroutines in the order in which their sockets became readable. Behind thousands of
-// requests, even if all are refused, each raft message or store's answer would wait for seconds.
+// Go runs goroutines in the order in which their sockets became readable. Each raft message and each
+// answer from a store would wait for seconds behind thousands of requests, even if all of them were refused.
 // Leaders would lose their leases, and nothing would finish.
 //
-// So requests start in turns. Between two turns, the pacer waits for a byte that it has sent to
-// itself through a pipe. Every socket that was readable before that byte is served meanwhile. A nil
-// startPacer never waits.
+// So requests start in batches, called turns. Between two turns, the pacer sends itself a byte through
+// a pipe and waits for it. Meanwhile the runtime serves every socket that became readable before the
+// pipe did. A nil startPacer never waits.
 type startPacer struct {
 	in, out *os.File
 	polled  syscall.RawConn // of out
 	perTurn int
-	// left holds how many more requests this turn has. Requests queue for it in order of arrival.
+	// left holds how many more requests may start in this turn. Requests receive from it in order of arrival.
 	left chan int
 }
 
@@ -54,7 +54,7 @@ func (t *startPacer) wait() {
 }
 
 // awaitPoller blocks until the runtime has polled the network. runtime.Gosched would not do: the
-// runtime rarely polls while a goroutine can run. Once the pipe is closed, it returns at once.
+// runtime rarely polls while a goroutine can run. After close, awaitPoller returns at once.
 func (t *startPacer) awaitPoller() {
 	var mark [1]byte
 	sent := false

@@ -3,8 +3,8 @@ package web
 import "net/http"
 
 // Admit takes a vital slot for a request of a route with Triage, or returns the refusal.
-// urgent is called only where requests wait; nil counts as urgent. A request that is not
-// urgent is deferrable: it waits behind all others, and is shed sooner.
+// It calls urgent only if the request may have to wait; nil counts as urgent. A request that is not
+// urgent is deferrable: it waits behind all urgent requests, and is shed sooner.
 func Admit(r *http.Request, urgent func() bool) error {
 	b, ok := r.Body.(*body)
 	if !ok || b.srv == nil || b.slot.limiter != nil {
@@ -22,9 +22,9 @@ func Admit(r *http.Request, urgent func() bool) error {
 	return nil
 }
 
-// ShedLate is for an admitted request whose answer would be of no use, because a dependency did not
-// answer. It returns the refusal if overload is the likely cause: the server is overloaded, or has
-// recently refused others. Else it returns nil.
+// ShedLate decides whether to refuse an admitted request whose dependency did not answer. It returns
+// the refusal if overload is the likely cause: the server is overloaded, or has recently refused
+// vital requests. Otherwise it returns nil.
 func ShedLate(r *http.Request) error {
 	b, ok := r.Body.(*body)
 	if !ok || b.srv == nil {

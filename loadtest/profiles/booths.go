@@ -10,12 +10,12 @@ import (
 // backlogTubes is how many tubes the booth's page sends in one request at most.
 const backlogTubes = 20
 
-// booth models the booth's page. It has one request in flight, keeps every tube until it is acknowledged, waits
-// after a refusal, sends the tubes that have filled meanwhile together, and stays with the carrier that answered last.
+// booth models the booth's page. It has one request in flight, keeps every tube until the server acknowledges it, and waits
+// after a refusal. Tubes that fill meanwhile go into one request. It stays with the carrier that answered last.
 type booth struct {
 	device  uint32
 	carrier int
-	backlog []time.Duration // when each unsent tube was full
+	backlog []time.Duration // when each unsent tube became full
 	sending bool
 }
 
@@ -42,7 +42,7 @@ func (p *Profile) queueingBooths(plan schedule.Plan) *drive.Stream {
 	return w.s
 }
 
-// send uploads the oldest tubes of the backlog, and calls itself when they are answered. A request's response time counts from its oldest tube.
+// send uploads the oldest tubes of the backlog, and runs again after the answer. Response time counts from when the oldest tube became full.
 func (b *booth) send(w *batch) {
 	p := w.p
 	if p.d.Abandoned() {

@@ -27,7 +27,7 @@ type query struct {
 
 	offices   map[string]string // by site; the swabs of a query share a few sites
 	labels    map[string]*nucleicpb.Label
-	spellings []*rules.Spellings // by shard, from the first search on
+	spellings []*rules.Spellings // by shard; filled by the first search
 }
 
 func (a *API) newQuery(ctx context.Context) *query {

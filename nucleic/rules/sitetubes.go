@@ -38,7 +38,7 @@ type Spellings struct {
 	prefixes map[string]bool
 }
 
-// NewSpellings returns a search that is valid as long as the shard's reader.
+// NewSpellings returns a search that is valid for as long as the shard's reader is.
 func NewSpellings(shard machine.Reader) *Spellings {
 	return &Spellings{shard: shard, prefixes: map[string]bool{}}
 }

@@ -67,7 +67,7 @@ func (s *bloomFilter) rotate() {
 // loadChunk is how many keys one step of a load reads.
 const loadChunk = 4096
 
-// keysOf appends the filter's keys for a stored key to dst. previous is the stored key before it, or empty.
+// keysOf appends to dst the Bloom filter keys of a stored key. previous is the preceding stored key, or empty.
 type keysOf func(dst [][16]byte, stored, previous []byte) [][16]byte
 
 // load adds every key that the store holds in the given ranges, as converted by keys. All keys go

@@ -39,8 +39,8 @@ func TestPeekAsksTheFilterFirst(t *testing.T) {
 	}
 }
 
-// Goal: the Bloom filter hides no row from a scan of a prefix, and spares the store a prefix that no row has.
-// Method: as for Peek.
+// Goal: a prefix scan finds every row, and skips the store if the Bloom filter lacks the prefix.
+// Method: write a row directly into the store, bypassing the filter. Only a scan that reaches the store finds it.
 func TestAPrefixScanAsksTheFilterFirst(t *testing.T) {
 	d := reopenedWith(t, "s-1-a", "s-1-b", "s-2-a")
 	for i, key := range []string{"s-3-a", "s-3-a-b"} {

@@ -120,7 +120,7 @@ func appendReceiptKey(dst []byte, generation uint32, key [16]byte) []byte {
 // receipts are the stored receipts of every generation.
 var receipts = pebble.KeyRange{Start: []byte{spaceReceipt}, End: []byte{spaceReceipt + 1}}
 
-// appendIdempotencyKey is the keysOf of receipts.
+// appendIdempotencyKey appends the idempotency key of a stored receipt. It is a keysOf function.
 func appendIdempotencyKey(dst [][16]byte, stored, _ []byte) [][16]byte {
 	if len(stored) != receiptKeySize {
 		return dst

@@ -93,8 +93,8 @@ func tableEnd(space, table byte) []byte {
 	return []byte{space, table + 1}
 }
 
-// appendBloomKeys is the keysOf of rows. It appends the hash of the stored key, and of each prefix that ends with
-// machine.PrefixEnd, unless the previous key has that prefix too.
+// appendBloomKeys is the keysOf function for rows. It appends the hash of the stored key, and the hash of each prefix
+// that ends with machine.PrefixEnd. It skips the prefixes of the previous key, which the filter has already.
 func (t *tx) appendBloomKeys(dst [][16]byte, stored, previous []byte) [][16]byte {
 	for i, char := range stored {
 		if char == machine.PrefixEnd && !bytes.HasPrefix(previous, stored[:i+1]) {

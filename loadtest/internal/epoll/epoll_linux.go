@@ -149,10 +149,10 @@ func Nap(d time.Duration) {
 	_, _, _ = syscall.RawSyscall(syscall.SYS_NANOSLEEP, uintptr(unsafe.Pointer(&ts)), 0, 0)
 }
 
-// briefly is how long the thread may sleep in the kernel without telling the runtime. If told, the runtime lends the
-// thread's processor to another goroutine, and the thread returns to a queue: on a full machine, that made arrivals late
-// by tens of milliseconds. The runtime's monitor then also wakes every 20 µs, which takes a twentieth of a CPU.
-// If not told, the runtime interrupts the sleep with a signal when it needs the processor.
+// briefly is the longest sleep that uses a raw system call, which the runtime does not see. During an ordinary system call,
+// the runtime lends the thread's processor to another goroutine, and the thread must then queue for it. On a busy machine, that
+// delays arrivals by tens of milliseconds. The runtime's monitor thread also wakes every 20 µs, which takes 5% of a CPU.
+// The runtime interrupts a raw system call with a signal when it preempts the goroutine or stops the world.
 const briefly = 10 * time.Millisecond
 
 // sysEpollPwait2 has the same number on every architecture Go runs on.

@@ -7,15 +7,15 @@ import (
 	"qianma/services/qianma/internal/host/control"
 )
 
-// Two data centres share no processors, but the carriers of `qianma up` do. A carrier that restarts has a dozen
-// processes to start and to catch up, and would starve the carrier that serves everybody meanwhile. So those
-// processes start with a higher niceness, and regain their priority step by step once they are ready.
-var rejoinSteps = [...]int{8, 4} // of niceness
+// Under `qianma up`, both carriers share one machine's CPUs. When a carrier restarts, a dozen processes start and catch
+// up at once, and would starve the other carrier, which serves everybody meanwhile. So the restarting processes
+// begin with a higher niceness, and regain their priority step by step once they are ready.
+var rejoinSteps = [...]int{8, 4} // added to the spec's niceness
 
 // rejoinStep is how long a ready process stays at each step.
 const rejoinStep = 3 * time.Second
 
-// rejoins reports whether a process's subsystem is ready on this host at another carrier, but not at its own.
+// rejoins reports whether this host has a ready process of the spec's subsystem at another carrier, and none at the spec's carrier.
 func (s *Supervisor) rejoins(spec *Spec) (otherServes bool) {
 	for _, k := range s.keepers {
 		k.mu.Lock()
@@ -37,7 +37,7 @@ func (k *keeper) yield(c *child, steps int) {
 }
 
 // regainPriority lowers a ready process's niceness step by step to that of its spec.
-// If the supervisor closes, it skips the waits between the steps.
+// Once the supervisor is closing, the steps follow without a wait.
 func (k *keeper) regainPriority(c *child) {
 	for i := range rejoinSteps {
 		select {
