@@ -1,7 +1,7 @@
 // Package alerts declares every condition that Qianma alerts on, once, in conditions.yaml.
 //
 // Prometheus's rules and docs/alerts.md are generated from that file. Each process evaluates the same
-// expressions over its own metrics. `qianma status` and /ops get them evaluated over what they see of the province.
+// expressions over its own metrics. For `qianma status` and /ops, this package evaluates them over an Observation.
 package alerts
 
 import (
@@ -22,25 +22,25 @@ import (
 // Condition is one alert.
 type Condition struct {
 	Name string
-	// Severity is critical for a page, warning (the default) for a ticket, and none for what reaches nobody.
+	// Severity is "critical" for a page, "warning" (the default) for a ticket, or "none" to notify nobody.
 	Severity string
-	// Team is office for what only the epidemic office can repair.
+	// Team is "office" if only the epidemic office can repair the fault.
 	Team string
 	// When is PromQL. With $window it must hold over both 5 minutes and 45 seconds, and with $long over
-	// both 6 hours and 30 minutes. The long window ignores blips, and the short one ends the alert with its cause.
+	// both 6 hours and 30 minutes. The long window ignores blips, and the short window ends the alert soon after the fault.
 	When string
 	For  time.Duration
-	// CausedBy has the alerts that inhibit this one, each with the labels in which the two must agree.
+	// CausedBy maps each alert that inhibits this alert to the labels that must be equal in both.
 	CausedBy map[string][]string `yaml:"caused_by"`
-	// CheckedBy is who evaluates it beside Prometheus. The default is Process.
+	// CheckedBy lists who evaluates the condition besides Prometheus. The default is Process.
 	CheckedBy []Checker `yaml:"checked_by"`
-	// Backlog is set where the condition outlasts a repair, until a backlog has drained.
+	// Backlog is set if the condition outlasts a repair, until a backlog has drained.
 	Backlog bool
-	// NoRule is set where Prometheus has no metric for it.
+	// NoRule is set if Prometheus lacks the condition's metric, and so gets no rule.
 	NoRule bool `yaml:"no_rule"`
-	// Problem is the code under which `qianma status` lists it among the problems.
+	// Problem is the code under which `qianma status` lists the alert among the problems.
 	Problem string
-	// Summary is a Prometheus template. That of a Problem may use $value only in a last parenthesis, which status omits.
+	// Summary is a Prometheus template. If Problem is set, $value may appear only in a final parenthesis, which status omits.
 	Summary string
 	En, Zh  Text
 }
@@ -48,9 +48,9 @@ type Condition struct {
 // Text tells a person what an alert means. It is Markdown, with links relative to docs/.
 type Text struct {
 	Title, Effect string
-	// EffectOf continues Effect, by the subsystem that the alert is about.
+	// EffectOf has a sentence for each subsystem. The sentence of the alert's subsystem follows Effect.
 	EffectOf map[string]string `yaml:"effect_of"`
-	// Advice may have the word SUBSYSTEM, which stands for that subsystem.
+	// Advice may contain the placeholder SUBSYSTEM, which stands for the alert's subsystem.
 	Advice string
 }
 
@@ -60,7 +60,7 @@ func (t Text) withoutLinks() Text {
 	return Text{t.Title, link.ReplaceAllString(t.Effect, "$1"), t.EffectOf, link.ReplaceAllString(t.Advice, "$1 (`docs/$2`)")}
 }
 
-// Metrics that both observers supply.
+// Metrics that both `qianma status` and /ops add to their Observation.
 const (
 	MissingMetric         = "qianma_facts_missing" // no process exports it
 	OtherCarrierAgeMetric = "qianma_feed_other_carrier_age_seconds"
@@ -69,10 +69,10 @@ const (
 // Checker is who evaluates a condition.
 type Checker string
 
-// The checkers. A condition that names neither has the checker prometheus.
+// The checkers. A condition that only Prometheus evaluates has `checked_by: [prometheus]`.
 const (
 	Process Checker = "process" // each process, over its own metrics
-	Status  Checker = "status"  // `qianma status` and /ops, over one look at the province
+	Status  Checker = "status"  // `qianma status` and /ops, over one Observation
 )
 
 //go:embed conditions.yaml
@@ -102,7 +102,7 @@ func overBothWindows(expr, variable, long, short string) string {
 	return fmt.Sprintf("(%s)\nand (%s)", strings.ReplaceAll(expr, variable, short), strings.ReplaceAll(expr, variable, long))
 }
 
-// Named returns a condition, or nil for an alert of another release.
+// Named returns the condition with a name, or nil if this release has none.
 func Named(name string) *Condition {
 	if i := slices.IndexFunc(Conditions(), func(c *Condition) bool { return c.Name == name }); i >= 0 {
 		return Conditions()[i]
@@ -118,8 +118,8 @@ func (c *Condition) Wait() string {
 	return strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(c.For.String())
 }
 
-// yieldsToPending reports whether a cause inhibits the condition even before it fires. A cause that waits
-// longer must, or else its symptom would page first.
+// yieldsToPending reports whether a cause inhibits the condition while the cause is still pending. It does if the
+// cause has the longer For, because the symptom would otherwise page first.
 func (c *Condition) yieldsToPending(cause string) bool { return Named(cause).For > c.For }
 
 var incidentLink = regexp.MustCompile(`\]\((incidents/[\w-]+\.md)`)
@@ -132,11 +132,11 @@ func (c *Condition) Runbook() string {
 	return "docs/alerts.md#" + strings.ToLower(c.Name)
 }
 
-// Rules are the conditions that a process of a subsystem evaluates. One about a metric that the process lacks never holds.
+// Rules are the conditions that a process of a subsystem evaluates. A condition never holds if the process lacks its metric.
 func Rules(subsystem string) (rules []monitor.Rule) {
 	for _, c := range Conditions() {
 		if c.IsCheckedBy(Process) {
-			// Only Prometheus adds the label subsystem, so a matcher of the process's own is dropped.
+			// A process's own metrics lack the label subsystem, which Prometheus adds. So drop a matcher that names this subsystem.
 			when := mustCompile(strings.ReplaceAll(c.When, fmt.Sprintf("{subsystem=%q, ", subsystem), "{"))
 			rules = append(rules, monitor.Rule{Name: c.Name, Severity: c.Severity, For: c.For, When: func(v *monitor.View) []monitor.Series {
 				return when(metrics{now: v.Now, value: v.Value, history: v})

@@ -12,11 +12,11 @@ import (
 	"qianma/cluster/monitor"
 )
 
-// Labels are those of a series. Prometheus gives a process the labels carrier, subsystem, process and host.
+// Labels are the labels of a series. Prometheus gives a process the labels carrier, subsystem, process and host.
 type Labels = map[string]string
 
-// Observation is a province at one moment, as the metrics that the conditions name. `qianma status`
-// and /ops each fill one with what they can see. The zero value is empty.
+// Observation is a snapshot of a province, expressed as the metrics that the conditions use. `qianma status`
+// and /ops each fill an Observation with what they can see. The zero value is empty.
 type Observation struct {
 	processes []process
 	metrics   map[string][]series
@@ -55,7 +55,7 @@ func (o *Observation) AddProcess(labels Labels, up bool, started time.Time, repo
 	}
 }
 
-// Suspect adds an alert that the observer's own request shows. It is pending unless Status checks it.
+// Suspect adds an alert for which the observer's own request is the evidence. The alert fires if Status checks its condition, and is otherwise pending.
 func (o *Observation) Suspect(name string, labels Labels) {
 	o.suspected = append(o.suspected, Named(name).alert(series{Labels: labels}))
 }
@@ -75,12 +75,12 @@ type Finding struct {
 	Alerts    []monitor.Alert `json:"-"` // one for each series
 }
 
-// afterRepair is how long the rates and samples of processes may still show a fault that has been repaired.
+// afterRepair is how long after a repair the rates and samples of processes may still show the fault.
 const afterRepair = 75 * time.Second
 
-// Diagnose evaluates the conditions over one look. Those of Status fire without waiting; the others are pending, unless a
-// process reports that they fire. It leaves out what a cause explains, or explained until its processes returned.
-// Critical alerts come first, and causes before their symptoms.
+// Diagnose evaluates the conditions over the observation. A condition that Status checks fires without waiting. Any other
+// condition is pending, unless a process reports that it fires. Diagnose omits a symptom while its cause holds, and omits
+// a lingering symptom for afterRepair after the processes have restarted. Critical alerts come first, and causes before symptoms.
 func (o *Observation) Diagnose(now time.Time) []Finding {
 	repaired := o.repairedCauses(now)
 	var found []monitor.Alert
@@ -90,7 +90,7 @@ func (o *Observation) Diagnose(now time.Time) []Finding {
 			own = append(own, named(o.reported, c.Name)...)
 		}
 		found = append(found, slices.DeleteFunc(own, func(a monitor.Alert) bool {
-			mayOutlast := c.Backlog || !a.Since.IsZero() // only what processes report has a beginning
+			mayOutlast := c.Backlog || !a.Since.IsZero() // only alerts that a process reports have a Since
 			return c.isExplained(a, found) || mayOutlast && c.isExplained(a, repaired)
 		})...)
 	}
@@ -111,7 +111,7 @@ func (c *Condition) evaluate(now time.Time, all map[string][]series) (found []mo
 	return found
 }
 
-// repairedCauses returns the alerts that held while the processes that have just started were down.
+// repairedCauses returns the alerts that would hold if the processes that have just started were still down.
 func (o *Observation) repairedCauses(now time.Time) (causes []monitor.Alert) {
 	up, returned := slices.Clone(o.metrics["up"]), 0
 	for i, p := range o.processes {
@@ -140,7 +140,7 @@ func (c *Condition) isExplained(symptom monitor.Alert, alerts []monitor.Alert) b
 	})
 }
 
-// merge makes one Finding of all alerts that have the same name. Where some fire, it leaves out the pending.
+// merge makes one Finding of all alerts that have the same name. If any of them fires, merge omits those that are pending.
 func (o *Observation) merge(found []monitor.Alert) []Finding {
 	all := []Finding{}
 	for _, a := range found {
@@ -167,7 +167,7 @@ func (o *Observation) merge(found []monitor.Alert) []Finding {
 	return all
 }
 
-// Pages reports whether the pager fires for the finding, or will once its wait is over.
+// Pages reports whether the finding is critical and firing. Prometheus may page later, because it waits for the condition's For.
 func (f Finding) Pages() bool { return f.Firing && f.Severity == "critical" }
 
 var (
@@ -175,7 +175,7 @@ var (
 	valueRemark = regexp.MustCompile(` \({{ \$value.*\)$`)
 )
 
-// Summarise fills in the summary once for each carrier.
+// Summarise expands the Summary template into one line for each carrier. If a label has several values there, join combines them.
 func (c *Condition) Summarise(found []monitor.Alert, join func([]string) string) (lines []string) {
 	for _, a := range found {
 		line := labelAction.ReplaceAllStringFunc(valueRemark.ReplaceAllString(c.Summary, ""), func(action string) string {
@@ -195,7 +195,7 @@ func (c *Condition) Summarise(found []monitor.Alert, join func([]string) string)
 	return lines
 }
 
-// concerns reports whether no label of an alert excludes a process.
+// concerns reports whether an alert is about a process: every label that both have is equal.
 func concerns(a monitor.Alert, process Labels) bool {
 	for label, value := range process {
 		if cmp.Or(a.Labels[label], value) != value {
@@ -205,7 +205,7 @@ func concerns(a monitor.Alert, process Labels) bool {
 	return true
 }
 
-// Lacking returns the subsystems of which more facts are expected than held. Both are counted by origin.
+// Lacking returns the subsystems that have fewer facts held than expected. Both maps count facts by origin.
 func Lacking(expected, held map[string]uint64) []string {
 	found := map[string]bool{}
 	for name, facts := range expected {

@@ -36,18 +36,18 @@ func quoted(value any) string {
 	var b strings.Builder
 	encoder := json.NewEncoder(&b)
 	encoder.SetEscapeHTML(false)
-	_ = encoder.Encode(value) // strings and their containers
+	_ = encoder.Encode(value) // cannot fail for strings, or for slices and maps of them
 	return strings.TrimSpace(b.String())
 }
 
-// grace is how long after the end of its cause a symptom that has never stopped may fire. Backlogs, rates and
-// the probe outlast a repair, and Alertmanager's own inhibition would page for them as soon as the cause ends.
+// grace is how long a lingering symptom stays inhibited after its cause has ended. Backlogs, rates and the probe's
+// result outlast a repair, and Alertmanager's own inhibition would page for them as soon as the cause ends.
 const grace = 2 * time.Minute
 
 // current selects what a rule has written in this evaluation, and nothing from before a restart of Prometheus.
 func current(selector string) string { return "last_over_time(" + selector + "[5s])" }
 
-// unlessCaused is an expression without the series that a cause explains now.
+// unlessCaused returns expr without the series that a cause currently inhibits.
 func (c *Condition) unlessCaused(expr string) string {
 	causes := map[string][]string{} // by the clause that selects them
 	for _, cause := range slices.Sorted(maps.Keys(c.CausedBy)) {
@@ -66,9 +66,9 @@ func (c *Condition) unlessCaused(expr string) string {
 	return expr
 }
 
-// inhibited returns the alert's expression, and the recording rules that must come before it. A series that a cause
-// has explained stays explained while it holds without a break, until it would fire at the end of the grace.
-// A series that begins after the cause has ended is a new fault, and waits no longer than usual.
+// inhibited returns the alert's expression, and the recording rules that must precede the alert. A series that a cause has
+// inhibited, and that still holds, stays inhibited for grace minus For after the cause ends. It thus fires when grace is over.
+// A series that begins after the cause has ended is a new fault, and waits only for For.
 func (c *Condition) inhibited() (expr, records string) {
 	if len(c.CausedBy) == 0 {
 		return c.When, ""
@@ -115,7 +115,7 @@ func prometheusRules() string {
 	return b.String()
 }
 
-// description is a Prometheus template, which tells only of the alert's own subsystem.
+// description is a Prometheus template, which describes the effect on the alert's own subsystem only.
 func (t Text) description() string {
 	effect := t.Effect
 	for _, subsystem := range slices.Sorted(maps.Keys(t.EffectOf)) {

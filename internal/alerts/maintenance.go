@@ -16,7 +16,7 @@ import (
 // MaintenanceMetric is the metric by which planned work inhibits the alerts that it causes.
 const MaintenanceMetric = "qianma_maintenance_end_timestamp_seconds"
 
-// silenceLimit ends the silence of work that was forgotten, or whose command died.
+// silenceLimit is the longest silence, in case an operator forgets to end the work, or its command dies.
 const silenceLimit = 4 * time.Hour
 
 // Maintenance is planned work on a province. It reaches Prometheus through node_exporter's textfile collector.
@@ -28,7 +28,7 @@ type Maintenance struct {
 // Begin silences the alerts that the work causes.
 func (m Maintenance) Begin() error { return m.endAt(time.Now().Add(silenceLimit)) }
 
-// End lets them fire again.
+// End lets those alerts fire again.
 func (m Maintenance) End() error { return m.endAt(time.Time{}) }
 
 func (m Maintenance) endAt(end time.Time) error {
@@ -47,7 +47,7 @@ var maintenanceSeries = regexp.MustCompile(`(?m)^` + MaintenanceMetric + `\{carr
 func (o *Observation) AddMaintenance(data string) {
 	files, _ := filepath.Glob(filepath.Join(textfileDir(data), "qianma_maintenance-*.prom"))
 	for _, file := range files {
-		text, _ := os.ReadFile(file) // what cannot be read silences nothing
+		text, _ := os.ReadFile(file) // an unreadable file silences nothing
 		if found := maintenanceSeries.FindStringSubmatch(string(text)); found != nil {
 			end, _ := strconv.ParseFloat(found[3], 64)
 			o.Add(MaintenanceMetric, Labels{"carrier": found[1], "host": found[2]}, end)
@@ -57,7 +57,7 @@ func (o *Observation) AddMaintenance(data string) {
 
 var metricsSetting = regexp.MustCompile(`(?m)^QIANMA_METRICS=["']?([^"'\n]+)`)
 
-// textfileDir is where the timers write their metrics. An operator's shell has not read their backup.env.
+// textfileDir is where the systemd timers write their metrics. It reads their backup.env, which an operator's shell has not loaded.
 func textfileDir(data string) string {
 	dir := filepath.Join(data, "metrics")
 	settings, _ := os.ReadFile(filepath.Join(data, "..", "backup.env")) // most provinces have none

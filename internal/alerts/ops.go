@@ -21,21 +21,21 @@ type Diagnosis struct {
 	Runbook  []Entry   `json:"runbook,omitempty"`
 }
 
-// Entry is an alert's part of the runbook. In each language it has the title, effect and advice without links,
-// the steps of its incident page, and the effects by subsystem.
+// Entry is an alert's part of the runbook. For each language it has the title, the effect and the advice without
+// links, the steps of the alert's incident page, and the effect on each subsystem.
 type Entry struct {
 	Name    string            `json:"name"`
-	ByDrill bool              `json:"by_drill"` // a drill silences it
+	ByDrill bool              `json:"by_drill"` // a drill silences the alert
 	En      map[string]string `json:"en"`
 	Zh      map[string]string `json:"zh"`
 }
 
-// texts is one language of an Entry. folder is that language's part of the manual.
+// texts returns an Entry's texts in one language. folder is that language's folder under docs/.
 func (c *Condition) texts(t Text, folder string) map[string]string {
 	t = t.withoutLinks()
 	texts := map[string]string{"title": t.Title, "effect": t.Effect, "advice": t.Advice}
 	maps.Copy(texts, t.EffectOf)
-	page, _ := docs.Incidents.ReadFile(folder + strings.TrimPrefix(c.Runbook(), "docs/")) // most alerts have none
+	page, _ := docs.Incidents.ReadFile(folder + strings.TrimPrefix(c.Runbook(), "docs/")) // most alerts have no incident page
 	if steps := page[max(0, bytes.Index(page, []byte("\n## "))):]; len(steps) > 0 {       // without the introduction
 		texts["steps"] = link.ReplaceAllString(string(bytes.TrimSpace(steps)), "$1 ($2)")
 	}
@@ -98,7 +98,7 @@ func (o *Observation) addSighting(labels Labels, s monitor.Sighting, placedShard
 	}
 }
 
-// hostOf is a process's address, or "" where one machine runs all.
+// hostOf returns the host of a process's address, or "" if one machine runs all processes.
 func hostOf(t *topology.Topology, p topology.Process) string {
 	address := func(p topology.Process) string {
 		host, _, _ := net.SplitHostPort(p.HTTP)

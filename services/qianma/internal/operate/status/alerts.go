@@ -17,7 +17,7 @@ import (
 	"qianma/cluster/problem"
 )
 
-// observe turns what status has seen into the metrics that the alerts' conditions name.
+// observe turns what status has seen into the metrics that the alerts' conditions use.
 func (o *Overview) observe(monitors []monitor.Report) (seen alerts.Observation) {
 	for i, p := range o.Processes {
 		labels := alerts.Labels{"carrier": p.Carrier, "subsystem": p.Subsystem, "process": p.Name}
@@ -57,7 +57,7 @@ func (o *Overview) observe(monitors []monitor.Report) (seen alerts.Observation) 
 	return seen
 }
 
-// observeCodes adds what became of status's own requests.
+// observeCodes adds the outcome of the requests for codes that status itself has sent.
 func (o *Overview) observeCodes(seen *alerts.Observation) {
 	alertOf := map[string]string{codesShed: "QianmaOverloaded", codesSlow: "QianmaCodesFail", codesOld: "QianmaOldCodes"}
 	noneServes := slices.ContainsFunc(o.Processes, func(p Process) bool { return catalog.Of(p.Subsystem).SignsTokens && p.Answers })
@@ -77,7 +77,7 @@ func (o *Overview) observeCodes(seen *alerts.Observation) {
 	}
 }
 
-// observeProbe adds the metrics of the last probe, unless a process has started since, which may have been the repair.
+// observeProbe adds the metrics of the last probe. It ignores the probe if a process has started since, which may have repaired the fault.
 func (o *Overview) observeProbe(seen *alerts.Observation) {
 	for _, r := range o.Probe {
 		if !slices.ContainsFunc(o.Processes, func(p Process) bool { return p.Started.After(r.At) }) {

@@ -20,8 +20,8 @@ type Problem struct {
 	Runbook string `json:"runbook,omitempty"`
 }
 
-// diagnose lists the alerts, and as problems those that are declared so. The province is unhealthy while one pages.
-// What is still unexplained then, such as a process that is not ready, is added as it stands.
+// diagnose fills in Alerts and Problems, and clears Healthy while an alert pages or codes use old data. An alert is also a
+// problem if its condition has a Problem code. Faults that no alert explains, such as a process that is not ready, are problems too.
 func (o *Overview) diagnose(monitors []monitor.Report) {
 	seen := o.observe(monitors)
 	o.Alerts, o.Problems = seen.Diagnose(o.At), []Problem{}
@@ -44,7 +44,7 @@ func (o *Overview) report(code, format string, args ...any) {
 	o.Problems = append(o.Problems, Problem{Code: code, What: fmt.Sprintf(format, args...)})
 }
 
-// concerns reports whether an alert is about a process.
+// concerns reports whether the named alert is about a process.
 func (o *Overview) concerns(p Process, name string) bool {
 	return slices.ContainsFunc(o.Alerts, func(f alerts.Finding) bool { return f.Name == name && slices.Contains(f.Processes, p.Name) })
 }
@@ -65,18 +65,18 @@ func (r *Report) count(names []string, counts func(Process) bool) (n int) {
 	return n
 }
 
-// lacksQuorum reports whether a group takes no writes. A voter that is too slow for status may still be in time for raft.
+// lacksQuorum reports whether a group cannot take writes. A stalled voter counts as serving: it may still answer raft in time.
 func (r *Report) lacksQuorum(g Group) bool {
 	mayServe := r.count(g.Voters, func(p Process) bool { return p.isStalled() || slices.Contains(g.Serving, p.Name) })
 	return mayServe <= len(g.Voters)/2
 }
 
-// isOverrun reports whether several processes of a carrier are stalled. A single one is no sign of overload.
+// isOverrun reports whether several processes of a carrier are stalled. A single stalled process is no sign of overload.
 func (o *Overview) isOverrun(carrier string) bool {
 	return len(slices.DeleteFunc(slices.Clone(o.Processes), func(p Process) bool { return p.Carrier != carrier || !p.isStalled() })) > 1
 }
 
-// reportUnready says why processes are not ready, unless an alert has.
+// reportUnready adds a problem for each process that is not ready, unless an alert explains why.
 func (o *Overview) reportUnready() {
 	plain := new(term.Output)
 	for _, p := range o.Processes {
@@ -110,7 +110,7 @@ func (o *Overview) reportReplication() {
 	}
 }
 
-// few names the first three, and counts the rest.
+// few lists the first three names, and counts the rest.
 func few(names []string) string {
 	if len(names) > 3 {
 		return fmt.Sprintf("%s and %d more", strings.Join(names[:3], ", "), len(names)-3)

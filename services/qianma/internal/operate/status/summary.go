@@ -13,7 +13,7 @@ import (
 
 const problemsMax = 4 // on the first screen
 
-// summary is the first screen of an incident.
+// summary is the screen that an operator reads first in an incident.
 func (o *Overview) summary(out *term.Output) []string {
 	lines := []string{o.verdict(out), headline(out, o.Report)}
 	lines = slices.Concat(lines, o.exerciseLines(out), o.problemLines(out, problemsMax))
