@@ -217,10 +217,10 @@ func (r *run) drive(ctx context.Context) error {
 	return err
 }
 
-// addSpareProcs sets GOMAXPROCS to 8. Without spare processors, threads that the kernel has preempted can hold
+// addSpareProcs raises GOMAXPROCS. Without spare processors, threads that the kernel has preempted can hold
 // them all, and the driver must wait for a processor whenever it returns from a system call.
 func addSpareProcs() (restore func()) {
-	before := runtime.GOMAXPROCS(8)
+	before := runtime.GOMAXPROCS(runtime.GOMAXPROCS(0) + 6)
 	return func() { runtime.GOMAXPROCS(before) }
 }
 

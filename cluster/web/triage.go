@@ -35,6 +35,7 @@ func ShedLate(r *http.Request) error {
 		return nil
 	}
 	s.meter.shed[Vital].Inc()
+	s.logOverload(Vital)
 	return errOverloaded
 }
 
