@@ -16,7 +16,12 @@ var rejoinSteps = [...]int{8, 4} // added to the spec's niceness
 const rejoinStep = 3 * time.Second
 
 // rejoins reports whether this host has a ready process of the spec's subsystem at another carrier, and none at the spec's carrier.
+// A process with a negative niceness never counts: a code server takes phones as soon as it listens, and would refuse them
+// if it yielded. Serving them costs the host no more than at the other carrier.
 func (s *Supervisor) rejoins(spec *Spec) (otherServes bool) {
+	if spec.Nice < 0 {
+		return false
+	}
 	for _, k := range s.keepers {
 		k.mu.Lock()
 		serves := k.spec.Subsystem == spec.Subsystem && k.state == control.Ready

@@ -648,4 +648,8 @@ func TestOnlyASubsystemThatTheOtherCarrierServesAloneYields(t *testing.T) {
 			t.Errorf("%s of unicom yields: %v", subsystem, got)
 		}
 	}
+	add("mobile", "codeserver", control.Ready)
+	if s.rejoins(&Spec{Carrier: "unicom", Subsystem: "codeserver", Nice: -4}) {
+		t.Error("a code server yields")
+	}
 }
