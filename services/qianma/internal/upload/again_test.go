@@ -116,6 +116,24 @@ func TestAProvinceIsRestoredUnderAnUpload(t *testing.T) {
 	}
 }
 
+// Goal: an upload that an overload drives to another origin does not add its acknowledged batches to that overload.
+func TestAnOverloadIsNotTakenForARestore(t *testing.T) {
+	s := newSite(t)
+	s.before = func(n int, w http.ResponseWriter) bool {
+		if n == 3 {
+			s.life++ // a new origin
+			refuse(w, 0)
+		}
+		return n == 3
+	}
+	cfg := config(t.TempDir(), s)
+	cfg.Workers = 1
+	check(t, upload(t, cfg, file(t, 1200)), 1200)
+	if s.posts != 4 {
+		t.Errorf("%d requests, want 4", s.posts)
+	}
+}
+
 // Goal: whatever two answers say of a batch, the sum adds up, the later one decides what
 // is held, and each conflict is counted as often as it is named.
 func TestARepeatKeepsTheSum(t *testing.T) {

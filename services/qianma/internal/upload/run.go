@@ -174,7 +174,7 @@ func (r *run) detectRestore(origins []string) {
 // reportFailure reports a failed attempt. It returns errGaveUp if there has been no answer for cfg.GiveUp.
 func (r *run) reportFailure(t *sendError) error {
 	r.mu.Lock()
-	r.sawOutage = true
+	r.sawOutage = r.sawOutage || t.Code != string(problem.Overloaded)
 	r.mu.Unlock()
 	idle := time.Since(time.Unix(0, r.lastAnswer.Load()))
 	r.reportProgress(locale.Sprintf("%s; the rows are safe in the spool and are being tried again (%s without an answer)", locale.Fault(t.Code, t.Error()), idle.Round(time.Second)))
