@@ -123,7 +123,7 @@ func NewRunner(c clock.Clock, log *slog.Logger) *Runner {
 		passes:   counter("qianma_display_job_passes_total", "Completed runs of background jobs.", "name"),
 		seconds:  counter("qianma_display_job_seconds_total", "Time that the steps of background jobs took.", "name"),
 		stuck:    prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "qianma_display_job_stuck", Help: "1 while a step of a background job runs on past its deadline."}, []string{"name"}),
-		failing:  prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "qianma_display_job_failing", Help: "1 from a failed step of a background job until that step succeeds, or a run is completed."}, []string{"name"}),
+		failing:  prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "qianma_display_job_failing", Help: "1 from a failed step of a background job until the job makes progress again."}, []string{"name"}),
 	}
 }
 
@@ -165,8 +165,9 @@ func (r *Runner) Run(ctx context.Context, jobs ...Job) {
 }
 
 func (r *Runner) repeat(ctx context.Context, j *Job) {
+	var abandoned [2]int
 	if j.Every == 0 {
-		r.pass(ctx, j)
+		r.pass(ctx, j, &abandoned)
 		return
 	}
 	for hurry := j.Hurry; ; hurry = nil {
@@ -180,12 +181,15 @@ func (r *Runner) repeat(ctx context.Context, j *Job) {
 		case <-ctx.Done():
 			return
 		}
-		r.pass(ctx, j)
+		r.pass(ctx, j, &abandoned)
 	}
 }
 
-func (r *Runner) pass(ctx context.Context, j *Job) {
+// pass makes one pass. abandoned has the number of good steps in each of the last two abandoned passes. A job
+// stops failing once it gets further than one of them: soon after an outage, but never if the same step always fails.
+func (r *Runner) pass(ctx context.Context, j *Job, abandoned *[2]int) {
 	begin := sync.OnceValue(j.Begin) // runs within the first step, which recovers from panics
+	steps := 0
 	for failures := 0; failures < maxFailures; {
 		began, before := r.clock.Elapsed(), j.progress()
 		done, err := r.step(ctx, j, func(ctx context.Context) (bool, error) { return begin()(ctx) })
@@ -196,7 +200,7 @@ func (r *Runner) pass(ctx context.Context, j *Job) {
 		r.seconds.WithLabelValues(j.Name).Add(took.Seconds())
 		// Time beyond the deadline does not lengthen the rest, because the process may have been paused.
 		took = min(took, j.Deadline)
-		if recovered := done || failures > 0; err == nil && recovered {
+		if recovered := done || failures > 0 || steps >= min(abandoned[0], abandoned[1]); err == nil && recovered {
 			r.failing.WithLabelValues(j.Name).Set(0)
 		}
 		switch {
@@ -206,15 +210,18 @@ func (r *Runner) pass(ctx context.Context, j *Job) {
 			clock.Wait(ctx, r.clock, max(retryPause, min(pace.RestAt(j.Share, took), j.Every)))
 		case done:
 			r.passes.WithLabelValues(j.Name).Inc()
+			*abandoned = [2]int{}
 			return
 		default:
 			failures = 0
+			steps++
 			_ = pace.Rest(ctx, j.share(took, j.progress()-before), took)
 		}
 		if ctx.Err() != nil {
 			return
 		}
 	}
+	*abandoned = [2]int{abandoned[1], steps}
 }
 
 func (j *Job) progress() float64 {

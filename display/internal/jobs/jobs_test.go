@@ -200,3 +200,26 @@ func TestAJobThatKeepsFailingSaysSo(t *testing.T) {
 		})
 	}
 }
+
+// Goal: after an outage that made it abandon passes, a job stops failing long before its next pass ends.
+func TestARepairedJobStopsFailing(t *testing.T) {
+	for _, outage := range []int{maxFailures, 3 * maxFailures} {
+		synctest.Test(t, func(t *testing.T) {
+			steps := 0
+			job := Job{Name: "scan", Every: time.Minute, Begin: func() Step {
+				return func(context.Context) (bool, error) {
+					if steps++; 20 < steps && steps <= 20+outage {
+						return false, errors.New("the store does not answer")
+					}
+					time.Sleep(time.Second)
+					return false, nil
+				}
+			}}
+			run(t, time.Hour, func(r *Runner) {
+				if value(t, r.failing) != 0 || steps <= 20+outage {
+					t.Errorf("after %d failures in %d steps, failing is %v", outage, steps, value(t, r.failing))
+				}
+			}, job)
+		})
+	}
+}
