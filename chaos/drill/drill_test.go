@@ -184,6 +184,8 @@ func TestFilesAreHeldToTheirWord(t *testing.T) {
 		"too long":        "name: x\nsays: y\nsteps: [{fault: kill, for: 9h}]\n",
 		"negative":        "name: x\nsays: y\nsteps: [{fault: kill, for: -9s}]\n",
 		"unknown need":    good + "needs: luck\n",
+		"199% of codes":   good + "objectives: {display_success: 199}\n",
+		"-1% of uploads":  good + "objectives: {upload_success: -1}\n",
 		"unknown lie":     good + "plant: rumour\n",
 		"several at once": "steps: [{fault: a}, {fault: b}]\n",
 	} {

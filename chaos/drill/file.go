@@ -197,6 +197,9 @@ func (d *Drill) Validate() error {
 	if !slices.Contains([]string{"", fault.Links, fault.Namespaces, fault.Disks}, d.Needs) {
 		bad("needs is %q: write %s, %s or %s", d.Needs, fault.Links, fault.Namespaces, fault.Disks)
 	}
+	if o := d.Objectives; min(o.UploadSuccess, o.DisplaySuccess) < 0 || max(o.UploadSuccess, o.DisplaySuccess) > 100 {
+		bad("objectives.upload_success and display_success are percentages: write a number from 0 to 100")
+	}
 	if name := d.Objectives.Alert; name != "" {
 		c := alerts.Named(name)
 		switch {
