@@ -28,6 +28,7 @@ type Condition struct {
 	Team string
 	// When is PromQL. With $window it must hold over both 5 minutes and 45 seconds, and with $long over
 	// both 6 hours and 30 minutes. The long window ignores blips, and the short window ends the alert soon after the fault.
+	// $overload is the carriers that are overloaded, and $slow their processes whose scrapes time out.
 	When string
 	For  time.Duration
 	// CausedBy maps each alert that inhibits this alert to the labels that must be equal in both.
@@ -87,13 +88,23 @@ var Conditions = sync.OnceValue(func() (all []*Condition) {
 	}
 	for _, c := range all {
 		c.Severity = cmp.Or(c.Severity, "warning")
-		c.When = overBothWindows(overBothWindows(c.When, "$window", "5m", "45s"), "$long", "6h", "30m")
+		c.When = overBothWindows(overBothWindows(shorthands.Replace(c.When), "$window", "5m", "45s"), "$long", "6h", "30m")
 		if c.CheckedBy == nil {
 			c.CheckedBy = []Checker{Process}
 		}
 	}
 	return all
 })
+
+// conditionMetric records that an alert's condition holds, whether or not a cause inhibits the alert.
+const conditionMetric = "qianma:condition"
+
+// overloadedCarriers outlasts an overload by a minute: processes that time out report no refusals, and need time to recover.
+const overloadedCarriers = `last_over_time(` + conditionMetric + `{alertname="QianmaOverloaded"}[1m])`
+
+// A scrape times out after 10 s, whereas the port of a dead process refuses it at once.
+var shorthands = strings.NewReplacer("$overload", overloadedCarriers,
+	"$slow", `(scrape_duration_seconds{job="qianma"} > 5 and on (carrier) `+overloadedCarriers+`)`)
 
 func overBothWindows(expr, variable, long, short string) string {
 	if !strings.Contains(expr, variable) {

@@ -65,8 +65,9 @@
 - name: QianmaNoCodes
   severity: critical
   when: >-
-    max(up{job="qianma", subsystem=~"display|codeserver"}) == 0
+    max(up{job="qianma", subsystem=~"display|codeserver"}) == 0 unless on () (up{subsystem=~"display|codeserver"} and $slow)
     or max(qianma_probe_code_success and time() - qianma_probe_timestamp_seconds < 180) == 0 and max(up{job="qianma", subsystem="middlestore"}) == 1
+    unless on () $overload
   for: 75s
   checked_by: [status]
   problem: no_codes
@@ -118,7 +119,7 @@
 
 - name: QianmaMiddleStoresDown
   severity: critical
-  when: max by (subsystem) (up{job="qianma", subsystem="middlestore"}) == 0 and on () up{job="qianma"} == 1
+  when: max by (subsystem) (up{job="qianma", subsystem="middlestore"}) == 0 and on () up{job="qianma"} == 1 unless on (subsystem) $slow
   for: 45s
   caused_by: {QianmaDiskFull: [], QianmaDrill: []}
   checked_by: [status]
@@ -135,7 +136,7 @@
 
 - name: QianmaSubsystemDown
   severity: critical
-  when: max by (subsystem) (up{job="qianma", subsystem=~"nucleic|vaccine|display|places"}) == 0 and on () up{job="qianma"} == 1
+  when: max by (subsystem) (up{job="qianma", subsystem=~"nucleic|vaccine|display|places"}) == 0 and on () up{job="qianma"} == 1 unless on (subsystem) $slow
   for: 45s
   caused_by: {QianmaDiskFull: [], QianmaDrill: []}
   checked_by: [status]
@@ -163,9 +164,11 @@
 - name: QianmaNoLeader
   severity: critical
   # voters_wanted names the shards whose holders are all down. A single process, which has no `up`, cannot tell.
+  # A group of which nobody answers may have a leader if most of its processes are only slow.
   when: >-
-    max by (carrier, subsystem, shard) (qianma_replica_has_leader or 0 * qianma_replica_voters_wanted and on () up{job="qianma"}) == 0
+    max by (carrier, subsystem, shard) (qianma_replica_has_leader or 0 * qianma_replica_voters_wanted and on () up{job="qianma"} unless on (carrier, subsystem) $slow) == 0
     or max by (carrier, subsystem) (up{job="qianma", subsystem=~"nucleic|vaccine|display|places"}) == 0
+    unless 2 * count by (carrier, subsystem) ($slow) > count by (carrier, subsystem) (up{job="qianma"})
   for: 1m
   caused_by: {QianmaDiskFull: [carrier], QianmaCarrierDown: [carrier], QianmaSubsystemDown: [subsystem], QianmaDrill: []}
   checked_by: [process, status]
@@ -409,7 +412,7 @@
     advice: '`qianma verify` 会指出谁不一致，然后按 `docs/incidents/recovery.md` 处理。'
 
 - name: QianmaProcessDown
-  when: up{job="qianma"} == 0
+  when: up{job="qianma"} == 0 unless $slow
   for: 2m
   caused_by: {QianmaDiskFull: [carrier, host], QianmaCarrierDown: [carrier], QianmaMiddleStoresDown: [subsystem], QianmaSubsystemDown: [subsystem], QianmaNoLeader: [carrier, subsystem], QianmaHostDown: [carrier, host], QianmaDrain: [host], QianmaDrill: [], QianmaUpgrade: []}
   checked_by: [status]

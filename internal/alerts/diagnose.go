@@ -75,27 +75,35 @@ type Finding struct {
 	Alerts    []monitor.Alert `json:"-"` // one for each series
 }
 
-// afterRepair is how long after a repair the rates and samples of processes may still show the fault.
-const afterRepair = 75 * time.Second
+// AfterRepair is how long after a repair the rates and samples of processes may still show the fault.
+const AfterRepair = 75 * time.Second
 
 // Diagnose evaluates the conditions over the observation. A condition that Status checks fires without waiting. Any other
 // condition is pending, unless a process reports that it fires. Diagnose omits a symptom while its cause holds, and omits
-// a lingering symptom for afterRepair after the processes have restarted. Critical alerts come first, and causes before symptoms.
+// a lingering symptom for AfterRepair after the processes have restarted. Critical alerts come first, and causes before symptoms.
 func (o *Observation) Diagnose(now time.Time) []Finding {
 	repaired := o.repairedCauses(now)
+	for _, a := range o.holding(now, Named("QianmaOverloaded")) { // conditions that stand before it refer to it
+		o.Add(conditionMetric, Labels{"alertname": a.Name, "carrier": a.Labels["carrier"]}, 1)
+	}
 	var found []monitor.Alert
 	for _, c := range Conditions() {
-		own := slices.Concat(c.evaluate(now, o.metrics), named(o.suspected, c.Name))
-		if !c.IsCheckedBy(Status) {
-			own = append(own, named(o.reported, c.Name)...)
-		}
-		found = append(found, slices.DeleteFunc(own, func(a monitor.Alert) bool {
+		found = append(found, slices.DeleteFunc(o.holding(now, c), func(a monitor.Alert) bool {
 			mayOutlast := c.Backlog || !a.Since.IsZero() // only alerts that a process reports have a Since
 			return c.isExplained(a, found) || mayOutlast && c.isExplained(a, repaired)
 		})...)
 	}
 	found = append(found, slices.DeleteFunc(slices.Clone(o.reported), func(a monitor.Alert) bool { return Named(a.Name) != nil })...)
 	return o.merge(slices.DeleteFunc(found, func(a monitor.Alert) bool { return a.Severity == "none" }))
+}
+
+// holding returns a condition's alerts, before any cause inhibits them.
+func (o *Observation) holding(now time.Time, c *Condition) []monitor.Alert {
+	all := slices.Concat(c.evaluate(now, o.metrics), named(o.suspected, c.Name))
+	if c.IsCheckedBy(Status) {
+		return all
+	}
+	return append(all, named(o.reported, c.Name)...)
 }
 
 func named(all []monitor.Alert, name string) []monitor.Alert {
@@ -111,19 +119,27 @@ func (c *Condition) evaluate(now time.Time, all map[string][]series) (found []mo
 	return found
 }
 
+const leaderMetric = "qianma_replica_has_leader"
+
+// leaderlessBefore finds the groups that lacked two processes, the majority of a shard's three voters, until a process returned.
+var leaderlessBefore = mustCompile(`0 * ` + leaderMetric + ` and on (carrier, subsystem) returned and on (carrier, subsystem) count by (carrier, subsystem) (up == 0) > 1`)
+
 // repairedCauses returns the alerts that would hold if the processes that have just started were still down.
 func (o *Observation) repairedCauses(now time.Time) (causes []monitor.Alert) {
-	up, returned := slices.Clone(o.metrics["up"]), 0
+	up := slices.Clone(o.metrics["up"])
+	var returned []series
 	for i, p := range o.processes {
-		if now.Sub(p.started).Abs() < afterRepair {
-			up[i].Value, returned = 0, returned+1
+		if now.Sub(p.started).Abs() < AfterRepair {
+			up[i].Value, returned = 0, append(returned, up[i])
 		}
 	}
-	if returned == 0 || returned == len(up) { // the start of a province is no repair
+	if len(returned) == 0 || len(returned) == len(up) { // the start of a province is no repair
 		return nil
 	}
+	before := map[string][]series{"up": up, "returned": returned, leaderMetric: o.metrics[leaderMetric]}
+	before[leaderMetric] = leaderlessBefore(metrics{value: func(name string) []series { return before[name] }})
 	for _, c := range Conditions() {
-		causes = append(causes, c.evaluate(now, map[string][]series{"up": up})...)
+		causes = append(causes, c.evaluate(now, before)...)
 	}
 	return causes
 }

@@ -22,11 +22,13 @@ const (
 // fault says what a province shows while something is wrong. A pattern matches names of processes, which
 // have the form CARRIER-SUBSYSTEM-HOST.
 type fault struct {
-	down    string             // pattern of the processes that do not answer
+	down    string             // pattern of the processes that refuse connections
+	slow    string             // pattern of the processes whose scrapes time out, also for 45 s after the repair
 	values  map[string]float64 // by "KEY PATTERN": a gauge's value, or a counter's growth a second
 	lingers map[string]float64 // the same, and also for 90 s after the repair
 	probe   string             // the step at which the probe of unicom fails
 	both    bool               // the probe of mobile fails too
+	refused float64            // the share of the probe's requests that both proxies refuse
 }
 
 // signal is a series that some processes have.
@@ -73,6 +75,12 @@ func TestIncidentsAnnounceTheirCause(t *testing.T) {
 	noQuorum := fault{values: values{"leader unicom-nucleic": 0, "failed-uploads unicom": 10}, lingers: values{"age mobile": 99}, probe: "swab"}
 	noStores := fault{down: "middlestore", lingers: values{"old .": 100}, probe: "code", both: true}
 	partition := fault{values: values{"age .": 99, "breaker .": 2}}
+	overloadWith := func(down, slow string) fault {
+		f := overload
+		f.down, f.slow = down, slow
+		return f
+	}
+	hardOverload := fault{slow: "nucleic|display|middlestore", refused: 0.9, probe: "code", both: true}
 	incidents := []incident{
 		{name: "a dead process", fault: fault{down: "unicom-nucleic-1"}, lasts: long, alert: "ProcessDown", within: 2 * time.Minute},
 		{name: "a dead host", fault: hostLost, lasts: long, alert: "HostDown"},
@@ -83,6 +91,12 @@ func TestIncidentsAnnounceTheirCause(t *testing.T) {
 		{name: "all of places down", fault: fault{down: "places"}, lasts: long, alert: "SubsystemDown"},
 		{name: "no quorum", fault: noQuorum, lasts: long, alert: "NoLeader"},
 		{name: "overload", fault: overload, lasts: long, alert: "Overloaded"},
+		{name: "an overload in which scrapes time out", fault: hardOverload, lasts: 3 * time.Minute, alert: "Overloaded"},
+		{name: "an overload in which one carrier's nucleic times out", fault: overloadWith("", "unicom-nucleic"), lasts: long, alert: "Overloaded"},
+		{name: "nucleic killed in an overload", fault: overloadWith("nucleic", "unicom-places"), lasts: long, alert: "Overloaded SubsystemDown"},
+		{name: "a host that vanishes in an overload", fault: overloadWith("", "unicom-.*-2"), lasts: long, alert: "Overloaded HostDown"},
+		{name: "a carrier that vanishes in an overload", fault: overloadWith("", "mobile"), lasts: long, alert: "Overloaded CarrierDown"},
+		{name: "all of nucleic hangs", fault: fault{slow: "nucleic"}, lasts: long, alert: "SubsystemDown"},
 		{name: "a full disk", fault: fault{down: "unicom-(nucleic-1|middlestore)", values: values{"free unicom": 0, "leader unicom": 0, "failed-uploads unicom": 10}, lingers: values{"age mobile": 99}, probe: "swab"}, lasts: long, alert: "DiskFull"},
 		{name: "a full disk under all", fault: fault{down: "nucleic|middlestore", values: values{"free .": 0, "failed-codes .": 50}, probe: "code", both: true}, lasts: long, alert: "DiskFull"},
 		{name: "a dead proxy", fault: fault{probe: "code"}, lasts: long, alert: "ProbeFails", within: 2 * time.Minute},
@@ -125,7 +139,7 @@ type incident struct {
 	before   fault         // an earlier fault, which is repaired when this one begins
 	pause    time.Duration // or so much sooner
 	drained  string        // a host that is drained meanwhile
-	alert    string        // the only one that may fire; empty: none
+	alert    string        // the names of those that fire, separated by spaces
 	within   time.Duration // from the first scrape that shows the fault; 0: 90 s, which leaves 30 s for that scrape and for Alertmanager
 	outlasts bool          // the alert is about the past, and stays
 }
@@ -155,14 +169,14 @@ func (in incident) promtoolTest() string {
 	}
 	number := map[bool]int{true: 1}
 	for _, carrier := range []string{"unicom", "mobile"} {
-		for _, process := range []string{"nucleic-1", "nucleic-2", "display-1", "display-2", "middlestore-1", "places-1"} {
+		for _, process := range []string{"nucleic-1", "nucleic-2", "display-1", "display-2", "middlestore-1", "places-1", "backbone-2"} {
 			subsystem, host, _ := strings.Cut(process, "-")
 			name := carrier + "-" + process
 			labels := fmt.Sprintf(`job="qianma",carrier=%q,host=%q,subsystem=%q,process=%q}`, carrier, carrier+host, subsystem, name)
-			dead := func(at time.Duration) bool {
-				down := active(at, 0).down
-				return down != "" && regexp.MustCompile(down).MatchString(name)
-			}
+			matches := func(pattern string) bool { return pattern != "" && regexp.MustCompile(pattern).MatchString(name) }
+			slow := func(at time.Duration) bool { return matches(active(at, 45*time.Second).slow) }
+			dead := func(at time.Duration) bool { return slow(at) || matches(active(at, 0).down) }
+			add("scrape_duration_seconds{"+labels, func(at time.Duration) any { return 10 * number[slow(at)] })
 			add("up{"+labels, func(at time.Duration) any { return number[!dead(at)] })
 			for _, s := range signals {
 				if !slices.Contains(strings.Split(s.subsystems, "|"), subsystem) {
@@ -197,6 +211,7 @@ func (in incident) promtoolTest() string {
 		}
 		labels := fmt.Sprintf("{carrier=%q}", carrier)
 		add("qianma_probe_timestamp_seconds"+labels, func(at time.Duration) any { return probed(at).Seconds() })
+		add("qianma_probe_refused_ratio"+labels, func(at time.Duration) any { return active(probed(at), 0).refused })
 		add("qianma_probe_success"+labels, func(at time.Duration) any { return number[failedStep(at) == ""] })
 		add("qianma_probe_code_success"+labels, func(at time.Duration) any { return number[failedStep(at) != "code"] })
 	}
@@ -206,11 +221,12 @@ func (in incident) promtoolTest() string {
 
 	const announced = `ALERTS{alertstate="firing", severity!="none"}`
 	b.WriteString("    promql_expr_test:\n")
-	expect := func(at time.Duration, expr, alert string) {
-		if alert != "" {
-			alert = fmt.Sprintf(`{labels: '{alertname="Qianma%s"}', value: 1}`, alert)
+	expect := func(at time.Duration, expr, names string) {
+		var samples []string
+		for name := range strings.FieldsSeq(names) {
+			samples = append(samples, fmt.Sprintf(`{labels: '{alertname="Qianma%s"}', value: 1}`, name))
 		}
-		fmt.Fprintf(&b, "      - {expr: 'group by (alertname) (%s) # %s', eval_time: %ds, exp_samples: [%s]}\n", expr, strings.ReplaceAll(in.name, "'", ""), int(at.Seconds()), alert)
+		fmt.Fprintf(&b, "      - {expr: 'group by (alertname) (%s) # %s', eval_time: %ds, exp_samples: [%s]}\n", expr, strings.ReplaceAll(in.name, "'", ""), int(at.Seconds()), strings.Join(samples, ", "))
 	}
 	expect(faultBegins+max(in.within, 90*time.Second), announced, in.alert)
 	expect(end, fmt.Sprintf("last_over_time(%s[%ds])", announced, int((end-faultBegins).Seconds())), in.alert)

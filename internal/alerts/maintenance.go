@@ -55,6 +55,14 @@ func (o *Observation) AddMaintenance(data string) {
 	}
 }
 
+// Drained names the hosts whose alerts a drain silences.
+func (o *Observation) Drained(now time.Time) (hosts []string) {
+	for _, a := range o.holding(now, Named("QianmaDrain")) {
+		hosts = append(hosts, a.Labels["host"])
+	}
+	return hosts
+}
+
 var metricsSetting = regexp.MustCompile(`(?m)^QIANMA_METRICS=["']?([^"'\n]+)`)
 
 // textfileDir is where the systemd timers write their metrics. It reads their backup.env, which an operator's shell has not loaded.

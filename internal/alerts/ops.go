@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"net"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -37,9 +38,22 @@ func (c *Condition) texts(t Text, folder string) map[string]string {
 	maps.Copy(texts, t.EffectOf)
 	page, _ := docs.Incidents.ReadFile(folder + strings.TrimPrefix(c.Runbook(), "docs/")) // most alerts have no incident page
 	if steps := page[max(0, bytes.Index(page, []byte("\n## "))):]; len(steps) > 0 {       // without the introduction
-		texts["steps"] = link.ReplaceAllString(string(bytes.TrimSpace(steps)), "$1 ($2)")
+		texts["steps"] = plainText(string(steps))
 	}
 	return texts
+}
+
+var (
+	markup   = regexp.MustCompile("(?m)^##+ |\\*\\*|^ *```.*\n|^.*\n *\\|-.*\n") // the last is a table's head
+	tableRow = regexp.MustCompile(`(?m)^( *)\| (.*) \|$`)
+)
+
+// plainText strips an incident page of its Markdown, except the backticks around code. A table becomes a list.
+func plainText(page string) string {
+	page = tableRow.ReplaceAllStringFunc(markup.ReplaceAllString(page, ""), func(row string) string {
+		return strings.ReplaceAll(tableRow.ReplaceAllString(row, "$1• $2"), " | ", " → ")
+	})
+	return link.ReplaceAllString(strings.TrimSpace(page), "$1 ($2)")
 }
 
 // Judge diagnoses what /ops has seen. It ignores the processes that the topology lacks.
@@ -74,6 +88,7 @@ func Judge(now time.Time, t *topology.Topology, look monitor.Look) Diagnosis {
 
 func (o *Observation) addSighting(labels Labels, s monitor.Sighting, placedShards int) {
 	o.AddProcess(labels, s.Answers, time.Unix(int64(s.Metrics[monitor.StartGauge]), 0), s.Alerts)
+	o.Add("scrape_duration_seconds", labels, s.Metrics["scrape_duration_seconds"]) // the page sets it if its request times out
 	if size := s.Metrics["qianma_disk_size_bytes"]; size > 0 {
 		free := s.Metrics["qianma_disk_free_bytes"]
 		if slices.ContainsFunc(s.Alerts, func(a monitor.Alert) bool { return a.Name == "QianmaDiskFull" }) {
@@ -89,7 +104,7 @@ func (o *Observation) addSighting(labels Labels, s monitor.Sighting, placedShard
 		return Labels{"carrier": labels["carrier"], "subsystem": labels["subsystem"], "shard": fmt.Sprint(shard)}
 	}
 	for shard, leader := range s.Leaders {
-		o.AddBool("qianma_replica_has_leader", group(shard), leader != "")
+		o.AddBool(leaderMetric, group(shard), leader != "")
 	}
 	if s.Leaders != nil {
 		for shard := range placedShards { // all holders of a shard may be down

@@ -46,6 +46,12 @@ func (s *scene) unseen(pattern string) {
 	s.set(pattern, func(p *monitor.Sighting) { *p = monitor.Sighting{Metrics: p.Metrics} })
 }
 
+func (s *scene) slow(pattern string) {
+	s.set(pattern, func(p *monitor.Sighting) {
+		*p = monitor.Sighting{Metrics: map[string]float64{"scrape_duration_seconds": 10}}
+	})
+}
+
 func (s *scene) leaderless(pattern string) {
 	s.set(pattern, func(p *monitor.Sighting) { p.Ready, p.Leaders = false, map[int]string{0: ""} })
 }
@@ -114,6 +120,15 @@ func TestWhatThePageSeesIsJudged(t *testing.T) {
 		{"DiskFull", func(s *scene) { s.disk("unicom", 50); s.report("unicom-display", "DiskFull") }},
 		{"Overloaded", func(s *scene) { s.report("unicom", "Overloaded"); s.report("unicom", "SyncSlow") }},
 		{"Overloaded", func(s *scene) { s.report("unicom", "Overloaded"); s.lags("nucleic") }},
+		{"Overloaded", func(s *scene) { s.report(".", "Overloaded"); s.pend("."); s.slow("nucleic|display|middlestore") }},
+		{"Overloaded", func(s *scene) { s.report(".", "Overloaded"); s.place(); s.slow("unicom-nucleic-2") }},
+		{"SubsystemDown Overloaded", func(s *scene) { s.report(".", "Overloaded"); s.unseen("nucleic") }},
+		{"SubsystemDown", func(s *scene) { s.slow("nucleic") }},
+		{"NoLeader", func(s *scene) {
+			s.report("unicom", "Overloaded")
+			s.unseen("unicom-nucleic")
+			s.slow("unicom-nucleic-3")
+		}},
 		{"DiskFull", func(s *scene) { s.disk(".", 0); s.unseen("nucleic|middlestore") }},
 		{"HostBusy", func(s *scene) { s.report("unicom", "HostBusy"); s.report("mobile", "HostBusy"); s.pend("mobile") }},
 		{"", func(s *scene) { s.report("display", "OldCodes"); s.started("middlestore", 10*time.Second) }},
@@ -122,6 +137,9 @@ func TestWhatThePageSeesIsJudged(t *testing.T) {
 		{"", func(s *scene) { s.lags("mobile-nucleic"); s.started("unicom", 10*time.Second) }},
 		{"NoLeader", func(s *scene) { s.started("unicom", 10*time.Second); s.leaderless("unicom-nucleic") }},
 		{"", func(s *scene) { s.started("unicom", 10*time.Second); s.report("unicom-nucleic", "UploadsFail") }},
+		{"", func(s *scene) { s.started("unicom-nucleic-[12]", 40*time.Second); s.report("unicom", "UploadsFail") }},
+		{"UploadsFail", func(s *scene) { s.started("unicom-nucleic-1", 40*time.Second); s.report("unicom", "UploadsFail") }},
+		{"UploadsFail", func(s *scene) { s.started("mobile-nucleic-[12]", 40*time.Second); s.report("unicom", "UploadsFail") }},
 		{"Overloaded", func(s *scene) { s.started(".", 10*time.Second); s.report("unicom", "Overloaded") }},
 		{"DiskLow ClockOff", func(s *scene) { s.report("unicom", "ClockOff"); s.report("mobile", "DiskLow") }},
 		{"", func(s *scene) { s.expects(4) }},
@@ -154,6 +172,9 @@ func TestTheRunbookIsSentOnRequest(t *testing.T) {
 	for _, e := range runbook {
 		if strings.Contains(e.En["advice"], "docs/incidents/") && e.En["steps"] == "" {
 			t.Errorf("the runbook of %s ends at a path", e.Name)
+		}
+		if left := regexp.MustCompile("(?m)^## |```|\\*\\*|^ *\\|").FindString(e.En["steps"] + "\n" + e.Zh["steps"]); left != "" {
+			t.Errorf("the steps of %s show the markup %q", e.Name, left)
 		}
 	}
 	if !strings.Contains(e.En["steps"], "1. Run `qianma probe`") || !strings.Contains(e.Zh["steps"], "步骤") {

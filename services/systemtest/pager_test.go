@@ -264,7 +264,7 @@ func scaled(d time.Duration) time.Duration { return d / time.Duration(*pagerSpee
 
 var (
 	waitOrWindow = regexp.MustCompile(`(for: |interval: |group_wait: |\[)((?:\d+[hms])+)`)
-	ageLimit     = regexp.MustCompile(`(qianma_probe_timestamp_seconds [<>] |> time\(\) - )(\d+)`)
+	ageLimit     = regexp.MustCompile(`(qianma_probe_timestamp_seconds [<>] |scrape_duration_seconds\{job="qianma"\} > |> time\(\) - )(\d+)`)
 )
 
 // speedUp divides all waits, windows and intervals of a configuration by the speed.

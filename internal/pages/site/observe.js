@@ -12,7 +12,7 @@ const processesOf = (carrier, subsystem) => doors.list.filter((p) => (!carrier |
 const carriersOf = (processes) => distinct(processes.map((p) => p.carrier)).sort();
 const groupsOf = (processes) => distinct(processes.map((p) => p.carrier + " " + p.subsystem)).map((key) => processesOf(...key.split(" ")));
 
-// seen has, by process, what it said last: {at, missed, ready, faults, refused, status, marks, shards,
+// seen has, by process, what it said last: {at, missed, slow, ready, faults, refused, status, marks, shards,
 // holders, behind, expected, report, traffic}, and its state with the time at which this page saw it change.
 const seen = {};
 let observedAt = -Infinity; // when the last round ended, by performance.now()
@@ -67,7 +67,7 @@ for (const name of ["beforeunload", "pagehide"]) addEventListener(name, () => { 
 // A process that is gone refuses at once; one that is busy may miss a question.
 async function observeOne(p, pass) {
   const s = seenOf(p), late = new Promise((_, fail) => setTimeout(fail, LOOK_LIMIT, trouble("slow")));
-  await Promise.race([look(p, pass), late]).catch((e) => { s.missed += e.kind === "slow" ? 1 : 2; });
+  await Promise.race([look(p, pass), late]).catch((e) => { s.slow = e.kind === "slow"; s.missed += s.slow ? 1 : 2; });
   if (leaving) return;
   const state = navigator.onLine === false ? undefined : !s.at || s.missed >= 2 ? "unseen" : s.ready ? "ready" : "unready";
   if (state === s.state) return;

@@ -41,7 +41,7 @@ groups:
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaDrain'
       - alert: QianmaNoCodes
         expr: >-
-          max(up{job="qianma", subsystem=~"display|codeserver"}) == 0 or max(qianma_probe_code_success and time() - qianma_probe_timestamp_seconds < 180) == 0 and max(up{job="qianma", subsystem="middlestore"}) == 1
+          max(up{job="qianma", subsystem=~"display|codeserver"}) == 0 unless on () (up{subsystem=~"display|codeserver"} and (scrape_duration_seconds{job="qianma"} > 5 and on (carrier) last_over_time(qianma:condition{alertname="QianmaOverloaded"}[1m]))) or max(qianma_probe_code_success and time() - qianma_probe_timestamp_seconds < 180) == 0 and max(up{job="qianma", subsystem="middlestore"}) == 1 unless on () last_over_time(qianma:condition{alertname="QianmaOverloaded"}[1m])
         for: 1m15s
         labels: {severity: critical}
         annotations:
@@ -80,7 +80,7 @@ groups:
       - record: qianma:condition
         labels: {alertname: QianmaMiddleStoresDown}
         expr: >-
-          max by (subsystem) (up{job="qianma", subsystem="middlestore"}) == 0 and on () up{job="qianma"} == 1
+          max by (subsystem) (up{job="qianma", subsystem="middlestore"}) == 0 and on () up{job="qianma"} == 1 unless on (subsystem) (scrape_duration_seconds{job="qianma"} > 5 and on (carrier) last_over_time(qianma:condition{alertname="QianmaOverloaded"}[1m]))
       - record: qianma:explained:timestamp_seconds
         labels: {alertname: QianmaMiddleStoresDown}
         expr: >-
@@ -99,7 +99,7 @@ groups:
       - record: qianma:condition
         labels: {alertname: QianmaSubsystemDown}
         expr: >-
-          max by (subsystem) (up{job="qianma", subsystem=~"nucleic|vaccine|display|places"}) == 0 and on () up{job="qianma"} == 1
+          max by (subsystem) (up{job="qianma", subsystem=~"nucleic|vaccine|display|places"}) == 0 and on () up{job="qianma"} == 1 unless on (subsystem) (scrape_duration_seconds{job="qianma"} > 5 and on (carrier) last_over_time(qianma:condition{alertname="QianmaOverloaded"}[1m]))
       - record: qianma:explained:timestamp_seconds
         labels: {alertname: QianmaSubsystemDown}
         expr: >-
@@ -118,7 +118,7 @@ groups:
       - record: qianma:condition
         labels: {alertname: QianmaNoLeader}
         expr: >-
-          max by (carrier, subsystem, shard) (qianma_replica_has_leader or 0 * qianma_replica_voters_wanted and on () up{job="qianma"}) == 0 or max by (carrier, subsystem) (up{job="qianma", subsystem=~"nucleic|vaccine|display|places"}) == 0
+          max by (carrier, subsystem, shard) (qianma_replica_has_leader or 0 * qianma_replica_voters_wanted and on () up{job="qianma"} unless on (carrier, subsystem) (scrape_duration_seconds{job="qianma"} > 5 and on (carrier) last_over_time(qianma:condition{alertname="QianmaOverloaded"}[1m]))) == 0 or max by (carrier, subsystem) (up{job="qianma", subsystem=~"nucleic|vaccine|display|places"}) == 0 unless 2 * count by (carrier, subsystem) ((scrape_duration_seconds{job="qianma"} > 5 and on (carrier) last_over_time(qianma:condition{alertname="QianmaOverloaded"}[1m]))) > count by (carrier, subsystem) (up{job="qianma"})
       - record: qianma:explained:timestamp_seconds
         labels: {alertname: QianmaNoLeader}
         expr: >-
@@ -345,7 +345,7 @@ groups:
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaDiverged'
       - alert: QianmaProcessDown
         expr: >-
-          (up{job="qianma"} == 0)
+          (up{job="qianma"} == 0 unless (scrape_duration_seconds{job="qianma"} > 5 and on (carrier) last_over_time(qianma:condition{alertname="QianmaOverloaded"}[1m])))
           unless on () last_over_time(ALERTS{alertstate="firing", alertname=~"QianmaDrill|QianmaUpgrade"}[5s])
           unless on (carrier) last_over_time(ALERTS{alertstate="firing", alertname=~"QianmaCarrierDown"}[5s])
           unless on (carrier, host) last_over_time(ALERTS{alertstate="firing", alertname=~"QianmaDiskFull|QianmaHostDown"}[5s])

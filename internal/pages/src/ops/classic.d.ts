@@ -20,6 +20,8 @@ export interface Seen {
   state?: "ready" | "unready" | "unseen";
   /** When this page saw the state change, or 0. */
   changedAt?: number;
+  /** The last request that failed timed out, and was not refused. */
+  slow?: boolean;
   refused?: boolean;
   faults: string[];
   shards?: { shard: number; leader: string }[];

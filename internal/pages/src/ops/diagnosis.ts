@@ -37,7 +37,7 @@ const objectOf = <Value>(pairs: [string | number, Value][]): Record<string, Valu
 
 function sightingOf(seen: Seen) {
   const metrics = { ...seen.traffic[seen.traffic.length - 1]?.metrics, ...seen.report?.gauges };
-  if (!isHeard(seen)) return { metrics };
+  if (!isHeard(seen)) return { metrics: { ...metrics, scrape_duration_seconds: seen.slow ? POLL_LIMIT / 1000 : 0 } };
   const reported = seen.report?.alerts ?? [];
   return {
     answers: true,

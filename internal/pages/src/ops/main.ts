@@ -117,7 +117,7 @@ function showRunbook() {
         [t.effect, withCode(effect)],
         [t.advice, withCode(advice)],
       ]),
-      steps !== "" && ui.el("pre", {}, steps),
+      steps !== "" && ui.el("pre", {}, withCode(steps)),
     ),
   );
   update($("runbook"), entries);

@@ -70,7 +70,7 @@ func (c *Command) show(out *term.Output, r Overview) error {
 	}
 	lines := r.summary(out)
 	if c.Detail {
-		lines = slices.Insert(Lines(out, r.Report), 1, append(r.exerciseLines(out), r.problemLines(out, len(r.Problems))...)...)
+		lines = slices.Concat([]string{headline(out, r.Report, r.Problems...)}, r.plannedLines(out), r.problemLines(out, len(r.Problems)), Lines(out, r.Report)[1:])
 	}
 	if c.Watch && out.TTY {
 		out.Repaint(lines)
@@ -123,10 +123,10 @@ func Lines(out *term.Output, r Report) []string {
 	return lines
 }
 
-func headline(out *term.Output, r Report) string {
+func headline(out *term.Output, r Report, problems ...Problem) string {
 	ready, wanted := 0, 0
 	for _, p := range r.Processes {
-		if p.Ready || p.State != string(control.Stopped) { // a "stopped" process may have been started by hand
+		if p.Ready || !p.unlisted || !p.isStopped() { // a stopped process counts, unless it has left the topology
 			wanted++
 		}
 		if p.Ready {
@@ -136,6 +136,8 @@ func headline(out *term.Output, r Report) string {
 	verdict := out.Paint(term.Good, "healthy")
 	if !r.Healthy {
 		verdict = out.Paint(term.Bad, "not healthy")
+	} else if len(problems) > 0 { // their alerts are pending
+		verdict = out.Paint(term.Warn, "not yet unhealthy")
 	}
 	s := fmt.Sprintf("%s: %s, %d of %d processes ready", r.Province, verdict, ready, wanted) + expiryWarning(out, r)
 	switch {

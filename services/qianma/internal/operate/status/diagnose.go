@@ -3,6 +3,7 @@ package status
 import (
 	"cmp"
 	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -24,7 +25,7 @@ type Problem struct {
 // problem if its condition has a Problem code. Faults that no alert explains, such as a process that is not ready, are problems too.
 func (o *Overview) diagnose(monitors []monitor.Report) {
 	seen := o.observe(monitors)
-	o.Alerts, o.Problems = seen.Diagnose(o.At), []Problem{}
+	o.Alerts, o.Drained, o.Problems = seen.Diagnose(o.At), seen.Drained(o.At), []Problem{}
 	for _, f := range o.Alerts {
 		if c := alerts.Named(f.Name); c != nil && c.Problem != "" {
 			for _, what := range c.Summarise(f.Alerts, few) {
@@ -49,8 +50,17 @@ func (o *Overview) concerns(p Process, name string) bool {
 	return slices.ContainsFunc(o.Alerts, func(f alerts.Finding) bool { return f.Name == name && slices.Contains(f.Processes, p.Name) })
 }
 
-// isStalled reports whether a process timed out although its supervisor sees it running.
-func (p Process) isStalled() bool { return p.late && control.State(p.State).Running() }
+// isStalled reports whether a process timed out although it runs. If its supervisor has timed out too, the
+// evidence is that its host answers: a live host refuses connections to a dead process at once.
+func (p Process) isStalled() bool {
+	state := control.State(p.State)
+	return p.late && (state.Running() || p.hostAnswers && (state == control.Unreached || state == "silent"))
+}
+
+func (p Process) host() string {
+	address, _ := url.Parse(p.URL)
+	return cmp.Or(address, new(url.URL)).Hostname()
+}
 
 func (p Process) isAlive() bool      { return p.Answers || p.isStalled() }
 func (p Process) isStopped() bool    { return p.State == string(control.Stopped) }
@@ -93,21 +103,29 @@ func (o *Overview) reportUnready() {
 }
 
 func (o *Overview) reportReplication() {
-	var behind, peers []string
+	var behind []string
 	for _, p := range o.Processes {
-		if p.Lag > 0 {
+		if p.Lag > 0 && o.healthyExceptLag { // otherwise Current has not waited to see whether the lag lasts
 			behind = append(behind, p.Name)
 		}
 	}
-	for _, b := range o.Breakers {
-		peers = append(peers, b.Peer)
-	}
-	if slices.Sort(peers); len(peers) > 0 {
-		o.report("breaker_open", "calls to %s failed recently, and use their fallbacks", few(slices.Compact(peers)))
+	if peers := o.failingPeers(); len(peers) > 0 {
+		o.report("breaker_open", "calls to %s failed recently, and use their fallbacks", few(peers))
 	}
 	if len(behind) > 0 {
 		o.report("behind", "replication is behind at %s", few(behind))
 	}
+}
+
+// failingPeers names the peers whose breakers are not closed, except those that are stopped or have only just returned.
+func (r *Report) failingPeers() (names []string) {
+	for _, b := range r.Breakers {
+		if peer := r.Find(b.Peer); !peer.isStopped() && r.At.Sub(peer.Started).Abs() >= alerts.AfterRepair {
+			names = append(names, b.Peer)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // few lists the first three names, and counts the rest.

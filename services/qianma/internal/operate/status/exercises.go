@@ -23,7 +23,8 @@ func exercisesOf(processes []Process) (runs []exercise.Run) {
 	return slices.CompactFunc(runs, func(a, b exercise.Run) bool { return a.Kind == b.Kind })
 }
 
-func (o *Overview) exerciseLines(out *term.Output) (lines []string) {
+// plannedLines names the drill, the load run and the drains that are under way.
+func (o *Overview) plannedLines(out *term.Output) (lines []string) {
 	for _, run := range o.Exercises {
 		kind := "DRILL"
 		if run.Kind == exercise.Load {
@@ -31,6 +32,9 @@ func (o *Overview) exerciseLines(out *term.Output) (lines []string) {
 		}
 		text := fmt.Sprintf("%s %s is under way, for %s", kind, term.Line(run.Name), ops.Ago(run.Since))
 		lines = append(lines, out.Paint(term.Warn, text)+"; qianma drill abort ends it")
+	}
+	for _, host := range o.Drained {
+		lines = append(lines, out.Paint(term.Warn, host+" is drained")+"; qianma drain --undo "+host+" ends that")
 	}
 	return lines
 }

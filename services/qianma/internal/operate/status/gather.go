@@ -40,7 +40,7 @@ type Report struct {
 	Province   string      `json:"province"`
 	Data       string      `json:"data,omitempty"`
 	At         time.Time   `json:"at"`
-	Healthy    bool        `json:"healthy"` // every process that should run is ready and no other runs, no alert pages, no shard is halted, nobody stays behind, every breaker is closed, no server is away, nothing is missing, nothing ends within two weeks
+	Healthy    bool        `json:"healthy"` // every process that should run is ready and no other runs, no alert pages, no shard is halted, nobody stays behind, no breaker is open without a stop or a start to explain it, no server is away, nothing is missing, nothing ends within two weeks
 	Supervisor *Supervisor `json:"supervisor"`
 	Hosts      int         `json:"hosts,omitempty"` // number of hosts; omitted for a single-machine province
 	Processes  []Process   `json:"processes"`
@@ -97,6 +97,7 @@ type Process struct {
 
 	replicas    []replica
 	late        bool          // it neither answered nor refused the connection in time
+	hostAnswers bool          // some process at its address has answered
 	refused     bool          // it does not accept the pass
 	unlisted    bool          // a supervisor knows it, and the topology does not
 	upgrading   bool          // it reads a newer format than its groups write
@@ -412,6 +413,7 @@ func (r *Report) evaluate() {
 	behind := false
 	for i := range r.Processes {
 		p := &r.Processes[i]
+		p.hostAnswers = slices.ContainsFunc(r.Processes, func(other Process) bool { return other.Answers && other.host() == p.host() })
 		r.Breakers = append(r.Breakers, p.openBreakers()...)
 		r.Losses = append(r.Losses, p.losses()...)
 		r.Upgrading = r.Upgrading || p.upgrading
@@ -424,7 +426,7 @@ func (r *Report) evaluate() {
 	r.Ends = soonest(r.Ends)
 	r.Away = away(r.Processes)
 	r.Missing, r.Groups = r.missing(), r.ByShard()
-	faults := len(r.Breakers) + len(r.Away) + len(r.Missing) + len(r.unsupervised()) + len(r.Halted())
+	faults := len(r.failingPeers()) + len(r.Away) + len(r.Missing) + len(r.unsupervised()) + len(r.Halted())
 	expiresSoon := slices.ContainsFunc(r.Ends, func(e End) bool { return e.Days < badDays })
 	if faults > 0 || r.Restoring || expiresSoon {
 		r.healthyExceptLag = false

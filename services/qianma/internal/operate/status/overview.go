@@ -37,6 +37,7 @@ type Overview struct {
 	Flow     Flow             `json:"flow"`
 	// Exercises are the drill and the load run that are under way. They may be the cause of the problems.
 	Exercises []exercise.Run `json:"exercises,omitempty"`
+	Drained   []string       `json:"drained,omitempty"` // hosts
 }
 
 // What a carrier does with a request for a code.

@@ -150,10 +150,10 @@ func TestScriptsReadOneObject(t *testing.T) {
 	}
 }
 
-func TestAProcessThatIsRunByHandIsCountedOnBothSides(t *testing.T) {
+func TestStoppedProcessesAreCounted(t *testing.T) {
 	var byHand, stopped Process
 	byHand.State, byHand.Ready, stopped.State = "stopped", true, "stopped"
-	if got := headline(&term.Output{}, Report{Processes: []Process{byHand, stopped}}); !strings.Contains(got, "1 of 1 processes ready") {
+	if got := headline(&term.Output{}, Report{Processes: []Process{byHand, stopped}}); !strings.Contains(got, "1 of 2 processes ready") {
 		t.Error(got)
 	}
 }

@@ -6,17 +6,19 @@ import (
 	"slices"
 	"strings"
 
+	"qianma/cluster/catalog"
 	"qianma/internal/alerts"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/operate/ops"
+	"qianma/services/qianma/internal/operate/probe"
 )
 
 const problemsMax = 4 // on the first screen
 
 // summary is the screen that an operator reads first in an incident.
 func (o *Overview) summary(out *term.Output) []string {
-	lines := []string{o.verdict(out), headline(out, o.Report)}
-	lines = slices.Concat(lines, o.exerciseLines(out), o.problemLines(out, problemsMax))
+	lines := []string{o.verdict(out), headline(out, o.Report, o.Problems...)}
+	lines = slices.Concat(lines, o.plannedLines(out), o.problemLines(out, problemsMax))
 	lines = append(append(lines, notices(out, o.Report)...), "")
 	lines = append(append(lines, o.serviceTable(out)...), "")
 	lines = append(lines, "tests   "+o.Flow.String(), "alerts  "+o.alertLine(out), "backup  "+o.backupLine(out), "probe   "+o.probeLine(out), "")
@@ -32,7 +34,7 @@ func (o *Overview) verdict(out *term.Output) string {
 	switch all := len(o.Service); {
 	case len(at[codesServed]) == all && o.hasAlert("QianmaProbeFails", "QianmaNoCodes"): // status bypasses the proxies
 		text = "Codes may not reach residents: the last probe got none"
-	case len(at[codesServed]) == all && o.hasAlert("QianmaOverloaded", "QianmaCodesFail", "QianmaOldCodes"):
+	case len(at[codesServed]) == all && (o.hasAlert("QianmaCodesFail", "QianmaOldCodes") || o.overloadReachesCodes()):
 	case len(at[codesServed]) == all:
 		tone, text = term.Good, "Codes are served"
 	case len(at[codesDown]) == all:
@@ -46,6 +48,15 @@ func (o *Overview) verdict(out *term.Output) string {
 		tone, text = term.Bad, text+"; UPLOADS FAIL"
 	}
 	return out.Paint(tone, text) + "  (" + term.Time(o.At) + ")"
+}
+
+// overloadReachesCodes reports whether an overload refuses or delays more codes than the objectives allow. It may refuse only uploads.
+func (o *Overview) overloadReachesCodes() bool {
+	missesObjective := func(s Service) bool { return 1000*s.Failed > s.Requests || 100*s.Slow > s.Requests }
+	refused := func(r probe.Result) bool { return r.RefusedShare > 0 }
+	stalled := func(p Process) bool { return catalog.Of(p.Subsystem).SignsTokens && p.isStalled() }
+	return o.hasAlert("QianmaOverloaded") &&
+		(slices.ContainsFunc(o.Service, missesObjective) || slices.ContainsFunc(o.Probe, refused) || slices.ContainsFunc(o.Processes, stalled))
 }
 
 func (o *Overview) hasAlert(names ...string) bool {

@@ -22,7 +22,7 @@ func sixHosts() *Overview {
 		for i := 1; i <= 3; i++ {
 			m := Machine{Name: fmt.Sprint(carrier[:1], i), Carrier: carrier, Disk: control.Disk{Free: 500, Size: 1000}}
 			for _, subsystem := range []string{"nucleic", "vaccine", "display", "middlestore"} {
-				p := Process{Name: fmt.Sprintf("%s-%s-%d", carrier, subsystem, i), Carrier: carrier, Subsystem: subsystem, Answers: true, Ready: true}
+				p := Process{Name: fmt.Sprintf("%s-%s-%d", carrier, subsystem, i), Carrier: carrier, Subsystem: subsystem, URL: "https://" + m.Name + ":1", Answers: true, Ready: true}
 				o.Processes, m.Processes = append(o.Processes, p), append(m.Processes, p.Name)
 			}
 			o.Machines = append(o.Machines, m)
@@ -155,6 +155,61 @@ func TestStalledProcessesAreOverload(t *testing.T) {
 	}
 }
 
+// Goal: an overload that stalls the supervisors too is still an overload, and hides no process or host that is dead.
+func TestAHardOverloadHidesOnlySlowProcesses(t *testing.T) {
+	for want, also := range map[string]func(*Overview){
+		"":                                 func(*Overview) {},
+		"vaccine is down at every carrier": func(o *Overview) { o.kill("vaccine") },
+		"no process answers on u2":         func(o *Overview) { o.lose("u2"); o.Find("unicom-vaccine-2").late = true },
+	} {
+		o := sixHosts()
+		for i := range o.Processes {
+			if p := &o.Processes[i]; p.Subsystem == "nucleic" || p.Subsystem == "display" {
+				p.Answers, p.Ready, p.late, p.State = false, false, true, string(control.Unreached)
+			}
+		}
+		o.Probe = []probe.Result{{Carrier: "unicom", At: o.At, Failed: probe.StepCode}, {Carrier: "mobile", At: o.At, Failed: probe.StepCode}}
+		also(o)
+		o.evaluate()
+		o.diagnose(nil)
+		screen := strings.Join(o.summary(new(term.Output)), "\n")
+		if !strings.Contains(screen, want) || !strings.Contains(screen, "! unicom is overloaded") || o.hasAlert("QianmaNoCodes", "QianmaNoLeader") || o.Healthy {
+			t.Errorf("want %q and an overload:\n%s", want, screen)
+		}
+	}
+}
+
+// Goal: breakers are a fault only if their peer should answer, and the lag of ongoing writes is not blamed beside them.
+func TestABreakerThatADrainOrARepairExplains(t *testing.T) {
+	t.Setenv("QIANMA_METRICS", "")
+	for want, incident := range map[string]func(*Overview){
+		"healthy, 20 of 24 processes ready\nu2 is drained; qianma drain --undo u2 ends that\n\n": func(o *Overview) {
+			for _, name := range o.Machines[1].Processes {
+				p := o.Find(name)
+				p.Answers, p.Ready, p.State = false, false, string(control.Stopped)
+			}
+			if err := (alerts.Maintenance{Data: o.Data, Carrier: "unicom", Host: "u2"}).Begin(); err != nil {
+				t.Fatal(err)
+			}
+		},
+		"healthy, 24 of 24 processes ready\n\n": func(o *Overview) { o.Find("unicom-middlestore-2").Started = o.At },
+		"not healthy, 24 of 24 processes ready\n! calls to unicom-middlestore-2 failed recently, and use their fallbacks\n\n": func(o *Overview) {
+			o.Find("unicom-nucleic-1").Lag = 13
+		},
+	} {
+		o := sixHosts()
+		o.Data = t.TempDir()
+		o.Find("unicom-display-1").Status = []byte(`{"breakers": [{"peer": "unicom-middlestore-2", "state": "open"}]}`)
+		incident(o)
+		o.evaluate()
+		o.diagnose(nil)
+		o.Data = "" // the headline says nothing of supervisors
+		if screen := strings.Join(o.summary(new(term.Output)), "\n"); !strings.Contains(screen, ": "+want) {
+			t.Errorf("want %q:\n%s", want, screen)
+		}
+	}
+}
+
 // Goal: a broken or overloaded proxy shows on the first screen, although every process serves.
 func TestTheProbeShowsAProxyFault(t *testing.T) {
 	now := time.Now()
@@ -182,10 +237,22 @@ func TestTheFirstScreenShowsAnOverloadedNucleic(t *testing.T) {
 		o.Service[0].addNucleicTraffic(monitor.Report{Traffic: []monitor.Point{{Requests: 1000, Refused: 400}}})
 		o.diagnose([]monitor.Report{{Alerts: []monitor.Alert{{Name: "QianmaOverloaded", Severity: "critical", Firing: firing}}}})
 		screen := strings.Join(o.summary(new(term.Output)), "\n")
-		for _, sign := range []string{"! unicom is overloaded  (docs/incidents/overload.md)", "400 of 1000 refused"} {
+		health := map[bool]string{false: ": not yet unhealthy,", true: ": not healthy,"}[firing]
+		for _, sign := range []string{"Codes are served  ", health, "! unicom is overloaded  (docs/incidents/overload.md)", "400 of 1000 refused"} {
 			if !strings.Contains(screen, sign) || o.Healthy == firing {
 				t.Errorf("firing: %t, want %q:\n%s", firing, sign, screen)
 			}
+		}
+	}
+}
+
+func TestAnOverloadThatReachesCodesDegradesThem(t *testing.T) {
+	for _, traffic := range []monitor.Point{{Requests: 1000, Refused: 400}, {Requests: 1000, Latency: []uint64{400}}} {
+		o := sixHosts()
+		o.Service[0].addTraffic("display", monitor.Report{Traffic: []monitor.Point{traffic}})
+		o.diagnose([]monitor.Report{{Alerts: []monitor.Alert{{Name: "QianmaOverloaded", Severity: "critical"}}}})
+		if verdict := o.verdict(new(term.Output)); !strings.HasPrefix(verdict, "Codes are degraded") {
+			t.Errorf("%+v: %s", traffic, verdict)
 		}
 	}
 }
