@@ -56,6 +56,10 @@ func plainText(page string) string {
 	return link.ReplaceAllString(strings.TrimSpace(page), "$1 ($2)")
 }
 
+// overrunCarriers finds the carriers at which several subsystems time out on hosts that answer. Those
+// processes cannot report their overload themselves.
+var overrunCarriers = mustCompile(`count by (carrier) (count by (carrier, subsystem) (scrape_duration_seconds > 5 and on (carrier, host) up == 1)) > 1`)
+
 // Judge diagnoses what /ops has seen. It ignores the processes that the topology lacks.
 func Judge(now time.Time, t *topology.Topology, look monitor.Look) Diagnosis {
 	var o Observation
@@ -75,6 +79,9 @@ func Judge(now time.Time, t *topology.Topology, look monitor.Look) Diagnosis {
 	}
 	for _, subsystem := range Lacking(expected, held) {
 		o.AddBool(MissingMetric, Labels{"subsystem": subsystem}, readyHolder[subsystem])
+	}
+	for _, s := range overrunCarriers(metrics{value: func(name string) []series { return o.metrics[name] }}) {
+		o.Suspect("QianmaOverloaded", s.Labels)
 	}
 	d := Diagnosis{Findings: o.Diagnose(now)}
 	if look.Runbook {

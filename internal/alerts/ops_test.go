@@ -124,6 +124,9 @@ func TestWhatThePageSeesIsJudged(t *testing.T) {
 		{"Overloaded", func(s *scene) { s.report(".", "Overloaded"); s.place(); s.slow("unicom-nucleic-2") }},
 		{"SubsystemDown Overloaded", func(s *scene) { s.report(".", "Overloaded"); s.unseen("nucleic") }},
 		{"SubsystemDown", func(s *scene) { s.slow("nucleic") }},
+		{"Overloaded", func(s *scene) { s.slow("nucleic|display") }},
+		{"HostDown", func(s *scene) { s.slow("mobile-.*-1") }},
+		{"CarrierDown", func(s *scene) { s.slow("mobile") }},
 		{"NoLeader", func(s *scene) {
 			s.report("unicom", "Overloaded")
 			s.unseen("unicom-nucleic")
