@@ -37,6 +37,9 @@ type Condition struct {
 	CheckedBy []Checker `yaml:"checked_by"`
 	// Backlog is set if the condition outlasts a repair, until a backlog has drained.
 	Backlog bool
+	// Intermittent is set if the fault also makes scrapes fail. Once the alert fires at a carrier, it keeps
+	// firing for up to two minutes without evidence, while scrapes fail there.
+	Intermittent bool
 	// NoRule is set if Prometheus lacks the condition's metric, and so gets no rule.
 	NoRule bool `yaml:"no_rule"`
 	// Problem is the code under which `qianma status` lists the alert among the problems.

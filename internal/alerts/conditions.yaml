@@ -208,6 +208,7 @@
     or max by (carrier) (qianma_probe_refused_ratio > 0.1 and time() - qianma_probe_timestamp_seconds < 180)
   for: 75s
   caused_by: {QianmaNoLeader: [carrier]}
+  intermittent: true
   problem: overload
   summary: '{{ $labels.carrier }} is overloaded ({{ $value | humanizePercentage }} of requests are refused)'
   en:
@@ -303,7 +304,7 @@
     (sum by (carrier) (rate(qianma_http_requests_total{pattern=~"POST /v1/(registrations|results|doses)(/batch)?", status=~"5..|429"}[$window])) > 0.03)
     / sum by (carrier) (rate(qianma_http_requests_total{pattern=~"POST /v1/(registrations|results|doses)(/batch)?"}[$window])) > 0.0144
   for: 75s
-  caused_by: {QianmaDiskFull: [carrier], QianmaNoLeader: [carrier], QianmaOverloaded: [carrier], QianmaDrill: []}
+  caused_by: {QianmaDiskFull: [carrier], QianmaNoLeader: [carrier], QianmaOverloaded: [], QianmaDrill: []}
   problem: uploads_fail
   summary: uploads at {{ $labels.carrier }} fail ({{ $value | humanizePercentage }})
   en:
@@ -336,7 +337,7 @@
   severity: critical
   when: max by (carrier) ((qianma_probe_success == 0 or qianma_probe_delivery_seconds > 10) and qianma_probe_code_success == 1 and time() - qianma_probe_timestamp_seconds < 180)
   for: 75s
-  caused_by: {QianmaDiskFull: [], QianmaMiddleStoresDown: [], QianmaSubsystemDown: [], QianmaNoLeader: [carrier], QianmaOverloaded: [carrier], QianmaUploadsFail: [carrier], QianmaDrill: []}
+  caused_by: {QianmaDiskFull: [], QianmaMiddleStoresDown: [], QianmaSubsystemDown: [], QianmaNoLeader: [carrier], QianmaOverloaded: [], QianmaUploadsFail: [carrier], QianmaDrill: []}
   checked_by: [status]
   problem: probe_failed
   summary: results at {{ $labels.carrier }} take over 10 s to reach the code

@@ -80,7 +80,12 @@ func (c *Condition) inhibited() (expr, records string) {
 		records += fmt.Sprintf("      - record: %s\n        labels: {alertname: %s}\n        expr: %s\n", name, c.Name, folded(expr))
 		return fmt.Sprintf("%s{alertname=%q}", name, c.Name)
 	}
-	holds := current(record(conditionMetric, c.When))
+	condition := record(conditionMetric, c.When)
+	holds := current(condition)
+	if c.Intermittent {
+		holds = fmt.Sprintf(`(%s or last_over_time(%s[2m]) and on (carrier) ALERTS{alertname=%q, alertstate="firing"}`, holds, condition, c.Name) +
+			` and on (carrier) min_over_time(up{job="qianma"}[25s]) == 0)`
+	}
 	const lastExplained = "qianma:explained:timestamp_seconds"
 	explained := record(lastExplained, fmt.Sprintf("timestamp(%[1]s unless (%[2]s))\nor %[3]s{alertname=%[4]q} > time() - %[5]d and %[1]s",
 		holds, c.unlessCaused(holds), lastExplained, c.Name, int((grace-c.For+5*time.Second).Seconds()))) // the margin is for rounding

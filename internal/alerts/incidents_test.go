@@ -93,6 +93,8 @@ func TestIncidentsAnnounceTheirCause(t *testing.T) {
 		{name: "overload", fault: overload, lasts: long, alert: "Overloaded"},
 		{name: "an overload in which scrapes time out", fault: hardOverload, lasts: 3 * time.Minute, alert: "Overloaded"},
 		{name: "an overload in which one carrier's nucleic times out", fault: overloadWith("", "unicom-nucleic"), lasts: long, alert: "Overloaded"},
+		{name: "an overload whose evidence is lost", before: overload, fault: fault{slow: "unicom-display"}, lasts: time.Minute, alert: "Overloaded"},
+		{name: "an overload that delays the other carrier's results", fault: fault{values: values{"shed mobile": 500}, probe: "delivery"}, lasts: long, alert: "Overloaded"},
 		{name: "nucleic killed in an overload", fault: overloadWith("nucleic", "unicom-places"), lasts: long, alert: "Overloaded SubsystemDown"},
 		{name: "a host that vanishes in an overload", fault: overloadWith("", "unicom-.*-2"), lasts: long, alert: "Overloaded HostDown"},
 		{name: "a carrier that vanishes in an overload", fault: overloadWith("", "mobile"), lasts: long, alert: "Overloaded CarrierDown"},

@@ -166,12 +166,12 @@ groups:
       - record: qianma:explained:timestamp_seconds
         labels: {alertname: QianmaOverloaded}
         expr: >-
-          timestamp(last_over_time(qianma:condition{alertname="QianmaOverloaded"}[5s]) unless (last_over_time(qianma:condition{alertname="QianmaOverloaded"}[5s])
+          timestamp((last_over_time(qianma:condition{alertname="QianmaOverloaded"}[5s]) or last_over_time(qianma:condition{alertname="QianmaOverloaded"}[2m]) and on (carrier) ALERTS{alertname="QianmaOverloaded", alertstate="firing"} and on (carrier) min_over_time(up{job="qianma"}[25s]) == 0) unless ((last_over_time(qianma:condition{alertname="QianmaOverloaded"}[5s]) or last_over_time(qianma:condition{alertname="QianmaOverloaded"}[2m]) and on (carrier) ALERTS{alertname="QianmaOverloaded", alertstate="firing"} and on (carrier) min_over_time(up{job="qianma"}[25s]) == 0)
           unless on (carrier) last_over_time(ALERTS{alertstate="firing", alertname=~"QianmaNoLeader"}[5s])))
-          or qianma:explained:timestamp_seconds{alertname="QianmaOverloaded"} > time() - 50 and last_over_time(qianma:condition{alertname="QianmaOverloaded"}[5s])
+          or qianma:explained:timestamp_seconds{alertname="QianmaOverloaded"} > time() - 50 and (last_over_time(qianma:condition{alertname="QianmaOverloaded"}[5s]) or last_over_time(qianma:condition{alertname="QianmaOverloaded"}[2m]) and on (carrier) ALERTS{alertname="QianmaOverloaded", alertstate="firing"} and on (carrier) min_over_time(up{job="qianma"}[25s]) == 0)
       - alert: QianmaOverloaded
         expr: >-
-          last_over_time(qianma:condition{alertname="QianmaOverloaded"}[5s]) unless qianma:explained:timestamp_seconds{alertname="QianmaOverloaded"}
+          (last_over_time(qianma:condition{alertname="QianmaOverloaded"}[5s]) or last_over_time(qianma:condition{alertname="QianmaOverloaded"}[2m]) and on (carrier) ALERTS{alertname="QianmaOverloaded", alertstate="firing"} and on (carrier) min_over_time(up{job="qianma"}[25s]) == 0) unless qianma:explained:timestamp_seconds{alertname="QianmaOverloaded"}
         for: 1m15s
         labels: {severity: critical}
         annotations:
@@ -254,8 +254,8 @@ groups:
         labels: {alertname: QianmaUploadsFail}
         expr: >-
           timestamp(last_over_time(qianma:condition{alertname="QianmaUploadsFail"}[5s]) unless (last_over_time(qianma:condition{alertname="QianmaUploadsFail"}[5s])
-          unless on () last_over_time(ALERTS{alertstate="firing", alertname=~"QianmaDrill"}[5s])
-          unless on (carrier) last_over_time(ALERTS{alertstate="firing", alertname=~"QianmaDiskFull|QianmaNoLeader|QianmaOverloaded"}[5s])))
+          unless on () last_over_time(ALERTS{alertstate="firing", alertname=~"QianmaDrill|QianmaOverloaded"}[5s])
+          unless on (carrier) last_over_time(ALERTS{alertstate="firing", alertname=~"QianmaDiskFull|QianmaNoLeader"}[5s])))
           or qianma:explained:timestamp_seconds{alertname="QianmaUploadsFail"} > time() - 50 and last_over_time(qianma:condition{alertname="QianmaUploadsFail"}[5s])
       - alert: QianmaUploadsFail
         expr: >-
@@ -294,8 +294,8 @@ groups:
         labels: {alertname: QianmaResultsLate}
         expr: >-
           timestamp(last_over_time(qianma:condition{alertname="QianmaResultsLate"}[5s]) unless (last_over_time(qianma:condition{alertname="QianmaResultsLate"}[5s])
-          unless on () last_over_time(ALERTS{alertstate="firing", alertname=~"QianmaDiskFull|QianmaDrill|QianmaMiddleStoresDown|QianmaSubsystemDown"}[5s])
-          unless on (carrier) last_over_time(ALERTS{alertstate="firing", alertname=~"QianmaNoLeader|QianmaOverloaded|QianmaUploadsFail"}[5s])))
+          unless on () last_over_time(ALERTS{alertstate="firing", alertname=~"QianmaDiskFull|QianmaDrill|QianmaMiddleStoresDown|QianmaOverloaded|QianmaSubsystemDown"}[5s])
+          unless on (carrier) last_over_time(ALERTS{alertstate="firing", alertname=~"QianmaNoLeader|QianmaUploadsFail"}[5s])))
           or qianma:explained:timestamp_seconds{alertname="QianmaResultsLate"} > time() - 50 and last_over_time(qianma:condition{alertname="QianmaResultsLate"}[5s])
       - alert: QianmaResultsLate
         expr: >-
