@@ -84,7 +84,7 @@ func ParseTable(file []byte) (Table, error) {
 		if len(cells) > 1 && isNumber(cells[1]) && !isNumber(cells[0]) {
 			cells[0], cells[1] = cells[1], cells[0]
 		}
-		isHeading := len(names) == 0 && !isNumber(cells[0])
+		isHeading := len(names) == 0 && !mayBeDivision(cells)
 		if isHeading || strings.TrimSpace(strings.Join(cells, "")) == "" {
 			continue
 		}
@@ -99,6 +99,12 @@ func ParseTable(file []byte) (Table, error) {
 			names[d.Code] = d.Name
 		}
 	}
+}
+
+// mayBeDivision also holds for a row whose code is mistyped, so that the row is refused, and not skipped as a title.
+func mayBeDivision(cells []string) bool {
+	hasTwoCells := len(cells) > 1 && strings.TrimSpace(cells[1]) != ""
+	return isNumber(cells[0]) || hasTwoCells && strings.ContainsAny(cells[0]+cells[1], "0123456789")
 }
 
 // isNumber also holds for a code that a spreadsheet has turned into 4.31002E+11, so that its row is refused.
