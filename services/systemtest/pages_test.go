@@ -101,22 +101,31 @@ func (data usualPass) RoundTrip(r *http.Request) (*http.Response, error) {
 	return http.DefaultTransport.RoundTrip(r)
 }
 
-// post sends JSON to a process and reads its answer.
+// post sends JSON to a process and reads its answer. As every client must, it repeats a request
+// that is answered "unavailable", which has written nothing: a starved host has elections.
 func (w *world) post(process, path string, body, into any) {
 	w.t.Helper()
 	raw, err := json.Marshal(body)
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	res, err := w.client().Post(w.url(process)+path, "application/json", bytes.NewReader(raw))
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	defer res.Body.Close()
-	raw, err = io.ReadAll(io.LimitReader(res.Body, 1<<20))
-	if err != nil || res.StatusCode != http.StatusOK || json.Unmarshal(raw, into) != nil {
-		w.t.Fatalf("%s: %d %v %s", path, res.StatusCode, err, raw)
-	}
+	eventually(w.t, process+" is available for "+path, func() bool {
+		w.t.Helper()
+		res, err := w.client().Post(w.url(process)+path, "application/json", bytes.NewReader(raw))
+		if err != nil {
+			w.t.Fatal(err)
+		}
+		defer res.Body.Close()
+		answer, err := io.ReadAll(io.LimitReader(res.Body, 1<<20))
+		if res.StatusCode == http.StatusServiceUnavailable && bytes.Contains(answer, []byte(`"code":"unavailable"`)) {
+			w.t.Logf("%s: %s", path, answer)
+			return false
+		}
+		if err != nil || res.StatusCode != http.StatusOK || json.Unmarshal(answer, into) != nil {
+			w.t.Fatalf("%s: %d %v %s", path, res.StatusCode, err, answer)
+		}
+		return true
+	})
 }
 
 // get reads an answer of a process.
