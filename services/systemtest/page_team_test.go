@@ -33,8 +33,16 @@ func (b *browser) team(w *world) {
 	b.tap("Select this page")
 	b.enter(eval[string](b, `ui.t("toDivision")`), township)
 	b.look("office-selection")
+	b.run(`const plain = fetch;
+		fetch = async (url, options) => {
+			if (String(url).includes("names=true")) {
+				fetch = plain;
+				await refreshInbox();
+			}
+			return plain(url, options);
+		}`)
 	b.tap("Hand these on")
-	b.holds("the selection is handed on", `$("inboxView").textContent.includes("50 handed on")`)
+	b.holds("the selection is handed on, although a refresh has overtaken the act's own read", `$("inboxView").textContent.includes("50 handed on")`)
 	b.enter("Place", township)
 	b.holds("the township has just those", `$("inbox").tBodies[0].rows.length === 50 && $("inboxView").querySelector(".pager").hidden`)
 	b.tap("Select this page", "Take these")
