@@ -102,7 +102,8 @@
 
 - name: QianmaCarrierDown
   severity: critical
-  when: max by (carrier) (up{job="qianma"}) == 0
+  # Only the carrier's own overload excuses its timeouts, because the loss of one carrier may overload the other.
+  when: max by (carrier) (up{job="qianma"}) == 0 unless on (carrier) $slow
   for: 45s
   caused_by: {QianmaDiskFull: [carrier], QianmaDrill: []}
   checked_by: [status]
@@ -185,7 +186,7 @@
 
 - name: QianmaHostDown
   severity: critical
-  when: max by (carrier, host) (up{job="qianma", host!=""}) == 0
+  when: max by (carrier, host) (up{job="qianma", host!=""}) == 0 unless on (carrier, host) $slow
   for: 1m
   caused_by: {QianmaDiskFull: [carrier, host], QianmaCarrierDown: [carrier], QianmaDrain: [host], QianmaDrill: [], QianmaUpgrade: []}
   checked_by: [status]
@@ -202,10 +203,13 @@
 
 - name: QianmaOverloaded
   severity: critical
+  # Processes that time out report no refusals. Their carrier stays overloaded while the rest of the province refuses requests.
   when: >-
     (sum by (carrier) (rate(qianma_http_shed_total{class!="optional"}[$window])) > 0.03)
     / sum by (carrier) (rate(qianma_http_requests_total[$window])) > 0.0144
     or max by (carrier) (qianma_probe_refused_ratio > 0.1 and time() - qianma_probe_timestamp_seconds < 180)
+    or max by (carrier) ($overload) and on (carrier) $slow
+    and on () (sum(rate(qianma_http_shed_total{class!="optional"}[$window])) > 0.03) / sum(rate(qianma_http_requests_total[$window])) > 0.0144
   for: 75s
   caused_by: {QianmaNoLeader: [carrier]}
   intermittent: true

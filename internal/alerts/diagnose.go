@@ -83,8 +83,8 @@ const AfterRepair = 75 * time.Second
 // a lingering symptom for AfterRepair after the processes have restarted. Critical alerts come first, and causes before symptoms.
 func (o *Observation) Diagnose(now time.Time) []Finding {
 	repaired := o.repairedCauses(now)
-	for _, a := range o.holding(now, Named("QianmaOverloaded")) { // conditions that stand before it refer to it
-		o.Add(conditionMetric, Labels{"alertname": a.Name, "carrier": a.Labels["carrier"]}, 1)
+	for _, carrier := range o.Overloaded(now) { // conditions that stand before the overload refer to it
+		o.Add(conditionMetric, Labels{"alertname": "QianmaOverloaded", "carrier": carrier}, 1)
 	}
 	var found []monitor.Alert
 	for _, c := range Conditions() {
@@ -95,6 +95,14 @@ func (o *Observation) Diagnose(now time.Time) []Finding {
 	}
 	found = append(found, slices.DeleteFunc(slices.Clone(o.reported), func(a monitor.Alert) bool { return Named(a.Name) != nil })...)
 	return o.merge(slices.DeleteFunc(found, func(a monitor.Alert) bool { return a.Severity == "none" }))
+}
+
+// Overloaded names the carriers that are overloaded, whether or not their alert fires yet. A name may repeat.
+func (o *Observation) Overloaded(now time.Time) (carriers []string) {
+	for _, a := range o.holding(now, Named("QianmaOverloaded")) {
+		carriers = append(carriers, a.Labels["carrier"])
+	}
+	return carriers
 }
 
 // holding returns a condition's alerts, before any cause inhibits them.

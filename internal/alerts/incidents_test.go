@@ -81,6 +81,8 @@ func TestIncidentsAnnounceTheirCause(t *testing.T) {
 		return f
 	}
 	hardOverload := fault{slow: "nucleic|display|middlestore", refused: 0.9, probe: "code", both: true}
+	shedding := fault{values: values{"shed unicom": 500}}
+	silentBesideOverload := fault{slow: "unicom", values: values{"shed mobile": 500}, lingers: values{"age mobile": 99}, probe: "code"}
 	incidents := []incident{
 		{name: "a dead process", fault: fault{down: "unicom-nucleic-1"}, lasts: long, alert: "ProcessDown", within: 2 * time.Minute},
 		{name: "a dead host", fault: hostLost, lasts: long, alert: "HostDown"},
@@ -96,8 +98,16 @@ func TestIncidentsAnnounceTheirCause(t *testing.T) {
 		{name: "an overload whose evidence is lost", before: overload, fault: fault{slow: "unicom-display"}, lasts: time.Minute, alert: "Overloaded"},
 		{name: "an overload that delays the other carrier's results", fault: fault{values: values{"shed mobile": 500}, probe: "delivery"}, lasts: long, alert: "Overloaded"},
 		{name: "nucleic killed in an overload", fault: overloadWith("nucleic", "unicom-places"), lasts: long, alert: "Overloaded SubsystemDown"},
-		{name: "a host that vanishes in an overload", fault: overloadWith("", "unicom-.*-2"), lasts: long, alert: "Overloaded HostDown"},
-		{name: "a carrier that vanishes in an overload", fault: overloadWith("", "mobile"), lasts: long, alert: "Overloaded CarrierDown"},
+		{name: "a host that times out in an overload", fault: overloadWith("", "unicom-.*-2"), lasts: long, alert: "Overloaded"},
+		{name: "a carrier that times out behind a proxy that refuses", fault: fault{slow: "unicom", refused: 0.9, probe: "code"}, lasts: long, alert: "Overloaded"},
+		{name: "an overloaded carrier that times out while the other refuses", before: shedding, fault: silentBesideOverload, lasts: long, alert: "Overloaded"},
+		{name: "a host killed in an overload", fault: overloadWith("unicom-.*-2", "unicom-places"), lasts: long, alert: "Overloaded HostDown"},
+		{name: "a carrier killed in its overload", before: overload, fault: fault{down: "unicom", refused: 0.9}, lasts: long, alert: "Overloaded CarrierDown"},
+		{name: "a host that vanishes", fault: fault{slow: "unicom-.*-2"}, lasts: long, alert: "HostDown"},
+		{name: "a carrier that vanishes", fault: fault{slow: "unicom", probe: "code"}, lasts: long, alert: "CarrierDown"},
+		{name: "a host that vanishes as its overload ends", before: shedding, fault: fault{slow: "unicom-.*-2"}, lasts: long, alert: "HostDown", within: 150 * time.Second, earlier: "Overloaded"},
+		{name: "a carrier that vanishes as its overload ends", before: shedding, fault: fault{slow: "unicom"}, lasts: long, alert: "CarrierDown", within: 135 * time.Second, earlier: "Overloaded"},
+		{name: "a carrier that vanishes, and so overloads the other", fault: overloadWith("", "mobile"), lasts: long, alert: "Overloaded CarrierDown"},
 		{name: "all of nucleic hangs", fault: fault{slow: "nucleic"}, lasts: long, alert: "SubsystemDown"},
 		{name: "a full disk", fault: fault{down: "unicom-(nucleic-1|middlestore)", values: values{"free unicom": 0, "leader unicom": 0, "failed-uploads unicom": 10}, lingers: values{"age mobile": 99}, probe: "swab"}, lasts: long, alert: "DiskFull"},
 		{name: "a full disk under all", fault: fault{down: "nucleic|middlestore", values: values{"free .": 0, "failed-codes .": 50}, probe: "code", both: true}, lasts: long, alert: "DiskFull"},
@@ -142,6 +152,7 @@ type incident struct {
 	pause    time.Duration // or so much sooner
 	drained  string        // a host that is drained meanwhile
 	alert    string        // the names of those that fire, separated by spaces
+	earlier  string        // the alert of the earlier fault, if it may still fire
 	within   time.Duration // from the first scrape that shows the fault; 0: 90 s, which leaves 30 s for that scrape and for Alertmanager
 	outlasts bool          // the alert is about the past, and stays
 }
@@ -221,7 +232,7 @@ func (in incident) promtoolTest() string {
 		add(fmt.Sprintf(`%s{carrier="unicom",host=%q}`, MaintenanceMetric, in.drained), func(at time.Duration) any { return 99999 * number[during(at, 0)] })
 	}
 
-	const announced = `ALERTS{alertstate="firing", severity!="none"}`
+	announced := fmt.Sprintf(`ALERTS{alertstate="firing", severity!="none", alertname!="Qianma%s"}`, in.earlier)
 	b.WriteString("    promql_expr_test:\n")
 	expect := func(at time.Duration, expr, names string) {
 		var samples []string

@@ -127,6 +127,10 @@ func TestWhatThePageSeesIsJudged(t *testing.T) {
 		{"Overloaded", func(s *scene) { s.slow("nucleic|display") }},
 		{"HostDown", func(s *scene) { s.slow("mobile-.*-1") }},
 		{"CarrierDown", func(s *scene) { s.slow("mobile") }},
+		{"Overloaded", func(s *scene) { s.report("mobile", "Overloaded"); s.slow("mobile-.*-1") }},
+		{"Overloaded ProcessDown", func(s *scene) { s.report(".", "Overloaded"); s.unseen("mobile-.*-1"); s.slow("mobile-nucleic-1") }},
+		{"HostDown Overloaded", func(s *scene) { s.report(".", "Overloaded"); s.unseen("mobile-.*-1") }},
+		{"HostDown Overloaded", func(s *scene) { s.report("unicom", "Overloaded"); s.slow("mobile-.*-1") }},
 		{"NoLeader", func(s *scene) {
 			s.report("unicom", "Overloaded")
 			s.unseen("unicom-nucleic")

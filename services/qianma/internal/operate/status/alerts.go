@@ -18,7 +18,8 @@ import (
 )
 
 // observe turns what status has seen into the metrics that the alerts' conditions use.
-func (o *Overview) observe(monitors []monitor.Report) (seen alerts.Observation) {
+func (o *Overview) observe(monitors []monitor.Report) *alerts.Observation {
+	seen := new(alerts.Observation)
 	for i, p := range o.Processes {
 		labels := alerts.Labels{"carrier": p.Carrier, "subsystem": p.Subsystem, "process": p.Name}
 		if k := slices.IndexFunc(o.Machines, func(m Machine) bool { return slices.Contains(m.Processes, p.Name) }); k >= 0 {
@@ -52,8 +53,8 @@ func (o *Overview) observe(monitors []monitor.Report) (seen alerts.Observation) 
 	if !o.BackupAt.IsZero() {
 		seen.Add("qianma_backup_taken_timestamp_seconds", nil, float64(o.BackupAt.Unix()))
 	}
-	o.observeCodes(&seen)
-	o.observeProbe(&seen)
+	o.observeCodes(seen)
+	o.observeProbe(seen)
 	return seen
 }
 

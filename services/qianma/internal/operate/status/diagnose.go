@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"qianma/cluster/catalog"
 	"qianma/cluster/monitor"
 	"qianma/internal/alerts"
 	"qianma/services/qianma/internal/cli/term"
@@ -21,10 +22,17 @@ type Problem struct {
 	Runbook string `json:"runbook,omitempty"`
 }
 
-// diagnose fills in Alerts and Problems, and clears Healthy while an alert pages or codes use old data. An alert is also a
+// diagnose fills in Alerts, Problems and each Service's Uploads, and clears Healthy while an alert pages or codes use old data. An alert is also a
 // problem if its condition has a Problem code. Faults that no alert explains, such as a process that is not ready, are problems too.
 func (o *Overview) diagnose(monitors []monitor.Report) {
-	seen := o.observe(monitors)
+	overloaded := o.observe(monitors).Overloaded(o.At)
+	for i, p := range o.Processes {
+		o.Processes[i].inOverload = slices.Contains(overloaded, p.Carrier)
+	}
+	for i, s := range o.Service {
+		o.Service[i].Uploads = o.takesUploads(s.Carrier)
+	}
+	seen := o.observe(monitors) // again, because an overload changes which processes count as stalled
 	o.Alerts, o.Drained, o.Problems = seen.Diagnose(o.At), seen.Drained(o.At), []Problem{}
 	for _, f := range o.Alerts {
 		if c := alerts.Named(f.Name); c != nil && c.Problem != "" {
@@ -51,10 +59,13 @@ func (o *Overview) concerns(p Process, name string) bool {
 }
 
 // isStalled reports whether a process timed out although it runs. If its supervisor has timed out too, the
-// evidence is that its host answers: a live host refuses connections to a dead process at once.
+// evidence is that its host answers (a live host refuses connections to a dead process at once), or that its carrier is overloaded.
 func (p Process) isStalled() bool {
 	state := control.State(p.State)
-	return p.late && (state.Running() || p.hostAnswers && (state == control.Unreached || state == "silent"))
+	if state == control.Unreached || state == "silent" {
+		return p.late && (p.hostAnswers || p.inOverload)
+	}
+	return p.late && state.Running()
 }
 
 func (p Process) host() string {
@@ -79,6 +90,10 @@ func (r *Report) count(names []string, counts func(Process) bool) (n int) {
 func (r *Report) lacksQuorum(g Group) bool {
 	mayServe := r.count(g.Voters, func(p Process) bool { return p.isStalled() || slices.Contains(g.Serving, p.Name) })
 	return mayServe <= len(g.Voters)/2
+}
+
+func (r *Report) takesUploads(carrier string) bool {
+	return !slices.ContainsFunc(r.Groups, func(g Group) bool { return g.Carrier == carrier && g.Subsystem == catalog.Nucleic && r.lacksQuorum(g) })
 }
 
 // isOverrun reports whether several processes of a carrier are stalled. A single stalled process is no sign of overload.

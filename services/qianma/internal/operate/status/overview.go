@@ -137,8 +137,7 @@ func Survey(ctx context.Context, p *province.Province, r Report) Overview {
 func checkService(ctx context.Context, p *province.Province, r Report, carrier string) Service {
 	ctx, cancel := context.WithTimeout(ctx, codeMax)
 	defer cancel()
-	halted := func(g Group) bool { return g.Carrier == carrier && g.Subsystem == catalog.Nucleic && r.lacksQuorum(g) }
-	s := Service{Carrier: carrier, Uploads: !slices.ContainsFunc(r.Groups, halted)}
+	s := Service{Carrier: carrier}
 
 	// Like a phone that has already failed over, ask the processes that answer first.
 	urls := probe.CodeURLs(p, carrier)

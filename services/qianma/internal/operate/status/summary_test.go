@@ -35,7 +35,7 @@ func (o *Overview) lose(hosts ...string) {
 	for _, m := range o.Machines {
 		for _, name := range m.Processes {
 			if p := o.Find(name); slices.Contains(hosts, m.Name) {
-				p.Answers, p.Ready, p.State, o.Healthy = false, false, string(control.Unreached), false
+				p.Answers, p.Ready, p.late, p.State, o.Healthy = false, false, false, string(control.Unreached), false
 			}
 		}
 	}
@@ -160,7 +160,7 @@ func TestAHardOverloadHidesOnlySlowProcesses(t *testing.T) {
 	for want, also := range map[string]func(*Overview){
 		"":                                 func(*Overview) {},
 		"vaccine is down at every carrier": func(o *Overview) { o.kill("vaccine") },
-		"no process answers on u2":         func(o *Overview) { o.lose("u2"); o.Find("unicom-vaccine-2").late = true },
+		"no process answers on u2":         func(o *Overview) { o.lose("u2") },
 	} {
 		o := sixHosts()
 		for i := range o.Processes {
@@ -175,6 +175,37 @@ func TestAHardOverloadHidesOnlySlowProcesses(t *testing.T) {
 		screen := strings.Join(o.summary(new(term.Output)), "\n")
 		if !strings.Contains(screen, want) || !strings.Contains(screen, "! unicom is overloaded") || o.hasAlert("QianmaNoCodes", "QianmaNoLeader") || o.Healthy {
 			t.Errorf("want %q and an overload:\n%s", want, screen)
+		}
+	}
+}
+
+// Goal: hosts at which everything times out are slow if their own carrier is overloaded, and otherwise down.
+func TestSilentHostsAreSlowOnlyInAnOverload(t *testing.T) {
+	for _, c := range []struct{ silent, overloaded, want string }{
+		{"unicom-.*-2", "unicom", "QianmaOverloaded"},
+		{"unicom-.*-[12]", "unicom", "QianmaOverloaded"},
+		{"unicom", "unicom", "QianmaOverloaded"},
+		{"unicom-.*-2", "", "QianmaHostDown"},
+		{"unicom", "", "QianmaCarrierDown"},
+		{"unicom", "mobile", "QianmaCarrierDown QianmaOverloaded"},
+	} {
+		o := sixHosts()
+		for i := range o.Processes {
+			if p := &o.Processes[i]; regexp.MustCompile(c.silent).MatchString(p.Name) {
+				p.Answers, p.Ready, p.late, p.State = false, false, true, string(control.Unreached)
+			}
+		}
+		if c.overloaded != "" {
+			o.Probe = []probe.Result{{Carrier: c.overloaded, At: o.At, RefusedShare: 0.9}}
+		}
+		o.evaluate()
+		o.diagnose(nil)
+		var names []string
+		for _, f := range o.Alerts {
+			names = append(names, f.Name)
+		}
+		if strings.Join(names, " ") != c.want || o.Healthy || o.Service[0].Uploads == (c.silent == "unicom" && c.overloaded != "unicom") {
+			t.Errorf("%+v: healthy: %t, alerts: %v, service: %v", c, o.Healthy, names, o.Service)
 		}
 	}
 }
