@@ -1,9 +1,10 @@
-// Package exercise tells a province that a drill or a load run is under way, so that the on-call
-// engineer does not mistake it for an outage.
+// Package exercise tells a province that a drill, a load run or a drain is under way, so that the
+// on-call engineer does not mistake it for an outage.
 //
 // A run announces itself in the registry of every carrier, and renews the announcement
 // while it lasts. The announcement of a run that has died expires within half a minute.
 // It is not a lock: it keeps no run out, and a run goes on if etcd is unreachable.
+// A drain outlasts its command, so its announcement says when it ends.
 package exercise
 
 import (

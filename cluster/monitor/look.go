@@ -1,10 +1,15 @@
 package monitor
 
+import "time"
+
 // Look is the body of POST /v1/diagnosis: what an observer, such as /ops, has just seen of the province.
 // The observer asks each process itself, so that any one process can judge the whole.
 type Look struct {
 	Processes map[string]Sighting `json:"processes"` // by name
 	Runbook   bool                `json:"runbook"`   // asks for the texts of all alerts too
+
+	// DrainEnds is when each host's drain ends, by the host's address. The process that judges fills it in.
+	DrainEnds map[string]time.Time `json:"-"`
 }
 
 // Sighting is what one process has told the observer. One that does not answer has only its last Metrics.

@@ -43,6 +43,7 @@ func (b *Base) openMonitor() {
 		if b.Config.Diagnose == nil {
 			return problem.New(problem.Unavailable, "this process knows no alerts", "ask another process")
 		}
+		look.DrainEnds = exercise.DrainEnds(b.Registry, b.Current())
 		return web.WriteJSON(w, http.StatusOK, b.Config.Diagnose(b.Clock.Now(), b.Current(), look))
 	})
 }

@@ -704,7 +704,7 @@ paths:
                       required: [name, severity, firing, processes, runbook]
                       properties:
                         name: {type: string, description: The alert's name in the Prometheus rules.}
-                        severity: {type: string, enum: [warning, critical]}
+                        severity: {type: string, enum: [none, warning, critical], description: "Only `QianmaDrain` has `none`."}
                         firing: {type: boolean, description: False while the alert is pending.}
                         since: {type: string, format: date-time, description: Missing unless a process has reported the alert.}
                         processes: {type: array, items: {type: string}}

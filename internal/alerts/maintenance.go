@@ -16,8 +16,8 @@ import (
 // MaintenanceMetric is the metric by which planned work inhibits the alerts that it causes.
 const MaintenanceMetric = "qianma_maintenance_end_timestamp_seconds"
 
-// silenceLimit is the longest silence, in case an operator forgets to end the work, or its command dies.
-const silenceLimit = 4 * time.Hour
+// SilenceLimit is the longest silence, in case an operator forgets to end the work, or its command dies.
+const SilenceLimit = 4 * time.Hour
 
 // Maintenance is planned work on a province. It reaches Prometheus through node_exporter's textfile collector.
 type Maintenance struct {
@@ -26,7 +26,7 @@ type Maintenance struct {
 }
 
 // Begin silences the alerts that the work causes.
-func (m Maintenance) Begin() error { return m.endAt(time.Now().Add(silenceLimit)) }
+func (m Maintenance) Begin() error { return m.endAt(time.Now().Add(SilenceLimit)) }
 
 // End lets those alerts fire again.
 func (m Maintenance) End() error { return m.endAt(time.Time{}) }

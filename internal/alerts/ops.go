@@ -60,7 +60,7 @@ func plainText(page string) string {
 // processes cannot report their overload themselves.
 var overrunCarriers = mustCompile(`count by (carrier) (count by (carrier, subsystem) (scrape_duration_seconds > 5 and on (carrier, host) up == 1)) > 1`)
 
-// Judge diagnoses what /ops has seen. It ignores the processes that the topology lacks.
+// Judge diagnoses what /ops has seen, and lists drained hosts last. It ignores the processes that the topology lacks.
 func Judge(now time.Time, t *topology.Topology, look monitor.Look) Diagnosis {
 	var o Observation
 	expected, held, readyHolder := map[string]uint64{}, map[string]uint64{}, map[string]bool{}
@@ -70,7 +70,9 @@ func Judge(now time.Time, t *topology.Topology, look monitor.Look) Diagnosis {
 			continue
 		}
 		placed, _ := t.Placement(p.Carrier, p.Subsystem)
-		o.addSighting(Labels{"carrier": p.Carrier, "subsystem": p.Subsystem, "process": p.Name, "host": hostOf(t, p)}, s, len(placed.Holders))
+		labels := Labels{"carrier": p.Carrier, "subsystem": p.Subsystem, "process": p.Name, "host": hostOf(t, p)}
+		o.addSighting(labels, s, len(placed.Holders))
+		o.Add(MaintenanceMetric, labels, float64(look.DrainEnds[labels["host"]].Unix()))
 		keepMax(expected, s.Expected)
 		keepMax(held, s.Held)
 		for _, subsystem := range catalog.Of(p.Subsystem).Holds() {
@@ -84,6 +86,7 @@ func Judge(now time.Time, t *topology.Topology, look monitor.Look) Diagnosis {
 		o.Suspect("QianmaOverloaded", s.Labels)
 	}
 	d := Diagnosis{Findings: o.Diagnose(now)}
+	d.Findings = append(d.Findings, o.merge(o.holding(now, Named("QianmaDrain")))...)
 	if look.Runbook {
 		for _, c := range Conditions() {
 			_, byDrill := c.CausedBy["QianmaDrill"]

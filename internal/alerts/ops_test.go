@@ -82,6 +82,11 @@ func (s *scene) disk(pattern string, free float64) {
 	})
 }
 
+// drain drains the first host of mobile.
+func (s *scene) drain(left time.Duration) {
+	s.Look.DrainEnds = map[string]time.Time{"10.0.1.1": time.Now().Add(left)}
+}
+
 func (s *scene) expects(facts uint64) {
 	s.set("display", func(p *monitor.Sighting) { p.Expected = map[string]uint64{"unicom/nucleic/0/1": facts} })
 }
@@ -104,6 +109,9 @@ func TestWhatThePageSeesIsJudged(t *testing.T) {
 		{"", func(*scene) {}},
 		{"ProcessDown", func(s *scene) { s.unseen("mobile-nucleic-1") }},
 		{"HostDown", func(s *scene) { s.unseen("mobile-.*-1") }},
+		{"Drain", func(s *scene) { s.unseen("mobile-.*-1"); s.drain(time.Hour); s.report("mobile-.*-2", "NATSAway") }},
+		{"HostDown", func(s *scene) { s.unseen("mobile-.*-1"); s.drain(-time.Second) }},
+		{"HostDown Drain", func(s *scene) { s.unseen("-1"); s.drain(time.Hour) }},
 		{"CarrierDown", func(s *scene) { s.unseen("unicom"); s.lags("mobile-nucleic"); s.report("mobile", "Behind") }},
 		{"Partition", func(s *scene) { s.lags("nucleic"); s.report(".", "BreakerOpen") }},
 		{"MiddleStoresDown", func(s *scene) { s.unseen("middlestore"); s.report("display", "OldCodes") }},

@@ -4,7 +4,7 @@ import type { Process, Seen } from "./classic";
 
 export interface Finding {
   name: string;
-  severity: "warning" | "critical";
+  severity: "none" | "warning" | "critical";
   firing: boolean;
   since?: string;
   processes: string[] | null;

@@ -5,7 +5,9 @@ import (
 	"errors"
 	"os"
 	"slices"
+	"time"
 
+	"qianma/cluster/exercise"
 	"qianma/cluster/problem"
 	"qianma/internal/alerts"
 	"qianma/internal/domain/textfile"
@@ -90,13 +92,13 @@ func (c *Drain) Run(ctx context.Context, out *term.Output) error {
 		}
 	}
 	maintenance := alerts.Maintenance{Data: c.Data, Carrier: host.Carrier, Host: host.Name}
+	names := restartOrder(status.Report{}, slices.Clone(host.Processes))
 	if c.Undo {
 		warnOfSilence(out, maintenance.End())
+		defer c.announce(ctx, out, host, time.Time{}) // afterwards, because the host may run its carrier's only etcd
 	} else {
 		warnOfSilence(out, maintenance.Begin())
-	}
-	names := restartOrder(status.Report{}, slices.Clone(host.Processes))
-	if !c.Undo {
+		c.announce(ctx, out, host, time.Now().Add(alerts.SilenceLimit))
 		slices.Reverse(names)
 	}
 	for _, name := range names {
@@ -110,4 +112,11 @@ func (c *Drain) Run(ctx context.Context, out *term.Output) error {
 	}
 	out.Println("nothing runs on " + c.Name + "; bring it back with: qianma drain --undo " + c.Name)
 	return nil
+}
+
+// announce tells the processes when the drain ends, because /ops cannot read the data directory.
+func (c *Drain) announce(ctx context.Context, out *term.Output, host province.Host, end time.Time) {
+	if err := exercise.AnnounceDrain(ctx, c.Data, host.Address, end); err != nil {
+		out.Println("warning: /ops may not know whether " + host.Name + " is drained: " + err.Error())
+	}
 }
