@@ -416,7 +416,7 @@ func (r *Report) evaluate() {
 		p := &r.Processes[i]
 		p.hostAnswers = slices.ContainsFunc(r.Processes, func(other Process) bool { return other.Answers && other.host() == p.host() })
 		r.Breakers = append(r.Breakers, p.openBreakers()...)
-		r.Losses = append(r.Losses, p.losses()...)
+		r.addLosses(p)
 		r.Upgrading = r.Upgrading || p.upgrading
 		r.Ends = append(r.Ends, p.readExpiries(r.At)...)
 		behind = behind || p.Lag > 0

@@ -36,6 +36,7 @@ type replica struct {
 	Swept               time.Time
 	MoveWaits           string
 	Members             []member.Member
+	Lost                []string
 }
 
 func (g *Group) String() string {

@@ -1,11 +1,11 @@
 package status
 
 import (
-	"encoding/json"
 	"fmt"
-	"strings"
+	"slices"
 
 	"qianma/services/qianma/internal/cli/term"
+	"qianma/services/qianma/internal/province"
 )
 
 // Loss is a raft group in which nobody can lead any more.
@@ -16,29 +16,34 @@ type Loss struct {
 	Lost      []string `json:"lost"` // processes that came back without their disks
 }
 
-// losses are the groups whose last replica says so.
-func (p *Process) losses() (out []Loss) {
-	var s struct {
-		Shards []struct {
-			Shard int
-			Lost  []string
-		} `json:"shards"`
-	}
-	if p.Status == nil || json.Unmarshal(p.Status, &s) != nil {
-		return nil
-	}
-	for _, g := range s.Shards {
-		if len(g.Lost) > 0 {
-			out = append(out, Loss{p.Carrier, p.Subsystem, g.Shard, g.Lost})
+// addLosses adds the losses that a process reports. Several replicas of a group may report the same one.
+func (r *Report) addLosses(p *Process) {
+	for _, s := range p.replicas {
+		isKnown := func(l Loss) bool { return l.Carrier == p.Carrier && l.Subsystem == p.Subsystem && l.Shard == s.Shard }
+		if len(s.Lost) > 0 && !slices.ContainsFunc(r.Losses, isKnown) {
+			r.Losses = append(r.Losses, Loss{p.Carrier, p.Subsystem, s.Shard, slices.Sorted(slices.Values(s.Lost))})
 		}
 	}
-	return out
 }
 
+// losses returns one line for all shards that have lost the same disks.
 func losses(out *term.Output, r Report) (lines []string) {
 	for _, l := range r.Losses {
-		lines = append(lines, fmt.Sprintf("%s: %s have lost their disks, so nobody can lead shard %d; go on with: qianma recover --carrier %s --subsystem %s",
-			out.Paint(term.Bad, l.Subsystem+" at "+l.Carrier), strings.Join(l.Lost, " and "), l.Shard, l.Carrier, l.Subsystem))
+		var shards []string
+		for _, other := range r.Losses {
+			if slices.Equal(other.Lost, l.Lost) {
+				shards = append(shards, fmt.Sprint(other.Shard))
+			}
+		}
+		noun := "shard"
+		if len(shards) > 1 {
+			noun = "shards"
+		}
+		line := fmt.Sprintf("%s: %s have lost their disks, so nobody can lead %s %s; go on with: qianma recover --carrier %s --subsystem %s",
+			out.Paint(term.Bad, l.Subsystem+" at "+l.Carrier), province.And(l.Lost), noun, few(shards), l.Carrier, l.Subsystem)
+		if !slices.Contains(lines, line) {
+			lines = append(lines, line)
+		}
 	}
 	return lines
 }
