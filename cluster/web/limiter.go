@@ -29,7 +29,7 @@ type limiter struct {
 	slots    float64       // at most Concurrent
 	taken    int           // slots in use; the last admitted request may take more than were free
 	requests int           // in flight
-	work     time.Duration // how long the last finished request held its slots
+	work     time.Duration // how long the slowest recent request held its slots; it fades with each finished request
 	// Queues of *waiter, the oldest in front. No deferrable request gets a slot while another request waits.
 	waiting, deferrable list.List
 }
@@ -119,7 +119,7 @@ func (l *limiter) release(weight int, held time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.adapt(weight, held)
-	l.work = held
+	l.work = max(held, l.work-l.work/32)
 	l.free(weight)
 }
 
@@ -146,8 +146,8 @@ func (l *limiter) free(weight int) {
 	}
 }
 
-// next chooses the waiter that gets a slot. That is the oldest waiter, unless its wait plus the last request's latency
-// exceeds Wait plus Target, so that its client is about to give up. Then next chooses the newest waiter of that queue,
+// next chooses the waiter that gets a slot. That is the oldest waiter, unless its wait plus the highest recent latency
+// exceeds Wait plus Target, so that its client may give up. Then next chooses the newest waiter of that queue,
 // which has the most time left. The older waiters are refused when their wait ends.
 func (l *limiter) next() *list.Element {
 	oldest := cmp.Or(l.waiting.Front(), l.deferrable.Front())

@@ -79,21 +79,41 @@ func TestASlotGoesToARequestThatCanStillFinishInTime(t *testing.T) {
 		at := clock.NewManual(time.Unix(1e9, 0))
 		l := newLimiter(Limit{Concurrent: 1, Queue: 2, Wait: uploadWait, Target: uploadTarget}, at)
 		l.tryAcquire(1)
-		admitted := make(chan string, 2)
-		for i, name := range []string{"oldest", "newest"} {
-			go func() {
-				if l.acquire(t.Context(), &l.waiting, 1, time.Hour) {
-					admitted <- name
-				}
-			}()
-			until(t, func() bool { _, waiting := l.load(); return waiting > i })
-			at.Advance(time.Second)
-		}
+		admitted := queueOldestAndNewest(t, l, at)
 		l.release(1, work)
 		if got := <-admitted; got != want {
 			t.Errorf("while work takes %v, the %s request was admitted, want the %s", work, got, want)
 		}
 	}
+}
+
+// A starved process's requests take very different times, depending on where their shard's leader is.
+func TestOneFastRequestDoesNotHideSlowRequests(t *testing.T) {
+	at := clock.NewManual(time.Unix(1e9, 0))
+	l := newLimiter(Limit{Concurrent: 1, Queue: 2, Wait: uploadWait, Target: uploadTarget}, at)
+	l.tryAcquire(1)
+	l.release(1, 3*time.Second)
+	l.tryAcquire(1)
+	admitted := queueOldestAndNewest(t, l, at)
+	l.release(1, 100*time.Millisecond)
+	if got := <-admitted; got != "newest" {
+		t.Errorf("the %s request was admitted, which may finish after its client has left", got)
+	}
+}
+
+// queueOldestAndNewest lets two requests wait, for two seconds and for one. The channel names the request that is admitted.
+func queueOldestAndNewest(t *testing.T, l *limiter, at *clock.Manual) <-chan string {
+	admitted := make(chan string, 2)
+	for i, name := range []string{"oldest", "newest"} {
+		go func() {
+			if l.acquire(t.Context(), &l.waiting, 1, time.Hour) {
+				admitted <- name
+			}
+		}()
+		until(t, func() bool { _, waiting := l.load(); return waiting > i })
+		at.Advance(time.Second)
+	}
+	return admitted
 }
 
 func TestNoWorkIsDoneForAClientThatLeftWhileItWaited(t *testing.T) {
