@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 )
@@ -17,7 +18,7 @@ type Client struct {
 	Prefer    string        // the carrier to ask first; empty: by the order of their names
 	Pass      PassSource    // nil: requests carry no pass
 	HTTP      *http.Client  // nil: http.DefaultClient
-	Timeout   time.Duration // of one request to one node; 0: 10 s
+	Timeout   time.Duration // of one request to one node; 0: 10 s, or 15 s for a write without ack=committed
 
 	retries retryBudget
 
@@ -37,8 +38,9 @@ type failure struct {
 func (f failure) demotes() bool { return time.Since(f.at) < max(demotion, silenceFactor*f.waited) }
 
 const (
-	defaultTimeout = 10 * time.Second
-	demotion       = 15 * time.Second // how long a node that failed is asked last
+	defaultTimeout  = 10 * time.Second
+	replicationWait = 5 * time.Second  // how long a node waits for the other carrier after a commit, by default
+	demotion        = 15 * time.Second // how long a node that failed is asked last
 
 	// A node that gave no answer is asked last for silenceFactor times as long as it was waited
 	// for. With darkNodes that each took silenceMin, so is its whole carrier.
@@ -138,8 +140,16 @@ func (c *Client) try(ctx context.Context, r Request) (*Response, error) {
 	return nil, worst
 }
 
+// timeout is the default of Client.Timeout for a request.
+func (r Request) timeout() time.Duration {
+	if r.Method == http.MethodGet || strings.Contains(r.Path, "ack=committed") {
+		return defaultTimeout
+	}
+	return defaultTimeout + replicationWait
+}
+
 func (c *Client) send(ctx context.Context, n node, r Request) (*Response, error) {
-	bounded, cancel := context.WithTimeout(ctx, cmp.Or(c.Timeout, defaultTimeout))
+	bounded, cancel := context.WithTimeout(ctx, cmp.Or(c.Timeout, r.timeout()))
 	defer cancel()
 	began := time.Now()
 	res, err := Send(bounded, cmp.Or(c.HTTP, http.DefaultClient), n.url, r)

@@ -113,3 +113,28 @@ func TestRefusedCallersKeepTheirConnections(t *testing.T) {
 		t.Errorf("%d callers opened %d connections", callers, connections.Load())
 	}
 }
+
+// An overloaded node queues a write, commits it slowly, and only then waits for the other carrier.
+func TestASlowReplicatedWriteIsSentOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		tries := 0
+		c := new(network).client()
+		c.Timeout = 0
+		c.HTTP.Transport = roundTrip(func(r *http.Request) (*http.Response, error) {
+			tries++
+			select {
+			case <-time.After(13 * time.Second):
+				return slowNodes(answers(200, `{}`)).RoundTrip(r)
+			case <-r.Context().Done():
+				return nil, r.Context().Err()
+			}
+		})
+		if _, err := c.Try(t.Context(), Request{Subsystem: "nucleic", Path: "/v1/results", Body: Result{}}); err != nil || tries != 1 {
+			t.Errorf("%d tries, error %v; want one try and no error", tries, err)
+		}
+	})
+}
+
+type roundTrip func(*http.Request) (*http.Response, error)
+
+func (f roundTrip) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
