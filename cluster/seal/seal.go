@@ -37,9 +37,10 @@ var (
 
 // Ring seals and opens.
 type Ring struct {
-	path string
-	keys atomic.Pointer[keys]
-	mu   sync.Mutex // one reading of the files at a time
+	path       string
+	isSnapshot bool
+	keys       atomic.Pointer[keys]
+	mu         sync.Mutex // one reading of the files at a time
 }
 
 // keys is one reading of the files.
@@ -76,8 +77,18 @@ func Load(path string) (*Ring, error) {
 	return r, r.read()
 }
 
+// Snapshot returns a ring with the present keys that never looks at their files, which saves two system calls in each Seal.
+func (r *Ring) Snapshot() *Ring {
+	snapshot := &Ring{isSnapshot: true}
+	snapshot.keys.Store(r.keys.Load())
+	return snapshot
+}
+
 // read takes the files up if one of them has changed.
 func (r *Ring) read() error {
+	if r.isSnapshot {
+		return nil
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	files, err := seen(r.path)

@@ -141,3 +141,15 @@ func TestAFileThatIsNoKey(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestASnapshotKeepsItsKeys(t *testing.T) {
+	path, r := ring(t)
+	snapshot, first := r.Snapshot(), r.Keys()[0]
+	if err := seal.Rotate(path); err != nil {
+		t.Fatal(err)
+	}
+	key, sealed := snapshot.Seal([]byte("text"), nil)
+	if text, err := r.Open(key, sealed, nil); key != first || err != nil || string(text) != "text" {
+		t.Errorf("sealed with key %s, want %s; it opens as %q, %v", key, first, text, err)
+	}
+}

@@ -41,7 +41,7 @@ func openCredentials(e *Endpoints, carrier string) (*credentials, error) {
 	c := &credentials{province: e.Province, issuer: issuer, secrets: hmac.New(sha256.New, key)}
 	switch holders, err := seal.Load(filepath.Join(dir, "contact.key")); {
 	case err == nil:
-		c.holders = holders
+		c.holders = holders.Snapshot()
 	case !errors.Is(err, fs.ErrNotExist):
 		return nil, err
 	}
