@@ -102,8 +102,8 @@
 
 - name: QianmaCarrierDown
   severity: critical
-  # Only the carrier's own overload excuses its timeouts, because the loss of one carrier may overload the other.
-  when: max by (carrier) (up{job="qianma"}) == 0 unless on (carrier) $slow
+  # No overload excuses this: a carrier is most likely to be lost on its worst morning.
+  when: max by (carrier) (up{job="qianma"}) == 0
   for: 45s
   caused_by: {QianmaDiskFull: [carrier], QianmaDrill: []}
   checked_by: [status]
@@ -203,12 +203,13 @@
 
 - name: QianmaOverloaded
   severity: critical
-  # Processes that time out report no refusals. Their carrier stays overloaded while the rest of the province refuses requests.
+  # Processes that time out report no refusals. So an overloaded carrier at which some processes time out, and
+  # others answer, stays overloaded while the province as a whole refuses requests.
   when: >-
     (sum by (carrier) (rate(qianma_http_shed_total{class!="optional"}[$window])) > 0.03)
     / sum by (carrier) (rate(qianma_http_requests_total[$window])) > 0.0144
     or max by (carrier) (qianma_probe_refused_ratio > 0.1 and time() - qianma_probe_timestamp_seconds < 180)
-    or max by (carrier) ($overload) and on (carrier) $slow
+    or max by (carrier) ($overload) and on (carrier) $slow and on (carrier) up{job="qianma"} == 1
     and on () (sum(rate(qianma_http_shed_total{class!="optional"}[$window])) > 0.03) / sum(rate(qianma_http_requests_total[$window])) > 0.0144
   for: 75s
   caused_by: {QianmaNoLeader: [carrier]}

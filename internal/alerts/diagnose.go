@@ -83,7 +83,7 @@ const AfterRepair = 75 * time.Second
 // a lingering symptom for AfterRepair after the processes have restarted. Critical alerts come first, and causes before symptoms.
 func (o *Observation) Diagnose(now time.Time) []Finding {
 	repaired := o.repairedCauses(now)
-	for _, carrier := range o.Overloaded(now) { // conditions that stand before the overload refer to it
+	for _, carrier := range o.Overloaded(now) { // earlier conditions in conditions.yaml use $overload
 		o.Add(conditionMetric, Labels{"alertname": "QianmaOverloaded", "carrier": carrier}, 1)
 	}
 	var found []monitor.Alert

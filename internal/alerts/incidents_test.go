@@ -61,7 +61,7 @@ type values = map[string]float64
 
 var overload = fault{values: values{"shed unicom": 500, "failed-codes unicom": 500, "failed-uploads unicom": 10, "quick unicom": 20, "old unicom": 9}, lingers: values{"age .": 99}, probe: "swab"}
 
-// Goal: in each incident only the cause is announced, within two minutes, and nothing after the repair.
+// Goal: in each incident only the cause is announced, within two minutes unless it says otherwise, and nothing after the repair.
 // Method: promtool runs the shipped rules over a simulated province, on simulated time.
 func TestIncidentsAnnounceTheirCause(t *testing.T) {
 	if _, err := exec.LookPath("promtool"); err != nil {
@@ -82,7 +82,9 @@ func TestIncidentsAnnounceTheirCause(t *testing.T) {
 	}
 	hardOverload := fault{slow: "nucleic|display|middlestore", refused: 0.9, probe: "code", both: true}
 	shedding := fault{values: values{"shed unicom": 500}}
-	silentBesideOverload := fault{slow: "unicom", values: values{"shed mobile": 500}, lingers: values{"age mobile": 99}, probe: "code"}
+	whileMobileSheds := func(slow string) fault {
+		return fault{slow: slow, values: values{"shed mobile": 500}, lingers: values{"age mobile": 99}, probe: "code"}
+	}
 	incidents := []incident{
 		{name: "a dead process", fault: fault{down: "unicom-nucleic-1"}, lasts: long, alert: "ProcessDown", within: 2 * time.Minute},
 		{name: "a dead host", fault: hostLost, lasts: long, alert: "HostDown"},
@@ -99,14 +101,14 @@ func TestIncidentsAnnounceTheirCause(t *testing.T) {
 		{name: "an overload that delays the other carrier's results", fault: fault{values: values{"shed mobile": 500}, probe: "delivery"}, lasts: long, alert: "Overloaded"},
 		{name: "nucleic killed in an overload", fault: overloadWith("nucleic", "unicom-places"), lasts: long, alert: "Overloaded SubsystemDown"},
 		{name: "a host that times out in an overload", fault: overloadWith("", "unicom-.*-2"), lasts: long, alert: "Overloaded"},
-		{name: "a carrier that times out behind a proxy that refuses", fault: fault{slow: "unicom", refused: 0.9, probe: "code"}, lasts: long, alert: "Overloaded"},
-		{name: "an overloaded carrier that times out while the other refuses", before: shedding, fault: silentBesideOverload, lasts: long, alert: "Overloaded"},
+		{name: "an overloaded carrier whose busy processes time out", before: shedding, fault: whileMobileSheds("unicom-(nucleic|display|middlestore)"), lasts: long, alert: "Overloaded"},
+		{name: "an overloaded carrier that vanishes", before: shedding, fault: whileMobileSheds("unicom"), lasts: long, alert: "Overloaded CarrierDown"},
 		{name: "a host killed in an overload", fault: overloadWith("unicom-.*-2", "unicom-places"), lasts: long, alert: "Overloaded HostDown"},
 		{name: "a carrier killed in its overload", before: overload, fault: fault{down: "unicom", refused: 0.9}, lasts: long, alert: "Overloaded CarrierDown"},
 		{name: "a host that vanishes", fault: fault{slow: "unicom-.*-2"}, lasts: long, alert: "HostDown"},
 		{name: "a carrier that vanishes", fault: fault{slow: "unicom", probe: "code"}, lasts: long, alert: "CarrierDown"},
 		{name: "a host that vanishes as its overload ends", before: shedding, fault: fault{slow: "unicom-.*-2"}, lasts: long, alert: "HostDown", within: 150 * time.Second, earlier: "Overloaded"},
-		{name: "a carrier that vanishes as its overload ends", before: shedding, fault: fault{slow: "unicom"}, lasts: long, alert: "CarrierDown", within: 135 * time.Second, earlier: "Overloaded"},
+		{name: "a carrier that vanishes as its overload ends", before: shedding, fault: fault{slow: "unicom"}, lasts: long, alert: "CarrierDown", earlier: "Overloaded"},
 		{name: "a carrier that vanishes, and so overloads the other", fault: overloadWith("", "mobile"), lasts: long, alert: "Overloaded CarrierDown"},
 		{name: "all of nucleic hangs", fault: fault{slow: "nucleic"}, lasts: long, alert: "SubsystemDown"},
 		{name: "a full disk", fault: fault{down: "unicom-(nucleic-1|middlestore)", values: values{"free unicom": 0, "leader unicom": 0, "failed-uploads unicom": 10}, lingers: values{"age mobile": 99}, probe: "swab"}, lasts: long, alert: "DiskFull"},
@@ -152,7 +154,7 @@ type incident struct {
 	pause    time.Duration // or so much sooner
 	drained  string        // a host that is drained meanwhile
 	alert    string        // the names of those that fire, separated by spaces
-	earlier  string        // the alert of the earlier fault, if it may still fire
+	earlier  string        // the alert of the fault in before, which the test ignores
 	within   time.Duration // from the first scrape that shows the fault; 0: 90 s, which leaves 30 s for that scrape and for Alertmanager
 	outlasts bool          // the alert is about the past, and stays
 }

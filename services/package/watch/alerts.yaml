@@ -60,7 +60,7 @@ groups:
       - record: qianma:condition
         labels: {alertname: QianmaCarrierDown}
         expr: >-
-          max by (carrier) (up{job="qianma"}) == 0 unless on (carrier) (scrape_duration_seconds{job="qianma"} > 5 and on (carrier) last_over_time(qianma:condition{alertname="QianmaOverloaded"}[1m]))
+          max by (carrier) (up{job="qianma"}) == 0
       - record: qianma:explained:timestamp_seconds
         labels: {alertname: QianmaCarrierDown}
         expr: >-
@@ -161,8 +161,8 @@ groups:
       - record: qianma:condition
         labels: {alertname: QianmaOverloaded}
         expr: >-
-          ((sum by (carrier) (rate(qianma_http_shed_total{class!="optional"}[45s])) > 0.03) / sum by (carrier) (rate(qianma_http_requests_total[45s])) > 0.0144 or max by (carrier) (qianma_probe_refused_ratio > 0.1 and time() - qianma_probe_timestamp_seconds < 180) or max by (carrier) (last_over_time(qianma:condition{alertname="QianmaOverloaded"}[1m])) and on (carrier) (scrape_duration_seconds{job="qianma"} > 5 and on (carrier) last_over_time(qianma:condition{alertname="QianmaOverloaded"}[1m])) and on () (sum(rate(qianma_http_shed_total{class!="optional"}[45s])) > 0.03) / sum(rate(qianma_http_requests_total[45s])) > 0.0144)
-          and ((sum by (carrier) (rate(qianma_http_shed_total{class!="optional"}[5m])) > 0.03) / sum by (carrier) (rate(qianma_http_requests_total[5m])) > 0.0144 or max by (carrier) (qianma_probe_refused_ratio > 0.1 and time() - qianma_probe_timestamp_seconds < 180) or max by (carrier) (last_over_time(qianma:condition{alertname="QianmaOverloaded"}[1m])) and on (carrier) (scrape_duration_seconds{job="qianma"} > 5 and on (carrier) last_over_time(qianma:condition{alertname="QianmaOverloaded"}[1m])) and on () (sum(rate(qianma_http_shed_total{class!="optional"}[5m])) > 0.03) / sum(rate(qianma_http_requests_total[5m])) > 0.0144)
+          ((sum by (carrier) (rate(qianma_http_shed_total{class!="optional"}[45s])) > 0.03) / sum by (carrier) (rate(qianma_http_requests_total[45s])) > 0.0144 or max by (carrier) (qianma_probe_refused_ratio > 0.1 and time() - qianma_probe_timestamp_seconds < 180) or max by (carrier) (last_over_time(qianma:condition{alertname="QianmaOverloaded"}[1m])) and on (carrier) (scrape_duration_seconds{job="qianma"} > 5 and on (carrier) last_over_time(qianma:condition{alertname="QianmaOverloaded"}[1m])) and on (carrier) up{job="qianma"} == 1 and on () (sum(rate(qianma_http_shed_total{class!="optional"}[45s])) > 0.03) / sum(rate(qianma_http_requests_total[45s])) > 0.0144)
+          and ((sum by (carrier) (rate(qianma_http_shed_total{class!="optional"}[5m])) > 0.03) / sum by (carrier) (rate(qianma_http_requests_total[5m])) > 0.0144 or max by (carrier) (qianma_probe_refused_ratio > 0.1 and time() - qianma_probe_timestamp_seconds < 180) or max by (carrier) (last_over_time(qianma:condition{alertname="QianmaOverloaded"}[1m])) and on (carrier) (scrape_duration_seconds{job="qianma"} > 5 and on (carrier) last_over_time(qianma:condition{alertname="QianmaOverloaded"}[1m])) and on (carrier) up{job="qianma"} == 1 and on () (sum(rate(qianma_http_shed_total{class!="optional"}[5m])) > 0.03) / sum(rate(qianma_http_requests_total[5m])) > 0.0144)
       - record: qianma:explained:timestamp_seconds
         labels: {alertname: QianmaOverloaded}
         expr: >-

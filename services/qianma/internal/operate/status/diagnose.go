@@ -27,7 +27,8 @@ type Problem struct {
 func (o *Overview) diagnose(monitors []monitor.Report) {
 	overloaded := o.observe(monitors).Overloaded(o.At)
 	for i, p := range o.Processes {
-		o.Processes[i].inOverload = slices.Contains(overloaded, p.Carrier)
+		carrierAnswers := slices.ContainsFunc(o.Processes, func(other Process) bool { return other.Carrier == p.Carrier && other.Answers })
+		o.Processes[i].inOverload = carrierAnswers && slices.Contains(overloaded, p.Carrier)
 	}
 	for i, s := range o.Service {
 		o.Service[i].Uploads = o.takesUploads(s.Carrier)
@@ -58,8 +59,8 @@ func (o *Overview) concerns(p Process, name string) bool {
 	return slices.ContainsFunc(o.Alerts, func(f alerts.Finding) bool { return f.Name == name && slices.Contains(f.Processes, p.Name) })
 }
 
-// isStalled reports whether a process timed out although it runs. If its supervisor has timed out too, the
-// evidence is that its host answers (a live host refuses connections to a dead process at once), or that its carrier is overloaded.
+// isStalled reports whether a process timed out although it runs. If its supervisor has timed out too, the process
+// is assumed to run if its carrier is overloaded, or if its host answers: a live host refuses connections to a dead process at once.
 func (p Process) isStalled() bool {
 	state := control.State(p.State)
 	if state == control.Unreached || state == "silent" {

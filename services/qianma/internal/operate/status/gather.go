@@ -98,7 +98,7 @@ type Process struct {
 	replicas    []replica
 	late        bool          // it neither answered nor refused the connection in time
 	hostAnswers bool          // some process at its address has answered
-	inOverload  bool          // its carrier is overloaded; only Survey knows
+	inOverload  bool          // its carrier is overloaded, and still answers; set by Overview.diagnose
 	refused     bool          // it does not accept the pass
 	unlisted    bool          // a supervisor knows it, and the topology does not
 	upgrading   bool          // it reads a newer format than its groups write

@@ -26,7 +26,7 @@ func (r *Report) addLosses(p *Process) {
 	}
 }
 
-// losses returns one line for all shards that have lost the same disks.
+// losses returns a line for each set of lost disks, which names the affected shards.
 func losses(out *term.Output, r Report) (lines []string) {
 	for _, l := range r.Losses {
 		var shards []string

@@ -179,12 +179,12 @@ func TestAHardOverloadHidesOnlySlowProcesses(t *testing.T) {
 	}
 }
 
-// Goal: hosts at which everything times out are slow if their own carrier is overloaded, and otherwise down.
+// Goal: hosts at which everything times out are slow if their own carrier is overloaded and still answers, and otherwise down.
 func TestSilentHostsAreSlowOnlyInAnOverload(t *testing.T) {
 	for _, c := range []struct{ silent, overloaded, want string }{
 		{"unicom-.*-2", "unicom", "QianmaOverloaded"},
 		{"unicom-.*-[12]", "unicom", "QianmaOverloaded"},
-		{"unicom", "unicom", "QianmaOverloaded"},
+		{"unicom", "unicom", "QianmaCarrierDown QianmaOverloaded"},
 		{"unicom-.*-2", "", "QianmaHostDown"},
 		{"unicom", "", "QianmaCarrierDown"},
 		{"unicom", "mobile", "QianmaCarrierDown QianmaOverloaded"},
@@ -204,7 +204,7 @@ func TestSilentHostsAreSlowOnlyInAnOverload(t *testing.T) {
 		for _, f := range o.Alerts {
 			names = append(names, f.Name)
 		}
-		if strings.Join(names, " ") != c.want || o.Healthy || o.Service[0].Uploads == (c.silent == "unicom" && c.overloaded != "unicom") {
+		if strings.Join(names, " ") != c.want || o.Healthy || o.Service[0].Uploads == (c.silent == "unicom") {
 			t.Errorf("%+v: healthy: %t, alerts: %v, service: %v", c, o.Healthy, names, o.Service)
 		}
 	}
