@@ -78,11 +78,15 @@ function detailsOf(finding: Finding): Content {
   return Array.from(lines, (line) => [" ", ui.el("code", {}, line)]).slice(0, DETAILS_MAX);
 }
 
+/** A drain is a finding, but no fault. */
+const isFault = (finding: Finding) => finding.severity !== "none";
+
 function panelOf(finding: Finding, attributes: object): Node {
   const { name } = finding;
   const processes = concerned(finding);
   const byDrill = entryOf(name)?.by_drill && exercisesNow().some((run) => run.kind === "drill");
   const advice = withCode((byDrill ? t.drill : "") + adviceOf(finding));
+  const mayBeOwnLine = isFault(finding) && !processes.every(answers);
   return ui.el(
     "section",
     { ...attributes, "data-tone": toneOf(finding), "data-alert": name },
@@ -91,7 +95,7 @@ function panelOf(finding: Finding, attributes: object): Node {
       [t.where, [processes.length > 0 && whoIs(processes), detailsOf(finding)]],
       [t.since, sinceOf(finding)],
       [t.effect, withCode(effectOf(finding))],
-      [t.advice, [advice, !processes.every(answers) && ui.el("p", { class: "hint" }, withCode(t.checkOwnLine))]],
+      [t.advice, [advice, mayBeOwnLine && ui.el("p", { class: "hint" }, withCode(t.checkOwnLine))]],
       [t.alert, ui.el("a", { href: `#alerts/${name}` }, name)],
     ]),
   );
@@ -140,7 +144,7 @@ function showDiagnosis() {
   showVerdict(verdict);
   update($("causes"), panels(causes, "cause"));
   update($("alerts"), findings.length ? panels(findings, "finding") : ui.empty(verdict[0] ? t.noAlert : t.notKnown));
-  nav.count("alerts", findings.filter((finding) => finding.firing).length, "warn");
+  nav.count("alerts", findings.filter((finding) => finding.firing && isFault(finding)).length, "warn");
   showRunbook();
 }
 

@@ -29,7 +29,7 @@ addEventListener("scroll", () => {
 /** Of overlapping reads only the last is shown. A failed read shows no tasks: they may belong to another filter. */
 async function reload(said?: Outcome) {
   const turn = ++reads;
-  message = said; // a refresh that overtakes this read shows the message instead
+  message = said; // set now: if a refresh overtakes this read, that refresh keeps the message
   const result = await readPage(true).then(
     (page) => ({ page, said }),
     (error: Trouble) => ({
