@@ -15,10 +15,10 @@ import (
 
 func drainKey(address string) string { return "drain." + address }
 
-// drainPatience is how long AnnounceDrain tries at one carrier, whose etcd may just be starting.
-const drainPatience = 5 * time.Second
+// announceTimeout is how long AnnounceDrain tries at one carrier, whose etcd may just be starting.
+const announceTimeout = 5 * time.Second
 
-// AnnounceDrain tells every carrier that the host with an address is drained until end. The zero time ends the drain.
+// AnnounceDrain tells every carrier that the host at address is drained until end. The zero time ends the drain.
 func AnnounceDrain(ctx context.Context, data, address string, end time.Time) error {
 	t, err := topology.Load(filepath.Join(data, "topology.json"))
 	if err != nil {
@@ -43,7 +43,7 @@ func AnnounceDrain(ctx context.Context, data, address string, end time.Time) err
 }
 
 func putDrain(ctx context.Context, r *registry.Registry, address string, end time.Time) error {
-	ctx, cancel := context.WithTimeout(ctx, drainPatience)
+	ctx, cancel := context.WithTimeout(ctx, announceTimeout)
 	defer cancel()
 	for {
 		_, err := r.Put(ctx, drainKey(address), []byte(end.Format(time.RFC3339)), registry.Newest)

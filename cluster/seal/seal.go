@@ -77,7 +77,8 @@ func Load(path string) (*Ring, error) {
 	return r, r.read()
 }
 
-// Snapshot returns a ring with the present keys that never looks at their files, which saves two system calls in each Seal.
+// Snapshot returns a copy of the ring that never reads the key files again, and so misses rotations.
+// That saves two system calls in each Seal.
 func (r *Ring) Snapshot() *Ring {
 	snapshot := &Ring{isSnapshot: true}
 	snapshot.keys.Store(r.keys.Load())

@@ -25,11 +25,11 @@ type limiter struct {
 	Limit
 	clock clock.Clock
 
-	mu       sync.Mutex
-	slots    float64       // at most Concurrent
-	taken    int           // slots in use; the last admitted request may take more than were free
-	requests int           // in flight
-	work     time.Duration // how long the slowest recent request held its slots; it fades with each finished request
+	mu          sync.Mutex
+	slots       float64       // at most Concurrent
+	taken       int           // slots in use; the last admitted request may take more than were free
+	requests    int           // in flight
+	peakLatency time.Duration // the longest that a recent request held its slots; each finished request lowers it by 1/32
 	// Queues of *waiter, the oldest in front. No deferrable request gets a slot while another request waits.
 	waiting, deferrable list.List
 }
@@ -119,7 +119,7 @@ func (l *limiter) release(weight int, held time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.adapt(weight, held)
-	l.work = max(held, l.work-l.work/32)
+	l.peakLatency = max(held, l.peakLatency-l.peakLatency/32)
 	l.free(weight)
 }
 
@@ -155,7 +155,7 @@ func (l *limiter) next() *list.Element {
 		return oldest
 	}
 	w := oldest.Value.(*waiter)
-	if waited := l.clock.Elapsed() - w.since; waited+l.work > l.Wait+l.Target {
+	if waited := l.clock.Elapsed() - w.since; waited+l.peakLatency > l.Wait+l.Target {
 		return w.queue.Back()
 	}
 	return oldest

@@ -18,7 +18,7 @@ type Client struct {
 	Prefer    string        // the carrier to ask first; empty: by the order of their names
 	Pass      PassSource    // nil: requests carry no pass
 	HTTP      *http.Client  // nil: http.DefaultClient
-	Timeout   time.Duration // of one request to one node; 0: 10 s, or 15 s for a write without ack=committed
+	Timeout   time.Duration // of one request to one node; 0: 10 s for a GET or with ack=committed, otherwise 15 s
 
 	retries retryBudget
 

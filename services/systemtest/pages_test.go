@@ -101,8 +101,8 @@ func (data usualPass) RoundTrip(r *http.Request) (*http.Response, error) {
 	return http.DefaultTransport.RoundTrip(r)
 }
 
-// post sends JSON to a process and reads its answer. As every client must, it repeats a request
-// that is answered "unavailable", which has written nothing: a starved host has elections.
+// post sends JSON to a process and reads its answer. It retries on "unavailable", as every client must.
+// A starved host gives that answer during an election, and has written nothing.
 func (w *world) post(process, path string, body, into any) {
 	w.t.Helper()
 	raw, err := json.Marshal(body)

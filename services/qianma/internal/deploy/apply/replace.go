@@ -95,7 +95,7 @@ func (c *Drain) Run(ctx context.Context, out *term.Output) error {
 	names := restartOrder(status.Report{}, slices.Clone(host.Processes))
 	if c.Undo {
 		warnOfSilence(out, maintenance.End())
-		defer c.announce(ctx, out, host, time.Time{}) // afterwards, because the host may run its carrier's only etcd
+		defer c.announce(ctx, out, host, time.Time{}) // once the processes run: the host may have its carrier's only etcd
 	} else {
 		warnOfSilence(out, maintenance.Begin())
 		c.announce(ctx, out, host, time.Now().Add(alerts.SilenceLimit))
@@ -117,6 +117,6 @@ func (c *Drain) Run(ctx context.Context, out *term.Output) error {
 // announce tells the processes when the drain ends, because /ops cannot read the data directory.
 func (c *Drain) announce(ctx context.Context, out *term.Output, host province.Host, end time.Time) {
 	if err := exercise.AnnounceDrain(ctx, c.Data, host.Address, end); err != nil {
-		out.Println("warning: /ops may not know whether " + host.Name + " is drained: " + err.Error())
+		out.Println("warning: /ops may not know whether " + host.Name + " is drained; run this command again once etcd answers: " + err.Error())
 	}
 }
