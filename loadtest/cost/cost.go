@@ -1,5 +1,5 @@
 // Package cost reads from the operating system what a run costs: processor
-// time, memory and bytes written, by role.
+// time, memory and disk traffic, by role.
 //
 // It believes /proc and nothing that a process says of itself. A process that
 // dies and comes back during the run is counted with both lives, as far as the
@@ -40,6 +40,7 @@ type Usage struct {
 	Processes int     `json:"processes"`
 	CPU       float64 `json:"cpu_s"`
 	Written   int64   `json:"written_bytes"` // to the disk, as the kernel accounts it; -1: not readable
+	Read      int64   `json:"read_bytes"`    // from the disk, and not from the page cache; -1: not readable
 	PeakRSS   int64   `json:"peak_rss_bytes"`
 	RSS       int64   `json:"rss_bytes"`
 }
@@ -51,7 +52,7 @@ type Meter struct {
 	spent  map[string]*Usage // of lives that are over
 	began  machine
 	last   machine
-	mute   bool // some write counter could not be read
+	mute   bool // some disk counter could not be read
 }
 
 type life struct {
@@ -63,6 +64,7 @@ type life struct {
 type reading struct {
 	cpu     time.Duration
 	written int64
+	read    int64
 	rss     int64
 	peak    int64
 }
@@ -141,13 +143,14 @@ func (m *Meter) bury(l *life) {
 func (l *life) add(u *Usage) {
 	u.CPU += (l.last.cpu - l.first.cpu).Seconds()
 	u.Written += max(0, l.last.written-l.first.written)
+	u.Read += max(0, l.last.read-l.first.read)
 }
 
 // Usage is what each role has used so far, in the order of role names.
 func (m *Meter) Usage() []Usage {
 	roles := map[string]*Usage{}
 	for role, u := range m.spent {
-		roles[role] = &Usage{Role: role, CPU: u.CPU, Written: u.Written}
+		roles[role] = &Usage{Role: role, CPU: u.CPU, Written: u.Written, Read: u.Read}
 	}
 	for _, l := range m.lives {
 		u := roles[l.proc.Role]
@@ -163,7 +166,7 @@ func (m *Meter) Usage() []Usage {
 	var out []Usage
 	for _, u := range roles {
 		if m.mute {
-			u.Written = -1
+			u.Written, u.Read = -1, -1
 		}
 		out = append(out, *u)
 	}
@@ -199,6 +202,7 @@ func (m *Meter) read(p Process) (reading, error) {
 		}
 		sum.cpu += r.cpu
 		sum.written += r.written
+		sum.read += r.read
 		sum.rss += r.rss
 		sum.peak += r.rss // peaks of children do not coincide; their sum would flatter nobody
 	}
@@ -228,7 +232,7 @@ func (m *Meter) readOne(pid int) (reading, error) {
 	if err != nil {
 		return reading{}, gone(err)
 	}
-	r.written = field(io, "\nwrite_bytes:")
+	r.written, r.read = field(io, "\nwrite_bytes:"), field(io, "\nread_bytes:")
 	return r, nil
 }
 

@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"qianma/cluster/leaktest"
 )
 
@@ -197,4 +199,30 @@ func TestTheSupervisorIsAskedThroughItsSocket(t *testing.T) {
 func itoa(n uintptr) string {
 	raw, _ := json.Marshal(n)
 	return string(raw)
+}
+
+func TestOnlyReadsThatReachTheDiskCount(t *testing.T) {
+	const size = 4 << 20
+	f, err := os.Create(filepath.Join(t.TempDir(), "file"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	_, err = f.Write(make([]byte, size))
+	m, errBegin := Begin(With(nil, Process{Role: "r", PID: os.Getpid()}))
+	if err := errors.Join(err, f.Sync(), errBegin, unix.Fadvise(int(f.Fd()), 0, 0, unix.FADV_DONTNEED)); err != nil {
+		t.Fatal(err)
+	}
+	for range 3 {
+		if _, err := f.ReadAt(make([]byte, size), 0); err != nil {
+			t.Fatal(err)
+		}
+	}
+	raw, _ := os.ReadFile("/proc/self/io")
+	if field(raw, "\nread_bytes:") < size {
+		t.Skip("the kernel accounts for no reads here: temporary files are on no disk")
+	}
+	if err := m.Sample(); err != nil || m.Usage()[0].Read < size || m.Usage()[0].Read >= 3*size {
+		t.Errorf("a file of %d bytes was read from the disk once, and the usage is %+v: %v", size, m.Usage(), err)
+	}
 }

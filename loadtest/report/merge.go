@@ -159,6 +159,7 @@ func mergeRoles(to, from []cost.Usage) []cost.Usage {
 			to[i].RSS += u.RSS
 			to[i].PeakRSS += u.PeakRSS
 			to[i].Written += max(0, u.Written)
+			to[i].Read += max(0, u.Read)
 		}
 	}
 	return to

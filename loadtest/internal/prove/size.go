@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"qianma/cluster/catalog"
+	"qianma/loadtest/cost"
 	"qianma/loadtest/internal/december"
 	"qianma/loadtest/report"
 )
@@ -150,12 +151,22 @@ func (r *stepRun) costsAtSize(ctx context.Context) error {
 		}
 		r.record(testAtSize, r.judgeGrowth(testAtSize, growthOf(small.test, large.test, small.testIdle, large.testIdle)).of(large.test))
 		code := r.judgeGrowth(codeAtSize, growthOf(small.code, large.code, small.codeIdle, large.codeIdle)).showTests(large.code)
+		code.text += diskReadsOf(large.code)
 		if shed(large.code) || shed(small.code) {
 			code.verdict, code.text = notMeasured, code.text+"; too many codes were refused or old"
 		}
 		r.record(codeAtSize, code)
 		return r.killCodeServer(ctx)
 	})
+}
+
+// diskReadsOf says what the middle stores have read from disk for each code of a run, compactions included.
+func diskReadsOf(l load) string {
+	i := slices.IndexFunc(l.Roles, func(u cost.Usage) bool { return u.Role == catalog.MiddleStore })
+	if i < 0 || l.Roles[i].Read < 0 || l.Acked == 0 {
+		return ""
+	}
+	return fmt.Sprintf("; %.1f KB read from disk for each code", float64(l.Roles[i].Read)/1e3/float64(l.Acked))
 }
 
 // judgeGrowth gives a verdict only if both bounds lead to it.
@@ -225,7 +236,6 @@ func (r *stepRun) refill(ctx context.Context) error {
 
 func (r *stepRun) backupAndRestore(ctx context.Context) error {
 	folder := filepath.Join(r.dir, "backup")
-	defer os.RemoveAll(folder)
 	err := r.withKeptProvince(ctx, func(*checkpoint) error {
 		start := time.Now()
 		_, err := r.command(ctx, "backup", folder)
@@ -234,10 +244,17 @@ func (r *stepRun) backupAndRestore(ctx context.Context) error {
 		}
 		return err
 	})
-	if err = errors.Join(err, checkDisk(r.dir, "a restored province", diskUse(r.keptData()))); err != nil {
+	key := filepath.Join(r.dir, "backup.key")
+	if err == nil {
+		err = copyFile(filepath.Join(r.keptData(), "ca", "backup.key"), key, 0o600)
+	}
+	if err == nil {
+		err = r.makeRoomForRestore()
+	}
+	if err != nil {
 		return err
 	}
-	restore := []any{"restore", folder, "--key", filepath.Join(r.keptData(), "ca", "backup.key")}
+	restore := []any{"restore", folder, "--key", key}
 	if _, err := r.command(ctx, restore...); err != nil { // the secrets and settings
 		return err
 	}
@@ -247,9 +264,20 @@ func (r *stepRun) backupAndRestore(ctx context.Context) error {
 		if _, err := r.command(ctx, restore...); err != nil { // the facts
 			return err
 		}
-		if err = r.awaitEqual(ctx); err == nil {
-			r.record(restored, judgeTime(restored, time.Since(start), ""))
+		restoring := time.Since(start)
+		if err := r.awaitEqual(ctx); err != nil {
+			return err
 		}
-		return err
+		r.record(restored, judgeTime(restored, restoring, fmt.Sprintf(", and %s to compare the replicas", (time.Since(start)-restoring).Round(time.Second))))
+		return errors.Join(os.RemoveAll(folder), os.Remove(key)) // after a failure, the backup may be the only copy
 	}, sizeFlags()...)
+}
+
+// makeRoomForRestore deletes the kept province if the disk cannot hold a second province.
+func (r *stepRun) makeRoomForRestore() error {
+	if checkDisk(r.dir, "a restored province", diskUse(r.keptData())) == nil {
+		return nil
+	}
+	r.note("the disk cannot hold two provinces, so the loaded province was deleted before the restore")
+	return os.RemoveAll(r.kept)
 }
