@@ -17,6 +17,8 @@ import (
 var (
 	yearsDays   = flag.Int("days", 120, "of BenchmarkYears")
 	yearsPeople = flag.Int("people", 2000, "of BenchmarkYears; half of them are tested each day")
+
+	expiringTests = flag.Int("expiring", 300_000, "tests that BenchmarkExpiry deletes")
 )
 
 // meteredDays are those before a reading over which CPU is counted.
@@ -51,6 +53,27 @@ func BenchmarkYears(b *testing.B) {
 		}
 	}
 	table.Flush()
+}
+
+// BenchmarkExpiry measures the CPU that one carrier spends on deleting an expired test, until its bytes have left the disks.
+// Both provinces get the same old tests, and the province that keeps them shows what everything else costs.
+func BenchmarkExpiry(b *testing.B) {
+	const carriers, residents, policyDelayDays = 2, 40, 3
+	e := newEpidemic(b, residents, -goneDays, -1)
+	before := e.tests
+	e.people = 2 * *expiringTests // half of them are tested
+	e.test(-goneDays - 1)
+	expiring := float64(e.tests - before)
+	e.people = residents
+	e.liveUntil(1)
+	spent := e.keeps.cpuSeconds() - e.forgets.cpuSeconds()
+	e.liveUntil(policyDelayDays + purgeDays + 1)
+	e.await("", e.day, e.day-purgeDays)
+	spent += e.forgets.cpuSeconds() - e.keeps.cpuSeconds()
+	b.ReportMetric(1e6*spent/carriers/expiring, "cpu-µs/test")
+	for name, glob := range map[string]string{"nucleic": "/*/*-nucleic-*/*/shard-*", "middle-stores": "/*/*-middlestore-*/store"} {
+		b.ReportMetric(megabytes(e.keeps.data+glob)-megabytes(e.forgets.data+glob), "MB-freed/"+name)
+	}
 }
 
 func (e *epidemic) measure(day int) []reading {
