@@ -55,25 +55,28 @@ func BenchmarkYears(b *testing.B) {
 	table.Flush()
 }
 
-// BenchmarkExpiry measures the CPU that one carrier spends on deleting an expired test, until its bytes have left the disks.
-// Both provinces get the same old tests, and the province that keeps them shows what everything else costs.
+// BenchmarkExpiry measures the CPU that one carrier spends on deleting an expired test, until its bytes have left the stores.
+// The second province lacks those tests, and shows what everything else costs.
 func BenchmarkExpiry(b *testing.B) {
-	const carriers, residents, policyDelayDays = 2, 40, 3
+	const carriers, residents, oldDay, policyDelayDays = 2, 40, -goneDays - 2, 3
 	e := newEpidemic(b, residents, -goneDays, -1)
-	before := e.tests
-	e.people = 2 * *expiringTests // half of them are tested
-	e.test(-goneDays - 1)
-	expiring := float64(e.tests - before)
+	e.people, e.tests = *expiringTests*2, 0 // half of the people are tested each day
+	e.writeDays(oldDay, oldDay)(e.forgets, "unicom")
+	expiring := float64(e.tests)
 	e.people = residents
 	e.liveUntil(1)
+	stores := []string{"/*/*-nucleic-*/*/shard-*", "/*/*-middlestore-*/store"}
+	full := []float64{megabytes(e.forgets.data + stores[0]), megabytes(e.forgets.data + stores[1])}
+
 	spent := e.keeps.cpuSeconds() - e.forgets.cpuSeconds()
 	e.liveUntil(policyDelayDays + purgeDays + 1)
 	e.await("", e.day, e.day-purgeDays)
+	e.both(func(w *world) { w.must("verify", "--deep", "--wait", patience.String()) }) // it hastens the sweep of a middle store
+	for i, glob := range stores {
+		eventually(b, glob+" have shrunk by half", func() bool { return megabytes(e.forgets.data+glob) < full[i]/2 })
+	}
 	spent += e.forgets.cpuSeconds() - e.keeps.cpuSeconds()
 	b.ReportMetric(1e6*spent/carriers/expiring, "cpu-µs/test")
-	for name, glob := range map[string]string{"nucleic": "/*/*-nucleic-*/*/shard-*", "middle-stores": "/*/*-middlestore-*/store"} {
-		b.ReportMetric(megabytes(e.keeps.data+glob)-megabytes(e.forgets.data+glob), "MB-freed/"+name)
-	}
 }
 
 func (e *epidemic) measure(day int) []reading {

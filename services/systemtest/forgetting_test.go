@@ -208,10 +208,10 @@ func (e *epidemic) tubes(day int) [][]document {
 	return slices.AppendSeq([][]document{own}, slices.Chunk(tested, 10))
 }
 
-// test uploads the days from one until today, at each carrier in turn.
-func (e *epidemic) test(from int) {
+// writeDays writes the swabs and results of some days, and returns a function that uploads them.
+func (e *epidemic) writeDays(from, to int) (upload func(w *world, carrier string)) {
 	swabs, results := []string{"tube,pool,site,证件类型,证件号码,签发国家,sampled_at"}, []string{"tube,lab,outcome,tested_at,reported_at"}
-	for day := from; day <= e.day; day++ {
+	for day := from; day <= to; day++ {
 		for n, people := range e.tubes(day) {
 			for i, d := range people {
 				sampled := e.at(day).Add(-9*time.Hour + time.Duration(n%100*200+i*17)*time.Second)
@@ -225,13 +225,21 @@ func (e *epidemic) test(from int) {
 		}
 	}
 	e.tests += len(swabs) - 1
-	carrier, files := []string{"unicom", "mobile"}[e.day%2], []string{e.file("registrations.csv", swabs...), e.file("results.csv", results...)}
-	e.both(func(w *world) {
+	files := []string{e.file("registrations.csv", swabs...), e.file("results.csv", results...)}
+	return func(w *world, carrier string) {
 		for i, kind := range []string{"registrations", "results"} {
 			if accepted, _, _, _, rows := totals(e.t, w.upload(kind, files[i], "--carrier", carrier)); accepted != rows {
 				e.t.Errorf("%d of %d %s were accepted", accepted, rows, kind)
 			}
 		}
+	}
+}
+
+// test uploads the days from one until today, at each carrier in turn.
+func (e *epidemic) test(from int) {
+	carrier, upload := []string{"unicom", "mobile"}[e.day%2], e.writeDays(from, e.day)
+	e.both(func(w *world) {
+		upload(w, carrier)
 		var receipt any
 		w.post(carrier+"-display-1", "/v1/declarations", map[string]any{"document": visitorOf(e.day).whole(), "contact": true}, &receipt)
 		if e.day%10 == 0 {
