@@ -14,9 +14,9 @@ import (
 
 // Basis says what a size rests on.
 var Basis = []string{
-	"measured, with at most 760,000 people: the CPU of a code, of a test and of an opening at the proxy; the seeks of a code",
-	"assumed: the bytes of records and connections; the CPU of a deletion; IOPS, as one read for each seek; " +
-		"the memory of displays, nucleic, vaccine and the backbone; the rates of a backup, a refill and a restore",
+	"measured, with 38 million people on one machine: the CPU of a code; the rates of a backup, a refill and a restore",
+	"measured, with at most 760,000 people: the CPU of a test, of a deletion and of an opening at the proxy; the seeks of a code",
+	"assumed: the bytes of records and connections; IOPS, as one read for each seek; the memory of displays, nucleic, vaccine and the backbone",
 }
 
 // Rows returns a name and a value for each figure.

@@ -12,23 +12,24 @@ import (
 
 // Measured costs. CPU is in seconds.
 const (
-	codeCPU      = 280e-6
+	codeCPU      = 370e-6 // with 38 million people, read from disk
 	testCPU      = 530e-6
+	deletionCPU  = 30e-6
 	seeksPerCode = 1.23
 
 	// One opening at a proxy with an ECDSA certificate, with TLS 1.3 and a new connection: the dearer of two runs.
 	fullOpeningCPU    = 940e-6
 	resumedOpeningCPU = 850e-6
+
+	// With 38 million tests in one shard, and both carriers on two cores.
+	backupTestsPerSecond  = 670_000
+	refillTestsPerSecond  = 1_300_000
+	restoreTestsPerSecond = 25_000
 )
 
-// Assumed costs.
+// Assumed sizes.
 const (
-	deletionCPU = 160e-6
-	writeIOPS   = 1000 // of a host: syncs of raft logs, flushes and compactions
-
-	backupTestsPerSecond  = 330_000
-	refillTestsPerSecond  = 590_000
-	restoreTestsPerSecond = 25_000
+	writeIOPS = 1000 // of a host: syncs of raft logs, flushes and compactions
 
 	// Bytes of a pooled test.
 	testInNucleic, testInMiddleStore, testInBackup = 76, 42, 26
