@@ -15,7 +15,7 @@ func TestPlanSizesAPopulationWithoutAFile(t *testing.T) {
 	if err := plan.Run(t.Context(), term.New(&said, t.Output())); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{`Hosts per carrier.* 5\n`, `IOPS per host +11,000`, `note: assumed: .* restore`} {
+	for _, want := range []string{`Hosts per carrier.* 6\n`, `IOPS per host +9,000`, `note: measured, with 38 million .* restore`, `note: assumed: .*IOPS`} {
 		if !regexp.MustCompile(want).MatchString(said.String()) {
 			t.Errorf("no %s in\n%s", want, &said)
 		}
