@@ -37,7 +37,7 @@ func RateFor(speed float64) float64 {
 }
 
 // slowShare divides the bare server's rate to give the rate of tests on a slow machine.
-const slowShare = 14
+const slowShare = 25
 
 // Plant is a fault that the tour does not announce to its promises. The tour must then fail.
 type Plant string

@@ -102,7 +102,7 @@ func TestEachFaultFailsItsPromiseAndNoOther(t *testing.T) {
 }
 
 func TestTheRateFollowsTheMachine(t *testing.T) {
-	for baseline, want := range map[float64]float64{200_000: 10_000, 45_000: 10_000, 44_999: 3200, 32_540: 2300, 300: RateMin} {
+	for baseline, want := range map[float64]float64{200_000: 10_000, 45_000: 10_000, 44_999: 1700, 32_540: 1300, 300: RateMin} {
 		if got := RateFor(baseline); got != want {
 			t.Errorf("a baseline of %g: %g, want %g", baseline, got, want)
 		}
