@@ -1,6 +1,7 @@
 package supervise
 
 import (
+	"slices"
 	"time"
 
 	"qianma/cluster/footprint"
@@ -12,8 +13,12 @@ import (
 // begin with a higher niceness, and regain their priority step by step once they are ready.
 var rejoinSteps = [...]int{8, 4} // added to the spec's niceness
 
-// rejoinStep is how long a ready process stays at each step.
-const rejoinStep = 3 * time.Second
+// A ready process stays at each step for rejoinStep. It repeats the last step while its carrier is still starting,
+// up to rejoinStepsMax times.
+const (
+	rejoinStep     = 3 * time.Second
+	rejoinStepsMax = 10
+)
 
 // rejoins reports whether this host has a ready process of the spec's subsystem at another carrier, and none at the spec's carrier.
 // A process with a negative niceness never counts: a code server takes phones as soon as it listens, and would refuse them
@@ -41,20 +46,40 @@ func (k *keeper) yield(c *child, steps int) {
 	footprint.GiveWayForNow(c.PID, k.spec.Nice+steps)
 }
 
-// regainPriority lowers a ready process's niceness step by step to that of its spec.
-// Once the supervisor is closing, the steps follow without a wait.
+// regainPriority lowers a ready process's niceness in two steps to that of its spec.
 func (k *keeper) regainPriority(c *child) {
-	for i := range rejoinSteps {
-		select {
-		case <-k.s.clock.After(rejoinStep):
-		case <-k.s.ctx.Done():
-		case <-c.gone:
+	if !k.awaitStep(c) {
+		return
+	}
+	k.yield(c, rejoinSteps[1])
+	for range rejoinStepsMax {
+		if !k.awaitStep(c) {
 			return
 		}
-		next := 0
-		if i+1 < len(rejoinSteps) {
-			next = rejoinSteps[i+1]
+		if !k.s.isStarting(k.spec.Carrier) {
+			break
 		}
-		k.yield(c, next)
 	}
+	k.yield(c, 0)
+}
+
+// awaitStep waits for rejoinStep, or until the supervisor closes. It reports false if the process has ended.
+func (k *keeper) awaitStep(c *child) bool {
+	select {
+	case <-k.s.clock.After(rejoinStep):
+	case <-k.s.ctx.Done():
+	case <-c.gone:
+		return false
+	}
+	return true
+}
+
+// isStarting reports whether a process of a carrier has not been ready yet. Nucleic is ready as soon as it can
+// take writes, but the carrier's middle stores are ready only once they have caught up, and so has nucleic.
+func (s *Supervisor) isStarting(carrier string) bool {
+	return slices.ContainsFunc(s.keepers, func(k *keeper) bool {
+		k.mu.Lock()
+		defer k.mu.Unlock()
+		return k.spec.Carrier == carrier && k.state == control.Starting
+	})
 }
