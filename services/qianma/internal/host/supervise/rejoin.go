@@ -74,8 +74,8 @@ func (k *keeper) awaitStep(c *child) bool {
 	return true
 }
 
-// isStarting reports whether a process of a carrier has not been ready yet. Nucleic is ready as soon as it can
-// take writes, but the carrier's middle stores are ready only once they have caught up, and so has nucleic.
+// isStarting reports whether any process of a carrier runs, but has not been ready yet. It stands for "the carrier
+// is catching up": nucleic is ready as soon as it takes writes, but a middle store only once it has caught up.
 func (s *Supervisor) isStarting(carrier string) bool {
 	return slices.ContainsFunc(s.keepers, func(k *keeper) bool {
 		k.mu.Lock()
