@@ -21,7 +21,7 @@ type Enforced struct {
 	Server *web.Server
 }
 
-func NewEnforced(t *testing.T, options ...func(*api.Config)) *Enforced {
+func NewEnforced(t testing.TB, options ...func(*api.Config)) *Enforced {
 	t.Helper()
 	g := &Enforced{Display: NewDisplay(t, 2, options...)}
 	if _, err := access.EnsureIssuer(g.Secrets, "unicom", Now); err != nil {

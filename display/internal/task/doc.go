@@ -69,7 +69,7 @@
 // `positive` and `pool` tasks appear within seconds, where the person is (package residence), and end when
 // the tube stops colouring the code. A person is called again if a pooled or conflicting swab turns out to
 // be their own positive, but not if a withdrawn positive is restored. These tasks are stored on disk. After
-// an outage, a display checks all tubes again, up to 200 a second, and responses have `tubes_to_check`. New tasks
+// an outage, a display checks all tubes again, and responses have `tubes_to_check`. New tasks
 // need both a middle store and nucleic. While either is unreachable, or tubes are left to check, responses
 // have `positives_unknown`.
 //

@@ -145,21 +145,21 @@ func TestAWorklistThatIsCatchingUpSaysSo(t *testing.T) {
 	}
 	g.MustPass("positives")
 	clearUnnoticed(1)
-	for pass := range 12 {
-		switch pass {
+	for step := range 12 {
+		switch step {
 		case 0, 1:
 			restart()
 		case 3:
 			clearUnnoticed(2)
 		}
-		g.MustPass("positives")
+		stepOnce(g)
 		var got struct {
 			tasks.Gaps
 			tasks.Count
 		}
 		g.Decoded(Maker, "/v1/tasks?kind=positive&limit=1", &got)
 		if got.PositivesUnknown != (got.TubesToCheck > 0) || !got.PositivesUnknown && got.Open != open {
-			t.Fatalf("pass %d: %+v, want %d tasks or a warning", pass, got, open)
+			t.Fatalf("step %d: %+v, want %d tasks or a warning", step, got, open)
 		}
 		if !got.PositivesUnknown {
 			wantLedger(g, fmt.Sprintf("awaiting_call %d/0 T0003", open), "voided 24/0 T0001")

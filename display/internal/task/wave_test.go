@@ -3,6 +3,8 @@ package task_test
 import (
 	"context"
 	"fmt"
+	"slices"
+	"syscall"
 	"testing"
 	"time"
 
@@ -10,6 +12,7 @@ import (
 
 	"qianma/cluster/clock"
 	"qianma/display/api"
+	"qianma/display/displaypb"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/task/tasks"
 	"qianma/display/source"
@@ -22,7 +25,9 @@ type cursorStores struct {
 	*Stores
 	reports   []pb.Positive
 	changed   []uint32
+	unnamed   uint64 // changes that were too many to name
 	swabs     map[string]pb.Swab
+	pools     map[string][]pb.Swab // the further swabs of a tube
 	tubesRead int
 	marks     pb.Marks
 	restarts  uint64
@@ -35,8 +40,8 @@ func (s *cursorStores) Call(ctx context.Context, peer, method string, raw []byte
 		var req pb.PositivesRequest
 		err := req.Decode(raw)
 		resp := pb.PositivesResponse{
-			Resumed: req.Cursor.Epoch == 1+s.restarts, Positives: s.reports[req.Cursor.Reports:], Changed: s.changed[req.Cursor.Subjects:],
-			Cursor: pb.Cursor{Epoch: 1 + s.restarts, Reports: uint64(len(s.reports)), Subjects: uint64(len(s.changed))},
+			Resumed: req.Cursor.Epoch == 1+s.restarts, Positives: s.reports[req.Cursor.Reports:], Changed: s.changed[min(req.Cursor.Subjects, uint64(len(s.changed))):],
+			Cursor: pb.Cursor{Epoch: 1 + s.restarts, Reports: uint64(len(s.reports)), Subjects: uint64(len(s.changed)) + s.unnamed},
 			Head:   pb.LookupResponse{Marks: s.marks},
 		}
 		resp.Updates, s.updates = s.updates, nil
@@ -46,7 +51,7 @@ func (s *cursorStores) Call(ctx context.Context, peer, method string, raw []byte
 		var resp pb.SwabsResponse
 		err := req.Decode(raw)
 		for _, tube := range req.Tubes {
-			resp.Swabs = append(resp.Swabs, s.swabs[tube.Tube])
+			resp.Swabs = append(append(resp.Swabs, s.swabs[tube.Tube]), s.pools[tube.Tube]...)
 		}
 		s.tubesRead += len(req.Tubes)
 		return resp.Append(nil), err
@@ -54,8 +59,8 @@ func (s *cursorStores) Call(ctx context.Context, peer, method string, raw []byte
 	return s.Stores.Call(ctx, peer, method, raw)
 }
 
-func newCursorStores(t *testing.T, base *Enforced) (*cursorStores, *source.Source) {
-	middle := &cursorStores{Stores: base.Stores, swabs: map[string]pb.Swab{}}
+func newCursorStores(t testing.TB, base *Enforced) (*cursorStores, *source.Source) {
+	middle := &cursorStores{Stores: base.Stores, swabs: map[string]pb.Swab{}, pools: map[string][]pb.Swab{}}
 	src, err := source.Open(source.Config{Caller: middle, Own: []string{"own"}, Clock: Patient{Clock: clock.Real}})
 	if err != nil {
 		t.Fatal(err)
@@ -97,9 +102,7 @@ func TestTasksOfAWaveFollowChanges(t *testing.T) {
 	for i := range positives {
 		last = middle.reportPositive(i + 1)
 	}
-	if _, err := g.API.Internals().JobsNamed("positives")[0].Begin()(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	stepOnce(g)
 	want("after one step", pb.MaxSwabTubes, true)
 	g.MustPass("positives")
 	want("after a pass", positives, false)
@@ -204,6 +207,98 @@ func TestLateSwabsOfAWaveAreReadByOneDisplay(t *testing.T) {
 	var got tasks.Count
 	if g.Decoded(Maker, "/v1/tasks?kind=positive&limit=1", &got); got.Open != positives || own.tubesRead > walked {
 		t.Errorf("%d tasks, and the other display read %d tubes", got.Open, own.tubesRead)
+	}
+}
+
+// Three displays have read a part of a wave when they miss changes, one of which voids a positive. A single pass
+// must complete each display, and only the outdated tubes may be read a second time.
+func TestMissedChangesCostOneReadOfEachOutdatedTube(t *testing.T) {
+	const positives, walked = 1200, 20
+	base := NewEnforced(t)
+	middle, src := newCursorStores(t, base)
+	leader := base.Peer(func(c *api.Config) { c.Source = src })
+	displays := []*Enforced{leader, ledBy(leader, base, src), ledBy(leader, base, src)}
+	for i := range positives {
+		middle.reportPositive(i + 1)
+	}
+	for _, g := range displays {
+		stepOnce(g)
+	}
+	middle.Know(oneOfMany(1), pb.Person{})
+	middle.restarts, middle.tubesRead = 1, 0
+	for i, g := range slices.Backward(displays) {
+		g.MustPass("positives")
+		var got struct {
+			tasks.Gaps
+			tasks.Count
+		}
+		if g.Decoded(Maker, "/v1/tasks?kind=positive&limit=1", &got); got.Open != positives-1 || got.PositivesUnknown {
+			t.Errorf("display %d: %+v", i, got)
+		}
+	}
+	if middle.tubesRead > positives+len(displays)*walked {
+		t.Errorf("%d tubes took %d reads", positives, middle.tubesRead)
+	}
+}
+
+// BenchmarkWave has a carrier's three displays find the tasks of positive pools of ten, which arrive among more
+// tests than a middle store names. The jobs do not rest, and the CPU includes that of the simulated stores.
+func BenchmarkWave(b *testing.B) {
+	const parts, tubes, pool = 5, 4000, 10
+	for b.Loop() {
+		base := NewEnforced(b)
+		middle, src := newCursorStores(b, base)
+		base = base.Peer(func(c *api.Config) { c.Source, c.Tasks = src, api.TaskStorage{CacheBytes: 25 << 20} })
+		displays := []*Enforced{base, ledBy(base, base, src), ledBy(base, base, src)}
+		var reports []pb.Positive
+		for i := range parts * tubes {
+			tube := Tested(pb.OutcomePositive, pool, 8*time.Hour)
+			tube.Tube = fmt.Sprintf("T%06d", i)
+			var swabs []pb.Swab
+			for member := range pool {
+				p := displaypb.IDOf(fmt.Append(nil, tube.Tube, member))
+				middle.Know(identity.Person(p), pb.Person{Tubes: []pb.Tube{tube}})
+				swabs = append(swabs, pb.Swab{Tube: tube.Tube, Person: pb.PersonID(p), SampledAt: tube.SampledAt, Division: "520103"})
+			}
+			middle.swabs[tube.Tube], middle.pools[tube.Tube] = swabs[0], swabs[1:]
+			reports = append(reports, pb.Positive{ReportedAt: tube.ReportedAt, Tube: tube.Tube})
+		}
+		began := cpuTime()
+		for part := range slices.Chunk(reports, tubes) {
+			middle.reports, middle.unnamed = append(middle.reports, part...), middle.unnamed+pb.MaxChanges
+			for _, g := range slices.Repeat(displays, 3) {
+				stepOnce(g)
+			}
+		}
+		passes := 0
+		for isComplete := false; !isComplete; passes++ {
+			isComplete = true
+			for _, g := range displays {
+				g.MustPass("positives")
+				var got struct {
+					tasks.Gaps
+					tasks.Count
+				}
+				g.Decoded(Maker, "/v1/tasks?kind=pool&limit=1", &got)
+				isComplete = isComplete && !got.PositivesUnknown && got.Open == len(reports)*pool
+			}
+		}
+		b.ReportMetric(float64((cpuTime()-began).Microseconds())/(parts*tubes*pool), "cpu-µs/task")
+		b.ReportMetric(float64(middle.tubesRead)/(parts*tubes), "reads/tube")
+		b.ReportMetric(float64(passes), "passes") // a second lies between two
+	}
+}
+
+func cpuTime() time.Duration {
+	var usage syscall.Rusage
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage)
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
+}
+
+func stepOnce(g *Enforced) {
+	g.T.Helper()
+	if _, err := g.API.Internals().JobsNamed("positives")[0].Begin()(g.T.Context()); err != nil {
+		g.T.Fatal(err)
 	}
 }
 

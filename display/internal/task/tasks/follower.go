@@ -36,6 +36,8 @@ type follower struct {
 	requeue *requeueOfAll
 	walker  walker
 	marks   pb.Marks // how far the middle store has been followed
+	// rechecked has the hashed names of the tubes that were read or copied since the recheck began.
+	rechecked map[uint64]bool
 
 	askLeaderFrom time.Duration // by Clock.Elapsed
 }
@@ -316,8 +318,8 @@ func (f *follower) markChanged(subjects []uint32) error {
 	})
 }
 
-// readNext reads one batch of tubes. If the batch has room to spare, the recheck or the walk fills it, and the
-// pass is done.
+// readNext reads one batch of tubes. If the batch has room to spare, the recheck or the walk fills it. The
+// pass is done when only the walk is left.
 func (f *follower) readNext(ctx context.Context) (done bool, err error) {
 	now := f.reader.Now()
 	names, err := f.store.ToRead(now, pb.MaxSwabTubes)
@@ -326,16 +328,15 @@ func (f *follower) readNext(ctx context.Context) (done bool, err error) {
 	}
 	stored, _ := f.store.Size()
 	wave, room := stored > waveTubes, pb.MaxSwabTubes-len(names)
-	if wave {
-		if names, err = f.copyFromLeader(ctx, names); err != nil {
-			return false, err
-		}
+	if names, err = f.copyFromLeader(ctx, names, wave); err != nil {
+		return false, err
 	}
 	if room > 0 && f.isRechecking() {
 		if err := f.read(ctx, names, wave); err != nil {
 			return false, err
 		}
-		return true, f.recheck(ctx, room, wave)
+		err := f.recheck(ctx, room, wave)
+		return !f.isRechecking(), err
 	}
 	if n := min(room, f.walker.due(now, wave)); n > 0 {
 		walked, err := f.walker.advance(f.store, n)
@@ -361,7 +362,16 @@ func (f *follower) read(ctx context.Context, names []string, wave bool) error {
 	if err := f.reader.read(ctx, tubes, f.marks, wave); err != nil {
 		return err
 	}
-	return f.store.Update(names, func(name string, _ *taskstore.Tube) *taskstore.Tube { return tubes[name] })
+	return f.replace(names, tubes)
+}
+
+// replace stores tubes that are up to date, and deletes the named tubes that are not among them.
+func (f *follower) replace(names []string, tubes map[string]*taskstore.Tube) error {
+	err := f.store.Update(names, func(name string, _ *taskstore.Tube) *taskstore.Tube { return tubes[name] })
+	if err == nil {
+		f.noteRechecked(names)
+	}
+	return err
 }
 
 // sweep returns the steps of a pass that removes the tasks of erased people and expired tests, first

@@ -2,6 +2,9 @@ package tasks
 
 import (
 	"context"
+	"slices"
+
+	"github.com/cespare/xxhash/v2"
 
 	"qianma/display/internal/task/taskstore"
 )
@@ -15,9 +18,30 @@ func (f *follower) beginRecheck() {
 	at := progress.Recheck.After
 	progress.Recheck = taskstore.Recheck{Left: tubes - unread, After: at, Until: at}
 	f.store.SetProgress(progress)
+	f.rechecked = nil
 }
 
 func (f *follower) isRechecking() bool { return f.store.Progress().Recheck.Left > 0 }
+
+// maxRechecked bounds follower.rechecked, which is emptied when it is full. A forgotten tube is read once more.
+const maxRechecked = 1 << 19
+
+func (f *follower) noteRechecked(names []string) {
+	if !f.isRechecking() {
+		return
+	}
+	if f.rechecked == nil || len(f.rechecked) >= maxRechecked {
+		f.rechecked = map[uint64]bool{}
+	}
+	for _, name := range names {
+		f.rechecked[xxhash.Sum64String(name)] = true
+	}
+}
+
+// isChecked reports whether the follower knows of no missed change since it read a tube.
+func (f *follower) isChecked(name string) bool {
+	return !f.isRechecking() || f.rechecked[xxhash.Sum64String(name)]
+}
 
 // tubesToCheck returns about how many tubes may have missing or outdated tasks.
 func (f *follower) tubesToCheck() int {
@@ -25,20 +49,24 @@ func (f *follower) tubesToCheck() int {
 	return min(tubes, unread+f.store.Progress().Recheck.Left)
 }
 
-// recheck reads the next n tubes of the recheck.
+// recheck brings the next n tubes of the recheck up to date.
 func (f *follower) recheck(ctx context.Context, n int, wave bool) error {
 	progress := f.store.Progress()
 	names, err := f.store.After(progress.Recheck.After, n)
 	if err != nil {
 		return err
 	}
-	if err := f.read(ctx, names, wave); err != nil {
+	outdated, err := f.copyFromLeader(ctx, slices.DeleteFunc(slices.Clone(names), f.isChecked), wave)
+	if err != nil {
+		return err
+	}
+	if err := f.read(ctx, outdated, wave); err != nil {
 		return err
 	}
 	progress.Recheck = advanced(progress.Recheck, names, len(names) < n)
 	f.store.SetProgress(progress)
 	if !f.isRechecking() {
-		f.walker.debt = 0
+		f.walker.debt, f.rechecked = 0, nil
 	}
 	return nil
 }

@@ -18,7 +18,7 @@ import (
 )
 
 // All displays of a carrier would find the same tasks in a tube. So in a wave only one display, the leader,
-// reads new tubes, and the others copy its tasks. A display that gets no answer reads by itself.
+// reads new tubes and rechecks, and the others copy its tasks. A display that gets no answer reads by itself.
 //
 // A display applies later changes, such as a voided swab, to its copy by itself. It cannot do so for earlier
 // changes: it discarded them, because it did not yet know who was in the tube. The leader therefore answers
@@ -61,13 +61,15 @@ func (f *follower) premises() string {
 	return fmt.Sprintf("%d %q %q", taskstore.Format, progress.RuleSet, progress.Basis)
 }
 
-// copyFromLeader stores the leader's tasks for the new tubes among names. It returns the names that are left to read.
-func (f *follower) copyFromLeader(ctx context.Context, names []string) (left []string, err error) {
-	if f.askLeader == nil || f.reader.Clock.Elapsed() < f.askLeaderFrom {
+// copyFromLeader stores the leader's tasks for the named tubes, except those that are due because of a known change.
+// It returns the names that are left to read.
+func (f *follower) copyFromLeader(ctx context.Context, names []string, wave bool) (left []string, err error) {
+	if !wave || f.askLeader == nil || f.reader.Clock.Elapsed() < f.askLeaderFrom {
 		return names, nil
 	}
 	wanted, err := f.store.Tubes(names)
-	maps.DeleteFunc(wanted, func(_ string, tube *taskstore.Tube) bool { return !needsPeople(tube) })
+	now := f.reader.Now()
+	maps.DeleteFunc(wanted, func(_ string, tube *taskstore.Tube) bool { return !needsPeople(tube) && tube.NextRead <= now })
 	if err != nil || len(wanted) == 0 {
 		return names, err
 	}
@@ -79,7 +81,10 @@ func (f *follower) copyFromLeader(ctx context.Context, names []string) (left []s
 	copies := map[string]*taskstore.Tube{}
 	for _, tube := range reply.Tubes {
 		own := wanted[tube.Name]
-		if own != nil && tube.ReportedAt >= own.ReportedAt && !slices.ContainsFunc(tube.Tasks, f.isErased) {
+		if own == nil || tube.ReportedAt < own.ReportedAt || slices.ContainsFunc(tube.Tasks, f.isErased) {
+			continue
+		}
+		if needsPeople(own) || !reply.MissedChanges { // a recheck gains nothing from a tube that may be outdated
 			copies[tube.Name] = tube
 		}
 	}
@@ -128,7 +133,7 @@ func (f *follower) storeCopies(ctx context.Context, copies map[string]*taskstore
 	if err := f.reader.codes.UpdateLastKnown(ctx, people); err != nil {
 		return err
 	}
-	return f.store.Update(slices.Collect(maps.Keys(copies)), func(name string, _ *taskstore.Tube) *taskstore.Tube { return copies[name] })
+	return f.replace(slices.Collect(maps.Keys(copies)), copies)
 }
 
 // TellTubes answers another display's AskLeader.
@@ -155,7 +160,7 @@ func (h *Handler) TellTubes(ctx context.Context, request []byte) ([]byte, error)
 	if err != nil {
 		return nil, err
 	}
-	return cbor.Marshal(&tubesReply{slices.Collect(maps.Values(tubes)), f.walker.debt > 0})
+	return cbor.Marshal(&tubesReply{slices.Collect(maps.Values(tubes)), f.walker.debt > 0 && !f.isRechecking()})
 }
 
 // catchUpWith follows all acknowledged changes of display's records, and those of the middle store up to marks.
@@ -183,13 +188,13 @@ func (f *follower) catchUpWith(ctx context.Context, marks pb.Marks) error {
 	return errLeaderBehind
 }
 
-// currentTubes returns stored tubes. It first reads those that are due, or all during a recheck.
+// currentTubes returns stored tubes. It first reads those that are due, or that the recheck has yet to reach.
 func (f *follower) currentTubes(ctx context.Context, names []string) (map[string]*taskstore.Tube, error) {
 	tubes, err := f.store.Tubes(names)
 	now := f.reader.Now()
 	var due []string
 	for name, tube := range tubes {
-		if tube.Unread || tube.NextRead <= now || f.isRechecking() {
+		if tube.Unread || tube.NextRead <= now || !f.isChecked(name) {
 			due = append(due, name)
 		}
 	}

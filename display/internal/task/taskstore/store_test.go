@@ -6,14 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"math"
 	"math/rand/v2"
 	"reflect"
 	"slices"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"qianma/cluster/clock"
 	"qianma/cluster/format"
@@ -210,30 +208,4 @@ func TestAGrownFilterKeepsItsSubjects(t *testing.T) {
 	if check(t, err); len(s.subjects) <= words || len(names) != len(first)+len(second) {
 		t.Errorf("%d of %d subjects are found in %d words", len(names), len(first)+len(second), len(s.subjects))
 	}
-}
-
-// BenchmarkWave stores 2,000 tasks in each iteration, beside the changed subjects of three times as many swabs.
-// It then restarts and counts them. -benchtime 1350x is a third of a city of 8 million.
-func BenchmarkWave(b *testing.B) {
-	s := New(Config{FS: vfs.Default, Dir: b.TempDir(), CacheBytes: 25 << 20, Clock: clock.Real, Logger: slog.New(slog.DiscardHandler)})
-	check(b, s.Open())
-	r, changed := rand.NewChaCha8([32]byte{}), make([]uint32, 6600)
-	for batch := 0; b.Loop(); batch++ {
-		for i := range changed {
-			changed[i] = uint32(r.Uint64())
-		}
-		_, errChanged := s.Concerned(changed)
-		_, err := addPools(s, r, batch)
-		check(b, errChanged, err)
-	}
-	b.ReportMetric(float64(s.db.Metrics().DiskSpaceUsage()>>20), "MiB")
-	check(b, s.Close())
-	began := clock.Real.Elapsed()
-	check(b, s.Open())
-	for q := range s.queues {
-		_, _, err := s.Count(q, math.MaxInt64, 0)
-		check(b, err)
-	}
-	b.ReportMetric((clock.Real.Elapsed() - began).Seconds(), "s/restart")
-	check(b, s.Close())
 }
