@@ -21,7 +21,7 @@ func TestAnyProcessAnswersForShardsThatMove(t *testing.T) {
 	p.top.Place("unicom", "nucleic", topology.Spread(u, 3))
 	p.start()
 
-	sampled, tubes := time.Now().UTC().Add(-time.Hour), 0
+	sampled, tubes, received := time.Now().UTC().Add(-time.Hour), 0, 0
 	check := func() {
 		t.Helper()
 		names := topology.Names(p.top.Processes)
@@ -38,7 +38,15 @@ func TestAnyProcessAnswersForShardsThatMove(t *testing.T) {
 				t.Errorf("%s repeats what %s took: %s", neighbour, name, raw)
 			}
 		}
+		for tube := tubes - 9; tube <= tubes; tube++ {
+			p.replicate(u[0], "/v1/receptions", fmt.Sprintf(`{"lab":"lab-1","tubes":["5201%010d"]}`, tube))
+			received++
+		}
 		for _, name := range names {
+			p.until(func() bool { return p.services[name].CountIndexed(t.Context(), "lab-1") == received })
+			if raw := p.fresh(name, "/v1/worklists/registrations-without-result?lab=lab-1"); strings.Count(raw, `"tube"`) != received {
+				t.Errorf("%s shows the lab other than %d tubes: %.300s", name, received, raw)
+			}
 			for tube := 1; tube <= tubes; tube += 7 {
 				if raw := p.fresh(name, fmt.Sprintf("/v1/tubes/5201%010d", tube)); !strings.Contains(raw, `"members":[{`) {
 					t.Errorf("%s shows %s", name, raw)

@@ -6,6 +6,7 @@
 package nucleic
 
 import (
+	"context"
 	"fmt"
 	"path/filepath"
 
@@ -25,8 +26,12 @@ import (
 const PersonKey = "person.key"
 
 // Service is one running replica of the subsystem. Wait blocks until it must
-// end, Close ends it; both are the node's.
-type Service struct{ *node.Node }
+// end.
+type Service struct {
+	*node.Node
+	labIndexes  *labIndexes
+	stopLoading context.CancelFunc
+}
 
 // Open starts a replica and its listeners. files reads the files that labs send, and may be nil.
 func Open(cfg node.Config, files api.FileReader) (*Service, error) {
@@ -41,7 +46,12 @@ func Open(cfg node.Config, files api.FileReader) (*Service, error) {
 	tubes := max(cfg.MemoryMiB, 256) << 20 / 4 / max(1, t.ShardsOf(cfg.Subsystem)) // bytes: a quarter of all
 	cfg.Subject = nucleicpb.Subject
 	cfg.Charted = []string{"qianma_tests_total", "qianma_feed_other_carrier_age_seconds"}
-	n, err := node.Open(cfg, func(int) machine.Machine { return rules.NewKeyed(tubes, hasher) })
+	labIndexes := &labIndexes{shards: make([]rules.LabIndex, max(1, t.ShardsOf(cfg.Subsystem)))}
+	n, err := node.Open(cfg, func(shard int) machine.Machine {
+		m := rules.NewKeyed(tubes, hasher)
+		m.KeepLabIndex(&labIndexes.shards[shard])
+		return m
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -50,7 +60,7 @@ func Open(cfg node.Config, files api.FileReader) (*Service, error) {
 	if len(n.Topology.Others(n.Config.Carrier)) > 0 {
 		config.Sync = level.Sync
 	}
-	config.Labs = openLabs(n)
+	config.Labs, config.LabPlaces = openLabs(n), labIndexes.find
 	config.HistoryFrom = n.HistoryFrom
 	config.NoteKey = n.Replica.NoteKey
 	config.Seller, config.IsGuardian = openSales(n, config.Proposer), n.IsGuardian
@@ -65,6 +75,14 @@ func Open(cfg node.Config, files api.FileReader) (*Service, error) {
 	followDiseases(n)
 	placeWaiting(n, a)
 	serveParticulars(n, a, config.Sealer)
+	loading, stopLoading := context.WithCancel(context.Background())
+	labIndexes.serve(loading, n)
 	n.Serve()
-	return &Service{n}, nil
+	return &Service{n, labIndexes, stopLoading}, nil
+}
+
+// Close ends the replica.
+func (s *Service) Close() error {
+	s.stopLoading()
+	return s.Node.Close()
 }

@@ -84,6 +84,8 @@ type Config struct {
 	Files      ReadFile
 	// Labs records when each lab was last heard. Nil: only this process does, in memory.
 	Labs *labs.Register
+	// LabPlaces asks a shard's rules.LabIndex. If it is nil or has no answer, a lab's worklist is filtered out of the province's.
+	LabPlaces func(ctx context.Context, shard int, q rules.LabQuery) (places [][]byte, ok bool)
 	// Seller sells seats. Nil: no appointments are taken.
 	Seller *sales.Seller
 	// NoteKey is that of intake.Intake. It may be nil.
@@ -101,6 +103,7 @@ type Config struct {
 // API answers requests. It is safe for concurrent use.
 type API struct {
 	historyFrom func(context.Context, *access.Caller, identity.Person) (int64, error)
+	labPlaces   func(context.Context, int, rules.LabQuery) ([][]byte, bool)
 
 	proposer machine.Proposer
 	hasher   *identity.Hasher
@@ -133,7 +136,7 @@ func New(c Config) *API {
 	a := &API{version: c.Rules, sync: c.Sync, behind: c.CatchingUp, proposer: c.Proposer, hasher: c.Hasher, sealer: c.Sealer, clock: c.Clock, leader: c.Leader, files: newFileService(c),
 		intake: intake.Intake{Proposer: c.Proposer, Wait: commitWait, Look: look, Replays: true, NoteKey: c.NoteKey}}
 	a.receipts = receiptsAPI{proposer: c.Proposer, carrier: c.Carrier}
-	a.historyFrom = c.HistoryFrom
+	a.historyFrom, a.labPlaces = c.HistoryFrom, c.LabPlaces
 	a.labs = cmp.Or(c.Labs, new(labs.Register))
 	a.appointments, a.tests = a.newAppointments(&c), newTestsCounter()
 	a.rowCounter = newRowCounter(c.Log, c.Clock)

@@ -23,6 +23,8 @@ const (
 
 // carrier is nucleic behind a guard, and each of those who use it.
 type carrier struct {
+	labIndexes [2]rules.LabIndex // one for each shard
+
 	*door                                  // an officer of the province
 	keys                                   *access.Keys
 	grants                                 *access.Grants
@@ -40,7 +42,14 @@ type carrier struct {
 
 func newCarrier(t *testing.T, mode access.Mode, options ...func(*api.Config)) *carrier {
 	t.Helper()
-	dir, c := t.TempDir(), &carrier{door: newDoor(t, 2), version: rules.VersionProposals}
+	dir, c := t.TempDir(), &carrier{version: rules.VersionProposals}
+	c.door = newDoorOf(t, len(c.labIndexes), func(shard int) machine.Machine {
+		m := rules.New(1 << 20)
+		m.KeepLabIndex(&c.labIndexes[shard])
+		m.UseRules(m.RulesNewest())
+		return m
+	})
+	c.loadLabIndexes()
 	_, err := access.EnsureIssuer(dir, "unicom", noon)
 	if err == nil {
 		c.keys, err = access.OpenKeys(dir, "unicom")
@@ -57,6 +66,9 @@ func newCarrier(t *testing.T, mode access.Mode, options ...func(*api.Config)) *c
 	c.selling = c.seller()
 	config := api.Config{Proposer: line{c.proposer, c}, Seller: c.selling, IsGuardian: c.isGuardian,
 		Sync: c.sync, CatchingUp: func(int) bool { return c.catchingUp }, Hasher: c.hasher, Clock: ticking{c.clock}, Rules: func(int) uint32 { return c.version }}
+	config.LabPlaces = func(_ context.Context, shard int, q rules.LabQuery) ([][]byte, bool) {
+		return c.labIndexes[shard].Find(q)
+	}
 	for _, change := range options {
 		change(&config)
 	}
@@ -68,6 +80,20 @@ func newCarrier(t *testing.T, mode access.Mode, options ...func(*api.Config)) *c
 	c.officerA, c.approverA = c.as("he", countyA, "", access.Officer), c.as("ma", countyA, "", access.Approver)
 	c.door = c.as("chen", "", "", access.Officer)
 	return c
+}
+
+func (c *carrier) loadLabIndexes() {
+	for shard := range c.labIndexes {
+		if err := c.labIndexes[shard].Load(c.t.Context(), c.proposer, shard); err != nil {
+			c.t.Fatal(err)
+		}
+	}
+}
+
+func (c *carrier) resetLabIndexes() {
+	for shard := range c.labIndexes {
+		c.labIndexes[shard].Reset()
+	}
 }
 
 // line says that the other carrier holds a write while that can be reached.

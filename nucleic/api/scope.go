@@ -75,6 +75,14 @@ func (q *query) isLabOf(t *rules.Tube) bool {
 	return c.Roles.Has(access.Lab) && c.Unit != "" && t.KnownTo([]byte(c.Unit))
 }
 
+// soleLab returns the caller's lab, if the caller sees only the tubes of which isLabOf holds.
+func (q *query) soleLab() string {
+	if c := q.visit.Caller; q.hides() && !c.Roles.Has(access.Booth) && !c.Roles.Has(access.Officer) {
+		return c.Unit
+	}
+	return ""
+}
+
 // reportedFinding reports whether the caller is a lab that has reported a finding of a tube. That shows it no people.
 func reportedFinding(q *query, code []byte) bool {
 	c := q.visit.Caller

@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"math"
 	"net/http"
@@ -63,7 +64,6 @@ func (a *API) showWorklist(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	p.lab = []byte(params.Get("lab"))
 	out := worklistAnswer{Worklist: r.PathValue("list")}
 	err = a.read(r, func(q *query) error {
 		var entries []rules.Entry
@@ -73,6 +73,7 @@ func (a *API) showWorklist(w http.ResponseWriter, r *http.Request) error {
 		if (forOffices || isOfficer) && !synthetic.IsDivision(q.visit.Home()) {
 			keep = withoutSynthetic(keep)
 		}
+		p.lab = []byte(cmp.Or(params.Get("lab"), q.soleLab()))
 		entries, out.Next = q.page(span, p, keep)
 		out.Entries, out.freshness = each(entries, func(e *rules.Entry) entryAnswer { return answerEntry(e, now) }), q.freshness()
 		if !forOffices {
@@ -130,7 +131,7 @@ func (q *query) worklistFilter(list rules.Worklist, lab string) func(*rules.Entr
 type page struct {
 	after []byte
 	limit int
-	lab   []byte // if set, the filter keeps only tubes that this lab has received
+	lab   []byte // if set, the filter keeps only tubes that this lab has received or reported on
 }
 
 func (a *API) readPage(params url.Values) (p page, err error) {
@@ -161,7 +162,7 @@ func number(s string, standard, least, most int, code string) (int, error) {
 func (q *query) page(list rules.Range, p page, keep func(*rules.Entry) bool) (entries []rules.Entry, next string) {
 	var end []byte
 	for shard := range q.api.proposer.Shards() {
-		listed, reached := p.of(q.view(shard), list, keep)
+		listed, reached := q.pageOfShard(shard, list, p, keep)
 		if reached != nil && (end == nil || bytes.Compare(reached, end) < 0) {
 			end = reached
 		}
@@ -180,15 +181,16 @@ func (q *query) page(list rules.Range, p page, keep func(*rules.Entry) bool) (en
 // lookMax bounds the entries of a shard that are filtered for one page.
 var lookMax = 2000
 
-// of lists a shard's part of a page, and one entry more, which tells that there is another page.
+// pageOfShard lists a shard's part of a page, and one entry more, which tells that there is another page.
 // end is how far it looked; nil: to the end of the list, or to where the page is full.
-func (p page) of(v machine.Reader, list rules.Range, keep func(*rules.Entry) bool) (listed []rules.Entry, end []byte) {
+func (q *query) pageOfShard(shard int, list rules.Range, p page, keep func(*rules.Entry) bool) (listed []rules.Entry, end []byte) {
+	v := q.view(shard)
 	if keep == nil {
 		return list.List(v, p.after, p.limit+1), nil
 	}
-	looked := list.List(v, p.after, lookMax)
+	looked, isCandidate := q.lookThrough(shard, list, p)
 	for some := range slices.Chunk(looked, prefetchTubes) {
-		some = p.candidates(v, some)
+		some = candidates(v, some, isCandidate)
 		prefetch(v, some)
 		for i := range some {
 			if !keep(&some[i]) {
@@ -205,22 +207,30 @@ func (p page) of(v machine.Reader, list rules.Range, keep func(*rules.Entry) boo
 	return listed, end
 }
 
-// candidates leaves out the tubes of other labs, which are most of a province's, without reading their people.
-func (p page) candidates(v machine.Reader, entries []rules.Entry) (own []rules.Entry) {
-	if len(p.lab) == 0 {
-		return entries
+// entryCheck rules an entry out by at most one key, before its tube is read.
+type entryCheck func(machine.Reader, rules.Entry) bool
+
+// lookThrough returns the next entries of a shard that may be on a page.
+func (q *query) lookThrough(shard int, list rules.Range, p page) ([]rules.Entry, entryCheck) {
+	v := q.view(shard)
+	if len(p.lab) > 0 && q.api.labPlaces != nil {
+		find := func(wanted rules.LabQuery) ([][]byte, bool) { return q.api.labPlaces(q.ctx, shard, wanted) }
+		if own, ok := list.ListOfLab(v, p.lab, p.after, lookMax, find); ok {
+			return own, rules.IsWaiting
+		}
 	}
+	return list.List(v, p.after, lookMax), func(r machine.Reader, e rules.Entry) bool {
+		return len(p.lab) == 0 || rules.MayHaveReached(r, e.Tube, p.lab)
+	}
+}
+
+func candidates(v machine.Reader, entries []rules.Entry, isCandidate entryCheck) []rules.Entry {
 	machine.Prefetch(v, func(r machine.Reader) {
 		for _, e := range entries {
-			rules.MayHaveReached(r, e.Tube, p.lab)
+			isCandidate(r, e)
 		}
 	})
-	for _, e := range entries {
-		if rules.MayHaveReached(v, e.Tube, p.lab) {
-			own = append(own, e)
-		}
-	}
-	return own
+	return slices.DeleteFunc(slices.Clone(entries), func(e rules.Entry) bool { return !isCandidate(v, e) })
 }
 
 func answerEntry(e *rules.Entry, now int64) entryAnswer {

@@ -129,7 +129,7 @@ func TestASyntheticTubeIsOnNoOfficesWorklist(t *testing.T) {
 	}
 }
 
-// countedReads counts the lookups and scans of its views.
+// countedReads counts the lookups and scans of its views, and the keys that are scanned.
 type countedReads struct {
 	machine.Proposer
 	reads *atomic.Int64
@@ -152,27 +152,65 @@ func (v countedView) Get(key []byte) ([]byte, bool) {
 
 func (v countedView) Scan(start, end []byte, fn func(key, value []byte) bool) {
 	v.reads.Add(1)
-	v.View.Scan(start, end, fn)
+	v.View.Scan(start, end, func(key, value []byte) bool {
+		v.reads.Add(1)
+		return fn(key, value)
+	})
 }
 
-func TestALabsWorklistReadsOneKeyOfAnotherLabsTube(t *testing.T) {
+func TestALabsWorklistReadsNothingOfOtherTubes(t *testing.T) {
 	const others = 20
 	var reads atomic.Int64
 	c := newCarrier(t, access.Enforce, func(c *api.Config) { c.Proposer = countedReads{c.Proposer, &reads} })
 	list := func() int64 {
 		before := reads.Load()
-		c.lab.lists(withoutResult+"?lab=lab-1", 1)
+		c.officer.lists(withoutResult+"?lab=lab-1", 1)
+		c.lab.lists(withoutResult, 1)
 		return reads.Load() - before
 	}
 	c.booth.atOnce("/v1/registrations", c.swabAt(1, -10))
 	c.lab.atOnce("/v1/receptions", m{"lab": "lab-1", "tubes": []string{"TUBE1"}, "received_at": stamp(-9 * time.Hour)})
 	alone := list()
+	c.resetLabIndexes()
+	aloneFiltered := list()
+	c.loadLabIndexes()
 	for n := range others {
 		tube := fmt.Sprint("OTHER", n)
-		c.booth.atOnce("/v1/registrations", c.swabAt(2+n, -10, "tube", tube))
-		c.lab2.atOnce("/v1/receptions", m{"lab": "lab-2", "tubes": []string{tube}, "received_at": stamp(-9 * time.Hour)})
+		if c.booth.atOnce("/v1/registrations", c.swabAt(2+n, -11, "tube", tube)); n%2 == 0 {
+			c.lab2.atOnce("/v1/receptions", m{"lab": "lab-2", "tubes": []string{tube}, "received_at": stamp(-9 * time.Hour)})
+		}
 	}
-	if more := list() - alone; more > others {
-		t.Errorf("%d tubes of another lab cost %d reads", others, more)
+	if more := list() - alone; more != 0 {
+		t.Errorf("%d other tubes cost %d reads", others, more)
+	}
+	c.resetLabIndexes()
+	if more := (list() - aloneFiltered) / 2; more != 2*others { // in each request, a tube's entry and its head
+		t.Errorf("without an index, %d other tubes cost %d reads", others, more)
+	}
+	c.loadLabIndexes()
+	if more := list() - alone; more != 0 {
+		t.Errorf("after a start, %d other tubes cost %d reads", others, more)
+	}
+}
+
+func TestALabsWorklistHasTheSamePagesWithoutItsIndex(t *testing.T) {
+	c := newCarrier(t, access.Enforce)
+	for n := range 9 {
+		tube := fmt.Sprint("TUBE", n)
+		c.booth.atOnce("/v1/registrations", c.swabAt(1+n, -10-2*time.Duration(n), "tube", tube))
+		c.lab.atOnce("/v1/receptions", m{"lab": "lab-1", "tubes": []string{tube}, "received_at": stamp(-9 * time.Hour)})
+	}
+	pages := func() (all string) {
+		for next := ""; ; {
+			page := c.lab.ok("GET", withoutResult+"?hours=13&limit=2&after="+next, nil)
+			if all, next = all+page.str("entries"), page.str("next"); !strings.Contains(string(page.body), `"next"`) {
+				return all
+			}
+		}
+	}
+	indexed := pages()
+	c.resetLabIndexes()
+	if filtered := pages(); indexed != filtered || strings.Count(indexed, "hours_waiting") != 7 {
+		t.Errorf("with the index: %s; without: %s", indexed, filtered)
 	}
 }

@@ -316,6 +316,7 @@ func (m *Machine) reindex(tx machine.Tx, t *tube, last index) {
 	if t.tally != nil {
 		m.cache.weigh(t)
 	}
+	m.indexLabs(t, last, next)
 	if t.index = next; next == last {
 		return
 	}

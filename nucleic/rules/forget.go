@@ -185,6 +185,9 @@ func (m *Machine) unpack(tx machine.Tx, t *tube, box []byte) {
 // resettle is settle for a tube that has lost something. stored is its head before that.
 func (m *Machine) resettle(tx machine.Tx, t *tube, stored []byte) {
 	last := t.index
+	if places := t.waitingPlaces(last); m.labs != nil && places != nil {
+		m.labs.move(labsIn(stored), places, nil)
+	}
 	t.index, t.tally = index{}, nil
 	m.reindex(tx, t, last)
 	if len(t.head) > 0 || len(t.members) > 0 || t.overflowed {

@@ -150,8 +150,8 @@ func ReadTube(r machine.Reader, code []byte) (*Tube, bool) {
 	return t, true
 }
 
-// MayHaveReached reports whether a lab may have received a tube, by one key instead of the whole tube. The
-// tube's head has all its receptions, also those of its boxes, and so the lab's name.
+// MayHaveReached reports whether a lab may have received a tube or reported on it, by one key instead of the whole
+// tube. The tube's head has all its results and receptions, also those of its boxes, and so the lab's name.
 func MayHaveReached(r machine.Reader, code, lab []byte) bool {
 	var key [128]byte
 	head, _ := r.Get(plainKey(key[:], tableHead, code))
@@ -308,9 +308,8 @@ func SiteTubes(site []byte, at int64) Range {
 // dayOf returns the midnight before a time.
 func dayOf(ms int64) int64 { return moment.DayOf(ms).Start() }
 
-// List returns up to limit entries that come after a place; nil: from the start. A worklist leaves out
-// what is older than the period of tests.
-func (g Range) List(r machine.Reader, place []byte, limit int) (out []Entry) {
+// startAfter returns the first key after a place. A worklist leaves out what is older than the period of tests.
+func (g Range) startAfter(r machine.Reader, place []byte) []byte {
 	start := g.start
 	if len(g.prefix) == 1 && Worklist(g.prefix[0]) != ConflictsToSettle {
 		if since := periodBegin(new(retention.HeadOf(r))); since > 0 {
@@ -320,6 +319,12 @@ func (g Range) List(r machine.Reader, place []byte, limit int) (out []Entry) {
 	if next := slices.Concat(g.prefix, place, []byte{0}); len(place) > 0 && bytes.Compare(next, start) > 0 {
 		start = next
 	}
+	return start
+}
+
+// List returns up to limit entries that come after a place; nil: from the start.
+func (g Range) List(r machine.Reader, place []byte, limit int) (out []Entry) {
+	start := g.startAfter(r, place)
 	if limit <= 0 || bytes.Compare(start, g.end) >= 0 {
 		return nil
 	}

@@ -23,6 +23,8 @@ type Machine struct {
 
 	findings findings.Rules
 
+	labs, labsOffered *LabIndex // see KeepLabIndex
+
 	version uint32
 	packed  bool // rosters are written
 }
@@ -50,7 +52,7 @@ const VersionAppointments = versionAmendments
 func (*Machine) RulesNewest() uint32 { return kinds.Newest() }
 
 // UseRules implements machine.Versioned.
-func (m *Machine) UseRules(version uint32) { m.version = version }
+func (m *Machine) UseRules(version uint32) { m.version, m.labs = version, m.labsOffered }
 
 // UsePacked implements machine.Packer.
 func (m *Machine) UsePacked(packed bool) { m.packed = packed }
@@ -65,6 +67,9 @@ func New(bytes int) *Machine {
 func (m *Machine) Reset() {
 	m.cache, m.head = newCache(m.cache.limit), nil
 	m.findings.Reset()
+	if m.labs != nil {
+		m.labs.Reset()
+	}
 }
 
 // Sought implements machine.Seeker: a tube is asked for when its first person is
