@@ -39,7 +39,7 @@ const patience = 2 * time.Minute
 // files, with a middle store played over real RPC; there is no broker, so
 // facts are pulled.
 type province struct {
-	t        *testing.T
+	t        testing.TB
 	dir      string
 	top      *topology.Topology
 	services map[string]*display.Service
@@ -49,9 +49,11 @@ type province struct {
 
 var nodes = map[string]int{"unicom": 3, "mobile": 1}
 
-func newProvince(t *testing.T) *province {
+func newProvince(t testing.TB) *province {
 	t.Helper()
-	t.Cleanup(func() { leaktest.None(t) })
+	if _, isTest := t.(*testing.T); isTest { // a benchmark's own goroutines would count as leaks
+		t.Cleanup(func() { leaktest.None(t) })
+	}
 	p := &province{t: t, dir: t.TempDir(), services: map[string]*display.Service{}, client: &http.Client{Timeout: patience, Transport: &http.Transport{}}}
 	p.top = &topology.Topology{Province: "test", Carriers: []string{"unicom", "mobile"}}
 	for carrier, n := range nodes {
@@ -228,12 +230,12 @@ func TestOpenNeedsTheProvincesSecrets(t *testing.T) {
 
 // free is an address below the ports that outgoing connections take, so that
 // what runs beside the test does not take it first.
-func free(t *testing.T) string {
+func free(t testing.TB) string {
 	t.Helper()
 	return topologytest.Addrs(t, 1)[0]
 }
 
-func must(t *testing.T, err error) {
+func must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)

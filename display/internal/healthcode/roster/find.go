@@ -89,6 +89,11 @@ const (
 // Find calls fn for each person who matches the filter, in a stable order, starting after the given person.
 // It stops early when fn returns false or after limit records, and then returns the cursor for the next call.
 func (r *Roster) Find(ctx context.Context, f Filter, after identity.Person, limit int, fn func(*Found) bool) (next identity.Person, err error) {
+	return r.FindExcept(ctx, f, func(identity.Person) bool { return false }, after, limit, fn)
+}
+
+// FindExcept is Find without the people who are skipped, whose records it does not read.
+func (r *Roster) FindExcept(ctx context.Context, f Filter, isSkipped func(identity.Person) bool, after identity.Person, limit int, fn func(*Found) bool) (next identity.Person, err error) {
 	m := matcher{core: r.core, filter: &f}
 	candidates := r.candidates(ctx, &f, after, &m.err)
 	if f.List != (displaypb.ID{}) {
@@ -99,7 +104,10 @@ func (r *Roster) Find(ctx context.Context, f Filter, after identity.Person, limi
 	}
 	m.now = r.core.Now()
 	read := 0
-	err = r.Each(ctx, candidates, func(rec *Record) bool {
+	wanted := func(yield func(identity.Person) bool) {
+		candidates(func(p identity.Person) bool { return isSkipped(p) || yield(p) })
+	}
+	err = r.Each(ctx, wanted, func(rec *Record) bool {
 		read++
 		stopped := m.match(rec) && !fn(&m.found)
 		if stopped || read == limit {

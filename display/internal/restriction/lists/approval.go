@@ -76,10 +76,18 @@ func (h listApprovals) Renews(ctx context.Context, id displaypb.ID) (bool, error
 		return false, err
 	}
 	c, err := h.recentCensus(ctx, &list)
-	if err != nil || !c.renews {
+	if err != nil {
 		return false, err
 	}
-	twins, err := h.withTwins(ctx, &list)
+	return h.renews(ctx, &list, c)
+}
+
+// renews is Renews for a caller that has the list's census.
+func (h listApprovals) renews(ctx context.Context, list *rules.List, c *census) (bool, error) {
+	if !c.renews {
+		return false, nil
+	}
+	twins, err := h.withTwins(ctx, list)
 	return !slices.ContainsFunc(twins, func(l rules.List) bool { return l.Approved != nil }), err
 }
 

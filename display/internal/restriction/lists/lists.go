@@ -130,7 +130,7 @@ func (h *Handler) showList(w http.ResponseWriter, r *http.Request) error {
 		listApprovals{h}.noteShown(r.Context(), web.Visit(r), &l, c, false)
 	}
 	if isPending(&l) && c.changed == 0 {
-		if out.Renews, err = (listApprovals{h}).Renews(r.Context(), l.ID); err != nil {
+		if out.Renews, err = (listApprovals{h}).renews(r.Context(), &l, c); err != nil {
 			return err
 		}
 	}
@@ -157,11 +157,11 @@ func (h *Handler) findMissing(ctx context.Context, l *rules.List, effects map[id
 		return nil, nil
 	}
 	isListed := func(p identity.Person) bool { return effects[p] != absent }
-	_, err = h.roster.Find(ctx, roster.Filter{Under: l.Opened.Source, Table: l.Opened.Reference}, identity.Person{}, roster.Everybody, func(f *roster.Found) bool {
+	_, err = h.roster.FindExcept(ctx, roster.Filter{Under: l.Opened.Source, Table: l.Opened.Reference}, isListed, identity.Person{}, roster.Everybody, func(f *roster.Found) bool {
 		fromEarlierEdition := func(h rules.Held) bool {
 			return earlier[cmp.Or(h.List, h.Matched)] && !roster.StandsOn(&f.State, &h, l.ID)
 		}
-		if isListed(f.Person) || !slices.ContainsFunc(f.Fitting, fromEarlierEdition) {
+		if !slices.ContainsFunc(f.Fitting, fromEarlierEdition) {
 			return true
 		}
 		listedUnderLink := len(f.Joins) > 0 && slices.ContainsFunc(h.Joined(f.Person, &f.State, core.Basis{}).Persons, isListed)

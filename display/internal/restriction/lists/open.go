@@ -118,7 +118,7 @@ func (h *Handler) resume(req *office.Request, f *displaypb.ListOpened, statesTim
 			if err != nil || c.changed > 0 || c.known == 0 {
 				return l.Opened, err
 			}
-			if renews, err := (listApprovals{h}).Renews(req.Context, l.ID); err != nil || renews && f.Adds {
+			if renews, err := (listApprovals{h}).renews(req.Context, &l, c); err != nil || renews && f.Adds {
 				return l.Opened, err
 			}
 		case l.Approved == nil, named && l.Opened.Adds: // a list of corrected rows is not a later edition

@@ -587,8 +587,11 @@ func (h *Handler) contactRow(in *listrow.Input, r machine.Reader, p displaypb.Pe
 	}
 	existing, _ := h.ListedContact(r, p, source) // a value that cannot be decrypted is replaced
 	updated := h.Relisted(existing, source, name, phone)
+	if updated == existing {
+		return nil
+	}
 	keyID, sealed, err := h.Vault.Seal(p, updated)
-	if err != nil || updated == existing {
+	if err != nil {
 		return nil
 	}
 	return []office.Row{h.RowOf(&displaypb.ContactListed{Person: p, Source: source, At: h.Now(), KeyID: keyID, Sealed: sealed})}

@@ -336,9 +336,11 @@ func (c *listCommand) send(ctx context.Context, out *term.Output, client *office
 	}
 	list := opened.List
 	c.shared["list"], c.Carrier = list, opened.Carrier // the other carrier may not know the list yet
-	waits, err := client.Waits(ctx, list)
-	if err != nil {
-		return officer.Opened{}, err
+	waits := !opened.Before
+	if opened.Before { // the question makes a display read everybody on the earlier versions
+		if waits, err = client.Waits(ctx, list); err != nil {
+			return officer.Opened{}, err
+		}
 	}
 	if waits {
 		err := c.fileCommand.Run(ctx, out)
