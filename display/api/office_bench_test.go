@@ -36,7 +36,7 @@ func restrictedProvince(b *testing.B, people int) *Display {
 			From: from, At: from, Until: Now.Add(240 * time.Hour).UnixMilli(), Negatives: 2, HoursApart: 24,
 		}
 		_, _ = rng.Read(f.Person[:])
-		if err := m.Fold(disk, f.AppendFact(nil)); err != nil {
+		if err := m.Fold(disk, displaypb.Append(nil, f)); err != nil {
 			b.Fatal(err)
 		}
 	}

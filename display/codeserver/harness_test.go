@@ -91,7 +91,7 @@ func (p *province) Call(context.Context, string, string, []byte) ([]byte, error)
 // commit has every code server fold facts, each in its person's shard. It returns the id of the last fact.
 func (p *province) commit(facts ...displaypb.Body) (id displaypb.ID) {
 	for _, f := range facts {
-		encoded, who := displaypb.Append(nil, f), f.PersonOf()
+		encoded, who := displaypb.Append(nil, f), displaypb.PersonOf(f)
 		p.commitIn(machine.ShardOfKey(who[:], testShards), encoded)
 		id = displaypb.FactID(encoded)
 	}

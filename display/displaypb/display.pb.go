@@ -3,7 +3,6 @@
 package displaypb
 
 import (
-	"encoding/binary"
 	"unicode/utf8"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -123,473 +122,20 @@ func split(p []byte, last Kind) (kind Kind, body []byte, ok bool) {
 	return kind, body, !r.bad
 }
 
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *CitizenApplied) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 1)
-	return shut(m.Append(dst), start)
+// message is the coder that every Body has.
+type message interface {
+	Append(dst []byte) []byte
+	read(r reader) bool
 }
 
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Declared) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 2)
-	return shut(m.Append(dst), start)
+// Append encodes f as a whole fact behind dst, in canonical form.
+func Append(dst []byte, f Body) []byte {
+	dst, start := open(dst, protowire.Number(f.Kind()))
+	return shut(f.Append(dst), start)
 }
 
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Restricted) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 3)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Released) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 4)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *RuleSetPublished) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 5)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *GuardianBound) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 6)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Corrected) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 7)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Joined) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 8)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Parted) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 9)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Discharged) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 10)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *ListOpened) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 11)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Proposed) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 12)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *ListApproved) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 13)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *ListWithdrawn) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 14)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Appealed) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 15)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *AppealAnswered) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 16)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Lead) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 17)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *FollowedUp) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 18)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Documented) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 19)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *ProposalMade) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 20)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *ProposalDecided) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 21)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *ProposalApplied) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 22)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *ReleaseContested) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 23)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *ContactListed) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 41)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *RowWithdrawn) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 42)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *RowsSigned) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 43)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *ListSeen) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 44)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *LeadMatched) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 45)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *RowsRevised) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 46)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *ReadAlone) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 47)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *AppealDetailed) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 50)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *DeclarationWithdrawn) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 51)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Consented) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 52)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *HelpRequested) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 53)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *DeclarationDetailed) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 54)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *RequestDated) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 55)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *SlipIssued) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 60)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *SessionOpened) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 61)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *SessionEnded) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 62)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *PolicyPublished) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 70)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *PreservationOrdered) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 71)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *PreservationLifted) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 72)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *PersonErased) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 73)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *ClosingOrdered) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 75)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *ClosingWaited) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 76)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *ClosingCalledOff) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 77)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *ClosingBegun) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 78)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *SupplierNamed) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 100)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *SupplierDelivered) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 101)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *TestEntered) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 102)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *EnteredTestVoided) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 103)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *RowErased) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 80)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *ProposalCleared) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 81)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *ExchangeKeyMade) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 90)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *PeerDecided) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 91)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *PeerRenewed) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 92)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *PeerReached) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 93)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Arrived) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 94)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *ArrivalEnded) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 95)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Heard) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 96)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *SetAside) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 97)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Followed) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 98)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *FollowEnded) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 99)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *RoundCalled) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 105)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *RoundEnded) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 106)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *RoundExcused) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 107)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *AreaDeclared) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 110)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *AreaRegraded) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 111)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *AreaLifted) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 112)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *AreaEdition) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 113)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *VehicleApplied) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 130)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *VehicleDecided) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 131)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *DiseasePublished) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 140)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *OutbreakDecided) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 141)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *MeasureImposed) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 142)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *MeasureLifted) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 143)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *LiftContested) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 144)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *SchedulePublished) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 150)
-	return shut(m.Append(dst), start)
-}
+// decode reads p into f, which must be empty. The byte slices of f alias p.
+func decode(f Body, p []byte) bool { return f.read(reader{buf: p, copied: string(p), end: len(p)}) }
 
 // newBody is an empty message of the kind; nil: there is none.
 func newBody(kind Kind) Body {
@@ -757,470 +303,331 @@ func newBody(kind Kind) Body {
 // Kind is the number of the message.
 func (*CitizenApplied) Kind() Kind { return KindCitizenApplied }
 
-// PersonOf is whom the message is about.
-func (m *CitizenApplied) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*Declared) Kind() Kind { return KindDeclared }
-
-// PersonOf is whom the message is about.
-func (m *Declared) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*Restricted) Kind() Kind { return KindRestricted }
 
-// PersonOf is whom the message is about.
-func (m *Restricted) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*Released) Kind() Kind { return KindReleased }
-
-// PersonOf is whom the message is about.
-func (m *Released) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*RuleSetPublished) Kind() Kind { return KindRuleSetPublished }
 
-// PersonOf is nobody.
-func (*RuleSetPublished) PersonOf() Person { return Person{} }
-
 // Kind is the number of the message.
 func (*GuardianBound) Kind() Kind { return KindGuardianBound }
-
-// PersonOf is whom the message is about.
-func (m *GuardianBound) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*Corrected) Kind() Kind { return KindCorrected }
 
-// PersonOf is whom the message is about.
-func (m *Corrected) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*Joined) Kind() Kind { return KindJoined }
-
-// PersonOf is whom the message is about.
-func (m *Joined) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*Parted) Kind() Kind { return KindParted }
 
-// PersonOf is whom the message is about.
-func (m *Parted) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*Discharged) Kind() Kind { return KindDischarged }
-
-// PersonOf is whom the message is about.
-func (m *Discharged) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*ListOpened) Kind() Kind { return KindListOpened }
 
-// PersonOf is nobody.
-func (*ListOpened) PersonOf() Person { return Person{} }
-
 // Kind is the number of the message.
 func (*Proposed) Kind() Kind { return KindProposed }
-
-// PersonOf is whom the message is about.
-func (m *Proposed) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*ListApproved) Kind() Kind { return KindListApproved }
 
-// PersonOf is nobody.
-func (*ListApproved) PersonOf() Person { return Person{} }
-
 // Kind is the number of the message.
 func (*ListWithdrawn) Kind() Kind { return KindListWithdrawn }
-
-// PersonOf is nobody.
-func (*ListWithdrawn) PersonOf() Person { return Person{} }
 
 // Kind is the number of the message.
 func (*Appealed) Kind() Kind { return KindAppealed }
 
-// PersonOf is whom the message is about.
-func (m *Appealed) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*AppealAnswered) Kind() Kind { return KindAppealAnswered }
-
-// PersonOf is whom the message is about.
-func (m *AppealAnswered) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*Lead) Kind() Kind { return KindLead }
 
-// PersonOf is whom the message is about.
-func (m *Lead) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*FollowedUp) Kind() Kind { return KindFollowedUp }
-
-// PersonOf is whom the message is about.
-func (m *FollowedUp) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*Documented) Kind() Kind { return KindDocumented }
 
-// PersonOf is whom the message is about.
-func (m *Documented) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*ProposalMade) Kind() Kind { return KindProposalMade }
-
-// PersonOf is nobody.
-func (*ProposalMade) PersonOf() Person { return Person{} }
 
 // Kind is the number of the message.
 func (*ProposalDecided) Kind() Kind { return KindProposalDecided }
 
-// PersonOf is nobody.
-func (*ProposalDecided) PersonOf() Person { return Person{} }
-
 // Kind is the number of the message.
 func (*ProposalApplied) Kind() Kind { return KindProposalApplied }
-
-// PersonOf is nobody.
-func (*ProposalApplied) PersonOf() Person { return Person{} }
 
 // Kind is the number of the message.
 func (*ReleaseContested) Kind() Kind { return KindReleaseContested }
 
-// PersonOf is whom the message is about.
-func (m *ReleaseContested) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*ContactListed) Kind() Kind { return KindContactListed }
-
-// PersonOf is whom the message is about.
-func (m *ContactListed) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*RowWithdrawn) Kind() Kind { return KindRowWithdrawn }
 
-// PersonOf is whom the message is about.
-func (m *RowWithdrawn) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*RowsSigned) Kind() Kind { return KindRowsSigned }
-
-// PersonOf is nobody.
-func (*RowsSigned) PersonOf() Person { return Person{} }
 
 // Kind is the number of the message.
 func (*ListSeen) Kind() Kind { return KindListSeen }
 
-// PersonOf is nobody.
-func (*ListSeen) PersonOf() Person { return Person{} }
-
 // Kind is the number of the message.
 func (*LeadMatched) Kind() Kind { return KindLeadMatched }
-
-// PersonOf is whom the message is about.
-func (m *LeadMatched) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*RowsRevised) Kind() Kind { return KindRowsRevised }
 
-// PersonOf is whom the message is about.
-func (m *RowsRevised) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*ReadAlone) Kind() Kind { return KindReadAlone }
-
-// PersonOf is whom the message is about.
-func (m *ReadAlone) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*AppealDetailed) Kind() Kind { return KindAppealDetailed }
 
-// PersonOf is whom the message is about.
-func (m *AppealDetailed) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*DeclarationWithdrawn) Kind() Kind { return KindDeclarationWithdrawn }
-
-// PersonOf is whom the message is about.
-func (m *DeclarationWithdrawn) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*Consented) Kind() Kind { return KindConsented }
 
-// PersonOf is whom the message is about.
-func (m *Consented) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*HelpRequested) Kind() Kind { return KindHelpRequested }
-
-// PersonOf is whom the message is about.
-func (m *HelpRequested) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*DeclarationDetailed) Kind() Kind { return KindDeclarationDetailed }
 
-// PersonOf is whom the message is about.
-func (m *DeclarationDetailed) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*RequestDated) Kind() Kind { return KindRequestDated }
-
-// PersonOf is whom the message is about.
-func (m *RequestDated) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*SlipIssued) Kind() Kind { return KindSlipIssued }
 
-// PersonOf is whom the message is about.
-func (m *SlipIssued) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*SessionOpened) Kind() Kind { return KindSessionOpened }
-
-// PersonOf is whom the message is about.
-func (m *SessionOpened) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*SessionEnded) Kind() Kind { return KindSessionEnded }
 
-// PersonOf is whom the message is about.
-func (m *SessionEnded) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*PolicyPublished) Kind() Kind { return KindPolicyPublished }
-
-// PersonOf is nobody.
-func (*PolicyPublished) PersonOf() Person { return Person{} }
 
 // Kind is the number of the message.
 func (*PreservationOrdered) Kind() Kind { return KindPreservationOrdered }
 
-// PersonOf is whom the message is about.
-func (m *PreservationOrdered) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*PreservationLifted) Kind() Kind { return KindPreservationLifted }
-
-// PersonOf is whom the message is about.
-func (m *PreservationLifted) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*PersonErased) Kind() Kind { return KindPersonErased }
 
-// PersonOf is whom the message is about.
-func (m *PersonErased) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*ClosingOrdered) Kind() Kind { return KindClosingOrdered }
-
-// PersonOf is nobody.
-func (*ClosingOrdered) PersonOf() Person { return Person{} }
 
 // Kind is the number of the message.
 func (*ClosingWaited) Kind() Kind { return KindClosingWaited }
 
-// PersonOf is nobody.
-func (*ClosingWaited) PersonOf() Person { return Person{} }
-
 // Kind is the number of the message.
 func (*ClosingCalledOff) Kind() Kind { return KindClosingCalledOff }
-
-// PersonOf is nobody.
-func (*ClosingCalledOff) PersonOf() Person { return Person{} }
 
 // Kind is the number of the message.
 func (*ClosingBegun) Kind() Kind { return KindClosingBegun }
 
-// PersonOf is nobody.
-func (*ClosingBegun) PersonOf() Person { return Person{} }
-
 // Kind is the number of the message.
 func (*SupplierNamed) Kind() Kind { return KindSupplierNamed }
-
-// PersonOf is nobody.
-func (*SupplierNamed) PersonOf() Person { return Person{} }
 
 // Kind is the number of the message.
 func (*SupplierDelivered) Kind() Kind { return KindSupplierDelivered }
 
-// PersonOf is nobody.
-func (*SupplierDelivered) PersonOf() Person { return Person{} }
-
 // Kind is the number of the message.
 func (*TestEntered) Kind() Kind { return KindTestEntered }
-
-// PersonOf is whom the message is about.
-func (m *TestEntered) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*EnteredTestVoided) Kind() Kind { return KindEnteredTestVoided }
 
-// PersonOf is whom the message is about.
-func (m *EnteredTestVoided) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*RowErased) Kind() Kind { return KindRowErased }
-
-// PersonOf is nobody.
-func (*RowErased) PersonOf() Person { return Person{} }
 
 // Kind is the number of the message.
 func (*ProposalCleared) Kind() Kind { return KindProposalCleared }
 
-// PersonOf is nobody.
-func (*ProposalCleared) PersonOf() Person { return Person{} }
-
 // Kind is the number of the message.
 func (*ExchangeKeyMade) Kind() Kind { return KindExchangeKeyMade }
-
-// PersonOf is nobody.
-func (*ExchangeKeyMade) PersonOf() Person { return Person{} }
 
 // Kind is the number of the message.
 func (*PeerDecided) Kind() Kind { return KindPeerDecided }
 
-// PersonOf is nobody.
-func (*PeerDecided) PersonOf() Person { return Person{} }
-
 // Kind is the number of the message.
 func (*PeerRenewed) Kind() Kind { return KindPeerRenewed }
-
-// PersonOf is nobody.
-func (*PeerRenewed) PersonOf() Person { return Person{} }
 
 // Kind is the number of the message.
 func (*PeerReached) Kind() Kind { return KindPeerReached }
 
-// PersonOf is nobody.
-func (*PeerReached) PersonOf() Person { return Person{} }
-
 // Kind is the number of the message.
 func (*Arrived) Kind() Kind { return KindArrived }
-
-// PersonOf is whom the message is about.
-func (m *Arrived) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*ArrivalEnded) Kind() Kind { return KindArrivalEnded }
 
-// PersonOf is whom the message is about.
-func (m *ArrivalEnded) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*Heard) Kind() Kind { return KindHeard }
-
-// PersonOf is whom the message is about.
-func (m *Heard) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*SetAside) Kind() Kind { return KindSetAside }
 
-// PersonOf is whom the message is about.
-func (m *SetAside) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*Followed) Kind() Kind { return KindFollowed }
-
-// PersonOf is whom the message is about.
-func (m *Followed) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*FollowEnded) Kind() Kind { return KindFollowEnded }
 
-// PersonOf is nobody.
-func (*FollowEnded) PersonOf() Person { return Person{} }
-
 // Kind is the number of the message.
 func (*RoundCalled) Kind() Kind { return KindRoundCalled }
-
-// PersonOf is nobody.
-func (*RoundCalled) PersonOf() Person { return Person{} }
 
 // Kind is the number of the message.
 func (*RoundEnded) Kind() Kind { return KindRoundEnded }
 
-// PersonOf is nobody.
-func (*RoundEnded) PersonOf() Person { return Person{} }
-
 // Kind is the number of the message.
 func (*RoundExcused) Kind() Kind { return KindRoundExcused }
-
-// PersonOf is whom the message is about.
-func (m *RoundExcused) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*AreaDeclared) Kind() Kind { return KindAreaDeclared }
 
-// PersonOf is nobody.
-func (*AreaDeclared) PersonOf() Person { return Person{} }
-
 // Kind is the number of the message.
 func (*AreaRegraded) Kind() Kind { return KindAreaRegraded }
-
-// PersonOf is nobody.
-func (*AreaRegraded) PersonOf() Person { return Person{} }
 
 // Kind is the number of the message.
 func (*AreaLifted) Kind() Kind { return KindAreaLifted }
 
-// PersonOf is nobody.
-func (*AreaLifted) PersonOf() Person { return Person{} }
-
 // Kind is the number of the message.
 func (*AreaEdition) Kind() Kind { return KindAreaEdition }
-
-// PersonOf is nobody.
-func (*AreaEdition) PersonOf() Person { return Person{} }
 
 // Kind is the number of the message.
 func (*VehicleApplied) Kind() Kind { return KindVehicleApplied }
 
-// PersonOf is nobody.
-func (*VehicleApplied) PersonOf() Person { return Person{} }
-
 // Kind is the number of the message.
 func (*VehicleDecided) Kind() Kind { return KindVehicleDecided }
-
-// PersonOf is nobody.
-func (*VehicleDecided) PersonOf() Person { return Person{} }
 
 // Kind is the number of the message.
 func (*DiseasePublished) Kind() Kind { return KindDiseasePublished }
 
-// PersonOf is nobody.
-func (*DiseasePublished) PersonOf() Person { return Person{} }
-
 // Kind is the number of the message.
 func (*OutbreakDecided) Kind() Kind { return KindOutbreakDecided }
-
-// PersonOf is nobody.
-func (*OutbreakDecided) PersonOf() Person { return Person{} }
 
 // Kind is the number of the message.
 func (*MeasureImposed) Kind() Kind { return KindMeasureImposed }
 
-// PersonOf is whom the message is about.
-func (m *MeasureImposed) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*MeasureLifted) Kind() Kind { return KindMeasureLifted }
-
-// PersonOf is whom the message is about.
-func (m *MeasureLifted) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*LiftContested) Kind() Kind { return KindLiftContested }
 
-// PersonOf is whom the message is about.
-func (m *LiftContested) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*SchedulePublished) Kind() Kind { return KindSchedulePublished }
 
-// PersonOf is nobody.
-func (*SchedulePublished) PersonOf() Person { return Person{} }
+// PersonOf is whom a fact is about: its field person, or the zero Person without one.
+func PersonOf(f Body) Person {
+	switch m := f.(type) {
+	case *CitizenApplied:
+		return m.Person
+	case *Declared:
+		return m.Person
+	case *Restricted:
+		return m.Person
+	case *Released:
+		return m.Person
+	case *GuardianBound:
+		return m.Person
+	case *Corrected:
+		return m.Person
+	case *Joined:
+		return m.Person
+	case *Parted:
+		return m.Person
+	case *Discharged:
+		return m.Person
+	case *Proposed:
+		return m.Person
+	case *Appealed:
+		return m.Person
+	case *AppealAnswered:
+		return m.Person
+	case *Lead:
+		return m.Person
+	case *FollowedUp:
+		return m.Person
+	case *Documented:
+		return m.Person
+	case *ReleaseContested:
+		return m.Person
+	case *ContactListed:
+		return m.Person
+	case *RowWithdrawn:
+		return m.Person
+	case *LeadMatched:
+		return m.Person
+	case *RowsRevised:
+		return m.Person
+	case *ReadAlone:
+		return m.Person
+	case *AppealDetailed:
+		return m.Person
+	case *DeclarationWithdrawn:
+		return m.Person
+	case *Consented:
+		return m.Person
+	case *HelpRequested:
+		return m.Person
+	case *DeclarationDetailed:
+		return m.Person
+	case *RequestDated:
+		return m.Person
+	case *SlipIssued:
+		return m.Person
+	case *SessionOpened:
+		return m.Person
+	case *SessionEnded:
+		return m.Person
+	case *PreservationOrdered:
+		return m.Person
+	case *PreservationLifted:
+		return m.Person
+	case *PersonErased:
+		return m.Person
+	case *TestEntered:
+		return m.Person
+	case *EnteredTestVoided:
+		return m.Person
+	case *Arrived:
+		return m.Person
+	case *ArrivalEnded:
+		return m.Person
+	case *Heard:
+		return m.Person
+	case *SetAside:
+		return m.Person
+	case *Followed:
+		return m.Person
+	case *RoundExcused:
+		return m.Person
+	case *MeasureImposed:
+		return m.Person
+	case *MeasureLifted:
+		return m.Person
+	case *LiftContested:
+		return m.Person
+	}
+	return Person{}
+}
 
 // A person applied for a code. Name, number and telephone stand only inside
 // sealed: AES-256-GCM, the person's pseudonym as associated data.
@@ -1235,9 +642,6 @@ type CitizenApplied struct {
 	Guardian     Person // pseudonym of the guardian; empty: none
 	Was          ID     // that it had before its guardian was erased, and keeps
 }
-
-// Reset empties the message and keeps its memory.
-func (m *CitizenApplied) Reset() { *m = CitizenApplied{} }
 
 // Append encodes the message behind dst.
 func (m *CitizenApplied) Append(dst []byte) []byte {
@@ -1267,15 +671,6 @@ func (m *CitizenApplied) Append(dst []byte) []byte {
 		dst = protowire.AppendBytes(append(dst, 0x4a), m.Was[:])
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *CitizenApplied) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *CitizenApplied) read(r reader) bool {
@@ -1316,9 +711,6 @@ type SchedulePublished struct {
 	At       int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *SchedulePublished) Reset() { *m = SchedulePublished{} }
-
 // Append encodes the message behind dst.
 func (m *SchedulePublished) Append(dst []byte) []byte {
 	if len(m.Name) > 0 {
@@ -1340,15 +732,6 @@ func (m *SchedulePublished) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *SchedulePublished) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *SchedulePublished) read(r reader) bool {
@@ -1386,9 +769,6 @@ type RoundCalled struct {
 	At        int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *RoundCalled) Reset() { *m = RoundCalled{} }
-
 // Append encodes the message behind dst.
 func (m *RoundCalled) Append(dst []byte) []byte {
 	if len(m.Title) > 0 {
@@ -1416,15 +796,6 @@ func (m *RoundCalled) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x40), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *RoundCalled) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *RoundCalled) read(r reader) bool {
@@ -1465,9 +836,6 @@ type RoundEnded struct {
 	At        int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *RoundEnded) Reset() { *m = RoundEnded{} }
-
 // Append encodes the message behind dst.
 func (m *RoundEnded) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Round[:])
@@ -1493,15 +861,6 @@ func (m *RoundEnded) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x40), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *RoundEnded) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *RoundEnded) read(r reader) bool {
@@ -1540,9 +899,6 @@ type DiseasePublished struct {
 	At       int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *DiseasePublished) Reset() { *m = DiseasePublished{} }
-
 // Append encodes the message behind dst.
 func (m *DiseasePublished) Append(dst []byte) []byte {
 	if len(m.Disease) > 0 {
@@ -1564,15 +920,6 @@ func (m *DiseasePublished) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *DiseasePublished) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *DiseasePublished) read(r reader) bool {
@@ -1612,9 +959,6 @@ type OutbreakDecided struct {
 	DeclaredAt int64 // of the newest declaration that a renewal or ending knew; 1: it knew none; none: not stated
 }
 
-// Reset empties the message and keeps its memory.
-func (m *OutbreakDecided) Reset() { *m = OutbreakDecided{} }
-
 // Append encodes the message behind dst.
 func (m *OutbreakDecided) Append(dst []byte) []byte {
 	if len(m.Disease) > 0 {
@@ -1651,15 +995,6 @@ func (m *OutbreakDecided) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x58), uint64(m.DeclaredAt))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *OutbreakDecided) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *OutbreakDecided) read(r reader) bool {
@@ -1711,9 +1046,6 @@ type MeasureImposed struct {
 	Former   string
 }
 
-// Reset empties the message and keeps its memory.
-func (m *MeasureImposed) Reset() { *m = MeasureImposed{} }
-
 // Append encodes the message behind dst.
 func (m *MeasureImposed) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -1754,15 +1086,6 @@ func (m *MeasureImposed) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0xfa, 0x3), m.Former)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *MeasureImposed) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *MeasureImposed) read(r reader) bool {
@@ -1831,15 +1154,6 @@ func (m *NamedMeasure) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *NamedMeasure) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *NamedMeasure) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -1872,9 +1186,6 @@ type MeasureLifted struct {
 	Former   string
 }
 
-// Reset empties the message and keeps its memory.
-func (m *MeasureLifted) Reset() { *m = MeasureLifted{Measures: m.Measures[:0]} }
-
 // Append encodes the message behind dst.
 func (m *MeasureLifted) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -1901,15 +1212,6 @@ func (m *MeasureLifted) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0xfa, 0x3), m.Former)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *MeasureLifted) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *MeasureLifted) read(r reader) bool {
@@ -1947,9 +1249,6 @@ type LiftContested struct {
 	At     int64 // that fact's
 }
 
-// Reset empties the message and keeps its memory.
-func (m *LiftContested) Reset() { *m = LiftContested{} }
-
 // Append encodes the message behind dst.
 func (m *LiftContested) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -1958,15 +1257,6 @@ func (m *LiftContested) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *LiftContested) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *LiftContested) read(r reader) bool {
@@ -1999,9 +1289,6 @@ type RoundExcused struct {
 	Former   string
 }
 
-// Reset empties the message and keeps its memory.
-func (m *RoundExcused) Reset() { *m = RoundExcused{} }
-
 // Append encodes the message behind dst.
 func (m *RoundExcused) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -2031,15 +1318,6 @@ func (m *RoundExcused) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0xfa, 0x3), m.Former)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *RoundExcused) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *RoundExcused) read(r reader) bool {
@@ -2086,9 +1364,6 @@ type AreaDeclared struct {
 	At       int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *AreaDeclared) Reset() { *m = AreaDeclared{} }
-
 // Append encodes the message behind dst.
 func (m *AreaDeclared) Append(dst []byte) []byte {
 	if len(m.Division) > 0 {
@@ -2122,15 +1397,6 @@ func (m *AreaDeclared) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x50), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *AreaDeclared) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *AreaDeclared) read(r reader) bool {
@@ -2178,9 +1444,6 @@ type AreaRegraded struct {
 	Until    int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *AreaRegraded) Reset() { *m = AreaRegraded{} }
-
 // Append encodes the message behind dst.
 func (m *AreaRegraded) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Area[:])
@@ -2215,15 +1478,6 @@ func (m *AreaRegraded) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x58), uint64(m.Until))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *AreaRegraded) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *AreaRegraded) read(r reader) bool {
@@ -2271,9 +1525,6 @@ type AreaLifted struct {
 	At       int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *AreaLifted) Reset() { *m = AreaLifted{} }
-
 // Append encodes the message behind dst.
 func (m *AreaLifted) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Area[:])
@@ -2302,15 +1553,6 @@ func (m *AreaLifted) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x48), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *AreaLifted) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *AreaLifted) read(r reader) bool {
@@ -2352,9 +1594,6 @@ type AreaEdition struct {
 	At        int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *AreaEdition) Reset() { *m = AreaEdition{Places: m.Places[:0]} }
-
 // Append encodes the message behind dst.
 func (m *AreaEdition) Append(dst []byte) []byte {
 	if m.Published != 0 {
@@ -2380,15 +1619,6 @@ func (m *AreaEdition) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x38), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *AreaEdition) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *AreaEdition) read(r reader) bool {
@@ -2457,15 +1687,6 @@ func (m *EditionPlace) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *EditionPlace) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *EditionPlace) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -2501,9 +1722,6 @@ type Declared struct {
 	Apart       bool    // it displaces only declarations that say the same; from version 6 of the rules
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Declared) Reset() { *m = Declared{} }
-
 // Append encodes the message behind dst.
 func (m *Declared) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -2526,15 +1744,6 @@ func (m *Declared) Append(dst []byte) []byte {
 		dst = append(dst, 0x38, 1)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Declared) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Declared) read(r reader) bool {
@@ -2618,9 +1827,6 @@ type Restricted struct {
 	RecursFrom int64
 	Former     string
 }
-
-// Reset empties the message and keeps its memory.
-func (m *Restricted) Reset() { *m = Restricted{} }
 
 // Append encodes the message behind dst.
 func (m *Restricted) Append(dst []byte) []byte {
@@ -2724,15 +1930,6 @@ func (m *Restricted) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Restricted) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *Restricted) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -2831,9 +2028,6 @@ type Released struct {
 	Former  string
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Released) Reset() { *m = Released{Restrictions: m.Restrictions[:0]} }
-
 // Append encodes the message behind dst.
 func (m *Released) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -2874,15 +2068,6 @@ func (m *Released) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0xfa, 0x3), m.Former)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Released) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Released) read(r reader) bool {
@@ -2929,9 +2114,6 @@ type ReleaseContested struct {
 	At      int64 // of that fact
 }
 
-// Reset empties the message and keeps its memory.
-func (m *ReleaseContested) Reset() { *m = ReleaseContested{} }
-
 // Append encodes the message behind dst.
 func (m *ReleaseContested) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -2940,15 +2122,6 @@ func (m *ReleaseContested) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *ReleaseContested) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *ReleaseContested) read(r reader) bool {
@@ -2987,9 +2160,6 @@ type RuleSetPublished struct {
 	Knew     []ID
 	Retracts []ID // those of them that it takes back, by name or through a copy
 }
-
-// Reset empties the message and keeps its memory.
-func (m *RuleSetPublished) Reset() { *m = RuleSetPublished{Knew: m.Knew[:0], Retracts: m.Retracts[:0]} }
 
 // Append encodes the message behind dst.
 func (m *RuleSetPublished) Append(dst []byte) []byte {
@@ -3030,15 +2200,6 @@ func (m *RuleSetPublished) Append(dst []byte) []byte {
 		dst = protowire.AppendBytes(append(dst, 0x62), m.Retracts[i][:])
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *RuleSetPublished) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *RuleSetPublished) read(r reader) bool {
@@ -3084,9 +2245,6 @@ type ExchangeKeyMade struct {
 	Sealed []byte // the private keys; empty: those made before `at` are retired
 }
 
-// Reset empties the message and keeps its memory.
-func (m *ExchangeKeyMade) Reset() { *m = ExchangeKeyMade{} }
-
 // Append encodes the message behind dst.
 func (m *ExchangeKeyMade) Append(dst []byte) []byte {
 	if m.At != 0 {
@@ -3099,15 +2257,6 @@ func (m *ExchangeKeyMade) Append(dst []byte) []byte {
 		dst = protowire.AppendBytes(append(dst, 0x1a), m.Sealed)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *ExchangeKeyMade) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *ExchangeKeyMade) read(r reader) bool {
@@ -3139,9 +2288,6 @@ type PeerDecided struct {
 	Since     int64 // from when the peer has been trusted without a break; 0: at
 	CardSince int64 // likewise, by this card
 }
-
-// Reset empties the message and keeps its memory.
-func (m *PeerDecided) Reset() { *m = PeerDecided{} }
 
 // Append encodes the message behind dst.
 func (m *PeerDecided) Append(dst []byte) []byte {
@@ -3176,15 +2322,6 @@ func (m *PeerDecided) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x50), uint64(m.CardSince))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *PeerDecided) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *PeerDecided) read(r reader) bool {
@@ -3226,9 +2363,6 @@ type PeerRenewed struct {
 	Authorities string
 }
 
-// Reset empties the message and keeps its memory.
-func (m *PeerRenewed) Reset() { *m = PeerRenewed{} }
-
 // Append encodes the message behind dst.
 func (m *PeerRenewed) Append(dst []byte) []byte {
 	if len(m.Province) > 0 {
@@ -3247,15 +2381,6 @@ func (m *PeerRenewed) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0x2a), m.Authorities)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *PeerRenewed) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *PeerRenewed) read(r reader) bool {
@@ -3285,9 +2410,6 @@ type PeerReached struct {
 	Day      string // of the file
 }
 
-// Reset empties the message and keeps its memory.
-func (m *PeerReached) Reset() { *m = PeerReached{} }
-
 // Append encodes the message behind dst.
 func (m *PeerReached) Append(dst []byte) []byte {
 	if len(m.Province) > 0 {
@@ -3300,15 +2422,6 @@ func (m *PeerReached) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0x1a), m.Day)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *PeerReached) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *PeerReached) read(r reader) bool {
@@ -3342,9 +2455,6 @@ type Arrived struct {
 	Sealed       []byte // number and telephone
 	Arrival      ID     // the same for every repeat of the request
 }
-
-// Reset empties the message and keeps its memory.
-func (m *Arrived) Reset() { *m = Arrived{From: m.From[:0]} }
 
 // Append encodes the message behind dst.
 func (m *Arrived) Append(dst []byte) []byte {
@@ -3382,15 +2492,6 @@ func (m *Arrived) Append(dst []byte) []byte {
 	}
 	dst = protowire.AppendBytes(append(dst, 0x62), m.Arrival[:])
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Arrived) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Arrived) read(r reader) bool {
@@ -3447,15 +2548,6 @@ func (m *ArrivalOrigin) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *ArrivalOrigin) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *ArrivalOrigin) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -3479,9 +2571,6 @@ type ArrivalEnded struct {
 	At        int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *ArrivalEnded) Reset() { *m = ArrivalEnded{} }
-
 // Append encodes the message behind dst.
 func (m *ArrivalEnded) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -3496,15 +2585,6 @@ func (m *ArrivalEnded) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x28), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *ArrivalEnded) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *ArrivalEnded) read(r reader) bool {
@@ -3543,11 +2623,6 @@ type Heard struct {
 	Ended      []ID  // tests and measures
 	CompleteAt int64 // it has what all sites of the province recorded before; 0: not stated
 	Documents  []ID  // whose records it has: the one asked about, then those joined there
-}
-
-// Reset empties the message and keeps its memory.
-func (m *Heard) Reset() {
-	*m = Heard{Tests: m.Tests[:0], Doses: m.Doses[:0], Measures: m.Measures[:0], Ended: m.Ended[:0], Documents: m.Documents[:0]}
 }
 
 // Append encodes the message behind dst.
@@ -3594,15 +2669,6 @@ func (m *Heard) Append(dst []byte) []byte {
 		dst = protowire.AppendBytes(append(dst, 0x72), m.Documents[i][:])
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Heard) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Heard) read(r reader) bool {
@@ -3689,15 +2755,6 @@ func (m *HeardTest) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *HeardTest) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *HeardTest) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -3744,15 +2801,6 @@ func (m *HeardDose) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0x1a), m.Product)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *HeardDose) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *HeardDose) read(r reader) bool {
@@ -3813,15 +2861,6 @@ func (m *HeardMeasure) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *HeardMeasure) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *HeardMeasure) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -3864,9 +2903,6 @@ type SetAside struct {
 	Former   string
 }
 
-// Reset empties the message and keeps its memory.
-func (m *SetAside) Reset() { *m = SetAside{} }
-
 // Append encodes the message behind dst.
 func (m *SetAside) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -3902,15 +2938,6 @@ func (m *SetAside) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0xfa, 0x3), m.Former)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *SetAside) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *SetAside) read(r reader) bool {
@@ -3960,9 +2987,6 @@ type Followed struct {
 	Exempt  bool   // from the quota: a check of an arrival that is held
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Followed) Reset() { *m = Followed{} }
-
 // Append encodes the message behind dst.
 func (m *Followed) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -3991,15 +3015,6 @@ func (m *Followed) Append(dst []byte) []byte {
 		dst = append(dst, 0x48, 1)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Followed) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Followed) read(r reader) bool {
@@ -4037,9 +3052,6 @@ type FollowEnded struct {
 	At     int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *FollowEnded) Reset() { *m = FollowEnded{} }
-
 // Append encodes the message behind dst.
 func (m *FollowEnded) Append(dst []byte) []byte {
 	if len(m.Peer) > 0 {
@@ -4052,15 +3064,6 @@ func (m *FollowEnded) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *FollowEnded) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *FollowEnded) read(r reader) bool {
@@ -4087,9 +3090,6 @@ type GuardianBound struct {
 	Operator string
 }
 
-// Reset empties the message and keeps its memory.
-func (m *GuardianBound) Reset() { *m = GuardianBound{} }
-
 // Append encodes the message behind dst.
 func (m *GuardianBound) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -4101,15 +3101,6 @@ func (m *GuardianBound) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0x22), m.Operator)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *GuardianBound) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *GuardianBound) read(r reader) bool {
@@ -4145,9 +3136,6 @@ type Joined struct {
 	Former   string
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Joined) Reset() { *m = Joined{} }
-
 // Append encodes the message behind dst.
 func (m *Joined) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -4174,15 +3162,6 @@ func (m *Joined) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0xfa, 0x3), m.Former)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Joined) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Joined) read(r reader) bool {
@@ -4227,9 +3206,6 @@ type Parted struct {
 	Former     string
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Parted) Reset() { *m = Parted{Joins: m.Joins[:0]} }
-
 // Append encodes the message behind dst.
 func (m *Parted) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -4259,15 +3235,6 @@ func (m *Parted) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0xfa, 0x3), m.Former)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Parted) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Parted) read(r reader) bool {
@@ -4325,9 +3292,6 @@ type Discharged struct {
 	Former  string
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Discharged) Reset() { *m = Discharged{} }
-
 // Append encodes the message behind dst.
 func (m *Discharged) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -4371,15 +3335,6 @@ func (m *Discharged) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0xfa, 0x3), m.Former)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Discharged) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Discharged) read(r reader) bool {
@@ -4431,9 +3386,6 @@ type Corrected struct {
 	Former   string
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Corrected) Reset() { *m = Corrected{} }
-
 // Append encodes the message behind dst.
 func (m *Corrected) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -4451,15 +3403,6 @@ func (m *Corrected) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0xfa, 0x3), m.Former)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Corrected) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Corrected) read(r reader) bool {
@@ -4501,9 +3444,6 @@ type ListOpened struct {
 	Adds      bool // it was opened for rows that add, as mended ones do
 	Former    string
 }
-
-// Reset empties the message and keeps its memory.
-func (m *ListOpened) Reset() { *m = ListOpened{} }
 
 // Append encodes the message behind dst.
 func (m *ListOpened) Append(dst []byte) []byte {
@@ -4547,15 +3487,6 @@ func (m *ListOpened) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0xfa, 0x3), m.Former)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *ListOpened) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *ListOpened) read(r reader) bool {
@@ -4607,9 +3538,6 @@ type SupplierNamed struct {
 	At       int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *SupplierNamed) Reset() { *m = SupplierNamed{} }
-
 // Append encodes the message behind dst.
 func (m *SupplierNamed) Append(dst []byte) []byte {
 	if len(m.Supplier) > 0 {
@@ -4640,15 +3568,6 @@ func (m *SupplierNamed) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x48), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *SupplierNamed) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *SupplierNamed) read(r reader) bool {
@@ -4689,9 +3608,6 @@ type SupplierDelivered struct {
 	At         int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *SupplierDelivered) Reset() { *m = SupplierDelivered{} }
-
 // Append encodes the message behind dst.
 func (m *SupplierDelivered) Append(dst []byte) []byte {
 	if len(m.Supplier) > 0 {
@@ -4713,15 +3629,6 @@ func (m *SupplierDelivered) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *SupplierDelivered) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *SupplierDelivered) read(r reader) bool {
@@ -4756,9 +3663,6 @@ type ReportedTest struct {
 	Report     string // which one was seen
 }
 
-// Reset empties the message and keeps its memory.
-func (m *ReportedTest) Reset() { *m = ReportedTest{} }
-
 // Append encodes the message behind dst.
 func (m *ReportedTest) Append(dst []byte) []byte {
 	if len(m.Province) > 0 {
@@ -4780,15 +3684,6 @@ func (m *ReportedTest) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0x32), m.Report)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *ReportedTest) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *ReportedTest) read(r reader) bool {
@@ -4823,9 +3718,6 @@ type TestEntered struct {
 	At       int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *TestEntered) Reset() { *m = TestEntered{Test: ReportedTest{}} }
-
 // Append encodes the message behind dst.
 func (m *TestEntered) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -4846,15 +3738,6 @@ func (m *TestEntered) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *TestEntered) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *TestEntered) read(r reader) bool {
@@ -4891,9 +3774,6 @@ type EnteredTestVoided struct {
 	Former   string
 }
 
-// Reset empties the message and keeps its memory.
-func (m *EnteredTestVoided) Reset() { *m = EnteredTestVoided{Test: ReportedTest{}} }
-
 // Append encodes the message behind dst.
 func (m *EnteredTestVoided) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -4920,15 +3800,6 @@ func (m *EnteredTestVoided) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0xfa, 0x3), m.Former)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *EnteredTestVoided) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *EnteredTestVoided) read(r reader) bool {
@@ -4968,9 +3839,6 @@ type Proposed struct {
 	Former      string
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Proposed) Reset() { *m = Proposed{} }
-
 // Append encodes the message behind dst.
 func (m *Proposed) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -4991,15 +3859,6 @@ func (m *Proposed) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0xfa, 0x3), m.Former)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Proposed) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Proposed) read(r reader) bool {
@@ -5162,15 +4021,6 @@ func (m *OtherRow) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *OtherRow) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *OtherRow) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -5200,9 +4050,6 @@ type RowsRevised struct {
 	Former    string
 }
 
-// Reset empties the message and keeps its memory.
-func (m *RowsRevised) Reset() { *m = RowsRevised{Rows: m.Rows[:0], Documents: m.Documents[:0]} }
-
 // Append encodes the message behind dst.
 func (m *RowsRevised) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -5225,15 +4072,6 @@ func (m *RowsRevised) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0xfa, 0x3), m.Former)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *RowsRevised) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *RowsRevised) read(r reader) bool {
@@ -5277,9 +4115,6 @@ type ReadAlone struct {
 	Former    string
 }
 
-// Reset empties the message and keeps its memory.
-func (m *ReadAlone) Reset() { *m = ReadAlone{Documents: m.Documents[:0]} }
-
 // Append encodes the message behind dst.
 func (m *ReadAlone) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -5297,15 +4132,6 @@ func (m *ReadAlone) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0xfa, 0x3), m.Former)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *ReadAlone) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *ReadAlone) read(r reader) bool {
@@ -5359,15 +4185,6 @@ func (m *RevisedRow) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *RevisedRow) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *RevisedRow) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -5397,9 +4214,6 @@ type RowWithdrawn struct {
 	List     ID
 }
 
-// Reset empties the message and keeps its memory.
-func (m *RowWithdrawn) Reset() { *m = RowWithdrawn{} }
-
 // Append encodes the message behind dst.
 func (m *RowWithdrawn) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -5414,15 +4228,6 @@ func (m *RowWithdrawn) Append(dst []byte) []byte {
 		dst = protowire.AppendBytes(append(dst, 0x2a), m.List[:])
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *RowWithdrawn) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *RowWithdrawn) read(r reader) bool {
@@ -5455,9 +4260,6 @@ type RowErased struct {
 	Events  []ID // digests by which the row is known on another list
 }
 
-// Reset empties the message and keeps its memory.
-func (m *RowErased) Reset() { *m = RowErased{Events: m.Events[:0]} }
-
 // Append encodes the message behind dst.
 func (m *RowErased) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.List[:])
@@ -5475,15 +4277,6 @@ func (m *RowErased) Append(dst []byte) []byte {
 		dst = protowire.AppendBytes(append(dst, 0x32), m.Events[i][:])
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *RowErased) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *RowErased) read(r reader) bool {
@@ -5517,9 +4310,6 @@ type RowsSigned struct {
 	At     int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *RowsSigned) Reset() { *m = RowsSigned{} }
-
 // Append encodes the message behind dst.
 func (m *RowsSigned) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.List[:])
@@ -5531,15 +4321,6 @@ func (m *RowsSigned) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *RowsSigned) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *RowsSigned) read(r reader) bool {
@@ -5569,9 +4350,6 @@ type ListSeen struct {
 	At     int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *ListSeen) Reset() { *m = ListSeen{} }
-
 // Append encodes the message behind dst.
 func (m *ListSeen) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.List[:])
@@ -5588,15 +4366,6 @@ func (m *ListSeen) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x28), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *ListSeen) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *ListSeen) read(r reader) bool {
@@ -5628,9 +4397,6 @@ type LeadMatched struct {
 	At          int64  // of the restriction
 }
 
-// Reset empties the message and keeps its memory.
-func (m *LeadMatched) Reset() { *m = LeadMatched{} }
-
 // Append encodes the message behind dst.
 func (m *LeadMatched) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -5643,15 +4409,6 @@ func (m *LeadMatched) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x28), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *LeadMatched) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *LeadMatched) read(r reader) bool {
@@ -5683,9 +4440,6 @@ type ContactListed struct {
 	Sealed []byte // as in CitizenApplied
 }
 
-// Reset empties the message and keeps its memory.
-func (m *ContactListed) Reset() { *m = ContactListed{} }
-
 // Append encodes the message behind dst.
 func (m *ContactListed) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -5702,15 +4456,6 @@ func (m *ContactListed) Append(dst []byte) []byte {
 		dst = protowire.AppendBytes(append(dst, 0x2a), m.Sealed)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *ContactListed) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *ContactListed) read(r reader) bool {
@@ -5743,9 +4488,6 @@ type ListApproved struct {
 	Edition  uint32 // which of its reference it is, by the approvals that its carrier held; 0: not counted
 }
 
-// Reset empties the message and keeps its memory.
-func (m *ListApproved) Reset() { *m = ListApproved{} }
-
 // Append encodes the message behind dst.
 func (m *ListApproved) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.List[:])
@@ -5765,15 +4507,6 @@ func (m *ListApproved) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.Edition))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *ListApproved) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *ListApproved) read(r reader) bool {
@@ -5809,9 +4542,6 @@ type ListWithdrawn struct {
 	Former   string
 }
 
-// Reset empties the message and keeps its memory.
-func (m *ListWithdrawn) Reset() { *m = ListWithdrawn{} }
-
 // Append encodes the message behind dst.
 func (m *ListWithdrawn) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.List[:])
@@ -5834,15 +4564,6 @@ func (m *ListWithdrawn) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0xfa, 0x3), m.Former)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *ListWithdrawn) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *ListWithdrawn) read(r reader) bool {
@@ -5883,9 +4604,6 @@ type Appealed struct {
 	Former      string
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Appealed) Reset() { *m = Appealed{} }
-
 // Append encodes the message behind dst.
 func (m *Appealed) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -5917,15 +4635,6 @@ func (m *Appealed) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0xfa, 0x3), m.Former)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Appealed) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Appealed) read(r reader) bool {
@@ -5971,11 +4680,6 @@ type AppealDetailed struct {
 	Measures     []NamedMeasure // of other diseases than COVID-19; from version 7 of the rules
 }
 
-// Reset empties the message and keeps its memory.
-func (m *AppealDetailed) Reset() {
-	*m = AppealDetailed{Restrictions: m.Restrictions[:0], Tests: m.Tests[:0], Joins: m.Joins[:0], Measures: m.Measures[:0]}
-}
-
 // Append encodes the message behind dst.
 func (m *AppealDetailed) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -6001,15 +4705,6 @@ func (m *AppealDetailed) Append(dst []byte) []byte {
 		dst = shut(m.Measures[i].Append(b), start)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *AppealDetailed) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *AppealDetailed) read(r reader) bool {
@@ -6072,15 +4767,6 @@ func (m *AppealedTest) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *AppealedTest) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *AppealedTest) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -6106,9 +4792,6 @@ type DeclarationWithdrawn struct {
 	At          int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *DeclarationWithdrawn) Reset() { *m = DeclarationWithdrawn{} }
-
 // Append encodes the message behind dst.
 func (m *DeclarationWithdrawn) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -6117,15 +4800,6 @@ func (m *DeclarationWithdrawn) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *DeclarationWithdrawn) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *DeclarationWithdrawn) read(r reader) bool {
@@ -6158,9 +4832,6 @@ type Consented struct {
 	Former   string
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Consented) Reset() { *m = Consented{} }
-
 // Append encodes the message behind dst.
 func (m *Consented) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -6192,15 +4863,6 @@ func (m *Consented) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0xfa, 0x3), m.Former)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Consented) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Consented) read(r reader) bool {
@@ -6241,9 +4903,6 @@ type DeclarationDetailed struct {
 	At          int64 // of the declaration
 }
 
-// Reset empties the message and keeps its memory.
-func (m *DeclarationDetailed) Reset() { *m = DeclarationDetailed{} }
-
 // Append encodes the message behind dst.
 func (m *DeclarationDetailed) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -6255,15 +4914,6 @@ func (m *DeclarationDetailed) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *DeclarationDetailed) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *DeclarationDetailed) read(r reader) bool {
@@ -6292,9 +4942,6 @@ type RequestDated struct {
 	Carrier string // that it came to
 }
 
-// Reset empties the message and keeps its memory.
-func (m *RequestDated) Reset() { *m = RequestDated{} }
-
 // Append encodes the message behind dst.
 func (m *RequestDated) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -6306,15 +4953,6 @@ func (m *RequestDated) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0x22), m.Carrier)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *RequestDated) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *RequestDated) read(r reader) bool {
@@ -6346,9 +4984,6 @@ type HelpRequested struct {
 	At       int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *HelpRequested) Reset() { *m = HelpRequested{} }
-
 // Append encodes the message behind dst.
 func (m *HelpRequested) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -6371,15 +5006,6 @@ func (m *HelpRequested) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x38), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *HelpRequested) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *HelpRequested) read(r reader) bool {
@@ -6420,9 +5046,6 @@ type AppealAnswered struct {
 	Former   string
 }
 
-// Reset empties the message and keeps its memory.
-func (m *AppealAnswered) Reset() { *m = AppealAnswered{} }
-
 // Append encodes the message behind dst.
 func (m *AppealAnswered) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -6452,15 +5075,6 @@ func (m *AppealAnswered) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0xfa, 0x3), m.Former)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *AppealAnswered) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *AppealAnswered) read(r reader) bool {
@@ -6507,9 +5121,6 @@ type Lead struct {
 	Reference string // of its row, where that has its own
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Lead) Reset() { *m = Lead{} }
-
 // Append encodes the message behind dst.
 func (m *Lead) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -6536,15 +5147,6 @@ func (m *Lead) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0x4a), m.Reference)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Lead) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Lead) read(r reader) bool {
@@ -6590,9 +5192,6 @@ type FollowedUp struct {
 	At       int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *FollowedUp) Reset() { *m = FollowedUp{} }
-
 // Append encodes the message behind dst.
 func (m *FollowedUp) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -6622,15 +5221,6 @@ func (m *FollowedUp) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x50), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *FollowedUp) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *FollowedUp) read(r reader) bool {
@@ -6673,9 +5263,6 @@ type Documented struct {
 	Sealed       []byte // the number, as in CitizenApplied
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Documented) Reset() { *m = Documented{} }
-
 // Append encodes the message behind dst.
 func (m *Documented) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -6692,15 +5279,6 @@ func (m *Documented) Append(dst []byte) []byte {
 		dst = protowire.AppendBytes(append(dst, 0x2a), m.Sealed)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Documented) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Documented) read(r reader) bool {
@@ -6734,9 +5312,6 @@ type SlipIssued struct {
 	ByProvince bool // the issuer is an officer of the province's own office
 }
 
-// Reset empties the message and keeps its memory.
-func (m *SlipIssued) Reset() { *m = SlipIssued{} }
-
 // Append encodes the message behind dst.
 func (m *SlipIssued) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -6757,15 +5332,6 @@ func (m *SlipIssued) Append(dst []byte) []byte {
 		dst = append(dst, 0x38, 1)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *SlipIssued) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *SlipIssued) read(r reader) bool {
@@ -6803,9 +5369,6 @@ type SessionOpened struct {
 	Until    int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *SessionOpened) Reset() { *m = SessionOpened{} }
-
 // Append encodes the message behind dst.
 func (m *SessionOpened) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -6826,15 +5389,6 @@ func (m *SessionOpened) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x38), uint64(m.Until))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *SessionOpened) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *SessionOpened) read(r reader) bool {
@@ -6869,9 +5423,6 @@ type SessionEnded struct {
 	At      int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *SessionEnded) Reset() { *m = SessionEnded{} }
-
 // Append encodes the message behind dst.
 func (m *SessionEnded) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -6883,15 +5434,6 @@ func (m *SessionEnded) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *SessionEnded) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *SessionEnded) read(r reader) bool {
@@ -6986,9 +5528,6 @@ type ProposalCleared struct {
 	Whole bool  // false: some rows are of other people, so it stays while it is open
 }
 
-// Reset empties the message and keeps its memory.
-func (m *ProposalCleared) Reset() { *m = ProposalCleared{} }
-
 // Append encodes the message behind dst.
 func (m *ProposalCleared) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Made[:])
@@ -6999,15 +5538,6 @@ func (m *ProposalCleared) Append(dst []byte) []byte {
 		dst = append(dst, 0x18, 1)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *ProposalCleared) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *ProposalCleared) read(r reader) bool {
@@ -7098,15 +5628,6 @@ func (m *ProposedRow) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *ProposedRow) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *ProposedRow) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -7133,9 +5654,6 @@ type ProposalDecided struct {
 	Key      ID     // digest of the request's idempotency key; empty: it had none
 	Former   string
 }
-
-// Reset empties the message and keeps its memory.
-func (m *ProposalDecided) Reset() { *m = ProposalDecided{} }
 
 // Append encodes the message behind dst.
 func (m *ProposalDecided) Append(dst []byte) []byte {
@@ -7165,15 +5683,6 @@ func (m *ProposalDecided) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0xfa, 0x3), m.Former)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *ProposalDecided) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *ProposalDecided) read(r reader) bool {
@@ -7213,9 +5722,6 @@ type ProposalApplied struct {
 	At        int64  // of the approval
 }
 
-// Reset empties the message and keeps its memory.
-func (m *ProposalApplied) Reset() { *m = ProposalApplied{} }
-
 // Append encodes the message behind dst.
 func (m *ProposalApplied) Append(dst []byte) []byte {
 	if len(m.Proposal) > 0 {
@@ -7234,15 +5740,6 @@ func (m *ProposalApplied) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x28), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *ProposalApplied) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *ProposalApplied) read(r reader) bool {
@@ -7275,11 +5772,6 @@ type PolicyPublished struct {
 	ApprovedAt int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *PolicyPublished) Reset() {
-	*m = PolicyPublished{Periods: m.Periods[:0], Replaces: m.Replaces[:0]}
-}
-
 // Append encodes the message behind dst.
 func (m *PolicyPublished) Append(dst []byte) []byte {
 	for i := range m.Periods {
@@ -7302,15 +5794,6 @@ func (m *PolicyPublished) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.ApprovedAt))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *PolicyPublished) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *PolicyPublished) read(r reader) bool {
@@ -7358,15 +5841,6 @@ func (m *Period) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Period) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *Period) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -7394,9 +5868,6 @@ type PreservationOrdered struct {
 	Source   string
 	At       int64
 }
-
-// Reset empties the message and keeps its memory.
-func (m *PreservationOrdered) Reset() { *m = PreservationOrdered{Others: m.Others[:0]} }
 
 // Append encodes the message behind dst.
 func (m *PreservationOrdered) Append(dst []byte) []byte {
@@ -7431,15 +5902,6 @@ func (m *PreservationOrdered) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x50), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *PreservationOrdered) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *PreservationOrdered) read(r reader) bool {
@@ -7487,11 +5949,6 @@ type PreservationLifted struct {
 	At       int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *PreservationLifted) Reset() {
-	*m = PreservationLifted{Others: m.Others[:0], Terms: m.Terms[:0]}
-}
-
 // Append encodes the message behind dst.
 func (m *PreservationLifted) Append(dst []byte) []byte {
 	if m.Person != (Person{}) {
@@ -7525,15 +5982,6 @@ func (m *PreservationLifted) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x50), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *PreservationLifted) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *PreservationLifted) read(r reader) bool {
@@ -7581,9 +6029,6 @@ type PersonErased struct {
 	Passports  []ID  // pseudonyms of their passports without a country, by which a text is known to name them
 }
 
-// Reset empties the message and keeps its memory.
-func (m *PersonErased) Reset() { *m = PersonErased{Others: m.Others[:0], Passports: m.Passports[:0]} }
-
 // Append encodes the message behind dst.
 func (m *PersonErased) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -7612,15 +6057,6 @@ func (m *PersonErased) Append(dst []byte) []byte {
 		dst = protowire.AppendBytes(append(dst, 0x4a), m.Passports[i][:])
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *PersonErased) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *PersonErased) read(r reader) bool {
@@ -7728,15 +6164,6 @@ func (m *RowOutcome) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *RowOutcome) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *RowOutcome) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -7777,15 +6204,6 @@ func (m *RowsReceipt) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *RowsReceipt) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *RowsReceipt) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -7814,9 +6232,6 @@ type ClosingOrdered struct {
 	DestroyDoses bool   // in place of those two
 	Backups      string // places, one a line
 }
-
-// Reset empties the message and keeps its memory.
-func (m *ClosingOrdered) Reset() { *m = ClosingOrdered{} }
 
 // Append encodes the message behind dst.
 func (m *ClosingOrdered) Append(dst []byte) []byte {
@@ -7848,15 +6263,6 @@ func (m *ClosingOrdered) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0x4a), m.Backups)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *ClosingOrdered) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *ClosingOrdered) read(r reader) bool {
@@ -7894,9 +6300,6 @@ type ClosingWaited struct {
 	Seconds uint32
 }
 
-// Reset empties the message and keeps its memory.
-func (m *ClosingWaited) Reset() { *m = ClosingWaited{} }
-
 // Append encodes the message behind dst.
 func (m *ClosingWaited) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Order[:])
@@ -7907,15 +6310,6 @@ func (m *ClosingWaited) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.Seconds))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *ClosingWaited) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *ClosingWaited) read(r reader) bool {
@@ -7942,9 +6336,6 @@ type ClosingCalledOff struct {
 	At       int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *ClosingCalledOff) Reset() { *m = ClosingCalledOff{} }
-
 // Append encodes the message behind dst.
 func (m *ClosingCalledOff) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Order[:])
@@ -7958,15 +6349,6 @@ func (m *ClosingCalledOff) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *ClosingCalledOff) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *ClosingCalledOff) read(r reader) bool {
@@ -7995,9 +6377,6 @@ type ClosingBegun struct {
 	At       int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *ClosingBegun) Reset() { *m = ClosingBegun{} }
-
 // Append encodes the message behind dst.
 func (m *ClosingBegun) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Order[:])
@@ -8011,15 +6390,6 @@ func (m *ClosingBegun) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *ClosingBegun) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *ClosingBegun) read(r reader) bool {
@@ -8054,9 +6424,6 @@ type VehicleApplied struct {
 	Operator string
 }
 
-// Reset empties the message and keeps its memory.
-func (m *VehicleApplied) Reset() { *m = VehicleApplied{Crew: m.Crew[:0]} }
-
 // Append encodes the message behind dst.
 func (m *VehicleApplied) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Pass[:])
@@ -8088,15 +6455,6 @@ func (m *VehicleApplied) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0x52), m.Operator)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *VehicleApplied) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *VehicleApplied) read(r reader) bool {
@@ -8143,9 +6501,6 @@ type VehicleDecided struct {
 	Sealed   []byte // the reason of a revocation
 }
 
-// Reset empties the message and keeps its memory.
-func (m *VehicleDecided) Reset() { *m = VehicleDecided{Crew: m.Crew[:0]} }
-
 // Append encodes the message behind dst.
 func (m *VehicleDecided) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Pass[:])
@@ -8174,15 +6529,6 @@ func (m *VehicleDecided) Append(dst []byte) []byte {
 		dst = protowire.AppendBytes(append(dst, 0x4a), m.Sealed)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *VehicleDecided) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *VehicleDecided) read(r reader) bool {
@@ -8304,13 +6650,6 @@ func (r *reader) skip(known uint64) {
 // bytes are the field's bytes, in place.
 func (r *reader) bytes() []byte { return r.buf[r.from:r.at:r.at] }
 
-// text is bytes that must be UTF-8.
-func (r *reader) text() []byte {
-	b := r.bytes()
-	r.check(utf8.Valid(b))
-	return b
-}
-
 func (r *reader) string() string {
 	s := r.copied[r.from:r.at]
 	r.check(utf8.ValidString(s))
@@ -8325,19 +6664,6 @@ func (r *reader) fill(dst []byte) {
 // message is a reader of the field as a message.
 func (r *reader) message() reader {
 	return reader{buf: r.buf, copied: r.copied, at: r.from, end: r.at}
-}
-
-// numbers adds 32-bit numbers that stand packed in the field.
-func (r *reader) numbers(dst []uint32) []uint32 {
-	p := r.bytes()
-	r.check(len(p)%4 == 0)
-	if cap(dst) == 0 && len(p) >= 4 {
-		dst = make([]uint32, 0, len(p)/4)
-	}
-	for ; len(p) >= 4; p = p[4:] {
-		dst = append(dst, binary.LittleEndian.Uint32(p))
-	}
-	return dst
 }
 
 // grow lengthens a slice by one and keeps what the new element held, to be reused.

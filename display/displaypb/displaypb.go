@@ -114,10 +114,7 @@ func ReferenceID(source, reference string, level Level) ID {
 // Body is one fact: a pointer to any message of display.proto that a Fact may hold.
 type Body interface {
 	Kind() Kind
-	// PersonOf is whom the fact is about; its field person, or the zero Person without one.
-	PersonOf() Person
-	AppendFact(dst []byte) []byte
-	Decode(p []byte) error
+	message
 }
 
 // What a decoder refuses.
@@ -125,9 +122,6 @@ var (
 	ErrMalformed = errors.New("displaypb: malformed fact")
 	ErrUnknown   = errors.New("displaypb: a kind of fact this build does not know")
 )
-
-// Append encodes the fact behind dst, in canonical form.
-func Append(dst []byte, f Body) []byte { return f.AppendFact(dst) }
 
 // Decode reads one fact. ErrUnknown: well-formed, but of a kind that only a
 // newer build knows. The fact keeps nothing of p.
@@ -142,9 +136,8 @@ func DecodeUpTo(p []byte, last Kind) (Body, error) {
 		return nil, ErrMalformed
 	case f == nil:
 		return nil, ErrUnknown
-	}
-	if err := f.Decode(bytes.Clone(body)); err != nil {
-		return nil, err
+	case !decode(f, bytes.Clone(body)):
+		return nil, ErrMalformed
 	}
 	return f, nil
 }

@@ -111,7 +111,7 @@ func (m *Rules) Decide(r machine.Reader, at int64, command []byte) machine.Decis
 	switch {
 	case !ok:
 		return reject(CodeUnsupported)
-	case k.About == kinds.Person && f.PersonOf() == displaypb.Person{}:
+	case k.About == kinds.Person && displaypb.PersonOf(f) == displaypb.Person{}:
 		return reject(CodePerson)
 	}
 	var d machine.Decision

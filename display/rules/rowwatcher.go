@@ -20,7 +20,7 @@ func tellPerson(c kinds.Change, f displaypb.Body) {
 	if w, ok := c.Watcher.(RowWatcher); ok {
 		switch f := f.(type) {
 		case *displaypb.Documented, *displaypb.ContactListed:
-			w.DetailsStored(f.PersonOf())
+			w.DetailsStored(displaypb.PersonOf(f))
 			return
 		case *displaypb.Proposed:
 			if hasOnlyRow(stored.RecordOf(c.Tx, f.Person), c.ID) {
@@ -29,7 +29,7 @@ func tellPerson(c kinds.Change, f displaypb.Body) {
 			}
 		}
 	}
-	c.Watcher.Touched(f.PersonOf())
+	c.Watcher.Touched(displaypb.PersonOf(f))
 }
 
 // hasOnlyRow reports whether a record has a row, and otherwise only declarations and guardians.

@@ -409,7 +409,7 @@ func TestStateIsTheSetOfFacts(t *testing.T) {
 		held, lifted := map[displaypb.ID]bool{}, map[displaypb.ID]int64{}
 		for _, raw := range all {
 			f, err := displaypb.Decode(raw)
-			if err != nil || f.PersonOf() != who {
+			if err != nil || displaypb.PersonOf(f) != who {
 				continue
 			}
 			switch f := f.(type) {

@@ -559,9 +559,6 @@ type Cursor struct {
 	Subjects uint64 // the position of ChangesRequest
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Cursor) Reset() { *m = Cursor{} }
-
 // Append encodes the message behind dst.
 func (m *Cursor) Append(dst []byte) []byte {
 	if m.Epoch != 0 {
@@ -574,15 +571,6 @@ func (m *Cursor) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.Subjects))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Cursor) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Cursor) read(r reader) bool {
@@ -716,15 +704,6 @@ func (m *TubeUpdate) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *TubeUpdate) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *TubeUpdate) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -759,15 +738,6 @@ func (m *Positive) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0x12), m.Tube)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Positive) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Positive) read(r reader) bool {
@@ -906,15 +876,6 @@ func (m *Swab) Append(dst []byte) []byte {
 		dst = append(dst, 0x78, 1)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Swab) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Swab) read(r reader) bool {
@@ -1120,15 +1081,6 @@ func (m *Assay) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Assay) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *Assay) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -1223,15 +1175,6 @@ func (m *Tube) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Tube) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *Tube) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -1272,9 +1215,6 @@ type Doses struct {
 	Doses    []Dose // standing records, by dose number and day
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Doses) Reset() { *m = Doses{Doses: m.Doses[:0]} }
-
 // Append encodes the message behind dst.
 func (m *Doses) Append(dst []byte) []byte {
 	if m.Count != 0 {
@@ -1291,15 +1231,6 @@ func (m *Doses) Append(dst []byte) []byte {
 		dst = shut(m.Doses[i].Append(b), start)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Doses) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Doses) read(r reader) bool {
@@ -1362,15 +1293,6 @@ func (m *Dose) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Dose) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *Dose) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -1401,9 +1323,6 @@ type Immunisations struct {
 	Cut   bool           // there are more records than a store looks at
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Immunisations) Reset() { *m = Immunisations{Doses: m.Doses[:0]} }
-
 // Append encodes the message behind dst.
 func (m *Immunisations) Append(dst []byte) []byte {
 	for i := range m.Doses {
@@ -1414,15 +1333,6 @@ func (m *Immunisations) Append(dst []byte) []byte {
 		dst = append(dst, 0x10, 1)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Immunisations) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Immunisations) read(r reader) bool {
@@ -1485,15 +1395,6 @@ func (m *Immunisation) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Immunisation) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *Immunisation) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -1551,15 +1452,6 @@ func (m *Freshness) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x28), uint64(m.Newest))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Freshness) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Freshness) read(r reader) bool {
@@ -1695,15 +1587,6 @@ func (m *File) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x10), uint64(m.Size))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *File) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *File) read(r reader) bool {
@@ -1938,13 +1821,6 @@ func (r *reader) skip(known uint64) {
 
 // bytes are the field's bytes, in place.
 func (r *reader) bytes() []byte { return r.buf[r.from:r.at:r.at] }
-
-// text is bytes that must be UTF-8.
-func (r *reader) text() []byte {
-	b := r.bytes()
-	r.check(utf8.Valid(b))
-	return b
-}
 
 func (r *reader) string() string {
 	s := r.copied[r.from:r.at]

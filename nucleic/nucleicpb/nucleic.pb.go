@@ -296,47 +296,64 @@ func (f *Fact) Append(dst []byte) []byte {
 }
 
 // decode reads a message of the kind; no other one is written to.
-func (f *Fact) decode(kind Kind, body []byte) error {
+func (f *Fact) decode(kind Kind, p []byte) error {
 	f.Kind = kind
+	ok := false
 	switch kind {
 	case KindSiteOpened:
-		return f.SiteOpened.Decode(body)
+		f.SiteOpened.Reset()
+		ok = f.SiteOpened.read(reader{buf: p, end: len(p)})
 	case KindTubeOpened:
-		return f.TubeOpened.Decode(body)
+		f.TubeOpened.Reset()
+		ok = f.TubeOpened.read(reader{buf: p, end: len(p)})
 	case KindRegistered:
-		return f.Registered.Decode(body)
+		return f.Registered.Decode(p)
 	case KindTubeSealed:
-		return f.TubeSealed.Decode(body)
+		f.TubeSealed.Reset()
+		ok = f.TubeSealed.read(reader{buf: p, end: len(p)})
 	case KindBoxed:
-		return f.Boxed.Decode(body)
+		f.Boxed.Reset()
+		ok = f.Boxed.read(reader{buf: p, end: len(p)})
 	case KindLabReceived:
-		return f.LabReceived.Decode(body)
+		return f.LabReceived.Decode(p)
 	case KindResulted:
-		return f.Resulted.Decode(body)
+		return f.Resulted.Decode(p)
 	case KindCorrected:
-		return f.Corrected.Decode(body)
+		f.Corrected.Reset()
+		ok = f.Corrected.read(reader{buf: p, end: len(p)})
 	case KindAmended:
-		return f.Amended.Decode(body)
+		return f.Amended.Decode(p)
 	case KindProposed:
-		return f.Proposed.Decode(body)
+		f.Proposed.Reset()
+		ok = f.Proposed.read(reader{buf: p, end: len(p)})
 	case KindDecided:
-		return f.Decided.Decode(body)
+		f.Decided.Reset()
+		ok = f.Decided.read(reader{buf: p, end: len(p)})
 	case KindSubmitted:
-		return f.Submitted.Decode(body)
+		return f.Submitted.Decode(p)
 	case KindAppointment:
-		return f.Appointment.Decode(body)
+		f.Appointment.Reset()
+		ok = f.Appointment.read(reader{buf: p, end: len(p)})
 	case KindListed:
-		return f.Listed.Decode(body)
+		f.Listed.Reset()
+		ok = f.Listed.read(reader{buf: p, end: len(p)})
 	case KindFound:
-		return f.Found.Decode(body)
+		f.Found.Reset()
+		ok = f.Found.read(reader{buf: p, end: len(p)})
 	case KindSampled:
-		return f.Sampled.Decode(body)
+		f.Sampled.Reset()
+		ok = f.Sampled.read(reader{buf: p, end: len(p)})
 	case KindCounted:
-		return f.Counted.Decode(body)
+		f.Counted.Reset()
+		ok = f.Counted.read(reader{buf: p, end: len(p)})
 	case KindIdentified:
-		return f.Identified.Decode(body)
+		f.Identified.Reset()
+		ok = f.Identified.read(reader{buf: p, end: len(p)})
 	}
-	return ErrMalformed
+	if !ok {
+		return ErrMalformed
+	}
+	return nil
 }
 
 // A testing site exists, under this name, from this time.
@@ -373,15 +390,6 @@ func (m *SiteOpened) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x78), uint64(m.DoorAt))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *SiteOpened) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *SiteOpened) read(r reader) bool {
@@ -450,15 +458,6 @@ func (m *TubeOpened) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x78), uint64(m.DoorAt))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *TubeOpened) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *TubeOpened) read(r reader) bool {
@@ -751,15 +750,6 @@ func (m *TubeSealed) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *TubeSealed) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *TubeSealed) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -816,15 +806,6 @@ func (m *Boxed) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x78), uint64(m.DoorAt))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Boxed) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Boxed) read(r reader) bool {
@@ -1261,15 +1242,6 @@ func (m *Corrected) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Corrected) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *Corrected) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -1358,15 +1330,6 @@ func (m *Proposed) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Proposed) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *Proposed) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -1427,15 +1390,6 @@ func (m *Decided) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.DecidedAt))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Decided) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Decided) read(r reader) bool {
@@ -1538,15 +1492,6 @@ func (m *Appointment) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Appointment) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *Appointment) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -1594,15 +1539,6 @@ func (m *Listed) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.Until))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Listed) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Listed) read(r reader) bool {
@@ -1668,15 +1604,6 @@ func (m *Found) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Found) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *Found) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -1729,15 +1656,6 @@ func (m *Sampled) Append(dst []byte) []byte {
 		dst = shut(m.Void.Append(b), start)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Sampled) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Sampled) read(r reader) bool {
@@ -1802,15 +1720,6 @@ func (m *Counted) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Counted) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *Counted) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -1867,15 +1776,6 @@ func (m *Identified) Append(dst []byte) []byte {
 		dst = protowire.AppendBytes(append(dst, 0x2a), m.Disease)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Identified) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Identified) read(r reader) bool {
@@ -1995,45 +1895,9 @@ func (r *reader) text() []byte {
 	return b
 }
 
-func (r *reader) string() string {
-	s := r.copied[r.from:r.at]
-	r.check(utf8.ValidString(s))
-	return s
-}
-
-// fill takes bytes of exactly this length: an id cut short would name something else.
-func (r *reader) fill(dst []byte) {
-	r.check(copy(dst, r.bytes()) == r.at-r.from && len(dst) == r.at-r.from)
-}
-
 // message is a reader of the field as a message.
 func (r *reader) message() reader {
 	return reader{buf: r.buf, copied: r.copied, at: r.from, end: r.at}
-}
-
-// numbers adds 32-bit numbers that stand packed in the field.
-func (r *reader) numbers(dst []uint32) []uint32 {
-	p := r.bytes()
-	r.check(len(p)%4 == 0)
-	if cap(dst) == 0 && len(p) >= 4 {
-		dst = make([]uint32, 0, len(p)/4)
-	}
-	for ; len(p) >= 4; p = p[4:] {
-		dst = append(dst, binary.LittleEndian.Uint32(p))
-	}
-	return dst
-}
-
-// grow lengthens a slice by one and keeps what the new element held, to be reused.
-func grow[T any](s []T) []T {
-	if len(s) < cap(s) {
-		return s[:len(s)+1]
-	}
-	if len(s) == 0 {
-		return make([]T, 1, 4) // append would take three steps to get there
-	}
-	var zero T
-	return append(s, zero)
 }
 
 // open begins an embedded message; shut, told where it began, puts its length in

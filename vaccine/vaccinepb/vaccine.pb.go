@@ -3,7 +3,6 @@
 package vaccinepb
 
 import (
-	"encoding/binary"
 	"unicode/utf8"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -98,19 +97,27 @@ func (f *Fact) Append(dst []byte) []byte {
 }
 
 // decode reads a message of the kind; no other one is written to.
-func (f *Fact) decode(kind Kind, body []byte) error {
+func (f *Fact) decode(kind Kind, p []byte) error {
 	f.Kind = kind
+	ok := false
 	switch kind {
 	case KindDoseGiven:
-		return f.DoseGiven.Decode(body)
+		f.DoseGiven.Reset()
+		ok = f.DoseGiven.read(reader{buf: p, copied: string(p), end: len(p)})
 	case KindCorrected:
-		return f.Corrected.Decode(body)
+		f.Corrected.Reset()
+		ok = f.Corrected.read(reader{buf: p, copied: string(p), end: len(p)})
 	case KindImmunised:
-		return f.Immunised.Decode(body)
+		f.Immunised.Reset()
+		ok = f.Immunised.read(reader{buf: p, copied: string(p), end: len(p)})
 	case KindRetracted:
-		return f.Retracted.Decode(body)
+		f.Retracted.Reset()
+		ok = f.Retracted.read(reader{buf: p, copied: string(p), end: len(p)})
 	}
-	return ErrMalformed
+	if !ok {
+		return ErrMalformed
+	}
+	return nil
 }
 
 // A dose against COVID-19 was given. Never edited: a mistake is named by a Corrected.
@@ -157,15 +164,6 @@ func (m *DoseGiven) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x48), uint64(m.Outlives))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *DoseGiven) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *DoseGiven) read(r reader) bool {
@@ -225,15 +223,6 @@ func (m *Corrected) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Corrected) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *Corrected) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -276,15 +265,6 @@ func (m *Immunised) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Immunised) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *Immunised) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -314,15 +294,6 @@ func (m *Retracted) Append(dst []byte) []byte {
 		dst = shut(m.Correction.Append(b), start)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Retracted) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Retracted) read(r reader) bool {
@@ -427,13 +398,6 @@ func (r *reader) skip(known uint64) {
 // bytes are the field's bytes, in place.
 func (r *reader) bytes() []byte { return r.buf[r.from:r.at:r.at] }
 
-// text is bytes that must be UTF-8.
-func (r *reader) text() []byte {
-	b := r.bytes()
-	r.check(utf8.Valid(b))
-	return b
-}
-
 func (r *reader) string() string {
 	s := r.copied[r.from:r.at]
 	r.check(utf8.ValidString(s))
@@ -448,31 +412,6 @@ func (r *reader) fill(dst []byte) {
 // message is a reader of the field as a message.
 func (r *reader) message() reader {
 	return reader{buf: r.buf, copied: r.copied, at: r.from, end: r.at}
-}
-
-// numbers adds 32-bit numbers that stand packed in the field.
-func (r *reader) numbers(dst []uint32) []uint32 {
-	p := r.bytes()
-	r.check(len(p)%4 == 0)
-	if cap(dst) == 0 && len(p) >= 4 {
-		dst = make([]uint32, 0, len(p)/4)
-	}
-	for ; len(p) >= 4; p = p[4:] {
-		dst = append(dst, binary.LittleEndian.Uint32(p))
-	}
-	return dst
-}
-
-// grow lengthens a slice by one and keeps what the new element held, to be reused.
-func grow[T any](s []T) []T {
-	if len(s) < cap(s) {
-		return s[:len(s)+1]
-	}
-	if len(s) == 0 {
-		return make([]T, 1, 4) // append would take three steps to get there
-	}
-	var zero T
-	return append(s, zero)
 }
 
 // open begins an embedded message; shut, told where it began, puts its length in

@@ -95,7 +95,7 @@ func (s *phoneServer) follow() {
 			if erasure, ok := retention.DecodeErasure(encoded); ok {
 				s.phoneOf(erasure.Person).hasNews = true
 			} else if f, err := displaypb.Decode(encoded); err == nil {
-				s.phoneOf(identity.Person(f.PersonOf())).hasNews = true
+				s.phoneOf(identity.Person(displaypb.PersonOf(f))).hasNews = true
 			}
 			return true
 		}))
@@ -104,7 +104,7 @@ func (s *phoneServer) follow() {
 
 // foldOwn folds a fact that no display has, and returns its id.
 func (s *phoneServer) foldOwn(f displaypb.Body) displaypb.ID {
-	encoded, who := displaypb.Append(nil, f), f.PersonOf()
+	encoded, who := displaypb.Append(nil, f), displaypb.PersonOf(f)
 	shard := machine.ShardOfKey(who[:], shards)
 	origin := fact.Origin{Carrier: "phones", Subsystem: "display", Shard: uint16(shard), Incarnation: 1}
 	check(s.Ingest(shard, []fact.Block{{Origin: origin, First: 1, Count: 1, Body: fact.AppendFact(nil, encoded)}}))

@@ -496,7 +496,7 @@ func (l *Province) Sweeps() {
 func (l *Province) Holds(v Voyager, kind displaypb.Kind) bool {
 	return slices.ContainsFunc(l.FactsIn(l.API.Internals().Core.ShardOf(l.Person(v))), func(raw []byte) bool {
 		f, err := displaypb.Decode(raw)
-		return err == nil && f.Kind() == kind && f.PersonOf() == displaypb.Person(l.Person(v))
+		return err == nil && f.Kind() == kind && displaypb.PersonOf(f) == displaypb.Person(l.Person(v))
 	})
 }
 

@@ -180,7 +180,7 @@ func TestSweepEqualsFoldingWhatIsLeft(t *testing.T) {
 			stay := slices.DeleteFunc(slices.Clone(facts), func(fact []byte) bool {
 				f, _ := dpb.Decode(fact)
 				_, date := m.Dated(fact)
-				return f.PersonOf() != who(2) || date >= orders[0].Until
+				return dpb.PersonOf(f) != who(2) || date >= orders[0].Until
 			})
 			if seed%2 == 0 {
 				later = nil

@@ -247,7 +247,7 @@ func TestAnOrderOutlastsAnErasureThatDidNotKnowIt(t *testing.T) {
 	Exchange(a, b)
 	wantPreserved(a, p)
 	rows, at, m := a.Proposer.State(0), a.Clock.Now().UnixMilli(), forget.New(Static.Kinds, nil)
-	order := datapolicy.OrdersInForce(rows, at)[0].AppendFact(nil)
+	order := displaypb.Append(nil, datapolicy.OrdersInForce(rows, at)[0])
 	for _, preserved := range [][]retention.Preserved{a.RetentionOrders().Preserved, nil} {
 		terms := retention.Agree([]retention.Vote{{At: at, Erasures: at, Preserved: preserved}}, []retention.Erasure{{Person: p, Until: at}})
 		if kept := m.Keep(rows, terms, order) != nil; kept != (preserved != nil) {

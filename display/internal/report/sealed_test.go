@@ -41,7 +41,7 @@ func sealedCounty(tb testing.TB, people int) *Display {
 	h := NewDisplay(tb, 1, func(c *api.Config) { disk.Proposer = c.Proposer; c.Proposer = disk })
 	m.UseRules(m.RulesNewest())
 	fold := func(f displaypb.Body) displaypb.ID {
-		raw := f.AppendFact(nil)
+		raw := displaypb.Append(nil, f)
 		if err := m.Fold(disk, raw); err != nil {
 			tb.Fatal(err)
 		}
@@ -57,7 +57,7 @@ func sealedCounty(tb testing.TB, people int) *Display {
 				Person: p, Level: displaypb.Red, Cause: displaypb.SealedZone, Source: "520103", Reference: reference, Evidence: "December",
 				Operator: "n17", From: at, At: at, Until: at + 14*WholeDay.Milliseconds(),
 			}
-			fold(&displaypb.Proposed{Person: p, List: list, At: at, Division: "520103", Restriction: f.AppendFact(nil)})
+			fold(&displaypb.Proposed{Person: p, List: list, At: at, Division: "520103", Restriction: displaypb.Append(nil, &f)})
 			key, sealed, err := h.API.Vault.Seal(p, vault.Citizen{Number: passportOf(i)})
 			if err != nil {
 				tb.Fatal(err)

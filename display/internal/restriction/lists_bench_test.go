@@ -26,7 +26,7 @@ func oldLists(b *testing.B, lists int) (disk OnDisk, last displaypb.ID) {
 	disk, m := OnDisk{Db: db}, rules.NewWith(Static.Kinds, api.NewCache(0, 0))
 	m.UseRules(m.RulesNewest())
 	fold := func(f displaypb.Body) displaypb.ID {
-		raw := f.AppendFact(nil)
+		raw := displaypb.Append(nil, f)
 		if err := m.Fold(disk, raw); err != nil {
 			b.Fatal(err)
 		}
@@ -38,7 +38,7 @@ func oldLists(b *testing.B, lists int) (disk OnDisk, last displaypb.ID) {
 		for _, p := range People(1, 21) {
 			p[4], p[5] = byte(i>>8), byte(i)
 			f := displaypb.Restricted{Person: displaypb.Person(p), Level: displaypb.Red, Cause: displaypb.CloseContact, Source: "520103", From: at, At: at, Until: at + 86400_000}
-			fold(&displaypb.Proposed{Person: f.Person, List: last, At: at, Restriction: f.AppendFact(nil)})
+			fold(&displaypb.Proposed{Person: f.Person, List: last, At: at, Restriction: displaypb.Append(nil, &f)})
 		}
 		fold(&displaypb.ListApproved{List: last, Rows: 20, Approver: "n18", At: at})
 	}

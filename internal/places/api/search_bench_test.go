@@ -67,7 +67,7 @@ func BenchmarkSearch(b *testing.B) {
 	d, now := &disk{db, db.NewBatch()}, a.Now()
 	for n := range people {
 		for _, purpose := range []string{visits.Venues, visits.Position} {
-			d.fold((&factpb.Consent{Person: somebody(n), Purpose: purpose, Agreed: true, At: 1}).AppendFact(nil))
+			d.fold(factpb.Append(nil, &factpb.Consent{Person: somebody(n), Purpose: purpose, Agreed: true, At: 1}))
 		}
 		for range 7 {
 			v := factpb.Visit{Person: somebody(n), At: now - rng.Int64N(retention.Day/2)}

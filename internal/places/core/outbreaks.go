@@ -55,6 +55,6 @@ func (c *Core) LearnOutbreaks(ctx context.Context) error {
 		return err
 	}
 	f := &factpb.Outbreaks{From: told.From, Until: told.Until, Revision: told.Revision, CovidFrom: told.CovidFrom, CovidUntil: told.CovidUntil}
-	_, _, err = c.Intake.Many(ctx, web.Options{}, []intake.Row{{Command: f.AppendFact(nil)}})
+	_, _, err = c.Intake.Many(ctx, web.Options{}, []intake.Row{{Command: factpb.Append(nil, f)}})
 	return err
 }

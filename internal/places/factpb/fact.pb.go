@@ -3,7 +3,6 @@
 package factpb
 
 import (
-	"encoding/binary"
 	"unicode/utf8"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -56,71 +55,20 @@ func split(p []byte, last Kind) (kind Kind, body []byte, ok bool) {
 	return kind, body, !r.bad
 }
 
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Sealed) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 1)
-	return shut(m.Append(dst), start)
+// message is the coder that every Body has.
+type message interface {
+	Append(dst []byte) []byte
+	read(r reader) bool
 }
 
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Consent) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 2)
-	return shut(m.Append(dst), start)
+// Append encodes f as a whole fact behind dst, in canonical form.
+func Append(dst []byte, f Body) []byte {
+	dst, start := open(dst, protowire.Number(f.Kind()))
+	return shut(f.Append(dst), start)
 }
 
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Venue) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 3)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Tally) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 4)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Stay) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 5)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Disowned) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 6)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Visit) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 7)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Asked) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 8)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Ran) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 9)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Found) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 10)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Outbreaks) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 11)
-	return shut(m.Append(dst), start)
-}
+// decode reads p into f, which must be empty. The byte slices of f alias p.
+func decode(f Body, p []byte) bool { return f.read(reader{buf: p, copied: string(p), end: len(p)}) }
 
 // newBody is an empty message of the kind; nil: there is none.
 func newBody(kind Kind) Body {
@@ -154,68 +102,54 @@ func newBody(kind Kind) Body {
 // Kind is the number of the message.
 func (*Sealed) Kind() Kind { return KindSealed }
 
-// PersonOf is nobody.
-func (*Sealed) PersonOf() Person { return Person{} }
-
 // Kind is the number of the message.
 func (*Consent) Kind() Kind { return KindConsent }
-
-// PersonOf is whom the message is about.
-func (m *Consent) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*Venue) Kind() Kind { return KindVenue }
 
-// PersonOf is nobody.
-func (*Venue) PersonOf() Person { return Person{} }
-
 // Kind is the number of the message.
 func (*Tally) Kind() Kind { return KindTally }
-
-// PersonOf is nobody.
-func (*Tally) PersonOf() Person { return Person{} }
 
 // Kind is the number of the message.
 func (*Stay) Kind() Kind { return KindStay }
 
-// PersonOf is whom the message is about.
-func (m *Stay) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*Disowned) Kind() Kind { return KindDisowned }
-
-// PersonOf is whom the message is about.
-func (m *Disowned) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*Visit) Kind() Kind { return KindVisit }
 
-// PersonOf is whom the message is about.
-func (m *Visit) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*Asked) Kind() Kind { return KindAsked }
-
-// PersonOf is whom the message is about.
-func (m *Asked) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*Ran) Kind() Kind { return KindRan }
 
-// PersonOf is nobody.
-func (*Ran) PersonOf() Person { return Person{} }
-
 // Kind is the number of the message.
 func (*Found) Kind() Kind { return KindFound }
-
-// PersonOf is whom the message is about.
-func (m *Found) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*Outbreaks) Kind() Kind { return KindOutbreaks }
 
-// PersonOf is nobody.
-func (*Outbreaks) PersonOf() Person { return Person{} }
+// PersonOf is whom a fact is about: its field person, or the zero Person without one.
+func PersonOf(f Body) Person {
+	switch m := f.(type) {
+	case *Consent:
+		return m.Person
+	case *Stay:
+		return m.Person
+	case *Disowned:
+		return m.Person
+	case *Visit:
+		return m.Person
+	case *Asked:
+		return m.Person
+	case *Found:
+		return m.Person
+	}
+	return Person{}
+}
 
 // A record under the key of a day. Of those with equal tags, the least box stands.
 type Sealed struct {
@@ -225,9 +159,6 @@ type Sealed struct {
 	Index Tag // a second way to it; zero: none
 	Box   []byte
 }
-
-// Reset empties the message and keeps its memory.
-func (m *Sealed) Reset() { *m = Sealed{} }
 
 // Append encodes the message behind dst.
 func (m *Sealed) Append(dst []byte) []byte {
@@ -239,15 +170,6 @@ func (m *Sealed) Append(dst []byte) []byte {
 		dst = protowire.AppendBytes(append(dst, 0x2a), m.Box)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Sealed) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Sealed) read(r reader) bool {
@@ -279,9 +201,6 @@ type Consent struct {
 	At      int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Consent) Reset() { *m = Consent{} }
-
 // Append encodes the message behind dst.
 func (m *Consent) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -298,15 +217,6 @@ func (m *Consent) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x28), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Consent) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Consent) read(r reader) bool {
@@ -342,9 +252,6 @@ type Venue struct {
 	At       int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Venue) Reset() { *m = Venue{} }
-
 // Append encodes the message behind dst.
 func (m *Venue) Append(dst []byte) []byte {
 	if len(m.County) > 0 {
@@ -375,15 +282,6 @@ func (m *Venue) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x48), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Venue) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Venue) read(r reader) bool {
@@ -423,9 +321,6 @@ type Tally struct {
 	Found   uint32
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Tally) Reset() { *m = Tally{} }
-
 // Append encodes the message behind dst.
 func (m *Tally) Append(dst []byte) []byte {
 	if m.Day != 0 {
@@ -444,15 +339,6 @@ func (m *Tally) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x28), uint64(m.Found))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Tally) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Tally) read(r reader) bool {
@@ -484,9 +370,6 @@ type Outbreaks struct {
 	CovidUntil int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Outbreaks) Reset() { *m = Outbreaks{} }
-
 // Append encodes the message behind dst.
 func (m *Outbreaks) Append(dst []byte) []byte {
 	if m.From != 0 {
@@ -505,15 +388,6 @@ func (m *Outbreaks) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x28), uint64(m.CovidUntil))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Outbreaks) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Outbreaks) read(r reader) bool {
@@ -545,9 +419,6 @@ type Stay struct {
 	Detail string
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Stay) Reset() { *m = Stay{} }
-
 // Append encodes the message behind dst.
 func (m *Stay) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -564,15 +435,6 @@ func (m *Stay) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0x2a), m.Detail)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Stay) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Stay) read(r reader) bool {
@@ -601,9 +463,6 @@ type Disowned struct {
 	City   string
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Disowned) Reset() { *m = Disowned{} }
-
 // Append encodes the message behind dst.
 func (m *Disowned) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -611,15 +470,6 @@ func (m *Disowned) Append(dst []byte) []byte {
 		dst = protowire.AppendString(append(dst, 0x12), m.City)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Disowned) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Disowned) read(r reader) bool {
@@ -647,9 +497,6 @@ type Visit struct {
 	Cell     uint64 // of S2
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Visit) Reset() { *m = Visit{} }
-
 // Append encodes the message behind dst.
 func (m *Visit) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -672,15 +519,6 @@ func (m *Visit) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x38), uint64(m.Cell))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Visit) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Visit) read(r reader) bool {
@@ -718,9 +556,6 @@ type Asked struct {
 	At        int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Asked) Reset() { *m = Asked{} }
-
 // Append encodes the message behind dst.
 func (m *Asked) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -743,15 +578,6 @@ func (m *Asked) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x38), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Asked) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Asked) read(r reader) bool {
@@ -786,9 +612,6 @@ type Ran struct {
 	Whole    bool
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Ran) Reset() { *m = Ran{} }
-
 // Append encodes the message behind dst.
 func (m *Ran) Append(dst []byte) []byte {
 	if len(m.Search) > 0 {
@@ -804,15 +627,6 @@ func (m *Ran) Append(dst []byte) []byte {
 		dst = append(dst, 0x20, 1)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Ran) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Ran) read(r reader) bool {
@@ -844,9 +658,6 @@ type Found struct {
 	RanAt  int64  // of the run that found it; zero: the first
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Found) Reset() { *m = Found{} }
-
 // Append encodes the message behind dst.
 func (m *Found) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -869,15 +680,6 @@ func (m *Found) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x38), uint64(m.RanAt))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Found) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Found) read(r reader) bool {
@@ -994,13 +796,6 @@ func (r *reader) skip(known uint64) {
 // bytes are the field's bytes, in place.
 func (r *reader) bytes() []byte { return r.buf[r.from:r.at:r.at] }
 
-// text is bytes that must be UTF-8.
-func (r *reader) text() []byte {
-	b := r.bytes()
-	r.check(utf8.Valid(b))
-	return b
-}
-
 func (r *reader) string() string {
 	s := r.copied[r.from:r.at]
 	r.check(utf8.ValidString(s))
@@ -1010,36 +805,6 @@ func (r *reader) string() string {
 // fill takes bytes of exactly this length: an id cut short would name something else.
 func (r *reader) fill(dst []byte) {
 	r.check(copy(dst, r.bytes()) == r.at-r.from && len(dst) == r.at-r.from)
-}
-
-// message is a reader of the field as a message.
-func (r *reader) message() reader {
-	return reader{buf: r.buf, copied: r.copied, at: r.from, end: r.at}
-}
-
-// numbers adds 32-bit numbers that stand packed in the field.
-func (r *reader) numbers(dst []uint32) []uint32 {
-	p := r.bytes()
-	r.check(len(p)%4 == 0)
-	if cap(dst) == 0 && len(p) >= 4 {
-		dst = make([]uint32, 0, len(p)/4)
-	}
-	for ; len(p) >= 4; p = p[4:] {
-		dst = append(dst, binary.LittleEndian.Uint32(p))
-	}
-	return dst
-}
-
-// grow lengthens a slice by one and keeps what the new element held, to be reused.
-func grow[T any](s []T) []T {
-	if len(s) < cap(s) {
-		return s[:len(s)+1]
-	}
-	if len(s) == 0 {
-		return make([]T, 1, 4) // append would take three steps to get there
-	}
-	var zero T
-	return append(s, zero)
 }
 
 // open begins an embedded message; shut, told where it began, puts its length in

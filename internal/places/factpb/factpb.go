@@ -15,16 +15,13 @@ type Tag = [8]byte
 // Body is any of the messages.
 type Body interface {
 	Kind() Kind
-	// PersonOf is whom it is about; the zero Person if nobody.
-	PersonOf() Person
-	AppendFact(dst []byte) []byte
-	Decode(p []byte) error
+	message
 }
 
 // Decode reads a fact; nil if this build cannot.
 func Decode(p []byte) Body {
 	kind, body, ok := split(p, kindLast)
-	if f := newBody(kind); ok && f != nil && f.Decode(body) == nil {
+	if f := newBody(kind); ok && f != nil && decode(f, body) {
 		return f
 	}
 	return nil

@@ -145,7 +145,7 @@ func (h *Handler) refuse(r *http.Request, f *factpb.Asked, why *problem.Problem)
 		return core.ErrNoKey
 	}
 	t := factpb.Tally{Day: uint32(k.ID.Day()), Office: f.Office, Name: fmt.Sprintf("%x", k.Tag(fmt.Sprint(why.Code, f.Person))), Refused: true}
-	_, err := h.Commit(r, t.AppendFact(nil))
+	_, err := h.Commit(r, factpb.Append(nil, &t))
 	return cmp.Or[error](err, why)
 }
 

@@ -113,12 +113,12 @@ func (h *Handler) tell(r *http.Request, s *state, ran *factpb.Ran, found []store
 	web.Visit(r).Did("approved a search", s.Person)
 	web.Visit(r).Flush()
 	t := factpb.Tally{Day: uint32(day), Office: s.Office, Name: s.Search, Found: uint32(people)}
-	_, err = h.Commit(r, slices.Insert(facts, 0, t.AppendFact(nil))...)
+	_, err = h.Commit(r, slices.Insert(facts, 0, factpb.Append(nil, &t))...)
 	return err
 }
 
 func recordOf(day daykeys.Day, f *factpb.Found) store.Record {
-	return store.Record{Day: day, Group: "found " + f.Search, Name: string(f.AppendFact(nil)), Index: daykeys.Told.Of(f.Person), Body: f}
+	return store.Record{Day: day, Group: "found " + f.Search, Name: string(factpb.Append(nil, f)), Index: daykeys.Told.Of(f.Person), Body: f}
 }
 
 // Find has a record for each person and stay, which lasts no longer than the visits that it tells of.

@@ -29,10 +29,10 @@ func (r Record) Seal(k *daykeys.Key) []byte {
 	if r.Index != "" {
 		f.Index = k.Tag(r.Index)
 	}
-	text := r.Body.AppendFact(nil)
+	text := factpb.Append(nil, r.Body)
 	pad := padding - len(text)%padding
 	f.Box = k.Seal(nil, nil, append(text, bytes.Repeat([]byte{byte(pad)}, pad)...), keyOf('r', f.Key[:], f.Group[:], f.Name[:]))
-	return f.AppendFact(nil)
+	return factpb.Append(nil, &f)
 }
 
 // Held reads one version of the state.

@@ -54,7 +54,7 @@ func rowOf(fact []byte) row {
 		return row{key: keyOf('c', f.Person[:], digest(fact)), value: fact}
 	case *factpb.Venue:
 		f.Operator, f.At = "", 0 // the same terms again are no news
-		return row{key: keyOf('n', []byte(f.County+f.Code+"\x00"), digest(f.AppendFact(nil))), value: fact}
+		return row{key: keyOf('n', []byte(f.County+f.Code+"\x00"), digest(factpb.Append(nil, f))), value: fact}
 	case *factpb.Tally:
 		return row{key: append(dayKey('t', daykeys.Day(f.Day)), digest(fact)...), value: fact}
 	case *factpb.Outbreaks:

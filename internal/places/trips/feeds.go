@@ -162,7 +162,7 @@ func carried(held store.Held, day daykeys.Day) (records []store.Record) {
 }
 
 func recordOf(day daykeys.Day, f factpb.Body) store.Record {
-	return store.Record{Day: day, Group: daykeys.Trips.Of(f.PersonOf()), Name: string(f.AppendFact(nil)), Body: f}
+	return store.Record{Day: day, Group: daykeys.Trips.Of(factpb.PersonOf(f)), Name: string(factpb.Append(nil, f)), Body: f}
 }
 
 // Source says which days a company has sent. One without a name stands for a kind of which nothing is held.

@@ -130,7 +130,7 @@ func (h Handler) consent(r *http.Request, in *consentInput) (out core.Written, e
 
 // next is the fact that follows how a document stands.
 func (c Consent) next(p factpb.Person, purpose string, agreed bool, now int64) []byte {
-	return (&factpb.Consent{Person: p, Purpose: purpose, Agreed: agreed, After: c.Revision, At: max(now, c.Revision+1)}).AppendFact(nil)
+	return factpb.Append(nil, &factpb.Consent{Person: p, Purpose: purpose, Agreed: agreed, After: c.Revision, At: max(now, c.Revision+1)})
 }
 
 var errPartlyWithdrawn = problem.New(problem.Unknown, "it is withdrawn for this document; no display says which others are joined to it", "send the same request again")

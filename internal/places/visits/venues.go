@@ -168,7 +168,7 @@ func (h Handler) register(v *access.Visit, held store.Held, in *terms) (row core
 	}
 	f.At = max(f.At, was.At+1) // whatever the clock of the earlier row said
 	err = v.Named(&f.Operator)
-	row.Facts, row.Claims = [][]byte{f.AppendFact(nil)}, claimsOf(f)
+	row.Facts, row.Claims = [][]byte{factpb.Append(nil, f)}, claimsOf(f)
 	return row, err
 }
 
@@ -207,7 +207,7 @@ func (h Handler) end(r *http.Request, in *endInput) (core.Written, error) {
 	if err != nil {
 		return core.Written{}, err
 	}
-	return h.Commit(r, f.AppendFact(nil))
+	return h.Commit(r, factpb.Append(nil, f))
 }
 
 type listed struct {

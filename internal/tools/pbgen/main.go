@@ -24,12 +24,14 @@ type contract struct {
 	// frequent names the messages that are decoded a dozen times for each test: they get
 	// a second, faster reader (ordered.go).
 	frequent []string
+	// alone names the messages that are fields of others, and are also decoded by themselves.
+	alone []string
 }
 
 var contracts = []contract{
-	{file: "display/displaypb/display.proto", text: "string", body: "Body"},
-	{file: "middle-store/middlestorepb/middlestore.proto", text: "string"},
-	{file: "nucleic/nucleicpb/nucleic.proto", text: "[]byte", frequent: []string{"Registered", "Resulted"}},
+	{file: "display/displaypb/display.proto", text: "string", body: "Body", alone: []string{"ProposalMade"}},
+	{file: "middle-store/middlestorepb/middlestore.proto", text: "string", alone: []string{"LookupResponse", "Person"}},
+	{file: "nucleic/nucleicpb/nucleic.proto", text: "[]byte", frequent: []string{"Registered", "Resulted"}, alone: []string{"Amended", "LabReceived", "Submitted"}},
 	{file: "nucleic/internal/appointments/bookingpb/booking.proto", text: "string", body: "Body"},
 	{file: "internal/places/factpb/fact.proto", text: "string", body: "Body"},
 	{file: "vaccine/vaccinepb/vaccine.proto", text: "string"},

@@ -18,6 +18,8 @@ type schema struct {
 	contract
 	protoreflect.FileDescriptor
 	handmade map[protoreflect.Name]bool // messages whose Go type is written by hand
+	embedded map[protoreflect.Name]bool // messages that are decoded as a field of another
+	reused   map[protoreflect.Name]bool // those of them that a decoder reads into used memory
 }
 
 // field is a field of a message as a field of a struct.
@@ -38,14 +40,27 @@ func parse(root string, c contract) (*schema, error) {
 		return nil, err
 	}
 	s := &schema{contract: c, FileDescriptor: files[0], handmade: map[protoreflect.Name]bool{}}
+	s.embedded, s.reused = map[protoreflect.Name]bool{}, map[protoreflect.Name]bool{}
 	for m := range each(s.Messages()) {
 		for _, f := range s.fields(m) {
-			if f.own && f.Message() != nil && f.typ == string(f.Message().Name()) {
-				s.handmade[f.Message().Name()] = true
+			if f.Message() == nil {
+				continue
+			}
+			name := f.Message().Name()
+			if f.own && f.typ == string(name) {
+				s.handmade[name] = true
+			}
+			s.embedded[name] = true
+			if f.IsList() || isUnion(m) && c.body == "" {
+				s.reused[name] = true
 			}
 		}
 	}
 	return s, nil
+}
+
+func isUnion(m protoreflect.MessageDescriptor) bool {
+	return m.Oneofs().Len() > 0 && !m.Oneofs().Get(0).IsSynthetic()
 }
 
 // each yields the members of a list of protoreflect.

@@ -22,13 +22,13 @@ func (w *writer) union(m protoreflect.MessageDescriptor) {
 	}
 	w.p("\nkindLast = Kind%s\n)\n\nvar kindNames = [...]string{%s}", fields[len(fields)-1].typ, strings.Join(names, ", "))
 	w.p("%s", strings.ReplaceAll(split, "FACT", name))
-	for _, f := range fields {
-		w.p("\n// Append%s encodes the message as a whole %s behind dst.\nfunc (m *%s) Append%s(dst []byte) []byte {", name, name, f.typ, name)
-		w.p("dst, start := open(dst, %d)\nreturn shut(m.Append(dst), start)\n}", f.Number())
-	}
 	if w.body != "" {
 		w.bodies(fields)
 		return
+	}
+	for _, f := range fields {
+		w.p("\n// Append%s encodes the message as a whole %s behind dst.\nfunc (m *%s) Append%s(dst []byte) []byte {", name, name, f.typ, name)
+		w.p("dst, start := open(dst, %d)\nreturn shut(m.Append(dst), start)\n}", f.Number())
 	}
 	w.p("\n// %s is any of the messages: Kind says which one is filled.\ntype %s struct {\nKind Kind", name, name)
 	for _, f := range fields {
@@ -38,15 +38,20 @@ func (w *writer) union(m protoreflect.MessageDescriptor) {
 	for _, f := range fields {
 		w.p("case Kind%s:\nreturn f.%s.Append%s(dst)", f.typ, f.name, name)
 	}
-	w.p("}\nreturn dst\n}\n\n// decode reads a message of the kind; no other one is written to.\nfunc (f *%s) decode(kind Kind, body []byte) error {\nf.Kind = kind\nswitch kind {", name)
+	w.p("}\nreturn dst\n}\n\n// decode reads a message of the kind; no other one is written to.\nfunc (f *%s) decode(kind Kind, p []byte) error {\nf.Kind = kind\nok := false\nswitch kind {", name)
 	for _, f := range fields {
-		w.p("case Kind%s:\nreturn f.%s.Decode(body)", f.typ, f.name)
+		if w.hasDecode(f.Message()) {
+			w.p("case Kind%s:\nreturn f.%s.Decode(p)", f.typ, f.name)
+		} else {
+			w.p("case Kind%s:\nf.%s.Reset()\nok = f.%s.read(%s)", f.typ, f.name, f.name, w.newReader(f.Message()))
+		}
 	}
-	w.p("}\nreturn ErrMalformed\n}")
+	w.p("}\nif !ok {\nreturn ErrMalformed\n}\nreturn nil\n}")
 }
 
 // bodies lets each message stand by itself, behind an interface.
 func (w *writer) bodies(fields []field) {
+	w.p("%s", strings.ReplaceAll(bodyCoder, "BODY", w.body))
 	w.p("\n// new%s is an empty message of the kind; nil: there is none.\nfunc new%s(kind Kind) %s {\nswitch kind {", w.body, w.body, w.body)
 	for _, f := range fields {
 		w.p("case Kind%s:\nreturn new(%s)", f.typ, f.typ)
@@ -54,13 +59,33 @@ func (w *writer) bodies(fields []field) {
 	w.p("}\nreturn nil\n}\n")
 	for _, f := range fields {
 		w.p("\n// Kind is the number of the message.\nfunc (*%s) Kind() Kind { return Kind%s }", f.typ, f.typ)
+	}
+	w.p("\n// PersonOf is whom a fact is about: its field person, or the zero Person without one.")
+	w.p("func PersonOf(f %s) Person {\nswitch m := f.(type) {", w.body)
+	for _, f := range fields {
 		if f.Message().Fields().ByName("person") != nil {
-			w.p("\n// PersonOf is whom the message is about.\nfunc (m *%s) PersonOf() Person { return m.Person }", f.typ)
-		} else {
-			w.p("\n// PersonOf is nobody.\nfunc (*%s) PersonOf() Person { return Person{} }", f.typ)
+			w.p("case *%s:\nreturn m.Person", f.typ)
 		}
 	}
+	w.p("}\nreturn Person{}\n}")
 }
+
+// bodyCoder encodes and decodes every message behind the interface.
+const bodyCoder = `
+// message is the coder that every BODY has.
+type message interface {
+	Append(dst []byte) []byte
+	read(r reader) bool
+}
+
+// Append encodes f as a whole fact behind dst, in canonical form.
+func Append(dst []byte, f BODY) []byte {
+	dst, start := open(dst, protowire.Number(f.Kind()))
+	return shut(f.Append(dst), start)
+}
+
+// decode reads p into f, which must be empty. The byte slices of f alias p.
+func decode(f BODY, p []byte) bool { return f.read(reader{buf: p, copied: string(p), end: len(p)}) }`
 
 // split is the same for every oneof.
 const split = `

@@ -28,10 +28,10 @@ func (s *Service) waitingTwin(ctx context.Context, v *access.Visit, decisions []
 func hasAll(proposed, decisions []displaypb.Body) bool {
 	byPerson := map[displaypb.Person][]displaypb.Body{}
 	for _, f := range proposed {
-		byPerson[f.PersonOf()] = append(byPerson[f.PersonOf()], f)
+		byPerson[displaypb.PersonOf(f)] = append(byPerson[displaypb.PersonOf(f)], f)
 	}
 	for _, f := range decisions {
-		if !slices.ContainsFunc(byPerson[f.PersonOf()], func(other displaypb.Body) bool { return sameDecision(f, other) }) {
+		if !slices.ContainsFunc(byPerson[displaypb.PersonOf(f)], func(other displaypb.Body) bool { return sameDecision(f, other) }) {
 			return false
 		}
 	}

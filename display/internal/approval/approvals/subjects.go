@@ -22,7 +22,7 @@ func peopleOf(f displaypb.Body) []displaypb.Person {
 	case *displaypb.Parted:
 		return []displaypb.Person{f.Person, f.Other}
 	}
-	return []displaypb.Person{f.PersonOf()}
+	return []displaypb.Person{displaypb.PersonOf(f)}
 }
 
 // currentSubjects returns the subjects of the proposals that may be waiting.

@@ -109,8 +109,8 @@ func (req *Request) authorize(rows []Row) error {
 // refuseUncovered refuses a row whose office is outside the caller's territory. The audit entry names the row's person.
 func (req *Request) refuseUncovered(row *Row, office string) {
 	previous := req.Visit.About
-	if row.fact != nil && row.fact.PersonOf() != (displaypb.Person{}) {
-		req.setSubject(&rest.Who{Person: identity.Person(row.fact.PersonOf()).String()})
+	if row.fact != nil && displaypb.PersonOf(row.fact) != (displaypb.Person{}) {
+		req.setSubject(&rest.Who{Person: identity.Person(displaypb.PersonOf(row.fact)).String()})
 	}
 	row.Problem = req.checkCovers(office)
 	req.Visit.About = previous

@@ -48,7 +48,7 @@ func (r Row) IsHeld() bool { return r.Problem == errHeld }
 
 // RowOf turns a fact into a row of its person's shard.
 func (o *Office) RowOf(f displaypb.Body) Row {
-	return o.RowIn(o.ShardOf(identity.Person(f.PersonOf())), f)
+	return o.RowIn(o.ShardOf(identity.Person(displaypb.PersonOf(f))), f)
 }
 
 // RowIn turns a fact into a row of a shard.

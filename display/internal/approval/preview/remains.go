@@ -74,7 +74,7 @@ func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []we
 		p.remarkFact(ctx, &outcomes[i], f, now)
 		facts = append(facts, f)
 		if brief := p.Brief(f); isReleasingKind(brief.Kind) && brief.Person != "" {
-			people = append(people, identity.Person(f.PersonOf()))
+			people = append(people, identity.Person(displaypb.PersonOf(f)))
 			freeing = append(freeing, &outcomes[i])
 		}
 	}

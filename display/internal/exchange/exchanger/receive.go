@@ -238,7 +238,7 @@ func (in *inbound) readRows(read rowReader) (results []protocol.Result, rows []i
 			continue
 		}
 		row := in.RowOf(f).Row
-		if f.PersonOf() == (displaypb.Person{}) {
+		if displaypb.PersonOf(f) == (displaypb.Person{}) {
 			row.Shard = peers.Shard
 		}
 		rows = append(rows, row)

@@ -31,7 +31,7 @@ func RecheckCounties(offices []string) office.Check {
 // isWithin reports whether the offices are still responsible for a fact. Each case repeats the check that
 // the fact's route made at proposal.
 func isWithin(snap *office.Snapshot, fact displaypb.Body, offices []string) (bool, error) {
-	person, within := identity.Person(fact.PersonOf()), func(p identity.Person) bool { return !snap.IsOutside(p, offices, true) }
+	person, within := identity.Person(displaypb.PersonOf(fact)), func(p identity.Person) bool { return !snap.IsOutside(p, offices, true) }
 	switch f := fact.(type) {
 	case *displaypb.Joined:
 		return within(person) && within(identity.Person(f.Other)), nil

@@ -56,12 +56,12 @@ func tombstones(f *displaypb.PersonErased) []identity.Person {
 // redacts an identifier.
 func namedUntil(c *core.Core, tx *core.Tx, people []identity.Person, names []string, isRedacted func(string) bool) (until int64, err error) {
 	found := func(f displaypb.Body) {
-		owner := f.PersonOf()
+		owner := displaypb.PersonOf(f)
 		if lead, ok := f.(*displaypb.Lead); ok { // a lead is erased with the person to whom it was matched
 			owner = rules.TaskOf(tx.Reader(owner), lead.List, owner).Match
 		}
 		if !slices.Contains(people, identity.Person(owner)) {
-			until = max(until, forget.PeriodFrom(tx.Reader(f.PersonOf()), f))
+			until = max(until, forget.PeriodFrom(tx.Reader(displaypb.PersonOf(f)), f))
 		}
 	}
 	for shard := range c.Proposer.Shards() {
@@ -132,7 +132,7 @@ func wards(c *core.Core, tx *core.Tx, people []identity.Person) (all []identity.
 			add(f.Person)
 		}
 		for shard := range c.Proposer.Shards() {
-			index.Each(tx.Shard(shard), displaypb.Person(p), func(_ displaypb.ID, _ int64, f displaypb.Body) { add(f.PersonOf()) })
+			index.Each(tx.Shard(shard), displaypb.Person(p), func(_ displaypb.ID, _ int64, f displaypb.Body) { add(displaypb.PersonOf(f)) })
 		}
 	}
 	return all

@@ -31,7 +31,7 @@ func countSubjects(rows []displaypb.ProposedRow, exact bool) map[subject]int {
 		if err != nil {
 			continue
 		}
-		about := subject{person: f.PersonOf()}
+		about := subject{person: displaypb.PersonOf(f)}
 		if exact {
 			switch f := f.(type) { // the kinds that come in batches
 			case *displaypb.Released:

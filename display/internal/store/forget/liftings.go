@@ -38,7 +38,7 @@ func sparesLifting(rec stored.Record, erasure retention.Erasure, at int64) bool 
 func (e Erased) spares(r machine.Reader, f displaypb.Body) bool {
 	switch f.(type) {
 	case *displaypb.MeasureLifted, *displaypb.LiftContested:
-		return sparesLifting(stored.RecordOf(r, f.PersonOf()), e(f.PersonOf()), kinds.LifetimeOf(f).At)
+		return sparesLifting(stored.RecordOf(r, displaypb.PersonOf(f)), e(displaypb.PersonOf(f)), kinds.LifetimeOf(f).At)
 	}
 	return false
 }

@@ -54,10 +54,10 @@ func Measured(r machine.Reader, p displaypb.Person, until int64) int64 {
 // from expiring: the person's stored measures, the answers to their appeals, and the acts on a lead.
 func PeriodFrom(r machine.Reader, f displaypb.Body) int64 {
 	from := kinds.LifetimeOf(f).Until
-	for e := range stored.RecordOf(r, f.PersonOf()).All() {
+	for e := range stored.RecordOf(r, displaypb.PersonOf(f)).All() {
 		from = max(from, kinds.LifetimeOf(stored.MeasureIn(e)).Until)
 	}
-	if p := f.PersonOf(); p != (displaypb.Person{}) { // an appeal stays as long as its answers
+	if p := displaypb.PersonOf(f); p != (displaypb.Person{}) { // an appeal stays as long as its answers
 		rules.EachAppeal(r, p, func(a *rules.Appeal) bool {
 			for i := range a.Answers {
 				from = max(from, a.Answers[i].At)

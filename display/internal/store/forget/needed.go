@@ -55,7 +55,7 @@ func endsNothing(f displaypb.Body) bool {
 	return false
 }
 
-func (c *candidate) record() stored.Record { return stored.RecordOf(c.r, c.body.PersonOf()) }
+func (c *candidate) record() stored.Record { return stored.RecordOf(c.r, displaypb.PersonOf(c.body)) }
 
 // enteredStays reports whether a manually entered test stays, in which case its voiding must stay too.
 func (c *candidate) enteredStays(test displaypb.ReportedTest) bool {
@@ -188,7 +188,7 @@ func (c *candidate) anyFact(prefix []byte, fits func(displaypb.Body, []byte) boo
 }
 
 func (c *candidate) anySession(fits func(*displaypb.SessionOpened, displaypb.ID) bool) bool {
-	p := c.body.PersonOf()
+	p := displaypb.PersonOf(c.body)
 	return c.anyFact(slices.Concat([]byte{stored.SpaceSession}, p[:]), func(f displaypb.Body, fact []byte) bool {
 		s, ok := f.(*displaypb.SessionOpened)
 		return ok && fits(s, displaypb.FactID(fact)) && c.stays(kinds.LifetimeOf(s))
@@ -215,7 +215,7 @@ func (c *candidate) undoesEnding(id displaypb.ID) bool {
 }
 
 func (c *candidate) appealStays(id displaypb.ID) bool {
-	p := c.body.PersonOf()
+	p := displaypb.PersonOf(c.body)
 	return c.anyFact(slices.Concat([]byte{stored.SpaceAppeal}, p[:], id[:]), func(f displaypb.Body, _ []byte) bool { return c.stays(kinds.LifetimeOf(f)) })
 }
 

@@ -50,7 +50,7 @@ func Fold(tx machine.Tx, fact []byte) {
 	}
 	body, _ := displaypb.Decode(fact)
 	if body != nil {
-		foldRunning(tx, body, body.PersonOf(), id)
+		foldRunning(tx, body, displaypb.PersonOf(body), id)
 	}
 	for _, identifier := range MentionsIn(body) {
 		set(0, mentioned(identifier))

@@ -306,7 +306,7 @@ func (d *declared[F]) Summarize(f displaypb.Body) Summary {
 		s = d.of.Summary(f.(F))
 	}
 	if s.Person == "" && d.of.About == Person {
-		s.Person = identity.Person(f.PersonOf()).String()
+		s.Person = identity.Person(displaypb.PersonOf(f)).String()
 	}
 	return s
 }

@@ -75,7 +75,7 @@ func TestExportFindsOnlyThePersonsFactsOfTheKind(t *testing.T) {
 		&displaypb.Discharged{Person: person, At: 2},
 		&displaypb.Discharged{Person: neighbour, At: 3},
 	} {
-		p := f.PersonOf()
+		p := displaypb.PersonOf(f)
 		shard.Set(slices.Concat([]byte{'N'}, p[:], []byte{byte(i)}), displaypb.Append(nil, f))
 	}
 	facts, _ := kinds.Declare(d).Export(shard, person)

@@ -89,7 +89,7 @@ func (d *declared[F]) lifetime(f displaypb.Body) Lifetime {
 	if d.of.Lifetime == nil {
 		return Lifetime{}
 	}
-	return d.of.Lifetime(f.(F)).ErasedWith(f.PersonOf())
+	return d.of.Lifetime(f.(F)).ErasedWith(displaypb.PersonOf(f))
 }
 
 // PersonIn returns the person in a pseudonym or in the principal of a citizen's device, or else zero.

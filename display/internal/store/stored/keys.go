@@ -72,7 +72,7 @@ func RuleSetKey(from int64, version uint32, id displaypb.ID) []byte {
 
 // TaskKey returns the key of a lead, or of an action on a task.
 func TaskKey(about displaypb.ID, f displaypb.Body, id displaypb.ID) []byte {
-	return append(append(TaskPrefix(about, f.PersonOf()), byte(f.Kind())), id[:]...)
+	return append(append(TaskPrefix(about, displaypb.PersonOf(f)), byte(f.Kind())), id[:]...)
 }
 
 // TaskPrefix begins the keys of one task.

@@ -57,4 +57,4 @@ func NewID(key [16]byte, b *pb.Booked) (id pb.ID) {
 }
 
 // Wrap encodes a message as a command or fact of nucleic.
-func Wrap(f pb.Body) []byte { return (&nucleicpb.Appointment{Fact: f.AppendFact(nil)}).AppendFact(nil) }
+func Wrap(f pb.Body) []byte { return (&nucleicpb.Appointment{Fact: pb.Append(nil, f)}).AppendFact(nil) }

@@ -24,7 +24,7 @@ func booked(person byte, seat uint32) *pb.Booked {
 func folded(facts ...pb.Body) *machinetest.Mem {
 	rows := machinetest.NewMem()
 	for _, f := range facts {
-		Fold(rows, f.AppendFact(nil))
+		Fold(rows, pb.Append(nil, f))
 	}
 	return rows
 }

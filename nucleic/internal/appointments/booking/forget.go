@@ -26,7 +26,7 @@ func Dated(raw []byte) (class retention.Class, at int64) {
 // bookings would become a history of a person's movements.
 func Stays(t *retention.Terms, raw []byte) bool {
 	f := pb.Decode(raw)
-	erased := t.ErasedUntil(f.PersonOf())
+	erased := t.ErasedUntil(pb.PersonOf(f))
 	return !t.Horizons.Passed(Dated(raw)) && (erased == 0 || timeOf(f) > erased)
 }
 

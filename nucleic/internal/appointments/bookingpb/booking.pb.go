@@ -52,47 +52,20 @@ func split(p []byte, last Kind) (kind Kind, body []byte, ok bool) {
 	return kind, body, !r.bad
 }
 
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Site) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 1)
-	return shut(m.Append(dst), start)
+// message is the coder that every Body has.
+type message interface {
+	Append(dst []byte) []byte
+	read(r reader) bool
 }
 
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Queue) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 2)
-	return shut(m.Append(dst), start)
+// Append encodes f as a whole fact behind dst, in canonical form.
+func Append(dst []byte, f Body) []byte {
+	dst, start := open(dst, protowire.Number(f.Kind()))
+	return shut(f.Append(dst), start)
 }
 
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Opened) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 3)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Booked) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 4)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Confirmed) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 5)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Cancelled) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 6)
-	return shut(m.Append(dst), start)
-}
-
-// AppendFact encodes the message as a whole Fact behind dst.
-func (m *Sale) AppendFact(dst []byte) []byte {
-	dst, start := open(dst, 7)
-	return shut(m.Append(dst), start)
-}
+// decode reads p into f, which must be empty. The byte slices of f alias p.
+func decode(f Body, p []byte) bool { return f.read(reader{buf: p, copied: string(p), end: len(p)}) }
 
 // newBody is an empty message of the kind; nil: there is none.
 func newBody(kind Kind) Body {
@@ -118,44 +91,36 @@ func newBody(kind Kind) Body {
 // Kind is the number of the message.
 func (*Site) Kind() Kind { return KindSite }
 
-// PersonOf is nobody.
-func (*Site) PersonOf() Person { return Person{} }
-
 // Kind is the number of the message.
 func (*Queue) Kind() Kind { return KindQueue }
-
-// PersonOf is nobody.
-func (*Queue) PersonOf() Person { return Person{} }
 
 // Kind is the number of the message.
 func (*Opened) Kind() Kind { return KindOpened }
 
-// PersonOf is nobody.
-func (*Opened) PersonOf() Person { return Person{} }
-
 // Kind is the number of the message.
 func (*Booked) Kind() Kind { return KindBooked }
-
-// PersonOf is whom the message is about.
-func (m *Booked) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*Confirmed) Kind() Kind { return KindConfirmed }
 
-// PersonOf is whom the message is about.
-func (m *Confirmed) PersonOf() Person { return m.Person }
-
 // Kind is the number of the message.
 func (*Cancelled) Kind() Kind { return KindCancelled }
-
-// PersonOf is whom the message is about.
-func (m *Cancelled) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*Sale) Kind() Kind { return KindSale }
 
-// PersonOf is nobody.
-func (*Sale) PersonOf() Person { return Person{} }
+// PersonOf is whom a fact is about: its field person, or the zero Person without one.
+func PersonOf(f Body) Person {
+	switch m := f.(type) {
+	case *Booked:
+		return m.Person
+	case *Confirmed:
+		return m.Person
+	case *Cancelled:
+		return m.Person
+	}
+	return Person{}
+}
 
 // What the public is told of a site. The greatest by (at, bytes) stands.
 type Site struct {
@@ -173,9 +138,6 @@ type Site struct {
 	At       int64
 	Life     uint64
 }
-
-// Reset empties the message and keeps its memory.
-func (m *Site) Reset() { *m = Site{Week: m.Week[:0]} }
 
 // Append encodes the message behind dst.
 func (m *Site) Append(dst []byte) []byte {
@@ -224,15 +186,6 @@ func (m *Site) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Site) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
-}
-
 func (m *Site) read(r reader) bool {
 	for r.next() {
 		switch r.key {
@@ -278,9 +231,6 @@ type Queue struct {
 	At      int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Queue) Reset() { *m = Queue{} }
-
 // Append encodes the message behind dst.
 func (m *Queue) Append(dst []byte) []byte {
 	if len(m.Site) > 0 {
@@ -293,15 +243,6 @@ func (m *Queue) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Queue) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Queue) read(r reader) bool {
@@ -327,9 +268,6 @@ type Opened struct {
 	AfterLoss bool // nobody is left who knows what was confirmed for the days then on sale
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Opened) Reset() { *m = Opened{} }
-
 // Append encodes the message behind dst.
 func (m *Opened) Append(dst []byte) []byte {
 	if m.Life != 0 {
@@ -342,15 +280,6 @@ func (m *Opened) Append(dst []byte) []byte {
 		dst = append(dst, 0x18, 1)
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Opened) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Opened) read(r reader) bool {
@@ -380,9 +309,6 @@ type Booked struct {
 	At       int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Booked) Reset() { *m = Booked{} }
-
 // Append encodes the message behind dst.
 func (m *Booked) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -403,15 +329,6 @@ func (m *Booked) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x38), uint64(m.At))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Booked) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Booked) read(r reader) bool {
@@ -447,9 +364,6 @@ type Confirmed struct {
 	Life     uint64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Confirmed) Reset() { *m = Confirmed{} }
-
 // Append encodes the message behind dst.
 func (m *Confirmed) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -464,15 +378,6 @@ func (m *Confirmed) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x28), uint64(m.Life))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Confirmed) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Confirmed) read(r reader) bool {
@@ -502,9 +407,6 @@ type Cancelled struct {
 	BookedAt int64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Cancelled) Reset() { *m = Cancelled{} }
-
 // Append encodes the message behind dst.
 func (m *Cancelled) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -513,15 +415,6 @@ func (m *Cancelled) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.BookedAt))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Cancelled) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Cancelled) read(r reader) bool {
@@ -548,9 +441,6 @@ type Sale struct {
 	Shares  uint32
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Sale) Reset() { *m = Sale{Booking: Booked{}} }
-
 // Append encodes the message behind dst.
 func (m *Sale) Append(dst []byte) []byte {
 	{
@@ -567,15 +457,6 @@ func (m *Sale) Append(dst []byte) []byte {
 		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.Shares))
 	}
 	return dst
-}
-
-// Decode reads the message, into the memory that m holds. Its byte slices alias p.
-func (m *Sale) Decode(p []byte) error {
-	m.Reset()
-	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
-		return ErrMalformed
-	}
-	return nil
 }
 
 func (m *Sale) read(r reader) bool {
@@ -686,13 +567,6 @@ func (r *reader) skip(known uint64) {
 // bytes are the field's bytes, in place.
 func (r *reader) bytes() []byte { return r.buf[r.from:r.at:r.at] }
 
-// text is bytes that must be UTF-8.
-func (r *reader) text() []byte {
-	b := r.bytes()
-	r.check(utf8.Valid(b))
-	return b
-}
-
 func (r *reader) string() string {
 	s := r.copied[r.from:r.at]
 	r.check(utf8.ValidString(s))
@@ -720,18 +594,6 @@ func (r *reader) numbers(dst []uint32) []uint32 {
 		dst = append(dst, binary.LittleEndian.Uint32(p))
 	}
 	return dst
-}
-
-// grow lengthens a slice by one and keeps what the new element held, to be reused.
-func grow[T any](s []T) []T {
-	if len(s) < cap(s) {
-		return s[:len(s)+1]
-	}
-	if len(s) == 0 {
-		return make([]T, 1, 4) // append would take three steps to get there
-	}
-	var zero T
-	return append(s, zero)
 }
 
 // open begins an embedded message; shut, told where it began, puts its length in

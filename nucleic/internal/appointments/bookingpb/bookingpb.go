@@ -4,12 +4,8 @@ package bookingpb
 
 import (
 	"encoding/hex"
-	"errors"
 	"strings"
 )
-
-// ErrMalformed: the bytes are no fact that this build knows.
-var ErrMalformed = errors.New("bookingpb: malformed fact")
 
 // Person is a pseudonym.
 type Person = [16]byte
@@ -30,16 +26,13 @@ func ParseID(text string) (id ID, ok bool) {
 // Body is any of the messages.
 type Body interface {
 	Kind() Kind
-	// PersonOf is whom the fact is about; the zero Person if nobody.
-	PersonOf() Person
-	AppendFact(dst []byte) []byte
-	Decode(p []byte) error
+	message
 }
 
 // Decode reads a fact; nil if this build cannot. The fact keeps nothing of p.
 func Decode(p []byte) Body {
 	kind, body, ok := split(p, kindLast)
-	if f := newBody(kind); ok && f != nil && f.Decode(body) == nil {
+	if f := newBody(kind); ok && f != nil && decode(f, body) {
 		return f
 	}
 	return nil

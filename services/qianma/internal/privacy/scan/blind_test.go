@@ -31,9 +31,9 @@ func TestOpensProposals(t *testing.T) {
 	key := c.Data + "/secrets/" + contactKey
 	write(key, bytes.Repeat([]byte("8"), 64))
 	made := displaypb.ProposalMade{Proposal: "q_abc", By: "li"}
-	cleared := made.AppendFact(nil)
+	cleared := displaypb.Append(nil, &made)
 	made.KeyID, made.Sealed = must(seal.Load(key)).Seal(append(make([]byte, windowBytes), person[:]...), []byte(made.Proposal))
-	write(c.Data+"/1.blk", cleared, made.AppendFact(nil), []byte("sum"))
+	write(c.Data+"/1.blk", cleared, displaypb.Append(nil, &made), []byte("sum"))
 	verdict(t, c, "with the key", CopiesFound)
 	succeed(os.Remove(key))
 	verdict(t, c, "without it", Incomplete)
@@ -121,7 +121,7 @@ func TestFindsANumberInTheNamesOfAnArchive(t *testing.T) {
 func TestFindsANumberInAProposalOfRelease02(t *testing.T) {
 	const number = "11010519491231002X"
 	c, row := command(t, number), displaypb.Restricted{Evidence: number}
-	write(c.Data+"/proposals", []byte(`{"rows":[{"shard":0,"command":"`+base64.StdEncoding.EncodeToString(row.AppendFact(nil))+`"}]}`))
+	write(c.Data+"/proposals", []byte(`{"rows":[{"shard":0,"command":"`+base64.StdEncoding.EncodeToString(displaypb.Append(nil, &row))+`"}]}`))
 	verdict(t, c, "in the evidence of a row", CopiesFound)
 }
 

@@ -209,7 +209,7 @@ func TestVerdicts(t *testing.T) {
 	})
 	write(c.Data+"/1.blk", []byte("head"), erasure.Fact())
 	for i, decision := range []*displaypb.PersonErased{{Person: [16]byte(person)}, {Person: [16]byte(twin), Others: []displaypb.ID{{1}, {2}, {3}, {4}, {5}, {6}, [16]byte(person)}}} {
-		write(fmt.Sprint(c.Data, "/decision", i, ".blk"), decision.AppendFact(nil))
+		write(fmt.Sprint(c.Data, "/decision", i, ".blk"), displaypb.Append(nil, decision))
 	}
 	write(c.Data+"/audit/0000000000000000.log", person.Append(nil))
 	want := func(code problem.Code, says string) {
