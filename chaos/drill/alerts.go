@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"qianma/cluster/clock"
 	"qianma/internal/alerts"
 )
 
@@ -54,7 +55,7 @@ func (r *run) watchAlerts(ctx context.Context) (stop func()) {
 	go func() {
 		defer close(done)
 		var fired firedAlerts
-		for ; ctx.Err() == nil; wait(ctx, alertsEvery) {
+		for ; ctx.Err() == nil; clock.Wait(ctx, clock.Real, alertsEvery) {
 			var listed []listedAlert
 			out, err := exec.CommandContext(ctx, r.o.Alerts[0], r.o.Alerts[1:]...).Output()
 			if err == nil && json.Unmarshal(out, &listed) == nil {

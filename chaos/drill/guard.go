@@ -9,6 +9,7 @@ import (
 
 	"qianma/chaos/agent"
 	"qianma/chaos/fault"
+	"qianma/cluster/clock"
 	"qianma/cluster/topology"
 	"qianma/internal/admin"
 )
@@ -67,10 +68,7 @@ func settle(ctx context.Context, within time.Duration, ill func(context.Context)
 		if len(last) == 0 {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(lookAgain):
-		}
+		clock.Wait(ctx, clock.Real, lookAgain)
 	}
 	return last
 }

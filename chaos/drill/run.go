@@ -18,6 +18,7 @@ import (
 	"qianma/chaos/report"
 	"qianma/chaos/traffic"
 	"qianma/cluster/access"
+	"qianma/cluster/clock"
 	"qianma/cluster/exercise"
 	"qianma/internal/admin"
 	"qianma/loadtest/console"
@@ -242,10 +243,10 @@ func (r *run) rehearse(ctx context.Context) error {
 	switch {
 	case failed != nil:
 	case r.Paced:
-		wait(ctx, r.After.D())
+		clock.Wait(ctx, clock.Real, r.After.D())
 		close(ended)
 	default:
-		wait(ctx, r.begun+r.Duration()-r.h.Now())
+		clock.Wait(ctx, clock.Real, r.begun+r.Duration()-r.h.Now())
 	}
 	stopWatching()
 	failed = errors.Join(stopProtecting(), failed)
@@ -319,23 +320,14 @@ type loaded struct {
 // heed ends the drill when somebody says so, by the lever or by an abort.
 func (r *run) heed(ctx context.Context, cancel func()) {
 	for {
-		select {
-		case <-ctx.Done():
+		if !clock.Wait(ctx, clock.Real, lookAgain) {
 			return
-		case <-time.After(lookAgain):
 		}
 		if _, err := os.Stat(r.home.Abort()); err == nil || r.home.Engaged() {
 			r.o.Say("an operator has stopped the drill")
 			cancel()
 			return
 		}
-	}
-}
-
-func wait(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(max(0, d)):
 	}
 }
 
@@ -352,10 +344,10 @@ func (r *run) steps(ctx context.Context) error {
 		due[i], over[i] = make(chan struct{}), make(chan struct{})
 		wg.Go(func() {
 			defer close(over[i])
-			wait(ctx, r.begun+(r.Steady+s.At).D()-r.h.Now())
+			clock.Wait(ctx, clock.Real, r.begun+(r.Steady+s.At).D()-r.h.Now())
 			if s.Then && i > 0 {
 				<-over[i-1] // which sees ctx end as well
-				wait(ctx, s.Rest)
+				clock.Wait(ctx, clock.Real, s.Rest)
 			}
 			if s.With && i > 0 {
 				<-due[i-1]
@@ -414,7 +406,7 @@ func (r *run) catchUp(ctx context.Context, i int) {
 // find finds out what a step is about to hit. After the loss before it a group
 // may still be electing, and an election is no reason to give a drill up.
 func (r *run) find(ctx context.Context, i int, s Step) (p fault.Plan, err error) {
-	for until := r.h.Now() + electionMax; ; wait(ctx, lookAgain) {
+	for until := r.h.Now() + electionMax; ; clock.Wait(ctx, clock.Real, lookAgain) {
 		p, err = fault.Prepare(ctx, r.w, fmt.Sprintf("%s-%d", r.id, i+1), s.Spec, stepSeed(r.o.Seed, i))
 		if !errors.Is(err, fault.ErrNoLeader) || r.h.Now() > until || ctx.Err() != nil {
 			return p, err
@@ -497,7 +489,7 @@ func (r *run) stay(ctx context.Context, h *agent.Hand, s Step) error {
 		r.drain(bounded, s)
 		return nil
 	}
-	wait(bounded, s.For.D())
+	clock.Wait(bounded, clock.Real, s.For.D())
 	if errors.Is(err, context.DeadlineExceeded) || ctx.Err() != nil {
 		return nil
 	}
@@ -506,7 +498,7 @@ func (r *run) stay(ctx context.Context, h *agent.Hand, s Step) error {
 
 // drain waits under a fault until the backlog has reached every holder, or ctx ends.
 func (r *run) drain(ctx context.Context, s Step) {
-	wait(ctx, s.DrainAfter.D())
+	clock.Wait(ctx, clock.Real, s.DrainAfter.D())
 	began := r.h.Now()
 	behind := settle(ctx, s.For.D(), r.w.CatchingUp())
 	r.mu.Lock()

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"qianma/cluster/clock"
 	"qianma/internal/admin"
 )
 
@@ -108,10 +109,8 @@ func TakeAway(ctx context.Context, w *admin.World, p Plan) error {
 		if found == nil || ctx.Err() == nil {
 			found = errors.Join(append(faults, err)...)
 		}
-		select {
-		case <-ctx.Done():
+		if !clock.Wait(ctx, clock.Real, retryEvery) {
 			return found
-		case <-time.After(retryEvery):
 		}
 		p.Undo = gentle(p.Undo)
 	}
@@ -178,10 +177,8 @@ func ready(ctx context.Context, w *admin.World, a Action) error {
 		case seen == nil:
 			seen = err
 		}
-		select {
-		case <-ctx.Done():
+		if !clock.Wait(ctx, clock.Real, lookEvery) {
 			return seen
-		case <-time.After(lookEvery):
 		}
 	}
 }

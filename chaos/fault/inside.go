@@ -11,6 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"qianma/cluster/clock"
 	"qianma/cluster/mishap"
 	"qianma/internal/admin"
 )
@@ -163,10 +164,8 @@ func befall(ctx context.Context, w *admin.World, a Action) error {
 	ctx, cancel := context.WithTimeout(ctx, a.For.D())
 	defer cancel()
 	for w.Waits(a.On, a.Path) {
-		select {
-		case <-ctx.Done():
+		if !clock.Wait(ctx, clock.Real, lookEvery) {
 			return fmt.Errorf("nothing has befallen %s", a.On)
-		case <-time.After(lookEvery):
 		}
 	}
 	return nil

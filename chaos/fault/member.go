@@ -3,9 +3,9 @@ package fault
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"qianma/cluster/catalog"
+	"qianma/cluster/clock"
 	"qianma/internal/admin"
 )
 
@@ -109,10 +109,8 @@ func until(ctx context.Context, within Duration, try func(context.Context) error
 		if err == nil {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if !clock.Wait(ctx, clock.Real, lookEvery) {
 			return err
-		case <-time.After(lookEvery):
 		}
 	}
 }

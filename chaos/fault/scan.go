@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"qianma/cluster/clock"
 	"qianma/cluster/mishap"
 	"qianma/internal/admin"
 	"qianma/internal/metrictext"
@@ -54,10 +55,8 @@ func jobFails(ctx context.Context, w *admin.World, a Action) error {
 				}
 				first = n
 			}
-			select {
-			case <-ctx.Done():
+			if !clock.Wait(ctx, clock.Real, time.Second) {
 				return errors.New("no scan of " + name + " has met the fault")
-			case <-time.After(time.Second):
 			}
 		}
 	})

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"qianma/chaos/model"
+	"qianma/cluster/clock"
 	"qianma/internal/admin"
 	"qianma/internal/metrictext"
 )
@@ -44,10 +45,8 @@ func Look(w *admin.World, h *model.History) *Watch {
 func (o *Watch) run(ctx context.Context, look func(context.Context)) {
 	for {
 		look(ctx)
-		select {
-		case <-ctx.Done():
+		if !clock.Wait(ctx, clock.Real, watchEvery) {
 			return
-		case <-time.After(watchEvery):
 		}
 	}
 }

@@ -102,13 +102,15 @@ func (c *probe) settle(op *model.Op, err error) bool {
 	return e.last
 }
 
+var codePath = displayapi.ShowCode(displayapi.ShowCodeParams{}).Request().Path
+
 // ask makes one request of one node.
 func (p *Probes) ask(ctx context.Context, node topology.Process, r request, key string) ([]byte, error) {
 	caller := p.http
-	if _, isCode := r.(displayapi.Operation[displayapi.Answer]); isCode {
+	keyed := r.Request()
+	if path, _, _ := strings.Cut(keyed.Path, "?"); path == codePath {
 		caller = p.phones
 	}
-	keyed := r.Request()
 	keyed.Key = key
 	if keyed.Body != nil && !strings.Contains(keyed.Path, "?") {
 		keyed.Path += "?ack=committed" // a probe times its own carrier, unless it asks for both

@@ -274,11 +274,7 @@ func (w *World) Wire() wire.Line { return w.wire }
 // Marks asks a process how far it is.
 func (w *World) Marks(ctx context.Context, name string) (Marks, error) {
 	var m Marks
-	p, ok := w.Topology.Find(name)
-	if !ok {
-		return m, fmt.Errorf("no process is called %s", name)
-	}
-	err := call(ctx, w.public, http.MethodGet, p.Base()+nodeapi.ShowMarks().Request().Path, nil, &m)
+	err := w.Get(ctx, name, nodeapi.ShowMarks().Request().Path, &m)
 	return m, err
 }
 

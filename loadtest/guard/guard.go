@@ -13,6 +13,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"qianma/cluster/clock"
 )
 
 // Controls is the directory of the files by which an operator stops runs.
@@ -43,7 +45,7 @@ const pollEvery = 300 * time.Millisecond
 func (c Controls) Watch() func(context.Context) error {
 	before := c.abortedAt()
 	return func(ctx context.Context) error {
-		for wait(ctx, pollEvery) {
+		for clock.Wait(ctx, clock.Real, pollEvery) {
 			if err := c.Pulled(); err != nil {
 				return err
 			}
@@ -61,14 +63,4 @@ func (c Controls) abortedAt() time.Time {
 		return time.Time{}
 	}
 	return info.ModTime()
-}
-
-// wait reports whether the time passed before ctx ended.
-func wait(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"qianma/cluster/catalog"
+	"qianma/cluster/clock"
 	"qianma/internal/metrictext"
 )
 
@@ -61,7 +62,7 @@ func (u Users) Check(ctx context.Context) error {
 // AwaitHarm waits until codes miss their objectives, and says how. It returns nil when ctx ends.
 func (u Users) AwaitHarm(ctx context.Context) error {
 	window := codeWindow{last: u.countCodes(ctx), starting: map[string]int{}, mayIdle: !u.PhonesRun}
-	for wait(ctx, sampleEvery) {
+	for clock.Wait(ctx, clock.Real, sampleEvery) {
 		counts := u.countCodes(ctx)
 		if ctx.Err() != nil {
 			break

@@ -1,11 +1,17 @@
 package main
 
 import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/alecthomas/kong"
+
+	"qianma/services/qianma/internal/office/officer"
 )
 
 func TestAVerbIsParsedWithoutTheOtherVerbs(t *testing.T) {
@@ -30,5 +36,31 @@ func TestSuggestionsAndTheManualKnowAllVerbs(t *testing.T) {
 		if run(strings.Fields(args), &out, &out); !strings.Contains(out.String(), "restore") {
 			t.Errorf("qianma %s does not mention restore:\n%s", args, &out)
 		}
+	}
+}
+
+// Goal: kong finds an officer's client only when the command runs, so check that every command can provide it.
+func TestOfficersCommandsGetTheirClient(t *testing.T) {
+	takers := 0
+	for _, leaf := range kong.Must(new(commands), kong.Vars{"version": version}).Model.Leaves(false) {
+		command := leaf.Target.Addr()
+		if run := command.MethodByName("Run"); run.IsValid() && slices.Contains(slices.Collect(run.Type().Ins()), reflect.TypeFor[*officer.Client]()) {
+			takers++
+			if !command.MethodByName("ProvideClient").IsValid() {
+				t.Errorf("%s cannot provide its client", leaf.Path())
+			}
+		}
+	}
+	if takers == 0 {
+		t.Error("no command takes a client")
+	}
+
+	display := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = io.WriteString(w, `{"suppliers":[{"name":{"zh":"railway","en":"railway"}}]}`)
+	}))
+	defer display.Close()
+	var said strings.Builder
+	if run([]string{"suppliers", "list", "--data", t.TempDir(), "--endpoint", "unicom/display=" + display.URL}, &said, &said) != 0 || !strings.Contains(said.String(), "railway") {
+		t.Errorf("qianma suppliers list said: %s", &said)
 	}
 }

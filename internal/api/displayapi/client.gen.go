@@ -28,202 +28,13 @@ type Acted struct {
 	// Act `reopened` takes back `done`.
 	Act string `json:"act"`
 
-	// Division With `handed_on`, the division that receives the task.
-	Division string `json:"division,omitzero"`
-
-	// Note Stored encrypted. The office reads it in the person's record, with its numbers masked.
-	Note string `json:"note,omitzero"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
-
-	// Reason Why a lead is returned. With `noted`, why a call failed.
-	Reason string `json:"reason,omitzero"`
-
 	// Task A task id from GET /v1/tasks.
 	Task Task `json:"task"`
 }
 
-// Answer defines model for Answer.
-type Answer struct {
-	// AreasIn The person's home county, if it has a risk area. This does not affect the colour.
-	AreasIn string `json:"areas_in,omitzero"`
-	Colour  Colour `json:"colour"`
-	Data    struct {
-		AsOf Moment `json:"as_of"`
-
-		// Blind The code would be green if data were not missing. No offline token is issued, so keep the saved token.
-		Blind    bool     `json:"blind,omitzero"`
-		Carriers Carriers `json:"carriers"`
-
-		// OlderThanSeen The client has already seen newer data.
-		OlderThanSeen    bool   `json:"older_than_seen"`
-		RestrictionsAsOf Moment `json:"restrictions_as_of"`
-		Source           Source `json:"source"`
-
-		// Stale Some data is older than the rule set's freshness limit. The reasons say which data.
-		Stale bool `json:"stale"`
-	} `json:"data"`
-	Doses struct {
-		Count   int    `json:"count"`
-		LastDay string `json:"last_day"`
-	} `json:"doses"`
-
-	// ErasedUntil The person was erased. A phone must delete the data that it saved before this time.
-	ErasedUntil string `json:"erased_until,omitzero"`
-
-	// Known False if the province has no record of the person, in which case the pages show no colour. True if the data is unreachable.
-	Known bool `json:"known"`
-
-	// LaterSteps The steps that a saved answer gains as time passes. Each has `appears_at`.
-	LaterSteps []NextStep `json:"later_steps,omitzero"`
-	Level      Level      `json:"level"`
-
-	// NextSteps What the person should know or do now, in order. A step never names a disease.
-	NextSteps []NextStep `json:"next_steps,omitzero"`
-
-	// Nucleic Null when no test data can be reached.
-	Nucleic struct {
-		// Entered Two people in this province entered the test from a report.
-		Entered            bool `json:"entered,omitzero"`
-		HoursSinceSampling int  `json:"hours_since_sampling"`
-
-		// PendingSince When the newest swab was taken, if it has no result yet.
-		PendingSince string `json:"pending_since,omitzero"`
-
-		// Province The province that performed the test, if it is not this province.
-		Province   string `json:"province,omitzero"`
-		ReceivedAt Moment `json:"received_at"`
-		ReportedAt Moment `json:"reported_at"`
-		SampledAt  Moment `json:"sampled_at"`
-		Status     string `json:"status"`
-
-		// TubePool 1, 5, 10, 20 or household.
-		TubePool string `json:"tube_pool"`
-
-		// ValidUntil When the negative test expires under the rule set. It can be in the past.
-		ValidUntil string `json:"valid_until,omitzero"`
-	} `json:"nucleic"`
-	OfflineExpiresAt string `json:"offline_expires_at,omitzero"`
-
-	// OfflineLocator Save it with the offline token. It lets a server find the holder.
-	OfflineLocator string `json:"offline_locator,omitzero"`
-
-	// OfflineSecret Save it with the offline token, and never show it.
-	OfflineSecret string `json:"offline_secret,omitzero"`
-
-	// OfflineTag Only from /v1/opening. Save it with the offline token, and send it back as `offline`.
-	OfflineTag string `json:"offline_tag,omitzero"`
-
-	// OfflineToken Shown as it is, it needs an identity document at the gate. Show it behind a stamp: `QM3:`, offline_locator, the first 8 upper-case hexadecimal digits of SHA-256(offline_secret + ":" + floor(Unix seconds / 30)), and the token.
-	OfflineToken string `json:"offline_token,omitzero"`
-	Person       Person `json:"person"`
-
-	// Qr A PNG image as a data URI. Absent if it could not be rendered in time.
-	Qr string `json:"qr,omitzero"`
-
-	// Reasons The reasons, highest risk first.
-	Reasons []Reason `json:"reasons"`
-
-	// RefreshAfterS Seconds until the client should refresh. Shorter near a risk area, and longer for a green code while the province is overloaded.
-	RefreshAfterS int `json:"refresh_after_s,omitzero"`
-
-	// Rounds Up to three testing rounds at the person's home for which they have no swab. They do not affect the colour.
-	Rounds []struct {
-		Closes   string `json:"closes"`
-		Opens    string `json:"opens"`
-		Round    string `json:"round"`
-		Standing string `json:"standing"`
-		Title    string `json:"title"`
-	} `json:"rounds,omitzero"`
-
-	// RuleSet Example: guizhou@3
-	RuleSet string `json:"rule_set"`
-
-	// Seen Send it as `seen` in the next request.
-	Seen     string `json:"seen"`
-	ServedBy string `json:"served_by"`
-
-	// Silent Overdue suppliers, and overdue peers that are queried about the person. They do not affect the colour.
-	Silent []struct {
-		AsOf Moment `json:"as_of"`
-		ID   string `json:"id"`
-		Kind string `json:"kind"`
-		Name string `json:"name"`
-	} `json:"silent,omitzero"`
-
-	// Token The QR token. Empty if it could not be signed.
-	Token          string `json:"token"`
-	TokenExpiresAt Moment `json:"token_expires_at"`
-
-	// UnderManagement The code is shown as green, but measures apply.
-	UnderManagement bool `json:"under_management"`
-
-	// Versions Only from /v1/opening. Fetch a resource again when its version changes.
-	Versions struct {
-		// Appeals The version of the person's /v1/appeals. Empty if there is nothing to show.
-		Appeals string `json:"appeals"`
-
-		// Doors The version of /v1/doors.
-		Doors string `json:"doors"`
-
-		// Pages Changes when the pages may have changed.
-		Pages string `json:"pages"`
-	} `json:"versions,omitzero"`
-	Word string `json:"word"`
-}
-
 // Appeal defines model for Appeal.
 type Appeal struct {
-	// Above The office above both counties, if the person lives outside the county that has restricted them. A refusal by a lower office passes the appeal to this office.
-	Above   string `json:"above,omitzero"`
-	Against []struct {
-		// Disease The disease, if the appeal is against a measure.
-		Disease string `json:"disease,omitzero"`
-
-		// Evidence The evidence for the restriction, such as its case. Returned only to officers and approvers.
-		Evidence    string `json:"evidence,omitzero"`
-		From        string `json:"from,omitzero"`
-		Joined      Person `json:"joined,omitzero"`
-		Kind        string `json:"kind"`
-		Level       Level  `json:"level,omitzero"`
-		Reason      string `json:"reason,omitzero"`
-		Restriction FactID `json:"restriction,omitzero"`
-		SampledAt   string `json:"sampled_at,omitzero"`
-		Source      string `json:"source,omitzero"`
-		Tube        string `json:"tube,omitzero"`
-	} `json:"against,omitzero"`
-	AnsweredAt string `json:"answered_at,omitzero"`
-	Appeal     FactID `json:"appeal"`
-	At         string `json:"at"`
-
-	// Declarant Who appealed on the person's behalf. Returned only when appeals are requested by person.
-	Declarant string `json:"declarant,omitzero"`
-
-	// Division The division that decides the appeal.
-	Division string `json:"division"`
-	Due      string `json:"due,omitzero"`
-
-	// Hours How many hours the person has waited.
-	Hours float64 `json:"hours"`
-	Late  bool    `json:"late,omitzero"`
-
-	// Name Masked.
-	Name string `json:"name,omitzero"`
-
-	// Number Masked.
-	Number string `json:"number,omitzero"`
-	Person Person `json:"person"`
-
-	// Reason The reason for the decision.
-	Reason      string `json:"reason,omitzero"`
-	Reference   string `json:"reference,omitzero"`
-	Restriction FactID `json:"restriction,omitzero"`
-	State       string `json:"state"`
-
-	// Text Returned only when appeals are requested by person.
-	Text   string `json:"text,omitzero"`
-	Urgent bool   `json:"urgent,omitzero"`
+	Appeal FactID `json:"appeal"`
 }
 
 // Application defines model for Application.
@@ -249,14 +60,9 @@ type Area struct {
 	Division Division `json:"division"`
 
 	// From RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
-	From     Time      `json:"from"`
-	Grade    AreaGrade `json:"grade"`
-	Revision int       `json:"revision"`
-	Shape    Shape     `json:"shape,omitzero"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source"`
-	State  string   `json:"state"`
+	From  Time      `json:"from"`
+	Grade AreaGrade `json:"grade"`
+	State string    `json:"state"`
 
 	// Until RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
 	Until Time   `json:"until"`
@@ -268,20 +74,15 @@ type AreaCities struct {
 	Cities  []AreaCity  `json:"cities"`
 	Edition HeldEdition `json:"edition,omitzero"`
 
-	// RefreshNearS The refresh interval, in seconds, for a phone that is near an area.
-	RefreshNearS int `json:"refresh_near_s,omitzero"`
-
 	// Stale Recent decisions from a carrier may be missing.
 	Stale bool `json:"stale"`
 }
 
 // AreaCity defines model for AreaCity.
 type AreaCity struct {
-	// Division A GB/T 2260 administrative division code.
-	Division Division `json:"division,omitzero"`
-	High     int      `json:"high"`
-	Medium   int      `json:"medium"`
-	Name     string   `json:"name"`
+	High   int    `json:"high"`
+	Medium int    `json:"medium"`
+	Name   string `json:"name"`
 
 	// Province A GB/T 2260 administrative division code.
 	Province Division `json:"province"`
@@ -347,9 +148,6 @@ type AreaLift struct {
 	Operator Operator `json:"operator,omitzero"`
 	Reason   Sentence `json:"reason"`
 
-	// Revision The revision that the caller reviewed. Defaults to the current revision.
-	Revision int `json:"revision,omitzero"`
-
 	// Source A GB/T 2260 administrative division code.
 	Source Division `json:"source,omitzero"`
 }
@@ -363,9 +161,6 @@ type AreaRegrade struct {
 	// Operator A staff number or account. Do not send a personal name.
 	Operator Operator `json:"operator,omitzero"`
 	Reason   Sentence `json:"reason"`
-
-	// Revision The revision that the caller reviewed. Defaults to the current revision.
-	Revision int `json:"revision,omitzero"`
 
 	// Source A GB/T 2260 administrative division code.
 	Source Division `json:"source,omitzero"`
@@ -381,17 +176,8 @@ type Areas struct {
 	National []EditionPlace `json:"national"`
 	Next     string         `json:"next,omitzero"`
 
-	// RefreshNearS The refresh interval, in seconds, for a phone that is near an area.
-	RefreshNearS int `json:"refresh_near_s,omitzero"`
-
 	// Stale Recent decisions from a carrier may be missing.
 	Stale bool `json:"stale"`
-}
-
-// Carriers defines model for Carriers.
-type Carriers map[string]struct {
-	AgeS float64 `json:"age_s"`
-	AsOf Moment  `json:"as_of"`
 }
 
 // Cause The reason for a restriction. No other reasons are allowed.
@@ -400,31 +186,11 @@ type Cause = string
 // ClosingHosts defines model for ClosingHosts.
 type ClosingHosts = []displaypb.ClosingHost
 
-// ClosingOrder defines model for ClosingOrder.
-type ClosingOrder struct {
-	Approver string `json:"approver"`
-
-	// At When the order was proposed.
-	At       string   `json:"at"`
-	Backups  []string `json:"backups,omitzero"`
-	DosesKey string   `json:"doses_key,omitzero"`
-
-	// DosesTo Who receives the vaccination records. Absent if the records are to be destroyed.
-	DosesTo     string `json:"doses_to,omitzero"`
-	ID          string `json:"id"`
-	Operator    string `json:"operator"`
-	Reason      string `json:"reason"`
-	WaitSeconds int    `json:"wait_seconds"`
-}
-
 // Code A stable code. Codes of rows: restriction_not_here_yet, restriction_replaced, join_not_here_yet, still_restricted, still_joined, colour_unknown, unconfirmed, number_masked, appeal_passed_up, doubtful (warnings on accepted rows), reference_closed, event_decided, event_joined, awaits_approval, proposal_unknown, proposal_closed, proposal_outdated, other_row_refused, restriction_unknown, ending_invalid, test_invalid, test_unknown, join_invalid, join_unknown, search_changed, list_unknown, list_closed, taken_off, list_withdrawn, list_empty, expired, erased, rows_differ, appeal_unknown, appeal_closed, task_unknown, task_closed, task_taken, not_in_charge, act_invalid, invalid_phone, not_restricted, task_still_open, out_of_territory, division_unknown, list_superseded, still_listed, handed_over, already_ended, begins_again, end_kept, terms_left_over, case_corrected, cell_unread, contact_expired, contact_in_future, outside_period, below_rules, listed_twice, added, list_waits, home_unknown, changed and already_restricted (warnings on accepted rows), malformed, unsupported, person_missing, person_twice, invalid_person, invalid_document, invalid_fact, invalid_name, text_length, division_invalid, time_out_of_range, period_invalid, level_invalid, cause_unknown, scope_invalid, rule_unknown, approver_missing, restrictions_missing, too_many, guardian_invalid, sealed_invalid, symptoms_invalid, unknown_fact, restriction_needs_release, schedule_invalid, rule_set_invalid, version_taken. Additional codes of requests: slip_invalid, slip_needed, signed_in_later, verified_elsewhere, applied_elsewhere, unknown_field, too_large, invalid, not_found, key_reused, overloaded, unavailable, unknown_outcome, internal.
 type Code = string
 
 // Colour defines model for Colour.
 type Colour = string
-
-// CourseStatus defines model for CourseStatus.
-type CourseStatus = string
 
 // Delivery defines model for Delivery.
 type Delivery struct {
@@ -468,23 +234,6 @@ type DiseaseDraft struct {
 
 	// Operator A staff number or account. Do not send a personal name.
 	Operator Operator `json:"operator,omitzero"`
-}
-
-// DiseaseResult defines model for DiseaseResult.
-type DiseaseResult struct {
-	Disease string `json:"disease"`
-
-	// Name In a person's record: the name of the test, or else of the disease.
-	Name       string `json:"name,omitzero"`
-	Outcome    string `json:"outcome"`
-	ReportedAt string `json:"reported_at,omitzero"`
-	SampledAt  string `json:"sampled_at"`
-
-	// Test Absent until the swab has a result.
-	Test     string `json:"test,omitzero"`
-	Tube     string `json:"tube"`
-	TubePool string `json:"tube_pool"`
-	Value    string `json:"value,omitzero"`
 }
 
 // DiseaseTrial defines model for DiseaseTrial.
@@ -550,16 +299,13 @@ type FactID = string
 type Freeing struct {
 	// Approver A staff number or account. Do not send a personal name.
 	Approver Operator `json:"approver,omitzero"`
-	Document Document `json:"document,omitzero"`
 	Evidence Sentence `json:"evidence"`
 	List     FactID   `json:"list,omitzero"`
 
 	// Operator A staff number or account. Do not send a personal name.
-	Operator     Operator `json:"operator,omitzero"`
-	Person       Person   `json:"person,omitzero"`
-	Reason       Sentence `json:"reason"`
-	Reference    string   `json:"reference,omitzero"`
-	Restrictions []FactID `json:"restrictions,omitzero"`
+	Operator Operator `json:"operator,omitzero"`
+	Person   Person   `json:"person,omitzero"`
+	Reason   Sentence `json:"reason"`
 
 	// Source A GB/T 2260 administrative division code.
 	Source Division `json:"source,omitzero"`
@@ -587,7 +333,6 @@ type HeldMeasure struct {
 	Cause    string `json:"cause"`
 	Disease  string `json:"disease"`
 	Division string `json:"division"`
-	From     string `json:"from"`
 
 	// Level Absent if the person is exempt.
 	Level string `json:"level,omitzero"`
@@ -598,82 +343,12 @@ type HeldMeasure struct {
 	// Number Masked.
 	Number string `json:"number,omitzero"`
 	Person Person `json:"person"`
-
-	// Tube The tube whose result caused the measure.
-	Tube  string `json:"tube,omitzero"`
-	Until string `json:"until"`
+	Until  string `json:"until"`
 }
 
 // HeldRestriction defines model for HeldRestriction.
 type HeldRestriction struct {
-	Approver string `json:"approver,omitzero"`
-	At       string `json:"at"`
-	EndsWith struct {
-		After      string `json:"after"`
-		HoursApart int    `json:"hours_apart"`
-		Negatives  int    `json:"negatives"`
-		Pools      bool   `json:"pools"`
-	} `json:"ends_with,omitzero"`
-	Evidence string `json:"evidence"`
-	From     string `json:"from"`
-	ID       FactID `json:"id"`
-	Joined   Person `json:"joined,omitzero"`
-
-	// LastContact The last exposure, if the list states it. A date is represented by the midnight at its end.
-	LastContact string `json:"last_contact,omitzero"`
-	Level       Level  `json:"level"`
-	List        FactID `json:"list,omitzero"`
-	Operator    string `json:"operator"`
-	Reason      string `json:"reason"`
-	Reference   string `json:"reference,omitzero"`
-	ReleasedAt  string `json:"released_at,omitzero"`
-	ReleasedBy  FactID `json:"released_by,omitzero"`
-
-	// ReplacedAt When a newer restriction with the same reference replaced this restriction.
-	ReplacedAt string `json:"replaced_at,omitzero"`
-	Rule       string `json:"rule,omitzero"`
-	Scope      string `json:"scope"`
-
-	// ShortenedTo The earlier end that a later rule set gave the restriction.
-	ShortenedTo string `json:"shortened_to,omitzero"`
-	Source      string `json:"source"`
-	State       string `json:"state"`
-
-	// TestsUnknown Tests may have ended the restriction, but no middle store is reachable.
-	TestsUnknown bool   `json:"tests_unknown,omitzero"`
-	Until        string `json:"until"`
-}
-
-// ImmunisationRemarks defines model for ImmunisationRemarks.
-type ImmunisationRemarks = []string
-
-// KeySet defines model for KeySet.
-type KeySet struct {
-	// Grace Until `until`, a negative test may be `extra_hours` older than the province or a venue requires.
-	Grace Grace `json:"grace,omitzero"`
-	Keys  []struct {
-		Alg       string `json:"alg"`
-		Carrier   string `json:"carrier"`
-		Kid       string `json:"kid"`
-		NotAfter  string `json:"not_after"`
-		NotBefore string `json:"not_before"`
-
-		// Public The public key, in base64url.
-		Public string `json:"public"`
-	} `json:"keys"`
-
-	// Trusted The keys of trusted provinces, in the same format as `keys`. They never sign an offline restriction list.
-	Trusted []struct {
-		Keys []map[string]any `json:"keys"`
-		Name struct {
-			En string `json:"en,omitzero"`
-			Zh string `json:"zh"`
-		} `json:"name"`
-		Province string `json:"province"`
-	} `json:"trusted,omitzero"`
-
-	// ValidityHours How long a negative test is valid under the rule set in force.
-	ValidityHours int `json:"validity_hours,omitzero"`
+	ID FactID `json:"id"`
 }
 
 // Lasting defines model for Lasting.
@@ -754,8 +429,6 @@ type List struct {
 
 	// AlsoWaiting Other editions that await approval.
 	AlsoWaiting []RelatedList `json:"also_waiting,omitzero"`
-	ApprovedAt  string        `json:"approved_at,omitzero"`
-	Approver    string        `json:"approver,omitzero"`
 	At          string        `json:"at"`
 
 	// Ended How many of `known` are not restricted, because time, tests or a release ended their rows.
@@ -765,8 +438,7 @@ type List struct {
 	EndsByTests int `json:"ends_by_tests,omitzero"`
 
 	// FewestNegatives The smallest number of negative tests that ends a row.
-	FewestNegatives int    `json:"fewest_negatives,omitzero"`
-	HandedFrom      FactID `json:"handed_from,omitzero"`
+	FewestNegatives int `json:"fewest_negatives,omitzero"`
 
 	// HandedOver The lists of the counties to which rows were transferred.
 	HandedOver []RelatedList `json:"handed_over,omitzero"`
@@ -804,20 +476,16 @@ type List struct {
 
 	// Rows The number of people with a new or changed restriction.
 	Rows   int    `json:"rows,omitzero"`
-	Sender string `json:"sender,omitzero"`
 	Source string `json:"source"`
 
 	// State `arriving` means that the list is approved, but some rows have not reached this carrier.
 	State string `json:"state"`
 
 	// Staying Before approval, the number of people who will also keep a restriction from an earlier edition.
-	Staying   int    `json:"staying,omitzero"`
-	Territory string `json:"territory,omitzero"`
+	Staying int `json:"staying,omitzero"`
 
 	// TestsUnknown How many of `rows` may have been released by tests. Set while no middle store is reachable.
 	TestsUnknown int    `json:"tests_unknown,omitzero"`
-	Title        string `json:"title,omitzero"`
-	WithdrawnAt  string `json:"withdrawn_at,omitzero"`
 	WithdrawnFor string `json:"withdrawn_for,omitzero"`
 }
 
@@ -948,63 +616,6 @@ type ListRow struct {
 	Until string `json:"until,omitzero"`
 }
 
-// ListRows defines model for ListRows.
-type ListRows struct {
-	// Next Send it as `after` to get the next page. Absent on the last page.
-	Next string `json:"next,omitzero"`
-	Rows []struct {
-		// ColourFrom The fields from here to `later` are present while the list awaits approval. See ProposedRow.
-		ColourFrom string `json:"colour_from,omitzero"`
-		ColourTo   string `json:"colour_to,omitzero"`
-
-		// ContactUnreadable This process cannot decrypt the name, number or telephone. Ask another display, and tell operations.
-		ContactUnreadable bool   `json:"contact_unreadable,omitzero"`
-		Division          string `json:"division,omitzero"`
-		Doubtful          bool   `json:"doubtful,omitzero"`
-		Evidence          string `json:"evidence,omitzero"`
-		From              string `json:"from,omitzero"`
-
-		// HoursApart The minimum hours between the negative tests.
-		HoursApart  int    `json:"hours_apart,omitzero"`
-		Kind        string `json:"kind,omitzero"`
-		LastContact string `json:"last_contact,omitzero"`
-
-		// Later The person's rows in later editions, as they will be after approval.
-		Later     []map[string]any `json:"later,omitzero"`
-		Level     Level            `json:"level,omitzero"`
-		LevelFrom string           `json:"level_from,omitzero"`
-		LevelTo   string           `json:"level_to,omitzero"`
-		Lifts     []map[string]any `json:"lifts,omitzero"`
-
-		// Marks How the row exceeds the rules for its reason: a higher risk level (`graver`) or a longer duration (`longer`).
-		Marks []string `json:"marks,omitzero"`
-		Name  string   `json:"name,omitzero"`
-
-		// Negatives The number of negative tests that end the restriction early.
-		Negatives int `json:"negatives,omitzero"`
-
-		// NegativesAfter Only swabs taken after this time count.
-		NegativesAfter string `json:"negatives_after,omitzero"`
-
-		// Number The masked document number.
-		Number        string `json:"number,omitzero"`
-		Person        Person `json:"person"`
-		Phone         string `json:"phone,omitzero"`
-		PoolsCount    bool   `json:"pools_count,omitzero"`
-		Reason        string `json:"reason,omitzero"`
-		Reference     string `json:"reference,omitzero"`
-		ReplacesOther bool   `json:"replaces_other,omitzero"`
-		Restriction   FactID `json:"restriction,omitzero"`
-		Scope         string `json:"scope,omitzero"`
-		Source        string `json:"source,omitzero"`
-		State         string `json:"state"`
-
-		// Stays Restrictions from earlier editions that stay in force alongside the row.
-		Stays []map[string]any `json:"stays,omitzero"`
-		Until string           `json:"until,omitzero"`
-	} `json:"rows"`
-}
-
 // ListWithdrawal defines model for ListWithdrawal.
 type ListWithdrawal struct {
 	// Approver A staff number or account. Do not send a personal name.
@@ -1130,36 +741,6 @@ type Named struct {
 	Person   Person   `json:"person,omitzero"`
 }
 
-// NextStep defines model for NextStep.
-type NextStep struct {
-	// AppearsAt Do not show the step before this time.
-	AppearsAt string `json:"appears_at,omitzero"`
-
-	// Bookable A test at a public site between `from` and `until` fulfils the step.
-	Bookable bool `json:"bookable,omitzero"`
-
-	// Booked The person has booked a test that fulfils the step.
-	Booked bool `json:"booked,omitzero"`
-
-	// Code One of isolate, follow_order, retest, test, await_result, release_tests, wait, see_reasons, show_document, round, round_missed, test_valid, test_advised, nothing, apply, booked and found. More values may be added.
-	Code string `json:"code"`
-
-	// ExpiresAt Do not show the step from this time on.
-	ExpiresAt string `json:"expires_at,omitzero"`
-
-	// From Swabs taken before this time do not count.
-	From string `json:"from,omitzero"`
-
-	// Notice Show the step above the code until the person has acknowledged it.
-	Notice bool `json:"notice,omitzero"`
-
-	// TestsDone For release_tests, the number of tests done. Absent if 0.
-	TestsDone   int    `json:"tests_done,omitzero"`
-	TestsNeeded int    `json:"tests_needed,omitzero"`
-	Text        string `json:"text"`
-	Until       string `json:"until,omitzero"`
-}
-
 // Operator A staff number or account. Do not send a personal name.
 type Operator = string
 
@@ -1176,11 +757,7 @@ type Outbreak struct {
 	Division string `json:"division"`
 
 	// From Absent for the initial COVID-19 outbreak.
-	From string `json:"from,omitzero"`
-	Name Text   `json:"name"`
-
-	// Place The name of the division.
-	Place string `json:"place,omitzero"`
+	From  string `json:"from,omitzero"`
 	State string `json:"state"`
 
 	// Until Absent while the initial COVID-19 outbreak lasts.
@@ -1223,34 +800,6 @@ type Periods = map[string]int
 // Person defines model for Person.
 type Person = string
 
-// Presence The current code of the person in the request.
-type Presence struct {
-	AsOf   Moment `json:"as_of"`
-	Colour Colour `json:"colour"`
-
-	// Instruction What a gate should do. `register` means that there is no record, so the gate should write down the person's details. `ask` means that a guard must decide: the code is yellow or orange, or it is green but under management or stale. A code that is stale only because one carrier is unreachable gets `pass`.
-	Instruction string `json:"instruction,omitzero"`
-
-	// Known False if the province has no record of the person. A green colour then has no meaning.
-	Known bool  `json:"known"`
-	Level Level `json:"level"`
-
-	// Name The masked name, to compare with the identity card.
-	Name string `json:"name,omitzero"`
-
-	// NegativeWithinH A negative test was sampled within this many hours, in steps of two. 0 means no negative test within 124 hours.
-	NegativeWithinH int `json:"negative_within_h,omitzero"`
-
-	// Reasons Empty for a gate. For a gate, `level` also equals `colour`.
-	Reasons []Reason `json:"reasons"`
-	Stale   bool     `json:"stale"`
-
-	// TestValid The person has a negative test that is valid under the rule set.
-	TestValid       bool   `json:"test_valid,omitzero"`
-	UnderManagement bool   `json:"under_management"`
-	Word            string `json:"word"`
-}
-
 // Preservations defines model for Preservations.
 type Preservations struct {
 	Orders []struct {
@@ -1272,340 +821,26 @@ type Preservations struct {
 	} `json:"orders"`
 }
 
-// Proposal defines model for Proposal.
-type Proposal struct {
-	ApprovedBy string `json:"approved_by,omitzero"`
-
-	// At RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
-	At Time   `json:"at"`
-	By string `json:"by"`
-
-	// ByRevoked The proposal awaits approval, and the proposer's access has been revoked.
-	ByRevoked bool `json:"by_revoked"`
-
-	// Count The number of rows. For a list, the number of people.
-	Count int `json:"count"`
-
-	// DecidedAt RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
-	DecidedAt Time `json:"decided_at,omitzero"`
-
-	// Facts The first 50 rows when proposals are listed, and otherwise one page of full rows. A list or list withdrawal comes before its people.
-	Facts []ProposedRow `json:"facts"`
-
-	// MayApprove The caller can approve the proposal.
-	MayApprove bool `json:"may_approve"`
-
-	// Next Send it as `after` to GET /v1/approvals/{proposal}. Absent on the last page.
-	Next string `json:"next,omitzero"`
-
-	// Outdated On the first page of a single proposal: why approval would fail with `proposal_outdated`.
-	Outdated string `json:"outdated,omitzero"`
-	Proposal string `json:"proposal"`
-
-	// Reason The reason for the refusal.
-	Reason    string `json:"reason,omitzero"`
-	RefusedBy string `json:"refused_by,omitzero"`
-
-	// Rejected The number of rows that were rejected after approval.
-	Rejected int `json:"rejected,omitzero"`
-
-	// Remarked The number of rows that were accepted with a warning.
-	Remarked int `json:"remarked,omitzero"`
-
-	// Role The role needed to approve the proposal.
-	Role string `json:"role"`
-
-	// Scopes The offices that are responsible for the decision: division codes, or `province`.
-	Scopes []string `json:"scopes"`
-
-	// State `contested` means approved at one carrier and withdrawn at the other.
-	State string `json:"state"`
-
-	// Totals Totals over all rows, highest risk first. For a list, they are on the first page of full rows.
-	Totals []struct {
-		Count int    `json:"count"`
-		Kind  string `json:"kind"`
-		Level string `json:"level,omitzero"`
-
-		// Marked The number of rows that have `marks`.
-		Marked int    `json:"marked"`
-		Reason string `json:"reason,omitzero"`
-	} `json:"totals"`
-
-	// Undone The proposal is contested, and its approval has no effect.
-	Undone bool `json:"undone,omitzero"`
-
-	// Until RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
-	Until       Time   `json:"until"`
-	WithdrawnBy string `json:"withdrawn_by,omitzero"`
-}
-
-// ProposedRow Only a full row has the fields from `name` onwards. Colours are present while the proposal awaits approval, if test data is available.
-type ProposedRow struct {
-	// Also For a pending link or unlink: the other documents that are linked to the two documents, as rows.
-	Also []map[string]any `json:"also,omitzero"`
-
-	// Appeal The appeal that the row decides.
-	Appeal string `json:"appeal,omitzero"`
-
-	// CallsOff The scheduled rule set that the proposed rule set cancels. The proposer of a revert gets any others in details.calls_off.
-	//
-	// Example: guizhou@2
-	CallsOff string `json:"calls_off,omitzero"`
-
-	// Changes The differences between the proposed rule set and the rule set that it replaces.
-	Changes []struct {
-		// From The value, as JSON.
-		From string `json:"from,omitzero"`
-
-		// Path Example: validity.hours
-		Path string `json:"path"`
-
-		// To The value, as JSON.
-		To string `json:"to,omitzero"`
-	} `json:"changes,omitzero"`
-
-	// ColourFrom The current colour.
-	ColourFrom string `json:"colour_from,omitzero"`
-
-	// ColourTo The colour if all rows were approved now.
-	ColourTo string `json:"colour_to,omitzero"`
-
-	// Details For an erasure: gone_by and own_gone_by.
-	Details map[string]string `json:"details,omitzero"`
-	Disease string            `json:"disease,omitzero"`
-
-	// Doubtful The check digit or date of birth of one of the numbers is impossible.
-	Doubtful bool   `json:"doubtful,omitzero"`
-	Evidence string `json:"evidence,omitzero"`
-
-	// From RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
-	From  Time      `json:"from,omitzero"`
-	Grade AreaGrade `json:"grade,omitzero"`
-
-	// HoursApart The minimum hours between the negative tests.
-	HoursApart int `json:"hours_apart,omitzero"`
-
-	// Kind One of restriction, release, discharge, join, parting, rule_set, schedule, closing, list, list_withdrawal, appeal, match, correction, guardian, guardian_consent, round, round_end, round_excuse, area, area_regrade, area_lift, area_edition, retention_policy, preservation, preservation_lift, peer_trust, peer_distrust, set_aside, erasure, disease, outbreak, outbreak_renewal, outbreak_end, measure, measure_lift.
-	Kind string `json:"kind"`
-
-	// LastContact The end of the day of last contact, if the list row states it.
-	LastContact string `json:"last_contact,omitzero"`
-	Level       string `json:"level,omitzero"`
-	LevelFrom   string `json:"level_from,omitzero"`
-	LevelTo     string `json:"level_to,omitzero"`
-
-	// Lifts The restrictions that the row ends or reduces, or the declaration that it corrects, as rows.
-	Lifts []map[string]any `json:"lifts,omitzero"`
-	List  string           `json:"list,omitzero"`
-
-	// Marks How the row exceeds the rules for its reason: a higher risk level (`graver`) or a longer duration (`longer`).
-	Marks []string `json:"marks,omitzero"`
-
-	// Message The message for `rejected` or `remark`.
-	Message string `json:"message,omitzero"`
-
-	// Name The masked name. Absent if no name is stored.
-	Name string `json:"name,omitzero"`
-
-	// Negatives The number of negative tests that end the restriction early.
-	Negatives int `json:"negatives,omitzero"`
-
-	// NegativesAfter Only swabs taken after this time count.
-	NegativesAfter string `json:"negatives_after,omitzero"`
-
-	// Number The masked document number. Absent if no number is stored.
-	Number          string `json:"number,omitzero"`
-	Other           Person `json:"other,omitzero"`
-	OtherColourFrom string `json:"other_colour_from,omitzero"`
-	OtherColourTo   string `json:"other_colour_to,omitzero"`
-	OtherLevelFrom  string `json:"other_level_from,omitzero"`
-	OtherLevelTo    string `json:"other_level_to,omitzero"`
-	OtherName       string `json:"other_name,omitzero"`
-	OtherNumber     string `json:"other_number,omitzero"`
-	Person          Person `json:"person,omitzero"`
-	PoolsCount      bool   `json:"pools_count,omitzero"`
-	Reason          string `json:"reason,omitzero"`
-	Reference       string `json:"reference,omitzero"`
-
-	// Rejected The error code, if the row was rejected after approval.
-	Rejected string `json:"rejected,omitzero"`
-
-	// Remains For a row that releases a person, the restrictions that remain after approval.
-	Remains []struct {
-		Level  string `json:"level"`
-		Reason string `json:"reason"`
-		Source string `json:"source,omitzero"`
-	} `json:"remains,omitzero"`
-
-	// Remark The warning code, if the row was accepted with a warning.
-	//
-	// Example: restriction_replaced
-	Remark string `json:"remark,omitzero"`
-
-	// ReplacedBy The scheduled rule set that replaces the proposed rule set at `until`. The proposer gets it in details.replaced_by.
-	//
-	// Example: guizhou@2
-	ReplacedBy string `json:"replaced_by,omitzero"`
-
-	// ReplacesOther An entry of `lifts` has a different reason or case. Use a different reference to keep both restrictions.
-	ReplacesOther bool     `json:"replaces_other,omitzero"`
-	Restrictions  []string `json:"restrictions,omitzero"`
-	RuleSet       string   `json:"rule_set,omitzero"`
-	Scope         string   `json:"scope,omitzero"`
-	Shape         Shape    `json:"shape,omitzero"`
-
-	// Shared For a pending link or unlink: the unexpired restrictions and other reasons of all these documents, before or after the change.
-	Shared []map[string]any `json:"shared,omitzero"`
-	Source string           `json:"source,omitzero"`
-
-	// TakesBack The rule set that the proposed rule set reverts.
-	//
-	// Example: guizhou@1
-	TakesBack string `json:"takes_back,omitzero"`
-	Tube      string `json:"tube,omitzero"`
-
-	// Until RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
-	Until  Time          `json:"until,omitzero"`
-	WhatIf DiseaseWhatIf `json:"what_if,omitzero"`
-}
-
-// Reason defines model for Reason.
-type Reason struct {
-	// Cause The cause of the measure, as named in the disease file.
-	Cause string `json:"cause,omitzero"`
-
-	// Code For a restriction, the code is the restriction's reason.
-	Code ReasonCode `json:"code"`
-
-	// Disease The id of the disease, unless it is COVID-19. Never returned to a verifier.
-	Disease string `json:"disease,omitzero"`
-	Level   Level  `json:"level,omitzero"`
-
-	// Office The responsible office, if the active rule set names an office.
-	Office struct {
-		Name      string `json:"name"`
-		Telephone string `json:"telephone"`
-	} `json:"office,omitzero"`
-
-	// Order What the person must do, if the active rule set has an order for the reason. `text` includes the order.
-	Order string `json:"order,omitzero"`
-
-	// Rule Example: guizhou@3
-	Rule string `json:"rule,omitzero"`
-
-	// Scope Set if the restriction applies only in another division. It then has no level, and does not affect the colour here.
-	Scope string `json:"scope,omitzero"`
-	Since string `json:"since,omitzero"`
-
-	// Source Division or carrier.
-	Source string `json:"source,omitzero"`
-
-	// TestBy The end of the day on which the next test is due. It can be in the past.
-	TestBy string `json:"test_by,omitzero"`
-	Text   string `json:"text"`
-	Until  string `json:"until,omitzero"`
-}
-
 // ReasonCode For a restriction, the code is the restriction's reason.
 type ReasonCode = string
 
-// Receipt defines model for Receipt.
-type Receipt struct {
-	First    int    `json:"first"`
-	Last     int    `json:"last"`
-	Level    string `json:"level"`
-	Origin   string `json:"origin"`
-	Replayed bool   `json:"replayed"`
-}
-
 // Record defines model for Record.
 type Record struct {
-	// Acts For an officer, all that was done about the person's tasks.
-	Acts []TaskAct `json:"acts,omitzero"`
-
-	// Code The current code of the person in the request.
-	Code      Presence `json:"code"`
-	Documents []struct {
-		// Division Where the person lives.
-		Division string `json:"division,omitzero"`
-
-		// Guardians Guardians from POST /v1/guardians and from consents. To retract a guardian, send the id to POST /v1/corrections.
-		Guardians []struct {
-			Guardian Person `json:"guardian"`
-			ID       FactID `json:"id"`
-		} `json:"guardians,omitzero"`
-
-		// Joined The documents that are directly linked to this document.
-		Joined []Person `json:"joined,omitzero"`
-		Kind   string   `json:"kind,omitzero"`
-
-		// Name Masked.
-		Name string `json:"name,omitzero"`
-
-		// Number Masked.
-		Number string `json:"number,omitzero"`
-		Person Person `json:"person"`
-	} `json:"documents"`
-
 	// Entries The entries, newest first. Each entry has the field that `kind` names.
 	Entries []struct {
-		Appeal Appeal `json:"appeal,omitzero"`
-
 		// At For a test, the time of the swab.
-		At          string `json:"at"`
-		Declaration struct {
-			Contact bool `json:"contact,omitzero"`
-
-			// ID The id for POST /v1/corrections. Present if the declaration reports symptoms or contact.
-			ID       string `json:"id,omitzero"`
-			Symptoms bool   `json:"symptoms,omitzero"`
-		} `json:"declaration,omitzero"`
-
-		// Dose The same format as in GET /v1/vaccinations.
-		Dose map[string]any `json:"dose,omitzero"`
-		Kind string         `json:"kind"`
-
-		// Measure Only a full row has the fields from `name` onwards. Colours are present while the proposal awaits approval, if test data is available.
-		Measure ProposedRow `json:"measure,omitzero"`
-		Person  Person      `json:"person"`
-
-		// Restriction The same format as in GET /v1/restrictions.
-		Restriction map[string]any `json:"restriction,omitzero"`
-		Result      DiseaseResult  `json:"result,omitzero"`
-		Test        struct {
-			Discharged bool `json:"discharged,omitzero"`
-
+		At   string `json:"at"`
+		Test struct {
 			// Entered The test was entered from a report.
-			Entered bool `json:"entered,omitzero"`
-
-			// Lapsed The result is not negative, and no longer colours the code.
-			Lapsed  bool   `json:"lapsed,omitzero"`
+			Entered bool   `json:"entered,omitzero"`
 			Outcome string `json:"outcome,omitzero"`
 
 			// Province The province that performed the test, if it is not this province.
-			Province   string `json:"province,omitzero"`
-			ReportedAt Moment `json:"reported_at,omitzero"`
-			Tube       string `json:"tube,omitzero"`
-			TubePool   string `json:"tube_pool,omitzero"`
+			Province string `json:"province,omitzero"`
+			Tube     string `json:"tube,omitzero"`
+			TubePool string `json:"tube_pool,omitzero"`
 		} `json:"test,omitzero"`
 	} `json:"entries"`
-
-	// Masked The caller rests on a sign-in code or a consent. Of the time before, the record has only the tests and doses of COVID-19, the appeals, and the restrictions in force.
-	Masked bool   `json:"masked,omitzero"`
-	Person Person `json:"person"`
-
-	// Proposals For an officer, the decisions in their territory that await approval, each with this person's rows.
-	Proposals []Proposal `json:"proposals,omitzero"`
-
-	// Tasks For an officer, the person's tasks in any county, including calls that are done. Tasks for help, arrivals and other diseases are listed only while they are open in the officer's territory.
-	Tasks []TaskRow `json:"tasks,omitzero"`
-
-	// TasksUnknown The task of a positive may be missing.
-	TasksUnknown bool `json:"tasks_unknown,omitzero"`
-
-	// Whole False if tests or doses are missing.
-	Whole bool `json:"whole"`
 }
 
 // RelatedList defines model for RelatedList.
@@ -1631,10 +866,6 @@ type RelatedList struct {
 type Release struct {
 	// Approver A staff number or account. Do not send a personal name.
 	Approver Operator `json:"approver,omitzero"`
-
-	// At RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
-	At       Time     `json:"at,omitzero"`
-	Document Document `json:"document,omitzero"`
 	Evidence Sentence `json:"evidence"`
 
 	// Operator A staff number or account. Do not send a personal name.
@@ -1642,8 +873,6 @@ type Release struct {
 	Person       Person   `json:"person,omitzero"`
 	Reason       Sentence `json:"reason"`
 	Restrictions []FactID `json:"restrictions"`
-	Rule         string   `json:"rule,omitzero"`
-	RuleVersion  int      `json:"rule_version,omitzero"`
 
 	// Source A GB/T 2260 administrative division code.
 	Source Division `json:"source,omitzero"`
@@ -1657,17 +886,6 @@ type Restriction struct {
 	// At RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
 	At       Time     `json:"at,omitzero"`
 	Document Document `json:"document,omitzero"`
-
-	// EndsWith Lets negative tests end the restriction early. A finding between the negative tests restarts the count.
-	EndsWith struct {
-		// After Only swabs taken after this time count. Defaults to `from`.
-		After      string `json:"after,omitzero"`
-		HoursApart int    `json:"hours_apart,omitzero"`
-		Negatives  int    `json:"negatives"`
-
-		// Pools Negative pooled tests also count.
-		Pools bool `json:"pools,omitzero"`
-	} `json:"ends_with,omitzero"`
 	Evidence Sentence `json:"evidence"`
 
 	// From RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
@@ -1684,9 +902,7 @@ type Restriction struct {
 	Reason Cause `json:"reason"`
 
 	// Reference The source's own reference number. A person has one restriction per source and reference. The latest row applies, and a release closes the reference permanently.
-	Reference   string `json:"reference,omitzero"`
-	Rule        string `json:"rule,omitzero"`
-	RuleVersion int    `json:"rule_version,omitzero"`
+	Reference string `json:"reference,omitzero"`
 
 	// Scope `national`, `province` (the default) or a division code.
 	Scope string `json:"scope,omitzero"`
@@ -1700,13 +916,7 @@ type Restriction struct {
 
 // Restrictions defines model for Restrictions.
 type Restrictions struct {
-	// Masked The caller rests on a sign-in code or a consent. Of earlier restrictions, it gets only those that have not ended, without their texts. It is set whether or not anything was left out.
-	Masked       bool              `json:"masked,omitzero"`
-	Person       Person            `json:"person"`
 	Restrictions []HeldRestriction `json:"restrictions"`
-
-	// Stale No quorum confirmed that the data is current, so acknowledged writes may be missing.
-	Stale bool `json:"stale"`
 }
 
 // Retention defines model for Retention.
@@ -1762,12 +972,9 @@ type Retention struct {
 
 // Round defines model for Round.
 type Round struct {
-	Approver  string     `json:"approver,omitzero"`
 	Closes    string     `json:"closes"`
 	Divisions []Division `json:"divisions"`
-	EndedFor  string     `json:"ended_for,omitzero"`
 	Opens     string     `json:"opens"`
-	Operator  string     `json:"operator,omitzero"`
 	Round     string     `json:"round"`
 
 	// Source A GB/T 2260 administrative division code.
@@ -1782,43 +989,9 @@ type RuleSet = json.RawMessage
 // RuleSets defines model for RuleSets.
 type RuleSets struct {
 	RuleSets []struct {
-		Active   bool   `json:"active"`
-		Approver string `json:"approver,omitzero"`
-
-		// Changes Present with changes=true, in the same format as in ProposedRow.
-		Changes []map[string]any `json:"changes,omitzero"`
-
-		// Contested The other carrier published a different rule set with the same version. The first rule set listed applies.
-		Contested     bool   `json:"contested"`
-		EffectiveFrom string `json:"effective_from"`
-		ID            FactID `json:"id,omitzero"`
-		Operator      string `json:"operator,omitzero"`
-		PublishedAt   string `json:"published_at,omitzero"`
-		Ref           string `json:"ref"`
-
-		// Revives This active or scheduled rule set contains a change from the named rule set, which the other carrier reverted during a network partition.
-		//
-		// Example: guizhou@1
-		Revives string `json:"revives,omitzero"`
-
 		// RuleSet The rules that determine colours. Unknown fields are rejected.
 		RuleSet RuleSet `json:"rule_set"`
-		Source  string  `json:"source,omitzero"`
-
-		// State `unknown` means that the rule set is from a newer release, and never applies on this node.
-		State string `json:"state"`
-
-		// With A rule set that the other carrier published during a network partition, and whose changes this rule set keeps.
-		//
-		// Example: guizhou@2
-		With string `json:"with,omitzero"`
-
-		// Without A rule set that the other carrier reverted during a network partition. This rule set was published with those changes, but is applied and shown without them.
-		//
-		// Example: guizhou@1
-		Without string `json:"without,omitzero"`
 	} `json:"rule_sets"`
-	Stale bool `json:"stale"`
 }
 
 // Sentence defines model for Sentence.
@@ -1826,18 +999,12 @@ type Sentence = string
 
 // SessionToken defines model for SessionToken.
 type SessionToken struct {
-	// Holder The same as in the response of /v1/persons/resolve.
-	Holder string `json:"holder,omitzero"`
-	Owner  Person `json:"owner"`
 	Pass   string `json:"pass"`
 	Person Person `json:"person"`
 }
 
 // Shape defines model for Shape.
 type Shape = *geo.Geometry
-
-// Source defines model for Source.
-type Source = string
 
 // SupplierName defines model for SupplierName.
 type SupplierName struct {
@@ -1847,24 +1014,6 @@ type SupplierName struct {
 
 // Task A task id from GET /v1/tasks.
 type Task = string
-
-// TaskAct defines model for TaskAct.
-type TaskAct struct {
-	// Act An `act` of POST /v1/tasks/batch, or `taken_over`.
-	Act string `json:"act"`
-	At  string `json:"at"`
-
-	// Division The division that had the task afterwards.
-	Division string `json:"division,omitzero"`
-
-	// Note Only for the officers of `division`, with telephones and ID numbers masked.
-	Note     string `json:"note,omitzero"`
-	Operator string `json:"operator"`
-	Reason   string `json:"reason,omitzero"`
-
-	// Task A task id from GET /v1/tasks.
-	Task Task `json:"task"`
-}
 
 // TaskKind The kind of task.
 //
@@ -1888,130 +1037,15 @@ type TaskKind = string
 
 // TaskRow defines model for TaskRow.
 type TaskRow struct {
-	// AlsoClaimedBy Another officer who claimed the task, at the other carrier. The later claim is in charge.
-	AlsoClaimedBy string `json:"also_claimed_by,omitzero"`
-
-	// Cause The cause of a `disease` task.
-	Cause string `json:"cause,omitzero"`
-
-	// Claimable The caller can claim the task, although another officer is in charge.
-	Claimable bool   `json:"claimable,omitzero"`
-	Day       string `json:"day,omitzero"`
-	Disease   string `json:"disease,omitzero"`
-	Division  string `json:"division"`
-
-	// Done Only in a person's record: nothing is due now.
-	Done bool `json:"done,omitzero"`
-
-	// DoneAt Absent if a call about an earlier positive has closed the task.
-	DoneAt string `json:"done_at,omitzero"`
-	Due    string `json:"due"`
-
-	// From For an `arrival` task, where the person came from. `day` and `risk` also describe the arrival.
-	From []string `json:"from,omitzero"`
-
-	// Kind The kind of task.
-	//
-	// - `lead`: identify the person behind a telephone number.
-	// - `positive`: a person's single tube is positive.
-	// - `pool`: a person in a positive pool needs a single test.
-	// - `nonresident`: somebody whom another county calls has had a positive swab here.
-	// - `household`: somebody in this county's register is positive, and the county of the swab calls them.
-	// - `stray`: it is unclear whom a tube's positive result belongs to.
-	// - `handover`: another county has restricted or transferred a local resident.
-	// - `disease`: a result for a disease other than COVID-19 affects a colour, or requires a lab test.
-	// - `outside`: another province's measure or positive result affects a colour here.
-	// - `spared`: a release left a new event under the same reference in force.
-	// - `softened`: a restriction replaced a higher-risk restriction that its author had not seen, or a case has the terms of their contact.
-	// - `test`: a person who can be released by tests has missed a test.
-	// - `ending`: a person's restriction ends within a day.
-	// - `conflict`: a proposal was approved at one carrier and withdrawn at the other, or a change missed a list.
-	// - `help`: a person has asked for help.
-	// - `arrival`: a traveller has declared an arrival.
-	Kind TaskKind `json:"kind"`
-
-	// Lab The lab that reported a result without a swab.
-	Lab  string `json:"lab,omitzero"`
 	List FactID `json:"list,omitzero"`
-	Name string `json:"name,omitzero"`
-
-	// Need For a `help` task, what the person needs.
-	Need string `json:"need,omitzero"`
-
-	// NoSwab For a `stray` task: the result matches no swab, and `sampled_at` is the time of its test.
-	NoSwab bool `json:"no_swab,omitzero"`
-
-	// Operator The officer in charge.
-	Operator string `json:"operator,omitzero"`
-	Overdue  bool   `json:"overdue,omitzero"`
-	Person   Person `json:"person,omitzero"`
-	Phone    string `json:"phone,omitzero"`
-
-	// Pool Counts of the people in the tube, across all counties.
-	Pool struct {
-		Called   int `json:"called,omitzero"`
-		People   int `json:"people,omitzero"`
-		Retested int `json:"retested,omitzero"`
-	} `json:"pool,omitzero"`
-
-	// Proposal For a conflict, the proposal. GET /v1/approvals?proposal= returns it, unless the task has `why`.
-	Proposal string `json:"proposal,omitzero"`
-
-	// Reason The reason for a restriction. No other reasons are allowed.
-	Reason    Cause  `json:"reason,omitzero"`
-	Reference string `json:"reference,omitzero"`
-
-	// ResultsConflict For a `positive` or `pool` task: the tube has conflicting results rather than a positive result.
-	ResultsConflict bool `json:"results_conflict,omitzero"`
-
-	// Retested A person from the pool has since given a single swab that is not inconclusive or invalid, and has not waited a day for its result.
-	Retested bool `json:"retested,omitzero"`
-
-	// Returned Why the task was returned.
-	Returned  string `json:"returned,omitzero"`
-	Risk      string `json:"risk,omitzero"`
-	SampledAt string `json:"sampled_at,omitzero"`
-	Source    string `json:"source,omitzero"`
-	State     string `json:"state"`
-
-	// SwabTooOld For a `stray` task: the swab was too old to colour a code when it was tested.
-	SwabTooOld bool `json:"swab_too_old,omitzero"`
 
 	// Task A task id from GET /v1/tasks.
 	Task Task `json:"task"`
-
-	// TestsUnknown Tests may have released the person, but no middle store is reachable.
-	TestsUnknown bool   `json:"tests_unknown,omitzero"`
-	Tube         string `json:"tube,omitzero"`
-
-	// Urgent The task is an urgent request for help.
-	Urgent bool `json:"urgent,omitzero"`
-
-	// Why The cause of a conflict about a list.
-	Why string `json:"why,omitzero"`
 }
 
 // Tasks defines model for Tasks.
 type Tasks struct {
-	// FollowUpsUnknown This display node has not finished its first scan since it started, so follow-up tasks are missing.
-	FollowUpsUnknown bool `json:"follow_ups_unknown,omitzero"`
-
-	// Next Send it as `after` to get the next page. Absent on the last page.
-	Next string `json:"next,omitzero"`
-
-	// Open The total number of open tasks, as of a few seconds ago.
-	Open int `json:"open"`
-
-	// Overdue The number of open items that are overdue.
-	Overdue int `json:"overdue"`
-
-	// PositivesUnknown Positive tubes cannot be read now, so their tasks may be missing.
-	PositivesUnknown bool      `json:"positives_unknown,omitzero"`
-	Returned         int       `json:"returned"`
-	Tasks            []TaskRow `json:"tasks"`
-
-	// TubesToCheck This display is catching up, and has about this many positive tubes of the province left to check. Their tasks may be missing or outdated, so `positives_unknown` is set too.
-	TubesToCheck TubesToCheck `json:"tubes_to_check,omitzero"`
+	Tasks []TaskRow `json:"tasks"`
 }
 
 // Text defines model for Text.
@@ -2078,9 +1112,6 @@ type VehicleApplication struct {
 	Plate      string      `json:"plate"`
 	SecondMate VehicleMate `json:"second_mate,omitzero"`
 
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
-
 	// Until The last day.
 	Until string `json:"until"`
 	Via   string `json:"via,omitzero"`
@@ -2090,9 +1121,6 @@ type VehicleApplication struct {
 type VehicleApproval struct {
 	// Operator A staff number or account. Do not send a personal name.
 	Operator Operator `json:"operator,omitzero"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
 }
 
 // VehicleCrew defines model for VehicleCrew.
@@ -2121,9 +1149,6 @@ type VehicleMember struct {
 	// Operator A staff number or account. Do not send a personal name.
 	Operator Operator `json:"operator,omitzero"`
 	Person   Person   `json:"person,omitzero"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
 }
 
 // VehiclePass defines model for VehiclePass.
@@ -2137,18 +1162,11 @@ type VehiclePass struct {
 	// From The first day, such as 2022-04-20.
 	From string `json:"from,omitzero"`
 
-	// Office A GB/T 2260 administrative division code.
-	Office Division `json:"office,omitzero"`
-
 	// Origin A GB/T 2260 administrative division code.
 	Origin Division `json:"origin,omitzero"`
 	Pass   string   `json:"pass"`
 	Plate  string   `json:"plate,omitzero"`
-	Reason string   `json:"reason,omitzero"`
 	State  string   `json:"state"`
-
-	// Token The QR token on the printed pass. Present while the pass is known to be approved.
-	Token string `json:"token,omitzero"`
 
 	// Until The last day.
 	Until string `json:"until,omitzero"`
@@ -2157,8 +1175,6 @@ type VehiclePass struct {
 
 // VehiclePasses defines model for VehiclePasses.
 type VehiclePasses struct {
-	// Masked The caller rests on a sign-in code or a consent. Passes that ended earlier are left out. It is set whether or not anything was left out.
-	Masked bool          `json:"masked,omitzero"`
 	Next   string        `json:"next,omitzero"`
 	Passes []VehiclePass `json:"passes"`
 }
@@ -2170,9 +1186,6 @@ type VehicleRevocation struct {
 
 	// Reason The crew can read the reason.
 	Reason string `json:"reason"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
 }
 
 // Who Send exactly one of `document` and `person`.
@@ -2183,15 +1196,9 @@ type Who struct {
 
 // Written defines model for Written.
 type Written struct {
-	Accepted int `json:"accepted"`
-
-	// Changes Only from POST /v1/residents/check: the rows, counted from 0, whose person would be `added`, `changed`, `removed`, or `taken_over` from another county's register.
-	Changes   map[string][]int `json:"changes,omitzero"`
-	Conflict  int              `json:"conflict"`
-	Duplicate int              `json:"duplicate"`
-	Receipt   Receipt          `json:"receipt,omitzero"`
-	Receipts  []Receipt        `json:"receipts,omitzero"`
-	Rejected  int              `json:"rejected"`
+	Accepted  int `json:"accepted"`
+	Duplicate int `json:"duplicate"`
+	Rejected  int `json:"rejected"`
 
 	// Rows The rows that were rejected, are in conflict, or were accepted with a warning.
 	Rows []struct {
@@ -2205,12 +1212,6 @@ type Written struct {
 		Row     int               `json:"row"`
 		Status  string            `json:"status"`
 	} `json:"rows"`
-
-	// Terms Only from POST /v1/lists/rows/check: for each row, what it would impose, or null.
-	Terms []struct {
-		Level string `json:"level,omitzero"`
-		Until string `json:"until,omitzero"`
-	} `json:"terms,omitzero"`
 }
 
 // Holder defines model for Holder.
@@ -2236,64 +1237,28 @@ type Seen = string
 
 // ShowAppealsParams holds parameters of ShowAppeals.
 type ShowAppealsParams struct {
-	// Counts For a division, return only `open`, `late` and `digest`, without personal data.
-	Counts bool `json:"counts,omitzero"`
-
-	// After The `next` value of the previous page.
-	After    string   `json:"after,omitzero"`
-	Person   Person   `json:"person,omitzero"`
-	Division Division `json:"division,omitzero"`
+	Person Person `json:"person,omitzero"`
 }
 
 // ShowAppealsResponse is the response of ShowAppeals.
 type ShowAppealsResponse struct {
 	Appeals []Appeal `json:"appeals"`
-
-	// Digest With `counts`, a number that changes when an appeal is opened, closed or transferred.
-	Digest int64  `json:"digest,omitzero"`
-	Late   int    `json:"late"`
-	Next   string `json:"next,omitzero"`
-
-	// Open The number of open appeals on all pages.
-	Open int `json:"open"`
 }
 
 // ShowAppeals is GET /v1/appeals: list a person's appeals or a division's open appeals, urgent first and then oldest first.
 func ShowAppeals(params ShowAppealsParams) Operation[ShowAppealsResponse] {
 	path := "/v1/appeals"
-	path = operation.WithQuery(path, map[string]any{"counts": params.Counts, "after": params.After, "person": params.Person, "division": params.Division})
+	path = operation.WithQuery(path, map[string]any{"person": params.Person})
 	return newOperation[ShowAppealsResponse]("GET", path, nil)
 }
 
 // FileAppealRequest is the request body of FileAppeal.
 type FileAppealRequest struct {
-	// At RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
-	At Time `json:"at,omitzero"`
-
-	// Declarant Who appeals on the person's behalf. Stored encrypted.
-	Declarant string `json:"declarant,omitzero"`
-
-	// Division A GB/T 2260 administrative division code.
-	Division Division `json:"division,omitzero"`
 	Document Document `json:"document,omitzero"`
-	Joined   Person   `json:"joined,omitzero"`
 	Person   Person   `json:"person,omitzero"`
-
-	// Reference A reference to the evidence, such as the number of a release notice.
-	Reference   string `json:"reference,omitzero"`
-	Restriction FactID `json:"restriction,omitzero"`
-
-	// SampledAt The time of the swab in `tube`. If omitted, the appeal covers every sampling under the barcode.
-	SampledAt string `json:"sampled_at,omitzero"`
 
 	// Text Stored encrypted.
 	Text string `json:"text"`
-
-	// Tube A single or pooled tube with a positive result.
-	Tube string `json:"tube,omitzero"`
-
-	// Urgent Make the appeal due in an hour, and list it first.
-	Urgent bool `json:"urgent,omitzero"`
 }
 
 // FileAppeal is POST /v1/appeals: appeal against a restriction.
@@ -2306,10 +1271,6 @@ func FileAppeal(body FileAppealRequest) Operation[Written] {
 type AnswerAppealRequest struct {
 	// Approver A staff number or account. Do not send a personal name.
 	Approver Operator `json:"approver,omitzero"`
-
-	// Division With `handed_on`, the division that becomes responsible.
-	Division string   `json:"division,omitzero"`
-	Document Document `json:"document,omitzero"`
 
 	// Operator A staff number or account. Do not send a personal name.
 	Operator Operator `json:"operator,omitzero"`
@@ -2330,32 +1291,18 @@ func AnswerAppeal(appeal string, body AnswerAppealRequest) Operation[Written] {
 
 // ShowProposalsParams holds parameters of ShowProposals.
 type ShowProposalsParams struct {
-	// Proposal Return only this proposal, with one page of full rows, if it awaits approval or was both approved and withdrawn.
-	Proposal string `json:"proposal,omitzero"`
-
 	// After The `next` value of the previous page. A page has at most 500 proposals.
 	After string `json:"after,omitzero"`
-	Limit int    `json:"limit,omitzero"`
-
-	// ForMe Return only the proposals that the caller can approve.
-	ForMe bool `json:"for_me,omitzero"`
 
 	// Mine Return the caller's own proposals of the last 30 days, in any state, newest first.
 	Mine bool `json:"mine,omitzero"`
 }
 
-// ShowProposalsResponse is the response of ShowProposals.
-type ShowProposalsResponse struct {
-	// Next Send it as `after` to get the next page. Absent on the last page.
-	Next      string     `json:"next,omitzero"`
-	Proposals []Proposal `json:"proposals"`
-}
-
 // ShowProposals is GET /v1/approvals: list the proposals that await approval in the caller's territory, oldest first.
-func ShowProposals(params ShowProposalsParams) Operation[ShowProposalsResponse] {
+func ShowProposals(params ShowProposalsParams) Operation[json.RawMessage] {
 	path := "/v1/approvals"
-	path = operation.WithQuery(path, map[string]any{"proposal": params.Proposal, "after": params.After, "limit": params.Limit, "for_me": params.ForMe, "mine": params.Mine})
-	return newOperation[ShowProposalsResponse]("GET", path, nil)
+	path = operation.WithQuery(path, map[string]any{"after": params.After, "mine": params.Mine})
+	return newOperation[json.RawMessage]("GET", path, nil)
 }
 
 // DecideProposalRequest is the request body of DecideProposal.
@@ -2386,11 +1333,11 @@ type ShowProposalParams struct {
 }
 
 // ShowProposal is GET /v1/approvals/{proposal}: get a proposal in any state, with one page of full rows.
-func ShowProposal(proposal string, params ShowProposalParams) Operation[Proposal] {
+func ShowProposal(proposal string, params ShowProposalParams) Operation[json.RawMessage] {
 	segment0 := url.PathEscape(proposal)
 	path := "/v1/approvals/" + segment0
 	path = operation.WithQuery(path, map[string]any{"after": params.After})
-	return newOperation[Proposal]("GET", path, nil)
+	return newOperation[json.RawMessage]("GET", path, nil)
 }
 
 // ShowAreasParams holds parameters of ShowAreas.
@@ -2473,21 +1420,14 @@ type ShowArrivalsParams struct {
 type ShowArrivalsResponse struct {
 	Arrivals []struct {
 		// Asks What the rules require of the traveller, in `zh` and `en`.
-		Asks      Text     `json:"asks,omitzero"`
-		At        string   `json:"at,omitzero"`
-		Day       string   `json:"day,omitzero"`
-		From      []string `json:"from,omitzero"`
-		ID        FactID   `json:"id,omitzero"`
-		Means     string   `json:"means,omitzero"`
+		Asks      Text   `json:"asks,omitzero"`
+		Day       string `json:"day,omitzero"`
+		ID        FactID `json:"id,omitzero"`
 		Provinces []struct {
-			AsOf string `json:"as_of,omitzero"`
-			Name Text   `json:"name,omitzero"`
-
 			// Province A GB/T 2260 administrative division code.
 			Province Division `json:"province,omitzero"`
 			State    string   `json:"state,omitzero"`
 		} `json:"provinces,omitzero"`
-		Risk string `json:"risk,omitzero"`
 
 		// State `checking` means that the arrival has ended, but a province is still queried about open measures or results.
 		State string `json:"state,omitzero"`
@@ -2504,34 +1444,15 @@ type ShowArrivalsResponse struct {
 		// Province A GB/T 2260 administrative division code.
 		Province Division `json:"province,omitzero"`
 	} `json:"doses,omitzero"`
-	FollowedBy []struct {
-		// Asker A GB/T 2260 administrative division code.
-		Asker Division `json:"asker,omitzero"`
-		At    string   `json:"at,omitzero"`
-		Ended bool     `json:"ended,omitzero"`
-
-		// Province A GB/T 2260 administrative division code.
-		Province Division `json:"province,omitzero"`
-		Unasked  bool     `json:"unasked,omitzero"`
-		Until    string   `json:"until,omitzero"`
-	} `json:"followed_by,omitzero"`
-
-	// Masked The caller rests on a sign-in code or a consent. Earlier arrivals that it did not send, and the provinces that asked earlier, are left out. It is set whether or not anything was left out.
-	Masked   bool `json:"masked,omitzero"`
 	Measures []struct {
 		Cause string `json:"cause,omitzero"`
-		From  string `json:"from,omitzero"`
 		ID    FactID `json:"id,omitzero"`
 
 		// Level The risk level under this province's rules. Absent if the measure does not affect the colour.
 		Level string `json:"level,omitzero"`
 
 		// Office A GB/T 2260 administrative division code.
-		Office     Division `json:"office,omitzero"`
-		OfficeName Text     `json:"office_name,omitzero"`
-
-		// Province A GB/T 2260 administrative division code.
-		Province  Division `json:"province,omitzero"`
+		Office    Division `json:"office,omitzero"`
 		SetAside  bool     `json:"set_aside,omitzero"`
 		Telephone string   `json:"telephone,omitzero"`
 		Until     string   `json:"until,omitzero"`
@@ -2542,13 +1463,11 @@ type ShowArrivalsResponse struct {
 	Tests   []struct {
 		ID      FactID `json:"id,omitzero"`
 		Outcome string `json:"outcome,omitzero"`
-		Pool    int    `json:"pool,omitzero"`
 
 		// Province A GB/T 2260 administrative division code.
-		Province   Division `json:"province,omitzero"`
-		ReportedAt string   `json:"reported_at,omitzero"`
-		SampledAt  string   `json:"sampled_at,omitzero"`
-		SetAside   bool     `json:"set_aside,omitzero"`
+		Province  Division `json:"province,omitzero"`
+		SampledAt string   `json:"sampled_at,omitzero"`
+		SetAside  bool     `json:"set_aside,omitzero"`
 	} `json:"tests,omitzero"`
 }
 
@@ -2600,23 +1519,10 @@ func ApplyForCode(body Application) Operation[Written] {
 	return newOperation[Written]("POST", path, body)
 }
 
-// ShowClosingResponse is the response of ShowClosing.
-type ShowClosingResponse struct {
-	// Begun Both carriers have signed the warrant.
-	Begun bool `json:"begun"`
-
-	// LeftSeconds The remaining waiting time, at the carrier that has more time left.
-	LeftSeconds int          `json:"left_seconds"`
-	Order       ClosingOrder `json:"order,omitzero"`
-
-	// Preserved The number of preservation orders that are in force or, if there are none, proposed.
-	Preserved int `json:"preserved"`
-}
-
 // ShowClosing is GET /v1/closing: get the status of the order to decommission the province.
-func ShowClosing() Operation[ShowClosingResponse] {
+func ShowClosing() Operation[json.RawMessage] {
 	path := "/v1/closing"
-	return newOperation[ShowClosingResponse]("GET", path, nil)
+	return newOperation[json.RawMessage]("GET", path, nil)
 }
 
 // OrderClosingRequest is the request body of OrderClosing.
@@ -2652,21 +1558,10 @@ type SignClosingWarrantRequest struct {
 	Order string `json:"order,omitzero"`
 }
 
-// SignClosingWarrantResponse is the response of SignClosingWarrant.
-type SignClosingWarrantResponse struct {
-	AuditDays int          `json:"audit_days"`
-	Hosts     ClosingHosts `json:"hosts"`
-	Order     ClosingOrder `json:"order"`
-	Province  string       `json:"province"`
-
-	// Signatures The signatures by carrier, in base64.
-	Signatures map[string]string `json:"signatures,omitzero"`
-}
-
 // SignClosingWarrant is POST /v1/closing/warrant: sign the warrant that authorises hosts to destroy their data.
-func SignClosingWarrant(body SignClosingWarrantRequest) Operation[SignClosingWarrantResponse] {
+func SignClosingWarrant(body SignClosingWarrantRequest) Operation[json.RawMessage] {
 	path := "/v1/closing/warrant"
-	return newOperation[SignClosingWarrantResponse]("POST", path, body)
+	return newOperation[json.RawMessage]("POST", path, body)
 }
 
 // CallClosingOffRequest is the request body of CallClosingOff.
@@ -2699,10 +1594,10 @@ type ShowCodeParams struct {
 }
 
 // ShowCode is GET /v1/code: get a person's health code, with its reasons, data age and signed QR token.
-func ShowCode(params ShowCodeParams) Operation[Answer] {
+func ShowCode(params ShowCodeParams) Operation[json.RawMessage] {
 	path := "/v1/code"
 	path = operation.WithQuery(path, map[string]any{"person": params.Person, "place": params.Place, "include": params.Include, "holder": params.Holder, "lang": params.Lang, "seen": params.Seen})
-	return newOperation[Answer]("GET", path, nil)
+	return newOperation[json.RawMessage]("GET", path, nil)
 }
 
 // ShowCodesRequest is the request body of ShowCodes.
@@ -2713,9 +1608,6 @@ type ShowCodesRequest struct {
 // ShowCodesResponse is the response of ShowCodes.
 type ShowCodesResponse struct {
 	Codes []MemberCode `json:"codes"`
-
-	// Same The number of rows omitted because they have not changed.
-	Same int `json:"same,omitzero"`
 }
 
 // ShowCodes is POST /v1/codes/batch: get the colours of up to 1000 members of a group.
@@ -2735,15 +1627,7 @@ type ShowConsentsParams struct {
 // ShowConsentsResponse is the response of ShowConsents.
 type ShowConsentsResponse struct {
 	Consents []struct {
-		At string `json:"at"`
-
-		// By Who entered it, if not the person.
-		By       string `json:"by,omitzero"`
-		Evidence string `json:"evidence,omitzero"`
-		Holder   string `json:"holder"`
-
-		// HolderName The guardian's masked name.
-		HolderName string `json:"holder_name,omitzero"`
+		Holder string `json:"holder"`
 
 		// HolderUnknown No worker or group has a grant under this name, so nobody can use the consent.
 		HolderUnknown bool `json:"holder_unknown,omitzero"`
@@ -2944,27 +1828,10 @@ type MakeCardRequest struct {
 	Urls []string `json:"urls,omitzero"`
 }
 
-// MakeCardResponse is the response of MakeCard.
-type MakeCardResponse struct {
-	Authorities string `json:"authorities,omitzero"`
-	Keys        []struct {
-		Encrypt string `json:"encrypt,omitzero"`
-		Sign    string `json:"sign,omitzero"`
-	} `json:"keys,omitzero"`
-	Name Text `json:"name,omitzero"`
-
-	// Province A GB/T 2260 administrative division code.
-	Province  Division       `json:"province,omitzero"`
-	Telephone string         `json:"telephone,omitzero"`
-	TokenKeys map[string]any `json:"token_keys,omitzero"`
-	Urls      []string       `json:"urls,omitzero"`
-	Version   int            `json:"version,omitzero"`
-}
-
 // MakeCard is POST /v1/exchange/card: create this province's card, which identifies it to peers.
-func MakeCard(body MakeCardRequest) Operation[MakeCardResponse] {
+func MakeCard(body MakeCardRequest) Operation[json.RawMessage] {
 	path := "/v1/exchange/card"
-	return newOperation[MakeCardResponse]("POST", path, body)
+	return newOperation[json.RawMessage]("POST", path, body)
 }
 
 // DistrustPeerRequest is the request body of DistrustPeer.
@@ -3067,53 +1934,15 @@ type ShowFiguresParams struct {
 	// Division Count only the people in this county or prefecture. Synthetic people are counted only under 529800.
 	Division string `json:"division,omitzero"`
 
-	// Days Also count swabs by day, for the period that the rules consider.
-	Days bool `json:"days,omitzero"`
-
 	// After The `next` value of the previous page.
 	After string `json:"after,omitzero"`
 }
 
-// ShowFiguresResponse is the response of ShowFigures.
-type ShowFiguresResponse struct {
-	AsOf string `json:"as_of"`
-	Days []struct {
-		Count    int    `json:"count"`
-		Day      string `json:"day"`
-		Division string `json:"division"`
-
-		// What What is counted: all swabs, positive single swabs, or swabs in positive pools.
-		What string `json:"what"`
-	} `json:"days,omitzero"`
-	Figures []struct {
-		Colour Colour `json:"colour"`
-
-		// Division The county. Empty if unknown.
-		Division string `json:"division"`
-
-		// Dosed A dose is recorded.
-		Dosed   bool   `json:"dosed"`
-		Level   Level  `json:"level"`
-		Nucleic string `json:"nucleic"`
-		People  int    `json:"people"`
-
-		// Reason For a restriction, the code is the restriction's reason.
-		Reason ReasonCode `json:"reason"`
-	} `json:"figures"`
-
-	// Least If access control is enforced, counts below this number must not be published.
-	Least int    `json:"least,omitzero"`
-	Next  string `json:"next,omitzero"`
-
-	// People The number of people that this page covers.
-	People int `json:"people"`
-}
-
 // ShowFigures is GET /v1/figures: count people by colour, county and reason.
-func ShowFigures(params ShowFiguresParams) Operation[ShowFiguresResponse] {
+func ShowFigures(params ShowFiguresParams) Operation[json.RawMessage] {
 	path := "/v1/figures"
-	path = operation.WithQuery(path, map[string]any{"exact": params.Exact, "division": params.Division, "days": params.Days, "after": params.After})
-	return newOperation[ShowFiguresResponse]("GET", path, nil)
+	path = operation.WithQuery(path, map[string]any{"exact": params.Exact, "division": params.Division, "after": params.After})
+	return newOperation[json.RawMessage]("GET", path, nil)
 }
 
 // ShowHistoryParams holds parameters of ShowHistory.
@@ -3134,32 +1963,11 @@ type ShowHistoryParams struct {
 	Exact bool `json:"exact,omitzero"`
 }
 
-// ShowHistoryResponse is the response of ShowHistory.
-type ShowHistoryResponse struct {
-	// Least A county's counts below this number are omitted.
-	Least int `json:"least"`
-	Rows  []struct {
-		// AsOf When the count began or, if earlier, the time up to which test data was available.
-		AsOf   string `json:"as_of"`
-		At     string `json:"at"`
-		Counts []struct {
-			Count int `json:"count"`
-
-			// Division County.
-			Division string `json:"division"`
-
-			// Reason For a colour, the highest-risk reason. For `restricted`, the risk level.
-			Reason string `json:"reason,omitzero"`
-			What   string `json:"what"`
-		} `json:"counts"`
-	} `json:"rows"`
-}
-
 // ShowHistory is GET /v1/figures/history: get per-minute figures for up to a month.
-func ShowHistory(params ShowHistoryParams) Operation[ShowHistoryResponse] {
+func ShowHistory(params ShowHistoryParams) Operation[json.RawMessage] {
 	path := "/v1/figures/history"
 	path = operation.WithQuery(path, map[string]any{"from": params.From, "until": params.Until, "step": params.Step, "division": params.Division, "exact": params.Exact})
-	return newOperation[ShowHistoryResponse]("GET", path, nil)
+	return newOperation[json.RawMessage]("GET", path, nil)
 }
 
 // ShowGateListParams holds parameters of ShowGateList.
@@ -3167,40 +1975,11 @@ type ShowGateListParams struct {
 	Division Division `json:"division"`
 }
 
-// ShowGateListResponse is the response of ShowGateList.
-type ShowGateListResponse struct {
-	AsOf string `json:"as_of"`
-
-	// Division A GB/T 2260 administrative division code.
-	Division Division `json:"division"`
-	Filter   []byte   `json:"filter"`
-	Format   int      `json:"format"`
-
-	// Key The key of the digests. Each list has a different key.
-	Key string `json:"key"`
-
-	// Kid The id of the token key that signed the list.
-	Kid string `json:"kid"`
-
-	// Missing The number of restricted people whose document is unknown, plus the people whose record cannot be read.
-	Missing int `json:"missing"`
-
-	// OneIn The false positive rate: one in this many unlisted documents matches.
-	OneIn int `json:"one_in"`
-
-	// People The number of documents in the list.
-	People int `json:"people"`
-
-	// PositivesUnknown People with positive results may be missing from the list and the counts. Also keep today's last list that did not have this flag. The signature does not cover this field.
-	PositivesUnknown bool   `json:"positives_unknown,omitzero"`
-	Signature        []byte `json:"signature"`
-}
-
 // ShowGateList is GET /v1/gate-list: get today's offline restriction list for a gate.
-func ShowGateList(params ShowGateListParams) Operation[ShowGateListResponse] {
+func ShowGateList(params ShowGateListParams) Operation[json.RawMessage] {
 	path := "/v1/gate-list"
 	path = operation.WithQuery(path, map[string]any{"division": params.Division})
-	return newOperation[ShowGateListResponse]("GET", path, nil)
+	return newOperation[json.RawMessage]("GET", path, nil)
 }
 
 // CheckGroupRequest is the request body of CheckGroup.
@@ -3208,29 +1987,10 @@ type CheckGroupRequest struct {
 	Rows []Member `json:"rows"`
 }
 
-// CheckGroupResponse is the response of CheckGroup.
-type CheckGroupResponse struct {
-	Rows []struct {
-		Code string `json:"code,omitzero"`
-
-		// Doubtful The document number is not a valid number.
-		Doubtful bool   `json:"doubtful,omitzero"`
-		Fix      string `json:"fix,omitzero"`
-		Message  string `json:"message,omitzero"`
-
-		// Result `pass` means that the code is green and the person is not under management.
-		Result string `json:"result,omitzero"`
-		Row    int    `json:"row"`
-
-		// Stale Set with `pass` if the latest tests or restrictions may be missing.
-		Stale bool `json:"stale,omitzero"`
-	} `json:"rows"`
-}
-
 // CheckGroup is POST /v1/groups/check: check which members of the caller's group may enter.
-func CheckGroup(body CheckGroupRequest) Operation[CheckGroupResponse] {
+func CheckGroup(body CheckGroupRequest) Operation[json.RawMessage] {
 	path := "/v1/groups/check"
-	return newOperation[CheckGroupResponse]("POST", path, body)
+	return newOperation[json.RawMessage]("POST", path, body)
 }
 
 // AskForHelpRequest is the request body of AskForHelp.
@@ -3262,32 +2022,10 @@ type CheckImmunisationsRequest struct {
 	Schedule string            `json:"schedule,omitzero"`
 }
 
-// CheckImmunisationsResponse is the response of CheckImmunisations.
-type CheckImmunisationsResponse struct {
-	AsOf string `json:"as_of"`
-	Rows []struct {
-		Code    string `json:"code,omitzero"`
-		Courses []struct {
-			Course string `json:"course,omitzero"`
-
-			// Dose The number of the first missing dose.
-			Dose   int            `json:"dose,omitzero"`
-			Name   map[string]any `json:"name,omitzero"`
-			Status CourseStatus   `json:"status,omitzero"`
-		} `json:"courses,omitzero"`
-		Fix     string              `json:"fix,omitzero"`
-		Message string              `json:"message,omitzero"`
-		Remarks ImmunisationRemarks `json:"remarks,omitzero"`
-		Result  string              `json:"result,omitzero"`
-		Row     int                 `json:"row"`
-	} `json:"rows"`
-	Schedule string `json:"schedule"`
-}
-
 // CheckImmunisations is POST /v1/immunisations/check: check pupils' vaccinations for school entry.
-func CheckImmunisations(body CheckImmunisationsRequest) Operation[CheckImmunisationsResponse] {
+func CheckImmunisations(body CheckImmunisationsRequest) Operation[json.RawMessage] {
 	path := "/v1/immunisations/check"
-	return newOperation[CheckImmunisationsResponse]("POST", path, body)
+	return newOperation[json.RawMessage]("POST", path, body)
 }
 
 // LookUpImmunisationsRequest is the request body of LookUpImmunisations.
@@ -3309,52 +2047,16 @@ type LookUpImmunisationsRequest struct {
 	Schedule   string   `json:"schedule,omitzero"`
 }
 
-// LookUpImmunisationsResponse is the response of LookUpImmunisations.
-type LookUpImmunisationsResponse struct {
-	AsOf    string `json:"as_of"`
-	Courses []struct {
-		Course   string           `json:"course"`
-		Diseases []map[string]any `json:"diseases"`
-		Name     map[string]any   `json:"name"`
-
-		// Next The next dose: its number, its earliest and recommended days, and the last day before it is overdue.
-		Next   map[string]any `json:"next,omitzero"`
-		Status CourseStatus   `json:"status"`
-	} `json:"courses"`
-	Doses []struct {
-		Batch    string           `json:"batch,omitzero"`
-		Day      string           `json:"day"`
-		Diseases []map[string]any `json:"diseases,omitzero"`
-
-		// Fact The id to use in a correction sent to the vaccine subsystem.
-		Fact    string         `json:"fact,omitzero"`
-		Name    map[string]any `json:"name"`
-		Product string         `json:"product"`
-		Reason  string         `json:"reason,omitzero"`
-		Site    string         `json:"site,omitzero"`
-		Status  string         `json:"status"`
-		Vaccine string         `json:"vaccine"`
-	} `json:"doses"`
-
-	// Masked The caller rests on a sign-in code or a consent. Earlier doses count in `courses`, but are not listed. It is set whether or not anything was left out.
-	Masked  bool                `json:"masked,omitzero"`
-	Person  Person              `json:"person"`
-	Remarks ImmunisationRemarks `json:"remarks"`
-
-	// Schedule Example: cn@1
-	Schedule string `json:"schedule"`
-}
-
 // LookUpImmunisations is POST /v1/immunisations/lookup: evaluate a person's non-COVID-19 doses, and list the doses that are due.
-func LookUpImmunisations(body LookUpImmunisationsRequest) Operation[LookUpImmunisationsResponse] {
+func LookUpImmunisations(body LookUpImmunisationsRequest) Operation[json.RawMessage] {
 	path := "/v1/immunisations/lookup"
-	return newOperation[LookUpImmunisationsResponse]("POST", path, body)
+	return newOperation[json.RawMessage]("POST", path, body)
 }
 
 // ShowKeys is GET /v1/keys: get every carrier's public keys, to verify QR tokens offline.
-func ShowKeys() Operation[KeySet] {
+func ShowKeys() Operation[json.RawMessage] {
 	path := "/v1/keys"
-	return newOperation[KeySet]("GET", path, nil)
+	return newOperation[json.RawMessage]("GET", path, nil)
 }
 
 // AddLeadsRequest is the request body of AddLeads.
@@ -3372,7 +2074,6 @@ func AddLeads(body AddLeadsRequest) Operation[Written] {
 type ShowListsParams struct {
 	// After The `next` value of the previous page.
 	After  FactID   `json:"after,omitzero"`
-	Limit  int      `json:"limit,omitzero"`
 	State  string   `json:"state,omitzero"`
 	Source Division `json:"source,omitzero"`
 }
@@ -3380,7 +2081,7 @@ type ShowListsParams struct {
 // ShowLists is GET /v1/lists: list the restriction lists of the caller's office and lower offices, newest first.
 func ShowLists(params ShowListsParams) Operation[Lists] {
 	path := "/v1/lists"
-	path = operation.WithQuery(path, map[string]any{"after": params.After, "limit": params.Limit, "state": params.State, "source": params.Source})
+	path = operation.WithQuery(path, map[string]any{"after": params.After, "state": params.State, "source": params.Source})
 	return newOperation[Lists]("GET", path, nil)
 }
 
@@ -3436,11 +2137,11 @@ type ShowListRowsParams struct {
 }
 
 // ShowListRows is GET /v1/lists/{list}/rows: get the rows of a list, up to 1000 per page.
-func ShowListRows(listID string, params ShowListRowsParams) Operation[ListRows] {
+func ShowListRows(listID string, params ShowListRowsParams) Operation[json.RawMessage] {
 	segment0 := url.PathEscape(listID)
 	path := "/v1/lists/" + segment0 + "/rows"
 	path = operation.WithQuery(path, map[string]any{"limit": params.Limit, "after": params.After, "missing": params.Missing, "milder": params.Milder})
-	return newOperation[ListRows]("GET", path, nil)
+	return newOperation[json.RawMessage]("GET", path, nil)
 }
 
 // WithdrawListRowsRequest is the request body of WithdrawListRows.
@@ -3549,66 +2250,11 @@ type ExportPersonRequest struct {
 
 // ExportPersonResponse is the response of ExportPerson.
 type ExportPersonResponse struct {
-	Appeals []map[string]any `json:"appeals"`
-	At      string           `json:"at"`
-	Code    map[string]any   `json:"code"`
-
 	// Documents The person's documents, starting with the requested document. Empty arrays are omitted.
 	Documents []struct {
-		Applications  []map[string]any `json:"applications,omitzero"`
-		Audit         []map[string]any `json:"audit,omitzero"`
-		Bookings      []map[string]any `json:"bookings,omitzero"`
-		Consents      []map[string]any `json:"consents,omitzero"`
-		Contacts      []map[string]any `json:"contacts,omitzero"`
-		Decisions     []map[string]any `json:"decisions,omitzero"`
-		Declarations  []map[string]any `json:"declarations,omitzero"`
-		Division      string           `json:"division,omitzero"`
-		Doses         []map[string]any `json:"doses,omitzero"`
-		EnteredTests  []map[string]any `json:"entered_tests,omitzero"`
-		ErasedUntil   string           `json:"erased_until,omitzero"`
-		Excuses       []map[string]any `json:"excuses,omitzero"`
-		GateLooks     int              `json:"gate_looks"`
-		Grants        []map[string]any `json:"grants,omitzero"`
-		Guardians     []map[string]any `json:"guardians,omitzero"`
-		Help          []map[string]any `json:"help,omitzero"`
-		Immunisations []map[string]any `json:"immunisations,omitzero"`
-		Joins         []map[string]any `json:"joins,omitzero"`
-		Kind          string           `json:"kind,omitzero"`
-		Leads         []map[string]any `json:"leads,omitzero"`
-		Number        string           `json:"number,omitzero"`
-		OtherResults  []map[string]any `json:"other_results,omitzero"`
-		Person        Person           `json:"person"`
-
 		// Places Trips, consents, search notices and the number of visits. Trips before `trips_withheld_before` are omitted, as on the trip card. If `partial` is set, the other carrier may have more data.
-		Places       placespb.Export  `json:"places,omitzero"`
-		Restrictions []map[string]any `json:"restrictions,omitzero"`
-		Results      []DiseaseResult  `json:"results,omitzero"`
-		Sessions     []map[string]any `json:"sessions,omitzero"`
-		Slips        []map[string]any `json:"slips,omitzero"`
-
-		// SwabDetails The document, name and telephone that are still kept with swabs.
-		SwabDetails []map[string]any `json:"swab_details,omitzero"`
-		Tasks       []map[string]any `json:"tasks,omitzero"`
-		Tests       []map[string]any `json:"tests,omitzero"`
-
-		// Travel The same as GET /v1/arrivals, plus telephone numbers.
-		Travel      map[string]any   `json:"travel,omitzero"`
-		Vehicles    []VehiclePass    `json:"vehicles,omitzero"`
-		VoidedDoses []map[string]any `json:"voided_doses,omitzero"`
-		VoidedSwabs []map[string]any `json:"voided_swabs,omitzero"`
-		Wards       []map[string]any `json:"wards,omitzero"`
+		Places placespb.Export `json:"places,omitzero"`
 	} `json:"documents"`
-
-	// LeftOut The kinds of data that an export never includes.
-	LeftOut []string `json:"left_out"`
-
-	// Masked The caller rests on a sign-in code or a consent. Names, telephones and numbers that it did not send are masked, and most earlier records are left out. A second code from the province's office, or a sign-in at the identity provider, shows them.
-	Masked  bool     `json:"masked,omitzero"`
-	Missing []string `json:"missing"`
-	Person  Person   `json:"person"`
-
-	// Whole Every data source was reachable.
-	Whole bool `json:"whole"`
 }
 
 // ExportPerson is POST /v1/persons/export: export a person's data, for the person or their guardian only.
@@ -3622,22 +2268,10 @@ type ShowNamesRequest struct {
 	Persons []Person `json:"persons"`
 }
 
-// ShowNamesResponse is the response of ShowNames.
-type ShowNamesResponse struct {
-	People []struct {
-		// Name The masked name. Absent if no name is stored.
-		Name string `json:"name,omitzero"`
-
-		// Number The masked document number. Absent if no number is stored.
-		Number string `json:"number,omitzero"`
-		Person Person `json:"person"`
-	} `json:"people"`
-}
-
 // ShowNames is POST /v1/persons/names: get the masked names and document numbers for pseudonyms.
-func ShowNames(body ShowNamesRequest) Operation[ShowNamesResponse] {
+func ShowNames(body ShowNamesRequest) Operation[json.RawMessage] {
 	path := "/v1/persons/names"
-	return newOperation[ShowNamesResponse]("POST", path, body)
+	return newOperation[json.RawMessage]("POST", path, body)
 }
 
 // ResolvePersonRequest is the request body of ResolvePerson.
@@ -3647,11 +2281,6 @@ type ResolvePersonRequest struct {
 
 // ResolvePersonResponse is the response of ResolvePerson.
 type ResolvePersonResponse struct {
-	// Doubtful The document number fails its check digit.
-	Doubtful bool `json:"doubtful"`
-
-	// Holder The encrypted document. Send it to /v1/code to get an offline token that identifies its holder.
-	Holder string `json:"holder,omitzero"`
 	Person Person `json:"person"`
 }
 
@@ -3822,84 +2451,17 @@ type ShowReportParams struct {
 	After string `json:"after,omitzero"`
 }
 
-// ShowReportResponse is the response of ShowReport.
-type ShowReportResponse struct {
-	Edition string `json:"edition"`
-
-	// FollowUpsUnknown This display node has not finished its first scan since it started, so follow-up tasks are missing.
-	FollowUpsUnknown bool   `json:"follow_ups_unknown,omitzero"`
-	Last             string `json:"last"`
-	Lines            []struct {
-		// Division Empty if unknown.
-		Division string `json:"division"`
-
-		// Freed The number of released people, by date, test, decision, appeal or rules (a new rule set shortened the restriction). other_level counts people who moved to another line.
-		Freed map[string]int `json:"freed"`
-
-		// Gained The number of newly restricted people, by cause. other_level counts people who moved from another line.
-		Gained map[string]int `json:"gained"`
-		Last   int            `json:"last"`
-		Level  Level          `json:"level"`
-		Now    int            `json:"now"`
-	} `json:"lines"`
-	Next string `json:"next,omitzero"`
-
-	// PositivesUnknown Positive tubes cannot be read now, so their tasks may be missing.
-	PositivesUnknown bool `json:"positives_unknown,omitzero"`
-
-	// TubesToCheck This display is catching up, and has about this many positive tubes of the province left to check. Their tasks may be missing or outdated, so `positives_unknown` is set too.
-	TubesToCheck TubesToCheck `json:"tubes_to_check,omitzero"`
-
-	// Work The officers' current pending work.
-	Work []struct {
-		Division string `json:"division"`
-
-		// Kind `tests` counts people who missed a test. `endings` counts restrictions that end within a day.
-		Kind string `json:"kind"`
-		Open int    `json:"open"`
-
-		// Overdue The number of open items that are overdue.
-		Overdue int `json:"overdue"`
-
-		// Returned The number of leads for which nobody was identified.
-		Returned int `json:"returned"`
-	} `json:"work"`
-}
-
 // ShowReport is GET /v1/reports/evening: get the daily report of restricted people, with the changes since the previous day.
-func ShowReport(params ShowReportParams) Operation[ShowReportResponse] {
+func ShowReport(params ShowReportParams) Operation[json.RawMessage] {
 	path := "/v1/reports/evening"
 	path = operation.WithQuery(path, map[string]any{"exact": params.Exact, "hour": params.Hour, "edition": params.Edition, "division": params.Division, "after": params.After})
-	return newOperation[ShowReportResponse]("GET", path, nil)
-}
-
-// ShowOfficesResponse is the response of ShowOffices.
-type ShowOfficesResponse struct {
-	// AsOf Null until this process has finished its first full scan.
-	AsOf string `json:"as_of"`
-
-	// Least Counts below this number are omitted.
-	Least int `json:"least"`
-
-	// Marked The number of people that each office restricts at a higher risk level, or for longer, than the rules specify.
-	Marked []struct {
-		Office string `json:"office"`
-		People int    `json:"people"`
-	} `json:"marked,omitzero"`
-	Offices []struct {
-		// Office The office's division.
-		Office string `json:"office"`
-		People int    `json:"people"`
-
-		// Reason The reason for a restriction. No other reasons are allowed.
-		Reason Cause `json:"reason"`
-	} `json:"offices"`
+	return newOperation[json.RawMessage]("GET", path, nil)
 }
 
 // ShowOffices is GET /v1/reports/offices: count the people that each office restricts, by reason.
-func ShowOffices() Operation[ShowOfficesResponse] {
+func ShowOffices() Operation[json.RawMessage] {
 	path := "/v1/reports/offices"
-	return newOperation[ShowOfficesResponse]("GET", path, nil)
+	return newOperation[json.RawMessage]("GET", path, nil)
 }
 
 // ShowRestrictionsParams holds parameters of ShowRestrictions.
@@ -4145,38 +2707,11 @@ type PreviewRuleSetParams struct {
 	After string `json:"after,omitzero"`
 }
 
-// PreviewRuleSetResponse is the response of PreviewRuleSet.
-type PreviewRuleSetResponse struct {
-	AsOf string `json:"as_of"`
-
-	// Colours The number of people with each colour under the draft.
-	Colours map[string]int `json:"colours"`
-
-	// Least If access control is enforced, counts below this number must not be published.
-	Least int    `json:"least,omitzero"`
-	Next  string `json:"next,omitzero"`
-
-	// People The number of people that this page covers.
-	People int `json:"people"`
-	Turned []struct {
-		// Division The county. Empty if the county is unknown, and for the total that was rounded off the counties' counts.
-		Division  string `json:"division"`
-		From      Colour `json:"from"`
-		FromLevel Level  `json:"from_level"`
-		People    int    `json:"people"`
-
-		// Reason For a restriction, the code is the restriction's reason.
-		Reason  ReasonCode `json:"reason"`
-		To      Colour     `json:"to"`
-		ToLevel Level      `json:"to_level"`
-	} `json:"turned"`
-}
-
 // PreviewRuleSet is POST /v1/rule-sets/what-if: preview the effect of a draft rule set on current codes.
-func PreviewRuleSet(params PreviewRuleSetParams, body PreviewRuleSetRequest) Operation[PreviewRuleSetResponse] {
+func PreviewRuleSet(params PreviewRuleSetParams, body PreviewRuleSetRequest) Operation[json.RawMessage] {
 	path := "/v1/rule-sets/what-if"
 	path = operation.WithQuery(path, map[string]any{"division": params.Division, "after": params.After})
-	return newOperation[PreviewRuleSetResponse]("POST", path, body)
+	return newOperation[json.RawMessage]("POST", path, body)
 }
 
 // RevertRuleSetRequest is the request body of RevertRuleSet.
@@ -4208,15 +2743,10 @@ func RevertRuleSet(body RevertRuleSetRequest) Operation[Written] {
 	return newOperation[Written]("POST", path, body)
 }
 
-// ListSchedulesResponse is the response of ListSchedules.
-type ListSchedulesResponse struct {
-	Files []map[string]any `json:"files"`
-}
-
 // ListSchedules is GET /v1/schedules: list the vaccine and schedule files in force.
-func ListSchedules() Operation[ListSchedulesResponse] {
+func ListSchedules() Operation[json.RawMessage] {
 	path := "/v1/schedules"
-	return newOperation[ListSchedulesResponse]("GET", path, nil)
+	return newOperation[json.RawMessage]("GET", path, nil)
 }
 
 // PublishScheduleRequest is the request body of PublishSchedule.
@@ -4250,9 +2780,6 @@ type ShowSessionsResponse struct {
 		// At RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
 		At Time `json:"at"`
 
-		// Current The session is on the caller's device.
-		Current bool `json:"current"`
-
 		// Issuer Who issued the sign-in code.
 		Issuer string `json:"issuer,omitzero"`
 
@@ -4260,9 +2787,6 @@ type ShowSessionsResponse struct {
 		Platform string `json:"platform"`
 		Proof    string `json:"proof"`
 		Session  FactID `json:"session"`
-
-		// Until RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
-		Until Time `json:"until"`
 	} `json:"sessions"`
 
 	// Unconfirmed The other carrier has been unreachable, and may have sessions that are not listed.
@@ -4279,10 +2803,7 @@ func ShowSessions(params ShowSessionsParams) Operation[ShowSessionsResponse] {
 // OpenSessionRequest is the request body of OpenSession.
 type OpenSessionRequest struct {
 	Document Document `json:"document,omitzero"`
-
-	// Owner The pseudonym of the first person on the device. Defaults to the person who is signing in.
-	Owner  string `json:"owner,omitzero"`
-	Person Person `json:"person,omitzero"`
+	Person   Person   `json:"person,omitzero"`
 
 	// Secret 22 to 64 characters with at least 128 random bits. The device generates and stores it.
 	Secret string `json:"secret"`
@@ -4306,9 +2827,7 @@ type EndSessionsRequest struct {
 
 // EndSessionsResponse is the response of EndSessions.
 type EndSessionsResponse struct {
-	// Doubtful The document number is not a valid number.
-	Doubtful bool `json:"doubtful,omitzero"`
-	Ended    int  `json:"ended"`
+	Ended int `json:"ended"`
 
 	// Unconfirmed The other carrier has not confirmed the change, so the sessions may still be valid there.
 	Unconfirmed bool `json:"unconfirmed,omitzero"`
@@ -4352,9 +2871,7 @@ type IssueSlipRequest struct {
 
 // IssueSlipResponse is the response of IssueSlip.
 type IssueSlipResponse struct {
-	// Doubtful The document number is not a valid number.
-	Doubtful bool   `json:"doubtful,omitzero"`
-	Person   Person `json:"person"`
+	Person Person `json:"person"`
 
 	// Slip Example: 0412-7730-5518-2096
 	Slip string `json:"slip"`
@@ -4449,38 +2966,13 @@ func RetireSupplier(body RetireSupplierRequest) Operation[Written] {
 
 // ShowTasksParams holds parameters of ShowTasks.
 type ShowTasksParams struct {
-	// Division Defaults to the division in the access token.
-	Division Division `json:"division,omitzero"`
-	Kind     TaskKind `json:"kind,omitzero"`
-
-	// Tube Return only the tasks for the people in the positive tubes with this code or printed number.
-	Tube string `json:"tube,omitzero"`
-
-	// Names Include masked names, and the full name and telephone number for tasks that the caller is in charge of. Each lookup is audited.
-	Names bool `json:"names,omitzero"`
-
-	// After The `next` value of the previous page.
-	After string `json:"after,omitzero"`
-	Limit int    `json:"limit,omitzero"`
-
-	// State Defaults to open and claimed tasks.
-	State string `json:"state,omitzero"`
-
-	// Mine Return only the tasks that the caller has claimed. A short page can still have a `next`.
-	Mine bool `json:"mine,omitzero"`
-
-	// Operator With `mine`, the caller if there is no access token.
-	Operator string `json:"operator,omitzero"`
-	Urgency  string `json:"urgency,omitzero"`
-
-	// Purpose Record in the audit log that the page is saved to a file.
-	Purpose string `json:"purpose,omitzero"`
+	Kind TaskKind `json:"kind,omitzero"`
 }
 
 // ShowTasks is GET /v1/tasks: list a division's tasks, urgent requests first and then by due time.
 func ShowTasks(params ShowTasksParams) Operation[Tasks] {
 	path := "/v1/tasks"
-	path = operation.WithQuery(path, map[string]any{"division": params.Division, "kind": params.Kind, "tube": params.Tube, "names": params.Names, "after": params.After, "limit": params.Limit, "state": params.State, "mine": params.Mine, "operator": params.Operator, "urgency": params.Urgency, "purpose": params.Purpose})
+	path = operation.WithQuery(path, map[string]any{"kind": params.Kind})
 	return newOperation[Tasks]("GET", path, nil)
 }
 
@@ -4504,15 +2996,13 @@ func ApplyForVehicle(body VehicleApplication) Operation[Written] {
 // VehiclesOfOfficeParams holds parameters of VehiclesOfOffice.
 type VehiclesOfOfficeParams struct {
 	Division string `json:"division,omitzero"`
-	Pass     string `json:"pass,omitzero"`
 	After    string `json:"after,omitzero"`
-	Limit    int    `json:"limit,omitzero"`
 }
 
 // VehiclesOfOffice is GET /v1/vehicles/office: list a territory's vehicle passes by county, latest expiry first.
 func VehiclesOfOffice(params VehiclesOfOfficeParams) Operation[VehiclePasses] {
 	path := "/v1/vehicles/office"
-	path = operation.WithQuery(path, map[string]any{"division": params.Division, "pass": params.Pass, "after": params.After, "limit": params.Limit})
+	path = operation.WithQuery(path, map[string]any{"division": params.Division, "after": params.After})
 	return newOperation[VehiclePasses]("GET", path, nil)
 }
 

@@ -5,6 +5,8 @@
 package nodeapi
 
 import (
+	"encoding/json"
+
 	"qianma/internal/api/operation"
 )
 
@@ -17,33 +19,8 @@ func newOperation[T any](method, path string, body any) Operation[T] {
 
 // ShowAccessResponse is the response of ShowAccess.
 type ShowAccessResponse struct {
-	Division string `json:"division,omitzero"`
-	Ends     string `json:"ends,omitzero"`
-
-	// HeardS Seconds since another process last responded.
-	HeardS float64 `json:"heard_s"`
-
-	// IdleMinutes The office's page signs out after this many minutes without input.
-	IdleMinutes int `json:"idle_minutes,omitzero"`
-
-	// Issues This process signs grants and access tokens.
-	Issues bool   `json:"issues"`
-	Mode   string `json:"mode"`
-
-	// Now The time that this process uses to validate proofs.
-	Now       string `json:"now,omitzero"`
+	Mode      string `json:"mode"`
 	Principal string `json:"principal,omitzero"`
-
-	// Provider People can sign in at an identity provider.
-	Provider bool   `json:"provider,omitzero"`
-	Province string `json:"province"`
-
-	// Records The number of grants and revocations that this process has.
-	Records int      `json:"records"`
-	Roles   []string `json:"roles,omitzero"`
-
-	// Unit The site or lab.
-	Unit string `json:"unit,omitzero"`
 }
 
 // ShowAccess is GET /v1/access: get the caller's identity and the access control mode.
@@ -57,27 +34,10 @@ type ConfirmGrantRequest struct {
 	Grant string `json:"grant"`
 }
 
-// ConfirmGrantResponse is the response of ConfirmGrant.
-type ConfirmGrantResponse struct {
-	Code    string   `json:"code,omitzero"`
-	Grant   string   `json:"grant,omitzero"`
-	Missing []string `json:"missing,omitzero"`
-	Pass    string   `json:"pass,omitzero"`
-
-	// Unknown The revoked name had no grant.
-	Unknown bool `json:"unknown,omitzero"`
-
-	// Waits The grant awaits a second operator's confirmation.
-	Waits bool `json:"waits,omitzero"`
-
-	// With The number of other processes that have received the change.
-	With int `json:"with"`
-}
-
 // ConfirmGrant is POST /v1/access/confirmations: confirm a grant that another operator requested.
-func ConfirmGrant(body ConfirmGrantRequest) Operation[ConfirmGrantResponse] {
+func ConfirmGrant(body ConfirmGrantRequest) Operation[json.RawMessage] {
 	path := "/v1/access/confirmations"
-	return newOperation[ConfirmGrantResponse]("POST", path, body)
+	return newOperation[json.RawMessage]("POST", path, body)
 }
 
 // EmergencyAccessRequest is the request body of EmergencyAccess.
@@ -113,19 +73,7 @@ type EnrolRequest struct {
 
 // EnrolResponse is the response of Enrol.
 type EnrolResponse struct {
-	Code    string   `json:"code,omitzero"`
-	Grant   string   `json:"grant,omitzero"`
-	Missing []string `json:"missing,omitzero"`
-	Pass    string   `json:"pass,omitzero"`
-
-	// Unknown The revoked name had no grant.
-	Unknown bool `json:"unknown,omitzero"`
-
-	// Waits The grant awaits a second operator's confirmation.
-	Waits bool `json:"waits,omitzero"`
-
-	// With The number of other processes that have received the change.
-	With int `json:"with"`
+	Pass string `json:"pass,omitzero"`
 }
 
 // Enrol is POST /v1/access/enrolments: enrol a device's key with a grant's code, and get the first access token.
@@ -151,28 +99,7 @@ type ShowGrantsParams struct {
 // ShowGrantsResponse is the response of ShowGrants.
 type ShowGrantsResponse struct {
 	Grants []struct {
-		At          string `json:"at"`
-		By          string `json:"by"`
-		ConfirmedBy string `json:"confirmed_by,omitzero"`
-
-		// Days For a pending grant, how long it will last.
-		Days      int      `json:"days,omitzero"`
-		Division  string   `json:"division,omitzero"`
-		Enrolled  bool     `json:"enrolled,omitzero"`
-		Grant     string   `json:"grant"`
-		Persons   []string `json:"persons,omitzero"`
-		Principal string   `json:"principal"`
-		Reason    string   `json:"reason,omitzero"`
-
-		// Revoked The grant is revoked, refused or distrusted.
-		Revoked   bool     `json:"revoked,omitzero"`
-		RevokedBy string   `json:"revoked_by,omitzero"`
-		Roles     []string `json:"roles"`
-		State     string   `json:"state"`
-		Unit      string   `json:"unit,omitzero"`
-
-		// Until When the grant expires. For a pending grant, the deadline for confirmation.
-		Until string `json:"until"`
+		State string `json:"state"`
 	} `json:"grants"`
 
 	// Next Send it as `after` to get the next page. Absent on the last page.
@@ -211,19 +138,11 @@ type GrantRequest struct {
 
 // GrantResponse is the response of Grant.
 type GrantResponse struct {
-	Code    string   `json:"code,omitzero"`
-	Grant   string   `json:"grant,omitzero"`
-	Missing []string `json:"missing,omitzero"`
-	Pass    string   `json:"pass,omitzero"`
-
-	// Unknown The revoked name had no grant.
-	Unknown bool `json:"unknown,omitzero"`
+	Code  string `json:"code,omitzero"`
+	Grant string `json:"grant,omitzero"`
 
 	// Waits The grant awaits a second operator's confirmation.
 	Waits bool `json:"waits,omitzero"`
-
-	// With The number of other processes that have received the change.
-	With int `json:"with"`
 }
 
 // Grant is POST /v1/access/grants: grant roles to a principal.
@@ -232,16 +151,10 @@ func Grant(body GrantRequest) Operation[GrantResponse] {
 	return newOperation[GrantResponse]("POST", path, body)
 }
 
-// ShowRefusalsResponse is the response of ShowRefusals.
-type ShowRefusalsResponse struct {
-	Mode     string           `json:"mode"`
-	Refusals []map[string]any `json:"refusals"`
-}
-
 // ShowRefusals is GET /v1/access/refusals: count the requests that were refused, or would be under enforcement, by route and code.
-func ShowRefusals() Operation[ShowRefusalsResponse] {
+func ShowRefusals() Operation[json.RawMessage] {
 	path := "/v1/access/refusals"
-	return newOperation[ShowRefusalsResponse]("GET", path, nil)
+	return newOperation[json.RawMessage]("GET", path, nil)
 }
 
 // RevokeRequest is the request body of Revoke.
@@ -256,16 +169,10 @@ type RevokeRequest struct {
 
 // RevokeResponse is the response of Revoke.
 type RevokeResponse struct {
-	Code    string   `json:"code,omitzero"`
-	Grant   string   `json:"grant,omitzero"`
 	Missing []string `json:"missing,omitzero"`
-	Pass    string   `json:"pass,omitzero"`
 
 	// Unknown The revoked name had no grant.
 	Unknown bool `json:"unknown,omitzero"`
-
-	// Waits The grant awaits a second operator's confirmation.
-	Waits bool `json:"waits,omitzero"`
 
 	// With The number of other processes that have received the change.
 	With int `json:"with"`
@@ -311,19 +218,7 @@ type FinishSignInRequest struct {
 
 // FinishSignInResponse is the response of FinishSignIn.
 type FinishSignInResponse struct {
-	Code    string   `json:"code,omitzero"`
-	Grant   string   `json:"grant,omitzero"`
-	Missing []string `json:"missing,omitzero"`
-	Pass    string   `json:"pass,omitzero"`
-
-	// Unknown The revoked name had no grant.
-	Unknown bool `json:"unknown,omitzero"`
-
-	// Waits The grant awaits a second operator's confirmation.
-	Waits bool `json:"waits,omitzero"`
-
-	// With The number of other processes that have received the change.
-	With int `json:"with"`
+	Pass string `json:"pass,omitzero"`
 }
 
 // FinishSignIn is POST /v1/access/sign-in/done: finish sign-in from a program, and get an access token.
@@ -344,78 +239,29 @@ type SearchAuditParams struct {
 	Limit *int   `json:"limit,omitzero"`
 }
 
-// SearchAuditResponse is the response of SearchAudit.
-type SearchAuditResponse struct {
-	Entries []map[string]any `json:"entries"`
-
-	// Missing The periods for which no searched log or copy covers a process.
-	Missing []struct {
-		After   string `json:"after,omitzero"`
-		Before  string `json:"before,omitzero"`
-		Process string `json:"process"`
-	} `json:"missing,omitzero"`
-
-	// Next Send it as `to` to get older entries. All entries with exactly this time are on this page, even beyond `limit`.
-	Next string `json:"next,omitzero"`
-
-	// Persons For a search by person on a display node: the person and their linked documents, all of which were searched.
-	Persons []string `json:"persons,omitzero"`
-
-	// Silent Unreachable processes. Copies of their logs were searched instead.
-	Silent []string `json:"silent"`
-}
-
 // SearchAudit is GET /v1/audit: search the audit logs of all processes, newest entries first.
-func SearchAudit(params SearchAuditParams) Operation[SearchAuditResponse] {
+func SearchAudit(params SearchAuditParams) Operation[json.RawMessage] {
 	path := "/v1/audit"
 	path = operation.WithQuery(path, map[string]any{"person": params.Person, "by": params.By, "from": params.From, "to": params.To, "limit": params.Limit})
-	return newOperation[SearchAuditResponse]("GET", path, nil)
-}
-
-// ShowDoorsResponse is the response of ShowDoors.
-type ShowDoorsResponse struct {
-	Carrier string `json:"carrier"`
-
-	// CarrierNames What to call each carrier, if the province has chosen names.
-	CarrierNames map[string]string `json:"carrier_names,omitzero"`
-	Doors        []map[string]any  `json:"doors"`
-	Process      string            `json:"process"`
-	Province     string            `json:"province"`
+	return newOperation[json.RawMessage]("GET", path, nil)
 }
 
 // ShowDoors is GET /v1/doors: list the province's processes and their endpoints.
-func ShowDoors() Operation[ShowDoorsResponse] {
+func ShowDoors() Operation[json.RawMessage] {
 	path := "/v1/doors"
-	return newOperation[ShowDoorsResponse]("GET", path, nil)
-}
-
-// ShowMarksResponse is the response of ShowMarks.
-type ShowMarksResponse struct {
-	// Holders For each placed shard, this carrier's processes that have a replica.
-	Holders [][]string `json:"holders,omitzero"`
-
-	// Moving Shards whose local replica is being resynchronised or removed.
-	Moving  []int          `json:"moving,omitzero"`
-	Origins map[string]any `json:"origins"`
-	Process string         `json:"process"`
+	return newOperation[json.RawMessage]("GET", path, nil)
 }
 
 // ShowMarks is GET /v1/marks: get the process's watermark for each origin.
-func ShowMarks() Operation[ShowMarksResponse] {
+func ShowMarks() Operation[json.RawMessage] {
 	path := "/v1/marks"
-	return newOperation[ShowMarksResponse]("GET", path, nil)
-}
-
-// ShowMishapsResponse is the response of ShowMishaps.
-type ShowMishapsResponse struct {
-	Orders  []map[string]any `json:"orders"`
-	Process string           `json:"process"`
+	return newOperation[json.RawMessage]("GET", path, nil)
 }
 
 // ShowMishaps is GET /v1/mishaps: list the faults that drills have injected into the process.
-func ShowMishaps() Operation[ShowMishapsResponse] {
+func ShowMishaps() Operation[json.RawMessage] {
 	path := "/v1/mishaps"
-	return newOperation[ShowMishapsResponse]("GET", path, nil)
+	return newOperation[json.RawMessage]("GET", path, nil)
 }
 
 // ShowMonitorParams holds parameters of ShowMonitor.
@@ -424,75 +270,15 @@ type ShowMonitorParams struct {
 	After string `json:"after,omitzero"`
 }
 
-// ShowMonitorResponse is the response of ShowMonitor.
-type ShowMonitorResponse struct {
-	Alerts []struct {
-		// Firing False while the alert is pending.
-		Firing bool              `json:"firing"`
-		Labels map[string]string `json:"labels,omitzero"`
-
-		// Name The alert's name in the Prometheus rules.
-		Name     string  `json:"name"`
-		Severity string  `json:"severity"`
-		Since    string  `json:"since"`
-		Value    float64 `json:"value"`
-	} `json:"alerts"`
-
-	// Gauges The size of the disk and its free bytes.
-	Gauges map[string]float64 `json:"gauges"`
-
-	// LatencyBounds The upper bounds of the latency buckets, in seconds.
-	LatencyBounds []float64 `json:"latency_bounds"`
-
-	// SampledAt Missing before the first sample.
-	SampledAt   string  `json:"sampled_at,omitzero"`
-	StepSeconds float64 `json:"step_seconds"`
-
-	// Traffic The samples, oldest first, excluding requests to operations routes. Counts of 0 are omitted.
-	Traffic []struct {
-		At string `json:"at"`
-
-		// Failed The number of 5xx responses.
-		Failed int `json:"failed,omitzero"`
-
-		// Latency The number of requests in each bucket of latency_bounds, followed by the number above the last bound.
-		Latency []int `json:"latency,omitzero"`
-
-		// Metrics A few metrics by name: the growth of a counter, the greatest series of a gauge, and the growth of a histogram's NAME_sum and NAME_count.
-		Metrics map[string]float64 `json:"metrics,omitzero"`
-
-		// Refused The number of 429 responses.
-		Refused  int `json:"refused,omitzero"`
-		Requests int `json:"requests,omitzero"`
-
-		// Seconds How long before `at` the counts began.
-		Seconds float64 `json:"seconds"`
-	} `json:"traffic"`
-}
-
 // ShowMonitor is GET /v1/monitor: get the process's traffic in the last hour, and the alerts from its own metrics.
-func ShowMonitor(params ShowMonitorParams) Operation[ShowMonitorResponse] {
+func ShowMonitor(params ShowMonitorParams) Operation[json.RawMessage] {
 	path := "/v1/monitor"
 	path = operation.WithQuery(path, map[string]any{"after": params.After})
-	return newOperation[ShowMonitorResponse]("GET", path, nil)
-}
-
-// ShowStatusResponse is the response of ShowStatus.
-type ShowStatusResponse struct {
-	Carrier string `json:"carrier"`
-
-	// Exercises The drill and the load run that are under way, if any.
-	Exercises []struct {
-		Kind  string `json:"kind"`
-		Name  string `json:"name"`
-		Since string `json:"since"`
-	} `json:"exercises,omitzero"`
-	Process string `json:"process"`
-	Version string `json:"version"`
+	return newOperation[json.RawMessage]("GET", path, nil)
 }
 
 // ShowStatus is GET /v1/status: get the status of the process.
-func ShowStatus() Operation[ShowStatusResponse] {
+func ShowStatus() Operation[json.RawMessage] {
 	path := "/v1/status"
-	return newOperation[ShowStatusResponse]("GET", path, nil)
+	return newOperation[json.RawMessage]("GET", path, nil)
 }

@@ -5,6 +5,7 @@
 package nucleicapi
 
 import (
+	"encoding/json"
 	"net/url"
 
 	"qianma/internal/api/operation"
@@ -30,20 +31,12 @@ type Booked struct {
 
 // Booking defines model for Booking.
 type Booking struct {
-	Address string `json:"address"`
 	Booking string `json:"booking"`
 
-	// End RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time.
-	End  Time   `json:"end"`
-	Name string `json:"name"`
-
 	// OneCarrier The other carrier has not confirmed the cancellation, so it can still be lost.
-	OneCarrier bool `json:"one_carrier,omitzero"`
-
-	// Person A pseudonym.
-	Person Person `json:"person"`
-	Seat   int    `json:"seat"`
-	Site   string `json:"site"`
+	OneCarrier bool   `json:"one_carrier,omitzero"`
+	Seat       int    `json:"seat"`
+	Site       string `json:"site"`
 
 	// SiteClosed The slot is now outside the site's opening hours.
 	SiteClosed bool `json:"site_closed,omitzero"`
@@ -85,9 +78,6 @@ type Cancelling struct {
 	// Person A pseudonym.
 	Person Person `json:"person,omitzero"`
 }
-
-// Conflicts defines model for Conflicts.
-type Conflicts = []string
 
 // Correcting defines model for Correcting.
 type Correcting struct {
@@ -137,9 +127,6 @@ type Correcting struct {
 	Tube     TubeCode `json:"tube"`
 }
 
-// DayOnly Only the day of the test is known, and `tested_at` is the start of that day. The server moves the test, and the report if necessary, to the tube's last swab of that day.
-type DayOnly = bool
-
 // Division A GB/T 2260 administrative division code.
 type Division = string
 
@@ -148,30 +135,14 @@ type Document = client.Document
 
 // Finding `outcome` is required unless `status` is `withdrawn`. An invalid row is rejected with `unknown_test`, `invalid_value`, `wrong_unit` or `value_out_of_range`. A row is rejected with `swab_counted` if its swab was counted but not stored, and with `report_counted` if its barcode may be missing a report. Send a counted swab again to store it. The swab then gets the conflict `tube_shared` if it does not fit its tube, and is rejected with `disease_needed` if it names no disease.
 type Finding struct {
-	// DayOnly Only the day of the test is known, and `tested_at` is the start of that day. The server moves the test, and the report if necessary, to the tube's last swab of that day.
-	DayOnly DayOnly `json:"day_only,omitzero"`
-
 	// Disease A disease id from GET /v1/tests.
-	Disease  string   `json:"disease"`
-	Document Document `json:"document,omitzero"`
-
-	// Held The sender cannot vouch for the row. It is rejected (`held_by_sender`), and a positive opens a task.
-	Held     bool       `json:"held,omitzero"`
+	Disease  string     `json:"disease"`
 	Lab      ID         `json:"lab"`
 	Operator OptionalID `json:"operator,omitzero"`
 	Outcome  Outcome    `json:"outcome,omitzero"`
 
-	// Person A pseudonym.
-	Person Person `json:"person,omitzero"`
-
-	// ReceivedAt RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time.
-	ReceivedAt Time `json:"received_at,omitzero"`
-
 	// ReportedAt RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time.
 	ReportedAt Time `json:"reported_at"`
-
-	// Site The site that took the swab. Without it or a patient, a number that two sites use is rejected (`number_ambiguous`).
-	Site OptionalID `json:"site,omitzero"`
 
 	// Status The same as `status` in Result.
 	Status string `json:"status,omitzero"`
@@ -180,29 +151,10 @@ type Finding struct {
 	// TestedAt RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time.
 	TestedAt Time     `json:"tested_at"`
 	Tube     TubeCode `json:"tube"`
-
-	// Unit Defaults to the test's unit.
-	Unit string `json:"unit,omitzero"`
-
-	// Value The measured value, such as 28.1, >40 or 1:160. The outcome is not derived from it.
-	Value string `json:"value,omitzero"`
 }
 
 // ID defines model for Id.
 type ID = string
-
-// LabActivity defines model for LabActivity.
-type LabActivity struct {
-	Division string `json:"division,omitzero"`
-
-	// GrantUntil When the lab's last grant ends.
-	GrantUntil string `json:"grant_until,omitzero"`
-	Lab        string `json:"lab"`
-
-	// LastResultAt Absent if no result arrived within 30 days.
-	LastResultAt string `json:"last_result_at,omitzero"`
-	Silent       bool   `json:"silent"`
-}
 
 // Listing defines model for Listing.
 type Listing struct {
@@ -223,9 +175,6 @@ type Listing struct {
 	Site  ID     `json:"site"`
 	State string `json:"state,omitzero"`
 }
-
-// MaybeTime defines model for MaybeTime.
-type MaybeTime = string
 
 // OptionalID defines model for OptionalId.
 type OptionalID = string
@@ -249,26 +198,14 @@ type Person = string
 // Pool How many people one tube holds.
 type Pool = string
 
-// PoolName defines model for PoolName.
-type PoolName = string
-
 // Position defines model for Position.
 type Position = *geo.Position
 
 // PublicSite defines model for PublicSite.
 type PublicSite struct {
-	Address string `json:"address"`
-
-	// ClosesAt RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time.
-	ClosesAt Time   `json:"closes_at,omitzero"`
-	Division string `json:"division"`
-	Hours    string `json:"hours"`
-	Name     string `json:"name"`
-	Note     string `json:"note"`
-	Open     bool   `json:"open"`
-
-	// OpensAt RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time.
-	OpensAt  Time     `json:"opens_at,omitzero"`
+	Division string   `json:"division"`
+	Name     string   `json:"name"`
+	Open     bool     `json:"open"`
 	Position Position `json:"position"`
 	Queue    Queue    `json:"queue"`
 	Seats    int      `json:"seats"`
@@ -278,37 +215,13 @@ type PublicSite struct {
 
 // PublicSites defines model for PublicSites.
 type PublicSites struct {
-	Counties []struct {
-		Division string  `json:"division,omitzero"`
-		Lat      float64 `json:"lat,omitzero"`
-		Lon      float64 `json:"lon,omitzero"`
-		RadiusM  int     `json:"radius_m,omitzero"`
-		Sites    int     `json:"sites,omitzero"`
-	} `json:"counties"`
 	Next  string       `json:"next,omitzero"`
 	Sites []PublicSite `json:"sites"`
 }
 
 // Queue defines model for Queue.
 type Queue struct {
-	// At RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time.
-	At      Time   `json:"at"`
-	Level   string `json:"level"`
-	Minutes int    `json:"minutes"`
-}
-
-// Receipt defines model for Receipt.
-type Receipt struct {
-	// First The sequence number of the first new fact, or 0 if nothing was new.
-	First int64  `json:"first"`
-	Last  int64  `json:"last"`
-	Level string `json:"level"`
-
-	// Origin The log that stored the facts, as carrier/subsystem/shard/incarnation.
-	Origin string `json:"origin"`
-
-	// Replayed The idempotency key was used before, and this is the original response.
-	Replayed bool `json:"replayed"`
+	Minutes int `json:"minutes"`
 }
 
 // Receiving Send either `tubes` or `box`.
@@ -322,43 +235,17 @@ type Receiving struct {
 	Tubes      []TubeCode `json:"tubes,omitzero"`
 }
 
-// Reception defines model for Reception.
-type Reception struct {
-	Box        string    `json:"box,omitzero"`
-	Lab        string    `json:"lab"`
-	Operator   string    `json:"operator"`
-	ReceivedAt MaybeTime `json:"received_at"`
-}
-
 // Registration Send either `person` or `document`.
 type Registration struct {
-	// AloneAt Only in a batch or its validation: the times of a result, with null for an unknown time. If such a result could apply to somebody else, the row gets the conflict tube_shared, even when it is repeated. The times are not stored.
-	AloneAt []any      `json:"alone_at,omitzero"`
-	Channel string     `json:"channel,omitzero"`
-	Device  OptionalID `json:"device,omitzero"`
-
-	// Disease The id of a published disease, if the swab is not for COVID-19. Outside that disease's outbreaks, the swab is counted but not stored.
-	Disease string `json:"disease,omitzero"`
-
-	// Division A GB/T 2260 administrative division code.
-	Division Division `json:"division,omitzero"`
-	Document Document `json:"document,omitzero"`
-
-	// Name The person's name, shortened to 200 bytes. It is kept encrypted with the document, for the officer in charge of a result that is not negative. A duplicate from the same site adds a name or telephone that the swab lacks.
-	Name     SwabName   `json:"name,omitzero"`
+	Channel  string     `json:"channel,omitzero"`
+	Document Document   `json:"document,omitzero"`
 	Operator OptionalID `json:"operator,omitzero"`
 
 	// Person A pseudonym.
 	Person Person `json:"person,omitzero"`
 
-	// Phone The person's telephone, shortened to 64 bytes, and kept like the name.
-	Phone SwabPhone `json:"phone,omitzero"`
-
 	// Pool How many people one tube holds.
 	Pool Pool `json:"pool"`
-
-	// Revision Increase it by one to register the person again after a void.
-	Revision int `json:"revision,omitzero"`
 
 	// SampledAt RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time.
 	SampledAt Time     `json:"sampled_at"`
@@ -368,32 +255,14 @@ type Registration struct {
 
 // Result `outcome`, `tested_at` and `reported_at` are required unless `status` is `withdrawn`. A `method` that names an antigen or antibody test is rejected (`not_nucleic_acid`). After an outbreak has been declared or ended, a result whose barcode is missing a stored row is rejected with `swab_counted`, `report_counted` or `swab_of_other_disease`. `document` or `person` names the patient: if only other people's swabs have the number, the row is rejected (`other_patient`). A rejected positive or inconclusive result opens a task for the lab's county, and its answer has the `remark` `positive_held`.
 type Result struct {
-	// DayOnly Only the day of the test is known, and `tested_at` is the start of that day. The server moves the test, and the report if necessary, to the tube's last swab of that day.
-	DayOnly  DayOnly  `json:"day_only,omitzero"`
-	Document Document `json:"document,omitzero"`
-
-	// Held The sender cannot vouch for the row. It is rejected (`held_by_sender`), and a positive opens a task.
-	Held     bool       `json:"held,omitzero"`
 	Lab      ID         `json:"lab"`
 	Method   OptionalID `json:"method,omitzero"`
 	Operator OptionalID `json:"operator,omitzero"`
 	Outcome  Outcome    `json:"outcome,omitzero"`
 
-	// Person A pseudonym.
-	Person Person `json:"person,omitzero"`
-
-	// ReceivedAt RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time.
-	ReceivedAt Time `json:"received_at,omitzero"`
-
 	// ReportedAt RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time.
 	ReportedAt Time `json:"reported_at,omitzero"`
 	Revision   int  `json:"revision,omitzero"`
-
-	// Site The site that took the swab. Without it or a patient, a number that two sites use is rejected (`number_ambiguous`).
-	Site OptionalID `json:"site,omitzero"`
-
-	// Status `corrected` replaces, and `withdrawn` retracts, this lab's reports for this sampling up to `reported_at`, including reports that arrive later. Neither needs a `revision`. A withdrawal without its two times is rejected (`withdrawal_unclear`) unless exactly one result matches.
-	Status string `json:"status,omitzero"`
 
 	// TestedAt RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time.
 	TestedAt Time     `json:"tested_at,omitzero"`
@@ -402,9 +271,6 @@ type Result struct {
 
 // Seat defines model for Seat.
 type Seat struct {
-	// End RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time.
-	End Time `json:"end"`
-
 	// Person A pseudonym.
 	Person Person `json:"person"`
 	Seat   int    `json:"seat"`
@@ -429,10 +295,7 @@ type SiteOpening struct {
 // Slot defines model for Slot.
 type Slot struct {
 	Booked int `json:"booked"`
-
-	// End RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time.
-	End  Time `json:"end"`
-	Free int  `json:"free"`
+	Free   int `json:"free"`
 
 	// Start RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time.
 	Start Time `json:"start"`
@@ -456,111 +319,18 @@ type Time = string
 
 // Tube defines model for Tube.
 type Tube struct {
-	AsOf  MaybeTime `json:"as_of"`
-	Boxes []struct {
-		Box      string    `json:"box"`
-		Operator string    `json:"operator"`
-		PackedAt MaybeTime `json:"packed_at"`
-	} `json:"boxes"`
-	Conflicts   Conflicts `json:"conflicts"`
-	Corrections []struct {
-		CorrectedAt MaybeTime `json:"corrected_at"`
-		Lab         string    `json:"lab,omitzero"`
-		Of          string    `json:"of"`
-		Operator    string    `json:"operator"`
-		Outcome     Outcome   `json:"outcome,omitzero"`
-
-		// Person A pseudonym.
-		Person Person `json:"person,omitzero"`
-		Reason string `json:"reason"`
-
-		// RebindTo A pseudonym.
-		RebindTo Person `json:"rebind_to,omitzero"`
-		Revision int    `json:"revision"`
-	} `json:"corrections"`
 	Members []struct {
-		Channel string `json:"channel,omitzero"`
-		Device  string `json:"device,omitzero"`
-
-		// Disease The disease that the swab was taken for. Absent for COVID-19.
-		Disease  string `json:"disease,omitzero"`
-		Division string `json:"division,omitzero"`
-
-		// Flags Warnings about the document number.
-		Flags []string `json:"flags"`
-
 		// Live The registration has not been voided.
-		Live     bool   `json:"live"`
-		Operator string `json:"operator,omitzero"`
+		Live bool `json:"live"`
 
 		// Person A pseudonym.
-		Person       Person    `json:"person"`
-		Pool         PoolName  `json:"pool,omitzero"`
-		RegisteredAt MaybeTime `json:"registered_at"`
-		Revision     int       `json:"revision"`
-		SampledAt    MaybeTime `json:"sampled_at"`
-		Site         string    `json:"site,omitzero"`
-
-		// VoidedRevision Registrations up to this revision are void.
-		VoidedRevision int `json:"voided_revision"`
+		Person Person `json:"person"`
 	} `json:"members"`
-	Opened struct {
-		OpenedAt MaybeTime `json:"opened_at"`
-		Operator string    `json:"operator"`
-		Pool     PoolName  `json:"pool"`
-		Site     string    `json:"site"`
-	} `json:"opened"`
-	Outcome    string       `json:"outcome"`
-	Pool       PoolName     `json:"pool"`
-	ReceivedAt MaybeTime    `json:"received_at"`
-	Receptions []Reception  `json:"receptions"`
-	ReportedAt MaybeTime    `json:"reported_at"`
-	Results    []TubeResult `json:"results"`
-
-	// Revision The revision of the outcome, or 0 while the outcome is pending.
-	Revision  int       `json:"revision"`
-	SampledAt MaybeTime `json:"sampled_at"`
-	Sealed    struct {
-		Count    int       `json:"count"`
-		Operator string    `json:"operator"`
-		SealedAt MaybeTime `json:"sealed_at"`
-	} `json:"sealed"`
-	Stale bool   `json:"stale"`
-	Tube  string `json:"tube"`
-
-	// Uses For a reused barcode, each sampling with its people and results, oldest first. The last entry can hold results that have no swab yet.
-	Uses Uses `json:"uses,omitzero"`
-
-	// Withdrawals Absent if there are no withdrawals.
-	Withdrawals []TubeResult `json:"withdrawals,omitzero"`
+	Stale bool `json:"stale"`
 }
 
 // TubeCode defines model for TubeCode.
 type TubeCode = string
-
-// TubeResult Only a withdrawal may lack `outcome`.
-type TubeResult struct {
-	Lab        string    `json:"lab"`
-	Method     string    `json:"method"`
-	Operator   string    `json:"operator"`
-	Outcome    Outcome   `json:"outcome,omitzero"`
-	ReceivedAt MaybeTime `json:"received_at"`
-	ReportedAt MaybeTime `json:"reported_at"`
-	Revision   int       `json:"revision"`
-	Status     string    `json:"status,omitzero"`
-	TestedAt   MaybeTime `json:"tested_at"`
-
-	// Voided A correction voided the result, or its lab corrected or withdrew it.
-	Voided bool `json:"voided"`
-}
-
-// Uses For a reused barcode, each sampling with its people and results, oldest first. The last entry can hold results that have no swab yet.
-type Uses = []struct {
-	Members  []string     `json:"members"`
-	OpenedAt MaybeTime    `json:"opened_at"`
-	Outcome  string       `json:"outcome"`
-	Results  []TubeResult `json:"results"`
-}
 
 // Waiting defines model for Waiting.
 type Waiting struct {
@@ -577,49 +347,8 @@ type Whose struct {
 
 // WriteAnswer defines model for WriteAnswer.
 type WriteAnswer struct {
-	Accepted int `json:"accepted"`
-
-	// Conflict The number of rows that contradict stored records. Both versions are stored and shown.
-	Conflict  int     `json:"conflict"`
-	Duplicate int     `json:"duplicate"`
-	Receipt   Receipt `json:"receipt,omitzero"`
-
-	// Receipts Replaces `receipt` if the rows went to several shards.
-	Receipts []Receipt `json:"receipts,omitzero"`
-	Rejected int       `json:"rejected"`
-
-	// Rows The rows that were rejected, are in conflict, or were accepted with a warning. Warnings and conflicts:
-	//
-	// - `check_digit`, `birth_date`, `other_kind`: compare the number with the identity document.
-	// - `awaits_approval`: the row has no effect until a second person approves it.
-	// - `unconfirmed`: the other carrier has not confirmed the withdrawal or refusal.
-	// - `counted`: the disease has no outbreak, so the swab or result is counted but not stored.
-	// - `finding_unmatched`: the finding's time matches no registered swab.
-	// - `finding_conflict` (conflict): the finding contradicts another report or its swab.
-	// - `tube_unregistered`: nobody is registered in the result's tube.
-	// - `positive_without_swab`: the same for a positive result. Check the barcode at once.
-	// - `result_superseded`: the lab has since corrected or withdrawn the result.
-	// - `other_swabs_voided`: the correction also voids the person's swabs in other samplings under the barcode,
-	//   or for other diseases.
-	// - `nothing_withdrawn`: the withdrawal matches no result yet.
-	// - `positive_stands`: a positive result of the tube still applies after the withdrawal.
-	// - `positive_withdrawn`: the withdrawal states no outcome, and retracts a positive result.
-	// - `nothing_corrected`: the correction's `tested_at` falls in a new sampling under the barcode.
-	//   A negative correction is rejected instead (`correction_unclear`).
-	// - `use_in_doubt`: the result may belong to another sampling under the barcode.
-	//   A negative result or a withdrawal is rejected instead (`use_unclear`).
-	// - `tube_used_again` (conflict): the result is too long after the first result to concern the same swabs,
-	//   and waits for new registrations. Unless it is negative, the earlier sampling is in conflict until then.
-	Rows []struct {
-		Code string `json:"code"`
-
-		// Details Machine-readable values. For a single row with awaits_approval: `proposal`.
-		Details map[string]string `json:"details,omitzero"`
-		Fix     string            `json:"fix"`
-		Message string            `json:"message"`
-		Row     int               `json:"row"`
-		Status  string            `json:"status"`
-	} `json:"rows"`
+	Accepted  int `json:"accepted"`
+	Duplicate int `json:"duplicate"`
 }
 
 // After defines model for After.
@@ -704,25 +433,11 @@ type ListSendersParams struct {
 	Hours int `json:"hours,omitzero"`
 }
 
-// ListSendersResponse is the response of ListSenders.
-type ListSendersResponse struct {
-	Rejected []struct {
-		Code   string `json:"code"`
-		Kind   string `json:"kind"`
-		LastAt string `json:"last_at"`
-		Rows   int    `json:"rows"`
-
-		// Sender The site or lab of the caller's grant, or else the grant's id.
-		Sender string `json:"sender"`
-	} `json:"rejected"`
-	Silent []LabActivity `json:"silent"`
-}
-
 // ListSenders is GET /v1/senders: list the senders whose rows this process has rejected, and the silent labs.
-func ListSenders(params ListSendersParams) Operation[ListSendersResponse] {
+func ListSenders(params ListSendersParams) Operation[json.RawMessage] {
 	path := "/v1/senders"
 	path = operation.WithQuery(path, map[string]any{"hours": params.Hours})
-	return newOperation[ListSendersResponse]("GET", path, nil)
+	return newOperation[json.RawMessage]("GET", path, nil)
 }
 
 // ListSitesParams holds parameters of ListSites.
@@ -786,24 +501,10 @@ func ListSlots(site string) Operation[Slots] {
 	return newOperation[Slots]("GET", path, nil)
 }
 
-// ListTestsResponse is the response of ListTests.
-type ListTestsResponse struct {
-	Diseases []struct {
-		ID   string         `json:"id"`
-		Name map[string]any `json:"name"`
-
-		// Outbreak The disease's swabs and findings are currently stored, and not only counted.
-		Outbreak bool `json:"outbreak"`
-
-		// Tests The same format as in the disease file.
-		Tests []map[string]any `json:"tests"`
-	} `json:"diseases"`
-}
-
 // ListTests is GET /v1/tests: list the published diseases and tests that nucleic knows.
-func ListTests() Operation[ListTestsResponse] {
+func ListTests() Operation[json.RawMessage] {
 	path := "/v1/tests"
-	return newOperation[ListTestsResponse]("GET", path, nil)
+	return newOperation[json.RawMessage]("GET", path, nil)
 }
 
 // FindTubesParams holds parameters of FindTubes.
@@ -811,20 +512,11 @@ type FindTubesParams struct {
 	Printed string `json:"printed"`
 }
 
-// FindTubesResponse is the response of FindTubes.
-type FindTubesResponse struct {
-	Tubes []struct {
-		SampledAt string `json:"sampled_at"`
-		Site      string `json:"site"`
-		Tube      string `json:"tube"`
-	} `json:"tubes"`
-}
-
 // FindTubes is GET /v1/tubes: find the tubes that have a printed number.
-func FindTubes(params FindTubesParams) Operation[FindTubesResponse] {
+func FindTubes(params FindTubesParams) Operation[json.RawMessage] {
 	path := "/v1/tubes"
 	path = operation.WithQuery(path, map[string]any{"printed": params.Printed})
-	return newOperation[FindTubesResponse]("GET", path, nil)
+	return newOperation[json.RawMessage]("GET", path, nil)
 }
 
 // ShowTube is GET /v1/tubes/{tube}: get a tube's full record, including voided and conflicting entries.

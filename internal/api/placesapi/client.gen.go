@@ -5,6 +5,7 @@
 package placesapi
 
 import (
+	"encoding/json"
 	"net/url"
 
 	"qianma/internal/api/operation"
@@ -20,13 +21,9 @@ func newOperation[T any](method, path string, body any) Operation[T] {
 
 // Card defines model for Card.
 type Card struct {
-	At     string `json:"at,omitzero"`
-	Cities []City `json:"cities,omitzero"`
-	Days   int    `json:"days,omitzero"`
-
-	// NoVisits No COVID-19 outbreak is active, so phones must not send visits.
-	NoVisits bool     `json:"no_visits,omitzero"`
-	Sources  []Source `json:"sources,omitzero"`
+	Cities  []City   `json:"cities,omitzero"`
+	Days    int      `json:"days,omitzero"`
+	Sources []Source `json:"sources,omitzero"`
 
 	// WithheldBefore The first day shown, if access by a sign-in code or a recent consent does not cover earlier days.
 	WithheldBefore string `json:"withheld_before,omitzero"`
@@ -57,25 +54,8 @@ type Days struct {
 	// Keeping Processes that have an overdue key.
 	Keeping []string `json:"keeping,omitzero"`
 
-	// Overdue The number of overdue keys on this process.
-	Overdue int `json:"overdue,omitzero"`
-
 	// Silent Unreachable processes.
 	Silent []string `json:"silent,omitzero"`
-}
-
-// Listing defines model for Listing.
-type Listing struct {
-	List map[string]any `json:"list,omitzero"`
-
-	// Partial The search is partial, so people may be missing.
-	Partial bool `json:"partial,omitzero"`
-	Rows    []struct {
-		LastContact string `json:"last_contact,omitzero"`
-		Person      string `json:"person,omitzero"`
-		Proof       string `json:"proof,omitzero"`
-		Reason      string `json:"reason,omitzero"`
-	} `json:"rows,omitzero"`
 }
 
 // Office defines model for Office.
@@ -96,24 +76,6 @@ type Passenger struct {
 	Service  string          `json:"service,omitzero"`
 	Source   string          `json:"source,omitzero"`
 	To       string          `json:"to,omitzero"`
-}
-
-// Position defines model for Position.
-type Position struct {
-	Accuracy float64 `json:"accuracy,omitzero"`
-	Datum    string  `json:"datum,omitzero"`
-	Lat      float64 `json:"lat,omitzero"`
-	Lon      float64 `json:"lon,omitzero"`
-}
-
-// Rows defines model for Rows.
-type Rows struct {
-	Accepted  int              `json:"accepted,omitzero"`
-	Conflict  int              `json:"conflict,omitzero"`
-	Duplicate int              `json:"duplicate,omitzero"`
-	Receipt   map[string]any   `json:"receipt,omitzero"`
-	Rejected  int              `json:"rejected,omitzero"`
-	Rows      []map[string]any `json:"rows,omitzero"`
 }
 
 // Search defines model for Search.
@@ -185,12 +147,8 @@ type Venue struct {
 
 // Visit defines model for Visit.
 type Visit struct {
-	At       string          `json:"at,omitzero"`
-	Document client.Document `json:"document,omitzero"`
-	Person   string          `json:"person,omitzero"`
-	Position Position        `json:"position,omitzero"`
-	Poster   string          `json:"poster,omitzero"`
-	With     []string        `json:"with,omitzero"`
+	Person string `json:"person,omitzero"`
+	Poster string `json:"poster,omitzero"`
 }
 
 // Written defines model for Written.
@@ -229,9 +187,9 @@ type AddPassengersRequest struct {
 }
 
 // AddPassengers is POST /v1/passengers/batch: upload up to 1,000 journeys.
-func AddPassengers(body AddPassengersRequest) Operation[Rows] {
+func AddPassengers(body AddPassengersRequest) Operation[json.RawMessage] {
 	path := "/v1/passengers/batch"
-	return newOperation[Rows]("POST", path, body)
+	return newOperation[json.RawMessage]("POST", path, body)
 }
 
 // CountSearchesParams holds parameters of CountSearches.
@@ -254,11 +212,7 @@ func CountSearches(params CountSearchesParams) Operation[CountSearchesResponse] 
 
 // ListSearchesParams holds parameters of ListSearches.
 type ListSearchesParams struct {
-	State string `json:"state,omitzero"`
-
-	// Person Only the searches for this case. The request is audited.
-	Person string `json:"person,omitzero"`
-	After  string `json:"after,omitzero"`
+	After string `json:"after,omitzero"`
 }
 
 // ListSearchesResponse is the response of ListSearches.
@@ -270,7 +224,7 @@ type ListSearchesResponse struct {
 // ListSearches is GET /v1/searches: list the searches of the last 14 days, newest first.
 func ListSearches(params ListSearchesParams) Operation[ListSearchesResponse] {
 	path := "/v1/searches"
-	path = operation.WithQuery(path, map[string]any{"state": params.State, "person": params.Person, "after": params.After})
+	path = operation.WithQuery(path, map[string]any{"after": params.After})
 	return newOperation[ListSearchesResponse]("GET", path, nil)
 }
 
@@ -312,10 +266,10 @@ type DraftSearchListRequest struct {
 }
 
 // DraftSearchList is POST /v1/searches/{search}/list: get the request bodies for display's /v1/lists and /v1/lists/rows/batch.
-func DraftSearchList(search string, body DraftSearchListRequest) Operation[Listing] {
+func DraftSearchList(search string, body DraftSearchListRequest) Operation[json.RawMessage] {
 	segment0 := url.PathEscape(search)
 	path := "/v1/searches/" + segment0 + "/list"
-	return newOperation[Listing]("POST", path, body)
+	return newOperation[json.RawMessage]("POST", path, body)
 }
 
 // AddStaysRequest is the request body of AddStays.
@@ -324,9 +278,9 @@ type AddStaysRequest struct {
 }
 
 // AddStays is POST /v1/stays/batch: upload up to 1,000 stays, each a person's day in a city.
-func AddStays(body AddStaysRequest) Operation[Rows] {
+func AddStays(body AddStaysRequest) Operation[json.RawMessage] {
 	path := "/v1/stays/batch"
-	return newOperation[Rows]("POST", path, body)
+	return newOperation[json.RawMessage]("POST", path, body)
 }
 
 // ShowTripsParams holds parameters of ShowTrips.
@@ -392,9 +346,9 @@ type AddVenuesRequest struct {
 }
 
 // AddVenues is POST /v1/venues/batch: upload up to 1,000 venues.
-func AddVenues(body AddVenuesRequest) Operation[Rows] {
+func AddVenues(body AddVenuesRequest) Operation[json.RawMessage] {
 	path := "/v1/venues/batch"
-	return newOperation[Rows]("POST", path, body)
+	return newOperation[json.RawMessage]("POST", path, body)
 }
 
 // EndPosterRequest is the request body of EndPoster.

@@ -5,8 +5,9 @@
 package vaccineapi
 
 import (
+	"encoding/json"
+
 	"qianma/internal/api/operation"
-	"qianma/services/client"
 )
 
 // Operation is a request whose response decodes into T.
@@ -16,22 +17,13 @@ func newOperation[T any](method, path string, body any) Operation[T] {
 	return operation.New[T]("vaccine", method, path, body)
 }
 
-// Code A stable code. Codes of rows: check_digit, birth_date, other_kind and read_as_covid (warnings on accepted rows), malformed, unsupported, invalid, future_day, too_early, too_many, unknown_fact, dose_differs, dose_repeated, dose_voided, erased, unknown_vaccine, before_birth. Additional codes of requests: unknown_field, too_large, not_found, key_reused, overloaded, unavailable, unknown_outcome, internal.
-type Code = string
-
 // Correction Send exactly one of `document` and `person`.
 type Correction struct {
-	// CorrectedAt Defaults to now.
-	CorrectedAt string   `json:"corrected_at,omitzero"`
-	Document    Document `json:"document,omitzero"`
-	Fact        FactID   `json:"fact"`
-	Operator    string   `json:"operator"`
-	Person      Person   `json:"person,omitzero"`
-	Reason      string   `json:"reason"`
+	Fact     FactID `json:"fact"`
+	Operator string `json:"operator"`
+	Person   Person `json:"person,omitzero"`
+	Reason   string `json:"reason"`
 }
-
-// Document defines model for Document.
-type Document = client.Document
 
 // FactID defines model for FactID.
 type FactID = string
@@ -39,39 +31,10 @@ type FactID = string
 // Person defines model for Person.
 type Person = string
 
-// Receipt defines model for Receipt.
-type Receipt struct {
-	First    int    `json:"first"`
-	Last     int    `json:"last"`
-	Level    string `json:"level"`
-	Origin   string `json:"origin"`
-	Replayed bool   `json:"replayed"`
-}
-
-// Written defines model for Written.
-type Written struct {
-	Accepted  int       `json:"accepted"`
-	Conflict  int       `json:"conflict"`
-	Duplicate int       `json:"duplicate"`
-	Receipt   Receipt   `json:"receipt,omitzero"`
-	Receipts  []Receipt `json:"receipts,omitzero"`
-	Rejected  int       `json:"rejected"`
-
-	// Rows The rows that were rejected, are in conflict, or were accepted with a warning.
-	Rows []struct {
-		// Code A stable code. Codes of rows: check_digit, birth_date, other_kind and read_as_covid (warnings on accepted rows), malformed, unsupported, invalid, future_day, too_early, too_many, unknown_fact, dose_differs, dose_repeated, dose_voided, erased, unknown_vaccine, before_birth. Additional codes of requests: unknown_field, too_large, not_found, key_reused, overloaded, unavailable, unknown_outcome, internal.
-		Code    Code   `json:"code"`
-		Fix     string `json:"fix"`
-		Message string `json:"message"`
-		Row     int    `json:"row"`
-		Status  string `json:"status"`
-	} `json:"rows"`
-}
-
 // CorrectDose is POST /v1/corrections: retract a dose or an earlier correction.
-func CorrectDose(body Correction) Operation[Written] {
+func CorrectDose(body Correction) Operation[json.RawMessage] {
 	path := "/v1/corrections"
-	return newOperation[Written]("POST", path, body)
+	return newOperation[json.RawMessage]("POST", path, body)
 }
 
 // ListMisreadDosesParams holds parameters of ListMisreadDoses.
@@ -108,7 +71,7 @@ func ListMisreadDoses(params ListMisreadDosesParams) Operation[ListMisreadDosesR
 }
 
 // CorrectMisreadDose is POST /v1/doses/misread/corrections: replace a misread dose with a dose of the vaccine that its code means.
-func CorrectMisreadDose(body Correction) Operation[Written] {
+func CorrectMisreadDose(body Correction) Operation[json.RawMessage] {
 	path := "/v1/doses/misread/corrections"
-	return newOperation[Written]("POST", path, body)
+	return newOperation[json.RawMessage]("POST", path, body)
 }

@@ -59,3 +59,98 @@
 
   # `qianma code check` sends the same rows to this route and to /v1/codes/batch.
   - {target: "$.paths['/v1/groups/check'].post.requestBody..properties.rows", update: {x-go-type: "[]Member"}}
+
+  # Callers decode these responses into their own types, or pass them on.
+  - remove: true
+    target: >-
+      $.paths.*[?match(@.operationId, '(checkGroup|checkImmunisations|listSchedules|lookUpImmunisations|makeCard|previewRuleSet)') ||
+      match(@.operationId, '(showClosing|showCode|showFigures|showGateList|showHistory|showKeys|showListRows|showNames)') ||
+      match(@.operationId, '(showOffices|showProposal|showProposals|showReport|signClosingWarrant)')].responses.*
+
+  # No caller reads these fields, or prints their response as JSON.
+  - {target: "$.paths.*[?@.operationId == 'showSessions'].responses..properties['current','until']", remove: true}
+  - {target: "$.components.schemas.SessionToken..properties['holder','owner']", remove: true}
+  - {target: "$.components.schemas.Outbreak..properties['name','place']", remove: true}
+  - {target: "$.components.schemas.HeldMeasure..properties['from','tube']", remove: true}
+  - {target: "$.components.schemas.VehiclePasses..properties['masked']", remove: true}
+  - {target: "$.paths.*[?@.operationId == 'showCodes'].responses..properties['same']", remove: true}
+  - {target: "$.components.schemas.Round..properties['approver','ended_for','operator']", remove: true}
+  - {target: "$.paths.*[?@.operationId == 'issueSlip'].responses..properties['doubtful']", remove: true}
+  - {target: "$.paths.*[?@.operationId == 'endSessions'].responses..properties['doubtful']", remove: true}
+  - {target: "$.components.schemas.Areas..properties['refresh_near_s']", remove: true}
+  - {target: "$.components.schemas.AreaCities..properties['refresh_near_s']", remove: true}
+  - {target: "$.components.schemas.AreaCity..properties['division']", remove: true}
+  - {target: "$.paths['/v1/arrivals'].get.responses.*.content.*.schema.properties['followed_by','masked']", remove: true}
+  - {target: "$.paths['/v1/arrivals'].get.responses.*.content.*.schema.properties.arrivals..properties['at','from','means','as_of','name','risk']", remove: true}
+  - {target: "$.paths['/v1/arrivals'].get.responses.*.content.*.schema.properties.measures.items.properties['from','office_name','province','stopped']", remove: true}
+  - {target: "$.paths['/v1/arrivals'].get.responses.*.content.*.schema.properties.tests.items.properties['pool','reported_at']", remove: true}
+  - {target: "$.components.schemas.Area.properties['revision','shape','source']", remove: true}
+  - {target: "$.components.schemas.List.properties['approved_at','approver','handed_from','sender','territory','title','withdrawn_at']", remove: true}
+  - {target: "$.components.schemas.VehiclePass.properties['office','reason','token']", remove: true}
+  - {target: "$.components.schemas.Record..test.properties['discharged','lapsed','reported_at']", remove: true}
+  - {target: "$.paths['/v1/consents'].get.responses.*.content.*.schema..properties['at','by','evidence','holder_name']", remove: true}
+  - remove: true
+    target: >-
+      $.components.schemas.Appeal.properties['person', 'state', 'division', 'above', 'restriction', 'reference', 'text',
+      'declarant', 'at', 'due', 'late', 'answered_at', 'reason', 'hours', 'name', 'number', 'urgent', 'against']
+  - remove: true
+    target: >-
+      $.components.schemas.HeldRestriction.properties['state', 'level', 'reason', 'evidence', 'rule', 'operator', 'approver',
+      'source', 'scope', 'from', 'until', 'at', 'reference', 'list', 'released_at', 'released_by', 'replaced_at', 'joined',
+      'shortened_to', 'last_contact', 'tests_unknown', 'ends_with']
+  - {target: "$.components.schemas.Record.properties['person','code','whole','masked','tasks','tasks_unknown','acts','proposals','documents']", remove: true}
+  - remove: true
+    target: >-
+      $.components.schemas.Record.properties.entries.items.properties['kind', 'result', 'measure', 'person', 'dose',
+      'declaration', 'restriction', 'appeal']
+  - {target: "$.components.schemas.Restrictions.properties['person','stale','masked']", remove: true}
+  - {target: "$.components.schemas.RuleSets.properties['stale']", remove: true}
+  - remove: true
+    target: >-
+      $.components.schemas.RuleSets.properties.rule_sets.items.properties['id', 'ref', 'effective_from', 'state', 'active',
+      'contested', 'operator', 'approver', 'source', 'published_at', 'revives', 'without', 'with', 'changes']
+  - remove: true
+    target: >-
+      $.components.schemas.TaskRow.properties['kind', 'proposal', 'why', 'person', 'state', 'division', 'due', 'overdue', 'done',
+      'done_at', 'tests_unknown', 'operator', 'also_claimed_by', 'urgent', 'claimable', 'returned', 'source', 'reference',
+      'reason', 'tube', 'sampled_at', 'need', 'disease', 'cause', 'no_swab', 'swab_too_old', 'lab', 'results_conflict', 'from',
+      'day', 'risk', 'retested', 'pool', 'name', 'phone']
+  - remove: true
+    target: >-
+      $.components.schemas.Tasks.properties['open', 'overdue', 'returned', 'next', 'positives_unknown', 'tubes_to_check',
+      'follow_ups_unknown']
+  - remove: true
+    target: >-
+      $.paths['/v1/persons/export'].post.responses.*.content.*.schema.properties['person', 'at', 'whole', 'masked', 'missing',
+      'left_out', 'code', 'appeals']
+  - remove: true
+    target: >-
+      $.paths['/v1/persons/export'].post.responses.*.content.*.schema.properties.documents.items.properties['person', 'kind',
+      'number', 'division', 'erased_until', 'gate_looks', 'travel', 'bookings', 'swab_details', 'voided_swabs', 'other_results',
+      'immunisations', 'voided_doses', 'applications', 'contacts', 'leads', 'results', 'entered_tests', 'joins', 'guardians',
+      'declarations', 'restrictions', 'decisions', 'wards', 'help', 'excuses', 'vehicles', 'tasks', 'consents', 'grants', 'slips',
+      'sessions', 'tests', 'doses', 'audit']
+  - {target: "$.paths['/v1/appeals'].get.responses.*.content.*.schema.properties['open','late','digest','next']", remove: true}
+  - {target: "$.paths['/v1/persons/resolve'].post.responses.*.content.*.schema.properties['doubtful','holder']", remove: true}
+  - {target: "$.components.schemas.Written.properties['receipt','receipts','terms','changes','conflict']", remove: true}
+
+  # No caller sends these.
+  - {target: "$.paths['/v1/tasks'].get.parameters[?@.name != 'kind']", remove: true}
+  - {target: "$.paths['/v1/appeals'].get.parameters[?match(@.name, '(after|counts|division)')]", remove: true}
+  - {target: "$.paths['/v1/appeals'].post.requestBody..properties['at','declarant','division','joined','reference','restriction','sampled_at','tube','urgent']", remove: true}
+  - {target: "$.components.schemas.Acted.properties['division','note','operator','reason']", remove: true}
+  - {target: "$.components.schemas.Restriction.properties['ends_with','rule','rule_version']", remove: true}
+  - {target: "$.components.schemas.Release.properties['at','document','rule','rule_version']", remove: true}
+  - {target: "$.paths['/v1/approvals'].get.parameters[?match(@.name, '(for_me|limit|proposal)')]", remove: true}
+  - {target: "$.paths.*[?@.operationId == 'answerAppeal'].requestBody..properties['division','document']", remove: true}
+  - {target: "$.components.schemas.VehicleRevocation..properties['source']", remove: true}
+  - {target: "$.components.schemas.VehicleMember..properties['source']", remove: true}
+  - {target: "$.components.schemas.VehicleApproval..properties['source']", remove: true}
+  - {target: "$.components.schemas.VehicleApplication..properties['source']", remove: true}
+  - {target: "$.components.schemas.Freeing..properties['document','reference','restrictions']", remove: true}
+  - {target: "$.components.schemas.AreaRegrade..properties['revision']", remove: true}
+  - {target: "$.components.schemas.AreaLift..properties['revision']", remove: true}
+  - {target: "$.paths.*[?@.operationId == 'openSession'].requestBody..properties['owner']", remove: true}
+  - {target: "$.paths['/v1/lists'].get.parameters[?match(@.name, 'limit')]", remove: true}
+  - {target: "$.paths['/v1/vehicles/office'].get.parameters[?match(@.name, '(limit|pass)')]", remove: true}
+  - {target: "$.paths['/v1/figures'].get.parameters[?match(@.name, 'days')]", remove: true}

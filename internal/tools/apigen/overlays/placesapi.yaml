@@ -23,3 +23,16 @@
   # Zero differs from absent.
   - {target: $.components.schemas.Search.properties.case, update: {x-go-type-skip-optional-pointer: false}}
   - {target: $.components.schemas.Consent, update: {required: [agreed]}}
+
+  # Callers decode these responses into their own types, or pass them on.
+  - remove: true
+    target: >-
+      $.paths.*[?match(@.operationId, '(addPassengers|addStays|addVenues|draftSearchList)')].responses.*
+
+  # No caller reads these fields, or prints their response as JSON.
+  - {target: "$.components.schemas.Card..properties['at','no_visits']", remove: true}
+  - {target: "$.components.schemas.Days..properties['overdue']", remove: true}
+
+  # No caller sends these.
+  - {target: "$.components.schemas.Visit..properties['at','document','position','with']", remove: true}
+  - {target: "$.paths['/v1/searches'].get.parameters[?match(@.name, '(person|state)')]", remove: true}

@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"qianma/cluster/access"
+	"qianma/cluster/clock"
 	"qianma/internal/api/displayapi"
 )
 
@@ -72,9 +72,7 @@ func (s *session) awaitLeads(ctx context.Context, list string) ([]string, error)
 			slices.Sort(tasks)
 			return tasks, nil
 		}
-		select {
-		case <-time.After(pollInterval):
-		case <-ctx.Done():
+		if !clock.Wait(ctx, clock.Real, pollInterval) {
 			return nil, fmt.Errorf("the worklist has %d of the %d leads: %w", len(tasks), backlogLeads, ctx.Err())
 		}
 	}

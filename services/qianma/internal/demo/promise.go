@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"qianma/cluster/clock"
 	"qianma/cluster/problem"
 	"qianma/internal/api/displayapi"
 	"qianma/services/client"
@@ -42,9 +43,7 @@ func (s *session) await(ctx context.Context, promised []promise) error {
 		u := s.as(anyPhone)
 		u.Endpoints = client.Endpoints{carrier: u.Endpoints[carrier]}
 		for broken := u.check(ctx, promised); broken != nil; broken = u.check(ctx, promised) {
-			select {
-			case <-time.After(pollInterval):
-			case <-ctx.Done():
+			if !clock.Wait(ctx, clock.Real, pollInterval) {
 				return problem.Wrap(broken, problem.Unavailable, fmt.Sprintf("%s does not show the demo's colours: %v", carrier, broken),
 					"look for what is down or behind with qianma status, and run the demo again")
 			}

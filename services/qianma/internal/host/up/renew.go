@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"time"
 
+	"qianma/cluster/clock"
 	"qianma/services/qianma/internal/province"
 )
 
@@ -17,10 +18,8 @@ const renewEvery = 5 * time.Second
 func renew(ctx context.Context, home *province.Home, log *slog.Logger) {
 	told := ""
 	for {
-		select {
-		case <-ctx.Done():
+		if !clock.Wait(ctx, clock.Real, renewEvery) {
 			return
-		case <-time.After(renewEvery):
 		}
 		done, err := home.Renew()
 		for _, what := range done {

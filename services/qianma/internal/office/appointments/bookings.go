@@ -22,7 +22,7 @@ type Booking struct {
 }
 
 func printBooking(out *term.Output, t nucleicapi.Booking) {
-	out.Printf("%s is %s: seat %d at %s, %s\n", t.Booking, t.State, t.Seat, t.Site, minute(t.Start))
+	out.Printf("%s is %s: seat %d at %s, %s\n", t.Booking, t.State, t.Seat, t.Site, term.Timestamp(t.Start))
 	switch {
 	case t.OneCarrier:
 		out.Println("  only one carrier has the cancellation so far: look again later with qianma booking list")

@@ -36,15 +36,6 @@ func ask[T any](ctx context.Context, o options, as access.Role, op nucleicapi.Op
 	return op.Try(ctx, api)
 }
 
-// minute formats a time from a response. `qianma booking make` accepts the result as a slot.
-func minute(timestamp string) string {
-	at, err := time.Parse(time.RFC3339, timestamp)
-	if err != nil {
-		return timestamp
-	}
-	return term.Minute(at)
-}
-
 // Site is `qianma site`.
 type Site struct {
 	List   siteList   `cmd:"" help:"Show the published sites, with their hours and queues."`
@@ -135,7 +126,7 @@ func (c *siteSlots) Run(ctx context.Context, out *term.Output) error {
 	}
 	var rows [][]string
 	for _, s := range got.Slots {
-		rows = append(rows, []string{minute(s.Start), fmt.Sprint(s.Free), fmt.Sprint(s.Booked)})
+		rows = append(rows, []string{term.Timestamp(s.Start), fmt.Sprint(s.Free), fmt.Sprint(s.Booked)})
 	}
 	out.Table([]string{"START", "FREE", "BOOKED"}, rows)
 	if len(got.Paused) > 0 {
@@ -154,7 +145,7 @@ func (c *siteBooked) Run(ctx context.Context, out *term.Output) error {
 			return err
 		}
 		for _, t := range page.Bookings {
-			rows = append(rows, []string{minute(t.Start), fmt.Sprint(t.Seat), t.State, t.Person})
+			rows = append(rows, []string{term.Timestamp(t.Start), fmt.Sprint(t.Seat), t.State, t.Person})
 		}
 		warnIfStale(out, page.Stale)
 		after = page.Next

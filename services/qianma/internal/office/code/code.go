@@ -159,15 +159,6 @@ func printJSON(out *term.Output, answers map[string]json.RawMessage, failed map[
 	return enc.Encode(map[string]any{"carriers": answers, "failed": failed})
 }
 
-// localTime formats an RFC 3339 time in the province's zone. It returns other text unchanged.
-func localTime(t string) string {
-	at, err := time.Parse(time.RFC3339, t)
-	if err != nil {
-		return t
-	}
-	return term.Minute(at)
-}
-
 func printCode(out *term.Output, carrier string, raw json.RawMessage) error {
 	var s codeResponse
 	if err := json.Unmarshal(raw, &s); err != nil {
@@ -183,7 +174,7 @@ func printCode(out *term.Output, carrier string, raw json.RawMessage) error {
 	if s.Nucleic != nil {
 		out.Printf("  nucleic   %s", s.Nucleic.Status)
 		if s.Nucleic.Hours != nil {
-			out.Printf(", sampled %s, %d h ago", localTime(s.Nucleic.SampledAt), *s.Nucleic.Hours)
+			out.Printf(", sampled %s, %d h ago", term.Timestamp(s.Nucleic.SampledAt), *s.Nucleic.Hours)
 		}
 		out.Println()
 	}

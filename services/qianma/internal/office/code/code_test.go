@@ -155,7 +155,7 @@ func TestVerify(t *testing.T) {
 
 // A swab of the early morning belongs to the day on which the person was swabbed.
 func TestTimesAreTheProvinces(t *testing.T) {
-	if got := localTime("2022-01-04T22:30:00Z"); got != "2022-01-05 06:30 +08:00" {
+	if got := term.Timestamp("2022-01-04T22:30:00Z"); got != "2022-01-05 06:30 +08:00" {
 		t.Errorf("22:30 in UTC is told as %s", got)
 	}
 }

@@ -55,12 +55,12 @@ func (c *gateList) keep(out *term.Output, raw []byte) error {
 		return err
 	}
 	if expired(l) {
-		return problem.New(problem.Unavailable, "the display's list, as of "+localTime(l.AsOf)+", has expired by this device's clock; nothing was saved",
+		return problem.New(problem.Unavailable, "the display's list, as of "+term.Timestamp(l.AsOf)+", has expired by this device's clock; nothing was saved",
 			"fetch it again in a minute; if that goes on, check this device's date, then tell the province's operators")
 	}
 	if l.PositivesUnknown {
 		if kept, err := readList(c.Out); err == nil && !kept.PositivesUnknown && kept.Division == l.Division && !expired(kept) {
-			return problem.New(problem.Unavailable, "the display does not know all positives at present; "+c.Out+" keeps the list of "+localTime(kept.AsOf),
+			return problem.New(problem.Unavailable, "the display does not know all positives at present; "+c.Out+" keeps the list of "+term.Timestamp(kept.AsOf),
 				"fetch it again in a minute; if that goes on, save the new list with another --out, and check cards against both")
 		}
 		out.Println(lacksPositives)
@@ -68,7 +68,7 @@ func (c *gateList) keep(out *term.Output, raw []byte) error {
 	if err := atomicfile.Replace(c.Out, raw, 0o600); err != nil {
 		return err
 	}
-	out.Printf("%s: %d people of %s as of %s, %d bytes\n", c.Out, l.People, l.Division, localTime(l.AsOf), len(raw))
+	out.Printf("%s: %d people of %s as of %s, %d bytes\n", c.Out, l.People, l.Division, term.Timestamp(l.AsOf), len(raw))
 	if l.Missing > 0 {
 		out.Printf("%d more are restricted there, and nobody knows their documents or their records cannot be read\n", l.Missing)
 	}
@@ -126,7 +126,7 @@ func (c *gateCheck) Run(ctx context.Context, out *term.Output) error {
 	if errors.As(l.Verify(set, time.Now()), &refused) {
 		return problem.New(problem.Invalid, "the list decides nothing: "+refused.Message, "fetch one with: qianma code gate-list "+l.Division)
 	}
-	listName := fmt.Sprintf("the list of %s for %s, %s old", localTime(l.AsOf), l.Division, age(l.AsOf))
+	listName := fmt.Sprintf("the list of %s for %s, %s old", term.Timestamp(l.AsOf), l.Division, age(l.AsOf))
 	if l.Has(string(d.Kind) + ":" + d.Number) {
 		out.Printf("ASK: the number seems to be on %s; so does one in %d of those who are not\n", listName, l.OneIn)
 		return nil

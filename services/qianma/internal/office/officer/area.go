@@ -115,7 +115,7 @@ func (c *liftArea) Run(ctx context.Context, out *term.Output) error {
 // printAreaBasis prints the national version in use, and a warning if the display is stale.
 func printAreaBasis(out *term.Output, edition displayapi.HeldEdition, stale bool) {
 	if edition.Published != "" {
-		out.Printf("the national edition of %s is %s\n", localTime(edition.Published), edition.State)
+		out.Printf("the national edition of %s is %s\n", term.Timestamp(edition.Published), edition.State)
 	} else {
 		out.Println("there is no national edition: nothing is known of other provinces")
 	}
@@ -130,11 +130,7 @@ type listAreas struct {
 	Ended    bool   `help:"Also those that ended in the last 14 days."`
 }
 
-func (c *listAreas) Run(ctx context.Context, out *term.Output) error {
-	display, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *listAreas) Run(ctx context.Context, out *term.Output, display *Client) (err error) {
 	var page displayapi.Areas
 	var own, national [][]string
 	for more := true; more; more = page.Next != "" {
@@ -143,7 +139,7 @@ func (c *listAreas) Run(ctx context.Context, out *term.Output) error {
 			return err
 		}
 		for _, a := range page.Areas {
-			own = append(own, []string{a.Area, a.Division, a.Grade, a.State, localTime(a.From), localTime(a.Until), a.Words})
+			own = append(own, []string{a.Area, a.Division, a.Grade, a.State, term.Timestamp(a.From), term.Timestamp(a.Until), a.Words})
 		}
 		for _, p := range page.National {
 			national = append(national, []string{"-", cmp.Or(p.Division, p.Province), p.Grade, "national", "-", "-", fmt.Sprintf("%s %s (%d) %s", p.City, p.County, p.Count, strings.Join(p.Words, "; "))})
@@ -156,11 +152,7 @@ func (c *listAreas) Run(ctx context.Context, out *term.Output) error {
 
 type listCities struct{ options }
 
-func (c *listCities) Run(ctx context.Context, out *term.Output) error {
-	display, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *listCities) Run(ctx context.Context, out *term.Output, display *Client) error {
 	page, err := displayapi.ShowAreaCities().Try(ctx, display.api)
 	if err != nil {
 		return err

@@ -55,7 +55,7 @@ func (c *UploadAreas) Run(ctx context.Context, out *term.Output) error {
 	} else if len(req.rows) == 0 {
 		return problem.New(problem.Invalid, "the file has no area that can be declared; nothing was changed", "fix any rows that are named above; areas are ended with qianma area lift")
 	}
-	display, err := c.client(ctx)
+	display, err := c.ProvideClient(ctx)
 	if err != nil {
 		return err
 	}

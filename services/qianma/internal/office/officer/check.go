@@ -37,11 +37,7 @@ const batch = 1000
 var answerHead = []string{"row", "number", "colour", "level", "because", "tests", "hours_since_sampling", "doses", "remark"}
 
 // Run requests the code of every member. It replaces the previous answers only when the new answers are complete.
-func (c *Check) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *Check) Run(ctx context.Context, out *term.Output, client *Client) error {
 	opt, err := c.Reading.Options(nil, sheet.People)
 	if err != nil {
 		return err

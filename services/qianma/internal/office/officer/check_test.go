@@ -39,7 +39,7 @@ func TestACheckGivesNoOldAnswer(t *testing.T) {
 	c := Check{options: options{Flags: province.Flags{Endpoint: []string{"unicom/display=" + s.URL}}}, File: table, Out: answers}
 	run := func() []string {
 		t.Helper()
-		if err := c.Run(t.Context(), term.New(t.Output(), t.Output())); err != nil {
+		if err := execute(t, &c, term.New(t.Output(), t.Output())); err != nil {
 			t.Fatal(err)
 		}
 		raw, err := os.ReadFile(answers)
@@ -55,7 +55,7 @@ func TestACheckGivesNoOldAnswer(t *testing.T) {
 	var printed strings.Builder
 	piped := c
 	piped.Out = "-"
-	if err := piped.Run(t.Context(), term.New(&printed, t.Output())); err != nil || printed.String() != strings.Join(whole, "\n")+"\n" {
+	if err := execute(t, &piped, term.New(&printed, t.Output())); err != nil || printed.String() != strings.Join(whole, "\n")+"\n" {
 		t.Fatalf("--out -: %v\n%s", err, &printed)
 	}
 	colour = "red"
@@ -77,7 +77,7 @@ func TestACheckGivesNoOldAnswer(t *testing.T) {
 	if err := os.WriteFile(answers, []byte("something else\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if c.Run(t.Context(), term.New(t.Output(), t.Output())) == nil {
+	if execute(t, &c, term.New(t.Output(), t.Output())) == nil {
 		t.Fatal("another file was written over")
 	}
 }

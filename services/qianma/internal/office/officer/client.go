@@ -65,7 +65,7 @@ func (c *Client) decide(ctx context.Context, out *term.Output, op writeOperation
 
 // write finds the province and sends it a single decision.
 func (o *options) write(ctx context.Context, out *term.Output, op writeOperation, done string) error {
-	display, err := o.client(ctx)
+	display, err := o.ProvideClient(ctx)
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package officer
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -22,8 +23,8 @@ func TestADecisionThatOneCarrierHoldsSaysSo(t *testing.T) {
 		at.Endpoint = []string{"unicom/display=" + server.URL}
 		var out, notes strings.Builder
 		for _, err := range []error{
-			(&approveList{options: at, List: "f_1", Rows: 2}).Run(t.Context(), term.New(&out, &notes)),
-			(&withdrawList{options: at, List: "f_1", Reason: "wrong"}).Run(t.Context(), term.New(&out, &notes)),
+			execute(t, &approveList{options: at, List: "f_1", Rows: 2}, term.New(&out, &notes)),
+			execute(t, &withdrawList{options: at, List: "f_1", Reason: "wrong"}, term.New(&out, &notes)),
 		} {
 			if err != nil {
 				t.Fatal(err)
@@ -33,4 +34,22 @@ func TestADecisionThatOneCarrierHoldsSaysSo(t *testing.T) {
 			t.Errorf("%s: %q", answer, &notes)
 		}
 	}
+}
+
+// execute runs a command as kong does, with the client if it takes one.
+func execute(t *testing.T, command any, out *term.Output) error {
+	c, takesClient := command.(interface {
+		ProvideClient(context.Context) (*Client, error)
+		Run(context.Context, *term.Output, *Client) error
+	})
+	if !takesClient {
+		return command.(interface {
+			Run(context.Context, *term.Output) error
+		}).Run(t.Context(), out)
+	}
+	display, err := c.ProvideClient(t.Context())
+	if err != nil {
+		return err
+	}
+	return c.Run(t.Context(), out, display)
 }

@@ -53,7 +53,7 @@ func (p *parties) guardian() (guardian displayapi.Named) {
 
 // send changes a consent. It prints the server's remark, if any, and otherwise done.
 func (p *parties) send(ctx context.Context, out *term.Output, op writeOperation, done string) error {
-	client, err := p.client(ctx)
+	client, err := p.ProvideClient(ctx)
 	if err != nil {
 		return err
 	}
@@ -98,11 +98,7 @@ type consentList struct {
 	documentFlags
 }
 
-func (c *consentList) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *consentList) Run(ctx context.Context, out *term.Output, client *Client) (err error) {
 	var params displayapi.ShowConsentsParams
 	if c.Who != "" {
 		if params.Person, err = c.pseudonym(ctx, client, c.Who); err != nil {

@@ -42,7 +42,7 @@ func TestAGroupsCheckHasPassOrAsk(t *testing.T) {
 	}
 	var said bytes.Buffer
 	c := Check{options: at, File: table, Group: true}
-	if err := c.Run(t.Context(), term.New(&said, &said)); err != nil {
+	if err := execute(t, &c, term.New(&said, &said)); err != nil {
 		t.Fatal(err)
 	}
 	raw, _ := os.ReadFile(c.Out)
@@ -61,7 +61,7 @@ func TestACheckSaysHowManyAnswersAreOld(t *testing.T) {
 	for _, changed := range []bool{false, true} {
 		var said bytes.Buffer
 		c := Check{options: at, File: table, Group: true, Changed: changed}
-		if err := c.Run(t.Context(), term.New(&said, &said)); err != nil || !strings.Contains(said.String(), "out of date for 1 of them") {
+		if err := execute(t, &c, term.New(&said, &said)); err != nil || !strings.Contains(said.String(), "out of date for 1 of them") {
 			t.Errorf("--changed=%v: %v: %s", changed, err, &said)
 		}
 	}
@@ -70,7 +70,7 @@ func TestACheckSaysHowManyAnswersAreOld(t *testing.T) {
 func TestAConsentNamesItsParties(t *testing.T) {
 	at, body := answering(t, map[string]string{"/v1/consents" + both: `{"accepted":1}`})
 	c := consentGive{parties: parties{options: at, Who: "E1234567", documentFlags: documentFlags{"passport", "KOR"}, Guardian: "p_a"}, Evidence: "form 12"}
-	if err := c.Run(t.Context(), term.New(io.Discard, io.Discard)); err != nil {
+	if err := execute(t, &c, term.New(io.Discard, io.Discard)); err != nil {
 		t.Fatal(err)
 	}
 	if want := `{"document":{"kind":"passport","number":"E1234567","country":"KOR"},"evidence":"form 12","guardian":{"person":"p_a"}}`; strings.TrimSpace(*body) != want {
@@ -87,7 +87,7 @@ func TestFiguresHideSmallCountsInTotalsToo(t *testing.T) {
 	})
 	var said bytes.Buffer
 	c := Figures{options: at, Least: 10, Output: "text"}
-	if err := c.Run(t.Context(), term.New(&said, &said)); err != nil {
+	if err := execute(t, &c, term.New(&said, &said)); err != nil {
 		t.Fatal(err)
 	}
 	if got := said.String(); !strings.Contains(got, "<10") || !strings.Contains(got, "12 people") || !strings.Contains(got, "red at least 1,") {
@@ -99,7 +99,7 @@ func TestAConsentThatNobodyCanUseIsNotSaidToCount(t *testing.T) {
 	at, _ := answering(t, map[string]string{"/v1/consents" + both: `{"accepted":1,"rows":[{"code":"holder_unknown","message":"nobody can use it"}]}`})
 	var said bytes.Buffer
 	c := consentGive{parties: parties{options: at, Who: "p_a", Community: "chenn"}}
-	if err := c.Run(t.Context(), term.New(&said, &said)); err != nil || !strings.HasPrefix(said.String(), "nobody can use it") {
+	if err := execute(t, &c, term.New(&said, &said)); err != nil || !strings.HasPrefix(said.String(), "nobody can use it") {
 		t.Errorf("%v after %s", err, &said)
 	}
 }
@@ -108,7 +108,7 @@ func TestAConsentThatHasEndedAtOneCarrierSaysSo(t *testing.T) {
 	at, _ := answering(t, map[string]string{"/v1/consents/end" + both: `{"accepted":1,"receipt":{"level":"committed"}}`})
 	var said bytes.Buffer
 	c := consentEnd{parties{options: at, Who: "p_a", Community: "chen"}}
-	if err := c.Run(t.Context(), term.New(&said, &said)); err != nil || !strings.Contains(said.String(), "the other carrier") {
+	if err := execute(t, &c, term.New(&said, &said)); err != nil || !strings.Contains(said.String(), "the other carrier") {
 		t.Errorf("%v after %s", err, &said)
 	}
 }

@@ -44,7 +44,7 @@ func (c *publishDisease) Run(ctx context.Context, out *term.Output) error {
 	if err := new(jsontext.Value(raw).Clone()).Format(jsontext.AllowDuplicateNames(false)); err != nil {
 		return problem.New(problem.Malformed, "the file is not JSON: "+err.Error(), "begin with: qianma disease example")
 	}
-	client, err := c.client(ctx)
+	client, err := c.ProvideClient(ctx)
 	if err != nil {
 		return err
 	}
@@ -71,7 +71,7 @@ func (c *publishDisease) Run(ctx context.Context, out *term.Output) error {
 }
 
 func (o *options) published(ctx context.Context) (displayapi.Diseases, error) {
-	client, err := o.client(ctx)
+	client, err := o.ProvideClient(ctx)
 	if err != nil {
 		return displayapi.Diseases{}, err
 	}
@@ -92,7 +92,7 @@ func (c *listDiseases) Run(ctx context.Context, out *term.Output) error {
 		if d.Outbreak {
 			outbreak = "in force"
 		}
-		rows = append(rows, []string{d.ID, strconv.Itoa(d.Edition), localTime(d.PublishedAt), outbreak, d.Name.Zh})
+		rows = append(rows, []string{d.ID, strconv.Itoa(d.Edition), term.Timestamp(d.PublishedAt), outbreak, d.Name.Zh})
 		if d.Contested {
 			notes = append(notes, d.ID+": the other carrier published another version during a partition, which does not count; publish what is wanted again")
 		}

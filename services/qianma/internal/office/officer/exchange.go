@@ -40,11 +40,7 @@ type makeCard struct {
 	Out       string   `required:"" type:"path" help:"The file to write." placeholder:"FILE"`
 }
 
-func (c *makeCard) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *makeCard) Run(ctx context.Context, out *term.Output, client *Client) error {
 	body := displayapi.MakeCardRequest{Name: displayapi.Text{Zh: c.Name, En: cmp.Or(c.English, c.Name)}, Telephone: c.Telephone, Keys: c.Keys}
 	if c.FilesOnly || len(c.URL) > 0 {
 		body.Urls = append([]string{}, c.URL...)
@@ -105,11 +101,7 @@ type showPeers struct {
 	JSON bool `help:"Print the province's answer."`
 }
 
-func (c *showPeers) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *showPeers) Run(ctx context.Context, out *term.Output, client *Client) error {
 	if c.JSON {
 		return printResponse(ctx, out, client, displayapi.ShowExchange())
 	}

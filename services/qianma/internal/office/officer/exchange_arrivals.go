@@ -63,11 +63,7 @@ type showArrivals struct {
 
 type travels displayapi.ShowArrivalsResponse
 
-func (c *showArrivals) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *showArrivals) Run(ctx context.Context, out *term.Output, client *Client) error {
 	person, err := c.pseudonym(ctx, client, c.Who)
 	if err != nil {
 		return err
@@ -95,7 +91,7 @@ func (t travels) print(out *term.Output) {
 		} else if a.State == "ended" {
 			word = "followed until"
 		}
-		out.Printf("arrival %s  %s%s, %s (%s %s)\n", a.ID, a.Day, textIf(a.To != "", " to "+a.To), a.State, word, localTime(a.Until))
+		out.Printf("arrival %s  %s%s, %s (%s %s)\n", a.ID, a.Day, textIf(a.To != "", " to "+a.To), a.State, word, term.Timestamp(a.Until))
 		if a.Asks.En != "" {
 			out.Println("  " + a.Asks.En)
 		}
@@ -104,10 +100,10 @@ func (t travels) print(out *term.Output) {
 		}
 	}
 	for _, m := range t.Measures {
-		out.Printf("measure %s  %s of office %s (%s) until %s: %s\n", m.ID, m.Cause, m.Office, m.Telephone, localTime(m.Until), cmp.Or(textIf(m.SetAside, "set aside"), m.Level, "colours nobody here"))
+		out.Printf("measure %s  %s of office %s (%s) until %s: %s\n", m.ID, m.Cause, m.Office, m.Telephone, term.Timestamp(m.Until), cmp.Or(textIf(m.SetAside, "set aside"), m.Level, "colours nobody here"))
 	}
 	for _, x := range t.Tests {
-		out.Printf("test    %s  %s in %s, sampled %s%s\n", x.ID, x.Outcome, x.Province, localTime(x.SampledAt), textIf(x.SetAside, ": set aside"))
+		out.Printf("test    %s  %s in %s, sampled %s%s\n", x.ID, x.Outcome, x.Province, term.Timestamp(x.SampledAt), textIf(x.SetAside, ": set aside"))
 	}
 	for _, d := range t.Doses {
 		out.Printf("dose    %s in %s  %s\n", d.Day, d.Province, d.Product)

@@ -27,11 +27,7 @@ type exportDay struct {
 	Out  string `required:"" type:"path" help:"The file to write. Only that peer can read it." placeholder:"FILE"`
 }
 
-func (c *exportDay) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *exportDay) Run(ctx context.Context, out *term.Output, client *Client) error {
 	f, err := os.CreateTemp(filepath.Dir(c.Out), ".exchange-*")
 	if err != nil {
 		return err
@@ -86,11 +82,7 @@ var fileRemarks = map[string]string{
 }
 
 // Run validates the whole file before it imports any line.
-func (c *importDay) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *importDay) Run(ctx context.Context, out *term.Output, client *Client) error {
 	if _, err := client.importDay(ctx, c.File, true); err != nil {
 		return err
 	}

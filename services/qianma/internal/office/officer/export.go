@@ -24,11 +24,7 @@ type personExport struct {
 	Partial bool     `help:"Accept an incomplete copy while a part of the province is unreachable."`
 }
 
-func (c *personExport) Run(ctx context.Context, out *term.Output) error {
-	office, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *personExport) Run(ctx context.Context, out *term.Output, office *Client) error {
 	var body displayapi.ExportPersonRequest
 	body.Person, body.Document = c.identify(c.Who)
 	if len(c.Slip) > 0 {

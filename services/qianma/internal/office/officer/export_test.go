@@ -13,17 +13,17 @@ import (
 func TestAPartialCopyIsWrittenOnlyOnRequest(t *testing.T) {
 	o, _ := answering(t, map[string]string{"/v1/persons/export": `{"whole":false,"missing":["audit"]}`})
 	c, out := personExport{options: o, Who: "p_1", Out: filepath.Join(t.TempDir(), "copy.json")}, &term.Output{Out: io.Discard, Err: io.Discard}
-	if err := c.Run(t.Context(), out); err == nil || !strings.Contains(err.Error(), "audit") {
+	if err := execute(t, &c, out); err == nil || !strings.Contains(err.Error(), "audit") {
 		t.Fatal(err)
 	}
 	c.Partial = true
-	if err := c.Run(t.Context(), out); err != nil {
+	if err := execute(t, &c, out); err != nil {
 		t.Fatal(err)
 	}
 	if info, err := os.Stat(c.Out); err != nil || info.Size() == 0 || info.Mode().Perm() != 0o600 {
 		t.Fatal(info, err)
 	}
-	if c.Run(t.Context(), out) == nil {
+	if execute(t, &c, out) == nil {
 		t.Error("a file was overwritten")
 	}
 }
@@ -34,7 +34,7 @@ func TestACopyAtAnOfficeLeavesNoSession(t *testing.T) {
 	})
 	var warned strings.Builder
 	c := personExport{options: o, Who: "p_1", Slip: []string{"0412-7730-5518-2096"}}
-	if err := c.Run(t.Context(), &term.Output{Out: io.Discard, Err: &warned}); err != nil {
+	if err := execute(t, &c, &term.Output{Out: io.Discard, Err: &warned}); err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(*last, `"session":"current"`) || !strings.Contains(warned.String(), "the province's office") {

@@ -97,11 +97,7 @@ func (c *Client) sumPages(ctx context.Context, pageAfter func(cursor string) cli
 }
 
 // Run prints the current counts, or the view that --offices or --history selects.
-func (c *Figures) Run(ctx context.Context, out *term.Output) error {
-	display, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *Figures) Run(ctx context.Context, out *term.Output, display *Client) error {
 	if c.Offices {
 		return c.offices(ctx, display, out)
 	}

@@ -71,11 +71,7 @@ func (c *freeMatching) checkEmpty(ctx context.Context, client *Client, out *term
 }
 
 // Run counts the matching people. With --people, it releases them.
-func (c *freeMatching) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *freeMatching) Run(ctx context.Context, out *term.Output, client *Client) error {
 	if err := c.checkEmpty(ctx, client, out); err != nil {
 		return err
 	}

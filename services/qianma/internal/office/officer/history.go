@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
@@ -67,7 +66,7 @@ func (c *Figures) history(ctx context.Context, client *Client, out *term.Output)
 		out.Println("nothing was counted in this time")
 		return nil
 	}
-	out.Printf("\n-: below %d in each county. The last count is as of %s\n", p.Least, localTime(p.Rows[len(p.Rows)-1].AsOf))
+	out.Printf("\n-: below %d in each county. The last count is as of %s\n", p.Least, term.Timestamp(p.Rows[len(p.Rows)-1].AsOf))
 	return nil
 }
 
@@ -83,7 +82,7 @@ func (p *historyResponse) textRows() [][]string {
 			sums[x.Division][x.What] += x.Count
 		}
 		for _, division := range slices.Sorted(maps.Keys(sums)) {
-			row := []string{localTime(r.At), cmp.Or(division, "all")}
+			row := []string{term.Timestamp(r.At), cmp.Or(division, "all")}
 			for _, what := range columns {
 				cell := "-"
 				if n := sums[division][what]; n > 0 {
@@ -97,14 +96,5 @@ func (p *historyResponse) textRows() [][]string {
 	return rows
 }
 
-// localTime formats an RFC 3339 time in China's zone. It returns other text unchanged.
-func localTime(t string) string {
-	at, err := time.Parse(time.RFC3339, t)
-	if err != nil {
-		return t
-	}
-	return term.Minute(at)
-}
-
 // withoutZone is localTime without the offset, for spreadsheets and flags.
-func withoutZone(t string) string { return strings.TrimSuffix(localTime(t), " +08:00") }
+func withoutZone(t string) string { return strings.TrimSuffix(term.Timestamp(t), " +08:00") }

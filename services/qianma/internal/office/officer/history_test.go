@@ -27,7 +27,7 @@ func TestHistoryIsToldForPeopleAndSpreadsheets(t *testing.T) {
 		t.Helper()
 		var b bytes.Buffer
 		c := Figures{options: options{Flags: province.Flags{Endpoint: []string{"unicom/display=" + s.URL}}}, Output: form, History: true, span: span{Step: "1h", Division: "520103"}}
-		if err := c.Run(t.Context(), term.New(&b, &b)); err != nil {
+		if err := execute(t, &c, term.New(&b, &b)); err != nil {
 			t.Fatal(err)
 		}
 		return b.String()

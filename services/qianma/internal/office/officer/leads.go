@@ -28,11 +28,7 @@ type leadsOfList struct {
 
 // Run sends the file's leads in batches. It is safe to repeat, because a list holds each pair of telephone and
 // name only once.
-func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *leadsOfList) Run(ctx context.Context, out *term.Output, client *Client) error {
 	l, err := displayapi.ShowList(c.List).Try(ctx, client.api)
 	if err != nil {
 		return err

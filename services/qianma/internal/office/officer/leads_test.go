@@ -36,7 +36,7 @@ func TestARowOfAnotherReasonBecomesNoLead(t *testing.T) {
 			t.Fatal(err)
 		}
 		var b bytes.Buffer
-		if err := c.Run(t.Context(), term.New(&b, &b)); err == nil || len(sent) == 0 || !strings.Contains(b.String(), "1 rows cannot be used") {
+		if err := execute(t, c, term.New(&b, &b)); err == nil || len(sent) == 0 || !strings.Contains(b.String(), "1 rows cannot be used") {
 			t.Errorf("%s: %v\n%s", name, err, &b)
 		} else if got, want := strings.TrimSpace(<-sent), `{"rows":[{"list":"f_1","name":"王","phone":"13985550001","urgency":"normal"}]}`; got != want {
 			t.Errorf("%s: sent %s", name, got)
@@ -68,7 +68,7 @@ func TestOnlyRowsWithoutADocumentBecomeLeads(t *testing.T) {
 		t.Fatal(err)
 	}
 	var b bytes.Buffer
-	if err := c.Run(t.Context(), term.New(&b, &b)); err != nil || len(sent) == 0 {
+	if err := execute(t, c, term.New(&b, &b)); err != nil || len(sent) == 0 {
 		t.Fatalf("%v\n%s", err, &b)
 	}
 	body := <-sent
@@ -93,7 +93,7 @@ func TestRowsThatAreOneLeadAreNamed(t *testing.T) {
 			t.Fatal(err)
 		}
 		var b bytes.Buffer
-		if err := c.Run(t.Context(), term.New(&b, &b)); err != nil || strings.Contains(b.String(), "line 3: it has the telephone of line 2") != named {
+		if err := execute(t, c, term.New(&b, &b)); err != nil || strings.Contains(b.String(), "line 3: it has the telephone of line 2") != named {
 			t.Errorf("%s: %v\n%s", header, err, &b)
 		}
 	}
@@ -107,7 +107,7 @@ func TestAGraverColourOfALeadIsPointedOutInAnyColumn(t *testing.T) {
 			t.Fatal(err)
 		}
 		var b bytes.Buffer
-		if err := c.Run(t.Context(), term.New(&b, &b)); err != nil || !strings.Contains(b.String(), "look at line 3") || strings.Contains(b.String(), "look at line 2") {
+		if err := execute(t, c, term.New(&b, &b)); err != nil || !strings.Contains(b.String(), "look at line 3") || strings.Contains(b.String(), "look at line 2") {
 			t.Errorf("%s: %v\n%s", header, err, &b)
 		}
 	}
@@ -121,7 +121,7 @@ func TestLeadsAtOneCarrierAreCalledSo(t *testing.T) {
 	for level, warned := range map[string]bool{"committed": true, "replicated": false} {
 		at, _ := answering(t, map[string]string{"/v1/lists/f_1": `{}`, "/v1/leads/batch" + both: `{"accepted":1,"receipts":[{"level":"` + level + `"}]}`})
 		var b bytes.Buffer
-		err := (&leadsOfList{options: at, List: "f_1", File: file}).Run(t.Context(), term.New(&b, &b))
+		err := execute(t, &leadsOfList{options: at, List: "f_1", File: file}, term.New(&b, &b))
 		if err != nil || strings.Contains(b.String(), "is known to hold this") != warned {
 			t.Errorf("%s: %v\n%s", level, err, &b)
 		}
@@ -135,7 +135,7 @@ func TestALeadMayHaveTwoTelephones(t *testing.T) {
 		if err := os.WriteFile(c.File, []byte("姓名,手机号码\n王,"+cell+"\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if err := c.Run(t.Context(), term.New(io.Discard, io.Discard)); err != nil || !strings.Contains(*sent, `"note":"`+cell+`","phone":"13800000044"`) {
+		if err := execute(t, c, term.New(io.Discard, io.Discard)); err != nil || !strings.Contains(*sent, `"note":"`+cell+`","phone":"13800000044"`) {
 			t.Errorf("%v: %s", err, *sent)
 		}
 	}

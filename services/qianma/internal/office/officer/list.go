@@ -33,7 +33,8 @@ type options struct {
 	Carrier string `help:"Ask this carrier first." placeholder:"NAME"`
 }
 
-func (o *options) client(ctx context.Context) (*Client, error) {
+// ProvideClient finds the province. Kong calls it for every Run that takes a *Client.
+func (o *options) ProvideClient(ctx context.Context) (*Client, error) {
 	p, err := o.Find(ctx)
 	if err != nil {
 		return nil, err
@@ -81,11 +82,7 @@ type showList struct {
 }
 
 // Run shows lists.
-func (c *showList) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *showList) Run(ctx context.Context, out *term.Output, client *Client) error {
 	if c.List != "" && c.Output == "text" {
 		return client.Tell(ctx, out, c.List)
 	}
@@ -222,11 +219,7 @@ type rowsOfList struct {
 }
 
 // Run prints the rows, page after page.
-func (c *rowsOfList) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *rowsOfList) Run(ctx context.Context, out *term.Output, client *Client) error {
 	for after := ""; ; {
 		var page struct {
 			Rows []json.RawMessage
@@ -254,11 +247,7 @@ type approveList struct {
 }
 
 // Run approves a list.
-func (c *approveList) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *approveList) Run(ctx context.Context, out *term.Output, client *Client) error {
 	written, response, err := client.replicate(ctx, displayapi.ApproveList(c.List, displayapi.ListApproval{Approver: c.Approver, Rows: c.Rows}))
 	if err != nil {
 		return err
@@ -302,11 +291,7 @@ func (c *withdrawList) Validate(parsed *kong.Context) error {
 }
 
 // Run withdraws a list, or a person's rows.
-func (c *withdrawList) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *withdrawList) Run(ctx context.Context, out *term.Output, client *Client) error {
 	if c.Person != "" {
 		return c.takeOff(ctx, out, client)
 	}

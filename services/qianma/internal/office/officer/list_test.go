@@ -2,7 +2,6 @@ package officer
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"io"
 	"net/http"
@@ -24,20 +23,20 @@ func TestWhatWaitsIsNotCalledDone(t *testing.T) {
 		t.Cleanup(s.Close)
 		return options{Flags: province.Flags{Endpoint: []string{"unicom/display=" + s.URL}}}
 	}
-	for want, run := range map[string]func(context.Context, *term.Output) error{
-		"is withdrawn":        (&withdrawList{options: answer(`{"rows":[]}`), List: "f_1"}).Run,
-		"approved before":     (&approveList{options: answer(`{"duplicate":1}`), List: "f_1", Rows: 999}).Run,
-		"not in force":        (&withdrawList{options: answer(`{"rows":[{"code":"awaits_approval","message":"not in force"}]}`), List: "f_1"}).Run,
-		"on list f_2: lapsed": (&showList{options: answer(`{"state":"in_force","handed_over":[{"list":"f_2","state":"waiting","lapsed":true}]}`), List: "f_1", Output: "text"}).Run,
-		"1 to restrict, 1 already are, 0 are missing from it\n  it does not restrict 2 more": (&showList{options: answer(`{"rows":1,"known":3,"ended":2}`), List: "f_1", Output: "text"}).Run,
+	for want, command := range map[string]any{
+		"is withdrawn":        &withdrawList{options: answer(`{"rows":[]}`), List: "f_1"},
+		"approved before":     &approveList{options: answer(`{"duplicate":1}`), List: "f_1", Rows: 999},
+		"not in force":        &withdrawList{options: answer(`{"rows":[{"code":"awaits_approval","message":"not in force"}]}`), List: "f_1"},
+		"on list f_2: lapsed": &showList{options: answer(`{"state":"in_force","handed_over":[{"list":"f_2","state":"waiting","lapsed":true}]}`), List: "f_1", Output: "text"},
+		"1 to restrict, 1 already are, 0 are missing from it\n  it does not restrict 2 more": &showList{options: answer(`{"rows":1,"known":3,"ended":2}`), List: "f_1", Output: "text"},
 
-		"withdrawn\n  none of its rows counts": (&showList{options: answer(`{"state":"withdrawn","rows":1}`), List: "f_1", Output: "text"}).Run,
-		"3 of them early, after as few as 1":   (&showList{options: answer(`{"rows":3,"ends_by_tests":3,"fewest_negatives":1}`), List: "f_1", Output: "text"}).Run,
-		"send the file again":                  (&showList{options: answer(`{"state":"waiting","lapsed":true,"rows":1}`), List: "f_1", Output: "text"}).Run,
-		"access approve q_1":                   (&freeMatching{options: answer(`{"people":2,"waiting":["q_1"]}`), People: 2, Why: "w", Evidence: "e", Operator: "wang", Approver: "li", Office: "520103"}).Run,
+		"withdrawn\n  none of its rows counts": &showList{options: answer(`{"state":"withdrawn","rows":1}`), List: "f_1", Output: "text"},
+		"3 of them early, after as few as 1":   &showList{options: answer(`{"rows":3,"ends_by_tests":3,"fewest_negatives":1}`), List: "f_1", Output: "text"},
+		"send the file again":                  &showList{options: answer(`{"state":"waiting","lapsed":true,"rows":1}`), List: "f_1", Output: "text"},
+		"access approve q_1":                   &freeMatching{options: answer(`{"people":2,"waiting":["q_1"]}`), People: 2, Why: "w", Evidence: "e", Operator: "wang", Approver: "li", Office: "520103"},
 	} {
 		var b bytes.Buffer
-		err := run(t.Context(), term.New(&b, &b))
+		err := execute(t, command, term.New(&b, &b))
 		if got := b.String(); err != nil || !strings.Contains(got, want) || want != "is withdrawn" && strings.Contains(got, "is withdrawn") {
 			t.Errorf("%v: %s, want %s", err, got, want)
 		}
@@ -52,7 +51,7 @@ func TestARefusedListIsNotCalledWithdrawn(t *testing.T) {
 	})
 	for want, list := range map[string]string{"f_2: refused by @li: not ours\n": "f_1", "f_3: refused\n": "f_1", "f_4: withdrawn\n": "f_1", "): refused by @li: not ours\n": "f_2"} {
 		var b bytes.Buffer
-		if err := (&showList{options: at, List: list, Output: "text"}).Run(t.Context(), term.New(&b, &b)); err != nil || !strings.Contains(b.String(), want) {
+		if err := execute(t, &showList{options: at, List: list, Output: "text"}, term.New(&b, &b)); err != nil || !strings.Contains(b.String(), want) {
 			t.Errorf("no %q: %v: %s", want, err, &b)
 		}
 	}
@@ -63,13 +62,13 @@ func TestAListThatHandedEverybodyOverIsNotCalledWaiting(t *testing.T) {
 	at, _ := answering(t, map[string]string{
 		"/v1/lists/f_1": `{"state":"waiting","all_handed_over":true,"also_waiting":` + others + `,"later":` + others + `}`, "/v1/lists/f_1/withdrawal" + both: `{}`,
 	})
-	show := (&showList{options: at, List: "f_1", Output: "text"}).Run
-	for want, run := range map[string]func(context.Context, *term.Output) error{
+	show := &showList{options: at, List: "f_1", Output: "text"}
+	for want, command := range map[string]any{
 		"): handed_over\n": show, "nothing waits for an approver": show, "still waits in its county": show,
-		"may keep them restricted: qianma list show f_2": (&withdrawList{options: at, List: "f_1"}).Run,
+		"may keep them restricted: qianma list show f_2": &withdrawList{options: at, List: "f_1"},
 	} {
 		var b bytes.Buffer
-		if err := run(t.Context(), term.New(&b, &b)); err != nil || !strings.Contains(b.String(), want) {
+		if err := execute(t, command, term.New(&b, &b)); err != nil || !strings.Contains(b.String(), want) {
 			t.Errorf("no %q: %v: %s", want, err, &b)
 		}
 	}
@@ -77,9 +76,9 @@ func TestAListThatHandedEverybodyOverIsNotCalledWaiting(t *testing.T) {
 
 func TestTheEndOfAListNamesLaterOnes(t *testing.T) {
 	at, _ := answering(t, map[string]string{"/v1/lists/f_1": `{"later":[{"list":"f_2"}]}`, "/v1/lists/f_1/withdrawal" + both: `{}`, "/v1/releases/matching": `{}`})
-	for _, run := range []func(context.Context, *term.Output) error{(&withdrawList{options: at, List: "f_1"}).Run, (&freeMatching{options: at, List: "f_1", People: -1}).Run} {
+	for _, command := range []any{&withdrawList{options: at, List: "f_1"}, &freeMatching{options: at, List: "f_1", People: -1}} {
 		var b bytes.Buffer
-		if err := run(t.Context(), term.New(&b, &b)); err != nil || !strings.Contains(b.String(), "qianma list rows f_2") {
+		if err := execute(t, command, term.New(&b, &b)); err != nil || !strings.Contains(b.String(), "qianma list rows f_2") {
 			t.Errorf("%v: %s", err, &b)
 		}
 	}
@@ -91,16 +90,16 @@ func TestTheEndOfAListNamesWhatWaitsOrWasHandedOver(t *testing.T) {
 		"/v1/lists/f_1": `{"state":"in_force","also_waiting":[{"list":"f_2"}],"handed_over":[{"list":"f_3","source":"520102","state":"in_force"}]}`,
 		"/v1/lists/f_2": `{"state":"waiting","known":2,"renews":true}`, "/v1/lists/f_1/withdrawal" + both: `{}`, "/v1/releases/matching": `{}`,
 	})
-	withdraw := (&withdrawList{options: at, List: "f_1"}).Run
-	for want, run := range map[string]func(context.Context, *term.Output) error{
+	withdraw := &withdrawList{options: at, List: "f_1"}
+	for want, command := range map[string]any{
 		"handed over to 520102":   withdraw,
 		"also frees the people":   withdraw,
 		"qianma list show f_2":    withdraw,
-		"whose list is f_3":       (&freeMatching{options: at, List: "f_1", People: -1}).Run,
-		"keeps nobody restricted": (&showList{options: at, List: "f_2", Output: "text"}).Run,
+		"whose list is f_3":       &freeMatching{options: at, List: "f_1", People: -1},
+		"keeps nobody restricted": &showList{options: at, List: "f_2", Output: "text"},
 	} {
 		var b bytes.Buffer
-		if err := run(t.Context(), term.New(&b, &b)); err != nil || !strings.Contains(b.String(), want) {
+		if err := execute(t, command, term.New(&b, &b)); err != nil || !strings.Contains(b.String(), want) {
 			t.Errorf("no %q: %v: %s", want, err, &b)
 		}
 	}
@@ -109,7 +108,7 @@ func TestTheEndOfAListNamesWhatWaitsOrWasHandedOver(t *testing.T) {
 func TestAListThatWouldRestrictNobodyInvitesNoApproval(t *testing.T) {
 	at, _ := answering(t, map[string]string{"/v1/lists/f_1": `{"state":"waiting","known":2}`})
 	var b bytes.Buffer
-	err := (&showList{options: at, List: "f_1", Output: "text"}).Run(t.Context(), term.New(&b, &b))
+	err := execute(t, &showList{options: at, List: "f_1", Output: "text"}, term.New(&b, &b))
 	if got := b.String(); err != nil || !strings.Contains(got, "nothing to approve") || strings.Contains(got, "--rows") || strings.Contains(got, "freed") {
 		t.Errorf("%v: %s", err, got)
 	}
@@ -123,7 +122,7 @@ func TestFreeTakesTheWordsOfAnUpload(t *testing.T) {
 		`{"source":"520103"}`:                      {Source: "520103"},
 	} {
 		c.options, c.People = at, -1
-		if err := c.Run(t.Context(), term.New(io.Discard, io.Discard)); err != nil || !strings.Contains(*sent, want) {
+		if err := execute(t, &c, term.New(io.Discard, io.Discard)); err != nil || !strings.Contains(*sent, want) {
 			t.Errorf("%v: %s, want %s", err, *sent, want)
 		}
 	}
@@ -150,11 +149,11 @@ func TestTheLookAfterAWithdrawal(t *testing.T) {
 	for code, said := range map[problem.Code]bool{problem.ScopeForbidden: false, problem.NotFound: true} {
 		c := &withdrawList{options: refusing(t, http.MethodGet, code, `{}`), List: "f_1", Person: "p_1"}
 		var b bytes.Buffer
-		if err := c.Run(t.Context(), term.New(&b, &b)); (err != nil) != said || !strings.Contains(b.String(), "taken off") {
+		if err := execute(t, c, term.New(&b, &b)); (err != nil) != said || !strings.Contains(b.String(), "taken off") {
 			t.Errorf("%s: %v: %s", code, err, &b)
 		}
 		c.Person = ""
-		if err := c.Run(t.Context(), term.New(&b, &b)); err != nil || strings.Contains(b.String(), "is not known whether") != said {
+		if err := execute(t, c, term.New(&b, &b)); err != nil || strings.Contains(b.String(), "is not known whether") != said {
 			t.Errorf("%s, the whole list: %v: %s", code, err, &b)
 		}
 	}
@@ -162,7 +161,7 @@ func TestTheLookAfterAWithdrawal(t *testing.T) {
 
 func TestWhoIsNotOnAListMayHaveBeenHandedOver(t *testing.T) {
 	at := refusing(t, http.MethodPost, problem.NotFound, `{"handed_over":[{"list":"f_2","state":"waiting"},{"list":"f_3","state":"in_force"},{"list":"f_4","state":"withdrawn"}]}`)
-	err := (&withdrawList{options: at, List: "f_1", Person: "p_1"}).Run(t.Context(), term.New(io.Discard, io.Discard))
+	err := execute(t, &withdrawList{options: at, List: "f_1", Person: "p_1"}, term.New(io.Discard, io.Discard))
 	if fix := problem.From(err).Fix; !strings.Contains(fix, "withdraw f_2 --person") || !strings.Contains(fix, "f_3, which is approved") || strings.Contains(fix, "f_4") {
 		t.Error(fix)
 	}
@@ -179,7 +178,7 @@ func TestAPassportIsTakenOffAList(t *testing.T) {
 	t.Cleanup(s.Close)
 	c := &withdrawList{List: "f_1", Person: "M12345678", documentFlags: documentFlags{Kind: "passport", Country: "KOR"}}
 	c.Endpoint = []string{"unicom/display=" + s.URL}
-	if err := c.Run(t.Context(), term.New(io.Discard, io.Discard)); err != nil || !bytes.Contains(sent, []byte(`{"kind":"passport","number":"M12345678","country":"KOR"}`)) {
+	if err := execute(t, c, term.New(io.Discard, io.Discard)); err != nil || !bytes.Contains(sent, []byte(`{"kind":"passport","number":"M12345678","country":"KOR"}`)) {
 		t.Errorf("%v: %s", err, sent)
 	}
 }
@@ -188,7 +187,7 @@ func TestAPassportIsTakenOffAList(t *testing.T) {
 func TestAWithdrawalPromisesNoReturn(t *testing.T) {
 	at, _ := answering(t, map[string]string{"/v1/lists/f_1": `{"state":"withdrawn"}`, "/v1/lists/f_1/withdrawal" + both: `{}`})
 	var b bytes.Buffer
-	if err := (&withdrawList{options: at, List: "f_1"}).Run(t.Context(), term.New(&b, &b)); err != nil || strings.Contains(b.String(), "in force again") {
+	if err := execute(t, &withdrawList{options: at, List: "f_1"}, term.New(&b, &b)); err != nil || strings.Contains(b.String(), "in force again") {
 		t.Errorf("%v: %s", err, &b)
 	}
 }
@@ -215,7 +214,7 @@ func TestAnEmptyFilter(t *testing.T) {
 				t.Fatal(err)
 			}
 			var out, warned bytes.Buffer
-			err := c.Free.Run(t.Context(), term.New(&out, &warned))
+			err := execute(t, &c.Free, term.New(&out, &warned))
 			refused := level == "" && mode != "observe"
 			if (err != nil) != refused || strings.HasPrefix(out.String(), "2 people") == refused || (warned.Len() > 0) != (level == "" && !refused) {
 				t.Errorf("%s, %q: %v, %q, %q", mode, level, err, &out, &warned)

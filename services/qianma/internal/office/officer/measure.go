@@ -45,7 +45,7 @@ func (c *measureFlags) checkSubject() error {
 
 // sendTable sends the table's people in batches. from is the start time for rows that have none.
 func (c *measureFlags) sendTable(ctx context.Context, out *term.Output, kind sheet.Kind, from, done string, batchOf func([]measureRow) writeOperation) error {
-	display, err := c.client(ctx)
+	display, err := c.ProvideClient(ctx)
 	if err != nil {
 		return err
 	}
@@ -181,11 +181,7 @@ type listMeasures struct {
 	Division string `help:"Default: from the access token." placeholder:"CODE"`
 }
 
-func (c *listMeasures) Run(ctx context.Context, out *term.Output) error {
-	display, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *listMeasures) Run(ctx context.Context, out *term.Output, display *Client) error {
 	var rows [][]string
 	for after, more := "", true; more; more = after != "" {
 		page, err := displayapi.ShowMeasures(displayapi.ShowMeasuresParams{Disease: c.Disease, Division: c.Division, After: after}).Try(ctx, display.api)
@@ -193,7 +189,7 @@ func (c *listMeasures) Run(ctx context.Context, out *term.Output) error {
 			return err
 		}
 		for _, m := range page.Measures {
-			rows = append(rows, []string{m.Person, m.Disease, m.Cause, cmp.Or(m.Level, "exempt"), localTime(m.Until), m.Division, cmp.Or(m.Number, "-"), m.Name})
+			rows = append(rows, []string{m.Person, m.Disease, m.Cause, cmp.Or(m.Level, "exempt"), term.Timestamp(m.Until), m.Division, cmp.Or(m.Number, "-"), m.Name})
 		}
 		after = page.Next
 	}

@@ -45,6 +45,6 @@ func (c *Figures) offices(ctx context.Context, client *Client, out *term.Output)
 		out.Println("this display has just begun and has not seen everybody yet: ask again in a minute")
 		return nil
 	}
-	out.Printf("\nas of %s; counts below %d are left out\n", localTime(p.AsOf), p.Least)
+	out.Printf("\nas of %s; counts below %d are left out\n", term.Timestamp(p.AsOf), p.Least)
 	return nil
 }

@@ -63,11 +63,7 @@ func (c *endOutbreak) Run(ctx context.Context, out *term.Output) error {
 
 type listOutbreaks struct{ options }
 
-func (c *listOutbreaks) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *listOutbreaks) Run(ctx context.Context, out *term.Output, client *Client) error {
 	got, err := displayapi.ShowOutbreaks().Try(ctx, client.api)
 	if err != nil {
 		return err

@@ -66,11 +66,7 @@ type listEntered struct {
 	testedPerson
 }
 
-func (c *listEntered) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *listEntered) Run(ctx context.Context, out *term.Output, client *Client) error {
 	person, err := c.pseudonym(ctx, client, c.Who)
 	if err != nil {
 		return err
@@ -82,7 +78,7 @@ func (c *listEntered) Run(ctx context.Context, out *term.Output) error {
 	var rows [][]string
 	for _, e := range record.Entries {
 		if t := e.Test; t.Entered {
-			rows = append(rows, []string{strings.TrimPrefix(t.Tube, enteredMark), t.Province, localTime(e.At), t.TubePool, t.Outcome})
+			rows = append(rows, []string{strings.TrimPrefix(t.Tube, enteredMark), t.Province, term.Timestamp(e.At), t.TubePool, t.Outcome})
 		}
 	}
 	out.Table([]string{"TEST", "PROVINCE", "SAMPLED", "POOL", "OUTCOME"}, rows)

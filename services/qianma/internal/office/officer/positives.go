@@ -16,11 +16,7 @@ type Positives struct {
 }
 
 // Run prints how many tubes are in each state, and the oldest of each.
-func (c *Positives) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *Positives) Run(ctx context.Context, out *term.Output, client *Client) error {
 	ledger, err := displayapi.ShowPositives(displayapi.ShowPositivesParams{Division: c.Division}).Try(ctx, client.api)
 	if err != nil {
 		return err
@@ -32,7 +28,7 @@ func (c *Positives) Run(ctx context.Context, out *term.Output) error {
 	for _, line := range ledger.States {
 		oldest := []string{"-", "-", "-"}
 		if line.Tubes > 0 {
-			oldest = []string{line.Oldest.Tube, line.Oldest.Division, localTime(line.Oldest.Since)}
+			oldest = []string{line.Oldest.Tube, line.Oldest.Division, term.Timestamp(line.Oldest.Since)}
 		}
 		rows = append(rows, append([]string{line.State, strconv.Itoa(line.Tubes), strconv.Itoa(line.Overdue)}, oldest...))
 	}

@@ -20,7 +20,7 @@ func TestPositivesNamesTheOldestTubeAndAnIncompleteCount(t *testing.T) {
 	defer s.Close()
 	var printed strings.Builder
 	c := Positives{options: options{Flags: province.Flags{Endpoint: []string{"unicom/display=" + s.URL}}}, Division: "520100"}
-	if err := c.Run(t.Context(), term.New(&printed, t.Output())); err != nil {
+	if err := execute(t, &c, term.New(&printed, t.Output())); err != nil {
 		t.Fatal(err)
 	}
 	got := strings.Join(strings.Fields(printed.String()), " ")

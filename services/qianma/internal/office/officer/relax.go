@@ -23,7 +23,7 @@ func (c *relaxRules) Run(ctx context.Context, out *term.Output) error {
 	if c.For <= 0 {
 		return problem.New(problem.Invalid, "the grace period would have ended already", "write --for 4h; to end a grace period early, use: qianma rules take-back")
 	}
-	client, err := c.client(ctx)
+	client, err := c.ProvideClient(ctx)
 	if err != nil {
 		return err
 	}
@@ -52,5 +52,5 @@ func (c *relaxRules) Run(ctx context.Context, out *term.Output) error {
 	if body.RuleSet, err = json.Marshal(draft); err != nil {
 		return err
 	}
-	return client.decide(ctx, out, displayapi.PublishRuleSet(body), fmt.Sprintf("negative tests count %d hours longer until %s", c.ExtraHours, localTime(until)))
+	return client.decide(ctx, out, displayapi.PublishRuleSet(body), fmt.Sprintf("negative tests count %d hours longer until %s", c.ExtraHours, term.Timestamp(until)))
 }

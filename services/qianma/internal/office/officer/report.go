@@ -100,11 +100,7 @@ func (l *reportLine) add(more *reportLine) {
 }
 
 // Run prints the report of an edition.
-func (c *Report) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *Report) Run(ctx context.Context, out *term.Output, client *Client) error {
 	r, err := client.report(ctx, displayapi.ShowReportParams{Hour: &c.Hour, Edition: c.Edition, Division: c.Division, Exact: c.Exact})
 	if err != nil {
 		return err

@@ -30,7 +30,7 @@ func TestAReportIsAddedUp(t *testing.T) {
 		t.Helper()
 		var b bytes.Buffer
 		c := Report{options: options{Flags: province.Flags{Endpoint: []string{"unicom/display=" + s.URL}}}, Hour: 18, Output: form}
-		if err := c.Run(t.Context(), term.New(&b, t.Output())); err != nil {
+		if err := execute(t, &c, term.New(&b, t.Output())); err != nil {
 			t.Fatal(err)
 		}
 		return b.String()

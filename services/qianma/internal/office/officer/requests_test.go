@@ -1,7 +1,6 @@
 package officer
 
 import (
-	"context"
 	"io"
 	"testing"
 
@@ -18,17 +17,17 @@ func TestZeroAndAbsentStayDistinct(t *testing.T) {
 		"/v1/areas" + both:              `{}`,
 	})
 	for _, test := range []struct {
-		run  func(context.Context, *term.Output) error
-		want string
+		command any
+		want    string
 	}{
-		{(&Report{options: at, Hour: 0}).Run, ``},
-		{(&freeMatching{options: at, People: -1}).Run, `{"match":{}}`},
-		{(&freeMatching{options: at, People: 0, Why: "w", Evidence: "e"}).Run, `{"evidence":"e","match":{},"people":0,"reason":"w"}`},
-		{(&makeCard{options: at, Name: "n", FilesOnly: true, Out: t.TempDir() + "/card"}).Run, `{"name":{"en":"n","zh":"n"},"telephone":"","urls":[]}`},
-		{(&approveList{options: at, List: "f_1", Rows: 0}).Run, `{"rows":0}`},
-		{(&declareArea{twoPersonFlags: twoPersonFlags{options: at}, Words: "w"}).Run, `{"words":"w"}`},
+		{&Report{options: at, Hour: 0}, ``},
+		{&freeMatching{options: at, People: -1}, `{"match":{}}`},
+		{&freeMatching{options: at, People: 0, Why: "w", Evidence: "e"}, `{"evidence":"e","match":{},"people":0,"reason":"w"}`},
+		{&makeCard{options: at, Name: "n", FilesOnly: true, Out: t.TempDir() + "/card"}, `{"name":{"en":"n","zh":"n"},"telephone":"","urls":[]}`},
+		{&approveList{options: at, List: "f_1", Rows: 0}, `{"rows":0}`},
+		{&declareArea{twoPersonFlags: twoPersonFlags{options: at}, Words: "w"}, `{"words":"w"}`},
 	} {
-		if err := test.run(t.Context(), term.New(io.Discard, io.Discard)); err != nil || *sent != test.want {
+		if err := execute(t, test.command, term.New(io.Discard, io.Discard)); err != nil || *sent != test.want {
 			t.Errorf("sent %s, %v; want %s", *sent, err, test.want)
 		}
 	}

@@ -58,12 +58,12 @@ func (c *showRetention) Run(ctx context.Context, out *term.Output) error {
 }
 
 func (k *Keeping) print(out *term.Output) {
-	out.Printf("the province's clock shows %s\n", localTime(k.Now))
+	out.Printf("the province's clock shows %s\n", term.Timestamp(k.Now))
 	if len(k.Policies) == 0 {
 		out.Println("no policy is published: everything is kept")
 	}
 	for _, p := range k.Policies {
-		out.Printf("policy published by %s and %s at %s\n", p.Operator, p.Approver, localTime(p.ApprovedAt))
+		out.Printf("policy published by %s and %s at %s\n", p.Operator, p.Approver, term.Timestamp(p.ApprovedAt))
 	}
 	if len(k.Policies) > 1 {
 		out.Println("neither knew the other, so the longer period of each class holds")
@@ -76,7 +76,7 @@ func (k *Keeping) print(out *term.Output) {
 	for _, c := range k.Classes {
 		row := []string{c.Class, keptFor(c.Days), timeOrDash(c.Horizon)}
 		if c.NextFrom != "" {
-			row[1] += fmt.Sprintf("; %s from %s", keptFor(c.NextDays), localTime(c.NextFrom))
+			row[1] += fmt.Sprintf("; %s from %s", keptFor(c.NextDays), term.Timestamp(c.NextFrom))
 		}
 		for _, v := range k.Votes {
 			row = append(row, timeOrDash(v.Horizons[c.Class]))
@@ -85,7 +85,7 @@ func (k *Keeping) print(out *term.Output) {
 	}
 	out.Table(head, rows)
 	for _, v := range k.Votes {
-		out.Printf("%s voted at %s; documents and spans that it preserves: %d\n", v.Carrier, localTime(v.At), v.Preserved)
+		out.Printf("%s voted at %s; documents and spans that it preserves: %d\n", v.Carrier, term.Timestamp(v.At), v.Preserved)
 	}
 	k.printPauses(out)
 	out.Printf("erased documents: %d; preservation orders in force: %d\n", k.Erasures, k.Orders)
@@ -108,7 +108,7 @@ func timeOrDash(at string) string {
 	if at == "" {
 		return "-"
 	}
-	return localTime(at)
+	return term.Timestamp(at)
 }
 
 func (c *Client) printOrders(ctx context.Context, out *term.Output) error {
@@ -121,7 +121,7 @@ func (c *Client) printOrders(ctx context.Context, out *term.Output) error {
 	}
 	var rows [][]string
 	for _, o := range got.Orders {
-		rows = append(rows, []string{o.Order, cmp.Or(o.Person, "everybody"), timeOrDash(o.From), timeOrDash(o.Until), o.Case, o.Source, localTime(o.Ends)})
+		rows = append(rows, []string{o.Order, cmp.Or(o.Person, "everybody"), timeOrDash(o.From), timeOrDash(o.Until), o.Case, o.Source, term.Timestamp(o.Ends)})
 	}
 	out.Table([]string{"ORDER", "PERSON", "FROM", "UNTIL", "CASE", "OFFICE", "ENDS"}, rows)
 	return nil

@@ -13,11 +13,7 @@ type planRetention struct {
 	File string `arg:"" optional:"" type:"existingfile" help:"A draft of the policy, as if it were approved now. Default: what is published."`
 }
 
-func (c *planRetention) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *planRetention) Run(ctx context.Context, out *term.Output, client *Client) (err error) {
 	var body displayapi.PlanRetentionRequest
 	if c.File != "" {
 		if body.Days, err = readPolicy(c.File); err != nil {

@@ -29,6 +29,6 @@ func printSweeps(out *term.Output, groups []status.Group) {
 	case last.Swept.Unix() <= 0:
 		out.Println(last.String() + " has not finished a sweep yet")
 	default:
-		out.Println("the oldest sweep is that of " + last.String() + ", at " + localTime(last.Swept.Format(time.RFC3339)))
+		out.Println("the oldest sweep is that of " + last.String() + ", at " + term.Timestamp(last.Swept.Format(time.RFC3339)))
 	}
 }

@@ -129,7 +129,7 @@ func (c *excuseRound) Run(ctx context.Context, out *term.Output) error {
 		rows[i].Reason = c.Reason
 		rows[i].Operator, rows[i].Approver, rows[i].Source = c.signers()
 	}
-	display, err := c.client(ctx)
+	display, err := c.ProvideClient(ctx)
 	if err != nil {
 		return err
 	}

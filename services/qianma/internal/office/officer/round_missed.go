@@ -65,7 +65,7 @@ func (f *turnoutFlags) print(out *term.Output, t *displayapi.Turnout) error {
 		}
 		rows = append(rows, row)
 	}
-	out.Printf("%s (%s to %s): %s; data as of %s\n", t.Round.Title, localTime(t.Round.Opens), localTime(t.Round.Closes), t.Round.State, timeOrDash(t.AsOf))
+	out.Printf("%s (%s to %s): %s; data as of %s\n", t.Round.Title, term.Timestamp(t.Round.Opens), term.Timestamp(t.Round.Closes), t.Round.State, timeOrDash(t.AsOf))
 	out.Table(strings.Fields("DIVISION "+strings.ToUpper(strings.Join(standings, " "))), rows)
 	out.Println("counted: people whose home is known from an application, a household register or a list; add the others with qianma upload residents")
 	return nil
@@ -76,11 +76,7 @@ type showRound struct {
 	Round string `arg:"" optional:"" help:"Id of a round (f_…)."`
 }
 
-func (c *showRound) Run(ctx context.Context, out *term.Output) error {
-	display, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *showRound) Run(ctx context.Context, out *term.Output, display *Client) error {
 	if c.Round != "" {
 		t, err := readTurnout(func(after string) (displayapi.Turnout, error) {
 			params := displayapi.ShowRoundProgressParams{Division: c.Division, Names: c.Names, After: after}
@@ -100,7 +96,7 @@ func (c *showRound) Run(ctx context.Context, out *term.Output) error {
 	}
 	var rows [][]string
 	for _, r := range got.Rounds {
-		rows = append(rows, []string{r.Round, r.State, localTime(r.Opens), localTime(r.Closes), r.Source, strings.Join(r.Divisions, ","), r.Title})
+		rows = append(rows, []string{r.Round, r.State, term.Timestamp(r.Opens), term.Timestamp(r.Closes), r.Source, strings.Join(r.Divisions, ","), r.Title})
 	}
 	out.Table([]string{"ROUND", "STATE", "OPENS", "CLOSES", "OFFICE", "DIVISIONS", "TITLE"}, rows)
 	return nil
@@ -113,11 +109,7 @@ type missedRound struct {
 	Operator string `help:"Who makes the list; taken from the access token where access is enforced." placeholder:"NAME"`
 }
 
-func (c *missedRound) Run(ctx context.Context, out *term.Output) error {
-	display, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *missedRound) Run(ctx context.Context, out *term.Output, display *Client) error {
 	t, err := readTurnout(func(after string) (displayapi.Turnout, error) {
 		params := displayapi.ShowRoundMissedParams{Division: c.Division, After: after}
 		return displayapi.ShowRoundMissed(c.Round, params).Try(ctx, display.api)

@@ -38,7 +38,7 @@ func TestMissedNamesWhoCannotBeRead(t *testing.T) {
 	var b bytes.Buffer
 	c := missedRound{oneRound: oneRound{"f_1"}}
 	c.options = options{Flags: province.Flags{Endpoint: []string{"unicom/display=" + s.URL}}}
-	if err := c.Run(t.Context(), term.New(&b, &b)); err != nil || !strings.Contains(b.String(), "p_first") || !strings.Contains(b.String(), "p_second") {
+	if err := execute(t, &c, term.New(&b, &b)); err != nil || !strings.Contains(b.String(), "p_first") || !strings.Contains(b.String(), "p_second") {
 		t.Errorf("%s, %v", &b, err)
 	}
 }
@@ -51,7 +51,7 @@ func TestMissedCountsWhomOtherOfficesListed(t *testing.T) {
 	var b bytes.Buffer
 	c := missedRound{oneRound: oneRound{"f_1"}}
 	c.options = options{Flags: province.Flags{Endpoint: []string{"unicom/display=" + s.URL}}}
-	if err := c.Run(t.Context(), term.New(&b, &b)); err != nil || !strings.Contains(b.String(), "9 missed it, of whom other offices have dealt with 9") {
+	if err := execute(t, &c, term.New(&b, &b)); err != nil || !strings.Contains(b.String(), "9 missed it, of whom other offices have dealt with 9") {
 		t.Errorf("%s, %v", &b, err)
 	}
 }
@@ -72,7 +72,7 @@ func TestMissedSaysHowManyStayOffTheList(t *testing.T) {
 	var b bytes.Buffer
 	c := missedRound{oneRound: oneRound{"f_1"}, List: true}
 	c.options = options{Flags: province.Flags{Endpoint: []string{"unicom/display=" + s.URL}}}
-	if err := c.Run(t.Context(), term.New(&b, &b)); err != nil || !strings.Contains(b.String(), "leaves out 1 of the 2") || !strings.Contains(b.String(), "qianma list withdraw f_2") {
+	if err := execute(t, &c, term.New(&b, &b)); err != nil || !strings.Contains(b.String(), "leaves out 1 of the 2") || !strings.Contains(b.String(), "qianma list withdraw f_2") {
 		t.Errorf("%s, %v", &b, err)
 	}
 }

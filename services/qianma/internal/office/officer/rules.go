@@ -92,11 +92,7 @@ type showRules struct {
 }
 
 // Run shows rule sets.
-func (c *showRules) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *showRules) Run(ctx context.Context, out *term.Output, client *Client) error {
 	if c.RuleSet != "" {
 		return client.draft(ctx, out, c.RuleSet)
 	}
@@ -106,18 +102,18 @@ func (c *showRules) Run(ctx context.Context, out *term.Output) error {
 	}
 	rows := make([][]string, len(all))
 	for i, rs := range all {
-		rows[i] = []string{rs.Ref, rs.standing(all), localTime(rs.EffectiveFrom), rs.Operator, rs.Approver}
+		rows[i] = []string{rs.Ref, rs.standing(all), term.Timestamp(rs.EffectiveFrom), rs.Operator, rs.Approver}
 	}
 	out.Table([]string{"RULE SET", "STATE", "FROM", "OPERATOR", "APPROVER"}, rows)
 	for _, rs := range all {
 		if rs.Without != "" {
-			out.Printf("%s from %s has lost the changes of %s, which the other carrier took back during a cut\n", rs.Ref, localTime(rs.EffectiveFrom), rs.Without)
+			out.Printf("%s from %s has lost the changes of %s, which the other carrier took back during a cut\n", rs.Ref, term.Timestamp(rs.EffectiveFrom), rs.Without)
 		}
 		if rs.With != "" {
-			out.Printf("%s from %s keeps the changes of the other carrier's %s, published during a cut\n", rs.Ref, localTime(rs.EffectiveFrom), rs.With)
+			out.Printf("%s from %s keeps the changes of the other carrier's %s, published during a cut\n", rs.Ref, term.Timestamp(rs.EffectiveFrom), rs.With)
 		}
 		if rs.Revives != "" {
-			out.Printf("%s\n", out.Paint(term.Warn, rs.Ref+" from "+localTime(rs.EffectiveFrom)+" has a change of "+rs.Revives+", which was taken back: take it back too, unless that is meant"))
+			out.Printf("%s\n", out.Paint(term.Warn, rs.Ref+" from "+term.Timestamp(rs.EffectiveFrom)+" has a change of "+rs.Revives+", which was taken back: take it back too, unless that is meant"))
 		}
 	}
 	return nil
@@ -149,11 +145,7 @@ type compareRules struct {
 }
 
 // Run prints one line for each value that differs.
-func (c *compareRules) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *compareRules) Run(ctx context.Context, out *term.Output, client *Client) (err error) {
 	var documents [2]json.RawMessage
 	for i, name := range []string{c.From, c.To} {
 		if documents[i], err = client.document(ctx, name); err != nil {
@@ -187,11 +179,7 @@ type WhatIf struct {
 }
 
 // Run evaluates a draft for everybody, and prints the changes of colour.
-func (c *WhatIf) Run(ctx context.Context, out *term.Output) error {
-	display, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *WhatIf) Run(ctx context.Context, out *term.Output, display *Client) error {
 	raw, err := textfile.Read(c.File)
 	if err != nil {
 		return err
@@ -226,11 +214,7 @@ type publishRules struct {
 }
 
 // Run publishes a draft as the next version.
-func (c *publishRules) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *publishRules) Run(ctx context.Context, out *term.Output, client *Client) error {
 	raw, err := textfile.Read(c.File)
 	if err != nil {
 		return err
@@ -260,7 +244,7 @@ func (c *publishRules) Run(ctx context.Context, out *term.Output) error {
 	if body.RuleSet, err = json.Marshal(draft); err != nil {
 		return err
 	}
-	return client.decide(ctx, out, displayapi.PublishRuleSet(body), fmt.Sprintf("published as version %d, in force from %s on", version+1, localTime(begins.Format(time.RFC3339))))
+	return client.decide(ctx, out, displayapi.PublishRuleSet(body), fmt.Sprintf("published as version %d, in force from %s on", version+1, term.Timestamp(begins.Format(time.RFC3339))))
 }
 
 func latestVersion(all []ruleSet) int {
@@ -282,11 +266,7 @@ type takeBack struct {
 }
 
 // Run takes a rule set back.
-func (c *takeBack) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *takeBack) Run(ctx context.Context, out *term.Output, client *Client) error {
 	body := displayapi.RevertRuleSetRequest{RuleSet: c.RuleSet}
 	body.Operator, body.Approver, body.Source = c.signers()
 	if c.From != "" {
@@ -295,7 +275,7 @@ func (c *takeBack) Run(ctx context.Context, out *term.Output) error {
 			return err
 		}
 		at := slices.IndexFunc(all, func(rs ruleSet) bool {
-			startForms := []string{localTime(rs.EffectiveFrom), withoutZone(rs.EffectiveFrom), rs.EffectiveFrom}
+			startForms := []string{term.Timestamp(rs.EffectiveFrom), withoutZone(rs.EffectiveFrom), rs.EffectiveFrom}
 			revertible := rs.State == "in_force" || rs.State == "scheduled"
 			return rs.Ref == c.RuleSet && slices.Contains(startForms, c.From) && revertible
 		})

@@ -40,15 +40,15 @@ func TestADraftBecomesTheNextVersion(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	must((&showRules{options: at, RuleSet: inForce}).Run(t.Context(), out))
+	must(execute(t, &showRules{options: at, RuleSet: inForce}, out))
 	draft := filepath.Join(t.TempDir(), "draft.json")
 	must(os.WriteFile(draft, bytes.Replace(b.Bytes(), []byte("72"), []byte("48"), 1), 0o600))
 	b.Reset()
-	must((&compareRules{options: at, From: inForce, To: draft}).Run(t.Context(), out))
+	must(execute(t, &compareRules{options: at, From: inForce, To: draft}, out))
 	if got := b.String(); !strings.Contains(got, "validity.hours") || !strings.Contains(got, "48") || !strings.Contains(got, "shorten.entrant") || strings.Contains(got, "version") {
 		t.Errorf("%s", got)
 	}
-	must((&publishRules{options: at, signerFlags: signerFlags{"wang", "li", "520000"}, File: draft, From: "2022-11-11 00:00"}).Run(t.Context(), out))
+	must(execute(t, &publishRules{options: at, signerFlags: signerFlags{"wang", "li", "520000"}, File: draft, From: "2022-11-11 00:00"}, out))
 	rules, _ := published["rule_set"].(map[string]any)
 	if rules["version"] != 8.0 || rules["effective_from"] != "2022-11-10T16:00:00Z" || rules["shorten"] != nil || published["approver"] != "li" {
 		t.Errorf("%v", published)
@@ -77,7 +77,7 @@ func TestACallingOffIsNotShownAsPast(t *testing.T) {
 	at := refusing(t, http.MethodPost, "invalid", `{"rule_sets":[{"ref":"guizhou@1","state":"taken_back","effective_from":"2022-11-10T16:00:00Z"},
 		{"ref":"guizhou@2","state":"past","effective_from":"2022-11-10T16:00:00Z","rule_set":{"takes_back":"guizhou@1"}}]}`)
 	var b bytes.Buffer
-	if err := (&showRules{options: at}).Run(t.Context(), term.New(&b, &b)); err != nil || !strings.Contains(b.String(), "calls off guizhou@1") || strings.Contains(b.String(), "past") {
+	if err := execute(t, &showRules{options: at}, term.New(&b, &b)); err != nil || !strings.Contains(b.String(), "calls off guizhou@1") || strings.Contains(b.String(), "past") {
 		t.Errorf("%v: %s", err, &b)
 	}
 }

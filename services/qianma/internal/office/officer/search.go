@@ -92,7 +92,7 @@ func (c *showSearch) Run(ctx context.Context, out *term.Output) error {
 			return err
 		}
 		for _, s := range page.Searches {
-			rows = append(rows, []string{s.Search, s.State, s.Source, localTime(s.At), s.Operator, s.Approver})
+			rows = append(rows, []string{s.Search, s.State, s.Source, term.Timestamp(s.At), s.Operator, s.Approver})
 		}
 		after = page.Next
 	}
@@ -127,7 +127,7 @@ func (c *listSearch) Run(ctx context.Context, out *term.Output) error {
 		out.Println("there is nobody to list; an earlier list of this search stays as it is until qianma list withdraw")
 		return nil
 	}
-	display, err := c.client(ctx)
+	display, err := c.ProvideClient(ctx)
 	if err != nil {
 		return err
 	}

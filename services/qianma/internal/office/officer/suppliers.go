@@ -22,11 +22,7 @@ type Suppliers struct {
 
 type listSuppliers struct{ options }
 
-func (c *listSuppliers) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *listSuppliers) Run(ctx context.Context, out *term.Output, client *Client) error {
 	got, err := displayapi.ShowSuppliers().Try(ctx, client.api)
 	if err != nil {
 		return err
@@ -44,7 +40,7 @@ func (c *listSuppliers) Run(ctx context.Context, out *term.Output) error {
 		if s.Waiting != "" {
 			state += "; list " + s.Waiting + " is not approved"
 		}
-		rows = append(rows, []string{s.Kind, s.ID, s.Name.Zh, cmp.Or(s.Source, "-"), timeOrDash(s.AsOf), localTime(s.DueAt), state})
+		rows = append(rows, []string{s.Kind, s.ID, s.Name.Zh, cmp.Or(s.Source, "-"), timeOrDash(s.AsOf), term.Timestamp(s.DueAt), state})
 	}
 	out.Table([]string{"KIND", "ID", "NAME", "OFFICE", "DATA AS OF", "NEXT DUE", "STATE"}, rows)
 	return nil
@@ -95,7 +91,7 @@ func (c *nothingNew) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	client, err := c.client(ctx)
+	client, err := c.ProvideClient(ctx)
 	if err != nil {
 		return err
 	}

@@ -109,11 +109,7 @@ func vehicleCells(p displayapi.VehiclePass) []string {
 	return []string{p.Pass, p.State, p.Plate, p.Origin, p.Destination, p.From, p.Until, strings.Join(crew, ", "), p.Via, p.Cargo}
 }
 
-func (c *listVehicles) Run(ctx context.Context, out *term.Output) error {
-	display, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
+func (c *listVehicles) Run(ctx context.Context, out *term.Output, display *Client) error {
 	var rows [][]string
 	for after, more := "", true; more; more = after != "" {
 		page, err := displayapi.VehiclesOfOffice(displayapi.VehiclesOfOfficeParams{Division: c.Division, After: after}).Try(ctx, display.api)

@@ -42,7 +42,7 @@ func TestAWatchedGroupTellsWhoHasChanged(t *testing.T) {
 	c := Check{options: options{Flags: province.Flags{Endpoint: []string{"unicom/display=" + s.URL}}}, File: table, Out: answers, Changed: true}
 	run := func() string {
 		t.Helper()
-		if err := c.Run(t.Context(), term.New(t.Output(), t.Output())); err != nil {
+		if err := execute(t, &c, term.New(t.Output(), t.Output())); err != nil {
 			t.Fatal(err)
 		}
 		raw, err := os.ReadFile(answers)

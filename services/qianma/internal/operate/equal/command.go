@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"qianma/cluster/catalog"
+	"qianma/cluster/clock"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
 	"qianma/internal/admin"
@@ -133,10 +134,8 @@ func settle(ctx context.Context, client *http.Client, holders []Holder, wait tim
 		if time.Now().After(deadline) {
 			return r
 		}
-		select {
-		case <-ctx.Done():
+		if !clock.Wait(ctx, clock.Real, pollInterval) {
 			return r
-		case <-time.After(pollInterval):
 		}
 	}
 }

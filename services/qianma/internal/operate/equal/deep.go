@@ -14,6 +14,7 @@ import (
 
 	"qianma/cluster/catalog"
 	"qianma/cluster/checksum"
+	"qianma/cluster/clock"
 	"qianma/cluster/member"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
@@ -91,10 +92,7 @@ func gather(ctx context.Context, calls member.Calls, names []string, deadline ti
 		if pinnedAtSameFacts(all) || time.Now().After(deadline) || ctx.Err() != nil {
 			break
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(pollInterval):
-		}
+		clock.Wait(ctx, clock.Real, pollInterval)
 	}
 	inParallel(all, func(p *process) {
 		if p.err == nil {

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"qianma/cluster/clock"
 	"qianma/cluster/problem"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/host/control"
@@ -70,10 +71,8 @@ func (c *Command) follow(ctx context.Context, out *term.Output, r *reader, err e
 			lastError = err.Error()
 			fmt.Fprintln(out.Err, "qianma:", problem.From(err).Message)
 		}
-		select {
-		case <-ctx.Done():
+		if !clock.Wait(ctx, clock.Real, followEvery) {
 			return nil
-		case <-time.After(followEvery):
 		}
 		entries, err = r.next(ctx)
 		show(out, c.filter(entries))

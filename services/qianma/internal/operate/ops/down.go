@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"slices"
 	"strings"
 	"syscall"
 	"time"
 
+	"qianma/cluster/clock"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
 	"qianma/services/qianma/internal/cli/term"
@@ -92,9 +94,7 @@ func awaitShutdown(ctx context.Context, out *term.Output, cl fleet.Supervisor) e
 				out.Printf("%d still run\n", n)
 			}
 		}
-		select {
-		case <-time.After(100 * time.Millisecond):
-		case <-ctx.Done():
+		if !clock.Wait(ctx, clock.Real, 100*time.Millisecond) {
 			return problem.Wrap(ctx.Err(), problem.Unavailable, "the province has not stopped in time", "look with: qianma processes")
 		}
 	}
@@ -120,7 +120,7 @@ func stopOrphans(ctx context.Context, out *term.Output, l province.Layout) (int,
 	if err != nil || len(running) == 0 {
 		return 0, err
 	}
-	out.Printf("no supervisor keeps %s: stopping them\n", strings.Join(names(running), ", "))
+	out.Printf("no supervisor keeps %s: stopping them\n", strings.Join(slices.Sorted(maps.Keys(running)), ", "))
 	for stage := province.StageLast; stage >= 0; stage-- {
 		ids := map[string]supervise.Identity{}
 		for name, id := range running {
@@ -155,21 +155,10 @@ func terminate(ctx context.Context, ids map[string]supervise.Identity) error {
 			if time.Now().After(deadline) {
 				_ = id.Signal(os.Kill)
 			}
-			select {
-			case <-time.After(20 * time.Millisecond):
-			case <-ctx.Done():
+			if !clock.Wait(ctx, clock.Real, 20*time.Millisecond) {
 				return fmt.Errorf("%s has not left: %w", name, ctx.Err())
 			}
 		}
 	}
 	return nil
-}
-
-func names[V any](m map[string]V) []string {
-	var out []string
-	for name := range m {
-		out = append(out, name)
-	}
-	slices.Sort(out)
-	return out
 }

@@ -12,6 +12,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
+	"qianma/cluster/clock"
 	"qianma/internal/api/displayapi"
 	"qianma/internal/api/nucleicapi"
 	"qianma/internal/domain/identity"
@@ -158,9 +159,7 @@ func run(ctx context.Context, p *province.Province, carrier string) Result {
 			}
 			return r
 		}
-		select {
-		case <-time.After(pollEvery):
-		case <-ctx.Done():
+		if !clock.Wait(ctx, clock.Real, pollEvery) {
 			return fail(StepDelivery, errors.New("the code did not show the result of tube "+tube+" in time"))
 		}
 	}

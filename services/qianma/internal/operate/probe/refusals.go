@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"qianma/cluster/access"
+	"qianma/cluster/clock"
 	"qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/province"
 )
@@ -43,10 +44,7 @@ func refusedShare(ctx context.Context, p *province.Province, carrier string) flo
 		if res.StatusCode == http.StatusTooManyRequests {
 			refused++
 		}
-		select {
-		case <-time.After(sampleEvery):
-		case <-ctx.Done():
-		}
+		clock.Wait(ctx, clock.Real, sampleEvery)
 	}
 	return float64(refused) / refusalSamples
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"qianma/cluster/clock"
 	"qianma/cluster/member"
 	"qianma/cluster/problem"
 	"qianma/internal/admin"
@@ -129,9 +130,7 @@ func awaitVoters(ctx context.Context, w *admin.World, l admin.Loss) error {
 		if err == nil && votes == len(l.Kept)+len(l.Lost) {
 			return nil
 		}
-		select {
-		case <-time.After(200 * time.Millisecond):
-		case <-ctx.Done():
+		if !clock.Wait(ctx, clock.Real, 200*time.Millisecond) {
 			return problem.New(problem.Unavailable, l.Survivor+" leads, and is still filling the others", "it goes on by itself: qianma status shows how far it is")
 		}
 	}

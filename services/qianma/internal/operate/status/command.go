@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"qianma/cluster/clock"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/host/control"
 	"qianma/services/qianma/internal/operate/ops"
@@ -52,9 +53,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 			}
 			return nil
 		}
-		select {
-		case <-time.After(c.Every):
-		case <-ctx.Done():
+		if !clock.Wait(ctx, clock.Real, c.Every) {
 			return nil
 		}
 	}

@@ -19,6 +19,7 @@ import (
 	"sync"
 	"time"
 
+	"qianma/cluster/clock"
 	"qianma/display/displaypb"
 	"qianma/internal/api/nodeapi"
 	"qianma/services/client"
@@ -465,9 +466,7 @@ func Current(ctx context.Context, p *province.Province) Report {
 	r := Gather(ctx, p)
 	before := r.Origins
 	for until := time.Now().Add(catchUpTimeout); r.healthyExceptLag && !r.Healthy && time.Now().Before(until); {
-		select {
-		case <-time.After(pollInterval):
-		case <-ctx.Done():
+		if !clock.Wait(ctx, clock.Real, pollInterval) {
 			return r
 		}
 		r = Gather(ctx, p)

@@ -139,10 +139,8 @@ func retry(ctx context.Context, limit time.Duration, try func() error) error {
 		if err == nil {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if !clock.Wait(ctx, clock.Real, retryInterval) {
 			return err
-		case <-time.After(retryInterval):
 		}
 	}
 }

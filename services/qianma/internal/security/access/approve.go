@@ -3,6 +3,7 @@ package access
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -199,7 +200,7 @@ func (a *approvals) addNames(ctx context.Context, subsystem string, p *proposal)
 	}
 }
 
-func proposalPage(id, after string) displayapi.Operation[displayapi.Proposal] {
+func proposalPage(id, after string) displayapi.Operation[json.RawMessage] {
 	return displayapi.ShowProposal(id, displayapi.ShowProposalParams{After: after})
 }
 

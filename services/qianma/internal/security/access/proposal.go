@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
-	"time"
 
 	"qianma/internal/api/whatif"
 	"qianma/services/qianma/internal/cli/term"
@@ -69,7 +68,7 @@ type proposedRow struct {
 
 // printHead prints a proposal's author, state and totals.
 func (p *proposal) printHead(out *term.Output) {
-	out.Printf("%s  by %s at %s, %d facts, for %s: %s\n", out.Paint(term.Bold, p.Proposal), p.By, localTime(p.At), p.Count, strings.Join(p.Scopes, " "), p.standing())
+	out.Printf("%s  by %s at %s, %d facts, for %s: %s\n", out.Paint(term.Bold, p.Proposal), p.By, term.Timestamp(p.At), p.Count, strings.Join(p.Scopes, " "), p.standing())
 	if p.ByRevoked {
 		out.Printf("  %s\n", out.Paint(term.Bad, p.By+" has been revoked since"))
 	}
@@ -106,7 +105,7 @@ func (p *proposal) standing() string {
 		}
 		return "approved by " + p.ApprovedBy + " at one carrier, and " + ended + " at the other: the approval " + outcome
 	case "waiting", "": // release 0.2 names no state
-		return "waits until " + localTime(p.Until)
+		return "waits until " + term.Timestamp(p.Until)
 	}
 	return p.State
 }
@@ -171,7 +170,7 @@ func (r *proposedRow) printPeople(out *term.Output) {
 		out.Printf("    also %s\n", joinWords(d.Name, d.Number, d.Person, transition(colourWithLevel(d.ColourFrom, d.LevelFrom), colourWithLevel(d.ColourTo, d.LevelTo))))
 	}
 	if r.SampledAt != "" {
-		out.Printf("    swabbed %s\n", joinWords(labelled("at site", r.Source), "on", localTime(r.SampledAt)))
+		out.Printf("    swabbed %s\n", joinWords(labelled("at site", r.Source), "on", term.Timestamp(r.SampledAt)))
 	}
 	if r.nameless != "" {
 		out.Printf("    %s\n", out.Paint(term.Warn, r.nameless))
@@ -201,7 +200,7 @@ func (r *proposedRow) printRestrictions(out *term.Output) {
 func (r *proposedRow) printRuleChanges(out *term.Output) {
 	for _, c := range r.Changes {
 		if c.Path != "takes_back" || r.TakesBack == "" {
-			out.Printf("    %s: %s\n", c.Path, transition(cmp.Or(localTime(c.From), "-"), cmp.Or(localTime(c.To), "-")))
+			out.Printf("    %s: %s\n", c.Path, transition(cmp.Or(term.Timestamp(c.From), "-"), cmp.Or(term.Timestamp(c.To), "-")))
 		}
 	}
 	if r.WhatIf != nil {
@@ -226,7 +225,7 @@ func (r *proposedRow) terms() string {
 		if r.HoursApart > 0 {
 			negatives += fmt.Sprintf(" %d hours apart", r.HoursApart)
 		}
-		negatives = joinWords(negatives, labelled("swabbed after", localTime(r.NegativesAfter)))
+		negatives = joinWords(negatives, labelled("swabbed after", term.Timestamp(r.NegativesAfter)))
 		if r.PoolsCount {
 			negatives += " (pools count)"
 		}
@@ -238,7 +237,7 @@ func (r *proposedRow) terms() string {
 		scope = r.Scope
 	}
 	return joinWords(r.Disease, r.Level, labelled("grade", r.Grade), r.Reason, evidence, labelled("tube", r.Tube), labelled("reference", r.Reference), labelled("in", scope),
-		labelled("last contact before", localTime(r.LastContact)), labelled("from", localTime(r.From)), labelled("until", localTime(r.Until)), negatives, labelled("lifts", lifts))
+		labelled("last contact before", term.Timestamp(r.LastContact)), labelled("from", term.Timestamp(r.From)), labelled("until", term.Timestamp(r.Until)), negatives, labelled("lifts", lifts))
 }
 
 // joinWords joins the non-empty strings with single spaces.
@@ -266,13 +265,4 @@ func colourWithLevel(colour, level string) string {
 		return colour
 	}
 	return colour + " (" + level + ")"
-}
-
-// localTime formats an RFC 3339 time in the province's zone. It returns other text unchanged.
-func localTime(text string) string {
-	at, err := time.Parse(time.RFC3339, text)
-	if err != nil {
-		return text
-	}
-	return term.Minute(at)
 }

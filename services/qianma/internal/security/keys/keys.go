@@ -18,6 +18,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/access/desk"
+	"qianma/cluster/clock"
 	"qianma/cluster/problem"
 	"qianma/cluster/seal"
 	"qianma/display/token"
@@ -267,9 +268,7 @@ func (c *rotateCommand) await(ctx context.Context, k province.Keeper, out *term.
 // awaitProcess polls the process at url until it accepts api's access token.
 func awaitProcess(ctx context.Context, api *client.Client, subsystem, url string) error {
 	for !accepts(ctx, api, subsystem) {
-		select {
-		case <-time.After(100 * time.Millisecond):
-		case <-ctx.Done():
+		if !clock.Wait(ctx, clock.Real, 100*time.Millisecond) {
 			return problem.New(problem.Unavailable, "the keys are rotated, but "+url+" has not read them", "see its log, and restart it")
 		}
 	}
