@@ -27,6 +27,7 @@ type Loop struct {
 	flight list // sent or connecting, oldest first
 	ready  []*Call
 	sweep  time.Duration // when calls are next looked over for their deadlines
+	pacing pacing
 	done   func(*Call)
 	closed bool
 }
@@ -369,7 +370,7 @@ func (l *Loop) Poll(wait time.Duration, done func(*Call)) error {
 	if l.deliver() {
 		wait = 0
 	}
-	events, err := l.poller.Wait(wait, l.cfg.Gather)
+	events, err := l.poller.Wait(l.pacing.sleep(wait, l.cfg.Gather))
 	if err != nil {
 		return fmt.Errorf("client: %w", err)
 	}
@@ -502,6 +503,7 @@ func (l *Loop) finish(cn *conn, a *answer, last bool) {
 	l.flight.remove(c)
 	c.Status, c.RetryAfter, c.Answer, c.EndedAt = a.status, a.retryAfter, a.body, now
 	cn.node.told = now
+	l.pacing.answered(now - c.SentAt)
 	if len(a.leader) > 0 && !l.cfg.Spread {
 		c.group.follow(a.leader)
 	}
