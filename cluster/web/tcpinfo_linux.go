@@ -2,13 +2,17 @@ package web
 
 import (
 	"time"
+	"unsafe"
 
 	"golang.org/x/sys/unix"
 )
 
+// tcpInfo makes a raw system call, for the reason that package socket gives.
 func tcpInfo(fd uintptr) socketState {
-	info, err := unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO)
-	if err != nil {
+	var info unix.TCPInfo
+	size := uint32(unix.SizeofTCPInfo)
+	_, _, errno := unix.RawSyscall6(unix.SYS_GETSOCKOPT, fd, unix.IPPROTO_TCP, unix.TCP_INFO, uintptr(unsafe.Pointer(&info)), uintptr(unsafe.Pointer(&size)), 0)
+	if errno != 0 {
 		return socketState{}
 	}
 	return socketState{delay: time.Duration(info.Last_data_recv) * time.Millisecond, closed: info.State != unix.BPF_TCP_ESTABLISHED}
