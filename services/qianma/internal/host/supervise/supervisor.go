@@ -213,9 +213,12 @@ func (s *Supervisor) broadcastChange() {
 }
 
 // List returns every process, in the order of the specs.
-func (s *Supervisor) List() []control.Process {
-	out := make([]control.Process, 0, len(s.keepers))
-	for _, k := range s.keepers {
+func (s *Supervisor) List() []control.Process { return snapshots(s.keepers) }
+
+// snapshots reads /proc once for each keeper.
+func snapshots(keepers []*keeper) []control.Process {
+	out := make([]control.Process, 0, len(keepers))
+	for _, k := range keepers {
 		out = append(out, k.snapshot())
 	}
 	return out
@@ -223,9 +226,7 @@ func (s *Supervisor) List() []control.Process {
 
 // Report returns the selected processes, with the supervisor's own state and holds.
 func (s *Supervisor) Report(sel control.Selector) control.Report {
-	ps := slices.DeleteFunc(s.List(), func(p control.Process) bool {
-		return !sel.Match(p.Name, p.Carrier, p.Subsystem)
-	})
+	ps := snapshots(s.pick(sel))
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return control.Report{
