@@ -115,16 +115,6 @@ func (b *Backbone) natsReady(ctx context.Context) error {
 	return err
 }
 
-// Ready says whether every part serves.
-func (b *Backbone) Ready(ctx context.Context) error {
-	for _, c := range b.checks() {
-		if err := c.fn(ctx); err != nil {
-			return fmt.Errorf("%s: %w", c.name, err)
-		}
-	}
-	return nil
-}
-
 // Status is how a backbone is doing.
 type Status struct {
 	Process string            `json:"process"`

@@ -23,23 +23,6 @@ func (j *JetStream) Beat(ctx context.Context) error {
 	return nil
 }
 
-// BeatOf returns the sequence number in our stream of a carrier's newest beat, which changes with
-// every beat that arrives; 0: none is held.
-func (j *JetStream) BeatOf(ctx context.Context, carrier string) (uint64, error) {
-	s, err := j.js.Stream(ctx, j.streamOf(carrier))
-	if err != nil {
-		return 0, fmt.Errorf("broker: beat: %w", err)
-	}
-	m, err := s.GetLastMsgForSubject(ctx, beatSubject(carrier))
-	if errors.Is(err, jetstream.ErrMsgNotFound) {
-		return 0, nil
-	}
-	if err != nil {
-		return 0, fmt.Errorf("broker: beat: %w", err)
-	}
-	return m.Sequence, nil
-}
-
 // Arrived returns the sequence number in our stream of a carrier's newest message, be it a beat or
 // facts. On a busy link a beat waits behind facts, whose arrival proves the link just as well.
 func (j *JetStream) Arrived(ctx context.Context, carrier string) (uint64, error) {

@@ -35,40 +35,6 @@ func (r *Registry) Get(key string) (Pointer, bool) {
 	return p, ok
 }
 
-// Watch returns a channel that carries the pointer's newest version, now if
-// there is one and after every change; a slow reader misses versions between.
-// It is closed when ctx ends or the registry closes.
-func (r *Registry) Watch(ctx context.Context, key string) <-chan Pointer {
-	out := make(chan Pointer)
-	r.wg.Go(func() {
-		defer close(out)
-		sent := uint64(0)
-		for {
-			changed := r.Changed()
-			if p, ok := r.Get(key); ok && p.Version > sent {
-				select {
-				case out <- p:
-					sent = p.Version
-					continue
-				case <-changed:
-					continue // send the newer one
-				case <-ctx.Done():
-				case <-r.ctx.Done():
-				}
-				return
-			}
-			select {
-			case <-changed:
-			case <-ctx.Done():
-				return
-			case <-r.ctx.Done():
-				return
-			}
-		}
-	})
-	return out
-}
-
 // Put changes a pointer from version after (0: there is none yet; Newest: any version). Problems:
 // problem.Conflict (somebody else changed it first), problem.Unavailable (etcd is away; nothing was
 // done), problem.Unknown (etcd went away while it was asked: read, then repeat).

@@ -22,8 +22,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -210,24 +208,6 @@ func (r *Registry) Find(name string) (topology.Process, bool) {
 		return e.Process, true
 	}
 	return r.cfg.Topology.Find(name)
-}
-
-// Topology is the seed with everything that registered laid over it. The copy
-// is the caller's.
-func (r *Registry) Topology() *topology.Topology {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	t := *r.cfg.Topology
-	t.Carriers, t.Shards, t.Processes = slices.Clone(t.Carriers), maps.Clone(t.Shards), slices.Clone(t.Processes)
-	for _, name := range slices.Sorted(maps.Keys(r.entries)) {
-		p := r.entries[name].Process
-		if i := slices.IndexFunc(t.Processes, func(q topology.Process) bool { return q.Name == name }); i >= 0 {
-			t.Processes[i] = p
-		} else {
-			t.Processes = append(t.Processes, p)
-		}
-	}
-	return &t
 }
 
 // Live says whether a process is registered now, or was when etcd was last

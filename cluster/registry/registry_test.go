@@ -297,11 +297,17 @@ func TestPointers(t *testing.T) {
 	t.Parallel()
 	k := newKeeper(t)
 	a, b := k.open("unicom-ledger-1", nil), k.open("unicom-ledger-2", nil)
-	seen := b.Watch(bounded(t), "rules")
+	seen := func(version uint64) (p registry.Pointer) {
+		eventually(t, "the other registry has the version", func() bool {
+			p, _ = b.Get("rules")
+			return p.Version >= version
+		})
+		return p
+	}
 	if p, err := a.Put(bounded(t), "rules", []byte("one"), 0); err != nil || p.Version != 1 {
 		t.Fatal(p, err)
 	}
-	if p := <-seen; p.Version != 1 || string(p.Value) != "one" || p.By != "unicom-ledger-1" {
+	if p := seen(1); p.Version != 1 || string(p.Value) != "one" || p.By != "unicom-ledger-1" {
 		t.Errorf("saw %+v", p)
 	}
 	if _, err := b.Put(bounded(t), "rules", []byte("two"), 0); !problem.Is(err, problem.Conflict) {
@@ -310,7 +316,7 @@ func TestPointers(t *testing.T) {
 	if p, err := b.Put(bounded(t), "rules", []byte("two"), 1); err != nil || p.Version != 2 {
 		t.Fatal(p, err)
 	}
-	if p := <-seen; p.Version != 2 {
+	if p := seen(2); p.Version != 2 {
 		t.Errorf("saw %+v", p)
 	}
 	if _, err := a.Put(bounded(t), "rules", make([]byte, 1<<20), registry.Newest); !problem.Is(err, problem.TooLarge) {

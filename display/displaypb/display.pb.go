@@ -3902,9 +3902,6 @@ type Statement struct {
 	Evidence    bool       // is its own, though it reads as the title of its list
 }
 
-// Reset empties the message and keeps its memory.
-func (m *Statement) Reset() { *m = Statement{Others: m.Others[:0]} }
-
 // Append encodes the message behind dst.
 func (m *Statement) Append(dst []byte) []byte {
 	if m.Level {
@@ -3952,7 +3949,7 @@ func (m *Statement) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *Statement) Decode(p []byte) error {
-	m.Reset()
+	*m = Statement{Others: m.Others[:0]}
 	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
 		return ErrMalformed
 	}
@@ -5492,7 +5489,7 @@ func (m *ProposalMade) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *ProposalMade) Decode(p []byte) error {
-	m.Reset()
+	*m = ProposalMade{}
 	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
 		return ErrMalformed
 	}
@@ -5563,9 +5560,6 @@ type ProposalContent struct {
 	Effect  string // of a join or a parting: what it would have done then, in the words of package preview
 }
 
-// Reset empties the message and keeps its memory.
-func (m *ProposalContent) Reset() { *m = ProposalContent{Rows: m.Rows[:0]} }
-
 // Append encodes the message behind dst.
 func (m *ProposalContent) Append(dst []byte) []byte {
 	for i := range m.Rows {
@@ -5583,7 +5577,7 @@ func (m *ProposalContent) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *ProposalContent) Decode(p []byte) error {
-	m.Reset()
+	*m = ProposalContent{Rows: m.Rows[:0]}
 	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
 		return ErrMalformed
 	}
@@ -6095,11 +6089,6 @@ type ProposalAnswer struct {
 	Receipts []RowsReceipt
 }
 
-// Reset empties the message and keeps its memory.
-func (m *ProposalAnswer) Reset() {
-	*m = ProposalAnswer{Outcomes: m.Outcomes[:0], Receipts: m.Receipts[:0]}
-}
-
 // Append encodes the message behind dst.
 func (m *ProposalAnswer) Append(dst []byte) []byte {
 	for i := range m.Outcomes {
@@ -6115,7 +6104,7 @@ func (m *ProposalAnswer) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *ProposalAnswer) Decode(p []byte) error {
-	m.Reset()
+	*m = ProposalAnswer{Outcomes: m.Outcomes[:0], Receipts: m.Receipts[:0]}
 	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
 		return ErrMalformed
 	}

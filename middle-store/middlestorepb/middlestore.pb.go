@@ -53,9 +53,6 @@ type LookupRequest struct {
 	WholeImmunisations bool // also those that were withdrawn, and all their fields
 }
 
-// Reset empties the message and keeps its memory.
-func (m *LookupRequest) Reset() { *m = LookupRequest{Persons: m.Persons[:0], Seen: m.Seen.emptied()} }
-
 // Append encodes the message behind dst.
 func (m *LookupRequest) Append(dst []byte) []byte {
 	for i := range m.Persons {
@@ -94,7 +91,7 @@ func (m *LookupRequest) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *LookupRequest) Decode(p []byte) error {
-	m.Reset()
+	*m = LookupRequest{Persons: m.Persons[:0], Seen: m.Seen.emptied()}
 	if !m.read(reader{buf: p, end: len(p)}) {
 		return ErrMalformed
 	}
@@ -193,7 +190,7 @@ func (m *LookupResponse) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *LookupResponse) Decode(p []byte) error {
-	m.Reset()
+	*m = LookupResponse{Persons: m.Persons[:0], Marks: m.Marks.emptied(), Freshness: m.Freshness[:0], Who: m.Who[:0]}
 	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
 		return ErrMalformed
 	}
@@ -243,9 +240,6 @@ type ChangesRequest struct {
 	After uint64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *ChangesRequest) Reset() { *m = ChangesRequest{} }
-
 // Append encodes the message behind dst.
 func (m *ChangesRequest) Append(dst []byte) []byte {
 	if m.Epoch != 0 {
@@ -259,7 +253,7 @@ func (m *ChangesRequest) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *ChangesRequest) Decode(p []byte) error {
-	m.Reset()
+	*m = ChangesRequest{}
 	if !m.read(reader{buf: p, end: len(p)}) {
 		return ErrMalformed
 	}
@@ -288,11 +282,6 @@ type ChangesResponse struct {
 	Changed []uint32
 }
 
-// Reset empties the message and keeps its memory.
-func (m *ChangesResponse) Reset() {
-	*m = ChangesResponse{Head: LookupResponse{Persons: m.Head.Persons[:0], Marks: m.Head.Marks.emptied(), Freshness: m.Head.Freshness[:0], Who: m.Head.Who[:0]}, Changed: m.Changed[:0]}
-}
-
 // Append encodes the message behind dst.
 func (m *ChangesResponse) Append(dst []byte) []byte {
 	{
@@ -310,7 +299,7 @@ func (m *ChangesResponse) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *ChangesResponse) Decode(p []byte) error {
-	m.Reset()
+	*m = ChangesResponse{Head: LookupResponse{Persons: m.Head.Persons[:0], Marks: m.Head.Marks.emptied(), Freshness: m.Head.Freshness[:0], Who: m.Head.Who[:0]}, Changed: m.Changed[:0]}
 	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
 		return ErrMalformed
 	}
@@ -346,9 +335,6 @@ type PeopleRequest struct {
 	Immunisations bool  // as in LookupRequest
 }
 
-// Reset empties the message and keeps its memory.
-func (m *PeopleRequest) Reset() { *m = PeopleRequest{} }
-
 // Append encodes the message behind dst.
 func (m *PeopleRequest) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.After[:])
@@ -375,7 +361,7 @@ func (m *PeopleRequest) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *PeopleRequest) Decode(p []byte) error {
-	m.Reset()
+	*m = PeopleRequest{}
 	if !m.read(reader{buf: p, end: len(p)}) {
 		return ErrMalformed
 	}
@@ -412,9 +398,6 @@ type HistoryRequest struct {
 	Before int64 // `next` of the last page; 0: the first
 }
 
-// Reset empties the message and keeps its memory.
-func (m *HistoryRequest) Reset() { *m = HistoryRequest{} }
-
 // Append encodes the message behind dst.
 func (m *HistoryRequest) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
@@ -426,7 +409,7 @@ func (m *HistoryRequest) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *HistoryRequest) Decode(p []byte) error {
-	m.Reset()
+	*m = HistoryRequest{}
 	if !m.read(reader{buf: p, end: len(p)}) {
 		return ErrMalformed
 	}
@@ -454,11 +437,6 @@ type HistoryResponse struct {
 	Voided Person         // the page's void swabs, without a revision; the other results of its tubes, with one; and all withdrawn doses
 }
 
-// Reset empties the message and keeps its memory.
-func (m *HistoryResponse) Reset() {
-	*m = HistoryResponse{Page: LookupResponse{Persons: m.Page.Persons[:0], Marks: m.Page.Marks.emptied(), Freshness: m.Page.Freshness[:0], Who: m.Page.Who[:0]}, Voided: Person{Tubes: m.Voided.Tubes[:0], Doses: Doses{Doses: m.Voided.Doses.Doses[:0]}, Subjects: m.Voided.Subjects[:0], Assays: m.Voided.Assays[:0], Immunisations: Immunisations{Doses: m.Voided.Immunisations.Doses[:0]}}}
-}
-
 // Append encodes the message behind dst.
 func (m *HistoryResponse) Append(dst []byte) []byte {
 	{
@@ -477,7 +455,7 @@ func (m *HistoryResponse) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *HistoryResponse) Decode(p []byte) error {
-	m.Reset()
+	*m = HistoryResponse{Page: LookupResponse{Persons: m.Page.Persons[:0], Marks: m.Page.Marks.emptied(), Freshness: m.Page.Freshness[:0], Who: m.Page.Who[:0]}, Voided: Person{Tubes: m.Voided.Tubes[:0], Doses: Doses{Doses: m.Voided.Doses.Doses[:0]}, Subjects: m.Voided.Subjects[:0], Assays: m.Voided.Assays[:0], Immunisations: Immunisations{Doses: m.Voided.Immunisations.Doses[:0]}}}
 	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
 		return ErrMalformed
 	}
@@ -509,9 +487,6 @@ type PositivesRequest struct {
 	Cursor     Cursor // of the last response
 }
 
-// Reset empties the message and keeps its memory.
-func (m *PositivesRequest) Reset() { *m = PositivesRequest{Cursor: Cursor{}} }
-
 // Append encodes the message behind dst.
 func (m *PositivesRequest) Append(dst []byte) []byte {
 	if m.ReportedAt != 0 {
@@ -529,7 +504,7 @@ func (m *PositivesRequest) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *PositivesRequest) Decode(p []byte) error {
-	m.Reset()
+	*m = PositivesRequest{Cursor: Cursor{}}
 	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
 		return ErrMalformed
 	}
@@ -605,11 +580,6 @@ type PositivesResponse struct {
 	More    bool // if resumed: another page follows
 }
 
-// Reset empties the message and keeps its memory.
-func (m *PositivesResponse) Reset() {
-	*m = PositivesResponse{Positives: m.Positives[:0], Head: LookupResponse{Persons: m.Head.Persons[:0], Marks: m.Head.Marks.emptied(), Freshness: m.Head.Freshness[:0], Who: m.Head.Who[:0]}, Cursor: Cursor{}, Changed: m.Changed[:0], Updates: m.Updates[:0]}
-}
-
 // Append encodes the message behind dst.
 func (m *PositivesResponse) Append(dst []byte) []byte {
 	for i := range m.Positives {
@@ -645,7 +615,7 @@ func (m *PositivesResponse) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *PositivesResponse) Decode(p []byte) error {
-	m.Reset()
+	*m = PositivesResponse{Positives: m.Positives[:0], Head: LookupResponse{Persons: m.Head.Persons[:0], Marks: m.Head.Marks.emptied(), Freshness: m.Head.Freshness[:0], Who: m.Head.Who[:0]}, Cursor: Cursor{}, Changed: m.Changed[:0], Updates: m.Updates[:0]}
 	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
 		return ErrMalformed
 	}
@@ -759,9 +729,6 @@ type SwabsRequest struct {
 	Tubes []Positive // at most 200
 }
 
-// Reset empties the message and keeps its memory.
-func (m *SwabsRequest) Reset() { *m = SwabsRequest{Tubes: m.Tubes[:0]} }
-
 // Append encodes the message behind dst.
 func (m *SwabsRequest) Append(dst []byte) []byte {
 	for i := range m.Tubes {
@@ -773,7 +740,7 @@ func (m *SwabsRequest) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *SwabsRequest) Decode(p []byte) error {
-	m.Reset()
+	*m = SwabsRequest{Tubes: m.Tubes[:0]}
 	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
 		return ErrMalformed
 	}
@@ -799,9 +766,6 @@ type SwabsResponse struct {
 	Swabs []Swab
 }
 
-// Reset empties the message and keeps its memory.
-func (m *SwabsResponse) Reset() { *m = SwabsResponse{Swabs: m.Swabs[:0]} }
-
 // Append encodes the message behind dst.
 func (m *SwabsResponse) Append(dst []byte) []byte {
 	for i := range m.Swabs {
@@ -813,7 +777,7 @@ func (m *SwabsResponse) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *SwabsResponse) Decode(p []byte) error {
-	m.Reset()
+	*m = SwabsResponse{Swabs: m.Swabs[:0]}
 	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
 		return ErrMalformed
 	}
@@ -975,7 +939,7 @@ func (m *Person) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *Person) Decode(p []byte) error {
-	m.Reset()
+	*m = Person{Tubes: m.Tubes[:0], Doses: Doses{Doses: m.Doses.Doses[:0]}, Subjects: m.Subjects[:0], Assays: m.Assays[:0], Immunisations: Immunisations{Doses: m.Immunisations.Doses[:0]}}
 	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
 		return ErrMalformed
 	}
@@ -1479,9 +1443,6 @@ type CheckpointOpenRequest struct {
 	By string // name of the process that asks
 }
 
-// Reset empties the message and keeps its memory.
-func (m *CheckpointOpenRequest) Reset() { *m = CheckpointOpenRequest{} }
-
 // Append encodes the message behind dst.
 func (m *CheckpointOpenRequest) Append(dst []byte) []byte {
 	if len(m.By) > 0 {
@@ -1492,7 +1453,7 @@ func (m *CheckpointOpenRequest) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *CheckpointOpenRequest) Decode(p []byte) error {
-	m.Reset()
+	*m = CheckpointOpenRequest{}
 	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
 		return ErrMalformed
 	}
@@ -1519,9 +1480,6 @@ type CheckpointOpenResponse struct {
 	Layout uint32 // of the keys; a copy of another layout is of no use
 }
 
-// Reset empties the message and keeps its memory.
-func (m *CheckpointOpenResponse) Reset() { *m = CheckpointOpenResponse{Files: m.Files[:0]} }
-
 // Append encodes the message behind dst.
 func (m *CheckpointOpenResponse) Append(dst []byte) []byte {
 	if m.ID != 0 {
@@ -1542,7 +1500,7 @@ func (m *CheckpointOpenResponse) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *CheckpointOpenResponse) Decode(p []byte) error {
-	m.Reset()
+	*m = CheckpointOpenResponse{Files: m.Files[:0]}
 	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
 		return ErrMalformed
 	}
@@ -1610,9 +1568,6 @@ type CheckpointReadRequest struct {
 	Offset uint64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *CheckpointReadRequest) Reset() { *m = CheckpointReadRequest{} }
-
 // Append encodes the message behind dst.
 func (m *CheckpointReadRequest) Append(dst []byte) []byte {
 	if m.ID != 0 {
@@ -1629,7 +1584,7 @@ func (m *CheckpointReadRequest) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *CheckpointReadRequest) Decode(p []byte) error {
-	m.Reset()
+	*m = CheckpointReadRequest{}
 	if !m.read(reader{buf: p, end: len(p)}) {
 		return ErrMalformed
 	}
@@ -1658,9 +1613,6 @@ type CheckpointReadResponse struct {
 	CRC  uint32 // CRC-32C of data
 }
 
-// Reset empties the message and keeps its memory.
-func (m *CheckpointReadResponse) Reset() { *m = CheckpointReadResponse{} }
-
 // Append encodes the message behind dst.
 func (m *CheckpointReadResponse) Append(dst []byte) []byte {
 	if len(m.Data) > 0 {
@@ -1674,7 +1626,7 @@ func (m *CheckpointReadResponse) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *CheckpointReadResponse) Decode(p []byte) error {
-	m.Reset()
+	*m = CheckpointReadResponse{}
 	if !m.read(reader{buf: p, end: len(p)}) {
 		return ErrMalformed
 	}
@@ -1700,9 +1652,6 @@ type CheckpointCloseRequest struct {
 	ID uint64
 }
 
-// Reset empties the message and keeps its memory.
-func (m *CheckpointCloseRequest) Reset() { *m = CheckpointCloseRequest{} }
-
 // Append encodes the message behind dst.
 func (m *CheckpointCloseRequest) Append(dst []byte) []byte {
 	if m.ID != 0 {
@@ -1713,7 +1662,7 @@ func (m *CheckpointCloseRequest) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *CheckpointCloseRequest) Decode(p []byte) error {
-	m.Reset()
+	*m = CheckpointCloseRequest{}
 	if !m.read(reader{buf: p, end: len(p)}) {
 		return ErrMalformed
 	}

@@ -564,7 +564,7 @@ func (m *Registered) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *Registered) Decode(p []byte) error {
-	m.Reset()
+	*m = Registered{}
 	if p = m.readOrdered(p); len(p) == 0 {
 		return nil
 	}
@@ -876,7 +876,7 @@ func (m *LabReceived) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *LabReceived) Decode(p []byte) error {
-	m.Reset()
+	*m = LabReceived{}
 	if !m.read(reader{buf: p, end: len(p)}) {
 		return ErrMalformed
 	}
@@ -978,7 +978,7 @@ func (m *Resulted) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *Resulted) Decode(p []byte) error {
-	m.Reset()
+	*m = Resulted{}
 	if p = m.readOrdered(p); len(p) == 0 {
 		return nil
 	}
@@ -1144,7 +1144,7 @@ func (m *Amended) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *Amended) Decode(p []byte) error {
-	m.Reset()
+	*m = Amended{Result: Resulted{}}
 	if !m.read(reader{buf: p, end: len(p)}) {
 		return ErrMalformed
 	}
@@ -1449,7 +1449,7 @@ func (m *Submitted) Append(dst []byte) []byte {
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *Submitted) Decode(p []byte) error {
-	m.Reset()
+	*m = Submitted{}
 	if !m.read(reader{buf: p, end: len(p)}) {
 		return ErrMalformed
 	}

@@ -4,14 +4,11 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/alecthomas/kong"
-
-	"qianma/services/qianma/internal/office/officer"
 )
 
 func TestAVerbIsParsedWithoutTheOtherVerbs(t *testing.T) {
@@ -39,15 +36,17 @@ func TestSuggestionsAndTheManualKnowAllVerbs(t *testing.T) {
 	}
 }
 
-// Goal: kong finds an officer's client only when the command runs, so check that every command can provide it.
-func TestOfficersCommandsGetTheirClient(t *testing.T) {
-	takers := 0
+// Goal: kong finds a command's client only when the command runs, so check that every command can provide it.
+func TestCommandsGetTheirClient(t *testing.T) {
+	takers, providers := 0, map[string]string{"*officer.Client": "ProvideClient", "*access.connection": "ProvideConnection"}
 	for _, leaf := range kong.Must(new(commands), kong.Vars{"version": version}).Model.Leaves(false) {
 		command := leaf.Target.Addr()
-		if run := command.MethodByName("Run"); run.IsValid() && slices.Contains(slices.Collect(run.Type().Ins()), reflect.TypeFor[*officer.Client]()) {
-			takers++
-			if !command.MethodByName("ProvideClient").IsValid() {
-				t.Errorf("%s cannot provide its client", leaf.Path())
+		for parameter := range command.MethodByName("Run").Type().Ins() {
+			if provider, provided := providers[parameter.String()]; provided {
+				takers++
+				if !command.MethodByName(provider).IsValid() {
+					t.Errorf("%s cannot provide its %s", leaf.Path(), parameter)
+				}
 			}
 		}
 	}

@@ -23,6 +23,16 @@ func newOperation[T any](method, path string, body any) Operation[T] {
 	return operation.New[T]("display", method, path, body)
 }
 
+// Signers say who makes a decision.
+type Signers struct {
+	// Operator and Approver are staff numbers or accounts. Do not send personal names.
+	Operator string `json:"operator,omitzero"`
+	Approver string `json:"approver,omitzero"`
+
+	// Source is the GB/T 2260 code of their office.
+	Source string `json:"source,omitzero"`
+}
+
 // Acted defines model for Acted.
 type Acted struct {
 	// Act `reopened` takes back `done`.
@@ -90,22 +100,14 @@ type AreaCity struct {
 
 // AreaDeclaration defines model for AreaDeclaration.
 type AreaDeclaration struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
-
 	// Division A GB/T 2260 administrative division code.
 	Division Division `json:"division,omitzero"`
 
 	// From RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
 	From  Time      `json:"from,omitzero"`
 	Grade AreaGrade `json:"grade,omitzero"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
-	Shape    Shape    `json:"shape,omitzero"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	Shape Shape     `json:"shape,omitzero"`
+	Signers/* embedded */ `json:""`
 
 	// Until RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
 	Until Time   `json:"until,omitzero"`
@@ -119,21 +121,13 @@ type AreaDeclarations struct {
 
 // AreaEdition defines model for AreaEdition.
 type AreaEdition struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
-
 	// Confirm Accept the edition even if it has fewer than half as many areas as the previous edition.
-	Confirm bool `json:"confirm,omitzero"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator       `json:"operator,omitzero"`
-	Places   []EditionPlace `json:"places"`
+	Confirm bool           `json:"confirm,omitzero"`
+	Places  []EditionPlace `json:"places"`
 
 	// Published RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
 	Published Time `json:"published"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	Signers/* embedded */ `json:""`
 }
 
 // AreaGrade defines model for AreaGrade.
@@ -141,29 +135,15 @@ type AreaGrade = string
 
 // AreaLift defines model for AreaLift.
 type AreaLift struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
-	Reason   Sentence `json:"reason"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	Reason Sentence `json:"reason"`
+	Signers/* embedded */ `json:""`
 }
 
 // AreaRegrade defines model for AreaRegrade.
 type AreaRegrade struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator  `json:"approver,omitzero"`
-	Grade    AreaGrade `json:"grade,omitzero"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
-	Reason   Sentence `json:"reason"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	Grade  AreaGrade `json:"grade,omitzero"`
+	Reason Sentence  `json:"reason"`
+	Signers/* embedded */ `json:""`
 
 	// Until RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
 	Until Time `json:"until,omitzero"`
@@ -279,17 +259,10 @@ type EditionPlace struct {
 
 // Excuse defines model for Excuse.
 type Excuse struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
 	Document Document `json:"document,omitzero"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
 	Person   Person   `json:"person,omitzero"`
 	Reason   Sentence `json:"reason"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	Signers/* embedded */ `json:""`
 }
 
 // FactID defines model for FactID.
@@ -297,18 +270,11 @@ type FactID = string
 
 // Freeing Send exactly one of `document` and `person`. Without `restrictions`, all the source's restrictions are lifted, or only the restrictions that match `list` or `reference`.
 type Freeing struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
 	Evidence Sentence `json:"evidence"`
 	List     FactID   `json:"list,omitzero"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
 	Person   Person   `json:"person,omitzero"`
 	Reason   Sentence `json:"reason"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	Signers/* embedded */ `json:""`
 }
 
 // Grace Until `until`, a negative test may be `extra_hours` older than the province or a venue requires.
@@ -650,9 +616,6 @@ type Match struct {
 
 // Measure defines model for Measure.
 type Measure struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
-
 	// Cause Example: contact
 	Cause string `json:"cause,omitzero"`
 
@@ -662,21 +625,13 @@ type Measure struct {
 	Evidence Sentence `json:"evidence,omitzero"`
 
 	// From RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
-	From Time `json:"from,omitzero"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
-	Person   Person   `json:"person,omitzero"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	From   Time   `json:"from,omitzero"`
+	Person Person `json:"person,omitzero"`
+	Signers/* embedded */ `json:""`
 }
 
 // MeasureLift defines model for MeasureLift.
 type MeasureLift struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
-
 	// Cause Example: contact
 	Cause string `json:"cause,omitzero"`
 
@@ -684,14 +639,9 @@ type MeasureLift struct {
 	Disease  string   `json:"disease"`
 	Document Document `json:"document,omitzero"`
 	Evidence Sentence `json:"evidence"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
 	Person   Person   `json:"person,omitzero"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
-	Tube   string   `json:"tube,omitzero"`
+	Signers/* embedded */ `json:""`
+	Tube string `json:"tube,omitzero"`
 }
 
 // Measures defines model for Measures.
@@ -766,21 +716,13 @@ type Outbreak struct {
 
 // OutbreakDecision defines model for OutbreakDecision.
 type OutbreakDecision struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
-
 	// Disease Example: measles
 	Disease string `json:"disease"`
 
 	// Division A GB/T 2260 administrative division code.
 	Division Division `json:"division,omitzero"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
 	Reason   Sentence `json:"reason"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	Signers/* embedded */ `json:""`
 
 	// Until RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
 	Until Time `json:"until,omitzero"`
@@ -864,25 +806,15 @@ type RelatedList struct {
 
 // Release Send exactly one of `document` and `person`.
 type Release struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
-	Evidence Sentence `json:"evidence"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator     Operator `json:"operator,omitzero"`
+	Evidence     Sentence `json:"evidence"`
 	Person       Person   `json:"person,omitzero"`
 	Reason       Sentence `json:"reason"`
 	Restrictions []FactID `json:"restrictions"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	Signers/* embedded */ `json:""`
 }
 
 // Restriction Send exactly one of `document` and `person`. A manual restriction needs an approver other than the operator. A restriction that names a rule and its version needs no approver if its level, reason and duration match the rule.
 type Restriction struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
-
 	// At RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
 	At       Time     `json:"at,omitzero"`
 	Document Document `json:"document,omitzero"`
@@ -892,11 +824,8 @@ type Restriction struct {
 	From Time `json:"from,omitzero"`
 
 	// Level Defaults to the level that the active rule set specifies for the reason.
-	Level string `json:"level,omitzero"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
-	Person   Person   `json:"person,omitzero"`
+	Level  string `json:"level,omitzero"`
+	Person Person `json:"person,omitzero"`
 
 	// Reason The reason for a restriction. No other reasons are allowed.
 	Reason Cause `json:"reason"`
@@ -906,9 +835,7 @@ type Restriction struct {
 
 	// Scope `national`, `province` (the default) or a division code.
 	Scope string `json:"scope,omitzero"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	Signers/* embedded */ `json:""`
 
 	// Until Defaults to the duration that the active rule set specifies for the reason.
 	Until string `json:"until,omitzero"`
@@ -1214,12 +1141,6 @@ type Written struct {
 	} `json:"rows"`
 }
 
-// Holder defines model for Holder.
-type Holder = string
-
-// Include defines model for Include.
-type Include = string
-
 // Lang defines model for Lang.
 type Lang = string
 
@@ -1228,9 +1149,6 @@ type ListID = FactID
 
 // PersonQuery defines model for PersonQuery.
 type PersonQuery = Person
-
-// Place A GB/T 2260 administrative division code.
-type Place = Division
 
 // Seen defines model for Seen.
 type Seen = string
@@ -1269,17 +1187,10 @@ func FileAppeal(body FileAppealRequest) Operation[Written] {
 
 // AnswerAppealRequest is the request body of AnswerAppeal.
 type AnswerAppealRequest struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
-	Outcome  string   `json:"outcome"`
-	Person   Person   `json:"person,omitzero"`
-	Reason   Sentence `json:"reason,omitzero"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	Outcome string   `json:"outcome"`
+	Person  Person   `json:"person,omitzero"`
+	Reason  Sentence `json:"reason,omitzero"`
+	Signers/* embedded */ `json:""`
 }
 
 // AnswerAppeal is POST /v1/appeals/{appeal}/answer: decide, transfer or withdraw an appeal.
@@ -1577,15 +1488,6 @@ func CallClosingOff(body CallClosingOffRequest) Operation[Written] {
 type ShowCodeParams struct {
 	Person PersonQuery `json:"person"`
 
-	// Place The division in which the code is checked. If omitted, restrictions anywhere in the province affect the colour, as they do in every QR token.
-	Place Place `json:"place,omitzero"`
-
-	// Include Comma-separated extras. `offline` adds a token that is valid for a day and is marked as offline. `qr` adds an image of the token.
-	Include Include `json:"include,omitzero"`
-
-	// Holder The encrypted document from POST /v1/persons/resolve. With include=offline, the token then identifies its holder (QM2), so that an offline verifier can compare the token with an identity card.
-	Holder Holder `json:"holder,omitzero"`
-
 	// Lang The language of words and reasons.
 	Lang Lang `json:"lang,omitzero"`
 
@@ -1596,7 +1498,7 @@ type ShowCodeParams struct {
 // ShowCode is GET /v1/code: get a person's health code, with its reasons, data age and signed QR token.
 func ShowCode(params ShowCodeParams) Operation[json.RawMessage] {
 	path := "/v1/code"
-	path = operation.WithQuery(path, map[string]any{"person": params.Person, "place": params.Place, "include": params.Include, "holder": params.Holder, "lang": params.Lang, "seen": params.Seen})
+	path = operation.WithQuery(path, map[string]any{"person": params.Person, "lang": params.Lang, "seen": params.Seen})
 	return newOperation[json.RawMessage]("GET", path, nil)
 }
 
@@ -1718,13 +1620,8 @@ func TryDisease(body DiseaseDraft) Operation[DiseaseTrial] {
 
 // EnterTestRequest is the request body of EnterTest.
 type EnterTestRequest struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
 	Document Document `json:"document,omitzero"`
 	Evidence Sentence `json:"evidence"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
 	Outcome  string   `json:"outcome"`
 	Person   Person   `json:"person,omitzero"`
 	Pool     int      `json:"pool"`
@@ -1737,9 +1634,7 @@ type EnterTestRequest struct {
 
 	// SampledAt RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
 	SampledAt Time `json:"sampled_at"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	Signers/* embedded */ `json:""`
 }
 
 // EnterTest is POST /v1/entered-tests: enter another province's test from its report.
@@ -1750,17 +1645,10 @@ func EnterTest(body EnterTestRequest) Operation[Written] {
 
 // VoidEnteredTestRequest is the request body of VoidEnteredTest.
 type VoidEnteredTestRequest struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
 	Document Document `json:"document,omitzero"`
 	Evidence Sentence `json:"evidence"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
 	Person   Person   `json:"person,omitzero"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	Signers/* embedded */ `json:""`
 
 	// Tube The test's `tube` in GET /v1/record.
 	Tube string `json:"tube"`
@@ -1774,16 +1662,9 @@ func VoidEnteredTest(body VoidEnteredTestRequest) Operation[Written] {
 
 // EraseRequest is the request body of Erase.
 type EraseRequest struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
 	Document Document `json:"document,omitzero"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
 	Person   Person   `json:"person,omitzero"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	Signers/* embedded */ `json:""`
 }
 
 // Erase is POST /v1/erasures: erase a person's data under all linked documents.
@@ -2311,9 +2192,6 @@ func ShowPreservations() Operation[Preservations] {
 
 // PreserveRequest is the request body of Preserve.
 type PreserveRequest struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
-
 	// Case The file number of the case, at most 64 bytes.
 	Case     string   `json:"case"`
 	Document Document `json:"document,omitzero"`
@@ -2322,14 +2200,9 @@ type PreserveRequest struct {
 	Ends string `json:"ends,omitzero"`
 
 	// From RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
-	From Time `json:"from,omitzero"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
-	Person   Person   `json:"person,omitzero"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	From   Time   `json:"from,omitzero"`
+	Person Person `json:"person,omitzero"`
+	Signers/* embedded */ `json:""`
 
 	// Until RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
 	Until Time `json:"until,omitzero"`
@@ -2343,15 +2216,8 @@ func Preserve(body PreserveRequest) Operation[Written] {
 
 // LiftPreservationRequest is the request body of LiftPreservation.
 type LiftPreservationRequest struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
-	Order    string   `json:"order"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	Order string `json:"order"`
+	Signers/* embedded */ `json:""`
 }
 
 // LiftPreservation is POST /v1/preservations/lift: end a preservation order early.
@@ -2392,22 +2258,15 @@ func ReleaseBatch(body ReleaseBatchRequest) Operation[Written] {
 
 // ReleaseMatchingRequest is the request body of ReleaseMatching.
 type ReleaseMatchingRequest struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
 	Evidence Sentence `json:"evidence,omitzero"`
 
 	// Match Selects the active restrictions that match all the given fields.
 	Match Match `json:"match"`
 
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
-
 	// People The number of people that you expect to release. The request is rejected if the actual number differs.
 	People *int     `json:"people,omitzero"`
 	Reason Sentence `json:"reason,omitzero"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	Signers/* embedded */ `json:""`
 }
 
 // ReleaseMatchingResponse is the response of ReleaseMatching.
@@ -2490,17 +2349,9 @@ func ShowRetention() Operation[Retention] {
 
 // PublishPolicyRequest is the request body of PublishPolicy.
 type PublishPolicyRequest struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
-
 	// Days The retention period of each class, in days. An omitted class is kept indefinitely.
 	Days Periods `json:"days"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	Signers/* embedded */ `json:""`
 }
 
 // PublishPolicy is POST /v1/retention: publish the retention policy.
@@ -2560,9 +2411,6 @@ func ShowRounds() Operation[ShowRoundsResponse] {
 
 // CallRoundRequest is the request body of CallRound.
 type CallRoundRequest struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
-
 	// Closes RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
 	Closes Time `json:"closes"`
 
@@ -2571,13 +2419,8 @@ type CallRoundRequest struct {
 
 	// Opens RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
 	Opens Time `json:"opens"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
-	Title  Sentence `json:"title"`
+	Signers/* embedded */ `json:""`
+	Title Sentence `json:"title"`
 }
 
 // CallRound is POST /v1/rounds: call a round of mass testing for the residents of some divisions.
@@ -2588,15 +2431,8 @@ func CallRound(body CallRoundRequest) Operation[Written] {
 
 // EndRoundRequest is the request body of EndRound.
 type EndRoundRequest struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
-	Reason   Sentence `json:"reason"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	Reason Sentence `json:"reason"`
+	Signers/* embedded */ `json:""`
 }
 
 // EndRound is POST /v1/rounds/{round}/end: cancel a round.
@@ -2670,20 +2506,12 @@ func ShowRuleSets(params ShowRuleSetsParams) Operation[RuleSets] {
 
 // PublishRuleSetRequest is the request body of PublishRuleSet.
 type PublishRuleSetRequest struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
-
 	// At RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
 	At Time `json:"at,omitzero"`
 
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
-
 	// RuleSet The rules that determine colours. Unknown fields are rejected.
 	RuleSet RuleSet `json:"rule_set"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	Signers/* embedded */ `json:""`
 }
 
 // PublishRuleSet is POST /v1/rule-sets: publish a rule set with its effective date.
@@ -2716,25 +2544,17 @@ func PreviewRuleSet(params PreviewRuleSetParams, body PreviewRuleSetRequest) Ope
 
 // RevertRuleSetRequest is the request body of RevertRuleSet.
 type RevertRuleSetRequest struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
-
 	// At RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
 	At Time `json:"at,omitzero"`
 
 	// EffectiveFrom The rule set's start. If access control is enforced, it is required to choose between two rule sets with the same contested version.
 	EffectiveFrom string `json:"effective_from,omitzero"`
 
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
-
 	// RuleSet A rule set that is in force or scheduled.
 	//
 	// Example: guizhou@3
 	RuleSet string `json:"rule_set"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	Signers/* embedded */ `json:""`
 }
 
 // RevertRuleSet is POST /v1/rule-sets/withdrawal: revert a rule set.
@@ -2841,18 +2661,11 @@ func EndSessions(body EndSessionsRequest) Operation[EndSessionsResponse] {
 
 // SetAsideRequest is the request body of SetAside.
 type SetAsideRequest struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator `json:"approver,omitzero"`
 	Document Document `json:"document,omitzero"`
 	Evidence Sentence `json:"evidence"`
 	ID       FactID   `json:"id"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
 	Person   Person   `json:"person,omitzero"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	Signers/* embedded */ `json:""`
 }
 
 // SetAside is POST /v1/set-asides: disregard another province's measure or test.
@@ -2925,16 +2738,9 @@ func CheckDelivery(body Delivery) Operation[Written] {
 
 // NameSupplierRequest is the request body of NameSupplier.
 type NameSupplierRequest struct {
-	// Approver A staff number or account. Do not send a personal name.
-	Approver Operator     `json:"approver,omitzero"`
 	DueHours int          `json:"due_hours"`
 	Name     SupplierName `json:"name"`
-
-	// Operator A staff number or account. Do not send a personal name.
-	Operator Operator `json:"operator,omitzero"`
-
-	// Source A GB/T 2260 administrative division code.
-	Source Division `json:"source,omitzero"`
+	Signers/* embedded */ `json:""`
 
 	// Supplier Up to 32 lower-case letters, digits and hyphens.
 	Supplier string `json:"supplier"`

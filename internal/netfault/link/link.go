@@ -119,16 +119,6 @@ func (p *Proxy) Close() error {
 	return nil
 }
 
-// Addr is where the link to that listener can be dialled; "" if there is none.
-func (p *Proxy) Addr(to, kind string) string {
-	for _, g := range p.gates {
-		if g.To == to && g.Kind == kind {
-			return g.l.Addr().String()
-		}
-	}
-	return ""
-}
-
 func (p *Proxy) accept(g *gate) {
 	for {
 		c, err := g.l.Accept()

@@ -282,3 +282,13 @@ func TestControl(t *testing.T) {
 	}
 	http.DefaultClient.CloseIdleConnections()
 }
+
+// Addr is where the link to that listener can be dialled; "" if there is none.
+func (p *Proxy) Addr(to, kind string) string {
+	for _, g := range p.gates {
+		if g.To == to && g.Kind == kind {
+			return g.l.Addr().String()
+		}
+	}
+	return ""
+}

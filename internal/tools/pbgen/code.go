@@ -119,7 +119,7 @@ func (w *writer) message(m protoreflect.MessageDescriptor) {
 		w.member(f)
 	}
 	w.p("}")
-	if w.hasDecode(m) || w.reused[m.Name()] {
+	if w.reused[m.Name()] || slices.Contains(w.alone, name) {
 		w.p("\n// Reset empties the message and keeps its memory.\nfunc (m *%s) Reset() { *m = %s }", name, w.empty(m, "m"))
 	}
 	w.p("\n// Append encodes the message behind dst.\nfunc (m *%s) Append(dst []byte) []byte {", name)
@@ -149,7 +149,7 @@ func (w *writer) hasDecode(m protoreflect.MessageDescriptor) bool {
 
 func (w *writer) decodeMethod(m protoreflect.MessageDescriptor) {
 	w.p("\n// Decode reads the message, into the memory that m holds. Its byte slices alias p.")
-	w.p("func (m *%s) Decode(p []byte) error {\nm.Reset()", m.Name())
+	w.p("func (m *%s) Decode(p []byte) error {\n*m = %s", m.Name(), w.empty(m, "m"))
 	if slices.Contains(w.frequent, string(m.Name())) {
 		w.p("if p = m.readOrdered(p); len(p) == 0 {\nreturn nil\n}")
 	}

@@ -135,6 +135,7 @@
   - {target: "$.components.schemas.Written.properties['receipt','receipts','terms','changes','conflict']", remove: true}
 
   # No caller sends these.
+  - {target: "$.paths['/v1/code'].get.parameters[?match(@['$ref'], '.*/(Holder|Include|Place)')]", remove: true}
   - {target: "$.paths['/v1/tasks'].get.parameters[?@.name != 'kind']", remove: true}
   - {target: "$.paths['/v1/appeals'].get.parameters[?match(@.name, '(after|counts|division)')]", remove: true}
   - {target: "$.paths['/v1/appeals'].post.requestBody..properties['at','declarant','division','joined','reference','restriction','sampled_at','tube','urgent']", remove: true}
@@ -154,3 +155,10 @@
   - {target: "$.paths['/v1/lists'].get.parameters[?match(@.name, 'limit')]", remove: true}
   - {target: "$.paths['/v1/vehicles/office'].get.parameters[?match(@.name, '(limit|pass)')]", remove: true}
   - {target: "$.paths['/v1/figures'].get.parameters[?match(@.name, 'days')]", remove: true}
+
+  # Every decision names its signers with the same three fields, so its Go type embeds Signers.
+  # The generator has no embedded fields: a name with an empty type and tag makes one.
+  - target: "$..[?@.operator['$ref'] && @.approver['$ref'] && @.source['$ref']]"
+    update:
+      signers: {x-go-type: "/* embedded */", x-oapi-codegen-extra-tags: {json: ""}}
+  - {target: "$..[?@.signers['x-go-type']]['approver','operator','source']", remove: true}

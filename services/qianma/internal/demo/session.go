@@ -1,6 +1,7 @@
 package demo
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -77,7 +78,7 @@ func timestamp(t time.Time) string { return t.Format(time.RFC3339Nano) }
 // The idempotency key is the request's digest, so a later run repeats it.
 func (u user) write(ctx context.Context, op operation) (location string, err error) {
 	request := op.Request()
-	raw, err := json.Marshal(request.Body)
+	raw, err := sortedJSON(request.Body)
 	if err != nil {
 		return "", err
 	}
@@ -93,6 +94,16 @@ func (u user) write(ctx context.Context, op operation) (location string, err err
 		return "", err
 	}
 	return res.Header.Get("Location"), checkAccepted(receipt)
+}
+
+// sortedJSON encodes a body with its fields in alphabetical order, so that its key does not depend on its Go type.
+func sortedJSON(body any) ([]byte, error) {
+	var fields map[string]json.RawMessage
+	raw, err := json.Marshal(body)
+	if err = cmp.Or(err, json.Unmarshal(raw, &fields)); err != nil {
+		return nil, err
+	}
+	return json.Marshal(fields)
 }
 
 // decide sends an operation that needs two people, as the caller first. The

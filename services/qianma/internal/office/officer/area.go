@@ -65,8 +65,7 @@ func (c *declareArea) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	body := displayapi.AreaDeclaration{Words: c.Words, Division: terms.Division, Grade: terms.Grade, From: terms.From, Until: terms.Until}
-	body.Operator, body.Approver, body.Source = c.signers()
+	body := displayapi.AreaDeclaration{Words: c.Words, Division: terms.Division, Grade: terms.Grade, From: terms.From, Until: terms.Until, Signers: c.signers()}
 	if c.Shape != "" {
 		text, err := textfile.Read(c.Shape)
 		if err != nil {
@@ -99,16 +98,14 @@ func (c *regradeArea) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	body := displayapi.AreaRegrade{Reason: c.Reason, Grade: terms.Grade, Until: terms.Until}
-	body.Operator, body.Approver, body.Source = c.signers()
+	body := displayapi.AreaRegrade{Reason: c.Reason, Grade: terms.Grade, Until: terms.Until, Signers: c.signers()}
 	return c.write(ctx, out, displayapi.RegradeArea(c.Area, body), "the area is regraded")
 }
 
 type liftArea struct{ areaChange }
 
 func (c *liftArea) Run(ctx context.Context, out *term.Output) error {
-	body := displayapi.AreaLift{Reason: c.Reason}
-	body.Operator, body.Approver, body.Source = c.signers()
+	body := displayapi.AreaLift{Reason: c.Reason, Signers: c.signers()}
 	return c.write(ctx, out, displayapi.LiftArea(c.Area, body), "the area is lifted; residents who are on a list stay on it until they are released")
 }
 

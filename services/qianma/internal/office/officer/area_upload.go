@@ -99,8 +99,7 @@ func (c *UploadAreas) read() (*areafile.File, error) {
 // editionOf builds the request for a national version, and prints its summary.
 func (c *UploadAreas) editionOf(out *term.Output, e *areafile.Edition) areaRequest {
 	grades, cities := map[string]int{}, map[string]bool{}
-	body := displayapi.AreaEdition{Published: e.Published.Format(time.RFC3339Nano), Places: []displayapi.EditionPlace{}, Confirm: c.Confirm}
-	body.Operator, body.Approver, body.Source = c.signers()
+	body := displayapi.AreaEdition{Published: e.Published.Format(time.RFC3339Nano), Places: []displayapi.EditionPlace{}, Confirm: c.Confirm, Signers: c.signers()}
 	for _, p := range e.Places {
 		body.Places = append(body.Places, displayapi.EditionPlace{
 			Province: p.Province, City: p.City, County: p.County, Division: p.Division, Grade: p.Grade, Count: p.Count, Words: p.Words,
@@ -124,8 +123,7 @@ func (c *UploadAreas) rowsOf(out *term.Output, all []areafile.Row) (req areaRequ
 			out.Printf("%s: %s\n  %s\n", name, r.Message, r.Fix)
 			continue
 		}
-		row := displayapi.AreaDeclaration{Division: a.Division, Words: a.Words, Grade: a.Grade, From: a.From, Until: a.Until, Shape: a.Shape}
-		row.Operator, row.Approver, row.Source = c.signers()
+		row := displayapi.AreaDeclaration{Division: a.Division, Words: a.Words, Grade: a.Grade, From: a.From, Until: a.Until, Shape: a.Shape, Signers: c.signers()}
 		body.Rows, req.rows = append(body.Rows, row), append(req.rows, name)
 		if c.Preview {
 			out.Printf("%s  %s  %s to %s  %s\n", cmp.Or(a.Division, "-"), a.Grade, a.From, a.Until, a.Words)

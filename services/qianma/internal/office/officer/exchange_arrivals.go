@@ -51,7 +51,7 @@ type setAside struct {
 func (c *setAside) Run(ctx context.Context, out *term.Output) error {
 	body := displayapi.SetAsideRequest{ID: c.ID, Evidence: c.Evidence}
 	body.Person, body.Document = c.identify(c.Who)
-	body.Operator, body.Approver, body.Source = c.signers()
+	body.Signers = c.signers()
 	return c.write(ctx, out, displayapi.SetAside(body), "it does not count in this province")
 }
 

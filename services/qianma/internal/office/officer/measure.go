@@ -123,8 +123,7 @@ type imposeMeasure struct {
 }
 
 func (c *imposeMeasure) Run(ctx context.Context, out *term.Output) (err error) {
-	body := displayapi.Measure{Disease: c.Disease, Cause: c.Cause, Evidence: c.Evidence}
-	body.Operator, body.Approver, body.Source = c.signers()
+	body := displayapi.Measure{Disease: c.Disease, Cause: c.Cause, Evidence: c.Evidence, Signers: c.signers()}
 	if c.From != "" {
 		if body.From, err = sheet.Measures.Cell("from", c.From, moment.Zone); err != nil {
 			return problem.New(problem.Invalid, "--from: "+problem.From(err).Message, problem.From(err).Fix)
@@ -158,8 +157,7 @@ func (c *liftMeasure) Run(ctx context.Context, out *term.Output) error {
 	if err := c.checkSubject(); err != nil {
 		return err
 	}
-	body := displayapi.MeasureLift{Disease: c.Disease, Cause: c.Cause, Tube: c.Tube, Evidence: c.Evidence}
-	body.Operator, body.Approver, body.Source = c.signers()
+	body := displayapi.MeasureLift{Disease: c.Disease, Cause: c.Cause, Tube: c.Tube, Evidence: c.Evidence, Signers: c.signers()}
 	if c.File == "" {
 		body.Person, body.Document = c.identify(c.Who)
 		return c.write(ctx, out, displayapi.LiftMeasures(body), "it is lifted")

@@ -27,8 +27,7 @@ type outbreakDecision struct {
 
 // decide sends the decision. until is empty for an ending.
 func (c *outbreakDecision) decide(ctx context.Context, out *term.Output, operation func(displayapi.OutbreakDecision) writeOperation, until, done string) (err error) {
-	body := displayapi.OutbreakDecision{Disease: c.Disease, Reason: c.Reason, Division: c.Division}
-	body.Operator, body.Approver, body.Source = c.signers()
+	body := displayapi.OutbreakDecision{Disease: c.Disease, Reason: c.Reason, Division: c.Division, Signers: c.signers()}
 	if county, err := sheet.RiskAreas.Cell("division", c.Division, moment.Zone); err == nil && county != "" {
 		body.Division = county
 	}

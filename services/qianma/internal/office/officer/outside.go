@@ -34,7 +34,7 @@ type enterTest struct {
 func (c *enterTest) Run(ctx context.Context, out *term.Output) (err error) {
 	body := displayapi.EnterTestRequest{Province: c.Province, Outcome: c.Outcome, Pool: int(c.Pool), Evidence: c.Evidence}
 	body.Person, body.Document = c.identify(c.Who)
-	body.Operator, body.Approver, body.Source = c.signers()
+	body.Signers = c.signers()
 	if body.SampledAt, err = timeFlag("--sampled", c.Sampled); err != nil {
 		return err
 	}
@@ -57,7 +57,7 @@ const enteredMark = "#"
 func (c *voidEntered) Run(ctx context.Context, out *term.Output) error {
 	body := displayapi.VoidEnteredTestRequest{Tube: enteredMark + strings.TrimPrefix(c.Tube, enteredMark), Evidence: c.Evidence}
 	body.Person, body.Document = c.identify(c.Who)
-	body.Operator, body.Approver, body.Source = c.signers()
+	body.Signers = c.signers()
 	return c.write(ctx, out, displayapi.VoidEnteredTest(body), "the test is void")
 }
 

@@ -47,8 +47,7 @@ func (c *relaxRules) Run(ctx context.Context, out *term.Output) error {
 	draft["version"], draft["effective_from"] = latestVersion(all)+1, now.Format(time.RFC3339)
 	draft["grace"] = map[string]any{"extra_hours": c.ExtraHours, "until": until}
 
-	var body displayapi.PublishRuleSetRequest
-	body.Operator, body.Approver, body.Source = c.signers()
+	body := displayapi.PublishRuleSetRequest{Signers: c.signers()}
 	if body.RuleSet, err = json.Marshal(draft); err != nil {
 		return err
 	}

@@ -158,8 +158,7 @@ func (c *publishPolicy) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	body := displayapi.PublishPolicyRequest{Days: days}
-	body.Operator, body.Approver, body.Source = c.signers()
+	body := displayapi.PublishPolicyRequest{Days: days, Signers: c.signers()}
 	return c.write(ctx, out, displayapi.PublishPolicy(body), "the policy is published")
 }
 
@@ -174,8 +173,7 @@ type preserve struct {
 }
 
 func (c *preserve) Run(ctx context.Context, out *term.Output) error {
-	body := displayapi.PreserveRequest{Case: c.Case, From: c.From, Until: c.Until, Ends: c.Ends}
-	body.Operator, body.Approver, body.Source = c.signers()
+	body := displayapi.PreserveRequest{Case: c.Case, From: c.From, Until: c.Until, Ends: c.Ends, Signers: c.signers()}
 	if c.Who != "" {
 		body.Person, body.Document = c.identify(c.Who)
 	}
@@ -198,8 +196,7 @@ type liftOrder struct {
 }
 
 func (c *liftOrder) Run(ctx context.Context, out *term.Output) error {
-	body := displayapi.LiftPreservationRequest{Order: c.Order}
-	body.Operator, body.Approver, body.Source = c.signers()
+	body := displayapi.LiftPreservationRequest{Order: c.Order, Signers: c.signers()}
 	return c.write(ctx, out, displayapi.LiftPreservation(body), "the order is lifted: what it alone kept goes with the next sweep")
 }
 
@@ -214,6 +211,6 @@ type Erase struct {
 func (c *Erase) Run(ctx context.Context, out *term.Output) error {
 	var body displayapi.EraseRequest
 	body.Person, body.Document = c.identify(c.Who)
-	body.Operator, body.Approver, body.Source = c.signers()
+	body.Signers = c.signers()
 	return c.write(ctx, out, displayapi.Erase(body), "the person is erased")
 }

@@ -46,8 +46,7 @@ func (c *callRound) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	body := displayapi.CallRoundRequest{Title: c.Title, Divisions: c.Division, Opens: opens.Format(time.RFC3339Nano), Closes: closes.Format(time.RFC3339Nano)}
-	body.Operator, body.Approver, body.Source = c.signers()
+	body := displayapi.CallRoundRequest{Title: c.Title, Divisions: c.Division, Opens: opens.Format(time.RFC3339Nano), Closes: closes.Format(time.RFC3339Nano), Signers: c.signers()}
 	return c.write(ctx, out, displayapi.CallRound(body), "the round is called; qianma round show gives its id")
 }
 
@@ -58,8 +57,7 @@ type endRound struct {
 }
 
 func (c *endRound) Run(ctx context.Context, out *term.Output) error {
-	body := displayapi.EndRoundRequest{Reason: c.Reason}
-	body.Operator, body.Approver, body.Source = c.signers()
+	body := displayapi.EndRoundRequest{Reason: c.Reason, Signers: c.signers()}
 	return c.write(ctx, out, displayapi.EndRound(c.Round, body), "the round is called off; a list of it that is in force stays until it is withdrawn")
 }
 
@@ -127,7 +125,7 @@ func (c *excuseRound) Run(ctx context.Context, out *term.Output) error {
 	}
 	for i := range rows {
 		rows[i].Reason = c.Reason
-		rows[i].Operator, rows[i].Approver, rows[i].Source = c.signers()
+		rows[i].Signers = c.signers()
 	}
 	display, err := c.ProvideClient(ctx)
 	if err != nil {

@@ -202,8 +202,8 @@ type signerFlags struct {
 	Source   string `help:"Division that decides; by default from the access token." placeholder:"CODE"`
 }
 
-func (s *signerFlags) signers() (operator, approver, source string) {
-	return s.Operator, s.Approver, s.Source
+func (s *signerFlags) signers() displayapi.Signers {
+	return displayapi.Signers{Operator: s.Operator, Approver: s.Approver, Source: s.Source}
 }
 
 type publishRules struct {
@@ -239,8 +239,7 @@ func (c *publishRules) Run(ctx context.Context, out *term.Output, client *Client
 	}
 	draft["version"] = json.RawMessage(strconv.Itoa(version + 1))
 	draft["effective_from"] = json.RawMessage(strconv.Quote(begins.UTC().Format(time.RFC3339)))
-	var body displayapi.PublishRuleSetRequest
-	body.Operator, body.Approver, body.Source = c.signers()
+	body := displayapi.PublishRuleSetRequest{Signers: c.signers()}
 	if body.RuleSet, err = json.Marshal(draft); err != nil {
 		return err
 	}
@@ -267,8 +266,7 @@ type takeBack struct {
 
 // Run takes a rule set back.
 func (c *takeBack) Run(ctx context.Context, out *term.Output, client *Client) error {
-	body := displayapi.RevertRuleSetRequest{RuleSet: c.RuleSet}
-	body.Operator, body.Approver, body.Source = c.signers()
+	body := displayapi.RevertRuleSetRequest{RuleSet: c.RuleSet, Signers: c.signers()}
 	if c.From != "" {
 		all, err := client.ruleSets(ctx)
 		if err != nil {

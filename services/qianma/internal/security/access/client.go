@@ -24,6 +24,13 @@ func open(ctx context.Context, f province.Flags, as ...access.Role) (*connection
 	return &connection{p, as, askMax}, err
 }
 
+// connectionFlags belong to a command whose Run takes a *connection, which kong gets from ProvideConnection.
+type connectionFlags struct{ province.Flags }
+
+func (f connectionFlags) ProvideConnection(ctx context.Context) (*connection, error) {
+	return open(ctx, f.Flags)
+}
+
 // client returns a client for a carrier; "": for any.
 func (h *connection) client(carrier string) *client.Client {
 	return h.province.API(carrier, h.timeout, h.as...)

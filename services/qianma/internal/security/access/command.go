@@ -13,7 +13,6 @@ import (
 	"qianma/cluster/problem"
 	"qianma/internal/api/nodeapi"
 	"qianma/services/qianma/internal/cli/term"
-	"qianma/services/qianma/internal/province"
 )
 
 // Command is `qianma access`.
@@ -35,14 +34,10 @@ type Command struct {
 	Approve   approveCommand   `cmd:"" help:"Approve what another person proposed, or withdraw it."`
 }
 
-type showCommand struct{ province.Flags }
+type showCommand struct{ connectionFlags }
 
 // Run asks one process of each carrier.
-func (c *showCommand) Run(ctx context.Context, out *term.Output) error {
-	h, err := open(ctx, c.Flags)
-	if err != nil {
-		return err
-	}
+func (c *showCommand) Run(ctx context.Context, out *term.Output, h *connection) (err error) {
 	for _, carrier := range h.province.Names() {
 		var self desk.Self
 		if failed := nodeapi.ShowAccess().TryInto(ctx, h.client(carrier), &self); failed != nil {

@@ -12,16 +12,12 @@ import (
 )
 
 type enrolCommand struct {
-	province.Flags
+	connectionFlags
 	Code string `arg:"" help:"The one-time code that 'qianma access grant' printed."`
 	Out  string `required:"" help:"Directory for the key and the access token." type:"path" placeholder:"DIR"`
 }
 
-func (c *enrolCommand) Run(ctx context.Context, out *term.Output) error {
-	h, err := open(ctx, c.Flags)
-	if err != nil {
-		return err
-	}
+func (c *enrolCommand) Run(ctx context.Context, out *term.Output, h *connection) error {
 	pass, err := enrolment.Redeem(ctx, h.client(""), c.Code, c.Out)
 	if err != nil {
 		return err

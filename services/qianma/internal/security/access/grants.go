@@ -14,21 +14,16 @@ import (
 	"qianma/cluster/problem"
 	"qianma/internal/api/nodeapi"
 	"qianma/services/qianma/internal/cli/term"
-	"qianma/services/qianma/internal/province"
 )
 
 type listCommand struct {
-	province.Flags
+	connectionFlags
 	Principal string `arg:"" optional:"" help:"Only what this principal was granted, or the grant with this id."`
 	State     string `help:"Only those that are waiting, refused, granted, enrolled, ended, revoked, distrusted or excluded." placeholder:"STATE"`
 	Role      string `help:"Only those with this role." placeholder:"ROLE"`
 }
 
-func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
-	h, err := open(ctx, c.Flags)
-	if err != nil {
-		return err
-	}
+func (c *listCommand) Run(ctx context.Context, out *term.Output, h *connection) error {
 	return h.list(ctx, out, nodeapi.ShowGrantsParams{Principal: c.Principal, State: c.State, Role: c.Role})
 }
 
@@ -75,7 +70,7 @@ func state(g access.Grant) string {
 }
 
 type grantCommand struct {
-	province.Flags
+	connectionFlags
 	Principal string    `arg:"" help:"Name that stays the same for this person or device."`
 	Role      []string  `required:"" help:"booth, lab, officer, approver, gate, citizen, auditor, operator, sre, rules, group, community, feeder, realname or metrics. Repeatable." placeholder:"ROLE"`
 	Division  string    `help:"Territory: the code of GB/T 2260, such as 520103. Else all of the province." placeholder:"CODE"`
@@ -87,11 +82,7 @@ type grantCommand struct {
 	NewDivision bool `help:"The division is not known yet, such as a new county or a development zone. This grant makes it known."`
 }
 
-func (c *grantCommand) Run(ctx context.Context, out *term.Output) error {
-	h, err := open(ctx, c.Flags)
-	if err != nil {
-		return err
-	}
+func (c *grantCommand) Run(ctx context.Context, out *term.Output, h *connection) error {
 	origin, err := c.Link.origin(ctx, h)
 	if err != nil {
 		return err
@@ -118,15 +109,11 @@ func (c *grantCommand) Run(ctx context.Context, out *term.Output) error {
 }
 
 type confirmCommand struct {
-	province.Flags
+	connectionFlags
 	Grant string `arg:"" help:"Its id, from 'qianma access list --state waiting'."`
 }
 
-func (c *confirmCommand) Run(ctx context.Context, out *term.Output) error {
-	h, err := open(ctx, c.Flags)
-	if err != nil {
-		return err
-	}
+func (c *confirmCommand) Run(ctx context.Context, out *term.Output, h *connection) error {
 	if _, err := nodeapi.ConfirmGrant(nodeapi.ConfirmGrantRequest{Grant: c.Grant}).Try(ctx, h.client("")); err != nil {
 		return err
 	}
@@ -135,7 +122,7 @@ func (c *confirmCommand) Run(ctx context.Context, out *term.Output) error {
 }
 
 type revokeCommand struct {
-	province.Flags
+	connectionFlags
 	What    string `arg:"" help:"A grant, or a principal."`
 	Reason  string `help:"Why." placeholder:"TEXT"`
 	NoGrant bool   `help:"The principal has access tokens without a grant, such as a citizen who signed in at the provider."`
@@ -143,11 +130,7 @@ type revokeCommand struct {
 
 // Run sends the revocation to each carrier, so that a partition delays neither. It returns an error if a
 // carrier is unreachable and some of its processes lack the revocation.
-func (c *revokeCommand) Run(ctx context.Context, out *term.Output) error {
-	h, err := open(ctx, c.Flags)
-	if err != nil {
-		return err
-	}
+func (c *revokeCommand) Run(ctx context.Context, out *term.Output, h *connection) (err error) {
 	var answers []nodeapi.RevokeResponse
 	var failures []error
 	carriers := h.province.Names()

@@ -15,7 +15,7 @@ import (
 )
 
 type loginCommand struct {
-	province.Flags
+	connectionFlags
 	Out  string `required:"" help:"Directory for the access token." type:"path" placeholder:"DIR"`
 	Role string `help:"The role to act in, if you have several grants." placeholder:"ROLE"`
 }
@@ -27,11 +27,7 @@ const (
 )
 
 // Run listens on loopback for the browser that comes back from the identity provider.
-func (c *loginCommand) Run(ctx context.Context, out *term.Output) error {
-	h, err := open(ctx, c.Flags)
-	if err != nil {
-		return err
-	}
+func (c *loginCommand) Run(ctx context.Context, out *term.Output, h *connection) error {
 	h.timeout = providerMax
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
