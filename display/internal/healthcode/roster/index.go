@@ -183,12 +183,17 @@ func (r *Roster) entriesOf(v machine.Reader, lists *core.ListBatch, p identity.P
 		h.ReleasedAt = 0
 		rows = append(rows, h)
 	}
+	homes := map[clues]string{}
 	for _, h := range rows {
 		released := h.ReleasedAt != 0 && len(s.Joins) == 0
 		if h.Fact.Until <= now || released {
 			continue
 		}
-		t := traitsOf(&h, r.stableHome(v, s, &h))
+		told := cluesOf(v, s, &h)
+		if _, known := homes[told]; !known {
+			homes[told] = r.stableHome(v, s, told)
+		}
+		t := traitsOf(&h, homes[told])
 		if list := cmp.Or(h.List, h.Matched); list == (displaypb.ID{}) {
 			t.table = ""
 		} else if opened := lists.Opening(list); opened != nil {
@@ -201,7 +206,7 @@ func (r *Roster) entriesOf(v machine.Reader, lists *core.ListBatch, p identity.P
 
 // stableHome returns the person's home, or anywhere if the home could change unnoticed. The index is not told
 // when a linked document gets an application, or when a zone outside the list of divisions becomes known.
-func (r *Roster) stableHome(v machine.Reader, s *rules.State, h *rules.Held) string {
+func (r *Roster) stableHome(v machine.Reader, s *rules.State, told clues) string {
 	if len(s.Joins) > 0 {
 		return anywhere
 	}
@@ -210,7 +215,7 @@ func (r *Roster) stableHome(v machine.Reader, s *rules.State, h *rules.Held) str
 		allListed = allListed && access.IsListed(division)
 		return true
 	}
-	home, _ := homeBy(r.core, check, v, s, h) // only reads of linked documents can fail
+	home, _ := homeBy(r.core, check, v, s, told) // only reads of linked documents can fail
 	if !allListed {
 		return anywhere
 	}

@@ -145,26 +145,38 @@ func (r *Roster) Tests(ctx context.Context, people []identity.Person) []Tested {
 // A household register comes after a lead, and after a county that restricts the person as a case: both have met
 // the person. Other provinces and unknown counties are ignored. The code of a city or province can only narrow the office.
 func Home(c *core.Core, r machine.Reader, s *rules.State, h *rules.Held) (string, error) {
-	return homeBy(c, c.Knows, r, s, h)
+	return homeBy(c, c.Knows, r, s, cluesOf(r, s, h))
+}
+
+// clues are what a restriction tells of its person's home. Unchanged versions of a row have equal clues.
+type clues struct {
+	person                 displaypb.Person
+	office, address, found string // the imposing office, the address in the list's row, and where a lead found the person
+	isCase                 bool
+	began                  int64
+}
+
+func cluesOf(r machine.Reader, s *rules.State, h *rules.Held) clues {
+	told := clues{person: h.Fact.Person, office: h.Fact.Source, found: foundIn(r, s, h), isCase: core.IsCase(h.Fact.Cause), began: core.Began(s, h)}
+	if h.List != (displaypb.ID{}) {
+		told.address = rowDivision(r, s, h)
+	}
+	return told
 }
 
 // homeBy is Home with a custom test of whether a division is known.
-func homeBy(c *core.Core, knows func(string) bool, r machine.Reader, s *rules.State, h *rules.Held) (string, error) {
-	office := h.Fact.Source
-	if h.List != (displaypb.ID{}) {
-		division := rowDivision(r, s, h)
-		if division != "" && knows(division) && inProvince(c, division, office) {
-			if core.NamesCounty(division) {
-				return division, nil
-			}
-			office = narrowed(office, division)
+func homeBy(c *core.Core, knows func(string) bool, r machine.Reader, s *rules.State, told clues) (string, error) {
+	office, met := told.office, told.isCase
+	if told.address != "" && knows(told.address) && inProvince(c, told.address, office) {
+		if core.NamesCounty(told.address) {
+			return told.address, nil
 		}
+		office = narrowed(office, told.address)
 	}
-	met := core.IsCase(h.Fact.Cause)
-	if found := foundIn(r, s, h); core.NamesCounty(found) && knows(found) && SameProvince(found, office) {
-		office, met = found, true
+	if core.NamesCounty(told.found) && knows(told.found) && SameProvince(told.found, office) {
+		office, met = told.found, true
 	}
-	return homeAtBy(c, knows, r, s, h.Fact.Person, core.Began(s, h), office, met)
+	return homeAtBy(c, knows, r, s, told.person, told.began, office, met)
 }
 
 // inProvince reports whether a division in an office's list lies in this province.
