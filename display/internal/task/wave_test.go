@@ -241,6 +241,26 @@ func TestMissedChangesCostOneReadOfEachOutdatedTube(t *testing.T) {
 	}
 }
 
+// These stores resume no cursor, so every step misses changes, and the recheck cannot end. The pass must, so that
+// the job pauses.
+func TestAPassEndsWhileChangesAreMissed(t *testing.T) {
+	g := NewEnforced(t)
+	for i := range 2 * pb.MaxSwabTubes {
+		tube := Tested(pb.OutcomePositive, 1, 8*time.Hour)
+		tube.Tube = fmt.Sprint("T", i)
+		g.Stores.Know(oneOfMany(i), pb.Person{Tubes: []pb.Tube{tube}})
+	}
+	step := g.API.Internals().JobsNamed("positives")[0].Begin()
+	for range 20 {
+		if done, err := step(t.Context()); err != nil {
+			t.Fatal(err)
+		} else if done {
+			return
+		}
+	}
+	t.Error("the pass does not end")
+}
+
 // BenchmarkWave has a carrier's three displays find the tasks of positive pools of ten, which arrive among more
 // tests than a middle store names. The jobs do not rest, and the CPU includes that of the simulated stores.
 func BenchmarkWave(b *testing.B) {

@@ -38,6 +38,8 @@ type follower struct {
 	marks   pb.Marks // how far the middle store has been followed
 	// rechecked has the hashed names of the tubes that were read or copied since the recheck began.
 	rechecked map[uint64]bool
+	// missedAgain says that a recheck under way was begun anew, and has had no batch since.
+	missedAgain bool
 
 	askLeaderFrom time.Duration // by Clock.Elapsed
 }
@@ -319,7 +321,7 @@ func (f *follower) markChanged(subjects []uint32) error {
 }
 
 // readNext reads one batch of tubes. If the batch has room to spare, the recheck or the walk fills it. The
-// pass is done when only the walk is left.
+// pass is done when only the walk is left. It also ends while changes keep being missed, since no recheck could end then.
 func (f *follower) readNext(ctx context.Context) (done bool, err error) {
 	now := f.reader.Now()
 	names, err := f.store.ToRead(now, pb.MaxSwabTubes)
@@ -336,7 +338,8 @@ func (f *follower) readNext(ctx context.Context) (done bool, err error) {
 			return false, err
 		}
 		err := f.recheck(ctx, room, wave)
-		return !f.isRechecking(), err
+		done, f.missedAgain = f.missedAgain || !f.isRechecking(), false
+		return done, err
 	}
 	if n := min(room, f.walker.due(now, wave)); n > 0 {
 		walked, err := f.walker.advance(f.store, n)

@@ -16,6 +16,7 @@ func (f *follower) beginRecheck() {
 	tubes, unread := f.store.Size()
 	progress := f.store.Progress()
 	at := progress.Recheck.After
+	f.missedAgain = progress.Recheck.Left > 0
 	progress.Recheck = taskstore.Recheck{Left: tubes - unread, After: at, Until: at}
 	f.store.SetProgress(progress)
 	f.rechecked = nil
