@@ -38,7 +38,7 @@ type follower struct {
 	marks   pb.Marks // how far the middle store has been followed
 	// rechecked has the hashed names of the tubes that were read or copied since the recheck began.
 	rechecked map[uint64]bool
-	// missedAgain says that a recheck under way was begun anew, and has had no batch since.
+	// missedAgain says that the recheck was restarted since its last batch.
 	missedAgain bool
 
 	askLeaderFrom time.Duration // by Clock.Elapsed
@@ -321,7 +321,8 @@ func (f *follower) markChanged(subjects []uint32) error {
 }
 
 // readNext reads one batch of tubes. If the batch has room to spare, the recheck or the walk fills it. The
-// pass is done when only the walk is left. It also ends while changes keep being missed, since no recheck could end then.
+// pass is done when only the walk is left. It also ends if the recheck was restarted, so that repeated
+// restarts cannot keep the job running.
 func (f *follower) readNext(ctx context.Context) (done bool, err error) {
 	now := f.reader.Now()
 	names, err := f.store.ToRead(now, pb.MaxSwabTubes)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cespare/xxhash/v2"
 	"github.com/fxamacker/cbor/v2"
 
 	"qianma/cluster/clock"
@@ -18,7 +19,7 @@ import (
 )
 
 // All displays of a carrier would find the same tasks in a tube. So in a wave only one display, the leader,
-// reads new tubes and rechecks, and the others copy its tasks. A display that gets no answer reads by itself.
+// reads new tubes and runs the rechecks, and the others copy its tasks. A display that gets no answer reads by itself.
 //
 // A display applies later changes, such as a voided swab, to its copy by itself. It cannot do so for earlier
 // changes: it discarded them, because it did not yet know who was in the tube. The leader therefore answers
@@ -88,11 +89,14 @@ func (f *follower) copyFromLeader(ctx context.Context, names []string, wave bool
 			copies[tube.Name] = tube
 		}
 	}
-	if err := f.storeCopies(ctx, copies); err != nil {
+	if err := f.storeCopies(ctx, copies, wanted); err != nil {
 		return nil, err
 	}
 	if reply.MissedChanges {
 		f.noteMissedChanges()
+		for name := range copies {
+			delete(f.rechecked, xxhash.Sum64String(name)) // so that a running recheck still reads the tube
+		}
 	}
 	return slices.DeleteFunc(names, func(name string) bool { return copies[name] != nil }), nil
 }
@@ -121,16 +125,16 @@ func (f *follower) askForTubes(ctx context.Context, tubes map[string]*taskstore.
 	return reply, ok
 }
 
-// storeCopies stores copied tubes. Like a read, it also updates their people in the last-known copy of tests,
-// which would otherwise stay green.
-func (f *follower) storeCopies(ctx context.Context, copies map[string]*taskstore.Tube) error {
-	var people []identity.Person
-	for _, tube := range copies {
-		for i := range tube.Tasks {
-			people = append(people, identity.Person(tube.Tasks[i].Position.Person))
+// storeCopies replaces this display's own tubes by copies. Like a read, it also updates the people of both in the
+// last-known copy of tests, which would otherwise keep their earlier colour.
+func (f *follower) storeCopies(ctx context.Context, copies, own map[string]*taskstore.Tube) error {
+	people := map[identity.Person]bool{}
+	for name, tube := range copies {
+		for _, task := range slices.Concat(tube.Tasks, own[name].Tasks) {
+			people[identity.Person(task.Position.Person)] = true
 		}
 	}
-	if err := f.reader.codes.UpdateLastKnown(ctx, people); err != nil {
+	if err := f.reader.codes.UpdateLastKnown(ctx, slices.Collect(maps.Keys(people))); err != nil {
 		return err
 	}
 	return f.replace(slices.Collect(maps.Keys(copies)), copies)
@@ -160,7 +164,8 @@ func (h *Handler) TellTubes(ctx context.Context, request []byte) ([]byte, error)
 	if err != nil {
 		return nil, err
 	}
-	return cbor.Marshal(&tubesReply{slices.Collect(maps.Values(tubes)), f.walker.debt > 0 && !f.isRechecking()})
+	missedChanges := f.walker.debt > 0 && !f.isRechecking() // during a recheck, currentTubes has just read the tubes
+	return cbor.Marshal(&tubesReply{slices.Collect(maps.Values(tubes)), missedChanges})
 }
 
 // catchUpWith follows all acknowledged changes of display's records, and those of the middle store up to marks.
