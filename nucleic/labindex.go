@@ -66,12 +66,13 @@ func (l *labIndexes) find(ctx context.Context, shard int, q rules.LabQuery) (pla
 	if n.Replica.Serves(shard) {
 		return l.shards[shard].Find(q)
 	}
-	ctx, cancel := context.WithTimeout(ctx, askLimit)
-	defer cancel()
 	request, _ := json.Marshal(labPlacesRequest{shard, q}) // it has only bytes and numbers
-	for _, holder := range n.Current().Holders(n.Config.Carrier, n.Config.Subsystem, shard) {
+	holders := n.Current().Holders(n.Config.Carrier, n.Config.Subsystem, shard)
+	for _, holder := range holders {
 		var answer labPlacesAnswer
-		raw, err := n.Calls.Call(ctx, holder.Name, methodLabPlaces, request)
+		short, cancel := context.WithTimeout(ctx, askLimit/time.Duration(len(holders))) // a hung holder leaves time for the others
+		raw, err := n.Calls.Call(short, holder.Name, methodLabPlaces, request)
+		cancel()
 		if err == nil && json.Unmarshal(raw, &answer) == nil && answer.IsComplete {
 			return answer.Places, true
 		}

@@ -61,7 +61,7 @@ func Open(cfg node.Config, files api.FileReader) (*Service, error) {
 		config.Sync = level.Sync
 	}
 	config.Labs, config.LabPlaces = openLabs(n), labIndexes.find
-	config.HistoryFrom = n.HistoryFrom
+	config.HistoryFrom, config.IsRestoring = n.HistoryFrom, n.IsRestoring
 	config.NoteKey = n.Replica.NoteKey
 	config.Seller, config.IsGuardian = openSales(n, config.Proposer), n.IsGuardian
 	config.Sealer = particulars.NewSealer(filepath.Join(cfg.Secrets, particulars.KeyFile))

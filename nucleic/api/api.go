@@ -79,6 +79,8 @@ type Config struct {
 	Sync func(ctx context.Context, shard int) bool
 	// CatchingUp reports whether this process is still taking in what it missed of a shard. Nil: it never is.
 	CatchingUp func(shard int) bool
+	// IsRestoring reports whether this process lacks records that the province has had. Nil: it never does.
+	IsRestoring func(context.Context) bool
 	// FileReader reads files of results; nil: Files does. Without either, none are read here.
 	FileReader FileReader
 	Files      ReadFile
@@ -103,6 +105,7 @@ type Config struct {
 // API answers requests. It is safe for concurrent use.
 type API struct {
 	historyFrom func(context.Context, *access.Caller, identity.Person) (int64, error)
+	isRestoring func(context.Context) bool
 	labPlaces   func(context.Context, int, rules.LabQuery) ([][]byte, bool)
 
 	proposer machine.Proposer
@@ -136,7 +139,7 @@ func New(c Config) *API {
 	a := &API{version: c.Rules, sync: c.Sync, behind: c.CatchingUp, proposer: c.Proposer, hasher: c.Hasher, sealer: c.Sealer, clock: c.Clock, leader: c.Leader, files: newFileService(c),
 		intake: intake.Intake{Proposer: c.Proposer, Wait: commitWait, Look: look, Replays: true, NoteKey: c.NoteKey}}
 	a.receipts = receiptsAPI{proposer: c.Proposer, carrier: c.Carrier}
-	a.historyFrom, a.labPlaces = c.HistoryFrom, c.LabPlaces
+	a.historyFrom, a.isRestoring, a.labPlaces = c.HistoryFrom, c.IsRestoring, c.LabPlaces
 	a.labs = cmp.Or(c.Labs, new(labs.Register))
 	a.appointments, a.tests = a.newAppointments(&c), newTestsCounter()
 	a.rowCounter = newRowCounter(c.Log, c.Clock)

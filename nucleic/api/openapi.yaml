@@ -1822,7 +1822,7 @@ paths:
         - name: lab
           in: query
           description: >-
-            Return only the tubes that this lab received. A page can then have fewer entries than `limit` and still have `next`.
+            Return only the tubes that this lab received. A page can then have fewer entries than `limit` and still have `next`. A lab can name only itself.
           schema: {$ref: "#/components/schemas/Id"}
         - name: hours
           in: query
@@ -2774,4 +2774,7 @@ components:
               uses: {$ref: "#/components/schemas/Uses"}
         next: {type: string, description: Send it as `after` to get the next page. Absent on the last page.}
         as_of: {$ref: "#/components/schemas/MaybeTime"}
-        stale: {type: boolean}
+        stale:
+          type: boolean
+          description: >-
+            The process lacks recent records, or the province is being restored, so entries may be missing. An empty last page is never stale: the process answers 503 instead.

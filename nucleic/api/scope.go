@@ -75,7 +75,7 @@ func (q *query) isLabOf(t *rules.Tube) bool {
 	return c.Roles.Has(access.Lab) && c.Unit != "" && t.KnownTo([]byte(c.Unit))
 }
 
-// soleLab returns the caller's lab, if the caller sees only the tubes of which isLabOf holds.
+// soleLab returns the caller's lab, if the caller may see only that lab's tubes.
 func (q *query) soleLab() string {
 	if c := q.visit.Caller; q.hides() && !c.Roles.Has(access.Booth) && !c.Roles.Has(access.Officer) {
 		return c.Unit

@@ -45,6 +45,13 @@ type entryAnswer struct {
 	Uses []useAnswer `json:"uses,omitempty"`
 }
 
+// An empty worklist would say that nothing waits, so these errors take its place where that is not known.
+var (
+	errOtherLab        = problem.New(problem.ScopeForbidden, "a lab sees only its own worklist", "leave lab out, or name the lab of the access token")
+	errWorklistUnknown = problem.New(problem.Unavailable, "this process lacks recent records, so it cannot say that no tube waits",
+		"ask another process, or again later").After(time.Second)
+)
+
 // takenBackFor is how long a positive that was taken back stays on its list.
 const takenBackFor = 14 * 24 * time.Hour
 
@@ -64,8 +71,16 @@ func (a *API) showWorklist(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if len(p.after) > 0 && !list.IsPlace(p.after) {
+		return explain(invalidAfter)
+	}
 	out := worklistAnswer{Worklist: r.PathValue("list")}
 	err = a.read(r, func(q *query) error {
+		p.lab = []byte(cmp.Or(params.Get("lab"), q.soleLab()))
+		if own := q.soleLab(); own != "" && own != string(p.lab) {
+			return errOtherLab
+		}
+		q.stale = a.isRestoring != nil && a.isRestoring(q.ctx)
 		var entries []rules.Entry
 		keep := q.worklistFilter(list, params.Get("lab"))
 		forOffices := list == rules.ConflictsToSettle || list == rules.PositivesTakenBack
@@ -73,8 +88,10 @@ func (a *API) showWorklist(w http.ResponseWriter, r *http.Request) error {
 		if (forOffices || isOfficer) && !synthetic.IsDivision(q.visit.Home()) {
 			keep = withoutSynthetic(keep)
 		}
-		p.lab = []byte(cmp.Or(params.Get("lab"), q.soleLab()))
 		entries, out.Next = q.page(span, p, keep)
+		if q.stale && len(entries) == 0 && out.Next == "" {
+			return errWorklistUnknown
+		}
 		out.Entries, out.freshness = each(entries, func(e *rules.Entry) entryAnswer { return answerEntry(e, now) }), q.freshness()
 		if !forOffices {
 			return nil
@@ -207,7 +224,7 @@ func (q *query) pageOfShard(shard int, list rules.Range, p page, keep func(*rule
 	return listed, end
 }
 
-// entryCheck rules an entry out by at most one key, before its tube is read.
+// entryCheck reports, from at most one key, whether an entry may belong on the page.
 type entryCheck func(machine.Reader, rules.Entry) bool
 
 // lookThrough returns the next entries of a shard that may be on a page.

@@ -214,3 +214,27 @@ func TestALabsWorklistHasTheSamePagesWithoutItsIndex(t *testing.T) {
 		t.Errorf("with the index: %s; without: %s", indexed, filtered)
 	}
 }
+
+func TestAWorklistIsEmptyOnlyIfNothingWaits(t *testing.T) {
+	isRestoring := false
+	c := newCarrier(t, access.Enforce, func(c *api.Config) {
+		c.IsRestoring = func(context.Context) bool { return isRestoring }
+	})
+	whileBehind := func(check func()) {
+		for _, cause := range []*bool{&c.catchingUp, &isRestoring} {
+			*cause = true
+			check()
+			*cause = false
+		}
+	}
+	whileBehind(func() { c.lab.refused(503, "unavailable", "GET", withoutResult+"?lab=lab-1", nil) })
+	c.lab.lists(withoutResult+"?lab=lab-1", 0)
+
+	c.booth.atOnce("/v1/registrations", c.swabAt(1, -10))
+	c.lab.atOnce("/v1/receptions", m{"lab": "lab-1", "tubes": []string{"TUBE1"}, "received_at": stamp(-9 * time.Hour)})
+	whileBehind(func() { wantIn(t, c.lab.ok("GET", withoutResult, nil), `"TUBE1"`, `"stale":true`) })
+	c.lab2.refused(403, "scope_forbidden", "GET", withoutResult+"?lab=lab-1", nil)
+	for _, after := range []string{"zz", "abc", "GY000100"} {
+		c.lab.refused(422, "invalid_after", "GET", withoutResult+"?after="+after, nil)
+	}
+}

@@ -148,7 +148,7 @@ func (g Range) ListOfLab(r machine.Reader, lab, place []byte, limit int, find fu
 	return out, ok
 }
 
-// IsWaiting reports whether r has an entry of ListOfLab too.
+// IsWaiting reports whether an entry from the index is still waiting in r.
 func IsWaiting(r machine.Reader, e Entry) bool {
 	_, is := r.Get(plainKey(nil, tableWaiting, e.Place))
 	return is
@@ -158,7 +158,7 @@ func IsWaiting(r machine.Reader, e Entry) bool {
 // sum a shard are told no version of the rules, and leave x alone.
 func (m *Machine) KeepLabIndex(x *LabIndex) { m.labsOffered = x }
 
-// indexLabs follows a change of a tube that leaves no lab out of its head.
+// indexLabs updates the index after a change that removes no lab from the tube. resettle handles the other changes.
 func (m *Machine) indexLabs(t *tube, last, next index) {
 	if m.labs == nil || !t.sum.received && t.sum.results == 0 {
 		return

@@ -335,6 +335,9 @@ func (g Range) List(r machine.Reader, place []byte, limit int) (out []Entry) {
 	return out
 }
 
+// IsPlace reports whether a cursor has the form of the list's places: a tube, which follows a time in most lists.
+func (l Worklist) IsPlace(cursor []byte) bool { return l == ConflictsToSettle || len(cursor) > 8 }
+
 func readEntry(list Worklist, place, value []byte) Entry {
 	if list == ConflictsToSettle {
 		bits, _ := binary.Uvarint(value)

@@ -63,7 +63,16 @@ func TestARestoreBringsNoErasedPersonBack(t *testing.T) {
 	fresh := newWorld(t)
 	fresh.must(restore...)
 	fresh.must("up", "--detach", "--wait", patience.String())
+	worklistError := func() string {
+		var refusal struct{ Code string }
+		fresh.get("unicom-nucleic-2", "/v1/worklists/results-without-registration", &refusal)
+		return refusal.Code
+	}
+	if code := worklistError(); code != "unavailable" {
+		t.Errorf("before the records are loaded, a worklist answers %q", code)
+	}
 	restored(fresh)
+	eventually(t, "a worklist answers", func() bool { return worklistError() == "" })
 	fresh.says("no sweep reaches them", "backup", backups)
 	fresh.must("restore", backups, "--wait", patience.String())
 	fresh.equal()

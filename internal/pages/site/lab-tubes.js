@@ -13,14 +13,15 @@ let owed = null; // {entries, more}; null: not known
 async function findOwed() {
   if (!lab) return;
   const path = "/v1/worklists/registrations-without-result?limit=50&lab=" + encodeURIComponent(lab);
-  let entries = [], next = "";
+  let entries = [], next = "", stale = false;
   try {
     for (let pages = 0; pages < 20 && entries.length < 50; pages++) {
       const page = await getJSON(path + (next && "&after=" + encodeURIComponent(next)));
       entries = entries.concat(page.entries);
+      stale = stale || page.stale;
       if (!(next = page.next || "")) break;
     }
-    owed = { entries, more: Boolean(next) };
+    owed = stale && !entries.length ? null : { entries, more: Boolean(next) || stale };
   } catch (e) { owed = null; }
   showOwed();
 }
