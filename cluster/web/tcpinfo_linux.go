@@ -7,7 +7,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// tcpInfo makes a raw system call, for the reason that package socket gives.
+// tcpInfo makes a raw system call, so that it does not wake the runtime's monitor thread.
 func tcpInfo(fd uintptr) socketState {
 	var info unix.TCPInfo
 	size := uint32(unix.SizeofTCPInfo)

@@ -336,8 +336,8 @@ func (c *listCommand) send(ctx context.Context, out *term.Output, client *office
 	}
 	list := opened.List
 	c.shared["list"], c.Carrier = list, opened.Carrier // the other carrier may not know the list yet
-	waits := !opened.Before
-	if opened.Before { // the question makes a display read everybody on the earlier versions
+	waits := !opened.Before                            // a new list always waits
+	if opened.Before {                                 // this request makes a display read everybody on the earlier versions
 		if waits, err = client.Waits(ctx, list); err != nil {
 			return officer.Opened{}, err
 		}

@@ -64,7 +64,7 @@ func (d *draft) noteShardLimits() {
 	shards := d.site.Topology.ShardsOf(catalog.Nucleic)
 	hosts := shards * cmp.Or(d.file.Replicas, topology.Copies)
 	d.notes = append(d.notes, fmt.Sprintf("nucleic's shards (%d) can fill %d hosts at each carrier, and only a restore changes their number; "+
-		"more shards take no more tests on the same hosts, and each further shard costs about 4%% of a core at a peak, and CPU at any load: see scale.md#shards of the manual", shards, hosts))
+		"more shards take no more tests on the same hosts, and each further shard costs about 4%% of a core at a peak, and CPU at any load: see deploy.md#shards of the manual", shards, hosts))
 }
 
 // adoptPlacements takes newer placements from the hosts. The data directory may be an old copy, and processes reject
