@@ -24,6 +24,10 @@ const (
 	gatherResults = 500 * time.Millisecond
 )
 
+// warmShare limits the rests, because a step takes long only if it waits for a disk or a processor. A longer
+// rest would then save nothing, and would keep a restarted store on a busy host unready.
+var warmShare = pace.Share{Least: pace.Awaited.Least, MaxRest: 25 * time.Millisecond}
+
 // warmer is the work that keeps the tube cache full.
 type warmer struct {
 	wake chan struct{} // holds one: there is work
@@ -136,7 +140,7 @@ func (s *Store) cacheStep(ctx context.Context, read func(*fold.Reader, *rows) er
 		s.cfg.Logger.Warn("filling the tube cache", "err", err)
 		return false
 	}
-	return pace.Rest(ctx, pace.Awaited, time.Since(began)) == nil
+	return pace.Rest(ctx, warmShare, time.Since(began)) == nil
 }
 
 // signal fills a channel that holds one, unless it is full.
