@@ -161,6 +161,8 @@ type Report struct {
 
 	// People is set by a drill with a town, which measures none of the figures of traffic.
 	People *check.People `json:"people,omitempty"`
+
+	endedEarly bool // it was refused or aborted, although the verdict may be Stuck
 }
 
 // Stream is what a stream of the load did, second by second.
@@ -180,14 +182,14 @@ func (r *Report) Judge() {
 		}
 	}
 	broken := len(r.Why) > 0
-	if r.Verdict == Refused || r.Verdict == Aborted {
-		return // no objective was measured
+	if r.endedEarly = !r.Measured(); !r.endedEarly {
+		r.objectives()
 	}
-	r.objectives()
 	switch {
-	case !r.UndoVerified:
+	case !r.UndoVerified: // which also aborts the drill
 		r.Verdict = Stuck
 		r.Why = append(r.Why, "a fault could not be shown to be gone")
+	case r.endedEarly:
 	case broken:
 		r.Verdict = Broken
 	case len(r.Why) > 0:

@@ -82,3 +82,12 @@ func TestACanaryFailsForItsReason(t *testing.T) {
 		}
 	}
 }
+
+func TestAFailedUndoOutranksTheAbortThatItCauses(t *testing.T) {
+	for undone, want := range map[bool]Verdict{true: Aborted, false: Stuck} {
+		r := Report{Verdict: Aborted, UndoVerified: undone}
+		if r.Judge(); r.Verdict != want || r.Measured() {
+			t.Errorf("undone %v: the verdict is %q, want %q; measured: %v", undone, r.Verdict, want, r.Measured())
+		}
+	}
+}
