@@ -362,6 +362,14 @@ func TestBrokenCharacters(t *testing.T) {
 	}
 }
 
+// The person must be restricted, although the name is damaged.
+func TestABrokenCharacterInAListsName(t *testing.T) {
+	rows, notes := says(sheet.Kinds["restrictions"], lines("\ufeff姓名,身份证号\n张\xff三,<A>"), listOptions())
+	if rows != taken {
+		t.Errorf("rows: %s\nnotes: %s", rows, notes)
+	}
+}
+
 // records of a workbook of Excel 97 or 95, whose text cells text writes.
 func biff(version uint16, rows [][]string, text func(string) []byte, name []byte) []byte {
 	le := binary.LittleEndian

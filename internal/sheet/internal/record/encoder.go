@@ -83,6 +83,7 @@ func (j *Encoder) Encode(values []string) ([]byte, *reject.Reject) {
 			values[i] = j.Last[i][1]
 			continue
 		case c.Lenient: // whatever is wrong with the cell, its reader says it
+			values[i] = strings.ToValidUTF8(values[i], "\ufffd")
 		case values[i][0] == '#' && celltext.IsError(values[i]):
 			return nil, c.Rejects(reject.Invalid("the spreadsheet shows an error in place of the value", "fix its formula, or make the column wider, and export the file again"))
 		case values[i][0] == '=':
