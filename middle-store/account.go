@@ -9,29 +9,29 @@ import (
 	"qianma/middle-store/middlestorepb"
 )
 
-// account is what is known, at one moment, of how far the store is.
+// account is a snapshot of the store's replication progress.
 type account struct {
 	now    time.Time
 	lags   []feed.Lag
-	newest map[fact.Origin]time.Time // of the newest folded block, restarts included
+	newest map[fact.Origin]time.Time // the commit time of each origin's newest applied block; survives restarts
 }
 
 // group is one subsystem at one carrier.
 type group struct{ carrier, subsystem string }
 
-// wanted is a group that the topology has, and how many shards it is cut into.
+// wanted is a group in the topology, with its number of shards.
 type wanted struct {
 	group
 	shards int
 }
 
-// standing is what the origins of a group come to.
+// standing is the combined progress of a group's origins.
 type standing struct {
 	shards map[uint16]life // the newest incarnation of each
 	behind uint64
 	newest time.Time
-	// late bounds the age where facts are known to be missing: nothing newer
-	// than this is claimed.
+	// late is the oldest as-of time among the origins that are known to lack facts. The group never claims to
+	// be fresher than this.
 	late time.Time
 }
 
@@ -42,7 +42,7 @@ type life struct {
 	confirmed   bool
 }
 
-// standings groups what is known by carrier and subsystem.
+// standings groups the origins' progress by carrier and subsystem.
 func (a account) standings() map[group]*standing {
 	out := map[group]*standing{}
 	for i := range a.lags {
@@ -58,13 +58,11 @@ func (a account) standings() map[group]*standing {
 	return out
 }
 
-// ahead is how far another machine's clock may be before ours without being
-// called wrong.
+// ahead is how far another machine's clock may run ahead of ours before its timestamps are ignored.
 const ahead = 5 * time.Second
 
-// sane is a time that was stamped elsewhere, if it can be one: a fact of the
-// future was stamped by a clock that is wrong, or ours is, and it would look
-// young for as long as the clocks differ.
+// sane returns another machine's timestamp, or the zero time if it lies in the future. One of the clocks is
+// then wrong, and the data would look fresh for as long as they differ.
 func (a account) sane(t time.Time) time.Time {
 	if t.After(a.now.Add(ahead)) {
 		return time.Time{}
@@ -72,7 +70,7 @@ func (a account) sane(t time.Time) time.Time {
 	return t
 }
 
-// asOf is feed.Lag.AsOf without what cannot be true.
+// asOf is like feed.Lag.AsOf, but ignores timestamps in the future.
 func (a account) asOf(l *feed.Lag) time.Time {
 	stamped, confirmed := a.sane(l.Stamp), a.sane(l.Confirmed)
 	if confirmed.After(stamped) {
@@ -101,8 +99,8 @@ func (s *standing) add(asOf, newest time.Time, l *feed.Lag) {
 	}
 }
 
-// asOf is the moment before which everything of the group is folded: the
-// oldest of its shards. Zero: not known of some shard.
+// asOf returns the time before which all of the group's facts are applied, which is the minimum over its
+// shards. It returns the zero time if that is unknown for any shard.
 func (s *standing) asOf(shards int) time.Time {
 	var oldest time.Time
 	if len(s.shards) < shards {
@@ -120,8 +118,7 @@ func (s *standing) asOf(shards int) time.Time {
 	return oldest
 }
 
-// freshness says of every group how new it is here. What is not known is left
-// at zero: it must not look young.
+// freshness reports how fresh each group's data is in this store. Unknown times stay zero, so that they do not look recent.
 func (a account) freshness(want []wanted) []middlestorepb.Freshness {
 	known := a.standings()
 	out := make([]middlestorepb.Freshness, 0, len(want))
@@ -142,10 +139,9 @@ func millis(t time.Time) int64 {
 	return t.UnixMilli()
 }
 
-// complete reports whether the store holds all there is: every group's own
-// carrier has said that nothing is missing here or, when some do not answer in
-// time (late), each subsystem has been heard of at one carrier at least, and
-// nothing is known to be missing.
+// complete reports whether the store has caught up: each group's own carrier has confirmed that no facts are
+// missing. If late is set, the wait for unreachable carriers is over. It is then enough that one carrier has
+// confirmed each subsystem, and that no facts are known to be missing.
 func (a account) complete(want []wanted, late bool) bool {
 	known := a.standings()
 	heard, silent := map[string]bool{}, map[string]bool{}

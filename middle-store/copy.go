@@ -15,7 +15,7 @@ type copyPhase int
 const (
 	notCopying  copyPhase = iota
 	copyingNear           // from a store of this carrier, or waiting for such a store
-	copyingFar            // across the link, until the copy has caught up
+	copyingFar            // from the other carrier, until the copy has caught up
 )
 
 // copyRetry is the pause before busy stores of this carrier are asked again.

@@ -33,7 +33,7 @@ func (t timedSink) Fold(ctx context.Context, blocks []fact.Block) error {
 	now := t.service.Clock.Now()
 	for i := range blocks {
 		delay := max(0, now.Sub(time.Unix(0, blocks[i].Stamp)).Seconds())
-		_ = blocks[i].Facts(func(_ uint64, f []byte) bool { // the sink has read it
+		_ = blocks[i].Facts(func(_ uint64, f []byte) bool { // the sink has already decoded the block
 			if kind, _, _ := nucleicpb.Split(f); kind == nucleicpb.KindResulted || kind == nucleicpb.KindFound {
 				t.service.resultDelay.Observe(delay)
 			}

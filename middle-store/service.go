@@ -1,10 +1,8 @@
-// Package middlestore is the middle store as a daemon: it follows the facts of
-// nucleic and vaccine at both carriers, folds them, and answers what display
-// asks.
+// Package middlestore is the middle store daemon, the read model of tests and doses. It follows the facts of
+// nucleic and vaccine at both carriers, applies ("folds") them, and answers display's lookups.
 //
-// It promises to answer nobody before it has once held all there was to hold. It
-// needs neither nucleic nor vaccine to run: when they are gone it goes on
-// answering with what it has, and says how old that is. See docs/internals/codes.md.
+// A new store answers no lookup until it has caught up once. It does not depend on nucleic or vaccine: while they are
+// down it answers from the data that it has, and reports the data's age. See docs/internals/codes.md.
 package middlestore
 
 import (
@@ -31,17 +29,17 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// subsystem is how the topology calls middle stores.
+// subsystem is the name of middle stores in the topology.
 const subsystem = catalog.MiddleStore
 
 // follows are the subsystems whose facts are folded.
 var follows = catalog.Of(subsystem).Follows
 
-// tailBytes is how much of what was taken last is kept for replicas: some
-// 30,000 facts, seconds of a busy morning. They ask once a second.
+// tailBytes is the size of the most recent blocks that are kept for replicas: about 30,000 facts, or seconds
+// of a busy morning. Replicas poll once a second.
 const tailBytes = 8 << 20
 
-// tailAge is the age of the blocks that a sweep takes out of the tail.
+// tailAge is the age at which a sweep removes a block from the tail.
 const tailAge = time.Hour
 
 // Service is one running middle store.
@@ -49,7 +47,7 @@ type Service struct {
 	*node.Base
 	server *serve.Server
 	config store.Config
-	tail   *feed.Tail // for replicas that lack what was taken last
+	tail   *feed.Tail // the most recent blocks, for replicas that lack them
 	sums   checksum.Server
 
 	resultDelay prometheus.Histogram
@@ -61,12 +59,12 @@ type Service struct {
 	store     *store.Store // nil while a peer is being copied
 	copyPhase copyPhase
 	followers map[string]*feed.Follower
-	diverged  []feed.Divergence // bounded; kept for operations
-	began     time.Duration     // when following began, of Elapsed
+	diverged  []feed.Divergence // at most divergencesKept, for operators
+	began     time.Duration     // when following began; a clock.Elapsed value
 }
 
-// Open opens the store and the doors, and begins to follow. A store that is
-// not complete is completed first, behind the open doors.
+// Open opens the store, starts the servers, and begins to follow the feeds. An incomplete store catches up in
+// the background, and refuses lookups until then.
 func Open(cfg node.Config) (*Service, error) {
 	cfg.Subject = nucleicpb.Subject
 	cfg.Charted = []string{"qianma_middlestore_result_delay_seconds"}
@@ -112,7 +110,7 @@ func Open(cfg node.Config) (*Service, error) {
 	return s, nil
 }
 
-// Close ends the service: the doors, then what follows, then the store.
+// Close stops the servers, then the followers, and then the store.
 func (s *Service) Close() error {
 	return s.CloseAround(func() (err error) {
 		s.sums.Close()
@@ -128,7 +126,7 @@ func (s *Service) Close() error {
 	})
 }
 
-// run brings the store to where it may answer.
+// run copies a peer if needed, waits for the store to catch up, and then enables lookups.
 func (s *Service) run(ctx context.Context) error {
 	isNew := !s.store.Complete()
 	if isNew {
@@ -151,8 +149,8 @@ func (s *Service) run(ctx context.Context) error {
 	return nil
 }
 
-// peers are the other processes of a subsystem, those of this carrier first. Each store begins
-// with another, so that the first does not work for all.
+// peers returns the other processes of a subsystem, this carrier's first. Each store starts at a different
+// process, which spreads the load.
 func (s *Service) peers(of string) (out []serve.Peer) {
 	t := s.Current()
 	self, _ := t.Find(s.Config.Name)
@@ -184,8 +182,8 @@ func (s *Service) sweepTurn() (turn store.SweepTurn) {
 // localWait is longer than a replica needs to fetch a large block over a crowded link.
 const localWait = 15 * time.Second
 
-// follow starts a follower for each shard of what is followed, at all
-// carriers: live from the broker, the rest from any replica.
+// follow starts a follower for each shard of each followed subsystem, at all carriers. New blocks come from
+// the broker, and missed blocks from any replica.
 func (s *Service) follow() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -194,7 +192,7 @@ func (s *Service) follow() error {
 	for _, sub := range follows {
 		for shard := range s.Topology.ShardsOf(sub) {
 			sink := s.tail.Before(s.store)
-			if sub == fold.Nucleic { // whose tubes traces follow
+			if sub == fold.Nucleic { // traces follow nucleic's tubes
 				sink = s.Traced("fold", timedSink{sink, s})
 			}
 			cfg := feed.FollowerConfig{
@@ -233,17 +231,15 @@ func (s *Service) noteDivergence(d feed.Divergence) {
 	}
 }
 
-// The pace of asking whether the store has become complete, and how long the
-// carriers that do not answer are waited for once one has. That is a few
-// questions more than a carrier that starts together with this one needs: what
-// one that is away holds alone comes when it does, and has no age until then.
+// completePace is how often the store checks whether it has caught up. completeWait is how long it waits for unreachable
+// carriers if another carrier has answered. That is a few polls longer than a carrier needs when both start together. Facts
+// that only an unreachable carrier holds arrive when it returns; until then their freshness is unknown.
 const (
 	completePace = 50 * time.Millisecond
 	completeWait = 6 * time.Second
 )
 
-// completed waits until the store holds all that anybody reachable knows, and
-// says so.
+// completed waits until the store holds all facts that reachable replicas know, and then marks it complete.
 func (s *Service) completed(ctx context.Context) error {
 	for !s.level() {
 		select {
@@ -255,14 +251,14 @@ func (s *Service) completed(ctx context.Context) error {
 	return s.store.SetComplete()
 }
 
-// level reports whether a new store may answer. A copy of a peer is as old as its transfer took, so
-// it catches up too. Only while nobody can tell it more does it answer as it is, like its peer.
+// level reports whether a new store may answer. A copy of a peer ages during its transfer, so it must catch
+// up too. After completeWait, a copy that knows of no missing facts answers as it is, like its peer.
 func (s *Service) level() bool {
 	a, late := s.account(), s.Clock.Elapsed()-s.began > completeWait
 	return a.complete(s.wanted(), late) || late && s.store.Complete() && !a.behind()
 }
 
-// wanted is what the topology has of what is followed.
+// wanted returns the followed groups that exist in the topology.
 func (s *Service) wanted() (out []wanted) {
 	for _, sub := range follows {
 		for _, c := range s.Topology.Carriers {
@@ -274,7 +270,7 @@ func (s *Service) wanted() (out []wanted) {
 	return out
 }
 
-// account is what the followers know now.
+// account returns the followers' current progress.
 func (s *Service) account() account {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -300,7 +296,7 @@ type Status struct {
 	Diverged []string     `json:"diverged,omitempty"`
 }
 
-// publish adds what operations look at.
+// publish registers the status endpoints, health checks and metrics.
 func (s *Service) publish() {
 	s.Web.HandleClass(web.Operations, "GET /v1/marks", func(w http.ResponseWriter, _ *http.Request) error {
 		return web.WriteJSON(w, http.StatusOK, s.marks())
@@ -356,7 +352,7 @@ func (s *Service) status() Status {
 		a.Diverged = append(a.Diverged, d.String())
 	}
 	st := s.store
-	s.mu.Unlock() // lookups take it, and the store may have new votes to read
+	s.mu.Unlock() // lookups need mu, and st.Status may be slow while it reads new votes
 	if st != nil {
 		a.Store = st.Status()
 	}

@@ -26,8 +26,8 @@ const (
 	productsFile = "products.json" // the last answer, in the process's directory
 )
 
-// published knows the products that the province has published, from this carrier's display. While
-// none answers, doses go on by the last answer, also after a restart.
+// published caches the products that the province has published, fetched from this carrier's displays. While
+// no display answers, doses are checked against the last answer, which survives a restart.
 type published struct {
 	clock    clock.Clock
 	log      *slog.Logger
@@ -56,7 +56,7 @@ func publishedAt(n *node.Node) *published {
 	return p.load()
 }
 
-// load begins with the products that ship, and the last answer if there is one.
+// load starts with the built-in products, and adds the last saved answer if there is one.
 func (p *published) load() *published {
 	p.catalogue = schedule.Shipped()
 	if raw, err := os.ReadFile(p.path); err == nil {
@@ -65,7 +65,7 @@ func (p *published) load() *published {
 	return p
 }
 
-// learn adds an answer, so a display that is behind takes nothing away.
+// learn merges an answer into the catalogue, so a lagging display cannot remove products.
 func (p *published) learn(raw []byte) bool {
 	var listing schedule.Listing
 	if json.Unmarshal(raw, &listing) != nil {
@@ -75,7 +75,7 @@ func (p *published) learn(raw []byte) bool {
 	return true
 }
 
-// follow asks until ctx ends, so that a process that takes no dose knows the products when display dies.
+// follow polls until ctx ends, so that even an idle process knows the products when display fails.
 func (p *published) follow(ctx context.Context, pause time.Duration) {
 	for {
 		select {
@@ -91,7 +91,7 @@ func (p *published) follow(ctx context.Context, pause time.Duration) {
 	}
 }
 
-// get is the catalogue as of a second ago.
+// get returns the catalogue. It refreshes it at most once a second, and less often after a failure.
 func (p *published) get(ctx context.Context) *schedule.Catalogue {
 	p.mu.Lock()
 	defer p.mu.Unlock()

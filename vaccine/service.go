@@ -1,5 +1,5 @@
-// Package vaccine is the vaccine subsystem as a daemon: the rules of doses on
-// the replicated floor, behind their HTTP door.
+// Package vaccine is the vaccine daemon. It runs the state machine of package rules on a replicated node, and
+// serves the HTTP API of package api.
 //
 // It knows nothing of nucleic or the middle store, and asks display only for the published
 // products: others read its facts from the feed. See docs/features/vaccines.md.
@@ -17,14 +17,13 @@ import (
 	"qianma/vaccine/rules"
 )
 
-// PersonKey is the file among the secrets that pseudonyms hang on.
+// PersonKey is the name of the secret file that holds the key for pseudonyms.
 const PersonKey = "person.key"
 
-// Service is one running replica of the subsystem. Wait blocks until it must
-// end.
+// Service is one running replica of the subsystem. Wait blocks until the replica must stop.
 type Service struct {
 	*node.Node
-	stopFollowing func() // of the published products; may be nil
+	stopFollowing func() // stops polling for published products; may be nil
 }
 
 // Close ends the replica.
@@ -35,7 +34,7 @@ func (s Service) Close() error {
 	return s.Node.Close()
 }
 
-// Open starts a replica and opens its doors.
+// Open starts a replica and its servers.
 func Open(cfg node.Config) (*Service, error) {
 	hasher, err := identity.LoadHasher(filepath.Join(cfg.Secrets, PersonKey))
 	if err != nil {

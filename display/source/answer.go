@@ -7,7 +7,7 @@ type Kind uint8
 
 // The kinds, best first.
 const (
-	None         Kind = 0 // nobody answered and there is no copy
+	None         Kind = 0 // no store answered, and the last-known copy lacks the person
 	MiddleStore  Kind = 1
 	OtherCarrier Kind = 2
 	LastKnown    Kind = 3
@@ -22,9 +22,9 @@ func (k Kind) String() string { return kindNames[k] }
 type Answer struct {
 	Kind   Kind
 	Person *pb.Person
-	// Batch is the response the person came in: marks and freshness.
+	// Batch is the response that contained the person, with its watermarks and freshness.
 	Batch *pb.LookupResponse
-	// Behind: older than the marks that were asked for, or than a finding that the process was told of.
+	// Behind is set if the answer is older than the requested watermarks, or than a finding that the process knows.
 	Behind bool
 	// Stood is always false, because no answer is cached.
 	Stood bool

@@ -9,12 +9,11 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// batcher gathers requests that come together into one question.
+// batcher combines concurrent requests into one lookup.
 //
-// A request that comes when none has left for linger is asked at once. Else it
-// leaves when that has passed, with whatever has come meanwhile: a call costs the
-// two processes some twenty times what a person in it does. Requests about one
-// person in one batch are one.
+// A request is sent at once if no batch was sent during the last linger. Otherwise it waits for the rest of
+// that interval, and is sent with all requests that arrived meanwhile: a call costs the two processes about
+// twenty times as much as one person in it. Requests for the same person in one batch are merged.
 type batcher struct {
 	ctx    context.Context
 	clock  clock.Clock
@@ -24,9 +23,9 @@ type batcher struct {
 	health *health
 	ask    func([]pb.PersonID) (*pb.LookupResponse, Kind)
 
-	kick  chan struct{} // something waits
-	full  chan struct{} // a whole batch waits
-	slots chan struct{} // batches under way
+	kick  chan struct{} // signals that a request is waiting
+	full  chan struct{} // signals that a whole batch is waiting
+	slots chan struct{} // a semaphore for batches in flight
 	work  *workers
 
 	mu      sync.Mutex
@@ -34,7 +33,7 @@ type batcher struct {
 	index   map[pb.PersonID]*flight
 }
 
-// flight is one person's question on its way.
+// flight is a pending lookup of one person.
 type flight struct {
 	person pb.PersonID
 	done   chan struct{}
@@ -52,8 +51,8 @@ func newBatcher(ctx context.Context, s *Source, t timing, ask func([]pb.PersonID
 
 func (b *batcher) wait() { b.work.wait() }
 
-// get waits for the answer; the zero Answer when ctx or the batcher ends first
-// or too many wait already.
+// get waits for the answer. It returns the zero Answer if ctx or the batcher ends first, or if too many
+// requests are waiting.
 func (b *batcher) get(ctx context.Context, person pb.PersonID) Answer {
 	f := b.join(person)
 	if f == nil {
@@ -97,7 +96,7 @@ func signal(c chan struct{}) {
 	}
 }
 
-// take cuts the next batch; what is left kicks again.
+// take removes the next batch from the queue, and signals kick again if requests remain.
 func (b *batcher) take() []*flight {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -117,7 +116,7 @@ func (b *batcher) take() []*flight {
 }
 
 func (b *batcher) run() {
-	last := b.clock.Elapsed() - b.timing.linger // when the batch before left: for the first, long ago
+	last := b.clock.Elapsed() - b.timing.linger // when the last batch was sent; the first batch does not wait
 	for {
 		select {
 		case <-b.kick:
@@ -140,8 +139,7 @@ func (b *batcher) run() {
 	}
 }
 
-// slot waits until another batch may leave; false when none may for too long,
-// or when the batcher ends.
+// slot waits until another batch may be sent. It returns false after a timeout, or when the batcher ends.
 func (b *batcher) slot() bool {
 	select {
 	case b.slots <- struct{}{}:
@@ -157,7 +155,7 @@ func (b *batcher) slot() bool {
 	return false
 }
 
-// abandon sends everyone who waits away without an answer.
+// abandon completes all waiting requests with the zero Answer.
 func (b *batcher) abandon() {
 	b.health.markSlow()
 	b.mu.Lock()
@@ -169,8 +167,8 @@ func (b *batcher) abandon() {
 	clear(b.index)
 }
 
-// pause lets requests gather until linger after the last batch, the next round, or a
-// batch that is full; false when the batcher ends.
+// pause lets requests accumulate until linger has passed since the last batch, the next round begins, or a
+// batch is full. It returns false when the batcher ends.
 func (b *batcher) pause(last time.Duration) bool {
 	left := last + b.timing.linger - b.clock.Elapsed()
 	if left <= 0 {

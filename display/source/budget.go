@@ -2,14 +2,13 @@ package source
 
 import "sync/atomic"
 
-// budget lets hedges be a tenth of the questions, and no more: when every
-// store is slow because all are busy, asking twice would make it worse. What
-// was saved in quiet times covers the moment in which a store stops answering,
-// until its breaker opens.
+// budget is a token bucket that limits hedged calls to a tenth of all lookups: when all stores are slow from
+// overload, asking twice makes it worse. Credit saved in quiet times covers the interval between a store's
+// failure and the opening of its circuit breaker.
 type budget struct{ credit atomic.Int64 }
 
 const (
-	hedgePrice = 10 // questions that earn one hedge
+	hedgePrice = 10 // lookups that earn one hedge
 	hedgeSaved = 64 // hedges that can be saved up
 )
 
@@ -19,14 +18,14 @@ func newBudget() *budget {
 	return b
 }
 
-// earn counts a question.
+// earn adds the credit for one lookup.
 func (b *budget) earn() {
 	if b.credit.Add(1) > hedgePrice*hedgeSaved {
 		b.credit.Store(hedgePrice * hedgeSaved)
 	}
 }
 
-// spend takes a hedge, if there is one.
+// spend takes the credit for one hedge, and reports whether there was enough.
 func (b *budget) spend() bool {
 	if b.credit.Add(-hedgePrice) >= 0 {
 		return true
@@ -35,5 +34,5 @@ func (b *budget) spend() bool {
 	return false
 }
 
-// refund undoes so many calls of spend.
+// refund undoes n calls of spend.
 func (b *budget) refund(n int) { b.credit.Add(int64(n) * hedgePrice) }

@@ -10,18 +10,17 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// chain asks the stores one after another, and the next one as well when one
-// is slow: a store that is paused costs its askers hedge, not callLimit, until
-// its breaker opens.
+// chain tries the stores in order, and hedges: if a store is slow, it asks the next store too. A paused store
+// therefore delays lookups by hedge rather than callLimit, until its circuit breaker opens.
 type chain struct {
 	ctx     context.Context
 	cfg     Config
 	met     *meters
-	peers   []string // own stores first
-	own     int      // how many of them are own
+	peers   []string // this carrier's stores first
+	own     int      // how many peers are at this carrier
 	slow    *budget
 	calls   *workers
-	retries *budget // of calls after a timeout that bring no answer
+	retries *budget // limits the retries after a timeout that bring no answer
 	health  *health
 }
 
@@ -29,7 +28,7 @@ func (s *Source) newChain(own, others []string) *chain {
 	return &chain{ctx: s.ctx, cfg: s.cfg, met: s.met, peers: slices.Concat(own, others), own: len(own), slow: s.slow, calls: s.calls, retries: newBudget(), health: s.health}
 }
 
-// silentMax is how many stores may let one question time out: more stores must not mean a longer wait.
+// silentMax is how many stores may time out on one lookup, so that more stores do not mean a longer wait.
 const silentMax = 4
 
 type reply struct {
@@ -41,8 +40,8 @@ type reply struct {
 
 var errNoStore = errors.New("source: no middle store is known")
 
-// ask returns the first good reply. The calls that lose go on to their own
-// limit, so that their breakers hear what became of them.
+// ask returns the first good reply. The losing calls run on until their own timeout, so that their circuit
+// breakers record the outcome.
 func (c *chain) ask(req *pb.LookupRequest) (*pb.LookupResponse, Kind, error) {
 	raw := req.Append(nil)
 	replies := make(chan reply, len(c.peers))
@@ -110,7 +109,7 @@ func (c *chain) order() []int {
 	return slices.Insert(order, c.own-len(cold), cold...)
 }
 
-// kind is what an answer of a store is.
+// kind returns the Kind of an answer from peer i.
 func (c *chain) kind(i int) Kind {
 	if i >= c.own {
 		return OtherCarrier

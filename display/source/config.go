@@ -14,37 +14,36 @@ import (
 // Bounds.
 const (
 	Batch = 256 // persons in one call
-	// Tubes is how many of a person's newest tubes are asked for, however old; and
-	// beside them all that the rules in force may need (Reach).
+	// Tubes is how many of a person's newest tubes are requested, however old. They come in addition to all
+	// tubes that the rules in force may need (see Reach).
 	Tubes = 16
 
-	// A request waits at most slotLimit for its batch to leave, and its batch
-	// callLimit and a few hedges for the stores: then the last-known copy
-	// answers. The bounds are kept by the few who carry batches, so that the
-	// many who wait need no timer each.
+	// A request waits at most slotLimit for its batch to be sent, and the batch waits callLimit plus a few
+	// hedges for the stores. Then the last-known copy answers. The few goroutines that send batches enforce
+	// these limits, so the many waiting requests need no timers.
 	slotLimit = 400 * time.Millisecond
 	callLimit = 400 * time.Millisecond // one call to one store
 	hedge     = 40 * time.Millisecond  // before the next store is asked as well
-	// peopleLimit is for one question about who there is, for which nobody's code waits.
+	// peopleLimit is the timeout of a background call, such as a page of people. No code waits for such a call.
 	peopleLimit = 5 * time.Second
-	// linger lies between two batches at least. It costs a request that comes
-	// meanwhile half of it, and saves a call for each but the first.
+	// linger is the minimum interval between two batches. It delays a request by half of linger on average,
+	// and saves a call for each request but the first.
 	linger   = 10 * time.Millisecond
 	inFlight = 4     // batches under way
 	maxWait  = 16384 // requests waiting; over it the last-known copy answers at once
 )
 
-// Caller calls another process; *rpc.Pool is one.
+// Caller calls another process. *rpc.Pool implements it.
 type Caller interface {
 	Call(ctx context.Context, peer, method string, req []byte) ([]byte, error)
 }
 
-// Guard runs a call unless its peer has been failing; *breaker.Set is one.
+// Guard runs a call unless its peer has been failing. *breaker.Set implements it.
 type Guard interface {
 	Do(ctx context.Context, peer, kind string, fn func(ctx context.Context) error) error
 }
 
-// Config is what a Source is made of.
+// Config configures a Source.
 type Config struct {
 	Caller Caller
 	Guard  Guard       // nil: every call is tried
@@ -52,8 +51,8 @@ type Config struct {
 	Others []string    // middle stores of the other carriers
 	Copy   *Copy       // last-known copy; nil: none
 	Busy   func() bool // the process is overloaded, so no call is hedged or repeated; nil: never
-	Fell   func()      // told of every answer that is not from an own store; nil: nobody is
-	// Floor is what a store must have folded for its answers about persons to count; nil: nothing.
+	Fell   func()      // called for every answer that is not from this carrier's stores; may be nil
+	// Floor returns the watermarks that a store must have reached for its answers about persons to count. It may be nil.
 	Floor func() pb.Marks
 	// Retired are the keys of origins that no store will hold again: their shards are gone.
 	Retired map[uint64]bool
@@ -62,9 +61,8 @@ type Config struct {
 	Metrics prometheus.Registerer // nil: none
 }
 
-// busyLimit replaces slotLimit and callLimit in an overloaded process, where a store's answer lies
-// unread behind the crowd's requests. Timing out then would waste each admitted request, and open
-// the breakers of healthy stores.
+// busyLimit replaces slotLimit and callLimit in an overloaded process, which is slow to read a store's
+// answer. Timing out then would waste each admitted request, and open the circuit breakers of healthy stores.
 const busyLimit = 1200 * time.Millisecond
 
 func (c *Config) isBusy() bool { return c.Busy != nil && c.Busy() }

@@ -22,15 +22,13 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// Copy is what was last known about each person, on this process's own disk:
-// the last thing that answers when every middle store is gone.
+// Copy is the last-known copy: the latest answer about each person, stored on this process's own disk. It is
+// the fallback when no middle store is reachable.
 //
-// It is bounded: records are written to the newest of two generations, and when
-// that is full the older one is dropped whole. It is lazy: writes are queued,
-// dropped when the queue is full, and not synced, so it never slows a request;
-// a crash loses the newest minute or so of it. And it is nobody's end: when its
-// disk fails, as a full one does, it holds and takes nothing, and begins anew
-// when the disk works again.
+// Its size is bounded: records go to the newer of two generations, and when that is full the older generation
+// is dropped. Writes never slow a request: they are queued, dropped when the queue is full, and not synced,
+// so a crash loses up to about a minute of them. A disk failure, such as a full disk, does not stop the
+// process. The copy then neither answers nor accepts writes, and restarts empty when the disk works again.
 type Copy struct{ store copyStore }
 
 // copyStore hides Pebble's types. Go compiles the generics of every type that an imported type reaches, so a
@@ -72,9 +70,9 @@ type pebbleCopy struct {
 	// a person who was just shown as positive does not turn green when the stores stop.
 	unwritten sync.Map
 
-	disk  atomic.Pointer[diskState] // of the last opening that succeeded
-	ahead int                       // bytes written since flushes were last seen to keep up; under writing
-	ended error                     // how the store closed that had failed; the writer's own
+	disk  atomic.Pointer[diskState] // belongs to the last successful open
+	ahead int                       // bytes written since flushes were last seen to keep up; guarded by writing
+	ended error                     // the error from closing a failed store; owned by the writer goroutine
 
 	writing  sync.Mutex // held while records are written
 	sweeping sync.Mutex // held during a step of a sweep
@@ -94,7 +92,7 @@ type diskState struct {
 func (c *pebbleCopy) failure() error          { return c.disk.Load().Err() }
 func (c *pebbleCopy) broken() <-chan struct{} { return c.disk.Load().broken }
 
-// CopyConfig is what a Copy is made of.
+// CopyConfig configures a Copy.
 type CopyConfig struct {
 	Dir string
 	FS  vfs.FS // nil: the disk
@@ -125,14 +123,13 @@ const (
 
 	cacheMin = 8 << 20
 	memTable = 8 << 20
-	// memTables is how many may wait for a flush before what comes is dropped.
-	// Pebble itself would have the writer wait: behind a disk that has failed it
-	// would wait for ever, and so would whoever closes the copy.
+	// memTables is how many memtables may wait for a flush before new records are dropped. Pebble's own limit
+	// would stall the writer instead. On a failed disk that stall would never end, and Close would hang too.
 	memTables = 4
 )
 
-// OpenCopy opens the copy in a directory of its own. One that cannot be read
-// is thrown away: it is a cache of what can be asked for again.
+// OpenCopy opens the copy in its own directory. An unreadable copy is discarded, because it only caches data
+// that can be fetched again.
 func OpenCopy(cfg CopyConfig) (*Copy, error) {
 	if cfg.MaxBytes == 0 {
 		cfg.MaxBytes = DefaultCopyBytes
@@ -158,7 +155,7 @@ func OpenCopy(cfg CopyConfig) (*Copy, error) {
 }
 
 func (c *pebbleCopy) open() error {
-	h := &diskState{broken: make(chan struct{})} // Pebble says so with its locks held
+	h := &diskState{broken: make(chan struct{})} // a channel, because Pebble reports failures with its locks held
 	h.Failure = raftlog.NewFailure(c.cfg.Logger.With("store", "last-known"), func(error) { close(h.broken) })
 	// Pebble charges memtables to the cache: the one being written, and one kept for reuse.
 	cache := pebble.NewCache(max(c.cfg.CacheBytes, cacheMin) + 2*memTable)
@@ -167,10 +164,10 @@ func (c *pebbleCopy) open() error {
 		FS: c.cfg.FS, Cache: cache, MemTableSize: memTable, DisableWAL: true,
 		MemTableStopWritesThreshold: math.MaxInt, L0StopWritesThreshold: math.MaxInt, MaxOpenFiles: 256, Logger: h, EventListener: h.Listener(),
 	}
-	// The copy is written all day and read on few days, so it is compacted seldom, and
-	// filters spare a reader the tables that have gathered.
+	// The copy is written all day but rarely read, so it is seldom compacted. Bloom filters let a read skip
+	// most of the tables that pile up.
 	o.L0CompactionThreshold = 16
-	o.Levels[0].BlockSize = 32 << 10 // records repeat much of one another
+	o.Levels[0].BlockSize = 32 << 10 // records are similar, so large blocks compress well
 	o.Levels[0].FilterPolicy, o.Levels[1].FilterPolicy = bloom.FilterPolicy(10), pebble.NoFilterPolicy
 	if err := c.checkFormat(); err != nil {
 		return err
@@ -198,7 +195,7 @@ func (c *pebbleCopy) open() error {
 	return nil
 }
 
-// copyFormat is that of keys and records. A copy of a later one is begun anew.
+// copyFormat is the version of the keys and records. A copy with a later version is discarded.
 const copyFormat = 1
 
 func (c *pebbleCopy) checkFormat() error {
@@ -239,7 +236,7 @@ func (c *pebbleCopy) putVital(ctx context.Context, person pb.PersonID, p *pb.Per
 	case c.queue <- k:
 		signal(c.full)
 		return nil
-	case <-c.broken(): // the copy answers about nobody
+	case <-c.broken(): // a failed copy answers no lookups anyway
 	case <-ctx.Done():
 	}
 	c.release(k)
@@ -271,7 +268,7 @@ func (c *pebbleCopy) isBehind() bool {
 	return !c.gone && c.behind()
 }
 
-// encode is a record: the person, and how old the answer was.
+// encode returns a record with the person's data, and the answer's watermarks and freshness.
 func encode(p *pb.Person, batch *pb.LookupResponse) []byte {
 	var room [4]pb.Freshness
 	one := pb.LookupResponse{Marks: batch.Marks, Freshness: room[:0], AnsweredAt: batch.AnsweredAt}
@@ -305,14 +302,14 @@ func (c *pebbleCopy) get(person pb.PersonID) (*pb.LookupResponse, bool) {
 	return nil, false
 }
 
-// flushEvery is how often what was written is made to survive a crash.
+// flushEvery is how often writes are flushed, so that they survive a crash.
 const flushEvery = 30 * time.Second
 
-// copyLinger lies between two commits, unless a whole batch is queued: a commit costs
-// several times what a record in it does.
+// copyLinger is the pause between two commits, unless a whole batch is queued. A commit costs several times
+// as much as one record in it.
 const copyLinger = 200 * time.Millisecond
 
-// write is the one goroutine that writes.
+// write is the only goroutine that writes queued records.
 func (c *pebbleCopy) write() {
 	flush := c.cfg.Clock.After(flushEvery)
 	dirty := false
@@ -362,8 +359,8 @@ func (c *pebbleCopy) end() error {
 	return c.db.Close()
 }
 
-// beginAnew tries until an empty store opens, and returns false if the copy is closed first.
-// The old records go, because newer answers about their people were dropped meanwhile.
+// beginAnew retries until an empty store opens, and returns false if the copy is closed first. It discards
+// the old records, because newer answers about their people were dropped meanwhile.
 func (c *pebbleCopy) beginAnew() bool {
 	for {
 		select {
@@ -400,7 +397,7 @@ func (c *pebbleCopy) log(err error) {
 	}
 }
 
-// commit writes one record and whatever else waits.
+// commit writes k and up to a batch of other queued records.
 func (c *pebbleCopy) commit(k kept) error {
 	c.writing.Lock()
 	defer c.writing.Unlock()
@@ -429,7 +426,7 @@ func (c *pebbleCopy) commit(k kept) error {
 	return errors.Join(b.Close(), c.turn())
 }
 
-// behind reports whether too much waits for a flush.
+// behind reports whether too many memtables are waiting for a flush.
 func (c *pebbleCopy) behind() bool {
 	if c.ahead < memTable {
 		return false
@@ -441,13 +438,12 @@ func (c *pebbleCopy) behind() bool {
 	return false
 }
 
-// turn begins a new generation when the newest has half of the bound, and
-// drops the one before it.
+// turn starts a new generation when the current one reaches half of MaxBytes, and drops the previous generation.
 func (c *pebbleCopy) turn() error {
 	if c.size < c.cfg.MaxBytes/2 {
 		return nil
 	}
-	// Records are compressed, and a person's new one replaces the old.
+	// Measure first: c.size overestimates, as records are compressed and a person's new record replaces the old.
 	if err := c.pace.FlushUnless(c.db, c.broken()); err != nil {
 		return err
 	}
@@ -477,7 +473,7 @@ func (c *pebbleCopy) close() error {
 }
 
 func (c *pebbleCopy) finish() error {
-	if c.gone { // by the writer, which has ended
+	if c.gone { // the writer closed the store before it ended
 		return errors.Join(c.failure(), c.ended)
 	}
 	for len(c.queue) > 0 {

@@ -17,7 +17,7 @@ const (
 	// maxRecentReach is below the reach of any rule set that counts validity from reception or report. Under
 	// such rules, an older swab's negative can outlast a newer swab's.
 	maxRecentReach = 30 * 24 * time.Hour
-	// negativeMargin covers the time since the caller read the clock: a swab of its future decides nothing.
+	// negativeMargin covers the time since the caller read the clock. A swab after the caller's time decides nothing.
 	negativeMargin = 10 * time.Minute
 )
 

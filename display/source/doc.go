@@ -1,20 +1,16 @@
-// Package source finds out what is known about persons' tests and doses: from
-// a middle store of this carrier, else of the other, else from this process's
-// own last-known copy.
+// Package source looks up people's tests and doses. It asks a middle store of this carrier, then one of the
+// other carrier, and finally this process's own last-known copy.
 //
-// It promises an answer within a second whatever is dead, paused or cut off, and
-// that the answer says where it comes from and how old it is. Requests that come
-// together travel together: one call asks for up to Batch persons, and a request
-// waits for company only within linger behind the call before. What a store answered
-// is written to the last-known copy lazily; losing the end of it in a crash only
-// makes it older.
+// A lookup returns within a second, even if stores are dead, paused or unreachable, and the answer says where
+// it comes from and how old it is. Concurrent requests are batched: one call asks for up to Batch persons,
+// and a request waits for others only until linger after the previous call. Answers are written to the
+// last-known copy asynchronously. A crash can lose the latest writes, which only makes the copy older.
 //
 // It caches no answer. Most codes are a person's first of the day, and the proxy
 // spreads a phone's refreshes over all code servers.
 //
-// It refuses to interpret: colours and words are made elsewhere. Everything
-// here is safe for concurrent use; an Answer is shared by all who asked
-// together and must not be changed.
+// It does not interpret the data: colours and texts are computed elsewhere. Everything here is safe for
+// concurrent use. An Answer is shared by all requests of a batch, and must not be modified.
 //
 // # Hedging and timeouts
 //

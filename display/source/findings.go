@@ -2,8 +2,8 @@ package source
 
 // This file keeps a lagging middle store from turning a positive person green.
 //
-// A finding is a test that is positive or in doubt. A store's marks say how many facts of each origin it has
-// folded. When an answer lacks a finding that an earlier answer had, the marks tell a correction from a lag:
+// A finding is a test that is positive or in doubt. A store's marks (watermarks) say how many facts of each origin it
+// has applied. When an answer lacks a finding that an earlier answer had, the marks tell a correction from a lag:
 //
 //	Store A, at mark 5, answers "positive".   The process remembers the finding, with mark 5.
 //	Store B, at mark 3, answers "negative".   B has not reached the finding. Its answer is not believed.
@@ -39,7 +39,7 @@ const (
 	// restoreFor is how long after its start a process looks for findings in the copy. That costs a read for each
 	// code while a carrier is unreachable. Later, data from before the start is stale by its age.
 	restoreFor = 15 * time.Minute
-	// findingsBytes bounds the remembered findings. They have memory of their own, so that a crowd cannot evict them.
+	// findingsBytes bounds the remembered findings. They have their own memory, so that heavy traffic cannot evict them.
 	findingsBytes = 16 << 20
 )
 
@@ -186,8 +186,8 @@ func (s *Source) loadFindingsFromCopy(person pb.PersonID) knownFindings {
 	return s.knownFindingsOf(person)
 }
 
-// learn takes in a store's answer that known does not outdate. An answer with a finding or its correction goes to
-// the copy whoever has asked, and every time, because the copy may drop a write.
+// learn records a store's answer that known does not outdate. An answer with a finding or its correction is
+// written to the copy for any caller, and every time, because the copy may drop a write.
 func (s *Source) learn(person pb.PersonID, known knownFindings, a *Answer) {
 	if hasOrHadFinding := s.replaceKnownFindings(person, known, a); hasOrHadFinding {
 		s.Keep(person, a)
@@ -215,8 +215,8 @@ func (s *Source) replaceKnownFindings(person pb.PersonID, known knownFindings, a
 	return true
 }
 
-// UpdateKnown is NotBehind for a person of whom this process has kept something, so that the copy
-// does not stay green. It remembers nobody else: a wave has more findings than memory has room for.
+// UpdateKnown is NotBehind for a person for whom HasKept is true, so that the copy does not stay green. It
+// remembers no other person, because a wave of infections has more findings than fit in memory.
 func (s *Source) UpdateKnown(ctx context.Context, person pb.PersonID, a Answer) Answer {
 	if s.HasKept(person) {
 		return s.NotBehind(ctx, person, a)

@@ -22,21 +22,21 @@ type Follower struct {
 	source *Source
 
 	store    int                  // which of the source's stores is followed
-	turnedAt time.Duration        // when a store last failed, as elapsed
+	turnedAt time.Duration        // when a store last failed; a clock.Elapsed value
 	cursors  map[string]pb.Cursor // by store, so that returning to a store needs no listing
-	listed   extent               // of the last listing
+	listed   extent               // what the last listing covered
 	covid    tubeQueue
 	assays   tubeQueue
 	people   []pb.PersonID // to look up
 	failing  bool
 
-	// completeAt is the time, as elapsed, before which the copy has every report. It is nil until a listing has ended.
+	// completeAt is the clock.Elapsed time before which the copy has every report. It is nil until a listing has ended.
 	completeAt atomic.Pointer[time.Duration]
 }
 
 const (
-	// maxFollowerLag is how much longer than the follower a process may have heard from the stores, and still
-	// show green from its copy.
+	// maxFollowerLag is how far the follower may trail the process's last answer from a store, before the
+	// process stops showing green from its copy.
 	maxFollowerLag = 2 * time.Second
 	// pollLimit is short, so that the follower leaves a store that hangs within maxFollowerLag.
 	pollLimit = time.Second
@@ -48,7 +48,7 @@ const (
 
 // extent is how much a listing covers.
 type extent struct {
-	reach  int64 // of tests, in milliseconds
+	reach  int64 // how far back tests matter, in milliseconds
 	assays bool
 }
 

@@ -12,8 +12,8 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// Hide says up to which time each person is erased. Answers for codes leave that out from then
-// on, also those of the copy and of a store that has yet to learn of it.
+// Hide sets the function that returns the time up to which a person is erased. Answers for codes then omit
+// the erased data, even if they come from the copy or from a store that lacks the erasure.
 func (s *Source) Hide(erasedUntil func(pb.PersonID) int64) { s.erased.Store(&erasedUntil) }
 
 func (s *Source) erasedUntil(person pb.PersonID) int64 {
@@ -35,11 +35,10 @@ func (s *Source) isWhollyErased(person pb.PersonID, a *Answer) bool {
 	return isEmpty(a.Person) && s.erasedUntil(person) > 0
 }
 
-// without is a person without what is erased up to a time, and without expired tests. It is p
-// itself where nothing goes.
+// without returns p without its erased data and expired tests. It returns p itself if nothing is removed.
 func without(p *pb.Person, erased int64, expired func(sampledAt int64) bool, outbreakOver func(pb.Assay) bool) *pb.Person {
 	goes := func(t pb.Tube) bool { return retention.Hidden(erased, t.SampledAt, t.Outlives) || expired(t.SampledAt) }
-	early := func(d pb.Dose) bool { // as its day begins in China
+	early := func(d pb.Dose) bool { // a dose is dated at the start of its day in China
 		return retention.Hidden(erased, int64(d.Day)*retention.Day-retention.Day/3, d.Outlives)
 	}
 	allEarly := p.HasDoses && early(pb.Dose{Day: p.Doses.LastDay}) && !slices.ContainsFunc(p.Doses.Doses, func(d pb.Dose) bool { return !early(d) })
@@ -70,9 +69,9 @@ func isEmpty(p *pb.Person) bool {
 	return len(p.Tubes)+len(p.Assays)+len(p.Immunisations.Doses) == 0 && !p.HasDoses
 }
 
-// Sweep returns the steps of a pass that takes erased people and expired tests out of the last-known
-// copy, and then off its disk. They must have ended before the copy is closed. assaysFrom is, by disease,
-// the time before which assays have expired with their outbreak.
+// Sweep returns a step function that removes erased people and expired tests from the last-known copy, and
+// then purges them from disk. No step may be running when the copy is closed. assaysFrom gives, for each
+// disease, the time before which its assays have expired with their outbreak.
 func (s *Source) Sweep(t *retention.Terms, assaysFrom map[string]int64) func(context.Context) (done bool, err error) {
 	if s.cfg.Copy == nil {
 		return func(context.Context) (bool, error) { return true, nil }
@@ -102,7 +101,7 @@ func (c *pebbleCopy) sweepSteps(t *retention.Terms, assaysFrom map[string]int64)
 // sweepStep is how many records are read while the writer waits.
 const sweepStep = 2048
 
-// sweep rewrites the records from a key on, and returns where to go on; nil: they were the last.
+// sweep rewrites up to sweepStep records, starting at from. It returns the key to continue at, or nil at the end.
 func (c *pebbleCopy) sweep(t *retention.Terms, assaysFrom map[string]int64, from []byte) (next []byte, err error) {
 	c.writing.Lock()
 	defer c.writing.Unlock()

@@ -16,7 +16,7 @@ const (
 	coldFor = 2 * time.Second
 )
 
-// health is what recent lookups have shown about the stores. Its times are as elapsed.
+// health is what recent lookups have shown about the stores. Its times are clock.Elapsed values.
 type health struct {
 	clock     clock.Clock
 	slowUntil atomic.Pointer[time.Duration]

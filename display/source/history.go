@@ -6,7 +6,7 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// History asks for a page of all of a person's tubes. It has one person, and no cache or copy keeps it.
+// History fetches one page of a person's complete test history. The answer is not cached or written to the copy.
 func (s *Source) History(ctx context.Context, req pb.HistoryRequest) (out pb.HistoryResponse, err error) {
 	_, err = s.inTurn(ctx, "history", pb.MethodHistory, req.Append(nil), func(answer []byte) error {
 		if err := out.Decode(answer); err != nil {

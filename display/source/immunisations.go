@@ -8,7 +8,7 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// Immunisations asks for all records of the other vaccines of up to pb.MaxPersons people. No cache or copy keeps them.
+// Immunisations fetches all doses of other vaccines for up to pb.MaxPersons people. The answer is not cached or copied.
 func (s *Source) Immunisations(ctx context.Context, persons []pb.PersonID) (out pb.LookupResponse, err error) {
 	req := pb.LookupRequest{Persons: persons, Tubes: 1, WholeImmunisations: true}
 	_, err = s.inTurn(ctx, "immunisations", pb.MethodLookup, req.Append(nil), func(answer []byte) error {
@@ -16,7 +16,7 @@ func (s *Source) Immunisations(ctx context.Context, persons []pb.PersonID) (out 
 			return err
 		}
 		if len(out.Persons) != len(persons) || slices.ContainsFunc(out.Persons, func(p pb.Person) bool { return !p.HasImmunisations }) {
-			return pb.ErrMalformed // as of a store of release 0.2
+			return pb.ErrMalformed // as from a store of release 0.2
 		}
 		return s.cfg.checkFloor(&out)
 	})
@@ -29,7 +29,7 @@ func (s *Source) Immunisations(ctx context.Context, persons []pb.PersonID) (out 
 	return out, nil
 }
 
-// immunisationsAfter are those that an erasure up to a time leaves.
+// immunisationsAfter returns the immunisations that remain after an erasure up to the given time.
 func immunisationsAfter(all pb.Immunisations, erased int64) pb.Immunisations {
 	goes := func(d pb.Immunisation) bool {
 		return retention.Hidden(erased, int64(d.Day)*retention.Day-retention.Day/3, d.Outlives)

@@ -12,24 +12,24 @@ import (
 )
 
 const (
-	// spreadFrom is the number of a carrier's stores from which people are spread over them. Each of
-	// two must carry everybody when the other fails, and one lane makes the fewest calls.
+	// spreadFrom is the number of stores at a carrier from which people are partitioned among them. With two
+	// stores, each must serve everybody when the other fails, and a single lane makes the fewest calls.
 	spreadFrom = 3
-	// rangeBits is how many bits of a pseudonym choose its store. They are the first, because a store
-	// caches blocks of neighbouring people: only whole ranges let the caches add up.
+	// rangeBits is how many leading bits of a pseudonym choose its store. A store caches blocks of adjacent
+	// people, so only contiguous ranges keep the stores' caches from overlapping.
 	rangeBits = 10
 )
 
-// lane is the way to the stores for the people of one store: that one is asked first.
+// lane batches the lookups of the people assigned to one store. It asks that store first.
 type lane struct {
 	chain *chain
 	batch [Recent + 1]*batcher // by depth
 }
 
-// lanes are those for one set of stores. They never change.
+// lanes holds the lanes for one set of stores. It is immutable.
 type lanes struct {
 	own, others []string
-	any         *chain // for questions about many people, or nobody
+	any         *chain // for calls that are not about a single person
 	all         []*lane
 	byRange     [1 << rangeBits]*lane
 	cancel      context.CancelFunc
@@ -57,7 +57,7 @@ func (s *Source) newLanes(own, others []string) *lanes {
 	if len(own) < spreadFrom {
 		l.all = []*lane{s.newLane(ctx, l.any, timing{linger: linger, enough: Batch})}
 	} else {
-		// The rest stay in this display's order, so that displays share out the people of a dead store.
+		// The fallbacks keep this display's order, so that displays spread a dead store's people over the others.
 		for i := range own {
 			at := i % max(1, len(others))
 			c := s.newChain(slices.Concat(own[i:i+1], own[:i], own[i+1:]), slices.Concat(others[at:], others[:at]))
@@ -70,8 +70,8 @@ func (s *Source) newLanes(own, others []string) *lanes {
 	return l
 }
 
-// storeOf is rendezvous hashing: all displays choose alike, and a store that comes or goes moves
-// no range but its own.
+// storeOf picks a range's store by rendezvous hashing. All displays agree, and adding or removing a store
+// moves only that store's ranges.
 func storeOf(keyRange int, stores []string) (chosen int) {
 	var best uint64
 	for i, name := range stores {

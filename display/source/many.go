@@ -7,9 +7,8 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// Many asks about up to Batch people in one call: every tube sampled since a moment, and
-// nothing is kept of the answer. It is for work about everybody, which must not drive
-// out what phones ask for.
+// Many looks up at most Batch people in one call, with every tube sampled since the given time. It keeps
+// nothing of the answer: it is for bulk work, which must not evict the data that phones ask for.
 func (s *Source) Many(ctx context.Context, persons []pb.PersonID, since int64) (*pb.LookupResponse, Kind, error) {
 	return s.ManyPromptly(ctx, persons, Window{Since: since})
 }
@@ -24,8 +23,8 @@ func (s *Source) ManyPromptly(ctx context.Context, persons []pb.PersonID, w Wind
 	return s.lanes.Load().any.ask(req)
 }
 
-// ManyPatiently is Many for a decision, which can wait longer than a code: where no store has
-// answered in a code's time, they are asked once more.
+// ManyPatiently is Many for a decision, which can wait longer than a code. If no store answers within a
+// code's timeout, it asks the stores once more.
 func (s *Source) ManyPatiently(ctx context.Context, persons []pb.PersonID, since int64) (*pb.LookupResponse, Kind, error) {
 	resp, kind, err := s.Many(ctx, persons, since)
 	if err == nil {
@@ -56,10 +55,9 @@ func (s *Source) ManyToDepth(ctx context.Context, persons []pb.PersonID, w Windo
 	return resp, kind, err
 }
 
-// People asks who there is: up to limit people behind one, in the order of their ids, with
-// every tube sampled since a moment. into holds the answer, and its memory is used again. Such
-// a question can wait: no second store is asked while the first is slow, which would make the
-// work twice as much where there is too much of it.
+// People lists up to limit people after the given ID, in the order of their IDs, with every tube sampled
+// since the given time. It decodes the answer into into, reusing its memory. It does not hedge: the call can
+// wait, and asking a second store would double the work of stores that are already overloaded.
 func (s *Source) People(ctx context.Context, after pb.PersonID, limit int, since int64, into *pb.LookupResponse) (Kind, error) {
 	return s.PeopleToDepth(ctx, after, limit, Window{Since: since}, into)
 }
@@ -90,7 +88,7 @@ func askPeople(ctx context.Context, s *Source, req *pb.PeopleRequest, into *pb.L
 	})
 }
 
-// inTurn asks one store after the other, until take accepts an answer.
+// inTurn tries the stores one at a time, until take accepts an answer.
 func (s *Source) inTurn(ctx context.Context, what, method string, raw []byte, take func(answer []byte) error) (Kind, error) {
 	faults, stores := []error{errNoStore}, s.lanes.Load().any
 	for _, i := range stores.order() {

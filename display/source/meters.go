@@ -2,7 +2,7 @@ package source
 
 import "github.com/prometheus/client_golang/prometheus"
 
-// meters are what the package counts.
+// meters are the package's Prometheus counters.
 type meters struct {
 	answers [LastKnown + 1]prometheus.Counter
 	batches prometheus.Counter

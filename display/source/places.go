@@ -25,13 +25,13 @@ const (
 type placeCache struct {
 	tubes   *lru.Map[[16]byte, tubePlaces] // by the hash of the barcode
 	store   atomic.Uint32                  // which store to ask; it advances after a failure
-	askFrom atomic.Int64                   // as elapsed
+	askFrom atomic.Int64                   // no call is made before this clock.Elapsed time
 }
 
 // tubePlaces is what nucleic last said of a tube's swabs.
 type tubePlaces struct {
 	swabs   []pb.Swab
-	askedAt time.Duration // as elapsed
+	askedAt time.Duration // a clock.Elapsed value
 }
 
 // SwabbedIn returns the divisions of the swabs that went into a tube at a time. Only nucleic knows them, so a middle

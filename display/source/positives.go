@@ -6,8 +6,8 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// Positives asks for the next tubes that were reported positive, after one. Fewer than
-// pb.MaxPositives are the last.
+// Positives returns the next page of tubes that were reported positive, after the given report. A page with
+// fewer than pb.MaxPositives tubes is the last.
 func (s *Source) Positives(ctx context.Context, after pb.Positive) ([]pb.Positive, error) {
 	tubes, _, err := askPositives(ctx, s, pb.MethodPositives, after)
 	return tubes, err
@@ -18,15 +18,15 @@ func (s *Source) Swabs(ctx context.Context, tubes []pb.Positive) ([]pb.Swab, err
 	return askSwabs(ctx, s, pb.MethodSwabs, tubes)
 }
 
-// OtherDiseases asks a source those two questions about other diseases than COVID-19.
+// OtherDiseases provides Positives and Swabs for diseases other than COVID-19.
 type OtherDiseases struct{ Source *Source }
 
-// Positives is as of a Source. asOf is how far the tests of the best carrier reach.
+// Positives is like Source.Positives. asOf is the freshness of the tests from the most up-to-date carrier.
 func (o OtherDiseases) Positives(ctx context.Context, after pb.Positive) (_ []pb.Positive, asOf int64, _ error) {
 	return askPositives(ctx, o.Source, pb.MethodAssayPositives, after)
 }
 
-// Swabs is as of a Source, with the swabs that were taken for those diseases.
+// Swabs is like Source.Swabs, but includes the swabs that were taken for other diseases.
 func (o OtherDiseases) Swabs(ctx context.Context, tubes []pb.Positive) ([]pb.Swab, error) {
 	return askSwabs(ctx, o.Source, pb.MethodAssaySwabs, tubes)
 }
@@ -39,7 +39,7 @@ func (s *Source) FollowPositives(ctx context.Context, req pb.PositivesRequest) (
 func callPositives(ctx context.Context, s *Source, method string, req pb.PositivesRequest) (*pb.PositivesResponse, error) {
 	out := new(pb.PositivesResponse)
 	_, err := s.inTurn(ctx, "positives", method, req.Append(nil), func(answer []byte) error {
-		if err := out.Decode(answer); err != nil || out.Head.AnsweredAt == 0 { // an older store does not say how far it is
+		if err := out.Decode(answer); err != nil || out.Head.AnsweredAt == 0 { // an older store sends no watermarks
 			return err
 		}
 		return s.cfg.checkFloor(&out.Head)

@@ -11,7 +11,7 @@ import (
 type recentPositives struct {
 	mu           sync.RWMutex
 	newer, older pb.SubjectFilter // nil until they are needed
-	rotatedAt    time.Duration    // as elapsed
+	rotatedAt    time.Duration    // a clock.Elapsed value
 }
 
 const (

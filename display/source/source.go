@@ -16,7 +16,7 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// Source answers; Close ends it.
+// Source looks up people's tests and doses. Close stops it.
 type Source struct {
 	cfg    Config
 	ctx    context.Context // ends with Close
@@ -26,7 +26,7 @@ type Source struct {
 	slow   *budget
 	health *health
 	calls  *workers
-	opened time.Duration // as elapsed
+	opened time.Duration // a clock.Elapsed value
 	met    *meters
 	reach  atomic.Int64 // milliseconds
 	erased atomic.Pointer[func(pb.PersonID) int64]
@@ -36,8 +36,8 @@ type Source struct {
 	findings *lru.Map[pb.PersonID, knownFindings]
 
 	follower atomic.Pointer[Follower]
-	heardAt  atomic.Int64   // when the last question that a store answered was asked, as elapsed
-	warning  rate.Sometimes // that no store answers
+	heardAt  atomic.Int64   // the clock.Elapsed time at which the last answered lookup was sent
+	warning  rate.Sometimes // rate-limits the warning that no store answers
 	recent   recentPositives
 	places   placeCache
 
@@ -50,16 +50,15 @@ type assayNeeds struct {
 	since  func() int64
 }
 
-// Reach says how long a test can still decide a colour: every tube that was sampled
-// since then is asked for.
+// Reach sets how long a test can still decide a colour. Lookups ask for every tube that was sampled within that period.
 func (s *Source) Reach(d time.Duration) {
-	if ms := d.Milliseconds(); s.reach.Load() != ms { // said with every code: nobody is to wait for the line it stands in
+	if ms := d.Milliseconds(); s.reach.Load() != ms { // called for every code, so avoid contending for the cache line
 		s.reach.Store(ms)
 	}
 }
 
-// WantAssays says when the tests of other diseases than COVID-19 can decide a colour. Only then are they asked
-// for. Their swabs may be COVID-19's, and matter from since on.
+// WantAssays sets when tests for diseases other than COVID-19 can decide a colour. Lookups ask for them only while
+// now returns true. Their swabs may have been taken for COVID-19, and matter from the time that since returns.
 func (s *Source) WantAssays(now func() bool, since func() int64) {
 	s.assays.Store(&assayNeeds{now, since})
 }
@@ -69,16 +68,16 @@ func (s *Source) wantsAssays() bool {
 	return needs != nil && needs.wanted()
 }
 
-// question is about all that can decide the colours of some people.
+// question builds a request for all data that can decide the people's colours.
 func (s *Source) question(persons []pb.PersonID, since int64) *pb.LookupRequest {
-	others := s.wantsAssays() // doses may exempt from their measures
+	others := s.wantsAssays() // doses may exempt a person from those diseases' measures
 	if others {
 		since = min(since, s.assays.Load().since())
 	}
 	return &pb.LookupRequest{Persons: persons, Tubes: Tubes, Since: since, StaleOK: true, Assays: others, Immunisations: others}
 }
 
-// since is the oldest sampling that matters now; 0: nobody has said.
+// since returns the oldest sampling time that matters now, or 0 if Reach has not been called.
 func (s *Source) since(reach int64) int64 {
 	if reach == 0 {
 		return 0
@@ -124,7 +123,7 @@ func (s *Source) Close() error {
 // Retire replaces Config.Retired. The caller must not change the map afterwards.
 func (s *Source) Retire(origins map[uint64]bool) { s.retired.Store(&origins) }
 
-// Current takes the marks of retired origins out of what a reader has seen, in place.
+// Current removes the watermarks of retired origins from seen, in place.
 func (s *Source) Current(seen pb.Marks) pb.Marks {
 	retired := *s.retired.Load()
 	if len(retired) == 0 {
@@ -133,8 +132,8 @@ func (s *Source) Current(seen pb.Marks) pb.Marks {
 	return slices.DeleteFunc(seen, func(m pb.Mark) bool { return retired[m.Origin] })
 }
 
-// Get finds out about one person. It always returns an answer; with seen, one
-// that is older than seen only if no store reached has more, and says so.
+// Get looks up one person, and always returns an answer. The answer is older than seen only if no reachable
+// store has newer data, and is then marked Behind.
 func (s *Source) Get(ctx context.Context, person pb.PersonID, seen pb.Marks) Answer {
 	return s.Find(ctx, person, Full, seen)
 }
@@ -151,13 +150,13 @@ func (s *Source) Find(ctx context.Context, person pb.PersonID, depth Depth, seen
 	}
 	switch {
 	case len(seen) == 0 || a.Batch != nil && a.Batch.Marks.Covers(seen):
-	case silent && (s.cfg.isBusy() || s.StoresAreSlow()): // everybody of the batch would ask again, each alone
+	case silent && (s.cfg.isBusy() || s.StoresAreSlow()): // otherwise each request of the batch would retry alone
 		a.Behind = true
 	default:
 		a = s.findCovering(ctx, person, seen, a)
 	}
 	if a = s.NotBehind(ctx, person, a); a.Batch != nil && !a.Behind {
-		a.Behind = !a.Batch.Marks.Covers(seen) // it may be another answer now
+		a.Behind = !a.Batch.Marks.Covers(seen) // NotBehind may have replaced the answer
 	}
 	s.met.answers[a.Kind].Inc()
 	if a.Kind != MiddleStore && s.cfg.Fell != nil {
@@ -166,7 +165,7 @@ func (s *Source) Find(ctx context.Context, person pb.PersonID, depth Depth, seen
 	return a
 }
 
-// ask is the batcher's way to the stores.
+// ask sends one batch to the stores.
 func (s *Source) ask(stores *chain, depth Depth, persons []pb.PersonID) (*pb.LookupResponse, Kind) {
 	asked := s.cfg.Clock.Elapsed()
 	req := s.question(persons, s.since(s.reach.Load()))
@@ -183,20 +182,20 @@ func (s *Source) ask(stores *chain, depth Depth, persons []pb.PersonID) (*pb.Loo
 	return resp, kind
 }
 
-// Since asks for all tubes of a person that were sampled from a moment on. It is for
-// the few of whom more is to be known than Reach says.
+// Since fetches all of a person's tubes that were sampled from the given time on. It is for the few people
+// whose tests matter further back than Reach.
 func (s *Source) Since(ctx context.Context, person pb.PersonID, since int64) (*pb.Person, bool) {
 	a, ok := s.Extend(ctx, person, since, nil)
 	return a.Person, ok
 }
 
-// Extend is Since in the place of an earlier answer, whose marks it has: no store answers that is behind them.
+// Extend is like Since, but replaces an earlier answer with the given marks. Stores behind those marks do not answer.
 func (s *Source) Extend(ctx context.Context, person pb.PersonID, since int64, marks pb.Marks) (Answer, bool) {
 	if ctx.Err() != nil {
 		return Answer{}, false
 	}
 	req := s.question([]pb.PersonID{person}, since)
-	req.Seen, req.StaleOK, req.Assays = marks, len(marks) == 0, true // a record has them after an outbreak too
+	req.Seen, req.StaleOK, req.Assays = marks, len(marks) == 0, true // records show assays after an outbreak too
 	resp, kind, err := s.lanes.Load().of(person).chain.ask(req)
 	if err != nil || len(resp.Persons) != 1 {
 		return Answer{}, false
@@ -221,8 +220,7 @@ func (s *Source) lastKnown(person pb.PersonID) Answer {
 	return s.hide(person, Answer{Kind: LastKnown, Person: &resp.Persons[0], Batch: resp})
 }
 
-// Keep writes what a store answered about a person to the last-known copy,
-// some time soon, unless the answer is from before a finding.
+// Keep queues a store's answer about a person for the last-known copy, unless the answer is older than a known finding.
 func (s *Source) Keep(person pb.PersonID, a *Answer) {
 	isFromStore := a.Kind == MiddleStore || a.Kind == OtherCarrier
 	if s.cfg.Copy == nil || !isFromStore || s.isWhollyErased(person, a) {

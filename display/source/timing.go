@@ -2,16 +2,16 @@ package source
 
 import "time"
 
-// timing is when a lane calls its store.
+// timing says when a lane sends its batches.
 type timing struct {
 	linger time.Duration // between two batches
-	enough int           // so many people leave at once
+	enough int           // a batch of this size is sent at once
 	rounds bool
 }
 
-// roundsOf is the timing where people are spread. Calls then grow with displays times stores, and most
-// of a call's cost is that it wakes both. So rounds lengthen with the stores, and all lanes of all
-// displays call when one begins by their clocks. A wrong clock costs a round at most.
+// roundsOf returns the timing for people partitioned among stores. Calls then grow with displays times
+// stores, and most of a call's cost is waking both processes. So rounds get longer with more stores, and all
+// lanes of all displays send when a round begins by their wall clocks. A wrong clock costs at most one round.
 func roundsOf(stores int) timing {
 	round := min(time.Duration(stores)*15*time.Millisecond, 100*time.Millisecond)
 	return timing{linger: round, enough: 32, rounds: true}

@@ -9,7 +9,7 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// tubeQueue has the tubes whose people a Follower has yet to look up, of COVID-19 or of the other diseases.
+// tubeQueue holds the tubes whose people a Follower has yet to look up, for either COVID-19 or the other diseases.
 type tubeQueue struct {
 	listMethod, swabsMethod string
 
@@ -19,10 +19,10 @@ type tubeQueue struct {
 	retries  map[string]retry
 }
 
-// retry is a tube that had fewer people than it takes. Nucleic says who is in a tube, and may get the other
-// carrier's swabs later than the middle store does.
+// retry is a tube with fewer known people than its pool size. Nucleic says who is in a tube, and may get the
+// other carrier's swabs later than the middle store does.
 type retry struct {
-	due   time.Duration // as elapsed
+	due   time.Duration // a clock.Elapsed value
 	pause time.Duration
 	// unknown is set for a new report of which nucleic names neither a swab nor an unmatched result.
 	unknown bool

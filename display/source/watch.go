@@ -10,15 +10,15 @@ import (
 // watchLimit bounds a call of a Watch.
 const watchLimit = 3 * time.Second
 
-// Watch asks one store both what has changed and what it holds, so that no change falls between the
-// two. After a failure it turns to the next store. It belongs to one goroutine.
+// Watch reads both changes and data from the same store, so that no change is missed between the two. After a
+// failure it moves to the next store. It is not safe for concurrent use.
 type Watch struct {
 	source *Source
 	store  int
 	asked  pb.ChangesRequest
 }
 
-// Watch begins with the store that codes ask first.
+// Watch returns a Watch that begins with the store that codes ask first.
 func (s *Source) Watch() *Watch { return &Watch{source: s} }
 
 func (w *Watch) call(ctx context.Context, method string, raw []byte, take func([]byte) error) error {
@@ -38,7 +38,7 @@ func (w *Watch) call(ctx context.Context, method string, raw []byte, take func([
 	return err
 }
 
-// Changes are the subjects that have changed since the last call, unless anything may have.
+// Changes returns the subjects that have changed since the last call. If all is true, anything may have changed.
 func (w *Watch) Changes(ctx context.Context) (subjects []uint32, all bool, err error) {
 	var resp pb.ChangesResponse
 	if err := w.call(ctx, pb.MethodChanges, w.asked.Append(nil), resp.Decode); err != nil {
@@ -67,5 +67,5 @@ func (w *Watch) Lookup(ctx context.Context, persons []pb.PersonID, since int64) 
 	})
 }
 
-// Stores is how many it can turn to.
+// Stores returns the number of stores that the Watch can use.
 func (w *Watch) Stores() int { return len(w.source.lanes.Load().any.peers) }

@@ -9,9 +9,8 @@ import (
 // idleWorkers is how many goroutines of a pool wait for the next task.
 const idleWorkers = 2
 
-// workers runs each task at once, on the goroutine of an earlier task if one is idle. A
-// new goroutine copies its stack several times on the way down to a call, which costs
-// as much as the call's own code.
+// workers runs each task at once, reusing an idle goroutine if there is one. A new goroutine has to grow its
+// stack several times during an RPC, which costs as much as the RPC's own code.
 type workers struct {
 	ctx   context.Context // idle goroutines end with it
 	tasks chan func()
@@ -34,7 +33,7 @@ func (w *workers) start(task func()) {
 	}
 }
 
-// next waits for a task; nil: the goroutine is not needed.
+// next waits for a task. It returns nil if the goroutine should exit.
 func (w *workers) next() func() {
 	defer w.idle.Add(-1)
 	if w.idle.Add(1) > idleWorkers {

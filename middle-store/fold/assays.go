@@ -11,15 +11,15 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// The tests of other diseases than COVID-19 are few, so their facts are kept whole, and read by nucleicpb.Label.
-// A lookup that does not ask for them reads none.
+// Tests for diseases other than COVID-19 (assays) are few, so their facts are stored whole and evaluated by
+// nucleicpb.Label. A lookup that does not ask for assays reads none of these rows.
 
 func sampledKey(dst []byte, s *nucleicpb.Registered, tube []byte) []byte {
 	dst = append(personKey(dst, s.Person), personSampled)
 	return append(binary.BigEndian.AppendUint64(dst, ^ordered(s.Dated())), tube...)
 }
 
-// assayRows lists the rows of a Listed, Found, Sampled or Counted that is Foldable. That of the fact itself is the last.
+// assayRows returns the keys for a Foldable fact of kind Listed, Found, Sampled or Counted. The fact's own key is last.
 func assayRows(f *nucleicpb.Fact, raw []byte) (keys [][]byte) {
 	switch res := &f.Found.Result; {
 	case f.Kind == nucleicpb.KindListed && len(f.Listed.Outbreak) > 0:
@@ -46,26 +46,26 @@ func foldAssay(w Writer, f *nucleicpb.Fact, raw []byte) error {
 	return nil
 }
 
-// AssayPositiveRows is the range of the index of findings that are not negative.
+// AssayPositiveRows returns the key range of the index of non-negative results for other diseases.
 func AssayPositiveRows() (first, end []byte) {
 	return []byte{tagAssayPositive}, []byte{tagAssayPositive + 1}
 }
 
-// AssayPositives is Positives of that index.
+// AssayPositives is like Positives, but walks the index for other diseases.
 func AssayPositives(walk Walker, afterAt int64, afterTube string, fn func(reportedAt int64, tube []byte) bool) {
 	walkIndex(walk, tagAssayPositive, afterAt, afterTube, fn)
 }
 
-// storedFact decodes the fact in a key, with bytes of its own.
+// storedFact decodes a copy of the fact that is stored in a key.
 func storedFact(raw []byte) *nucleicpb.Fact {
 	f := new(nucleicpb.Fact)
-	_, _ = f.Decode(bytes.Clone(raw)) // it was folded
+	_, _ = f.Decode(bytes.Clone(raw)) // it was decoded before it was stored
 	return f
 }
 
 // sampledTubes lists the tubes of a person's newest swabs for other diseases.
 func (r *Reader) sampledTubes(it Iterator, p *person, id []byte) (tubes []string, cut bool) {
-	if !p.sampled && !p.more { // those rows come last
+	if !p.sampled && !p.more { // the rows of these swabs sort last
 		return nil, false
 	}
 	prefix := append(personKey(nil, id), personSampled)
@@ -82,7 +82,7 @@ func (r *Reader) sampledTubes(it Iterator, p *person, id []byte) (tubes []string
 	return tubes, false
 }
 
-// joinAssays adds to out what the tests of other diseases found in a person's swabs of either kind. It follows join.
+// joinAssays adds to r.out the results for other diseases from all of a person's swabs. Call it after join.
 func (r *Reader) joinAssays(it Iterator, p *person, id []byte, names string) {
 	tubes, cut := r.sampledTubes(it, p, id)
 	r.out.AssaysCut = cut || p.cut
@@ -99,7 +99,7 @@ func (r *Reader) joinAssays(it Iterator, p *person, id []byte, names string) {
 	slices.SortStableFunc(r.out.Assays, func(a, b middlestorepb.Assay) int { return cmp.Compare(b.SampledAt, a.SampledAt) })
 }
 
-// readLabel reads a label, at whose first row it stands, and then what its tube holds for COVID-19.
+// readLabel reads a barcode's assay rows, and then its COVID-19 rows. The iterator must be at the first assay row.
 func (r *Reader) readLabel(it Iterator, p *person, id []byte, code string) *nucleicpb.Label {
 	l, n := new(nucleicpb.Label), len(r.prefix)
 	for ok, rows := true, 0; ok; ok, rows = it.Next(), rows+1 {
@@ -152,7 +152,7 @@ func (r *Reader) readLabel(it Iterator, p *person, id []byte, code string) *nucl
 	return l
 }
 
-// addAssays adds those of a person's swabs in one label. A swab that was registered twice, or in both ways, counts once.
+// addAssays adds the person's results under one barcode. A swab registered twice, or as both kinds, counts once.
 func (r *Reader) addAssays(l *nucleicpb.Label, p *person, id []byte, code string) {
 	first := len(r.out.Assays)
 	for i := range l.Swabs {
@@ -182,7 +182,7 @@ func (r *Reader) addAssays(l *nucleicpb.Label, p *person, id []byte, code string
 				continue
 			}
 			held := &r.out.Assays[first+twin]
-			if held.Division = cmp.Or(string(s.Division), held.Division, shown.Division); a.Grave() { // the graver reading counts
+			if held.Division = cmp.Or(string(s.Division), held.Division, shown.Division); a.Grave() { // higher risk wins
 				held.Pool = min(held.Pool, shown.Pool)
 			}
 		}

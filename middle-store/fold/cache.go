@@ -10,15 +10,15 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// TubeCache keeps what the rows of recent tubes come to, so that a person's tubes cost a
-// memory access each and not a seek. It holds only tubes with one use, no void registration, and at most
-// one finding and one box, which nearly all are. An answer is the same with and without it.
+// TubeCache caches the evaluated rows of recent tubes, so that each of a person's tubes costs a memory access
+// instead of a seek. It holds only tubes with one sampling, no void registration, and at most one finding and
+// one box, which is true of nearly all tubes. Answers are the same with and without the cache.
 //
 // It is safe for concurrent use by readers and one writer of rows.
 type TubeCache struct {
 	version atomic.Uint64 // counts the changes that readers can see
-	added   atomic.Int64  // tubes, ever
-	limit   int           // of buckets
+	added   atomic.Int64  // tubes added since the cache was created
+	limit   int           // the maximum number of buckets
 
 	growing sync.RWMutex // held for reading while a bucket is in use
 	buckets []bucket
@@ -27,7 +27,7 @@ type TubeCache struct {
 // bucketEntries lets a cache that is three quarters full hold 98% of its tubes. With 8 it would hold 95%.
 const bucketEntries = 16
 
-// bucket holds the tubes and boxes whose subjects meet in it.
+// bucket holds the tubes and boxes whose subjects map to it.
 type bucket struct {
 	mu      sync.Mutex
 	changed uint64 // the version of the last change to any of them
@@ -36,18 +36,18 @@ type bucket struct {
 
 // cached is a tube, or a box that has not changed since it was read.
 type cached struct {
-	check   uint64 // tells tubes with one subject apart; 0: the entry is free
+	check   uint64 // a hash that tells tubes with the same subject apart; 0: the entry is free
 	read    uint64 // the version at which its rows were read
-	opened  uint32 // the span
+	opened  uint32 // the span in which the sampling began
 	shared  byte   // see sharedAs
 	verdict nucleicpb.Verdict
 	finding packedFinding
 	subject uint32
-	box     uint32 // the subject of the tube's box; its own where it rests on none
+	box     uint32 // the subject of the tube's box, or of the tube itself if no box was read
 }
 
-// packedFinding is the Findings of a use with at most one, in a form without a pointer for the
-// garbage collector to follow. The zero value is no finding.
+// packedFinding is the Findings of a sampling with at most one finding, stored without a pointer for the
+// garbage collector to follow. The zero value means no finding.
 type packedFinding [8]byte
 
 func packFinding(findings string) (packed packedFinding, ok bool) {
@@ -63,15 +63,15 @@ func (f packedFinding) String() string {
 	return hex.EncodeToString(f[:])
 }
 
-// boxCheck is the check of every box: a change to any box of that subject ends the entry.
+// boxCheck is the check value of every box, so a change to any box with the same subject invalidates the entry.
 const boxCheck = 2
 
 func checkOf(prefix []byte) uint64 { return maphash.Bytes(seed, prefix) | 1 }
 
-// bucketsMin is about where a cache begins.
+// bucketsMin is roughly the initial number of buckets.
 const bucketsMin = 512
 
-// NewTubeCache returns a cache that grows to about so many bytes, 73 for each tube.
+// NewTubeCache returns a cache that grows to about the given size. Each tube takes 73 bytes.
 func NewTubeCache(bytes int) *TubeCache {
 	limit := max(1, bytes/int(unsafe.Sizeof(bucket{})))
 	first := limit
@@ -85,7 +85,7 @@ func bucketOf(buckets []bucket, subject uint32) *bucket {
 	return &buckets[uint64(subject)*uint64(len(buckets))>>32]
 }
 
-// lock returns the bucket of a subject, until unlock.
+// lock locks and returns the bucket of a subject. The caller must call unlock.
 func (c *TubeCache) lock(subject uint32) *bucket {
 	c.growing.RLock()
 	b := bucketOf(c.buckets, subject)
@@ -98,7 +98,7 @@ func (c *TubeCache) unlock(b *bucket) {
 	c.growing.RUnlock()
 }
 
-// grow doubles a cache that is half full: hardly any bucket is full by then.
+// grow doubles the cache once it is half full. Hardly any bucket has overflowed by then.
 func (c *TubeCache) grow() {
 	c.growing.Lock()
 	defer c.growing.Unlock()
@@ -118,8 +118,8 @@ func (c *TubeCache) grow() {
 	c.buckets = next
 }
 
-// Change forgets tubes and boxes, and then calls show, which lets readers see their new
-// rows. Nothing that was read before show can enter the cache afterwards.
+// Change invalidates the given tubes and boxes, and then calls show, which publishes their new rows to
+// readers. Nothing that was read before show can enter the cache afterwards.
 func (c *TubeCache) Change(subjects []uint32, show func()) {
 	next := c.version.Load() + 1
 	for _, subject := range subjects {
@@ -136,7 +136,7 @@ func (c *TubeCache) Change(subjects []uint32, show func()) {
 	c.version.Store(next)
 }
 
-// View is the cache for an Iterator that is made after this call.
+// View returns the current version of the cache, for use with an Iterator created after this call.
 func (c *TubeCache) View() TubeView { return TubeView{cache: c, version: c.version.Load()} }
 
 // TubeView is a TubeCache as of one version of the rows. The zero value holds nothing.
@@ -146,8 +146,8 @@ type TubeView struct {
 	scan    bool
 }
 
-// ForScan returns a view that fills free entries only, so that work about everybody evicts no
-// tube that codes have read.
+// ForScan returns a view that fills only free entries, so that a scan of all people evicts no tube that was
+// cached for health codes.
 func (v TubeView) ForScan() TubeView {
 	v.scan = true
 	return v
@@ -175,7 +175,7 @@ func (v TubeView) get(subject uint32, check, readBy uint64) (cached, bool) {
 	return cached{}, false
 }
 
-// put keeps a tube and its box.
+// put caches a tube and its box.
 func (v TubeView) put(e cached) {
 	if v.cache == nil || e.box != e.subject && !v.add(cached{check: boxCheck, opened: e.opened, subject: e.box}) {
 		return
@@ -186,8 +186,8 @@ func (v TubeView) put(e cached) {
 	}
 }
 
-// add takes a free entry, or that of the oldest tube. It is false where the rows may have
-// changed since the view, or the bucket is full of newer tubes.
+// add stores e in a free entry, or evicts the oldest tube. It returns false if the rows may have changed
+// since the view was taken, or the bucket is full of newer tubes.
 func (v TubeView) add(e cached) bool {
 	b := v.cache.lock(e.subject)
 	defer v.cache.unlock(b)
@@ -199,7 +199,7 @@ func (v TubeView) add(e cached) bool {
 	for i := range b.entries {
 		switch held := &b.entries[i]; {
 		case held.check == e.check && held.subject == e.subject:
-			if e.check != boxCheck { // other tubes rest on when the box was read
+			if e.check != boxCheck { // a box keeps its read version, on which other tubes depend
 				*held = e
 			}
 			return true

@@ -29,7 +29,7 @@ type tubeWalk struct {
 	others Iterator // for the tube's boxes and people
 	tube   []byte   // the prefix of the tube being read
 
-	valid   bool // walk stands at a row
+	valid   bool // walk is positioned at a row
 	walking bool // the last Seek chose walk
 }
 

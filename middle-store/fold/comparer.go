@@ -6,8 +6,8 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// Comparer orders keys by their bytes and knows their prefixes, so that a
-// store can keep filters over them. Its name goes into the store's files.
+// Comparer orders keys bytewise and splits off their prefixes, so that Pebble can keep Bloom filters of
+// prefixes. Its name is recorded in the store's files.
 var Comparer = &pebble.Comparer{
 	Name:                 "qianma.middlestore.v1",
 	Split:                Split,

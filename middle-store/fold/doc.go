@@ -1,16 +1,13 @@
-// Package fold says what the middle store's keys mean: which keys a fact adds
-// (Folder), and what the keys of a person and of that person's tubes come to
-// (Reader).
+// Package fold defines the middle store's keys. A Folder applies ("folds") a fact by adding keys, also called
+// rows. A Reader computes a person's tests and doses from the keys of that person and of their tubes.
 //
-// The state is a set of keys that only Sweep shrinks. A fact adds keys that are
-// made of the fact alone, without a look at what is held. So the same facts
-// in any order, with any repetition and any split, leave the same bytes, and
-// folding reads nothing. All that has to be decided (which result counts,
-// which registration is void) is decided when somebody asks, by the functions
-// of the contracts.
+// The state is a set of keys, and only Sweep removes any. A fact's keys depend on the fact alone, so applying
+// it reads nothing. The same facts therefore leave the same bytes in any order, with any repetition and in
+// any batches. Questions such as which result counts or which registration is void are decided at read time,
+// by functions in nucleicpb and vaccinepb.
 //
-// It refuses to know where the keys are kept, who asks, and what the time is.
-// A Folder and a Reader are each for one goroutine at a time.
+// The package knows nothing about the storage engine, the caller or the current time. Neither a Folder nor a
+// Reader is safe for concurrent use.
 //
 // # Deleting tubes
 //

@@ -16,37 +16,35 @@ const (
 	Vaccine = "vaccine"
 )
 
-// ErrNotFolded says that this build cannot fold a fact: it is set aside, and a
-// newer build may fold it.
+// ErrNotFolded means that this build cannot apply a fact. The store sets the fact aside, and a newer build may apply it.
 var ErrNotFolded = errors.New("fold: a fact this build does not understand")
 
-// Writer takes rows. The slices are valid only during the call. A row with the
-// key of one that is held has its value too.
+// Writer receives rows. The slices are valid only during the call. A key that is set again always has the
+// same value as before.
 type Writer interface {
 	Set(key, value []byte)
 }
 
-// Folder turns facts into rows. The zero value is ready; it keeps scratch space,
-// and which tubes were swabbed into last.
+// Folder turns facts into rows. The zero value is ready to use. It keeps scratch space, and remembers which
+// tubes received swabs most recently.
 type Folder struct {
 	fact  nucleicpb.Fact
 	key   []byte
 	spans *[recentSpans]uint64
 }
 
-// recentSpans is how many tubes being filled are remembered, so that a pool of
-// twenty costs one row beside those of its people.
+// recentSpans is how many tubes being filled are remembered, so that a pool of twenty writes one tube row in
+// addition to the rows of its people.
 const recentSpans = 1 << 14
 
-// seed makes the numbers of rows this process's own: nobody can choose names that
-// share one.
+// seed makes hashes differ between processes, so that a sender cannot choose barcodes that collide.
 var seed = maphash.MakeSeed()
 
-// Forget is to be called when rows that were handed out are not written: what is
-// remembered may be among them.
+// Forget clears the Folder's memory of recent rows. Call it when emitted rows are discarded, or else the
+// Folder may skip them as duplicates later.
 func (f *Folder) Forget() { f.spans = nil }
 
-// swabbed adds the row of a span, unless it was just added.
+// swabbed adds the row that records a swab in a tube's time span, unless that row was added recently.
 func (f *Folder) swabbed(w Writer, m *nucleicpb.Registered) {
 	f.key = swabbedKey(f.key[:0], m)
 	if f.spans == nil {
@@ -59,8 +57,7 @@ func (f *Folder) swabbed(w Writer, m *nucleicpb.Registered) {
 	}
 }
 
-// Fold adds the rows of one fact of a subsystem. It adds all of them or, with
-// an error, none.
+// Fold adds the rows of one fact of a subsystem. If it returns an error, it has added no row.
 func (f *Folder) Fold(w Writer, subsystem string, fact []byte) error {
 	switch subsystem {
 	case Nucleic:
@@ -111,7 +108,7 @@ func (f *Folder) foldNucleic(w Writer, fact []byte) error {
 	case nucleicpb.KindListed, nucleicpb.KindFound, nucleicpb.KindSampled, nucleicpb.KindCounted:
 		return foldAssay(w, &f.fact, fact)
 	}
-	return nil // says nothing about a person
+	return nil // other kinds affect no person's answer
 }
 
 func (f *Folder) registered(w Writer, m *nucleicpb.Registered) error {
@@ -155,7 +152,7 @@ func (f *Folder) resulted(w Writer, kind byte, m *nucleicpb.Resulted) error {
 		f.key = append(f.key, byte(m.Alone))
 	}
 	w.Set(f.key, nil)
-	if m.Outcome.Known() && m.Outcome != nucleicpb.OutcomeNegative { // beside another outcome, each is a conflict
+	if m.Outcome.Known() && m.Outcome != nucleicpb.OutcomeNegative { // each can cause a conflict with another outcome
 		f.key = positiveKey(f.key[:0], m.ReportedAt, m.Tube)
 		w.Set(f.key, nil)
 	}
@@ -167,7 +164,7 @@ func (f *Folder) corrected(w Writer, m *nucleicpb.Corrected) error {
 		return notFolded(nucleicpb.ErrMalformed)
 	}
 	if len(m.Person) == 0 {
-		if !m.Outcome.Known() && m.Outcome != nucleicpb.OutcomeUnknown { // of a withdrawal
+		if !m.Outcome.Known() && m.Outcome != nucleicpb.OutcomeUnknown { // a withdrawal has OutcomeUnknown
 			return notFolded(nucleicpb.ErrMalformed)
 		}
 		f.key = resultKey(f.key[:0], tubeVoid, m.Tube, m.Revision, byte(m.Outcome), m.Lab)
@@ -206,7 +203,7 @@ func (f *Folder) corrected(w Writer, m *nucleicpb.Corrected) error {
 	return nil
 }
 
-// dated adds the row in f.key, which has no time, and one that says when it was said.
+// dated adds the row in f.key, which has no timestamp, and a second row with the time of its fact.
 func (f *Folder) dated(w Writer, at int64) {
 	w.Set(f.key, nil)
 	n := len(f.key)

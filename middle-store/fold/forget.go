@@ -10,12 +10,11 @@ import (
 	"qianma/vaccine/vaccinepb"
 )
 
-// Sweep yields the changes that leave the rows of the facts which nucleic and vaccine keep by the same
-// terms (middle-store/fold/doc.go). walk and it are two cursors over one version of all rows.
+// Sweep yields the changes that remove expired and erased rows. It keeps the rows of the facts that nucleic and
+// vaccine keep under the same terms (see doc.go). walk and it must be cursors over the same version of all rows.
 //
-// A key is to be deleted or, with add, to be set without a value. It is valid only during the call. The
-// changes are to be applied in their order, and may stop anywhere. They end when change returns false or
-// a cursor fails.
+// change must delete the key or, if add is true, set it without a value. The key is valid only during the call. The caller
+// must apply the changes in order, but may stop at any point. The sweep ends when change returns false or a cursor fails.
 func Sweep(walk Walker, it Iterator, t *retention.Terms, change func(key []byte, add bool) bool) {
 	s := &sweep{
 		walk: walk, it: it, terms: t, yield: change, horizon: nucleicpb.SpanOf(t.Horizons[retention.Tests]),
@@ -46,12 +45,12 @@ type sweep struct {
 	stopped bool
 	horizon int64
 
-	preserved             map[string][]nucleicpb.Swabbed // the swabs of those who are preserved by name, by tube
-	tubeFloors, boxFloors map[string]int64               // where they are not the horizon
-	last                  [][]byte                       // voids, which go after their swabs
+	preserved             map[string][]nucleicpb.Swabbed // by tube: swabs of people named in a preservation order
+	tubeFloors, boxFloors map[string]int64               // only floors that differ from the horizon
+	last                  [][]byte                       // voids, which are deleted after their swabs
 }
 
-// everybody is whose a row is that names nobody.
+// everybody is the Person to use for rows that name no person.
 var everybody retention.Person
 
 func (s *sweep) change(key []byte, add bool) {
@@ -80,7 +79,7 @@ func (s *sweep) floor(floors map[string]int64, name []byte) int64 {
 	return s.horizon
 }
 
-// stays reports whether a row that names nobody is kept.
+// stays reports whether to keep a row that names no person.
 func (s *sweep) stays(at, floor int64) bool {
 	return at >= floor || !s.terms.Expires(retention.Tests, everybody, at)
 }
@@ -99,7 +98,7 @@ func readRegistered(rest row) (m nucleicpb.Registered) {
 	return m
 }
 
-// swabsOf lists a person's registrations in a tube; nil: in all.
+// swabsOf lists a person's registrations in a tube, or in all tubes if tube is nil.
 func (s *sweep) swabsOf(person, tube []byte) (swabs []nucleicpb.Registered) {
 	prefix := append(personKey(nil, person), personRegistered)
 	var late lateSwabs
@@ -124,7 +123,7 @@ func (s *sweep) readPreserved() {
 	}
 }
 
-// people deletes swabs and doses. A swab whose tube keeps its time leaves a nameless row there.
+// people deletes swabs and doses. If a swab is not before its tube's floor, a nameless row replaces it.
 func (s *sweep) people() {
 	var person retention.Person
 	var voids []nucleicpb.Corrected

@@ -8,7 +8,7 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// assays sweeps the labels of other diseases by nucleicpb.Keeper, as nucleic does.
+// assays sweeps the barcodes tested for other diseases. It uses nucleicpb.Keeper, as nucleic does.
 func (s *sweep) assays() {
 	k := nucleicpb.Keeper{
 		Outbreaks: nucleicpb.Outbreaks{}, Midnight: s.terms.Horizons[retention.Brief], Tests: s.terms.Horizons[retention.Tests],
@@ -40,7 +40,7 @@ func (s *sweep) assays() {
 	s.forgetAssays(&k, facts, preserved)
 }
 
-// forgetAssays sweeps the facts of one label. Findings come first, so none is left to another's swab, and voids last.
+// forgetAssays sweeps one barcode. It deletes results first, so that none moves to another's swab, and voids last.
 func (s *sweep) forgetAssays(k *nucleicpb.Keeper, facts [][]byte, preserved map[string][]nucleicpb.Specimen) {
 	if len(facts) == 0 {
 		return
@@ -81,7 +81,7 @@ func (s *sweep) forgetAssays(k *nucleicpb.Keeper, facts [][]byte, preserved map[
 	}
 }
 
-// voidedUpTo is the revision up to which corrections for COVID-19 void a person in a tube.
+// voidedUpTo returns the highest revision of a person's COVID-19 registration in a tube that is void.
 func (s *sweep) voidedUpTo(person, tube []byte) (revision uint32) {
 	prefix := append(personKey(nil, person), personVoid)
 	for ok := s.it.Seek(prefix[:len(prefix)-1]); ok; ok = s.it.Next() {

@@ -9,7 +9,7 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// label is the rows of one tube while they are swept. Its memory serves the next.
+// label holds the rows of one barcode during a sweep. Its memory is reused for the next barcode.
 type label struct {
 	*sweep
 	prefix []byte
@@ -43,7 +43,7 @@ func (l *label) parts(key []byte) (kind byte, rest row) {
 	return key[len(l.prefix)], key[len(l.prefix)+1:]
 }
 
-// read works out the floor.
+// read parses the rows and computes the barcode's floor.
 func (l *label) read() {
 	l.swabs, l.results, l.voids = append(l.swabs[:0], l.preserved[string(l.code())]...), l.results[:0], l.voids[:0]
 	l.struck = l.struck[:0]
@@ -75,7 +75,7 @@ func (l *label) read() {
 
 func (l *label) keeps(at int64) bool { return l.stays(at, l.floor) }
 
-// forget goes backwards, so that a result goes before its void.
+// forget deletes the barcode's expired rows in reverse order, so that a result is deleted before its void.
 func (l *label) forget() {
 	if len(l.keys) == 0 {
 		return
@@ -108,7 +108,7 @@ func (l *label) forget() {
 	}
 }
 
-// keepsNamed judges a row that says whose a swab is, and puts a nameless one in its place where that is needed.
+// keepsNamed reports whether to keep a row that names a swab's person. If needed, it adds a nameless replacement.
 func (l *label) keepsNamed(rest row) bool {
 	at, revision := int64(rest.uint32())*span, rest.uint32()
 	person, end := retention.Person(rest), at+span-1
@@ -127,7 +127,7 @@ func (l *label) keepsNamed(rest row) bool {
 	return false
 }
 
-// dates yields the rows that say when a row's facts happened, and their times.
+// dates yields the timestamp rows (tubeDated) that belong to a key, with their times.
 func (l *label) dates(key []byte) iter.Seq2[[]byte, int64] {
 	return func(yield func([]byte, int64) bool) {
 		dated := datedKey(nil, key, 0)
@@ -142,8 +142,8 @@ func (l *label) dates(key []byte) iter.Seq2[[]byte, int64] {
 	}
 }
 
-// expired lists the dates of a row that go, and then the row if none stays. A row of release 0.2 has no
-// date, and is taken to be of the presumed one.
+// expired lists a row's expired timestamp rows, and then the row itself if none remains. A row written by
+// release 0.2 has no timestamp, so presumed is used for it.
 func (l *label) expired(key []byte, presumed int64, stays func(at int64) bool) (keys [][]byte, gone bool) {
 	dated, kept := false, false
 	for date, at := range l.dates(key) {
@@ -186,7 +186,7 @@ func (l *label) forgetResultVoid(key []byte, c *nucleicpb.Corrected) {
 	}
 }
 
-// forgetSwabVoid keeps a void while its swab keeps its person, and else by its own time.
+// forgetSwabVoid keeps a void while its swab still names the person. Otherwise the void expires by its own time.
 func (l *label) forgetSwabVoid(key []byte, rest row) {
 	revision := rest.uint32()
 	person, swabs := retention.Person(rest), l.swabsOf(rest, l.code())

@@ -9,9 +9,9 @@ import (
 	"qianma/vaccine/vaccinepb"
 )
 
-// History is Read of one person without the bounds on their rows. It emits the doses, and the
-// newest limit tubes and the assays that were sampled before a time (0: any), with all others of their last moment.
-// It returns the time that the next page is asked with, or 0 after the last.
+// History is like Read for one person, without the limit on the person's rows. It emits the doses, and one page of
+// tubes and assays sampled earlier than before (0: no bound). A page has the newest limit tubes, plus any sampled at
+// the same time as the last. It returns the value of before for the next page, or 0 after the last page.
 func (r *Reader) History(it Iterator, id middlestorepb.PersonID, before int64, limit int, emit func(page, voided *middlestorepb.Person)) (next int64) {
 	r.begin(Window{All: true, Since: math.MinInt64, Assays: true, Immunisations: Whole})
 	r.whole, r.voidSampled = true, nil
@@ -27,7 +27,7 @@ func (r *Reader) History(it Iterator, id middlestorepb.PersonID, before int64, l
 	if first := slices.IndexFunc(r.swabs, func(s swab) bool { return !outside(s.sampledAt, 0) }); first >= 0 && first+limit < len(r.swabs) {
 		next = r.swabs[first+limit-1].sampledAt
 	}
-	// A swab just outside the page may stand for one inside.
+	// A swab just outside the page may supersede a duplicate inside it.
 	r.swabs = slices.DeleteFunc(r.swabs, func(s swab) bool { return outside(s.sampledAt, nucleicpb.Apart.Milliseconds()) })
 	r.shut(p)
 	voided := &middlestorepb.Person{HasDoses: true}
@@ -55,9 +55,9 @@ func (r *Reader) History(it Iterator, id middlestorepb.PersonID, before int64, l
 	return next
 }
 
-// appendOtherResults adds the results of a swab that it is not shown with: void, replaced, repeated or contradicting.
+// appendOtherResults appends a swab's results other than the shown one: void, replaced, repeated or contradicting.
 func (r *Reader) appendOtherResults(dst []middlestorepb.Tube, it Iterator, shown *middlestorepb.Tube) []middlestorepb.Tube {
-	t := r.readTube(it, []byte(shown.Tube)) // the cache has verdicts alone
+	t := r.readTube(it, []byte(shown.Tube)) // the cache holds only verdicts
 	uses, live := r.held.usesFor(&t, shown.SampledAt), of(r.held.results, t.results)
 	own := nucleicpb.UseAt(uses, shown.SampledAt)
 	for i, m := range slices.Concat(live, of(r.held.voided, t.voided)) {

@@ -7,27 +7,27 @@ import (
 	"qianma/vaccine/vaccinepb"
 )
 
-// Doses against other diseases than COVID-19 have a table of their own, which a code does not read:
+// Doses against diseases other than COVID-19 have their own table, which lookups for codes do not read:
 //
 //	'v' person(16) id(16)    = vaccine fact
 const tagImmunised = 'v'
 
-// immunisationRows are looked at of one person: more than two carriers let in while they are cut apart.
+// immunisationRows limits the rows read for one person. It is more than both carriers accept during a partition.
 const immunisationRows = 1024
 
 // Detail says how much of a person's immunisations is asked for.
 type Detail uint8
 
-// The details.
+// The levels of detail.
 const (
 	None     Detail = iota
-	Standing        // vaccine and day of those that stand
+	Standing        // only the vaccine and day of doses that are not withdrawn
 	Whole
 )
 
 func immunisedKey(dst, person []byte) []byte { return append(append(dst, tagImmunised), person...) }
 
-// addImmunisations adds a person's to out, if the window asks for them.
+// addImmunisations adds a person's immunisations to r.out, if the window asks for them.
 func (r *Reader) addImmunisations(it Iterator, p *person, id []byte) {
 	if r.window.Immunisations == None {
 		return
@@ -52,7 +52,7 @@ func (r *Reader) addImmunisations(it Iterator, p *person, id []byte) {
 	}
 }
 
-// immunisations deletes those of erased people. Nothing else ends them.
+// immunisations deletes the immunisations of erased people. Immunisations never expire otherwise.
 func (s *sweep) immunisations() {
 	if s.terms.ErasedSum == 0 {
 		return

@@ -10,42 +10,40 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// Layout numbers the meaning of the keys below. A store of another layout is
-// thrown away and built anew.
+// Layout is the version of the key format below. A store with another layout is discarded and rebuilt.
 const Layout = 2
 
-// The rows. A number is eight bytes big-endian, a revision four, an outcome
-// and a pool one; text in the middle stands behind its length, one byte.
+// The rows. Numbers take eight bytes, big-endian; a revision takes four, and an outcome or a pool one. Text
+// in the middle of a key has a one-byte length prefix.
 //
 //	'p' person(16) 0 outlives sampled_at tube                    a swab outlives an erasure
 //	'p' person(16) 1 id(16)                                      = vaccine fact
 //	'p' person(16) 2 revision tube                               a registration is void
 //	'p' person(16) 3 ^sampled_at revision pool tube              a registration, newest first
 //	'p' person(16) 4 ^sampled_at tube                            a swab for another disease than COVID-19; a late one has the time after its erasure
-//	't' tube 1 revision outcome lab [tested]                     a result is void, or every one of those
+//	't' tube 1 revision outcome lab [tested]                     a result is void, or all that match
 //	't' tube 2 revision outcome lab reported tested received     a result
-//	't' tube 3 at                                                a lab took the tube in
+//	't' tube 3 at                                                a lab received the tube
 //	't' tube 4 box                                               the tube is in a box
 //	't' tube 5 span [pool]                                       swabs went into the tube within it; a single one has no pool
 //	't' tube 6 revision person                                   a registration is void
 //	't' tube 7 revision outcome lab reported tested received status   a result is corrected or withdrawn
 //	't' tube 8 span revision person                              a swab of the span is the person's: it was rebound or recalled
 //	't' tube 9 span pool                                         a void swab of the span has lost its person
-//	't' tube 10 row at                                           when a row 1, 4 or 6 was said
-//	'b' box 1 at                                                 a lab took the box in
+//	't' tube 10 row at                                           the time of the fact behind a row 1, 4 or 6
+//	'b' box 1 at                                                 a lab received the box
 //	'x' reported tube                                            index of results that are not negative; no answer about a person reads it
 //	'a' tube fact                                                a finding of another disease, or a swab for one
-//	'w' reported tube                                            as 'x', of those findings
-//	'o' fact                                                     an outbreak, which says when those go
+//	'w' reported tube                                            like 'x', for other diseases
+//	'o' fact                                                     an outbreak, which says when findings expire
 //
 // A result that its lab reported alone ends in its status and a 1, in rows 2 and 7.
 //
-// A row has all it says in its key, so that two rows which differ in anything
-// are two rows, and neither replaces the other. A vaccine fact is the value of
-// its own digest, which comes to the same.
+// All of a row's data is in its key, so rows that differ in anything never overwrite each other. A vaccine
+// fact is stored as the value under its own digest, which has the same effect.
 //
-// Everything up to the row's kind is its prefix: one seek, helped by a filter
-// over prefixes, finds all that a question needs.
+// The part of a key before the row's kind is its prefix. One seek, helped by a Bloom filter of prefixes,
+// finds all rows of a person, tube or box.
 const (
 	tagPerson = 'p'
 	tagTube   = 't'
@@ -78,8 +76,7 @@ const (
 	boxReceived = 1
 )
 
-// Rows reports whether a key is a row that answers rest on. A store may keep keys
-// of its own that are not.
+// Rows reports whether a key is a row on which answers depend. It is false for the store's own keys.
 func Rows(key []byte) bool {
 	return len(key) > 0 && (OfPerson(key) || key[0] == tagTube || key[0] == tagBox || key[0] == tagAssay)
 }
@@ -87,8 +84,7 @@ func Rows(key []byte) bool {
 // OfPerson reports whether a row is about a person, and not about a tube or a box.
 func OfPerson(key []byte) bool { return key[0] == tagPerson || key[0] == tagImmunised }
 
-// Split is the length of a key's prefix. Keys that are not rows are all
-// prefix.
+// Split returns the length of a key's prefix. For a key that is not a row, the prefix is the whole key.
 func Split(key []byte) int {
 	if len(key) < 2 {
 		return len(key)
@@ -102,9 +98,8 @@ func Split(key []byte) int {
 	return len(key)
 }
 
-// Subject is a number for what a row is about: the person, the tube or the box
-// of its prefix. Two may share a number. An answer rests on the subjects that
-// were read for it, and on no others.
+// Subject returns a hash of the person, tube or box that a row is about. Hashes may collide. An answer
+// depends only on the subjects that were read for it, so subjects serve to invalidate caches.
 func Subject(key []byte) uint32 {
 	if key[0] == tagImmunised {
 		return SubjectOf([personSize]byte(PersonOf(key)))
@@ -117,7 +112,7 @@ func SubjectOf(person [personSize]byte) uint32 {
 	return uint32(xxhash.Sum64(personKey(nil, person[:])))
 }
 
-// Bounds of what a row can name; the doors refuse far less.
+// Sizes of the fields in a key. The API's own limit on names is far lower.
 const (
 	personSize = 16
 	maxName    = 255
@@ -143,8 +138,8 @@ func voidKey(dst, person []byte, revision uint32, tube []byte) []byte {
 	return append(binary.BigEndian.AppendUint32(dst, revision), tube...)
 }
 
-// span is the time in which swabs that go into one tube are one row: fine enough
-// to tell the uses of a tube apart, and a pool of twenty costs few rows.
+// span is the interval within which a tube's swabs share one row. It is short enough to tell a barcode's
+// samplings apart, and long enough that a pool of twenty costs few rows.
 const span = int64(nucleicpb.Span / time.Millisecond)
 
 func spanOf(sampledAt int64) uint32 { return uint32(min(max(sampledAt/span, 0), math.MaxUint32)) }
@@ -162,14 +157,14 @@ func unboundKey(dst, person []byte, revision uint32, tube []byte) []byte {
 	return append(binary.BigEndian.AppendUint32(dst, revision), person...)
 }
 
-// datedKey says when the row of a tube was said.
+// datedKey appends the key that records the time of the fact behind a tube's row.
 func datedKey(dst, key []byte, at int64) []byte {
 	n := Split(key)
 	dst = append(append(append(dst, key[:n]...), tubeDated), key[n:]...)
 	return binary.BigEndian.AppendUint64(dst, ordered(at))
 }
 
-// reboundKey says whose a swab is.
+// reboundKey appends the tube's key that records whose swab m is.
 func reboundKey(dst []byte, m *nucleicpb.Registered) []byte {
 	if string(m.Person) == nucleicpb.NamelessVoid {
 		dst = binary.BigEndian.AppendUint32(append(nameKey(dst, tagTube, m.Tube), tubeNamelessVoid), spanOf(m.SampledAt))
@@ -190,8 +185,8 @@ func ordered(t int64) uint64 { return uint64(t) ^ 1<<63 }
 
 func unordered(v uint64) int64 { return int64(v ^ 1<<63) }
 
-// row reads the rest of a key behind its prefix and kind. A row that is too
-// short reads as zeros: it was written by this package, so it is not.
+// row decodes the rest of a key, after its prefix and kind. Fields beyond the end of the key read as zero.
+// This package wrote the key, so it is not truncated.
 type row []byte
 
 func (r *row) take(n int) []byte {
@@ -224,7 +219,7 @@ func (r *row) time() int64 {
 	return 0
 }
 
-// newest is a time that was written inverted, so that the newest comes first.
+// newest reads a time that was stored inverted, so that the newest sorts first.
 func (r *row) newest() int64 {
 	if p := r.take(8); len(p) == 8 {
 		return unordered(^binary.BigEndian.Uint64(p))
@@ -240,10 +235,10 @@ func PersonRows() (first, end []byte) { return []byte{tagPerson}, []byte{tagPers
 // TubeRows is the range of all rows about tubes.
 func TubeRows() (first, end []byte) { return []byte{tagTube}, []byte{tagTube + 1} }
 
-// PersonOf is whom a row about a person is about.
+// PersonOf returns the person's ID from the key of a person's row.
 func PersonOf(key []byte) []byte { return key[1 : 1+personSize] }
 
-// BehindPerson is the first key behind all rows of a person; nobody stands before all.
+// BehindPerson returns the first key after all rows of a person. For the zero ID it is before all people's rows.
 func BehindPerson(person []byte) []byte {
 	if [personSize]byte(person) == ([personSize]byte{}) {
 		return []byte{tagPerson}

@@ -7,7 +7,7 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// lateSwabs are those of one person that are older than an erasure, and were first sent after it.
+// lateSwabs are a person's swabs that were sampled before an erasure, but first uploaded after it.
 type lateSwabs []nucleicpb.Registered
 
 func lateKey(dst []byte, m *nucleicpb.Registered) []byte {

@@ -6,18 +6,18 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// Carriers that are cut apart may take rows which disagree on whether a tube holds one swab. The graver
-// reading counts: a negative is a pool's if anybody else is in the tube, and a finding is the person's own
-// if any of their rows says single.
+// During a partition, the carriers may accept rows that disagree on whether a tube holds a single swab. The
+// higher-risk reading counts: a negative is a pool's if anybody else is in the tube, and a positive is the
+// person's own if any of their rows says single.
 
-// occupant is what a row says of the swabs of a span: their pool, or else whose one of them is.
+// occupant is what one row records about the swabs of a span: their pool size, or else the person of one swab.
 type occupant struct {
 	at     int64
 	pool   byte
 	person [personSize]byte
 }
 
-// sharedAs is the pool of a use that is not one person's alone; 0: it is, as far as rows tell.
+// sharedAs returns the pool size of a sampling that several people share, or 0 if the rows show no sharing.
 func sharedAs(occupants []occupant, uses []nucleicpb.Use, use int) (pool byte) {
 	var first *occupant
 	for i := range occupants {
@@ -34,7 +34,7 @@ func sharedAs(occupants []occupant, uses []nucleicpb.Use, use int) (pool byte) {
 	return pool
 }
 
-// poolOf is the pool that a swab counts as.
+// poolOf returns the pool size with which a swab is evaluated.
 func (h *tubeRows) poolOf(s *swab, t *tube, uses []nucleicpb.Use, use int, o nucleicpb.Outcome) nucleicpb.Pool {
 	pool := nucleicpb.Pool(s.pool)
 	switch {
@@ -46,7 +46,7 @@ func (h *tubeRows) poolOf(s *swab, t *tube, uses []nucleicpb.Use, use int, o nuc
 	return pool
 }
 
-// dropOccupant forgets the pool that a void swab gave its span. Whoever else is in the span was recalled.
+// dropOccupant removes the pool size that a void swab gave its span. The span's other swabs have their own rows.
 func (h *tubeRows) dropOccupant(t *tube, void occupant) {
 	kept := slices.DeleteFunc(of(h.occupants, t.occupants), func(o occupant) bool { return o == void })
 	t.occupants.until(int(t.occupants.at) + len(kept))

@@ -28,7 +28,7 @@ func ParsePositive(key []byte) (reportedAt int64, tube []byte, ok bool) {
 	return reportedAt, rest, true
 }
 
-// TubeUpdate is a row that can change whom a tube's results colour. Its slices point into the row's key.
+// TubeUpdate is a row that can change whose codes a tube's results affect. Its slices point into the row's key.
 type TubeUpdate struct {
 	Tube   []byte
 	Person []byte // whose swab was added or voided; nil: the row concerns everybody in the tube
@@ -64,8 +64,8 @@ func ParseTubeUpdate(key []byte) (update TubeUpdate, ok bool) {
 	return TubeUpdate{}, false
 }
 
-// Positives walks the index of results that are not negative, from after a report, until fn returns false. A result stays in it when
-// it is voided: what counts is decided when a person is read.
+// Positives walks the index of non-negative results, starting after the given report, until fn returns false.
+// A voided result stays in the index, because which result counts is decided when a person is read.
 func Positives(walk Walker, afterAt int64, afterTube string, fn func(reportedAt int64, tube []byte) bool) {
 	walkIndex(walk, tagPositive, afterAt, afterTube, fn)
 }
@@ -79,8 +79,8 @@ func walkIndex(walk Walker, tag byte, afterAt int64, afterTube string, fn func(r
 	}
 }
 
-// ScannedAgain reports whether a person has two registrations of one revision in a tube, within Apart of a time.
-// A carrier takes only one, and nucleic keeps only one. A void reaches both, though its maker may not have seen the other.
+// ScannedAgain reports whether a person has two registrations of one revision in a tube, within Apart of a time. A
+// carrier accepts only one, and nucleic keeps only one. A void covers both, though its author may have seen only one.
 func ScannedAgain(it Iterator, person, tube []byte, sampledAt int64) bool {
 	prefix, seen := append(personKey(nil, person), personRegistered), map[uint32]bool{}
 	for ok, rows := it.Seek(prefix[:len(prefix)-1]), 0; ok && rows < personRows; ok, rows = it.Next(), rows+1 {

@@ -21,10 +21,10 @@ type Iterator interface {
 	Value() []byte
 }
 
-// failer is an Iterator whose moves can fail, and then look like the end of the rows.
+// failer is an Iterator whose moves can fail. A failed move looks like the end of the rows.
 type failer interface{ Failed() bool }
 
-// entry is the row at which a walk stands.
+// entry is the current row of an Iterator or Walker.
 type entry interface {
 	Key() []byte
 	Value() []byte
@@ -34,64 +34,63 @@ type entry interface {
 type Walker interface {
 	// SeekGE moves to the first row that is not before the key; false: there is none.
 	SeekGE(key []byte) bool
-	// Next moves to the next row, whosever it is.
+	// Next moves to the next row, even if it is another person's.
 	Next() bool
 	// Key and Value are valid until the next move.
 	Key() []byte
 	Value() []byte
 }
 
-// Bounds of one answer. They keep a person with an absurd number of rows from
-// costing the others; no honest person comes near.
+// Limits of one answer. They keep a person with an absurd number of rows from slowing other lookups. Real
+// data stays far below them.
 const (
-	standTubes   = middlestorepb.MaxTubes // newest tubes that are looked at, however old
-	personRows   = 512                    // rows of one person that are looked at
-	tubeRowsMost = 1 << 15                // rows of one tube that are looked at: a label used daily has a few for each day
-	tubeBoxes    = 16                     // a tube that was in more boxes is not asked when they were taken in
+	standTubes   = middlestorepb.MaxTubes // this many newest tubes are read, however old
+	personRows   = 512                    // the most rows read for one person
+	tubeRowsMost = 1 << 15                // the most rows read for one tube; a barcode in daily use has a few a day
+	tubeBoxes    = 16                     // for a tube in more boxes, the boxes' reception times are not read
 )
 
 // Window says which of a person's tubes are asked for.
 type Window struct {
-	Tubes int // the newest so many are shown
-	// Since: every tube sampled from then on is looked at, however many there are,
-	// and a positive of the person's own among them holds whatever follows.
+	Tubes int // how many of the newest tubes to return
+	// Since is the time from which all sampled tubes are read, however many there are. An individual positive
+	// among them decides the status, whatever results follow it.
 	Since int64
-	All   bool // and all of those are shown
+	All   bool // also return all tubes sampled from Since on
 	// NegativeBy, unless 0, leaves out the tubes that are older than both Since and a negative
 	// that was sampled by this time. It has no effect with Assays.
 	NegativeBy int64
-	// Assays: the tests of other diseases than COVID-19 are wanted too.
+	// Assays also asks for the tests of diseases other than COVID-19.
 	Assays bool
-	// Scan: the answer is for no code, so reading it evicts no cached tube.
+	// Scan marks a read that is not for a health code. It evicts no cached tube.
 	Scan bool
 
 	Immunisations Detail
 }
 
-// Reader answers for many people at once: first the rows of all persons, then
-// those of their tubes, each tube once however many share it, both in key
-// order. Beside the cache it keeps only scratch space.
+// Reader evaluates many people at once. It reads the rows of all persons first, and then the rows of their tubes,
+// both in key order. A shared tube is read once. Apart from the cache, a Reader keeps only scratch space.
 type Reader struct {
 	// Tubes is the cache for the Iterator of the next call.
 	Tubes TubeView
-	// ErasedUntil is the time up to which a person's swabs and doses are hidden; 0, or nil: none are.
+	// ErasedUntil returns the time up to which a person's swabs and doses are hidden, or 0. It may be nil.
 	ErasedUntil func(person [personSize]byte) int64
-	// ForgetsSince is a time after the last void that release 0.2 folded, and before nucleic forgot any;
-	// 0, or nil: it has forgotten none.
+	// ForgetsSince returns a time after the last void that release 0.2 applied, and before nucleic deleted
+	// any void. A result of 0, or a nil function, means that nucleic has deleted none.
 	ForgetsSince func() int64
 
-	ids    []middlestorepb.PersonID // of persons that nobody named
-	order  []int32                  // of persons, then of swabs
+	ids    []middlestorepb.PersonID // the persons that People has found
+	order  []int32                  // indexes in key order: first of persons, then of swabs
 	people []person
 	swabs  []swab
 	tubes  []tube
 	held   tubeRows
 	arena  []byte // names of tubes
 	window Window
-	whole  bool // a history is read
+	whole  bool // History is reading, so row limits are lifted
 	hits   int  // tubes that came from the cache
 
-	rests []uint32 // subjects that tubes were worked out from
+	rests []uint32 // the subjects on which the tubes depend
 
 	late   lateSwabs
 	voids  []void
@@ -104,12 +103,12 @@ type Reader struct {
 	voidSampled []middlestorepb.Tube // the void swabs for other diseases that History has met
 }
 
-// person is one answer in the making: a range of swabs and of vaccine facts.
+// person is an answer under construction: a range of swabs and a range of vaccine facts.
 type person struct {
 	swab, swabEnd int32
 	fact, factEnd int32
 	more          bool  // there are older tubes
-	cut           bool  // there are more rows than are looked at
+	cut           bool  // the rows exceed a limit, so some were not read
 	sampled       bool  // there is a swab for another disease
 	erased        int64 // see Reader.ErasedUntil
 }
@@ -123,26 +122,26 @@ type swab struct {
 	outlives   int64 // as in nucleicpb.Registered
 	revision   uint32
 	pool       byte
-	repeat     bool   // another registration of the person stands for it
-	alsoSingle bool   // it or another of the person in its use says single
+	repeat     bool   // another registration of the person supersedes it
+	alsoSingle bool   // it, or another of the person's swabs in its sampling, says single
 	tube       int32  // index of its tube
 	result     uint32 // revision of the result that counts
-	findings   string // of its use
+	findings   string // the findings of its sampling
 }
 
 // name is a part of the arena.
 type name struct{ at, end int32 }
 
-// void is a registration that was taken back, up to a revision.
+// void cancels a person's registrations in a tube, up to a revision.
 type void struct {
 	name     name
 	revision uint32
-	said     int64 // 0: not known
-	before   int64 // of one without a date: it was said before this; 0: not known
+	said     int64 // the time of the void; 0: unknown
+	before   int64 // if said is 0, an upper bound on that time; 0: unknown
 }
 
-// Read works out each person and hands it to emit, in the order asked. What
-// emit is given is valid only during the call.
+// Read evaluates each person and calls emit, in the order of persons. The Person passed to emit is valid only
+// during the call.
 func (r *Reader) Read(it Iterator, persons []middlestorepb.PersonID, w Window, emit func(i int, p *middlestorepb.Person)) {
 	r.begin(w)
 	r.people = append(r.people, make([]person, len(persons))...)
@@ -162,8 +161,8 @@ func (r *Reader) Read(it Iterator, persons []middlestorepb.PersonID, w Window, e
 	r.finish(it, persons, emit)
 }
 
-// People is Read of the next up to limit people behind one, in the order of their ids, and
-// names them. One walk over their rows finds them and reads them.
+// People is like Read for up to limit people after the ID behind, in the order of their IDs. It finds and
+// reads them in one pass over their rows.
 func (r *Reader) People(walk Walker, it Iterator, behind []byte, limit int, w Window, emit func(id middlestorepb.PersonID, p *middlestorepb.Person)) {
 	r.begin(w)
 	r.ids = r.ids[:0]
@@ -219,8 +218,8 @@ func (r *Reader) finish(it Iterator, persons []middlestorepb.PersonID, emit func
 	}
 }
 
-// rest says what the answer in out rests on: a row of the person or of any of
-// the tubes that were looked at may change it, also one that is not shown.
+// rest lists in r.out the subjects on which the answer depends: the person, and every tube that was read,
+// even if the answer does not show that tube.
 func (r *Reader) rest(p *person, id []byte) {
 	r.prefix = personKey(r.prefix[:0], id)
 	r.out.Subjects = append(r.out.Subjects, Subject(r.prefix))
@@ -230,8 +229,8 @@ func (r *Reader) rest(p *person, id []byte) {
 	}
 }
 
-// open begins to gather a person's rows. They come as late swabs, vaccine facts, voids,
-// then registrations from the newest, so the walk can stop early.
+// open starts collecting a person's rows. They sort as late swabs, vaccine facts, voids, and then
+// registrations from the newest, so the walk can stop early.
 func (r *Reader) open(p *person, id []byte) {
 	p.swab, p.fact = int32(len(r.swabs)), int32(len(r.facts))
 	if r.ErasedUntil != nil {
@@ -245,7 +244,7 @@ func (r *Reader) shut(p *person) {
 	p.swabEnd, p.factEnd = int32(len(r.swabs)), int32(len(r.facts))
 }
 
-// take takes in one row of a person, and reports whether it wants another.
+// take consumes one row of a person, and reports whether to read the next.
 func (r *Reader) take(p *person, at entry, rows int) bool {
 	key, n := at.Key(), len(r.prefix)
 	if rows == personRows {
@@ -260,7 +259,7 @@ func (r *Reader) take(p *person, at entry, rows int) bool {
 		case personVoid:
 			revision := rest.uint32()
 			r.voids = append(r.voids, void{name: r.keep(rest), revision: revision})
-		case personSampled: // the newest, behind all other rows
+		case personSampled: // the newest such swab; these rows sort last
 			p.sampled = !p.hides(rest.newest())
 			return false
 		case personRegistered:
@@ -280,8 +279,7 @@ func (r *Reader) addFact(p *person, id row, value []byte) {
 	}
 }
 
-// addSwab takes in a registration unless it is void.
-// One tube more than wanted says that there are more.
+// addSwab adds a registration unless it is void. The first swab beyond the window only sets p.more.
 func (r *Reader) addSwab(p *person, rest row) {
 	var s swab
 	s.sampledAt = rest.newest()
@@ -301,8 +299,8 @@ func (r *Reader) addSwab(p *person, rest row) {
 	r.swabs = append(r.swabs, s)
 }
 
-// dropRepeats leaves one of a person's registrations in each use of a tube: the highest
-// revision, which may move a swab by less than Apart, then the one sampled first.
+// dropRepeats keeps one of a person's registrations in each sampling of a tube. It prefers the highest
+// revision, which may move a swab by less than Apart, and then the earliest sampling time.
 func (r *Reader) dropRepeats(swabs []swab) []swab {
 	for i := range swabs { // the newest first
 		for j := i + 1; j < len(swabs) && swabs[i].sampledAt-swabs[j].sampledAt < nucleicpb.Apart.Milliseconds(); j++ {
@@ -323,7 +321,7 @@ func (r *Reader) dropRepeats(swabs []swab) []swab {
 	return slices.DeleteFunc(swabs, func(s swab) bool { return s.repeat })
 }
 
-// before reports whether s stands where t was registered in the same tube.
+// before reports whether s supersedes t, another registration in the same tube.
 func (s *swab) before(t *swab) bool {
 	return cmp.Or(cmp.Compare(t.revision, s.revision), cmp.Compare(s.sampledAt, t.sampledAt), cmp.Compare(s.pool, t.pool)) < 0
 }
@@ -336,7 +334,7 @@ func (r *Reader) keep(p []byte) name {
 
 func (r *Reader) text(n name) []byte { return r.arena[n.at:n.end] }
 
-// join puts a person's swabs, their tubes and the doses together into out.
+// join combines a person's swabs, their tubes and the doses into r.out.
 func (r *Reader) join(p *person, names string) {
 	r.out.Reset()
 	swabs := r.dropRepeats(r.swabs[p.swab:p.swabEnd])
@@ -356,13 +354,13 @@ func (r *Reader) join(p *person, names string) {
 	for i := range swabs[:min(tubes, len(swabs))] {
 		r.addTube(names, i, &swabs[i], by)
 	}
-	if by >= tubes { // what decides is always shown
+	if by >= tubes { // the deciding tube is always shown
 		r.addTube(names, by, &swabs[by], by)
 	}
 	r.joinDoses(r.facts[p.fact:p.factEnd])
 }
 
-// shown is how many tubes, from the newest, the window asks for.
+// shown returns how many tubes, from the newest, the window asks for.
 func (r *Reader) shown(swabs []swab) int {
 	n := r.window.Tubes
 	for r.window.All && n < len(swabs) && swabs[n].sampledAt >= r.window.Since {

@@ -9,15 +9,15 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// tube is what was read of one tube: ranges of a Reader's tubeRows.
+// tube is the data read for one tube, as ranges of the lists in a Reader's tubeRows.
 type tube struct {
 	results, voided, spans, uses, receptions, occupants, rests part
-	// unbound: a registration in it is void, so its uses are not the same for
-	// everybody.
+	// unbound is set if a registration in the tube is void. The tube's samplings then depend on whose swab is
+	// being evaluated.
 	unbound bool
-	cut     bool          // it has more rows than are looked at
-	shared  byte          // of a cached tube, in the place of its occupants
-	finding packedFinding // of a cached tube, whose use has none
+	cut     bool          // it has more than tubeRowsMost rows
+	shared  byte          // for a cached tube: the result of sharedAs, which replaces occupants
+	finding packedFinding // for a cached tube, whose Use lacks the finding
 }
 
 // part is a range of a list.
@@ -27,26 +27,26 @@ func from(n int) part                { return part{at: int32(n)} }
 func (p *part) until(n int)          { p.end = int32(n) }
 func of[T any](list []T, p part) []T { return list[p.at:p.end] }
 
-// tubeRows is what was read of all tubes, one behind the other, and scratch space.
+// tubeRows holds the data of all tubes that were read, concatenated, and scratch space.
 type tubeRows struct {
-	results    []nucleicpb.Resulted // and amendments, that are not void
-	voided     []nucleicpb.Resulted // the others
-	labs       []byte               // their names
-	spans      []int64              // when swabs went in, each span once, ascending
-	uses       []nucleicpb.Use      // none where unbound
-	receptions []int64              // when labs took the tube in, or a box it was in
-	occupants  []occupant           // that are not void
+	results    []nucleicpb.Resulted // results and amendments that are not void
+	voided     []nucleicpb.Resulted // void results and amendments
+	labs       []byte               // the names of their labs
+	spans      []int64              // the spans with swabs, distinct and ascending
+	uses       []nucleicpb.Use      // samplings; none for an unbound tube
+	receptions []int64              // when labs received the tube, or one of its boxes
+	occupants  []occupant           // without void swabs
 
 	voids    resultVoids // of the tube being read, as are the next six
 	boxes    []byte
 	boxCount int
 	gone     []unbound
 	nameless []occupant // void swabs that have lost their persons
-	given    []int64    // spans with a swab that was rebound or recalled, and counts
-	void     []int64    // spans in which only what is void went in, as far as is known
+	given    []int64    // spans with a valid swab that was reassigned or recalled
+	void     []int64    // spans whose known swabs are all void
 
-	own     []int64         // of the swab being worked out, as is the next
-	ownUses []nucleicpb.Use // where they are not the same for everybody
+	own     []int64         // spans for the swab being evaluated
+	ownUses []nucleicpb.Use // samplings for that swab, if its tube is unbound
 }
 
 // unbound is a person whose registrations up to a revision are void.
@@ -60,7 +60,7 @@ func (h *tubeRows) reset() {
 	h.labs, h.voided, h.occupants = h.labs[:0], h.voided[:0], h.occupants[:0]
 }
 
-// readTubes looks each tube that is not cached up once, in key order.
+// readTubes reads each uncached tube once, in key order.
 func (r *Reader) readTubes(it Iterator) {
 	r.order = r.order[:0]
 	for i := range r.swabs {
@@ -103,7 +103,7 @@ func (r *Reader) fromCache(s *swab) bool {
 	return true
 }
 
-// toCache keeps a tube that was read, if one use and one box say all about it.
+// toCache caches a tube that was read, if it has one sampling and at most one box.
 func (r *Reader) toCache(text []byte, t *tube) {
 	uses, rests := of(r.held.uses, t.uses), of(r.rests, t.rests)
 	fitsEntry := len(uses) == 1 && len(rests) <= 2 // the tube itself, and at most one box
@@ -134,7 +134,7 @@ func (r *Reader) CacheResulted(it Iterator, key []byte) {
 	}
 }
 
-// readTube reads the rows of one tube and works out its uses.
+// readTube reads the rows of one tube and computes its samplings.
 func (r *Reader) readTube(it Iterator, text []byte) tube {
 	h := &r.held
 	t := tube{results: from(len(h.results)), spans: from(len(h.spans)), uses: from(len(h.uses)), receptions: from(len(h.receptions)), rests: from(len(r.rests))}
@@ -174,14 +174,14 @@ func (r *Reader) readTube(it Iterator, text []byte) tube {
 	return t
 }
 
-// take takes in one row of a tube. Voids come before the results they void.
+// take consumes one row of a tube. Voids sort before the results that they void.
 func (h *tubeRows) take(kind byte, rest row) {
 	switch kind {
 	case tubeVoid:
 		h.voids = append(h.voids, readResultVoid(rest))
 	case tubeResult, tubeAmended:
 		m := readResult(rest)
-		h.labs = append(h.labs, m.Lab...) // the row is the iterator's
+		h.labs = append(h.labs, m.Lab...) // copied, because the iterator owns the row
 		m.Lab = h.labs[len(h.labs)-len(m.Lab):]
 		if h.isVoid(&m) {
 			h.voided = append(h.voided, m)
@@ -244,10 +244,9 @@ func (h *tubeRows) isVoid(m *nucleicpb.Resulted) bool {
 	return false
 }
 
-// dropVoid takes the spans of void registrations out of a tube, so that a tube
-// scanned by mistake is not used again by it. Somebody else may have been swabbed
-// in the same span, which a row tells if nucleic knew of both. Else it stays where a result shows that, and
-// whoever asks brings their own back (usesFor).
+// dropVoid removes the spans of void registrations from a tube, so that a barcode scanned by mistake does not start a new
+// sampling. Another person may have been swabbed in the same span. If nucleic knew both swabs, a row records that.
+// Otherwise the span stays if a result shows that it was real, and usesFor restores the span of the swab being evaluated.
 func (r *Reader) dropVoid(it Iterator, text []byte, t *tube) {
 	h := &r.held
 	h.void = h.void[:0]
@@ -264,8 +263,7 @@ func (r *Reader) dropVoid(it Iterator, text []byte, t *tube) {
 	t.spans.until(len(h.spans))
 }
 
-// readVoid adds the spans in which a person's swabs in the tube are void and none
-// of them counts.
+// readVoid adds to h.void the spans in which all of a person's swabs in the tube are void.
 func (r *Reader) readVoid(it Iterator, text []byte, t *tube, u *unbound) {
 	h := &r.held
 	var live []int64
@@ -291,8 +289,8 @@ func (r *Reader) readVoid(it Iterator, text []byte, t *tube, u *unbound) {
 	h.void = append(h.void[:before], slices.DeleteFunc(h.void[before:], func(at int64) bool { return slices.Contains(live, at) })...)
 }
 
-// readBoxes adds when labs took in the boxes that the tube was in. A time that is not
-// known only makes a test look older.
+// readBoxes adds the times at which labs received the tube's boxes. A missing time is safe: it only makes a
+// test look older.
 func (r *Reader) readBoxes(it Iterator) {
 	if r.held.boxCount > tubeBoxes {
 		return
@@ -309,8 +307,7 @@ func (r *Reader) readBoxes(it Iterator) {
 	}
 }
 
-// test is a swab with what became of it: the results of its tube that are about
-// the use it went into, and when a lab took the tube in then.
+// test combines a swab with the results of its sampling, and with the time at which a lab received that sampling.
 func (r *Reader) test(s *swab) nucleicpb.Test {
 	t := &r.tubes[s.tube]
 	out := nucleicpb.Test{Tube: r.text(s.name), Pool: nucleicpb.Pool(s.pool), SampledAt: s.sampledAt}
@@ -321,7 +318,7 @@ func (r *Reader) test(s *swab) nucleicpb.Test {
 	}
 	v := &uses[k].Verdict
 	if v.Outcome == nucleicpb.OutcomeNegative && nucleicpb.MayBeNext(uses, k) {
-		v = new(nucleicpb.Verdict) // it proves nothing yet
+		v = new(nucleicpb.Verdict) // the negative may be the next sampling's, so it does not count yet
 	}
 	out.ReceivedAt, out.TestedAt, out.ReportedAt, out.Outcome, s.result = v.ReceivedAt, v.TestedAt, v.ReportedAt, v.Outcome, v.Revision
 	s.findings, out.Pool = cmp.Or(uses[k].Findings(), t.finding.String()), r.held.poolOf(s, t, uses, k, out.Counts())
@@ -335,7 +332,7 @@ func (r *Reader) test(s *swab) nucleicpb.Test {
 	return out
 }
 
-// usesFor is the uses of a tube for who was swabbed at these times.
+// usesFor returns a tube's samplings as they apply to a person who was swabbed at the given times.
 func (h *tubeRows) usesFor(t *tube, sampledAt ...int64) []nucleicpb.Use {
 	if !t.unbound {
 		return of(h.uses, t.uses)
@@ -349,8 +346,8 @@ func (h *tubeRows) usesFor(t *tube, sampledAt ...int64) []nucleicpb.Use {
 	return h.ownUses
 }
 
-// firstWithin is the first of the times that lies between two others, clocks being
-// what they are; 0: none does.
+// firstWithin returns the earliest of the times between from and until, or 0 if there is none. It allows for
+// clock skew at from.
 func firstWithin(times []int64, from, until int64) (first int64) {
 	for _, at := range times {
 		within := !nucleicpb.Stale(from, at) && at < until

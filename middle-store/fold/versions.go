@@ -8,7 +8,7 @@ func kindOf(key []byte) [2]byte {
 	return [2]byte{key[0]}
 }
 
-// Undated reports whether a fact of any later time may add this very row again.
+// Undated reports whether a key has no timestamp, so that any later fact may add the same key again.
 func Undated(key []byte) bool {
 	switch kindOf(key) {
 	case [2]byte{tagPerson, personVoid}, [2]byte{tagTube, tubeVoid}, [2]byte{tagTube, tubeBoxed}, [2]byte{tagTube, tubeUnbound}:
@@ -17,8 +17,8 @@ func Undated(key []byte) bool {
 	return false
 }
 
-// Common is as much of a row as a store has that folded its fact as release 0.2: the key, its
-// beginning, or nil. Such a store lacks the dates of Undated rows, and sweeps them on other days.
+// Common returns the part of a key that a store also has if release 0.2 applied the fact: the whole key, its
+// beginning, or nil. Such a store lacks the timestamps of Undated rows, and sweeps those rows on other days.
 func Common(key []byte, swept bool) []byte {
 	switch kindOf(key) {
 	case [2]byte{tagPositive}, [2]byte{tagTube, tubeRebound}, [2]byte{tagTube, tubeDated}:

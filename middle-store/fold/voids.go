@@ -9,14 +9,14 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// A void of a swab names no day, and neither do some of a result. Nucleic refuses what a void would
-// cover until it forgets the void. A store may sweep days later, so it tells by the void's date what
-// nucleic has taken since.
+// The void of a swab names no day, and neither do some voids of results. Nucleic rejects anything that a void
+// would cover, until it deletes the void. A store may sweep days later, so it uses the void's timestamp to
+// recognise the swabs and results that nucleic has accepted since.
 
-// resultVoids are those of one tube. CorrectedAt is when each was last said.
+// resultVoids are the voids of one tube's results. CorrectedAt is the latest timestamp of each.
 type resultVoids []nucleicpb.Corrected
 
-// date takes in a row of tubeDated.
+// date applies a tubeDated row to the void that it belongs to.
 func (all resultVoids) date(rest row) {
 	if rest.byte() != tubeVoid || len(rest) < 8 {
 		return
@@ -37,7 +37,7 @@ func (all resultVoids) find(of *nucleicpb.Corrected) *nucleicpb.Corrected {
 	return nil
 }
 
-// presume dates those that release 0.2 folded, by the result that each was meant for: the first that no other names.
+// presume dates each void that release 0.2 applied by its target: the first result that no other void names.
 func (all resultVoids) presume(results []nucleicpb.Resulted) {
 	for i := range all {
 		c := &all[i]
@@ -52,7 +52,7 @@ func (all resultVoids) presume(results []nucleicpb.Resulted) {
 	}
 }
 
-// spareResults lets those of the tube being read count that are too late for their voids.
+// spareResults restores the current tube's voided results that are too late for their voids to cover.
 func (h *tubeRows) spareResults(first int) {
 	h.voids.presume(h.voided[first:])
 	for i := len(h.voided) - 1; i >= first; i-- {
@@ -63,7 +63,7 @@ func (h *tubeRows) spareResults(first int) {
 	}
 }
 
-// spareSwabs lets those of the person being read count that are too late for their voids.
+// spareSwabs restores the current person's voided swabs that are too late for their voids to cover.
 func (r *Reader) spareSwabs(it Iterator, p *person, id []byte) {
 	if len(r.voided) == 0 {
 		return
@@ -101,7 +101,7 @@ func (r *Reader) isVoid(p *person, s *swab, tube []byte) bool {
 	})
 }
 
-// reaches reports whether a void of a person may be about their swab of a time.
+// reaches reports whether the void can cover the person's swab that was sampled at the given time.
 func (v *void) reaches(p *person, sampledAt int64) bool {
 	if v.before != 0 && sampledAt > v.before {
 		return false

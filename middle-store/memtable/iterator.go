@@ -9,10 +9,10 @@ import (
 type Iterator struct {
 	views   []View
 	prefix  []byte
-	cursors []cursor // that have rows left; the first one stands at the least key
+	cursors []cursor // unexhausted cursors; the first is at the smallest key
 }
 
-// cursor is what is left of one run.
+// cursor is the unread part of one run.
 type cursor struct {
 	arena arena
 	rest  run
@@ -20,11 +20,11 @@ type cursor struct {
 
 func (c *cursor) key() []byte { return c.arena.key(&c.rest[0]) }
 
-// NewIterator returns an iterator that stands at no row.
+// NewIterator returns an unpositioned iterator.
 func NewIterator(views []View) *Iterator { return &Iterator{views: views} }
 
-// Seek moves to the first row that is not before the key, and has the walk end with the
-// rows that begin like its first prefix bytes. It reports whether there is such a row.
+// Seek moves to the first row at or after key, and reports whether there is one. The iteration is limited to
+// rows that begin with key[:prefix].
 func (it *Iterator) Seek(key []byte, prefix int) bool {
 	it.prefix, it.cursors = append(it.prefix[:0], key[:prefix]...), it.cursors[:0]
 	hi, lo := abbreviate(key)
@@ -40,7 +40,7 @@ func (it *Iterator) Seek(key []byte, prefix int) bool {
 	return len(it.cursors) > 0
 }
 
-// Next moves from a row to the one behind it, and reports whether there is one.
+// Next moves to the next row, and reports whether there is one.
 func (it *Iterator) Next() bool {
 	key, before := it.Key(), it.cursors
 	it.cursors = it.cursors[:0]
@@ -53,7 +53,7 @@ func (it *Iterator) Next() bool {
 	return len(it.cursors) > 0
 }
 
-// keep adds a cursor, unless it is behind the end of the walk.
+// keep adds a cursor, unless it is exhausted or past the prefix.
 func (it *Iterator) keep(c cursor) {
 	if len(c.rest) == 0 || !bytes.HasPrefix(c.key(), it.prefix) {
 		return
@@ -64,8 +64,8 @@ func (it *Iterator) keep(c cursor) {
 	it.cursors = append(it.cursors, c)
 }
 
-// Key is that of the row at which the iterator stands. It must not be changed.
+// Key returns the current row's key. The caller must not modify it.
 func (it *Iterator) Key() []byte { return it.cursors[0].key() }
 
-// Value is that of the same row. It must not be changed.
+// Value returns the current row's value. The caller must not modify it.
 func (it *Iterator) Value() []byte { return it.cursors[0].arena.value(&it.cursors[0].rest[0]) }

@@ -1,13 +1,12 @@
 // Package memtable holds a middle store's newest rows in memory, in key order, until
 // they are written out as tables.
 //
-// The rows are a set that only grows: a key that is added again has the value that it
-// had. So there are no versions and no tombstones, and rows can be kept as a few sorted
-// runs, which are merged as they grow. Pebble's own memtable is a skiplist, in which
-// the key of each person costs a search through memory that no cache holds.
+// The rows are a grow-only set: a key that is added again has the same value. So there are no versions and no
+// tombstones, and rows can be kept as a few sorted runs, which are merged as they grow. Pebble's own memtable
+// is a skiplist, in which inserting each person's random key costs many CPU cache misses.
 //
-// A Table is for one goroutine at a time. A View never changes, and any number of
-// goroutines may read it while the table goes on.
+// A Table is not safe for concurrent use. A View is immutable, and any number of goroutines may read it while
+// the table is written.
 package memtable
 
 import (
@@ -26,7 +25,7 @@ type Table struct {
 	pending run   // set since the last commit, in no order
 }
 
-// View is the rows that a table had committed at one moment.
+// View is a snapshot of a table's committed rows.
 type View struct {
 	arena arena
 	runs  []run
@@ -36,14 +35,13 @@ type View struct {
 // appended to, and stays below 4 GiB.
 type arena []byte
 
-// row is where a row stands in the arena, and the first 16 bytes of its key, which
-// decide nearly every comparison.
+// row holds a row's offset in the arena, and the first 16 bytes of its key, which decide nearly every comparison.
 type row struct {
 	hi, lo      uint64
 	at, keySize uint32
 }
 
-// run is rows in key order; a key may stand more than once.
+// run is a list of rows in key order. A key may occur more than once.
 type run []row
 
 func abbreviate(key []byte) (hi, lo uint64) {
@@ -63,7 +61,7 @@ func (a arena) value(r *row) []byte {
 	return rest[n:][:size]
 }
 
-// Set adds a row, which views have from the next Commit on. It copies the slices.
+// Set adds a row, which becomes visible to new views at the next Commit. It copies the slices.
 func (t *Table) Set(key, value []byte) {
 	if need := len(key) + binary.MaxVarintLen32 + len(value); cap(t.arena)-len(t.arena) < need {
 		t.arena = slices.Grow(t.arena, len(t.arena)+need) // append alone would copy a large arena five times over
@@ -76,7 +74,7 @@ func (t *Table) Set(key, value []byte) {
 // Pending is how many rows were set since the last Commit.
 func (t *Table) Pending() int { return len(t.pending) }
 
-// Truncate takes back all pending rows but the first n.
+// Truncate discards all pending rows but the first n.
 func (t *Table) Truncate(n int) {
 	if n < len(t.pending) {
 		t.arena, t.pending = t.arena[:t.pending[n].at], t.pending[:n]
@@ -107,7 +105,7 @@ func (t *Table) Commit() iter.Seq[[]byte] {
 // Bytes is the memory that the rows take.
 func (t *Table) Bytes() int { return len(t.arena) + t.rows*int(unsafe.Sizeof(row{})) }
 
-// View returns what is committed now.
+// View returns a snapshot of the committed rows.
 func (t *Table) View() View { return View{t.arena, t.runs} }
 
 // Reset empties the table and makes room for as many rows as it had. Its views stay
@@ -119,8 +117,8 @@ func (t *Table) Reset() {
 // All yields each row once, in key order.
 func (v View) All() iter.Seq2[[]byte, []byte] {
 	return func(yield func(key, value []byte) bool) {
-		// Neighbours lie far apart in the arena. The keys are copied only to have them in the
-		// processor's cache: in a loop this short, the misses overlap.
+		// Adjacent keys lie far apart in the arena. They are copied only to prefetch them into the CPU cache:
+		// in a loop this short, the cache misses overlap.
 		var keys, last []byte
 		for some := range slices.Chunk(v.arena.merged(v.runs), 64) {
 			keys = keys[:0]

@@ -59,8 +59,8 @@ func (a arena) merged(runs []run) run {
 	return all
 }
 
-// merge picks each row by arithmetic. People's keys are random, so a processor would
-// guess a branch wrong every second time. y may alias the tail of out.
+// merge picks each row without branching. People's keys are random, so the CPU would mispredict half of the
+// branches. y may alias the tail of out.
 func (a arena) merge(out, x, y run) {
 	i, j := 0, 0
 	for i < len(x) && j < len(y) {

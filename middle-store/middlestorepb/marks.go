@@ -10,22 +10,21 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// Mark is how far one origin has been folded.
+// Mark is a watermark: the sequence number up to which a store has applied one origin's facts.
 type Mark struct {
 	Origin uint64 // OriginKey of the origin's text form
 	Seq    uint64
 }
 
-// Marks is how far each origin has been folded, by Origin. It is what a reader
-// keeps between answers, so that no later answer is older. A store names the
-// MaxSeen origins first that were written to last.
+// Marks holds a watermark for each origin. A reader keeps them between answers, so that no later answer is
+// older (monotonic reads). A store lists the MaxSeen most recently written origins first.
 type Marks []Mark
 
-// MaxSeen is how many origins a reader keeps. Their String has fewer than 3,900 characters.
+// MaxSeen is how many watermarks a reader keeps. Their String form has fewer than 3,900 characters.
 const MaxSeen = 160
 
-// Seen is what a reader keeps of a store's marks and of others that it has seen. Of too many origins it
-// keeps those in which the store is behind, and then the store's first. The result may alias m.
+// Seen merges a store's watermarks m with others that the reader has seen, and keeps at most MaxSeen. It
+// prefers the origins in which the store is behind, and then the first origins of m. The result may alias m.
 func (m Marks) Seen(others ...Marks) Marks {
 	var ahead Marks
 	for _, other := range others {
@@ -46,13 +45,13 @@ func (m Marks) Seen(others ...Marks) Marks {
 	return out
 }
 
-// OriginKey shortens an origin's text form to what travels with a reader.
+// OriginKey hashes an origin's text form to the short key used in a Mark.
 func OriginKey(origin string) uint64 {
 	sum := sha256.Sum256([]byte(origin))
 	return binary.BigEndian.Uint64(sum[:])
 }
 
-// Append encodes the marks behind dst.
+// Append appends the encoded marks to dst.
 func (m Marks) Append(dst []byte) []byte {
 	if len(m) == 0 {
 		return dst
@@ -72,7 +71,7 @@ func (m Marks) Append(dst []byte) []byte {
 	return dst
 }
 
-// maxMarks bounds what a stranger can make us keep.
+// maxMarks bounds the memory that untrusted input can make the decoder use.
 const maxMarks = 4096
 
 func (m Marks) has() bool      { return len(m) > 0 }
@@ -110,8 +109,8 @@ func (m *Marks) read(r reader) bool {
 	return len(seqs) == 0
 }
 
-// join puts a behind b. What a decoder is given is never written to: it has no room
-// behind it, so that append copies.
+// join concatenates a and b. It never writes to the decoder's input: slices of the input have no spare
+// capacity, so append copies them.
 func join(a, b []byte) []byte {
 	if len(a) == 0 {
 		return b
@@ -119,7 +118,7 @@ func join(a, b []byte) []byte {
 	return append(a, b...)
 }
 
-// String is the marks as an opaque word a client sends back.
+// String encodes the marks as an opaque token that a client sends back.
 func (m Marks) String() string { return string(m.AppendString(nil)) }
 
 // AppendString appends what String returns.
@@ -140,7 +139,7 @@ func ParseMarks(s string) (Marks, error) {
 	return m, nil
 }
 
-// Sort puts the marks in the order of their origins, as they travel.
+// Sort sorts the marks by origin, which is their order on the wire.
 func (m Marks) Sort() {
 	slices.SortFunc(m, func(a, b Mark) int {
 		switch {
@@ -153,7 +152,7 @@ func (m Marks) Sort() {
 	})
 }
 
-// Seq is how far an origin has been folded; 0 where it is not known.
+// Seq returns an origin's watermark, or 0 if m lacks the origin.
 func (m Marks) Seq(origin uint64) uint64 {
 	for i := range m {
 		if m[i].Origin == origin {
@@ -163,11 +162,11 @@ func (m Marks) Seq(origin uint64) uint64 {
 	return 0
 }
 
-// Covers reports whether nothing in seen is beyond m.
+// Covers reports whether m has reached every watermark in seen.
 func (m Marks) Covers(seen Marks) bool {
 	for i := range seen {
 		if i < len(m) && m[i].Origin == seen[i].Origin && m[i].Seq >= seen[i].Seq {
-			continue // nearly always, which spares the search
+			continue // the usual case, which avoids the search
 		}
 		if m.Seq(seen[i].Origin) < seen[i].Seq {
 			return false
@@ -176,7 +175,7 @@ func (m Marks) Covers(seen Marks) bool {
 	return true
 }
 
-// Merge returns marks that cover both: what a reader keeps after an answer.
+// Merge returns the higher watermark of each origin. A reader keeps the result after an answer.
 func (m Marks) Merge(other Marks) Marks {
 	out := slices.Clone(m)
 	for _, o := range other {

@@ -1,12 +1,9 @@
-// Package middlestorepb is the middle store's contract: what display asks,
-// what it is told, and how an empty replica copies a peer
-// (middlestore.proto), with a coder made for many lookups a second.
+// Package middlestorepb is the middle store's RPC contract (middlestore.proto): display's lookups, their responses,
+// and the calls with which an empty replica copies a peer. Its codec is built for high lookup rates.
 //
-// It promises that the coder writes what the contract says, byte for byte,
-// that a decoder given a used message reuses its memory, and that unknown
-// fields are skipped. Strings of a decoded message share one copy of the
-// bytes they came from. The package knows no store and no clock, and imports
-// nothing of ours.
+// The encoder's output matches the contract byte for byte. Decoding into a used message reuses its memory,
+// and unknown fields are skipped. The strings of a decoded message share one copy of the input. The package
+// knows no store and no clock, and imports no other Qianma package.
 package middlestorepb
 
 import (
@@ -24,32 +21,32 @@ const (
 	MethodHistory         = "middlestore.History"
 	MethodPositives       = "middlestore.Positives"
 	MethodSwabs           = "middlestore.Swabs"
-	MethodAssayPositives  = "middlestore.AssayPositives" // MethodPositives of other diseases than COVID-19
-	MethodAssaySwabs      = "middlestore.AssaySwabs"     // MethodSwabs, with the swabs that were taken for those
+	MethodAssayPositives  = "middlestore.AssayPositives" // MethodPositives for diseases other than COVID-19
+	MethodAssaySwabs      = "middlestore.AssaySwabs"     // MethodSwabs, including swabs taken for those diseases
 	MethodCheckpointOpen  = "middlestore.CheckpointOpen"
 	MethodCheckpointRead  = "middlestore.CheckpointRead"
 	MethodCheckpointClose = "middlestore.CheckpointClose"
 )
 
-// Bounds of what is asked at once.
+// Limits of one request or response.
 const (
 	MaxPositives = 5000
 	MaxSwabTubes = 200
-	MaxPersons   = 1000 // in a lookup, and in an answer to who there is
-	MaxTubes     = 32   // of each of them
+	MaxPersons   = 1000 // in a lookup, and in a page of people
+	MaxTubes     = 32   // for each person
 	DefaultTubes = 6
 	MaxChanges   = 1 << 16 // subjects that have changed
 )
 
-// ErrMalformed is what a decoder says of bytes that are not its message.
+// ErrMalformed is returned when bytes cannot be decoded as the expected message.
 var ErrMalformed = errors.New("middlestorepb: malformed message")
 
-// PositiveHolds is how long a positive of a person's own stands over what follows
-// where nobody asks with Since: as the rules say that every display is built with.
+// PositiveHolds is how long an individual positive overrides later results if a request has no Since. It
+// matches display's built-in rule set.
 const PositiveHolds = 14 * 24 * time.Hour
 
-// CodeBehind is the problem code of a replica that has folded less than the
-// reader has already seen: ask another one.
+// CodeBehind is the problem code of a replica that has applied fewer facts than the reader has already seen.
+// The reader should ask another replica.
 const CodeBehind = "behind"
 
 // PersonID is the 16-byte keyed hash of a document.
@@ -83,7 +80,7 @@ func PoolName(pool uint32) string {
 // PoolName is the tube's pool as people write it.
 func (t *Tube) PoolName() string { return PoolName(t.Pool) }
 
-const household = 99 // of nucleic's contract
+const household = 99 // the Pool value of a household in nucleicpb
 
 // OutcomeName is the outcome as answers show it; a contradiction is
 // "conflict".
@@ -94,7 +91,7 @@ func (t *Tube) OutcomeName() string {
 	return t.Outcome.String()
 }
 
-// OutcomeName is as of a tube.
+// OutcomeName is like Tube.OutcomeName.
 func (a *Assay) OutcomeName() string {
 	return (&Tube{Outcome: a.Outcome, Conflict: a.Conflict}).OutcomeName()
 }
@@ -113,8 +110,8 @@ func (m *LookupResponse) AppendTail(dst []byte) []byte {
 	return tail.Append(dst)
 }
 
-// All reports whether anything may have changed: the epoch is not the one of the
-// request, or there were too many changes to name.
+// All reports whether the caller must assume that everything has changed: the epoch differs from the
+// request's, or there were too many changes to list.
 func (m *ChangesResponse) All(asked ChangesRequest) bool {
 	return m.Head.Epoch != asked.Epoch || asked.After+uint64(len(m.Changed)) != m.Head.Position
 }

@@ -7,14 +7,14 @@ import (
 	"qianma/middle-store/middlestorepb"
 )
 
-// replicas read the tail: those that are followed, and displays of release 0.2, which ask in vain.
+// replicas may read the tail of recent blocks: the followed subsystems, and displays of release 0.2, which ask in vain.
 var replicas = append([]string{catalog.Display}, catalog.Of(catalog.MiddleStore).Follows...)
 
-// showCodes ask about one person at a time, and follow positives. Scans of everybody are for displays alone.
+// showCodes are the subsystems that look up individuals and follow positives. Only displays may scan all people.
 var showCodes = []string{catalog.Display, catalog.CodeServer}
 
-// Callers says who may call the methods of a middle store: displays ask about people,
-// other middle stores copy it, and replicas read the tail of the facts that it took.
+// Callers says who may call each method of a middle store. Displays look up people, other middle stores copy
+// the store, and replicas read its most recent blocks.
 var Callers = map[string]rpc.Callers{
 	middlestorepb.MethodLookup:          {Subsystems: showCodes},
 	middlestorepb.MethodPseudonyms:      {Subsystems: showCodes},

@@ -1,14 +1,10 @@
-// Package serve answers for a middle store: lookups and copies over RPC, and a
-// few HTTP endpoints for operations.
+// Package serve is a middle store's API: lookups and store copies over RPC, and a few HTTP endpoints for operators.
 //
-// Promises: an answer's marks are never ahead of its rows; a reader that
-// brings the marks of what it has seen is never shown anything older without
-// being told; an answer says of every carrier and subsystem how old it is, and
-// an age that is not known is said to be unknown, never to be young; a
-// process that has no store yet says so at once.
+// A response's watermarks are never ahead of its rows. A reader that sends the watermarks it has seen never gets
+// older data without being told. A response gives the data's age for every carrier and subsystem, and reports an
+// unknown age as unknown, never as fresh. A process that has no store yet refuses requests at once.
 //
-// It refuses to know how the store is fed. A Server is safe for concurrent
-// use.
+// The package does not know how facts reach the store. A Server is safe for concurrent use.
 //
 // # Limits of a lookup
 //

@@ -21,7 +21,7 @@ type question struct {
 type answer struct {
 	Persons   []shownPerson    `json:"persons"`
 	Freshness []shownFreshness `json:"freshness"`
-	Seen      string           `json:"seen"` // send it back and never see the past
+	Seen      string           `json:"seen"` // send it with the next request, so that no later answer is older
 	Behind    bool             `json:"behind"`
 	ServedBy  string           `json:"served_by"`
 }
@@ -119,7 +119,7 @@ func (s *Server) show(w http.ResponseWriter, in question) error {
 	return web.WriteJSON(w, http.StatusOK, render(in.Persons, &got))
 }
 
-// overHTTP gives a code that only this subsystem has the status of what it is.
+// overHTTP maps CodeBehind, which only this subsystem uses, to a standard code with an HTTP status.
 func overHTTP(err error) error {
 	if p := problem.From(err); p.Code == middlestorepb.CodeBehind {
 		return problem.New(problem.Unavailable, p.Message, p.Fix).After(p.RetryAfter)

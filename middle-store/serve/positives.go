@@ -45,8 +45,8 @@ func (s *Server) positives(raw []byte, read func(*store.Store, middlestorepb.Pos
 // swabsTimeout bounds the call to one replica of nucleic.
 const swabsTimeout = 2 * time.Second
 
-// Swabs is MethodSwabs. A store keeps no row from a tube to its people, which would double what
-// every swab costs; it asks nucleic about the few tubes that are positive.
+// Swabs handles MethodSwabs. A store has no index from tubes to people, which would double the cost of every
+// swab. Instead it asks nucleic about the few positive tubes.
 func (s *Server) Swabs(ctx context.Context, raw []byte) ([]byte, error) {
 	return s.swabs(ctx, raw, nucleicpb.MethodSwabs)
 }
@@ -76,21 +76,21 @@ func (s *Server) swabs(ctx context.Context, raw []byte, method string) ([]byte, 
 		var swabs []nucleicpb.Swab
 		answer, err := replicas[int(at)%len(replicas)].call(ctx, swabsTimeout, method, question)
 		if err == nil {
-			err = jsonv2.Unmarshal(answer, &swabs) // in one pass, where version 1 takes two
+			err = jsonv2.Unmarshal(answer, &swabs) // json/v2 decodes in one pass; v1 takes two
 		}
 		if err == nil {
 			return s.answerSwabs(swabs)
 		}
 		faults = errors.Join(faults, err)
 		s.replica.CompareAndSwap(at, at+1)
-		if ctx.Err() != nil { // the rest would fail untried, and the next call begin where this one did
+		if ctx.Err() != nil { // otherwise the rest fail untried, and the next call starts at the same replica
 			break
 		}
 	}
 	return nil, problem.Wrap(faults, problem.Unavailable, "no replica of nucleic says who is in these tubes", "try again in a moment")
 }
 
-// answerSwabs passes on what nucleic said. A void swab becomes a stray if it was scanned again, and is left out if not.
+// answerSwabs converts nucleic's answer. It omits a void swab, or returns it without a person if it was scanned again.
 func (s *Server) answerSwabs(swabs []nucleicpb.Swab) ([]byte, error) {
 	out := middlestorepb.SwabsResponse{Swabs: make([]middlestorepb.Swab, 0, len(swabs))}
 	for _, m := range swabs {

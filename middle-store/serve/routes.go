@@ -11,8 +11,7 @@ import (
 //go:embed openapi.yaml
 var openAPI []byte
 
-// routes lists the endpoints. They are for people and tools of operations:
-// display asks over RPC.
+// routes lists the HTTP endpoints, which are for staff and their tools. Display uses RPC instead.
 func (s *Server) routes() []web.Route {
 	return redact.Redactor{}.Routes([]web.Route{
 		{Pattern: "POST /v1/lookup", Class: web.Normal, Access: access.Only(access.Officer).Within(access.ScopePerson), Handler: s.lookUp},

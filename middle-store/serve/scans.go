@@ -11,7 +11,7 @@ import (
 // scanSlots keeps work about many people to a quarter of a store's processors, however many
 // displays ask. Codes have their own slots. Each display has only a few scans in flight, which bounds the queue.
 //
-// A slot rests after each scan as the pacer says: the display that asks may be on a quiet host.
+// After each scan a slot pauses as package pace decides, because the calling display may be on a less busy host.
 type scanSlots chan struct{}
 
 const (

@@ -17,23 +17,22 @@ import (
 	"qianma/middle-store/store"
 )
 
-// Config is what a server stands on.
+// Config configures a Server.
 type Config struct {
-	Name  string      // of the process, told in every answer
+	Name  string      // the process name, included in every answer
 	Clock clock.Clock // nil: the machine's
-	// Freshness says how new the data is. It is asked a few times a second at
-	// most. nil: nothing is known.
+	// Freshness reports how fresh the data is. Its result is cached for freshFor. If it is nil, freshness is unknown.
 	Freshness func() []middlestorepb.Freshness
-	// Nucleic are the replicas that say who is in a tube, the nearest first.
+	// Nucleic lists the replicas to ask who is in a tube, the nearest first.
 	Nucleic []Peer
-	// NucleicNow takes its place where replicas come and go.
+	// NucleicNow, if set, replaces Nucleic. Use it if the replicas can change.
 	NucleicNow func() []Peer
 	// PromisesCopy reports whether a peer that asks for a copy should wait until there is a store. nil: never.
 	PromisesCopy func(peer string) bool
 }
 
-// freshFor is how long an account of freshness is good for: a lookup costs
-// microseconds, the account takes locks.
+// freshFor is how long the result of Config.Freshness is cached. A lookup takes only microseconds, and
+// computing freshness takes locks.
 const freshFor = 50 * time.Millisecond
 
 // Server answers from the store it has been given.
@@ -50,9 +49,9 @@ type Server struct {
 	work   sync.Pool // of *work
 }
 
-// account is what was known of freshness at a time.
+// account is a cached result of Config.Freshness.
 type account struct {
-	at   time.Duration // as elapsed
+	at   time.Duration // a clock.Elapsed value
 	list []middlestorepb.Freshness
 }
 
@@ -79,13 +78,13 @@ func New(cfg Config) *Server {
 	return s
 }
 
-// Use makes the server answer from a store; nil: from none.
+// Use sets the store from which the server answers. With nil, the server refuses lookups.
 func (s *Server) Use(st *store.Store) { s.store.Store(st) }
 
 // Ready reports whether there is a store to answer from.
 func (s *Server) Ready() bool { return s.store.Load() != nil }
 
-// Register puts the methods on a server of calls.
+// Register adds the middle store's methods to an RPC server.
 func (s *Server) Register(r *rpc.Server) {
 	r.Handle(middlestorepb.MethodLookup, s.lookup)
 	r.Handle(middlestorepb.MethodChanges, s.changes)
@@ -143,7 +142,7 @@ func (s *Server) lookup(ctx context.Context, raw []byte) ([]byte, error) {
 	return out, err
 }
 
-// Answer encodes a LookupResponse to the request behind dst.
+// Answer appends the encoded LookupResponse for req to dst.
 func (s *Server) Answer(req *middlestorepb.LookupRequest, dst []byte) ([]byte, error) {
 	if len(req.Persons) > middlestorepb.MaxPersons || req.Tubes > middlestorepb.MaxTubes {
 		return nil, problem.New(problem.TooLarge, "the lookup is too large", "ask for at most 1000 persons and 32 tubes at a time")
@@ -158,7 +157,7 @@ func (s *Server) Answer(req *middlestorepb.LookupRequest, dst []byte) ([]byte, e
 			return nil, behind()
 		}
 	}
-	tail.Freshness = s.freshness() // before the rows: what was fresh then is in them
+	tail.Freshness = s.freshness() // read before the rows, so that it never overstates their freshness
 	state, err := st.Read(req.Persons, window(req, tail.AnsweredAt), func(_ int, p *middlestorepb.Person) {
 		if !req.Subjects {
 			p.Subjects = p.Subjects[:0]
@@ -228,7 +227,7 @@ func (s *Server) changes(_ context.Context, raw []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	asked, fresh := s.cfg.Clock.Now().UnixMilli(), s.freshness() // before the changes: what was fresh then is in them
+	asked, fresh := s.cfg.Clock.Now().UnixMilli(), s.freshness() // read before the changes, so never overstated
 	out, err := st.Changes(req.Epoch, req.After)
 	if err != nil {
 		return nil, unreadable(err)
@@ -241,7 +240,7 @@ func behind() error {
 	return problem.New(middlestorepb.CodeBehind, "this replica is behind what the reader has already seen", "ask another replica, or accept an older answer").After(200 * time.Millisecond)
 }
 
-// freshness is the account of now, or of a moment ago.
+// freshness returns the cached result of Config.Freshness, and refreshes it after freshFor.
 func (s *Server) freshness() []middlestorepb.Freshness {
 	now := s.cfg.Clock.Elapsed()
 	a := s.fresh.Load()
@@ -249,7 +248,7 @@ func (s *Server) freshness() []middlestorepb.Freshness {
 		return a.list
 	}
 	if a != nil && !s.asking.TryLock() {
-		return a.list // somebody is asking
+		return a.list // another goroutine is refreshing it
 	}
 	if a == nil {
 		s.asking.Lock()
@@ -326,9 +325,9 @@ type Caller interface {
 	Call(ctx context.Context, peer, method string, request []byte) ([]byte, error)
 }
 
-// Bounds of the calls of a copy.
+// Timeouts of the calls that copy a store.
 const (
-	openTimeout = 30 * time.Second // it flushes and links
+	openTimeout = 30 * time.Second // the peer flushes and creates a checkpoint
 	readTimeout = 10 * time.Second
 )
 

@@ -10,24 +10,23 @@ import (
 	"qianma/middle-store/middlestorepb"
 )
 
-// changes remembers the subjects of the rows that were folded last, so that
-// whoever keeps answers can ask which of them stand. It is of this run alone: a
-// number of its own, the epoch, says whose positions these are.
+// changes is a ring buffer of the subjects of the most recently applied rows. Callers that cache answers poll it to
+// learn which are still valid. Positions are valid only for this run of the store, which a random epoch identifies.
 type changes struct {
 	epoch uint64
 
 	mu    sync.Mutex
-	ring  []uint32 // grows to ringMost, then the oldest make way
-	count uint64   // ever; the newest stands at this position
+	ring  []uint32 // grows to ringMost; then the oldest entries are overwritten
+	count uint64   // entries ever added, which is the position of the newest
 }
 
-// ringMost is how far back an asker may be: some ten seconds of 20,000 facts a
-// second. Half of it is what is named at once.
+// ringMost is the size of the ring: about ten seconds at 20,000 facts a second. One response lists at most
+// half as many subjects.
 const ringMost = 2 * middlestorepb.MaxChanges
 
 func newChanges() *changes { return &changes{epoch: rand.Uint64() | 1} }
 
-// add takes in the rows of one parcel, once they can be read.
+// add records the subjects of one parcel. Its rows must already be readable.
 func (c *changes) add(subjects []uint32) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -47,8 +46,8 @@ func (c *changes) position() uint64 {
 	return c.count
 }
 
-// since lists what stands behind a position, up to the newest; nothing where that
-// is not known, or too much.
+// since lists the subjects changed after a position. It lists none if the epoch or position is unknown, or if
+// there are more than MaxChanges.
 func (c *changes) since(epoch, after uint64) (changed []uint32, position uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -62,8 +61,8 @@ func (c *changes) since(epoch, after uint64) (changed []uint32, position uint64)
 	return changed, c.count
 }
 
-// appendSubjects numbers the rows of a parcel, each subject once: all of them, and those
-// that are tubes and boxes.
+// appendSubjects appends each subject of the sorted keys once to all. It also appends the subjects of tubes
+// and boxes to tubes.
 func appendSubjects(all, tubes []uint32, keys iter.Seq[[]byte]) (_, _ []uint32) {
 	var last []byte
 	for key := range keys {
@@ -71,7 +70,7 @@ func appendSubjects(all, tubes []uint32, keys iter.Seq[[]byte]) (_, _ []uint32) 
 			continue
 		}
 		prefix := key[:fold.Split(key)]
-		if bytes.Equal(prefix, last) { // rows of one subject stand together
+		if bytes.Equal(prefix, last) { // the rows of one subject are adjacent
 			continue
 		}
 		if last, all = prefix, append(all, fold.Subject(key)); !fold.OfPerson(key) {
@@ -81,9 +80,8 @@ func appendSubjects(all, tubes []uint32, keys iter.Seq[[]byte]) (_, _ []uint32) 
 	return all, tubes
 }
 
-// Changes says which subjects have changed since a position of an epoch. What
-// is named had been folded, and can be read, before it was named; and what the
-// marks of the answer cover is named, or was before.
+// Changes lists the subjects that have changed since a position in an epoch. A change is readable before it is
+// listed. Every change that the response's watermarks cover is listed in this response or at an earlier position.
 func (s *Store) Changes(epoch, after uint64) (out middlestorepb.ChangesResponse, err error) {
 	leave, err := s.enter()
 	if err != nil {

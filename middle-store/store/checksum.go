@@ -18,14 +18,14 @@ type pinned struct {
 	native bool
 }
 
-// Pin takes a snapshot to be summed; Close waits until it is closed. Stores can be compared only
-// after the same sweep, so one that was put off begins now.
+// Pin takes a snapshot for a checksum. Store.Close waits until the snapshot is closed. Stores can be compared
+// only after the same sweep, so Pin starts any postponed sweep.
 func (s *Store) Pin() (checksum.Snapshot, error) {
 	leave, err := s.enter()
 	if err != nil {
 		return nil, err
 	}
-	s.orders.agree(s.cfg.Shards) // so that folding hardly ever waits for it
+	s.orders.agree(s.cfg.Shards) // computed before taking mu, so that writes rarely wait for it
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	p := &pinned{leave: leave, terms: s.orders.agree(s.cfg.Shards), native: s.native}
@@ -49,7 +49,7 @@ func (p *pinned) Close() error {
 }
 
 func (p *pinned) Sum(ctx context.Context) (out checksum.Sums, err error) {
-	if p.basis.Sweeping { // nobody would compare it, and the sweep waits for this snapshot
+	if p.basis.Sweeping { // the sum would not be compared, and the sweep waits for this snapshot
 		return out, nil
 	}
 	all, err := p.rows.table(nil, nil)

@@ -22,7 +22,7 @@ import (
 
 // Bounds of copying.
 const (
-	copiesMax = 2       // held still at a time
+	copiesMax = 2       // checkpoints open at a time
 	copyChunk = 1 << 20 // bytes of one read
 )
 
@@ -30,8 +30,8 @@ const (
 // start, so after an interruption their ID may name another copy.
 const copyUnique = 1 << 63
 
-// copies are held still for peers: checkpoints made of hard links, so they
-// cost disk only for what is compacted away meanwhile.
+// copies are the checkpoints that peers are reading. They consist of hard links, so they use disk space only
+// for the files that compactions have since replaced.
 type copies struct {
 	mu   sync.Mutex
 	open map[uint64]*copied
@@ -41,7 +41,7 @@ type copies struct {
 type copied struct {
 	dir     string
 	files   []middlestorepb.File
-	touched time.Duration // as elapsed: a copy is no older for a clock that is set
+	touched time.Duration // a clock.Elapsed value, so setting the wall clock does not expire the copy
 	reads   sync.WaitGroup
 }
 
@@ -51,7 +51,7 @@ func (c *copies) len() int {
 	return len(c.open)
 }
 
-// expire drops the copies that nobody has read since then.
+// expire drops the copies that were last read before since.
 func (c *copies) expire(since time.Duration, drop func(*copied)) {
 	c.mu.Lock()
 	var gone []*copied
@@ -74,8 +74,8 @@ func (s *Store) dropCopy(x *copied) {
 	}
 }
 
-// OpenCopy holds a copy of the whole store still, for a peer to read. A store
-// that is not complete has nothing worth copying.
+// OpenCopy creates a checkpoint of the whole store for a peer to read. An incomplete or empty store creates
+// none, and reports zero facts.
 func (s *Store) OpenCopy() (middlestorepb.CheckpointOpenResponse, error) {
 	leave, err := s.enter()
 	if err != nil {
@@ -117,7 +117,7 @@ func (s *Store) reserveCopy() (*copied, uint64, error) {
 	return x, id, nil
 }
 
-// fillCopy puts what is in memory on disk and links the files.
+// fillCopy flushes the memtable and creates the checkpoint.
 func (s *Store) fillCopy(x *copied) error {
 	if err := s.flushNow(); err != nil {
 		return err
@@ -161,8 +161,7 @@ func (c *copies) use(id uint64, now time.Duration) (x *copied, done func(), err 
 	return x, x.reads.Done, nil
 }
 
-// ReadCopy returns a part of a file of a copy; less than was there to read
-// only at the end of the file.
+// ReadCopy returns one chunk of a checkpoint's file. A chunk is short only at the end of the file.
 func (s *Store) ReadCopy(r middlestorepb.CheckpointReadRequest) (out middlestorepb.CheckpointReadResponse, err error) {
 	x, done, err := s.copies.use(r.ID, s.cfg.Clock.Elapsed())
 	if err != nil {
@@ -188,14 +187,14 @@ func (s *Store) ReadCopy(r middlestorepb.CheckpointReadRequest) (out middlestore
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// CloseCopy lets a copy go. One that has ended already is no error.
+// CloseCopy deletes a checkpoint. It ignores an unknown or expired ID.
 func (s *Store) CloseCopy(id uint64) {
 	if x := s.copies.remove(id); x != nil {
 		s.dropCopy(x)
 	}
 }
 
-// Peer is a middle store whose copy can be taken.
+// Peer is a middle store that can be copied.
 type Peer interface {
 	OpenCopy(ctx context.Context) (middlestorepb.CheckpointOpenResponse, error)
 	ReadCopy(ctx context.Context, r middlestorepb.CheckpointReadRequest) (middlestorepb.CheckpointReadResponse, error)
@@ -205,9 +204,8 @@ type Peer interface {
 // ErrNothing says that a peer has nothing worth copying.
 var ErrNothing = errors.New("middle-store: the peer has nothing worth copying")
 
-// Take replaces the store in cfg.Dir, which must not be open, with a copy of a
-// peer's. After an error, and after a crash, the store is as it was. It
-// returns how many facts the copy holds.
+// Take replaces the store in cfg.Dir, which must not be open, with a copy of a peer's store. After an error
+// or a crash, the store is unchanged. Take returns the number of facts in the copy.
 func Take(ctx context.Context, cfg Config, peer Peer) (facts uint64, err error) {
 	cfg.setDefaults()
 	h := home{cfg.FS, cfg.Dir}
@@ -280,7 +278,7 @@ func takeFile(ctx context.Context, cfg Config, path string, peer Peer, id uint64
 	return f.Sync()
 }
 
-// readPart asks again after an interruption, for as long as the peer keeps a copy that nobody reads.
+// readPart retries an interrupted read for as long as the peer keeps an idle checkpoint (CopyIdle).
 func readPart(ctx context.Context, cfg Config, peer Peer, r middlestorepb.CheckpointReadRequest) (middlestorepb.CheckpointReadResponse, error) {
 	for began := cfg.Clock.Elapsed(); ; {
 		part, err := peer.ReadCopy(ctx, r)

@@ -1,19 +1,15 @@
-// Package store keeps a middle store's rows in Pebble: folds blocks into
-// them, answers lookups from them, hands a copy to a peer and takes one.
+// Package store keeps a middle store's rows in Pebble. It applies ("folds") blocks of facts, answers lookups,
+// and copies whole stores to and from peers.
 //
-// Promises. The mark of an origin and the rows of its blocks are committed
-// together, so after any crash a store holds all rows of the marks it shows.
-// Nothing is synced as it is folded: a crash costs what was folded since the
-// last flush, which the follower brings again. A block is folded once, in
-// order, and one that contradicts what is held is refused. A fact that cannot
-// be understood is set aside under its address and tried again by every
-// build that opens the store. What a lookup reads is never older than the
-// marks it returns. A file found damaged condemns the whole store: the node
-// is told, and the next Open starts empty. An erasure hides as soon as it is
-// folded, and rows are deleted only as all carriers allow in all shards.
+// An origin's watermark ("mark") is committed together with the rows of its blocks, so after any crash a store holds
+// all rows that its watermarks cover. Writes are not synced: a crash loses the blocks applied since the last flush,
+// and the follower delivers them again. Each block is applied once and in order, and a block that contradicts the
+// stored watermark is rejected. A fact that this build does not understand is set aside under its event ID, and
+// retried whenever the store is opened. A lookup's data is never older than the watermarks that it returns. A corrupt
+// file invalidates the whole store: Config.Fatal is called, and the next Open starts empty. An erasure hides rows as
+// soon as it is applied, but rows are deleted only when all carriers allow it in all shards.
 //
-// It refuses to know where blocks come from and who asks. A Store is safe for
-// concurrent use.
+// The package does not know where blocks come from or who makes the lookups. A Store is safe for concurrent use.
 //
 // # Writes
 //

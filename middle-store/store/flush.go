@@ -15,18 +15,18 @@ import (
 	"qianma/middle-store/memtable"
 )
 
-// A flush freezes the memtable with the marks of its rows, writes it out as tables, and
-// has Pebble ingest all of them or none. One flush runs at a time, and none after one
-// has failed: its marks would cover rows that are not on disk.
+// A flush freezes the memtable with the watermarks of its rows, writes it out as SSTables, and has Pebble
+// ingest them atomically. One flush runs at a time. No flush runs after a failed flush, because its
+// watermarks would cover rows that are not on disk.
 
-// tableBytes is about the keys and values of one table.
+// tableBytes is the approximate size of the keys and values in one SSTable.
 const tableBytes = 4 << 20
 
 // After every two flushes Pebble rewrites up to 64 MB, however few rows were flushed. A large store therefore
 // waits for a table's worth of rows, but for no more than maxFlushIntervals.
 const maxFlushIntervals = 15
 
-// tend flushes and lets forgotten copies go, until Close.
+// tend flushes the memtable and deletes idle checkpoints, until Close.
 func (s *Store) tend(ctx context.Context) {
 	for intervals := 1; ; intervals++ {
 		select {
@@ -45,7 +45,7 @@ func (s *Store) tend(ctx context.Context) {
 	}
 }
 
-// Flush puts all that has been folded on disk.
+// Flush writes all applied facts to disk.
 func (s *Store) Flush() error {
 	leave, err := s.enter()
 	if err != nil {
@@ -55,7 +55,7 @@ func (s *Store) Flush() error {
 	return s.flush()
 }
 
-// flushNow is flush for somebody who waits.
+// flushNow flushes without throttling, because a caller is waiting.
 func (s *Store) flushNow() error {
 	defer s.pace.Hurry()()
 	return s.flush()
@@ -94,7 +94,7 @@ func (s *Store) ingest(rows memtable.View, write writeRow) error {
 	return s.fail.Err()
 }
 
-// freeze ends the memtable, unless the disk holds everything.
+// freeze makes the memtable immutable and starts a new one, unless there is nothing to flush.
 func (s *Store) freeze() (frozen memtable.View, dirty bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -107,13 +107,13 @@ func (s *Store) freeze() (frozen memtable.View, dirty bool) {
 	s.table.Reset()
 	s.folder.Forget() // so that a late swab is reported as a change of its tube
 	select {
-	case <-s.full: // it was said of the memtable that ends here
+	case <-s.full: // the signal was about the memtable that is now frozen
 	default:
 	}
 	return s.frozen, true
 }
 
-// show lets lookups read the memtables as they are. The caller holds mu.
+// show publishes the current memtables to lookups. The caller holds mu.
 func (s *Store) show() { s.views.Store(&[]memtable.View{s.frozen, s.table.View()}) }
 
 func (s *Store) memTableBytes() int {
@@ -122,8 +122,8 @@ func (s *Store) memTableBytes() int {
 	return s.table.Bytes()
 }
 
-// makeRoom has a full memtable flushed in the background. One that has grown by another
-// quarter meanwhile is waited for, which bounds the memory where the disk is slow.
+// makeRoom starts a background flush if the memtable is full. If it is a quarter over its limit, makeRoom
+// waits for the flush, which bounds memory use on a slow disk.
 func (s *Store) makeRoom(ctx context.Context) error {
 	if s.memTableBytes() < s.cfg.MemTableBytes {
 		return nil
@@ -143,8 +143,8 @@ func (s *Store) makeRoom(ctx context.Context) error {
 	return nil
 }
 
-// writeTables writes rows beside the generation, where the next start removes what a
-// crash has left. The rows of one prefix stay in one table.
+// writeTables writes SSTables outside the generation's directory, where the next start removes any leftovers
+// of a crash. The rows of one prefix stay in one table.
 func (s *Store) writeTables(rows memtable.View, write writeRow) (paths []string, err error) {
 	var table *sstable.Writer
 	var last []byte

@@ -20,11 +20,11 @@ import (
 
 // The store's own keys, beside fold's rows:
 //
-//	'm' origin             how far the origin is folded
+//	'm' origin             the origin's watermark
 //	'n'                    how many facts are folded, unless release 0.2 folded some
 //	's'                    the last sweep, as JSON
 //	'u' origin 0 seq       a fact that could not be folded
-//	'y'                    the store has once held all there was
+//	'y'                    the store has caught up once (see Complete)
 //	'z'                    the layout of the rows
 //	'~'                    votes and erasures: terms.go
 const (
@@ -38,14 +38,13 @@ const (
 
 var errLayout = errors.New("the rows are of another layout")
 
-// held is how far every origin is folded. It is never changed: each commit
-// makes a new one.
+// held holds the watermark of every origin. It is immutable: each commit makes a new one.
 type held struct {
 	origins map[fact.Origin]origin
-	marks   middlestorepb.Marks // the same, as readers keep it
+	marks   middlestorepb.Marks // the same watermarks, in the form sent to readers
 }
 
-// origin is how far one origin is folded.
+// origin is the watermark of one origin.
 type origin struct {
 	mark  fact.Mark
 	stamp int64 // of the newest folded block, Unix nanoseconds
@@ -93,8 +92,7 @@ func parseOrigin(p []byte) (at origin, ok bool) {
 	return at, true
 }
 
-// setOwnKeys adds to the memtable what the store knows of itself with these rows. The
-// caller holds mu.
+// setOwnKeys adds the store's metadata, such as its watermarks, to the memtable. The caller holds mu.
 func (s *Store) setOwnKeys() {
 	for o, at := range s.held.Load().origins {
 		s.table.Set(markKey(o), at.append(nil))
@@ -113,8 +111,7 @@ func (s *Store) setOwnKeys() {
 	s.table.Set([]byte{tagLayout}, []byte{fold.Layout})
 }
 
-// checkLayout fails unless the rows mean what this build thinks they mean. An
-// empty store has no layout yet.
+// checkLayout fails if the store's key layout differs from this build's. An empty store has no layout yet.
 func (s *Store) checkLayout() error {
 	v, closer, err := s.db.Get([]byte{tagLayout})
 	if errors.Is(err, pebble.ErrNotFound) {
@@ -129,7 +126,7 @@ func (s *Store) checkLayout() error {
 	return errors.Join(err, closer.Close())
 }
 
-// load reads the marks and tries again what was set aside.
+// load reads the store's metadata, and retries the facts that were set aside.
 func (s *Store) load() error {
 	if err := s.checkLayout(); err != nil {
 		return err
@@ -164,18 +161,18 @@ func (s *Store) load() error {
 	return s.refold()
 }
 
-// loadNative also notices a rollback: release 0.2 leaves the key, and folds more.
+// loadNative also detects a rollback: release 0.2 applies more facts without updating the key.
 func (s *Store) loadNative(_, value []byte) error {
 	s.native = bytes.Equal(value, binary.BigEndian.AppendUint64(nil, s.Facts()))
 	return nil
 }
 
-// Complete reports whether the store has once held all there was. Until then
-// what it does not hold says nothing, so it must not answer anybody.
+// Complete reports whether the store has ever caught up with all known facts. Until then a missing row proves
+// nothing, so the store must not answer lookups.
 func (s *Store) Complete() bool { return s.complete.Load() }
 
-// SetComplete says that the store holds all there is. It is written with the
-// rows, so a crash that loses rows loses it too.
+// SetComplete records that the store has caught up. The flag is flushed with the rows, so a crash that loses
+// rows loses the flag too.
 func (s *Store) SetComplete() error {
 	leave, err := s.enter()
 	if err != nil {
@@ -189,8 +186,8 @@ func (s *Store) SetComplete() error {
 	return nil
 }
 
-// refold tries the facts that were set aside: this may be the build that
-// understands them. Rows and the end of the setting aside commit together.
+// refold retries the facts that were set aside, since this build may understand them. One batch adds their
+// rows and deletes their set-aside keys.
 func (s *Store) refold() error {
 	batch := s.db.NewBatch()
 	defer batch.Close()

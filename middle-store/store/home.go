@@ -13,9 +13,9 @@ import (
 	"qianma/cluster/raftlog"
 )
 
-// home is the directory of a store: generations side by side, and a file that
-// names the one in use. A copy taken from a peer becomes a new generation, and
-// the file is swapped atomically, so a crash leaves the old or the new one.
+// home is a store's directory. It holds a subdirectory for each generation, and a file that names the current
+// one. A copy from a peer becomes a new generation, and the file is replaced atomically, so a crash leaves
+// either the old or the new generation in use.
 type home struct {
 	fs  vfs.FS
 	dir string
@@ -30,8 +30,8 @@ func (h home) path(n uint64) string {
 	return h.fs.PathJoin(h.dir, fmt.Sprintf("rows-%06d", n))
 }
 
-// prepare makes the directory, picks the generation in use and removes
-// everything else: copies cut short, and generations replaced.
+// prepare creates the directory, picks the current generation, and removes everything else, such as
+// unfinished copies and replaced generations.
 func (h home) prepare() (uint64, error) {
 	if err := raftlog.MakeDir(h.fs, h.dir); err != nil {
 		return 0, err
@@ -66,7 +66,7 @@ func (h home) sweep(current uint64) error {
 	return nil
 }
 
-// read returns 0 where no generation is named: what is lost can be had again.
+// read returns the current generation, or 0 if none is named. That is no error, because a store can be rebuilt.
 func (h home) read() (uint64, error) {
 	f, err := h.fs.Open(h.fs.PathJoin(h.dir, currentFile))
 	if errors.Is(err, os.ErrNotExist) {
@@ -86,7 +86,7 @@ func (h home) read() (uint64, error) {
 	return n, nil
 }
 
-// point names the generation in use.
+// point makes generation n the current one.
 func (h home) point(n uint64) error {
 	tmp := h.fs.PathJoin(h.dir, currentFile+".tmp")
 	if err := writeFile(h.fs, tmp, fmt.Appendf(nil, "%d\n", n)); err != nil {
@@ -98,8 +98,8 @@ func (h home) point(n uint64) error {
 	return raftlog.SyncDir(h.fs, h.dir)
 }
 
-// condemn marks a generation as damaged. The disk is not well, so this is a
-// try; without it the damage is found again.
+// condemn marks a generation as damaged. It is best effort, since the disk may be failing. Without the mark,
+// the damage is detected again.
 func (h home) condemn(n uint64) {
 	if writeFile(h.fs, h.fs.PathJoin(h.path(n), condemnedFile), nil) == nil {
 		_ = raftlog.SyncDir(h.fs, h.path(n))

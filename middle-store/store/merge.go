@@ -14,13 +14,13 @@ import (
 // level 0. A merge moves their rows into the last level.
 
 const (
-	// A span is merged when more than 1/mergeShare of it is above the last level. That bounds
-	// what a merge rewrites by a multiple of what was folded.
+	// A span is merged when more than 1/mergeShare of it is above the last level. That bounds the write
+	// amplification of merges.
 	mergeShare = 4
 	// spanBytes of the last level are merged in one step. That bounds the extra disk space, and
 	// the work that a restart discards.
 	spanBytes = 256 << 20
-	rowBytes  = 128 // of a memtable for each fact, at most
+	rowBytes  = 128 // the most memtable bytes that one fact takes
 
 	// Level 0 has more than usualSublevels only while facts come faster than they are compacted,
 	// as in a replay. Merges then wait, and from maxSublevels on, so does folding.
@@ -36,7 +36,7 @@ func (s *Store) sublevels() int { return int(s.db.Metrics().Levels[0].Sublevels)
 
 // merger is the state of mergeWhenNeeded.
 type merger struct {
-	wake chan struct{} // holds one: a flush interval has passed
+	wake chan struct{} // capacity 1; signals that a flush interval has passed
 	// facts is Store.Facts at the start of the last whole merge. It is zero after a restart, which may
 	// have interrupted a merge.
 	facts atomic.Uint64

@@ -11,7 +11,7 @@ import (
 type Metrics struct {
 	Sublevels      int           // of level 0; a seek visits each
 	CompactionDebt uint64        // bytes
-	Stalled        time.Duration // for which folding has waited for flushes and compactions
+	Stalled        time.Duration // how long writes have waited for flushes and compactions
 
 	BlockHits, BlockMisses int64
 	Codes, Scans           ReadCounts

@@ -5,8 +5,8 @@ import (
 	"qianma/middle-store/middlestorepb"
 )
 
-// People is Read of the next up to limit people from behind one, in the order of their ids;
-// the zero id stands before all. emit is told who they are.
+// People is like Read for up to limit people after the given ID, in the order of their IDs. The zero ID
+// starts at the first person.
 func (s *Store) People(after middlestorepb.PersonID, limit int, w fold.Window, emit func(id middlestorepb.PersonID, p *middlestorepb.Person)) (State, error) {
 	return s.read(func(r *fold.Reader, it *rows) error {
 		walk, err := it.table(fold.PersonRows())
@@ -20,13 +20,13 @@ func (s *Store) People(after middlestorepb.PersonID, limit int, w fold.Window, e
 	})
 }
 
-// Positives calls fn with the tubes that were ever reported positive or inconclusive, in the order of their
-// reports and from after one, until fn returns false.
+// Positives calls fn with the tubes that were ever reported positive or inconclusive, until fn returns false.
+// It goes in the order of report times, starting after the given report.
 func (s *Store) Positives(afterAt int64, afterTube string, fn func(reportedAt int64, tube []byte) bool) error {
 	return walkIndex(s, fold.PositiveRows, func(walk fold.Walker) { fold.Positives(walk, afterAt, afterTube, fn) })
 }
 
-// AssayPositives is Store.Positives of other diseases than COVID-19.
+// AssayPositives is like Store.Positives, for diseases other than COVID-19.
 func AssayPositives(s *Store, afterAt int64, afterTube string, fn func(reportedAt int64, tube []byte) bool) error {
 	return walkIndex(s, fold.AssayPositiveRows, func(walk fold.Walker) { fold.AssayPositives(walk, afterAt, afterTube, fn) })
 }

@@ -9,28 +9,28 @@ import (
 	"qianma/middle-store/memtable"
 )
 
-// rows walks one version of the store, memtables and Pebble as one, as fold asks for it.
+// rows iterates over one version of the store, merging the memtables and Pebble. It implements fold's cursors.
 type rows struct {
 	views  []memtable.View
 	memory *memtable.Iterator
 	disk   *pebble.Iterator
 
-	inMemory, onDisk bool  // the iterator stands at a row
-	failed           error // of any move; Pebble forgets it at the next seek
-	order            int   // of the key in memory against the key on disk
+	inMemory, onDisk bool  // whether each iterator is at a row
+	failed           error // the first error of any move; Pebble forgets it at the next seek
+	order            int   // the key in memory compared with the key on disk
 	seeks            int
 }
 
-// newRows takes the memtables before Pebble's tables. A row that is flushed in between
-// is then in both; the other way round it would be in neither.
+// newRows snapshots the memtables before Pebble's tables. A row that is flushed in between is then in both
+// snapshots. In the opposite order it would be in neither.
 func (s *Store) newRows() (*rows, error) {
 	views := *s.views.Load()
 	disk, err := s.db.NewIter(nil)
 	return &rows{views: views, memory: memtable.NewIterator(views), disk: disk}, err
 }
 
-// table returns a second walk over the same version, of the keys from first to end,
-// which begin with one byte.
+// table returns a second iterator over the same version, for the keys from first to end. Those keys must
+// share their first byte.
 func (r *rows) table(first, end []byte) (*rows, error) {
 	disk, err := r.disk.Clone(pebble.CloneOptions{IterOptions: &pebble.IterOptions{LowerBound: first, UpperBound: end}})
 	return &rows{views: r.views, memory: memtable.NewIterator(r.views), disk: disk}, err

@@ -8,12 +8,12 @@ import (
 
 const (
 	// sweepDays is how often a large store sweeps. Every table has rows of every day, so a sweep rewrites
-	// them all. With a day for the sweep itself, the rows go within a week of the facts.
+	// them all. With a day for the sweep itself, rows are deleted within a week of their facts' deletion.
 	sweepDays = 5
 	// After maxSweepDays a store sweeps at any hour. A store that is down every night would otherwise never sweep.
 	maxSweepDays = 2 * sweepDays
 
-	// Sweeps begin from 01:00 to 06:00 in China: after the codes of midnight, and before those of the morning.
+	// Sweeps begin from 01:00 to 06:00 China time, between the midnight and morning demand for codes.
 	nightBegins = time.Hour
 	nightLength = 5 * time.Hour
 )

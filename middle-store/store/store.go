@@ -35,9 +35,8 @@ type Config struct {
 	FS     vfs.FS       // default: the operating system's
 	Clock  clock.Clock  // default: the machine's
 	Logger *slog.Logger // default: silent
-	// Fatal is called once, with why, when the disk has failed or holds other
-	// bytes than were written, or the store has missed a retention period. It must make
-	// the process stop and must not wait for the store. Default: only logged.
+	// Fatal is called once with the cause when the disk has failed, data is corrupt, or the store has missed a retention
+	// period. It must stop the process, and must not wait for the store. By default the error is only logged.
 	Fatal func(error)
 	// CacheBytes is the block cache. Default 32 MiB.
 	CacheBytes int
@@ -48,17 +47,15 @@ type Config struct {
 	// MemTableBytes is how much is gathered in memory before it is written
 	// out; up to three times as much is held. Default 24 MiB.
 	MemTableBytes int
-	// FlushInterval is the longest that a folded block stays in memory alone, in a store
-	// below SmallBytes. A larger store with few new rows waits up to 15 times as long.
-	// Default 20 s.
+	// FlushInterval is the longest that an applied block stays unflushed in a store below SmallBytes. A
+	// larger store with few new rows waits up to 15 times as long. Default 20 s.
 	FlushInterval time.Duration
-	// CopyIdle is how long a copy for a peer is kept while nobody reads it.
-	// Default 1 minute.
+	// CopyIdle is how long a checkpoint for a peer is kept after its last read. Default 1 minute.
 	CopyIdle time.Duration
-	// Shards is how many each followed subsystem has: a sweep needs the votes of all.
-	// Without them nothing is deleted.
+	// Shards is the number of shards of each followed subsystem. A sweep needs the retention votes of all of
+	// them, and deletes nothing without those votes.
 	Shards map[string]int
-	// SmallBytes is the size below which no sweep or flush is put off. Default 4 MiB.
+	// SmallBytes is the store size below which no sweep or flush is postponed. Default 4 MiB.
 	SmallBytes int
 	// SweepTurn says when a larger store sweeps. Default: the store is alone.
 	SweepTurn func() SweepTurn
@@ -116,7 +113,7 @@ type Store struct {
 	db         *pebble.DB
 	pace       *compaction.Pace
 	fail       *raftlog.Failure
-	live       atomic.Bool // Open is over: failures are the node's, not the caller's
+	live       atomic.Bool // Open has succeeded, so failures go to Config.Fatal
 
 	inUse  sync.RWMutex // held for reading while db is in use
 	closed bool
@@ -127,18 +124,18 @@ type Store struct {
 	frozen          memtable.View // the memtable that is being flushed
 	dirty           bool          // folded since the last flush
 	foldedCompacted bool          // a compacted block was folded since the store was opened
-	named           []uint32      // subjects of the parcel
-	namedTubes      []uint32      // those of its tubes and boxes
+	named           []uint32      // the subjects of the current parcel
+	namedTubes      []uint32      // the tubes and boxes among them
 
 	flushing     sync.Mutex // held during a flush; taken before mu
-	tables       uint64     // written since the start
+	tables       uint64     // SSTables written since the start
 	tableOptions sstable.WriterOptions
-	full         chan struct{} // holds one: the memtable is to be flushed
+	full         chan struct{} // capacity 1; asks for a flush
 
 	// publishing makes a parcel's rows, changes and marks appear to lookups at one moment.
 	publishing sync.RWMutex
 
-	views   atomic.Pointer[[]memtable.View] // what lookups read beside db
+	views   atomic.Pointer[[]memtable.View] // the memtables that lookups read in addition to db
 	changes *changes
 	reports reportLog
 	orders  *orders
@@ -163,9 +160,8 @@ type Store struct {
 	err     error
 }
 
-// Open opens the store, or makes an empty one: where there is none, where the
-// keys are of another layout or the files of a later build, and where the last run
-// found damage or a missed retention period.
+// Open opens the store. It starts with an empty store if there is none, if the keys have another layout, if
+// the files are from a later build, or if the last run found corruption or a missed retention period.
 func Open(cfg Config) (*Store, error) {
 	cfg.setDefaults()
 	s := &Store{cfg: cfg, home: home{cfg.FS, cfg.Dir}, changes: newChanges(), tubes: fold.NewTubeCache(cfg.TubeCacheBytes), full: make(chan struct{}, 1)}
@@ -183,7 +179,7 @@ func Open(cfg Config) (*Store, error) {
 		return nil, fmt.Errorf("middle-store: %w", err)
 	}
 	s.live.Store(true)
-	if err := s.fail.Err(); err != nil { // it came too early for Config.Fatal
+	if err := s.fail.Err(); err != nil { // the failure came before Config.Fatal was enabled
 		return nil, fmt.Errorf("middle-store: %w", errors.Join(err, s.db.Close()))
 	}
 	var ctx context.Context
@@ -195,8 +191,8 @@ func Open(cfg Config) (*Store, error) {
 	return s, nil
 }
 
-// openCurrent opens a generation; one that cannot be used is left for an empty
-// one, because all of it can be had again.
+// openCurrent opens a generation. If that is unusable, it starts an empty generation, because all data can be
+// fetched again.
 func (s *Store) openCurrent(current uint64) error {
 	err := s.openGeneration(current)
 	if err == nil || (!errors.Is(err, errLayout) && !problem.Is(err, format.Newer) && !raftlog.IsCorruption(err)) {
@@ -235,16 +231,15 @@ func options(cfg Config) *pebble.Options {
 		FS:                    cfg.FS,
 		Comparer:              fold.Comparer,
 		DisableWAL:            true,
-		MemTableSize:          256 << 10, // for facts that were set aside: all else comes as tables
+		MemTableSize:          256 << 10, // only for retried set-aside facts; all other rows are ingested
 		MaxOpenFiles:          cfg.OpenFiles,
-		L0CompactionThreshold: usualSublevels, // Pebble begins at half of it
+		L0CompactionThreshold: usualSublevels, // Pebble starts compacting at half of this
 		L0StopWritesThreshold: 64,
 		BytesPerSync:          1 << 20,
 	}
 	for i := range len(o.Levels) - 1 {
-		// Most lookups are of prefixes that most tables do not hold. The last level
-		// holds nearly all of them: a filter there says yes, and takes the cache of
-		// what is then read.
+		// Most tables lack the prefix that a lookup seeks, so Bloom filters pay off. The last level holds nearly all
+		// prefixes: a filter there would nearly always match, and would take cache space from the data blocks.
 		o.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
 	}
 	o.Levels[len(o.Levels)-1].FilterPolicy = pebble.NoFilterPolicy
@@ -290,7 +285,7 @@ func (s *Store) Close() error {
 		s.copies.expire(s.cfg.Clock.Elapsed()+time.Hour, s.dropCopy)
 		err := s.Flush()
 		if errors.Is(err, ErrFailed) {
-			err = nil // told already
+			err = nil // already reported
 		}
 		s.inUse.Lock()
 		s.closed = true
@@ -300,7 +295,7 @@ func (s *Store) Close() error {
 	return s.err
 }
 
-// Marks says how far each origin is folded; it is part of feed.Sink.
+// Marks returns the watermark of each origin. It implements feed.Sink.
 func (s *Store) Marks() map[fact.Origin]fact.Mark {
 	out := map[fact.Origin]fact.Mark{}
 	for o, h := range s.held.Load().origins {
@@ -309,7 +304,7 @@ func (s *Store) Marks() map[fact.Origin]fact.Mark {
 	return out
 }
 
-// Newest is when the newest folded block of each origin was committed there.
+// Newest returns, for each origin, when the newest applied block was committed at that origin.
 func (s *Store) Newest() map[fact.Origin]time.Time {
 	out := map[fact.Origin]time.Time{}
 	for o, h := range s.held.Load().origins {
@@ -328,8 +323,8 @@ type Status struct {
 	Repeats uint64 `json:"repeats"` // blocks that were held already
 	Aside   uint64 `json:"aside"`   // facts this build does not understand
 	Disk    uint64 `json:"disk_bytes"`
-	Copies  int    `json:"copies"` // held still for peers
-	// Complete: it has once held all there was.
+	Copies  int    `json:"copies"` // checkpoints open for peers
+	// Complete is true once the store has caught up with all known facts.
 	Complete bool `json:"complete"`
 	// Preparing: lookups cost more than usual, until the store has filled its cache and merged its levels.
 	Preparing bool `json:"preparing,omitempty"`
@@ -352,8 +347,8 @@ func (s *Store) Status() Status {
 	return st
 }
 
-// Fold implements feed.Sink: it takes blocks in order per origin and drops
-// those it holds. Blocks before one that does not fit are folded.
+// Fold implements feed.Sink. It applies each origin's blocks in order, and skips duplicates. If a block does
+// not follow the watermark, Fold fails, but the blocks before it stay applied.
 func (s *Store) Fold(ctx context.Context, blocks []fact.Block) error {
 	return s.FoldHashed(ctx, blocks, nil)
 }
@@ -393,10 +388,10 @@ func (s *Store) FoldHashed(ctx context.Context, blocks []fact.Block, sums []fact
 // parcel is the blocks of one call of Fold, whose rows are pending in the memtable.
 type parcel struct {
 	s       *Store
-	origins map[fact.Origin]origin // as they will be
+	origins map[fact.Origin]origin // the watermarks after the commit
 	facts   uint64
 	aside   uint64
-	erased  []uint32 // subjects
+	erased  []uint32 // the subjects of erased people
 	ordered bool     // it has a vote or an erasure
 }
 
@@ -410,7 +405,7 @@ func (p *parcel) fold(b *fact.Block, sum fact.Digest) error {
 		return fmt.Errorf("middle-store: %s, block %d after %d: %w", b.Origin, b.First, at.mark.Seq, err)
 	}
 	rows, aside, lacked := p.s.table.Pending(), uint64(0), b.After(at.mark)
-	var orders []order // folded last, because that cannot be taken back
+	var orders []order // applied last, because they cannot be rolled back
 	err := lacked.Facts(func(seq uint64, f []byte) bool {
 		if mishap.FoldFact.Omitted() {
 			return true
@@ -427,7 +422,7 @@ func (p *parcel) fold(b *fact.Block, sum fact.Digest) error {
 	if p.s.foldedCompacted && slices.ContainsFunc(orders, func(o order) bool { return p.s.orders.missedRetention(b.Origin, o.fact) }) {
 		err = errMissedRetention
 	}
-	if err != nil { // half a block is no block
+	if err != nil { // roll back the partly applied block
 		p.s.table.Truncate(rows)
 		p.s.folder.Forget()
 		return err
@@ -485,14 +480,14 @@ func (s *Store) commit(p *parcel) {
 	}
 }
 
-// State says which facts an answer rests on.
+// State identifies the version of the store from which an answer was read.
 type State struct {
 	Marks           middlestorepb.Marks
-	Epoch, Position uint64 // of Changes
+	Epoch, Position uint64 // the position in Changes
 }
 
-// Read works out persons for emit, in the order asked, and returns the state that
-// was read. What emit is given is valid only during the call.
+// Read evaluates each person, calls emit in the order of persons, and returns the state that was read. The
+// Person passed to emit is valid only during the call.
 func (s *Store) Read(persons []middlestorepb.PersonID, w fold.Window, emit func(i int, p *middlestorepb.Person)) (State, error) {
 	return s.read(func(r *fold.Reader, it *rows) error {
 		counters := &s.codeReads
@@ -529,5 +524,5 @@ func (s *Store) read(work func(*fold.Reader, *rows) error) (State, error) {
 	return state, err
 }
 
-// SeenMarks says how far this store is, in the form readers keep.
+// SeenMarks returns the store's watermarks in the form that readers keep.
 func (s *Store) SeenMarks() middlestorepb.Marks { return s.held.Load().marks }

@@ -18,8 +18,8 @@ import (
 	"qianma/middle-store/middlestorepb"
 )
 
-// A sweep walks one version of the rows, ingests tombstones for those that go, and purges the
-// files. Only then is its round noted, so after a crash it is repeated.
+// A sweep walks one version of the rows, ingests tombstones for the rows to delete, and purges the files.
+// Only then does it record its round, so a sweep that a crash interrupts is repeated.
 
 var errNarrowed = errors.New("the terms keep more than when the sweep began")
 
@@ -29,23 +29,23 @@ type swept struct {
 	At    int64  `json:"at"`
 }
 
-// sweeps is what a store knows of its sweeps.
+// sweeps is the state of a store's sweeps.
 type sweeps struct {
-	wake    chan struct{} // holds one: a sweep may be due
+	wake    chan struct{} // capacity 1; signals that a sweep may be due
 	last    atomic.Pointer[swept]
 	idleAt  atomic.Int64 // when the store last had nothing to sweep; 0: not since the start
-	hurried atomic.Bool  // it has begun, or somebody waits: it is not put off
-	behind  atomic.Bool  // it waits for facts that the voters held
+	hurried atomic.Bool  // the sweep has begun or a caller waits, so it is not postponed
+	behind  atomic.Bool  // the sweep waits for facts that the voters already had
 	running sync.Mutex   // held during a sweep; taken before Store.flushing
 	purged  bool         // no file has a deleted row; guarded by running
-	// refolded are the fold.Undated rows that were folded during the sweep, and stay. It is
-	// nil between sweeps, and guarded by Store.mu.
+	// refolded are the fold.Undated rows that were applied again during the sweep, and must not be deleted.
+	// It is nil between sweeps, and guarded by Store.mu.
 	refolded map[string]bool
 }
 
 func (w *sweeps) poke() { signal(w.wake) }
 
-// spare is told the rows of each parcel.
+// spare protects a parcel's Undated rows from the running sweep.
 func (w *sweeps) spare(keys iter.Seq[[]byte]) {
 	if w.refolded == nil {
 		return
@@ -59,7 +59,7 @@ func (w *sweeps) spare(keys iter.Seq[[]byte]) {
 
 func (w *sweeps) load(_, value []byte) error {
 	var last swept
-	if json.Unmarshal(value, &last) == nil { // else it is swept again
+	if json.Unmarshal(value, &last) == nil { // otherwise the sweep is repeated
 		w.last.Store(&last)
 	}
 	return nil
@@ -68,7 +68,7 @@ func (w *sweeps) load(_, value []byte) error {
 // sweepWhenDue runs until ctx ends. A sweep that fails is tried again with the next flush.
 func (s *Store) sweepWhenDue(ctx context.Context) {
 	for ctx.Err() == nil {
-		s.sweeps.behind.Store(true) // before the look, so that no fact comes unnoticed
+		s.sweeps.behind.Store(true) // set before the check, so that no new fact goes unnoticed
 		t := s.orders.agree(s.cfg.Shards)
 		s.sweeps.behind.Store(!t.Reached(s.Marks()))
 		if t.At == 0 || t.Round() == s.sweeps.last.Load().Round {
@@ -86,12 +86,12 @@ func (s *Store) sweepWhenDue(ctx context.Context) {
 	}
 }
 
-// owes reports whether the terms allow a sweep that is not finished.
+// owes reports whether the agreed retention terms allow a sweep that has not been completed.
 func (s *Store) owes(t *agreed) bool {
 	return t.At != 0 && t.Round() != s.sweeps.last.Load().Round && t.Reached(s.Marks())
 }
 
-// due reports whether it is time for that. The clock has no say in what goes.
+// due reports whether an owed sweep should start now. The clock decides when to sweep, never what to delete.
 func (s *Store) due(t *agreed) bool {
 	if !s.owes(t) {
 		return false
@@ -107,8 +107,8 @@ func (s *Store) isSmall() bool { return s.db.Metrics().Total().TablesSize < int6
 
 func (s *Store) sweepTime(t *agreed) int64 { return max(t.At, s.cfg.Clock.Now().UnixMilli()) }
 
-// Sweep deletes what the terms allow, unless that is done. A store calls it by itself when it is
-// due. Close waits for it.
+// Sweep deletes the rows that the retention terms allow, unless that is already done. The store calls it
+// automatically when a sweep is due. Close waits for it.
 func (s *Store) Sweep(ctx context.Context) error {
 	leave, err := s.enter()
 	if err != nil {
@@ -149,7 +149,7 @@ type deletion struct {
 	terms        *agreed
 	adds, doomed memtable.Table
 	deleted      int
-	// named are told to displays once, at the end: too many empty their caches.
+	// named are the changed subjects. They are published once, at the end, because too many empty displays' caches.
 	named []uint32
 }
 
@@ -168,7 +168,7 @@ func (d *deletion) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := s.flushNow(); err != nil { // a tombstone does not reach the memtable
+	if err := s.flushNow(); err != nil { // tombstones cannot delete rows in the memtable
 		return errors.Join(err, it.close())
 	}
 	walked := it.sweep(ctx, d.terms.Terms, func(key []byte, add bool) bool {
@@ -188,7 +188,7 @@ func (d *deletion) run(ctx context.Context) error {
 	return d.apply()
 }
 
-// apply makes a batch durable: first what it adds, then all of its tombstones or none.
+// apply makes a batch durable: first its new rows, and then its tombstones, atomically.
 func (d *deletion) apply() error {
 	s := d.s
 	if now := s.orders.agree(s.cfg.Shards); now != d.terms && now.narrows(d.terms) {
@@ -230,7 +230,7 @@ func (d *deletion) add() error {
 	return s.flushNow()
 }
 
-// changed is called with mu held.
+// changed invalidates cached tubes and collects the changed subjects. The caller holds mu.
 func (d *deletion) changed(all, tubes []uint32) {
 	d.s.tubes.Change(tubes, d.s.show)
 	d.named = append(d.named, all[:min(len(all), middlestorepb.MaxChanges+1-len(d.named))]...)
@@ -248,7 +248,7 @@ func (d *deletion) tombstone(table *sstable.Writer, key, _ []byte) error {
 	return table.Delete(key)
 }
 
-// sweep is fold.Sweep of this version.
+// sweep runs fold.Sweep on this version of the store.
 func (r *rows) sweep(ctx context.Context, t *retention.Terms, change func(key []byte, add bool) bool) error {
 	walk, err := r.table(nil, nil)
 	if err != nil {
@@ -258,7 +258,7 @@ func (r *rows) sweep(ctx context.Context, t *retention.Terms, change func(key []
 	return errors.Join(walk.close(), r.failed)
 }
 
-// throttled is a paced walk, which fails when ctx ends.
+// throttled is a rate-limited iterator, which fails when ctx ends.
 type throttled struct {
 	*rows
 	ctx      context.Context

@@ -40,17 +40,17 @@ type orders struct {
 	mu       sync.RWMutex
 	votes    map[string]vote // by key
 	erasures map[retention.Person][]int64
-	since    int64  // of keySince
+	since    int64  // the time of the first vote; see keySince
 	version  uint64 // counts changes
 
-	agreeing sync.Mutex // held while last is worked out; taken before mu
+	agreeing sync.Mutex // held while last is computed; taken before mu
 	last     *agreed
 }
 
 type vote struct {
 	fact    []byte
 	number  uint64
-	at      int64 // of votedAt
+	at      int64 // see votedAt
 	flushed bool
 	loaded  bool // read from disk by Open
 }
@@ -62,7 +62,7 @@ func newOrders() *orders {
 	return &orders{votes: map[string]vote{}, erasures: map[retention.Person][]int64{}}
 }
 
-// fold takes a fact that retention.Is, and reports whether it is understood.
+// fold applies a fact for which retention.Is is true, and reports whether this build understands it.
 func (o *orders) fold(w fold.Writer, from fact.Origin, data []byte) bool {
 	e, isErasure := retention.DecodeErasure(data)
 	v, isVote := retention.DecodeVote(data)
@@ -85,7 +85,7 @@ func (o *orders) fold(w fold.Writer, from fact.Origin, data []byte) bool {
 	return isErasure || isVote
 }
 
-// flush hands out the new votes. They wait for this, because a memtable takes one value for a key.
+// flush writes the new votes. They are held back until a flush, because a memtable allows only one value for a key.
 func (o *orders) flush(w fold.Writer) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -98,7 +98,7 @@ func (o *orders) flush(w fold.Writer) {
 	}
 }
 
-// load takes a stored row, while the store is opened.
+// load reads one stored row during Open.
 func (o *orders) load(key, value []byte) error {
 	if rest, ok := bytes.CutPrefix(key, []byte(keyErasure)); ok && len(rest) == 8+len(retention.Person{}) {
 		p := retention.Person(rest[8:])
@@ -127,21 +127,21 @@ func (s *Store) ErasedUntil(p retention.Person) (until int64) {
 	return until
 }
 
-// forgetsSince is fold.Reader.ForgetsSince. Nobody votes before an upgrade is finished, or sweeps without votes.
+// forgetsSince is fold.Reader.ForgetsSince. Voting starts only after an upgrade is finished, and sweeps need votes.
 func (s *Store) forgetsSince() int64 {
 	s.orders.mu.RLock()
 	defer s.orders.mu.RUnlock()
 	return s.orders.since
 }
 
-// agreed is what all carriers allow in all shards. It never changes.
+// agreed holds the retention terms that all carriers allow in all shards. It is immutable.
 type agreed struct {
 	*retention.Terms
 	preserved map[retention.Preserved]bool
 	version   uint64
 }
 
-// agree works that out. A row does not tell its shard, so nothing is allowed while one lacks a vote.
+// agree computes the agreed terms. Rows do not record their shard, so one missing vote prevents all deletion.
 func (o *orders) agree(shards map[string]int) *agreed {
 	o.agreeing.Lock()
 	defer o.agreeing.Unlock()
@@ -176,7 +176,7 @@ func (o *orders) agree(shards map[string]int) *agreed {
 	return o.last
 }
 
-// read decodes the votes of a shard. What they preserve is nearly the same in all, and is kept once.
+// read decodes a shard's votes. Their preservation orders are nearly identical, so it stores each order once.
 func (a *agreed) read(held map[string]vote, prefix string) (votes []retention.Vote) {
 	for key, stored := range held {
 		if strings.HasPrefix(key, prefix) {
@@ -194,7 +194,7 @@ func (a *agreed) read(held map[string]vote, prefix string) (votes []retention.Vo
 // narrows reports whether a may keep something that earlier terms delete.
 func (a *agreed) narrows(earlier *agreed) bool {
 	horizon := earlier.Horizons[retention.Tests]
-	oldest := max(horizon+retention.Margin, earlier.Horizons[retention.Brief]) // findings go without a policy
+	oldest := max(horizon+retention.Margin, earlier.Horizons[retention.Brief]) // findings expire even without a retention policy
 	for p := range a.preserved {
 		erased := earlier.ErasedUntil(p.Person) > 0 || p.Person == retention.Person{} && earlier.ErasedSum != 0
 		if !earlier.preserved[p] && (erased || p.From < oldest) {

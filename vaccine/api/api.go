@@ -17,19 +17,19 @@ import (
 const (
 	// MaxRows is the most rows one request may carry.
 	MaxRows = 1000
-	// commitWait bounds how long a write waits for its commit. What has not
-	// been answered by then is unknown, never failed.
+	// commitWait bounds how long a write waits for its commit. After that, the outcome is reported as
+	// unknown, never as failed.
 	commitWait = 15 * time.Second
 )
 
-// Config is what the door stands on.
+// Config holds the API's dependencies.
 type Config struct {
 	Proposer machine.Proposer
 	Hasher   *identity.Hasher
 	Clock    clock.Clock // nil: the machine's
 	// Catalogue has the products in force. Nil: those that ship.
 	Catalogue func(context.Context) *schedule.Catalogue
-	// Rules is the version of the rules that a shard is judged by. Nil: the newest.
+	// Rules returns the version of the rules with which a shard validates commands. Nil: the newest.
 	Rules func(shard int) uint32
 	// HistoryFrom returns the time, in Unix ms, from which a citizen may see the sites of a person's doses. Nil: always.
 	HistoryFrom func(context.Context, *access.Caller, identity.Person) (int64, error)
@@ -47,7 +47,7 @@ type API struct {
 	historyFrom func(context.Context, *access.Caller, identity.Person) (int64, error)
 }
 
-// New returns the door.
+// New returns an API.
 func New(c Config) *API {
 	if c.Clock == nil {
 		c.Clock = clock.Real

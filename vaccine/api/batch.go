@@ -12,8 +12,7 @@ import (
 	"qianma/vaccine/rules"
 )
 
-// giveBatch is POST /v1/doses/batch: many doses, each answered by itself. A
-// row that cannot be read costs that row alone.
+// giveBatch is POST /v1/doses/batch. Each dose gets its own outcome, so an unreadable row does not affect the others.
 func (a *API) giveBatch(w http.ResponseWriter, r *http.Request) error {
 	o, err := web.WriteOptions(r)
 	if err != nil {
@@ -26,8 +25,7 @@ func (a *API) giveBatch(w http.ResponseWriter, r *http.Request) error {
 	return a.submit(w, r, o, rows)
 }
 
-// checkDoses is POST /v1/doses/check: what the batch would be answered now. Nothing
-// is changed.
+// checkDoses is POST /v1/doses/check, a dry run of a batch. It stores nothing.
 func (a *API) checkDoses(w http.ResponseWriter, r *http.Request) error {
 	rows, err := a.rows(r)
 	if err != nil {
@@ -52,7 +50,7 @@ func (a *API) checkDoses(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteRows(w, nil, outcomes, explain)
 }
 
-// rows reads a batch. A row that cannot be judged now fails the request, because senders do not repeat a rejected row.
+// rows reads a batch. A row that cannot be validated now fails the request, because senders do not retry rejected rows.
 func (a *API) rows(r *http.Request) (rows []row, err error) {
 	v := web.Visit(r)
 	if web.MediaType(r) == web.Facts {

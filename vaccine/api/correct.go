@@ -12,8 +12,7 @@ import (
 	"qianma/vaccine/vaccinepb"
 )
 
-// correct is POST /v1/corrections: a fact does not stand. It stays to be seen,
-// with who took it back and why.
+// correct is POST /v1/corrections, which voids a fact. The fact stays visible, with who voided it and why.
 func (a *API) correct(w http.ResponseWriter, r *http.Request) error {
 	o, err := web.WriteOptions(r)
 	if err != nil {
@@ -32,8 +31,8 @@ func (a *API) correct(w http.ResponseWriter, r *http.Request) error {
 // countyOfSite finds the county with which a site's id begins.
 var countyOfSite = regexp.MustCompile(`^\d{6}`)
 
-// ofOwnSite refuses a correction that a site's pass makes of another site's dose, or an officer's
-// of another county's, or of that dose's corrections. Other rows stay as they are.
+// ofOwnSite rejects a correction if a site makes it for another site's dose, or an officer for another county's.
+// Corrections of that dose's corrections are checked the same way. Other rows are returned unchanged.
 func (a *API) ofOwnSite(r *http.Request, one row) row {
 	v := web.Visit(r)
 	if one.Problem != nil || v.Caller == nil {
@@ -66,7 +65,7 @@ func (a *API) ofOwnSite(r *http.Request, one row) row {
 	return one
 }
 
-// everyDose has the doses and corrections of all vaccines.
+// everyDose returns a person's doses and corrections for all vaccines.
 func (a *API) everyDose(ctx context.Context, shard int, p vaccinepb.Person) (vaccinepb.History, error) {
 	view, _, err := a.intake.View(ctx, shard)
 	if err != nil {
@@ -80,7 +79,7 @@ func (a *API) everyDose(ctx context.Context, shard int, p vaccinepb.Person) (vac
 	return h, view.Close()
 }
 
-// siteOf is where the dose was given that a fact is, or is about.
+// siteOf returns the site of the dose with the given ID. If the ID is a correction's, it follows it to the dose.
 func siteOf(h *vaccinepb.History, id vaccinepb.ID) (site string, held bool) {
 	for range h.Corrections {
 		if i := slices.IndexFunc(h.Corrections, func(c vaccinepb.Correction) bool { return c.ID == id }); i >= 0 {

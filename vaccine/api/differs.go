@@ -11,7 +11,7 @@ import (
 	"qianma/vaccine/vaccinepb"
 )
 
-// name says with each dose that is in conflict what differs.
+// name adds, to the outcome of each conflicting dose, which fields differ.
 func (a *API) name(ctx context.Context, rows []row, outcomes []web.Outcome) {
 	for i := range outcomes {
 		if outcomes[i].Code == rules.CodeOtherDose {
@@ -20,9 +20,8 @@ func (a *API) name(ctx context.Context, rows []row, outcomes []web.Outcome) {
 	}
 }
 
-// differs explains a dose that another record of the same number contradicts: it
-// names what the two have otherwise, and quotes neither. Where nothing can be read
-// now, the general words stand.
+// differs explains a dose that conflicts with another record of the same dose number. It names the fields
+// that differ, without quoting their values. If the history cannot be read, it returns the generic message.
 func (a *API) differs(ctx context.Context, r *row) *problem.Problem {
 	general := explain(rules.CodeOtherDose)
 	f, err := vaccinepb.Decode(r.Command)
@@ -50,8 +49,7 @@ func (a *API) history(ctx context.Context, shard int, p vaccinepb.Person) (vacci
 	return h, view.Close()
 }
 
-// otherwise lists the fields in which standing records of the dose number are not
-// as d is.
+// otherwise lists the fields in which d differs from the unvoided records of the same dose number.
 func otherwise(h *vaccinepb.History, d *vaccinepb.DoseGiven) []string {
 	var what []string
 	note := func(differs bool, name string) {

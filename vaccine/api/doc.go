@@ -1,13 +1,10 @@
-// Package api is the vaccine subsystem's HTTP door: it reads requests, turns
-// their rows into commands of the contract, hands them to the replicated group
-// and says what became of each; and it shows a person's history.
+// Package api is the vaccine subsystem's HTTP API. It turns the rows of a request into vaccinepb commands,
+// proposes them to the raft group, and reports the outcome of each row. It also shows a person's history.
 //
-// It promises that nothing of a request is half-written within a shard, that
-// every row is answered, that an answer never says a level of safety that was
-// not reached, that nothing of a document's number is kept, logged or repeated
-// in an error, and that openapi.yaml describes exactly what it serves. It
-// keeps no state, and refuses to know what makes a dose right: that is the
-// rules'.
+// A request is written atomically within each shard, and every row gets an outcome. A response never claims a
+// durability level that was not reached. No part of a document's number is stored, logged or repeated in an
+// error. openapi.yaml describes exactly the endpoints that are served. The package keeps no state, and leaves
+// it to package rules to decide whether a dose is valid.
 //
 // # Which product a dose is
 //

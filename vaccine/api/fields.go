@@ -44,13 +44,13 @@ type correction struct {
 
 func refused(err error) row { return row{Problem: problem.From(err)} }
 
-// rowOf is a command in the shard where the person's facts live.
+// rowOf returns a row that sends a command to the person's shard.
 func (a *API) rowOf(person vaccinepb.Person, command []byte) row {
 	return row{Shard: machine.ShardOfKey(person[:], a.proposer.Shards()), Command: command}
 }
 
-// place checks that a dose is of the site whose pass was sent, and keeps an operator
-// from looking proved who is not.
+// place checks that a dose belongs to the site of the caller's access token. It also keeps an unauthenticated
+// operator's name from looking authenticated.
 func place(v *access.Visit, site string, operator *string) error {
 	if bad := v.Place(site, ""); bad != nil {
 		return bad
@@ -78,7 +78,7 @@ func (a *API) doseRow(ctx context.Context, v *access.Visit, in *dose) row {
 	if err != nil {
 		return refused(err)
 	}
-	if in.Revision > 1 { // the first has one spelling, or it would be two facts
+	if in.Revision > 1 { // revision 1 is always encoded as 0, or one dose would have two fact IDs
 		d.Revision = in.Revision
 	}
 	if err := a.useStoredBatch(ctx, &d); err != nil {
@@ -108,8 +108,7 @@ func (a *API) correctionRow(in *correction) row {
 	return a.rowOf(person, c.AppendFact(nil))
 }
 
-// factRow takes a fact as machines send it. It must be written in the one
-// canonical way, because its bytes are its identity.
+// factRow reads a fact in binary form. The encoding must be canonical, because a fact's bytes determine its ID.
 func (a *API) factRow(ctx context.Context, v *access.Visit, raw []byte) row {
 	f, err := vaccinepb.Decode(raw)
 	if errors.Is(err, vaccinepb.ErrUnknown) {
@@ -123,7 +122,7 @@ func (a *API) factRow(ctx context.Context, v *access.Visit, raw []byte) row {
 		if err := v.Named(&c.Operator); err != nil {
 			return refused(err)
 		}
-		return a.rowOf(c.Person, c.AppendFact(nil)) // the rules give it the kind of what it names
+		return a.rowOf(c.Person, c.AppendFact(nil)) // the rules choose Corrected or Retracted by the target
 	}
 	d := f.Given()
 	d.Product, d.Batch, d.Operator = identity.MaskNumbers(d.Product), identity.MaskNumbers(d.Batch), identity.MaskNumbers(d.Operator)
@@ -146,8 +145,8 @@ func (a *API) factRow(ctx context.Context, v *access.Visit, raw []byte) row {
 	return a.rowOf(d.Person, factOf(d, vaccine))
 }
 
-// useStoredBatch gives a dose with a masked batch the batch of the same dose, if an earlier release has stored that
-// with an ID number. The dose would otherwise contradict itself when it is sent again.
+// useStoredBatch replaces a masked batch with the stored batch of the same dose, if an earlier release stored
+// it with an unmasked ID number. Otherwise the dose would conflict with itself when it is sent again.
 func (a *API) useStoredBatch(ctx context.Context, d *vaccinepb.DoseGiven) error {
 	if !strings.Contains(d.Batch, "***") {
 		return nil
@@ -164,8 +163,7 @@ func (a *API) useStoredBatch(ctx context.Context, d *vaccinepb.DoseGiven) error 
 	return nil
 }
 
-// person finds out who is meant: by a document, or by the name this system
-// gave.
+// person resolves the person of a row, from either a document or a pseudonym.
 func (a *API) person(doc *identity.Document, name string) (vaccinepb.Person, identity.Flags, error) {
 	switch {
 	case (doc == nil) == (name == ""):

@@ -20,13 +20,13 @@ import (
 
 // Releases up to 0.3 stored China's vaccine codes as COVID-19, or as the CVX code with the same digits.
 
-// Bounds of one page. No index leads to such doses, so a page may be empty and have a next one.
+// Limits of one page. Misread doses have no index, so a page may be empty although more pages follow.
 const (
 	maxScanned = 200_000
 	maxMisread = 1000
 )
 
-// standingDose finds a dose that is neither withdrawn nor erased, and the id of its vaccine; "": there is none.
+// standingDose returns a dose that is neither voided nor erased, and its vaccine's ID. That is "" if there is no such dose.
 func standingDose(view machine.Reader, p vaccinepb.Person, id vaccinepb.ID) (vaccinepb.DoseGiven, string) {
 	for _, d := range rules.HistoryOf(view, p).Doses {
 		if d.ID == id && d.State != vaccinepb.Withdrawn {
@@ -114,8 +114,8 @@ func (a *API) listMisread(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, page)
 }
 
-// correctMisread is POST /v1/doses/misread/corrections. The right dose is committed before the wrong one is
-// taken back, so a request that fails in between loses nothing, and can be repeated.
+// correctMisread is POST /v1/doses/misread/corrections. The right dose is committed before the wrong dose is
+// voided, so a request that fails in between loses nothing, and can be repeated.
 func (a *API) correctMisread(w http.ResponseWriter, r *http.Request) error {
 	o, err := web.WriteOptions(r)
 	if err != nil {
@@ -142,7 +142,7 @@ func (a *API) correctMisread(w http.ResponseWriter, r *http.Request) error {
 	return a.submitOne(w, r, o, withdrawal)
 }
 
-// replacement is the dose that a correction takes back, as the vaccine that its code means in China.
+// replacement returns the dose that a correction voids, changed to the vaccine that its code means in China.
 func (a *API) replacement(ctx context.Context, withdrawal row) row {
 	if withdrawal.Problem != nil {
 		return withdrawal

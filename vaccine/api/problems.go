@@ -5,15 +5,14 @@ import (
 	"qianma/vaccine/rules"
 )
 
-// Codes of rows that were accepted though the number of their document is odd
-// (identity.Flags).
+// Warning codes of rows that were accepted although their document number looks wrong (identity.Flags).
 const (
 	codeCheckDigit = "check_digit"
 	codeBirthDate  = "birth_date"
 	codeOtherKind  = "other_kind"
 )
 
-// words are what each of those codes means, and what to do.
+// words holds the message and the fix for each warning code.
 var words = map[string][2]string{
 	codeCheckDigit:  {"the row was accepted, but the document's check digit does not fit its number", "compare the number with the document; if it was typed wrong, correct this dose and send it again"},
 	codeOtherKind:   {"the row was accepted, but the number is that of another kind of document", "compare the kind with the document; if it is wrong, correct this dose and send it again"},

@@ -11,8 +11,8 @@ import (
 //go:embed openapi.yaml
 var openAPI []byte
 
-// routes lists the endpoints. History is what is shed first of all: displays
-// have its summary from the middle store.
+// routes lists the endpoints. History requests are shed first under load, because displays get a summary from
+// the middle store.
 func (a *API) routes() []web.Route {
 	return redact.Redactor{}.Routes([]web.Route{
 		{Pattern: "POST /v1/doses", Class: web.Normal, Access: access.Only(access.Booth).Within(access.ScopeSite), Handler: a.give},

@@ -15,7 +15,7 @@ import (
 	"qianma/vaccine/vaccinepb"
 )
 
-// history is a person's whole vaccination history, what was withdrawn too.
+// history is a person's whole vaccination history, including voided records.
 type history struct {
 	Person      string            `json:"person"`
 	Count       int               `json:"count"`
@@ -52,9 +52,8 @@ type shownCorrection struct {
 	CorrectedAt string `json:"corrected_at"`
 }
 
-// showDoses is GET /v1/persons/{person}/doses. It sees every dose that was
-// acknowledged at this carrier before it was asked; where no majority can
-// vouch for that it says stale.
+// showDoses is GET /v1/persons/{person}/doses. It returns every dose that this carrier acknowledged before
+// the request. If no quorum can confirm that, the response is marked stale.
 func (a *API) showDoses(w http.ResponseWriter, r *http.Request) error {
 	person, err := identity.ParsePerson(r.PathValue("person"))
 	if err != nil {
@@ -89,7 +88,7 @@ func (a *API) showDoses(w http.ResponseWriter, r *http.Request) error {
 // limit removes what the caller's job does not need. A booth needs the COVID-19 doses to give the next one, and its own
 // site's records to correct them. An officer below the province needs the sites of their territory.
 // A citizen's session may have been opened by the issuer of its sign-in code, so it gets no more of the past than a booth.
-// So does every citizen while no display can say what their session may see.
+// The same limit applies to every citizen while no display can say what their session may see.
 func (a *API) limit(r *http.Request, person identity.Person, h *history) {
 	caller := web.Visit(r).Caller
 	switch {
@@ -111,7 +110,7 @@ func (a *API) limit(r *http.Request, person identity.Person, h *history) {
 	}
 }
 
-// hideSites removes where and by whom some doses were given. Corrections name people and places too, so they go as well.
+// hideSites removes the site and operator of some doses. It also removes their corrections, which name people and places.
 func (h *history) hideSites(isHidden func(shownDose) bool) {
 	for _, doses := range [][]shownDose{h.Doses, h.Others} {
 		for i, d := range doses {

@@ -9,10 +9,10 @@ import (
 	"qianma/vaccine/rules"
 )
 
-// row is one thing a request asks for.
+// row is one item of a request.
 type row = intake.Row
 
-// submitOne answers a request of one row: what a rule refuses is a problem.
+// submitOne answers a request with one row. A rejection by the rules becomes an error response.
 func (a *API) submitOne(w http.ResponseWriter, r *http.Request, o web.Options, one row) error {
 	receipt, err := a.intake.One(r.Context(), o, one)
 	if err != nil {
@@ -26,8 +26,8 @@ func (a *API) submitOne(w http.ResponseWriter, r *http.Request, o web.Options, o
 	})
 }
 
-// submit answers a batch. Rows that cannot become commands are told so in
-// their place; the others are committed, those of one shard together.
+// submit answers a batch. A row that cannot become a command gets its error at its position in the response.
+// The other rows are committed, atomically for each shard.
 func (a *API) submit(w http.ResponseWriter, r *http.Request, o web.Options, rows []row) error {
 	receipts, outcomes, err := a.intake.Many(r.Context(), o, rows)
 	if err != nil {

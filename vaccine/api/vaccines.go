@@ -11,7 +11,7 @@ import (
 	"qianma/vaccine/vaccinepb"
 )
 
-// Codes of rows that the door refuses for their vaccine or their day, and of a remark.
+// Codes of rows that the API rejects for their vaccine or their day, and one warning code.
 const (
 	codeUnknownVaccine = "unknown_vaccine"
 	codeBeforeBirth    = "before_birth"
@@ -21,8 +21,8 @@ const (
 var errCodeSystem = problem.New(codeUnknownVaccine, "product: "+schedule.ErrCodeSystem.Error(),
 	`write it as "CN 0101" or "CVX 19", or send "vaccine" with the id of a product that GET /v1/schedules lists`)
 
-// vaccineOf is the id of a row's product. One that no file knows, or that may be a site's own code,
-// is against COVID-19, as before there were others.
+// vaccineOf returns the ID of a row's product. An unknown product, or a number that may be a site's own code,
+// is taken as COVID-19, as in releases that knew no other vaccines.
 func (a *API) vaccineOf(ctx context.Context, d *vaccinepb.DoseGiven, named string) (string, error) {
 	const fix = `send "vaccine" with the id of a product that GET /v1/schedules lists; a new one is published first`
 	catalogue := a.catalogue(ctx)
@@ -56,7 +56,7 @@ func (a *API) vaccineOf(ctx context.Context, d *vaccinepb.DoseGiven, named strin
 	}
 }
 
-// doubtAbout is the remark on a product from which alone a row's vaccine was found; "": there is none.
+// doubtAbout returns the warning code, or "", for a row whose vaccine was inferred from its product name alone.
 func (a *API) doubtAbout(ctx context.Context, product, vaccine string) string {
 	if vaccine != schedule.Covid {
 		return ""
@@ -67,7 +67,7 @@ func (a *API) doubtAbout(ctx context.Context, product, vaccine string) string {
 	return ""
 }
 
-// checkGiven refuses a note in place of a dose. Releases took one against COVID-19 whatever its name says.
+// checkGiven rejects a note in place of a dose. COVID-19 doses are exempt, since earlier releases accepted any name.
 func checkGiven(d *vaccinepb.DoseGiven, vaccine string) error {
 	switch {
 	case vaccine == schedule.Covid:
@@ -79,12 +79,12 @@ func checkGiven(d *vaccinepb.DoseGiven, vaccine string) error {
 	return nil
 }
 
-// mayBeOwnCode reports whether a dose has a bare number for its product, and all that one against COVID-19 needs.
+// mayBeOwnCode reports whether a dose has a bare number as its product, and every field that a COVID-19 dose needs.
 func mayBeOwnCode(d *vaccinepb.DoseGiven) bool {
 	return schedule.IsNumber(d.Product) && d.Batch != "" && d.Dose > 0 && formatDay(d.Day) >= schedule.CovidFrom
 }
 
-// factOf is a dose as the kind of fact that its vaccine has.
+// factOf encodes a dose as a DoseGiven for COVID-19, or as an Immunised for any other vaccine.
 func factOf(d *vaccinepb.DoseGiven, vaccine string) []byte {
 	if vaccine == schedule.Covid {
 		return d.AppendFact(nil)
@@ -94,9 +94,9 @@ func factOf(d *vaccinepb.DoseGiven, vaccine string) []byte {
 	return m.AppendFact(nil)
 }
 
-// checkBirth refuses a dose before the birth date of its row, or else of a document's number that is not in doubt.
-// It also refuses a row of somebody younger than the number says.
-// Releases took a dose against COVID-19 whatever its number says, so that one goes by the row alone.
+// checkBirth rejects a dose before the row's birth date or, if the row has none, before the birth date in a
+// document number that looks valid. It also rejects a birth date later than the number's. COVID-19 doses are
+// checked only against the row, because earlier releases accepted them regardless of the number.
 func checkBirth(in *dose, vaccine string, day int32) error {
 	if in.Born != "" {
 		t, err := moment.ParseDay(in.Born, moment.Zone)

@@ -1,10 +1,8 @@
-// Package rules is the vaccine subsystem's machine: what may become a fact
-// (Decide), what a fact changes (Fold), and what is held about a person
-// (HistoryOf).
+// Package rules is the vaccine subsystem's state machine. Decide validates a command, Fold applies a fact,
+// and HistoryOf reads a person's doses.
 //
-// It promises that the same facts in any order, with any repetition, leave
-// the same keys. It refuses to know the time (the proposer stamps it), names,
-// documents and the network. A machine keeps nothing between calls.
+// The same facts leave the same keys, in any order and with any repetition. The package reads no clock (the proposer
+// stamps the time), and knows nothing of names, documents or the network. A machine keeps nothing between calls.
 //
 // # Doses against COVID-19
 //

@@ -6,8 +6,7 @@ import (
 	"qianma/vaccine/vaccinepb"
 )
 
-// Fold implements machine.Machine. It does not look at what is held: the key
-// is made of the fact, the value is the fact.
+// Fold implements machine.Machine. It reads no state: the key is derived from the fact, and the value is the fact.
 func (Rules) Fold(tx machine.Tx, fact []byte) error {
 	if retention.Is(fact) {
 		return retention.Fold(tx, fact)

@@ -22,7 +22,7 @@ func (Rules) Keep(_ machine.Reader, t *retention.Terms, fact []byte) []byte {
 	return nil
 }
 
-// lateDays is how many days before that of an erasure a dose may be given that is first sent after it.
+// lateDays is how many days before an erasure a dose may be dated, and still be accepted if it is first sent afterwards.
 const lateDays = 7
 
 func dayAt(ms int64) int32 { return int32((ms/1000 + zone) / 86400) }
@@ -32,7 +32,7 @@ func mayBeLate(d *vaccinepb.DoseGiven, until int64) bool {
 	return day-lateDays <= d.Day && d.Day <= day
 }
 
-// outlives is until for a dose of the days before an erasure that never had it; else 0.
+// outlives returns until if d is a late dose that the erasure at until did not cover. Otherwise it returns 0.
 func outlives(r machine.Reader, d *vaccinepb.DoseGiven, until int64) int64 {
 	if !mayBeLate(d, until) || d.Day <= dayAt(retention.TracelessUntil(r, d.Person)) {
 		return 0
@@ -53,14 +53,14 @@ func outlives(r machine.Reader, d *vaccinepb.DoseGiven, until int64) int64 {
 // Forget implements retention.Forgetter.
 func (m Rules) Forget(tx machine.Tx, _ *retention.Terms, fact, kept []byte) {
 	if kept != nil {
-		_ = m.Fold(tx, kept) // Keep has made it
+		_ = m.Fold(tx, kept) // Keep encoded it, so it is valid
 	}
 	if f, err := vaccinepb.Decode(fact); err == nil {
 		tx.Delete(factKey(f.PersonOf(), vaccinepb.IDOf(fact)))
 	}
 }
 
-// Restate implements retention.Restater, for a dose that nobody has corrected.
+// Restate implements retention.Restater. It restates only uncorrected doses.
 func (Rules) Restate(r machine.Reader, fact []byte, missed func(retention.Person) int64) []byte {
 	f, err := vaccinepb.Decode(fact)
 	if err != nil || f.Given() == nil {

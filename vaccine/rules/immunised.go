@@ -5,16 +5,16 @@ import (
 	"qianma/vaccine/vaccinepb"
 )
 
-// VersionImmunised is the version of the rules that takes other vaccines than COVID-19's.
+// VersionImmunised is the first version of the rules that accepts vaccines other than COVID-19's.
 const VersionImmunised = 1
 
-// Bounds of the other vaccines.
+// Limits for vaccines other than COVID-19's.
 const (
 	MaxProduct       = 200 // bytes: the name of a combination is long
-	MaxImmunisations = 400 // facts about one person, beside MaxRecords: a life with a yearly dose, and its mistakes
+	MaxImmunisations = 400 // facts per person, in addition to MaxRecords: a lifetime of yearly doses, plus mistakes
 )
 
-// Machine is Rules by the version that the replicas have agreed on.
+// Machine is Rules at the version that the replicas have agreed on.
 type Machine struct {
 	Rules
 	version uint32
@@ -45,7 +45,7 @@ func checkImmunised(f *vaccinepb.Fact, at int64) string {
 	return ""
 }
 
-// standingImmunised says how the records of a vaccine and day that are not withdrawn relate to m.
+// standingImmunised reports whether the unvoided records of m's vaccine and day match m, or differ from it.
 func standingImmunised(records []vaccinepb.Record, m *vaccinepb.Immunised) (same, differs bool) {
 	for _, held := range vaccinepb.ImmunisationsOf(records).Doses {
 		if held.State == vaccinepb.Withdrawn || held.Vaccine != m.Vaccine || held.Given.Day != m.Given.Day {

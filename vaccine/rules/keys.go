@@ -6,8 +6,8 @@ import "qianma/vaccine/vaccinepb"
 //
 //	'p' person(16) id(16)  ->  the fact's bytes
 //
-// A key holds all that decides where a fact goes, and the fact is the value:
-// so folding is one blind write, and a union of sets by construction.
+// The key is derived from the fact alone, and the value is the fact. Applying a fact is therefore one blind
+// write, and the state is a set union by construction.
 
 const tagPerson = 'p'
 
@@ -19,7 +19,7 @@ func factKey(p vaccinepb.Person, id vaccinepb.ID) []byte {
 	return append(personPrefix(p), id[:]...)
 }
 
-// after is the first key behind every key with the prefix.
+// after returns the first key after all keys with the prefix.
 func after(prefix []byte) []byte {
 	end := append([]byte(nil), prefix...)
 	for i := len(end) - 1; i >= 0; i-- {

@@ -10,9 +10,9 @@ import (
 // kind declares a kind of fact. All kinds are folded alike.
 type kind struct {
 	machine.Kind
-	// check says what is wrong with a fact by itself; "" means nothing.
+	// check validates a fact's own fields. It returns an error code, or "" if they are valid.
 	check func(f *vaccinepb.Fact, at int64) string
-	// judge holds a new fact against the person's records.
+	// judge validates a new fact against the person's records.
 	judge func(records []vaccinepb.Record, f *vaccinepb.Fact, command []byte) machine.Decision
 }
 
@@ -53,5 +53,5 @@ var kinds = machine.MustKinds(
 // Codes lists every code that a row can carry.
 var Codes = kinds.Codes()
 
-// Explain finds the sentences of a code; nil: it is none of Codes.
+// Explain returns the message and fix for a code, or nil if the code is not in Codes.
 func Explain(code string) *problem.Problem { return kinds.Explain(code) }

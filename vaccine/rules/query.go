@@ -8,18 +8,18 @@ import (
 	"qianma/vaccine/vaccinepb"
 )
 
-// HistoryOf is what the shard holds about a person.
+// HistoryOf returns a person's COVID-19 doses and their corrections.
 func HistoryOf(r machine.Reader, p vaccinepb.Person) vaccinepb.History {
 	return vaccinepb.HistoryOf(recordsOf(r, p))
 }
 
-// ImmunisationsOf is what the shard holds about a person's other vaccines.
+// ImmunisationsOf returns a person's doses of other vaccines and their corrections.
 func ImmunisationsOf(r machine.Reader, p vaccinepb.Person) vaccinepb.Immunisations {
 	return vaccinepb.ImmunisationsOf(recordsOf(r, p))
 }
 
-// recordsOf reads a person's facts that are not erased. What cannot be read is left out: Fold let
-// it in, so it was well-formed once.
+// recordsOf reads a person's facts that are not erased. It skips undecodable values, which should not exist,
+// because Fold decoded each fact before storing it.
 func recordsOf(r machine.Reader, p vaccinepb.Person) []vaccinepb.Record {
 	var records []vaccinepb.Record
 	prefix, erased := personPrefix(p), retention.ErasedUntil(r, p)
@@ -33,8 +33,8 @@ func recordsOf(r machine.Reader, p vaccinepb.Person) []vaccinepb.Record {
 	return records
 }
 
-// ScanFacts hands fn the facts of a shard, also withdrawn and erased ones, from a cursor until fn returns false.
-// next is the cursor behind the last of them; nil: the shard has ended.
+// ScanFacts calls fn with a shard's facts, including voided and erased ones, from a cursor until fn returns
+// false. next is the cursor after the last of them, or nil at the end of the shard.
 func ScanFacts(r machine.Reader, cursor []byte, fn func(vaccinepb.ID, *vaccinepb.Fact) bool) (next []byte) {
 	const idAt = 1 + len(vaccinepb.Person{})
 	r.Scan(append([]byte{tagPerson}, cursor...), []byte{tagPerson + 1}, func(key, value []byte) bool {

@@ -11,19 +11,18 @@ import (
 	"qianma/vaccine/vaccinepb"
 )
 
-// Codes of rows that were not plainly accepted. They are stored in receipts
-// and cross the wire: they never change.
+// Codes of rows that were rejected or conflict. They are stored in receipts and sent to clients, so they must never change.
 const (
 	CodeMalformed   = "malformed"     // not a fact of the contract
 	CodeUnsupported = "unsupported"   // a kind of fact this build does not know
 	CodeInvalid     = "invalid"       // a field is empty, too long or out of range
 	CodeFutureDay   = "future_day"    // the day has not come yet
-	CodeTooMany     = "too_many"      // the person has as many records as one may have
-	CodeUnknownFact = "unknown_fact"  // a correction names what is not held here
-	CodeOtherDose   = "dose_differs"  // the same dose number stands with other details
-	CodeRepeated    = "dose_repeated" // the same vaccine and day stand with another batch or site
+	CodeTooMany     = "too_many"      // the person has reached the limit of records
+	CodeUnknownFact = "unknown_fact"  // a correction's target is not stored here
+	CodeOtherDose   = "dose_differs"  // the same dose number is recorded with other details
+	CodeRepeated    = "dose_repeated" // the same vaccine and day are recorded with another batch or site
 	CodeTooEarly    = "too_early"     // the day is before any vaccine was given
-	CodeDoseVoided  = "dose_voided"   // this very record was taken back by a correction
+	CodeDoseVoided  = "dose_voided"   // a correction has voided this exact record
 )
 
 // Bounds of a fact. A row outside them is refused.
@@ -31,7 +30,7 @@ const (
 	MaxText    = 64  // bytes of product, batch, site, operator
 	MaxReason  = 300 // characters of a correction's reason
 	MaxDose    = 20  // highest dose number
-	MaxRecords = 64  // facts about one person that this carrier's door lets in
+	MaxRecords = 64  // facts about one person that this carrier accepts
 )
 
 // firstDay is the first day a dose can have been given: 2020-07-01, before the
@@ -41,7 +40,7 @@ var firstDay = int32(time.Date(2020, 7, 1, 0, 0, 0, 0, time.UTC).Unix() / 86400)
 // Rules is the machine at its newest version. The zero value is ready.
 type Rules struct{}
 
-// New returns the machine of a shard; it has the shape the floor asks for.
+// New returns the state machine of a shard. It has the signature that node.Open requires.
 func New(int) machine.Machine { return new(Machine) }
 
 // Reset implements machine.Machine: there is no cache.
@@ -86,7 +85,7 @@ func decide(r machine.Reader, at int64, command []byte, version uint32) machine.
 		return reject(retention.CodeErased)
 	}
 	records := recordsOf(r, f.PersonOf())
-	if f.Kind == vaccinepb.KindCorrected && holds(ofKind(records, false), f.Corrected.Target) { // senders know one correction
+	if f.Kind == vaccinepb.KindCorrected && holds(ofKind(records, false), f.Corrected.Target) { // clients know only Corrected
 		return decide(r, at, (&vaccinepb.Retracted{Correction: f.Corrected}).AppendFact(nil), version)
 	}
 	records = ofKind(records, f.IsCovid())
@@ -114,7 +113,7 @@ func recordLimit(f *vaccinepb.Fact, version uint32) int {
 	return limit
 }
 
-// ofKind are the records about COVID-19, or the others.
+// ofKind returns the records about COVID-19 or, if covid is false, the records about other vaccines.
 func ofKind(records []vaccinepb.Record, covid bool) []vaccinepb.Record {
 	other := func(r vaccinepb.Record) bool { return r.Fact.IsCovid() != covid }
 	if !slices.ContainsFunc(records, other) {
@@ -123,7 +122,7 @@ func ofKind(records []vaccinepb.Record, covid bool) []vaccinepb.Record {
 	return slices.DeleteFunc(slices.Clone(records), other)
 }
 
-// standing says how the records of a dose that are not withdrawn relate to a fact.
+// standing reports whether the unvoided records of the same dose match a fact, or differ from it.
 func standing(records []vaccinepb.Record, f *vaccinepb.Fact) (same, differs bool) {
 	if f.Kind == vaccinepb.KindImmunised {
 		return standingImmunised(records, &f.Immunised)
@@ -193,7 +192,7 @@ const clockSlack = 10 * time.Minute
 // zone is the calendar of the sites, in seconds east of UTC.
 const zone = 8 * 3600
 
-// newestDay is the day it is at the sites, for a proposer at the given time.
+// newestDay returns the current day at the sites, given the proposer's time and allowing for clockSlack.
 func newestDay(at int64) int32 {
 	return int32((at/int64(time.Second) + int64(clockSlack/time.Second) + zone) / 86400)
 }
@@ -213,7 +212,7 @@ func holds(records []vaccinepb.Record, id vaccinepb.ID) bool {
 	return false
 }
 
-// holdsCorrection reports whether one is held that differs at most in what is masked of its reason. c may be nil.
+// holdsCorrection reports whether a stored correction equals c, ignoring masked parts of the reason. c may be nil.
 func holdsCorrection(records []vaccinepb.Record, c *vaccinepb.Corrected) bool {
 	alike := func(a, b rune) bool { return a == b || a == '*' || b == '*' }
 	return c != nil && slices.ContainsFunc(records, func(r vaccinepb.Record) bool {

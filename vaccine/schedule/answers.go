@@ -11,7 +11,7 @@ type Report struct {
 	Masked   bool           `json:"masked,omitzero"` // the courses may count doses that the caller may not see
 }
 
-// ReportedDose is a dose that stands, and what it is worth.
+// ReportedDose is an unvoided dose with its verdict.
 type ReportedDose struct {
 	Fact    string `json:"fact,omitempty"`
 	Day     Day    `json:"day"`
@@ -26,7 +26,7 @@ type ReportedDose struct {
 // MaxChecked is how many children one check asks about.
 const MaxChecked = 200
 
-// What a check says of a child, beside Unknown.
+// Results of a check for a child, in addition to Unknown.
 const (
 	UpToDate Status = "up_to_date" // nothing is due or overdue
 	Lacking  Status = "lacking"
@@ -50,12 +50,12 @@ type Checked struct {
 	Fix     string          `json:"fix,omitempty"`
 }
 
-// CheckedCourse is how one course of a child stands.
+// CheckedCourse is the status of one course for a child.
 type CheckedCourse struct {
 	Course string `json:"course"`
 	Name   Name   `json:"name"`
 	Status Status `json:"status"`
-	Dose   int    `json:"dose,omitzero"` // the first that is lacking
+	Dose   int    `json:"dose,omitzero"` // the number of the first missing dose
 }
 
 // MisreadPage is the answer of GET /v1/doses/misread.
@@ -64,7 +64,7 @@ type MisreadPage struct {
 	Next  string        `json:"next,omitempty"` // "": this is the last page
 }
 
-// MisreadDose is a dose that stands, and for which IsMisread holds.
+// MisreadDose is an unvoided dose for which IsMisread is true.
 type MisreadDose struct {
 	Person  string `json:"person"`
 	Fact    string `json:"fact"`

@@ -6,21 +6,21 @@ import (
 	"slices"
 )
 
-// attempt is how far the doses against one disease get in one series.
+// attempt is the evaluation of a person's doses against one disease under one series.
 type attempt struct {
 	*evaluation
 	disease string
 	series  *Series
 
-	target   int   // the dose of the series that is waited for
-	valid    []Day // of the doses that count
+	target   int   // index of the next dose that the series needs
+	valid    []Day // the days of the valid doses
 	last     *given
 	judged   []judged
 	progress Progress
 }
 
 type judged struct {
-	at int // in the question
+	at int // index in Question.Doses
 	ForDisease
 }
 
@@ -37,7 +37,7 @@ func (a *attempt) skips(t *Target, day Day) bool {
 	return a.reached(day, t.SkipFromAge) || len(a.valid) > 0 && a.reached(a.valid[len(a.valid)-1], t.SkipIfLastFromAge)
 }
 
-// waitsFor is the dose of the series that is next on a day; nil: there is none.
+// waitsFor returns the next dose that the series needs on a day, or nil if it needs none.
 func (a *attempt) waitsFor(day Day) *Target {
 	for ; a.target < len(a.series.Doses); a.target++ {
 		if t := &a.series.Doses[a.target]; !a.skips(t, day) {
@@ -47,7 +47,7 @@ func (a *attempt) waitsFor(day Day) *Target {
 	return nil
 }
 
-// take judges the next of the doses.
+// take evaluates the next given dose, and records the verdict.
 func (a *attempt) take(dose int) ForDisease {
 	g, v := &a.given[dose], ForDisease{Disease: a.disease}
 	switch v.Status, v.Reason = a.judge(dose); v.Status {
@@ -84,7 +84,7 @@ func (a *attempt) judge(dose int) (Status, string) {
 	return Valid, ""
 }
 
-// validFrom is the first day on which a dose counts, by one least age or interval.
+// validFrom returns the first day on which a dose is valid under one minimum age or interval.
 func (a *attempt) validFrom(from Day, least, valid Span) Day {
 	if !valid.IsZero() {
 		return a.file.after(from, valid)
@@ -92,7 +92,7 @@ func (a *attempt) validFrom(from Day, least, valid Span) Day {
 	return a.file.after(from, least) - Day(a.file.Grace.days)
 }
 
-// forecast says how the series stands after all doses.
+// forecast sets the series' status and next dose, after all given doses are evaluated.
 func (a *attempt) forecast() {
 	p := &a.progress
 	*p = Progress{Disease: a.disease, Series: a.series.ID, Status: Complete, Valid: len(a.valid)}
@@ -127,8 +127,8 @@ func (a *attempt) forecast() {
 	}
 }
 
-// liveUntil is the first day after a dose on which a product may be given. The second day is the
-// first on which it would count. One that is not live waits only for the diseases of that dose.
+// liveUntil returns the first day on which a product may be given after a dose, and the first day on which it
+// would be valid. A product that is not live waits only if that dose covers the same disease.
 func (a *attempt) liveUntil(first *given, then *Product) (asked, valid Day) {
 	for _, l := range a.file.LiveIntervals {
 		if first.product.is(l.First) && then.is(l.Then) && (then.Live != "" || first.product.covers(a.disease)) {
@@ -141,7 +141,7 @@ func (a *attempt) liveUntil(first *given, then *Product) (asked, valid Day) {
 	return first.day, first.day
 }
 
-// clearOfLive is the first day from which some product of the series meets no live vaccine.
+// clearOfLive returns the first day from which some product of the series conflicts with no live vaccine.
 func (a *attempt) clearOfLive() Day {
 	first := Day(math.MaxInt32)
 	for _, p := range a.catalogue.all {
@@ -162,8 +162,8 @@ func (a *attempt) clearOfLive() Day {
 	return first
 }
 
-// compareAttempts puts first a series that is complete, then the one with more valid doses. Of
-// equals the file's first counts.
+// compareAttempts ranks a complete series first, and then the series with more valid doses. In a tie, the
+// first series in the file wins.
 func compareAttempts(a, b *attempt) int {
 	open := func(x *attempt) int {
 		if x.progress.Status == Complete {

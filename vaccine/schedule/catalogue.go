@@ -13,7 +13,7 @@ import (
 // Ids with a fixed meaning.
 const (
 	National = "cn"       // the schedule of a question that names none
-	Covid    = "covid-19" // the product whose doses are kept as they were before there were others
+	Covid    = "covid-19" // the product whose doses are stored as DoseGiven facts
 )
 
 // CovidFrom is the first day of a dose against COVID-19. From then on, a bare number beside a batch
@@ -37,9 +37,9 @@ var (
 type Catalogue struct {
 	files    map[string]*File
 	products map[string]*Product
-	all      []*Product            // by id
-	names    map[string][]*Product // by keyOf; nil: no vaccine; several: files disagree that were published on both sides of a cut
-	words    map[string][]*Product // the same without codes, by fold: they only refuse and suggest
+	all      []*Product            // sorted by ID
+	names    map[string][]*Product // by keyOf; a nil entry: no vaccine; several: files published during a partition disagree
+	words    map[string][]*Product // the same without codes, by fold; used only to reject and suggest
 	faults   faults
 }
 
@@ -56,7 +56,7 @@ var Shipped = sync.OnceValue(func() *Catalogue {
 	return new(Catalogue).With(files...)
 })
 
-// With adds files that were published, whatever their order and however they disagree.
+// With returns a catalogue with the published files added. Their order does not matter, and they may disagree.
 func (c *Catalogue) With(files ...*File) *Catalogue {
 	out := &Catalogue{files: map[string]*File{}, products: map[string]*Product{}, names: map[string][]*Product{}, words: map[string][]*Product{}}
 	maps.Copy(out.files, c.files)
@@ -124,7 +124,7 @@ func (p *Product) called() string {
 	return "product " + p.ID
 }
 
-// Check says why a file cannot be added. One that is in force can.
+// Check returns the reasons why a file cannot be added. A file that is already in force passes.
 func (c *Catalogue) Check(f *File) error {
 	var e faults
 	if held := c.files[f.ID]; held != nil {
@@ -156,15 +156,15 @@ func (c *Catalogue) Check(f *File) error {
 	return errors.Join(e...)
 }
 
-// Files are those in force, by id.
+// Files returns the files in force, sorted by ID.
 func (c *Catalogue) Files() []*File {
 	return slices.SortedFunc(maps.Values(c.files), func(a, b *File) int { return cmp.Compare(a.ID, b.ID) })
 }
 
-// File is the one in force of an id; nil: there is none.
+// File returns the file in force with the given ID, or nil.
 func (c *Catalogue) File(id string) *File { return c.files[id] }
 
-// Product is the one of an id; nil: there is none.
+// Product returns the product with the given ID, or nil.
 func (c *Catalogue) Product(id string) *Product { return c.products[id] }
 
 // NameOf is the name of a product, or else its id.
@@ -175,7 +175,7 @@ func (c *Catalogue) NameOf(id string) Name {
 	return Name{id, id}
 }
 
-// Products are all, by id.
+// Products returns all products, sorted by ID.
 func (c *Catalogue) Products() []*Product { return c.all }
 
 // Covers reports whether the product of an id is against a disease.
@@ -185,15 +185,15 @@ func (p *Product) covers(disease string) bool {
 	return p != nil && slices.Contains(p.Diseases, disease)
 }
 
-// MethodFiles is the call at which a display answers with a Listing.
+// MethodFiles is the RPC method with which a display returns a Listing.
 const MethodFiles = "display.schedules"
 
-// Listing is the files in force, as JSON has them.
+// Listing is the JSON form of the files in force.
 type Listing struct {
 	Files []*File `json:"files"`
 }
 
-// Catalogue is the listing's.
+// Catalogue returns the built-in catalogue with the listing's files added.
 func (l Listing) Catalogue() *Catalogue {
 	return Shipped().With(slices.DeleteFunc(l.Files, func(f *File) bool { return f == nil })...)
 }

@@ -35,7 +35,7 @@ func (a *attempt) asksClinic() bool {
 	return false
 }
 
-// NeedsClinic reports whether a clinic has to decide if a dose is lacking. It need not where one is lacking by a settled rule.
+// NeedsClinic reports whether a clinic must decide if a dose is missing. It is false if a firm rule says that one is.
 func (s *Standing) NeedsClinic() bool {
 	open := slices.ContainsFunc(s.Diseases, func(p Progress) bool { return p.AskClinic })
 	lacking := slices.ContainsFunc(s.Diseases, func(p Progress) bool { return p.isBehind() && !p.AskClinic })

@@ -23,7 +23,7 @@ var nationalCodesFile []byte
 // nationalCode is an entry of China's table. Two digits name the group of vaccines, and two the variety.
 type nationalCode struct {
 	Code      string   `json:"code"`
-	Vaccine   string   `json:"vaccine"` // the id of a product; "": none ships
+	Vaccine   string   `json:"vaccine"` // a product ID; "": there is no built-in product
 	NoVaccine bool     `json:"no_vaccine"`
 	Names     []string `json:"names"`
 }
@@ -73,7 +73,7 @@ const newerVarieties = 3
 // Spreadsheets drop the leading zero. Three digits count only near a listed code, so that 511 stays CoronaVac.
 func MayBeNational(name string) bool {
 	digits, stated := splitNational(name)
-	code, _ := strconv.Atoi(digits) // no digits are in no group
+	code, _ := strconv.Atoi(digits) // without digits the code is 0, which is in no group
 	last, listed := nationalCodes().lastVariety[code/100]
 	if stated || !listed {
 		return false
@@ -112,8 +112,8 @@ func (c *Catalogue) IdentifyStrictly(name string) (*Product, error) {
 	return p, nil
 }
 
-// IsMisread reports whether a dose has one of China's codes for its product, and the vaccine that
-// releases up to 0.3 made of it: COVID-19's, or that of the CVX code with the same digits.
+// IsMisread reports whether a dose's product is one of China's codes, and vaccine is how releases up to 0.3
+// misread that code: as COVID-19, or as the CVX code with the same digits.
 func IsMisread(product, vaccine string) bool {
 	if !MayBeNational(product) {
 		return false

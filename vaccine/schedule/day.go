@@ -44,8 +44,8 @@ func (d *Day) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// Add is the day a span later. Months come first; where the month that they lead to lacks the
-// day, it is the first of the next: a month after 31 January is 1 March.
+// Add returns the day a span later. Months are added first. If the resulting month lacks the day, the first
+// of the next month is used: a month after 31 January is 1 March.
 func (d Day) Add(s Span) Day { return d.add(s, 1) }
 
 // after is Add by the file's rule for short months.
@@ -68,7 +68,7 @@ func (d Day) add(s Span, pastEnd int) Day {
 	return DayOf(t) + Day(s.days)
 }
 
-// Span is an age or an interval: "8m", "16m+4w", "19y-4d". The zero value is one that is not given.
+// Span is an age or an interval: "8m", "16m+4w", "19y-4d". The zero value means unset.
 type Span struct {
 	months, days int
 	text         string
@@ -79,10 +79,10 @@ var (
 	spanTerm = regexp.MustCompile(`([+-]?[0-9]+)([ymwd])`)
 )
 
-// Years is a span of so many years.
+// Years returns a span of n years.
 func Years(n int) Span { return Span{months: 12 * n, text: strconv.Itoa(n) + "y"} }
 
-// IsZero reports whether the span is not given.
+// IsZero reports whether the span is unset.
 func (s Span) IsZero() bool { return s.text == "" }
 
 func (s Span) or(other Span) Span {

@@ -5,10 +5,10 @@ import (
 	"slices"
 )
 
-// Status is what a dose, a disease or a course comes to.
+// Status is the result of evaluating a dose, a disease or a course.
 type Status string
 
-// Of a dose.
+// Statuses of a dose.
 const (
 	Valid     Status = "valid"
 	TooEarly  Status = "too_early"  // it is kept, and does not count
@@ -16,7 +16,7 @@ const (
 	NotJudged Status = "not_judged" // the reason says why
 )
 
-// Of a disease and a course.
+// Statuses of a disease or a course.
 const (
 	Complete        Status = "complete"
 	NotYet          Status = "not_yet" // the next dose is recommended on a later day
@@ -47,41 +47,41 @@ const (
 	ReasonNotScheduled = "not_in_schedule"
 )
 
-// Dose is one that was given.
+// Dose is an administered dose.
 type Dose struct {
-	Product string // its id
+	Product string // a product ID
 	Day     Day
 }
 
-// Question is whom a schedule is held against, and for which day.
+// Question is the input of an evaluation: a person's birth date, doses and conditions, and the day to evaluate.
 type Question struct {
 	Born, AsOf Day
 	Doses      []Dose
 	Conditions []string // codes
 }
 
-// Evaluation is the answer.
+// Evaluation is the result of Evaluate.
 type Evaluation struct {
 	Doses   []Verdict // in the order of the question
 	Courses []Standing
 }
 
-// Verdict is what a dose is worth: the best of what it is worth against each disease.
+// Verdict is the status of a dose: the best of its statuses for each disease.
 type Verdict struct {
 	Status   Status       `json:"status"`
 	Reason   string       `json:"reason,omitempty"`
 	Diseases []ForDisease `json:"diseases,omitempty"`
 }
 
-// ForDisease is what a dose is worth against one disease.
+// ForDisease is the status of a dose for one disease.
 type ForDisease struct {
 	Disease string `json:"disease"`
 	Status  Status `json:"status"`
 	Reason  string `json:"reason,omitempty"`
-	Dose    int    `json:"dose,omitzero"` // which valid one it is
+	Dose    int    `json:"dose,omitzero"` // its number among the valid doses
 }
 
-// Standing is how a course stands.
+// Standing is the status of a course.
 type Standing struct {
 	Course   string     `json:"course"`
 	Name     Name       `json:"name"`
@@ -90,7 +90,7 @@ type Standing struct {
 	Diseases []Progress `json:"diseases"`
 }
 
-// Progress is how one disease of a course stands.
+// Progress is the status of one disease of a course.
 type Progress struct {
 	Disease string `json:"disease"`
 	Series  string `json:"series"`
@@ -131,13 +131,13 @@ func (n *Next) statusOn(day Day) Status {
 
 // given is a dose that can be judged.
 type given struct {
-	at      int // in the question
+	at      int // index in Question.Doses
 	day     Day
 	product *Product
-	early   bool // against some disease, in every series that takes it
+	early   bool // too early for some disease, and valid in none of that disease's series
 }
 
-// evaluation is one in the making.
+// evaluation is the working state of one evaluation.
 type evaluation struct {
 	Question
 	catalogue *Catalogue
@@ -146,7 +146,7 @@ type evaluation struct {
 	out       Evaluation
 }
 
-// Evaluate holds doses against the schedule of a file. It follows the logic of the US CDC's Clinical
+// Evaluate checks doses against the schedule of a file. It follows the logic of the US CDC's Clinical
 // Decision Support for Immunization (CDSi): all series are tried for each disease, and the best counts.
 func (c *Catalogue) Evaluate(f *File, q Question) Evaluation {
 	out := c.evaluate(f, q)
@@ -154,7 +154,7 @@ func (c *Catalogue) Evaluate(f *File, q Question) Evaluation {
 		if !vague.Vague || !slices.ContainsFunc(q.Doses, func(d Dose) bool { return d.Product == vague.ID }) {
 			continue
 		}
-		for _, p := range c.all { // what it may have been
+		for _, p := range c.all { // try each product that the vague one may have been
 			if !p.Vague && !slices.ContainsFunc(p.Diseases, func(d string) bool { return !vague.covers(d) }) {
 				out.doubt(c.evaluate(f, q.with(vague.ID, p.ID)), vague)
 			}
@@ -174,7 +174,7 @@ func (q Question) with(old, product string) Question {
 	return q
 }
 
-// doubt makes unknown what asks for a dose of a vague product, and would not by another reading of it.
+// doubt sets a disease to Unknown if it lacks a dose, but would not in other, another reading of a vague product.
 func (e *Evaluation) doubt(other Evaluation, vague *Product) {
 	for i := range e.Courses {
 		s := &e.Courses[i]
@@ -249,7 +249,7 @@ func (e *evaluation) attempts(c *Course, disease string) (all []*attempt) {
 	return all
 }
 
-// offer has each series of a disease judge a dose, and reports whether it was too early.
+// offer evaluates a dose in each series of a disease, and reports whether it was too early and valid in none.
 func offer(attempts []*attempt, dose int) (early bool) {
 	counts := false
 	for _, a := range attempts {
@@ -263,7 +263,7 @@ func offer(attempts []*attempt, dose int) (early bool) {
 
 var bestFirst = []Status{Valid, TooEarly, Extra, NotJudged}
 
-// add takes what one course says of the dose. Where two are against one disease, the better counts.
+// add merges one course's verdict on the dose. If two courses cover the same disease, the better verdict wins.
 func (v *Verdict) add(d ForDisease) {
 	beats := func(s Status) bool { return slices.Index(bestFirst, d.Status) < slices.Index(bestFirst, s) }
 	if i := slices.IndexFunc(v.Diseases, func(x ForDisease) bool { return x.Disease == d.Disease }); i < 0 {
@@ -298,7 +298,7 @@ func (e *evaluation) settle(c *Course, attempts []*attempt) Progress {
 	return p
 }
 
-// excuse is why no dose is asked for; "": one is.
+// excuse returns Immune or Contraindicated if no dose is needed against the disease, and "" otherwise.
 func (e *evaluation) excuse(c *Course, disease string) (why Status) {
 	if c.ImmuneBornBefore != nil && e.Born < *c.ImmuneBornBefore {
 		return Immune
@@ -311,7 +311,7 @@ func (e *evaluation) excuse(c *Course, disease string) (why Status) {
 	return why
 }
 
-// inDoubt reports whether a dose that is on record might change how a disease stands.
+// inDoubt reports whether a dose that could not be evaluated might change the disease's status.
 func (e *evaluation) inDoubt(a *attempt) bool {
 	for i, d := range e.Doses {
 		p, reason := e.catalogue.products[d.Product], e.out.Doses[i].Reason
@@ -322,7 +322,7 @@ func (e *evaluation) inDoubt(a *attempt) bool {
 	return false
 }
 
-// combine makes one next dose of those of the diseases, as they are given together.
+// combine derives the course's status and next dose from its diseases, whose doses are given together.
 func (s *Standing) combine(asOf Day) {
 	for _, p := range s.Diseases {
 		switch n := p.Next; {

@@ -1,8 +1,7 @@
-// Package schedule knows vaccines as data: the files that name products and schedules, which
-// product a name means, and what a person's doses come to under a schedule. See docs/features/vaccines.md.
+// Package schedule describes vaccines as data. It parses the files that define products and schedules, identifies a
+// product by its name, and evaluates a person's doses against a schedule. See docs/features/vaccines.md.
 //
-// It is a contract, and imports nothing of ours. It knows no store and no clock, and its values do
-// not change once they are made.
+// It is a contract, and imports no other Qianma package. It knows no store and no clock, and its values are immutable.
 package schedule
 
 import (
@@ -27,21 +26,21 @@ const (
 // File adds products, or a schedule, or both.
 type File struct {
 	ID      string `json:"id"`
-	Version uint32 `json:"version"` // the highest of an id is in force
+	Version uint32 `json:"version"` // for each ID, the highest version is in force
 	Name    Name   `json:"name"`
 	Source  string `json:"source,omitempty"`
 
 	Products []Product `json:"products,omitempty"`
-	// NoVaccine are names of what clinics inject beside vaccines.
+	// NoVaccine lists the names of injections that are not vaccines.
 	NoVaccine []string `json:"no_vaccine,omitempty"`
 
-	Grace         Span           `json:"grace,omitzero"`     // how much a dose may fall short of a least age or interval
+	Grace         Span           `json:"grace,omitzero"`     // how far a dose may fall short of a minimum age or interval
 	MonthEnd      bool           `json:"month_end,omitzero"` // a month after 31 January is the last of February
 	LiveIntervals []LiveInterval `json:"live_intervals,omitempty"`
 	Courses       []Course       `json:"courses,omitempty"`
 }
 
-// Name is what people read.
+// Name is a display name in Chinese and English.
 type Name struct {
 	ZH string `json:"zh"`
 	EN string `json:"en"`
@@ -53,8 +52,8 @@ type Product struct {
 	Name     Name     `json:"name"`
 	Diseases []string `json:"diseases"`
 	Live     string   `json:"live,omitempty"`  // one of routes
-	Vague    bool     `json:"vague,omitzero"`  // its name leaves open what a schedule needs to know
-	Codes    []string `json:"codes,omitempty"` // that are a whole cell
+	Vague    bool     `json:"vague,omitzero"`  // its name lacks a detail that a schedule needs
+	Codes    []string `json:"codes,omitempty"` // codes, which must match a whole cell
 	Words    []string `json:"words,omitempty"` // its other names
 }
 
@@ -65,7 +64,7 @@ func (p *Product) is(list []string) bool {
 	return slices.Contains(list, p.ID) || p.Live != "" && slices.Contains(list, p.Live)
 }
 
-// LiveInterval keeps two live vaccines apart that are not given on one day. The first that fits counts.
+// LiveInterval is the minimum gap between two live vaccines not given on the same day. The first match applies.
 type LiveInterval struct {
 	First         []string `json:"first"`
 	Then          []string `json:"then"`
@@ -73,7 +72,7 @@ type LiveInterval struct {
 	ValidInterval Span     `json:"valid_interval,omitzero"` // after a dose that was not too early
 }
 
-// Course is what is given against some diseases together. Each disease is judged by itself.
+// Course is a set of diseases whose doses are given together. Each disease is evaluated separately.
 type Course struct {
 	ID               string      `json:"id"`
 	Name             Name        `json:"name"`
@@ -97,7 +96,7 @@ type Series struct {
 	Products   []string `json:"products,omitempty"` // none: all that cover the disease
 	BornFrom   *Day     `json:"born_from,omitempty"`
 	BornBefore *Day     `json:"born_before,omitempty"`
-	UntilAge   Span     `json:"until_age,omitzero"` // from which no dose is asked for
+	UntilAge   Span     `json:"until_age,omitzero"` // no dose is required from this age on
 	CatchUp    *CatchUp `json:"catch_up,omitempty"`
 	AskClinic  string   `json:"ask_clinic,omitempty"` // one of clinicCases
 	Doses      []Target `json:"doses"`
@@ -108,8 +107,8 @@ type Series struct {
 type CatchUp struct {
 	Age         Span   `json:"age"`
 	AtMost      int    `json:"at_most"`               // doses before that age
-	Disease     string `json:"disease,omitempty"`     // that those doses are against; "": that of the series
-	MinInterval Span   `json:"min_interval,omitzero"` // from the last of them to the dose that is asked for
+	Disease     string `json:"disease,omitempty"`     // which those doses are against; "": the series' disease
+	MinInterval Span   `json:"min_interval,omitzero"` // from the last of them to the next dose
 }
 
 // When a series leaves the decision to a clinic, because provinces differ or no source was found.
@@ -134,7 +133,7 @@ type Target struct {
 	MinIntervalFromFirst Span `json:"min_interval_from_first,omitzero"`
 
 	SkipFromAge       Span `json:"skip_from_age,omitzero"`
-	SkipIfLastFromAge Span `json:"skip_if_last_from_age,omitzero"` // that of the last valid dose
+	SkipIfLastFromAge Span `json:"skip_if_last_from_age,omitzero"` // the age at the last valid dose
 }
 
 var (
@@ -161,19 +160,19 @@ func Parse(raw []byte) (*File, error) {
 	return f, f.check()
 }
 
-// Bytes is the file in the one form in which it is stored.
+// Bytes returns the canonical encoding in which the file is stored.
 func (f *File) Bytes() []byte {
 	raw, _ := json.Marshal(f) // it was read from JSON
 	return raw
 }
 
-// Digest is a short name of what the file says, by which an approver knows it.
+// Digest is a short hash of the file's content, by which an approver identifies it.
 func (f *File) Digest() string {
 	sum := sha256.Sum256(f.Bytes())
 	return hex.EncodeToString(sum[:8])
 }
 
-// Knows reports whether each code is that of a condition of some course.
+// Knows reports whether every code names a condition of some course.
 func (f *File) Knows(codes []string) bool {
 	return !slices.ContainsFunc(codes, func(code string) bool {
 		return !slices.ContainsFunc(f.Courses, func(c Course) bool {
@@ -182,10 +181,10 @@ func (f *File) Knows(codes []string) bool {
 	})
 }
 
-// faults gathers what is wrong with files.
+// faults collects the validation errors of files.
 type faults []error
 
-// maxFaults are told at a time.
+// maxFaults is the most errors that are reported at a time.
 const maxFaults = 10
 
 func (e *faults) unless(ok bool, format string, a ...any) {
@@ -194,7 +193,7 @@ func (e *faults) unless(ok bool, format string, a ...any) {
 	}
 }
 
-// ids checks the form of each, and that none comes twice.
+// ids checks that each ID is well-formed and unique.
 func (e *faults) ids(where string, all ...string) {
 	for i, id := range all {
 		e.unless(idForm.MatchString(id), "%s: %.48q is no id of at most 40 small letters, digits and hyphens", where, id)
@@ -264,7 +263,7 @@ func (c *Course) check(e *faults) {
 		e.unless(x.Code != "" && (x.Means == Immune || x.Means == Contraindicated), "%s: a condition has a code, and means immune or contraindicated", where)
 		e.within(where, x.Diseases, c.Diseases)
 	}
-	for _, disease := range c.Diseases { // the first birth date without a series is the earliest, or where one ends
+	for _, disease := range c.Diseases { // a gap in birth dates can begin only at firstBirth or where a series ends
 		begins := []Day{firstBirth}
 		for _, s := range c.Series {
 			if s.BornBefore != nil {

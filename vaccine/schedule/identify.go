@@ -31,8 +31,8 @@ var (
 	cvx        = regexp.MustCompile(`^(?i:cvx)?[ :：-]*0*([0-9]{1,8})(?:\.0)?$`)
 )
 
-// Identify finds the product that lists a name or code, with or without one dose number, or its maker or another of its names in brackets.
-// With an error it may return the nearest product, which is only for a person to confirm.
+// Identify finds the product that lists a name or code. The name may end in a dose number, or in a maker or second
+// name in brackets. With an error it may return the nearest product, as a suggestion for a person to confirm.
 func (c *Catalogue) Identify(name string) (*Product, error) {
 	if len(name) > maxName {
 		return nil, ErrUnknown
@@ -69,7 +69,7 @@ func (c *Catalogue) Identify(name string) (*Product, error) {
 	return found[0], nil
 }
 
-// isMakerOf reports whether a text only names a maker, and leaves a name its one meaning.
+// isMakerOf reports whether text names only a maker, and does not change which product a name means.
 // 万泰 makes a vaccine against COVID-19 from an influenza virus.
 func isMakerOf(meanings []*Product, text string) bool {
 	if len(meanings) != 1 || meanings[0] == nil || meanings[0].covers("influenza") && strings.Contains(text, "万泰") {
@@ -78,8 +78,8 @@ func isMakerOf(meanings []*Product, text string) bool {
 	return makerName().MatchString(text)
 }
 
-// nearest says by its words why a name that is not listed means no product. One that names COVID-19 is
-// merely unknown, as some of those vaccines name the virus that carries them.
+// nearest uses the words of an unlisted name to choose an error and a suggestion. A name that mentions
+// COVID-19 is only ErrUnknown, because some of those vaccines also name their viral vector.
 func (c *Catalogue) nearest(name string) (*Product, error) {
 	found := c.wordsIn(fold(ownParts.ReplaceAllString(name, " ")))
 	switch {
@@ -107,7 +107,7 @@ func isBareCVX(name string) bool {
 // IsNumber reports whether a name is a bare number.
 func IsNumber(name string) bool { return name != "" && strings.Trim(name, "0123456789.") == "" }
 
-// wordsIn lists the meanings of the words of a folded text that are not part of a longer one.
+// wordsIn lists the products that the words of a folded text mean, skipping words that are part of a longer word.
 func (c *Catalogue) wordsIn(text string) (found []*Product) {
 	reached := 0
 	for from := range text {
@@ -144,8 +144,8 @@ func fold(s string) string {
 
 var vaccineWord = strings.NewReplacer("疫苗", "", "vaccine", "")
 
-// keyOf drops case, width, blanks, the word for vaccine and a cell substrate in brackets. It makes
-// one of "03", "3" and "CVX 03": spreadsheets drop the zero.
+// keyOf drops case, width, blanks, the word for vaccine and a cell substrate in brackets. It gives "03", "3"
+// and "CVX 03" the same key, because spreadsheets drop leading zeros.
 func keyOf(s string) string {
 	s = strings.ToLower(strings.TrimSpace(norm.NFKC.String(s)))
 	if m := cvx.FindStringSubmatch(s); m != nil {

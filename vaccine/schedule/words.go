@@ -11,7 +11,7 @@ import (
 const makers = `国药|中生|中国|科兴|中维|康希诺|智飞|龙科马|康泰|民海|医科院|科学院|丽珠|万泰|三叶草|神州|威斯克|石药|沃森|复星|辉瑞|莫德纳|阿斯利康|强生|北生所?|武生所?|北京|武汉|长春|兰州|成都|上海|安徽|深圳|天津|昆明|重庆|` +
 	`生物学?|制品|研究所|所|医学|医药|制药|生命|科技|技术|集团|股份|有限|责任|公司`
 
-// firms are the words of which a maker's name needs one: a town alone may say where a dose was given.
+// A maker's name must contain one of firms, because a town's name alone may say where a dose was given.
 const firms = `生物|制药|[北武上成兰长]生所|国药|中生|科兴|康希诺|智飞|绿竹|康泰|民海|医科院|万泰|沃森|百克|祈健|华兰|成大|艾美|欧林|天坛|` +
 	`辉瑞|默沙东|赛诺菲|巴斯德|葛兰素史克|sinovac|sinopharm|pfizer|merck|msd|sanofi|pasteur|gsk`
 
@@ -21,12 +21,12 @@ var makerName = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^` + makerWords + `(?:` + firms + `)` + makerWords + `$`)
 })
 
-// Words for names in small letters. They reach further than those of the products.
+// Patterns for lower-case names. They match more than the products' own words do.
 var (
 	// CovidName names COVID-19 or a vaccine against it.
 	CovidName = vocabulary(`新型?冠状?(?:病毒)?(?:肺炎|感染)?(?:[二三四]价)?|冠状病毒|克尔来福|众爱可维|众康可维|克威莎(?:雾优)?|智克威得|可维克|科维福|丽康|威克欣|复必泰|度恩泰|安诺能|沁可宁`,
 		`covid|corona ?(?:vac|virus)?|(?:sars[- ]?)?cov-?2|ncov|bbibp(?:-?corv)?|wibp(?:-?corv)?|zf-?2001|zifivax|convidecia|kconvac|comirnaty|bnt162b2|spikevax|mrna-?1273|vaxzevria|azd1222|chadox1|covishield|covaxin|covilo|ad26|nuvaxovid|sputnik`)
-	// CovidWords explain the name of a vaccine against COVID-19: its kind, its maker, its package.
+	// CovidWords matches the words expected in a COVID-19 vaccine's name: its kind, maker and packaging.
 	CovidWords = vocabulary(CovidName.String(),
 		`疫苗|全?病毒|灭活|重组|亚单位|融合|蛋白|腺病毒|流感病毒载体|载体|(?:非洲绿猴肾)?细胞|吸入[用式]?|鼻喷|雾化|注射[液剂用]?|肌注|加强|基础|免疫|序贯|预[充灌]封?式?|西林瓶|成人|儿童|国产|进口|免费|[第一二两三四单双型剂针次支瓶人份装苗]`,
 		makers,
@@ -47,7 +47,7 @@ var (
 		`|\b(?:not (?:given|administered|done|vaccinated)|unvaccinated|refused|declined|deferred|postponed|contraindicat|scheduled|booked|no show|absent|invalid|void|cancel|deleted|withdrawn|entered in error)`)
 )
 
-// MayBeAnother reports whether a name that no product has says more than a code or a vaccine against COVID-19 would.
+// MayBeAnother reports whether an unlisted name has words that neither a code nor a COVID-19 vaccine's name would have.
 func MayBeAnother(name string) bool {
 	if len(name) > maxName {
 		return true

@@ -6,14 +6,14 @@ import (
 	"slices"
 )
 
-// State says what a recorded dose is worth. The numbers cross the wire.
+// State says whether a recorded dose counts. The numbers are part of the wire format.
 type State uint8
 
-// What a recorded dose is worth.
+// The states of a recorded dose.
 const (
-	Counts    State = 1 // stands, and nothing contradicts it
-	Conflicts State = 2 // stands, but another record of the same dose number says otherwise
-	Withdrawn State = 3 // a standing correction names it
+	Counts    State = 1 // not voided, and no record contradicts it
+	Conflicts State = 2 // not voided, but another record of the same dose number differs
+	Withdrawn State = 3 // voided by a correction that is in force
 )
 
 // String is the state as answers show it.
@@ -35,28 +35,27 @@ type Record struct {
 	Fact Fact
 }
 
-// Dose is a recorded dose and what it is worth.
+// Dose is a recorded dose with its state.
 type Dose struct {
 	ID    ID
 	State State
 	DoseGiven
 }
 
-// Correction is a recorded correction; Stands is false when another standing
-// correction names it.
+// Correction is a recorded correction. Stands is false if another correction in force has voided it.
 type Correction struct {
 	ID     ID
 	Stands bool
 	Corrected
 }
 
-// History is all that is recorded about one person, and what it comes to.
+// History is a person's recorded COVID-19 doses and corrections, with a summary.
 type History struct {
 	Doses       []Dose       // by (dose number, day, id), withdrawn ones too
 	Corrections []Correction // by (time, id)
-	Count       int          // distinct dose numbers that stand
-	LastDay     int32        // of the doses that stand; 0 when Count is 0
-	Conflict    bool         // some dose number has standing records that differ
+	Count       int          // distinct dose numbers that are not withdrawn
+	LastDay     int32        // the last day of those doses; 0 when Count is 0
+	Conflict    bool         // some dose number has unvoided records that differ
 }
 
 // HistoryOf works out a person's history from a set of facts about that
@@ -79,7 +78,7 @@ func HistoryOf(records []Record) History {
 	return h
 }
 
-// settle decides which corrections stand, then what each dose is worth.
+// settle decides which corrections are in force, and then the state of each dose.
 func (h *History) settle() {
 	for i := range h.Corrections {
 		h.Corrections[i].Stands = !h.named(h.Corrections[i].ID, len(h.Corrections))
@@ -99,9 +98,8 @@ func (h *History) settle() {
 	}
 }
 
-// named reports whether a correction that stands names the fact. A correction
-// names an id, an id is a digest of what it names, so the names cannot form a
-// ring; depth ends the walk all the same.
+// named reports whether a correction in force targets the fact. A correction's ID is a digest that covers its
+// target's ID, so corrections cannot form a cycle. depth bounds the recursion anyway.
 func (h *History) named(id ID, depth int) bool {
 	if depth == 0 {
 		return false
@@ -153,8 +151,8 @@ func compareCorrections(a, b Correction) int {
 	return cmp.Or(cmp.Compare(a.At, b.At), bytes.Compare(a.ID[:], b.ID[:]))
 }
 
-// Time is what an erasure goes by, in Unix milliseconds: when a correction was made, or a dose's
-// day began in China. A dose that outlives an erasure is just after it.
+// Time is the time that an erasure compares, in Unix milliseconds: when a correction was made, or when a
+// dose's day began in China. A dose that outlives an erasure is dated just after that erasure.
 func (f *Fact) Time() int64 {
 	if c := f.Correction(); c != nil {
 		return c.At
@@ -166,12 +164,12 @@ func (f *Fact) Time() int64 {
 	return (int64(d.Day)*24 - 8) * 3600_000
 }
 
-// Mark is what stays of an erased dose: a digest of its person and day, in the place of the person.
+// Mark returns the tombstone of an erased dose. Its Person field holds a digest of the dose's person and day.
 func (d *DoseGiven) Mark() *DoseGiven {
 	return &DoseGiven{Person: Person(IDOf((&DoseGiven{Person: d.Person, Day: d.Day}).AppendFact(nil)))}
 }
 
-// IsMark reports whether the fact is such a mark, and no dose.
+// IsMark reports whether the fact is a tombstone made by Mark, rather than a dose.
 func (f *Fact) IsMark() bool {
 	return f.Kind == KindDoseGiven && f.DoseGiven == DoseGiven{Person: f.DoseGiven.Person}
 }

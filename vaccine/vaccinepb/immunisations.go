@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// Given is the dose of a DoseGiven or an Immunised; nil of other kinds.
+// Given returns the dose of a DoseGiven or an Immunised, and nil for other kinds.
 func (f *Fact) Given() *DoseGiven {
 	switch f.Kind {
 	case KindDoseGiven:
@@ -17,7 +17,7 @@ func (f *Fact) Given() *DoseGiven {
 	return nil
 }
 
-// Correction is that of a Corrected or a Retracted; nil of other kinds.
+// Correction returns the correction in a Corrected or a Retracted, and nil for other kinds.
 func (f *Fact) Correction() *Corrected {
 	switch f.Kind {
 	case KindCorrected:

@@ -1,10 +1,9 @@
-// Package vaccinepb is the vaccine subsystem's contract: the facts it commits
-// (vaccine.proto), their coder, and what a set of them means for one person.
+// Package vaccinepb is the vaccine subsystem's contract: its facts (vaccine.proto), their codec, and the
+// rules that turn a set of facts into a person's history.
 //
-// It promises that equal facts have equal bytes and equal ids, that a reader
-// skips what a newer writer added, and that History depends on the set of
-// facts alone, never on the order they came in. It knows no store, no
-// transport and no clock, and imports nothing of ours.
+// Equal facts have equal bytes and equal IDs. A reader skips fields that a newer writer added. A History
+// depends only on the set of facts, never on their order. The package knows no store, transport or clock, and
+// imports no other Qianma package.
 package vaccinepb
 
 import (
@@ -20,7 +19,7 @@ type Person [16]byte
 // ID names a fact for ever: the first 16 bytes of the SHA-256 of its bytes.
 type ID [16]byte
 
-// What a decoder refuses.
+// Errors that Decode returns.
 var (
 	ErrMalformed = errors.New("vaccinepb: malformed fact")
 	ErrUnknown   = errors.New("vaccinepb: a kind of fact this build does not know")
@@ -54,7 +53,7 @@ func ParseID(s string) (ID, error) {
 	return id, nil
 }
 
-// PersonOf is whom the fact is about.
+// PersonOf returns the person whom the fact is about.
 func (f *Fact) PersonOf() Person {
 	if c := f.Correction(); c != nil {
 		return c.Person
@@ -62,8 +61,8 @@ func (f *Fact) PersonOf() Person {
 	return cmp.Or(f.Given(), &f.DoseGiven).Person
 }
 
-// Decode reads one fact. ErrUnknown: well-formed, but of a kind that only a
-// newer build knows. The fact keeps nothing of p.
+// Decode decodes one fact. It returns ErrUnknown for a well-formed fact of a kind that only a newer build
+// knows. The fact does not alias p.
 func Decode(p []byte) (f Fact, err error) {
 	kind, body, ok := split(p, kindLast)
 	switch {
