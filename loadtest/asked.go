@@ -9,24 +9,21 @@ import (
 	"qianma/loadtest/profiles"
 )
 
-// harmless are the flags whose values are numbers, lengths of time or words of
-// ours. All others may hold a secret, or a path that names a person; a flag that
-// is added is one of those until somebody has thought about it.
+// harmless lists the flags whose values are numbers, durations or fixed keywords. Any other flag may hold
+// a secret, or a path that names a person, so a new flag is redacted until it is reviewed and listed here.
 var harmless = strings.Fields(`rate displays duration warm plan poisson people carriers split ack seed draw batch format
 	booths positive mix zipf cold roam watch wave closed target connections peer-workers shared spread quantum gather
 	timeout patience tries read-back settle max-p99 max-visible min-achieved max-failed max-cpu min-goodput output
 	quiet verbose generators pprof probe confirm tolerance ceiling part parts start-at tube-base unmetered
 	impatient hold-back scheme reconnect proxy-pid peer-copies harm-users`)
 
-// leftOut stands for a value that a report must not repeat.
+// leftOut replaces a redacted value in a report.
 const leftOut = "[left out]"
 
-// shortFlag is one letter, with what follows it for -o; a number below 0 is a
-// value.
+// shortFlag matches single-letter flags, -o with its value, and negative numbers, which are values.
 var shortFlag = regexp.MustCompile(`^-([hqv]+|o(text|json)?|[0-9.]+)$`)
 
-// asked is the command line as it was given, for a report, which others will
-// read: what may be a secret is left out of it.
+// asked returns the command line for a report. Other people read reports, so possible secrets are redacted.
 func asked(args []string) string {
 	if len(args) == 0 {
 		return ""
@@ -41,8 +38,7 @@ func asked(args []string) string {
 	return strings.Join(out, " ")
 }
 
-// askedOne is one argument as it may be repeated, and the flag that it is when its
-// value may still come.
+// askedOne returns one argument, redacted if necessary, and the flag's name if the next argument may be its value.
 func askedOne(arg, before string) (text, flag string) {
 	name, value, has := strings.Cut(strings.TrimPrefix(arg, "--"), "=")
 	switch {
@@ -60,7 +56,7 @@ func askedOne(arg, before string) (text, flag string) {
 	return quoted(leftOut), ""
 }
 
-// ours says that an argument is a command or a profile.
+// ours reports whether an argument names a command or a profile.
 func ours(arg string) bool {
 	for _, p := range profiles.Names {
 		if p.Name == arg {
@@ -70,10 +66,10 @@ func ours(arg string) bool {
 	return arg == "load" || arg == "run" || arg == "find-max"
 }
 
-// plain is what a shell takes as it stands.
+// plain matches arguments that need no shell quoting.
 var plain = regexp.MustCompile(`^[A-Za-z0-9_@%+=:,./-]+$`)
 
-// quoted is an argument as a shell reads it.
+// quoted quotes an argument for a shell, if necessary.
 func quoted(arg string) string {
 	if plain.MatchString(arg) {
 		return arg

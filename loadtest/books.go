@@ -10,21 +10,19 @@ import (
 	"qianma/loadtest/report"
 )
 
-// books compare the facts that all origins have committed with those that were
-// acknowledged to this run. They are worth something only while nobody else
-// writes, so they are opened at rest or not at all.
+// books compares the number of facts that all origins committed with the number acknowledged to this
+// run. The comparison is valid only without other writers, so it requires an idle system before the run.
 type books struct {
 	watch  *observer
 	before int64
-	why    string // they say nothing; empty: they do
+	why    string // why the count is not valid; empty if it is valid
 }
 
-// stillness is how long no fact may be committed before the run for its books
-// to be opened: longer than facts collect for, anywhere on their way.
+// stillness is how long the system must commit no fact before the run for the count to be
+// valid. It is longer than any batching delay on a fact's path.
 const stillness = 500 * time.Millisecond
 
-// openBooks counts the facts before the run; nil where there are none to count,
-// or none of this run alone.
+// openBooks counts the facts before the run. It returns nil if the run has no facts to count, or is not the only writer.
 func (r *run) openBooks(ctx context.Context) *books {
 	if r.o.System.Endpoints == nil || r.profile.Ledger == nil || r.o.Shared || r.o.Unmetered {
 		return nil
@@ -45,7 +43,7 @@ func openBooks(ctx context.Context, watch *observer) *books {
 	return b
 }
 
-// close counts again, when all has ended.
+// close counts the facts again after the run.
 func (b *books) close(ctx context.Context, r *run) *report.Facts {
 	if r.o.System.Endpoints == nil || r.profile.Ledger == nil {
 		return nil
@@ -77,25 +75,23 @@ func (b *books) read(ctx context.Context, f *report.Facts) {
 	}
 }
 
-// The wait for what is still owed is bounded: a system that never gets level
-// shows in the report, not in a run that does not end.
+// The wait for replicas to catch up is bounded. If they never do, the run still ends, and the report says so.
 const (
 	settleMost = 10 * time.Second
 	settleLook = 200 * time.Millisecond
 )
 
-// bill is what a run cost, and what it left behind.
+// bill holds a run's resource usage, both at its end and after the replicas have caught up.
 type bill struct {
 	roles, settled []cost.Usage
-	busy, settledS float64 // settledS -1: not seen
-	unmeasured     bool    // the system's own part
+	busy, settledS float64 // settledS is -1 if the replicas were not seen to catch up
+	unmeasured     bool    // the system's own usage could not be measured
 	facts          *report.Facts
 	notes          []string
 }
 
-// drawUp meters the processes when all has ended. A system that can no longer be
-// asked for its processes has only the generator's cost on its bill, as one that
-// never could.
+// drawUp meters the processes after the run. If the system's processes can no longer be listed,
+// the bill has only the generator's cost, as it does for a system that cannot be metered at all.
 func drawUp(meter *cost.Meter) *bill {
 	b := &bill{settledS: -1}
 	err := meter.Sample()
@@ -108,10 +104,10 @@ func drawUp(meter *cost.Meter) *bill {
 	return b
 }
 
-// settle meters again when nothing is owed any more.
+// settle meters again once the replicas have caught up.
 func (b *bill) settle(ctx context.Context, watch *observer, meter *cost.Meter) {
 	if b.unmeasured {
-		return // there is nobody to wait for
+		return // there are no processes to wait for
 	}
 	took, err := settle(ctx, watch, meter)
 	if err != nil {
@@ -121,8 +117,7 @@ func (b *bill) settle(ctx context.Context, watch *observer, meter *cost.Meter) {
 	b.settledS, b.settled = took, meter.Usage()
 }
 
-// join adds the system's bill to what the generators found, who metered
-// themselves.
+// join adds the system's usage to the merged result of the generators, which metered only themselves.
 func (b *bill) join(res *report.Result) {
 	generators := res.Roles
 	res.Roles = append(slices.Clone(generators), b.roles...)
@@ -133,8 +128,8 @@ func (b *bill) join(res *report.Result) {
 	res.Notes = append(res.Notes, b.notes...)
 }
 
-// settle waits until every replica and every middle store holds every fact,
-// meters once more, and says how many seconds that took; -1: longer than it waits.
+// settle waits until every replica and every middle store holds every fact, and meters once
+// more. It returns the seconds that it waited, or -1 if it gave up.
 func settle(ctx context.Context, watch *observer, meter *cost.Meter) (float64, error) {
 	start, took := time.Now(), -1.
 	for took < 0 && time.Since(start) < settleMost {

@@ -1,16 +1,13 @@
-// Package loadtest offers a province, or one of its peers, a measured load
-// over the network and says in a way a hostile reader accepts what came of it.
+// Package loadtest sends a measured load over the network to a province, or to a system for
+// comparison, and reports the outcome with evidence that a sceptical reader can check.
 //
-// Promises. Arrivals follow a schedule that the system cannot slow down;
-// response times count from when a request should have started. Every
-// acknowledged test is in a ledger, and after the run each is looked for at
-// every carrier as a phone would look for it. What the generator itself could
-// not keep up with makes the run invalid, not slow. What it all cost is read
-// from the operating system, the generator included.
+// Arrivals follow a schedule that the system cannot slow down, and response times count from when a
+// request should have started. Every acknowledged test is recorded in a ledger, and after the run it is
+// read back at every carrier as a phone would read it. If the generator cannot keep up, the run is
+// invalid rather than slow. Resource usage, including the generator's, is read from the operating system.
 //
-// Refusals. It links none of the subsystems it loads: only their contracts. It
-// believes no figure that the system gives of itself, except which facts an
-// origin has committed, and that only beside its own count.
+// The package links only the contracts of the subsystems that it loads. It trusts no figure that the system
+// reports about itself, except which facts an origin has committed, and it checks that against its own count.
 //
 // See docs/testing/load.md.
 package loadtest
@@ -53,7 +50,7 @@ type Command struct {
 	Phones  PhonesCommand  `cmd:"" help:"Print the URLs that the display profile would request, one a line, for another load generator."`
 }
 
-// Shape is what a run does.
+// Shape holds the flags that describe the workload.
 type Shape struct {
 	Profile   string        `arg:"" optional:"" enum:"scan,batch,display,verify,day,surge,midnight,preload,signin,phone,booth,gate" default:"scan" help:"One of ${enum}."`
 	Rate      float64       `help:"Tests (or codes) a second; 0: the profile's default." default:"0"`
@@ -83,7 +80,7 @@ type Shape struct {
 	HoldBack  float64       `help:"Phones and booths hold back during an overload as the pages do, on a clock that is this many times as fast. 1: real time; 0: they never hold back." default:"0"`
 }
 
-// Reach is what a run is made against, and how.
+// Reach holds the flags that select the target system and say how to connect to it.
 type Reach struct {
 	Target      string        `help:"qianma or postgres." enum:"qianma,postgres,jetstream-kv,etcd" default:"qianma"`
 	Data        string        `help:"Data directory of the province." default:"./data" env:"QIANMA_DATA"`
@@ -107,7 +104,7 @@ type Reach struct {
 	Settle      time.Duration `help:"Keep looking for what is missing until nothing new appears for this long." default:"15s"`
 }
 
-// Limits are the objectives of a run; what is not given is the profile's own.
+// Limits holds the objectives of a run. A nil field takes the profile's default.
 type Limits struct {
 	MaxP99      *time.Duration `name:"max-p99" help:"Objective: p99 response time of tests, or of codes in the display profile. 0: none."`
 	MaxVisible  *time.Duration `help:"Objective: p99 time until the other carrier shows a test. 0: none."`
@@ -185,23 +182,22 @@ func (c *RunCommand) Run(ctx context.Context, k *kong.Context) (err error) {
 	if why := stopReason(ctx); why != nil && err != nil {
 		err = fmt.Errorf("%s: %w", why[0], err)
 	}
-	if res == nil || c.Unmetered { // whoever meters judges the joint result
+	if res == nil || c.Unmetered { // the parent process judges the merged result
 		return err
 	}
 	return cmp.Or(c.print(k, res, err), c.unread(res))
 }
 
-// unheard lets a command outlive whoever reads what it prints, as in
-// `qianma load scan | head`: the ledger and the report are made for later. Until the
-// function it returns is called, writing to nobody is an error and not the end.
+// unheard ignores SIGPIPE until the returned function is called, so a write to a closed pipe
+// only returns an error. Thus `qianma load scan | head` still writes its ledger and report.
 func unheard() func() {
 	gone := make(chan os.Signal, 1)
 	signal.Notify(gone, syscall.SIGPIPE)
 	return func() { signal.Stop(gone) }
 }
 
-// untaken refuses a directory that holds a run: its ledger is the only proof of
-// what was acknowledged in it. A generator's was emptied by who started it.
+// untaken refuses an output directory that already holds a run, because that run's ledger is the only
+// proof of what was acknowledged. A child generator skips the check: its parent has emptied the directory.
 func (c *RunCommand) untaken() error {
 	for _, name := range kept {
 		if _, err := os.Lstat(filepath.Join(c.Out, name)); err == nil && !c.Unmetered {
@@ -211,8 +207,8 @@ func (c *RunCommand) untaken() error {
 	return nil
 }
 
-// unread is that a ledger should have been read back and could not be: what the
-// run held says nothing then of what became of it.
+// unread returns an error if the ledger should have been read back and could not be. Meeting
+// the objectives then does not prove that the tests were stored.
 func (c *RunCommand) unread(res *report.Result) error {
 	if c.ReadBack < 0 || res.Ledger != nil || res.Settings["ledger"] != true || slices.Contains(res.Invalid, interrupted) {
 		return nil
@@ -220,8 +216,7 @@ func (c *RunCommand) unread(res *report.Result) error {
 	return failure{errors.New(res.Profile + ": the ledger could not be read back; the report's notes say why")}
 }
 
-// print shows the result, also where it could not be written down: then that is
-// what the command ends with.
+// print shows the result even if it could not be saved. In that case it returns the error from saving.
 func (c *RunCommand) print(k *kong.Context, res *report.Result, unwritten error) error {
 	if c.Output == "json" {
 		enc := json.NewEncoder(k.Stdout)
@@ -248,7 +243,7 @@ func (c *RunCommand) print(k *kong.Context, res *report.Result, unwritten error)
 	return Outcome(res)
 }
 
-// usual are the rates of profiles for which none was given.
+// usual holds each profile's default rate.
 var usual = map[string]float64{"scan": 10_000, "batch": 50_000, "display": 30_000, "verify": 5_000, "day": 5_000,
 	"surge": 20_000, "midnight": 1_000, "preload": 50_000, "signin": 1_000, "phone": 3_000, "booth": 10_000, "gate": 2_000}
 
@@ -283,8 +278,7 @@ func (s *Shape) settings() (profiles.Settings, error) {
 	return out, nil
 }
 
-// asks are the subsystems without which a profile has nobody to load. A ledger that
-// is read back, which has no profile, is read from displays.
+// asks returns the subsystems that a profile needs. Reading back a ledger has no profile, and needs only display.
 func asks(profile string) []string {
 	switch profile {
 	case "scan", "batch", "preload", "booth":
@@ -317,7 +311,7 @@ func (r *Reach) openFor(s *Shape, people *population.People) (System, func(), er
 	}
 	kinds := []drive.Kind{drive.Display, drive.Register, drive.Report}
 	if mainStream(s.Profile) != "tests" {
-		kinds = kinds[:1] // nobody is tested
+		kinds = kinds[:1] // the profile uploads no tests
 	}
 	nodes := e.Nodes(picked, kinds...)
 	connections, err := perNode(r.Connections, nodes)

@@ -33,7 +33,7 @@ type FindMaxCommand struct {
 	Quiet     bool          `short:"q" help:"Do not show progress."`
 }
 
-// Run searches.
+// Run searches for the highest rate.
 func (c *FindMaxCommand) Run(ctx context.Context, k *kong.Context) (err error) {
 	defer ending(k.Stderr, &err)
 	defer unheard()()
@@ -60,7 +60,7 @@ func (c *FindMaxCommand) Run(ctx context.Context, k *kong.Context) (err error) {
 	view.done()
 	switch {
 	case err != nil && ctx.Err() == nil:
-		found.listTried(k.Stderr) // minutes of figures, whatever ended the search
+		found.listTried(k.Stderr) // keep minutes of measurements, whatever ended the search
 		return err
 	case err != nil:
 		found.interrupt()
@@ -71,8 +71,8 @@ func (c *FindMaxCommand) Run(ctx context.Context, k *kong.Context) (err error) {
 	return c.print(k, found)
 }
 
-// tries makes the runs of a search, each into a directory of its own and each
-// when the system has done with the one before.
+// tries returns the function that makes one run of a search. Each run has its own directory,
+// and starts when the system has finished the work left by the previous run.
 func (c *FindMaxCommand) tries(ctx context.Context, system System, view *live) func(rate float64) (*report.Result, error) {
 	run := RunCommand{Shape: c.Shape, Reach: c.Reach, Limits: c.Limits, Parts: 1}
 	run.Duration = c.Probe
@@ -85,7 +85,7 @@ func (c *FindMaxCommand) tries(ctx context.Context, system System, view *live) f
 		if err != nil {
 			return nil, err
 		}
-		if o.Draw > 0 { // a draw that was given: other people are asked in each try all the same
+		if o.Draw > 0 { // even with a given --draw, each try requests other people
 			o.Draw = newDraw(o.Draw, uint64(n))
 		}
 		o.Live = view.show
@@ -96,10 +96,10 @@ func (c *FindMaxCommand) tries(ctx context.Context, system System, view *live) f
 		}
 		res, _, err := Run(ctx, o)
 		if err == nil {
-			err = one.unread(res) // nothing was proved of the rate, and nobody is there to try the next one at
+			err = one.unread(res) // the rate is unproven, and the system is unreachable for the next try
 		}
 		if ctx.Err() != nil {
-			return nil, ctx.Err() // what was interrupted says nothing of the rate
+			return nil, ctx.Err() // an interrupted run says nothing about the rate
 		}
 		if err == nil {
 			view.say(fmt.Sprintf("%.0f/s: %s: %s", rate, res.Profile, res.Outcome()))
@@ -108,11 +108,10 @@ func (c *FindMaxCommand) tries(ctx context.Context, system System, view *live) f
 	}
 }
 
-// fewest is how many operations a try must offer to be judged: of fewer, the 99th
-// percentile is the slowest one.
+// fewest is the minimum number of operations in a try. With fewer, the 99th percentile is just the slowest operation.
 const fewest = 100
 
-// refuse notes what leaves nothing to search for.
+// refuse records the flags and profiles that leave no rate to search for.
 func (c *FindMaxCommand) refuse(f *faults) {
 	if c.Plan != "" {
 		f.add("--plan is %s: find-max looks for a rate, and a plan gives the rates; leave it out, or use qianma load run", c.Plan)
@@ -173,7 +172,7 @@ func (f *Found) listTried(w io.Writer) {
 	}
 }
 
-// soFar is what an interrupted search had come to.
+// soFar describes the progress of an interrupted search.
 func (f *Found) soFar() string {
 	var best float64
 	for _, t := range f.Tried {
@@ -226,8 +225,7 @@ func (c *CompareCommand) Run(k *kong.Context) (err error) {
 	return nil
 }
 
-// ofOneProfile refuses results whose figures are of different things. They were
-// named on the command line, so it is that which is wrong.
+// ofOneProfile refuses results of different profiles. The command line named them, so this is a usage error.
 func ofOneProfile(rs []*report.Result) error {
 	for _, r := range rs {
 		if r.Profile != rs[0].Profile {

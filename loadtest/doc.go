@@ -1,8 +1,6 @@
-// Package loadtest offers a system a stated load in the open and says what
-// became of it: how late each answer was, what was shed, what it cost, and
-// whether everything that was acknowledged can be read back.
+// Package loadtest offers a system an open-loop load and reports the latency of each answer, the requests
+// that were shed, the resource usage, and whether everything that was acknowledged can be read back.
 //
-// Load is offered on a schedule, so a server that stalls cannot slow the clock
-// that judges it. The package knows the system only by what it can be asked
-// over the network.
+// Requests follow a schedule, so a stalled server cannot slow the load down and hide its own
+// latency. The package uses only the system's network interfaces.
 package loadtest

@@ -9,9 +9,8 @@ import (
 	"qianma/loadtest/report"
 )
 
-// The exit codes of `qianma load` beside the four verdicts of a run (package
-// report): as sysexits.h has them, so that no mistake, no missing province and
-// no fault of the generator can be taken for a verdict on the system.
+// These exit codes of `qianma load` supplement the four verdicts of a run (package report). They follow sysexits.h,
+// so that a usage error, an unreachable province or a fault of the generator cannot be mistaken for a verdict.
 const (
 	Usage       = 64
 	CouldNotRun = crash.Code
@@ -28,13 +27,13 @@ const examples = `Examples:
     qianma load booth --rate 2000 --duration 30s    # 2,000 tests a second, all read back
     qianma load find-max booth                      # the highest rate that passes`
 
-// Help is what --help says beside the flags.
+// Help returns the extended text for --help.
 func (*Command) Help() string { return exitHelp }
 
-// Help is what --help says beside the flags.
+// Help returns the extended text for --help.
 func (*RunCommand) Help() string { return examples + "\n\n" + profilesHelp() + "\n\n" + exitHelp }
 
-// Help is what --help says beside the flags.
+// Help returns the extended text for --help.
 func (*FindMaxCommand) Help() string { return profilesHelp() + "\n\n" + exitHelp }
 
 // Outcome is nil for a run that held its objectives, else an error that
@@ -53,29 +52,27 @@ type verdict struct {
 
 func (v verdict) Error() string { return v.text }
 
-// ExitCode is what the process ends with.
+// ExitCode returns the process's exit status.
 func (v verdict) ExitCode() int { return v.code }
 
-// misuse is a fault of the command line that could not be seen before more was
-// known than its words.
+// misuse is a usage error that is detected only after the command line has been parsed.
 type misuse struct{ error }
 
 func (m misuse) Unwrap() error { return m.error }
 
-// ExitCode is what the process ends with.
+// ExitCode returns the process's exit status.
 func (misuse) ExitCode() int { return Usage }
 
-// failure is why there is no verdict.
+// failure is an error that prevented a verdict.
 type failure struct{ error }
 
 func (f failure) Unwrap() error { return f.error }
 
-// ExitCode is what the process ends with.
+// ExitCode returns the process's exit status.
 func (failure) ExitCode() int { return CouldNotRun }
 
-// ending is deferred by every command: what ends it is a verdict, or else a
-// failure. A panic is one too: left alone, Go ends with 2, which is the code of
-// a broken ledger.
+// ending is deferred by every command, and gives an exit code to any error that lacks one. It also
+// turns a panic into a failure: otherwise Go would exit with status 2, which means a broken ledger.
 func ending(w io.Writer, err *error) {
 	if why := recover(); why != nil {
 		*err = failure{crash.Say(w, why)}

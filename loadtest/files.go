@@ -7,12 +7,11 @@ import (
 	"qianma/loadtest/client"
 )
 
-// spareFiles is for what is no connection to a node: ledger, report, watching.
+// spareFiles is the number of file descriptors reserved for the ledger, the report and monitoring.
 const spareFiles = 512
 
-// perNode is how many connections each of so many nodes gets: as many as were
-// asked for, or else 1,024, or fewer where this process may not open so many files.
-// Without that it would find out in the middle of a crowd, at every attempt.
+// perNode returns the number of connections for each node: the requested number, or else 1,024, or fewer if the limit
+// on open files requires it. Without this check, connection attempts would start failing in the middle of a surge.
 func perNode(asked, nodes int) (int, error) {
 	each, err := shareFiles(asked, nodes, openFiles())
 	footprint.RoomForFiles(each*nodes + spareFiles)

@@ -4,5 +4,5 @@ package loadtest
 
 import "math"
 
-// openFiles: nothing is known of a limit.
+// openFiles reports no limit, because the limit is unknown on this platform.
 func openFiles() uint64 { return math.MaxUint64 }

@@ -11,7 +11,7 @@ import (
 func openFiles() uint64 {
 	var l syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &l); err != nil {
-		return math.MaxUint64 // nothing is known of a limit
+		return math.MaxUint64 // the limit is unknown
 	}
 	return uint64(l.Cur)
 }

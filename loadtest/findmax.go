@@ -10,44 +10,41 @@ import (
 type Search struct {
 	Start     float64
 	Ceiling   float64 // 0: none
-	Floor     float64 // a try below it would say nothing; nothing below a 64th of Start is tried either
+	Floor     float64 // lowest meaningful rate; no rate below a 64th of Start is tried either
 	Tolerance float64 // how close to come, as a share
 	Confirm   int     // runs that must hold in a row
 }
 
-// Found is what a search came to.
+// Found is the result of a search.
 type Found struct {
-	Rate      float64          `json:"rate"`   // 0: none held
-	Code      int              `json:"code"`   // what the search ends with: see Outcome
-	Lowest    float64          `json:"lowest"` // rate that was tried
+	Rate      float64          `json:"rate"`   // 0: no rate met the objectives
+	Code      int              `json:"code"`   // the search's exit code: see Outcome
+	Lowest    float64          `json:"lowest"` // the lowest rate tried
 	Tried     []Tried          `json:"tried"`
 	Confirmed []*report.Result `json:"confirmed"`
-	// AtCeiling says that Rate is the highest that could be offered, not the
-	// highest that would have held.
+	// AtCeiling reports that Rate is the search's ceiling, so the system may sustain more.
 	AtCeiling   bool    `json:"at_ceiling"`
 	Interrupted bool    `json:"interrupted"`
-	Floor       float64 `json:"floor"` // no lower rate was to be tried
+	Floor       float64 `json:"floor"` // the lowest rate that the search was allowed to try
 }
 
 // Tried is one run of the search.
 type Tried struct {
 	Rate float64 `json:"rate"`
 	Held bool    `json:"held"`
-	Code int     `json:"code"` // of the run
+	Code int     `json:"code"` // the run's exit code
 	Why  string  `json:"why"`
 }
 
-// most bounds a search whatever the system does.
+// most is the maximum number of tries in a search.
 const most = 40
 
-// FindMax doubles until a rate is missed, halves the gap until it is within the
-// tolerance, and then wants that rate confirmed; a rate that does not confirm
-// is lowered. It goes no lower than a rate can mean something. While it looks, a rate that was missed by a little, or whose run is
-// invalid, is tried once more: a short run's p99 is one hiccup of the machine,
-// and what it closes stays closed for the rest of the search. Invalid twice
-// counts as missed: a rate at which the generator cannot be believed is not one
-// the system was seen to hold. A confirmation has no second try. A run that
-// breaks the ledger ends the search: no rate is held by a system that lies.
+// FindMax doubles the rate until a run misses its objectives, bisects until the gap is within the tolerance,
+// and then confirms the rate. A rate that fails confirmation is lowered, but not below the floor.
+//
+// While searching, it repeats once a run that was invalid or missed narrowly: one hiccup of the machine can decide a short
+// run's p99, and a miss bounds the rest of the search. Two invalid runs count as a miss, because the system was not seen
+// to sustain the rate. Confirmation runs are not repeated. A run that breaks the ledger ends the search without a rate.
 func FindMax(s Search, try func(rate float64) (*report.Result, error)) (Found, error) {
 	f, err := findMax(s, try)
 	if errors.Is(err, errBroken) {
@@ -58,22 +55,21 @@ func FindMax(s Search, try func(rate float64) (*report.Result, error)) (Found, e
 	return f, err
 }
 
-// interrupt makes of what was found so far what it says: nothing certain.
+// interrupt marks the search as interrupted and discards its unconfirmed rate.
 func (f *Found) interrupt() {
 	f.Rate, f.Confirmed, f.AtCeiling = 0, []*report.Result{}, false
 	f.Interrupted, f.Code = true, report.InvalidRun
 }
 
-// depth is how far below its start a search goes. A system that misses at a 64th
-// of what it was thought to do does not miss because of the rate.
+// depth is the largest factor by which a search goes below its start. If a system misses its
+// objectives at a 64th of the expected rate, the rate is not the cause.
 const depth = 64
 
 // errBroken ends a search from within.
 var errBroken = errors.New("the ledger is broken")
 
-// outcome is the exit code of a search: held when a rate was confirmed, broken
-// when any try broke the ledger. When nothing held, the lowest rate decides
-// between the system, which missed, and the generator, which could not keep up.
+// outcome returns the search's exit code: Held if a rate was confirmed, LedgerBroke if any try broke the ledger. If
+// no rate held, the try at the lowest rate decides whether the system missed or the generator could not keep up.
 func (f *Found) outcome() int {
 	code, lowest := report.Missed, 0.
 	for _, t := range f.Tried {
@@ -137,8 +133,7 @@ func findMax(s Search, try func(rate float64) (*report.Result, error)) (Found, e
 	return f, err
 }
 
-// keptUp is the share of what was asked that a system does which is not yet
-// overloaded, whatever its latency was.
+// keptUp is the share of the offered rate that a system must achieve to count as not overloaded, whatever its latency.
 const keptUp = .95
 
 // doubtful reports whether a run that did not hold says little about its rate.
@@ -146,12 +141,11 @@ func doubtful(r *report.Result) bool {
 	return r.Code() == report.InvalidRun || r.AchievedPerS >= keptUp*r.OfferedPerS
 }
 
-// bracket finds a rate that holds and one that does not, a factor of two apart. The
-// first runs of a place are its worst (a store makes its files, a disk writes what
-// setting up has left), so a rate whose failures say little is tried once more when
-// one below it has held.
+// bracket finds a passing and a failing rate, a factor of two apart. The first runs on a new
+// system are its worst (stores create files, the disk flushes data from the setup). So a
+// rate whose failures were doubtful is tried again after a lower rate has passed.
 func bracket(s Search, f *Found, try func(float64) (held, doubt bool, err error)) (low, high float64, err error) {
-	doubted := false // high
+	doubted := false // the failure at high was doubtful
 	rate := s.Start
 	if s.Ceiling > 0 {
 		rate = min(rate, s.Ceiling)
@@ -201,7 +195,7 @@ func confirm(s Search, rate float64, f *Found, attempt func(float64) (*report.Re
 			return nil
 		}
 		if rate /= 1 + max(s.Tolerance, .01); rate < f.Floor {
-			break // it would say nothing
+			break // a lower rate would be meaningless
 		}
 	}
 	return nil

@@ -17,14 +17,13 @@ import (
 	"qianma/loadtest/schedule"
 )
 
-// Every value is looked at before anything is made: a run of what nobody meant
-// would end with "objectives held". Kong calls Validate of a command and of each
-// struct that it embeds; what they refuse ends with Usage.
+// All flags are validated before anything starts, because a run with unintended settings could still report
+// "objectives held". Kong calls Validate on a command and on each struct that it embeds; an error exits with Usage.
 
-// faults are what is wrong with a command line. All of it is said at once.
+// faults collects the errors in a command line, so that all are reported at once.
 type faults []string
 
-// want notes a flag whose value is not what is allowed.
+// want records an invalid flag value unless ok is true.
 func (f *faults) want(ok bool, flag string, was any, allowed string) {
 	if !ok {
 		f.add("--%s is %v: it must be %s", flag, was, allowed)
@@ -33,7 +32,7 @@ func (f *faults) want(ok bool, flag string, was any, allowed string) {
 
 func (f *faults) add(format string, args ...any) { *f = append(*f, fmt.Sprintf(format, args...)) }
 
-// err is all of them on one line; nil of none.
+// err joins the faults on one line. It returns nil if there are none.
 func (f faults) err() error {
 	if len(f) == 0 {
 		return nil
@@ -41,7 +40,7 @@ func (f faults) err() error {
 	return errors.New(strings.Join(f, "; "))
 }
 
-// within is false for what is no number, too.
+// within reports whether x is in the closed range. It is false for NaN.
 func within(x, least, most float64) bool { return x >= least && x <= most }
 
 func notBelow(x, least float64) bool { return within(x, least, math.MaxFloat64) }
@@ -51,11 +50,10 @@ const (
 	notBelow0  = "0 or more"
 	above0     = "above 0"
 	shareLimit = 1e6 // of a carrier's split
-	// mostRate is far beyond what generators on one machine can make, some 60,000
-	// a second each. One that falls behind by more looks at nothing else for minutes.
+	// mostRate is far above what one machine's generators can send, about 60,000 a second each.
+	// A generator that falls further behind is unresponsive for minutes.
 	mostRate = 1e6
-	// mostTogether bounds what is made or taken up together: what a run says of
-	// times is wrong by so much at most.
+	// mostTogether bounds the windows in which requests and answers are batched, and so the error in reported times.
 	mostTogether = 20 * time.Millisecond
 )
 
@@ -81,7 +79,7 @@ func (s *Shape) Validate() error {
 	return f.err()
 }
 
-// texts are the flags that have a grammar of their own.
+// texts validates the flags that have their own syntax.
 func (s *Shape) texts(f *faults) {
 	if s.Plan != "" {
 		if plan, err := schedule.Parse(s.Plan); err != nil {
@@ -100,8 +98,7 @@ func (s *Shape) texts(f *faults) {
 	}
 }
 
-// places are the flags about carriers, as far as they can be judged before it is
-// known which there are.
+// places validates the flags about carriers, as far as possible before the carriers are known.
 func (s *Shape) places(f *faults) {
 	for i, c := range s.Carriers {
 		f.want(!slices.Contains(s.Carriers[:i], c), "carriers", strings.Join(s.Carriers, ","), "each carrier once")
@@ -114,7 +111,7 @@ func (s *Shape) places(f *faults) {
 	f.want(len(s.Split) == 0 || whole != 0, "split", s.Split, "above 0 for some carrier")
 }
 
-// fits is what can be said of the flags only once the carriers are known.
+// fits validates the flags that can be checked only once the carriers are known.
 func (s *Shape) fits(carriers []string) error {
 	if n := len(s.Split); n > 0 && n != len(carriers) {
 		return misuse{fmt.Errorf("--split is %v: it must be a share for each of %s", s.Split, strings.Join(carriers, ","))}
@@ -122,9 +119,9 @@ func (s *Shape) fits(carriers []string) error {
 	return nil
 }
 
-// warms notes a warming up that leaves too little of the run.
+// warms records a fault if the warm-up takes more than half of the run.
 func (s *Shape) warms(f *faults, length time.Duration) {
-	if !loadsEverybody(s.Profile) { // which lasts as long as it takes
+	if !loadsEverybody(s.Profile) { // such a profile has no fixed duration
 		f.want(s.Warm <= length/2, "warm", s.Warm, fmt.Sprintf("half of the run's %s at most", length))
 	}
 }
@@ -184,7 +181,7 @@ func (c *RunCommand) Validate(k *kong.Context) error {
 		length = plan.Duration()
 	}
 	c.warms(&f, length)
-	if !c.Unmetered { // a generator is told all of the run, whatever the profile uses of it
+	if !c.Unmetered { // a child generator gets every flag, even those that its profile ignores
 		c.unused(&f, given(k))
 	}
 	return f.err()
@@ -207,7 +204,7 @@ func (c *FindMaxCommand) Validate(k *kong.Context) error {
 	return f.err()
 }
 
-// given are the flags that somebody typed, with what they typed.
+// given returns the flags that were set on the command line, with their values.
 func given(k *kong.Context) map[string]string {
 	out := map[string]string{}
 	for _, p := range k.Path {
@@ -218,8 +215,7 @@ func given(k *kong.Context) map[string]string {
 	return out
 }
 
-// users are the profiles that a flag means anything to; one that is not here is
-// for all of them, or does no harm where it is of no use.
+// users maps a flag to the profiles that use it. An unlisted flag applies to all profiles, or is harmless when ignored.
 var users = map[string][]string{
 	"displays":    {"batch", "day", "surge"},
 	"wave":        {"midnight"},
@@ -242,8 +238,7 @@ var (
 	askers  = []string{"batch", "display", "verify", "day", "surge", "midnight"}
 )
 
-// unused notes the flags that were typed and that the profile would ignore:
-// whoever typed one believes in a run that is not made.
+// unused records the given flags that the profile would ignore, because the user expects a different run.
 func (s *Shape) unused(f *faults, was map[string]string) {
 	for _, flag := range slices.Sorted(maps.Keys(was)) {
 		if who, ok := users[flag]; ok && !slices.Contains(who, s.Profile) {

@@ -34,7 +34,7 @@ type Guards struct {
 // stopped is why a guard ended a run.
 type stopped struct{ error }
 
-// stopReason returns why a guard ended ctx; nothing if none did.
+// stopReason returns why a guard cancelled ctx, or nil if no guard did.
 func stopReason(ctx context.Context) []string {
 	if why, ok := errors.AsType[stopped](context.Cause(ctx)); ok {
 		return []string{why.Error()}

@@ -25,7 +25,7 @@ func profilesHelp() string {
 	return strings.TrimRight(b.String(), "\n")
 }
 
-// streams are those that a profile may have, the main one first.
+// streams returns the streams that a profile may have, the main stream first.
 func streams(profile string) []string {
 	out := []string{mainStream(profile)}
 	if slices.Contains(users["displays"], profile) {

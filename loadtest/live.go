@@ -12,8 +12,7 @@ import (
 	"qianma/loadtest/drive"
 )
 
-// live is what a terminal shows while a run lasts: a block that is drawn over
-// itself, or, where nobody can see it move, a line now and then.
+// live shows a run's progress: a block that is redrawn on a terminal, or an occasional line on other outputs.
 type live struct{ screen *console.Screen }
 
 func newLive(w io.Writer, quiet bool) *live {
@@ -23,7 +22,7 @@ func newLive(w io.Writer, quiet bool) *live {
 	return &live{console.New(w)}
 }
 
-// every is how many seconds lie between two lines where nothing can be redrawn.
+// every is the number of seconds between progress lines when the output is not a terminal.
 const every = 10
 
 func (l *live) show(v View) {
@@ -44,7 +43,7 @@ func (l *live) say(text string) {
 	l.screen.Say(text)
 }
 
-// reading returns what draws the progress of a read-back; nil where nothing can be redrawn.
+// reading returns a function that draws the progress of a read-back, or nil if the output is not a terminal.
 func (l *live) reading() func(share float64) {
 	if !l.screen.Live() {
 		return nil

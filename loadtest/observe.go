@@ -17,12 +17,11 @@ import (
 	"qianma/services/client"
 )
 
-// observer watches the system from beside the run: what its processes use, how
-// far one carrier is behind the other. It has its own goroutine, so that
-// reading /proc never makes an arrival late.
+// observer monitors the system during a run: the resource usage of its processes, and the lag
+// between carriers. It has its own goroutine, so that reading /proc never makes an arrival late.
 type observer struct {
 	meter     *cost.Meter
-	endpoints *province.Endpoints // nil: no marks to read
+	endpoints *province.Endpoints // nil: no watermarks to read
 	carriers  []string
 	http      *http.Client
 	stop      context.CancelFunc
@@ -30,7 +29,7 @@ type observer struct {
 
 	mu      sync.Mutex
 	moments []report.Moment
-	known   report.Moment // the newest with lag and breakers, which are not read every second
+	known   report.Moment // the latest sample with lag and breakers, which are not read every second
 	last    []cost.Usage
 	notes   []string
 }
@@ -94,7 +93,7 @@ func (o *observer) moment(ctx context.Context, second int) report.Moment {
 	return m
 }
 
-// breakers counts those that are not closed, as each carrier's display says.
+// breakers counts the circuit breakers that are not closed, as reported by each carrier's display.
 func (o *observer) breakers(ctx context.Context) (open int, known bool) {
 	for _, c := range o.carriers {
 		var status struct {
@@ -126,14 +125,14 @@ func (o *observer) note(text string) {
 	o.notes = append(o.notes, text)
 }
 
-// marks reads how far each carrier is with each nucleic origin.
+// marks reads each carrier's watermark for each nucleic origin.
 func (o *observer) marks(ctx context.Context) map[string]map[string]uint64 {
 	out := map[string]map[string]uint64{}
 	for _, c := range o.carriers {
 		for _, base := range o.endpoints.Carriers[c]["nucleic"] {
 			seen, err := o.marksOf(ctx, base)
 			if err != nil {
-				continue // another node knows as much
+				continue // another node has the same watermarks
 			}
 			if out[c] = furthest([]held{{seqs: out[c]}, seen}); seen.holders == nil {
 				break
@@ -143,11 +142,11 @@ func (o *observer) marks(ctx context.Context) map[string]map[string]uint64 {
 	return out
 }
 
-// held is how far one process is with each nucleic origin.
+// held holds one process's watermark for each nucleic origin.
 type held struct {
 	process string
 	seqs    map[string]uint64
-	holders [][]string // of each shard; nil: it has all
+	holders [][]string // the replicas of each shard; nil: the process has all shards
 }
 
 func (h held) owes(origin string) bool {
@@ -175,8 +174,8 @@ func (o *observer) marksOf(ctx context.Context, base string) (held, error) {
 	return held{answer.Process, seen, answer.Holders}, nil
 }
 
-// everyMark asks every process of a subsystem; whoever does not answer is not
-// in it. why names a carrier of which nobody answered.
+// everyMark reads the watermarks of every process of a subsystem, and omits processes that
+// do not answer. why names a carrier at which no process answered.
 func (o *observer) everyMark(ctx context.Context, subsystem string) (all []held, why string) {
 	for _, c := range o.carriers {
 		before := len(all)
@@ -192,8 +191,7 @@ func (o *observer) everyMark(ctx context.Context, subsystem string) (all []held,
 	return all, why
 }
 
-// committed is how many facts all origins hold, as the process says that is
-// furthest with each, or why that is not known.
+// committed returns the number of facts in all origins, using each origin's highest watermark, or why it is unknown.
 func (o *observer) committed(ctx context.Context) (n int64, why string) {
 	all, why := o.everyMark(ctx, "nucleic")
 	for _, seq := range furthest(all) {
@@ -233,7 +231,7 @@ func (o *observer) get(ctx context.Context, url string, into any) error {
 	return client.Call(ctx, o.http, url, client.Request{}, into)
 }
 
-// lag is how many facts of each carrier's own the other carriers still miss.
+// lag returns, for each carrier, how many of its facts the other carriers still lack.
 func lag(marks map[string]map[string]uint64, carriers []string) map[string]int64 {
 	out := map[string]int64{}
 	for _, c := range carriers {
@@ -253,8 +251,7 @@ func lag(marks map[string]map[string]uint64, carriers []string) map[string]int64
 	return out
 }
 
-// seen is the newest moment, with lag and breakers as they were last read, and
-// all of them as they were read.
+// seen returns the newest sample, completed with the last known lag and breakers, and all samples unchanged.
 func (o *observer) seen() (newest report.Moment, all []report.Moment) {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -36,7 +36,7 @@ func (r *run) prepareDevices(ctx context.Context) error {
 	return target.Prepare(ctx, access.Citizen, 0)
 }
 
-// scheme is what requests are sent with; "": as each endpoint says.
+// scheme returns the URL scheme for requests; "" means each endpoint's own.
 func (r *Reach) scheme(profile string) string {
 	switch {
 	case r.Scheme != "auto":

@@ -42,16 +42,15 @@ func (r *Reach) peer(*Shape) (System, func(), error) {
 	return s, func() { _ = errors.Join(p.Close(), r.sweep(dir)) }, nil
 }
 
-// peerWorkers is how many operations PostgreSQL is given at a time. It has a process
-// for each connection, and is fastest with few: six for each processor and place, as
-// its users advise. On two processors that did 20,000 tests a second in batches at a
-// p99 of 73 ms, and 64 a place 6,000 at one of 1.4 s.
+// peerWorkers returns how many operations are in flight at PostgreSQL. It has a process for each connection, and
+// is fastest with few: six for each processor and site, as its users advise. On two processors, that setting did
+// 20,000 tests a second in batches at a p99 of 73 ms, whereas 64 for each site did 6,000 at a p99 of 1.4 s.
 func peerWorkers() int {
 	const perProcessor, places = 6, 2
 	return perProcessor * places * runtime.NumCPU()
 }
 
-// sweep removes a peer's data unless somebody chose where it is.
+// sweep removes a peer's data unless the user chose its directory.
 func (r *Reach) sweep(dir string) error {
 	if r.PeerDir != "" {
 		return nil

@@ -13,9 +13,8 @@ import (
 	"qianma/loadtest/province"
 )
 
-// PhonesCommand is `qianma load phones`: what the display profile would ask,
-// for a generator that is not ours. It needs the person key, because a code is
-// asked for by its person's pseudonym.
+// PhonesCommand is `qianma load phones`. It prints the display profile's URLs for a third-party
+// load generator. It needs the person key, because a code is requested by the person's pseudonym.
 type PhonesCommand struct {
 	Count     int      `help:"Number of URLs." default:"20000"`
 	People    uint32   `help:"Number of people." default:"1000000"`
@@ -38,7 +37,7 @@ func (c *PhonesCommand) Validate() error {
 	return f.err()
 }
 
-// Run prints a URL on each line; a person is asked for at one node.
+// Run prints one URL a line. All of a person's requests go to the same node.
 func (c *PhonesCommand) Run(k *kong.Context) (err error) {
 	defer ending(k.Stderr, &err)
 	from := cmp.Or(c.Endpoints, c.Data)

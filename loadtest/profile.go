@@ -16,10 +16,9 @@ import (
 	"qianma/services/client"
 )
 
-// profileProcesses takes a CPU profile of every process of the province, and
-// of this one, over the middle of the run. Of several generators each takes its
-// own, and who started them takes the province's. The function it returns waits for
-// them; what could not be had is left out.
+// profileProcesses takes a CPU profile of this process and of every process of the province, over the
+// middle of the run. With several generators, each profiles itself and their parent profiles the
+// province. The returned function waits for the profiles. Profiles that cannot be fetched are omitted.
 func (c *RunCommand) profileProcesses(ctx context.Context, s System) func() {
 	if !c.Pprof || s.Endpoints == nil {
 		return func() {}

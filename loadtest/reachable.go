@@ -13,13 +13,11 @@ import (
 	"qianma/loadtest/province"
 )
 
-// knockMost is how long an endpoint may take to let somebody in. A busy one is no
-// slower: the kernel answers for it.
+// knockMost is the timeout for connecting to an endpoint. A busy server is no slower, because the kernel accepts for it.
 const knockMost = 3 * time.Second
 
-// reachable says of each carrier that is to be loaded whether anybody is there, in
-// each of the subsystems that the load is for. A run against nobody would be a row
-// of timeouts, with figures that are the generator's patience.
+// reachable checks that every selected carrier accepts connections in each subsystem that
+// the load needs. Otherwise the run would only measure the generator's own timeouts.
 func reachable(e *province.Endpoints, carriers, subsystems []string) error {
 	picked, err := e.Pick(carriers)
 	if err != nil {
@@ -40,10 +38,9 @@ func reachable(e *province.Endpoints, carriers, subsystems []string) error {
 	return errors.Join(absent...)
 }
 
-// knock is nil as soon as one of the endpoints lets us in, else why one of them did
-// not.
+// knock returns nil as soon as any endpoint accepts a connection, and otherwise one of the errors.
 func knock(bases []string) (why error) {
-	heard := make(chan error, len(bases)) // has room for those whom nobody waits for any more
+	heard := make(chan error, len(bases)) // buffered, so that dials that end after the return do not block
 	for _, base := range bases {
 		go func() {
 			defer crash.Guard()

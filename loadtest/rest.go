@@ -10,19 +10,17 @@ import (
 	"qianma/loadtest/cost"
 )
 
-// Between two tries of a search the system gets time for what the last one left
-// behind (compaction, checkpoints, what is owed to the other carrier): else a
-// rate is judged by the overload that was tried before it. Ours and the peers
-// get the same, and both may use it up: the wait is bounded.
+// Between two tries of a search, the system gets time to finish background work (compaction,
+// checkpoints, replication to the other carrier). Otherwise the previous try's overload
+// would count against the next rate. Qianma and its peers get the same bounded wait.
 const (
 	restMost  = 30 * time.Second
 	restLook  = time.Second
 	idleShare = .2 // of the machine; an idle province of 25 processes uses up to .14 of two cores
 )
 
-// Rest waits until the system's own processes have been nearly idle for one
-// look, and returns a note for the next try if they never were. What others load
-// too is never idle.
+// Rest waits until the system's processes have been nearly idle for one sampling interval. If they never
+// are, it returns a note for the next try. It does not wait for a shared system, which is never idle.
 func Rest(ctx context.Context, system System, shared bool) (note string, err error) {
 	if system.Processes == nil || shared {
 		return "", nil
@@ -49,7 +47,7 @@ func used(m *cost.Meter) (seconds float64) {
 	return seconds
 }
 
-// untilIdle looks until the share is small, but not for ever.
+// untilIdle samples the CPU share until it is below idleShare, at most looks times.
 func untilIdle(ctx context.Context, looks int, look func() (share float64, err error)) (note string, err error) {
 	var share float64
 	for range looks {

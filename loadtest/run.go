@@ -30,36 +30,36 @@ import (
 type System struct {
 	Name     string
 	Carriers []string
-	// Open makes a target; the run opens one and reading back another.
+	// Open makes a target. The run and the read-back each open their own.
 	Open      func(run string) (drive.Target, error)
 	Processes cost.Source         // nil: cannot be metered
-	Endpoints *province.Endpoints // nil: has no marks
+	Endpoints *province.Endpoints // nil: the system has no watermarks
 	Settings  map[string]any      // to be printed with the result
 	Notes     []string
 }
 
-// Options are a run.
+// Options configures a run.
 type Options struct {
 	profiles.Settings
 	System   System
 	Drive    drive.Config
 	Out      string // directory for result.json, report.html, ledger; empty: nothing is kept
-	ReadBack int    // people to look for afterwards; 0: all; below 0: none
+	ReadBack int    // people to read back afterwards; 0: all; below 0: none
 	Settle   time.Duration
 	Absent   time.Duration // how long a carrier may leave everything unanswered while it is read back; 0: absentMost
-	// Rest is called when all has been sent and before anything is read back,
-	// which takes the machine as a load does; it returns when ctx ends. May be nil.
+	// Rest, if not nil, is called between the load and the read-back, which also loads the
+	// machine. It must return when ctx ends.
 	Rest       func(ctx context.Context)
 	Objectives report.Objectives
 	Part       uint64 // of Parts generators
 	Parts      uint64
 	Start      time.Time         // common start of several generators; zero: now
 	TubeBase   uint64            // common to several generators; 0: from Start
-	Unmetered  bool              // somebody else meters the system
-	Shared     bool              // others write to the system too: its facts and what it still owes say nothing of this run
-	Command    string            // how the run was asked for, to be printed with the result; may be empty
+	Unmetered  bool              // another process meters the system
+	Shared     bool              // others write to the system too, so its fact count and backlog say nothing about this run
+	Command    string            // the command line, to be printed with the result; may be empty
 	Live       func(View)        // called once a second, may be nil
-	Say        func(text string) // a line about what happens now, may be nil
+	Say        func(text string) // prints a progress message, may be nil
 
 	// The following may be nil.
 	Begun    func(start time.Time)           // called before the first arrival, with the zero of the run's clock
@@ -69,7 +69,7 @@ type Options struct {
 	Progress func(share float64)             // see Reading
 }
 
-// View is what can be seen of a run while it lasts.
+// View is a snapshot of a run in progress.
 type View struct {
 	Second  int
 	Streams []*drive.Stream
@@ -82,8 +82,7 @@ type View struct {
 	Length   time.Duration // of the plan; 0: the run lasts as long as it takes
 }
 
-// Run makes one load run and audits it. What could not be written down is an
-// error beside the result.
+// Run makes one load run and audits it. If the files cannot be saved, it returns both the result and an error.
 func Run(ctx context.Context, o Options) (*report.Result, *ledger.Ledger, error) {
 	r, err := prepare(o)
 	if err != nil {
@@ -93,13 +92,13 @@ func Run(ctx context.Context, o Options) (*report.Result, *ledger.Ledger, error)
 	if err != nil {
 		return nil, nil, err
 	}
-	unread := r.check(ctx, res) // the report of the run is worth having all the same
+	unread := r.check(ctx, res) // the report is useful even if the read-back fails
 	res.Headline()
 	judge(res, o.Objectives)
 	return res, r.profile.Ledger, errors.Join(r.unkept, unread, r.publish(res))
 }
 
-// run is one run in the making.
+// run is the state of a run in progress.
 type run struct {
 	o       Options
 	start   time.Time
@@ -111,12 +110,11 @@ type run struct {
 	machine report.Machine
 	halted  bool
 	stopped []string // why a guard halted the run
-	unkept  error    // why the ledger is not on the disk: a full one costs the files, not the figures
+	unkept  error    // why the ledger was not saved; with a full disk, the figures are still reported
 }
 
-// crowded is how long phones and booths try for in a surge: as long as one request
-// may take. A crowd that waited for half a minute would still stand there long
-// after the surge, and no system that serves everybody could recover before it.
+// crowded is how long phones and booths keep trying in a surge: the timeout of one request. If they waited for half
+// a minute, their backlog would last long after the surge, and no system that serves everybody could recover sooner.
 const crowded = 5 * time.Second
 
 func prepare(o Options) (*run, error) {
@@ -139,7 +137,7 @@ func prepare(o Options) (*run, error) {
 	}
 	cfg := o.Drive
 	cfg.Warm = o.Warm
-	// Past capacity a refusal is an answer; elsewhere it is a wait.
+	// In the overload profiles a refusal is final. In the others, a refused request is retried.
 	cfg.KeepRefused = cfg.KeepRefused || (o.Profile != "surge" && o.Profile != "midnight")
 	if o.Profile == "surge" && cfg.Patience == 0 {
 		cfg.Patience = crowded
@@ -161,12 +159,11 @@ func prepare(o Options) (*run, error) {
 	return r, nil
 }
 
-// newDraw is an order for a run that was given none. It has 32 bits: a report's
-// reader may hold every number in a float.
+// newDraw returns a seed for the order of people, for a run without --draw. It has 32 bits,
+// because a program that reads the report may store every number as a float.
 func newDraw(seed, run uint64) uint64 { return max(1, population.Mix(seed, run)>>32) }
 
-// load runs the schedule to its end, keeps the ledger, which is what cannot be had
-// again, and writes down what it cost.
+// load runs the schedule to its end, saves the ledger, which cannot be recreated, and records the resource usage.
 func (r *run) load(ctx context.Context) (*report.Result, error) {
 	defer r.target.Close()
 	if err := r.prepareDevices(ctx); err != nil {
@@ -194,8 +191,8 @@ func (r *run) load(ctx context.Context) (*report.Result, error) {
 	return r.result(b), nil
 }
 
-// drive runs the driver on a thread of its own. The whole process gets a better
-// priority: the system it loads must not starve the clock that judges it.
+// drive runs the driver on its own thread. It raises the whole process's priority, so that
+// the system under load cannot starve the generator and distort its timing.
 func (r *run) drive(ctx context.Context) error {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
@@ -206,7 +203,7 @@ func (r *run) drive(ctx context.Context) error {
 	if r.start.IsZero() {
 		r.start = time.Now()
 	}
-	// Times that cross the wire are in milliseconds; the start must be one.
+	// Times on the wire are in milliseconds, so the start must be a whole millisecond.
 	r.start = r.start.Truncate(time.Millisecond)
 	r.profile.Begin(r.start)
 	if r.o.Begun != nil {
@@ -256,7 +253,7 @@ func (r *run) result(b *bill) *report.Result {
 	_, moments := r.watch.seen()
 	took := max(r.profile.Main.Plan.Duration(), r.driver.Ended())
 	if o.Drive.Closed > 0 || r.halted {
-		took = r.driver.Ended() // there is no plan to be held to, or no more of it was done
+		took = r.driver.Ended() // a closed loop has no plan, and a halted run did not finish its plan
 	}
 	res := &report.Result{
 		Profile: o.Profile, Target: o.System.Name, Start: r.start, Carriers: o.System.Carriers,
@@ -289,10 +286,10 @@ func (r *run) result(b *bill) *report.Result {
 	return res
 }
 
-// outsideShare is how much of the machine others may use before it is said.
+// outsideShare is the share of the machine's CPU that other processes may use before the report mentions it.
 const outsideShare = .05
 
-// outside says that somebody else was at work on the machine.
+// outside returns a note if unrelated processes used much of the machine's CPU.
 func outside(res *report.Result) string {
 	if res.OthersShare() < outsideShare {
 		return ""
@@ -300,16 +297,15 @@ func outside(res *report.Result) string {
 	return fmt.Sprintf("%.0f%% of the machine's processor time went to processes that are no part of this run", 100*res.OthersShare())
 }
 
-// invalidShare is how many arrivals in a hundred the generator may take up
-// late before its numbers say more about itself than about the system.
+// invalidShare is the share of arrivals that the generator may start late. Above it, the
+// figures describe the generator rather than the system.
 const invalidShare = .01
 
-// interrupted is why a run is invalid that somebody ended before its time.
+// interrupted is the reason given for a run that is invalid because it was stopped early.
 const interrupted = "the run was interrupted"
 
-// judge holds a result against the objectives. Of an interrupted run only those
-// tests were seen to show that were quick, or late already: that is no percentile
-// to be held to.
+// judge checks a result against the objectives. It skips the visibility objective for an interrupted run,
+// whose samples are biased: they include only tests that became visible quickly or were already late.
 func judge(res *report.Result, o report.Objectives) {
 	cut := o.Visible > 0 && slices.Contains(res.Invalid, interrupted)
 	if cut {
@@ -374,9 +370,8 @@ func (r *run) check(ctx context.Context, res *report.Result) error {
 	return noteUnread(Check(ctx, r.o.System, l, how, res), res, r.o.Out)
 }
 
-// noteUnread takes down in the result that its ledger could not be read back. That
-// nobody answers is no fault of the run's: its report then says so, and there is
-// no error.
+// noteUnread records in the result that the ledger could not be read back. A carrier that does not
+// answer is not the run's fault, so that case is only noted in the report and returns no error.
 func noteUnread(err error, res *report.Result, out string) error {
 	if err == nil {
 		return nil
@@ -392,10 +387,10 @@ func noteUnread(err error, res *report.Result, out string) error {
 	return err
 }
 
-// later says how a ledger that was kept is read back.
+// later returns a hint on how to read back a saved ledger.
 func later(out string) string { return "qianma load check " + out + " reads it back later" }
 
-// noteCut takes down where the ledger of an interrupted run is.
+// noteCut records in the result where the ledger of an interrupted run is.
 func noteCut(res *report.Result, out string) {
 	if out != "" {
 		res.Notes = append(res.Notes, "the run was interrupted and its ledger not read back: "+later(out))

@@ -9,29 +9,28 @@ import (
 	"qianma/loadtest/drive"
 )
 
-// Silent is that a carrier left every question unanswered for too long.
+// Silent is the error for a carrier that answered no request for too long.
 type Silent struct {
-	Carriers []string // that one, and those that had not answered for a while either
-	Asked    string   // what nobody answered there
+	Carriers []string // that carrier, and any others that had also stopped answering
+	Asked    string   // the subject of the unanswered requests: people or tubes
 	For      time.Duration
 }
 
-// Error says where.
+// Error names the carriers that did not answer.
 func (s *Silent) Error() string {
 	return fmt.Sprintf("nobody at %s answered any question about %s for %v; is the province up? `qianma up`",
 		strings.Join(s.Carriers, " and "), s.Asked, s.For.Round(time.Second))
 }
 
 const (
-	// absentMost is how long a carrier is waited for that answers nothing at all:
-	// longer than it takes to start one again.
+	// absentMost is how long to wait for a carrier that answers nothing. It is longer than a carrier's restart.
 	absentMost = 30 * time.Second
-	// absentSay is the part of the wait after which it is said that one waits.
+	// absentSay divides the wait: after the first tenth, a message says that the read-back is waiting.
 	absentSay = 10
 )
 
-// ear stands before a target that is read back, and hears whether each carrier
-// answers anything. Like a target it belongs to the driver's goroutine.
+// ear wraps a target during a read-back and detects carriers that answer nothing. Like any
+// target, it is used only by the driver's goroutine.
 type ear struct {
 	drive.Target
 	now    func() time.Duration
@@ -40,11 +39,11 @@ type ear struct {
 	say    func(string)
 	giveUp func()
 	quiet  map[place]quiet
-	silent *Silent // why it was given up
+	silent *Silent // why the read-back was abandoned
 }
 
-// place answers for itself: other processes of a carrier show people than tell
-// what is in a tube.
+// place is a carrier and a kind of request. Each is tracked separately, because different
+// processes answer requests about people and about tubes.
 type place struct {
 	carrier int
 	kind    drive.Kind
@@ -52,7 +51,7 @@ type place struct {
 
 // quiet is how long a place has not answered.
 type quiet struct {
-	since time.Duration // the first question after its last answer
+	since time.Duration // time of the first request after the last answer
 	said  bool
 }
 
@@ -69,7 +68,7 @@ func (e *ear) Start(op *drive.Op) {
 	e.Target.Start(op)
 }
 
-// Poll hands over what has ended, and hears it first.
+// Poll records each finished operation and then passes it to done.
 func (e *ear) Poll(wait time.Duration, done func(*drive.Op)) error {
 	return e.Target.Poll(wait, func(op *drive.Op) {
 		e.hear(op)
@@ -77,8 +76,7 @@ func (e *ear) Poll(wait time.Duration, done func(*drive.Op)) error {
 	})
 }
 
-// hear takes down the end of one try. A refusal is an answer: whoever refuses is
-// there, and will do better when it can.
+// hear records the end of one try. A refusal counts as an answer: the server is up, and may accept a retry.
 func (e *ear) hear(op *drive.Op) {
 	at := place{op.Carrier, op.Kind}
 	if answered(op) {
@@ -100,8 +98,7 @@ func (e *ear) hear(op *drive.Op) {
 	}
 }
 
-// quietWith names the carriers of which somebody has been told that they do not
-// answer such questions either.
+// quietWith returns at's carrier and the others that were already reported as not answering this kind of request.
 func (e *ear) quietWith(at place) (names []string) {
 	for i, name := range e.names {
 		if i == at.carrier || e.quiet[place{i, at.kind}].said {
@@ -111,7 +108,7 @@ func (e *ear) quietWith(at place) (names []string) {
 	return names
 }
 
-// answered says whether somebody answered the try, whatever was said.
+// answered reports whether a server answered the try, with any status.
 func answered(op *drive.Op) bool {
 	return op.Outcome == drive.OK || op.Outcome == drive.Refused || op.Outcome == drive.Rejected || op.Call.Status > 0
 }

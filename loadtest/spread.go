@@ -22,10 +22,10 @@ import (
 	"qianma/loadtest/report"
 )
 
-// mostGenerators are more than one machine has use for.
+// mostGenerators is the limit on --generators. It is more than one machine can use.
 const mostGenerators = 64
 
-// refuse notes what cannot be asked for together.
+// refuse records flags that conflict.
 func (c *RunCommand) refuse(f *faults) {
 	f.want(c.Generators >= 1 && c.Generators <= mostGenerators, "generators", c.Generators, fmt.Sprintf("from 1 to %d", mostGenerators))
 	f.want(c.Part < max(1, c.Parts), "part", c.Part, fmt.Sprintf("below the %d --parts: they count from 0", c.Parts))
@@ -40,7 +40,7 @@ func (c *RunCommand) refuse(f *faults) {
 	}
 }
 
-// share is what of n falls to this generator, where n is one each at least.
+// share returns this generator's part of n, which is at least 1 if n is positive.
 func (c *RunCommand) share(n int) int {
 	if n <= 0 || c.Parts <= 1 {
 		return n
@@ -51,8 +51,7 @@ func (c *RunCommand) share(n int) int {
 // kept are the files that a run leaves in its directory.
 var kept = []string{"result.json", "report.html", "ledger"}
 
-// emptied removes an earlier run's files from a directory, so that nothing of
-// it is taken for this run's.
+// emptied removes an earlier run's files from a directory, so that they are not mistaken for this run's.
 func emptied(dir string) error {
 	var errs []error
 	for _, name := range kept {
@@ -63,9 +62,8 @@ func emptied(dir string) error {
 	return errors.Join(errs...)
 }
 
-// spread makes the run with several generator processes, which begin at one
-// instant with their share each, and joins what they found. This process
-// meters the system and audits the joint ledger.
+// spread makes the run with several generator processes, which start at the same instant and share
+// the load, and merges their results. This process meters the system and audits the merged ledger.
 func (c *RunCommand) spread(ctx context.Context, o Options) (*report.Result, error) {
 	self, err := os.Executable()
 	if err != nil {
@@ -98,12 +96,12 @@ func (c *RunCommand) spread(ctx context.Context, o Options) (*report.Result, err
 	if err != nil {
 		return nil, err
 	}
-	var unkept error // a full disk costs the files, not the figures
+	var unkept error // with a full disk, the figures are still reported
 	if l != nil {
 		unkept = l.Save(filepath.Join(c.Out, "ledger"))
 	}
 	res.Machine = machine
-	res.Settings["command"] = o.Command // not that of a part, which nobody typed
+	res.Settings["command"] = o.Command // the user's command, not a child generator's
 	_, res.Seconds = watch.seen()
 	halted := ctx.Err() != nil
 	if ours != nil && l != nil && !halted {
@@ -153,32 +151,32 @@ func (c *RunCommand) children(ctx context.Context, self string, start time.Time,
 	return dirs, errors.Join(errs...)
 }
 
-// generate runs one generator, which judges nothing: only the joint result is.
+// generate runs one child generator. Only the merged result is judged, so the child gives no verdict.
 func generate(ctx context.Context, self string, args []string, said *relay) error {
 	cmd := exec.CommandContext(ctx, self, append([]string{"load", "run"}, args...)...)
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.WaitDelay = 2 * time.Minute
 	cmd.Stderr = said
-	// One that was interrupted and ended well has left a report that says so.
+	// An interrupted generator that exits cleanly has left a report that records the interruption.
 	if err := cmd.Run(); err != nil && (ctx.Err() == nil || cmd.ProcessState == nil || !cmd.ProcessState.Success()) {
 		return fmt.Errorf("%s ended with %w: %s", said.name, err, bytes.TrimSpace(said.last))
 	}
 	return nil
 }
 
-// relay passes on what a generator says, a line at a time, and keeps the end of
-// it for an error. Several may share a say: they take turns.
+// relay forwards a generator's stderr line by line, and keeps its tail for an error message.
+// Relays that share a say function also share the mutex.
 type relay struct {
 	one  *sync.Mutex
 	say  func(string)
 	name string
-	line []byte // that has not ended
+	line []byte // the unfinished line
 	last []byte
 }
 
 const relayKeeps = 4 << 10
 
-// Write takes what was said.
+// Write forwards the complete lines in p.
 func (r *relay) Write(p []byte) (int, error) {
 	r.last = append(r.last, p...)
 	r.last = r.last[max(0, len(r.last)-relayKeeps):]

@@ -8,14 +8,14 @@ import (
 	"qianma/loadtest/report"
 )
 
-// calm is what a second must look like to count as recovered.
+// calm is the highest p99 latency at which a second counts as recovered.
 const calm = 250.0 // ms, p99 of every stream
 
-// closing is the end of a run, in which the booths close all their tubes at one
-// moment: what the labs then report is no part of the calm after a surge.
+// closing is the last part of a run, in which all booths close their tubes at once. The
+// resulting burst of lab reports is left out when measuring recovery.
 const closing = time.Second
 
-// surge reads the height and the recovery out of the series.
+// surge computes the peak throughput and the recovery time from the per-second series.
 func (r *run) surge() *report.Surge {
 	c := r.profile.Cyc
 	out := &report.Surge{RecoveryS: -1, HeightPerS: map[string]float64{}}
@@ -46,15 +46,14 @@ func (r *run) surge() *report.Surge {
 	return out
 }
 
-// unserved is how many of a stream's arrivals were never answered well in the
-// crowd's patience, whatever became of them: refused, lost, timed out, or given
-// up by the generator before they were sent.
+// unserved returns how many of a stream's arrivals got no successful answer before their deadline,
+// for any reason: refused, lost, timed out, or dropped by the generator before they were sent.
 func unserved(s *drive.Stream, arrival drive.Kind) int64 {
 	t := s.Kinds[arrival]
 	return s.Units.Asked - (t.OK - t.Overdue)
 }
 
-// mean is what was done a second between two offsets.
+// mean returns the average units completed a second between two offsets.
 func mean(series []drive.Second, from, to time.Duration) float64 {
 	var sum, n float64
 	for _, s := range series {
@@ -69,8 +68,8 @@ func mean(series []drive.Second, from, to time.Duration) float64 {
 	return sum / n
 }
 
-// recovery is how many seconds after fall the first of an unbroken row of calm
-// seconds begins; -1 when the last of them is not calm.
+// recovery returns the seconds from fall to the start of the final unbroken run of calm
+// seconds, or -1 if the last second is not calm.
 func recovery(streams []*drive.Stream, fall, end time.Duration) float64 {
 	last := int((end - closing) / time.Second)
 	first := int(fall / time.Second)

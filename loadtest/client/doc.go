@@ -1,21 +1,16 @@
-// Package client sends HTTP/1.1 requests for next to nothing.
+// Package client sends HTTP/1.1 requests with very little CPU time.
 //
-// The generator shares its processors with the system it measures, so what a
-// request costs here is taken from the system's budget. A Loop is one
-// goroutine over epoll: one write and one read per request, no goroutine
-// switch, no allocation once warm. BenchmarkClients measures it against
-// net/http and against a goroutine for each connection.
+// The generator shares its processors with the system it measures, so the CPU time of a request here is lost to
+// the system. A Loop is one goroutine over epoll: one write and one read per request, no goroutine switch, no
+// allocation once warm. BenchmarkClients measures it against net/http and against a goroutine for each connection.
 //
-// Promises. A Call started is a Call reported, exactly once, from Poll. A Call
-// says whether any of it may have reached the server (Sent), because only
-// then is its outcome unknown. One request is in flight on a connection, never
-// more. Waiting calls, connections, buffers and times are bounded. Who waits for a
-// connection goes in turn, and once the first has waited for most of the timeout
-// the newest goes first.
+// Poll reports every started Call exactly once. Call.Sent says whether any of it may have reached
+// the server, because only then is its outcome unknown. A connection has at most one request in
+// flight. Waiting calls, connections, buffers and times are bounded. Calls wait for a connection
+// in FIFO order, and in LIFO order once the oldest has waited for most of the timeout.
 //
-// Refusals. It does not retry, does not follow redirects, does not speak HTTP/2
-// and knows no meaning of a status: those belong to the caller. A Loop is not
-// safe for concurrent use.
+// The package does not retry, follow redirects, speak HTTP/2 or interpret a status: those
+// are left to the caller. A Loop is not safe for concurrent use.
 package client
 
 import (
@@ -35,10 +30,10 @@ var (
 	ErrClosed    = errors.New("client: the loop is closed")
 )
 
-// UsualPerNode is how many connections a node gets where nothing is said.
+// UsualPerNode is the default number of connections to each node.
 const UsualPerNode = 1024
 
-// UsualTimeout is how long an answer may take where nothing is said.
+// UsualTimeout is the default timeout for an answer.
 const UsualTimeout = 5 * time.Second
 
 // Config bounds a Loop. The zero value has good defaults.
@@ -47,9 +42,9 @@ type Config struct {
 	Queue     int           // calls of one group that may wait for a connection; 0: 65536
 	Timeout   time.Duration // for an answer, and separately for a free connection; 0: 5 s
 	Down      time.Duration // how long a node that refused a connection is left alone; 0: 200 ms
-	Gather    time.Duration // answers this close together are taken up together; 0: each when it comes
+	Gather    time.Duration // answers within this window are read in one batch; 0: no batching
 	MaxAnswer int           // bytes of an answer, headers included; 0: 8 MiB
-	Spread    bool          // nodes take turns, whatever an answer says of who leads
+	Spread    bool          // use round robin, even if answers name a leader
 	TLS       *tls.Config   // for https:// nodes; nil: they are refused. No session is resumed.
 	Reconnect bool          // every call has a new connection
 }
@@ -80,9 +75,9 @@ type Call struct {
 	Path []byte // with the query
 	Key  []byte // Idempotency-Key; empty: none
 	Type string // Content-Type of the body
-	Pass string // of whoever asks; empty: none
+	Pass string // the caller's access token; empty: none
 	Body []byte
-	Home uint32 // above 0: the node that this stands for, modulo their number, comes first; 0: they take turns
+	Home uint32 // above 0: prefer the node with this index, modulo the number of nodes; 0: round robin
 	Tag  any    // the caller's own
 
 	AuthScheme string // of Pass; empty: Bearer
@@ -91,11 +86,11 @@ type Call struct {
 
 	Err        error
 	Status     int
-	RetryAfter time.Duration // as the answer says; -1: it does not say
+	RetryAfter time.Duration // from the Retry-After header; -1: absent
 	Answer     []byte        // the body; valid until the caller's function returns
 	Sent       bool          // some of it may have reached the server
 	SentAt     time.Duration // when the first byte was handed over, on the Loop's clock
-	EndedAt    time.Duration // when the answer was whole, or given up
+	EndedAt    time.Duration // when the answer was complete, or the call failed
 
 	group     *Group
 	node      *node // last one tried

@@ -1,7 +1,7 @@
 package client
 
-// list is a queue of calls that lets one in the middle go. The links live in
-// the calls, so that queueing allocates nothing; a call is in one list at most.
+// list is a queue of calls that supports removal from the middle. The links live in the
+// calls, so that queueing allocates nothing; a call is in one list at most.
 type list struct {
 	head, tail *Call
 	n          int

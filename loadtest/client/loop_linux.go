@@ -16,7 +16,7 @@ import (
 	"qianma/loadtest/internal/epoll"
 )
 
-// Loop owns its connections. Make one with Open; only Poll moves it.
+// Loop owns its connections. Make one with Open. It makes progress only during Poll.
 type Loop struct {
 	cfg    Config
 	poller *epoll.Poller
@@ -26,7 +26,7 @@ type Loop struct {
 	groups []*Group
 	flight list // sent or connecting, oldest first
 	ready  []*Call
-	sweep  time.Duration // when calls are next looked over for their deadlines
+	sweep  time.Duration // time of the next check for expired calls
 	pacing pacing
 	done   func(*Call)
 	closed bool
@@ -37,7 +37,7 @@ type Group struct {
 	loop  *Loop
 	nodes []*node
 	turn  int
-	first *node // where calls go while it has room: who leads, as answers say; nil: in turn
+	first *node // the leader that answers name, preferred for writes; nil: round robin
 	wait  list  // for a free connection, oldest first
 }
 
@@ -50,11 +50,11 @@ type node struct {
 	idle   []*conn // last used on top: few connections stay warm
 	open   int
 	down   time.Duration // not tried before this moment
-	told   time.Duration // when it last answered, or was first asked after that
+	told   time.Duration // when it last answered, or got a call while idle
 }
 
-// lapse is how long a node may leave calls without a single answer before it
-// is taken to hang. A busy node answers some all the time, however late each.
+// lapse is how long a node with calls in flight may answer none before it counts as hung. A
+// busy node keeps answering some calls, however late.
 const lapse = 500 * time.Millisecond
 
 // up says whether the node may be tried: it is not down, and does not hang.
@@ -87,7 +87,7 @@ func Open(cfg Config) (*Loop, error) {
 // Now is the Loop's clock: monotonic time since Open.
 func (l *Loop) Now() time.Duration { return time.Since(l.began) }
 
-// Since is an instant on the Loop's clock.
+// Since converts t to the Loop's clock.
 func (l *Loop) Since(t time.Time) time.Duration { return t.Sub(l.began) }
 
 // Group names the nodes of a group by their base addresses, such as "https://host:port/prefix".
@@ -144,10 +144,9 @@ func (g *Group) Up() bool {
 // Waiting is how many calls wait for a connection.
 func (g *Group) Waiting() int { return g.wait.n }
 
-// next takes who waits out: the first, as long as nobody has waited for four fifths
-// of the timeout, and beyond that the newest. It is what a server does that has a
-// connection for every caller (cluster/web, gate): sent in turn, each would be sent
-// just when its caller gives up, and nobody would be answered in time.
+// next dequeues a waiting call: the oldest, or the newest once the oldest has waited for four fifths
+// of the timeout. The servers' admission gate (cluster/web) does the same. In strict FIFO order under
+// overload, each call would be sent just as its caller gives up, and none would be answered in time.
 func (g *Group) next(now, timeout time.Duration) *Call {
 	if g.wait.head.deadline-now > timeout/5 {
 		return g.wait.shift()
@@ -177,10 +176,9 @@ func (l *Loop) Start(g *Group, c *Call) {
 	}
 }
 
-// dispatch gives the call a connection, if there is one for it. The call's home
-// comes first, and the leader of a write where answers name one, because any
-// other node would hand the call on to it; else nodes take turns, so a node that
-// came back is found without a probe.
+// dispatch gives the call a connection, if one is available. It prefers the call's home node
+// or, for a write, the leader that answers name, because any other node would forward the
+// call. Otherwise it uses round robin, which finds a recovered node without a probe.
 func (l *Loop) dispatch(c *Call, now time.Duration) bool {
 	g := c.group
 	usable := g.usable(c.node, now)
@@ -217,8 +215,7 @@ func (l *Loop) carry(n *node, c *Call, now time.Duration) bool {
 	return true
 }
 
-// follow notes which node an answer calls the leader. One that is none of the
-// group's, under that name, is nobody we can reach.
+// follow records the leader that an answer names. It ignores an address that is not in the group, as unreachable.
 func (g *Group) follow(leader []byte) {
 	_, at, _ := bytes.Cut(leader, []byte("://"))
 	if g.first != nil && string(at) == g.first.host {
@@ -252,8 +249,7 @@ func pop(s *[]*conn) *conn {
 	return c
 }
 
-// dial opens a connection and puts the call on it; the request leaves once the
-// connection stands.
+// dial opens a connection for the call. The request is sent once the connection is established.
 func (l *Loop) dial(n *node, c *Call, now time.Duration) {
 	c.node, c.deadline = n, now+l.cfg.Timeout
 	cn, err := l.socket(n)
@@ -306,7 +302,7 @@ func (l *Loop) watch(cn *conn, wants uint32) {
 	}
 }
 
-// send writes the call on a connection that stands.
+// send writes the call on an established connection.
 func (l *Loop) send(cn *conn, c *Call, now time.Duration) {
 	c.node, c.Sent, c.SentAt, c.deadline = cn.node, true, now, now+l.cfg.Timeout
 	cn.call = c
@@ -472,7 +468,7 @@ func (l *Loop) receive(cn *conn) {
 }
 
 func (l *Loop) understand(cn *conn, ended bool) {
-	if cn.call == nil { // an idle connection was closed, or speaks unasked
+	if cn.call == nil { // an idle connection was closed, or received unsolicited data
 		l.drop(cn, nil)
 		return
 	}
@@ -516,7 +512,7 @@ func (l *Loop) finish(cn *conn, a *answer, last bool) {
 	l.done(c)
 }
 
-// rest puts a connection to its next call, or to sleep.
+// rest gives a connection to the next waiting call, or returns it to the idle pool.
 func (l *Loop) rest(cn *conn, now time.Duration) {
 	for _, g := range l.groups {
 		if g.wait.n > 0 && slices.Contains(g.nodes, cn.node) {
@@ -530,9 +526,8 @@ func (l *Loop) rest(cn *conn, now time.Duration) {
 	}
 }
 
-// expire ends what has waited too long. Calls in flight are in the order in
-// which they were sent, and all have the same time, so the first one that is
-// still young ends the walk.
+// expire fails the calls whose deadline has passed. Calls in flight are in the order of
+// sending and have the same timeout, so the scan stops at the first unexpired call.
 func (l *Loop) expire(now time.Duration) {
 	for c := l.flight.head; c != nil && c.deadline <= now; c = l.flight.head {
 		cn := l.carrying(c)
@@ -556,8 +551,8 @@ func (l *Loop) expire(now time.Duration) {
 	}
 }
 
-// dispatchable says whether a waiting call could have a connection: one that
-// was lost leaves room that no answer will announce.
+// dispatchable reports whether a waiting call could get a connection. A lost connection
+// frees a slot without an answer that would trigger the next call.
 func (l *Loop) dispatchable(g *Group, now time.Duration) bool {
 	return slices.ContainsFunc(g.nodes, func(n *node) bool {
 		return n.down <= now && (len(n.idle) > 0 || n.open < l.cfg.PerNode)

@@ -58,15 +58,15 @@ type answer struct {
 	status     int
 	retryAfter time.Duration
 	body       []byte
-	leader     []byte // the node that later writes should go to; empty: not said
-	last       bool   // the server closes the connection behind it
+	leader     []byte // the node that later writes should go to; empty: not given
+	last       bool   // the server closes the connection after this answer
 }
 
 type progress int
 
 const (
-	more  progress = iota // not whole yet
-	whole                 // an answer, and nothing behind it
+	more  progress = iota // incomplete
+	whole                 // a complete answer, with no bytes after it
 	bad                   // not an answer
 )
 
@@ -122,8 +122,7 @@ func short(ended bool) progress {
 	return more
 }
 
-// exact refuses bytes behind an answer: with one request in flight they
-// cannot be anybody's.
+// exact rejects bytes after an answer: with one request in flight, they cannot belong to another request.
 func exact(ok bool) progress {
 	if ok {
 		return whole
@@ -198,18 +197,18 @@ var (
 
 type head struct {
 	status     int
-	length     int // -1: not said
+	length     int // -1: no Content-Length
 	chunked    bool
 	close      bool
 	retryAfter time.Duration
-	leader     []byte // who leads, as a base address; empty: not said
+	leader     []byte // the leader's base address; empty: not given
 }
 
 // parseHead reads the status line and the five headers that matter here.
 // Every line of p ends in CRLF.
 func parseHead(p []byte) (head, bool) {
 	h := head{length: -1, retryAfter: -1}
-	// "HTTP/1.1 200": the reason behind it may be missing.
+	// "HTTP/1.1 200": the reason phrase may be missing.
 	if len(p) < 14 || string(p[:7]) != "HTTP/1." || p[8] != ' ' {
 		return h, false
 	}
@@ -223,7 +222,7 @@ func parseHead(p []byte) (head, bool) {
 	}
 	first := bytes.Index(p, crlf)
 	if bytes.IndexByte(p[:first], '\n') >= 0 {
-		return h, false // a line that others would read as two
+		return h, false // a bare LF, which other parsers would read as a line break
 	}
 	for p = p[first+2:]; len(p) > 0; {
 		end := bytes.Index(p, crlf)

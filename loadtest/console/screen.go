@@ -1,4 +1,4 @@
-// Package console is how drills, load runs and the tour speak in a terminal: events that
+// Package console formats the terminal output of drills, load runs and the tour: events that
 // scroll, a live block below them, and a table of objectives at the end.
 //
 // Where the output is not a terminal, it writes plain lines without escape sequences.

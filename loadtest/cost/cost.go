@@ -1,10 +1,8 @@
-// Package cost reads from the operating system what a run costs: processor
-// time, memory and disk traffic, by role.
+// Package cost reads from the operating system what a run costs: processor time, memory and disk traffic, by role.
 //
-// It believes /proc and nothing that a process says of itself. A process that
-// dies and comes back during the run is counted with both lives, as far as the
-// last sample saw the first one. What it cannot read it leaves out and says
-// so; it never guesses. A Meter is not safe for concurrent use.
+// It uses only /proc, never a process's own metrics. If a process restarts during the run,
+// both instances count, the first up to its last sample. Values that cannot be read are
+// reported as missing, never estimated. A Meter is not safe for concurrent use.
 package cost
 
 import (
@@ -24,10 +22,9 @@ type Process struct {
 	Name string
 	Role string // processes of one role are added up
 	PID  int
-	Tree bool // with everything below it
-	// Parent: it starts others that are metered by themselves. The kernel adds
-	// what a child has written to its parent's account once that has reaped it,
-	// and of such a process only what its own threads wrote counts.
+	Tree bool // include its descendants
+	// Parent marks a process whose children are metered separately. The kernel adds a reaped child's
+	// written bytes to its parent's counters, so only the writes of the parent's own threads are counted.
 	Parent bool
 }
 
@@ -49,7 +46,7 @@ type Usage struct {
 type Meter struct {
 	source Source
 	lives  map[int]*life
-	spent  map[string]*Usage // of lives that are over
+	spent  map[string]*Usage // usage of processes that have exited
 	began  machine
 	last   machine
 	mute   bool // some disk counter could not be read
@@ -81,10 +78,9 @@ func Begin(source Source) (*Meter, error) {
 	return m, nil
 }
 
-// Sample takes another reading. When the source fails, whom it names all the same
-// is read, and everybody else is neither dead nor new for it. Of a process that is killed, what it used
-// after the last reading is lost; of one that is started, what it used before
-// the source names it is counted once it does.
+// Sample takes another reading. If the source fails, the processes that it still returned
+// are read, and the others are left unchanged. A killed process's usage since the last
+// reading is lost. A new process's usage is counted in full once the source lists it.
 func (m *Meter) Sample() error { return m.sample(true) }
 
 func (m *Meter) sample(fresh bool) error {
@@ -174,8 +170,7 @@ func (m *Meter) Usage() []Usage {
 	return out
 }
 
-// Machine is the processor time that the whole machine was busy for, whoever
-// used it: what the roles add up to must not be far below it.
+// Machine returns the busy CPU time of the whole machine. The sum over the roles should not be far below it.
 func (m *Meter) Machine() time.Duration { return m.last.busy - m.began.busy }
 
 func (m *Meter) read(p Process) (reading, error) {
@@ -186,7 +181,7 @@ func (m *Meter) read(p Process) (reading, error) {
 		}
 		return r, err
 	}
-	// What a reaped child wrote is in the account of its parent, and so in the sum.
+	// A reaped child's writes are in its parent's counters, so the sum includes them.
 	all, err := tree(p.PID)
 	if err != nil {
 		return reading{}, err
@@ -204,7 +199,7 @@ func (m *Meter) read(p Process) (reading, error) {
 		sum.written += r.written
 		sum.read += r.read
 		sum.rss += r.rss
-		sum.peak += r.rss // peaks of children do not coincide; their sum would flatter nobody
+		sum.peak += r.rss // the children's peaks do not coincide, so their sum would overstate the peak
 	}
 	return sum, nil
 }
@@ -236,9 +231,8 @@ func (m *Meter) readOne(pid int) (reading, error) {
 	return r, nil
 }
 
-// byThreads is what the threads that a process has now have written. Of one that
-// has ended nothing is left here, but Go ends a thread only with a goroutine
-// that was bound to it.
+// byThreads returns the bytes written by a process's current threads. It misses threads that
+// have exited, but Go ends a thread only when a goroutine that is locked to it exits.
 func byThreads(pid int) (written int64, err error) {
 	dir := "/proc/" + strconv.Itoa(pid) + "/task"
 	threads, err := os.ReadDir(dir)
@@ -259,7 +253,7 @@ func byThreads(pid int) (written int64, err error) {
 	return written, nil
 }
 
-// gone makes the two errors of a process that has just died one.
+// gone maps "no such process" to os.ErrNotExist, so that callers check one error for a process that has just exited.
 func gone(err error) error {
 	if strings.Contains(err.Error(), "no such process") {
 		return os.ErrNotExist

@@ -52,8 +52,7 @@ func Supervisor(data string) Source {
 	}
 }
 
-// Every asks a source at most once in a period and repeats its last answer in
-// between: asking costs the supervisor too.
+// Every caches a source's answer for a period, because listing the processes costs the supervisor CPU time too.
 func Every(period time.Duration, s Source) Source {
 	var last []Process
 	var at time.Time
@@ -72,7 +71,7 @@ func Every(period time.Duration, s Source) Source {
 // Self is the generator.
 func Self() Process { return Process{Name: "generator", Role: Generator, PID: os.Getpid()} }
 
-// Generator is the role of whoever makes the load.
+// Generator is the role of the load generator's processes.
 const Generator = "generator"
 
 // Proxy is the role of a carrier's reverse proxy.

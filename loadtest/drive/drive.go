@@ -1,16 +1,12 @@
-// Package drive makes operations happen when a schedule says so.
+// Package drive starts operations at the times that a schedule gives.
 //
-// A Driver is one goroutine that owns the schedule, the clock, the retries and
-// the counting; a Target does the operations. Promises: an operation starts at
-// its time whether or not earlier ones have ended; its response time counts
-// from the time at which it should have started, through every retry; what the
-// generator could not take up in time is counted against the generator. A
-// write that may have been done is tried again with the same key until it is
-// known or given up, and is then unknown, never failed. What is in flight, what
-// waits and how often a thing is tried are all bounded.
+// A Driver is one goroutine that owns the schedule, the clock, the retries and the counters; a Target performs
+// the operations. An operation starts on time whether or not earlier operations have ended. Its response time
+// counts from its intended start, through every retry. Arrivals that the generator starts late count against
+// the generator. A write that may have been applied is retried with the same key; if the driver gives up, its
+// outcome is unknown, never failed. Operations in flight, waiting operations and retries are all bounded.
 //
-// It knows nothing of what operations mean: profiles say what to do at an
-// arrival and at an end.
+// The package does not know what operations mean: profiles decide what happens at an arrival and at a completion.
 package drive
 
 import (
@@ -26,14 +22,14 @@ import (
 
 // Config bounds a run. The zero value has good defaults.
 type Config struct {
-	Tries       int              // of one operation at most; 0: 8
+	Tries       int              // most tries of one operation; 0: 8
 	Patience    time.Duration    // from the intended start until an operation is given up; 0: 30 s
 	Backoff     time.Duration    // before the second try, doubled each time up to 1 s; 0: 20 ms
-	KeepRefused bool             // a refusal is tried again too
-	Open        int              // units in flight and waiting at most, and 64 operations at least; 0: 100,000
-	Drain       time.Duration    // after the last arrival, for what is still open; 0: 60 s
-	Warm        time.Duration    // what was to start earlier is in no percentile; it counts otherwise
-	Quantum     time.Duration    // arrivals this close together are made together; 0: 1 ms
+	KeepRefused bool             // retry refused operations too
+	Open        int              // most units in flight or waiting, but at least 64 operations; 0: 100,000
+	Drain       time.Duration    // wait for open operations after the last arrival; 0: 60 s
+	Warm        time.Duration    // operations due before this are counted, but left out of percentiles
+	Quantum     time.Duration    // arrivals within this window start together; 0: 1 ms
 	Closed      int              // above 0: no schedule; this many operations are kept in flight
 	Tick        func(second int) // called once a second, may be nil
 	Carriers    int              // of the target; 0: streams have no ByCarrier
@@ -54,11 +50,10 @@ type Stream struct {
 	Name   string
 	Unit   string        // "tests", "displays"
 	Weight int           // units in one arrival; 0: 1
-	Most   int64         // units after which the stream is over whatever its plan says; 0: no bound
+	Most   int64         // the stream ends after this many units, whatever its plan says; 0: no limit
 	Plan   schedule.Plan // for reports
 	Times  *schedule.Schedule
-	// Arrive does what is due at an arrival. It must call Count at once or
-	// when the operation ends.
+	// Arrive starts the work of one arrival. It must call Count at once or when the operation ends.
 	Arrive func(at time.Duration)
 
 	Units   Units
@@ -82,9 +77,8 @@ type Stream struct {
 
 func (s *Stream) weight() int64 { return int64(max(1, s.Weight)) }
 
-// Grace is how long after the end of its plan a stream's answers still come in
-// time: a system that keeps up has something in flight when the last arrival
-// comes, and one that does not has more.
+// Grace is how long after the end of its plan a stream's answers still count as in time. Even a system that
+// keeps up has some requests in flight at the last arrival, whereas an overloaded system has a longer backlog.
 const Grace = 500 * time.Millisecond
 
 // Driver runs streams against a target. Make one with New.
@@ -101,8 +95,8 @@ type Driver struct {
 	Pace    Pace
 	ended   time.Duration // when the last operation that counts ended
 	halted  bool
-	left    bool          // nobody waits for answers any longer
-	cut     time.Duration // when somebody interrupted the run; 0: nobody did
+	left    bool          // draining is over: the driver no longer waits for answers
+	cut     time.Duration // when the run was interrupted; 0: it was not
 }
 
 // New returns a driver that has not begun.
@@ -110,7 +104,7 @@ func New(cfg Config, t Target) *Driver {
 	return &Driver{cfg: cfg.withDefaults(), target: t, Pace: Pace{Lag: hist.New()}}
 }
 
-// Config is what the driver goes by, its defaults included.
+// Config returns the driver's configuration, with defaults filled in.
 func (d *Driver) Config() Config { return d.cfg }
 
 // Add adds a stream before Run.
@@ -122,7 +116,7 @@ func (d *Driver) Add(s *Stream) {
 	d.streams = append(d.streams, s)
 }
 
-// Streams lists them.
+// Streams returns the streams that were added.
 func (d *Driver) Streams() []*Stream { return d.streams }
 
 // Now is the run's clock.
@@ -135,8 +129,7 @@ func (d *Driver) Wall(at time.Duration) int64 { return d.start.Add(at).UnixMilli
 // interrupted if that was later.
 func (d *Driver) Ended() time.Duration { return max(d.ended, d.cut) }
 
-// Interrupted says whether somebody ended the run before its time. What was open
-// then says nothing of the system.
+// Interrupted reports whether the run was cancelled early. Operations that were open then say nothing about the system.
 func (d *Driver) Interrupted() bool { return d.cut > 0 }
 
 // Open is how many operations are in flight, waiting, or between two tries.
@@ -153,7 +146,7 @@ func (d *Driver) Halted() bool { return d.halted }
 // Abandoned reports whether the time for draining is over, so that no further operation may start.
 func (d *Driver) Abandoned() bool { return d.left }
 
-// Halt ends the arrivals early; what is open is drained.
+// Halt ends the arrivals early. Open operations are drained.
 func (d *Driver) Halt() {
 	for _, s := range d.streams {
 		s.over = true
@@ -161,7 +154,7 @@ func (d *Driver) Halt() {
 	d.halted = true
 }
 
-// EndPlans ends the arrivals as if every plan had been written to end now. What is open is drained.
+// EndPlans ends the arrivals as if every plan had been written to end now. Open operations are drained.
 func (d *Driver) EndPlans() {
 	for _, s := range d.streams {
 		if !s.over {
@@ -170,14 +163,13 @@ func (d *Driver) EndPlans() {
 	}
 }
 
-// hurry bounds the draining once somebody has interrupted the run. It is enough for a request
-// to find that its node is dead, and to be answered by another.
+// hurry bounds the draining after an interruption. It is long enough for a request to find
+// that its node is dead, and to be answered by another node.
 const hurry = 10 * time.Second
 
-// Run walks the schedules to their end and drains. The streams' clocks count
-// from start, which may be a little ahead. flush is called when the last
-// arrival has been taken up, and again as long as it returns true once
-// everything has ended: it may start what was held back.
+// Run follows the schedules to their end and drains. The streams' clocks count from start, which
+// may be slightly in the future. flush may start operations that were held back. It is called
+// after the last arrival, and again whenever all operations have ended, until it returns false.
 func (d *Driver) Run(ctx context.Context, start time.Time, flush func() bool) error {
 	d.start = start
 	d.target.Begin(start)
@@ -229,7 +221,7 @@ func (d *Driver) Run(ctx context.Context, start time.Time, flush func() bool) er
 	}
 }
 
-// arrivals takes up what is due and says when the next one is.
+// arrivals starts the arrivals that are due, and returns the time of the next arrival.
 func (d *Driver) arrivals(now time.Duration) (next time.Duration, more bool) {
 	if d.cfg.Closed > 0 {
 		return d.refill(now)
@@ -248,7 +240,7 @@ func (d *Driver) arrivals(now time.Duration) (next time.Duration, more bool) {
 	return next, more
 }
 
-// clock takes down what of each stream came in time.
+// clock records each stream's InTime once its grace period is over.
 func (d *Driver) clock(now time.Duration) {
 	for _, s := range d.streams {
 		if !s.timed && now > s.Plan.Duration()+Grace {
@@ -257,7 +249,7 @@ func (d *Driver) clock(now time.Duration) {
 	}
 }
 
-// fewest operations may be open however many units each of them is.
+// fewest is how many operations may always be open, however many units each has.
 const fewest = 64
 
 func (d *Driver) take(s *Stream, now time.Duration) {
@@ -317,8 +309,7 @@ func (d *Driver) Op(k Kind, carrier int) *Op {
 	return op
 }
 
-// Go starts an operation on behalf of a stream; done is called once, when it
-// has ended for good.
+// Go starts an operation for a stream. done is called once, after the last try.
 func (d *Driver) Go(s *Stream, op *Op, intended time.Duration, done func(*Op)) {
 	op.stream, op.Intended, op.done = s, intended, done
 	s.Kinds[op.Kind].Started++
@@ -339,7 +330,7 @@ func (d *Driver) try(op *Op) {
 	d.target.Start(op)
 }
 
-// finished judges the end of one try.
+// finished handles the end of one try: it schedules a retry or completes the operation.
 func (d *Driver) finished(op *Op) {
 	if op.stream != nil {
 		op.stream.Kinds[op.Kind].tried(op)
@@ -353,7 +344,7 @@ func (d *Driver) finished(op *Op) {
 		return
 	}
 	if op.perhaps && op.Outcome != OK {
-		op.Outcome = Unknown // some earlier try may have been done
+		op.Outcome = Unknown // an earlier try may have been applied
 	}
 	d.open--
 	d.count(op)
@@ -381,8 +372,8 @@ func (d *Driver) count(op *Op) {
 	}
 }
 
-// again decides whether a try is followed by another, and moves the operation
-// to the next carrier when this one's nodes have all had their turn.
+// again decides whether to retry, and after how long. It moves the operation to the next
+// carrier once all nodes of the current carrier have been tried.
 func (d *Driver) again(op *Op) (time.Duration, bool) {
 	switch op.Outcome {
 	case OK, Rejected, Dropped:
@@ -422,25 +413,25 @@ func (d *Driver) again(op *Op) (time.Duration, bool) {
 	return wait, true
 }
 
-// abandon ends the run with what never answered counted as unknown: drain is
-// over, and whoever waits for it must be told.
+// abandon ends the run when the time for draining is over. Unanswered operations count as
+// unknown, and their callbacks are still called.
 func (d *Driver) abandon() error {
 	d.halted, d.left = true, true
-	d.wake.run(1 << 62) // what waits for its next try must end too
+	d.wake.run(1 << 62) // operations that wait for a retry must end too
 	return d.target.Close()
 }
 
 // After calls fn later, from the driver's own goroutine.
 func (d *Driver) After(wait time.Duration, fn func()) {
 	d.seq++
-	at := wait // before Run, from the start
+	at := wait // before Run, wait counts from the start of the run
 	if !d.start.IsZero() {
 		at += d.Now()
 	}
 	heap.Push(&d.wake, timer{at, d.seq, fn})
 }
 
-// tick closes the seconds that are over.
+// tick appends each completed second to the streams' series.
 func (d *Driver) tick(now time.Duration) {
 	for now >= time.Duration(d.second+1)*time.Second {
 		for _, s := range d.streams {
@@ -453,7 +444,7 @@ func (d *Driver) tick(now time.Duration) {
 	}
 }
 
-// answered takes down for its second an operation that went well.
+// answered records a successful operation in the current second.
 func (s *Stream) answered(op *Op) {
 	if s.windows[op.Kind] == nil {
 		s.windows[op.Kind] = hist.New()
@@ -463,7 +454,7 @@ func (s *Stream) answered(op *Op) {
 	case op.Kind == Display && op.View.Stale:
 		s.old++
 		s.countAt(op.Carrier, answers{all: 1, old: 1})
-	case op.Kind != Report && op.Kind != ReportBatch: // results follow from what arrived
+	case op.Kind != Report && op.Kind != ReportBatch: // lab results are not arrivals of their own
 		taken := op.rows() - int64(len(op.Row))
 		s.served += taken
 		s.countAt(op.Carrier, answers{all: taken})
@@ -477,8 +468,8 @@ func (s *Stream) countAt(carrier int, more answers) {
 	}
 }
 
-// slowest is a percentile of the kind of which it is worst: results are few,
-// and registrations must not be judged with theirs among them.
+// slowest returns the highest q-quantile among the kinds of operation. Lab results are few,
+// so the kinds are kept apart and results do not distort the quantile of registrations.
 func (s *Stream) slowest(q float64) float64 {
 	var most time.Duration
 	for _, w := range s.windows {
@@ -523,7 +514,7 @@ type timer struct {
 	fn  func()
 }
 
-// timers is a heap by time, then by order of asking.
+// timers is a heap ordered by time, then by order of creation.
 type timers []timer
 
 func (t timers) Len() int { return len(t) }

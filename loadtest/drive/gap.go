@@ -8,27 +8,27 @@ import (
 
 // Gap is a time in which no write of one carrier's clients was acknowledged.
 type Gap struct {
-	Carrier int           // index: where the clients go first
+	Carrier int           // index of the clients' home carrier
 	From    time.Duration // on the run's clock
 	For     time.Duration
 }
 
-// gapsKept is how many a run remembers, the longest ones.
+// gapsKept is how many of the longest gaps a stream keeps.
 const gapsKept = 5
 
-// gaps finds them in the order of acknowledgements.
+// gaps finds the longest gaps as acknowledgements arrive.
 type gaps struct {
-	last    map[int]time.Duration // acknowledgement, by carrier
+	last    map[int]time.Duration // time of the last acknowledgement, by carrier
 	longest []Gap
 }
 
-// acknowledged takes down a write. The time before the first one is a gap too.
+// acknowledged records an acknowledged write. The time before the first write is a gap too.
 func (g *gaps) acknowledged(carrier int, at time.Duration) {
 	if g.last == nil {
 		g.last = map[int]time.Duration{}
 	}
 	from := g.last[carrier]
-	if at <= from { // answers may be taken up out of their order
+	if at <= from { // answers may be processed out of order
 		return
 	}
 	g.last[carrier] = at

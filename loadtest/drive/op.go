@@ -51,11 +51,11 @@ type Outcome uint8
 // The outcomes.
 const (
 	OK       Outcome = iota
-	Refused          // the system said not now: nothing was done
-	Rejected         // the system said no: nothing was done, and asking again is no use
+	Refused          // temporary refusal: nothing was done
+	Rejected         // permanent refusal: nothing was done, and a retry would not help
 	NotSent          // it never reached the system
 	Unknown          // it may have been done
-	Dropped          // the generator's own bound was met
+	Dropped          // a limit of the generator itself was reached
 )
 
 var outcomeNames = [...]string{"ok", "refused", "rejected", "not_sent", "unknown", "dropped"}
@@ -70,18 +70,18 @@ type View struct {
 	Status  string // of the newest test, or of a tube
 	Swabs   int    // in a tube
 	Stale   bool
-	// Borrowed: no middle store of the carrier that was asked had a part in the code.
+	// Borrowed reports that the code did not come from a middle store of the carrier that was asked.
 	Borrowed bool
 	// RefreshAfter is when the phone should ask again. It is read only for an Op that holds back.
 	RefreshAfter time.Duration
 }
 
-// Op is one operation from its intention to its end. A target fills in the
-// second half. Ops are used again; nobody may hold one after its end.
+// Op is one operation, from its intended start to its end. A target fills in the second half
+// of the fields. Ops are reused, so callers must not keep an Op after it has ended.
 type Op struct {
 	Kind      Kind
-	Carrier   int    // index: where it goes now
-	Home      int    // where it goes first
+	Carrier   int    // index of the carrier of the current try
+	Home      int    // index of the carrier of the first try
 	Key       uint64 // of the idempotency key; 0: none
 	Samples   []Sample
 	Results   []Result
@@ -99,7 +99,7 @@ type Op struct {
 
 	Intended time.Duration // when it should have started, on the run's clock
 	First    time.Duration // when it was first handed to the network; 0: never
-	Tried    time.Duration // when the last try was
+	Tried    time.Duration // when the last try was sent
 	Ended    time.Duration
 	Tries    int
 
@@ -107,7 +107,7 @@ type Op struct {
 	Code       string        // why not OK; KeptConflict if the row was kept all the same
 	RetryAfter time.Duration // -1: the answer did not say
 	Sent       bool          // this try may have reached the system
-	Row        []RowFault    // rows of a batch that were not taken
+	Row        []RowFault    // rows of a batch that were not accepted
 	Replayed   bool
 	View       View
 
@@ -116,22 +116,22 @@ type Op struct {
 	stream   *Stream
 	done     func(*Op)
 	refusals int    // for overload
-	perhaps  bool   // some try may have been done
-	reached  uint64 // carriers, as bits, where some try was or may have been done
-	quiet    bool   // counted by nobody but its own done
+	perhaps  bool   // some try may have been applied
+	reached  uint64 // bit set of the carriers where a try was or may have been applied
+	quiet    bool   // no stream counts it; only its done callback sees it
 }
 
-// RowFault is one row of a batch that was not taken.
+// RowFault is one row of a batch that was not accepted.
 type RowFault struct {
 	Row  int    `json:"row"`
 	Code string `json:"code"`
-	Kept bool   `json:"kept,omitempty"` // as a conflict: it is a fact, and no acknowledgement
+	Kept bool   `json:"kept,omitempty"` // stored as a conflict: a fact, but not an acknowledgement
 }
 
 // KeptConflict is the code of a single row that was kept as a conflict.
 const KeptConflict = "conflict"
 
-// rows is how many rows the operation writes, or 1: what it weighs.
+// rows returns the operation's weight: the number of rows that it writes, or 1.
 func (o *Op) rows() int64 { return int64(max(1, len(o.Samples), len(o.Results))) }
 
 // Overloaded reports whether the operation was refused for overload.
@@ -141,7 +141,7 @@ func (o *Op) Overloaded() bool { return o.Outcome == Refused && o.Code == "overl
 // does not ask again within the run.
 func (o *Op) shed() bool { return o.Kind == Display && o.Overloaded() }
 
-// toldToWait reports whether a page was refused for overload. It then asks nobody else.
+// toldToWait reports whether a page's request was refused for overload. The page then tries no other carrier.
 func (o *Op) toldToWait() bool { return o.Device > 0 && o.Code == "overloaded" }
 
 // reset makes the op new but keeps its buffers.
@@ -156,10 +156,10 @@ type Target interface {
 	Begin(start time.Time)
 	// Start begins an operation and never blocks.
 	Start(op *Op)
-	// Poll waits at most the given time and hands over the operations that
-	// have ended, each once, with Outcome, Code, First, Ended, Sent, View set.
+	// Poll waits at most the given time and calls done once for each operation that has ended,
+	// with Outcome, Code, First, Ended, Sent and View set.
 	Poll(wait time.Duration, done func(*Op)) error
-	// Carriers is how many places an operation can go to.
+	// Carriers returns the number of carriers that an operation can go to.
 	Carriers() int
 	// Nodes is how many nodes a carrier has for the kind; tries go round them
 	// before they go to another carrier.

@@ -20,19 +20,19 @@ type Tally struct {
 	Dropped  int64            `json:"dropped"`
 	Retries  int64            `json:"retries"` // tries beyond the first
 	Replayed int64            `json:"replayed"`
-	Rows     int64            `json:"rows"`  // taken, in the operations that went well
+	Rows     int64            `json:"rows"`  // rows accepted in successful operations
 	Codes    map[string]int64 `json:"codes"` // of tries that did not succeed
 	Response *hist.Hist       `json:"response"`
 	Service  *hist.Hist       `json:"service"`
 	Refusal  *hist.Hist       `json:"refusal"`         // from sending to being refused
 	NoHint   int64            `json:"refused_no_hint"` // refusals without Retry-After
-	Overdue  int64            `json:"overdue"`         // of OK: answered after the client's patience
-	Excused  int64            `json:"excused_rows"`    // that may be there beyond what was acknowledged
+	Overdue  int64            `json:"overdue"`         // of OK: answered after the client's deadline
+	Excused  int64            `json:"excused_rows"`    // rows that may be stored without an acknowledgement
 	Found    int64            `json:"found"`           // of OK displays: showed a test
-	Stale    int64            `json:"stale"`           // of OK displays: said that what they showed was old
+	Stale    int64            `json:"stale"`           // of OK displays: marked as stale
 }
 
-// NewTally returns an empty one.
+// NewTally returns an empty Tally.
 func NewTally() *Tally {
 	return &Tally{Codes: map[string]int64{}, Response: hist.New(), Service: hist.New(), Refusal: hist.New()}
 }
@@ -103,7 +103,7 @@ func (t *Tally) ended(op *Op, counted bool, patience time.Duration) {
 	}
 }
 
-// took notes of an operation that went well what else its answer said.
+// took counts the other properties of a successful operation's answer.
 func (t *Tally) took(op *Op, patience time.Duration) {
 	count := func(n *int64, when bool) {
 		if when {
@@ -116,10 +116,9 @@ func (t *Tally) took(op *Op, patience time.Duration) {
 	count(&t.Stale, op.Kind == Display && op.View.Stale)
 }
 
-// excused is how many facts an operation may have left behind beyond the rows
-// that were acknowledged: all its rows at each carrier where a try was or may
-// have been done, but for the one acknowledgement; and rows kept as conflicts.
-// A carrier that keeps a row twice under one key has no excuse.
+// excused returns how many facts an operation may have created beyond its acknowledged rows. It counts
+// all rows at each carrier where a try was or may have been applied, less the acknowledged copy, plus
+// the rows kept as conflicts. A row that one carrier stores twice under one key is not excused.
 func excused(op *Op) int64 {
 	if !op.Kind.Write() {
 		return 0
@@ -148,7 +147,7 @@ type Units struct {
 	Acked   int64 `json:"acked"`   // all of it done
 	Failed  int64 `json:"failed"`  // surely not done
 	Unknown int64 `json:"unknown"` // perhaps done
-	Dropped int64 `json:"dropped"` // never tried: a bound of the generator was met
+	Dropped int64 `json:"dropped"` // never tried: a limit of the generator was reached
 	// Held is what pages held back: refreshes that showed the saved code without a request, or tests still in a spool.
 	Held int64 `json:"held,omitempty"`
 }
@@ -185,27 +184,27 @@ func (u *Units) Count(op *Op) {
 type Second struct {
 	At      int     `json:"at"`     // seconds from the start
 	Asked   float64 `json:"asked"`  // units a second
-	Done    float64 `json:"done"`   // without codes that were old
+	Done    float64 `json:"done"`   // excluding stale codes
 	Failed  float64 `json:"failed"` // refused, rejected, unknown or dropped operations
 	P50     float64 `json:"p50"`    // ms, of responses that came in this second, of the slowest kind
 	P99     float64 `json:"p99"`
 	Max     float64 `json:"max"`
 	Open    int     `json:"open"` // operations in flight or waiting, of all streams
 	Refused int64   `json:"refused"`
-	Served  float64 `json:"served"` // units whose own arrival was answered well: a test registered, a fresh code shown
+	Served  float64 `json:"served"` // units whose arrival succeeded: a test registered, a fresh code shown
 }
 
 // CarrierSeries is what one carrier did for one stream, second by second.
 type CarrierSeries struct {
 	Answered []float64 `json:"answered"` // swabs registered, or codes shown
-	Old      []float64 `json:"old"`      // of those codes: said that their data was old
+	Old      []float64 `json:"old"`      // how many of those codes were marked as stale
 }
 
 // answers is one second of a CarrierSeries.
 type answers struct{ all, old int64 }
 
-// Calm says whether nothing failed in the second, its p99 was at most so many ms, and nine
-// tenths of what it asked for was answered in it: a second without any answer is not calm.
+// Calm reports whether nothing failed in the second, its p99 was at most p99 ms, and at least
+// nine tenths of its requests were served in it. So a second without any answer is not calm.
 func (s Second) Calm(p99 float64) bool {
 	return s.Failed == 0 && s.P99 <= p99 && s.Served >= .9*s.Asked
 }
@@ -213,10 +212,10 @@ func (s Second) Calm(p99 float64) bool {
 // Pace says how well the generator itself kept up.
 type Pace struct {
 	Arrivals int64      `json:"arrivals"`
-	Late     int64      `json:"late"` // taken up more than Tolerance after their time
-	Lag      *hist.Hist `json:"lag"`  // from the intended start to being taken up
+	Late     int64      `json:"late"` // started more than Tolerance after their time
+	Lag      *hist.Hist `json:"lag"`  // from the intended start to the actual start
 }
 
-// Tolerance is how late an arrival may be taken up before it counts as late.
-// Its response time counts from the intended start either way.
+// Tolerance is how long after its time an arrival may start before it counts as late. Its
+// response time counts from the intended start either way.
 const Tolerance = 10 * time.Millisecond

@@ -23,7 +23,7 @@ type Controls string
 // At returns the controls of a data directory.
 func At(data string) Controls { return Controls(filepath.Join(data, "drills")) }
 
-// Lever is the file whose presence stops all runs and refuses new ones.
+// Lever is the kill switch: a file whose presence stops all runs and refuses new ones.
 func (c Controls) Lever() string { return filepath.Join(string(c), "lever") }
 
 // Abort is the file that stops the runs that are under way when it is written.

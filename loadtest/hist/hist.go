@@ -49,7 +49,7 @@ func (h *Hist) Merge(other *Hist) {
 	}
 }
 
-// Reset forgets everything.
+// Reset discards all recorded values.
 func (h *Hist) Reset() { h.h.Reset() }
 
 // Count is how many durations were recorded.
@@ -106,7 +106,7 @@ type Summary struct {
 	Max   float64 `json:"max"`
 }
 
-// Summary reads the usual percentiles.
+// Summary returns the usual percentiles.
 func (h *Hist) Summary() Summary {
 	return Summary{
 		Count: h.Count(),

@@ -10,7 +10,7 @@ import (
 	"qianma/loadtest/internal/digits"
 )
 
-// Seen is what a reader was told about a person, or about a tube.
+// Seen is the result of reading a person or a tube.
 type Seen struct {
 	Found   bool
 	Sampled int64  // Unix ms of the newest test; may be cut to the second
@@ -23,7 +23,7 @@ const (
 	Positive uint8 = 2
 )
 
-// Status is what display must say of an entry whose result is in.
+// Status returns the status that display must show for an entry once its result is in.
 func (e *Entry) Status() string {
 	switch {
 	case e.Outcome != Positive:
@@ -34,20 +34,19 @@ func (e *Entry) Status() string {
 	return "positive"
 }
 
-// Audit holds what readers saw against the ledger. It asks about each person
-// once at each carrier, and about each tube once at each carrier.
+// Audit compares the results of reads with the ledger. It asks about each person and each tube once at each carrier.
 type Audit struct {
 	l       *Ledger
-	order   []uint32 // entries worth looking for, by person, newest first
+	order   []uint32 // entries that did not fail, by person, newest first
 	persons []span   // of order
 	tubes   []members
 	missing []bool // by entry
 	wrong   []bool
 	last    int64           // when the run's last swab was taken, in Unix ms
-	behind  map[uint32]bool // newest tests of persons who show one of another run
+	behind  map[uint32]bool // newest tests that a test of another run hides
 	over    map[uint32]int  // by tube: the most swabs beyond those sent that some carrier showed
 	byTube  map[uint32][]uint32
-	shown   []bool // by entry, with byTube: what a code must show
+	shown   []bool // by entry, built with byTube: whether a code must show it
 	Report  Report
 }
 
@@ -63,12 +62,12 @@ type Report struct {
 	Acked    int64 `json:"acked"`    // tests that must be there
 	Checked  int64 `json:"checked"`  // of these, looked for at every carrier
 	Visible  int64 `json:"visible"`  // seen in their person's code, and right, at every carrier
-	Hidden   int64 `json:"hidden"`   // behind a newer test or an earlier positive of their person, and counted in their tubes at every carrier
+	Hidden   int64 `json:"hidden"`   // hidden by a newer test or earlier positive; found in their tubes at every carrier
 	Lost     int64 `json:"lost"`     // not seen at some carrier
 	Wrong    int64 `json:"wrong"`    // seen with another status
-	Repeated int64 `json:"repeated"` // more swabs in a tube than were sent; one that several carriers show is one
-	// Whether repeats were looked for. A target that cannot count a tube's swabs
-	// leaves Repeated 0, and that is no finding.
+	Repeated int64 `json:"repeated"` // extra swabs in tubes; a duplicate seen at several carriers counts once
+	// RepeatedChecked reports whether duplicates were looked for. If the target cannot count a
+	// tube's swabs, Repeated stays 0 and means nothing.
 	RepeatedChecked bool             `json:"repeated_checked"`
 	Tubes           int64            `json:"tubes"`   // tubes looked at
 	Missing         map[string]int64 `json:"missing"` // by carrier: acknowledged tests not seen there
@@ -77,7 +76,7 @@ type Report struct {
 	Losses []uint32 `json:"-"`
 }
 
-// Ref names a test for whoever follows it up; it names no person.
+// Ref identifies a test for investigation. It names no person.
 type Ref struct {
 	What    string `json:"what"`
 	Test    uint32 `json:"test"`
@@ -86,7 +85,7 @@ type Ref struct {
 	Seen    string `json:"seen,omitempty"`
 }
 
-// Broken says whether the system lied.
+// Broken reports whether any test was lost, wrong or repeated.
 func (r *Report) Broken() bool { return r.Lost+r.Wrong+r.Repeated > 0 }
 
 // Text says in a line what was acknowledged, looked for and seen.
@@ -109,7 +108,7 @@ func (r *Report) Text(carriers []string) string {
 
 const firstFew = 20
 
-// Audit prepares the questions.
+// Audit prepares the queries that read the ledger back.
 func (l *Ledger) Audit() *Audit {
 	a := &Audit{l: l, missing: make([]bool, l.n), wrong: make([]bool, l.n), over: map[uint32]int{}, behind: map[uint32]bool{}}
 	a.Report.Missing = map[string]int64{}
@@ -152,8 +151,8 @@ func (a *Audit) member(e *Entry) {
 	}
 }
 
-// ask keeps a person's tests down to the newest that must be there: only the
-// newest is shown, so those below it are looked for in their tubes.
+// ask adds a query for a person, which covers their tests down to the newest acknowledged
+// test. A code shows only the newest test, so older tests are looked for in their tubes.
 func (a *Audit) ask(from, to uint32) {
 	for i := from; i < to; i++ {
 		if a.l.At(a.order[i]).State == Acked {
@@ -163,13 +162,13 @@ func (a *Audit) ask(from, to uint32) {
 	}
 }
 
-// Persons is how many questions about people there are.
+// Persons returns the number of queries about people.
 func (a *Audit) Persons() int { return len(a.persons) }
 
-// Person is the person of a question.
+// Person returns the person of query q.
 func (a *Audit) Person(q int) uint32 { return a.l.At(a.order[a.persons[q].from]).Person }
 
-// Tubes lists the ordinals of the tubes worth looking at.
+// Tubes lists the ordinals of the tubes with at least one acknowledged registration.
 func (a *Audit) Tubes() []uint32 {
 	var out []uint32
 	for i, m := range a.tubes {
@@ -183,13 +182,12 @@ func (a *Audit) Tubes() []uint32 {
 // Number is the tube of an ordinal as the province knows it.
 func (a *Audit) Number(ordinal uint32) uint64 { return a.l.Head.TubeNumber(ordinal) }
 
-// Pleases says whether the answer is one that the question can have.
+// Pleases reports whether s is a correct answer to query q.
 func (a *Audit) Pleases(q int, s Seen) bool { return a.match(q, s) == nil }
 
-// match returns nil when the answer is right, else the entry that is not as
-// it must be.
+// match returns nil if the answer is correct, and otherwise the entry that is lost or wrong.
 func (a *Audit) match(q int, s Seen) *verdict {
-	p := a.persons[q] // its last is the acknowledged one; those before it may be there or not
+	p := a.persons[q] // the span's last test is acknowledged; the newer tests may or may not exist
 	for _, i := range a.order[p.from:p.to] {
 		e := a.l.At(i)
 		if !s.Found || !sameTime(a.l.Head.SampledAt(e), s.Sampled) {
@@ -232,7 +230,7 @@ func sameTime(want, got int64) bool {
 	return want == got || (got%1000 == 0 && want/1000 == got/1000)
 }
 
-// Seen takes down the final answer to a question at a carrier.
+// Seen records a carrier's final answer to query q.
 func (a *Audit) Seen(q int, carrier string, s Seen) {
 	v := a.match(q, s)
 	if v == nil {
@@ -251,13 +249,13 @@ func (a *Audit) Seen(q int, carrier string, s Seen) {
 // Reported says whether a tube's result was acknowledged.
 func (a *Audit) Reported(ordinal uint32) bool { return a.tubes[ordinal].reported }
 
-// TubePleases says whether a tube may hold that many swabs.
+// TubePleases reports whether that number of swabs is correct for the tube.
 func (a *Audit) TubePleases(ordinal uint32, swabs int) bool {
 	m := a.tubes[ordinal]
 	return swabs >= int(m.sure) && swabs <= int(m.sure)+int(m.perhaps)
 }
 
-// SeenTube takes down how many swabs a carrier says are in a tube.
+// SeenTube records how many swabs a carrier reports in a tube.
 func (a *Audit) SeenTube(ordinal uint32, carrier string, swabs int) {
 	m := a.tubes[ordinal]
 	over := swabs - int(m.sure) - int(m.perhaps)
@@ -273,9 +271,8 @@ func (a *Audit) SeenTube(ordinal uint32, carrier string, swabs int) {
 	}
 }
 
-// short marks as many of the tube's tests as are missing, unless looking for
-// the people has already found them missing. What a code showed was there: those
-// that are hidden are taken for missing first.
+// short marks n of the tube's tests as missing, less those that the queries about people
+// already found missing. A test that a code showed exists, so hidden tests are marked first.
 func (a *Audit) short(ordinal uint32, carrier string, n int) {
 	var there, shown []uint32
 	for _, i := range a.inTube(ordinal) {
@@ -296,8 +293,8 @@ func (a *Audit) short(ordinal uint32, carrier string, n int) {
 	}
 }
 
-// inTube lists the tests that must be in a tube. The index is made when the
-// first tube turns out short: an honest system never needs it.
+// inTube lists the tests that must be in a tube. The index is built when the first tube
+// lacks swabs, so a correct system never needs it.
 func (a *Audit) inTube(ordinal uint32) []uint32 {
 	if a.byTube == nil {
 		a.byTube, a.shown = map[uint32][]uint32{}, make([]bool, a.l.n)
@@ -319,9 +316,8 @@ func (a *Audit) first(r Ref) {
 	}
 }
 
-// Close counts. Of the people every step-th was asked about; tubes says whether
-// tubes were looked at. A test behind a newer one of its person can only be found
-// there, and only when all of them were looked at is it known that it was.
+// Close completes the report. Every step-th person was queried, and tubes says whether tubes were checked. A test
+// that a newer test hides can be found only in its tube, so it counts as found only if all tubes were checked.
 func (a *Audit) Close(step int, tubes bool) Report {
 	r := &a.Report
 	for i := range a.missing {
@@ -357,8 +353,8 @@ func (a *Audit) Close(step int, tubes bool) Report {
 	return *r
 }
 
-// ackedLost is how many of the lost had been acknowledged: a tube that is short
-// may be short of a test whose result never was.
+// ackedLost returns how many of the lost tests were fully acknowledged. A tube may also lack
+// a test whose result was never acknowledged.
 func (a *Audit) ackedLost() (n int64) {
 	for _, i := range a.Report.Losses {
 		if a.l.At(i).State == Acked {

@@ -1,11 +1,8 @@
-// Package ledger remembers every test of a run, in sixteen bytes each, so that
-// afterwards all of them can be looked for.
+// Package ledger records every test of a run, in sixteen bytes each, so that all of them can be read back afterwards.
 //
-// What an entry says is what the generator was told, never what it hopes: a
-// test is Acked only when the registration and the tube's result were both
-// acknowledged. A lost answer makes it Unknown: it may be there or not, but
-// not twice. Nobody is named: a person is an index into the population of the
-// run's seed.
+// An entry records only what the system acknowledged: a test is Acked only when both the registration
+// and the tube's result were acknowledged. A lost answer makes it Unknown: it may or may not be stored,
+// but not twice. The ledger names no person: a person is an index into the population of the run's seed.
 //
 // A Ledger is not safe for concurrent use.
 package ledger
@@ -31,7 +28,7 @@ const (
 	Started    State = iota // nothing is known yet
 	Registered              // the registration was acknowledged
 	Acked                   // the tube's result was too
-	Unknown                 // some answer was lost for good
+	Unknown                 // an answer was lost, and no retry got one
 	Failed                  // surely refused
 )
 
@@ -56,7 +53,7 @@ type Head struct {
 	People   uint32    `json:"people"`
 	TubeBase uint64    `json:"tube_base"`
 	Stride   uint64    `json:"stride"` // generators of the run; tube ordinals are that far apart
-	Part     uint64    `json:"part"`   // which of them this was
+	Part     uint64    `json:"part"`   // index of this generator
 	Carriers []string  `json:"carriers"`
 	Entries  int       `json:"entries"`
 	// Synthetic is false in ledgers of releases up to 0.3, whose people are population.Legacy.
@@ -76,8 +73,8 @@ const chunk = 1 << 16
 // Ledger is the list of a run's tests.
 type Ledger struct {
 	Head Head
-	// Later: other runs may have tested the same people since. It is not saved:
-	// whoever reads a ledger back long after its run says so.
+	// Later means that other runs may have tested the same people since. It is not saved: a
+	// caller that reads a ledger back long after its run sets it.
 	Later  bool
 	chunks [][]Entry
 	n      int
@@ -97,7 +94,7 @@ func (l *Ledger) Add(e Entry) uint32 {
 	return uint32(l.n - 1)
 }
 
-// At is the entry of that index, in place. It stays where it is.
+// At returns a pointer to entry i, which stays valid as the ledger grows.
 func (l *Ledger) At(i uint32) *Entry { return &l.chunks[i/chunk][i%chunk] }
 
 // Len is how many entries there are.

@@ -13,7 +13,7 @@ import (
 	"qianma/services/client"
 )
 
-// door is a process that answers over HTTP.
+// door is the HTTP endpoint of one process.
 type door struct{ carrier, base string }
 
 var connections = &http.Client{Timeout: time.Minute, Transport: &http.Transport{MaxIdleConnsPerHost: 2 * phones}}
@@ -30,7 +30,7 @@ type object = map[string]any
 
 const batch = 1000 // rows of a request
 
-// send sends rows and wants each to be taken.
+// send sends rows in batches, and fails unless every row is accepted.
 func (d door) send(path string, rows []object) error {
 	for part := range slices.Chunk(rows, batch) {
 		var out struct {
@@ -49,7 +49,7 @@ func (d door) send(path string, rows []object) error {
 	return nil
 }
 
-// shown is somebody's code.
+// shown is a person's code.
 type shown struct {
 	Colour, Level string
 	Reasons       []string
@@ -79,15 +79,14 @@ func (d door) phone(person string) (colour string, err error) {
 	return one.Colour, err
 }
 
-// patience is how long a colour may take to be the one that is awaited.
+// patience is how long to wait for an expected colour.
 const patience = 2 * time.Minute
 
-// phones is how many people's phones are looked at again and again. Asking for everybody takes
-// longer than what is measured.
+// phones is the size of the sample of people whose codes are polled. Requesting everybody's
+// code would take longer than the delay being measured.
 const phones = 50
 
-// look asks for the codes of some people, together, and says how many are not as they are to
-// be.
+// look requests the codes of a sample of people concurrently, and returns how many lack the wanted colour.
 func (d door) look(people []string, want func(i int) string) (wrong int) {
 	var wg sync.WaitGroup
 	var n atomic.Int32
@@ -102,9 +101,8 @@ func (d door) look(people []string, want func(i int) string) (wrong int) {
 	return int(n.Load())
 }
 
-// agree waits until a display shows everybody the colour that they are to have, and says
-// when: when the phones had it, where everybody had it the first time that they were all
-// asked for after that.
+// agree waits until a display shows everybody the wanted colour. It returns the time at which
+// the sample first had that colour, provided that the next check of everybody confirmed it.
 func (d door) agree(people []string, want func(i int) string) (at time.Time, err error) {
 	for end := time.Now().Add(patience); time.Now().Before(end); <-time.After(20 * time.Millisecond) {
 		wrong := d.look(people, want)
@@ -132,8 +130,7 @@ func (d door) agree(people []string, want func(i int) string) (at time.Time, err
 	return at, errors.Join(err, fmt.Errorf("%s does not show %d people the colours that they are to have", d.base, len(people)))
 }
 
-// all waits until every display of both carriers agrees, and says how long that took since
-// a moment.
+// all waits until every display of both carriers shows the wanted colours, and returns the longest delay after since.
 func (b *bench) all(since time.Time, people []string, want func(i int) string) (time.Duration, error) {
 	took, faults := make([]time.Duration, len(b.doors)), make([]error, len(b.doors))
 	var wg sync.WaitGroup

@@ -7,12 +7,12 @@ import (
 	"time"
 )
 
-// gate asks for the list that gates of a county keep for when they have no network.
+// gate measures fetching the offline restriction list for a county's gates.
 func (b *bench) gate() error {
 	if err := b.restrict("D1", b.next(b.rows), b.rows, 0, nil); err != nil {
 		return err
 	}
-	for first := time.Now(); ; <-time.After(2 * time.Second) { // a display finds them a part at a time, with rests in between
+	for first := time.Now(); ; <-time.After(2 * time.Second) { // a display scans in parts, with pauses
 		var raw json.RawMessage
 		var list struct{ People, Missing int }
 		began := time.Now()

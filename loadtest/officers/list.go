@@ -13,9 +13,9 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-const broken = 40 // rows of a spreadsheet that mean nobody
+const broken = 40 // invalid rows in a spreadsheet
 
-// spreadsheet writes people as a county keeps them, with rows that a spreadsheet has broken.
+// spreadsheet writes people to a workbook as a county would, including rows with damaged ID numbers.
 func (b *bench) spreadsheet(name string, first, n int) (string, error) {
 	book, path := excelize.NewFile(), filepath.Join(b.data, name+".xlsx")
 	rows := [][]any{{"姓名", "证件类型", "证件号码"}}
@@ -51,7 +51,7 @@ func (b *bench) upload(path, reference string, more ...string) (list string, row
 
 func approval(list string) string { return "/v1/lists/" + list + "/approval" }
 
-// list is a county's morning: a spreadsheet in force, the same one again, 200 people off.
+// list measures a county's morning: it puts a spreadsheet in force, uploads it again, and releases 200 people.
 func (b *bench) list() error {
 	n := b.listed - broken
 	first := b.next(n)
@@ -147,7 +147,7 @@ func (b *bench) crash() error {
 		return err
 	}
 	answered := <-asked
-	if answered != nil { // not known whether it came: the other carrier is asked the same
+	if answered != nil { // the outcome is unknown: repeat the request at the other carrier
 		for end := time.Now().Add(patience); ; <-time.After(50 * time.Millisecond) {
 			if err = other.ask(approval(e.list), object{"approver": "li", "rows": n}, nil); err == nil || time.Now().After(end) {
 				break

@@ -1,9 +1,8 @@
-// Officers measures what public-health officers wait for while phones are shown their
-// codes: lists in force, people freed by their results, rows by the hundred thousand, a
-// draft of the rules judged over everybody, and worklists. It starts a province of its own,
-// prints one line a goal, and ends with 1 where one was missed.
+// Officers measures what public-health officers wait for while phones request codes: lists taking effect, people
+// released by their results, uploads of hundreds of thousands of rows, a draft rule set evaluated for everybody, and
+// worklists. It starts its own province, prints one line for each goal, and exits with status 1 if a goal was missed.
 //
-// Run it with loadtest/bench-officers, which lists what can be set.
+// Run it with loadtest/bench-officers, which lists the settings.
 package main
 
 import (
@@ -57,14 +56,14 @@ func main() {
 	}
 }
 
-// bench is a province with those who use it.
+// bench is the province under test and its population.
 type bench struct {
 	options
 	doors  []door // displays
 	tests  []door // nucleic
 	people *population.People
 	hasher *identity.Hasher
-	used   int // people who stand on a list already
+	used   int // people who are already on a list
 	missed bool
 }
 
@@ -105,7 +104,7 @@ func (b *bench) down() {
 	_ = os.RemoveAll(b.data)
 }
 
-// say prints a line.
+// say prints a goal's measurement and verdict.
 func (b *bench) say(goal string, held bool, format string, args ...any) {
 	verdict := "held"
 	if !held {
@@ -148,14 +147,14 @@ func (b *bench) command(args ...string) (string, error) {
 
 func number(p *population.People, i int) string { return string(p.AppendNumber(nil, uint32(i))) }
 
-// next takes people who stand on no list yet.
+// next reserves n people who are on no list yet.
 func (b *bench) next(n int) (first int) {
 	first = b.used
 	b.used += n
 	return first
 }
 
-// untested takes people who stand on no list yet and whom preload does not swab.
+// untested reserves n people who are on no list yet and whom preload does not swab.
 func (b *bench) untested(n int) (first int) {
 	b.used = max(b.used, b.options.people)
 	return b.next(n)

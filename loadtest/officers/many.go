@@ -35,8 +35,7 @@ func (b *bench) open(reference string) (string, error) {
 	return "", fmt.Errorf("the list %s does not show", reference)
 }
 
-// restrict puts people on a list, so many a second (0: as fast as it goes), and has it
-// approved.
+// restrict puts people on a list at rate rows a second (0: unlimited), and approves the list.
 func (b *bench) restrict(reference string, first, n, rate int, more object) error {
 	list, err := b.open(reference)
 	if err != nil {
@@ -61,7 +60,7 @@ func (b *bench) restrict(reference string, first, n, rate int, more object) erro
 	return b.doors[0].approve(list, n)
 }
 
-// approve waits until the rows that went to the other carrier are here as well.
+// approve approves a list. It retries until the rows that were sent to the other carrier have been replicated here.
 func (d door) approve(list string, rows int) (err error) {
 	for end := time.Now().Add(patience); time.Now().Before(end); <-time.After(100 * time.Millisecond) {
 		if err = d.ask(approval(list), object{"approver": "li", "rows": rows}, nil); err == nil {
@@ -71,7 +70,7 @@ func (d door) approve(list string, rows int) (err error) {
 	return err
 }
 
-// test sends single swabs of people, and what they came to; sent is when the results were.
+// test uploads a single swab and its result for each person. sent is when the results were sent.
 func (b *bench) test(to door, first, n int, outcome string) (sent time.Time, err error) {
 	now := time.Now().UTC().Format(time.RFC3339Nano)
 	swabs, results := make([]object, n), make([]object, n)
@@ -162,13 +161,12 @@ func (b *bench) phones(length time.Duration) (p99 float64, err error) {
 	return b.load("phones", "display", "--rate", strconv.Itoa(b.displays), "--duration", length.String())
 }
 
-// rounds is how often phones are measured alone and beside something, in turn: the p99 of one
-// run says little.
+// rounds is how often phones are measured, alternately alone and under other load, because one run's p99 is noisy.
 const rounds = 3
 
-// beside is the p99 of phones alone, and while work is done: medians of rounds.
+// beside returns the p99 of phones alone and while work runs. Each is the median over the rounds.
 func (b *bench) beside(length time.Duration, work func(round int) error) (alone, with float64, err error) {
-	if _, err := b.phones(20 * time.Second); err != nil { // who has looked before is who is measured
+	if _, err := b.phones(20 * time.Second); err != nil { // warm up, so that the measured people have requested a code before
 		return 0, 0, err
 	}
 	var a, w []float64
@@ -191,7 +189,7 @@ func (b *bench) beside(length time.Duration, work func(round int) error) (alone,
 	return a[rounds/2], w[rounds/2], nil
 }
 
-// evening has lists come while codes are shown.
+// evening measures uploading lists while phones request codes.
 func (b *bench) evening() error {
 	if err := b.preload(); err != nil {
 		return err

@@ -11,7 +11,7 @@ type page struct {
 	Open  int
 }
 
-// worklist has many people be followed up, and asks what a division owes.
+// worklist creates follow-up tasks for many people, and measures listing a division's open tasks.
 func (b *bench) worklist() error {
 	from := time.Now().Add(-72 * time.Hour).UTC().Format(time.RFC3339)
 	for at := 0; at < b.tasks; at += 100_000 {
@@ -23,7 +23,7 @@ func (b *bench) worklist() error {
 	d := b.doors[0]
 	var all page
 	began := time.Now()
-	for all.Open < b.tasks { // a display finds them a part at a time, with rests in between
+	for all.Open < b.tasks { // a display scans in parts, with pauses
 		if time.Since(began) > time.Hour {
 			return fmt.Errorf("%d of %d tasks show after an hour", all.Open, b.tasks)
 		}

@@ -10,10 +10,10 @@ import (
 	"qianma/internal/domain/synthetic"
 )
 
-// turn is a change of a code, with the gravest reason of the new one.
+// turn is a change of a code, with the highest-risk reason of the new code.
 type turn struct{ From, FromLevel, To, ToLevel, Reason string }
 
-// judge has a draft judge everybody.
+// judge evaluates a draft rule set for everybody.
 func (b *bench) judge(draft any) (people int, turns map[turn]int, err error) {
 	turns = map[turn]int{}
 	for after := ""; ; {
@@ -44,7 +44,7 @@ func (b *bench) judge(draft any) (people int, turns map[turn]int, err error) {
 	}
 }
 
-// everybody is the code of each person, asked for at all displays.
+// everybody returns every person's code. It spreads the requests over all displays.
 func (b *bench) everybody() ([]shown, error) {
 	out, faults := make([]shown, max(b.options.people, b.used)), make([]error, len(b.doors))
 	var wg sync.WaitGroup
@@ -61,8 +61,8 @@ func (b *bench) everybody() ([]shown, error) {
 	return out, errors.Join(faults...)
 }
 
-// whatIf asks what a draft would change, beside phones, then publishes it and looks at
-// everybody.
+// whatIf measures evaluating a draft rule set while phones request codes. It then publishes
+// the draft and compares everybody's code with the prediction.
 func (b *bench) whatIf() error {
 	if err := b.preload(); err != nil {
 		return err

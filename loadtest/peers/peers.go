@@ -1,17 +1,14 @@
-// Package peers puts PostgreSQL into the province's place, with two standbys and
-// quorum commit. It does the same job under the same schedule and the same ledger:
-// register a sample, take a tube's result, show a person's newest test.
+// Package peers runs PostgreSQL, with two standbys and quorum commit, as a target in place
+// of the province. It does the same job under the same schedule and the same ledger:
+// register a sample, store a tube's result, show a person's newest test.
 //
-// It is meant as a fair fight. PostgreSQL runs as its own documentation says for
-// durable commits on a majority, with the settings printed beside the result. Its
-// client is the driver's own thread over prepared statements, in binary, on Unix
-// sockets: with a goroutine for each connection the generator used as much CPU a test
-// as the primary did, was late, and was what was measured. PostgreSQL keeps no
-// idempotency keys, no second carrier, and no address and digest for every fact; what
-// it is spared is in its favour.
+// The comparison is meant to be fair. PostgreSQL runs as its documentation advises for durable commits on a
+// majority, and its settings are printed beside the result. Its client is the driver's own thread, with prepared
+// statements, the binary format and Unix sockets. With a goroutine for each connection, the generator used as
+// much CPU per test as the primary, ran late, and became the bottleneck. PostgreSQL keeps no idempotency keys,
+// no second carrier, and no event id and digest for every fact, all of which is in its favour.
 //
-// The primary and a standby stand for carriers: writes go to the primary, reads to the
-// place that is asked for.
+// The primary and a standby act as the two carriers: writes go to the primary, and reads go to the requested server.
 package peers
 
 import (
@@ -27,18 +24,18 @@ import (
 	"qianma/loadtest/population"
 )
 
-// Peer is another system that runs.
+// Peer is a running system that Qianma is compared with.
 type Peer struct {
 	Name      string
 	Places    []string
 	Settings  map[string]any
 	Processes cost.Source
-	// Target has so many operations in flight, each for no longer than limit.
+	// Target returns a target with at most workers operations in flight, each with the timeout limit.
 	Target func(workers int, limit time.Duration) (drive.Target, error)
 	Close  func() error
 }
 
-// ErrUnsupported: the peer has no such thing.
+// ErrUnsupported means that the peer does not support the operation.
 var ErrUnsupported = errors.New("unsupported")
 
 // errNotSent wraps failures before anything was sent.
@@ -47,7 +44,7 @@ var errNotSent = errors.New("not sent")
 // queue is how many operations may wait for a connection.
 const queue = 1 << 16
 
-// gather is how close together answers are read together.
+// gather is the window within which answers are read in one batch.
 const gather = 500 * time.Microsecond
 
 func tried(op *drive.Op, at time.Duration) {
@@ -62,7 +59,7 @@ func ended(op *drive.Op, at time.Duration, err error) {
 	op.Outcome, op.Code = judge(err)
 }
 
-// dropped: there was no room to wait.
+// dropped ends an operation for which the queue has no room.
 func dropped(op *drive.Op, at time.Duration) {
 	op.Outcome, op.Code, op.Ended = drive.Dropped, "generator_queue_full", at
 }
@@ -88,7 +85,7 @@ func person(i uint32) (id [16]byte) {
 	return id
 }
 
-// view is what a reader is told, from the pieces that peers keep.
+// view builds the result of a read from the columns that a peer stores.
 func view(sampledMS int64, pool, outcome uint8) drive.View {
 	v := drive.View{Found: true, Sampled: sampledMS, Status: "pending"}
 	if outcome != 0 {

@@ -18,12 +18,11 @@ import (
 	"qianma/loadtest/internal/epoll"
 )
 
-// pgTarget is PostgreSQL under load. The driver's own thread writes and reads
-// its connections, as package client does ours; pgconn opens them and pgproto3
-// knows the messages. A worker is here a lane: it does one operation at a time,
-// and what finds no lane free waits in order.
+// pgTarget is PostgreSQL under load. The driver's own thread writes and reads its connections, as
+// package client does for Qianma; pgconn opens them and pgproto3 encodes the messages. A worker is
+// called a lane: it does one operation at a time. Operations wait for a free lane in FIFO order.
 type pgTarget struct {
-	configs []*pgconn.Config // by place
+	configs []*pgconn.Config // by place: the primary, then a standby
 	limit   time.Duration
 	start   time.Time
 	poller  *epoll.Poller
@@ -31,10 +30,10 @@ type pgTarget struct {
 	conns   []*pgConn // by slot
 	lanes   []*pgLane
 	free    []*pgLane      // last used on top: few of the server's processes stay warm
-	wait    chan *drive.Op // for a lane; nobody else takes from it, and as many fit as Start lets in
+	wait    chan *drive.Op // operations waiting for a lane; only the loop receives, and Start never overfills it
 	open    int            // started and not yet handed over by Poll
 	ready   []*drive.Op    // ended, not yet handed over
-	sweep   time.Duration  // when lanes are next looked over for their deadlines
+	sweep   time.Duration  // time of the next check for expired operations
 	fresh   chan pgFresh   // connections that were opened again; a lane opens one at a time
 	opening int
 	ctx     context.Context
@@ -48,10 +47,10 @@ type pgTarget struct {
 type pgLane struct {
 	conns    []*pgConn
 	op       *drive.Op // nil: free
-	at       *pgConn   // where it was sent; nil: it waits for that to be opened again
+	at       *pgConn   // where op was sent; nil: op waits for a reconnect
 	deadline time.Duration
-	complete bool  // the statement is done, as far as the server has said
-	fault    error // what the server said is wrong
+	complete bool  // the server has sent CommandComplete
+	fault    error // the server's error response
 }
 
 // pgConn is a lane's connection to a place; link is nil while it is broken.
@@ -64,12 +63,11 @@ type pgConn struct {
 	buf   []byte // the request; out is its tail
 }
 
-// pgLink is a connection that stands, with its statements prepared.
+// pgLink is an established connection with its statements prepared.
 type pgLink struct {
 	fd    int
 	types pgTypes
-	// server has lost its socket to us; it still knows how to ask the server to
-	// stop what it does.
+	// server no longer owns its socket. It is kept to send cancel requests.
 	server *pgconn.PgConn
 	front  *pgproto3.Frontend // reads
 }
@@ -90,8 +88,7 @@ const (
 	sweepEvery  = 20 * time.Millisecond
 )
 
-// openPostgres opens a connection for each lane to each place, first the one
-// that takes writes.
+// openPostgres opens a connection for each lane to each server. The first config is the primary's.
 func openPostgres(configs []*pgconn.Config, lanes int, limit time.Duration) (drive.Target, error) {
 	poller, err := epoll.New()
 	if err != nil {
@@ -125,7 +122,7 @@ func (t *pgTarget) addLane() error {
 	return nil
 }
 
-// connect opens a connection and prepares what its place is asked.
+// connect opens a connection and prepares the statements that its server will run.
 func (t *pgTarget) connect(place int) (*pgLink, error) {
 	ctx, cancel := context.WithTimeout(t.ctx, t.limit)
 	defer cancel()
@@ -150,8 +147,8 @@ func (t *pgTarget) connect(place int) (*pgLink, error) {
 	return k, nil
 }
 
-// ownSocket takes a connection's socket out of the runtime's hands. Left there,
-// every answer would wake one of its threads too.
+// ownSocket takes a connection's socket out of the Go runtime's poller. Otherwise every
+// answer would also wake a runtime thread.
 func ownSocket(server *pgconn.PgConn) (int, error) {
 	had, err := server.Hijack()
 	if err != nil {
@@ -175,7 +172,7 @@ func ownSocket(server *pgconn.PgConn) (int, error) {
 	return fd, errors.Join(err, dup)
 }
 
-// adopt puts a connection that stands into its place.
+// adopt attaches an established link to c and starts polling it.
 func (t *pgTarget) adopt(c *pgConn, k *pgLink) error {
 	c.Open(k.fd)
 	c.link = k
@@ -197,8 +194,7 @@ func (t *pgTarget) Carriers() int { return len(t.configs) }
 // Nodes is one: a place is one server.
 func (t *pgTarget) Nodes(int, drive.Kind) int { return 1 }
 
-// Start sends the operation, lets it wait for a lane, or drops it when too many
-// do.
+// Start sends the operation or queues it for a lane. It drops the operation if the queue is full.
 func (t *pgTarget) Start(op *drive.Op) {
 	t.open++
 	switch {
@@ -214,7 +210,7 @@ func (t *pgTarget) Start(op *drive.Op) {
 	}
 }
 
-// feed gives free lanes what waits.
+// feed gives waiting operations to free lanes.
 func (t *pgTarget) feed() {
 	for len(t.free) > 0 && len(t.wait) > 0 {
 		l := t.free[len(t.free)-1]
@@ -239,8 +235,7 @@ func (t *pgTarget) take(l *pgLane, op *drive.Op) {
 	}
 }
 
-// reopen opens a broken connection again, beside the loop; the lane's operation
-// waits for it.
+// reopen reconnects in a separate goroutine. The lane's operation waits meanwhile.
 func (t *pgTarget) reopen(c *pgConn) {
 	t.opening++
 	t.wg.Go(func() {
@@ -250,7 +245,7 @@ func (t *pgTarget) reopen(c *pgConn) {
 	})
 }
 
-// reopened goes on with what waited for connections to be opened again.
+// reopened resumes the operations whose reconnect has finished.
 func (t *pgTarget) reopened() {
 	for t.opening > 0 {
 		select {
@@ -271,7 +266,7 @@ func (t *pgTarget) reopened() {
 	}
 }
 
-// send writes the lane's operation on a connection that stands.
+// send writes the lane's operation on an established connection.
 func (t *pgTarget) send(c *pgConn) {
 	l := c.lane
 	l.at = c
@@ -299,8 +294,7 @@ func (t *pgTarget) flush(c *pgConn) {
 	}
 }
 
-// drop closes a connection; the operation that was sent there, if any, ends
-// with what the server said last, or else with err.
+// drop closes a connection. Its operation, if any, ends with the server's last error, or else with err.
 func (t *pgTarget) drop(c *pgConn, err error) {
 	c.Close()
 	c.link, c.out = nil, nil
@@ -325,16 +319,15 @@ func (t *pgTarget) end(op *drive.Op, err error) {
 	t.ready = append(t.ready, op)
 }
 
-// Poll waits for at most the given time until something ends, and hands over
-// what has. Answers are taken up together, as ours are, also while operations
-// wait for a lane: to take each up at once costs a full machine more than a lane
-// loses by it.
+// Poll waits at most the given time for operations to end, and calls done for each. Answers
+// are read in batches, as for Qianma, even while operations wait for a lane: on a saturated
+// machine, reading each answer at once costs more than the lane's idle time does.
 func (t *pgTarget) Poll(wait time.Duration, done func(*drive.Op)) error {
 	t.done = done
 	if t.deliver() {
 		wait = 0
 	}
-	if t.opening > 0 { // no event tells of that
+	if t.opening > 0 { // no epoll event announces a finished reconnect
 		wait = min(wait, gather)
 	}
 	events, err := t.poller.Wait(wait, gather)
@@ -359,7 +352,7 @@ func (t *pgTarget) Poll(wait time.Duration, done func(*drive.Op)) error {
 	return nil
 }
 
-// deliver hands over what has ended. done may start more, which may end at once.
+// deliver calls done for the operations that have ended. done may start more, which may end at once.
 func (t *pgTarget) deliver() bool {
 	any := len(t.ready) > 0
 	for len(t.ready) > 0 {
@@ -385,8 +378,7 @@ func (t *pgTarget) handle(c *pgConn, events uint32) {
 	}
 }
 
-// receive takes in the messages that have come. The last of an answer is the
-// last there is, unless the server hangs up behind it.
+// receive processes the messages that have arrived. It stops at the end of an answer, unless the server has hung up.
 func (t *pgTarget) receive(c *pgConn, toTheEnd bool) {
 	for {
 		m, err := c.link.front.Receive()
@@ -407,9 +399,8 @@ func (t *pgTarget) receive(c *pgConn, toTheEnd bool) {
 	}
 }
 
-// hear takes in one message; over says that the operation has ended with it. An
-// acknowledgement is a statement that completed, and then a server that is ready
-// again: the transaction is committed in between.
+// hear processes one message; over reports that it ended the operation. An acknowledgement is
+// CommandComplete followed by ReadyForQuery, because the transaction commits between the two.
 func (t *pgTarget) hear(c *pgConn, m pgproto3.BackendMessage) (over bool, err error) {
 	l := c.lane
 	switch m.(type) {
@@ -440,8 +431,8 @@ func (t *pgTarget) hear(c *pgConn, m pgproto3.BackendMessage) (over bool, err er
 	return false, errProtocol
 }
 
-// expire ends what has waited too long for an answer. Its connection is of no
-// use any more, and the server is asked to stop, lest its processes pile up.
+// expire ends the operations that have timed out. It closes their connections and sends
+// cancel requests, so that server processes do not pile up.
 func (t *pgTarget) expire(now time.Duration) {
 	for _, l := range t.lanes {
 		if l.at == nil || l.deadline > now {
@@ -452,14 +443,13 @@ func (t *pgTarget) expire(now time.Duration) {
 			defer crash.Guard()
 			ctx, cancel := context.WithTimeout(t.ctx, t.limit)
 			defer cancel()
-			_ = server.CancelRequest(ctx) // as far as it goes
+			_ = server.CancelRequest(ctx) // best effort
 		})
 		t.drop(l.at, context.DeadlineExceeded)
 	}
 }
 
-// Close ends what is open, reported to the function last given to Poll, and
-// closes the connections.
+// Close ends the open operations, reports them to the function last given to Poll, and closes the connections.
 func (t *pgTarget) Close() error {
 	if t.closed {
 		return nil
@@ -469,7 +459,7 @@ func (t *pgTarget) Close() error {
 	for _, c := range t.conns {
 		if c.link != nil {
 			bye, _ := (&pgproto3.Terminate{}).Encode(nil)
-			_, _ = c.Write(bye) // a server that does not hear it sees the connection close
+			_, _ = c.Write(bye) // if this fails, the server still sees the connection close
 			t.drop(c, errShut)
 		}
 	}

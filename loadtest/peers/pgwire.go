@@ -13,8 +13,8 @@ import (
 
 const pgKinds = drive.Tube + 1
 
-// pgStatements are what an operation of each kind asks, prepared on every
-// connection under the kind's name; what is not here PostgreSQL is not asked.
+// pgStatements holds the SQL for each kind of operation, which connections prepare under the
+// kind's name. Kinds without a statement are unsupported.
 var pgStatements = [pgKinds]string{
 	drive.Register:      pgRegister,
 	drive.RegisterBatch: pgRegisterBatch,
@@ -39,8 +39,7 @@ var (
 	pgSync    = &pgproto3.Sync{}
 )
 
-// pgWriter writes operations as messages, and keeps what it needs for that from
-// one to the next.
+// pgWriter encodes operations as protocol messages, and reuses its buffers between them.
 type pgWriter struct {
 	types          *pgtype.Map
 	bind           pgproto3.Bind
@@ -115,8 +114,7 @@ func (w *pgWriter) arguments(op *drive.Op) []any {
 
 var errRow = errors.New("a row of other columns than were asked for")
 
-// pgView reads a row into what the operation shows. Only the first one counts,
-// which is what a query for one row takes.
+// pgView reads a row into the operation's View. Like a single-row query, it uses only the first row.
 func pgView(op *drive.Op, values [][]byte) error {
 	if op.View.Found {
 		return nil
@@ -142,8 +140,7 @@ func pgView(op *drive.Op, values [][]byte) error {
 	return nil
 }
 
-// pgInteger reads a number in the server's binary format, of whatever size: an
-// expression's is the server's choice.
+// pgInteger reads a binary integer of any size, because the server chooses the size of an expression's result.
 func pgInteger(v []byte) (int64, error) {
 	switch len(v) {
 	case 2:

@@ -42,7 +42,7 @@ var pgSettings = []string{
 	"wal_level=replica",
 	"hot_standby=on",
 	"autovacuum=on",
-	"listen_addresses=''", // Unix sockets: the cheapest way in
+	"listen_addresses=''", // Unix sockets only: the cheapest transport
 	"log_checkpoints=off",
 }
 
@@ -87,7 +87,7 @@ const pgRead = `select l.sampled_at, l.pool, coalesce(r.outcome, 0)
 
 const pgTube = `select count(*) from registrations where tube = $1`
 
-// pgUser is who a server runs as when we are root, which it refuses to be.
+// pgUser is the user that servers run as if this process is root, because PostgreSQL refuses to run as root.
 const pgUser = "postgres"
 
 type pgServer struct {
@@ -179,7 +179,7 @@ func (c *pgCluster) up(ctx context.Context, extra []string) error {
 	return nil
 }
 
-// own gives the directory to whoever will run the servers.
+// own gives the directory to the user that will run the servers.
 func (c *pgCluster) own() error {
 	if err := os.MkdirAll(c.dir, 0o755); err != nil {
 		return err

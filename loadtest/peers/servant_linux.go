@@ -9,8 +9,8 @@ import (
 	"syscall"
 )
 
-// servant is the user a server runs as when we are root; ok is false when we
-// are not and run it as ourselves.
+// servant returns the user that servers run as if this process is root. Otherwise ok is
+// false, and servers run as the current user.
 func servant() (id syscall.Credential, ok bool, err error) {
 	if os.Geteuid() != 0 {
 		return id, false, nil
@@ -24,7 +24,7 @@ func servant() (id syscall.Credential, ok bool, err error) {
 	return syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}, true, nil
 }
 
-// serve makes the command run as the servant.
+// serve makes the command run as the user that servant returns.
 func serve(cmd *exec.Cmd) error {
 	id, ok, err := servant()
 	if err != nil || !ok {
@@ -34,6 +34,6 @@ func serve(cmd *exec.Cmd) error {
 	return nil
 }
 
-// writeBack waits until what was made is on disk. Making three clusters leaves some
-// hundred megabytes to write, and whoever has a log synced meanwhile waits behind them.
+// writeBack flushes dirty pages to disk. Creating three clusters leaves some hundred
+// megabytes to write, which would delay WAL syncs during the run.
 func writeBack() { syscall.Sync() }

@@ -1,10 +1,8 @@
-// Package population invents people, tubes and pools, the same ones for the
-// same seed, without keeping any of them.
+// Package population generates people, tubes and pools deterministically from a seed, without storing any of them.
 //
-// Person i has a resident document number that is valid to its check digit and
-// is nobody else's in the same population. Nothing here is random at run time:
-// a number can be told again from its index long after the run. The people do
-// not exist; their numbers and tubes are in the reserved range of package synthetic.
+// Person i has a resident document number with a valid check digit, unique within the population.
+// Nothing is random at run time, so a number can be recomputed from its index long after the run.
+// The people do not exist; their numbers and tubes are in the reserved range of package synthetic.
 package population
 
 import (
@@ -35,7 +33,7 @@ var firstDay = time.Date(1930, 1, 1, 0, 0, 0, 0, time.UTC)
 // People is a population. Its methods are safe for concurrent use.
 type People struct {
 	Seed uint64
-	N    uint32 // how many there are; more than Most cannot be told apart
+	N    uint32 // the number of people, at most Most
 	mul  uint64
 	add  uint64
 
@@ -121,9 +119,8 @@ func gcd(a, b uint64) uint64 {
 	return a
 }
 
-// Draw picks who refreshes the code next: a few people often, most of them
-// rarely, and a share of cold ones that are drawn from everybody alike. It is
-// not safe for concurrent use.
+// Draw picks the person who refreshes their code next: a few people often, most of them rarely,
+// and a share of cold requests drawn uniformly from everybody. It is not safe for concurrent use.
 type Draw struct {
 	people *People
 	rand   *rand.Rand
@@ -143,8 +140,7 @@ func (d *Draw) Next() uint32 {
 	if d.rand.Float64() < d.cold {
 		return d.rand.Uint32N(d.people.N)
 	}
-	// Ranks are spread over the population, or the frequent ones would all be
-	// those who were loaded first.
+	// Hash the rank, or the frequent readers would all be the people who were loaded first.
 	return uint32(Mix(d.people.Seed, d.zipf.Uint64()) % uint64(d.people.N))
 }
 
@@ -158,8 +154,7 @@ type Pool struct {
 // ten to a tube, everybody else twenty.
 var CityMix = []Pool{{20, .70}, {10, .20}, {5, .05}, {1, .05}}
 
-// ParseMix reads "20:.7,10:.2,5:.05,1:.05": sizes of tubes, and of the people the
-// share that is sampled into each.
+// ParseMix reads "20:.7,10:.2,5:.05,1:.05": tube sizes, each with the share of people who are sampled into it.
 func ParseMix(text string) ([]Pool, error) {
 	var mix []Pool
 	var whole float64
@@ -200,16 +195,14 @@ func PoolOf(mix []Pool, seed, tube uint64) uint8 {
 	return mix[len(mix)-1].Size
 }
 
-// Walk is everybody once, in an order that the seed gives, and then again: a
-// part's share of it, where several walk together. It keeps no list, and is not
-// safe for concurrent use.
+// Walk visits everybody once, in an order that the seed gives, and then repeats. With several
+// generators, each Walk visits only its part. It keeps no list, and is not safe for concurrent use.
 type Walk struct {
 	n, mul, add       uint64
 	part, parts, next uint64
 }
 
-// NewWalk begins a walk over n people: the part-th of parts that together meet
-// everybody.
+// NewWalk begins a walk over n people. It is number part of parts walks that together visit everybody.
 func NewWalk(n uint32, seed, part, parts uint64) *Walk {
 	size := uint64(max(n, 1))
 	mul := Mix(seed, 3)%size + 1
@@ -219,7 +212,7 @@ func NewWalk(n uint32, seed, part, parts uint64) *Walk {
 	return &Walk{n: size, mul: mul, add: Mix(seed, 4) % size, part: part, parts: max(1, parts), next: part}
 }
 
-// Share is how many people the walk meets before it begins again.
+// Share returns how many people the walk visits before it repeats.
 func (w *Walk) Share() uint64 {
 	if w.part >= w.n {
 		return 0
@@ -232,8 +225,7 @@ func (w *Walk) Next() uint32 {
 	if w.next >= w.n {
 		w.next = w.part % w.n
 	}
-	// mul and n have no divisor in common, so no two places give one person;
-	// both are below 2^33, so nothing overflows.
+	// mul and n are coprime, so no two positions give the same person. Neither exceeds 2^32, so nothing overflows.
 	i := (w.next*w.mul + w.add) % w.n
 	w.next += w.parts
 	return uint32(i)

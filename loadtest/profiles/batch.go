@@ -7,9 +7,8 @@ import (
 	"qianma/loadtest/schedule"
 )
 
-// batch is sites that upload their lists and labs that upload theirs: a batch
-// of registrations at each arrival, cut between tubes, and batches of the
-// results of what was taken.
+// batch models sites and labs that upload in batches. Each arrival is a batch of registrations
+// that ends at a tube boundary. The results of the accepted tubes follow in batches too.
 type batch struct {
 	p     *Profile
 	s     *drive.Stream
@@ -20,7 +19,7 @@ type batch struct {
 	refusalWait func(int) time.Duration // of the labs, as in drive.Op
 }
 
-// linger is how long a result waits for company.
+// linger is how long a result waits for a fuller batch.
 const linger = 100 * time.Millisecond
 
 func (p *Profile) batch(plan schedule.Plan) *drive.Stream { return p.newBatch(plan).s }

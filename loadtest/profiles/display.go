@@ -9,28 +9,27 @@ import (
 	"qianma/loadtest/schedule"
 )
 
-// displays is phones that refresh.
+// displays returns a stream of phones that refresh their codes.
 func (p *Profile) displays(plan schedule.Plan) *drive.Stream {
 	return p.asking("displays", plan, p.draw().Next)
 }
 
-// asking is phones that refresh, whose person says who.
+// asking returns a stream of code refreshes for the people that person picks.
 func (p *Profile) asking(name string, plan schedule.Plan, person func() uint32) *drive.Stream {
 	return p.stream(name, "displays", plan, 1, func(s *drive.Stream, at time.Duration) {
 		p.d.Go(s, p.phone(person()), at, func(op *drive.Op) { s.Units.Count(op) })
 	})
 }
 
-// verify is gates that scan: tokens come from phones that refresh beside it,
-// so that none is older than it may be.
+// verify returns a stream of gates that scan QR tokens. Phones refresh alongside it, so that no token has expired.
 func (p *Profile) verify(plan schedule.Plan) *drive.Stream {
 	v := &gate{p: p, draw: p.draw()}
 	v.fill()
 	return p.stream("verifications", "verifications", plan, 1, v.arrive)
 }
 
-// tokens is how many phones stand in line at the gates, renewal how often each
-// shows a new token: well within the 60 s that one counts for.
+// tokens is how many phones queue at the gates, and renewal is how often each gets a new QR
+// token: well within a token's lifetime of 60 s.
 const (
 	tokens  = 500
 	renewal = 20 * time.Second
@@ -96,10 +95,8 @@ func (v *gate) check(s *drive.Stream, at time.Duration) {
 	v.p.d.Go(s, op, at, func(op *drive.Op) { s.Units.Count(op) })
 }
 
-// watcher times how long tests take to show at the other carrier. Which tests
-// those are is settled at their intended arrivals, before anything is known of
-// how they fare: a sample of what has been acknowledged would leave out what the
-// system kept waiting.
+// watcher measures how long tests take to become visible at the other carrier. It picks the tests at their intended
+// arrivals, before their outcome is known, because sampling acknowledged tests would omit those that the system delayed.
 type watcher struct {
 	p        *Profile
 	carriers int
@@ -111,11 +108,11 @@ type watcher struct {
 const (
 	watchesOpen = 2000                  // at once
 	watchDebt   = time.Second           // how far the sample may be behind what arrives
-	lookAgain   = 10 * time.Millisecond // least time between two looks
-	lookShare   = 5                     // and a fifth of what has passed: what the figure may be too large by
+	lookAgain   = 10 * time.Millisecond // minimum time between two polls
+	lookShare   = 5                     // also wait a fifth of the time so far, which bounds the overestimate
 )
 
-// picks says whether the test that arrives now is one to be watched.
+// picks reports whether to watch the test that arrives now.
 func (w *watcher) picks(at time.Duration) bool {
 	if w.every < 0 || at < max(w.next, w.p.Settings.Warm) {
 		return false
@@ -125,12 +122,12 @@ func (w *watcher) picks(at time.Duration) bool {
 	return true
 }
 
-// begin looks for a tube's watched tests at the other carrier, when its result
-// has been acknowledged. The clock has run since that result was due.
+// begin starts polling the other carrier for a tube's watched tests, once its result has
+// been acknowledged. Their time counts from when that result was due.
 func (w *watcher) begin(t *tube, carrier int) {
 	for _, test := range t.watched {
 		if w.p.Ledger.At(test).State != ledger.Acked || w.open >= watchesOpen {
-			w.unseen(0) // at the bound too: more are waited for than may be, because none shows
+			w.unseen(0) // also at the limit, which is reached only if tests do not become visible
 			continue
 		}
 		w.open++
@@ -139,7 +136,7 @@ func (w *watcher) begin(t *tube, carrier int) {
 	t.watched = nil
 }
 
-// never counts the watched tests of a tube that has no result.
+// never counts the watched tests of a tube without a result as unseen.
 func (w *watcher) never(t *tube) {
 	for range t.watched {
 		w.unseen(0)
@@ -147,9 +144,8 @@ func (w *watcher) never(t *tube) {
 	t.watched = nil
 }
 
-// unseen takes down a test that was given up after so long. However early that
-// was, it is among the slowest: else the percentiles would be of those that fared
-// well. Only what an interruption of the run kept from being shown is on neither side.
+// unseen records a test that was given up after waited. It counts among the slowest, however early it was given
+// up, or the percentiles would cover only successes. A test that an interruption cut short is not counted at all.
 func (w *watcher) unseen(waited time.Duration) {
 	if w.p.d.Interrupted() && waited < w.p.Settings.Unseen {
 		return
@@ -164,7 +160,7 @@ func (w *watcher) look(test uint32, carrier int, since time.Duration) {
 	w.p.d.Ask(op, func(op *drive.Op) {
 		e := w.p.Ledger.At(test)
 		at := w.p.Ledger.Head.SampledAt(e)
-		// A newer test of the same person hides this one, so it must have come.
+		// A newer test of the same person hides this test, so it counts as proof of arrival too.
 		shown := op.Outcome == drive.OK && op.View.Found && op.View.Sampled >= at-at%1000 && op.View.Status != "pending"
 		waited := op.Ended - since
 		switch {

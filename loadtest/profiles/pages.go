@@ -26,7 +26,7 @@ func (p *Profile) device(carrier int) uint32 {
 	return uint32(1 + (carrier*each+p.rand.IntN(each))%p.Settings.Booths)
 }
 
-// booths is booths at a peak, and the labs that report their tubes.
+// booths returns a stream of booths at a peak, and of the labs that report their tubes.
 func (p *Profile) booths(plan schedule.Plan) *drive.Stream {
 	switch {
 	case p.Settings.HoldBack > 0:
@@ -37,7 +37,7 @@ func (p *Profile) booths(plan schedule.Plan) *drive.Stream {
 	return p.queueingBooths(plan)
 }
 
-// openings is people who open their code: everybody once before anybody twice.
+// openings returns a stream of people who open their code: everybody once before anybody twice.
 func (p *Profile) openings(plan schedule.Plan) *drive.Stream {
 	if p.Settings.HoldBack > 0 {
 		return p.openingsHoldingBack(plan)

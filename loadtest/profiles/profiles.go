@@ -1,11 +1,8 @@
-// Package profiles says what happens at each arrival: what a booth, a lab, a
-// phone or a gate does next.
+// Package profiles defines what happens at each arrival: what a booth, a lab, a phone or a gate does next.
 //
-// A *test* is one person's sample: registered, its tube's result uploaded, and
-// only then acknowledged. Every profile that writes keeps a ledger, takes a
-// sample of its tests and measures how long each takes from the upload of its
-// result until the *other* carrier shows it. Nothing here waits: an end leads
-// to the next step by a call from the driver.
+// A *test* is one person's sample. It counts as acknowledged only once it is registered and its tube's result is uploaded.
+// Every profile that writes keeps a ledger, and measures for a sample of its tests the time from the upload of the result
+// until the *other* carrier shows it. Nothing here blocks: the driver calls the next step when an operation ends.
 //
 // Values are owned by the driver's goroutine.
 package profiles
@@ -33,27 +30,27 @@ type Settings struct {
 	Plan     schedule.Plan // in place of the profile's own shape, in units a second
 	Poisson  bool          // independent arrivals, not evenly spaced ones
 	Seed     uint64
-	Draw     uint64 // of the order in which people ask; as good as none twice, so that nobody is warm from an earlier run
+	Draw     uint64 // seeds the order of people; differs between runs, so that caches are not warm from an earlier run
 	People   *population.People
 	Split    []float64 // share of each carrier; empty: equal
 	Mix      []population.Pool
 	Booths   int           // open at once; 0: by rate
 	Batch    int           // rows in a request of a batch profile; 0: 500
 	Positive float64       // share of tubes that are positive
-	Skew     float64       // of who refreshes; 0: 1.1
-	Cold     float64       // share of displays drawn from everybody alike
+	Skew     float64       // Zipf exponent of refreshes; 0: 1.1
+	Cold     float64       // share of displays drawn uniformly from everybody
 	Askers   uint32        // above 0: only the first so many people refresh
 	Roam     bool          // each refresh of a phone goes to any node of any carrier
 	Watches  float64       // tests a second whose visibility is timed; 0: see watches; below 0: none
 	Unseen   time.Duration // a watched test that takes longer to show is given up; 0: 30 s
-	Warm     time.Duration // nobody's visibility is timed before
+	Warm     time.Duration // visibility is not timed before this
 	Wave     time.Duration // midnight: everybody refreshes within this; 0: 10 s
 
 	Impatient bool    // booth: every tube is sent at once, and a refused tube as soon as the server allows
 	HoldBack  float64 // phone and booth: pages hold back, on a clock that is so many times as fast; 0: they never do
 }
 
-// Names lists the profiles with what each is.
+// Names lists the profiles with their descriptions.
 var Names = []struct{ Name, What string }{
 	{"scan", "each registration its own request, as a booth scans; each tube's result once it is full"},
 	{"batch", "the same day in batches of up to 500"},
@@ -74,7 +71,7 @@ type Profile struct {
 	Settings Settings
 	Ledger   *ledger.Ledger // nil for profiles that write nothing
 	Visible  *hist.Hist     // from when the result should have gone up until the other carrier shows it
-	Unseen   int64          // watched tests that were not acknowledged, or that it did not show in time
+	Unseen   int64          // watched tests that were not acknowledged, or not visible in time
 	Watched  int64
 	Main     *drive.Stream
 	Cyc      Cycle
@@ -92,13 +89,13 @@ type Profile struct {
 	watch    watcher
 }
 
-// Cycle says where a surge's parts lie, for its verdict; zero for others.
+// Cycle holds the boundaries of a surge's phases, for its verdict. It is zero for other profiles.
 type Cycle struct{ Climb, Hold, Fall, End time.Duration }
 
 // Build adds the profile's streams to the driver.
 func Build(s Settings, d *drive.Driver, carriers int, head ledger.Head) (*Profile, error) {
 	s = s.withDefaults(carriers)
-	if s.Watches > 0 { // a day's sample is of all its tests, whoever sends them
+	if s.Watches > 0 { // the generators of a run share the sample
 		s.Watches /= float64(max(1, head.Stride))
 	}
 	if err := s.validate(carriers); err != nil {
@@ -149,9 +146,8 @@ func (s Settings) withDefaults(carriers int) Settings {
 	return s
 }
 
-// watches is how many tests a second are watched in a run so long: enough for a
-// 99th percentile, and no more, because each is asked about again and again,
-// the more often the busier the system is.
+// watches returns how many tests a second are watched in a run of that length. It is just enough for
+// a 99th percentile, because each test is polled repeatedly, and more often the busier the system is.
 func watches(run time.Duration) float64 {
 	const most, least, inAll = 20, 1, 600
 	return max(least, min(most, inAll/run.Seconds()))
@@ -248,8 +244,7 @@ func (p *Profile) second(times float64) float64 {
 	return p.Settings.Rate * times
 }
 
-// surge climbs to ten times within 60 s (or two fifths of a shorter run). Rate
-// is the top: what is offered at the height of it.
+// surge raises the load tenfold within 60 s (or two fifths of a shorter run). Rate is the peak rate.
 func (p *Profile) surge() {
 	d := p.Settings.Duration
 	climb := min(time.Minute, d*2/5)
@@ -261,9 +256,8 @@ func (p *Profile) surge() {
 	p.Cyc = Cycle{Climb: before, Hold: before + climb, Fall: before + climb + hold, End: before + climb + hold + after}
 }
 
-// midnight has everybody refresh once within the wave. What phones ask before
-// and after it is a stream of its own, or a small population's wave would be
-// lost in it.
+// midnight has everybody refresh once within the wave. Requests before and after the wave
+// are a separate stream, or they would swamp a small population's wave.
 func (p *Profile) midnight() {
 	s := p.Settings
 	quiet := max(time.Second, (s.Duration-s.Wave)/2)
@@ -271,10 +265,10 @@ func (p *Profile) midnight() {
 		return schedule.Plan{{From: rate, To: rate, For: quiet}, {From: wave, To: wave, For: s.Wave}, {From: rate, To: rate, For: quiet}}
 	}
 	walk := population.NewWalk(s.People.N, s.Draw, p.part, p.parts)
-	// A hair more than there are, so that rounding leaves nobody out.
+	// Slightly more than the number of people, so that rounding omits no person.
 	wave := flat(0, (float64(walk.Share())+.001)/s.Wave.Seconds())
 	p.Main = p.asking("displays", wave, walk.Next)
-	p.Main.Times = p.even(wave) // whoever asks independently of the others does not ask exactly once
+	p.Main.Times = p.even(wave) // Poisson arrivals would not give exactly one request for each person
 	p.asking("quiet", flat(s.Rate, 0), p.draw().Next)
 }
 
@@ -292,13 +286,12 @@ func (p *Profile) stream(name, unit string, plan schedule.Plan, weight int, arri
 	return s
 }
 
-// even spaces arrivals evenly. Generators of one run take turns: all of them
-// together are one even schedule.
+// even spaces arrivals evenly. The generators of one run interleave, so that together they form one even schedule.
 func (p *Profile) even(plan schedule.Plan) *schedule.Schedule {
 	return schedule.EvenFrom(plan, (float64(p.part)+.5)/float64(p.parts))
 }
 
-// draw is who refreshes next; generators of one run draw different people.
+// draw returns the source of people who refresh. The generators of one run draw different people.
 func (p *Profile) draw() *population.Draw {
 	s := p.Settings
 	people := s.People
@@ -308,7 +301,7 @@ func (p *Profile) draw() *population.Draw {
 	return Draw(people, s.Draw, p.part, s.Skew, s.Cold)
 }
 
-// Draw is who asks in the display profile, in order.
+// Draw returns the sequence of people that the display profile requests.
 func Draw(people *population.People, draw, part uint64, skew, cold float64) *population.Draw {
 	return population.NewDraw(people, population.Mix(draw, part), skew, cold)
 }
@@ -320,8 +313,8 @@ func (p *Profile) Begin(start time.Time) {
 	}
 }
 
-// Flush starts what was held back for a fuller request. The driver calls it
-// when the last arrival has been taken up, and when everything has ended.
+// Flush sends the rows that were held back for a fuller request. The driver calls it after
+// the last arrival, and when all operations have ended.
 func (p *Profile) Flush() bool {
 	any := false
 	for _, f := range p.flushes {
@@ -330,18 +323,17 @@ func (p *Profile) Flush() bool {
 	return any
 }
 
-// carrier draws where somebody goes, by the split.
+// carrier draws a random carrier, weighted by the split.
 func (p *Profile) carrier() int { return p.carrierAt(p.rand.Float64()) }
 
-// carrierAt is where the part of everybody below at ends, by the split.
+// carrierAt maps a fraction from 0 to 1 to a carrier, weighted by the split.
 func (p *Profile) carrierAt(at float64) int {
 	at *= p.shares[len(p.shares)-1]
 	return slices.IndexFunc(p.shares, func(s float64) bool { return at < s })
 }
 
-// phone is a refresh of somebody's phone. A phone is a customer of one carrier,
-// and its connection stays with one node while that is up; roaming phones ask
-// anywhere, as behind a balancer that deals out requests.
+// phone returns a refresh of a person's phone. A phone belongs to one carrier, and stays with one
+// node while that node is up. Roaming phones ask any node, as if behind a per-request load balancer.
 func (p *Profile) phone(person uint32) *drive.Op {
 	carrier := 0
 	if p.Settings.Roam {
@@ -356,16 +348,14 @@ func (p *Profile) phone(person uint32) *drive.Op {
 
 func (p *Profile) key() uint64 {
 	p.keys++
-	// Generators of one run share its name, so their keys must not meet.
+	// The generators of one run share its name, so their keys must not collide.
 	return p.keys*max(1, p.Ledger.Head.Stride) + p.Ledger.Head.Part
 }
 
-// person is the next one to be tested, until step: everybody once before anybody
-// twice.
+// person returns the next person to test, until step advances: everybody once before anybody twice.
 //
-// The members of a positive tube stay under suspicion until a test of their
-// own, whatever later pools say. So they are people of their own, whom no
-// other run draws: their indexes move on with the clock, a hundred a second.
+// The members of a positive tube stay suspected until they are tested singly, whatever later pools say. So they come
+// from a separate range, and no other run draws the same ones: their indexes advance with the clock, a hundred a second.
 func (p *Profile) person(outcome uint8) uint32 {
 	h := &p.Ledger.Head
 	if outcome == ledger.Positive {
@@ -387,14 +377,14 @@ func (p *Profile) step(outcome uint8) {
 // turn counts the tests of the population, those of all generators.
 func (p *Profile) turn() uint64 { return uint64(p.persons)*p.parts + p.part }
 
-// around says whether everybody has had a turn, so that people come again.
+// around reports whether everybody has been tested once, so that people repeat.
 func (p *Profile) around() bool { return p.turn() >= uint64(p.Settings.People.N) }
 
 // suspectsFrom is the first index of people in positive tubes; a population
 // ends before it.
 const suspectsFrom = 500_000_000
 
-// MostRows is what the contract takes in one request.
+// MostRows is the most rows that the contract allows in one request.
 const MostRows = 1000
 
 // MostPeople is the largest population.

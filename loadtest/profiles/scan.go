@@ -21,8 +21,8 @@ type tube struct {
 	watched []uint32      // of them, whose visibility is timed
 	open    int           // registrations that have not ended
 	closed  bool          // no more swabs go in
-	held    time.Duration // since when its result waits for company
-	due     time.Duration // when its result should have gone up: when its last swab should have been taken
+	held    time.Duration // since when its result has waited for a fuller batch
+	due     time.Duration // when its result was due, which is when its last swab was due
 }
 
 func (p *Profile) newTube(carrier int) *tube {
@@ -36,9 +36,8 @@ func (p *Profile) newTube(carrier int) *tube {
 	return t
 }
 
-// swab puts the next person into the tube. Nobody is in a tube twice: where a
-// population is so small that its next one is in it already, nothing is done, and
-// the tube goes to the lab as it is.
+// swab puts the next person into the tube. In a very small population that person may be in
+// the tube already. swab then closes the tube as it is, and returns false.
 func (p *Profile) swab(t *tube, at time.Duration) (s drive.Sample, ok bool) {
 	who := p.person(t.outcome)
 	if p.holds(t, who) {
@@ -64,18 +63,17 @@ func (p *Profile) swab(t *tube, at time.Duration) (s drive.Sample, ok bool) {
 	return drive.Sample{Test: i, Person: e.Person, Tube: t.number, Pool: e.Pool, Sampled: p.Ledger.Head.SampledAt(&e)}, true
 }
 
-// holds says whether somebody is in the tube. Until everybody has been swabbed
-// once nobody can be.
+// holds reports whether a person is in the tube. That is impossible until everybody has been swabbed once.
 func (p *Profile) holds(t *tube, who uint32) bool {
 	return p.around() && slices.ContainsFunc(t.tests, func(i uint32) bool { return p.Ledger.At(i).Person == who })
 }
 
-// scan is booths at work: a registration at each arrival, a result whenever a
-// tube is full and all its registrations have ended.
+// scan models booths at work: a registration at each arrival, and a result whenever a tube
+// is full and all its registrations have ended.
 type scan struct {
 	p      *Profile
 	s      *drive.Stream
-	booths [][]*tube // by carrier: what each fills at the moment
+	booths [][]*tube // by carrier: the tube that each booth is filling
 }
 
 func (p *Profile) scan(plan schedule.Plan) *drive.Stream {
@@ -112,7 +110,7 @@ func (w *scan) swab(t *tube, carrier int, at time.Duration) (*tube, drive.Sample
 		if sample, ok := w.p.swab(t, at); ok {
 			return t, sample
 		}
-		t.due = max(at, 0) // it was to wait for somebody else
+		t.due = max(at, 0) // until now, the tube was waiting for another person
 		w.settle(t)
 	}
 	t = w.p.newTube(carrier)
@@ -126,8 +124,8 @@ func (w *scan) registered(t *tube, op *drive.Op) {
 	w.settle(t)
 }
 
-// settle sends the tube to the lab once nothing more can happen to it. The
-// result is due at that moment: what the lab waits for is the system's time.
+// settle uploads the tube's result once the tube is closed and its registrations have ended.
+// The result is due at that moment, so any wait of the lab counts against the system.
 func (w *scan) settle(t *tube) {
 	if !t.closed || t.open > 0 {
 		return
@@ -154,7 +152,7 @@ func (w *scan) flush() bool {
 			if t != nil {
 				booths[i] = nil
 				t.closed, any = true, true
-				t.due = w.p.d.Now() // it was to wait for more
+				t.due = w.p.d.Now() // until now, the tube was waiting for more swabs
 				w.settle(t)
 			}
 		}
@@ -162,8 +160,8 @@ func (w *scan) flush() bool {
 	return any
 }
 
-// registered takes down how the registration of a test ended. fault is the
-// code of its row, when the request went through and the row did not.
+// registered records the outcome of a test's registration. fault is its row's error code, if
+// the request succeeded but the row was not accepted.
 func (p *Profile) registered(s *drive.Stream, op *drive.Op, test uint32, fault string) {
 	e := p.Ledger.At(test)
 	if op.First > 0 {
@@ -184,7 +182,7 @@ func (p *Profile) registered(s *drive.Stream, op *drive.Op, test uint32, fault s
 	}
 }
 
-// worthTesting says whether any swab may be in the tube.
+// worthTesting reports whether any registration in the tube was acknowledged.
 func (p *Profile) worthTesting(t *tube) bool {
 	for _, i := range t.tests {
 		if p.Ledger.At(i).State == ledger.Registered {
@@ -194,7 +192,7 @@ func (p *Profile) worthTesting(t *tube) bool {
 	return false
 }
 
-// reported takes down how the tube's result ended: with it, its tests do.
+// reported records the outcome of uploading a tube's result, which completes the tube's tests.
 func (p *Profile) reported(s *drive.Stream, t *tube, op *drive.Op, fault string) {
 	for _, i := range t.tests {
 		e := p.Ledger.At(i)

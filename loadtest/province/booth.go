@@ -9,8 +9,8 @@ import (
 	"qianma/loadtest/population"
 )
 
-// writeSwabs forms a booth's request at a peak: a whole tube, which also asks whether the other
-// carrier has the tube before.
+// writeSwabs builds a booth's request at a peak. It sends a whole tube, and also asks
+// whether the other carrier has the previous tube.
 func (t *Target) writeSwabs(op *drive.Op) {
 	c, booth := &op.Call, &t.devices[op.Device-1]
 	c.Pass, c.Key = t.devicePass(op.Device), t.appendKey(c.Key[:0], op)

@@ -19,8 +19,8 @@ import (
 	"qianma/loadtest/population"
 )
 
-// credentials gives each device a pass or a secret of its own, from the keys in the province's
-// data directory. With one pass for everybody, servers would check a single signature in a run.
+// credentials gives each device its own access token (pass) or secret, from the keys in the province's
+// data directory. With one token for all devices, servers would check a single signature in a run.
 type credentials struct {
 	province string
 	issuer   *access.Keys
@@ -48,7 +48,7 @@ func openCredentials(e *Endpoints, carrier string) (*credentials, error) {
 	return c, nil
 }
 
-// devicePass is the pass of the nth device of a role.
+// devicePass issues the access token of the nth device of a role.
 func (c *credentials) devicePass(role access.Role, n int) (string, error) {
 	caller := access.Caller{Principal: fmt.Sprintf("load-%s-%d", role, n), Roles: access.RolesOf(role)}
 	if role == access.Booth {

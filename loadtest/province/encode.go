@@ -10,8 +10,7 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// Everything the load sends carries these, so that it can be told from what
-// people sent.
+// All synthetic uploads carry these values, so that they can be told from real data.
 const (
 	site     = synthetic.County + "-load"
 	lab      = "lab-load"

@@ -15,8 +15,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Endpoints says where a province listens: data/endpoints.json, or a file of
-// the same form that somebody wrote by hand.
+// Endpoints lists a province's addresses, from data/endpoints.json or a hand-written file of the same form.
 type Endpoints struct {
 	Province string                         `json:"province"`
 	Data     string                         `json:"data"`
@@ -37,11 +36,10 @@ func CodeSubsystem(carrier map[string][]string) string {
 	return "display"
 }
 
-// Passes are what requests carry: those of the province's data directory, where it
-// is on this machine.
+// Passes returns the access tokens in the province's data directory, if that directory is on this machine.
 func (e *Endpoints) Passes() *access.Passes { return &access.Passes{Data: e.Data} }
 
-// TLS trusts the machine's authorities and the province's.
+// TLS returns a configuration that trusts the machine's CAs and the province's CA.
 func (e *Endpoints) TLS() *tls.Config {
 	roots, err := x509.SystemCertPool()
 	if err != nil {
@@ -80,7 +78,7 @@ func LoadEndpoints(path string) (*Endpoints, error) {
 	return e, nil
 }
 
-// Hasher is the province's own, where its key can be read.
+// Hasher returns the province's pseudonym hasher, if its key can be read.
 func (e *Endpoints) Hasher() (*identity.Hasher, error) {
 	return identity.LoadHasher(filepath.Join(e.Data, "secrets", "person.key"))
 }
@@ -89,7 +87,7 @@ func (e *Endpoints) Hasher() (*identity.Hasher, error) {
 // unicom first.
 func (e *Endpoints) Pick(want []string) ([]string, error) {
 	all := slices.Sorted(maps.Keys(e.Carriers))
-	slices.Reverse(all) // unicom before mobile, as everywhere in the house
+	slices.Reverse(all) // unicom before mobile, as everywhere in Qianma
 	if len(want) == 0 {
 		return all, nil
 	}
@@ -101,7 +99,7 @@ func (e *Endpoints) Pick(want []string) ([]string, error) {
 	return want, nil
 }
 
-// NoCarrier is a carrier that was asked for and that the province does not have.
+// NoCarrier is the error for a requested carrier that the province does not have.
 type NoCarrier struct {
 	Name string
 	All  []string

@@ -77,8 +77,7 @@ func refusal(c *client.Call) (drive.Outcome, string) {
 	return drive.Rejected, code
 }
 
-// judgeWrite believes an acknowledgement as far as it goes: every row taken,
-// at the level that was asked for.
+// judgeWrite checks an acknowledgement: every row must be accepted, at the requested ack level.
 func (t *Target) judgeWrite(op *drive.Op) {
 	a := op.Call.Answer
 	op.Replayed = bytes.Equal(field(a, "replayed"), []byte("true"))
@@ -101,7 +100,7 @@ func (t *Target) judgeWrite(op *drive.Op) {
 	t.readRows(op, rows-taken)
 }
 
-// readRows finds out which rows of a batch were not taken.
+// readRows finds out which rows of a batch were not accepted.
 func (t *Target) readRows(op *drive.Op, want int) {
 	var answer struct {
 		Rows []struct {
@@ -144,7 +143,7 @@ func readCode(a []byte) drive.View {
 	return v
 }
 
-// word spares a string for each of millions of answers.
+// word interns the common statuses, which saves an allocation for each of millions of answers.
 func word(p []byte) string {
 	switch string(p) {
 	case "negative":
@@ -181,9 +180,8 @@ func readTube(a []byte) drive.View {
 	return v
 }
 
-// field finds the value of the first field of that name, as it stands. It is a
-// scan, not a parser: the answers are ours, flat where it matters, and are read
-// fifty thousand times a second.
+// field returns the raw value of the first JSON field of that name. It scans rather than parses:
+// Qianma's answers are flat where it matters, and are read fifty thousand times a second.
 func field(a []byte, name string) []byte {
 	for rest := a; ; {
 		i := bytes.Index(rest, []byte(name))

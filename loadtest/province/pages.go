@@ -74,10 +74,10 @@ func (t *Target) connectAll(ctx context.Context, sides ...side) error {
 	return nil
 }
 
-// passRenewal is half the life of the shortest pass. Signing a province in takes hours.
+// passRenewal is half the life of the shortest access token. Signing in a whole province takes hours.
 const passRenewal = 30 * time.Minute
 
-// devicePass returns a valid pass of a device, counting from 1.
+// devicePass returns a valid access token of device n, counting from 1.
 func (t *Target) devicePass(n uint32) string {
 	d := &t.devices[n-1]
 	if time.Since(d.issued) > passRenewal {

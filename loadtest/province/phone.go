@@ -58,7 +58,7 @@ func (t *Target) noteOpening(op *drive.Op) {
 	}
 }
 
-// seenEarlier returns the parameter seen of a phone that last had an answer long before this one, or "".
+// seenEarlier returns the query parameter "seen" of a phone whose last answer was long before this answer, or "".
 func seenEarlier(answer []byte) string {
 	text, _, _ := strings.Cut(string(unquote(field(answer, "seen"))), ".")
 	marks, err := pb.ParseMarks(text)

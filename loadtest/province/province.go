@@ -1,12 +1,9 @@
-// Package province is a running province as a target: operations become HTTP
-// requests to its public API, answers become outcomes.
+// Package province makes a running province a load target: operations become HTTP requests
+// to its public API, and answers become outcomes.
 //
-// It sends what a booth, a lab, a phone or a gate would send, over the
-// network, and believes an acknowledgement only at the level that was asked
-// for. What it says of an answer: 429 and 503 mean that nothing was done; a
-// lost connection, a timeout, 504 and any 500 mean that something may have
-// been done; other refusals are final. It retries nothing by itself: package
-// drive does.
+// It sends what a booth, a lab, a phone or a gate would send, over the network, and accepts an acknowledgement
+// only at the requested level. 429 and 503 mean that nothing was done. A lost connection, a timeout, 504 and any
+// 500 mean that the request may have been applied. Other refusals are final. Retries are left to package drive.
 package province
 
 import (
@@ -35,7 +32,7 @@ const (
 	Binary Format = "binary" // length-prefixed facts of the contract
 )
 
-// Config is a province seen from outside.
+// Config says how to reach a province and what to send it.
 type Config struct {
 	Endpoints *Endpoints
 	Carriers  []string
@@ -43,16 +40,16 @@ type Config struct {
 	// Hasher turns documents into pseudonyms here. Nil: the province is asked
 	// for each person once, over HTTP, and batches go as NDJSON.
 	Hasher *identity.Hasher
-	Run    string        // what tells its idempotency keys from those of other runs
+	Run    string        // the run's name, which makes its idempotency keys unique
 	Ack    string        // "committed" or "replicated"
 	Wait   time.Duration // longest wait for the level; 0: 10 s
 	Format Format
 	Client client.Config
-	Passes *access.Passes // of whoever asks; nil: none
-	// Scheme is "http" or "https"; "": that of each endpoint. Without Client.TLS it is always
-	// "http", which an enforcing province takes only from its own machines and its proxies.
+	Passes *access.Passes // the callers' access tokens; nil: none
+	// Scheme is "http" or "https"; "" means each endpoint's own. Without Client.TLS it is always
+	// "http", which an enforcing province accepts only from its own machines and its proxies.
 	Scheme string
-	Pages  bool // the run imitates the web pages; a browser test holds it to what they send
+	Pages  bool // the run imitates the web pages; a browser test checks that the requests match
 	// CodeServers sends codes and checks to a carrier's code servers, if it has any. Every second
 	// try goes to a display.
 	CodeServers bool
@@ -76,10 +73,10 @@ type Target struct {
 	proxied     bool              // pages reach the displays through a proxy
 	requests    map[string]*int64 // that pages sent, by route
 	opened      peopleSet         // whose phones have had an opening in this run
-	earlierSeen string            // the parameter seen of all phones; "" before the first answer
+	earlierSeen string            // the query parameter "seen" of all phones; "" before the first answer
 }
 
-// CodePath is where a phone asks for a code; its person follows.
+// CodePath is the path at which a phone requests a code. The person's pseudonym is appended.
 const CodePath = "/v1/code?person="
 
 const resolvePath = "/v1/persons/resolve"
@@ -87,8 +84,7 @@ const resolvePath = "/v1/persons/resolve"
 // savedCode tells a display that the phone has a code to show if it is refused.
 const savedCode = "&seen=.0"
 
-// side is who asks: each has connections of its own, so that none waits behind
-// the others' crowd.
+// side is a class of client. Each class has its own connections, so that it never queues behind another class.
 type side int
 
 const (
@@ -102,7 +98,7 @@ const (
 // asked is the subsystem that each side asks.
 var asked = [sides]string{booths: "nucleic", labs: "nucleic", phones: "display", displays: "display"}
 
-// roles are what each side shows a pass for.
+// roles holds the role of each side's access token.
 var roles = [sides]access.Role{booths: access.Booth, labs: access.Lab, phones: access.Citizen}
 
 func sideOf(k drive.Kind) side {
@@ -124,8 +120,7 @@ func sideOfTry(op *drive.Op) side {
 	return s
 }
 
-// Nodes is how many nodes the sides that ask for these kinds of operation keep
-// connections to; a node that two sides ask is two.
+// Nodes returns how many nodes the clients of these kinds of operation connect to. A node that two sides use counts twice.
 func (e *Endpoints) Nodes(carriers []string, kinds ...drive.Kind) (n int) {
 	var met [sides]bool
 	for _, k := range kinds {
@@ -208,13 +203,13 @@ func withScheme(scheme string, urls []string) (out []string) {
 // Begin fixes the run's clock.
 func (t *Target) Begin(start time.Time) { t.start, t.shift = start, t.loop.Since(start) }
 
-// Carriers is how many the target has.
+// Carriers returns the number of carriers.
 func (t *Target) Carriers() int { return len(t.cfg.Carriers) }
 
 // Nodes is how many nodes a carrier has for the kind.
 func (t *Target) Nodes(carrier int, k drive.Kind) int { return t.groups[sideOf(k)][carrier].Nodes() }
 
-// Close ends what is open; each operation is reported to the last Poll's done.
+// Close ends the open operations, and reports each to the done function of the last Poll.
 func (t *Target) Close() error { return t.loop.Close() }
 
 // Start sends the operation.
@@ -276,10 +271,8 @@ func (t *Target) write(op *drive.Op) {
 	c.Body = op.Body
 }
 
-// appendKey appends an idempotency key as careful callers make them: a UUID of
-// version 7, of the instant at which the request should have started. Beside its
-// time it is the request's number in the run, scattered without a loss of any bit,
-// under the run's name.
+// appendKey appends an idempotency key as careful callers make them: a version 7 UUID with the request's intended start as
+// its time. The other bits hold the request's number in the run, scrambled without collisions and keyed by the run's name.
 func (t *Target) appendKey(dst []byte, op *drive.Op) []byte {
 	n := population.Mix(t.run, op.Key)
 	at := uint64(t.start.Add(op.Intended).UnixMilli())
@@ -289,7 +282,7 @@ func (t *Target) appendKey(dst []byte, op *drive.Op) []byte {
 	return append(dst, u.String()...)
 }
 
-// document is what person i holds up.
+// document returns the identity document of person i.
 func (t *Target) document(i uint32) identity.Document {
 	t.scratch = t.cfg.People.AppendNumber(t.scratch[:0], i)
 	return identity.Document{Kind: identity.Resident, Number: string(t.scratch)}
@@ -302,7 +295,7 @@ func (t *Target) person(i uint32) identity.Person {
 	return t.known[i]
 }
 
-// resolve asks the province who a person is before the operation itself.
+// resolve asks the province for a person's pseudonym before the operation itself is sent.
 func (t *Target) resolve(op *drive.Op) {
 	c := &op.Call
 	c.Post, c.Type = true, "application/json"
@@ -313,8 +306,8 @@ func (t *Target) resolve(op *drive.Op) {
 	t.loop.Start(t.groups[displays][op.Carrier], c)
 }
 
-// resolved keeps the answer of resolve and goes on with the operation; false
-// when the answer was no person, and the try is over.
+// resolved caches the answer of resolve and sends the operation. It returns false if the
+// answer has no pseudonym, which ends the try.
 func (t *Target) resolved(op *drive.Op) bool {
 	c := &op.Call
 	if c.Err != nil || c.Status != 200 {
@@ -330,7 +323,7 @@ func (t *Target) resolved(op *drive.Op) bool {
 	return true
 }
 
-// Poll hands over what has ended.
+// Poll calls done for each operation that has ended.
 func (t *Target) Poll(wait time.Duration, done func(*drive.Op)) error {
 	t.done = done
 	return t.loop.Poll(wait, t.ended)

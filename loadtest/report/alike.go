@@ -10,14 +10,13 @@ import (
 	"qianma/loadtest/hist"
 )
 
-// kind is one kind of operation in one stream, of which two results have both.
+// kind identifies one kind of operation in one stream, for comparing two results.
 type kind struct {
 	stream, name string
 	lonely       bool // no other stream has operations of this kind
 }
 
-// bothHave lists the kinds that were answered on both sides: like is set beside
-// like.
+// bothHave lists the kinds that were answered in both groups, so that only like is compared with like.
 func bothHave(a, b []*Result) []kind {
 	ofB := kinds(b)
 	var out []kind
@@ -33,7 +32,7 @@ func bothHave(a, b []*Result) []kind {
 	return out
 }
 
-// kinds lists what any of the results has answers of.
+// kinds lists the kinds for which any of the results has answers.
 func kinds(rs []*Result) []kind {
 	var out []kind
 	for _, r := range rs {
@@ -50,7 +49,7 @@ func kinds(rs []*Result) []kind {
 	return out
 }
 
-// String names the kind, and its stream where that is not plain.
+// String names the kind, and its stream if the kind alone is ambiguous.
 func (k kind) String() string {
 	if k.lonely {
 		return k.name
@@ -58,7 +57,7 @@ func (k kind) String() string {
 	return k.stream + " " + k.name
 }
 
-// in is the stream of the kind; nil: there is none.
+// in returns the kind's stream in r, or nil.
 func (k kind) in(r *Result) *Stream {
 	i := slices.IndexFunc(r.Streams, func(s Stream) bool { return s.Name == k.stream })
 	if i < 0 {
@@ -67,8 +66,7 @@ func (k kind) in(r *Result) *Stream {
 	return &r.Streams[i]
 }
 
-// summary is how long the kind's operations took. It is read from the histogram,
-// which reports of all ages have.
+// summary returns the response times of the kind's operations. It uses the histogram, which old reports have too.
 func (k kind) summary(r *Result) hist.Summary {
 	s := k.in(r)
 	if s == nil || s.Kinds[k.name] == nil || s.Kinds[k.name].Response == nil {
@@ -77,8 +75,8 @@ func (k kind) summary(r *Result) hist.Summary {
 	return s.Kinds[k.name].Response.Summary()
 }
 
-// seconds is a percentile for each second. Seconds have that of the slowest kind
-// alone, so there is none where a stream has several.
+// seconds returns a function that gives a percentile for each second. The series records
+// only the slowest kind, so the function returns nil for a stream with several kinds.
 func (k kind) seconds(of func(drive.Second) float64) func(*Result) []float64 {
 	return func(r *Result) []float64 {
 		s := k.in(r)
@@ -104,8 +102,8 @@ func (k kind) figures() []figure {
 	return out
 }
 
-// oneSided names the kinds that stand beside nothing, and headlines that are not
-// of one kind: whoever sets them side by side himself compares two things.
+// oneSided returns warnings about kinds that only one group has, and about headline figures
+// of different kinds, which a reader must not compare.
 func oneSided(a, b []*Result) []string {
 	var out []string
 	ofA, ofB := kinds(a), kinds(b)
@@ -128,8 +126,7 @@ func orNothing(s string) string {
 	return s
 }
 
-// setting is a setting as it reads in JSON: one that was loaded from a file has
-// other types than one that was just made.
+// setting returns a setting as JSON, because a loaded result has other Go types than a fresh result.
 func setting(r *Result, name string) string {
 	v, ok := r.Settings[name]
 	if !ok {
@@ -145,12 +142,12 @@ func setting(r *Result, name string) string {
 // unrecorded stands for a setting that a report of an earlier build does not have.
 const unrecorded = "not recorded"
 
-// settings are those of a group: one value, unless its runs were not alike.
+// settings returns a group's value of a setting, or all its values if the runs differ.
 func settings(rs []*Result, name string) string {
 	return each(rs, func(r *Result) string { return setting(r, name) })
 }
 
-// each lists what the runs of a group have, without repeating it.
+// each joins the distinct values that the runs of a group have.
 func each(rs []*Result, of func(*Result) string) string {
 	var out []string
 	for _, r := range rs {
@@ -160,8 +157,8 @@ func each(rs []*Result, of func(*Result) string) string {
 	return strings.Join(out, " or ")
 }
 
-// compared are the settings that change what is measured. The draw is another in
-// each run, so that nobody is warm from the one before: it is none of them.
+// compared lists the settings that affect the measurements. It omits the draw, which differs
+// in each run so that caches are not warm from the previous run.
 var compared = strings.Fields(`rate closed displays_per_s plan poisson duration_s warm_s people split pools booths batch positive
 	zipf cold roam wave_s watches_per_s ack format ledger shared quantum_ms gather_ms spread connections_per_node workers
 	timeout_s patience_s tries hold_back`)
@@ -201,8 +198,8 @@ func differences(a, b []*Result) []string {
 	return out
 }
 
-// comparedIn adds the seed where it matters: a run that tests nobody shows those
-// that were loaded before, and another seed's people may not have been.
+// comparedIn adds the seed if the runs only read: they request people who were loaded
+// earlier, and another seed's people may not have been loaded.
 func comparedIn(a, b []*Result) []string {
 	writes := func(r *Result) bool { return r.Settings["ledger"] == true }
 	if slices.ContainsFunc(slices.Concat(a, b), writes) {

@@ -15,7 +15,7 @@ type point struct{ x, y float64 }
 type line struct {
 	name   string
 	points []point // a y that is NaN was not measured
-	class  string  // of the style sheet; "": a colour by the line's place
+	class  string  // CSS class; "": a colour by the line's index
 }
 
 func (l line) classAt(i int) string { return cmp.Or(l.class, fmt.Sprintf("s%d", i%8)) }
@@ -38,7 +38,7 @@ type Remark struct {
 type chart struct {
 	lines []line
 	unit  string // of x, where it has one
-	whole bool   // y counts things: there is none between 1 and 2
+	whole bool   // y is a count, so its ticks are integers
 	log   bool   // y is logarithmic
 	tail  bool   // x is 1/(1-q), logarithmic: 90%, 99%, 99.9% stand equally apart
 
@@ -62,7 +62,7 @@ func tail(name string, h *hist.Hist) line {
 	l := line{name: name}
 	n, below := float64(h.Count()), 0.0
 	for _, p := range h.Points() {
-		// A step stands where it begins: the share that is not longer so far.
+		// Plot each bucket at its start: the share of the values in earlier buckets.
 		l.points = append(l.points, point{1 / (1 - min(below/n, 1-1/n+1e-12)), hist.Millis(p.To)})
 		below += float64(p.Count)
 	}
@@ -116,7 +116,7 @@ func (c *chart) spans() (x, y span, ok bool) {
 	return x, y, true
 }
 
-// place is where a value lies between 0 and 1.
+// place returns a value's position in a span, from 0 to 1.
 func place(v float64, s span, log bool) float64 {
 	if log {
 		return math.Log(v/s.from) / math.Log(s.to/s.from)
@@ -195,7 +195,7 @@ func (c *chart) shade(b *strings.Builder, x span) {
 // labelLetter is about as wide as a letter of a shade's label.
 const labelLetter = 6.0
 
-// levels draws the lines across, each with its value.
+// levels draws the horizontal grid lines, each with its value.
 func (c *chart) levels(b *strings.Builder, y span) {
 	marks := ticks(y, c.log, c.whole)
 	for i, name := range labels(marks, c.log) {
@@ -206,7 +206,7 @@ func (c *chart) levels(b *strings.Builder, y span) {
 }
 
 func (c *chart) marks(b *strings.Builder, x span) {
-	marks := ticks(x, c.tail, c.unit == "s") // seconds are looked at one by one
+	marks := ticks(x, c.tail, c.unit == "s") // ticks for seconds are integers
 	for i, name := range labels(marks, c.tail) {
 		switch {
 		case c.tail:
@@ -218,8 +218,8 @@ func (c *chart) marks(b *strings.Builder, x span) {
 	}
 }
 
-// foot writes a label under the chart; at is 0 at its left end and 1 at its right.
-// What would stick out of the picture ends at its edge.
+// foot writes a label under the chart; at is 0 at its left end and 1 at its right. A label
+// that would overflow the picture is aligned with its edge.
 func foot(b *strings.Builder, at float64, text string) {
 	x, anchor := left+plotWide*at, "middle"
 	if half := letter * float64(len(text)) / 2; x+half > width {
@@ -236,7 +236,7 @@ func percentile(v float64) string {
 	return fmt.Sprintf("%.10g%%", math.Round((100-100/v)*1e6)/1e6)
 }
 
-// fewTicks are too few to read an axis by.
+// fewTicks is the fewest ticks that make an axis readable.
 const fewTicks = 3
 
 // ticks are the round values inside a span.
@@ -261,8 +261,8 @@ func ticks(s span, log, whole bool) []float64 {
 	return out
 }
 
-// logTicks are the powers of ten, or, where there are too few of them, what lies
-// between too, or the ends.
+// logTicks returns the powers of ten in a span. If they are too few, it adds their
+// multiples, or else uses the span's ends.
 func logTicks(s span) []float64 {
 	for _, steps := range [][]float64{{1}, {1, 2, 5}, {1, 2, 3, 4, 5, 6, 7, 8, 9}} {
 		var out []float64
@@ -280,8 +280,8 @@ func logTicks(s span) []float64 {
 	return []float64{s.from, s.to}
 }
 
-// labels writes the values of one axis, all of them alike: on a linear one with as
-// many decimals as any of them needs, on a logarithmic one to three digits.
+// labels formats the values of one axis uniformly: on a linear axis with as many decimals as
+// any of them needs, on a logarithmic axis to three digits.
 func labels(marks []float64, log bool) []string {
 	decimals := 0
 	if !log {
@@ -302,7 +302,7 @@ func labels(marks []float64, log bool) []string {
 	return out
 }
 
-// decimalsOf is how many decimals tell all the values.
+// decimalsOf returns how many decimals are needed to write all the values.
 func decimalsOf(values []float64) int {
 	const most = 9
 	for n := range most {

@@ -15,43 +15,39 @@ type Comparison struct {
 	B     string   `json:"b"`
 	Rows  []Row    `json:"rows"`
 	Notes []string `json:"notes"`
-	// Unbelieved are the runs that were invalid, or whose ledger was broken. Where
-	// there is one, no row has a ratio or a p.
+	// Unbelieved lists the runs that were invalid, or whose ledger was broken. If there is any, no row has a ratio or a p.
 	Unbelieved []string `json:"unbelieved"`
 }
 
-// Row is one figure of both.
+// Row is one figure for both sides.
 type Row struct {
 	What  string  `json:"what"`
 	A     float64 `json:"a"` // -1: not measured, here and in B
 	B     float64 `json:"b"`
 	Ratio float64 `json:"ratio"` // B over A; -1: there is none
-	// Note says what must differ between the two whatever the system did, because
-	// the runs were not alike.
+	// Note names the differing settings that change this figure regardless of the system's performance.
 	Note string `json:"note,omitempty"`
-	// P is how likely a difference like this is by chance alone: of the runs
-	// when there are several on each side, else of the seconds of the two
-	// runs. -1: not enough of either to tell.
+	// P is the p-value of the difference. It is computed over the runs if each side has several,
+	// and otherwise over the seconds of the two runs. -1: too few samples.
 	P float64 `json:"p"`
 }
 
-// figure is a row in the making.
+// figure defines how to compute a row.
 type figure struct {
 	what    string
 	of      func(*Result) float64
-	seconds func(*Result) []float64 // nil: has none for each second
-	moves   []string                // settings that move it whatever the system does
+	seconds func(*Result) []float64 // nil: it has no per-second values
+	moves   []string                // settings that change it regardless of the system
 }
 
-// costMoves change how often a process is woken for one operation.
+// costMoves lists the settings that change how often a process is woken for one operation.
 var costMoves = []string{"rate", "plan", "displays_per_s", "quantum_ms", "gather_ms"}
 
-// diskMoves change how much of what was written is compacted, and how often,
-// before a run is over.
+// diskMoves lists the settings that change how much data is compacted, and how often, before a run ends.
 var diskMoves = []string{"rate", "plan", "duration_s"}
 
-// figures are the rows of two groups. Percentiles are of one kind of operation
-// each: the headline is of the slowest, and that may be another in each run.
+// figures returns the rows for two groups. Each percentile row covers one kind of operation,
+// because the headline uses the slowest kind, which may differ between runs.
 func figures(a, b []*Result) []figure {
 	out := []figure{
 		{what: "offered per s", of: func(r *Result) float64 { return r.OfferedPerS }},
@@ -82,8 +78,7 @@ func Compare(nameA string, a []*Result, nameB string, b []*Result) Comparison {
 	return c
 }
 
-// row is a figure of two groups; without a ratio where they are not to be
-// believed, or one has nothing.
+// row computes a figure for two groups. It has no ratio if a run cannot be trusted, or if a group has no value.
 func (f figure) row(a, b []*Result, believed bool) Row {
 	va, vb := values(a, f.of), values(b, f.of)
 	row := Row{What: f.what, A: orNone(Median(va)), B: orNone(Median(vb)), Ratio: -1, P: -1}
@@ -105,7 +100,7 @@ func (f figure) row(a, b []*Result, believed bool) Row {
 	return row
 }
 
-// moved are those of the settings that differ, or may.
+// moved returns the named settings that differ, or may differ, between the groups.
 func moved(a, b []*Result, names []string) []string {
 	var out []string
 	for _, name := range names {
@@ -120,10 +115,10 @@ func moved(a, b []*Result, names []string) []string {
 	return out
 }
 
-// enough is how many values a side needs for chance to be told from a difference.
+// enough is how many values each side needs for a significance test.
 const enough = 4
 
-// orNone is -1 for what is no number: nobody measured it.
+// orNone maps NaN, which means not measured, to -1.
 func orNone(v float64) float64 {
 	if math.IsNaN(v) {
 		return -1
@@ -131,7 +126,7 @@ func orNone(v float64) float64 {
 	return v
 }
 
-// values are those that were measured.
+// values returns a figure for each result in which it was measured.
 func values(rs []*Result, of func(*Result) float64) []float64 {
 	var out []float64
 	for _, r := range rs {
@@ -142,7 +137,7 @@ func values(rs []*Result, of func(*Result) float64) []float64 {
 	return out
 }
 
-// ledgered is what the ledger said, or -1 where nobody looked.
+// ledgered returns the number of lost, wrong and repeated tests, or -1 if the ledger was not read back.
 func ledgered(r *Result) float64 {
 	if r.Ledger == nil {
 		return -1
@@ -161,7 +156,7 @@ func unbelieved(rs []*Result) []string {
 	return out
 }
 
-// aboutP says what the column of p is worth, or why it is empty.
+// aboutP returns a note on how reliable the p-values are, or on why there are none.
 func aboutP(a, b []*Result) []string {
 	left := func(r *Result) int { return len(perSecond(r.Main(), func(drive.Second) float64 { return 0 })) }
 	switch {
@@ -175,8 +170,7 @@ func aboutP(a, b []*Result) []string {
 	return []string{fmt.Sprintf("one run on each side: p is of their seconds, which are not independent, and rows without it have no figure for each second; give %d runs on each side, separated by commas, to be sure", enough)}
 }
 
-// perSecond leaves out the first and the last few seconds, which are of
-// starting and stopping.
+// perSecond returns a figure for each second, except the first and the last few, in which the run starts and stops.
 func perSecond(stream *Stream, of func(drive.Second) float64) []float64 {
 	var out []float64
 	s := stream.Series
@@ -186,7 +180,7 @@ func perSecond(stream *Stream, of func(drive.Second) float64) []float64 {
 	return out
 }
 
-// Median of the values; NaN of none.
+// Median returns the median of the values, or NaN if there are none.
 func Median(v []float64) float64 {
 	if len(v) == 0 {
 		return math.NaN()
@@ -195,8 +189,8 @@ func Median(v []float64) float64 {
 	return (v[(len(v)-1)/2] + v[len(v)/2]) / 2
 }
 
-// differ is the two-sided p of the Mann-Whitney test, by its normal
-// approximation with ties: it asks only for order, not for any shape.
+// differ returns the two-sided p of the Mann-Whitney test, by its normal approximation with
+// ties. The test uses only ranks, and assumes no distribution.
 func differ(a, b []float64) float64 {
 	if len(a) < enough || len(b) < enough {
 		return -1
@@ -269,7 +263,7 @@ func (c *Comparison) Text() string {
 	return b.String()
 }
 
-// beside sets a note beside a row, where there is one.
+// beside formats a row's note, if it has one.
 func beside(note string) string {
 	if note == "" {
 		return ""

@@ -10,7 +10,7 @@ import (
 	"qianma/loadtest/internal/digits"
 )
 
-// number writes a figure as precisely as anybody needs it.
+// number formats a figure with a precision that suits its size.
 func number(f float64) string {
 	switch {
 	case math.IsNaN(f), f == -1:
@@ -25,8 +25,7 @@ func number(f float64) string {
 	return short(f)
 }
 
-// short writes what is below one with three digits, and with more where those
-// would make one of it: a share that is nearly all is not all.
+// short formats a value below 1 with three digits, or with more if it would round to 1.
 func short(f float64) string {
 	for digits := 3; ; digits++ {
 		text := strconv.FormatFloat(f, 'g', digits, 64)
@@ -36,7 +35,7 @@ func short(f float64) string {
 	}
 }
 
-// percent writes a share; -1 is one that there is not.
+// percent formats a share; a negative share gives "n/a".
 func percent(share float64) string {
 	if math.IsNaN(share) || share < 0 {
 		return "n/a"
@@ -44,7 +43,7 @@ func percent(share float64) string {
 	if share >= 1 || math.Round(1000*share) < 1000 {
 		return number(100*share) + "%"
 	}
-	for digits := 2; ; digits++ { // a decimal would make 100 of it
+	for digits := 2; ; digits++ { // one decimal would round to 100
 		text := strconv.FormatFloat(100*share, 'f', digits, 64)
 		if digits == 15 || !strings.HasPrefix(text, "100") {
 			return text + "%"
@@ -52,7 +51,7 @@ func percent(share float64) string {
 	}
 }
 
-// mib writes bytes in MiB; below 0 nobody could read them.
+// mib formats bytes in MiB; a negative value means that they could not be read.
 func mib(n int64) string {
 	if n < 0 {
 		return "n/a"
@@ -60,7 +59,7 @@ func mib(n int64) string {
 	return count(n >> 20)
 }
 
-// Several is a number of things, of which one has no s.
+// Several formats a count with its noun, such as "1 run" or "3 runs".
 func Several(n int64, what string) string {
 	if n == 1 {
 		return "1 " + what

@@ -12,14 +12,14 @@ type head struct {
 	What   string  // "response p99"
 	Of     string  // which responses: the kind, and their number where it is small
 	P99    float64 // -1: nothing was measured
-	Judged bool    // and the run is worth judging
+	Judged bool    // it was checked against an objective, in a valid run
 }
 
-// heads are the 99th percentiles that a report begins with: those of the main
-// stream, of every other one that is judged, and of what was watched.
+// heads returns the 99th percentiles that a report begins with: for the main stream, for
+// every other stream with an objective, and for the visibility of watched tests.
 func (r *Result) heads() []head {
 	if len(r.Streams) == 0 {
-		return nil // of a read-back alone
+		return nil // the result is only a read-back
 	}
 	out := []head{r.head("response p99", responseCheck(r.Main()), r.ResponseKind, "response", r.ResponseMS)}
 	for i := range r.Streams[1:] {
@@ -54,7 +54,7 @@ func (h head) String() string {
 	return text
 }
 
-// Line is what a search says of one of its runs.
+// Line summarises a run in one line, for the output of a search.
 func (r *Result) Line() string {
 	text := "achieved " + number(r.AchievedPerS) + "/s"
 	for _, h := range r.heads() {
@@ -63,7 +63,7 @@ func (r *Result) Line() string {
 	return fmt.Sprintf("%s, CPU %s µs/op, lost %s, repeated %s", text, number(r.CPUPerOp), count(r.Lost), r.RepeatedText())
 }
 
-// checked says whether a figure was held against an objective.
+// checked reports whether a figure was checked against an objective.
 func (r *Result) checked(what string) bool {
 	for _, c := range r.Checks {
 		if c.What == what {
@@ -81,9 +81,8 @@ func responseCheck(s *Stream) string {
 	return s.Name + " response p99 ms"
 }
 
-// visibleCheck names the objective of what was watched.
+// visibleCheck names the objective for the visibility of watched tests.
 func (r *Result) visibleCheck() string { return r.Elsewhere() + " p99 ms" }
 
-// few says that a 99th percentile is one of the ten longest, and another run's is
-// another.
+// few reports whether the 99th percentile is among the ten slowest responses, and so varies between runs.
 func few(s hist.Summary) bool { return s.Count > 0 && s.Count < fewResponses }

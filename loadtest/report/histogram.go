@@ -12,7 +12,7 @@ import (
 // than the one before.
 const perDecade = 10
 
-// bar is what was counted up to a bound, in ms, and above the bar before.
+// bar counts the values above the previous bar's bound and up to its own, in ms.
 type bar struct {
 	to    float64
 	count int64

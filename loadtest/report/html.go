@@ -78,7 +78,7 @@ func (r *Result) codes() []codeCount {
 	return out
 }
 
-// Figure is a chart with its words.
+// Figure is a chart with its title and note.
 type Figure struct {
 	Title, Note string
 	SVG         template.HTML

@@ -66,7 +66,7 @@ func fsync(dir string) float64 {
 // version is stamped by the build.
 var version string
 
-// Build names what a report is of; reports of the first release have no version.
+// Build names the build that a report measured. Reports of the first release have no version.
 func Build(version, commit string) string {
 	if version == "" {
 		return "commit " + commit

@@ -11,10 +11,9 @@ import (
 	"qianma/loadtest/hist"
 )
 
-// Merge joins the results of the generators of one run. Histograms are added
-// up, so the percentiles are those one generator would have measured. The
-// system's own cost is that of the part that metered it; each generator's own
-// is added.
+// Merge joins the results of the generators of one run. Histograms are added up, so the
+// percentiles are those that a single generator would have measured. The system's cost comes
+// from the part that metered it; the generators' costs are summed.
 func Merge(parts []*Result) (*Result, error) {
 	if len(parts) == 0 {
 		return nil, fmt.Errorf("no results to merge")
@@ -63,7 +62,7 @@ func Merge(parts []*Result) (*Result, error) {
 // shared are the settings of which each generator has a share.
 var shared = []string{"rate", "displays_per_s", "closed", "booths", "watches_per_s"}
 
-// mergeSettings are those of the whole run.
+// mergeSettings returns the settings of the whole run.
 func mergeSettings(parts []*Result) map[string]any {
 	out := maps.Clone(parts[0].Settings)
 	for _, name := range shared {
@@ -83,8 +82,8 @@ func mergeSettings(parts []*Result) map[string]any {
 	return out
 }
 
-// mergeSurge is the surge of the whole run, whose streams are joined already. It
-// has recovered when it has for every generator.
+// mergeSurge returns the surge figures of the whole run, whose streams are already merged.
+// The run has recovered when every generator's part has.
 func (r *Result) mergeSurge(parts []*Result) *Surge {
 	if parts[0].Surge == nil {
 		return nil
@@ -130,8 +129,7 @@ func addNew(to, from []string) []string {
 	return to
 }
 
-// mergeFacts adds what each generator's answers said; what was committed is
-// committed once, whoever looked.
+// mergeFacts sums the generators' acknowledged facts. Committed is a system-wide count, so it is not summed.
 func (r *Result) mergeFacts(p *Result) {
 	if p.Facts == nil {
 		return
@@ -206,8 +204,7 @@ func addSeries(sum, series []float64) []float64 {
 	return sum
 }
 
-// mergeSeries adds rates; of percentiles of seconds it keeps the worse, which
-// no reader can be misled by.
+// mergeSeries adds the rates. For each second's percentiles it keeps the worse value, which never flatters the system.
 func mergeSeries(to, from []drive.Second) []drive.Second {
 	to = slices.Clone(to)
 	for i, s := range from {

@@ -7,7 +7,7 @@ import (
 	"qianma/loadtest/cost"
 )
 
-// PartyCPU is processor time by who used it, in µs for an operation, idle use included.
+// PartyCPU is the CPU time of each party, in µs for an operation, idle use included.
 type PartyCPU struct {
 	Servers   float64 `json:"servers"`
 	Proxy     float64 `json:"proxy"`

@@ -13,8 +13,8 @@ import (
 type Plot struct {
 	Title, Note string
 	Unit        string // of x
-	Log         bool   // y is logarithmic, and what is not above 0 is a gap
-	Whole       bool   // y counts things, so its axis has no fractions
+	Log         bool   // y is logarithmic, and values of 0 or less leave a gap
+	Whole       bool   // y is a count, so its axis has no fractions
 	Shades      []Shade
 	Remarks     []Remark
 	Until       float64 // above 0: x runs from 0 to here at least, so that plots line up

@@ -136,7 +136,7 @@ func (t RunTable) Publish(manual string) (changed []string, err error) {
 	return changed, nil
 }
 
-// publication is one run's way through the pages. Its maps are by rowKey.
+// publication holds the state of publishing one run. Its maps are keyed by rowKey.
 type publication struct {
 	source string
 	rows   map[string]map[string]string

@@ -11,12 +11,11 @@ import (
 type quantile struct {
 	Name  string
 	read  func(hist.Summary) float64
-	needs int64 // values of which one at least lies beyond it
+	needs int64 // fewest samples for which it is shown
 }
 
-// The percentiles of a report. A p99 is told of any number of responses, because
-// it is judged: of few, a note beside it says of how many. The rest need as many
-// as have one beyond them; of fewer they would be the longest under another name.
+// The percentiles of a report. p99 is shown for any number of responses, because objectives use it; a note warns if
+// they are few. The other percentiles need at least one sample above them, or they would just equal the maximum.
 var (
 	p50     = quantile{"p50", func(s hist.Summary) float64 { return s.P50 }, 2}
 	p90     = quantile{"p90", func(s hist.Summary) float64 { return s.P90 }, 10}
@@ -28,7 +27,7 @@ var (
 	quantiles = []quantile{p50, p90, p99, p999, p9999, longest}
 )
 
-// of is the percentile, or -1 where nothing or too little was measured.
+// of returns the percentile, or -1 if there are too few samples.
 func (q quantile) of(s hist.Summary) float64 {
 	if s.Count < q.needs {
 		return -1
@@ -36,7 +35,7 @@ func (q quantile) of(s hist.Summary) float64 {
 	return q.read(s)
 }
 
-// percentiles are all of them, in the order of quantiles.
+// percentiles returns every percentile of s, in the order of quantiles.
 func percentiles(s hist.Summary) []float64 {
 	var out []float64
 	for _, q := range quantiles {
@@ -45,7 +44,7 @@ func percentiles(s hist.Summary) []float64 {
 	return out
 }
 
-// spread writes all percentiles and of how many values they are.
+// spread writes all percentiles and the number of samples.
 func spread(b *strings.Builder, what string, s hist.Summary) {
 	fmt.Fprintf(b, "  %-10s", what)
 	for _, q := range quantiles {

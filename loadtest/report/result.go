@@ -1,9 +1,8 @@
-// Package report turns a finished run into what people and programs read: a
-// verdict, stable JSON, one HTML file that works offline, a comparison.
+// Package report turns a finished run into output for people and programs: a verdict, stable
+// JSON, one HTML file that works offline, and a comparison.
 //
-// The JSON fields of Result are stable: they are added to, never renamed. A
-// report repeats nothing it was not told, and never hides an invalid run: its
-// numbers stand beside the word.
+// The JSON fields of Result are stable: fields are added, never renamed. A report contains only
+// what it was given. An invalid run is never hidden: its numbers are shown, marked as invalid.
 package report
 
 import (
@@ -37,43 +36,43 @@ type Result struct {
 	Valid        bool         `json:"valid"`
 	Invalid      []string     `json:"invalid"`       // why not valid
 	ResponseMS   hist.Summary `json:"response_ms"`   // of the slowest kind of the main stream: see Stream
-	ResponseKind string       `json:"response_kind"` // which that is
+	ResponseKind string       `json:"response_kind"` // the name of that kind
 	ServiceMS    hist.Summary `json:"service_ms"`
 	VisibleMS    hist.Summary `json:"visible_ms"`
 	Lost         int64        `json:"lost"`
 	Wrong        int64        `json:"wrong"`
 	Repeated     int64        `json:"repeated"`
-	// Whether repeats were looked for: where nothing is written, or a target
-	// cannot be asked what is in a tube, Repeated says nothing.
+	// RepeatedChecked reports whether duplicates were looked for. If the run wrote nothing, or
+	// the target cannot list a tube's swabs, Repeated means nothing.
 	RepeatedChecked bool `json:"repeated_checked"`
 	// One operation is one unit of any stream: a test, or a fresh code. -1: not
 	// measured.
 	CPUPerOp  float64 `json:"cpu_us_per_op"`
 	DiskPerOp float64 `json:"disk_bytes_per_op"`
-	// The same processor time with what the system still owed when the last
-	// answer came, read once nobody was behind any more; -1: not measured.
+	// CPUPerOpSettled is CPUPerOp including the backlog at the last answer. It is read once all
+	// replicas have caught up; -1: not measured.
 	CPUPerOpSettled float64 `json:"cpu_us_per_op_settled"`
-	SettledS        float64 `json:"settled_s"` // from the last answer until then; -1: it was not seen in time
-	// Tries beyond the first, and those among all tries that were refused.
+	SettledS        float64 `json:"settled_s"` // from the last answer until the replicas caught up; -1: timed out
+	// The number of retries, and the number of tries that were refused.
 	Retries  int64 `json:"retries"`
 	Refusals int64 `json:"refusals"`
-	// Shares of the displays that went well; -1: there were none.
+	// Shares of the successful displays; -1: there were none.
 	FoundShare float64 `json:"found_share"` // showed a test
-	StaleShare float64 `json:"stale_share"` // said that what they showed was old
-	// The longest times in which the clients of one carrier had no write
-	// acknowledged, the longest first; of several generators, those of each.
+	StaleShare float64 `json:"stale_share"` // were marked as stale
+	// WriteGaps lists the longest periods in which the clients of one carrier had no write acknowledged,
+	// the longest first. With several generators, each generator's gaps are found separately.
 	WriteGaps []Gap `json:"write_gaps,omitempty"`
-	// What was not measured and is therefore not judged.
+	// NotMeasured lists the objectives that were not measured, and so not judged.
 	NotMeasured    []string `json:"not_measured"`
 	GeneratorShare float64  `json:"generator_cpu_share"` // of all processes' time
 	Machine        Machine  `json:"machine"`
 	Commit         string   `json:"commit"`
-	Version        string   `json:"version,omitempty"` // the release it is of; reports of 0.1 say none
+	Version        string   `json:"version,omitempty"` // the measured release; empty in reports of 0.1
 
 	PartyCPU PartyCPU         `json:"cpu_us_per_op_by_party"`
 	Requests map[string]int64 `json:"page_requests,omitempty"` // by method and path
 
-	WarmS    float64        `json:"warm_s"` // of the beginning, which is in no percentile
+	WarmS    float64        `json:"warm_s"` // length of the warm-up, which percentiles omit
 	Unit     string         `json:"unit"`   // what offered, achieved, acked count
 	Closed   bool           `json:"closed"`
 	Start    time.Time      `json:"start"`
@@ -81,8 +80,8 @@ type Result struct {
 	Carriers []string       `json:"carriers"`
 	Streams  []Stream       `json:"streams"`
 	Roles    []cost.Usage   `json:"roles"`
-	Settled  []cost.Usage   `json:"roles_settled,omitempty"` // as Roles, once nobody was behind
-	BusyCPU  float64        `json:"machine_busy_s"`          // whoever used it
+	Settled  []cost.Usage   `json:"roles_settled,omitempty"` // as Roles, once the replicas had caught up
+	BusyCPU  float64        `json:"machine_busy_s"`          // of all processes on the machine
 	Seconds  []Moment       `json:"seconds"`
 	Ledger   *ledger.Report `json:"ledger"`
 	Unseen   int64          `json:"unseen"` // watched tests that were not acknowledged, or that the other carrier did not show in time
@@ -97,8 +96,7 @@ type Result struct {
 	Notes    []string       `json:"notes"`
 }
 
-// MarshalJSON writes lists that programs look into as lists, also where they are
-// empty.
+// MarshalJSON writes empty lists as [] rather than null, for the fields that programs inspect.
 func (r Result) MarshalJSON() ([]byte, error) {
 	type plain Result
 	for _, list := range []*[]string{&r.Invalid, &r.NotMeasured, &r.Notes} {
@@ -116,17 +114,17 @@ type Gap struct {
 	Carrier string  `json:"carrier"` // whose clients waited
 }
 
-// gapsKept is how many a result tells.
+// gapsKept is how many gaps a result lists.
 const gapsKept = 5
 
-// addGaps keeps the longest ones.
+// addGaps adds gaps, and keeps only the longest.
 func (r *Result) addGaps(more []Gap) {
 	r.WriteGaps = append(r.WriteGaps, more...)
 	slices.SortStableFunc(r.WriteGaps, func(a, b Gap) int { return cmp.Compare(b.MS, a.MS) })
 	r.WriteGaps = r.WriteGaps[:min(len(r.WriteGaps), gapsKept)]
 }
 
-// Gaps takes the gaps of a stream into the result.
+// Gaps adds a stream's write gaps to the result.
 func (r *Result) Gaps(s *drive.Stream) {
 	for _, g := range s.Gaps() {
 		r.addGaps([]Gap{{hist.Millis(g.For), g.From.Seconds(), r.Carriers[g.Carrier]}})
@@ -138,12 +136,11 @@ type Stream struct {
 	Name         string      `json:"name"`
 	Unit         string      `json:"unit"`
 	OfferedPerS  float64     `json:"offered_per_s"`
-	AchievedPerS float64     `json:"achieved_per_s"` // acknowledged and not old, over the time from the first intended start to the last end
+	AchievedPerS float64     `json:"achieved_per_s"` // acknowledged and not stale, from the first intended start to the last end
 	InTime       int64       `json:"in_time"`        // units acknowledged within half a second of the last arrival
 	Units        drive.Units `json:"units"`
-	// Of the kind of operation with the longest 99th percentile, row by row: a
-	// test is registered and gets a result, and the quicker of the two must not
-	// make the other look quicker.
+	// These are for the kind of operation with the highest p99, weighted by rows. A test has a
+	// registration and a result, and the faster kind must not hide the slower.
 	ResponseMS hist.Summary            `json:"response_ms"`
 	ServiceMS  hist.Summary            `json:"service_ms"`
 	Slowest    string                  `json:"slowest_kind"`
@@ -153,11 +150,11 @@ type Stream struct {
 	ByCarrier  []drive.CarrierSeries   `json:"by_carrier,omitempty"` // in the order of Result.Carriers
 }
 
-// Moment is what was seen of the system in one second.
+// Moment is one second's sample of the system's state.
 type Moment struct {
 	At       int                `json:"at"`
 	CPU      map[string]float64 `json:"cpu,omitempty"`      // cores, by role
-	Lag      map[string]int64   `json:"lag,omitempty"`      // facts of a carrier that the other has not yet
+	Lag      map[string]int64   `json:"lag,omitempty"`      // a carrier's facts that the other carrier still lacks
 	Breakers int                `json:"breakers,omitempty"` // not closed
 	// BreakersKnown says that some display was asked for its breakers in this second, and answered.
 	BreakersKnown bool `json:"breakers_known,omitempty"`
@@ -167,15 +164,14 @@ type Moment struct {
 type Facts struct {
 	Acknowledged int64  `json:"acknowledged"`
 	Committed    int64  `json:"committed"`            // by all nucleic origins, between before and after
-	Excused      int64  `json:"excused"`              // rows that may be there beyond those acknowledged
-	Unmeasured   string `json:"unmeasured,omitempty"` // why Committed says nothing of this run
+	Excused      int64  `json:"excused"`              // rows that may be stored without an acknowledgement
+	Unmeasured   string `json:"unmeasured,omitempty"` // why Committed is not valid for this run
 }
 
-// OfOnePart is why the facts of one of several generators are not measured; of
-// all of them together they are.
+// OfOnePart is the reason why facts are not measured for one of several generators. The merged result measures them.
 const OfOnePart = "the other generators of the run wrote too"
 
-// Excess is how many facts were committed that nobody sent.
+// Excess returns how many more facts were committed than the run can account for.
 func (f *Facts) Excess() int64 {
 	if f == nil || f.Unmeasured != "" {
 		return 0
@@ -183,17 +179,17 @@ func (f *Facts) Excess() int64 {
 	return max(0, f.Committed-f.Acknowledged-f.Excused)
 }
 
-// Surge is how the system took ten times the load.
+// Surge describes how the system handled a tenfold load.
 type Surge struct {
-	GoodputPerS    float64            `json:"goodput_per_s"` // at the height, of the first stream
-	HeightPerS     map[string]float64 `json:"height_per_s"`  // the same of each stream by its name
+	GoodputPerS    float64            `json:"goodput_per_s"` // at the peak, for the first stream
+	HeightPerS     map[string]float64 `json:"height_per_s"`  // the same for each stream, by name
 	RefusalMS      hist.Summary       `json:"refusal_ms"`
 	WithoutHint    int64              `json:"refused_without_retry_after"`
 	RecoveryS      float64            `json:"recovery_s"` // after the fall until the objectives hold again; -1: never
 	DisplayRefused int64              `json:"display_refused"`
 	BindingRefused int64              `json:"binding_refused"` // swabs bound to people
-	// Of all that arrived in the run: refused, failed, unknown, dropped, or
-	// answered after the client's patience.
+	// These count all arrivals of the run that were refused, failed, unknown, dropped, or
+	// answered after the client's deadline.
 	DisplayUnserved int64 `json:"display_unserved"`
 	BindingUnserved int64 `json:"binding_unserved"`
 	DisplayOld      int64 `json:"display_old"` // answered, with an old code
@@ -212,7 +208,7 @@ type Machine struct {
 	Generator string  `json:"generator_priority"`
 }
 
-// Sum reads a stream out of its driver.
+// Sum summarises a driver's stream.
 func Sum(s *drive.Stream, took time.Duration) Stream {
 	out := Stream{Name: s.Name, Unit: s.Unit, Units: s.Units, InTime: s.InTime, Series: s.Series, ByCarrier: s.ByCarrier, Kinds: map[string]*drive.Tally{}}
 	for k, t := range s.Kinds {
@@ -225,7 +221,7 @@ func Sum(s *drive.Stream, took time.Duration) Stream {
 	return out
 }
 
-// settle derives what follows from the counts.
+// settle computes the stream's summaries and achieved rate from its counts.
 func (s *Stream) settle(took time.Duration) {
 	s.ByKind = map[string]hist.Summary{}
 	for _, name := range sorted(s.Kinds) {
@@ -240,7 +236,7 @@ func (s *Stream) settle(took time.Duration) {
 	}
 }
 
-// stale is how many of the stream's codes were old. They are answers, and no achievement.
+// stale returns how many of the stream's codes were stale. They were answered, but do not count as achieved.
 func (s *Stream) stale() int64 { return s.Count(func(t *drive.Tally) int64 { return t.Stale }) }
 
 // Count is the sum of a count over the kinds.
@@ -252,7 +248,7 @@ func (s *Stream) Count(of func(*drive.Tally) int64) int64 {
 	return n
 }
 
-// Main is the stream the headline numbers are of.
+// Main returns the stream that supplies the headline numbers.
 func (r *Result) Main() *Stream { return &r.Streams[0] }
 
 // Headline copies the main stream's numbers to the top.
@@ -292,7 +288,7 @@ func (r *Result) OthersShare() float64 {
 	return min(max(rest/whole, 0), 1)
 }
 
-// RepeatedText is how often something was there twice, or that nobody looked.
+// RepeatedText returns the number of duplicates, or "n/a" if they were not looked for.
 func (r *Result) RepeatedText() string {
 	if !r.RepeatedChecked {
 		return "n/a"
@@ -300,7 +296,7 @@ func (r *Result) RepeatedText() string {
 	return count(r.Repeated)
 }
 
-// shown is a count of the displays that went well, and its share of them.
+// shown returns a count over the successful displays, and its share of them.
 func (r *Result) shown(of func(*drive.Tally) int64) (n int64, share float64) {
 	var all int64
 	for i := range r.Streams {
@@ -314,7 +310,7 @@ func (r *Result) shown(of func(*drive.Tally) int64) (n int64, share float64) {
 	return n, float64(n) / float64(all)
 }
 
-// price spreads the cost over all that was done.
+// price computes the cost per operation.
 func (r *Result) price() {
 	r.CPUPerOp, r.DiskPerOp, r.GeneratorShare, r.CPUPerOpSettled = -1, -1, -1, -1
 	r.PartyCPU = r.partyCPU()
@@ -343,7 +339,7 @@ func (r *Result) price() {
 	}
 	r.CPUPerOp = cpu * 1e6 / float64(ops)
 	if len(r.Settled) > 0 {
-		var settled float64 // summed first, as cpu is, so that equal bills round alike
+		var settled float64 // summed first, as cpu is, so that equal usage rounds alike
 		for _, u := range r.Settled {
 			settled += u.CPU
 		}
@@ -354,7 +350,7 @@ func (r *Result) price() {
 	}
 }
 
-// ops is how many tests and displays were done. A code that was old costs less, and is none.
+// ops returns how many tests and displays were done. Stale codes cost less, so they are not counted.
 func (r *Result) ops() int64 {
 	var n int64
 	for i := range r.Streams {

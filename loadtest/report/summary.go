@@ -22,7 +22,7 @@ func (r *Result) PrintSummary(w io.Writer, verbose bool) {
 	}
 }
 
-// BusyNote says that other programs used a share of the machine; "" if the share explains nothing.
+// BusyNote says that other programs used a share of the machine. It returns "" if the share is too small to matter.
 func BusyNote(share float64) string {
 	if share < .1 {
 		return ""

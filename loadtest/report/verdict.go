@@ -9,25 +9,24 @@ import (
 	"qianma/loadtest/hist"
 )
 
-// Objectives are what a run must keep. A zero field asks nothing.
+// Objectives are the limits that a run must meet. A zero field is not checked, except Failures.
 type Objectives struct {
 	Response map[string]float64 `json:"response_p99_ms"` // by stream
 	Visible  float64            `json:"visible_p99_ms"`
-	Achieved float64            `json:"achieved_share"` // of what was asked, acknowledged within half a second of the last arrival
-	Failures float64            `json:"failed_share"`   // failed, unknown and dropped, of what was asked; below 0: any
+	Achieved float64            `json:"achieved_share"` // share acknowledged within half a second of the last arrival
+	Failures float64            `json:"failed_share"`   // share of the requests that are failed, unknown or dropped; below 0: any
 	CPU      float64            `json:"cpu_us_per_op"`
 	Recovery float64            `json:"recovery_s"`
 	Refusal  float64            `json:"refusal_p99_ms"`
-	Goodput  float64            `json:"goodput_per_s"` // at the height of a surge
-	// Of the displays that went well, those that must show a test. To be told that
-	// nobody is known costs less than a code, so a run of strangers says nothing of
-	// one of people.
+	Goodput  float64            `json:"goodput_per_s"` // at the peak of a surge
+	// Found is the share of successful displays that must show a test. An answer for an unknown
+	// person costs less than a real code, so a run with unknown people is not representative.
 	Found float64 `json:"found_share"`
-	// And those that may say that they are old, where no rate is judged.
+	// Old is the share of successful displays that may be stale. It applies only if no achieved rate is judged.
 	Old float64 `json:"old_share,omitempty"`
 }
 
-// Usual are the objectives of a profile.
+// Usual returns a profile's default objectives.
 func Usual(profile string) Objectives {
 	o := Objectives{Achieved: .99, Response: map[string]float64{}}
 	switch profile {
@@ -43,11 +42,11 @@ func Usual(profile string) Objectives {
 	case "gate":
 		o.Response["verifications"] = 100
 	case "surge":
-		// What is refused is refused; it must be refused well.
+		// Any number of refusals is allowed, but they must be prompt and carry Retry-After.
 		o = Objectives{Failures: -1, Recovery: 5, Refusal: 2000, Response: map[string]float64{}}
 	case "midnight":
-		// Everybody at once is past what a province has machines for; what it may
-		// cost is a wait that a phone's holder does not take for a failure: 1 s.
+		// A province has no capacity for everybody at once. Users may wait, but not so long that
+		// they assume a failure: 1 s.
 		o.Achieved, o.Response["displays"], o.Found, o.Old = 0, 1000, .5, .01
 	case "preload", "signin":
 		o.Achieved = 0
@@ -55,8 +54,7 @@ func Usual(profile string) Objectives {
 	return o
 }
 
-// Text is the objectives of a profile in words, as far as they are of the
-// streams that it has.
+// Text describes the objectives that apply to the given streams.
 func (o Objectives) Text(streams []string) string {
 	var out []string
 	say := func(set float64, format string, args ...any) {
@@ -92,11 +90,11 @@ type Check struct {
 	Held bool    `json:"held"`
 }
 
-// Judge holds the result against the objectives. What was not measured is
-// neither held nor missed: it is listed.
+// Judge checks the result against the objectives. An objective that was not measured is
+// listed in NotMeasured, and is neither held nor missed.
 func (r *Result) Judge(o Objectives) {
 	r.Checks, r.NotMeasured = nil, []string{}
-	r.Notes = slices.DeleteFunc(r.Notes, func(n string) bool { return strings.HasPrefix(n, fewNote) }) // an earlier judgement's, or a part's
+	r.Notes = slices.DeleteFunc(r.Notes, func(n string) bool { return strings.HasPrefix(n, fewNote) }) // drop earlier notes
 	for i := range r.Streams {
 		r.judgeStream(o, &r.Streams[i])
 	}
@@ -124,7 +122,7 @@ func (r *Result) Judge(o Objectives) {
 	r.judgeLedger()
 }
 
-// judgeFound is for the runs that ask and load nobody themselves.
+// judgeFound checks the share of codes that showed a test, for runs that only read people who were loaded earlier.
 func (r *Result) judgeFound(want float64) {
 	_, got := r.shown(func(t *drive.Tally) int64 { return t.Found })
 	if got < 0 {
@@ -149,7 +147,7 @@ func (r *Result) unmeasured(what, why string) {
 	r.NotMeasured = append(r.NotMeasured, what+" ("+why+")")
 }
 
-// latency judges a percentile, where there is one that means anything.
+// latency checks a p99 against its objective, unless the run is closed-loop or has no samples.
 func (r *Result) latency(what string, got hist.Summary, want float64, ifNone string) {
 	switch {
 	case r.Closed:
@@ -184,7 +182,7 @@ func (r *Result) judgeStream(o Objectives, s *Stream) {
 	}
 }
 
-// judgeLedger lists what nobody looked at: Code judges the rest.
+// judgeLedger lists the ledger checks that were not made. Code evaluates the others.
 func (r *Result) judgeLedger() {
 	if r.Settings["ledger"] != true {
 		return // nothing was written
@@ -235,8 +233,8 @@ const (
 	InvalidRun  = 3
 )
 
-// Code is the exit code of the run. A broken ledger outweighs everything: it
-// is true however badly the generator kept up.
+// Code returns the run's exit code. A broken ledger takes precedence: it is a real fault
+// even if the generator fell behind.
 func (r *Result) Code() int {
 	switch {
 	case r.Lost+r.Wrong+r.Repeated > 0, r.Facts.Excess() > 0:
@@ -254,7 +252,7 @@ func (r *Result) Code() int {
 
 var words = [...]string{"objectives held", "objectives missed", "LEDGER BROKEN", "INVALID RUN"}
 
-// Verdict is the code in a word.
+// Verdict returns the exit code in words.
 func (r *Result) Verdict() string { return words[r.Code()] }
 
 // Why is the verdict with what decided it.
@@ -291,7 +289,7 @@ func (r *Result) headline() string {
 	return fmt.Sprintf("%s   tries beyond the first %s, refused %s", text, count(r.Retries), count(r.Refusals))
 }
 
-// findings is what follows the verdict.
+// findings returns the text that follows the verdict.
 func (r *Result) findings(verbose bool) string {
 	var b strings.Builder
 	if r.Closed {
@@ -329,7 +327,7 @@ func (r *Result) shownText(b *strings.Builder) {
 	}
 }
 
-// heightText is what was done a second, of each kind, while the surge was at its height.
+// heightText describes each stream's throughput at the peak of the surge.
 func (s *Surge) heightText() string {
 	var out []string
 	for _, name := range sorted(s.HeightPerS) {
@@ -338,7 +336,7 @@ func (s *Surge) heightText() string {
 	return strings.Join(out, ", ")
 }
 
-// Text says how the facts stand beside the acknowledgements.
+// Text compares the committed facts with the acknowledged facts.
 func (f *Facts) Text() string {
 	if f.Unmeasured != "" {
 		return "not measured: " + f.Unmeasured
@@ -389,7 +387,7 @@ func (r *Result) details(b *strings.Builder) {
 	}
 }
 
-// SettledText says what it cost with what was still owed at the last answer.
+// SettledText describes the CPU cost including the backlog at the last answer.
 func (r *Result) SettledText() string {
 	switch {
 	case len(r.Settled) == 0:

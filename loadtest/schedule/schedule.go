@@ -76,7 +76,7 @@ func Parse(text string) (Plan, error) {
 
 // String is the plan as Parse reads it.
 func (p Plan) String() string {
-	rate := func(v float64) string { return strconv.FormatFloat(v, 'g', 10, 64) } // 10: a share of a plan and its multiple are one
+	rate := func(v float64) string { return strconv.FormatFloat(v, 'g', 10, 64) } // 10 digits hide the rounding error of Scale
 	var out []string
 	for _, ph := range p {
 		rates := rate(ph.From)
@@ -88,7 +88,7 @@ func (p Plan) String() string {
 	return strings.Join(out, ",")
 }
 
-// Validate refuses a plan that cannot be walked.
+// Validate refuses an empty plan, and phases with an invalid rate or duration.
 func (p Plan) Validate() error {
 	if len(p) == 0 {
 		return fmt.Errorf("a plan needs at least one phase")
@@ -149,7 +149,7 @@ func (ph Phase) when(a float64) time.Duration {
 	if math.Abs(slope) < 1e-9 {
 		return seconds(a / ph.From)
 	}
-	// The form that keeps its digits when the slope is small.
+	// This form of the quadratic formula is numerically stable when the slope is small.
 	root := math.Sqrt(max(0, ph.From*ph.From+2*slope*a))
 	return seconds(2 * a / (ph.From + root))
 }
@@ -167,13 +167,11 @@ type Schedule struct {
 	count int64
 }
 
-// Even spaces arrivals evenly under the plan's rate; the first stands in the
-// middle of its gap.
+// Even spaces arrivals evenly under the plan's rate. The first arrival comes after half an interval.
 func Even(p Plan) *Schedule { return EvenFrom(p, .5) }
 
-// EvenFrom is Even with the first arrival so far into its gap (0..1). Generators
-// that share a rate begin at different places of it, or they would fire together
-// for ever.
+// EvenFrom is Even with the first arrival after a fraction phase (0..1) of an interval. Generators
+// that share a rate use different phases, or they would always send at the same instants.
 func EvenFrom(p Plan, phase float64) *Schedule {
 	return &Schedule{plan: p, gap: func() float64 { return 1 }, next: phase}
 }

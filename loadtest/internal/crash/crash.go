@@ -1,7 +1,7 @@
-// Package crash gives a panic an exit code of its own.
+// Package crash gives a panic its own exit code.
 //
-// Left alone, Go ends a program that panicked with 2, which is what `qianma
-// load` ends with when a ledger is broken. Nobody may take one for the other.
+// By default a Go program that panics exits with status 2, which `qianma load` uses for a
+// broken ledger. The two must not be confused.
 package crash
 
 import (
@@ -11,11 +11,10 @@ import (
 	"runtime/debug"
 )
 
-// Code is what a generator ends with that failed itself: EX_SOFTWARE of
-// sysexits.h.
+// Code is the exit status of a generator that failed internally: EX_SOFTWARE of sysexits.h.
 const Code = 70
 
-// Guard is deferred by every goroutine beside the command's own.
+// Guard exits with Code after a panic. Every goroutine except the command's own defers it.
 func Guard() {
 	if why := recover(); why != nil {
 		Say(os.Stderr, why)
@@ -23,7 +22,7 @@ func Guard() {
 	}
 }
 
-// Say writes down a panic and returns it as an error.
+// Say prints a panic with its stack, and returns it as an error.
 func Say(w io.Writer, why any) error {
 	err := fmt.Errorf("the generator panicked: %v (a fault of qianma load, not of the system; there is no verdict)", why)
 	fmt.Fprintf(w, "qianma: %v\n%s", err, debug.Stack())

@@ -1,7 +1,7 @@
-// Package crowd sends people to a province's proxies, and counts those who can show a code in time.
+// Package crowd sends people to a province's proxies, and counts the people who can show a code in time.
 //
-// People arrive on a schedule, whatever became of those before them. Each behaves as the phone's page does in its
-// first three seconds. Nobody is served twice until everybody has been served, so no answer comes from a cache.
+// People arrive on a schedule, regardless of earlier outcomes. Each behaves as the phone's page does in its first
+// three seconds. No person is served twice until everybody has been served, so no answer comes from a cache.
 package crowd
 
 import (
@@ -124,7 +124,7 @@ type Phase struct {
 	Urgent float64 // of those, the people a second without a usable saved code
 }
 
-// Run sends the phases' people, and returns what became of each, in the order of their arrival.
+// Run sends the phases' people, and returns each person's outcome, in the order of arrival.
 func (c *Crowd) Run(ctx context.Context, phases ...Phase) Visits {
 	visits := schedule(phases)
 	start := time.Now()

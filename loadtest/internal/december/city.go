@@ -38,7 +38,7 @@ var counties = synthetic.Counties(10)
 func isPositive(person int) bool { return person/poolSize%positiveEvery == 0 }
 func isSealed(person int) bool   { return person%sealedEvery == 0 }
 
-// colourOf is what a person is shown once the day's uploads are done.
+// colourOf returns a person's expected colour once the day's uploads are done.
 func colourOf(person int) string {
 	switch {
 	case isSealed(person):
@@ -103,7 +103,7 @@ func (c *City) Addresses(subsystem string) (all []string) {
 	return all
 }
 
-// nth deals out the processes of a subsystem in turn.
+// nth picks a process of a subsystem round-robin.
 func (c *City) nth(subsystem string, n int) string {
 	all := c.Addresses(subsystem)
 	return all[n%len(all)]
@@ -111,7 +111,7 @@ func (c *City) nth(subsystem string, n int) string {
 
 type object = map[string]any
 
-// caller asks one process over HTTPS, with the data directory's pass of a role.
+// caller asks one process over HTTPS, with the data directory's access token for a role.
 type caller struct{ *client.Client }
 
 // patience bounds a request together with its repeats.
@@ -146,7 +146,8 @@ func (c *City) Colour(ctx context.Context, address string, person int) (string, 
 	return code.Colour, err
 }
 
-// Tasks is how many people of positive pools a display has a task for. complete is what the display says of itself.
+// Tasks returns how many people of positive pools a display has a task for, and whether the
+// display reports its data as complete.
 func (c *City) Tasks(ctx context.Context, address string) (open int, complete bool, err error) {
 	var list struct {
 		Open    int

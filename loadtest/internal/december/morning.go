@@ -39,7 +39,7 @@ var townships = sync.OnceValue(func() (codes []string) {
 
 func homeOf(person int) string { return townships()[person%len(townships())] }
 
-// named is a caller with a pass of its own, and not the data directory's pass of its role.
+// named returns a caller with its own access token, instead of the data directory's token for its role.
 func (c *City) named(keys *access.Keys, role access.Role, name, address string) caller {
 	one := c.as(role, address)
 	one.Pass = func(context.Context, *client.Client) (string, error) {

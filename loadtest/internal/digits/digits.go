@@ -3,7 +3,7 @@ package digits
 
 import "strconv"
 
-// Grouped writes a count with its thousands apart.
+// Grouped formats a count with commas between the thousands.
 func Grouped(n int64) string {
 	text := strconv.FormatInt(n, 10)
 	first := 0

@@ -1,11 +1,7 @@
-// Package epoll waits for sockets without the runtime's help, for clients that
-// run on the driver's own thread.
+// Package epoll waits for sockets without the Go runtime's poller, for clients that run on the driver's own thread.
 //
-// A goroutine that waits the usual way is parked, and woken by some other
-// thread, which the system under load may have kept from the processor; and
-// each parking costs as much as a small request. Here the thread itself sleeps
-// in the kernel. Promises: a wait ends no later than was asked for, nothing is
-// allocated, and an event that was meant for a socket closed meanwhile can be
-// told from one of its successor. A Poller is not safe for concurrent use. It
-// knows nothing of what is sent.
+// A goroutine that waits the usual way is parked and then woken by another thread, which the system under load may
+// have preempted. Each parking also costs as much as a small request. Here the thread itself sleeps in the kernel. A
+// wait ends no later than requested, nothing is allocated, and an event for a socket that has since been closed can
+// be told from an event for its successor. A Poller is not safe for concurrent use. It knows nothing about protocols.
 package epoll

@@ -8,26 +8,25 @@ import (
 	"unsafe"
 )
 
-// What a Socket may want to hear of, and what an event may say.
+// The events that a Socket can be watched for, and that Wait reports.
 const (
 	Readable = syscall.EPOLLIN | syscall.EPOLLRDHUP
 	Writable = syscall.EPOLLOUT
 	Hangup   = syscall.EPOLLRDHUP | syscall.EPOLLHUP | syscall.EPOLLERR
 )
 
-// ErrAgain: the socket has nothing now, or takes nothing.
+// ErrAgain means that the read or write would block.
 const ErrAgain = syscall.EAGAIN
 
-// Socket is a socket that never blocks. Slot is its owner's name for it.
+// Socket is a non-blocking socket. Slot is the index by which its owner identifies it.
 type Socket struct {
 	FD    int // below 0: closed
 	Slot  int
-	gen   int32  // tells an event of this one from one of the slot's last
+	gen   int32  // generation, to recognise events for the slot's previous socket
 	wants uint32 // epoll interest
 }
 
-// Read reads what has come: io.EOF after the last of it, ErrAgain when there is
-// nothing yet.
+// Read reads the bytes that have arrived. It returns io.EOF at the end, and ErrAgain if none are available yet.
 func (s *Socket) Read(p []byte) (int, error) {
 	n, err := transfer(syscall.SYS_READ, s.FD, p)
 	if err == nil && n == 0 && len(p) > 0 {
@@ -36,8 +35,7 @@ func (s *Socket) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// Write writes what the socket takes, which may be less than p: then it says
-// ErrAgain.
+// Write writes as much as the socket accepts. It returns ErrAgain if that is less than p.
 func (s *Socket) Write(p []byte) (n int, err error) {
 	for n < len(p) && err == nil {
 		var k int
@@ -47,7 +45,7 @@ func (s *Socket) Write(p []byte) (n int, err error) {
 	return n, err
 }
 
-// Open makes the socket that of a descriptor, which must not block.
+// Open attaches a non-blocking descriptor to the socket.
 func (s *Socket) Open(fd int) { s.FD, s.wants = fd, 0 }
 
 // Close closes the descriptor, which takes it out of its Poller too.
@@ -71,8 +69,8 @@ func transfer(call uintptr, fd int, p []byte) (int, error) {
 	}
 }
 
-// Meant says whether an event is this socket's, and not that of an earlier one in
-// its slot. The slot is the event's Fd.
+// Meant reports whether an event is for this socket, and not for an earlier socket in its
+// slot. The slot is the event's Fd.
 func (s *Socket) Meant(ev *syscall.EpollEvent) bool { return s.FD >= 0 && s.gen == ev.Pad }
 
 // Poller is one epoll descriptor.
@@ -95,7 +93,7 @@ func New() (*Poller, error) {
 // Close closes the Poller, and no socket.
 func (p *Poller) Close() error { return syscall.Close(p.fd) }
 
-// Watch changes what is waited for at a socket.
+// Watch sets the events to wait for on a socket.
 func (p *Poller) Watch(s *Socket, wants uint32) error {
 	if s.wants == wants {
 		return nil
@@ -112,10 +110,8 @@ func (p *Poller) Watch(s *Socket, wants uint32) error {
 	return nil
 }
 
-// Wait waits for at most the given time until something comes about. The events
-// are good until the next Wait. With gather above 0 it first sleeps until so
-// much has passed since it last came back: to be woken for every answer costs
-// more than the answer.
+// Wait waits at most the given time for events, which are valid until the next Wait. If gather is above 0, it first
+// sleeps until gather has passed since it last returned, because a wake-up for every answer costs more than the answer.
 func (p *Poller) Wait(wait, gather time.Duration) ([]syscall.EpollEvent, error) {
 	wait = max(p.gather(wait, gather), 0)
 	n, err := p.wait(wait)
@@ -129,7 +125,7 @@ func (p *Poller) Wait(wait, gather time.Duration) ([]syscall.EpollEvent, error) 
 	return p.events[:n], nil
 }
 
-// gather returns what is left of the wait.
+// gather sleeps for the rest of the batching window, and returns the remaining wait.
 func (p *Poller) gather(wait, gather time.Duration) time.Duration {
 	if gather == 0 {
 		return wait
@@ -142,8 +138,8 @@ func (p *Poller) gather(wait, gather time.Duration) time.Duration {
 	return wait - nap
 }
 
-// Nap keeps the thread itself asleep, without telling the runtime; see briefly.
-// Cut short by a signal, it only makes us look early.
+// Nap puts the thread itself to sleep, without telling the runtime; see briefly. If a signal
+// interrupts it, the caller merely polls early.
 func Nap(d time.Duration) {
 	ts := syscall.NsecToTimespec(int64(d))
 	_, _, _ = syscall.RawSyscall(syscall.SYS_NANOSLEEP, uintptr(unsafe.Pointer(&ts)), 0, 0)

@@ -4,5 +4,5 @@ package epoll
 
 import "time"
 
-// Nap waits; only on Linux it keeps the thread.
+// Nap sleeps. Only the Linux version blocks the thread itself.
 func Nap(d time.Duration) { <-time.After(d) }

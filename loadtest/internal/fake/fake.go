@@ -1,7 +1,6 @@
-// Package fake is a province in memory that speaks the public HTTP contract
-// and can be told to lie: to stall, to lose what it acknowledged, to write a
-// thing twice, to drop its replies, to refuse. The generator's own tests hold
-// it against what it reports. It is for tests alone.
+// Package fake is an in-memory mock of a province that serves the public HTTP API. It can be told to
+// misbehave: to stall, lose acknowledged writes, store a write twice, drop replies, or refuse requests.
+// The generator's tests compare these faults with the generator's report. It is only for tests.
 package fake
 
 import (
@@ -35,17 +34,17 @@ type Lies struct {
 	LoseEvery       int64         // every n-th registration is acknowledged and not kept
 	LoseFirstResult bool          // the first result is acknowledged and not kept
 	RepeatEvery     int64         // every n-th registration is kept twice
-	DoubleEvery     int64         // of every n-th result two facts are committed, which no tube shows
+	DoubleEvery     int64         // every n-th result commits two facts, which no tube shows
 	DropReplyEvery  int64         // every n-th write is done and its connection cut
 	RefuseEvery     int64         // every n-th write gets 429
 	RejectEvery     int64         // every n-th registration row is rejected
 	NoTubes         bool          // it cannot be asked what is in a tube
 	Hint            bool          // refusals carry Retry-After
-	Lag             time.Duration // until the other carrier shows what this one took
+	Lag             time.Duration // until the other carrier shows a write
 	Owes            func() bool   // whether mobile says, this time, that it lacks the last fact
-	Others          bool          // somebody else writes all the time
+	Others          bool          // another client writes all the time
 	Borrows         bool          // displays answer from the other carrier's middle store
-	Stale           bool          // displays say that what they show is old
+	Stale           bool          // displays mark their codes as stale
 }
 
 // Province is the fake. All fields are set before the first request.
@@ -59,7 +58,7 @@ type Province struct {
 	tubes    map[string]*tube
 	persons  map[identity.Person]*swab // newest
 	keys     map[string][]byte         // answers by carrier and key
-	asked    map[identity.Person]int   // displays, by who was asked about
+	asked    map[identity.Person]int   // requests for codes, by person
 	lost     []Swab                    // acknowledged and not kept
 	stall    time.Time
 	writes   atomic.Int64
@@ -136,7 +135,7 @@ func (p *Province) Stall(d time.Duration) {
 	p.stall = time.Now().Add(d)
 }
 
-// Stop ends every node of a carrier: nobody listens there any more.
+// Stop closes every node of a carrier.
 func (p *Province) Stop(carrier string) {
 	for _, n := range p.nodes[carrier] {
 		n.CloseClientConnections()
@@ -216,7 +215,7 @@ func refuse(w http.ResponseWriter, status int, code string) {
 
 func every(n *atomic.Int64, nth int64) bool { return nth > 0 && n.Load()%nth == 0 }
 
-// write is what all writes share: keys, refusals, lost replies, the receipt.
+// write wraps a write handler with idempotency keys, refusals, lost replies and the receipt.
 func (p *Province) write(carrier string, do func(carrier string, row []byte, binary bool) string) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		body, err := io.ReadAll(r.Body)

@@ -42,7 +42,7 @@ func (p *proof) agedFlags() []any {
 	return append(shardFlags(deployedShards), "--memory", fmt.Sprintf("%s=%d", catalog.MiddleStore, p.agedStoreMiB()))
 }
 
-// agedCity has one person more than the loads, whom a step may erase.
+// agedCity has one more person than the loads use, so that a step can erase that person.
 func (r *stepRun) agedCity() (*december.City, error) { return december.Open(r.data(), r.agedPeople+1) }
 
 // aged makes a step that runs on its own copy of the aged province, as soon as that is ready.
@@ -62,7 +62,7 @@ func aged(run func(*stepRun, context.Context) error) func(*stepRun, context.Cont
 	}
 }
 
-// buildAged loads what the aged province still lacks, with the measured build, and leaves it stopped.
+// buildAged loads the aged province's missing stages with the measured build, and leaves the province stopped.
 func (r *stepRun) buildAged(ctx context.Context) error {
 	k, err := openCheckpoint(r.kept, time.Now())
 	if errors.Is(err, errTooOld) || err == nil && time.Since(k.Begun) > agedMax {

@@ -120,7 +120,7 @@ func (r *stepRun) coldOpenings(ctx context.Context, g *goal) error {
 	return err
 }
 
-// idleUse is how many cores the province uses when nobody asks.
+// idleUse returns how many cores the province uses without load.
 func (r *stepRun) idleUse(ctx context.Context) (float64, error) {
 	if err := r.rest(ctx); err != nil {
 		return 0, err

@@ -46,7 +46,7 @@ const (
 	codeP99   = 100  // ms
 	writeGap  = 3000 // ms
 	nearlyAll = .99  // of people loaded, or of codes that show a test
-	idleMost  = .5   // of a run's CPU; beyond that, its operations' CPU is not known
+	idleMost  = .5   // idle use's largest share of a run's CPU; above it, the cost of an operation is unknown
 	keptUp    = .98  // of a rate that was offered
 	arrived   = .9   // of an overload's requests, answered or refused while it lasted
 )
@@ -54,7 +54,7 @@ const (
 // capacityError is how far two measurements of one build's capacity differ at most.
 const capacityError = 1.25
 
-// verdict is what became of a goal. They are ordered from the best to the worst.
+// verdict is the outcome of a goal. The values are ordered from the best to the worst.
 type verdict int
 
 const (
@@ -89,7 +89,7 @@ type measurement struct {
 	figures []report.Figure
 }
 
-// of names the run that was measured, whose invalidity or broken ledger outweighs any figure.
+// of links the measurement to its run. An invalid run or a broken ledger overrides the verdict of any figure.
 func (m measurement) of(l load) measurement {
 	m.run = l.dir
 	if v := verdicts[l.Code()]; v > missed {
@@ -113,8 +113,8 @@ func (g *goal) ratio(value float64) string {
 	return fmt.Sprintf("%.2f", value)
 }
 
-// median is the middle one of the rounds, the worse of two. A round that was not measured might have
-// been the worst, and counts as that. A broken ledger is never outvoted.
+// median returns the middle round, or the worse of two. A round that was not measured might have
+// been the worst, and counts as the worst. A round with a broken ledger is always returned.
 func (g *goal) median(rounds []measurement) measurement {
 	sorted := slices.SortedStableFunc(slices.Values(rounds), func(a, b measurement) int {
 		worse := cmp.Compare(b.value, a.value)
@@ -131,7 +131,7 @@ func (g *goal) median(rounds []measurement) measurement {
 
 func whole(f float64) string { return digits.Grouped(int64(math.Round(f))) }
 
-// judgeWrites wants the run's objectives held, and every acknowledged test read back.
+// judgeWrites requires that the run met its objectives, and that every acknowledged test was read back.
 func judgeWrites(l load, plain float64, detail string) measurement {
 	b := l.Ledger
 	readBack := l.sampled || b.Checked == b.Acked
@@ -144,7 +144,7 @@ func judgeWrites(l load, plain float64, detail string) measurement {
 	m = m.of(l)
 	if l.isOverloaded() {
 		m.text += fmt.Sprintf("; overloaded, with %.0f%% of the CPU in the generator", 100*l.GeneratorShare)
-		if m.verdict == invalid { // the generator is late because the machine is full, and that is the answer
+		if m.verdict == invalid { // the generator is late because the machine is saturated, which is a miss
 			m.verdict = missed
 		}
 	}
@@ -190,7 +190,7 @@ func judgePeer(g *goal, ours, theirs float64) measurement {
 		text: fmt.Sprintf("%s times: %s against %s tests/s", g.ratio(times), whole(ours), whole(theirs))}
 }
 
-// judgePeerBatch wants of our run what is wanted of the peer's: that it took all its batches.
+// judgePeerBatch requires that Qianma's run accepted all its batches, as is required of the peer's run.
 func judgePeerBatch(g *goal, ours, theirs load) measurement {
 	m := judgePeer(g, ours.AchievedPerS, theirs.AchievedPerS)
 	if ours.Code() == report.Missed {
@@ -200,8 +200,8 @@ func judgePeerBatch(g *goal, ours, theirs load) measurement {
 	return m.of(ours)
 }
 
-// judgePeerSearch calls no goal held that a higher rate of the peer would miss, which the peer
-// kept up with while only the generator was late.
+// judgePeerSearch marks a held goal as invalid if the peer kept up with a higher rate that
+// would miss the goal, in a try that failed only because the generator was late.
 func judgePeerSearch(g *goal, ours float64, s search) measurement {
 	m := judgePeer(g, ours, s.Rate)
 	for _, try := range s.tries {
@@ -219,7 +219,7 @@ func shed(l load) bool {
 	return l.Acked == 0 || float64(l.Acked)*(1-max(0, l.StaleShare)) < keptUp*float64(l.Main().Units.Asked)
 }
 
-// showTests makes a miss of codes that lacked their tests: those cost less.
+// showTests marks the goal as missed if too many codes lacked their tests, because such codes cost less.
 func (m measurement) showTests(l load) measurement {
 	if l.FoundShare < nearlyAll {
 		m.verdict = max(m.verdict, missed)
@@ -252,7 +252,7 @@ func judgeSignIns(l load) measurement {
 }
 
 // judgeServed counts the fresh codes or the swabs that were answered while the overload lasted. Refusals
-// take the cores from those, so a late generator that sent fewer requests has made the goal easier.
+// compete with them for CPU, so a late generator that sent fewer requests has made the goal easier.
 func judgeServed(l load, overload time.Duration, capacity float64) measurement {
 	var asked, done, refused float64
 	for _, s := range l.Main().Series {
@@ -262,7 +262,7 @@ func judgeServed(l load, overload time.Duration, capacity float64) measurement {
 	}
 	if t := l.Main().Kinds[drive.RegisterBatch.String()]; t != nil { // a refusal is of a whole tube
 		refused *= float64(l.Main().Units.Asked) / float64(t.Started)
-		done *= 1 - float64(t.Overdue)/float64(max(1, t.OK)) // a late answer has served nobody
+		done *= 1 - float64(t.Overdue)/float64(max(1, t.OK)) // a late answer does not count as served
 	}
 	got := done / overload.Seconds()
 	m := measurement{verdict: heldIf(served.meets(got / capacity)), value: got / capacity}
@@ -281,7 +281,7 @@ func judgeServed(l load, overload time.Duration, capacity float64) measurement {
 	return m.showTests(l)
 }
 
-// waits are those of a run's phones or booths, for answers and refusals.
+// waits returns the response times of a run's phones or booths, for answers and refusals.
 func waits(l load) *hist.Hist { return pageRequests(l).Response }
 
 // pageRequests counts the requests of a run's phones or booths.
@@ -294,8 +294,8 @@ func pageRequests(l load) *drive.Tally {
 	return drive.NewTally()
 }
 
-// waitP99 is the wait, in ms, that 1% of so many requests exceeded. Unlike the run's own p99 it
-// counts who was never answered, as waiting for ever.
+// waitP99 returns the wait, in ms, that 1% of the given number of requests exceeded. Unlike
+// the run's own p99, it counts an unanswered request as an infinite wait.
 func waitP99(l load, requests float64) (p99, unanswered float64) {
 	answers := waits(l)
 	unanswered = float64(l.Main().Units.Asked - answers.Count())
@@ -309,7 +309,7 @@ func waitP99(l load, requests float64) (p99, unanswered float64) {
 	return hist.Millis(answers.Quantile(1 - slower/float64(answers.Count()))), unanswered
 }
 
-// judgeWait is of the overload's requests alone: the calm that follows would dilute them.
+// judgeWait judges only the overload's requests, because the calm period that follows would dilute them.
 func judgeWait(l load, overloaded float64) measurement {
 	p99, unanswered := waitP99(l, overloaded)
 	if math.IsInf(p99, 1) {
@@ -322,7 +322,7 @@ func judgeWait(l load, overloaded float64) measurement {
 	return m.of(l)
 }
 
-// judgeRecovery finds the second from which all are calm. The run ends within its last second.
+// judgeRecovery finds the second from which all later seconds are calm. It ignores the last second, in which the run ends.
 func judgeRecovery(l load, fall, end time.Duration) measurement {
 	series, first, last := l.Main().Series, int(fall/time.Second), int(end/time.Second)-1
 	from, calm := last, float64(codeP99)

@@ -31,7 +31,7 @@ func sizeFlags() []any {
 }
 
 const (
-	// bulkMax bounds whatever takes time by the size of the province.
+	// bulkMax bounds the operations whose duration grows with the size of the province.
 	bulkMax = 4 * time.Hour
 
 	// Disk for both carriers, with room for compactions.
@@ -98,7 +98,7 @@ func (r *stepRun) loadPart(ctx context.Context, k *checkpoint, part, parts int) 
 	return os.RemoveAll(l.dir)
 }
 
-// checkRoom refuses to begin what the disk cannot hold.
+// checkRoom returns an error if the disk cannot hold the province.
 func (p *proof) checkRoom() error {
 	if p.residents == 0 {
 		return nil

@@ -47,11 +47,11 @@ var scales = map[string]scale{
 		after: 4 * time.Second, people: 1000, agedPeople: 1000, inFlight: 2},
 }
 
-// proof is one invocation: what was asked for, and what has been measured so far.
+// proof is one invocation: its options and the measurements so far.
 type proof struct {
 	scale
 	settings
-	size             // zero at a scale without one
+	size             // zero at a scale without a kept population
 	kept      string // directory of the size's province, or else of the aged province
 	qianma    string
 	generator string
@@ -210,7 +210,7 @@ func (p *proof) run(ctx context.Context, stdout io.Writer) int {
 	for round := 1; round <= p.rounds; round++ {
 		for _, s := range p.steps {
 			p.play(ctx, round, s)
-			unsaved = p.summary().save(p.out) // after each step: a crash loses only that one
+			unsaved = p.summary().save(p.out) // after each step, so that a crash loses only the current step
 		}
 	}
 	sum := p.summary()
@@ -248,7 +248,7 @@ func (p *proof) play(ctx context.Context, round int, s step) {
 	}
 }
 
-// oneLine is an error as a cell of the table can hold it; the log has all of it.
+// oneLine shortens an error for a cell of the table. The log has the full text.
 func oneLine(err error) string {
 	const most = 240
 	text := []rune(strings.Join(strings.Fields(fmt.Sprint(err)), " "))

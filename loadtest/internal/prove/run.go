@@ -44,7 +44,7 @@ func (r *stepRun) try(ctx context.Context, s step) (err error) {
 		return err
 	}
 	r.say("round %d of %d: %s", r.round, r.rounds, s.name)
-	syscall.Sync() // what the step before left to write is not this one's cost
+	syscall.Sync() // do not charge this step for the previous step's unwritten data
 	if r.plain, err = r.plainRate(ctx, r.plainFor); err != nil {
 		return fmt.Errorf("the plain server: %w", err)
 	}
@@ -59,7 +59,7 @@ func (r *stepRun) record(g *goal, m measurement) {
 	r.say("  %s: %s", m.verdict, m.text)
 }
 
-// note keeps what a reader of the figures should know.
+// note records a caveat for readers of the figures.
 func (r *stepRun) note(text string) {
 	r.notes = append(r.notes, filepath.Base(r.dir)+": "+text)
 	r.say("  note: %s", text)
@@ -104,7 +104,7 @@ func (r *stepRun) command(ctx context.Context, args ...any) ([]byte, error) {
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { // these would name another province
 		return strings.HasPrefix(v, "QIANMA_ENDPOINTS=") || strings.HasPrefix(v, "QIANMA_PASS=")
 	})
-	// Outside the terminal's process group it gets one interrupt, ours, and ends in order.
+	// Outside the terminal's process group, the command gets only prove's interrupt, and shuts down cleanly.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.WaitDelay = endingMax
@@ -157,7 +157,7 @@ func (r *stepRun) withProvince(ctx context.Context, f func() error, flags ...any
 
 const readyMax = 2 * time.Minute
 
-// ready waits until every process is.
+// ready waits until every process is ready.
 func (r *stepRun) ready(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, readyMax)
 	defer cancel()
@@ -176,7 +176,7 @@ func (r *stepRun) ready(ctx context.Context) error {
 	}
 }
 
-// catchUp waits until all replicas hold the same. If they never do, what follows shows the effect.
+// catchUp waits until all replicas hold the same facts. If they never do, later measurements show the effect.
 func (r *stepRun) catchUp(ctx context.Context) {
 	if _, err := r.command(ctx, "verify", "--wait", readyMax); err != nil && ctx.Err() == nil {
 		r.note("the replicas were not seen to be equal: " + oneLine(err))
@@ -232,9 +232,8 @@ func (r *stepRun) valid(run func() (load, error)) (load, error) {
 	return run()
 }
 
-// evenIfLate accepts, with a note, a run in which the generator was late. It is for figures that
-// this cannot flatter: CPU, and waits of seconds, which count from when a request was due.
-// Whoever judges another figure finds the reasons in Invalid.
+// evenIfLate accepts, with a note, a run in which the generator was late. It is for figures that lateness cannot improve:
+// CPU, and waits of seconds, which count from when a request was due. Callers that judge other figures must check Invalid.
 func (r *stepRun) evenIfLate(l load, err error) (load, error) {
 	if err == nil && !l.Valid {
 		r.note(filepath.Base(l.dir) + " is judged although " + strings.Join(l.Invalid, "; "))

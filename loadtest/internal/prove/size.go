@@ -71,7 +71,7 @@ var sizeSteps = []step{
 	{"december", decemberGoals, (*stepRun).december, never},
 }
 
-// loadResidents reports the loading, which whichever step comes first does.
+// loadResidents reports how long the population took to load. The first step that runs does the loading.
 func (r *stepRun) loadResidents(ctx context.Context) error {
 	return r.withKeptProvince(ctx, func(k *checkpoint) error {
 		tests, took, bytes := float64(r.residents*r.testsEach), k.Took[stageTests], diskUse(r.data())
@@ -205,7 +205,7 @@ func (r *stepRun) killCodeServer(ctx context.Context) error {
 	return err
 }
 
-// judgeTime holds a goal without a target however long it took.
+// judgeTime judges a duration. A goal without a target is held however long it took.
 func judgeTime(g *goal, took time.Duration, detail string) measurement {
 	return measurement{verdict: heldIf(g.meets(took.Seconds())), value: took.Seconds(), text: took.Round(100*time.Millisecond).String() + detail}
 }

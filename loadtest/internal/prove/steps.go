@@ -13,7 +13,7 @@ import (
 	"qianma/loadtest/report"
 )
 
-// step measures some goals. What it has not recorded when it returns is not measured.
+// step measures some goals. A goal that it has not recorded when it returns counts as not measured.
 type step struct {
 	name  string
 	goals []*goal
@@ -54,7 +54,7 @@ var steps = []step{
 // peakRate is the rate of booths that this machine is asked for.
 func (r *stepRun) peakRate() float64 { return min(r.rate, baseline.PeakRate(r.plain)) }
 
-// booths are at a peak.
+// booths runs the booth profile at the peak rate.
 func (r *stepRun) booths(ctx context.Context, args ...any) (load, error) {
 	if r.isAged { // its carriers vote on retention, and votes are facts too
 		args = append(args, "--shared")
@@ -65,7 +65,7 @@ func (r *stepRun) booths(ctx context.Context, args ...any) (load, error) {
 	return r.pageLoad(ctx, "booth", append(args, "--rate", r.peakRate(), "--duration", r.length, "--warm", r.length/10)...)
 }
 
-// boothsReadBack reads back a late run too: what that has lost is lost.
+// boothsReadBack runs booths and reads the tests back, even if the generator was late: a lost test counts in any run.
 func (r *stepRun) boothsReadBack(ctx context.Context) (load, error) {
 	return r.valid(func() (load, error) {
 		l, err := r.booths(ctx)

@@ -280,6 +280,6 @@ func (r *stepRun) crowdedBooths(ctx context.Context) error {
 	})
 }
 
-// boothConnections is how many connections an overload has for each nucleic process. With too few, its
-// requests would queue in the generator, where nobody can refuse them.
+// boothConnections is how many connections an overload has for each nucleic process. With
+// too few, its requests would queue in the generator, where the servers cannot refuse them.
 const boothConnections = 384

@@ -35,7 +35,7 @@ const (
 type gate struct {
 	passes           *access.Passes
 	direct           *http.Client
-	display, nucleic string // of the other carrier, so that bad news has the longest way
+	display, nucleic string // of the other carrier, so that a restriction or positive result has the longest path
 
 	mu      sync.Mutex // guards what the holders count
 	holders []*holder
@@ -166,8 +166,8 @@ func (g *gate) reportPositive(ctx context.Context, person string) error {
 	return err
 }
 
-// judge wants everybody who turned red to be stopped within the target, and never to pass again. Healthy people
-// must pass: a gate that only asks for documents proves nothing.
+// judge requires that everybody who turned red is stopped within the target, and never passes
+// again. Healthy people must pass: a gate that only asks for documents proves nothing.
 func (g *gate) judge() measurement {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -136,7 +136,8 @@ func (s surgeRun) figures() []report.Figure {
 	return []report.Figure{plot.Figure()}
 }
 
-// judgeRows wants each request of the booths accepted in time or refused for overload, and every accepted row stored.
+// judgeRows requires that each booth request is accepted in time or refused for overload,
+// and that every accepted row is stored.
 func judgeRows(l load) measurement {
 	t, b := pageRequests(l), l.Ledger
 	failed := t.Started - t.OK - t.Codes["overloaded"]
