@@ -1,10 +1,9 @@
-// Package chaos is `qianma drill`: rehearse every row of the failure table on a
-// running province, and read one page that says what held.
+// Package chaos implements `qianma drill`, which rehearses the rows of the failure table on a running province and
+// writes a report of the results.
 //
-// The packages below it are the parts: world (the province from outside), fault
-// (what can be done to it, and undone), agent (who does it and takes it back),
-// traffic, model, check, drill (the engine) and report. This one only parses
-// and prints.
+// This package parses commands and prints results. Its subpackages do the work: fault (the catalogue of faults and their
+// undos), agent (the process that injects and undoes a fault), traffic (load and probes), model (the history), check
+// (the invariants), drill (the engine) and report.
 package chaos
 
 import (
@@ -58,14 +57,14 @@ type Command struct {
 	Baseline baselineServer `cmd:"" hidden:"" help:"Run the server that measures this machine's speed."`
 }
 
-// Where is which province a drill is about.
+// Where selects the province that a command works on.
 type Where struct {
 	Data string `help:"Data directory of the province." default:"./data" placeholder:"DIR" type:"path" env:"QIANMA_DATA"`
 }
 
 func (w Where) home() agent.Home { return agent.At(w.Data) }
 
-// verdict is a drill that did not hold, as an exit code.
+// verdict is the error for a drill that did not pass. It carries the exit status.
 type verdict struct {
 	report.Verdict
 	text string
@@ -73,7 +72,7 @@ type verdict struct {
 
 func (v verdict) Error() string { return v.text }
 
-// ExitCode is what the process ends with.
+// ExitCode returns the process's exit status.
 func (v verdict) ExitCode() int { return v.Code() }
 
 // List is `qianma drill list`.
@@ -158,7 +157,7 @@ type Plan struct {
 	Seed uint64 `default:"1"`
 }
 
-// Run prints what would be done.
+// Run prints the drill's plan, and changes nothing.
 func (c *Plan) Run(ctx context.Context, k *kong.Context) error {
 	d, err := drill.Load(c.Name)
 	if err != nil {
@@ -218,7 +217,7 @@ type Run struct {
 	Output string        `short:"o" enum:"text,json" default:"text"`
 }
 
-// Run runs it.
+// Run runs the drill and prints its result.
 func (c *Run) Run(ctx context.Context, k *kong.Context) error {
 	d, err := drill.Load(c.Name)
 	if err != nil {
@@ -257,7 +256,7 @@ func rehearse(ctx context.Context, d *drill.Drill, data string, seed uint64, out
 	return d.Run(ctx, o)
 }
 
-// runOptions are those of a drill whose agents are this program.
+// runOptions returns the options of a drill that starts this executable as its agents.
 func runOptions(data string, seed uint64, out string) (drill.Options, error) {
 	self, err := os.Executable()
 	return drill.Options{Data: data, Seed: seed, Out: out,
@@ -274,7 +273,7 @@ func outcome(r *report.Report) error {
 // Abort is `qianma drill abort`.
 type Abort struct{ Where }
 
-// Run leaves word for the drill that runs.
+// Run writes the file that tells the running drill to end.
 func (c *Abort) Run() error {
 	return errors.Join(c.home().Make(), os.WriteFile(c.home().Abort(), []byte(time.Now().Format(time.RFC3339)+"\n"), 0o644))
 }
@@ -285,8 +284,7 @@ type Recover struct {
 	Verify bool `help:"Only show what is left; change nothing."`
 }
 
-// Run undoes what is left: first by the journals, then by what the system
-// itself shows.
+// Run undoes leftover faults: first the journalled faults, then any faults that the system itself shows.
 func (c *Recover) Run(ctx context.Context, k *kong.Context) error {
 	w, err := admin.Open(c.Data)
 	if err != nil {
@@ -317,7 +315,7 @@ func (c *Recover) Run(ctx context.Context, k *kong.Context) error {
 // Status is `qianma drill status`.
 type Status struct{ Where }
 
-// Run says what is in force.
+// Run prints the active faults.
 func (c *Status) Run(ctx context.Context, k *kong.Context) error {
 	w, err := admin.Open(c.Data)
 	if err != nil {
@@ -356,13 +354,13 @@ func (c *History) Run(k *kong.Context) error {
 	return t.Flush()
 }
 
-// history is every report in a directory, those of many runs (often.go) a level
-// deeper than the others. What cannot be read is no report.
+// history returns every readable report under a directory, oldest first. Reports of repeated runs (often.go) are one
+// level deeper than the others.
 func history(dir string) ([]report.Entry, error) {
 	var all []report.Entry
 	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) {
-			return nil // nobody has drilled here yet
+			return nil // no drill has run here yet
 		}
 		if err != nil || d.Name() != "report.json" {
 			return err
@@ -382,7 +380,7 @@ type Compare struct {
 	B string `arg:""`
 }
 
-// Run prints the stable figures of both.
+// Run prints the stable figures of both reports.
 func (c *Compare) Run(k *kong.Context) error {
 	a, err := report.Load(c.A)
 	if err != nil {
@@ -461,7 +459,7 @@ type Engage struct {
 	By string `help:"Who stops or allows the drills." default:"ops"`
 }
 
-// Run pulls the lever.
+// Run engages the kill switch (the lever).
 func (c *Engage) Run(k *kong.Context) error {
 	err := errors.Join(c.home().Make(), os.WriteFile(c.home().Lever(), fmt.Appendf(nil, "%s, %s\n", c.By, time.Now().Format(time.RFC3339)), 0o644))
 	if err == nil {
@@ -482,7 +480,7 @@ func (c *Release) Run(k *kong.Context) error {
 	return nil
 }
 
-// Agent is what a drill starts beside the target.
+// Agent is the hidden command that a drill starts to inject and undo one fault.
 type Agent struct{ Where }
 
 // Run serves one fault.

@@ -19,9 +19,8 @@ import (
 	"qianma/chaos/report"
 )
 
-// often runs a drill with one seed after the other. A run that came to no
-// verdict or broke something does not end it: how often that happens is what is
-// to be found out.
+// often runs a drill with consecutive seeds. It continues after a run that is refused, is aborted or fails, because its
+// purpose is to measure how often that happens.
 func (c *Run) often(ctx context.Context, k *kong.Context, d *drill.Drill) error {
 	first := cmp.Or(c.Seed, rand.Uint64N(1<<32)+1)
 	dir := c.Report
@@ -61,9 +60,8 @@ func (c *Run) often(ctx context.Context, k *kong.Context, d *drill.Drill) error 
 	return nil
 }
 
-// Total is what the runs of one drill came to. The figures are of the runs that
-// came to a verdict; with fewer than a hundred of them the 99th percentile is the
-// worst.
+// Total summarises the runs of one drill. The figures cover only the runs that were neither refused nor aborted. With
+// fewer than a hundred such runs, the 99th percentile is the worst value.
 type Total struct {
 	Name    string         `json:"name"`
 	Verdict report.Verdict `json:"verdict"` // the worst
@@ -108,7 +106,7 @@ func total(all []*report.Report) Total {
 	return t
 }
 
-// rank is the least value that a share (above 0) of a sorted list does not exceed.
+// rank returns a quantile of a sorted list by the nearest-rank method. share must be above 0.
 func rank(sorted []float64, share float64) float64 {
 	if len(sorted) == 0 {
 		return 0

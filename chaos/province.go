@@ -113,7 +113,7 @@ func mountDisks(data string) (unmount func(), err error) {
 	var mounted []string
 	unmount = func() {
 		for _, folder := range mounted {
-			_ = exec.Command("umount", "--lazy", folder).Run() // what stays fails the removal of the directory
+			_ = exec.Command("umount", "--lazy", folder).Run() // a failed unmount shows when the directory is removed
 		}
 	}
 	for _, carrier := range []string{"unicom", "mobile"} {

@@ -44,12 +44,12 @@ var ci = []string{
 	"harmed-packets", "rehearsal-small",
 }
 
-// nightMax is the longest drill of a night; a game day has all of them.
+// nightMax is the maximum duration of a drill in the nightly suite. The game-day suite has no limit.
 const nightMax = 5 * time.Minute
 
-// stands are the provinces that drills need: what the one lacks the other has.
+// stands lists the kinds of province that drills need. No single province has every feature.
 var stands = []struct {
-	links string // of `qianma up`
+	links string // value of `qianma up --links`
 	able  func() error
 	takes func(d *drill.Drill) bool
 }{
@@ -62,8 +62,8 @@ var stands = []struct {
 	{"namespaces", wire.Able, func(d *drill.Drill) bool { return d.Needs == fault.Namespaces }},
 }
 
-// Run runs the suite and writes the page over it. Drills that need carriers in
-// network namespaces run on a province of their own, after the others.
+// Run runs the suite and writes its overview page. Drills that need carriers in network namespaces run on a province of
+// their own, after the others.
 func (c *Suite) Run(ctx context.Context, k *kong.Context) error {
 	list, err := c.drills()
 	if err != nil {
@@ -115,7 +115,7 @@ func names(list []*drill.Drill) string {
 	return strings.Join(out, ", ")
 }
 
-// lacks says what the province that is named does not have for these drills.
+// lacks returns an error if the province of --data lacks something that these drills need.
 func (c *Suite) lacks(ctx context.Context, part []*drill.Drill) error {
 	w, err := admin.Open(c.Data)
 	if err != nil {
@@ -141,9 +141,8 @@ func (c *Suite) lacks(ctx context.Context, part []*drill.Drill) error {
 	return nil
 }
 
-// shares are the drills that may follow one another on a province of the
-// suite's own. A canary breaks it in earnest, unless it only lies to the
-// checkers, and perhaps for good: it has one to itself. So has a drill that names its shards.
+// shares splits drills into groups that can share one temporary province. A canary with a real fault, rather than a
+// plant, may damage the province permanently, so it runs alone. A drill that sets its number of shards also runs alone.
 func shares(list []*drill.Drill) (out [][]*drill.Drill) {
 	var well []*drill.Drill
 	for _, d := range list {
@@ -180,12 +179,11 @@ func (c *Suite) part(ctx context.Context, k *kong.Context, links string, part []
 	return worst, nil
 }
 
-// tries is how often a drill of a suite is begun at most.
+// tries is the maximum number of attempts at one drill of a suite.
 const tries = 2
 
-// rehearse runs a drill and prints what came of it. One that came to no verdict,
-// because a machine that is busy with other things was not ready for it in time,
-// is run once more; what was judged stands.
+// rehearse runs a drill and prints its result. A drill that was refused or aborted is run once more, because a busy
+// machine may not have been ready in time. Any other verdict is final.
 func (c *Suite) rehearse(ctx context.Context, k *kong.Context, d *drill.Drill, data string) (*report.Report, error) {
 	for try := 1; ; try++ {
 		rep, err := rehearse(ctx, d, data, c.Seed, filepath.Join(c.Report, d.Name), newView(k.Stderr, true))
@@ -200,7 +198,7 @@ func (c *Suite) rehearse(ctx context.Context, k *kong.Context, d *drill.Drill, d
 	}
 }
 
-// inVain reports whether a drill came to no verdict although nobody ended it.
+// inVain reports whether a drill was refused or aborted although no operator stopped it.
 func inVain(r *report.Report, home agent.Home) bool {
 	_, err := os.Stat(home.Abort())
 	told := err == nil || home.Engaged()
@@ -234,7 +232,7 @@ func (c *Suite) drills() ([]*drill.Drill, error) {
 		}
 		out = append(out, d)
 	}
-	// Canaries last: what one does to a province may be more than it survives.
+	// Canaries run last, because a province may not survive them.
 	slices.SortStableFunc(out, func(a, b *drill.Drill) int {
 		switch canary := a.MustFail != ""; {
 		case canary == (b.MustFail != ""):
@@ -247,7 +245,7 @@ func (c *Suite) drills() ([]*drill.Drill, error) {
 	return out, nil
 }
 
-// province is the one that is named, or one of the suite's own.
+// province returns the province of --data, or starts a temporary province.
 func (c *Suite) province(ctx context.Context, k *kong.Context, links string, first *drill.Drill) (data string, down func(), err error) {
 	if c.Data != "" {
 		return c.Data, func() {}, nil

@@ -28,7 +28,7 @@ type Tour struct {
 	Plant  string  `help:"Plant a fault, to see the tour fail: lose-tests or codes-wait." enum:",lose-tests,codes-wait" default:"" placeholder:"FAULT"`
 }
 
-// Help is what --help says beside the flags.
+// Help returns the text that --help prints beside the flags.
 func (*Tour) Help() string {
 	return `Starts a temporary province, runs booths and phones against it, and kills a carrier, the testing cluster and the middle stores in turn. Then it reads every test back, and removes the province. It touches no other province.
 
@@ -174,7 +174,7 @@ type narrator struct {
 
 const (
 	indent = "     "
-	// logEvery is between two prints of the carriers' lines where they cannot be redrawn.
+	// logEvery is the interval at which the carriers' lines are printed if the output is not a terminal.
 	logEvery = 5 * time.Second
 )
 

@@ -19,26 +19,25 @@ import (
 	"qianma/loadtest/guard"
 )
 
-// Hand is the drill's end of one agent.
+// Hand is the drill's handle on one agent process.
 type Hand struct {
 	Plan fault.Plan
 
 	cmd    *exec.Cmd
 	in     io.WriteCloser
 	words  chan Word
-	stop   chan struct{} // the lease is no longer renewed
+	stop   chan struct{} // closed to stop renewing the lease
 	ended  sync.Once
 	wg     sync.WaitGroup
 	stderr strings.Builder
 
 	Injecting time.Time // when the first action began
-	Injected  time.Time // when the last was done
-	Undone    time.Time // when the system had shown that it is gone
+	Injected  time.Time // when the last action was done
+	Undone    time.Time // when the undo had been verified
 }
 
-// Raise starts an agent as a process that outlives us and returns when it has
-// brought the fault, or the longer part of it: a fault that takes long to
-// bring is reported when it begins.
+// Raise starts an agent as a process that outlives the drill, and returns when the agent begins to inject the fault. The
+// injection may take long; Done waits for its end.
 func Raise(ctx context.Context, command []string, p fault.Plan) (*Hand, error) {
 	h := &Hand{Plan: p, words: make(chan Word, 8), stop: make(chan struct{})}
 	h.cmd = exec.Command(command[0], command[1:]...)
@@ -75,7 +74,7 @@ func (h *Hand) read(out io.Reader) {
 	}
 }
 
-// renew keeps the lease alive until the fault is to go.
+// renew keeps the lease alive until Undo is called.
 func (h *Hand) renew() {
 	tick := time.NewTicker(Lease / 10)
 	defer tick.Stop()
@@ -91,7 +90,7 @@ func (h *Hand) renew() {
 	}
 }
 
-// until hears the agent out up to a word.
+// until reads the agent's messages until the given message arrives.
 func (h *Hand) until(ctx context.Context, word string) error {
 	for {
 		select {
@@ -106,7 +105,7 @@ func (h *Hand) until(ctx context.Context, word string) error {
 			if w.Said == word {
 				return nil
 			}
-			if w.Said == "undone" { // it has given up, or was made to, and told us before we asked
+			if w.Said == "undone" { // the agent gave up, or was stopped, before the drill asked for the undo
 				return fmt.Errorf("%s was undone before its time: %s", h.Plan.ID, w.Error)
 			}
 		case <-ctx.Done():
@@ -126,7 +125,7 @@ func (h *Hand) note(w Word) {
 	}
 }
 
-// Done waits until the fault has been brought whole.
+// Done waits until the fault has been fully injected.
 func (h *Hand) Done(ctx context.Context) error {
 	if !h.Injected.IsZero() {
 		return nil
@@ -134,8 +133,7 @@ func (h *Hand) Done(ctx context.Context) error {
 	return h.until(ctx, "injected")
 }
 
-// Undo has the fault taken away and returns when the system has shown that it
-// is gone. It is safe to call twice.
+// Undo has the agent undo the fault, and returns when the undo has been verified. It is safe to call twice.
 func (h *Hand) Undo(ctx context.Context) error {
 	var err error
 	h.ended.Do(func() {
@@ -147,7 +145,7 @@ func (h *Hand) Undo(ctx context.Context) error {
 			err = h.until(bounded, "undone")
 		}
 		_ = h.in.Close()
-		for range h.words { // to the end of what it says
+		for range h.words { // drain the agent's remaining messages
 			continue
 		}
 		h.wg.Wait()
@@ -156,8 +154,8 @@ func (h *Hand) Undo(ctx context.Context) error {
 	return err
 }
 
-// Recover undoes every fault whose agent is dead, and then asks the system
-// itself, which needs no journal, for what no drill should have left.
+// Recover undoes every journalled fault whose agent is dead, verifies each undo against the system, and returns the ids
+// of the undone faults.
 func Recover(ctx context.Context, w *admin.World) (undone []string, err error) {
 	home := At(w.Data)
 	left, err := orphans(home)
@@ -173,12 +171,11 @@ func Recover(ctx context.Context, w *admin.World) (undone []string, err error) {
 	return undone, err
 }
 
-// Marked is how the rules and holds of a drill are told from others: holds of
-// drills always run out, and their rules carry a name that begins so.
+// Marked is the prefix of the ids of a drill's rules, which tells them from other rules. A drill's holds are recognised
+// by their expiry time instead.
 const Marked = "drill-"
 
-// Leftovers asks the system itself what is not as it should be between
-// drills. It knows no journal.
+// Leftovers asks the system for faults that should not exist between drills. It does not read the journals.
 func Leftovers(ctx context.Context, w *admin.World) (out []string, err error) {
 	r, err := w.Report(ctx)
 	if err != nil {
@@ -212,7 +209,7 @@ func Leftovers(ctx context.Context, w *admin.World) (out []string, err error) {
 	return out, errors.Join(err, e)
 }
 
-// Sweep takes away what Leftovers finds.
+// Sweep removes the faults that Leftovers finds.
 func Sweep(ctx context.Context, w *admin.World) error {
 	r, err := w.Report(ctx)
 	if err != nil {
@@ -249,7 +246,7 @@ func Sweep(ctx context.Context, w *admin.World) error {
 	return err
 }
 
-// harmful are the rules on packets: nobody but a drill puts any there.
+// harmful returns the packet rules. Only drills create such rules.
 func harmful(ctx context.Context, w *admin.World) ([]wire.Rule, error) {
 	if w.Wire() == nil {
 		return nil, nil
@@ -257,5 +254,5 @@ func harmful(ctx context.Context, w *admin.World) ([]wire.Rule, error) {
 	return w.Wire().Rules(ctx)
 }
 
-// Pulled reports whether the lever is pulled, as a problem.
+// Pulled returns an error if the kill switch (the lever) is engaged.
 func Pulled(h Home) error { return guard.Controls(h).Pulled() }

@@ -1,16 +1,11 @@
-// Package agent brings faults and takes them away, in a process of its own that
-// outlives the drill.
+// Package agent injects and undoes faults, in a separate process that outlives the drill.
 //
-// A fault is journalled with its undo, and the journal is on disk, before
-// anything is touched. The agent then holds the fault under a lease that the
-// drill renews over a pipe: when the drill says so, or dies, or only falls
-// silent, or somebody pulls the lever, the agent undoes the fault and asks the
-// system whether it is gone; only then is the journal taken away. An agent that
-// dies itself leaves a journal that nobody holds: the next drill, and `qianma
-// drill recover`, undo what stands in it.
+// Before the agent touches anything, it writes the fault and its undo to a journal on disk. It then keeps the fault
+// active under a lease that the drill renews over a pipe. The agent undoes the fault when the drill asks for that, dies
+// or stops renewing the lease, or when an operator engages the kill switch (the lever). If the agent itself dies, its
+// journal stays behind unlocked, and the next drill or `qianma drill recover` undoes the fault in it.
 //
-// It promises that nothing is touched that is not in a journal, and that a
-// journal is only taken away when the system has shown the fault to be gone.
+// Every change is journalled first, and a journal is deleted only after the undo has been verified against the system.
 package agent
 
 import (
@@ -28,7 +23,7 @@ import (
 // Home is where drills keep their own files in a province's directory.
 type Home string
 
-// At is the home in a data directory.
+// At returns the Home of a data directory.
 func At(data string) Home { return Home(guard.At(data)) }
 
 func (h Home) join(part string) string { return filepath.Join(string(h), part) }
@@ -53,13 +48,13 @@ func (h Home) Make() error {
 	return errors.Join(os.MkdirAll(h.Journals(), 0o755), os.MkdirAll(h.Reports(), 0o755))
 }
 
-// Engaged reports whether somebody has pulled the lever.
+// Engaged reports whether the kill switch (the lever) is engaged.
 func (h Home) Engaged() bool {
 	_, err := os.Stat(h.Lever())
 	return err == nil
 }
 
-// journal is a fault on disk, held by the agent that answers for it.
+// journal is the file that records a fault. The agent that is responsible for the fault keeps the file locked.
 type journal struct {
 	path string
 	file *os.File
@@ -67,7 +62,7 @@ type journal struct {
 
 const journalExt = ".json"
 
-// write puts the plan on disk, whole, before it returns.
+// write atomically and durably saves the plan as a journal, and locks the journal.
 func write(h Home, p fault.Plan) (*journal, error) {
 	if err := h.Make(); err != nil {
 		return nil, err
@@ -97,14 +92,13 @@ func syncDir(path string) error {
 	return errors.Join(d.Sync(), d.Close())
 }
 
-// done takes the journal away: its fault is gone.
+// done deletes the journal after its fault has been undone.
 func (j *journal) done() error { return errors.Join(os.Remove(j.path), j.file.Close()) }
 
-// leave lets somebody else take the journal on.
+// leave unlocks the journal, so that another process can take it over.
 func (j *journal) leave() { j.file.Close() }
 
-// Orphans opens the journals whose agents are dead. The caller holds them until
-// it is done with each.
+// orphans opens and locks the journals whose agents are dead. The caller calls done or leave on each.
 func orphans(h Home) (map[*journal]fault.Plan, error) {
 	entries, err := os.ReadDir(h.Journals())
 	if errors.Is(err, os.ErrNotExist) {
@@ -129,7 +123,7 @@ func orphans(h Home) (map[*journal]fault.Plan, error) {
 	return out, nil
 }
 
-// take opens a journal that nobody holds; nil when somebody does.
+// take opens and locks a journal. It returns nil if another process holds the lock.
 func take(path string) (*journal, fault.Plan, error) {
 	var p fault.Plan
 	f, err := os.Open(path)
@@ -150,7 +144,7 @@ func take(path string) (*journal, fault.Plan, error) {
 	return &journal{path, f}, p, nil
 }
 
-// Open lists the faults that stand in a journal, whoever holds it.
+// Open lists the ids of all journalled faults, whether or not their agents are alive.
 func Open(h Home) []string {
 	names, err := filepath.Glob(filepath.Join(h.Journals(), "*"+journalExt))
 	if err != nil {

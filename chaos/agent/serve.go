@@ -16,31 +16,30 @@ import (
 	"qianma/internal/admin"
 )
 
-// Word is what an agent says, one line of JSON each.
+// Word is a message from an agent to its drill, sent as one line of JSON.
 type Word struct {
 	Said  string    `json:"said"` // journalled, injecting, injected, undone, failed
 	At    time.Time `json:"at"`
 	Error string    `json:"error,omitempty"`
 }
 
-// What the drill says to its agent: a line each.
+// The drill's messages to its agent, one line each.
 const (
-	stay = "stay" // the drill lives
-	undo = "undo" // take the fault away now
+	stay = "stay" // renew the lease
+	undo = "undo" // undo the fault now
 )
 
 // Bounds of an agent.
 const (
-	Lease   = 10 * time.Second // without a word from the drill
-	undoMax = 3 * time.Minute  // for taking away and the proof
+	Lease   = 10 * time.Second // how long a fault stays without a message from the drill
+	undoMax = 3 * time.Minute  // for the undo and its verification
 	leverAt = 500 * time.Millisecond
 )
 
-// Serve is an agent: it reads the plan, and then the drill's words, from in,
-// and says on out what it has done. It returns when the fault is gone, or with
-// an error when that could not be shown; the journal then stays.
+// Serve runs an agent. It reads the plan and then the drill's messages from in, and reports its progress on out. It
+// returns when the fault is undone. If the undo could not be verified, it returns an error and keeps the journal.
 func Serve(ctx context.Context, data string, in io.Reader, out io.Writer) error {
-	// A terminal's interrupt is for the drill; a plain kill means: undo.
+	// SIGINT from a terminal is meant for the drill. SIGTERM makes the agent undo the fault.
 	ctx, stop := signal.NotifyContext(context.WithoutCancel(ctx), syscall.SIGTERM)
 	defer stop()
 	signal.Ignore(os.Interrupt, syscall.SIGHUP, syscall.SIGPIPE)
@@ -69,7 +68,7 @@ type agent struct {
 	out  *json.Encoder
 }
 
-// say tells the drill; a drill that is gone hears nothing, and that is fine.
+// say sends a message to the drill. It ignores errors, because the drill may have died.
 func (a *agent) say(what string, err error) {
 	word := Word{Said: what, At: time.Now()}
 	if err != nil {
@@ -122,7 +121,7 @@ func (a *agent) hold(ctx context.Context, end func(), injected <-chan error) err
 			return err
 		case <-ctx.Done():
 			if running != nil {
-				<-running // what was interrupted is undone like the rest
+				<-running // an interrupted injection is undone like a complete one
 			}
 			return nil
 		case <-lever.C:
@@ -133,7 +132,7 @@ func (a *agent) hold(ctx context.Context, end func(), injected <-chan error) err
 	}
 }
 
-// listen renews the lease with every word, and ends it when there is none.
+// listen renews the lease on every message. It calls end on an undo message, a closed pipe or an expired lease.
 func (a *agent) listen(lines *bufio.Reader, end func()) {
 	lease := time.AfterFunc(Lease, end)
 	defer lease.Stop()

@@ -2,17 +2,17 @@ package check
 
 import "qianma/chaos/model"
 
-// RiskAreas checks Areas. It suits drills in which no carrier loses its disks.
+// RiskAreas runs the Areas check. It suits drills in which no carrier loses its disks.
 func RiskAreas(h *model.History) Finding {
 	return endsForGood(h, Areas, model.Declare, model.EndArea, model.Areas, func(op model.Op) []string { return op.Areas })
 }
 
-// VehiclePasses checks Vehicles, in the same drills.
+// VehiclePasses runs the Vehicles check. It suits drills in which no carrier loses its disks.
 func VehiclePasses(h *model.History) Finding {
 	return endsForGood(h, Vehicles, model.IssuePass, model.RevokePass, model.Passes, func(op model.Op) []string { return op.Passes })
 }
 
-// endsForGood checks that a list has once what was begun, and nothing that was ended.
+// endsForGood checks that every listing shows each created item exactly once, and no item that was ended.
 func endsForGood(h *model.History, name string, begin, end, list model.Kind, names func(model.Op) []string) Finding {
 	f := Finding{Name: name}
 	declared, ended, mayBeEnded := map[string]bool{}, map[string]bool{}, map[string]bool{}

@@ -1,10 +1,8 @@
-// Package check judges the history of a drill: what a system that keeps its
-// word could have answered, and what it could not.
+// Package check checks the history of a drill against the system's consistency guarantees.
 //
-// Each check says how much it looked at, so that one that looked at nothing
-// can be told from one that found nothing. A check that has found the word
-// broken names the first few operations by number. Checks are held to plants:
-// histories with one lie each, every one of which must be found.
+// Each check reports how many items it examined, so that a check that examined nothing can be told from a check that
+// found nothing. A check that finds violations names the first few operations by number. The checks are themselves
+// tested with plants: histories with one planted violation each, which must be found.
 package check
 
 import (
@@ -17,38 +15,38 @@ import (
 	"qianma/chaos/model"
 )
 
-// Names of the checks, stable.
+// The names of the checks. They are stable.
 const (
-	Lost         = "lost"         // what was acknowledged can be read at both carriers
-	Linearizable = "linearizable" // each tube inside a carrier
-	Receipts     = "receipts"     // claim no more than was reached, and no address twice
+	Lost         = "lost"         // every acknowledged write can be read at both carriers
+	Linearizable = "linearizable" // each tube's operations are linearizable inside a carrier
+	Receipts     = "receipts"     // no receipt overstates its durability or reuses an event id
 	Repeats      = "repeats"      // the same request again gets the same receipt
-	Monotonic    = "monotonic"    // no reader goes back without being told
-	StaleGreen   = "stale_green"  // no old colour without being told
-	Decided      = "decided"      // who was on a list is restricted in the end, or free, as officers were told
-	Equal        = "equal"        // both carriers and all replicas hold the same
+	Monotonic    = "monotonic"    // no reader sees older data than before without a warning
+	StaleGreen   = "stale_green"  // no outdated colour is shown without a warning
+	Decided      = "decided"      // listed people end up restricted or released, as acknowledged to officers
+	Equal        = "equal"        // all replicas of both carriers hold the same data
 	Resources    = "resources"    // memory and goroutines are back to normal
-	RetryAfter   = "retry_after"  // every refusal says when to ask again
+	RetryAfter   = "retry_after"  // every refusal has a Retry-After header
 	Sheds        = "sheds"        // uploads past capacity are refused instead of failing late, and succeed again afterwards
-	Seats        = "seats"        // none is confirmed twice, and no confirmed booking is lost
-	Areas        = "areas"        // no risk area is lost or doubled, and none that was lifted comes back
-	Vehicles     = "vehicles"     // the same of vehicle passes, and those that were revoked
-	Visits       = "visits"       // a search needs a positive, finds exactly who was there, and lists nobody else
-	CodeColours  = "code_colours" // no code server shows anybody another colour than theirs, however old its data
+	Seats        = "seats"        // no seat is confirmed twice, and no confirmed booking is lost
+	Areas        = "areas"        // no risk area is lost or duplicated, and no lifted area comes back
+	Vehicles     = "vehicles"     // no vehicle pass is lost or duplicated, and no revoked pass comes back
+	Visits       = "visits"       // a contact search needs a positive result, and finds exactly the visitors
+	CodeColours  = "code_colours" // no code server shows a wrong colour, however old its data
 	CodeAnswers  = "code_answers" // every request to a code server is answered with a code
 )
 
-// Optional are checked only in drills that name them: elsewhere nobody need be refused, or book.
+// Optional lists the checks that run only in drills that name them. Other drills may have no refusals or bookings.
 var Optional = []string{RetryAfter, Sheds, Seats, Areas, Vehicles, Visits, CodeColours, CodeAnswers}
 
-// Names lists those that every drill can be held to.
+// Names lists the checks that apply to every drill.
 var Names = []string{Lost, Linearizable, Receipts, Repeats, Monotonic, StaleGreen, Decided, Equal, Resources}
 
-// Finding is what a check found.
+// Finding is the result of one check.
 type Finding struct {
 	Name   string   `json:"name"`
-	Looked int      `json:"looked"` // at so many operations
-	Broken int      `json:"broken"` // so many times the word was broken
+	Looked int      `json:"looked"` // number of operations examined
+	Broken int      `json:"broken"` // number of violations
 	First  []string `json:"first,omitempty"`
 	Unsure string   `json:"unsure,omitempty"` // why the check could not decide
 }
@@ -62,15 +60,13 @@ func (f *Finding) found(format string, args ...any) {
 	}
 }
 
-// History runs every check that needs nothing but the history. owed is the
-// level from which on an acknowledged test may not be lost: where a carrier's
-// disks are destroyed, that is replicated.
+// History runs every check that needs only the history. owed is the durability level from which an acknowledged test
+// must not be lost. It is Replicated in drills that destroy a carrier's disks.
 func History(h *model.History, owed model.Level) []Finding {
 	return []Finding{checkLost(h, owed), checkLinearizable(h), checkReceipts(h), checkRepeats(h, owed), checkMonotonic(h), checkStaleGreen(h), checkDecided(h, owed)}
 }
 
-// solveMax bounds the search for an order. A history that is too hard is
-// reported as undecided.
+// solveMax bounds the search for a linearization. A history that takes longer is reported as undecided.
 const solveMax = 30 * time.Second
 
 func checkLinearizable(h *model.History) Finding {
@@ -96,9 +92,9 @@ type member struct {
 	n    int
 }
 
-// checkLost is set-full: every acknowledged member stands in the last read of
-// its tube at every carrier, in every read of its own carrier that began after
-// the acknowledgement, and no read shows a member that nobody sent.
+// checkLost is Jepsen's set-full check. Every acknowledged member must appear in the final read of its tube at every
+// carrier, and in every read at its own carrier that began after the acknowledgement. No read may show a member that was
+// never sent.
 func checkLost(h *model.History, owed model.Level) Finding {
 	f := Finding{Name: Lost}
 	acked := map[member]time.Duration{}
@@ -132,8 +128,8 @@ func checkLost(h *model.History, owed model.Level) Finding {
 	return f
 }
 
-// checkReceipts holds receipts to what they claim: no address is given to two
-// different requests, and what is replicated can be read at the other carrier.
+// checkReceipts checks that no event id is given to two different requests, and that a write acknowledged as replicated
+// can be read at the other carrier.
 func checkReceipts(h *model.History) Finding {
 	f := Finding{Name: Receipts}
 	type place struct {
@@ -172,7 +168,7 @@ func checkReceipts(h *model.History) Finding {
 	return f
 }
 
-// claims looks for what is replicated at the carrier it was not sent to.
+// claims checks that each member acknowledged as replicated appears in later reads at the other carrier.
 func (f *Finding) claims(h *model.History, replicated map[member]time.Duration, home map[string]string) {
 	for i, op := range h.Ops {
 		if op.Kind != model.Read || op.Outcome != model.OK || op.Stale || op.Carrier == home[op.Tube] {
@@ -187,13 +183,12 @@ func (f *Finding) claims(h *model.History, replicated map[member]time.Duration, 
 	}
 }
 
-// checkRepeats holds every answer to one key to the same place. A request that
-// is repeated inside its carrier is not done twice.
+// checkRepeats checks that all receipts for one idempotency key name the same event ids, so a request that is repeated
+// at its carrier is not applied twice.
 //
-// Keys live and die with a carrier's disks. Where those are destroyed, the life
-// of the carrier that comes after gives a repeat an address of its own: the
-// fact is the same by its content, and a set holds it once. A second address in
-// the same life is never owed to anybody.
+// Idempotency keys are lost with a carrier's disks. After that loss, the carrier's next incarnation gives a repeated
+// request new event ids. The fact has the same content, so a set still holds it once. New event ids within one
+// incarnation are always a violation.
 func checkRepeats(h *model.History, owed model.Level) Finding {
 	f := Finding{Name: Repeats}
 	type asked struct{ key, carrier string }
@@ -221,15 +216,14 @@ func checkRepeats(h *model.History, owed model.Level) Finding {
 	return f
 }
 
-// anotherLife reports whether two origins are the same shard of the same
-// carrier in different lives of its disks.
+// anotherLife reports whether two origins are the same shard of the same carrier in different incarnations of its disks.
 func anotherLife(a, b string) bool {
 	i, k := strings.LastIndexByte(a, '/'), strings.LastIndexByte(b, '/')
 	return i > 0 && k > 0 && a[:i] == b[:k] && a != b
 }
 
-// checkMonotonic follows each reader, who sends back what it has seen: it is
-// never shown less without the answer saying so.
+// checkMonotonic checks monotonic reads. Each reader sends back the version that it has seen, and must never get older
+// data unless the answer is marked as behind or stale.
 func checkMonotonic(h *model.History) Finding {
 	f := Finding{Name: Monotonic}
 	type reader struct{ client, person int }
@@ -252,7 +246,7 @@ func checkMonotonic(h *model.History) Finding {
 	return f
 }
 
-// rank orders what can be said of one test: a result is more than waiting.
+// rank orders the statuses of one test: none, pending, then any result.
 func rank(status string) int {
 	switch status {
 	case "", "none":
@@ -263,14 +257,13 @@ func rank(status string) int {
 	return 2
 }
 
-// slack is what lies between an acknowledgement and the stamp on the data that
-// contains it, on one machine's clock.
+// slack is the allowed gap between an acknowledgement and the timestamp of the data that contains the write, on one
+// machine's clock.
 const slack = 50 * time.Millisecond
 
-// checkStaleGreen holds every answer to the time it states: a result that a
-// carrier had acknowledged before that time is in the answer, or the answer says that it
-// is stale; nobody whose colour is known is shown another without a word about its
-// age, and who is under a restriction never green.
+// checkStaleGreen checks each answer against its as-of time. The answer must include every result that a carrier had
+// acknowledged before that time, or be marked as stale. A person whose colour is known may be shown another colour only
+// in an answer marked as old, and a restricted person must never be shown green.
 func checkStaleGreen(h *model.History) Finding {
 	f := Finding{Name: StaleGreen}
 	type fact struct {
@@ -283,7 +276,7 @@ func checkStaleGreen(h *model.History) Finding {
 	for _, op := range h.Ops {
 		switch {
 		case op.Person == 0 || op.Outcome != model.OK:
-		case op.Kind == model.Result: // a test without one is not what a code is about
+		case op.Kind == model.Result: // a code does not reflect a test that has no result
 			facts[op.Person] = append(facts[op.Person], fact{op.Carrier, h.Wall(op.End + slack), op.Sampled})
 		case op.Kind == model.Restrict || op.Kind == model.Settle:
 			known[op.Person] = op
@@ -312,9 +305,9 @@ func checkStaleGreen(h *model.History) Finding {
 	return f
 }
 
-// checkDecided holds the last look at everybody on a list to what officers had been told: who
-// was put on it is red, and green again where that was lifted. What may have been done, or may
-// be lost with a carrier's disks, allows both.
+// checkDecided checks the final code of each listed person against the acknowledgements that officers got: red if
+// listed, green if the restriction was lifted. Either colour is allowed after an operation whose outcome is unknown, or
+// that may be lost with a carrier's disks.
 func checkDecided(h *model.History, owed model.Level) Finding {
 	f := Finding{Name: Decided}
 	type decided struct{ imposed, lifted, maybe uint64 } // people of a list, as bits

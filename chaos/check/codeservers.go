@@ -2,8 +2,8 @@ package check
 
 import "qianma/chaos/model"
 
-// CodeServers returns the findings CodeColours and CodeAnswers. Unlike StaleGreen, they excuse
-// no answer for saying that it is old.
+// CodeServers returns the findings CodeColours and CodeAnswers. Unlike StaleGreen, these checks also apply to answers
+// that are marked as old.
 func CodeServers(h *model.History) []Finding {
 	colours, answers := Finding{Name: CodeColours}, Finding{Name: CodeAnswers}
 	for i, op := range h.Ops {

@@ -2,7 +2,7 @@ package check
 
 import "fmt"
 
-// People is what a drill with a town counts.
+// People holds the counts of a drill with a simulated town.
 type People struct {
 	Town            int   `json:"town"`
 	Infected        Group `json:"infected"`
@@ -21,7 +21,7 @@ type Group struct {
 	Stopped    int `json:"stopped"`
 	Missed     int `json:"missed"` // in any of the three ways
 
-	// Whether an officer learned these depends on what was sent, so their absence is no miss.
+	// An officer learns a name or phone number only if it was uploaded, so its absence does not count as a miss.
 	WithName  int `json:"with_name"`
 	WithPhone int `json:"with_phone"`
 }

@@ -2,7 +2,7 @@ package check
 
 import "qianma/chaos/model"
 
-// Bookings checks Seats, among the people who never asked to cancel.
+// Bookings runs the Seats check on the people who never asked to cancel.
 func Bookings(h *model.History) Finding {
 	f := Finding{Name: Seats}
 	cancelled, confirmed, holder := map[int]bool{}, map[int]bool{}, map[model.Seat]int{}

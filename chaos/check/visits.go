@@ -1,6 +1,6 @@
 package check
 
-// Search checks Visits. met has whoever scanned the case's poster, and whether that was acknowledged.
+// Search runs the Visits check. met maps each person who scanned the case's poster to whether the scan was acknowledged.
 func Search(met map[string]bool, found []string, failed error) Finding {
 	f, listed := Finding{Name: Visits}, map[string]bool{}
 	if failed != nil {

@@ -21,11 +21,11 @@ type listedAlert struct {
 
 // firedAlerts collects the alerts that Prometheus would have fired.
 type firedAlerts struct {
-	since map[string]time.Time // of the alerts of the last look
+	since map[string]time.Time // when each alert of the last poll was first seen
 	names []string
 }
 
-// see takes one look. `qianma alerts` fires the conditions of status at once, so they wait here.
+// see records one poll. `qianma alerts` fires status conditions at once, so see applies their For delay.
 func (f *firedAlerts) see(listed []listedAlert, now time.Time) {
 	since := map[string]time.Time{}
 	for _, a := range listed {
@@ -45,7 +45,7 @@ func (f *firedAlerts) see(listed []listedAlert, now time.Time) {
 	f.since = since
 }
 
-// watchAlerts notes in the report which alerts fire, if the drill asserts an alert. stop waits for the last look.
+// watchAlerts notes in the report which alerts fire, if the drill asserts an alert. stop waits for the last poll.
 func (r *run) watchAlerts(ctx context.Context) (stop func()) {
 	if r.Objectives.Alert == "" {
 		return func() {}

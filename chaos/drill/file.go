@@ -1,12 +1,10 @@
-// Package drill rehearses a loss on a running province: it holds the steady
-// state to account, sends traffic, brings faults and takes them away, and says
-// what held.
+// Package drill rehearses a failure on a running province. It checks the steady state, sends traffic, injects and undoes
+// faults, and reports which invariants and objectives held.
 //
-// A drill refuses to begin when the province is not well, when another drill
-// runs, when the lever is pulled, or when it would take a quorum without having
-// asked for that. Whatever ends it (its own end, an objective, a signal, its
-// death), each fault is taken away by its agent and the system is asked whether
-// it is gone.
+// A drill refuses to start if the province is unhealthy, another drill is running, the kill switch (the lever) is
+// engaged, or a fault would cost a quorum without the drill file allowing that. However the drill ends (normally, on a
+// missed objective, by a signal or by a crash), each fault's agent undoes the fault and verifies the undo against the
+// system.
 //
 // When a drill ends, it withdraws every list of the synthetic office 529800, including the lists of a drill that was
 // killed.
@@ -40,22 +38,22 @@ import (
 // Drill is a drill file.
 type Drill struct {
 	Name       string            `yaml:"name" json:"name"`
-	Says       string            `yaml:"says" json:"says"`                     // what is lost and what must hold, in plain words
-	Row        string            `yaml:"row" json:"row"`                       // of the failure table
-	Traffic    traffic.Shape     `yaml:"traffic" json:"traffic"`               // what is sent all along
-	Steady     fault.Duration    `yaml:"steady" json:"steady"`                 // how long all must be well first
+	Says       string            `yaml:"says" json:"says"`                     // what fails and what must hold, in plain words
+	Row        string            `yaml:"row" json:"row"`                       // its row in the failure table
+	Traffic    traffic.Shape     `yaml:"traffic" json:"traffic"`               // the load during the whole drill
+	Steady     fault.Duration    `yaml:"steady" json:"steady"`                 // healthy time before the first fault
 	Steps      []Step            `yaml:"steps" json:"steps"`                   // faults, in sequence or at once
-	Mix        *Mix              `yaml:"mix" json:"mix,omitempty"`             // in place of steps: pairs of faults, by chance
+	Mix        *Mix              `yaml:"mix" json:"mix,omitempty"`             // instead of steps: random pairs of faults
 	After      fault.Duration    `yaml:"after" json:"after"`                   // traffic after the last fault
-	Quiet      fault.Duration    `yaml:"quiet" json:"quiet"`                   // at most, until all are equal
-	Limits     Limits            `yaml:"limits" json:"limits"`                 // of what may be touched
-	Objectives report.Objectives `yaml:"objectives" json:"objectives"`         // measured
+	Quiet      fault.Duration    `yaml:"quiet" json:"quiet"`                   // longest wait for the replicas to become equal
+	Limits     Limits            `yaml:"limits" json:"limits"`                 // how much the faults may affect
+	Objectives report.Objectives `yaml:"objectives" json:"objectives"`         // targets for the measurements
 	Invariants []string          `yaml:"invariants" json:"invariants"`         // empty: all that are not optional
-	Owes       model.Level       `yaml:"owes" json:"owes"`                     // what may not be lost: committed, or only what is replicated
-	Plant      string            `yaml:"plant" json:"plant,omitempty"`         // canary: the lie told to the checkers
+	Owes       model.Level       `yaml:"owes" json:"owes"`                     // level that must survive: committed or replicated
+	Plant      string            `yaml:"plant" json:"plant,omitempty"`         // canary: the violation planted in the history
 	MustFail   string            `yaml:"must_fail" json:"must_fail,omitempty"` // the invariant that a canary breaks
-	Needs      string            `yaml:"needs" json:"needs,omitempty"`         // of the province: links, namespaces or disks
-	Town       *Town             `yaml:"town" json:"town,omitempty"`           // in place of traffic
+	Needs      string            `yaml:"needs" json:"needs,omitempty"`         // links, namespaces or disks
+	Town       *Town             `yaml:"town" json:"town,omitempty"`           // instead of traffic
 	Shards     int               `yaml:"shards" json:"shards,omitempty"`       // of nucleic, if a suite starts the province; 0: one
 
 	// Paced fits the drill to the machine's speed. A step is over only when every replica has caught
@@ -78,23 +76,23 @@ type Step struct {
 	With bool          `yaml:"-" json:"-"` // begins when the step before begins
 }
 
-// Limits bound what a drill may take.
+// Limits bounds how much of the province a drill's faults may affect.
 type Limits struct {
 	// HarmUsers lets the drill go on although the codes of a deployed province miss their objectives.
 	HarmUsers bool `yaml:"harm_users" json:"harm_users,omitempty"`
 
 	Processes int    `yaml:"processes" json:"processes"` // touched at once; 0: 1
 	Quorum    string `yaml:"quorum" json:"quorum"`       // "keep", or "may be lost" when that is what is rehearsed
-	// Carriers and Hosts allow as many more processes as so many of them run, whichever
+	// Carriers and Hosts raise the limit by the number of processes that this many carriers or hosts run, whichever
 	// subsystems the province has.
 	Carriers int `yaml:"carriers" json:"carriers,omitempty"`
 	Hosts    int `yaml:"hosts" json:"hosts,omitempty"`
-	// Clusters allows, where that is more, all processes of so many clusters, however far they have
-	// grown. A cluster is a subsystem at a carrier.
+	// Clusters allows more processes than the other limits if they all belong to at most this many clusters, of any
+	// size. A cluster is a subsystem at a carrier.
 	Clusters int `yaml:"clusters" json:"clusters,omitempty"`
 }
 
-// mayLose is how a drill asks for the loss of a quorum.
+// mayLose is the value of Limits.Quorum that allows the loss of a quorum.
 const mayLose = "may be lost"
 
 // fileMax bounds a drill file; stepsMax its steps; lengthMax their length.
@@ -109,8 +107,8 @@ const (
 
 var unknownField = regexp.MustCompile(`field (\S+) not found in type \S+`)
 
-// Parse reads a drill and reports every fault of the file at once. It returns the drill beside
-// its faults, unless the file is no YAML.
+// Parse reads a drill and reports every mistake in the file at once. It returns the drill together with the error,
+// unless the file is not YAML.
 func Parse(raw []byte) (*Drill, error) {
 	dec := yaml.NewDecoder(io.LimitReader(bytes.NewReader(raw), fileMax))
 	dec.KnownFields(true)
@@ -131,7 +129,7 @@ func Parse(raw []byte) (*Drill, error) {
 	return d, errors.Join(append(faults, d.Validate())...)
 }
 
-// Validate reports every fault of the drill at once.
+// Validate reports every mistake in the drill at once.
 func (d *Drill) Validate() error {
 	var faults []error
 	bad := func(format string, args ...any) { faults = append(faults, fmt.Errorf(format, args...)) }
@@ -217,7 +215,7 @@ func (d *Drill) Validate() error {
 	return errors.Join(faults...)
 }
 
-// Length is how long steps last, from the first moment after the steady time.
+// Length returns the time from the end of the steady period until the end of the last step.
 func (d *Drill) Length() fault.Duration {
 	var end fault.Duration
 	if d.Mix != nil {
@@ -232,7 +230,7 @@ func (d *Drill) Length() fault.Duration {
 // Duration is how long traffic flows.
 func (d *Drill) Duration() time.Duration { return (d.Steady + d.Length() + d.After).D() }
 
-// invariants are those that are held.
+// invariants returns the names of the checks that apply to the drill.
 func (d *Drill) invariants() []string {
 	if len(d.Invariants) > 0 {
 		return d.Invariants
@@ -240,7 +238,7 @@ func (d *Drill) invariants() []string {
 	return check.Names
 }
 
-// Load finds a drill by its name among those in the binary, or reads a file. As Parse, it may return a drill beside its faults.
+// Load reads a built-in drill by its name, or a drill file. Like Parse, it may return a drill together with an error.
 func Load(name string) (*Drill, error) {
 	raw, err := drills.Files.ReadFile(name + ".yaml")
 	if errors.Is(err, fs.ErrNotExist) || strings.ContainsAny(name, "/.") {

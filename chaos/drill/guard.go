@@ -14,8 +14,7 @@ import (
 	"qianma/internal/admin"
 )
 
-// well says what is wrong with the province before a drill; nothing means that
-// its steady state holds.
+// well returns the province's health problems. An empty result means that the steady state holds.
 func well(ctx context.Context, w *admin.World, needs string, unequal func(context.Context) []string) []string {
 	r, err := w.Report(ctx)
 	if err != nil {
@@ -52,11 +51,10 @@ func differences(w *admin.World) func(context.Context) []string {
 	return w.Unequal
 }
 
-// lookAgain is between two looks at the whole province.
+// lookAgain is the interval between two polls of the whole province.
 const lookAgain = 300 * time.Millisecond
 
-// settle waits until the province is well and returns what is not when the
-// time is over.
+// settle polls ill until it returns no problems. On timeout, it returns the problems of the last complete poll.
 func settle(ctx context.Context, within time.Duration, ill func(context.Context) []string) []string {
 	ctx, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
@@ -73,8 +71,8 @@ func settle(ctx context.Context, within time.Duration, ill func(context.Context)
 	return last
 }
 
-// Left says what quorum is left of each group when these processes are down;
-// lost names the groups that have none.
+// Left describes how many voters of each raft group remain when the given processes are down. lost names the groups that
+// lose their quorum.
 func Left(w *admin.World, down []string) (lines, lost []string) {
 	for _, g := range admin.Groups(w.Topology) {
 		voters := g.Voters(w.Topology)
@@ -91,7 +89,7 @@ func Left(w *admin.World, down []string) (lines, lost []string) {
 	return lines, lost
 }
 
-// admit holds a plan, and those in force beside it, to the drill's limits.
+// admit checks a plan, together with the other active plans, against the drill's limits.
 func (d *Drill) admit(w *admin.World, p fault.Plan, others []fault.Plan) error {
 	touched, down := slices.Clone(p.Targets), slices.Clone(p.Down)
 	for _, o := range others {
@@ -120,15 +118,14 @@ func clustersOf(t *topology.Topology, names []string) int {
 
 // most is how many processes of a province may be touched at once.
 func (l Limits) most(t *topology.Topology) int {
-	carrier, subsystems := 0, map[string]bool{} // a host runs one process of each at most
+	carrier, subsystems := 0, map[string]bool{} // a host runs at most one process of each subsystem
 	for _, p := range t.Processes {
 		carrier, subsystems[p.Subsystem] = max(carrier, len(t.Select(p.Carrier, ""))), true
 	}
 	return max(1, l.Processes+l.Carriers*carrier+l.Hosts*len(subsystems))
 }
 
-// Plan finds every step's targets as they are now and says what would be done.
-// It changes nothing.
+// Plan resolves every step's targets against the current province and returns the plans. It changes nothing.
 func (d *Drill) Plan(ctx context.Context, w *admin.World, seed uint64) ([]fault.Plan, error) {
 	return d.plan(w, seed, func(id string, s fault.Spec, seed uint64) (fault.Plan, error) {
 		return fault.Prepare(ctx, w, id, s, seed)

@@ -18,9 +18,8 @@ import (
 	"qianma/internal/admin"
 )
 
-// lock keeps two drills apart: a file for those on this machine, and the lock
-// in etcd for those elsewhere. An etcd that is away when the drill begins, or
-// goes away meanwhile, is no hindrance: the file is what is needed.
+// lock prevents concurrent drills: a file lock covers this machine, and a lock in etcd covers other machines. Only the
+// file lock is required, so a drill runs even if etcd is, or becomes, unreachable.
 type lock struct {
 	file  *os.File
 	reg   *registry.Registry
@@ -30,9 +29,8 @@ type lock struct {
 
 const lockName = "drill"
 
-// etcdMax bounds the wait for the lock in etcd: longer than it outlives a
-// holder who could not give it up because etcd was away. An etcd that does not
-// answer at all is not waited for.
+// etcdMax bounds the wait for the lock in etcd. It exceeds lockTTL, so that a lock expires whose holder could not
+// release it while etcd was unreachable. A drill does not wait for an etcd that does not answer at all.
 const (
 	lockTTL = 15 * time.Second
 	etcdMax = lockTTL + 5*time.Second
@@ -64,8 +62,7 @@ func writeAt(f *os.File, s string) error {
 	return err
 }
 
-// far takes the lock in the first carrier's etcd. Only a lock that somebody
-// holds is an error.
+// far takes the lock in the first carrier's etcd. It returns an error only if another drill holds the lock.
 func (l *lock) far(ctx context.Context, w *admin.World) error {
 	var err error
 	if l.reg, err = exercise.OpenRegistry(w.Data, w.Topology, w.Topology.Carriers[0]); err != nil {
@@ -86,7 +83,7 @@ func (l *lock) far(ctx context.Context, w *admin.World) error {
 
 func (l *lock) note(text string) { l.Notes = append(l.Notes, text) }
 
-// Close gives both locks up; with etcd away its lease runs out by itself.
+// Close releases both locks. If etcd is unreachable, the lease there expires by itself.
 func (l *lock) Close() error {
 	if l.held != nil {
 		l.held.Release()

@@ -11,11 +11,11 @@ import (
 	"qianma/loadtest/drive"
 )
 
-// slow is from when on a client is not through.
+// slow is the latency above which a request counts as affected by a fault.
 const slow = time.Second
 
-// measure reads the report's figures out of a load. from is when the first
-// fault began, on the history's clock; until is when the drill stopped its probes.
+// measure computes the report's figures from the load's requests. from is when the first fault began, on the history's
+// clock; until is when the drill stopped its probes.
 func measure(r *report.Report, tries []traffic.Try, changes []traffic.Change, from, until time.Duration) {
 	r.DetectedMS, r.RecoveredMS = -1, 0
 	r.Failed = map[string]int{}
@@ -39,7 +39,7 @@ func measure(r *report.Report, tries []traffic.Try, changes []traffic.Change, fr
 			continue
 		}
 		sign(t.End)
-		if late || !t.Again { // one node's refusal is no harm to who goes to the next
+		if late || !t.Again { // a failure does no harm if the client retries at another node
 			last = max(last, t.End)
 		}
 	}
@@ -104,7 +104,7 @@ func gap(tries []traffic.Try, from, until time.Duration) (longest time.Duration)
 	return longest
 }
 
-// success reads the shares of the streams.
+// success copies the success rates and the other results of the load into the report.
 func success(r *report.Report, l *traffic.Load) {
 	for _, s := range l.Result.Streams {
 		r.Streams = append(r.Streams, report.Stream{Name: s.Name, Units: s.Units, Series: s.Series, ByCarrier: s.ByCarrier})
@@ -125,7 +125,7 @@ func success(r *report.Report, l *traffic.Load) {
 	}
 }
 
-// writes is the share of upload requests that were acknowledged.
+// writes returns the percentage of upload requests that were acknowledged.
 func writes(kinds map[string]*drive.Tally) float64 {
 	var started, ok int64
 	for name, t := range kinds {

@@ -9,14 +9,14 @@ import (
 	"qianma/chaos/fault"
 )
 
-// Mix is every pair of some faults, in an order and at moments that follow from
-// the seed: losses that nobody would think of together.
+// Mix injects every pair of a set of faults, in an order and at times derived from the seed. It covers combinations that
+// a drill's author would not think of.
 type Mix struct {
-	Slot fault.Duration `yaml:"slot" json:"slot"` // from the beginning of a pair to that of the next
+	Slot fault.Duration `yaml:"slot" json:"slot"` // time between the starts of two pairs
 	Of   []fault.Spec   `yaml:"of" json:"of"`
 }
 
-// validate reports every fault of the mix.
+// validate reports every mistake in the mix.
 func (m *Mix) validate(bad func(format string, args ...any)) {
 	if len(m.Of) < 2 {
 		bad("mix.of has %d faults: a pair takes two", len(m.Of))
@@ -31,12 +31,12 @@ func (m *Mix) validate(bad func(format string, args ...any)) {
 	}
 }
 
-// pairs is how many there are.
+// pairs returns the number of pairs.
 func (m *Mix) pairs() int { return len(m.Of) * (len(m.Of) - 1) / 2 }
 
 func (m *Mix) length() fault.Duration { return m.Slot * fault.Duration(m.pairs()) }
 
-// Drawn is the drill with its steps: of a mix, those that the seed gives.
+// Drawn returns the drill with the steps of its mix generated from the seed. A drill without a mix is unchanged.
 func (d *Drill) Drawn(seed uint64, carriers []string) *Drill {
 	if d.Mix == nil {
 		return d
@@ -46,8 +46,8 @@ func (d *Drill) Drawn(seed uint64, carriers []string) *Drill {
 	return &out
 }
 
-// draw orders the pairs, turns each by chance to the other carrier, and lets
-// its second fault begin somewhere within its first.
+// draw shuffles the pairs, moves each pair to the other carrier at random, and starts its second fault at a random time
+// during its first.
 func (m *Mix) draw(chance *rand.Rand, carriers []string) (steps []Step) {
 	var pairs [][2]fault.Spec
 	for i, a := range m.Of {
@@ -70,8 +70,8 @@ func (m *Mix) draw(chance *rand.Rand, carriers []string) (steps []Step) {
 	return steps
 }
 
-// apart turns the smaller of two faults away from a carrier that is lost as a
-// whole: what is down cannot be stopped as well.
+// apart moves one fault of a pair to the other carrier if the other fault takes its whole carrier down, because a
+// process that is already down cannot be stopped again.
 func apart(p *[2]fault.Spec, carriers []string) {
 	for i := range p {
 		lost, whole := strings.CutPrefix(p[i].Target, "carrier:")
@@ -81,7 +81,7 @@ func apart(p *[2]fault.Spec, carriers []string) {
 	}
 }
 
-// turned names the next carrier wherever the target names one.
+// turned replaces each carrier in a target expression with the next carrier.
 func turned(target string, carriers []string) string {
 	var to []string
 	for i, c := range carriers {
@@ -90,7 +90,7 @@ func turned(target string, carriers []string) string {
 	return strings.NewReplacer(to...).Replace(target)
 }
 
-// String says what the pairs are of.
+// String lists the faults that the pairs are made of.
 func (m *Mix) String() string {
 	var names []string
 	for _, s := range m.Of {

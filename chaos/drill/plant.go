@@ -2,8 +2,7 @@ package drill
 
 import "qianma/chaos/model"
 
-// plants are lies told to the checkers in a canary drill: what they find then
-// proves that they look.
+// plants are the violations that a canary drill plants in the history, to prove that the checks detect them.
 var plants = map[string]func(*model.History){
 	// A replica drops one fact: one acknowledged member is missing in the end.
 	"forget-one": func(h *model.History) {

@@ -16,8 +16,8 @@ type Stage int
 const (
 	Loaded    Stage = iota // the traffic flows
 	Injecting              // a step's fault begins
-	Undoing                // its time is over
-	Undone                 // the province has shown that it is gone
+	Undoing                // the fault's time is over
+	Undone                 // the undo has been verified
 	CaughtUp               // every replica has caught up after it; only in a paced drill
 	Calm                   // the traffic has ended
 )

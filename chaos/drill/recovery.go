@@ -11,7 +11,7 @@ import (
 	"qianma/loadtest/hist"
 )
 
-// calmFor is how long no request may suffer before clients count as recovered.
+// calmFor is how long no request may fail or be slow before clients count as recovered.
 const calmFor = 2 * time.Second
 
 // measureFaults notes how clients fared before the faults and under each fault.
@@ -58,7 +58,7 @@ func firstWrite(requests []traffic.Try, after time.Duration) float64 {
 	return millis(first)
 }
 
-// slowest is the longest time of a request that was due in a stretch of time.
+// slowest returns the highest latency of the requests that were due in [from, to).
 func slowest(requests []traffic.Try, from, to time.Duration) (longest time.Duration) {
 	for i := range requests {
 		if t := &requests[i]; t.Due >= from && t.Due < to {
@@ -90,7 +90,7 @@ func recovery(requests []traffic.Try, onset, injected, undoing time.Duration) ti
 	return recovered - onset
 }
 
-// period sums up the requests that were due in a stretch of time.
+// period summarises the requests that were due in [from, to).
 func period(requests []traffic.Try, from, to time.Duration) report.Period {
 	var swabs, codes tally
 	lastCurrent := from
@@ -112,7 +112,7 @@ func period(requests []traffic.Try, from, to time.Duration) report.Period {
 type tally struct {
 	report.Answers
 	requests int
-	took     []time.Duration // of those that were answered
+	took     []time.Duration // latencies of the answered requests
 }
 
 func (c *tally) add(t *traffic.Try, units int) {

@@ -11,22 +11,22 @@ import (
 	"qianma/chaos/traffic"
 )
 
-// Growth that is not called normal. A process has about a hundred goroutines
-// and less than 100 MiB; what a request leaves behind shows a thousandfold.
+// Growth beyond these margins counts as a leak. A process has about a hundred goroutines and less than 100 MiB, and a
+// leak in each request is multiplied by thousands of requests.
 const (
 	moreGoroutines = 100
 	moreMemory     = 128 << 20
 )
 
-// calmMax is how long after the quiet period a process may take to let go.
+// calmMax is how long after the quiet period a process may take to release memory and goroutines.
 const calmMax = time.Minute
 
-// resources holds memory and goroutines after the quiet period to those before.
+// resources compares memory and goroutines after the quiet period with their values before the drill.
 func (r *run) resources(ctx context.Context) check.Finding {
 	f := check.Finding{Name: check.Resources, Unsure: "nobody was asked in time"}
 	settle(ctx, calmMax, func(ctx context.Context) []string {
 		g := grown(r.before, traffic.Usages(ctx, r.w))
-		if ctx.Err() == nil { // else nobody had the time to answer
+		if ctx.Err() == nil { // otherwise the processes had no time to answer
 			f = g
 		}
 		return g.First
@@ -34,8 +34,8 @@ func (r *run) resources(ctx context.Context) check.Finding {
 	return f
 }
 
-// grown compares what each process holds with what it held. One that says
-// nothing any more may hold anything.
+// grown compares each process's resource usage with its earlier usage. A process that no longer answers counts as a
+// violation, because its usage is unknown.
 func grown(was, now map[string]traffic.Usage) check.Finding {
 	f := check.Finding{Name: check.Resources}
 	for _, name := range slices.Sorted(maps.Keys(was)) {

@@ -25,12 +25,12 @@ import (
 	"qianma/loadtest/ledger"
 )
 
-// Options are a run of a drill.
+// Options configures one run of a drill.
 type Options struct {
 	Data   string
 	Seed   uint64
 	Out    string   // directory of the report; empty: a new one under the province's
-	Agent  []string // command that becomes an agent
+	Agent  []string // command that starts a fault agent
 	Alerts []string // command that lists the alerts as JSON
 	Say    func(format string, args ...any)
 	Again  string // the command that repeats the run; empty: qianma drill run
@@ -43,17 +43,17 @@ type Options struct {
 	Reading func(share float64)         // while the tests are read back
 }
 
-// Bounds of what surrounds a drill.
+// Timeouts of a drill's waits.
 const (
-	steadyMax   = 3 * time.Minute  // for the province to be well before
-	settleLost  = time.Minute      // for what is missing to turn up
-	settlePaced = 10 * time.Second // the same in a paced drill, which somebody is watching
+	steadyMax   = 3 * time.Minute  // for the province to be healthy before the drill
+	settleLost  = time.Minute      // for missing tests to appear in the read-back
+	settlePaced = 10 * time.Second // the same in a paced drill, which a user is watching
 	catchUpMax  = time.Minute      // for the replicas after a step of a paced drill
 	electionMax = time.Minute      // for a step's target to have a leader
 )
 
-// Run runs a drill and reports. The error, when there is no report, is why it
-// could not even be refused; a drill that was refused has a report that says so.
+// Run runs a drill and returns its report. A refused drill also has a report, which says why. The report is nil only if
+// the province or its drill directory could not be opened.
 func (d *Drill) Run(ctx context.Context, o Options) (*report.Report, error) {
 	w, err := admin.Open(o.Data)
 	if err != nil {
@@ -112,8 +112,8 @@ type run struct {
 
 	mu      sync.Mutex // protects the fields below
 	force   []fault.Plan
-	extra   []traffic.Try // of surges
-	morning []traffic.Try // of those, the codes of people who all have tests
+	extra   []traffic.Try // requests of surges
+	morning []traffic.Try // the surges' requests for codes of people who all have tests
 
 	visitors *traffic.Visitors // nil: there are none
 
@@ -121,8 +121,7 @@ type run struct {
 	injected func(active context.Context)
 }
 
-// prepare makes sure that the drill may run. It touches nothing but what an
-// earlier drill has left behind.
+// prepare makes sure that the drill may run. It changes nothing, except to undo the leftovers of an earlier drill.
 func (r *run) prepare(ctx context.Context) error {
 	if err := agent.Pulled(r.home); err != nil {
 		return err
@@ -174,7 +173,7 @@ func (r *run) may(ctx context.Context) error {
 	return err
 }
 
-// rehearse is the drill itself.
+// rehearse runs the traffic, the faults and the checks.
 func (r *run) rehearse(ctx context.Context) error {
 	if r.Town != nil {
 		return r.rehearseTown(ctx)
@@ -317,7 +316,7 @@ type loaded struct {
 	err  error
 }
 
-// heed ends the drill when somebody says so, by the lever or by an abort.
+// heed cancels the drill when an operator engages the kill switch or requests an abort.
 func (r *run) heed(ctx context.Context, cancel func()) {
 	for {
 		if !clock.Wait(ctx, clock.Real, lookAgain) {
@@ -331,8 +330,7 @@ func (r *run) heed(ctx context.Context, cancel func()) {
 	}
 }
 
-// steps brings every fault at its time and returns when all are gone. The
-// first that fails ends the others.
+// steps injects every fault at its time and returns when all are undone. The first step that fails cancels the others.
 func (r *run) steps(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -346,7 +344,7 @@ func (r *run) steps(ctx context.Context) error {
 			defer close(over[i])
 			clock.Wait(ctx, clock.Real, r.begun+(r.Steady+s.At).D()-r.h.Now())
 			if s.Then && i > 0 {
-				<-over[i-1] // which sees ctx end as well
+				<-over[i-1] // the previous step also ends with ctx
 				clock.Wait(ctx, clock.Real, s.Rest)
 			}
 			if s.With && i > 0 {
@@ -367,7 +365,7 @@ func (r *run) steps(ctx context.Context) error {
 	return errors.Join(faults...)
 }
 
-// step is one fault from its beginning to the proof that it is gone.
+// step runs one fault, from its injection to the verification of its undo.
 func (r *run) step(ctx context.Context, i int, s Step) error {
 	p, err := r.find(ctx, i, s)
 	if err != nil {
@@ -395,7 +393,7 @@ func (r *run) step(ctx context.Context, i int, s Step) error {
 	return err
 }
 
-// catchUp waits after a step until every replica has what was written until then.
+// catchUp waits after a step until every replica has all writes made so far.
 func (r *run) catchUp(ctx context.Context, i int) {
 	if len(settle(ctx, catchUpMax, r.w.CatchingUp())) == 0 {
 		r.rep.Faults[i].CaughtUp = r.now()
@@ -403,8 +401,8 @@ func (r *run) catchUp(ctx context.Context, i int) {
 	}
 }
 
-// find finds out what a step is about to hit. After the loss before it a group
-// may still be electing, and an election is no reason to give a drill up.
+// find resolves a step's targets. After the previous fault, a group may still be electing a leader, so find retries
+// rather than failing the drill.
 func (r *run) find(ctx context.Context, i int, s Step) (p fault.Plan, err error) {
 	for until := r.h.Now() + electionMax; ; clock.Wait(ctx, clock.Real, lookAgain) {
 		p, err = fault.Prepare(ctx, r.w, fmt.Sprintf("%s-%d", r.id, i+1), s.Spec, stepSeed(r.o.Seed, i))
@@ -416,7 +414,7 @@ func (r *run) find(ctx context.Context, i int, s Step) (p fault.Plan, err error)
 
 func (r *run) now() float64 { return millis(r.h.Now() - r.begun) }
 
-// enter holds the fault, with those in force, to the limits.
+// enter checks the plan and the active plans against the limits, and records the plan as active.
 func (r *run) enter(p fault.Plan) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -433,7 +431,7 @@ func (r *run) leave(p fault.Plan) {
 	r.force = slices.DeleteFunc(r.force, func(o fault.Plan) bool { return o.ID == p.ID })
 }
 
-// bring has an agent bring the fault, lets it last, and has it taken away.
+// bring has an agent inject the fault, waits for the fault's duration, and has the agent undo it.
 func (r *run) bring(ctx context.Context, p fault.Plan, i int, s Step) error {
 	f := &r.rep.Faults[i]
 	h, err := agent.Raise(ctx, r.o.Agent, p)
@@ -463,7 +461,7 @@ func (r *run) bring(ctx context.Context, p fault.Plan, i int, s Step) error {
 	return err
 }
 
-// attend has the watch look for the sign that the targets themselves give.
+// attend makes the watch poll the gauge through which the targets report the fault.
 func (r *run) attend(p fault.Plan) {
 	if p.Tells == "" {
 		return
@@ -473,8 +471,8 @@ func (r *run) attend(p fault.Plan) {
 	}
 }
 
-// stay keeps a fault for its time and hears whether it was brought at all. One
-// that takes longer to bring than it lasts is cut short.
+// stay keeps a fault active for its duration, and returns the error of its injection. An injection that takes longer
+// than the duration is cut short.
 func (r *run) stay(ctx context.Context, h *agent.Hand, s Step) error {
 	if s.For == 0 {
 		return h.Done(ctx)
@@ -510,7 +508,7 @@ func (r *run) drain(ctx context.Context, s Step) {
 	r.rep.Notes = append(r.rep.Notes, fmt.Sprintf("the backlog drained in %.1f s under %s", (r.h.Now()-began).Seconds(), s.Fault))
 }
 
-// since is an instant after the beginning of traffic; 0 for one that never was.
+// since converts a time to milliseconds after the start of traffic. It returns 0 for the zero time.
 func (r *run) since(at time.Time) float64 {
 	if at.IsZero() {
 		return 0
@@ -518,7 +516,7 @@ func (r *run) since(at time.Time) float64 {
 	return millis(at.Sub(r.h.Start) - r.begun)
 }
 
-// surge sends more for a while.
+// surge sends extra traffic for the step's duration.
 func (r *run) surge(ctx context.Context, s Step) error {
 	shape := r.Traffic
 	shape.Tests, shape.Displays = shape.Tests*(s.Times-1), shape.Displays*(s.Times-1)
@@ -540,7 +538,7 @@ func (r *run) surge(ctx context.Context, s Step) error {
 	return nil
 }
 
-// first and last are when faults began and were gone, on the history's clock.
+// first and last return when the first fault began and the last fault was undone, on the history's clock.
 func (r *run) first() time.Duration {
 	at := r.h.Now()
 	for _, f := range r.rep.Faults {
@@ -556,10 +554,9 @@ func (r *run) last() (at time.Duration) {
 	return at
 }
 
-// converge waits, when the load has sent all it had, until all of both carriers
-// hold the same, and notes how long after the faults and the traffic that was.
-// The load reads everybody back only then, as fast as the machine can: beside
-// catching up that would measure itself.
+// converge waits for the end of the load, and then until all replicas of both carriers are equal. It records how long
+// after the faults and the traffic they converged. The load starts its full-speed read-back only afterwards, because the
+// read-back would slow the replicas down and distort that time.
 func (r *run) converge(ctx context.Context, calm <-chan time.Duration) {
 	var since time.Duration
 	select {
@@ -574,8 +571,7 @@ func (r *run) converge(ctx context.Context, calm <-chan time.Duration) {
 	}
 }
 
-// quiet waits until all of both carriers hold the same, now that nothing is
-// written or read any more.
+// quiet waits until all replicas of both carriers are equal, after all writes and reads have ended.
 func (r *run) quiet(ctx context.Context, since time.Duration) {
 	r.o.Say("comparing the replicas once more")
 	differ := settle(ctx, r.Quiet.D(), differences(r.w))
@@ -625,7 +621,7 @@ func (r *run) judge(ctx context.Context, l *traffic.Load, until time.Duration) {
 	}
 }
 
-// book adds what the ledger of the load found.
+// book adds the results of the load's ledger to a finding.
 func book(f *check.Finding, l *ledger.Report) {
 	if l == nil {
 		f.Unsure = "the load's ledger was not read back; the notes in load/result.json say why"
@@ -642,7 +638,7 @@ func refText(x ledger.Ref) string {
 	return fmt.Sprintf("%s: test %d, tube %d, at %s %s", x.What, x.Test, x.Tube, x.Carrier, x.Seen)
 }
 
-// keep leaves the whole history beside the report.
+// keep saves the whole history beside the report.
 func (r *run) keep() error {
 	if r.h == nil {
 		return nil

@@ -9,8 +9,8 @@ import (
 	"qianma/internal/admin"
 )
 
-// Check reports every step that a run would refuse on a province of this topology. It asks no process.
-// A nil topology stands for what `qianma up` starts, with all optional subsystems.
+// Check reports every step that a run would refuse on a province of this topology. It contacts no process.
+// A nil topology stands for the topology of `qianma up`, with all optional subsystems.
 func (d *Drill) Check(t *topology.Topology) error {
 	canDraw := true
 	if d.Mix != nil {

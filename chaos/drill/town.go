@@ -59,7 +59,7 @@ func (d *Drill) Writes() []string {
 	}
 }
 
-// rehearseTown is the drill itself, if it has a town.
+// rehearseTown replaces rehearse in a drill that has a town.
 func (r *run) rehearseTown(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -13,7 +13,7 @@ import (
 	"qianma/internal/admin"
 )
 
-// acts are what an action can do.
+// acts maps the name of each action to its implementation.
 var acts = map[string]func(context.Context, *admin.World, Action) error{
 	"hold":             func(ctx context.Context, w *admin.World, a Action) error { return w.Hold(ctx, a.On, a.For.D()) },
 	"release":          func(ctx context.Context, w *admin.World, a Action) error { return w.Release(ctx, a.On) },
@@ -39,7 +39,7 @@ var acts = map[string]func(context.Context, *admin.World, Action) error{
 	"expire":           expire,
 	"renew":            renew,
 	"revoke":           revokePass,
-	// What the system must show:
+	// Checks that verify the state of the system:
 	"ready":     ready,
 	"unheld":    unheld,
 	"unruled":   unruled,
@@ -53,12 +53,11 @@ var acts = map[string]func(context.Context, *admin.World, Action) error{
 	"unharmed":   unharmed,
 }
 
-// patient are the actions that wait: they alone end with their context.
+// patient lists the actions that wait. Only these actions stop when their context ends.
 var patient = map[string]bool{"ready": true, "flap": true, "votes": true, "member-add": true}
 
-// Act does one action. One that changes something is never given up half way,
-// because it could still take hold after its undo: it ends within the bounds of
-// package world.
+// Act performs one action. An action that changes something ignores cancellation, because if it were abandoned half way,
+// it could still take effect after its undo. The timeouts of admin.World bound it instead.
 func Act(ctx context.Context, w *admin.World, a Action) error {
 	act := acts[a.Do]
 	if act == nil {
@@ -86,13 +85,12 @@ func ActAll(ctx context.Context, w *admin.World, list []Action) error {
 	return nil
 }
 
-// retryEvery is between two tries to take something away.
+// retryEvery is the pause between two attempts to undo a fault.
 const retryEvery = 500 * time.Millisecond
 
-// TakeAway undoes a plan and proves it against the system. It does every
-// action even when one fails, and all of them again until the system shows that
-// the fault is gone, or ctx ends. The error is what the last whole look found:
-// one that ctx cut short says nothing of the system.
+// TakeAway undoes a plan and verifies the undo against the system. It runs every undo action even if one fails, and
+// repeats them until the system shows that the fault is gone, or ctx ends. It returns the error of the last complete
+// attempt, because an attempt that ctx cut short says nothing about the system.
 func TakeAway(ctx context.Context, w *admin.World, p Plan) error {
 	var found error
 	for {
@@ -116,8 +114,7 @@ func TakeAway(ctx context.Context, w *admin.World, p Plan) error {
 	}
 }
 
-// gentle leaves out what must not be done twice: a node that is coming back is
-// not knocked down again.
+// gentle removes the actions that must not be repeated, so that a recovering node is not taken down again.
 func gentle(list []Action) (out []Action) {
 	for _, a := range list {
 		if a.Do != "kill" && a.Do != "wipe" && a.Do != "hold" {
@@ -142,7 +139,7 @@ func verb(v string) func(context.Context, *admin.World, Action) error {
 	return func(ctx context.Context, w *admin.World, a Action) error { return w.Do(ctx, a.On, v) }
 }
 
-// resume thaws what is paused; what does not run is fine.
+// resume resumes a process if it is paused, and otherwise does nothing.
 func resume(ctx context.Context, w *admin.World, a Action) error {
 	p, err := w.Process(ctx, a.On)
 	if err != nil || p.State != "paused" {
@@ -151,7 +148,7 @@ func resume(ctx context.Context, w *admin.World, a Action) error {
 	return w.Do(ctx, a.On, "resume")
 }
 
-// begin starts what is down, whatever keeps it down.
+// begin starts a process that is down, whatever the reason.
 func begin(ctx context.Context, w *admin.World, a Action) error {
 	p, err := w.Process(ctx, a.On)
 	if err != nil || p.PID > 0 && p.State != "stopping" {
@@ -160,13 +157,13 @@ func begin(ctx context.Context, w *admin.World, a Action) error {
 	return w.Do(ctx, a.On, "start")
 }
 
-// lookEvery is between two looks at what is waited for.
+// lookEvery is the polling interval of actions that wait.
 const lookEvery = 100 * time.Millisecond
 
 func ready(ctx context.Context, w *admin.World, a Action) error {
 	ctx, cancel := context.WithTimeout(ctx, a.For.D())
 	defer cancel()
-	var seen error // the last look may be cut off from telling
+	var seen error // kept from earlier polls, because the timeout may cut the last poll short
 	for {
 		p, err := w.Process(ctx, a.On)
 		switch {
@@ -226,7 +223,7 @@ func flapping(ctx context.Context, w *admin.World, a Action) error {
 	}
 }
 
-// wipe deletes what a process that is down has on disk, or a part of it.
+// wipe deletes all or part of the directory of a process that is down.
 func wipe(ctx context.Context, w *admin.World, a Action) error {
 	dir, err := grave(ctx, w, a)
 	if err != nil {
@@ -235,8 +232,8 @@ func wipe(ctx context.Context, w *admin.World, a Action) error {
 	return os.RemoveAll(filepath.Join(dir, a.Path))
 }
 
-// grave is the directory of a process that is down. It trusts nobody's word
-// that it lies inside the province.
+// grave returns the directory of a process that is down. It checks that the directory lies inside the province's data
+// directory, rather than trusting the reported path.
 func grave(ctx context.Context, w *admin.World, a Action) (string, error) {
 	p, err := w.Process(ctx, a.On)
 	if err != nil {

@@ -32,7 +32,7 @@ func init() {
 	enter(Fault{Name: "ring", Says: "three nodes of a cluster that each see another majority", Needs: Links, plan: ring})
 }
 
-// down keeps each target down and returns it whole.
+// down marks the targets as down, and adds the actions that bring them back and verify that they are ready.
 func (p *Plan) down(t Targets) {
 	for _, name := range t.Names() {
 		p.undo(Action{Do: "release", On: name}, Action{Do: "resume", On: name}, Action{Do: "start", On: name})
@@ -71,8 +71,8 @@ func pause(p *Plan, s Spec, t Targets) error {
 	return t.needProcesses()
 }
 
-// destroy holds first, so that nothing is started on what is half deleted. The
-// directory as a whole stays away until the process is started again.
+// destroy holds the processes down first, so that none starts on half-deleted data. The directory stays absent until its
+// process is started again.
 func destroy(p *Plan, s Spec, t Targets) error {
 	for _, name := range t.Names() {
 		p.inject(Action{Do: "hold", On: name, For: p.lease()}, Action{Do: "kill", On: name})
@@ -104,7 +104,7 @@ func halfMakeStreams(p *Plan, _ Spec, t Targets) error {
 	return p.spoilBrokers(t, Action{Do: "halve-streams"})
 }
 
-// spoilBrokers does something to the stores of brokers that are down for it.
+// spoilBrokers kills the target brokers, and applies a to their stores while they are down.
 func (p *Plan) spoilBrokers(t Targets, a Action) error {
 	for _, x := range t.Processes {
 		if x.Subsystem != "backbone" {
@@ -117,16 +117,15 @@ func (p *Plan) spoilBrokers(t Targets, a Action) error {
 	return t.needProcesses()
 }
 
-// flipBit takes the node down for the flip, as a disk does its worst unseen.
-// What comes of it is the node's to notice; the repair is to let it begin
-// again with nothing.
+// flipBit takes the node down for the flip, to imitate silent disk corruption. The node has to detect the damage itself.
+// The undo wipes the node, which then starts again empty.
 func flipBit(p *Plan, s Spec, t Targets) error {
 	if _, ok := parts[s.Part]; !ok {
 		return fmt.Errorf("a process stores no %q: say part: log, part: state, or nothing", s.Part)
 	}
 	for i, name := range t.Names() {
 		hold := Action{Do: "hold", On: name, For: p.lease()}
-		if s.Part == "state" { // what it holds in memory becomes tables when it is asked to leave
+		if s.Part == "state" { // a graceful restart flushes the memtables to table files
 			p.inject(Action{Do: "restart", On: name}, Action{Do: "ready", On: name, For: comeback})
 		}
 		p.inject(hold, Action{Do: "kill", On: name}, Action{Do: "flip", On: name, Path: s.Part, Seed: p.Seed + uint64(i)}, Action{Do: "release", On: name})
@@ -174,7 +173,7 @@ func surge(p *Plan, s Spec, _ Targets) error {
 	return nil
 }
 
-// onLinks enters a fault that is a rule on links; change makes it what it is.
+// onLinks registers a fault that is a rule of the link proxy. change turns a rule that cuts into the fault's rule.
 func onLinks(name, says string, change func(*link.Rule, Spec)) {
 	enter(Fault{Name: name, Says: says, Needs: Links, plan: func(p *Plan, s Spec, t Targets) error {
 		rules, err := t.rules(p.ID, s)
@@ -216,8 +215,8 @@ func flap(p *Plan, s Spec, t Targets) error {
 	return nil
 }
 
-// ring cuts the first and the last of three nodes apart: each of them still
-// has a majority with the one between, and the three do not agree on which.
+// ring cuts the link between the first and the last of three nodes. Each of the two still forms a majority with the
+// middle node, so the nodes see different majorities.
 func ring(p *Plan, s Spec, t Targets) error {
 	if len(t.Processes) != 3 || s.For == 0 {
 		return fmt.Errorf("a ring needs for and a cluster of three, such as all(nucleic@unicom)")

@@ -32,7 +32,7 @@ func hasDisks(w *admin.World) bool {
 	return true
 }
 
-// fillDisk starts nobody afterwards: the processes have to return by themselves.
+// fillDisk restarts no process afterwards: the processes have to recover by themselves.
 func fillDisk(p *Plan, s Spec, t Targets) error {
 	if len(t.Carriers) != 1 || s.For == 0 {
 		return fmt.Errorf("%s needs for, and a target such as carrier:unicom", s.Fault)

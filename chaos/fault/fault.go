@@ -1,14 +1,11 @@
-// Package fault is the catalogue of what can be done to a province: each fault
-// knows the exact actions that bring it, the exact actions that take it away,
-// and what the system itself must show once it is gone.
+// Package fault is the catalogue of faults that can be injected into a province. Each fault lists the actions that
+// inject it, the actions that undo it, and the checks that verify that it is gone.
 //
-// A plan is plain data, so that it can be written down before anything is
-// touched and undone by a process that has never seen the drill. Undo actions
-// may be repeated, and are safe when the fault never came. Whether they worked
-// is asked of the system (supervisor, links, files), never of the plan.
+// A plan is plain data, so it can be saved before anything is touched, and undone by a process that has never seen the
+// drill. Undo actions are idempotent, and are safe even if the fault was never injected. An undo is verified against the
+// system (supervisor, links, files), never against the plan.
 //
-// The package decides neither when a fault comes nor whether it is wise;
-// package drill does.
+// Package drill, not this package, decides when to inject a fault and whether doing so is safe.
 package fault
 
 import (
@@ -29,10 +26,10 @@ import (
 	"qianma/internal/netfault/wire"
 )
 
-// Duration is written 1.5s in files.
+// Duration is a time.Duration that files write as text, such as 1.5s.
 type Duration time.Duration
 
-// D is the duration.
+// D returns d as a time.Duration.
 func (d Duration) D() time.Duration { return time.Duration(d) }
 
 func (d Duration) String() string { return time.Duration(d).String() }
@@ -47,7 +44,7 @@ func (d *Duration) UnmarshalYAML(n *yaml.Node) error {
 	return nil
 }
 
-// badValue is an error after which the decoder reads on, and so finds the file's other faults.
+// badValue returns an error after which the decoder continues, and so finds the file's other mistakes.
 func badValue(n *yaml.Node, want string) error {
 	return &yaml.TypeError{Errors: []string{fmt.Sprintf("line %d: %q is not %s", n.Line, n.Value, want)}}
 }
@@ -86,24 +83,24 @@ type Spec struct {
 	Times  float64  `yaml:"times" json:"times,omitzero"`    // Of a surge or a morning: how many times the traffic.
 }
 
-// Action is one thing that is done. It is plain data.
+// Action is one step of a plan. It is plain data.
 type Action struct {
 	Do    string     `json:"do"`
 	On    string     `json:"on,omitempty"`    // process
-	For   Duration   `json:"for,omitzero"`    // of a hold, a rule, a wait
-	Every Duration   `json:"every,omitzero"`  // of a rule that comes and goes
+	For   Duration   `json:"for,omitzero"`    // duration of a hold, a rule or a wait
+	Every Duration   `json:"every,omitzero"`  // period of a flapping rule
 	Rule  *link.Rule `json:"rule,omitempty"`  // on links
 	Harm  *wire.Rule `json:"harm,omitempty"`  // on packets
-	Path  string     `json:"path,omitempty"`  // inside the process's directory
-	Seed  uint64     `json:"seed,omitempty"`  // of what is chosen by chance
-	Bytes []byte     `json:"bytes,omitempty"` // what is published
+	Path  string     `json:"path,omitempty"`  // a path inside the process's directory, or an id
+	Seed  uint64     `json:"seed,omitempty"`  // for random choices
+	Bytes []byte     `json:"bytes,omitempty"` // the message to publish
 
-	Order   *mishap.Order `json:"order,omitempty"`   // to a process; Path is its name where it is taken back
-	All     []string      `json:"all,omitempty"`     // processes that something befalls at the same moment
-	Squeeze *Squeeze      `json:"squeeze,omitempty"` // of a process's share of the machine
+	Order   *mishap.Order `json:"order,omitempty"`   // a fault inside a process; on withdrawal, Path has its id
+	All     []string      `json:"all,omitempty"`     // processes that are hit at the same moment
+	Squeeze *Squeeze      `json:"squeeze,omitempty"` // a CPU or memory limit for a process
 }
 
-// String is the action as people read it in a plan.
+// String formats the action for a printed plan.
 func (a Action) String() string {
 	s := a.Do
 	if a.On != "" {
@@ -144,8 +141,7 @@ func text(rule any) string {
 	return string(raw)
 }
 
-// Plan is a fault with its targets found: what will be done, and how it is
-// taken back.
+// Plan is a fault with its targets resolved: the actions that inject it, and the actions that undo it.
 type Plan struct {
 	ID      string   `json:"id"`
 	Spec    Spec     `json:"spec"`
@@ -153,23 +149,23 @@ type Plan struct {
 	Targets []string `json:"targets"`
 	Inject  []Action `json:"inject"`
 	Undo    []Action `json:"undo"`
-	// Verify is what the system must show afterwards.
+	// Verify lists the checks that must pass after the undo.
 	Verify []Action `json:"verify"`
-	// Down are the processes that cannot serve their group meanwhile.
+	// Down lists the processes that cannot serve their group during the fault.
 	Down []string `json:"down,omitempty"`
-	// Traffic: the fault is what the drill itself sends; nothing is touched.
+	// Traffic is true if the fault is only extra traffic from the drill, and touches no process.
 	Traffic bool `json:"traffic,omitempty"`
-	// Tells is the gauge of a target that leaves zero when the system has
-	// noticed a fault that no client feels.
+	// Tells names a gauge of the targets that becomes non-zero when the system detects a fault that clients do not
+	// notice.
 	Tells string `json:"tells,omitempty"`
 
-	Note string `json:"note,omitempty"` // what the fault leaves out on this province
+	Note string `json:"note,omitempty"` // which part of the fault does not apply on this province
 }
 
 // Fault is an entry of the catalogue.
 type Fault struct {
 	Name  string
-	Says  string // in plain words
+	Says  string // description for users
 	Needs string // what the province must have: Links, Namespaces, Disks
 	plan  func(p *Plan, s Spec, t Targets) error
 	tells string // Plan.Tells
@@ -180,10 +176,10 @@ var Catalogue = map[string]Fault{}
 
 func enter(f Fault) { Catalogue[f.Name] = f }
 
-// Names are the faults in order.
+// Names returns the names of all faults, sorted.
 func Names() []string { return slices.Sorted(maps.Keys(Catalogue)) }
 
-// Prepare finds the targets and lays out the plan. It changes nothing.
+// Prepare resolves the targets and builds the plan. It changes nothing.
 func Prepare(ctx context.Context, w *admin.World, id string, s Spec, seed uint64) (Plan, error) {
 	if err := Meets(w, Catalogue[s.Fault].Needs); err != nil {
 		return Plan{}, err
@@ -224,10 +220,10 @@ func layOut(id string, s Spec, seed uint64, t Targets) (Plan, error) {
 	return p, err
 }
 
-// What a fault may need of a province.
+// The features that a fault may require of a province.
 const (
-	Links      = "links"      // they are proxied
-	Namespaces = "namespaces" // each carrier is in one
+	Links      = "links"      // links go through the proxy
+	Namespaces = "namespaces" // each carrier has its own network namespace
 	Disks      = "disks"      // each carrier has a file system of its own
 )
 
@@ -238,7 +234,7 @@ var (
 	ErrNoNamespaces = fmt.Errorf("the carriers of this province are in no network namespaces; bring it up, as root, with: qianma up --links namespaces")
 )
 
-// Meets says what a province lacks of what is needed; nil: nothing.
+// Meets returns an error if the province lacks the feature that needs names.
 func Meets(w *admin.World, needs string) error {
 	switch {
 	case needs == Links && !w.HasLinks():
@@ -251,8 +247,8 @@ func Meets(w *admin.World, needs string) error {
 	return nil
 }
 
-// grace is how long holds and rules outlive their time, for the case that the
-// agent that takes them off dies too.
+// grace is how long holds and rules outlast the fault's duration before they expire by themselves, in case the agent
+// that would remove them dies too.
 const grace = 30 * time.Second
 
 func (p *Plan) inject(a ...Action) { p.Inject = append(p.Inject, a...) }

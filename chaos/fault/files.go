@@ -21,8 +21,7 @@ import (
 	"qianma/internal/admin"
 )
 
-// flip turns one bit over in the middle of a file that holds facts: the log
-// or the state of a process that is down.
+// flip flips one bit in a log or state file of a process that is down.
 func flip(ctx context.Context, w *admin.World, a Action) error {
 	dir, err := grave(ctx, w, a)
 	if err != nil {
@@ -37,8 +36,8 @@ func flip(ctx context.Context, w *admin.World, a Action) error {
 	return flipIn(files[r.IntN(len(files))], r)
 }
 
-// halveStreams leaves of a broker's streams what is there when it dies while it
-// makes them: their description, written first, and no checksum of it.
+// halveStreams imitates a broker that died while creating its streams: it keeps their metadata, which is written first,
+// and deletes the metadata's checksum.
 func halveStreams(ctx context.Context, w *admin.World, a Action) error {
 	dir, err := grave(ctx, w, a)
 	if err != nil {
@@ -54,17 +53,17 @@ func halveStreams(ctx context.Context, w *admin.World, a Action) error {
 	return err
 }
 
-// parts tell what of a process's store a file belongs to.
+// parts maps each part of a process's store to a test of whether a file belongs to that part.
 var parts = map[string]func(path string) bool{
 	"":      func(string) bool { return true },
 	"log":   func(path string) bool { return filepath.Base(filepath.Dir(path)) == "log" },
 	"state": func(path string) bool { return strings.HasPrefix(filepath.Base(filepath.Dir(path)), "state") },
 }
 
-// fileMin is the least size of a file worth a flip.
+// fileMin is the minimum size of a file in which a bit is flipped.
 const fileMin = 4 << 10
 
-// stores are the tables and logs under a directory.
+// stores returns the table and log files under a directory.
 func stores(dir string) (out []string, err error) {
 	err = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
@@ -99,8 +98,7 @@ func flipIn(path string, r *rand.Rand) error {
 	return errors.Join(err, f.Sync())
 }
 
-// rotate replaces the authority, keeps the old one trusted, and gives every
-// process a certificate of the new one.
+// rotate replaces the CA, keeps the old CA trusted, and issues every process a certificate from the new CA.
 func rotate(_ context.Context, w *admin.World, _ Action) error {
 	authority, err := pki.LoadAuthority(filepath.Join(w.Data, "ca"))
 	if err != nil {
@@ -130,10 +128,10 @@ func issue(w *admin.World, authority *pki.Authority, p topology.Process) error {
 	return err
 }
 
-// expire gives a process a certificate that is over.
+// expire gives a process an expired certificate.
 func expire(_ context.Context, w *admin.World, a Action) error { return reissue(w, a.On, -time.Hour) }
 
-// renew gives it a good one.
+// renew gives a process a valid certificate.
 func renew(_ context.Context, w *admin.World, a Action) error { return reissue(w, a.On, 0) }
 
 func reissue(w *admin.World, name string, life time.Duration) error {
@@ -149,7 +147,7 @@ func reissue(w *admin.World, name string, life time.Duration) error {
 	return issue(w, authority, p)
 }
 
-// certified holds every certificate (of one process, or of all) to the clock.
+// certified checks that the certificate of one process, or of every process, has not expired.
 func certified(_ context.Context, w *admin.World, a Action) error {
 	for _, p := range w.Topology.Processes {
 		if a.On != "" && p.Name != a.On {
@@ -166,7 +164,7 @@ func certified(_ context.Context, w *admin.World, a Action) error {
 	return nil
 }
 
-// publish gives bytes to a carrier's broker on the road of its facts.
+// publish sends bytes to a carrier's broker on the NATS subjects that carry facts.
 func publish(_ context.Context, w *admin.World, a Action) error {
 	backbones := w.Topology.Select(a.On, "backbone")
 	if len(backbones) == 0 {

@@ -37,8 +37,8 @@ func loseGrants(p *Plan, _ Spec, t Targets) error {
 	return t.needProcesses()
 }
 
-// device is the pass of a made-up device of an hour ago. Only a revocation of later takes
-// it its worth.
+// device returns an access token for a made-up device. It is dated an hour ago, because a revocation only invalidates
+// tokens issued before it.
 func device(w *admin.World, principal string) (string, error) {
 	keys, err := access.OpenKeys(filepath.Join(w.Data, "secrets"), w.Topology.Carriers[0])
 	if err != nil {
@@ -47,7 +47,7 @@ func device(w *admin.World, principal string) (string, error) {
 	return keys.Issue(w.Topology.Province, access.Caller{Principal: principal, Roles: access.RolesOf(access.Gate)}, time.Now().Add(-time.Hour), 0)
 }
 
-// revokePass revokes the pass of a device that the process has just let in.
+// revokePass checks that a process accepts a device's access token, and then revokes the token there.
 func revokePass(ctx context.Context, w *admin.World, a Action) error {
 	p, ok := w.Topology.Find(a.On)
 	pass, err := device(w, a.Path)
@@ -61,7 +61,7 @@ func revokePass(ctx context.Context, w *admin.World, a Action) error {
 	return w.Post(ctx, a.On, revoke.Path, revoke.Body)
 }
 
-// revokedPass wants every process to refuse it.
+// revokedPass checks that every process refuses the revoked access token.
 func revokedPass(ctx context.Context, w *admin.World, a Action) error {
 	pass, err := device(w, a.Path)
 	if err != nil {
@@ -81,7 +81,7 @@ func revokedPass(ctx context.Context, w *admin.World, a Action) error {
 	return err
 }
 
-// known asks a process whom it takes the bearer of a pass for; "": for nobody.
+// known asks a process for the principal of an access token. It returns "" if the process does not accept the token.
 func known(ctx context.Context, w *admin.World, p topology.Process, pass string) (string, error) {
 	api := &client.Client{
 		Endpoints: client.Endpoints{p.Carrier: {p.Subsystem: {p.Base()}}}, HTTP: w.HTTP(),

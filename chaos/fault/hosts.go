@@ -47,8 +47,8 @@ func onlyDelaysCalls(r link.Rule) bool {
 	return r == delay && r.Delay > 0 && (r.Kind == "" || r.Kind == "node")
 }
 
-// delayFromInside replaces a rule of the link proxy with orders to the processes at both ends.
-// It reports whether there are any.
+// delayFromInside replaces a rule of the link proxy with mishap orders to the processes at both ends.
+// It reports whether it added any order.
 func (p *Plan) delayFromInside(t *topology.Topology, a Action) (found bool) {
 	r, legs := a.Rule, mishap.Span(1)
 	if r.Both {

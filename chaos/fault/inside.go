@@ -16,10 +16,9 @@ import (
 	"qianma/internal/admin"
 )
 
-// Faults inside a process: orders that it obeys because it was started for
-// drills (package mishap). Each is a file beside the process, so that it can be
-// taken back while the process is down; whether it is in force is asked of the
-// process.
+// Faults inside a process are orders (package mishap), which a process obeys only if it was started for drills. Each
+// order is a file beside the process, so it can be withdrawn while the process is down. The process itself is asked
+// whether an order is in force.
 
 func init() {
 	enter(Fault{Name: "panic", Says: "a process dies at a named point of its code (point); with for it dies there each time it comes back", plan: panicAt})
@@ -62,8 +61,8 @@ func (d Shift) MarshalJSON() ([]byte, error) { return json.Marshal(time.Duration
 // UnmarshalJSON reads -2h.
 func (d *Shift) UnmarshalJSON(raw []byte) error { return (*Duration)(d).UnmarshalJSON(raw) }
 
-// inside enters a fault that is one order to each target, for a time. ends says
-// that it ends the process.
+// inside registers a fault that gives each target one order for a limited time. ends is true if the order makes the
+// process exit.
 func inside(name, says string, ends bool, change func(*mishap.Order, Spec)) {
 	enter(Fault{Name: name, Says: says, plan: func(p *Plan, s Spec, t Targets) error {
 		if s.For == 0 {
@@ -81,17 +80,17 @@ func inside(name, says string, ends bool, change func(*mishap.Order, Spec)) {
 	}})
 }
 
-// clockOff is how far a process finds its machine's clock from its peers' (cluster/node).
+// clockOff is the gauge of the offset between a process's clock and its peers' clocks (cluster/node).
 const clockOff = "qianma_clock_off_seconds"
 
-// told says by which gauge the targets of a fault tell of it.
+// told sets the gauge through which a fault's targets report the fault.
 func told(name, gauge string) {
 	f := Catalogue[name]
 	f.tells = gauge
 	enter(f)
 }
 
-// orders gives the order to every target, and takes it back.
+// orders adds the actions that give the order to every target, and the actions that withdraw it.
 func (p *Plan) orders(t Targets, o mishap.Order) error {
 	if err := t.needProcesses(); err != nil {
 		return err
@@ -111,7 +110,7 @@ func (p *Plan) orders(t Targets, o mishap.Order) error {
 	return nil
 }
 
-// free takes the plan's order back from every target and has each process say so.
+// free adds the actions that withdraw the plan's order from every target and verify the withdrawal.
 func (p *Plan) free(t Targets) {
 	for _, x := range t.Processes {
 		if admin.Harmable(x) {
@@ -119,7 +118,7 @@ func (p *Plan) free(t Targets) {
 		}
 	}
 	p.down(t)
-	for _, x := range t.Processes { // asked when it is ready: one that is coming back does not answer yet
+	for _, x := range t.Processes { // after the wait for readiness, because a restarting process does not answer yet
 		if admin.Harmable(x) {
 			p.verify(Action{Do: "free", On: x.Name, Path: p.ID})
 		}
@@ -151,7 +150,7 @@ func powerCut(p *Plan, s Spec, t Targets) error {
 	return t.needProcesses()
 }
 
-// order puts a process under an order for so long.
+// order gives a process an order that lasts for a.For.
 func order(ctx context.Context, w *admin.World, a Action) error {
 	o := *a.Order
 	o.At = time.Now()
@@ -159,7 +158,7 @@ func order(ctx context.Context, w *admin.World, a Action) error {
 	return w.Order(ctx, a.On, o)
 }
 
-// befall waits until an order has been taken by the process that it ends.
+// befall waits until a process has carried out an order that kills it.
 func befall(ctx context.Context, w *admin.World, a Action) error {
 	ctx, cancel := context.WithTimeout(ctx, a.For.D())
 	defer cancel()
@@ -171,15 +170,15 @@ func befall(ctx context.Context, w *admin.World, a Action) error {
 	return nil
 }
 
-// Bounds of a power cut: from its step until all die at the same moment, by when
-// all have heard of it, and from then until they are dead.
+// CutAfter is the time from a power cut's step until all targets die at once; every target must have the order by then.
+// cutMax bounds the time from that moment until they are dead.
 const (
 	CutAfter = 8 * time.Second
 	cutMax   = 10 * time.Second
 )
 
-// cutPower has all targets lose their power at the same moment. Those that have
-// no inside (NATS and etcd) are killed then, and keep what the kernel has.
+// cutPower simulates a power loss on all targets at the same moment. Processes that take no orders (NATS and etcd) are
+// killed instead, and keep the writes that are in the page cache.
 func cutPower(ctx context.Context, w *admin.World, a Action) error {
 	at := time.Now().Add(CutAfter)
 	o := mishap.Order{ID: a.Path, Kind: mishap.PowerCut, At: at, Until: at.Add(cutMax)}
@@ -201,8 +200,8 @@ func cutPower(ctx context.Context, w *admin.World, a Action) error {
 	}))
 }
 
-// insist gives an order to a process that may be slow to answer, while there is
-// time. What is left unknown when the moment has come is for its end to show.
+// insist retries an order to a slow process until a second before the order is due. If the outcome is still unknown
+// then, only the death of the process shows whether the order arrived.
 func insist(ctx context.Context, w *admin.World, name string, o mishap.Order) error {
 	for {
 		err := w.Order(ctx, name, o)
@@ -213,7 +212,7 @@ func insist(ctx context.Context, w *admin.World, name string, o mishap.Order) er
 	}
 }
 
-// each does one thing to all of them at the same time.
+// each calls do for all names concurrently.
 func each(names []string, do func(string) error) error {
 	faults := make([]error, len(names))
 	var wg sync.WaitGroup

@@ -15,10 +15,10 @@ func init() {
 	enter(Fault{Name: "member-replaced", Says: "a voter's machine is replaced: the process comes back with an empty disk, and its group puts its new life in the place of the old one", plan: memberReplaced})
 }
 
-// newcomerMax bounds the wait for a newcomer to be filled and given its vote.
+// newcomerMax bounds the wait for a new member to be resynchronised and become a voter.
 const newcomerMax = Duration(90e9)
 
-// voting undoes whatever became of memberships: each target votes in the end.
+// voting adds the actions that undo any membership change, so that each target ends up as a voter.
 func (p *Plan) voting(t Targets) {
 	for _, name := range t.Names() {
 		p.undo(Action{Do: "member-add", On: name, For: newcomerMax})
@@ -38,8 +38,7 @@ func memberRemoved(p *Plan, s Spec, t Targets) error {
 	return t.needRemovable()
 }
 
-// memberAdded removes and empties first: only who holds nothing has to be
-// filled while traffic runs.
+// memberAdded first removes and wipes the target, because only an empty member has to be resynchronised under traffic.
 func memberAdded(p *Plan, _ Spec, t Targets) error {
 	for _, name := range t.Names() {
 		p.inject(Action{Do: "member-remove", On: name}, Action{Do: "hold", On: name, For: p.lease()}, Action{Do: "kill", On: name},
@@ -83,8 +82,8 @@ func memberRemove(ctx context.Context, w *admin.World, a Action) error {
 	return w.ChangeMember(ctx, a.On, false)
 }
 
-// memberAdd asks until the process has been taken in: one that has just been
-// started does not answer yet, and filling it may outlast one request.
+// memberAdd retries until the process has joined its group. A process that has just started does not answer yet, and its
+// resynchronisation may outlast one request.
 func memberAdd(ctx context.Context, w *admin.World, a Action) error {
 	return until(ctx, a.For, func(ctx context.Context) error { return w.ChangeMember(ctx, a.On, true) })
 }

@@ -11,7 +11,7 @@ import (
 	"qianma/internal/netfault/wire"
 )
 
-// overtake is how late packets are that others overtake, unless it is said.
+// overtake is the default delay of the packets that reordered packets overtake.
 const overtake = Duration(20 * time.Millisecond)
 
 func init() {
@@ -28,8 +28,7 @@ func init() {
 	onPackets("packet-rate", "few bytes a second pass between the carriers", func(r *wire.Rule, s Spec) { r.BytesRate = s.Bytes })
 }
 
-// onPackets enters a fault on the packets that leave carriers for the other;
-// change makes it what it is.
+// onPackets registers a fault on the packets between the carriers. change sets the fault's fields of the rule.
 func onPackets(name, says string, change func(*wire.Rule, Spec)) {
 	enter(Fault{Name: name, Says: says, Needs: Namespaces, plan: func(p *Plan, s Spec, t Targets) error {
 		from, err := t.leaving()
@@ -53,8 +52,8 @@ func onPackets(name, says string, change func(*wire.Rule, Spec)) {
 	}})
 }
 
-// leaving are the carriers whose packets the target's links mean. The line is
-// between whole carriers: packets bear no name of a process.
+// leaving returns the carriers whose outgoing packets the target's links select. Only whole carriers can be selected,
+// because packets do not name a process.
 func (t Targets) leaving() ([]string, error) {
 	var out []string
 	for _, x := range t.Links {
@@ -80,7 +79,7 @@ func harm(ctx context.Context, w *admin.World, a Action) error {
 	return w.Wire().Set(ctx, *a.Harm, a.For.D())
 }
 
-// harmed asks the line itself whether the rule is in force.
+// harmed checks on the inter-carrier link itself that the rule is in force.
 func harmed(ctx context.Context, w *admin.World, a Action) error {
 	on, err := bears(ctx, w, a.Harm)
 	if err == nil && !on {

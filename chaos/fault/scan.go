@@ -22,7 +22,7 @@ func init() {
 // scanWait is how long it may take until a scan has begun and is past its deadline.
 const scanWait = Duration(3 * time.Minute)
 
-// inScan enters a fault that lasts until every target has counted a failed job of a cause.
+// inScan registers a fault that lasts until every target has counted a failed job with the given cause.
 func inScan(kind mishap.Kind, cause, says string) {
 	enter(Fault{Name: string(kind), Says: says, plan: func(p *Plan, _ Spec, t Targets) error {
 		for _, x := range t.Processes {

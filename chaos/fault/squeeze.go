@@ -18,14 +18,14 @@ func init() {
 	enter(Fault{Name: "memory-pressure", Says: "processes may take only so many more bytes of memory, cached files among them (a cgroup's limit); the kernel may end them", plan: squeezing("memory")})
 }
 
-// Squeeze is a cgroup of its own for one process.
+// Squeeze is a dedicated cgroup that limits one process.
 type Squeeze struct {
 	Controller string `json:"controller"` // cpu, memory
-	Group      string `json:"group"`      // its name
-	Limit      int64  `json:"limit"`      // microseconds of CPU in each tenth of a second; bytes
+	Group      string `json:"group"`      // name of the cgroup
+	Limit      int64  `json:"limit"`      // microseconds of CPU per 100 ms, or bytes of memory
 }
 
-// period is the time of which a share is allowed, in microseconds.
+// period is the period of the CPU quota, in microseconds.
 const period = 100_000
 
 func squeezing(controller string) func(*Plan, Spec, Targets) error {
@@ -43,17 +43,16 @@ func squeezing(controller string) func(*Plan, Spec, Targets) error {
 			p.undo(Action{Do: "unsqueeze", On: name, Squeeze: q}, Action{Do: "start", On: name})
 			p.verify(Action{Do: "unsqueezed", On: name, Squeeze: q}, Action{Do: "ready", On: name, For: comeback})
 		}
-		p.Down = t.Names() // it may well serve nobody meanwhile
+		p.Down = t.Names() // a starved process may be unable to serve
 		return t.needProcesses()
 	}
 }
 
-// hierarchies are where cgroups are mounted: each controller by itself, or all
-// in one.
+// hierarchies is the mount point of cgroups: one hierarchy for each controller (v1), or a unified hierarchy (v2).
 const hierarchies = "/sys/fs/cgroup"
 
-// cgroup is the directory of a squeeze and the one its process comes from,
-// which is where the supervisor is: whatever it starts is there too.
+// cgroup holds the directory of a squeeze (dir) and of the cgroup that its process came from (home). home is the
+// supervisor's cgroup, which every child of the supervisor inherits.
 type cgroup struct {
 	dir, home string
 	unified   bool
@@ -90,8 +89,7 @@ func (q *Squeeze) find(ctx context.Context, w *admin.World) (cgroup, error) {
 	if err != nil || !strings.Contains(" "+strings.TrimSpace(string(can))+" ", " "+q.Controller+" ") {
 		return cgroup{}, fmt.Errorf("no cgroup controls %s here: it needs root and a kernel with that controller", q.Controller)
 	}
-	// A group that holds processes can hand no controller on, so ours is
-	// beside theirs.
+	// In cgroup v2, a group that contains processes cannot delegate controllers, so the new group goes under the root.
 	return cgroup{dir: filepath.Join(hierarchies, q.Group), home: filepath.Join(hierarchies, unified), unified: true}, nil
 }
 
@@ -134,8 +132,7 @@ func enterGroup(dir string, pid int) error {
 	return os.WriteFile(filepath.Join(dir, "cgroup.procs"), []byte(strconv.Itoa(pid)), 0o644)
 }
 
-// squeezed asks the kernel whether the process is in its group and the limit
-// stands.
+// squeezed checks with the kernel that the process is in the cgroup and that the limit is set.
 func squeezed(ctx context.Context, w *admin.World, a Action) error {
 	g, err := a.Squeeze.find(ctx, w)
 	if err != nil {
@@ -169,7 +166,7 @@ func groupHas(pid int, group string) (bool, error) {
 // leaveMax bounds the wait for a group to be empty.
 const leaveMax = 5 * time.Second
 
-// unsqueeze lets whoever is in the group go back, and takes it away.
+// unsqueeze moves the cgroup's processes back to their original cgroup, and deletes the cgroup.
 func unsqueeze(ctx context.Context, w *admin.World, a Action) error {
 	g, err := a.Squeeze.find(ctx, w)
 	if err != nil {

@@ -31,20 +31,19 @@ link:unicom-mobile        the link between the carriers, both ways
 link:A->B, link:A<->B     A and B are any of the above, or *
 `
 
-// Targets are what a target expression means now.
+// Targets is a target expression resolved against the current state of the province.
 //
-// Chance is drawn from the drill's seed, so the same seed on the same province
-// means the same processes.
+// Random choices come from the drill's seed, so the same seed on the same province selects the same processes.
 type Targets struct {
 	Text      string
 	Processes []topology.Process
-	Carriers  []string // named as such
+	Carriers  []string // set if the expression is carrier:NAME
 	Links     []way
 	loners    []string
-	placed    bool // some of the processes hold shards by a map
+	placed    bool // some of the processes hold shards by a placement map
 }
 
-// way is from some processes to others.
+// way is a link from one set of processes to another.
 type way struct {
 	from, to []link.Selector
 	both     bool
@@ -59,10 +58,10 @@ func (t Targets) Names() []string {
 	return out
 }
 
-// ErrNoLeader is about a target that names a leader while nobody is known to lead.
+// ErrNoLeader is returned for a target that names a leader while no leader is known.
 var ErrNoLeader = errors.New("has no leader now")
 
-// Find finds out what a target expression means now.
+// Find resolves a target expression against the current state of the province.
 func Find(ctx context.Context, w *admin.World, text string, seed uint64) (Targets, error) {
 	leader := func(voters []topology.Process, shard int) string {
 		return w.Leader(ctx, voters[0].Carrier, voters[0].Subsystem, shard)
@@ -140,7 +139,7 @@ func (f finder) processes(text string) ([]topology.Process, error) {
 	return f.few(how, all, shard)
 }
 
-// host is all that one machine of a carrier runs.
+// host returns all processes on one randomly chosen machine of a carrier.
 func (f finder) host(carrier string) (out []topology.Process) {
 	var there []*admin.Host
 	for _, h := range f.w.Hosts {
@@ -160,15 +159,14 @@ func (f finder) host(carrier string) (out []topology.Process) {
 	return out
 }
 
-// clustered are the processes that are not alone in what they do at their
-// carrier.
+// clustered returns the processes whose subsystem has at least two processes at their carrier.
 func (f finder) clustered() []topology.Process {
 	return slices.DeleteFunc(slices.Clone(f.w.Topology.Processes), func(p topology.Process) bool {
 		return len(f.w.Topology.Select(p.Carrier, p.Subsystem)) < 2
 	})
 }
 
-// few picks from one cluster.
+// few picks processes from one cluster: one, minority, leader or follower.
 func (f finder) few(how string, all []topology.Process, shard int) ([]topology.Process, error) {
 	if len(all) == 0 {
 		return nil, fmt.Errorf("%s() has no process to pick: no cluster has more than one replica", how)
@@ -262,10 +260,10 @@ func (t Targets) needProcesses() error {
 	return nil
 }
 
-// alone are the processes that a full cut of these links takes from everybody.
+// alone returns the processes that a full cut of these links isolates from all others.
 func (t Targets) alone() []string { return t.loners }
 
-// rules are the target's links as rules that cut.
+// rules returns link proxy rules that cut the target's links.
 func (t Targets) rules(id string, s Spec) ([]link.Rule, error) {
 	if len(t.Links) == 0 {
 		return nil, fmt.Errorf("the target %q is no link: write link:unicom-mobile", t.Text)

@@ -7,9 +7,8 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// Tube is the sequential truth about one tube at one carrier: a set that
-// members are added to. A read shows exactly the members added before it.
-// States, inputs and outputs are plain values.
+// Tube is the sequential specification of one tube at one carrier: a grow-only set. A read shows exactly the members
+// added before it. States, inputs and outputs are plain values.
 var Tube = porcupine.Model{
 	Partition: byTube,
 	Init:      func() any { return uint64(0) },
@@ -37,9 +36,8 @@ type step struct {
 	member int
 }
 
-// TubeOps are the operations that a tube's model speaks about. What may have
-// been done at any later time has no end; what was surely not done, and what
-// says of itself that it is stale, is left out.
+// TubeOps returns the operations that the Tube model checks. A write with an unknown outcome may take effect at any
+// later time, so it gets no return time. Refused operations and reads marked as stale are left out.
 func TubeOps(h *History) []porcupine.Operation {
 	var out []porcupine.Operation
 	for i := range h.Ops {
@@ -64,9 +62,8 @@ func TubeOps(h *History) []porcupine.Operation {
 	return out
 }
 
-// byTube cuts a history into one for each tube at each carrier. A tube that
-// nobody wrote at a carrier is filled from the other one and has no order
-// there.
+// byTube partitions a history by carrier and tube. It omits a tube at a carrier where no client wrote to it: that copy
+// is replicated from the other carrier, and need not be linearizable.
 func byTube(ops []porcupine.Operation) [][]porcupine.Operation {
 	at := map[string]int{}
 	var out [][]porcupine.Operation

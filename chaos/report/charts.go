@@ -6,7 +6,7 @@ import (
 	loads "qianma/loadtest/report"
 )
 
-// Shades are the times of a fault: while it is active, and while it is being undone.
+// Shades returns the shaded ranges of a chart: while the fault is active, and while it is being undone.
 func (f *Fault) Shades(label string) []loads.Shade {
 	undoing := cmp.Or(f.Undoing, f.To)
 	return []loads.Shade{
@@ -15,7 +15,7 @@ func (f *Fault) Shades(label string) []loads.Shade {
 	}
 }
 
-// Words names what the stream counts.
+// Words returns the name of the stream's unit for users.
 func (s *Stream) Words() string {
 	if s.Name == "displays" {
 		return "codes"

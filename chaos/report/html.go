@@ -36,7 +36,7 @@ var table = template.Must(template.New("table").Funcs(funcs).Parse(tableText))
 
 // SlowestRecovery is the longest time from a fault until clients had recovered, in ms.
 func (r *Report) SlowestRecovery() (ms float64) {
-	if r.Carriers == nil { // the report is older than the faults' own times
+	if r.Carriers == nil { // an old report, which has no recovery time for each fault
 		return r.RecoveredMS
 	}
 	for _, f := range r.Faults {
@@ -45,20 +45,20 @@ func (r *Report) SlowestRecovery() (ms float64) {
 	return ms
 }
 
-// HTML is the report as one page that needs nothing else.
+// HTML renders the report as one self-contained page.
 func (r *Report) HTML() ([]byte, error) {
 	var b bytes.Buffer
 	err := page.Execute(&b, r)
 	return b.Bytes(), err
 }
 
-// Entry is a report, and where its own page is from the page over all.
+// Entry is a report with the path of its page, relative to the overview page.
 type Entry struct {
 	*Report
 	Page string
 }
 
-// Outcome is the verdict in the page's title, which /ops reads. A canary that broke what it must is well.
+// Outcome returns the verdict for the page's title, which /ops reads. It marks a canary's expected failure.
 func (r *Report) Outcome() string {
 	if r.MustFail != "" && r.Judged() == Held {
 		return string(r.Verdict) + ", as it must be"
@@ -66,14 +66,14 @@ func (r *Report) Outcome() string {
 	return string(r.Verdict)
 }
 
-// Table is the failure table with what was measured: a page over all drills.
+// Table renders the overview page of all drills: the failure table with the measurements.
 func Table(all []Entry) ([]byte, error) {
 	var b bytes.Buffer
 	err := table.Execute(&b, all)
 	return b.Bytes(), err
 }
 
-// Markdown is the same table for people who read the repository.
+// Markdown renders the same table as Table, in Markdown.
 func Markdown(all []Entry) []byte {
 	var b bytes.Buffer
 	if len(all) > 0 {
@@ -99,7 +99,7 @@ func Markdown(all []Entry) []byte {
 	return b.Bytes()
 }
 
-// Cells are what the manual may show of a drill, by the column's name.
+// Cells returns the drill's values for tables in the manual, by column name.
 func (r *Report) Cells() map[string]string {
 	cells := map[string]string{
 		"verdict":   r.Words(),

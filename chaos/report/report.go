@@ -1,9 +1,8 @@
-// Package report is what a drill leaves for people and programs: a verdict,
-// what was measured, what was found, as JSON with stable fields and as one HTML
-// page that needs nothing else.
+// Package report writes the result of a drill: its verdict, measurements and findings, as JSON with stable fields and as
+// one self-contained HTML page.
 //
-// It promises to put the verdict first, to name the seed and the line that runs
-// the drill again, and never to call held what was not looked at.
+// A report puts the verdict first, and names the seed and the command that repeats the drill. It never counts a check
+// that examined nothing as passed.
 package report
 
 import (
@@ -23,15 +22,15 @@ import (
 	loads "qianma/loadtest/report"
 )
 
-// Verdict is how a drill ended. Its code is what the command exits with.
+// Verdict is how a drill ended. Its Code is the command's exit status.
 type Verdict string
 
 // The verdicts.
 const (
 	Held    Verdict = "held"
-	Missed  Verdict = "missed"  // an objective
-	Broken  Verdict = "broken"  // an invariant
-	Refused Verdict = "refused" // it never began
+	Missed  Verdict = "missed"  // an objective was missed
+	Broken  Verdict = "broken"  // an invariant was violated
+	Refused Verdict = "refused" // the drill never started
 	Aborted Verdict = "aborted"
 	Stuck   Verdict = "undo incomplete"
 )
@@ -41,11 +40,11 @@ var codes = map[Verdict]int{Held: 0, Missed: 1, Broken: 2, Refused: 3, Aborted: 
 // Code is the exit code.
 func (v Verdict) Code() int { return codes[v] }
 
-// gravity orders verdicts: a drill that came to none says less than one that
-// found something broken.
+// gravity orders verdicts by severity. A refused or aborted drill has no result, so it ranks below a drill that found a
+// violation.
 var gravity = []Verdict{Held, Missed, Refused, Aborted, Broken, Stuck}
 
-// Worse is the graver of two verdicts.
+// Worse returns the more severe of two verdicts.
 func Worse(a, b Verdict) Verdict {
 	if slices.Index(gravity, b) > slices.Index(gravity, a) {
 		return b
@@ -53,7 +52,7 @@ func Worse(a, b Verdict) Verdict {
 	return a
 }
 
-// Objectives are what a drill must measure up to; 0: not asked.
+// Objectives are the targets that a drill must meet. A zero value is not checked.
 type Objectives struct {
 	WriteGap       fault.Duration `yaml:"longest_write_gap" json:"longest_write_gap,omitzero"` // The longest time in which one carrier's clients have no successful upload.
 	UploadSuccess  float64        `yaml:"upload_success" json:"upload_success,omitzero"`       // The least percentage of uploads that succeed.
@@ -65,7 +64,7 @@ type Objectives struct {
 	Alert          string         `yaml:"alert" json:"alert,omitempty"`                        // An alert that must fire, while no other alert pages. The fault must outlast the alert's wait.
 }
 
-// Fault is a fault as it came and went.
+// Fault records one fault of a drill, with its timing and its effect on clients.
 type Fault struct {
 	ID       string         `json:"id"`
 	Spec     fault.Spec     `json:"spec"`
@@ -74,7 +73,7 @@ type Fault struct {
 	Undo     []fault.Action `json:"undo"`
 	From     float64        `json:"from_ms"` // after the beginning of the traffic
 	Injected float64        `json:"injected_ms"`
-	To       float64        `json:"to_ms"` // when its undo was shown
+	To       float64        `json:"to_ms"` // when its undo was verified
 	Error    string         `json:"error,omitempty"`
 
 	Undoing  float64 `json:"undoing_ms,omitempty"`   // when its undo began
@@ -90,7 +89,7 @@ type Fault struct {
 	FirstWriteMS float64 `json:"first_write_ms"`
 }
 
-// Period is how the requests fared that were due in a stretch of time.
+// Period summarises the requests that were due in a time range.
 type Period struct {
 	Seconds float64 `json:"seconds"`
 	Tests   Answers `json:"tests"` // swabs that were to be registered
@@ -110,20 +109,20 @@ type Answers struct {
 	Old      int     `json:"old"` // codes that stated the age of their data
 	P50MS    float64 `json:"p50_ms"`
 	P99MS    float64 `json:"p99_ms"`
-	MaxMS    float64 `json:"max_ms"` // of those that were answered
+	MaxMS    float64 `json:"max_ms"` // of the answered requests
 }
 
-// Report is a drill that has ended. The first fields are stable.
+// Report is the result of a drill. The first fields are stable.
 type Report struct {
 	Name            string  `json:"name"`
 	Verdict         Verdict `json:"verdict"`
 	Seed            uint64  `json:"seed"`
 	Injected        int     `json:"injected"`
-	DetectedMS      float64 `json:"detected_ms"`          // until the first sign of it; -1: none
+	DetectedMS      float64 `json:"detected_ms"`          // until the first sign of a fault; -1: none
 	RecoveredMS     float64 `json:"recovered_ms"`         // until the last request that failed or was slow; see also Fault
 	LongestWriteGap float64 `json:"longest_write_gap_ms"` // of one carrier's clients
-	UploadSuccess   float64 `json:"upload_success"`       // in a hundred
-	DisplaySuccess  float64 `json:"display_success"`      // in a hundred
+	UploadSuccess   float64 `json:"upload_success"`       // percent
+	DisplaySuccess  float64 `json:"display_success"`      // percent
 	DisplayP99      float64 `json:"display_p99_ms"`
 	Lost            int64   `json:"lost"`
 	Repeated        int64   `json:"repeated"`
@@ -133,18 +132,18 @@ type Report struct {
 
 	Says       string           `json:"says"`
 	Row        string           `json:"row"`
-	Why        []string         `json:"why"` // not held
+	Why        []string         `json:"why"` // reasons why the drill did not pass
 	Start      time.Time        `json:"start"`
 	Commit     string           `json:"commit"`
-	Version    string           `json:"version,omitempty"` // the release it is of; reports of 0.1 say none
-	Again      string           `json:"again"`             // the line that runs it again
+	Version    string           `json:"version,omitempty"` // the release; absent in reports of 0.1
+	Again      string           `json:"again"`             // the command that repeats the drill
 	Faults     []Fault          `json:"faults"`
 	Findings   []check.Finding  `json:"findings"`
 	Objectives Objectives       `json:"objectives"`
 	Failed     map[string]int   `json:"failed"` // tries that did not succeed, by reason
 	Operations int              `json:"operations"`
 	LostRefs   []string         `json:"lost_refs,omitempty"`
-	Alerts     []string         `json:"alerts,omitempty"` // that fired; watched only if the objectives name an alert
+	Alerts     []string         `json:"alerts,omitempty"` // fired alerts; only if the objectives name an alert
 	Notes      []string         `json:"notes,omitempty"`
 	Changes    []traffic.Change `json:"changes"` // of processes and leaders
 	Streams    []Stream         `json:"streams"`
@@ -165,7 +164,7 @@ type Report struct {
 	endedEarly bool // it was refused or aborted, although the verdict may be Stuck
 }
 
-// Stream is what a stream of the load did, second by second.
+// Stream holds the results of one stream of the load, second by second.
 type Stream struct {
 	Name   string         `json:"name"`
 	Units  drive.Units    `json:"units"`
@@ -174,7 +173,7 @@ type Stream struct {
 	ByCarrier []drive.CarrierSeries `json:"by_carrier,omitempty"` // in the order of Report.Carriers
 }
 
-// Judge sets the verdict from what was measured and found.
+// Judge sets the verdict from the measurements and findings.
 func (r *Report) Judge() {
 	for _, f := range r.Findings {
 		if f.Broken > 0 {
@@ -204,7 +203,7 @@ func (r *Report) Breaks(invariant string) bool {
 	return slices.ContainsFunc(r.Findings, func(f check.Finding) bool { return f.Name == invariant && f.Broken > 0 })
 }
 
-// Judged turns a canary around: one that holds proves that nobody looks, and one
+// Judged returns the verdict, inverted for a canary. A canary that passes shows that the checks are blind, and a canary
 // that fails for another reason proves nothing.
 func (r *Report) Judged() Verdict {
 	switch {
@@ -271,7 +270,7 @@ func (r *Report) Save(dir string) error {
 	return os.WriteFile(filepath.Join(dir, "report.html"), page, 0o644)
 }
 
-// Load reads report.json, or the one in a directory.
+// Load reads a report from a JSON file, or from report.json if path is a directory.
 func Load(path string) (*Report, error) {
 	if st, err := os.Stat(path); err == nil && st.IsDir() {
 		path = filepath.Join(path, "report.json")

@@ -12,12 +12,12 @@ import (
 	"qianma/loadtest/console"
 )
 
-// Words is the verdict as people read it. JSON has the Verdict itself.
+// Words returns the verdict as text for users. JSON has the Verdict itself.
 func (v Verdict) Words() string {
 	return cmp.Or(map[Verdict]string{Held: "passed", Missed: "failed an objective", Broken: "failed a check of the data"}[v], string(v))
 }
 
-// Words is the report's verdict as people read it. A canary passes by failing.
+// Words returns the report's verdict as text for users. A canary passes if the checks find its planted fault.
 func (r *Report) Words() string {
 	switch {
 	case r.MustFail == "" || r.Judged() == r.Verdict:
@@ -59,7 +59,7 @@ func (r *Report) measures() []measure {
 	}
 }
 
-// violations say what each check counts.
+// violations describes the violations that each check counts.
 var violations = map[string]string{
 	check.Lost:         "acknowledged tests lost, wrong or repeated",
 	check.Linearizable: "tubes whose history is not linearizable",
@@ -110,13 +110,13 @@ func (r *Report) Rows() []console.Objective {
 	return append(rows, unjudged...)
 }
 
-// Passes reports whether a check looked at something, came to a result, and found nothing.
+// Passes reports whether a check examined something, reached a result, and found no violation.
 func Passes(f check.Finding) bool { return f.Looked > 0 && f.Broken == 0 && f.Unsure == "" }
 
-// verbs are the faults that have one.
+// verbs maps a fault to its past-tense verb, if it has one.
 var verbs = map[string]string{"kill": "killed", "pause": "paused", "destroy": "destroyed", "restart": "restarted", "cut": "partitioned"}
 
-// Words says what the fault did to what: "killed carrier:unicom (13 processes)".
+// Words describes the fault and its targets, such as "killed carrier:unicom (13 processes)".
 func (f *Fault) Words() string {
 	const namesMax = 3
 	target := f.Spec.Target

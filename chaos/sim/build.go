@@ -18,15 +18,14 @@ const pebble = "github.com/cockroachdb/pebble/v2"
 //go:embed testdata/pebble
 var files embed.FS
 
-// lacking are the files that Pebble has for each system and not for this one:
-// where they go, and what they are here.
+// lacking lists the OS-specific files that Pebble lacks for wasip1. It maps each path in Pebble to the source here.
 var lacking = map[string]string{
 	"vfs/default_wasip1.go":              "testdata/pebble/vfs_wasip1.go",
 	"internal/rawalloc/rawalloc_wasm.go": "testdata/pebble/rawalloc_wasm.go",
 }
 
-// build compiles the program with some rules and returns its file. It works from the
-// module's root, and leaves nothing there.
+// build compiles the program of a subsystem (rules) and returns its file. It must run in the module's root, and leaves
+// no files there.
 func build(rules, cache string) (file string, err error) {
 	modfile, err := patched(cache)
 	if err != nil {
@@ -48,8 +47,7 @@ func build(rules, cache string) (file string, err error) {
 	return file, os.Rename(built, file)
 }
 
-// patched is a go.mod by which Pebble builds for the simulation: a copy of it from
-// the module cache, with the files that it lacks.
+// patched writes a go.mod that replaces Pebble with a copy from the module cache, to which the lacking files are added.
 func patched(cache string) (modfile string, err error) {
 	said, err := exec.Command("go", "list", "-m", "-f", "{{.Version}} {{.Dir}}", pebble).CombinedOutput()
 	if err != nil {
@@ -90,7 +88,7 @@ func patched(cache string) (modfile string, err error) {
 	return modfile, nil
 }
 
-// patch copies a module and puts in what it lacks. The copy is there whole or not at all.
+// patch copies a module and adds the lacking files. The copy appears atomically.
 func patch(from, to string) error {
 	tmp := to + fmt.Sprint(".", os.Getpid())
 	defer os.RemoveAll(tmp)

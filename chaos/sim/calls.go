@@ -12,8 +12,8 @@ import (
 
 var le = binary.LittleEndian
 
-// What of WASI is the simulation's own: time, randomness, waiting, and the
-// standard input, by which processes hear from the host.
+// The simulation implements these parts of WASI itself: time, randomness, polling, and standard input, on which
+// processes receive messages from the host.
 const (
 	wasiOK    = 0
 	wasiAgain = 6
@@ -77,7 +77,7 @@ func fdRead(in *instance, mem api.Memory, s []uint64) {
 	s[0] = wasiOK
 }
 
-// pollOneOff is where a process waits: for a time, or for its standard input.
+// pollOneOff implements poll_oneoff: the process waits for a timeout or for its standard input.
 func pollOneOff(in *instance, mem api.Memory, s []uint64) {
 	const clock, read = 0, 1
 	subs := view(mem, s[0], 48*s[2])

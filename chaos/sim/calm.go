@@ -11,12 +11,12 @@ import (
 	"qianma/cluster/simulated/contract"
 )
 
-// calm is how long the carriers may take behind the last fault until writes are
-// acknowledged again, and then until all replicas are equal.
+// calm is how long the carriers may take after the last fault to acknowledge writes again, and then how long the
+// replicas may take to become equal.
 const calm = 10 * time.Second
 
-// check demands, once no fault is left: progress, equal replicas that all show their
-// newest state, and that every acknowledged fact is at its address, once.
+// check runs after the last fault. It requires that writes progress, that all replicas show the same newest state, and
+// that every acknowledged fact is stored exactly once, under its event id.
 func (w *world) check() {
 	t := w.traffic
 	w.log("CALM")
@@ -89,7 +89,7 @@ func (w *world) compare(have map[string]string) {
 
 // states asks every machine for its state, again and again until all are equal.
 func (t *traffic) states(then func(equal *contract.Answer)) {
-	if t.under > 0 { // what is acknowledged later would seem lost
+	if t.under > 0 { // a write acknowledged after this read would seem lost
 		t.differ = fmt.Sprintf("%d writes are not done", t.under)
 		t.w.at(t.w.now+50*time.Millisecond, func() { t.states(then) })
 		return
@@ -111,7 +111,7 @@ func (t *traffic) states(then func(equal *contract.Answer)) {
 	}
 }
 
-// difference says what is not equal; "" when all is.
+// difference describes how the replicas differ. It returns "" if they are equal.
 func (t *traffic) difference(all []*contract.Answer) string {
 	marks := func(a *contract.Answer) []byte { raw, _ := json.Marshal(a.Marks); return raw }
 	for i, a := range all {

@@ -13,29 +13,28 @@ import (
 	"qianma/cluster/simulated/contract"
 )
 
-// disk keeps what processes write, and knows what of it was synced. It is held to
-// no more than a disk promises: bytes survive a power cut if their file was synced
-// after they were written, and a name does if its directory was synced after it
-// changed. Of the rest any part may survive: names in their order, bytes in none.
+// disk is a simulated disk that tracks which writes were synced. It guarantees no more than a real disk: bytes survive a
+// power cut if their file was synced after they were written, and a name survives if its directory was synced after it
+// changed. Any part of the rest may survive: name changes in order, bytes in any order.
 type disk struct {
-	rng     *rand.Rand // of its own pace
+	rng     *rand.Rand // for the duration of syncs
 	root    *node
 	journal []change // names that are not synced yet
 
 	full   bool          // no space left
 	broken bool          // syncs fail
-	slow   time.Duration // mean time that a sync takes beside its own
+	slow   time.Duration // mean extra duration of a sync
 }
 
 type node struct {
 	names map[string]*node // of a directory; nil for a file
-	kept  map[string]*node // as a power cut leaves it
+	kept  map[string]*node // the names that survive a power cut
 
 	data   []byte
 	synced int           // length that was synced
 	old    []overwritten // synced bytes that were written over since, the newest last
-	// What a failed sync was to write: the system takes those pages for clean, so
-	// that no later sync writes them. They are as they were after a power cut.
+	// lost holds the earlier content of the ranges whose sync failed. The kernel marks those pages as clean, so no later
+	// sync writes them, and a power cut brings the earlier content back.
 	lost []overwritten
 }
 
@@ -44,7 +43,7 @@ type overwritten struct {
 	bytes []byte
 }
 
-// change is names that change together.
+// change is a set of name edits that happen atomically.
 type change []edit
 
 type edit struct {
@@ -93,8 +92,8 @@ func (c change) keep() {
 	}
 }
 
-// settle syncs a directory's names, with what they depend on: a file that was
-// moved here is gone from where it was.
+// settle syncs a directory's names, and the changes that they depend on. For example, a file that was moved here also
+// disappears durably from its old directory.
 func (d *disk) settle(dir *node) {
 	with := map[*node]bool{dir: true}
 	take := make([]bool, len(d.journal))
@@ -116,7 +115,7 @@ func (d *disk) settle(dir *node) {
 	d.journal = left
 }
 
-// cut is a power cut.
+// cut simulates a power cut.
 func (d *disk) cut(rng *rand.Rand) {
 	for _, c := range d.journal[:rng.IntN(len(d.journal)+1)] {
 		c.keep()
@@ -140,7 +139,7 @@ func (n *node) cut(rng *rand.Rand, seen map[*node]bool) {
 	}
 }
 
-// backup is a copy of what a disk holds.
+// backup returns a copy of the disk.
 func (d *disk) backup() *disk {
 	return &disk{rng: d.rng, root: d.root.clone(map[*node]*node{})}
 }
@@ -187,11 +186,11 @@ func (d *disk) loseTable() {
 	}
 }
 
-// sector is what a disk writes whole or not at all.
+// sector is the size of an atomic disk write.
 const sector = 512
 
-// tear leaves a file as a power cut may: each sector that was not synced is there
-// or not, and the length is any that it has had since.
+// tear damages a file as a power cut may: each unsynced sector is kept or lost, and the file has any length that it has
+// had since the last sync.
 func (n *node) tear(rng *rand.Rand) {
 	for i := len(n.old) - 1; i >= 0; i-- {
 		if p := n.old[i]; rng.IntN(2) == 0 {
@@ -220,13 +219,12 @@ func (n *node) tear(rng *rand.Rand) {
 	n.synced, n.old, n.lost = len(n.data), nil, nil
 }
 
-// takes is how long the next sync takes.
+// takes returns the duration of the next sync.
 func (d *disk) takes() time.Duration {
 	return time.Duration(float64(200*time.Microsecond) + d.rng.ExpFloat64()*float64(500*time.Microsecond+d.slow))
 }
 
-// act is each step that a process takes with its disk. A fault may choose one as
-// its last.
+// act counts one disk operation of a process, and kills the process if a fault has chosen this operation.
 func (in *instance) act() {
 	in.tick()
 	in.steps++
@@ -369,7 +367,7 @@ func (d *disk) list(name string) (names string, failure int64) {
 	return strings.Join(slices.Sorted(maps.Keys(at.names)), "\n"), 0
 }
 
-// stat is the size, and whether it is a directory.
+// stat returns a file's size shifted left by one bit, or 1 for a directory.
 func (d *disk) stat(name string) int64 {
 	_, at := d.find(name)
 	switch {

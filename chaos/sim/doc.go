@@ -1,6 +1,5 @@
-// Sim runs the replicas' own code in a simulation: each process is a WebAssembly
-// program whose clock, randomness, disk and network are played from a seed. So
-// whatever happens can be played again, to the letter.
+// Sim runs the replicas' real code in a deterministic simulation. Each process is a WebAssembly program whose clock,
+// randomness, disk and network are derived from a seed, so every run can be replayed exactly.
 //
 //	make sim                        # some seeds, each twice
 //	make sim SEEDS=100 FROM=200     # others

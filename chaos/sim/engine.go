@@ -11,7 +11,7 @@ import (
 	"github.com/tetratelabs/wazero/imports/wasi_snapshot_preview1"
 )
 
-// engine runs programs. One serves any number of worlds at a time.
+// engine runs WebAssembly programs. One engine serves any number of worlds concurrently.
 type engine struct {
 	ctx      context.Context
 	cache    string
@@ -42,8 +42,7 @@ func newEngine(cache string, workers int) (*engine, error) {
 	return e, err
 }
 
-// load builds the program with some rules and compiles it for this machine, or finds
-// it there.
+// load builds the program of a subsystem (rules) and compiles it to native code, unless it is already loaded.
 func (e *engine) load(rules string) error {
 	if e.programs[rules] != nil {
 		return nil
@@ -60,8 +59,8 @@ func (e *engine) load(rules string) error {
 	return err
 }
 
-// call is a function that processes call: its parameters, its result (0 for
-// none), and what it does. The arguments are on the stack, the result goes there.
+// call is a host function that simulated processes call: its parameter types, its result type ("" for none), and its
+// implementation, which reads the arguments from the stack and writes the result there.
 type call struct {
 	params string // i: 32 bits, l: 64 bits
 	result string
@@ -84,7 +83,7 @@ func export(b wazero.HostModuleBuilder, calls map[string]call) {
 		b.NewFunctionBuilder().WithGoModuleFunction(api.GoModuleFunc(func(ctx context.Context, mod api.Module, stack []uint64) {
 			for i, kind := range c.params {
 				if kind == 'i' {
-					stack[i] = uint64(uint32(stack[i])) // the other half is anything
+					stack[i] = uint64(uint32(stack[i])) // the upper 32 bits are undefined
 				}
 			}
 			c.do(ctx.Value(instanceKey{}).(*instance), mod.Memory(), stack)
@@ -94,7 +93,7 @@ func export(b wazero.HostModuleBuilder, calls map[string]call) {
 
 type instanceKey struct{}
 
-// view is the part of a process's memory that it named.
+// view returns a slice of a process's memory.
 func view(mem api.Memory, at, size uint64) []byte {
 	p, ok := mem.Read(uint32(at), uint32(size))
 	if !ok {

@@ -11,8 +11,8 @@ import (
 	"qianma/cluster/simulated/contract"
 )
 
-// kind is a kind of fault: how one is drawn, and what it does. What begin returns
-// ends it; nil: it ends by itself.
+// kind is a kind of fault. draw generates a random fault of the kind. begin injects it, and returns the function that
+// ends it, or nil if it ends by itself.
 type kind struct {
 	both  bool // needs another carrier
 	draw  func(*rand.Rand) Fault
@@ -28,11 +28,11 @@ func init() {
 		return func(r *rand.Rand) Fault { return Fault{Who: some(r, 1), For: span(r, most)} }
 	}
 	faults = map[string]kind{
-		// The process ends where it stands, and is started again.
-		"kill": {false, func(r *rand.Rand) Fault { // at times for so long that the others' logs begin behind its own
+		// The process crashes and is restarted.
+		"kill": {false, func(r *rand.Rand) Fault { // sometimes for so long that the other logs are compacted past its log
 			return Fault{Who: some(r, 1), For: span(r, []time.Duration{time.Second, 3 * time.Second, 15 * time.Second}[r.IntN(3)])}
 		}, eachHost(func(h *host) func() { h.kill(); return h.start })},
-		// The power fails at some, or at all.
+		// The power fails on some or all machines.
 		"power": {false, func(r *rand.Rand) Fault {
 			return Fault{Who: some(r, []int{1, 1, 2, 3, 3}[r.IntN(5)]), For: span(r, 3*time.Second)}
 		}, eachHost(func(h *host) func() { h.powerOff(); return h.start })},
@@ -44,11 +44,11 @@ func init() {
 				}
 				return nil
 			}},
-		// Nothing passes between the carriers but by the road.
+		// The carriers are partitioned, but the broker (road) still works.
 		"cut-carriers": {true, func(r *rand.Rand) Fault { return Fault{For: span(r, 10*time.Second)} }, func(w *world, _ *Fault) func() {
 			return w.cutLines(func(from, to *host) bool { return from.boot.Carrier != to.boot.Carrier })
 		}},
-		// A carrier goes back to what its disks held at the beginning of the fault.
+		// A carrier's disks are restored from a backup taken at the start of the fault.
 		"restore": {true, nil, func(w *world, f *Fault) func() {
 			carrier := w.host(f.Who[0]).boot.Carrier
 			var old []*disk
@@ -66,7 +66,7 @@ func init() {
 				}
 			}
 		}},
-		// The road loses so many blocks of a hundred.
+		// The broker drops Nth percent of the blocks.
 		"road-loses": {true, func(r *rand.Rand) Fault { return Fault{For: span(r, 10*time.Second), Nth: 1 + r.Uint64N(60)} }, func(w *world, f *Fault) func() {
 			w.road.loses += int(f.Nth)
 			return func() { w.road.loses -= int(f.Nth) }
@@ -90,12 +90,12 @@ func init() {
 				}
 			}
 		}},
-		// Nobody writes or reads.
+		// No client writes or reads.
 		"quiet": {false, func(r *rand.Rand) Fault { return Fault{For: span(r, 8*time.Second)} }, func(w *world, f *Fault) func() {
 			w.traffic.quiet = max(w.traffic.quiet, w.now+f.For.D())
 			return nil
 		}},
-		// Many write at one machine, one after the other, and do not wait for answers.
+		// Many clients write to one machine in quick succession, without waiting for answers.
 		"burst": {false, func(r *rand.Rand) Fault {
 			return Fault{Who: some(r, 1), Nth: 50 + r.Uint64N(200), By: Span(2 * time.Millisecond)}
 		}, func(w *world, f *Fault) func() {
@@ -104,7 +104,7 @@ func init() {
 			}
 			return nil
 		}},
-		// The process ends at a point that cluster/mishap names.
+		// The process crashes at a failpoint of cluster/mishap.
 		"point": {false, func(r *rand.Rand) Fault {
 			points := mishap.PointNames()
 			return Fault{Who: some(r, 1), For: span(r, 8*time.Second), Point: string(points[r.IntN(len(points))])}
@@ -117,14 +117,14 @@ func init() {
 			h.ordered = true
 			w.traffic.ask(h, contract.Request{Do: contract.DieAt, Point: f.Point}, func(*contract.Answer) {})
 			return func() {
-				if h.in == in { // it never came there
+				if h.in == in { // the process never reached the failpoint
 					h.ordered = false
 					h.kill()
 					h.start()
 				}
 			}
 		}},
-		// A disk is gone with all that was on it. More than one would be a majority's.
+		// A disk loses all its data. Only one disk, because more could lose committed entries.
 		"new-disk": {false, one(3 * time.Second), eachHost(func(h *host) func() {
 			h.powerOff()
 			h.disk = newDisk(h.disk.rng)
@@ -138,7 +138,7 @@ func init() {
 			h.disk.broken = true
 			return func() { h.disk.broken = false; h.pardon = h.w.now + pardon }
 		})},
-		// The disk has lost a table of a store. More than one would be a majority's.
+		// A disk loses a table file. Only one disk, because more could lose committed entries.
 		"table-lost": {false, one(3 * time.Second), eachHost(func(h *host) func() {
 			h.powerOff()
 			h.disk.loseTable()
@@ -156,25 +156,25 @@ func init() {
 			w.network.slow[link] += f.By.D()
 			return func() { w.network.slow[link] -= f.By.D() }
 		}},
-		// So many bytes a second pass from one host to another.
+		// The link from one host to another carries Nth bytes a second.
 		"link-narrow": {false, nil, func(w *world, f *Fault) func() {
 			link := [2]string{f.Who[0], f.Who[1]}
 			w.network.rate[link] = f.Nth
 			return func() { delete(w.network.rate, link) }
 		}},
-		// The process is to hand its lead over to another, takes its leader for gone and stands for
-		// election, or has a guard restart its raft; each again and again.
+		// The process repeatedly transfers its leadership, starts an election as if its leader were gone, or restarts
+		// its raft as a guard would.
 		"hand-over": {false, nil, order(contract.HandOver)},
 		"stand":     {false, nil, order(contract.Stand)},
 		"renew":     {false, nil, order(contract.Renew)},
-		// Its log gets entries that change nothing.
+		// The leader's log gets no-op entries.
 		"fill": {false, nil, order(contract.Fill)},
 		"clock-jump": {false, func(r *rand.Rand) Fault {
 			return Fault{Who: some(r, 1), For: span(r, 10*time.Second), By: span(r, 2*time.Hour) - Span(time.Hour)}
 		}, func(w *world, f *Fault) func() {
 			return eachHost(func(h *host) func() { h.ahead += f.By.D(); return func() { h.ahead -= f.By.D() } })(w, f)
 		}},
-		// The clock gains, or loses, this much each minute.
+		// The clock gains or loses By each minute.
 		"clock-drift": {false, func(r *rand.Rand) Fault {
 			return Fault{Who: some(r, 1), For: span(r, 20*time.Second), By: span(r, 20*time.Second) - Span(10*time.Second)}
 		}, func(w *world, f *Fault) func() {
@@ -183,7 +183,7 @@ func init() {
 				return func() { h.ahead, h.drift = h.ahead+time.Duration(h.drift*float64(w.now-h.since)), 0 }
 			})(w, f)
 		}},
-		// The process stands still; what reaches it waits for it.
+		// The process freezes, and messages to it wait.
 		"pause": {false, one(4 * time.Second), func(w *world, f *Fault) func() {
 			for _, name := range f.Who {
 				w.host(name).until = w.now + f.For.D()
@@ -215,7 +215,7 @@ func init() {
 	}
 }
 
-// pardon is how long a process may take to end because of what its disk did.
+// pardon is how long after a disk fault a process may still exit because of that fault.
 const pardon = 2 * time.Second
 
 func order(what string) func(*world, *Fault) func() {
@@ -243,7 +243,7 @@ func eachHost(do func(*host) func()) func(*world, *Fault) func() {
 	}
 }
 
-// cutLines cuts every line that is meant, in its direction.
+// cutLines cuts every directed link that meant selects, and returns the function that restores those links.
 func (w *world) cutLines(meant func(from, to *host) bool) func() {
 	each := func(do func(from, to string)) {
 		for _, from := range w.hosts {
@@ -258,7 +258,7 @@ func (w *world) cutLines(meant func(from, to *host) bool) func() {
 	return func() { each(w.network.mend) }
 }
 
-// inject has a fault happen at its time.
+// inject schedules a fault.
 func (w *world) inject(f *Fault) {
 	w.at(f.At.D(), func() {
 		w.cast(f.Who, func(who []string) {
@@ -275,10 +275,9 @@ func (w *world) inject(f *Fault) {
 	})
 }
 
-// cast puts machines in the place of the parts that a schedule may name: "leader",
-// "follower" and "other", the second follower, all of the first carrier. So a schedule
-// means the same when the code has changed, and with it who leads. Who has a part
-// keeps it.
+// cast resolves the roles that a schedule may name to machines of the first carrier: "leader", "follower", and "other"
+// (the second follower). So a schedule keeps its meaning when a change of the code changes the leader. A machine keeps
+// its role for the rest of the run.
 func (w *world) cast(who []string, then func([]string)) {
 	named := func() {
 		found := slices.Clone(who)

@@ -11,21 +11,21 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// periodDays is how long a run that forgets keeps tests.
+// periodDays is the retention period of tests in a run with Schedule.Forgets.
 const periodDays = 30
 
 // preservedPerson is under a preservation order throughout.
 var preservedPerson = person(1 << 40)
 
-// calendar is the true time of retention, in Unix milliseconds. It passes by a day in two seconds,
-// stands still before the run ends, and lies so far back that the other clients' facts stay young.
+// calendar returns the true time for retention, in Unix milliseconds. A day passes in two seconds. The calendar stops
+// before the run ends, and lies so far in the past that the other clients' facts never expire.
 func (w *world) calendar() int64 {
 	passed := min(w.now, w.schedule.calmAt()+calm*7/10)
 	return epoch.AddDate(-1, 0, 0).UnixMilli() + passed.Milliseconds()*retention.Day/2000
 }
 
-// vote has a carrier vote, again and again. A machine whose clock was set is months ahead. Of two
-// carriers, the people of one even confirm that date.
+// vote has a carrier cast retention votes repeatedly. A machine whose clock has jumped votes for a date months ahead. At
+// the second carrier, the operators even confirm that wrong date.
 func (t *traffic) vote(carrier string) {
 	if t.ended {
 		return
@@ -48,7 +48,7 @@ func (t *traffic) vote(carrier string) {
 	t.w.at(t.w.now+300*time.Millisecond, func() { t.vote(carrier) })
 }
 
-// writeOld sends swabs that are days or weeks from the end of their period, until the calm.
+// writeOld sends swabs that expire within days or weeks, until the last fault is over.
 func (t *traffic) writeOld(carrier string) {
 	if t.w.now >= t.w.schedule.calmAt() {
 		return
@@ -73,13 +73,13 @@ func (t *traffic) writeOld(carrier string) {
 	t.later(200*time.Millisecond, func() { t.writeOld(carrier) })
 }
 
-// mayGo reports whether a fact has had its period.
+// mayGo reports whether a fact's retention period is over.
 func (t *traffic) mayGo(fact string) bool {
 	at, old := t.dated[fact]
 	return old && at < t.w.calendar()-periodDays*retention.Day
 }
 
-// overdue names a fact that should be gone; "" if there is none.
+// overdue describes an expired fact that is still stored. It returns "" if there is none.
 func (t *traffic) overdue(have map[string]string) string {
 	for _, address := range slices.Sorted(maps.Keys(have)) {
 		if at, old := t.dated[have[address]]; old && at < retention.HorizonAt(t.w.calendar(), periodDays) {

@@ -82,7 +82,7 @@ func run(o *options) (ok bool, err error) {
 	return p.all(list), nil
 }
 
-// schedules are those that are asked for.
+// schedules returns the schedules that the options select: random schedules from seeds, then schedule files.
 func (o *options) schedules() (list []*Schedule, err error) {
 	if _, ok := plants[o.plant]; o.plant != "" && !ok {
 		return nil, fmt.Errorf("there is no plant %q", o.plant)

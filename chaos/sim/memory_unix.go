@@ -9,8 +9,8 @@ import (
 	"github.com/tetratelabs/wazero/experimental"
 )
 
-// reserved is a process's memory: as much address space as it may ever have, of
-// which the system gives it what it touches. So it grows without being copied.
+// reserved is a simulated process's memory. Its maximum size is mapped at once, and the kernel allocates pages when they
+// are touched, so the memory grows without being copied.
 type reserved struct{ all []byte }
 
 func reserve(_, most uint64) experimental.LinearMemory {
@@ -24,7 +24,7 @@ func reserve(_, most uint64) experimental.LinearMemory {
 func (r reserved) Reallocate(size uint64) []byte { return r.all[:size] }
 func (r reserved) Free()                         { _ = syscall.Munmap(r.all) }
 
-// processorTime is what this process has used.
+// processorTime returns the CPU time that this process has used.
 func processorTime() time.Duration {
 	var u syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) != nil {

@@ -7,19 +7,18 @@ import (
 	"qianma/cluster/simulated/contract"
 )
 
-// network carries bytes between processes. Within a connection they keep their
-// order, as TCP has it; between connections there is none. A link that is cut
-// loses nothing that its connections carry: it is sent again when the link is
-// back, unless somebody has hung up by then.
+// network carries bytes between processes. As in TCP, bytes are ordered within a connection but not between connections.
+// A cut link loses no data: the data is retransmitted when the link is restored, unless either side has closed the
+// connection by then.
 type network struct {
 	w    *world
 	rng  *rand.Rand
 	ends map[uint64]*end
 	last uint64
 	cuts map[[2]string]int           // from, to: how many faults cut it
-	slow map[[2]string]time.Duration // from, to: mean of what is added
-	rate map[[2]string]uint64        // from, to: bytes a second, where it matters
-	busy map[[2]string]time.Duration // from, to: until when such a link sends
+	slow map[[2]string]time.Duration // from, to: mean extra delay
+	rate map[[2]string]uint64        // from, to: bytes a second, if the link is limited
+	busy map[[2]string]time.Duration // from, to: until when a limited link is sending
 }
 
 // end is one side of a connection.
@@ -28,7 +27,7 @@ type end struct {
 	in     *instance
 	peer   *end          // nil: not connected
 	to     string        // the host asked for
-	clear  time.Duration // when all that was sent has arrived
+	clear  time.Duration // when all sent frames will have arrived
 	held   []frame       // sent over a link that is cut
 	closed bool
 }
@@ -64,14 +63,14 @@ func (n *network) add(in *instance, to string) *end {
 	return e
 }
 
-// dial begins a connection; what becomes of it the process hears.
+// dial starts a connection. The process learns the result from a later frame.
 func (n *network) dial(in *instance, to string) uint64 {
 	e := n.add(in, to)
 	n.w.at(in.tick()+n.delay(in.h.name, to), func() { n.knock(e, time.Second) })
 	return e.id
 }
 
-// knock is a call at a port. One that nobody hears is repeated, ever more seldom.
+// knock is a connection attempt, like a TCP SYN. An unanswered attempt is repeated with exponential backoff.
 func (n *network) knock(e *end, again time.Duration) {
 	from, to := e.in.h.name, e.to
 	h := n.w.host(to)
@@ -128,14 +127,14 @@ func (n *network) arrive(e *end, f frame) {
 	}
 }
 
-// reset is the answer of a port to a connection that it does not know.
+// reset answers a frame on an unknown connection by closing the sender's end, like a TCP RST.
 func (n *network) reset(e *end) {
 	if !e.closed {
 		n.w.at(n.w.now+n.delay(e.peer.in.h.name, e.in.h.name), func() { e.in.hear(contract.Closed, e.id, nil) })
 	}
 }
 
-// resend lets go of what links held that are whole again.
+// resend delivers the frames that were held back on links that work again.
 func (n *network) resend() {
 	for id := uint64(1); id <= n.last; id++ {
 		if e := n.ends[id]; e != nil {
@@ -157,7 +156,7 @@ func (n *network) release(e *end) {
 	}
 }
 
-// gone hangs up for a process that has ended.
+// gone closes the connections of a process that has ended.
 func (n *network) gone(in *instance) {
 	for id := uint64(1); id <= n.last; id++ {
 		if e := n.ends[id]; e != nil && e.in == in && !e.closed {
@@ -166,10 +165,10 @@ func (n *network) gone(in *instance) {
 	}
 }
 
-// poweredOn lets those who still wait for a host's former processes know.
+// poweredOn delivers held frames, so that peers learn that the host's former process is gone.
 func (n *network) poweredOn(*host) { n.resend() }
 
-// cut and mend change one direction of a link.
+// cut and mend break and restore one direction of a link.
 func (n *network) cut(from, to string) { n.cuts[[2]string{from, to}]++ }
 
 func (n *network) mend(from, to string) {

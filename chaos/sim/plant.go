@@ -8,9 +8,8 @@ import (
 	"qianma/chaos/internal/overlay"
 )
 
-// Plants are faults put into the floor's own code while a program is built, to see
-// that the simulation finds them. The code in the tree is never changed. Programs have
-// all of them, asleep; a schedule names the one that wakes.
+// plant is a bug that is inserted into the code of cluster/ at build time, to test that the simulation finds it. The
+// source tree is never changed. Every program contains all plants, disabled; a schedule names the plant to enable.
 type plant struct {
 	why   string
 	edits []replacement
@@ -147,8 +146,8 @@ var plants = map[string]plant{
 	}},
 }
 
-// Orders are what only a guard or the end of a process does by itself, and a schedule
-// may ask for: cluster/simulated looks for these methods.
+// orders is source code that is added to package replica. Its methods let a schedule trigger actions that otherwise only
+// a guard or a shutdown triggers. cluster/simulated looks for these methods.
 const orders = `package replica
 
 func (r *Replica) HandOver(to string) {
@@ -181,11 +180,10 @@ func (r *Replica) Fill() {
 }
 `
 
-// moved says which plants do not fit the code any more, and why.
+// moved holds an error for each plant that no longer applies to the code.
 var moved = map[string]error{}
 
-// writeOverlay writes the files that plants change, and the list of them that the Go
-// command reads.
+// writeOverlay writes the files that plants change, and the overlay file for `go build -overlay`.
 func writeOverlay(dir string) (file string, err error) {
 	root, err := os.Getwd()
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"qianma/cluster/simulated/contract"
 )
 
-// outcome is what became of one run.
+// outcome is the result of one run.
 type outcome struct {
 	failure                 string
 	trace                   uint64
@@ -20,7 +20,7 @@ type outcome struct {
 	acks, replicated, reads int
 }
 
-// Clients of a carrier where a schedule does not say.
+// The default numbers of clients at each carrier.
 const (
 	writers = 2
 	readers = 1
@@ -80,7 +80,7 @@ func (w *world) found(carrier, other string, names, others []string) {
 	}
 }
 
-// of are the machines of a carrier.
+// of returns the machines of a carrier.
 func (w *world) of(carrier string) (out []*host) {
 	for _, h := range w.hosts {
 		if h.boot.Carrier == carrier {
@@ -90,19 +90,19 @@ func (w *world) of(carrier string) (out []*host) {
 	return out
 }
 
-// tuning is what processes are started with.
+// tuning returns the processes' replica.Tuning: the simulation's defaults, overridden by the schedule's values.
 func (s *Schedule) tuning() json.RawMessage {
 	all, own := map[string]json.RawMessage{}, map[string]json.RawMessage{}
 	if json.Unmarshal([]byte(tuning), &all) != nil || len(s.Tuning) > 0 && json.Unmarshal(s.Tuning, &own) != nil {
-		return s.Tuning // the process says what is wrong with it
+		return s.Tuning // the process reports the invalid JSON
 	}
 	maps.Copy(all, own)
 	raw, _ := json.Marshal(all)
 	return raw
 }
 
-// tuning has the processes do in a minute what they do in a day: entries are cut
-// into snapshots, and who was away needs one. Times are those of production.
+// tuning makes a minute cover a day's work: logs are compacted into snapshots often, and a replica that was down needs a
+// snapshot. Timeouts are the same as in production.
 const tuning = `{
 	"SnapshotEntries": 64, "SnapshotBytes": 8192, "TrailingLogs": 24, "TrailingBytes": 1, "AbsentBytes": 1,
 	"Sample": 4, "KeyAge": 20000000000, "LogMemTable": 1, "StateMemTable": 1, "StateCache": 2, "Leaderless": 1500000000,

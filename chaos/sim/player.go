@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// player plays schedules and says what came of them.
+// player runs schedules and prints their results.
 type player struct {
 	o   *options
 	eng *engine
@@ -99,9 +99,8 @@ func (p *player) same(s *Schedule, first *outcome) bool {
 	return false
 }
 
-// guard plays a schedule of which something is known that it has to find: without
-// that all is well, and with it a run fails. A change of the code changes the course
-// of a run, so that seeds next to the schedule's own may find it instead.
+// guard runs a schedule that must find a plant: the run must pass without the plant and fail with it. A change of the
+// code changes the course of a run, so the seeds after the schedule's own seed are tried too.
 func (p *player) guard(s *Schedule) {
 	if err := moved[s.Plant]; err != nil {
 		p.failed(s, &outcome{failure: err.Error()})
@@ -135,7 +134,7 @@ func (p *player) say(format string, args ...any) {
 	fmt.Printf(format+"\n", args...)
 }
 
-// failed tells of a failure, and how it is seen again.
+// failed prints a failure and the command that reproduces it.
 func (p *player) failed(s *Schedule, out *outcome) {
 	p.mu.Lock()
 	p.bad++
@@ -150,7 +149,7 @@ func (p *player) failed(s *Schedule, out *outcome) {
 	p.say("\n%s: %s\n    %s\nplay it again: %s LOG=1\n", s.title(), cmp.Or(out.failure, "it was not replayed"), strings.Join(out.tail, "\n    "), again)
 }
 
-// title is what a schedule is called.
+// title returns the schedule's name for output.
 func (s *Schedule) title() string {
 	if s.Name == "" {
 		return fmt.Sprint("seed ", s.Seed)

@@ -19,17 +19,17 @@ import (
 type host struct {
 	w       *world
 	name    string
-	rules   string // its program's
+	rules   string // the subsystem whose program it runs
 	boot    contract.Boot
 	disk    *disk
 	in      *instance     // nil: no process runs
-	dark    bool          // without power: it does not even refuse
-	ordered bool          // a fault has its process end by itself, some time
-	pardon  time.Duration // until then too, after what its disk did
+	dark    bool          // powered off: it does not even refuse connections
+	ordered bool          // a fault has ordered its process to exit at some point
+	pardon  time.Duration // until then, its process may exit because of a disk fault
 	until   time.Duration // it is stopped until then, as by SIGSTOP
 	starts  int
 
-	ahead time.Duration // of the wall clock
+	ahead time.Duration // offset of the wall clock
 	drift float64       // seconds that it gains each second
 	since time.Duration // since when it drifts
 }
@@ -46,17 +46,17 @@ func (w *world) host(name string) *host {
 // instance is one process from its start to its end.
 type instance struct {
 	h      *host
-	now    time.Duration // its own clock that nobody sets; never behind the world's while it runs
+	now    time.Duration // its monotonic clock; never behind the world's while it runs
 	began  time.Duration
 	random *rand.ChaCha8
 	jitter *rand.Rand
 
-	goOn   func() (struct{}, bool) // until it waits for something; false: it has ended
-	end    func()                  // it dies where it waits
-	wait   func(struct{}) bool     // gives the turn back; false: die here
+	goOn   func() (struct{}, bool) // runs the process until it waits; false: it has ended
+	end    func()                  // kills the waiting process
+	wait   func(struct{}) bool     // yields to the world; false: the process must die
 	parked bool
-	reads  bool   // parked, and to be woken by what comes in
-	turn   uint64 // counts parkings, so that a wake of an earlier one does nothing
+	reads  bool   // parked, and to be woken by input
+	turn   uint64 // counts resumptions, so that an outdated wake-up does nothing
 	inbox  []byte
 	over   bool
 	code   uint32
@@ -64,9 +64,9 @@ type instance struct {
 
 	files map[int64]*node
 	next  int64
-	steps uint64 // what it has done to its disk
-	dieAt uint64 // it ends at this step; 0: it does not
-	power bool   // and the power with it
+	steps uint64 // number of its disk operations
+	dieAt uint64 // it dies at this disk operation; 0: never
+	power bool   // the power fails when it dies
 	line  bytes.Buffer
 }
 
@@ -96,15 +96,15 @@ func (h *host) start() {
 	w.step(in)
 }
 
-// live is the process: a coroutine, since a turn that goes from one goroutine to
-// another by a channel costs more than most of what is done in it.
+// live returns the process as a coroutine. Switching goroutines through a channel would cost more than most turns of the
+// process do.
 func (in *instance) live(arg string) iter.Seq[struct{}] {
 	return func(wait func(struct{}) bool) {
 		in.wait = wait
 		eng := in.h.w.eng
 		ctx := context.WithValue(eng.ctx, instanceKey{}, in)
 		cfg := wazero.NewModuleConfig().WithName("").WithArgs(in.h.name, arg).WithStdout(in).WithStderr(in).
-			WithEnv("PLANT", in.h.w.schedule.Plant+" "+in.h.w.schedule.With).WithEnv("GOGC", "400") // most of a process is Pebble's memory, which lives
+			WithEnv("PLANT", in.h.w.schedule.Plant+" "+in.h.w.schedule.With).WithEnv("GOGC", "400") // most of the heap is Pebble's live memory
 		mod, err := eng.runtime.InstantiateModule(ctx, eng.programs[in.h.rules], cfg)
 		if mod != nil {
 			_ = mod.Close(ctx)
@@ -117,7 +117,7 @@ func (in *instance) live(arg string) iter.Seq[struct{}] {
 	}
 }
 
-// Write takes what the process says on its standard outputs.
+// Write logs the process's standard output and standard error.
 func (in *instance) Write(p []byte) (int, error) {
 	in.line.Write(p)
 	for {
@@ -129,7 +129,7 @@ func (in *instance) Write(p []byte) (int, error) {
 	}
 }
 
-// Ends of processes that the world brought about.
+// The exit codes of processes that the simulation ended.
 const (
 	exitKilled = 137
 	exitDied   = 138 // at a step that a fault chose
@@ -140,7 +140,7 @@ func (w *world) step(in *instance) {
 	if in.over || !in.parked {
 		return
 	}
-	if w.now < in.h.until { // stopped: what it waits for has happened when it goes on
+	if w.now < in.h.until { // paused: resume it when the pause is over
 		turn := in.turn
 		w.at(in.h.until, func() {
 			if in.turn == turn {
@@ -158,7 +158,7 @@ func (w *world) step(in *instance) {
 	}
 }
 
-// ended sees to a process that has ended by itself.
+// ended handles a process that has exited by itself.
 func (w *world) ended(in *instance) {
 	h := in.h
 	if h.in != in {
@@ -185,10 +185,10 @@ func errText(err error) string {
 	return err.Error()
 }
 
-// restartAfter is how long a process is down that ended and is started again.
+// restartAfter is the delay before a process that exited is restarted.
 const restartAfter = 500 * time.Millisecond
 
-// kill ends the host's process where it stands.
+// kill ends the host's process at once.
 func (h *host) kill() {
 	in := h.in
 	if in == nil {
@@ -200,7 +200,7 @@ func (h *host) kill() {
 	in.over = true
 }
 
-// hangUp is what the system does for a process that has ended, if it has power.
+// hangUp closes the connections of an ended process, as the kernel does unless the power is off.
 func (h *host) hangUp(in *instance, dark bool) {
 	if !dark {
 		h.w.network.gone(in)
@@ -208,14 +208,14 @@ func (h *host) hangUp(in *instance, dark bool) {
 	}
 }
 
-// powerOff takes the power: of the disk stays what was synced, and a random part of the rest.
+// powerOff cuts the host's power. The disk keeps the synced data and a random part of the rest.
 func (h *host) powerOff() {
 	h.dark = true
 	h.kill()
 	h.disk.cut(h.w.stream(h.name + "/disk" + string(rune(h.starts))))
 }
 
-// park gives the turn back until the process is woken.
+// park yields to the world until the process is woken.
 func (in *instance) park(until time.Duration, reads bool) {
 	w := in.h.w
 	in.parked, in.reads = true, reads
@@ -232,7 +232,7 @@ func (in *instance) park(until time.Duration, reads bool) {
 	}
 }
 
-// hear gives a process something to read.
+// hear appends a frame to a process's standard input, and wakes the process.
 func (in *instance) hear(kind contract.Kind, id uint64, body []byte) {
 	if in == nil || in.over {
 		return
@@ -241,7 +241,7 @@ func (in *instance) hear(kind contract.Kind, id uint64, body []byte) {
 	if in.parked && in.reads {
 		w := in.h.w
 		turn := in.turn
-		w.at(in.now, func() { // it may be busy for a moment yet
+		w.at(in.now, func() { // the process's clock may be ahead of the world's
 			if in.turn == turn {
 				w.step(in)
 			}
@@ -249,7 +249,7 @@ func (in *instance) hear(kind contract.Kind, id uint64, body []byte) {
 	}
 }
 
-// tick is the time that a call takes.
+// tick advances the process's clock by the duration of one host call, and returns the new time.
 func (in *instance) tick() time.Duration {
 	in.now += time.Duration(100 + in.jitter.Uint32()&2047)
 	return in.now

@@ -7,14 +7,14 @@ import (
 	"qianma/cluster/simulated/contract"
 )
 
-// road carries blocks from one carrier to the other. It owes them nothing: it drops,
-// repeats and reorders, loses what it holds, and is at times not there.
+// road simulates the broker that carries blocks from one carrier to the other. It guarantees nothing: it drops,
+// duplicates and reorders blocks, loses the blocks that it holds, and is sometimes down.
 type road struct {
 	w     *world
 	rng   *rand.Rand
-	last  map[string]uint64 // by origin: the newest that it holds
+	last  map[string]uint64 // by origin: the last sequence number published
 	down  int               // how many faults keep it down
-	loses int               // of a hundred blocks
+	loses int               // percentage of blocks dropped
 }
 
 func newRoad(w *world) *road {

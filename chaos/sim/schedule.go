@@ -10,24 +10,23 @@ import (
 	"time"
 )
 
-// Schedule is all that a run depends on, beside the programs. The same schedule
-// gives the same run, to the letter.
+// Schedule is the only input of a run, apart from the programs. The same schedule gives exactly the same run.
 type Schedule struct {
 	Name    string          `json:"-"`                 // of its file; empty: made from a seed
-	Why     string          `json:"why,omitempty"`     // what it found, or guards
-	Rules   string          `json:"rules"`             // of the processes
-	Both    bool            `json:"both,omitempty"`    // two carriers that follow each other, not one
-	Forgets bool            `json:"forgets,omitempty"` // the carriers vote and sweep; for nucleic's rules, and with For
-	Seed    uint64          `json:"seed"`              // of everything that is left to chance
-	For     Span            `json:"for,omitempty"`     // simulated time; of a file: until all is well behind the last fault
+	Why     string          `json:"why,omitempty"`     // the bug that it found or guards against
+	Rules   string          `json:"rules"`             // the subsystem that the processes run
+	Both    bool            `json:"both,omitempty"`    // two carriers that replicate to each other, instead of one
+	Forgets bool            `json:"forgets,omitempty"` // retention votes and sweeps run; needs nucleic's rules and For
+	Seed    uint64          `json:"seed"`              // for all random choices
+	For     Span            `json:"for,omitempty"`     // simulated time; if unset, until recovery from the last fault
 	Faults  []Fault         `json:"faults"`            // in the order of their times
-	Plant   string          `json:"plant,omitempty"`   // what is wrong with the processes: it has to be found
-	With    string          `json:"with,omitempty"`    // a plant that is no fault, and always there
+	Plant   string          `json:"plant,omitempty"`   // a planted bug that the run has to find
+	With    string          `json:"with,omitempty"`    // a plant that is not a bug, and is always enabled
 	Gap     Span            `json:"gap,omitempty"`     // the longest time that may pass without an acknowledged write
-	Writers int             `json:"writers,omitempty"` // clients of each carrier; some if it is 0
+	Writers int             `json:"writers,omitempty"` // writing clients of each carrier; 0: the default
 	Readers int             `json:"readers,omitempty"`
-	Tuning  json.RawMessage `json:"tuning,omitempty"` // of replica.Tuning, over the simulation's own
-	Debug   bool            `json:"debug,omitempty"`  // processes log all there is, which changes what happens next
+	Tuning  json.RawMessage `json:"tuning,omitempty"` // fields of replica.Tuning that override the simulation's
+	Debug   bool            `json:"debug,omitempty"`  // processes log everything, which changes the course of the run
 }
 
 // calmAt is when no fault is left.
@@ -41,7 +40,7 @@ func (s *Schedule) calmAt() time.Duration {
 	return at
 }
 
-// stays reports whether a fault is there for good: what has to hold holds with it.
+// stays reports whether a fault is permanent. The checks must then pass while the fault is active.
 func (f *Fault) stays() bool { return f.For < 0 }
 
 // Span is a duration that is written 1.5s.
@@ -64,11 +63,11 @@ func (s *Span) UnmarshalText(text []byte) error {
 type Fault struct {
 	Do    string   `json:"do"`
 	At    Span     `json:"at"`
-	For   Span     `json:"for,omitempty"`   // below 0: to the end, and through the calm
-	Who   []string `json:"who,omitempty"`   // hosts; of a link: from, to
-	By    Span     `json:"by,omitempty"`    // of delays and clocks
-	Nth   uint64   `json:"nth,omitempty"`   // of steps: the one at which it happens
-	Point string   `json:"point,omitempty"` // of cluster/mishap
+	For   Span     `json:"for,omitempty"`   // negative: permanent, also during the final checks
+	Who   []string `json:"who,omitempty"`   // hosts; for a link: from, to
+	By    Span     `json:"by,omitempty"`    // size of a delay or a clock change
+	Nth   uint64   `json:"nth,omitempty"`   // a count, such as the disk operation at which it happens
+	Point string   `json:"point,omitempty"` // a failpoint of cluster/mishap
 }
 
 func (f Fault) String() string {
@@ -110,21 +109,20 @@ func readSchedule(file string) (*Schedule, error) {
 	return &s, nil
 }
 
-// What random schedules are like: the mean time between two faults, and when the
-// first may come.
+// For random schedules: the mean time between two faults, and the earliest time of the first fault.
 const (
 	faultEvery = 4 * time.Second
 	warmUp     = 2 * time.Second
 )
 
-// losses take what a disk had synced: more than one could take what a majority has.
+// losses are the faults that destroy synced data. A run has at most one, because two could destroy a majority's data.
 var losses = []string{"new-disk", "table-lost", "burn"}
 
 // random makes the schedule of a seed.
 func random(rules string, seed uint64, length time.Duration) *Schedule {
 	rng := rand.New(rand.NewPCG(seed, 1))
 	s := &Schedule{Rules: rules, Seed: seed, For: Span(length), Both: seed%3 == 0, Forgets: rules == "nucleic" && seed%2 == 0}
-	// Some runs know a few kinds of faults alone: they meet themselves more often.
+	// Each run uses a random subset of the kinds, so that faults of the same kind overlap more often.
 	var kinds []string
 	for _, k := range faultNames() {
 		if rng.IntN(3) > 0 && (s.Both || !faults[k].both) && faults[k].draw != nil {

@@ -2,8 +2,8 @@ package main
 
 import "slices"
 
-// shrink looks for the fewest faults with which a schedule still fails: it leaves
-// out ever smaller parts of them, then ends the run as soon as it can.
+// shrink looks for the fewest faults with which a schedule still fails. It removes ever smaller groups of faults, and
+// then shortens the run.
 func shrink(s *Schedule, fails func(*Schedule) bool) *Schedule {
 	best := *s
 	try := func(next Schedule) bool {

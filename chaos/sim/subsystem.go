@@ -9,10 +9,10 @@ import (
 	"qianma/vaccine/vaccinepb"
 )
 
-// subsystem is whose rules the processes follow.
+// subsystem is a program that simulated processes run, with a generator of its commands.
 type subsystem struct {
 	program string
-	command func(n uint64) []byte // the n-th thing that a client writes; no two are alike
+	command func(n uint64) []byte // the nth command that clients write; all are distinct
 }
 
 var subsystems = map[string]subsystem{
@@ -22,14 +22,14 @@ var subsystems = map[string]subsystem{
 	"display": {"./services/displayd/simulated", declared},
 }
 
-// person is a digest, as those of people are.
+// person returns a 16-byte value that looks like a person's ID digest.
 func person(n uint64) (p [16]byte) {
-	binary.BigEndian.PutUint64(p[:], n*0x9e3779b97f4a7c15) // odd, so that no two are alike
+	binary.BigEndian.PutUint64(p[:], n*0x9e3779b97f4a7c15) // an odd factor, so that all values are distinct
 	binary.BigEndian.PutUint64(p[8:], n*n*0xbf58476d1ce4e5b9)
 	return p
 }
 
-// registered puts five people after one another into a tube for ten.
+// registered returns the nth registration. Five consecutive people share a tube for ten.
 func registered(n uint64) []byte {
 	who := person(n)
 	m := nucleicpb.Registered{
@@ -39,7 +39,7 @@ func registered(n uint64) []byte {
 	return m.AppendFact(nil)
 }
 
-// digits is a tube's code.
+// digits returns the barcode of the nth tube.
 func digits(n uint64) []byte {
 	code := []byte("T000000000")
 	for i := len(code) - 1; n > 0; i, n = i-1, n/10 {

@@ -15,19 +15,19 @@ import (
 	"qianma/cluster/simulated/contract"
 )
 
-// traffic is the carriers' clients, and all that they were told.
+// traffic holds the carriers' clients and every acknowledgement that they received.
 type traffic struct {
 	w     *world
 	rng   *rand.Rand
 	last  uint64
 	asked map[uint64]*ask
 	ended bool          // no new work
-	under int           // writes that are not done
-	quiet time.Duration // nobody asks for anything until then
+	under int           // writes in flight
+	quiet time.Duration // clients send nothing until then
 
 	address  map[string]string        // origin#sequence -> the fact that it was given to
-	promised map[string]machine.Level // and what was said of it; a carrier that burns owes what the other one has
-	burned   map[string]time.Duration // when a carrier did
+	promised map[string]machine.Level // its acknowledged level; only replicated facts survive a burn
+	burned   map[string]time.Duration // when each carrier last lost its disks
 	acked    map[string][]acked       // by carrier, in the order of their answers
 	dated    map[string]int64         // the times of the facts that expire
 
@@ -38,8 +38,7 @@ type traffic struct {
 	differ  string // how replicas differed when they were last asked
 }
 
-// acked is a write whose client was told that it is done: from then on no
-// linearizable read may miss it.
+// acked is an acknowledged write. Every later linearizable read must see it.
 type acked struct {
 	command []byte
 	at      time.Duration
@@ -58,7 +57,7 @@ func newTraffic(w *world) *traffic {
 
 const (
 	patience = 5 * time.Second  // how long clients wait
-	keyAge   = 20 * time.Second // how long the floor remembers their keys at least: see tuning
+	keyAge   = 20 * time.Second // how long replicas remember idempotency keys at least; see tuning
 )
 
 // ask sends a request to a host's process and hands over its answer, or nil when
@@ -84,7 +83,7 @@ func (t *traffic) ask(h *host, req contract.Request, then func(*contract.Answer)
 	w.at(w.now+patience+100*time.Millisecond, func() { t.settle(id, nil) })
 }
 
-// hungUp tells clients that a process has ended which they had asked.
+// hungUp fails the pending requests to a process that has ended.
 func (t *traffic) hungUp(in *instance) {
 	for _, id := range slices.Sorted(maps.Keys(t.asked)) {
 		if t.asked[id].in == in {
@@ -97,7 +96,7 @@ func (t *traffic) delay() time.Duration {
 	return 100*time.Microsecond + time.Duration(t.rng.ExpFloat64()*float64(300*time.Microsecond))
 }
 
-// answered takes what a process answers. It runs on that process's turn.
+// answered receives a process's answer. It runs during that process's turn.
 func (t *traffic) answered(in *instance, id uint64, raw []byte) {
 	sent := t.w.now // the process's own clock runs on during its turn, past faults that come after it
 	t.w.at(in.now+t.delay(), func() {
@@ -118,24 +117,24 @@ func (t *traffic) settle(id uint64, out *contract.Answer) {
 	}
 }
 
-// anybody is a machine that a carrier's client would try.
+// anybody returns a random machine of a carrier.
 func (t *traffic) anybody(carrier string) *host {
 	hosts := t.w.of(carrier)
 	return hosts[t.rng.IntN(len(hosts))]
 }
 
-// client writes one thing after the other. It stays with a machine that answers.
+// client makes one write at a time. It keeps using a machine as long as the machine answers.
 type client struct {
 	carrier string
 	at      *host
 }
 
-// later has something happen after a while that is so long on average.
+// later schedules do after an exponentially distributed delay with the given mean.
 func (t *traffic) later(mean time.Duration, do func()) {
 	t.w.at(t.w.now+time.Duration(t.rng.ExpFloat64()*float64(mean)), do)
 }
 
-// write has a client write the next thing, until that is done.
+// write has a client send its next command and retry until it is acknowledged, and then schedules the next write.
 func (t *traffic) write(c *client) {
 	switch {
 	case t.ended:
@@ -158,7 +157,7 @@ func (t *traffic) write(c *client) {
 	})
 }
 
-// command is one that nobody has sent yet.
+// command returns a command that has not been sent yet.
 func (t *traffic) command() []byte { return subsystems[t.w.schedule.Rules].command(uint64(t.writes)) }
 
 // blurt writes without waiting for the answer.
@@ -168,14 +167,14 @@ func (t *traffic) blurt(h *host) {
 	req := contract.Request{Do: contract.Propose, Commands: [][]byte{t.command()}}
 	t.ask(h, req, func(out *contract.Answer) {
 		t.under--
-		if out != nil && out.Problem == "" && out.Receipt.Last != 0 { // one that was judged twice is a duplicate
+		if out != nil && out.Problem == "" && out.Receipt.Last != 0 { // a write that was validated twice is a duplicate
 			t.ack(h.boot.Carrier, req.Commands, out)
 		}
 	})
 }
 
-// try sends a write until it is acknowledged. One that takes so long that its key may
-// be forgotten is a duplicate in the end, and where it is, is not known.
+// try sends a write until it is acknowledged. If that takes so long that its idempotency key may have expired, the write
+// can end as a duplicate, whose event id is unknown.
 func (t *traffic) try(c *client, req contract.Request, since time.Duration, done func(machine.Receipt)) {
 	t.ask(c.at, req, func(out *contract.Answer) {
 		switch {
@@ -220,15 +219,15 @@ func (t *traffic) ack(carrier string, commands [][]byte, out *contract.Answer) {
 	}
 }
 
-// promise notes what was said of an address.
+// promise records the level at which an event id was acknowledged.
 func (t *traffic) promise(carrier, at string, level machine.Level, said time.Duration) {
 	if level >= machine.Replicated || said >= t.burned[carrier] {
 		t.promised[at] = max(t.promised[at], level)
 	}
 }
 
-// burn takes from a carrier what it alone was known to hold. It may give such an address
-// to another fact.
+// burn forgets a carrier's acknowledged facts that were not known to be replicated, after the carrier has lost its
+// disks. The carrier may reuse their event ids.
 func (t *traffic) burn(carrier string) {
 	t.burned[carrier], t.acked[carrier] = t.w.now, nil
 	for at, level := range t.promised {
@@ -239,7 +238,7 @@ func (t *traffic) burn(carrier string) {
 	}
 }
 
-// await is a client that wants to hear that the other carrier has its write.
+// await has a client wait for the acknowledgement that its write is replicated to the other carrier.
 func (t *traffic) await(carrier string, r machine.Receipt) {
 	t.ask(t.anybody(carrier), contract.Request{Do: contract.Await, Receipt: r}, func(out *contract.Answer) {
 		if out == nil || out.Problem != "" || out.Receipt.Level < machine.Replicated {
@@ -252,8 +251,8 @@ func (t *traffic) await(carrier string, r machine.Receipt) {
 	})
 }
 
-// read is a client that asks for the newest state and whether that knows some of
-// what was acknowledged before it asked.
+// read has a client make linearizable reads. Each read must see a sample of the writes that were acknowledged before the
+// read began.
 func (t *traffic) read(carrier string) {
 	switch {
 	case t.ended:
@@ -270,7 +269,7 @@ func (t *traffic) read(carrier string) {
 	}
 	req := contract.Request{Do: contract.Holds, Newest: true}
 	var want []acked
-	for i := range min(4, len(all)) { // the newest, and some others
+	for i := range min(4, len(all)) { // the newest write, and some random others
 		at := len(all) - 1
 		if i > 0 {
 			at = t.rng.IntN(len(all))

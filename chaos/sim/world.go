@@ -11,9 +11,8 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// world is one run: processes, disks, network and clients under one clock. At any
-// moment the world itself runs or one process's coroutine, so what
-// happens follows from the schedule alone.
+// world is one run: processes, disks, network and clients under one clock. Either the world or exactly one process's
+// coroutine runs at any moment, so the schedule alone determines what happens.
 type world struct {
 	eng      *engine
 	schedule *Schedule
@@ -24,11 +23,11 @@ type world struct {
 	network  network
 	traffic  *traffic
 	road     *road
-	parts    map[string]string // machines by the parts that a schedule gave them; nil: none yet
+	parts    map[string]string // machine names by role (see cast); nil: not assigned yet
 	failure  string
 
 	trace *xxhash.Digest
-	print func(string) // nil: only the end is kept
+	print func(string) // nil: only the log's tail is kept
 	tail  []string
 }
 
@@ -55,7 +54,7 @@ func (e *events) Pop() any {
 	return last
 }
 
-// at has something happen; the past is now.
+// at schedules do for time t, or for now if t is in the past.
 func (w *world) at(t time.Duration, do func()) {
 	w.order++
 	heap.Push(&w.events, event{max(t, w.now), w.order, do})
@@ -73,7 +72,7 @@ func (w *world) run(until time.Duration) {
 	}
 }
 
-// fail ends the run: a promise was broken.
+// fail ends the run because a guarantee was violated.
 func (w *world) fail(format string, args ...any) {
 	if w.failure == "" {
 		w.failure = fmt.Sprintf(format, args...)
@@ -81,13 +80,13 @@ func (w *world) fail(format string, args ...any) {
 	}
 }
 
-// stream is randomness for one purpose, so that a fault that is left out changes
-// as little else as can be.
+// stream returns a separate random number generator for one purpose, so that removing a fault changes the rest of the
+// run as little as possible.
 func (w *world) stream(purpose string) *rand.Rand {
 	return rand.New(rand.NewPCG(w.schedule.Seed, xxhash.Sum64String(purpose)))
 }
 
-// note puts into the trace what two runs of one schedule must have alike.
+// note adds values to the trace hash, which must be equal in two runs of one schedule.
 func (w *world) note(kind byte, numbers ...uint64) {
 	var b [8 * 6]byte
 	p := append(b[:0], kind)
@@ -100,7 +99,7 @@ func (w *world) note(kind byte, numbers ...uint64) {
 // tailLines is how much of the log a failure shows.
 const tailLines = 25
 
-// tell is a line of the log that its end can do without.
+// tell logs a line without keeping it in the tail that a failure shows.
 func (w *world) tell(format string, args ...any) string {
 	line := fmt.Sprintf("%12.6f ", w.now.Seconds()) + strings.TrimRight(fmt.Sprintf(format, args...), "\n")
 	_, _ = w.trace.WriteString(line)

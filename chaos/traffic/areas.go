@@ -15,7 +15,7 @@ import (
 
 const (
 	areaLife = time.Hour
-	areasMax = 100 // which one page holds
+	areasMax = 100 // as many as fit on one page
 )
 
 var showAreas = displayapi.ShowAreas(displayapi.ShowAreasParams{Division: synthetic.County})

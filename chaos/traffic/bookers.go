@@ -18,12 +18,12 @@ const (
 	bookersPerCarrier = 2
 	firstBooker       = 1 << 42 // number of the first person
 	slotLength        = 30 * time.Minute
-	// All ask for one slot for so long, and then for the next: some sell out.
+	// slotRush is how long all bookers ask for one slot before they move to the next, so that some slots sell out.
 	slotRush = 5 * time.Second
 )
 
-// Book publishes a site with so many seats a slot, and has people book and cancel at every carrier
-// until the probes stop. The caller ends the site with CloseSite.
+// Book publishes a site with the given number of seats in each slot, and has people book and cancel at every carrier
+// until the probes stop. The caller closes the site with CloseSite.
 func (p *Probes) Book(ctx context.Context, seats int) error {
 	if err := p.publish(ctx, nucleicapi.Listing{Hours: "24小时", Seats: seats}); err != nil {
 		return err
@@ -54,7 +54,7 @@ func (p *Probes) publish(ctx context.Context, site nucleicapi.Listing) error {
 	return fmt.Errorf("the site %s could not be published as %s", p.site(), cmp.Or(site.State, "open"))
 }
 
-// book has a new person ask for a seat. One in four gives it back.
+// book has a new person book a seat. One person in four then cancels.
 func (c *probe) book() {
 	op := model.Op{Client: c.id, Kind: model.Book, Carrier: c.carrier, Person: firstBooker + c.id<<20 + c.seq, Key: c.key()}
 	start := c.begins.Truncate(slotLength).Add((2 + time.Since(c.begins)/slotRush) * slotLength)

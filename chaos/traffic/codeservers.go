@@ -13,12 +13,11 @@ import (
 const (
 	firstGlancer  = 9000    // number of the first client
 	firstGlanced  = 1 << 42 // number of the first person
-	strangersEach = 1 << 24 // numbers of people that one client may use up
+	strangersEach = 1 << 24 // range of person numbers reserved for each client
 )
 
-// WatchCodeServers has phones ask every code server until the probes stop: those of a restricted
-// person, of a positive person, of a healthy person, and of people whom no cache has seen. Each
-// request is tried once.
+// WatchCodeServers has phones query every code server until the probes stop. They ask for the codes of a restricted
+// person, a positive person, a healthy person, and people who are in no cache. Each request is tried once.
 func (p *Probes) WatchCodeServers(ctx context.Context) error {
 	defer context.AfterFunc(ctx, p.stop)()
 	servers := p.topo.Select("", catalog.CodeServer)
@@ -38,7 +37,7 @@ func (p *Probes) WatchCodeServers(ctx context.Context) error {
 			return err
 		}
 		stranger := firstGlanced + (1+i)*strangersEach
-		untested, err := c.viewAt(server, stranger) // the rule set says which colour that is
+		untested, err := c.viewAt(server, stranger) // the rule set decides the colour of an untested person
 		if err != nil {
 			return err
 		}

@@ -8,35 +8,35 @@ import (
 	"qianma/internal/api/displayapi"
 )
 
-// guard follows a person whose colour is known from some moment on.
+// guard is a probe that tracks a person whose colour is known once it has been set up.
 type guard struct {
 	colour string
 	kind   model.Kind
-	bring  func(c *probe, g *guard) bool // does what gives the person the colour; false: to be tried again
-	stir   func(c *probe, g *guard)      // does what must not change it; nil: nothing
+	bring  func(c *probe, g *guard) bool // gives the person the colour; false: try again
+	stir   func(c *probe, g *guard)      // makes a write that must not change the colour; may be nil
 
 	person int
 	seen   string
 	stands bool
-	row    *displayWrite // that imposes the restriction
+	row    *displayWrite // the write that imposes the restriction
 	stirs  time.Time
 }
 
-// The people who are followed.
+// The kinds of people that guards track.
 var (
 	restricted = guard{colour: "red", kind: model.Restrict, bring: (*probe).restrict}
 	// infected has a positive test of their own, and negative ones after it.
 	infected = guard{colour: "red", kind: model.Settle, bring: (*probe).infect, stir: (*probe).testAgain}
-	// freed was on a list and released. The list comes again.
+	// freed was restricted by a list and then released. The list's row is sent again and again.
 	freed = guard{colour: "green", kind: model.Settle, bring: (*probe).free, stir: (*probe).listAgain}
 )
 
-// guard gives the person the colour once, waits until every node shows it, and from
-// then on looks for one that does not.
+// guard gives the person the colour once and waits until every node shows it. Each later call reads the code at a random
+// node, so that the checks can find a wrong colour.
 func (c *probe) guard(g *guard) {
 	if !g.stands {
 		g.stands = g.bring(c, g) && c.shownByAll(g, g.colour)
-		if g.stands { // from here on nobody may show another colour
+		if g.stands { // from now on, no node may show another colour
 			c.h.Add(model.Op{Client: c.id, Kind: g.kind, Carrier: c.carrier, Person: g.person, Colour: g.colour, Start: c.h.Now(), End: c.h.Now(), Outcome: model.OK})
 		}
 		return
@@ -55,8 +55,7 @@ func (c *probe) guard(g *guard) {
 
 func (c *probe) anywhere() string { return c.topo.Carriers[c.rand.IntN(len(c.topo.Carriers))] }
 
-// say makes one write that is no part of the history, at the guard's carrier or
-// anywhere.
+// say makes one write at a carrier without recording it in the history, and reports whether it succeeded.
 func (c *probe) say(carrier string, write request) bool {
 	op := model.Op{Client: c.id, Kind: model.Restrict, Carrier: carrier, Key: c.key()}
 	c.do(&op, write, nil)
@@ -74,14 +73,14 @@ func (c *probe) infect(g *guard) bool { return c.found(g, c.carrier, "positive")
 
 func (c *probe) testAgain(g *guard) { c.found(g, c.anywhere(), "negative") }
 
-// found registers a single swab of the guard's person, and what it came to.
+// found registers a single-person swab for the guard's person, and uploads its result.
 func (c *probe) found(g *guard, carrier, outcome string) bool {
 	tube, now := c.tube(), time.Now()
 	return c.say(carrier, registration(tube, "1", c.person(g.person), now).Replicated(replicationWait)) &&
 		c.say(carrier, result(tube, outcome, time.Now()).Replicated(replicationWait))
 }
 
-// free imposes a restriction under a reference, and releases it when all show it.
+// free imposes a restriction under a reference, and releases it once every node shows it.
 func (c *probe) free(g *guard) bool {
 	if g.row == nil {
 		g.row = new(restriction(c.person(g.person), "list-"+c.key()))
@@ -99,7 +98,7 @@ func (c *probe) free(g *guard) bool {
 	return c.say(c.carrier, release(c.person(g.person), held.Restrictions[0].ID).Replicated(replicationWait))
 }
 
-// listAgain sends the row once more: it is refused, or a repeat.
+// listAgain resends the restriction, which must be refused or treated as a duplicate.
 func (c *probe) listAgain(g *guard) { c.say(c.anywhere(), g.row) }
 
 // shownByAll waits until every node of both carriers shows the colour.

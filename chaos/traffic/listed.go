@@ -14,14 +14,14 @@ import (
 )
 
 const (
-	// phonesPerDisplay ask one process side by side: a fault between two requests shows only
-	// to those that come together.
+	// phonesPerDisplay phones query one process concurrently, because a race between two requests shows only when
+	// requests overlap.
 	phonesPerDisplay = 8
 	firstListed      = 1 << 41 // number of the first person
 )
 
-// PutOnList puts so many people on one list, in force at both carriers, and has phones of some
-// of them ask every display and code server for their codes until the probes stop. Final withdraws the list.
+// PutOnList puts n people on one list, in force at both carriers. Some of them then ask every display and code server
+// for their codes until the probes stop. Final withdraws the list.
 func (p *Probes) PutOnList(ctx context.Context, n int) error {
 	defer context.AfterFunc(ctx, p.stop)()
 	people := make([]identity.Person, n)

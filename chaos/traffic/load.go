@@ -1,10 +1,8 @@
-// Package traffic is what a drill sends while something is broken: the load
-// generator's streams with their ledger, and probes that remember each of their
-// operations for the checkers.
+// Package traffic sends a drill's requests while faults are active: the load generator's streams with their ledger, and
+// probes that record each of their operations for the checks.
 //
-// Every try of every operation is recorded with its place, its times and its
-// end; what may have been done is unknown, never failed. The package sends and
-// remembers; it judges nothing.
+// Every attempt of every operation is recorded with its destination, times and outcome. An attempt that may have taken
+// effect is recorded as unknown, never as failed. The package only sends and records; it checks nothing.
 package traffic
 
 import (
@@ -23,16 +21,16 @@ import (
 	"qianma/loadtest/report"
 )
 
-// Shape is a load as a drill asks for it.
+// Shape describes the load that a drill file asks for.
 type Shape struct {
 	Tests    float64 `yaml:"tests" json:"tests"`          // a second, over both carriers
 	Displays float64 `yaml:"displays" json:"displays"`    // a second
-	Batch    int     `yaml:"batch" json:"batch,omitzero"` // rows in a request; 0: each swab its own, as a booth scans
+	Batch    int     `yaml:"batch" json:"batch,omitzero"` // rows in a request; 0: one swab, as a booth sends it
 	Ack      string  `yaml:"ack" json:"ack,omitempty"`
 	People   uint32  `yaml:"people" json:"people,omitzero"`
 	Listed   int     `yaml:"listed" json:"listed,omitzero"`     // people who are put on a list before the first step
 	Tested   int     `yaml:"tested" json:"tested,omitzero"`     // tests that everybody has had before the traffic begins
-	Seats    int     `yaml:"seats" json:"seats,omitzero"`       // of each slot of a site that people book; 0: nobody books
+	Seats    int     `yaml:"seats" json:"seats,omitzero"`       // seats in each slot of a bookable site; 0: no bookings
 	Areas    bool    `yaml:"areas" json:"areas,omitzero"`       // offices declare, regrade and lift risk areas
 	Vehicles bool    `yaml:"vehicles" json:"vehicles,omitzero"` // offices issue and revoke vehicle passes
 	Visits   int     `yaml:"visits" json:"visits,omitzero"`     // posters scanned a second; the province needs places
@@ -51,31 +49,31 @@ type Booths struct {
 	Phones uint32         // how many people keep their code open
 }
 
-// Try is one try of one operation of the load.
+// Try is one attempt of one operation of the load.
 type Try struct {
 	Start   time.Duration `json:"start"` // on the history's clock
 	End     time.Duration `json:"end"`
 	Write   bool          `json:"write"`
-	Home    int           `json:"home"`    // the carrier it belongs to
-	Carrier int           `json:"carrier"` // the one it went to
+	Home    int           `json:"home"`    // the client's home carrier
+	Carrier int           `json:"carrier"` // the carrier that the attempt went to
 	Outcome string        `json:"outcome"`
 	Code    string        `json:"code,omitempty"`
 	Surge   bool          `json:"surge,omitempty"`
 	Took    time.Duration `json:"took"`            // since the operation should have begun
 	Again   bool          `json:"again,omitempty"` // another try of the same operation followed
-	// NoRetryAfter is a refusal that did not say when to ask again.
+	// NoRetryAfter is true for a refusal without a Retry-After header.
 	NoRetryAfter bool `json:"no_retry_after,omitempty"`
-	// Untested is a code that showed no test and did not say that its data was old.
+	// Untested is true for a code that showed no test and was not marked as old.
 	Untested bool `json:"untested,omitempty"`
 
 	Due     time.Duration `json:"due"`               // when the operation should have begun, on the history's clock
-	Swabs   int           `json:"swabs,omitempty"`   // that it registers
+	Swabs   int           `json:"swabs,omitempty"`   // number of swabs that it registers
 	Phone   bool          `json:"phone,omitempty"`   // a phone asked for its code
 	Old     bool          `json:"old,omitempty"`     // the code stated the age of its data
 	Retried bool          `json:"retried,omitempty"` // it was not the operation's first try
 }
 
-// OK reports whether the try did what it was to do.
+// OK reports whether the attempt succeeded.
 func (t *Try) OK() bool { return t.Outcome == drive.OK.String() }
 
 // Load is a finished load.
@@ -85,15 +83,14 @@ type Load struct {
 	Tries  []Try
 }
 
-// absentMost is how long a carrier is waited for that answers nothing while
-// everybody is read back. What a drill broke may come back late: each question has
-// a minute, and what is missing is looked for during another.
+// absentMost is how long the read-back waits for a carrier that does not answer. A process that the drill broke may
+// return late: each query may take a minute, and missing tests are looked for during another minute.
 const absentMost = 5 * time.Minute
 
 // boothConnections is how many connections booths keep to each node, as in `qianma load booth`.
 const boothConnections = 128
 
-// Options are a load to be made.
+// Options configures a load.
 type Options struct {
 	Data     string
 	Shape    Shape
@@ -101,9 +98,9 @@ type Options struct {
 	Seed     uint64
 	Out      string // directory for the ledger and the load's own report; empty: none
 	History  *model.History
-	Surge    bool                  // this is what comes on top; nothing is read back
-	Morning  bool                  // of a surge: only phones ask, and everybody equally often
-	Settle   time.Duration         // how long to look for what is missing
+	Surge    bool                  // extra load on top of the drill's; nothing is read back
+	Morning  bool                  // for a surge: only code requests, spread evenly over all people
+	Settle   time.Duration         // how long the read-back looks for missing tests
 	Rest     func(context.Context) // called when all was sent, before anything is read back; may be nil
 
 	// These are as in loadtest.Options, and may be nil.
@@ -115,7 +112,7 @@ type Options struct {
 	preload bool
 }
 
-// Preload gives everybody the tests that the shape says they have had.
+// Preload uploads shape.Tested tests for every person.
 func Preload(ctx context.Context, data string, shape Shape, seed uint64) error {
 	for range shape.Tested {
 		l, err := Run(ctx, Options{Data: data, Shape: shape, Duration: time.Hour, Seed: seed, History: model.NewHistory(), preload: true})
@@ -131,8 +128,7 @@ func Preload(ctx context.Context, data string, shape Shape, seed uint64) error {
 
 func (s Shape) people() uint32 { return max(s.People, 20_000) }
 
-// Run makes the load, and afterwards reads back every test it was told is
-// safe. It returns when all that is done.
+// Run sends the load, and then reads back every acknowledged test. It returns when both are done.
 func Run(ctx context.Context, o Options) (*Load, error) {
 	e, err := province.LoadEndpoints(o.Data)
 	if err != nil {
@@ -172,7 +168,7 @@ func (o *Options) settings(system loadtest.System, people *population.People) lo
 		s.Profile = "batch"
 	}
 	out := loadtest.Options{Settings: s, System: system, Out: o.Out, Settle: o.Settle, Rest: o.Rest,
-		Shared: true, // a drill writes beside its load
+		Shared: true, // the drill makes other writes beside its load
 		Absent: absentMost, Begun: o.Begun, Until: o.Until, Live: o.Live, Progress: o.Progress}
 	if b := o.Shape.Booths; b != nil {
 		out.Profile, out.Rate, out.Ease, out.Askers, out.Cold, out.Watches = "booth", b.Rate, b.Ease, b.Phones, 1, -1
@@ -182,10 +178,10 @@ func (o *Options) settings(system loadtest.System, people *population.People) lo
 		out.ReadBack, out.Watches, out.Unmetered, out.Out = -1, -1, true, ""
 	}
 	if o.Surge {
-		out.Drive.Tries = 1 // a refusal is an answer
+		out.Drive.Tries = 1 // a refused request is not retried
 	}
 	switch {
-	case o.preload: // members of a positive tube would be other people
+	case o.preload: // no positives, because they would change the colours of their tubes' members
 		out.Profile, out.Batch, out.Positive, out.Drive.Closed = "preload", 500, 0, 16
 	case o.Morning:
 		out.Profile, out.Rate, out.Cold = "display", o.Shape.Displays, 1
@@ -193,8 +189,7 @@ func (o *Options) settings(system loadtest.System, people *population.People) lo
 	return out
 }
 
-// tap stands before a target and remembers what passes. Like a target it
-// belongs to the driver's goroutine.
+// tap wraps a target and records every attempt. Like any target, it is used only by the driver's goroutine.
 type tap struct {
 	drive.Target
 	h     *model.History

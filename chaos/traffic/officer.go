@@ -13,9 +13,9 @@ import (
 	"qianma/internal/domain/synthetic"
 )
 
-// officer puts one list after the other in force, frees people of it in each way that there
-// is, and takes some lists back. Each list has people of its own, so that what was decided
-// says which of them are restricted at the end, and the others not.
+// officer is a probe that puts one list after another in force, releases people from it in every possible way, and
+// withdraws some lists. Lists have no people in common, so the recorded decisions determine exactly who is restricted at
+// the end.
 type officer struct{ lists int }
 
 const (
@@ -25,14 +25,14 @@ const (
 	rowsMax   = 1000 // in a request
 )
 
-// listed is a person of a list: the same function finds them again.
+// listed returns the nth person of a list. It is deterministic, so the final read finds the same person.
 func (p *Probes) listed(reference string, n int) identity.Person {
 	var client, list int
 	_, _ = fmt.Sscanf(reference, "drill-%d-%d", &client, &list)
 	return p.person(1<<40 + client<<24 + list*listSize + n)
 }
 
-// decide is a list from its first row to its last release.
+// decide takes one list from its first row to its last release.
 func (c *probe) decide(o *officer) {
 	o.lists++
 	reference := fmt.Sprintf("drill-%d-%d", c.id, o.lists)
@@ -42,7 +42,7 @@ func (c *probe) decide(o *officer) {
 	}
 	list := c.propose(reference, people)
 	if list == "" {
-		return // nobody can have approved it
+		return // the list cannot have been approved
 	}
 	c.mu.Lock()
 	c.lists = append(c.lists, reference)
@@ -62,7 +62,7 @@ func (c *probe) decide(o *officer) {
 	c.rest(listEvery)
 }
 
-// propose opens a list and sends its rows twice; "": they are not all known to be there.
+// propose opens a list, sends its rows twice and returns its id, or "" unless all rows are known to be stored.
 func (c *probe) propose(reference string, people []identity.Person) (list string) {
 	opening := displayapi.ListOpening{Source: synthetic.Prefecture, Reference: reference, Reason: "confirmed", Title: drillReason, Operator: localOfficer}
 	if c.tell(c.carrier, displayapi.OpenList(opening)) != model.OK {
@@ -88,7 +88,7 @@ func (c *probe) propose(reference string, people []identity.Person) (list string
 	return list
 }
 
-// appeal has the second person of a list appeal, and accepts that.
+// appeal files an appeal for the second person of a list, and accepts the appeal.
 func (c *probe) appeal(reference string) {
 	who := c.listed(reference, 1).String()
 	if c.tell(c.carrier, displayapi.FileAppeal(displayapi.FileAppealRequest{Person: who, Text: drillReason})) != model.OK {
@@ -102,7 +102,7 @@ func (c *probe) appeal(reference string) {
 	}
 }
 
-// decided makes a decision and remembers what became of it.
+// decided sends an officer's decision and records its outcome in the history.
 func (c *probe) decided(kind model.Kind, reference string, members uint64, carrier string, write displayWrite) model.Outcome {
 	op := model.Op{Client: c.id, Kind: kind, Carrier: carrier, List: reference, Members: members, Start: c.h.Now()}
 	op.Outcome, op.Receipt = c.order(carrier, write)
@@ -116,8 +116,8 @@ func (c *probe) tell(carrier string, write displayWrite) model.Outcome {
 	return outcome
 }
 
-// order makes a write of an officer. What a process refuses because something is still on
-// its way to it is asked again, as another request: an answer stays what it is for its key.
+// order sends an officer's write. A process may refuse it because earlier writes have not reached it yet, so a refused
+// write is retried. Each retry has a new idempotency key, because the old key would replay the refusal.
 func (c *probe) order(carrier string, write displayWrite) (model.Outcome, *model.Receipt) {
 	for until := c.h.Now() + patience; ; c.rest(pace) {
 		op := model.Op{Client: c.id, Kind: model.Restrict, Carrier: carrier, Key: c.key()}
@@ -128,7 +128,7 @@ func (c *probe) order(carrier string, write displayWrite) (model.Outcome, *model
 	}
 }
 
-// taken reads whether all rows were taken, and how far they have got.
+// taken parses a response: it fails if a row was rejected, and otherwise stores the receipt with the lowest level.
 func taken(op *model.Op, raw []byte) error {
 	var a struct {
 		Rejected int

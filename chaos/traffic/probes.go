@@ -19,30 +19,28 @@ import (
 	"qianma/loadtest/population"
 )
 
-// Probes are clients whose every operation is remembered. They are few and
-// slow: it is not their number that finds a lie but their memory. Tables write
-// and read tubes; phones follow one person each, over all nodes of both
-// carriers; guards follow people whose colour is known (guard.go), and officers decide
-// about lists of people (officer.go).
+// Probes are clients whose every operation is recorded. They are few and slow, because the recorded history finds
+// violations, not the volume. Tables write and read tubes. Phones each follow one person across all nodes of both
+// carriers. Guards track people whose colour is known (guard.go), and officers decide on lists of people (officer.go).
 type Probes struct {
 	h       *model.History
 	topo    *topology.Topology
 	passes  *access.Passes
 	seed    uint64
-	base    uint64       // of tubes
-	http    *http.Client // with the pass of whoever asks for a path
-	phones  *http.Client // with one that is good for any person
+	base    uint64       // first tube number
+	http    *http.Client // sends the access token of the role that each path needs
+	phones  *http.Client // sends a citizen's access token that is valid for any person
 	begins  time.Time
-	bigList string // that PutOnList made; "": none
+	bigList string // the list that PutOnList made; "": none
 
 	ctx  context.Context
 	stop context.CancelFunc
 	wg   sync.WaitGroup
 
 	mu   sync.Mutex // protects the fields below
-	next uint64     // tube
-	used []string   // tubes of tables into which something was acknowledged, for the last read
-	// lists are references of lists that may have been approved, for the last look.
+	next uint64     // counter of tubes
+	used []string   // the tables' tubes with an acknowledged write, for the final read
+	// lists holds the references of lists that may have been approved, for the final read.
 	lists []string
 }
 
@@ -50,7 +48,7 @@ type Probes struct {
 const (
 	tryMax   = 5 * time.Second  // one request
 	patience = 20 * time.Second // one operation, with all its tries
-	finalMax = 2 * time.Minute  // the last read of a tube: a machine that is slow to answer has lost nothing
+	finalMax = 2 * time.Minute  // the final read of a tube; long, because a slow answer is not data loss
 	pace     = 150 * time.Millisecond
 	tubeSize = 10
 )
@@ -105,12 +103,12 @@ func (p *Probes) Close() {
 	p.phones.CloseIdleConnections()
 }
 
-// person is a reserved pseudonym: the probes hold no document.
+// person returns a synthetic pseudonym. The probes hold no identity documents.
 func (p *Probes) person(n int) identity.Person {
 	return synthetic.Person(population.Mix(p.seed^uint64(p.begins.UnixNano()), uint64(n)))
 }
 
-// tube is one that nobody has used.
+// tube returns an unused tube barcode.
 func (p *Probes) tube() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -118,8 +116,8 @@ func (p *Probes) tube() string {
 	return string(population.AppendTube(nil, p.base+p.next))
 }
 
-// owe notes a tube into which something was acknowledged: it must be readable
-// at the end. One whose only swab was cut off on its way may not exist.
+// owe records a tube with an acknowledged write, which must be readable at the end. A tube without such a write may not
+// exist, because its only swab may have been lost on the way.
 func (p *Probes) owe(tube string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -128,14 +126,14 @@ func (p *Probes) owe(tube string) {
 	}
 }
 
-// probe is one client: a goroutine with its own chance.
+// probe is one client: a goroutine with its own random number generator.
 type probe struct {
 	*Probes
 	id      int
 	carrier string
 	rand    *rand.Rand
 	seq     int
-	only    *topology.Process // that it asks; nil: any
+	only    *topology.Process // the only process that it asks; nil: any
 }
 
 func (c *probe) live(step func(*probe)) {
@@ -145,7 +143,7 @@ func (c *probe) live(step func(*probe)) {
 	}
 }
 
-// rest waits, or not when the probes stop.
+// rest waits for d, or until the probes stop.
 func (c *probe) rest(d time.Duration) {
 	select {
 	case <-c.ctx.Done():
@@ -153,7 +151,7 @@ func (c *probe) rest(d time.Duration) {
 	}
 }
 
-// node picks one that may be asked.
+// node picks the process to send a request to.
 func (c *probe) node(carrier, subsystem string) topology.Process {
 	if c.only != nil {
 		return *c.only
@@ -167,14 +165,14 @@ func (c *probe) key() string {
 	return fmt.Sprintf("drill-%d-%d-%d", c.begins.UnixNano(), c.id, c.seq)
 }
 
-// table is where two write into one tube and a third looks on.
+// table is a sampling table: two probes write into its open tube, and a third reads that tube.
 type table struct {
 	mu   sync.Mutex
 	tube string
 	size int
 }
 
-// place gives the next member of the open tube, or of a new one.
+// place reserves the next member of the open tube, and opens a new tube when necessary.
 func (t *table) place(c *probe) (tube string, member int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -191,7 +189,7 @@ func (t *table) open() string {
 	return t.tube
 }
 
-// memberOf is a member's person: the same function reads it back.
+// memberOf returns the person who is a tube's nth member. It is deterministic, so reads can recognise the person.
 func (p *Probes) memberOf(tube string, n int) identity.Person {
 	var code uint64
 	for _, d := range strings.TrimPrefix(tube, synthetic.LabelPrefix) {
@@ -200,7 +198,7 @@ func (p *Probes) memberOf(tube string, n int) identity.Person {
 	return p.person(int(code%1e9)*64 + n + 1000)
 }
 
-// write registers one member, and now and then asks again with the same key.
+// write registers one member. For every second member, it repeats the request with the same idempotency key.
 func (c *probe) write(t *table) {
 	tube, n := t.place(c)
 	op := model.Op{Client: c.id, Kind: model.Register, Carrier: c.carrier, Tube: tube, Member: n, Key: c.key()}
@@ -248,7 +246,7 @@ type phone struct {
 
 const testEvery = 3 * time.Second
 
-// follow looks at the person's code anywhere, and sends back what it has seen.
+// follow reads the person's code at a random carrier, and sends along the version that the phone last saw.
 func (c *probe) follow(f *phone) {
 	if time.Since(f.tested) > testEvery {
 		f.tested = time.Now()
@@ -274,8 +272,8 @@ func (c *probe) test(f *phone) {
 	c.do(&op, result(tube, "negative", time.Now()), nil)
 }
 
-// Final reads every tube of the tables, and the codes of everybody on a list, at every
-// carrier, after all is quiet.
+// Final runs after the quiet period. At every carrier, it reads every tube of the tables and the code of every listed
+// person.
 func (p *Probes) Final(ctx context.Context) error {
 	p.Close()
 	p.ctx, p.stop = context.WithCancel(ctx)
@@ -287,7 +285,7 @@ func (p *Probes) Final(ctx context.Context) error {
 				if ctx.Err() != nil || p.h.Now() > until {
 					return fmt.Errorf("tube %s could not be read at %s after the quiet period", tube, carrier)
 				}
-				c.rest(pace) // a refusal comes at once, and each try is remembered
+				c.rest(pace) // refusals return at once, and each attempt is recorded
 			}
 		}
 	}

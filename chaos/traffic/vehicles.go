@@ -14,7 +14,7 @@ import (
 	"qianma/internal/domain/synthetic"
 )
 
-const vehiclesMax = 100 // which one page holds
+const vehiclesMax = 100 // as many as fit on one page
 
 var showVehicles = displayapi.VehiclesOfOffice(displayapi.VehiclesOfOfficeParams{Division: synthetic.County})
 

@@ -25,7 +25,7 @@ const (
 	firstGuest = 1_000_000 // the case; the others follow
 )
 
-// Visitors scan the posters of two venues at both carriers. A future case is at the first.
+// Visitors scan the posters of two venues at both carriers. One visitor of the first venue later tests positive.
 type Visitors struct {
 	p       *Probes
 	keys    *access.Keys
@@ -51,7 +51,7 @@ func try(ctx context.Context, c *client.Client, r request) error {
 	return err
 }
 
-// Visit has so many posters scanned a second, until the probes stop. Each phone gets its own pass from the secrets.
+// Visit has rate posters scanned a second until the probes stop. Each phone's access token is issued from secrets.
 func (p *Probes) Visit(ctx context.Context, secrets string, rate int) (*Visitors, error) {
 	if !p.topo.Runs(catalog.Places) {
 		return nil, errors.New("the drill needs a province of qianma up --with places")
@@ -79,7 +79,7 @@ func (p *Probes) Visit(ctx context.Context, secrets string, rate int) (*Visitors
 	return v, nil
 }
 
-// arrive starts phones by the clock, so a slow cluster is offered no less.
+// arrive starts phones on a fixed schedule, so that a slow cluster does not reduce the offered load.
 func (v *Visitors) arrive(apart time.Duration) {
 	for n, began := 1, time.Now(); ; n++ {
 		select {
@@ -108,7 +108,7 @@ func (v *Visitors) scan(carrier, who string, venue, times int) (taken bool) {
 	return taken
 }
 
-// Search returns who was near the case, and whom a search finds once all is quiet. Nobody's list is approved.
+// Search returns the visitors of the case's venue, and the people whom a contact search finds. It approves no list.
 func (v *Visitors) Search(ctx context.Context) (met map[string]bool, found []string, err error) {
 	if v == nil {
 		return nil, nil, nil
@@ -158,7 +158,7 @@ func (v *Visitors) search(ctx context.Context) (found []string, err error) {
 	return found, v.addStranger(ctx, officer, got.List, got.Rows[0])
 }
 
-// addStranger fails unless the search's list takes its own row, and not the same for somebody else.
+// addStranger checks that the search's list accepts its own row, and rejects the same row for another person.
 func (v *Visitors) addStranger(ctx context.Context, officer *client.Client, list displayapi.ListOpening, row displayapi.ListRow) error {
 	opened, err := officer.Do(ctx, displayapi.OpenList(list).Request())
 	if err != nil {

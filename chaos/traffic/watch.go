@@ -11,7 +11,7 @@ import (
 	"qianma/internal/metrictext"
 )
 
-// Change is something that was seen of the system.
+// Change is an observed change of a process's state, a leader or a gauge.
 type Change struct {
 	At   time.Duration `json:"at"` // on the history's clock
 	What string        `json:"what"`
@@ -87,7 +87,7 @@ func (o *Watch) see(what, now string) {
 	}
 }
 
-// Ready counts the processes of a carrier, and those that were ready at the last look.
+// Ready counts a carrier's processes that were ready at the last poll, and all its processes.
 func (o *Watch) Ready(carrier string) (ready, all int) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -100,9 +100,8 @@ func (o *Watch) Ready(carrier string) (ready, all int) {
 	return ready, all
 }
 
-// Gauge also notes when a gauge of a process leaves zero, and when it is back:
-// that is how the system tells of what no client feels. It must not be called
-// after Close.
+// Gauge also records when a gauge of a process becomes non-zero, and when it returns to zero. Gauges are how the system
+// reports faults that clients do not notice. Gauge must not be called after Close.
 func (o *Watch) Gauge(process, name string) {
 	what := name + " of " + process
 	o.see(what, atZero)
@@ -124,8 +123,7 @@ func reading(raw []byte, name string) string {
 	return offZero
 }
 
-// Close stops watching, waits, and returns what was seen. It is safe to call
-// twice.
+// Close stops watching, waits, and returns the observed changes. It is safe to call twice.
 func (o *Watch) Close() []Change {
 	o.stop()
 	o.wg.Wait()
@@ -134,14 +132,13 @@ func (o *Watch) Close() []Change {
 	return o.changes
 }
 
-// Usage is what a process holds.
+// Usage is a process's resource usage.
 type Usage struct {
 	Goroutines float64 `json:"goroutines"`
 	RSS        float64 `json:"rss"`
 }
 
-// Usages asks every process what it holds. One that does not answer is left
-// out.
+// Usages returns the resource usage of every process that answers.
 func Usages(ctx context.Context, w *admin.World) map[string]Usage {
 	out := map[string]Usage{}
 	for _, p := range w.Topology.Processes {

@@ -27,7 +27,7 @@ type displayWrite = displayapi.Operation[displayapi.Written]
 // replicationWait is how long a write waits for the other carrier.
 const replicationWait = 5 * time.Second
 
-// Who decides, and why. The local names are those of the access tokens in a data directory.
+// The officers and the reason in the probes' decisions. The local names belong to a data directory's access tokens.
 const (
 	localOfficer  = "local-officer"
 	localApprover = "local-approver"
@@ -35,18 +35,17 @@ const (
 	drillReason   = "a drill"
 )
 
-// errTry is a try that did not succeed; sure when nothing can have been done.
+// errTry is a failed attempt. sure is true if the attempt certainly had no effect.
 type errTry struct {
 	code string
 	sure bool
-	last bool // trying again is no use
+	last bool // retrying is pointless
 }
 
 func (e *errTry) Error() string { return e.code }
 
-// do makes an operation: it tries node after node with the same key until one
-// answers, and remembers the whole as one operation, from the first byte to
-// the answer. read, when given, reads the answer.
+// do performs an operation. It tries random nodes with the same idempotency key until a node answers, and records all
+// attempts as one operation. read, if not nil, parses the response.
 func (c *probe) do(op *model.Op, r request, read func([]byte) error) {
 	ctx, cancel := context.WithTimeout(c.ctx, patience)
 	defer cancel()
@@ -85,7 +84,7 @@ func (c *probe) take(op *model.Op, raw []byte, read func([]byte) error) error {
 	return nil
 }
 
-// settle notes the end of one try; true when the operation is over.
+// settle records the outcome of one attempt, and reports whether the operation is over.
 func (c *probe) settle(op *model.Op, err error) bool {
 	if err == nil {
 		op.Outcome, op.Code = model.OK, ""
@@ -97,14 +96,14 @@ func (c *probe) settle(op *model.Op, err error) bool {
 	}
 	op.Code = e.code
 	if !e.sure {
-		op.Outcome = model.Unknown // whatever later tries say: this one may have been done
+		op.Outcome = model.Unknown // even if later attempts are refused, this attempt may have taken effect
 	}
 	return e.last
 }
 
 var codePath = displayapi.ShowCode(displayapi.ShowCodeParams{}).Request().Path
 
-// ask makes one request of one node.
+// ask sends one request to one node.
 func (p *Probes) ask(ctx context.Context, node topology.Process, r request, key string) ([]byte, error) {
 	caller := p.http
 	keyed := r.Request()
@@ -129,7 +128,7 @@ func (p *Probes) ask(ctx context.Context, node topology.Process, r request, key 
 	return res.Body, nil
 }
 
-// failedTry says what an error means for the history.
+// failedTry classifies an error: whether the request may have taken effect, and whether to retry.
 func failedTry(e *client.Error) *errTry {
 	switch {
 	case e.Status == 0:
@@ -142,7 +141,7 @@ func failedTry(e *client.Error) *errTry {
 	case e.Status >= 500:
 		return &errTry{code: e.Code}
 	case e.Status == http.StatusNotFound:
-		return &errTry{code: e.Code, sure: true} // it may be on its way
+		return &errTry{code: e.Code, sure: true} // the record may not have been replicated yet
 	}
 	return &errTry{code: e.Code, sure: true, last: true}
 }
@@ -214,7 +213,7 @@ func (c *probe) members(op *model.Op, raw []byte) error {
 	return nil
 }
 
-// view reads a code.
+// view parses a health code, and also returns its seen value for the next request.
 func view(raw []byte) (*model.View, string, error) {
 	var a struct {
 		Colour  string `json:"colour"`

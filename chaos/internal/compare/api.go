@@ -17,7 +17,7 @@ type API struct {
 	Operations []Operation
 }
 
-// processRoutes are those that every process has, about itself and its callers. They are not compared.
+// processRoutes matches the routes that every process has, about itself and its callers. They are not compared.
 var processRoutes = regexp.MustCompile(`^/v1/(access|audit|doors|marks|mishaps|monitor|status)\b`)
 
 // Operation is a route as its OpenAPI file describes it.

@@ -26,8 +26,8 @@ func examplesOf(media *openapi3.MediaType) (all []any) {
 	return all
 }
 
-// adapt moves an example into this province: its times to the present, and its ids to things that exist.
-// Each other value is replaced by a known value with the probability vary.
+// adapt fits an example to this province: it shifts times to the present, and replaces ids with existing ids. Each other
+// value is replaced by a known value with the probability vary.
 func (v *values) adapt(name string, example any, vary float64) any {
 	switch example := example.(type) {
 	case []any:
@@ -57,7 +57,7 @@ func (v *values) adapt(name string, example any, vary float64) any {
 	return example
 }
 
-// recent returns a known text of a field, or the fallback. The newest is the likeliest, because older things have often ended.
+// recent returns a known text of a field, or the fallback. It prefers the newest text, because older objects have often ended.
 func (v *values) recent(name string, fallback any) any {
 	known := slices.DeleteFunc(slices.Concat(v.known[aliases[name]], v.known[name]), func(value any) bool {
 		_, isText := value.(string)

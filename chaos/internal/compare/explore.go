@@ -24,11 +24,12 @@ type Explorer struct {
 
 	recorder *Recorder
 	values   values
-	learned  int // events of the recorder
+	learned  int // number of the recorder's events already learned from
 	sent     int
 }
 
-// NewExplorer returns an explorer that knows what the recorder has seen, and prefers the fields of a JSON text.
+// NewExplorer returns an explorer that reuses values from the recorder's events, and prefers those of the JSON text
+// vocabulary.
 func NewExplorer(r *Recorder, seed uint64, vocabulary string) *Explorer {
 	e := &Explorer{recorder: r, values: values{Rand: rand.New(rand.NewPCG(seed, 0)), now: r.Now, known: map[string][]any{}, seen: map[string]bool{}}}
 	e.values.learn(vocabulary)
@@ -43,7 +44,7 @@ func (a Answer) Accepted() bool {
 	return a.Status < http.StatusBadRequest && counts.Rejected == 0
 }
 
-// Caller has one role in the whole province.
+// Caller returns a caller that has one role in the whole province.
 func Caller(role string) access.Caller {
 	roles, _ := access.ParseRoles([]string{role})
 	return access.Caller{Principal: "explorer-" + role, Roles: roles, Division: history.Division}
@@ -85,7 +86,7 @@ func (e *Explorer) send(by access.Caller, request Request, body any) (answer Ans
 	return answer
 }
 
-// Try makes up a request for an operation and sends it. A refusal is an answer like any other.
+// Try generates a request for an operation and sends it. A refusal counts as an answer.
 func (e *Explorer) Try(o Operation) Answer { return e.try(o, false) }
 
 // TryExample is Try with the body of one of the operation's examples.
@@ -119,7 +120,7 @@ func (e *Explorer) try(o Operation, fromExample bool) Answer {
 	return e.Send(e.callerOf(o, fmt.Sprint(path, body)), o.Subsystem, o.Method, path, body)
 }
 
-// callerOf has one of the roles that may call the operation. A citizen is whom the request names.
+// callerOf returns a caller with a role that may call the operation. A citizen is the person whom the request names.
 func (e *Explorer) callerOf(o Operation, request string) access.Caller {
 	roles, _ := o.spec.Extensions["x-roles"].([]any)
 	role := fmt.Sprint(pick(e.values.Rand, roles))

@@ -1,8 +1,8 @@
-// Package compare holds one build's answers against another's.
+// Package compare compares the HTTP responses of two builds.
 //
-// A Recorder notes what the older build is asked and what it answers. An Explorer makes up
-// requests for every route of that build's OpenAPI files. Replay sends the same requests to the
-// newer build, and a Report collects the differences. No model is asked which answer is right.
+// A Recorder records the requests to the older build and its responses. An Explorer generates requests for every route
+// of that build's OpenAPI files. Replay sends the same requests to the newer build, and a Report collects the
+// differences. No model decides which response is right.
 //
 // The script chaos/compare copies this package into the older tree, so it may use only names
 // that release 0.4 has.
@@ -95,7 +95,7 @@ func (e Event) apply(p history.Province) (answer Answer, err error) {
 	return answer, err
 }
 
-// Replay repeats recorded events on a province, and tells the report each pair of answers.
+// Replay repeats recorded events on a province, and adds each pair of answers to the report.
 func Replay(p history.Province, events []Event, report *Report) error {
 	for i, e := range events {
 		answer, err := e.apply(p)
@@ -137,7 +137,7 @@ func (r *Recorder) Serve(carrier int, subsystem string, req *http.Request) (*htt
 	return &http.Response{StatusCode: answer.Status, Header: header, Body: io.NopCloser(strings.NewReader(answer.Body))}, err
 }
 
-// Until records what a history reads, and drops the model's verdict on it.
+// Until calls holds once, so that its reads are recorded, and ignores the model's verdict.
 func (r *Recorder) Until(holds func() error) error {
 	_ = holds()
 	return nil

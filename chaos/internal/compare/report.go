@@ -18,7 +18,7 @@ import (
 type Report struct {
 	suite    Suite
 	volatile []string
-	ageSteps map[string]int64 // by how route and field end
+	ageSteps map[string]int64 // by suffix of route and field
 
 	answers     int
 	accepted    map[string]bool // by route: the older build accepted a request
@@ -43,8 +43,8 @@ func (d difference) String() string {
 	return fmt.Sprintf("answer %d, to %s %.300s\n\t%s", d.answer, d.request.URL, d.request.Body, d.values())
 }
 
-// NewReport returns an empty report. Volatile names the fields that are not compared, by how route
-// and field end: ".as_of", "/v1/trips body.at".
+// NewReport returns an empty report. volatile lists the fields that are not compared, as suffixes of route and field:
+// ".as_of", "/v1/trips body.at".
 func NewReport(suite Suite, volatile ...string) *Report {
 	return &Report{suite: suite, volatile: volatile, ageSteps: map[string]int64{}, accepted: map[string]bool{}, olderFields: map[string]bool{}}
 }
@@ -69,7 +69,7 @@ func (r *Report) Add(request Request, was, is Answer) {
 	route := request.Route
 	r.accepted[route] = r.accepted[route] || was.Accepted()
 	older := was.decoded()
-	if r.suite == Requests { // which fields Data meets differs from run to run
+	if r.suite == Requests { // the fields that Data sees differ from run to run
 		walk(route+" body", older, func(field string, _ object, _ string) { r.olderFields[field] = true })
 	}
 	if was == is {
@@ -126,8 +126,8 @@ func (r *Report) dropVolatile(field string, parent object, name string) {
 // idOrTime matches what differs between two runs of Data: ids, pseudonyms, timestamps, and times in sentences.
 var idOrTime = regexp.MustCompile(`\b([a-z]_)?[a-z0-9]{26,}\b|(\d{4}-)?\d\d-\d\d[T ]\d\d:[\d:.]+Z?|\d{4}-\d\d-\d\d`)
 
-// lastingValues is values without what differs between two runs of Data. Each run reads other people, so a name
-// that is now masked, or a telephone that is now omitted, stands for all of its field.
+// lastingValues is like values, but omits the parts that differ between two runs of Data. Each run reads different
+// people, so one newly masked name, or one newly omitted phone number, stands for all values of its field.
 func (d difference) lastingValues() string {
 	was, _ := d.was.(string)
 	_, first := utf8.DecodeRuneInString(was)
@@ -183,8 +183,8 @@ func (r *Report) correctionOf(differences []difference) correction {
 	return c
 }
 
-// Accept returns the corrections under which the report has no unlisted difference. Reasons are kept.
-// So are all corrections of Data, because one run reads only a sample.
+// Accept returns the corrections under which the report has no unlisted difference. It keeps the reasons. It also keeps
+// all corrections of Data, because one run reads only a sample.
 func (r *Report) Accept(listed Corrections) Corrections {
 	accepted := slices.DeleteFunc(slices.Clone(listed), func(c correction) bool { return r.suite == Requests && c.suite == Requests })
 	for _, g := range r.groups() {
@@ -232,7 +232,7 @@ func (r *Report) onlyRefused() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.accepted)), func(route string) bool { return r.accepted[route] })
 }
 
-// CheckFloor returns an error unless real answers were compared for at least so many routes.
+// CheckFloor returns an error unless accepted requests were compared for at least the given number of routes.
 func (r *Report) CheckFloor(routes int) error {
 	if answered := len(r.accepted) - len(r.onlyRefused()); answered < routes {
 		return fmt.Errorf("real answers were compared for %d routes, and the floor is %d; give the others an example that the older build accepts", answered, routes)

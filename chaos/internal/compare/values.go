@@ -15,8 +15,8 @@ import (
 
 type object = map[string]any
 
-// values makes up what a schema allows. It prefers what accepted requests and their answers have
-// had in a field of the same name, so that requests are about people and things that exist.
+// values generates values that a schema allows. It prefers values that a field of the same name had in accepted requests
+// and their answers, so that requests refer to people and objects that exist.
 type values struct {
 	*rand.Rand
 	now   func() time.Time
@@ -57,7 +57,7 @@ func (v *values) note(name string, value any) {
 	}
 }
 
-// aliases name the field whose values another field takes.
+// aliases maps a field to another field whose known values it also uses.
 var aliases = map[string]string{"source": "division", "territory": "division", "place": "division", "guardian": "person", "ward": "person", "restriction": "id", "fact": "id"}
 
 func (v *values) value(name string, schema *openapi3.Schema) any {
@@ -97,7 +97,7 @@ func (v *values) value(name string, schema *openapi3.Schema) any {
 	return fmt.Sprint("sample-", v.IntN(3))
 }
 
-// moment is in the future for the end of something, and else in the past.
+// moment returns a future time for the field "until", and a past time for any other field.
 func (v *values) moment(name string) time.Time {
 	if name == "until" {
 		return v.now().Add(time.Duration(1+v.IntN(3)) * 24 * time.Hour)
@@ -115,11 +115,11 @@ func (v *values) object(schema *openapi3.Schema) object {
 		}
 	}
 	if fields["document"] != nil {
-		delete(fields, "person") // a request names somebody in one way
+		delete(fields, "person") // a request identifies a person in only one way
 	}
 	for _, name := range []string{"operator", "approver"} {
 		if !slices.Contains(schema.Required, name) {
-			delete(fields, name) // the pass says who acts
+			delete(fields, name) // the access token identifies the caller
 		}
 	}
 	return fields

@@ -8,14 +8,14 @@ import (
 	"qianma/cluster/access"
 )
 
-// Audited is a Province that tells what it enters in its audit log.
+// Audited is a Province that exposes its audit log.
 type Audited interface {
-	// Entries are those that were made since the last call.
+	// Entries returns the entries made since the last call.
 	Entries() []access.Note
 }
 
-// compareAudit checks that whoever's code a member of staff has changed finds that act under one of
-// their documents. Rule sets name nobody, and swabs and negatives are their own record.
+// compareAudit checks that when staff change a person's code, the audit log has that action under one of the person's
+// documents. Rule sets name no person, and swabs and negative results are their own record.
 func (c *client) compareAudit(before, after map[oracle.Person]standing) error {
 	log, audited := c.province.(Audited)
 	if !audited {

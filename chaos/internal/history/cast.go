@@ -7,7 +7,7 @@ import (
 	"qianma/chaos/internal/oracle"
 )
 
-// Division is the province's own.
+// Division is the province's division code.
 const Division = string(oracle.Province)
 
 // Two counties, a township of the first, and their city.
@@ -20,7 +20,7 @@ const (
 
 var offices = []oracle.Office{yunyan, nanming, township, city}
 
-// officeOf reads a division's code. A township's has 9 digits or 12.
+// officeOf parses a division's code. A township's code has 9 or 12 digits.
 func officeOf(code string) oracle.Office {
 	if len(code) == 9 {
 		code += "000"
@@ -28,15 +28,15 @@ func officeOf(code string) oracle.Office {
 	return oracle.Office(code)
 }
 
-// homes are the people, and where they live. Those with a 2 have a second document.
+// homes maps each document to its home county. A name that ends in 2 is a person's second document.
 var homes = map[oracle.Person]oracle.Office{"an": yunyan, "an2": yunyan, "bo": yunyan, "cai": nanming, "cai2": nanming, "du": nanming}
 
 var people = slices.Sorted(maps.Keys(homes))
 
-// nobody does what happens by itself.
+// nobody is the actor of steps that no user performs, such as the passing of time.
 const nobody = "-"
 
-// hands are all who act, by name.
+// hands holds all callers, by name.
 var hands = func() map[string]oracle.Hand {
 	all := map[string]oracle.Hand{}
 	add := func(name string, office oracle.Office, unit string, roles ...string) {

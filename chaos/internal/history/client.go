@@ -19,42 +19,40 @@ import (
 // object is a JSON object.
 type object = map[string]any
 
-// Two hands that are no part of a history: a phone with everybody's code, and an officer of the
-// province who looks up ids.
+// Two callers that appear in no history: a phone that may read every code, and a provincial officer who looks up ids.
 var (
 	phone = oracle.Hand{Name: "phone", Roles: []string{"citizen"}}
 	clerk = oracle.Hand{Name: "clerk", Roles: []string{"officer"}, Office: oracle.Province}
 )
 
-// client sends the steps of one history, and remembers what the province calls the things that
-// they made.
+// client sends the steps of one history, and remembers the province's ids for the objects that they create.
 type client struct {
 	province Province
 	model    *oracle.Model
 	cast     uint64
 	step     Step
-	answered oracle.Answer              // by the province, to that step
-	before   map[oracle.Person]standing // the step
+	answered oracle.Answer              // the province's answer to step
+	before   map[oracle.Person]standing // the people's state before step
 	requests int
-	key      string // of the last write, and of the next if repeat is set
+	key      string // idempotency key of the last write; reused if repeat is set
 	repeat   bool
-	err      error // the first request that got no answer of the API's; none is sent after it
+	err      error // the first unexpected failure; no request is sent after it
 
 	passes     map[string]pass
 	pseudonyms map[oracle.Person]string
 	proposals  map[int]proposal
 	lists      map[int]string
-	sent       map[int]request      // by the steps that restrict
-	leads      map[int]string       // their tasks
-	matches    map[int]oracle.Order // of the lists whose leads steps have matched
+	sent       map[int]request      // the request of each step that restricts
+	leads      map[int]string       // the task of each lead
+	matches    map[int]oracle.Order // by matching step: the order of the lead's list
 	swabs      map[int]swabbing
 	reports    map[int]object
 	rules      rules
-	shown      [2]map[oracle.Person]oracle.Code // by each carrier, at the last step
-	unlisted   [2]bool                          // a code has changed since the worklists of the carrier agreed
+	shown      [2]map[oracle.Person]oracle.Code // each carrier's codes at the last step
+	unlisted   [2]bool                          // a code has changed since the carrier's worklists last matched
 }
 
-// request is one that can be repeated.
+// request is a write that can be sent again.
 type request struct {
 	key  string
 	body object
@@ -67,7 +65,7 @@ type pass struct {
 
 type proposal struct{ subsystem, id string }
 
-// newClient has everybody apply for a code, and the built-in rules be in force.
+// newClient returns a client after every person has applied for a code and the built-in rules are in force.
 func newClient(p Province, cast uint64, m *oracle.Model) (*client, error) {
 	c := &client{
 		province: p, model: m, cast: cast, passes: map[string]pass{}, pseudonyms: map[oracle.Person]string{},
@@ -92,13 +90,13 @@ func (c *client) application(p oracle.Person, home oracle.Office) object {
 	return object{"document": c.document(p), "name": string(p), "division": home}
 }
 
-// name makes a history's name for something differ from those of other histories.
+// name returns an identifier that is unique to this history.
 func (c *client) name(what any) string { return fmt.Sprintf("M%d-%v", c.cast, what) }
 
-// who is the pseudonym of the person in an argument.
+// who returns the pseudonym of the person that an argument names.
 func (c *client) who(person string) string { return c.pseudonyms[oracle.Person(person)] }
 
-// evidence names the step, so that what it imposed is found again.
+// evidence returns a text that names the step, so that the step's restriction can be found later.
 func (c *client) evidence() string { return c.name(c.step.N) }
 
 func (c *client) now() string { return c.province.Now().Format(time.RFC3339Nano) }
@@ -127,7 +125,7 @@ type reply struct {
 	text      []byte
 }
 
-// done is the reply to what is no request.
+// done returns the reply of a step that sends no HTTP request.
 func (c *client) done(err error) reply {
 	c.err = cmp.Or(c.err, err)
 	return reply{status: http.StatusOK}
@@ -139,9 +137,9 @@ func (r reply) answer() oracle.Answer {
 		Code               string
 		Rows               []struct{ Code string }
 	}
-	_ = json.Unmarshal(r.text, &written) // an answer of another shape has none of these
+	_ = json.Unmarshal(r.text, &written) // a response of another shape has none of these fields
 	switch {
-	case written.Conflict > 0, written.Code == "result_conflict": // it is kept beside what it contradicts
+	case written.Conflict > 0, written.Code == "result_conflict": // a conflicting result is stored beside the earlier result
 		return oracle.Done
 	case r.status != http.StatusOK, written.Rejected > 0:
 		return oracle.Refused
@@ -162,7 +160,7 @@ func (r reply) into(c *client, v any) {
 	}
 }
 
-// must is for a request that no rule refuses.
+// must records an error if a request that no rule should refuse was refused.
 func (c *client) must(r reply) reply {
 	if c.err == nil && r.answer() == oracle.Refused {
 		c.err = fmt.Errorf("a request that prepares the step is refused: %s", r.text)
@@ -170,7 +168,7 @@ func (c *client) must(r reply) reply {
 	return r
 }
 
-// display and nucleic post as the step's hand, at its carrier.
+// display and nucleic post as the step's caller, at the step's carrier.
 func (c *client) display(path string, body object) reply {
 	return c.send(hands[c.step.By], catalog.Display, path, body)
 }
@@ -179,7 +177,7 @@ func (c *client) nucleic(path string, body object) reply {
 	return c.send(hands[c.step.By], catalog.Nucleic, path, body)
 }
 
-// lookUp reads from display what the step needs to know.
+// lookUp reads data that the step needs from display, as the clerk.
 func (c *client) lookUp(path string, v any) {
 	c.must(c.send(clerk, catalog.Display, path, nil)).into(c, v)
 }
@@ -191,7 +189,7 @@ func (c *client) send(by oracle.Hand, subsystem, path string, body object) (r re
 	return r
 }
 
-// request posts a body, or gets without one.
+// request sends a POST if body is not nil, and otherwise a GET.
 func (c *client) request(carrier int, by oracle.Hand, subsystem, path string, body object) (reply, error) {
 	method, raw := http.MethodGet, []byte(nil)
 	token, err := c.pass(by)
@@ -223,7 +221,7 @@ func (c *client) request(carrier int, by oracle.Hand, subsystem, path string, bo
 	r := reply{subsystem: subsystem, status: res.StatusCode, location: res.Header.Get("Location")}
 	r.text, err = io.ReadAll(res.Body)
 	r.text = bytes.TrimSpace(r.text)
-	if r.status == http.StatusBadRequest || r.status == http.StatusUnauthorized || r.status >= http.StatusTooManyRequests { // no rule has judged it
+	if r.status == http.StatusBadRequest || r.status == http.StatusUnauthorized || r.status >= http.StatusTooManyRequests { // not a rule's verdict
 		err = fmt.Errorf("%s %s %s: %d %s", method, path, raw, r.status, r.text)
 	}
 	return r, err

@@ -12,9 +12,9 @@ import (
 	"qianma/cluster/catalog"
 )
 
-// compare holds everybody's colour at both carriers against the model. One request for the group
-// says all colours. A phone says also why and until when, and costs as much: it is read for
-// whoever should have changed, for one more person in turn, or for all. Worklists are read where a code has changed.
+// compare checks every person's colour at both carriers against the model. One batch request returns all colours. A
+// single code also has reasons and end times, but costs as much as the batch. So it is read only for people whose code
+// should have changed and for one more person in turn, unless all is true. Worklists are read after a code has changed.
 func (c *client) compare(all bool) error {
 	var differences, late []error
 	for carrier := range Carriers {
@@ -23,7 +23,7 @@ func (c *client) compare(all bool) error {
 		if err != nil {
 			return err
 		}
-		if all || c.step.takes() > 0 && len(c.model.RuleSets()) > 0 { // rules begin as time passes
+		if all || c.step.takes() > 0 && len(c.model.RuleSets()) > 0 { // rule sets take effect as time passes
 			differences = append(differences, c.compareRules(carrier))
 		}
 		changed := all
@@ -55,12 +55,12 @@ func equal(a, b oracle.Code) bool {
 	return a.Level == b.Level && slices.Equal(a.Restrictions, b.Restrictions)
 }
 
-// colour is what all answers say of a person.
+// colour holds the fields that every response about a person's code has.
 type colour struct{ Colour, Level string }
 
 func (c colour) is(code oracle.Code) bool { return c == colour{code.Colour(), code.Level.String()} }
 
-// group are the colours of all people, in their order.
+// group returns the colours of all people, in the order of people.
 func (c *client) group(carrier int) ([]colour, error) {
 	var rows []object
 	for _, p := range people {
@@ -74,8 +74,8 @@ func (c *client) group(carrier int) ([]colour, error) {
 	return said.Codes, nil
 }
 
-// comparePhone reads a code. One carrier is asked at a place in the next county, which changes
-// nothing: every restriction of a history holds in the whole province.
+// comparePhone checks one person's code. The second carrier is asked with a place in the neighbouring county, which must
+// change nothing: every restriction of a history holds in the whole province.
 func (c *client) comparePhone(carrier int, p oracle.Person, want oracle.Code) error {
 	place := ""
 	if carrier == 1 {
@@ -105,7 +105,7 @@ func (c *client) comparePhone(carrier int, p oracle.Person, want oracle.Code) er
 	return nil
 }
 
-// levelOf is Green for no name.
+// levelOf returns the level with the given name, or Green for an empty name.
 func levelOf(name string) oracle.Level {
 	return oracle.Level(max(0, slices.Index(oracle.Levels, name)))
 }

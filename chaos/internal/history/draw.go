@@ -10,8 +10,8 @@ import (
 	"qianma/chaos/internal/oracle"
 )
 
-// themes are verbs that a history has more of. A fault that takes five steps of one kind in a row
-// hardly shows among all kinds. Seeds have them in turn, so that a few seeds have each.
+// themes are groups of verbs that a history draws more often. A bug that needs five related steps in a row would rarely
+// show if all verbs were equally likely. Seeds take the themes in turn, so that a few seeds cover all themes.
 var themes = []string{
 	"cut heal contest restrict release answer upload-again add-rows",
 	"upload upload-again add-rows drop-row approve-list withdraw-list",
@@ -21,12 +21,12 @@ var themes = []string{
 	"upload approve-list lead match approve",
 }
 
-// Draw is the history of a seed. It needs no province: the model says what there is to act on.
+// Draw generates the history of a seed. It needs no province: the model supplies the objects to act on.
 func Draw(seed uint64, steps int) []Step { return draw(seed, steps, false) }
 
 func draw(seed uint64, steps int, years bool) (history []Step) {
 	d := &dice{Rand: rand.New(rand.NewPCG(seed, 0)), m: oracle.New(homes)}
-	// Beside its theme each seed favours some verbs and some people, so that their steps meet often.
+	// Beside its theme, each seed favours some verbs and some people, so that steps often interact.
 	var bag, idle []*verb
 	theme := strings.Fields(themes[seed%uint64(len(themes))])
 	verbs := verbs
@@ -46,7 +46,7 @@ func draw(seed uint64, steps int, years bool) (history []Step) {
 	}
 	d.people = append(slices.Repeat([]oracle.Person{pick(d, people...)}, 3), people...)
 	d.offices = append(slices.Repeat([]oracle.Office{pick(d, offices...)}, 4), offices...)
-	// Verbs without a weight change nothing. They have dice of their own, and so leave a seed's other steps as they are.
+	// Verbs without a weight change nothing. They have their own generator, so a seed's other steps stay the same.
 	aside := &dice{Rand: rand.New(rand.NewPCG(seed, 1)), m: d.m}
 	for now := time.Unix(0, 0); len(history) < steps; now = now.Add(time.Second) {
 		d, bag := d, bag
@@ -66,7 +66,7 @@ func draw(seed uint64, steps int, years bool) (history []Step) {
 	return history
 }
 
-// takes is how much time the step lets pass.
+// takes returns how much time the step lets pass.
 func (s Step) takes() time.Duration {
 	switch s.Verb {
 	case "wait":
@@ -77,7 +77,7 @@ func (s Step) takes() time.Duration {
 	return 0
 }
 
-// dice draw the arguments of steps.
+// dice generates the random arguments of steps.
 type dice struct {
 	*rand.Rand
 	m       *oracle.Model
@@ -85,7 +85,7 @@ type dice struct {
 	offices []oracle.Office
 }
 
-// pick is one of the choices; the zero value where there is none.
+// pick returns a random choice, or the zero value if there are none.
 func pick[T any](d *dice, choices ...T) (zero T) {
 	if len(choices) == 0 {
 		return zero
@@ -104,7 +104,7 @@ func (d *dice) sometimes(n int, a Args, key string, values ...any) {
 
 func (d *dice) person() string { return string(pick(d, d.people...)) }
 
-// several are up to n different people.
+// several returns up to n different people, separated by commas.
 func (d *dice) several(n int) string {
 	var some []string
 	for range 1 + d.IntN(n) {
@@ -114,7 +114,7 @@ func (d *dice) several(n int) string {
 	return strings.Join(slices.Compact(some), ",")
 }
 
-// hand mostly has the role in the office. Else it has the role somewhere, or is anybody.
+// hand returns a caller, usually with the role in the offices, but sometimes with the role anywhere, or any caller.
 func (d *dice) hand(role string, in ...oracle.Office) string {
 	switch d.IntN(16) {
 	case 0:
@@ -125,7 +125,7 @@ func (d *dice) hand(role string, in ...oracle.Office) string {
 	return pick(d, slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !hands[name].Is(role, in...) })...)
 }
 
-// mostly is the right hand, and at times any with the role.
+// mostly usually returns the caller right, and sometimes any caller with the role.
 func (d *dice) mostly(right, role string) string {
 	if d.oneIn(5) {
 		return d.hand(role)
@@ -133,8 +133,8 @@ func (d *dice) mostly(right, role string) string {
 	return right
 }
 
-// matter picks what a step is about, and names it under a key: mostly one of the newest that are
-// current. It reports whether there is any.
+// matter picks the object of a step and stores its number under key. It prefers objects that are recent and current. It
+// reports whether there is any object.
 func (d *dice) matter(a Args, key string, all []oracle.Matter) (oracle.Matter, bool) {
 	if !d.oneIn(20) {
 		all = slices.DeleteFunc(all, func(x oracle.Matter) bool { return !x.Current })
@@ -147,7 +147,7 @@ func (d *dice) matter(a Args, key string, all []oracle.Matter) (oracle.Matter, b
 	return x, x.N != 0
 }
 
-// about is the draw of a verb that acts on one of some matters.
+// about returns the draw function of a verb that acts on one of the objects that all returns.
 func about(key string, all func(*oracle.Model) []oracle.Matter, draw func(*dice, Args, oracle.Matter) string) func(*dice, Args) string {
 	return func(d *dice, a Args) string {
 		if x, ok := d.matter(a, key, all(d.m)); ok {

@@ -8,7 +8,7 @@ import (
 	"qianma/chaos/internal/oracle"
 )
 
-// pairing is a verb about two documents.
+// pairing returns a verb that links or unlinks two documents.
 func pairing(name, route string, weight int, draw func(*dice) [2]oracle.Person) verb {
 	return verb{
 		name: name, weight: weight, needs: "person other",
@@ -26,13 +26,13 @@ func pairing(name, route string, weight int, draw func(*dice) [2]oracle.Person) 
 	}
 }
 
-// theirOwn draws a person, who mostly acts for themselves.
+// theirOwn draws a person and returns the caller, who is usually that person.
 func theirOwn(d *dice, a Args) string {
 	a["person"] = d.person()
 	return d.mostly(a["person"], "citizen")
 }
 
-// appeal is the id of the one that a step has made to an office.
+// appeal returns the id of the appeal that a step filed with an office.
 func (c *client) appeal(a Args) string {
 	var held struct {
 		Appeals []struct{ Appeal, Person, Division, Reference string }

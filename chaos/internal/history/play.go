@@ -15,12 +15,12 @@ import (
 type Province interface {
 	// Serve answers a request to nucleic or display.
 	Serve(carrier int, subsystem string, r *http.Request) (*http.Response, error)
-	// Pass issues a pass.
+	// Pass issues an access token.
 	Pass(access.Caller) (string, error)
 	Now() time.Time
-	// Settle returns when every fact is wherever it can get.
+	// Settle returns when every fact has reached every replica that it can reach.
 	Settle() error
-	// Until returns nil when holds does, and its error when there is no hope of that.
+	// Until calls holds until it returns nil. It returns the error of holds when retrying cannot help.
 	Until(holds func() error) error
 
 	Advance(time.Duration) error
@@ -28,14 +28,14 @@ type Province interface {
 	Restart(carrier int) error
 }
 
-// Failure is a history that ends where the product and the model differ.
+// Failure is a history that ends at the step where the product and the model differ.
 type Failure struct {
 	Steps   []Step
-	Answers []oracle.Answer // of the model, to each step
+	Answers []oracle.Answer // the model's answer to each step
 	Err     error
 }
 
-// Error is a story that Parse reads.
+// Error returns the history as text that Parse can read.
 func (f *Failure) Error() string {
 	var story strings.Builder
 	for i, s := range f.Steps {
@@ -44,13 +44,13 @@ func (f *Failure) Error() string {
 	return story.String() + "# " + strings.ReplaceAll(f.Err.Error(), "\n", "\n# ")
 }
 
-// Play plays a history, and returns nil if the province agrees with the model throughout.
-// Histories with different casts have different people, and can follow each other in a province.
+// Play plays a history, and returns nil if the province agrees with the model throughout. cast selects a distinct set of
+// people, so histories with different casts can run in one province, one after another.
 func Play(p Province, cast uint64, history []Step) *Failure {
 	return play(p, cast, history, false, nil)
 }
 
-// PlayWhole is Play for a story that is kept as a test: it fails at a step that the model leaves out.
+// PlayWhole is Play for a history that is kept as a test: it fails at a step that the model leaves unspecified.
 func PlayWhole(p Province, cast uint64, story []Step) *Failure {
 	return play(p, cast, story, true, nil)
 }
@@ -88,7 +88,7 @@ func play(p Province, cast uint64, history []Step, whole bool, afterStep func(*c
 
 func (c *client) play(v *verb, s Step, want oracle.Answer, before map[oracle.Person]standing) error {
 	c.step, c.before = s, before
-	c.model.At(s.N, c.model.Now(), s.Carrier) // rows are read anew
+	c.model.At(s.N, c.model.Now(), s.Carrier) // re-evaluates the rows
 	after, approves := standings(c.model), want == oracle.Done && s.approves()
 	var seen []seenRow
 	if approves {

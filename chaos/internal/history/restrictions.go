@@ -16,7 +16,7 @@ import (
 
 var reasons = []any{"confirmed", "close_contact", "close_contact", "secondary_contact", "control_zone", "spacetime", "missed_test"}
 
-// order draws what is imposed, and returns who does.
+// order draws the arguments of a restriction, and returns the caller.
 func (d *dice) order(a Args) string {
 	office := pick(d, d.offices...)
 	by := d.hand("officer", office)
@@ -48,7 +48,7 @@ func (a Args) people() (out []oracle.Person) {
 	return out
 }
 
-// reference is a history's reference. One under which rows were handed over begins with their office.
+// reference returns a reference that is unique to the history. A handed-over reference begins with the sending office.
 func (c *client) reference(name string) string {
 	if office, own, handed := strings.Cut(name, "/"); handed {
 		return office[:6] + strings.TrimSuffix(office[6:], "000") + "/" + c.reference(own)
@@ -56,7 +56,7 @@ func (c *client) reference(name string) string {
 	return c.name(name)
 }
 
-// row is an order for a person, as a restriction and a list's row have it.
+// row returns the JSON of an order for a person, as used by both a restriction and a list's row.
 func (c *client) row(p oracle.Person, o oracle.Order) object {
 	row := object{"person": c.pseudonyms[p], "reason": o.Reason, "source": string(o.Source)}
 	if o.Reference != "" {
@@ -69,7 +69,7 @@ func (c *client) row(p oracle.Person, o oracle.Order) object {
 		row["until"] = c.province.Now().Add(time.Duration(o.Hours) * time.Hour)
 	}
 	if o.Anew {
-		row["from"] = c.province.Now().Add(-time.Millisecond) // one that is the moment of the upload counts as left out
+		row["from"] = c.province.Now().Add(-time.Millisecond) // a start equal to the upload time counts as omitted
 	}
 	if o.Contact != 0 {
 		row["last_contact"] = c.model.EndOfDay(o.Contact)
@@ -86,7 +86,7 @@ func (c *client) row(p oracle.Person, o oracle.Order) object {
 	return with(row)
 }
 
-// restriction is the id of what a step has imposed on a person, under any of their documents.
+// restriction returns the id of the restriction that step n imposed on a person, under any of their documents.
 func (c *client) restriction(p oracle.Person, n int) string {
 	var held struct {
 		Restrictions []struct{ ID, State, Source, Reference, Evidence, List string }
@@ -178,7 +178,7 @@ func (c *client) sendRows(n int, people []oracle.Person) reply {
 	return c.display("/v1/lists/rows/batch", object{"rows": rows})
 }
 
-// upload opens the step's list for the file that a step has first sent, and sends its rows.
+// upload opens the current step's list, for the file that the step numbered file first sent, and sends its rows.
 func (c *client) upload(file int, o oracle.Order, people []oracle.Person) reply {
 	opened := c.display("/v1/lists", with(object{"source": string(o.Source), "reference": c.reference(o.Reference), "reason": o.Reason, "upload": c.name(file)}))
 	if opened.answer() == oracle.Refused {
@@ -198,8 +198,7 @@ func (c *client) upload(file int, o oracle.Order, people []oracle.Person) reply 
 	return sent
 }
 
-// match gives a list a lead, which the step's hand claims and finds to be a person.
-// lead sends a lead for the step, and keeps its task.
+// lead sends a lead for the step, and records its task.
 func (c *client) lead(a Args, send func(object) reply) reply {
 	list := c.lists[a.number("list")]
 	sent := send(object{"rows": []object{{"list": list, "phone": fmt.Sprint(13900000000 + c.step.N), "division": a["in"]}}})
@@ -209,7 +208,7 @@ func (c *client) lead(a Args, send func(object) reply) reply {
 	return sent
 }
 
-// openLead waits until the step's carrier lists a lead that fits.
+// openLead waits until the step's carrier lists an open lead that fits accepts, and returns its task.
 func (c *client) openLead(a Args, fits func(task string) bool) (task string) {
 	c.err = cmp.Or(c.err, c.province.Until(func() error {
 		var owed struct {
@@ -226,7 +225,7 @@ func (c *client) openLead(a Args, fits func(task string) bool) (task string) {
 	return task
 }
 
-// match has the step's officer claim a lead and say who it is. Without a lead in the step, one is sent first.
+// match has the step's officer claim a lead and identify its person. If the step names no lead, it sends one first.
 func (c *client) match(a Args) reply {
 	c.matches[c.step.N], _ = c.model.OrderOf(a.number("list"))
 	if a["lead"] == "" {
@@ -247,7 +246,7 @@ var listVerbs = []verb{{
 		d.sometimes(5, a, "territory", "yes")
 		today := d.m.Today()
 		d.sometimes(3, a, "contact", today, today, today-1, today-6)
-		if before := pick(d, d.m.Lists(d.oneIn(4))...); before.N != 0 && !d.oneIn(3) { // its next edition, also while it waits
+		if before := pick(d, d.m.Lists(d.oneIn(4))...); before.N != 0 && !d.oneIn(3) { // a list's next version, even while it is pending
 			order, people := d.m.OrderOf(before.N)
 			a["source"], a["reference"], a["reason"] = string(order.Source), order.Reference, order.Reason
 			if p := string(pick(d, d.m.Documents(pick(d, people...))...)); p != "" && !strings.Contains(a["people"]+",", p+",") {
@@ -297,7 +296,7 @@ var listVerbs = []verb{{
 	name: "add-rows", weight: 4, needs: "list people",
 	draw: about("list", waitingLists, func(d *dice, a Args, l oracle.Matter) string {
 		a["people"] = d.several(2)
-		return pick(d, "chief-yunyan", d.hand("officer", l.Office)) // who could approve it too
+		return pick(d, "chief-yunyan", d.hand("officer", l.Office)) // chief-yunyan could also approve the list
 	}),
 	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
 		return m.Add(by, a.number("list"), a.people())

@@ -14,15 +14,15 @@ import (
 	"qianma/cluster/catalog"
 )
 
-// rules are what a history knows of the province's rule sets.
+// rules holds a history's knowledge of the province's rule sets.
 type rules struct {
 	name    string
 	builtin json.RawMessage
 	first   int // the version in force when the history began
 }
 
-// version is that of the rule set which a step proposed. It leaves room for those that the
-// province publishes when one is taken back.
+// version returns the version of the rule set that a step proposed. It leaves gaps for the versions that the province
+// publishes when a rule set is reverted.
 func (r rules) version(step int) int { return r.first + 100*step }
 
 type published struct {
@@ -39,7 +39,7 @@ func (c *client) ruleSets() []published {
 	return all.RuleSets
 }
 
-// ref names the rule set of a step. One that is in force again has a new version.
+// ref names the rule set of a step. A rule set that is back in force after a revert has a new version.
 func (c *client) ref(step int) string {
 	for _, s := range c.ruleSets() {
 		if s.Active && step == c.model.RulesInForce() {
@@ -49,7 +49,7 @@ func (c *client) ref(step int) string {
 	return fmt.Sprint(c.rules.name, "@", c.rules.version(step))
 }
 
-// resetRules reads the built-in rules, and publishes them anew where others have followed.
+// resetRules reads the built-in rules, and publishes them again if other rule sets have followed them.
 func (c *client) resetRules() {
 	for _, s := range c.ruleSets() {
 		name, number, _ := strings.Cut(s.Ref, "@")
@@ -68,7 +68,7 @@ func (c *client) resetRules() {
 	}
 }
 
-// ruleSet is the request that publishes one.
+// ruleSet returns the body of the request that publishes a rule set.
 func (c *client) ruleSet(step int, s oracle.RuleSet) object {
 	document := object{}
 	reply{text: c.rules.builtin}.into(c, &document)
@@ -91,11 +91,11 @@ func sectionOf(document object, reason string) object {
 	return document
 }
 
-// ruleReasons are those whose rules histories change.
+// ruleReasons lists the reasons whose rules histories change.
 var ruleReasons = []any{"close_contact", "close_contact", "missed_test", "positive", "pool_positive", "symptoms", "contact"}
 
-// compareRules holds the rules in force at a carrier against the model's. Colours would show the
-// wrong ones only while somebody has the reason in which they differ.
+// compareRules checks the rules in force at a carrier against the model's. Colours alone would reveal wrong rules only
+// while a person has a reason in which the rules differ.
 func (c *client) compareRules(carrier int) error {
 	r, err := c.request(carrier, clerk, catalog.Display, "/v1/rule-sets", nil)
 	var all struct {

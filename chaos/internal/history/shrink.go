@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Shrink makes a failing history as short and plain as it can, and returns how that one fails.
-// play plays a history against a new province.
+// Shrink makes a failing history as short and simple as it can, and returns the failure of the result. play plays a
+// history against a new province.
 func Shrink(f *Failure, play func([]Step) *Failure) *Failure {
 	try := func(steps []Step) bool {
 		again := play(steps)
@@ -16,7 +16,7 @@ func Shrink(f *Failure, play func([]Step) *Failure) *Failure {
 		}
 		return again != nil
 	}
-	// Most of a long history is about something else: whole verbs go at one try each.
+	// Most of a long history is irrelevant, so first try to remove all steps of each verb at once.
 	for _, v := range allVerbs {
 		if rest := slices.DeleteFunc(slices.Clone(f.Steps), func(s Step) bool { return s.Verb == v.name }); len(rest) < len(f.Steps) {
 			try(rest)
@@ -39,8 +39,8 @@ func Shrink(f *Failure, play func([]Step) *Failure) *Failure {
 	return f
 }
 
-// plainer are the step at the first carrier, without one of its optional arguments, and with
-// one item less in a list.
+// plainer returns simpler variants of a step: at the first carrier, without one of its optional arguments, or with one
+// item less in a list.
 func plainer(s Step) (out []Step) {
 	with := func(key, value string) {
 		next := s

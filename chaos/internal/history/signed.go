@@ -11,7 +11,7 @@ import (
 	"qianma/cluster/catalog"
 )
 
-// standing is what the model has of a person at one moment.
+// standing is a person's state in the model at one moment.
 type standing struct {
 	oracle.Code
 	at        time.Time
@@ -26,12 +26,12 @@ func standings(m *oracle.Model) map[oracle.Person]standing {
 	return all
 }
 
-// isOf reports whether a pseudonym is that of one of a person's documents, before a step or after it.
+// isOf reports whether a pseudonym belongs to one of a person's documents, before or after a step.
 func (c *client) isOf(pseudonym string, before, after standing) bool {
 	return slices.ContainsFunc(slices.Concat(before.documents, after.documents), func(d oracle.Person) bool { return c.pseudonyms[d] == pseudonym })
 }
 
-// seenRow is a row of a proposal, as its approver is shown it.
+// seenRow is a row of a proposal, as it is shown to the approver.
 type seenRow struct {
 	Kind, Person, Other, List string
 	RuleSet                   string `json:"rule_set"`
@@ -45,7 +45,7 @@ type seenRow struct {
 
 func (s Step) approves() bool { return s.Verb == "approve" || s.Verb == "approve-list" }
 
-// seen reads what a step is about to approve; nil: it does not wait.
+// seen returns the rows of the proposal that a step is about to approve, or nil if the proposal is not pending.
 func (c *client) seen(s Step) []seenRow {
 	p := c.proposals[s.Args.number("proposal")]
 	if s.Verb == "approve-list" {
@@ -64,7 +64,7 @@ func (c *client) seen(s Step) []seenRow {
 	return shown.Facts
 }
 
-// proposalOf finds a list among the proposals that wait.
+// proposalOf finds the pending proposal of a list.
 func (c *client) proposalOf(list string) proposal {
 	var inbox struct {
 		Proposals []struct {
@@ -81,8 +81,8 @@ func (c *client) proposalOf(list string) proposal {
 	return proposal{}
 }
 
-// compareSigned holds what an approver was shown against what the approval did in the model: each
-// row has its person's levels before and after, and nobody changes whom no row names.
+// compareSigned checks the rows shown to an approver against the approval's effect in the model. Each row must state its
+// person's levels before and after, and a person whom no row names must not change.
 func (c *client) compareSigned(rows []seenRow, before, after map[oracle.Person]standing) error {
 	if slices.ContainsFunc(rows, func(r seenRow) bool { return r.RuleSet != "" }) {
 		return nil
@@ -105,8 +105,8 @@ func (c *client) compareSigned(rows []seenRow, before, after map[oracle.Person]s
 	return errors.Join(differences...)
 }
 
-// compareTerms checks that who imposes has seen each restriction that begins, with its end, and who
-// releases has seen each that ends.
+// compareTerms checks that the approver of a restriction was shown each restriction that begins, with its end, and that
+// the approver of a release was shown each restriction that ends.
 func (c *client) compareTerms(rows []seenRow, p oracle.Person, was, is standing) error {
 	var shown []string
 	for _, row := range rows {
@@ -133,7 +133,7 @@ func (c *client) compareTerms(rows []seenRow, p oracle.Person, was, is standing)
 	return nil
 }
 
-// compareProposal checks that a step got an earlier step's proposal exactly if the model says that it repeats it.
+// compareProposal checks that a step got an earlier step's proposal if and only if the model calls the step a repeat.
 func (c *client) compareProposal(step int) error {
 	own := c.model.ProposalOf(step)
 	for n, p := range c.proposals {

@@ -1,9 +1,9 @@
-// Package history draws, plays and shrinks histories of a province. A history is a list of
-// steps: who does what, at which carrier. Each step is given to the model (package oracle) and,
-// over HTTP, to a Province; their answers and everybody's code at both carriers have to agree.
+// Package history generates, plays and shrinks histories for model-based tests of a province. A history is a list of
+// steps, each with a caller, an action and a carrier. Each step goes to the model (package oracle) and, over HTTP, to a
+// Province. Their answers, and every person's code at both carriers, must agree.
 //
-// A seed always gives the same history, and every part of a history is a history too: a step
-// that names what was never made is passed over. It imports no subsystem. See docs/reference/tests.md.
+// A seed always gives the same history. Every subsequence of a history is a history too: a step that refers to a missing
+// object is skipped. The package imports no subsystem. See docs/reference/tests.md.
 package history
 
 import (
@@ -17,17 +17,17 @@ import (
 // Carriers are the names of the two carriers.
 var Carriers = [2]string{"unicom", "mobile"}
 
-// Step is one thing that happens.
+// Step is one action of a history.
 type Step struct {
-	// N names the step and whatever it makes: a proposal, a list, a tube, an appeal.
+	// N identifies the step and the object that it creates: a proposal, a list, a tube or an appeal.
 	N       int
 	Carrier int
-	By      string // one of the cast, or "-"
+	By      string // a key of hands, or "-"
 	Verb    string
 	Args    Args
 }
 
-// Args are the arguments of a step. One that is left out has its usual value.
+// Args are the arguments of a step. An omitted argument has its default value.
 type Args map[string]string
 
 func (a Args) number(key string) int {
@@ -39,7 +39,7 @@ func (a Args) list(key string) []string {
 	return strings.FieldsFunc(a[key], func(r rune) bool { return r == ',' })
 }
 
-// String is the step as a line of a story.
+// String formats the step as a line that Parse can read.
 func (s Step) String() string {
 	line := fmt.Sprintf("%3d %-6s %s %s", s.N, Carriers[s.Carrier], s.By, s.Verb)
 	for _, key := range slices.Sorted(maps.Keys(s.Args)) {
@@ -48,7 +48,7 @@ func (s Step) String() string {
 	return line
 }
 
-// Parse reads a story: a step on each line, comments after #, and expected results after =>.
+// Parse reads a story, which is a history as text: a step on each line, comments after #, and expected results after =>.
 func Parse(story string) (steps []Step, err error) {
 	for line := range strings.Lines(story) {
 		text := stepText(line)

@@ -8,7 +8,7 @@ import (
 	"qianma/chaos/internal/oracle"
 )
 
-// swabbing is what a booth has written on a tube.
+// swabbing is a tube's sampling time and pool size, as its booth registered them.
 type swabbing struct {
 	at   time.Time
 	pool int
@@ -28,7 +28,7 @@ func swabs(with ...oracle.Outcome) func(*oracle.Model) []oracle.Matter {
 
 var withResult = swabs(oracle.Negative, oracle.Invalid, oracle.Inconclusive, oracle.Conflict, oracle.Positive)
 
-// report sends a lab's result. All results of a tube are of one test, right after the swab.
+// report sends a lab's result. All results of a tube have the same test time, right after the swab.
 func (c *client) report(a Args) reply {
 	c.reports[c.step.N] = with(object{
 		"tube": c.name(a["tube"]), "lab": cmp.Or(hands[c.step.By].Unit, "lab-1"), "outcome": a["outcome"], "revision": a.number("revision"),

@@ -6,22 +6,22 @@ import (
 	"qianma/chaos/internal/oracle"
 )
 
-// verb is a kind of step. A capability that changes colours adds one to a table of this package.
+// verb is a kind of step. Each feature that changes colours adds a verb to a table of this package.
 type verb struct {
 	name   string
 	weight int    // how often it is drawn
-	needs  string // the arguments that it cannot do without
-	// draw sets the arguments and returns who acts; "": there is nothing to act on.
+	needs  string // its required arguments
+	// draw sets the arguments and returns the caller, or "" if there is nothing to act on.
 	draw func(d *dice, a Args) string
-	// model tells the model.
+	// model applies the step to the model.
 	model func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer
-	// send tells the province.
+	// send sends the step to the province.
 	send func(c *client, a Args) reply
 }
 
 var verbs = slices.Concat(worldVerbs, proposalVerbs, restrictionVerbs, listVerbs, tubeVerbs, peopleVerbs, ruleVerbs)
 
-// allVerbs also has those that only DrawYears draws.
+// allVerbs also has the verbs that only DrawYears draws.
 var allVerbs = slices.Concat(verbs, yearVerbs)
 
 func verbOf(name string) *verb {
@@ -33,7 +33,7 @@ func verbOf(name string) *verb {
 
 func always(*oracle.Model, oracle.Hand, Args) oracle.Answer { return oracle.Done }
 
-// rarely is the draw of what happens by itself, once in n times.
+// rarely returns the draw function of a step without a caller. The draw succeeds once in n times.
 func rarely(n int) func(*dice, Args) string {
 	return func(d *dice, _ Args) string {
 		if d.oneIn(n) {
@@ -68,10 +68,10 @@ var proposalVerbs = []verb{
 	decision("approve", "approve", 30, (*oracle.Model).Proposals),
 	decision("refuse", "refuse", 1, (*oracle.Model).Proposals),
 	decision("withdraw", "withdraw", 1, (*oracle.Model).Proposals),
-	decision("contest", "withdraw", 12, (*oracle.Model).Divided), // what the other carrier has decided behind a cut
+	decision("contest", "withdraw", 12, (*oracle.Model).Divided), // withdraws a proposal that the other carrier decided in a partition
 }
 
-// decision is a verb that ends one of some proposals.
+// decision returns a verb that approves, refuses or withdraws one of the proposals that of returns.
 func decision(name, how string, weight int, of func(*oracle.Model) []oracle.Matter) verb {
 	fields := map[string]object{"refuse": {"refuse": true, "reason": "not so"}, "withdraw": {"withdraw": true}}[how]
 	return verb{
@@ -79,7 +79,7 @@ func decision(name, how string, weight int, of func(*oracle.Model) []oracle.Matt
 		draw: about("proposal", of, func(d *dice, _ Args, p oracle.Matter) string {
 			switch {
 			case how == "withdraw" && d.oneIn(4):
-				return d.hand("officer") // mostly a colleague, or another county's
+				return d.hand("officer") // usually a colleague, or another county's officer
 			case d.oneIn(12), how == "withdraw" && d.oneIn(2):
 				return p.Maker
 			case p.Office == oracle.Province:
@@ -97,7 +97,7 @@ func decision(name, how string, weight int, of func(*oracle.Model) []oracle.Matt
 	}
 }
 
-// with is one object of several, without the fields that are empty.
+// with merges objects, and omits their empty fields.
 func with(objects ...object) object {
 	all := object{}
 	for _, o := range objects {

@@ -13,10 +13,10 @@ import (
 	"qianma/cluster/catalog"
 )
 
-// ErrCalls is a difference in the tasks of positives, which a background job keeps.
+// ErrCalls reports a difference in the tasks for positive people, which a background job maintains.
 var ErrCalls = errors.New("the tasks of positives differ")
 
-// compareWorklists holds the province's restricted people and its calls of positives against the model's codes.
+// compareWorklists checks the province's restricted people and its tasks to call positives against the model's codes.
 func (c *client) compareWorklists(carrier int) error {
 	restricted, err := c.restricted(carrier)
 	var work struct {
@@ -46,7 +46,7 @@ func (c *client) compareWorklists(carrier int) error {
 	return errors.Join(differences...)
 }
 
-// restricted are the restrictions that offices see, by pseudonym, as oracle.Describe words them.
+// restricted returns the restrictions that offices see, by pseudonym, as oracle.Describe formats them.
 func (c *client) restricted(carrier int) (map[string][]string, error) {
 	var page struct {
 		People []struct {

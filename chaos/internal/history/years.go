@@ -12,17 +12,17 @@ import (
 	"qianma/cluster/catalog"
 )
 
-// Forgetful is a Province that can play the histories of DrawYears.
+// Forgetful is a Province that applies retention, and so can play the histories of DrawYears.
 type Forgetful interface {
-	// Age is Advance with a vote on each day. After Advance by more than two days, deletion pauses.
+	// Age is Advance with a retention vote on each day. After an Advance of over two days, deletion pauses.
 	Age(time.Duration) error
-	// Sweep has some carriers vote and sweep, with their clocks ahead for that long.
+	// Sweep has the given carriers vote and sweep, with their clocks set forward by ahead.
 	Sweep(ahead time.Duration, carriers ...int) error
-	// Held is what the chains and the middle stores have of a pseudonym.
+	// Held returns the facts about a pseudonym that the chains and the middle stores hold.
 	Held(pseudonym string) []Holding
 }
 
-// Holding is the times of the facts of one class in one place.
+// Holding lists the times of the facts of one class in one store.
 type Holding struct {
 	Class, Place string
 	Times        []time.Time
@@ -30,8 +30,8 @@ type Holding struct {
 
 const day = 24 * time.Hour
 
-// DrawYears is Draw for a province that has a retention policy, and runs for a year or more.
-// In the end two people are erased, and what is left of the others expires.
+// DrawYears is Draw for a province that has a retention policy, and runs for a year or more. At the end, two people are
+// erased, and the remaining facts of the others expire.
 func DrawYears(seed uint64, steps int) []Step {
 	history := draw(seed, steps, true)
 	for _, text := range []string{"heal", "leap days=210", "erase person=an", "erase person=du", "wait hours=24", "policy", "leap days=600", "policy"} {
@@ -55,7 +55,7 @@ func (d *dice) stretch(s Step) {
 	}
 }
 
-// answer tells the model of a step, unless that names what the product may have forgotten.
+// answer applies a step to the model. It returns Unspecified if the step refers to data that the product may have deleted.
 func (s Step) answer(m *oracle.Model) oracle.Answer {
 	for key, value := range s.Args {
 		class := map[string]string{"tube": oracle.Tests, "proposal": oracle.Tests, "list": oracle.Measures, "appeal": oracle.Measures}[key]
@@ -72,7 +72,7 @@ func (s Step) answer(m *oracle.Model) oracle.Answer {
 	return verbOf(s.Verb).model(m, hands[s.By], s.Args)
 }
 
-// together has one hand propose, and another approve at once.
+// together has one caller propose, and another approve at once.
 func (c *client) together(maker, approver, path string, body object) reply {
 	r := c.send(hands[maker], catalog.Display, path, body)
 	if r.answer() != oracle.Waits {
@@ -85,13 +85,13 @@ func (c *client) byCity(path string, body object) reply {
 	return c.together("officer-city", "approver-city", path, body)
 }
 
-// publishPolicy confirms the date too, and has both carriers vote and sweep.
+// publishPolicy publishes the retention policy, which also confirms the date, and has both carriers vote and sweep.
 func (c *client) publishPolicy(p Forgetful) error {
 	c.must(c.together("operator-1", "operator-2", "/v1/retention", object{"days": oracle.Periods}))
 	return p.Sweep(0, 0, 1)
 }
 
-// forgetting is the send of a verb that needs a Forgetful.
+// forgetting returns the send function of a verb that needs a Forgetful.
 func forgetting(do func(*client, Forgetful, Args) error) func(*client, Args) reply {
 	return func(c *client, a Args) reply {
 		if p, ok := c.province.(Forgetful); ok {
@@ -101,7 +101,7 @@ func forgetting(do func(*client, Forgetful, Args) error) func(*client, Args) rep
 	}
 }
 
-// someDays is a draw of one of some numbers of days.
+// someDays returns a draw function that picks one of the given numbers of days.
 func someDays(days ...any) func(*dice, Args) string {
 	return func(d *dice, a Args) string {
 		d.sometimes(1, a, "days", days...)
@@ -187,8 +187,8 @@ var yearVerbs = []verb{{
 	},
 }}
 
-// compareHeld checks that nothing young or preserved is lost and, with swept, that nothing expired
-// or erased is left. During a cut neither holds of both carriers.
+// compareHeld checks that no young or preserved fact is lost and, if swept is true, that no expired or erased fact is
+// left. It checks nothing during a partition, when neither need be true at both carriers.
 func (c *client) compareHeld(p Forgetful, swept bool) (differences error) {
 	if c.model.IsCut() {
 		return nil

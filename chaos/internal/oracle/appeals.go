@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// appeal is against what one office has to answer for. Its person is who made it.
+// appeal is a person's appeal against the restrictions, findings or link for which one office is responsible.
 type appeal struct {
 	n           int
 	person      Person
@@ -20,13 +20,13 @@ type appeal struct {
 
 func (m *Model) open(a *appeal) bool { return m.knows(a.made) && !m.answered(a) }
 
-// answered reports whether an appeal has an answer. An acceptance that was contested is none.
+// answered reports whether an appeal has an answer. An acceptance that was contested does not count.
 func (m *Model) answered(a *appeal) bool {
 	return m.knows(a.ended) || slices.ContainsFunc(a.acceptances, m.counts)
 }
 
-// Appeal is against the restriction or the tube of a step, or against the join with a
-// document. If it names nothing, it is against all that restricts the person now.
+// Appeal files an appeal against the restriction or the tube of a step, or against the link to the document joined. If
+// it names neither, it is against everything that restricts the person now.
 func (m *Model) Appeal(by Hand, p Person, step int, joined Person) Answer {
 	all := step == 0 && joined == ""
 	var made []*appeal
@@ -59,7 +59,7 @@ func (m *Model) Appeal(by Hand, p Person, step int, joined Person) Answer {
 	return Done
 }
 
-// Answer is an office's "accepted" or "refused", or the person's "withdrawn".
+// Answer ends an appeal: an office's outcome is "accepted" or "refused", and the appellant's is "withdrawn".
 func (m *Model) Answer(by Hand, n int, p Person, office Office, outcome string) Answer {
 	at := slices.IndexFunc(m.appeals, func(a *appeal) bool { return a.n == n && a.person == p && a.office == office })
 	subject := fmt.Sprint("appeal ", at)
@@ -89,24 +89,24 @@ func (m *Model) mayLiveOutside(p Person, office Office) bool {
 	})
 }
 
-// reaches reports whether a document is the appellant's now.
+// reaches reports whether a document belongs to the appellant now.
 func (m *Model) reaches(a *appeal, document Person) bool {
 	return slices.Contains(m.documents(a.person), document)
 }
 
-// against are the rows of an appeal, without those that a parting has taken away.
+// against returns an appeal's rows, except rows under documents that have since been unlinked.
 func (m *Model) against(a *appeal) []*row {
 	return where(a.rows, func(r *row) bool { return m.reaches(a, r.person) })
 }
 
-// accept proposes the answer and its releases as one step. An appeal follows its rows through
-// their editions, and reaches no other later fact.
+// accept proposes the acceptance and its releases as one step. An appeal covers later versions of its rows, but no other
+// later fact.
 func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
-	horizons, step := map[*row]time.Time{}, m.step // it sees the events of its rows alone
+	horizons, step := map[*row]time.Time{}, m.step // the release covers only the events of the appealed rows
 	for _, r := range m.against(a) {
 		following := where(m.following(r), func(e *row) bool { return m.decided(e) && !m.released(e) })
 		if !slices.ContainsFunc(following, m.restricts) {
-			return Unspecified // it has ended by itself
+			return Unspecified // the restriction has ended by itself
 		}
 		for _, e := range where(m.allEditions(r), m.decided) {
 			if slices.ContainsFunc(following, func(l *row) bool {
@@ -131,7 +131,7 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 		offices = append(offices, m.home(a.join.a), m.home(a.join.b))
 		recheck = m.keepEffect(a.join.a, a.join.b, a.join)
 	}
-	findings := map[*swab][]test{} // what was appealed, by the swabs in its tube, whatever that has come to
+	findings := map[*swab][]test{} // the appealed tests, by the person's current swabs in their tubes
 	for _, t := range a.findings {
 		for _, now := range m.reached(a.person, t) {
 			findings[now.swab] = append(findings[now.swab], t)
@@ -198,7 +198,7 @@ func (m *Model) otherEvent(e, was *row) bool {
 	return e.at.After(was.at) && (anew && slices.Contains(exposures, e.Reason) || other)
 }
 
-// following are the editions of a row that an appeal against it follows.
+// following returns the versions of a row that an appeal against the row covers.
 func (m *Model) following(r *row) []*row {
 	return where(m.allEditions(r), func(e *row) bool {
 		return m.follows(e, r) && (!e.at.Before(r.at) || m.decided(e) && e.Reason == r.Reason && m.follows(r, e)) && !m.resumes(e, r)
@@ -220,7 +220,7 @@ func (m *Model) resumes(e, was *row) bool {
 	})
 }
 
-// overtaken reports whether an acceptance, which releases some rows, would leave an edition that its appeal follows.
+// overtaken reports whether releasing the rows in lifts would leave in force a version that the appeal covers.
 func (m *Model) overtaken(a *appeal, lifts map[*row]time.Time) bool {
 	return slices.ContainsFunc(m.against(a), func(r *row) bool {
 		return slices.ContainsFunc(where(m.following(r), m.runs), func(e *row) bool {
@@ -232,7 +232,7 @@ func (m *Model) overtaken(a *appeal, lifts map[*row]time.Time) bool {
 	})
 }
 
-// Appeals are those that are open.
+// Appeals returns the open appeals.
 func (m *Model) Appeals() (out []Matter) {
 	for _, a := range where(m.appeals, m.open) {
 		out = append(out, Matter{N: a.n, Office: a.office, Person: a.person, Current: true})

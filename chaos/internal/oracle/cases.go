@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// A history has two cases. On one table they are two contacts, or two names of one.
+// A history has two cases. In one table, they are either two separate contacts, or two names for the same contact.
 
-// added begins the name of a contact whose case another one has or had.
+// added is the prefix of a contact's name if another contact has, or had, the same case.
 const added = "added"
 
 func exposed(r *row) bool { return slices.Contains(exposures, r.Reason) }
@@ -16,7 +16,7 @@ func nearby(r *row) bool { return r.Reason == "spacetime" }
 
 func sameKind(a, b *row) bool { return a.Reason == b.Reason || exposed(a) && exposed(b) }
 
-// listedAlike are the rows of its kind that lists have stated on a row's table, the oldest first.
+// listedAlike returns the list rows in r's table that have the same kind of reason as r, oldest first.
 func (m *Model) listedAlike(r *row) []*row {
 	rows := where(m.table(r), func(e *row) bool {
 		return e.list != nil && !e.beside && e.contact != "" && (m.decided(e) || !m.hiddenFrom(r, e) && slices.ContainsFunc(e.releases, func(x release) bool { return m.knows(x.event) })) &&
@@ -26,8 +26,8 @@ func (m *Model) listedAlike(r *row) []*row {
 	return rows
 }
 
-// further reports whether a row is a second contact after some rows of one: it names another case and adds, or
-// its case is new and its day or its kind of exposure too.
+// further reports whether r is a second contact after rows, which belong to one contact. r must name another case, and
+// either be marked as adding, or have a new case and also a new day or kind of exposure.
 func (m *Model) further(r *row, rows []*row) bool {
 	if len(rows) == 0 {
 		return false
@@ -37,7 +37,7 @@ func (m *Model) further(r *row, rows []*row) bool {
 	return r.Case != last.Case && r.Case != "" && last.Case != "" && (r.Adds || !known && (otherDay || nearby(r) != nearby(last)))
 }
 
-// contactOf names the contact of a list's row by the case that it first had.
+// contactOf returns the name of the contact that a list's row is about: the first case that the contact had.
 func (m *Model) contactOf(r *row) string {
 	rows := m.listedAlike(r)
 	same := where(rows, func(e *row) bool { return e.Case == r.Case })
@@ -68,7 +68,7 @@ func (m *Model) twoContacts(r *row) bool {
 	return slices.ContainsFunc(rows, func(e *row) bool { return e.contact != rows[0].contact })
 }
 
-// otherContact reports whether a table has told two rows apart.
+// otherContact reports whether two rows of a table are about different contacts.
 func otherContact(r, was *row) bool {
 	return sameKind(r, was) && r.contact != "" && was.contact != "" && r.contact != was.contact && (r.Case != was.Case || strings.HasPrefix(r.contact, added) || strings.HasPrefix(was.contact, added))
 }
@@ -99,7 +99,7 @@ func (m *Model) joinedAlike(r *row) bool {
 	})
 }
 
-// lastOfEach is the newest row of each contact.
+// lastOfEach returns the newest row of each contact.
 func lastOfEach(rows []*row) []*row {
 	return where(rows, func(e *row) bool {
 		return !slices.ContainsFunc(rows, func(o *row) bool { return o.contact == e.contact && o.at.After(e.at) })
@@ -111,7 +111,8 @@ func (m *Model) mayKeep(r *row) bool {
 	return slices.ContainsFunc(m.allEditions(r), func(e *row) bool { return e.beside && e.list == r.list || e.at.Before(r.at) && m.leavesCase(r, e) })
 }
 
-// caseTwice reports whether a join has left a row's table with one case as two contacts. The manual does not say which a row is.
+// caseTwice reports whether linking documents has left one case as two contacts in a row's table. The manual does not say
+// which of the two a new row continues.
 func (m *Model) caseTwice(r *row) bool {
 	rows := m.listedAlike(r)
 	return slices.ContainsFunc(rows, func(a *row) bool {
@@ -119,12 +120,13 @@ func (m *Model) caseTwice(r *row) bool {
 	})
 }
 
-// listedAgain reports whether a row began at its upload, though it has the exposure, case and day of an earlier one.
+// listedAgain reports whether r began at its upload, although it has the exposure, case and day of the earlier row was.
 func listedAgain(r, was *row) bool {
 	return !r.Anew && r.from.Equal(r.at) && r.at.After(was.at) && r.Reason == was.Reason && exposed(r) && (r.contact == was.contact || r.Case == was.Case) && r.Contact != 0 && r.Contact == was.Contact
 }
 
-// asCorrected is a row with the contact of one that is not in force, if that is the last to name the contact, and has the row's case.
+// asCorrected returns r with the contact of e, a row that is not in force, if e has r's case and is the last row to name that
+// contact. Otherwise it returns r.
 func (m *Model) asCorrected(r, e *row) *row {
 	if r.Case == "" || r.Case != e.Case || slices.ContainsFunc(lastOfEach(m.listedAlike(r)), func(o *row) bool {
 		return o.contact == e.contact && (!o.at.Before(e.at) || o.Case == e.Case && nearby(o) == nearby(e))

@@ -6,22 +6,22 @@ import (
 	"time"
 )
 
-// Code is what a phone shows.
+// Code is the health code that a phone shows.
 type Code struct {
 	Level Level
-	// Restrictions are those that it names, as Describe words them, sorted and each once.
+	// Restrictions lists the code's restrictions as Describe formats them, sorted and without duplicates.
 	Restrictions []string
 }
 
 // Colour is the colour that is shown for the level.
 func (c Code) Colour() string { return []string{"green", "green", "orange", "red", "red"}[c.Level] }
 
-// Describe words a restriction that has some time left.
+// Describe formats a restriction with its remaining time.
 func Describe(level Level, reason string, source Office, left time.Duration) string {
 	return fmt.Sprintf("%s as %s of %s for %.0f h", level, reason, source, left.Hours())
 }
 
-// Code is a person's code now: the worst level of all reasons counts.
+// Code returns a person's current code. Its level is the highest level of all reasons.
 func (m *Model) Code(p Person) (c Code) {
 	for _, r := range m.restrictions(p) {
 		c.Level = max(c.Level, r.Level)
@@ -49,8 +49,8 @@ func (t test) reason() string {
 	return Outcomes[t.outcome]
 }
 
-// colouring are the tests that count against a person now. Nothing but a discharge ends their own
-// positive. A later negative ends an inconclusive test and, if it is single, the others.
+// colouring returns the tests that affect a person's colour now. No negative ends a person's own positive; a discharge
+// does. Any later negative ends an inconclusive test, and a single-person negative also ends the other kinds.
 func (m *Model) colouring(p Person) []test {
 	tests := m.tests(p)
 	return where(tests, func(t test) bool {

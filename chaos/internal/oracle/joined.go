@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// under is a row as if it stood under another document.
+// under returns a row as if it were stored under another document.
 func under(r *row, document Person) *row {
 	if r.person == document {
 		return r
@@ -15,7 +15,7 @@ func under(r *row, document Person) *row {
 	return &moved
 }
 
-// everywhere is a row under each document of its person, its own first.
+// everywhere returns a copy of a row under each of its person's documents, the row's own document first.
 func (m *Model) everywhere(r *row) (all []*row) {
 	for _, document := range m.papers(r.person) {
 		all = append(all, under(r, document))
@@ -23,7 +23,7 @@ func (m *Model) everywhere(r *row) (all []*row) {
 	return all
 }
 
-// allEditions are the rows of a row's reference under all documents of its person.
+// allEditions returns the rows with r's reference, under all of its person's documents.
 func (m *Model) allEditions(r *row) (all []*row) {
 	for _, one := range m.everywhere(r) {
 		all = append(all, m.editions(one)...)
@@ -41,7 +41,7 @@ func (m *Model) last(r *row) (last *row) {
 	return last
 }
 
-// asListed is a row under the document that has the newest edition of its reference.
+// asListed returns r under the document that has the newest version of r's reference.
 func (m *Model) asListed(r *row) *row {
 	best, own := r, m.last(r)
 	for _, one := range m.everywhere(r) {
@@ -52,12 +52,12 @@ func (m *Model) asListed(r *row) *row {
 	return best
 }
 
-// follows reports whether a row is a later list's word on the event of another.
+// follows reports whether e is a later list's row about the same event as r.
 func follows(e, r *row) bool {
 	return e.list != nil && tellsMore(e, r)
 }
 
-// tellsMore is follows, or the same of a lead.
+// tellsMore is like follows, but e may also come from a lead.
 func tellsMore(e, r *row) bool {
 	return (e.lead != nil || e.list != nil && e.list != r.list) && e.at.After(r.at) && sameEvent(e, r)
 }
@@ -66,22 +66,22 @@ func (r *row) saw(joined *row) bool {
 	return !joined.at.After(r.sawJoined) && slices.Contains(r.sawUnder, joined.person)
 }
 
-// superseded reports whether an edition under a joined document has taken a row's place.
+// superseded reports whether a version under a linked document has replaced a row.
 func (m *Model) superseded(r *row) bool {
 	return slices.ContainsFunc(m.allEditions(r), func(e *row) bool {
 		return e.person != r.person && m.decided(e) && (follows(e, r) && !(e.beside && min(e.contact, r.contact) != "" && e.contact != r.contact) || e.saw(r))
 	})
 }
 
-// released reports whether a release has ended a row, or the one under a joined document that it follows.
+// released reports whether a release has ended a row, or the row that it follows under a linked document.
 func (m *Model) released(r *row) bool {
 	return m.releasedHere(r) || m.decided(r) && slices.ContainsFunc(m.allEditions(r), func(e *row) bool {
 		return e.person != r.person && r.Level <= e.Level && (tellsMore(r, e) || e.lead != nil && tellsMore(e, r)) && (m.decided(e) && m.releasedHere(e) || slices.ContainsFunc(e.releases, m.counts))
 	})
 }
 
-// endingWith adds to the rows of a release, with their horizons, those of their events under joined documents.
-// Another event there stays, and so does another reason beside a row.
+// endingWith extends a release's rows, with their horizons, by the rows of the same events under linked documents. Other
+// events under those documents stay in force, and so do rows with another reason.
 func (m *Model) endingWith(named map[*row]time.Time) map[*row]time.Time {
 	all := map[*row]time.Time{}
 	for r := range named {
@@ -117,7 +117,7 @@ func (m *Model) endingWith(named map[*row]time.Time) map[*row]time.Time {
 			all[r] = time.Time{}
 		}
 	}
-	for r := range named { // what a list's row leaves under one document, it leaves under all
+	for r := range named { // a row that a list's release spares under one document is spared under all
 		for _, e := range m.allEditions(r) {
 			if _, ends := all[e]; ends && r.list != nil && all[r].IsZero() && len(m.documents(r.person)) > 1 {
 				all[e] = time.Time{}

@@ -6,10 +6,10 @@ import (
 	"time"
 )
 
-// lead is a row of a list that has a telephone alone.
+// lead is a row of a list that has only a phone number.
 type lead struct {
 	list  *list
-	in    Office // that finds out who it is
+	in    Office // the office that has to identify the person
 	at    time.Time
 	sent  event
 	taken bool // an officer has claimed it
@@ -19,7 +19,7 @@ func (m *Model) takesLeads(l *list) bool {
 	return l != nil && m.knows(l.opened) && !m.withdrawn(l) && m.within(29*24, l.at) && l.parent == nil
 }
 
-// Lead adds a lead to a list, for an office to find. It restricts nobody.
+// Lead adds a lead to a list, for an office to identify. A lead restricts no one.
 func (m *Model) Lead(by Hand, n int, in Office) Answer {
 	switch l := m.lists[n]; {
 	case !m.takesLeads(l):
@@ -32,7 +32,7 @@ func (m *Model) Lead(by Hand, n int, in Office) Answer {
 	}
 }
 
-// Leads are those that nobody has claimed, with the office that is to find them.
+// Leads returns the unclaimed leads, each with the office that has to identify it.
 func (m *Model) Leads() (out []Matter) {
 	for n, x := range m.leads {
 		if !x.taken {
@@ -42,13 +42,13 @@ func (m *Model) Leads() (out []Matter) {
 	return sorted(out)
 }
 
-// ListOf is the list of a lead.
+// ListOf returns the step of a lead's list.
 func (m *Model) ListOf(lead int) int { return m.leads[lead].list.n }
 
-// Match has an officer find out that a lead of a list, which was given to an office, is a person. The lead is that
-// of a step, or with 0 is sent now. They become a row of the list while it waits and is the officer's own, unless a
-// later edition has them. Otherwise two people restrict them under its reference; those of the list's office,
-// if it has restricted them more gravely there.
+// Match has an officer identify p as the person behind a lead that list n gave to the office in. sent is the step that
+// sent the lead, or 0 to send it now. If the list is pending and belongs to the officer, the person becomes a row of the
+// list, unless a later version lists them. Otherwise two people restrict the person under the list's reference. They
+// must belong to the list's office if that office has restricted the person more severely under the reference.
 func (m *Model) Match(by Hand, n int, in Office, sent int, p Person, level Level) Answer {
 	l, x := m.lists[n], m.leads[sent]
 	if sent == 0 {
@@ -98,8 +98,8 @@ func (m *Model) Match(by Hand, n int, in Office, sent int, p Person, level Level
 	return answer
 }
 
-// recheck says at the approval of a match whether it stands. It does while its table is as it was, and is refused
-// if it would now take other terms from a row.
+// recheck returns the check that runs when a match is approved. The match stands if its table is unchanged, and is
+// refused if it would now inherit different terms from a row.
 func (x *lead) recheck(m *Model, r *row, fresh func() *row) func() Answer {
 	table := func() (state []any) {
 		for _, e := range where(m.table(r), func(e *row) bool { return e != r && (m.decided(e) || m.released(e)) }) {
@@ -131,7 +131,7 @@ func (m *Model) mayCount(r *row) bool {
 	return r.list != nil && m.stored(r) && !m.withdrawn(r.list) && !m.lapsed(r.list)
 }
 
-// keepAlone stores beneath a match how it reads after a parting, and reports whether the model says so.
+// keepAlone stores how a match would read if its documents were unlinked, and reports whether the model specifies that.
 func (x *lead) keepAlone(m *Model, r, fresh *row) bool {
 	others := where(m.telling(r), func(p Person) bool { return p != r.person })
 	if len(others) == 0 {
@@ -149,8 +149,8 @@ func (x *lead) keepAlone(m *Model, r, fresh *row) bool {
 	return true
 }
 
-// found is the restriction that a lead comes to, where the rules give fresh. It is read as a row that was sent with
-// the lead. The answer is Done if that adds nothing.
+// found returns the restriction that a lead results in, given the row fresh that the rules alone would give. It is
+// evaluated as if it had been sent with the lead. The answer is Done if the restriction adds nothing.
 func (x *lead) found(m *Model, fresh *row) (*row, Answer) {
 	at, asRow := x.date(m, fresh), *m.asMoved(fresh)
 	continued, closed := m.follow(&asRow)
@@ -194,13 +194,13 @@ func (x *lead) found(m *Model, fresh *row) (*row, Answer) {
 	return &r, Waits
 }
 
-// leavesMatch reports whether r is a match of which a list's row says nothing.
+// leavesMatch reports whether r is a matched lead that the list row e does not replace, because their reasons differ.
 func leavesMatch(e, r *row) bool {
 	return r.lead != nil && e.list != nil && e.Reason != r.Reason && !(slices.Contains(exposures, e.Reason) && slices.Contains(exposures, r.Reason))
 }
 
-// waitsElsewhere reports whether a row's table has handed its person to a county that has yet to decide: by the lead's list,
-// or by an earlier one while the row has nothing to follow.
+// waitsElsewhere reports whether r's person was handed over to a county that has not decided yet, either by the lead's
+// list, or by an earlier list while r has no row to follow.
 func (x *lead) waitsElsewhere(m *Model, r *row) bool {
 	follows := slices.ContainsFunc(m.table(r), func(e *row) bool { return e.list != nil && m.decided(e) && e.Reason == r.Reason })
 	return slices.ContainsFunc(m.table(r), func(e *row) bool {
@@ -212,8 +212,8 @@ func replacesLead(e *row, document Person) bool {
 	return e.list != nil || e.person == document && e.lead == nil && !e.byRule
 }
 
-// date is that of the lead's list, but after the rows of that list, those about something else, and those that had
-// another reason before the lead came.
+// date returns the version time of a match. It is the time of the lead's list, but later than that list's rows, rows
+// about other events, and rows that had another reason before the lead arrived.
 func (x *lead) date(m *Model, r *row) time.Time {
 	at := x.list.at.Add(-time.Microsecond) // it was opened before its rows came
 	for _, e := range where(m.allEditions(r), func(e *row) bool { return m.stored(e) || m.knows(e.imposed) }) {
@@ -225,7 +225,8 @@ func (x *lead) date(m *Model, r *row) time.Time {
 	return at
 }
 
-// beginning is that of the first later edition that would have continued the lead, or now. One in force goes first.
+// beginning returns the start of the first later version that would have continued the lead, or now. A version in force takes
+// precedence.
 func (x *lead) beginning(m *Model, r *row, at time.Time) time.Time {
 	rows := where(m.allEditions(r), func(e *row) bool {
 		return m.mayCount(e) && (m.decided(e) || m.beginsAtUpload(e)) && e.at.After(at) && e.from.After(at) && (e.Reason == r.Reason || milderExposure(e, r))
@@ -236,7 +237,7 @@ func (x *lead) beginning(m *Model, r *row, at time.Time) time.Time {
 	return m.now
 }
 
-// oneOfLeads reports whether a row came of a lead beside another. A step cannot name it: the two look alike.
+// oneOfLeads reports whether a row is one of several running matches, which look alike, so that a step cannot name it.
 func (m *Model) oneOfLeads(r *row) bool {
 	return r.lead != nil && len(where(m.editions(r), func(e *row) bool { return e.lead != nil && m.runs(e) })) > 1
 }

@@ -8,18 +8,18 @@ import (
 	"time"
 )
 
-// list is one edition of an order for many people.
+// list is one version of an order for many people.
 type list struct {
 	Order
 	n      int
 	file   int // the step that first sent it
 	at     time.Time
 	opener string
-	parent *list // that handed its rows over; its step is that one's, negated
+	parent *list // the list that handed these rows over; n is the parent's n, negated
 
 	opened, approved event
-	takenBack        event     // by its opener alone, which an approval at the other carrier overrules
-	undone           event     // by two people
+	takenBack        event     // withdrawn by its opener alone; an approval at the other carrier overrules that
+	undone           event     // withdrawn by two people
 	withdrawnAt      time.Time // when either was first asked for
 }
 
@@ -36,7 +36,7 @@ func (m *Model) listWaits(l *list) bool {
 // lapsed reports whether a list has waited for seven days.
 func (m *Model) lapsed(l *list) bool { return m.listWaits(l) && !m.within(7*24, l.at) }
 
-// stored reports whether a row of a list was sent, and is approved or was not taken off it.
+// stored reports whether a list's row was sent, and is either approved or still on the list.
 func (m *Model) stored(r *row) bool {
 	return m.knows(r.sent) && (m.knows(r.imposed) || !m.knows(r.dropped))
 }
@@ -47,7 +47,7 @@ func (m *Model) rowsOf(l *list) []*row {
 
 func sameFile(a, b *row) bool { return a.list != nil && b.list != nil && a.list.file == b.list.file }
 
-// Upload opens a list and sends its rows. They restrict nobody until it is approved.
+// Upload opens a list and sends its rows. The rows have no effect until the list is approved.
 func (m *Model) Upload(by Hand, people []Person, o Order) Answer {
 	if o.Source == "" {
 		o.Source = by.Office
@@ -62,7 +62,7 @@ func (m *Model) Upload(by Hand, people []Person, o Order) Answer {
 		return o.Territory && !o.Source.Covers(m.homes[p]) && !m.homes[p].Covers(o.Source)
 	})
 	own, handed := where(people, func(p Person) bool { return !slices.Contains(foreign, p) }), o
-	if len(foreign) > 0 { // the cast has one other county
+	if len(foreign) > 0 { // the test's people live in only two counties
 		handed.Source, handed.Reference, handed.Territory, handed.foreign = m.homes[foreign[0]], o.handed(), false, true
 	}
 	if m.ambiguous(by, own, o) || m.ambiguous(by, foreign, handed) {
@@ -79,7 +79,7 @@ func (m *Model) Upload(by Hand, people []Person, o Order) Answer {
 	return answer
 }
 
-// UploadAgain sends the file of a list to the carrier that a cut hides the list from.
+// UploadAgain sends a list's file again, to the carrier that has not seen the list because of a partition.
 func (m *Model) UploadAgain(by Hand, n int) Answer {
 	l := m.lists[n]
 	if l == nil || l.parent != nil || len(m.twins(l)) > 0 || m.knows(l.opened) {
@@ -98,7 +98,7 @@ func (m *Model) UploadAgain(by Hand, n int) Answer {
 	return answer
 }
 
-// twins are the other lists of the same file.
+// twins returns the other lists that were made from the same file.
 func (m *Model) twins(l *list) (out []*list) {
 	for _, other := range m.lists {
 		if other != l && other.file == l.file {
@@ -108,13 +108,13 @@ func (m *Model) twins(l *list) (out []*list) {
 	return out
 }
 
-// withTwins is a list and the twins that stand and are one list with it.
+// withTwins returns a list and its twins that are not withdrawn and count as the same list.
 func (m *Model) withTwins(l *list) []*list {
 	return append(where(m.twins(l), func(t *list) bool { return m.knows(t.opened) && !m.withdrawn(t) && m.oneList(l, t) }), l)
 }
 
-// oneList reports whether two twins are one list: the first had not lapsed, and was neither withdrawn nor followed by
-// another edition when the second was sent. What such twins hand over is one list too.
+// oneList reports whether two twins count as one list: when the second was sent, the first had not lapsed, been
+// withdrawn or been followed by another version. The lists that such twins hand over also count as one list.
 func (m *Model) oneList(a, b *list) bool {
 	if a.parent != nil {
 		return m.oneList(a.parent, b.parent)
@@ -131,7 +131,7 @@ func (m *Model) oneList(a, b *list) bool {
 	return stood(a) && (m.knows(a.approved) || b.at.Before(a.at.Add(hours(7*24))))
 }
 
-// Add sends rows to a list. It is Refused if one of them is; the others are taken.
+// Add sends more rows to a list. The answer is Refused if any row is refused; the other rows are still stored.
 func (m *Model) Add(by Hand, n int, people []Person) Answer {
 	l := m.lists[n]
 	if l == nil || !m.listWaits(l) || l.Territory || l.parent != nil {
@@ -164,7 +164,7 @@ func (m *Model) hasRowOf(l *list, people ...Person) bool {
 	return slices.ContainsFunc(m.rows, func(r *row) bool { return r.list == l && slices.Contains(people, r.person) })
 }
 
-// send puts rows on a list that takes them. After a release, only what that has spared is continued.
+// send adds rows to a list that accepts them. After a release, a row can only continue an event that the release spared.
 func (m *Model) send(by Hand, l *list, people []Person, o Order) Answer {
 	answer := Done
 	for _, p := range people {
@@ -185,7 +185,7 @@ func (m *Model) send(by Hand, l *list, people []Person, o Order) Answer {
 	return answer
 }
 
-// read has a row of a list follow its table, wherever that has had its person.
+// read evaluates a list's row against its table, at whichever office the table has had the person so far.
 func (m *Model) read(r *row) (continued []*row, closed bool) {
 	source, reference, moved := r.Source, r.Reference, m.asMoved(r)
 	continued, closed = m.follow(moved)
@@ -194,7 +194,7 @@ func (m *Model) read(r *row) (continued []*row, closed bool) {
 	return continued, closed
 }
 
-// follow has a row of a list inherit from those that it continues, and reports whether a release keeps it out.
+// follow makes a list's row inherit from the rows that it continues, and reports whether a release blocks the row.
 func (m *Model) follow(r *row) (continued []*row, closed bool) {
 	r.contact = cmp.Or(r.contact, m.contactOf(r))
 	near := where(m.table(r), func(e *row) bool { return e.handed() == r.handed() || m.tableName(e) == m.tableName(r) })
@@ -203,14 +203,14 @@ func (m *Model) follow(r *row) (continued []*row, closed bool) {
 		return (m.knows(e.sent) || m.decided(e)) && !dropped && e.list != r.list && e.at.Before(r.at) && e.Reason != r.Reason && r.Reason == "confirmed"
 	})
 	if slices.ContainsFunc(before, func(e *row) bool { return e.Negatives == r.Negatives }) {
-		r.Negatives = 0 // they are left over from before the person was a case
+		r.Negatives = 0 // the required negatives are left over from before the person was a case
 	}
 	if r.Level < Red && slices.ContainsFunc(before, func(e *row) bool { return e.list != nil && e.stated == r.Level }) {
 		rule := m.ruleSets[r.cites].rule(r.Reason)
 		if s := m.ruleSets[r.cites]; s != nil && !m.published(s) {
 			rule = m.rule(r.Reason)
 		}
-		r.Level = max(r.Level, rule.Level) // and so is that
+		r.Level = max(r.Level, rule.Level) // the stated level is left over too
 	}
 	if continued = m.continued(r); len(continued) > 0 {
 		m.inherit(r, continued[0])
@@ -219,7 +219,7 @@ func (m *Model) follow(r *row) (continued []*row, closed bool) {
 	return nil, m.keptOut(r) || m.retells(r, near) || m.repeatsReleased(m.asListed(r))
 }
 
-// tableName is a row's reference with its sender. An office's own may look like one that was handed over.
+// tableName returns a row's reference qualified by its sender. An office's own reference may look like a handed-over one.
 func (m *Model) tableName(r *row) string {
 	if slices.ContainsFunc(append(where(m.allEditions(r), m.stored), r), func(e *row) bool {
 		return e.list != nil && e.list.parent != nil && e.list.Reference == r.Reference
@@ -229,7 +229,7 @@ func (m *Model) tableName(r *row) string {
 	return r.handed()
 }
 
-// table are the rows of a row's person under its reference, and under that of a list and what it hands over.
+// table returns the rows of r's person under r's reference, and under the related references of a hand-over.
 func (m *Model) table(r *row) []*row {
 	return where(m.rows, func(e *row) bool {
 		handed := e.Reference == r.handed() || r.Reference == e.handed() || e.Reference == r.Reference && strings.Contains(r.Reference, "/")
@@ -237,14 +237,14 @@ func (m *Model) table(r *row) []*row {
 	})
 }
 
-// beginsAtUpload reports whether a row began when it or another was sent.
+// beginsAtUpload reports whether a row's start is the upload time of that row or of another row in its table.
 func (m *Model) beginsAtUpload(r *row) bool {
 	return slices.ContainsFunc(m.table(r), func(e *row) bool {
 		return !e.Anew && e.at.Equal(r.from) && e.from.Equal(r.from) && (m.stored(e) || m.decided(e))
 	})
 }
 
-// keptOut reports whether a row's reference is closed to new events, or the row tells again of a released one, at any level.
+// keptOut reports whether a row's reference is closed to new events, or the row repeats a released event at any level.
 func (m *Model) keptOut(r *row) bool {
 	toNew := slices.ContainsFunc(m.everywhere(r), func(one *row) bool {
 		return m.anyRelease(one, func(_ *row, x release) bool { return !x.horizon.IsZero() })
@@ -254,7 +254,7 @@ func (m *Model) keptOut(r *row) bool {
 	return toNew && !m.revising || m.closed(&mildest) && m.retells(r, m.allEditions(r))
 }
 
-// retells reports whether a row tells again of one of some rows that is released. Without a case it tells of the contact that runs.
+// retells reports whether r repeats a released row among rows. A row without a case is about the running contact.
 func (m *Model) retells(r *row, rows []*row) bool {
 	running := where(lastOfEach(m.listedAlike(r)), func(e *row) bool {
 		return r.list != nil && r.Case == "" && nearby(e) == nearby(r) && !m.released(e) && m.continues(r, e)
@@ -265,8 +265,8 @@ func (m *Model) retells(r *row, rows []*row) bool {
 	})
 }
 
-// asMoved is a person's first row of an event under a reference as if it stood where its table has had them so far: with the
-// sender, or with the county that it has handed them to.
+// asMoved returns a person's first row of an event under a reference as if it were stored where its table has had the
+// person so far: at the sender, or at the county that the sender handed the person to.
 func (m *Model) asMoved(r *row) *row {
 	var was *row
 	isFirst := !slices.ContainsFunc(m.allEditions(r), m.decided)
@@ -288,7 +288,7 @@ func (m *Model) asMoved(r *row) *row {
 // handed is the reference of the rows that an order hands to another county.
 func (o Order) handed() string { return string(o.Source) + "/" + o.Reference }
 
-// repeatsReleased reports whether a row tells again of an event that was released at a milder level than it once had.
+// repeatsReleased reports whether a row repeats an event that was released at a lower level than it once had.
 func (m *Model) repeatsReleased(r *row) bool {
 	decided := where(m.editions(r), m.decided)
 	return slices.ContainsFunc(where(decided, m.newest), func(last *row) bool {
@@ -296,7 +296,7 @@ func (m *Model) repeatsReleased(r *row) bool {
 	})
 }
 
-// Drop takes a person off a list that waits, and off its twin. That is for who opened it or sent the row.
+// Drop removes a person from a pending list and from its twin. Only the list's opener or the row's sender may do so.
 func (m *Model) Drop(by Hand, n int, p Person) Answer {
 	l := m.lists[n]
 	if l == nil || !m.knows(l.opened) {
@@ -326,7 +326,7 @@ func (m *Model) Drop(by Hand, n int, p Person) Answer {
 	return Done
 }
 
-// exposures are reasons of one kind, from the mildest.
+// exposures lists the reasons that are kinds of exposure, from lowest to highest risk.
 var exposures = []string{"spacetime", "secondary_contact", "close_contact"}
 
 func milderExposure(r, than *row) bool {
@@ -336,8 +336,8 @@ func milderExposure(r, than *row) bool {
 
 func aboutSame(r, before *row) bool { return r.Reason == before.Reason || milderExposure(r, before) }
 
-// continued are the rows in force that are about the same event as a new one. A graver kind of
-// exposure is a new event, and so is any other reason or beginning, or a later contact.
+// continued returns the rows in force that are about the same event as the new row r. A higher-risk exposure, any other
+// reason, another start and a later contact each make a new event.
 func (m *Model) continued(r *row) []*row {
 	followed := where(m.editions(m.asListed(r)), m.newest)
 	if !slices.ContainsFunc(followed, func(e *row) bool { return m.continues(r, e) }) {
@@ -376,7 +376,8 @@ func sameEvent(r, before *row) bool {
 	return r.from.Equal(before.from) && aboutSame(r, before)
 }
 
-// ambiguous reports whether somebody's new row would continue two that differ, or follow one list under two other documents.
+// ambiguous reports whether a person's new row would continue two rows that differ, or follow one list under two other
+// documents.
 func (m *Model) ambiguous(by Hand, people []Person, o Order) bool {
 	return slices.ContainsFunc(people, func(p Person) bool {
 		r := m.asMoved(m.newRow(by, p, o))
@@ -394,8 +395,8 @@ func differ(rows []*row) bool {
 	return slices.ContainsFunc(rows, func(r *row) bool { return terms(r) != terms(rows[0]) })
 }
 
-// inherit keeps what a row leaves out as it was: no clock starts again, and whom tests have freed
-// stays free.
+// inherit copies from before the terms that r leaves out. No period restarts, and a person whom negative tests have
+// freed stays free.
 func (m *Model) inherit(r, before *row) {
 	begun := func(s *ruleSet) bool {
 		return m.published(s) && !s.begins.After(r.at) && !m.first(s.published).After(r.at)
@@ -443,23 +444,23 @@ func (m *Model) inherit(r, before *row) {
 	}
 }
 
-// wouldRestrict reports whether a waiting row has not ended, and no later edition is in force.
+// wouldRestrict reports whether a pending row has not ended, and no later version is in force.
 func (m *Model) wouldRestrict(r *row) bool {
 	return !r.out && m.now.Before(m.end(r)) && !m.released(r) && !m.testedFree(r) && !slices.ContainsFunc(where(m.editions(r), m.newest), func(e *row) bool { return e.at.After(r.at) })
 }
 
-// sentBefore reports whether a row was sent while the list of an earlier one waited.
+// sentBefore reports whether r was sent while the list of the earlier row e was pending.
 func (m *Model) sentBefore(r, e *row) bool {
 	return e.list != nil && !e.at.After(r.at) && r.at.Before(m.first(e.list.approved))
 }
 
-// HasSent reports whether somebody has sent a row that is on a list.
+// HasSent reports whether the named user sent any row of list n.
 func (m *Model) HasSent(name string, n int) bool {
 	return slices.ContainsFunc(m.rowsOf(m.lists[n]), func(r *row) bool { return r.sender == name })
 }
 
-// ApproveList puts in force the rows of a list that its carrier has. Others never are, unless the other
-// carrier approves them.
+// ApproveList puts in force the list's rows that this carrier has. Other rows take effect only if the other carrier
+// approves them.
 func (m *Model) ApproveList(by Hand, n int) Answer {
 	l := m.lists[n]
 	if l == nil || !m.knows(l.opened) || m.knows(l.approved) {
@@ -488,8 +489,8 @@ func (m *Model) ApproveList(by Hand, n int) Answer {
 	return Done
 }
 
-// WithdrawList undoes a list and its twin as if they had never been sent: their maker alone while
-// they wait, two people afterwards.
+// WithdrawList undoes a list and its twin as if they had never been sent. Their opener may do so alone while they are
+// pending; after their approval, it takes two people.
 func (m *Model) WithdrawList(by Hand, n int) Answer {
 	l, asked := m.lists[n], m.now
 	if l == nil || !m.knows(l.opened) || m.withdrawn(l) || m.pending(l.subject()) {
@@ -522,7 +523,7 @@ func (m *Model) WithdrawList(by Hand, n int) Answer {
 	return Done
 }
 
-// Lists are those that wait, or those that are in force.
+// Lists returns the pending lists if waiting is true, and otherwise the lists in force.
 func (m *Model) Lists(waiting bool) (out []Matter) {
 	for n, l := range m.lists {
 		if !m.withdrawn(l) && m.knows(l.approved) != waiting {
@@ -532,12 +533,12 @@ func (m *Model) Lists(waiting bool) (out []Matter) {
 	return sorted(out)
 }
 
-// Hidden are the lists that a cut hides from this carrier.
+// Hidden returns the lists that this carrier has not seen because of a partition.
 func (m *Model) Hidden() []Matter {
 	return where(m.Lists(true), func(l Matter) bool { return l.N > 0 && !m.knows(m.lists[l.N].opened) })
 }
 
-// OrderOf is what a list imposes, and on whom, with those whom it has handed over.
+// OrderOf returns a list's order and its people, including the people whom it handed over to another county.
 func (m *Model) OrderOf(n int) (o Order, people []Person) {
 	for _, r := range where(m.rows, func(r *row) bool { return r.list != nil && (r.list.n == n || r.list.parent == m.lists[n]) }) {
 		if !slices.Contains(people, r.person) {

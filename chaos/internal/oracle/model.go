@@ -1,9 +1,9 @@
-// Package oracle states once more who may change a colour, and what the colour then is. It is
-// written from the guides in docs/office and the comments of display's packages, and shares
-// no code with the product: it imports nothing of this module.
+// Package oracle is a reference model of who may change a colour, and of the resulting colour. It is written from the
+// guides in docs/office and the comments of display's packages. It shares no code with the product: it imports nothing
+// of this module.
 //
-// Each method is something that a person does. It returns the answer that the product owes, and
-// Code is what a phone has to show afterwards. Nothing is cached, stored or fast.
+// A request method, such as Restrict, returns the answer that the product must give. Code returns the code that a phone
+// must show afterwards. Nothing is cached, stored or optimised.
 package oracle
 
 import (
@@ -12,12 +12,12 @@ import (
 	"time"
 )
 
-// Answer is what becomes of a request. Several together allow the product each of them.
+// Answer is the outcome of a request. It is a bit set: the product may give any answer in the set.
 type Answer uint8
 
 // The answers.
 const (
-	// Unspecified: the manual does not say, or the request names nothing. It is not sent.
+	// Unspecified means that the manual gives no answer, or the request's target does not exist. It is not sent.
 	Unspecified Answer = 0
 	Done        Answer = 1
 	Waits       Answer = 2 // for a second person
@@ -49,10 +49,10 @@ func (o Office) Covers(other Office) bool {
 	return strings.HasPrefix(string(other), prefix)
 }
 
-// Person is the holder of one document.
+// Person is the holder of one identity document.
 type Person string
 
-// Hand is whoever acts, as their pass describes them.
+// Hand is the caller of a request, as its access token describes it.
 type Hand struct {
 	Name   string
 	Roles  []string
@@ -60,12 +60,12 @@ type Hand struct {
 	Unit   string // a booth's site, a lab's id
 }
 
-// Is reports whether the hand has a role in all of the offices.
+// Is reports whether the caller has a role, and a territory that covers all of the offices.
 func (h Hand) Is(role string, offices ...Office) bool {
 	return slices.Contains(h.Roles, role) && !slices.ContainsFunc(offices, func(o Office) bool { return !h.Office.Covers(o) })
 }
 
-// Model is a province. Whatever a step makes is kept under the step's number.
+// Model is the state of a province. Each object is stored under the number of the step that created it.
 type Model struct {
 	homes map[Person]Office
 
@@ -74,18 +74,18 @@ type Model struct {
 	now     time.Time
 	carrier int
 	cutAt   time.Time      // zero: the carriers are connected
-	changed map[string]int // which carrier has changed what during the cut
+	changed map[string]int // by subject: the carrier that changed it during the partition
 
 	leads        map[int]*lead
 	proposals    map[int]*proposal
-	repeats      map[int]int // the proposals that steps got instead of their own
+	repeats      map[int]int // by step: the earlier proposal that the step repeated
 	lists        map[int]*list
 	tubes        map[int]*tube
 	ruleSets     map[int]*ruleSet
 	takingsBack  []takingBack
 	rows, absent []*row
-	revising     bool // rows are being read again
-	alone        bool // as if nobody had been joined
+	revising     bool // rows are being re-evaluated
+	alone        bool // links between documents are ignored
 	appeals      []*appeal
 	joins        []*join
 	moves        []*move
@@ -93,16 +93,16 @@ type Model struct {
 
 	times         map[int]time.Time // of the steps
 	policy        event
-	erased        map[Person]int // by which step
+	erased        map[Person]int // the step that erased each document
 	preservations []*preservation
 }
 
-// New is a province in which nothing has happened to these people.
+// New returns an empty province with the given people and their home counties.
 func New(homes map[Person]Office) *Model {
 	return &Model{homes: homes, erased: map[Person]int{}, times: map[int]time.Time{}, leads: map[int]*lead{}, proposals: map[int]*proposal{}, repeats: map[int]int{}, lists: map[int]*list{}, tubes: map[int]*tube{}, ruleSets: map[int]*ruleSet{}}
 }
 
-// At says when, and at which carrier, the following calls happen.
+// At sets the step, the time and the carrier of the following calls.
 func (m *Model) At(step int, now time.Time, carrier int) {
 	m.step, m.now, m.carrier = step, now, carrier
 	m.times[step] = now
@@ -118,22 +118,22 @@ func (m *Model) Now() time.Time { return m.now }
 // firstDay is the number of the day of the first step. Contacts may have been before it.
 const firstDay = 100
 
-// dayOf numbers the days in China.
+// dayOf returns the number of the day that contains t, in China's time zone.
 func (m *Model) dayOf(t time.Time) int {
 	return firstDay + int(midnight(t).Sub(midnight(m.start))/hours(24))
 }
 
-// Today is the number of the day.
+// Today returns the number of the current day.
 func (m *Model) Today() int { return m.dayOf(m.now) }
 
-// EndOfDay is the midnight that ends a numbered day, as the reader of tables sends it.
+// EndOfDay returns the midnight that ends day n. The spreadsheet reader sends this time for a date.
 func (m *Model) EndOfDay(n int) time.Time {
 	return midnight(m.start).Add(hours(24 * (n - firstDay + 1)))
 }
 
 func midnight(t time.Time) time.Time { return t.Add(hours(8)).Truncate(hours(24)).Add(-hours(8)) }
 
-// event is the times at which something happened: during a cut it can at each carrier.
+// event lists the occurrences of one event. During a partition, an event can occur once at each carrier.
 type event []occurrence
 
 type occurrence struct {
@@ -157,10 +157,10 @@ func (m *Model) first(e event) time.Time {
 	return where(e, func(o occurrence) bool { return m.knows(event{o}) })[0].at
 }
 
-// IsCut reports whether the carriers are cut apart.
+// IsCut reports whether the carriers are partitioned.
 func (m *Model) IsCut() bool { return !m.cutAt.IsZero() }
 
-// Cut parts the carriers, or connects them again.
+// Cut starts or ends a partition between the carriers.
 func (m *Model) Cut(cut bool) Answer {
 	if cut == m.IsCut() {
 		return Unspecified
@@ -171,8 +171,8 @@ func (m *Model) Cut(cut bool) Answer {
 	return Done
 }
 
-// contested claims a subject for this carrier until the cut ends, and reports whether the other
-// one was first. The model does not say how two changes of such a subject merge.
+// contested claims a subject for this carrier until the partition ends, and reports whether the other carrier claimed it
+// first. The model does not specify how two changes of one subject merge.
 func (m *Model) contested(subject string) bool {
 	if !m.IsCut() || subject == "" {
 		return false

@@ -6,19 +6,19 @@ import (
 	"time"
 )
 
-// join says that two documents are of one person.
+// join is a link between two documents of one person.
 type join struct {
 	a, b           Person
-	office         Office // that made it
+	office         Office // the office that made the link
 	joined, parted event
-	appealed       []release // the acceptances that part them
+	appealed       []release // the accepted appeals that unlink the documents
 }
 
 func (m *Model) stands(j *join) bool {
 	return m.knows(j.joined) && !m.knows(j.parted) && !slices.ContainsFunc(j.appealed, m.counts)
 }
 
-// documents are a person's own and all that joins connect with it.
+// documents returns a person's document and all documents that are linked to it, directly or indirectly.
 func (m *Model) documents(p Person) []Person {
 	all := []Person{p}
 	for i := 0; i < len(all); i++ {
@@ -33,7 +33,7 @@ func (m *Model) documents(p Person) []Person {
 	return all
 }
 
-// joinOf is the join of two documents; nil: none stands.
+// joinOf returns the active link between two documents, or nil.
 func (m *Model) joinOf(a, b Person) *join {
 	for _, j := range where(m.joins, m.stands) {
 		if j.a == a && j.b == b || j.a == b && j.b == a {
@@ -43,11 +43,11 @@ func (m *Model) joinOf(a, b Person) *join {
 	return nil
 }
 
-// Join proposes to join two documents, or to part them. That is for the counties of both, and a
-// parting for the office that joined them too.
+// Join proposes to link two documents, or to unlink them if part is true. The officer must cover the counties of both
+// documents, and to unlink, also the office that linked them.
 func (m *Model) Join(by Hand, a, b Person, part bool) Answer {
 	subject, standing := string("join "+min(a, b)+" "+max(a, b)), m.joinOf(a, b)
-	mayReturn := m.IsCut() && slices.ContainsFunc(m.joins, func(j *join) bool { // and stand beside a new one
+	mayReturn := m.IsCut() && slices.ContainsFunc(m.joins, func(j *join) bool { // an appealed link may return, beside a new link
 		return len(j.appealed) > 0 && min(j.a, j.b) == min(a, b) && max(j.a, j.b) == max(a, b)
 	})
 	if a == b || part != (standing != nil) || !part && mayReturn || m.pending(subject) || m.contested(subject) {
@@ -78,7 +78,7 @@ func (m *Model) Join(by Hand, a, b Person, part bool) Answer {
 	}})
 }
 
-// Joins are the pairs of documents that are joined.
+// Joins returns the pairs of linked documents.
 func (m *Model) Joins() (out [][2]Person) {
 	for _, j := range where(m.joins, m.stands) {
 		out = append(out, [2]Person{j.a, j.b})
@@ -94,7 +94,7 @@ type move struct {
 	made   event
 }
 
-// Move is for the person.
+// Move applies for a code in another county. Only the person may do so.
 func (m *Model) Move(by Hand, p Person, to Office) Answer {
 	switch {
 	case by.Is("officer"):
@@ -106,10 +106,10 @@ func (m *Model) Move(by Hand, p Person, to Office) Answer {
 	return Done
 }
 
-// unsure is the county of a person of whom the manual does not say it. Nothing is sent for it.
+// unsure stands for a county that the manual does not determine. A request that depends on it is not sent.
 const unsure Office = "?"
 
-// home is a person's county: where they live, or lived when the oldest of what restricts them began.
+// home returns a person's county: where they live, or where they lived when the oldest cause of their colour began.
 func (m *Model) home(p Person) Office {
 	since, home := m.now, m.homes[p]
 	for _, r := range m.restrictions(p) {
@@ -134,14 +134,14 @@ func (m *Model) home(p Person) Office {
 	return home
 }
 
-// blurs reports whether a test from before a move leaves it open which came first: all that are not
-// negative do, but a person's own positive that restricts them and was reported before the move.
+// blurs reports whether a test from before a move makes their order ambiguous. Every inconclusive, conflicting or
+// positive test does, except the person's own positive that colours their code and was reported before the move.
 func (m *Model) blurs(p Person, t test, x *move) bool {
 	plain := t.reason() == "positive" && slices.ContainsFunc(m.colouring(p), func(own test) bool { return own.swab == t.swab }) && !slices.ContainsFunc(t.results, func(r *result) bool { return r.n > x.n })
 	return t.n < x.n && t.outcome >= Inconclusive && !plain
 }
 
-// declaration is what a person says of their own health: "symptoms" or "contact".
+// declaration is a person's own health report: "symptoms" or "contact".
 type declaration struct {
 	person          Person
 	what            string
@@ -155,7 +155,7 @@ func (m *Model) declared(d *declaration) bool {
 	return m.knows(d.made) && !m.knows(d.withdrawn) && m.within(m.rule(d.what).Hours, d.at)
 }
 
-// Declare is for the person alone.
+// Declare records a health declaration. Only the person may make it.
 func (m *Model) Declare(by Hand, p Person, what string) Answer {
 	if !by.isPerson(p) {
 		return Refused
@@ -164,8 +164,8 @@ func (m *Model) Declare(by Hand, p Person, what string) Answer {
 	return Done
 }
 
-// Retract takes a person's newest declaration back, under any of their documents, once a day. Those that it
-// has repeated within ten minutes go with it.
+// Retract retracts a person's newest declaration under any of their documents, at most once a day. It also retracts the
+// equal declarations of the preceding ten minutes.
 func (m *Model) Retract(by Hand, p Person) Answer {
 	own := where(m.declarations, func(d *declaration) bool { return slices.Contains(m.documents(p), d.person) && m.knows(d.made) })
 	standing := where(own, m.declared)
@@ -184,10 +184,10 @@ func (m *Model) Retract(by Hand, p Person) Answer {
 	return Done
 }
 
-// Documents are a person's own, and those that are joined to it.
+// Documents returns a person's document and the documents that are linked to it.
 func (m *Model) Documents(p Person) []Person { return m.documents(p) }
 
-// keepEffect returns the check that a join or a parting does nothing that it would not do now.
+// keepEffect returns the check, at approval, that linking or unlinking has no effect beyond its effect when proposed.
 func (m *Model) keepEffect(a, b Person, parted *join) func() Answer {
 	proposed := m.effect(a, b, parted)
 	return func() Answer {
@@ -198,19 +198,19 @@ func (m *Model) keepEffect(a, b Person, parted *join) func() Answer {
 			}
 		}
 		if slices.ContainsFunc(now.reasons, func(r string) bool { return !slices.Contains(proposed.reasons, r) }) {
-			return Unspecified // whether an approver could tell it from what was there
+			return Unspecified // unclear whether an approver could see the difference
 		}
 		return Done
 	}
 }
 
-// effect is what a join or a parting does.
+// effect describes the consequences of linking or unlinking two documents.
 type effect struct {
 	levels  map[Person][]Level // before and after
-	reasons []string           // likewise, and the partings among its documents
+	reasons []string           // before and after, and the removed links among the documents
 }
 
-// effect is that of parting a join of two or, if there is none, of making one.
+// effect returns the effect of removing the link parted or, if that is nil, of linking a and b.
 func (m *Model) effect(a, b Person, parted *join) effect {
 	joins, after := m.joins, where(m.joins, func(j *join) bool { return j != parted })
 	if parted == nil {

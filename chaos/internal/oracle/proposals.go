@@ -10,23 +10,23 @@ import (
 type proposal struct {
 	maker   string
 	role    string   // of the second person
-	offices []Office // that both have to cover
+	offices []Office // both people must cover these
 	subject string   // see contested
-	effect  string   // equal for proposals that decide the same; "": it is never compared
-	// undoable: its withdrawal undoes an approval at the other carrier, whichever has changed the subject.
+	effect  string   // equal for proposals of the same decision; "": never compared
+	// undoable means that a withdrawal undoes an approval at the other carrier, whichever carrier changed the subject.
 	undoable bool
 	commit   func() Answer
-	// outdated reports whether it would no longer do what it was made for, and cannot be approved. It may be nil.
+	// outdated reports whether the proposal has lost its intended effect, and cannot be approved. It may be nil.
 	outdated func() bool
-	recheck  func() Answer // the same, where the model does not always say; Done: it stands
+	recheck  func() Answer // like outdated, but may return Unspecified; Done: still valid
 
 	at          time.Time
 	made, ended event
-	stopped     event    // by a refusal or a withdrawal, also one that met an approval
+	stopped     event    // by a refusal or a withdrawal, even concurrently with an approval
 	decisions   []string // who ended it, and how
 }
 
-// propose has a decision wait, if the hand may make it.
+// propose records a decision as pending, if the caller may make it.
 func (m *Model) propose(by Hand, role string, p proposal) Answer {
 	if slices.Contains(p.offices, unsure) {
 		return Unspecified
@@ -46,7 +46,7 @@ func (m *Model) propose(by Hand, role string, p proposal) Answer {
 	return Waits
 }
 
-// waitingWith returns the oldest proposal with an effect that the hand may see, and that can still be approved.
+// waitingWith returns the oldest proposal with the given effect that the caller may see and that can still be approved.
 func (m *Model) waitingWith(by Hand, effect string) (n int, ok bool) {
 	for _, n := range slices.Sorted(maps.Keys(m.proposals)) {
 		p := m.proposals[n]
@@ -84,7 +84,7 @@ func (m *Model) pending(subject string) bool {
 	return false
 }
 
-// Decide is "approve", "refuse" or "withdraw" of a proposal.
+// Decide applies "approve", "refuse" or "withdraw" to the proposal of step n.
 func (m *Model) Decide(by Hand, n int, how string) Answer {
 	p := m.proposals[n]
 	if p == nil {
@@ -118,16 +118,16 @@ func (m *Model) Decide(by Hand, n int, how string) Answer {
 	return answer
 }
 
-// Matter is something that a later step can name.
+// Matter is an object that a later step can refer to.
 type Matter struct {
 	N       int // the step that made it
 	Office  Office
 	Person  Person
 	Maker   string
-	Current bool // it waits, restricts or is open
+	Current bool // it is pending, in force or open
 }
 
-// Proposals are all that were made.
+// Proposals returns all proposals that were made.
 func (m *Model) Proposals() (out []Matter) {
 	for n, p := range m.proposals {
 		out = append(out, Matter{N: n, Office: p.offices[0], Maker: p.maker, Current: m.waits(p)})
@@ -135,7 +135,7 @@ func (m *Model) Proposals() (out []Matter) {
 	return sorted(out)
 }
 
-// Divided are the proposals that wait at this carrier, and have ended at the other.
+// Divided returns the proposals that are pending at this carrier, and have ended at the other.
 func (m *Model) Divided() []Matter {
 	return where(m.Proposals(), func(p Matter) bool { return p.Current && len(m.proposals[p.N].ended) > 0 })
 }

@@ -8,36 +8,36 @@ import (
 	"time"
 )
 
-// Order is what an office imposes. What it leaves out comes from the rules.
+// Order is a restriction as an office states it. Omitted terms come from the rules.
 type Order struct {
 	Source    Office
 	Reference string
 	Reason    string
 	Level     Level
 	Hours     int
-	Negatives int    // so many single negative tests end it
-	Anew      bool   // of a list: it states a beginning of its own, as after a new contact
-	Contact   int    // of a list: the day of the last contact, as Today numbers them; 0: not stated
-	Case      string // with whom the contact was
-	Adds      bool   // of a list: its rows join those of the reference, and replace none
-	Territory bool   // of a list: people who live outside its office are handed to their county
-	foreign   bool   // of a list: it was handed over
+	Negatives int    // number of single-person negative tests that end it
+	Anew      bool   // for a list: it states its own start, as after a new contact
+	Contact   int    // for a list: day of the last contact, as Today numbers days; 0: not stated
+	Case      string // the case whom the person had contact with
+	Adds      bool   // for a list: its rows add to the reference's rows, and replace none
+	Territory bool   // for a list: people who live outside its office are handed to their county
+	foreign   bool   // for a list: it was handed over
 }
 
-// reading is what a row orders, and for how long.
+// reading holds the effective terms of a row: its order and its period.
 type reading struct {
 	Order
-	termAt      time.Time // of the edition that imposed its term
-	former      []string  // the graver exposures that it was before that, since formerAt
+	termAt      time.Time // time of the version that imposed its term
+	former      []string  // its higher-risk exposures before that, since formerAt
 	formerAt    time.Time
-	ended       []ending // of earlier editions, by which tests had freed the person
-	contact     string   // which of the table's it is; "": not told apart
+	ended       []ending // conditions of earlier versions under which tests had freed the person
+	contact     string   // which of the table's contacts it is about; "": not distinguished
 	from, until time.Time
 	out         bool // an approval has kept it out of force
-	absent      bool // it is only there by an approval that does not count
+	absent      bool // it exists only through an approval that does not count
 }
 
-// ending is how many negatives end a row, of swabs up to a moment.
+// ending is a condition that ends a row: a number of negative tests, sampled up to a given time.
 type ending struct {
 	negatives int
 	by        time.Time
@@ -48,34 +48,34 @@ type row struct {
 	reading
 	n      int // the step of the restriction, or of its list
 	person Person
-	at     time.Time // of its edition
+	at     time.Time // time of its version
 	byRule bool
-	cites  int // the rule set of a row by rule, or that a list's row was sent under
+	cites  int // the rule set that imposed the row, or that a list's row was sent under
 	list   *list
-	lead   *list // by whose lead the person was found
+	lead   *list // the list whose lead identified the person
 
-	said, asSent reading // of a list's row: by itself, and as it followed the edition in force then
+	said, asSent reading // for a list's row: as stated, and after inheriting at its upload
 	stated       Level
 	revisions    []revision
-	beside       bool // its row adds to it
-	unseen       bool // by the row that is being read again
+	beside       bool // an earlier row that stays in force beside its list's row
+	unseen       bool // hidden from the row that is being re-evaluated
 
 	sender    string
-	sawJoined time.Time // of an officer's single row: the newest of its reference under a joined document
-	sawUnder  []Person  // and the documents that had one
+	sawJoined time.Time // for an officer's single row: time of its reference's newest row under a linked document
+	sawUnder  []Person  // the linked documents that had such a row
 
 	sent, dropped event // of a list's row
 	imposed       event
 	releases      []release
 }
 
-// release closes a reference. It reaches no event that began after the newest row that it saw,
-// unless it names that. One without a horizon is an appeal's, or leaves another reason.
+// release closes a reference. It does not end an event that began after its horizon, the newest row that it saw, unless
+// it names that event. A release has no horizon if it comes from an appeal, or leaves another reason in force.
 type release struct {
 	event
 	horizon        time.Time
 	stopped        *event // the withdrawal of its proposal, which undoes it
-	asked, reached Person // the document that it was decided about, and that which it frees: it counts while they are joined
+	asked, reached Person // the documents that it was decided for and that it frees; it counts while they are linked
 }
 
 func (m *Model) counts(x release) bool {
@@ -92,7 +92,7 @@ func (m *Model) newRow(by Hand, p Person, o Order) *row {
 	return r
 }
 
-// keepTerm gives a row the whole term of another, for rules to shorten alike.
+// keepTerm copies another row's whole term, so that rule sets shorten both rows alike.
 func (r *row) keepTerm(of *row) {
 	r.until, r.termAt, r.former, r.formerAt = of.until, of.termAt, of.former, of.formerAt
 }
@@ -102,7 +102,7 @@ func (r *row) fromContact() bool {
 	return r.Contact != 0 && r.Hours == 0 && slices.Contains(exposures, r.Reason)
 }
 
-// editions are the rows that stand under a row's reference.
+// editions returns the versions of a row: the rows with the same person, source and reference.
 func (m *Model) editions(r *row) []*row {
 	return where(m.rows, func(e *row) bool {
 		return e == r || r.Reference != "" && e.person == r.person && e.Source == r.Source && e.Reference == r.Reference
@@ -114,8 +114,8 @@ func (m *Model) decided(r *row) bool {
 	return m.knows(r.imposed) && !r.out && !r.unseen && (r.list == nil || !m.withdrawn(r.list)) && (r.lead == nil || !m.knows(r.lead.undone) || !m.knows(r.lead.approved))
 }
 
-// newest reports whether a row is decided and no later edition replaces it. A rule service replaces
-// nothing, since each step has evidence of its own, and a lead only that of another edition which says no more.
+// newest reports whether a row is decided and no later version replaces it. A rule service's row replaces nothing, since
+// each step has its own evidence. A lead replaces only another version's lead that is no more severe.
 func (m *Model) newest(r *row) bool { return m.newestAt(r, m.now.Add(time.Hour)) }
 
 // newestAt is newest among the rows that are dated up to a moment.
@@ -126,13 +126,13 @@ func (m *Model) newestAt(r *row, at time.Time) bool {
 	})
 }
 
-// closed reports whether a release has closed the reference at the row's level, under any document, so that it is refused.
+// closed reports whether a row is refused because a release under any document has closed its reference at its level.
 func (m *Model) closed(r *row) bool {
 	return slices.ContainsFunc(m.everywhere(r), func(one *row) bool { return m.anyRelease(one, func(*row, release) bool { return true }) })
 }
 
-// releasedHere reports whether a release under its document has ended the row. That of a later edition of
-// its event has at any level, also if that edition is withdrawn.
+// releasedHere reports whether a release under the row's own document has ended the row. A release of a later version of
+// the same event ends it at any level, even if that version is withdrawn.
 func (m *Model) releasedHere(r *row) bool {
 	return m.anyRelease(r, func(named *row, x release) bool {
 		return named == r || m.saw(x.horizon, r) || slices.ContainsFunc(m.editions(r), func(e *row) bool {
@@ -147,14 +147,15 @@ func (m *Model) releasedHere(r *row) bool {
 		})
 }
 
-// apart reports whether a row tells of an event that one of some rows had before was, or of another contact on was's list.
-// Each step of a rule service has its own evidence, and so is an event.
+// apart reports whether r is about an event that one of rows had before was, or about another contact on was's list.
+// Each step of a rule service has its own evidence, and so is a separate event.
 func (m *Model) apart(r, was *row, rows []*row) bool {
 	return r.byRule && was.byRule && r.n != was.n || otherContact(r, was) || m.stoodBefore(r, was, rows) || was.list != nil && min(r.Contact, was.Contact) > 0 && r.Contact != was.Contact &&
 		slices.ContainsFunc(where(rows, m.decided), func(e *row) bool { return e.list == was.list && e.Reason == r.Reason && e.Contact == r.Contact })
 }
 
-// stoodBefore reports whether a row has another reason than was, for which one of some rows restricted the person when was's event came.
+// stoodBefore reports whether r has another reason than was, and a row among rows already restricted the person for that
+// reason when was's event arrived.
 func (m *Model) stoodBefore(r, was *row, rows []*row) bool {
 	rows, came := where(rows, m.decided), was.at
 	for _, e := range where(rows, func(e *row) bool { return e.Reason == was.Reason && e.from.Equal(was.from) }) {
@@ -168,7 +169,7 @@ func (m *Model) stoodBefore(r, was *row, rows []*row) bool {
 	})
 }
 
-// saw reports whether a row's event, or a file that tells of it, lies within a horizon.
+// saw reports whether a row's event, or a file that lists the event, is no later than a horizon.
 func (m *Model) saw(horizon time.Time, r *row) bool {
 	rows := where(m.editions(r), m.stored)
 	began := !r.at.After(horizon) || slices.ContainsFunc(m.editions(r), func(e *row) bool {
@@ -186,8 +187,8 @@ func (m *Model) anyRelease(r *row, fits func(named *row, x release) bool) bool {
 	})
 }
 
-// horizon is the time of the newest row that a release of a row sees now in force.
-// It stays before a new event that waits.
+// horizon returns the time of the newest row in force that a release of r would see now. The horizon stays before any
+// pending new event.
 func (m *Model) horizon(r *row) (newest time.Time) {
 	decided, limit := where(m.editions(r), m.decided), m.now
 	for _, e := range m.editions(r) {
@@ -206,12 +207,12 @@ func (m *Model) rowWaits(r *row) bool {
 	return r.list != nil && m.stored(r) && m.listWaits(r.list) && !m.lapsed(r.list)
 }
 
-// saysNoMore reports whether a row is about the event of another, or would be if it could have inherited from that.
+// saysNoMore reports whether r is about the same event as was, or would be if it could have inherited from was.
 func (m *Model) saysNoMore(r, was *row) bool {
 	return aboutSame(r, was) && (r.from.Equal(was.from) || r.from.After(was.from) && m.beginsAtUpload(r) && !m.laterContact(r, was) && !otherContact(r, was))
 }
 
-// end is when a row expires, after what rule sets have shortened.
+// end returns when a row expires, after any shortening by rule sets.
 func (m *Model) end(r *row) time.Time { return m.endUnder(r, m.published) }
 
 func (m *Model) endUnder(r *row, counts func(*ruleSet) bool) time.Time {
@@ -234,7 +235,7 @@ func (m *Model) endUnder(r *row, counts func(*ruleSet) bool) time.Time {
 	return end
 }
 
-// testedFree reports whether enough single negatives in a row have followed its beginning.
+// testedFree reports whether enough consecutive single-person negative tests have followed the row's start.
 func (m *Model) testedFree(r *row) bool {
 	return m.met(r, ending{r.Negatives, m.now}) || slices.ContainsFunc(r.ended, func(e ending) bool { return m.met(r, e) })
 }
@@ -255,7 +256,7 @@ func (m *Model) met(r *row, e ending) bool {
 	return false
 }
 
-// runs reports whether a row is in force as far as time and decisions say.
+// runs reports whether a row is in force, ignoring negative tests.
 func (m *Model) runs(r *row) bool { return m.now.Before(m.end(r)) && m.applies(r) }
 
 func (m *Model) applies(r *row) bool { return m.newest(r) && !m.released(r) && !m.superseded(r) }
@@ -268,7 +269,7 @@ func (m *Model) restrictions(p Person) []*row {
 	return where(m.rows, func(r *row) bool { return slices.Contains(documents, r.person) && m.restricts(r) })
 }
 
-// Restrict imposes an order from now on: an officer proposes it, a rule service needs nobody.
+// Restrict imposes an order from now on. An officer's order needs an approval; a rule service's order does not.
 func (m *Model) Restrict(by Hand, p Person, o Order) Answer {
 	o.Case = strconv.Itoa(m.step) // each has its own evidence
 	r := m.newRow(by, p, o)
@@ -311,8 +312,8 @@ func (m *Model) proposeRow(by Hand, r *row, p proposal) Answer {
 	return answer
 }
 
-// RestrictAgain repeats a request under its key, at the carrier that a cut hides its proposal from. It is
-// one proposal and one restriction.
+// RestrictAgain repeats a request with the same idempotency key, at the carrier that has not seen its proposal because
+// of a partition. The result is still one proposal and one restriction.
 func (m *Model) RestrictAgain(by Hand, n int) Answer {
 	if !slices.ContainsFunc(m.HiddenRestrictions(), func(x Matter) bool { return x.N == n }) {
 		return Unspecified
@@ -328,8 +329,8 @@ func (m *Model) RestrictAgain(by Hand, n int) Answer {
 	return Waits
 }
 
-// HiddenRestrictions are the proposals without a reference that were made a moment ago behind a cut,
-// while the rules stood still.
+// HiddenRestrictions returns the proposals without a reference that the other carrier made within the last hour, during
+// a partition in which the rules have not changed.
 func (m *Model) HiddenRestrictions() (out []Matter) {
 	for _, r := range where(m.rows, func(r *row) bool { return r.Reference == "" && !r.byRule && m.within(1, r.at) }) {
 		if _, changing := m.changed["rules"]; !changing && !m.knows(m.proposals[r.n].made) {
@@ -354,15 +355,15 @@ func (m *Model) restrictByRule(by Hand, r *row) Answer {
 		return Refused
 	}
 	if len(graver) > 0 {
-		return Unspecified // milder than what has ended
+		return Unspecified // less severe than a row that has ended
 	}
 	r.byRule, r.cites, r.imposed = true, m.RulesInForce(), m.recorded()
 	m.rows = append(m.rows, r)
 	return Done
 }
 
-// RepeatRule sends a rule service's row once more, as a request of its own. It says nothing new,
-// whatever has replaced it, and so changes nothing.
+// RepeatRule sends a rule service's row again, as a new request. The row contains nothing new, so it changes nothing,
+// even if it has been replaced since.
 func (m *Model) RepeatRule(by Hand, n int) Answer {
 	switch {
 	case by.Is("officer") || !slices.ContainsFunc(m.RuleRows(), func(x Matter) bool { return x.N == n }):
@@ -373,8 +374,7 @@ func (m *Model) RepeatRule(by Hand, n int) Answer {
 	return Done
 }
 
-// RuleRows are the rows under an open reference that the rules in force have imposed, and that have
-// not run out.
+// RuleRows returns the unexpired rows that the rules in force have imposed under an open reference.
 func (m *Model) RuleRows() (out []Matter) {
 	for _, r := range where(m.rows, func(r *row) bool { return r.byRule && r.Reference != "" && m.decided(r) }) {
 		if r.cites == m.RulesInForce() && m.now.Before(r.until) && !m.closed(r) {
@@ -403,14 +403,14 @@ func (m *Model) Release(by Hand, p Person, n int) Answer {
 	}})
 }
 
-// release records a proposal's release of rows, which have their horizons.
+// release records a proposal's release of the rows in lifts, each with its horizon.
 func (m *Model) release(asked Person, lifts map[*row]time.Time, by *proposal) {
 	for r, horizon := range lifts {
 		r.releases = append(r.releases, release{m.recorded(), horizon, &by.stopped, asked, r.person})
 	}
 }
 
-// Restrictions are those that restrict somebody now.
+// Restrictions returns the restrictions that are in force now.
 func (m *Model) Restrictions() (out []Matter) {
 	for _, r := range where(m.rows, m.restricts) {
 		out = append(out, Matter{N: r.n, Office: r.Source, Person: r.person, Current: true})

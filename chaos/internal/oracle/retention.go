@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// Nothing expires in the model, so no policy has a say in its colours. It only tells what the
-// product has to hold still, and what no longer.
+// Nothing expires in the model, so no retention policy affects its colours. The model only says which facts the product
+// must still hold, and which it must have deleted.
 
 // The classes of fact.
 const (
@@ -19,10 +19,10 @@ const (
 	Measures     = "measures"
 )
 
-// Periods are the days of the policy: the shortest that are allowed.
+// Periods holds the policy's retention periods in days. They are the shortest that are allowed.
 var Periods = map[string]int{Tests: 30, Declarations: 30, Measures: 400}
 
-// grace is the hours after which what has ended has to be gone: two days, until midnight, and a day for the vote.
+// grace is the hours within which expired data must be deleted: two days, the time until midnight, and a day for the vote.
 const grace = 4 * 24
 
 // preservation is an order to keep all facts of some documents.
@@ -38,7 +38,7 @@ func (m *Model) Policy() Answer {
 	return Done
 }
 
-// MayBeGone reports whether the product is free to have forgotten what a step has made.
+// MayBeGone reports whether the product may have deleted the object that step n created.
 func (m *Model) MayBeGone(class string, n int) bool {
 	if t := m.tubes[n]; t != nil && slices.ContainsFunc(t.swabs, func(s *swab) bool { return s.person.IsErased() }) {
 		return true
@@ -47,7 +47,7 @@ func (m *Model) MayBeGone(class string, n int) bool {
 	return made && len(m.policy) > 0 && !m.within(24*Periods[class], at)
 }
 
-// IsWorn reports whether rows of an order's reference may be gone, or a long order would continue one beyond a year.
+// IsWorn reports whether rows of an order's reference may be deleted, or a long order would extend a row beyond a year.
 func (m *Model) IsWorn(o Order) bool {
 	return o.Reference != "" && (len(m.policy) > 0 || o.Hours > 30*24) && slices.ContainsFunc(m.rows, func(r *row) bool {
 		return strings.HasSuffix(r.Reference, o.Reference) && !m.within(330*24-o.Hours, r.at)
@@ -68,7 +68,7 @@ func (m *Model) Preservations() (out []Matter) {
 	return out
 }
 
-// Lift has two people end an order.
+// Lift has two people end a preservation order.
 func (m *Model) Lift(n int) Answer {
 	for _, o := range m.preservations {
 		if o.n == n && m.now.Before(o.ends) && !m.IsCut() {
@@ -79,7 +79,7 @@ func (m *Model) Lift(n int) Answer {
 	return Unspecified
 }
 
-// ordersOn are those about any of a person's documents that had not ended some hours ago.
+// ordersOn returns the preservation orders on any of a person's documents that were still in force ago hours ago.
 func (m *Model) ordersOn(p Person, ago int) []*preservation {
 	documents := m.documents(p)
 	return where(m.preservations, func(o *preservation) bool {
@@ -98,8 +98,8 @@ const erasedMark = "†"
 // IsErased reports whether this is the name under which the model keeps erased facts.
 func (p Person) IsErased() bool { return strings.Contains(string(p), erasedMark) }
 
-// Erase has two people erase a person, who then applies anew with each document. What was known of
-// them is a stranger's from then on, so their lists and pools stay as they are.
+// Erase has two people erase a person, who then applies anew with each document. The model reassigns the erased facts to
+// a stranger, so that their lists and pools stay unchanged.
 func (m *Model) Erase(p Person) Answer {
 	inTerm := func(r *row) bool { return m.now.Before(later(r.until, later(r.said.until, r.asSent.until))) }
 	awaits := func(days int) bool {
@@ -112,7 +112,7 @@ func (m *Model) Erase(p Person) Answer {
 		return Refused
 	case awaits(Periods[Tests]), slices.ContainsFunc(slices.Collect(maps.Values(m.proposals)), m.waits),
 		slices.ContainsFunc(slices.Collect(maps.Values(m.ruleSets)), func(s *ruleSet) bool { return m.published(s) && !m.begun(s) }),
-		len(m.documents(p)) > 1 && slices.ContainsFunc(m.rowsAbout(p), inTerm), // a parting might bring it back
+		len(m.documents(p)) > 1 && slices.ContainsFunc(m.rowsAbout(p), inTerm), // unlinking might put the row back in force
 		m.isColouredApart(p),
 		slices.ContainsFunc(m.rowsAbout(p), m.undecided):
 		return Unspecified
@@ -129,7 +129,7 @@ func (m *Model) Erase(p Person) Answer {
 	return Done
 }
 
-// isColouredApart reports whether one of a person's documents would have a colour without any join.
+// isColouredApart reports whether any of a person's documents would not be green if no documents were linked.
 func (m *Model) isColouredApart(p Person) bool {
 	documents, joins := m.documents(p), m.joins
 	defer func() { m.joins = joins }()
@@ -137,12 +137,12 @@ func (m *Model) isColouredApart(p Person) bool {
 	return slices.ContainsFunc(documents, func(d Person) bool { return m.Code(d).Level > Green })
 }
 
-// ErasedSince reports whether any of some people was erased after a step.
+// ErasedSince reports whether any of the people was erased after step n.
 func (m *Model) ErasedSince(n int, people ...Person) bool {
 	return slices.ContainsFunc(people, func(p Person) bool { return m.erased[p] > max(n, -n) })
 }
 
-// MayRepeatErased reports whether rows for a list, or else a reference, may be taken for erased ones of an earlier list.
+// MayRepeatErased reports whether rows for a list, or else a reference, may be mistaken for an earlier list's erased rows.
 func (m *Model) MayRepeatErased(list int, reference string, people []Person) bool {
 	if l := m.lists[list]; l != nil {
 		reference = l.Reference
@@ -184,7 +184,7 @@ func (m *Model) eachName(fn func(*Person)) {
 	}
 }
 
-// Fate is why a fact has to be held, or gone.
+// Fate is the reason why a fact must be kept or must be deleted.
 type Fate string
 
 // The fates.
@@ -203,7 +203,7 @@ type Fact struct {
 	Fate   Fate
 }
 
-// Facts are those whose fate is certain, once both carriers have swept after a Policy.
+// Facts returns the facts whose fate is certain once both carriers have swept after a Policy.
 func (m *Model) Facts() (out []Fact) {
 	add := func(class string, p Person, at time.Time) {
 		name, step, _ := strings.Cut(string(p), erasedMark)
@@ -231,7 +231,7 @@ func (m *Model) Facts() (out []Fact) {
 	return out
 }
 
-// fate is "" where the product may do either.
+// fate returns a fact's fate, or "" if the product may either keep or delete the fact.
 func (m *Model) fate(f Fact, erased bool) Fate {
 	period := 24 * Periods[f.Class]
 	inTime := func(o *preservation) bool {

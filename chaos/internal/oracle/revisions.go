@@ -6,14 +6,14 @@ import (
 	"slices"
 )
 
-// revision is how a row reads by the approval of a list: its own, or an earlier edition's.
+// revision is a row's reading after the approval of a list: the row's own list, or an earlier version.
 type revision struct {
 	reading
 	event
-	documents []Person // whose rows were read with it: it counts while they are joined
+	documents []Person // the documents whose rows it depends on; it counts while they are linked
 }
 
-// settle has each row read by its last revision that counts.
+// settle sets each row's reading to its last revision that counts.
 func (m *Model) settle() {
 	all := slices.Concat(m.rows, m.absent)
 	for _, r := range where(all, func(r *row) bool { return r.list != nil || r.lead != nil || len(r.revisions) > 0 }) {
@@ -27,7 +27,7 @@ func (m *Model) settle() {
 	m.rows, m.absent = where(all, func(r *row) bool { return !r.absent }), where(all, func(r *row) bool { return r.absent })
 }
 
-// readings are those of all rows.
+// readings returns the current reading of every row.
 func (m *Model) readings() map[*row]reading {
 	all := map[*row]reading{}
 	for _, r := range slices.Concat(m.rows, m.absent) {
@@ -36,7 +36,7 @@ func (m *Model) readings() map[*row]reading {
 	return all
 }
 
-// keepReadings records those of the rows that stand with changed ones, on their lists and under their documents.
+// keepReadings records a revision for each changed row, and for the rows of the same list and document.
 func (m *Model) keepReadings(readings map[*row]reading, changed []*row, documents func(*row) []Person) {
 	for r, as := range readings {
 		if slices.ContainsFunc(changed, func(c *row) bool { return c == r || c.list != nil && c.list == r.list && c.person == r.person }) {
@@ -45,7 +45,7 @@ func (m *Model) keepReadings(readings map[*row]reading, changed []*row, document
 	}
 }
 
-// telling are the documents of a row's person that have rows.
+// telling returns the documents of r's person that have rows.
 func (m *Model) telling(r *row) []Person {
 	return where(m.documents(r.person), func(p Person) bool {
 		return slices.ContainsFunc(m.rows, func(e *row) bool { return e.person == p && (m.stored(e) || m.knows(e.imposed)) })
@@ -60,8 +60,8 @@ func (m *Model) papers(p Person) []Person {
 	return m.documents(p)
 }
 
-// revise reads the rows of a list that is being approved against the editions before them, and then the later ones that
-// come to follow them. It returns those that have changed.
+// revise evaluates the rows of a list that is being approved against the earlier versions, and then re-evaluates the
+// later versions that now follow them. It returns the rows that changed.
 func (m *Model) revise(l *list) (changed []*row, specified bool) {
 	own := m.rowsOf(l)
 	rows := where(m.rows, func(e *row) bool {
@@ -130,7 +130,7 @@ func (m *Model) revise(l *list) (changed []*row, specified bool) {
 	return changed, true
 }
 
-// add makes a row that only a revision has.
+// add adds a row that exists only in a revision.
 func (m *Model) add(r row) *row {
 	r.asSent, r.revisions = r.reading, nil
 	r.asSent.absent = true
@@ -138,7 +138,7 @@ func (m *Model) add(r row) *row {
 	return &r
 }
 
-// statement is what a row says by itself, under today's rules if its own were taken back.
+// statement returns a row's terms without inheritance, under the current rules if its own rule set was reverted.
 func (m *Model) statement(r *row) reading {
 	said := row{reading: r.said}
 	if s := m.ruleSets[r.cites]; s != nil && !m.published(s) {
@@ -151,8 +151,8 @@ func (m *Model) statement(r *row) reading {
 	return said.reading
 }
 
-// entangled reports whether the model does not say how a row is read at an approval: a later restriction of its table will
-// not follow it, or has inherited from an edition that is withdrawn.
+// entangled reports whether the model leaves a row's reading at an approval unspecified: a later restriction of its
+// table will not follow the row, or has inherited from a withdrawn version.
 func (m *Model) entangled(r *row, l *list) bool {
 	return slices.ContainsFunc(m.table(r), func(e *row) bool {
 		inherits := slices.ContainsFunc(m.allEditions(r), func(x *row) bool {
@@ -163,7 +163,7 @@ func (m *Model) entangled(r *row, l *list) bool {
 	})
 }
 
-// hiddenFrom reports whether a row that is read again knows nothing of another's release: that is of its list, or will follow it.
+// hiddenFrom reports whether the re-evaluation of r ignores e's release, because e is on r's list or will follow r.
 func (m *Model) hiddenFrom(r, e *row) bool {
 	return e.unseen && (e.list == r.list || e.list != nil && m.knows(e.imposed) && !m.withdrawn(e.list) && slices.Contains(m.allEditions(r), e))
 }

@@ -10,7 +10,7 @@ import (
 // Level is a risk level.
 type Level int
 
-// The risk levels, from the mildest.
+// The risk levels, from lowest to highest.
 const (
 	Green Level = iota
 	Yellow
@@ -19,12 +19,12 @@ const (
 	Purple
 )
 
-// Levels are their names.
+// Levels holds the names of the risk levels.
 var Levels = []string{"green", "yellow", "orange", "red", "purple"}
 
 func (l Level) String() string { return Levels[l] }
 
-// Rule is what a reason gives.
+// Rule is the level and the term of a reason.
 type Rule struct {
 	Level Level
 	Hours int
@@ -51,7 +51,7 @@ type ruleSet struct {
 	published, takenBack event
 }
 
-// rule is what a rule set gives a reason. nil is the built-in one.
+// rule returns a rule set's rule for a reason. A nil rule set stands for the built-in rules.
 func (s *ruleSet) rule(reason string) Rule {
 	if s == nil {
 		return builtin[reason]
@@ -59,7 +59,7 @@ func (s *ruleSet) rule(reason string) Rule {
 	return cmp.Or(s.Changes[reason], builtin[reason])
 }
 
-// carries reports whether a rule set has a level, a term or a shortening by which a mistake differs from the restored rules.
+// carries reports whether s shares a level, a term or a shortening in which mistake differs from restored.
 func (s *ruleSet) carries(mistake, restored *ruleSet) bool {
 	for reason := range builtin {
 		is, wrong, right := s.rule(reason), mistake.rule(reason), restored.rule(reason)
@@ -72,17 +72,17 @@ func (s *ruleSet) carries(mistake, restored *ruleSet) bool {
 	return false
 }
 
-// takingBack is a proposal to take a rule set back, with those that it calls off.
+// takingBack is a proposal to revert a rule set, with all rule sets that it cancels.
 type takingBack struct {
 	*proposal
-	mistakes map[*ruleSet]*ruleSet // the rules from before each; nil: the built-in ones
+	mistakes map[*ruleSet]*ruleSet // the rules that preceded each; nil: the built-in rules
 }
 
 func (m *Model) published(s *ruleSet) bool { return m.knows(s.published) && !m.knows(s.takenBack) }
 
 func (m *Model) begun(s *ruleSet) bool { return m.published(s) && !m.now.Before(s.begins) }
 
-// RulesInForce is the step that proposed them; 0: the built-in ones.
+// RulesInForce returns the step that proposed the rules in force, or 0 for the built-in rules.
 func (m *Model) RulesInForce() (newest int) {
 	for n, s := range m.ruleSets {
 		if m.begun(s) && (newest == 0 || s.begins.After(m.ruleSets[newest].begins)) {
@@ -92,12 +92,12 @@ func (m *Model) RulesInForce() (newest int) {
 	return newest
 }
 
-// RuleFor is what the rules in force give a reason.
+// RuleFor returns the rule in force for a reason.
 func (m *Model) RuleFor(reason string) Rule { return m.rule(reason) }
 
 func (m *Model) rule(reason string) Rule { return m.ruleSets[m.RulesInForce()].rule(reason) }
 
-// rulesAt are those that were in force at a moment, of the rule sets that count; nil: the built-in ones.
+// rulesAt returns the rule set in force at a time, among the sets that counts accepts. nil means the built-in rules.
 func (m *Model) rulesAt(at time.Time, counts func(*ruleSet) bool) (in *ruleSet) {
 	for _, s := range m.ruleSets {
 		if m.knows(s.published) && !m.first(s.published).After(at) && !s.begins.After(at) && counts(s) && (in == nil || s.begins.After(in.begins)) {
@@ -107,8 +107,8 @@ func (m *Model) rulesAt(at time.Time, counts func(*ruleSet) bool) (in *ruleSet) 
 	return in
 }
 
-// misled reports whether a waiting row has a level or a term that only a mistake gave it: neither the rules before that
-// nor today's give it, and its event does not have it already.
+// misled reports whether a pending row has a level or a term that comes only from a reverted rule set: neither the
+// preceding rules nor the current rules give it, and the row's event does not have it already.
 func (m *Model) misled(r *row, sent time.Time) bool {
 	wrong := m.rulesAt(sent, func(s *ruleSet) bool { return m.published(s) || m.first(s.takenBack).After(sent) }).rule(r.Reason)
 	before, today := m.rulesAt(sent, m.published).rule(r.Reason), m.rule(r.Reason)
@@ -158,14 +158,14 @@ func (m *Model) Publish(by Hand, rules RuleSet) Answer {
 	}})
 }
 
-// TakeBack proposes that a rule set was a mistake, and calls off the later ones that would bring a change of it back.
+// TakeBack proposes to revert a rule set, and to cancel the later rule sets that would bring one of its changes back.
 func (m *Model) TakeBack(by Hand, n int) Answer {
 	s := m.ruleSets[n]
 	if s == nil || !m.published(s) {
 		return Unspecified
 	}
 	if m.begun(s) && m.RulesInForce() != n {
-		return Refused // another has followed it
+		return Refused // another rule set has followed it
 	}
 	if by.Is("operator", Province) && (slices.ContainsFunc(m.takingsBack, func(t takingBack) bool { return m.waits(t.proposal) }) || m.contested("rules")) {
 		return Unspecified
@@ -193,7 +193,7 @@ func (m *Model) TakeBack(by Hand, n int) Answer {
 	return answer
 }
 
-// RuleSets are all that were published.
+// RuleSets returns all rule sets that were published.
 func (m *Model) RuleSets() (out []Matter) {
 	for n, s := range m.ruleSets {
 		out = append(out, Matter{N: n, Office: Province, Current: m.published(s) && (!m.begun(s) || m.RulesInForce() == n)})

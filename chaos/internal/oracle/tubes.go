@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Outcome is what is known of a tube, from the mildest.
+// Outcome is a tube's result. The values are ordered from lowest to highest risk.
 type Outcome int
 
 // The outcomes. No lab reports Pending or Conflict.
@@ -19,10 +19,10 @@ const (
 	Positive
 )
 
-// Outcomes are their names.
+// Outcomes holds the names of the outcomes.
 var Outcomes = []string{"pending", "negative", "invalid", "inconclusive", "conflict", "positive"}
 
-// Report is what a lab says of a tube.
+// Report is a result as a lab reports it.
 type Report struct {
 	Outcome  Outcome
 	Revision int
@@ -43,15 +43,16 @@ type swab struct {
 	sampled      time.Time
 	single       bool
 	made, voided event
-	discharged   event     // from its positive, and all else that is found in it
+	discharged   event     // from its positive, and from all its other findings
 	lifted       []lifting // from some results
 }
 
-// lifting is an acceptance, with the results that stood when its appeal was made, or the discharge of a conflict.
+// lifting frees a swab from some results: an accepted appeal, for the results that stood when the appeal was filed, or the
+// discharge of a conflict.
 type lifting struct {
 	release
 	results []*result
-	single  bool // it reaches a single swab: it was not about a positive pool
+	single  bool // it also covers a single-person swab: it was not about a positive pool
 }
 
 type tube struct {
@@ -62,18 +63,18 @@ type tube struct {
 	made    event
 	swabs   []*swab
 	results []*result // in the order in which they came
-	keepers []string  // the labs that received it before another one reported
+	keepers []string  // the labs that received it before another lab reported
 	amended bool      // a result with a status was sent
 }
 
 func (t *tube) subject() string { return fmt.Sprint("tube ", t.n) }
 
-// has reports whether a lab has the tube: it received it or, where none did, reported first.
+// has reports whether a lab has the tube: the lab received it or, if no lab did, reported first.
 func (t *tube) has(lab string) bool {
 	return slices.Contains(t.keepers, lab) || len(t.keepers) == 0 && (len(t.results) == 0 || t.results[0].lab == lab)
 }
 
-// counting are the results that are neither void nor taken back by their lab.
+// counting returns the results that are neither voided nor replaced or withdrawn by their lab.
 func (m *Model) counting(results []*result) (out []*result) {
 	for _, r := range where(results, func(r *result) bool { return m.knows(r.made) && !m.knows(r.voided) }) {
 		if r.Status != "" {
@@ -86,9 +87,9 @@ func (m *Model) counting(results []*result) (out []*result) {
 	return out
 }
 
-// outcome is that of the highest revision. It is contradicted by another outcome of that revision
-// and, unless it is positive, by a finding that no higher revision answers: its own lab's, or a
-// later one that a second person has approved.
+// outcome returns the outcome of the highest revision, or Conflict if another outcome has the same revision. Unless the
+// highest revision is positive, any other non-negative result is a conflict too, if it is not superseded by a higher
+// revision: its own lab's, or a later result that a second person has approved.
 func (m *Model) outcome(results []*result) Outcome {
 	counting := m.counting(results)
 	if len(counting) == 0 {
@@ -109,16 +110,16 @@ func (r *result) answered(counting []*result) bool {
 	})
 }
 
-// test is a swab that counts, with what became of it.
+// test is a swab that counts, with its tube's outcome.
 type test struct {
 	*tube
 	*swab
 	outcome Outcome
-	found   []*result // what the outcome rests on
+	found   []*result // the results that the outcome rests on
 }
 
-// found are the results with a tube's outcome. In a conflict they are those with an outcome that stands, unless it
-// is inconclusive below a positive's revision; and the invalid ones only where there are no others.
+// found returns the results that have a tube's outcome. In a conflict, it returns the positive and inconclusive results
+// whose outcome stands, except an inconclusive below a positive's revision; invalid results only if there are no others.
 func (m *Model) found(t *tube) []*result {
 	outcome, counting := m.outcome(t.results), m.counting(t.results)
 	if outcome != Conflict {
@@ -134,7 +135,7 @@ func (m *Model) found(t *tube) []*result {
 	})
 }
 
-// tests are those of all of a person's documents, the oldest first.
+// tests returns the tests of all of a person's documents, oldest first.
 func (m *Model) tests(p Person) (out []test) {
 	documents := m.documents(p)
 	for _, t := range m.tubes {
@@ -162,7 +163,7 @@ func (m *Model) Swab(by Hand, site string, people []Person) Answer {
 	return Done
 }
 
-// tube is nil where nothing can be said about a change of it.
+// tube returns the tube of step n, or nil if the model cannot specify a change of it.
 func (m *Model) tube(n int) *tube {
 	if t := m.tubes[n]; t != nil && !m.contested(t.subject()) {
 		return t
@@ -186,8 +187,8 @@ func (m *Model) Receive(by Hand, n int) Answer {
 	return Done
 }
 
-// changeTube makes a change at once, or has it wait for an approver of the swabs' county, who
-// signs what it does to the tube as that is now.
+// changeTube applies a change at once if alone is true. Otherwise the change waits for an approver of the swabs' county,
+// whose approval covers only its effect on the tube's current state.
 func (m *Model) changeTube(by Hand, t *tube, alone bool, change func()) Answer {
 	if alone {
 		change()
@@ -208,9 +209,9 @@ func (m *Model) changeTube(by Hand, t *tube, alone bool, change func()) Answer {
 	}})
 }
 
-// changeResults is a lab's change of the results. It goes at once from the lab that has the tube,
-// and from any lab if it is a finding that makes nothing milder. But no lab alone makes a tube
-// milder in which another lab has found something.
+// changeResults applies a lab's change of the results. It needs no approval if the lab has the tube, or if it is a
+// finding that lowers no risk. But lowering the risk of a tube in which another lab has a non-negative result always
+// needs an approval.
 func (m *Model) changeResults(by Hand, t *tube, after []*result, finding bool, change func()) Answer {
 	counting := m.counting(t.results)
 	milder := m.outcome(after) < m.outcome(t.results)
@@ -221,7 +222,7 @@ func (m *Model) changeResults(by Hand, t *tube, after []*result, finding bool, c
 	case t.has(by.Unit), finding && !milder:
 		return m.changeTube(by, t, true, change)
 	case len(counting) < len(t.results):
-		return Unspecified // whether a lab keeps a tube whose result it has taken back
+		return Unspecified // unclear whether a lab keeps a tube after retracting its result
 	}
 	return m.changeTube(by, t, false, change)
 }
@@ -244,7 +245,7 @@ func (m *Model) Report(by Hand, n int, report Report) Answer {
 	if r.Status != "" && (numbered || r.Revision > 1 || len(own) == 0 || m.pending(t.subject())) || r.Status == "" && (repeated || t.amended) {
 		return Unspecified // a lab numbers its revisions, or gives them a status
 	}
-	t.amended = t.amended || r.Status != "" // also if it only waits
+	t.amended = t.amended || r.Status != "" // even if the result is still pending
 	return m.changeResults(by, t, append(slices.Clip(t.results), r), r.Outcome > Negative, func() {
 		r.made, r.alone = m.recorded(), m.step == r.n
 		t.results = append(t.results, r)
@@ -276,9 +277,9 @@ func (m *Model) swabs(t *tube) []*swab {
 	return where(t.swabs, func(s *swab) bool { return !m.knows(s.voided) })
 }
 
-// Rebinding is whose a swab really is, and what else the booth got wrong.
+// Rebinding is the correction of a swab: its real owner, and the booth's other mistakes.
 type Rebinding struct {
-	Owner   Person // "": nobody's
+	Owner   Person // "": none
 	Earlier time.Duration
 	Single  bool
 }
@@ -307,8 +308,8 @@ func (m *Model) VoidSwab(by Hand, n int, p Person, to Rebinding) Answer {
 	})
 }
 
-// discharged reports whether a person is discharged from what a tube has come to, under any document.
-// A discharge outlasts a correction of the swab's time. That of an appeal or a conflict is from its results alone.
+// discharged reports whether a person is discharged from a tube's outcome, under any document. A discharge survives a
+// correction of the swab's time. An accepted appeal, or the discharge of a conflict, covers only its own results.
 func (m *Model) discharged(p Person, t test) bool {
 	left := t.found
 	for _, s := range where(t.swabs, func(s *swab) bool { return slices.Contains(m.documents(p), s.person) }) {
@@ -322,13 +323,13 @@ func (m *Model) discharged(p Person, t test) bool {
 	return t.outcome >= Inconclusive && len(t.found) > 0 && len(left) == 0
 }
 
-// reached are a person's swabs in the tube of an appealed test, whatever their time and outcome are now.
+// reached returns a person's swabs in the tube of an appealed test, whatever their time and outcome are now.
 func (m *Model) reached(p Person, t test) []test {
 	return where(m.tests(p), func(now test) bool { return now.tube == t.tube && (t.outcome == Inconclusive || t.reaches(now)) })
 }
 
-// reaches reports whether a decision about a swab is also about a test of its tube. One about a
-// positive pool is not about the person's single swab.
+// reaches reports whether a decision about a swab also covers a test of its tube. A decision about a positive pool does
+// not cover the person's single swab.
 func (s *swab) reaches(t test) bool { return s.single || !t.single }
 
 // dischargeable are the positive and contradictory tests, own and pooled, that colour a person now.
@@ -345,8 +346,8 @@ func (m *Model) unchanged(p Person, t test) bool {
 	})
 }
 
-// Discharge proposes that a positive or contradictory test colours no more. That is for the county where the
-// person lives or was swabbed.
+// Discharge proposes that a positive or contradictory test no longer colours the code. The officer must cover the county
+// where the person lives or was swabbed.
 func (m *Model) Discharge(by Hand, p Person, n int) Answer {
 	found := where(m.dischargeable(p), func(t test) bool { return t.n == n && t.person == p })
 	if len(found) == 0 || slices.ContainsFunc(m.tests(p), func(t test) bool { return t.n == n && t.sampled.After(found[0].sampled) }) {
@@ -371,7 +372,7 @@ func (m *Model) Discharge(by Hand, p Person, n int) Answer {
 	}})
 }
 
-// Swabs are those that count, in tubes with one of the outcomes or with any.
+// Swabs returns the swabs that count, in tubes with one of the given outcomes, or in all tubes if none is given.
 func (m *Model) Swabs(with ...Outcome) (out []Matter) {
 	for n, t := range m.tubes {
 		for _, s := range m.swabs(t) {
@@ -383,7 +384,7 @@ func (m *Model) Swabs(with ...Outcome) (out []Matter) {
 	return sorted(out)
 }
 
-// Results are those of a tube that count; the Maker is the lab.
+// Results returns a tube's results that count. Maker is the lab.
 func (m *Model) Results(n int) (out []Matter) {
 	for _, r := range m.counting(m.tubes[n].results) {
 		out = append(out, Matter{N: r.n, Office: m.tubes[n].booth.Office, Maker: r.lab, Current: true})

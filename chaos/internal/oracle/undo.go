@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// undo reads the later editions of some lists again without them, as their withdrawal does. It returns the rows
-// that have changed.
+// undo re-evaluates the later versions of the lists as if the lists did not exist, as their withdrawal does. It returns
+// the rows that changed.
 func (m *Model) undo(lists []*list) (changed []*row, specified bool) {
 	isGone := func(e *row) bool { return slices.Contains(lists, e.list) || slices.Contains(lists, e.lead) }
 	gone := where(m.rows, func(e *row) bool { return isGone(e) && m.decided(e) && (e.lead == nil || m.knows(e.lead.approved)) })
@@ -33,7 +33,7 @@ func (m *Model) undo(lists []*list) (changed []*row, specified bool) {
 	return changed, true
 }
 
-// without is how a row reads without some others, and whether it had followed one of those, or a changed one.
+// without returns r's reading without the rows in gone. touched reports whether r had followed a gone or changed row.
 func (m *Model) without(r *row, gone, changed []*row) (_ reading, touched, specified bool) {
 	hide := func(rows []*row) {
 		for _, e := range m.rows {
@@ -68,7 +68,7 @@ func (m *Model) without(r *row, gone, changed []*row) (_ reading, touched, speci
 	return again.reading, touched, !differ(continued) && !slices.ContainsFunc(continued, m.testedFree)
 }
 
-// remnant is a withdrawn row without its tests, and without the contact and the end that another leaves out.
+// remnant returns the withdrawn row was without its test conditions, and without the contact and end that by omits.
 func (m *Model) remnant(was, by *row) *row {
 	left, from := *was, was.from
 	if left.Negatives, left.ended = 0, nil; by.fromContact() && by.Contact == was.Contact {
@@ -85,7 +85,7 @@ func (m *Model) remnant(was, by *row) *row {
 	return &left
 }
 
-// hasWithdrawnTerm reports whether a match has a beginning, an end or tests that a withdrawn edition stated, and nothing in force has.
+// hasWithdrawnTerm reports whether a match has a start, an end or test conditions that only a withdrawn version stated.
 func (m *Model) hasWithdrawnTerm(r *row) bool {
 	only := func(stated bool, said reading, same func(reading) bool) bool {
 		return stated && same(said) && !slices.ContainsFunc(m.table(r), func(e *row) bool { return m.decided(e) && same(e.reading) })

@@ -1,8 +1,8 @@
-// Package overlay plants faults in a program while it is built, to see that a test finds them.
+// Package overlay plants bugs in a program at build time, to check that a test finds them.
 //
-// The code in the tree is never changed: the Go command is given edited copies. A program built
-// so has all its plants, and wakes those that the variable PLANT names. An edit asks with
-// planted("name"), a function that the package of each edited file is given.
+// The source tree is never changed: the Go command gets edited copies through -overlay. Such a program contains all its
+// plants, and enables the plants that the environment variable PLANT names. An edit checks for that by calling
+// planted("name"), a function that is added to the package of each edited file.
 package overlay
 
 import (
@@ -15,7 +15,7 @@ import (
 	"strings"
 )
 
-// Edit replaces the one occurrence of a text in a file, which is named from the module's root.
+// Edit replaces the only occurrence of a text in a file. File is relative to the module's root.
 type Edit = struct{ File, From, To string }
 
 const switchFile = `package %s

@@ -1,16 +1,16 @@
 // Package town takes an invented town through a round of tests, retests and release, and counts the
 // people whom a province misses.
 //
-// The town knows who is infected, where each person really is, and what its booths and labs have sent.
-// From that alone it knows who must be called and stopped, and by which county. It imports no rule of
-// the province, and uses only public routes and `qianma upload`. Its requests are written by hand, so
-// that they stay those of existing clients, and so that it can measure an older release.
+// The town knows who is infected, where each person really is, and what its booths and labs have sent. From that alone
+// it knows who must be called and stopped, and by which county. It imports no rule of the province, and uses only public
+// routes and `qianma upload`. Its requests do not use the generated clients, so that they keep matching the requests of
+// existing clients, and so that it can measure an older release.
 //
 // # Districts
 //
-// The first district is tested while nothing is broken. Each fault has two more districts. The results
-// of the first arrive just before the fault, and nobody looks at their codes in between, because a
-// look would refresh the copy from which a server answers. The second is tested during the fault.
+// The first district is tested before any fault. Each fault has two more districts. The results of the first arrive just
+// before the fault. Their codes are not read in between, because a read would refresh the server's cached copy. The
+// second district is tested during the fault.
 //
 // # Runs
 //

@@ -11,7 +11,7 @@ import (
 	"qianma/display/token"
 )
 
-// sighting is what a gate saw of a person at one server.
+// sighting is one server's answer to a gate about a person.
 type sighting struct {
 	Colour      string `json:"colour"`
 	Instruction string `json:"instruction"` // only for a card
@@ -25,7 +25,7 @@ func (s sighting) admits() bool {
 	return s.Colour == "green" || s.Instruction == "pass" || s.Instruction == "register"
 }
 
-// accuses reports whether the server claims to know something against the person. Yellow only says that data is missing.
+// accuses reports whether the server states a risk for the person. Yellow only says that data is missing.
 func (s sighting) accuses() bool {
 	showsRisk := s.Colour == "red" || s.Colour == "orange"
 	return showsRisk || s.Instruction == "stop"
@@ -88,7 +88,7 @@ func firstThat(seen []sighting, isWrong func(sighting) bool) error {
 
 // checkGates sends people to the gates of a healthy province. Every server must answer.
 func (r *Rehearsal) checkGates(ctx context.Context, people []*person) {
-	// Those who were never held before go first: their deadline has just passed.
+	// People who were never stopped before go first: their deadline has just passed.
 	fresh := filter(people, func(p *person) bool { return p.isPositive() && !p.everHeld })
 	known := filter(people, func(p *person) bool { return p.isPositive() && p.everHeld })
 	expect(ctx, r.tally, checkStopped, append(fresh, known...), func(p *person) error {
@@ -103,7 +103,7 @@ func (r *Rehearsal) checkGates(ctx context.Context, people []*person) {
 	expect(ctx, r.tally, checkFree, filter(people, (*person).isFree), func(p *person) error {
 		seen, unanswered := r.visitGates(ctx, p)
 		if accused := firstThat(seen, sighting.accuses); accused != nil && !p.everHeld {
-			r.tally.record(checkFree, p, accused) // no release is on its way that could excuse it
+			r.tally.record(checkFree, p, accused) // fails at once: no pending release could explain it
 		}
 		delays := func(s sighting) bool { return s.Colour != "green" || s.Managed || s.accuses() }
 		return errors.Join(firstThat(seen, delays), unanswered)
@@ -148,9 +148,9 @@ func (r *Rehearsal) checkBooths(ctx context.Context, people []*person) {
 	})
 }
 
-// checkOfflineLists looks for each positive person on the list of the town, which swabbed them, and for a commuter
-// who has given a home also on the list of that township.
-// Displays cache a list for minutes, so a rehearsal can do this only once.
+// checkOfflineLists checks that each positive person is on the offline restriction list of the town, which swabbed them.
+// A commuter who has given a home address must also be on that township's list. Displays cache a list for minutes, so a
+// rehearsal can do this only once.
 func (r *Rehearsal) checkOfflineLists(ctx context.Context, people []*person) error {
 	var inTown, atHome token.GateList
 	for county, list := range map[string]*token.GateList{townCounty: &inTown, commuterCounty: &atHome} {

@@ -42,7 +42,7 @@ func CanHost(ctx context.Context, data string, t *topology.Topology) error {
 	return errors.New("no outbreak of COVID-19 covers the town's county " + townCounty + "; rehearse on a new province")
 }
 
-// unusedRun returns the number of a run whose first tube the province does not have.
+// unusedRun returns a run number that the province has not seen, judging by the run's first tube.
 func (p *province) unusedRun(ctx context.Context) (int, error) {
 	first := int(time.Now().Unix() % runsMax)
 	for i := range runsMax {

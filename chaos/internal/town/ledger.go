@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// ledger is the part of the offices' account of positive tubes that the town can work out by itself.
+// ledger holds the offices' counts of positive tubes that the town can also compute by itself.
 type ledger struct{ tubes, strays int }
 
 func (r *Rehearsal) readLedger(ctx context.Context, carrier string) (l ledger, err error) {

@@ -24,8 +24,8 @@ type task struct {
 
 // The kinds of task that tell a county of a positive whom another county calls.
 const (
-	nonresident = "nonresident" // it took the swab
-	household   = "household"   // its register has the person
+	nonresident = "nonresident" // the county took the swab
+	household   = "household"   // the county's household register lists the person
 )
 
 func countyOf(division string) string { return division[:min(6, len(division))] }
@@ -131,7 +131,7 @@ type contact struct {
 	Doubtful    bool
 }
 
-// claimAndOpen has an officer claim a person's task, unless that is done, and open their details.
+// claimAndOpen has an officer claim a person's task, unless it is already claimed, and open the person's details.
 func (r *Rehearsal) claimAndOpen(ctx context.Context, p *person) (contact, error) {
 	if p.claimed != p.task.Task {
 		if err := r.act(ctx, p.task, p.index, "claimed"); err != nil {
@@ -215,7 +215,8 @@ func (r *Rehearsal) traceNonresidents(ctx context.Context, cases []*person) erro
 	})
 }
 
-// traceHouseholds has the counties of migrants and commuters hear of each case whom only their register knows, and finish that task.
+// traceHouseholds checks that the home county of a migrant or commuter gets a task for each case whom only its register links
+// to it, and has the county finish that task.
 func (r *Rehearsal) traceHouseholds(ctx context.Context) {
 	lists := &worklists{province: r.province}
 	isOthersCase := func(p *person) bool {
@@ -242,8 +243,8 @@ func (r *Rehearsal) checkNothingLeft(ctx context.Context) {
 	})
 }
 
-// checkWrongNumbers has the officers call the positives whose numbers were mistyped. An officer who is told that the
-// number cannot be right asks for it, and moves the swab. Otherwise nobody notices, and the person stays green.
+// checkWrongNumbers has the officers call the positives whose ID numbers were mistyped. An officer who is warned that
+// the number is invalid asks for the right number, and moves the swab. Without the warning, the person would stay green.
 func (r *Rehearsal) checkWrongNumbers(ctx context.Context) {
 	lists := &worklists{province: r.province}
 	people := filter(r.town.people, func(p *person) bool { return p.tube.hasWrongNumber })

@@ -7,15 +7,15 @@ import (
 	"time"
 )
 
-// The town's counties are in the synthetic range, above those of the load generator and the sample day.
-// Display takes the first two for homes, although no office has them.
+// The town's counties are in the synthetic range, above the counties of the load generator and the sample day. Display
+// accepts the first two as homes, although no office has them.
 const (
 	townCounty      = "529897"
 	commuterCounty  = "529898" // also where the migrants come from
 	unrelatedCounty = "529899"
 )
 
-// PeopleMax is the size of the largest town. Within a run, only the day of birth tells two numbers apart.
+// PeopleMax is the size of the largest town. Within a run, ID numbers differ only in the date of birth.
 const PeopleMax = 25_000
 
 // runsMax is how many runs have distinct people: ten counties of birth, with a thousand serial numbers each.
@@ -32,7 +32,7 @@ const (
 	visitor  role = "visitor"
 )
 
-// introduction is how the province hears of a person before any swab.
+// introduction is how the province learns of a person before any swab.
 type introduction string
 
 const (
@@ -68,9 +68,9 @@ type person struct {
 	discharged bool
 	everHeld   bool
 	task       task    // about the positive tube
-	claimed    string  // the task that an officer claimed last
-	townsTask  task    // that tells the town of the positive tube
-	learned    contact // by the officer in charge
+	claimed    string  // the last task that an officer claimed
+	townsTask  task    // the town's task about the positive tube
+	learned    contact // the details that the officer in charge got
 }
 
 func (p *person) String() string {
@@ -111,7 +111,7 @@ func (p *person) county() string {
 
 func (p *person) isOnlyInVillageRegister() bool { return p.role == migrant && len(p.registers) == 1 }
 
-// hardCases are the people whom the province can stop or call by only one means.
+// hardCases select the people whom the province can stop or call by only one means.
 var hardCases = []func(*person) bool{
 	(*person).isKnownCommuter,
 	(*person).isOnlyInVillageRegister,
@@ -255,7 +255,7 @@ func (c *census) name() string {
 	return string([]rune{pick(c.rand, families), pick(c.rand, given), pick(c.rand, given)})
 }
 
-// township differs from run to run, because displays cache each division's offline list.
+// township returns a code that differs from run to run, because displays cache each division's offline list.
 func township(county string, run int) string { return fmt.Sprintf("%s%03d", county, 1+run%999) }
 
 func pick[T any](r *rand.Rand, choices []T) T { return choices[r.IntN(len(choices))] }

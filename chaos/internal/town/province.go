@@ -101,7 +101,7 @@ func (p *province) client(by access.Caller, endpoints client.Endpoints) *client.
 	return &client.Client{Endpoints: endpoints, HTTP: p.http, Pass: token}
 }
 
-// carrier spreads numbered things over the carriers.
+// carrier returns the carrier for item n, round-robin.
 func (p *province) carrier(n int) string { return p.topology.Carriers[n%len(p.topology.Carriers)] }
 
 func atDisplay(path string, body any) client.Request {
@@ -142,7 +142,7 @@ func (p *province) serversFor(who *person) []topology.Process {
 	return servers
 }
 
-// ack is how far a write must have come before the town goes on.
+// ack is the durability level that a write must reach before the town continues.
 type ack string
 
 const (

@@ -21,7 +21,7 @@ const (
 	numberIsWrong = "号码有误"
 )
 
-// departure is a row of the town's register that the second edition removes. Nobody takes a swab under its number.
+// departure is a row of the town's register that the second version removes. No swab uses its ID number.
 type departure struct {
 	index    int
 	document document
@@ -33,7 +33,7 @@ func (d departure) String() string { return fmt.Sprintf("departure %d (%s)", d.i
 
 const peoplePerDeparture = 200
 
-// departures invents at least one row for each status. A mistyped number is that of a resident.
+// departures invents at least one row for each status. A mistyped number is derived from a resident's number.
 func (c *census) departures(people []*person) (all []departure) {
 	residents := filter(people, func(p *person) bool { return p.role == resident && p.introduction == registered })
 	statuses := []string{died, movedAway, numberIsWrong}

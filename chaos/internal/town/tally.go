@@ -17,17 +17,17 @@ const (
 	checkTask        = "task"         // a positive person is on the worklist of the county where they are, at every carrier
 	checkTownTold    = "town_told"    // the county that took a positive swab has a task about the tube
 	checkIdentified  = "identified"   // the officer in charge learns the document
-	checkTelephone   = "telephone"    // and the name and telephone number, if anybody sent them
+	checkTelephone   = "telephone"    // the officer also learns the name and phone number, if they were sent
 	checkPrivate     = "private"      // an officer of another county learns nothing
 	checkDoubtful    = "doubtful"     // the officer learns that a number is mistyped, and can move the swab
 	checkStray       = "stray"        // a positive result that matches no swab is a task
-	checkLabWarned   = "lab_warned"   // and the lab gets a warning of its own for it
+	checkLabWarned   = "lab_warned"   // the lab gets a specific warning for such a result
 	checkStopped     = "stopped"      // no server passes the card or the fresh code of a positive person
 	checkFree        = "free"         // no server stops anybody else
 	checkSingleTube  = "single_tube"  // a booth is told whom not to pool
 	checkOfflineList = "offline_list" // the list of an offline gate has every positive person
 	checkMeasures    = "measures"     // turnstiles, offline tokens and next steps agree with restrictions
-	checkRounds      = "rounds"       // residents are due in a round, and nobody who has died or lives elsewhere
+	checkRounds      = "rounds"       // residents are due in a round, unless they have died or live elsewhere
 	checkRecovered   = "recovered"    // one decision frees a case who had several positive swabs
 	checkAccounted   = "accounted"    // the office's counts and worklist agree with the town
 	checkAccepted    = "accepted"     // the province takes the names that the town sends
@@ -44,7 +44,7 @@ const (
 	writeWorkers = 64 // concurrent writes share their raft entries and syncs
 
 	retryAfter = 500 * time.Millisecond
-	// Config.Patience shrinks once the verdict is certain, and again for a check that has itself failed.
+	// Config.Patience is cut to these once any check has failed, and once the current check has failed.
 	patienceBroken   = 10 * time.Second
 	patienceRepeated = 2 * time.Second
 
@@ -56,7 +56,7 @@ type topic string
 
 func (t topic) String() string { return string(t) }
 
-// tally counts each subject once for each check, however often it was asked about. It is safe for concurrent use.
+// tally counts each subject once for each check, however often it was checked. It is safe for concurrent use.
 type tally struct {
 	patience time.Duration
 

@@ -16,7 +16,7 @@ const (
 	peoplePerCase = 300
 	casesMin      = 4   // of a district, so that a small town meets every mistake
 	districtMin   = 100 // people
-	watchedEvery  = 50  // of the negative tubes, so many go to one whose people are watched
+	watchedEvery  = 50  // the people of one in this many negative tubes are watched
 )
 
 // PeopleMin returns the size of the smallest town for a number of faults.
@@ -69,9 +69,9 @@ type tube struct {
 	// What the province has acknowledged.
 	swabsSent bool
 	reported  string // the outcome under the right barcode
-	typoSent  bool   // the outcome stands under a mistyped barcode
+	typoSent  bool   // the outcome is stored under a mistyped barcode
 
-	hasWrongNumber bool // the swab stands under a mistyped number
+	hasWrongNumber bool // the swab is stored under a mistyped ID number
 }
 
 func (t *tube) String() string { return "tube " + t.barcode }
@@ -104,7 +104,7 @@ func (t *tube) isStray() bool {
 	return unmatched && t.trueOutcome() == positive
 }
 
-// town is the truth against which the province's answers are checked.
+// town is the ground truth against which the province's answers are checked.
 type town struct {
 	run       int
 	people    []*person
@@ -136,7 +136,7 @@ var caseKinds = []struct {
 	mistake mistake
 }{{1, noMistake}, {poolSize, noMistake}, {poolSize, lateSwabs}, {poolSize, falsePositive}, {poolSize, mistyped}, {poolSize, falseNegative}, {1, lateSwabs}, {1, falsePositive}}
 
-// plainKinds is how many of caseKinds have no mistake. Every district has those, and districts take turns with the rest.
+// plainKinds is how many of caseKinds have no mistake. Every district has these kinds; districts take turns with the rest.
 const plainKinds = 2
 
 func (t *town) newDistrict(random *rand.Rand, people []*person) (tubes []*tube) {
@@ -168,7 +168,7 @@ func (t *town) newDistrict(random *rand.Rand, people []*person) (tubes []*tube) 
 			for _, hospital := range []booth{firstHospital, secondHospital} {
 				own := single(isPlain, noMistake, hospital == infectedAt)
 				own.booth, own.printed = hospital, fmt.Sprintf("%sH%03d", barcodePrefix(t.run), t.serials)
-				own.barcode = own.printed // until the province has chosen
+				own.barcode = own.printed // until learnCode reads the stored barcode
 			}
 		}
 	}

@@ -130,7 +130,8 @@ func (r *Rehearsal) uploadSwabs(ctx context.Context, tubes []*tube, times schedu
 	return r.uploadFile(ctx, upload{by: unit(access.Booth, fileBooth.site()), kind: "registrations", rows: rows})
 }
 
-// uploadHospitals has each hospital upload its swabs and results, with no options. The second swabs half an hour later.
+// uploadHospitals has each hospital upload its swabs and results, with no options. The second hospital's swabs are taken half
+// an hour later.
 func (r *Rehearsal) uploadHospitals(ctx context.Context, tubes []*tube, times schedule) {
 	outcomes := map[string]string{positive: "阳性", negative: "阴性"}
 	for i, hospital := range []booth{firstHospital, secondHospital} {

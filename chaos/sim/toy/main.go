@@ -1,5 +1,4 @@
-// Toy is a simulated process with rules that are small enough to see through: a
-// command is a key, and a fact sets it.
+// Toy is a simulated process with a minimal state machine: a command is a key, and its fact sets that key.
 package main
 
 import (
@@ -13,8 +12,8 @@ type toy struct{}
 
 func (toy) Reset() {}
 
-// Sought makes each run one of the sieve too: whoever takes a value that is there
-// for a new one holds another history than the others.
+// Sought makes every run test the Bloom filter too: a replica that mistakes an existing value for a new value ends up
+// with a different history from the other replicas.
 func (toy) Sought() []byte { return []byte("v") }
 
 func row(command []byte) []byte { return append([]byte("v"), command...) }
