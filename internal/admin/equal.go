@@ -12,13 +12,12 @@ import (
 	"qianma/cluster/fact"
 )
 
-// Unequal asks every process that owes facts how far it is and says what
-// differs; nothing means that all of both carriers hold the same. A process
-// that does not answer may hold anything: that is a difference.
+// Unequal fetches the watermarks of every process that holds facts, and lists the differences. An empty result means that
+// all processes at both carriers hold the same facts. A process that does not answer counts as a difference.
 func (w *World) Unequal(ctx context.Context) []string { return w.compare(w.allMarks(ctx)) }
 
-// CatchingUp returns a check like Unequal for a province that real users keep writing to, where
-// all are never equal at one moment. The first call that every process answers sets the goal.
+// CatchingUp returns a check like Unequal for a province under live writes, whose processes are never all equal at one
+// moment. The first call that every process answers sets the goal.
 func (w *World) CatchingUp() func(context.Context) []string {
 	var goal map[string]Mark
 	return func(ctx context.Context) []string {
@@ -30,7 +29,7 @@ func (w *World) CatchingUp() func(context.Context) []string {
 	}
 }
 
-// allMarks has a nil answer for a holder that gave none.
+// allMarks fetches the watermarks of all processes that hold facts. The answer is nil for a process that did not answer.
 func (w *World) allMarks(ctx context.Context) (holders []string, answers []*Marks) {
 	for _, p := range w.Topology.Processes {
 		if catalog.Of(p.Subsystem).Holds() != nil {
@@ -69,7 +68,7 @@ func (w *World) compare(holders []string, answers []*Marks) []string {
 	return w.behind(furthest(answers), holders, answers)
 }
 
-// behind names the holders that have not reached a goal, or hold other facts at it.
+// behind lists the processes that have not reached the goal's watermarks, or have a different digest at them.
 func (w *World) behind(goal map[string]Mark, holders []string, answers []*Marks) (out []string) {
 	for i, a := range answers {
 		if a == nil {

@@ -27,13 +27,13 @@ func (g Group) Voters(t *topology.Topology) []topology.Process {
 	return slices.DeleteFunc(t.Holders(g.Carrier, g.Subsystem, g.Shard), func(p topology.Process) bool { return p.Nonvoter })
 }
 
-// Placed reports whether the group lies on some of its subsystem's processes, by a map.
+// Placed reports whether a placement map assigns the group to a subset of its subsystem's processes.
 func (g Group) Placed(t *topology.Topology) bool {
 	_, placed := t.Placement(g.Carrier, g.Subsystem)
 	return placed
 }
 
-// Name is the group in a sentence. Shards that are not placed share their voters, and a name.
+// Name returns the group's name for messages. Shards that are not placed share their voters, and so share a name.
 func (g Group) Name(t *topology.Topology) string {
 	if g.Placed(t) {
 		return fmt.Sprintf("shard %d of %s at %s", g.Shard, g.Subsystem, g.Carrier)
@@ -53,8 +53,8 @@ func ShardWords(shards []int) string {
 	return "shards " + strings.Join(numbers, ", ")
 }
 
-// Unheard lists the shards of a subsystem for which nobody at a carrier ("": at any) has told
-// marks. A copy that is being filled, or was left behind by a move, does not speak for it.
+// Unheard lists the shards of a subsystem for which no process at a carrier ("" for any) has reported watermarks. A replica
+// that is being resynchronised, or was left behind by a move, does not count.
 func (w *World) Unheard(carrier, subsystem string, told map[string]Marks) (shards []int) {
 	for shard := range w.Topology.ShardsOf(subsystem) {
 		speaks := func(p topology.Process) bool {
@@ -69,7 +69,7 @@ func (w *World) Unheard(carrier, subsystem string, told map[string]Marks) (shard
 	return shards
 }
 
-// Leaders are those of a carrier's subsystem by shard, as most of its members say.
+// Leaders returns the leader of each shard of a carrier's subsystem, as reported by the most members.
 func (w *World) Leaders(ctx context.Context, carrier, subsystem string) map[int]string {
 	type claim struct {
 		shard  int
@@ -77,7 +77,7 @@ func (w *World) Leaders(ctx context.Context, carrier, subsystem string) map[int]
 	}
 	votes, best := map[claim]int{}, map[int]string{}
 	for _, p := range w.Topology.Select(carrier, subsystem) {
-		m, _ := w.Marks(ctx, p.Name) // who is silent names nobody
+		m, _ := w.Marks(ctx, p.Name) // an unreachable process names no leader
 		for _, s := range m.Shards {
 			if c := (claim{s.Shard, s.Leader}); c.leader != "" {
 				if votes[c]++; votes[c] > votes[claim{s.Shard, best[s.Shard]}] {

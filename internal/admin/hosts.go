@@ -24,8 +24,7 @@ import (
 	"qianma/internal/netfault/link"
 )
 
-// Host is one machine of a province that stands on several, as `qianma apply` writes them
-// down.
+// Host is one machine of a province that runs on several, as `qianma apply` records it.
 type Host struct {
 	Name      string   `json:"name"`
 	Carrier   string   `json:"carrier"`
@@ -38,10 +37,10 @@ type Host struct {
 	client *http.Client // of its supervisor
 }
 
-// hostMax bounds how long a host may take to be reached.
+// hostMax is the timeout for connecting to a host.
 const hostMax = 3 * time.Second
 
-// hostsOf are the machines of a province; none where one machine has all.
+// hostsOf loads the hosts of a province. It returns none if the province runs on one machine.
 func hostsOf(data string) (all []*Host, err error) {
 	raw, err := os.ReadFile(filepath.Join(data, "hosts.json"))
 	if errors.Is(err, os.ErrNotExist) {
@@ -69,7 +68,7 @@ func hostsOf(data string) (all []*Host, err error) {
 	return all, nil
 }
 
-// hostOf is the machine that has a process; nil: there is none.
+// hostOf returns the host that runs a process, or nil.
 func (w *World) hostOf(process string) *Host {
 	for _, h := range w.Hosts {
 		if slices.Contains(h.Processes, process) {
@@ -79,8 +78,8 @@ func (w *World) hostOf(process string) *Host {
 	return nil
 }
 
-// reports joins what the supervisors of all hosts see. The processes of one that does not
-// answer are unreached.
+// reports merges the reports of all hosts' supervisors. The processes of a host that does not answer get the state
+// "unreached".
 func (w *World) reports(ctx context.Context) (out Report, err error) {
 	answers, faults := make([]Report, len(w.Hosts)), make([]error, len(w.Hosts))
 	var wg sync.WaitGroup
@@ -108,8 +107,8 @@ func (w *World) reports(ctx context.Context) (out Report, err error) {
 	return out, nil
 }
 
-// Carriers' lines are cut on the hosts themselves, by routes that lead nowhere. Each host
-// takes its own back when the time is over, whoever is still there to ask for it.
+// Scripts that partition the carriers with blackhole routes on the hosts themselves. Each host removes its own routes when
+// the time is up, even if the caller is gone by then.
 const (
 	cutThere = `set -e; mkdir -p "$4"; cd "$4"; echo "$2" >"$1"; for a in $2; do ip route replace blackhole "$a"; done
 (sleep "$3"; [ -e "$1" ] && for a in $2; do ip route del blackhole "$a"; done; rm -f "$1") </dev/null >/dev/null 2>&1 &`
@@ -124,7 +123,7 @@ var cutDir = "/run/qianma-cuts"
 // ErrLogin is the cause of a failure to run a script on a host.
 var ErrLogin = errors.New("ssh failed")
 
-// run has a host run a script, over ssh as apply does.
+// run runs a script on the host over ssh, as `qianma apply` does.
 func (h *Host) run(ctx context.Context, script string, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, loginMax)
 	defer cancel()
@@ -150,7 +149,7 @@ func (h *Host) run(ctx context.Context, script string, args ...string) (string, 
 	return out.String(), nil
 }
 
-// onHosts does something at once on every host that has a login.
+// onHosts calls do concurrently for every host that has an ssh login.
 func (w *World) onHosts(do func(h *Host) error) error {
 	faults := make([]error, len(w.Hosts))
 	var wg sync.WaitGroup
@@ -174,7 +173,7 @@ func (w *World) CheckCut(r link.Rule) error {
 	return nil
 }
 
-// cut takes the way between whole carriers from their hosts.
+// cut partitions whole carriers for d, by adding blackhole routes on their hosts.
 func (w *World) cut(ctx context.Context, r link.Rule, d time.Duration) error {
 	if err := w.CheckCut(r); err != nil {
 		return err
@@ -207,7 +206,7 @@ func (w *World) mend(ctx context.Context, id string) error {
 	})
 }
 
-// cuts are those that a host still knows.
+// cuts returns the partitions that any host still has in force.
 func (w *World) cuts(ctx context.Context) (out []link.Rule, err error) {
 	var mu sync.Mutex
 	err = w.onHosts(func(h *Host) error {

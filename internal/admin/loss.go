@@ -8,15 +8,15 @@ import (
 	"qianma/cluster/member"
 )
 
-// Loss is a group that nobody leads, and the replica of it that has its disk.
+// Loss is a raft group without a leader, and the surviving replica that still has its disk.
 type Loss struct {
 	member.Loss
 	Carrier, Subsystem string
 	Survivor           string
 }
 
-// Losses are the groups of a carrier's subsystem that nobody leads, as their own
-// replicas say. A replica that does not answer is passed over.
+// Losses returns the leaderless groups of a carrier's subsystem, as reported by their replicas. A replica that does not
+// answer is skipped.
 func (w *World) Losses(ctx context.Context, carrier, subsystem string) ([]Loss, error) {
 	var out []Loss
 	err := w.calls(carrier, subsystem, func(calls member.Calls) error {
@@ -41,13 +41,13 @@ func (w *World) Losses(ctx context.Context, carrier, subsystem string) ([]Loss, 
 	return out, err
 }
 
-// Recover has the survivor of a loss take its group over.
+// Recover makes the surviving replica take over its group.
 func (w *World) Recover(ctx context.Context, l Loss, how member.Recover) error {
 	how.Shard = l.Shard
 	return w.calls(l.Carrier, l.Subsystem, func(calls member.Calls) error { return how.Ask(ctx, calls, l.Survivor) })
 }
 
-// Members are a group's, as one of its replicas knows them.
+// Members returns a group's members, as the surviving replica knows them.
 func (w *World) Members(ctx context.Context, l Loss) (list []member.Member, err error) {
 	err = w.calls(l.Carrier, l.Subsystem, func(calls member.Calls) error {
 		list, err = member.List(ctx, calls, l.Survivor, l.Shard)
@@ -56,7 +56,7 @@ func (w *World) Members(ctx context.Context, l Loss) (list []member.Member, err 
 	return list, err
 }
 
-// calls reaches the processes of a carrier's subsystem.
+// calls runs do with an RPC client for the processes of a carrier's subsystem.
 func (w *World) calls(carrier, subsystem string, do func(member.Calls) error) error {
 	if len(w.Topology.Select(carrier, subsystem)) == 0 {
 		return errors.New("there is no " + subsystem + " at " + carrier)

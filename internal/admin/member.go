@@ -17,9 +17,8 @@ import (
 	"qianma/cluster/topology"
 )
 
-// ChangeMember takes a process into, or out of, every raft group of its
-// subsystem, as an operator would: over the network, asked of another process
-// of the cluster. It waits until the change is committed.
+// ChangeMember adds a process to, or removes it from, every raft group of its subsystem. Like an operator, it asks another
+// process of the cluster over the network. It waits until the change is committed.
 func (w *World) ChangeMember(ctx context.Context, name string, add bool) error {
 	if p, _ := w.Topology.Find(name); !add && (Group{p.Carrier, p.Subsystem, 0}).Placed(w.Topology) {
 		return problem.New(problem.Conflict, "the shards of "+p.Subsystem+" at "+p.Carrier+" are placed: they would take "+name+" in again",
@@ -30,8 +29,8 @@ func (w *World) ChangeMember(ctx context.Context, name string, add bool) error {
 	})
 }
 
-// Votes reports whether a process has a vote in every raft group that it is to hold, as the
-// others say; of a nonvoter, whether it follows them all without one.
+// Votes reports whether a process is a voter in every raft group that it should hold, according to the other members. For a
+// non-voter, it reports whether the process is a non-voting member of them all.
 func (w *World) Votes(ctx context.Context, name string) (bool, error) {
 	votes := true
 	p, _ := w.Topology.Find(name)
@@ -44,8 +43,7 @@ func (w *World) Votes(ctx context.Context, name string) (bool, error) {
 	return votes, err
 }
 
-// groups asks, about every group that a process is to hold, another of its
-// holders: the first that answers.
+// groups calls ask for every group that a process should hold, trying the group's other replicas until one succeeds.
 func (w *World) groups(ctx context.Context, name string, ask func(calls member.Calls, via string, shard int) error) error {
 	p, ok := w.Topology.Find(name)
 	if !ok {
@@ -73,8 +71,8 @@ func (w *World) groups(ctx context.Context, name string, ask func(calls member.C
 	return nil
 }
 
-// Calls reaches every process of the province, each with a certificate of its own
-// cluster: others may not call it. The caller closes it.
+// Calls returns an RPC client for every process of the province. It calls each process with a certificate of that process's
+// own cluster, since no other is accepted. The caller must close it.
 func (w *World) Calls() *Calls { return &Calls{w: w, pools: map[string]*rpc.Pool{}} }
 
 // Calls makes calls to processes. It is safe for concurrent use.
@@ -84,7 +82,7 @@ type Calls struct {
 	pools map[string]*rpc.Pool // by carrier and subsystem
 }
 
-// Call asks a process by its name.
+// Call sends an RPC to the process named peer.
 func (c *Calls) Call(ctx context.Context, peer, method string, req []byte) ([]byte, error) {
 	pool, err := c.pool(peer)
 	if err != nil {
@@ -121,7 +119,7 @@ func (c *Calls) Close() (err error) {
 	return err
 }
 
-// dialer speaks to processes with the certificate of one of them.
+// dialer returns a dialer that authenticates with p's certificate.
 func (w *World) dialer(p topology.Process) (*mux.Dialer, error) {
 	d := &mux.Dialer{Resolve: func(name string) (string, error) {
 		if p, ok := w.Topology.Find(name); ok {
@@ -129,8 +127,7 @@ func (w *World) dialer(p topology.Process) (*mux.Dialer, error) {
 		}
 		return "", fmt.Errorf("no process is called %s", name)
 	}}
-	// A process that lost its disk has no certificate until it is started
-	// again; that of any other is as good.
+	// A process that lost its disk has no certificate until it restarts. Any other process of its cluster will do.
 	for _, with := range append([]topology.Process{p}, w.Topology.Select(p.Carrier, p.Subsystem)...) {
 		config, err := pki.Client(w.Files(with))
 		if err == nil {
@@ -141,10 +138,10 @@ func (w *World) dialer(p topology.Process) (*mux.Dialer, error) {
 			return nil, err
 		}
 	}
-	return d, nil // a province whose links are plain text has none
+	return d, nil // a province without TLS has no certificates
 }
 
-// Files are a process's certificate and what it trusts.
+// Files returns the paths of a process's certificate, key and CA.
 func (w *World) Files(p topology.Process) pki.Files {
 	dir := filepath.Join(w.Data, p.Carrier, p.Name, "tls")
 	return pki.Files{CA: filepath.Join(w.Data, "ca", "ca.pem"), Cert: filepath.Join(dir, p.Name+".pem"), Key: filepath.Join(dir, p.Name+".key")}

@@ -14,11 +14,10 @@ import (
 	"qianma/internal/api/nodeapi"
 )
 
-// ErrNoDrills is returned when a process cannot be broken from inside.
+// ErrNoDrills is returned when a process does not accept injected faults.
 var ErrNoDrills = problem.New(problem.Unsupported, "this process was not started for drills", "apply a province.yaml with drills: true, or use qianma up without --no-drills")
 
-// Harmable reports whether a process has an inside that drills can reach. A
-// backbone is other people's code.
+// Harmable reports whether drills can inject faults inside a process. A backbone is third-party code, so they cannot.
 func Harmable(p topology.Process) bool { return p.Subsystem != "backbone" }
 
 func (w *World) orders(name string) (string, error) {
@@ -29,7 +28,7 @@ func (w *World) orders(name string) (string, error) {
 	return mishap.Dir(filepath.Join(w.Data, p.Carrier, p.Name)), nil
 }
 
-// Orders are files beside a process. On a deployed province its host's supervisor handles them.
+// writeOrder stores an order (a fault to inject) as a file in a process's directory, through its supervisor if it is remote.
 
 func (w *World) writeOrder(ctx context.Context, name string, o mishap.Order) error {
 	if w.Hosts != nil {
@@ -65,11 +64,10 @@ func (w *World) readOrders(ctx context.Context, name string) (orders []mishap.Or
 	return mishap.Read(dir)
 }
 
-// Order gives a process an order, and returns when the process says that it is
-// under it.
+// Order injects a fault into a process, and returns once the process confirms that the fault is active.
 func (w *World) Order(ctx context.Context, name string, o mishap.Order) error {
 	if _, err := w.ask(ctx, name); err != nil {
-		return err // nothing is written for a process that would not know it
+		return err // write nothing for a process that cannot take orders
 	}
 	if err := w.writeOrder(ctx, name, o); err != nil {
 		return err
@@ -81,18 +79,16 @@ func (w *World) Order(ctx context.Context, name string, o mishap.Order) error {
 	return err
 }
 
-// Withdraw takes an order back, whether the process runs or not. That it took
-// hold is for Free to say.
+// Withdraw removes an order, whether or not the process is running. Use Free to check that the fault has ended.
 func (w *World) Withdraw(ctx context.Context, name, id string) error {
 	if err := w.removeOrder(ctx, name, id); err != nil {
 		return err
 	}
-	_, _ = w.ask(ctx, name) // so that it looks; one that is down will not find it
+	_, _ = w.ask(ctx, name) // makes it reread its orders; a process that is down will not find the order later
 	return nil
 }
 
-// Free returns nil when the process itself says that it is not under the order,
-// and none lies in wait for the next one.
+// Free returns nil if the process confirms that the order is not active, and the order's file is gone too.
 func (w *World) Free(ctx context.Context, name, id string) error {
 	if w.Waits(name, id) {
 		return fmt.Errorf("the order %s still lies before %s", id, name)
@@ -104,7 +100,7 @@ func (w *World) Free(ctx context.Context, name, id string) error {
 	return err
 }
 
-// Waits reports whether an order lies before a process and was not taken.
+// Waits reports whether an order's file is still stored for a process.
 func (w *World) Waits(name, id string) bool {
 	lie, err := w.readOrders(context.Background(), name)
 	if err != nil && w.Hosts != nil {
@@ -113,8 +109,7 @@ func (w *World) Waits(name, id string) bool {
 	return slices.ContainsFunc(lie, func(x mishap.Order) bool { return x.ID == id })
 }
 
-// Orders are those a process is under and those that wait for the next one.
-// What is down is under none.
+// Orders returns the IDs of a process's active and stored orders. A process that is down has no active orders.
 func (w *World) Orders(ctx context.Context, name string) (ids []string) {
 	lie, _ := w.readOrders(ctx, name)
 	under, _ := w.ask(ctx, name)
@@ -126,7 +121,7 @@ func (w *World) Orders(ctx context.Context, name string) (ids []string) {
 	return ids
 }
 
-// Obeys returns ErrNoDrills for a process that says so.
+// Obeys returns ErrNoDrills if a process reports that it takes no orders, and otherwise nil.
 func (w *World) Obeys(ctx context.Context, name string) error {
 	if _, err := w.ask(ctx, name); problem.Is(err, ErrNoDrills.Code) {
 		return err

@@ -15,8 +15,8 @@ type Group struct {
 	Shard     int    `json:"shard"`
 }
 
-// FinishUpgrade has a group write what only the build that runs now and later ones
-// read. It asks one process of the group after another until one answers for it.
+// FinishUpgrade switches a group to formats that only the running build and later builds can read. It asks the group's
+// processes in turn until one answers.
 func (w *World) FinishUpgrade(ctx context.Context, g Group) error {
 	calls := w.Calls()
 	defer calls.Close()
@@ -24,7 +24,7 @@ func (w *World) FinishUpgrade(ctx context.Context, g Group) error {
 	for _, p := range w.Topology.Select(g.Carrier, g.Subsystem) {
 		err := member.Finish(ctx, calls, p.Name, g.Shard)
 		if err == nil || problem.Is(err, problem.Conflict) {
-			return err // a member cannot follow: the others would say the same
+			return err // a member is too old; the other processes would report the same
 		}
 		faults = append(faults, err)
 	}

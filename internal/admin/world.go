@@ -2,9 +2,8 @@
 // the supervisor's socket, the public status of each process, and the control
 // of its links.
 //
-// It promises to report what the system shows now and to keep nothing of its
-// own between calls, so that whether a fault is undone is asked of the system.
-// Every call ends within its context or its own bound. It decides nothing.
+// It reports the system's current state and caches nothing between calls, so the system itself confirms that a fault is
+// undone. Every call ends within its context or its own timeout. The package makes no decisions.
 package admin
 
 import (
@@ -54,13 +53,13 @@ type Selector struct {
 	Subsystem string `json:"subsystem,omitempty"`
 }
 
-// Hold keeps what it picks down.
+// Hold stops the supervisor from restarting the selected processes.
 type Hold struct {
 	Selector
 	Until time.Time `json:"until,omitzero"`
 }
 
-// Report is what the supervisor sees.
+// Report is the supervisor's view of its processes.
 type Report struct {
 	Province  string    `json:"province"`
 	PID       int       `json:"pid"` // of the supervisor
@@ -69,13 +68,13 @@ type Report struct {
 	Processes []Process `json:"processes"`
 }
 
-// Mark is how far a process holds an origin.
+// Mark is a process's watermark for the facts of one origin.
 type Mark struct {
 	Seq    uint64 `json:"seq"`
 	Digest string `json:"digest"`
 }
 
-// Shard is what a process says of one of its groups.
+// Shard is a process's view of one of its raft groups.
 type Shard struct {
 	Shard   int    `json:"shard"`
 	Role    string `json:"role"`
@@ -92,19 +91,19 @@ type Marks struct {
 	Moving  []int           `json:"moving,omitempty"`
 }
 
-// World is a province, on this machine or run from it. It is safe for concurrent use.
+// World is a client for one province, on this machine or deployed from it. It is safe for concurrent use.
 type World struct {
 	Data     string
 	Topology *topology.Topology
-	Hosts    []*Host // none: this machine has all
+	Hosts    []*Host // nil if this machine runs all processes
 	control  *http.Client
 	public   *http.Client
-	proxy    *http.Client // of the links
+	proxy    *http.Client // for the link proxy's control API
 	links    string       // base URL of the links' control; "" when links are direct
 	wire     wire.Line    // between the carriers' namespaces; nil when they have none
 }
 
-// Bounds of what is asked.
+// Request timeouts.
 const (
 	askMax  = 3 * time.Second
 	ruleMax = 20 * time.Second
@@ -139,8 +138,8 @@ func Open(data string) (*World, error) {
 	w.public = &http.Client{Timeout: askMax, Transport: &http.Transport{MaxIdleConnsPerHost: 2, IdleConnTimeout: 10 * time.Second}}
 	w.proxy = &http.Client{Timeout: ruleMax, Transport: w.public.Transport}
 	w.public.Transport = (&access.Passes{Data: data}).Transport(w.public.Transport)
-	// A process that hangs is part of a drill and must not hold up who looks; the
-	// links never hang, and a rule that was given up may take hold all the same.
+	// A hung process is part of a drill and must not block an observer, so askMax is short. ruleMax is long, because the
+	// link proxy never hangs, and a rule whose request timed out may take effect anyway.
 	return w, nil
 }
 
@@ -167,8 +166,8 @@ func wireOf(data string) (wire.Line, error) {
 	return cfg.Open(), nil
 }
 
-// dialControl enters the directory first: a socket's path may be too long for
-// its address.
+// dialControl connects to the supervisor's socket through /proc/self/fd, because its full path may be too long for a socket
+// address.
 func dialControl(ctx context.Context, data string) (net.Conn, error) {
 	dir, err := os.Open(data)
 	if err != nil {
@@ -178,7 +177,7 @@ func dialControl(ctx context.Context, data string) (net.Conn, error) {
 	return (&net.Dialer{}).DialContext(ctx, "unix", fmt.Sprintf("/proc/self/fd/%d/control.sock", dir.Fd()))
 }
 
-// Close lets go of idle connections.
+// Close closes idle connections.
 func (w *World) Close() {
 	w.control.CloseIdleConnections()
 	w.public.CloseIdleConnections()
@@ -222,7 +221,7 @@ func (w *World) Release(ctx context.Context, name string) error {
 	return w.command(ctx, name, http.MethodPost, "/release", Selector{Name: name}, nil)
 }
 
-// command asks whoever keeps a process.
+// command sends a request to the supervisor of a process.
 func (w *World) command(ctx context.Context, process, method, path string, in, out any) error {
 	if h := w.hostOf(process); h != nil {
 		return call(ctx, h.client, method, "http://supervisor"+path, in, out)
@@ -235,10 +234,10 @@ func (w *World) command(ctx context.Context, process, method, path string, in, o
 	return err
 }
 
-// HasLinks reports whether faults can be put on links.
+// HasLinks reports whether faults can be injected into links.
 func (w *World) HasLinks() bool { return w.links != "" || w.Hosts != nil }
 
-// SetRule puts a fault on links for at most d.
+// SetRule injects a fault into links for at most d.
 func (w *World) SetRule(ctx context.Context, r link.Rule, d time.Duration) error {
 	if w.Hosts != nil {
 		return w.cut(ctx, r, d)
@@ -246,7 +245,7 @@ func (w *World) SetRule(ctx context.Context, r link.Rule, d time.Duration) error
 	return call(ctx, w.proxy, http.MethodPost, w.links+"/rules", link.Request{Rule: r, For: d.String()}, nil)
 }
 
-// RemoveRule takes it off. One that is not there is fine.
+// RemoveRule removes a link fault. A rule that does not exist is not an error.
 func (w *World) RemoveRule(ctx context.Context, id string) error {
 	if w.Hosts != nil {
 		return w.mend(ctx, id)
@@ -254,7 +253,7 @@ func (w *World) RemoveRule(ctx context.Context, id string) error {
 	return call(ctx, w.proxy, http.MethodDelete, w.links+"/rules/"+url.PathEscape(id), nil, nil)
 }
 
-// Rules are those in force on links.
+// Rules returns the link faults in force.
 func (w *World) Rules(ctx context.Context) ([]link.Rule, error) {
 	if w.Hosts != nil {
 		return w.cuts(ctx)
@@ -267,11 +266,10 @@ func (w *World) Rules(ctx context.Context) ([]link.Rule, error) {
 	return out, err
 }
 
-// Wire is the line between the carriers' namespaces, where faults can be put on
-// packets; nil when the carriers have none.
+// Wire returns the link between the carriers' network namespaces, for injecting packet faults, or nil if there is none.
 func (w *World) Wire() wire.Line { return w.wire }
 
-// Marks asks a process how far it is.
+// Marks fetches a process's watermarks.
 func (w *World) Marks(ctx context.Context, name string) (Marks, error) {
 	var m Marks
 	err := w.Get(ctx, name, nodeapi.ShowMarks().Request().Path, &m)
@@ -318,7 +316,7 @@ func (w *World) Leader(ctx context.Context, carrier, subsystem string, shard int
 	return w.Leaders(ctx, carrier, subsystem)[shard]
 }
 
-// call speaks JSON with one process. The supervisor and the links may refuse in plain text.
+// call sends a JSON request and decodes the response. The supervisor and the link proxy may return errors in plain text.
 func call(ctx context.Context, c *http.Client, method, url string, in, out any) error {
 	res, err := client.Send(ctx, c, url, client.Request{Method: method, Body: in})
 	if e, ok := errors.AsType[*client.Error](err); ok && e.Foreign() {

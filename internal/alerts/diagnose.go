@@ -141,7 +141,7 @@ func (o *Observation) repairedCauses(now time.Time) (causes []monitor.Alert) {
 			up[i].Value, returned = 0, append(returned, up[i])
 		}
 	}
-	if len(returned) == 0 || len(returned) == len(up) { // the start of a province is no repair
+	if len(returned) == 0 || len(returned) == len(up) { // the start of a whole province is not a repair
 		return nil
 	}
 	before := map[string][]series{"up": up, "returned": returned, leaderMetric: o.metrics[leaderMetric]}

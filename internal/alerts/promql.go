@@ -15,7 +15,7 @@ import (
 
 type series = monitor.Series
 
-// metrics are what an expression is evaluated over.
+// metrics is the data over which an expression is evaluated.
 type metrics struct {
 	now     time.Time
 	value   func(name string) []series
@@ -25,8 +25,8 @@ type metrics struct {
 // query is a compiled expression. A scalar is one series without labels.
 type query func(metrics) []series
 
-// mustCompile knows as much PromQL as conditions.yaml needs, and panics at the rest. Prometheus's own
-// engine would bring its whole storage layer into every daemon.
+// mustCompile compiles the subset of PromQL that conditions.yaml needs, and panics on anything else. Prometheus's own engine
+// would bring its whole storage layer into every daemon.
 func mustCompile(expr string) query {
 	parsed, err := metricsql.Parse(expr)
 	if err != nil {
@@ -93,7 +93,7 @@ func compileFunction(e *metricsql.FuncExpr) query {
 		}
 	}
 	switch e.Name {
-	case "last_over_time", "max_over_time": // only Prometheus outlives the series of a process
+	case "last_over_time", "max_over_time": // only Prometheus keeps a process's series after it dies
 		return compile(rollup.Expr)
 	case "min_over_time":
 		current, least := compile(rollup.Expr), overRange(minimum)
@@ -135,7 +135,7 @@ func changes(samples []monitor.Sample) float64 {
 	return float64(len(slices.CompactFunc(slices.Clone(samples), func(a, b monitor.Sample) bool { return a.Value == b.Value })) - 1)
 }
 
-// slope is that of the line of least squares, in units a second.
+// slope returns the slope of the least-squares line, in units per second.
 func slope(samples []monitor.Sample) float64 {
 	var x, y, xx, xy float64
 	for _, s := range samples {

@@ -1,4 +1,4 @@
-// Package jsondiff says in which values two JSON documents differ. An array is one value.
+// Package jsondiff lists the values in which two JSON documents differ. An array counts as one value.
 package jsondiff
 
 import (
@@ -17,7 +17,7 @@ type Change struct {
 	To   string `json:"to,omitempty"`
 }
 
-// Changes compares two documents, and lists what differs in the order of the paths.
+// Changes compares two documents, and lists their differences, sorted by path.
 func Changes(from, to []byte) (changes []Change, err error) {
 	values := [2]map[string]string{{}, {}}
 	for i, raw := range [][]byte{from, to} {
@@ -37,7 +37,7 @@ func Changes(from, to []byte) (changes []Change, err error) {
 	return changes, nil
 }
 
-// flatten gives each value of a document the names that lead to it.
+// flatten stores each value of a document under its dotted path.
 func flatten(into map[string]string, at string, value any) {
 	if object, ok := value.(map[string]any); ok {
 		for name, v := range object {
@@ -45,12 +45,12 @@ func flatten(into map[string]string, at string, value any) {
 		}
 		return
 	}
-	raw, _ := json.Marshal(value) // what was read can be written
+	raw, _ := json.Marshal(value) // cannot fail: the value came from JSON
 	into[strings.TrimSuffix(at, ".")] = string(raw)
 }
 
-// Restore gives a document the values that source has at the paths of some changes. Both are objects.
-// What source lacks there is removed, and so is an object that this empties.
+// Restore copies into a document the values that source has at the paths of some changes. Both must be objects. A path that
+// source lacks is removed, along with any object that becomes empty.
 func Restore(document, source []byte, changes []Change) ([]byte, error) {
 	var into, from map[string]any
 	if err := errors.Join(json.Unmarshal(document, &into), json.Unmarshal(source, &from)); err != nil {

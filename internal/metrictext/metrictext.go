@@ -1,5 +1,5 @@
-// Package metrictext reads what a process serves at /metrics, for drills and load tests.
-// It promises that a missing or unreadable metric counts as zero.
+// Package metrictext reads a process's /metrics page, for drills and load tests. A missing or unreadable metric counts as
+// zero.
 package metrictext
 
 import (

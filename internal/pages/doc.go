@@ -10,10 +10,9 @@
 //
 //   - A resident number of 18 or 15 digits, a permit, a passport's two lines, a phone's code for testing or
 //     a paper card: the person goes into the open tube.
-//   - The open tube has taken nobody for six hours: the tube must be scanned again.
-//   - Text that could be a document number, whole or mistyped: the scan is refused and the tube stays open.
-//     It is a tube stores the first two characters and the pattern of letters and digits as a barcode
-//     format.
+//   - The open tube has had no swab for six hours: the tube must be scanned again.
+//   - Text that could be a document number, whole or mistyped: the scan is refused and the tube stays open. The button "It
+//     is a tube" stores the first two characters and the pattern of letters and digits as a barcode format.
 //   - Any other 4 to 32 letters, digits or hyphens: a tube opens. Leaving a partly filled tube requires a
 //     second scan.
 //   - An unsealed tube of the last 24 hours: the tube opens with its people.
@@ -130,10 +129,10 @@
 //
 // # The operator's page
 //
-// Every process except the backbones samples its own metrics every 15 seconds, keeps an hour in memory, and evaluates
-// its own alerts with the same thresholds as Prometheus. `/ops` reads them from `GET /v1/monitor` every two seconds.
-// The page judges nothing: it sends what it has seen to `POST /v1/diagnosis` of any process that answers, and shows
-// what package alerts concludes there. So it needs no leader, and no process in particular.
+// Every process except the backbones samples its own metrics every 15 seconds, keeps an hour in memory, and evaluates its
+// own alerts with the same thresholds as Prometheus. `/ops` reads them from `GET /v1/monitor` every two seconds. The page
+// evaluates nothing: it sends what it has seen to `POST /v1/diagnosis` of any process that answers, and shows the diagnosis
+// that package alerts makes there. So it needs no leader, and no process in particular.
 //
 //   - A restart clears a process's history and its pending alerts. Charts omit an unreachable process, unless the
 //     page was already open.

@@ -49,7 +49,7 @@ func newOverlay(bundled func(name string) ([]byte, error), own provincefiles.Fil
 	return o, o.addDivisions(own.Divisions)
 }
 
-// addDivisions has every page load the names, which places.js then uses instead of Guizhou's.
+// addDivisions makes every page load the province's division names, which places.js then uses instead of Guizhou's.
 func (o *overlay) addDivisions(table divisions.Table) error {
 	names := map[string]string{}
 	for _, d := range table {

@@ -22,7 +22,7 @@ const (
 // Names lists the files.
 var Names = []string{divisionsFile, noticeFile, filingFile}
 
-// Files holds what the files say. A field is empty if its file does not exist.
+// Files holds the files' contents. A field is empty if its file does not exist.
 type Files struct {
 	Divisions     divisions.Table
 	PrivacyNotice string

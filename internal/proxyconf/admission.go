@@ -26,7 +26,7 @@ const (
 // maxLimit is the highest value that nginx's limit_conn accepts.
 const maxLimit = 65535
 
-// listenOptions are those of the listener in qianma.conf.
+// listenOptions match the options of the listener in qianma.conf.
 const listenOptions = "ssl http2 reuseport backlog=128"
 
 // admission returns the further listeners, and the limits of the zones that qianma.conf declares.

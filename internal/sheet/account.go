@@ -8,11 +8,11 @@ import (
 	"qianma/internal/sheet/internal/mapping"
 )
 
-// Each text of a list's file is read, known to be harmless, or pointed out. What is harmless is told by
-// the whole of a text, and never by its label or its place alone. Notes name places; an Account has the
-// words too, for a page on which the sender says what they mean.
+// Every text in a list's file is either read, known to be harmless, or reported in a warning. Only the whole text can be
+// harmless, never its label or position alone. Notes give only positions; an Account also has the texts, for a page on which
+// the sender says what they mean.
 
-// Account is how a list's file was read. It may say anything about anybody: it is for the sender's eyes.
+// Account describes how a list's file was read. It may contain any personal data, so show it only to the sender.
 type Account struct {
 	Columns []Heading
 	Texts   []mapping.Text
@@ -20,13 +20,13 @@ type Account struct {
 
 // Heading is a column of the file.
 type Heading struct {
-	Name    string // "": it has none, and no option can name it
-	Field   string // "": it gives none
-	Screens bool   // without a field, it is read for whether a row counts
+	Name    string // "" if the column has no header; no option can refer to it then
+	Field   string // "" if the column maps to no field
+	Screens bool   // the column has no field, but is checked for values that exclude a row
 	Ignored bool   // by the sender
 }
 
-// Account is whole once Each has returned, also with an error.
+// Account returns how the file was read. It is complete once Each has returned, even with an error.
 func (f *File) Account() Account {
 	a := Account{Texts: f.meaning.Texts}
 	if l := f.meaning.Shown; l != nil {
@@ -48,7 +48,7 @@ func headingOf(m *mapping.Meaning, name, field string) Heading {
 	return Heading{Name: name, Field: field, Screens: screens, Ignored: m.IsIgnored(name)}
 }
 
-// HeaderError refuses a list for its columns. Options may settle that.
+// HeaderError rejects a list because of its columns. Options may resolve the error.
 type HeaderError struct {
 	error
 	Account Account
@@ -56,5 +56,5 @@ type HeaderError struct {
 
 func (e *HeaderError) Unwrap() error { return e.error }
 
-// Settle names the part of the Account in which the sender can settle the error.
+// Settle names the part of the Account in which the sender can resolve the error.
 func (*HeaderError) Settle() string { return "columns" }

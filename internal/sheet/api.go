@@ -12,7 +12,7 @@ import (
 	"qianma/internal/sheet/profile"
 )
 
-// The types of the layers that callers see.
+// Aliases for the types of the internal packages that callers use.
 type (
 	Kind       = schema.Kind
 	Row        = record.Row
@@ -25,14 +25,14 @@ type (
 	Published  = lexicon.Published
 )
 
-// What becomes of hidden rows.
+// The ways to handle hidden rows.
 const (
 	HiddenReject = reject.HiddenReject
 	HiddenRead   = reject.HiddenRead
 	HiddenSkip   = reject.HiddenSkip
 )
 
-// FindingsPath is the batch endpoint of rows that are of a published test.
+// FindingsPath is the batch endpoint for results of published tests, which are the tests for other diseases.
 const FindingsPath = lab.FindingsPath
 
 // The kinds of file, and how to find them by name.
@@ -58,7 +58,7 @@ var (
 	TemplateNames = schema.TemplateNames
 )
 
-// Parsers for values that callers take from flags and settings, so that those read as cells do.
+// Parsers for flags and settings, so that callers parse those values in the same way as cells.
 var (
 	Cause          = parse.Cause
 	Level          = parse.Level
@@ -68,10 +68,10 @@ var (
 	ParsePublished = lexicon.ParsePublished
 )
 
-// NotKnown stands for the tests of a province that could not be asked.
+// NotKnown stands in for the published tests when they could not be fetched from the province.
 var NotKnown = lexicon.NotKnown
 
-// IsOfHeader reports whether a file was refused for its header, which a profile may settle.
+// IsOfHeader reports whether a file was rejected because of its header, which a profile may resolve.
 func IsOfHeader(err error) bool {
 	return mapping.IsOfHeader(err) || problem.Is(err, profile.CodeMismatch)
 }

@@ -15,7 +15,7 @@ import (
 	"qianma/internal/sheet/internal/record"
 )
 
-// breakdown counts the rows that were taken.
+// breakdown counts the accepted rows by worksheet and by the values of unread columns.
 type breakdown struct {
 	meaning *mapping.Meaning
 	rows    int
@@ -24,11 +24,11 @@ type breakdown struct {
 	tallies map[mapping.OtherColumn]*tally // nil for a column that is not counted
 }
 
-// group is the rows that have one value.
+// group counts the rows that share a value.
 type group struct {
 	value string
 	rows  int
-	sheet string // of the first
+	sheet string // with line, the position of the group's first row
 	line  int
 }
 
@@ -44,11 +44,11 @@ type tally struct {
 	mapping.OtherColumn
 	filled  int
 	groups  []group
-	first   string // of the cells
-	differs bool   // another is not like it, though they may be of one group
+	first   string // the first filled cell
+	differs bool   // some cell differs from first, even if both are in one group
 }
 
-// Bounds of a note.
+// Limits on how much a note lists.
 const (
 	maxGroupsNamed = 4
 	maxSheetsNamed = 20
@@ -82,7 +82,7 @@ func (t *tally) add(cell string, row *record.Row) {
 	}
 	t.differs = t.differs || cell != t.first
 	if cell = cell[:min(len(cell), hints.MaxSeenBytes)]; len(cell) > len("1.0") && cell[0] <= '9' && celltext.HasCode(cell) {
-		cell = "" // numbers and times are one value
+		cell = "" // all numbers and times count as one value
 	}
 	t.filled++
 	if i := slices.IndexFunc(t.groups, func(g group) bool { return g.value == cell }); i >= 0 {
@@ -92,7 +92,7 @@ func (t *tally) add(cell string, row *record.Row) {
 	}
 }
 
-// note names first the columns that set the fewest rows apart, as the notes are limited.
+// note warns about worksheets and unread columns. Notes are limited, so columns with the fewest outlying rows come first.
 func (b *breakdown) note(s *record.Summary) {
 	if len(b.sheets) > 1 || len(b.sheets) == 1 && b.sheets[0].value != "" {
 		var parts []string
@@ -119,7 +119,7 @@ func (b *breakdown) note(s *record.Summary) {
 				constant = append(constant, fmt.Sprintf("%q", celltext.Clip(t.Name)))
 				continue
 			}
-		case (apart == 0 || varied) && !b.meaning.IsList(): // there a day or a number may be a term, and any word a verdict
+		case (apart == 0 || varied) && !b.meaning.IsList(): // in a list, any date, number or word may matter
 			continue
 		}
 		slices.SortStableFunc(t.groups, func(g, h group) int { return cmp.Compare(g.rows, h.rows) })
@@ -142,7 +142,7 @@ func (b *breakdown) note(s *record.Summary) {
 	}
 }
 
-// isAnswered reports whether a column asks if a row counts, and has a bare yes or no in the rows that were taken.
+// isAnswered reports whether a column says if a row counts, and all accepted rows have a plain yes or no that counts.
 func (b *breakdown) isAnswered(t *tally) bool {
 	c := hints.NewStatusColumn(b.meaning, t.Name)
 	return c.Screens && c.Cause == "" && len(t.groups) < hints.MaxSeen && !slices.ContainsFunc(t.groups, func(g group) bool {
@@ -150,7 +150,7 @@ func (b *breakdown) isAnswered(t *tally) bool {
 	})
 }
 
-// apart is how many of the rows do not have the column's commonest value, which may be none.
+// apart returns the number of rows that lack the column's most common value, which may be the empty value.
 func (t *tally) apart(rows int) int {
 	usual := rows - t.filled
 	for _, g := range t.groups {
@@ -159,7 +159,7 @@ func (t *tally) apart(rows int) int {
 	return rows - usual
 }
 
-// skipColumnsReadElsewhere keeps the notes from calling a column unread that is sent with the swab, or read as a result.
+// skipColumnsReadElsewhere prevents an "unread" note for a column that is sent with the swab, or read as a result.
 func (f *File) skipColumnsReadElsewhere() {
 	layout := f.meaning.Shown
 	if layout == nil || !carriesContacts(f.meaning.Kind) {
@@ -170,7 +170,7 @@ func (f *File) skipColumnsReadElsewhere() {
 		columns = slices.Collect(maps.Values(f.contacts))
 	}
 	if f.options.Combined {
-		results, _ := mapping.New(new(Kinds["results"]), nil) // only a mapping can be wrong
+		results, _ := mapping.New(new(Kinds["results"]), nil) // New fails only for an invalid column mapping
 		for i, header := range layout.Head {
 			if results.BuiltinField(header) != "" {
 				columns = append(columns, i)

@@ -19,7 +19,7 @@ import (
 	"qianma/internal/sheet/internal/schema"
 )
 
-// CarriedBy are the options that the rows of a file bring along. Whoever opens it learns what is wrong with it.
+// CarriedBy returns the upload options stored in a file of rejected rows. It ignores errors, which Open reports.
 func CarriedBy(path string, kind schema.Kind) mapping.Carried {
 	info, err := os.Stat(path)
 	if err != nil || !info.Mode().IsRegular() {
@@ -30,7 +30,7 @@ func CarriedBy(path string, kind schema.Kind) mapping.Carried {
 	return c
 }
 
-// carry is what rejected rows keep of some options. The list and who sends it are of one upload.
+// carry returns the options to store with rejected rows. It omits the list and the operator, which belong to one upload.
 func carry(m *mapping.Meaning, opt Options) mapping.Carried {
 	c := mapping.Carried{Set: map[string]string{}, Columns: map[string]string{}}
 	own, _ := mapping.New(m.Kind, nil)
@@ -56,8 +56,8 @@ func carry(m *mapping.Meaning, opt Options) mapping.Carried {
 	return c
 }
 
-// merged are the options of a file of rejected rows: those that it carries, and over them the given
-// ones. changed names the values in which these differ. Another reason than the list's is refused.
+// merged returns the options for a file of rejected rows: the stored options, overridden by opt. changed names the fields in
+// which the two differ. It fails if opt gives a reason that differs from the list's.
 func merged(m *mapping.Meaning, first mapping.Carried, opt Options) (_ Options, changed []string, err error) {
 	given := carry(m, opt)
 	if reason, _ := parse.Cause(given.Set["reason"], nil); reason != "" && reason != cmp.Or(first.List["reason"], reason) {
@@ -75,7 +75,7 @@ func merged(m *mapping.Meaning, first mapping.Carried, opt Options) (_ Options, 
 		switch was, now := first.Set[field], given.Set[field]; {
 		case now == "" && was != "":
 			set[field] = was
-		case now == was, was == "" && (field == "reason" || field == "evidence"): // the list's description gave these
+		case now == was, was == "" && (field == "reason" || field == "evidence"): // the first upload took these from the list's description
 		case !readsAlike(c, was, now, opt):
 			changed = append(changed, field)
 		}
@@ -93,7 +93,7 @@ func readsAlike(c *schema.Column, a, b string, opt Options) bool {
 	return wrongX == nil && wrongY == nil && x == y
 }
 
-// open reads a file with the options that are given, and with those that its rows carry.
+// open opens a file with opt, merged with any options that an earlier upload stored in its rows.
 func open(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	opt.Zone = cmp.Or(opt.Zone, moment.Zone)
 	f, err := openWith(in, kind, opt)
@@ -105,7 +105,7 @@ func open(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	if kind.Name == schema.Leads.Name { // they may go to another list
+	if kind.Name == schema.Leads.Name { // leads may be sent to another list
 		delete(first.Set, "reference")
 	}
 	if opt.Combined && opt.Profile != nil { // the rows may have been rejected as the other kind, which ignores this kind's columns
@@ -116,7 +116,7 @@ func open(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	if kind.Name != schema.Restrictions.Name && first.List != nil { // as leads, or to ask for codes
+	if kind.Name != schema.Restrictions.Name && first.List != nil { // a list's rejected rows are now read as leads, or to look up codes
 		maps.DeleteFunc(opt.Columns, func(word, field string) bool {
 			_, err := mapping.New(&kind, map[string]string{word: field})
 			return err != nil
@@ -133,13 +133,13 @@ func open(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	return f, nil
 }
 
-// noteCarried finds the options that a mended row may have outgrown. given has those that were named anew.
+// noteCarried records the stored options that may no longer fit a corrected row. given has only this upload's own options.
 func (f *File) noteCarried(given *mapping.Meaning, first mapping.Carried) {
 	m, terms := f.meaning, &f.terms
 	if m.Kind.At("reason") < 0 {
 		return
 	}
-	terms.Reason, _ = parse.Cause(cmp.Or(first.List["reason"], first.Set["reason"]), nil) // a list may have none
+	terms.Reason, _ = parse.Cause(cmp.Or(first.List["reason"], first.Set["reason"]), nil) // a list may have no reason
 	for i, c := range m.Kind.Columns {
 		isTerm := c.Field == "level" || c.Field == "until" || c.Field == "last_contact" || strings.HasPrefix(c.Field, schema.EndsWith)
 		if isTerm && m.Fixed[i] != "" && given.Fixed[i] == "" {
@@ -153,7 +153,7 @@ func (f *File) noteCarried(given *mapping.Meaning, first mapping.Carried) {
 	}
 }
 
-// doubtMuted rejects a row that may have been given its reason in a column which the first upload ignored.
+// doubtMuted rejects a row if a reason column that the first upload ignored names a different reason than the row has.
 func (f *File) doubtMuted(row *record.Row) {
 	for _, i := range f.muted {
 		if row.Reject != nil || i >= len(row.Cells) {
@@ -171,7 +171,7 @@ func (f *File) doubtMuted(row *record.Row) {
 	}
 }
 
-// Carry is a rejected row's fix with the options of its upload. A row that stood among those of another keeps its own.
+// Carry appends the upload's options to a rejected row's fix. A row rejected for having other options keeps its own.
 func Carry(r *record.Row, code, fix, options string) string {
 	if code == reject.CodeOtherOptions {
 		options = mapping.CarriedIn(r.Cells)
@@ -182,7 +182,7 @@ func Carry(r *record.Row, code, fix, options string) string {
 // JoinCarried returns the options with which the rejected swabs and results of one file are read again as both. Each
 // kind ignores the other's columns, so only the mappings that they share are kept.
 func JoinCarried(swabs, results string) string {
-	a, _ := mapping.ParseCarried(swabs) // String wrote them
+	a, _ := mapping.ParseCarried(swabs) // Carried.String wrote both, so they parse
 	b, _ := mapping.ParseCarried(results)
 	joined := mapping.Carried{Set: map[string]string{}, Columns: a.Columns}
 	maps.Copy(joined.Set, a.Set)
@@ -194,7 +194,7 @@ func JoinCarried(swabs, results string) string {
 	return joined.String()
 }
 
-// keepApart rejects a row that was to be read otherwise than the first of its file. One whose fix is empty is read as that.
+// keepApart rejects a row whose stored options differ from the file's. A row with an empty fix cell uses the file's options.
 func (f *File) keepApart(row *record.Row) {
 	at := slices.Index(f.summary.Header, "fix")
 	if !f.meaning.Mended || at < 0 || at >= len(row.Cells) || celltext.Clean(row.Cells[at]) == "" {

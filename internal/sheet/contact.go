@@ -11,15 +11,15 @@ import (
 	"qianma/internal/sheet/internal/schema"
 )
 
-// Contact is what tells a person's rows on a list apart. What a row lacks, or what cannot be read, is empty.
+// Contact has the fields that distinguish one person's rows on a list. A missing or unreadable field is empty.
 type Contact struct {
 	Reason      string `json:"reason,omitempty"`
 	Evidence    string `json:"evidence,omitempty"`
 	LastContact string `json:"last_contact,omitempty"`
 }
 
-// ContactOf reads the contact of the row that Each is handing out, also if that is omitted or rejected.
-// who is the same for the rows of one document under one reference; "": the row names nobody.
+// ContactOf returns the contact of the row that Each is yielding, even if the row is omitted or rejected. who is a key
+// shared by the rows with the same document and reference. It is "" if the row identifies no person.
 func (f *File) ContactOf(r *record.Row) (who string, c Contact) {
 	if len(r.Stated) == 0 {
 		return "", c
@@ -55,7 +55,8 @@ func (f *File) ContactOf(r *record.Row) (who string, c Contact) {
 	return who + celltext.PartsApart + value("reference"), Contact{value("reason"), value("evidence"), value("last_contact")}
 }
 
-// NamesTitle reports whether a row's own cell has the evidence that its list gives rows without any.
+// NamesTitle reports whether a row's evidence cell equals the list's default evidence, or its reference if it has no
+// default.
 func (f *File) NamesTitle(r *record.Row) bool {
 	if len(r.Stated) == 0 {
 		return false

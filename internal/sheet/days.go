@@ -30,7 +30,7 @@ func withBareDays(kind schema.Kind) schema.Kind {
 			if err == nil || !isBareDay(cell) {
 				return value, err
 			}
-			if column.Field == "received_at" { // midnight would tie the result to an earlier use of the barcode
+			if column.Field == "received_at" { // midnight would match the result to an earlier swab with the same barcode
 				return "", nil
 			}
 			day, err := moment.ParseDay(cell, zone)

@@ -8,8 +8,8 @@ import (
 	"qianma/internal/sheet/internal/schema"
 )
 
-// Probe opens a file to learn whether it is of a kind. Even with an error, likely reports whether its table has
-// the essential columns of swabs, results or doses: the sender's answers can supply the rest.
+// Probe opens a file to learn whether it is of the given kind. Even with an error, likely reports whether its table has the
+// essential columns of swabs, results or doses: the sender's answers can supply the rest.
 func Probe(path string, kind schema.Kind, opt Options) (f *File, likely bool, err error) {
 	in, err := grid.InputAt(path)
 	if err != nil {

@@ -1,17 +1,13 @@
-// Package sheet reads the files that sites, labs and clinics have, and judges
-// their rows: each becomes the JSON that the province's batch endpoints take,
-// or a Reject that says why not and what to do.
+// Package sheet reads the files of sites, labs and clinics, and validates their rows. Each row becomes either JSON for the
+// province's batch endpoints, or a Reject that gives the reason and the fix.
 //
-// Open looks at a file once and finds out what it is, how it is written and
-// what its columns mean; a file that cannot be read at all is refused there,
-// with the reason. File.Each then hands out the rows in the order of the file,
-// in bounded memory. It can be called again and gives the same rows with the
-// same numbers each time: neither the clock nor the file's name has a part in
-// it, so whoever cuts rows into batches may cut them again after a crash.
+// Open detects a file's format, its encoding and the meaning of its columns; a file that cannot be read at all is refused
+// there, with the reason. File.Each then yields the rows in file order, in bounded memory. It can be called again and gives
+// the same rows with the same numbers each time: neither the clock nor the file's name affects them, so a caller can rebuild
+// the same batches after a crash.
 //
-// A fault of one row is that row's Reject and never an error: Each returns
-// only errors of the whole file and of the function it was given. Blank rows,
-// titles, totals and repeated headers are no rows and have no number.
+// An invalid row gets a Reject and never causes an error: Each returns only errors of the whole file and of its callback.
+// Blank rows, titles, totals and repeated headers do not count as rows and get no row number.
 //
 // The package knows nothing of where rows go, and it changes no file.
 //

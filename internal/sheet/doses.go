@@ -11,7 +11,7 @@ import (
 	"qianma/vaccine/schedule"
 )
 
-// openDoses opens a file that lacks what a dose against COVID-19 needs only if it has another vaccine.
+// openDoses opens a file of doses. It may lack the batch and dose columns only if it has a vaccine other than COVID-19's.
 func openDoses(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	catalogue := opt.Vaccines()
 	opt.Vaccines = func() *schedule.Catalogue { return catalogue }
@@ -29,11 +29,11 @@ func openDoses(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	return f, err
 }
 
-// surveyVaccines reports whether a file has another vaccine than COVID-19's, or the rejected rows of one that has.
+// surveyVaccines reports whether a file has a vaccine other than COVID-19's, or holds the rejected rows of such a file.
 func (f *File) surveyVaccines() bool {
-	_ = f.Each(func(record.Row) error { return nil }) // its reader meets the same faults
+	_ = f.Each(func(record.Row) error { return nil }) // the caller's own Each returns the same errors
 	return f.meaning.Lexicon.MetAnother
 }
 
-// Catalogue is the vaccines that a province knows.
+// Catalogue lists the vaccines that a province knows.
 type Catalogue = schedule.Catalogue

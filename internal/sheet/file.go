@@ -27,48 +27,49 @@ import (
 	"qianma/vaccine/schedule"
 )
 
-// Options say what the file itself does not.
+// Options supply the information that a file lacks.
 type Options struct {
-	// Vaccines is asked, where a file of doses is opened, for the products in force. nil: doses against COVID-19 alone are taken.
+	// Vaccines returns the current products when a file of doses is opened. If nil, only COVID-19 doses are accepted.
 	Vaccines func() *schedule.Catalogue
 	// Columns maps the file's own header words to fields of the kind, such as
 	// "样本号" to "tube", or to "" to be ignored. A field that the file has no
 	// column for may map to its value in all rows: "lab" to "=贵阳市第一人民医院".
 	// A lab's own word may map to a term: "XG01" to "test=nucleic_acid".
 	Columns map[string]string
-	// Set gives fields, by name or by a header that means them, their value in rows that
-	// have none. Fields that the kind lacks are passed over: Check finds them.
+	// Set gives default values for rows that lack them. A key is a field's name or one of its headers. Fields that the kind
+	// lacks are skipped; Check reports them.
 	Set    map[string]string
-	Zone   *time.Location // of times that name none; nil: China Standard Time
-	Hidden reject.Hidden  // what becomes of hidden and struck-through rows
-	// Encoding is that of a text without a byte order mark. nil: UTF-8 or GB18030.
+	Zone   *time.Location // for times without a zone; nil means China Standard Time
+	Hidden reject.Hidden  // how to handle hidden and struck-through rows
+	// Encoding is the encoding of a text file without a byte order mark. nil means UTF-8 or GB18030.
 	Encoding encoding.Encoding
-	// Published is asked, where a file needs them, for the tests of other diseases. nil: there are none.
+	// Published returns the tests for other diseases, and is called only if a file needs them. nil means that there are
+	// none.
 	Published func() *lexicon.Published
 
-	// Profile is what the sender has confirmed about the layout; it may be nil. Columns and Set go before it.
+	// Profile has the sender's confirmed answers about the layout. It may be nil. Columns and Set override it.
 	Profile *profile.Profile
 
 	// Unit is the sender's own lab or site. A survey asks whether other names in that column mean it; see also wardColumn.
 	Unit string
 	// SendNames adds names and telephones to swabs, whatever the profile says.
 	SendNames bool
-	// Combined says that the file is read both as swabs and as results. A row without an outcome is then no fault.
+	// Combined says that the file is read both as swabs and as results. A row without an outcome is then valid.
 	Combined bool
 
-	// TakesUnconfirmed also hands out the rows that would wait for their sender: those with a remark or status that no
-	// profile has, or with a mistyped ID number. It is for reading what has been uploaded already.
+	// TakesUnconfirmed also accepts rows that would be held for the sender's confirmation: rows with a remark or status that
+	// is not in the profile, or with a mistyped ID number. Use it to read a file that has been uploaded already.
 	TakesUnconfirmed bool
 
 	maxLines int // see openSample
 }
 
-// Check refuses values of Set that cannot be read, or that none of the kinds has a field for.
+// Check returns an error if a value of Set cannot be parsed, or if none of the kinds has its field.
 func (o Options) Check(kinds ...schema.Kind) error {
 	var fields []string
 	unused := maps.Clone(o.Set)
 	for _, kind := range kinds {
-		m, _ := mapping.New(&kind, nil) // only a mapping can be wrong
+		m, _ := mapping.New(&kind, nil) // New fails only for an invalid column mapping
 		if err := m.Set(o.Set, moment.Zone); err != nil {
 			return err
 		}
@@ -82,7 +83,7 @@ func (o Options) Check(kinds ...schema.Kind) error {
 	return reject.Invalid(fmt.Sprintf("there is no field %q to set", celltext.Clip(slices.Min(slices.Collect(maps.Keys(unused))))), "name one of: "+strings.Join(slices.Compact(fields), ", "))
 }
 
-// File is a file that was understood. It is for one goroutine.
+// File is a file whose format and columns are known. It is not safe for concurrent use.
 type File struct {
 	summary record.Summary
 	rows    record.Source
@@ -91,8 +92,8 @@ type File struct {
 	limits  grid.Limits
 	taken   breakdown
 	terms   lists.CarriedTerms
-	carried string // the options that its rows brought along
-	muted   []int  // cells under a header for reasons, which only those options have ignored
+	carried string // the upload options stored in its rows
+	muted   []int  // indexes of reason columns that only the stored options ignore
 
 	options            Options
 	contacts           contactColumns
@@ -100,7 +101,7 @@ type File struct {
 	objectsHadContacts bool     // in JSON, some row had a name or a telephone
 }
 
-// Open finds out what the file at path is. It keeps no file open.
+// Open detects the format and columns of the file at path. It keeps no file descriptor open.
 func Open(path string, kind schema.Kind, opt Options) (*File, error) {
 	in, err := grid.InputAt(path)
 	if err != nil {
@@ -115,7 +116,7 @@ func OpenBytes(raw []byte, kind schema.Kind, opt Options) (*File, error) {
 	return openInput(grid.InputOf(raw), kind, opt)
 }
 
-// openAs returns the File also with an error of the file's own, and nil with an error of the options.
+// openAs returns both the File and the error if the file is at fault, and a nil File if the options are invalid.
 func openAs(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	f, err := openWithProfile(in, kind, opt)
 	if f == nil || opt.Profile == nil {
@@ -168,7 +169,7 @@ func openInput(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	return nil, err
 }
 
-// openWith returns the File also with an error of the file's own: its rows may carry what was missing.
+// openWith returns both the File and the error if the file is at fault: options stored in its rows may fix the error.
 func openWith(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	published := opt.Published
 	if published == nil {
@@ -209,15 +210,14 @@ func openWith(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	o.OpenHL7 = func(in grid.Input, how grid.Text) (record.Source, error) { return lab.OpenHL7(&o, in, how) }
 	if f.rows, err = o.Open(in); err == nil && kind.Tested() {
 		results := lab.Open(&o, f.rows)
-		if f.rows = results; !opt.Combined { // there, the ID column is the swab's
+		if f.rows = results; !opt.Combined { // in a combined file, the ID column belongs to the swab
 			results.NameOrigins()
 		}
 	}
 	return f, err
 }
 
-// Each hands the rows to fn in order. It returns the first error of fn or of
-// the file itself.
+// Each calls fn for each row, in order. It returns the first error from fn or from reading the file.
 func (f *File) Each(fn func(record.Row) error) error {
 	if r, ok := f.rows.(*lab.ResultRows); ok {
 		if err := r.Survey(limitRows(f.limits.Rows, func(record.Row) error { return nil })); err != nil {
@@ -234,7 +234,7 @@ func (f *File) Each(fn func(record.Row) error) error {
 	unread := slices.Clone(f.judge.Unread)
 	f.taken = breakdown{meaning: f.meaning, tallies: map[mapping.OtherColumn]*tally{}}
 	f.skipColumnsReadElsewhere()
-	changes := hints.ExclusionsOf(f.meaning) != nil // asking for codes changes nothing
+	changes := hints.ExclusionsOf(f.meaning) != nil // false for a lookup of codes, which changes nothing
 	err := f.rows.Each(limitRows(f.limits.Rows, func(row record.Row) error {
 		f.keepApart(&row)
 		f.judge.Rules.Review(&row)
@@ -272,13 +272,13 @@ func (f *File) Each(fn func(record.Row) error) error {
 	return nil
 }
 
-// Take has the notes speak of a rejected row too, which the caller of Each makes use of.
+// Take includes a rejected row in the summary's notes. Call it for a rejected row that is used anyway.
 func (f *File) Take(r *record.Row) { f.taken.add(r) }
 
-// Summary says what is known of the whole file by now.
+// Summary returns the facts gathered so far about the whole file.
 func (f *File) Summary() record.Summary { return f.summary }
 
-// EachOfRoster is Each, and then refuses the table if it has text that is not read, such as a heading.
+// EachOfRoster calls Each, and then returns an error if the table has unread text, such as a heading.
 func (f *File) EachOfRoster(fn func(record.Row) error) error {
 	if err := f.Each(fn); err != nil || len(f.summary.Places) == 0 {
 		return err
@@ -287,5 +287,5 @@ func (f *File) EachOfRoster(fn func(record.Row) error) error {
 		"read what is named above, and take such people out; then delete that text, or name it with --ignore")
 }
 
-// UnreadText refuses a file of risk areas for such a text, once Each has returned; nil: it has none.
+// UnreadText returns the error for unread text in a file of risk areas, or nil. Call it after Each has returned.
 func (f *File) UnreadText() error { return f.meaning.UnreadText }

@@ -15,10 +15,10 @@ import (
 	"qianma/internal/sheet/internal/schema"
 )
 
-// A file of leads is often a list's table, or its rejected rows. A lead takes few of a list's cells
-// with it, but they say whether the row is one.
+// A file of leads (people without a known document) is often a list's table, or its rejected rows. A lead stores few of the
+// list's cells, but the other cells determine whether the row is a lead.
 
-// Listed gives the cells of a row of leads by the fields of a list. A column that options name says nothing.
+// Listed returns a function that looks up a lead's cell by a list's field. It skips columns that the options silence.
 func (f *File) Listed(r *record.Row) func(field string) string {
 	return func(field string) string {
 		c := &schema.Restrictions.Columns[schema.Restrictions.At(field)]
@@ -32,8 +32,8 @@ func (f *File) Listed(r *record.Row) func(field string) string {
 	}
 }
 
-// NamesGraverColour reports whether any cell of a row of leads names a graver colour than a reason has.
-// A list reads such a cell under any header.
+// NamesGraverColour reports whether any cell of a row of leads names a higher-risk colour than the reason's usual colour. A
+// list reads such a cell under any header.
 func (f *File) NamesGraverColour(r *record.Row, reason string) bool {
 	for i, header := range f.summary.Header {
 		cell := celltext.Clean(r.Cells[i])
@@ -45,9 +45,9 @@ func (f *File) NamesGraverColour(r *record.Row, reason string) bool {
 	return false
 }
 
-// NoLead says why a row that was read is no lead; nil: it is one.
+// NoLead returns the reason why a row is not a lead, or nil if it is a lead.
 func (f *File) NoLead(r *record.Row) *reject.Reject {
-	if len(r.Cells) < len(f.summary.Header) { // it could not be read
+	if len(r.Cells) < len(f.summary.Header) { // the row could not be read
 		return nil
 	}
 	for i, header := range f.summary.Header {
@@ -64,7 +64,7 @@ func (f *File) NoLead(r *record.Row) *reject.Reject {
 	return nil
 }
 
-// OrdersMore reports whether the cells of a row, by field, give it a colour, an end or tests of its own beside its reason.
+// OrdersMore reports whether a row sets its own colour, dates or ending tests, beyond the defaults of its reason.
 func OrdersMore(reason string, cell func(field string) string) bool {
 	ordered, _ := parse.Colour(cell("level"), nil)
 	least, _ := parse.PresentLevel(strings.ReplaceAll(cell(schema.LeastLevel), " / ", celltext.PartsApart), nil)

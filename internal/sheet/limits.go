@@ -5,20 +5,18 @@ import (
 	"qianma/internal/sheet/internal/record"
 )
 
-// The limits of all readers; docs/sites/files.md has them as a table. A small file can
-// stand for a great deal: by compression, by a text that all cells share, by a cell that
-// is repeated or spans others. So what is limited is what a file comes to.
+// Limits for all readers; docs/reference/columns.md has them as a table. A small file can expand greatly, through
+// compression, shared strings, and repeated or spanning cells. So the limits apply to the expanded size.
 const (
-	// Any batchRows rows that follow one another come to maxBatch at most: callers hold
-	// several batches at a time.
+	// Any batchRows consecutive rows total at most maxBatch bytes, because callers hold several batches at a time.
 	batchRows = 500
 	maxBatch  = 4 << 20
 )
 
-// limitRows is fn for as long as the rows keep within the limits.
+// limitRows wraps fn so that it fails once the rows exceed the size limits.
 func limitRows(most int64, fn func(record.Row) error) func(record.Row) error {
 	all := grid.Meter{Most: most}
-	var sizes [batchRows]int // of the last rows
+	var sizes [batchRows]int // ring buffer of the latest rows' sizes
 	n, batch := 0, 0
 	return func(r record.Row) error {
 		size := r.Size()

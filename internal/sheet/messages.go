@@ -17,8 +17,8 @@ import (
 	"qianma/internal/sheet/internal/schema"
 )
 
-// Messages reads HL7 messages one at a time, each as a file of its own, and learns a lab's words once.
-// It is for one goroutine.
+// Messages reads HL7 messages one at a time, each as a separate file, but loads the lab's vocabulary only once. It is not
+// safe for concurrent use.
 type Messages struct {
 	file       *File
 	swabs      record.Encoder
@@ -28,13 +28,13 @@ type Messages struct {
 	omissions []Omission
 }
 
-// Omission is a test whose result is not sent. It has nothing of the specimen or the patient.
+// Omission is a test whose result is not sent. It has no specimen or patient data.
 type Omission struct {
 	Test, Code string
-	Positive   bool // it reads so
+	Positive   bool // the result looks positive
 }
 
-// Omissions are those of the message that was read last.
+// Omissions returns the omitted tests of the last message read.
 func (m *Messages) Omissions() []Omission { return m.omissions }
 
 func (m *Messages) omit(name, value, code string) {
@@ -52,7 +52,7 @@ func NewMessages(opt Options, site string) (*Messages, error) {
 	if err != nil {
 		return nil, err
 	}
-	m, _ := mapping.New(new(schema.Kinds["registrations"]), nil) // only a mapping can be wrong
+	m, _ := mapping.New(new(schema.Kinds["registrations"]), nil) // New fails only for an invalid column mapping
 	return &Messages{file: f, swabs: record.NewEncoder(m, f.judge.Zone), site: site, sendsNames: opt.sendsNames()}, nil
 }
 
@@ -72,7 +72,7 @@ func (m *Messages) Read(message []byte) ([]record.Row, error) {
 		if row.Cells = slices.Clone(row.Cells); !row.Wanted {
 			row.Cells = nil
 		} else if row.Reject == nil {
-			row.Cells[slices.Index(lab.HL7Columns, hints.CommentColumn)] = "" // it may tell of any test
+			row.Cells[slices.Index(lab.HL7Columns, hints.CommentColumn)] = "" // a comment may be about any test
 			swabs = m.register(swabs, &row)
 		}
 		rows = append(rows, row)
@@ -104,8 +104,8 @@ func (m *Messages) Read(message []byte) ([]record.Row, error) {
 	return append(swabs, rows...), err
 }
 
-// onlyWithdraws reports whether every result for a tube is a withdrawal. Those register nobody, and a mistyped number may
-// be their very cause.
+// onlyWithdraws reports whether every result for a tube is a withdrawal. Withdrawals register no person, and a mistyped ID
+// number may be the reason for them.
 func onlyWithdraws(rows []record.Row, tube string) bool {
 	return !slices.ContainsFunc(rows, func(row record.Row) bool {
 		var result struct{ Tube, Status string }
@@ -113,7 +113,8 @@ func onlyWithdraws(rows []record.Row, tube string) bool {
 	})
 }
 
-// register adds the swab of a row. Each disease gets its own, since the province keeps only those of an outbreak.
+// register appends a row's swab. Each disease gets its own swab, since the province keeps only swabs for an outbreak's
+// disease.
 func (m *Messages) register(swabs []record.Row, row *record.Row) []record.Row {
 	var sent struct{ Tube, Disease string }
 	if m.site == "" || json.Unmarshal(row.JSON, &sent) != nil {
@@ -126,9 +127,9 @@ func (m *Messages) register(swabs []record.Row, row *record.Row) []record.Row {
 	return swabs
 }
 
-// askAlone adds the times of a swab's results to it, so that the province says whether they could count for somebody else.
-// A first result for SARS-CoV-2 that names its patient needs no such question: the province parts it from other people's
-// swabs, as in a backlog of daily serial numbers.
+// askAlone adds the times of a swab's results to its registration, so that the province reports whether they could match
+// another person. A first SARS-CoV-2 result that names its patient needs no such check: the province separates it from other
+// people's swabs, as in a backlog of daily serial numbers.
 func askAlone(registration []byte, rows []record.Row) []byte {
 	type subject struct {
 		Tube, Disease, Status string
@@ -137,7 +138,7 @@ func askAlone(registration []byte, rows []record.Row) []byte {
 		Received              json.RawMessage `json:"received_at"`
 	}
 	var own subject
-	_ = json.Unmarshal(registration, &own) // encode wrote it
+	_ = json.Unmarshal(registration, &own) // Encode wrote it, so it parses
 	var times []string
 	needsAsking := own.Disease != ""
 	for i := range rows {

@@ -10,8 +10,8 @@ import (
 	"qianma/internal/sheet/profile"
 )
 
-// A row can be sent without a telephone or a township, so a header that is not recognised would lose them in
-// silence. The survey asks for their columns instead. Profile.Chosen records that the sender has answered.
+// A row can be sent without a telephone or a township, so a header that is not recognised would lose them silently. The
+// survey asks for their columns instead. Profile.Chosen records that the sender has answered.
 
 const townshipField = "township"
 

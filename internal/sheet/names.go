@@ -14,8 +14,8 @@ import (
 	"qianma/internal/sheet/profile"
 )
 
-// A swab may carry its person's name and telephone, so that the office can call a positive. They are no columns
-// of the kind: they never reject a row, and stay with the sender until the sender has confirmed otherwise.
+// A swab may carry its person's name and telephone, so that the office can call a positive. They are not columns of the
+// kind: they never reject a row, and stay with the sender until the sender has confirmed otherwise.
 
 // The roles that a profile of swabs may give to columns whose headers are not recognised.
 const (
@@ -155,8 +155,8 @@ func isUsableContact(cell string) bool {
 	return !saysNothing && len(cell) <= maxContactBytes && !celltext.IsGarbled(cell)
 }
 
-// askAboutNames asks whether names and telephones may be sent. Only a new layout of swabs gets a proposal:
-// a sender who has confirmed a layout without names must answer in so many words.
+// askAboutNames asks whether names and telephones may be sent. Only a new layout of swabs gets a proposal: a sender who has
+// confirmed a layout without names must answer explicitly.
 func (s *surveyor) askAboutNames() {
 	var headers []string
 	for _, at := range slices.Sorted(maps.Values(s.file.findContacts())) {

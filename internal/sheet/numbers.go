@@ -6,7 +6,7 @@ import (
 	"qianma/internal/sheet/profile"
 )
 
-// Numbers is what the sender has said about its specimen numbers: profile.Own, profile.Shared, or "".
+// Numbers returns the sender's answer about its specimen numbers: profile.Own, profile.Shared, or "".
 func (o *Options) Numbers() string {
 	if o.Profile == nil {
 		return ""
@@ -14,8 +14,8 @@ func (o *Options) Numbers() string {
 	return o.Profile.Numbers
 }
 
-// askAboutNumbers shows an answer about the specimen numbers that the sender has given, so that it can be changed.
-// Nobody else is asked, because the province places each swab and result.
+// askAboutNumbers shows the sender's earlier answer about specimen numbers, so that it can be changed. Other senders are not
+// asked, because the province works out which swab each result belongs to.
 func (s *surveyor) askAboutNumbers() {
 	kind := s.file.meaning.Kind
 	if kind.Name != "registrations" && !kind.Tested() {

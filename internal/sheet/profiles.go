@@ -95,12 +95,12 @@ func termEntry(field, term string) string {
 	return field + "=" + term
 }
 
-// FindProfile returns the profile for the layout of the file at path; nil: there is none.
-// If the profile has a Mismatch, Open refuses the file, and Survey starts from the profile.
+// FindProfile returns the profile for the layout of the file at path, or nil if there is none. If the profile has a
+// Mismatch, Open refuses the file, and Survey starts from the profile.
 func FindProfile(path string, kind schema.Kind, opt Options, profiles []*profile.Profile) *profile.Profile {
 	in, err := grid.InputAt(path)
 	if err != nil {
-		return nil // whoever opens the file learns why
+		return nil // Open reports the error
 	}
 	return findProfile(in, kind, opt, profiles)
 }
@@ -124,7 +124,7 @@ func findProfile(in grid.Input, kind schema.Kind, opt Options, profiles []*profi
 func (f *File) findProfile(profiles []*profile.Profile) *profile.Profile {
 	found := profile.Find(profiles, f.layout())
 	if found != nil && found.Mismatch != nil && f.summary.Format == "HL7" {
-		return nil // the columns of messages never change, so the profile is that of a table
+		return nil // the columns of HL7 messages never change, so this profile is for a table
 	}
 	return found
 }
@@ -166,7 +166,7 @@ func listHeaders(headers []string) string {
 
 // applyAnswers completes a finished row with what the sender has confirmed.
 func (f *File) applyAnswers(row *record.Row) {
-	if f.meaning.Kind.Name == Residents.Name { // a result is held only if it is negative
+	if f.meaning.Kind.Name == Residents.Name { // lab results are held elsewhere, and only if negative
 		f.holdUnconfirmed(row)
 	}
 	if row.Reject != nil {
@@ -189,7 +189,7 @@ func (f *File) applyAnswers(row *record.Row) {
 	}
 }
 
-// holdUnconfirmed keeps a resident back who may have died or left, until the clerk has said what the cell means.
+// holdUnconfirmed holds the row of a resident who may have died or moved, until the clerk confirms the cell's meaning.
 func (f *File) holdUnconfirmed(row *record.Row) {
 	m := f.meaning
 	for _, other := range row.Others {
@@ -204,7 +204,7 @@ func (f *File) holdUnconfirmed(row *record.Row) {
 	}
 }
 
-// removalGrounds returns the cells of a register's row for which the sender removes the person, each after its header.
+// removalGrounds returns, as HEADER:CELL, the cells of a register's row that the profile maps to removing the person.
 func (f *File) removalGrounds(row *record.Row) (grounds []string) {
 	if f.meaning.Watched == nil || f.meaning.Kind.Name != Residents.Name {
 		return nil
@@ -245,7 +245,7 @@ func openSample(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	return openAs(in, kind, opt)
 }
 
-// header is that of the file's table, or the likeliest header of a file that was refused.
+// header returns the header of the file's table, or the likeliest header if the file was rejected.
 func (f *File) header() []string {
 	switch {
 	case f == nil:

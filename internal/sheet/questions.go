@@ -39,7 +39,7 @@ func (s *surveyor) askAboutColumns() {
 	}
 }
 
-// propose is the role of a column that the sender has said nothing about.
+// propose returns the proposed role of a column that the sender has not decided on.
 func (s *surveyor) propose(i int, header string) string {
 	m := s.file.meaning
 	switch field := s.fieldAt(i); {
@@ -65,7 +65,7 @@ func (s *surveyor) propose(i int, header string) string {
 	return role
 }
 
-// isRepeated reports whether the reader takes another column's header for this header.
+// isRepeated reports whether another column's header has the same normalised key as this header.
 func (s *surveyor) isRepeated(header string) bool {
 	l := s.file.meaning.Shown
 	if l == nil {
@@ -171,7 +171,7 @@ func (s *surveyor) askAboutRemarks(header string, found *columnValues) {
 		values = nil
 	}
 	for _, v := range s.withAnswered(header, values) {
-		if m.Kind.Name == Residents.Name { // only the clerk knows which words mean that somebody has died or left
+		if m.Kind.Name == Residents.Name { // only the clerk knows which words mean that a resident has died or left
 			s.askAboutCell(profile.AboutValue, header, v, registerDecisions, "")
 		} else {
 			s.askAboutCell(profile.AboutValue, header, v, decisions, s.proposeDecision(header, v))
@@ -180,7 +180,7 @@ func (s *surveyor) askAboutRemarks(header string, found *columnValues) {
 	s.askAboutOthers(header, choices, other, m.UsualForOtherValues())
 }
 
-// askAboutOthers asks what becomes of the values that no question names. An empty decision means usual.
+// askAboutOthers asks how to handle the values that have no question of their own. An empty decision means usual.
 func (s *surveyor) askAboutOthers(header string, choices []profile.Choice, decision, usual string) {
 	column, before := s.Profile.Columns[header], s.confirmed.Columns[header]
 	column.Other = decision
@@ -227,8 +227,8 @@ func (s *surveyor) proposeUnit() bool {
 	return false
 }
 
-// askAboutUnit asks whether a name is the sender's own lab or site. It proposes yes only for the first and
-// only name in words: an ID, or one name among several, is probably somebody else's.
+// askAboutUnit asks whether a name is the sender's own lab or site. It proposes yes only for the first and only name in
+// words: an ID, or one name among several, probably belongs to another lab or site.
 func (s *surveyor) askAboutUnit(header string, names []*valueCount) {
 	isOnlyName := len(names) == 1 && len(s.confirmed.Columns[header].Values) == 0
 	names = slices.DeleteFunc(names, func(v *valueCount) bool { return v.cell == s.unit })
@@ -306,7 +306,7 @@ func rolesOf(kind *schema.Kind) []profile.Choice {
 	return roles
 }
 
-// termsOf lists what a sender's own word may mean in a field; nil: any value of that field.
+// termsOf lists the terms to which a sender may map its own word in a field. nil allows any value of that field.
 func termsOf(m *mapping.Meaning, field string) (choices []profile.Choice) {
 	add := func(value, label string) { choices = append(choices, profile.Choice{Value: value, Label: label}) }
 	switch field {

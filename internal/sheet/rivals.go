@@ -9,7 +9,7 @@ import (
 	"qianma/internal/sheet/profile"
 )
 
-// rivalry is a field that several columns of a file mean. Their order never decides which column is read.
+// rivalry is a field that several columns of a file map to. Their order never decides which column is read.
 type rivalry struct {
 	field   string
 	headers []string
@@ -42,7 +42,7 @@ func rivalsIn(m *mapping.Meaning, layout *mapping.Layout) (all []rivalry) {
 // It also names the column of documents, if exactly one header means the document number.
 func (s *surveyor) settleRivals() {
 	m := s.file.meaning
-	if c := m.Kind.At(parse.DocumentNumber); c >= 0 && m.RivalsFor(m.Shown, c) == nil && m.Kind.Name != Vehicles.Name { // a crew has several
+	if c := m.Kind.At(parse.DocumentNumber); c >= 0 && m.RivalsFor(m.Shown, c) == nil && m.Kind.Name != Vehicles.Name { // a vehicle's crew has several document columns
 		if i := slices.Index(m.Shown.Columns, c); i >= 0 {
 			s.Profile.Columns[m.Shown.Head[i]] = profile.Column{Role: parse.DocumentNumber}
 		}
@@ -58,8 +58,8 @@ func (s *surveyor) settleRivals() {
 	}
 }
 
-// askAboutRivals withdraws the proposals for columns among which the sender must choose. It asks again about
-// a profile in which nobody chose: release 0.4 took the leftmost column.
+// askAboutRivals withdraws the proposals for columns among which the sender must choose. It asks again about a profile in
+// which the sender never chose: release 0.4 took the leftmost column.
 func (s *surveyor) askAboutRivals() {
 	m := s.file.meaning
 	if m.Shown == nil {

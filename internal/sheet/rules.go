@@ -11,7 +11,7 @@ import (
 	"qianma/internal/sheet/internal/schema"
 )
 
-// rulesOf picks the rules of a file's kind. Results have none for single rows: a tube's rows are weighed together.
+// rulesOf picks the rules of a file's kind. Results have no per-row rules, because a tube's rows are evaluated together.
 func rulesOf(f *File) record.Rules {
 	switch m := f.meaning; m.Kind.Name {
 	case "registrations":
@@ -48,7 +48,7 @@ func newSwabRules(m *mapping.Meaning, opt *Options) record.Rules {
 	return &swabRules{meaning: m, poolColumn: m.Kind.At("pool"), siteColumn: m.Kind.At("site"), ownSite: opt.Unit, wardHeader: opt.wardColumn()}
 }
 
-// Prepare gives a pool that states no size, 混采, the size of the options, and a new ward the sender's site.
+// Prepare gives a pool without a size (混采) the size from the options, and replaces a new ward by the sender's site.
 func (s *swabRules) Prepare(values []string) *reject.Reject {
 	site := values[s.siteColumn]
 	if s.isNewWard = s.wardHeader != "" && site != "" && site != s.ownSite; s.isNewWard {
@@ -62,7 +62,7 @@ func (s *swabRules) Prepare(values []string) *reject.Reject {
 	return nil
 }
 
-// Validate keeps back a doubtful number. A few cards have such numbers, so a file of rejected rows may confirm them.
+// Validate holds a row with an impossible ID number. A few real cards have one, so a file of rejected rows may confirm it.
 func (s *swabRules) Validate(values []string) *reject.Reject {
 	m := s.meaning
 	if m.Mended || m.TakesUnconfirmed {
@@ -71,8 +71,8 @@ func (s *swabRules) Validate(values []string) *reject.Reject {
 	return rejectDoubtfulID(values[m.Kind.At(parse.DocumentKind)], values[m.Kind.At(parse.DocumentNumber)])
 }
 
-// rejectDoubtfulID rejects a resident number that cannot be right: once stored, it would be another person than the
-// corrected number.
+// rejectDoubtfulID rejects a resident number that cannot be right: once stored, it would identify a different person from
+// the corrected number.
 func rejectDoubtfulID(kind, number string) *reject.Reject {
 	flags, hasForm := parse.ResidentFlags(number)
 	if !hasForm || flags&(identity.CheckDigit|identity.BirthDate) == 0 {
@@ -85,7 +85,7 @@ func rejectDoubtfulID(kind, number string) *reject.Reject {
 		Fix: "compare the number with the card, and upload the file of rejected rows; if the card has this very number, leave it as it is"}
 }
 
-// Review lists a row of a new ward.
+// Review adds a warning to a row that names a new ward.
 func (s *swabRules) Review(row *record.Row) {
 	if s.isNewWard && row.Reject == nil {
 		row.Warning = newWard(s.wardHeader)

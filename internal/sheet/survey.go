@@ -19,8 +19,8 @@ import (
 	"qianma/vaccine/schedule"
 )
 
-// Survey proposes a role for every column of the file at path, and gathers all that opt.Profile leaves open.
-// The answers replace proposals. The survey is nil for a file without a header, such as JSON or a damaged file.
+// Survey proposes a role for every column of the file at path, and collects the questions that opt.Profile leaves open. The
+// answers replace proposals. The survey is nil for a file without a header, such as JSON or a damaged file.
 func Survey(path string, kind schema.Kind, opt Options, answers profile.Answers) (*profile.Survey, error) {
 	in, err := grid.InputAt(path)
 	if err != nil {
@@ -44,8 +44,8 @@ const (
 // lastingFields are the fields for which a profile may store a fixed value. Days and batches change from file to file.
 var lastingFields = []string{"site", "lab", "pool", "test", "disease", "means", "source", "division", "position.datum", schema.CodeSystem}
 
-// senderFields are those that a profile also takes from Options.Set. A pool, a test or a disease may differ
-// between files of one layout and decides colours, so it is kept only as an explicit answer.
+// senderFields are the fields that a profile also takes from Options.Set. A pool, a test or a disease may differ between
+// files of one layout and decides colours, so it is kept only as an explicit answer.
 var senderFields = []string{"site", "lab", schema.CodeSystem}
 
 // surveyor builds a draft of a profile, and the questions that it rests on.
@@ -64,7 +64,7 @@ type surveyor struct {
 	bareDays                   valueCount // rows that are rejected for a date without a time
 }
 
-// columnValues is what a column holds.
+// columnValues has the values that a survey found in a column.
 type columnValues struct {
 	samples []string
 	values  []*valueCount // new or held values, up to maxAsked
@@ -269,10 +269,10 @@ func isUnknownWord(m *mapping.Meaning, field, cell string, bad *reject.Reject) b
 	default:
 		return bad.Field == field && slices.Contains(lexicon.AliasedFields, field)
 	}
-	return err != nil && !strings.Contains(cell, ".") // a measurement is no word
+	return err != nil && !strings.Contains(cell, ".") // a measurement is not a word
 }
 
-// fieldAt is the field that a column was read as: unknown for none, and dropped for names.
+// fieldAt returns the field that column i maps to: schema.Unknown if there is none, and schema.Dropped for names.
 func (s *surveyor) fieldAt(i int) string {
 	m := s.file.meaning
 	if m.Shown == nil { // HL7
@@ -284,7 +284,7 @@ func (s *surveyor) fieldAt(i int) string {
 	return schema.Unknown
 }
 
-// validate refuses an answer to no question, and an answer that its question cannot have.
+// validate rejects an answer that matches no question, or that is not one of its question's choices.
 func (s *surveyor) validate() error {
 	for id, answer := range s.answers {
 		i := slices.IndexFunc(s.Questions, func(q profile.Question) bool { return q.ID == id })

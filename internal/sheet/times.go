@@ -36,7 +36,7 @@ func (s *surveyor) proposeTimes(refused bool) (changed bool) {
 	return changed
 }
 
-// hasTimes reports whether the table has a field, with more than days in it.
+// hasTimes reports whether the table has a column for the field, with times of day and not just dates.
 func (s *surveyor) hasTimes(field string) bool {
 	return len(s.columnsOf(field)) > 0 && s.headerOfBareDays(field) == ""
 }
@@ -69,7 +69,7 @@ func (s *surveyor) columnsOf(field string) (columns []int) {
 	return columns
 }
 
-// sameAs is the field that may stand in for a field; "": none may.
+// sameAs returns the field whose value may substitute for the given field, or "" if there is none.
 func (s *surveyor) sameAs(field string) string {
 	kind := s.file.meaning.Kind
 	if c := kind.At(field); c >= 0 {

@@ -1,5 +1,5 @@
-// Package admintest is a province made of nothing, for tests: a data directory
-// with a supervisor's socket behind which processes are only rows in a table.
+// Package admintest is a fake province for tests: a data directory with a supervisor's socket, whose processes are only rows
+// in a table.
 package admintest
 
 import (
@@ -22,7 +22,7 @@ import (
 	"qianma/internal/netfault/wire"
 )
 
-// Province is the table. Its methods are safe for concurrent use.
+// Province is the fake province. Its methods are safe for concurrent use.
 type Province struct {
 	Data string
 
@@ -36,10 +36,10 @@ type Province struct {
 	refuse    map[string]bool // verb+" "+process that fails
 	refused   chan string
 	leader    string
-	electing  int // questions that are still answered by nobody's name
+	electing  int // how many more requests are answered with no leader
 }
 
-// refusedMax is how many refusals wait to be read; more are only logged.
+// refusedMax is the capacity of the Refused channel. Further refusals are only logged.
 const refusedMax = 64
 
 // Start makes a province of two carriers and serves it until the test ends.
@@ -120,8 +120,7 @@ func (p *Province) serveControl(t *testing.T) {
 	serve(t, l, mux)
 }
 
-// serveWire lays a line between two namespaces that are not there: nothing
-// passes it, and its rules are real.
+// serveWire serves a wire between two nonexistent namespaces. It carries no packets, but its rules are real.
 func (p *Province) serveWire(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -149,8 +148,7 @@ func serve(t *testing.T, l net.Listener, h http.Handler) {
 	t.Cleanup(func() { s.Close(); <-done })
 }
 
-// servePublic is a process's HTTP server, and the links'. The process of a
-// directory is under the orders that lie there.
+// servePublic starts the HTTP server of a process, which also serves link rules. It reports the orders in dir as active.
 func (p *Province) servePublic(t *testing.T, dir string) string {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -191,7 +189,7 @@ func (p *Province) marks() (m admin.Marks) {
 	return m
 }
 
-// Elects lets a process lead its cluster after so many questions about it.
+// Elects makes a process the leader of its cluster after the given number of requests for watermarks.
 func (p *Province) Elects(leader string, after int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -243,10 +241,10 @@ func (p *Province) Refuse(verb, name string, refuse bool) {
 	p.refuse[verb+" "+name] = refuse
 }
 
-// Refused tells of each verb that failed, as it fails.
+// Refused returns a channel that receives each verb that fails.
 func (p *Province) Refused() <-chan string { return p.refused }
 
-// Runs makes a process that does run the one of that name.
+// Runs sets the PID of the named process, so that a real process can play its part.
 func (p *Province) Runs(name string, pid int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -264,7 +262,7 @@ func (p *Province) Report() admin.Report {
 	return admin.Report{Holds: slices.Clone(p.holds), Processes: slices.Clone(p.processes)}
 }
 
-// Rules are those on links.
+// Rules returns the link faults in force.
 func (p *Province) Rules() []link.Rule {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -278,7 +276,7 @@ func (p *Province) Log() string {
 	return strings.Join(p.log, "\n")
 }
 
-// Touched lists what is not as it was in the beginning.
+// Touched lists everything that differs from the initial state.
 func (p *Province) Touched() (out []string) {
 	r := p.Report()
 	for _, x := range r.Processes {

@@ -1,5 +1,5 @@
-// Package particulars is the contract by which one subsystem keeps who a record is about, and another
-// subsystem reads it. A person's particulars are their document, name and telephone.
+// Package particulars is the contract by which one subsystem stores the identity of a record's person, and another subsystem
+// reads it. A person's particulars are their document, name and telephone.
 //
 // Particulars are encrypted before they become part of a fact, and cross the network encrypted. They open only
 // for the pseudonym that they were sealed for. Everything is safe for concurrent use.
@@ -30,7 +30,7 @@ type Particulars struct {
 	Name, Phone string
 }
 
-// New tidies what a sender gave. It shortens a text that is too long, because no record is refused for its name.
+// New normalises a sender's input. It truncates a text that is too long, because no record is rejected for its name.
 func New(normalized identity.Document, name, phone string) Particulars {
 	return Particulars{Document: normalized, Name: tidy(name, MaxName), Phone: tidy(phone, MaxPhone)}
 }

@@ -61,7 +61,7 @@ func (s Sealed) Open(ring *seal.Ring, person identity.Person) (Particulars, erro
 	return decode(plain), nil
 }
 
-// reloadEvery is how soon a Sealer notices that its key has arrived or was rotated.
+// reloadEvery is how often a Sealer rereads its key, which may have arrived or been rotated.
 const reloadEvery = 5 * time.Second
 
 // Sealer encrypts particulars. Its key may arrive after the process has started, as it does in an upgrade.

@@ -1,6 +1,6 @@
 package placespb
 
-// MethodContacts is of places. It takes a ContactsRequest, and answers Contacts. Display calls it only if the
+// MethodContacts is served by places. It takes a ContactsRequest, and returns Contacts. Display calls it only if the
 // province has a webhook.
 const MethodContacts = "places.Contacts"
 

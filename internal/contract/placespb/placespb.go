@@ -1,5 +1,5 @@
-// Package placespb is the contract between display and places, as JSON. Places asks; display asks
-// for a person's copy or erasure, and before a search's list is approved. No message has a venue or a position.
+// Package placespb is the JSON RPC contract between display and places. Most calls go from places to display. Display calls
+// places to export or erase a person's data, and before a search's list is approved. No message has a venue or a position.
 package placespb
 
 import (
@@ -7,64 +7,64 @@ import (
 	"slices"
 )
 
-// Methods of display, and the last of places. All but the first take a Person's bytes.
+// Methods served by display, except MethodExport, which places serves. All but the first take a Person's bytes.
 const (
-	MethodTerms     = "display.TripTerms" // answers Terms
-	MethodDocuments = "display.Documents" // []Person: the one asked about, and those joined to it
-	MethodCase      = "display.Case"      // Case
-	MethodExport    = "places.Export"     // Export
+	MethodTerms     = "display.TripTerms" // returns Terms
+	MethodDocuments = "display.Documents" // returns []Person: the person, and their linked identities
+	MethodCase      = "display.Case"      // returns Case
+	MethodExport    = "places.Export"     // returns Export
 )
 
-// MethodBasis is of places. It takes the reference of a search's list, and answers Grounds.
+// MethodBasis is served by places. It takes the reference of a search's list, and returns Grounds.
 const MethodBasis = "places.Basis"
 
-// MethodCard is of display. It takes a Reader, and answers Card.
+// MethodCard is served by display. It takes a Reader, and returns Card.
 const MethodCard = "display.Card"
 
-// MethodOutbreaks is of display. It takes nothing, and answers Outbreaks.
+// MethodOutbreaks is served by display. It takes no argument, and returns Outbreaks.
 const MethodOutbreaks = "display.Outbreaks"
 
-// Outbreaks is the last stretch of time throughout which some outbreak is in force, in Unix milliseconds.
+// Outbreaks is the latest continuous period in which some outbreak is in force, in Unix milliseconds.
 type Outbreaks struct {
 	From, Until int64
-	Revision    int64 // the greater stands; 0: nothing was decided, and COVID-19 counts as declared
+	Revision    int64 // the higher revision wins; 0 means no decision yet, so COVID-19 counts as declared
 
-	CovidFrom, CovidUntil int64 // the same stretch for COVID-19 alone
+	CovidFrom, CovidUntil int64 // the same period for COVID-19 alone
 }
 
-// Reader is a pass that asks for somebody's trips: their own, or their guardian's.
+// Reader describes an access token that asks for a person's trips: the person's own token, or their guardian's.
 type Reader struct {
 	Of        Person
 	Principal string
 	Persons   []string
 }
 
-// Card is what a Reader may see.
+// Card says which of a person's trips a Reader may see.
 type Card struct {
-	Documents []Person // as of MethodDocuments
+	Documents []Person // as MethodDocuments returns them
 	From      string   // the first day, as 2022-09-05; "": all days
 }
 
-// Basis is the positive that a search rests on. Zero: no such search is kept.
+// Basis is the positive result that a search is based on. It is zero if no such search is stored.
 type Basis struct {
 	Person    Person
 	SampledAt int64
 }
 
-// Grounds is what a search's list is checked against before its approval.
+// Grounds has the data against which a search's list is checked before its approval.
 type Grounds struct {
 	Basis
-	// Left has, by pseudonym, those of whom the search has dropped a meeting, with each Contact that it still gives of them.
+	// Left has the people for whom the search has dropped a meeting. It maps each pseudonym to the Contact keys that remain.
 	Left map[string][]string
 }
 
-// Contact names a row of a person by its reason and the day of the last contact, as 2022-09-05.
+// Contact returns the key of a person's row: its reason and the date of the last contact, as 2022-09-05.
 func Contact(reason, day string) string { return reason + " " + day }
 
 // Person is a pseudonym.
 type Person = [16]byte
 
-// How a city stands.
+// The risk grades of a city.
 const (
 	High    = "high"
 	Medium  = "medium"
@@ -72,13 +72,13 @@ const (
 	Unknown = "unknown"
 )
 
-// Risks says which cities have a risk area. The zero value knows nothing.
+// Risks says which cities have a risk area. In the zero value, every city is Unknown.
 type Risks struct {
 	Grades map[string]string // by a city's code
-	Known  map[string]bool   // by a province's two digits: its other cities have none
+	Known  map[string]bool   // by a province's two digits; true if its unlisted cities have no risk area
 }
 
-// Of is how a city stands.
+// Of returns the risk grade of a city.
 func (r Risks) Of(city string) string {
 	switch {
 	case r.Grades[city] != "":
@@ -89,21 +89,21 @@ func (r Risks) Of(city string) string {
 	return Unknown
 }
 
-// Terms are what the rules and the areas say of every card.
+// Terms has the settings and risk grades that apply to every travel card.
 type Terms struct {
-	Days    int // 0: as many as are kept
+	Days    int // the days shown; 0 means all stored days
 	NoStars bool
 	Risks   Risks
 }
 
-// Case is what a lab has found of a person. Times are Unix milliseconds.
+// Case has a person's positive lab results. Times are Unix milliseconds.
 type Case struct {
-	SampledAt  int64 // of the first positive; 0: the person is no case
-	ReportedAt int64 // when anybody could first know
+	SampledAt  int64 // of the first positive; 0 if the person is not a case
+	ReportedAt int64 // when the positive first became known
 	Counties   []string
 	Documents  []Person
 	Name       string  // masked, with the masked number
-	Positives  []int64 // the swabs that are not taken back, also when they are too old for a search
+	Positives  []int64 // the positive swabs that are not retracted, even if too old for a search
 	NoCovid    bool    // no outbreak of COVID-19 is in force anywhere in the province
 }
 
@@ -112,10 +112,10 @@ func (c Case) Stands(sampledAt int64) bool {
 	return c.SampledAt == sampledAt || slices.Contains(c.Positives, sampledAt)
 }
 
-// Export is a person's part of places.
+// Export is all the data that places holds on a person.
 type Export struct {
 	Trips []Trip `json:"trips,omitempty"`
-	// TripsFrom is Card.From of whoever took the copy. Display fills it in.
+	// TripsFrom is Card.From for the caller who requested the export. Display fills it in.
 	TripsFrom string   `json:"trips_withheld_before,omitempty"`
 	Visits    int      `json:"visits"`
 	Agreed    []string `json:"agreed,omitempty"`
@@ -142,10 +142,10 @@ type Found struct {
 	Day    string `json:"day"`
 }
 
-// ReferencePrefix begins the reference of a search's list.
+// ReferencePrefix is the prefix of the reference of a search's list.
 const ReferencePrefix = "search-s_"
 
-// ProofKind is the kind of document under which the key of pseudonyms hashes a Claim into its proof.
+// ProofKind is the document kind under which a Claim is hashed with the pseudonym key, to make its proof.
 const ProofKind = "found"
 
 // Claim says that a search has found a person.

@@ -22,7 +22,7 @@ import (
 type Redactor struct {
 	// Hasher makes digests and aliases. Without one, every number is masked.
 	Hasher *identity.Hasher
-	// HoldsTubes reports whether a request's caller sees barcodes as printed. Nil: nobody does.
+	// HoldsTubes reports whether a request's caller sees barcodes as printed. If it is nil, no caller does.
 	HoldsTubes func(*http.Request) bool
 }
 
@@ -89,7 +89,7 @@ func (w writer) Write(body []byte) (int, error) {
 	return w.ResponseWriter.Write(body)
 }
 
-// hide goes by a list of fields, because other answers return a sender's own file, or a document to its holder.
+// hide masks only the listed fields, because other answers return a sender's own file, or a document to its holder.
 func (w writer) hide(field, text []byte) (string, bool) {
 	switch string(field) {
 	case "tube", "tubes", "barcode", "decided_by", "about":

@@ -11,7 +11,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// What a copy needs for each person and each group, beside its texts.
+// The memory that a Copy uses for each person and each group, apart from strings.
 const (
 	rowBytes   = 12
 	groupBytes = 56

@@ -1,4 +1,5 @@
-// Package reminder lets one subsystem tell people what another subsystem holds for them, without waiting for it.
+// Package reminder lets one subsystem show people their bookings and notices from another subsystem, without waiting for
+// that subsystem.
 //
 // The owner of the reminders lists them in pages, and remembers nothing about its readers. A reader keeps a Copy
 // in memory, and replaces it in the background. Reminders are not facts: a reader stores none on its disk.
@@ -48,7 +49,7 @@ type Page struct {
 	people    int
 }
 
-// tag is the first half of a pseudonym. Pseudonyms are keyed hashes, so nobody can choose a collision.
+// tag is the first half of a pseudonym. Pseudonyms are keyed hashes, so a collision cannot be forced.
 type tag [8]byte
 
 // Add gives a person a reminder.

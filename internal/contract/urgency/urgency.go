@@ -16,7 +16,7 @@ import (
 
 // Rule gives the priority of a route's requests under overload.
 type Rule struct {
-	Pattern string    // of http.ServeMux
+	Pattern string    // an http.ServeMux pattern
 	Class   web.Class // a request is urgent if this is web.Vital, unless a hint says that it can wait
 	Lane    string    // the proxy limits the requests in flight of each lane separately
 	Hints   []Hint    // the first hint that matches decides; the rules of one lane have the same hints

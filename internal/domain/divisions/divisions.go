@@ -70,7 +70,7 @@ func CityOf(code string) (Division, bool) {
 	return Division{}, false
 }
 
-// namesakes are short names of cities that are also stations of other provinces: in Guilin, Baoding and Suihua.
+// namesakes are short names of cities that are also railway stations in other provinces: in Guilin, Baoding and Suihua.
 var namesakes = []string{"兴安", "北屯", "海北"}
 
 // Stop is City for either end of a journey, where any name may be a station's.

@@ -39,7 +39,7 @@ func Own() Table {
 	return builtIn()
 }
 
-// SetOwn replaces what Own returns. Call it when the process starts: packages cache what they derive from Own.
+// SetOwn sets the table that Own returns. Call it when the process starts: packages cache what they derive from Own.
 func SetOwn(table Table) { own.Store(&table) }
 
 // Within returns the divisions whose codes begin with prefix.

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Datum says what coordinates are measured against.
+// Datum is the geodetic reference system of coordinates.
 type Datum string
 
 // The datums.
@@ -24,7 +24,7 @@ var (
 	datumNoise = strings.NewReplacer("-", "", "_", "", " ", "", "坐标系", "", "坐标", "", "地图", "")
 )
 
-// ParseDatum reads a name as people write it; "" if it is none.
+// ParseDatum parses a datum's name as people write it. It returns "" for an unknown name.
 func ParseDatum(name string) Datum { return datumNames[datumNoise.Replace(strings.ToLower(name))] }
 
 // The Krasovsky ellipsoid, which GCJ-02 is defined on.

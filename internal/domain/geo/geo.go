@@ -1,7 +1,7 @@
 // Package geo has positions on the earth.
 //
-// It promises that a Point is WGS-84, and makes none from coordinates that do not name their
-// datum: Chinese maps are shifted by hundreds of metres. No error repeats a position.
+// A Point is always WGS-84, and cannot be made from coordinates that do not name their datum: Chinese maps are shifted by
+// hundreds of metres. No error repeats a position.
 package geo
 
 import (
@@ -11,7 +11,7 @@ import (
 	"github.com/golang/geo/s2"
 )
 
-// earthRadius is the mean, in metres.
+// earthRadius is the mean radius, in metres.
 const earthRadius = 6_371_010
 
 // Point is a position in degrees of WGS-84.
@@ -24,7 +24,7 @@ type Position struct {
 	Datum Datum   `json:"datum"`
 }
 
-// Why a Position is no Point.
+// The errors of Position.Point.
 var (
 	ErrDatum = errors.New("the coordinates do not name their datum as wgs84, gcj02 or bd09")
 	ErrRange = errors.New("the latitude is not within 90 degrees, or the longitude not within 180")
@@ -47,7 +47,7 @@ func (p Position) Point() (Point, error) {
 	return Point{}, ErrDatum
 }
 
-// Position names the point's datum.
+// Position returns the point as a Position in WGS-84.
 func (p Point) Position() Position { return Position{p.Lat, p.Lon, WGS84} }
 
 // LatLng is the point for package s2.

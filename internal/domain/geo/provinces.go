@@ -1,6 +1,6 @@
 package geo
 
-// boxes are whole degrees around each province of the mainland. They catch slips, and are no borders.
+// boxes has a bounding box, in whole degrees, for each mainland province. They catch typos, and are not borders.
 var boxes = map[string]struct{ south, north, west, east float64 }{
 	"11": {39, 42, 115, 118}, "12": {38, 41, 116, 119}, "13": {35, 43, 113, 120}, "14": {34, 41, 110, 115}, "15": {37, 54, 97, 127},
 	"21": {38, 44, 118, 126}, "22": {40, 47, 121, 132}, "23": {43, 54, 121, 136},
@@ -12,8 +12,7 @@ var boxes = map[string]struct{ south, north, west, east float64 }{
 	"61": {31, 40, 105, 112}, "62": {32, 43, 92, 109}, "63": {31, 40, 89, 104}, "64": {35, 40, 104, 108}, "65": {34, 50, 73, 97},
 }
 
-// MayLieIn reports whether the point is in or near the province of a division code. Where that is
-// not known, any point may.
+// MayLieIn reports whether the point is in or near the province of a division code. It is true for an unknown province.
 func (p Point) MayLieIn(division string) bool {
 	b, known := boxes[division[:min(2, len(division))]]
 	return !known || b.south <= p.Lat && p.Lat <= b.north && b.west <= p.Lon && p.Lon <= b.east

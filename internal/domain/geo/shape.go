@@ -19,7 +19,7 @@ type Geometry struct {
 	Datum       Datum          `json:"datum"`
 }
 
-// Why a Geometry is no Shape, beside the errors of its positions.
+// The errors of Geometry.Shape, besides the errors of its positions.
 var (
 	ErrGeometry = errors.New("the shape is no Polygon or MultiPolygon of [longitude, latitude]")
 	ErrCorners  = errors.New("the shape has more than 500 corners")
@@ -92,7 +92,7 @@ func (g Geometry) polygons() ([][]positions, error) {
 	return all, nil
 }
 
-// ring is the corners, each once, whether or not the first was repeated at the end.
+// ring converts a ring to its corners, each listed once, whether or not the first was repeated at the end.
 func (g Geometry) ring(written positions, most int) (ring []Point, err error) {
 	if len(written) > most+1 {
 		return nil, ErrCorners
@@ -124,7 +124,7 @@ func loopOf(ring []Point) *s2.Loop {
 	return s2.LoopFromPoints(points)
 }
 
-// crosses compares two loops, or one with itself, which s2's Validate does not.
+// crosses reports whether two loops cross, or one loop crosses itself, which s2's Validate does not check.
 func crosses(a, b *s2.Loop) bool {
 	for i := range a.NumVertices() {
 		edge := s2.NewChainEdgeCrosser(a.Vertex(i), a.Vertex(i+1), b.Vertex(0))

@@ -1,14 +1,10 @@
-// Package identity turns a document that a person holds up into the 16-byte
-// pseudonym the system knows that person by.
+// Package identity turns an identity document into the 16-byte pseudonym by which the system knows a person.
 //
-// Promises: the same document, however it was typed (spaces, lower case,
-// full-width digits), gives the same pseudonym under the same key at every
-// carrier for ever; a wrong check digit is flagged and never a reason to
-// refuse, because a booth must be able to swab whoever stands before it; a
-// number never leaves this package through a log, an error or a format verb.
+// The same document, however it was typed (spaces, lower case, full-width digits), always gives the same pseudonym under the
+// same key, at every carrier. A wrong check digit is flagged but never rejected, because a booth must be able to swab
+// everyone who comes. A number never leaves this package through a log, an error or a format verb.
 //
-// It refuses to know names, and it cannot turn a pseudonym back. Everything is
-// safe for concurrent use.
+// The package knows no names, and cannot reverse a pseudonym. Everything is safe for concurrent use.
 package identity
 
 import (
@@ -21,7 +17,7 @@ import (
 	"qianma/cluster/problem"
 )
 
-// Kind is the kind of a document. Kinds are hashed: they never change.
+// Kind is the kind of a document. It is part of the hash, so its values must never change.
 type Kind string
 
 // The kinds.
@@ -44,14 +40,14 @@ func Kinds() []Kind {
 // MaxNumber bounds a number as typed, in bytes.
 const MaxNumber = 96
 
-// Document is what a person holds up. Printing one shows its kind alone.
+// Document is an identity document. Printing it shows only its kind.
 type Document struct {
 	Kind    Kind   `json:"kind"`
 	Number  string `json:"number"`
 	Country string `json:"country,omitempty"` // ISO 3166 alpha-3 of a passport's issuer
 }
 
-// Flags say what is odd about a document that is nevertheless taken.
+// Flags are the anomalies of a document that is accepted anyway.
 type Flags uint8
 
 // The flags.
@@ -59,12 +55,11 @@ const (
 	// CheckDigit: the check digit does not fit the number. Most likely it was
 	// typed wrong; compare it with the document when there is time.
 	CheckDigit Flags = 1 << iota
-	// BirthDate: the number contains a day that no calendar has.
+	// BirthDate: the number contains an invalid date.
 	BirthDate
 	// OldForm: a form that is no longer issued (15 digits, for instance).
 	OldForm
-	// OtherKind: the number can only be that of another kind of document, under which
-	// its holder has another pseudonym.
+	// OtherKind: the number can only belong to another kind of document, under which its holder has another pseudonym.
 	OtherKind
 )
 
@@ -82,9 +77,8 @@ func (f Flags) Strings() []string {
 	return out
 }
 
-// Doubt names what is most likely a slip of the keyboard or of a spreadsheet:
-// whoever typed the number should compare it with the document. "" where there is
-// nothing to compare; a card of an old form is none.
+// Doubt names the first flag that suggests a typing or spreadsheet error, so that the number should be compared with the
+// document. It returns "" if there is none. OldForm does not count.
 func (f Flags) Doubt() string {
 	if doubts := (f &^ OldForm).Strings(); len(doubts) > 0 {
 		return doubts[0]
@@ -101,8 +95,7 @@ func (d Document) Format(f fmt.State, _ rune) { _, _ = f.Write([]byte(d.String()
 // LogValue keeps the number out of slog.
 func (d Document) LogValue() slog.Value { return slog.StringValue(d.String()) }
 
-// shown is the kind if it is one of ours: a stranger may have typed a number
-// where the kind belongs.
+// shown returns the kind only if it is a known kind, because a client may have put a number in its place.
 func (d Document) shown() string {
 	if _, ok := forms[d.Kind]; ok {
 		return string(d.Kind)
@@ -110,9 +103,8 @@ func (d Document) shown() string {
 	return "unknown kind"
 }
 
-// Normalize returns the document in the one form that is hashed. An error is
-// a problem.Invalid: it means that what was typed cannot be such a document at
-// all. Everything else that is odd comes back as flags.
+// Normalize returns the document in the canonical form that is hashed. An error is a problem.Invalid, and means that the
+// input cannot be such a document at all. Other anomalies are returned as flags.
 func (d Document) Normalize() (Document, Flags, error) {
 	form, ok := forms[d.Kind]
 	if !ok {
@@ -144,8 +136,7 @@ func malformed(f form) error {
 	return problem.New(problem.Invalid, "the number cannot be a "+f.name, "a "+f.name+" is "+f.looks+"; check what was typed")
 }
 
-// clean drops what people type between letters and digits, and brings those to
-// their plain upper-case form. ok is false when there is anything else.
+// clean removes separators, and converts letters and digits to upper-case ASCII. It returns false for any other character.
 func clean(s string) (string, bool) {
 	if len(s) > MaxNumber {
 		return "", false
@@ -161,7 +152,7 @@ func clean(s string) (string, bool) {
 			return "", false
 		}
 		i += w
-		if r >= '！' && r <= '～' { // full-width forms stand at a fixed distance
+		if r >= '！' && r <= '～' { // full-width forms have a fixed offset from ASCII
 			r -= '！' - '!'
 		}
 		switch {
@@ -201,7 +192,7 @@ func digits(s string) bool {
 	return true
 }
 
-// form is what a kind of document looks like.
+// form describes the number format of a kind of document.
 type form struct {
 	name, looks string
 	// check returns the number as it is hashed; ok is false where a clean
@@ -224,8 +215,7 @@ func alpha3(country string) bool {
 	return len(country) == 3 && letter(country[0]) && letter(country[1]) && letter(country[2])
 }
 
-// resident brings the old form to the new one: the same person keeps one
-// pseudonym whichever card is at hand.
+// resident converts the old 15-digit form to 18 characters, so that a person has one pseudonym with either card.
 func resident(n string) (string, Flags, bool) {
 	switch {
 	case len(n) == 15 && digits(n) && n[0] != '0':
@@ -240,8 +230,7 @@ func resident(n string) (string, Flags, bool) {
 	return "", 0, false
 }
 
-// day flags a number that does not go on with a day (YYYYMMDD) that some
-// calendar has.
+// day returns BirthDate unless s starts with a valid date, YYYYMMDD.
 func day(s string) Flags {
 	year, month, d := number(s[:4]), time.Month(number(s[4:6])), number(s[6:8])
 	t := time.Date(year, month, d, 0, 0, 0, 0, time.UTC)
@@ -265,8 +254,7 @@ func mod11Form(n string) bool {
 
 var weights = [17]int{7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2}
 
-// mod11Digit is the check character behind 17 digits: ISO 7064 MOD 11-2, as
-// GB 11643 words it.
+// mod11Digit returns the check character for 17 digits: ISO 7064 MOD 11-2, as GB 11643 specifies.
 func mod11Digit(n string) byte {
 	sum := 0
 	for i, w := range weights {
@@ -282,8 +270,7 @@ func mod11(n string) Flags {
 	return 0
 }
 
-// hkMacau keeps the nine characters a holder has for life; behind them an old
-// permit counts how often it was issued.
+// hkMacau keeps the first nine characters, which a holder has for life. An old permit appends its issue count.
 func hkMacau(n string) (string, Flags, bool) {
 	if len(n) < 9 || (n[0] != 'H' && n[0] != 'M') || !digits(n[1:]) {
 		return "", 0, false
@@ -292,15 +279,14 @@ func hkMacau(n string) (string, Flags, bool) {
 	return n[:9], odd, ok
 }
 
-// taiwan keeps an old permit's ten digits as they are: no source we trust says
-// that the first eight are for life, and to take two people for one is worse
-// than to take one for two.
+// taiwan keeps all ten digits of an old permit. No reliable source says that the first eight are for life, and merging two
+// people is worse than giving one person two pseudonyms.
 func taiwan(n string) (string, Flags, bool) {
 	odd, ok := old(len(n), 8, 10)
 	return n, odd, ok && digits(n)
 }
 
-// old flags the length that is no longer issued.
+// old accepts the current length now, and flags the length then, which is no longer issued.
 func old(n, now, then int) (Flags, bool) {
 	switch n {
 	case now:
@@ -349,7 +335,7 @@ func guardianChild(n string) (string, Flags, bool) {
 	return n, 0, ok
 }
 
-// MaskNumber hides the middle of a document number: of a resident's, the county and the birthday.
+// MaskNumber hides the middle of a document number. In a resident number, that is the county and the birth date.
 func MaskNumber(number string) string {
 	all := []rune(number)
 	head, tail := min(3, len(all)/6), min(4, len(all)/3)

@@ -76,7 +76,7 @@ func narrow(r rune) byte {
 	return 0
 }
 
-// gapPlaces are where people part a number: after the county, the year, the month, the day and the serial.
+// gapPlaces are the positions where people split a number: after the county, the year, the month, the day and the serial.
 var gapPlaces = []int{6, 10, 12, 14, 17}
 
 // numberAt returns the resident number with which a text begins, and its size there. The size is 0 if there is none.
@@ -124,8 +124,8 @@ func hasProvince(n string) bool {
 	return n[0] == '9' || n[1] != '0' && n[1] <= lastInRegion[n[0]-'0'] || n[:2] == "50"
 }
 
-// A mask could make two references or barcodes equal, so their numbers are replaced by keyed texts of the same length.
-// The kinds keep those apart from pseudonyms. None of these constants may ever change.
+// A mask could make two references or barcodes equal, so their numbers are replaced by keyed texts of the same length. The
+// kinds keep those texts apart from pseudonyms. None of these constants may ever change.
 const (
 	DigestPrefix      = "ID_"
 	digestKind   Kind = "reference"
@@ -133,7 +133,7 @@ const (
 	aliasKind    Kind = "barcode"
 )
 
-// Digest returns what stands for a document's number in a reference, at most 29 characters of it.
+// Digest returns the keyed text that replaces a document's number in a reference. length is at most 29.
 func (h *Hasher) Digest(number string, length int) string {
 	return (DigestPrefix + h.Person(Document{Kind: digestKind, Number: number}).String()[len(prefix):])[:length]
 }

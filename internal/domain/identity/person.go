@@ -17,7 +17,7 @@ import (
 	"qianma/cluster/problem"
 )
 
-// Person is a pseudonym: the same person under the same key, nothing else.
+// Person is a pseudonym. It identifies a person under one key, and reveals nothing else.
 type Person [16]byte
 
 const prefix = "p_"
@@ -30,7 +30,7 @@ var text = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567").WithPadding(ba
 // String is "p_" and 26 lower-case base32 characters.
 func (p Person) String() string { return string(p.Append(make([]byte, 0, PersonText))) }
 
-// Append adds the text form behind dst.
+// Append appends the text form to dst.
 func (p Person) Append(dst []byte) []byte {
 	return text.AppendEncode(append(dst, prefix...), p[:])
 }
@@ -47,11 +47,10 @@ func (p *Person) UnmarshalText(b []byte) error {
 	return err
 }
 
-// IsZero reports whether p is nobody.
+// IsZero reports whether p is the zero value, which identifies no person.
 func (p Person) IsZero() bool { return p == Person{} }
 
-// ParsePerson reads what String wrote, and nothing else: one person has one
-// text form.
+// ParsePerson accepts only the output of String, so that each person has exactly one text form.
 func ParsePerson(s string) (Person, error) {
 	var p Person
 	if len(s) != PersonText || s[:len(prefix)] != prefix {
@@ -72,11 +71,11 @@ func notAPerson() error {
 	return problem.New(problem.Invalid, "that is not a pseudonym", `a code name is "p_" and 26 letters and digits, as answers of this system give it; to start from a document, ask /v1/persons/resolve`)
 }
 
-// KeySize is the length of the key that pseudonyms hang on.
+// KeySize is the length of the pseudonym key, in bytes.
 const KeySize = 32
 
-// Hasher makes pseudonyms. Whoever holds the key can test whether a number
-// belongs to a pseudonym, so the key is a secret of the province.
+// Hasher makes pseudonyms. Anyone with the key can test whether a number belongs to a pseudonym, so the key is a secret of
+// the province.
 type Hasher struct{ pool sync.Pool }
 
 type state struct {
@@ -109,8 +108,7 @@ func LoadHasher(path string) (*Hasher, error) {
 	return NewHasher(key)
 }
 
-// NewKey writes a new key file with mode 0600. It refuses to replace one:
-// without its key a province no longer knows anybody.
+// NewKey writes a new key file with mode 0600. It never replaces a file, because a new key would change every pseudonym.
 func NewKey(path string) error {
 	var key [KeySize]byte
 	if _, err := rand.Read(key[:]); err != nil {
@@ -125,7 +123,7 @@ func NewKey(path string) error {
 	if err = errors.Join(err, tmp.Sync(), tmp.Close()); err != nil {
 		return err
 	}
-	// Link fails where a file is, rename would replace it.
+	// Link fails if the file exists, whereas Rename would replace it.
 	return os.Link(tmp.Name(), path)
 }
 

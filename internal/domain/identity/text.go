@@ -13,8 +13,9 @@ var (
 	afterKind = regexp.MustCompile(`(?i)((?:passport|permit|护照|通行证|回乡证|台胞证|居留证|证件)(?:number|no|[号码为是 .:：])*)([a-z]{0,3}\d[a-z\d]{4,})`)
 )
 
-// MaskText masks the numbers of documents and the pseudonyms in a text that is stored where no erasure searches.
-// That of a passport or permit has to follow such a word, since the code of a tube or a batch looks the same.
+// MaskText masks the numbers of documents and the pseudonyms in a text that is stored where erasure does not reach. A
+// passport or permit number is masked only after a word such as "passport", since the code of a tube or a batch looks the
+// same.
 func MaskText(text string) string {
 	return afterKind.ReplaceAllStringFunc(inText.ReplaceAllStringFunc(text, MaskNumber), func(found string) string {
 		parts := afterKind.FindStringSubmatch(found)

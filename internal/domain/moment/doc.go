@@ -1,14 +1,9 @@
-// Package moment reads times and days as people, spreadsheets and other
-// systems write them.
+// Package moment parses times and dates as people, spreadsheets and other systems write them.
 //
-// It promises that a text means the same wherever it comes in: in an uploaded
-// file and in the body of a request. Whatever can be read in one way only is
-// read: 2026-12-17 07:31:39, 2026/12/17 7:31, 2026年12月17日7时31分,
-// 20261217073139, 12/17/2026 7:31 AM, Thu Dec 17 07:31:39 CST 2026, the
-// seconds since 1970, a spreadsheet's count of days. Whatever can be read in
-// two ways is refused, and the problem says which two. A time without a zone
-// is one of the zone that the caller names.
+// A text means the same in an uploaded file and in the body of a request. Any unambiguous form is accepted: 2026-12-17
+// 07:31:39, 2026/12/17 7:31, 2026年12月17日7时31分, 20261217073139, 12/17/2026 7:31 AM, Thu Dec 17 07:31:39 CST 2026, Unix
+// seconds, or a spreadsheet's serial day number. An ambiguous text is rejected, and the error gives both readings. A time
+// without a zone is in the zone that the caller names.
 //
-// Its problems never repeat a text that is not a date: in a column too many it
-// may be a person's number.
+// Errors never quote a text that is not a date: if a row's columns have shifted, the text may be an ID number.
 package moment

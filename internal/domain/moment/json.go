@@ -7,8 +7,7 @@ import (
 	"qianma/cluster/problem"
 )
 
-// Time is a moment in the body of a request: any text that Parse reads, or a
-// number of its kind. null leaves it out.
+// Time is a time in the body of a request: any string or number that Parse accepts. null leaves it unset.
 type Time struct{ time.Time }
 
 // UnmarshalJSONFrom reads the next value.

@@ -13,7 +13,7 @@ import (
 // Zone is China Standard Time, which has no daylight saving.
 var Zone = time.FixedZone("CST", 8*3600)
 
-// Parse reads a moment. A day without a time of day is none.
+// Parse parses a time. A date without a time of day is an error.
 func Parse(text string, zone *time.Location) (time.Time, error) {
 	if t, ok := plain(text, zone); ok {
 		return t, nil
@@ -25,8 +25,7 @@ func Parse(text string, zone *time.Location) (time.Time, error) {
 	return t, err
 }
 
-// ParseDay reads a day of the calendar: midnight in zone. A time of day beside
-// it means nothing.
+// ParseDay parses a date, and returns its midnight in zone. Any time of day is dropped.
 func ParseDay(text string, zone *time.Location) (time.Time, error) {
 	if t, err := time.ParseInLocation(time.DateOnly, text, zone); err == nil && sensible(t) {
 		return t, nil
@@ -42,7 +41,7 @@ func ParseDay(text string, zone *time.Location) (time.Time, error) {
 	return time.Date(year, month, day, 0, 0, 0, 0, zone), nil
 }
 
-// endOfDay is hour 24, which belongs to the day before the moment.
+// endOfDay matches hour 24, which belongs to the day that it ends.
 var endOfDay = regexp.MustCompile(`[ Tt]24(:|00)|^[12][0-9]{7}24(00){1,2}$`)
 
 // plain reads the one form that most files have, "2022-01-10 08:30:00".
@@ -54,7 +53,7 @@ func plain(s string, zone *time.Location) (time.Time, bool) {
 	return t, err == nil && sensible(t)
 }
 
-// sensible bounds the years: outside them a number is something else.
+// sensible reports whether the year is plausible. Outside this range, a number is not a date.
 func sensible(t time.Time) bool { return t.Year() >= 1900 && t.Year() < 2200 }
 
 func read(text string, zone *time.Location) (t time.Time, clock bool, err error) {
@@ -77,11 +76,11 @@ func unreadable() error {
 	return problem.New(problem.Invalid, "this is not a time that can be read", example)
 }
 
-// folds are the signs that mean the same as a plain one.
+// folds maps Chinese units and special punctuation to their ASCII equivalents.
 var folds = strings.NewReplacer("年", "-", "月", "-", "日", " ", "号", " ", "时", ":", "點", ":", "点", ":", "分", ":", "秒", " ",
 	"—", "-", "–", "-", "上午", " AM ", "下午", " PM ", "\u00a0", " ", "\u3000", " ", "\u202f", " ", "\t", " ", "\ufeff", "")
 
-// weekday is one beside a date, which says it already.
+// weekday matches a Chinese weekday, which is redundant beside a date.
 var weekday = regexp.MustCompile(`(星期|礼拜|周)[一二三四五六日天]`)
 
 // fold brings full-width signs, Chinese units and blanks to their plain form.
@@ -123,8 +122,7 @@ func isNumber(s string) bool {
 // compact are the forms that are nothing but digits.
 var compact = map[int]string{8: "20060102", 12: "200601021504", 14: "20060102150405"}
 
-// number reads what is digits alone: 20261217073139, seconds or milliseconds
-// since 1970, or the days that a spreadsheet counts.
+// number parses a numeric text: 20261217073139, Unix seconds or milliseconds, or a spreadsheet's serial day number.
 func number(s string, zone *time.Location) (t time.Time, clock bool, err error) {
 	whole, fraction, _ := strings.Cut(s, ".")
 	if len(whole) == 17 && fraction == "" { // with milliseconds
@@ -147,8 +145,8 @@ func number(s string, zone *time.Location) (t time.Time, clock bool, err error) 
 	return t, false, unreadable()
 }
 
-// unix reads seconds or milliseconds since 1970. Ten digits can also be a day
-// and an hour; while seconds begin with 17 and 18 they never are.
+// unix parses Unix seconds or milliseconds. It rejects ten digits that are also a valid date and hour, which cannot happen
+// while Unix seconds begin with 17 or 18.
 func unix(whole, fraction string, zone *time.Location) (time.Time, bool, error) {
 	n, err := strconv.ParseInt(whole, 10, 64)
 	if err != nil {
@@ -179,7 +177,7 @@ func fractionOf(digits string) time.Duration {
 	return time.Duration(math.Round(f*1e6)) * time.Microsecond
 }
 
-// Days that a spreadsheet counts, from 1990 to 2099: facts are of no other.
+// The accepted range of a spreadsheet's serial day numbers, 1990 to 2099. No fact has a date outside it.
 const serialMin, serialMax = 32874, 73050
 
 // serial reads a spreadsheet's date: days since 1899-12-30, and a fraction.

@@ -8,8 +8,7 @@ import (
 	"qianma/cluster/problem"
 )
 
-// parts reads a date of three numbers, with a time of day and a zone or
-// without.
+// parts parses a date of three numbers, with an optional time of day and zone.
 func parts(s string, zone *time.Location) (t time.Time, clock bool, err error) {
 	date, rest := cutDate(s)
 	year, month, day, err := calendar(date)
@@ -32,8 +31,7 @@ func parts(s string, zone *time.Location) (t time.Time, clock bool, err error) {
 	return t, c.given, nil
 }
 
-// cutDate cuts behind the date: at a blank or a T, or behind eight digits that
-// more digits follow.
+// cutDate splits s after the date: at a space or a T, or after the first eight digits of a longer number.
 func cutDate(s string) (date, rest string) {
 	if len(s) >= 12 && isNumber(s[:12]) && !strings.Contains(s[:12], ".") {
 		return s[:8], s[8:]
@@ -45,7 +43,7 @@ func cutDate(s string) (date, rest string) {
 	return s[:i], strings.TrimSpace(s[i+1:])
 }
 
-// calendar tells year, month and day apart, if there is one way to do it.
+// calendar splits a date into year, month and day. It fails if their order is ambiguous.
 func calendar(date string) (year, month, day int, err error) {
 	if len(date) == 8 && isNumber(date) {
 		date = date[:4] + "-" + date[4:6] + "-" + date[6:]
@@ -126,7 +124,7 @@ func clockOf(s string) (c clockTime, ok bool) {
 	return c, c.turn(half) && (c.hour < 24 || c.minute+c.second == 0 && c.fraction == 0)
 }
 
-// cutHalf takes AM or PM out of a time of day, before or behind it.
+// cutHalf removes AM or PM from before or after a time of day.
 func cutHalf(s string) (rest, half string) {
 	for _, half := range []string{"AM", "PM", "A.M.", "P.M."} {
 		if before, behind, ok := strings.Cut(s, half); ok {
@@ -136,7 +134,7 @@ func cutHalf(s string) (rest, half string) {
 	return s, ""
 }
 
-// turn applies AM or PM to the hour. 下午13:31 says the same thing twice.
+// turn applies AM or PM to the hour. It accepts a redundant PM, as in 下午13:31.
 func (c *clockTime) turn(half string) bool {
 	switch {
 	case half == "P" && c.hour < 12:
@@ -187,14 +185,13 @@ func cutZone(s string) (rest string, zone *time.Location, ok bool) {
 
 var months = []string{"jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"}
 
-// unname brings a date with the month's English name to the form of numbers:
-// "Thu Dec 17 07:31:39 CST 2026" to "2026-12-17 07:31:39 CST". Anything
-// without a name stays as it is; ok is false where the names make no date.
+// unname converts a date with an English month name to numeric form: "Thu Dec 17 07:31:39 CST 2026" to "2026-12-17 07:31:39
+// CST". Text without such a name is returned unchanged. It returns false if the words do not form a date.
 func unname(s string) (string, bool) {
 	if !named(s) {
 		return s, true
 	}
-	if i := strings.IndexByte(s, '('); i > 0 { // JavaScript says the zone again, in words
+	if i := strings.IndexByte(s, '('); i > 0 { // JavaScript appends the zone's name in brackets
 		s = s[:i]
 	}
 	var year, month, day string
@@ -223,7 +220,7 @@ func unname(s string) (string, bool) {
 	return year + "-" + month + "-" + day + " " + strings.Join(rest, " "), true
 }
 
-// named reports whether s holds a word of three letters: a month or a weekday.
+// named reports whether s contains the three-letter English name of a month.
 func named(s string) bool {
 	s = strings.ToLower(s)
 	for _, m := range months {

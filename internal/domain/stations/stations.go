@@ -10,7 +10,7 @@ import (
 	"qianma/internal/domain/divisions"
 )
 
-// elsewhere are names of Guizhou's counties that may as well mean a station or a district of another province.
+// elsewhere are names of Guizhou's counties that may also mean a station or a district of another province.
 var elsewhere = strings.Fields("白云 白云区 碧江 赤水 江口 金沙 普安 三都 绥阳 台江 万山 钟山")
 
 var (
@@ -18,7 +18,7 @@ var (
 	direction = regexp.MustCompile(`[东南西北]?站?$`)
 )
 
-// counties has the code of each by its names: 三都水族自治县, 三都县 and 三都.
+// counties maps each name of a county to its code: 三都水族自治县, 三都县 and 三都.
 var counties = sync.OnceValue(func() map[string]string {
 	codes := map[string]string{}
 	for _, m := range county.FindAllStringSubmatch(divisions.Guizhou, -1) {
@@ -31,7 +31,7 @@ var counties = sync.OnceValue(func() map[string]string {
 	return codes
 })
 
-// City reads what divisions.Stop does, a county of Guizhou, or a station that is named after one.
+// City is divisions.Stop, but also accepts a county of Guizhou, or a station named after such a county.
 func City(text string) (divisions.Division, bool) {
 	if city, ok := divisions.Stop(text); ok {
 		return city, true

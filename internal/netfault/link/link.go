@@ -1,16 +1,12 @@
-// Package link is a fault proxy: a listener in front of each listener of each
-// process, with rules for what happens to the bytes between two of them. It
-// needs no root.
+// Package link is a fault-injecting TCP proxy. It listens in front of each listener of each process, and applies rules to
+// the traffic between two processes. It needs no root.
 //
-// Who calls is told by the local address the caller dials from, so one
-// listener for each target is enough to put a fault on the way between any two
-// processes, in either direction.
+// The caller is identified by the local address that it dials from, so one listener for each target is enough to inject a
+// fault between any two processes, in either direction.
 //
-// It promises that a rule reaches the connections that are open as well as new
-// ones, that bytes are never changed or reordered (a cut holds them back, as a
-// network does whose packets are lost and sent again), and that every rule can
-// carry a lease after which it is gone by itself: whoever put it there may
-// die. It knows nothing of what the bytes mean.
+// A rule applies to open connections as well as new ones. Bytes are never changed or reordered: a partition (Cut) holds them
+// back, like a network that loses and retransmits packets. Every rule can have a lease, after which it expires, because the
+// process that set it may die. The proxy does not parse the traffic.
 package link
 
 import (
@@ -28,15 +24,15 @@ import (
 	"qianma/cluster/clock"
 )
 
-// Config is what a proxy is told; `qianma up --links proxied` writes it.
+// Config configures a proxy. `qianma up --links proxied` writes it.
 type Config struct {
 	HTTP    string            `json:"http"`    // host:port of the control API
 	Callers map[string]string `json:"callers"` // local IP a process dials from -> process
-	Ends    map[string]End    `json:"ends"`    // process -> where it stands
+	Ends    map[string]End    `json:"ends"`    // process -> its carrier and subsystem
 	Links   []Link            `json:"links"`
 }
 
-// End is where a process stands.
+// End is a process's carrier and subsystem.
 type End struct {
 	Carrier   string `json:"carrier"`
 	Subsystem string `json:"subsystem"`
@@ -48,8 +44,8 @@ type Link struct {
 	Kind   string `json:"kind"` // node, nats, leaf, etcd
 	Listen string `json:"listen"`
 	Target string `json:"target"`
-	// From is the process that is meant when the caller's address is nobody's:
-	// libraries that dial by themselves choose their own.
+	// From is the process to assume if the caller's address is not in Callers: libraries that dial by themselves choose
+	// their own local address.
 	From string `json:"from,omitempty"`
 }
 
@@ -82,7 +78,7 @@ type Proxy struct {
 	conns map[*conn]bool
 }
 
-// gate is one listener and what went through it.
+// gate is one listener with its traffic counters.
 type gate struct {
 	Link
 	l           net.Listener
@@ -108,7 +104,7 @@ func Open(cfg Config) (*Proxy, error) {
 	return p, nil
 }
 
-// Close hangs up everything and waits. It is safe to call twice.
+// Close closes all listeners and connections, and waits for the goroutines. It is safe to call twice.
 func (p *Proxy) Close() error {
 	p.cancel()
 	for _, g := range p.gates {
@@ -126,7 +122,7 @@ func (p *Proxy) accept(g *gate) {
 			if p.ctx.Err() != nil || errors.Is(err, net.ErrClosed) {
 				return
 			}
-			select { // too many open files: it passes
+			select { // a transient error, such as too many open files
 			case <-time.After(10 * time.Millisecond):
 				continue
 			case <-p.ctx.Done():
@@ -137,7 +133,7 @@ func (p *Proxy) accept(g *gate) {
 	}
 }
 
-// caller is the process that a connection comes from; "" for nobody we know.
+// caller returns the process that a connection comes from, or "" if it is unknown.
 func (p *Proxy) caller(g *gate, c net.Conn) string {
 	if host, _, err := net.SplitHostPort(c.RemoteAddr().String()); err == nil {
 		if name := p.cfg.Callers[host]; name != "" {
@@ -155,7 +151,7 @@ type conn struct {
 	cancel         context.CancelFunc
 }
 
-// close hangs up both ends at once; hard means that the ends see a reset.
+// close closes both ends at once. With hard, they see a TCP reset.
 func (c *conn) close(hard bool) {
 	c.cancel()
 	for _, end := range []net.Conn{c.client, c.server} {
@@ -169,18 +165,17 @@ func (c *conn) close(hard bool) {
 	}
 }
 
-// holdMax is how long a new connection waits for a cut to end. Whoever dials
-// has long given up by then.
+// holdMax is how long a new connection waits for a partition to end. The dialler has long timed out by then.
 const holdMax = 10 * time.Second
 
-// carry takes one connection from its beginning to its end.
+// carry proxies one connection until it ends.
 func (p *Proxy) carry(g *gate, client net.Conn) {
 	g.connections.Add(1)
 	c := &conn{from: p.caller(g, client), to: g.To, kind: g.Kind, client: client}
 	c.ctx, c.cancel = context.WithCancel(p.ctx)
 	if !p.connect(g, c) {
 		g.refused.Add(1)
-		c.close(true) // what a closed port looks like
+		c.close(true) // a reset, as from a closed port
 		return
 	}
 	defer p.leave(c)
@@ -191,7 +186,7 @@ func (p *Proxy) carry(g *gate, client net.Conn) {
 	c.close(false)
 }
 
-// connect reaches the target as far as the rules let it.
+// connect dials the target if the rules allow it, and reports whether it succeeded.
 func (p *Proxy) connect(g *gate, c *conn) bool {
 	if p.rules.of(p, c.from, c.to, c.kind).refuses() || !p.handshake(c) {
 		return false
@@ -204,7 +199,7 @@ func (p *Proxy) connect(g *gate, c *conn) bool {
 	return p.enter(c)
 }
 
-// handshake waits while either way is cut: a connection needs both to begin.
+// handshake waits while either direction is cut, because a TCP handshake needs both.
 func (p *Proxy) handshake(c *conn) bool {
 	ctx, cancel := context.WithTimeout(c.ctx, holdMax)
 	defer cancel()
@@ -232,7 +227,7 @@ func (p *Proxy) leave(c *conn) {
 	delete(p.conns, c)
 }
 
-// reset hangs up the open connections that are picked.
+// reset resets the open connections that pick selects.
 func (p *Proxy) reset(pick func(*conn) bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -243,22 +238,20 @@ func (p *Proxy) reset(pick func(*conn) bool) {
 	}
 }
 
-// What may be on its way in one direction of one connection: a network holds
-// about as much.
+// Limits on the bytes in flight in one direction of one connection. A real network buffers about as much.
 const (
 	pieceSize = 16 << 10
 	piecesMax = 64
 )
 
-// piece is bytes on their way; no bytes: the sender has said all.
+// piece is a chunk of bytes in flight. An empty piece means EOF.
 type piece struct {
 	bytes []byte
-	due   time.Time // not before
+	due   time.Time // the earliest delivery time
 }
 
-// pump moves bytes from one end to the other under the rules for that way,
-// until an end hangs up. Reading and writing go on apart, so that a delay makes
-// a way longer, not narrower.
+// pump copies bytes in one direction under that direction's rules, until an end closes. It reads and writes concurrently, so
+// that a delay adds latency without reducing bandwidth.
 func (p *Proxy) pump(g *gate, c *conn, src, dst net.Conn, from, to string) {
 	way := make(chan piece, piecesMax)
 	var reader sync.WaitGroup
@@ -277,7 +270,7 @@ func (p *Proxy) pump(g *gate, c *conn, src, dst net.Conn, from, to string) {
 	}
 }
 
-// read takes in what the sender says, until it has said all.
+// read queues the sender's bytes, with their due times, until EOF.
 func (p *Proxy) read(c *conn, src net.Conn, way chan<- piece, from, to string) error {
 	var last time.Time
 	for {
@@ -287,7 +280,7 @@ func (p *Proxy) read(c *conn, src net.Conn, way chan<- piece, from, to string) e
 			return err
 		}
 		due := time.Now().Add(p.rules.of(p, from, to, c.kind).latency())
-		if due.Before(last) { // jitter never overtakes
+		if due.Before(last) { // jitter must not reorder bytes
 			due = last
 		}
 		last = due
@@ -302,7 +295,7 @@ func (p *Proxy) read(c *conn, src net.Conn, way chan<- piece, from, to string) e
 	}
 }
 
-// deliver hands a piece over when the rules let it pass.
+// deliver writes a piece once the rules let it pass.
 func (p *Proxy) deliver(g *gate, c *conn, dst net.Conn, x piece, from, to string) error {
 	if !clock.Wait(c.ctx, clock.Real, time.Until(x.due)) {
 		return c.ctx.Err()
@@ -316,7 +309,7 @@ func (p *Proxy) deliver(g *gate, c *conn, dst net.Conn, x piece, from, to string
 	if !clock.Wait(c.ctx, clock.Real, p.rules.of(p, from, to, c.kind).toll(len(x.bytes))) {
 		return c.ctx.Err()
 	}
-	g.bytes.Add(int64(len(x.bytes))) // before whoever reads them can have them
+	g.bytes.Add(int64(len(x.bytes))) // count them before the receiver can see them
 	_, err := dst.Write(x.bytes)
 	return err
 }

@@ -16,24 +16,24 @@ type Selector struct {
 	Subsystem string `json:"subsystem,omitempty"`
 }
 
-// Rule is a fault on the way from some processes to others: it acts on the
-// bytes that flow that way, whoever dialled. Both ways at once is Both.
+// Rule is a fault in the direction from some processes to others. It acts on the bytes that flow in that direction,
+// whichever side dialled. Set Both to cover both directions.
 type Rule struct {
 	ID   string   `json:"id"`
 	From Selector `json:"from"`
 	To   Selector `json:"to"`
 	Kind string   `json:"kind,omitempty"` // node, nats, leaf, etcd; empty: all
-	Both bool     `json:"both,omitempty"` // also the other way
+	Both bool     `json:"both,omitempty"` // also the reverse direction
 
-	Cut       bool          `json:"cut,omitempty"`        // no byte passes; open connections stay and go on when it ends
+	Cut       bool          `json:"cut,omitempty"`        // no byte passes; open connections survive and resume afterwards
 	Refuse    bool          `json:"refuse,omitempty"`     // new connections are reset
-	Reset     bool          `json:"reset,omitempty"`      // open connections are reset once, when the rule comes
+	Reset     bool          `json:"reset,omitempty"`      // open connections are reset once, when the rule is set
 	Loss      float64       `json:"loss,omitempty"`       // share of new connections that are reset
 	Delay     time.Duration `json:"delay_ns,omitempty"`   // before each piece of bytes
 	Jitter    time.Duration `json:"jitter_ns,omitempty"`  // up to this much more
-	BytesRate int           `json:"bytes_rate,omitempty"` // bytes a second, each connection
+	BytesRate int           `json:"bytes_rate,omitempty"` // bytes per second, for each connection
 
-	// Until is when the rule is gone by itself; zero: when it is removed.
+	// Until is when the rule expires. If it is zero, the rule lasts until it is removed.
 	Until time.Time `json:"until,omitzero"`
 }
 
@@ -74,7 +74,7 @@ type rules struct {
 	changed chan struct{} // closed when the list next changes
 }
 
-// Set puts a rule in force, in place of one of the same id.
+// Set puts a rule in force, replacing any rule with the same ID.
 func (p *Proxy) Set(r Rule) error {
 	if err := r.Validate(); err != nil {
 		return err
@@ -91,14 +91,14 @@ func (p *Proxy) Set(r Rule) error {
 	return nil
 }
 
-// Remove takes rules out of force; no id means all. What was held back flows.
+// Remove removes the rule with an ID, or all rules if id is "". Bytes that were held back then flow.
 func (p *Proxy) Remove(id string) {
 	p.rules.change(func(list []Rule) []Rule {
 		return slices.DeleteFunc(list, func(r Rule) bool { return id == "" || r.ID == id })
 	})
 }
 
-// Rules are those in force now.
+// Rules returns the rules in force.
 func (p *Proxy) Rules() []Rule {
 	p.rules.mu.Lock()
 	defer p.rules.mu.Unlock()
@@ -113,27 +113,27 @@ func (r *rules) change(fn func([]Rule) []Rule) {
 	r.changed = make(chan struct{})
 }
 
-// now drops what has run out. The caller holds the lock.
+// now drops expired rules, and returns the rest. The caller holds the lock.
 func (r *rules) now() []Rule {
 	at := time.Now()
 	r.list = slices.DeleteFunc(r.list, func(x Rule) bool { return !x.Until.IsZero() && !at.Before(x.Until) })
 	return r.list
 }
 
-// force is all rules on one way, added up.
+// force is the combined effect of all rules on one direction.
 type force struct {
 	cut, refuse bool
 	loss        float64
 	delay       time.Duration
 	jitter      time.Duration
 	rate        int
-	until       time.Time       // when the first of them runs out; zero: never
+	until       time.Time       // when the first of the rules expires; zero means never
 	changed     <-chan struct{} // closed when any rule changes
 }
 
 func (f force) refuses() bool { return f.refuse || f.loss > 0 && rand.Float64() < f.loss }
 
-// of adds up the rules on the way from a to b.
+// of combines the rules for the direction from a to b.
 func (r *rules) of(p *Proxy, a, b, kind string) force {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -155,7 +155,7 @@ func (r *rules) of(p *Proxy, a, b, kind string) force {
 	return f
 }
 
-// latency is how long a piece of bytes is on its way.
+// latency returns the delay for one piece, with random jitter.
 func (f force) latency() time.Duration {
 	if f.jitter > 0 {
 		return f.delay + rand.N(f.jitter)
@@ -163,7 +163,7 @@ func (f force) latency() time.Duration {
 	return f.delay
 }
 
-// toll is how long n bytes occupy a way of bounded width.
+// toll returns how long it takes to send n bytes under the rate limit.
 func (f force) toll(n int) time.Duration {
 	if f.rate == 0 {
 		return 0
@@ -171,7 +171,7 @@ func (f force) toll(n int) time.Duration {
 	return time.Duration(float64(n) / float64(f.rate) * float64(time.Second))
 }
 
-// passable blocks while the way from a to b is cut.
+// passable blocks while the direction from a to b is cut.
 func (r *rules) passable(ctx context.Context, p *Proxy, a, b, kind string) error {
 	for {
 		f := r.of(p, a, b, kind)
@@ -184,7 +184,7 @@ func (r *rules) passable(ctx context.Context, p *Proxy, a, b, kind string) error
 	}
 }
 
-// changes blocks until a rule comes, goes or runs out.
+// changes blocks until a rule is set, is removed or expires.
 func (f force) changes(ctx context.Context) error {
 	var over <-chan time.Time
 	if !f.until.IsZero() {

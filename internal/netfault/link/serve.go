@@ -15,7 +15,7 @@ type Request struct {
 	For string `json:"for,omitempty"` // duration, such as 60s; empty: until removed
 }
 
-// Traffic is what went through one link.
+// Traffic has the counters of one link.
 type Traffic struct {
 	Link
 	Connections int64 `json:"connections"`
@@ -45,7 +45,7 @@ func (p *Proxy) Handler() http.Handler {
 	return mux
 }
 
-// Traffic counts what went through each link so far.
+// Traffic returns the counters of each link.
 func (p *Proxy) Traffic() []Traffic {
 	out := make([]Traffic, 0, len(p.gates))
 	for _, g := range p.gates {

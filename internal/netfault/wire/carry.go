@@ -8,12 +8,11 @@ import (
 	"time"
 )
 
-// waitMax is how many packets wait on one way of the line; more are lost, as on
-// a line whose buffer is full.
+// waitMax is how many packets may queue in one direction. Further packets are dropped, as on a link whose buffer is full.
 const waitMax = 4096
 
-// way carries packets from one end to the other. Packets that are due leave in
-// the order of their times; those of one time in the order they came.
+// way forwards packets in one direction. Packets leave in the order of their due times, and in arrival order for equal
+// times.
 type way struct {
 	shape *shape
 	in    io.Reader
@@ -29,10 +28,10 @@ func newWay(s *shape, in io.Reader, out io.Writer) *way {
 	return &way{shape: s, in: in, out: out, more: make(chan struct{}, 1)}
 }
 
-// packetMax bounds a packet: what a device can have as its MTU, and room.
+// packetMax is the size of the read buffer: enough for any device's MTU.
 const packetMax = 64 << 10
 
-// read takes packets in until the device closes.
+// read queues packets until the device closes.
 func (w *way) read() error {
 	defer w.end()
 	buf := make([]byte, packetMax)
@@ -75,7 +74,7 @@ func (w *way) put(p parcel) {
 	w.ring()
 }
 
-// send hands packets over when they are due, until read has ended.
+// send writes packets when they are due, until read has ended.
 func (w *way) send() {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -85,7 +84,7 @@ func (w *way) send() {
 		case !more:
 			return
 		case p != nil:
-			// A device that is down or full loses the packet, as any line does.
+			// A device that is down or full drops the packet, as a real link does.
 			_, _ = w.out.Write(p)
 			continue
 		case wait > 0:
@@ -98,7 +97,7 @@ func (w *way) send() {
 	}
 }
 
-// next is the packet that is due, or how long until one is (0: none waits).
+// next returns the packet that is due, or else the time until the next packet is due, or 0 if the queue is empty.
 func (w *way) next() (packet []byte, wait time.Duration, more bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -141,8 +140,7 @@ func (p *parcels) Pop() any {
 	return last
 }
 
-// Carrier carries our own line between two devices. It is safe for concurrent
-// use.
+// Carrier is the userspace link: it forwards packets between two devices. It is safe for concurrent use.
 type Carrier struct {
 	cfg    *Config
 	ends   [2]io.ReadWriteCloser
@@ -151,7 +149,7 @@ type Carrier struct {
 	once   sync.Once
 }
 
-// Carry begins to carry packets between two ends until Close. It owns them.
+// Carry starts forwarding packets between a and b until Close. It takes ownership of both.
 func Carry(cfg *Config, a, b io.ReadWriteCloser) *Carrier {
 	c := &Carrier{cfg: cfg, ends: [2]io.ReadWriteCloser{a, b}}
 	for i := range c.ends {
@@ -163,7 +161,7 @@ func Carry(cfg *Config, a, b io.ReadWriteCloser) *Carrier {
 	return c
 }
 
-// Close takes the line away. It is safe to call twice.
+// Close closes both devices, and waits for forwarding to stop. It is safe to call twice.
 func (c *Carrier) Close() error {
 	var err error
 	c.once.Do(func() {
@@ -173,8 +171,7 @@ func (c *Carrier) Close() error {
 	return err
 }
 
-// Set puts a rule in force, in place of one of the same id. Another one that is
-// in force on that way is an error.
+// Set puts a rule in force, replacing any rule with the same ID. It fails if that direction already has a different rule.
 func (c *Carrier) Set(r Rule) error {
 	if err := r.Validate(); err != nil {
 		return err
@@ -190,7 +187,7 @@ func (c *Carrier) Set(r Rule) error {
 	return nil
 }
 
-// Remove takes the rule of that id off; no id means all.
+// Remove removes the rule with an ID, or all rules if id is "".
 func (c *Carrier) Remove(id string) {
 	for _, s := range c.shapes {
 		if r := s.now(); r != nil && (id == "" || r.ID == id) {
@@ -199,7 +196,7 @@ func (c *Carrier) Remove(id string) {
 	}
 }
 
-// Rules are those in force.
+// Rules returns the rules in force.
 func (c *Carrier) Rules() []Rule {
 	out := []Rule{}
 	for _, s := range c.shapes {
@@ -210,5 +207,5 @@ func (c *Carrier) Rules() []Rule {
 	return out
 }
 
-// Harm is what has been done to packets so far.
+// Harm returns the packet counters of both directions.
 func (c *Carrier) Harm() []Harm { return []Harm{c.shapes[0].counts(), c.shapes[1].counts()} }

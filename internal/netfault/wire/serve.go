@@ -12,7 +12,7 @@ import (
 	"qianma/services/client"
 )
 
-// bodyMax bounds a request and an answer; askMax the wait for one.
+// bodyMax limits the size of a request or a response, and askMax the wait for a response.
 const (
 	bodyMax = 64 << 10
 	askMax  = 20 * time.Second
@@ -24,7 +24,7 @@ type request struct {
 	For string `json:"for,omitempty"`
 }
 
-// Handler is the control API of our own line:
+// Handler is the control API of the userspace link:
 //
 //	GET /readyz            packets are carried
 //	GET /rules             rules in force
@@ -70,7 +70,7 @@ func write(w http.ResponseWriter, v any) {
 	_ = json.NewEncoder(w).Encode(v)
 }
 
-// own is our own line, asked over its control.
+// own is the client of the userspace link's control API.
 type own struct{ *Config }
 
 func (o own) Set(ctx context.Context, r Rule, lease time.Duration) error {
@@ -85,7 +85,7 @@ func (o own) Rules(ctx context.Context) (out []Rule, err error) {
 	return out, o.call(ctx, http.MethodGet, "/rules", nil, &out)
 }
 
-// Harm asks our own line what became of packets.
+// Harm fetches the userspace link's packet counters.
 func (o own) Harm(ctx context.Context) (out []Harm, err error) {
 	return out, o.call(ctx, http.MethodGet, "/harm", nil, &out)
 }

@@ -12,9 +12,8 @@ type parcel struct {
 	packet []byte
 }
 
-// shape decides what becomes of each packet that leaves one carrier. It is
-// safe for concurrent use. The same seed and the same packets at the same times
-// mean the same harm.
+// shape applies a rule's faults to each packet that leaves one carrier. It is safe for concurrent use. It is deterministic,
+// given the same seed and the same packets at the same times.
 type shape struct {
 	mu    sync.Mutex // protects the fields below
 	rule  *Rule
@@ -28,7 +27,7 @@ func newShape(from string, clock func() time.Time) *shape {
 	return &shape{harm: Harm{From: from}, clock: clock}
 }
 
-// set puts a rule in force; nil: none.
+// set puts a rule in force. nil removes the rule.
 func (s *shape) set(r *Rule) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -38,7 +37,7 @@ func (s *shape) set(r *Rule) {
 	}
 }
 
-// now is the rule in force; nil: none.
+// now returns the rule in force, or nil.
 func (s *shape) now() *Rule {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -58,8 +57,7 @@ func (s *shape) counts() Harm {
 	return s.harm
 }
 
-// pass says when a packet arrives, how often, and in which state. It may change
-// the packet's bytes and keep them.
+// pass returns the deliveries of a packet: none if it is lost, two if it is duplicated. It may modify and retain packet.
 func (s *shape) pass(packet []byte) []parcel {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -86,8 +84,7 @@ func (s *shape) pass(packet []byte) []parcel {
 
 func (s *shape) hit(share float64) bool { return share > 0 && s.rand.Float64() < share }
 
-// due is when a packet arrives: after its delay, unless it overtakes, and not
-// before the rate lets it.
+// due returns when a packet arrives: after its delay, unless it is reordered, and no earlier than the rate limit allows.
 func (s *shape) due(now time.Time, r *Rule, size int) time.Time {
 	at := now
 	switch {

@@ -21,8 +21,7 @@ const (
 	doorDevice = "door"
 )
 
-// mtu of the line is that of an Ethernet: a fault on packets is a fault on
-// pieces of that size.
+// mtu is the link's MTU. It matches Ethernet's, so that faults hit packets of a realistic size.
 const mtu = "1500"
 
 // commandMax bounds a call of ip or tc.
@@ -45,7 +44,7 @@ func ip(ctx context.Context, args string) error {
 	return err
 }
 
-// Able says why namespaces cannot be had here; nil: they can.
+// Able returns nil if network namespaces can be created here, and otherwise the reason why not.
 func Able() error {
 	const fix = "run it as root on Linux with iproute2 (apt-get install iproute2), or use --links proxied"
 	refuse := func(why string) error { return problem.New(problem.Unavailable, why, fix) }
@@ -60,9 +59,8 @@ func Able() error {
 	return nil
 }
 
-// Plan lays out the n-th pair of namespaces of this machine. The addresses are
-// of the range set apart for tests of networks (RFC 2544), which no real
-// network uses.
+// Plan lays out the n-th pair of namespaces of this machine. The addresses are from the range reserved for network
+// benchmarks (RFC 2544), which no real network uses.
 func Plan(n int, carriers [2]string, owner, http string) *Config {
 	c := &Config{HTTP: http, Gate: fmt.Sprintf("198.18.%d.9", n), Owner: owner}
 	for i, name := range carriers {
@@ -71,9 +69,8 @@ func Plan(n int, carriers [2]string, owner, http string) *Config {
 	return c
 }
 
-// Make brings up namespaces, doors, and the kernel's line; our own line is
-// brought up by whoever carries it. What is there from before and whole is kept,
-// with all that runs in it.
+// Make creates the namespaces, their doors, and the kernel link; the userspace link is created by the process that runs it.
+// An existing, intact setup is kept, along with the processes in it.
 func (c *Config) Make(ctx context.Context) error {
 	if err := Able(); err != nil {
 		return err
@@ -103,7 +100,7 @@ func (c *Config) Make(ctx context.Context) error {
 	return nil
 }
 
-// room makes one namespace with its door.
+// room creates one namespace with its door, the veth pair to the host.
 func (c *Config) room(ctx context.Context, e End) error {
 	in := "-n " + e.NetNS + " "
 	return c.all(ctx,
@@ -128,7 +125,7 @@ func (c *Config) all(ctx context.Context, commands ...string) error {
 	return nil
 }
 
-// netem reports whether the kernel can harm packets.
+// netem reports whether the kernel supports the netem qdisc.
 func netem(ctx context.Context, ns string) bool {
 	if tc(ctx, "-n", ns, "qdisc", "replace", "dev", "lo", "root", "handle", handle, "netem", "loss", "0%") != nil {
 		return false
@@ -136,7 +133,7 @@ func netem(ctx context.Context, ns string) bool {
 	return tc(ctx, "-n", ns, "qdisc", "del", "dev", "lo", "root") == nil
 }
 
-// veth is the kernel's line.
+// veth creates the kernel link, a veth pair between the namespaces.
 func (c *Config) veth(ctx context.Context) error {
 	a, b := c.Ends[0], c.Ends[1]
 	if err := ip(ctx, "-n "+a.NetNS+" link add "+lineDevice+" type veth peer name "+lineDevice+" netns "+b.NetNS); err != nil {
@@ -145,7 +142,7 @@ func (c *Config) veth(ctx context.Context) error {
 	return errors.Join(c.tie(ctx, 0), c.tie(ctx, 1))
 }
 
-// tie sets an end of the line up: its device is there, in its namespace.
+// tie brings up one end of the link and adds its route. Its device must already be in its namespace.
 func (c *Config) tie(ctx context.Context, i int) error {
 	here, there := c.Ends[i], c.Ends[1-i]
 	in := "-n " + here.NetNS + " "
@@ -155,7 +152,7 @@ func (c *Config) tie(ctx context.Context, i int) error {
 	)
 }
 
-// whole reports whether all that Make makes is there.
+// whole reports whether everything that Make creates exists.
 func (c *Config) whole(ctx context.Context) bool {
 	for _, e := range c.Ends {
 		if ip(ctx, "link show dev "+e.Door+" up") != nil || ip(ctx, "-n "+e.NetNS+" link show dev "+doorDevice+" up") != nil {
@@ -168,7 +165,7 @@ func (c *Config) whole(ctx context.Context) bool {
 	return c.Kind != ""
 }
 
-// Busy reports whether processes run in a namespace of that name.
+// Busy reports whether any process runs in either namespace.
 func (c *Config) Busy(ctx context.Context) bool {
 	for _, e := range c.Ends {
 		if raw, err := run(ctx, "ip", "netns", "pids", e.NetNS); err == nil && len(bytes.TrimSpace(raw)) > 0 {
@@ -178,9 +175,8 @@ func (c *Config) Busy(ctx context.Context) bool {
 	return false
 }
 
-// Remove takes namespaces and doors away; what is not there is fine, nor does it
-// matter who was quicker: a supervisor and whoever told it to end both do this.
-// Our own line goes with the process that carries it.
+// Remove deletes the namespaces and doors. It is idempotent and tolerates a concurrent Remove, because both a supervisor and
+// the command that stops it call it. The userspace link disappears with the process that runs it.
 func (c *Config) Remove(ctx context.Context) error {
 	var faults []error
 	for _, e := range c.Ends {
@@ -191,7 +187,7 @@ func (c *Config) Remove(ctx context.Context) error {
 	return errors.Join(faults...)
 }
 
-// away takes away what is there.
+// away deletes a resource if it exists. It ignores an error if the resource is gone afterwards.
 func away(there func() bool, take func() error) error {
 	if !there() {
 		return nil
@@ -207,17 +203,16 @@ func spaceThere(name string) bool {
 	return err == nil
 }
 
-// A door bears the name of the data directory it is of, so that what a province
-// left behind that is gone itself can be told from one that is only down. It is
-// quoted because a name may hold any byte.
+// alias returns a door's interface alias, which names its data directory. That lets sweep tell the leftovers of a deleted
+// province from a province that is only stopped. The path is escaped because it may hold any byte.
 func alias(owner string) string {
 	if name := "qianma:" + url.PathEscape(owner); len(name) <= aliasMax {
 		return name
 	}
-	return "qianma:" // a name that does not fit is not kept, nor swept by
+	return "qianma:" // a path that does not fit is not recorded, so it is never swept
 }
 
-// aliasMax is what the kernel keeps.
+// aliasMax is the kernel's limit on the length of an interface alias.
 const aliasMax = 255
 
 const (
@@ -225,8 +220,7 @@ const (
 	aliasAt  = "/sys/class/net/%s/ifalias"
 )
 
-// sweep takes away the namespaces of provinces whose directory is gone and in
-// which nothing runs.
+// sweep deletes the namespaces of provinces whose data directory is gone, unless a process still runs in them.
 func sweep(ctx context.Context) {
 	entries, err := os.ReadDir(spacesAt)
 	if err != nil {
@@ -247,12 +241,12 @@ func sweep(ctx context.Context) {
 			owner, ok = ownerOf(c.Ends[1].Door)
 		}
 		if _, err := os.Stat(owner); ok && errors.Is(err, os.ErrNotExist) && !c.Busy(ctx) {
-			_ = c.Remove(ctx) // what cannot be removed is in nobody's way
+			_ = c.Remove(ctx) // leftovers that cannot be removed do no harm
 		}
 	}
 }
 
-// ownerOf reads the data directory off a door.
+// ownerOf reads the data directory from a door's alias.
 func ownerOf(door string) (string, bool) {
 	raw, err := os.ReadFile(fmt.Sprintf(aliasAt, door))
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// kernel is a line whose packets the kernel harms.
+// kernel is a link whose faults the kernel injects, through tc.
 type kernel struct{ *Config }
 
 // handle marks a qdisc as ours.
@@ -31,8 +31,8 @@ func (k kernel) Set(ctx context.Context, r Rule, _ time.Duration) error {
 	return tc(ctx, slices.Concat([]string{"-n", k.Ends[i].NetNS, "qdisc", "replace", "dev", lineDevice, "root", "handle", handle}, discipline(r))...)
 }
 
-// discipline is a rule as tc reads it: netem, or a token bucket for one that
-// only narrows the line, which kernels without netem have too.
+// discipline converts a rule to tc's arguments: netem, or a token bucket (tbf) for a rule that only limits the rate, since
+// kernels without netem have tbf too.
 func discipline(r Rule) []string {
 	if r.BytesRate > 0 && r.Loss+r.Duplicate+r.Corrupt+r.Reorder == 0 && r.Delay == 0 {
 		return []string{"tbf", "rate", strconv.Itoa(r.BytesRate*8) + "bit", "burst", "16kb", "latency", "400ms"}
@@ -94,8 +94,7 @@ func (k kernel) harmed(ctx context.Context, i int) (bool, error) {
 	return harms(raw)
 }
 
-// harms reports whether a list of qdiscs has one that harms packets, whoever
-// put it there: of ours, or netem under any handle.
+// harms reports whether tc's list of qdiscs has any that injects faults: ours, or netem under any handle.
 func harms(raw []byte) (bool, error) {
 	var list []struct {
 		Kind   string `json:"kind"`

@@ -10,8 +10,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Devices makes the two ends of our own line, each a TUN device in its
-// namespace. They vanish when they are closed, or with the process.
+// Devices creates the two ends of the userspace link, each a TUN device in its namespace. They disappear when they are
+// closed, or when the process exits.
 func (c *Config) Devices(ctx context.Context) (a, b io.ReadWriteCloser, err error) {
 	var ends [2]*os.File
 	for i := range ends {
@@ -25,7 +25,7 @@ func (c *Config) Devices(ctx context.Context) (a, b io.ReadWriteCloser, err erro
 	return ends[0], ends[1], nil
 }
 
-// device makes one: outside, then moved, which its file does not mind.
+// device creates one TUN device on the host, and moves it into its namespace. The open file stays valid.
 func (c *Config) device(ctx context.Context, i int) (*os.File, error) {
 	fd, err := unix.Open("/dev/net/tun", unix.O_RDWR|unix.O_CLOEXEC|unix.O_NONBLOCK, 0)
 	if err != nil {

@@ -1,16 +1,12 @@
-// Package wire is the second way to break a network: each carrier in a network
-// namespace of its own, and between the two a line on which single packets are
-// lost, repeated, overtaken, damaged and late, below TCP. It needs root.
+// Package wire injects network faults below TCP, unlike package link. Each carrier gets its own network namespace, and the
+// link between the two (the "line") drops, duplicates, reorders, corrupts and delays single packets. It needs root.
 //
-// Where the kernel has netem, the line is a veth pair and the kernel does the
-// harm (tc). Where it has not, the line is a pair of TUN devices, and a process
-// of ours carries each packet from one to the other and does the same harm, by
-// a seed. Either is asked what is in force; neither is believed to have
-// forgotten.
+// If the kernel has netem, the link is a veth pair and the kernel injects the faults (tc). Otherwise it is a pair of TUN
+// devices, and a userspace process forwards each packet and injects the same faults from a seed. Either way, the rules in
+// force are read back from the link, and never assumed to have expired.
 //
-// The doors, by which clients and tools reach a carrier, are veth pairs of
-// their own: a fault on the line is no fault between a carrier and its clients.
-// It knows no process and no subsystem.
+// Clients and tools reach a carrier through separate veth pairs (the "doors"), so a fault on the link does not affect a
+// carrier's clients. The package knows nothing about processes or subsystems.
 package wire
 
 import (
@@ -23,10 +19,10 @@ import (
 	"time"
 )
 
-// The two kinds of line.
+// The two kinds of link.
 const (
 	Kernel = "kernel" // veth and netem
-	Own    = "own"    // TUN and a process of ours
+	Own    = "own"    // TUN devices and a userspace process
 )
 
 // End is one carrier's end of the line.
@@ -34,19 +30,19 @@ type End struct {
 	Carrier string `json:"carrier"`
 	NetNS   string `json:"netns"`
 	Addr    string `json:"addr"` // where its processes listen
-	Door    string `json:"door"` // device by which it is reached from outside
+	Door    string `json:"door"` // the host's veth device that leads into the namespace
 }
 
-// Config is how the two carriers are tied together, as it stands in wire.json.
+// Config describes how the two carriers are connected. It is stored in wire.json.
 type Config struct {
 	Kind  string `json:"kind"`
-	HTTP  string `json:"http"`  // control of our own line
-	Gate  string `json:"gate"`  // our address outside, from which clients come
+	HTTP  string `json:"http"`  // the control API of the userspace link
+	Gate  string `json:"gate"`  // the host's address, from which clients connect
 	Owner string `json:"owner"` // data directory
 	Ends  [2]End `json:"ends"`
 }
 
-// Load reads it.
+// Load reads a Config from a file.
 func Load(path string) (*Config, error) {
 	raw, err := os.ReadFile(path)
 	if err != nil {
@@ -59,7 +55,7 @@ func Load(path string) (*Config, error) {
 	return c, nil
 }
 
-// end is which end a carrier has; -1: none.
+// end returns the index of a carrier in Ends, or -1.
 func (c *Config) end(carrier string) int {
 	for i, e := range c.Ends {
 		if e.Carrier == carrier {
@@ -77,7 +73,7 @@ func (c *Config) Addr(carrier string) string {
 	return ""
 }
 
-// NetNS is the namespace they run in.
+// NetNS returns the namespace in which a carrier's processes run.
 func (c *Config) NetNS(carrier string) string {
 	if i := c.end(carrier); i >= 0 {
 		return c.Ends[i].NetNS
@@ -90,14 +86,14 @@ type Rule struct {
 	ID        string        `json:"id"`
 	From      string        `json:"from"`                // carrier
 	Loss      float64       `json:"loss,omitempty"`      // share of packets
-	Duplicate float64       `json:"duplicate,omitempty"` // share that comes twice
-	Corrupt   float64       `json:"corrupt,omitempty"`   // share with one bit wrong
-	Reorder   float64       `json:"reorder,omitempty"`   // share that overtakes those under Delay
+	Duplicate float64       `json:"duplicate,omitempty"` // share that is duplicated
+	Corrupt   float64       `json:"corrupt,omitempty"`   // share with one bit flipped
+	Reorder   float64       `json:"reorder,omitempty"`   // share that skips Delay, and so overtakes
 	Delay     time.Duration `json:"delay_ns,omitempty"`
 	Jitter    time.Duration `json:"jitter_ns,omitempty"`  // up to this much more or less
-	BytesRate int           `json:"bytes_rate,omitempty"` // a second
+	BytesRate int           `json:"bytes_rate,omitempty"` // bytes per second
 	Seed      uint64        `json:"seed,omitempty"`
-	// Until is when our own line forgets the rule; the kernel's has no clock.
+	// Until is when the userspace link drops the rule. Kernel rules do not expire.
 	Until time.Time `json:"until,omitzero"`
 }
 
@@ -124,7 +120,7 @@ func (r Rule) Validate() error {
 	return errors.Join(faults...)
 }
 
-// Harm is what became of the packets that left one carrier.
+// Harm counts the packets that left one carrier, and the faults injected into them.
 type Harm struct {
 	From       string `json:"from"`
 	Packets    int64  `json:"packets"`
@@ -133,22 +129,22 @@ type Harm struct {
 	Corrupted  int64  `json:"corrupted"`
 	Reordered  int64  `json:"reordered"`
 	Delayed    int64  `json:"delayed"`
-	Overflowed int64  `json:"overflowed"` // lost because too many waited
+	Overflowed int64  `json:"overflowed"` // dropped because the queue was full
 }
 
-// Line is the line as whoever harms it sees it.
+// Line controls the faults on the link between the carriers.
 type Line interface {
-	// Set puts a rule in force. The lease is how long our own line remembers
-	// it. A carrier's packets bear one rule at a time.
+	// Set puts a rule in force. The userspace link drops it after the lease. A carrier's packets can have only one rule at a
+	// time.
 	Set(ctx context.Context, r Rule, lease time.Duration) error
-	// Remove takes a rule off; one that is not there is fine.
+	// Remove removes a rule. A rule that does not exist is not an error.
 	Remove(ctx context.Context, r Rule) error
-	// Rules are the carriers whose packets are harmed now, as the line itself
-	// shows. The kernel keeps no ids: theirs are empty.
+	// Rules returns the rules in force, as the link itself reports them. The kernel stores no IDs, so its rules have only
+	// From.
 	Rules(ctx context.Context) ([]Rule, error)
 }
 
-// Open is the line of a province.
+// Open returns the Line for this configuration.
 func (c *Config) Open() Line {
 	if c.Kind == Kernel {
 		return kernel{c}

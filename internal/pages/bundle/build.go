@@ -127,7 +127,7 @@ func join(sources fs.FS, urls []string) (string, error) {
 	return strings.Join(parts, "\n"), nil
 }
 
-// readSource returns what a URL in a page stands for. A module under /src/ is compiled with its imports.
+// readSource returns the content for a URL in a page. A module under /src/ is compiled with its imports.
 func readSource(sources fs.FS, url string) ([]byte, error) {
 	if generate := generated[url]; generate != nil {
 		return generate()

@@ -10,7 +10,7 @@ import (
 	"github.com/evanw/esbuild/pkg/api"
 )
 
-// The oldest supported browsers, and what they understand beyond ES2017.
+// The oldest supported browsers, and the features beyond ES2017 that they support.
 var (
 	oldestBrowsers = []api.Engine{{Name: api.EngineIOS, Version: "12"}, {Name: api.EngineChrome, Version: "64"}}
 	beyondES2017   = map[string]bool{"dynamic-import": true, "object-rest-spread": true}

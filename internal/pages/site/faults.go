@@ -11,7 +11,7 @@ import (
 //go:embed faults.js
 var faultsScript string
 
-// Faults are the texts for rows, and Notes those for whole files, by code. $1 is a note's first value.
+// Faults has the texts for rows, and Notes the texts for whole files, by code. $1 is a note's first value.
 var (
 	Faults = sync.OnceValue(func() map[string]string { return textsOf("FAULTS") })
 	Notes  = sync.OnceValue(func() map[string]string { return textsOf("NOTES") })

@@ -1,5 +1,5 @@
-// Package api assembles the parts of places, and answers for its keys and a person's copy.
-// It promises that openapi.yaml describes exactly what it serves.
+// Package api assembles the places subsystem, and serves its day-key routes and the export of a person's data. openapi.yaml
+// describes exactly the routes that it serves.
 package api
 
 import (
@@ -35,8 +35,8 @@ type API struct {
 	searches *search.Handler
 
 	mu       sync.Mutex
-	all      days          // of every holder
-	allUntil time.Duration // the Elapsed until which that serves
+	all      days          // cached result of allDays
+	allUntil time.Duration // the Clock.Elapsed value at which that cache expires
 }
 
 // New assembles the parts.
@@ -51,7 +51,7 @@ func (a *API) routes() []web.Route {
 	})
 }
 
-// Register adds routes, metrics and the check of readiness to a server.
+// Register adds routes, metrics and the readiness check to a server.
 func (a *API) Register(s *web.Server) {
 	s.Mount(a.routes()...)
 	s.Check("day-key", func(context.Context) error { return a.Ready() })
@@ -67,7 +67,7 @@ func (a *API) silent() int {
 	defer cancel()
 	v, err := a.Intake.Proposer.View(ctx, store.Shard, false)
 	if err != nil {
-		return 0 // other alerts tell of that
+		return 0 // other alerts cover this failure
 	}
 	defer v.Close()
 	return trips.Silent(store.Held{Rows: v, Keys: a.Keys.Live()}, a.Now())
@@ -81,7 +81,7 @@ func showDivisions(r *http.Request) (map[string][]divisions.Division, error) {
 type days struct {
 	Days    []string `json:"days"`
 	Overdue int      `json:"overdue"`
-	Silent  []string `json:"silent,omitempty"`  // holders whose disks may have any key
+	Silent  []string `json:"silent,omitempty"`  // unreachable key holders, whose disks may have any key
 	Keeping []string `json:"keeping,omitempty"` // holders with a key that is overdue by this process's date
 }
 
@@ -93,10 +93,11 @@ func (a *API) ownDays() (out days) {
 	return out
 }
 
-// Days answers Core.Holders.
+// Days lists the days for which this process holds keys. Core.Holders calls it on every key holder.
 func (a *API) Days(context.Context, []byte) ([]byte, error) { return json.Marshal(a.ownDays()) }
 
-// allDays goes by what each holder has: one whose clock is behind answers, and destroys nothing.
+// allDays merges the days that every key holder reports, by this process's date: a holder whose clock is slow answers, but
+// does not destroy its overdue keys.
 func (a *API) allDays(ctx context.Context) days {
 	out, past := a.ownDays(), (a.Today() - daykeys.Life).String()
 	for name, raw := range a.Holders(ctx) {
@@ -115,7 +116,7 @@ func (a *API) allDays(ctx context.Context) days {
 	return out
 }
 
-// showDays is GET /v1/days. However many ask, it calls the other holders once a second.
+// showDays is GET /v1/days. It calls the other key holders at most once a second.
 func (a *API) showDays(r *http.Request) (days, error) {
 	if r.URL.Query().Get("all") != "true" {
 		return a.ownDays(), nil

@@ -1,7 +1,7 @@
-// Package core is what the parts of places share: reading, committing, and whom a request is about.
+// Package core has the code that the parts of places share: reading, committing, and identifying a request's person.
 //
-// It promises that no receipt keeps a digest of a request, against which a visit could be guessed,
-// and that a person's own requests leave no entry in the audit log.
+// No receipt stores a digest of a request, because a visit could be guessed by testing it against the digest. A person's own
+// requests leave no entry in the audit log.
 package core
 
 import (
@@ -38,9 +38,9 @@ type Core struct {
 	// Display calls a method of placespb.
 	Display    func(ctx context.Context, method string, request []byte) ([]byte, error)
 	IsGuardian func(context.Context, *access.Caller, identity.Person) (bool, error)
-	// Sync waits until this process holds what the other carrier does, and reports whether it does.
+	// Sync waits until this process has caught up with the other carrier, and reports whether it has.
 	Sync func(context.Context) bool
-	// Holders asks every holder of keys, this one too, for its days. A silent one has an empty answer under its name.
+	// Holders asks every key holder, including this process, for its days. An unreachable holder's answer is empty.
 	Holders func(context.Context) map[string][]byte
 }
 
@@ -50,29 +50,29 @@ func (c *Core) Now() int64 { return c.Clock.Now().UnixMilli() }
 // Today is the day in China.
 func (c *Core) Today() daykeys.Day { return daykeys.DayOf(c.Now()) }
 
-// Time is Unix milliseconds as answers have them.
+// Time converts Unix milliseconds to a time in China, for responses.
 func Time(at int64) time.Time { return time.UnixMilli(at).In(moment.Zone) }
 
-// Hash is keyed by the province's secret. Each use has a kind of its own.
+// Hash returns a hash of text, keyed by the province's secret. Each use must have its own kind.
 func (c *Core) Hash(kind identity.Kind, text string) string {
 	return c.Hasher.Person(identity.Document{Kind: kind, Number: text}).String()[len("p_"):]
 }
 
-// Invalid refuses a request.
+// Invalid returns the error for an invalid request.
 func Invalid(message, fix string) *problem.Problem { return problem.New(problem.Invalid, message, fix) }
 
-// IsText reports whether a text is one line of at most so many characters.
+// IsText reports whether s is a single line of at most most characters.
 func IsText(s string, most int) bool {
 	return utf8.RuneCountInString(s) <= most && !strings.ContainsFunc(s, unicode.IsControl)
 }
 
-// Why a process cannot answer.
+// Errors of a process that cannot serve requests yet.
 var (
 	ErrNoKey  = problem.New(problem.Unavailable, "this process lacks the key of a day; nothing was done", "ask another, or again in a moment")
 	ErrBehind = problem.New(problem.Unavailable, "this process is catching up; nothing was done", "ask another, or again in a moment")
 )
 
-// Ready says why nothing can be read.
+// Ready returns ErrNoKey if this process lacks today's key, and otherwise nil.
 func (c *Core) Ready() error {
 	if c.Keys.For(c.Today()) == nil {
 		return ErrNoKey
@@ -80,7 +80,7 @@ func (c *Core) Ready() error {
 	return nil
 }
 
-// Read calls fn with all that was acknowledged before.
+// Read calls fn with a view that includes every write acknowledged before the call.
 func (c *Core) Read(ctx context.Context, fn func(store.Held) error) error {
 	if err := c.Ready(); err != nil {
 		return err
@@ -95,7 +95,7 @@ func (c *Core) Read(ctx context.Context, fn func(store.Held) error) error {
 	return cmp.Or(v.Close(), err)
 }
 
-// Ask puts a question to display.
+// Ask calls an RPC method of display, and decodes its JSON response into answer.
 func (c *Core) Ask(ctx context.Context, method string, request []byte, answer any) error {
 	raw, err := c.Display(ctx, method, request)
 	if err != nil {
@@ -104,7 +104,7 @@ func (c *Core) Ask(ctx context.Context, method string, request []byte, answer an
 	return json.Unmarshal(raw, answer)
 }
 
-// Office is the one that a request claims, or else that of its pass.
+// Office returns the office that a request claims, or else the office of its access token.
 func (c *Core) Office(v *access.Visit, claimed string) (string, error) {
 	office, bad := v.Office(claimed)
 	if bad != nil {
@@ -119,13 +119,13 @@ func (c *Core) Office(v *access.Visit, claimed string) (string, error) {
 	return office, nil
 }
 
-// Who is a person as a request names one.
+// Who identifies a person in a request, by pseudonym or by document.
 type Who struct {
 	Person   string             `json:"person"`
 	Document *identity.Document `json:"document"`
 }
 
-// Identify gives the pseudonym.
+// Identify returns the pseudonym of the person whom w identifies.
 func (c *Core) Identify(w Who) (identity.Person, error) {
 	if (w.Person == "") == (w.Document == nil) {
 		return identity.Person{}, Invalid("one of person and document is needed", "send either; a telephone names nobody")
@@ -142,7 +142,7 @@ var ForPerson = access.Only(access.Citizen).Within(access.ScopePerson).Strict()
 
 var errNotTheirs = problem.New(problem.ScopeForbidden, "this is for the person or their guardian alone; nothing was done", "send the person's own access token, or their guardian's")
 
-// Own is Identify for the person or their guardian. A pass for every person names none.
+// Own is Identify, but only for the person or their guardian. It rejects an access token that covers every person.
 func (c *Core) Own(r *http.Request, w Who) (identity.Person, error) {
 	p, err := c.Identify(w)
 	caller := web.Visit(r).Caller
@@ -162,7 +162,7 @@ func (c *Core) Own(r *http.Request, w Who) (identity.Person, error) {
 	return p, nil
 }
 
-// OwnDocuments is Own, with the documents that are joined to the person's.
+// OwnDocuments is Own, but returns the pseudonyms of all documents linked to the person's.
 func (c *Core) OwnDocuments(r *http.Request, w Who) (all []factpb.Person, err error) {
 	p, err := c.Own(r, w)
 	if err == nil {
@@ -171,7 +171,7 @@ func (c *Core) OwnDocuments(r *http.Request, w Who) (all []factpb.Person, err er
 	return all, err
 }
 
-// CardOf is OwnDocuments, with the first day whose trips the pass may see.
+// CardOf is OwnDocuments, and also returns the first day whose trips the access token may see.
 func (c *Core) CardOf(r *http.Request, w Who) (documents []factpb.Person, from daykeys.Day, err error) {
 	p, err := c.Own(r, w)
 	if err != nil {

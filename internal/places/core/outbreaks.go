@@ -12,14 +12,15 @@ import (
 	"qianma/internal/places/store"
 )
 
-// ErrNoOutbreak refuses what is collected during outbreaks alone.
+// ErrNoOutbreak rejects requests for data that is collected only during an outbreak.
 var ErrNoOutbreak = problem.New("no_outbreak", "no outbreak is in force in the province, so trips, visits and searches have stopped; nothing was kept",
 	"send no more until an outbreak is declared; the page /outbreaks shows them")
 
 // IsStopped reports whether no outbreak is in force.
 func (c *Core) IsStopped(held store.Held) bool { return c.Now() >= held.Outbreaks().Until }
 
-// KeepsVisits reports whether an outbreak of COVID-19 is in force. A fact that says nothing of that disease stands for it too.
+// KeepsVisits reports whether an outbreak of COVID-19 is in force. If the fact has no COVID-19 period, its general period
+// counts.
 func (c *Core) KeepsVisits(held store.Held) bool {
 	o := held.Outbreaks()
 	return c.Now() < cmp.Or(o.CovidUntil, o.Until)
@@ -35,12 +36,13 @@ func (c *Core) ReadInOutbreak(ctx context.Context, fn func(store.Held) error) er
 	})
 }
 
-// InOutbreak refuses while none is in force.
+// InOutbreak returns ErrNoOutbreak if no outbreak is in force.
 func (c *Core) InOutbreak(ctx context.Context) error {
 	return c.ReadInOutbreak(ctx, func(store.Held) error { return nil })
 }
 
-// LearnOutbreaks commits what display says of them, if that is news. Requests go by what was committed last, so they need no display.
+// LearnOutbreaks fetches the outbreak period from display, and commits it if it is newer. Requests use the last committed
+// period, so they do not depend on display.
 func (c *Core) LearnOutbreaks(ctx context.Context) error {
 	var told placespb.Outbreaks
 	if err := c.Ask(ctx, placespb.MethodOutbreaks, nil, &told); err != nil {

@@ -14,10 +14,10 @@ import (
 	"qianma/internal/places/store"
 )
 
-// maxRows is what a batch may have.
+// maxRows is the maximum number of rows in a batch.
 const maxRows = 1000
 
-// Seal makes facts of records.
+// Seal encrypts records into facts, each with its day's key.
 func (c *Core) Seal(records ...store.Record) (facts [][]byte, err error) {
 	for _, r := range records {
 		k := c.Keys.For(r.Day)
@@ -29,7 +29,7 @@ func (c *Core) Seal(records ...store.Record) (facts [][]byte, err error) {
 	return facts, nil
 }
 
-// Written says how safe a write is: committed, or replicated.
+// Written reports a write's durability: committed, or replicated.
 type Written struct {
 	Level string `json:"level"`
 }
@@ -39,14 +39,14 @@ func (c *Core) send(r *http.Request, rows []intake.Row, last bool) ([]machine.Re
 	if err != nil {
 		return nil, nil, err
 	}
-	o.HasKey, o.Key, o.Body, o.Caller = false, [16]byte{}, [16]byte{}, "" // a repeat is known by what it says
+	o.HasKey, o.Key, o.Body, o.Caller = false, [16]byte{}, [16]byte{}, "" // duplicates are detected by content instead
 	if !last {
 		o.Ack = machine.Committed
 	}
 	return c.Intake.Many(r.Context(), o, rows)
 }
 
-// Commit writes facts in their order, and up to a thousand together.
+// Commit writes facts in order, in batches of up to maxRows.
 func (c *Core) Commit(r *http.Request, facts ...[]byte) (Written, error) {
 	level, left := machine.Committed, len(facts)
 	for some := range slices.Chunk(facts, maxRows) {
@@ -66,7 +66,7 @@ func (c *Core) Commit(r *http.Request, facts ...[]byte) (Written, error) {
 	return Written{level.String()}, nil
 }
 
-// Keep seals and commits records.
+// Keep encrypts and commits records.
 func (c *Core) Keep(r *http.Request, records ...store.Record) (Written, error) {
 	facts, err := c.Seal(records...)
 	if err != nil {
@@ -75,7 +75,7 @@ func (c *Core) Keep(r *http.Request, records ...store.Record) (Written, error) {
 	return c.Commit(r, facts...)
 }
 
-// Row is what a row of a batch becomes. It is new if one of its facts is.
+// Row is the result of validating one row of a batch. The row is new if any of its facts is new.
 type Row struct {
 	Facts  [][]byte
 	Remark *problem.Problem
@@ -88,8 +88,8 @@ type Claim struct {
 	Clash      *problem.Problem
 }
 
-// Batch is the routes PATH/batch, and PATH/check, which commits nothing. Without an outbreak each row
-// is refused, and not the request: an uploader would halve that down to single rows.
+// Batch returns the routes PATH/batch and PATH/check, which commits nothing. Without an outbreak it rejects each row rather
+// than the request, because an uploader would bisect a rejected request down to single rows.
 func Batch[T any](c *Core, path string, who access.Rule, rowOf func(*access.Visit, store.Held, *T) (Row, error)) []web.Route {
 	handler := func(commits bool) web.HandlerFunc {
 		return func(w http.ResponseWriter, r *http.Request) error {
@@ -127,7 +127,7 @@ type batch struct {
 	of       []int // each fact's row
 }
 
-// add fails the request for what is not its sender's fault.
+// add records a row's outcome. It returns an error, failing the whole request, only for a server-side error.
 func (b *batch) add(row Row, err error) error {
 	for _, c := range row.Claims {
 		if err == nil && cmp.Or(b.claimed[c.Key], c.Value) != c.Value {

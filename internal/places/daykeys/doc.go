@@ -1,7 +1,7 @@
-// Package daykeys keeps the keys that seal each day's trips and visits.
+// Package daykeys keeps the keys that encrypt each day's trips and visits.
 //
-// It promises that a key, or a share of it, lies in its holders' directories alone, opens nothing after its 14 days, and is
-// destroyed when both the date and the time that its holders have counted say so.
+// A key, or a share of it, is stored only in its holders' directories, and is not used after its 14 days. It is destroyed
+// once it has expired both by the date and by the elapsed time that its holders have counted.
 //
 // # Faults
 //

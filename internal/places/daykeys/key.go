@@ -23,13 +23,13 @@ const Life = 14
 // Dir is the folder of the keys in a process's directory.
 const Dir = "days"
 
-// Day is one in China, counted from 1970.
+// Day is a calendar day in China, counted from 1970.
 type Day uint16
 
-// DayOf is that of a time in Unix milliseconds.
+// DayOf returns the day that contains a time in Unix milliseconds.
 func DayOf(at int64) Day { return Day(moment.DayOf(at)) }
 
-// Start is its midnight in Unix milliseconds.
+// Start returns the midnight that begins the day, in Unix milliseconds.
 func (d Day) Start() int64 { return moment.Day(d).Start() }
 
 func (d Day) String() string { return moment.Day(d).String() }
@@ -44,13 +44,13 @@ func ParseDay(text string) (Day, bool) {
 // ID names a key. It begins with the day.
 type ID [8]byte
 
-// Day is the one that the key seals.
+// Day returns the day whose records the key encrypts.
 func (id ID) Day() Day { return Day(binary.BigEndian.Uint16(id[:])) }
 
 func (id ID) String() string { return hex.EncodeToString(id[:]) }
 
-// Key seals one day. A day may have several, made on both sides of a cut.
-// One of which only a share is known has nothing but its ID.
+// Key encrypts one day's records. A day may have several keys, created on both sides of a network partition. If only a share
+// of a key is known, the Key has only its ID.
 type Key struct {
 	ID     ID
 	stored []byte // the day and the secret
@@ -79,10 +79,10 @@ func newKey(d Day) *Key {
 	return keyOf(stored)
 }
 
-// Tag stands for a name in an index.
+// Tag returns the keyed hash that replaces a name in an index.
 func (k *Key) Tag(name string) [8]byte { return [8]byte(mac(k.tags, name)) }
 
-// Index is a kind of record that is found by its person.
+// Index is a kind of record that can be looked up by person.
 type Index string
 
 // The indexes.
@@ -92,17 +92,17 @@ const (
 	Told   Index = "told"
 )
 
-// Indexes lists them.
+// Indexes lists all indexes.
 var Indexes = []Index{Trips, Visits, Told}
 
-// Of is the name under which a person's records stand.
+// Of returns the name under which a person's records are indexed.
 func (i Index) Of(p [16]byte) string { return string(i) + string(p[:]) }
 
 func (k *Key) isKnown() bool { return k.stored != nil }
 
 const keySuffix, shareSuffix = ".key", ".share"
 
-// suffixOf ends the name of a file that holds a key or a share.
+// suffixOf returns the file name suffix for a key or a share.
 func suffixOf(content []byte) string {
 	if len(content) == shareSize {
 		return shareSuffix
@@ -110,7 +110,7 @@ func suffixOf(content []byte) string {
 	return keySuffix
 }
 
-// Load reads the keys that a folder has whole, and names the files that are half written or half destroyed.
+// Load reads the complete keys in a folder, and lists the files that are half written or half destroyed.
 func Load(dir string) (keys []*Key, broken []string, err error) {
 	keys, _, broken, err = load(dir)
 	return slices.DeleteFunc(keys, func(k *Key) bool { return !k.isKnown() }), broken, err
@@ -127,7 +127,7 @@ func Shared(dir string) (ids []ID, err error) {
 	return ids, err
 }
 
-// load also has the keys of which there is a share, and each key's file by id. A share beside its key counts as broken.
+// load is Load, but also returns keys that have only a share, and each key's file by ID. A share beside its key is broken.
 func load(dir string) (keys []*Key, files map[string][]byte, broken []string, err error) {
 	entries, err := os.ReadDir(dir) // by name, so a key comes before its share
 	files = map[string][]byte{}

@@ -19,20 +19,20 @@ import (
 
 const (
 	countFile = "left.json"
-	goneMax   = 400 // destroyed keys that are remembered, for a holder that comes back
+	goneMax   = 400 // how many destroyed keys to remember, for a holder that returns
 	leftMax   = (Life + 1) * 24 * time.Hour
-	downMax   = 90 * 24 * time.Hour // a longer gap is taken for a wrong clock
+	downMax   = 90 * 24 * time.Hour // a longer gap is assumed to be a wrong clock
 )
 
-// Peers gives a message to Ring.Hear of every other holder, and returns the answers that came.
+// Peers sends a message to Ring.Hear on every other key holder, and returns the responses that arrive.
 type Peers func(ctx context.Context, message []byte) [][]byte
 
-// Config is what a Ring needs.
+// Config configures a Ring.
 type Config struct {
 	Dir   string
 	Clock clock.Clock
 	Peers Peers
-	// Host names this machine, whose disk then keeps shares in the place of keys. Nil or "": it keeps the keys.
+	// Host returns this machine's name, in which case its disk stores shares instead of keys. If nil or "", it stores keys.
 	Host func() string
 	Log  *slog.Logger // may be nil
 }
@@ -47,12 +47,12 @@ type Ring struct {
 
 	mu    sync.Mutex
 	files map[string][]byte        // by id: the key or the share that is on the disk
-	due   map[string]time.Duration // by id: the Elapsed at which a key's time is counted out
+	due   map[string]time.Duration // by id: the Elapsed value at which a key's lifetime runs out
 	gone  []string
-	down  time.Duration // for which this holder was stopped, by its clock, and that is not counted yet
+	down  time.Duration // this holder's downtime, by its own clock, not yet deducted from due
 }
 
-// count is the message between holders, and without keys, shares and host the countFile.
+// count is the message between holders. Without Keys, Shares and Host, it is also the content of countFile.
 type count struct {
 	Keys   [][]byte                 `json:"keys,omitempty"`
 	Shares [][]byte                 `json:"shares,omitempty"` // of the keys that the writer lacks
@@ -63,7 +63,7 @@ type count struct {
 	Down   time.Duration            `json:"down,omitzero"`
 }
 
-// Open reads a folder, or makes it.
+// Open loads the keys in c.Dir, creating the folder if necessary.
 func Open(c Config) (*Ring, error) {
 	if err := os.MkdirAll(c.Dir, 0o700); err != nil {
 		return nil, err
@@ -81,7 +81,7 @@ func Open(c Config) (*Ring, error) {
 	}
 	r.keys.Store(&keys)
 	for id := range files {
-		r.due[id] = c.Clock.Elapsed() + leftMax // unless the file or a peer knows better
+		r.due[id] = c.Clock.Elapsed() + leftMax // until countFile or a peer gives an earlier time
 	}
 	if err := r.resume(); err != nil && len(keys) > 0 && c.Log != nil {
 		c.Log.Warn("the count of the keys' time cannot be read; unless a peer has it, they stay up to 15 days too long: then confirm the date with qianma trips keys --today",
@@ -90,7 +90,7 @@ func Open(c Config) (*Ring, error) {
 	return r, nil
 }
 
-// resume goes on from the countFile.
+// resume restores the keys' remaining lifetimes from countFile.
 func (r *Ring) resume() error {
 	raw, err := os.ReadFile(filepath.Join(r.dir, countFile))
 	if err != nil {
@@ -110,10 +110,10 @@ func (r *Ring) today() Day { return DayOf(r.clock.Now().UnixMilli()) }
 
 func (r *Ring) past(k *Key) bool { return k.ID.Day()+Life <= r.today() }
 
-// Held are all keys that this disk has, whole or as a share, the oldest first.
+// Held returns all keys on this disk, whole or as a share, oldest first.
 func (r *Ring) Held() []*Key { return *r.keys.Load() }
 
-// Live are those that may be used.
+// Live returns the keys that are complete and not expired.
 func (r *Ring) Live() []*Key {
 	keys := r.Held()
 	today := r.today()
@@ -123,12 +123,12 @@ func (r *Ring) Live() []*Key {
 	return keys
 }
 
-// Overdue counts those that are held though their date has passed.
+// Overdue counts the keys that are still held although their date has passed.
 func (r *Ring) Overdue() int {
 	return len(slices.DeleteFunc(slices.Clone(r.Held()), func(k *Key) bool { return !r.past(k) }))
 }
 
-// For is the key that seals a day; nil: there is none.
+// For returns the key that encrypts a day's records, or nil.
 func (r *Ring) For(d Day) *Key {
 	for _, k := range r.Live() {
 		if k.ID.Day() == d {
@@ -146,7 +146,7 @@ func (r *Ring) Hear(_ context.Context, message []byte) ([]byte, error) {
 	return r.encode(r.Held()), nil
 }
 
-// Tend compares with the peers, destroys what is due, and notes the count. It returns how many peers answered.
+// Tend syncs with the peers, destroys expired keys, and saves the remaining lifetimes. It returns how many peers answered.
 func (r *Ring) Tend(ctx context.Context) (answered int, err error) {
 	message := r.encode(r.Held())
 	answers := r.peers(ctx, message)
@@ -158,8 +158,8 @@ func (r *Ring) Tend(ctx context.Context) (answered int, err error) {
 	return len(answers), errors.Join(err, r.destroy(), atomicfile.Replace(filepath.Join(r.dir, countFile), r.encode(nil), 0o600))
 }
 
-// countDowntime counts the time for which this holder was stopped, once peers answer and all of them have its date.
-// That brings no count ahead of the date, since a peer may have counted the same time.
+// countDowntime deducts this holder's downtime from its keys' lifetimes, once peers answer and all agree with its date. It
+// never moves an expiry before the key's expiry date, since a peer may have counted the same time.
 func (r *Ring) countDowntime(answers [][]byte) {
 	differs := func(answer []byte) bool {
 		var c count
@@ -179,7 +179,7 @@ func (r *Ring) countDowntime(answers [][]byte) {
 	r.down = 0
 }
 
-// Provide makes and spreads the keys that no peer has, from the oldest day that is kept until some time ahead.
+// Provide creates and distributes the keys that no peer has, from the oldest retained day until ahead from now.
 func (r *Ring) Provide(ctx context.Context, ahead time.Duration) error {
 	if len(r.lacking(ahead)) == 0 {
 		return nil
@@ -209,7 +209,7 @@ func (r *Ring) lacking(ahead time.Duration) (days []Day) {
 	return days
 }
 
-// Confirm takes a person's word for the date in the place of the count. The next Tend destroys what is overdue.
+// Confirm trusts an operator's date instead of the counted lifetimes. The next Tend destroys the overdue keys.
 func (r *Ring) Confirm(today Day) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -252,7 +252,8 @@ func (r *Ring) merge(raw []byte) error {
 	return r.take(c)
 }
 
-// take adopts keys, and of two counts the one that is further: nobody counts time that has not passed.
+// take adopts a message's keys. Of two remaining lifetimes it keeps the shorter, since no holder counts time that has not
+// passed.
 func (r *Ring) take(c count) (err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -289,7 +290,7 @@ func (r *Ring) take(c count) (err error) {
 	return err
 }
 
-// keysIn are those that a message has, or that its shares give with ours.
+// keysIn returns the keys in a message, and the keys that its shares reconstruct together with ours.
 func (r *Ring) keysIn(c count) (keys []*Key) {
 	for _, stored := range c.Keys {
 		keys = append(keys, keyOf(stored))
@@ -334,7 +335,7 @@ func (r *Ring) noteGone(id string) {
 	}
 }
 
-// destroy takes the keys that are counted out, and whose day is past, or so far ahead that a clock was wrong.
+// destroy shreds the keys whose lifetime has run out, if their day has expired or is so far ahead that a clock was wrong.
 func (r *Ring) destroy() (err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

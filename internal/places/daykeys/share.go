@@ -33,7 +33,7 @@ func pointOf(share []byte) (x, y *big.Int) {
 	return number(share[len(ID{}):][:xSize]), number(share[shareSize-ySize:])
 }
 
-// combine is the key of two shares; nil: they are of one host, or one is damaged.
+// combine reconstructs a key from two shares. It returns nil if both come from one host, or if either is damaged.
 func combine(a, b []byte) *Key {
 	x1, y1 := pointOf(a)
 	x2, y2 := pointOf(b)

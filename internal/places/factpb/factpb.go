@@ -3,7 +3,7 @@ package factpb
 
 import "errors"
 
-// ErrMalformed: the bytes are no fact that this build knows.
+// ErrMalformed means that the bytes are not a fact that this build knows.
 var ErrMalformed = errors.New("factpb: malformed fact")
 
 // Person is a pseudonym.
@@ -18,7 +18,7 @@ type Body interface {
 	message
 }
 
-// Decode reads a fact; nil if this build cannot.
+// Decode parses a fact. It returns nil if this build cannot read it.
 func Decode(p []byte) Body {
 	kind, body, ok := split(p, kindLast)
 	if f := newBody(kind); ok && f != nil && decode(f, body) {

@@ -28,14 +28,14 @@ const (
 // Handler answers the routes. It is safe for concurrent use.
 type Handler struct {
 	*core.Core
-	// Local is how many people a search may find without an approver of the province, and Most how many at all.
+	// Local is the most people that a search may find without a provincial approver. Most is the absolute limit.
 	Local, Most int
 }
 
 // New returns the handler.
 func New(c *core.Core) *Handler { return &Handler{c, 5000, 50_000} }
 
-// Routes lists them.
+// Routes returns the HTTP routes of searches.
 func (h *Handler) Routes() []web.Route {
 	only := func(roles ...access.Role) access.Rule {
 		return access.Only(roles...).Within(access.ScopeDivision).Strict()
@@ -51,11 +51,11 @@ func (h *Handler) Routes() []web.Route {
 	}
 }
 
-// state is what is held of a search.
+// state is the stored state of a search.
 type state struct {
-	*factpb.Asked             // the first
-	askers        []string    // more than one if it was asked for on both sides of a cut
-	ran           *factpb.Ran // the last
+	*factpb.Asked             // the earliest request
+	askers        []string    // several if it was requested on both sides of a partition
+	ran           *factpb.Ran // the latest run
 	firstRan      int64
 }
 
@@ -88,7 +88,7 @@ func (s *state) record(name string, body factpb.Body) store.Record {
 	return store.Record{Day: daykeys.DayOf(s.At), Group: "search " + s.Search, Name: name, Index: searches, Body: body}
 }
 
-// all are the searches that are kept, the newest first.
+// all returns the stored searches, newest first.
 func (h *Handler) all(ctx context.Context) (all []*state, err error) {
 	err = h.Read(ctx, func(held store.Held) error {
 		byID := map[string]*state{}
@@ -118,7 +118,7 @@ var (
 		"ask a case of another disease for their contacts, and use qianma measure impose")
 )
 
-// inPath is the search that a path names, for its office and those above.
+// inPath returns the search that the URL path names, if the caller's territory includes the search's office.
 func (h *Handler) inPath(r *http.Request) (*state, error) {
 	s := new(state)
 	return s, h.Read(r.Context(), func(held store.Held) error {
@@ -155,7 +155,7 @@ type askInput struct {
 	Metres uint32 `json:"metres"`
 }
 
-// ask is POST /v1/searches. A repeat answers with the search that there is.
+// ask is POST /v1/searches. A repeated request returns the existing search.
 func (h *Handler) ask(r *http.Request, in *askInput) (*answer, error) {
 	if err := h.InOutbreak(r.Context()); err != nil {
 		return nil, err
@@ -209,7 +209,7 @@ func (h *Handler) asked(r *http.Request, in *askInput) (*factpb.Asked, error) {
 	case !slices.ContainsFunc(append(c.Counties, h.Division), func(county string) bool { return access.Above(office, county) }):
 		return nil, h.refuse(r, f, problem.New(problem.ScopeForbidden, "the case is another county's; nothing was opened", "leave the search to that county, or to an office above it"))
 	}
-	// The id binds all that an approver signs, and names nobody once the day's key is gone.
+	// The ID covers everything that an approver signs, and cannot be linked to a person once the day's key is destroyed.
 	f.SampledAt, f.Search = c.SampledAt, fmt.Sprintf("s_%x", k.Tag(fmt.Sprintln(searches, p, office, f.Metres, c.SampledAt)))
 	return f, nil
 }

@@ -1,7 +1,7 @@
-// Package search finds who was near a case.
+// Package search finds the people who were near a case.
 //
-// It promises that a search takes a lab's positive and two people, that nobody names a place or a time and
-// no answer names a place, and that it is public and its people are told before an office learns of any.
+// A search requires a lab's positive result and two staff members. No request names a place or a time, and no response names
+// a place. A search is counted publicly, and the people found are notified, before an office sees any of them.
 //
 // # Searches
 //
@@ -21,7 +21,7 @@
 // Later events have these effects:
 //
 //   - A venue is corrected afterwards: the results stay. Omit that stay, or search with another distance.
-//   - A process dies during the search: approve it again. The office sees nobody who was not notified.
+//   - A process dies during the search: approve it again. The office sees only people who were notified.
 //   - The positive is withdrawn or discharged, or its swab's time is corrected: a pending list gets
 //     `search_fallen`. You must withdraw an approved list.
 //   - The positive becomes over 14 days old, or an earlier positive arrives: the list stands, but a rerun

@@ -35,7 +35,7 @@ type listInput struct {
 type listing struct {
 	List map[string]string `json:"list"`
 	Rows []listRow         `json:"rows"`
-	// Partial is whether the search is, so that people may be missing.
+	// Partial is set if the search was partial, so that people may be missing.
 	Partial bool `json:"partial,omitzero"`
 }
 
@@ -69,8 +69,8 @@ func (in *listInput) check(found []*factpb.Found) error {
 	return nil
 }
 
-// rows has each person's gravest reason, and beside a close contact any nearness of a later day, which must not
-// prolong it. A list is kept for long, so it has the day of the last contact, and no time.
+// rows returns each person's highest-risk reason. A close contact also gets a separate row for proximity on a later day,
+// which must not extend the close contact. A list is kept for a long time, so it has only the date of the last contact.
 func (in *listInput) rows(found []*factpb.Found) (rows []listRow) {
 	last := map[string]map[factpb.Person]daykeys.Day{closeContact: {}, spacetime: {}}
 	for _, f := range found {
@@ -95,7 +95,7 @@ func (in *listInput) rows(found []*factpb.Found) (rows []listRow) {
 	return rows
 }
 
-// list is POST /v1/searches/{search}/list. Display takes no row on such a list without its proof.
+// list is POST /v1/searches/{search}/list. Display accepts a row on such a list only with its proof.
 func (h *Handler) list(r *http.Request, in *listInput) (*listing, error) {
 	s, err := h.inPath(r)
 	if err != nil || s.ran == nil {
@@ -120,7 +120,7 @@ func (h *Handler) list(r *http.Request, in *listInput) (*listing, error) {
 	}, rows, !s.ran.Whole}, nil
 }
 
-// Basis is what the search of a list's reference rests on.
+// Basis returns the positive and the dropped meetings of the search that a list's reference names.
 func (h *Handler) Basis(ctx context.Context, reference string) (b placespb.Grounds, err error) {
 	err = h.Read(ctx, func(held store.Held) error {
 		if s := stateOf(held, "s_"+strings.TrimPrefix(reference, placespb.ReferencePrefix)); !s.hidden(held) {
@@ -131,7 +131,7 @@ func (h *Handler) Basis(ctx context.Context, reference string) (b placespb.Groun
 	return b, err
 }
 
-// leftOf is placespb.Grounds.Left.
+// leftOf computes placespb.Grounds.Left.
 func leftOf(standing, dropped []*factpb.Found) map[string][]string {
 	left := map[string][]string{}
 	for _, f := range dropped {

@@ -10,8 +10,8 @@ import (
 	"qianma/internal/places/store"
 )
 
-// Reminders returns a page of what searches have to tell people, the newest search first.
-// The cursor is the id of the page's first search.
+// Reminders returns a page of the searches' notices to people, newest search first. The cursor is the id of the page's first
+// search.
 func (h *Handler) Reminders(ctx context.Context, cursor string) (page reminder.Page, err error) {
 	all, err := h.all(ctx)
 	if err != nil || len(all) == 0 {

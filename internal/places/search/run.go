@@ -29,7 +29,7 @@ var (
 	errCity      = problem.New("search_too_wide", "the search finds more than 50,000 people; nobody was told or named", "ask for fewer metres, or call a round of tests")
 )
 
-// approve is POST /v1/searches/{search}/approval. It runs the search; a repeat adds whose visits have arrived since.
+// approve is POST /v1/searches/{search}/approval. It runs the search; a rerun adds people whose visits arrived later.
 func (h *Handler) approve(r *http.Request, _ *struct{}) (*answer, error) {
 	v, synced := web.Visit(r), h.Sync(r.Context())
 	s, err := h.inPath(r)
@@ -77,7 +77,7 @@ func (h *Handler) approve(r *http.Request, _ *struct{}) (*answer, error) {
 	return h.details(r.Context(), s, c)
 }
 
-// news are the records of Find whose meetings the search does not have yet, dated by their run.
+// news returns the records from Find whose meetings the search does not have yet, stamped with ranAt.
 func (s *state) news(held store.Held, found []store.Record, ranAt int64) (records []store.Record) {
 	standing, _ := s.meetings(held)
 	has := map[factpb.Found]bool{}
@@ -94,12 +94,13 @@ func (s *state) news(held store.Held, found []store.Record, ranAt int64) (record
 	return records
 }
 
-// lacksKey reports whether some visits of a search's days cannot be opened here. Stays cross midnight.
+// lacksKey reports whether some visits of a search's days cannot be decrypted here. Stays cross midnight.
 func (h *Handler) lacksKey(held store.Held, s *state, c placespb.Case) bool {
 	return held.LacksKey(max(daykeys.DayOf(s.SampledAt-infectious)-1, h.Today()-daykeys.Life+1), daykeys.DayOf(c.ReportedAt)+1)
 }
 
-// tell commits the public count first and the Ran last, without which no office sees anything.
+// tell commits a run: the public tally first, then the notices, and last the Ran fact, without which no office sees
+// anything.
 func (h *Handler) tell(r *http.Request, s *state, ran *factpb.Ran, found []store.Record, people int) error {
 	if s.ran != nil {
 		ran.At = max(ran.At, s.ran.At+1)
@@ -121,8 +122,8 @@ func recordOf(day daykeys.Day, f *factpb.Found) store.Record {
 	return store.Record{Day: day, Group: "found " + f.Search, Name: string(factpb.Append(nil, f)), Index: daykeys.Told.Of(f.Person), Body: f}
 }
 
-// Find has a record for each person and stay, which lasts no longer than the visits that it tells of.
-// It stops at one person more than Most. It is not whole if two venues had the code of a stay.
+// Find returns a record for each person and stay, which expires no later than the visits that it is based on. It stops once
+// it finds more than Most people. whole is false if two venues shared the code of a stay.
 func (h *Handler) Find(held store.Held, s *factpb.Asked, c placespb.Case) (records []store.Record, people int, whole bool) {
 	type meeting struct {
 		person factpb.Person
@@ -155,7 +156,8 @@ func (h *Handler) Find(held store.Held, s *factpb.Asked, c placespb.Case) (recor
 	return records, len(seen), whole
 }
 
-// found is who a search has told, without its case, and without those whose earlier withdrawal a cut had kept from it.
+// found returns the meetings that a search has notified. It omits the case, and people who had withdrawn consent earlier,
+// even if a partition hid that from the search.
 func (h *Handler) found(ctx context.Context, s *state, c placespb.Case) (all []*factpb.Found, err error) {
 	if s.ran == nil {
 		return nil, nil
@@ -170,8 +172,8 @@ func (h *Handler) found(ctx context.Context, s *state, c placespb.Case) (all []*
 	return all, err
 }
 
-// meetings are those that a search has told of: the ones that stand, and the ones that an erasure or a withdrawal hides.
-// A withdrawal counts if it came before the run that found the meeting.
+// meetings splits a search's notified meetings into those still valid, and those hidden by an erasure or a withdrawal. A
+// withdrawal counts if it came before the run that found the meeting.
 func (s *state) meetings(held store.Held) (standing, dropped []*factpb.Found) {
 	var all []*factpb.Found
 	for _, body := range held.Group("found " + s.Search) {

@@ -41,7 +41,7 @@ type subject struct {
 	Name      string    `json:"name"`
 	SampledAt time.Time `json:"sampled_at"`
 	Stands    bool      `json:"stands"`
-	// Unsearched counts the joined documents. Officers make joins, so a join must open nobody's visits.
+	// Unsearched counts the linked documents. Officers link identities, so a link must not expose anyone's visits.
 	Unsearched int `json:"unsearched,omitzero"`
 }
 
@@ -108,7 +108,7 @@ type page struct {
 	Next     string    `json:"next,omitempty"`
 }
 
-// selected returns all searches, or with ?person= those of one case, which is an audited look at that person.
+// selected returns all searches, or with ?person= one case's searches, which is an audited lookup of that person.
 func (h *Handler) selected(r *http.Request) ([]*state, error) {
 	all, err := h.all(r.Context())
 	if err != nil || !r.URL.Query().Has("person") {
@@ -140,7 +140,7 @@ func (h *Handler) showAll(r *http.Request) (out page, err error) {
 	return out, err
 }
 
-// Told is what searches have to tell the owner of some documents, the newest first.
+// Told returns the searches' notices for the holder of some documents, newest first.
 func Told(held store.Held, documents ...factpb.Person) (all []placespb.Found) {
 	for _, p := range documents {
 		for _, f := range store.Indexed[*factpb.Found](held, daykeys.Told.Of(p)) {

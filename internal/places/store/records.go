@@ -12,7 +12,7 @@ import (
 	"qianma/internal/places/factpb"
 )
 
-// Record is something to seal. Day, group and name say what is a repeat.
+// Record is a record to encrypt. Records with the same Day, Group and Name are duplicates.
 type Record struct {
 	Day         daykeys.Day
 	Group, Name string
@@ -20,10 +20,10 @@ type Record struct {
 	Body        factpb.Body
 }
 
-// padding keeps a box's length from naming its venue or city.
+// padding is the block size of plaintexts, so that a ciphertext's length does not reveal its venue or city.
 const padding = 32
 
-// Seal makes the fact.
+// Seal encrypts the record into a fact.
 func (r Record) Seal(k *daykeys.Key) []byte {
 	f := factpb.Sealed{Key: k.ID, Group: k.Tag(r.Group), Name: k.Tag(r.Group + "\x00" + r.Name)}
 	if r.Index != "" {
@@ -35,19 +35,19 @@ func (r Record) Seal(k *daykeys.Key) []byte {
 	return factpb.Append(nil, &f)
 }
 
-// Held reads one version of the state.
+// Held is a read-only snapshot of the state, with the keys to decrypt it.
 type Held struct {
 	Rows machine.Reader
 	Keys []*daykeys.Key
 }
 
-// Days narrows the keys to those from one day up to another, which is included.
+// Days narrows the keys to the days from first to last, inclusive.
 func (h Held) Days(first, last daykeys.Day) Held {
 	h.Keys = slices.DeleteFunc(slices.Clone(h.Keys), func(k *daykeys.Key) bool { return k.ID.Day() < first || k.ID.Day() > last })
 	return h
 }
 
-// after is beyond every key that begins with a prefix.
+// after returns an upper bound for all keys that begin with prefix.
 func after(prefix []byte) []byte { return slices.Concat(prefix, bytes.Repeat([]byte{0xff}, 25)) }
 
 func open(k *daykeys.Key, key, box []byte) factpb.Body {
@@ -58,7 +58,7 @@ func open(k *daykeys.Key, key, box []byte) factpb.Body {
 	return factpb.Decode(text[:len(text)-int(text[len(text)-1])])
 }
 
-// Group yields the records of a group, also those of erased people. The loop's body must not read.
+// Group yields the records of a group, including erased people's. The loop's body must not read the store.
 func (h Held) Group(name string) iter.Seq2[daykeys.Day, factpb.Body] {
 	return func(yield func(daykeys.Day, factpb.Body) bool) {
 		for _, k := range h.Keys {
@@ -74,7 +74,7 @@ func (h Held) Group(name string) iter.Seq2[daykeys.Day, factpb.Body] {
 	}
 }
 
-// Indexed lists the records of one type under an index, also those of erased people.
+// Indexed lists the records of one type under an index, including erased people's.
 func Indexed[F factpb.Body](h Held, name string) (all []F) {
 	for _, k := range h.Keys {
 		var keys [][]byte
@@ -93,7 +93,7 @@ func Indexed[F factpb.Body](h Held, name string) (all []F) {
 	return all
 }
 
-// LacksKey reports whether records from one day up to another are under a key that is not here, as after a restore.
+// LacksKey reports whether any record from day first to last is encrypted with a missing key, as after a restore.
 func (h Held) LacksKey(first, last daykeys.Day) (lacks bool) {
 	for next, found := dayKey('r', first), first <= last; found && !lacks; {
 		found = false
@@ -119,21 +119,21 @@ func between[F factpb.Body](h Held, start, end []byte) iter.Seq[F] {
 	}
 }
 
-// Consents are a person's.
+// Consents returns a person's consents and withdrawals.
 func (h Held) Consents(p factpb.Person) []*factpb.Consent {
 	prefix := keyOf('c', p[:])
 	return slices.Collect(between[*factpb.Consent](h, prefix, after(prefix)))
 }
 
-// Venue is all that was said of one, which county and code name.
+// Venue returns all facts about one venue. name is its county followed by its code.
 func (h Held) Venue(name string) []*factpb.Venue { return slices.Collect(h.Venues(name+"\x00", "")) }
 
-// Venues yields what was said of those whose names have a prefix, from a name on.
+// Venues yields the facts about venues whose names begin with prefix, starting at the name from.
 func (h Held) Venues(prefix, from string) iter.Seq[*factpb.Venue] {
 	return between[*factpb.Venue](h, []byte("n"+max(prefix, from)), after([]byte("n"+prefix)))
 }
 
-// Outbreaks is what display has told last. Until it has, COVID-19 counts as declared.
+// Outbreaks returns the latest outbreak period from display. Until there is one, COVID-19 counts as declared.
 func (h Held) Outbreaks() *factpb.Outbreaks {
 	for f := range between[*factpb.Outbreaks](h, []byte("o"), after([]byte("o"))) {
 		return f
@@ -141,7 +141,7 @@ func (h Held) Outbreaks() *factpb.Outbreaks {
 	return &factpb.Outbreaks{Until: math.MaxInt64}
 }
 
-// Tallies yields those from one day up to another, which is included.
+// Tallies yields the tallies from day first to last, inclusive.
 func (h Held) Tallies(first, last daykeys.Day) iter.Seq[*factpb.Tally] {
 	return between[*factpb.Tally](h, dayKey('t', first), dayKey('t', last+1))
 }

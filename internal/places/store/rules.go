@@ -1,6 +1,6 @@
-// Package store is the replicated state of places, and the sealing of records into it.
+// Package store is the replicated state of places, and the encryption of its records.
 //
-// It promises that the machine has no key, and that facts give the same rows in any order.
+// The state machine has no key, and facts give the same rows in any order.
 //
 //	r key group name        -> box
 //	i key index group name  -> nothing
@@ -23,10 +23,10 @@ import (
 	"qianma/internal/places/factpb"
 )
 
-// Shard is the only one.
+// Shard is the only shard of places.
 const Shard = 0
 
-// Rules is the machine.
+// Rules is the state machine.
 type Rules struct{}
 
 var _ retention.Forgetter = Rules{}
@@ -39,7 +39,7 @@ func dayKey(table byte, d daykeys.Day) []byte {
 	return binary.BigEndian.AppendUint16([]byte{table}, uint16(d))
 }
 
-// row is where a fact lies. Its key is nil for what is never stored as it is.
+// row is a fact's key, value and index entry. Its key is nil for a fact that is never stored directly.
 type row struct{ key, value, index []byte }
 
 func rowOf(fact []byte) row {
@@ -53,7 +53,7 @@ func rowOf(fact []byte) row {
 	case *factpb.Consent:
 		return row{key: keyOf('c', f.Person[:], digest(fact)), value: fact}
 	case *factpb.Venue:
-		f.Operator, f.At = "", 0 // the same terms again are no news
+		f.Operator, f.At = "", 0 // so that repeating the same terms is a duplicate
 		return row{key: keyOf('n', []byte(f.County+f.Code+"\x00"), digest(factpb.Append(nil, f))), value: fact}
 	case *factpb.Tally:
 		return row{key: append(dayKey('t', daykeys.Day(f.Day)), digest(fact)...), value: fact}
@@ -65,7 +65,7 @@ func rowOf(fact []byte) row {
 
 func digest(p []byte) []byte { return new(sha256.Sum256(p))[:12] }
 
-// Decide implements machine.Machine. Whoever proposes has the keys, and has judged.
+// Decide implements machine.Machine. The proposer has the keys, and has already validated the command.
 func (Rules) Decide(r machine.Reader, at int64, command []byte) machine.Decision {
 	if retention.Is(command) {
 		return retention.Decide(r, at, command)
@@ -112,7 +112,7 @@ func (Rules) Dated(fact []byte) (retention.Class, int64) {
 	return machine.Forever, 0
 }
 
-// Keep implements retention.Forgetter. No order preserves what has lost its key.
+// Keep implements retention.Forgetter. A preservation order does not apply to a record whose key is destroyed.
 func (m Rules) Keep(_ machine.Reader, t *retention.Terms, fact []byte) []byte {
 	if c, ok := factpb.Decode(fact).(*factpb.Consent); ok && t.Erases(machine.Forever, c.Person, c.At) || t.Horizons.Passed(m.Dated(fact)) {
 		return nil

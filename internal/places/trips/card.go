@@ -16,7 +16,7 @@ import (
 	"qianma/internal/places/store"
 )
 
-// termsLife is how long display's word on rules and areas serves.
+// termsLife is how long the rules and risk areas from display are cached.
 const termsLife = 5 * time.Second
 
 type heardTerms struct {
@@ -63,16 +63,16 @@ type card struct {
 	At      time.Time `json:"at"`
 	Cities  []city    `json:"cities"`
 	Sources []Source  `json:"sources"`
-	// WithheldBefore is the first day that is shown, where the pass may not see all.
+	// WithheldBefore is the first day shown, if the access token may not see all days.
 	WithheldBefore string `json:"withheld_before,omitempty"`
-	// NoVisits tells a phone to send none: only other diseases than COVID-19 have an outbreak.
+	// NoVisits tells a phone to send no visits, because only diseases other than COVID-19 have an outbreak.
 	NoVisits bool `json:"no_visits,omitzero"`
 }
 
 type city struct {
 	divisions.Division
-	Risk     string          `json:"risk,omitempty"` // none where the rules show no stars
-	Disputed bool            `json:"disputed"`       // all of its trips are
+	Risk     string          `json:"risk,omitempty"` // empty if the rules show no stars
+	Disputed bool            `json:"disputed"`       // all of its trips are disputed
 	Trips    []placespb.Trip `json:"trips"`
 }
 
@@ -117,7 +117,7 @@ func (h *Handler) show(r *http.Request) (*card, error) {
 type disputeInput struct {
 	core.Who
 	City    string `json:"city"`
-	Through string `json:"through"` // the last day that is meant
+	Through string `json:"through"` // the last disputed day
 }
 
 var errNoTrip = problem.New(problem.NotFound, "the card has no such city up to that day", "take city and day from GET /v1/trips")

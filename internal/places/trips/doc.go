@@ -1,7 +1,7 @@
-// Package trips takes what telephone companies, railways and airlines report, and shows each person their card.
+// Package trips accepts the reports of telephone companies, railways and airlines, and shows each person their travel card.
 //
-// It promises that nobody else sees a card, that a silent source never reads as "no trips", and that
-// nothing here reaches a colour.
+// Only the person or their guardian sees a card. Missing data from a source never reads as "no trips". Nothing here affects
+// a colour.
 //
 // # Trips
 //

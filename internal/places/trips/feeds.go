@@ -31,10 +31,11 @@ const (
 // fed is the group that says which sources have sent rows of a day.
 const fed = "fed"
 
-// fedBefore is the group that carries each source's last day, as its Detail, beyond the key of that day.
+// fedBefore is the group that carries each source's last delivered day forward, in Detail, so that it outlives that day's
+// key.
 const fedBefore = "fed before"
 
-// silenceNamed is for how many days a source that has stopped is carried.
+// silenceNamed is the number of days for which a source that has stopped is carried forward.
 const silenceNamed = 90
 
 // Handler answers the routes. It is safe for concurrent use.
@@ -43,7 +44,7 @@ type Handler struct {
 	terms atomic.Pointer[heardTerms]
 }
 
-// Routes lists them.
+// Routes returns the HTTP routes of trips.
 func (h *Handler) Routes() []web.Route {
 	feeder := access.Only(access.Feeder).Within(access.ScopeSite)
 	return slices.Concat(core.Batch(h.Core, "/v1/stays", feeder, h.stay), core.Batch(h.Core, "/v1/passengers", feeder, h.passenger), []web.Route{
@@ -146,7 +147,7 @@ func sentDays(held store.Held) map[string]map[string][]daykeys.Day {
 	return sent
 }
 
-// carried is what the first rows of a day note of the sources that are behind.
+// carried returns the fedBefore records of overdue sources, to store with a day's first rows. Later rows get none.
 func carried(held store.Held, day daykeys.Day) (records []store.Record) {
 	for range held.Days(day, day).Group(fed) {
 		return nil
@@ -165,7 +166,7 @@ func recordOf(day daykeys.Day, f factpb.Body) store.Record {
 	return store.Record{Day: day, Group: daykeys.Trips.Of(factpb.PersonOf(f)), Name: string(factpb.Append(nil, f)), Body: f}
 }
 
-// Source says which days a company has sent. One without a name stands for a kind of which nothing is held.
+// Source says which days a company has sent. A Source without a name represents a kind for which no data is stored.
 type Source struct {
 	Kind    string   `json:"kind"`
 	Name    string   `json:"name,omitempty"`
@@ -173,7 +174,7 @@ type Source struct {
 	Missing []string `json:"missing"`                 // earlier days without a row
 }
 
-// Sources are all that are known, as they stand for the days from the first.
+// Sources returns all known sources, with their missing days from first to today.
 func Sources(held store.Held, first, today daykeys.Day) (all []Source) {
 	sent := sentDays(held.Days(0, today))
 	for _, kind := range []string{mobile, rail, air} {
@@ -205,8 +206,8 @@ func (h *Handler) showSources(r *http.Request) (map[string][]Source, error) {
 	})
 }
 
-// Silent counts the sources that have sent neither of the last two days, but one that is kept. A day's file comes on the next.
-// None is owed for a day outside an outbreak.
+// Silent counts the sources that have sent neither of the last two days, but have sent an earlier retained day. A day's file
+// arrives on the next day. No file is due for a day outside an outbreak.
 func Silent(held store.Held, now int64) (n int) {
 	today := daykeys.DayOf(now)
 	if o := held.Outbreaks(); now >= o.Until || o.From >= (today-1).Start() {

@@ -17,25 +17,26 @@ import (
 	"qianma/internal/places/store"
 )
 
-// What a person can agree to.
+// The purposes that a person can consent to.
 const (
 	Venues   = "venues"
 	Position = "position"
 )
 
-// Consent is how a document stands.
+// Consent is the current state of consent for one document.
 type Consent struct {
 	Agreed   []string `json:"agreed"`
 	Revision int64    `json:"revision"` // the time of the last withdrawal or erasure
 
-	since map[string]int64 // by purpose: from when on visits count
+	since map[string]int64 // by purpose: the time from which visits count
 }
 
-// ConsentOf reads it. An agreement counts if it knew of every withdrawal, so across a cut the withdrawal wins.
+// ConsentOf returns a document's consent. A consent counts only if it saw every withdrawal, so in a partition withdrawal
+// wins.
 func ConsentOf(held store.Held, p factpb.Person) Consent { return consentUntil(held, p, math.MaxInt64) }
 
-// HadWithdrawn returns a test of whether a withdrawal from before a moment hides a person's part in a meeting.
-// A stay may outlast a withdrawal and the next agreement, so the meeting takes a visit that the agreement covers.
+// HadWithdrawn returns a predicate: whether a withdrawal before the given time hides a person's part in a meeting. A stay
+// may outlast a withdrawal and the next consent, so a meeting needs a visit that this consent covers.
 func HadWithdrawn(held store.Held, p factpb.Person, before int64) func(*factpb.Found) bool {
 	c := consentUntil(held, p, before)
 	if c.Revision == 0 {
@@ -49,7 +50,7 @@ func HadWithdrawn(held store.Held, p factpb.Person, before int64) func(*factpb.F
 	}
 }
 
-// consentUntil leaves out the withdrawals from a moment on.
+// consentUntil is ConsentOf, ignoring withdrawals at or after until.
 func consentUntil(held store.Held, p factpb.Person, until int64) Consent {
 	all, erased := held.Consents(p), held.Erased(p)
 	c, withdrawn := Consent{Revision: erased, since: map[string]int64{}}, map[string]int64{Venues: erased, Position: erased}
@@ -68,7 +69,7 @@ func consentUntil(held store.Held, p factpb.Person, until int64) Consent {
 	return c
 }
 
-// Covers reports whether a visit of its person counts.
+// Covers reports whether the consent covers one of its person's visits.
 func (c Consent) Covers(v *factpb.Visit) bool {
 	purpose := Venues
 	if v.Venue == "" {
@@ -128,16 +129,17 @@ func (h Handler) consent(r *http.Request, in *consentInput) (out core.Written, e
 	}
 }
 
-// next is the fact that follows how a document stands.
+// next returns the fact for a consent or a withdrawal that follows the state c.
 func (c Consent) next(p factpb.Person, purpose string, agreed bool, now int64) []byte {
 	return factpb.Append(nil, &factpb.Consent{Person: p, Purpose: purpose, Agreed: agreed, After: c.Revision, At: max(now, c.Revision+1)})
 }
 
 var errPartlyWithdrawn = problem.New(problem.Unknown, "it is withdrawn for this document; no display says which others are joined to it", "send the same request again")
 
-// withdraw covers the joined documents too. It always writes: the other carrier may hold an agreement.
+// withdraw withdraws consent for the person and their linked documents. It always writes: the other carrier may hold a
+// consent.
 func (h Handler) withdraw(r *http.Request, p factpb.Person, purpose string) (out core.Written, err error) {
-	ctx, cancel := context.WithTimeout(r.Context(), 3*time.Second) // a hung display must not keep this one from being written
+	ctx, cancel := context.WithTimeout(r.Context(), 3*time.Second) // a hung display must not block this document's withdrawal
 	defer cancel()
 	documents := []factpb.Person{p}
 	unheard := h.Ask(ctx, placespb.MethodDocuments, p[:], &documents)

@@ -1,7 +1,7 @@
-// Package visits keeps venues, consents, and the visits of those who have agreed.
+// Package visits keeps venues, consents, and the visits of people who have consented.
 //
-// It promises that no route returns a visit, that none is kept of a place of worship, a clinic or a law
-// office, and that a withdrawal hides every earlier one for good.
+// No route returns a visit. No visit to a place of worship, a clinic or a law office is stored. Withdrawing consent
+// permanently hides all earlier visits.
 //
 // # Venues
 //

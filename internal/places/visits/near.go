@@ -29,12 +29,12 @@ func (b bucket) group() string { return fmt.Sprintf("at %d %d %s", b.hour, uint6
 
 func endOf(v *factpb.Visit) int64 { return v.At + int64(v.Minutes)*minute }
 
-// LastMet is the first moment that two visits which met have in common on their last common day, as of now.
+// LastMet returns the start of two overlapping visits' overlap on their last common day, as of now.
 func LastMet(a, b *factpb.Visit, now int64) int64 {
 	return max(a.At, b.At, daykeys.DayOf(min(endOf(a)-1, endOf(b)-1, now)).Start())
 }
 
-// around are the buckets in which a visit may have met another.
+// around returns the buckets that may hold visits which overlap v.
 func around(v *factpb.Visit, radius s1.Angle) (all []bucket) {
 	from, until, cells := v.At-maxMinutes*minute, endOf(v), s2.CellUnion{0}
 	if v.Venue == "" {
@@ -56,8 +56,8 @@ func met(a, b *factpb.Visit, radius s1.Angle) bool {
 	return max(a.At-b.At, b.At-a.At) <= nearTime && s2.CellID(a.Cell).Point().Distance(s2.CellID(b.Cell).Point()) <= radius
 }
 
-// shorten has a visit count no longer than any poster of its venue now says. No correction prolongs
-// one, or an officer could choose the hours that a search opens.
+// shorten caps a visit's length at the longest stay that its venue's posters now state. A correction never lengthens a
+// visit, or an officer could choose the hours that a search decrypts.
 func shorten(v *factpb.Visit, said []*factpb.Venue) {
 	var longest *factpb.Venue
 	for _, poster := range said {
@@ -79,8 +79,8 @@ func MayBeApart(held store.Held, a, b *factpb.Visit) bool {
 	return isShared(said, a.At) || isShared(said, b.At)
 }
 
-// Near yields each visit of a person from a moment on that was received before another, with each that
-// met it. It opens no other place or hour, and leaves out what no consent covers.
+// Near yields each pair of a person's visit and an overlapping visit. The person's visits must start at or after from, and
+// have arrived before received. It decrypts no other place or hour, and omits visits that no consent covers.
 func Near(held store.Held, p factpb.Person, from, received int64, metres uint32) iter.Seq2[*factpb.Visit, *factpb.Visit] {
 	radius, consents := s1.Angle(metres)/earthRadius, map[factpb.Person]Consent{}
 	covered := func(v *factpb.Visit) bool {

@@ -13,8 +13,8 @@ import (
 	"qianma/internal/places/store"
 )
 
-// A poster is its terms as JSON in base64, a dot, and their keyed hash. A phone reads the terms by itself, and so
-// asks nobody about a private place.
+// A poster is its terms as JSON in base64, a dot, and their keyed hash. A phone decodes the terms itself, and so sends no
+// request about a private place.
 const (
 	posterKind = identity.Kind("poster")
 	maxPoster  = 2048
@@ -30,7 +30,8 @@ func (h Handler) poster(t terms) string {
 	return body + "." + h.Hash(posterKind, body)
 }
 
-// venueOf is how a poster stands, if it was valid at a moment. One that the other carrier has made behind a cut counts by its own terms.
+// venueOf returns a poster's current terms, if it was valid at the given time. A poster that the other carrier issued during
+// a partition counts with the terms printed on it.
 func (h Handler) venueOf(held store.Held, poster string, at int64) (*factpb.Venue, error) {
 	body, proof, _ := strings.Cut(poster, ".")
 	if len(poster) > maxPoster || !hmac.Equal([]byte(proof), []byte(h.Hash(posterKind, body))) {
@@ -55,7 +56,7 @@ type posterInput struct {
 	Poster string `json:"poster"`
 }
 
-// check is POST /v1/posters/check. It is about nobody, and keeps nothing.
+// check is POST /v1/posters/check. It identifies no person, and stores nothing.
 func (h Handler) check(r *http.Request, in *posterInput) (out terms, err error) {
 	err = h.ReadInOutbreak(r.Context(), func(held store.Held) error {
 		v, err := h.venueOf(held, in.Poster, h.Now())

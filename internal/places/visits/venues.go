@@ -25,13 +25,13 @@ const (
 	pageSize   = 200
 )
 
-// usualMinutes is how long a visit is taken to last, by the kind of venue. Those with none stay in the diary.
+// usualMinutes is the assumed length of a visit, by kind of venue. 0 marks a private venue, whose visits stay on the phone.
 var usualMinutes = map[string]uint32{
 	"shop": 30, "market": 60, "restaurant": 90, "transport": 60, "leisure": 120, "school": 480, "workplace": 480, "hotel": maxMinutes, "other": 60,
 	"worship": 0, "clinic": 0, "law_office": 0,
 }
 
-// privateNames give a venue its kind, whatever its row says.
+// privateNames make a venue private by its name, whatever kind its row gives.
 var privateNames = []struct {
 	kind string
 	name *regexp.Regexp
@@ -46,7 +46,7 @@ var simplified = strings.NewReplacer(strings.Split("醫医診诊門门衛卫務�
 
 func isPrivate(v *factpb.Venue) bool { return usualMinutes[v.Type] == 0 }
 
-// terms are a venue as rows, answers and posters have it.
+// terms is a venue as it appears in rows, responses and posters.
 type terms struct {
 	Division string `json:"division"`
 	Venue    string `json:"venue"`
@@ -65,7 +65,7 @@ func (t terms) fact() *factpb.Venue {
 	return &factpb.Venue{County: t.Division[:6], Code: t.Venue, Name: t.Name, Type: t.Kind, Minutes: t.Minutes, Until: (last + 1).Start()}
 }
 
-// standing is how a poster stands by all that was said of its venue. One that was ever private stays so.
+// standing returns a poster's current state, given all facts about its venue. A venue that was ever private stays private.
 func standing(said []*factpb.Venue, poster *factpb.Venue) *factpb.Venue {
 	now, ended := *poster, false
 	for _, v := range said {
@@ -82,13 +82,13 @@ func standing(said []*factpb.Venue, poster *factpb.Venue) *factpb.Venue {
 	return &now
 }
 
-// hadEnded reports whether its last day or an officer had ended a poster by a moment.
+// hadEnded reports whether a poster had expired, or been ended by an officer, by the given time.
 func hadEnded(said []*factpb.Venue, poster *factpb.Venue, at int64) bool {
 	ends := func(end *factpb.Venue) bool { return end.Ended && end.Until == poster.Until && end.At <= at }
 	return at >= poster.Until || slices.ContainsFunc(said, ends)
 }
 
-// isShared reports whether posters of two names had one code at a moment, as when each side of a cut has registered one.
+// isShared reports whether two venues with different names had one code at the given time, as can happen during a partition.
 func isShared(said []*factpb.Venue, at int64) bool {
 	names := map[string]bool{}
 	for _, v := range said {
@@ -109,7 +109,7 @@ var (
 	remarkPrivate = problem.New("diary_only", "by its name or an earlier row it is a place of worship, a clinic or a law office: visits stay on the phones", "if it is none, register it under another code and name")
 )
 
-// county checks that a division names one which is the caller's.
+// county checks that a division is a county in the caller's territory.
 func (h Handler) county(v *access.Visit, division string) error {
 	namesCounty := access.IsDivision(division) && division[4:6] != "00"
 	known := division == synthetic.County || access.Above(h.Division, division) && v.Knows(division)
@@ -122,7 +122,7 @@ func (h Handler) county(v *access.Visit, division string) error {
 	return nil
 }
 
-// register is a row of POST /v1/venues/batch.
+// register handles one row of POST /v1/venues/batch.
 func (h Handler) register(v *access.Visit, held store.Held, in *terms) (row core.Row, err error) {
 	in.Division = cmp.Or(in.Division, v.Home())
 	usual, known := usualMinutes[in.Kind]
@@ -166,13 +166,13 @@ func (h Handler) register(v *access.Visit, held store.Held, in *terms) (row core
 	if !isPrivate(f) && termsOf(was) != termsOf(f) && slices.ContainsFunc(said, func(old *factpb.Venue) bool { return termsOf(old) == termsOf(f) }) {
 		return row, errCorrected
 	}
-	f.At = max(f.At, was.At+1) // whatever the clock of the earlier row said
+	f.At = max(f.At, was.At+1) // supersede the earlier row, even if its clock was ahead
 	err = v.Named(&f.Operator)
 	row.Facts, row.Claims = [][]byte{factpb.Append(nil, f)}, claimsOf(f)
 	return row, err
 }
 
-// claimsOf gives a code one name in a request, and a poster one kind and length of stay.
+// claimsOf ensures that, within a request, a code has one name, and a poster has one kind and length of stay.
 func claimsOf(f *factpb.Venue) []core.Claim {
 	return []core.Claim{
 		{Key: f.County + f.Code, Value: f.Name, Clash: errCodeTaken},
@@ -212,7 +212,7 @@ func (h Handler) end(r *http.Request, in *endInput) (core.Written, error) {
 
 type listed struct {
 	terms
-	Poster string `json:"poster,omitempty"` // none once it has ended
+	Poster string `json:"poster,omitempty"` // empty once the poster has ended
 }
 
 type venuePage struct {
@@ -249,7 +249,7 @@ func (h Handler) showVenues(r *http.Request) (*venuePage, error) {
 	})
 }
 
-// posters are those of one venue, if a text is its code or in its name.
+// posters lists one venue's posters whose code equals text, or whose name contains it.
 func (h Handler) posters(said []*factpb.Venue, text string) (all []listed) {
 	for _, v := range said {
 		if v = standing(said, v); v.Code == text || strings.Contains(v.Name, text) {

@@ -26,14 +26,14 @@ const (
 	maxWards    = 8
 	maxPerDay   = 200
 	maxAccuracy = 200 // metres
-	cellLevel   = 18  // 38 m at Guiyang: what is kept of a position
-	groupLevel  = 13  // 1.2 km: what a search opens
+	cellLevel   = 18  // 38 m at Guiyang: the precision of a stored position
+	groupLevel  = 13  // 1.2 km: the unit that a search decrypts
 )
 
 // Handler answers the routes. It is safe for concurrent use.
 type Handler struct{ *core.Core }
 
-// Routes lists them.
+// Routes returns the HTTP routes of venues, consents and visits.
 func (h Handler) Routes() []web.Route {
 	officer := access.Only(access.Officer).Within(access.ScopeDivision)
 	return append(core.Batch(h.Core, "/v1/venues", officer, h.register), []web.Route{
@@ -74,7 +74,7 @@ type recorded struct {
 	People int `json:"recorded"`
 }
 
-// visit is POST /v1/visits. Those of a family who have not agreed, or have too many, are left out.
+// visit is POST /v1/visits. It skips family members who have not consented, or have too many visits.
 func (h Handler) visit(r *http.Request, in *visitInput) (out recorded, err error) {
 	people, err := h.party(r, in)
 	if err != nil {
@@ -174,7 +174,7 @@ func RecordOf(v factpb.Visit) store.Record {
 	return store.Record{Day: daykeys.DayOf(v.At), Group: b.group(), Name: name, Index: daykeys.Visits.Of(v.Person), Body: &v}
 }
 
-// Of lists all that are held of a document, also those that a withdrawal hides from searches.
+// Of lists all stored visits of a document, including those that a withdrawal hides from searches.
 func Of(held store.Held, p factpb.Person) []*factpb.Visit {
 	erased := held.Erased(p)
 	return slices.DeleteFunc(store.Indexed[*factpb.Visit](held, daykeys.Visits.Of(p)), func(v *factpb.Visit) bool { return v.At <= erased })

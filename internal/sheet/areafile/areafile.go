@@ -16,26 +16,26 @@ import (
 	"qianma/internal/sheet"
 )
 
-// Bounds of a file. The rows are one proposal.
+// Limits of a file. All its rows are submitted as one proposal.
 const (
 	MaxBytes = 16 << 20
 	maxRows  = 1000
 )
 
-// ErrLong refuses a file past them.
+// ErrLong is the error for a file that exceeds MaxBytes or maxRows.
 var ErrLong = problem.New(problem.TooLarge, "the file has more than 16 MiB, or is not a national list and has more than 1,000 areas", "cut it in parts")
 
-// File is an edition, or rows.
+// File is a parsed file: either an edition of the national list, or rows.
 type File struct {
 	Edition *Edition `json:"edition,omitempty"`
 	Rows    []Row    `json:"rows,omitempty"`
-	Omitted int      `json:"omitted"` // entries of low risk, and those that are lifted
+	Omitted int      `json:"omitted"` // the number of low-risk and lifted entries
 	Notes   []string `json:"notes,omitempty"`
 }
 
-// Row is an area, or why it is none.
+// Row is an area, or the reason why the row was rejected.
 type Row struct {
-	Line    int    `json:"line"` // of a table; of GeoJSON, the feature's number
+	Line    int    `json:"line"` // the line in a table, or the feature's number in GeoJSON
 	Sheet   string `json:"sheet,omitempty"`
 	Area    *Area  `json:"row,omitempty"`
 	Code    string `json:"code,omitempty"`
@@ -56,7 +56,7 @@ type Area struct {
 
 func unreadable(message, fix string) error { return problem.New("unreadable_file", message, fix) }
 
-// Read tells the format by the content. set has the datum, and values for empty cells; "" is none.
+// Read parses a file, detecting the format from its content. set has the datum and defaults for empty cells; "" means unset.
 func Read(raw []byte, set map[string]string, opt sheet.Options) (*File, error) {
 	if len(raw) > MaxBytes {
 		return nil, ErrLong
@@ -96,7 +96,7 @@ func readTable(raw []byte, opt sheet.Options) (*File, error) {
 	if err == nil {
 		err = table.Each(f.add)
 	}
-	if err == nil && !slices.ContainsFunc(f.Rows, func(r Row) bool { return r.Area == nil }) { // a refused row stops the file too, and says more
+	if err == nil && !slices.ContainsFunc(f.Rows, func(r Row) bool { return r.Area == nil }) { // a rejected row says more, and also blocks the file
 		err = table.UnreadText()
 	}
 	if _, worded := errors.AsType[*problem.Problem](err); worded {
@@ -147,7 +147,7 @@ func (f *File) addOnce(r Row) {
 	f.Rows = append(f.Rows, r)
 }
 
-// decode says where JSON is at fault, without repeating it.
+// decode unmarshals JSON. Its error gives the position of the fault without quoting the input.
 func decode(text []byte, into any) error {
 	err, where := json.Unmarshal(text, into), ""
 	if err == nil {

@@ -1,5 +1,5 @@
-// Package areafile reads files of risk areas for the command and the office's page: a national
-// edition as it is published, a table, or GeoJSON. It guesses no datum, and judges no area.
+// Package areafile reads files of risk areas for the command and the office's page: a version of the national list (an
+// edition) as published, a table, or GeoJSON. It never guesses a geodetic datum, and does not validate the areas themselves.
 //
 // # Files
 //

@@ -18,7 +18,7 @@ type Edition struct {
 	Places    []Place   `json:"places"`
 }
 
-// Place is the areas of one grade in a county. Only those of the table of divisions have a code, and keep their words.
+// Place has a county's areas of one grade. Only counties in the table of divisions have Division and Words.
 type Place struct {
 	Province string   `json:"province"`
 	City     string   `json:"city"`
@@ -29,7 +29,7 @@ type Place struct {
 	Words    []string `json:"words,omitempty"`
 }
 
-// published is the answer of the State Council's service, or its data alone.
+// published is the response of the State Council's service, or just its data member.
 type published struct {
 	Data                          *published
 	Time                          string `json:"end_update_time"`
@@ -61,7 +61,7 @@ func readEdition(text []byte) (*File, error) {
 	return f, cmp.Or(f.Edition.add("high", p.HighList, p.HCount), f.Edition.add("medium", p.MiddleList, p.MCount))
 }
 
-// add refuses a list that is shorter than the edition says: what is missing would count as lifted.
+// add appends the places of one grade. It rejects a list shorter than its stated count: missing areas would count as lifted.
 func (e *Edition) add(grade string, list []entry, stated json.Number) error {
 	total := 0
 	for i, one := range list {
@@ -86,8 +86,8 @@ func (e *Edition) add(grade string, list []entry, stated json.Number) error {
 const provinces = `11北京 12天津 13河北 14山西 15内蒙古 21辽宁 22吉林 23黑龙江 31上海 32江苏 33浙江 34安徽 35福建 36江西 37山东 41河南 42湖北 43湖南
 	44广东 45广西 46海南 50重庆 51四川 52贵州 53云南 54西藏 61陕西 62甘肃 63青海 64宁夏 65新疆 71台湾 81香港 82澳门`
 
-// PlaceNamed puts published names in order. A municipality is one city, and so is a county directly
-// under its province. Province is "" if it is none.
+// PlaceNamed normalises published place names. A municipality counts as one city, and so does a county directly under its
+// province. Province is "" if the name is not a known province.
 func PlaceNamed(province, city, county string) Place {
 	p, short := Place{City: strings.TrimSpace(city), County: strings.TrimSpace(county)}, ""
 	for one := range strings.FieldsSeq(provinces) {

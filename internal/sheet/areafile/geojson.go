@@ -18,7 +18,7 @@ import (
 // object is a FeatureCollection, a Feature or a bare geometry.
 type object struct {
 	Type        string
-	Name        any // of a layer
+	Name        any // the layer's name
 	Datum       geo.Datum
 	Features    []object
 	Properties  map[string]json.RawMessage
@@ -39,7 +39,7 @@ func (o *object) features() []object {
 	return []object{*o}
 }
 
-// shape is nil for a feature without a geometry. All that name a datum have to agree.
+// shape returns a feature's geometry, or nil if it has none. All stated datums must agree.
 func (o *object) shape(named ...geo.Datum) (*geo.Geometry, error) {
 	if o.Geometry == nil {
 		return nil, nil
@@ -64,13 +64,14 @@ func Shape(text []byte, datum geo.Datum) (*geo.Geometry, error) {
 	return nil, unreadable("the file does not have exactly one shape", "send several areas with qianma upload areas")
 }
 
-// toolProperty matches NAME=JSON of what map tools add by themselves: styles, measures and ids.
+// toolProperty matches NAME=JSON of the properties that map tools add: styles, measurements and ids.
 var toolProperty = lazyregexp.New(`(?i)^(?:` +
 	`(?:(?:stroke|fill|marker|icon)(?:-[a-z-]+)?|label-[a-z-]+|style(?:url|hash|maphash)|_(?:umap|storage)_options|tessellate|extrude|visibility|altitudemode|draworder|` +
 	`@id|osm_(?:way_)?id|globalid|landuse|name:en|center|centroid|parent|acroutes|childrennum|subfeatureindex)=[[:ascii:]]*|` +
 	`(?:shape_+)?(?:area|leng|length|perimeter)=[-+.e0-9]+|building="[a-z_]{3,}"|level="(?:district|street)")$`)
 
-// cells are a feature's properties as a list of one row, under its layer's name, which may say that it is lifted.
+// cells encodes a feature's properties as a one-row JSON list, keyed by the layer's name, which may say that the area is
+// lifted.
 func (o *object) cells(layer any) []byte {
 	maps.DeleteFunc(o.Properties, func(name string, raw json.RawMessage) bool {
 		return toolProperty.MatchString(name+"="+string(raw)) && !bytes.Contains(raw, []byte(`\u`))
@@ -79,14 +80,14 @@ func (o *object) cells(layer any) []byte {
 	if name, _ := layer.(string); name != "" {
 		rows = map[string]any{name: rows}
 	}
-	text, _ := json.Marshal(rows) // they were read as JSON
+	text, _ := json.Marshal(rows) // cannot fail: the values came from JSON
 	return text
 }
 
 // usualMember matches the names of members that any object may have: GeoJSON's own, and those that map tools add.
 var usualMember = lazyregexp.New(`(?i)^(?:type|id|bbox|crs|datum|geometry(?:_name)?|coordinates|generator|copyright|timestamp|totalfeatures|number(?:matched|returned)|[a-z]+_coordinate_resolution|_umap_options)$`)
 
-// members are those of one object.
+// members are the members of one JSON object.
 type members map[string]json.RawMessage
 
 // check refuses a filled member that is neither usual, read nor ignored.
@@ -103,7 +104,7 @@ func (m members) check(opt sheet.Options, read ...string) error {
 	return nil
 }
 
-// checkMembers refuses a file that says something outside the properties of its features.
+// checkMembers rejects a file that has unknown data outside the properties of its features.
 func checkMembers(text []byte, opt sheet.Options) error {
 	var top members
 	var layer struct{ Features []members }

@@ -15,13 +15,13 @@ import (
 	"qianma/internal/sheet/profile"
 )
 
-// Request is a file and what its sender says of it.
+// Request is a file with its sender's profiles and answers.
 type Request struct {
 	File []byte
 
 	isForm   bool
-	profiles []*profile.Profile // of which the file's layout picks one
-	named    *profile.Profile   // that is used whatever the layout
+	profiles []*profile.Profile // the one matching the file's layout is used
+	named    *profile.Profile   // if set, used whatever the layout
 	answers  profile.Answers
 }
 
@@ -42,7 +42,7 @@ func Parse(contentType string, body []byte) (*Request, error) {
 	r, seen := &Request{isForm: true}, map[string]bool{}
 	for form := multipart.NewReader(bytes.NewReader(body), params["boundary"]); ; {
 		part, err := form.NextPart()
-		if err == io.EOF && seen["file"] { // a wrapped EOF is of a form that was cut off
+		if err == io.EOF && seen["file"] { // a wrapped EOF means a truncated form
 			return r, nil
 		}
 		if err != nil || seen[part.FormName()] {
@@ -106,13 +106,12 @@ func (r *Request) Settle(kind sheet.Kind, opt sheet.Options) (sheet.Options, *pr
 	return opt, survey, err
 }
 
-// MaySettle reports whether answers to a survey may settle why its file was refused. The route then answers with the survey and no rows.
+// MaySettle reports whether answering the survey may resolve err. The route then responds with the survey and no rows.
 func MaySettle(survey *profile.Survey, err error) bool {
 	return survey != nil && err != nil && (survey.Refusal != "" || sheet.IsOfHeader(err))
 }
 
-// Printable copies cells without control characters and broken ones, which grow up to
-// sixfold in JSON.
+// Printable copies cells, replacing control characters and invalid UTF-8, which grow up to sixfold in JSON.
 func Printable(cells []string) []string {
 	out := make([]string, len(cells))
 	for i, cell := range cells {

@@ -10,11 +10,11 @@ import (
 	"qianma/internal/sheet"
 )
 
-// OtherContacts is the field in which a row names the other contacts that its files have of its person.
-// The province sees one request at a time and no row that is not sent, and would take a further case for a correction.
+// OtherContacts is the field in which a row lists its person's other contacts in the upload. The province sees one request
+// at a time and never sees unsent rows, so it would otherwise mistake a further case for a correction.
 const OtherContacts = "other_contacts"
 
-// As much as the province allows.
+// The province's limits.
 const (
 	maxOthers   = 16
 	maxEvidence = 300 // bytes
@@ -25,13 +25,13 @@ type (
 	contact = unique.Handle[sheet.Contact]
 )
 
-// Entry is a row's person and contact. It is zero where the row names nobody.
+// Entry is a row's person and contact. It is zero if the row identifies no person.
 type Entry struct {
 	who     person
 	contact contact
 }
 
-// EntryOf reads the row that a file is handing out.
+// EntryOf returns the Entry of the row that f.Each is yielding.
 func EntryOf(f *sheet.File, r *sheet.Row) Entry {
 	who, c := f.ContactOf(r)
 	if who == "" {
@@ -42,9 +42,9 @@ func EntryOf(f *sheet.File, r *sheet.Row) Entry {
 	return Entry{person(sum[:]), unique.Make(c)}
 }
 
-// Contacts are those that the files of a list have, by person. The zero value has none.
+// Contacts collects the contacts in a list's files, by person. The zero value is empty.
 type Contacts struct {
-	first   map[person]contact // most people have no other, and take 24 bytes
+	first   map[person]contact // most people have only one contact, which takes 24 bytes
 	several map[person][]contact
 }
 
@@ -65,7 +65,7 @@ func (c *Contacts) Add(e Entry) {
 	}
 }
 
-// Mark is a row's JSON with the other contacts of its person, if there are any.
+// Mark returns a row's JSON with its person's other contacts added, if there are any.
 func (c *Contacts) Mark(row []byte, e Entry) []byte {
 	var others []sheet.Contact
 	for _, other := range c.several[e.who] {
@@ -83,14 +83,14 @@ func (c *Contacts) Mark(row []byte, e Entry) []byte {
 // OwnEvidence is the field by which a row says that its list is named after its case.
 const OwnEvidence = "own_evidence"
 
-// MarkOwnEvidence keeps the province from taking such a case for the title.
+// MarkOwnEvidence sets OwnEvidence if a row's case equals the list's title, so that the province reads it as a case.
 func MarkOwnEvidence(f *sheet.File, r *sheet.Row) {
 	if len(r.JSON) > 0 && f.NamesTitle(r) {
 		r.JSON = slices.Concat([]byte(`{"`+OwnEvidence+`":true,`), r.JSON[1:])
 	}
 }
 
-// MarkTitle keeps a preview from taking the title of its list for a case.
+// MarkTitle adds the list's title to a row, so that a preview does not mistake the title for a case.
 func MarkTitle(r *sheet.Row, title string) {
 	if len(r.JSON) > 0 && title != "" {
 		raw, _ := json.Marshal(title) // a string cannot fail

@@ -1,4 +1,4 @@
-// Package listrows is what the command and the office's page both make of the rows of a list's file.
+// Package listrows has the processing of a list's rows that the command and the office's web page share.
 package listrows
 
 import (
@@ -10,12 +10,12 @@ import (
 	"qianma/internal/sheet"
 )
 
-// A file of rejected rows says in each row's fix which list it was meant for, so that the province
-// can read the mended row as one of that edition.
+// A file of rejected rows says in each row's fix which list it was meant for, so that the province can read the corrected
+// row as part of that version of the list.
 var ofList = regexp.MustCompile(`\(a row of list (f_[0-9A-Za-z]+)\)\s*$`)
 
-// Fix is the fix of a row that a list has rejected; list "": it names none. A row that was rejected
-// before stays of its first list.
+// Fix appends the ID of the list that rejected a row to its fix, unless list is "". A row that was rejected before keeps the
+// ID of its first list.
 func Fix(r *sheet.Row, fix, list string) string {
 	if first := listOf(r); first != "" {
 		list = first
@@ -37,7 +37,7 @@ func listOf(r *sheet.Row) string {
 	return ""
 }
 
-// MarkMended has a row of a file of rejected rows name the list that it mends.
+// MarkMended adds to a row from a file of rejected rows the ID of the list that it corrects.
 func MarkMended(r *sheet.Row) {
 	if !bytes.Contains(r.JSON, []byte(`"adds":true`)) {
 		return
@@ -47,14 +47,14 @@ func MarkMended(r *sheet.Row) {
 	}
 }
 
-// MarkUnread has a row name the cells that were left out of it, so that the province can say where an earlier edition's count in their place.
+// MarkUnread lists a row's dropped cells in it, so that the province can report where an earlier version's values apply.
 func MarkUnread(r *sheet.Row) {
 	if len(r.JSON) > 0 && len(r.Unread) > 0 {
 		r.JSON = slices.Concat([]byte(`{"unread":["`+strings.Join(r.Unread, `","`)+`"],`), r.JSON[1:])
 	}
 }
 
-// Telephone is the number that a lead goes by. Of several in a cell it is the first, and the note has them all.
+// Telephone returns the number that identifies a lead. If a cell has several, it is the first, and note has them all.
 func Telephone(cell string) (phone, note string) {
 	for _, separators := range []string{"/／、,，;；\n", " \t　"} {
 		parts := strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune(separators, r) })
@@ -65,5 +65,5 @@ func Telephone(cell string) (phone, note string) {
 	return cell, ""
 }
 
-// wholeNumber has the digits of a landline without its area code, or more.
+// wholeNumber matches at least seven digits, the length of a landline number without its area code.
 var wholeNumber = regexp.MustCompile(`(?:[0-9０-９][^0-9０-９]*){7}`)

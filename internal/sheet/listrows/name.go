@@ -10,8 +10,8 @@ import (
 	"qianma/internal/sheet"
 )
 
-// UploadDigest names an upload once its files are written to it, the same for the command and the page.
-// It covers how they are read, except the sender, the title and the reason, which describe the list.
+// UploadDigest returns a hash that identifies an upload once its files are written to it, alike for the command and the
+// page. It covers the read options, except the sender, the title and the reason, which describe the list.
 func UploadDigest(opt sheet.Options) hash.Hash {
 	columns := maps.Clone(opt.Columns)
 	maps.DeleteFunc(columns, func(field, value string) bool {

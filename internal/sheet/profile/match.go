@@ -16,7 +16,7 @@ type Layout struct {
 	FieldOf func(header string) string
 }
 
-// Mismatch is how a file's columns differ from those of a profile that it nearly matches.
+// Mismatch lists how a file's columns differ from a profile that it nearly matches.
 type Mismatch struct {
 	Profile string   `json:"profile"`
 	Added   []string `json:"added,omitempty"`
@@ -102,7 +102,7 @@ func groupBy(headers []string, key func(string) string) map[string][]string {
 	return groups
 }
 
-// applies reports whether few columns differ, and none of the sender's decisions is lost with them.
+// applies reports whether few columns differ, and none of the sender's decisions is lost with those columns.
 func (m *match) applies() bool {
 	for _, header := range m.missing {
 		column := m.profile.Columns[header]

@@ -45,7 +45,7 @@ type Profile struct {
 // Earliest reads a date without a time as the earliest moment that is possible.
 const Earliest = "earliest"
 
-// What becomes of the names and telephones in a file of swabs.
+// How to handle the names and telephones in a file of swabs.
 const (
 	Send = "send"
 	Keep = "keep"
@@ -59,22 +59,22 @@ const (
 
 // The roles of a column that holds no field.
 const (
-	Descriptive = "descriptive" // its cells are never looked at
+	Descriptive = "descriptive" // its cells are never checked
 	Watched     = "watched"     // each of its values is confirmed once
 	Auto        = "auto"        // it is read as without a profile
 )
 
-// What a value of a watched column does to its row. A value may also be Auto.
+// The decisions for a value of a watched column. A value may also be Auto.
 const (
 	Take = "take"
 	Omit = "omit"
 	Hold = "hold"
-	// Remove is only for a register: the person has died or left, so earlier editions' entries end.
+	// Remove is only for a register: the person has died or left, so their entries from earlier versions end.
 	Remove = "remove"
 	List   = "list" // only for Column.Other: a swab or dose is read as without a profile, and reported
 )
 
-// Column is what one column means.
+// Column is the meaning of one column.
 type Column struct {
 	Role string // the name of a field, Descriptive, Watched or Auto
 	// Values maps cells to Take, Omit, Hold or Remove in a watched column, and to the field's terms in any other.

@@ -14,7 +14,7 @@ type Survey struct {
 	Recognised bool      `json:"recognised,omitzero"`
 	Mismatch   *Mismatch `json:"mismatch,omitempty"` // the file waits until the draft is confirmed
 
-	NamesProposed bool `json:"-"` // Profile.Names is no answer of the sender
+	NamesProposed bool `json:"-"` // Profile.Names is a proposal, not the sender's answer
 }
 
 // Unconfirmed returns the draft for reading a file once, without a confirmation. No proposal sends names then.

@@ -11,8 +11,8 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// Clean takes away what spreadsheets and keyboards put around a cell: blanks,
-// the apostrophe of a text cell, and the formula ="…" that keeps a number whole.
+// Clean strips the characters that spreadsheets and keyboards add around a cell: whitespace, the apostrophe of a text cell,
+// and the formula ="…" that preserves a number's digits.
 func Clean(s string) string {
 	if s == "" || s[0] > ' ' && s[0] < 0x80 && s[0] != '\'' && s[0] != '=' && s[0] != '`' && s[len(s)-1] > ' ' && s[len(s)-1] < 0x80 {
 		return s
@@ -24,12 +24,12 @@ func Clean(s string) string {
 	return strings.TrimFunc(strings.TrimLeft(s, "'`‘’"), Invisible)
 }
 
-// Invisible are blanks of every width, marks without one, and control signs.
+// Invisible reports whether r is a space of any width, a zero-width mark or a control character.
 func Invisible(r rune) bool {
 	return r <= ' ' || r == '\u00a0' || r == '\u3000' || r == '\ufeff' || r >= '\u2000' && r <= '\u200f' || r == '\u202f' || r == '\u2060' || r == '\u202c' || r == '\u202d'
 }
 
-// IsNothing reports whether a cell says in signs or words that it is empty.
+// IsNothing reports whether a cell is a placeholder for an empty value, such as "-", 无 or "n/a".
 func IsNothing(s string) bool {
 	if len(s) > 6 {
 		return false
@@ -52,14 +52,14 @@ func IsError(s string) bool {
 	return strings.Trim(s, "#") == "" || slices.Contains([]string{"#N/A", "#REF!", "#VALUE!", "#DIV/0!", "#NAME?", "#NULL!", "#NUM!", "#SPILL!", "#CALC!"}, s)
 }
 
-// Plain brings full-width letters, digits and signs to their plain form.
+// Plain converts full-width letters, digits and punctuation to ASCII.
 func Plain(s string) string {
 	if IsASCII(s) {
 		return s
 	}
 	return strings.Map(func(r rune) rune {
 		switch {
-		case r >= '！' && r <= '～': // they stand at a fixed distance
+		case r >= '！' && r <= '～': // full-width forms have a fixed offset from ASCII
 			return r - ('！' - '!')
 		case r == '\u3000', r == '\u00a0':
 			return ' '
@@ -79,7 +79,7 @@ func IsASCII(s string) bool {
 	return true
 }
 
-// Solid is s without blanks.
+// Solid returns s without whitespace or other invisible characters.
 func Solid(s string) string {
 	if strings.IndexFunc(s, Invisible) < 0 {
 		return s
@@ -94,8 +94,8 @@ func Solid(s string) string {
 
 var Brackets = lazyregexp.New(`\([^()]*\)|\[[^\[\]]*\]|【[^【】]*】|<[^<>]*>`)
 
-// HeaderKey is a header without what says nothing of its meaning: units and
-// remarks in brackets, stars, blanks, signs between words and case.
+// HeaderKey normalises a header for comparison. It lowers the case, and removes bracketed units and remarks, asterisks,
+// whitespace and separators.
 func HeaderKey(s string) string {
 	if s = Plain(Clean(s)); strings.ContainsAny(s, "([【<") {
 		s = Brackets.ReplaceAllString(s, "")
@@ -117,7 +117,7 @@ func IsDigits(s string) bool {
 	return s != ""
 }
 
-// WordKey is a word without blanks, brackets, signs and case.
+// WordKey normalises a word for comparison: lower case, without whitespace, brackets and punctuation.
 func WordKey(s string) string {
 	return strings.Map(func(r rune) rune {
 		if Invisible(r) || strings.ContainsRune("()[]【】*_.:;,。\"'", r) {
@@ -127,8 +127,7 @@ func WordKey(s string) string {
 	}, strings.ToLower(Plain(s)))
 }
 
-// IsBlank reports whether there is nothing in the cells, or only lines drawn
-// with characters.
+// IsBlank reports whether the cells are empty, or contain only ruling lines such as "---".
 func IsBlank(cells []string) bool {
 	for _, cell := range cells {
 		if strings.Trim(Clean(cell), "-—=/") != "" {
@@ -143,7 +142,7 @@ func IsAmount(cell string) bool {
 	return err == nil
 }
 
-// IsRemark reports whether a cell speaks of the table: "制表人：王", "(必填)", "选填".
+// IsRemark reports whether a cell is a remark about the table: "制表人：王", "(必填)", "选填".
 func IsRemark(cell string) bool {
 	if IsASCII(cell) {
 		return cell[0] == '(' && cell[len(cell)-1] == ')'
@@ -158,7 +157,7 @@ var (
 		"廢", "废", "刪", "删", "銷", "销", "誤", "误", "無", "无", "觀", "观", "離", "离", "種", "种", "採", "采", "樣", "样", "狀", "状", "態", "态", "備", "备", "註", "注", "轉", "转", "歸", "归")
 )
 
-// Spaced is a text in lower case, with blanks between English words.
+// Spaced returns s in lower case, with spaces between English words and common traditional characters simplified.
 func Spaced(s string) string {
 	if s = Plain(s); strings.ContainsFunc(s, unicode.IsLower) {
 		s = camelCase.ReplaceAllString(s, "$1 $2")
@@ -166,7 +165,7 @@ func Spaced(s string) string {
 	return strings.Trim(strings.ToLower(blanks.Replace(s)), " .。!:")
 }
 
-// HasCode reports whether a cell may be a document, a tube or a telephone, however mistyped.
+// HasCode reports whether a cell may be a document number, barcode or telephone number, even a mistyped one.
 func HasCode(cell string) bool {
 	return IsASCII(Plain(cell)) && strings.ContainsAny(Plain(cell), "0123456789")
 }
@@ -176,18 +175,17 @@ func HoldsNumber(cell string) bool { return len(cell) >= 18 && longNumber.MatchS
 
 var longNumber = lazyregexp.New(`[0-9０-９]{17}`)
 
-// Vocabulary is a pattern whose longest word counts.
+// Vocabulary returns a pattern that matches any of the parts, preferring the longest match.
 func Vocabulary(parts ...string) *lazyregexp.Regexp {
 	return lazyregexp.Longest(strings.Join(parts, "|"))
 }
 
-// Leaves reports whether a text has more than the words.
+// Leaves reports whether any text remains after removing all matches of words.
 func Leaves(words *lazyregexp.Regexp, text string) bool {
 	return words.ReplaceAllString(text, "") != ""
 }
 
-// IsGarbled reports whether a text lost characters on its way: here, or in the
-// program that wrote the file.
+// IsGarbled reports whether a text was corrupted by a wrong encoding, here or in the program that wrote the file.
 func IsGarbled(s string) bool {
 	for i := range len(s) {
 		if s[i] >= 0x80 {
@@ -197,7 +195,7 @@ func IsGarbled(s string) bool {
 	return false
 }
 
-// AloneIn is the text of a record that has one; "" where it has more.
+// AloneIn returns the text of the only filled cell, or "" if there is not exactly one.
 func AloneIn(cells []string) (text string) {
 	for _, cell := range cells {
 		if cell = Clean(cell); cell != "" && text != "" {
@@ -208,7 +206,7 @@ func AloneIn(cells []string) (text string) {
 	return text
 }
 
-// Folded is a name without case, width, blanks and punctuation.
+// Folded normalises a name for comparison: lower case, half-width, and only letters and digits.
 func Folded(name string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) {
@@ -218,7 +216,7 @@ func Folded(name string) string {
 	}, Plain(name))
 }
 
-// IsDitto reports whether a cell says that it is like the one above.
+// IsDitto reports whether a cell means "same as above".
 func IsDitto(cell string) bool {
 	switch cell {
 	case "同上", "同前", "〃", "″", "”", `"`:
@@ -242,5 +240,5 @@ func IsTitle(text string) bool {
 	return ContainsAny(text, "名单", "名册", "表", "数据", "以下", "以上")
 }
 
-// PartsApart stands between several names or statuses in one value.
+// PartsApart separates several names or statuses in one value.
 const PartsApart = " | "

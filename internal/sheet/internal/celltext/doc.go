@@ -1,3 +1,3 @@
-// Package celltext normalises the text of cells and headers, and tells their plain shapes apart: empty, a number, a ditto mark.
-// It knows no files and no fields.
+// Package celltext normalises the text of cells and headers, and recognises simple forms: empty, a number, a ditto mark. It
+// knows no files and no fields.
 package celltext

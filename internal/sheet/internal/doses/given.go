@@ -18,7 +18,7 @@ import (
 	"qianma/vaccine/schedule"
 )
 
-// A child's record also lists what is due, refused or not needed.
+// A child's record also lists doses that are due, refused or not needed.
 
 var (
 	doseStatusHeader = lazyregexp.New(`^(?:(?:接种)?(?:状态|情况)|是否已?接种|status)$`)
@@ -42,7 +42,7 @@ func doubtDose(m *mapping.Meaning, row *record.Row) {
 	}
 }
 
-// notGiven is why a dose may not have been given; nil: nothing says so.
+// notGiven returns a Reject if the row suggests that the dose was not given, or else nil.
 func notGiven(m *mapping.Meaning, row *record.Row) *reject.Reject {
 	if hasPlannedDays(m) {
 		return &reject.Reject{Code: reject.CodeInDoubt, Message: "the header of the day says that the dose is only planned",
@@ -67,7 +67,7 @@ func isUnstated(cell string) bool {
 	return slices.Contains([]string{"", "不详", "未知"}, cell) || celltext.IsNothing(cell)
 }
 
-// checkDoseCells judges the cells that a dose of another vaccine does without, or that take any text.
+// checkDoseCells validates the optional and free-text cells of a dose of a vaccine other than COVID-19's.
 func (d *doseRules) checkDoseCells(values []string, v lexicon.Vaccine) *reject.Reject {
 	if !v.IsAnother() {
 		return nil
@@ -96,7 +96,7 @@ func (d *doseRules) checkDoseCells(values []string, v lexicon.Vaccine) *reject.R
 
 var plannedDay = lazyregexp.New(`(?i)计划(?:[^免内外]|$)|应接?种|拟|预计|建议|推荐|下次|\b(?:planned|due|recommended)\b`)
 
-// hasPlannedDays reports whether the header of a table's days says that they are yet to come.
+// hasPlannedDays reports whether the header of the date column marks its dates as planned.
 func hasPlannedDays(m *mapping.Meaning) bool {
 	if m.Shown == nil {
 		return false

@@ -11,17 +11,17 @@ import (
 	"qianma/internal/sheet/internal/schema"
 )
 
-// maxChildren bounds the people of a file whose names are compared.
+// maxChildren limits the number of people in a file whose names are compared.
 const maxChildren = 1 << 20
 
-// childNames finds numbers that stand under several names, as twins' may. It is complete once
-// surveyVaccines has read the file, so the first child's doses are rejected too.
-type childNames map[uint64]uint64 // hashes of a number and of its name; 0: it has several
+// childNames finds document numbers that appear under several names, as twins' may. It is complete once surveyVaccines has
+// read the file, so the first child's doses are rejected too.
+type childNames map[uint64]uint64 // hash of the number → hash of the name, or 0 for several names
 
 // nameDots drops the dot between the parts of a name, which keyboards write in many ways.
 var nameDots = strings.NewReplacer("·", "", "•", "", "・", "", "･", "", "‧", "", "∙", "", "⋅", "", ".", "")
 
-// checkName rejects a dose of another vaccine than COVID-19's whose number has several names.
+// checkName rejects a dose of a vaccine other than COVID-19's if its document number appears under several names.
 func (d *doseRules) checkName(values []string, v lexicon.Vaccine) *reject.Reject {
 	l := &d.meaning.Lexicon
 	if l.Catalogue == nil || !l.MetAnother {
@@ -37,7 +37,7 @@ func (d *doseRules) checkName(values []string, v lexicon.Vaccine) *reject.Reject
 	if cell(parse.DocumentNumber) != "" {
 		number, _ := parse.Code(cell(parse.DocumentNumber), nil)
 		doc, _, err := parse.Document(values[d.meaning.Kind.At(parse.DocumentKind)], number, cell(parse.DocumentCountry))
-		if err != nil { // the row is rejected for that, unless an option says the kind
+		if err != nil { // the row is rejected for this later, unless an option gives the document's kind
 			doc.Number = cell(parse.DocumentNumber)
 		}
 		who = string(doc.Kind) + doc.Country + doc.Number

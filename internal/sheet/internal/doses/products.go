@@ -16,8 +16,8 @@ import (
 	"qianma/vaccine/schedule"
 )
 
-// AnyVaccine is the kind of doses where other vaccines than COVID-19's are taken. bare: of a file
-// without batches or dose numbers, which those do not need.
+// AnyVaccine adapts the kind of doses to accept vaccines other than COVID-19's. bare makes the batch and dose number columns
+// optional, since those vaccines do not need them.
 func AnyVaccine(k schema.Kind, bare bool) schema.Kind {
 	k.Columns = slices.Concat(k.Columns[:k.At(parse.DocumentKind)], schema.Pupils.Columns)
 	k.Columns[k.At("born")].Lenient = true
@@ -27,7 +27,7 @@ func AnyVaccine(k schema.Kind, bare bool) schema.Kind {
 	return k
 }
 
-// holdListed keeps back a dose whose vaccine the province's files do not settle.
+// holdListed holds a dose whose vaccine cannot be identified in the province's catalogue, or whose name says "not given".
 func (d *doseRules) holdListed(name string, v lexicon.Vaccine) *reject.Reject {
 	m := d.meaning
 	switch {
@@ -48,7 +48,7 @@ func (d *doseRules) holdListed(name string, v lexicon.Vaccine) *reject.Reject {
 	return nil
 }
 
-// vaccineOf is what the product of a row says; nothing, in another file than one of any vaccine.
+// vaccineOf identifies a row's vaccine. It returns the zero value if the file is read without a catalogue.
 func (d *doseRules) vaccineOf(values []string) (v lexicon.Vaccine) {
 	if d.meaning.Lexicon.Catalogue == nil {
 		return v
@@ -64,12 +64,12 @@ func (d *doseRules) vaccineOf(values []string) (v lexicon.Vaccine) {
 	return v
 }
 
-// spares reports whether a dose of a vaccine does without a cell. Its number is worked out.
+// spares reports whether a dose may omit a field. Other vaccines need no batch, and their dose number is computed.
 func spares(v lexicon.Vaccine, field, cell string) bool {
 	return v.IsAnother() && (field == "dose" || field == "batch" && isUnstated(cell))
 }
 
-// checkBirthDate holds a dose against the birth date, which is sent only where the number would refuse the dose.
+// checkBirthDate checks a dose against the birth date. The date is sent only if the ID number's date would reject the dose.
 func (d *doseRules) checkBirthDate(values []string, v lexicon.Vaccine) *reject.Reject {
 	day, born := d.meaning.Kind.At("day"), d.meaning.Kind.At("born")
 	if values[day] < values[born] {

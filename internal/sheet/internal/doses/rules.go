@@ -19,12 +19,12 @@ type doseRules struct {
 	summary  *record.Summary
 	children childNames
 
-	// Of the row at hand:
+	// State of the current row:
 	vaccine lexicon.Vaccine
-	twins   *reject.Reject // its number has another name elsewhere; a fault of its own is told first
+	twins   *reject.Reject // set if the document number has another name elsewhere; the row's own errors come first
 }
 
-// Screen keeps a dose back whose vaccine is not known.
+// Screen holds a dose whose vaccine is unknown.
 func (d *doseRules) Screen(row *record.Row, values []string) *reject.Reject {
 	m := d.meaning
 	c := m.Kind.At("product")

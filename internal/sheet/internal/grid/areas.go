@@ -9,11 +9,10 @@ import (
 	"strings"
 )
 
-// area is a cell that was merged over several rows. A workbook keeps its value in the
-// first one; people see it in all.
+// area is a cell merged over several rows. A workbook stores its value in the first row, but users see it in all.
 type area struct{ top, bottom, Column int }
 
-// packedArea is one in eight bytes, which sort by its first row. Its rows are below 2²⁴.
+// packedArea is an area packed into eight bytes, so that areas sort by their first row. Row numbers are below 2²⁴.
 type packedArea uint64
 
 func (a area) pack() packedArea {
@@ -24,9 +23,9 @@ func (p packedArea) unpack() area {
 	return area{int(p >> 40), int(p >> 16 & 0xffffff), int(p & 0xffff)}
 }
 
-// areas are those of a worksheet, of which the open ones go over the row at hand.
+// areas tracks a worksheet's merged ranges. The open ranges span the current row.
 type areas struct {
-	all  []packedArea // that are yet to come, sorted
+	all  []packedArea // the ranges not yet reached, sorted
 	open []OpenArea
 }
 
@@ -36,15 +35,15 @@ type OpenArea struct {
 	struck bool
 }
 
-// begin opens an area whose first row is r. Areas do not overlap, so no more are open
-// than the columns have: one that has just ended, and the next.
+// begin opens an area whose first row is r. Areas do not overlap, so at most two are open per column: the area that has just
+// ended, and the next.
 func (a *areas) begin(next area, r *Record) {
 	if next.Column < len(r.Cells) && len(a.open) < 2*MaxColumns {
 		a.open = append(a.open, OpenArea{next, r.Cells[next.Column], r.struck.Has(next.Column)})
 	}
 }
 
-// mark tells the record of the next row which of its cells are merged with others.
+// mark records in r, the next row, which of its cells are merged.
 func (a *areas) mark(r *Record) {
 	a.open = slices.DeleteFunc(a.open, func(o OpenArea) bool { return o.bottom < r.Line })
 	for ; len(a.all) > 0 && a.all[0].unpack().top <= r.Line; a.all = a.all[1:] {
@@ -62,8 +61,8 @@ func (a *areas) mark(r *Record) {
 
 var errAreas = TooMany(maxAreas, "merged ranges")
 
-// areasOf finds the merged cells in the XML of a worksheet. They are listed behind its
-// rows, and a "<" never stands in a text, so it looks for their elements alone.
+// areasOf finds the merged cells in a worksheet's XML. They are listed after the rows, and XML text never contains a "<", so
+// it searches for their elements without parsing the rest.
 func areasOf(in io.Reader, most int) ([]packedArea, error) {
 	const element, longest, window = "mergeCell ", 100, 1 << 16
 	r := bufio.NewReaderSize(in, 2*window)
@@ -80,7 +79,7 @@ func areasOf(in io.Reader, most int) ([]packedArea, error) {
 			slices.Sort(out)
 			return out, nil
 		case i < 0:
-		case i+longest > len(piece) && err == nil: // it may go on behind the piece
+		case i+longest > len(piece) && err == nil: // the element may continue past this piece
 			done = i - 1
 		default:
 			done = i + len(element)
@@ -94,7 +93,7 @@ func areasOf(in io.Reader, most int) ([]packedArea, error) {
 		if len(out) > most {
 			return nil, errAreas
 		}
-		_, _ = r.Discard(done) // it was just seen
+		_, _ = r.Discard(done) // cannot fail after Peek
 	}
 }
 
@@ -108,8 +107,7 @@ func areaOf(attributes []byte) (a area, ok bool) {
 	return a, a.top > 0 && a.bottom > a.top && a.bottom < 1<<24 && a.Column >= 0 && a.Column < MaxColumns
 }
 
-// placeOf reads "B7" or "$B$7". The column is from 0, and -1 where none is named; the row
-// is from 1, and 0 where none is.
+// placeOf parses "B7" or "$B$7". The column counts from 0, and is -1 if absent. The row counts from 1, and is 0 if absent.
 func placeOf(ref string) (column, row int) {
 	ref = strings.TrimPrefix(ref, "$")
 	for i := 0; ref != "" && isLetter(ref[0]); i, ref = i+1, ref[1:] {

@@ -7,7 +7,7 @@ import (
 	"unicode/utf16"
 )
 
-// Records of BIFF that say something of cells.
+// The BIFF record types that affect cells.
 const (
 	recFormula  = 0x0006
 	recEnd      = 0x000a
@@ -43,7 +43,7 @@ type biffReader struct {
 	in     *bufio.Reader
 	room   []byte
 
-	// The record at hand, and where it begins and ends in the stream.
+	// The current record, and its start and end offsets in the stream.
 	kind    uint16
 	data    []byte
 	at, end int64
@@ -53,7 +53,7 @@ func newBIFFReader(stream io.ReaderAt) *biffReader {
 	return &biffReader{stream: stream, in: bufio.NewReaderSize(nil, 32<<10), room: make([]byte, 1<<16)}
 }
 
-// seek has the records between two places come next.
+// seek positions the reader at offset from, and limits it to offset to.
 func (r *biffReader) seek(from, to int64) {
 	r.in.Reset(io.NewSectionReader(r.stream, from, to-from))
 	r.end = from
@@ -69,8 +69,8 @@ func (r *biffReader) next() error {
 	return damaged(err)
 }
 
-// substream calls fn at each record from the one that begins a worksheet or the workbook
-// to the one that ends it. Of a chart within it, fn sees the first record alone.
+// substream calls fn for each record of a worksheet or of the workbook, from its begin record to its end record. For an
+// embedded chart, fn sees only the first record.
 func (r *biffReader) substream(fn func() error) error {
 	for depth := 0; ; {
 		if err := r.next(); err != nil {
@@ -93,7 +93,7 @@ func (r *biffReader) substream(fn func() error) error {
 	}
 }
 
-// word is the two bytes at a place of the record; 0 where it is shorter.
+// word returns the uint16 at an offset in the record, or 0 if the record is too short.
 func (r *biffReader) word(at int) int {
 	if at+2 > len(r.data) {
 		return 0
@@ -101,13 +101,13 @@ func (r *biffReader) word(at int) int {
 	return int(binary.LittleEndian.Uint16(r.data[at:]))
 }
 
-// continued goes on to the next record if it continues the one at hand.
+// continued advances to the next record if that is a CONTINUE record, and reports whether it did.
 func (r *biffReader) continued() bool {
 	head, err := r.in.Peek(2)
 	return err == nil && binary.LittleEndian.Uint16(head) == recContinue && r.next() == nil
 }
 
-// take uses up a number of n bytes, which never lies in two records.
+// take consumes an integer of n bytes, which never spans two records.
 func (r *biffReader) take(n int) (v int, ok bool) {
 	for len(r.data) == 0 && r.continued() {
 	}
@@ -121,7 +121,7 @@ func (r *biffReader) take(n int) (v int, ok bool) {
 	return v, true
 }
 
-// drop uses up n bytes.
+// drop skips n bytes.
 func (r *biffReader) drop(n int) {
 	for n > len(r.data) {
 		if n, r.data = n-len(r.data), nil; !r.continued() {
@@ -131,10 +131,10 @@ func (r *biffReader) drop(n int) {
 	r.data = r.data[n:]
 }
 
-// unicodeString uses up a text of n characters, from its flags on. struck reports whether
-// one of the fonts within it is among those given.
+// unicodeString consumes a string of n characters, starting at its flags. struck reports whether it uses any of the given
+// fonts.
 func (r *biffReader) unicodeString(n int, fonts marks) (text string, struck bool) {
-	flags, _ := r.take(1) // a text that is cut short is what there is of it
+	flags, _ := r.take(1) // a truncated string is read as far as it goes
 	var runs, phonetic int
 	if flags&8 != 0 {
 		runs, _ = r.take(2)
@@ -144,7 +144,7 @@ func (r *biffReader) unicodeString(n int, fonts marks) (text string, struck bool
 	}
 	var units []uint16
 	for width := 1 + flags&1; len(units) < n; {
-		if len(r.data) == 0 { // the next record says anew how wide characters are
+		if len(r.data) == 0 { // a CONTINUE record restates the character width
 			flags, _ = r.take(1)
 			width = 1 + flags&1
 		}
@@ -155,7 +155,7 @@ func (r *biffReader) unicodeString(n int, fonts marks) (text string, struck bool
 		units = append(units, uint16(unit))
 	}
 	for range runs {
-		run, ok := r.take(4) // where it begins, and its font
+		run, ok := r.take(4) // the run's start and font
 		if !ok {
 			break
 		}

@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// maxDrawing bounds the elements of a worksheet's drawing that are looked at.
+// maxDrawing limits how many elements of a worksheet's drawing are read.
 const maxDrawing = 100_000
 
 // boxes reads the text boxes and labelled shapes that lie over a worksheet.
@@ -39,14 +39,14 @@ func (b *xlsxBook) boxes(s *Worksheet) (texts []string, err error) {
 	return texts, err
 }
 
-// take hands out the comments of a line, once.
+// take removes and returns the comments of a line.
 func (c *comments) take(line int) []string {
 	texts := c.byLine[line]
 	delete(c.byLine, line)
 	return texts
 }
 
-// rest are those that nobody took.
+// rest returns the comments that take has not removed.
 func (c *comments) rest() (texts []string) {
 	for _, line := range slices.Sorted(maps.Keys(c.byLine)) {
 		for _, text := range c.byLine[line] {

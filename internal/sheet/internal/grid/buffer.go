@@ -8,11 +8,10 @@ import (
 	"os"
 )
 
-// buffer is written from its beginning to its end and read at random. Its beginning and
-// its last block are in memory; what lies between is in a temporary file without a name,
-// of which nothing is left when the process is killed.
+// buffer is written sequentially and read at random offsets. Its start and its last block are in memory. The middle is in an
+// unlinked temporary file, which leaves nothing behind when the process is killed.
 type buffer struct {
-	what   string // it holds, for errors
+	what   string // names the content in error messages
 	limits Limits
 	blocks [][]byte
 	file   *os.File
@@ -39,7 +38,7 @@ func (b *buffer) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// localError is a fault of this machine, and none of the file.
+// localError is caused by this machine, not by the file.
 type localError struct{ error }
 
 func (b *buffer) flush() (err error) {
@@ -88,11 +87,11 @@ func (b *buffer) Close() error {
 	return b.file.Close()
 }
 
-// sharedStrings are the texts that the cells of a workbook name by their numbers. A
-// workbook of a million people has several for each.
+// sharedStrings is a workbook's string table, to which cells refer by index. A workbook of a million people has several
+// million entries.
 type sharedStrings struct {
-	text    buffer // one behind the other
-	ends    buffer // four bytes for each: where it ends, and struckBit
+	text    buffer // the strings, concatenated
+	ends    buffer // four bytes per string: its end offset, and struckBit
 	count   int
 	scratch []byte
 }
@@ -126,7 +125,7 @@ func (s *sharedStrings) get(i int) (text string, struck bool, err error) {
 	if i < 0 || i >= s.count {
 		return "", false, errNoString
 	}
-	ends := s.scratch[:8] // of the one before, and its own
+	ends := s.scratch[:8] // the end offsets of strings i-1 and i
 	if clear(ends); i == 0 {
 		_, err = s.ends.ReadAt(ends[4:], 0)
 	} else {

@@ -6,14 +6,13 @@ import (
 	"qianma/internal/sheet/internal/celltext"
 )
 
-// comments are those on the cells of a worksheet, by their lines. Workbooks keep them apart
-// from the rows.
+// comments has a worksheet's cell comments by line. Workbooks store them separately from the rows.
 type comments struct {
 	byLine map[int][]string
 	bytes  int
 }
 
-// Bounds of comments: of one, which is cut, and of those of a worksheet.
+// Size limits for one comment, which is truncated, and for all comments of a worksheet.
 const (
 	maxCommentBytes  = 1 << 10
 	maxCommentsBytes = 8 << 20
@@ -35,7 +34,7 @@ func cutComment(text string) string {
 	return strings.Clone(strings.ToValidUTF8(text[:min(len(text), maxCommentBytes)], ""))
 }
 
-// keep adds a comment, or a text of a page, to the few that a record has.
+// keep appends a comment or a web page's text to texts, dropping the oldest beyond MaxTexts.
 func keep(texts []string, text string) []string {
 	if text = celltext.Clean(text); text == "" {
 		return texts
@@ -46,7 +45,7 @@ func keep(texts []string, text string) []string {
 	return append(texts, cutComment(text))
 }
 
-// comments reads those of a worksheet. A thread of comments stands there once more, as one text.
+// comments reads a worksheet's comments. That part also has a copy of each threaded comment, as one text.
 func (b *xlsxBook) comments(s *Worksheet) (all comments, err error) {
 	part := ""
 	err = b.relationships(s.part, func(_, kind, name string) {
@@ -71,5 +70,5 @@ func (b *xlsxBook) comments(s *Worksheet) (all comments, err error) {
 	return all, err
 }
 
-// MaxTexts bounds those that say different things of one row.
+// MaxTexts limits the different comments and texts that are kept for one row.
 const MaxTexts = 64

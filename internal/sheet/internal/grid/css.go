@@ -10,7 +10,7 @@ import (
 func declaredLook(declarations string) (l look) {
 	for d := range strings.SplitSeq(strings.ToLower(declarations), ";") {
 		property, value, _ := strings.Cut(d, ":")
-		value, _, _ = strings.Cut(value, "!") // important
+		value, _, _ = strings.Cut(value, "!") // drop "!important"
 		switch value = strings.TrimSpace(value); strings.TrimSpace(property) {
 		case "display":
 			l |= lookIf(value == "none", lookHidden)
@@ -29,12 +29,12 @@ func declaredLook(declarations string) (l look) {
 
 var (
 	cssComment = lazyregexp.New(`(?s)/\*.*?(\*/|$)|<!--|-->`)
-	// classSelector is a class by itself or of an element, or the cells in one.
+	// classSelector matches ".name" and "tr.name", optionally followed by td or th.
 	classSelector = lazyregexp.New(`^\s*(?:table\s+|tbody\s+)?\w*\.([^\s.:\[>+~#]+)(?:[\s>]+t[dh])?\s*$`)
 )
 
-// readCSS takes the looks of classes from a style sheet. Rules within others are for
-// print or for small screens, and say nothing.
+// readCSS records the formatting of each class in a style sheet. It ignores nested rules, which are for print or small
+// screens.
 func (n namedLooks) readCSS(sheet string) error {
 	sheet = cssComment.ReplaceAllString(sheet, "")
 	selectors, depth, from := "", 0, 0

@@ -8,11 +8,10 @@ import (
 	"strings"
 )
 
-// Separated is a text whose cells stand between separators.
+// Separated is a delimited text file, such as CSV or TSV.
 //
-// Quotation marks are read as spreadsheets write them, but nobody is trusted
-// to have closed one: a mark that is not closed where a cell can end is an
-// ordinary character, so it never takes the lines behind it along.
+// Quotes are parsed as spreadsheets write them, but may be unbalanced. A quote that is not closed at the end of a cell is an
+// ordinary character, so it never swallows the following lines.
 type Separated struct {
 	In    Input
 	Text  Text
@@ -20,7 +19,7 @@ type Separated struct {
 	Skip  int // lines before the table: "sep=;"
 }
 
-// maxRecord bounds a record that goes over several lines.
+// maxRecord limits the bytes of a record that spans several lines.
 const maxRecord = 64 << 10
 
 func (t *Separated) Each(fn func(*Record) error) error {
@@ -54,7 +53,7 @@ func (t *Separated) Each(fn func(*Record) error) error {
 	}
 }
 
-// read cuts the record that begins with a line into cells.
+// read splits the record that starts with the line text into cells.
 func (t *Separated) read(r *Record, l *Lines, text string, width int) error {
 	r.Line, r.Loose, r.Cells = l.Number, false, r.Cells[:0]
 	for size, commas := len(text), -1; ; {
@@ -73,10 +72,9 @@ func (t *Separated) read(r *Record, l *Lines, text string, width int) error {
 	}
 }
 
-// longer is the text of a record from a cell on that is not closed in first, with some
-// more bytes at most. Where the lines behind it are rows by themselves, or the mark is
-// never closed, the mark means nothing (loose), and the text is what it was. whole says
-// that the record has separators enough already.
+// longer extends first, which starts with an unclosed quoted cell, by about room bytes of further lines at most. If those
+// lines look like rows of their own, or the quote is never closed, it returns first unchanged and loose: the quote is then
+// an ordinary character. whole says that the record already has enough separators.
 func (t *Separated) longer(l *Lines, first string, width int, whole bool, room int) (text string, loose bool, err error) {
 	comma := string(t.Comma)
 	var held []string
@@ -101,8 +99,7 @@ func (t *Separated) longer(l *Lines, first string, width int, whole bool, room i
 	return first, true, nil
 }
 
-// closing finds the mark that closes a cell going on in line; ends is false
-// where more of the cell seems to stand behind it.
+// closing finds the quote that closes a cell which continues in line. ends is false if more of the cell seems to follow it.
 func closing(line string, comma byte) (inside string, closed, ends bool) {
 	for i := 0; i < len(line); i++ {
 		if line[i] != '"' {
@@ -118,8 +115,8 @@ func closing(line string, comma byte) (inside string, closed, ends bool) {
 	return line, false, false
 }
 
-// split cuts a line into cells. open is the rest from a quoted cell on that does not
-// end; with loose, that mark and all behind it are ordinary characters.
+// split splits a line into cells. If a quoted cell is not closed, open is the rest of the line from that cell. With loose,
+// that quote and all later quotes are ordinary characters instead.
 func split(cells []string, s string, comma byte, loose bool) (_ []string, open string) {
 	for marks := true; ; {
 		if quoted := strings.TrimLeft(s, " "); marks && quoted != "" && quoted[0] == '"' {
@@ -148,18 +145,17 @@ func split(cells []string, s string, comma byte, loose bool) (_ []string, open s
 	}
 }
 
-// Lines hands out the lines of a text with their numbers, and takes some back.
+// Lines reads a text line by line, counts the lines, and lets the caller push lines back.
 type Lines struct {
 	in     *bufio.Reader
 	end    byte
-	Number int      // of the line handed out last, from 1
+	Number int      // of the last line returned, from 1
 	cut    bool     // that line is the last, and has no line end
-	back   []string // lines taken back, to be handed out again
-	wide   bool     // a WideComma stands for each Chinese one
+	back   []string // lines pushed back, to be returned again
+	wide   bool     // replace each full-width comma by WideComma
 }
 
-// WideComma is a separator that stands for the Chinese comma, which has three bytes: it
-// is what a Chinese keyboard types.
+// WideComma is a one-byte substitute for the three-byte full-width comma, which a Chinese keyboard types.
 const WideComma = 0x1f
 
 func NewLines(in *bufio.Reader, lf bool) *Lines {
@@ -189,10 +185,10 @@ func (l *Lines) Next() (line string, ok bool, err error) {
 	if l.wide {
 		raw = bytes.ReplaceAll(raw, []byte("，"), []byte{WideComma})
 	}
-	return string(bytes.TrimRight(raw, "\r\n\x1a\x00")), true, nil // \x1a ends a file of DOS, and zeros one whose disk was lost
+	return string(bytes.TrimRight(raw, "\r\n\x1a\x00")), true, nil // \x1a ends a DOS file; zeros may end a file after a disk failure
 }
 
-// unread takes back the lines handed out last.
+// unread pushes back the lines that were returned last.
 func (l *Lines) unread(held []string) {
 	l.back = append(held, l.back...)
 	l.Number -= len(held)

@@ -16,9 +16,9 @@ import (
 type elements struct {
 	in    *xml.Decoder
 	bound *Allowance
-	depth int        // of the element that is open, from 1
-	attrs []xml.Attr // of the element that next has opened
-	chars []byte     // that next has come to, until it is called again
+	depth int        // nesting depth of the open element, from 1
+	attrs []xml.Attr // of the element that next last opened
+	chars []byte     // the text that next last returned; valid until its next call
 }
 
 type tokenKind int
@@ -29,7 +29,7 @@ const (
 	chars
 )
 
-// Allowance is a reader that fails when more than a limit was read since it was renewed.
+// Allowance is a reader that fails once more than Most bytes have been read since the last Renew.
 type Allowance struct {
 	io.Reader
 	Most, used int
@@ -56,14 +56,13 @@ func newElements(in io.Reader) *elements {
 		if !strings.HasPrefix(strings.ToLower(name), "gb") {
 			return nil, errors.New("an unknown encoding")
 		}
-		x.in.CharsetReader = nil // a text names its encoding once
+		x.in.CharsetReader = nil // a document declares its encoding only once
 		return simplifiedchinese.GB18030.NewDecoder().Reader(in), nil
 	}
 	return x
 }
 
-// next is the next beginning or end of an element, or text. The error is io.EOF where
-// all elements have ended.
+// next returns the next start tag, end tag or text. The error is io.EOF once all elements are closed.
 func (x *elements) next() (tokenKind, string, error) {
 	for {
 		t, err := x.in.RawToken()
@@ -101,7 +100,7 @@ func (x *elements) failed(err error) error {
 	return io.EOF
 }
 
-// Each hands fn the name of every element that opens, up to the end.
+// Each calls fn with the name of every remaining start tag.
 func (x *elements) Each(fn func(name string) error) error {
 	for {
 		kind, name, err := x.next()
@@ -128,7 +127,7 @@ func (x *elements) attribute(name string) string {
 
 func (x *elements) number(name string) int { return WholeNumber(x.attribute(name)) }
 
-// WholeNumber reads one of markup: 0 for none, and the largest of 32 bits for a larger one.
+// WholeNumber parses an integer in markup. It returns 0 for invalid text, and clamps the value to 32 bits.
 func WholeNumber(text string) int {
 	if text == "" {
 		return 0
@@ -142,7 +141,7 @@ func (x *elements) isTrue(name string) bool {
 	return v == "1" || v == "true"
 }
 
-// isZero reports whether a height or a width is given, and is none.
+// isZero reports whether a height or a width is given and is zero.
 func isZero(length string) bool {
 	if length == "" || length[0] != '0' {
 		return false

@@ -14,19 +14,19 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// Input is the content of a file, wherever it lies. It can be opened again.
+// Input is a file's content, on disk, in memory or in an archive. It can be opened repeatedly.
 type Input struct {
 	Path  string
-	Raw   []byte // the file itself where it has no path
-	Entry int    // of the zip archive, from 1; 0: the file itself
-	Gzip  bool   // packed with gzip
+	Raw   []byte // the content, if there is no Path
+	Entry int    // index in the zip archive, from 1; 0 means the file itself
+	Gzip  bool   // the file is gzip-compressed
 
 	Limits Limits
 }
 
 func (in Input) Open() (io.ReadCloser, error) {
 	switch {
-	case in.Entry > 0: // by its place: a Chinese Windows writes names that are not UTF-8
+	case in.Entry > 0: // by index, because Chinese Windows writes names that are not UTF-8
 		archive, closer, err := Input{Path: in.Path, Raw: in.Raw, Limits: in.Limits}.archive()
 		if err != nil {
 			return nil, err
@@ -52,7 +52,7 @@ func (in Input) Open() (io.ReadCloser, error) {
 
 func (in Input) Packed() bool { return in.Gzip || in.Entry > 0 }
 
-// file is the file itself.
+// file opens the raw file, without decompressing it.
 func (in Input) file() (io.ReadCloser, error) {
 	if in.Path == "" {
 		return io.NopCloser(bytes.NewReader(in.Raw)), nil
@@ -60,14 +60,14 @@ func (in Input) file() (io.ReadCloser, error) {
 	return os.Open(in.Path)
 }
 
-// randomFile is content that is read at random.
+// randomFile is content opened for random access.
 type randomFile struct {
 	io.ReaderAt
 	io.Closer
 	size int64
 }
 
-// randomAccess opens the content so. What is packed is unpacked for it.
+// randomAccess opens the content for random access. Compressed content is first decompressed into a buffer.
 func (in Input) randomAccess() (*randomFile, error) {
 	if !in.Packed() && in.Path == "" {
 		return &randomFile{bytes.NewReader(in.Raw), io.NopCloser(nil), int64(len(in.Raw))}, nil
@@ -91,8 +91,8 @@ func (in Input) randomAccess() (*randomFile, error) {
 	return &randomFile{b, b, b.size}, nil
 }
 
-// readDirectory has a library open a file of files, and stops it where their list is
-// longer than a limit: libraries hold that whole.
+// readDirectory calls a library's open function on a container file, and fails if it reads more than most bytes: libraries
+// keep the whole directory in memory.
 func readDirectory[T any](f io.ReaderAt, most int64, open func(io.ReaderAt) (T, error)) (T, error) {
 	r := &limitedReaderAt{f, most}
 	files, err := open(r)
@@ -119,7 +119,7 @@ func tooMuch(bound int64) error {
 	return PastLimit("the archive holds more than %d MiB; unpack it, and upload it in parts", bound>>20)
 }
 
-// unpacking is the content of an archive up to a bound.
+// unpacking reads decompressed content, and fails after bound bytes.
 type unpacking struct {
 	io.Reader
 	bound  int64
@@ -146,7 +146,7 @@ func (u *unpacking) Close() (err error) {
 	return err
 }
 
-// Head is the file's beginning.
+// Head returns up to the first n bytes of the content.
 func (in Input) Head(n int) ([]byte, error) {
 	f, err := in.Open()
 	if err != nil {
@@ -161,7 +161,7 @@ func (in Input) Head(n int) ([]byte, error) {
 	return p[:n], err
 }
 
-// strangers are files that people take for tables, by how they begin.
+// strangers lists the magic numbers of unsupported formats that users mistake for tables.
 var strangers = []struct {
 	begins, name string
 	archive      bool
@@ -180,7 +180,7 @@ var strangers = []struct {
 	{"TABLE\n0,1", "a DIF file (.dif)", false},
 }
 
-// tarMark stands at tarMarkAt in a tar archive.
+// tarMark is the magic number of a tar archive, at offset tarMarkAt.
 const (
 	tarMark   = "ustar"
 	tarMarkAt = 257
@@ -209,13 +209,13 @@ func toUnpack(name string) error {
 	return fmt.Errorf("this is %s, which is not read here; unpack it, and upload the files in it", name)
 }
 
-// NotOurs is a table or a message of another system, with other contents.
+// NotOurs returns the error for another system's table or message, which has the wrong content.
 func NotOurs(name string) error {
 	return fmt.Errorf("this is %s, which is not read here; export a table with the columns that the file's kind has", name)
 }
 
-// archive opens the input as a zip archive. No entry unpacks to more than it says, so one
-// that holds too much is refused before any is unpacked.
+// archive opens the input as a zip archive. No entry decompresses to more than its declared size, so an oversized archive is
+// rejected before any entry is decompressed.
 func (in Input) archive() (*zip.Reader, io.Closer, error) {
 	f, err := in.randomAccess()
 	if err != nil {
@@ -235,7 +235,7 @@ func (in Input) archive() (*zip.Reader, io.Closer, error) {
 	return z, f, nil
 }
 
-// damaged says that the file is at fault, unless it is known to be something else.
+// damaged wraps err as "the file is damaged", unless err is nil, a localError or a LimitError.
 func damaged(err error) error {
 	if _, local := errors.AsType[localError](err); err == nil || local || IsPastLimit(err) {
 		return err
@@ -243,22 +243,22 @@ func damaged(err error) error {
 	return fmt.Errorf("the file is damaged (%w); copy it again, or open it in the program that wrote it and save it again", err)
 }
 
-// companion are names of what lies beside a table in an archive and is none.
+// companion matches the names of auxiliary files in an archive, such as a readme, which are not the table.
 var companion = lazyregexp.New(`(?i)(^|/)(__MACOSX/|\.|thumbs\.db$|desktop\.ini$|[^/]*(readme|说明)[^/]*$)|\.(pdf|docx?|png|jpe?g|lnk|url)$`)
 
 var tableName = lazyregexp.New(`(?i)(^|/)[^./][^/]*\.(csv|xlsx?|ods|json|hl7)$`)
 
-// packing is what a zip archive is for.
+// packing says what a zip archive contains.
 type packing int
 
 const (
-	packsFile     packing = iota // and nothing else
-	PacksWorkbook                // of Excel
-	PacksDocument                // of LibreOffice
+	packsFile     packing = iota // a plain archive of one file
+	PacksWorkbook                // an Excel workbook
+	PacksDocument                // a LibreOffice document
 )
 
-// Look finds out what a zip archive is: a workbook is one too. entry is the one file
-// in it, from 1. left is told of tables that are taken for instructions.
+// Look classifies a zip archive, which may itself be a workbook. entry is the index of a plain archive's only file, from 1.
+// left is called for each table that is skipped because its name matches companion.
 func (in Input) Look(left func(name string)) (entry int, of packing, err error) {
 	archive, close, err := in.archive()
 	if err != nil {
@@ -280,7 +280,7 @@ func (in Input) Look(left func(name string)) (entry int, of packing, err error) 
 	}
 	files := 0
 	for i, f := range archive.File {
-		name := strings.ReplaceAll(f.Name, `\`, "/") // as some programs write it
+		name := strings.ReplaceAll(f.Name, `\`, "/") // some programs write backslashes
 		switch {
 		case strings.HasPrefix(name, "Index/") && strings.HasSuffix(name, ".iwa"):
 			return 0, packsFile, notTable("a Numbers spreadsheet")
@@ -304,7 +304,7 @@ func (in Input) Look(left func(name string)) (entry int, of packing, err error) 
 	return entry, packsFile, nil
 }
 
-// InputAt is the file at a path.
+// InputAt returns the Input for the file at path.
 func InputAt(path string) (Input, error) {
 	info, err := os.Stat(path)
 	if err != nil {
@@ -313,5 +313,5 @@ func InputAt(path string) (Input, error) {
 	return Input{Path: path, Limits: FileLimits(info.Size())}, nil
 }
 
-// InputOf is a file in memory.
+// InputOf returns the Input for a file in memory.
 func InputOf(raw []byte) Input { return Input{Raw: raw, Limits: memoryLimits} }

@@ -5,50 +5,48 @@ import (
 	"fmt"
 )
 
-// The limits of all readers; docs/reference/columns.md has them as a table. A small file can
-// stand for a great deal: by compression, by a text that all cells share, by a cell that
-// is repeated or spans others. So what is limited is what a file comes to.
+// Limits for all readers; docs/reference/columns.md has them as a table. A small file can expand greatly, through
+// compression, shared strings, and repeated or spanning cells. So the limits apply to the expanded size.
 const (
 	MaxColumns = 1024
-	MaxRowText = 256 << 10 // of a row's cells together, and so of one cell
-	maxLines   = 100       // of one cell of a text table
+	MaxRowText = 256 << 10 // bytes in a row's cells together, and so also in one cell
+	maxLines   = 100       // lines in one cell of a text table
 
-	// CellSize is what a cell counts beside its text, also an empty one.
+	// CellSize is the overhead counted for each cell, even an empty one, in addition to its text.
 	CellSize = 16
 
 	maxWorksheets   = 1024
 	maxStyles       = 1 << 17 // and as many fonts and number formats
 	maxShared       = 1 << 25 // shared strings
-	maxAreas        = 1 << 20 // merged ranges that go over several rows
-	maxRepeatedRows = 1 << 20 // rows of an .ods that hold something and stand there by a count
-	maxRuns         = 1 << 20 // times that the cells of an .xls worksheet change the row
+	maxAreas        = 1 << 20 // merged ranges that span several rows
+	maxRepeatedRows = 1 << 20 // non-empty rows of an .ods that come from a repeat count
+	maxRuns         = 1 << 20 // runs of cells of one row in an .xls worksheet
 
-	maxElement   = 1 << 20 // of one tag or text of XML or HTML
-	MaxDepth     = 64      // of elements of XML and objects of JSON
-	maxDirectory = 2 << 20 // of a zip archive: some 30,000 entries
-	// maxCompoundDirectory is that of an .xls, some 1,000 entries. The library keeps a
-	// path for each, so its memory grows with their square.
+	maxElement   = 1 << 20 // bytes in one XML or HTML tag or text
+	MaxDepth     = 64      // nesting of XML elements and JSON objects
+	maxDirectory = 2 << 20 // bytes in a zip directory: some 30,000 entries
+	// maxCompoundDirectory limits the directory of an .xls to some 1,000 entries. The library keeps a path for each entry,
+	// so its memory use is quadratic.
 	maxCompoundDirectory = 128 << 10
 )
 
-// Limits are those that depend on where a file lies.
+// Limits has the limits that differ between a file on disk and a file in memory.
 type Limits struct {
-	unpacked int64 // what an archive holds
-	Rows     int64 // what all rows come to
-	buffer   int64 // what is read at random: shared strings, an .xls, a workbook in an archive
-	resident int64 // how much of that stays in memory; the rest goes to a temporary file
+	unpacked int64 // decompressed size of an archive
+	Rows     int64 // total size of all rows
+	buffer   int64 // size of random-access data: shared strings, an .xls, a workbook in an archive
+	resident int64 // how much of a buffer stays in memory; the rest goes to a temporary file
 }
 
-// FileLimits are those of a file on disk. A text table that is not packed is never past
-// them by its length.
+// FileLimits returns the limits for a file on disk. An uncompressed text table never exceeds them by its length alone.
 func FileLimits(size int64) Limits {
 	return Limits{unpacked: 4 << 30, Rows: 4<<30 + 20*size, buffer: 1 << 30, resident: 2 << 20}
 }
 
-// memoryLimits are those of a file that was sent by somebody for whom others have to wait.
+// memoryLimits apply to a file in a request. They are low because other senders wait while it is read.
 var memoryLimits = Limits{unpacked: 128 << 20, Rows: 128 << 20, buffer: 8 << 20, resident: 8 << 20}
 
-// LimitError says which limit a file is past, and what to do.
+// LimitError says which limit a file exceeds, and what to do.
 type LimitError string
 
 func (e LimitError) Error() string { return string(e) }
@@ -60,7 +58,7 @@ func IsPastLimit(err error) bool {
 	return is
 }
 
-// copyTable is the way out where a limit is met by something beside the table.
+// copyTable is the advice for a limit that is exceeded by something other than the table itself.
 const copyTable = `copy the table into a new workbook, or save it as "CSV UTF-8"`
 
 func TooMany(most int, what string) error {
@@ -82,7 +80,7 @@ func TextOf(cells []string) (n int) {
 	return n
 }
 
-// Meter adds up what rows come to.
+// Meter sums the sizes of rows, and fails above Most.
 type Meter struct{ used, Most int64 }
 
 func (m *Meter) Add(size int) error {
@@ -92,7 +90,7 @@ func (m *Meter) Add(size int) error {
 	return nil
 }
 
-// record counts one as a reader hands it out, whether it will be a row or not.
+// record counts each record that a reader yields, whether or not it becomes a row.
 func (m *Meter) record(r *Record) error {
 	text := TextOf(r.Cells)
 	for _, a := range r.Merged {

@@ -19,7 +19,7 @@ import (
 type MarkupBook struct {
 	In    Input
 	Text  Text
-	Excel bool // of Excel 2003
+	Excel bool // the file is Excel 2003 XML
 }
 
 func (b *MarkupBook) Worksheets() ([]*Worksheet, error) {
@@ -32,8 +32,7 @@ func (b *MarkupBook) Worksheets() ([]*Worksheet, error) {
 
 func (b *MarkupBook) Close() error { return nil }
 
-// tokens hands fn each text and each tag, whose name is in small letters and without the
-// prefix of Excel.
+// tokens calls fn for each text and each tag. Tag names are in lower case, without Excel's namespace prefix.
 func (b *MarkupBook) tokens(fn func(z *html.Tokenizer, kind html.TokenType, tag string) error) error {
 	f, err := b.In.Open()
 	if err != nil {
@@ -66,8 +65,8 @@ func (b *MarkupBook) tokens(fn func(z *html.Tokenizer, kind html.TokenType, tag 
 	return err
 }
 
-// sheets are the names of the worksheets of Excel 2003, and those of them, from 1, that say
-// behind their rows that they are hidden.
+// sheets returns the worksheet names of an Excel 2003 file, and the indexes, from 1, of the hidden worksheets. The file
+// marks a worksheet as hidden only after its rows.
 func (b *MarkupBook) sheets() (names []string, hidden marks, err error) {
 	sheet, in := 0, ""
 	err = b.tokens(func(z *html.Tokenizer, kind html.TokenType, tag string) error {
@@ -110,15 +109,15 @@ func (b *MarkupBook) Rows(_ *Worksheet, fn func(*Record) error) (err error) {
 	return p.endRow()
 }
 
-// page puts the cells of markup into their columns. It keeps no tree: pages leave
-// elements open, and nest them as deep as they like.
+// page assigns the cells of markup to columns. It builds no tree, because web pages leave elements unclosed and nest them
+// arbitrarily deep.
 type page struct {
 	fn     func(*Record) error
 	record Record
 	inRow  bool
 	seen   bool // some cell of the row is not hidden
 	column int
-	down   []spanned // by their columns
+	down   []spanned // cells that span down from earlier rows, by column
 
 	inCell bool
 	cell   tag
@@ -126,9 +125,9 @@ type page struct {
 
 	classes        namedLooks
 	inStyle        bool
-	style          string // of Excel 2003, whose element is open
+	style          string // the ID of the open Excel 2003 style element
 	hidden, struck scope
-	columns        int // that were declared
+	columns        int // the number of columns declared so far
 	sheet          int
 	hiddenSheets   marks
 	names          []string // of the worksheets
@@ -136,21 +135,21 @@ type page struct {
 	excel     bool
 	inScript  bool
 	inComment bool
-	loose     []byte   // text outside the cells, or of a comment, that has not ended
-	before    []string // the ones that have
+	loose     []byte   // unfinished text outside the cells, or of a comment
+	before    []string // finished texts of that kind
 }
 
-// spanned is a cell above that goes on in some more rows.
+// spanned is a cell of an earlier row that spans further rows.
 type spanned struct {
 	rows   int
 	text   string
 	struck bool
 }
 
-// scope is the outermost open element that has a look.
+// scope tracks the outermost open element that hides or strikes through its content.
 type scope struct {
 	tag    string
-	depth  int // of elements of that name; 0: there is none
+	depth  int // open elements with that tag; 0 means no scope
 	inCell bool
 }
 
@@ -166,11 +165,11 @@ func (s *scope) follow(kind html.TokenType, tag string, begins, inCell bool) {
 	}
 }
 
-// tag is what the attributes of an element say.
+// tag has the parsed attributes of an element.
 type tag struct {
 	look         look
-	across, down int // further columns and rows that it goes over
-	index        int // its column, from 1; 0: the next
+	across, down int // the further columns and rows that the cell spans
+	index        int // the cell's column, from 1; 0 means the next column
 	id           string
 }
 
@@ -257,7 +256,7 @@ func (p *page) take(z *html.Tokenizer, kind html.TokenType, name string) (err er
 		if p.inStyle, p.style = kind == html.StartTagToken, t.id; t.id != "" {
 			err = p.classes.set(t.id, t.look)
 		}
-	case "input", "img", "hr", "meta", "link": // nothing of a table is in them
+	case "input", "img", "hr", "meta", "link": // these contain no table content
 	case "br":
 		err = p.takeText([]byte(" "))
 	default:
@@ -266,12 +265,12 @@ func (p *page) take(z *html.Tokenizer, kind html.TokenType, name string) (err er
 	return err
 }
 
-// takeOther follows the elements around rows and within cells.
+// takeOther tracks the formatting of elements around rows and within cells.
 func (p *page) takeOther(kind html.TokenType, name string, l look) error {
 	switch name {
 	case "table", "thead", "tbody", "tfoot":
 		for _, s := range []*scope{&p.hidden, &p.struck} {
-			if s.tag == "thead" || s.tag == "tbody" || s.tag == "tfoot" { // they need no end of their own
+			if s.tag == "thead" || s.tag == "tbody" || s.tag == "tfoot" { // their end tags are optional
 				*s = scope{}
 			}
 		}
@@ -356,7 +355,7 @@ func (p *page) endCell() error {
 	return p.record.put(at, text, struck)
 }
 
-// endRow completes a row by the cells above that go on in it, and hands it out.
+// endRow fills in the cells that span down from earlier rows, and yields the row.
 func (p *page) endRow() error {
 	if err := p.endCell(); err != nil || !p.inRow {
 		return err
@@ -364,7 +363,7 @@ func (p *page) endRow() error {
 	p.inRow = false
 	r, width := &p.record, 0
 	r.look |= lookIf(!p.seen && p.column > 0, lookHidden)
-	for len(r.Cells) < len(p.down) { // so that the work is counted
+	for len(r.Cells) < len(p.down) { // so that the meter counts this work
 		r.Cells = append(r.Cells, "")
 	}
 	for i := range p.down {

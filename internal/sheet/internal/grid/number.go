@@ -10,17 +10,16 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// numberFormat is what a workbook's format says of a number, as far as it
-// changes what people read: 46373 is a day, and 00123 has its zeros.
+// numberFormat has the parts of a number format that change a cell's meaning: 46373 may be a date, and 00123 keeps its
+// zeros.
 type numberFormat struct {
 	time  bool
 	clock bool  // a time of day is shown, also at midnight
-	zeros uint8 // digits that are always shown
+	zeros uint8 // the minimum number of digits shown
 }
 
-// show is a number of a workbook as a text that means the same. A spreadsheet
-// keeps 15 digits: a longer number is shown as a power of ten, so that nobody
-// takes it for whole.
+// show formats a workbook's number as equivalent text. A spreadsheet keeps only 15 digits, so a longer number is shown in
+// scientific notation and cannot be mistaken for an exact one.
 func (f numberFormat) show(v float64, from1904 bool) string {
 	switch {
 	case f.time:
@@ -37,7 +36,7 @@ func (f numberFormat) show(v float64, from1904 bool) string {
 	return s
 }
 
-// showTime is a day, a time of day or both, from the days that were counted.
+// showTime formats a serial day number as a date, a time of day or both.
 func (f numberFormat) showTime(days float64, from1904 bool) string {
 	const day, lastDay = 86400e3, 2958465 // in the year 9999
 	if !(days >= 0 && days <= lastDay) {
@@ -60,8 +59,8 @@ func (f numberFormat) showTime(days float64, from1904 bool) string {
 	return t.Format("2006-01-02 15:04:05.999")
 }
 
-// showISO is a time that a workbook keeps as ISO 8601. Programs differ in whether they
-// write midnight, so it counts where the cell shows a time of day.
+// showISO formats a time that a workbook stores as ISO 8601. Programs differ in whether they write midnight, so midnight is
+// kept only if the cell's format shows a time of day.
 func showISO(value string, clock bool) string {
 	day, rest, _ := strings.Cut(value, "T")
 	switch {
@@ -77,17 +76,16 @@ func showISO(value string, clock bool) string {
 	return value
 }
 
-// builtinFormat is one that workbooks name by its number alone, as a Chinese Excel shows it.
+// builtinFormat returns the built-in number format with an ID, as a Chinese Excel shows it.
 func builtinFormat(id int) numberFormat {
 	clock := id >= 18 && id <= 22 || id >= 32 && id <= 35 || id >= 45 && id <= 47 || id == 55 || id == 56
 	return numberFormat{time: clock || id >= 14 && id <= 17 || id >= 27 && id <= 36 || id >= 50 && id <= 58, clock: clock}
 }
 
-// quotedFormat is what stands in a code as it is, or says a colour or a language. Of [h],
-// hours beyond a day, the letter stays.
+// quotedFormat matches the literals, colours and locales in a format code. For [h], elapsed hours, it captures the letter.
 var quotedFormat = lazyregexp.New(`\[([hms])+\]|"[^"]*"|\[[^\]]*\]|\\.|_.|\*.`)
 
-// formatOf reads the code of a number format, of which spreadsheets keep 255 characters.
+// formatOf parses a number format code. Spreadsheets keep at most 255 characters of a code.
 func formatOf(code string) numberFormat {
 	code = quotedFormat.ReplaceAllString(strings.ToLower(code[:min(len(code), 1<<10)]), "$1")
 	code, _, _ = strings.Cut(code, ";")

@@ -14,19 +14,18 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// odsBook is a spreadsheet of LibreOffice: an archive whose worksheets all lie in
-// content.xml (.ods), or that part alone (.fods). It is one stream, which is begun anew
-// only for a worksheet that lies behind.
+// odsBook is a LibreOffice spreadsheet: an archive with all worksheets in content.xml (.ods), or that part alone (.fods). It
+// is read as one stream, which is rewound only to reach an earlier worksheet.
 type odsBook struct {
 	content func() (io.ReadCloser, error)
 	io.Closer
 
 	file     io.ReadCloser
 	x        *elements
-	tables   int64 // that x has come to
-	repeated int   // rows that stood there by a count
+	tables   int64 // the number of worksheets that x has reached
+	repeated int   // the number of rows produced by repeat counts
 	looks    namedLooks
-	style    string // that x is in
+	style    string // the name of the style that x is inside
 }
 
 // namedLooks are the styles that hide or strike through, by the hashes of their names.
@@ -86,13 +85,13 @@ func (b *odsBook) rewind() (err error) {
 	return err
 }
 
-// readStyle takes what an element says of a style, if anything.
+// readStyle records any hiding or strike-through that an element sets on the current style.
 func (b *odsBook) readStyle(x *elements, name string) error {
 	l := b.looks.of(b.style)
 	switch line := x.attribute("text-line-through-style"); {
 	case name == "style":
 		b.style, l = x.attribute("name"), b.looks.of(x.attribute("parent-style-name"))
-	case x.depth <= 3: // whatever stands beside a style
+	case x.depth <= 3: // an element outside any style
 		b.style = ""
 		return nil
 	case b.style == "":
@@ -108,11 +107,11 @@ func (b *odsBook) readStyle(x *elements, name string) error {
 	return b.looks.set(b.style, l)
 }
 
-// worksheetDepth is that of a worksheet's element: in the document, its body and the
-// spreadsheet. Other tables are those of charts and links.
+// worksheetDepth is the depth of a worksheet's element, below document, body and spreadsheet. Deeper tables belong to charts
+// and links.
 const worksheetDepth = 4
 
-// nextTable goes on to the beginning of the next worksheet; io.EOF behind the last.
+// nextTable advances to the start of the next worksheet. It returns io.EOF after the last.
 func (b *odsBook) nextTable() (err error) {
 	if b.x == nil {
 		if b.file, err = b.content(); err != nil {
@@ -149,7 +148,7 @@ func (b *odsBook) Worksheets() (all []*Worksheet, err error) {
 	return all, err
 }
 
-// lookOf is that of the element that has just opened, whose style an attribute names.
+// lookOf returns the formatting of the element just opened. attribute is the attribute that names its style.
 func (b *odsBook) lookOf(attribute string) look {
 	l := b.looks.of(b.x.attribute(attribute))
 	if v := b.x.attribute("visibility"); v == "collapse" || v == "filter" {
@@ -158,7 +157,7 @@ func (b *odsBook) lookOf(attribute string) look {
 	return l
 }
 
-// times reads how often an element stands for itself, or how far a cell goes.
+// times reads a repeat count or a span, which is at least 1.
 func (x *elements) times(name string) int { return max(x.number(name), 1) }
 
 // odsRows reads the rows of one worksheet.
@@ -167,10 +166,10 @@ type odsRows struct {
 	record Record
 	merged areas
 
-	columns       int   // that were declared
-	struckColumns marks // whose cells are struck through unless they have a style
-	struckRow     bool  // likewise
-	repeat        int   // how often the row stands there
+	columns       int   // the number of columns declared so far
+	struckColumns marks // columns whose cells are struck through unless they have their own style
+	struckRow     bool  // the same default for the current row
+	repeat        int   // the row's repeat count
 	column        int
 	text          []byte
 	stray         []string // comments in empty rows
@@ -242,7 +241,7 @@ func (r *odsRows) readColumn() {
 	}
 }
 
-// readCell puts the cell that has just opened into the row, as often as it stands there.
+// readCell adds the cell just opened to the row, once for each repeat.
 func (r *odsRows) readCell() error {
 	cell := elements{attrs: r.x.attrs}
 	struck, err := r.readText()
@@ -265,8 +264,8 @@ func (r *odsRows) readCell() error {
 	return nil
 }
 
-// readText reads the paragraphs of a cell, and apart from them those of its comment.
-// struck reports whether a part of them is struck through.
+// readText reads a cell's paragraphs into r.text, and its comment into the record. struck reports whether any of the cell's
+// text is struck through.
 func (r *odsRows) readText() (struck bool, err error) {
 	x, inText := r.x, false
 	var comment []byte
@@ -279,7 +278,7 @@ func (r *odsRows) readText() (struck bool, err error) {
 		case err != nil:
 		case kind == opens && x.depth == depth+1:
 			inText = name == "p" || name == "h"
-			if inComment = !inText; inText { // or a shape that is anchored in the cell
+			if inComment = !inText; inText { // a shape anchored in the cell counts as a comment too
 				r.text, err = appendText(r.text, []byte(" "))
 			}
 		case inComment && name == "p":
@@ -304,7 +303,7 @@ func (r *odsRows) readText() (struck bool, err error) {
 
 var shownClock = lazyregexp.New(`\d\s*[:：时時点]`)
 
-// odsValue is what people see, but for days and numbers that are shown in short.
+// odsValue returns a cell's displayed text, or its stored value for dates and numbers, whose display may be abbreviated.
 func odsValue(cell *elements, shown string) string {
 	switch cell.attribute("value-type") {
 	case "date":
@@ -335,7 +334,7 @@ func odsValue(cell *elements, shown string) string {
 	return shown
 }
 
-// hand hands the row out. Empty ones at the end stand there a million times.
+// hand yields the row once for each repeat. It skips empty rows, which repeat a million times at the end of a worksheet.
 func (r *odsRows) hand(fn func(*Record) error) error {
 	row := &r.record
 	if len(row.Cells) == 0 {

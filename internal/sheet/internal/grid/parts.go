@@ -15,7 +15,7 @@ type parts struct {
 	io.Closer
 }
 
-// partName is a name without what programs differ in.
+// partName normalises a part's name, since programs differ in case and slashes.
 func partName(name string) string {
 	return strings.ToLower(strings.TrimPrefix(path.Clean("/"+strings.ReplaceAll(name, `\`, "/")), "/"))
 }
@@ -46,7 +46,7 @@ func (p parts) open(name string) (io.ReadCloser, error) {
 	return f, damaged(err)
 }
 
-// walk hands fn every element of a part as it opens. A part that is not there has none.
+// walk calls fn for every start tag in a part. A missing part counts as empty.
 func (p parts) walk(name string, fn func(x *elements, name string) error) error {
 	if !p.has(name) {
 		return nil
@@ -60,13 +60,13 @@ func (p parts) walk(name string, fn func(x *elements, name string) error) error 
 	return x.Each(func(name string) error { return fn(x, name) })
 }
 
-// relationships hands fn the parts that one names and that are there, with their ids and
-// the last word of their types. The archive itself is the part "".
+// relationships calls fn for each existing part that the part named of refers to, with the relationship's ID and the last
+// word of its type. The archive itself is the part "".
 func (p parts) relationships(of string, fn func(id, kind, part string)) error {
 	dir, file := path.Split(of)
 	return p.walk(dir+"_rels/"+file+".rels", func(x *elements, _ string) error {
 		target := x.attribute("Target")
-		unescaped, _ := url.PathUnescape(target) // what is not escaped rightly is tried as it is
+		unescaped, _ := url.PathUnescape(target) // a badly escaped target is tried unchanged
 		for _, name := range []string{target, unescaped} {
 			if !strings.HasPrefix(name, "/") && p.has(partName(dir+name)) {
 				name = dir + name
@@ -80,7 +80,7 @@ func (p parts) relationships(of string, fn func(id, kind, part string)) error {
 	})
 }
 
-// main is the part that an Office file begins with; "" in any other archive.
+// main returns the name of an Office file's main part, or "" for any other archive.
 func (p parts) main() (name string, err error) {
 	for _, usual := range []string{"word/document.xml", "xl/workbook.bin", "xl/workbook.xml"} {
 		if p.has(usual) {

@@ -1,13 +1,13 @@
 package grid
 
-// Selection is some worksheets of a file as one table.
+// Selection presents some worksheets of a file as one table.
 type Selection struct {
 	Open   func() (Book, error)
 	Sheets []*Worksheet
-	Limit  int64 // of what the rows come to
+	Limit  int64 // on the total size of the rows
 
-	// While the file is being opened, all looks at its worksheets share one book and one
-	// meter: else a file would be unpacked once for each worksheet that it has.
+	// While the file is being opened, all passes over its worksheets share one book and one meter. Otherwise the file would
+	// be decompressed once for each worksheet.
 	First *Pass
 }
 

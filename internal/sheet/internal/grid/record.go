@@ -8,14 +8,14 @@ import (
 	"qianma/internal/sheet/internal/celltext"
 )
 
-// look is how a workbook shows a row, a column or a cell.
+// look is the formatting of a row, column or cell: hidden or struck through.
 type look uint8
 
 const (
 	lookHidden      look = 1 << iota // by hand, by a filter, or for having no height
 	lookHiddenSheet                  // a row on a hidden worksheet
 	lookStruck
-	lookFlat // an element of HTML without a height, which hides nothing but a row
+	lookFlat // an HTML element of zero height; this hides only a row
 )
 
 func lookIf(is bool, l look) look {
@@ -37,8 +37,7 @@ func (m *marks) Set(i int) {
 	(*m)[i] = true
 }
 
-// span adds the columns from one up to another, as far as a table may have them. Spans
-// come in their order, so what lies before the last one is not gone over again.
+// span adds the columns from..to-1, up to MaxColumns. Spans arrive in order, so it skips columns before the last span's end.
 func (m *marks) span(from, to int) {
 	for i := max(from, len(*m)); i < min(to, MaxColumns); i++ {
 		m.Set(i)
@@ -50,29 +49,29 @@ type Record struct {
 	Sheet string // worksheet, where a file has several
 	Line  int    // of the text or of the worksheet, from 1
 	Cells []string
-	Cut   bool // the file ends with this line, and without a line end
+	Cut   bool // this is the file's last line, and it has no line end
 	Loose bool // a quotation mark was not closed: it was read as a character
-	// Placed: each cell stands in a column of its own, so that one too many is
-	// a remark beside the table. In a text it has moved the others.
+	// Placed is set if each cell has an explicit column, so that an extra cell is a remark beside the table. In a text file,
+	// an extra cell shifts the other cells.
 	Placed bool
-	Title  bool // it stands above the header of a further worksheet, or is it
-	Header bool // it is it
+	Title  bool // the record is the header of a further worksheet, or is above that header
+	Header bool // the record is that header
 	Merged []OpenArea
-	// Comments are those on its cells; before is the text of a page between the last record and it.
+	// Comments are the comments on its cells. Before is a web page's text between the previous record and this record.
 	Comments, Before []string
-	Boxes            []string // texts that lie over its worksheet
-	// Unseen says in words how the row is hidden or struck through; "": it is not.
+	Boxes            []string // text boxes over its worksheet
+	// Unseen describes how the row is hidden or struck through. It is "" for a visible row.
 	Unseen string
 
-	// What the reader of a workbook saw.
+	// The formatting that the workbook's reader found.
 	look          look
 	struck        marks
 	hiddenColumns marks
 	text          int // bytes in the cells
 }
 
-// whyUnseen says how a record is hidden; "": it is not. A line through a cell counts
-// in the columns that mean something: through a remark it takes back the remark alone.
+// whyUnseen describes how a record is hidden, or returns "". Strike-through counts only in the mapped columns, meant:
+// striking through a remark retracts only the remark.
 func (r *Record) whyUnseen(meant marks) string {
 	switch {
 	case r.look&lookHiddenSheet != 0:
@@ -88,8 +87,7 @@ func (r *Record) whyUnseen(meant marks) string {
 	return ""
 }
 
-// Table is a file whose rows are cells. each hands out the records in order;
-// they are valid until fn returns.
+// Table is a file whose rows are cells. Each yields the records in order; a record is valid until fn returns.
 type Table interface {
 	Each(fn func(*Record) error) error
 }
@@ -100,7 +98,7 @@ func (r *Record) begin(line int, l look) {
 	r.Comments = nil
 }
 
-// put gives a cell of a worksheet its text. Empty ones cost nothing, wherever they stand.
+// put sets the text of a worksheet's cell. An empty cell costs nothing, whatever its column.
 func (r *Record) put(column int, cell string, struck bool) error {
 	if cell == "" {
 		return nil
@@ -121,7 +119,7 @@ func (r *Record) put(column int, cell string, struck bool) error {
 	return nil
 }
 
-// handRest ends a worksheet with an empty record for the texts that no row has carried.
+// handRest ends a worksheet by yielding an empty record with the comments and text boxes that no row has carried.
 func (r *Record) handRest(c *comments, boxes []string, fn func(*Record) error) error {
 	if len(c.byLine) == 0 && boxes == nil {
 		return nil
@@ -133,7 +131,7 @@ func (r *Record) handRest(c *comments, boxes []string, fn func(*Record) error) e
 	return fn(&Record{Line: line, Comments: c.rest(), Boxes: boxes})
 }
 
-// Unmerge gives merged cells their values, in the columns that are wanted.
+// Unmerge copies the value of each merged range into this row's cell, in the wanted columns.
 func (r *Record) Unmerge(wanted func(column int) bool) {
 	for _, o := range r.Merged {
 		if !wanted(o.Column) {
@@ -148,7 +146,7 @@ func (r *Record) Unmerge(wanted func(column int) bool) {
 	}
 }
 
-// FirstLines is the beginning of a table.
+// FirstLines is a Table limited to the first Most records of Source.
 type FirstLines struct {
 	Source Table
 	Most   int

@@ -12,13 +12,13 @@ import (
 	"qianma/internal/sheet/internal/celltext"
 )
 
-// Text is how a text file is written.
+// Text describes a text file's encoding and line ends.
 type Text struct {
 	encoding encoding.Encoding // applies unless the file has a byte order mark
 	LF       bool              // lines end with \n; else with \r, as on old Macs
 }
 
-// sniffed is how much of a text is looked at to tell its form.
+// sniffed is the number of bytes inspected to detect a text's format.
 const sniffed = 64 << 10
 
 const saveAs = `open it in a spreadsheet program and save it as an Excel workbook (.xlsx) or as "CSV UTF-8"`
@@ -40,7 +40,7 @@ func SniffText(in Input, named encoding.Encoding) (t Text, begins string, err er
 	if err != nil {
 		return t, "", err
 	}
-	begins = strings.TrimRight(string(head), "\x00") // zeros end a file whose disk was lost
+	begins = strings.TrimRight(string(head), "\x00") // a file may end in zeros after a disk failure
 	if firstLine, _, _ := strings.Cut(begins, "\n"); strings.Contains(firstLine, "\x00") {
 		return t, "", fmt.Errorf("the file is neither a text nor a spreadsheet that can be read here; %s", saveAs)
 	}

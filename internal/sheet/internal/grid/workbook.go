@@ -9,12 +9,12 @@ import (
 	"qianma/internal/sheet/internal/celltext"
 )
 
-// Book is a workbook of any format that is open. It is for one pass at a time.
+// Book is an open workbook of any format. It supports one pass at a time.
 type Book interface {
-	// Worksheets lists them in their order, hidden ones too. It is asked of the first
-	// book of a file alone; the others are given what it answered.
+	// Worksheets lists the worksheets in order, including hidden ones. It is called only on the first Book opened for a
+	// file; later Books are given its result.
 	Worksheets() ([]*Worksheet, error)
-	// Rows hands out the records of one. It is fastest in the order of the list.
+	// Rows yields the records of a worksheet. It is fastest if worksheets are read in order.
 	Rows(s *Worksheet, fn func(*Record) error) error
 	io.Closer
 }
@@ -22,17 +22,15 @@ type Book interface {
 type Worksheet struct {
 	Name   string
 	Hidden bool
-	Meant  marks // columns that mean something
+	Meant  marks // the columns that are mapped to a meaning
 
-	// Where it lies: in a part of an .xlsx, from one byte to another of an .xls, as the
-	// table of a number in an .ods.
+	// The worksheet's location: a part of an .xlsx, a byte range of an .xls, or a table number in an .ods.
 	part    string
 	at, end int64
-	merged  []packedArea // of an .xlsx, which lists them behind the rows
+	merged  []packedArea // only for an .xlsx, which lists merged ranges after the rows
 }
 
-// addWorksheet appends one to a list. Rows are told apart by the names of their
-// worksheets, so no two have the same.
+// addWorksheet appends a worksheet, making its name unique, because rows are identified by their worksheet's name.
 func addWorksheet(all []*Worksheet, s Worksheet) ([]*Worksheet, error) {
 	if len(all) == maxWorksheets {
 		return nil, TooMany(maxWorksheets, "worksheets")
@@ -46,15 +44,15 @@ func addWorksheet(all []*Worksheet, s Worksheet) ([]*Worksheet, error) {
 	return append(all, &s), nil
 }
 
-// cellStyle is what the style of a cell says of its meaning.
+// cellStyle has the parts of a cell's style that affect its meaning.
 type cellStyle struct {
 	format numberFormat
 	struck bool
 }
 
-// styles are those of an .xlsx or an .xls, whose cells name them by their numbers.
+// styles is the style table of an .xlsx or an .xls, to which cells refer by index.
 type styles struct {
-	formats  map[int]numberFormat // that the workbook brings, by their ids
+	formats  map[int]numberFormat // the workbook's custom formats, by ID
 	fonts    []bool               // whether each is struck through
 	cells    [][2]int32           // for each style, its number format and its font
 	from1904 bool
@@ -88,7 +86,7 @@ func (s *styles) of(style int) cellStyle {
 	return cellStyle{format, marks(s.fonts).Has(font)}
 }
 
-// truth is a boolean cell as spreadsheets show it: as 1 it would pass for a number.
+// truth formats a boolean cell as TRUE or FALSE, because 1 would be mistaken for a number.
 func truth(is bool) string {
 	if is {
 		return "TRUE"

@@ -24,12 +24,12 @@ type xlsBook struct {
 	styles
 	stream *buffer
 	r      *biffReader
-	narrow encoding.Encoding // of the texts of Excel 5 and 95; nil: they are UTF-16
+	narrow encoding.Encoding // the text encoding of Excel 5 and 95; nil means UTF-16
 	shared *sharedStrings
 	sheets []*Worksheet
 }
 
-// xlsColumns is how many a worksheet of this format has.
+// xlsColumns is the number of columns in an .xls worksheet.
 const xlsColumns = 256
 
 var (
@@ -52,7 +52,7 @@ func (in Input) XLS() (Book, error) {
 
 func (b *xlsBook) Close() error { return errors.Join(b.stream.Close(), b.shared.Close()) }
 
-// copyWorkbookStream takes the records out of the file, which is a small file system.
+// copyWorkbookStream extracts the BIFF stream from the compound file, which is a small file system.
 func (in Input) copyWorkbookStream(to io.Writer) error {
 	f, err := in.randomAccess()
 	if err != nil {
@@ -67,8 +67,8 @@ func (in Input) copyWorkbookStream(to io.Writer) error {
 	var stream *mscfb.File
 	for _, entry := range files.File {
 		switch name := strings.ToLower(entry.Name); {
-		case len(entry.Path) > 0: // of something that is embedded
-		case name == "workbook", name == "book" && stream == nil: // where both are, they say the same
+		case len(entry.Path) > 0: // an embedded object's stream
+		case name == "workbook", name == "book" && stream == nil: // if both exist, they have the same content
 			stream = entry
 		case name == "encryptedpackage":
 			return errLocked
@@ -79,11 +79,11 @@ func (in Input) copyWorkbookStream(to io.Writer) error {
 	if stream == nil {
 		return why
 	}
-	_, err = io.Copy(to, io.LimitReader(stream, f.size)) // its sectors may go round in a circle
+	_, err = io.Copy(to, io.LimitReader(stream, f.size)) // the sector chain may have a cycle
 	return damaged(err)
 }
 
-// readGlobals reads what all worksheets share.
+// readGlobals reads the records that all worksheets share.
 func (b *xlsBook) readGlobals() error {
 	r := b.r
 	r.seek(0, b.stream.size)
@@ -102,7 +102,7 @@ func (b *xlsBook) readGlobals() error {
 		case recDate:
 			b.from1904 = r.word(0) == 1
 		case recFont:
-			if len(b.fonts) == 4 { // no font has this number
+			if len(b.fonts) == 4 { // BIFF skips font index 4
 				b.fonts = append(b.fonts, false)
 			}
 			b.fonts = append(b.fonts, r.word(2)&8 != 0)
@@ -127,13 +127,13 @@ func (b *xlsBook) readGlobals() error {
 	})
 }
 
-// codePages are the encodings of texts that are not UTF-16; others are taken for Chinese.
+// codePages has the encodings of text that is not UTF-16. Any other code page is read as GB18030.
 var codePages = map[int]encoding.Encoding{950: traditionalchinese.Big5, 1252: charmap.Windows1252}
 
-// text uses up the one at a place of the record, behind its length of one byte or two.
+// text consumes the string at an offset in the record. Its length prefix has width bytes, 1 or 2.
 func (b *xlsBook) text(at, width int) (text string, struck bool) {
 	b.r.drop(at)
-	n, _ := b.r.take(width) // without a length it is empty
+	n, _ := b.r.take(width) // a missing length means an empty string
 	if b.narrow == nil {
 		return b.r.unicodeString(n, b.fonts)
 	}
@@ -144,7 +144,7 @@ func (b *xlsBook) text(at, width int) (text string, struck bool) {
 	return string(s), false
 }
 
-// readShared reads as many as there are: programs miscount them.
+// readShared reads all shared strings. It ignores the declared count, which some programs get wrong.
 func (b *xlsBook) readShared() error {
 	b.r.drop(8)
 	for {
@@ -159,7 +159,7 @@ func (b *xlsBook) readShared() error {
 	}
 }
 
-// Worksheets ends each where the next one begins, so that no record is read for two.
+// Worksheets ends each worksheet where the next begins, so that no record is read for two worksheets.
 func (b *xlsBook) Worksheets() ([]*Worksheet, error) {
 	end := b.stream.size
 	for _, s := range slices.SortedFunc(slices.Values(b.sheets), func(a, b *Worksheet) int { return cmp.Compare(b.at, a.at) }) {
@@ -171,23 +171,22 @@ func (b *xlsBook) Worksheets() ([]*Worksheet, error) {
 	return b.sheets, nil
 }
 
-// xlsIndex says where the rows of a worksheet lie. Programs write cells in any order, and
-// which are merged behind them.
+// xlsIndex locates the rows of a worksheet. Programs write cells in any order, and merged ranges after the cells.
 type xlsIndex struct {
-	runs                      []cellRun // by their rows
+	runs                      []cellRun // sorted by row
 	merged                    []packedArea
 	hiddenRows, hiddenColumns marks
 	comments                  comments
 	boxes                     []string
 }
 
-// cellRun is a stretch of the stream whose cells are of one row.
+// cellRun is a range of the stream whose cells all belong to one row.
 type cellRun struct{ row, from, to uint32 }
 
 func (b *xlsBook) index(s *Worksheet) (*xlsIndex, error) {
 	r, ix := b.r, &xlsIndex{}
 	var run *cellRun
-	var texts comments // of drawn objects, by their ids: a comment names its own
+	var texts comments // texts of drawing objects by ID, to which a comment refers
 	object := 0
 	r.seek(s.at, s.end)
 	err := r.substream(func() error {
@@ -274,7 +273,7 @@ func (b *xlsBook) Rows(s *Worksheet, fn func(*Record) error) error {
 
 func (b *xlsBook) readRun(to *Record, run cellRun) error {
 	r := b.r
-	var column int // of the last cell: the text that a formula came to follows it
+	var column int // of the last cell: a formula's string result comes in a later record
 	var style cellStyle
 	put := func(cell string, struck bool) error {
 		if column >= xlsColumns {
@@ -313,7 +312,7 @@ func (b *xlsBook) readRun(to *Record, run cellRun) error {
 	return nil
 }
 
-// value is what the record at hand says: a number, a boolean or an error.
+// value formats the current record's number, boolean or error.
 func (b *xlsBook) value(format numberFormat) string {
 	switch d := b.r.data; {
 	case b.r.kind == recBoolErr && len(d) >= 8:
@@ -336,8 +335,7 @@ func boolOrError(value byte, isError bool) string {
 	return truth(value != 0)
 }
 
-// rk is a number in four bytes: a whole one or the front half of a float, and
-// perhaps a hundred times too large.
+// rk decodes a four-byte RK number: an integer or the upper half of a float64, optionally multiplied by 100.
 func rk(d []byte) float64 {
 	bits := binary.LittleEndian.Uint32(d)
 	v := math.Float64frombits(uint64(bits&^3) << 32)

@@ -11,8 +11,8 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// xlsxBook is a workbook of Excel 2007 and later. Its worksheets are read as streams, and
-// its shared strings only as far as cells have named them.
+// xlsxBook is a workbook of Excel 2007 and later. Its worksheets are read as streams, and its shared strings are loaded
+// lazily, up to the highest index that a cell has used.
 type xlsxBook struct {
 	parts
 	styles
@@ -37,7 +37,7 @@ func (in Input) XLSX() (Book, error) {
 
 func (b *xlsxBook) Close() error { return errors.Join(b.shared.Close(), b.parts.Close()) }
 
-// readWorkbook finds the parts, which each program names in its way, and reads the styles.
+// readWorkbook locates the parts, whose names differ between programs, and reads the styles.
 func (b *xlsxBook) readWorkbook() error {
 	main, err := b.main()
 	if err != nil {
@@ -101,15 +101,14 @@ func (b *xlsxBook) readStyles(part string) error {
 	})
 }
 
-// isOn reads an element that switches something on unless it says otherwise.
+// isOn reads a boolean element, which is true unless its val attribute says otherwise.
 func (x *elements) isOn() bool { return x.attribute("val") == "" || x.isTrue("val") }
 
-// Worksheets unpacks each to its end, as it does the shared strings: the checksum of a
-// part stands there, and so do the merged cells.
+// Worksheets decompresses each worksheet and the shared strings to the end, where a part's checksum and merged cells are.
 func (b *xlsxBook) Worksheets() (out []*Worksheet, err error) {
 	seen, merged := map[string]bool{}, 0
 	for _, s := range b.sheets {
-		if s.Hidden && s.part == "" { // a module of macros
+		if s.Hidden && s.part == "" { // a macro module
 			continue
 		}
 		if seen[s.part] {
@@ -144,7 +143,7 @@ func (b *xlsxBook) sharedString(index string) (text string, struck bool, err err
 		return "", false, errNoString
 	}
 	if b.unread == nil {
-		f, err := b.open(b.sharedPart) // it ends with the archive
+		f, err := b.open(b.sharedPart) // closed with the archive
 		if err != nil {
 			return "", false, err
 		}
@@ -171,10 +170,10 @@ func (b *xlsxBook) sharedString(index string) (text string, struck bool, err err
 // richText is a text in runs, each of which may have a font of its own.
 type richText struct {
 	text   []byte
-	struck bool // some of it is
+	struck bool // some run is struck through
 }
 
-// read takes it from the element that has just opened, up to that one's end.
+// read reads the text of the element just opened, up to its end tag.
 func (t *richText) read(x *elements) error {
 	t.text, t.struck = t.text[:0], false
 	inText, phonetic, struck := false, false, false
@@ -183,7 +182,7 @@ func (t *richText) read(x *elements) error {
 		switch {
 		case err != nil:
 			return err
-		case name == "rPh": // how to pronounce it
+		case name == "rPh": // a phonetic guide
 			phonetic = kind == opens
 		case name == "t":
 			inText = kind == opens && !phonetic
@@ -214,13 +213,13 @@ func appendText(text, piece []byte) ([]byte, error) {
 
 var escaped = lazyregexp.New(`_x[0-9A-Fa-f]{4}_`)
 
-// unescapeText reads the characters that XML cannot hold, such as _x000D_.
+// unescapeText decodes escapes such as _x000D_, for characters that XML cannot hold.
 func unescapeText(text []byte) []byte {
 	if !bytes.Contains(text, []byte("_x")) {
 		return text
 	}
 	return escaped.ReplaceAllFunc(text, func(e []byte) []byte {
-		r, _ := strconv.ParseUint(string(e[2:6]), 16, 16) // they are four digits
+		r, _ := strconv.ParseUint(string(e[2:6]), 16, 16) // cannot fail: the pattern matched four hex digits
 		return []byte(string(rune(r)))
 	})
 }
@@ -274,18 +273,18 @@ func (b *xlsxBook) Rows(s *Worksheet, fn func(*Record) error) error {
 	}
 }
 
-// xlsxCell is what the element of a cell says.
+// xlsxCell is a parsed cell element.
 type xlsxCell struct {
 	column int // from 0
 	kind   string
 	style  int
 	value  []byte
 	inline richText
-	// open: there is a formula, and no result has come yet. A program may have left it out.
+	// open is set if the cell has a formula and no result has been read yet. Some programs omit the result.
 	open bool
 }
 
-// read takes the cell that has just opened. One that does not say its place has the next.
+// read parses the cell just opened. A cell without a reference is in the next column.
 func (c *xlsxCell) read(x *elements) error {
 	c.column++
 	if ref := x.attribute("r"); ref != "" {
@@ -314,7 +313,7 @@ func (c *xlsxCell) read(x *elements) error {
 	return nil
 }
 
-// NoResult stands for the result of a formula that the workbook does not hold.
+// NoResult is the text of a formula cell whose result the workbook does not store.
 const NoResult = "="
 
 func (b *xlsxBook) put(r *Record, c *xlsxCell) (err error) {

@@ -14,12 +14,12 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// Options give an area or a site the grade and the county that its row leaves out. Notices say
-// both in headings instead, so a row is left in doubt where what stands around it names another.
+// Options supply the grade and county that an area's or a site's row omits. Official notices give both in headings instead,
+// so a row is in doubt if the surrounding text names a different grade or county.
 
 var (
 	gradeWord = lazyregexp.New(`(?i)[高中低](?:[、/和及]?[高中低])*风险|\b(?:high|medium|middle|low)[ _-]risk`)
-	// headingFrame is the number before a heading, and the count behind it.
+	// headingFrame matches the number before a heading, and the count after it.
 	headingFrame = lazyregexp.New(`^\(?[一二三四五六七八九十0-9]+[、.)]|(?:\(?共?[0-9]+[个处]?\)?)?:?$`)
 	GradeHeading = lazyregexp.New(`^(?:新增|现有|以下为)?[高中低]风险地?区?域?(?:名单)?$`)
 )
@@ -28,7 +28,7 @@ func BareHeading(text string) string {
 	return headingFrame.ReplaceAllString(celltext.Solid(celltext.Plain(text)), "")
 }
 
-// GradesIn has "" for a word such as 中高风险.
+// GradesIn returns the risk grades that the cells mention, with "" for an ambiguous word such as 中高风险.
 func GradesIn(cells []string) (grades []string) {
 	for _, word := range gradeWord.FindAllString(strings.ToLower(strings.Join(cells, ",")), -1) {
 		grade, _ := parse.AreaGrade(strings.TrimRight(strings.TrimSuffix(word, "risk"), " _-"), nil)
@@ -41,7 +41,7 @@ func hasHeadedTerms(k *schema.Kind) bool {
 	return k.Name == schema.RiskAreas.Name || k.Name == schema.Sites.Name
 }
 
-// FollowHeading goes on with a line that is no row, or with the name of a worksheet.
+// FollowHeading updates the current grade and county from a line that is not a row, or from a worksheet's name.
 func FollowHeading(h *record.HeadedTerms, k *schema.Kind, cells ...string) {
 	if !hasHeadedTerms(k) {
 		return
@@ -55,15 +55,15 @@ func FollowHeading(h *record.HeadedTerms, k *schema.Kind, cells ...string) {
 	h.County = cmp.Or(parse.CountyCodes()[text], parse.CountyCodes()[lexicon.Issuer.FindString(text)], h.County)
 }
 
-// A heading or a remark among risk areas may lift them or change their grade, so it stops the file
-// until the sender has it ignored.
+// A heading or a remark among risk areas may lift them or change their grade, so the file is rejected until the sender says
+// to ignore that text.
 
 var (
 	areaFormSigner = lazyregexp.New(`^(?:制表|填[报表]|审核|联系|负责)(?:人|单位|日期|时间|电话)$`)
 	areaFormWords  = lazyregexp.New(`风险地?区域?|\b(?:risk|areas?)\b`)
 )
 
-// stopAtAreaText keeps the refusal for the first text outside the rows that is not read.
+// stopAtAreaText sets m.UnreadText for the first unread text outside the rows of a file of risk areas.
 func stopAtAreaText(m *mapping.Meaning, name, text string, place func() string) {
 	if m.Kind.Name != schema.RiskAreas.Name || m.UnreadText != nil {
 		return

@@ -19,17 +19,16 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// An aside is a text that is no cell of a row: a title, a worksheet's name, a line below the
-// table, a comment on a cell, what stands in brackets, a field of JSON beside the list of rows.
-// None passes in silence. Each is weighed like the others, and pointed out by its place unless all
-// of its words are known to say nothing. A word that those lists lack costs a note, and no more.
+// Aside is a text outside the cells of a row: a title, a worksheet's name, a footer, a cell comment, text in brackets, or a
+// JSON field beside the list of rows. No aside is dropped silently. All are evaluated alike, and a warning gives an aside's
+// position unless all its words are known to be harmless. An unlisted word causes only a warning.
 type Aside struct {
 	place string
 	Label string
 	Sense
 }
 
-// reading is what a text comes to.
+// reading is the cached evaluation of a text.
 type reading struct {
 	Sense
 	routine, ignored bool
@@ -38,17 +37,17 @@ type reading struct {
 var (
 	routineLabel = lazyregexp.New(`(?:人|员|者|单位|机构|日期|时间|编号|批次号?|页码?|盖章|签[名字章]|制表|填报|审核|[样种]点|实验室)$|` +
 		`(?:^| )(?:id|no|by|at|date|time|timestamp|version|operator|author|hospital|lab|site|url|token|sign|signature)$`)
-	// spanLabel may be the end of a restriction, or the day from which that is counted.
+	// spanLabel matches a label for the end of a restriction, or for the date from which the end is counted.
 	spanLabel = lazyregexp.New(`(?:解除|解码|转码|截[止至]|结束|到期|期满|[末后]次?接触).*(?:日期?|时间)$|(?:截止|期限|[离控察码]至|(?:隔离|管控|观察|赋码)(?:天数|时长|起止.*))$|\b(?:end|release|expiry) (?:date|day|time)$`)
-	// instruction is what a header has in brackets for whoever fills the column in.
+	// instruction matches a bracketed hint in a header on how to fill in the column.
 	instruction = lazyregexp.New(`[填请如若或例/、]|格式|[留为]空|[0-9]`)
-	// ofOutcomes tells such a text from the name of a test: 结果(EV71).
+	// ofOutcomes distinguishes such a hint from the name of a test, as in 结果(EV71).
 	ofOutcomes = lazyregexp.New(`(?i)[填请阴阳]|neg|pos`)
-	// RowsAbove begins a line that speaks of them.
+	// RowsAbove matches the start of a line that refers to the rows above it.
 	RowsAbove = lazyregexp.New(`^(?:\p{Han}{1,4}[:：] *)?(?:以上|上述)`)
 )
 
-// IsRoutine reports whether a text is known to say nothing of any row.
+// IsRoutine reports whether a text is known to be harmless boilerplate that affects no row.
 func IsRoutine(m *mapping.Meaning, name, text string) bool {
 	h := celltext.Spaced(name)
 	if m.Kind.At("until") >= 0 && labelsDuration(m, name, h) {
@@ -75,16 +74,16 @@ func labelsDuration(m *mapping.Meaning, label, spaced string) bool {
 	return m.IsField(label, "until") || m.IsField(label, "last_contact") || spanLabel.MatchString(spaced)
 }
 
-// Asides gathers those of a file that is being read.
+// Asides collects the asides of the file that is being read.
 type Asides struct {
 	Meaning *mapping.Meaning
 	Summary *record.Summary
 	Known   map[asideText]reading
 
-	Negatives bool // a result so far may be one
-	Zoned     bool // the headers name a zone
+	Negatives bool // some result so far may be a negative
+	Zoned     bool // the headers name a time zone
 
-	evidence string // the last that was looked at
+	evidence string // the last evidence cell checked
 }
 
 type asideText struct {
@@ -92,7 +91,7 @@ type asideText struct {
 	own         bool
 }
 
-// Add weighs a text, points it out, and appends it if it says something. own: it stands by one row.
+// Add evaluates a text, warns of it, and appends it to to if it may affect rows. own means that it belongs to one row.
 func (a *Asides) Add(to []Aside, name, text string, own bool, place func() string) []Aside {
 	m := a.Meaning
 	text = celltext.Clean(text)
@@ -163,7 +162,7 @@ func (a *Asides) AddComment(to []Aside, text string, pointOut bool, place func()
 
 func labelledText(name, text string) string { return strings.TrimPrefix(name+":"+text, ":") }
 
-// InBrackets adds what a header, a name or a test has in brackets: the rest of these is read.
+// InBrackets adds the bracketed parts of a header, name or test as asides. The rest of such a text is read normally.
 func (a *Asides) InBrackets(to []Aside, text string, header bool, place func() string) []Aside {
 	if !strings.ContainsAny(text, "([【（［") && !(a.Meaning.IsList() && strings.ContainsAny(text, "<＜")) {
 		return to
@@ -197,7 +196,7 @@ func (a *Asides) InBrackets(to []Aside, text string, header bool, place func() s
 	return to
 }
 
-// HasBrackets reports whether the brackets of a field's values are not read with them.
+// HasBrackets reports whether bracketed text in a field's values is left unread, and so counts as an aside.
 func HasBrackets(field string) bool {
 	switch field {
 	case schema.Dropped, "name", "test", "order":
@@ -206,7 +205,7 @@ func HasBrackets(field string) bool {
 	return false
 }
 
-// Line adds the texts of a line that is no row.
+// Line adds the texts of a line that is not a row.
 func (a *Asides) Line(to []Aside, cells []string, place func() string) []Aside {
 	cells = slices.DeleteFunc(slices.Clone(cells), func(cell string) bool { return celltext.Clean(cell) == "" })
 	for i := 0; i < len(cells); i++ {
@@ -245,7 +244,7 @@ func isHeadingLabel(label string) bool {
 	return !routineLabel.MatchString(celltext.Spaced(label)) && (AllRows.MatchString(label) || celltext.IsTitle(label))
 }
 
-// IsNoName reports whether a text that stands alone speaks of other rows, even in the column of names.
+// IsNoName reports whether a lone text is a heading about other rows, even if it is in the name column.
 func IsNoName(text string) bool {
 	if text == "" || celltext.HoldsNumber(text) {
 		return false
@@ -254,11 +253,11 @@ func IsNoName(text string) bool {
 	return numberedHeading || strings.Contains(text, "码人员") || RowsAbove.MatchString(text)
 }
 
-// Hold keeps a row back where an aside is against it, and tells ResultRows what is theirs to weigh.
+// Hold rejects a row that an aside contradicts. It also records on the row the objections that ResultRows must evaluate.
 func (a *Asides) Hold(row *record.Row, values []string, lists ...[]Aside) (bad *reject.Reject) {
 	m, negative := a.Meaning, false
 	if m.Kind.Tested() && (!a.Negatives || slices.ContainsFunc(lists, func(l []Aside) bool { return len(l) > 0 })) {
-		outcome, _ := m.Lexicon.Outcome(values[m.Kind.At("outcome")]) // genes may stand for it
+		outcome, _ := m.Lexicon.Outcome(values[m.Kind.At("outcome")]) // the outcome may be missing if genes replace it
 		negative = outcome == "" || outcome == "negative"
 		a.Negatives = a.Negatives || negative
 	}
@@ -285,7 +284,7 @@ func (a *Asides) Hold(row *record.Row, values []string, lists ...[]Aside) (bad *
 	return bad
 }
 
-// unweighed is what a sense may say against a row once the cell that it is to be held against can be read.
+// unweighed returns the objection that s may raise later, once the unreadable cell to compare it with has been corrected.
 func (a *Asides) unweighed(s Sense, values []string) reject.Objection {
 	m := a.Meaning
 	if m.Kind.At("level") >= 0 {
@@ -313,8 +312,8 @@ func (a *Asides) unweighed(s Sense, values []string) reject.Objection {
 	return ""
 }
 
-// HoldAbove refuses a file in which an aside speaks against rows that were handed out before it.
-// values are those of the last one.
+// HoldAbove returns an error for the file if an aside contradicts rows that were already yielded. values are the last such
+// row's values.
 func (a *Asides) HoldAbove(list []Aside, values []string, testUnsaid bool) error {
 	for _, b := range list {
 		says, fix := against(a.Meaning, b.Sense, values)
@@ -333,29 +332,29 @@ func (a *Asides) HoldAbove(list []Aside, values []string, testUnsaid bool) error
 	return nil
 }
 
-// commentFrame is what spreadsheets write before a comment: its author, or that it is a thread.
+// commentFrame matches the prefix that spreadsheets put before a comment: its author, or a threaded-comment notice.
 var commentFrame = lazyregexp.New(`(?s)^\[.*?\n\s*(?:Comment|注释|批注)[:：]|^[^\n:：]{1,30}[:：] *\r?\n`)
 
 func CommentText(text string) string {
 	return cmp.Or(strings.TrimSpace(commentFrame.ReplaceAllString(text, "")), text)
 }
 
-// maxBrackets bounds those of one text that are weighed.
+// maxBrackets limits how many bracketed parts of one text are evaluated.
 const maxBrackets = 4
 
-// textError refuses a file for a text that speaks against the rows above it.
+// textError rejects a file because a text contradicts the rows above it.
 type textError struct{ error }
 
-// Settle is as that of a HeaderError.
+// Settle names the part of the sheet.Account in which the sender can resolve the error.
 func (textError) Settle() string { return "texts" }
 
-// SomeNumber is longer than a day: a document's or a telephone's.
+// SomeNumber matches a number longer than a date, such as a document or telephone number.
 var SomeNumber = lazyregexp.New(`[0-9]{9}|[A-Za-z][0-9]{7}|(?:[0-9]{3,}[ -]){2}[0-9]{4}`)
 
-// maxNameRunes bounds a Chinese name that leaves no room for a remark.
+// maxNameRunes is the length up to which a Chinese name is too short to contain a remark.
 const maxNameRunes = 3
 
-// saysNothing is what a list asks of a text beyond its being routine.
+// saysNothing reports whether a list's text is harmless. Lists require this in addition to IsRoutine.
 func saysNothing(m *mapping.Meaning, name, text string) bool {
 	label := celltext.Spaced(name)
 	signs := routineLabel.MatchString(label)
@@ -378,10 +377,10 @@ func saysNothing(m *mapping.Meaning, name, text string) bool {
 	return isSignature || celltext.IsNothing(rest) || !celltext.Leaves(lexicon.RoutineWords, celltext.Spaced(rest))
 }
 
-// Point points out a text of a list that is not weighed: it holds no row back.
+// Point warns of a list's text without evaluating it, so the text holds no row.
 func (a *Asides) Point(text string, place func() string) {
 	m := a.Meaning
-	if !m.IsList() || len(m.Texts) == mapping.MaxTexts && len(a.Summary.Places) > record.MaxPlaces { // no more can be told
+	if !m.IsList() || len(m.Texts) == mapping.MaxTexts && len(a.Summary.Places) > record.MaxPlaces { // both reports are full
 		return
 	}
 	if text = celltext.Clean(text); text == "" || len(text) <= lexicon.MaxNameBytes && saysNothing(m, "", text) {
@@ -393,7 +392,7 @@ func (a *Asides) Point(text string, place func() string) {
 	}
 }
 
-// InCell takes a cell of a list whose field takes any text, or does without it, and that has more than such a field needs.
+// InCell checks a list's cell of a free-text or optional field, and warns if the cell has more than the field needs.
 func (a *Asides) InCell(to []Aside, field, cell string, place func() string) []Aside {
 	if !a.Meaning.IsList() {
 		return to
@@ -404,7 +403,7 @@ func (a *Asides) InCell(to []Aside, field, cell string, place func() string) []A
 	var more bool
 	switch field {
 	case "name":
-		if strings.ContainsAny(cell, "([【（［<＜") { // InBrackets has these
+		if strings.ContainsAny(cell, "([【（［<＜") { // InBrackets handles these
 			cell = celltext.Brackets.ReplaceAllString(celltext.Plain(cell), "")
 		}
 		more = celltext.HoldsNumber(cell) || !celltext.IsASCII(cell) && isLongName(cell)
@@ -434,7 +433,7 @@ func (a *Asides) InCell(to []Aside, field, cell string, place func() string) []A
 	return to
 }
 
-// isLongName reports whether a name may have a remark or a second name in it. One of several parts is long by nature.
+// isLongName reports whether a name may contain a remark or a second name. Length does not count for a name with a "·".
 func isLongName(name string) bool {
 	if strings.Contains(name, "·") {
 		return strings.ContainsAny(celltext.Plain(name), " ,;、/") || len(mentions(name)) > 0
@@ -448,7 +447,7 @@ func isLongName(name string) bool {
 	return han > maxNameRunes
 }
 
-// Headers and values that take nobody out. A word that they lack costs a note, and no more.
+// Headers and values that never exclude a row. An unlisted word causes only a warning.
 var (
 	RoutineHeader = lazyregexp.New(`性别|民族|年龄|序号|(?:[住地]址|电话|手机)(?:号码?)?(?:$|\P{Han})|职业|打印|收费|上传|(?:科室|病区|床号|医[生师]|仪器|批号|[检作]单位|区县|街道|社区|企业|厂家|部位|临床诊断|(?:病人|患者|就诊)类[型别])(?:名称)?$|` +
 		`^(?:sex|gender|age|address|phone|ward|department|instrument)$`)

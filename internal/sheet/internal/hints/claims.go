@@ -13,13 +13,13 @@ import (
 	"qianma/vaccine/schedule"
 )
 
-// A Claim is what a row asserts by its fields, such as that a dose was given. Only Dispute can evaluate it.
+// A Claim is a row's assertion, such as that a dose was given. Only Dispute can evaluate it.
 type Claim struct {
 	isDisputedBy func(m *mapping.Meaning, header, cell string) bool
 }
 
-// Dispute returns the first of a row's unread cells that speaks against a claim, or nil.
-// The sender's word comes first: a descriptive or ignored column, and a confirmed value, dispute nothing.
+// Dispute returns the first of a row's unread cells that contradicts a claim, or nil. The sender's decisions take
+// precedence: descriptive or ignored columns and confirmed values dispute nothing.
 func Dispute(m *mapping.Meaning, cells []record.OtherCell, claim Claim) *record.OtherCell {
 	for i := range cells {
 		c := &cells[i]
@@ -86,8 +86,8 @@ func OfNucleicAcid(columns UnknownColumns) Claim {
 	}}
 }
 
-// Negative claims that a test found nothing; concluded: the lab says so, and not only the genes.
-// A finding or a fault disputes it. The claim counts signals, so it serves one row.
+// Negative claims that a test found nothing. concluded means that the lab states this, not only the genes. A finding or a
+// fault disputes it. The claim counts signals, so use a new claim for each row.
 func Negative(columns UnknownColumns, concluded bool) Claim {
 	signals := 0 // the first may be the internal control
 	return Claim{func(m *mapping.Meaning, header, cell string) bool {

@@ -13,49 +13,49 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// Labs have more names for a gene or a verdict than can be listed. So a column that is not
-// known decides nothing, but what it says may keep a negative back, or leave the test in doubt.
+// Labs have more names for a gene or a verdict than can be listed. So an unknown column never decides an outcome, but its
+// cells may hold a negative, or put the test in doubt.
 
-// UnknownColumn is a column of results, or a field in JSON, that means no field and no known test.
+// UnknownColumn is a column or JSON field of a results file that maps to no field and no known test.
 type UnknownColumn struct {
-	Watched     bool // its cells are looked at
+	Watched     bool // its cells are checked
 	Finding     bool // its header sounds like a result
 	Channel     bool // its numbers may be Ct values
-	dye         bool // which may be those of the internal control
-	alarm       bool // a yes in it does not fit a negative
-	assures     bool // a no in it does not
-	assesses    bool // it says what the lab thinks of the specimen, the run or the report
-	Flags       bool // it marks the result
-	Virus       bool // it holds what was found of SARS-CoV-2
-	Descriptive bool // it says nothing of what was found
+	dye         bool // its Ct values may belong to the internal control
+	alarm       bool // a yes in it contradicts a negative
+	assures     bool // a no in it contradicts a negative
+	assesses    bool // it rates the specimen, the run or the report
+	Flags       bool // it has the result's abnormal flag
+	Virus       bool // it has a SARS-CoV-2 result
+	Descriptive bool // it has no result
 	Disease     bool // it names the disease that was tested for
 	mayNameTest bool
 	Label       mapping.Label
 }
 
-// conditionWords begin a condition. 当日 is a day.
+// conditionWords match "if" and "when". 当日, "that day", is not a condition.
 const conditionWords = `[若如]|当(?:[^日天晚时班次地]|$)`
 
 var (
 	ChannelHeader = lazyregexp.New(`基因|通道|靶|ct值|\b(?:c[tq][0-9]?|gene|fam|vic|hex|joe|rox|cy ?5)\b`)
 	findingHeader = lazyregexp.New(`基因|靶|判[读定]|结[果论]|[标样]本(?:状态|质量)|\b(?:genes?|targets?|results?|interpretation|call)\b`)
-	// contraryRemark tells of a finding, where "阳性复查" only tells why somebody was tested.
+	// contraryRemark matches a reported finding, but not "阳性复查", which is only the reason for testing.
 	contraryRemark = lazyregexp.New(`(?:(?:复[检核查测]|基因|靶|orf|结果|[应实改]为|\brepeat|\bretest)[^未不没无非]{0,12}|^)(?:[单弱]阳性?|阳性|\bpositive$)(?:$| )`)
 	// failedRemark says that the specimen or the run has failed, or that the report is not final.
 	failedRemark = lazyregexp.New(`漏液|(?:管|[标样]本)(?:[渗泄洒]漏|破损|量?不足)|拒收$|(?:内标|内参|质控|[标样]本)(?:质量)?(?:未出|未起|未检出|[未无]扩增|失[败控]|异常|无效|不合格|[不未]通过)|` +
 		`^(?:未审核|初步报告|qns)$|\b(?:specimen|sample|container|qc|control) (?:has |was )?(?:leak(?:ed|ing)|broken|rejected|failed)\b`)
-	// notFailed denies that, says that it was made good, or warns of what it would do.
+	// notFailed matches text that denies a failure, says that it was fixed, or only warns of its effects.
 	notFailed = lazyregexp.New(mapping.Earlier + `|(?:无|未见|未发[生现]|没有).{0,3}(?:漏|破损|异常|失控|不合格)|已[重复]|可[能致导]|假阴|[会可不]影响|\b(?:may|can)\b`)
-	// guidance is what a lab prints under every result, or says of another test.
+	// guidance matches boilerplate that a lab prints under every result, or a remark about another test.
 	guidance = lazyregexp.New(conditionWords + `|[<>≤≥]|抗体|混[管检采]|流感|[甲乙]流|\b(?:if|not?|false|flu|influenza|antigen)\b`)
 )
 
-// maxRemark bounds the bytes of a remark that is read beyond its first clause.
+// maxRemark is the length in bytes above which only a remark's first clause is read.
 const maxRemark = 90
 
-// IsContraryRemark reports whether a text speaks against a negative.
+// IsContraryRemark reports whether a text plainly reports a finding or a failure, and so contradicts a negative.
 func IsContraryRemark(text string) bool {
-	if !celltext.ContainsAny(strings.ToLower(text), "阳性", "单阳", "弱阳", "positive", "漏", "破损", "不足", "拒收", "内标", "内参", "质控", "标本", "样本", "未审", "初步", "qns", "leak", "broken", "reject", "fail") { // as nearly every cell
+	if !celltext.ContainsAny(strings.ToLower(text), "阳性", "单阳", "弱阳", "positive", "漏", "破损", "不足", "拒收", "内标", "内参", "质控", "标本", "样本", "未审", "初步", "qns", "leak", "broken", "reject", "fail") { // fast path for nearly every cell
 		return false
 	}
 	clauses := -1
@@ -76,8 +76,8 @@ func tellsOfFailure(text string) bool {
 	return failedRemark.MatchString(text) && !notFailed.MatchString(strings.ReplaceAll(text, "原因", ""))
 }
 
-// contradicts reports whether a cell does not fit a negative. Where the lab has concluded,
-// it has to be plainly a finding: 疑似 may be the kind of patient.
+// contradicts reports whether a cell contradicts a negative. If the lab has stated a conclusion, the cell must plainly be a
+// finding: 疑似 ("suspected") may be the type of patient.
 func (c UnknownColumn) contradicts(cell string, concluded bool, l *lexicon.Lexicon) bool {
 	switch {
 	case cell == "", !c.Watched, c.Descriptive:
@@ -126,12 +126,12 @@ func (c UnknownColumn) hasSignal(cell string) bool {
 	return ok && ct < parse.CtPositive
 }
 
-// besideTest speaks of a further test, or of a place.
+// besideTest matches a mention of an additional test, or of a place.
 var besideTest = lazyregexp.New(`阴性|[已未加另]|[点室科所]$`)
 
-// isOtherTest reports whether a cell names another test. 抗原阳性 does not: it says why somebody came.
+// isOtherTest reports whether a cell names another test. 抗原阳性 does not: it is the reason for the visit.
 func isOtherTest(l *lexicon.Lexicon, cell string) bool {
-	marked := celltext.ContainsAny(cell, "核酸", "抗", "胶体金", "RNA", "PCR", "Ig", "Ag", "ntigen", "ntibod") // spares most cells a closer look
+	marked := celltext.ContainsAny(cell, "核酸", "抗", "胶体金", "RNA", "PCR", "Ig", "Ag", "ntigen", "ntibod") // a cheap filter that rules out most cells
 	return marked && l.NamesOtherTest(cell) && !isIncidental(cell)
 }
 
@@ -140,7 +140,7 @@ func isIncidental(text string) bool {
 	return lexicon.ReasonWords.MatchString(text) || besideTest.MatchString(text)
 }
 
-// newUnknownColumn reads the header of a column of results that means no field.
+// newUnknownColumn classifies the header of an unmapped column of results.
 func newUnknownColumn(m *mapping.Meaning, header string) UnknownColumn {
 	h := celltext.Spaced(header)
 	_, meant := m.Words[m.Key(header)]
@@ -165,7 +165,7 @@ func newUnknownColumn(m *mapping.Meaning, header string) UnknownColumn {
 	return c
 }
 
-// UnknownColumns remembers what the headers of one file say.
+// UnknownColumns caches the classified headers of one file.
 type UnknownColumns map[string]UnknownColumn
 
 // Named returns the column under a header.

@@ -41,7 +41,7 @@ func NoteMention(m *mapping.Meaning, text string, place func() string) {
 	if !MentionsDisease(m, text) || m.IsSilenced(text) {
 		return
 	}
-	saysWhoWasTested := lexicon.NamesVirus(text) && lexicon.ReasonWords.MatchString(text) // 流感样病例新冠核酸检测结果
+	saysWhoWasTested := lexicon.NamesVirus(text) && lexicon.ReasonWords.MatchString(text) // as in 流感样病例新冠核酸检测结果
 	if !celltext.IsRemark(text) && !saysWhoWasTested {
 		m.Mention = place()
 	}

@@ -1,11 +1,10 @@
-// Package hints weighs free text that no field takes and no profile covers. Text never changes a row: it can only
+// Package hints evaluates free text that maps to no field and that no profile covers. Text never changes a row: it can only
 // hold the row back or omit it.
 //
-// The rules of each kind of file ask Dispute whether a row's unread cells speak against what the row claims.
-// Before that, while a table is split into rows, Screen finds the cells that void a row, and Asides
-// follows titles, footers and comments.
+// The rules of each kind of file ask Dispute whether a row's unread cells contradict what the row claims. Before that, while
+// a table is split into rows, Screen finds the cells that void a row, and Asides follows titles, footers and comments.
 //
-// The vocabulary is frozen. A word that it lacks is for a sender's profile; a rule that refuses ordinary rows is deleted.
+// The vocabulary is frozen. Put a missing word into the sender's profile, and delete any rule that rejects ordinary rows.
 //
 // # Rows that are omitted
 //
@@ -59,9 +58,9 @@
 //     or T0012复检阴性, does not count.
 //   - A comment, a bracket after a name or test, an unknown column, or an unknown HL7 segment: its own row.
 //
-// A footer that reports a positive or a failed run holds back the negatives above it. Any other text
-// against the rows above it refuses the file. Legends, instructions and counts, such as 已解除：3人, hold
-// nothing back. --ignore takes the text, or the label before its colon.
+// A footer that reports a positive or a failed run holds back the negatives above it. Any other text that contradicts the
+// rows above it rejects the file. Legends, instructions and counts, such as 已解除：3人, hold nothing back. --ignore takes the
+// text, or the label before its colon.
 //
 // # Warnings
 //

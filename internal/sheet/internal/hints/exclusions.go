@@ -17,7 +17,7 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// Verdict is what a text says of its row.
+// Verdict says whether a text leaves its row valid, puts it in doubt or excludes it.
 type Verdict uint8
 
 const (
@@ -26,16 +26,16 @@ const (
 	excluded
 )
 
-// exclusions are the words with which one kind of file takes a row out.
+// exclusions has the patterns that exclude a row in one kind of file.
 type exclusions struct {
-	Word     *lazyregexp.Regexp // anywhere in a text
-	phrase   *lazyregexp.Regexp // a text that says nothing else
-	question *lazyregexp.Regexp // a header to which "no" takes the row out
-	foreign  *lazyregexp.Regexp // a header about something else than the row
-	act      *lazyregexp.Regexp // a header about the swab or injection itself; nil: rows tell of none
-	state    *lazyregexp.Regexp // a header that is about the row itself in this kind alone; may be nil
-	beside   *lazyregexp.Regexp // words that call off something else than the row; may be nil
-	initials string             // holds every character that a phrase may begin with: most cells need no closer look
+	Word     *lazyregexp.Regexp // an excluding word anywhere in a text
+	phrase   *lazyregexp.Regexp // a text that consists only of such a word
+	question *lazyregexp.Regexp // a header under which "no" excludes the row
+	foreign  *lazyregexp.Regexp // a header about something other than the row
+	act      *lazyregexp.Regexp // a header about the swab or injection itself; nil for other kinds
+	state    *lazyregexp.Regexp // a header for the row's own status in this kind only; may be nil
+	beside   *lazyregexp.Regexp // words that cancel something other than the row; may be nil
+	initials string             // every character that a phrase may begin with, as a cheap filter
 }
 
 // voidWords exclude a row of any kind.
@@ -56,10 +56,10 @@ func newExclusions(chinese, english, question, foreign string) *exclusions {
 	}
 }
 
-// anyOthers are things with a state of their own that files of people tell of.
+// anyOthers matches subjects in files of people, such as a document or a flight, whose status is not the row's status.
 const anyOthers = `证件|户籍|联系|手机|短信|抗原|缴费|支付|发票|身份证|医保|航班|车次`
 
-// exclusionsByKind has none for a group whose codes are asked for: asking changes nothing.
+// exclusionsByKind has no entry for a group's lookup of codes, which changes nothing.
 var exclusionsByKind = sync.OnceValue(func() map[string]*exclusions {
 	const others = anyOthers + `|转运|车票|行程|诊断|感染|病例|阳性|核酸(?:[^阴]|$)|检测|疫苗|接种|电话|\b(?:case|test|flight|phone)\b`
 	lists := newExclusions(`排除|解除|期满|结束(?:隔离|观察|管控)|(?:隔离|观察|管控)已?(?:结束|完成)|解封|解码|转绿|剔除|误判|误推|演练|无效|非密切?接触?者?|不(?:是|属于)密切?接触?者?|(?:无需|不需要?|不予|不)(?:赋码|管控|纳入)`,
@@ -74,7 +74,7 @@ var exclusionsByKind = sync.OnceValue(func() map[string]*exclusions {
 		"measures": lists, "liftings": reliefs, "excuses": reliefs,
 		"areas":     newExclusions(`解除|解封|(?:降|调整?|转)为低风险(?:地?区)?`, `lifted`, `管控|in force`, others),
 		"sites":     newExclusions(`(?:^|已)(?:停用|关闭|关停|撤点|暂停(?:开放|服务|采样)?)$`, `^closed$`, `启用|开放`, anyOthers),
-		"residents": newExclusions(voidWords, `invalid`, `valid`, anyOthers), // the sender confirms its own states
+		"residents": newExclusions(voidWords, `invalid`, `valid`, anyOthers), // the sender confirms its own status values
 		"vehicles":  newExclusions(`驳回`, `rejected`, `申请`, anyOthers),
 		"recovered": newExclusions(`排除|转绿|剔除|无效|复阳|未出院|未治愈|仍在院|暂[不缓]出院`, `excluded?|invalid`, `需要?赋码|需要?管控|出院|治愈|康复`, others),
 		"registrations": newExclusions(`[未待]采样?集?|采[样集]失败|退[费检]|拒采|拒检|拒绝采样|弃检|缺检|未到场?|未参加|无效`, `not (?:sampled|collected|swabbed)|refused|no show|absent|invalid`,
@@ -85,24 +85,24 @@ var exclusionsByKind = sync.OnceValue(func() map[string]*exclusions {
 	}
 	byKind["registrations"].act = lazyregexp.New(`^(?:采[样集](?:状态|情况|结果)|(?:sampling|collection) status)$`)
 	byKind["doses"].act = lazyregexp.New(`^(?:(?:疫苗)?(?:接种|注射)(?:状态|情况|结果)|状态|(?:vaccination )?status)$`)
-	const plans = `(?:手术|[出入住转]院|行程|打印)` // which a positive upsets
+	const plans = `(?:手术|[出入住转]院|行程|打印)` // plans that a positive result may cancel
 	byKind["results"].beside = lazyregexp.New(`取消` + plans + `|` + plans + `已?取消|健康码已?失效`)
 	byKind["registrations"].beside = lazyregexp.New(`未采样?(?:人员|,?今[日天]已?|,?已)补采(?:登记表?)?$`)
 	return byKind
 })
 
-// happened is a status that says that a swab was taken or an injection given. The ways to say
-// that it was not are endless, so every other status leaves its row in doubt.
+// happened matches a status that says that a swab was taken or an injection given. The ways to say the opposite are endless,
+// so any other status puts the row in doubt.
 var happened = lazyregexp.New(`^(?:接种|注射|采样|采集|留观)?已?(?:完[成毕]|成功|正常|有效|结束|合格|良好)` +
 	`|^已(?:接?种|注射|打|登记|录入|上[传报]|审|确认|留观|离|[接签]?收|出|全程)|^[已待未]?(?:送检?|转运|运[送输]|检[测验]|上[传报])|^待(?:[接签]收|检|出)` +
 	`|^(?:留观|全程|部分接种|加强|补种|第?[0-9一二两三四]+[针剂]|(?:无|未见|未[发出][生现])(?:异常|不良|不适)|[阴阳]性)` +
 	`|^(?:[是√✓✔]|接种|采样|y|yes|true|1|1\.0|ok|done|completed?|success(?:ful)?|valid|active|normal|given|administered|(?:fully |partially )?vaccinated|collected|sampled|received)$`)
 
-// absent is a remark on a roll of people that one of them did not come. It ends its clause: 休假返岗 says why somebody came.
+// absent matches a remark that a person did not come. It must end its clause: 休假返岗 is a reason for coming.
 var absent = lazyregexp.New(`(?:[请病事休]假|缺[检席勤采测]|旷[课工]|[未没]有?(?:来|到[校岗]|返[校岗]|在)|[未没][检测]|不在家?|在外地|离职|[免漏][检采]|\bon leave)(?:$|\PL)|[未没]有?做|[别他]处`)
 
-// ExclusionsOf are those of the file. People who have recovered are on a list because they were
-// released.
+// ExclusionsOf returns the exclusions for a file. A list of recovered people has its own, since release is why they are
+// listed.
 func ExclusionsOf(m *mapping.Meaning) *exclusions {
 	if m.PresetReason() == "recovered" {
 		return exclusionsByKind()["recovered"]
@@ -111,10 +111,10 @@ func ExclusionsOf(m *mapping.Meaning) *exclusions {
 }
 
 var (
-	// hedge is a word beside which an exclusion is denied, planned or explained.
+	// hedge matches words that make an exclusion negated, planned or conditional.
 	hedge  = lazyregexp.New(`[未不没无非待拟可将需后至请勿]|应(?:[^急]|$)|预计|计划|条件|标准|\b(?:not?|never|be|until|after|if|when|will|planned|expected|due)\b`)
 	clause = lazyregexp.New(`[^,;。、!()\n]+`)
-	// Headers: of free text about the row, of a yes or no, and of why or when it happened.
+	// Headers of free text about the row, of a yes/no column, and of the reason or time of an exclusion.
 	AboutRow = lazyregexp.New(`状态|转归|情况|备注|说明|结果|结论|原因|意见|处[置理]|标[记志识注]|status|state|outcome|remark|note|comment|reason|classification`)
 	ownState = lazyregexp.New(`^(?:当前|目前|现|最[终新])?(人员|记录|数据|密接|管[控理]|隔离|(?:医学)?观察|赋码|处[置理]|[核排]查|核实|甄别|判定|研判|[复审]核|采[样集]|登记|[样标]本|试管|接种|报告)?(?:状态|情况|结[果论]|意见|转归|备注|说明|标[记志识注])?[0-9]?$` +
 		`|^(?:(?:record|row|contact|follow up|sample|vaccination) )?(?:status|state|outcome|remarks?|notes?|comments?|classification)$`)
@@ -129,23 +129,23 @@ var (
 		true:  lazyregexp.New(`^(?:[是对有已√✓✔☑●]|(?:y|yes|t|true|1|1\.0)(?:$|[ (,-]))`),
 		false: lazyregexp.New(`^(?:[否不未没非×✗✘]|(?:n|no|f|false|0|0\.0)(?:$|[ (,-]))`),
 	}
-	// partOfCause names only some of the people with a reason: who is no 核心密接 is a close contact still.
+	// partOfCause matches a subgroup of a reason: a person who is not a 核心密接 (core close contact) is still a close contact.
 	partOfCause = lazyregexp.New(`^(?:核心|一般|[高中]风险|重点|发热)`)
-	// legend says in a header what its digits stand for: "状态(1在管 2已解除)".
+	// legend matches a header's key to its numeric codes: "状态(1在管 2已解除)".
 	legend = lazyregexp.New(`([0-9])[ =:.-]*([^0-9 =:.,;、/)\]】-]+)`)
 )
 
-// IsPhrase reports whether a cell says nothing but that its row is out.
+// IsPhrase reports whether a cell consists only of a phrase that excludes its row.
 func (e *exclusions) IsPhrase(cell string) bool {
 	first, _ := utf8.DecodeRuneInString(cell)
 	mayMatch := len(cell) <= 48 && strings.ContainsRune(e.initials, first) && !strings.ContainsAny(cell, "0123456789")
 	return mayMatch && e.phrase.MatchString(celltext.Spaced(cell))
 }
 
-// superseded voids an earlier report in favour of the one at hand.
+// superseded matches text that voids an earlier report in favour of this report.
 var superseded = lazyregexp.New(`(?:原|[此之先]前|[前上]一?[次份])\p{Han}{0,6}(?:作废|撤[回销]|无效)[ ,;]*请?以[本此][次份条]?(?:报告|结果|表|名单)?为准`)
 
-// ownPart is a spaced text without what it takes out that is not its row.
+// ownPart returns a Spaced text without the phrases that void something other than its row.
 func (e *exclusions) ownPart(s string) string {
 	if s = superseded.ReplaceAllString(s, ""); e.beside != nil {
 		s = e.beside.ReplaceAllString(s, "")
@@ -153,7 +153,7 @@ func (e *exclusions) ownPart(s string) string {
 	return s
 }
 
-// Text weighs free text: "经复核已排除" may take its row out, "两次阴性后解除" does not.
+// Text evaluates free text: "经复核已排除" may exclude its row, but "两次阴性后解除" does not.
 func (e *exclusions) Text(s string) Verdict {
 	if s = celltext.Spaced(s); e.phrase.MatchString(s) {
 		return excluded
@@ -170,32 +170,32 @@ func (e *exclusions) Text(s string) Verdict {
 	return Counts
 }
 
-// StatusColumn is an ignored column, with what its header makes of its cells.
+// StatusColumn is an unmapped column, with the rules that its header implies for its cells.
 type StatusColumn struct {
 	Header     string // short enough for a message
 	fullHeader string
-	meaning    *mapping.Meaning // nil: its cells have no sense
+	meaning    *mapping.Meaning // nil if its cells are not passed to cellSense
 	label      mapping.Label
-	words      map[string]string         // that its digits stand for
-	weigh      func(cell string) Verdict // of a cell that is not empty; nil: it says nothing
+	words      map[string]string         // the header's legend: digit → word
+	weigh      func(cell string) Verdict // evaluates a non-empty cell; nil if the column never excludes a row
 	Screens    bool                      // its header asks whether a row counts
 	otherState bool                      // it holds the state of something else, such as an appointment
-	Cause      string                    // it speaks of rows with this reason alone: 是否密接
-	reason     int                       // the place of that among a row's values
-	ticked     Sense                     // what a yes in it says
-	witness    *witness                  // nil: the kinds of people that it mentions say nothing of the row
+	Cause      string                    // if set, it applies only to rows with this reason: 是否密接
+	reason     int                       // the index of the reason among a row's values
+	ticked     Sense                     // the meaning of a yes in this column
+	witness    *witness                  // nil if the categories of people that it mentions do not affect the row
 
-	of        *mapping.Meaning               // of its file, where keepsOpen is set
-	keepsOpen func(cell, reason string) bool // a spaced cell may say that the person is still to be restricted; may be nil
-	amends    func(values []string) bool     // it tells why such a row was corrected; may be nil
+	of        *mapping.Meaning               // the file's Meaning; set together with keepsOpen
+	keepsOpen func(cell, reason string) bool // whether a Spaced cell may say that the person must stay restricted; may be nil
+	amends    func(values []string) bool     // whether the column only explains why this row was corrected; may be nil
 
-	Numbers *LateNumbers       // nil: documents in it leave no doubt
-	above   string             // the last cell that was no ditto mark, where keepsOpen is set
+	Numbers *LateNumbers       // nil if document numbers in it cause no doubt
+	above   string             // the last cell other than a ditto mark, if keepsOpen is set
 	verdict Verdict            // of the cell above
-	seen    map[string]Verdict // most columns have few words
+	seen    map[string]Verdict // a cache, since most columns have few distinct values
 }
 
-// Bounds of what a column remembers.
+// Limits of a column's cache of verdicts.
 const (
 	MaxSeen      = 16
 	MaxSeenBytes = 64
@@ -223,14 +223,14 @@ func bareHeader(header string) string {
 	return strings.TrimSpace(celltext.Spaced(celltext.Brackets.ReplaceAllString(celltext.Plain(header), "")))
 }
 
-// NewStatusColumn reads the header of a column that means no field.
+// NewStatusColumn classifies the header of an unmapped column.
 func NewStatusColumn(m *mapping.Meaning, header string) *StatusColumn {
 	c, e := &StatusColumn{Header: celltext.Clip(header), fullHeader: header}, ExclusionsOf(m)
 	h := bareHeader(header)
 	if e == nil || m.IsSilenced(header) {
 		return c
 	}
-	if c.label = mapping.LabelOf(header); !mapping.ElsewhereHeader.MatchString(h) && (!m.Kind.Tested() || c.label.Zone) { // ResultRows weighs the tests of results
+	if c.label = mapping.LabelOf(header); !mapping.ElsewhereHeader.MatchString(h) && (!m.Kind.Tested() || c.label.Zone) { // ResultRows checks which test a result is for
 		c.meaning = m
 	}
 	if m.Kind.At("tube") >= 0 && !schema.MayNameTest(celltext.HeaderKey(header)) {
@@ -341,17 +341,17 @@ func doubtIf(doubt bool) Verdict {
 var (
 	specimenHeader = lazyregexp.New(`^(?:样本|标本|样品)(?:类型|种类|类别|性质|名称|来源)$|^(?:sample|specimen) (?:type|name|source)$`)
 	QualitySample  = lazyregexp.New(`^(?:` + lexicon.Controls + `|qc)(?:[样标]本|样品?|品|[ 0-9])*$`)
-	// nobodysSpecimen is a control or a swab of a thing, and nothing else.
+	// nobodysSpecimen matches a text that only names a control or an environmental sample.
 	nobodysSpecimen = lazyregexp.New(`^` + lexicon.Nobodys + `(?:[样标]本|样品?|品|涂抹|拭子| sample| specimen| swab|[ 0-9])*$`)
-	// doubtfulSpecimen may be one, or is blood, which is tested for antibodies.
+	// doubtfulSpecimen matches a text that may name such a sample, or names blood, which is tested for antibodies.
 	doubtfulSpecimen = lazyregexp.New(`(?:^|[^a-z])` + lexicon.Nobodys + `(?:$|[^a-z])|血[清浆]|全血|(?:静脉|末梢)血|\b(?:serum|plasma|blood)\b`)
-	// workplace is where a person is from, or what they do: 食品厂, 冷链食品从业者.
+	// workplace matches a person's workplace or job: 食品厂, 冷链食品从业者.
 	workplace = lazyregexp.New(lexicon.Nobodys + `\p{Han}{0,4}(?:[科处厂局站司街城]|中心|学院)|人员|从业`)
-	// nobodysTitle heads such specimens alone.
+	// nobodysTitle matches a title that covers only controls or environmental samples.
 	nobodysTitle = lazyregexp.New(`^[^及和与、]*` + lexicon.Nobodys + `(?:[样标]本|样品|核酸|[监检]测|采样|$)[^及和与、]*$`)
 )
 
-// SpecimenType weighs what a lab says that it has tested.
+// SpecimenType evaluates a specimen type. It excludes controls and environmental samples, and doubts blood.
 func SpecimenType(cell string) Verdict {
 	s := celltext.Spaced(cell)
 	if nobodysSpecimen.MatchString(s) {
@@ -360,7 +360,7 @@ func SpecimenType(cell string) Verdict {
 	return doubtIf(doubtfulSpecimen.MatchString(s) && !workplace.MatchString(s))
 }
 
-// actStatus weighs the status of a swab or an injection.
+// actStatus evaluates the status of a swab or an injection.
 func (e *exclusions) actStatus(cell string) Verdict {
 	switch s := celltext.Spaced(cell); {
 	case happened.MatchString(s):
@@ -381,7 +381,7 @@ func (e *exclusions) workflowStatus(cell string) Verdict {
 	return e.actStatus(cell)
 }
 
-// NameColumn weighs what is written behind a name, or in its place: 阳性对照.
+// NameColumn returns the rules for a remark after a name, or in place of a name: 阳性对照 (positive control).
 func NameColumn(m *mapping.Meaning, header string) *StatusColumn {
 	c, e := &StatusColumn{Header: celltext.Clip(header)}, ExclusionsOf(m)
 	if e != nil {
@@ -398,8 +398,8 @@ func NameColumn(m *mapping.Meaning, header string) *StatusColumn {
 	return c
 }
 
-// answer weighs a yes or no, of which out takes the row out. With strict, any other answer
-// leaves the row in doubt.
+// answer evaluates a yes/no cell. out is the answer that excludes the row. With strict, a cell that is neither yes nor no
+// puts the row in doubt.
 func (e *exclusions) answer(cell string, out, strict bool) Verdict {
 	s := celltext.Spaced(cell)
 	switch v := e.Text(cell); {
@@ -414,7 +414,7 @@ func (e *exclusions) answer(cell string, out, strict bool) Verdict {
 	return doubtIf(strict)
 }
 
-// Reject is what a cell makes of a row whose values have been read; nil: the row counts.
+// Reject returns the Reject that a cell causes for a row with these values, or nil if the row counts.
 func (c *StatusColumn) Reject(cell string, values []string) *reject.Reject {
 	if s := celltext.Clean(cell); c.keepsOpen != nil && s != c.above && !celltext.IsDitto(s) {
 		c.above = strings.Clone(s)
@@ -463,7 +463,7 @@ func (c *StatusColumn) takesOut(cell string, values []string) *reject.Reject {
 	return c.verdict.Reject(c.place(), c.remedy())
 }
 
-// Reject words a verdict. It does not repeat the cell, which may be anything about anybody.
+// Reject converts a verdict to a Reject, or nil. It does not quote the cell, which may hold personal data.
 func (v Verdict) Reject(where, fix string) *reject.Reject {
 	switch v {
 	case excluded:
@@ -474,33 +474,33 @@ func (v Verdict) Reject(where, fix string) *reject.Reject {
 	return nil
 }
 
-// whyCorrected heads what was wrong with the report before.
+// whyCorrected matches the header of a column that explains why an earlier report was corrected.
 var whyCorrected = lazyregexp.New(`(?:[更修订]正|修[改订]|[变更][更改])的?(?:原因|理由|说明|备注)$|^(?:correction|amendment) reason$`)
 
-// isCorrectedToPositive reports whether a row is a correction that frees nobody.
+// isCorrectedToPositive reports whether a row corrects a result to positive, which lifts no restriction.
 func isCorrectedToPositive(m *mapping.Meaning, values []string) bool {
 	c := m.Kind.At("status")
 	s, err := m.Lexicon.Status(cmp.Or(values[c], m.Fixed[c]))
-	outcome, _ := m.Lexicon.Outcome(values[m.Kind.At("outcome")]) // a word that is not known is no positive
+	outcome, _ := m.Lexicon.Outcome(values[m.Kind.At("outcome")]) // an unknown word is not a positive
 	return err == nil && s == lexicon.Corrected && outcome == "positive"
 }
 
-// maxHeading bounds the characters of a line that heads rows.
+// maxHeading limits the characters of a heading above rows.
 const maxHeading = 30
 
-// mayHead reports whether a text may speak of the rows below it, and is no legend or sentence.
+// mayHead reports whether a text may be a heading for the rows below it, rather than a legend or a sentence.
 func mayHead(m *mapping.Meaning, text string) bool {
 	return !m.IsSilenced(text) && utf8.RuneCountInString(text) <= maxHeading && !strings.ContainsAny(strings.TrimRight(text, ":："), ":：")
 }
 
-// titleVerdict is what a text that stands by itself says of its rows.
+// titleVerdict returns the verdict of a standalone text, such as a title, on its rows.
 func titleVerdict(m *mapping.Meaning, text string) Verdict {
 	s := celltext.Spaced(text)
 	return max(ExclusionsOf(m).Text(text), doubtIf(m.Kind.At("tube") >= 0 && nobodysTitle.MatchString(s) && !workplace.MatchString(s)))
 }
 
-// Heading is what the name of a worksheet makes of its rows, or a line that stands alone of
-// those below it: "已解除", "以下人员已排除". A line only ever leaves them in doubt.
+// Heading returns the Reject that a worksheet's name causes for its rows, or a standalone line for the rows below it: "已解除",
+// "以下人员已排除". A line never excludes rows; at most it puts them in doubt.
 func Heading(m *mapping.Meaning, text string, line int) *reject.Reject {
 	e := ExclusionsOf(m)
 	if e == nil || !mayHead(m, text) || strings.Contains(text, "含") {
@@ -523,7 +523,8 @@ func Heading(m *mapping.Meaning, text string, line int) *reject.Reject {
 	return bad
 }
 
-// isOtherState reports whether a header is the state of something else than its row: of the test, in a table of swabs.
+// isOtherState reports whether a header names the status of something other than its row, such as the test in a table of
+// swabs.
 func isOtherState(header string) bool {
 	return strings.HasSuffix(header, "状态") && !ownState.MatchString(header)
 }
@@ -545,16 +546,16 @@ func (e *exclusions) tellsOfAbsence(cell string) bool {
 	})
 }
 
-// isProse reports whether a text has a word that takes rows out, and no clause that plainly does: 患者已取消航班.
+// isProse reports whether a text has an excluding word, but no clause that plainly excludes the row: 患者已取消航班.
 func (e *exclusions) isProse(text string) bool {
 	return e.Text(text) == InDoubt && !slices.ContainsFunc(clause.FindAllString(celltext.Spaced(text), -1), e.IsPhrase)
 }
 
-// LateNumbers watches an ignored column for numbers of documents that begin behind the sample.
+// LateNumbers watches an unmapped column for document numbers that first appear after the sampled rows.
 type LateNumbers struct{ filled, numbers int }
 
-// Doubts reports whether a cell is one of a column that holds mostly such numbers. Of serial
-// numbers, one in eleven passes for one.
+// Doubts reports whether a cell is another resident ID number in a column that mostly holds such numbers. One cell is not
+// enough, because one serial number in eleven has a valid check digit.
 func (n *LateNumbers) Doubts(cell, own string, line int) bool {
 	if cell = celltext.Clean(cell); cell == "" || celltext.IsNothing(cell) {
 		return false
@@ -569,7 +570,7 @@ func (n *LateNumbers) Doubts(cell, own string, line int) bool {
 	return line > mapping.SampleRecords && 2*n.numbers > n.filled
 }
 
-// IsOver reports whether a cell says that an end has come, and not when it will.
+// IsOver reports whether a cell says that a restriction has ended, rather than when it will end.
 func IsOver(cell string) bool {
 	return strings.Contains(cell, "已") || exclusionsByKind()["restrictions"].IsPhrase(cell)
 }

@@ -13,10 +13,10 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// The observation of a contact also ends because they have become a case or a closer contact, and registers mark both.
-// The ways to say so are endless, in cells and in headers. So a row is omitted only if each of its other cells stands
-// under a header that is known to be about something else, or has only words that are known to be harmless.
-// A word that these lists lack costs a doubt, and never a person.
+// A contact's observation also ends when they become a case or a closer contact, and registers mark that as an end too. The
+// ways to say so are endless, in cells and in headers. So a row is omitted only if each of its other cells has a header
+// known to be about something else, or has only words known to be harmless. An unlisted word therefore puts the row in
+// doubt, and never drops a person.
 
 const (
 	infectedWord = `(?:确诊|(?:无症状)?感染|阳性|(?:^|[转初复弱为呈已 :/]|核酸|抗原|结果)阳(?:$|\P{Han})|[转初复]阳|疑似|[转为成]病例|方舱(?:医院|$)|定点医院|^\+{1,4}$|\(\+\)|\b(?:confirmed|positive|pos|infected)\b)`
@@ -27,30 +27,31 @@ const (
 
 var (
 	infected = lazyregexp.New(infectedWord)
-	// notInfected is a mention with what denies it, or makes it that of the case whom the person met.
+	// notInfected matches a mention of infection that is negated, or that refers to the case whom the person met.
 	notInfected = lazyregexp.New(`(?:[未不没无非]|排除)[有是见]?(?:发现|检出|转为?)?` + aCase + `|(?:接触过?|关联|与|(?:^|曾)和)` + aCase +
 		`|` + aCase + `(?:已?排除|的?次?密[接切](?:接?触者?)?)|\b(?:not?|never|contact (?:of|with)(?: an?)?) ` + aCase)
 	// endedMeasure is a measure or a second test together with its end. Neither is harmless alone.
 	endedMeasure = lazyregexp.New(anEnd + `了?` + aMeasure + `|` + aMeasure + `(?:[0-9]+天)?[已期]*(?:满|到期|` + anEnd + `)|[复审]核(?:结果)?为?(?:阴性?|正常|合格)|\b(?:quarantine|observation) completed\b`)
-	// harmless are the words of an observation that ended well. A negation counts only with what it denies.
+	// harmless matches the words for an observation that ended well. A negation matches only together with the word it
+	// negates.
 	harmless = lazyregexp.New(`(?:[未不没无]有?[见发]?[现生]?|排除)(?:异常|不适|发热|发病|特殊|检出|新冠(?:肺炎)?)|阴性?|正常|健康|良好|合格` +
 		`|检测|核酸|抗原|结果|结束|完成|到期|自动|人工|[返回][回家乡校岗]|家中|社区|复[工学]|转?为?绿码|核实|判定|记录|人员|名单` +
 		`|次?密切?接触?者?|同[住事学车乘行餐班楼]人?|家[人属]|亲[属戚]|朋友|邻居|[0-9一二两三]+ ?[年月日号天次]|[0-9]{4}[ ./][0-9]+[ ./][0-9]+|[0-9]+:[0-9:]+|[已经于后均为的第满且并了]|予以|连续` +
 		`|\b(?:negative|neg|not detected|normal|healthy|well|completed)\b|[_ ,;:.。、/()]`)
-	// undone has words that take a row out, and ends nothing.
+	// undone matches text that has excluding words but ends no restriction, such as a revoked release.
 	undone = lazyregexp.New(`无效|\binvalid\b|(?:取消|撤[销回]|作废)[解排]除|[解排]除已?(?:取消|撤[销回]|作废|失效)`)
-	// ills are what a question may be about for a no to be good news.
+	// ills matches the topics of a yes/no column in which a no is good news.
 	ills = celltext.Vocabulary(infectedWord, aMeasure, `异常|症状|不适|发[热病]|[住入转]院|就[医诊]|死亡|继续|在管|仍然?|需要?|曾经?|出现|[转成]为?|升级|病例|患者|者|有|或|和|核心|一般|标[记志识]|\b(?:is|was|has|flag|symptomatic|hospitali[sz]ed)\b`)
-	// goodNews is what a question may be about for a no to be bad news.
+	// goodNews matches the topics of a yes/no column in which a no is bad news.
 	goodNews = lazyregexp.New(anEnd + `|[期已]满|到期|解[封码]|绿|阴|正常|健康|良好|合格|[未不没无返回]|复[工学]|\b(?:released|lifted|completed|neg(?:ative)?|normal|healthy|well|not?)\b`)
-	// othersContact are mentions of a contact that deny it, or are of somebody else.
+	// othersContact matches a mention of a contact that is negated, or that refers to another person.
 	othersContact    = lazyregexp.New(`(?:非|不是|不属于|[排解]除|与|接触过?)次?密切?接触?者?|次?密切?接触?者?(?:已?[排解]除|的|同|家[人属]|亲[属戚]|朋友|邻居)`)
 	secondaryContact = lazyregexp.New(`(?:次|密切?接触?者?的)密切?接?触?者?`)
 	closeContact     = lazyregexp.New(`密切?接`)
 	bareAnswer       = lazyregexp.New(`^(?:[是否对有已不未非√✓✔☑●×✗✘]|不是|没有|[01](?:\.0)?|yes|no|true|false|[yntf])(?:$|[ (,-])`)
 
-	// Headers: about another person or the past; about who the person is and how they were exposed; about a test,
-	// and its circumstances; about what became of the person; about their care; about how a case began.
+	// Headers about, in order: another person or the past; the person's identity and exposure; a test; a test's
+	// circumstances; the person's outcome; their hospital care; the onset of a case.
 	othersHeader    = lazyregexp.New(`关联|指示|[染来]源|源头|同[住乘行]|家属|既往|\b(?:index|source|related)\b`)
 	unrelatedHeader = lazyregexp.New(`(?:[序编单证卡]号|号码|姓名|电话|性别|年龄|国籍|民族|籍贯|住址|职业|学校|班级|关系|[查报录入表写核作责办系]人员?)$` +
 		`|^(?:出生|户籍|证件|身份证|工作|疫苗|接种|航班|车次|座位)|^(?:[现常]?居?住|家庭|详细)?地址?$|^(?:所[属在]|现住|管辖|责任|填报|报告)?(?:省份?|地?市州?|[区县]+|街道?|[乡镇]|[社小]区|村|单位|部门|[/、])+$` +
@@ -76,15 +77,15 @@ func namesOtherContact(s, reason string) bool {
 	return reason != "close_contact" && !parse.IsInfection(reason) && closeContact.MatchString(othersContact.ReplaceAllString(rest, "_"))
 }
 
-// unknownIn is what is left of a spaced text without its harmless words.
+// unknownIn returns the remainder of a Spaced text after removing its harmless words.
 func unknownIn(m *mapping.Meaning, s string) string {
 	s = endedMeasure.ReplaceAllString(notInfected.ReplaceAllString(s, "_"), "_")
 	return harmless.ReplaceAllString(ExclusionsOf(m).Word.ReplaceAllString(s, "_"), "")
 }
 
-// isHarmless reports whether a spaced text says nothing against the end of a row with that reason.
+// isHarmless reports whether a Spaced text is consistent with ending a restriction that has the given reason.
 func isHarmless(m *mapping.Meaning, s, reason string) bool {
-	outcome, _ := m.Lexicon.Outcome(s) // a word that is not known is no outcome
+	outcome, _ := m.Lexicon.Outcome(s) // an unknown word gives no outcome
 	switch {
 	case outcome == "negative":
 		return true
@@ -96,7 +97,7 @@ func isHarmless(m *mapping.Meaning, s, reason string) bool {
 	return unknownIn(m, s) == "" && !namesOtherContact(s, reason)
 }
 
-// keepsOpenBy weighs the cells under a spaced header; nil: they are about somebody else.
+// keepsOpenBy returns StatusColumn.keepsOpen for a Spaced header, or nil if the column is about another person.
 func keepsOpenBy(m *mapping.Meaning, h string) func(cell, reason string) bool {
 	own := slices.DeleteFunc(strings.Split(h, "及"), othersHeader.MatchString) // 感染来源及转归
 	if len(own) == 0 {
@@ -109,7 +110,7 @@ func keepsOpenBy(m *mapping.Meaning, h string) func(cell, reason string) bool {
 	if !question && (circumstanceOfTest || unrelatedHeader.MatchString(h)) {
 		return func(cell, _ string) bool { return mentionsInfection(cell) }
 	}
-	// Under any other header a date or a yes affirms what the header says.
+	// Under any other header, a date or a yes affirms the header.
 	aboutProgress := courseHeader.MatchString(h) || testHeader.MatchString(h) || ownState.MatchString(h)
 	neutral := aboutProgress && !question && !grave
 	ill := !goodNews.MatchString(topic) && (ExclusionsOf(m).phrase.MatchString(topic) || unknownIn(m, ills.ReplaceAllString(topic, "_")) == "")
@@ -129,13 +130,13 @@ func keepsOpenBy(m *mapping.Meaning, h string) func(cell, reason string) bool {
 		case answer != "":
 			return !question || !isHarmless(m, topic, reason)
 		}
-		outcome, _ := m.Lexicon.Outcome(cell) // a word that is not known is no outcome
+		outcome, _ := m.Lexicon.Outcome(cell) // an unknown word gives no outcome
 		affirmsHeader := !neutral && outcome != "negative" && !ExclusionsOf(m).Word.MatchString(cell)
 		return affirmsHeader && !isHarmless(m, topic, reason)
 	}
 }
 
-// DoubtOmission turns the omission of a row into a doubt where a cell may say that its person is still to be restricted.
+// DoubtOmission puts an omitted row in doubt instead, if the cell may say that its person must stay restricted.
 func (c *StatusColumn) DoubtOmission(bad *reject.Reject, cell string, values []string) *reject.Reject {
 	if bad == nil || !bad.Omitted || c.keepsOpen == nil {
 		return bad
@@ -148,7 +149,7 @@ func (c *StatusColumn) DoubtOmission(bad *reject.Reject, cell string, values []s
 	}
 	var reason string
 	if c.reason >= 0 {
-		reason, _ = parse.Cause(values[c.reason], nil) // one that is not known covers nothing
+		reason, _ = parse.Cause(values[c.reason], nil) // an unknown reason matches no mention
 	}
 	said := celltext.Spaced(cmp.Or(c.words[cell], cell))
 	other := c.otherKind(cell, values)
@@ -157,7 +158,7 @@ func (c *StatusColumn) DoubtOmission(bad *reject.Reject, cell string, values []s
 		return c.stillOpen(bad)
 	}
 	aboutOwnReason := c.Cause == "" || c.Cause == reason
-	if c.weigh != nil && c.VerdictOf(cell) == excluded && aboutOwnReason { // it takes the row out: only what it adds is weighed
+	if c.weigh != nil && c.VerdictOf(cell) == excluded && aboutOwnReason { // this cell excluded the row, so check only the rest of it
 		if said = strings.TrimPrefix(said, bareAnswer.FindString(said)); ExclusionsOf(c.of).phrase.MatchString(said) || isHarmless(c.of, said, reason) {
 			return bad
 		}
@@ -173,7 +174,7 @@ func (c *StatusColumn) stillOpen(omission *reject.Reject) *reject.Reject {
 	return bad
 }
 
-// remedy says how a cell comes to say nothing. To ignore a column that can take rows out would mend one row and spoil others.
+// remedy tells the sender how to neutralise a cell. Ignoring a column that excludes rows would fix one row but break others.
 func (c *StatusColumn) remedy() string {
 	switch {
 	case c.Header == "":
@@ -191,7 +192,8 @@ func (c *StatusColumn) place() string {
 	return fmt.Sprintf("the column %q", c.Header)
 }
 
-// DoubtOmission is the same for what else a row says: the comments on its cells, and a reason that is none, or graver than the list's.
+// DoubtOmission is like StatusColumn.DoubtOmission, for a row's comments and for a reason that is invalid or outranks the
+// list's.
 func DoubtOmission(m *mapping.Meaning, bad *reject.Reject, values []string, comments ...string) *reject.Reject {
 	c := m.Kind.At("reason")
 	omitted := bad != nil && bad.Omitted
@@ -214,7 +216,7 @@ func DoubtOmission(m *mapping.Meaning, bad *reject.Reject, values []string, comm
 	return bad
 }
 
-// outranksList reports whether a row's reason is graver than the reason of its list.
+// outranksList reports whether a row's reason has a higher risk than the reason of its list.
 func outranksList(reason, list string) bool {
 	if list == "" || reason == list || parse.IsInfection(list) {
 		return false
@@ -222,7 +224,8 @@ func outranksList(reason, list string) bool {
 	return parse.IsInfection(reason) || reason == "close_contact"
 }
 
-// stillOpen names the reason as the field at fault, which tells this doubt from those about a row that nothing takes out.
+// stillOpen turns an omission into a doubt. Its Field is "reason", which distinguishes it from doubts about rows not
+// omitted.
 func stillOpen(omission *reject.Reject, where, otherwise string) *reject.Reject {
 	return &reject.Reject{Code: reject.CodeInDoubt, Field: "reason", Cause: omission.Cause, Message: omission.Message + ", but " + where + " may say that the person became a case, or is still to be restricted",
 		Fix: "if so, send the row with the reason that they have now and without what takes it out; if not, " + otherwise}

@@ -12,15 +12,15 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// Headers and wordings are endless, and kinds of people are few. So any cell of a list that is not read leaves its row
-// in doubt if it, or the header that it is filled under, mentions another kind than the row's. The lists of words here
-// are those of the exceptions: one that they lack costs a doubt, and never a colour.
+// Headers and wordings are endless, but categories of people are few. So any unread cell of a list puts its row in doubt if
+// the cell, or the header of a filled cell, mentions a category other than the row's reason. The word lists here are the
+// exceptions to that rule: an unlisted word puts the row in doubt, and never causes a wrong colour.
 
-// What a text may mention beside the reasons.
+// Categories that a text may mention, besides the reasons.
 const (
-	notRestricted = "none"     // a class of people who have none: 一般接触者
-	unzoned       = "unzoned"  // a zone that has none: 防范区
-	someInfection = "infected" // a finding that fits each kind of case: 阳性
+	notRestricted = "none"     // people who are not restricted: 一般接触者
+	unzoned       = "unzoned"  // a zone without restrictions: 防范区
+	someInfection = "infected" // a finding that fits any kind of case: 阳性
 )
 
 const (
@@ -32,7 +32,7 @@ const (
 	whoseOf  = `(?:[0-9a-z#号]*[^\P{Han}后的转为]{0,3}的)` // a number or a name, and 的
 )
 
-// mentionWords are tried in this order, and each uses up its words.
+// mentionWords are tried in this order, and each match is removed from the text.
 var mentionWords = []struct {
 	reason string
 	words  *lazyregexp.Regexp
@@ -54,33 +54,35 @@ var mentionWords = []struct {
 var (
 	simplified      = strings.NewReplacer("確", "确", "診", "诊", "陽", "阳", "觸", "触", "區", "区", "隨", "随", "不排除", "?", "未排除", "?", "不能排除", "?", "待排除", "?")
 	contactsContact = lazyregexp.New(aContact + whoseOf + aContact)
-	// shortFinding and shortContact are how a hurried hand writes 阳性 and 密接.
+	// shortFinding and shortContact match shorthand for 阳性 (positive) and 密接 (close contact).
 	shortFinding = lazyregexp.New(`(?:核酸|抗原|[混单]管|复[核检查测]|初筛|拭子|pcr)(?:检测)?(?:结果)?[ :为呈]*(?:阳性?|检出|异常|可疑|\++(?:$|[,;。)]))|[两二双2][道条]杠`)
 	shortContact = lazyregexp.New(`([转升]级?[为成]?密)($|[^切接云码])`)
-	// notOwn is a mention that is denied, plainly of another person, or of no kind of person.
+	// notOwn matches a mention that is negated, is plainly about another person, or is not a category of person.
 	notOwn = lazyregexp.New(`(?:[未不没无非]|[排解]除)(?:[有是见]|属于)?(?:发现|检出|转为?)?` + aKind + `|` + aKind + `已?[排解]除` +
 		`|(?:接触过?|关联|与|(?:^|曾)和)` + aPerson + `|` + aPerson + `(?:` + whoseOf + kin + `|(?:\p{Han}{2,3}之|之)(?:[夫妻子女父母]|` + relative + `)|` + relative + `)|(?:(?:^|[ ,;。、(其])` + relative + `|其[夫妻子女兄弟姐妹])[为是系]` + aPerson + `|(?:其` + kin + `|家[人属])已?` + aCase +
 		`|\b(?:not?|never|contact (?:of|with)(?: an?)?) ` + aCase + `|感染科|呼吸道感染|出入境`)
-	// ofCase is the case before what the row's person is to them; changed is what they were before what they are.
+	// ofCase matches a case followed by the row's person's relation to it. changed matches a former category followed by the
+	// new.
 	ofCase  = lazyregexp.New(`(?:确诊|阳性|(?:无症状)?感染)+(?:病例|患者|病人|人员|者)(?:` + whoseOf + `|[^\P{Han}后的转为]{2,3})??(次?密[切接]|时空伴随|一般接触|同[住事学车乘行餐班楼机])`)
 	changed = lazyregexp.New(`(?:次密切?接?触?者?|` + aContact + `|时空伴随|一般接触者?)\(?已?(?:转|升级|调整|改判?|→)[为成]?(` + aKind + `)`)
 
-	// Headers: certainly of whom the person met or lives with; of who somebody is; of either kind of contact.
+	// Headers about, in order: a person whom the row's person met or lives with; identity; either kind of contact.
 	sourceHeader = lazyregexp.New(`^(?:(?:关联|指示|源头)的?(?:确诊|阳性|病例|感染者|患者|密接|密切接触者|对象|人员)|(?:接触的?|来源|上一?[级代])(?:确诊|阳性)?病例|对应的?(?:病例|密接)|病例信息|传染源|感染来?源|(?:接触|伴随)对象|同住人|家属|配偶|(?:index|source|related) case)[^及和/]*$`)
 	whoHeader    = lazyregexp.New(`(?:姓名|电话|性别|年龄|[住地]址|关系|证号|号码)$`)
 	bothContacts = lazyregexp.New(aContact + `[/、或及和]次密|次密切?接?触?者?[/、或及和]密`)
-	// verdictHeader is one under which any word for a reason is meant as one: 无症状, 发热.
+	// verdictHeader matches a header under which any word for a reason counts as a reason: 无症状, 发热.
 	verdictHeader = lazyregexp.New(mapping.WhyListed.String() + `|转归|诊断|[判认]定|研判`)
-	// planHeader is about tests, and not about what they found; noFinding are the words of one that found nothing, or nothing yet.
+	// planHeader matches a header about tests but not their results. noFinding matches the words for a negative or pending
+	// test.
 	planHeader = lazyregexp.New(`要求|频[率次]|类[型别]|方案|项目|计划|安排|周期|天数|间隔|地址|地点|部位|对象|原因|试剂|姓名|电话|编号|条码`)
 	noFinding  = lazyregexp.New(`(?:未|没有?|无)(?:检出|见?异常)|(?:复[核检查测])?阴性?|正常|合格|无效|[未待已无]需?(?:出|[采检测做查送]+样?|完成|回报)|[检采][测样]中|暂[无未]|等待|待定|不详|未知|结果|报告|核酸|抗原|[鼻咽口]+拭子|[单混][采检管]|[均为全部第共]|连续|[一二两三四五六七0-9]+ ?(?:[年月日号天次检轮时]|小时|h)|` +
 		`[0-9]{4}[ ./][0-9]+[ ./][0-9]+|\b(?:1[0-2]|0?[1-9])[ ./][0-9]{1,2}\b|[0-9]+:[0-9:]+|\b(?:neg(?:ative)?|not detected|normal|pending|n/a)\b|[ ,;:.。、/()—]`)
 	denial = lazyregexp.New(`^(?:阴性?|正常|(?:否|无|没有|不是|不详|不适用|未\p{Han}{0,3}|非\p{Han}{0,5}|[×✗✘]|n|no|f|false|0|0\.0|neg|negative)(?:\(.*\))?)$`)
 )
 
-// mentions are the kinds of people that a text names anywhere, as far as they may be its row's person.
+// mentions returns the categories of people that a text names, except those that cannot refer to the row's person.
 func mentions(text string) (reasons []string) {
-	if !strings.ContainsAny(text, "密诊診染境伴封疑舱陽+＋杠") && !strings.HasSuffix(text, "阳") && // as nearly every cell
+	if !strings.ContainsAny(text, "密诊診染境伴封疑舱陽+＋杠") && !strings.HasSuffix(text, "阳") && // fast path for nearly every cell
 		!celltext.ContainsAny(strings.ToLower(text), "阳性", "转阳", "初阳", "复阳", "弱阳", "酸阳", "原阳", "管阳", "核阳", "检阳", "筛阳", "果阳", "检出", "异常", "病例", "接触", "控区", "防范", "风险", "定点", "症状", "时空", "回国", "归国", "con", "pos", "infected", "entrant") {
 		return nil
 	}
@@ -106,8 +108,8 @@ func isZone(reason string) bool {
 
 func isContact(reason string) bool { return reason == "close_contact" || reason == "secondary_contact" }
 
-// differs reports whether a mention does not fit the reason of a row. A case was a contact before, and a contact
-// lives in some zone: these count only where they are graver, or stated as what the person is.
+// differs reports whether a mentioned category conflicts with a row's reason. A case was once a contact, and a contact lives
+// in some zone, so such mentions conflict only if they have a higher risk, or are stated as the person's category.
 func differs(named, listed string, stated bool) bool {
 	switch {
 	case named == listed:
@@ -126,17 +128,17 @@ func differs(named, listed string, stated bool) bool {
 	return true
 }
 
-// witness is a column of a list that is not read, with what its header makes of mentions.
+// witness checks an unread column of a list for mentions of other categories of people.
 type witness struct {
-	named                  []string // by the header: a filled cell affirms them
+	named                  []string // the categories that the header names; a filled cell affirms them
 	source, stated, graded bool
 	either                 bool // the header is for close and secondary contacts alike
-	tests                  bool // it holds what tests found
+	tests                  bool // the column holds test results
 
-	read map[[2]string]string // what other has said of the first cells and reasons: most columns have few
+	read map[[2]string]string // caches other by cell and reason, since most columns have few distinct values
 }
 
-// witnessOf is nil for a column about the past.
+// witnessOf returns the witness for a header, or nil if the column is about the past.
 func witnessOf(header string) *witness {
 	h := celltext.Spaced(celltext.Brackets.ReplaceAllStringFunc(celltext.Plain(header), func(said string) string {
 		if instruction.MatchString(said) {
@@ -156,7 +158,7 @@ func witnessOf(header string) *witness {
 	return w
 }
 
-// headsTestResults reports whether a spaced header is about what the person's own tests found.
+// headsTestResults reports whether a spaced header is about the person's own test results.
 func headsTestResults(h string) bool {
 	switch {
 	case !testHeader.MatchString(h):
@@ -167,7 +169,7 @@ func headsTestResults(h string) bool {
 	return !asks.MatchString(h) || celltext.ContainsAny(h, "异常", "检出")
 }
 
-// other is a kind of people that a cell gives its row's person against their reason; "": none.
+// other returns a category that the cell assigns to the row's person and that conflicts with the listed reason, or "".
 func (w *witness) other(cell, listed string) string {
 	if w == nil || cell == "" || celltext.IsNothing(cell) {
 		return ""
@@ -182,7 +184,7 @@ func (w *witness) other(cell, listed string) string {
 	return other
 }
 
-// maxRead bounds the cells that a witness remembers, and the length of each.
+// maxRead limits the number of cells that a witness caches, and the length of each.
 const maxRead = 256
 
 func (w *witness) judge(cell, listed string) string {
@@ -204,7 +206,7 @@ func (w *witness) judge(cell, listed string) string {
 		return ""
 	}
 	listed, err := parse.Cause(listed, nil)
-	if err != nil { // a row without one is rejected anyway
+	if err != nil { // a row without a valid reason is rejected anyway
 		return ""
 	}
 	for _, reason := range named {
@@ -219,7 +221,7 @@ func (w *witness) judge(cell, listed string) string {
 	return ""
 }
 
-// mayBeSourceOf reports whether somebody with a reason may have exposed a person with the listed reason.
+// mayBeSourceOf reports whether a person with the given reason may have exposed a person with the listed reason.
 func mayBeSourceOf(reason, listed string) bool {
 	if reason == "close_contact" && listed == "secondary_contact" {
 		return true
@@ -227,7 +229,7 @@ func mayBeSourceOf(reason, listed string) bool {
 	return !isContact(reason) && reason != "spacetime"
 }
 
-// otherKind is that of a cell under the column.
+// otherKind returns the conflicting category that a cell of this column names, or "". See witness.other.
 func (c *StatusColumn) otherKind(cell string, values []string) string {
 	if c.witness == nil {
 		return ""

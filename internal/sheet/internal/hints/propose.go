@@ -12,7 +12,7 @@ import (
 	"qianma/internal/sheet/profile"
 )
 
-// ProposeRole is the role for a column that holds no field, given some of its cells.
+// ProposeRole proposes a role for an unmapped column, given some of its cells.
 func ProposeRole(m *mapping.Meaning, header string, cells []string) string {
 	h := celltext.Spaced(header)
 	_, isTest := m.TestColumn(header)
@@ -55,7 +55,7 @@ func mayHoldResults(m *mapping.Meaning, header string, cells []string) bool {
 		return true
 	}
 	return !mapping.FreeLabel.MatchString(celltext.Spaced(header)) && slices.ContainsFunc(cells, func(cell string) bool {
-		outcome, _ := m.Lexicon.Outcome(cell) // any other word is no result
+		outcome, _ := m.Lexicon.Outcome(cell) // any other word is not a result
 		return outcome == "negative" || outcome == "positive"
 	})
 }
@@ -64,7 +64,8 @@ func matchesAny(text string, patterns ...*lazyregexp.Regexp) bool {
 	return slices.ContainsFunc(patterns, func(p *lazyregexp.Regexp) bool { return p.MatchString(text) })
 }
 
-// ProposeDecision is profile.Take for a cell that would hold no row back without a profile.
+// ProposeDecision proposes take, hold or omit for a cell. It returns profile.Take if the cell holds no row without a
+// profile.
 func ProposeDecision(m *mapping.Meaning, header, cell string) string {
 	column, v := NewStatusColumn(m, header), Counts
 	if column.weigh != nil {

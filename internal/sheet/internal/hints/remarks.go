@@ -11,25 +11,26 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// A remark on results may stand anywhere, and say anything of a tube. One with the label of a row keeps that row's
-// negative back unless all of its words are known to be harmless. One that tells of a finding keeps all back:
-// it may call the tube by its well or its number, or misspell the label.
+// A remark on results may appear anywhere, and say anything about a tube. A remark with a row's barcode holds that row's
+// negative, unless all its words are known to be harmless. A remark that reports a finding holds all negatives, because it
+// may refer to the tube by its well or number, or misspell the barcode.
 
 var (
 	// tubeLabel may be the barcode of a tube; noTube are the other words with digits in a lab's notice.
 	tubeLabel = lazyregexp.New(`[A-Za-z0-9-]*[0-9][A-Za-z0-9-]*`)
 	noTube    = lazyregexp.New(`(?i)^(?:orf ?1.*|.*(?:cov|covid).*|c[tq][0-9-]*|[0-9]{1,2}-[0-9]{1,2}|20[0-9]{2}(?:-[0-9]{1,2}){0,2})$`)
 	lotNumber = lazyregexp.New(`(?i)(?:[批型]号|\blot(?: no)?)[ :.#为]*[a-z0-9-]+`)
-	// tubePlace calls a tube by where it stands: 2号管, A02孔, 第三管.
+	// tubePlace matches a reference to a tube by its position: 2号管, A02孔, 第三管.
 	tubePlace = lazyregexp.New(`(?:^|[^月0-9])[0-9一二三四五六七八九十]+[号#孔]|第[0-9一二三四五六七八九十]+[管行份个支]|[序编管孔][号位] ?[a-h]?[0-9]|\b[a-h][0-9]{1,2}\b`)
-	// definition says what counts as positive; ofPositives counts them, or speaks of them all.
+	// definition matches text that defines a positive. ofPositives matches a count of positives, or a statement about all of
+	// them.
 	definition  = lazyregexp.New(conditionWords + `|[<>≤≥]|[小大低高]于|[的者时则即].*[为报]|视为|表示|代表|不能?排除|假阳|阴性.?阳性|阳性.?阴性`)
 	ofPositives = lazyregexp.New(`^(?:其中)?阳性|[0-9一二两三四五六七八九十][人支份条管例个]为?阳性|阳性\p{Han}{0,3}[ :]*[0-9]`)
-	// harmlessOfTube are the words of a range of labels, or of a negative.
+	// harmlessOfTube matches the words for a range of barcodes, or for a negative.
 	harmlessOfTube = lazyregexp.New(`(?:复[检核查测]后?(?:结果)?)?均?为?阴性|试?管|[编条][号码]|范围|起止|[至到从和及]|\bnegative\b`)
 )
 
-// cutLabels takes the words that may be labels of tubes out of a text.
+// cutLabels splits a text into the words that may be tube barcodes, and the rest.
 func cutLabels(text string) (labels []string, rest string) {
 	rest = tubeLabel.ReplaceAllStringFunc(lotNumber.ReplaceAllString(celltext.Plain(text), " "), func(word string) string {
 		if len(word) < 4 || noTube.MatchString(word) {
@@ -41,7 +42,7 @@ func cutLabels(text string) (labels []string, rest string) {
 	return labels, rest
 }
 
-// tellsOfTube reports whether a text has a finding of some tube. free: it is a remark, and no title.
+// tellsOfTube reports whether a text reports a finding for some tube. free means that the text is a remark, not a title.
 func tellsOfTube(text string, free bool) bool {
 	labels, rest := cutLabels(text)
 	if len(labels) > 0 && SpeaksAgainstNegative(rest) {
@@ -70,7 +71,7 @@ func mentionsPositive(text string) bool {
 	return tubePlace.MatchString(text) && ofPositives.MatchString(text)
 }
 
-// noteRemarked keeps the labels that a text names, unless it says nothing of them.
+// noteRemarked records in m.Remarked the barcodes that a text names, unless the text is harmless.
 func noteRemarked(m *mapping.Meaning, name, text string, place func() string) {
 	labels, rest := cutLabels(text)
 	if len(labels) == 0 || saysNothingOfTubes(m, name, rest) {
@@ -112,8 +113,8 @@ const MaxDoubts = 1 << 18
 
 var DoubtSeed = maphash.MakeSeed()
 
-// AnyReport stands for all reports of a tube.
+// AnyReport returns the hash of a tube's barcode, as the key that covers all reports of that tube.
 func AnyReport(cell string) uint64 {
-	tube, _ := parse.TubeCode(celltext.Clean(cell), nil) // what is no tube matches none
+	tube, _ := parse.TubeCode(celltext.Clean(cell), nil) // an invalid barcode matches no tube
 	return maphash.Comparable(DoubtSeed, tube)
 }

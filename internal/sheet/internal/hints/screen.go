@@ -8,8 +8,8 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// Screen decides what an unread cell of a table or of JSON makes of its row; nil: the row counts.
-// The sender's profile comes first. A result is held for a new value later, once it is known to be negative.
+// Screen returns the Reject that an unread cell or JSON field causes for its row, or nil if the row counts. The sender's
+// profile comes first. A result is held for a new value later, once it is known to be negative.
 func Screen(m *mapping.Meaning, c *StatusColumn, cell string, values []string) *reject.Reject {
 	if IsWaived(m, c.fullHeader, cell) {
 		c.verdict = Counts // for a ditto mark below

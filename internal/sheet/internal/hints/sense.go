@@ -18,33 +18,34 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// Text that no field takes is weighed here with one vocabulary, wherever it stands. It never
-// changes a row. It can only keep one back.
+// Text that maps to no field is evaluated here with one vocabulary, wherever it appears. It never changes a row; it can only
+// hold the row.
 
-// Sense is what such a text says of its rows.
+// Sense is the meaning of such a text for the rows that it applies to.
 type Sense struct {
-	Out      bool           // they may not count
-	Prose    bool           // and the text stands by one row, and does not say that plainly
-	Other    bool           // they are of another test or vaccine
-	contrary bool           // it does not fit a negative
-	Tube     bool           // and it names the tube, which may stand anywhere
-	named    string         // the kinds of people that it mentions, with blanks between them
-	longer   bool           // it puts off the end of a restriction
-	reason   string         // that it gives to a whole table
+	Out      bool           // the rows may not count
+	Prose    bool           // with Out: the text belongs to one row, and does not plainly exclude it
+	Other    bool           // the rows are for another test or vaccine
+	contrary bool           // the text contradicts a negative
+	Tube     bool           // with contrary: the text refers to a tube, whose row may be anywhere
+	named    string         // the categories of people that the text mentions, separated by spaces
+	longer   bool           // the text postpones the end of a restriction
+	reason   string         // the reason that the text gives to a whole table
 	level    string         // the colour that it orders
-	Zone     *time.Location // of their times, where that is not China's
+	Zone     *time.Location // the zone of the rows' times, if it is not China's
 }
 
 var (
-	// orderedColour gives a colour to the rows' people; otherwiseColour tells of a change, a condition or other people.
+	// orderedColour matches a colour ordered for the rows' people. otherwiseColour matches a change, a condition or other
+	// people.
 	orderedColour   = lazyregexp.New(`赋予?为?([红黄橙紫])色?码|([红黄橙紫])色?码(?:人员|对象|管理|管控)*(?:名单|名册|清单|台账|信息|登记|汇总|统计|表|\(.*\))*$|^(red|yellow|orange|purple) (?:code|list)`)
 	otherwiseColour = lazyregexp.New(`[转改曾原与如若未不否解]|取消|逾期|同[住行]|家[属人]|配偶|[红黄橙紫绿].*[红黄橙紫绿]`)
-	// besideVaccine speaks of a further injection.
+	// besideVaccine matches a mention of an additional injection.
 	besideVaccine = lazyregexp.New(`[已未曾另后前]|同时|同日|间隔|过敏|上次|预约|[点室科所]$|门诊$`)
 	chinaZone     = lazyregexp.New(`中国|北京|china|beijing|prc|chongqing|hong kong|taipei|local|本地|^\+?0?8(?::?00)?$|^\+?480$|^28800$`)
 )
 
-// cellSense weighs a text for tests, vaccines, colours and zones. It is fast enough for every cell.
+// cellSense checks a text for tests, vaccines, colours and time zones. It is fast enough for every cell.
 func cellSense(m *mapping.Meaning, l mapping.Label, text string) (s Sense) {
 	switch {
 	case l.Foreign, text == "", celltext.IsNothing(text), len(text) > lexicon.MaxNameBytes:
@@ -73,7 +74,7 @@ func prolongs(text string) bool {
 	return celltext.ContainsAny(text, "延", "暂", "xtended", "rolonged") && prolonged.MatchString(celltext.Spaced(text)) && !notProlonged.MatchString(text)
 }
 
-// zoneNamed is nil for China's. A name that is not known stands for some other zone.
+// zoneNamed returns the time zone that a text names, or nil for China's. An unknown name gives UTC, meaning "another zone".
 func zoneNamed(text string) *time.Location {
 	_, zone := parse.CutZone(text)
 	switch {
@@ -104,19 +105,20 @@ func ColourIn(l mapping.Label, text string) string {
 
 var (
 	titleLabel = lazyregexp.New(`标题|名称$|类[型别]$|^(?:title|name|subject|type|kind|category|sheet)$| (?:name|title|type)$`)
-	// AllRows makes a remark one about the table; someRows a legend or an instruction.
+	// AllRows matches a remark about the whole table. someRows matches a legend or an instruction.
 	AllRows  = lazyregexp.New(`^(?:以[上下]|上述|下列|本[表批页次]|该批|此[表批]|全部|所有)|均[为是已]|^all\b`)
 	someRows = lazyregexp.New(`[含请需须将/]|应[^急为]|涂改|盖章|[性样测]者|表示|代表|标[红黄记注]|[底红黄灰]色|的[^数]|填`)
-	// LeftOut tells what the table does not have; counted, how many are so, or what was done about them.
+	// leftOut matches a remark about rows that are not in the table. counted matches a count of rows, or a note on their
+	// handling.
 	leftOut = lazyregexp.New(`^(?:本表|本次)?已(?:剔除|删除|去除|去掉)\p{Han}|^(?:重复|作废)\p{Han}{0,3}已(?:剔除|删除|销毁)$|不在[此本]表|[未不]列入|不包括|另[行表]?上?报$|^其余人员?未`)
 	counted = lazyregexp.New(`^[另共]?有?[0-9一二两三四五六七八九十]+[人支份条管例]|[^第0-9][0-9]+[人支份条管例]$|^未\p{Han}{1,3}人员[已另]`)
 )
 
-// titleSource is what a title has before its subject: 云岩区, 新冠肺炎病例.
+// titleSource matches the prefix before a title's subject: 云岩区, 新冠肺炎病例.
 var titleSource = lazyregexp.New(`(?:` + lexicon.RoutinePlace.String() + `)?(?:新冠(?:肺炎)?(?:病例)?)?`)
 
-// isOfOthers reports whether each clause of a remark that would take rows out is about rows that
-// the table does not have, or counts them: 已删除重复数据, 作废试管2支.
+// isOfOthers reports whether each clause of a remark that would exclude rows is about rows that are not in the table, or is
+// a count: 已删除重复数据, 作废试管2支.
 func (e *exclusions) isOfOthers(text string) bool {
 	s := e.ownPart(celltext.Spaced(text))
 	return !slices.ContainsFunc(clause.FindAllString(s, -1), func(c string) bool {
@@ -130,7 +132,7 @@ func (e *exclusions) isOfOthers(text string) bool {
 	})
 }
 
-// senseOf weighs a text with its label, which may be empty. own: it stands by one row.
+// senseOf evaluates a text with its label, which may be empty. own means that the text belongs to one row.
 func senseOf(m *mapping.Meaning, name, text string, own bool) Sense {
 	l, h, e := mapping.LabelOf(name), celltext.Spaced(name), ExclusionsOf(m)
 	s := cellSense(m, l, text)
@@ -187,9 +189,8 @@ func isOfSomeRows(remark string) bool {
 	return someRows.MatchString(remark) || long && !AllRows.MatchString(celltext.Spaced(remark))
 }
 
-// against holds a sense against a row whose values have been read: what it says, and what settles
-// that unless the text is to be ignored. "": nothing. What it says of a result's test and outcome
-// is weighed with the other rows of the tube.
+// against compares a sense with a row's values. It returns the objection, or "", and a fix other than ignoring the text.
+// Objections to a result's test and outcome are evaluated later, with the tube's other rows.
 func against(m *mapping.Meaning, s Sense, values []string) (says reject.Objection, fix string) {
 	if s == (Sense{}) {
 		return "", ""
@@ -200,7 +201,7 @@ func against(m *mapping.Meaning, s Sense, values []string) (says reject.Objectio
 		}
 		return ""
 	}
-	reason, _ := parse.Cause(value("reason"), nil) // a row without one is rejected anyway
+	reason, _ := parse.Cause(value("reason"), nil) // a row without a valid reason is rejected anyway
 	has := value("level")
 	if has == "" {
 		has = parse.UsualLevel(reason)
@@ -234,7 +235,7 @@ func identifiesVaccine(m *mapping.Meaning, product string) bool {
 
 func hasChinaTime(m *mapping.Meaning, values []string) bool {
 	for c := range m.Kind.Columns {
-		if !m.Kind.Columns[c].IsTime() || m.Kind.At("level") >= 0 { // a list counts in days
+		if !m.Kind.Columns[c].IsTime() || m.Kind.At("level") >= 0 { // a list has dates, not times
 			continue
 		}
 		if at, err := parse.Instant(values[c], moment.Zone); err == nil && strings.HasSuffix(at, "+08:00") {

@@ -8,8 +8,8 @@ import (
 	"qianma/internal/sheet/internal/schema"
 )
 
-// No list of words knows every warning. So a remark or a status keeps a negative result or a resident back until its
-// sender has confirmed it, unless it is known to say nothing.
+// No word list covers every warning. So a remark or a status holds a negative result or a resident's row until the sender
+// has confirmed it, unless it is known to be harmless.
 
 // NeedsConfirming reports whether only the sender can say if a row with this cell counts.
 func NeedsConfirming(m *mapping.Meaning, header, cell string) bool {
@@ -26,7 +26,7 @@ func NeedsConfirming(m *mapping.Meaning, header, cell string) bool {
 	return !IsRoutine(m, "", cell) && lexicon.Fillers.ReplaceAllString(cell, "") != ""
 }
 
-// HoldUnconfirmed rejects a row for such a cell, in a column about which no profile has decided.
+// HoldUnconfirmed rejects a row whose cell needs confirming, unless a profile has decided on the column.
 func HoldUnconfirmed(m *mapping.Meaning, header, cell string) *reject.Reject {
 	if !m.IsUndecided(header) || !NeedsConfirming(m, header, cell) {
 		return nil

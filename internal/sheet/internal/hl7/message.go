@@ -9,7 +9,7 @@ import (
 type Message struct {
 	Header   *Segment // MSH; nil where segments stand outside any message
 	Body     []*Segment
-	Segments int // all of them
+	Segments int // counts all segments, also those not in Body
 	Bytes    int
 }
 
@@ -28,7 +28,7 @@ func (m *Message) HoldsResults() bool {
 type Order struct {
 	Person       *Segment   // PID
 	Control      *Segment   // ORC
-	Request      *Segment   // OBR; nil for observations outside any
+	Request      *Segment   // OBR; nil for observations outside any request
 	Specimens    []*Segment // SPM; of several, it is not known which one was tested
 	Container    *Segment   // SAC
 	Observations []*Segment // OBX
@@ -39,9 +39,8 @@ func (o *Order) IsCancelled() bool {
 	return o.Request.Get(25, 1) == "X" || o.Control.Get(5, 1) == "CA" || slices.Contains([]string{"CA", "OC", "CR"}, o.Control.Get(1, 1))
 }
 
-// Orders finds out which observations belong to which specimen. In some types of message a
-// specimen stands before its orders, in others behind their results; senders do either in
-// any type, so what comes first tells.
+// Orders assigns observations to specimens. In some message types a specimen precedes its orders, and in others it follows
+// their results. Senders do either in any type, so the segment that comes first decides.
 func (m *Message) Orders() []*Order {
 	var b orderBuilder
 	b.controlFollows = m.Header.Get(9, 1) == "OUL" && m.Header.Get(9, 2) != "R21"
@@ -54,18 +53,18 @@ func (m *Message) Orders() []*Order {
 }
 
 type orderBuilder struct {
-	controlFollows bool // ORC stands behind its OBR
-	resultsLast    bool // results stand behind all specimens of their order
+	controlFollows bool // ORC follows its OBR
+	resultsLast    bool // results follow all specimens of their order
 
 	orders  []*Order
-	patient int        // where the orders of the patient at hand begin
+	patient int        // the index of the current patient's first order
 	open    *Order     // takes the next observation
 	person  *Segment   // PID
 	control *Segment   // waits for its OBR
 	waiting []*Segment // comments on the message, the patient or the specimen, which the next order gets
-	ahead   Order      // the specimen and container that stand before their orders
-	leading bool       // they do
-	used    bool       // an order or an observation has followed them
+	ahead   Order      // the specimen and container that precede their orders
+	leading bool       // specimens precede their orders
+	used    bool       // an order or an observation has followed ahead
 }
 
 func (b *orderBuilder) add(s *Segment) {
@@ -108,7 +107,7 @@ func (b *orderBuilder) begin(request *Segment) {
 	b.orders, b.open, b.control, b.used = append(b.orders, &o), &o, nil, true
 }
 
-// lead takes a specimen or a container whose orders are still to come.
+// lead adds a specimen or a container that precedes its orders.
 func (b *orderBuilder) lead(s *Segment) {
 	switch b.open = nil; {
 	case s.Name() == "SAC":
@@ -120,8 +119,8 @@ func (b *orderBuilder) lead(s *Segment) {
 	}
 }
 
-// follow takes a specimen or a container of the order at hand. Where each specimen of an
-// order is followed by results, and none stands before the first, they are its own.
+// follow adds a specimen or a container to the current order. If each specimen of an order is followed by results, and no
+// result precedes the first specimen, the results belong to the specimen before them.
 func (b *orderBuilder) follow(s *Segment) {
 	o := b.open
 	switch {
@@ -135,7 +134,7 @@ func (b *orderBuilder) follow(s *Segment) {
 	}
 }
 
-// withSpecimen adds a specimen with another number. Two are enough to be in doubt.
+// withSpecimen adds a specimen with a different ID. It keeps at most two, which is enough to show the ambiguity.
 func withSpecimen(specimens []*Segment, s *Segment) []*Segment {
 	if len(specimens) == 0 || len(specimens) == 1 && specimens[0].Field(2) != s.Field(2) {
 		return append(specimens, s)
@@ -143,8 +142,8 @@ func withSpecimen(specimens []*Segment, s *Segment) []*Segment {
 	return specimens
 }
 
-// endPatient keeps specimens from reaching the next patient's orders. An order without a
-// specimen has that of an order with the same number.
+// endPatient keeps specimens from reaching the next patient's orders. An order without a specimen gets the specimen of an
+// order with the same number.
 func (b *orderBuilder) endPatient() {
 	if b.open != nil && b.open.Control == nil {
 		b.open.Control = b.control
@@ -162,7 +161,7 @@ func (b *orderBuilder) endPatient() {
 			o.Specimens = byNumber[o.Request.Get(3, 1)]
 		}
 	}
-	if len(b.orders) > b.patient { // else the specimen may stand before its patient
+	if len(b.orders) > b.patient { // otherwise the specimen may precede its patient
 		b.ahead, b.leading, b.used = Order{}, false, false
 	}
 	b.patient, b.open, b.control = len(b.orders), nil, nil

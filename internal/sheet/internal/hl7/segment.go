@@ -18,29 +18,28 @@ const (
 	maxSegmentBytes    = 4 << 20
 	MaxMessageBytes    = 8 << 20
 	MaxMessageSegments = 10_000
-	maxFields          = 40      // that are looked at, of a segment
-	maxFieldBytes      = 1 << 10 // a longer field is cut, and so means nothing that is known
+	maxFields          = 40      // later fields of a segment are ignored
+	maxFieldBytes      = 1 << 10 // a longer field is truncated, and so matches no known value
 )
 
-// delimiters are those that a message chose: of fields, components, repetitions, escapes
-// and subcomponents.
+// delimiters are a message's encoding characters.
 type delimiters struct{ field, Component, Repetition, escape, subcomponent string }
 
 var usualDelimiters = &delimiters{"|", "^", "~", `\`, "&"}
 
 const UsualHeader = `MSH|^~\&`
 
-// header is how a message, a batch or a file begins.
+// header matches the start of a message, a batch or a file.
 var header = lazyregexp.New(`^(?:MSH|BHS|FHS)(?:\||[[:punct:]]{5})`)
 
-// Detect looks at the beginning of a text. A log has the time before a message.
+// Detect reports whether the start of a text is HL7. In a log, a timestamp may precede the message.
 func Detect(begins string) bool {
 	return header.MatchString(begins) || strings.Contains(begins[:min(len(begins), 1<<10)], UsualHeader)
 }
 
-// Segment is a line of a message. A nil one has no fields.
+// Segment is a line of a message. A nil Segment has no fields.
 type Segment struct {
-	Fields []string // counted as HL7 counts them, behind the segment's name
+	Fields []string // indexed by HL7 field number; Fields[0] is the segment's name
 	Delims *delimiters
 	Line   int
 }
@@ -54,8 +53,7 @@ func (s *Segment) Field(n int) string {
 	return s.Fields[n]
 }
 
-// Get is a component of a field's first repetition, both from 1; of several
-// subcomponents, the first.
+// Get returns a component of a field's first repetition, counting from 1. Of several subcomponents, it returns the first.
 func (s *Segment) Get(field, component int) string {
 	text := s.Field(field)
 	if text == "" {
@@ -65,7 +63,7 @@ func (s *Segment) Get(field, component int) string {
 	return d.Text(Piece(Piece(Piece(text, d.Repetition, 1), d.Component, component), d.subcomponent, 1))
 }
 
-// Piece is the nth of a text, from 1.
+// Piece splits text at the separator apart, and returns the nth piece, from 1.
 func Piece(text, apart string, n int) string {
 	for p := range strings.SplitSeq(text, apart) {
 		if n--; n == 0 {
@@ -75,7 +73,7 @@ func Piece(text, apart string, n int) string {
 	return ""
 }
 
-// Text resolves escapes. One that is not known stays as it is, and "" is HL7's null.
+// Text decodes escape sequences, and leaves unknown sequences unchanged. HL7's null, "", gives an empty string.
 func (d *delimiters) Text(s string) string {
 	if s == `""` {
 		return ""
@@ -137,11 +135,11 @@ func NewReader(in io.Reader) *Reader {
 	return &Reader{lines: lines, delims: usualDelimiters}
 }
 
-// Next is the next segment and its size; nil at the end.
+// Next returns the next segment and its size, or nil at the end.
 func (r *Reader) Next() (*Segment, int, error) {
 	for r.lines.Scan() {
 		r.line++
-		text := strings.TrimFunc(r.lines.Text(), celltext.Invisible) // with the frames of MLLP
+		text := strings.TrimFunc(r.lines.Text(), celltext.Invisible) // also strips MLLP framing
 		if at := strings.Index(text, UsualHeader); at > 0 {
 			text = text[at:]
 		}

@@ -8,12 +8,12 @@ import (
 	"qianma/internal/sheet/internal/reject"
 )
 
-// ctOrder follows the columns of a table, or the lines of a tube.
+// ctOrder checks whether each bare Ct value directly follows its test, in a table's columns or a tube's lines.
 type ctOrder struct {
-	first     string // the name of a test
+	first     string // the name of the first test
 	several   bool
-	unpaired  int  // tests without a bare Ct value behind them, and such values behind no test
-	afterTest bool // the last one was a test
+	unpaired  int  // tests without a bare Ct value after them, plus bare Ct values after no test
+	afterTest bool // the last name added was a test
 }
 
 func (o *ctOrder) add(name string, t lexicon.Test) {
@@ -34,7 +34,8 @@ func (o *ctOrder) add(name string, t lexicon.Test) {
 
 func (o *ctOrder) isClear() bool { return !o.several || o.unpaired == 0 }
 
-// doubtCt rejects a line with a bare Ct value whose tube leaves its test open. The hold keeps it so in a file of rejected rows.
+// doubtCt rejects a bare Ct value that could belong to several tests of its tube. The hold persists in a file of rejected
+// rows.
 func (f *finding) doubtCt() {
 	if f.among == nil {
 		return
@@ -44,7 +45,7 @@ func (f *finding) doubtCt() {
 		return
 	}
 	if f.test = lexicon.UnlistedTest; f.row.Reject != nil && !f.row.Reject.Omitted {
-		f.row.Reject = nil // it was judged as a number of that test
+		f.row.Reject = nil // that error assumed the wrong test
 	}
 	bad := reject.Hold{Place: "another result of the tube", Says: reject.SaysOtherDisease}.Reject(reject.CodeUnknownTest, ", and "+lexicon.Named(f.name)+" does not say whose it is",
 		"name its test, as in 甲流核酸Ct值, and upload it with that test's result")
@@ -52,15 +53,15 @@ func (f *finding) doubtCt() {
 	f.reject(bad)
 }
 
-// hasRival reports whether a line has a column or field of another test than its own, which a bare number may belong to.
+// hasRival reports whether a line has a column or field for a test other than own, to which a bare number may belong.
 func (r *findingReader) hasRival(row *labRow, own *lexicon.PublishedTest) bool {
 	isRival := func(name string, t lexicon.Test) bool { return t.Listed.Test != own && t.MayHaveCt(name) }
 	return slices.ContainsFunc(slices.Concat(r.columns, r.ResultRows.columns), func(c testColumn) bool { return isRival(r.summary.Header[c.cell], c.test) }) ||
 		slices.ContainsFunc(row.findings, func(o observation) bool { return isRival(o.name, o.test) })
 }
 
-// leaveStrayCts keeps bare Ct values beside published tests from making a row of SARS-CoV-2, in a line that
-// has nothing else of it. It reports whether there are any.
+// leaveStrayCts leaves bare Ct values beside published tests unread, so that they do not produce a SARS-CoV-2 row in a line
+// without other SARS-CoV-2 data. It reports whether there are any.
 func (r *findingReader) leaveStrayCts(row *labRow, beside []observation) bool {
 	var stray []string
 	published := len(r.columns) > 0

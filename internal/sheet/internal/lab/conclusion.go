@@ -13,21 +13,21 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// observation is one thing that a lab says of a specimen: a line of its report.
+// observation is one line of a lab's report on a specimen.
 type observation struct {
 	name, value string
 	test        lexicon.Test
 	status      lexicon.Status
 	inferred    bool   // only the order says that it is about SARS-CoV-2
-	row         int    // of the specimen's rows
-	lacks       string // a column of its row without which a negative gene is not enough
-	unexplained string // the name of its test, order or method, where that has words that are not known
+	row         int    // index among the specimen's rows
+	lacks       string // a column whose missing value prevents a negative gene from deciding; see lacking
+	unexplained string // the name of its test, order or method, if that name has unknown words
 
-	outcome string // what value says; "" where it cannot be read
-	err     error  // why not
+	outcome string // the parsed value; "" if it cannot be parsed
+	err     error  // the parse error
 }
 
-// rank says which observations decide: those of the highest rank that a specimen has.
+// rank orders observations by authority. Only a specimen's observations of the highest rank decide its outcome.
 type rank uint8
 
 const (
@@ -62,7 +62,8 @@ func (o *observation) rank() rank {
 	return rankVerdict
 }
 
-// contradictsNegative weighs what decides nothing: Ct values, or a second result.
+// contradictsNegative reports whether a non-deciding observation, such as a Ct value or a second result, contradicts a
+// negative.
 func (o *observation) contradictsNegative(bound float64) bool {
 	if o.outcome != "" {
 		return o.outcome == "positive" || o.outcome != "negative" && hints.LaterResult.MatchString(o.name)
@@ -71,7 +72,7 @@ func (o *observation) contradictsNegative(bound float64) bool {
 	return ok && ct < bound || hints.SpeaksAgainstNegative(o.value)
 }
 
-// isPassedOver reports whether this decides nothing, and is not known to fit the outcome either.
+// isPassedOver reports whether the observation neither decides the outcome nor is known to agree with it.
 func (o *observation) isPassedOver(outcome string) bool {
 	switch r := o.rank(); {
 	case r > rankThreshold, o.inferred, o.status == lexicon.Withdrawn, o.value == "", celltext.IsNothing(o.value):
@@ -85,7 +86,7 @@ func (o *observation) isPassedOver(outcome string) bool {
 	return !ok && !hints.RoutineValue.MatchString(o.value)
 }
 
-// failed reports whether this is an internal control that did not come up.
+// failed reports whether this is an internal control that did not amplify.
 func (o *observation) failed() bool {
 	if o.test.Class != lexicon.Control {
 		return false
@@ -100,16 +101,15 @@ func (o *observation) failed() bool {
 	return !celltext.IsASCII(key) && hints.IsContraryRemark("内标"+key)
 }
 
-// runControl is the name of the controls of a whole run, and not of the one in the tube.
+// runControl matches the name of a whole run's control, as opposed to a tube's internal control.
 var runControl = lazyregexp.New(`(?i)^(?:质控|qc)`)
 
-// IsBlank reports whether this is the negative control of the run, which has to find nothing.
+// isBlank reports whether this is the run's negative control, which is expected to be negative.
 func (o *observation) isBlank() bool {
 	return o.outcome == "negative" && runControl.MatchString(o.name)
 }
 
-// cameUp reports whether nothing speaks against an internal control: it is known to have
-// come up, or has no value.
+// cameUp reports whether an internal control is acceptable: it is known to have amplified, or has no value.
 func (o *observation) cameUp() bool {
 	placeholder := celltext.IsNothing(o.value) && !mayMeanNegative(o.value)
 	if o.value == "" || o.isBlank() || placeholder {
@@ -119,15 +119,14 @@ func (o *observation) cameUp() bool {
 	return amplified || slices.Contains(controlPassed, celltext.WordKey(o.value))
 }
 
-// controlPassed are the words for an internal control that came up.
+// controlPassed are the words for an internal control that amplified.
 var controlPassed = []string{"正常", "有", "符合", "已检出", "合格", "通过", "在控", "有效", "有扩增", "√", "ok", "pass", "passed", "valid"}
 
-// mayMeanNegative reports whether a sign for an empty cell also stands for "not found".
+// mayMeanNegative reports whether a placeholder for an empty cell can also mean "not detected".
 func mayMeanNegative(value string) bool { return celltext.Plain(value) == "-" || value == "无" }
 
-// lacking names the column that keeps a row's genes from making a negative: the second gene
-// where it is empty, or a control that may not have come up. A third gene may be one that the
-// kit does not have.
+// lacking returns the column that prevents a row's genes from giving a negative: an empty second gene, or a control that may
+// not have amplified. An empty third gene is allowed, because the kit may not test for it.
 func lacking(findings []observation) string {
 	genes, empty := 0, ""
 	for _, o := range findings {
@@ -147,17 +146,17 @@ func lacking(findings []observation) string {
 	return empty
 }
 
-// conclusion is what the observations of one specimen come to.
+// conclusion is the combined result of one specimen's observations.
 type conclusion struct {
 	rank    rank
-	lead    *observation // the one that stands for all
+	lead    *observation // the observation that represents the specimen
 	outcome string
 	status  lexicon.Status
 	split   bool // the genes differ
 }
 
-// conclude weighs the observations of SARS-CoV-2 on one specimen, of which there is at least
-// one. A doubt about any of them is one about all.
+// conclude combines the SARS-CoV-2 observations of one specimen, of which there must be at least one. A doubt about any
+// observation rejects them all.
 func conclude(all []observation) (conclusion, *reject.Reject) {
 	var c conclusion
 	for i := range all {
@@ -168,7 +167,7 @@ func conclude(all []observation) (conclusion, *reject.Reject) {
 		switch o := &all[i]; {
 		case o.rank() != c.rank:
 		case o.status == lexicon.Withdrawn:
-			if gone == nil || gone.outcome == "negative" { // which takes back negatives alone
+			if gone == nil || gone.outcome == "negative" { // a withdrawn negative retracts only negatives, so prefer any other
 				gone = o
 			}
 		case o.status == lexicon.Preliminary:
@@ -204,12 +203,12 @@ func conclude(all []observation) (conclusion, *reject.Reject) {
 	return c, nil
 }
 
-// isReplaced reports whether a withdrawn observation's test has another observation that stands.
+// isReplaced reports whether a withdrawn observation's test has another observation that is not withdrawn.
 func isReplaced(withdrawn *observation, all []observation) bool {
 	return slices.ContainsFunc(all, func(o observation) bool { return o.name == withdrawn.name && o.status != lexicon.Withdrawn })
 }
 
-// genesAreNegative reports whether a specimen has genes, and nothing but negative ones.
+// genesAreNegative reports whether a specimen has gene results, and all of them are negative.
 func genesAreNegative(all []observation) bool {
 	some := false
 	for i := range all {
@@ -222,7 +221,7 @@ func genesAreNegative(all []observation) bool {
 	return some
 }
 
-// add takes in an observation that decides.
+// add merges an observation of the deciding rank into the conclusion.
 func (c *conclusion) add(o *observation) *reject.Reject {
 	c.status = max(c.status, o.status)
 	switch {
@@ -235,7 +234,7 @@ func (c *conclusion) add(o *observation) *reject.Reject {
 	case c.lead == nil:
 		c.lead, c.outcome = o, o.outcome
 	case o.outcome == c.outcome:
-	case c.rank == rankGene: // one target of two: the specimen has to be tested again
+	case c.rank == rankGene: // the genes disagree, so the specimen must be retested
 		if c.lead.outcome == "negative" {
 			c.lead = o
 		}
@@ -246,10 +245,10 @@ func (c *conclusion) add(o *observation) *reject.Reject {
 	return nil
 }
 
-// check holds an observation against the conclusion.
+// check returns a Reject if an observation contradicts the conclusion.
 func (c *conclusion) check(o *observation) *reject.Reject {
 	bound := float64(parse.CtPositive)
-	if c.rank != rankVerdict { // nobody has weighed a late signal
+	if c.rank != rankVerdict { // the lab stated no verdict, so a late signal counts too
 		bound = parse.CtHighest
 	}
 	switch r := o.rank(); {
@@ -272,8 +271,8 @@ func (c *conclusion) check(o *observation) *reject.Reject {
 
 func (o *observation) isReadAsNonNegative() bool { return o.outcome != "" && o.outcome != "negative" }
 
-// amendsByOneGene reports whether a single gene would replace or take back a positive that
-// the tube may owe to another one.
+// amendsByOneGene reports whether a single gene's correction or withdrawal could remove a positive that came from another
+// gene.
 func (c *conclusion) amendsByOneGene(all []observation) bool {
 	mayReplacePositive := c.status == lexicon.Corrected && c.outcome != "positive"
 	mayWithdrawPositive := c.status == lexicon.Withdrawn && c.outcome != "negative"

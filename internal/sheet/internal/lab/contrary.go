@@ -11,8 +11,7 @@ func (r *ResultRows) unknownColumn(header string) hints.UnknownColumn {
 	return r.headers.Named(r.meaning, header)
 }
 
-// contraryColumn rejects the negative of the specimen at hand where an unknown column of its
-// rows says otherwise.
+// contraryColumn rejects the current specimen's negative if an unknown column of its rows contradicts it.
 func (r *ResultRows) contraryColumn(concluded bool) *reject.Reject {
 	for i := range r.observations {
 		o := &r.observations[i]
@@ -26,7 +25,7 @@ func (r *ResultRows) contraryColumn(concluded bool) *reject.Reject {
 	return nil
 }
 
-// contraryIn is that for one row.
+// contraryIn is contraryColumn for one row.
 func (r *ResultRows) contraryIn(row *labRow, concluded bool) *reject.Reject {
 	if row.line != nil && row.line.unread != nil {
 		return row.line.unread
@@ -60,7 +59,7 @@ func (r *ResultRows) contraryIn(row *labRow, concluded bool) *reject.Reject {
 func (r *ResultRows) disagrees(row *labRow, second string) bool {
 	own := row.Values[r.at.outcome]
 	if outcome, _ := r.lexicon.Outcome(own); outcome != "" && outcome != "negative" {
-		return false // the negative is of another test in this row
+		return false // the negative belongs to another test in this row
 	}
 	if celltext.IsNothing(second) {
 		return false
@@ -84,12 +83,12 @@ func (r *ResultRows) disputeNegative(row *labRow, claim hints.Claim) *reject.Rej
 		Fix: "ask the lab, and fix the row; if that is about something else, " + reject.HowToIgnore(cell.Name)}
 }
 
-// otherTestColumn rejects a row that does not say its test where an unknown column names another,
-// or where its positive may be that of a whole panel: the column for SARS-CoV-2 has a negative.
+// otherTestColumn checks a row that does not name its test. It rejects the row if an unknown column names another test, or
+// if the row is positive but its SARS-CoV-2 column is negative, so that the positive may be a whole panel's.
 func (r *ResultRows) otherTestColumn(row *labRow) *reject.Reject {
 	for _, f := range row.Others {
 		if r.unknownColumn(f.Name).Virus {
-			own, _ := r.lexicon.Outcome(row.Values[r.at.outcome]) // a word that is not known is neither
+			own, _ := r.lexicon.Outcome(row.Values[r.at.outcome]) // an unknown word is neither positive nor negative
 			if said, _ := r.lexicon.Outcome(f.Cell); own == "positive" && said == "negative" {
 				return &reject.Reject{Code: "results_differ", Message: f.String() + " does not fit a positive result, which may be that of another test",
 					Fix: "if it is the result, " + reject.HowToMap(f.Name, "outcome") + " and ignore the other column with --ignore; if not, " + reject.HowToIgnore(f.Name)}
@@ -103,7 +102,7 @@ func (r *ResultRows) otherTestColumn(row *labRow) *reject.Reject {
 	return nil
 }
 
-// holdRemarked holds a remark against the row of its tube. The survey has seen those below the row.
+// holdRemarked holds a row whose tube a remark or footer refers to. Survey has already collected the remarks below the row.
 func (r *ResultRows) holdRemarked(row *labRow) {
 	if footer := r.meaning.Footers[row.Sheet]; row.Number <= footer.LastRow {
 		row.Hold(footer.Place, reject.SaysContrary)

@@ -1,5 +1,5 @@
-// Package lab weighs the rows of one tube together: genes, controls and Ct values against the conclusion, corrections
-// and withdrawals, and findings of other diseases. It also makes such rows of HL7 messages.
+// Package lab evaluates the rows of one tube together: genes, controls and Ct values against the conclusion, corrections and
+// withdrawals, and findings of other diseases. It also converts HL7 messages to such rows.
 //
 // docs/reference/lab-results.md has the common cases.
 //

@@ -11,12 +11,12 @@ import (
 	"qianma/internal/sheet/internal/record"
 )
 
-// Instruments often export by target: ORF1ab of all tubes, then N, then the control. The
-// province weighs the outcomes that it is sent, but it never hears of a Ct value, a failed
-// control or an unknown word. Nor does it hear of a positive whose row is rejected. So a file is first read for those.
+// Instruments often export by target: ORF1ab of all tubes, then N, then the control. The province compares the outcomes that
+// it receives, but it never receives a Ct value, a failed control, an unknown word, or a positive whose row is rejected. So
+// a first pass over the file looks for those.
 
-// doubts are the reports, by their hashes, with a rejected finding that does not fit a negative,
-// and the highest rank of negative that it keeps back.
+// doubts has the reports with a rejected finding that contradicts a negative. It maps the hash of a report to the highest
+// rank of negative to hold.
 type doubts map[uint64]rank
 
 // report is the hash of the tube, the lab and the time of the report that a row belongs to.
@@ -32,8 +32,8 @@ func (r *ResultRows) doubt(values []string) rank {
 	return max(r.doubts[r.report(values)], r.doubts[hints.AnyReport(values[r.at.tube])])
 }
 
-// noteUnreadable looks at a row of a table whose cells have moved. Any of them may be its tube or its test,
-// and it may hold a finding.
+// noteUnreadable records doubts for a table row whose cells have shifted. Any cell may be its tube or its test, and the row
+// may hold a finding.
 func (r *ResultRows) noteUnreadable(row *labRow) {
 	if r.table == nil {
 		return
@@ -54,7 +54,7 @@ func (r *ResultRows) noteUnreadable(row *labRow) {
 	}
 }
 
-// Survey reads the file for its doubts, once. fn sees the rows unjudged.
+// Survey makes the first pass over the file, which collects doubts. It runs only once. fn gets the rows unvalidated.
 func (r *ResultRows) Survey(fn func(record.Row) error) error {
 	if r.doubts != nil {
 		return nil
@@ -67,12 +67,12 @@ func (r *ResultRows) Survey(fn func(record.Row) error) error {
 	return err
 }
 
-// noteDoubt looks at the rows of the specimen at hand.
+// noteDoubt records a doubt if the current specimen's rows are rejected and contradict a negative.
 func (r *ResultRows) noteDoubt() {
 	negative := conclusion{rank: rankGene, outcome: "negative"}
 	i := slices.IndexFunc(r.observations, func(o observation) bool { return o.status != lexicon.Withdrawn && negative.check(&o) != nil })
 	limit := rankVerdict
-	if i < 0 { // a gene without a value keeps back the other gene alone
+	if i < 0 { // a gene without a value holds only the other gene, not a verdict
 		limit, i = rankGene, slices.IndexFunc(r.observations, func(o observation) bool {
 			return o.status != lexicon.Withdrawn && o.test.Class == lexicon.Gene && o.value == ""
 		})
@@ -87,14 +87,14 @@ func (r *ResultRows) noteDoubt() {
 	}
 }
 
-// mayBeFinding reports whether this is the lab's word on a tube, and not known to be a negative.
+// mayBeFinding reports whether this is the lab's verdict on a tube, and is not known to be negative.
 func (o *observation) mayBeFinding() bool {
 	mayBeNonNegative := o.value != "" && o.outcome != "negative"
 	return mayBeNonNegative && o.status <= lexicon.Corrected && o.rank() == rankVerdict
 }
 
-// noteRejected judges a specimen that may have a finding. If the row of that is rejected, for whatever
-// fault, no negative of its tube goes without it.
+// noteRejected validates a specimen that may have a finding. If the finding's row is rejected for any reason, all negatives
+// of its tube are held.
 func (r *ResultRows) noteRejected() {
 	i := slices.IndexFunc(r.observations, func(o observation) bool { return o.mayBeFinding() })
 	if i < 0 {
@@ -110,8 +110,8 @@ func (r *ResultRows) noteRejected() {
 	}
 }
 
-// noteUnknown looks at a row whose test or status is not known. It may be the other gene,
-// so that a negative gene alone does not speak for the tube; the lab's conclusion does.
+// noteUnknown records a doubt for a row with an unknown test or status. The row may be the other gene, so a negative gene
+// alone cannot decide the tube, though the lab's conclusion still can.
 func (r *ResultRows) noteUnknown(values []string, value string) {
 	outcome, err := r.lexicon.Outcome(value)
 	if outcome == "negative" {

@@ -7,9 +7,9 @@ import (
 	"qianma/internal/sheet/internal/reject"
 )
 
-// What stands around a finding may leave its test or its negative in doubt.
+// The text around a finding may put its test or its negative outcome in doubt.
 
-// isAboutRow reports whether a column is heeded, and is not about the past or somebody else.
+// isAboutRow reports whether a column is not silenced, and is not about the past or another person.
 func (r *findingReader) isAboutRow(header string) bool {
 	return !r.meaning.IsSilenced(header) && !r.unknownColumn(header).Label.Foreign
 }
@@ -42,7 +42,7 @@ func (r *findingReader) otherMethod(row *labRow, f *finding) *reject.Reject {
 // doubtBlankWithdrawal rejects a line that is withdrawn and has nothing in any test's column.
 func (r *findingReader) doubtBlankWithdrawal(row *labRow) {
 	v := row.Values
-	if s, _ := r.lexicon.Status(v[r.at.status]); s != lexicon.Withdrawn { // one that is not known rejects the line
+	if s, _ := r.lexicon.Status(v[r.at.status]); s != lexicon.Withdrawn { // an unknown status rejects the line anyway
 		return
 	}
 	f := &finding{test: lexicon.UnlistedTest, status: lexicon.Withdrawn, values: slices.Clone(v)}

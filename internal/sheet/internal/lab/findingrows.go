@@ -13,13 +13,13 @@ import (
 	"qianma/internal/sheet/internal/schema"
 )
 
-// findingRows makes rows of the findings that findingReader has noted, among those that ResultRows
-// hands out. The lines of a tube that follow one another are weighed together.
+// findingRows turns the findings that findingReader has collected into rows, interleaved with the rows of ResultRows.
+// Consecutive lines of one tube are evaluated together.
 type findingRows struct {
 	*findingReader
 	taken, withdrawn record.Encoder
 
-	lines  []labRow // of the tube at hand
+	lines  []labRow // of the current tube
 	bytes  int
 	tube   string
 	number int // of the last row
@@ -66,7 +66,7 @@ func (r *findingRows) Each(fn func(record.Row) error) error {
 	return err
 }
 
-// hand numbers the rows anew: a line may have several.
+// hand renumbers a row and yields it. One line may produce several rows.
 func (r *findingRows) hand(row labRow, fn func(record.Row) error) error {
 	r.number++
 	r.noteRejected(row.Reject)
@@ -78,7 +78,7 @@ func (r *findingRows) hand(row labRow, fn func(record.Row) error) error {
 	return fn(row.Row)
 }
 
-// flush judges the findings of the tube at hand, and hands out its rows.
+// flush validates the current tube's findings, and yields its rows.
 func (r *findingRows) flush(fn func(record.Row) error) error {
 	var all []*finding
 	failed := false
@@ -136,7 +136,7 @@ func (r *findingRows) flush(fn func(record.Row) error) error {
 	return nil
 }
 
-// noteRejected remembers that the tube at hand has a row to mend.
+// noteRejected records that the current tube has a row that needs fixing.
 func (r *findingRows) noteRejected(bad *reject.Reject) {
 	needsFix := bad != nil && !bad.Omitted
 	if !needsFix || len(r.lexicon.Published.All) == 0 || len(r.seen.rejected) > hints.MaxDoubts {
@@ -167,8 +167,8 @@ func (r *findingRows) holdNegatives(all []*finding, failed bool) {
 	}
 }
 
-// cellsOf are a line's cells without those of its other rows, so that each is mended by itself.
-// Without a finding they are those of SARS-CoV-2.
+// cellsOf returns a line's cells for one finding, with the cells of the line's other rows blanked, so that each rejected row
+// can be fixed separately. If f is nil, it returns the cells for SARS-CoV-2.
 func (r *findingRows) cellsOf(row *labRow, f *finding) []string {
 	cells := slices.Clone(row.Cells)
 	for _, other := range row.line.findings {
@@ -195,13 +195,13 @@ func (r *findingRows) cellsOf(row *labRow, f *finding) []string {
 	return cells
 }
 
-// sameTest reports whether two findings are of one lab's test.
+// sameTest reports whether two findings are for the same test at the same lab.
 func (r *findingRows) sameTest(f, g *finding) bool {
 	return f.test == g.test && (f.values[r.at.lab] == g.values[r.at.lab] || f.values[r.at.lab] == "")
 }
 
-// join gives a number to the conclusion of its report: the last one above it, else the first below.
-// A fault of either is one of both.
+// join attaches a measured value to its report's conclusion: the last conclusion above it, or else the first below. An error
+// in either rejects both.
 func (r *findingRows) join(f *finding, all []*finding) {
 	var lead *finding
 	below := false
@@ -230,7 +230,7 @@ func (r *findingRows) join(f *finding, all []*finding) {
 		lead.status = max(lead.status, f.status)
 		f.reject(cmp.Or(lead.row.Reject, partOfResult(f.name)))
 		inOutcomeColumn := r.outcome >= 0 && lead.cells == nil
-		if inOutcomeColumn && lead.row.Reject == nil && f.Number != "" { // it has to say so by itself where it is rejected
+		if inOutcomeColumn && lead.row.Reject == nil && f.Number != "" { // so that the cell is complete if the row is rejected
 			lead.row.Cells[r.outcome] = lead.Statement.String()
 		}
 	}
@@ -255,7 +255,7 @@ func (f *finding) hasPositiveCt() bool {
 	return f.lowCt || f.test.IsCt() && parse.IsCtBelow(f.Number, parse.CtPositive)
 }
 
-// conclude judges a finding that stands for its test, between those above and below it.
+// conclude validates and encodes a finding that represents its test, given the tube's findings above and below it.
 func (r *findingRows) conclude(f *finding, above, below []*finding, failed bool) {
 	replaces := func(old, next *finding) bool {
 		bothConclude := old.isConclusion() && next.isConclusion()
@@ -284,7 +284,7 @@ func (r *findingRows) encode(f *finding) {
 		return
 	}
 	v[r.at.test], v[r.at.outcome] = f.test.ID, f.Outcome
-	if revision, _ := parse.Ordinal(cmp.Or(v[r.at.revision], "1"), nil); revision != "" && revision != "1" { // findings have none
+	if revision, _ := parse.Ordinal(cmp.Or(v[r.at.revision], "1"), nil); revision != "" && revision != "1" { // findings have no revision field
 		f.status = max(f.status, lexicon.Corrected)
 	}
 	for _, c := range []int{r.at.order, r.at.zone, r.at.status, r.at.method, r.at.revision} {

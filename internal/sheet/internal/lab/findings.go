@@ -13,49 +13,49 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// FindingsPath is the batch endpoint of the rows that are of a published test.
+// FindingsPath is the batch endpoint for results of published tests, which are the tests for other diseases.
 const FindingsPath = "/v1/findings/batch"
 
-// finding is what one line says of one published test. It becomes a row of its own.
+// finding is one line's result for one published test. It becomes a row of its own.
 type finding struct {
 	lexicon.Statement
 	test    *lexicon.PublishedTest
 	name    string
-	measure bool // it has the test's number, and the conclusion may stand in another line
-	part    bool // it is some part of an order for the test, and decides nothing
+	measure bool // it has the test's measured value; the conclusion may be in another line
+	part    bool // it is an unidentified part of an order for the test, and decides nothing
 	status  lexicon.Status
 	values  []string // of its line
-	cells   []int    // that it has in a table with a column for each test
+	cells   []int    // its columns, in a table with a column for each test
 	row     labRow
-	among   *ctOrder // of a line with a bare Ct value: the lines of its tube
+	among   *ctOrder // for a bare Ct value, the order of its tube's lines
 
-	lowCt    bool           // it has a Ct value that no negative has, and that is not sent
-	remarked *reject.Reject // of a negative, unless another test of the tube has found its disease
+	lowCt    bool           // it has an unsent Ct value that is too low for a negative
+	remarked *reject.Reject // rejects a negative, unless another test of the tube has found the disease
 }
 
-// findingLine is what a row of the file has beside SARS-CoV-2.
+// findingLine has the data in one line of the file that is not about SARS-CoV-2.
 type findingLine struct {
 	tube     string
 	under    string // the last tube that it or a line above names
 	findings []*finding
-	whole    bool           // there is nothing else
-	failed   bool           // an internal control did not come up
+	whole    bool           // the line has only findings
+	failed   bool           // an internal control did not amplify
 	left     []string       // headers of the cells that no row has read
-	unread   *reject.Reject // for those
+	unread   *reject.Reject // the Reject for the cells in left
 }
 
-// findingReader takes the published tests out of the lines of a file, before ResultRows sees them.
+// findingReader extracts the published tests from a file's lines, before ResultRows sees them.
 type findingReader struct {
 	*ResultRows
 	columns []testColumn // of published tests
-	before  *finding     // of the last line
+	before  *finding     // the previous line's finding
 
 	lastTube string
-	order    *ctOrder // of its lines
+	order    *ctOrder // of lastTube's lines
 	seen     otherDiseases
 }
 
-// takeColumns takes over those of published tests. A bare Ct value is that of the test before it, where their order is clear.
+// takeColumns claims the columns of published tests. A bare Ct column belongs to the test before it, if the order is clear.
 func (r *findingReader) takeColumns() {
 	var rest []testColumn
 	ours := r.outcome >= 0 || slices.ContainsFunc(r.ResultRows.columns, func(c testColumn) bool { return c.test.Virus || c.test.Class == lexicon.Gene })
@@ -84,7 +84,7 @@ func (r *findingReader) takeColumns() {
 	r.ResultRows.columns, r.meaning.OnlyFindings = rest, !ours && len(r.columns) > 0
 }
 
-// other takes a cell that means no field out of those that are not read.
+// other removes the first unread cell whose header matches from row.Others, and returns it.
 func (r *findingReader) other(row *labRow, header *lazyregexp.Regexp) (name, cell string) {
 	for i, o := range row.Others {
 		if header.MatchString(celltext.HeaderKey(o.Name)) && !r.meaning.IsSilenced(o.Name) {
@@ -96,7 +96,7 @@ func (r *findingReader) other(row *labRow, header *lazyregexp.Regexp) (name, cel
 	return "", ""
 }
 
-// nameDisease puts a column disease before the name of a test that needs it, as "rna" does.
+// nameDisease prefixes an ambiguous test name, such as "rna", with the value of the row's disease column.
 func (r *findingReader) nameDisease(row *labRow) {
 	name := &row.Values[r.at.test]
 	if i := slices.IndexFunc(row.Others, func(o record.OtherCell) bool { return r.unknownColumn(o.Name).Disease }); i < 0 || lexicon.NamesVirus(row.Others[i].Cell) || lexicon.NamesVirus(*name) {
@@ -109,7 +109,7 @@ func (r *findingReader) nameDisease(row *labRow) {
 	}
 }
 
-// listed is the published test of a line's own outcome. The order says what the line's name leaves open.
+// listed returns the published test of a line's outcome column. If the line's test name is ambiguous, its order decides.
 func (r *findingReader) listed(v []string) (l lexicon.Listing, part bool) {
 	line, order := r.lexicon.Test(v[r.at.test]), r.lexicon.Test(v[r.at.order])
 	ordered := order.Listed.Test
@@ -138,7 +138,7 @@ func (r *findingReader) followsFinding(tube string) bool {
 	return len(r.observations) == 0 || r.rows[r.observations[0].row].Values[r.at.tube] != r.before.values[r.at.tube]
 }
 
-// take notes the findings of a line, and reports whether it has nothing else.
+// take records the findings of a line, and reports whether the line has nothing else.
 func (r *findingReader) take(row *labRow) bool {
 	r.nameDisease(row)
 	v, line := row.Values, &findingLine{tube: row.Values[r.at.tube]}
@@ -193,7 +193,7 @@ func (r *findingReader) take(row *labRow) bool {
 			}
 		case virus != nil && o.test.Virus && o.test.Class != lexicon.Panel:
 		case r.isOfUnrelatedPathogen(&o):
-		case o.test.Class == lexicon.Threshold && (virus != nil || r.hasRival(row, own.Test)): // of either test
+		case o.test.Class == lexicon.Threshold && (virus != nil || r.hasRival(row, own.Test)): // it may belong to either test
 			r.leave(row, o.name)
 		case o.test.Class == lexicon.Threshold && hints.LaterResult.MatchString(o.name):
 			r.add(row, lexicon.Listing{Test: own.Test, Measure: true}, o.name, o.value)
@@ -247,11 +247,11 @@ func (r *findingReader) hasFailed(o observation) bool {
 	if o.test.Class != lexicon.Control {
 		return false
 	}
-	o.outcome, _ = r.lexicon.Outcome(o.value) // a control has more words than outcomes
+	o.outcome, _ = r.lexicon.Outcome(o.value) // a control's value need not be an outcome
 	return o.failed()
 }
 
-// own is the finding in a line's column for outcomes, with the number, the unit and the flag beside it.
+// own returns the finding in a line's outcome column, with the value, unit and flag beside it.
 func (r *findingReader) own(row *labRow, l lexicon.Listing, part bool) *finding {
 	v := row.Values
 	name := cmp.Or(v[r.at.test], v[r.at.order])
@@ -259,7 +259,7 @@ func (r *findingReader) own(row *labRow, l lexicon.Listing, part bool) *finding 
 		l.Unit = cmp.Or(unit, l.Unit)
 	}
 	cell := v[r.at.outcome]
-	if _, err := r.lexicon.FindingOutcome(cell); part && err != nil { // it is not known what its number is
+	if _, err := r.lexicon.FindingOutcome(cell); part && err != nil { // the meaning of its number is unknown
 		cell = ""
 	}
 	f := r.add(row, l, name, cell)
@@ -273,7 +273,7 @@ func (r *findingReader) own(row *labRow, l lexicon.Listing, part bool) *finding 
 	}
 	if f.Outcome == "" && f.Number != "" && !l.Measure {
 		_, flag := r.other(row, lexicon.FlagHeader)
-		f.Outcome, _ = r.lexicon.FindingOutcome(flag) // any other flag is no outcome
+		f.Outcome, _ = r.lexicon.FindingOutcome(flag) // any other flag is not an outcome
 	}
 	f.part = part
 	if l.ByCode && r.lexicon.Test(v[r.at.order]).IsPlain() {
@@ -320,10 +320,10 @@ func (r *findingReader) add(row *labRow, l lexicon.Listing, name, cell string) *
 	return f
 }
 
-// reject keeps the first cause.
+// reject rejects the finding, unless it is already rejected.
 func (f *finding) reject(bad *reject.Reject) { f.row.Reject = cmp.Or(f.row.Reject, bad) }
 
-// screen holds the rest of its line against a finding.
+// screen rejects a finding if the rest of its line contradicts it.
 func (r *findingReader) screen(row *labRow, f *finding) {
 	var err error
 	switch f.status, err = r.lexicon.Status(row.Values[r.at.status]); {
@@ -335,7 +335,7 @@ func (r *findingReader) screen(row *labRow, f *finding) {
 		f.reject(r.results.Kind.Columns[r.at.status].Rejects(err))
 	case f.status == lexicon.Preliminary:
 		f.row.Reject = notFinal()
-	case f.status == lexicon.Withdrawn && rejectsNumber(f.row.Reject): // the wrong number may be why
+	case f.status == lexicon.Withdrawn && rejectsNumber(f.row.Reject): // the wrong number may be the reason for the withdrawal
 		f.row.Reject, f.Statement = nil, lexicon.Statement{}
 	case f.Outcome == "negative" && f.status != lexicon.Withdrawn:
 		f.reject(r.contraryIn(row, true))

@@ -21,9 +21,8 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// hl7Rows are the results in messages of HL7 version 2, as a table with one row for each
-// observation. Such a row means the same in any other file, so a rejected one is mended
-// in a spreadsheet.
+// hl7Rows presents the results in HL7 v2 messages as a table with one row for each observation. Such a row means the same in
+// any other file, so a rejected row can be fixed in a spreadsheet.
 type hl7Rows struct {
 	in      grid.Input
 	text    grid.Text
@@ -36,10 +35,10 @@ type hl7Rows struct {
 	batch *hl7.Segment // BHS or FHS
 
 	asides hints.Asides
-	own    []hints.Aside // of the order at hand
-	swab   record.Swab   // likewise
+	own    []hints.Aside // of the current order
+	swab   record.Swab   // of the current order
 
-	passed func(name, value string) // is told of a test that is no row; may be nil
+	passed func(name, value string) // called for each test that yields no row; may be nil
 }
 
 const specimenColumn = "specimen_type"
@@ -71,7 +70,7 @@ func (h *hl7Rows) Each(fn func(record.Row) error) error {
 	h.fn, h.batch = fn, nil
 	in := hl7.NewReader(h.text.Decode(f))
 	var m hl7.Message
-	messages, unclosed := 0, false // of the batch at hand
+	messages, unclosed := 0, false // of the current batch
 	for {
 		s, size, err := in.Next()
 		if err != nil {
@@ -121,12 +120,12 @@ func (h *hl7Rows) Each(fn func(record.Row) error) error {
 
 var (
 	segmentName = lazyregexp.New(`^[A-Z][A-Z0-9]{2}$`)
-	// plainSegments are those of the standard that say nothing of a result.
+	// plainSegments are the standard segments that never affect a result.
 	plainSegments = strings.Fields("SFT UAC EVN PD1 NK1 PV1 PV2 PRT ARV GT1 IN1 IN2 AL1 DG1 TQ1 TQ2 CTD CTI FT1 TCD SID INV MSA ERR")
 )
 
-// passOver names a segment that is not read, and reports whether it may speak of a result, as a
-// lab's own Z segment or the rest of a broken line may.
+// passOver lists an unread segment in the summary. It reports whether the segment may be about a result, as a lab's own Z
+// segment or the rest of a broken line may be.
 func (h *hl7Rows) passOver(s *hl7.Segment) bool {
 	name := s.Name()
 	switch {
@@ -142,8 +141,8 @@ func (h *hl7Rows) passOver(s *hl7.Segment) bool {
 	return true
 }
 
-// trailer holds the count of a batch against the messages that were read. What is missing
-// is a rejected row, so that it is not overlooked.
+// trailer compares a batch's declared count with the number of messages read. A mismatch yields a rejected row, so that it
+// is not overlooked.
 func (h *hl7Rows) trailer(s *hl7.Segment, read int) error {
 	said, err := strconv.Atoi(s.Get(1, 1))
 	if err != nil || said == read {
@@ -153,7 +152,7 @@ func (h *hl7Rows) trailer(s *hl7.Segment, read int) error {
 		Message: fmt.Sprintf("BTS-1 says that the batch has %d messages, and it has %d", said, read), Fix: "export the batch again and upload it: results that are already stored count as duplicates"})
 }
 
-// message hands out the rows of a message; at least one, so that none is lost in silence.
+// message yields the rows of a message. It yields at least one row, so that no message is lost silently.
 func (h *hl7Rows) message(m *hl7.Message) error {
 	if m.Header == nil && m.Body == nil {
 		return nil
@@ -185,8 +184,8 @@ func (h *hl7Rows) message(m *hl7.Message) error {
 	return nil
 }
 
-// order hands out an order's results. Questions, comments and measurements of other tests
-// are no rows; an order that has nothing else has one row all the same.
+// order yields an order's results. Questions, comments and measurements of other tests yield no rows, but an order with
+// nothing else still yields one row.
 func (h *hl7Rows) order(header *hl7.Segment, o *hl7.Order) error {
 	r := hl7Row{hl7Rows: h, header: header, order: o}
 	for _, r.observation = range o.Observations {
@@ -256,7 +255,7 @@ func (h *hl7Rows) order(header *hl7.Segment, o *hl7.Order) error {
 	return r.doubtCancellation(ordered, results)
 }
 
-// ignore names an observation that is no row.
+// ignore lists in the summary an observation that yields no row.
 func (h *hl7Rows) ignore(x *hl7.Segment) {
 	h.summary.Ignore(strings.TrimSpace("OBX " + cmp.Or(x.Get(3, 1), x.Get(3, 2))))
 }
@@ -268,8 +267,8 @@ func cutToComment(text string) string {
 	return strings.ToValidUTF8(text[:min(len(text), maxComment)], "")
 }
 
-// comment is why the lab has rejected the specimen, else the one of an order that tells of a
-// finding, else the last. One below the result of another test is about that.
+// comment picks an order's comment: that the lab rejected the specimen, or else a comment that reports a finding, or else
+// the last comment. It skips a comment below another test's result.
 func (h *hl7Rows) comment(o *hl7.Order, ordered lexicon.Test) (text string) {
 	if specimen := cmp.Or(o.Specimens...); specimen.Get(21, 1)+specimen.Get(21, 2) != "" {
 		return "specimen rejected (SPM-21)"
@@ -343,7 +342,7 @@ func (h *hl7Rows) hand(line int, cells []string, bad *reject.Reject) error {
 	return h.fn(row)
 }
 
-// SetMessage has a reader of HL7 go on with another message. passed is told of each test that is no row.
+// SetMessage points an HL7 reader at another message. passed is called for each test that yields no row.
 func (r *ResultRows) SetMessage(message []byte, passed func(name, value string)) {
 	source := r.source.(*hl7Rows)
 	source.in.Raw, source.passed = message, passed

@@ -26,7 +26,7 @@ type position struct {
 	field, component int
 }
 
-// hl7Sources say where a field of a result stands: in the first of these that has a value.
+// hl7Sources lists the positions of each field of a result. The first position that has a value is used.
 var hl7Sources = map[string][]position{
 	"tube":         {{"SPM", 2, 1}, {"SPM", 2, 2}, {"SAC", 3, 1}, {"OBR", 3, 1}, {"OBR", 2, 1}, {"ORC", 3, 1}, {"ORC", 2, 1}},
 	"lab":          {{"OBX", 23, 1}, {"OBX", 15, 2}, {"OBX", 15, 1}, {"MSH", 4, 1}, {"MSH", 4, 2}},
@@ -38,18 +38,18 @@ var hl7Sources = map[string][]position{
 	specimenColumn: {{"SPM", 4, 2}, {"SPM", 4, 1}, {"SPM", 4, 5}, {"SPM", 4, 4}, {"SPM", 4, 9}, {"OBR", 15, 1}, {"OBR", 15, 2}},
 }
 
-// observedAt is when the specimen was taken by the standard, and when it was tested for many labs.
+// observedAt is the collection time according to the standard, but many labs put the test time there.
 var observedAt = position{"OBX", 14, 1}
 
 var positionName = lazyregexp.New(`^(MSH|ORC|OBR|OBX|SPM|SAC)-([1-3]?[0-9])(?:\.([1-9][0-9]?))?$`)
 
-// remap takes an entry of a saved mapping such as "OBR-2": "tube" / "MSH-4": "".
+// remap applies an entry of a saved mapping, such as "OBR-2": "tube" or "MSH-4": "".
 func (h *hl7Rows) remap(word, field string) error {
 	m := positionName.FindStringSubmatch(word)
 	if m == nil {
 		return nil
 	}
-	number, _ := strconv.Atoi(m[2]) // both are digits, and few
+	number, _ := strconv.Atoi(m[2]) // cannot overflow: the pattern allows only a few digits
 	component, _ := strconv.Atoi(m[3])
 	if _, ok := h.sources[field]; !ok && field != "" {
 		return fmt.Errorf("the saved mapping takes %q from %s; in HL7 only tube, lab, method, operator and the times can be taken from elsewhere", celltext.Clip(field), word)
@@ -67,13 +67,13 @@ func (h *hl7Rows) remap(word, field string) error {
 	return nil
 }
 
-// hl7Row is an observation with the segments that it stands under.
+// hl7Row is an observation with its enclosing segments.
 type hl7Row struct {
 	*hl7Rows
 	header      *hl7.Segment
 	order       *hl7.Order
-	observation *hl7.Segment // nil: the order has none
-	lab         string       // that any observation of the order names
+	observation *hl7.Segment // nil if the order has no observation
+	lab         string       // the first lab that an observation of the order names
 }
 
 func (r *hl7Row) get(p position) string {
@@ -95,7 +95,7 @@ func (r *hl7Row) get(p position) string {
 	return s.Get(p.field, p.component)
 }
 
-// first is the value of a field, from the segments of one name or, with "", from any.
+// first returns a field's first non-empty value. If segment is set, it stops at the first source in another segment.
 func (r *hl7Row) first(field, segment string) string {
 	for _, p := range r.sources[field] {
 		if segment != "" && p.segment != segment {
@@ -108,7 +108,7 @@ func (r *hl7Row) first(field, segment string) string {
 	return ""
 }
 
-// cells are in the order of HL7Columns, up to the specimen.
+// cells returns the row's cells in the order of HL7Columns, without the specimen type and the comment.
 func (r *hl7Row) cells() []string {
 	x := r.observation
 	tube := r.first("tube", "")
@@ -127,13 +127,13 @@ func (r *hl7Row) cells() []string {
 	return []string{tube, lab, test, order, r.value(x), r.status(), received, tested, reported, r.method(), r.first("operator", "")}
 }
 
-// specimenCodes are the types of HL7's table 0487 and of SNOMED CT that are no swab of a person.
+// specimenCodes are the specimen types in HL7 table 0487 and SNOMED CT that are not a swab of a person.
 var specimenCodes = map[string]string{
 	"ENVIR": "environmental", "440229008": "environmental", "419695002": "environmental swab", "WWA": "wastewater",
 	"SER": "serum", "119364003": "serum", "PLAS": "plasma", "119361006": "plasma", "BLD": "blood", "WB": "blood", "119297000": "blood",
 }
 
-// specimen is the type of specimen: of its codes and texts, the one that says most against the row.
+// specimen returns the specimen type. Of its codes and texts, it picks the value with the most severe verdict.
 func (r *hl7Row) specimen() (name string, v hints.Verdict) {
 	if who := r.order.Person.Get(5, 1) + r.order.Person.Get(5, 2); hints.QualitySample.MatchString(strings.ToLower(who)) {
 		return who, hints.SpecimenType(who)
@@ -150,14 +150,14 @@ func (r *hl7Row) specimen() (name string, v hints.Verdict) {
 	return name, v
 }
 
-// unread are the cells of a message that is not read: where it is from, and no more.
+// unread returns the cells for a message that is not read: only the tube and the lab.
 func (r *hl7Row) unread() []string {
 	cells := make([]string, len(HL7Columns))
 	cells[0], cells[1] = r.first("tube", ""), r.first("lab", "")
 	return cells
 }
 
-// codedNames are the codes and texts of a coded field: a lab's own, and the standard ones.
+// codedNames joins the codes and texts of a coded field, both local and standard.
 func codedNames(s *hl7.Segment, field int) string {
 	var names []string
 	for _, component := range []int{1, 2, 4, 5, 9} {
@@ -168,8 +168,8 @@ func codedNames(s *hl7.Segment, field int) string {
 	return strings.Join(names, celltext.PartsApart)
 }
 
-// value is OBX-5 in words. Of a code and its texts those count that are known; where they
-// differ, or repetitions do, all are shown, and are then no outcome.
+// value returns OBX-5 as text. Of a code and its texts, only known outcomes count. If those or the repetitions disagree, it
+// returns all of them, which then fails to parse as an outcome.
 func (h *hl7Rows) value(x *hl7.Segment) string {
 	if x.Field(5) == "" {
 		return ""
@@ -188,7 +188,7 @@ func (h *hl7Rows) value(x *hl7.Segment) string {
 			}
 		}
 		word := strings.TrimSpace(part(1) + " " + part(2))
-		if x.Get(2, 1) == "SN" { // a sign and a number
+		if x.Get(2, 1) == "SN" { // a comparator and a number
 			word = celltext.Solid(strings.TrimPrefix(word, "="))
 		}
 		if !known && word != "" {
@@ -198,7 +198,7 @@ func (h *hl7Rows) value(x *hl7.Segment) string {
 	return strings.Join(words, " and ")
 }
 
-// legible is the text of a code where that says the same.
+// legible returns a code's text if that means the same outcome, and otherwise the code.
 func (h *hl7Rows) legible(code, text, term string) string {
 	if t, _ := h.lexicon.Outcome(text); t == term && code != parse.SnomedVirus {
 		return text
@@ -206,8 +206,8 @@ func (h *hl7Rows) legible(code, text, term string) string {
 	return code
 }
 
-// status is that of the observation, unless the message, the specimen or the order says more.
-// A letter that is not known stays as it is.
+// status returns the observation's status, unless the message, the specimen or the order overrides it. An unknown code is
+// returned unchanged.
 func (r *hl7Row) status() string {
 	o := r.order
 	processing, whole, own := r.header.Get(11, 1), o.Request.Get(25, 1), r.observation.Get(11, 1)
@@ -219,7 +219,7 @@ func (r *hl7Row) status() string {
 		return "MSH-11 " + processing
 	case o.IsCancelled():
 		return lexicon.Withdrawn.String()
-	case own == "" && slices.Contains([]string{"A", "M", "N"}, whole): // of an order: some results are there
+	case own == "" && slices.Contains([]string{"A", "M", "N"}, whole): // order statuses for partial results
 		return lexicon.Preliminary.String()
 	}
 	s, err := r.lexicon.Status(cmp.Or(own, whole))
@@ -235,7 +235,7 @@ func (r *hl7Row) status() string {
 // maxMethod is how many bytes of a method the province keeps.
 const maxMethod = 64
 
-// method is cut to what the province keeps: the names of kits are long.
+// method returns the method, truncated to maxMethod if that is safe, because kit names are long.
 func (r *hl7Row) method() string {
 	if text := r.observation.Get(17, 2); nucleicpb.NotNucleicAcid(text) && len(r.sources["method"]) > 1 {
 		return text
@@ -250,19 +250,18 @@ func (r *hl7Row) method() string {
 	return ""
 }
 
-// stamp is a time of a message.
+// stamp is a timestamp in a message.
 type stamp struct {
 	text string // with its zone
 	at   time.Time
 }
 
-// valid reports whether it has a time of day, and can be read.
+// valid reports whether the stamp parsed and has a time of day.
 func (s stamp) valid() bool { return !s.at.IsZero() }
 
 var hl7Time = lazyregexp.New(`^([0-9]{10,14}(?:\.[0-9]+)?)([+-][0-9]{4})?$`)
 
-// offset is that of times without one: of MSH-7 or, where that has none, of the result's
-// other times or of the batch.
+// offset returns the UTC offset for times that lack one. It comes from MSH-7, or else the result's other times or the batch.
 func (r *hl7Row) offset() string {
 	for _, text := range []string{r.header.Get(7, 1), r.observation.Get(19, 1), r.order.Request.Get(22, 1), r.get(observedAt), r.order.Request.Get(7, 1), r.batch.Get(7, 1)} {
 		n := len(text) - len("+0800")
@@ -281,12 +280,11 @@ func newStamp(text, offset string) stamp {
 		}
 		text = m[1] + cmp.Or(m[2], offset)
 	}
-	at, _ := moment.Parse(text, moment.Zone) // what is wrong with it is said where it is needed
+	at, _ := moment.Parse(text, moment.Zone) // the error is reported later, if the time is needed
 	return stamp{text, at}
 }
 
-// times picks the best that a message has of each. A day alone, and a time that cannot be
-// meant, give way to the next source, and count only where there is no other.
+// times picks the best source for each time. A bare date or an implausible time is used only if no other source is better.
 func (r *hl7Row) times() (received, tested, reported string) {
 	offset := r.offset()
 	pick := func(field string, fits func(position, time.Time) bool) (s stamp) {
@@ -313,7 +311,7 @@ func (r *hl7Row) times() (received, tested, reported string) {
 	return in.text, test.text, report.text
 }
 
-// flagOf is the gravest in OBX-8. A text explains its code, where that is not known.
+// flagOf returns the most severe flag in OBX-8. If a code is unknown, its text is used.
 func (h *hl7Rows) flagOf(x *hl7.Segment) (gravest lexicon.Flag) {
 	if x.Field(8) == "" {
 		return lexicon.FlagNone
@@ -333,8 +331,8 @@ func (h *hl7Rows) flagOf(x *hl7.Segment) (gravest lexicon.Flag) {
 	return gravest
 }
 
-// isFlagged reports whether OBX-8 keeps a negative of the tube back. It points out a flag that is not
-// known beside a negative, and one that calls a finding normal.
+// isFlagged reports whether OBX-8 holds a negative of the tube. It also warns of an unknown flag beside a negative, and of a
+// "normal" flag beside a positive.
 func (h *hl7Rows) isFlagged(x *hl7.Segment, ordered lexicon.Test) bool {
 	f := h.flagOf(x)
 	if f == lexicon.FlagNone {

@@ -34,13 +34,13 @@ func (h *hl7Rows) findingValue(x *hl7.Segment) string {
 	}
 	said.Unit = cmp.Or(said.Unit, celltext.Solid(x.Get(6, 1)), celltext.Solid(x.Get(6, 2)))
 	for _, flag := range []string{x.Get(8, 1), x.Get(8, 2)} {
-		outcome, _ := h.lexicon.FindingOutcome(flag) // "high" is none
+		outcome, _ := h.lexicon.FindingOutcome(flag) // "high" is not an outcome
 		said.Outcome = cmp.Or(said.Outcome, outcome, flaggedOutcomes[flag])
 	}
 	return said.String()
 }
 
-// findingOutcomes are the different ones among the codes, texts and repetitions of OBX-5.
+// findingOutcomes returns the distinct outcomes among the codes, texts and repetitions of OBX-5.
 func (h *hl7Rows) findingOutcomes(x *hl7.Segment) (all []string) {
 	d := x.Delims
 	for repetition := range strings.SplitSeq(x.Field(5), d.Repetition) {
@@ -55,10 +55,11 @@ func (h *hl7Rows) findingOutcomes(x *hl7.Segment) (all []string) {
 	return all
 }
 
-// flaggedOutcomes are the codes of table 0078 that are an outcome, and no word for one.
+// flaggedOutcomes are the codes of table 0078 that mean an outcome but are not among the usual outcome words.
 var flaggedOutcomes = map[string]string{"DET": "positive", "RR": "positive", "WR": "positive", "NR": "negative", "IND": "inconclusive", "E": "inconclusive"}
 
-// againstFinding is what OBX-8, or a comment below the observation, says against its negative; else the order's comment.
+// againstFinding returns text from OBX-8, or from a comment below x, that contradicts x's negative, or else the order's
+// comment.
 func (h *hl7Rows) againstFinding(o *hl7.Order, x *hl7.Segment, comment string) string {
 	if h.flagOf(x) == lexicon.FlagFinding || h.flagOf(x) == lexicon.FlagAbnormal && !slices.Contains([]string{"NM", "SN"}, x.Get(2, 1)) {
 		return "OBX-8 (positive)"

@@ -12,20 +12,20 @@ import (
 	"qianma/internal/sheet/internal/reject"
 )
 
-// A line with a published test may have a further result, under a header that names no known test.
-// That result is not guessed, and is not dropped in silence.
+// A line with a published test may have a further result, under a header that names no known test. That result is not
+// guessed, and is not dropped silently.
 
-// hadFindings reports whether a line may have left its findings in the first file.
+// hadFindings reports whether this is a file of rejected rows whose lines may have had findings in the original file.
 func (r *findingReader) hadFindings() bool { return r.meaning.Mended && len(r.columns) > 0 }
 
-// leave notes a cell that no row has read.
+// leave records a cell that was not read into any row.
 func (r *findingReader) leave(row *labRow, header string) {
 	if len(r.lexicon.Published.All) > 0 && !r.meaning.IsSilenced(header) {
 		row.line.left = append(row.line.left, header)
 	}
 }
 
-// accountFor finds the results that are left over in a line.
+// accountFor finds the results in a line that were not read into any row.
 func (r *findingReader) accountFor(row *labRow, beside []observation) {
 	line := row.line
 	defer line.rejectLeft()
@@ -63,7 +63,7 @@ func (r *findingReader) leaveVirusColumns(row *labRow) {
 	}
 	for _, o := range row.Others {
 		if t := r.lexicon.Test(o.Name); t.Virus && t.Class == lexicon.NucleicAcid && !r.meaning.IsSilenced(o.Name) {
-			if said, _ := r.lexicon.Outcome(o.Cell); said != "" { // any other cell is no result
+			if said, _ := r.lexicon.Outcome(o.Cell); said != "" { // any other cell is not a result
 				row.line.left = append(row.line.left, o.Name)
 			}
 		}
@@ -81,7 +81,7 @@ func (line *findingLine) rejectLeft() {
 	}
 }
 
-// handUnread adds a row for what is left over in a line, unless one of its rows has said so.
+// handUnread yields a rejected row for a line's unread results, unless another of its rows already reports them.
 func (r *findingRows) handUnread(row labRow, fn func(record.Row) error) error {
 	bad := row.line.unread
 	says := func(b *reject.Reject) bool {
@@ -116,7 +116,7 @@ func (r *findingReader) takeVirusColumn(row *labRow, beside []observation) *obse
 	return nil
 }
 
-// hasLowCtAfter reports whether the next column names no test, and has a Ct value that no negative has.
+// hasLowCtAfter reports whether the next column names no test, and has a Ct value too low for a negative.
 func (r *findingReader) hasLowCtAfter(row *labRow, c testColumn) bool {
 	return !c.test.Listed.Test.Methods.Immuno && slices.ContainsFunc(r.ResultRows.columns, func(next testColumn) bool {
 		return next.cell == c.cell+1 && next.test.IsBareCt() && parse.IsCtBelow(celltext.Clean(row.Cells[next.cell]), parse.CtPositive)

@@ -42,8 +42,8 @@ func (r *ResultRows) NameOrigins() {
 
 const siteHeader = "送检单位"
 
-// nameOrigin adds its patient and its site to a row. It rejects a result whose only clue is an unreadable document,
-// which by its number alone could reach somebody else.
+// nameOrigin adds its patient and its site to a row. It rejects a result whose only clue is an unreadable document, because
+// its tube number alone could match another person.
 func (r *ResultRows) nameOrigin(row *record.Row) {
 	if !r.namesPatients || row.JSON == nil && row.Held == nil {
 		return
@@ -86,7 +86,7 @@ func cellAt(row *record.Row, i int) string {
 
 func needsOffice(outcome string) bool { return outcome == "positive" || outcome == "inconclusive" }
 
-// Only an ID that begins with a county's code names a site: names of wards and a lab's own codes stand in the same place.
+// Only an ID that begins with a county's code names a site: names of wards and a lab's own codes appear in the same column.
 var siteID = lazyregexp.New(`^[1-9][0-9]{5}(?:[0-9]{3}){0,2}-[0-9A-Za-z_.-]{1,48}$`)
 
 // documentLike matches a resident's number with too few or too many digits, and the number of a passport or permit.
@@ -128,8 +128,8 @@ func (r *ResultRows) patientOf(row *record.Row) (document []byte, isUnclear bool
 	return nil, isUnclear
 }
 
-// holdPositive gives a Held to one row of the specimen at hand, if the specimen is not negative and no row says so
-// to the province.
+// holdPositive sets Held on one rejected row of the current specimen, if the specimen is positive or inconclusive and none
+// of its rows is sent. The province then still learns of it.
 func (r *ResultRows) holdPositive() {
 	if slices.ContainsFunc(r.rows, func(row labRow) bool { return row.JSON != nil }) {
 		return
@@ -148,7 +148,7 @@ func (r *ResultRows) holdPositive() {
 	}
 }
 
-// holdFinding gives a Held to a rejected positive of a published test, unless another row reports that positive.
+// holdFinding sets Held on a rejected positive of a published test, unless another row reports that positive.
 func (r *findingRows) holdFinding(f *finding, all []*finding) {
 	isRejected := f.row.Reject != nil && !f.row.Reject.Omitted
 	isResult := f.test.IsKnown() && f.status <= lexicon.Preliminary

@@ -16,9 +16,8 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// ResultRows judges the rows of a file of results, which its source hands out with their
-// values alone. A row may be about any test, and several that follow one another may be
-// about one specimen: a gene each, the control, the lab's conclusion.
+// ResultRows validates the rows of a results file, which its source yields with raw values only. A row may be for any test,
+// and consecutive rows may belong to one specimen: one for each gene, the control, and the lab's conclusion.
 type ResultRows struct {
 	source      record.Source
 	meaning     *mapping.Meaning
@@ -26,43 +25,43 @@ type ResultRows struct {
 	summary     *record.Summary
 	fixed       []string
 	results     record.Encoder
-	withdrawals record.Encoder // they need neither an outcome nor times
+	withdrawals record.Encoder // withdrawals need neither an outcome nor times
 	at          struct{ tube, lab, test, order, method, status, revision, outcome, tested, reported, zone int }
 
-	table   *mapping.Layout      // nil in JSON and HL7, where nobody leaves out what stands in the row above
-	outcome int                  // the cell that holds it; -1: none
-	columns []testColumn         // the cells of other findings
-	headers hints.UnknownColumns // what the headers of the others, or their names in JSON, say
+	table   *mapping.Layout      // nil in JSON and HL7, where rows never inherit values from the row above
+	outcome int                  // the outcome column, or -1
+	columns []testColumn         // the columns whose headers name a test
+	headers hints.UnknownColumns // the classified headers, or JSON names, of the unmapped columns
 
 	published *findingRows
 
 	namesPatients bool
 	siteCell      int   // the column of sites, or -1
-	kindCell      int   // of the kinds of documents, or -1
-	countryCell   int   // of their countries, or -1
+	kindCell      int   // the column of document kinds, or -1
+	countryCell   int   // the column of document countries, or -1
 	patientCells  []int // the columns of ID numbers
 
-	rows         []labRow // of the specimen at hand
+	rows         []labRow // of the current specimen
 	bytes        int      // of their cells
 	observations []observation
-	foreign      bool // the test that was named last is another one
-	otherLab     bool // a row has named another lab than the given one
+	foreign      bool // the last test named was not for SARS-CoV-2 nucleic acid
+	otherLab     bool // a row has named a lab other than the options' lab
 
 	method   string // of the last row
 	byMethod lexicon.Doubt
 
-	surveying bool   // rows are read for their doubts alone
+	surveying bool   // set during Survey, which only collects doubts
 	doubts    doubts // of the whole file
 }
 
-// labRow is a row while it is weighed with the other rows of its tube.
+// labRow is a row that is being evaluated with the other rows of its tube.
 type labRow struct {
 	record.Row
 	findings []observation // of cells whose header names the test
-	line     *findingLine  // what it has of published tests
+	line     *findingLine  // its results of published tests
 }
 
-// TestColumn is a column whose header names the test that it holds.
+// testColumn is a column whose header names the test that it holds.
 type testColumn struct {
 	cell int
 	test lexicon.Test
@@ -110,7 +109,7 @@ func (r *ResultRows) Each(fn func(record.Row) error) error {
 	return r.published.Each(fn)
 }
 
-// eachResult hands out a row for each line, judged as one of SARS-CoV-2.
+// eachResult yields a row for each line, validated as a SARS-CoV-2 result.
 func (r *ResultRows) eachResult(fn func(labRow) error) error {
 	r.rows, r.observations, r.bytes, r.foreign, r.otherLab = r.rows[:0], r.observations[:0], 0, false, false
 	var seen []observation
@@ -149,12 +148,11 @@ func (r *ResultRows) eachResult(fn func(labRow) error) error {
 	return r.flush(fn)
 }
 
-// observe appends what a row says of SARS-CoV-2 nucleic acid. A row that says nothing of it
-// gets its Reject.
+// observe appends a row's observations of SARS-CoV-2 nucleic acid to seen. A row without any gets its Reject here.
 func (r *ResultRows) observe(row *labRow, seen []observation) []observation {
 	v := row.Values
 	if v == nil {
-		if place := cmp.Or(row.Heading, r.otherAbove()); place != "" { // it could not be read, and may name no test
+		if place := cmp.Or(row.Heading, r.otherAbove()); place != "" { // the unreadable row may name no test
 			row.Hold(place, reject.SaysOtherTest)
 		}
 		r.noteUnreadable(row)
@@ -190,7 +188,7 @@ func (r *ResultRows) observe(row *labRow, seen []observation) []observation {
 			r.noteUnknown(v, own.value)
 		}
 		if row.Wanted {
-			if own.outcome, _ = r.lexicon.Outcome(own.value); own.mayBeFinding() { // a word that is not known may be one
+			if own.outcome, _ = r.lexicon.Outcome(own.value); own.mayBeFinding() { // an unknown word may be a finding
 				r.doubts[hints.AnyReport(v[r.at.tube])] = rankVerdict
 			}
 		}
@@ -210,7 +208,7 @@ func (r *ResultRows) observe(row *labRow, seen []observation) []observation {
 			row.Reject = unknownTest(o.name)
 			return nil
 		default:
-			// The row says what "结果(核酸/抗原)" is of, and whether "Ct值" is that of the control.
+			// The row's test decides which test "结果(核酸/抗原)" belongs to, and whether "Ct值" is the control's.
 			if o.test.Class == lexicon.Ambiguous || o.test.Class == lexicon.Threshold && own.test.Class == lexicon.Control {
 				o.test = own.test
 			}
@@ -234,7 +232,7 @@ func (r *ResultRows) observe(row *labRow, seen []observation) []observation {
 	return seen
 }
 
-// noteOtherLab says once that the lab which an option gives does not replace a row's own.
+// noteOtherLab notes, once, that the lab in the options does not replace a row's own lab.
 func (r *ResultRows) noteOtherLab(row *labRow) {
 	if given := r.fixed[r.at.lab]; given == "" || given == row.Values[r.at.lab] || r.otherLab {
 		return
@@ -274,16 +272,16 @@ func (r *ResultRows) identify(row *labRow) (observation, *reject.Reject) {
 		o.test.Doubt = lexicon.Annotated
 	}
 	if o.test.Class == lexicon.Remark {
-		if _, err := r.lexicon.Outcome(o.value); err == nil { // no question has such an answer
+		if _, err := r.lexicon.Outcome(o.value); err == nil { // an outcome is not the answer to a question
 			o.test = lexicon.Test{Class: lexicon.Ambiguous}
 		}
 	}
-	immuno := r.lexicon.Test(method).Class >= lexicon.Immunoassay && nucleicpb.NotNucleicAcid(method) // the first is remembered, and rarely true
-	elsewhere := ""                                                                                   // what names another test for a row that names none
+	immuno := r.lexicon.Test(method).Class >= lexicon.Immunoassay && nucleicpb.NotNucleicAcid(method) // the first check is cached, and rarely true
+	elsewhere := ""                                                                                   // the place that names another test, if the row names none
 	unnamed := open && o.test.Class == lexicon.Unnamed
 	hasOutcomeField := r.outcome >= 0 || r.table == nil && o.value != ""
 	switch {
-	case unnamed && hasOutcomeField && row.Heading != "": // a doubt and no more: it may say why people were tested
+	case unnamed && hasOutcomeField && row.Heading != "": // only a doubt: the heading may say why people were tested
 		elsewhere = row.Heading
 	case o.name == "" && v[r.at.order] == "":
 		elsewhere = cmp.Or(row.HeldBy(reject.SaysOtherTest), r.otherAbove())
@@ -350,7 +348,7 @@ func (r *ResultRows) confirmsTest(t lexicon.Test, method string) bool {
 	return r.outcome >= 0 && r.lexicon.Test(r.summary.Header[r.outcome]).IsPlain()
 }
 
-// otherAbove is the place of another test that a row of a table may leave out as said; "": there is none.
+// otherAbove returns "a row above" if a table's row could inherit another test from the row above, or else "".
 func (r *ResultRows) otherAbove() string {
 	if r.table != nil && r.foreign {
 		return "a row above"
@@ -358,7 +356,7 @@ func (r *ResultRows) otherAbove() string {
 	return ""
 }
 
-// MethodDoubt remembers the last answer: most files have one method.
+// methodDoubt is lexicon.MethodDoubt with the last result cached, since most files have one method.
 func (r *ResultRows) methodDoubt(method string) lexicon.Doubt {
 	if method != r.method {
 		r.method, r.byMethod = strings.Clone(method), lexicon.MethodDoubt(method)
@@ -378,7 +376,7 @@ func omittedTest(t lexicon.Test, name string) *reject.Reject {
 	return bad
 }
 
-// omitted is omittedTest where the test may have been meant as a published one.
+// omitted is omittedTest, with advice for a test that may have been meant as a published test.
 func (r *ResultRows) omitted(t lexicon.Test, name string) *reject.Reject {
 	bad := omittedTest(t, name)
 	if len(r.lexicon.Published.Codes) > 0 && !lexicon.NamesVirus(name) {
@@ -401,9 +399,8 @@ func unknownTest(name string) *reject.Reject {
 		Fix: `where it is one, write 新冠核酸 in the column 检测项目; or say with --columns what it is: {"NAME OR CODE": "test=nucleic_acid"} or "test=other"`}
 }
 
-// continues reports whether a row goes on with the specimen at hand. A test that stands
-// there again with other times or another status is a later word on it, unless it replaces
-// what is withdrawn, or the same report has a doubt about it.
+// continues reports whether a row belongs to the current specimen. A repeated test with other times or another status starts
+// a new report, unless it replaces a withdrawn result, or casts doubt within the same report.
 func (r *ResultRows) continues(row *labRow, o *observation) bool {
 	if len(r.observations) == 0 {
 		return true
@@ -432,7 +429,7 @@ func (r *ResultRows) continues(row *labRow, o *observation) bool {
 	})
 }
 
-// flush judges the rows of the specimen at hand, and hands them out.
+// flush validates the rows of the current specimen, and yields them.
 func (r *ResultRows) flush(fn func(labRow) error) error {
 	switch {
 	case len(r.observations) == 0:
@@ -459,13 +456,13 @@ func (r *ResultRows) flush(fn func(labRow) error) error {
 	return nil
 }
 
-// judge sends each conclusion of the lab as it stands, so that the province tells repeats
-// and conflicts. Without one, a single row is sent for all genes.
+// judge encodes each of the lab's conclusions unchanged, so that the province can detect duplicates and conflicts. If there
+// is no conclusion, it encodes one row for all genes.
 func (r *ResultRows) judge() {
 	first := &r.observations[0]
 	unreadableResult := first.outcome == "" && first.status <= lexicon.Corrected && first.test.Class <= lexicon.NucleicAcid
 	if len(r.observations) == 1 && unreadableResult {
-		r.encode(first, first.value, first.status) // which says best what is wrong with a cell
+		r.encode(first, first.value, first.status) // the encoder gives the best error for a bad cell
 		return
 	}
 	c, bad := conclude(r.observations)
@@ -478,7 +475,7 @@ func (r *ResultRows) judge() {
 	}
 	if !slices.ContainsFunc(r.observations, func(o observation) bool {
 		return o.test.Class != lexicon.Control || !o.cameUp() || r.rows[o.row].Values[r.at.test] == ""
-	}) { // a control that came up and stands apart from its tube
+	}) { // a control that amplified, separated from its tube's other rows
 		c, bad = conclusion{}, nil
 	}
 	if bad == nil {
@@ -486,7 +483,7 @@ func (r *ResultRows) judge() {
 			if o := &r.observations[i]; o == c.lead {
 				r.encode(o, c.outcome, c.status)
 				if own := r.rows[o.row].Reject; own != nil && (own.Code == "results_differ" || own.Code == reject.CodeUnconfirmed) {
-					bad = own // the row that contradicts may be any of them
+					bad = own // any of the rows may be the contradicting row
 				}
 			} else if c.hasFurtherVerdict(o) && r.rows[o.row].JSON == nil {
 				r.encode(o, o.outcome, c.status)
@@ -508,13 +505,13 @@ func (r *ResultRows) judge() {
 	if bad == nil && c.split {
 		row := &r.rows[c.lead.row]
 		r.summary.Note("genes_differ", "line %d: the genes of the tube differ, so its result is inconclusive", row.Line)
-		if r.outcome >= 0 { // the row has to say so by itself where the province rejects it
+		if r.outcome >= 0 { // so that the row is self-contained if the province rejects it
 			row.Cells[r.outcome] = "可疑"
 		}
 	}
 }
 
-// hasFurtherVerdict reports whether o is a standing verdict in another row than the conclusion's lead.
+// hasFurtherVerdict reports whether o is a verdict that is not withdrawn, in a row other than the conclusion's lead.
 func (c *conclusion) hasFurtherVerdict(o *observation) bool {
 	bothAreVerdicts := c.rank == rankVerdict && o.rank() == rankVerdict
 	return bothAreVerdicts && o.status != lexicon.Withdrawn && o.row != c.lead.row

@@ -15,8 +15,7 @@ func unlistedName(name string) *reject.Reject {
 		Fix: `name the test as it is published, or as 新冠核酸; or say with --columns what it is: {"NAME OR CODE": "test=DISEASE/TEST"} or "test=other"`}
 }
 
-// doubtWithdrawal adds a rejected row to a line that withdraws what may be several tests at once. Only the
-// lab knows which these are.
+// doubtWithdrawal adds a rejected row to a line that withdraws a possible panel. Only the lab knows which tests that covers.
 func (r *findingReader) doubtWithdrawal(row *labRow) {
 	v, p := row.Values, r.lexicon.Published
 	if len(row.line.findings) > 0 || len(p.All) == 0 && !p.Unknown {
@@ -27,7 +26,7 @@ func (r *findingReader) doubtWithdrawal(row *labRow) {
 	if t.Class != lexicon.Panel && t.Class != lexicon.OtherTest {
 		return
 	}
-	if s, _ := r.lexicon.Status(v[r.at.status]); s != lexicon.Withdrawn { // one that is not known rejects the line
+	if s, _ := r.lexicon.Status(v[r.at.status]); s != lexicon.Withdrawn { // an unknown status rejects the line anyway
 		return
 	}
 	if !mayBePanel(t, name, name == v[r.at.order]) {
@@ -49,7 +48,7 @@ func (r *findingReader) doubtPanel(row *labRow) {
 	if len(row.line.findings) > 0 || r.lexicon.Test(name).Class != lexicon.Panel || !hints.MentionsDisease(r.meaning, name) {
 		return
 	}
-	said, _ := r.lexicon.Outcome(v[r.at.outcome]) // a word that is not known rejects the line
+	said, _ := r.lexicon.Outcome(v[r.at.outcome]) // an unknown word rejects the line anyway
 	if s, _ := r.lexicon.Status(v[r.at.status]); said != "negative" || s > lexicon.Corrected || row.Reject != nil {
 		return
 	}

@@ -12,17 +12,17 @@ import (
 	"qianma/internal/sheet/internal/reject"
 )
 
-// 核酸, N基因 and 结论 mean SARS-CoV-2 only where neither their tube nor their title has another disease. Elsewhere a tube's result
-// has to rest on something that names the virus.
+// 核酸, N基因 and 结论 mean SARS-CoV-2 only if neither their tube nor their title has another disease. Otherwise a tube's result
+// must be supported by a name that says SARS-CoV-2.
 
-// otherDiseases is where the survey of a file has seen them.
+// otherDiseases records where the first pass over a file found other diseases.
 type otherDiseases struct {
-	everywhere bool            // more tubes have one than are remembered
+	everywhere bool            // too many tubes have another disease to track them singly
 	rejected   map[uint64]bool // tubes with a rejected row
 	tubes      map[uint64]bool // with a test of any other pathogen, by AnyReport
 }
 
-// noteDiseases surveys a line, with what it has beside its own outcome.
+// noteDiseases records whether a line's tube has another pathogen's test. beside has the line's other results.
 func (r *findingReader) noteDiseases(row *labRow, beside []observation) {
 	name := row.Values[r.at.test]
 	shown := r.lexicon.Test(name).IsForeign() && lexicon.NamesPathogen(name) || slices.ContainsFunc(beside, r.isOtherPositive)
@@ -47,11 +47,11 @@ func (r *findingReader) isOtherPositive(o observation) bool {
 	if o.test.Class != lexicon.OtherTest || o.value == "" {
 		return false
 	}
-	said, _ := r.lexicon.Statement(o.value) // what cannot be read is no positive
+	said, _ := r.lexicon.Statement(o.value) // an unparsable cell is not a positive
 	return said.Outcome == "positive" && lexicon.NamesPathogen(o.name)
 }
 
-// holdUnnamed gives a hold to a line that may be about another disease, and takes it from any other.
+// holdUnnamed holds a line that may be about another disease, and releases that hold from any other line.
 func (r *findingReader) holdUnnamed(row *labRow, beside []observation) {
 	place := cmp.Or(row.HeldBy(reject.SaysOtherDisease), r.otherDisease(row))
 	if place == "" {
@@ -61,20 +61,20 @@ func (r *findingReader) holdUnnamed(row *labRow, beside []observation) {
 	v := row.Values
 	order := r.lexicon.Test(v[r.at.order])
 	t, _ := r.lexicon.Test(v[r.at.test]).Under(order)
-	own, _ := r.lexicon.Outcome(v[r.at.outcome]) // a word that is not known is no negative
+	own, _ := r.lexicon.Outcome(v[r.at.outcome]) // an unknown word is not a negative
 	switch {
 	case t.Virus, t.Class >= lexicon.Control, t.Class == lexicon.Remark, order.Virus && order.Class != lexicon.Panel:
 	case row.OfVirus, r.outcome >= 0 && r.lexicon.Test(r.summary.Header[r.outcome]).Virus:
 	case slices.ContainsFunc(row.Others, func(o record.OtherCell) bool {
 		return r.unknownColumn(o.Name).Disease && lexicon.NamesVirusAlone(o.Cell)
 	}):
-	case own == "negative" && t.Class == lexicon.Unnamed && slices.ContainsFunc(beside, r.isOtherPositive): // it cannot be the conclusion of that
+	case own == "negative" && t.Class == lexicon.Unnamed && slices.ContainsFunc(beside, r.isOtherPositive): // a negative cannot be the conclusion of that positive
 	default:
 		row.Hold(place, reject.SaysOtherDisease)
 	}
 }
 
-// otherDisease is the place that shows one to a line; "": none does.
+// otherDisease returns the place that links a line to another disease, or "" if there is none.
 func (r *findingReader) otherDisease(row *labRow) string {
 	switch {
 	case r.meaning.Mention != "":
@@ -101,8 +101,8 @@ func (r *findingReader) otherDisease(row *labRow) string {
 	return ""
 }
 
-// unnamedConclusion rejects the specimen at hand where one of its rows may be about another disease, and
-// nothing that names SARS-CoV-2 bears the conclusion out.
+// unnamedConclusion rejects the current specimen if one of its rows may be about another disease, and no observation that
+// names SARS-CoV-2 supports the conclusion.
 func (r *ResultRows) unnamedConclusion(c conclusion) *reject.Reject {
 	inconclusivePanel := c.rank == rankPanel && c.outcome == "inconclusive" && c.status != lexicon.Withdrawn
 	if len(r.lexicon.Published.All) > 0 && inconclusivePanel {
@@ -133,7 +133,7 @@ func (r *ResultRows) unnamedConclusion(c conclusion) *reject.Reject {
 		`write what was tested in a column 检测项目, such as 新冠核酸 or 新冠N基因; or say it with --columns: {"NAME": "test=nucleic_acid"}, "test=gene" or "test=other"`)
 }
 
-// bearsOut reports whether an observation of SARS-CoV-2 points the same way as a conclusion that it has not contradicted.
+// bearsOut reports whether an observation of SARS-CoV-2 supports a conclusion that it has not contradicted.
 func (o *observation) bearsOut(c conclusion) bool {
 	switch {
 	case o == c.lead:
@@ -148,7 +148,7 @@ func (o *observation) bearsOut(c conclusion) bool {
 	return o.rank() != rankPanel && (o.outcome == c.outcome || o.contradictsNegative(parse.CtControl))
 }
 
-// follow keeps the tube for the lines below, which may leave it out.
+// follow remembers the tube for the lines below, which may omit it.
 func (r *findingReader) follow(tube string) {
 	if tube != "" && tube != r.lastTube {
 		r.lastTube, r.order = strings.Clone(tube), new(ctOrder)

@@ -9,17 +9,17 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// Test is what a line of a lab's report is about.
+// Test identifies the test in a line of a lab's report.
 type Test struct {
 	Class class
 	Virus bool // its name says SARS-CoV-2; "N gene" or "核酸检测" leave that to the order
-	Scan  bool // its name says "CT", and nothing that makes that a Ct value
+	Scan  bool // its name has a bare "CT", which may mean a scan
 	Doubt Doubt
 
 	Listed Listing // of a test that is published for another disease
 }
 
-// class is a kind of test. Of two names for one line, the later class says more.
+// class is a kind of test. If a line has two names, the class listed later takes precedence.
 type class uint8
 
 const (
@@ -33,15 +33,15 @@ const (
 	Gene                      // one target of the assay
 	Threshold                 // a Ct value or a viral load
 	Control                   // the internal control
-	OtherTest                 // of another pathogen, or of none
+	OtherTest                 // for another pathogen, or not for a pathogen
 	Immunoassay               // antigen or antibodies
 	Ambiguous                 // names that contradict one another
 )
 
-// IsForeign reports whether what such a test finds is known to be no result here.
+// IsForeign reports whether the test is known not to be for SARS-CoV-2 nucleic acid.
 func (t Test) IsForeign() bool { return t.Class == OtherTest || t.Class == Immunoassay }
 
-// loinc are the codes of LOINC for SARS-CoV-2, and those that are sent beside them.
+// loinc has the LOINC codes for SARS-CoV-2, and the codes that labs send along with them.
 var loinc = byCode(map[class]string{
 	NucleicAcid: `94306-8 94309-2 94500-6 94531-1 94565-9 94660-8 94759-8 94822-4 94845-5 95406-5 95424-8 95608-6 95826-4
 		96094-8 96797-6 96829-7 96897-4 98080-5`,
@@ -92,39 +92,38 @@ var (
 		`influenza|syncytial|hepatitis|syphilis|tubercul|dengue|pox|pertussis|measles|malaria|plasma pneum|mycoplasma|chlamyd|gonorrh|strep|legionella|` +
 		`(?:adeno|rhino|entero|noro|rota|boca|pneumo|herpes|papilloma|megalo)virus|\b(?:flu ?(?:a|b|ab)?|rsv|mers|hiv|h[abcep]v|hbsag|hcg|ebv|cmv|h[0-9]n[0-9]|229e|oc43|nl63|hku1)\b`)
 	measureWords = lazyregexp.New(`血常规|[肝肾]功|血糖`)
-	// deniedVirus names SARS-CoV-2 as what is not looked for: "冠状病毒(非新冠)".
+	// deniedVirus matches a name that excludes SARS-CoV-2: "冠状病毒(非新冠)".
 	deniedVirus = lazyregexp.New(`(?:非|不含|不包[括含]|\b(?:non|not|excluding|except|other than)\b)[- ]?(?:` + VirusWords.String() + `)|(?:` + VirusWords.String() + `)(?:除外|[以之]外)`)
-	// PanelWords tell of further pathogens without naming them. 三重 may count the genes of one.
+	// PanelWords matches words that imply unnamed further pathogens. 三重 (triplex) alone may count one pathogen's genes.
 	PanelWords = lazyregexp.New(`[二两三四五六七八九十多0-9]联|等[二两三四五六七八九十多0-9]+[项种]|呼吸道(?:多种)?(?:病原|病毒|多重|[二三四五六七八九十多0-9]+项)|respiratory (?:(?:pathogens?|virus|viral) )?panel`)
 	// bloodWords name a specimen that is tested for antibodies.
 	bloodWords = lazyregexp.New(`血[清浆液]|[全脉梢]血|\b(?:serum|blood)\b`)
-	// scanWords end in a CT that is no Ct value.
+	// scanWords matches a name that ends in a CT scan, not a Ct value.
 	scanWords = lazyregexp.New(`[筛排]查[ (-]?ct\)?$`)
-	// bareCT is a scan as well as a Ct value, unless ctValueWords stand beside it.
+	// bareCT may be a scan or a Ct value, unless the name also has ctValueWords.
 	bareCT       = lazyregexp.New(`\bct\b`)
 	ctValueWords = lazyregexp.New(`值|循环|载量|\b(?:values?|cq|cycle|load)\b`)
 	// dyeWords are the channel in which a gene is measured.
 	dyeWords = lazyregexp.New(`\b(?:fam|vic|hex|joe|rox|cy ?5)\b|通道`)
-	// purposeWords make another test of one that names SARS-CoV-2.
+	// purposeWords, such as sequencing or culture, mark a different test even if the name has SARS-CoV-2.
 	purposeWords = lazyregexp.New(`测序|分型|变异|突变|培养|干扰素|影像|肺炎 ?ct(?:$|[^值])|[阴阳]性(?:对照|质控)|质控[品物样]|质评|genome|lineage|variant|mutation|culture|interferon|(?:posi|nega)tive control`)
-	// ReasonWords say why somebody was tested, and not for what: "抗原阳性", "流感样病例监测".
+	// ReasonWords matches why a person was tested, not what for: "抗原阳性", "流感样病例监测".
 	ReasonWords = lazyregexp.New(`病例|人员|患者|门诊|接触|阳性(?:$|[^对质])|异常`)
 	// RapidWords fit a test for antigen as well as one for nucleic acid.
 	RapidWords = lazyregexp.New(`(?i)快[检测筛速]|试纸|检测卡|\brapid\b`)
-	// addition is what a name has in brackets or after an "and".
+	// addition matches the part of a name in brackets or after an "and".
 	addition = lazyregexp.New(celltext.Brackets.String() + `|[及和与+、].*`)
-	// proteinWords name antigen or antibodies without these words.
+	// proteinWords matches indirect names of antigen or antibody tests.
 	proteinWords = lazyregexp.New(`总抗|中和|[ns] ?蛋白(?:$|[^基])`)
 	remarkWords  = lazyregexp.New(`是否|症状|接种|疫苗|备注|建议|年龄|试剂|仪器|[标样]本(?:类型|种类|来源|性状)|` +
 		`\b(?:symptom|whether|hospitali[sz]ed|pregnan|vaccin|exposure|employed|onset|comment|remark|reagent|instrument|specimen (?:source|type))|\b(?:age|notes?|source)\b`)
-	// Fillers say nothing of what was looked for.
+	// Fillers matches words that do not identify a test.
 	Fillers = lazyregexp.New(`检[测验查]|檢測|测定|筛查|定性|结[果论]|判[定读]|最终|项目|[单混][检采管样人]|[口鼻咽]+拭子|快速|加急|[急门]诊|住院|常规|全员|[应愿]检尽检|[自免]费|实时|荧光|病毒|[标样]本|` +
 		`[初复]筛|复[核检查测]|采[样集]|重点|人[群员]|社区|入[境院]|隔离|发热|陪[护同]|孕产?妇|术前|[职员]工|学生|[红黄]码|费|大规模|常态化|区域|社会面|便民|普通|体检|出[国境行]|返[乡校黔]|绿色通道|冷链|从业|密接|` +
 		`\b(?:tests?|testing|results?|interpretation|conclusion|overall|final|qual|qualitative|value|real|time|rt|q|pool|pooled|single|swab|viral|screening)\b|[混合人管法值第轮一二三五十]|[^\pL]`)
 )
 
-// identify says what test the names in a text mean: a code and its words, or the cells of
-// several columns.
+// identify classifies the test that some joined names refer to: a code and its text, or the cells of several columns.
 func identify(names string) Test {
 	var coded, worded Test
 	var unlisted string
@@ -164,9 +163,8 @@ func isLOINC(code string) bool {
 	return sum%10 == 0
 }
 
-// identifyWords reads one name. Nucleic acid or a gene of no named pathogen counts only
-// where nothing else stands beside it: "EV71 RNA" is not identified. Beside SARS-CoV-2, what
-// no known word explains is a doubt.
+// identifyWords classifies one name. Nucleic acid or a gene without a named pathogen counts only if the name has no other
+// words: "EV71 RNA" is not identified. Next to SARS-CoV-2, unknown words cause a doubt.
 func identifyWords(name string) (t Test) {
 	rest := name
 	has := func(words *lazyregexp.Regexp) bool {
@@ -222,7 +220,7 @@ func identifyWords(name string) (t Test) {
 		t.Class = NucleicAcid
 	case virus:
 		t.Class = Disease
-	case strings.ContainsAny(name, "0123456789") && !strings.ContainsAny(name, "混合"): // a lab's own code, and no size of a pool
+	case strings.ContainsAny(name, "0123456789") && !strings.ContainsAny(name, "混合"): // a lab's own code, not a pool size
 		t.Class = Unidentified
 	}
 	if t.Class == NucleicAcid && virus && PanelWords.MatchString(name) { // the panel's line for this virus
@@ -231,14 +229,14 @@ func identifyWords(name string) (t Test) {
 	return t
 }
 
-// isUnlistedPanel reports whether a name with SARS-CoV-2 in it is that of a panel, and not of
-// the panel's line for that virus: "呼吸道病原核酸(含新冠)", but not "呼吸道病原核酸-新冠".
+// isUnlistedPanel reports whether a name that includes SARS-CoV-2 means a whole panel, rather than the panel's line for that
+// virus: "呼吸道病原核酸(含新冠)", but not "呼吸道病原核酸-新冠".
 func isUnlistedPanel(name string) bool {
 	panel, virus := PanelWords.FindStringIndex(name), VirusWords.FindStringIndex(name)
 	return panel != nil && virus != nil && (virus[0] < panel[0] || celltext.ContainsAny(name[:virus[0]], "含", "包括", "with", "incl", "+"))
 }
 
-// and is what two names of the same line mean together.
+// and combines the classifications of two names of the same line.
 func (t Test) and(u Test) Test {
 	if t.Class > u.Class {
 		t, u = u, t
@@ -250,18 +248,18 @@ func (t Test) and(u Test) Test {
 		return Test{Class: Ambiguous}
 	}
 	both := Test{Class: u.Class, Virus: !u.IsForeign() && (t.Virus || u.Virus)}
-	both.Scan = u.Scan && (t.Scan || t.Class < NucleicAcid) // with any other assay's name it is no scan
+	both.Scan = u.Scan && (t.Scan || t.Class < NucleicAcid) // next to another assay's name, CT is not a scan
 	if !t.IsPlain() && !u.IsPlain() {
 		both.Doubt = max(t.Doubt, u.Doubt)
 	}
 	return both
 }
 
-// IsPlain reports whether a name says nucleic acid of SARS-CoV-2, and nothing that is not known.
+// IsPlain reports whether a name says SARS-CoV-2 nucleic acid, and has no unknown words.
 func (t Test) IsPlain() bool { return t.Virus && t.Class >= NucleicAcid && t.Doubt == Explained }
 
-// Under is what a line means in an order, which says what the line's name leaves open. A
-// lab's own code in an order for SARS-CoV-2 alone is inferred to be about that.
+// Under returns a line's test within an order, which resolves an ambiguous name. A lab's own code in an order for SARS-CoV-2
+// alone is inferred to be a test for that virus.
 func (t Test) Under(order Test) (_ Test, inferred bool) {
 	switch {
 	case t.Class == Remark, t.Class >= OtherTest:

@@ -11,7 +11,7 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// NoSignal is what instruments write in place of a Ct value.
+// NoSignal lists the words that instruments write in place of a Ct value.
 var NoSignal = []string{"undetermined", "undet", "und", "noct", "nocq", "无ct", "无ct值", "无扩增", "未扩增"}
 
 // IsMeasure reports whether a value is a Ct value, or says that there is none.
@@ -24,13 +24,13 @@ func SoundsPositive(value string) bool {
 	return celltext.ContainsAny(strings.ToLower(value), "阳", "陽", "检出", "疑", "+", "pos", "detect", "reactive")
 }
 
-// besideCt is what a cell has around its Ct values: names of genes, signs, and the control with its own value.
+// besideCt matches the text around a cell's Ct values: gene names, punctuation, and the control with its own value.
 var besideCt = lazyregexp.New(`(?i)(?:内[标参]|\bic\b)[^0-9;/]*[0-9.]*|orf ?1 ?a/?b|orf|rdrp|\b(?:[nes][12]?|fam|vic|hex|rox)\b|\bct|基因|值|[:=/,;、|()]`)
 
 var signGap = lazyregexp.New(`([<>≤≥]) +`)
 
-// LowestCt reads a cell of Ct values: "28.1/29.4", "ORF1ab:32.1 N:31", "<30". It is CtControl
-// where no gene came up. ok is false where the cell has anything else.
+// LowestCt returns the lowest Ct value in a cell such as "28.1/29.4", "ORF1ab:32.1 N:31" or "<30", or CtControl if no gene
+// amplified. ok is false if the cell has anything else.
 func LowestCt(value string) (lowest float64, ok bool) {
 	parts := []string{strings.Replace(celltext.Plain(value), ",", ".", 1)}
 	if !IsMeasure(parts[0]) {
@@ -52,8 +52,8 @@ func LowestCt(value string) (lowest float64, ok bool) {
 	return lowest, true
 }
 
-// A Ct value that names no test may stand before its own, behind it, or behind a whole panel. So among
-// several tests it belongs to none, unless each of them has exactly one right after it.
+// IsBareCt reports whether this is a Ct value that names no test. It may precede its test, follow it, or follow a whole
+// panel. So among several tests it belongs to none, unless each of them has exactly one right after it.
 
 func (t Test) IsBareCt() bool { return t.Class == Threshold && !t.Virus && t.Listed.Test == nil }
 

@@ -7,19 +7,19 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// A name counts as far as known words explain it. The lists here hold words that are harmless, so
-// a word that they lack makes a doubt, and never a colour in silence.
+// A name is trusted only as far as known words explain it. The lists here hold harmless words, so an unlisted word causes a
+// doubt, and never silently changes a colour.
 
-// Doubt is what the words of a name that nothing explains do to its row.
+// Doubt is the effect that a name's unknown words have on its row.
 type Doubt uint8
 
 const (
 	Explained   Doubt = iota
-	Annotated         // they are added to a name that is clear without them: the row is taken, and pointed out
-	Unexplained       // they may change what is named: the row is rejected
+	Annotated         // the name is clear without them: the row is accepted with a warning
+	Unexplained       // they may change the name's meaning: the row is rejected
 )
 
-// Words that may stand in the name of a test for SARS-CoV-2.
+// Words that may appear in the name of a test for SARS-CoV-2.
 const (
 	methodWords = `逆转录|反转录|[恒等]温|聚合酶链式?反应|探针|定量|半定量|数字|[多双三]重|[双三][靶基][标点因]?|靶[标点]|基因|磁珠|一步|提取|免提取|分子|高敏|超敏|快[检筛]|即时|自[测检采]|试纸条?|试剂盒?|芯片|熔解曲线|诊断|分析|检出|技术|` +
 		`[试实化]验|生物学|仪器|[上手]机|手工|[综总]合?|判断|片段|位点|(?:核衣?壳|包膜)蛋白|` +
@@ -36,16 +36,16 @@ const (
 
 var (
 	testWords = celltext.Vocabulary(Fillers.String(), methodWords, specimenWords, kitWords, settingWords)
-	// annotation is what follows a name in brackets or behind a dash.
+	// annotation matches text after a name, in brackets or after a dash.
 	annotation = lazyregexp.New(celltext.Brackets.String() + `|(?:-+|[:,] ?)\p{Han}.*| - .*`)
-	// otherSubject makes a name one of another pathogen, of no person's specimen, or of no result.
+	// otherSubject matches words that mean another pathogen, a non-human specimen, or a void or pending result.
 	otherSubject = lazyregexp.New(`\p{Han}(?:病毒|病原)|菌|[a-z]virus|(?:^|[^a-z])` + Nobodys + `(?:$|[^a-z])|[动宠]物|作废|取消|撤[回销]|演练|测试|模拟|[未待][检做出]`)
 	// conjunction joins another pathogen to the virus.
 	conjunction = lazyregexp.New(`[+/&、及和与]|联[检合]|\band\b`)
 )
 
-// doubtOf weighs what is left of a name once its virus, method and gene are taken out. clear: these
-// alone make it a test for nucleic acid.
+// doubtOf evaluates the rest of a name after its virus, method and gene have been removed. clear means that those alone
+// identify a nucleic-acid test.
 func doubtOf(rest string, clear bool) Doubt {
 	switch {
 	case !celltext.Leaves(testWords, rest):
@@ -67,7 +67,7 @@ func IsCode(name string) bool { return celltext.IsASCII(name) && !letterRun.Matc
 
 var letterRun = lazyregexp.New(`[A-Za-z]{3}`)
 
-// MethodDoubt weighs the method of a row whose test does not say that it is for nucleic acid.
+// MethodDoubt evaluates the method of a row whose test name does not say nucleic acid.
 func MethodDoubt(method string) Doubt {
 	switch method = strings.ToLower(celltext.Plain(method)); {
 	case nucleicWords.MatchString(method):

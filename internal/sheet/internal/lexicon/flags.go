@@ -7,14 +7,14 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// Flag is what the mark that a lab sets beside a value says of it. Of several, the later says more.
+// Flag is the meaning of a lab's abnormal flag beside a value. Of several flags, the constant listed later wins.
 type Flag uint8
 
 const (
 	FlagNone Flag = iota
 	FlagNormal
 	FlagUnknown
-	FlagAbnormal // which a Ct value is also for being high
+	FlagAbnormal // may also mean only that a Ct value is high
 	FlagFinding
 )
 
@@ -23,7 +23,7 @@ var (
 	normalFlag   = lazyregexp.New(`^(?:n|neg|nd|nr|normal|正常)$`)
 	abnormalFlag = lazyregexp.New(`^(?:aa?|h[hu]?|abn(?:ormal)?|high|critical|[↑*!]+|异常|偏?高|危急值?)$`)
 	findingFlag  = lazyregexp.New(`^(?:p|pos|det|r|[rw]r|i|ind|e|eqv?|[+±?]+|[阳陽])$`)
-	// FlagHeader heads such marks in a table.
+	// FlagHeader matches the header of a column of such flags.
 	FlagHeader = lazyregexp.New(`^(?:(?:结果|异常|阴阳性?|高低)?(?:标[志记识]|提示)|flag|(?:abnormal|result) flags?)$`)
 )
 

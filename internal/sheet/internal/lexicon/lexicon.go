@@ -14,7 +14,7 @@ import (
 	"qianma/vaccine/schedule"
 )
 
-// Status is the state of a lab's result. Of two that are said of it, the later one holds.
+// Status is the state of a lab's result. If a result has two statuses, the constant listed later wins.
 type Status uint8
 
 const (
@@ -32,14 +32,14 @@ func (s Status) String() string { return statusTerms[s] }
 // statusWord reads the words of labs, and the letters of HL7's table 0085.
 var statusWord = parse.Choice(parse.ValueWords["status"], map[string]string{"无效": "this may speak of the test or of the report"}, `已审核, 已更正, 已作废 or 初步, or say with --columns what the word means: {"WORD": "status=final"}`)
 
-// finished are statuses made of steps that a final result has behind it, and of what became
-// of its report afterwards: "审核完毕", "报告已发布", "已审核/未打印".
+// finished matches statuses that consist of steps that a final result has passed, and of its report's later handling:
+// "审核完毕", "报告已发布", "已审核/未打印".
 var finished = lazyregexp.New(`^(?:(?:报告|结果)?(?:` +
 	`已?(?:审核?|[二终]审|复核|批准|确认|签发|发布|出具|报告|完成|归档)(?:完[成毕]|通过|成功)?|已(?:检|出|发|报|结束|处理)(?:检测)?|检[测验]完[成毕]|` +
 	`[已未待]?(?:(?:自助)?打印|阅读|查看|上传|上报|推送|同步|发送|回传|反馈|领取|导[入出])(?:成功|失败|完成)?` +
 	`)(?:报告|结果)?[/、+-]?)+$`)
 
-// ownTests are what a lab may call its own codes and names of tests.
+// ownTests are the terms to which a lab may map its own test codes and names.
 var ownTests = map[string]Test{
 	"nucleic_acid": {Class: NucleicAcid, Virus: true}, "gene": {Class: Gene, Virus: true}, "ct": {Class: Threshold, Virus: true}, "control": {Class: Control, Virus: true},
 	"antigen": {Class: Immunoassay}, "antibody": {Class: Immunoassay}, "other": {Class: OtherTest},
@@ -48,26 +48,25 @@ var ownTests = map[string]Test{
 // Lexicon reads tests, statuses and outcomes: first by a lab's own words, then by the usual ones.
 type Lexicon struct {
 	Own   map[[2]string]string // terms, by field and WordKey
-	Tests map[string]Test      // of names that were identified before
+	Tests map[string]Test      // a cache of identified names
 
-	Published *Published // nil: no other disease is
+	Published *Published // nil if no other disease is published
 
-	vaccines   map[string]Vaccine  // likewise
+	vaccines   map[string]Vaccine  // a cache of identified vaccine names
 	Catalogue  *schedule.Catalogue // nil: COVID-19 alone is known
 	MetAnother bool                // a row was of another vaccine
 }
 
-// Bounds of the names of tests.
+// Limits on the names of tests.
 const (
-	MaxNameBytes = 1 << 10 // a longer one is not identified
-	MaxNames     = 1 << 10 // that are remembered
+	MaxNameBytes = 1 << 10 // a longer name is not identified
+	MaxNames     = 1 << 10 // the size of a cache of names
 )
 
-// AliasedFields are those in which a sender's own word stands for any value: "加强": "dose=3".
+// AliasedFields are the fields in which a sender may map its own word to any value: "加强": "dose=3".
 var AliasedFields = []string{"pool", "dose", "channel", "site", "lab", "division", "means", "kind", parse.DocumentKind}
 
-// Add takes an entry of a saved mapping such as "XG01": "test=nucleic_acid", and
-// reports whether it is one.
+// Add records an entry of a saved mapping, such as "XG01": "test=nucleic_acid". It returns false for other kinds of entry.
 func (l *Lexicon) Add(word, meaning string) (bool, error) {
 	field, term, _ := strings.Cut(meaning, "=")
 	terms := map[string][]string{"vaccine": {term}, "city": {term}, "test": slices.Sorted(maps.Keys(ownTests)), "status": statusTerms, "product": {"covid", "other"}, "outcome": slices.Sorted(maps.Keys(parse.Outcomes))}[field]
@@ -93,7 +92,7 @@ func (l *Lexicon) Add(word, meaning string) (bool, error) {
 	return true, nil
 }
 
-// Term is what the lab means by a word; the word itself where it has not said.
+// Term returns the term to which the sender has mapped a word, or else the word itself.
 func (l *Lexicon) Term(field, word string) string {
 	if l.Own != nil {
 		if term, ok := l.Own[[2]string{field, celltext.WordKey(word)}]; ok {
@@ -155,18 +154,18 @@ func (l *Lexicon) Test(names string) Test {
 	return t
 }
 
-// AboutTest are words of a header whose column says something about a test, and not what it found.
+// AboutTest matches the header of a column with a test's details rather than its result.
 var AboutTest = lazyregexp.New(`(?i)时间|日期|方法|方式|类型|项目|试剂|机构|单位|编号|条码|次数|人|员|是否|参考|time|date|method|type|kit|\b(?:id|lot|by|at)\b|_at$`)
 
-// Column says which test a column holds the findings of, where its header names one that is
-// more than "the result": a gene, the control, antibodies, influenza.
+// Column returns the test whose results a column holds, if its header names something more specific than "result": a gene,
+// the control, antibodies, influenza.
 func (l *Lexicon) Column(header string) (Test, bool) {
 	t := l.Test(header)
 	_, own := l.Own[[2]string{"test", celltext.WordKey(header)}]
 	return t, own || t.Listed.Test.IsKnown() || (t.Class == Panel || t.Class >= Gene) && !AboutTest.MatchString(header)
 }
 
-// WithOwnCities has a kind read places by the sender's own words first.
+// WithOwnCities makes a kind's city columns apply the sender's own words first.
 func WithOwnCities(k *schema.Kind, l *Lexicon) {
 	k.Columns = slices.Clone(k.Columns)
 	for i, c := range k.Columns {
@@ -176,7 +175,7 @@ func WithOwnCities(k *schema.Kind, l *Lexicon) {
 	}
 }
 
-// Named is the name of a test as it stands in a message.
+// Named formats the name of a test for a message.
 func Named(names string) string {
 	if names == "" {
 		return "the result"

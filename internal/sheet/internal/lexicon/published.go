@@ -14,22 +14,22 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// Published are the tests of other diseases than COVID-19 that a province takes. It never
-// changes, so many files may share it.
+// Published has the tests for diseases other than COVID-19 that a province accepts. It is immutable, so many files may share
+// it.
 type Published struct {
 	Unknown  bool
 	All      []*PublishedTest
 	Codes    map[string]*PublishedTest // by codeKey
 	words    map[string]*PublishedTest // by folded
-	bare     map[string]*PublishedTest // by bareKey; nil where two tests have one
+	bare     map[string]*PublishedTest // by bareKey; nil if two tests share the key
 	Diseases map[string]string         // ids, by their folded names
 }
 
-// NotKnown stands for the tests of a province that could not be asked. A row of any test
-// that may be one of them is rejected, and not omitted.
+// NotKnown stands in for the published tests when they could not be fetched from the province. A row whose test might be
+// published is then rejected rather than omitted.
 var NotKnown = &Published{Unknown: true}
 
-// AnyTest is the test of such a row.
+// AnyTest is the placeholder test of a row that is rejected because of NotKnown.
 var AnyTest = new(PublishedTest)
 
 const codeTestsUnknown = "tests_unknown"
@@ -52,12 +52,12 @@ type PublishedTest struct {
 	Disease   string
 	Called    []string // the names of its disease
 	Methods   Methods
-	Pathogens []string // that its names and those of its disease speak of
+	Pathogens []string // the pathogens in its own names and its disease's names
 }
 
 var influenzaWords = lazyregexp.New(`流|flu|^h[0-9]n`)
 
-// PathogensIn lists those that some names speak of, beside SARS-CoV-2.
+// PathogensIn lists the pathogens other than SARS-CoV-2 that some names mention.
 func PathogensIn(names string) []string {
 	all := OtherWords.FindAllString(strings.ToLower(celltext.Plain(names)), -1)
 	for i, word := range all {
@@ -68,20 +68,20 @@ func PathogensIn(names string) []string {
 	return all
 }
 
-// IsDeniedBy reports whether a name speaks of other pathogens alone.
+// IsDeniedBy reports whether a name mentions pathogens, none of which is this test's.
 func (t *PublishedTest) IsDeniedBy(name string) bool {
 	all := PathogensIn(name)
 	return len(all) > 0 && !slices.ContainsFunc(all, func(p string) bool { return slices.Contains(t.Pathogens, p) })
 }
 
-// Methods are those that some names speak of.
+// Methods records which test methods some names mention.
 type Methods struct{ nucleic, Immuno bool }
 
 func MethodsOf(names string) Methods {
 	return Methods{nucleicWords.MatchString(strings.ToLower(celltext.Plain(names))), nucleicpb.NotNucleicAcid(names)}
 }
 
-// Excludes reports whether one is of nucleic acid alone, and the other of antigen or antibodies.
+// Excludes reports whether one side is only nucleic acid, and the other only antigen or antibodies.
 func (m Methods) Excludes(o Methods) bool {
 	return m.nucleic != m.Immuno && o.nucleic != o.Immuno && m != o
 }
@@ -117,8 +117,8 @@ func ParsePublished(raw []byte) (*Published, error) {
 	return p, nil
 }
 
-// add lists a test under its codes and words, and under its names behind those of its disease.
-// What means SARS-CoV-2 nucleic acid here, as 核酸 does, goes on meaning that.
+// add indexes a test by its codes, its words, and its names prefixed with its disease's names. A word that means SARS-CoV-2
+// nucleic acid, such as 核酸, keeps that meaning.
 func (p *Published) add(t *PublishedTest, disease []string) {
 	isFree := func(word string) bool {
 		c := identify(word).Class
@@ -164,7 +164,7 @@ func codeKey(code string) string { return strings.ToLower(celltext.Solid(celltex
 var (
 	// sayNothing are words that a lab may add to the name of a test, or leave out.
 	sayNothing = lazyregexp.New(`检[测验查]|测定|定性|结[果论]|病毒|\[presence\].*|\b(?:tests?|results?|virus|qualitative)\b`)
-	// numberWords make a name that of the test's number.
+	// numberWords mark a name as referring to the test's measured value.
 	numberWords = lazyregexp.New(`\bc[tq]\b(?:值| values?)?|cycle threshold|循环阈值|滴度|效价|定量|数值|浓度|\btit(?:re|er)s?\b`)
 	HeadedUnit  = lazyregexp.New(`\(([^()]+/[^()]+)\)$`)
 )
@@ -173,15 +173,15 @@ func bareKey(name string) string {
 	return celltext.Folded(sayNothing.ReplaceAllString(strings.ToLower(celltext.Plain(name)), ""))
 }
 
-// Listing is what the names of a line say of a published test.
+// Listing is the published test that a line's names refer to.
 type Listing struct {
-	Test    *PublishedTest // nil: it is none
-	Measure bool           // the line has its number, and not the conclusion
-	Unit    string         // that the name gives to the number
-	ByCode  bool           // a lab's code alone says it
+	Test    *PublishedTest // nil if the test is not published
+	Measure bool           // the line has the measured value, not the conclusion
+	Unit    string         // the unit that the name states
+	ByCode  bool           // only a lab's code identifies the test
 }
 
-// list is what a test is once the published ones are known. Names of SARS-CoV-2 stay what they are.
+// list reclassifies a test by looking it up among the published tests. Names of SARS-CoV-2 keep their class.
 func (p *Published) list(names string, t Test) Test {
 	t = p.match(names, t)
 	if p != nil && len(p.All) > 0 && t.Listed.Test == nil && (t.IsForeign() || t.Class == Unidentified) && p.resembles(names) {
@@ -233,7 +233,7 @@ func (p *Published) match(names string, t Test) Test {
 	return t
 }
 
-// byWords finds the test of one name, and notes what that says of its number.
+// byWords looks up the test of one name, and records in l whether the name means a measured value, and its unit.
 func (p *Published) byWords(name string, l *Listing) *PublishedTest {
 	if t := p.words[celltext.Folded(name)]; t != nil {
 		return t
@@ -280,17 +280,17 @@ func SwabbedFor(published func() *Published) func(string, *time.Location) (strin
 	}
 }
 
-// UnlistedTest is that of a row which may be about a published test, and names none. Such a row is
-// rejected: were it omitted, a positive or its withdrawal could be lost.
+// UnlistedTest is the placeholder test of a row that may be about a published test but matches none. Such a row is rejected:
+// if it were omitted, a positive or its withdrawal could be lost.
 var UnlistedTest = new(PublishedTest)
 
-// IsKnown reports whether this is a published test, and stands for no doubt.
+// IsKnown reports whether this is a real published test, not nil or a placeholder.
 func (t *PublishedTest) IsKnown() bool { return t != nil && t != AnyTest && t != UnlistedTest }
 
-// Namesakes have the name of a disease in theirs, and are something else.
+// Namesakes matches unrelated terms that contain a disease's name, such as parainfluenza.
 var Namesakes = lazyregexp.New(`副流感?|流感嗜血|荨麻疹|parainfluenza|influenzae`)
 
-// resembles reports whether some names speak of a published disease, by a method that one of its tests may have.
+// resembles reports whether some names mention a published disease, by a method that one of its tests may have.
 func (p *Published) resembles(names string) bool {
 	text, how := Namesakes.ReplaceAllString(strings.ToLower(celltext.Plain(names)), " "), MethodsOf(names)
 	if how == (Methods{}) && remarkWords.MatchString(text) { // 流感疫苗接种史
@@ -305,7 +305,7 @@ func (p *Published) resembles(names string) bool {
 
 var betweenLatinWords = lazyregexp.New(`[^a-z0-9]+`)
 
-// SpeaksOfName looks for a name in a text in lower case; for one in Latin letters, as whole words.
+// SpeaksOfName reports whether a lower-case text contains a name. A name in Latin letters must match whole words.
 func SpeaksOfName(text, name string) bool {
 	if name = strings.ToLower(celltext.Plain(name)); !celltext.IsASCII(name) {
 		return strings.Contains(text, name)

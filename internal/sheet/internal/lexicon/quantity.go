@@ -16,13 +16,13 @@ import (
 
 const UnitCt = "Ct"
 
-// Codes that the province has for the same faults.
+// The error codes that the province uses for the same faults.
 const (
 	CodeWrongUnit  = "wrong_unit"
 	CodeOutOfRange = "value_out_of_range"
 )
 
-// Statement is what a lab says of a published test: its outcome, its number, or both.
+// Statement is a lab's result for a published test: its outcome, its measured value, or both.
 type Statement struct {
 	Outcome string
 	Number  string // "28.1", ">40" or "1:160"
@@ -41,7 +41,7 @@ var (
 	comparators = strings.NewReplacer("≤", "<=", "≥", ">=")
 )
 
-// FindingOutcome is outcome for another disease, of which SARS-CoV-2 is no finding.
+// FindingOutcome is Outcome for another disease's test. It rejects a value that names SARS-CoV-2.
 func (l *Lexicon) FindingOutcome(word string) (string, error) {
 	if term, ok := OfSerum[celltext.WordKey(word)]; ok {
 		return term, nil
@@ -67,7 +67,7 @@ func (l *Lexicon) Statement(cell string) (r Statement, err error) {
 		return r, err
 	}
 	m, words, after := quantity.FindStringSubmatch(cell), cell[:at[0]], cell[at[1]:]
-	if m[1] != "" && m[4] != "" { // "Ct1:22" names a channel, and is no titre
+	if m[1] != "" && m[4] != "" { // "Ct1:22" names a channel, and is not a titre
 		return r, err
 	}
 	if n, err := strconv.ParseFloat(m[3], 64); err == nil && strings.ContainsAny(m[3], "eE") {
@@ -91,8 +91,8 @@ func (l *Lexicon) Statement(cell string) (r Statement, err error) {
 
 func UnitKey(unit string) string { return strings.Trim(codeKey(unit), "{}[]") }
 
-// Measure holds a statement's number against its test, and gives it the published unit. A test without a
-// number has its outcome alone.
+// Measure validates a statement's number for this test, and sets the published unit. If the test is published without a
+// number, only the outcome is kept.
 func (t *PublishedTest) Measure(r *Statement) error {
 	n := t.Number
 	if r.Number == "" || n == nil {
@@ -101,7 +101,7 @@ func (t *PublishedTest) Measure(r *Statement) error {
 	}
 	digits := strings.TrimLeft(r.Number, "<>=")
 	_, dilution, titre := strings.Cut(digits, ":")
-	value, _ := strconv.ParseFloat(cmp.Or(dilution, digits), 64) // the pattern has nothing else
+	value, _ := strconv.ParseFloat(cmp.Or(dilution, digits), 64) // cannot fail: the pattern matched a number
 	switch fits := slices.ContainsFunc(append([]string{n.Unit}, n.Units...), func(u string) bool { return UnitKey(u) == UnitKey(r.Unit) }); {
 	case r.Unit == "" && (titre || t.IsCt()), fits:
 	case r.Unit == "":
@@ -121,7 +121,7 @@ func (t *PublishedTest) Measure(r *Statement) error {
 
 func (t *PublishedTest) IsCt() bool { return t.Number != nil && UnitKey(t.Number.Unit) == "ct" }
 
-// Add joins another word on the same test, and reports whether the two fit. Of Ct values the lowest counts.
+// Add merges another statement on the same test, and reports whether the two agree. The lowest Ct value wins.
 func (r *Statement) Add(o Statement) bool {
 	if r.Outcome != "" && o.Outcome != "" && r.Outcome != o.Outcome {
 		return false

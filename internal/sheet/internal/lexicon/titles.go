@@ -6,8 +6,8 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// NamesOtherTest reports whether a text that may be anything is the name of another test.
-// That of a disease is not enough: hospitals and wards bear them too.
+// NamesOtherTest reports whether arbitrary text is the name of another test. The name of a disease is not enough, because
+// hospitals and wards are named after diseases too.
 func (l *Lexicon) NamesOtherTest(text string) bool {
 	t := l.Test(text)
 	if t.Class == OtherTest {
@@ -17,9 +17,9 @@ func (l *Lexicon) NamesOtherTest(text string) bool {
 }
 
 var (
-	// DiseasePlace is named for a disease, and tests its patients for others too.
+	// DiseasePlace matches a hospital or ward named after a disease, which tests its patients for other diseases too.
 	DiseasePlace = lazyregexp.New(`(?:` + OtherWords.String() + `)病?(?:(?:防治|防控|专科|研究)(?:医?院|所|中心)|医院|科|病[区房])`)
-	// diseaseSeason is when people were tested, and TestedPeople who: neither says for what.
+	// diseaseSeason matches when people were tested, and TestedPeople who was tested. Neither names the test.
 	diseaseSeason = lazyregexp.New(`(?:` + OtherWords.String() + `)(?:季|(?:高发|流行)[季期])`)
 	TestedPeople  = lazyregexp.New(`^.*(?:病例|人员|患者|门诊)`)
 	someVirus     = lazyregexp.New(`\p{Han}{2}病毒$`)
@@ -54,10 +54,10 @@ var (
 		`sars cov 2|covid|2019 n ?cov|\b(?:(?:work)?sheet|table|data|export|page|list|report|results?|rows|records|items|content|people|[a-z]|registrations?|doses?|lab|tests?|rt|q?pcr|rna|of|all|ok|success(?:ful)?|true|false|required|optional|[ymdhs]+)(?:\b|[0-9])|\PL`)
 )
 
-// Controls are samples by which a lab tests itself.
+// Controls matches a lab's quality-control samples.
 const Controls = `(?:弱?[阴阳]性?|空白|室内)?(?:对照|质控)|弱?[阴阳](?:参|控)|盲样|(?:室间)?质评|能力验证|(?:标准|参考)品`
 
 const Nobodys = `(?:` + Controls + `|外?环境|物表|物体表面|物品|食品|外包装|污水|(?:(?:posi|nega)tive )?control|ntc|qc|environment(?:al)?|wastewater)`
 
-// Issuer is the office with which a title begins.
+// Issuer matches the issuing office at the start of a title.
 var Issuer = lazyregexp.New(`^(?:\p{Han}{2,3}?(?:[省市州县区镇乡]|街道))*(?:疾控(?:中心)?)?`)

@@ -10,18 +10,18 @@ import (
 	"qianma/vaccine/schedule"
 )
 
-// Vaccine is what the name of a product says.
+// Vaccine is the vaccine that a product's name identifies.
 type Vaccine struct {
-	Id       string // that the row is sent with; "": it is against COVID-19 by its name, or is not sent
-	Unlisted error  // why no product of the province fits; id is then the nearest
-	Presumed bool   // nothing in the name says against what it is
+	Id       string // the ID to send; "" if the name itself means COVID-19, or the row is not sent
+	Unlisted error  // why no product in the catalogue matches; Id is then the nearest
+	Presumed bool   // the name does not say which disease it is against
 	Other    bool
 	Doubt    Doubt
 }
 
 func (v Vaccine) IsAnother() bool { return v.Id != "" && v.Id != schedule.Covid }
 
-// listed is what a name says, given what it says where COVID-19 alone is known.
+// listed looks a name up in the catalogue. v is the name's meaning when only COVID-19 is known.
 func (l *Lexicon) listed(name string, v Vaccine) Vaccine {
 	if l.Catalogue == nil {
 		return v
@@ -50,7 +50,7 @@ func (l *Lexicon) listed(name string, v Vaccine) Vaccine {
 	return v
 }
 
-// mapped is what --columns says of a name.
+// mapped returns the vaccine to which --columns maps a name, if any.
 func (l *Lexicon) mapped(name string) (v Vaccine, ok bool) {
 	if len(l.Own) == 0 {
 		return v, false
@@ -66,13 +66,13 @@ func (l *Lexicon) mapped(name string) (v Vaccine, ok bool) {
 		v.Other = true
 	case own && l.Catalogue != nil:
 		if p, err := l.Catalogue.Identify(name); !errors.Is(err, schedule.ErrUnknown) && (p == nil || p.ID != schedule.Covid) {
-			v.Id = schedule.Covid // the province would read it otherwise
+			v.Id = schedule.Covid // the province would identify the name differently
 		}
 	}
 	return v, named || own
 }
 
-// InSystem writes its code system before a bare number: "CN 0101". COVID-19's codes stay as they were always sent.
+// InSystem prefixes a bare number with its code system: "CN 0101". COVID-19's codes are left unchanged.
 func (l *Lexicon) InSystem(system, product string) string {
 	if l.Catalogue == nil || !schedule.IsNumber(celltext.Plain(product)) {
 		return product
@@ -104,7 +104,7 @@ var (
 	vaccineWord  = lazyregexp.New(`苗|vac`)
 )
 
-// IsOtherVaccine lets COVID-19 count first, as some of its vaccines name the virus that carries them.
+// IsOtherVaccine reports whether a name is a non-COVID-19 vaccine. COVID-19 wins, as some of its vaccines name their vector.
 func IsOtherVaccine(name string) bool {
 	return otherVaccine.MatchString(name) && !CovidVaccine.MatchString(name)
 }

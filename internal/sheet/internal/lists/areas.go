@@ -13,7 +13,7 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// exampleArea is how a template shows what to write: 例：甲小区, XX街道XX小区.
+// exampleArea matches a template's example entry: 例：甲小区, XX街道XX小区.
 var exampleArea = lazyregexp.New(`(?i)[示样范举]例|例如|(?:^|[(\[【])(?:例子?|比?如)[0-9]*[:)\]】 、]|[x×*某]{2}|某(?:小区|村|街道|社区)|\bexample\b`)
 
 // doubtArea rejects the example of a template, and a row with an unread cell that lifts the area or names another grade.

@@ -12,7 +12,8 @@ import (
 	"qianma/internal/sheet/internal/schema"
 )
 
-// doubtDefaults looks at the row that was judged last.
+// doubtDefaults rejects the last encoded row if it took its grade or county from the options, and other text contradicts
+// that.
 func doubtDefaults(j *record.Encoder, row *record.Row) {
 	reject := func(c *schema.Column, message string) {
 		if row.Reject == nil {
@@ -20,7 +21,7 @@ func doubtDefaults(j *record.Encoder, row *record.Row) {
 		}
 	}
 	if c := j.Kind.At("grade"); c >= 0 && j.Empty[c] {
-		given, _ := parse.AreaGrade(j.Fixed[c], nil) // without one the row is rejected already
+		given, _ := parse.AreaGrade(j.Fixed[c], nil) // without a grade the row is already rejected
 		if slices.ContainsFunc(append(hints.GradesIn(row.Cells), row.Terms.Grades...), func(g string) bool { return g != given }) {
 			reject(&j.Kind.Columns[c], "the row has no grade, and a heading, its worksheet or one of its cells names another than the options do")
 		}

@@ -19,9 +19,9 @@ type restrictionRules struct {
 	meaning *mapping.Meaning
 	terms   *CarriedTerms
 
-	// Of the row at hand:
-	endsUnread  bool // it has a condition of its own, which no option replaces
-	untilUnread bool // it has an end of its own, which may be later than its last contact gives
+	// State of the current row:
+	endsUnread  bool // it has an unreadable ending condition, which no option may replace
+	untilUnread bool // it has an unreadable end, which may be later than its last contact implies
 }
 
 // NewRestrictionRules returns the rules of a list of restrictions. terms may be filled until the first pass.
@@ -46,7 +46,7 @@ func (r *restrictionRules) Fill(values []string, column int, preset string) bool
 	return field != "last_contact" || !r.untilUnread
 }
 
-// DoWithout sends a row without an end that cannot be read, unless the cell says that the end has come.
+// DoWithout lets a row be sent without its unreadable end, unless the cell says that the restriction is over.
 func (r *restrictionRules) DoWithout(values []string, column int) bool {
 	field := r.meaning.Kind.Columns[column].Field
 	if field == "until" {
@@ -71,11 +71,11 @@ func (r *restrictionRules) End(s *record.Summary) {
 // CarriedTerms are the colour and the end that an upload chose for the reason of its list.
 type CarriedTerms struct {
 	Reason  string // "": the list had several
-	Columns []int  // of the kind, whose values are carried and not given anew
-	left    bool   // a row did not get them
+	Columns []int  // the kind's columns whose values come from the stored options, not from this upload
+	left    bool   // some row did not get these terms
 }
 
-// fit reports whether the terms may be those of a row: it has the list's reason, or a milder one.
+// fit reports whether the terms apply to a row: its reason is the list's, or has a lower risk.
 func (t *CarriedTerms) fit(reason string) bool {
 	if t.Reason == "" {
 		return !parse.IsInfection(reason)
@@ -83,8 +83,8 @@ func (t *CarriedTerms) fit(reason string) bool {
 	return reason == t.Reason || parse.IsGraver(parse.UsualLevel(t.Reason), parse.UsualLevel(reason)) || t.Reason == "close_contact" && reason == "secondary_contact"
 }
 
-// leavesOut reports whether a row, whose reason has been read, does not get the carried value of a column.
-// A colour remains as its least one.
+// leavesOut reports whether a row, whose reason has been parsed, must not get a column's stored value. A stored colour still
+// applies as the row's minimum level.
 func (r *restrictionRules) leavesOut(column int, values []string) bool {
 	if !slices.Contains(r.terms.Columns, column) || r.terms.fit(values[r.meaning.Kind.At("reason")]) {
 		return false
@@ -96,8 +96,8 @@ func (r *restrictionRules) leavesOut(column int, values []string) bool {
 	return true
 }
 
-// dropTests takes a row's tests away where its end or condition, in column c, is not read and may
-// ask for more: alone they would free too early.
+// dropTests clears a row's ending tests if its end or condition, in column c, is unreadable and may require more. The tests
+// alone would release the person too early.
 func dropTests(k *schema.Kind, values []string, c int) {
 	if k.Columns[c].Field == "until" && parse.SomeDay.MatchString(values[c]) || !parse.AsksMore(values[c], values[k.At(schema.EndsApart)]) {
 		return

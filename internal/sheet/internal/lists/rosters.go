@@ -7,7 +7,7 @@ import (
 	"qianma/internal/sheet/internal/reject"
 )
 
-// doubtRoster rejects a row with a cell that may except its person.
+// doubtRoster rejects a row with a cell that may exempt its person.
 func doubtRoster(m *mapping.Meaning, row *record.Row) {
 	if row.Reject != nil {
 		return

@@ -12,7 +12,7 @@ import (
 	"qianma/internal/sheet/internal/schema"
 )
 
-// doubtClosed rejects a site that would be omitted as void: one that was published before would stay open.
+// doubtClosed rejects a site that would be omitted as void, because a site that is already published would stay open.
 func doubtClosed(row *record.Row) {
 	if bad := row.Reject; bad != nil && bad.Code == reject.CodeExcluded {
 		bad.Code, bad.Omitted = reject.CodeInDoubt, false
@@ -21,7 +21,7 @@ func doubtClosed(row *record.Row) {
 	}
 }
 
-// siteIDs are those of a file so far. The province sees a repeat only within a request.
+// siteIDs has the site IDs seen so far in a file. The province detects duplicates only within one request.
 type siteIDs map[string]bool
 
 func (seen siteIDs) refuseRepeat(row *record.Row) {
@@ -58,7 +58,7 @@ func (s *siteRules) Prepare(values []string) *reject.Reject {
 	return nil
 }
 
-// Fill asks no hours of a site that closes.
+// Fill does not require opening hours for a site that is closing.
 func (s *siteRules) Fill(values []string, column int, preset string) bool {
 	s.CommonRules.Fill(values, column, preset)
 	lacksHours := s.judge.Kind.Columns[column].Field == "hours" && values[column] == ""

@@ -1,9 +1,9 @@
 package mapping
 
-// Builtin returns the meaning of the same kind without anything that the sender has said.
+// Builtin returns a Meaning for the same kind without the sender's options or profile.
 func (m *Meaning) Builtin() *Meaning {
 	if m.builtin == nil {
-		m.builtin, _ = New(m.Kind, nil) // only a mapping can be wrong
+		m.builtin, _ = New(m.Kind, nil) // New fails only for an invalid column mapping
 		m.builtin.Lexicon.Published = m.Lexicon.Published
 		m.builtin.loose = m.builtin.looseWords()
 	}

@@ -13,8 +13,8 @@ import (
 // so that a corrected row is read with the same options when it is uploaded again.
 type Carried struct {
 	Set     map[string]string `json:"set,omitempty"`     // by a column's first header
-	Columns map[string]string `json:"columns,omitempty"` // without values
-	List    map[string]string `json:"list,omitempty"`    // what describes the rows' list: reason, title, sender
+	Columns map[string]string `json:"columns,omitempty"` // header mappings, without fixed values
+	List    map[string]string `json:"list,omitempty"`    // the description of the rows' list: reason, title, sender
 }
 
 var carriedText = lazyregexp.New(`\(read with (\{.*\})\)`)
@@ -22,9 +22,9 @@ var carriedText = lazyregexp.New(`\(read with (\{.*\})\)`)
 // maxCarried keeps a file of rejected rows within the limits of a table. A longer mapping has to be named again.
 const maxCarried = 4 << 10
 
-// String is what stands in a fix; "": there are no options.
+// String formats the options for a fix cell. It returns "" if there are none.
 func (c Carried) String() string {
-	raw, _ := json.Marshal(c) // maps of strings
+	raw, _ := json.Marshal(c) // cannot fail for maps of strings
 	switch {
 	case len(raw) == len("{}"):
 		return ""
@@ -35,7 +35,7 @@ func (c Carried) String() string {
 	return "(read with " + string(raw) + ")"
 }
 
-// CarriedIn finds the options among cells, as they are written.
+// CarriedIn returns the unparsed options found in a row's cells, or "".
 func CarriedIn(cells []string) string {
 	for _, cell := range slices.Backward(cells) {
 		if strings.Contains(cell, "(read with {") {

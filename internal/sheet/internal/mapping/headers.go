@@ -24,8 +24,8 @@ func (m *Meaning) TestColumn(header string) (lexicon.Test, bool) {
 	return m.Lexicon.Column(header)
 }
 
-// Key is the HeaderKey of a header, without its zone. Brackets that name a test are no mere
-// remark: "检测结果(IgG抗体)" is not the result, nor "检测时间(抗原)" its time.
+// Key returns the HeaderKey of a header, without its time zone. Brackets that name a test are significant: "检测结果(IgG抗体)" is
+// not the result, and "检测时间(抗原)" is not the result's time.
 func (m *Meaning) Key(header string) string {
 	if len(m.exact) > 0 && slices.Contains(m.exact, celltext.WordKey(header)) {
 		return celltext.WordKey(header)
@@ -102,11 +102,11 @@ func (m *Meaning) bothRows(l *Layout, below []string) []string {
 	return head
 }
 
-// casesGroup heads the columns of a list that are about the case whom its people met.
+// casesGroup matches the group header over a list's columns about the case whom the listed people met.
 var casesGroup = lazyregexp.New(`^(?:关联|确诊|阳性|指示)?(?:病例|感染者)(?:基本)?(?:信息|情况)?$`)
 
-// inGroups is a header whose columns bear the name of their group in the row above, where that
-// makes them another test's or another person's: 甲型流感 over 结果, 病例信息 over 身份证号.
+// inGroups adds the group name from the row above to each header that it assigns to another test or another person: 甲型流感
+// over 结果, 病例信息 over 身份证号.
 func (m *Meaning) inGroups(above, head []string) []string {
 	first := slices.IndexFunc(above, func(cell string) bool { return celltext.Clean(cell) != "" })
 	if first < 0 || first == 0 && !slices.ContainsFunc(above, func(cell string) bool { return celltext.Clean(cell) != "" && cell != above[0] }) { // a title
@@ -118,7 +118,7 @@ func (m *Meaning) inGroups(above, head []string) []string {
 		t, finding := m.TestColumn(cell)
 		finding = finding || m.Kind.Tested() && m.IsField(cell, "outcome")
 		if i < len(above) && celltext.Clean(above[i]) != "" && celltext.Clean(above[i]) != group {
-			group, findings = celltext.Clean(above[i]), finding // a test's group begins with what it found
+			group, findings = celltext.Clean(above[i]), finding // a test's group starts with its result column
 		}
 		if group == "" || cell == group || celltext.IsRemark(group) || celltext.IsTitle(group) || m.IsSilenced(group) || m.IsSilenced(cell) {
 			continue
@@ -133,8 +133,8 @@ func (m *Meaning) inGroups(above, head []string) []string {
 	return head
 }
 
-// OtherTitle is the line of a title or heading that names another test; 0: it names none. A
-// sentence is a remark, and no title, and a text behind a label is weighed with that.
+// OtherTitle returns the line of a title or heading that names another test, or 0. A sentence counts as a remark, not a
+// title, and labelled text is evaluated elsewhere, with its label.
 func (m *Meaning) OtherTitle(r *grid.Record) int {
 	for _, cell := range r.Cells {
 		if cell = celltext.Clean(cell); m.Kind.Tested() && !strings.ContainsAny(cell, "，。") && !Labelled.MatchString(strings.TrimRight(celltext.Plain(cell), ":")) && m.Lexicon.TitlesOtherTest(cell) && !m.IsSilenced(cell) {
@@ -145,10 +145,9 @@ func (m *Meaning) OtherTitle(r *grid.Record) int {
 	return 0
 }
 
-// FieldNames is what the names of a JSON object say beyond their fields, as the headers of a
-// table do.
+// FieldNames collects the time zones and tests that a JSON object's names state, as a table's headers do.
 type FieldNames struct {
-	known    map[string]fieldName // they are the same in nearly every row
+	known    map[string]fieldName // a cache: names repeat in nearly every row
 	Zones    zones
 	Findings []TestCell
 	OfVirus  bool // the name of the outcome says SARS-CoV-2
@@ -170,8 +169,8 @@ func (n *FieldNames) Reset() {
 	n.Findings, n.OfVirus = n.Findings[:0], false
 }
 
-// Take finds the column of a field; -1 where it has none. read reports that it is a finding
-// on SARS-CoV-2, which needs none.
+// Take returns the column for a JSON field, or -1. read reports that the field is a SARS-CoV-2 finding, which needs no
+// column.
 func (n *FieldNames) Take(m *Meaning, name, value string) (at int, read bool) {
 	f, ok := n.known[name]
 	if !ok {

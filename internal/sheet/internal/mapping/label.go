@@ -8,10 +8,10 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// Label is what the name before a text, or the header above it, says that the text is about.
+// Label classifies the subject of a text, by the name before it or the header above it.
 type Label struct {
 	Zone, Colour, Subject bool
-	Foreign               bool // somebody else, or the past
+	Foreign               bool // about another person, or the past
 }
 
 var (
@@ -28,20 +28,20 @@ func LabelOf(name string) Label {
 		Foreign: foreignLabel.MatchString(h) || !SubjectLabel.MatchString(h) && (bystander.MatchString(h) || otherColour.MatchString(h))}
 }
 
-// FreeLabel may be followed by anything; titleLabel by a title.
+// FreeLabel matches a label of free text, such as "remark".
 var FreeLabel = lazyregexp.New(`^(?:.{0,4}(?:注|说明|提示)|注意(?:事项)?|(?:notes?|remarks?|comments?|memo|description|desc|msg|message))[0-9]?$`)
 
-// Earlier are words for another test than the one at hand.
+// Earlier matches words for an earlier test.
 const Earlier = `[上前首]一?[次轮]|既往|历史|初[筛检]|(?:^|[^病])原(?:[^管样液]|$)|第一[次轮]|\b(?:last|previous|prior|initial)\b`
 
-// ElsewhereHeader is about an earlier test, a control, what is to be expected, the patient, a number
-// that names something, or the report's way.
+// ElsewhereHeader matches a header about something other than this result: an earlier test, a control, a reference range,
+// the patient, an identifier, or the report's delivery.
 var ElsewhereHeader = lazyregexp.New(Earlier + `|对照|[质阳阴]控|参考|阈值|临界|靶值|判[读定断](?:标准|规则)|` +
 	`诊断|(?:人[员群]|患者|对象)[类分]|胸部|(?:ct|通道)号|通道名|采样通道|(?:上报|[收缴]费|结算)状态|(?:上传|推送|发送|同步|打印|导入)(?:结果|状态)|` +
 	`\b(?:control|reference|cut ?off|(?:upload|push|sync|send|sms) (?:result|status))\b`)
 
-// otherColour is a header of the colour that somebody else has, or that the person had.
+// otherColour matches the header of another person's colour, or of the person's former colour.
 var otherColour = lazyregexp.New(`病例|患者|关联|源|同|配偶|家属|曾|(?:^|[^目当])前|case|source`)
 
-// Labelled is the name before a text: "检测项目:", "Time zone:".
+// Labelled matches the label before a text: "检测项目:", "Time zone:".
 var Labelled = lazyregexp.New(`(\p{Han}{1,10}|[A-Za-z][A-Za-z_ ]{0,20}) ?:`)

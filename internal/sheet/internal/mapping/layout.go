@@ -21,12 +21,12 @@ type Layout struct {
 	Keys    []string // the HeaderKey of each
 	Columns []int    // for each cell: the kind's column, or -1
 	Skip    int      // number of records before the first data row
-	Known   int      // columns that mean something
+	Known   int      // the number of recognised columns
 	Ignored []string
-	Unnamed []int          // cells of head that the file has empty
-	Words   map[string]int // of the meaning
+	Unnamed []int          // indexes of Head that are empty in the file
+	Words   map[string]int // Meaning.Words
 	Zones   zones
-	Notes   []string // what was taken for what, where the header does not say it
+	Notes   []string // notes on columns whose meaning was inferred from their cells
 	Sheet   string   // name of its worksheet
 	// Sparse: the table was recognised by a single column. Headless: it has no header, and was recognised by its cells.
 	Sparse, Headless bool
@@ -82,7 +82,7 @@ func FindLayout(t grid.Table, m *Meaning) (*Layout, error) {
 				found.Skip = n
 			}
 		}
-		if found != nil && n == found.Skip && m.Kind.Tested() { // the header may go on
+		if found != nil && n == found.Skip && m.Kind.Tested() { // the header may have a second row
 			return nil
 		}
 		if (found != nil || n >= maxTitle) && (!people && (!m.Mended || m.Carried != "") || s.isFull()) {
@@ -93,7 +93,7 @@ func FindLayout(t grid.Table, m *Meaning) (*Layout, error) {
 	switch {
 	case grid.IsPastLimit(err):
 		return nil, err
-	case found != nil: // whoever reads the rows meets an error behind the header again
+	case found != nil: // an error after the header recurs when the rows are read
 	case err != nil && !errors.Is(err, errFound) && n < maxTitle:
 		return nil, err
 	case n == 0:
@@ -140,7 +140,7 @@ func over(above, below []string) []string {
 func (m *Meaning) Layout(head []string) (*Layout, error) {
 	keys := make([]string, len(head))
 	l := &Layout{Head: slices.Clone(head), Keys: keys, Columns: make([]int, len(head)), Words: m.Words}
-	taken := make([]bool, len(m.Kind.Columns)) // one of the column's headers is there
+	taken := make([]bool, len(m.Kind.Columns)) // one of the column's headers is present
 	for i, cell := range head {
 		keys[i] = m.Key(cell)
 		l.Columns[i] = -1
@@ -158,7 +158,7 @@ func (m *Meaning) Layout(head []string) (*Layout, error) {
 		_, meant := m.Words[key]
 		if c, ok := m.StandIns[key]; ok && !meant && !taken[c] {
 			l.Columns[i] = c
-			if stood[c] = true; m.Kind.Name == schema.RiskAreas.Name { // flags give all but 区县 and the words
+			if stood[c] = true; m.Kind.Name == schema.RiskAreas.Name { // flags supply all fields but 区县 and the area's description
 				l.Known++
 			}
 		}
@@ -177,7 +177,7 @@ func (m *Meaning) Layout(head []string) (*Layout, error) {
 	return l, m.check(l)
 }
 
-// takeFallback leaves a field one of its fallback columns at most, and reports whether it has taken one.
+// takeFallback maps at most one fallback column to a field, and reports whether it did.
 func (m *Meaning) takeFallback(l *Layout, column int) bool {
 	best := -1
 	for _, key := range slices.Backward(m.Kind.Columns[column].Fallbacks) {
@@ -192,7 +192,7 @@ func (m *Meaning) takeFallback(l *Layout, column int) bool {
 	return true
 }
 
-// preferSaved lets the column of documents that the sender has named count before others.
+// preferSaved makes the document column that the sender has named override other document columns.
 func (m *Meaning) preferSaved(l *Layout) {
 	if !slices.ContainsFunc(l.Keys, func(key string) bool { return m.Saved[key] && m.Words[key] == m.Kind.At(parse.DocumentNumber) }) {
 		return // a saved mapping serves files without that column too
@@ -249,8 +249,7 @@ func (l *Layout) rivals(err error, cells []int) error {
 	return e
 }
 
-// check refuses two columns of one meaning, and a table without what every row
-// needs.
+// check rejects a table that has two columns for one field, or lacks a required column.
 func (m *Meaning) check(l *Layout) error {
 	if l.Known < 2 && !l.Sparse {
 		return headless{m.Kind.Name, m.needed()}
@@ -377,16 +376,16 @@ func (m *Meaning) RivalsFor(l *Layout, column int) (cells []int) {
 
 const maxObstacles = 20
 
-// Arrangement says where a worksheet has what.
+// Arrangement maps a worksheet's columns to the layout that all worksheets share.
 type Arrangement struct {
 	Skip   int   // number of rows before the first data row
 	Places []int // for each cell of its header, the common column
 }
 
-// columnName is the same for columns of two worksheets that hold the same.
+// columnName is a key that matches the same column across worksheets.
 type columnName struct {
-	column int    // of the kind
-	key    string // of the header, where it means none
+	column int    // the kind's column, or -1
+	key    string // the header's key, if column is -1
 }
 
 func (l *Layout) columnName(cell int) columnName {
@@ -421,8 +420,8 @@ func (l *Layout) Arrange(o *Layout) *Arrangement {
 	return a
 }
 
-// LeaveOut notes the first worksheet without a whole table that may hold rows. Of a class list
-// or a roster any may; an export also has summaries and settings.
+// LeaveOut records an error for the first worksheet that lacks a complete table but may hold rows. In a class list or a
+// roster any worksheet may; an export also has worksheets of summaries and settings.
 func (m *Meaning) LeaveOut(name string, l *Layout) {
 	if !l.numbered && FreeLabel.MatchString(celltext.Spaced(name)) { // 填表说明
 		return
@@ -453,7 +452,7 @@ func (c OtherColumn) String() string {
 	return fmt.Sprintf("the column %q", celltext.Clip(c.Name))
 }
 
-// casesColumn is the error of a list whose only numbers may be those of the cases.
+// casesColumn is the error for a list whose only document numbers may belong to the cases, not the contacts.
 type casesColumn struct{ error }
 
 func IsOfHeader(err error) bool {
@@ -467,7 +466,7 @@ func (m *Meaning) refuse(l *Layout) {
 	}
 }
 
-// ToldAt is where the columns begin that an earlier upload added; -1: the file has none.
+// ToldAt returns the index of the first column that an earlier upload added (see Told), or -1.
 func ToldAt(keys []string) int {
 	for i := range keys {
 		if slices.Equal(keys[i:min(i+len(Told), len(keys))], Told) {

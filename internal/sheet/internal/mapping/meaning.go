@@ -28,29 +28,29 @@ type Meaning struct {
 	exact            []string        // the sender's headers whose brackets are significant: 身份证号(病例)
 	Fixed            []string        // by the kind's columns: the value where a row has none
 	Given            []string        // the parsed form of the Fixed values that came from Options.Set
-	loose            map[string]int  // the words without their differences, once they are needed
+	loose            map[string]int  // Words by LooseKey, built on first use
 	TakesUnconfirmed bool            // see sheet.Options
 	profiled         map[string]profile.Column
-	Mended           bool                      // the file is one of rejected rows, with the columns that an upload adds
+	Mended           bool                      // this is a file of rejected rows, with the columns that an upload adds
 	Carried          string                    // the first options that such a file has; see Carried
 	Remarked         map[uint64]string         // places of the remarks that name a tube, by AnyReport
 	Footers          map[string]ContraryFooter // by worksheet
 	Lexicon          lexicon.Lexicon
-	HeadsPathogen    bool               // a title, a heading or a worksheet is of a test for another pathogen
-	Mention          string             // the title or worksheet above the row at hand that speaks of a published disease
-	Sought           *lexicon.Published // whose mention counts: in results and swabs
+	HeadsPathogen    bool               // a title, heading or worksheet names a test for another pathogen
+	Mention          string             // the title or worksheet above the current row that mentions a published disease
+	Sought           *lexicon.Published // the diseases whose mention matters; set for results and swabs
 	Mentioning       map[string]bool    // see MentionsDisease
 	HeadsImmuno      bool               // a title, heading or worksheet names an antigen or antibody test
 	FindingColumns   bool               // the table has columns of published tests
 	OnlyFindings     bool               // the table has columns of published tests, and none of SARS-CoV-2
-	Cells            map[string]bool    // HEADER=CELL, of those that the sender has ignored
+	Cells            map[string]bool    // the cells that the sender has ignored, as HEADER=CELL
 	LeftOut          error              // see LeaveOut
 	UnreadText       error              // see stopAtAreaText
 
 	Watched   map[string]*profile.Column // see decisionOn; nil: there is no profile
 	Obstacles []string                   // see NoteObstacle
 
-	OmitsUnknownTests bool // the profile says so
+	OmitsUnknownTests bool // set by the profile
 	omittedWords      []omittedWord
 	builtin           *Meaning        // see Builtin
 	SecondResults     map[string]bool // the cache of hints.IsSecondResult
@@ -59,7 +59,7 @@ type Meaning struct {
 	Shown    *Layout
 	Texts    []Text
 	Screened map[string]bool // headers of the columns that have held a row back
-	Sheet    string          // that is being read
+	Sheet    string          // the worksheet being read
 	Line     int
 }
 
@@ -119,7 +119,7 @@ func New(k *schema.Kind, columns map[string]string) (*Meaning, error) {
 	return m, nil
 }
 
-// Set gives fields a value for the rows that have none. Fields of other kinds are passed over.
+// Set gives fields a value for the rows that have none. Fields of other kinds are skipped.
 func (m *Meaning) Set(values map[string]string, zone *time.Location) error {
 	m.Kind.SplitEnding(m.Fixed)
 	for _, field := range slices.Sorted(maps.Keys(values)) {
@@ -164,14 +164,14 @@ func (m *Meaning) IsOverruled(header string, column int) bool {
 	return m.documentNamed && column == m.Kind.At(parse.DocumentNumber) && !m.Saved[m.Key(header)]
 }
 
-// NoteObstacle remembers a text outside the rows that holds some back, so that the sender can be asked about it.
+// NoteObstacle records a text outside the rows that holds rows back, so that the sender can be asked about it.
 func (m *Meaning) NoteObstacle(text string) {
 	if len(m.Obstacles) < maxObstacles && !slices.Contains(m.Obstacles, text) {
 		m.Obstacles = append(m.Obstacles, strings.Clone(text))
 	}
 }
 
-// PresetReason is the reason that options give to a list; "": none.
+// PresetReason returns the reason that the options give to a list, or "".
 func (m *Meaning) PresetReason() string {
 	c := m.Kind.At("reason")
 	if c < 0 {
@@ -192,18 +192,18 @@ func (m *Meaning) IsWithdrawal(values []string) bool {
 	return err == nil && s == lexicon.Withdrawn
 }
 
-// IsPositive reports whether a row of results says so in its outcome.
+// IsPositive reports whether a row of results has a positive outcome.
 func (m *Meaning) IsPositive(values []string) bool {
 	if !m.Kind.Tested() {
 		return false
 	}
-	outcome, _ := m.Lexicon.Outcome(values[m.Kind.At("outcome")]) // a word that is not known is no positive
+	outcome, _ := m.Lexicon.Outcome(values[m.Kind.At("outcome")]) // an unknown word is not a positive
 	return outcome == "positive"
 }
 
 // Text records the first occurrence of text that belongs to no field, or of a cell that makes its row doubtful.
 type Text struct {
-	Text    string // as Options.Columns has it ignored; of a cell, HEADER=CELL
+	Text    string // the key that ignores it in Options.Columns; HEADER=CELL for a cell
 	Sheet   string
 	Line    int // 0: the text is not on a line
 	Ignored bool
@@ -254,7 +254,7 @@ func (m *Meaning) IsStrict() bool {
 	return m.IsClassList() || m.IsRoster() || hasOthers
 }
 
-// IsIgnored reports whether the sender has a text ignored by name.
+// IsIgnored reports whether the sender has asked to ignore a text or header.
 func (m *Meaning) IsIgnored(text string) bool {
 	if len(m.Saved) == 0 || text == "" {
 		return false
@@ -273,17 +273,17 @@ func ClosesSite(k *schema.Kind, values []string) bool {
 	if k.Name != schema.Sites.Name {
 		return false
 	}
-	state, _ := parse.SiteState(values[k.At("state")], nil) // a word that is not known closes nothing
+	state, _ := parse.SiteState(values[k.At("state")], nil) // an unknown word closes nothing
 	return state == "closed"
 }
 
-// NoteHeading looks at a title, a heading or a worksheet's name that is of another test.
+// NoteHeading records whether a title, heading or worksheet name for another test names a pathogen or an immunoassay.
 func (m *Meaning) NoteHeading(text string) {
 	m.HeadsPathogen = m.HeadsPathogen || lexicon.NamesPathogen(text) && !lexicon.ReasonWords.MatchString(text)
 	m.HeadsImmuno = m.HeadsImmuno || lexicon.MethodsOf(text).Immuno
 }
 
-// ContraryFooter tells of a finding or a fault among the rows above it. It holds their negatives back.
+// ContraryFooter is a footer that reports a finding or a fault among the rows above it. It holds their negatives back.
 type ContraryFooter struct {
 	Place   string
 	LastRow int

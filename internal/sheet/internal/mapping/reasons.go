@@ -11,8 +11,8 @@ import (
 )
 
 var (
-	// Headers: of a column that classifies people or says why they are listed; of one that may tell of the
-	// case whom they met; of what they were; and of what is noted about a contact too.
+	// Headers of columns that, in order: classify people; say why they are listed; may describe the case whom they met; give
+	// their former category; have notes that apply to contacts too, such as symptoms.
 	Classifies = lazyregexp.New(`类[别型]|[分种]类|[判认]定|研判|甄别|性质|属性|身份$|人群|category|type|class|kind`)
 	WhyListed  = lazyregexp.New(`(?:^|隔离|管控|赋码|观察|[纳列]入|风险)(?:原因|[理事]由)|(?:人员|对象)(?:类[别型]|分类)`)
 	ofSource   = lazyregexp.New(`病例|患者|关联|[触随]对象|源|上级|同住|家[属人]|配偶|case|source`)
@@ -20,8 +20,8 @@ var (
 	OfState    = lazyregexp.New(`症状|临床|健康|风险|对象|[地住]|区|symptom|risk|area`)
 )
 
-// holdsReasons reports whether a column says why each person is listed. Under a header that may be about
-// their health or their place, it takes a class of contacts to tell.
+// holdsReasons reports whether a column says why each person is listed. If the header may be about health or a place, some
+// cell must name a category of contact.
 func (m *Meaning) holdsReasons(l *Layout, s *sample, i int) bool {
 	key := l.Keys[i]
 	if !l.Headless && !Classifies.MatchString(key) && !WhyListed.MatchString(key) || ofSource.MatchString(key) || OfPast.MatchString(key) {
@@ -29,14 +29,14 @@ func (m *Meaning) holdsReasons(l *Layout, s *sample, i int) bool {
 	}
 	filled, causes := s.count(l, i, func(_ int, cell string) bool { _, err := parse.Cause(cell, nil); return err == nil })
 	_, contacts := s.count(l, i, func(_ int, cell string) bool {
-		reason, _ := parse.Cause(cell, nil) // a word that is not known is none of them
+		reason, _ := parse.Cause(cell, nil) // an unknown word is not a contact
 		return reason == "close_contact" || reason == "secondary_contact" || reason == "spacetime"
 	})
 	return causes > 0 && 2*causes >= filled && (contacts > 0 || !OfState.MatchString(key) && Classifies.MatchString(key) || key == "")
 }
 
-// findReason takes a column that classifies people by reasons for theirs, one of the colours
-// of codes for their least level, and those that say when a term begins or ends.
+// findReason infers unmapped columns of a list: a column of categories becomes the reason, a column of code colours becomes
+// the minimum level, and date columns become the end or the last contact.
 func (m *Meaning) findReason(l *Layout, s *sample) {
 	c := m.Kind.At("reason")
 	for i, key := range l.Keys {
@@ -64,16 +64,15 @@ func (m *Meaning) findReason(l *Layout, s *sample) {
 var (
 	// unclosed is a remark at the end of a header whose bracket was left open.
 	unclosed = lazyregexp.New(`[(\[【][^()\[\]【】]*$`)
-	// ownForm begins a header with the part of a form that is about the row's person.
+	// ownForm matches a header prefix that names the form's section about the row's person.
 	ownForm = lazyregexp.New(`^(?:本人|密接|密切接触者?|判定|流调|调查|登记|管控|隔离|(?:医学)?观察)(?:信息|情况)?表?`)
-	// metCase begins it with the case whom they met: the last contact is one of both.
+	// metCase matches a header prefix that names the case. The date of last contact is the same for both people.
 	metCase = lazyregexp.New(`^与?(?:关联|确诊|阳性|指示)?(?:病例|感染者)(?:信息)?的?`)
 )
 
-// dayColumn is the column for the end or the last contact that a header means in other words
-// than the kind's own; -1: neither.
+// dayColumn returns the column of the end or the last contact if a header is a variant of its usual headers, or else -1.
 func (m *Meaning) dayColumn(header string) int {
-	if _, zone := parse.CutZone(header + ")"); zone != nil { // its times would be read in another
+	if _, zone := parse.CutZone(header + ")"); zone != nil { // its times would be read in the wrong zone
 		return -1
 	}
 	key := celltext.HeaderKey(unclosed.ReplaceAllString(celltext.Plain(header), ""))
@@ -110,5 +109,5 @@ func (m *Meaning) headsList(cells []string, phone int) bool {
 	return m.Kind.Name == schema.Leads.Name && slices.ContainsFunc(cells, func(cell string) bool { return cell != cells[phone] && IsListHeader(m.Key(cell)) })
 }
 
-// laterEnd heads the day to which an end was put off.
+// laterEnd matches the header of the date to which an end was postponed.
 var laterEnd = lazyregexp.New(`(?:延期|延长|顺延).*(?:[至到]|(?:解除|截止|结束).*(?:日期|时间))$|^extended(?:to|until)$`)

@@ -12,8 +12,8 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// sample is the first records of a table. Its cells say what headers do not: which columns
-// hold the numbers of documents, and which the reasons.
+// sample holds the first records of a table. Its cells reveal the columns of document numbers and of reasons when the
+// headers do not.
 type sample struct {
 	records [][]string
 	bytes   int
@@ -60,8 +60,8 @@ func (s *sample) count(l *Layout, column int, fits func(record int, cell string)
 	return filled, fit
 }
 
-// Keys of headers: of a document's number, and of whose it is where that is not the row's
-// person. On a list that may be the case whom they met.
+// Patterns for header keys: a document number, and the people other than the row's person to whom a number may belong. On a
+// list, that may be the case whom the person met.
 var (
 	numberHeader = lazyregexp.New(`(?:身份证件?|护照|(?:身份证?|证件|护照)(?:号码?|编号)|sfzh?|zjhm|idcard(?:no|number)?|(?:id|passport|document)(?:no|number))[0-9]?$`)
 	bystander    = lazyregexp.New(`监护|家长|父|母|户主|紧急联系人|陪同|代办|医[生师]|护士|(?:采样|采集|接种|操作|录入|登记|填报|负责|经办|审核|工作|网格|流调)[人员]|其[他它]|曾用|原|旧|guardian|parent|operator|collector|nurse|doctor|other|former`)
@@ -69,26 +69,26 @@ var (
 	indexCase    = lazyregexp.New(`病例|患者|病人|感染者|阳性|确诊|case|patient|index`)
 )
 
-// isOthers reports whether a header says that its numbers are not those of the rows' people.
-// own is the header of these; "": there is none.
+// isOthers reports whether a header says that its numbers do not belong to the rows' people. own is the key of the header of
+// their own numbers, or "" if there is none.
 func (m *Meaning) isOthers(key, own string) bool {
 	if own != "" && m.IsClassList() && schema.IsDescriptive(key) { // 成员1身份证件号, 学籍号
 		return true
 	}
 	if m.Kind.At("reason") < 0 {
-		return bystander.MatchString(key) || strings.Contains(key, "联系人") // on a list that may be a contact
+		return bystander.MatchString(key) || strings.Contains(key, "联系人") // on a list, 联系人 may be the contact
 	}
 	_, plainOwn := m.Words[own]
 	return bystander.MatchString(key) || isCases(key) && (plainOwn || strings.Contains(key, "关联"))
 }
 
-// isCases reports whether a header speaks of a case, and not of their contact.
+// isCases reports whether a header refers to a case, and not to the case's contact.
 func isCases(key string) bool {
 	return indexCase.MatchString(key) && !strings.Contains(key, "接") && !strings.Contains(key, "contact")
 }
 
-// namesCases reports whether the numbers of a list of contacts may be those of the cases: their
-// header says so, or the contacts have a column of names beside another.
+// namesCases reports whether the numbers in a list of contacts may belong to the cases: their header says so, or the table
+// has a column of contacts' names and a second column of names.
 func (m *Meaning) namesCases(l *Layout, cell int) bool {
 	if m.PresetReason() != "close_contact" || strings.Contains(l.Keys[cell], "接") {
 		return false
@@ -102,7 +102,7 @@ func (m *Meaning) namesCases(l *Layout, cell int) bool {
 	return l.Columns[cell] < 0 && isCases(l.Keys[cell]) || names > 1 && slices.ContainsFunc(l.Keys, ContactName.MatchString)
 }
 
-// IsSettled reports whether a document number in the named JSON field cannot be mistaken for that of the row's person.
+// IsSettled reports whether a document number in the named JSON field cannot be mistaken for the number of the row's person.
 func (m *Meaning) IsSettled(name string) bool {
 	return m.documentNamed || m.IsSilenced(name) || m.isOthers(celltext.HeaderKey(name), "document")
 }
@@ -152,7 +152,7 @@ func (m *Meaning) findDocument(l *Layout, s *sample) error {
 	return nil
 }
 
-// take gives a column a meaning that its header does not say.
+// take maps a column whose meaning was inferred, and adds a note about it.
 func (m *Meaning) take(l *Layout, cell, column int, what string) {
 	l.Columns[cell] = column
 	l.Ignored = slices.DeleteFunc(l.Ignored, func(name string) bool { return name == celltext.Clip(l.Head[cell]) })
@@ -162,7 +162,7 @@ func (m *Meaning) take(l *Layout, cell, column int, what string) {
 	}
 }
 
-// Called is a column's name for people.
+// Called returns a column's name for messages.
 func (l *Layout) Called(cell int) string { return l.Column(cell).String() }
 
 func (l *Layout) Column(cell int) OtherColumn {
@@ -172,8 +172,8 @@ func (l *Layout) Column(cell int) OtherColumn {
 	return OtherColumn{l.Head[cell], cell + 1}
 }
 
-// sparseLayout finds a table that has one column to know it by, since options say the rest:
-// a list of numbers, with a header or without. nil: there is none.
+// sparseLayout finds a table with only one recognisable column, where the options supply the rest: a list of numbers, with
+// or without a header. It returns nil if there is none.
 func (m *Meaning) sparseLayout(s *sample) *Layout {
 	for r, cells := range s.records[:min(len(s.records), maxTitle)] {
 		if i := slices.IndexFunc(cells, parse.IsResident); i >= 0 && m.Kind.At(parse.DocumentNumber) >= 0 {
@@ -192,8 +192,8 @@ func (m *Meaning) sparseLayout(s *sample) *Layout {
 	return nil
 }
 
-// layoutAbove is the layout of a table in which a number of an identity card was found. Those
-// above it may be passports or mistyped.
+// layoutAbove returns the layout of a table that has a resident ID number at the given record and column. The data may start
+// higher up, with passports or mistyped numbers.
 func (m *Meaning) layoutAbove(s *sample, record, column int) *Layout {
 	first := 0
 	for first < record && !celltext.HasCode(s.cell(first, column)) && !celltext.HoldsNumber(s.cell(first, column)) {
@@ -213,17 +213,17 @@ func (m *Meaning) layoutAbove(s *sample, record, column int) *Layout {
 	return l
 }
 
-// sparse is the layout of a header, if options say all that it lacks.
+// sparse returns the layout of a header if the options supply every missing column, or else nil.
 func (m *Meaning) sparse(head []string, skip int) *Layout {
-	l, _ := m.Layout(head) // it has too few known columns
+	l, _ := m.Layout(head) // the error is only that too few columns are known
 	if l.Skip, l.Sparse = skip, true; m.check(l) != nil {
 		return nil
 	}
-	if m.IsClassList() && l.Known == 0 { // what stands above the first number may be children without one
+	if m.IsClassList() && l.Known == 0 { // rows above the first number may be children without a number
 		l.Skip = 0
 	}
 	return l
 }
 
-// below are the records below a header.
+// below returns the sampled records below a header.
 func (s *sample) below(l *Layout) [][]string { return s.records[min(l.Skip, len(s.records)):] }

@@ -5,10 +5,9 @@ import (
 	"strings"
 )
 
-// synonyms are parts of headers that say the same: 标本条形码 and 样本编号 are one column,
-// and so are 核酸检测完成日期 and 检验时间.
+// synonyms normalises equivalent parts of headers: 标本条形码 and 样本编号 are one column, and so are 核酸检测完成日期 and 检验时间.
 var synonyms = strings.NewReplacer(
-	// what it is about, and who: there is nothing else in these files
+	// the disease and the person, which these files always imply
 	"新型冠状病毒", "", "新冠病毒", "", "新冠肺炎", "", "新冠", "", "2019ncov", "", "核酸", "", "病毒", "",
 	"受检人员", "", "受检人", "", "受检者", "", "被采样人员", "", "被采样人", "", "被采集人", "", "被检测人", "", "被检人", "", "患者", "", "病人", "", "居民", "", "受种者", "", "受种人", "", "本人", "", "个人", "", "公民", "",
 	"有效", "", "身份证明", "证", "身份证件", "身份证", "全称", "", "名称", "", "登记时间", "时间",
@@ -16,7 +15,7 @@ var synonyms = strings.NewReplacer(
 	"条形码编号", "号", "条码编号", "号", "条形码", "号", "条码号", "号", "条码", "号", "编码", "号", "号码", "号", "编号", "号", "代码", "号", "管码", "管号", "码", "号",
 	// samples and tubes
 	"混检样本", "样本", "混采样本", "样本", "标本管", "试管", "样本管", "试管", "采集管", "试管", "采样管", "试管", "标本", "样本", "样品", "样本", "采集", "采样", "管子", "试管", "样管", "试管", "封管", "试管", "混管", "混检", "混采", "混检", "混样", "混检", "合管", "混检", "合采", "混检",
-	// what is done, where and by whom
+	// procedures, places and organisations
 	"检验所", "检测单位", "检测所", "检测单位", "检验", "检测", "检查", "检测", "化验", "检测", "实验", "检测", "测试", "检测", "注射", "接种",
 	"机构", "单位", "医院", "单位", "公司", "单位", "中心", "单位", "诊所", "单位", "预防", "",
 	"点位", "点", "站点", "点", "网点", "点", "地址", "地点", "位置", "地点", "场所", "地点", "小区", "地点",
@@ -28,8 +27,7 @@ var synonyms = strings.NewReplacer(
 	"人数", "数", "数量", "数", "比例", "比", "规格", "类型", "模式", "类型", "方式", "类型",
 )
 
-// LooseKey is a header without what the words for one column differ in; "" where too
-// little is left to mean anything.
+// LooseKey returns a header key with its synonyms normalised, or "" if the result is too generic to mean anything.
 func LooseKey(key string) string {
 	if strings.HasSuffix(key, "姓名") {
 		return "姓名"
@@ -41,8 +39,7 @@ func LooseKey(key string) string {
 	return key
 }
 
-// looseWords are the kind's words without their differences. One that would mean two
-// columns means none.
+// looseWords indexes the kind's headers by LooseKey. A key that would match two columns maps to -1.
 func (m *Meaning) looseWords() map[string]int {
 	out := map[string]int{}
 	for _, words := range []map[string]int{m.Words, m.StandIns} {
@@ -58,8 +55,7 @@ func (m *Meaning) looseWords() map[string]int {
 	return out
 }
 
-// guess finds columns whose header is no word of the kind and still means one that the
-// table needs and lacks. Where two would do, neither is taken.
+// guess maps unknown headers to missing required columns by LooseKey. If two headers match a column, neither is used.
 func (m *Meaning) guess(l *Layout, taken []bool) {
 	if m.loose == nil {
 		m.loose = m.looseWords()
@@ -87,7 +83,7 @@ func (m *Meaning) guess(l *Layout, taken []bool) {
 	}
 }
 
-// IsTheSubject reports whether a part of a header's key says no more than whom every row is about, as 患者 does.
+// IsTheSubject reports whether part of a header's key refers only to the row's own person, as 患者 (patient) does.
 func IsTheSubject(key string) bool { return synonyms.Replace(key) == "" }
 
 // IsOfHouseholdHead reports whether a register's column is about the head of the household, and not about the row's member.

@@ -68,7 +68,7 @@ func (m *Meaning) SendsInDoubt() bool {
 	return m.Kind.Name == "registrations" || m.Kind.Name == "doses"
 }
 
-// UsualForOtherValues is what a new value in a watched column does, unless the sender has decided that.
+// UsualForOtherValues returns the default decision for a new value in a watched column.
 func (m *Meaning) UsualForOtherValues() string {
 	if m.SendsInDoubt() {
 		return profile.List
@@ -102,8 +102,8 @@ func (m *Meaning) Removes(header, cell string) bool {
 	return decision == profile.Remove
 }
 
-// OmitByProfile omits a row for a cell, if the sender has said so. A positive with a value that nobody
-// has seen is rejected instead, so that somebody looks at it.
+// OmitByProfile omits a row for a cell, if the sender has said so. A positive with a value that the profile does not name is
+// rejected instead, so that the sender reviews it.
 func (m *Meaning) OmitByProfile(header, cell string, values []string) *reject.Reject {
 	switch decision, named := m.decisionOn(header, cell); {
 	case decision != profile.Omit:

@@ -26,7 +26,7 @@ func InZone(name string, k *schema.Kind, values []string) error {
 	return nil
 }
 
-// zones are those that a table's headers, or the names of an object, state for its times.
+// zones has the time zones that a table's headers, or a JSON object's names, state for its times.
 type zones map[int]*time.Location // by the kind's columns
 
 func zonesOf(l *Layout) zones {
@@ -61,7 +61,7 @@ func (z zones) Equal(other zones) bool {
 	return maps.EqualFunc(z, other, func(a, b *time.Location) bool { return parse.OffsetOf(a) == parse.OffsetOf(b) })
 }
 
-// Apply writes the zones into the times that name none. What is no time stays as it is.
+// Apply adds the zones to times that have none. Values that are not times stay unchanged.
 func (z zones) Apply(k *schema.Kind, values []string) {
 	for c, zone := range z {
 		if k.Columns[c].IsTime() {

@@ -9,7 +9,7 @@ import (
 	"qianma/internal/domain/divisions"
 )
 
-// CountyCodes has each county by its names, alone and after those of its prefecture.
+// CountyCodes maps each county's names, alone or after its prefecture's names, to its code.
 var CountyCodes = sync.OnceValue(func() map[string]string {
 	autonomous := regexp.MustCompile(`^(黔.?南|..).+自治(.)$`)
 	codes := map[string]string{}
@@ -29,8 +29,8 @@ var CountyCodes = sync.OnceValue(func() map[string]string {
 	return codes
 })
 
-// home reads where somebody lives: a division's code, or a county's name and nothing more.
-// Any other text is left for the province to refuse.
+// home parses a place of residence: a division's code, or exactly a county's name. Any other text is passed on for the
+// province to reject.
 func home(s string, zone *time.Location) (string, error) {
 	if county, ok := CountyCodes()[strings.TrimPrefix(strings.Join(strings.Fields(s), ""), divisions.Own()[0].Name)]; ok {
 		return county, nil
@@ -38,7 +38,7 @@ func home(s string, zone *time.Location) (string, error) {
 	return Code(s, zone)
 }
 
-// DivisionNamed is the code of a county of the province, else that of its prefecture; else "".
+// DivisionNamed returns the code of a county in the province, or else its prefecture's code, or else "".
 func DivisionNamed(prefecture, county string) string {
 	if code, ok := CountyCodes()[prefecture+county]; ok {
 		return code

@@ -40,8 +40,8 @@ func wordsOf(kinds map[identity.Kind][]string) map[string]identity.Kind {
 	return out
 }
 
-// Document reads what a person held up: three cells that explain one another.
-// field is the one that an error lies in.
+// Document parses an identity document from three cells that depend on one another. field names the cell that caused an
+// error.
 func Document(kind, number, country string) (d identity.Document, field string, err error) {
 	if rest, ok := strings.CutPrefix(number, "G"); ok && IsResident(rest) { // a pupil's number in the national register, 学籍号
 		number = rest
@@ -66,16 +66,16 @@ func Document(kind, number, country string) (d identity.Document, field string, 
 		if d.Country == "" {
 			d.Country = CountryOf(strings.TrimSuffix(word, "护照"))
 		}
-	case word == "" || celltext.IsDigits(word): // systems number the kinds, each in its way; the number itself may be plain
+	case word == "" || celltext.IsDigits(word): // each system has its own codes for kinds, so infer the kind from the number
 		if d.Kind = kindOf(number); d.Kind == "" && word == "" && isAbroad(d.Country) {
 			d.Kind = identity.Passport
 		}
 	}
-	// A column of kinds is often filled down. The number knows better, as on the pages.
+	// A column of kinds is often filled down, so the number's form takes precedence, as on the web pages.
 	if d.Kind == identity.Resident || d.Kind != "" && d.Kind != identity.GuardianChild && IsResident(number) {
 		d.Kind = cmp.Or(kindOf(number), d.Kind)
 	}
-	if n := len(number); d.Kind == "" && (word == "" || celltext.IsDigits(word)) && n >= 14 && n != 15 && n != 18 && celltext.IsDigits(number[:n-1]) { // no other document's is as long
+	if n := len(number); d.Kind == "" && (word == "" || celltext.IsDigits(word)) && n >= 14 && n != 15 && n != 18 && celltext.IsDigits(number[:n-1]) { // no other document's number is this long
 		return d, DocumentNumber, reject.Invalid(fmt.Sprintf("the number has %d characters, and a resident's has 18", n), "take the whole number from its source")
 	}
 	if d.Kind == "" {
@@ -87,7 +87,7 @@ func Document(kind, number, country string) (d identity.Document, field string, 
 	return d, DocumentNumber, cutShort(&d)
 }
 
-// lastX puts the letter that ends some numbers in the place of signs that look like it.
+// lastX replaces a look-alike of the check character X at the end of a number.
 func lastX(number string) string {
 	if len(number) <= 17 || !celltext.IsDigits(number[:17]) || !strings.Contains("×ХхΧχⅩⅹ✕", number[17:]) {
 		return number
@@ -100,8 +100,7 @@ func isAbroad(country string) bool {
 	return len(country) == 3 && !slices.Contains([]string{"CHN", "HKG", "MAC", "TWN"}, country)
 }
 
-// kindOf is the kind that a number of 18 characters, or of 15 digits, can only
-// be of.
+// kindOf infers the kind of document from a number of 18 characters or 15 digits. It returns "" for other numbers.
 func kindOf(number string) identity.Kind {
 	if len(number) != 18 && (len(number) != 15 || !celltext.IsDigits(number)) {
 		return ""
@@ -118,9 +117,8 @@ func kindOf(number string) identity.Kind {
 	return ""
 }
 
-// cutShort refuses a number that a spreadsheet has cut. It keeps 15 digits, the
-// day of birth among them: of the last three, zeros and a wrong check digit are
-// left.
+// cutShort rejects a number that a spreadsheet has truncated. A spreadsheet keeps 15 digits, which include the birth date,
+// and turns the last three into zeros, so only the check digit is wrong.
 func cutShort(d *identity.Document) error {
 	switch {
 	case len(d.Number) == 18 && strings.HasSuffix(d.Number, "000"):
@@ -133,7 +131,7 @@ func cutShort(d *identity.Document) error {
 	return nil
 }
 
-// regions are the three letters of each country, by its names.
+// regions maps the names of countries to their three-letter ISO codes.
 var regions = sync.OnceValue(func() map[string]string {
 	out := map[string]string{"uk": "GBR", "d": "DEU", "香港": "HKG", "澳门": "MAC", "台湾": "TWN", "大韩民国": "KOR"}
 	names := []display.Namer{display.Regions(language.SimplifiedChinese), display.Regions(language.English)}
@@ -152,8 +150,8 @@ var regions = sync.OnceValue(func() map[string]string {
 	return out
 })
 
-// CountryOf is the code that a passport shows: the German one shows "D<<".
-// What is not known stays as it is, for the province to judge.
+// CountryOf returns the ISO code for a country's name or passport code; German passports show "D<<". An unknown value is
+// passed on for the province to validate.
 func CountryOf(s string) string {
 	s = strings.TrimRight(strings.ToUpper(celltext.Solid(celltext.Plain(s))), "<.")
 	if len(s) == 3 && celltext.IsASCII(s) || s == "" {
@@ -165,13 +163,13 @@ func CountryOf(s string) string {
 	return s
 }
 
-// IsResident reports whether a cell can be nothing but the number of an identity card.
+// IsResident reports whether a cell is a plausible resident ID number.
 func IsResident(cell string) bool {
 	flags, hasForm := ResidentFlags(cell)
 	return hasForm && (flags&^identity.OtherKind).Doubt() == ""
 }
 
-// ResidentFlags reports whether a cell has the 18 characters of an identity card's number, and what is odd about them.
+// ResidentFlags reports whether a cell has the 18 characters of an identity card's number, and returns its anomalies.
 func ResidentFlags(cell string) (flags identity.Flags, hasForm bool) {
 	if len(cell) < 18 {
 		return 0, false

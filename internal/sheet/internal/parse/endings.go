@@ -20,8 +20,8 @@ var (
 	negatives     = lazyregexp.New(`^(?:([1-9]|10)次?(?:阴性?|negatives?)|阴性([1-9]|10)次)$`)
 )
 
-// ParseEnding reads "两次核酸阴性(间隔24小时)", "三天两检" and "until two negatives". Words that
-// ask for anything more, such as fourteen days as well, are not read: they would free too early.
+// ParseEnding parses "两次核酸阴性(间隔24小时)", "三天两检" and "until two negatives". It fails on any further condition, such as fourteen
+// days as well, because dropping that condition would release the person too early.
 func ParseEnding(s string) (count, hours string, ok bool) {
 	s, hours = withoutIntervals(s)
 	m := negatives.FindStringSubmatch(s)
@@ -31,7 +31,7 @@ func ParseEnding(s string) (count, hours string, ok bool) {
 	return m[1] + m[2], hours, true
 }
 
-// withoutIntervals is what a condition says beside fillers and the time between its tests, and the longest such time.
+// withoutIntervals strips filler words and intervals between tests from a condition, and returns the longest interval.
 func withoutIntervals(s string) (rest, hours string) {
 	s = endingWords.Replace(strings.ReplaceAll(digitsOf(celltext.WordKey(s)), "、", ""))
 	for _, m := range apart.FindAllStringSubmatch(s, -1) {
@@ -42,8 +42,8 @@ func withoutIntervals(s string) (rest, hours string) {
 
 func MayNameTests(cell string) bool { return strings.ContainsAny(cell, "阴检gG") }
 
-// AsksMore reports whether words may ask for more than the row's numbers do. All do but those
-// that are wholly understood: as nothing, or as negatives without a count and no further apart.
+// AsksMore reports whether a condition may require more than the row's numbers do. It is false only for text that is fully
+// understood: no condition, or negatives without a count and at most hoursApart apart.
 func AsksMore(words, hoursApart string) bool {
 	rest, hours := withoutIntervals(words)
 	raised := hoursApart
@@ -51,7 +51,7 @@ func AsksMore(words, hoursApart string) bool {
 	return raised != hoursApart || !noDemand.MatchString(rest)
 }
 
-// RaiseTo puts a number in a cell that has none, or a smaller one. What cannot be read may be more, and stays.
+// RaiseTo stores number in a cell that is empty or has a smaller number. An unreadable cell may mean more, so it is kept.
 func RaiseTo(cell *string, number string) {
 	own, err := Ordinal(*cell, nil)
 	has, _ := strconv.Atoi(own)
@@ -60,12 +60,12 @@ func RaiseTo(cell *string, number string) {
 	}
 }
 
-// unknownEnding reads what SplitEnding has left.
+// unknownEnding rejects the text that SplitEnding could not parse.
 func unknownEnding(string, *time.Location) (string, error) {
 	return "", reject.Invalid("these words are not known as tests that end a restriction", "write 两次阴性, or 2次阴性(间隔24小时)")
 }
 
-// contactDay reads the day of a last contact, which counts with all of its hours.
+// contactDay parses the date of a last contact as the end of that day.
 func contactDay(s string, zone *time.Location) (string, error) {
 	day, err := moment.ParseDay(s, zone)
 	return day.AddDate(0, 0, 1).Format(time.RFC3339), err

@@ -12,12 +12,10 @@ import (
 
 var OneOutcome = Choice(Outcomes, unclearOutcomes, "阴性, 阳性, 可疑 or 无效")
 
-// subjects are words for what was looked for. They stand beside a result, and say nothing
-// of it.
+// subjects removes the name of the virus or test, which may appear beside a result without affecting it.
 var subjects = strings.NewReplacer("2019-ncov", "", "sars-cov-2", "", "covid-19", "", "新型冠状病毒", "", "新冠病毒", "", "新冠", "", "核酸", "", "检测结果", "", "结果", "", "rna", "")
 
-// Outcome reads what a lab found. It may say it twice, as in "阴性/Negative": then both
-// have to say the same.
+// Outcome parses a lab's outcome. If the cell states it twice, as in "阴性/Negative", both parts must agree.
 func Outcome(s string, zone *time.Location) (string, error) {
 	term, err := OneOutcome(s, zone)
 	if err == nil {
@@ -32,7 +30,7 @@ func Outcome(s string, zone *time.Location) (string, error) {
 	return Twice(s, err)
 }
 
-// ctValue is one beside a result: "Ct 31.4", "N:30", "Ct>40", or a bare "31.4".
+// ctValue matches a Ct value beside a result: "Ct 31.4", "N:30", "Ct>40", or a bare "31.4".
 var ctValue = lazyregexp.New(`(?i)(?:(?:orf1ab|rdrp|\b[nes]|\bct值?)(?:基因)?[ :=]*)+([<>≤≥]?)=? *([0-9]{1,2}(?:\.[0-9]+)?)|()\b([1-4][0-9]\.[0-9]+)`)
 
 var hugeCt = lazyregexp.New(`(?i)\bct值?[ :=]*[1-9][0-9]{2}`)
@@ -48,9 +46,9 @@ func measured(s string, measures [][]string) (string, error) {
 	return term, err
 }
 
-// Twice reads the parts of a cell, which have to agree; err is why they are no outcome.
+// Twice parses a cell whose parts must all state the same outcome. If they do not, it returns err.
 func Twice(s string, err error) (term string, _ error) {
-	said, word := "", false // a sign alone is none
+	said, word := "", false // a "-" alone is not an outcome
 	for _, part := range strings.FieldsFunc(subjects.Replace(strings.ToLower(celltext.Plain(s))), func(r rune) bool { return strings.ContainsRune("/,、;:。!()[]|", r) }) {
 		switch part = celltext.Solid(part); part {
 		case "":
@@ -75,8 +73,7 @@ func Twice(s string, err error) (term string, _ error) {
 	return said, nil
 }
 
-// unclearOutcomes are words for an outcome that mean one thing in this system and
-// another in that.
+// unclearOutcomes maps each ambiguous or pending outcome to the reason for rejecting it.
 var unclearOutcomes = map[string]string{
 	"0": "a bare 0 is negative in one system and positive in another", "1": "a bare 1 is positive in one system and negative in another",
 	"2": "a bare 2 means something else in each system", "3": "a bare 3 means something else in each system",
@@ -85,19 +82,19 @@ var unclearOutcomes = map[string]string{
 	"未出": "there is no result yet", "pending": "there is no result yet", "待复核": "the lab has not decided yet", "待复检": "the lab has not decided yet", "复检": "the lab has not decided yet",
 }
 
-// SnomedVirus is SARS-CoV-2 itself, as what was found.
+// SnomedVirus is the SNOMED CT code of SARS-CoV-2 as the organism detected.
 const SnomedVirus = "840533007"
 
 // Outcomes are the words of labs, and their codes in SNOMED CT and LOINC.
 var Outcomes = ValueWords["outcome"]
 
-// Ct values that a negative cannot have. Kits call a specimen positive up to a value between
-// the two bounds; below CtLowest an instrument means "none".
+// Ct thresholds. Each kit's cutoff for a positive lies between CtPositive and CtHighest. A value up to CtLowest is an
+// instrument's way of saying "no signal".
 const (
 	CtLowest   = 5
 	CtPositive = 35
 	CtHighest  = 40
-	CtControl  = 45 // the last cycle: a control that has this did not come up
+	CtControl  = 45 // the last cycle: a control with this value did not amplify
 )
 
 // IsCtBelow reports whether a value is a Ct value below a bound.

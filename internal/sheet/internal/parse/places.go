@@ -12,7 +12,7 @@ import (
 
 var venueKind = Choice(ValueWords["venue_kind"], nil, "商店, 市场, 餐饮, 交通, 文体娱乐, 学校, 单位, 酒店, 宗教场所, 医疗机构, 律师事务所 or 其他")
 
-// venueState is not sent.
+// venueState rejects a closed venue. The state itself is not sent.
 func venueState(s string, zone *time.Location) (string, error) {
 	state, err := SiteState(s, zone)
 	if state == "closed" {
@@ -41,7 +41,8 @@ func cityBy(find func(string) (divisions.Division, bool), s string, zone *time.L
 	return "", reject.Invalid("this is not a known city", `write its name, as 成都市, its code, or 境外, or say with --columns where the place lies: {"NAME": "city=成都市"}`)
 }
 
-// lastFour leaves the rest of a telephone number with the uploader. A spreadsheet drops leading zeros.
+// lastFour keeps a telephone number's last four digits; the rest is never sent. It restores zeros that a spreadsheet
+// dropped.
 func lastFour(s string, zone *time.Location) (string, error) {
 	s, err := Code(s, zone)
 	if tail := ("0000" + s)[len(s):]; err == nil && celltext.IsDigits(tail) && !strings.ContainsAny(s, ".,") {

@@ -16,7 +16,7 @@ func joined(cells string, _ *time.Location) (string, error) {
 	return strings.Join(slices.Compact(slices.DeleteFunc(strings.Split(cells, celltext.PartsApart), func(s string) bool { return s == "" || celltext.IsNothing(s) })), " / "), nil
 }
 
-// Cause reads why somebody is restricted.
+// Cause parses the reason for a restriction.
 var Cause = Choice(ValueWords["reason"], unclearCauses, "密接, 次密接, 时空伴随, 入境人员, 风险区, 封控区, 管控区, 确诊 or 无症状")
 
 // unclearCauses are words that order different measures in different places, and
@@ -48,7 +48,7 @@ func Reference(s string) (string, error) {
 	return text(s, nil)
 }
 
-// PresentLevel reads the gravest of such colours. Green asks for nothing.
+// PresentLevel returns the highest risk level among joined cells of colours. Green counts as empty.
 func PresentLevel(cells string, zone *time.Location) (out string, err error) {
 	for cell := range strings.SplitSeq(cells, celltext.PartsApart) {
 		if celltext.IsNothing(cell) || slices.Contains([]string{"绿", "绿码", "绿色", "正常", "green"}, celltext.WordKey(cell)) {
@@ -65,10 +65,10 @@ func PresentLevel(cells string, zone *time.Location) (out string, err error) {
 	return out, nil
 }
 
-// firstDay reads a time, or a day from its beginning.
+// firstDay parses a time, or a date as the start of that day.
 func firstDay(s string, zone *time.Location) (string, error) { return dayOr(s, zone, 0) }
 
-// lastDay reads a time, or a day with all of its hours. An end that is open is none.
+// lastDay parses a time, or a date as the end of that day. An open end, such as 待定, gives "".
 func lastDay(s string, zone *time.Location) (string, error) {
 	if celltext.IsUnknown(s) || slices.Contains([]string{"待通知", "另行通知", "未解除"}, s) {
 		return "", nil
@@ -76,10 +76,11 @@ func lastDay(s string, zone *time.Location) (string, error) {
 	return dayOr(noTimeOfDay.ReplaceAllString(s, "$1"), zone, 1)
 }
 
-// noTimeOfDay is how a column for times exports a day. Midnight with a zone, 0时 and 24:00 are meant as they stand.
+// noTimeOfDay matches the midnight that a timestamp column appends to a date. Midnight with a zone, 0时 and 24:00 are
+// literal.
 var noTimeOfDay = lazyregexp.New(`(?i)(?:[ T]+0?0:00(?::00(?:\.0+)?)?| 12:00(?::00)? ?AM|^([0-9]{8})000000)$`)
 
-// latest reads the times of several columns. The latest restricts longest.
+// latest wraps a parser to read several joined times, and returns the latest, which restricts longest.
 func latest(read func(string, *time.Location) (string, error)) func(string, *time.Location) (string, error) {
 	return func(cells string, zone *time.Location) (out string, err error) {
 		var last time.Time
@@ -91,7 +92,7 @@ func latest(read func(string, *time.Location) (string, error)) func(string, *tim
 			if err != nil {
 				return "", err
 			}
-			if at, err := time.Parse(time.RFC3339, v); err == nil && at.After(last) { // an open end is no time
+			if at, err := time.Parse(time.RFC3339, v); err == nil && at.After(last) { // an open end is not a time
 				out, last = v, at
 			}
 		}
@@ -115,8 +116,8 @@ var urgency = Choice(ValueWords["urgency"], nil, "一般, 紧急 or 特急")
 
 var levels = []string{"yellow", "orange", "red", "purple"}
 
-// UsualLevel is what the rules that a province begins with give a reason. It decides no colour: it
-// spares a list of close contacts the question whether its title 红码人员名单 means more than that.
+// UsualLevel returns the level that the province's default rules give a reason. It never sets a colour. It only avoids
+// doubting, say, a list of close contacts whose title 红码人员名单 names their usual colour.
 func UsualLevel(reason string) string {
 	switch reason {
 	case "confirmed", "asymptomatic":

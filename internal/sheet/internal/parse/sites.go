@@ -28,7 +28,7 @@ var (
 	TwoNumbers     = lazyregexp.New(`^[(\[]?(\d+\.\d+)[\s,;、]+(\d+\.\d+)[)\]]?$`)
 )
 
-// MatchedFloat reads what a pattern has matched as a number.
+// MatchedFloat parses a number that a pattern has already matched.
 func MatchedFloat(s string) float64 {
 	v, _ := strconv.ParseFloat(s, 64)
 	return v
@@ -54,7 +54,7 @@ func datum(s string, _ *time.Location) (string, error) {
 	return "", reject.Invalid("this datum is not known", "write gcj02 for Amap and Tencent, bd09 for Baidu, or wgs84")
 }
 
-// noCoordinates reads what splitCoordinates has left.
+// noCoordinates rejects the text that splitCoordinates could not parse.
 func noCoordinates(string, *time.Location) (string, error) {
 	return "", reject.Invalid("the cell has no two numbers, or the row has its position twice", "write it once, like 106.7135,26.5783")
 }

@@ -19,8 +19,7 @@ import (
 // A read function turns a clean cell, which is not empty, into the value that
 // is sent. Its error is a problem.Problem that does not repeat the cell.
 
-// text is a name or a label. Where it is nothing but a code, its letters and
-// digits are the plain ones.
+// text parses a name or a label. If the cell is only a code, its full-width letters and digits become ASCII.
 func text(s string, _ *time.Location) (string, error) {
 	if p := celltext.Plain(s); celltext.IsASCII(p) {
 		s = p
@@ -34,8 +33,7 @@ func text(s string, _ *time.Location) (string, error) {
 // grouped is a number with a separator for each thousand.
 var grouped = lazyregexp.New(`^[0-9]{1,3}(,[0-9]{3}|\.[0-9]{3}\.[0-9]{3})(,[0-9]{3}|\.[0-9]{3})*$`)
 
-// Code is a number that people type in groups, and that spreadsheets take for
-// one to calculate with.
+// Code parses an identifier, undoing the spaces that people type and the number formats that spreadsheets apply.
 func Code(s string, _ *time.Location) (string, error) {
 	s = celltext.Plain(s)
 	if groups := strings.Fields(s); len(groups) > 1 {
@@ -57,8 +55,7 @@ func Code(s string, _ *time.Location) (string, error) {
 
 var powerOfTen = lazyregexp.New(`^([0-9])(?:\.([0-9]+))?[eE]\+([0-9]{1,3})$`)
 
-// whole brings a power of ten back to its digits. In 5.2E+17 most of them are
-// lost: it is refused.
+// whole expands scientific notation to its digits. It rejects a number such as 5.2E+17, which has lost digits.
 func whole(s string) (string, error) {
 	if len(s) < 4 || s[1] != '.' && s[1]|0x20 != 'e' {
 		return s, nil
@@ -89,7 +86,7 @@ func date(s string, zone *time.Location) (string, error) {
 	return t.Format(time.DateOnly), err
 }
 
-// numerals are the Chinese ones up to 99.
+// numerals matches Chinese numerals up to 99.
 var numerals = lazyregexp.New(`[一二两三四五六七八九]?十[一二三四五六七八九]?|[一二两三四五六七八九]`)
 
 // digitsOf turns Chinese numerals into digits.
@@ -113,13 +110,13 @@ func numeral(s string) int {
 }
 
 var (
-	// poolWords may stand around the numbers of a pool, and change nothing.
+	// poolWords matches the filler words around a pool's size.
 	poolWords = lazyregexp.New(`混采|混检|混样|混合|混|合|人份|人|份|样|采|检|管|比|为|:|/|-`)
 	numbers   = lazyregexp.New(`[0-9]+`)
 )
 
-// Pool reads how many people one tube holds: "10", "10混1", "10:1", "十人混采",
-// "单管", "家庭". A spreadsheet makes the time 10:01 of 10:1.
+// Pool reads how many people one tube holds: "10", "10混1", "10:1", "十人混采", "单管", "家庭". A spreadsheet turns 10:1 into the
+// time 10:01.
 func Pool(s string, _ *time.Location) (string, error) {
 	s, err := Code(s, nil)
 	if err != nil {

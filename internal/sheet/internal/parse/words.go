@@ -9,8 +9,8 @@ import (
 	"qianma/internal/sheet/internal/reject"
 )
 
-// Choice reads one of a field's terms. Words that are plain to people and still
-// not clear have a reason in unclear.
+// Choice returns a parser for a field with a fixed set of terms. unclear maps each familiar but ambiguous word to the reason
+// for rejecting it.
 func Choice(terms map[string][]string, unclear map[string]string, known string) func(string, *time.Location) (string, error) {
 	meaning := map[string]string{}
 	for term, words := range terms {

@@ -38,7 +38,7 @@ func IsUniversal(text string) bool {
 	return celltext.ContainsAny(strings.ToUpper(text), "UTC", "GMT", "世界时", "格林")
 }
 
-// OffsetOf is that of a zone without daylight saving, in seconds.
+// OffsetOf returns the UTC offset, in seconds, of a zone without daylight saving.
 func OffsetOf(zone *time.Location) int {
 	_, offset := time.Unix(0, 0).In(zone).Zone()
 	return offset

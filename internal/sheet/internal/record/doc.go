@@ -1,3 +1,3 @@
-// Package record has the row that all formats yield, and encodes its values as the JSON of a batch endpoint.
-// What one kind of file adds stands behind the interface Rules.
+// Package record has the row that all formats yield, and encodes its values as the JSON of a batch endpoint. Each kind of
+// file adds its own behaviour through the Rules interface.
 package record

@@ -15,16 +15,16 @@ import (
 	"qianma/internal/sheet/internal/schema"
 )
 
-// Encoder turns the values of a row into what the province reads, or says why not.
+// Encoder turns a row's values into JSON for the province, or into a Reject.
 type Encoder struct {
 	Kind   *schema.Kind
 	Zone   *time.Location
-	order  []int       // the kind's columns by field
+	order  []int       // the kind's columns, sorted by field
 	Fixed  []string    // for each column, the value of rows that have none
-	Last   [][2]string // for each column, what was read last and what it is: most cells say what the one above does
+	Last   [][2]string // for each column, the last cell and its parsed value: most cells repeat the cell above
 	Unread []int       // for each lenient column, the cells that were left out
-	Given  []string    // for each column, what Options.Set gives it
-	Kept   []int       // and the rows that have another value
+	Given  []string    // for each column, the value from Options.Set
+	Kept   []int       // for each column, the number of rows that kept a different value
 	Empty  []bool      // for each column, whether the last row left it to the options
 
 	Lexicon *lexicon.Lexicon
@@ -32,7 +32,7 @@ type Encoder struct {
 	aliased []int    // columns in which the sender may have words of their own
 	Stated  []string // see KeepStated
 
-	Deferred bool // encode leaves the values as they are: ResultRows judges them beside their neighbours
+	Deferred bool // Encode does nothing, because ResultRows validates the tube's rows together
 }
 
 func NewEncoder(m *mapping.Meaning, zone *time.Location) Encoder {
@@ -51,7 +51,7 @@ func NewEncoder(m *mapping.Meaning, zone *time.Location) Encoder {
 	return j
 }
 
-// Encode judges clean values, by the kind's columns, and changes them.
+// Encode validates cleaned values, indexed by the kind's columns, and returns the row's JSON. It modifies values.
 func (j *Encoder) Encode(values []string) ([]byte, *reject.Reject) {
 	if j.Deferred {
 		return nil, nil
@@ -82,7 +82,7 @@ func (j *Encoder) Encode(values []string) ([]byte, *reject.Reject) {
 		case values[i] == j.Last[i][0]:
 			values[i] = j.Last[i][1]
 			continue
-		case c.Lenient: // whatever is wrong with the cell, its reader says it
+		case c.Lenient: // the column's parser reports any fault
 			values[i] = strings.ToValidUTF8(values[i], "\ufffd")
 		case values[i][0] == '#' && celltext.IsError(values[i]):
 			return nil, c.Rejects(reject.Invalid("the spreadsheet shows an error in place of the value", "fix its formula, or make the column wider, and export the file again"))
@@ -122,8 +122,8 @@ func (j *Encoder) Encode(values []string) ([]byte, *reject.Reject) {
 	return j.Rules.Extend(j.write(values)), nil
 }
 
-// person reads the document, unless the system's own name of the person stands
-// alone. field is the one that an error lies in.
+// person parses the row's document, unless the row has only this system's person ID. field names the cell that caused an
+// error.
 func (j *Encoder) person(values []string) (field string, err error) {
 	kind, number, country := j.Kind.At(parse.DocumentKind), j.Kind.At(parse.DocumentNumber), j.Kind.At(parse.DocumentCountry)
 	if number < 0 {
@@ -146,7 +146,7 @@ func (j *Encoder) person(values []string) (field string, err error) {
 	return "", nil
 }
 
-// write is the row as the batch endpoint reads it, with its fields in order.
+// write formats the row as JSON for the batch endpoint, with its fields sorted.
 func (j *Encoder) write(values []string) []byte {
 	out := append(make([]byte, 0, 320), '{')
 	inside := ""
@@ -193,12 +193,12 @@ func Comma(out []byte) []byte {
 func Quote(out []byte, s string) []byte {
 	out, err := jsontext.AppendQuote(out, s)
 	if err != nil {
-		panic("sheet: a value that is not UTF-8 was not refused") // garbled has seen every value
+		panic("sheet: a value that is not UTF-8 was not refused") // Encode should have rejected garbled values
 	}
 	return out
 }
 
-// KeepStated keeps the values of a list's row as they stand, since encode changes them and stops at the first fault.
+// KeepStated saves the raw values of a list's row, since Encode modifies them and stops at the first fault.
 func (j *Encoder) KeepStated(values []string) {
 	if j.Kind.Name == schema.Restrictions.Name {
 		j.Stated = append(j.Stated[:0], values...)

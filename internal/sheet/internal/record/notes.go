@@ -8,7 +8,7 @@ import (
 // NoteDetail is a note for programs, such as a page that says it in Chinese.
 type NoteDetail struct {
 	Code   string   // stable
-	Values []string // that the sentence names, in its order
+	Values []string // the values in the sentence, in order
 }
 
 type note struct {

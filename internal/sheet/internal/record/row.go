@@ -13,51 +13,51 @@ import (
 	"qianma/internal/sheet/internal/reject"
 )
 
-// Row is one row of a file: what to send, or why not.
+// Row is one row of a file: either the JSON to send, or the reason for rejecting it.
 type Row struct {
 	Number  int      // 1, 2, 3 … in the order of the file
 	Sheet   string   // worksheet, where the file has several with rows
-	Line    int      // where the file's user finds it: the line of a text, the row of a worksheet; from 1
-	Cells   []string // as they stand in the file, at least as many as the header has, to be copied into a file of rejected rows; valid until fn returns
-	JSON    []byte   // what the batch endpoint takes; nil in a rejected row. The receiver may keep it
+	Line    int      // the line of a text file or the row of a worksheet, from 1
+	Cells   []string // raw cells for a file of rejected rows, at least as many as the header has; valid until fn returns
+	JSON    []byte   // the row for the batch endpoint; nil if rejected. The receiver may keep it
 	Reject  *reject.Reject
 	Warning *reject.Reject // why the sender should look at a row that is sent
 	Unread  []string       // the fields of a list whose cells could not be read, and were left out
-	Path    string         // of its batch endpoint, where that is not the kind's: FindingsPath
+	Path    string         // the batch endpoint, if it differs from the kind's: FindingsPath
 	Wanted  bool           // of a result: it is known to be of SARS-CoV-2 nucleic acid or of a published test
 
 	Registration []byte // of a result: the swab in its own row, where the caller has read the file as both
-	Held         []byte // of a rejected result that is not negative: the row that tells the province of it, and counts for nobody
+	Held         []byte // of a rejected non-negative result: a row that notifies the province but affects no person's code
 
 	Fields []OtherCell   // of JSON: every field, read or not; valid until fn returns
-	Others []OtherCell   // that were not read
-	Stated []string      // of a list: the values before they were judged, by the kind's columns
-	Holds  []reject.Hold // what is against it from outside
-	Terms  HeadedTerms   // that stand above it
+	Others []OtherCell   // the cells that were not read
+	Stated []string      // of a list: the raw values, by the kind's columns
+	Holds  []reject.Hold // objections from outside the row
+	Terms  HeadedTerms   // from the headings above the row
 
-	// Of a result that is still to be judged:
+	// For a result that is not validated yet:
 	Values    []string           // by the kind's columns
 	TestCells []mapping.TestCell // of fields whose names say the test
 	OfVirus   bool               // the field of its outcome names SARS-CoV-2
-	Heading   string             // what names another test above it
+	Heading   string             // the place of a heading above it that names another test
 	Swab      Swab
 
-	Vaccine lexicon.Vaccine // what the product of a dose says
+	Vaccine lexicon.Vaccine // of a dose: the vaccine that its product identifies
 }
 
-// Hold notes what is against a row, once for each thing that is said.
+// Hold records an objection to the row, at most once for each kind of objection.
 func (r *Row) Hold(place string, says reject.Objection) {
 	if !slices.ContainsFunc(r.Holds, func(h reject.Hold) bool { return h.Says == says }) {
 		r.Holds = append(r.Holds, reject.Hold{Place: place, Says: says})
 	}
 }
 
-// Release takes a hold from a row, and not from its copies.
+// Release removes a hold from the row, without affecting copies of the row.
 func (r *Row) Release(says reject.Objection) {
 	r.Holds = slices.DeleteFunc(slices.Clone(r.Holds), func(h reject.Hold) bool { return h.Says == says })
 }
 
-// HeldBy is the place that says this against a row; "": none does.
+// HeldBy returns the place that raised the given objection, or "" if the row has no such hold.
 func (r *Row) HeldBy(says reject.Objection) string {
 	if i := slices.IndexFunc(r.Holds, func(h reject.Hold) bool { return h.Says == says }); i >= 0 {
 		return r.Holds[i].Place
@@ -65,8 +65,8 @@ func (r *Row) HeldBy(says reject.Objection) string {
 	return ""
 }
 
-// HoldAgain gives a row of a file of rejected rows the holds that it had. unseen is for its having been
-// hidden, and doubt for any other that is not weighed with the rows of its tube.
+// HoldAgain restores the holds of a row in a file of rejected rows. unseen rejects it for having been hidden. doubt rejects
+// it for any other hold that is not evaluated with the rows of its tube.
 func HoldAgain(m *mapping.Meaning, row *Row, code, message, fix string, hidden reject.Hidden) (unseen, doubt *reject.Reject) {
 	if code == "" && message == "" && fix == "" {
 		return nil, nil
@@ -91,7 +91,7 @@ func HoldAgain(m *mapping.Meaning, row *Row, code, message, fix string, hidden r
 	return unseen, doubt
 }
 
-// TellHolds adds to the Reject of a row the holds that it does not name.
+// TellHolds adds all of a row's holds to its Reject, in the message and as codes in the fix.
 func (r *Row) TellHolds() {
 	if r.Reject == nil {
 		return
@@ -128,12 +128,12 @@ func (r *Row) RejectWith(why *reject.Reject) {
 	}
 }
 
-// Source hands out the rows of a file in order, as often as it is asked to.
+// Source yields the rows of a file in order. Each may be called repeatedly.
 type Source interface {
 	Each(fn func(Row) error) error
 }
 
-// WithholdUnseen keeps a row back that nobody saw, unless it is omitted anyway.
+// WithholdUnseen rejects a hidden or struck-through row, unless it is omitted anyway.
 func (r *Row) WithholdUnseen(why *reject.Reject) {
 	if why == nil {
 		return
@@ -152,20 +152,20 @@ func InLine(what string, r *grid.Record) func() string {
 	}
 }
 
-// Size is about what it takes to keep the row in memory, in bytes.
+// Size estimates the row's memory use in bytes.
 func (r *Row) Size() int { return grid.TextOf(r.Cells) + grid.CellSize*len(r.Cells) + len(r.JSON) }
 
-// OtherCell is what a row has there. It is clean and not empty.
+// OtherCell is a row's cell in an unmapped column. It is cleaned and not empty.
 type OtherCell struct {
 	mapping.OtherColumn
 	Cell string
 }
 
-// HeadedTerms are what the last headings have named.
+// HeadedTerms has the grades and the county that the latest headings named.
 type HeadedTerms struct {
 	Grades []string
 	County string
 }
 
-// Swab is whose specimen a row of HL7 is of, and when it was taken.
+// Swab has the patient, site and collection time of an HL7 row's specimen.
 type Swab struct{ Resident, Site, At, Name, Phone string }

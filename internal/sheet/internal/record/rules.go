@@ -6,8 +6,8 @@ import (
 	"qianma/internal/sheet/internal/reject"
 )
 
-// Rules are what one kind of file does beyond its schema. For each row the methods from Prepare to Review
-// are called in their order here. values are by the kind's columns, and may be changed.
+// Rules add one kind of file's behaviour to its schema. For each row, the methods from Prepare to Review are called in the
+// order listed. values are indexed by the kind's columns, and may be changed.
 type Rules interface {
 	// Begin starts a pass over the file.
 	Begin()
@@ -19,9 +19,9 @@ type Rules interface {
 	DoWithout(values []string, column int) bool
 	// Validate sees the parsed values.
 	Validate(values []string) *reject.Reject
-	// Extend adds what no column holds to the row's JSON.
+	// Extend adds fields that come from no column to the row's JSON.
 	Extend(object []byte) []byte
-	// Screen may omit or reject a row before the text around it is weighed, also a row that has a fault.
+	// Screen may omit or reject a row, even an invalid row, before the text around it is evaluated.
 	Screen(row *Row, values []string) *reject.Reject
 	// Review sees the finished row with its unread cells, and may reject it.
 	Review(row *Row)

@@ -8,29 +8,28 @@ import (
 	"qianma/internal/sheet/internal/mapping"
 )
 
-// Summary is what the file as a whole says. Format, Header and
-// Ignored are known once the file is open, the rest when Each has come to the
-// end.
+// Summary describes a file as a whole. Format, Header and Ignored are known once the file is open, and the rest once Each
+// has returned.
 type Summary struct {
 	Format  string   // "CSV", "xlsx", "xls", "HTML", "JSON" or "HL7"
 	Header  []string // the header's cells, which name Row.Cells; nil: each row is one cell that holds a JSON object
-	Fields  []string // what each column of the header means, such as "tube"; "": nothing here
+	Fields  []string // the field of each column, such as "tube"; "" if it is unmapped
 	Ignored []string // columns that the kind does not have
 	Lines   int      // lines or worksheet rows that hold anything, the header among them
-	Rows    int      // rows handed out; the other lines are titles, headers, totals and remarks
-	Notes   []string // what people should know about the file, one sentence each
-	Unread  bool     // text that is not read may say something of rows that were taken
+	Rows    int      // rows yielded; the other lines are titles, headers, totals and remarks
+	Notes   []string // notes for the sender, one sentence each
+	Unread  bool     // some unread text may affect accepted rows
 
 	NoteDetails []NoteDetail    // one for each note
 	Carried     mapping.Carried // the options that it is read with
 
-	Opened []note   // from before the first row
-	Places []string // of asides that are pointed out
-	Names  []string // of tests and vaccines that were pointed out
-	Warned int      // notes on text that is not read
+	Opened []note   // notes made while opening the file
+	Places []string // positions of the unread texts to warn of
+	Names  []string // names of tests and vaccines already warned of
+	Warned int      // the number of warnings about unread text
 }
 
-// Warn is a note on text that is not read. No number of other notes crowds it out.
+// Warn adds a warning about unread text. Warnings have their own limit, so other notes cannot crowd them out.
 func (s *Summary) Warn(code, format string, a ...any) {
 	if s.Warned++; s.Warned <= maxNotes {
 		s.Add(NewNote(code, format, a...))
@@ -39,7 +38,7 @@ func (s *Summary) Warn(code, format string, a ...any) {
 	}
 }
 
-// NoteName points out the first row with a name that is not wholly explained.
+// NoteName warns of the first row with a given test or vaccine name that has unknown words.
 func (s *Summary) NoteName(code, format, name string, line int) {
 	if s.Unread = true; len(s.Names) < MaxPlaces && !slices.Contains(s.Names, name) {
 		s.Names = append(s.Names, strings.Clone(name))
@@ -54,15 +53,15 @@ func (s *Summary) Ignore(name string) {
 	}
 }
 
-// Unignore takes a name out of those, because it is read after all.
+// Unignore removes a name from Ignored, because it is read after all.
 func (s *Summary) Unignore(name string) {
 	if i := slices.Index(s.Ignored, celltext.Clip(name)); i >= 0 {
 		s.Ignored = slices.Delete(slices.Clone(s.Ignored), i, i+1)
 	}
 }
 
-// NoteIgnored adds a note for what is ignored and has no place in the Header, as in JSON and HL7.
-// It is for those who show the Header, and not Ignored.
+// NoteIgnored adds a note for ignored fields that are not in the Header, as in JSON and HL7. It is for callers that show
+// Header but not Ignored.
 func (s *Summary) NoteIgnored() {
 	if len(s.Ignored) > 0 && (s.Header == nil || s.Format == "HL7") {
 		s.Notes, s.NoteDetails = slices.Clip(s.Notes), slices.Clip(s.NoteDetails)
@@ -70,7 +69,7 @@ func (s *Summary) NoteIgnored() {
 	}
 }
 
-// Told is all that the sender is to be told of the file as a whole.
+// Told returns all messages for the sender about the file as a whole.
 func (s *Summary) Told() []string {
 	out := append([]string(nil), s.Notes...)
 	if len(s.Ignored) > 0 {

@@ -1,3 +1,3 @@
-// Package reject says why a row is not sent, and stores as codes what holds a row back from outside its cells.
-// A message never repeats a cell, which may be about anybody.
+// Package reject says why a row is not sent, and encodes the holds that text outside a row's cells puts on the row. A
+// message never quotes a cell, which may hold personal data.
 package reject

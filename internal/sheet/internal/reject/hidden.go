@@ -1,7 +1,7 @@
 package reject
 
-// Hidden says what becomes of rows that the sender of a file may not have meant: those
-// that are hidden, filtered out or struck through, and those of a hidden worksheet.
+// Hidden selects how to handle rows that the sender may not have meant to send: rows that are hidden, filtered out, struck
+// through, or on a hidden worksheet.
 type Hidden string
 
 const (
@@ -10,7 +10,7 @@ const (
 	HiddenSkip   Hidden = "skip" // each is omitted
 )
 
-// Reject is what becomes of a row that nobody saw; nil: it is read.
+// Reject returns the Reject for a hidden row, or nil if the row is to be read.
 func (h Hidden) Reject(message string) *Reject {
 	if h == HiddenRead || message == "" {
 		return nil

@@ -7,17 +7,17 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// A file of rejected rows has the cells of a row, and nothing that stood around it. So whatever holds a row
-// back from outside is written into its fix as codes, "(held: contrary)", whichever fault it was rejected for.
-// The holds stay until the sender empties the row's code.
+// A file of rejected rows has each row's cells, but not the text that surrounded the row. So every hold from outside a row
+// is written into its fix as a code, "(held: contrary)", whichever fault the row was rejected for. The holds stay until the
+// sender empties the row's code cell.
 
-// Hold is a place outside a row, and what it says against the row.
+// Hold is an objection to a row, and the place outside the row that raised it.
 type Hold struct {
 	Place string
 	Says  Objection
 }
 
-// Outside stands between the two in a message.
+// Outside separates a hold's place from its objection in a message.
 const Outside = ", which is no cell of the row, "
 
 func (h Hold) String() string { return h.Place + Outside + h.Says.String() }
@@ -27,7 +27,7 @@ func (h Hold) Reject(code, more, fix string) *Reject {
 	return &Reject{Code: code, Message: h.String() + more, Fix: fix, Cause: h}
 }
 
-// Objection is what a hold says against a row. Files store these codes, so they never change.
+// Objection is the reason for a hold. Files store these codes, so they must never change.
 type Objection string
 
 // The objections.
@@ -76,7 +76,7 @@ var objectionTexts = map[Objection]string{
 	SaysOtherName:    "has this number under another name",
 }
 
-// String is the objection in words. A code of a later release has those of SaysOut.
+// String returns the objection in words. An unknown code, from a later release, reads as SaysOut.
 func (o Objection) String() string { return cmp.Or(objectionTexts[o], objectionTexts[SaysOut]) }
 
 const (
@@ -86,7 +86,7 @@ const (
 
 var heldCodes = lazyregexp.New(`\(held: ([a-z_ ]{1,400})\)`)
 
-// FormatHolds is what a fix ends with.
+// FormatHolds formats objections as the suffix of a fix.
 func FormatHolds(all []Objection) string {
 	text := "(held:"
 	for _, says := range all {
@@ -109,7 +109,7 @@ func ParseHolds(code, message, fix string) (all []Objection) {
 	return all
 }
 
-// CodeOfHold is that of a row which has no other fault; "": an option settles the objection.
+// CodeOfHold returns the error code of a held row that has no other fault, or "" if an option resolves the objection.
 func CodeOfHold(says Objection) string {
 	switch says {
 	case SaysHidden, SaysMixedVaccines:
@@ -122,7 +122,7 @@ func CodeOfHold(says Objection) string {
 	return CodeInDoubt
 }
 
-// Where a verdict comes from that no cell of the row shows.
+// Places outside a row that a verdict can come from.
 const (
 	ByHeading   = "the heading"
 	ByWorksheet = "the name of the worksheet"

@@ -36,9 +36,9 @@ func holdsInMessage(code, message string) (all []Objection) {
 		all = append(all, SaysHidden)
 	case strings.HasPrefix(message, "the file ends in the middle of this row"):
 		all = append(all, SaysCut)
-	case message == "" && (code == CodeInDoubt || code == CodeUnknownTest || code == "results_differ"): // nothing tells any more why
+	case message == "" && (code == CodeInDoubt || code == CodeUnknownTest || code == "results_differ"): // the reason for the hold is lost
 		all = append(all, SaysOut)
-	case len(all) > 0: // what follows is how release 0.2 said it
+	case len(all) > 0: // the remaining cases are release 0.2's wording
 	case code == CodeUnknownTest && (headed || strings.Contains(message, "stands below one of another test")):
 		all = append(all, SaysOtherTest)
 	case headed && (code == CodeInDoubt || code == CodeExcluded):

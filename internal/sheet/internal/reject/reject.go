@@ -13,17 +13,17 @@ type Reject struct {
 	Code    string `json:"code"`
 	Message string `json:"message"`
 	Fix     string `json:"fix"`
-	// Omitted says that nothing is wrong with the row: it is not meant for the province,
-	// such as the result of another test. It is counted and named, and needs no mending.
+	// Omitted means that the row is valid but not meant for the province, such as the result of another test. It is counted
+	// and listed, and needs no fix.
 	Omitted bool `json:"omitted,omitempty"`
 
 	Field   string `json:"-"` // whose cell is at fault
 	Subject string `json:"-"` // that field's Chinese header, or a test as the file names it
-	Held    string `json:"-"` // the code with which something outside the row keeps it back, however it is mended; "": nothing does
-	Cause   Hold   `json:"-"` // the hold that Message tells of, if any
+	Held    string `json:"-"` // the code that a hold would still cause after the row's cells are fixed, or ""
+	Cause   Hold   `json:"-"` // the hold that Message describes, if any
 }
 
-// HowToIgnore says how the cells under a header come to say nothing. No option names a column without one.
+// HowToIgnore returns advice on how to ignore the cells under a header. No option can refer to a column without a header.
 func HowToIgnore(header string) string {
 	if header == "" {
 		return "empty that cell"
@@ -31,7 +31,7 @@ func HowToIgnore(header string) string {
 	return fmt.Sprintf("add --ignore %q", celltext.Clip(header))
 }
 
-// HowToMap says likewise how they come to mean a field.
+// HowToMap returns advice on how to map the cells under a header to a field.
 func HowToMap(header, field string) string {
 	if header == "" {
 		return fmt.Sprintf("give its column the header %q", field)
@@ -48,10 +48,10 @@ func FromError(err error, column string) *Reject {
 	return &Reject{Code: string(p.Code), Message: column + ": " + p.Message, Fix: p.Fix, Omitted: p.Code == CodeOtherVaccine}
 }
 
-// An export keeps rows that no longer count, and says so in a column that no kind has:
-// 是否排除, 转归, 接种状态, a remark. A row that plainly says it is omitted; one that may say
-// it is rejected. Plain is only what stands in a column about the row itself: 取消 under any
-// other header may be about a journey, a bill or a call. A column that the sender has ignored by name says nothing.
+// An export often keeps rows that no longer count, and marks them in a column that no kind has: 是否排除, 转归, 接种状态, a remark. A
+// row that is plainly marked is omitted, and a row that may be marked is rejected. A mark is plain only in a column about
+// the row itself: under any other header, 取消 may be about a journey, a bill or a call. A column that the sender has ignored
+// by name has no effect.
 
 // Codes of such rows.
 const (
@@ -59,7 +59,7 @@ const (
 	CodeInDoubt  = "row_in_doubt"
 )
 
-// Firmer is the one of two rejects that settles more: a row that is omitted needs no mending.
+// Firmer returns the more final of two rejects. An omission wins, since an omitted row needs no fix; otherwise a wins.
 func Firmer(a, b *Reject) *Reject {
 	if a == nil || b != nil && b.Omitted && !a.Omitted {
 		return b
@@ -67,7 +67,7 @@ func Firmer(a, b *Reject) *Reject {
 	return a
 }
 
-// CodeUnconfirmed is that of a row with a value that the sender's profile does not let pass.
+// CodeUnconfirmed is the code of a row with a value that the sender's profile does not accept.
 const CodeUnconfirmed = "unconfirmed_value"
 
 func (r *Reject) Problem() error { return problem.New(problem.Code(r.Code), r.Message, r.Fix) }

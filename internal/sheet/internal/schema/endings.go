@@ -2,8 +2,8 @@ package schema
 
 import "qianma/internal/sheet/internal/parse"
 
-// SplitEnding moves words for tests, in their own column or in that of the end, to the
-// fields that the province reads. Where cells differ, the most tests and the most hours count.
+// SplitEnding parses a description of ending tests, in its own column or in the end's column, into the fields that the
+// province reads. If cells differ, the highest count and the longest interval win.
 func (k *Kind) SplitEnding(values []string) {
 	if k.Name != Restrictions.Name {
 		return

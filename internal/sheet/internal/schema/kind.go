@@ -11,7 +11,7 @@ import (
 	"qianma/internal/sheet/internal/reject"
 )
 
-// Kind is what a file holds.
+// Kind describes one kind of file: its columns and its endpoint.
 type Kind struct {
 	Name      string // "registrations"
 	Subsystem string // whose HTTP API takes it
@@ -25,18 +25,17 @@ func (k *Kind) Tested() bool { return k.Name == "results" }
 
 // Column is one field of a row: its JSON name and how a cell becomes its value.
 //
-// headers are the words that mean this field and nothing else: two columns
-// that bear any of them are refused. Words of StandIns mean it only where no
-// column bears one of the headers.
+// Headers mean this field and nothing else; a table with two such columns is rejected. StandIns mean the field only if no
+// column has one of the Headers.
 type Column struct {
 	Field     string
 	Headers   []string
 	StandIns  []string
-	Fallbacks []string // of these the first that a table has means the field, and only where no other column does
+	Fallbacks []string // the first of these in a table means the field, but only if no other column does
 	Required  bool
 	SameAs    string // a field whose value the sender may declare to be this field's too
 	Many      bool   // several columns may mean it; their cells are read together
-	Lenient   bool   // a row is better taken without it than lost: a cell that cannot be read is left out, and counted
+	Lenient   bool   // an unreadable cell is dropped and counted, rather than losing the row
 	Number    bool   // written without quotation marks
 	Read      func(cell string, zone *time.Location) (string, error)
 }
@@ -51,7 +50,7 @@ func KindNames() []string {
 	return names
 }
 
-// At is the place of a field among the columns, or -1.
+// At returns the index of a field in Columns, or -1.
 func (k *Kind) At(field string) int {
 	for i := range k.Columns {
 		if k.Columns[i].Field == field {
@@ -61,7 +60,7 @@ func (k *Kind) At(field string) int {
 	return -1
 }
 
-// Called is the column's name for people, in both languages.
+// Called returns the column's name for messages, in English and Chinese.
 func (c *Column) Called() string { return c.Headers[0] + " (" + c.Chinese() + ")" }
 
 func (c *Column) Chinese() string {
@@ -102,14 +101,13 @@ func (c *Column) Rejects(err error) *reject.Reject {
 	return bad
 }
 
-// Needs reports whether rows are not complete without a column, or it holds names, by
-// which unused lines are told from others.
+// Needs reports whether column c is required, or holds names, which distinguish unused lines from real rows.
 func (k *Kind) Needs(c int) bool {
 	field := k.Columns[c].Field
 	return k.Columns[c].Required || field == parse.DocumentNumber || IsName(field)
 }
 
-// KindNamed finds what a file holds by the name of it.
+// KindNamed returns the kind with the given name.
 func KindNamed(name string) (Kind, bool) {
 	for _, k := range []Kind{Restrictions, Residents, Sites, Stays, Passengers, Venues, Vehicles} {
 		if k.Name == name {
@@ -120,7 +118,7 @@ func KindNamed(name string) (Kind, bool) {
 	return k, ok
 }
 
-// Identifies reports whether a column says whom or what a row is about.
+// Identifies reports whether a column identifies the row's person or tube.
 func (k *Kind) Identifies(c int) bool {
 	return slices.Contains([]string{"tube", "person", "phone", parse.DocumentNumber}, k.Columns[c].Field)
 }

@@ -47,7 +47,7 @@ type kindFile struct {
 		StandIns                        []string `json:"stand_ins"`
 		SameAs                          string   `json:"same_as"`
 
-		Include     string              // a file whose columns stand here
+		Include     string              // a file whose columns are inserted here
 		MoreHeaders map[string][]string `json:"more_headers"` // for those columns, by field
 	}
 }

@@ -13,8 +13,8 @@ import (
 	"qianma/internal/sheet/internal/record"
 )
 
-// weighHeader takes what the headers of columns that are read have in brackets. The others are
-// named as they are in the first header: what a later one has in their place is pointed out.
+// weighHeader collects the bracketed text in the headers of mapped columns as asides. Unmapped columns are reported under
+// their names in the first header, so it warns if a later header has different text in their place.
 func (t *tableRows) weighHeader(r *grid.Record) {
 	for i, cell := range r.Cells {
 		_, word := t.meaning.Words[t.meaning.Key(cell)]
@@ -28,7 +28,7 @@ func (t *tableRows) weighHeader(r *grid.Record) {
 	}
 }
 
-// weighTitle takes a line above the header, or the upper one of two.
+// weighTitle collects the asides in a line above the header, or in the upper row of a two-row header.
 func (t *tableRows) weighTitle(r *grid.Record) {
 	cells := slices.Clone(r.Cells)
 	for i, key := range t.layout.Keys[:min(len(cells), len(t.layout.Keys))] {
@@ -43,7 +43,8 @@ func (t *tableRows) weighTitle(r *grid.Record) {
 	t.section.asides = t.asides.Line(t.section.asides, cells, record.InLine("the title in", r))
 }
 
-// weighLine takes a line among or below the rows. It replaces what the last one of its kind said.
+// weighLine collects the asides in a line among or below the rows. They replace the asides of the last line of the same
+// kind.
 func (t *tableRows) weighLine(cells []string, place func() string, heads bool) error {
 	text, s := celltext.AloneIn(cells), &t.section
 	if isSum(cells) {
@@ -88,7 +89,7 @@ func (t *tableRows) weighLine(cells []string, place func() string, heads bool) e
 	return nil
 }
 
-// HoldAbove holds asides against the last row of the worksheet.
+// holdAbove checks asides against the worksheet's last row so far.
 func (t *tableRows) holdAbove(list []hints.Aside) error {
 	if !t.section.rows {
 		return nil
@@ -100,7 +101,7 @@ func (t *tableRows) holdAbove(list []hints.Aside) error {
 	return t.asides.HoldAbove(list, t.values, unsaid)
 }
 
-// weighOwn takes the comments on a record, and the brackets of a row.
+// weighOwn returns a record's own asides: its comments and, for a row, extra or bracketed text in its cells.
 func (t *tableRows) weighOwn(r *grid.Record, isRow bool) (own []hints.Aside) {
 	for _, text := range r.Comments {
 		own = t.asides.Add(own, "", hints.CommentText(text), true, record.InLine("a comment in", r))

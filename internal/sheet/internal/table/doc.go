@@ -1,4 +1,4 @@
-// Package table finds out what a file is, and reads the rows of tables and of JSON. It tells rows from titles, totals and
+// Package table detects a file's format, and reads the rows of tables and of JSON. It separates rows from titles, totals and
 // repeated headers, fills merged cells, and joins worksheets.
 //
 // # Lines that are not rows

@@ -11,26 +11,26 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// A form has a title, signatures and printed cells around its rows. A line is taken for one of
-// these only if all of its text is explained.
+// A form has a title, signatures and preprinted cells around its rows. A line counts as one of these only if all of its text
+// is recognised.
 
 const writtenDay = `[0-9]{4}[-/.年][0-9]{1,2}[-/.月][0-9]{1,2}日?`
 
 var (
 	signatures = lazyregexp.New(`^(?:(?:制表|填表|填报|审核|复核|负责|经办)人?(?:签[字名])?(?:[: ]+[\p{Han}·]{2,4}|:)? )+(?:\p{Han}{0,2}日期[: ]+)?(?:` + writtenDay + ` )?$`)
 	dayAlone   = lazyregexp.New(`^` + writtenDay + ` $`)
-	// recordTitle is what the title of a child's record says beside its number and name.
+	// recordTitle matches the text in the title of a child's vaccination record, other than the child's number and name.
 	recordTitle = lazyregexp.New(`儿童|受种者|姓名|(?:身份证|证件)(?:号码?)?|性别[: ]*[男女]|出生日期[: ]*` + writtenDay + `|的?(?:预防|疫苗)?接种(?:记录表?|证明?)|[ :,;()]`)
 	classHeader = lazyregexp.New(`^(?:[班年]级|学校|class|school)$`)
 )
 
-// wordsOfLine has a blank behind each word.
+// wordsOfLine joins the words of a line, with a space after each word.
 func wordsOfLine(cells []string) string {
 	return strings.Join(strings.Fields(celltext.Plain(strings.Join(cells, " "))), " ") + " "
 }
 
-// isFooter reports whether a line signs or dates a table of doses. A date right below a row may be
-// that of the next dose, so it has to follow a total or a signature.
+// isFooter reports whether a line signs or dates a table of doses. A date right below a row may belong to the next dose, so
+// it has to follow a total or a signature.
 func (t *tableRows) isFooter(r *grid.Record) bool {
 	if t.judge.Kind.Name != "doses" || slices.ContainsFunc(r.Cells, celltext.HoldsNumber) || t.isMergedInto(r) {
 		return false
@@ -61,7 +61,7 @@ func (t *tableRows) isOwnTitle(title *grid.Record) (own bool, err error) {
 	return recordTitle.ReplaceAllString(rest, "") == "", err
 }
 
-// findFirstChildren has the name and the number in the first row of each worksheet.
+// findFirstChildren returns, for each worksheet, the name and the document number in its first row.
 func (t *tableRows) findFirstChildren() (map[string][]string, error) {
 	first, n := map[string][]string{}, 0
 	return first, t.table.Each(func(r *grid.Record) error {

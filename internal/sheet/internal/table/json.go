@@ -26,35 +26,35 @@ const oneALine = "export the rows alone, one object a line"
 
 var errLongValue = grid.PastLimit("a row or a value is longer than %d KiB; %s", grid.MaxRowText>>10, oneALine)
 
-// objects are the rows of a JSON file: one object a line, or a list of them, by
-// itself or inside an object, as the batch endpoints read it.
+// objects reads the rows of a JSON file: one object per line, or a list of objects, either alone or wrapped in an object as
+// the batch endpoints accept it.
 type objects struct {
 	in      grid.Input
 	text    grid.Text
 	meaning *mapping.Meaning
 	judge   record.Encoder
 	summary *record.Summary
-	byLine  bool // a broken line then costs no other row
+	byLine  bool // one object per line, so a broken line affects no other row
 	whole   bool // the first object is a row, so lists within one hold no rows
 	hidden  reject.Hidden
 
 	asides   hints.Asides
-	envelope []hints.Aside // the fields beside the list at hand, as far as they were read
-	path     []string      // the names of the list at hand and of the objects around it
-	named    []hints.Aside // what they say
-	own      []hints.Aside // of the row at hand
+	envelope []hints.Aside // the fields read so far beside the current list
+	path     []string      // the names of the current list and of its enclosing objects
+	named    []hints.Aside // the asides in those names
+	own      []hints.Aside // of the current row
 	last     []string      // values of the last row
-	total    int           // of rows, as the file says
+	total    int           // the row count that the file states
 
 	row    jsontext.Decoder
 	values []string
-	names  mapping.FieldNames // of the row at hand
+	names  mapping.FieldNames // of the current row
 
-	all      []record.OtherCell             // the fields of the row at hand
-	others   []record.OtherCell             // those that are not read
-	told     map[string]string              // the fields of it that an earlier upload added
-	name     record.OtherCell               // its person's
-	statuses map[string]*hints.StatusColumn // by the names of such fields
+	all      []record.OtherCell             // the fields of the current row
+	others   []record.OtherCell             // its unread fields
+	told     map[string]string              // its fields that an earlier upload added
+	name     record.OtherCell               // its person's name
+	statuses map[string]*hints.StatusColumn // by the names of unread fields
 }
 
 func (o *Opener) json(in grid.Input, how grid.Text, begins string) (record.Source, error) {
@@ -70,7 +70,7 @@ func (o *Opener) json(in grid.Input, how grid.Text, begins string) (record.Sourc
 	return rows, nil
 }
 
-// isRow reports whether an object says whom or what it is about, and more of them.
+// isRow reports whether an object identifies a person or a tube, and has further fields of a row.
 func (o *objects) isRow(raw []byte) bool {
 	o.means(raw)
 	fields, identified := 0, false
@@ -83,8 +83,7 @@ func (o *objects) isRow(raw []byte) bool {
 	return identified && fields > 2 || number >= 0 && parse.IsResident(o.values[number])
 }
 
-// oneByLine reports whether some line is an object by itself, and not one that
-// holds a list of them.
+// oneByLine reports whether the first line that is a complete object is a row, rather than a wrapper around a list of rows.
 func oneByLine(text string) bool {
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
@@ -121,7 +120,7 @@ func (o *objects) eachLine(l *grid.Lines, fn func(record.Row) error) error {
 		if err != nil || !ok {
 			return err
 		}
-		line = strings.TrimSuffix(strings.TrimFunc(line, celltext.Invisible), ",") // cut out of a list
+		line = strings.TrimSuffix(strings.TrimFunc(line, celltext.Invisible), ",") // the line may have been copied out of a list
 		if line == "" {
 			continue
 		}
@@ -153,7 +152,7 @@ func (o *objects) eachValue(text io.Reader, fn func(record.Row) error) error {
 	}
 }
 
-// broken says where a file stops being JSON; other errors stay as they are.
+// broken rewords a JSON syntax error with its line number. Other errors are returned unchanged.
 func (o *objects) broken(err error, line int) error {
 	if past, is := errors.AsType[grid.LimitError](err); is { // the decoder adds where it was, which may quote the file
 		return past
@@ -165,8 +164,8 @@ func (o *objects) broken(err error, line int) error {
 	return err
 }
 
-// list hands out the elements of a list. Within an object a list may be anything:
-// only objects in it are rows, and its first words and numbers are appended to within.
+// list yields the elements of a list. A list inside an object may hold anything, so only its objects are rows, and its first
+// strings and numbers are appended to within.
 func (o *objects) list(d *jsontext.Decoder, c *lineCounter, within *[]byte, fn func(record.Row) error) error {
 	if _, err := d.ReadToken(); err != nil {
 		return err
@@ -197,7 +196,7 @@ func (o *objects) list(d *jsontext.Decoder, c *lineCounter, within *[]byte, fn f
 	return err
 }
 
-// single is an object that stands alone: a row, or what holds a list of them.
+// single reads a top-level object, which is either a row or a wrapper around a list of rows.
 func (o *objects) single(d *jsontext.Decoder, c *lineCounter, fn func(record.Row) error) error {
 	d.PeekKind()
 	first := c.line(d)
@@ -229,7 +228,7 @@ func (o *objects) single(d *jsontext.Decoder, c *lineCounter, fn func(record.Row
 
 var totalName = lazyregexp.New(`^(?:total(?: count| rows| records| elements| size| num)?|(?:records? )?count|总数|总条数|总记录数|总人数)$`)
 
-// weighEnvelope takes the fields that stand beside a list of rows. raw may end anywhere.
+// weighEnvelope collects the fields beside a list of rows as asides. raw may be truncated anywhere.
 func (o *objects) weighEnvelope(raw []byte) {
 	d, name := jsontext.NewDecoder(bytes.NewReader(raw), jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true)), ""
 	for {
@@ -252,16 +251,16 @@ func (o *objects) weighEnvelope(raw []byte) {
 func (o *objects) means(row []byte) bool {
 	clear(o.ready())
 	summary := *o.summary
-	o.parse(row) // what is wrong with a row is said when it is handed out
+	o.parse(row) // a row's errors are reported when it is yielded
 	*o.summary = summary
-	if at := o.judge.Kind.At("status"); at >= 0 { // what holds a list has one of its own
+	if at := o.judge.Kind.At("status"); at >= 0 { // a wrapper often has a status of its own
 		o.values[at] = ""
 	}
 	return slices.ContainsFunc(o.values, func(v string) bool { return v != "" })
 }
 
-// object appends an object to row, and hands out the rows of lists in it, however deep
-// they lie: {"code":0,"data":{"records":[…]}}. lists reports whether there was one.
+// object appends an object to row, and yields the rows of its lists at any depth: {"code":0,"data":{"records":[…]}}. lists
+// reports whether it had a list.
 func (o *objects) object(row []byte, d *jsontext.Decoder, c *lineCounter, fn func(record.Row) error) (_ []byte, lists bool, err error) {
 	if _, err := d.ReadToken(); err != nil {
 		return nil, false, err
@@ -303,7 +302,7 @@ func (o *objects) object(row []byte, d *jsontext.Decoder, c *lineCounter, fn fun
 	return append(row, '}'), lists, err
 }
 
-// hand judges one object and hands it out.
+// hand validates one object and yields it as a row.
 func (o *objects) hand(raw []byte, line int, fn func(record.Row) error) error {
 	o.summary.Lines++
 	o.summary.Rows++
@@ -352,10 +351,10 @@ func (o *objects) read(raw []byte) ([]byte, *reject.Reject) {
 	return encoded, bad
 }
 
-// maxStatuses bounds the names of fields whose meaning is kept from row to row.
+// maxStatuses limits the cache of classified field names.
 const maxStatuses = 1000
 
-// excluded is why the other fields of a row that has been read keep it from being taken.
+// excluded returns the Reject that a parsed row's unread fields cause, or nil.
 func (o *objects) excluded() (bad *reject.Reject) {
 	number := o.judge.Kind.At(parse.DocumentNumber)
 	if o.name.Cell != "" {
@@ -381,7 +380,7 @@ func (o *objects) excluded() (bad *reject.Reject) {
 	return hints.DoubtOmission(o.meaning, bad, o.values)
 }
 
-// ready is the room for a row's values.
+// ready returns the buffer for a row's values, allocating it on first use.
 func (o *objects) ready() []string {
 	if o.values == nil {
 		o.values = make([]string, len(o.judge.Kind.Columns))
@@ -401,9 +400,8 @@ func notObject() *reject.Reject {
 	return reject.Malformed("this is not a JSON object", "check its quotation marks, braces and commas, and that no character is cut in two")
 }
 
-// fields reads an object's fields into values. An object inside it gives its
-// fields the name before the dot. inner is the row itself where the object only
-// tells of one, as a file of rejected rows does.
+// fields reads an object's fields into values. The fields of a nested object are named "outer.field". If the object only
+// wraps a row, as in a file of rejected rows, inner is that row.
 func (o *objects) fields(outer string) (inner string, bad *reject.Reject) {
 	if t, err := o.row.ReadToken(); err != nil || t.Kind() != '{' {
 		return "", notObject()
@@ -423,7 +421,7 @@ func (o *objects) fields(outer string) (inner string, bad *reject.Reject) {
 	return "", nil
 }
 
-// value reads that of a field. Each element of a list counts as the field once more.
+// value reads a field's value. Each element of a list counts as a repeat of the field.
 func (o *objects) value(name string) (inner string, bad *reject.Reject) {
 	switch kind := o.row.PeekKind(); {
 	case o.row.StackDepth() > grid.MaxDepth:
@@ -502,14 +500,14 @@ func cellOf(value jsontext.Value) string {
 	return string(value)
 }
 
-// lineCounter knows how many lines a decoder has behind it.
+// lineCounter counts the lines that a decoder has consumed.
 type lineCounter struct {
 	in   grid.Allowance // renewed at each row
 	ends int            // line ends that were read
 }
 
 func (c *lineCounter) Read(p []byte) (int, error) {
-	n, err := c.in.Read(p[:min(len(p), 4<<10)]) // line goes over what was read ahead
+	n, err := c.in.Read(p[:min(len(p), 4<<10)]) // keep reads small, since line scans the read-ahead
 	c.ends += bytes.Count(p[:n], []byte("\n"))
 	return n, err
 }

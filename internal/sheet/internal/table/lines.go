@@ -13,7 +13,7 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// isOfAnother reports whether a line names another vaccine than COVID-19's, or a published test.
+// isOfAnother reports whether a line names a vaccine other than COVID-19's, or a published test.
 func (t *tableRows) isOfAnother(cells []string) bool {
 	l := t.judge.Lexicon
 	for i, cell := range cells {
@@ -31,17 +31,17 @@ func (t *tableRows) isOfAnother(cells []string) bool {
 	return t.meaning.OnlyFindings
 }
 
-// tellingFields are those whose values make a line a row in a file that is not strict, by kind.
+// tellingFields has, by kind, the fields whose values make a line a row in a file that is not strict (see IsStrict).
 var tellingFields = map[string][]string{
 	"doses":        {"day", "dose"},
 	"restrictions": {"reason", "level", schema.LeastLevel, "from", "until", "last_contact", schema.EndsWith, schema.EndsNegatives},
 	"areas":        {"division", "grade", "from", "until", "state"},
 }
 
-// classHeading stands between the classes of a list, or signs for one.
+// classHeading matches a heading between the classes of a class list, or a class's signature line.
 var classHeading = lazyregexp.New(`(?:班|年级|名[单册])\)?:?$|^(?:班级|班主任|学校|校医|日期):|(?:签[字名章]|[盖公]章)\)?(?::|$)`)
 
-// saysMore reports whether a line that would be no row has something that no row above has.
+// saysMore reports whether a line that would be skipped has data that the rows above lack.
 func (t *tableRows) saysMore(r *grid.Record) bool {
 	unused := t.isUnused(r.Cells)
 	if !unused && !t.isNote(r.Cells) {
@@ -67,7 +67,7 @@ func (t *tableRows) saysMore(r *grid.Record) bool {
 		case t.isPreprinted(i, cell), t.isPrintedClass(i, cell):
 		case t.meaning.IsClassList():
 			more = !classHeading.MatchString(celltext.Solid(celltext.Plain(cell)))
-		case alone: // a word by itself may be a heading, which is weighed against other rows
+		case alone: // a lone word may be a heading, which is checked against other rows
 			more = i > 0 && (t.isValue(i, cell) || (field == "product" || field == "test") && t.isOfAnother(r.Cells))
 		default:
 			more = unused && !celltext.IsRemark(cell) || t.isValue(i, cell)
@@ -79,7 +79,7 @@ func (t *tableRows) saysMore(r *grid.Record) bool {
 	return false
 }
 
-// isMergedInto reports whether a merged cell says whom or what a line is about.
+// isMergedInto reports whether a merged cell identifies a line's person, tube or area.
 func (t *tableRows) isMergedInto(r *grid.Record) bool {
 	return slices.ContainsFunc(r.Merged, func(o grid.OpenArea) bool {
 		own := o.Column < len(r.Cells) && r.Cells[o.Column] != ""
@@ -92,8 +92,8 @@ func (t *tableRows) isRunningNumber(i int, cell string) bool {
 	return !t.isKnown(i) && celltext.IsAmount(cell) && (i == 0 || i < len(t.layout.Keys) && runningNumber.MatchString(t.layout.Keys[i]))
 }
 
-// isPreprinted reports whether a cell repeats the row above, as in all lines of a form.
-// No form comes with a name, a birth date, what was found, or the days of an area.
+// isPreprinted reports whether a cell repeats the row above, as in all lines of a form. No form preprints a name, a birth
+// date, an outcome, or the dates of an area.
 func (t *tableRows) isPreprinted(i int, cell string) bool {
 	switch field := t.field(i); {
 	case field == schema.Unknown, field == schema.Dropped, field == "born", field == "outcome":
@@ -107,7 +107,7 @@ func (t *tableRows) isPreprinted(i int, cell string) bool {
 	return i < len(t.above) && (cell == celltext.Clean(t.above[i]) || celltext.IsDitto(cell))
 }
 
-// isValue reports whether a cell is a number, a day or an outcome, in a column for such.
+// isValue reports whether a cell is a number, or is a date or an outcome in a column of that type.
 func (t *tableRows) isValue(i int, cell string) bool {
 	if i < len(t.summary.Fields) && t.summary.Fields[i] == "outcome" {
 		_, err := t.judge.Lexicon.Outcome(cell)
@@ -116,7 +116,7 @@ func (t *tableRows) isValue(i int, cell string) bool {
 	return celltext.IsAmount(cell) || slices.Contains([]string{"day", "from", "until", "last_contact"}, t.field(i)) && celltext.IsDigits(celltext.Plain(cell)[:1])
 }
 
-// refuseAboveHeader refuses a strict table of people for one who stands above its header.
+// refuseAboveHeader rejects a strict table of people if a document number appears above its header.
 func (t *tableRows) refuseAboveHeader(r *grid.Record) error {
 	m := t.meaning
 	if !m.IsStrict() || t.place(parse.DocumentNumber) < 0 || !slices.ContainsFunc(r.Cells, func(cell string) bool { return celltext.HoldsNumber(cell) && !m.IsIgnored(cell) }) {
@@ -128,10 +128,10 @@ func (t *tableRows) refuseAboveHeader(r *grid.Record) error {
 	return reject.Invalid(record.InLine("the number of a document in", r)()+" is not below the header, and would be left out", "move that line below the header, or take the number out")
 }
 
-// formRemark is what a form says of itself.
+// formRemark matches a form's own remarks and labels, such as 注： or 必填.
 var formRemark = lazyregexp.New(`^\(?(?:备?注|说明|\p{Han}{0,4}(?:人员?|单位|日期|时间|电话|来源))(?:\(.*\))?:|^\(?[必选]填`)
 
-// mayBeArea reports whether a record has nothing but words, which look like a remark: 花果园：M区.
+// mayBeArea reports whether a record's only cell is an area's description that looks like a remark: 花果园：M区.
 func (t *tableRows) mayBeArea(cells []string) bool {
 	if t.judge.Kind.Name != schema.RiskAreas.Name {
 		return false
@@ -141,7 +141,7 @@ func (t *tableRows) mayBeArea(cells []string) bool {
 		!isTotal(text) && !hints.RowsAbove.MatchString(text) && !formRemark.MatchString(celltext.Solid(celltext.Plain(text)))
 }
 
-// doubtArea rejects such a record: as an area it would be public for ever.
+// doubtArea rejects a record that mayBeArea: a remark sent as an area would be public for ever.
 func (t *tableRows) doubtArea(cells []string) *reject.Reject {
 	if !t.mayBeArea(cells) {
 		return nil

@@ -12,9 +12,8 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// fill completes cells whose author left out what stands above them: merged ones, of
-// which only the first has a value in a text, and ditto marks. It changes the record,
-// so that a rejected row can stand alone.
+// fill copies values from the row above into merged cells, which a text file has only in their first row, and into ditto
+// marks. It modifies the record, so that a rejected row is self-contained.
 func (t *tableRows) fill(r *grid.Record) {
 	r.Unmerge(func(cell int) bool { return cell < len(t.layout.Head) })
 	tube, follows := t.place("tube"), t.above != nil
@@ -52,8 +51,8 @@ func (t *tableRows) fill(r *grid.Record) {
 	t.above = append(t.above[:0], r.Cells...)
 }
 
-// mayGuess reports whether an empty cell may be taken for a merged one at all. Nothing of a measure or of
-// another vaccine may, no outcome of another test, and of a finding only what its own tube has.
+// mayGuess reports whether an empty cell may be treated as merged at all. Nothing is inherited in a roster or by a dose of
+// another vaccine, nor an outcome from another test. A finding inherits only from its own tube.
 func (t *tableRows) mayGuess(r *grid.Record, cell int) bool {
 	differs := func(i int) bool {
 		return !celltext.IsDitto(celltext.Clean(r.Cells[i])) && celltext.Clean(r.Cells[i]) != celltext.Clean(t.above[i])
@@ -73,8 +72,8 @@ func (t *tableRows) mayGuess(r *grid.Record, cell int) bool {
 // runningNumber is the key of a header over the numbers that count rows, or the people of a tube.
 var runningNumber = lazyregexp.New(`序号?$|^(?:编号|号|位次|no|seq|sn)$`)
 
-// beginsGroup reports whether a row is the first of a tube's people: it counts from 1 again, or says
-// the pool or the time that the row above left out. It is asked once for each row.
+// beginsGroup reports whether a row is the first of a tube's people: its running number restarts at 1, or it has a pool or
+// time that the row above omitted. Call it exactly once for each row.
 func (t *tableRows) beginsGroup(r *grid.Record) (begins bool) {
 	if t.place("tube") < 0 || t.judge.Kind.At("pool") < 0 {
 		return false
@@ -95,7 +94,7 @@ func isFirst(cell string) bool {
 	return strings.TrimLeft(strings.TrimSuffix(celltext.Clean(cell), ".0"), "0") == "1"
 }
 
-// forget keeps the rows below one whose cells have moved from taking what that one may have replaced.
+// forget clears the values above that a row with shifted cells may have replaced, so that later rows do not inherit them.
 func (t *tableRows) forget(r *grid.Record, moved int) {
 	for i := range min(len(t.above), len(t.layout.Head)) {
 		if moved < 0 || !celltext.IsBlank(r.Cells[i:i+moved+1]) {
@@ -104,7 +103,7 @@ func (t *tableRows) forget(r *grid.Record, moved int) {
 	}
 }
 
-// noteFilled says what empty cells were taken for.
+// noteFilled adds notes on how empty cells were filled.
 func (t *tableRows) noteFilled() {
 	for i, c := range t.layout.Columns {
 		if c < 0 || slices.Index(t.layout.Columns, c) != i {
@@ -121,7 +120,7 @@ func (t *tableRows) noteFilled() {
 	}
 }
 
-// place is the first cell of a field; -1 where the table or the kind has none.
+// place returns the index of a field's first column, or -1 if the table or the kind lacks the field.
 func (t *tableRows) place(field string) int {
 	c := t.judge.Kind.At(field)
 	if c < 0 {
@@ -130,26 +129,25 @@ func (t *tableRows) place(field string) int {
 	return slices.Index(t.layout.Columns, c)
 }
 
-// IsKnown reports whether a cell stands in a column that means something.
+// isKnown reports whether a cell is in a mapped column.
 func (t *tableRows) isKnown(cell int) bool { return t.field(cell) != schema.Unknown }
 
-// repeats reports whether a column may have the same value in many rows. Nobody's
-// number has, and the empty cell of a site, a risk area, a vehicle, a trip or a venue is not its neighbour's.
+// repeats reports whether a column's value may carry over to later rows: evidence, or a required column. A document number
+// never does, and neither does a cell of a site, a risk area, a vehicle, a trip or a venue.
 func repeats(k *schema.Kind, c int) bool {
 	field := k.Columns[c].Field
 	return k.Columns[c].Required && field != parse.DocumentNumber && k.Name != schema.Sites.Name && k.Name != schema.RiskAreas.Name && k.Name != schema.Vehicles.Name && k.Subsystem != schema.Stays.Subsystem || field == "evidence"
 }
 
-// isPersonal reports whether a column says who somebody is.
+// isPersonal reports whether a column identifies a person.
 func isPersonal(k *schema.Kind, c int) bool {
 	field := k.Columns[c].Field
 	return schema.IsName(field) || field != "tube" && k.Identifies(c)
 }
 
-// fills reports whether an empty cell of a column has the value above it. What was
-// found in which tube and why somebody is restricted are never taken from another row, and
-// neither is the tube of somebody who has one alone, nor what an option says. Rejected rows were no
-// neighbours in their first file.
+// fills reports whether an empty cell of a column inherits the value above it. An outcome, a reason, the tube of a single
+// swab, and a field set by an option are never inherited. Nothing is inherited in a file of rejected rows, whose rows were
+// not adjacent in the original file.
 func (t *tableRows) fills(c int) bool {
 	if t.judge.Fixed[c] != "" && !t.isCase(c) || t.told >= 0 {
 		return false
@@ -157,7 +155,7 @@ func (t *tableRows) fills(c int) bool {
 	switch t.judge.Kind.Columns[c].Field {
 	case "outcome", "dose", "reason", "phone":
 		return false
-	case "day", "product": // a child's record also lists what was not given
+	case "day", "product": // a child's record also lists doses that were not given
 		return !t.judge.Lexicon.MetAnother && t.isMerged(c)
 	case "batch":
 		return !t.followsAnotherVaccine() && t.isMerged(c)
@@ -167,12 +165,12 @@ func (t *tableRows) fills(c int) bool {
 	return t.isMerged(c)
 }
 
-// isCase reports whether a column is the evidence of a list. Its title is only for the rows that stay empty.
+// isCase reports whether a column is a list's evidence. The list's title fills only the cells that inherit nothing.
 func (t *tableRows) isCase(c int) bool {
 	return t.judge.Kind.Name == schema.Restrictions.Name && t.judge.Kind.Columns[c].Field == "evidence"
 }
 
-// single reports whether the tube above is one person's own.
+// single reports whether the tube in the row above is a single person's, not a pool.
 func (t *tableRows) single() bool {
 	cell := t.judge.Fixed[t.judge.Kind.At("pool")]
 	if i := t.place("pool"); i >= 0 {
@@ -182,11 +180,10 @@ func (t *tableRows) single() bool {
 	return err == nil && size == "1"
 }
 
-// isMerged looks through the table for what tells merged cells from forgotten ones:
-// where cells are merged, no two rows in a row have the same value, and apart from
-// tubes, which may hold few, two of three are empty. A workbook says which cells are merged,
-// so there what bears on a colour has to be plainer: half of the tubes are empty, and a time
-// or a pool stands once in the whole table.
+// isMerged scans the table to distinguish merged cells from forgotten ones. In a merged column, no two adjacent rows have
+// the same value, and two thirds of the cells are empty, except for tubes, which may hold few people. A workbook records its
+// merged cells, so there a column that affects colours needs stronger evidence: half of the tubes are empty, or a time or a
+// pool appears only once in the whole table.
 func (t *tableRows) isMerged(c int) bool {
 	if t.merged == nil {
 		t.merged = t.findMerged()
@@ -233,7 +230,8 @@ func (t *tableRows) findMerged() []bool {
 	return merged
 }
 
-// followsAnotherVaccine reports whether the row above is a dose that needs no batch, so that an empty one is no merged cell.
+// followsAnotherVaccine reports whether the row above is a dose that needs no batch, so that an empty batch is not a merged
+// cell.
 func (t *tableRows) followsAnotherVaccine() bool {
 	i := t.place("product")
 	return i >= 0 && i < len(t.above) && t.meaning.Lexicon.Vaccine(celltext.Clean(t.above[i])).IsAnother()

@@ -17,7 +17,7 @@ import (
 	"qianma/internal/sheet/internal/schema"
 )
 
-// Opener finds out what a file is, and how to read it.
+// Opener detects a file's format, and returns a reader for its rows.
 type Opener struct {
 	Meaning  *mapping.Meaning
 	Judge    record.Encoder
@@ -65,7 +65,7 @@ func (o *Opener) Open(in grid.Input) (record.Source, error) {
 	return o.text(in)
 }
 
-// text reads what is no binary file.
+// text opens a file that is not binary.
 func (o *Opener) text(in grid.Input) (record.Source, error) {
 	how, begins, err := grid.SniffText(in, o.Encoding)
 	if err != nil {
@@ -84,7 +84,7 @@ func (o *Opener) text(in grid.Input) (record.Source, error) {
 	return o.separated(in, how, begins)
 }
 
-// separated tries the separators, and takes the one that makes a header.
+// separated tries each separator, and uses the separator that yields a valid header.
 func (o *Opener) separated(in grid.Input, how grid.Text, begins string) (record.Source, error) {
 	o.Summary.Format = "CSV"
 	commas, skip := ",\t;|"+string(rune(grid.WideComma)), 0
@@ -117,7 +117,7 @@ func (o *Opener) separated(in grid.Input, how grid.Text, begins string) (record.
 	return nil, why
 }
 
-// table is a table whose layout is known.
+// table returns the reader for a table whose layout is known.
 func (o *Opener) table(t grid.Table, l *mapping.Layout) record.Source {
 	if o.MaxLines > 0 {
 		t = grid.FirstLines{Source: t, Most: o.MaxLines}

@@ -10,8 +10,7 @@ import (
 	"qianma/internal/sheet/internal/reject"
 )
 
-// sectionReason is the reason that the row at hand has by where it stands, unless that is
-// the one of the options.
+// sectionReason returns the reason that the current row's heading or worksheet gives, or "" if that is the options' reason.
 func (t *tableRows) sectionReason() string {
 	if reason := cmp.Or(t.section.headed, t.section.reason); reason != t.presetReason {
 		return reason
@@ -19,7 +18,7 @@ func (t *tableRows) sectionReason() string {
 	return ""
 }
 
-// fillReason gives a row without a reason that of its section.
+// fillReason gives the section's reason to a row that has none.
 func (t *tableRows) fillReason(r *grid.Record) *reject.Reject {
 	c := t.judge.Kind.At("reason")
 	if c < 0 || t.values[c] != "" && !celltext.IsNothing(t.values[c]) && t.values[c] != hints.UnclearReason {
@@ -36,7 +35,7 @@ func (t *tableRows) fillReason(r *grid.Record) *reject.Reject {
 	return nil
 }
 
-// cellsOf are the cells of a record under the header of the Summary.
+// cellsOf returns a record's cells, aligned with Summary.Header.
 func (t *tableRows) cellsOf(r *grid.Record) []string {
 	if !t.meaning.LacksReason(t.layout) {
 		return r.Cells

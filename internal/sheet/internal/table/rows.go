@@ -27,13 +27,13 @@ type tableRows struct {
 	summary *record.Summary
 
 	values  []string // by the kind's columns
-	above   []string // cells of the last row, for those that stand for them
-	leftOut [2]bool  // it had no pool, no time of its own
+	above   []string // the previous row's cells, for merged cells and ditto marks
+	leftOut [2]bool  // whether the previous row omitted its pool, and its time
 	merged  []bool   // by the kind's columns, whether their cells are merged; nil: not known yet
 	filled  []int    // by the kind's columns, rows whose empty cell was given the value above
-	preset  []int    // and rows whose empty cell was given that of an option
-	closed  bool     // a total or a signature stands below the last row
-	unused  span     // lines of a form that nobody filled in
+	preset  []int    // likewise, rows whose empty cell was given an option's value
+	closed  bool     // a total or a signature follows the last row
+	unused  span     // the unused lines of a form
 
 	firstChildren map[string][]string // see findFirstChildren; nil: not known yet
 
@@ -44,8 +44,8 @@ type tableRows struct {
 	hidden       reject.Hidden
 	told         int                // see ToldAt
 	presetReason string             // of the options
-	cells        []string           // room for those that are handed out
-	others       []record.OtherCell // likewise
+	cells        []string           // a reused buffer for Row.Cells
+	others       []record.OtherCell // a reused buffer for Row.Others
 }
 
 func (t *tableRows) Each(fn func(record.Row) error) error {
@@ -92,7 +92,7 @@ func (t *tableRows) Each(fn func(record.Row) error) error {
 	return err
 }
 
-// sort reports whether the nth record is a row, and goes on with what any other says.
+// sort reports whether the nth record is a row. Any other record updates the state of the section.
 func (t *tableRows) sort(r *grid.Record, n int, belowRows bool) (isRow bool, err error) {
 	t.meaning.Line = 0
 	if err := t.enter(r); err != nil {
@@ -152,7 +152,7 @@ func (t *tableRows) sort(r *grid.Record, n int, belowRows bool) (isRow bool, err
 	return false, t.weighLine(r.Cells, record.InLine("the remark in", r), false)
 }
 
-// othersOf are the cells of a record that mean no field and no finding.
+// othersOf returns the cells of a record that map to no field and no finding.
 func (t *tableRows) othersOf(r *grid.Record) []record.OtherCell {
 	t.others = t.others[:0]
 	for i, cell := range r.Cells {
@@ -166,7 +166,7 @@ func (t *tableRows) othersOf(r *grid.Record) []record.OtherCell {
 	return t.others
 }
 
-// span is lines of one kind.
+// span summarises a set of lines for a note.
 type span struct{ first, last, lines int }
 
 func (s *span) add(line int) {
@@ -186,8 +186,7 @@ func (s span) String() string {
 	return fmt.Sprintf("%d lines between %d and %d", s.lines, s.first, s.last)
 }
 
-// isHeader reports whether the header stands here again, as on every printed page or
-// worksheet, or in another language below it.
+// isHeader reports whether a record repeats the header, as on each printed page or worksheet, or translates it.
 func (t *tableRows) isHeader(cells []string) bool {
 	same, others := 0, 0
 	for i, cell := range cells {
@@ -207,8 +206,7 @@ func (t *tableRows) isHeader(cells []string) bool {
 	return same > 1 && same > others
 }
 
-// isUnused reports whether this is a line of a form that nobody filled in: it has its
-// running number, and perhaps what is the same in all lines.
+// isUnused reports whether this is an unused line of a form: it has only its running number, and perhaps preprinted cells.
 func (t *tableRows) isUnused(cells []string) bool {
 	for i, cell := range cells {
 		if cell = celltext.Clean(cell); cell == "" || schema.StatesNothing(t.field(i), cell) || t.isPrintedClass(i, cell) {
@@ -230,9 +228,8 @@ func (t *tableRows) isUnused(cells []string) bool {
 	return true
 }
 
-// isNote reports whether a record is a total, a signature, a remark or an
-// example of how to fill in the table. A record with a code where it says who or
-// which tube is a row, whatever else it lacks, and so is one with a name alone.
+// isNote reports whether a record is a total, a signature, a remark or an example of how to fill in the table. A record with
+// a code in its person or tube column is a row, whatever else it lacks, and so is a record with only a name.
 func (t *tableRows) isNote(cells []string) bool {
 	if isSum(cells) {
 		return true
@@ -267,8 +264,7 @@ func IsExample(cell string) bool {
 	return slices.Contains([]string{"示例", "样例", "例", "例如"}, strings.TrimRight(cell, ":"))
 }
 
-// isSum reports whether nothing but numbers stands beside the word for a total: a
-// spreadsheet adds up tubes too.
+// isSum reports whether a record has only the word for a total, and numbers. A spreadsheet may sum even the tube column.
 func isSum(cells []string) bool {
 	total := false
 	for _, cell := range cells {
@@ -288,7 +284,7 @@ func isSum(cells []string) bool {
 // bareCount matches a cell that has only a number of people, rows or tubes.
 var bareCount = lazyregexp.New(`^共?[0-9]{1,6}[人条份管]$`)
 
-// field is what a cell's column means.
+// field returns the field of a cell's column, or schema.Unknown.
 func (t *tableRows) field(cell int) string {
 	if cell >= len(t.layout.Columns) || t.layout.Columns[cell] < 0 {
 		return schema.Unknown
@@ -296,10 +292,10 @@ func (t *tableRows) field(cell int) string {
 	return t.judge.Kind.Columns[t.layout.Columns[cell]].Field
 }
 
-// isTotal reports whether a cell begins the last line of a table.
+// isTotal reports whether a cell starts a table's closing line, such as a total.
 func isTotal(cell string) bool {
 	if cell == "" || cell[0] < 0x80 && !strings.ContainsRune("tTsS", rune(cell[0])) {
-		return false // as nearly every cell
+		return false // fast path for nearly every cell
 	}
 	cell = strings.ToLower(celltext.Solid(cell))
 	for _, word := range []string{"合计", "总计", "小计", "共计", "总数", "累计", "以下空白", "以下无", "total", "subtotal", "sum"} {
@@ -311,10 +307,10 @@ func isTotal(cell string) bool {
 	return strings.HasPrefix(cell, "共") && totalCount.MatchString(celltext.Plain(cell))
 }
 
-// totalCount is 共30人 or 共采样人数, and no place such as 共和村人民路1号.
+// totalCount matches 共30人 or 共采样人数, but not a place such as 共和村人民路1号.
 var totalCount = lazyregexp.New(`[共0-9一二三四五六七八九十百千两余多_)][名个位支]?[人条份管行]|[人条份管行][数次员]?(?:\P{Han}|$)`)
 
-// read judges one record.
+// read validates and encodes one record.
 func (t *tableRows) read(r *grid.Record) ([]byte, *reject.Reject) {
 	if t.values == nil {
 		t.values = make([]string, len(t.judge.Kind.Columns))
@@ -389,7 +385,7 @@ func (t *tableRows) fit(r *grid.Record) *reject.Reject {
 	return nil
 }
 
-// asCVX has a number in a column of CVX codes say what it is.
+// asCVX prefixes a bare number in a column of CVX codes with its code system.
 func (t *tableRows) asCVX(i int, cell string) string {
 	if t.field(i) != "product" || !strings.Contains(t.layout.Keys[i], "cvx") {
 		return cell

@@ -18,26 +18,26 @@ import (
 	"qianma/internal/sheet/internal/schema"
 )
 
-// section is what holds for the rows at hand because of where they stand.
+// section is the state that applies to the current rows because of their position in the file.
 type section struct {
 	entered bool
 	sheet   string
-	named   *reject.Reject // by the name of their worksheet
-	below   *reject.Reject // by the heading above them
-	foreign *reject.Reject // by a header above them that is not the table's
+	named   *reject.Reject // caused by the name of their worksheet
+	below   *reject.Reject // caused by the heading above them
+	foreign *reject.Reject // caused by a header above them that differs from the table's
 	reason  string         // that their worksheet names
 	headed  string         // that the heading names
 	test    int            // line of the title or heading that names another test
-	last    int            // the same of the last title, which is the header unless another follows
+	last    int            // the same for the latest title line, which is the header unless another follows
 	terms   record.HeadedTerms
 
-	asides   []hints.Aside // that speak of the rows at hand
-	boxed    []hints.Aside // in text boxes, which may lie over any row
-	trailing []hints.Aside // below the last row: they speak of those above, unless another follows
-	rows     bool          // there was one
+	asides   []hints.Aside // those that apply to the current rows
+	boxed    []hints.Aside // from text boxes, which may cover any row
+	trailing []hints.Aside // below the last row; they apply to the rows above, unless another row follows
+	rows     bool          // the section has had a row
 }
 
-// enter begins a section with the first record of a worksheet. Nothing goes over from the last.
+// enter starts a new section at the first record of a worksheet. Nothing carries over from the previous worksheet.
 func (t *tableRows) enter(r *grid.Record) error {
 	if t.section.entered && r.Sheet == t.section.sheet {
 		return nil
@@ -56,15 +56,15 @@ func (t *tableRows) enter(r *grid.Record) error {
 	t.meaning.Mention = ""
 	hints.NoteMention(t.meaning, name, record.InLine("the name of the worksheet of", r))
 	named := t.asides
-	if r.Sheet != "" && (!t.meaning.IsList() || hints.HeadedReason(name) != "") { // each of several is named with its rows
+	if r.Sheet != "" && (!t.meaning.IsList() || hints.HeadedReason(name) != "") { // with several worksheets, another note already names each
 		named.Summary = new(record.Summary)
 	}
 	t.section.asides = named.Add(nil, "", name, false, func() string { return fmt.Sprintf("%s %q", reject.ByWorksheet, celltext.Clip(name)) })
 	return nil
 }
 
-// title goes on with what a record above the header says. Its reason counts where it heads one
-// of several parts: that of a whole file is the form's, and the options know better.
+// title processes a record above the header. Its reason counts only if it heads one of several parts. The title of a whole
+// file is just the form's title, so the options take precedence.
 func (t *tableRows) title(r *grid.Record) {
 	t.section.below = reject.Firmer(t.section.below, t.heading(r))
 	t.section.test, t.section.last = cmp.Or(t.section.test, t.section.last), t.meaning.OtherTitle(r)
@@ -74,8 +74,7 @@ func (t *tableRows) title(r *grid.Record) {
 	}
 }
 
-// isHeading reports whether a record among the rows speaks of those below it, and goes on
-// with what it says.
+// isHeading reports whether a record among the rows is a heading for the rows below it, and applies it if so.
 func (t *tableRows) isHeading(r *grid.Record) bool {
 	text := celltext.AloneIn(r.Cells)
 	if celltext.IsASCII(celltext.Plain(text)) || isTotal(text) {
@@ -146,12 +145,12 @@ func (t *tableRows) head(line int, reason string) {
 	}
 }
 
-// heading is what a title or a remark makes of the rows below it.
+// heading returns the Reject that a title or a remark causes for the rows below it, or nil.
 func (t *tableRows) heading(r *grid.Record) *reject.Reject {
 	return hints.Heading(t.meaning, celltext.AloneIn(r.Cells), max(r.Line, 1))
 }
 
-// otherHeading says what speaks of another test above a record, if anything does.
+// otherHeading returns the place of a heading or worksheet name above a record that names another test, or "".
 func (t *tableRows) otherHeading(r *grid.Record) string {
 	switch sheet := cmp.Or(r.Sheet, t.layout.Sheet); {
 	case t.meaning.Lexicon.Test(sheet).IsForeign() && !t.meaning.IsSilenced(sheet):
@@ -173,14 +172,14 @@ func (t *tableRows) statusColumns() []*hints.StatusColumn {
 			}
 		} else if schema.IsName(t.field(i)) || t.field(i) == "words" {
 			out[i] = hints.NameColumn(t.meaning, header)
-		} else if t.field(i) == "note" && t.judge.Kind.Name != schema.Sites.Name { // of a lead: it says of its row what it says in the list's table
+		} else if t.field(i) == "note" && t.judge.Kind.Name != schema.Sites.Name { // a lead's note is evaluated as in the list's table
 			out[i] = hints.NewStatusColumn(t.meaning, header)
 		}
 	}
 	return append(out, hints.NewStatusColumn(t.meaning, ""))
 }
 
-// withhold keeps a row that has been read back for what its other cells say, and for where it stands.
+// withhold rejects a parsed row if its unread cells or its position in the file require that.
 func (t *tableRows) withhold(row *record.Row, r *grid.Record, own []hints.Aside) {
 	unseen, before := record.HoldAgain(t.meaning, row, t.toldCell(r, "code"), t.toldCell(r, "message"), t.toldCell(r, "fix"), t.hidden)
 	for _, bad := range []*reject.Reject{t.section.foreign, t.section.named, t.section.below} {
@@ -205,8 +204,8 @@ func (t *tableRows) withhold(row *record.Row, r *grid.Record, own []hints.Aside)
 	row.WithholdUnseen(cmp.Or(t.hidden.Reject(r.Unseen), unseen))
 }
 
-// excluded is why a record that has been read does not count, or may not; nil: it counts.
-// before is what its first file had against it.
+// excluded returns the Reject for a parsed record that does not count or may not count, or else nil. before is the hold from
+// the row's original file.
 func (t *tableRows) excluded(r *grid.Record, before *reject.Reject) *reject.Reject {
 	if t.section.foreign != nil {
 		return new(*t.section.foreign)
@@ -228,11 +227,11 @@ func (t *tableRows) excluded(r *grid.Record, before *reject.Reject) *reject.Reje
 			bad = c.DoubtOmission(bad, cell, t.values)
 		}
 	}
-	own := *hints.DoubtOmission(t.meaning, bad, t.values, r.Comments...) // each row's has its number
+	own := *hints.DoubtOmission(t.meaning, bad, t.values, r.Comments...) // copy it, since each row's Reject has its own row number
 	return &own
 }
 
-// toldCell is what an earlier upload wrote into one of its columns, wherever that was moved since.
+// toldCell returns the cell in a column that an earlier upload added, even if that column has been moved since.
 func (t *tableRows) toldCell(r *grid.Record, name string) string {
 	from := max(t.told, 0)
 	if i := slices.Index(t.layout.Keys[from:], name); i >= 0 {
@@ -241,7 +240,7 @@ func (t *tableRows) toldCell(r *grid.Record, name string) string {
 	return ""
 }
 
-// holdSwab rejects a swab that names no disease where its title or one of its cells names a published one.
+// holdSwab rejects a swab that names no disease if its title or one of its cells names a published disease.
 func (t *tableRows) holdSwab(row *record.Row, r *grid.Record) {
 	m := t.meaning
 	if m.Sought == nil || m.Kind.Tested() {
@@ -270,7 +269,7 @@ func (t *tableRows) holdSwab(row *record.Row, r *grid.Record) {
 	}
 }
 
-// weighCell is what a cell that is not read makes of its row, unless the sender has these very words ignored under its header.
+// weighCell returns the Reject that an unread cell causes, unless the sender has ignored this exact value under its header.
 func (t *tableRows) weighCell(c *hints.StatusColumn, cell string) *reject.Reject {
 	m := t.meaning
 	named := func() string { return c.Header + "=" + celltext.Clean(cell) }

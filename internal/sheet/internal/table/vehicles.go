@@ -9,12 +9,12 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// mateNames heads the names of those who ride along.
+// mateNames matches the header of the names of crew members other than the driver.
 var mateNames = lazyregexp.New(`^(?:[随跟同]车|[同随]行|押运|副驾驶?)人?员?[0-9]?(?:姓名)?[0-9]?$`)
 
 var (
 	driverNames = lazyregexp.New(`^(?:驾驶员|司机)(?:姓名)?$`)
-	crewName    = lazyregexp.New(`(?:^|[、,，;；/／\s\p{Zs}])\p{Han}{2}`) // where one begins
+	crewName    = lazyregexp.New(`(?:^|[、,，;；/／\s\p{Zs}])\p{Han}{2}`) // the start of a name
 )
 
 // matesIn counts the people whom a filled cell names, other than the first driver.

@@ -14,8 +14,8 @@ import (
 	"qianma/internal/sheet/internal/schema"
 )
 
-// worksheets reads all of a workbook's worksheets that have such a table, as one table with
-// the columns of them all. use makes t read the ones it is given.
+// worksheets reads all worksheets that have a table of this kind, as one table with the union of their columns. use selects
+// the worksheets that t reads.
 func (o *Opener) worksheets(t grid.Table, names []string, use func(sheets []int)) (record.Source, error) {
 	var used []int
 	var left []string
@@ -28,7 +28,7 @@ func (o *Opener) worksheets(t grid.Table, names []string, use func(sheets []int)
 		case errors.Is(err, mapping.ErrEmpty):
 		case err != nil && (found == nil || len(names) == 1): // the only worksheet cannot be left out
 			return nil, err
-		case err != nil && (found.Known > 2 || o.Meaning.Kind.Name == schema.RiskAreas.Name) && len(names) > 1 && !o.Meaning.IsIgnored(name): // a table that lacks something: nobody is left out for that
+		case err != nil && (found.Known > 2 || o.Meaning.Kind.Name == schema.RiskAreas.Name) && len(names) > 1 && !o.Meaning.IsIgnored(name): // an incomplete table fails the file
 			o.Meaning.NoteObstacle(name)
 			return nil, fmt.Errorf("the worksheet %q: %w; if it holds no %s, leave it out with --ignore %[1]q", celltext.Clip(name), err, o.Meaning.Kind.Name)
 		case err != nil:
@@ -38,7 +38,7 @@ func (o *Opener) worksheets(t grid.Table, names []string, use func(sheets []int)
 			layouts[i], used, headed = found, append(used, i), headed || !found.Headless
 		}
 	}
-	used = slices.DeleteFunc(used, func(i int) bool { // beside a table, bare numbers may be anybody's
+	used = slices.DeleteFunc(used, func(i int) bool { // next to a real table, a headerless list of numbers is ambiguous
 		bare := headed && layouts[i].Headless
 		if bare {
 			o.Meaning.LeaveOut(names[i], layouts[i])
@@ -105,7 +105,7 @@ func (a *arranged) Each(fn func(*grid.Record) error) error {
 	})
 }
 
-// workbook finds the tables of a file whose books open makes.
+// workbook finds the tables in a workbook. open opens a new Book for each pass.
 func (o *Opener) workbook(in grid.Input, format string, open func() (grid.Book, error)) (record.Source, error) {
 	o.Summary.Format = format
 	b, err := open()
@@ -137,9 +137,8 @@ func (o *Opener) workbook(in grid.Input, format string, open func() (grid.Book, 
 	})
 }
 
-// survey finds the columns of a worksheet that mean something, and names those of them
-// that are hidden. A hidden worksheet is wanted only for a whole table: most hold the
-// lists that a form offers.
+// survey finds a worksheet's mapped columns, and notes any that are hidden. A hidden worksheet is wanted only if it has a
+// complete table, because most hold a form's drop-down lists.
 func (o *Opener) survey(w *grid.Selection, s *grid.Worksheet) (wanted bool, err error) {
 	w.Sheets = []*grid.Worksheet{s}
 	t := &grid.ColumnWatch{Table: w}
