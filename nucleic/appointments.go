@@ -19,10 +19,10 @@ import (
 	"qianma/nucleic/internal/appointments/sales"
 )
 
-// tendPace is between two looks for provisional bookings while nothing is stalled.
+// tendPace is the interval between scans for provisional bookings while nothing is stalled.
 const tendPace = 3 * time.Second
 
-// openSales has this process sell seats, and answer the other carrier and display about them.
+// openSales starts this process's seat sales, and serves their RPCs to the other carrier and to display.
 func openSales(n *node.Node, proposer machine.Proposer) *sales.Seller {
 	s := &sales.Seller{
 		Proposer: proposer, Replica: n.Replica, Clock: n.Clock, Calls: n.Calls, Carrier: n.Config.Carrier, Carriers: slices.Sorted(slices.Values(n.Topology.Carriers)),

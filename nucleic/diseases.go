@@ -16,11 +16,11 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// askLimit bounds the call to one display.
+// askLimit is the timeout of a call to one display.
 const askLimit = 2 * time.Second
 
-// followDiseases has each shard's leader commit the tests and outbreaks that this carrier's display has published.
-// Uploads go by what was committed last, so they need no display.
+// followDiseases makes each shard's leader commit the tests and outbreaks that this carrier's display has
+// published. Uploads use the last committed state, so they work while display is down.
 func followDiseases(n *node.Node) {
 	stalled := make([]atomic.Bool, n.Replica.Shards())
 	for shard := range stalled {
@@ -66,7 +66,7 @@ func askDiseases(ctx context.Context, n *node.Node, first *int) (answer []byte, 
 	return answer, err
 }
 
-// copyDiseases commits what is new in an answer. Once a shard may keep findings, it has its carrier vote on their end.
+// copyDiseases commits the changes in display's response. Once a shard may store findings, its carrier votes on their expiry.
 func copyDiseases(ctx context.Context, n *node.Node, shard int, answer []byte) error {
 	v, err := n.Replica.View(ctx, shard, false)
 	if err != nil {
@@ -87,7 +87,7 @@ func copyDiseases(ctx context.Context, n *node.Node, shard int, answer []byte) e
 	return err
 }
 
-// commitTwins registers swabs for the diseases that were found in them, in the next part of a shard.
+// commitTwins scans the next part of a shard, and registers swabs for the diseases that were found in them.
 func commitTwins(ctx context.Context, n *node.Node, shard int, cursor *findings.TwinCursor) error {
 	v, err := n.Replica.View(ctx, shard, false)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// serveParticulars lets displays read swabs' particulars, has them expire, and reports if none are kept.
+// serveParticulars serves swabs' encrypted personal details to displays, expires them, and warns if none are kept.
 func serveParticulars(n *node.Node, a *api.API, sealer *particulars.Sealer) {
 	n.RPC.Permit(map[string]rpc.Callers{particulars.Method: {Subsystems: []string{catalog.Display}}})
 	n.RPC.Handle(particulars.Method, a.Particulars)
@@ -44,7 +44,7 @@ func keepsParticulars(n *node.Node, sealer *particulars.Sealer) bool {
 	return sealer.Err(n.Clock.Now()) == nil
 }
 
-// expireParticulars has this carrier vote on brief facts from the time that a shard's first particulars are due.
+// expireParticulars starts this carrier's votes to expire Brief facts once a shard's first particulars are due.
 // Before that, the daily sweeps of all stores would find nothing.
 func expireParticulars(n *node.Node, shard int) {
 	due, stalled := int64(math.MaxInt64), false
@@ -52,7 +52,7 @@ func expireParticulars(n *node.Node, shard int) {
 		if n.Clock.Now().UnixMilli() < due {
 			if view, err := n.Replica.View(ctx, shard, false); err == nil {
 				due = min(due, rules.ParticularsDue(view))
-				_ = view.Close() // a store that cannot be read has told its owner
+				_ = view.Close() // an unreadable store reports the failure itself
 			}
 			return
 		}

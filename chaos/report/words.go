@@ -29,7 +29,9 @@ func (r *Report) Words() string {
 }
 
 // Measured reports whether the drill ran to its end.
-func (r *Report) Measured() bool { return r.Verdict != Refused && r.Verdict != Aborted && !r.endedEarly }
+func (r *Report) Measured() bool {
+	return r.Verdict != Refused && r.Verdict != Aborted && !r.endedEarly
+}
 
 // measure is a figure of every drill with traffic, and the drill's objective for it.
 type measure struct {

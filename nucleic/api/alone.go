@@ -13,7 +13,7 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// marker changes the outcomes of a batch after the rules have judged it.
+// marker changes the outcomes of a batch after the rules have validated it.
 type marker func(r *http.Request, rows []row, outcomes []web.Outcome) error
 
 func markAll(marks []marker, r *http.Request, rows []row, outcomes []web.Outcome) error {
@@ -25,11 +25,11 @@ func markAll(marks []marker, r *http.Request, rows []row, outcomes []web.Outcome
 	return nil
 }
 
-// aloneCheck answers the alone_at of one batch of registrations. A result need not name its patient, so a sender
-// that knows the patient asks with the swab whether a result of those times could count for anybody else.
+// aloneCheck evaluates alone_at for one batch of registrations. A result need not name its patient, so a sender that
+// knows the patient asks, along with the swab, whether a result with those times could count for another person.
 type aloneCheck struct {
 	api    *API
-	stores bool              // the batch is not merely checked
+	stores bool              // false for a dry run
 	listed uint32            // 1: the tubes go on their site's list of the day
 	times  [][]*web.Time     // by row; a nil time is not known
 	row    batchRegistration // the row being read
@@ -54,7 +54,7 @@ func (c *aloneCheck) read(s *space, raw []byte) (row, error) {
 	return c.api.registration(s, &in.registration), nil
 }
 
-// mark reads the labels anew for each request, so that a repeat is a conflict for as long as its cause lasts.
+// mark rereads the barcodes for each request, so that a retry stays a conflict for as long as its cause remains.
 func (c *aloneCheck) mark(r *http.Request, rows []row, outcomes []web.Outcome) error {
 	swabs, byShard := map[int]nucleicpb.Registered{}, map[int][]int{}
 	for i, times := range c.times {
@@ -97,8 +97,8 @@ func (c *aloneCheck) mark(r *http.Request, rows []row, outcomes []web.Outcome) e
 	return nil
 }
 
-// reachesOthers reports whether somebody else is in the use of a swab, in that of one of the times, or in one between them.
-// sent says that the swab was submitted, so that it has a use even if the label lacks it.
+// reachesOthers reports whether another person is in the use of s, in the use of one of the times, or in a use
+// between them. sent means that s was submitted, so it has a use even if l does not contain it.
 func reachesOthers(l *nucleicpb.Label, s *nucleicpb.Registered, times []*web.Time, isOther func(*nucleicpb.Registered) bool, sent bool) bool {
 	var all, others, span []int64
 	for i := range l.Swabs {
@@ -108,7 +108,7 @@ func reachesOthers(l *nucleicpb.Label, s *nucleicpb.Registered, times []*web.Tim
 			continue
 		case isOther(&o.Registered):
 			others = append(others, o.SampledAt)
-		case o.Near(s.Person, s.SampledAt): // the time that is held counts, not that of a duplicate
+		case o.Near(s.Person, s.SampledAt): // use the stored time, not a duplicate's
 			span = append(span, o.SampledAt)
 		}
 		all = append(all, o.SampledAt)
@@ -116,7 +116,7 @@ func reachesOthers(l *nucleicpb.Label, s *nucleicpb.Registered, times []*web.Tim
 	if len(others) == 0 || slices.Contains(times, nil) {
 		return len(others) > 0
 	}
-	if len(span) == 0 && sent { // it is only counted
+	if len(span) == 0 && sent { // the swab was counted, but not stored
 		all, span = append(all, s.SampledAt), append(span, s.SampledAt)
 	}
 	for _, t := range times {

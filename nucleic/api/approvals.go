@@ -18,11 +18,11 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// mineFor is how far back a maker's proposals are listed.
+// mineFor is how far back the caller's own proposals are listed.
 const mineFor = 30 * 24 * time.Hour
 
-// A withdrawal or refusal waits shareWait for the other carrier to hold it, and then syncWait for
-// what that carrier holds.
+// A withdrawal or refusal waits up to shareWait to be replicated to the other carrier, and then up to syncWait for
+// that carrier's facts.
 const (
 	shareWait = time.Second
 	syncWait  = 2 * time.Second
@@ -31,15 +31,15 @@ const (
 var errNoProposal = problem.New(problem.NotFound, "there is no such proposal about a tube here",
 	"check its id; one that was made at the other carrier arrives within moments while the carriers are connected")
 
-// proposal is one that is held, with what its tube says about it.
+// proposal is a stored proposal, with its tube and the affected swabs.
 type proposal struct {
 	*rules.Proposal
 	change *nucleicpb.Fact
 	tube   *rules.Tube
-	swabs  []rules.Member // of the people concerned; their offices decide
+	swabs  []rules.Member // of the affected people; their offices decide
 }
 
-// proposal finds one by its id, which does not tell its shard.
+// proposal searches all shards for a proposal, because an ID does not reveal its shard.
 func (q *query) proposal(id []byte) (*proposal, bool) {
 	for shard := range q.api.proposer.Shards() {
 		held, ok := rules.ReadProposal(q.view(shard), id)
@@ -62,7 +62,7 @@ func (q *query) proposal(id []byte) (*proposal, bool) {
 	return nil, false
 }
 
-// people are those whom the proposal concerns.
+// people returns the people whom the proposal affects.
 func (p *proposal) people() []identity.Person {
 	var all []rules.Member
 	for _, e := range p.Effects() {
@@ -73,8 +73,8 @@ func (p *proposal) people() []identity.Person {
 	return peopleOf(all)
 }
 
-// oversees reports whether the caller is an officer or approver whose territory has every swab
-// concerned. A tube without swabs is the province's.
+// oversees reports whether the caller is an officer or approver whose territory covers every affected swab. A tube
+// without swabs belongs to the province.
 func (q *query) oversees(p *proposal) bool {
 	if q.visit.Caller.Roles&access.RolesOf(access.Officer, access.Approver) == 0 {
 		return false
@@ -85,8 +85,8 @@ func (q *query) oversees(p *proposal) bool {
 // countyDigits is the length of a county's code; a township's is longer.
 const countyDigits = 6
 
-// ofTownship reports whether the caller's office lies below a county. What concerns a result is
-// the county's to approve, as a discharge is.
+// ofTownship reports whether the caller's office is below county level. A change to a result needs a county's
+// approval, as a discharge does.
 func (q *query) ofTownship() bool { return len(q.visit.Caller.Division) > countyDigits }
 
 var errCountyMatter = problem.New(problem.ScopeForbidden, "a change of a tube is for the county to decide, not for a township",
@@ -94,7 +94,7 @@ var errCountyMatter = problem.New(problem.ScopeForbidden, "a change of a tube is
 
 func (q *query) made(p *proposal) bool { return bytes.EqualFold(p.By, nameOf(q.visit)) }
 
-// hadPart reports whether the caller made a proposal, is named in its tube, or is concerned by it.
+// hadPart reports whether the caller made a proposal, is an operator named in its tube, or is affected by it.
 func (q *query) hadPart(p *proposal) bool {
 	c := q.visit.Caller
 	named := func(operator []byte) bool {
@@ -111,7 +111,7 @@ func (q *query) mayApprove(p *proposal, now int64) bool {
 	return p.State(now) == rules.Waiting && q.visit.Caller.Roles.Has(access.Approver) && q.oversees(p) && !q.ofTownship() && !q.hadPart(p)
 }
 
-// mayDecide checks a decision: makers withdraw their own, all else is an approver's.
+// mayDecide authorises a decision. Proposers may withdraw their own proposals; any other decision needs an approver.
 func (q *query) mayDecide(p *proposal, d nucleicpb.Decision) error {
 	if d == nucleicpb.DecisionWithdrawn && q.made(p) {
 		return nil
@@ -127,7 +127,7 @@ func (q *query) mayDecide(p *proposal, d nucleicpb.Decision) error {
 		return errCountyMatter
 	}
 	if d == nucleicpb.DecisionApproved && q.hadPart(p) {
-		return cmp.Or(q.visit.Approve(q.visit.Caller.Principal, nil), explain(rules.OwnProposal)) // the first is counted
+		return cmp.Or(q.visit.Approve(q.visit.Caller.Principal, nil), explain(rules.OwnProposal)) // Approve counts the refusal
 	}
 	return nil
 }
@@ -207,13 +207,13 @@ func (a *API) decide(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteOne(w, receipt, explain)
 }
 
-// confirmEnded fails where the other carrier turns out to have approved a proposal that was just
-// withdrawn or refused. If that carrier cannot be asked, the receipt says so.
+// confirmEnded returns an error if the other carrier has approved a proposal that was just withdrawn or refused.
+// If that carrier is unreachable, it marks the receipt as unconfirmed.
 func (a *API) confirmEnded(r *http.Request, p *proposal, receipt *machine.Receipt) error {
 	if a.sync == nil {
 		return nil
 	}
-	// A carrier that holds the decision takes no approval any more, but may have taken one.
+	// A carrier that has the decision accepts no further approval, but may already have accepted one.
 	sharing, cancel := context.WithTimeout(r.Context(), shareWait)
 	defer cancel()
 	shared := a.proposer.Await(sharing, *receipt, machine.Replicated, time.Time{}) >= machine.Replicated
@@ -231,7 +231,7 @@ func (a *API) confirmEnded(r *http.Request, p *proposal, receipt *machine.Receip
 	})
 }
 
-// anyApprover signs an approval that is only judged. No principal has this name.
+// anyApprover is the approver of a dry-run approval. No principal has this name.
 const anyApprover = access.Proven + "(approver)"
 
 // showProposal is GET /v1/approvals/{proposal}: one proposal in any state.
@@ -271,7 +271,7 @@ type proposalsAnswer struct {
 	Next      string           `json:"next,omitempty"`
 }
 
-// listProposals is GET /v1/approvals: what waits in the caller's territory or is the caller's own.
+// listProposals is GET /v1/approvals. It lists open proposals in the caller's territory, and the caller's own.
 func (a *API) listProposals(w http.ResponseWriter, r *http.Request) error {
 	now, params := a.now(), r.URL.Query()
 	page, err := a.readPage(params)

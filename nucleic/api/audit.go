@@ -20,9 +20,9 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// look records that the caller is shown people's rows. Booths and labs see only their own, at
-// the pace of their work; the others have a rate. Where access is only observed the first are
-// left out: a load test reads every tube back.
+// look audits that the caller is shown people's rows. Booths and labs see only their own rows, at the pace of
+// their work; other roles are rate-limited. If access is only observed, booths and labs are not audited, because a
+// load test reads every tube back.
 func (q *query) look(people []identity.Person) error {
 	switch c := q.visit.Caller; {
 	case c == nil || len(people) == 0:
@@ -34,8 +34,8 @@ func (q *query) look(people []identity.Person) error {
 	return nil
 }
 
-// record writes the rows into the audit that are more than a swab or a first negative. Those
-// are most, cost nothing here, and name their site or lab themselves.
+// record writes rows to the audit log, except plain swabs and first negatives. Those are the majority, cost
+// nothing here, and already name their site or lab.
 func (a *API) record(r *http.Request, rows []row, outcomes []web.Outcome, remark string) {
 	v := web.Visit(r)
 	if v.Caller == nil {
@@ -46,7 +46,7 @@ func (a *API) record(r *http.Request, rows []row, outcomes []web.Outcome, remark
 	var codes [][]byte
 	for i, o := range outcomes {
 		_, waits := rules.Awaited(o.Code)
-		if o.Code == findings.Counted { // its tube is kept nowhere
+		if o.Code == findings.Counted { // its tube is not stored
 			continue
 		}
 		raw := nucleicpb.Unwrap(rows[i].Command)
@@ -75,8 +75,8 @@ func (a *API) record(r *http.Request, rows []row, outcomes []web.Outcome, remark
 	}
 }
 
-// recordUnknown is record for a request that failed, if some of its rows may be committed: a
-// repeat may never come, or find them duplicates.
+// recordUnknown is record for a failed request whose rows may have been committed. A retry may never come, or may
+// see them as duplicates.
 func (a *API) recordUnknown(r *http.Request, rows []row, err error) {
 	if problem.Is(err, problem.Unknown) {
 		sent := slices.DeleteFunc(slices.Clone(rows), func(one row) bool { return one.Problem != nil })
@@ -94,14 +94,14 @@ func isRoutine(f *nucleicpb.Fact) bool {
 	return f.Kind != nucleicpb.KindAmended && f.Kind != nucleicpb.KindCorrected
 }
 
-// A shard is asked peekTries times, for peekWait each: after a holder has stopped, the next view is another's.
+// A shard is tried peekTries times, for peekWait each: after a replica stops, the next view comes from another replica.
 const (
 	peekTries = 2
 	peekWait  = time.Second
 )
 
-// peek reads tubes as any holder has them, also if the caller has hung up. One that is not held is
-// empty, and one that cannot be read is nil.
+// peek reads tubes from any replica, even if the caller has disconnected. It returns an empty Tube for a code that
+// is not stored, and nil if the read failed.
 func (a *API) peek(r *http.Request, codes ...[]byte) []*rules.Tube {
 	tubes, byShard := make([]*rules.Tube, len(codes)), map[int][]int{}
 	for i, code := range codes {
@@ -127,7 +127,7 @@ func (a *API) peek(r *http.Request, codes ...[]byte) []*rules.Tube {
 	return tubes
 }
 
-// peekShard may run read several times, and reports whether the last saw all that it asked for.
+// peekShard runs read, possibly several times, and reports whether the last run got all the data it requested.
 func (a *API) peekShard(r *http.Request, shard int, read func(machine.Reader)) bool {
 	for range peekTries {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), peekWait)
@@ -144,17 +144,17 @@ func (a *API) peekShard(r *http.Request, shard int, read func(machine.Reader)) b
 	return false
 }
 
-// describe says what a change is. Auditors read it, so it has no outcome.
+// describe describes a change for the audit log. Auditors read it, so it omits the test's outcome.
 func describe(f *nucleicpb.Fact) string { return fmt.Sprintf("%s of tube %s", kindOf(f), f.Tube()) }
 
-// kindOf names a change.
+// kindOf returns the name of a change's kind.
 func kindOf(f *nucleicpb.Fact) string {
 	switch c := &f.Corrected; {
 	case f.Kind == nucleicpb.KindRegistered:
 		return "swab"
 	case f.Kind == nucleicpb.KindResulted:
 		return "result"
-	case f.Kind == nucleicpb.KindFound: // not of which disease
+	case f.Kind == nucleicpb.KindFound: // the disease is not revealed
 		return f.Found.Result.Status.String() + "_finding"
 	case f.Kind == nucleicpb.KindAmended:
 		return f.Amended.Result.Status.String() + "_result"
@@ -166,8 +166,8 @@ func kindOf(f *nucleicpb.Fact) string {
 	return "voided_swab"
 }
 
-// concerned lists whom a change is about: those whom it names, or who were in the tube when it
-// was tested.
+// concerned lists the people whom a change affects: the people it names, or else the tube's members when it was
+// tested.
 func concerned(f *nucleicpb.Fact, t *rules.Tube) []identity.Person {
 	if c := &f.Corrected; f.Kind == nucleicpb.KindCorrected && len(c.Person) > 0 {
 		bound, _ := c.Bound()

@@ -26,14 +26,14 @@ func (a *API) batch(w http.ResponseWriter, r *http.Request, kind nucleicpb.Kind,
 	return a.submit(w, r, o, rows, append(marks, a.holdPositives(s, o))...)
 }
 
-// factBytes is about the least that a fact of a batch takes.
+// factBytes is roughly the minimum size of a fact in a batch.
 const factBytes = 64
 
-// jsonRowBytes is about the least that a row of JSON takes.
+// jsonRowBytes is roughly the minimum size of a JSON row.
 const jsonRowBytes = 160
 
-// rows reads rows in any of the three forms. One that cannot be read is rejected in
-// its place; a body that cannot be cut into rows is refused whole.
+// rows reads a body of JSON, NDJSON or binary facts. An unreadable row is rejected individually; a body that
+// cannot be split into rows is refused as a whole.
 func (a *API) rows(s *space, kind nucleicpb.Kind, fromJSON func(s *space, raw []byte) (row, error)) (rows []row, err error) {
 	r := s.request
 	if web.MediaType(r) == web.Facts {
@@ -76,7 +76,7 @@ func readRow(s *space, kind nucleicpb.Kind, fromJSON func(s *space, raw []byte) 
 	return one
 }
 
-// placeFact is place for a fact that a machine built.
+// placeFact is place for a fact that a client sent in binary form.
 func (s *space) placeFact(f *nucleicpb.Fact) *problem.Problem {
 	place, unit, division, operator := (*space).placeAtSite, f.Registered.Site, f.Registered.Division, &f.Registered.Operator
 	if m := f.Result(); m != nil {
@@ -99,14 +99,14 @@ func (s *space) placeFact(f *nucleicpb.Fact) *problem.Problem {
 	return bad
 }
 
-// placement is the last fact's check by placeFact. The facts of a tube come in a row, and share it.
+// placement caches placeFact's last check. A tube's facts are consecutive, and share it.
 type placement struct {
 	ok                      bool
 	unit, division, claimed []byte // as the request's body has them
 	operator                []byte // as it is stored
 }
 
-// maskTexts masks the ID numbers in a machine's fact, as web.Decode does in JSON.
+// maskTexts masks the ID numbers in a binary fact, as web.Decode does in JSON.
 func maskTexts(f *nucleicpb.Fact) {
 	result := f.Result()
 	if f.Kind == nucleicpb.KindFound {
@@ -119,8 +119,8 @@ func maskTexts(f *nucleicpb.Fact) {
 	result.Operator, result.Method = identity.MaskBytes(result.Operator), identity.MaskBytes(result.Method)
 }
 
-// fromFact turns a fact that a machine built into a row. The door writes it
-// anew in the contract's one form and stamps it: it trusts nobody's bytes.
+// fromFact turns a client's binary fact into a row. It does not trust the client's bytes: it re-encodes the fact
+// canonically and sets its arrival time.
 func (a *API) fromFact(s *space, f *nucleicpb.Fact, kind nucleicpb.Kind, now int64, raw []byte) row {
 	switch got, err := f.Decode(raw); {
 	case err != nil:
@@ -141,7 +141,7 @@ func (a *API) fromFact(s *space, f *nucleicpb.Fact, kind nucleicpb.Kind, now int
 		return row{Problem: bad}
 	}
 	if kind == nucleicpb.KindRegistered {
-		f.Registered.DoorAt, f.Registered.Again, f.Registered.Listed, f.Registered.Recalls = now, 0, 0, nil // what comes again is the rules' to say
+		f.Registered.DoorAt, f.Registered.Again, f.Registered.Listed, f.Registered.Recalls = now, 0, 0, nil // only the rules may set Again
 		if len(f.Registered.Division) == 0 {
 			f.Registered.Division = []byte(s.division(""))
 		}

@@ -31,8 +31,7 @@ type correction struct {
 	Reason      string     `json:"reason"`
 }
 
-// rebinding is who the swab really belongs to, and what else was wrong; what
-// it leaves out stays as it was.
+// rebinding names the swab's real owner, and any other corrected fields. Omitted fields keep their values.
 type rebinding struct {
 	who
 	contact
@@ -78,7 +77,7 @@ func (a *API) correct(w http.ResponseWriter, r *http.Request) error {
 	return a.submitOne(w, r, o, one)
 }
 
-// masked is what an approver may see of the document's number; nil: the person is named by pseudonym.
+// masked returns the masked document number for an approver, or nil if the person is named by pseudonym.
 func (w *who) masked() []byte {
 	if w.Document == nil {
 		return nil
@@ -86,7 +85,7 @@ func (w *who) masked() []byte {
 	return []byte(identity.MaskNumber(w.normalized.Number))
 }
 
-// mayCorrect: a booth corrects registrations, a lab its own results, an officer both.
+// mayCorrect authorises a correction: a booth corrects registrations, a lab its own results, and an officer both.
 func mayCorrect(s *space, in *correction) error {
 	v, whose := s.visit, access.Booth
 	if in.Person == "" && in.Document == nil {

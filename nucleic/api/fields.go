@@ -12,7 +12,7 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// poolText is a pool as JSON writes it: "10", 10 or "household".
+// poolText is a pool in JSON: "10", 10 or "household".
 type poolText string
 
 // UnmarshalJSON takes a string or a whole number.
@@ -29,7 +29,7 @@ func (p *poolText) UnmarshalJSON(raw []byte) error {
 	return nil
 }
 
-// known is the pool, or an invalid one for the rules to refuse.
+// known returns the pool, or an invalid value for the rules to reject.
 func (p poolText) known() nucleicpb.Pool {
 	pool, ok := nucleicpb.ParsePool(string(p))
 	if !ok {
@@ -38,7 +38,7 @@ func (p poolText) known() nucleicpb.Pool {
 	return pool
 }
 
-// who is a person as a row names one.
+// who identifies a person in a row, by pseudonym or by document.
 type who struct {
 	Person   string             `json:"person"`
 	Document *identity.Document `json:"document"`
@@ -46,7 +46,7 @@ type who struct {
 	normalized identity.Document // set by known; empty for a pseudonym
 }
 
-// known is who the row means; the flags say what is odd about the document.
+// known resolves w to a pseudonym. The flags describe anomalies in the document.
 func (a *API) known(w *who) (p identity.Person, flags identity.Flags, bad *problem.Problem) {
 	switch {
 	case w.Person == "" && w.Document == nil:
@@ -68,8 +68,8 @@ func (a *API) known(w *who) (p identity.Person, flags identity.Flags, bad *probl
 	return a.hasher.Person(doc), flags, nil
 }
 
-// swabbed is known for the person of a new swab. Under the wrong kind of document, the swab would be that of a
-// pseudonym which no gate or phone asks about.
+// swabbed is like known, for the person of a new swab. It rejects a document of the wrong kind, which would file
+// the swab under a pseudonym that no gate or phone looks up.
 func (a *API) swabbed(w *who) (identity.Person, identity.Flags, *problem.Problem) {
 	person, flags, bad := a.known(w)
 	if flags.Has(identity.OtherKind) {
@@ -78,14 +78,14 @@ func (a *API) swabbed(w *who) (identity.Person, identity.Flags, *problem.Problem
 	return person, flags, bad
 }
 
-// coded gives a floor's problem this subsystem's code for it.
+// coded returns a shared package's error as a problem with this subsystem's code.
 func coded(err error, code problem.Code) *problem.Problem {
 	p := *problem.From(err)
 	p.Code = code
 	return &p
 }
 
-// ms is a time of a row; the zero time is "not given".
+// ms converts a row's time to Unix milliseconds. The zero time means "not given", and becomes 0.
 func ms(t web.Time) int64 {
 	if t.IsZero() {
 		return 0
@@ -93,7 +93,7 @@ func ms(t web.Time) int64 {
 	return t.UnixMilli()
 }
 
-// or is the time given, else the door's.
+// or returns t in Unix milliseconds, or now if t was not given.
 func or(t web.Time, now int64) int64 {
 	if t.IsZero() {
 		return now
@@ -101,7 +101,7 @@ func or(t web.Time, now int64) int64 {
 	return t.UnixMilli()
 }
 
-// moment is a time as answers write it; nil when it was not given.
+// moment formats a time for a response. It returns nil if the time was not given.
 func moment(ms int64) *string {
 	if ms == 0 {
 		return nil
@@ -110,7 +110,7 @@ func moment(ms int64) *string {
 	return &s
 }
 
-// readOptional reads a JSON body where none is fine too.
+// readOptional reads a JSON body that may be absent.
 func readOptional(r *http.Request, v any) error {
 	raw, err := web.Body(r)
 	if err != nil || len(raw) == 0 {
@@ -119,7 +119,7 @@ func readOptional(r *http.Request, v any) error {
 	return web.ReadJSON(r, v)
 }
 
-// write reads what every write begins with: its options and its body.
+// write reads the options and the JSON body of a write request.
 func write(r *http.Request, v any) (web.Options, error) {
 	o, err := web.WriteOptions(r)
 	if err != nil {

@@ -14,8 +14,8 @@ import (
 	"qianma/cluster/web"
 )
 
-// MaxFileRows is the most rows that a file of results may have here. Longer ones are
-// for the command that keeps its place in them.
+// MaxFileRows limits the rows of a file sent to the API. Longer files need the command line, which can resume
+// within a file.
 const MaxFileRows = 10_000
 
 // unreadableFile is the code of a file that is no table of results.
@@ -24,31 +24,30 @@ const unreadableFile = "unreadable_file"
 // invalidProfile is the code of a sender's profile or answer that the reader cannot use.
 const invalidProfile = "invalid_profile"
 
-// ReadFile reads a file of results as a lab has it: the results as rows of POST
-// /v1/results/batch, and whatever is no result with its reason. lab is whose they are
-// where the file does not say; "": the file has to. It stops behind most rows, with
-// problem.TooLarge.
+// ReadFile parses a lab's file of results. It returns results as rows of POST /v1/results/batch, and every other
+// row with the reason why it is not a result. lab is the default lab; if it is "", the file must name the lab.
+// After most rows it stops with problem.TooLarge.
 type ReadFile func(file []byte, lab string, most int) (*FileRead, error)
 
 // FileReader is a ReadFile that takes all options.
 type FileReader func(file []byte, opt FileOptions) (*FileRead, error)
 
-// FileOptions say what a file itself does not.
+// FileOptions supply information that the file itself lacks.
 type FileOptions struct {
-	Lab     string // whose results they are; "": the file has to say
+	Lab     string // the default lab; "": the file must name it
 	Hidden  string // "read" or "skip" rows that are hidden or struck through; "": each is rejected
 	Tests   string // the answer of GET /v1/tests; "": none is published
-	MaxRows int    // behind them the reader stops, with problem.TooLarge
+	MaxRows int    // beyond this the reader stops, with problem.TooLarge
 
 	TestsUnknown bool   // rows of other tests are rejected, and not omitted
-	ContentType  string // of the request: a form has the file beside its sender's profiles
+	ContentType  string // of the request: a form holds the file and its sender's profiles
 
 	Swabs     bool   // the file is read as registrations, and not as results
-	Site      string // whose swabs they are; "": the file has to say
+	Site      string // the default site; "": the file must name it
 	WithSwabs bool   // the file holds both swabs and results, so a row without a result is omitted
 }
 
-// Reader is read as a FileReader, which passes over the options that read does not know.
+// Reader adapts read to a FileReader that ignores the options that read does not take.
 func (read ReadFile) Reader() FileReader {
 	if read == nil {
 		return nil
@@ -56,43 +55,43 @@ func (read ReadFile) Reader() FileReader {
 	return func(file []byte, opt FileOptions) (*FileRead, error) { return read(file, opt.Lab, opt.MaxRows) }
 }
 
-// FileRead is what a file says.
+// FileRead is the parsed content of a file.
 type FileRead struct {
 	Format  string       `json:"format"`
 	Columns []FileColumn `json:"columns"` // none: each row is one cell that holds JSON
-	Notes   []string     `json:"notes"`   // what people should know about the file
+	Notes   []string     `json:"notes"`   // remarks on the file, for its user
 	Rows    []FileRow    `json:"rows"`
-	Omitted int          `json:"omitted"` // how many of them are
+	Omitted int          `json:"omitted"` // the number of omitted rows
 
 	NoteDetails []FileNote      `json:"note_details,omitempty"` // one for each note
 	Survey      json.RawMessage `json:"survey,omitempty"`       // of a file that came in a form
 }
 
-// FileNote is a note for programs.
+// FileNote is a machine-readable note.
 type FileNote struct {
 	Code   string   `json:"code"` // stable
 	Values []string `json:"values,omitempty"`
 }
 
-// FileColumn is a column of the file and the field of a result that it was taken for.
+// FileColumn is a column of the file, and the result field that it was mapped to.
 type FileColumn struct {
 	Name  string `json:"name"`
-	Field string `json:"field,omitempty"` // absent: it says nothing about a result
+	Field string `json:"field,omitempty"` // absent: the column is not used
 }
 
-// FileRow is a row: a registration, a result or a finding, or why it cannot be sent.
+// FileRow is a parsed row: a registration, a result or a finding, or the reason why the row cannot be sent.
 type FileRow struct {
-	Line    int             `json:"line"`            // where the file's user finds it
+	Line    int             `json:"line"`            // the line number that the file's user sees
 	Sheet   string          `json:"sheet,omitempty"` // worksheet, where several have rows
 	Result  json.RawMessage `json:"result,omitempty"`
 	Finding json.RawMessage `json:"finding,omitempty"` // a row of POST /v1/findings/batch
 	Code    string          `json:"code,omitempty"`
 	Message string          `json:"message,omitempty"`
 	Fix     string          `json:"fix,omitempty"`
-	Field   string          `json:"field,omitempty"`   // whose cell is at fault
+	Field   string          `json:"field,omitempty"`   // the field with the invalid cell
 	Subject string          `json:"subject,omitempty"` // that field's Chinese header, or a test as the file names it
-	Omitted bool            `json:"omitted,omitempty"` // it is not meant for the province, and needs no mending
-	Held    string          `json:"held,omitempty"`    // the code with which something outside the row keeps it back, however its cells are mended
+	Omitted bool            `json:"omitted,omitempty"` // the row is not meant for the province, and needs no fix
+	Held    string          `json:"held,omitempty"`    // the code of a cause outside the row that blocks it, even with valid cells
 	Cells   []string        `json:"cells"`
 
 	Registration json.RawMessage `json:"registration,omitempty"` // a row of POST /v1/registrations/batch
@@ -108,14 +107,14 @@ type FileWarning struct {
 	Subject string `json:"subject,omitempty"`
 }
 
-// A file takes far more memory than any other request. So few are under way at a time,
-// which may be slow to arrive or to be answered, and one of them is being read.
+// A file needs far more memory than any other request. So only a few file requests run at a time, which allows for
+// slow uploads and responses, and only one file is parsed at a time.
 const (
 	filesUnderWay = 4
-	fileWait      = 10 * time.Second // for each of the two turns
+	fileWait      = 10 * time.Second // for each of the two semaphores
 )
 
-// fileService reads files within a bound of memory.
+// fileService parses files with bounded memory.
 type fileService struct {
 	read              FileReader
 	underWay, reading turns
@@ -128,7 +127,7 @@ func newFileService(c Config) fileService {
 	return fileService{read: c.FileReader, underWay: make(turns, filesUnderWay), reading: make(turns, 1)}
 }
 
-// turns lets as many run at a time as it has room for.
+// turns is a semaphore.
 type turns chan struct{}
 
 func (t turns) run(ctx context.Context, fn func() error) error {
@@ -166,7 +165,7 @@ func (a *API) serveFile(w http.ResponseWriter, r *http.Request, opt FileOptions)
 	}
 	switch {
 	case a.proposer == nil: // there are no shards, and no tests
-	case a.rulesVersion() == 0: // results of COVID-19 are taken all the same
+	case a.rulesVersion() == 0: // COVID-19 results are still accepted
 		opt.TestsUnknown = true
 	default:
 		tests, err := findingsAPI{a}.tests(r)
@@ -188,7 +187,7 @@ func (a *API) serveFile(w http.ResponseWriter, r *http.Request, opt FileOptions)
 	})
 }
 
-// answer is what a file says, as JSON.
+// answer parses a file and returns its content as JSON.
 func (s *fileService) answer(ctx context.Context, file []byte, opt FileOptions) (raw []byte, err error) {
 	err = s.reading.run(ctx, func() error {
 		read, err := s.read(file, opt)
@@ -204,7 +203,7 @@ func (s *fileService) answer(ctx context.Context, file []byte, opt FileOptions) 
 	return raw, err
 }
 
-// unreadable is the problem of a reader's error, which may know the columns that it wanted, or could not choose between.
+// unreadable turns a reader's error into a problem, with the missing or ambiguous columns if the error lists them.
 func unreadable(err error) *problem.Problem {
 	p := problem.New(unreadableFile, "the file cannot be read: "+err.Error(), "save it as xlsx or CSV with a row that names the columns")
 	var headless interface{ Columns() []string }

@@ -12,7 +12,7 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// findingsAPI is the routes of other diseases than COVID-19.
+// findingsAPI serves the routes for diseases other than COVID-19.
 type findingsAPI struct{ *API }
 
 func (a findingsAPI) routes() []web.Route {
@@ -45,7 +45,7 @@ type findingRow struct {
 	Operator   string    `json:"operator"`
 }
 
-// valueText is a value as JSON writes it: "28.1" or 28.1. The rules refuse anything else.
+// valueText is a value in JSON: "28.1" or 28.1. The rules reject anything else.
 type valueText string
 
 // UnmarshalJSON takes a string, null, or the text of any other value.
@@ -119,7 +119,7 @@ func lacksRules(rows []row) bool {
 	return slices.ContainsFunc(rows, func(r row) bool { return r.Problem == errNoRules })
 }
 
-// diseaseRow is rowIn for a kind that a leader of release 0.2 would call malformed.
+// diseaseRow is rowIn for a kind of fact that a leader of release 0.2 would reject as malformed.
 func (a findingsAPI) diseaseRow(s *space, tube []byte, d draft) row {
 	switch version := a.rulesVersion(); {
 	case version == 0:

@@ -35,7 +35,7 @@ func (a findingsAPI) listTests(w http.ResponseWriter, r *http.Request) error {
 	return err
 }
 
-// tests is what all shards that can be read have, so that a lab is not told of a test before it is taken.
+// tests returns the tests that all readable shards know, so that a lab never sees a test before it is accepted.
 func (a findingsAPI) tests(r *http.Request) ([]byte, error) {
 	var all []*findings.Listing
 	for shard := range a.proposer.Shards() {
@@ -57,9 +57,9 @@ func (a findingsAPI) tests(r *http.Request) ([]byte, error) {
 	return json.Marshal(map[string]any{"diseases": out})
 }
 
-// Bounds of GET /v1/findings/counts.
+// Limits of GET /v1/findings/counts.
 const (
-	countDays = 30        // without from
+	countDays = 30        // the default period, if from is omitted
 	countRows = 1_000_000 // tests that one request reads
 )
 
@@ -71,7 +71,7 @@ type countAnswer struct {
 	Count   int    `json:"count"`
 }
 
-// dayIn is the day that a parameter names, or else another.
+// dayIn returns the day in a query parameter, or otherwise if the parameter is absent.
 func dayIn(r *http.Request, name string, otherwise uint32) (uint32, error) {
 	text := r.URL.Query().Get(name)
 	if text == "" {
@@ -123,7 +123,7 @@ func answerCount(c *findings.Count) countAnswer {
 	return out
 }
 
-// visibleSwabs is those of a label without the erased and the nameless, each once.
+// visibleSwabs returns a barcode's swabs without duplicates, erased people and anonymised swabs.
 func visibleSwabs(r machine.Reader, l *nucleicpb.Label) []nucleicpb.Specimen {
 	swabs := slices.DeleteFunc(slices.Clone(l.Swabs), func(s nucleicpb.Specimen) bool {
 		return nucleicpb.IsNameless(s.Person) || retention.Hidden(retention.ErasedUntil(r, retention.Person(s.Person)), s.SampledAt, s.Outlives)
@@ -133,7 +133,7 @@ func visibleSwabs(r machine.Reader, l *nucleicpb.Label) []nucleicpb.Specimen {
 	})
 }
 
-// otherMembers is the swabs of a tube that were taken for other diseases.
+// otherMembers returns a tube's swabs for diseases other than COVID-19.
 func otherMembers(r machine.Reader, code []byte) (out []rules.Member) {
 	if !findings.Holds(r, code) {
 		return nil
@@ -147,7 +147,7 @@ func otherMembers(r machine.Reader, code []byte) (out []rules.Member) {
 	return out
 }
 
-// wholeTube is tube with those swabs among its members. One that was registered in both ways is there once.
+// wholeTube is like tube, but includes swabs for other diseases. A swab registered in both ways appears once.
 func (q *query) wholeTube(code []byte) (*rules.Tube, bool) {
 	t, held := q.tube(code)
 	if !held {
@@ -161,7 +161,7 @@ func (q *query) wholeTube(code []byte) (*rules.Tube, bool) {
 	return t, held || len(t.Members) > 0
 }
 
-// testedIn is who was in a tube when it was tested, as far as the times of its swabs tell.
+// testedIn returns the people in a tube when it was tested, judging by the times of its swabs.
 func testedIn(members []rules.Member, testedAt int64) []identity.Person {
 	var last int64
 	for _, m := range members {
@@ -229,7 +229,7 @@ func (a findingsAPI) showFindings(w http.ResponseWriter, r *http.Request) error 
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 
-// sharesOf is the part of a label that is the caller's.
+// sharesOf returns the swabs and findings of a barcode that the caller may see.
 func sharesOf(q *query, swabs []nucleicpb.Specimen, found []nucleicpb.Found) ([]nucleicpb.Specimen, []nucleicpb.Found) {
 	c := q.visit.Caller
 	swabs = slices.DeleteFunc(swabs, func(s nucleicpb.Specimen) bool { return !c.Roles.Has(access.Officer) || !q.covers(&s.Registered) })
@@ -254,7 +254,7 @@ func answerReport(l *nucleicpb.Label, m *nucleicpb.Found) reportAnswer {
 	return out
 }
 
-// AssaySwabs returns the handler of nucleicpb.MethodAssaySwabs. It is as careful as Swabs about a stale view.
+// AssaySwabs returns the handler of nucleicpb.MethodAssaySwabs. It treats a stale view as Swabs does.
 func AssaySwabs(a *API) func(context.Context, []byte) ([]byte, error) {
 	return func(ctx context.Context, request []byte) ([]byte, error) {
 		var tubes []string
@@ -277,8 +277,8 @@ func AssaySwabs(a *API) func(context.Context, []byte) ([]byte, error) {
 	}
 }
 
-// appendAssaySwabs adds the swabs of a tube that count, and a stray for a positive that is nobody's:
-// where its void swab was taken, or else at its lab.
+// appendAssaySwabs appends a tube's live swabs, and a stray for each positive that belongs to no person. The stray
+// goes to the county of the void swab, or else of the lab.
 func appendAssaySwabs(dst []nucleicpb.Swab, q *query, code string) []nucleicpb.Swab {
 	v := q.view(q.api.shardOf([]byte(code)))
 	l := rules.ReadLabel(v, []byte(code))

@@ -11,9 +11,9 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// One pool can lie under two codes: if its swabs reached different carriers during a partition, or if two devices
-// spelt its number differently. Its result is stored under one of them, and the other swabs are moved there: at once if
-// the result's request sees them, and otherwise by GatherPools.
+// One pool can be stored under two codes: if its swabs reached different carriers during a partition, or if two
+// devices spelt its number differently. Its result is stored under one code, and the other swabs are moved there:
+// immediately if the result's request sees them, and otherwise by GatherPools.
 
 // Bounds of GatherPools.
 const (
@@ -21,8 +21,8 @@ const (
 	gatherListed  = 250              // entries of the worklist in one call
 )
 
-// GatherPools looks through a part of a shard's swabs without a result, and moves those whose pool has a result under
-// another code. The next call goes on after next, which is nil at the end of the list.
+// GatherPools scans one page of a shard's swabs without a result, and moves the swabs whose pool has a result
+// under another code. Pass next as after to continue; it is nil at the end of the list.
 func (a *API) GatherPools(ctx context.Context, shard int, after []byte) (next []byte, err error) {
 	q := a.newQuery(ctx)
 	q.local = true
@@ -51,7 +51,7 @@ func (a *API) GatherPools(ctx context.Context, shard int, after []byte) (next []
 	return next, a.separate(&space{ctx: ctx, stores: true}, moves)
 }
 
-// mayHoldPartOfPool spares most tubes the reading of their label.
+// mayHoldPartOfPool is a cheap filter that avoids reading the full history of most tubes.
 func (q *query) mayHoldPartOfPool(shard int, code []byte) bool {
 	text := string(code)
 	_, hasSuffix := nucleicpb.NumberOf(text)
@@ -75,7 +75,7 @@ func (q *query) poolsUnder(code []byte) (pools []claim) {
 	return pools
 }
 
-// isOnePoolWith reports whether two pools under different codes are one. A barcode may only look like a number with a suffix.
+// isOnePoolWith reports whether swabs under different codes are in the same pool. A barcode may only seem to have a suffix.
 func (c claim) isOnePoolWith(o claim) bool {
 	return c.isPoolMateOf(&o.Registered) && bytes.EqualFold(c.number(), o.number())
 }
@@ -102,8 +102,8 @@ func (q *query) moveBeforeResult(r *report, code []byte) *separation {
 
 // moveToResult plans the move of c's pool to the code under which the rest of the pool has its result, or returns nil.
 //
-// The move needs no approval, so it takes no swab that came after the result. A code of a site and day is the
-// exception: placeSwabs sends such a swab there, unless a partition hides that code.
+// The move needs no approval, so it must include no swab that arrived after the result. A specimenCode is the exception:
+// placeSwabs sends such a swab there anyway, unless a partition hides that code.
 func (q *query) moveToResult(c claim, codes [][]byte) *separation {
 	for _, code := range codes {
 		pools := q.poolsUnder(code)

@@ -21,9 +21,9 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// A rejected positive or inconclusive result is stored under a held code: its number, with a suffix that names the
-// cause and differs by lab, test and owner. No swab has such a code, so the result colours nobody and is a stray for the
-// lab's county. The owner is the patient whom the row names, or else its site, as the suffix of their waiting code.
+// A rejected positive or inconclusive result is stored under a held code: its number, with a suffix that names the cause
+// and differs by lab, test and owner. No swab has such a code, so the result changes no colour, and is a stray for the
+// lab's county. The owner is the row's patient, or else its site, written as the suffix of their waiting code.
 
 // heldCode returns the code under which a lab's rejected result is stored. The owner may be "".
 func heldCode(number, lab string, testedAt int64, owner, cause string) []byte {
@@ -33,7 +33,7 @@ func heldCode(number, lab string, testedAt int64, owner, cause string) []byte {
 	return code
 }
 
-// isHeldFor reports whether a result lies under the held code of this owner.
+// isHeldFor reports whether a result is stored under this owner's held code.
 func isHeldFor(code string, held *nucleicpb.Resulted, owner string) bool {
 	number, _ := nucleicpb.NumberOf(code)
 	return nucleicpb.IsHeldCode(code) && code == string(heldCode(number, string(held.Lab), held.TestedAt, owner, nucleicpb.CauseOf(code)))
@@ -48,7 +48,7 @@ func patientOwner(patient []byte) string { return suffixOf(string(patientCode(ni
 
 func siteOwner(site string) string { return suffixOf(nucleicpb.SiteTube(site, "")) }
 
-// ownerOf returns the owner of a rejected report. It avoids an ID number that the mended row is likely to change.
+// ownerOf returns the owner of a rejected report. It avoids an ID number that the corrected row is likely to change.
 func (a *API) ownerOf(r *report, cause string) string {
 	if cause == nucleicpb.CausePatient && r.site != "" {
 		return siteOwner(r.site)
@@ -62,7 +62,7 @@ func (a *API) ownerOf(r *report, cause string) string {
 	return ""
 }
 
-// needsOffice reports whether somebody must be found and called about a result.
+// needsOffice reports whether a result requires an office to trace and call a person.
 func needsOffice(m *nucleicpb.Resulted) bool {
 	found := m.Outcome == nucleicpb.OutcomePositive || m.Outcome == nucleicpb.OutcomeInconclusive
 	return found && m.Status != nucleicpb.StatusWithdrawn
@@ -87,7 +87,7 @@ func (s *space) causeOfRejection(code problem.Code) string {
 	return nucleicpb.CauseFault
 }
 
-// salvage keeps what can be read of a result or finding that was rejected before it became a report.
+// salvage keeps the readable fields of a result or finding that was rejected before it became a report.
 func (s *space) salvage(kind nucleicpb.Kind, raw []byte) {
 	if n := len(s.reports); n > 0 && s.reports[n-1].row == s.row {
 		return
@@ -180,8 +180,8 @@ func (a *API) holdPositives(s *space, o web.Options) marker {
 	}
 }
 
-// refuseCounted takes out the held reports of diseases without an outbreak. They open no task, and the mended row
-// would be counted a second time.
+// refuseCounted rejects the held reports of diseases without an outbreak. They would open no task, and the
+// corrected row would be counted a second time.
 func (a *API) refuseCounted(ctx context.Context, held []row) error {
 	outcomes, err := a.try(ctx, held)
 	for i := range outcomes {
@@ -216,8 +216,8 @@ func waitingPositive(why *problem.Problem) *problem.Problem {
 	return told
 }
 
-// heldResult returns a valid first result with as much of a rejected one as is valid. Without a valid time it has the
-// start of this hour, so that a retry is a duplicate.
+// heldResult builds a valid first result from the valid fields of a rejected result. Without a valid time it uses
+// the start of the current hour, so that a retry is a duplicate.
 func (a *API) heldResult(s *space, m *nucleicpb.Resulted, owner, cause string) *nucleicpb.Resulted {
 	now := a.now()
 	valid := func(at int64) int64 {

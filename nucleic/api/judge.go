@@ -22,7 +22,7 @@ func (a *API) checkResults(w http.ResponseWriter, r *http.Request) error {
 	return a.judge(w, r, nucleicpb.KindResulted, a.readResult)
 }
 
-// judge says what a batch would be answered now, and changes nothing.
+// judge is a dry run: it responds with the outcomes that a batch would get now, and stores nothing.
 func (a *API) judge(w http.ResponseWriter, r *http.Request, kind nucleicpb.Kind, fromJSON func(s *space, raw []byte) (row, error), marks ...marker) error {
 	s := spaceOf(r)
 	s.stores = false
@@ -50,7 +50,7 @@ func (a *API) judge(w http.ResponseWriter, r *http.Request, kind nucleicpb.Kind,
 	return web.WriteRows(w, nil, outcomes, explain)
 }
 
-// try judges rows as the replicas would, and commits nothing.
+// try validates rows as the replicas would, and commits nothing.
 func (a *API) try(ctx context.Context, rows []row) ([]web.Outcome, error) {
 	if lacksRules(rows) {
 		return nil, errNoRules
@@ -61,8 +61,8 @@ func (a *API) try(ctx context.Context, rows []row) ([]web.Outcome, error) {
 	})
 }
 
-// newMachine is a machine for one question: it holds the tubes of one request.
-// It judges by the rules that the replicas judge by.
+// newMachine returns a state machine for one dry run, sized for the tubes of one request. It uses the same version
+// of the rules as the replicas.
 func (a *API) newMachine() machine.Machine {
 	m := rules.NewKeyed(1<<20, a.hasher)
 	m.UseRules(a.rulesVersion())

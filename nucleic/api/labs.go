@@ -16,7 +16,7 @@ import (
 // silentAfterHours is the default for how long a lab may send nothing.
 const silentAfterHours = 24
 
-// noteLab records that a lab has sent a valid result. Checks and probes are no deliveries.
+// noteLab records that a lab has sent a valid result. Dry runs and probes do not count.
 func (a *API) noteLab(s *space, m *nucleicpb.Resulted) {
 	if s.request == nil || bytes.Equal(m.Lab, s.heard) {
 		return

@@ -19,7 +19,7 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// Where appointments meet the sites that tubes belong to.
+// This file connects appointments to the sites that tubes belong to.
 
 func (a *API) newAppointments(c *Config) *appointments.Handler {
 	return &appointments.Handler{
@@ -32,7 +32,7 @@ func (a *API) newAppointments(c *Config) *appointments.Handler {
 	}
 }
 
-// Bookings lists those of a person as JSON, for the copy of their data.
+// Bookings returns a person's bookings as JSON, for their data export.
 func (a *API) Bookings(ctx context.Context, p identity.Person) ([]byte, error) {
 	return a.appointments.Export(ctx, p)
 }
@@ -46,7 +46,7 @@ var (
 
 func (a *API) takesAppointments() error {
 	switch version := a.version(booking.Shard); {
-	case version == 0 || a.appointments.Seller == nil: // a group that forms anew has no version for a moment
+	case version == 0 || a.appointments.Seller == nil: // a re-forming Raft group briefly has no version
 		return errNotYet
 	case version < rules.VersionAppointments:
 		return errNoAppointments
@@ -54,7 +54,7 @@ func (a *API) takesAppointments() error {
 	return nil
 }
 
-// mayServe checks that a site is the one in a booth's pass, or else lies in its territory.
+// mayServe checks that a site is the one in a booth's access token, or else lies in the token's territory.
 func (a *API) mayServe(r *http.Request, site string) error {
 	if len(site) > rules.MaxID {
 		return explain(rules.InvalidSite)
@@ -106,7 +106,7 @@ func (a *API) checkSites(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteRows(w, nil, ofSites(outcomes), explain)
 }
 
-// ofSites makes one outcome of the two of each site.
+// ofSites merges the two outcomes of each site into one.
 func ofSites(outcomes []web.Outcome) (sites []web.Outcome) {
 	for both := range slices.Chunk(outcomes, 2) {
 		if both[0].Status == machine.Duplicate || both[1].Status == machine.Rejected {
@@ -117,7 +117,7 @@ func ofSites(outcomes []web.Outcome) (sites []web.Outcome) {
 	return sites
 }
 
-// listings makes two rows of each site: its opening, which says whose it is, and what the public is told.
+// listings builds two rows for each site: its opening, which records its owner, and its public listing.
 func (a *API) listings(r *http.Request) (rows []row, err error) {
 	var sites []appointments.Listing
 	var faults []error
@@ -158,7 +158,7 @@ func (a *API) listings(r *http.Request) (rows []row, err error) {
 	return rows, err
 }
 
-// prefetchOwners announces what mayOpen and order read, for shards that lie elsewhere.
+// prefetchOwners prefetches the rows that mayOpen and order read from remote shards.
 func (q *query) prefetchOwners(sites []appointments.Listing) {
 	now := q.api.clock.Now()
 	for shard := range q.api.proposer.Shards() {

@@ -29,21 +29,21 @@ type specimen struct {
 	looksUnused      bool // the last choice was numberIfUnused
 }
 
-// tubeChoice says under which code a specimen goes.
+// tubeChoice is the choice of the code under which a specimen is stored.
 type tubeChoice int
 
 const (
 	printedNumber tubeChoice = iota
 	siteSuffix
 	// numberIfUnused is for a new tube whose number no other site has used here. The tube keeps its number only if
-	// this process holds all that the other carrier holds. Otherwise two sites' swabs could merge into one tube.
+	// this process has caught up with the other carrier. Otherwise two sites' swabs could merge into one tube.
 	numberIfUnused
 )
 
 // chooseTubes is POST /v1/registrations/tubes. It stores nothing. Unlike placeSwabs, it waits for the other carrier.
 //
-// A result that is sent under a code of the answer names no site. So if another site uses the number, the answer has
-// the site's suffix even for a swab that is stored without one. codeOfSwab and readSuffix lead that code back.
+// A result sent under a returned code names no site. So if another site uses the number, the returned code has the
+// site's suffix even if the swab is stored without one. codeOfSwab and readSuffix map that code back.
 func (a *API) chooseTubes(w http.ResponseWriter, r *http.Request) error {
 	numbersAreOwn, err := saysNumbersAreOwn(r)
 	if err != nil {
@@ -63,7 +63,7 @@ func (a *API) chooseTubes(w http.ResponseWriter, r *http.Request) error {
 				}
 			}
 		}
-		tubes = append(tubes, in.Tube) // the batch says what is wrong with an invalid row
+		tubes = append(tubes, in.Tube) // the batch endpoint reports invalid rows
 		return nil
 	})
 	if err = cmp.Or(err, s.err); err != nil {
@@ -118,10 +118,10 @@ func (q *query) needsSuffixForResult(s *specimen) bool {
 	})
 }
 
-// numbersSyncWait bounds the wait for the other carrier's swabs. It is well below a sender's limit for a request.
+// numbersSyncWait limits the wait for the other carrier's swabs. It is well below a sender's request timeout.
 const numbersSyncWait = 1500 * time.Millisecond
 
-// syncShards waits for the other carrier's facts in some shards, which may repeat. It returns those that now hold them.
+// syncShards waits for the other carrier's facts in shards, which may repeat. It returns the shards that caught up.
 func (a *API) syncShards(ctx context.Context, shards []int) (synced map[int]bool) {
 	if a.sync == nil {
 		return nil
@@ -170,11 +170,11 @@ func (a *API) specimenOf(s *space, in *batchRegistration) *specimen {
 	}
 }
 
-// choose returns the code for a specimen, given what both codes hold.
+// choose picks the code for a specimen, given the data stored under both codes.
 //
-// A swab that is stored stays where it is, so that a file which is sent again is a duplicate. It moves only if
-// its result would count for another site's people. A new swab joins a result that has come before it, and the
-// swabs that its site took into the same tube.
+// A stored swab keeps its code, so that a resent file is a duplicate. It moves only if its result would count for
+// another site's people. A new swab joins a result that arrived before it, and the swabs that its site put into
+// the same tube.
 func (s *specimen) choose(printed, own *nucleicpb.Label, numbersAreOwn bool) tubeChoice {
 	if s.heldIn(own, numbersAreOwn) != nil {
 		return siteSuffix
@@ -232,7 +232,7 @@ func competes(l *nucleicpb.Label, a, b *nucleicpb.Registered) bool {
 	return isOtherSitesOfLate(a, b) && !isTestedBetween(l, min(a.SampledAt, b.SampledAt), max(a.SampledAt, b.SampledAt))
 }
 
-// isOtherSitesOfLate reports whether two swabs are of different sites, and so near in time that one test may follow both.
+// isOtherSitesOfLate reports whether two swabs are from different sites, and close enough that one test may follow both.
 func isOtherSitesOfLate(a, b *nucleicpb.Registered) bool {
 	apart := max(a.SampledAt-b.SampledAt, b.SampledAt-a.SampledAt)
 	return !bytes.Equal(a.Site, b.Site) && apart <= swabAgeMax.Milliseconds()
@@ -250,7 +250,7 @@ func reachesOtherSites(l *nucleicpb.Label, held *nucleicpb.Registered, times []*
 	return reachesOthers(l, held, times, ofOtherSite, true)
 }
 
-// label reads a code once for each query. Callers must not change what it returns.
+// label reads a code's history, cached for the query. Callers must not modify the result.
 func (q *query) label(code []byte) *nucleicpb.Label {
 	l, known := q.labels[string(code)]
 	if !known {
@@ -267,7 +267,7 @@ func (q *query) prefetchLabels(codes [][]byte) {
 	q.prefetchCodes(codes, func(ahead machine.Reader, code []byte) { rules.ReadLabel(ahead, code) })
 }
 
-// prefetchCodes announces what will be read of each code, for shards that lie elsewhere.
+// prefetchCodes prefetches from remote shards the rows that read needs for each code.
 func (q *query) prefetchCodes(all [][]byte, read func(ahead machine.Reader, code []byte)) {
 	byShard := map[int][][]byte{}
 	for _, code := range all {
@@ -293,7 +293,7 @@ type foundTube struct {
 // numberSitesMax bounds the codes that a search for a printed number reads in one shard.
 const numberSitesMax = 1000
 
-// siteTubesOf lists the codes that any site has made of a printed number.
+// siteTubesOf lists the site-suffixed codes of a printed number, for all sites.
 func (q *query) siteTubesOf(number string) (codes [][]byte) {
 	for shard := range q.api.proposer.Shards() {
 		codes = append(codes, rules.SiteTubesOf(q.view(shard), number, numberSitesMax)...)

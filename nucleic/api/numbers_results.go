@@ -25,7 +25,7 @@ type numberedResult struct {
 	DayOnly    bool     `json:"day_only"`
 }
 
-// ambiguousTube stands in the answer for a number that may mean several sites' tubes.
+// ambiguousTube is returned in place of a number that may mean several sites' tubes.
 const ambiguousTube = ""
 
 // chooseResultTubes is POST /v1/results/tubes. It stores nothing. Each code of its answer leads to the same tube when it
@@ -57,7 +57,7 @@ func (a *API) chooseResultTubes(w http.ResponseWriter, r *http.Request) error {
 			}
 			reports = append(reports, one)
 		}
-		tubes = append(tubes, in.Tube) // the batch says what is wrong with an invalid row
+		tubes = append(tubes, in.Tube) // the batch endpoint reports invalid rows
 		return nil
 	})
 	if err != nil {
@@ -98,7 +98,7 @@ func (q *query) codeToSend(r *report) (tube string, waits bool) {
 	if stored := q.codeOfTest(r, true); stored != nil && r.ownSite == "" && r.patient == nil {
 		code, bad = stored, nil
 	}
-	if problem.Is(asError(bad), otherPatient) { // the batch says so
+	if problem.Is(asError(bad), otherPatient) { // the batch endpoint reports this
 		return string(r.result.Tube), false
 	}
 	if bad != nil {

@@ -13,7 +13,7 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// contact is what a sender may say of a swab's person, beside the document.
+// contact holds the optional details of a swab's person, besides the document.
 type contact struct {
 	Name  string `json:"name"`
 	Phone string `json:"phone"`
@@ -21,15 +21,15 @@ type contact struct {
 
 var errStarting = problem.New(problem.Unavailable, "this process is starting, or the shard has no leader; nothing was stored", "send the request to another process, or again later").After(time.Second)
 
-// shardLookup is what sealParticulars looked up for the last swab. The swabs of a tube come in a row, and share it.
+// shardLookup caches sealParticulars' lookup for the last swab. A tube's swabs are consecutive, and share it.
 type shardLookup struct {
 	shard    int
 	upgraded bool
 	at       time.Time
 }
 
-// sealParticulars encrypts who a swab is of, for the commands that are laid into s from now on. Until the upgrade
-// is finished nothing is kept, because release 0.4 would never delete it.
+// sealParticulars encrypts a swab's personal details, for the commands added to s from now on. Until the upgrade
+// is finished it keeps nothing, because release 0.4 would never delete the details.
 func (a *API) sealParticulars(s *space, tube, person []byte, given particulars.Particulars) {
 	s.sealed = s.sealed[:0]
 	if a.sealer == nil || given.Fields() == 0 || s.err != nil {
@@ -49,9 +49,9 @@ func (a *API) sealParticulars(s *space, tube, person []byte, given particulars.P
 // versionWait is short, because a sender tries every process of a starting carrier before it tries the other carrier.
 const versionWait = 500 * time.Millisecond
 
-// awaitVersion waits until this process has caught up with a shard once, if its rules keep no particulars. The
-// leader's rules may be newer, and a swab would lose its particulars. A version never falls, so otherwise there is
-// nothing to ask: a starved process would get no answer in time, and refuse every swab for as long as the load lasts.
+// awaitVersion waits until this process has caught up once with a shard whose local rules keep no particulars. The
+// leader's rules may be newer, and a swab would lose its particulars. Versions never decrease, so other cases need
+// no check: a starved process would get no answer in time, and refuse every swab for as long as the load lasts.
 func (a *API) awaitVersion(ctx context.Context, shard int) error {
 	if _, caughtUp := a.caughtUp.Load(shard); caughtUp || a.version(shard) >= rules.VersionParticulars {
 		return nil

@@ -9,11 +9,11 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// peeker reads single rows of this process's own copy without opening a view, which would cost a booth's request
-// more than the reads do. It reads one shard at a time, and has all the memory that placing plain swabs needs.
+// peeker reads single rows of the local replica without opening a view, which would cost a booth's request more
+// than the reads do. It reads one shard at a time, and holds all the buffers that placing plain swabs needs.
 type peeker struct {
 	api   *API
-	query *query // if set, it is read instead
+	query *query // if set, reads go through it instead
 	shard int
 
 	key      [1 + rules.MaxID]byte
@@ -25,7 +25,7 @@ type peeker struct {
 
 var peekers = sync.Pool{New: func() any { return new(peeker) }}
 
-// peekedMax is the most fillings that are read by peeking. More share a view, and its round trips if a shard lies elsewhere.
+// peekedMax is the most fillings that are read by peeking. More fillings share a view, and its round trips to remote shards.
 const peekedMax = 8
 
 func (a *API) newPeeker() *peeker {
@@ -39,7 +39,7 @@ func (p *peeker) release() {
 	peekers.Put(p)
 }
 
-// Get takes a row that cannot be read for absent: see placeSwabs.
+// Get treats an unreadable row as absent: see placeSwabs.
 func (p *peeker) Get(key []byte) ([]byte, bool) {
 	if p.query != nil {
 		return p.query.view(p.shard).Get(key)

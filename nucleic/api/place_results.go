@@ -15,10 +15,10 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// A result counts for everybody in the tube under whose code it is stored, and a printed number may stand for the
-// tubes of several sites. To place a result is to choose that code. The package comment lists the rules in order.
+// A result counts for everyone in the tube under whose code it is stored, and a printed number may mean several
+// sites' tubes. "Placing" a result means choosing that code. The package comment lists the rules in order.
 
-// provenance is what the row of a result or finding may say about whose specimen it is.
+// provenance holds the optional fields of a result or finding that say whose specimen it is.
 type provenance struct {
 	who
 	Site string `json:"site"`
@@ -43,14 +43,14 @@ type report struct {
 	move   *separation // the move that must be committed before that code is safe; may be nil
 }
 
-// claim is a live swab that a report may be about.
+// claim is a live swab that a report may belong to.
 type claim struct {
 	*nucleicpb.Specimen
 	code  []byte
 	label *nucleicpb.Label
 }
 
-// await keeps a checked report until placeReports makes its row.
+// await queues a validated report until placeReports builds its row.
 func (a *API) await(s *space, r report, from *provenance) row {
 	if from.Person != "" || from.Document != nil {
 		person, _, bad := a.known(&from.who)
@@ -123,8 +123,8 @@ func (q *query) placeAll(s *space, reports []*report, rows []row) (moves []*sepa
 	return moves, nil
 }
 
-// isRoutine reports whether this process's own copy is recent enough to place the report. Most reports are
-// first negatives, and asking a majority about each would cost more than storing it.
+// isRoutine reports whether the local replica is recent enough to place the report. Most reports are first
+// negatives, and a quorum read for each would cost more than storing it.
 func (r *report) isRoutine() bool {
 	return r.result.Outcome == nucleicpb.OutcomeNegative && r.result.IsFirst() && r.patient == nil && r.site == "" && !r.dayOnly
 }
@@ -151,7 +151,7 @@ func (q *query) reportRow(s *space, r *report) row {
 	return q.api.rowOfReport(s, &m, r.finding)
 }
 
-// rowOfReport turns a checked result into a row, as that of a finding unless finding is nil.
+// rowOfReport turns a validated result into a row. If finding is not nil, the row is a finding with that result.
 func (a *API) rowOfReport(s *space, m *nucleicpb.Resulted, finding *nucleicpb.Found) row {
 	switch {
 	case finding != nil:
@@ -165,7 +165,7 @@ func (a *API) rowOfReport(s *space, m *nucleicpb.Resulted, finding *nucleicpb.Fo
 	return a.rowIn(s, m.Tube, m)
 }
 
-// findCodes sets the codes of the reports, and fetches what placing them reads.
+// findCodes sets each report's candidate codes, and prefetches the rows that placing reads.
 func (q *query) findCodes(reports []*report) {
 	var numbers []string
 	var bare [][]byte
@@ -263,7 +263,7 @@ func spellingsOf(number string) []string {
 	return spellings
 }
 
-// place returns the code of the tube that a report is about, or why that is not known.
+// place returns the code of the report's tube, or the reason why it cannot be determined.
 func (q *query) place(r *report) ([]byte, *problem.Problem) {
 	if q.hasOneTube(r) {
 		return r.result.Tube, nil
@@ -271,7 +271,7 @@ func (q *query) place(r *report) ([]byte, *problem.Problem) {
 	claims := q.claimsOn(r)
 	site := r.site
 	if nucleicpb.IsSiteTube(string(r.result.Tube), cmp.Or(site, r.ownSite)) {
-		site, r.ownSite = "", "" // the code says it already
+		site, r.ownSite = "", "" // the code already names the site
 	}
 	if r.patient != nil {
 		if code, bad := q.placeByPatient(r, site, claims); code != nil || bad != nil {
@@ -311,8 +311,8 @@ func (q *query) mayBeOfBooth(r *report, own string, claims []claim) bool {
 	})
 }
 
-// hasOneTube reports whether a report names nothing but a number that only one site has used. It spares most reports
-// the reading of their label.
+// hasOneTube reports whether a report gives only a number, and only one site has used that number. This avoids
+// reading the barcode's history for most reports.
 func (q *query) hasOneTube(r *report) bool {
 	namesMore := r.patient != nil || r.site != "" || r.ownSite != ""
 	if namesMore || r.finding != nil || len(r.codes) > 1 {
@@ -347,7 +347,7 @@ func (q *query) claimsOn(r *report) []claim {
 
 // placeByPatient returns the code of the patient's swab. If the patient has none, the result waits for it, but is
 // rejected if other people have a swab where the patient's should be. It returns nil, nil if the caller must place
-// the report as if it named nobody.
+// the report as if it named no patient.
 func (q *query) placeByPatient(r *report, site string, claims []claim) ([]byte, *problem.Problem) {
 	open := slices.DeleteFunc(slices.Clone(claims), r.isOverFor)
 	own := slices.DeleteFunc(slices.Clone(open), func(c claim) bool { return !bytes.Equal(c.Person, r.patient) })
@@ -384,7 +384,7 @@ func (q *query) heldCodeOfPatient(r *report) []byte {
 	return nil
 }
 
-// placeAtSite follows the site's swab. Without one, the report waits under the site's code, where the swab will join it.
+// placeAtSite returns the code of the site's swab. Without one, the report waits under the site's code for the swab.
 func (q *query) placeAtSite(r *report, site string, claims []claim) ([]byte, *problem.Problem) {
 	own := r.openClaimsOf(site, claims)
 	if len(own) == 0 {
@@ -433,7 +433,7 @@ func (r *report) hasCode(code []byte) bool {
 	return slices.ContainsFunc(r.codes, func(stored []byte) bool { return bytes.Equal(stored, code) })
 }
 
-// placeByNumber follows the latest swab, unless the report may as well be about another site's.
+// placeByNumber returns the code of the latest swab, unless the report could equally belong to another site's swab.
 func (q *query) placeByNumber(r *report, claims []claim) ([]byte, *problem.Problem) {
 	if len(claims) == 0 {
 		return r.result.Tube, nil
@@ -537,7 +537,7 @@ func (r *report) isStoredIn(l *nucleicpb.Label) bool {
 	})
 }
 
-// latest returns the last swab. Of a swab and the copy that it has left under its number, the one with a suffix is the later.
+// latest returns the last swab. If a moved swab ties with its original, the copy under the suffixed code wins.
 func latest(claims []claim) claim {
 	return slices.MaxFunc(claims, func(a, b claim) int {
 		return cmp.Or(cmp.Compare(a.SampledAt, b.SampledAt), cmp.Compare(len(a.code), len(b.code)))
@@ -550,7 +550,7 @@ func (q *query) isBoothTube(code []byte) bool {
 	return held && (t.Opened != nil || t.Sealed != nil || len(t.Boxes) > 0)
 }
 
-// prefetchSiteTubes fetches what codesOf reads, from shards that lie elsewhere.
+// prefetchSiteTubes prefetches the rows that codesOf reads from remote shards.
 func (q *query) prefetchSiteTubes(numbers []string, anyDisease bool) {
 	if len(numbers) == 0 {
 		return
@@ -571,7 +571,7 @@ func (q *query) prefetchSiteTubes(numbers []string, anyDisease bool) {
 	}
 }
 
-// prefetchSpellings fetches what otherSpellingsOf searches, from shards that lie elsewhere.
+// prefetchSpellings prefetches the rows that otherSpellingsOf reads from remote shards.
 func (q *query) prefetchSpellings(numbers []string) {
 	searched := slices.DeleteFunc(slices.Clone(numbers), func(number string) bool { return !q.needsSearchByCase(number) })
 	if len(searched) == 0 {

@@ -11,10 +11,10 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// A specimen is its site, its number and its day. The first site's swabs are stored under the printed number, and
-// another site's under its nucleicpb.SiteTube. Senders go on using the printed number.
+// A specimen is identified by its site, number and day. The first site's swabs are stored under the printed
+// number, and another site's under its nucleicpb.SiteTube. Senders keep using the printed number.
 
-// filling is the consecutive rows of a request that one site sends under one number.
+// filling is a run of consecutive rows in a request with the same site and tube number.
 type filling struct {
 	from, to     int // rows
 	number, site []byte
@@ -23,8 +23,8 @@ type filling struct {
 
 // placeSwabs moves the swabs and openings of a request to the codes of their specimens.
 //
-// It reads this process's own copy, and takes a copy that cannot be read for empty, because a booth must not wait
-// for a majority. If two sites' swabs meet under one code after all, separate parts them.
+// It reads the local replica, and treats an unreadable replica as empty, because a booth must not wait for a
+// quorum. If two sites' swabs still end up under one code, separate splits them later.
 func (a *API) placeSwabs(s *space, rows []row) {
 	p := a.newPeeker()
 	defer p.release()
@@ -115,7 +115,7 @@ func (p *peeker) fillingsOf(rows []row) []filling {
 	return fillings
 }
 
-// swabIn decodes a row into f, and returns its swab. An opening is a swab of nobody.
+// swabIn decodes a row into f, and returns its swab. An opening is returned as a swab without a person.
 func swabIn(f *nucleicpb.Fact, one *row) (swab nucleicpb.Registered, ok bool) {
 	if one.Problem != nil {
 		return swab, false
@@ -132,7 +132,7 @@ func swabIn(f *nucleicpb.Fact, one *row) (swab nucleicpb.Registered, ok bool) {
 	return swab, len(swab.Site) > 0
 }
 
-// prefetchFillings fetches what isPlain reads, from shards that lie elsewhere.
+// prefetchFillings prefetches the rows that isPlain reads from remote shards.
 func (q *query) prefetchFillings(fillings []filling) {
 	if len(fillings) < 2 {
 		return
@@ -151,7 +151,7 @@ func (q *query) prefetchFillings(fillings []filling) {
 	})
 }
 
-// codeOfSwab returns the code of a swab's specimen. placed is what the request has put under each code so far.
+// codeOfSwab returns the code of a swab's specimen. placed holds the swabs that this request has put under each code so far.
 func (q *query) codeOfSwab(f *filling, swab nucleicpb.Registered, placed map[string][]nucleicpb.Specimen) []byte {
 	labelOf := func(code []byte) *nucleicpb.Label {
 		label := *q.label(code)
@@ -199,7 +199,7 @@ func (q *query) codeOfSwab(f *filling, swab nucleicpb.Registered, placed map[str
 	return printed
 }
 
-// moveSwab gives a row, which f is decoded from, another code.
+// moveSwab changes the tube code of a row. f is the decoded row.
 func (a *API) moveSwab(s *space, one *row, f *nucleicpb.Fact, code []byte) {
 	var moved draft
 	switch f.Kind {
@@ -250,7 +250,7 @@ func (q *query) codeAtBooth(number []byte) []byte {
 }
 
 // codeOfCorrection returns the first code of a correction's number that holds its person, or a result of its lab.
-// What still counts goes before what has moved away or is void.
+// Live swabs and results take precedence over moved or void ones.
 func (q *query) codeOfCorrection(c *nucleicpb.Corrected) []byte {
 	codes := q.codesOf(string(c.Tube), true)
 	for _, orVoid := range []bool{false, true} {

@@ -13,7 +13,7 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// proposalAnswer has the shape of a proposal of display, so that one client reads both.
+// proposalAnswer has the same shape as display's proposals, so that one client can read both.
 type proposalAnswer struct {
 	Proposal    string        `json:"proposal"`
 	By          string        `json:"by"`
@@ -40,15 +40,15 @@ type totalAnswer struct {
 	Count int    `json:"count"`
 }
 
-// factAnswer is the change, or what it does to one person.
+// factAnswer is the proposed change, or its effect on one person.
 type factAnswer struct {
 	Kind     string         `json:"kind"`
 	Tube     string         `json:"tube"`
 	Person   string         `json:"person,omitempty"`
-	Other    string         `json:"other,omitempty"`    // who gets a swab from the person
+	Other    string         `json:"other,omitempty"`    // the person to whom the swab is reassigned
 	Source   string         `json:"source,omitempty"`   // the site or lab
-	Evidence string         `json:"evidence,omitempty"` // why
-	Doubtful bool           `json:"doubtful,omitzero"`  // the number of who gets a swab cannot be right
+	Evidence string         `json:"evidence,omitempty"` // the correction's reason
+	Doubtful bool           `json:"doubtful,omitzero"`  // the swab's recipient has an invalid document number
 	Changes  []changeAnswer `json:"changes"`
 
 	SampledAt string `json:"sampled_at,omitempty"` // of the person's swab
@@ -57,7 +57,7 @@ type factAnswer struct {
 	Number      string `json:"number,omitempty"`
 	OtherNumber string `json:"other_number,omitempty"`
 
-	// Of an outcome, while the proposal waits.
+	// Set for an outcome, while the proposal is pending.
 	FindingFrom string `json:"finding_from,omitempty"`
 	FindingTo   string `json:"finding_to,omitempty"`
 }
@@ -68,8 +68,8 @@ type changeAnswer struct {
 	To   string `json:"to,omitempty"`
 }
 
-// shownOf lists the people whose outcomes a proposal shows to the caller. Its maker learns
-// nothing by it of a tube that is somebody else's.
+// shownOf lists the people whose outcomes the caller may see in a proposal. A proposer must not learn about
+// another party's tube this way.
 func (q *query) shownOf(p *proposal) []identity.Person {
 	if q.oversees(p) || q.isLabOf(p.tube) || len(p.swabs) > 0 && !slices.ContainsFunc(p.swabs, func(m rules.Member) bool { return !q.mends(&m.Registered) }) {
 		return p.people()
@@ -101,7 +101,7 @@ func (q *query) answerProposal(p *proposal, now int64) proposalAnswer {
 			case change.Other:
 				one.Number = change.OtherNumber
 			}
-			if out.State == rules.Waiting && e.SampledAt != 0 { // afterwards the tube no longer says what its pools were
+			if out.State == rules.Waiting && e.SampledAt != 0 { // later, the tube no longer shows its former pools
 				one.FindingFrom, one.FindingTo = finding(e.Was, e.Pool), finding(e.Becomes, e.poolAfter)
 			}
 			out.Facts = append(out.Facts, one)
@@ -128,7 +128,7 @@ type move struct {
 	poolAfter nucleicpb.Pool
 }
 
-// joinMoves makes one effect of two where a person loses a swab and gains one, as a correction of its time or pool has it.
+// joinMoves merges two effects if a person loses one swab and gains another, as when a swab's time or pool is corrected.
 func joinMoves(effects []rules.Effect) []move {
 	moves := each(effects, func(e *rules.Effect) move { return move{*e, e.Pool} })
 	at := slices.IndexFunc(moves, func(m move) bool { return m.Was == rules.NotInTube }) // a change binds one swab at most
@@ -151,13 +151,13 @@ func joinMoves(effects []rules.Effect) []move {
 
 func distance(a, b int64) int64 { return max(a-b, b-a) }
 
-// nearest is the one of a person's swabs under a label that was taken nearest to a time.
+// nearest returns the swab in rows that was taken closest to a time.
 func nearest(rows []rules.Member, at int64) rules.Member {
 	return slices.MinFunc(rows, func(a, b rules.Member) int { return cmp.Compare(distance(a.SampledAt, at), distance(b.SampledAt, at)) })
 }
 
-// finding is what an outcome means for its person, by the name under which a rule set gives it a
-// risk level. Nucleic knows no rule set: whoever shows the proposal looks the colour up.
+// finding returns the name under which a rule set assigns a risk level to an outcome. Nucleic has no rule sets, so
+// the client that shows the proposal looks up the colour.
 func finding(o nucleicpb.Outcome, pool nucleicpb.Pool) string {
 	switch {
 	case o == nucleicpb.OutcomePositive && !pool.Single():
@@ -188,7 +188,7 @@ func effectName(o nucleicpb.Outcome) string {
 	return o.String()
 }
 
-// answerChange shows what was asked for.
+// answerChange describes the proposed change.
 func answerChange(p *proposal) factAnswer {
 	out := factAnswer{Kind: kindOf(p.change), Tube: string(p.Tube), Changes: []changeAnswer{}}
 	state := func(path, from, to string) {

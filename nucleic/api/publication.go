@@ -14,7 +14,7 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// Where a batch of sites stands among the other changes of those sites.
+// This file orders a batch of sites relative to other changes of those sites.
 
 var (
 	errBatchAge    = problem.New(problem.Invalid, "the parameter age is no duration from zero on", "send how long ago the rows were first sent, such as age=90s")
@@ -24,12 +24,12 @@ var (
 	errNotMoved = problem.New("site_not_moved", "a site cannot move to another county while the other carrier does not answer", "send the row again when both carriers answer, or keep the site's county")
 )
 
-// publication is what the rows of one batch share.
+// publication holds the values that the rows of one batch share.
 type publication struct {
 	life  uint64
 	at    int64 // when they were first sent
-	aged  bool  // the sender has said so
-	apart bool  // the other carrier does not answer
+	aged  bool  // the sender gave the batch's age
+	apart bool  // the other carrier is unreachable
 }
 
 // publicationOf takes an age in place of a time, so that the sender's clock need not be right.
@@ -47,11 +47,11 @@ func (a *API) publicationOf(r *http.Request) (*publication, error) {
 	return p, nil
 }
 
-// order dates the two facts of a row, or says why the row cannot follow what is held.
+// order sets the times of a row's two facts, or returns why the row cannot follow the stored state.
 func (p *publication) order(q *query, opening *nucleicpb.SiteOpened, public *bookingpb.Site) error {
 	owner, opened := rules.ReadSite(q.view(q.api.shardOf(opening.Site)), opening.Site)
 	held := booking.Site(q.view(booking.Shard), public.Site)
-	// A change that is dated ahead would else block the site until then.
+	// Ignore a change dated in the future, which would otherwise block the site until then.
 	since := func(at int64) bool { return p.at < at && at <= q.api.now() }
 	overtaken, moves := held != nil && since(held.At), !bytes.Equal(owner.Division, opening.Division)
 	switch {

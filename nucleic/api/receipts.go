@@ -25,7 +25,7 @@ const (
 var errConfirm = problem.New(problem.Invalid, "the parameter confirm is not a list of 1 to 16 receipts",
 	"send the origin and last of each receipt, such as confirm=unicom/nucleic/0/18c2f0a1:420")
 
-// receiptsAPI tells senders how far their earlier receipts have got.
+// receiptsAPI tells senders the replication level of their earlier receipts.
 type receiptsAPI struct {
 	proposer machine.Proposer
 	carrier  string

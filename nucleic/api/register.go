@@ -27,7 +27,7 @@ type registration struct {
 	listed uint32
 }
 
-// register binds one swab to one person.
+// register registers one person's swab.
 func (a *API) register(w http.ResponseWriter, r *http.Request) error {
 	var in registration
 	o, err := write(r, &in)
@@ -35,7 +35,7 @@ func (a *API) register(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if a.rulesVersion() >= rules.VersionProposals {
-		in.listed = 1 // batches are spared the row of that list, unless they ask for it
+		in.listed = 1 // batches skip the site's daily list, unless they ask for it
 	}
 	s := spaceOf(r)
 	rows := []row{a.registration(s, &in)}
@@ -46,7 +46,7 @@ func (a *API) register(w http.ResponseWriter, r *http.Request) error {
 	return a.submitOne(w, r, o, rows[0])
 }
 
-// registerBatch binds many, as JSON, as NDJSON, or as facts of the contract.
+// registerBatch registers many swabs, sent as JSON, NDJSON or binary facts.
 func (a *API) registerBatch(w http.ResponseWriter, r *http.Request) error {
 	alone := &aloneCheck{api: a, stores: true}
 	if r.URL.Query().Get("listed") == "true" && a.rulesVersion() >= rules.VersionProposals {
@@ -85,8 +85,7 @@ func (a *API) registration(s *space, in *registration) row {
 
 func refill(buffer []byte, text string) []byte { return append(buffer[:0], text...) }
 
-// channelOf reads a channel; one that was not given is unknown, any other
-// word is invalid.
+// channelOf parses a channel. An empty string gives ChannelUnknown, and an unrecognised name an invalid value.
 func channelOf(s string) nucleicpb.Channel {
 	if s == "" {
 		return nucleicpb.ChannelUnknown

@@ -9,7 +9,7 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// markEnded says what has become of rows that waited: a repeat under a key gets the receipt of then.
+// markEnded updates the outcomes of rows whose proposals have ended, because a keyed retry replays the original receipt.
 func (a *API) markEnded(r *http.Request, rows []row, outcomes []web.Outcome) error {
 	err := a.read(r, func(q *query) error {
 		for i := range outcomes {

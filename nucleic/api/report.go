@@ -24,7 +24,7 @@ type result struct {
 	Operator   string   `json:"operator"`
 }
 
-// report takes one result of one tube.
+// report accepts one result of one tube.
 func (a *API) report(w http.ResponseWriter, r *http.Request) error {
 	return a.reportAlone(w, r, nucleicpb.KindResulted, func(s *space, _ []byte) (row, error) {
 		var in result
@@ -53,7 +53,7 @@ func (a *API) reportAlone(w http.ResponseWriter, r *http.Request, kind nucleicpb
 	return a.submitOne(w, r, o, rows[0], a.holdPositives(s, o))
 }
 
-// reportBatch takes many.
+// reportBatch accepts many results.
 func (a *API) reportBatch(w http.ResponseWriter, r *http.Request) error {
 	return a.batch(w, r, nucleicpb.KindResulted, a.readResult)
 }
@@ -89,8 +89,8 @@ func (a *API) result(s *space, in *result) row {
 	return a.resultRow(s, m, in.DayOnly, &in.provenance)
 }
 
-// resultRow has a checked result placed. The method is judged here and not by the
-// rules, so that its words can change without a new version of them.
+// resultRow queues a validated result for placing. The method is checked here rather than in the rules, so that
+// its vocabulary can change without a new version of the rules.
 func (a *API) resultRow(s *space, m *nucleicpb.Resulted, dayOnly bool, from *provenance) row {
 	a.noteLab(s, m)
 	if len(m.Method) > 0 && nucleicpb.NotNucleicAcid(string(m.Method)) {

@@ -13,8 +13,8 @@ import (
 //go:embed openapi.yaml
 var openAPI []byte
 
-// routes lists the endpoints. Binding a swab to a person is never shed for the
-// sake of anything else; looking at worklists goes first.
+// routes lists the endpoints. Under load, registrations are never shed in favour of other requests, and worklist
+// reads are shed first.
 func (a *API) routes() []web.Route {
 	readers := access.Only(access.Booth, access.Lab, access.Officer)
 	parties := access.Only(access.Booth, access.Lab, access.Officer, access.Approver, access.Operator).Strict()
@@ -54,7 +54,7 @@ func (a *API) routes() []web.Route {
 	}, append(findingsAPI{a}.routes(), a.appointments.Routes()...)...))
 }
 
-// holdsTubes reports whether the caller is a booth or a lab. One without an access token, on trial, may be either.
+// holdsTubes reports whether the caller is a booth or a lab. A caller without an access token, on trial, may be either.
 func holdsTubes(r *http.Request) bool {
 	c := web.Visit(r).Caller
 	return c == nil || c.Roles&access.RolesOf(access.Booth, access.Lab) != 0

@@ -13,11 +13,11 @@ import (
 	"qianma/cluster/web"
 )
 
-// rejectedBatchMin is the fewest rows whose rejection says something about their sender.
+// rejectedBatchMin is the smallest batch whose complete rejection indicates a failing sender.
 const rejectedBatchMin = 10
 
-// rowCounter makes a failing sender visible, whose requests succeed while their rows do not.
-// The sender is named in the log and by GET /v1/senders, because a label for each would be thousands of series.
+// rowCounter reveals senders whose requests succeed while their rows are rejected. The sender is named in the log
+// and by GET /v1/senders, because a metric label per sender would create thousands of series.
 type rowCounter struct {
 	rows, rejectedBatches *prometheus.CounterVec
 	rejections            *rejectionLog

@@ -15,8 +15,8 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// Two specimens meet under one code if a site reuses an untested number, or if two sites register it at different
-// carriers. A result that says whose it is then moves its specimen to a code of its own, and is stored there.
+// Two specimens share one code if a site reuses an untested number, or if two sites register it at different carriers. A
+// result that names its site or patient then moves its specimen to a separate code, and is stored there.
 
 // specimenCode returns the code that only one site's swabs of one day have.
 func specimenCode(number []byte, swab *nucleicpb.Registered) []byte {
@@ -85,7 +85,7 @@ func (q *query) planMove(c claim, to, lab []byte) *separation {
 		return slices.ContainsFunc(m.swabs, func(s nucleicpb.Registered) bool { return bytes.Equal(s.Person, o.Person) })
 	}
 	isStranger := func(o nucleicpb.Specimen) bool { return !o.Void && !isMoving(o) && !c.isPoolMateOf(&o.Registered) }
-	if slices.ContainsFunc(staying, isMoving) || slices.ContainsFunc(q.label(m.to).Swabs, isStranger) { // a void takes all of a person's swabs
+	if slices.ContainsFunc(staying, isMoving) || slices.ContainsFunc(q.label(m.to).Swabs, isStranger) { // a void covers all a person's swabs
 		return nil
 	}
 	isOtherLabs := func(h nucleicpb.LabReceived) bool { return !bytes.Equal(h.Lab, m.lab) }
@@ -174,7 +174,7 @@ func (q *query) fullestParticulars(code []byte, swab *nucleicpb.Registered) (sea
 	return sealed
 }
 
-// commit stores rows that the door has made itself.
+// commit stores rows that the API itself generated.
 func (a *API) commit(ctx context.Context, rows []row) ([]web.Outcome, error) {
 	if len(rows) == 0 {
 		return nil, nil

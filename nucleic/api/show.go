@@ -12,12 +12,12 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// freshness says how much of the truth an answer is.
+// freshness tells how up to date a response is.
 type freshness struct {
 	// AsOf is the time of the newest entry the answer contains; null before
 	// the first.
 	AsOf *string `json:"as_of"`
-	// Stale: no majority could vouch that this is all that was acknowledged.
+	// Stale means that no quorum confirmed that the response includes every acknowledged write.
 	Stale bool `json:"stale"`
 }
 
@@ -114,7 +114,7 @@ type correctionAnswer struct {
 	Reason      string  `json:"reason"`
 }
 
-// showTube shows everything held of a tube: void, contradicted and all.
+// showTube returns all stored data of a tube, including void and conflicting rows.
 func (a *API) showTube(w http.ResponseWriter, r *http.Request) error {
 	var out tubeAnswer
 	err := a.read(r, func(q *query) error {
@@ -165,7 +165,7 @@ func answerTube(t *rules.Tube) tubeAnswer {
 	return out
 }
 
-// each is never nil, so that answers show an empty list as one.
+// each maps fn over list. The result is never nil, so that JSON shows an empty list as [].
 func each[T, U any](list []T, fn func(*T) U) []U {
 	out := make([]U, len(list))
 	for i := range list {
@@ -183,8 +183,7 @@ func firstSampled(t *rules.Tube) (first int64) {
 	return first
 }
 
-// receivedAt is when the lab says it received the tube: in its result, else at
-// its door.
+// receivedAt returns when the lab received the tube, according to its result or else its earliest reception.
 func receivedAt(t *rules.Tube) int64 {
 	at := t.Verdict.ReceivedAt
 	for i := range t.Receptions {
@@ -279,7 +278,7 @@ func (a *API) showBox(w http.ResponseWriter, r *http.Request) error {
 					out.Tubes = append(out.Tubes, string(code))
 				}
 			}
-			if len(receptions) < len(part.Receptions) { // every shard is told of a reception
+			if len(receptions) < len(part.Receptions) { // every shard stores a box's receptions
 				receptions = part.Receptions
 			}
 		}

@@ -22,7 +22,7 @@ type site struct {
 	Operator string   `json:"operator"`
 }
 
-// openSite makes a testing site known, or renames it. It keeps its division unless another is named.
+// openSite registers or renames a testing site. The site keeps its division unless the request names another.
 func (a *API) openSite(w http.ResponseWriter, r *http.Request) error {
 	var in site
 	o, err := write(r, &in)

@@ -18,24 +18,24 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// row is one thing a request asks for.
+// row is one command of a request.
 type row = intake.Row
 
-// look says how to find out what became of rows whose answer was lost.
+// look tells a client how to check on rows whose response was lost.
 const look = "ask for the tubes concerned"
 
-// draft is a fact under construction at the door.
+// draft is a fact that the API is building.
 type draft interface{ AppendFact([]byte) []byte }
 
-// always is a time after which nothing lies. The door looks at the clock for
-// stamping alone; whether a time lies in the future is judged once, where the
-// judgement is kept with the idempotency key, so that a repeat is judged alike.
+// always is the maximum time, which disables the check for future times. The API reads the clock only for
+// timestamps. Future times are checked once, where the decision is stored with the idempotency key, so that a
+// retry gets the same decision.
 const always int64 = 1<<63 - 1
 
-// check refuses early what the rules would refuse whatever is held.
+// check rejects early a fact that the rules would reject regardless of stored state.
 func check(f *nucleicpb.Fact) *problem.Problem { return refusal(rules.Check(f, always)) }
 
-// refusal is the problem of a code; nil where there is none.
+// refusal returns the problem for a code, or nil for the empty code.
 func refusal(code string) *problem.Problem {
 	if code == "" {
 		return nil
@@ -46,7 +46,7 @@ func refusal(code string) *problem.Problem {
 // rowOf turns a checked fact into a row of the tube's or site's shard.
 func (a *API) rowOf(id []byte, d draft) row { return a.rowIn(new(space), id, d) }
 
-// rowIn is rowOf with the command laid into a space that a request shares.
+// rowIn is like rowOf, but encodes the command into the request's shared space.
 func (a *API) rowIn(s *space, id []byte, d draft) row {
 	if s.asks.By != nil {
 		s.asks.Fact = d.AppendFact(s.asks.Fact[:0])
@@ -55,20 +55,20 @@ func (a *API) rowIn(s *space, id []byte, d draft) row {
 	return row{Shard: a.shardOf(id), Command: s.lay(d)}
 }
 
-// space is where the commands of one request lie. It is never used again,
-// because a proposer may hold on to commands after a wait was given up.
+// space is the buffer and state for one request's commands. It is never reused, because a proposer may keep
+// commands after the request stops waiting.
 type space struct {
 	room  []byte
 	used  bool
-	visit *access.Visit // of whoever sends them; nil: not known
-	// asks is the envelope of each command where access is enforced; else it names nobody.
+	visit *access.Visit // of the sender; nil: not known
+	// asks is the envelope of each command if access is enforced. Otherwise its By is nil.
 	asks nucleicpb.Submitted
 	// untimed says that a withdrawal among the commands lacks a time.
 	untimed bool
 	placed  placement
 	row     int      // the index of the row being read
 	reports []report // of the rows so far, for placeReports and holdPositives
-	stores  bool     // the request is not merely checked
+	stores  bool     // false for a dry run
 	request *http.Request
 	heard   []byte // the lab that noteLab recorded last
 	// swab is the registration being read; each row reuses its memory.
@@ -80,7 +80,7 @@ type space struct {
 	err    error           // refuses the request as a whole, so that its sender keeps the rows
 }
 
-// spaceOf is the space of a request.
+// spaceOf returns a new space for a request.
 func spaceOf(r *http.Request) *space {
 	s := &space{visit: web.Visit(r), ctx: r.Context(), request: r, stores: true}
 	if enforced(s.visit) {
@@ -106,7 +106,7 @@ func siteOfToken(v *access.Visit) string {
 	return v.Caller.Unit
 }
 
-// division is that of a swab: what its row says, else the territory of the booth's pass.
+// division returns a swab's division: the row's, or else the territory of the booth's access token.
 func (s *space) division(said string) string {
 	if said != "" || s.visit.Covers("") {
 		return said
@@ -114,8 +114,8 @@ func (s *space) division(said string) string {
 	return s.visit.Home()
 }
 
-// place checks that a row is of the site or lab whose pass was sent, and keeps an
-// operator from looking proved who is not.
+// place checks that a row belongs to the access token's site or lab, and prevents an unverified operator from
+// appearing verified.
 func (s *space) place(unit, division string, operator *string) *problem.Problem {
 	if bad := s.visit.Place(unit, division); bad != nil {
 		return bad
@@ -125,8 +125,8 @@ func (s *space) place(unit, division string, operator *string) *problem.Problem 
 	return bad
 }
 
-// placeAtSite is place for a booth. One whose pass names no site keeps off those whose id
-// begins with another county of its province.
+// placeAtSite is place for a booth. A booth whose token names no site may not use a site ID that begins with
+// another county of its province.
 func (s *space) placeAtSite(site, division string, operator *string) *problem.Problem {
 	if v := s.visit; !v.Covers("") && v.Caller.Unit == "" {
 		if county := access.CountyInID(site); strings.HasPrefix(county, v.Home()[:2]) && !access.Above(county, v.Home()) {
@@ -138,7 +138,7 @@ func (s *space) placeAtSite(site, division string, operator *string) *problem.Pr
 	return s.place(site, division, operator)
 }
 
-// roomOfOne holds nearly every command, roomOfMany twenty or more.
+// Buffer sizes: roomOfOne fits nearly any command, and roomOfMany twenty or more.
 const (
 	roomOfOne  = 256
 	roomOfMany = 4 << 10
@@ -203,7 +203,7 @@ func (a *API) submitOne(w http.ResponseWriter, r *http.Request, o web.Options, o
 	return web.WriteOne(w, receipt, explain)
 }
 
-// withVoidedSwab adds to a registration's refusal what puts its site's void swab back: its time and pool, and the next revision.
+// withVoidedSwab adds to a rejection the values that would restore the site's void swab: time, pool and next revision.
 func (a *API) withVoidedSwab(r *http.Request, one row, p *problem.Problem) *problem.Problem {
 	var f nucleicpb.Fact
 	if _, err := f.Decode(nucleicpb.Unwrap(one.Command)); err != nil || f.Kind != nucleicpb.KindRegistered {
@@ -221,15 +221,15 @@ func (a *API) withVoidedSwab(r *http.Request, one row, p *problem.Problem) *prob
 	return p.With("sampled_at", *moment(last.SampledAt)).With("pool", last.Pool.String()).With("revision", strconv.Itoa(int(last.Voided)+1))
 }
 
-// explainDoubtful is explain for a row that waits with a number that cannot be right: its approval will not say it.
+// explainDoubtful is explain for a pending row with an invalid document number, which its approval will not mention.
 func explainDoubtful(code string) *problem.Problem {
 	p := explain(code).With("remark", "doubtful")
 	p.Message += " (the document's number is doubtful: its check digit or its birth date cannot be right)"
 	return p
 }
 
-// submit answers a batch. Rows that cannot become commands are told so in
-// their place; the others are committed, those of one shard together.
+// submit answers a batch. Rows that cannot become commands are rejected individually. The others are committed,
+// each shard's rows together.
 func (a *API) submit(w http.ResponseWriter, r *http.Request, o web.Options, rows []row, marks ...marker) error {
 	if err := a.beforeUpgrade(r, rows); err != nil {
 		return err
@@ -261,8 +261,8 @@ func (a *API) submit(w http.ResponseWriter, r *http.Request, o web.Options, rows
 	return web.WriteRows(w, receipts, outcomes, explain)
 }
 
-// beforeUpgrade takes rows out of their envelopes while a leader may be of release 0.2, which
-// knows none. They are weighed here instead, and what would wait is refused; a swab never is.
+// beforeUpgrade unwraps rows from their Submitted envelopes while a leader may run release 0.2, which does not
+// know them. Their effects are checked here instead, and rows that would need approval are rejected, except swabs.
 func (a *API) beforeUpgrade(r *http.Request, rows []row) error {
 	if lacksRules(rows) {
 		return errNoRules
@@ -275,7 +275,7 @@ func (a *API) beforeUpgrade(r *http.Request, rows []row) error {
 		bare, sealed := nucleicpb.CutParticulars(rows[i].Command) // the row's own shard may be upgraded
 		weighed[i], rows[i].Command = rows[i], nucleicpb.AppendParticulars(slices.Clip(nucleicpb.Unwrap(bare)), sealed)
 		if kind, _, _ := nucleicpb.Split(rows[i].Command); kind != nucleicpb.KindResulted && kind != nucleicpb.KindCorrected {
-			weighed[i].Problem = explain(wrongKind) // so it is passed over
+			weighed[i].Problem = explain(wrongKind) // so that try skips it
 		}
 	}
 	outcomes, err := a.try(r.Context(), weighed)
@@ -287,8 +287,8 @@ func (a *API) beforeUpgrade(r *http.Request, rows []row) error {
 	return err
 }
 
-// announce says where the row that waits can be found. Several share one sentence, so that
-// an upload counts them together.
+// announce sets the Location header if exactly one row awaits approval. Several such rows get the same message, so
+// that an upload counts them together.
 func announce(w http.ResponseWriter, outcomes []web.Outcome) {
 	var waiting []*web.Outcome
 	for i := range outcomes {
@@ -306,8 +306,8 @@ func announce(w http.ResponseWriter, outcomes []web.Outcome) {
 	}
 }
 
-// lead tells a caller who writes much where the shard's leader is, so that it
-// can spare the province a hop. It is advice: every node takes every write.
+// lead sets the X-Leader header, so that a high-volume client can write to the shard's leader and save a hop. It
+// is only a hint: every node accepts every write.
 func (a *API) lead(w http.ResponseWriter, shard int) {
 	if a.leader == nil {
 		return

@@ -12,9 +12,9 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// markSuperseded answers a finding that is held, and that its lab has taken back, as if it had come
-// after that: whoever sends it again may mean it to count. It stays a duplicate where the request
-// itself amends its tube. It reports whether it changed an outcome.
+// markSuperseded answers a duplicate finding that its lab has retracted as if it had arrived after the retraction,
+// because the sender may intend it to count again. It stays a duplicate if the same request amends its tube.
+// markSuperseded reports whether it changed an outcome.
 func (a *API) markSuperseded(r *http.Request, rows []row, outcomes []web.Outcome) (changed bool, _ error) {
 	if !slices.ContainsFunc(outcomes, func(o web.Outcome) bool { return o.Status == machine.Duplicate }) {
 		return false, nil
@@ -57,13 +57,13 @@ func (a *API) markSuperseded(r *http.Request, rows []row, outcomes []web.Outcome
 		}
 		return nil
 	})
-	if err != nil { // "duplicate" would pass for a finding that counts
+	if err != nil { // "duplicate" would suggest that the finding counts
 		return false, problem.Wrap(err, problem.Unavailable, "this process cannot read whether a repeated result still counts", "send the request again under its key: no row is stored twice")
 	}
 	return changed, nil
 }
 
-// isTakenBack is superseded for any disease. A finding without one is a result of COVID-19.
+// isTakenBack is like superseded, for any disease. A finding without a disease is a COVID-19 result.
 func isTakenBack(q *query, m *nucleicpb.Found) bool {
 	r := &m.Result
 	if len(m.Disease) == 0 {

@@ -15,7 +15,7 @@ var errSwabsUnknown = problem.New(problem.Unavailable, "this carrier may not hav
 // usualPool is about how many swabs a tube has.
 const usualPool = 10
 
-// Swabs answers nucleicpb.MethodSwabs. A tube without people ends their tasks, so a stale view does not say that.
+// Swabs answers nucleicpb.MethodSwabs. An empty tube ends its people's tasks, so a stale view returns an error instead.
 func (a *API) Swabs(ctx context.Context, request []byte) ([]byte, error) {
 	var tubes []string
 	if json.Unmarshal(request, &tubes) != nil || len(tubes) > nucleicpb.MaxSwabTubes {

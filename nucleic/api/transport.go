@@ -21,8 +21,7 @@ type packing struct {
 	Operator string   `json:"operator"`
 }
 
-// packBox packs tubes into a box, each by itself: a wrong barcode does not
-// hold up the others.
+// packBox packs tubes into a box. Each tube is a separate row, so a wrong barcode does not block the others.
 func (a *API) packBox(w http.ResponseWriter, r *http.Request) error {
 	var in packing
 	o, err := write(r, &in)
@@ -74,7 +73,7 @@ type reception struct {
 	Operator   string   `json:"operator"`
 }
 
-// receive takes tubes, or a whole box, into a lab.
+// receive records a lab's reception of tubes, or of a whole box.
 func (a *API) receive(w http.ResponseWriter, r *http.Request) error {
 	var in reception
 	o, err := write(r, &in)
@@ -108,8 +107,8 @@ func (a *API) receive(w http.ResponseWriter, r *http.Request) error {
 	return a.submit(w, r, o, rows)
 }
 
-// receivedCodes returns the codes under which a lab's results for some numbers would be stored. A number that is in
-// doubt, or that this process cannot read about, stays as it is.
+// receivedCodes returns the codes under which a lab's results for some numbers would be stored. A number is
+// unchanged if it is ambiguous, or if this process cannot read its data.
 func (a *API) receivedCodes(s *space, m *nucleicpb.LabReceived, numbers []string) [][]byte {
 	ownSite := s.ownSite()
 	reports := each(numbers, func(number *string) *report {
@@ -129,8 +128,8 @@ func (a *API) receivedCodes(s *space, m *nucleicpb.LabReceived, numbers []string
 	})
 }
 
-// receiveBox tells every shard, because the tubes of a box are spread over
-// them. To whoever asked it is one row: accepted where it was news to any.
+// receiveBox writes to every shard, because a box's tubes are spread over them. The caller sees one row, which is
+// accepted if it was new to any shard.
 func (a *API) receiveBox(w http.ResponseWriter, r *http.Request, o web.Options, f *nucleicpb.Fact) error {
 	if bad := check(f); bad != nil {
 		return bad
@@ -159,8 +158,8 @@ func (a *API) receiveBox(w http.ResponseWriter, r *http.Request, o web.Options, 
 	return web.WriteRows(w, receipts, []web.Outcome{joined(outcomes)}, explain)
 }
 
-// joined is what became of one row that several shards were told: what was
-// refused anywhere must be told, and what was news anywhere is news.
+// joined merges the outcomes of one row that was sent to several shards. A rejection by any shard takes
+// precedence, then an acceptance by any shard.
 func joined(outcomes []web.Outcome) web.Outcome {
 	return slices.MinFunc(outcomes, func(a, b web.Outcome) int { return rank(a.Status) - rank(b.Status) })
 }

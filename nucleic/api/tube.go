@@ -15,7 +15,7 @@ type opening struct {
 	Site     string   `json:"site"`
 	OpenedAt web.Time `json:"opened_at"`
 	Operator string   `json:"operator"`
-	From     []string `json:"from"` // other tubes: always refused, in words
+	From     []string `json:"from"` // other tubes; always rejected, with an explanation
 }
 
 // openTube puts a tube into use.
@@ -54,7 +54,7 @@ type sealing struct {
 	Count    uint32   `json:"count"`
 }
 
-// sealTube closes a tube; a count that is given must be that of its people.
+// sealTube closes a tube. If a count is given, it must equal the number of people in the tube.
 func (a *API) sealTube(w http.ResponseWriter, r *http.Request) error {
 	o, err := web.WriteOptions(r)
 	if err != nil {

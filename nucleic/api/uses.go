@@ -7,16 +7,16 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// useAnswer is one use of a tube whose number has come again.
+// useAnswer is one use of a reused barcode.
 type useAnswer struct {
-	OpenedAt *string        `json:"opened_at"` // about when the first swab went in; null: of results that wait for one
+	OpenedAt *string        `json:"opened_at"` // roughly when the first swab was taken; null for results that wait for a swab
 	Outcome  string         `json:"outcome"`
 	Members  []string       `json:"members"`
 	Results  []resultAnswer `json:"results"`
 }
 
-// answerUses tells the uses of a tube apart, the oldest first; none where there was but
-// one and every result is about it.
+// answerUses lists a tube's uses, the oldest first. It returns nil if there is only one use and every result
+// belongs to it.
 func answerUses(t *rules.Tube) []useAnswer {
 	out := each(t.Uses, func(u *nucleicpb.Use) useAnswer {
 		return useAnswer{OpenedAt: moment(u.Opened), Outcome: u.Verdict.Outcome.String(), Members: []string{}, Results: []resultAnswer{}}

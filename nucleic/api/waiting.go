@@ -11,8 +11,8 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// A result that comes before its swab waits under a code of the patient or site that it names, so that nobody else's
-// swab can take it. A booth's request does not look for such results. PlaceWaiting takes them to their swabs.
+// A result that arrives before its swab waits under a code derived from its patient or site, so that no other person's
+// swab can take it. A booth's request does not look for such results. PlaceWaiting moves them to their swabs.
 
 // Bounds of PlaceWaiting.
 const (
@@ -61,8 +61,8 @@ type waiter struct {
 	code []byte
 }
 
-// PlaceWaiting looks through a part of a shard's results without swabs. It copies those whose swabs have arrived to
-// their tubes, and withdraws the originals. The next call goes on after next, which is nil at the end of the list.
+// PlaceWaiting scans one page of a shard's results without swabs. If a result's swab has arrived, it copies the result
+// to that tube and withdraws the original. Pass next as after to continue; it is nil at the end of the list.
 func (a *API) PlaceWaiting(ctx context.Context, shard int, after []byte) (next []byte, err error) {
 	q := a.newQuery(ctx)
 	q.local = true
@@ -94,7 +94,7 @@ func (q *query) waitingCodes(shard int, after []byte) (codes [][]byte, next []by
 	return codes, nil
 }
 
-// findWaiters returns, by lab, the results under the codes whose patient or site has a swab by now.
+// findWaiters returns, by lab, the results under codes whose patient or site now has a swab.
 func (q *query) findWaiters(codes [][]byte) map[string][]*waiter {
 	var all []*waiter
 	var reports []*report
@@ -129,7 +129,7 @@ func (q *query) findWaiters(codes [][]byte) map[string][]*waiter {
 	return byLab
 }
 
-// deliver sends a lab's waiting results again in its name, so that they need whatever approval the lab would.
+// deliver resubmits a lab's waiting results in the lab's name, so that they need the same approval as the lab would.
 func (a *API) deliver(ctx context.Context, lab string, waiters []*waiter) error {
 	s := &space{ctx: ctx, stores: true}
 	if a.enforced {
@@ -144,7 +144,7 @@ func (a *API) deliver(ctx context.Context, lab string, waiters []*waiter) error 
 		return err
 	}
 	for i, w := range waiters {
-		if bytes.Equal(s.reports[i].placed, w.code) { // this process has seen a swab that a majority has not
+		if bytes.Equal(s.reports[i].placed, w.code) { // the local replica saw a swab that the quorum read did not
 			rows[i].Problem = explain(rules.TubeUnregistered)
 		}
 	}

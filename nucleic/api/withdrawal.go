@@ -7,13 +7,13 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// untimed reports whether a report is a withdrawal that the rules complete from what is held.
+// untimed reports whether a report is a withdrawal that lacks a time, which the rules fill in from stored results.
 func untimed(m *nucleicpb.Resulted) bool {
 	return m.Status == nucleicpb.StatusWithdrawn && (m.TestedAt == 0 || m.ReportedAt == 0)
 }
 
-// dateWithdrawals dates each untimed withdrawal before what later rows report of its test.
-// A repeat of the request finds those rows held, and would otherwise take them back.
+// dateWithdrawals dates each untimed withdrawal before the later rows that report the same test. A retry of the
+// request finds those rows stored, and would otherwise retract them.
 func (a *API) dateWithdrawals(s *space, rows []row) {
 	type subject struct{ tube, lab string }
 	later := map[subject][]*nucleicpb.Resulted{}
@@ -35,7 +35,7 @@ func (a *API) dateWithdrawals(s *space, rows []row) {
 	}
 }
 
-// dateBefore reports whether it had to change when the withdrawal was reported.
+// dateBefore moves w's report time before the reports of the same test, and reports whether the time changed.
 func dateBefore(w *nucleicpb.Resulted, reports []*nucleicpb.Resulted) bool {
 	said := w.ReportedAt
 	for _, r := range reports {

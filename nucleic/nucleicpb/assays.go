@@ -8,26 +8,26 @@ import (
 	"time"
 )
 
-// Reach is how long after a swab a test of another disease may still be about it.
+// Reach is the longest time between a swab and a test for another disease that can still belong to the swab.
 const Reach = 30 * 24 * time.Hour
 
 // DigestSize is the length of the digest of a Counted.
 const DigestSize = 16
 
-// Specimen is a swab of either kind.
+// Specimen is a swab for COVID-19 or for another disease.
 type Specimen struct {
-	Registered        // a middle store knows most of COVID-19's without their person
+	Registered        // a middle store holds most COVID-19 swabs without their person
 	Disease    []byte // nil: COVID-19
-	Void       bool   // or replaced by a later revision
+	Void       bool   // voided, or replaced by a later revision
 }
 
-// Label works out what the tests of other diseases found in the uses of one tube's label. Each test is
-// judged by itself, as results of COVID-19 are (AppendUses), so the order and repetition of facts do not matter.
+// Label computes the results for diseases other than COVID-19 in each use of one barcode. Each test is evaluated separately,
+// by the rules for COVID-19 results (AppendUses), so the order and repetition of facts do not matter.
 //
-// Its holder sets the exported fields, adds the label's facts, and calls Settle before it asks. It keeps their bytes.
+// The caller sets the exported fields, adds the barcode's facts, and calls Settle before querying. Label keeps their bytes.
 type Label struct {
-	Swabs   []Specimen                                  // those for COVID-19; Add adds the others
-	Results []Resulted                                  // of COVID-19, that are not void
+	Swabs   []Specimen                                  // the caller sets the COVID-19 swabs; Add adds the others
+	Results []Resulted                                  // the COVID-19 results that are not void
 	Unbound func(person []byte, sampledAt int64) uint32 // the revision up to which a Corrected voids a person's swab
 
 	Found []Found
@@ -36,14 +36,14 @@ type Label struct {
 	tests []labelTest
 }
 
-// labelTest is one test over all uses. results has its reports in the order of found, and then the times of other tests.
+// labelTest is one test across all uses. results holds its reports in the order of found, then the times of other tests.
 type labelTest struct {
 	found   []Found
 	results []Resulted
 	uses    []Use
 }
 
-// Assay is what one test found in a swab. One without a Test waits for its disease's first result.
+// Assay is one test's result for a swab. An Assay without a Test means that the swab's disease has no result yet.
 type Assay struct {
 	Disease, Test, Value []byte
 	Division             []byte // as in Found
@@ -52,7 +52,7 @@ type Assay struct {
 	TestedAt, ReportedAt int64
 }
 
-// Foldable reports whether a Listed, Found, Sampled or Counted has all that its holders rely on.
+// Foldable reports whether a Listed, Found, Sampled or Counted has every field that stores need to apply it.
 func (f *Fact) Foldable() bool {
 	name := func(p []byte) bool { return len(p) > 0 && len(p) <= 64 }
 	swab := func(e Encoded) bool {
@@ -70,7 +70,7 @@ func (f *Fact) Foldable() bool {
 	return f.Kind == KindCounted && len(f.Counted.Digest) == DigestSize
 }
 
-// Add takes a Found or a Sampled that is Foldable.
+// Add adds a Found or a Sampled, which must be Foldable.
 func (l *Label) Add(f *Fact) {
 	if f.Kind == KindFound {
 		l.Found = append(l.Found, f.Found)
@@ -84,7 +84,7 @@ func (l *Label) Add(f *Fact) {
 	}
 }
 
-// VoidedAt is the revision up to which a person's swab for another disease is void, if it is of about that time.
+// VoidedAt returns the revision up to which a person's non-COVID-19 swabs taken around sampledAt are void.
 func (l *Label) VoidedAt(person []byte, sampledAt int64) (revision uint32) {
 	if string(person) == NamelessVoid {
 		return math.MaxUint32
@@ -112,7 +112,7 @@ func (m *Registered) Near(person []byte, at int64) bool {
 	return !AtLeastApart(m.SampledAt, at)
 }
 
-// Settle works out which swabs are void, and the uses. It may be called again after Add.
+// Settle computes which swabs are void, and the barcode's uses. It may be called again after Add.
 func (l *Label) Settle() {
 	slices.SortFunc(l.Swabs, func(a, b Specimen) int {
 		return cmp.Or(bytes.Compare(a.Person, b.Person), cmp.Compare(b.Rev(), a.Rev()), cmp.Compare(a.SampledAt, b.SampledAt),
@@ -153,7 +153,7 @@ func (m *Found) SameTest(o *Found) bool {
 	return bytes.Equal(m.Disease, o.Disease) && bytes.Equal(m.Test, o.Test)
 }
 
-// settleTest works out one test. The others count only in that each ends a use.
+// settleTest computes the uses for one test. Reports of other tests matter only because each ends a use.
 func (l *Label) settleTest(found []Found, others []Resulted) {
 	var t labelTest
 	for _, m := range found {
@@ -172,7 +172,7 @@ func (l *Label) settleTest(found []Found, others []Resulted) {
 	}
 }
 
-// ranked is the report with a revision, which findings lack: a test that did not work yields to a later run.
+// ranked returns the report with a revision, which a Found lacks, so that a valid run outranks an invalid run.
 func (m *Found) ranked() Resulted {
 	r := m.Result
 	if r.Outcome != OutcomeInvalid {
@@ -181,7 +181,7 @@ func (m *Found) ranked() Resulted {
 	return r
 }
 
-// Assays is what stands for a swab that is not void, by disease and test.
+// Assays returns the current results of a swab that is not void, ordered by disease and test.
 func (l *Label) Assays(s *Specimen) (out []Assay) {
 	for i := range l.tests {
 		t := &l.tests[i]
@@ -217,7 +217,7 @@ func (l *Label) Assays(s *Specimen) (out []Assay) {
 	return out
 }
 
-// sharedAs is the pool that a single swab's negative counts as: carriers that are cut apart may each fill the tube.
+// sharedAs returns the pool that a single swab's negative counts as: partitioned carriers may each add to the tube.
 func (l *Label) sharedAs(s *Specimen, uses []Use, k int) Pool {
 	pool := s.Pool
 	for i := range l.Swabs {
@@ -226,7 +226,7 @@ func (l *Label) sharedAs(s *Specimen, uses []Use, k int) Pool {
 			continue
 		}
 		if pool = max(pool, o.Pool); o.Person != nil && !bytes.Equal(o.Person, s.Person) {
-			pool = max(pool, PoolFive) // the smallest
+			pool = max(pool, PoolFive) // the smallest pool
 		}
 	}
 	return pool
@@ -244,7 +244,7 @@ func (l *Label) Standing(m *Found) (out []Resulted) {
 	return out
 }
 
-// VerdictOf is the outcome of the use that a report is about; OutcomePending: it counts for no swab.
+// VerdictOf returns the outcome of the report's use, or OutcomePending if the report counts for no swab.
 func (l *Label) VerdictOf(m *Found) Outcome {
 	t, r := l.testOf(m), m.ranked()
 	if t == nil || !slices.ContainsFunc(t.found, func(o Found) bool { return o.Result.TestedAt == r.TestedAt }) {
@@ -272,7 +272,7 @@ func (l *Label) testOf(m *Found) *labelTest {
 // Grave reports whether the assay may restrict its person.
 func (a Assay) Grave() bool { return a.Outcome.Gravity() > OutcomeInvalid.Gravity() }
 
-// Unclaimed lists the positives that their labs have not taken back, and that count for no swab.
+// Unclaimed lists the positives that their labs have not retracted, and that count for no swab.
 func (l *Label) Unclaimed() (out []Resulted) {
 	for from, to := 0, 0; from < len(l.Found); from = to {
 		var reports []Resulted
@@ -288,7 +288,7 @@ func (l *Label) Unclaimed() (out []Resulted) {
 	return out
 }
 
-// Orphans reports whether a positive was tested after a void swab, and no swab that counts has it.
+// Orphans reports whether a positive was tested after the given void swab, and belongs to no live swab.
 func (l *Label) Orphans(void *Specimen) bool {
 	return slices.ContainsFunc(l.tests, func(t labelTest) bool {
 		return slices.ContainsFunc(l.Standing(&t.found[0]), func(r Resulted) bool {

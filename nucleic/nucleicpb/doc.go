@@ -1,17 +1,17 @@
-// Package nucleicpb is the contract of the nucleic subsystem: the facts it
-// commits, as nucleic.proto defines them, and the meaning that every reader must
-// share: what makes two facts the same, which result of a tube counts, and where a
-// list of tests leaves a person.
+// Package nucleicpb is the contract of the nucleic subsystem. It holds the facts that
+// nucleic commits, as nucleic.proto defines them, and the rules that every consumer must
+// share: when two facts are the same, which result of a tube counts, and which
+// status a person's tests give them.
 //
-// It promises that decoding does not allocate and does not copy: the byte
-// slices of a decoded message alias the bytes it was decoded from. It knows no
-// store, no transport and nothing else of this house. Values are plain data,
-// not safe for concurrent mutation.
+// Decoding does not allocate or copy: the byte slices of a decoded message
+// alias its input. The package does not depend on storage, transport or any
+// other part of Qianma. Values are plain data, and are not safe for
+// concurrent mutation.
 //
 // # Reused labels
 //
-// A result names a tube's label, not a swab, and labels come again: on the next
-// roll, or on a washed tube. Each life of a label is a [Use]. Nucleic and the
+// A result names a tube's label (barcode), not a swab, and labels are reused: on the next
+// roll, or on a washed tube. Each sampling under a label is a [Use]. Nucleic and the
 // middle store must assign results to uses identically, so the rules are part
 // of this contract, in its package internal/tubeuse, which names and explains them.
 //

@@ -8,13 +8,13 @@ import (
 	"strings"
 )
 
-// maxFindings bounds the names in Use.Findings. The last one stands for all the rest.
+// maxFindings limits the number of result IDs in Use.Findings. The last ID is a digest of all remaining IDs.
 const maxFindings = 8
 
-// findingPrecision is that of the times in a name, in milliseconds: a spreadsheet that is saved again drops the seconds.
+// findingPrecision is the precision of times in a result ID, in milliseconds: a resaved spreadsheet drops the seconds.
 const findingPrecision = 60_000
 
-// findingsOf names results as they were sent, since what Amend makes of one depends on the others.
+// findingsOf returns Findings for use k. IDs come from the results as sent: an amended result depends on other reports.
 func findingsOf(uses []Use, k int, results, amended []Resulted) string {
 	verdict := uses[k].Verdict.Outcome
 	if verdict == OutcomePending || verdict == OutcomeNegative {
@@ -30,7 +30,7 @@ func findingsOf(uses []Use, k int, results, amended []Resulted) string {
 		if !slices.Contains(outcomes, r.Outcome) || !r.isResult() || claimant(uses, r) != k {
 			continue
 		}
-		var reported int64 // of a result that is sent twice it may differ
+		var reported int64 // left 0 for a final result, whose report time may change when it is resent
 		if sent.Status != StatusFinal {
 			reported = sent.ReportedAt
 		}
@@ -43,10 +43,10 @@ func findingsOf(uses []Use, k int, results, amended []Resulted) string {
 	return strings.Join(names, " ")
 }
 
-// disputed are the outcomes in a conflict that would count against a person without its negatives, so
-// that a negative adds no finding. Where there is none, it is an invalid result that contradicts them.
+// disputed returns the outcomes in a conflict that would count against a person if the negatives were ignored, so
+// that a negative adds no finding. If there is no such outcome, the conflict comes from an invalid result.
 func disputed(uses []Use, k int, results []Resulted) []Outcome {
-	top := map[Outcome]int64{OutcomePositive: -1, OutcomeInconclusive: -1} // the highest revision that stands
+	top := map[Outcome]int64{OutcomePositive: -1, OutcomeInconclusive: -1} // the highest revision not overruled
 	for r, of := range claims(uses, results) {
 		if of == k && !isOverruled(uses, k, r, results) {
 			top[r.Outcome] = max(top[r.Outcome], int64(r.Revision))

@@ -8,7 +8,7 @@ import (
 
 // A rejected positive is stored under a held code: a SiteTube of HeldNumber, whose suffix begins with a cause.
 
-// The causes, as a held code spells them.
+// The causes of rejection, as they appear in a held code.
 const (
 	CauseSites   = "SITES" // several sites use the number
 	CausePatient = "OTHER" // the tube holds other people than the named patient
@@ -31,13 +31,13 @@ func CauseOf(code string) string {
 // IsHeldCode reports whether a rejected positive is stored under the code.
 func IsHeldCode(code string) bool { return CauseOf(code) != "" }
 
-// HeldNumber returns what a held code keeps of the number in a rejected row.
+// HeldNumber returns a rejected row's tube number without the bytes that a code cannot contain, or "NONE" if none remain.
 func HeldNumber(sent []byte) string {
 	isForeign := func(b byte) bool { return !IsInTubeCode(b) }
 	return cmp.Or(string(slices.DeleteFunc(bytes.Clone(sent), isForeign)), "NONE")
 }
 
-// IsInTubeCode reports whether a byte may stand in a tube's code.
+// IsInTubeCode reports whether a byte is allowed in a tube's code.
 func IsInTubeCode(b byte) bool {
 	return '0' <= b && b <= '9' || 'A' <= b && b <= 'Z' || 'a' <= b && b <= 'z' || b == '-'
 }

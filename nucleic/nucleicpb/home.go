@@ -1,17 +1,17 @@
 package nucleicpb
 
-// EveryShard is the Home of a fact that all shards are told.
+// EveryShard is the Home of a fact that is stored in all shards.
 const EveryShard = -1
 
-// Home is the shard in which the fact lies, given that of a tube or site. A restore into another
-// number of shards moves facts by it, and refuses those that are not ok.
+// Home returns the shard that stores the fact; shardOf returns the shard of a tube or site. A restore into a
+// different number of shards uses Home to move facts, and refuses a fact for which ok is false.
 func (f *Fact) Home(shardOf func(name []byte) int) (shard int, ok bool) {
 	switch f.Kind {
 	case KindSiteOpened:
 		return shardOf(f.SiteOpened.Site), true
 	case KindAppointment:
 		return 0, true
-	case KindListed, KindCounted: // a count names no tube, and the shard of its tube judges repeats by it
+	case KindListed, KindCounted: // a Counted names no tube, but its tube's shard needs it to detect duplicates
 		return EveryShard, true
 	case KindLabReceived:
 		if len(f.LabReceived.Box) > 0 {

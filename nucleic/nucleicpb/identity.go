@@ -6,9 +6,8 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// AppendIdentity writes what makes the fact itself behind dst: two facts with
-// equal identities are one fact, whatever else they say. This is the one place
-// where identity is defined; every store keys by it.
+// AppendIdentity appends the fact's deduplication key to dst: two facts with equal identities are the same fact,
+// even if other fields differ. Identity is defined only here, and every store keys by it.
 func (f *Fact) AppendIdentity(dst []byte) []byte {
 	dst = append(dst, byte(f.Kind))
 	switch f.Kind {
@@ -47,7 +46,7 @@ func (f *Fact) AppendIdentity(dst []byte) []byte {
 		if rebinds {
 			dst = appendPart(dst, bound.Person)
 		}
-		if IsNameless(m.Person) || IsNameless(bound.Person) { // its persons no longer tell it from others
+		if IsNameless(m.Person) || IsNameless(bound.Person) { // without its persons, only the full content identifies it
 			dst = m.Append(dst)
 		}
 		if m.TestedAt != 0 || m.NamesReport() {
@@ -69,11 +68,11 @@ func (f *Fact) AppendIdentity(dst []byte) []byte {
 	return dst
 }
 
-// AgainByTest is the Again of a result that its time of testing identifies too: one export may
-// report several uses of a label.
+// AgainByTest is the value of Resulted.Again that adds the testing time to the result's identity. One export may
+// report several uses of a barcode.
 const AgainByTest = 2
 
-// Again reports whether the fact is marked as one of a later use of its tube.
+// Again reports whether the fact is marked as belonging to a later use of its barcode.
 func (f *Fact) Again() bool {
 	switch f.Kind {
 	case KindTubeOpened:
@@ -99,9 +98,9 @@ func appendResult(dst, tube []byte, revision uint32, lab []byte, o Outcome) []by
 	return protowire.AppendVarint(appendPart(dst, lab), uint64(uint32(o)))
 }
 
-// Stands reports whether f, encoded as rawF, stands where g, encoded as rawG,
-// has the same identity. The earlier witness stands, and of two equal times
-// a swab that outlives an erasure, then the smaller bytes; a site alone is renamed by its latest opening.
+// Stands reports whether f, encoded as rawF, wins over g, encoded as rawG, which has the same identity. The
+// earlier time wins. Ties go to a swab that outlives an erasure, then to the smaller encoding. Sites are the
+// exception: the latest opening wins, and so renames the site.
 func Stands(f *Fact, rawF []byte, g *Fact, rawG []byte) bool {
 	if f.Kind == KindSiteOpened {
 		return before(g.At(), rawG, f.At(), rawF)
@@ -112,10 +111,9 @@ func Stands(f *Fact, rawF []byte, g *Fact, rawG []byte) bool {
 	return before(f.At(), rawF, g.At(), rawG)
 }
 
-// StandsOver reports whether m, encoded as raw, is what binds its person to
-// its tube where other, encoded as rawOther, says it too: the later revision,
-// and within one revision what Stands says. The encodings are those of the
-// messages, without the fact around them.
+// StandsOver reports whether m, encoded as raw, wins over other, encoded as rawOther, when both register the same
+// person in the same tube. The later revision wins; within a revision, the rule of Stands applies. Both encodings
+// are of the Registered message, without the enclosing Fact.
 func (m *Registered) StandsOver(raw []byte, other *Registered, rawOther []byte) bool {
 	if m.Rev() != other.Rev() {
 		return m.Rev() > other.Rev()
@@ -140,6 +138,6 @@ func (m *Corrected) Voids(r *Resulted) bool {
 		bytes.Equal(m.Tube, r.Tube) && bytes.Equal(m.Lab, r.Lab)
 }
 
-// NamesReport reports whether the correction tells reports of one test apart, which those
-// of release 0.2 do not.
+// NamesReport reports whether the correction identifies one report among several of the same test. Corrections
+// from release 0.2 do not.
 func (m *Corrected) NamesReport() bool { return m.ReportedAt != 0 || m.Status != StatusFinal }

@@ -2,23 +2,23 @@ package nucleicpb
 
 import "slices"
 
-// Keeper says what a sweep leaves of the Found and Sampled of one label, in nucleic and in a middle store alike.
+// Keeper decides what a retention sweep keeps of one barcode's Found and Sampled facts. Nucleic and middle stores share it.
 type Keeper struct {
 	Outbreaks Outbreaks
-	// The horizons that all carriers allow: the last midnight, and the end of a policy's period. 0: none.
+	// Retention cutoffs agreed by all carriers: the last midnight, and the end of the policy's period. 0: none.
 	Midnight, Tests int64
-	// Preserves is asked about everybody's with the zero person. expiry is that of the fact that would be kept.
+	// Preserves gets the zero person to ask about an order that covers everyone. expiry is when the fact would expire.
 	Preserves func(person [PersonSize]byte, at, expiry int64) bool
 	Erases    func(person [PersonSize]byte, at int64) bool
 	// Label is called often. It need not be settled, and may lack the swabs for COVID-19 of people who are not preserved.
 	Label func() *Label
-	// InTurn says that the label changes with each fact. A void or a revision then keeps its person until its swab has lost theirs.
+	// InTurn means that Label changes after each fact. A void or revision then keeps its person until its swab is anonymised.
 	InTurn bool
 
-	expiry int64 // of the fact in hand
+	expiry int64 // of the current fact
 }
 
-// Keep returns raw, which f is decoded from, or what takes its place, or nil.
+// Keep returns raw (the encoding of f) to keep the fact, another fact to replace it, or nil to delete it.
 func (k *Keeper) Keep(f *Fact, raw []byte) []byte {
 	at, disease := f.At(), f.Sampled.Disease
 	if f.Kind == KindFound {
@@ -32,7 +32,7 @@ func (k *Keeper) Keep(f *Fact, raw []byte) []byte {
 		}
 		return f.Found.Counted().AppendFact(nil)
 	}
-	stays := !expired || k.isNeeded(at, at+Reach.Milliseconds()) // no finding stays without its swab
+	stays := !expired || k.isNeeded(at, at+Reach.Milliseconds()) // a finding is never kept without its swab
 	kept, changed := f.Sampled, false
 	for _, part := range []*Encoded{&kept.Swab, &kept.Void} {
 		s, isVoid := part.Registered(), part == &kept.Void
@@ -40,7 +40,7 @@ func (k *Keeper) Keep(f *Fact, raw []byte) []byte {
 		case s.Person == nil || IsNameless(s.Person):
 		case !k.losesPerson(&s, expired):
 			stays = true
-		default: // its time still tells whose the label's findings are
+		default: // keep the swab's time, which assigns the barcode's findings to uses
 			nameless := Registered{Person: []byte(NamelessLive), Pool: s.Pool, SampledAt: s.SampledAt, Revision: s.Revision}
 			voids := s.Rev() - 1
 			if isVoid {
@@ -75,14 +75,14 @@ func (k *Keeper) isVoid(s *Registered) bool {
 	})
 }
 
-// waits reports whether a swab has to be offered before what voids it up to a revision. It then says itself that it is void.
+// waits reports whether the sweep must first visit a swab that void cancels up to revision, so the swab is marked void.
 func (k *Keeper) waits(void *Registered, revision uint32, expired bool) bool {
 	return k.InTurn && slices.ContainsFunc(k.Label().Swabs, func(s Specimen) bool {
 		return s.Disease != nil && void.Near(s.Person, s.SampledAt) && s.Rev() <= revision && k.losesPerson(&s.Registered, expired)
 	})
 }
 
-// isNeeded reports whether something of a time is preserved, or a finding from then until another may bear on a swab that is.
+// isNeeded reports whether all data dated at is preserved, or a finding between at and until may affect a preserved swab.
 func (k *Keeper) isNeeded(at, until int64) bool {
 	return k.Preserves([PersonSize]byte{}, at, k.expiry) || slices.ContainsFunc(k.Label().Swabs, func(s Specimen) bool {
 		return at-Reach.Milliseconds() <= s.SampledAt && s.SampledAt <= until+Apart.Milliseconds() && k.Preserves([PersonSize]byte(s.Person), s.SampledAt, k.expiry)

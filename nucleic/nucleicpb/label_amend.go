@@ -8,14 +8,13 @@ import (
 	"qianma/nucleic/nucleicpb/internal/tubeuse"
 )
 
-// Amend applies the corrections and withdrawals among the results of one tube; its arguments
-// are as for AppendUsesBeside. It returns the results in their order, as they count now:
-// withdrawals and whatever is superseded have OutcomePending, and a correction has the
-// revision of the result that it replaces, so that it overrules no other lab. Where there
-// is nothing to apply it returns results itself.
+// Amend applies the corrections and withdrawals among one tube's results; its arguments are as for
+// AppendUsesBeside. It returns the results in the same order, as they now count. Withdrawals and superseded
+// results have OutcomePending. A correction has the revision of the result that it replaces, so it overrules no
+// other lab. If there is nothing to apply, Amend returns results itself.
 //
-// An amendment supersedes what its own lab reported earlier of the same test. That follows
-// from the times in the facts, so their order and their repetition do not matter.
+// An amendment supersedes its own lab's earlier reports of the same test. Only the times in the facts decide this,
+// so their order and repetition do not matter.
 func Amend(swabs []int64, results []Resulted, void ...Resulted) []Resulted {
 	if !slices.ContainsFunc(results, func(r Resulted) bool { return r.Status != StatusFinal }) {
 		return results
@@ -121,8 +120,8 @@ func (m *Resulted) supersedes(r *Resulted, first bool) bool {
 	case m.ReportedAt > r.ReportedAt:
 		return true
 	}
-	// A withdrawal may repeat the time of what it takes back, or come in one message with
-	// the result that replaces it.
+	// A withdrawal may have the same time as the result that it retracts, or arrive in one message with the
+	// replacement result.
 	if first {
 		return m.Outcome == r.Outcome || m.Outcome == OutcomeUnknown
 	}
@@ -147,12 +146,12 @@ func (m *Resulted) spares(r *Resulted, results []Resulted, chain []int) bool {
 	return gravest >= 0 && r.Outcome.Gravity() > gravest
 }
 
-// Gravity orders outcomes. Those that restrict nobody are 0.
+// Gravity orders outcomes by severity. It is 0 for outcomes that cause no restriction.
 func (o Outcome) Gravity() int {
 	return 1 + slices.Index([]Outcome{OutcomeInvalid, OutcomeInconclusive, OutcomeConflict, OutcomePositive}, o)
 }
 
-// Result is the result, correction or withdrawal that the fact reports; nil for other kinds.
+// Result returns the result, correction or withdrawal in the fact, or nil for other kinds.
 func (f *Fact) Result() *Resulted {
 	switch f.Kind {
 	case KindResulted:

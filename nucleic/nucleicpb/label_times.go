@@ -13,8 +13,8 @@ const Apart = tubeuse.Apart
 // Skew is how far the clocks of a booth and a lab may differ.
 const Skew = tubeuse.Skew
 
-// Span is the time within which the swabs of a tube count as taken at once. A middle store keeps
-// one row for each, so it is part of a stored format.
+// Span is the time bucket within which a tube's swabs count as simultaneous. A middle store keeps one row per
+// span, so this value is part of a stored format.
 const Span = 5 * time.Minute
 
 // SpanOf rounds the time of a swab down to its span.

@@ -2,13 +2,13 @@ package nucleicpb
 
 import "qianma/nucleic/nucleicpb/internal/tubeuse"
 
-// Use is one life of a tube's label. Uses are computed from times and never stored, so they do not
+// Use is one sampling under a label (barcode). Uses are computed from times and never stored, so they do not
 // depend on the order in which facts arrive.
 //
-// The field Opened is when the use's first swab was taken, and Verdict is what its results come to.
-// The method Findings names each result that the verdict rests on, with spaces between: the results
-// with the verdict's outcome or, in a conflict, with a disputed outcome. A name is opaque, and no
-// correction of a swab changes it. A pending or negative use has no findings.
+// The field Opened is when the use's first swab was taken, and Verdict combines its results. The method Findings
+// returns space-separated IDs of the results that the verdict is based on: the results with the verdict's outcome
+// or, in a conflict, with a disputed outcome. An ID is opaque, and no correction of a swab changes it. A pending
+// or negative use has no findings.
 type Use = tubeuse.Use[Verdict]
 
 type labelUses = tubeuse.Uses[Verdict]
@@ -81,17 +81,17 @@ func DropWrongScans(spans []int64, live func(span int64) bool, results []Resulte
 	return tubeuse.DropWrongScans(spans, live, reports)
 }
 
-// IsFirst reports whether a result is no higher revision, correction or withdrawal.
+// IsFirst reports whether m is an original result: not a higher revision, a correction or a withdrawal.
 func (m *Resulted) IsFirst() bool { return m.report().IsFirst() }
 
-// ReceivedBefore reports whether a result's tube was at its lab too early to hold a swab.
+// ReceivedBefore reports whether m's tube reached its lab too early to contain a swab taken at sampledAt.
 func (m *Resulted) ReceivedBefore(sampledAt int64) bool {
 	return m.report().ReceivedBefore(sampledAt)
 }
 
 func (m *Resulted) isResult() bool { return m.Outcome != OutcomePending && m.Status != StatusWithdrawn }
 
-// report returns what the rules for reused labels see of a result. It is inlined, and so does not allocate.
+// report returns the fields of a result that the rules for reused labels read. It is inlined, and so does not allocate.
 func (m *Resulted) report() *tubeuse.Report {
 	r := new(tubeuse.Report)
 	m.fillReport(r)

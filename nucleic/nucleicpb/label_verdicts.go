@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// completeVerdicts adds conflicts, the revisions of corrections, and findings to uses whose results
-// have been counted. amended is what Amend makes of results.
+// completeVerdicts adds conflicts, the revisions of corrections, and findings to uses whose results have been
+// counted. amended is the output of Amend for results.
 func completeVerdicts(uses labelUses, results, amended []Resulted) {
 	for i := range amended {
 		r := &amended[i]
@@ -42,7 +42,7 @@ func claims(uses []Use, results []Resulted) iter.Seq2[*Resulted, int] {
 	}
 }
 
-// NoPositiveSeen is the Alone of a change whose approver was shown no positive.
+// NoPositiveSeen is the value of Alone in a change whose approver was shown no positive.
 const NoPositiveSeen = 2
 
 // contests is the rule Conflict: it reports whether r, which is not negative, contradicts the verdict of use k.

@@ -6,14 +6,14 @@ import (
 	"unicode"
 )
 
-// vocabulary is what a kind of test is called, in lower case.
+// vocabulary lists the lower-case terms that identify a kind of test.
 type vocabulary struct {
 	parts []string // found anywhere in a text
 	words []string // found only where no letter or digit touches them
 }
 
 var (
-	// otherTargets are what is looked for in place of nucleic acid.
+	// otherTargets name analytes other than nucleic acid.
 	otherTargets = vocabulary{
 		parts: []string{"抗原", "抗体", "抗體", "血清学", "血清學", "免疫球蛋白", "antigen", "antibod", "serolog", "immunoglobulin"},
 		words: []string{"igg", "igm", "iga"},
@@ -33,15 +33,15 @@ var (
 	}
 )
 
-// NotNucleicAcid reports whether a method, or the name of a test, says that it looks for
-// antigen or antibodies, in Chinese or English. What such a test finds is no result. A
-// text that says neither, such as the name of a kit, is not held against it.
+// NotNucleicAcid reports whether a method or test name, in Chinese or English, describes an antigen or antibody
+// test. The outcome of such a test does not count as a result. It returns false for a text that does not say which
+// kind of test it is, such as the name of a kit.
 func NotNucleicAcid(method string) bool {
 	text := strings.Map(normalRune, method)
 	return otherTargets.in(text) || otherFormats.in(text) && !nucleicAcid.in(text)
 }
 
-// normalRune is a letter or digit in lower case and half width, and a space for all else.
+// normalRune maps a letter or digit to its lower-case, half-width form, and any other rune to a space.
 func normalRune(r rune) rune {
 	if r >= '！' && r <= '～' {
 		r -= '！' - '!'

@@ -6,18 +6,17 @@ import (
 
 // Errors of decoding.
 var (
-	// ErrMalformed: the bytes are not of this contract.
+	// ErrMalformed means that the bytes are not a valid nucleic fact.
 	ErrMalformed = errors.New("nucleicpb: malformed fact")
-	// ErrUnknownKind: a fact of a kind that this build does not know. A newer
-	// build may.
+	// ErrUnknownKind means that this build does not know the fact's kind. A newer build may.
 	ErrUnknownKind = errors.New("nucleicpb: fact of an unknown kind")
 )
 
-// PersonSize is the length of a person in bytes.
+// PersonSize is the length of a person's pseudonym in bytes.
 const PersonSize = 16
 
-// Flags of a registration: what was odd about the person's document. None is
-// ever a reason to refuse a swab.
+// Flags of a registration, which record anomalies in the person's identity document. No flag is ever a reason to
+// refuse a swab.
 const (
 	FlagCheckDigit uint32 = 1 << 0
 	FlagBirthDate  uint32 = 1 << 1
@@ -25,21 +24,19 @@ const (
 	FlagOtherKind  uint32 = 1 << 3
 )
 
-// Rev is the revision of the binding; the contract lets 0 stand for 1.
+// Rev returns the registration's revision. A stored 0 means 1.
 func (m *Registered) Rev() uint32 { return max(1, m.Revision) }
 
-// Bound is the registration that takes the place of the voided one; ok is
-// false where there is none.
+// Bound returns the registration that replaces the voided registration. ok is false if there is no replacement.
 func (m *Corrected) Bound() (r Registered, ok bool) {
 	ok = m.Rebind != nil && r.Decode(m.Rebind) == nil
 	return r, ok
 }
 
-// Encoded is a message that is kept as its bytes: what a newer build has added to it
-// is still there.
+// Encoded is a message kept in encoded form, which preserves the fields that a newer build has added.
 type Encoded []byte
 
-// Registered decodes it; the zero value where there is none.
+// Registered decodes the message. It returns the zero value if e is empty.
 func (e Encoded) Registered() (r Registered) {
 	_ = r.Decode(e) // read has checked it
 	return r
@@ -49,8 +46,8 @@ func (e Encoded) has() bool                { return e != nil }
 func (Encoded) emptied() Encoded           { return nil }
 func (e Encoded) Append(dst []byte) []byte { return append(dst, e...) }
 
-// read takes an encoded Registered. A message that stands twice is merged, and to merge
-// encodings is to put one behind the other.
+// read consumes an encoded Registered. Protobuf merges a message field that occurs twice, and concatenating the
+// encodings has that effect.
 func (e *Encoded) read(r reader) bool {
 	raw := r.buf[r.at:r.end:r.end]
 	if *e != nil {
@@ -60,8 +57,7 @@ func (e *Encoded) read(r reader) bool {
 	return new(Registered).read(r)
 }
 
-// Split tells a fact's kind and returns the message inside it, which aliases
-// fact. A fact holds exactly one message.
+// Split returns a fact's kind and the message inside it, which aliases fact. A fact holds exactly one message.
 func Split(fact []byte) (Kind, []byte, error) {
 	kind, body, ok := split(fact, kindLast)
 	switch {
@@ -73,8 +69,7 @@ func Split(fact []byte) (Kind, []byte, error) {
 	return kind, body, nil
 }
 
-// Decode reads a fact. Only the message named by the kind is written; what it
-// holds aliases fact.
+// Decode decodes a fact. It writes only the message of the fact's kind, whose byte slices alias fact.
 func (f *Fact) Decode(fact []byte) (Kind, error) {
 	kind, body, err := Split(fact)
 	if err == nil {
@@ -86,7 +81,7 @@ func (f *Fact) Decode(fact []byte) (Kind, error) {
 	return f.Kind, err
 }
 
-// Tube is the tube the fact is about; nil for a site and for a whole box.
+// Tube returns the code of the fact's tube, or nil for a fact about a site or a whole box.
 func (f *Fact) Tube() []byte {
 	switch f.Kind {
 	case KindTubeOpened:
@@ -117,7 +112,7 @@ func (f *Fact) Tube() []byte {
 	return nil
 }
 
-// Unwrap is the fact that a Submitted command asks for. Any other command is that fact itself.
+// Unwrap returns the fact inside a Submitted command. It returns any other command unchanged.
 func Unwrap(command []byte) []byte {
 	var s Submitted
 	if kind, body, _ := Split(command); kind == KindSubmitted && s.Decode(body) == nil {
@@ -126,8 +121,8 @@ func Unwrap(command []byte) []byte {
 	return command
 }
 
-// Subject is the tube that an encoded fact is about, and its kind: what a trace follows. What
-// is of another contract is about none.
+// Subject returns the tube and kind of an encoded fact, for tracing. It returns zero values if the bytes are not a
+// nucleic fact.
 func Subject(fact []byte) (tube []byte, kind string) {
 	var f Fact
 	if _, err := f.Decode(Unwrap(fact)); err != nil {
@@ -136,7 +131,7 @@ func Subject(fact []byte) (tube []byte, kind string) {
 	return f.Tube(), f.Kind.String()
 }
 
-// At is when the fact happened, by whoever witnessed it.
+// At returns the fact's event time, as reported by its sender.
 func (f *Fact) At() int64 {
 	switch f.Kind {
 	case KindSiteOpened:

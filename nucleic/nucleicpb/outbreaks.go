@@ -13,13 +13,13 @@ const COVID19 = "covid-19"
 // Grace is how long findings and their swabs outlast an outbreak, and how long before one they may be dated.
 const Grace = 30 * 24 * time.Hour
 
-// Replaces reports whether m stands where old is about the same document or outbreak.
+// Replaces reports whether m wins over old, which describes the same document or outbreak.
 func (m *Listed) Replaces(old *Listed) bool {
 	return cmp.Or(cmp.Compare(m.DecidedAt, old.DecidedAt), cmp.Compare(old.Until, m.Until),
 		cmp.Compare(m.From, old.From), bytes.Compare(m.Document, old.Document)) > 0
 }
 
-// Outbreaks has those that stand of each disease, the earliest first.
+// Outbreaks holds the current version of each outbreak by disease, the earliest first.
 type Outbreaks map[string][]Listed
 
 // Add merges an outbreak, in any order. It keeps m's bytes.
@@ -40,8 +40,8 @@ func (o Outbreaks) InForce(disease string, at int64) bool {
 		slices.ContainsFunc(o[disease], func(m Listed) bool { return m.From <= at && at < m.Until })
 }
 
-// Expiry is when a finding or swab of a time goes: Grace after the last of the outbreaks that follow it
-// and one another by less than that.
+// Expiry returns when a finding or swab dated at expires: Grace after at, extended by each outbreak that begins no
+// later than the expiry so far, to Grace after that outbreak's end.
 func (o Outbreaks) Expiry(disease []byte, at int64) int64 {
 	for _, m := range o[string(disease)] {
 		if m.From <= at+Grace.Milliseconds() {
@@ -51,7 +51,7 @@ func (o Outbreaks) Expiry(disease []byte, at int64) int64 {
 	return at + Grace.Milliseconds()
 }
 
-// Counted is the finding as it is counted.
+// Counted returns the anonymous form of the finding, which is kept for statistics.
 func (m *Found) Counted() *Counted {
 	r := &m.Result
 	return &Counted{Disease: m.Disease, Test: m.Test, Day: DayOf(r.TestedAt), Outcome: r.Outcome, Status: r.Status, ReportedAt: r.ReportedAt, Digest: m.Digest}

@@ -6,7 +6,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// AppendRecalled adds a swab to the Recalls of a fact.
+// AppendRecalled adds a swab to a fact's Recalls, the copies of swabs that stores must keep individually.
 func AppendRecalled(recalls []byte, swab Registered) []byte {
 	swab.Tube, swab.Recalls = nil, nil
 	var room [160]byte

@@ -10,7 +10,7 @@ import (
 const (
 	siteTagSize   = 8
 	numberSizeMax = 23
-	numberKept    = 10 // of a longer number
+	numberKept    = 10 // bytes kept of a longer number
 )
 
 // SiteTube returns the code of a tube whose printed number is unique only at its site, such as a hospital's date

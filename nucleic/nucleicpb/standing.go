@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Verdict is what the results of one tube come to. The zero Verdict is that of
-// a tube without any. Add them in any order, each as often as you like.
+// Verdict is the combined outcome of one tube's results. The zero Verdict means no results. Results may be added
+// in any order, and repeatedly.
 type Verdict struct {
 	// Outcome is the outcome of the highest revision that is not void;
 	// OutcomeConflict when that revision has several, OutcomePending when
@@ -45,7 +45,7 @@ func (m *Resulted) before(v *Verdict) bool {
 	return m.ReceivedAt < v.ReceivedAt
 }
 
-// Test is one swab of one person, with what its tube came to.
+// Test is one swab of one person, with the outcome of its tube.
 type Test struct {
 	Tube       []byte
 	Pool       Pool  // as the person's own registration says
@@ -56,8 +56,8 @@ type Test struct {
 	Outcome    Outcome // of the tube's Verdict
 }
 
-// Counts is the outcome as far as this swab goes: a result older than the swab
-// is a contradiction that a person must look at.
+// Counts returns the outcome for this swab. A result older than the swab is a conflict that an operator must
+// review.
 func (t *Test) Counts() Outcome {
 	if t.Outcome != OutcomePending && Stale(t.SampledAt, t.TestedAt) {
 		return OutcomeConflict
@@ -99,7 +99,7 @@ func (t *Test) Within(b Basis, now int64, window time.Duration) bool {
 	return now-t.Since(b) < window.Milliseconds()
 }
 
-// Standing is where a person's tests leave the person.
+// Standing is a person's status after all their tests.
 type Standing uint8
 
 // The standings. The names cross the wire; they never change.
@@ -117,26 +117,26 @@ var standingNames = [...]string{"none", "pending", "negative", "pool_positive_re
 // String is the standing's name on the wire.
 func (s Standing) String() string { return name(standingNames[:], int(s)) }
 
-// Stand works out where a list of tests leaves a person, and which of them
-// decided it (its index; -1 without tests). The order of the list and repeats
-// in it do not matter.
+// Stand computes a person's standing from their tests, and returns the index of
+// the deciding test, or -1 if there are no tests. The order of the list and
+// duplicates in it do not matter.
 //
-// The tests are taken in the order of sampling; of tests sampled at the same
-// instant the gravest is taken last, so that nothing is cleared by a test that
-// is not later. Then, test by test:
+// Tests are applied in sampling order. Among tests sampled at the same instant
+// the most severe is applied last, so that only a later test can clear a
+// result. For each test:
 //
-//   - A single negative or positive decides: it is the person's own. But a
-//     positive of the person's own that was sampled at or after since holds
-//     whatever follows, as it does for the colour of the person's code.
-//   - A pool's negative covers its members, but clears neither a positive nor
-//     a positive pool nor a conflict: only a single test does.
-//   - A pool's positive asks for a single retest, except of a person whose own
-//     test is positive already.
-//   - A conflict stands until a later test settles it, and never hides
-//     something worse.
-//   - An inconclusive test found something: it ends an earlier negative and
-//     decides nothing. An invalid or pending one found nothing and leaves what
-//     was known.
+//   - A single negative or positive decides, because it is the person's own. But
+//     a single positive sampled at or after since remains whatever follows, as
+//     it does for the colour of the person's code.
+//   - A pool's negative covers its members, but does not clear a positive, a
+//     positive pool or a conflict: only a single test does.
+//   - A pool's positive requires a single retest, unless the person's own test
+//     is already positive.
+//   - A conflict remains until a later test resolves it, and never replaces a
+//     more severe standing.
+//   - An inconclusive test detected something: it ends an earlier negative and
+//     decides nothing. An invalid or pending test detected nothing, and keeps
+//     the earlier result.
 func Stand(tests []Test, since int64) (Standing, int) {
 	var room [16]int
 	order := sortTests(room[:0], tests)
@@ -152,7 +152,7 @@ func Stand(tests []Test, since int64) (Standing, int) {
 	return standing, by
 }
 
-// step is one test's effect on a standing; decides is false where it leaves it.
+// step applies one test to a standing. decides is false if the test leaves the standing unchanged.
 func step(s Standing, t *Test) (next Standing, decides bool) {
 	grave := s == Positive || s == PoolPositiveRetest || s == Contested
 	single := t.Pool.Single()

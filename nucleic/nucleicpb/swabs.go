@@ -1,7 +1,7 @@
 package nucleicpb
 
-// MethodSwabs is the RPC method by which a middle store asks who is in some tubes. The request is
-// a JSON array of at most MaxSwabTubes tubes, and the answer one of Swab.
+// MethodSwabs is the RPC method by which a middle store asks who is in some tubes. The request is a JSON array of
+// at most MaxSwabTubes tube codes, and the response is a JSON array of Swab.
 const MethodSwabs = "nucleic.Swabs"
 
 // MethodAssaySwabs is MethodSwabs for the tests of other diseases than COVID-19.
@@ -10,8 +10,8 @@ const MethodAssaySwabs = "nucleic.AssaySwabs"
 // MaxSwabTubes bounds a request of MethodSwabs.
 const MaxSwabTubes = 200
 
-// Swab is a registration that is not void. One whose person is all zeros is a stray: it is
-// in doubt whose a positive of the tube is, and its division has to find out.
+// Swab is a registration that is not void. A Swab whose person is all zeros is a stray: it is unclear whom a
+// positive of the tube belongs to, and the swab's division must investigate.
 type Swab struct {
 	Tube      string `json:"tube"`
 	Person    []byte `json:"person"`
@@ -22,8 +22,8 @@ type Swab struct {
 	Outlives  int64  `json:"outlives,omitempty"` // as in Registered
 	// Reassigned marks a single swab that was another person's.
 	Reassigned bool `json:"reassigned,omitempty"`
-	// Void marks the exception: a void swab of a positive. It is a stray if the middle store holds another
-	// scan of it, and else nothing.
+	// Void marks the exception: a void swab in a positive tube. It counts as a stray if the middle store holds
+	// another scan of the swab, and is ignored otherwise.
 	Void bool `json:"void,omitempty"`
 	// UnmatchedSince is the report time of a positive or inconclusive result that matches no swab. Such a
 	// stray has its lab as Site, the lab's division, and the time of the test as SampledAt.

@@ -1,9 +1,9 @@
 package nucleicpb
 
-// Pools lists the pools there are, smallest first.
+// Pools lists all valid pools, smallest first.
 var Pools = [...]Pool{PoolSingle, PoolFive, PoolTen, PoolTwenty, PoolHousehold}
 
-// String is the pool as people write it; "unknown" for any other number.
+// String returns the pool as users write it, or "unknown" for an invalid value.
 func (p Pool) String() string {
 	switch p {
 	case PoolSingle:
@@ -20,7 +20,7 @@ func (p Pool) String() string {
 	return "unknown"
 }
 
-// ParsePool reads what String writes; ok is false for anything else.
+// ParsePool is the inverse of Pool.String. ok is false for any other text.
 func ParsePool(s string) (p Pool, ok bool) {
 	for _, p := range Pools {
 		if p.String() == s {
@@ -30,7 +30,7 @@ func ParsePool(s string) (p Pool, ok bool) {
 	return PoolUnknown, false
 }
 
-// Known reports whether it is a pool there is.
+// Known reports whether p is a valid pool.
 func (p Pool) Known() bool { return p.Cap() > 0 }
 
 // Cap is how many swabs go into a tube of this pool; 0 for an unknown one. A
@@ -45,7 +45,7 @@ func (p Pool) Cap() int {
 	return 0
 }
 
-// Single reports whether a result of the tube is this one person's own.
+// Single reports whether the tube holds one person's swab, so that its result is that person's own.
 func (p Pool) Single() bool { return p == PoolSingle }
 
 var channelNames = [...]string{"unknown", "code", "id_card", "manual", "offline"}
@@ -53,13 +53,13 @@ var channelNames = [...]string{"unknown", "code", "id_card", "manual", "offline"
 // String is the channel's name.
 func (c Channel) String() string { return name(channelNames[:], int(c)) }
 
-// ParseChannel reads what String writes.
+// ParseChannel is the inverse of Channel.String.
 func ParseChannel(s string) (Channel, bool) {
 	i := number(channelNames[:], s)
 	return Channel(i), i > 0
 }
 
-// What a reader may find in place of an outcome. No fact carries these.
+// Derived outcomes that readers may see. No fact carries these.
 const (
 	OutcomePending  Outcome = 0  // no result counts yet
 	OutcomeConflict Outcome = -1 // the results that count contradict one another
@@ -81,7 +81,7 @@ func ParseOutcome(s string) (Outcome, bool) {
 	return Outcome(i), i > 0
 }
 
-// Known reports whether a lab may report it.
+// Known reports whether o is an outcome that a lab may report.
 func (o Outcome) Known() bool { return o >= OutcomeNegative && o <= OutcomeInvalid }
 
 var statusNames = [...]string{"final", "corrected", "withdrawn"}
@@ -89,13 +89,13 @@ var statusNames = [...]string{"final", "corrected", "withdrawn"}
 // String is the status's name.
 func (s Status) String() string { return name(statusNames[:], int(s)) }
 
-// ParseStatus reads what String writes; no text is StatusFinal.
+// ParseStatus is the inverse of Status.String. The empty string means StatusFinal.
 func ParseStatus(s string) (Status, bool) {
 	i := number(statusNames[:], s)
 	return Status(i), s == "" || statusNames[i] == s
 }
 
-// Known reports whether a lab may report it.
+// Known reports whether s is a status that a lab may report.
 func (s Status) Known() bool { return s >= StatusFinal && s <= StatusWithdrawn }
 
 func name(names []string, i int) string {

@@ -8,46 +8,45 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// A tube's number comes again. The first release judged every fact beside all that was
-// ever held of the number: the next day's swab found the tube full or sealed, and its
-// result was a repeat of yesterday's. Where the plain judgement stumbles over such a
-// thing, judgeAgain looks at the use of the tube that the fact is about, as times tell
-// it (nucleicpb.AppendUses), and at nothing else. A fact that would be taken for one of
-// an earlier use is marked (again = 1), so that it keeps a place of its own.
+// Barcodes are reused. The first release validated each fact against the barcode's whole history, so the next
+// day's swab found the tube full or sealed, and its result was a duplicate of yesterday's. When that basic
+// validation does not accept a fact, judgeAgain validates it against only its own use of the barcode, inferred
+// from times (nucleicpb.AppendUses). A fact that would have the identity of a fact in an earlier use is marked
+// (again = 1), so that it is stored separately.
 
-// life is all that was put into a tube and found in it.
+// life is a barcode's history: its swabs, results and transport.
 type life struct {
 	uses             []nucleicpb.Use
-	swabs            []nucleicpb.Registered // that count
-	revised, unbound []nucleicpb.Registered // that do not, as far as they are still held
-	recalled         []nucleicpb.Registered // of all three
+	swabs            []nucleicpb.Registered // the swabs that count
+	revised, unbound []nucleicpb.Registered // replaced and voided swabs, if still stored
+	recalled         []nucleicpb.Registered // the recalled swabs among all three lists
 	verdicts
 	rest       []handling
 	boxes      []nucleicpb.Boxed
 	receptions []nucleicpb.LabReceived
-	since      int64 // what lies before was left out; 0: nothing was
+	since      int64 // earlier history was not read; 0: all was read
 
-	partial bool // the roster and the summary of the head do not describe a use, even if there is but one
+	partial bool // the roster and the head's summary do not describe a use, even if there is only one
 
-	exact, recallsNone bool // before versionAmendments: in judging, and in weighing
+	exact, recallsNone bool // behaviour before versionAmendments: in validation, and in weigh
 
 	// The results that are not void, as reported and as they count (nucleicpb.Amend).
 	reported, amended []nucleicpb.Resulted
-	voided            []nucleicpb.Resulted // the others
+	voided            []nucleicpb.Resulted // the void results
 }
 
-// handling is an opening or a seal.
+// handling is the opening or sealing of a tube.
 type handling struct {
 	kind nucleicpb.Kind
 	at   int64
 	pool nucleicpb.Pool // of an opening
 }
 
-// lifeOf reads what a tube went through from well before a time on; 0: all of it. It is
-// asked for only when something is odd.
+// lifeOf reads a barcode's history from well before at onwards, or all of it if at is 0. Only unusual cases need
+// it.
 func lifeOf(r machine.Reader, t *tube, at int64) *life { return new(life).read(r, t, at) }
 
-// lifeOf is the life that the rules in force judge by.
+// lifeOf reads the history that the current version of the rules validates against.
 func (m *Machine) lifeOf(r machine.Reader, t *tube, at int64) *life {
 	l := (&life{exact: m.version < versionAmendments}).read(r, t, at)
 	held, expiring := len(l.rest), min(periodBegin(m.retention(r)), at-nucleicpb.Apart.Milliseconds())
@@ -103,8 +102,8 @@ func (l *life) readHead(t *tube) {
 	})
 }
 
-// work works out the uses, with a swab and a result that are being judged beside what is
-// held; 0 and nil: none.
+// work computes the uses from the stored history, plus the swab time and the result that are being validated (0
+// and nil for none).
 func (l *life) work(swab int64, result *nucleicpb.Resulted) {
 	if l.reported = l.valid(); result != nil {
 		l.reported = append(l.reported, *result)
@@ -117,12 +116,12 @@ func (l *life) work(swab int64, result *nucleicpb.Resulted) {
 	l.uses, l.amended = l.usesWith(at), nucleicpb.Amend(at, l.reported, l.voided...)
 }
 
-// usesWith are the uses that swabs at these times would make.
+// usesWith returns the uses that swabs at these times would form.
 func (l *life) usesWith(swabs []int64) []nucleicpb.Use {
 	return nucleicpb.AppendUsesBeside(nil, swabs, l.reported, l.voided)
 }
 
-// counts reports whether a held result is neither void nor superseded.
+// counts reports whether a stored result is neither void nor superseded.
 func (l *life) counts(m *nucleicpb.Resulted) bool {
 	i := slices.IndexFunc(l.reported, func(o nucleicpb.Resulted) bool {
 		sameTimes := o.ReportedAt == m.ReportedAt && o.TestedAt == m.TestedAt
@@ -131,7 +130,7 @@ func (l *life) counts(m *nucleicpb.Resulted) bool {
 	return i >= 0 && l.amended[i].Outcome != nucleicpb.OutcomePending
 }
 
-// in lists the swabs of a use, but no recalled one that repeats another.
+// in lists the swabs of a use, except recalled swabs that duplicate another swab.
 func (l *life) in(use int) (out []nucleicpb.Registered) {
 	recalled := idsOf(l.recalled)
 	for _, m := range l.swabs {
@@ -143,7 +142,7 @@ func (l *life) in(use int) (out []nucleicpb.Registered) {
 	return out
 }
 
-// said is the fact of a kind that was said of a use; nil: none was.
+// said returns the opening or sealing of a use, depending on kind, or nil.
 func (l *life) said(kind nucleicpb.Kind, use int) *handling {
 	for i := range l.rest {
 		if f := &l.rest[i]; f.kind == kind && l.useAround(f.at) == use {
@@ -153,7 +152,7 @@ func (l *life) said(kind nucleicpb.Kind, use int) *handling {
 	return nil
 }
 
-// judgeAgain judges a fact by its use of the tube where the plain judgement stumbled.
+// judgeAgain validates a fact against its own use of the barcode. plain is the decision that ignores reuse.
 func (m *Machine) judgeAgain(r machine.Reader, f *nucleicpb.Fact, command []byte, plain machine.Decision) machine.Decision {
 	overflow := m.version >= versionAmendments && f.Kind == nucleicpb.KindRegistered && m.tube(r, f.Tube()).overflows()
 	if !overflow && (plain.Status == machine.Accepted || plain.Code == TubeCrowded) {
@@ -201,7 +200,7 @@ func (m *Machine) registeredAgain(r machine.Reader, f *nucleicpb.Fact, command [
 	} else if len(mates) > 0 {
 		pool = mates[0].Pool
 	}
-	if m.version >= versionAmendments { // a revision takes its own place
+	if m.version >= versionAmendments { // a revision replaces its person's swab, so it needs no room
 		mates = slices.DeleteFunc(mates, func(o nucleicpb.Registered) bool { return bytes.Equal(o.Person, reg.Person) })
 	}
 	takenOfflineBefore := func(at int64) bool {
@@ -237,7 +236,7 @@ func (t *tube) boundNear(at int64) (n int) {
 	return n
 }
 
-// resultedAgain is how version 1 judges a result; later ones do by decideReport.
+// resultedAgain validates a result under version 1 of the rules. Later versions use decideReport.
 func (m *Machine) resultedAgain(r machine.Reader, f *nucleicpb.Fact, command []byte, plain machine.Decision) machine.Decision {
 	res := &f.Resulted
 	t := m.tube(r, res.Tube)
@@ -318,7 +317,7 @@ func (m *Machine) openedAgain(r machine.Reader, f *nucleicpb.Fact, plain machine
 	return accepted(f.Append(nil))
 }
 
-// receivedAgain takes in a reception that comes long after the one it repeats.
+// receivedAgain accepts a repeated reception if its time is far from the stored receptions.
 func (m *Machine) receivedAgain(r machine.Reader, f *nucleicpb.Fact, plain machine.Decision) machine.Decision {
 	m.value = append(m.value[:0], m.receptionsOf(r, f)...)
 	near, within := false, nucleicpb.Apart.Milliseconds()

@@ -1,29 +1,28 @@
 package rules
 
-// What a tube in memory takes beside its roster, and what each place for a member adds.
+// The memory used by a cached tube without its roster, and by each member slot.
 const (
 	tubeBytes   = 584
 	memberBytes = 45
 )
 
-// cache keeps the tubes that were asked for last. Nothing depends on it but
-// speed: it holds only what load would read again, but reading a tube from the
-// store costs several times what the registration itself does. So there is to be
-// room for every tube that is being filled, which is one for each booth at work:
-// Harbin had 26,000 at once (March 2022, 1.07 million samples an hour).
+// cache is an LRU cache of tubes. It affects only speed: it holds only data that load would read again, but
+// reading a tube from the store costs several times as much as the registration itself. So it should have room for
+// every tube that is being filled, which is one per active booth: Harbin had 26,000 at once (March 2022, 1.07
+// million samples an hour).
 type cache struct {
 	tubes  map[string]*tube
 	newest *tube
 	oldest *tube
-	spare  []*tube // dropped ones, whose memory is used again
+	spare  []*tube // evicted tubes, whose memory is reused
 	bytes  int
-	limit  int // of bytes; the newest tube stays whatever it takes
+	limit  int // in bytes; the newest tube is kept whatever its size
 }
 
 func newCache(limit int) *cache { return &cache{tubes: map[string]*tube{}, limit: limit} }
 
 func (c *cache) get(code []byte) (*tube, bool) {
-	// What is judged is folded next, and a batch brings a tube's people together.
+	// A fact is applied right after it is validated, and a batch groups swabs by tube.
 	if c.newest != nil && string(c.newest.code) == string(code) {
 		return c.newest, true
 	}
@@ -35,7 +34,7 @@ func (c *cache) get(code []byte) (*tube, bool) {
 	return t, ok
 }
 
-// drop forgets a tube that is held. Nobody may use it afterwards.
+// drop evicts a cached tube. The caller must not use t afterwards.
 func (c *cache) drop(t *tube) {
 	c.unlink(t)
 	delete(c.tubes, string(t.code))
@@ -46,7 +45,7 @@ func (c *cache) drop(t *tube) {
 	}
 }
 
-// spareTubes is about how many results one entry brings.
+// spareTubes is about the number of results in one log entry.
 const spareTubes = 512
 
 // empty returns a tube to load into.
@@ -66,7 +65,7 @@ func (c *cache) add(t *tube) {
 	c.weigh(t)
 }
 
-// weigh counts the newest tube as it is now, and drops the oldest ones to make room for it.
+// weigh updates the size of t, the newest tube, and evicts the oldest tubes to make room for it.
 func (c *cache) weigh(t *tube) {
 	c.bytes -= t.bytes
 	t.bytes = tubeBytes + cap(t.members)*memberBytes + cap(t.roster) + len(t.head) + cap(t.listedAs) + t.tally.bytes()

@@ -4,8 +4,8 @@ import "qianma/cluster/machine"
 
 var _ machine.Canonical = (*Machine)(nil)
 
-// CanonicalRows implements machine.Canonical: a roster stands for the rows of its members.
-// Shadowed facts are left out, because earlier releases kept none.
+// CanonicalRows implements machine.Canonical: it expands a roster into one row per member. Shadowed facts are left
+// out, because earlier releases kept none.
 func (m *Machine) CanonicalRows(key, value []byte, emit func(key, value []byte)) {
 	switch key[0] {
 	case tableShadowed:

@@ -7,7 +7,7 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// Bounds of a door.
+// Limits on API input.
 const (
 	// Ahead is how far in the future a stated time may lie: clocks differ.
 	Ahead = 10 * time.Minute
@@ -16,25 +16,23 @@ const (
 	MaxID       = 64   // bytes of a site, lab, box, operator, device, method
 	MaxName     = 128  // characters of a site's name
 	MaxReason   = 500  // characters of a correction's reason
-	MaxRevision = 1000 // of a result or a binding
+	MaxRevision = 1000 // of a result or a registration
 
-	// MaxMembers bounds how many people one use of a tube has ever been bound to, and
-	// MaxTubeFacts how many facts other than registrations are kept of it, so that no
-	// tube costs more than a glance. A label with MaxLabelFacts of those over all its
-	// uses takes no more swabs. MaxBox bounds a box.
+	// MaxMembers limits the people ever registered in one use of a tube, and MaxTubeFacts its stored facts other
+	// than registrations, so that every tube is cheap to read. A barcode with MaxLabelFacts such facts over all
+	// its uses accepts no more swabs. MaxBox limits the tubes in a box.
 	MaxLabelFacts = 4000
 	MaxMembers    = 64
 	MaxTubeFacts  = 64
 	MaxBox        = 1000
 )
 
-// Epoch is the earliest time a fact may state: before it the disease was not
-// known, so an earlier time is a mistake of the keyboard.
+// Epoch is the earliest time a fact may state. The disease was unknown before then, so an earlier time is a typo.
 var Epoch = time.Date(2019, 12, 1, 0, 0, 0, 0, time.UTC).UnixMilli()
 
-// Check judges a command by itself, at a time in Unix nanoseconds, without
-// looking at anything held. It returns the code of the first fault or "".
-// The API calls it to refuse early, Decide calls it so that nothing gets past.
+// Check validates a command without reading stored state; at is the current time in Unix nanoseconds. It returns
+// the code of the first error, or "". The API calls it to reject early, and Decide calls it so that no command
+// bypasses it.
 func Check(f *nucleicpb.Fact, at int64) string {
 	c := checker{now: at / int64(time.Millisecond)}
 	switch f.Kind {
@@ -67,21 +65,21 @@ func Check(f *nucleicpb.Fact, at int64) string {
 	return c.code
 }
 
-// CheckRegistered is Check for a registration at hand.
+// CheckRegistered is Check for a registration that is not wrapped in a Fact.
 func CheckRegistered(m *nucleicpb.Registered, at int64) string {
 	c := checker{now: at / int64(time.Millisecond)}
 	c.registered(m)
 	return c.code
 }
 
-// CheckResulted is Check for a result at hand.
+// CheckResulted is Check for a result that is not wrapped in a Fact.
 func CheckResulted(m *nucleicpb.Resulted, at int64) string {
 	c := checker{now: at / int64(time.Millisecond)}
 	c.resulted(m)
 	return c.code
 }
 
-// checker keeps the first fault it meets.
+// checker records the first validation error.
 type checker struct {
 	now  int64
 	code string
@@ -95,12 +93,12 @@ func (c *checker) need(ok bool, code string) {
 
 func (c *checker) tube(p []byte) { c.need(validTube(p), InvalidTube) }
 
-// id is a required name of a thing: short, printable.
+// id checks a required identifier, which must be short and printable.
 func (c *checker) id(p []byte, code string) { c.need(len(p) > 0 && validText(p, MaxID), code) }
 
 func (c *checker) optional(p []byte, limit int, code string) { c.need(validText(p, limit), code) }
 
-// when is a required time.
+// when checks a required time.
 func (c *checker) when(ms int64) {
 	c.need(ms != 0, TimeMissing)
 	c.maybeWhen(ms)
@@ -213,8 +211,8 @@ func (c *checker) decided(m *nucleicpb.Decided) {
 	c.when(m.DecidedAt)
 }
 
-// rebinding checks what a correction states of the registration that takes
-// the voided one's place; Decide fills in what it leaves out.
+// rebinding checks the fields that a correction gives for the replacement registration. Decide fills in the
+// missing fields.
 func (c *checker) rebinding(m *nucleicpb.Corrected) {
 	if m.Rebind == nil {
 		return
@@ -229,7 +227,7 @@ func (c *checker) rebinding(m *nucleicpb.Corrected) {
 
 func validPerson(p []byte) bool { return len(p) == nucleicpb.PersonSize && !nucleicpb.IsNameless(p) }
 
-// validTube: what a barcode on a tube can say.
+// validTube reports whether p is a valid tube barcode.
 func validTube(p []byte) bool {
 	if len(p) < 4 || len(p) > MaxTube {
 		return false
@@ -242,7 +240,7 @@ func validTube(p []byte) bool {
 	return true
 }
 
-// validText: printable, bounded; empty is fine.
+// validText reports whether p is printable and at most limit bytes long. Empty text is valid.
 func validText(p []byte, limit int) bool {
 	if len(p) > limit {
 		return false

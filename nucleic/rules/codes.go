@@ -2,10 +2,10 @@ package rules
 
 import "qianma/cluster/retention"
 
-// Codes of rows that a door does not plainly accept. They are stable; the API
-// has a sentence and a way out for each.
+// Codes for rows that the API rejects or accepts with a warning. They are stable, and the API has a message and a
+// fix for each.
 const (
-	// What is wrong with the row itself.
+	// Errors in the row itself.
 	Malformed         = "malformed"
 	InvalidTube       = "invalid_tube"
 	InvalidPerson     = "invalid_person"
@@ -45,15 +45,15 @@ const (
 	NothingCorrected  = "nothing_corrected"   // with Accepted
 	UseInDoubt        = "use_in_doubt"        // with Accepted
 	OtherSwabsVoided  = "other_swabs_voided"  // with Accepted
-	TubeUnknown       = "tube_unknown"        // from here on: what is held says no
+	TubeUnknown       = "tube_unknown"        // from here on: the row contradicts stored state
 	TubeFull          = "tube_full"           // one swab more than the pool
 	TubeSealed        = "tube_sealed"         // no more swabs
-	TubeCrowded       = "tube_crowded"        // a bound on what is kept of one tube
+	TubeCrowded       = "tube_crowded"        // the limit on one tube's stored facts
 	SwabUnclear       = "swab_unclear"        // its person is in that use of the tube, at another time
-	PoolMismatch      = "pool_mismatch"       // the tube is for another pool
-	CountMismatch     = "count_mismatch"      // counted by hand, and held here
-	BoxFull           = "box_full"            // a bound on tubes in one box
-	RegistrationVoid  = "registration_voided" // corrected away earlier
+	PoolMismatch      = "pool_mismatch"       // the tube has a different pool size
+	CountMismatch     = "count_mismatch"      // the manual count differs from the stored swabs
+	BoxFull           = "box_full"            // the limit on tubes in one box
+	RegistrationVoid  = "registration_voided" // voided by an earlier correction
 	RegistrationNone  = "registration_unknown"
 	ResultVoid        = "result_voided"
 	ResultNone        = "result_unknown"

@@ -10,15 +10,14 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// correctionsMost gives corrections room of their own, so that a crowded tube can be set right.
+// correctionsMost is a higher limit on facts for corrections, so that a tube at MaxTubeFacts can still be corrected.
 const correctionsMost = MaxTubeFacts + MaxTubeFacts/2
 
-// decideCorrected completes a correction with what is held here, so that the
-// fact says by itself what it voids and what takes its place: whoever folds it
-// needs nothing else.
+// decideCorrected completes a correction from stored state, so that the fact itself names the voided row and its
+// replacement. A consumer can then apply it without other data.
 func (m *Machine) decideCorrected(r machine.Reader, c *nucleicpb.Corrected) machine.Decision {
 	if m.version < versionUses || len(c.Person) > 0 {
-		c.TestedAt = 0 // the first release knows no such thing
+		c.TestedAt = 0 // the first release has no such field
 	}
 	if m.version < versionAmendments || len(c.Person) > 0 {
 		c.ReportedAt, c.Status = 0, nucleicpb.StatusFinal
@@ -97,8 +96,8 @@ func (t *tube) swabsOf(r machine.Reader, person []byte) []nucleicpb.Registered {
 	return slices.DeleteFunc(swabs, func(s nucleicpb.Registered) bool { return !bytes.Equal(s.Person, person) })
 }
 
-// meant is the swab that a correction is about: of those with the highest revision the one
-// nearest to the time that it states, or else the latest.
+// meant returns the swab that a correction refers to. Among the swabs with the highest revision, that is the
+// nearest to at, or the latest if at is 0.
 func meant(swabs []nucleicpb.Registered, at int64) (_ nucleicpb.Registered, ok bool) {
 	if len(swabs) == 0 {
 		return nucleicpb.Registered{}, false
@@ -110,7 +109,7 @@ func meant(swabs []nucleicpb.Registered, at int64) (_ nucleicpb.Registered, ok b
 	}), true
 }
 
-// twin is the swab that the person of another already has in the same use, and that it does not revise; nil: none.
+// twin returns a swab that reg's person already has in the same use and that reg does not revise, or nil.
 func (t *tube) twin(r machine.Reader, reg *nucleicpb.Registered) *nucleicpb.Registered {
 	l := lifeOf(r, t, reg.SampledAt)
 	l.work(reg.SampledAt, nil)
@@ -122,8 +121,8 @@ func (t *tube) twin(r machine.Reader, reg *nucleicpb.Registered) *nucleicpb.Regi
 	return nil
 }
 
-// lacksRoom reports whether others fill the pool of a swab that is taken from a person. A positive is
-// exempt: a smaller pool makes it no milder, and takes an approver.
+// lacksRoom reports whether other people already fill reg's pool; from is the person who loses the swab. A
+// positive is exempt: a smaller pool does not lower its risk, and the change needs approval.
 func (t *tube) lacksRoom(r machine.Reader, reg *nucleicpb.Registered, from []byte) bool {
 	l := lifeOf(r, t, reg.SampledAt)
 	l.work(reg.SampledAt, nil)
@@ -132,7 +131,7 @@ func (t *tube) lacksRoom(r machine.Reader, reg *nucleicpb.Registered, from []byt
 	}))
 }
 
-// reboundAs reports whether the swab that a correction names was rebound with all that it states.
+// reboundAs reports whether the swab that c names was already reassigned with every value in stated.
 func (t *tube) reboundAs(c *nucleicpb.Corrected, stated *nucleicpb.Registered) bool {
 	return slices.ContainsFunc(readVerdicts(t.head, func(*nucleicpb.Fact) {}).voids, func(held nucleicpb.Corrected) bool {
 		b, _ := held.Bound()
@@ -142,13 +141,13 @@ func (t *tube) reboundAs(c *nucleicpb.Corrected, stated *nucleicpb.Registered) b
 	})
 }
 
-// completed fills in what a rebinding leaves unsaid from the registration it
-// replaces, and gives it the revision at which it holds.
+// completed fills in a replacement registration's missing fields from the old registration, and gives it a
+// revision that is not void.
 func (m *Machine) completed(t *tube, c *nucleicpb.Corrected, old, bound nucleicpb.Registered) *nucleicpb.Registered {
 	next := old
 	next.Tube, next.Person, next.Again, next.DoorAt = t.code, bound.Person, 0, c.DoorAt
 	next.Flags, next.Recalls = bound.Flags, nil
-	if len(bound.Division) > 0 || m.version < versionUses { // else the swab stays its county's
+	if len(bound.Division) > 0 || m.version < versionUses { // otherwise the swab keeps its county
 		next.Division = bound.Division
 	}
 	if bound.Pool != nucleicpb.PoolUnknown {
@@ -161,8 +160,8 @@ func (m *Machine) completed(t *tube, c *nucleicpb.Corrected, old, bound nucleicp
 	return &next
 }
 
-// revisionFor is the revision at which a person may be bound again: one more
-// than all that is void, or the one that stands.
+// revisionFor returns the revision at which a person can be registered again: one above the highest void revision,
+// or the current revision if that is higher.
 func revisionFor(t *tube, c *nucleicpb.Corrected, person []byte) uint32 {
 	voided, revision := uint32(0), uint32(0)
 	if m := t.find(person); m != nil {
@@ -176,7 +175,7 @@ func revisionFor(t *tube, c *nucleicpb.Corrected, person []byte) uint32 {
 
 func (m *Machine) voidResult(t *tube, c *nucleicpb.Corrected) machine.Decision {
 	v := readVerdicts(t.head, func(*nucleicpb.Fact) {})
-	// A correction that states no status means an amendment only where it can mean no result.
+	// A correction without a status refers to an amendment only if it matches no final result.
 	anyStatus := c.Status == nucleicpb.StatusFinal && !slices.ContainsFunc(v.results, func(r nucleicpb.Resulted) bool {
 		return r.Status == nucleicpb.StatusFinal && names(c, &r)
 	})

@@ -12,12 +12,12 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// Other diseases than COVID-19 are package findings'. This file is where they meet the tubes of this one.
+// Package findings handles diseases other than COVID-19. This file connects it to this package's tubes.
 
 // VersionFindings is the first version that knows other diseases, and outbreaks.
 const VersionFindings = versionAmendments
 
-// NewKeyed is New for a machine that counts under the province's key.
+// NewKeyed is like New, but the machine computes the digests of Counted facts with the province's key.
 func NewKeyed(bytes int, h *identity.Hasher) *Machine {
 	m := New(bytes)
 	m.findings.Hasher = h
@@ -47,8 +47,8 @@ func Twins(r machine.Reader, now time.Time, from []byte) (commands [][]byte, nex
 	return (&findings.Rules{Plain: plainLabel}).Twins(q, from)
 }
 
-// decideByDisease judges the commands that are about another disease, or that come after the end of
-// COVID-19. ok is false for all others, which cost it a look into memory.
+// decideByDisease validates commands that concern another disease, or arrive after the end of COVID-19. ok is
+// false for all other commands, which cost only an in-memory lookup.
 func decideByDisease(m *Machine, r machine.Reader, at int64, f *nucleicpb.Fact, enforced bool) (d machine.Decision, ok bool) {
 	own := f.Kind == nucleicpb.KindListed || f.Kind == nucleicpb.KindFound || f.Kind == nucleicpb.KindSampled
 	if m.version < VersionFindings {
@@ -87,7 +87,7 @@ func decideByDisease(m *Machine, r machine.Reader, at int64, f *nucleicpb.Fact, 
 		res := f.Result()
 		d, ok = x.CountResult(r, q.Now, res)
 		if ok && !slices.ContainsFunc(m.tube(r, res.Tube).verdicts(r).results, func(held nucleicpb.Resulted) bool {
-			return mayOverrule(res) || !nucleicpb.MoreThanApart(held.TestedAt, res.TestedAt) // what is kept can be repeated and put right
+			return mayOverrule(res) || !nucleicpb.MoreThanApart(held.TestedAt, res.TestedAt) // stored results can be resent and corrected
 		}) {
 			return d, true
 		}
@@ -119,12 +119,13 @@ func decideSampled(m *Machine, q findings.Request, at int64, f *nucleicpb.Fact) 
 	return d
 }
 
-// isInByDisease reports whether a swab for COVID-19 adds nobody to its tube: it was counted there, or is held for another disease.
+// isInByDisease reports whether a COVID-19 swab's person is already in its tube: counted, or stored for another disease.
 func isInByDisease(m *Machine, r machine.Reader, s *nucleicpb.Registered) bool {
 	return m.version >= VersionFindings && (m.findings.WasCountedForCovid(r, s) || findings.Holds(r, s.Tube) && m.findings.IsIn(r, s))
 }
 
-// mayBeginUse is findings.Rules.MayBeginUse, for a swab that no opening or seal of its own hour or later shuts out.
+// mayBeginUse is findings.Rules.MayBeginUse, but false if the tube was sealed, or opened for another pool, at any time from
+// an hour before the swab onwards.
 func mayBeginUse(m *Machine, r machine.Reader, s *nucleicpb.Registered) bool {
 	var l life
 	var first int64
@@ -138,7 +139,7 @@ func mayBeginUse(m *Machine, r machine.Reader, s *nucleicpb.Registered) bool {
 	return m.findings.MayBeginUse(r, s, first)
 }
 
-// keepCounted takes a swab for COVID-19 that does not fit its tube, if it was counted or the test before it may have been.
+// keepCounted accepts a COVID-19 swab that does not fit its tube, if the swab was counted or the previous test may have been.
 func keepCounted(m *Machine, r machine.Reader, f *nucleicpb.Fact, command []byte, d machine.Decision) machine.Decision {
 	s, misfit := &f.Registered, d.Code == TubeFull || d.Code == PoolMismatch || d.Code == TubeSealed
 	if !misfit || f.Kind != nucleicpb.KindRegistered || m.version < VersionFindings || len(m.findings.Listing(r).Outbreaks) == 0 ||
@@ -151,7 +152,7 @@ func keepCounted(m *Machine, r machine.Reader, f *nucleicpb.Fact, command []byte
 	return conflicts(findings.TubeShared, command)
 }
 
-// askForDisease words the refusal of a counted swab that its tube would take if it named its disease.
+// askForDisease changes a rejection to DiseaseNeeded if the tube would accept the counted swab with its disease named.
 func askForDisease(m *Machine, r machine.Reader, at int64, f *nucleicpb.Fact, d machine.Decision) machine.Decision {
 	misfit := d.Code == TubeSealed || d.Code == TubeFull || d.Code == PoolMismatch
 	if misfit && f.Kind == nucleicpb.KindRegistered && m.version >= VersionFindings && m.findings.Awaits(r, at/int64(time.Millisecond), &f.Registered) {

@@ -9,8 +9,8 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// Carriers that are cut apart take rows and decisions that one alone would have refused. Where those
-// bear on a positive, its county is told.
+// During a partition, two carriers can accept rows and decisions that a single carrier would refuse. If these
+// affect a positive, its county is notified.
 
 func isGrave(o nucleicpb.Outcome) bool {
 	return o == nucleicpb.OutcomePositive || o == nucleicpb.OutcomeConflict
@@ -25,8 +25,8 @@ func (l *life) graveAt(at int64) bool {
 	return len(l.uses) > 0 && isGrave(l.uses[l.useAround(at)].Verdict.Outcome)
 }
 
-// disputed are the swabs of positives and conflicts that say single beside a pool or somebody else, that a
-// revision may have taken out of their use, or whose proposal is contested.
+// disputed returns the swabs in positive or conflicting uses that are marked single but share their tube, that a
+// revision may have moved out of their use, or whose proposal is contested.
 func (t *Tube) disputed() []nucleicpb.Registered {
 	l, out := t.life, slices.Clone(t.contested)
 	rows := slices.DeleteFunc(slices.Concat(l.swabs, l.revised), func(s nucleicpb.Registered) bool { return !l.graveAt(s.SampledAt) })
@@ -49,7 +49,7 @@ func (t *Tube) disputed() []nucleicpb.Registered {
 	return out
 }
 
-// returnsPooled reports whether a row has brought a void single swab back as a pooled one, after its positive had come.
+// returnsPooled reports whether s restored a void single swab as pooled, after its positive arrived.
 func (l *life) returnsPooled(s *nucleicpb.Registered) bool {
 	single := func(o nucleicpb.Registered) bool { return o.Pool.Single() && l.twins(s, &o) }
 	before := func(r nucleicpb.Resulted) bool {
@@ -63,7 +63,8 @@ func (l *life) returnsPooled(s *nucleicpb.Registered) bool {
 	return becamePooled && slices.ContainsFunc(l.results, before) && !slices.ContainsFunc(l.voids, rebinds)
 }
 
-// blindRevisions have no positive, and revise no swab that is held. The other carrier may have had that one, in a positive pool.
+// blindRevisions lists the revisions that have no positive and whose original swab is not stored. The other carrier may have
+// had the original in a positive pool.
 func (l *life) blindRevisions() []nucleicpb.Registered {
 	all := slices.Concat(l.swabs, l.revised, l.unbound)
 	return slices.DeleteFunc(slices.Clone(all), func(s nucleicpb.Registered) bool {
@@ -73,7 +74,7 @@ func (l *life) blindRevisions() []nucleicpb.Registered {
 	})
 }
 
-// VoidInPositives has a void swab of each person who is no longer in a use with a positive or a conflict.
+// VoidInPositives returns one void swab for each person who was removed from a use with a positive or a conflict.
 func (t *Tube) VoidInPositives() (out []nucleicpb.Registered) {
 	l := t.life
 	for _, s := range t.void {
@@ -101,7 +102,7 @@ func (t *Tube) readContested(r machine.Reader) {
 	}
 }
 
-// addStrays adds the swabs that make a task of their own.
+// addStrays appends each swab in more that needs a separate task, because its time or site is new.
 func addStrays(strays, more []nucleicpb.Registered) []nucleicpb.Registered {
 	for _, s := range more {
 		if !slices.ContainsFunc(strays, func(o nucleicpb.Registered) bool { return o.SampledAt == s.SampledAt && bytes.Equal(o.Site, s.Site) }) {

@@ -1,16 +1,15 @@
-// Package rules is the nucleic subsystem's machine: what the API accepts
-// (Decide), and what a fact changes (Fold).
+// Package rules is the nucleic subsystem's state machine. Decide validates a
+// command, and Fold applies a committed fact.
 //
-// It promises that folding the same set of facts in any order, with any
-// repetition and any grouping leaves the same keys and values. The shape that
-// makes this easy to see: what is held of a tube only ever grows by a union of
-// facts (of two with one identity a fixed one stands), and every index key is
-// a pure function of what is held. A fold merges, works the index out again and
-// writes the difference. Forget undoes a fold, for a fact that Keep lets go.
+// Folding the same set of facts in any order, with any repetition and any
+// batching, leaves the same keys and values. This holds because a tube's state is
+// the union of its facts (of two with the same identity, a fixed one wins), and every
+// index key is a pure function of that state. Fold merges a fact, recomputes the index
+// and writes the difference. Forget undoes a fold, for a fact that Keep does not keep.
 //
-// It knows no clock, no network, no names. Nothing here reads a list that
-// grows with the number of people: a registration writes its tube's roster, and
-// one or two keys more when it is the tube's first.
+// The package uses no clock, network or personal names. It never reads a list that
+// grows with the number of people: a registration writes its tube's roster (member
+// list), and one or two more keys if it is the tube's first.
 //
 // # Changes that need approval
 //

@@ -9,10 +9,10 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// Where access is enforced, no report that may be of another use of its label passes in silence.
+// When access is enforced, a report that may belong to another use of its barcode is never accepted silently.
 
-// doubt reports whether a result's use is in doubt, and whether its lab has reported that very test before.
-// The recent life spares an ordinary first result the reading of all.
+// doubt reports whether a result's use is ambiguous, and whether its lab has already reported the same test. For
+// an ordinary first result, the recent history is enough, so the full history is not read.
 func (m *Machine) doubt(r machine.Reader, res *nucleicpb.Resulted, recent *life) (doubted, held bool) {
 	if m.version < VersionProposals || res == nil {
 		return false, false
@@ -76,7 +76,7 @@ func isFinding(res *nucleicpb.Resulted) bool {
 	return res.Status != nucleicpb.StatusWithdrawn && res.Outcome != nucleicpb.OutcomeNegative
 }
 
-// StraysAndDoubts is Strays and, for each report whose use is in doubt, the swabs of the use that was passed over.
+// StraysAndDoubts returns Strays and, for each ambiguous report, swabs of the use that the report was not assigned to.
 func (t *Tube) StraysAndDoubts() []nucleicpb.Registered {
 	strays := t.Strays()
 	for _, res := range t.life.reported {
@@ -87,7 +87,8 @@ func (t *Tube) StraysAndDoubts() []nucleicpb.Registered {
 	return t.current(strays)
 }
 
-// otherUse has a swab for each site of the last use before a test that has people, and not its report; else of the report's own.
+// otherUse returns a swab per site from the last use before res's test that has people and is not res's own use. If there is
+// none, it returns swabs from res's own use.
 func (t *Tube) otherUse(res *nucleicpb.Resulted) []nucleicpb.Registered {
 	sites := func(use int) []nucleicpb.Registered {
 		in := slices.DeleteFunc(slices.Clone(t.all), func(m Member) bool { return nucleicpb.UseAt(t.Uses, m.SampledAt) != use })

@@ -12,21 +12,21 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// Whether a fact takes two people follows from its effect: the outcome of each swab of the
-// tube is worked out without the fact and with it. The package comment has the rules in words.
+// A fact's effect decides whether it needs approval: the outcome of each swab in the tube is computed without the
+// fact and with it. The package comment describes the rules.
 
 // NotInTube stands for the outcome of a swab that is void, or not registered yet.
 const NotInTube nucleicpb.Outcome = -2
 
-// Effect is what a fact does to one swab.
+// Effect is the change that a fact makes to one swab's outcome.
 type Effect struct {
-	Person       [personSize]byte // zero: whoever is registered in the tube later
+	Person       [personSize]byte // zero: anyone who is registered in the tube later
 	Was, Becomes nucleicpb.Outcome
-	SampledAt    int64 // 0: not known, nor is the pool
+	SampledAt    int64 // 0: the time and the pool are unknown
 	Pool         nucleicpb.Pool
 }
 
-// swabKey tells the swabs of a tube apart.
+// swabKey identifies a swab within its tube.
 type swabKey struct {
 	person    [personSize]byte
 	sampledAt int64
@@ -37,14 +37,14 @@ func (a swabKey) compare(b swabKey) int {
 	return cmp.Or(bytes.Compare(a.person[:], b.person[:]), cmp.Compare(a.sampledAt, b.sampledAt), cmp.Compare(a.pool, b.pool))
 }
 
-// weighing is a fact held against its tube.
+// weighing is the computed effect of a fact on its tube.
 type weighing struct {
 	before  *life
-	reports []nucleicpb.Resulted // that the fact is, or voids
+	reports []nucleicpb.Resulted // the results that the fact reports or voids
 	effects []Effect             // on the swabs whose outcome changes, or that the reports are about
 }
 
-// weigh works out what a fact would change. Its judge has completed it.
+// weigh computes the effects that a fact would have. Validation must already have filled in the fact's missing fields.
 func (m *Machine) weigh(r machine.Reader, t *tube, f *nucleicpb.Fact) *weighing {
 	at := int64(0) // a correction reaches every use
 	if res := f.Result(); res != nil {
@@ -69,7 +69,7 @@ func (l *life) weigh(f *nucleicpb.Fact) *weighing {
 		after.recalled = slices.Concat(l.recalled, after.besideVoid())
 	}
 	was, becomes := l.outcomes(), after.outcomes()
-	if res := f.Result(); res != nil { // the uses without it do not know it for a rerun
+	if res := f.Result(); res != nil { // uses computed without the result do not recognise it as a rerun
 		w.reports[0].TestedAt = nucleicpb.PlacedAt(after.uses, res)
 	}
 	for key := range becomes {
@@ -90,7 +90,7 @@ func (l *life) weigh(f *nucleicpb.Fact) *weighing {
 	return w
 }
 
-// reportsOf lists the results that a fact is, or voids.
+// reportsOf lists the results that a fact reports or voids.
 func (l *life) reportsOf(f *nucleicpb.Fact) []nucleicpb.Resulted {
 	if res := f.Result(); res != nil {
 		return []nucleicpb.Resulted{*res}
@@ -100,7 +100,7 @@ func (l *life) reportsOf(f *nucleicpb.Fact) []nucleicpb.Resulted {
 	})
 }
 
-// with is the life that a fact would leave.
+// with returns a copy of the history with f applied.
 func (l *life) with(f *nucleicpb.Fact) *life {
 	next := &life{
 		swabs: slices.Clone(l.swabs), revised: slices.Clone(l.revised), unbound: slices.Clone(l.unbound),
@@ -123,7 +123,7 @@ func (l *life) with(f *nucleicpb.Fact) *life {
 	return next
 }
 
-// outcomes is what the results come to for each swab.
+// outcomes returns the outcome of each swab.
 func (l *life) outcomes() map[swabKey]nucleicpb.Outcome {
 	l.work(0, nil)
 	out, usesOf := make(map[swabKey]nucleicpb.Outcome, len(l.swabs)), l.usesBySwab()
@@ -147,7 +147,7 @@ func (l *life) isAbout(res *nucleicpb.Resulted, sampledAt int64) bool {
 	return use >= 0 && use == nucleicpb.UseAt(l.uses, sampledAt)
 }
 
-// takesTwo reports whether the fact has to wait for a second person.
+// takesTwo reports whether the fact needs a second person's approval.
 func (w *weighing) takesTwo(f *nucleicpb.Fact, asLab bool) bool {
 	switch {
 	case f.Kind == nucleicpb.KindRegistered:
@@ -211,9 +211,8 @@ func (w *weighing) repoolsVoidSwab(reg *nucleicpb.Registered) bool {
 	})
 }
 
-// weakens reports whether a swab's outcome becomes milder although a result counts for it
-// that is neither negative nor of this lab. One that waits for the swab of a next use counts against
-// reports, and not against that swab.
+// weakens reports whether the fact lowers the risk of a swab that has a non-negative result from a lab other than
+// lab. A result that waits for the next use's swab counts when the fact is a report, but not when it is that swab.
 func (w *weighing) weakens(lab []byte) bool {
 	uses := w.before.uses
 	for _, e := range w.effects {
@@ -229,9 +228,8 @@ func (w *weighing) weakens(lab []byte) bool {
 	return false
 }
 
-// has reports whether a lab has the tube in the use that a result is about: it received the
-// tube before another lab's result came in, or no lab did and it is the first to report. The
-// order is that of arrival, because a lab can state any time.
+// has reports whether lab owns the tube in res's use: lab received the tube before another lab's result arrived,
+// or no lab did and lab was the first to report. Arrival times decide the order, because a lab can state any time.
 func (l *life) has(lab []byte, res *nucleicpb.Resulted) bool {
 	use := nucleicpb.UseOf(l.uses, res)
 	sameUse := func(at int64) bool {
@@ -251,7 +249,7 @@ func (l *life) has(lab []byte, res *nucleicpb.Resulted) bool {
 		}
 	}
 	last := nucleicpb.UseAt(l.uses, res.TestedAt)
-	nextUse := func(h *nucleicpb.LabReceived) bool { // whose swab has not arrived: the tube came again after its last test
+	nextUse := func(h *nucleicpb.LabReceived) bool { // a use without swabs yet: the tube was received again after its last test
 		if use >= 0 || last < 0 || len(h.Box) > 0 {
 			return false
 		}
@@ -270,9 +268,9 @@ func (l *life) has(lab []byte, res *nucleicpb.Resulted) bool {
 	return !elsewhere && own <= others
 }
 
-// takenBack is when one person last did something that may have taken a positive from
-// somebody; 0: nobody has. It holds also where the two facts met only after a cut between the
-// carriers. A head knows no swabs, so it errs towards listing a label that was used again: see Tube.TakenBack.
+// takenBack returns the time of the last change that may have removed a positive without an approver seeing it, or
+// 0. It also works if the two facts met only after a partition healed. A head lacks the swabs, so a reused barcode
+// may be listed needlessly: see Tube.TakenBack.
 func (v *verdicts) takenBack() (at int64) {
 	for i := range v.results {
 		p := &v.results[i]
@@ -300,7 +298,7 @@ func (v *verdicts) takenBack() (at int64) {
 	return at
 }
 
-// effectSize is that of one effect in nucleicpb.Proposed.
+// effectSize is the encoded size of one effect in nucleicpb.Proposed.
 const effectSize = personSize + 2
 
 func appendEffects(dst []byte, effects []Effect) []byte {

@@ -11,8 +11,8 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// errStrange: the fact is of our contract, but holds something this build has
-// no place for, such as a pool of a newer one.
+// errStrange means that a well-formed fact has a value that this build cannot store, such as a pool size from a
+// newer build.
 var errStrange = errors.New("nucleic: this build has no place for the fact")
 
 // foldSwab folds the bare fact raw, whose message body is a Registered, and its particulars.
@@ -41,7 +41,7 @@ func (m *Machine) foldSwab(tx machine.Tx, raw, body, sealed []byte) error {
 	return m.foldRegistered(tx, reg, body)
 }
 
-// foldBare folds any other bare fact.
+// foldBare applies a fact other than a swab, without its particulars.
 func (m *Machine) foldBare(tx machine.Tx, raw []byte) error {
 	if retention.Is(raw) {
 		m.head = nil
@@ -63,7 +63,7 @@ func (m *Machine) foldBare(tx machine.Tx, raw []byte) error {
 	return nil
 }
 
-// list puts a swab's tube on the list of its site and day. The first swab of a pool does that for all.
+// list adds a swab's tube to the list of its site and day. Only the first swab of a pool writes the key.
 func (m *Machine) list(tx machine.Tx, reg *nucleicpb.Registered) {
 	t := m.tube(tx, reg.Tube)
 	key := appendPlace(pairKey(m.key[:], tableSiteTubes, reg.Site, nil), dayOf(reg.SampledAt), reg.Tube)
@@ -89,11 +89,11 @@ func (m *Machine) foldLabReceived(tx machine.Tx, f *nucleicpb.Fact, raw []byte) 
 func (m *Machine) foldResult(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {
 	t := m.tube(tx, f.Tube())
 	m.foldHead(tx, t, f, raw)
-	m.cache.drop(t) // most are asked for no more
+	m.cache.drop(t) // most tubes are not read again after their result
 }
 
-// foldable reports whether there is a place for the fact. It looks only at
-// what a key or a merge needs, never at policy.
+// foldable reports whether this build can store the fact. It checks only the fields that keys and merges need,
+// never policy.
 func foldable(f *nucleicpb.Fact) bool {
 	switch f.Kind {
 	case nucleicpb.KindSiteOpened:
@@ -152,7 +152,7 @@ func (m *Machine) bind(tx machine.Tx, t *tube, reg *nucleicpb.Registered, body [
 	m.storeMember(tx, t, held, body)
 }
 
-// yieldsTo reports whether a registration stands over the stored one of the same person, and shadows the other.
+// yieldsTo reports whether reg wins over the same person's stored registration, and shadows the loser.
 func (t *tube) yieldsTo(tx machine.Tx, reg *nucleicpb.Registered, body []byte) bool {
 	old := t.registration(reg.Person)
 	var held nucleicpb.Registered
@@ -176,10 +176,10 @@ func (m *Machine) foldHead(tx machine.Tx, t *tube, f *nucleicpb.Fact, raw []byte
 	m.settle(tx, t, changed)
 }
 
-// merge puts a fact into the head and sums it up again if that changed it.
+// merge adds a fact to the head, and recomputes the summary if the head changed.
 func (t *tube) merge(tx machine.Tx, f *nucleicpb.Fact, raw []byte) bool {
 	t.tally = t.tally.withFact(f.Kind)
-	if len(t.head) == 0 && f.Kind == nucleicpb.KindResulted { // of most tubes nothing else is ever said
+	if len(t.head) == 0 && f.Kind == nucleicpb.KindResulted { // for most tubes, the result is the only fact in the head
 		t.head = append(binary.AppendUvarint(make([]byte, 0, len(raw)+2), uint64(len(raw))), raw...)
 		t.sum = summary{facts: 1, results: 1, upgraded: isUpgraded(f.Resulted), found: f.Resulted.Outcome != nucleicpb.OutcomeNegative}
 		t.sum.count(&f.Resulted)
@@ -195,7 +195,7 @@ func (t *tube) merge(tx machine.Tx, f *nucleicpb.Fact, raw []byte) bool {
 	return changed
 }
 
-// foldCorrected voids, and binds whoever takes the place.
+// foldCorrected voids a swab or result, and registers the replacement swab, if any.
 func (m *Machine) foldCorrected(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {
 	c := &f.Corrected
 	t := m.tube(tx, c.Tube)
@@ -214,8 +214,8 @@ func (m *Machine) foldCorrected(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {
 	m.settle(tx, t, changed)
 }
 
-// void raises the revision up to which a member's bindings do not count. The
-// correction may come before what it corrects.
+// void raises the revision up to which a member's registrations are void. The correction may arrive before the
+// registration.
 func (m *Machine) void(tx machine.Tx, t *tube, c *nucleicpb.Corrected) {
 	held := t.find(c.Person)
 	revision := max(1, c.Revision)
@@ -240,10 +240,9 @@ func (m *Machine) foldSite(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {
 	tx.Set(key, raw)
 }
 
-// A tube's head holds its own receptions and those of every box it is in, so
-// the index stays a function of the head. Both ways of learning of a box's
-// reception lead there: the tube that is packed later reads the box's record,
-// the reception that comes later visits the box's tubes.
+// A tube's head holds its own receptions and the receptions of every box it is in, so the index remains a function
+// of the head. Either order of arrival works: a later packing reads the box's record, and a later reception
+// updates the box's tubes.
 
 func (m *Machine) foldBoxed(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {
 	box, code := bytes.Clone(f.Boxed.Box), f.Boxed.Tube
@@ -304,8 +303,7 @@ func tubesOf(r machine.Reader, box []byte) (codes [][]byte) {
 	return codes
 }
 
-// settle stores the head if it is new or changed, works the index out again
-// and writes where it differs from what is stored.
+// settle stores the head if it is new or changed, recomputes the index, and writes the index rows that differ.
 func (m *Machine) settle(tx machine.Tx, t *tube, changed bool) {
 	m.storeHead(tx, t, changed)
 	m.reindex(tx, t, t.index)
@@ -338,7 +336,7 @@ func (m *Machine) storeHead(tx machine.Tx, t *tube, changed bool) {
 	}
 }
 
-// move puts a tube on a worklist, takes it off, or to another place on it.
+// move adds a tube to a worklist, removes it, or changes its position.
 func (m *Machine) move(tx machine.Tx, t *tube, table byte, was bool, wasAt int64, is bool, isAt int64) {
 	if was == is && wasAt == isAt {
 		return

@@ -11,7 +11,7 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// forgetBare undoes the fold of a fact without particulars, and folds what stays of it.
+// forgetBare undoes the fold of a fact without particulars, and then folds kept, its replacement, if any.
 func (m *Machine) forgetBare(tx machine.Tx, raw, kept []byte) {
 	if !m.understood(raw) || m.fact.Kind == nucleicpb.KindIdentified {
 		return
@@ -36,7 +36,7 @@ func (m *Machine) forgetBare(tx machine.Tx, raw, kept []byte) {
 		again = append(again, kept)
 	}
 	for _, fact := range again {
-		_ = m.Fold(tx, fact) // it was folded before, or is a part of one that was
+		_ = m.Fold(tx, fact) // this fact, or a fact that contained it, was folded before
 	}
 	m.unlist(tx, code, &swab)
 	for s := range nucleicpb.Recalled(code, recalls) {
@@ -97,7 +97,7 @@ func (t *tube) unmerge(facts ...[]byte) {
 	t.sum = summarise(t.head)
 }
 
-// unshadow has the shadowed facts of a tube, but one, try for their places again.
+// unshadow merges a tube's shadowed facts again, except the fact but.
 func (m *Machine) unshadow(tx machine.Tx, t *tube, but []byte) {
 	if t.shadowed(tx) == nil {
 		return
@@ -126,7 +126,7 @@ func (m *Machine) unbind(tx machine.Tx, t *tube, s *nucleicpb.Registered, raw []
 	m.unshadow(tx, t, raw)
 }
 
-// unlist takes a tube off the list of a swab's site and day, if that was its last one there.
+// unlist removes a tube from the list of a swab's site and day, unless the tube has another swab of that site and day.
 func (m *Machine) unlist(tx machine.Tx, code []byte, s *nucleicpb.Registered) {
 	if s.Listed == 0 || !keyable(s.Site) {
 		return
@@ -141,7 +141,7 @@ func (t *tube) isListed(r machine.Reader, site []byte, day int64) bool {
 	lists := func(s nucleicpb.Registered) bool {
 		return s.Listed != 0 && bytes.Equal(s.Site, site) && dayOf(s.SampledAt) == day
 	}
-	var first nucleicpb.Registered // it nearly always tells
+	var first nucleicpb.Registered // the first member nearly always decides
 	return len(t.roster) > 0 && first.Decode(t.registration(t.roster[:personSize])) == nil && lists(first) ||
 		slices.ContainsFunc(slices.Collect(t.swabs(r)), lists)
 }
@@ -155,7 +155,7 @@ func (m *Machine) dropSwabRow(tx machine.Tx, t *tube, table byte, s *nucleicpb.R
 	}
 }
 
-// unvoid lowers a member's voided revision to what the corrections that are left say.
+// unvoid recomputes a member's voided revision from the remaining corrections.
 func (m *Machine) unvoid(tx machine.Tx, t *tube, person []byte) {
 	held := t.find(person)
 	if held == nil {
@@ -170,7 +170,7 @@ func (m *Machine) unvoid(tx machine.Tx, t *tube, person []byte) {
 	m.storeMember(tx, t, held, t.registration(person))
 }
 
-// unpack takes a tube out of a box after its last packing.
+// unpack removes a tube from a box once no packing fact links them.
 func (m *Machine) unpack(tx machine.Tx, t *tube, box []byte) {
 	key := pairKey(nil, tableInBox, box, t.code)
 	if _, held := tx.Get(key); !held || t.packings(tx, box) != nil {
@@ -182,7 +182,7 @@ func (m *Machine) unpack(tx machine.Tx, t *tube, box []byte) {
 	t.unmerge(factsOf(receptions)...)
 }
 
-// resettle is settle for a tube that has lost something. stored is its head before that.
+// resettle is settle for a tube from which a fact was removed. stored is the head before the removal.
 func (m *Machine) resettle(tx machine.Tx, t *tube, stored []byte) {
 	last := t.index
 	if places := t.waitingPlaces(last); m.labs != nil && places != nil {
@@ -198,7 +198,7 @@ func (m *Machine) resettle(tx machine.Tx, t *tube, stored []byte) {
 	m.cache.drop(t)
 }
 
-// facts lists those of the head and the shadowed ones.
+// facts lists the facts in the head and the shadowed facts.
 func (t *tube) facts(r machine.Reader) [][]byte { return slices.Concat(factsOf(t.head), t.shadowed(r)) }
 
 func (t *tube) verdicts(r machine.Reader) verdicts {
@@ -215,7 +215,7 @@ func (t *tube) packings(r machine.Reader, box []byte) (at []int64) {
 	return at
 }
 
-// swabs yields all registrations that are held of a label. A recalled one may come twice.
+// swabs yields all stored registrations of a barcode. A recalled registration may appear twice.
 func (t *tube) swabs(r machine.Reader) iter.Seq[nucleicpb.Registered] {
 	return func(yield func(nucleicpb.Registered) bool) {
 		var s nucleicpb.Registered

@@ -10,14 +10,14 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// Each use of a label stands on the worklists by itself. Working that out reads the whole label, so it is
-// done only where there may be several, and kept in a row: the conflicts, then each entry's table and time.
-// Release 0.2 takes all uses for one tube, and has to fold to the same rows. So a label is listed by use
-// only once it has a fact of versionAmendments.
+// Each use of a barcode has its own worklist entries. Computing them reads the barcode's whole history, so it is
+// done only if there may be several uses, and stored in a row: the conflict bits, then each entry's table and
+// time. Release 0.2 treats all uses as one tube and must fold to the same rows. So a barcode is listed by use only
+// once it has a fact of versionAmendments.
 
 const entrySize = 1 + 8
 
-// mayBeReused is false for nearly all tubes, and only for those with one use, on the first trip of their box.
+// mayBeReused is false for nearly all tubes. False guarantees a single use, on the first trip of the tube's box.
 func (t *tube) mayBeReused() bool {
 	c, s := &t.crowd, &t.sum
 	return s.results > 1 || s.corrected || s.swabbedAgain || s.laterTrip || c.revised || t.overflows() || c.live > 0 && t.mayOpenUse(c.last)
@@ -34,7 +34,7 @@ func (t *tube) upgraded(r machine.Reader) bool {
 	return t.sum.upgraded || t.sum.laterTrip || t.index.byUse != "" || t.overflowed || t.hasRows(r, tableRecalled)
 }
 
-// loadIndex reads what nextIndex gave when the tube last changed. A label that has overflowed is listed by use.
+// loadIndex loads the index that nextIndex returned when the tube last changed. An overflowed barcode is listed by use.
 func (t *tube) loadIndex(r machine.Reader, key []byte) {
 	if row, ok := r.Get(plainKey(key, tableByUse, t.code)); ok {
 		t.index, t.overflowed = t.indexOf(row), t.hasRows(r, tableOverflow)
@@ -72,7 +72,7 @@ func (t *tube) indexOf(row []byte) index {
 	return index{byUse: string(row), conflicts: bits, takenBackAt: t.sum.takenBackAt}
 }
 
-// rowsByUse calls fn with each row that the index of a label stands for.
+// rowsByUse calls fn with each row of a barcode's per-use index.
 func (t *tube) rowsByUse(x index, fn func(key, value []byte)) {
 	if x.byUse == "" {
 		return
@@ -85,10 +85,10 @@ func (t *tube) rowsByUse(x index, fn func(key, value []byte)) {
 	}
 }
 
-// useAround is the use that something at a time is counted to.
+// useAround returns the use that contains a time, or the first use for an earlier time.
 func (l *life) useAround(at int64) int { return max(0, nucleicpb.UseAt(l.uses, at)) }
 
-// tubes sums each use up as a tube of its own, and last the results that wait for a swab.
+// tubes summarises each use as a separate tube. One more tube at the end holds the results that wait for a swab.
 func (l *life) tubes() []tube {
 	out := make([]tube, len(l.uses)+1)
 	for i := range l.swabs {
@@ -107,7 +107,7 @@ func (l *life) tubes() []tube {
 			}
 		}
 	}
-	if l.hasNameless() { // the first may have lost their swabs: they are too old to be shown, and contradict nothing
+	if l.hasNameless() { // older results may have lost their swabs; they are too old to show and cause no conflict
 		waiting := &out[len(l.uses)].sum
 		waiting.reportedAt, waiting.verdict = lastWaiting, nucleicpb.Verdict{}
 	}
@@ -122,7 +122,7 @@ func (l *life) hasNameless() bool {
 	return slices.ContainsFunc(l.swabs, isNameless) || slices.ContainsFunc(l.unbound, isNameless)
 }
 
-// join counts a swab in a use, unless its person is there.
+// join adds a swab to a use, unless its person is already a member.
 func (t *tube) join(s *nucleicpb.Registered) bool {
 	if nucleicpb.IsNameless(s.Person) {
 		t.crowd.nameless = true
@@ -161,7 +161,7 @@ func (l *life) setTransport(uses []tube) {
 	}
 }
 
-// Narrow leaves the people and labs of the use that an entry of a worklist is about.
+// Narrow removes the people and labs that are not in the use of a worklist entry.
 func (t *Tube) Narrow(list Worklist, e *Entry) {
 	if !t.byUse || len(t.Uses) < 2 || list != RegistrationsWithoutResult && list != PackedNotReceived {
 		return

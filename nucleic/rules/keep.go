@@ -11,18 +11,18 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// What stays of a fact. middle-store/fold/doc.go has the rules in words, and middle-store/fold/forget.go
-// has them for its rows.
+// This file decides which parts of a fact a retention sweep keeps. middle-store/fold/doc.go describes the rules,
+// and middle-store/fold/forget.go applies them to the middle store's rows.
 
 var (
 	_ retention.Forgetter = (*Machine)(nil)
 	_ retention.Restater  = (*Machine)(nil)
 )
 
-// everybody is whose a fact is that names nobody.
+// everybody is the zero person, used for facts that name no person.
 var everybody retention.Person
 
-// understood decodes a fact into m.fact, and reports whether Fold takes it.
+// understood decodes a fact into m.fact, and reports whether Fold accepts it.
 func (m *Machine) understood(raw []byte) bool {
 	f := &m.fact
 	kind, _ := f.Decode(raw)
@@ -99,13 +99,13 @@ func keptIf(stays bool, raw []byte) []byte {
 	return raw
 }
 
-// keeper judges one fact of a label. It reads the label only where the fact does not tell.
+// keeper decides whether to keep one fact of a barcode. It reads the barcode's history only if the fact is not enough.
 type keeper struct {
 	m     *Machine
 	r     machine.Reader
 	terms *retention.Terms
 	code  []byte
-	floor int64 // 0: not worked out
+	floor int64 // 0: not computed yet
 }
 
 func (k *keeper) tube() *tube { return k.m.tube(k.r, k.code) }
@@ -117,7 +117,7 @@ func (k *keeper) named(s *nucleicpb.Registered) bool {
 	return !nucleicpb.IsNameless(s.Person) && !k.terms.DropsLate(retention.Tests, retention.Person(s.Person), s.SampledAt, s.Outlives)
 }
 
-// stays reports whether the label keeps what names nobody and is of a time.
+// stays reports whether the barcode keeps a fact that has the given time and names no person.
 func (k *keeper) stays(at int64) bool {
 	if !k.expires(at) {
 		return true
@@ -133,7 +133,7 @@ func (k *keeper) floorOf(t *tube) int64 {
 	plain := !t.mayBeReused() && !t.sum.amended && t.shadowed(k.r) == nil
 	if plain && t.crowd.last < horizon && t.sum.reportedAt < horizon+retention.Margin &&
 		!slices.ContainsFunc(t.members, func(m member) bool { return k.preserves(m.person, m.sampledAt) }) {
-		return horizon // as of nearly all tubes
+		return horizon // the case for nearly all tubes
 	}
 	var swabs []nucleicpb.Swabbed
 	for s := range t.swabs(k.r) {
@@ -150,7 +150,7 @@ func (k *keeper) preserves(p retention.Person, at int64) bool {
 		(k.terms.Preserves(retention.Tests, p, at, at) || k.terms.Preserves(retention.Tests, everybody, span, span+nucleicpb.Span.Milliseconds()-1))
 }
 
-// swab is what stays of a swab: itself, a nameless one, or the zero value.
+// swab returns the form in which a swab is kept: unchanged, anonymised, or the zero value if it is deleted.
 func (k *keeper) swab(s nucleicpb.Registered) nucleicpb.Registered {
 	switch {
 	case k.named(&s):
@@ -161,7 +161,8 @@ func (k *keeper) swab(s nucleicpb.Registered) nucleicpb.Registered {
 	return s.Nameless(k.isVoid(s))
 }
 
-// isVoid reports whether a swab is void. A repeat may be offered when its original is nameless and the void is gone.
+// isVoid reports whether a swab is void. The sweep may visit a duplicate after its original is anonymised and the void
+// deleted.
 func (k *keeper) isVoid(s nucleicpb.Registered) bool {
 	t := k.tube()
 	void, nearest := s.Rev() <= t.voided(s.Person), retention.Day
@@ -179,7 +180,7 @@ func (k *keeper) isVoid(s nucleicpb.Registered) bool {
 	return void
 }
 
-// mapRecalls replaces each swab, and leaves it out for the zero value. It returns recalls itself if no person changes.
+// mapRecalls maps each recalled swab, and drops swabs mapped to the zero value. It returns recalls if no person changes.
 func mapRecalls(recalls []byte, swab func(nucleicpb.Registered) nucleicpb.Registered) (out []byte) {
 	changed := false
 	for s := range nucleicpb.Recalled(nil, recalls) {
@@ -220,16 +221,16 @@ func (k *keeper) swabVoid(c nucleicpb.Corrected, raw []byte) []byte {
 	return c.AppendFact(nil)
 }
 
-// mentions reports whether a void or a proposal may name a person, whatever becomes of their swabs. One that
-// is later than their erasure goes too, once the votes show that its swab is not still on its way.
+// mentions reports whether a void or proposal may keep a person's pseudonym, regardless of their swabs. A fact later
+// than the person's erasure loses it too, once the retention votes show that its swab is not still being replicated.
 func (k *keeper) mentions(person []byte, at int64) bool {
 	p := retention.Person(person)
 	erased := k.terms.ErasedUntil(p) > 0 && at < k.terms.At && !k.terms.Preserves(retention.Tests, p, at, at)
 	return !nucleicpb.IsNameless(person) && !erased && !k.terms.Drops(retention.Tests, p, at)
 }
 
-// needsVoid reports whether a swab would count again without a correction. One that is about to lose its
-// person has to be offered first, and then says itself that it is void.
+// needsVoid reports whether a swab would count again if c were deleted. The sweep must first visit a swab that is
+// about to be anonymised; the anonymised swab then records that it is void.
 func (k *keeper) needsVoid(c *nucleicpb.Corrected) bool {
 	for s := range k.tube().swabs(k.r) {
 		if !isNameless(s) && bytes.Equal(s.Person, c.Person) && c.IsKeptBy(&s) && (k.named(&s) || s.Rev() <= max(1, c.Revision) && k.stays(s.SampledAt)) {
@@ -241,12 +242,12 @@ func (k *keeper) needsVoid(c *nucleicpb.Corrected) bool {
 	})
 }
 
-// voidsKept reports whether a correction voids a result that stays.
+// voidsKept reports whether a correction voids a result that is kept.
 func (k *keeper) voidsKept(c *nucleicpb.Corrected) bool {
 	return slices.ContainsFunc(k.tube().verdicts(k.r).results, func(res nucleicpb.Resulted) bool { return c.Covers(&res) && k.stays(res.ReportedAt) })
 }
 
-// boxStays reports whether a tube that stays in a box keeps its reception.
+// boxStays reports whether a box's reception is kept: it has not expired, or a tube in the box still needs it.
 func (k *keeper) boxStays(h *nucleicpb.LabReceived) bool {
 	return !k.expires(h.ReceivedAt) || slices.ContainsFunc(tubesOf(k.r, h.Box), func(code []byte) bool {
 		of := keeper{m: k.m, r: k.r, terms: k.terms, code: code}
@@ -254,7 +255,7 @@ func (k *keeper) boxStays(h *nucleicpb.LabReceived) bool {
 	})
 }
 
-// proposed keeps a proposal until it expires, and then while it names somebody who is preserved.
+// proposed keeps a proposal until it expires, and then for as long as it names a preserved person.
 func (k *keeper) proposed(p nucleicpb.Proposed, raw []byte) []byte {
 	swabs, names := append(slices.Collect(k.tube().swabs(k.r)), swabOf(decoded(p.Change))), false
 	changed := maskProposal(&p, func(person []byte, sampledAt int64) bool {
@@ -270,7 +271,7 @@ func (k *keeper) proposed(p nucleicpb.Proposed, raw []byte) []byte {
 	return keptIf(names || !k.expires(p.ProposedAt), raw)
 }
 
-// decided keeps a decision as long as its proposal, but no words about somebody who is erased.
+// decided keeps a decision as long as its proposal, but removes the reason if it concerns an erased person.
 func (k *keeper) decided(d nucleicpb.Decided, raw []byte) []byte {
 	var kept []byte
 	if p := readProposal(k.r, d.ID); p.ID != nil {

@@ -7,10 +7,10 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// kind declares a kind of fact. Most refusals are shared between kinds, and stand in Codes.
+// kind declares a kind of fact. Most rejection codes are shared between kinds, and are listed in Codes.
 type kind struct {
 	machine.Kind
-	// judge holds a fact that has passed Check against all that is held of its tube.
+	// judge validates a fact that has passed Check against the stored state of its tube.
 	judge func(m *Machine, r machine.Reader, f *nucleicpb.Fact, command []byte) machine.Decision
 	fold  func(m *Machine, tx machine.Tx, f *nucleicpb.Fact, raw []byte)
 }
@@ -30,7 +30,7 @@ var kinds = machine.MustKinds(nil,
 		judge: (*Machine).decideTubeOpened,
 		fold:  (*Machine).foldInTube,
 	},
-	&kind{ // most facts are of this kind, so Fold takes them before it decodes a whole Fact
+	&kind{ // most facts are of this kind, so Fold handles them without decoding a whole Fact
 		Kind: declare(nucleicpb.KindRegistered, 0, machine.OnePerson, retention.Tests),
 		judge: func(m *Machine, r machine.Reader, f *nucleicpb.Fact, command []byte) machine.Decision {
 			return m.decideRegistered(r, &f.Registered, command)
@@ -69,7 +69,7 @@ var kinds = machine.MustKinds(nil,
 		Kind: declare(nucleicpb.KindAmended, versionAmendments, machine.OnePerson, retention.Tests),
 		fold: (*Machine).foldResult,
 	},
-	&kind{ // decideSubmitted makes it; it is no command
+	&kind{ // created by decideSubmitted; never a command
 		Kind: declare(nucleicpb.KindProposed, VersionProposals, machine.OnePerson, retention.Tests),
 		fold: (*Machine).foldProposal,
 	},
@@ -78,7 +78,7 @@ var kinds = machine.MustKinds(nil,
 		judge: (*Machine).decideDecided,
 		fold:  (*Machine).foldProposal,
 	},
-	&kind{ // package booking judges and dates it
+	&kind{ // package booking validates and dates it
 		Kind: declare(nucleicpb.KindAppointment, VersionAppointments, machine.OnePerson, retention.Brief),
 		fold: func(_ *Machine, tx machine.Tx, f *nucleicpb.Fact, _ []byte) { booking.Fold(tx, f.Appointment.Fact) },
 	},
@@ -86,7 +86,7 @@ var kinds = machine.MustKinds(nil,
 		Kind: declare(nucleicpb.KindIdentified, VersionParticulars, machine.OnePerson, retention.Brief),
 		fold: func(*Machine, machine.Tx, *nucleicpb.Fact, []byte) {},
 	},
-	// decideByDisease judges or makes the rest. A policy for tests may end the brief ones sooner.
+	// decideByDisease validates or creates the rest. A retention policy for tests may expire the Brief kinds sooner.
 	&kind{Kind: declare(nucleicpb.KindListed, VersionFindings, machine.OnePerson, machine.Forever), fold: foldByDisease},
 	&kind{Kind: declare(nucleicpb.KindFound, VersionFindings, machine.OnePerson, retention.Brief), fold: foldByDisease},
 	&kind{Kind: declare(nucleicpb.KindSampled, VersionFindings, machine.OnePerson, retention.Brief), fold: foldByDisease},

@@ -10,10 +10,10 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// Masking takes a person out of a fact that others need. A sweep stores the outcome. Until then readers
-// mask what they hand out, and the rules refuse what would bring the person back.
+// Masking removes a person from a fact that must be kept for other people. A sweep stores the masked fact. Until
+// then, reads mask the data they return, and validation rejects commands that would bring the person back.
 
-// maskVoid takes people out of the correction of a swab, and with them its reason. It reports whether it changed.
+// maskVoid removes people from a swab's correction, and its reason with them. It reports whether c changed.
 func maskVoid(c *nucleicpb.Corrected, named bool, swab func(nucleicpb.Registered) nucleicpb.Registered) bool {
 	was := *c
 	if bound, ok := c.Bound(); ok {
@@ -28,7 +28,7 @@ func maskVoid(c *nucleicpb.Corrected, named bool, swab func(nucleicpb.Registered
 	return !bytes.Equal(c.Person, was.Person) || !bytes.Equal(c.Rebind, was.Rebind) || !bytes.Equal(c.Recalls, was.Recalls)
 }
 
-// naming reports whether a person may be named, with a swab of a time; 0: with none in particular.
+// naming reports whether a person may be named for a swab taken at sampledAt; 0 means no particular swab.
 type naming func(person []byte, sampledAt int64) bool
 
 func (names naming) swab(s nucleicpb.Registered) nucleicpb.Registered {
@@ -38,7 +38,7 @@ func (names naming) swab(s nucleicpb.Registered) nucleicpb.Registered {
 	return s.Nameless(false)
 }
 
-// maskProposal takes people and their numbers out of a proposal, and reports whether it changed.
+// maskProposal removes people and their document numbers from a proposal, and reports whether p changed.
 func maskProposal(p *nucleicpb.Proposed, names naming) bool {
 	was, f := *p, decoded(p.Change)
 	p.Effect = appendEffects(nil, slices.DeleteFunc(readEffects(p.Effect), func(e Effect) bool { return e.Person != everybody && !names(e.Person[:], 0) }))
@@ -56,12 +56,12 @@ func maskProposal(p *nucleicpb.Proposed, names naming) bool {
 	return len(p.Effect) != len(was.Effect) || !bytes.Equal(p.Change, was.Change)
 }
 
-// isMasked reports whether a change has lost somebody whom it is about.
+// isMasked reports whether a person was removed from a change.
 func isMasked(change *nucleicpb.Fact) bool {
 	return nucleicpb.IsNameless(change.Corrected.Person) || nucleicpb.IsNameless(swabOf(change).Person)
 }
 
-// unerased names those who are not erased, or have a swab in a tube or a change that is later than their erasure.
+// unerased allows people who are not erased, or whose swab in the tube or in bound is later than their erasure.
 func unerased(r machine.Reader, code []byte, bound nucleicpb.Registered) naming {
 	return func(person []byte, sampledAt int64) bool {
 		until := retention.ErasedUntil(r, retention.Person(person))
@@ -76,7 +76,7 @@ func unerased(r machine.Reader, code []byte, bound nucleicpb.Registered) naming 
 	}
 }
 
-// hide leaves the erased and the nameless out of what a tube shows.
+// hide removes erased people and anonymised swabs from the tube's exported fields.
 func (t *Tube) hide(r machine.Reader) {
 	head := retention.HeadOf(r)
 	names := naming(func([]byte, int64) bool { return true })
@@ -99,7 +99,7 @@ func (t *Tube) hide(r machine.Reader) {
 
 func isNameless(s nucleicpb.Registered) bool { return nucleicpb.IsNameless(s.Person) }
 
-// hide leaves the erased out of a proposal.
+// hide removes erased people from a proposal.
 func (p *Proposal) hide(r machine.Reader) {
 	if maskProposal(&p.Proposed, unerased(r, p.Tube, swabOf(decoded(p.Change)))) && isMasked(decoded(p.Change)) {
 		for i := range p.Decisions {
@@ -108,8 +108,8 @@ func (p *Proposal) hide(r machine.Reader) {
 	}
 }
 
-// periodBegin is the time before which a tube may be partly gone, so that nobody is asked to look
-// at it. It is no later than the period of tests begins; 0: nothing expires.
+// periodBegin returns the time before which a tube may be partly deleted, and so is left off worklists. It is no
+// later than the start of the retention period for tests, and 0 if nothing expires.
 func periodBegin(h *retention.Head) int64 {
 	if horizon := h.Horizons[retention.Tests]; horizon > 0 {
 		return horizon + retention.Margin
@@ -117,7 +117,7 @@ func periodBegin(h *retention.Head) int64 {
 	return 0
 }
 
-// retention is the head of the shard's votes and erasures, from the cache or from r.
+// retention returns the summary of the shard's retention votes and erasures, from the cache or from r.
 func (m *Machine) retention(r machine.Reader) *retention.Head {
 	if m.head == nil {
 		m.head = new(retention.HeadOf(r))
@@ -125,7 +125,7 @@ func (m *Machine) retention(r machine.Reader) *retention.Head {
 	return m.head
 }
 
-// tooLate is the code that refuses a fact as expired or erased, or "".
+// tooLate returns the code that rejects a fact as expired or erased, or "".
 func (m *Machine) tooLate(r machine.Reader, f *nucleicpb.Fact) string {
 	at := f.At()
 	if res := f.Result(); res != nil && res.TestedAt != 0 { // without its use, a rerun would count for a later one
@@ -172,7 +172,7 @@ func (m *Machine) restateBare(r machine.Reader, raw []byte, missed func(retentio
 	return s.AppendFact(nil)
 }
 
-// hasRestated reports whether the tube has a swab once more, in a form that counts.
+// hasRestated reports whether the tube holds a copy of s that outlives a later erasure and satisfies counts.
 func (t *tube) hasRestated(r machine.Reader, s *nucleicpb.Registered, counts func(*nucleicpb.Registered) bool) bool {
 	for held := range t.swabs(r) {
 		if held.Outlives > s.Outlives && bytes.Equal(held.Person, s.Person) && held.SampledAt == s.SampledAt && held.Rev() == s.Rev() && counts(&held) {

@@ -12,24 +12,23 @@ type member struct {
 	person    [nucleicpb.PersonSize]byte
 	sampledAt int64
 	pool      nucleicpb.Pool
-	revision  uint32 // of the registration that stands; 0: only voided so far
+	revision  uint32 // of the winning registration; 0: only a void has arrived
 	voided    uint32 // the highest revision that a correction voids
 	stored    bool   // the roster has the person
 }
 
-// live: the binding stands.
+// live reports whether the member's registration is not void.
 func (m *member) live() bool { return m.revision > m.voided }
 
 func (m *member) set(reg *nucleicpb.Registered) {
 	m.revision, m.sampledAt, m.pool = reg.Rev(), reg.SampledAt, reg.Pool
 }
 
-// A stored member is the voided revision and then the registration that stands;
-// nothing follows when only its correction has come. A registration begins with
-// its tube and its person, which are the key already and two bytes of five: if
-// they stand there as this build writes them, inTheKey stands for both. No
-// message begins with that byte, so that what stands there whole, because an
-// older build or another encoder wrote it, is told apart.
+// A stored member is the voided revision followed by the winning registration, which is absent if only its
+// correction has arrived. A registration begins with its tube and person, which are already in the key and make up
+// two fifths of its bytes. If they are encoded as this build encodes them, the byte inTheKey replaces both. No
+// protobuf message begins with that byte, which distinguishes a registration that an older build or another
+// encoder stored in full.
 const inTheKey = 0
 
 // appendMember appends a member as it is stored.
@@ -41,9 +40,8 @@ func appendMember(dst []byte, tube, person []byte, voided uint32, body []byte) [
 	return append(dst, body...)
 }
 
-// splitMember takes a stored member apart: the voided revision, and the
-// registration that stands, byte for byte as it came (nil when only its
-// correction has come).
+// splitMember decodes a stored member into the voided revision and the winning registration, byte for byte as
+// received. body is nil if only a correction has arrived.
 func splitMember(tube, person, value []byte) (voided uint32, body []byte) {
 	v, w := binary.Uvarint(value)
 	if w <= 0 {
@@ -60,12 +58,12 @@ func splitMember(tube, person, value []byte) (voided uint32, body []byte) {
 	return uint32(v), body
 }
 
-// appendLead appends what a registration of the person in the tube begins with.
+// appendLead appends the prefix of an encoded registration: its tube and person.
 func appendLead(dst []byte, tube, person []byte) []byte {
 	return (&nucleicpb.Registered{Tube: tube, Person: person}).Append(dst)
 }
 
-// cutLead returns what follows that lead, and reports whether the registration has it.
+// cutLead returns body without the prefix that appendLead writes, and reports whether body has that prefix.
 func cutLead(body, tube, person []byte) (rest []byte, ok bool) {
 	for i, field := range [...][]byte{tube, person} { // fields 1 and 2, whose lengths take one byte
 		end := 2 + len(field)
@@ -77,9 +75,8 @@ func cutLead(body, tube, person []byte) (rest []byte, ok bool) {
 	return body, true
 }
 
-// readMember reads a stored member. What its registration begins with is in the key
-// and not needed here, so it is not put together again: a result reads everybody in
-// its tube.
+// readMember decodes a stored member. It does not restore the registration's prefix, which is in the key and not
+// needed here. That matters because a result reads every member of its tube.
 func readMember(person, value []byte) member {
 	var m member
 	copy(m.person[:], person)

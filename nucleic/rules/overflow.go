@@ -10,12 +10,12 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// A tube's roster and head are each written whole, so they must not grow with every swab
-// of a label that is used day after day. Once they have filled up, the registrations of
-// later uses overflow into rows of their own, newest first, and a judgement reads only
-// those around its time. The fact says where it belongs, so folding minds no order.
+// A tube's roster and head are each written whole, so they must not grow with every swab of a barcode that is
+// reused daily. Once they are full, registrations of later uses overflow into separate rows, newest first, and
+// validation reads only the rows around the fact's time. The fact itself is marked as overflowing, so the order of
+// folding does not matter.
 
-// againOverflow is the value of Registered.Again that says so.
+// againOverflow is the value of Registered.Again that marks an overflowing registration.
 const againOverflow = 2
 
 // overflows reports whether the swabs of further uses get rows of their own.
@@ -38,7 +38,7 @@ func (m *Machine) storeSwab(tx machine.Tx, t *tube, table byte, reg *nucleicpb.R
 	}
 }
 
-// swabRow is the row of a registration in a table. A nameless one overflows, whichever fact brings it.
+// swabRow returns a registration's row in a table. An anonymised swab always goes to tableOverflow.
 func (m *Machine) swabRow(t *tube, table byte, reg *nucleicpb.Registered, body []byte) (key, value []byte) {
 	var tail []byte
 	if isNameless(*reg) {
@@ -68,12 +68,12 @@ func (t *tube) swabRows(r machine.Reader, table byte) iter.Seq[nucleicpb.Registe
 	}
 }
 
-// recentSwabs lists the overflowed ones that count and the void ones, from the newest until well behind the use of a time.
-// since is where that ends; 0: they are all.
+// recentSwabs lists the live and the void overflowed swabs, from the newest back to well before the use that
+// contains at. since is the time at which it stopped, or 0 if it read all swabs.
 func (t *tube) recentSwabs(r machine.Reader, at int64) (swabs, void []nucleicpb.Registered, since int64) {
 	earlier := 0
 	if at == 0 && t.overflows() {
-		swabs = make([]nucleicpb.Registered, 0, t.sum.facts+2*MaxMembers) // about as many: growing costs more than reading
+		swabs = make([]nucleicpb.Registered, 0, t.sum.facts+2*MaxMembers) // an estimate: growing costs more than reading
 	}
 	for reg := range t.swabRows(r, tableOverflow) {
 		if reg.Rev() <= t.voided(reg.Person) {
@@ -101,8 +101,8 @@ func (t *tube) voided(person []byte) uint32 {
 	return 0
 }
 
-// crowded reports whether a tube has no room for one more fact at a time: bound of them lie
-// within Apart of it, or its label is worn out.
+// crowded reports whether a tube has no room for another fact dated at: bound facts lie within Apart of that time,
+// or the barcode has reached its limit over all uses.
 func (m *Machine) crowded(head []byte, facts int, at int64, bound int) bool {
 	if facts < bound || m.version < versionAmendments {
 		return facts >= bound

@@ -71,7 +71,7 @@ func (m *Machine) decideAddedParticulars(r machine.Reader, repeat machine.Decisi
 	return repeat
 }
 
-// Fold implements machine.Machine. It never refuses what either carrier has accepted: policy is Decide's.
+// Fold implements machine.Machine. It never rejects a fact that either carrier has accepted: only Decide applies policy.
 func (m *Machine) Fold(tx machine.Tx, raw []byte) error {
 	bare, sealed := nucleicpb.CutParticulars(raw)
 	if kind, body, _ := nucleicpb.Split(bare); kind == nucleicpb.KindRegistered { // nearly every fact, so it is decoded only once

@@ -17,17 +17,17 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// A change that takes two people is kept as a proposal in the shard of its tube. An approval is
-// two commands of one commit: the Decided, and a Submitted around it, which becomes the change.
-// So whoever reads the feed meets an ordinary fact, and needs to know nothing of proposals.
+// A change that needs approval is stored as a proposal in its tube's shard. An approval is two commands in one
+// commit: the Decided, and a Submitted that wraps it and becomes the change. So feed consumers see an ordinary
+// fact, and need not know about proposals.
 
-// ProposalLife is how long a proposal waits.
+// ProposalLife is how long a proposal waits for approval before it expires.
 const ProposalLife = 7 * 24 * time.Hour
 
 // maxAttempts bounds how often one person proposes one change.
 const maxAttempts = 32
 
-// decideSubmitted judges what one person asks for, and then whether that person may do it alone.
+// decideSubmitted validates one operator's command, and then decides whether it needs approval.
 func (m *Machine) decideSubmitted(r machine.Reader, at int64, s nucleicpb.Submitted) machine.Decision {
 	f := &m.fact
 	if _, err := f.Decode(s.Fact); err != nil {
@@ -64,7 +64,7 @@ func (m *Machine) decideSubmitted(r machine.Reader, at int64, s nucleicpb.Submit
 	switch {
 	case f.Kind == nucleicpb.KindRegistered && w.before.revisesAnotherDay(&f.Registered):
 		return rejected(RevisionUnclear)
-	case takesFindingAway(m, r, f): // an approver would not be shown it
+	case takesFindingAway(m, r, f): // an approver would not see the finding
 		return rejected(findings.Stands)
 	case waits && m.version < VersionProposals:
 		return rejected(UpgradeUnfinished)
@@ -83,13 +83,13 @@ func (m *Machine) decideSubmitted(r machine.Reader, at int64, s nucleicpb.Submit
 	return d
 }
 
-// unclear reports whether a swab would pass for a duplicate that may be none.
+// unclear reports whether a swab was classified as a duplicate although it may be a different swab.
 func (m *Machine) unclear(r machine.Reader, f *nucleicpb.Fact, status machine.Status) bool {
 	return status == machine.Duplicate && f.Kind == nucleicpb.KindRegistered && !m.tube(r, f.Tube()).repeats(r, &f.Registered)
 }
 
-// repeats reports whether a swab is held with about its time, or was revised. Another one of its person may be
-// of another use, which only a result that has not arrived would tell.
+// repeats reports whether reg is already stored with about the same time, or was revised. The person's swab at
+// another time may belong to another use, which only a result that has not arrived would show.
 func (t *tube) repeats(r machine.Reader, reg *nucleicpb.Registered) bool {
 	if held := t.find(reg.Person); held != nil && held.sampledAt == reg.SampledAt {
 		return true
@@ -99,7 +99,7 @@ func (t *tube) repeats(r machine.Reader, reg *nucleicpb.Registered) bool {
 	})
 }
 
-// markUnseen sets Alone in a fact that may take away a finding of the other carrier, and reports whether it is one.
+// markUnseen sets Alone in a fact that may remove a finding held by the other carrier, and reports whether it did.
 func markUnseen(f *nucleicpb.Fact, alone uint32) bool {
 	switch res := f.Result(); {
 	case f.Kind == nucleicpb.KindCorrected:
@@ -112,8 +112,8 @@ func markUnseen(f *nucleicpb.Fact, alone uint32) bool {
 	return true
 }
 
-// revisesAnotherDay reports whether a row would replace a swab that lies Apart from it, which
-// whoever reads the feed would keep beside it.
+// revisesAnotherDay reports whether reg would replace a swab that is Apart or more away in time. Feed consumers
+// would keep both swabs.
 func (l *life) revisesAnotherDay(reg *nucleicpb.Registered) bool {
 	return slices.ContainsFunc(l.swabs, func(old nucleicpb.Registered) bool {
 		return bytes.Equal(old.Person, reg.Person) && old.Rev() < reg.Rev() &&
@@ -125,8 +125,8 @@ func mayOverrule(res *nucleicpb.Resulted) bool {
 	return res != nil && (res.Revision > 1 || res.Status != nucleicpb.StatusFinal)
 }
 
-// needsWeighing is false for nearly all swabs and first results, which so cost no more than
-// without a pass.
+// needsWeighing reports whether a fact's effects must be computed. It is false for nearly all swabs and first
+// results, so they cost no more than without access control.
 func (m *Machine) needsWeighing(r machine.Reader, f *nucleicpb.Fact) bool {
 	switch f.Kind {
 	case nucleicpb.KindRegistered:
@@ -141,11 +141,11 @@ func (m *Machine) needsWeighing(r machine.Reader, f *nucleicpb.Fact) bool {
 
 var idText = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567").WithPadding(base32.NoPadding)
 
-// propose names a proposal by its maker, its change and its effect. So a repeat is the one that
-// waits, at either carrier, and one that has ended gets a successor.
+// propose derives a proposal's ID from its proposer, change and effect. So a repeat maps to the pending proposal
+// at either carrier, and gets a new ID if the earlier proposal has ended.
 func propose(r machine.Reader, change *nucleicpb.Fact, p nucleicpb.Proposed) machine.Decision {
 	content := slices.Concat(p.By, []byte{0}, change.AppendIdentity(nil), p.Effect)
-	if res := change.Result(); res != nil { // an identity leaves out some of what the approver signs
+	if res := change.Result(); res != nil { // the identity omits some fields that the approver sees
 		content = fmt.Appendf(content, "%d", res.TestedAt)
 	} else if reg := swabOf(change); reg.Person != nil {
 		content = fmt.Appendf(content, "%d %d %s", reg.SampledAt, reg.Pool, reg.Site)
@@ -163,12 +163,12 @@ func propose(r machine.Reader, change *nucleicpb.Fact, p nucleicpb.Proposed) mac
 	return rejected(TubeCrowded)
 }
 
-// Awaited is the proposal that the code of a row says it waits in.
+// Awaited returns the proposal ID in a row's AwaitsApproval code.
 func Awaited(code string) (id string, ok bool) {
 	return strings.CutPrefix(strings.TrimSuffix(code, " "+OtherSwabsVoided), AwaitsApproval+" ")
 }
 
-// decideDecided ends a proposal that waits. An approval needs the effect to be what was shown.
+// decideDecided ends a pending proposal. An approval requires that the effect is still the one shown to the approver.
 func (m *Machine) decideDecided(r machine.Reader, f *nucleicpb.Fact, command []byte) machine.Decision {
 	d := &f.Decided
 	p := readProposal(r, d.ID)
@@ -199,7 +199,7 @@ func (m *Machine) decideDecided(r machine.Reader, f *nucleicpb.Fact, command []b
 	return accepted(command)
 }
 
-// swabOf is the swab that a change binds; the zero one, if none.
+// swabOf returns the swab that a change registers, or the zero value.
 func swabOf(change *nucleicpb.Fact) (reg nucleicpb.Registered) {
 	switch change.Kind {
 	case nucleicpb.KindRegistered:
@@ -210,8 +210,8 @@ func swabOf(change *nucleicpb.Fact) (reg nucleicpb.Registered) {
 	return reg
 }
 
-// lostPlace reports whether a swab has lost its place in the roster while it waited: to a void, or
-// to its person's swab of another use or pool.
+// lostPlace reports whether a proposed swab lost its roster entry while it awaited approval: to a void, or to the
+// same person's swab in another use or pool.
 func (t *tube) lostPlace(r machine.Reader, reg nucleicpb.Registered) bool {
 	held := t.find(reg.Person)
 	if held == nil {
@@ -222,7 +222,7 @@ func (t *tube) lostPlace(r machine.Reader, reg nucleicpb.Registered) bool {
 		reg.Again == 0 && held.revision >= reg.Rev() && (twin == nil || twin.Again != 0)
 }
 
-// markApproved marks a change whose approver is shown no positive, and so answers for none. It reports whether it did.
+// markApproved sets NoPositiveSeen on a change whose approver is shown no positive, and reports whether it did.
 func (w *weighing) markApproved(change *nucleicpb.Fact) bool {
 	held := slices.ContainsFunc(w.before.results, func(res nucleicpb.Resulted) bool { return res.Outcome == nucleicpb.OutcomePositive })
 	shown := slices.ContainsFunc(w.effects, func(e Effect) bool {
@@ -231,7 +231,7 @@ func (w *weighing) markApproved(change *nucleicpb.Fact) bool {
 	return !shown && markUnseen(change, nucleicpb.NoPositiveSeen)
 }
 
-// ifApproved is the effects of the change as its approval would store it.
+// ifApproved returns the effects of the change in the form in which an approval would store it.
 func (w *weighing) ifApproved(change nucleicpb.Fact) []Effect {
 	if w.markApproved(&change) {
 		return w.before.weigh(&change).effects
@@ -239,7 +239,7 @@ func (w *weighing) ifApproved(change nucleicpb.Fact) []Effect {
 	return w.effects
 }
 
-// approvedChange is the change of a proposal, if this very approval was taken.
+// approvedChange returns a proposal's change, if d is the approval that was accepted.
 func (m *Machine) approvedChange(r machine.Reader, d *nucleicpb.Decided) machine.Decision {
 	p := readProposal(r, d.ID)
 	if held := p.Decision(nucleicpb.DecisionApproved); held == nil || held.DecidedAt != d.DecidedAt || !bytes.Equal(held.By, d.By) || p.ID == nil {
@@ -249,11 +249,11 @@ func (m *Machine) approvedChange(r machine.Reader, d *nucleicpb.Decided) machine
 	if !ok || !m.weigh(r, m.tube(r, p.Tube), change).markApproved(change) {
 		return accepted(p.Change)
 	}
-	change.Corrected.DoorAt = d.DecidedAt // a void takes back the positives that came before its approval
+	change.Corrected.DoorAt = d.DecidedAt // a void retracts the positives that arrived before its approval
 	return accepted(change.Append(nil))
 }
 
-// foldProposal folds a proposal or its decision, which may come first.
+// foldProposal folds a proposal or its decision, in either order.
 func (m *Machine) foldProposal(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {
 	id := f.Proposed.ID
 	if f.Kind == nucleicpb.KindDecided {
@@ -280,13 +280,13 @@ func storeProposal(tx machine.Tx, id, old, merged []byte) {
 	}
 }
 
-// Proposal is a change that waits for a second person, or did.
+// Proposal is a change that needs or needed a second person's approval.
 type Proposal struct {
 	nucleicpb.Proposed
-	Decisions []nucleicpb.Decided // several only where both carriers took one
+	Decisions []nucleicpb.Decided // several only if both carriers accepted a decision
 }
 
-// State is what has become of a proposal.
+// State is the status of a proposal.
 type State string
 
 // The states.
@@ -299,7 +299,7 @@ const (
 	Contested State = "contested" // approved, and refused or withdrawn at the other carrier: the change stands
 )
 
-// ReadProposal reads a proposal, without the erased; ok is false where this shard does not hold it.
+// ReadProposal reads a proposal, with erased people removed. ok is false if this shard does not hold it.
 func ReadProposal(r machine.Reader, id []byte) (p *Proposal, ok bool) {
 	p = readProposal(r, id)
 	p.hide(r)
@@ -326,7 +326,7 @@ func decodeProposal(held []byte) *Proposal {
 	return p
 }
 
-// Decision is the decision of a kind; nil: there is none.
+// Decision returns the decision of the given kind, or nil.
 func (p *Proposal) Decision(kind nucleicpb.Decision) *nucleicpb.Decided {
 	if i := slices.IndexFunc(p.Decisions, func(d nucleicpb.Decided) bool { return d.Decision == kind }); i >= 0 {
 		return &p.Decisions[i]
@@ -334,7 +334,7 @@ func (p *Proposal) Decision(kind nucleicpb.Decision) *nucleicpb.Decided {
 	return nil
 }
 
-// State is what has become of the proposal at a time, in Unix milliseconds.
+// State returns the proposal's status at a time in Unix milliseconds.
 func (p *Proposal) State(now int64) State {
 	was := func(kind nucleicpb.Decision) bool { return p.Decision(kind) != nil }
 	switch approved, refused, withdrawn := was(nucleicpb.DecisionApproved), was(nucleicpb.DecisionRefused), was(nucleicpb.DecisionWithdrawn); {
@@ -355,18 +355,18 @@ func (p *Proposal) State(now int64) State {
 // Until is when the proposal expires.
 func (p *Proposal) Until() int64 { return p.ProposedAt + ProposalLife.Milliseconds() }
 
-// Fact is the change; ok is false where this build does not know its kind.
+// Fact decodes the proposed change. ok is false if this build does not know its kind.
 func (p *Proposal) Fact() (f *nucleicpb.Fact, ok bool) {
 	f = new(nucleicpb.Fact)
 	kind, _ := f.Decode(p.Change)
 	return f, kind == nucleicpb.KindRegistered || kind == nucleicpb.KindCorrected || f.Result() != nil
 }
 
-// Effects is what the change did to each swab concerned when it was proposed.
+// Effects returns the change's effect on each affected swab, as computed when it was proposed.
 func (p *Proposal) Effects() []Effect { return readEffects(p.Effect) }
 
-// EffectsIn is Effects with the time and pool of each swab, which are not stored. They are known
-// while the change would still do the same to its tube, or where the person has but one swab in it.
+// EffectsIn is like Effects, but adds each swab's time and pool, which are not stored. They are known if the
+// change would still have the same effect on its tube, or if the person has only one swab in the tube.
 func (p *Proposal) EffectsIn(t *Tube) []Effect {
 	change, ok := p.Fact()
 	if ok && t.life != nil {
@@ -403,12 +403,12 @@ func (p *Proposal) indexKeys() (keys [][]byte) {
 
 func makerPrefix(by []byte) []byte { return pairKey(nil, tableByMaker, bytes.ToLower(by), nil) }
 
-// OpenProposals is those that wait at a time or are contested, the oldest first.
+// OpenProposals returns the range of proposals that are pending or contested at now, the oldest first.
 func OpenProposals(now int64) Range {
 	return rangeOf([]byte{tableUndecided}, now-ProposalLife.Milliseconds()+1, math.MaxInt64)
 }
 
-// ProposalsBy is those that somebody has made since a time, the newest first.
+// ProposalsBy returns the range of one operator's proposals since a time, the newest first.
 func ProposalsBy(by []byte, since int64) Range {
 	return rangeOf(makerPrefix(by), math.MinInt64, -since)
 }

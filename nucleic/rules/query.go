@@ -12,12 +12,12 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// What follows only looks. Everything handed out is a copy.
+// This file holds the read-only queries. They all return copies.
 
-// Member is one person's binding to a tube.
+// Member is one person's registration in a tube.
 type Member struct {
-	nucleicpb.Registered        // Person is set even where only a correction has come
-	Voided               uint32 // bindings up to this revision do not count
+	nucleicpb.Registered        // Person is set even if only a correction has arrived
+	Voided               uint32 // registrations up to this revision are void
 	Live                 bool
 	Disease              string // "": COVID-19
 }
@@ -28,14 +28,14 @@ type Result struct {
 	Voided bool // by a correction, or superseded by its lab
 }
 
-// Tube is everything held of one tube.
+// Tube is all stored data of one tube.
 type Tube struct {
 	Code        []byte
 	Opened      *nucleicpb.TubeOpened
 	Sealed      *nucleicpb.TubeSealed
 	Boxes       []nucleicpb.Boxed
 	Receptions  []nucleicpb.LabReceived
-	Members     []Member // in the order of their persons
+	Members     []Member // sorted by person
 	Results     []Result
 	Withdrawals []Result
 	Corrections []nucleicpb.Corrected
@@ -44,14 +44,14 @@ type Tube struct {
 	Uses        []nucleicpb.Use   // the oldest first
 
 	life      *life
-	all       []Member               // with the erased and the nameless
-	void      []nucleicpb.Registered // without them
+	all       []Member               // including erased people and anonymised swabs
+	void      []nucleicpb.Registered // void swabs, without erased people and anonymised swabs
 	since     int64                  // see periodBegin
 	contested []nucleicpb.Registered
-	byUse     bool // as it stands on the worklists
+	byUse     bool // the worklists have an entry for each use
 }
 
-// KnownTo reports whether a lab has reported on the tube, or has received it in time to have it.
+// KnownTo reports whether a lab has reported on the tube, or received it early enough to own it.
 func (t *Tube) KnownTo(lab []byte) bool {
 	l := t.life
 	if l == nil { // only swabs for other diseases are held
@@ -65,8 +65,8 @@ func (t *Tube) KnownTo(lab []byte) bool {
 		})
 }
 
-// TakenBack reports whether one person may have taken a positive back. Unlike the stored index, it
-// leaves out what was corrected in other uses of the label, and withdrawals that spared the positive.
+// TakenBack reports whether a positive may have been retracted without an approver seeing it. Unlike the stored
+// index, it ignores corrections in other uses of the barcode, and withdrawals that left the positive in place.
 func (t *Tube) TakenBack() bool {
 	return slices.ContainsFunc(t.life.results, func(p nucleicpb.Resulted) bool {
 		if p.Outcome != nucleicpb.OutcomePositive || p.Status == nucleicpb.StatusWithdrawn {
@@ -91,8 +91,8 @@ func (t *Tube) TakenBack() bool {
 	})
 }
 
-// Pool is the pool the tube is held to be for: as opened, else the largest its
-// live members name. Of a label that was used again, it is that of the last use among Members.
+// Pool returns the tube's pool: the pool it was opened with, or else the largest pool among its live members. For
+// a reused barcode, it returns the pool of the last use among Members.
 func (t *Tube) Pool() nucleicpb.Pool {
 	pool, last := nucleicpb.PoolUnknown, -1
 	for i := range t.Members {
@@ -107,7 +107,7 @@ func (t *Tube) Pool() nucleicpb.Pool {
 	return pool
 }
 
-// ReadTube reads a tube, without the erased; ok is false where nothing is held of it.
+// ReadTube reads a tube, with erased people removed. ok is false if nothing is stored for it.
 func ReadTube(r machine.Reader, code []byte) (*Tube, bool) {
 	held := new(tube)
 	held.load(r, code, nil)
@@ -120,7 +120,7 @@ func ReadTube(r machine.Reader, code []byte) (*Tube, bool) {
 	for reg := range held.swabRows(r, tableOverflow) {
 		t.Members = append(t.Members, Member{Registered: reg})
 	}
-	for i := range t.Members { // those of later uses
+	for i := range t.Members { // the swabs of later uses
 		m := &t.Members[i]
 		m.Voided = held.voided(m.Person)
 		m.Live = m.Rev() > m.Voided
@@ -150,8 +150,8 @@ func ReadTube(r machine.Reader, code []byte) (*Tube, bool) {
 	return t, true
 }
 
-// MayHaveReached reports whether a lab may have received a tube or reported on it, by one key instead of the whole
-// tube. The tube's head has all its results and receptions, also those of its boxes, and so the lab's name.
+// MayHaveReached reports whether a lab may have received a tube or reported on it, reading only one key. The tube's head
+// holds all its results and receptions, including its boxes' receptions, and so contains the lab's name.
 func MayHaveReached(r machine.Reader, code, lab []byte) bool {
 	var key [128]byte
 	head, _ := r.Get(plainKey(key[:], tableHead, code))
@@ -189,7 +189,7 @@ func (t *Tube) add(f *nucleicpb.Fact) {
 	}
 }
 
-// everybody is the members with their whole registrations, in the order of their persons.
+// everybody returns the members with their full registrations, sorted by person.
 func (t *tube) everybody() (out []Member) {
 	out = slices.Grow(out, len(t.members))
 	for _, place := range t.roster.appendOrder(nil) {
@@ -204,7 +204,7 @@ func (t *tube) everybody() (out []Member) {
 	return out
 }
 
-// Box is what one shard holds of a box.
+// Box is the part of a box that one shard stores.
 type Box struct {
 	Tubes      [][]byte
 	Receptions []nucleicpb.LabReceived
@@ -235,7 +235,7 @@ func ReadSite(r machine.Reader, site []byte) (nucleicpb.SiteOpened, bool) {
 	return f.SiteOpened, err == nil
 }
 
-// Worklist is something people must look at.
+// Worklist is a list of tubes that need an operator's attention.
 type Worklist byte
 
 // The worklists.
@@ -266,24 +266,23 @@ func ParseWorklist(s string) (Worklist, bool) {
 
 // Entry is one line of a worklist.
 type Entry struct {
-	// Place orders the entries of one list over all shards and is where the
-	// next page begins: pass it back as after.
+	// Place is a cursor that orders a list's entries across all shards. Pass it back to get the next page.
 	Place     []byte
 	Tube      []byte // in a list of proposals: the id
-	Since     int64  // since when it waits, Unix milliseconds; 0 on the list of conflicts
+	Since     int64  // when the wait began, in Unix milliseconds; 0 on the list of conflicts
 	Conflicts uint64 // bits; on the list of conflicts alone
 }
 
-// List returns up to limit entries of a worklist that come after a place (nil:
-// from the start) and wait since before a time (Unix milliseconds, excluded;
-// conflicts have no time and ignore it). The longest waiting come first.
+// List returns up to limit entries of a worklist after the cursor place (nil: from the start) that began waiting
+// before the given time (Unix milliseconds, exclusive). Conflicts have no time and ignore it. The longest waiting
+// come first.
 func List(r machine.Reader, list Worklist, place []byte, before int64, limit int) []Entry {
 	return list.Range(math.MinInt64, before).List(r, place, limit)
 }
 
 // Range is a part of a list.
 type Range struct {
-	prefix     []byte // of the list's keys; their places follow
+	prefix     []byte // of the list's keys; the cursor follows it
 	start, end []byte
 }
 
@@ -291,7 +290,7 @@ func rangeOf(prefix []byte, from, before int64) Range {
 	return Range{prefix, appendPlace(bytes.Clone(prefix), from, nil), appendPlace(bytes.Clone(prefix), before, nil)}
 }
 
-// Range is the entries that wait since a time, and since before another.
+// Range returns the range of entries whose wait began in [from, before).
 func (w Worklist) Range(from, before int64) Range {
 	prefix := []byte{byte(w)}
 	if w == ConflictsToSettle {
@@ -308,7 +307,7 @@ func SiteTubes(site []byte, at int64) Range {
 // dayOf returns the midnight before a time.
 func dayOf(ms int64) int64 { return moment.DayOf(ms).Start() }
 
-// startAfter returns the first key after a place. A worklist leaves out what is older than the period of tests.
+// startAfter returns the first key after a cursor. A worklist omits entries older than the retention period for tests.
 func (g Range) startAfter(r machine.Reader, place []byte) []byte {
 	start := g.start
 	if len(g.prefix) == 1 && Worklist(g.prefix[0]) != ConflictsToSettle {
@@ -322,7 +321,7 @@ func (g Range) startAfter(r machine.Reader, place []byte) []byte {
 	return start
 }
 
-// List returns up to limit entries that come after a place; nil: from the start.
+// List returns up to limit entries after the cursor place, or from the start if place is nil.
 func (g Range) List(r machine.Reader, place []byte, limit int) (out []Entry) {
 	start := g.startAfter(r, place)
 	if limit <= 0 || bytes.Compare(start, g.end) >= 0 {

@@ -8,8 +8,8 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// Reassigned reports whether a single swab was another person's: a correction has given it to this one, or
-// somebody else was bound to the tube within a day of it.
+// Reassigned reports whether a single swab was another person's: a correction reassigned it to m's person, or
+// another person was registered in the tube within a day of it.
 func (t *Tube) Reassigned(m *nucleicpb.Registered) bool {
 	gave := func(c nucleicpb.Corrected) bool {
 		to, rebinds := c.Bound()

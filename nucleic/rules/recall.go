@@ -7,11 +7,11 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// To keep a swab cheap, a roster holds one for each person, and a middle store does not note who was
-// swabbed in a span. Where that would lose what the uses depend on, the fact recalls the swabs, and both keep them.
-// A single swab recalls itself: the other carrier may hold a row that takes its place, or somebody else in its tube.
+// To keep swabs cheap, a roster holds one swab per person, and a middle store does not record who was swabbed in a span.
+// If that would lose swabs that the uses depend on, the fact carries copies ("recalls"), and both stores keep them. A
+// single swab recalls itself: the other carrier may hold a row that replaces it, or another person in its tube.
 
-// withRecalls completes the fact that was just judged.
+// withRecalls adds Recalls to the fact that was just validated.
 func (m *Machine) withRecalls(r machine.Reader, raw []byte) []byte {
 	switch f := &m.fact; {
 	case f.Kind == nucleicpb.KindCorrected, f.Kind == nucleicpb.KindDecided:
@@ -36,13 +36,13 @@ func (t *tube) mayRecall(r machine.Reader, reg *nucleicpb.Registered) bool {
 	return reg.Rev() > 1 || t.sum.corrected || t.awaitsUpgrade(r, reg)
 }
 
-// awaitsUpgrade reports whether a swab may begin another use of a label that has no fact of
-// versionAmendments. It then recalls itself, and so is one: see index.go.
+// awaitsUpgrade reports whether a swab may begin another use of a barcode that has no fact of versionAmendments.
+// The swab then recalls itself, which makes it such a fact: see index.go.
 func (t *tube) awaitsUpgrade(r machine.Reader, reg *nucleicpb.Registered) bool {
 	return reg.Person != nil && (t.mayOpenUse(reg.SampledAt) || t.sum.results > 1) && !t.upgraded(r)
 }
 
-// recalls names the swab that a fact leaves out of the roster, and those that it leaves in the span of a void one.
+// recalls encodes the swab that f displaces from the roster, and the swabs that share a span with a void swab.
 func (t *tube) recalls(r machine.Reader, f *nucleicpb.Fact) (out []byte) {
 	l := lifeOf(r, t, f.Registered.SampledAt).with(f)
 	for _, s := range l.besideVoid() {
@@ -62,7 +62,7 @@ func (t *tube) recalls(r machine.Reader, f *nucleicpb.Fact) (out []byte) {
 	return out
 }
 
-// besideVoid lists the swabs that share a span with a void one, and that no fact has named to a middle store.
+// besideVoid lists the swabs that share a span with a void swab, and that no fact has yet recalled for middle stores.
 func (l *life) besideVoid() []nucleicpb.Registered {
 	void, named := appendSpans(nil, l.unbound), l.named()
 	return slices.DeleteFunc(slices.Concat(l.swabs, l.revised), func(s nucleicpb.Registered) bool {
@@ -70,7 +70,7 @@ func (l *life) besideVoid() []nucleicpb.Registered {
 	})
 }
 
-// named are the swabs that were recalled, came by a rebinding, or are nameless.
+// named returns the IDs of the swabs that were recalled, created by a rebinding, or anonymised.
 func (l *life) named() map[swabID]bool {
 	ids := idsOf(l.recalled)
 	for i := range l.swabs {
@@ -86,7 +86,7 @@ func (l *life) named() map[swabID]bool {
 	return ids
 }
 
-// swabID tells the registrations of a tube apart.
+// swabID identifies a registration within its tube.
 type swabID struct {
 	person    [personSize]byte
 	sampledAt int64
@@ -118,7 +118,7 @@ func (m *Machine) foldRecalls(tx machine.Tx, tube, recalls []byte) {
 	}
 }
 
-// addRecalled adds the swabs that are held nowhere else. They matter only beside a correction, a revision or a finding.
+// addRecalled adds the swabs that are stored only as recalls. They matter only with a correction, a revision or a finding.
 func (l *life) addRecalled(r machine.Reader, t *tube) {
 	if !t.sum.corrected && !t.sum.found && !slices.ContainsFunc(l.unbound, isNameless) &&
 		!slices.ContainsFunc(t.members, func(m member) bool { return m.revision > 1 }) {

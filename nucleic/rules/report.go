@@ -9,9 +9,9 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// decideReport judges a result, a correction or a withdrawal beside those that are held of
-// its tube. It keeps whatever is new, also what is superseded already or takes nothing back
-// yet: what counts is worked out from all of them (nucleicpb.Amend), whichever came first.
+// decideReport validates a result, correction or withdrawal against the tube's stored reports. It accepts every
+// new report, even if it is already superseded or retracts nothing yet: nucleicpb.Amend computes the outcome from
+// all reports, regardless of their order of arrival.
 func (m *Machine) decideReport(r machine.Reader, f *nucleicpb.Fact, now int64) machine.Decision {
 	res := f.Result()
 	t := m.tube(r, res.Tube)
@@ -51,8 +51,8 @@ func (m *Machine) decideReport(r machine.Reader, f *nucleicpb.Fact, now int64) m
 	return d
 }
 
-// receptionOfRerun is that of the rerun which a report amends; 0: it amends none. With it, the
-// report stays in its use when the rerun is voided.
+// receptionOfRerun returns the reception time of the rerun that res amends, or 0 if it amends none. With that
+// time, res stays in its use if the rerun is voided.
 func (l *life) receptionOfRerun(res *nucleicpb.Resulted) (at int64) {
 	if nucleicpb.PlacedAt(l.uses, res) == res.TestedAt {
 		return 0
@@ -65,11 +65,11 @@ func (l *life) receptionOfRerun(res *nucleicpb.Resulted) (at int64) {
 	return at
 }
 
-// maxRepeats is how often a negative may be held before it is a duplicate when it is reported
-// anew: a system that stamps every export must leave room for a positive.
+// maxRepeats is how many copies of a negative are stored before another counts as a duplicate. A lab system that
+// puts a new time on every export must leave room for a positive.
 const maxRepeats = 4
 
-// repeated judges a report that says what a held one says; ok is false where it is new.
+// repeated decides on a report that repeats a stored report. ok is false if the report is new.
 func (l *life) repeated(res *nucleicpb.Resulted) (d machine.Decision, ok bool) {
 	void, repeats := false, 0
 	for i := range l.results {
@@ -81,7 +81,7 @@ func (l *life) repeated(res *nucleicpb.Resulted) (d machine.Decision, ok bool) {
 		case res.Status == nucleicpb.StatusFinal && !l.together(h, res):
 		case l.void(h):
 			void = void || res.Status == nucleicpb.StatusFinal || res.Revision <= h.Again+1
-		case res.ReportedAt <= h.ReportedAt && nucleicpb.WithinSkew(res.TestedAt, h.TestedAt): // else a late swab may part the two
+		case res.ReportedAt <= h.ReportedAt && nucleicpb.WithinSkew(res.TestedAt, h.TestedAt): // else a late swab may split them
 			return duplicate, true
 		case res.Outcome == nucleicpb.OutcomeNegative && l.counts(h):
 			repeats++ // a withdrawal between the two may still be on its way
@@ -123,8 +123,8 @@ func (l *life) together(a, b *nucleicpb.Resulted) bool {
 	return use == nucleicpb.UseOf(l.uses, b) && (use >= 0 || !nucleicpb.MoreThanApart(a.TestedAt, b.TestedAt))
 }
 
-// nextRevision is the number of an amendment: one more than its lab has given in its use.
-// It names the amendment, and decides nothing.
+// nextRevision returns an amendment's revision: one above its lab's highest in that use. The number only
+// identifies the amendment, and does not affect the outcome.
 func (l *life) nextRevision(res *nucleicpb.Resulted) uint32 {
 	next, use := res.Revision, l.placeOf(res)
 	for i := range l.results {
@@ -135,8 +135,8 @@ func (l *life) nextRevision(res *nucleicpb.Resulted) uint32 {
 	return min(next, MaxRevision)
 }
 
-// effect is what the sender is told of the report that was worked in last. before is how
-// the others counted without it, and stated is its outcome as it was sent.
+// effect returns the status and code for the sender of the report last passed to work. before holds the other
+// reports as they counted without it, and stated is its outcome as sent.
 func (l *life) effect(before []nucleicpb.Resulted, stated nucleicpb.Outcome) machine.Decision {
 	others, res := l.amended[:len(before)], &l.amended[len(before)]
 	noted := func(code string) machine.Decision { return machine.Decision{Status: machine.Accepted, Code: code} }
@@ -179,8 +179,8 @@ func (l *life) effect(before []nucleicpb.Resulted, stated nucleicpb.Outcome) mac
 	return accepted(nil)
 }
 
-// completeWithdrawal gives a withdrawal the times that it lacks, from the result that it
-// takes back; ok is false where that is in doubt, and d says why.
+// completeWithdrawal fills in a withdrawal's missing times from the result that it retracts. ok is false if that
+// result is ambiguous or already withdrawn, and d then holds the decision.
 func (l *life) completeWithdrawal(w *nucleicpb.Resulted, now int64) (d machine.Decision, ok bool) {
 	l.work(0, nil)
 	if w.ReportedAt != 0 {

@@ -11,19 +11,18 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// roster is everybody in a tube, in any order: of each the person, a length, and the
-// stored member (member.go). Its bytes are appended to and never changed, because a
-// transaction may hold them (machine.SetPacked).
+// roster lists a tube's members in any order. Each entry is the person, a length, and the stored member
+// (member.go). Its bytes are append-only, because a transaction may hold them (machine.SetPacked).
 type roster []byte
 
 const personSize = nucleicpb.PersonSize
 
-// add appends somebody who is not in the roster.
+// add appends a person who is not yet in the roster.
 func (r roster) add(person, member []byte) roster {
 	return append(binary.AppendUvarint(append(r, person...), uint64(len(member))), member...)
 }
 
-// first cuts off the first one of a roster that is not empty.
+// first splits off the first entry. The roster must not be empty.
 func (r roster) first() (person, member []byte, rest roster) {
 	size, n := binary.Uvarint(r[personSize:])
 	end := personSize + n + int(size)
@@ -42,7 +41,7 @@ func (r roster) all() iter.Seq2[[]byte, []byte] {
 	}
 }
 
-// find returns the stored member of a person; nil: there is none.
+// find returns a person's stored member, or nil.
 func (r roster) find(person []byte) []byte {
 	for p, member := range r.all() {
 		if bytes.Equal(p, person) {
@@ -64,9 +63,9 @@ func (r roster) without(person []byte) roster {
 	return slices.Clone(r)
 }
 
-// packRoster is the machine.Pack of a roster. People stand in their order, so that the
-// row does not tell who came first. Those of one tube differ in little more than their
-// times, so a member that is as long as the one before it is kept as a difference:
+// packRoster is the machine.Pack of a roster. Entries are sorted by person, so that the row does not
+// reveal their order of arrival. A tube's members differ in little more than their times, so a member
+// with the same length as the previous member is delta-encoded:
 //
 //	person(16) length member
 //	person(16) 0 difference
@@ -85,8 +84,8 @@ func packRoster(dst, value []byte) []byte {
 	return dst
 }
 
-// appendOrder appends a number for each person, in their order: the person's first four
-// bytes, which nearly always decide it, and four that say where the person stands.
+// appendOrder appends one number per entry, sorted by person. The high half is the person's first four bytes,
+// which nearly always decide the order, and the low half is the entry's offset.
 func (r roster) appendOrder(order []uint64) []uint64 {
 	for rest := r; len(rest) > 0; _, _, rest = rest.first() {
 		order = append(order, uint64(binary.BigEndian.Uint32(rest))<<32|uint64(len(r)-len(rest)))
@@ -101,8 +100,8 @@ func (r roster) appendOrder(order []uint64) []uint64 {
 	return order
 }
 
-// appendDifference appends how a member differs from one of the same length: for each
-// eight bytes a mask of those that differ, the first in its lowest bit, and those bytes.
+// appendDifference delta-encodes member against before, which has the same length. For every eight bytes it
+// appends a mask of the differing bytes (first byte in the lowest bit), followed by those bytes.
 func appendDifference(dst, before, member []byte) []byte {
 	for at := 0; at < len(member); at += 8 {
 		mask := len(dst)
@@ -117,7 +116,7 @@ func appendDifference(dst, before, member []byte) []byte {
 	return dst
 }
 
-// word is the first eight bytes, or as many as there are, the first one lowest.
+// word reads up to eight bytes as a little-endian number.
 func word(p []byte) (w uint64) {
 	if len(p) >= 8 {
 		return binary.LittleEndian.Uint64(p)
@@ -128,7 +127,7 @@ func word(p []byte) (w uint64) {
 	return w
 }
 
-// unpackRoster reads what packRoster wrote. The store's checksums vouch for the bytes.
+// unpackRoster is the inverse of packRoster. It does not validate row, which the store's checksums protect.
 func unpackRoster(row []byte) roster { return unpackRosterInto(nil, row) }
 
 // unpackRosterInto is unpackRoster that uses room if it is large enough.
@@ -156,7 +155,7 @@ func unpackRosterInto(room, row []byte) roster {
 	return out
 }
 
-// readRoster reads who is in a tube: from its one row, or else from a row for each.
+// readRoster reads a tube's members from its packed row, or else from one row per member.
 func readRoster(r machine.Reader, code []byte) (out roster, packed bool) {
 	if row, ok := r.Get(plainKey(nil, tableRoster, code)); ok {
 		return unpackRoster(row), true
@@ -169,8 +168,8 @@ func readRoster(r machine.Reader, code []byte) (out roster, packed bool) {
 	return out, false
 }
 
-// storeMember writes a member that is new or has changed, and deletes one of whom nothing is left. Where rows are packed, a tube
-// that has a row for each member gets its one row with the first change.
+// storeMember writes a new or changed member, and deletes a member with neither a registration nor a void. If
+// packing is enabled, a tube with one row per member is converted to a packed row on its first change.
 func (m *Machine) storeMember(tx machine.Tx, t *tube, held *member, body []byte) {
 	person := held.person[:]
 	m.value = appendMember(m.value[:0], t.code, person, held.voided, body)
@@ -203,7 +202,7 @@ func (m *Machine) storeMember(tx machine.Tx, t *tube, held *member, body []byte)
 	}
 }
 
-// dropMember deletes somebody who has left the roster.
+// dropMember deletes a person who was removed from the roster.
 func (m *Machine) dropMember(tx machine.Tx, t *tube, person [personSize]byte) {
 	t.members = slices.DeleteFunc(t.members, func(m member) bool { return m.person == person })
 	switch {

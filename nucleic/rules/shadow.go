@@ -11,13 +11,13 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// Of two facts with one identity a row holds one. The other is shadowed, and takes its place when that is
-// forgotten: a carrier that has swept a label takes its next use for the first, while the other carrier may
-// still hold the old one. Facts of one day expire together, so one is kept for each further day.
+// A row holds only one of two facts with the same identity. The loser is stored separately ("shadowed"), and replaces
+// the winner when that expires: a carrier that has swept a barcode treats its next use as the first, while the other
+// carrier may still hold the old use. Facts of one day expire together, so one loser is kept for each other day.
 
 func shadowKey(table byte, id []byte) []byte { return append([]byte{tableShadowed, table}, id...) }
 
-// contest is two facts for one place. Mostly there is none, and both are nil.
+// contest is two facts that compete for one slot. Usually there is no contest, and both are nil.
 type contest struct{ winner, loser []byte }
 
 func contestOf(wins bool, fact, held []byte) contest {
@@ -27,7 +27,7 @@ func contestOf(wins bool, fact, held []byte) contest {
 	return contest{held, fact}
 }
 
-// settle keeps the loser beside the row of the winner.
+// settle stores the loser in the shadow row of the winner's row.
 func (c contest) settle(tx machine.Tx, table byte, id []byte) {
 	if c.loser == nil || slotOf(c.winner) == slotOf(c.loser) {
 		return
@@ -46,10 +46,10 @@ func (c contest) settle(tx machine.Tx, table byte, id []byte) {
 	tx.Set(key, rowOf(slices.CompactFunc(all, bytes.Equal)))
 }
 
-// slotOf names the place and the day of a fact.
+// slotOf returns a key made of a fact's slot and day.
 func slotOf(raw []byte) string {
 	f := decoded(raw)
-	if f.Registered.Again == 0 { // a roster has one place for all revisions
+	if f.Registered.Again == 0 { // a roster has one slot for all revisions
 		f.Registered = nucleicpb.Registered{Person: f.Registered.Person, SampledAt: f.Registered.SampledAt}
 	}
 	return string(appendPlace(f.AppendIdentity(nil), dayOf(f.At()), nil))
@@ -63,7 +63,7 @@ func standsOver(a, b []byte) bool {
 	return nucleicpb.Stands(f, a, g, b)
 }
 
-// takeShadowed deletes the facts beside a row, and returns all but one.
+// takeShadowed deletes a row's shadowed facts, and returns them without the fact but.
 func takeShadowed(tx machine.Tx, table byte, id, but []byte) [][]byte {
 	row, ok := tx.Get(shadowKey(table, id))
 	if ok {
@@ -72,7 +72,7 @@ func takeShadowed(tx machine.Tx, table byte, id, but []byte) [][]byte {
 	return factsOf(withoutFact(row, but))
 }
 
-// shadowed lists the facts beside a tube's head and roster.
+// shadowed lists the shadowed facts of a tube's head and roster.
 func (t *tube) shadowed(r machine.Reader) [][]byte {
 	if t.unshadowed {
 		return nil
@@ -87,7 +87,7 @@ func (t *tube) shadow(tx machine.Tx, c contest) {
 	c.settle(tx, tableHead, t.code)
 }
 
-// decoded reads a fact that was folded.
+// decoded decodes a fact that was already folded, and so ignores errors.
 func decoded(raw []byte) *nucleicpb.Fact {
 	f := new(nucleicpb.Fact)
 	_, _ = f.Decode(raw)
@@ -99,7 +99,7 @@ func bodyOf(raw []byte) []byte {
 	return body
 }
 
-// swabFact is the fact around an encoded registration.
+// swabFact wraps an encoded registration in a fact.
 func swabFact(body []byte) []byte {
 	return protowire.AppendBytes(protowire.AppendTag(nil, protowire.Number(nucleicpb.KindRegistered), protowire.BytesType), body)
 }

@@ -100,7 +100,7 @@ func SoleSite(r Getter, code, key, room []byte) (site []byte, ok bool) {
 		var stored []byte
 		_, stored, rest = roster(rest).first()
 		voided, voidedSize := binary.Uvarint(stored)
-		body := bytes.TrimPrefix(stored[voidedSize:], []byte{inTheKey}) // the site follows what the key has
+		body := bytes.TrimPrefix(stored[voidedSize:], []byte{inTheKey}) // skip the part that is in the key
 		if voided > 0 || swab.Decode(body) != nil || members > 0 && !bytes.Equal(swab.Site, site) {
 			return nil, false
 		}

@@ -7,11 +7,11 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// Colours follow from the uses that a middle store sees (middle-store/fold/tubes.go), so nucleic has to weigh
-// a fact by the same ones. chaos/internal/modeltest/labels_test.go compares the two.
+// Colours depend on the uses that a middle store computes (middle-store/fold/tubes.go), so nucleic must compute a
+// fact's effects from the same uses. chaos/internal/modeltest/labels_test.go compares the two.
 
-// spans are the times that tell uses apart, ascending, with that of one more swab; 0: none.
-// The hidden ones are taken for void.
+// spans returns, in ascending order, the rounded swab times from which uses are computed. It includes the time
+// swab unless that is 0, and treats the hidden spans as void.
 func (l *life) spans(swab int64, hidden []int64) []int64 {
 	at := slices.DeleteFunc(appendSpans(appendSpans(nil, l.swabs), l.revised), func(span int64) bool { return slices.Contains(hidden, span) })
 	if swab != 0 {
@@ -26,7 +26,7 @@ func (l *life) spans(swab int64, hidden []int64) []int64 {
 	}, l.reported)
 }
 
-// times is spans as release 0.2 has them: exact, and of the swabs that are not void.
+// times is the release 0.2 version of spans: the exact times of the swabs that are not void.
 func (l *life) times(swab int64) (at []int64) {
 	for i := range l.swabs {
 		at = append(at, l.swabs[i].SampledAt)
@@ -38,8 +38,8 @@ func (l *life) times(swab int64) (at []int64) {
 	return at
 }
 
-// hiddenSpans are those that a void swab shares with others. A middle store knows of those others only when it
-// answers for them, or where a fact named one: none did before the upgrade, or across a cut between the carriers.
+// hiddenSpans lists the spans that a void swab shares with other swabs. A middle store knows of such a swab only when it
+// answers for its person, or if a fact recalled it. No fact did so before the upgrade, or across a partition.
 func (l *life) hiddenSpans() (hidden []int64) {
 	swabs, named := slices.Concat(l.swabs, l.revised), l.named()
 	for _, void := range l.unbound {
@@ -56,7 +56,7 @@ func (l *life) hiddenSpans() (hidden []int64) {
 	return hidden
 }
 
-// usesBySwab gives the uses as a middle store works them out for the person of a swab.
+// usesBySwab returns a function that gives the uses as a middle store computes them for one swab's person.
 func (l *life) usesBySwab() func(sampledAt int64) []nucleicpb.Use {
 	hidden := l.hiddenSpans()
 	if len(hidden) == 0 {

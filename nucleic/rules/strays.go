@@ -43,11 +43,11 @@ func (t *Tube) Strays() (strays []nucleicpb.Registered) {
 	for k := range uses {
 		outcome, live := uses[k].Verdict.Outcome, slices.IndexFunc(in[k], func(m Member) bool { return m.Live })
 		if isGrave(outcome) {
-			first := slices.ContainsFunc(results, func(r nucleicpb.Resulted) bool { // and no mere correction of an earlier use's
+			first := slices.ContainsFunc(results, func(r nucleicpb.Resulted) bool { // not just an earlier use's correction
 				return r.IsFirst() && nucleicpb.UseOf(uses, &r) == k
 			})
 			for _, j := range append(t.life.rivals(uses, k, times), passedOver(uses, k, results)...) {
-				if live >= 0 || uses[j].Verdict.Outcome == nucleicpb.OutcomePending { // else the rerun has stayed theirs
+				if live >= 0 || uses[j].Verdict.Outcome == nucleicpb.OutcomePending { // otherwise the rerun still counts for use j
 					strays = append(strays, firstOfEachSite(in[j])...)
 				}
 			}
@@ -67,12 +67,12 @@ func (t *Tube) Strays() (strays []nucleicpb.Registered) {
 	return t.current(addStrays(strays, t.disputed()))
 }
 
-// current leaves out the strays that are older than the period of tests.
+// current removes the strays that are older than the retention period for tests.
 func (t *Tube) current(strays []nucleicpb.Registered) []nucleicpb.Registered {
 	return slices.DeleteFunc(strays, func(s nucleicpb.Registered) bool { return s.SampledAt < t.since })
 }
 
-// firstOfEachSite takes the swabs of a use that count.
+// firstOfEachSite returns the first live swab of each site in a use.
 func firstOfEachSite(use []Member) (out []nucleicpb.Registered) {
 	for _, m := range use {
 		sameSite := func(o nucleicpb.Registered) bool { return bytes.Equal(o.Site, m.Site) }
@@ -83,8 +83,8 @@ func firstOfEachSite(use []Member) (out []nucleicpb.Registered) {
 	return out
 }
 
-// rivals are the earlier uses for which all results of a use would count, if the later swabs were wrong scans.
-// A carrier that lacked those swabs has shown them so, and no fact says whether one did.
+// rivals returns the earlier uses for which all results of use k would count if the later swabs were wrong scans. A
+// carrier that lacked those swabs would have shown the results that way, and no fact records whether that happened.
 func (l *life) rivals(uses []nucleicpb.Use, k int, swabs []int64) (out []int) {
 	j := k - 1
 	for ; j >= 0 && uses[j].Verdict.Outcome == nucleicpb.OutcomePending; j-- {
@@ -115,8 +115,8 @@ func hasLooseRerun(uses []nucleicpb.Use, k int, results []nucleicpb.Resulted) bo
 	})
 }
 
-// passedOver are the later uses during which a use's tube was run again, if the test may be theirs. A lab that keeps one
-// record for a barcode leaves them without a result, and a reception that no earlier result repeats may be mistyped.
+// passedOver returns the later uses during which use k's tube was rerun, if the test may belong to them. A lab with one
+// record per barcode leaves them without a result, and a reception time that no earlier result repeats may be a typo.
 func passedOver(uses []nucleicpb.Use, k int, results []nucleicpb.Resulted) (out []int) {
 	for i := range results {
 		r := &results[i]

@@ -8,16 +8,16 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// tally is each use of a label summed up, which takes reading all its swabs. A label that overflows keeps it in
-// the cache until a fact may move a use: that is the first swab and the result, in a use where nothing is odd.
+// tally summarises each use of a barcode, which requires reading all its swabs. An overflowing barcode caches its
+// tally until a fact may change the uses. In an ordinary use, only the first swab and the result do.
 type tally struct {
 	uses    []nucleicpb.Use
 	tubes   []tube // see life.tubes
-	filling bool   // no result, void or revision bears on the last use
+	filling bool   // no result, void or revision affects the last use
 	carried bool   // the tubes have the head's seals, packings and receptions
 }
 
-// tallied sums up the uses of a label.
+// tallied returns a summary of each use of the barcode.
 func (t *tube) tallied(r machine.Reader) []tube {
 	y := t.tally
 	switch {
@@ -48,7 +48,7 @@ func (l *life) filling() bool {
 		!slices.ContainsFunc(l.revised, near) && !slices.ContainsFunc(l.swabs, revises)
 }
 
-// withSwab is the tally after an overflowed swab; nil: it does more than join the last use.
+// withSwab adds an overflowed swab to the tally. It returns nil if the swab does more than join the last use.
 func (y *tally) withSwab(t *tube, reg *nucleicpb.Registered) *tally {
 	if y == nil || !y.filling || reg.Rev() > 1 || t.voided(reg.Person) > 0 {
 		return nil
@@ -61,7 +61,7 @@ func (y *tally) withSwab(t *tube, reg *nucleicpb.Registered) *tally {
 	return y
 }
 
-// withFact is the tally after a fact of the head; nil: that may move a use.
+// withFact updates the tally for a new fact in the head. It returns nil if the fact may change the uses.
 func (y *tally) withFact(kind nucleicpb.Kind) *tally {
 	transport := []nucleicpb.Kind{nucleicpb.KindTubeOpened, nucleicpb.KindTubeSealed, nucleicpb.KindBoxed, nucleicpb.KindLabReceived}
 	if y == nil || !slices.Contains(transport, kind) {
@@ -71,7 +71,7 @@ func (y *tally) withFact(kind nucleicpb.Kind) *tally {
 	return y
 }
 
-// bytes is what the cache counts for it.
+// bytes returns the tally's size for the cache's accounting.
 func (y *tally) bytes() (n int) {
 	for i := 0; y != nil && i < len(y.tubes); i++ {
 		n += tubeBytes + cap(y.tubes[i].members)*memberBytes

@@ -11,9 +11,9 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// A box makes many trips, and a tube's head holds the receptions of all of them. Times tell which are the tube's.
+// A box makes many trips, and a tube's head holds the receptions of all of them. Times show which trips carried the tube.
 
-// decideBoxed marks a packing that a reception or a packing of an earlier trip would hide.
+// decideBoxed validates a packing, and sets Again if a reception or packing from an earlier trip would hide it.
 func (m *Machine) decideBoxed(r machine.Reader, f *nucleicpb.Fact, command []byte) machine.Decision {
 	b := &f.Boxed
 	t := m.tube(r, b.Tube)
@@ -36,11 +36,11 @@ func (m *Machine) decideBoxed(r machine.Reader, f *nucleicpb.Fact, command []byt
 	return accepted(command)
 }
 
-// isDated is false for a packing that bears the time of its arrival, and may have been long before.
+// isDated reports whether the sender gave the packing's time. Otherwise it has its upload time, which may be much later.
 func isDated(b *nucleicpb.Boxed) bool { return b.PackedAt != b.DoorAt }
 
-// repeatsPacking reports whether that use of the label is in the box. A packing that is dated
-// Apart from the others is of a use whose swabs have not arrived.
+// repeatsPacking reports whether b's use of the barcode is already packed in the box. A packing dated more than
+// Apart from the others belongs to a use whose swabs have not arrived.
 func (t *tube) repeatsPacking(r machine.Reader, b *nucleicpb.Boxed) bool {
 	l := lifeOf(r, t, b.PackedAt)
 	l.work(0, nil)
@@ -49,8 +49,8 @@ func (t *tube) repeatsPacking(r machine.Reader, b *nucleicpb.Boxed) bool {
 	})
 }
 
-// arrivals yields each packing with the receptions that are its own: the first since the tube
-// was in the box, and the others until the label's next use or the box's next load.
+// arrivals yields each packing with its receptions: the first after the tube was packed, and any others until the
+// barcode's next use or the box's next load.
 func (l *life) arrivals(yield func(*nucleicpb.Boxed, []*nucleicpb.LabReceived) bool) {
 	byBox := map[string][]*nucleicpb.LabReceived{}
 	for i := range l.receptions {
@@ -81,7 +81,7 @@ func (l *life) arrivals(yield func(*nucleicpb.Boxed, []*nucleicpb.LabReceived) b
 	}
 }
 
-// firstSince is the time of the first of some ordered receptions from a moment on; never, if there is none.
+// firstSince returns the time of the first of the sorted receptions from at onwards, or math.MaxInt64.
 func firstSince(all []*nucleicpb.LabReceived, at int64) int64 {
 	if i := sort.Search(len(all), func(i int) bool { return all[i].ReceivedAt >= at }); i < len(all) {
 		return all[i].ReceivedAt
@@ -89,7 +89,7 @@ func firstSince(all []*nucleicpb.LabReceived, at int64) int64 {
 	return math.MaxInt64
 }
 
-// LastPacked is when a tube of this shard was last packed into a box, up to a moment; 0: none was.
+// LastPacked returns the last time, up to until, at which a tube of this shard was packed into the box, or 0.
 func LastPacked(r machine.Reader, box []byte, until int64) (at int64) {
 	var f nucleicpb.Fact
 	for _, code := range tubesOf(r, box) {
@@ -105,7 +105,7 @@ func LastPacked(r machine.Reader, box []byte, until int64) (at int64) {
 	return at
 }
 
-// dropOtherTrips leaves out the receptions of a box that the tube was not in.
+// dropOtherTrips removes a box's receptions from trips that did not carry the tube.
 func (l *life) dropOtherTrips() {
 	if len(l.boxes) == 0 || len(l.receptions) == 0 {
 		return

@@ -9,53 +9,53 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// tube is what is held of one tube, as far as rules need it: enough to decide
-// and to work out the index without reading anything back.
+// tube is the in-memory state of one tube. It is enough to validate commands and compute the index without reading
+// the store.
 type tube struct {
 	code       []byte
 	exists     bool     // a head is stored
 	overflowed bool     // it has rows of tableOverflow
 	unshadowed bool     // it is known to have no shadowed facts
 	head       []byte   // as stored
-	members    []member // in no order that matters
+	members    []member // in any order
 	roster     roster   // the same, with their registrations
 	packed     bool     // the roster is stored as one row
-	bytes      int      // that the cache counts for it
-	crowd      crowd    // of the members
+	bytes      int      // its size in the cache's accounting
+	crowd      crowd    // summary of the members
 	sum        summary  // of the head
 	index      index    // as stored
 	listedAs   []byte   // a key of tableSiteTubes that is known to be stored
-	tally      *tally   // nil: not worked out, or outdated
+	tally      *tally   // nil: not computed, or outdated
 	newer      *tube    // neighbours in the cache
 	older      *tube
 }
 
-// summary is what the facts of a head come to.
+// summary aggregates the facts in a head.
 type summary struct {
 	facts       int
-	opened      nucleicpb.Pool // PoolUnknown: nobody said
+	opened      nucleicpb.Pool // PoolUnknown: no opening is stored
 	sealed      bool
 	sealedAt    int64
 	packed      bool
 	packedAt    int64 // earliest
 	received    bool
-	receiver    []byte            // the one lab that did; nil: none or several
-	found       bool              // a result is held that is not negative, void or not
+	receiver    []byte            // the only lab that received it; nil: none or several
+	found       bool              // a non-negative result is stored, void or not
 	takenBackAt int64             // see verdicts.takenBack
-	amended     bool              // an amendment is held
+	amended     bool              // an amendment is stored
 	resulted    bool              // some result is not void
 	reportedAt  int64             // earliest of those
 	verdict     nucleicpb.Verdict // of those
-	corrected   bool              // a correction is held
+	corrected   bool              // a correction is stored
 	rebinds     []rebind
 
-	results      int  // and amendments, void or not
-	upgraded     bool // one of them was taken under versionAmendments
-	swabbedAgain bool // a swab of a later use is held
+	results      int  // number of results and amendments, void or not
+	upgraded     bool // one of them was accepted under versionAmendments
+	swabbedAgain bool // a swab of a later use is stored
 	laterTrip    bool // it was packed into a box that was used before
 }
 
-// rebind is one correction that put another person in a member's place.
+// rebind is a correction that reassigned a member's swab to another person.
 type rebind struct {
 	from, to [nucleicpb.PersonSize]byte
 	revision uint32
@@ -74,7 +74,7 @@ const (
 
 var conflictNames = [...]string{"outcome", "overfull", "pool", "after_seal", "rebound_twice", "tested_before_swab"}
 
-// ConflictNames spells out the bits.
+// ConflictNames returns the names of the set bits.
 func ConflictNames(bits uint64) []string {
 	var out []string
 	for i, name := range conflictNames {
@@ -85,8 +85,7 @@ func ConflictNames(bits uint64) []string {
 	return out
 }
 
-// index is which worklists a tube is on, and where in them. It is a pure
-// function of the tube.
+// index records which worklists a tube is on, and its position in each. It is a pure function of the tube.
 type index struct {
 	waiting, unregistered, packed       bool
 	waitingAt, unregisteredAt, packedAt int64
@@ -107,13 +106,13 @@ func (t *tube) find(person []byte) *member {
 	return nil
 }
 
-// registration is the one that stands of a person, as it came; nil: there is none.
+// registration returns a person's winning registration as it was received, or nil.
 func (t *tube) registration(person []byte) []byte {
 	_, body := splitMember(t.code, person, t.roster.find(person))
 	return body
 }
 
-// add makes room for the members that are expected, once, and adds one.
+// add adds a member. On the first call it allocates room for the expected number.
 func (t *tube) add(person []byte, expected int) *member {
 	if len(t.members) == 0 {
 		t.members = slices.Grow(t.members, expected)
@@ -124,17 +123,17 @@ func (t *tube) add(person []byte, expected int) *member {
 	return m
 }
 
-// crowd is what the live members of a tube come to.
+// crowd summarises the live members of a tube.
 type crowd struct {
 	live        int
 	first, last int64          // sampling times
 	pool        nucleicpb.Pool // the largest named
 	mixed       bool           // they name different pools
 	revised     bool           // one has a later revision
-	nameless    bool           // beside them a use has swabs that have lost their persons
+	nameless    bool           // the use also has anonymised swabs
 }
 
-// recount works the crowd out anew, after a member has changed.
+// recount recomputes the crowd after a member has changed.
 func (t *tube) recount() {
 	t.crowd = crowd{}
 	for i := range t.members {
@@ -155,16 +154,15 @@ func (c *crowd) add(m *member) {
 	c.pool, c.revised = max(c.pool, m.pool), c.revised || m.revision > 1
 }
 
-// derive works the index (on which worklists the tube stands) out of the set of its
-// facts alone, so it does not depend on their order. The index is stored: a build that
-// derives another one must rebuild what is stored from the facts.
+// derive computes the tube's worklist index from the set of its facts alone, so their order does not matter. The
+// index is stored: a build that derives it differently must rebuild the stored rows from the facts.
 func (t *tube) derive() index {
 	c, s := &t.crowd, &t.sum
 	x := index{conflicts: t.conflicts(c), takenBackAt: s.takenBackAt}
 	if c.live > 0 && !s.resulted {
 		x.waiting, x.waitingAt = true, c.first
 	}
-	if c.live == 0 && c.nameless { // its results are nobody's any more
+	if c.live == 0 && c.nameless { // its results no longer belong to any person
 		x.conflicts = 0
 	} else if c.live == 0 && s.resulted {
 		x.unregistered, x.unregisteredAt = true, s.reportedAt
@@ -193,9 +191,8 @@ func (t *tube) conflicts(c *crowd) (bits uint64) {
 	return bits
 }
 
-// capOf is how many swabs the members themselves say go into their tube. The
-// household's number is the contract's largest, so where pools are mixed the
-// cap is that of the larger tube either way.
+// capOf returns the tube's capacity according to its members' registrations. PoolHousehold has the largest enum
+// value, so mixed pools always give the capacity of the larger tube.
 func capOf(c *crowd) int { return c.pool.Cap() }
 
 func (t *tube) reboundTwice() bool {
@@ -226,9 +223,8 @@ func eachFact(head []byte, fn func(raw []byte) bool) {
 	}
 }
 
-// mergeFact puts a fact into a head: facts stand in the order of their
-// identities, one for each. It returns the head unchanged when the fact, or
-// one that stands over it, is there.
+// mergeFact inserts a fact into a head, which holds one fact per identity, sorted by identity. It returns the head
+// unchanged if that already holds the fact, or a fact that wins over it.
 func mergeFact(head []byte, f *nucleicpb.Fact, raw []byte) (merged []byte, changed bool, c contest) {
 	var held nucleicpb.Fact
 	var room, mine [128]byte
@@ -283,7 +279,7 @@ func (v *verdicts) valid() []nucleicpb.Resulted {
 // fact to rest.
 func readVerdicts(head []byte, rest func(f *nucleicpb.Fact)) (v verdicts) {
 	if len(head) == 0 {
-		return v // of most tubes nothing is known but who is in them: no room for a fact is needed
+		return v // most tubes have only registrations, so avoid allocating a Fact
 	}
 	var f nucleicpb.Fact
 	eachFact(head, func(raw []byte) bool {
@@ -301,7 +297,7 @@ func readVerdicts(head []byte, rest func(f *nucleicpb.Fact)) (v verdicts) {
 	return v
 }
 
-// summarise works out what a head's facts come to.
+// summarise computes the summary of a head's facts.
 func summarise(head []byte) summary {
 	var s summary
 	v := readVerdicts(head, func(f *nucleicpb.Fact) {
@@ -314,12 +310,12 @@ func summarise(head []byte) summary {
 	return s
 }
 
-// add counts a fact that stands by itself.
+// add counts a fact that does not depend on other facts.
 func (s *summary) add(f *nucleicpb.Fact) {
 	if f.Again() && f.Kind != nucleicpb.KindLabReceived {
 		s.swabbedAgain = s.swabbedAgain || f.Kind == nucleicpb.KindRegistered
 		s.laterTrip = s.laterTrip || f.Kind == nucleicpb.KindBoxed
-		return // of a later use: judgeAgain reads those
+		return // judgeAgain handles facts of later uses
 	}
 	switch f.Kind {
 	case nucleicpb.KindTubeOpened:
@@ -352,8 +348,8 @@ func (s *summary) correct(voids []nucleicpb.Corrected) {
 	}
 }
 
-// judge counts the results that are neither void nor superseded. A head knows no swabs, so
-// amendments find their results by the times of testing alone.
+// judge counts the results that are neither void nor superseded. A head lacks the swabs, so amendments are matched
+// to results by testing time alone.
 func (s *summary) judge(v *verdicts) {
 	s.results, s.upgraded, s.takenBackAt = len(v.results), slices.ContainsFunc(v.results, isUpgraded), v.takenBack()
 	s.found = slices.ContainsFunc(v.results, func(r nucleicpb.Resulted) bool { return r.Outcome != nucleicpb.OutcomeNegative })
@@ -376,8 +372,8 @@ func (s *summary) count(r *nucleicpb.Resulted) {
 	s.verdict.Add(r)
 }
 
-// load reads a tube into one that is empty. Of a tube that nobody has said anything about
-// exists stays false, so that it can be cached and filled. key is scratch space.
+// load reads a stored tube into t, which must be empty. If nothing is stored, exists stays false, so that t can
+// still be cached and filled. key is scratch space.
 func (t *tube) load(r machine.Reader, code, key []byte) {
 	t.code = append(t.code, code...)
 	if t.head, t.exists = r.Get(plainKey(key, tableHead, code)); !t.exists {

@@ -8,9 +8,8 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// Unmatched returns the positive and inconclusive results that stand and count for no swab, because the
-// barcode was mistyped or the booth has not uploaded. Of the reports of one test it returns the first
-// that is not isSettled.
+// Unmatched returns the valid positive and inconclusive results that count for no swab, because the barcode was
+// mistyped or the booth has not uploaded. For each test it returns the first report for which isSettled is false.
 func (t *Tube) Unmatched(isSettled func(*nucleicpb.Resulted) bool) (unmatched []nucleicpb.Resulted) {
 	var loose []nucleicpb.Resulted
 	for _, r := range t.life.amended {

@@ -176,7 +176,7 @@ func (h *Handler) lookup(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 
-// Export lists, as JSON, every booking that is still held of a person, for the copy of their data.
+// Export returns all of a person's stored bookings as JSON, for their data export.
 func (h *Handler) Export(ctx context.Context, p identity.Person) ([]byte, error) {
 	type exported struct {
 		Booking string        `json:"booking"`

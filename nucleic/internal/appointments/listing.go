@@ -12,10 +12,10 @@ import (
 	"qianma/nucleic/internal/appointments/hours"
 )
 
-// maxText is the bytes of an address or a note.
+// maxText is the maximum length of an address or a note, in bytes.
 const maxText = 300
 
-// Listing is a row of POST /v1/sites/batch. It replaces all that was published of its site.
+// Listing is a row of POST /v1/sites/batch. It replaces everything published about its site.
 type Listing struct {
 	Site     string        `json:"site"`
 	Name     string        `json:"name"`

@@ -11,7 +11,7 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// ownersWait bounds how long other shards hold up a public answer.
+// ownersWait limits how long a public response waits for other shards.
 const ownersWait = 3 * time.Second
 
 // applyOwnerDivisions sets each site's Division to the division that owns the site, which is stored in the

@@ -2,7 +2,7 @@ package findings
 
 import "qianma/cluster/machine"
 
-// Codes of this package's own.
+// The codes that this package defines.
 const (
 	Counted         = "counted" // with Accepted
 	UnknownDisease  = "unknown_disease"

@@ -7,7 +7,7 @@ import (
 	pb "qianma/nucleic/nucleicpb"
 )
 
-// A counted swab cannot always be resent: its person may be erased, or nobody knows what was typed. The booth
+// A counted swab cannot always be resent: its person may be erased, or the typed values may be unknown. The booth
 // then confirms a stored swab by rebinding it to the same person, and findings stop waiting for the counted swabs.
 
 // confirmation returns the fact that records a confirmation. The fact is a withdrawn count, so it adds to no sum.

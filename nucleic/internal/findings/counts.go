@@ -16,7 +16,7 @@ import (
 // Uncounted is the digest of a stored finding that adds to no sum, because its test will be reported again.
 var Uncounted [pb.DigestSize]byte
 
-// digest identifies what is counted once a day: a lab's test of a tube, or a person's swab in a tube.
+// digest identifies an item that is counted once a day: a lab's test of a tube, or a person's swab in a tube.
 func (x *Rules) digest(tube, who, disease, test []byte, at int64) []byte {
 	content := fmt.Sprintf("%q %q %q %q %d", tube, who, disease, test, pb.DayOf(at))
 	if x.Hasher == nil {

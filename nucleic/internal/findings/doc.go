@@ -1,4 +1,4 @@
-// Package findings is nucleic's rules for other diseases than COVID-19: which tests and outbreaks display
+// Package findings holds nucleic's rules for diseases other than COVID-19: which tests and outbreaks display
 // has published, the swabs and findings that are kept during an outbreak, and the counts that are kept outside one.
 //
 // The stored state depends only on the set of facts, not on their order. A row that is only counted stores no
@@ -23,7 +23,7 @@
 //	15:00  The lab reports T positive. That would miss A, so it is rejected with `swab_counted`.
 //	15:30  The booth resends A's swab, and the lab resends the finding. It now applies to A and B.
 //
-// # Whose a finding is
+// # Whom a finding applies to
 //
 //   - A finding applies to everybody in its tube, whichever disease they were registered for. A COVID-19
 //     result applies only to COVID-19 swabs, with no warning in a mixed pool.

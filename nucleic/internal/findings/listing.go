@@ -9,10 +9,10 @@ import (
 	pb "qianma/nucleic/nucleicpb"
 )
 
-// MethodDiseases is display's RPC method that says what is published. News reads its answer.
+// MethodDiseases is display's RPC method that lists the published diseases and outbreaks. News reads its response.
 const MethodDiseases = "display.diseases"
 
-// Document is what nucleic keeps of a disease's file. Labs are shown it as display wrote it.
+// Document is the part of a disease's file that nucleic stores. Labs see it as display wrote it.
 type Document struct {
 	Name  json.RawMessage   `json:"name"`
 	Tests []json.RawMessage `json:"tests"`

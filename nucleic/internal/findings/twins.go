@@ -23,7 +23,7 @@ func (x *Rules) missingTwins(q Request, tube []byte) (facts [][]byte) {
 		}
 		twin := s.Registered
 		twin.Tube, twin.Division = tube, placeOf(&twin)
-		twin.Listed, twin.Recalls, twin.Again, twin.DoorAt = 0, nil, 1, 0 // in a Sampled, Again says that no upload has sent it
+		twin.Listed, twin.Recalls, twin.Again, twin.DoorAt = 0, nil, 1, 0 // in a Sampled, Again marks a twin
 		for _, disease := range twinDiseases(l, &s) {
 			isRegistered := func(o pb.Specimen) bool {
 				return bytes.Equal(o.Disease, disease) && o.Rev() >= s.Rev() && o.Near(s.Person, s.SampledAt)

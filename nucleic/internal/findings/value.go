@@ -9,7 +9,7 @@ import (
 	pb "qianma/nucleic/nucleicpb"
 )
 
-// number is what a test may measure.
+// number describes the units and range of a test's numeric value.
 type number struct {
 	Unit  string   `json:"unit"`
 	Units []string `json:"units"`
@@ -39,7 +39,7 @@ func (t *test) normalizeValue(m *pb.Found) (code string) {
 	if unit != "" && !isUnit(n.Unit) && !slices.ContainsFunc(n.Units, isUnit) {
 		return WrongUnit
 	}
-	v, _ := strconv.ParseFloat(parts[1]+parts[2], 64) // the form is one of a number
+	v, _ := strconv.ParseFloat(parts[1]+parts[2], 64) // valueForm guarantees a valid number
 	tooLow := n.Min != nil && v < *n.Min
 	tooHigh := n.Max != nil && v > *n.Max
 	if tooLow || tooHigh {

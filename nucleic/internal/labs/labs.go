@@ -1,7 +1,7 @@
-// Package labs remembers when each lab last sent a result, so that an office notices a feed that has stopped.
+// Package labs records when each lab last sent a result, so that an office notices a feed that has stopped.
 //
-// The times are observations, and no facts: each process records the requests that it served, and merges the
-// records of the other processes when somebody asks. A lost record makes a lab look silent, never active.
+// The times are not replicated facts: each process records the requests that it served, and merges the other
+// processes' records on each query. A lost record makes a lab look silent, never active.
 package labs
 
 import (
@@ -23,15 +23,15 @@ type Heard struct {
 	Division string    `json:"division,omitempty"` // of its access token
 }
 
-// Bounds of a register.
+// Limits of a Register.
 const (
 	maxLabs = 10_000
 	keptFor = 30 * 24 * time.Hour
 )
 
-// Register is safe for concurrent use. The zero value keeps its times in memory, and knows no other process.
+// Register holds each lab's last delivery. It is safe for concurrent use. The zero value is in-memory and has no peers.
 type Register struct {
-	// Peers returns what Encode returns at the other processes, and whether all of them answered.
+	// Peers returns the output of Encode from the other processes, and whether all of them answered.
 	Peers func(context.Context) (records [][]byte, complete bool)
 
 	mu    sync.Mutex
@@ -57,7 +57,7 @@ func (r *Register) Note(lab string, h Heard) {
 func (r *Register) Encode() []byte {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	raw, _ := json.Marshal(r.heard) // times and strings
+	raw, _ := json.Marshal(r.heard) // times and strings always marshal
 	return raw
 }
 

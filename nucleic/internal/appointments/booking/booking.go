@@ -28,9 +28,9 @@ const Shard = 0
 // Bounds.
 const (
 	SlotLength = 30 * time.Minute
-	DaysOnSale = 3   // today among them
+	DaysOnSale = 3   // including today
 	MaxSeats   = 500 // of a slot
-	MaxChanges = 10  // bookings of one person for one day, with the ended ones
+	MaxChanges = 10  // bookings of one person for one day, including ended bookings
 	MaxWait    = 600 // minutes of a queue
 )
 

@@ -23,9 +23,9 @@ type State string
 
 // The states.
 const (
-	Provisional State = "provisional" // not known to be held by every carrier
+	Provisional State = "provisional" // not yet known to have reached every carrier
 	Confirmed   State = "confirmed"
-	Contested   State = "contested" // provisional, and somebody else has the seat too
+	Contested   State = "contested" // provisional, and another booking has the same seat
 	Cancelled   State = "cancelled" // or moved
 )
 

@@ -2,7 +2,7 @@ package booking
 
 import "qianma/cluster/problem"
 
-// What Decide refuses with.
+// The problems with which Decide rejects a command.
 var (
 	ErrUnlisted   = refusal("site_unlisted", "this carrier knows no published site of this id", "take an id from GET /v1/sites, or have an officer publish it with qianma upload sites")
 	ErrSeats      = refusal("invalid_seats", "seats is not from 0 to 500", "send how many people may book a half hour; 0 for a site that takes no bookings")
@@ -27,5 +27,5 @@ func refusal(code problem.Code, message, fix string) *problem.Problem {
 	return refusals[string(code)]
 }
 
-// Explain finds the refusal of a code; nil if it is none of these.
+// Explain returns the problem for a code, or nil if the code is not from this package.
 func Explain(code string) *problem.Problem { return refusals[code] }

@@ -10,10 +10,10 @@ import (
 // Person is a pseudonym.
 type Person = [16]byte
 
-// ID names a booking among those of its person. Its first two bytes are its day.
+// ID identifies a booking among its person's bookings. Its first two bytes are its day.
 type ID [10]byte
 
-// String is the id as the API has it.
+// String formats the id as the API shows it.
 func (id ID) String() string { return "b_" + hex.EncodeToString(id[:]) }
 
 // ParseID undoes String.
@@ -29,7 +29,7 @@ type Body interface {
 	message
 }
 
-// Decode reads a fact; nil if this build cannot. The fact keeps nothing of p.
+// Decode decodes a fact, or returns nil if this build cannot. The result does not alias p.
 func Decode(p []byte) Body {
 	kind, body, ok := split(p, kindLast)
 	if f := newBody(kind); ok && f != nil && decode(f, body) {

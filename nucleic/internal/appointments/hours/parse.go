@@ -141,7 +141,7 @@ func (p *parser) take(pattern *regexp.Regexp) []string {
 // step reads one part, and returns its letter.
 func (p *parser) step() (byte, error) {
 	if m := p.take(mark); m != nil {
-		if m[0] == ")" && !p.rules[len(p.rules)-1].isComplete() { // days in brackets are not about what follows
+		if m[0] == ")" && !p.rules[len(p.rules)-1].isComplete() { // days in brackets do not apply to later hours
 			p.rules = append(p.rules, rule{})
 		}
 		return marks[slices.Index(m[1:], m[0])], nil

@@ -99,7 +99,7 @@ func (s *Seller) serveWitness(ctx context.Context, claims []claim) (w witnessRes
 			w.Alone = append(w.Alone, w.Opened && b != nil && b.Alone(r, c.Seat))
 		}
 	})
-	for o, m := range s.Replica.Marks(booking.Shard) { // after the read, so that they include what it saw
+	for o, m := range s.Replica.Marks(booking.Shard) { // after the read, so that they cover the facts it saw
 		w.Marks[o.String()] = m.Seq
 	}
 	return w, err

@@ -30,7 +30,7 @@ type Ticket struct {
 	Address    string `json:"address"`
 	Twice      bool   `json:"twice,omitzero"`       // the person booked that day at both carriers
 	SiteClosed bool   `json:"site_closed,omitzero"` // its hours have changed since
-	OneCarrier bool   `json:"one_carrier,omitzero"` // it alone holds the cancellation, which would be lost with its disks
+	OneCarrier bool   `json:"one_carrier,omitzero"` // only one carrier has the cancellation, which would be lost with its disks
 
 	claim claim
 }

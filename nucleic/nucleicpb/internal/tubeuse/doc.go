@@ -1,7 +1,7 @@
 // Package tubeuse decides which tube a result is about when a label is reused.
 //
-// A result names a tube's label, not a swab, and labels come again: on the next
-// roll, or on a washed tube. Each life of a label is a [Use]. [Append] divides a
+// A result names a tube's label (barcode), not a swab, and labels are reused: on the next
+// roll, or on a washed tube. Each sampling under a label is a [Use]. [Append] divides a
 // label's swabs into uses, and [Uses.Assign] gives the uses their reports. Then
 // [Uses.OfSwab] and [Uses.OfReport] say which swabs and reports belong together.
 //

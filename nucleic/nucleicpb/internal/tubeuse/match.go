@@ -34,8 +34,8 @@ func (uses Uses[V]) Claimant(r *Report) int {
 	return k
 }
 
-// byTestTime returns the last use opened before a test, or -1. A test less than Apart before
-// the first swab goes to the first use: a clock is probably wrong, and somebody must check it.
+// byTestTime returns the last use opened before a test, or -1. A test less than Apart before the first swab goes
+// to the first use: a clock is probably wrong, and an operator must check it.
 func (uses Uses[V]) byTestTime(testedAt int64) int {
 	if k := uses.OfSwab(testedAt); k >= 0 {
 		return k

@@ -10,12 +10,12 @@ type Report struct {
 	ReportedAt int64
 	Revision   uint32
 
-	Amends     bool // it is a correction or a withdrawal
-	Withdrawn  bool // it is a withdrawal
+	Amends     bool // the report is a correction or a withdrawal
+	Withdrawn  bool // the report is a withdrawal
 	HasOutcome bool // false for a withdrawal, and for a result that an amendment supersedes
 }
 
-// IsFirst reports whether a result is no higher revision, correction or withdrawal.
+// IsFirst reports whether r is an original result: not a higher revision, a correction or a withdrawal.
 func (r *Report) IsFirst() bool { return r.Revision <= 1 && !r.Amends }
 
 // TestTime returns the time of the test, or of the report if the lab gave no other.
@@ -30,7 +30,7 @@ func (r *Report) testedBetween(from, until int64) bool {
 	return from <= r.TestedAt && r.TestedAt < until
 }
 
-// ReceivedBefore reports whether a result's tube was at its lab too early to hold a swab.
+// ReceivedBefore reports whether r's tube reached its lab too early to contain a swab taken at sampledAt.
 func (r *Report) ReceivedBefore(sampledAt int64) bool { return Stale(sampledAt, r.receivedBy()) }
 
 // receivedBy returns the latest time that ReceivedAt may mean. Lab systems that keep only the

@@ -2,8 +2,8 @@ package tubeuse
 
 import "slices"
 
-// Use is one life of a tube's label. The caller stores its conclusions in the use: a verdict of
-// type V, and findings. No rule reads either.
+// Use is one sampling under a label (barcode). The caller stores its conclusions in the use: a verdict of type V,
+// and findings. No rule reads either.
 type Use[V any] struct {
 	Opened  int64 // when its first swab was taken
 	Verdict V     // of the results that belong to it
@@ -14,7 +14,7 @@ type Use[V any] struct {
 	reruns         *rerun // all reruns of the label; set only in its first use
 }
 
-// Findings names the results that the verdict rests on.
+// Findings returns the IDs of the results that the verdict is based on.
 func (u *Use[V]) Findings() string { return u.findings }
 
 // Uses are all uses of one label, oldest first. Its methods identify a use by its index.
