@@ -83,7 +83,10 @@ func (e *ear) hear(op *drive.Op) {
 		delete(e.quiet, at)
 		return
 	}
-	q := e.quiet[at]
+	q, isWaiting := e.quiet[at]
+	if !isWaiting { // another request was answered after this try began
+		return
+	}
 	waited := e.now() - q.since
 	if !q.said && waited > e.most/absentSay {
 		q.said = true

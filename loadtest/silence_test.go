@@ -241,3 +241,13 @@ func TestBorrowedAnswersAreNotReadBack(t *testing.T) {
 		t.Errorf("%v, ledger %v", err, res.Ledger)
 	}
 }
+
+func TestALostTryBesideAnAnswerEndsNoLongReadBack(t *testing.T) {
+	e := newEar(&mute{}, []string{"unicom"}, Reading{}, func() { t.Error("the read-back was given up") })
+	e.now = func() time.Duration { return time.Hour }
+	e.Start(&drive.Op{Kind: drive.Tube, Outcome: drive.OK})
+	e.Start(&drive.Op{Kind: drive.Tube, Outcome: drive.Unknown})
+	if err := e.Poll(0, func(*drive.Op) {}); err != nil {
+		t.Fatal(err)
+	}
+}
