@@ -51,6 +51,7 @@ func TestPages(t *testing.T) {
 		{"saved-codes", (*browser).savedCodes},
 		{"booth", (*browser).booth},
 		{"undo", (*browser).boothUndo},
+		{"slow-device", (*browser).boothSlowDevice},
 		{"mishaps", (*browser).boothMishaps},
 		{"lab", (*browser).lab},
 		{"upload", (*browser).upload},

@@ -24,6 +24,7 @@ const say = (kind, key, ...args) => tell(kind, () => ui.t(key, ...args));
 
 // take is whatever a hand scanner, a camera or a hand brought.
 const take = (text) => inTurn(() => enter(text.trim()).catch(sayFailure));
+isSaving = () => queue.writes > 0;
 
 function sayFailure(e) {
   if (e.kind) return tell("bad", () => signInForm.why(e));

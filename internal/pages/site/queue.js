@@ -17,6 +17,7 @@ const queue = {
   fault: null, // why nothing is sent at the moment
   changed: () => {},
   name: "", tab: newKey(),
+  writes: 0, // to the database, unfinished
   db: null, busy: false, failures: 0, refusals: 0, timer: 0,
   notBefore: 0, // of performance.now(): a busy or silent server is left alone until then, whatever is scanned
   shareAt: 0,   // of performance.now(): the other carrier is left alone until then
@@ -61,12 +62,15 @@ const queue = {
   write(change) {
     if (queue.superseded()) return Promise.reject(trouble("superseded"));
     if (!queue.db) return Promise.resolve();
-    return new Promise((done, fail) => {
+    queue.writes++;
+    const written = new Promise((done, fail) => {
       const work = queue.db.transaction("entries", "readwrite", { durability: "strict" });
       work.oncomplete = done;
       work.onerror = work.onabort = () => fail(work.error);
       change(work.objectStore("entries"));
-    });
+    }), ended = () => queue.writes--;
+    written.then(ended, ended);
+    return written;
   },
 
   // pump sends what is due, one request at a time; afterwards it asks whether

@@ -24,11 +24,13 @@ function signal(kind) {
 }
 
 // inTurn does one thing after the other, in the order in which they came: a late answer
-// about one person must not stand for the next. What hangs holds nobody up for long.
+// about one person must not stand for the next. A request that hangs holds nobody up for long.
+// A slow write to the device is always awaited, because the next scan depends on its result.
 const HANGS = 5000;
-let turn = Promise.resolve();
+let turn = Promise.resolve(), isSaving = () => false;
 function inTurn(what) {
-  turn = Promise.race([turn, new Promise((go) => setTimeout(go, HANGS))]).then(what, what);
+  const hangs = () => new Promise((go) => setTimeout(go, HANGS)).then(() => isSaving() && hangs());
+  turn = Promise.race([turn, hangs()]).then(what, what);
   return turn;
 }
 
