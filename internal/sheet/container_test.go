@@ -364,7 +364,7 @@ func TestBrokenCharacters(t *testing.T) {
 
 // The person must be restricted, although the name is damaged.
 func TestABrokenCharacterInAListsName(t *testing.T) {
-	rows, notes := says(sheet.Kinds["restrictions"], lines("\ufeff姓名,身份证号\n张\xff三,<A>"), listOptions())
+	rows, notes := says(sheet.Restrictions, lines("\ufeff姓名,身份证号\n张\xff三,<A>"), listOptions())
 	if rows != taken {
 		t.Errorf("rows: %s\nnotes: %s", rows, notes)
 	}
