@@ -2162,6 +2162,11 @@ type ResolvePersonRequest struct {
 
 // ResolvePersonResponse is the response of ResolvePerson.
 type ResolvePersonResponse struct {
+	// Doubtful The document number fails its check digit.
+	Doubtful bool `json:"doubtful"`
+
+	// Holder The encrypted document. Send it to /v1/code to get an offline token that identifies its holder.
+	Holder string `json:"holder,omitzero"`
 	Person Person `json:"person"`
 }
 

@@ -131,7 +131,6 @@
       'declarations', 'restrictions', 'decisions', 'wards', 'help', 'excuses', 'vehicles', 'tasks', 'consents', 'grants', 'slips',
       'sessions', 'tests', 'doses', 'audit']
   - {target: "$.paths['/v1/appeals'].get.responses.*.content.*.schema.properties['open','late','digest','next']", remove: true}
-  - {target: "$.paths['/v1/persons/resolve'].post.responses.*.content.*.schema.properties['doubtful','holder']", remove: true}
   - {target: "$.components.schemas.Written.properties['receipt','receipts','terms','changes','conflict']", remove: true}
 
   # No caller sends these.
