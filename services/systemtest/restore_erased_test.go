@@ -61,6 +61,7 @@ func TestARestoreBringsNoErasedPersonBack(t *testing.T) {
 	restored(w)
 	w.must("down", "--wait", patience.String())
 	fresh := newWorld(t)
+	fresh.enforced = true
 	fresh.must(restore...)
 	fresh.must("up", "--detach", "--wait", patience.String())
 	worklistError := func() string {
