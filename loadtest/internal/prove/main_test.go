@@ -160,7 +160,7 @@ func TestSettings(t *testing.T) {
 		usual += 3
 	}
 	for args, want := range map[string]int{"": usual, "-peers=0": usual, "-peers=1": usual + 2, "-scale brief": 1, "-only morning,ten": 2, "-only noon": 0, "-rounds 0": 0, "-times 0": 0, "-scale huge": 0,
-		"-scale city": 3, "-scale province -only december": 1, "-scale city -only morning": 0, "-scale city -people 5": 0, "-people 5": 0,
+		"-scale city": 4, "-scale province -only december": 1, "-scale city -only morning": 0, "-scale city -people 5": 0, "-people 5": 0,
 		"-people 5000 -only history": 1, "-every 0": 0, "-data here": 5, "-data here -only killed": 0, "-data here -scale city": 0} {
 		p, err := parse(strings.Fields(args))
 		if (err != nil) != (want == 0) || err == nil && len(p.steps) != want {

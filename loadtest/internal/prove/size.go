@@ -26,7 +26,7 @@ type size struct {
 }
 
 var sizes = map[string]size{
-	"city":     {residents: 8_000_000, testsEach: 3, partPeople: 500_000, baseline: 200_000, desks: 200, usualSteps: "load costs december"},
+	"city":     {residents: 8_000_000, testsEach: 3, partPeople: 500_000, baseline: 200_000, desks: 200, usualSteps: "load costs disk december"},
 	"province": {residents: 38_000_000, testsEach: 1, partPeople: 500_000, baseline: 200_000, desks: 200, usualSteps: "load costs refill backup"},
 }
 
@@ -58,13 +58,14 @@ var (
 	backedUp    = &goal{name: "a full backup", wanted: "completes"}
 	restored    = &goal{name: "its restore into a new province", wanted: "all replicas equal"}
 
-	sizeGoals = slices.Concat([]*goal{loaded, testAtSize, codeAtSize, codeRestart, killedReady, storeRebuilt, refilled, backedUp, restored}, decemberGoals)
+	sizeGoals = slices.Concat([]*goal{loaded, testAtSize, codeAtSize, codeRestart, killedReady, storeRebuilt, refilled, backedUp, restored}, diskGoals, decemberGoals)
 )
 
 // sizeSteps take the place of steps at a scale with a size. December is last, since its positives and lists stay.
 var sizeSteps = []step{
 	{"load", []*goal{loaded}, (*stepRun).loadResidents, never},
 	{"costs", []*goal{testAtSize, codeAtSize, codeRestart}, (*stepRun).costsAtSize, never},
+	{"disk", diskGoals, (*stepRun).disk, never},
 	{"restarts", []*goal{killedReady, storeRebuilt}, (*stepRun).restarts, never},
 	{"refill", []*goal{refilled}, (*stepRun).refill, never},
 	{"backup", []*goal{backedUp, restored}, (*stepRun).backupAndRestore, never},
