@@ -417,3 +417,16 @@ func TestVaccinationsComeFromTheMiddleStoreWithTheirAge(t *testing.T) {
 		t.Fatalf("%d: %s", r.Status, r.Raw)
 	}
 }
+
+// Goal: a list of doses never omits those of a linked document.
+// Method: the stores answer for the requested document, and then time out.
+func TestVaccinationsAreRefusedWithoutALinkedDocument(t *testing.T) {
+	h := NewDisplay(t, 1)
+	p, other := Somebody(1), Somebody(2)
+	h.Join(p, other)
+	h.Stores.Know(other, pb.Person{HasDoses: true, Doses: pb.Doses{Count: 1, LastDay: 18997, Doses: []pb.Dose{{Dose: 1, Day: 18997}}}})
+	h.Stores.Change(func(s *Stores) { s.LastCall = s.Calls + 1 })
+	if r := h.Get("/v1/vaccinations?person=" + p.String()); r.Status != http.StatusServiceUnavailable {
+		t.Fatalf("%d: %s", r.Status, r.Raw)
+	}
+}

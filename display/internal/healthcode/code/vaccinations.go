@@ -3,6 +3,7 @@ package code
 import (
 	"math"
 	"net/http"
+	"slices"
 	"time"
 
 	"qianma/cluster/problem"
@@ -59,15 +60,22 @@ func (h *Handler) showVaccinations(w http.ResponseWriter, r *http.Request) error
 		return err
 	}
 	got := h.Source.Get(r.Context(), pb.PersonID(q.person), q.seen.marks)
-	if got.Kind == source.None {
-		return problem.New(problem.Unavailable, "vaccination records cannot be reached now", "try again in a minute; the code itself does not depend on them").After(retryPause)
+	if isUnreachable(got) {
+		return errDosesUnreachable()
 	}
+	// The evaluation adds to c.Person the doses of linked documents, and those from other provinces.
 	c := Evaluation{Who: q.person, Rules: h.RuleSets.Active(h.Now()), source: got, Person: got.Person}
 	if err := c.state.Peek(h.Proposer, h.ShardOf(q.person), displaypb.Person(q.person)); err != nil {
 		return core.Unread(err)
 	}
 	if len(c.state.Joins) > 0 {
 		c.documents = h.findJoined(r.Context(), &c, q.person, q.seen.marks)
+	}
+	if c.Unread != nil {
+		return core.Unread(c.Unread)
+	}
+	if slices.ContainsFunc(c.joined, isUnreachable) {
+		return errDosesUnreachable()
 	}
 	h.findContributed(&c, h.Now())
 	d := &c.Person.Doses
@@ -77,19 +85,30 @@ func (h *Handler) showVaccinations(w http.ResponseWriter, r *http.Request) error
 		out.LastDay = &last
 	}
 	from, err := h.HistoryFrom(r.Context(), web.Visit(r).Caller, q.person)
-	if err != nil { // the doses matter more than their sites
+	if err != nil { // the caller's right to history is unknown, so show the doses without their sites
 		from = math.MaxInt64
 	}
 	for _, x := range d.Doses {
 		x.Site = core.SiteShown(web.Visit(r), x.Site)
 		out.Doses = append(out.Doses, DoseOf(x, from))
 	}
-	h.setDataAge(&out, &got, r)
+	h.setDataAge(&out, &got)
+	for _, linked := range c.joined {
+		var age Vaccinations
+		h.setDataAge(&age, &linked)
+		out.Data.Stale = out.Data.Stale || age.Data.Stale
+	}
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
+func isUnreachable(a source.Answer) bool { return a.Kind == source.None }
+
+func errDosesUnreachable() error {
+	return problem.New(problem.Unavailable, "vaccination records cannot be reached now", "try again in a minute; the code itself does not depend on them").After(retryPause)
+}
+
 // setDataAge fills out.Data with the source of the records, and their age at each carrier.
-func (h *Handler) setDataAge(out *Vaccinations, got *source.Answer, r *http.Request) {
+func (h *Handler) setDataAge(out *Vaccinations, got *source.Answer) {
 	now := h.Now()
 	rs := h.RuleSets.Active(now)
 	out.Data.Source, out.Data.Stale, out.Data.Carriers = got.Kind.String(), got.Behind, map[string]AnswerCarrier{}
