@@ -1,17 +1,10 @@
 package display
 
 import (
-	"encoding/json"
-	"errors"
-	"fmt"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"sync/atomic"
 	"time"
 
 	"qianma/cluster/fact"
-	"qianma/display/displaypb"
 	pb "qianma/middle-store/middlestorepb"
 )
 
@@ -19,27 +12,6 @@ import (
 // it was made from, and by topology.Held. A replica or middle store with fewer knows nothing that
 // a colour may rest on. So a restore ends when its facts are there.
 type floor map[fact.Origin]uint64
-
-func loadFloor(dir string) (floor, error) {
-	path := filepath.Join(dir, displaypb.RestoredFile)
-	raw, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	var counts map[string]uint64
-	if err == nil {
-		err = json.Unmarshal(raw, &counts)
-	}
-	f := floor{}
-	for name, seq := range counts {
-		o, bad := fact.ParseOrigin(name)
-		f[o], err = seq, errors.Join(err, bad)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("%s cannot be read; copy it from another display: %w", path, err)
-	}
-	return f, nil
-}
 
 // retire takes out the origins whose shards a restore into fewer has left behind, and returns their keys.
 func (f floor) retire(shardsOf func(subsystem string) int) map[uint64]bool {
@@ -66,12 +38,14 @@ func (f floor) tests() (marks pb.Marks) {
 // awaited is a floor as every code needs it.
 type awaited struct {
 	floor   floor
+	retired map[uint64]bool // from floor.retire
 	tests   pb.Marks
 	reached []atomic.Bool // by shard: the replica has the floor's facts
 }
 
 func (s *Service) await(facts map[fact.Origin]uint64) {
-	s.awaited.Store(&awaited{facts, floor(facts).tests(), make([]atomic.Bool, s.Replica.Shards())})
+	retired := floor(facts).retire(s.Topology.ShardsOf)
+	s.awaited.Store(&awaited{facts, retired, floor(facts).tests(), make([]atomic.Bool, s.Replica.Shards())})
 }
 
 // heard is the node's Heard, and zero while the replica lacks facts of the floor.

@@ -73,20 +73,14 @@ func Open(cfg node.Config, pages *web.Static, read Readers) (*Service, error) {
 	if err != nil {
 		return nil, err
 	}
-	floor, err := loadFloor(cfg.Dir)
-	if err != nil {
-		return nil, err
-	}
 	cache := api.NewCache(codepath.CacheBytes(cfg.MemoryMiB))
 	n, err := node.Open(cfg, api.KeyedMachines(cache, given.Hasher))
 	if err != nil {
 		return nil, err
 	}
 	s := &Service{Node: n}
-	retired := floor.retire(n.Topology.ShardsOf)
-	if err := n.Expect(floor, s.await); err != nil {
-		return nil, errors.Join(err, s.Close())
-	}
+	n.OnExpected(s.await)
+	retired := s.awaited.Load().retired
 	if s.tests, err = codepath.OpenTests(n.Base, func() pb.Marks { return s.awaited.Load().tests }); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}

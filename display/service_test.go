@@ -25,7 +25,6 @@ import (
 	"qianma/cluster/topology/topologytest"
 	"qianma/display"
 	"qianma/display/api"
-	"qianma/display/displaypb"
 	"qianma/display/token"
 	"qianma/display/vault"
 	"qianma/internal/domain/identity"
@@ -253,7 +252,7 @@ func TestNoGreenBeforeTheFactsOfABackup(t *testing.T) {
 		"unicom-display-3": folded,
 	} {
 		must(t, os.Mkdir(filepath.Join(p.dir, name), 0o700))
-		must(t, os.WriteFile(filepath.Join(p.dir, name, displaypb.RestoredFile), fmt.Appendf(nil, `{%q:1}`, o), 0o600))
+		must(t, os.WriteFile(filepath.Join(p.dir, name, topology.RestoredFile), fmt.Appendf(nil, `{%q:1}`, o), 0o600))
 	}
 	p.open("unicom")
 	p.open("mobile")

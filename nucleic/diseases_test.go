@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -30,10 +29,7 @@ func TestNucleicLearnsOutbreaksFromDisplayAndGoesOnWithoutIt(t *testing.T) {
 	proc := topology.Process{Name: "unicom-display-1", Carrier: "unicom", Subsystem: "display", Ordinal: 1, Node: free(t), HTTP: free(t)}
 	p.top.Processes = append(p.top.Processes, proc)
 	p.start()
-	display, err := node.OpenBase(node.Config{
-		Name: proc.Name, Carrier: proc.Carrier, Subsystem: proc.Subsystem, Dir: filepath.Join(p.dir, proc.Name), Listen: proc.Node, HTTP: proc.HTTP,
-		Topology: filepath.Join(p.dir, "topology.json"), Secrets: p.dir, Insecure: true, Access: "observe", LogLevel: "error",
-	})
+	display, err := node.OpenBase(p.config(proc.Name))
 	must(t, err)
 	defer display.Close()
 	var outbreaks atomic.Pointer[string]

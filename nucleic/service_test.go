@@ -78,20 +78,37 @@ func (p *province) add(carrier string, n int) (names []string) {
 
 // start writes the topology, and starts the processes that are new in it.
 func (p *province) start() {
-	t, dir := p.t, p.dir
-	must(t, p.top.Save(filepath.Join(dir, "topology.json")))
+	p.saveTopology()
 	for _, proc := range p.top.Processes {
-		if p.services[proc.Name] != nil || proc.Subsystem != "nucleic" {
-			continue
+		if p.services[proc.Name] == nil && proc.Subsystem == "nucleic" {
+			p.open(proc.Name)
 		}
-		cfg := node.Config{
-			Name: proc.Name, Carrier: proc.Carrier, Subsystem: "nucleic", Dir: filepath.Join(dir, proc.Name), Listen: proc.Node, HTTP: proc.HTTP,
-			Topology: filepath.Join(dir, "topology.json"), Secrets: dir, Insecure: true, Access: "observe", LogLevel: "error",
-		}
-		s, err := nucleic.Open(cfg, nil)
-		must(t, err)
-		p.services[proc.Name] = s
 	}
+}
+
+func (p *province) saveTopology() { must(p.t, p.top.Save(filepath.Join(p.dir, "topology.json"))) }
+
+func (p *province) config(process string) node.Config {
+	proc, _ := p.top.Find(process)
+	return node.Config{
+		Name: proc.Name, Carrier: proc.Carrier, Subsystem: proc.Subsystem, Dir: filepath.Join(p.dir, proc.Name), Listen: proc.Node, HTTP: proc.HTTP,
+		Topology: filepath.Join(p.dir, "topology.json"), Secrets: p.dir, Insecure: true, Access: "observe", LogLevel: "error",
+	}
+}
+
+func (p *province) open(process string) {
+	s, err := nucleic.Open(p.config(process), nil)
+	must(p.t, err)
+	p.services[process] = s
+}
+
+// stop closes all processes, and keeps their directories.
+func (p *province) stop() {
+	p.client.CloseIdleConnections()
+	for _, s := range p.services {
+		must(p.t, s.Close())
+	}
+	clear(p.services)
 }
 
 // notYet tells an answer that will be another one in a moment, from a group that
@@ -102,23 +119,29 @@ func notYet(status int) bool { return status >= 500 || status == http.StatusTooM
 // a group that has just been born has no leader for a moment.
 func (p *province) ask(process, method, path, body string) (int, string) {
 	p.t.Helper()
-	proc, _ := p.top.Find(process)
 	deadline := time.Now().Add(patience)
 	for {
-		r, err := http.NewRequest(method, "http://"+proc.HTTP+path, strings.NewReader(body))
-		must(p.t, err)
-		r.Header.Set("Content-Type", "application/json")
-		r.Header.Set("Idempotency-Key", fmt.Sprintf("%x", sha256.Sum256([]byte(method+path+body))))
-		answer, err := p.client.Do(r)
-		must(p.t, err)
-		raw, err := io.ReadAll(answer.Body)
-		must(p.t, err)
-		must(p.t, answer.Body.Close())
-		if !notYet(answer.StatusCode) || time.Now().After(deadline) {
-			return answer.StatusCode, string(raw)
+		status, raw := p.askOnce(process, method, path, body)
+		if !notYet(status) || time.Now().After(deadline) {
+			return status, raw
 		}
 		<-time.After(50 * time.Millisecond)
 	}
+}
+
+func (p *province) askOnce(process, method, path, body string) (int, string) {
+	p.t.Helper()
+	proc, _ := p.top.Find(process)
+	r, err := http.NewRequest(method, "http://"+proc.HTTP+path, strings.NewReader(body))
+	must(p.t, err)
+	r.Header.Set("Content-Type", "application/json")
+	r.Header.Set("Idempotency-Key", fmt.Sprintf("%x", sha256.Sum256([]byte(method+path+body))))
+	answer, err := p.client.Do(r)
+	must(p.t, err)
+	raw, err := io.ReadAll(answer.Body)
+	must(p.t, err)
+	must(p.t, answer.Body.Close())
+	return answer.StatusCode, string(raw)
 }
 
 func (p *province) ok(process, method, path, body string) string {

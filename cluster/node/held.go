@@ -2,8 +2,10 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
+	"path/filepath"
 	"sync"
 	"time"
 
@@ -20,19 +22,78 @@ const heldInterval = 250 * time.Millisecond
 type expected struct {
 	mu       sync.Mutex
 	held     topology.Held
-	given    map[fact.Origin]uint64       // passed to Expect
-	all      map[fact.Origin]uint64       // given, merged with held
+	restored map[fact.Origin]uint64       // from topology.RestoredFile
+	all      map[fact.Origin]uint64       // restored, merged with held
+	reached  map[fact.Origin]uint64       // watermarks of shards that other processes serve, as last seen
 	onChange func(map[fact.Origin]uint64) // called when the numbers change; may be nil
 	changed  chan struct{}                // closed when held has been read again
 }
 
-// Expect adds to the numbers of facts that the province is known to have had. tell gets them
-// all, now and whenever a restore changes them. The process's status has them too.
-func (n *Node) Expect(more map[fact.Origin]uint64, tell func(map[fact.Origin]uint64)) error {
+// OnExpected passes tell the numbers of facts that the province is known to have had, now and
+// whenever a restore changes them. tell owns the map.
+func (n *Node) OnExpected(tell func(map[fact.Origin]uint64)) {
 	e := &n.expected
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.given, e.onChange = more, tell
+	e.onChange = tell
+	tell(maps.Clone(e.all))
+}
+
+// IsRestoring reports whether a shard of this subsystem lacks facts that the province has had. For a
+// shard that another process serves, it asks that process until the shard has them.
+func (n *Node) IsRestoring(ctx context.Context) bool {
+	for o, seq := range n.expected.unreached(n.Config.Subsystem) {
+		shard := int(o.Shard)
+		if n.serves(shard) {
+			if n.Replica.Marks(shard)[o].Seq < seq {
+				return true
+			}
+			continue
+		}
+		holder := replica.Remote{Calls: n.Calls, Process: n.Config.Name, Shard: shard} // this process relays the request
+		short, cancel := context.WithTimeout(ctx, callTimeout)
+		told, err := holder.Catalog(short)
+		cancel()
+		if err != nil || told.Marks[o].Seq < seq {
+			return true
+		}
+		n.expected.noteReached(o, seq)
+	}
+	return false
+}
+
+// unreached returns the expected numbers of a subsystem, without those that were passed to noteReached.
+func (e *expected) unreached(subsystem string) map[fact.Origin]uint64 {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	left := map[fact.Origin]uint64{}
+	for o, seq := range e.all {
+		if o.Subsystem == subsystem && e.reached[o] < seq {
+			left[o] = seq
+		}
+	}
+	return left
+}
+
+func (e *expected) noteReached(o fact.Origin, seq uint64) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.reached[o] = seq
+}
+
+// open reads the process's topology.RestoredFile, and the folder of topology.Held.
+func (e *expected) open(cfg Config) error {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.held, e.restored, e.changed = topology.HeldBeside(cfg.Topology), map[fact.Origin]uint64{}, make(chan struct{})
+	counts, err := topology.ReadRestored(cfg.Dir)
+	for name, seq := range counts {
+		o, bad := fact.ParseOrigin(name)
+		e.restored[o], err = seq, errors.Join(err, bad)
+	}
+	if err != nil {
+		return fmt.Errorf("%s cannot be read; copy it from another process: %w", filepath.Join(cfg.Dir, topology.RestoredFile), err)
+	}
 	return e.read()
 }
 
@@ -42,8 +103,8 @@ func (e *expected) read() error {
 	if err != nil {
 		return fmt.Errorf("whether the province has had facts cannot be read: %w", err)
 	}
-	e.all = map[fact.Origin]uint64{}
-	maps.Copy(e.all, e.given)
+	e.all, e.reached = map[fact.Origin]uint64{}, map[fact.Origin]uint64{}
+	maps.Copy(e.all, e.restored)
 	for name, seq := range noted {
 		if o, err := fact.ParseOrigin(name); err == nil {
 			e.all[o] = max(e.all[o], seq)
@@ -104,11 +165,10 @@ func (e *expected) has(subsystem string, shard int) (bool, <-chan struct{}) {
 	return false, e.changed
 }
 
-// openHeld expects the facts of topology.Held, and records an origin there for each shard that has
-// none.
+// openHeld expects the facts of a restored backup and of topology.Held, and records an origin in
+// topology.Held for each shard that has none.
 func (n *Node) openHeld() error {
-	n.expected.held, n.expected.changed = topology.HeldBeside(n.Config.Topology), make(chan struct{})
-	if err := n.Expect(nil, nil); err != nil {
+	if err := n.expected.open(n.Config); err != nil {
 		return err
 	}
 	n.RPC.Handle(member.MethodExpect, n.expected.serve)

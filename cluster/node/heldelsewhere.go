@@ -30,7 +30,7 @@ func (n *Node) serveShared(_ context.Context, req []byte) ([]byte, error) {
 }
 
 // ExpectPlaced notes and expects an origin of each shard of another subsystem, once that is placed:
-// its processes note only their own shards, on their own hosts. Call it after Expect.
+// its processes note only their own shards, on their own hosts. Call it after OnExpected.
 func (n *Node) ExpectPlaced(subsystem string) {
 	placed := make(chan struct{}, 1)
 	n.OnTopology(func(t *topology.Topology) {

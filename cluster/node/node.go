@@ -28,7 +28,6 @@ type Node struct {
 	sums     checksum.Server
 
 	briefWanted atomic.Bool // see ExpireBrief
-	restored    atomic.Bool // this process has held all facts of the backup, if the province was made from one
 }
 
 // Open makes a node whose shards follow the rules that machines returns. The

@@ -67,7 +67,7 @@ func (n *Node) Govern(orders func(context.Context) (retention.Orders, error)) {
 // votes is the response of methodVotes.
 type votes struct {
 	retention.Page
-	Expected map[string]uint64 `json:"expected,omitempty"` // only the governor has a backup's numbers from its start
+	Expected map[string]uint64 `json:"expected,omitempty"` // for a process that was down when a restore announced them
 }
 
 // checkRestored fails while this subsystem lacks facts that the province has had. During a restore
@@ -84,21 +84,6 @@ func (n *Node) checkRestored(more map[string]uint64) error {
 		}
 	}
 	return nil
-}
-
-// IsRestoring reports whether this process lacks facts that the province has had. It asks the governor for
-// the backup's numbers until it has reached them once, and does without them while the governor does not answer.
-func (n *Node) IsRestoring(ctx context.Context) bool {
-	if n.restored.Load() {
-		return n.checkRestored(nil) != nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, callTimeout/4)
-	defer cancel()
-	var v votes
-	answered := n.askGovernor(ctx, methodVotes, retention.Query{Carrier: n.Config.Carrier}, &v) == nil
-	lacks := n.checkRestored(v.Expected) != nil
-	n.restored.Store(answered && !lacks)
-	return lacks
 }
 
 // answersFor reports whether this process leads or serves a shard. It is false for a copy that is

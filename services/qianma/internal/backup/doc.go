@@ -85,7 +85,7 @@
 //     its data.
 //   - The second `restore` refuses a backup older than the first used. Start again in a new directory.
 //   - Until the restore ends, the province is unhealthy, and phones are told to retry. `restored.json`
-//     tells each display how many facts to expect.
+//     tells each process how many facts to expect.
 //   - A delivery carries at most 48 MiB of `restored/`. Before `apply`, move larger audit logs from
 //     `restored/audit/PROCESS` to the same path in the host's folder, owned by the service user.
 //   - An audit log with no process goes to `audit-archive/`. It is verified and backed up there, but not

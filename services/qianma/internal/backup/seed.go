@@ -18,6 +18,7 @@ import (
 	"qianma/cluster/audit"
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
+	"qianma/cluster/topology"
 	"qianma/internal/admin"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/host/localstate"
@@ -122,7 +123,8 @@ func (o *opened) seedLocalState(s localstate.Seed) error {
 	return nil
 }
 
-// writeFloor writes the number of facts of each origin. Displays show no green code until they have that many.
+// writeFloor writes the number of facts of each origin. Until the province has that many, displays show no green
+// code, and nucleic no empty worklist.
 func (o *opened) writeFloor(s localstate.Seed) error {
 	raw, err := json.Marshal(o.counts())
 	if err != nil {
@@ -133,14 +135,7 @@ func (o *opened) writeFloor(s localstate.Seed) error {
 
 // checkFloor fails if the backup has fewer facts than the directory's unfinished restore waits for.
 func (b *Backup) checkFloor(s localstate.Seed) error {
-	var floor map[string]uint64
-	raw, err := os.ReadFile(s.Floor())
-	if errors.Is(err, os.ErrNotExist) {
-		return nil
-	}
-	if err == nil {
-		err = json.Unmarshal(raw, &floor)
-	}
+	floor, err := topology.ReadRestored(string(s))
 	has := b.counts()
 	for name, seq := range floor {
 		if has[name] < seq {

@@ -17,7 +17,6 @@ import (
 	"qianma/cluster/problem"
 	sealing "qianma/cluster/seal"
 	"qianma/cluster/topology"
-	"qianma/display/displaypb"
 	"qianma/internal/admin"
 	"qianma/services/qianma/internal/host/localstate"
 	"qianma/services/qianma/internal/province"
@@ -254,7 +253,7 @@ func TestSeedSaysWhichFactsToWaitFor(t *testing.T) {
 	check(t, o.seed(l), o.checkFloor(l.Seed()))
 	h, p := makeHome(t, string(l), province.Wish{})
 	var floor map[string]uint64
-	raw, err := os.ReadFile(filepath.Join(h.Process(p), displaypb.RestoredFile))
+	raw, err := os.ReadFile(filepath.Join(h.Process(p), topology.RestoredFile))
 	check(t, err, json.Unmarshal(raw, &floor))
 	total := uint64(0)
 	for name := range o.Origins {

@@ -105,7 +105,7 @@ func (j *job) outcome() string {
 // unreachable external servers.
 func (j *job) verifyResult(ctx context.Context) error {
 	j.out.Println(j.outcome() + "; comparing what they hold")
-	if err := (&equal.Command{Flags: province.Flags{Data: j.Data}, Output: "text", Wait: j.Wait}).Print(ctx, j.out.Out); err != nil {
+	if err := (&equal.Command{Flags: province.Flags{Data: j.Data}, Output: "text", Wait: j.Wait}).Run(ctx, j.out); err != nil {
 		return err
 	}
 	r, err := j.gatherStatus(ctx, status.Gather)

@@ -70,7 +70,7 @@ func Upgrade(ctx context.Context, out *term.Output, data string, files []string,
 	}
 	changed, err := j.rollOut(ctx, previous, build)
 	if err == nil {
-		err = (&equal.Command{Flags: province.Flags{Data: data}, Output: "text", Wait: wait}).Print(ctx, out.Out)
+		err = (&equal.Command{Flags: province.Flags{Data: data}, Output: "text", Wait: wait}).Run(ctx, out)
 		if errors.Is(err, equal.ErrNotEqual) {
 			err = problem.Wrap(err, problem.Conflict, "the replicas differ with it", "")
 		}

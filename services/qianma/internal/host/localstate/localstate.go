@@ -18,7 +18,7 @@ import (
 	"qianma/cluster/audit"
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
-	"qianma/display/displaypb"
+	"qianma/cluster/topology"
 )
 
 // Files, by their names below a process's directory.
@@ -101,8 +101,8 @@ type Seed string
 // Records is the file that every process begins with.
 func (s Seed) Records() string { return filepath.Join(string(s), Records) }
 
-// Floor is the file that tells displays which facts to wait for.
-func (s Seed) Floor() string { return filepath.Join(string(s), displaypb.RestoredFile) }
+// Floor is the file that tells processes which facts to wait for.
+func (s Seed) Floor() string { return filepath.Join(string(s), topology.RestoredFile) }
 
 // Audit is the directory with the audit log of a process.
 func (s Seed) Audit(process string) string { return filepath.Join(string(s), AuditDir, process) }

@@ -3,14 +3,10 @@ package equal
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
-	"os"
 	"slices"
-	"text/tabwriter"
 	"time"
 
 	"qianma/cluster/catalog"
@@ -18,6 +14,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
 	"qianma/internal/admin"
+	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
 
@@ -33,10 +30,7 @@ type Command struct {
 var ErrNotEqual = errors.New("not equal")
 
 // Run prints the verdict; it fails with ErrNotEqual when replicas differ.
-func (c *Command) Run(ctx context.Context) error { return c.Print(ctx, os.Stdout) }
-
-// Print is Run with another writer.
-func (c *Command) Print(ctx context.Context, out io.Writer) error {
+func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	if c.Deep && (c.Endpoints != "" || len(c.Endpoint) > 0) {
 		return problem.New(problem.Invalid, "endpoints do not lead to the stores", "run --deep where the province's data directory is, with --data DIR")
 	}
@@ -58,11 +52,9 @@ func (c *Command) Print(ctx context.Context, out io.Writer) error {
 		r.Equal = r.Equal && r.Deep.Verdict == Same
 	}
 	if c.Output == "json" {
-		enc := json.NewEncoder(out)
-		enc.SetIndent("", "  ")
-		err = enc.Encode(r)
+		err = out.JSON(r)
 	} else {
-		err = printReport(out, r)
+		printReport(out, r)
 	}
 	if err == nil && !r.Equal {
 		return ErrNotEqual
@@ -93,10 +85,7 @@ func (c *Command) deep(ctx context.Context, deadline time.Time) (*Deep, error) {
 // unfinished restore expects.
 func missingOrigins(l province.Layout, r Report) (origins []string, err error) {
 	had, err := topology.HeldBeside(l.Topology()).Facts()
-	var floor map[string]uint64
-	if raw, unread := os.ReadFile(l.Seed().Floor()); unread == nil {
-		err = errors.Join(err, json.Unmarshal(raw, &floor))
-	}
+	floor, unread := topology.ReadRestored(string(l.Seed()))
 	for _, counts := range []map[string]uint64{had, floor} {
 		for origin, seq := range counts {
 			if subsystem(origin) != "" && r.Origins[origin].Seq < seq {
@@ -105,7 +94,7 @@ func missingOrigins(l province.Layout, r Report) (origins []string, err error) {
 		}
 	}
 	slices.Sort(origins)
-	return slices.Compact(origins), err
+	return slices.Compact(origins), errors.Join(err, unread)
 }
 
 // Settle compares all replicas of a province until they are equal, or the wait is over.
@@ -159,33 +148,34 @@ func holders(p *province.Province) []Holder {
 	return out
 }
 
-func printReport(out io.Writer, r Report) error {
-	switch {
-	case r.Deep == nil:
-		return printMarks(out, r)
-	case !r.Equal && len(r.Differences)+len(r.Unreachable) == 0: // the marks are equal, which would mislead
-		return r.Deep.print(out)
+func printReport(out *term.Output, r Report) {
+	differsOnlyInDepth := r.Deep != nil && !r.Equal && len(r.Differences)+len(r.Unreachable) == 0
+	if !differsOnlyInDepth { // equal marks would mislead
+		printMarks(out, r)
 	}
-	return errors.Join(printMarks(out, r), r.Deep.print(out))
+	if r.Deep != nil {
+		r.Deep.print(out)
+	}
 }
 
-func printMarks(out io.Writer, r Report) error {
+func printMarks(out *term.Output, r Report) {
 	if r.Equal {
-		fmt.Fprintf(out, "equal: %d facts of %d origins, the same at all %d holders\n", r.Facts, len(r.Origins), r.Holders)
+		out.Printf("equal: %d facts of %d origins, the same at all %d holders\n", r.Facts, len(r.Origins), r.Holders)
 		if len(r.Missing) > 0 {
-			fmt.Fprintf(out, "note: all of them lack facts that the province has had, of %d origins: qianma status says what to do\n", len(r.Missing))
+			out.Printf("note: all of them lack facts that the province has had, of %d origins: qianma status says what to do\n", len(r.Missing))
 		}
-		return nil
+		return
 	}
-	fmt.Fprintf(out, "not equal: %d differences, %d of %d holders do not answer\n", len(r.Differences), len(r.Unreachable), r.Holders)
-	w := tabwriter.NewWriter(out, 0, 4, 2, ' ', 0)
+	out.Printf("not equal: %d differences, %d of %d holders do not answer\n", len(r.Differences), len(r.Unreachable), r.Holders)
+	describe := func(m Mark) string { return fmt.Sprintf("%d (%s)", m.Seq, shortDigest(m.Digest)) }
+	var rows [][]string
 	for _, d := range r.Differences {
-		fmt.Fprintf(w, "  %s\t%s\t%s\thas %d (%s)\tshould have %d (%s)\n", d.Process, d.Origin, d.What, d.Have.Seq, shortDigest(d.Have.Digest), d.Want.Seq, shortDigest(d.Want.Digest))
+		rows = append(rows, []string{d.Process, d.Origin, d.What, describe(d.Have), describe(d.Want)})
 	}
 	for name, why := range r.Unreachable {
-		fmt.Fprintf(w, "  %s\t\t%s\n", name, why)
+		rows = append(rows, []string{name, "", why})
 	}
-	return w.Flush()
+	out.Table([]string{"PROCESS", "ORIGIN", "WHAT", "HAS", "SHOULD HAVE"}, rows)
 }
 
 // shortDigest abbreviates a digest for display.

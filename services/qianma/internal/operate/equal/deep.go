@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 	"strings"
 	"sync"
-	"text/tabwriter"
 	"time"
 
 	"qianma/cluster/catalog"
@@ -268,21 +266,21 @@ func count(sums map[string]checksum.Sum) (n uint64) {
 	return n
 }
 
-func (d *Deep) print(out io.Writer) error {
-	w := tabwriter.NewWriter(out, 0, 4, 2, ' ', 0)
+func (d *Deep) print(out *term.Output) {
 	list := func(title string, findings []Finding) {
-		if len(findings) > 0 {
-			fmt.Fprintln(w, title)
-		}
+		var rows [][]string
 		for _, f := range findings {
-			fmt.Fprintf(w, "  %s\t%s\t%s\n", f.Process, f.Store, f.What)
+			rows = append(rows, []string{f.Process, f.Store, f.What})
+		}
+		if len(rows) > 0 {
+			out.Println(title)
+			out.Table([]string{"PROCESS", "STORE", "WHAT"}, rows)
 		}
 	}
 	if d.Verdict == Same {
-		fmt.Fprintf(w, "equal in depth: %d stored facts and %d rows, and every chain matches its digests\n", d.Facts, d.Rows)
+		out.Printf("equal in depth: %d stored facts and %d rows, and every chain matches its digests\n", d.Facts, d.Rows)
 	}
 	list("differs in depth: docs/operate/monitoring.md says what to do", d.Differences)
 	list("not comparable yet: repeat with --wait, when uploads pause", d.Uncompared)
 	list("not comparable: an order or a longer period keeps records that some holders may have deleted already. The sums cannot tell that from damage: empty no holder that has more", d.Uneven)
-	return w.Flush()
 }

@@ -11,6 +11,7 @@ import (
 	"qianma/cluster/checksum"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
+	"qianma/services/qianma/internal/cli/term"
 )
 
 // stores answers for processes of one shard, which hold the same unless it changes them.
@@ -40,9 +41,9 @@ func TestDeepVerdicts(t *testing.T) {
 		says  string
 	}{
 		{func(s *snapshot) { s.Facts["empty"] = checksum.Sum{} }, Same, "2 stored facts and 3 rows"},
-		{func(s *snapshot) { s.Rows["'h'"] = checksum.Sum{Count: 3} }, Differs, "a  nucleic/0  has 3 rows in table 'h'"},
+		{func(s *snapshot) { s.Rows["'h'"] = checksum.Sum{Count: 3} }, Differs, "a        nucleic/0  has 3 rows in table 'h'"},
 		{func(s *snapshot) { s.Newer["'x'"] = checksum.Sum{Count: 1} }, Differs, "rows in table 'x'"},
-		{func(s *snapshot) { s.Facts = nil }, Differs, "a  nucleic/0  has 0 facts of o"},
+		{func(s *snapshot) { s.Facts = nil }, Differs, "a        nucleic/0  has 0 facts of o"},
 		{func(s *snapshot) { s.Sweeping, s.Damage = true, []string{"broken"} }, Differs, "broken"},
 		{func(s *snapshot) { s.Rows, s.Marks.Hash = nil, 1 }, NotComparable, "was not level with b"},
 		{func(s *snapshot) { s.Rows, s.Sweeping = nil, true }, NotComparable, "is sweeping"},
@@ -60,7 +61,7 @@ func TestDeepVerdicts(t *testing.T) {
 			return nil
 		}), three, time.Time{})
 		var text strings.Builder
-		if got.print(&text) != nil || got.Verdict != c.want || !strings.Contains(text.String(), c.says) || len(got.Differences)+len(got.Uncompared) > 1 {
+		if got.print(term.New(&text, &text)); got.Verdict != c.want || !strings.Contains(text.String(), c.says) || len(got.Differences)+len(got.Uncompared) > 1 {
 			t.Errorf("want %s with %q, got %s:\n%s", c.want, c.says, got.Verdict, &text)
 		}
 	}
