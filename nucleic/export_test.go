@@ -6,6 +6,12 @@ import (
 	"qianma/nucleic/rules"
 )
 
+// MethodLabPlaces is the call by which a process asks the holder of a shard.
+const MethodLabPlaces = methodLabPlaces
+
+// AskLimit is the time that all holders of a shard have to answer that call.
+const AskLimit = askLimit
+
 // CountIndexed returns how many of a lab's tubes the indexes of all shards have, or -1 if one has no answer.
 func (s *Service) CountIndexed(ctx context.Context, lab string) (tubes int) {
 	for shard := range s.labIndexes.shards {
