@@ -252,3 +252,15 @@ func TestTheCodesOfABatchOfResultsCostAFewRoundTrips(t *testing.T) {
 		}
 	}
 }
+
+// Goal: the advice of number_ambiguous holds where one site has used a number on two days.
+func TestOnlyAPatientSinglesOutANumberThatItsSiteReused(t *testing.T) {
+	c := newCarrier(t, access.Enforce)
+	c.linked = newCarrier(t, access.Enforce)
+	passport := m{"kind": "passport", "number": "P0000002", "country": "GBR"}
+	c.booth.told("accepted", "/v1/registrations", c.swab(1, "sampled_at", stamp(-30*time.Hour)))
+	c.booth.told("accepted", "/v1/registrations", c.swab(2, "sampled_at", stamp(-5*time.Hour), "person", nil, "document", passport))
+	withSite := with(positiveIn("TUBE1", -2*time.Hour), "outcome", "negative", "site", siteB)
+	wantIn(t, c.lab.refused(422, "number_ambiguous", "POST", "/v1/results", withSite), "on another day")
+	c.lab.told("accepted", "/v1/results", with(withSite, "document", passport))
+}

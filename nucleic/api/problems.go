@@ -113,7 +113,7 @@ var table = map[string]words{
 
 	positiveWithoutSwab: {"the result was accepted and is POSITIVE, but nobody is registered in this tube here, so nobody is restricted or called", "compare the tube's code with its label now (a spreadsheet drops leading zeros). If it is wrong, report under the right code and withdraw this result; if another site took the swab, send the row again with that site or the patient; otherwise ask the site to upload its swabs"},
 
-	numberAmbiguous: {"several specimens have this number, and the row does not single one out, so it counts for nobody", "send it again with the patient's document, or the site that took the swab (in a file: a column 身份证号 or 送检单位); if it has both, ask the site to register the swab under a new number"},
+	numberAmbiguous: {"several specimens have this number, and the row does not single one out, so it counts for nobody", "send it again with the document of a person in the tube (in a file: a column 身份证号); the swab's site (送检单位) is enough only if that site has not used the number on another day; if the row has the document already, ask the site to register the swab under a new number"},
 	otherPatient:    {"the patient whom the row names has no swab under this number, and other people do, so it counts for nobody", "compare the number and the patient's document with the label; if both are right, have the site upload or correct the swab, and send the row again"},
 	heldBySender:    {"the sender has marked the row as held, so it counts for nobody", "mend the row, and send it again without held"},
 
