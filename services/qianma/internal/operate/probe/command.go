@@ -68,7 +68,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	if slices.ContainsFunc(results, func(r Result) bool { return r.Failed != "" }) {
-		return problem.New(problem.Unavailable, "the probe failed", "run qianma status; if it is healthy and qianma probe --direct passes, check the proxy, its certificate and DNS")
+		return problem.New(problem.Unavailable, "the probe failed", "run qianma status, and again in a minute to see an overload that has just begun; if it is healthy and qianma probe --direct passes, check the proxy, its certificate and DNS")
 	}
 	if slices.ContainsFunc(results, Result.Partitioned) {
 		return problem.New(problem.Unavailable, "both carriers serve, but a result did not cross between them", "run qianma doctor, and follow incidents/partition.md of the manual")

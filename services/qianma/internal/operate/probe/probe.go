@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"time"
 
 	"qianma/cluster/access"
@@ -120,6 +121,10 @@ func run(ctx context.Context, p *province.Province, carrier string) Result {
 	r := Result{Carrier: carrier, At: time.Now()}
 	fail := func(step string, err error) Result {
 		r.Failed, r.Error = step, err.Error()
+		if ctx.Err() != nil {
+			lastTry, _, _ := strings.Cut(r.Error, "\n") // the client joins the context's error to it
+			r.Error = "timed out (" + lastTry + "); the carrier may be overloaded, or down"
+		}
 		return r
 	}
 	phone := Phone(p, carrier, CodeURLs(p, carrier))
@@ -160,7 +165,7 @@ func run(ctx context.Context, p *province.Province, carrier string) Result {
 			return r
 		}
 		if !clock.Wait(ctx, clock.Real, pollEvery) {
-			return fail(StepDelivery, errors.New("the code did not show the result of tube "+tube+" in time"))
+			return fail(StepDelivery, errors.New("the code did not show the result of tube "+tube))
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -52,6 +53,27 @@ func TestTheProbeNamesTheStepThatFailed(t *testing.T) {
 		}
 		giveUp()
 		server.Close()
+	}
+}
+
+func TestATimeoutIsOneReadableLine(t *testing.T) {
+	ctx, giveUp := context.WithCancel(t.Context())
+	defer giveUp()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodGet {
+			fmt.Fprint(w, `{"data":{"source":"middle_store"}}`)
+			return
+		}
+		_, _ = io.Copy(io.Discard, r.Body)
+		giveUp()
+		<-r.Context().Done()
+	}))
+	defer server.Close()
+	urls := []string{server.URL}
+	p := &province.Province{Passes: &access.Passes{Data: t.TempDir()}, Carriers: map[string]map[string][]string{"unicom": {"display": urls, "nucleic": urls}}}
+	want := "unicom: swab failed: timed out (unknown_outcome: no answer came, and it may have been done); the carrier may be overloaded, or down"
+	if got := run(ctx, p, "unicom").String(); got != want {
+		t.Error(got)
 	}
 }
 
