@@ -414,7 +414,6 @@ func TestObservingHoldsNothingBack(t *testing.T) {
 	c.boothA.atOnce("/v1/corrections", c.void(1))
 }
 
-// A leader of release 0.2 knows neither envelopes nor proposals.
 func TestWhatWouldWaitIsRefusedUntilTheUpgradeIsFinished(t *testing.T) {
 	c := newCarrier(t, access.Enforce)
 	c.version = 1

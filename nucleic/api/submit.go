@@ -261,8 +261,9 @@ func (a *API) submit(w http.ResponseWriter, r *http.Request, o web.Options, rows
 	return web.WriteRows(w, receipts, outcomes, explain)
 }
 
-// beforeUpgrade unwraps rows from their Submitted envelopes while a leader may run release 0.2, which does not
-// know them. Their effects are checked here instead, and rows that would need approval are rejected, except swabs.
+// beforeUpgrade unwraps rows from their Submitted envelopes until the rules keep proposals. The log may then be older
+// than state.FormatJudged, so that every replica validates each command for itself, and releases differ in how they
+// decide an envelope. The effects are checked here instead, and rows that would need approval are rejected, except swabs.
 func (a *API) beforeUpgrade(r *http.Request, rows []row) error {
 	if lacksRules(rows) {
 		return errNoRules

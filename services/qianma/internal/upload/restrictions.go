@@ -20,7 +20,6 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
-	"qianma/cluster/web"
 	"qianma/internal/sheet"
 	"qianma/internal/sheet/listrows"
 	"qianma/services/qianma/internal/cli/reading"
@@ -361,14 +360,14 @@ func (c *listCommand) send(ctx context.Context, out *term.Output, client *office
 }
 
 // preview validates the rows against the list that send would use. It fails if the province would refuse to
-// open the list, but not if the province is unreachable or too old to answer.
+// open the list, but not if the province is unreachable.
 func (c *listCommand) preview(ctx context.Context, out *term.Output, client *officer.Client, opening officer.Opening) error {
 	opened, waits, err := ownList(ctx, client, opening)
-	if err == nil && opened.List == "" { // release 0.2 would refuse the field
+	if err != nil || opened.List == "" {
 		c.surveyed.title = c.Title
 	}
 	if err != nil {
-		if p := problem.From(err); p.Status() >= http.StatusInternalServerError || p.Code == problem.NotFound || p.Code == web.MethodNotAllowed {
+		if p := problem.From(err); p.Status() >= http.StatusInternalServerError {
 			fmt.Fprintf(out.Err, "it is not known whether this upload goes on with a list (%s): its rows are validated as for a new one\n", p.Code)
 			err = nil
 		}

@@ -106,8 +106,8 @@ func (c *waitingCommand) Run(ctx context.Context, out *term.Output) error {
 	for _, subsystem := range a.subsystems {
 		n, listErr := a.list(ctx, out, subsystem, c.Mine)
 		shown += n
-		// A subsystem may be of an older release, or have no proposals for the caller's role.
-		if hasStatus(listErr, http.StatusNotFound) || hasStatus(listErr, http.StatusForbidden) {
+		// A subsystem may have no proposals for the caller's role.
+		if hasStatus(listErr, http.StatusForbidden) {
 			absent = append(absent, listErr)
 		} else {
 			err = cmp.Or(err, listErr)

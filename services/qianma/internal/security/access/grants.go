@@ -52,21 +52,15 @@ func (h *connection) list(ctx context.Context, out *term.Output, params nodeapi.
 	}
 }
 
-// state describes a grant's state. A process of release 0.2 sends no State.
+// state describes a grant's state.
 func state(g access.Grant) string {
-	switch {
-	case g.State == access.Refused:
+	switch g.State {
+	case access.Refused:
 		return fmt.Sprintf("refused by %s: %q", g.RevokedBy, g.Reason)
-	case g.State != "" && g.State != access.Granted:
-		return g.State
-	case g.Revoked:
-		return access.Revoked
-	case !time.Now().Before(g.Until):
-		return access.Ended
-	case g.Enrolled:
-		return access.Enrolled
+	case access.Granted:
+		return "not enrolled"
 	}
-	return "not enrolled"
+	return g.State
 }
 
 type grantCommand struct {

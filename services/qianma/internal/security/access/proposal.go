@@ -104,7 +104,7 @@ func (p *proposal) standing() string {
 			outcome = "does not count"
 		}
 		return "approved by " + p.ApprovedBy + " at one carrier, and " + ended + " at the other: the approval " + outcome
-	case "waiting", "": // release 0.2 names no state
+	case "waiting":
 		return "waits until " + term.Timestamp(p.Until)
 	}
 	return p.State

@@ -336,7 +336,8 @@ func (l *ledger) prepareCorrection(r *row) {
 	} else if l.kind == "registrations" && r.sampled == nil {
 		r.refusal = l.checkVoid(r)
 	}
-	// Send ReportedAt only if it distinguishes reports, because release 0.2 does not know the field.
+	// Send ReportedAt only if it distinguishes reports. It is no part of a plain result's identity, so the other
+	// carrier may have accepted the same result with another time, and the void must cover both.
 	if r.result != nil && (r.body.Status != "" || l.repeated[r.body.Tube]) {
 		r.body.ReportedAt = instant(r.result.ReportedAt)
 	}
