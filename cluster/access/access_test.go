@@ -11,6 +11,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/problem"
 	"qianma/internal/domain/identity"
 )
@@ -21,14 +22,14 @@ var noon = time.Date(2022, 9, 5, 12, 0, 0, 0, time.UTC)
 type house struct {
 	testing.TB
 	dir    string
-	clock  *clock.Manual
+	clock  *clocktest.Manual
 	keys   map[string]*Keys
 	grants *Grants
 	guard  *Guard
 }
 
 func open(t testing.TB, mode Mode) *house {
-	h := &house{TB: t, dir: t.TempDir(), clock: clock.NewManual(noon), keys: map[string]*Keys{}}
+	h := &house{TB: t, dir: t.TempDir(), clock: clocktest.NewManual(noon), keys: map[string]*Keys{}}
 	for _, carrier := range []string{"unicom", "mobile"} {
 		if made, err := EnsureIssuer(h.dir, carrier, noon); err != nil || !made {
 			t.Fatalf("made %v, %v", made, err)

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/problem"
 	"qianma/internal/domain/identity"
 )
@@ -15,13 +15,13 @@ import (
 // counting is a guard at which people with an odd number live in 520103, and the others in 520523.
 type counting struct {
 	*Guard
-	clock *clock.Manual
+	clock *clocktest.Manual
 	notes []string
 }
 
 func newCounting(mode Mode, setting map[string]int) *counting {
 	limits, _ := ParseHourlyLimits(setting)
-	c := &counting{clock: clock.NewManual(time.Date(2022, 9, 5, 8, 0, 0, 0, time.UTC))}
+	c := &counting{clock: clocktest.NewManual(time.Date(2022, 9, 5, 8, 0, 0, 0, time.UTC))}
 	c.Guard = &Guard{cfg: Config{Mode: mode, Clock: c.clock, HourlyLimits: limits}}
 	c.Listen(func(n Note) {
 		if n.Why != "" {

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/problem"
 )
 
@@ -25,7 +25,7 @@ func TestARealNameServiceAlwaysTakesTwoOperators(t *testing.T) {
 }
 
 func TestSignInsHaveTheirOwnRate(t *testing.T) {
-	h, now := open(t, Enforce), clock.NewManual(time.Unix(0, 0))
+	h, now := open(t, Enforce), clocktest.NewManual(time.Unix(0, 0))
 	h.guard.cfg.Clock = now
 	v := Visit{Caller: &Caller{Principal: "mini-program"}, door: &Door{guard: h.guard, rule: Only(RealName).Strict()}}
 	for i := range SignInsPerMinute {

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/gossip"
 )
 
@@ -21,7 +21,7 @@ func started(t *testing.T, like *Grants, at time.Time, lines []string, more ...s
 	if err := os.WriteFile(file, []byte(strings.Join(lines, "\n")+"\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	set, err := gossip.Open(gossip.Config{File: file, Clock: clock.NewManual(at), Take: g.Take, Needed: g.Needed, Void: g.Void})
+	set, err := gossip.Open(gossip.Config{File: file, Clock: clocktest.NewManual(at), Take: g.Take, Needed: g.Needed, Void: g.Void})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -100,7 +100,7 @@ func TestAFirstStartWithTheClockAheadDropsNoGrant(t *testing.T) {
 	line, _, _, _ := like.Grant(wish("li", "officer", "520103"), nil, noon)
 	for start := range 3 {
 		g := NewGrants(like.keys, like.province)
-		set, err := gossip.Open(gossip.Config{File: file, Clock: clock.NewManual(noon.AddDate(10, 0, 0)), Take: g.Take, Needed: g.Needed, Newest: g.Newest})
+		set, err := gossip.Open(gossip.Config{File: file, Clock: clocktest.NewManual(noon.AddDate(10, 0, 0)), Take: g.Take, Needed: g.Needed, Newest: g.Newest})
 		if err != nil {
 			t.Fatal(err)
 		}

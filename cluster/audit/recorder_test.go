@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 )
 
 func TestALargeDecisionIsInTheLogWithoutTimePassing(t *testing.T) {
@@ -14,7 +14,7 @@ func TestALargeDecisionIsInTheLogWithoutTimePassing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := Record(l, clock.NewManual(time.Unix(1646136000, 0)), slog.New(slog.DiscardHandler))
+	r := Record(l, clocktest.NewManual(time.Unix(1646136000, 0)), slog.New(slog.DiscardHandler))
 	defer r.Close()
 	const people = 2*waiting + 1
 	for i := range people {

@@ -9,6 +9,7 @@ import (
 
 	"qianma/cluster/backbone"
 	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/feed/feedtest"
 	"qianma/cluster/mux"
 	"qianma/cluster/pki"
@@ -54,7 +55,7 @@ func TestAWrongClockTurnsNobodyAway(t *testing.T) {
 	t.Parallel()
 	p := newProvince(t, 1)
 	p.clocks("unicom", 2)
-	ahead := clock.NewManual(time.Now().Add(2 * 365 * 24 * time.Hour))
+	ahead := clocktest.NewManual(time.Now().Add(2 * 365 * 24 * time.Hour))
 	p.tuned = func(c *backbone.Config) { c.Clock = ahead }
 	p.start("unicom-backbone-1")
 	j := p.connect("unicom")

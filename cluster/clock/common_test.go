@@ -3,16 +3,18 @@ package clock
 import (
 	"testing"
 	"time"
+
+	"qianma/cluster/clock/clocktest"
 )
 
 // common is a Common over a machine's clock that a test moves.
-func common() (*Common, *Manual) {
-	machine := NewManual(start)
+func common() (*Common, *clocktest.Manual) {
+	machine := clocktest.NewManual(start)
 	return NewCommon(machine), machine
 }
 
 // jump sets a clock by d.
-func jump(m *Manual, d time.Duration) { m.Set(m.Now().Add(d)) }
+func jump(m *clocktest.Manual, d time.Duration) { m.Set(m.Now().Add(d)) }
 
 // TestAClockIsOutvoted: a clock that jumps, there and back, or runs at another
 // pace changes nothing, at once and after each comparison, whatever it does.

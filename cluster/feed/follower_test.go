@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/fact"
 	"qianma/cluster/feed"
 	"qianma/cluster/feed/feedtest"
@@ -90,7 +91,7 @@ func TestAFollowerAsksOnThoughTheClockWasPutBack(t *testing.T) {
 		}
 		return false
 	}
-	machine := clock.NewManual(time.Unix(1641340800, 0))
+	machine := clocktest.NewManual(time.Unix(1641340800, 0))
 	c := clock.NewCommon(machine)
 	follow(t, feed.FollowerConfig{Topics: topics(o), Sink: sink, Sources: []feed.Peer{peer("a", "unicom", source)}, Clock: c})
 	round := func(what string) {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/fact"
 	"qianma/cluster/feed"
 	"qianma/cluster/feed/feedtest"
@@ -65,7 +65,7 @@ func TestPublisherFollowsLeadership(t *testing.T) {
 // Goal: an idle shard publishes at once, and busy shards publish at the same moment.
 func TestPublishersOfManyShardsPublishTogether(t *testing.T) {
 	const interval = 240 * time.Millisecond
-	now, broker := clock.NewManual(time.Unix(0, 0).Truncate(interval)), NewMemory(0)
+	now, broker := clocktest.NewManual(time.Unix(0, 0).Truncate(interval)), NewMemory(0)
 	var origins []fact.Origin
 	for shard := range 2 {
 		now.Advance(interval / 3)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 )
 
 func newTown(t *testing.T) *town {
@@ -59,7 +60,7 @@ func TestEndedLinesGoWithoutARestart(t *testing.T) {
 	w.add(a, "long 1")
 	var forgotten time.Time
 	a.OnSweep(func(horizon time.Time) { forgotten = horizon })
-	manual := a.cfg.Clock.(*clock.Manual)
+	manual := a.cfg.Clock.(*clocktest.Manual)
 	manual.Advance(sweepEvery)
 	for a.Run(); manual.Waiting() == 0; {
 		runtime.Gosched()
@@ -81,7 +82,7 @@ func TestAClockThatJumpsAheadDropsNothing(t *testing.T) {
 	w := newTown(t)
 	a := w.open("a")
 	w.add(a, "long 1")
-	a.cfg.Clock.(*clock.Manual).Advance(sweepEvery)
+	a.cfg.Clock.(*clocktest.Manual).Advance(sweepEvery)
 	a.cfg.Clock = clockAhead{a.cfg.Clock}
 	a.sweep()
 	w.add(a, "long 2")
@@ -93,7 +94,7 @@ func TestAStartWithTheClockAheadDropsNothing(t *testing.T) {
 	a := w.open("a")
 	w.add(a, "one")
 	w.add(a, "long 1")
-	cfg, manual := a.cfg, clock.NewManual(noon.AddDate(200, 0, 0))
+	cfg, manual := a.cfg, clocktest.NewManual(noon.AddDate(200, 0, 0))
 	cfg.Clock = manual
 	for _, want := range []struct{ lines, swept string }{{"one\nlong 1\n", "2022-09-05T14:00:00Z"}, {"long 1\n", "2022-09-05T16:00:00Z"}} {
 		_ = a.Close()

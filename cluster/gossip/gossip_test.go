@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/leaktest"
 )
 
@@ -47,7 +47,7 @@ func (w *town) open(name string, peers ...string) *Set {
 	w.Helper()
 	w.took[name] = nil
 	s, err := Open(Config{
-		Name: "t", File: filepath.Join(w.dir, name), Peers: peers, Calls: w, Clock: clock.NewManual(noon),
+		Name: "t", File: filepath.Join(w.dir, name), Peers: peers, Calls: w, Clock: clocktest.NewManual(noon),
 		Take: func(line string) (time.Time, error) {
 			if strings.HasPrefix(line, "bad") {
 				return time.Time{}, errors.New("refused")
@@ -139,7 +139,7 @@ func TestOneThatWasAwaySoonAsksAgain(t *testing.T) {
 	w := &town{T: t, dir: t.TempDir(), sets: map[string]*Set{}, took: map[string][]string{}, cut: map[string]bool{"a": true}}
 	a, b := w.open("a"), w.open("b", "a")
 	w.add(a, "one")
-	manual := b.cfg.Clock.(*clock.Manual)
+	manual := b.cfg.Clock.(*clocktest.Manual)
 	asked := make(chan string)
 	b.cfg.Calls = caller(func(peer string) error {
 		select {
@@ -163,7 +163,7 @@ func TestOneThatWasAwaySoonAsksAgain(t *testing.T) {
 func TestOneThatWasBusyIsToldAgain(t *testing.T) {
 	w := &town{T: t, dir: t.TempDir(), sets: map[string]*Set{}, took: map[string][]string{}}
 	a := w.open("a", "b")
-	manual := a.cfg.Clock.(*clock.Manual)
+	manual := a.cfg.Clock.(*clocktest.Manual)
 	asked, answer := make(chan string), make(chan error)
 	a.cfg.Calls = caller(func(peer string) error { asked <- peer; return <-answer })
 	go func() { <-asked; answer <- errors.New("busy") }()
@@ -202,7 +202,7 @@ func TestOneThatStartsSettlesWithAMajority(t *testing.T) {
 func TestOneThatIsAloneSettlesInTime(t *testing.T) {
 	w := &town{T: t, dir: t.TempDir(), sets: map[string]*Set{}, took: map[string][]string{}}
 	a := w.open("a", "b")
-	manual := a.cfg.Clock.(*clock.Manual)
+	manual := a.cfg.Clock.(*clocktest.Manual)
 	began := manual.Elapsed()
 	for a.Run(); !a.Settled(); runtime.Gosched() {
 		manual.Advance(time.Millisecond)

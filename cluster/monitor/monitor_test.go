@@ -12,7 +12,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 )
 
 var began = time.Date(2026, 1, 16, 2, 0, 0, 0, time.UTC)
@@ -20,14 +20,14 @@ var began = time.Date(2026, 1, 16, 2, 0, 0, 0, time.UTC)
 // process has the meters of a web server, and a clock that the test moves.
 type process struct {
 	*Monitor
-	clock    *clock.Manual
+	clock    *clocktest.Manual
 	requests *prometheus.CounterVec
 	seconds  *prometheus.HistogramVec
 }
 
 func start(rules ...Rule) *process {
 	p := &process{
-		clock:    clock.NewManual(began),
+		clock:    clocktest.NewManual(began),
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "qianma_http_requests_total"}, []string{"pattern", "status"}),
 		seconds:  prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: "qianma_http_seconds", Buckets: []float64{.01, 1}}, []string{"pattern"}),
 	}
@@ -162,7 +162,7 @@ func TestChartedMetricsAreKeptWithTheTraffic(t *testing.T) {
 	delay := prometheus.NewHistogram(prometheus.HistogramOpts{Name: "delay"})
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(rows, age, delay)
-	p := &process{clock: clock.NewManual(began)}
+	p := &process{clock: clocktest.NewManual(began)}
 	p.Monitor = New(Config{Metrics: registry, Clock: p.clock, Charted: []string{"rows", "age", "delay", "absent"}})
 
 	rows.WithLabelValues("a").Add(3)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/mishap"
 )
 
@@ -75,7 +76,7 @@ func TestSinceIsByTheOtherClock(t *testing.T) {
 	if !onClock(clock.Real, time.Time{}).IsZero() {
 		t.Error("never became a moment")
 	}
-	c := clock.NewManual(time.Unix(1_000_000, 0))
+	c := clocktest.NewManual(time.Unix(1_000_000, 0))
 	began := time.Now()
 	got := onClock(c, began.Add(-time.Minute))
 	if over := c.Now().Add(-time.Minute).Sub(got); over < 0 || over > time.Since(began) {

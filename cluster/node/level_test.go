@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/fact"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
@@ -13,7 +13,7 @@ import (
 
 // What is said of a carrier's facts, as it is or is not heard from.
 func TestLevelIsNeverClaimed(t *testing.T) {
-	now := clock.NewManual(time.Unix(1_000_000, 0))
+	now := clocktest.NewManual(time.Unix(1_000_000, 0))
 	n := &Node{Base: &Base{Clock: now, Config: Config{Carrier: "unicom"}, Topology: &topology.Topology{Carriers: []string{"unicom", "mobile"}}}}
 	l := &Level{node: n, keys: levelKeys([]string{"mobile"}, 2), at: map[string]int64{}, heard: map[string]bool{}, started: now.Elapsed()}
 	if at, applies := l.AsOf(0); !applies || !at.IsZero() {

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 )
 
 // province makes an authority and the files of two processes.
@@ -209,7 +209,7 @@ func TestExpiredCertificateIsRefusedInWords(t *testing.T) {
 func TestOnlyExpiryIsIgnored(t *testing.T) {
 	_, _, s, c := province(t)
 	_, _, _, stranger := province(t)
-	c.Clock = clock.NewManual(time.Now().Add(50 * 365 * 24 * time.Hour)) // of the one who asks: all have ended, the authority too
+	c.Clock = clocktest.NewManual(time.Now().Add(50 * 365 * 24 * time.Hour)) // of the one who asks: all have ended, the authority too
 	_, err := listen(t, s).ask(client(t, c, ""))
 	want(t, err, "ended")
 	for _, peer := range []struct {

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 )
 
 // shake lets a client and a server meet that read their files anew.
@@ -39,7 +39,7 @@ func shake(t *testing.T, server, client Files, name string) error {
 // or back.
 func TestWhatHasEndedIsJudgedByTheGivenClock(t *testing.T) {
 	a, dir, s, c := province(t)
-	ahead := clock.NewManual(time.Now().Add(2 * 365 * day))
+	ahead := clocktest.NewManual(time.Now().Add(2 * 365 * day))
 	s.Clock, c.Clock = ahead, ahead
 	want(t, shake(t, s, c, "unicom-nucleic-1"), "our own certificate", "ended")
 	a.Clock = ahead
@@ -50,7 +50,7 @@ func TestWhatHasEndedIsJudgedByTheGivenClock(t *testing.T) {
 		t.Error(err)
 	}
 	// Whoever is years behind is among them all the same.
-	c.Clock = clock.NewManual(time.Now().Add(-5 * 365 * day))
+	c.Clock = clocktest.NewManual(time.Now().Add(-5 * 365 * day))
 	if err := shake(t, s, c, "unicom-nucleic-1"); err != nil {
 		t.Error(err)
 	}
@@ -76,7 +76,7 @@ func copyOf(t *testing.T, f Files) Files {
 // at any time, nothing ends on one day, and what has ended is forgotten.
 func TestThirtyYears(t *testing.T) {
 	dir := t.TempDir()
-	now := clock.NewManual(time.Now())
+	now := clocktest.NewManual(time.Now())
 	began := now.Now()
 	if _, err := NewAuthority(dir); err != nil {
 		t.Fatal(err)
@@ -146,7 +146,7 @@ func TestEndsAreSpread(t *testing.T) {
 func TestAnAuthorityNearItsEnd(t *testing.T) {
 	for _, left := range []time.Duration{20 * time.Second, -day} {
 		a, dir, s, c := province(t)
-		now := clock.NewManual(a.cert.NotAfter.Add(-left))
+		now := clocktest.NewManual(a.cert.NotAfter.Add(-left))
 		a.Clock, s.Clock, c.Clock = now, now, now
 		done, err := a.Tend()
 		if err != nil || len(done) < 2 {

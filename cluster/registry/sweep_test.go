@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/topology"
 )
 
@@ -31,7 +31,7 @@ func TestExpiredLeasesAloneNeverEmptyAList(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			now := time.Unix(10_000, 0)
-			r, err := Open(Config{Carrier: "unicom", Topology: new(topology.Topology), Clock: clock.NewManual(now), Grace: grace})
+			r, err := Open(Config{Carrier: "unicom", Topology: new(topology.Topology), Clock: clocktest.NewManual(now), Grace: grace})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -58,7 +58,7 @@ func TestExpiredLeasesAloneNeverEmptyAList(t *testing.T) {
 // can know better.
 func TestLiveMeansLastKnown(t *testing.T) {
 	now := time.Unix(10_000, 0)
-	r, err := Open(Config{Carrier: "unicom", Topology: new(topology.Topology), Clock: clock.NewManual(now)})
+	r, err := Open(Config{Carrier: "unicom", Topology: new(topology.Topology), Clock: clocktest.NewManual(now)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,13 +7,13 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 )
 
 // queueModel is a server with one core and a queue of unread requests, on a manual clock.
 type queueModel struct {
 	*Server
-	clock   *clock.Manual
+	clock   *clocktest.Manual
 	arrival time.Duration // of the last request
 }
 
@@ -22,7 +22,7 @@ const modelAnswer, modelRefusal = 500 * time.Microsecond, 10 * time.Microsecond
 
 // newQueueModel has a route of each class, and /v1/code/saved and /v1/code/urgent with triage.
 func newQueueModel(t *testing.T) *queueModel {
-	at := clock.NewManual(time.Unix(1e9, 0))
+	at := clocktest.NewManual(time.Unix(1e9, 0))
 	m := &queueModel{Server: newServer(t, Config{Clock: at}), clock: at, arrival: at.Elapsed()}
 	m.socket = func(*http.Request) socketState { return socketState{delay: at.Elapsed() - m.arrival} }
 	m.BoundTimes(Vital, time.Second, 0)

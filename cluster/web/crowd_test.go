@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 )
 
 // Goal: a connection whose request waits holds no more than CrowdMiB has room for.
@@ -16,7 +16,7 @@ import (
 // own; what the process holds is compared with what it held before.
 func TestWhatWaitsHoldsNoMoreThanItsShare(t *testing.T) {
 	const crowd = 500
-	s := newServer(t, Config{Clock: clock.NewManual(time.Unix(1e9, 0)), Limits: map[Class]Limit{Vital: {Concurrent: 1, Queue: crowd, Wait: time.Hour}}})
+	s := newServer(t, Config{Clock: clocktest.NewManual(time.Unix(1e9, 0)), Limits: map[Class]Limit{Vital: {Concurrent: 1, Queue: crowd, Wait: time.Hour}}})
 	free := make(chan struct{})
 	s.HandleClass(Vital, "GET /v1/code", func(http.ResponseWriter, *http.Request) error { <-free; return nil })
 	serve(t, s)

@@ -6,13 +6,13 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 )
 
 // TestEnds: what ends is said, with the time it is counted by, and makes nobody
 // unready.
 func TestEnds(t *testing.T) {
-	at := clock.NewManual(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC))
+	at := clocktest.NewManual(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC))
 	s := newServer(t, Config{Clock: at})
 	s.Ends("certificate", func() (time.Time, error) { return at.Now().Add(-time.Hour), nil })
 	s.Ends("authority", func() (time.Time, error) { return at.Now().Add(50 * time.Hour), nil })

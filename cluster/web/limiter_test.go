@@ -10,6 +10,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/machine"
 )
 
@@ -76,7 +77,7 @@ func TestACrowdAfterAQuietTimeIsNotAdmittedAtOnce(t *testing.T) {
 
 func TestASlotGoesToARequestThatCanStillFinishInTime(t *testing.T) {
 	for work, want := range map[time.Duration]string{time.Second: "oldest", 3 * time.Second: "newest"} {
-		at := clock.NewManual(time.Unix(1e9, 0))
+		at := clocktest.NewManual(time.Unix(1e9, 0))
 		l := newLimiter(Limit{Concurrent: 1, Queue: 2, Wait: uploadWait, Target: uploadTarget}, at)
 		l.tryAcquire(1)
 		admitted := queueOldestAndNewest(t, l, at)
@@ -89,7 +90,7 @@ func TestASlotGoesToARequestThatCanStillFinishInTime(t *testing.T) {
 
 // A starved process's requests take very different times, depending on where their shard's leader is.
 func TestOneFastRequestDoesNotHideSlowRequests(t *testing.T) {
-	at := clock.NewManual(time.Unix(1e9, 0))
+	at := clocktest.NewManual(time.Unix(1e9, 0))
 	l := newLimiter(Limit{Concurrent: 1, Queue: 2, Wait: uploadWait, Target: uploadTarget}, at)
 	l.tryAcquire(1)
 	l.release(1, 3*time.Second)
@@ -102,7 +103,7 @@ func TestOneFastRequestDoesNotHideSlowRequests(t *testing.T) {
 }
 
 // queueOldestAndNewest lets two requests wait, for two seconds and for one. The channel names the request that is admitted.
-func queueOldestAndNewest(t *testing.T, l *limiter, at *clock.Manual) <-chan string {
+func queueOldestAndNewest(t *testing.T, l *limiter, at *clocktest.Manual) <-chan string {
 	admitted := make(chan string, 2)
 	for i, name := range []string{"oldest", "newest"} {
 		go func() {
@@ -138,11 +139,11 @@ func TestNoWorkIsDoneForAClientThatLeftWhileItWaited(t *testing.T) {
 
 // putBack is what becomes of a clock that was two hours ahead: nobody has waited
 // the less for it.
-func putBack(c *clock.Manual) { c.Set(c.Now().Add(-2 * time.Hour)) }
+func putBack(c *clocktest.Manual) { c.Set(c.Now().Add(-2 * time.Hour)) }
 
 // Past capacity the urgent are served first and refused last, and nobody waits for long.
 func TestTheOrderOfThoseWhoWait(t *testing.T) {
-	at := clock.NewManual(time.Unix(1e9, 0))
+	at := clocktest.NewManual(time.Unix(1e9, 0))
 	s := newServer(t, Config{Clock: at, Limits: map[Class]Limit{Vital: {Concurrent: 1, Queue: 9, Wait: time.Second}}})
 	served, free, done := make(chan string), make(chan struct{}), make(chan int, 9)
 	s.Mount(Route{Pattern: "GET /v1/{who}", Class: Vital, Access: access.Anyone, Triage: true, Handler: func(_ http.ResponseWriter, r *http.Request) error {
@@ -224,7 +225,7 @@ func TestARestingRequestTakesNoPlace(t *testing.T) {
 
 func TestATubeTakesThePlacesOfSeveralSwabs(t *testing.T) {
 	swab, tube := weightOf(Vital, 220), weightOf(Vital, 2200)
-	l := newLimiter(Limit{Concurrent: 3, Queue: 8}, clock.NewManual(time.Unix(1e9, 0)))
+	l := newLimiter(Limit{Concurrent: 3, Queue: 8}, clocktest.NewManual(time.Unix(1e9, 0)))
 	if !l.tryAcquire(tube) {
 		t.Fatal("an empty limiter refused a tube")
 	}

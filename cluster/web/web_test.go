@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/leaktest"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
@@ -226,7 +226,7 @@ func TestAccessLog(t *testing.T) {
 }
 
 func TestHealth(t *testing.T) {
-	at := clock.NewManual(time.Unix(1e9, 0))
+	at := clocktest.NewManual(time.Unix(1e9, 0))
 	s := newServer(t, Config{Clock: at})
 	if w := do(s, "GET", "/livez", ""); w.Code != 200 {
 		t.Fatal(w.Code)
@@ -322,7 +322,7 @@ func (h *held) handle(http.ResponseWriter, *http.Request) error {
 }
 
 func TestFullClassIsShedAtOnce(t *testing.T) {
-	at := clock.NewManual(time.Unix(1e9, 0))
+	at := clocktest.NewManual(time.Unix(1e9, 0))
 	s := newServer(t, Config{Clock: at, Limits: map[Class]Limit{Optional: {Concurrent: 1, Queue: 1, Wait: time.Second}}})
 	h := newHeld()
 	s.HandleClass(Optional, "GET /v1/history", h.handle)
@@ -360,7 +360,7 @@ func TestFullClassIsShedAtOnce(t *testing.T) {
 
 func TestOverloadIsLoggedOnceAMinute(t *testing.T) {
 	var log bytes.Buffer
-	at := clock.NewManual(time.Unix(1e9, 0))
+	at := clocktest.NewManual(time.Unix(1e9, 0))
 	s := newServer(t, Config{Clock: at, Logger: slog.New(slog.NewTextHandler(&log, nil))})
 	for range 90 {
 		_ = s.refuse(Vital)

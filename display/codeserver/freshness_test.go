@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/display/internal/codepath"
 )
 
@@ -16,11 +16,11 @@ const unknown = time.Duration(-1)
 type mirrorAge struct {
 	*freshness
 	t     *testing.T
-	clock *clock.Manual
+	clock *clocktest.Manual
 }
 
 func newMirrorAge(t *testing.T) *mirrorAge {
-	c := clock.NewManual(time.Date(2022, 9, 5, 8, 0, 0, 0, time.UTC))
+	c := clocktest.NewManual(time.Date(2022, 9, 5, 8, 0, 0, 0, time.UTC))
 	return &mirrorAge{newFreshness(c, nil, nil), t, c}
 }
 
@@ -46,7 +46,7 @@ func (m *mirrorAge) restart(onDisk uint64) {
 	if err := saveCheckpoint(path, m.checkpoint(), m.clock.Now()); err != nil {
 		m.t.Fatal(err)
 	}
-	m.clock = clock.NewManual(m.clock.Now().Add(time.Hour))
+	m.clock = clocktest.NewManual(m.clock.Now().Add(time.Hour))
 	m.freshness = newFreshness(m.clock, counts{"o": onDisk}, loadCheckpoint(path, m.clock))
 	m.want("before anybody was asked", unknown)
 }

@@ -15,6 +15,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/fact"
 	"qianma/cluster/machine"
 	"qianma/cluster/replica"
@@ -49,7 +50,7 @@ func must(t testing.TB, err error) {
 // that says the same of everybody.
 type province struct {
 	t       testing.TB
-	clock   *clock.Manual
+	clock   *clocktest.Manual
 	secrets Secrets
 	issuers *access.Keys
 	marks   [testShards]fact.Mark
@@ -58,7 +59,7 @@ type province struct {
 }
 
 func newProvince(t testing.TB) *province {
-	p, dir := &province{t: t, clock: clock.NewManual(morning)}, t.TempDir()
+	p, dir := &province{t: t, clock: clocktest.NewManual(morning)}, t.TempDir()
 	_, err := access.EnsureIssuer(dir, "unicom", morning.Add(-time.Hour))
 	must(t, errors.Join(err, token.GenerateKey(dir, "unicom", morning.Add(-time.Hour), 1000*24*time.Hour), identity.NewKey(filepath.Join(dir, vault.KeyFile))))
 	var errs [4]error
@@ -186,7 +187,7 @@ func (p *province) newServer(sessionBytes int64) *server {
 	must(t, err)
 	guard, err := access.NewGuard(access.Config{Province: "test", Mode: access.Enforce, Keys: p.issuers, Clock: p.clock})
 	must(t, err)
-	s.web, err = web.New(web.Config{Addr: "127.0.0.1:0", Name: "unicom-codeserver-1", Guard: guard, Clock: clock.NewManual(morning), Logger: quiet})
+	s.web, err = web.New(web.Config{Addr: "127.0.0.1:0", Name: "unicom-codeserver-1", Guard: guard, Clock: clocktest.NewManual(morning), Logger: quiet})
 	must(t, err)
 	t.Cleanup(func() {
 		must(t, errors.Join(s.web.Close(context.Background()), tests.Close(), kept.Close(), s.mirror.Close()))

@@ -10,7 +10,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/display/source"
 	pb "qianma/middle-store/middlestorepb"
 )
@@ -18,7 +18,7 @@ import (
 // ward plays two middle stores and nucleic. Person n is alone in tube n, and the first people are positive.
 type ward struct {
 	t        *testing.T
-	clock    *clock.Manual
+	clock    *clocktest.Manual
 	source   *source.Source
 	copy     *source.Copy
 	follower *source.Follower

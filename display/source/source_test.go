@@ -15,6 +15,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/leaktest"
 	"qianma/display/source"
 	pb "qianma/middle-store/middlestorepb"
@@ -86,10 +87,10 @@ type play = func(context.Context, *pb.LookupRequest) (*pb.LookupResponse, error)
 
 // standing is a clock that does not move, on which no store is ever slow: a busy
 // machine must not have the next one asked.
-func standing() *clock.Manual { return clock.NewManual(time.Unix(1641340800, 0)) }
+func standing() *clocktest.Manual { return clocktest.NewManual(time.Unix(1641340800, 0)) }
 
 // brisk is a clock on which the pause between two calls has passed already.
-type brisk struct{ *clock.Manual }
+type brisk struct{ *clocktest.Manual }
 
 func (b brisk) After(d time.Duration) <-chan time.Time {
 	if d > source.Linger {

@@ -15,7 +15,7 @@ import (
 	dto "github.com/prometheus/client_model/go"
 	"go.yaml.in/yaml/v3"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/monitor"
 )
 
@@ -109,7 +109,7 @@ func TestRulesFireAsInPrometheus(t *testing.T) {
 			continue
 		}
 		untested = slices.DeleteFunc(untested, func(r monitor.Rule) bool { return r.Name == c.Name })
-		now := clock.NewManual(time.Unix(0, 0))
+		now := clocktest.NewManual(time.Unix(0, 0))
 		gather := func() (families []*dto.MetricFamily, _ error) {
 			for _, in := range c.Inputs {
 				f := in.at(float64(now.Elapsed() / c.Interval))
@@ -150,7 +150,7 @@ func TestRulesFireAsInPrometheus(t *testing.T) {
 // Goal: a code server's 503s raise no alert there, because the proxy then asks a display.
 func TestOnlyADisplaysRefusalsFailCodes(t *testing.T) {
 	for subsystem, want := range map[string]bool{"display": true, "codeserver": false} {
-		now, refusals := clock.NewManual(time.Unix(0, 0)), input{`qianma_http_requests_total{pattern="GET /v1/code", status="503"}`, "0+100x9"}
+		now, refusals := clocktest.NewManual(time.Unix(0, 0)), input{`qianma_http_requests_total{pattern="GET /v1/code", status="503"}`, "0+100x9"}
 		m := monitor.New(monitor.Config{
 			Metrics: prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
 				return []*dto.MetricFamily{refusals.at(now.Elapsed().Seconds())}, nil

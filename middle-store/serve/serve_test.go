@@ -19,6 +19,7 @@ import (
 	"github.com/getkin/kin-openapi/routers/legacy"
 
 	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/fact"
 	"qianma/cluster/leaktest"
 	"qianma/cluster/mux"
@@ -41,7 +42,7 @@ const noon = int64(1646107200000)
 
 // calm is the clock of the door: it stands, so that a busy machine is not taken
 // for a process that has more to do than it can, which would turn requests away.
-var calm = clock.NewManual(time.UnixMilli(noon))
+var calm = clocktest.NewManual(time.UnixMilli(noon))
 
 // house is a middle store behind its real RPC port.
 type house struct {
@@ -131,7 +132,7 @@ func dose(who byte) []byte {
 }
 
 func TestLookupOverTheWire(t *testing.T) {
-	h := newHouse(t, clock.NewManual(time.UnixMilli(noon)))
+	h := newHouse(t, clocktest.NewManual(time.UnixMilli(noon)))
 	h.fresh = func() []middlestorepb.Freshness {
 		return []middlestorepb.Freshness{{Carrier: "mobile", Subsystem: "nucleic", AsOf: 7}}
 	}
@@ -266,7 +267,7 @@ func TestCopyOverTheWire(t *testing.T) {
 
 // TestFreshnessIsAskedSeldom: the account costs locks, a lookup must not.
 func TestFreshnessIsAskedSeldom(t *testing.T) {
-	clk := clock.NewManual(time.UnixMilli(noon))
+	clk := clocktest.NewManual(time.UnixMilli(noon))
 	h := newHouse(t, clk)
 	asked := 0
 	h.fresh = func() []middlestorepb.Freshness {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/problem"
 	"qianma/middle-store/fold"
 	"qianma/middle-store/middlestorepb"
@@ -196,7 +196,7 @@ func TestCopiesThatAreRefused(t *testing.T) {
 
 func TestCopiesAreBoundedAndEndByThemselves(t *testing.T) {
 	fs := vfs.NewMem()
-	clk := clock.NewManual(time.UnixMilli(noon))
+	clk := clocktest.NewManual(time.UnixMilli(noon))
 	s := open(t, fs, func(c *store.Config) { c.Clock, c.FlushInterval, c.CopyIdle = clk, 30*time.Second, time.Minute })
 	mustFold(t, s, history(16, 20)...)
 	mustComplete(t, s)
@@ -261,7 +261,7 @@ func TestCopyOfManyFiles(t *testing.T) {
 }
 
 // hurried is a clock on which every wait is over at once.
-type hurried struct{ *clock.Manual }
+type hurried struct{ *clocktest.Manual }
 
 func (h hurried) After(d time.Duration) <-chan time.Time {
 	defer h.Advance(d)
@@ -300,7 +300,7 @@ func TestInterruptedCopyResumes(t *testing.T) {
 		}}
 	}
 	fs := vfs.NewMem()
-	cfg := store.Config{Dir: "middle", FS: fs, Clock: hurried{clock.NewManual(time.UnixMilli(noon))}}
+	cfg := store.Config{Dir: "middle", FS: fs, Clock: hurried{clocktest.NewManual(time.UnixMilli(noon))}}
 	if _, err := store.Take(ctx, cfg, losing(70)); !problem.Is(err, problem.Unknown) {
 		t.Fatalf("a peer that stays away: %v", err)
 	}

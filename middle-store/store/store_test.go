@@ -16,7 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/atomicfs"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/fact"
 	"qianma/cluster/leaktest"
 	"qianma/middle-store/fold"
@@ -354,7 +354,7 @@ const timers = 1
 
 func TestFlushMakesItDurable(t *testing.T) {
 	fs := vfs.NewCrashableMem()
-	clk := clock.NewManual(time.UnixMilli(noon))
+	clk := clocktest.NewManual(time.UnixMilli(noon))
 	s := open(t, fs, func(c *store.Config) { c.Clock, c.FlushInterval = clk, time.Second })
 	c := chainOf("unicom", fold.Nucleic)
 	mustFold(t, s, c.cut(registered(1, 1, noon)))

@@ -15,7 +15,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"qianma/cluster/checksum"
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/fact"
 	"qianma/cluster/retention"
 	"qianma/cluster/retention/retentiontest"
@@ -38,7 +38,7 @@ func newFeeds() feeds {
 }
 
 func sweeping(c *store.Config) {
-	c.Shards, c.Clock = map[string]int{fold.Nucleic: 2, fold.Vaccine: 1}, clock.NewManual(time.UnixMilli(noon))
+	c.Shards, c.Clock = map[string]int{fold.Nucleic: 2, fold.Vaccine: 1}, clocktest.NewManual(time.UnixMilli(noon))
 }
 
 // votes let the tests of so many days expire.
@@ -185,7 +185,7 @@ func TestALargeStoreSweepsEveryFifthNightOrWhenCompared(t *testing.T) {
 		}
 		s = open(t, fs, sweeping, func(c *store.Config) {
 			c.SmallBytes = 1
-			c.Clock = clock.NewManual(time.UnixMilli((firstDay + moment.Day(days)).Start()).Add(hour * time.Hour))
+			c.Clock = clocktest.NewManual(time.UnixMilli((firstDay + moment.Day(days)).Start()).Add(hour * time.Hour))
 			c.SweepTurn = func() store.SweepTurn { return store.SweepTurn{Index: int(firstDay+1) % 5, Stores: 5} }
 		})
 	}

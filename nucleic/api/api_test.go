@@ -19,7 +19,7 @@ import (
 	"github.com/getkin/kin-openapi/routers/legacy"
 
 	"qianma/cluster/access"
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/problem"
@@ -37,14 +37,14 @@ var noon = time.Date(2022, 1, 19, 4, 0, 0, 0, time.UTC)
 // calm is the clock of the server below the doors: it stands, so that a busy
 // machine is not taken for a process that has more to do than it can, which
 // would turn requests away.
-var calm = clock.NewManual(noon)
+var calm = clocktest.NewManual(noon)
 
 func stamp(d time.Duration) string { return noon.Add(d).Format(time.RFC3339) }
 
 type door struct {
 	t        testing.TB
 	proposer *machinetest.Proposer
-	clock    *clock.Manual
+	clock    *clocktest.Manual
 	server   *web.Server
 	api      *api.API
 	router   routers.Router
@@ -63,7 +63,7 @@ func newDoor(t testing.TB, shards int) *door { return newDoorOf(t, shards, newRu
 
 func newDoorOf(t testing.TB, shards int, machineOf func(shard int) machine.Machine) *door {
 	t.Helper()
-	d := &door{t: t, proposer: machinetest.NewProposer(shards, machineOf), clock: clock.NewManual(noon)}
+	d := &door{t: t, proposer: machinetest.NewProposer(shards, machineOf), clock: clocktest.NewManual(noon)}
 	d.proposer.Now = func() int64 { return d.clock.Now().UnixNano() }
 	d.hasher = newHasher(t)
 	d.api = api.New(api.Config{Proposer: d.proposer, Carrier: "unicom", Hasher: d.hasher, Clock: d.clock, Leader: func(int) string { return leaderAddr }})

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/machine"
 	"qianma/nucleic/api"
 	"qianma/nucleic/internal/appointments/sales"
@@ -119,7 +119,7 @@ func (c *carrier) sync(context.Context, int) bool {
 }
 
 // ticking moves whenever it is read, so that rows have an order of arrival.
-type ticking struct{ *clock.Manual }
+type ticking struct{ *clocktest.Manual }
 
 func (c ticking) Now() time.Time {
 	c.Advance(time.Millisecond)

@@ -19,7 +19,7 @@ import (
 	"github.com/getkin/kin-openapi/routers"
 	"github.com/getkin/kin-openapi/routers/legacy"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/leaktest"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
@@ -38,7 +38,7 @@ var now = time.Date(2022, 3, 1, 12, 0, 0, 0, time.UTC)
 // calm is the clock of the server below the door: it stands, so that a busy
 // machine is not taken for a process that has more to do than it can, which
 // would turn requests away.
-var calm = clock.NewManual(now)
+var calm = clocktest.NewManual(now)
 
 // house is the real door over a floor in memory. Every answer it gives is
 // held against openapi.yaml.
@@ -62,7 +62,7 @@ func newHouse(t *testing.T, shards int) *house {
 	if err != nil {
 		t.Fatal(err)
 	}
-	New(Config{Proposer: p, Hasher: hasher, Clock: clock.NewManual(now)}).Register(s)
+	New(Config{Proposer: p, Hasher: hasher, Clock: clocktest.NewManual(now)}).Register(s)
 	served := make(chan error, 1)
 	go func() { served <- s.Serve() }()
 	client := &http.Client{Transport: &http.Transport{}}
@@ -537,7 +537,7 @@ func FuzzDoseRow(f *testing.F) {
 	if err != nil {
 		f.Fatal(err)
 	}
-	a := New(Config{Proposer: machinetest.NewProposer(1, rules.New), Hasher: hasher, Clock: clock.NewManual(now)})
+	a := New(Config{Proposer: machinetest.NewProposer(1, rules.New), Hasher: hasher, Clock: clocktest.NewManual(now)})
 	f.Add([]byte(doseJSON(somebody(1), 1, "2022-01-05")))
 	f.Add([]byte(`{"document":{"kind":"resident","number":"110101202311012176"},"dose":1,"day":"2022-01-05"}`))
 	f.Add([]byte(`{"person":"p_2222222222222222222222222a","product":"CVX 01","day":"2022-01-05"}`))

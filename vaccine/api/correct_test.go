@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"qianma/cluster/access"
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/web"
 	"qianma/internal/domain/identity"
@@ -36,7 +36,7 @@ func TestOnlyItsSiteAndCountyCorrectADose(t *testing.T) {
 	defer func() { must(s.Close(t.Context())) }()
 	p := machinetest.NewProposer(1, rules.New)
 	p.Now = now.UnixNano
-	New(Config{Proposer: p, Clock: clock.NewManual(now)}).Register(s)
+	New(Config{Proposer: p, Clock: clocktest.NewManual(now)}).Register(s)
 
 	send := func(site, path, media string, body []byte, want string) {
 		t.Helper()

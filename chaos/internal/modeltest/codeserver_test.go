@@ -15,7 +15,7 @@ import (
 
 	"qianma/chaos/internal/history"
 	"qianma/cluster/access"
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/fact"
 	"qianma/cluster/web"
 	"qianma/display/codeserver"
@@ -45,7 +45,7 @@ func (s *codeServer) open(facts codeserver.Facts) *codeserver.Handler {
 		IssuePass: func(access.Caller, time.Duration) (string, error) { return "unused", nil }, DoorsVersion: func() string { return "1" },
 	})
 	guard := must(access.NewGuard(access.Config{Province: provinceName, Mode: access.Enforce, Keys: s.p.issuers[c.index], Clock: s.p.clock}))
-	s.server = must(web.New(web.Config{Addr: "127.0.0.1:0", Name: name + "-codeserver-1", Guard: guard, Clock: clock.NewManual(epoch)}))
+	s.server = must(web.New(web.Config{Addr: "127.0.0.1:0", Name: name + "-codeserver-1", Guard: guard, Clock: clocktest.NewManual(epoch)}))
 	handler.Register(s.server)
 	return handler
 }

@@ -23,7 +23,7 @@ import (
 	"qianma/chaos/internal/compare"
 	"qianma/chaos/internal/history"
 	"qianma/cluster/access"
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/web"
@@ -223,7 +223,7 @@ func (p *repeatable) signIn(c *carrier, r *http.Request) *http.Response {
 
 func (p *repeatable) newServer(name string) *web.Server {
 	guard := must(access.NewGuard(access.Config{Province: provinceName, Mode: access.Enforce, Keys: p.issuers[0], Clock: p.clock}))
-	return must(web.New(web.Config{Addr: "127.0.0.1:0", Name: name, Guard: guard, Clock: clock.NewManual(epoch)}))
+	return must(web.New(web.Config{Addr: "127.0.0.1:0", Name: name, Guard: guard, Clock: clocktest.NewManual(epoch)}))
 }
 
 func (p *repeatable) Close() {

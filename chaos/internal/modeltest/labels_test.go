@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/web"
@@ -311,7 +311,7 @@ type labelHands struct {
 
 	api    *api.API
 	server *web.Server
-	clock  *clock.Manual
+	clock  *clocktest.Manual
 	isCut  bool // from the other carrier
 	passes map[string]string
 }
@@ -320,7 +320,7 @@ func newLabelHands(t *testing.T) *labelHands { return labelHandsUnder(t, access.
 
 func labelHandsUnder(t *testing.T, mode access.Mode) *labelHands {
 	dir, now := t.TempDir(), labelEpoch.AddDate(0, 0, 9)
-	h := &labelHands{clock: clock.NewManual(now), passes: map[string]string{}}
+	h := &labelHands{clock: clocktest.NewManual(now), passes: map[string]string{}}
 	h.reset()
 	must(access.EnsureIssuer(dir, "unicom", now))
 	keys := must(access.OpenKeys(dir, "unicom"))
@@ -334,7 +334,7 @@ func labelHandsUnder(t *testing.T, mode access.Mode) *labelHands {
 		}
 	}
 	guard := must(access.NewGuard(access.Config{Province: "guizhou", Mode: mode, Keys: keys, Grants: access.NewGrants(keys, "guizhou"), Clock: h.clock}))
-	h.server = must(web.New(web.Config{Addr: "127.0.0.1:0", Name: "test-nucleic-1", Clock: clock.NewManual(now), Guard: guard}))
+	h.server = must(web.New(web.Config{Addr: "127.0.0.1:0", Name: "test-nucleic-1", Clock: clocktest.NewManual(now), Guard: guard}))
 	t.Cleanup(func() { check(h.server.Close(context.Background())) })
 	hasher := must(identity.NewHasher(bytes.Repeat([]byte{7}, identity.KeySize)))
 	h.api = api.New(api.Config{Proposer: h, Hasher: hasher, Clock: h.clock, Rules: func(int) uint32 { return rules.VersionProposals },

@@ -19,6 +19,7 @@ import (
 	"qianma/chaos/internal/history"
 	"qianma/cluster/access"
 	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/fact"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
@@ -88,7 +89,7 @@ func must[T any](v T, err error) T {
 // package synctest, which tells when the jobs have come to rest.
 type memory struct {
 	*secrets
-	clock     *clock.Manual
+	clock     *clocktest.Manual
 	carriers  [2]*carrier
 	absentees [2]absentee
 
@@ -132,7 +133,7 @@ type group struct {
 type restartable struct{ retention.Forgetter }
 
 func newMemory(s *secrets) *memory {
-	p := &memory{secrets: s, clock: clock.NewManual(epoch)}
+	p := &memory{secrets: s, clock: clocktest.NewManual(epoch)}
 	for i := range p.carriers {
 		p.carriers[i] = &carrier{p: p, index: i, wall: wallClock{Clock: p.clock}, nucleic: p.newGroup(i, "nucleic"), display: p.newGroup(i, "display"), disk: vfs.NewMem()}
 		p.carriers[i].codes = &codeServer{group: p.newGroup(i, "display"), carrier: p.carriers[i]}
@@ -288,7 +289,7 @@ func (c *carrier) start() {
 	guard.Listen(p.enter)
 	c.servers = map[string]*web.Server{}
 	for _, subsystem := range []string{"nucleic", "display"} {
-		c.servers[subsystem] = must(web.New(web.Config{Addr: "127.0.0.1:0", Name: name + "-" + subsystem + "-1", Guard: guard, Clock: clock.NewManual(epoch)}))
+		c.servers[subsystem] = must(web.New(web.Config{Addr: "127.0.0.1:0", Name: name + "-" + subsystem + "-1", Guard: guard, Clock: clocktest.NewManual(epoch)}))
 	}
 
 	c.nucleic.start(func(int) machine.Machine { return nucleicrules.New(1 << 20) })

@@ -17,6 +17,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/fact"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
@@ -67,7 +68,7 @@ func newSecrets(t *testing.T) string {
 // province is one carrier's real handlers and guards, over logs in memory.
 type province struct {
 	t       *testing.T
-	clock   *clock.Manual
+	clock   *clocktest.Manual
 	hasher  *identity.Hasher
 	issuer  *access.Keys
 	servers map[string]*web.Server // by subsystem
@@ -86,7 +87,7 @@ type province struct {
 }
 
 func newProvince(t *testing.T, secrets string) *province {
-	p := &province{t: t, clock: clock.NewManual(epoch), hasher: must(identity.NewHasher(make([]byte, identity.KeySize))), issuer: must(access.OpenKeys(secrets, carrier))}
+	p := &province{t: t, clock: clocktest.NewManual(epoch), hasher: must(identity.NewHasher(make([]byte, identity.KeySize))), issuer: must(access.OpenKeys(secrets, carrier))}
 	p.servers = map[string]*web.Server{}
 	for _, subsystem := range []string{"nucleic", "vaccine", "display", "middlestore"} {
 		p.servers[subsystem] = p.newServer(access.Enforce)
@@ -129,7 +130,7 @@ func newProvince(t *testing.T, secrets string) *province {
 func (p *province) newServer(mode access.Mode) *web.Server {
 	guard := must(access.NewGuard(access.Config{Province: provinceName, Mode: mode, Keys: p.issuer, Clock: p.clock}))
 	guard.Listen(func(n access.Note) { p.audited = append(p.audited, n) })
-	s := must(web.New(web.Config{Addr: "127.0.0.1:0", Guard: guard, Clock: clock.NewManual(epoch)}))
+	s := must(web.New(web.Config{Addr: "127.0.0.1:0", Guard: guard, Clock: clocktest.NewManual(epoch)}))
 	p.t.Cleanup(func() { check(s.Close(context.Background())) })
 	return s
 }

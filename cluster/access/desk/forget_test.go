@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 )
 
 func TestAGrantIsForgottenWithItsLine(t *testing.T) {
-	manual := clock.NewManual(time.Now())
+	manual := clocktest.NewManual(time.Now())
 	r := openWith(t, manual)
 	for name, days := range map[string]int{"li": 1, "wu": 365} {
 		line, _, _, err := r.Grants.Grant(access.Wish{Principal: name, Roles: []string{"officer"}, Days: days}, nil, manual.Now())

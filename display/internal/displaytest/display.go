@@ -27,6 +27,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/problem"
@@ -57,8 +58,8 @@ type Display struct {
 	Proposer *machinetest.Proposer
 	Stores   *Stores
 	Kept     *source.Copy
-	Clock    *clock.Manual
-	WebClock *clock.Manual              // of Server, for the waits of admission
+	Clock    *clocktest.Manual
+	WebClock *clocktest.Manual          // of Server, for the waits of admission
 	Heard    *atomic.Pointer[time.Time] // nil inside: just now
 	Secrets  string
 	Server   *web.Server
@@ -247,7 +248,7 @@ func freshAsOf(at time.Time) []pb.Freshness {
 
 func NewDisplay(t testing.TB, shards int, options ...func(*api.Config)) *Display {
 	t.Helper()
-	h := &Display{T: t, Clock: clock.NewManual(Now), Heard: new(atomic.Pointer[time.Time]), Secrets: memoryDir(t), router: described(t)}
+	h := &Display{T: t, Clock: clocktest.NewManual(Now), Heard: new(atomic.Pointer[time.Time]), Secrets: memoryDir(t), router: described(t)}
 	h.Stores = &Stores{people: map[pb.PersonID]pb.Person{}, Fresh: freshAsOf(Now.Add(-time.Second)), dead: map[string]bool{}}
 	must := func(err error) {
 		t.Helper()
@@ -279,7 +280,7 @@ func NewDisplay(t testing.TB, shards int, options ...func(*api.Config)) *Display
 	must(err)
 	// The door's own clock stands still, so that a busy machine is not taken for a
 	// process that has more to do than it can, which would turn requests away.
-	h.WebClock = clock.NewManual(Now)
+	h.WebClock = clocktest.NewManual(Now)
 	h.Server, err = web.New(web.Config{Addr: "127.0.0.1:0", Name: "unicom-display-1", Clock: h.WebClock})
 	must(err)
 	heard := func(int) time.Time {

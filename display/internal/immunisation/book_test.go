@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/machine"
 	"qianma/display/internal/service/core"
 	pb "qianma/middle-store/middlestorepb"
@@ -21,7 +21,7 @@ func (unreadable) View(context.Context, int, bool) (machine.View, error) {
 
 // Goal: neither the shipped edition nor the last one stands in for schedules that cannot be read.
 func TestNoDoseCountsWithoutTheSchedules(t *testing.T) {
-	b := NewBook(&core.Core{Config: core.Config{Proposer: unreadable{}, Clock: clock.NewManual(time.Unix(0, 0))}})
+	b := NewBook(&core.Core{Config: core.Config{Proposer: unreadable{}, Clock: clocktest.NewManual(time.Unix(0, 0))}})
 	p := &pb.Person{Immunisations: pb.Immunisations{Doses: []pb.Immunisation{{Vaccine: "mmr", Day: 19000}}}}
 	for _, edition := range []string{"shipped", "last"} {
 		if days, read := b.DosesAgainst(p, nil, "measles"); read || len(days) > 0 || b.recent() != nil {

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/retention"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
@@ -136,7 +136,7 @@ func TestAMeasureOutlastsAnErasureThatDidNotSeeIt(t *testing.T) {
 			g.Passes(time.Hour)
 			office := g
 			if c.elsewhere {
-				office = other.Peer(func(cfg *api.Config) { cfg.Clock = clock.NewManual(g.Clock.Now().Add(-c.behind)) })
+				office = other.Peer(func(cfg *api.Config) { cfg.Clock = clocktest.NewManual(g.Clock.Now().Add(-c.behind)) })
 			}
 			impose := sync.OnceFunc(func() { office.MustDecide(First, office.Propose("/v1/restrictions", ContactJSON(p, "")), false) })
 			wait := sync.OnceFunc(func() {

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/machine"
 	"qianma/internal/contract/placespb"
 	"qianma/internal/places/daykeys"
@@ -140,7 +140,7 @@ func TestAWardsFullDayRefusesNobodyElse(t *testing.T) {
 
 func TestWhoMayStillHaveAKeyIsNamed(t *testing.T) {
 	p, operator := newProvince(t, access.Enforce), staff("ops", "", access.Operator)
-	behind := clock.NewManual(p.clock.Now())
+	behind := clocktest.NewManual(p.clock.Now())
 	p.b.api.Keys = must(daykeys.Open(daykeys.Config{Dir: t.TempDir(), Clock: behind, Peers: func(context.Context, []byte) [][]byte { return nil }}))
 	p.meet()
 	p.later(day)

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/fact"
 	"qianma/cluster/intake"
 	"qianma/cluster/machine"
@@ -35,7 +35,7 @@ const day = 24 * time.Hour
 // province is two carriers, which hear of each other at meet, and a display that knows some cases.
 type province struct {
 	testing.TB
-	clock     *clock.Manual
+	clock     *clocktest.Manual
 	keys      *access.Keys
 	cases     map[identity.Person]placespb.Case
 	terms     placespb.Terms
@@ -77,7 +77,7 @@ var officer, approver = staff("wang", "520103", access.Officer, access.Approver)
 const ward, passport = 900, 901 // of person 1
 
 func newProvince(t testing.TB, mode access.Mode) *province {
-	p, secrets := &province{TB: t, clock: clock.NewManual(time.Date(2022, 9, 5, 12, 0, 0, 0, moment.Zone)), cases: map[identity.Person]placespb.Case{}}, t.TempDir()
+	p, secrets := &province{TB: t, clock: clocktest.NewManual(time.Date(2022, 9, 5, 12, 0, 0, 0, moment.Zone)), cases: map[identity.Person]placespb.Case{}}, t.TempDir()
 	must(access.EnsureIssuer(secrets, "unicom", p.clock.Now()))
 	p.keys = must(access.OpenKeys(secrets, "unicom"))
 	p.a, p.b = p.carrier("unicom", mode, &p.b), p.carrier("mobile", mode, &p.a)

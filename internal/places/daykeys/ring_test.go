@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/internal/domain/moment"
 )
 
@@ -20,8 +20,8 @@ const day = 24 * time.Hour
 var noon = time.Date(2022, 9, 5, 12, 0, 0, 0, moment.Zone)
 
 // holder opens a folder as a process that starts at a time, with a peer or none.
-func holder(t *testing.T, dir string, at time.Time, peer *Ring) (*Ring, *clock.Manual) {
-	c := clock.NewManual(at)
+func holder(t *testing.T, dir string, at time.Time, peer *Ring) (*Ring, *clocktest.Manual) {
+	c := clocktest.NewManual(at)
 	r, err := Open(Config{Dir: dir, Clock: c, Peers: func(ctx context.Context, message []byte) [][]byte {
 		if peer == nil {
 			return nil
@@ -108,7 +108,7 @@ func TestCountsOfRelease03KeepTheirMeaning(t *testing.T) {
 		`{"left":{"4b4b33140ff5a25a":3600000000000},"gone":["4b00000000000000"]}`:                                      0,
 		`{"left":{"4b4b33140ff5a25a":3600000000000},"gone":["4b00000000000000"],"at":1662350340000,"down":1000000000}`: 61 * time.Second,
 	} {
-		dir, c := t.TempDir(), clock.NewManual(noon)
+		dir, c := t.TempDir(), clocktest.NewManual(noon)
 		written := errors.Join(os.WriteFile(filepath.Join(dir, id+".key"), bytes.Repeat([]byte("K"), 34), 0o600), os.WriteFile(filepath.Join(dir, "left.json"), []byte(sample), 0o600))
 		r, err := Open(Config{Dir: dir, Clock: c})
 		if err = errors.Join(written, err); err != nil || r.due[id] != c.Elapsed()+time.Hour || r.down != down || len(r.gone) != 1 {

@@ -9,21 +9,21 @@ import (
 	"strings"
 	"testing"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 )
 
 // hosts are two carriers of three holders. Each is named by a letter: abc and xyz.
 type hosts struct {
 	*testing.T
 	root    string
-	clock   *clock.Manual
+	clock   *clocktest.Manual
 	running map[rune]*Ring
 	cut     bool
 	few     bool // too few to keep shares
 }
 
 func newHosts(t *testing.T) *hosts {
-	h := &hosts{T: t, root: t.TempDir(), clock: clock.NewManual(noon)}
+	h := &hosts{T: t, root: t.TempDir(), clock: clocktest.NewManual(noon)}
 	h.restart("abcxyz")
 	return h
 }

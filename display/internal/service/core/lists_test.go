@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/fact"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
@@ -53,7 +54,7 @@ func TestAListThatCannotBeReadIsUnknown(t *testing.T) {
 }
 
 func TestListsThatNobodyAsksAboutAreEvicted(t *testing.T) {
-	at, replica := clock.NewManual(time.Unix(1e9, 0)), machinetest.NewProposer(1, func(int) machine.Machine { return rules.New(nil) })
+	at, replica := clocktest.NewManual(time.Unix(1e9, 0)), machinetest.NewProposer(1, func(int) machine.Machine { return rules.New(nil) })
 	l := &Lists{config: &Config{Proposer: replica, Changes: new(Changes), Clock: at}}
 	for day := range byte(30) {
 		id := displaypb.ID{1, day}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/fact"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
@@ -25,7 +25,7 @@ var (
 // world is two carriers with the real rules and sellers. The test moves their facts.
 type world struct {
 	rand     *rand.Rand
-	clock    *clock.Manual
+	clock    *clocktest.Manual
 	carriers [2]*carrier
 	cut      bool
 	origins  []fact.Origin
@@ -48,7 +48,7 @@ type carrier struct {
 }
 
 func newWorld(seed uint64) *world {
-	w := &world{rand: rand.New(rand.NewPCG(seed, 0)), clock: clock.NewManual(morning), chains: map[fact.Origin][][]byte{}, meanwhile: func() {}, forge: slices.Clone[[]byte]}
+	w := &world{rand: rand.New(rand.NewPCG(seed, 0)), clock: clocktest.NewManual(morning), chains: map[fact.Origin][][]byte{}, meanwhile: func() {}, forge: slices.Clone[[]byte]}
 	w.empty(0)
 	w.empty(1)
 	return w

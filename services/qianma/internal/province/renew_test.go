@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/pki"
 	"qianma/display/token"
 )
@@ -19,7 +19,7 @@ const day = 24 * time.Hour
 // is not due, and a server that is not ours is served where its files lie.
 func TestRenewal(t *testing.T) {
 	h := open(t, t.TempDir(), Wish{})
-	now := clock.NewManual(time.Now())
+	now := clocktest.NewManual(time.Now())
 	h.Clock = now
 	one, two := h.Topology.Processes[0], h.Topology.Processes[1]
 	must(t, h.Prepare(one))
@@ -98,7 +98,7 @@ func TestWhatCannotBeRenewed(t *testing.T) {
 	dir := filepath.Join(h.Process(one), "tls")
 	must(t, os.RemoveAll(dir))
 	must(t, os.WriteFile(dir, nil, 0o600))
-	h.Clock = clock.NewManual(time.Now().Add(300 * day))
+	h.Clock = clocktest.NewManual(time.Now().Add(300 * day))
 	done, err := h.Renew()
 	if err == nil || !strings.Contains(err.Error(), one.Name) {
 		t.Errorf("said %v", err)

@@ -7,14 +7,14 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/problem"
 	"qianma/internal/places/daykeys"
 	"qianma/services/qianma/internal/cli/term"
 )
 
 func TestTripsWithoutTheirKeysAreNotClean(t *testing.T) {
-	at := clock.NewManual(time.Date(2022, 9, 5, 0, 0, 0, 0, time.UTC))
+	at := clocktest.NewManual(time.Date(2022, 9, 5, 0, 0, 0, 0, time.UTC))
 	whole, shares, none := command(t, person.String()), command(t, person.String()), command(t, person.String())
 	const days = "/unicom/unicom-places-1/" + daykeys.Dir
 	other := must(daykeys.Open(daykeys.Config{Dir: shares.Data + days, Clock: at, Host: func() string { return "u1" }}))
@@ -35,7 +35,7 @@ func TestTripsWithoutTheirKeysAreNotClean(t *testing.T) {
 
 // A clock that was set ahead destroys no key, so the verdict has to name the command that does.
 func TestTripsAreFoundUntilTheirKeysGo(t *testing.T) {
-	at, c := clock.NewManual(time.Date(2022, 9, 5, 0, 0, 0, 0, time.UTC)), command(t, person.String())
+	at, c := clocktest.NewManual(time.Date(2022, 9, 5, 0, 0, 0, 0, time.UTC)), command(t, person.String())
 	ring := must(daykeys.Open(daykeys.Config{Dir: c.Data + "/unicom/unicom-places-1/" + daykeys.Dir, Clock: at, Peers: func(context.Context, []byte) [][]byte { return nil }}))
 	succeed(ring.Provide(t.Context(), 0))
 	today := daykeys.DayOf(at.Now().UnixMilli())

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/clock"
+	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
 	"qianma/display/displaypb"
@@ -42,13 +42,13 @@ func check(err error) {
 type fixture struct {
 	*Directory
 	t       *testing.T
-	clock   *clock.Manual
+	clock   *clocktest.Manual
 	mandate *Mandate
 }
 
 // newFixture is a directory with files of each fate, and a mandate to destroy it.
 func newFixture(t *testing.T) *fixture {
-	f := &fixture{t: t, clock: clock.NewManual(began)}
+	f := &fixture{t: t, clock: clocktest.NewManual(began)}
 	f.Directory = &Directory{Layout: province.Layout(t.TempDir()), Clock: f.clock, Stop: func(context.Context) error { return nil }}
 	for _, name := range slices.Concat(personal, logs, strangers) {
 		check(errors.Join(os.MkdirAll(filepath.Dir(f.path(name)), 0o700), os.WriteFile(f.path(name), []byte("x"), 0o600)))
