@@ -139,10 +139,28 @@ func TestSearchFindsAcrossSegments(t *testing.T) {
 			t.Errorf("%+v: %d entries, want %d (%v)", c.q, len(got), c.want, err)
 		}
 		for i := range got {
-			if !c.q.fits(&got[i]) || i > 0 && got[i].At.After(got[i-1].At) {
-				t.Fatalf("%+v: %+v is out of place", c.q, got[i])
+			var e Entry
+			if must(t, json.Unmarshal(got[i].Raw, &e)); !c.q.fits(&e) || i > 0 && e.At.After(got[i-1].At) {
+				t.Fatalf("%+v: %+v is out of place", c.q, e)
 			}
 		}
+	}
+}
+
+// Goal: a page is full although lines repeat, are spelled differently or are damaged. A short page ends a search.
+func TestOnlyDistinctEntriesFillAPage(t *testing.T) {
+	var found Found
+	must(t, json.Unmarshal([]byte(`{"entries":[
+		{"at":"2022-09-05T12:00:01Z","process":"a"},
+		{"at":"2022-09-05T12:00:04Z","process":"a","why":"<"},
+		{"at":"2022-09-05T12:00:04Z","process":"a","why":"<"},
+		{"at":"2022-09-05T12:00:04Z","process":"a","why":"\u003c"},
+		{"at":"2022-09-05T12:00:03Z","process":"b","roles":7},
+		{"at":"2022-09-05T12:00:02Z","process":"c"},
+		{"at":"2022-09-05T12:00:02Z","process":"d"}]}`), &found))
+	got, damaged := DecodeNewest(found.Entries, 2)
+	if len(got) != 2 || got[0].Why != "<" || got[1].Process != "c" || len(damaged) != 1 || damaged[0] != "b" {
+		t.Errorf("%+v, damaged: %v", got, damaged)
 	}
 }
 

@@ -334,7 +334,8 @@ func (c *Copies) Search(q Query) (found Found, err error) {
 			one.Size = one.log.positionWith(nil).Size
 			entries, failed := one.log.Search(q)
 			if err = errors.Join(err, failed); failed == nil {
-				found.Entries, found.Copies = Newest(append(found.Entries, entries...), q.Most()), append(found.Copies, one.Coverage)
+				entries = sortLines(append(found.Entries, entries...))
+				found.Entries, found.Copies = entries[:min(len(entries), q.Most())], append(found.Copies, one.Coverage)
 				continue
 			}
 		}

@@ -80,7 +80,7 @@ func TestACopyOutlivesTheLog(t *testing.T) {
 	must(t, err)
 	own, err := next.Search(q)
 	must(t, err)
-	if all := Newest(append(found.Entries, own...), q.Most()); len(all) != 7 || !reflect.DeepEqual(all[0], entry(350)) {
+	if all, _ := DecodeNewest(append(found.Entries, own...), q.Most()); len(all) != 7 || !reflect.DeepEqual(all[0], entry(350)) {
 		t.Errorf("found %+v", all)
 	}
 	for name, c := range map[string]struct {

@@ -2,6 +2,7 @@ package audit
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"io"
 	"maps"
@@ -189,9 +190,9 @@ func (l *Log) kept(before time.Time) (Kept, error) {
 
 // LastTime is the time of the last entry of a segment; zero if that cannot be read.
 func LastTime(raw []byte) time.Time {
-	raw = raw[:bytes.LastIndexByte(raw, '\n')+1]
-	e, err := entryAt(bytes.NewReader(raw), int64(bytes.LastIndexByte(bytes.TrimSuffix(raw, newline), '\n')+1))
-	if err != nil {
+	raw = raw[:max(bytes.LastIndexByte(raw, '\n'), 0)]
+	var e Entry
+	if json.Unmarshal(raw[bytes.LastIndexByte(raw, '\n')+1:], &e) != nil {
 		return time.Time{}
 	}
 	return e.At

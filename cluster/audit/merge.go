@@ -1,7 +1,9 @@
 package audit
 
 import (
+	"bytes"
 	"cmp"
+	json "encoding/json/v2"
 	"slices"
 	"strings"
 	"time"
@@ -9,8 +11,55 @@ import (
 
 // Found is one process's search result, from its own log and its copies of other logs.
 type Found struct {
-	Entries []Entry    `json:"entries"`
+	Entries []Line     `json:"entries"`
 	Copies  []Coverage `json:"copies,omitempty"`
+}
+
+// Line is an entry of which only the time is decoded. A search finds each entry in its log and in every copy, and
+// finds more than a page holds, so it decodes only what remains after merging.
+type Line struct {
+	At  time.Time
+	Raw []byte
+}
+
+// MarshalJSON returns the entry as it was stored.
+func (l Line) MarshalJSON() ([]byte, error) { return l.Raw, nil }
+
+// UnmarshalJSON keeps a copy of raw.
+func (l *Line) UnmarshalJSON(raw []byte) (err error) {
+	*l, err = parseLine(bytes.Clone(raw))
+	return err
+}
+
+func parseLine(raw []byte) (Line, error) {
+	l := Line{Raw: raw}
+	err := l.At.UnmarshalText(textAfter(raw, `{"at":"`))
+	return l, err
+}
+
+// sortLines sorts lines, the newest first, and removes repeats.
+func sortLines(lines []Line) []Line {
+	slices.SortFunc(lines, func(a, b Line) int { return cmp.Or(b.At.Compare(a.At), bytes.Compare(a.Raw, b.Raw)) })
+	return slices.CompactFunc(lines, func(a, b Line) bool { return bytes.Equal(a.Raw, b.Raw) })
+}
+
+// DecodeNewest is Newest for lines. It also names the processes of lines that are not entries.
+func DecodeNewest(lines []Line, most int) (entries []Entry, damaged []string) {
+	entries = make([]Entry, 0, min(len(lines), most))
+	moment := 0 // the index of the first entry with the current time
+	for lines = sortLines(lines); len(lines) > 0 && moment < most; lines = lines[1:] {
+		var e Entry
+		if json.Unmarshal(lines[0].Raw, &e) == nil {
+			entries = append(entries, e)
+		} else {
+			damaged = append(damaged, string(textAfter(lines[0].Raw, `,"process":"`)))
+		}
+		if len(lines) == 1 || lines[1].At.Before(lines[0].At) {
+			moment += len(Newest(entries[moment:], most-moment))
+			entries = entries[:moment]
+		}
+	}
+	return entries, damaged
 }
 
 // Newest sorts entries, the newest first, and keeps that many. An entry found in both a log and its

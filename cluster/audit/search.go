@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"io"
 	"io/fs"
@@ -64,12 +65,12 @@ func (q *Query) keys() (out []uint64) {
 
 // Search returns entries, the last written first. It reads the index of each segment, and
 // of the segments only entries that fit, or the spans of the time that is asked for.
-func (l *Log) Search(q Query) ([]Entry, error) {
+func (l *Log) Search(q Query) ([]Line, error) {
 	all, err := segments(l.dir)
 	if err != nil {
 		return nil, err
 	}
-	out := []Entry{}
+	out := []Line{}
 	for i := len(all) - 1; i >= 0 && len(out) < q.Most(); i-- {
 		found, err := l.searchOne(all[i], &q, q.Most()-len(out))
 		if all[i] < l.Cut().Size {
@@ -83,7 +84,7 @@ func (l *Log) Search(q Query) ([]Entry, error) {
 	return out, nil
 }
 
-func (l *Log) searchOne(first int64, q *Query, most int) ([]Entry, error) {
+func (l *Log) searchOne(first int64, q *Query, most int) ([]Line, error) {
 	if whole, known := l.periods.Load(first); known && !q.overlaps(whole.(span)) {
 		return nil, nil
 	}
@@ -145,7 +146,7 @@ func (l *Log) look(first int64, keys []uint64) (x index, size int64, err error) 
 }
 
 // atPlaces reads the entries at places, from the last, that lie in one of the spans.
-func atPlaces(f *os.File, x index, spans []int, places []uint32, q *Query, most int) (out []Entry, err error) {
+func atPlaces(f *os.File, x index, spans []int, places []uint32, q *Query, most int) (out []Line, err error) {
 	for _, at := range slices.Backward(places) {
 		if len(out) == most {
 			break
@@ -157,19 +158,23 @@ func atPlaces(f *os.File, x index, spans []int, places []uint32, q *Query, most 
 		if _, ok := slices.BinarySearch(spans, in); !ok {
 			continue
 		}
-		e, err := entryAt(f, int64(at))
+		raw, err := lineAt(f, int64(at))
 		if err != nil {
 			return nil, err
 		}
-		if q.fits(e) {
-			out = append(out, *e)
+		var e Entry
+		if err := json.Unmarshal(raw, &e); err != nil {
+			return nil, err
+		}
+		if q.fits(&e) {
+			out = append(out, Line{e.At, raw})
 		}
 	}
 	return out, nil
 }
 
-// entryAt reads the entry that begins at a place.
-func entryAt(f io.ReaderAt, at int64) (*Entry, error) {
+// lineAt reads the line that begins at a place.
+func lineAt(f io.ReaderAt, at int64) ([]byte, error) {
 	for size := 1 << 10; ; size *= 4 {
 		raw := make([]byte, size)
 		n, err := f.ReadAt(raw, at)
@@ -180,13 +185,14 @@ func entryAt(f io.ReaderAt, at int64) (*Entry, error) {
 		if end < 0 && n == size {
 			continue
 		}
-		e := new(Entry)
-		return e, json.Unmarshal(raw[:max(end, 0)], e)
+		return raw[:max(end, 0)], nil
 	}
 }
 
-// inSpans reads spans from their end.
-func inSpans(f *os.File, x index, spans []int, size int64, q *Query, most int) (out []Entry, err error) {
+var errLine = errors.New("a line of the audit log is not an entry")
+
+// inSpans reads spans from their end, for a query that names nobody.
+func inSpans(f *os.File, x index, spans []int, size int64, q *Query, most int) (out []Line, err error) {
 	for _, i := range slices.Backward(spans) {
 		end := size
 		if i+1 < len(x.spans) {
@@ -201,19 +207,14 @@ func inSpans(f *os.File, x index, spans []int, size int64, q *Query, most int) (
 				return out, nil
 			}
 			begin := bytes.LastIndexByte(raw[:len(raw)-1], '\n') + 1
-			line := raw[begin:]
-			raw = raw[:begin]
-			// Most lines of a quiet log's span are outside the period, and a time is far cheaper to parse than a line.
-			var e Entry
-			if e.At.UnmarshalText(textAfter(line, `{"at":"`)) == nil && !q.covers(e.At) {
+			line, err := parseLine(bytes.TrimSuffix(raw[begin:], newline))
+			if raw = raw[:begin]; err == nil && !q.covers(line.At) {
 				continue
 			}
-			if err := json.Unmarshal(line, &e); err != nil {
-				return nil, err
+			if err != nil || !jsontext.Value(line.Raw).IsValid() {
+				return nil, errLine
 			}
-			if q.fits(&e) {
-				out = append(out, e)
-			}
+			out = append(out, line)
 		}
 	}
 	return out, nil

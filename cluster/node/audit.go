@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"net/http"
@@ -228,7 +229,7 @@ func (b *Base) serveSearch(_ context.Context, req []byte) ([]byte, error) {
 		b.Log.Error("the copies of other audit logs cannot be searched", "error", err)
 	}
 	found.Entries = append(found.Entries, own...)
-	return json.Marshal(&found)
+	return jsonv2.Marshal(&found)
 }
 
 // AuditAnswer is the response of GET /v1/audit: the audit entries of all processes, newest first.
@@ -400,18 +401,19 @@ func (b *Base) searchAll(ctx context.Context, q audit.Query) AuditAnswer {
 	ctx, cancel := context.WithTimeout(ctx, searchWait)
 	defer cancel()
 	raw, _ := json.Marshal(&auditSearch{q, true}) // strings, times and a number cannot fail
-	out := AuditAnswer{Entries: []audit.Entry{}, Silent: []string{}}
+	out := AuditAnswer{Silent: []string{}}
 	var mu sync.Mutex
 	var wg sync.WaitGroup
+	var lines []audit.Line
 	var copies []audit.Coverage
 	take := func(name string, answer []byte, err error) {
 		var found audit.Found
 		if err == nil {
-			err = json.Unmarshal(answer, &found)
+			err = jsonv2.Unmarshal(answer, &found)
 		}
 		mu.Lock()
 		defer mu.Unlock()
-		out.Entries, copies = append(out.Entries, found.Entries...), append(copies, found.Copies...)
+		lines, copies = append(lines, found.Entries...), append(copies, found.Copies...)
 		if err != nil {
 			out.Silent = append(out.Silent, name)
 		}
@@ -425,7 +427,8 @@ func (b *Base) searchAll(ctx context.Context, q audit.Query) AuditAnswer {
 	answer, err := b.serveSearch(ctx, raw)
 	take(b.Config.Name, answer, err)
 	wg.Wait()
-	out.Entries, out.Missing = audit.Newest(out.Entries, q.Most()), audit.Gaps(q, out.Silent, copies)
-	slices.Sort(out.Silent)
+	entries, damaged := audit.DecodeNewest(lines, q.Most())
+	out.add(AuditAnswer{Silent: damaged}, 0)
+	out.Entries, out.Missing = entries, audit.Gaps(q, out.Silent, copies)
 	return out
 }

@@ -85,11 +85,11 @@ func (h *searcher) search(ctx context.Context, q nodeapi.SearchAuditParams) ([]b
 }
 
 // answer is the part of GET /v1/audit that commands read.
-type answer struct {
-	Entries []audit.Entry
-	Next    string
-	Persons []string
-	Missing []audit.Gap
+type answer[E audit.Entry | audit.Line] struct {
+	Entries []E         `json:"entries"`
+	Next    string      `json:"next"`
+	Persons []string    `json:"persons"`
+	Missing []audit.Gap `json:"missing"`
 }
 
 func (c *searchCommand) show(out *term.Output, raw []byte) error {
@@ -97,7 +97,7 @@ func (c *searchCommand) show(out *term.Output, raw []byte) error {
 		out.Println(string(raw))
 		return nil
 	}
-	var result answer
+	var result answer[audit.Entry]
 	if err := json.Unmarshal(raw, &result); err != nil {
 		return err
 	}

@@ -1,9 +1,8 @@
 package audit
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
+	json "encoding/json/v2"
 	"errors"
 	"fmt"
 	"io"
@@ -40,7 +39,7 @@ func (c *exportCommand) Run(ctx context.Context, out *term.Output) error {
 	}
 	now := time.Now().UTC()
 	missing := map[string]bool{}
-	fetch := func(from, to time.Time) (answer, error) {
+	fetch := func(from, to time.Time) (answer[audit.Line], error) {
 		result, err := h.page(ctx, from, to)
 		for _, gap := range result.Missing {
 			wholeLogMissing := gap.After.IsZero() && gap.Before.IsZero()
@@ -66,7 +65,7 @@ func (c *exportCommand) Run(ctx context.Context, out *term.Output) error {
 const pageSize = audit.MaxFound - 1
 
 // page returns the newest entries of a period.
-func (h *searcher) page(ctx context.Context, from, to time.Time) (result answer, err error) {
+func (h *searcher) page(ctx context.Context, from, to time.Time) (result answer[audit.Line], err error) {
 	raw, err := h.search(ctx, nodeapi.SearchAuditParams{Limit: new(pageSize), From: from.Format(time.RFC3339Nano), To: to.Format(time.RFC3339Nano)})
 	if err == nil {
 		err = json.Unmarshal(raw, &result)
@@ -74,7 +73,7 @@ func (h *searcher) page(ctx context.Context, from, to time.Time) (result answer,
 	return result, err
 }
 
-type fetchFunc func(from, to time.Time) (answer, error)
+type fetchFunc func(from, to time.Time) (answer[audit.Line], error)
 
 // writeOldestFirst writes the entries of a period to out, and returns their number. Searches go from new to old,
 // so the pages wait in a nameless file beside out, and are then copied in reverse.
@@ -88,18 +87,16 @@ func writeOldestFirst(out *os.File, from, to time.Time, fetch fetchFunc) (n int,
 	_ = os.Remove(spool.Name())
 
 	var pages []io.Reader
+	var page []byte
 	var size int64
-	err = eachPage(from, to, fetch, func(newestFirst []audit.Entry) error {
-		var page bytes.Buffer
-		lines := json.NewEncoder(&page)
-		for _, e := range slices.Backward(newestFirst) {
-			if err := lines.Encode(&e); err != nil {
-				return err
-			}
+	err = eachPage(from, to, fetch, func(newestFirst []audit.Line) error {
+		page = page[:0]
+		for _, line := range slices.Backward(newestFirst) {
+			page = append(append(page, line.Raw...), '\n')
 		}
-		pages = append(pages, io.NewSectionReader(spool, size, int64(page.Len())))
-		n, size = n+len(newestFirst), size+int64(page.Len())
-		_, err := page.WriteTo(spool)
+		pages = append(pages, io.NewSectionReader(spool, size, int64(len(page))))
+		n, size = n+len(newestFirst), size+int64(len(page))
+		_, err := spool.Write(page)
 		return err
 	})
 	if err != nil {
@@ -113,7 +110,7 @@ func writeOldestFirst(out *os.File, from, to time.Time, fetch fetchFunc) (n int,
 // eachPage follows the search's cursor from the end of a period to its beginning, and takes every entry once.
 // Each log answers with up to a page of its own, and the surplus is thrown away. A search therefore looks back
 // only as far as one page is expected to reach.
-func eachPage(from, to time.Time, fetch fetchFunc, take func([]audit.Entry) error) error {
+func eachPage(from, to time.Time, fetch fetchFunc, take func([]audit.Line) error) error {
 	for reach := to.Sub(from); to.After(from); {
 		begin := to.Add(-min(reach, to.Sub(from)))
 		page, err := fetch(begin, to)
@@ -139,7 +136,7 @@ func eachPage(from, to time.Time, fetch fetchFunc, take func([]audit.Entry) erro
 }
 
 // isMomentCut reports whether a page's last moment has so many entries that some may be missing.
-func isMomentCut(page []audit.Entry) bool {
+func isMomentCut(page []audit.Line) bool {
 	first := len(page) - audit.MaxFound
 	return first >= 0 && page[first].At.Equal(page[len(page)-1].At)
 }

@@ -26,7 +26,7 @@ func exported(t *testing.T, newestFirst []audit.Entry) (file []byte, fetched int
 		t.Fatal(err)
 	}
 	defer out.Close()
-	_, failed := writeOldestFirst(out, exportStart, exportStart.Add(4400*time.Hour), func(from, to time.Time) (page answer, _ error) {
+	_, failed := writeOldestFirst(out, exportStart, exportStart.Add(4400*time.Hour), func(from, to time.Time) (page answer[audit.Line], _ error) {
 		for _, e := range newestFirst {
 			if e.At.Before(from) || !e.At.Before(to) {
 				continue
@@ -35,7 +35,8 @@ func exported(t *testing.T, newestFirst []audit.Entry) (file []byte, fetched int
 				page.Next = page.Entries[n-1].At.Format(time.RFC3339Nano)
 				break
 			}
-			page.Entries = append(page.Entries, e)
+			raw, _ := json.Marshal(e)
+			page.Entries = append(page.Entries, audit.Line{At: e.At, Raw: raw})
 		}
 		fetched += len(page.Entries)
 		return page, nil
