@@ -69,8 +69,9 @@ func Open(cfg node.Config, files api.FileReader) (*Service, error) {
 	n.ServeBrief(a.Bookings)
 	a.Register(n.Web)
 	stores := rpc.Callers{Subsystems: []string{catalog.MiddleStore}}
-	n.RPC.Permit(map[string]rpc.Callers{nucleicpb.MethodSwabs: stores, nucleicpb.MethodAssaySwabs: stores})
+	n.RPC.Permit(map[string]rpc.Callers{nucleicpb.MethodSwabs: stores, nucleicpb.MethodAssaySwabs: stores, nucleicpb.MethodPlaces: stores})
 	n.RPC.Handle(nucleicpb.MethodSwabs, a.Swabs)
+	n.RPC.Handle(nucleicpb.MethodPlaces, a.Places)
 	n.RPC.Handle(nucleicpb.MethodAssaySwabs, api.AssaySwabs(a))
 	followDiseases(n)
 	placeWaiting(n, a)

@@ -2,6 +2,7 @@ package source
 
 import (
 	"context"
+	"slices"
 
 	pb "qianma/middle-store/middlestorepb"
 )
@@ -15,7 +16,16 @@ func (s *Source) Positives(ctx context.Context, after pb.Positive) ([]pb.Positiv
 
 // Swabs asks who is in up to pb.MaxSwabTubes tubes.
 func (s *Source) Swabs(ctx context.Context, tubes []pb.Positive) ([]pb.Swab, error) {
-	return askSwabs(ctx, s, pb.MethodSwabs, tubes)
+	return askSwabs(ctx, s, pb.MethodSwabs, pb.SwabsRequest{Tubes: tubes})
+}
+
+// Places asks where up to pb.MaxSwabTubes swabs were taken. The answer may include other swabs of their tubes.
+func (s *Source) Places(ctx context.Context, swabs []pb.Swab) ([]pb.Swab, error) {
+	tubes := make([]pb.Positive, len(swabs))
+	for i := range swabs {
+		tubes[i].Tube = swabs[i].Tube
+	}
+	return askSwabs(ctx, s, pb.MethodSwabs, pb.SwabsRequest{Tubes: slices.Compact(tubes), Only: swabs})
 }
 
 // OtherDiseases provides Positives and Swabs for diseases other than COVID-19.
@@ -28,7 +38,7 @@ func (o OtherDiseases) Positives(ctx context.Context, after pb.Positive) (_ []pb
 
 // Swabs is like Source.Swabs, but includes the swabs that were taken for other diseases.
 func (o OtherDiseases) Swabs(ctx context.Context, tubes []pb.Positive) ([]pb.Swab, error) {
-	return askSwabs(ctx, o.Source, pb.MethodAssaySwabs, tubes)
+	return askSwabs(ctx, o.Source, pb.MethodAssaySwabs, pb.SwabsRequest{Tubes: tubes})
 }
 
 // FollowPositives is Positives for a reader that keeps a cursor.
@@ -60,8 +70,8 @@ func askPositives(ctx context.Context, s *Source, method string, after pb.Positi
 	return out.Positives, asOf, nil
 }
 
-func askSwabs(ctx context.Context, s *Source, method string, tubes []pb.Positive) ([]pb.Swab, error) {
+func askSwabs(ctx context.Context, s *Source, method string, req pb.SwabsRequest) ([]pb.Swab, error) {
 	var out pb.SwabsResponse
-	_, err := s.inTurn(ctx, "swabs", method, (&pb.SwabsRequest{Tubes: tubes}).Append(nil), out.Decode)
+	_, err := s.inTurn(ctx, "swabs", method, req.Append(nil), out.Decode)
 	return out.Swabs, err
 }

@@ -727,6 +727,9 @@ func (m *Positive) read(r reader) bool {
 // Who is in these tubes?
 type SwabsRequest struct {
 	Tubes []Positive // at most 200
+	// If there are any, the answer may lack the tubes' other swabs, and the site and operator of these. At most 200,
+	// each with its tube, person and sampled_at. Release 0.6 ignores them.
+	Only []Swab
 }
 
 // Append encodes the message behind dst.
@@ -735,12 +738,16 @@ func (m *SwabsRequest) Append(dst []byte) []byte {
 		b, start := open(dst, 1)
 		dst = shut(m.Tubes[i].Append(b), start)
 	}
+	for i := range m.Only {
+		b, start := open(dst, 2)
+		dst = shut(m.Only[i].Append(b), start)
+	}
 	return dst
 }
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *SwabsRequest) Decode(p []byte) error {
-	*m = SwabsRequest{Tubes: m.Tubes[:0]}
+	*m = SwabsRequest{Tubes: m.Tubes[:0], Only: m.Only[:0]}
 	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
 		return ErrMalformed
 	}
@@ -754,8 +761,12 @@ func (m *SwabsRequest) read(r reader) bool {
 			m.Tubes = grow(m.Tubes)
 			m.Tubes[len(m.Tubes)-1].Reset()
 			r.check(m.Tubes[len(m.Tubes)-1].read(r.message()))
+		case 2<<3 | length:
+			m.Only = grow(m.Only)
+			m.Only[len(m.Only)-1].Reset()
+			r.check(m.Only[len(m.Only)-1].read(r.message()))
 		default:
-			r.skip(0x2)
+			r.skip(0x6)
 		}
 	}
 	return !r.bad

@@ -58,14 +58,29 @@ func (s *Server) assaySwabs(ctx context.Context, raw []byte) ([]byte, error) {
 
 func (s *Server) swabs(ctx context.Context, raw []byte, method string) ([]byte, error) {
 	var req middlestorepb.SwabsRequest
-	if req.Decode(raw) != nil || len(req.Tubes) > middlestorepb.MaxSwabTubes {
+	if req.Decode(raw) != nil || max(len(req.Tubes), len(req.Only)) > middlestorepb.MaxSwabTubes {
 		return nil, notACopy()
+	}
+	if len(req.Only) > 0 && method == nucleicpb.MethodSwabs {
+		only := make([]nucleicpb.Swab, len(req.Only))
+		for i := range only {
+			one := &req.Only[i]
+			only[i] = nucleicpb.Swab{Tube: one.Tube, Person: one.Person[:], SampledAt: one.SampledAt}
+		}
+		// The nucleic of release 0.6 lacks this method, and is asked for the whole tubes.
+		if answer, err := s.askNucleic(ctx, nucleicpb.MethodPlaces, only); err == nil || ctx.Err() != nil {
+			return answer, err
+		}
 	}
 	tubes := make([]string, len(req.Tubes))
 	for i := range tubes {
 		tubes[i] = req.Tubes[i].Tube
 	}
-	question, err := json.Marshal(tubes)
+	return s.askNucleic(ctx, method, tubes)
+}
+
+func (s *Server) askNucleic(ctx context.Context, method string, about any) ([]byte, error) {
+	question, err := json.Marshal(about)
 	if err != nil {
 		return nil, err
 	}

@@ -116,6 +116,16 @@ func TestPositivesAreFollowedByCursor(t *testing.T) {
 	}
 }
 
+// Goal: in a rolling upgrade, a nucleic that cannot tell places is asked for the whole tubes.
+func TestPlacesFromAnOlderNucleic(t *testing.T) {
+	h := newHouse(t, calm)
+	req := middlestorepb.SwabsRequest{Tubes: []middlestorepb.Positive{{Tube: "T1"}}, Only: []middlestorepb.Swab{{Tube: "T1"}}}
+	var got middlestorepb.SwabsResponse
+	if raw, err := h.pool.Call(ctx, "unicom-middlestore-1", middlestorepb.MethodSwabs, req.Append(nil)); err != nil || got.Decode(raw) != nil || len(got.Swabs) != 1 {
+		t.Errorf("%+v, %v", got, err)
+	}
+}
+
 // stalling plays replicas of which all but one use up their caller's time.
 type stalling struct{ timeUp context.CancelFunc }
 

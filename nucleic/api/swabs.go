@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"encoding/json"
+	"slices"
 
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
@@ -10,7 +11,10 @@ import (
 	"qianma/nucleic/rules"
 )
 
-var errSwabsUnknown = problem.New(problem.Unavailable, "this carrier may not have the swabs of these tubes yet", "ask the other carrier")
+var (
+	errSwabsUnknown = problem.New(problem.Unavailable, "this carrier may not have the swabs of these tubes yet", "ask the other carrier")
+	errNotSwabs     = problem.New(problem.Malformed, "not a question about swabs", "check that both processes run versions that belong together")
+)
 
 // usualPool is about how many swabs a tube has.
 const usualPool = 10
@@ -19,9 +23,36 @@ const usualPool = 10
 func (a *API) Swabs(ctx context.Context, request []byte) ([]byte, error) {
 	var tubes []string
 	if json.Unmarshal(request, &tubes) != nil || len(tubes) > nucleicpb.MaxSwabTubes {
-		return nil, problem.New(problem.Malformed, "not a request of "+nucleicpb.MethodSwabs, "check that both processes run versions that belong together")
+		return nil, errNotSwabs
 	}
-	q, swabs := &query{api: a, ctx: ctx, views: map[int]machine.View{}}, make([]nucleicpb.Swab, 0, usualPool*len(tubes))
+	q := &query{api: a, ctx: ctx, views: map[int]machine.View{}}
+	return q.answerSwabs(tubes, make([]nucleicpb.Swab, 0, usualPool*len(tubes)))
+}
+
+// Places answers nucleicpb.MethodPlaces. A round asks it about most residents, so it reads one row for each.
+func (a *API) Places(ctx context.Context, request []byte) ([]byte, error) {
+	var asked []nucleicpb.Swab
+	if json.Unmarshal(request, &asked) != nil || len(asked) > nucleicpb.MaxSwabTubes {
+		return nil, errNotSwabs
+	}
+	q := &query{api: a, ctx: ctx, views: map[int]machine.View{}}
+	codes := each(asked, func(s *nucleicpb.Swab) []byte { return []byte(s.Tube) })
+	q.prefetchCodes(codes, func(ahead machine.Reader, code []byte) { rules.ReadMember(ahead, code, nil) })
+	found, others := asked[:0], []string(nil)
+	for i, s := range asked {
+		m := rules.ReadMember(q.view(a.shardOf(codes[i])), codes[i], s.Person)
+		if m.Live && m.SampledAt == s.SampledAt {
+			s.Division, s.Outlives = q.countyOf(&m.Registered), m.Outlives
+			found = append(found, s)
+		} else {
+			others = append(others, s.Tube)
+		}
+	}
+	return q.answerSwabs(slices.Compact(others), found)
+}
+
+// answerSwabs adds the swabs of some tubes to an answer, and closes the query.
+func (q *query) answerSwabs(tubes []string, swabs []nucleicpb.Swab) ([]byte, error) {
 	q.prefetch(each(tubes, func(code *string) rules.Entry { return rules.Entry{Tube: []byte(*code)} }))
 	q.prefetchSiteTubes(tubes, false)
 	lacking := false
@@ -42,7 +73,7 @@ func (a *API) Swabs(ctx context.Context, request []byte) ([]byte, error) {
 			swabs = append(swabs, nucleicpb.Swab{Tube: code, Person: m.Person, SampledAt: m.SampledAt, Division: q.countyOf(&m), Outlives: m.Outlives, Void: true})
 		}
 		findStrays := t.Strays
-		if a.enforced {
+		if q.api.enforced {
 			findStrays = t.StraysAndDoubts
 		}
 		strays := append(findStrays(), q.lateRivals(t)...)

@@ -27,6 +27,37 @@ func TestSwabsSayWhoIsInATubeAndWhere(t *testing.T) {
 	}
 }
 
+// Goal: a swab's place is told without its pool, and a swab that is not the asked person's is still found.
+func TestPlacesOfSwabs(t *testing.T) {
+	d := newDoor(t, 4)
+	for n, county := range []string{"520102", "520103", "520111"} {
+		d.ok("POST", "/v1/registrations", d.registration("TUBE1", n, "division", county, "sampled_at", stamp(-time.Duration(n+1)*time.Minute), "pool", "10"))
+	}
+	var all []nucleicpb.Swab
+	if raw, err := d.api.Swabs(t.Context(), []byte(`["TUBE1"]`)); err != nil || json.Unmarshal(raw, &all) != nil || len(all) != 3 {
+		t.Fatalf("%s, %v", raw, err)
+	}
+	ask := func(person []byte, at int64) (got []nucleicpb.Swab) {
+		request, _ := json.Marshal([]nucleicpb.Swab{{Tube: "TUBE1", Person: person, SampledAt: at}})
+		if raw, err := d.api.Places(t.Context(), request); err != nil || json.Unmarshal(raw, &got) != nil {
+			t.Fatalf("%s, %v", raw, err)
+		}
+		return got
+	}
+	for _, s := range all {
+		if got := ask(s.Person, s.SampledAt); len(got) != 1 || got[0].Division != s.Division || got[0].SampledAt != s.SampledAt {
+			t.Errorf("%+v, want %+v", got, s)
+		}
+	}
+	if got := ask(all[0].Person, all[1].SampledAt); len(got) != 3 {
+		t.Errorf("at another's time: %+v", got)
+	}
+	d.ok("POST", "/v1/corrections", m{"tube": "TUBE1", "person": identity.Person(all[0].Person).String(), "reason": "wrong card", "operator": "op-1"})
+	if got := ask(all[0].Person, all[0].SampledAt); slices.ContainsFunc(got, func(s nucleicpb.Swab) bool { return s.SampledAt == all[0].SampledAt }) {
+		t.Errorf("a void swab: %+v", got)
+	}
+}
+
 // Goal: a county is told where void swabs leave in doubt whose a positive is, and nowhere else.
 // Method: a mobile site uses a label in 520102 yesterday, and in 520103 today, where a swab is corrected.
 func TestAPositiveBehindVoidSwabsIsAStray(t *testing.T) {

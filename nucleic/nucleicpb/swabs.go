@@ -7,6 +7,10 @@ const MethodSwabs = "nucleic.Swabs"
 // MethodAssaySwabs is MethodSwabs for the tests of other diseases than COVID-19.
 const MethodAssaySwabs = "nucleic.AssaySwabs"
 
+// MethodPlaces asks where some swabs were taken. Request and response are JSON arrays of Swab, and the request has
+// only Tube, Person and SampledAt. If a swab is not found, the response has what MethodSwabs says of its tube.
+const MethodPlaces = "nucleic.Places"
+
 // MaxSwabTubes bounds a request of MethodSwabs.
 const MaxSwabTubes = 200
 

@@ -193,15 +193,25 @@ func (t *Tube) add(f *nucleicpb.Fact) {
 func (t *tube) everybody() (out []Member) {
 	out = slices.Grow(out, len(t.members))
 	for _, place := range t.roster.appendOrder(nil) {
-		var m Member
 		person, stored, _ := t.roster[uint32(place):].first()
-		voided, body := splitMember(t.code, person, stored)
-		_ = m.Decode(body)
-		m.Person, m.Voided = person, voided
-		m.Live = body != nil && m.Rev() > voided
-		out = append(out, m)
+		out = append(out, decodeMember(t.code, person, stored))
 	}
 	return out
+}
+
+func decodeMember(code, person, stored []byte) (m Member) {
+	voided, body := splitMember(code, person, stored)
+	_ = m.Decode(body)
+	m.Person, m.Voided = person, voided
+	m.Live = body != nil && m.Rev() > voided
+	return m
+}
+
+// ReadMember reads one person's entry in a tube's roster, which is not Live if there is none. Unlike ReadTube, it
+// misses the swabs of a barcode that has overflowed, and hides no erased person.
+func ReadMember(r machine.Reader, code, person []byte) Member {
+	members, _ := readRoster(r, code)
+	return decodeMember(code, person, members.find(person))
 }
 
 // Box is the part of a box that one shard stores.

@@ -101,12 +101,12 @@ func lastSwabOf(e *code.Evaluation, opens int64) swab {
 // none of them is due.
 func (w *walk) placeBySwabs(ctx context.Context) {
 	for some := range slices.Chunk(w.awaiting, pb.MaxSwabTubes) {
-		var tubes []pb.Positive
+		asked := make([]pb.Swab, len(some))
 		for i := range some {
-			tubes = append(tubes, pb.Positive{Tube: some[i].lastSwab.tube})
+			asked[i] = pb.Swab{Tube: some[i].lastSwab.tube, Person: pb.PersonID(some[i].person), SampledAt: some[i].lastSwab.sampledAt}
 		}
-		slices.SortFunc(tubes, func(a, b pb.Positive) int { return strings.Compare(a.Tube, b.Tube) }) // nucleic reads sorted tubes faster
-		swabs, err := w.Source.Swabs(ctx, slices.Compact(tubes))
+		slices.SortFunc(asked, func(a, b pb.Swab) int { return strings.Compare(a.Tube, b.Tube) }) // nucleic reads sorted tubes faster
+		swabs, err := w.Source.Places(ctx, asked)
 		places := map[swab]string{}
 		for i := range swabs {
 			if s := &swabs[i]; residence.IsHome(w.Core, s.Division) {
