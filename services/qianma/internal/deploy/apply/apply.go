@@ -46,7 +46,7 @@ func (c *Plan) Run(ctx context.Context, out *term.Output) error {
 		return nil
 	}
 	if c.Sizing != (Sizing{}) {
-		return c.Sizing.print(out, c.Output == "json")
+		return c.Sizing.print(out, c.File, c.Output == "json")
 	}
 	if province.Layout(c.Data).HasKeysOnly() {
 		term.New(out.Err, out.Err).Println("note: this directory has only keys, so every host looks new; if the province runs, first run qianma adopt")

@@ -83,6 +83,9 @@ func (l Load) withDefaults() Load {
 	return l
 }
 
+// TestsPerSecondMin is the lowest peak that carries a day's tests.
+func (l Load) TestsPerSecondMin() int { return roundUp(float64(l.withDefaults().TestsPerDay)/86400, 1) }
+
 // Size is what each carrier needs to serve a whole load with one host down, and the others half busy.
 type Size struct {
 	Load       Load           `json:"load"`
