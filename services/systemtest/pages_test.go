@@ -88,7 +88,7 @@ type usualPass string
 var usualRoles = map[string]string{
 	"registrations": "booth", "tubes": "booth", "boxes": "booth", "doses": "booth", "corrections": "booth", "worklists": "booth", "receptions": "lab", "results": "lab",
 	"approvals": "approver", "declarations": "citizen", "rule-sets": "operator", "access": "operator", "status": "sre", "marks": "sre", "mishaps": "sre", "audit": "auditor",
-	"sessions": "realname", "metrics": "sre", "exchange": "operator",
+	"sessions": "realname", "metrics": "sre", "debug": "sre", "exchange": "operator",
 }
 
 func (data usualPass) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -204,7 +204,12 @@ var invented atomic.Int32
 // newResident is a document that no other test of the run has.
 func newResident() document {
 	n := invented.Add(1)
-	number, sum := fmt.Sprintf("529900%d0101%03d", 1950+n/1000, n%1000), 0
+	return residentNumbered(fmt.Sprintf("529900%d0101%03d", 1950+n/1000, n%1000))
+}
+
+// residentNumbered adds the check digit to 17 digits.
+func residentNumbered(number string) document {
+	sum := 0
 	for i, weight := range []int{7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2} {
 		sum += weight * int(number[i]-'0')
 	}

@@ -100,14 +100,14 @@ func BenchmarkWebhook(b *testing.B) {
 		}
 	}
 	await(people / 4)
-	peak := w.displayPeakMiB("unicom")
+	peak := w.peakMiB("unicom", "display")
 	w.must("kill", "--carrier", "unicom", "--hold")
 	await(people)
 	if _, ids := gateway.accepted(); ids != people {
 		b.Errorf("%d ids for %d people", ids, people)
 	}
 	b.ReportMetric(time.Since(recovered).Seconds(), "s/delivery")
-	if peak = max(peak, w.displayPeakMiB("mobile")); peak > displayLimitMiB {
+	if peak = max(peak, w.peakMiB("mobile", "display")); peak > displayLimitMiB {
 		b.Errorf("a display has used %d MiB", peak)
 	}
 	b.ReportMetric(float64(peak), "MiB/display")
@@ -116,12 +116,12 @@ func BenchmarkWebhook(b *testing.B) {
 // displayLimitMiB is the soft limit that the default memory setting gives a display.
 const displayLimitMiB = 512
 
-// displayPeakMiB returns the most resident memory that a display of the carrier has had.
-func (w *world) displayPeakMiB(carrier string) (peak int) {
+// peakMiB returns the most resident memory that a process of the carrier's subsystem has had.
+func (w *world) peakMiB(carrier, subsystem string) (peak int) {
 	commands, _ := filepath.Glob("/proc/*/cmdline")
 	for _, file := range commands {
 		command, _ := os.ReadFile(file)
-		if !strings.Contains(string(command), filepath.Join(w.data, carrier, carrier+"-display-")) {
+		if !strings.Contains(string(command), filepath.Join(w.data, carrier, carrier+"-"+subsystem+"-")) {
 			continue
 		}
 		status, _ := os.ReadFile(filepath.Join(filepath.Dir(file), "status"))
@@ -132,7 +132,7 @@ func (w *world) displayPeakMiB(carrier string) (peak int) {
 		}
 	}
 	if peak == 0 {
-		w.t.Errorf("no display of %s is running", carrier)
+		w.t.Errorf("no %s of %s is running", subsystem, carrier)
 	}
 	return peak
 }

@@ -92,7 +92,7 @@ func TestAFileThatIsTooSmallForItsPopulationIsNoted(t *testing.T) {
 			"memory of middlestore":                                             false,
 			"shards of nucleic":                                                 false,
 		},
-		"population: 100000000": {"shards of nucleic: 4 instead of 5": true},
+		"population: 100000000": {"shards of nucleic: 4 instead of 6": true},
 	} {
 		r, err := applied(t, Command{Folders: true}, t.TempDir(), more)
 		for text, noted := range want {

@@ -30,30 +30,36 @@ const (
 // Assumed sizes.
 const (
 	writeIOPS = 1000 // of a host: syncs of raft logs, flushes and compactions
-
-	// Bytes of a pooled test.
-	testInNucleic, testInMiddleStore, testInBackup = 76, 42, 26
-	documentInNucleic, documentInBackup            = 155, 57
-
-	// Bytes of a person: three doses and, in a display and a code server, an application, a session and a tenth
-	// of a list's row.
-	personInMiddleStore = 3 * 70
-	personInBackup      = 3 * 18
-	personElsewhere     = 3*132 + 2*(210+130+50)
-
-	logsGB = 85 // of a host: raft logs, JetStream, last-known copies and audit logs
-
-	// Bytes of an opening at a proxy.
-	connectionBytes, openingBytesOut = 23_000, 6700
 )
 
-// Assumed use.
+// Measured bytes, by BenchmarkSizes and BenchmarkConnection. A code server's mirror is as large as a display's state.
+const (
+	testInNucleic, testInMiddleStore, testInBackup = 83, 49, 28 // in a pool
+	documentInNucleic, documentInBackup            = 160, 48
+	doseInVaccine, doseInMiddleStore, doseInBackup = 161, 65, 25
+	applicationInDisplay, applicationInBackup      = 382, 166
+	sessionInDisplay, sessionInBackup              = 390, 131
+	rowInDisplay, rowInBackup                      = 1090, 284
+	auditEntryInLog, auditEntryInBackup            = 293, 30
+	lookInDisplay                                  = 146
+
+	connectionBytes                   = 21_700 + 4000 // in nginx's worker and in the kernel
+	fullOpeningOut, resumedOpeningOut = 5300, 4510
+)
+
+// Inputs about use, which no measurement can supply.
 const (
 	peakToAverage     = 6
 	codesPerPerson    = 30_000 / 38e6 // in a second, at the peak
 	poolSize          = 10
 	sessionsPerPerson = 1.4
-	firstVisitShare   = 0.2 // openings without a session to resume
+	firstVisitShare   = 0.2  // openings without a session to resume
+	chainBytes        = 3000 // that a real certificate and its chain add to a full handshake
+
+	dosesPerPerson        = 3
+	rowsPerPerson         = 0.1 // of lists
+	auditEntriesPerPerson = 8   // within the log's retention period
+	looksPerTest          = 1   // ID cards that booths and gates look up
 )
 
 // Settings and rules of the product.
@@ -64,6 +70,13 @@ const (
 	documentDays     = 12
 	shardGB          = 50
 	keepAliveSeconds = 65
+	lookDays         = 15
+
+	// Bounds in bytes. The log for a member that is away needs none: it stops growing at the size of its state.
+	raftLogBytes   = (256 + 64) << 20 // of a group: replica.Tuning's TrailingBytes and SnapshotBytes
+	heldLogBytes   = 8 << 30          // of a replica: replica.Tuning.HeldBytes
+	jetStreamBytes = 2 * 512 << 20
+	lastKnownBytes = 16 << 30 // of a display or a code server
 )
 
 // Load is what a province must serve. A field that is zero follows from People.
@@ -133,7 +146,7 @@ func (s *Size) sizeMemory() {
 	)
 	tubes := float64(s.Load.TestsPerDay) / poolSize * reachDays
 	sessions := float64(s.Load.People) * sessionsPerPerson
-	scale := 1 // of the settings that are estimates
+	scale := 1 // of the settings that size only caches
 	if s.Load.People > 50e6 {
 		scale = 4
 	} else if s.Load.People > 10e6 {
@@ -158,14 +171,30 @@ func (s *Size) sizeStores() {
 	people, daily := float64(s.Load.People), float64(s.Load.TestsPerDay)
 	tests, documents := daily*float64(s.Load.RetentionDays+deletionDays), daily*documentDays
 	nucleic := (tests*testInNucleic + documents*documentInNucleic) / 1e9
-	others := (tests*testInMiddleStore + people*(personInMiddleStore+personElsewhere)) / 1e9
-	held := nucleic*3/float64(s.Hosts) + others
-	s.HostDiskGB = roundUp(2*held+logsGB, 10) // a replica keeps its old data until a snapshot has arrived
-	s.BackupGB = roundUp((tests*testInBackup+documents*documentInBackup+people*personInBackup)/1e9, 1)
 	s.Shards = max(roundUp(nucleic/shardGB, 1), roundUp(float64(s.Hosts)/3, 1))
+
+	const (
+		personInDisplay = applicationInDisplay + sessionsPerPerson*sessionInDisplay + rowsPerPerson*rowInDisplay
+		personOnHost    = dosesPerPerson*(doseInVaccine+doseInMiddleStore) + 2*personInDisplay
+		personInBackup  = dosesPerPerson*doseInBackup + applicationInBackup + sessionsPerPerson*sessionInBackup +
+			rowsPerPerson*rowInBackup + auditEntriesPerPerson*auditEntryInBackup
+	)
+	held := nucleic*3/float64(s.Hosts) + (tests*testInMiddleStore+people*personOnHost)/1e9
+	s.HostDiskGB = roundUp(2*held+s.logsGB(), 10) // a replica keeps its old data until a snapshot has arrived
+	s.BackupGB = roundUp((tests*testInBackup+documents*documentInBackup+people*personInBackup)/1e9, 1)
 	s.BackupMinutes = roundUp(tests/backupTestsPerSecond/60, 1)
 	s.RefillMinutes = roundUp(tests/refillTestsPerSecond/60, 1)
 	s.RestoreMinutes = roundUp(tests/restoreTestsPerSecond/60, 1)
+}
+
+// logsGB is what a host stores besides state. A carrier has every audit entry once, as its own or as a copy.
+func (s *Size) logsGB() float64 {
+	const replicas = 3 // nucleic, vaccine and display; the last two have one group each
+	groups := float64(max(s.Shards, catalog.Of(catalog.Nucleic).DeployedShards) + 2)
+	bounded := groups*raftLogBytes + replicas*heldLogBytes + jetStreamBytes + 2*lastKnownBytes
+	audit := float64(s.Load.People) * auditEntriesPerPerson * auditEntryInLog
+	looks := float64(s.Load.TestsPerDay) * looksPerTest * lookDays * lookInDisplay
+	return (bounded + (audit+looks)/float64(s.Hosts)) / 1e9
 }
 
 func (s *Size) sizeProxies() {
@@ -173,7 +202,8 @@ func (s *Size) sizeProxies() {
 	usualCPU := firstVisitShare*fullOpeningCPU + (1-firstVisitShare)*resumedOpeningCPU
 	s.ProxyCores, s.ProxyCoresWorst = roundUp(2*openings*usualCPU, 1), roundUp(2*openings*fullOpeningCPU, 1)
 	s.ProxyRAMGB = roundUp(openings*keepAliveSeconds*connectionBytes/1e9, 1)
-	s.ProxyMbitOut = roundUp(openings*openingBytesOut*8/1e6, 10)
+	usualOut := firstVisitShare*(fullOpeningOut+chainBytes) + (1-firstVisitShare)*resumedOpeningOut
+	s.ProxyMbitOut = roundUp(openings*usualOut*8/1e6, 10)
 }
 
 // roundUp returns the next multiple of step.

@@ -13,7 +13,7 @@ var update = flag.Bool("update", false, "rewrite the table of the sizing page")
 func TestGuizhou(t *testing.T) {
 	s := Of(Load{People: 38_000_000})
 	got := [...]int{s.Load.CodesPerSecond, s.CoresInUse, s.Hosts, s.HostRAMGiB, s.HostDiskGB, s.MemoryMiB["middlestore"], s.MemoryMiB["codeserver"], s.BackupGB, s.Shards}
-	if want := [...]int{30_000, 12, 4, 32, 390, 6144, 3072, 34, 2}; got != want {
+	if want := [...]int{30_000, 12, 4, 32, 530, 6144, 3072, 58, 2}; got != want {
 		t.Errorf("%v, want %v", got, want)
 	}
 	if mass := Of(Load{People: 38_000_000, TestsPerSecond: 10_000}); mass.Hosts != 6 {
