@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"maps"
 	"os"
 	"path/filepath"
@@ -128,7 +129,8 @@ func (l *Level) catchUp(carrier string, shard int) {
 		return
 	}
 	first, answers := l.ask(carrier, shard)
-	for answers && l.node.Replica.Holds(shard) && !l.holds(shard, first.Marks) && l.sleep(levelFastInterval) {
+	isBehind := func() bool { return l.node.Replica.Holds(shard) && !l.hasFacts(shard, first.Marks) }
+	for answers && isBehind() && l.sleep(levelFastInterval) {
 		_, answers = l.ask(carrier, shard)
 	}
 }
@@ -165,13 +167,13 @@ func (l *Level) watch(carrier string, shard int) {
 	for l.awaitCopy(key, shard) {
 		asked, begun := l.node.Clock.Now(), l.node.Clock.Elapsed()
 		target, ok := l.ask(carrier, shard)
-		vouched := target.Since(asked)
+		completeAt := target.Since(asked)
 		if ok {
 			l.mu.Lock()
 			l.heard[key] = true
 			l.mu.Unlock()
 		}
-		for ok && !l.holds(shard, target.Marks) {
+		for ok && !l.hasFacts(shard, target.Marks) {
 			if !l.sleep(levelFastInterval) {
 				return
 			}
@@ -183,7 +185,7 @@ func (l *Level) watch(carrier string, shard int) {
 		retry = min(2*retry, levelSlowInterval/2)
 		if ok {
 			l.mu.Lock()
-			l.at[key] = vouched.UnixNano()
+			l.at[key] = completeAt.UnixNano()
 			l.mu.Unlock()
 			pace, retry = levelSlowInterval, levelFastInterval
 		}
@@ -236,7 +238,7 @@ func (n *Node) marksAt(ctx context.Context, process string, shard int) (fact.Cat
 	return told, err
 }
 
-func (l *Level) holds(shard int, target map[fact.Origin]fact.Mark) bool {
+func (l *Level) hasFacts(shard int, target map[fact.Origin]fact.Mark) bool {
 	return covers(l.node.Replica.Marks(shard), target)
 }
 
@@ -269,20 +271,21 @@ func covers(have, target map[fact.Origin]fact.Mark) bool {
 // than they were, which errs on the side of reporting data as stale.
 func (l *Level) saveLoop() {
 	for l.sleep(levelSaveInterval) {
-		l.mu.Lock()
-		raw, err := json.Marshal(l.at)
-		empty := len(l.at) == 0
-		l.mu.Unlock()
-		if err != nil || empty {
-			continue
-		}
-		if err = os.WriteFile(l.path+".new", raw, 0o600); err == nil {
-			err = os.Rename(l.path+".new", l.path)
-		}
-		if err != nil {
+		if err := l.save(); err != nil {
 			l.node.Log.Debug("the level was not kept", "error", err)
 		}
 	}
+}
+
+// save writes the file even if it is empty, so that the time of a dropped copy cannot vouch for a new copy.
+func (l *Level) save() error {
+	l.mu.Lock()
+	raw, err := json.Marshal(l.at)
+	l.mu.Unlock()
+	if err = errors.Join(err, os.WriteFile(l.path+".new", raw, 0o600)); err != nil {
+		return err
+	}
+	return os.Rename(l.path+".new", l.path)
 }
 
 // Proposer returns the node's replica for code that shows its data. It refuses a linearizable view

@@ -2,6 +2,9 @@ package node
 
 import (
 	"context"
+	"errors"
+	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -86,5 +89,16 @@ func TestLevelPassesOverALaggingReplica(t *testing.T) {
 	lags["mobile-words-2"] = true
 	if told, ok := l.ask("mobile", 0); ok {
 		t.Errorf("%v passes for knowledge, and nobody vouches for it", told)
+	}
+}
+
+// Goal: after a restart, the time of a copy that was dropped does not vouch for a new, incomplete copy.
+func TestLevelForgetsItsLastShardOnDisk(t *testing.T) {
+	l := &Level{path: filepath.Join(t.TempDir(), "level.json"), at: map[string]int64{levelKey("mobile", 0): 1}}
+	errFirst := l.save()
+	clear(l.at)
+	errSecond := l.save()
+	if raw, err := os.ReadFile(l.path); errors.Join(errFirst, errSecond, err) != nil || string(raw) != "{}" {
+		t.Errorf("the file holds %s: %v", raw, errors.Join(errFirst, errSecond, err))
 	}
 }
