@@ -241,6 +241,64 @@ func TestMissedChangesCostOneReadOfEachOutdatedTube(t *testing.T) {
 	}
 }
 
+// The leader was down when a positive was voided, and is not aware of it. The other display is rechecking when it
+// copies the outdated tube, and that copy must not count as checked.
+func TestARecheckReadsATubeFromAnOutdatedLeader(t *testing.T) {
+	const positives = 1200
+	base := NewEnforced(t)
+	leaders, leadersSource := newCursorStores(t, base)
+	own, ownSource := newCursorStores(t, base)
+	disk := api.TaskStorage{FS: vfs.NewMem(), Dir: "tasks"}
+	start := func(c *api.Config) { c.Source, c.Tasks = leadersSource, disk }
+	for i := range positives {
+		leaders.reportPositive(i + 1)
+		own.reportPositive(i + 1)
+	}
+	leader := base.Peer(start)
+	leader.MustPass("positives")
+	if err := leader.API.Close(); err != nil {
+		t.Fatal(err)
+	}
+	base.Stores.Know(oneOfMany(positives), pb.Person{})
+	leader = base.Peer(start)
+	leader.MustPass("positives")
+
+	g := ledBy(leader, base, ownSource)
+	stepOnce(g)
+	own.restarts = 1
+	g.MustPass("positives")
+	var got tasks.Count
+	if g.Decoded(Maker, "/v1/tasks?kind=positive&limit=1", &got); got.Open != positives-1 {
+		t.Errorf("%d tasks, want %d", got.Open, positives-1)
+	}
+}
+
+// A display learns of a void only from the leader's copy of the tube. It must also forget the person's positive,
+// or it would show that positive while no middle store answers.
+func TestACopyWithoutATaskClearsTheKnownPositive(t *testing.T) {
+	const positives = 1200
+	base := NewEnforced(t)
+	leaders, leadersSource := newCursorStores(t, base)
+	own, ownSource := newCursorStores(t, base)
+	leader := base.Peer(func(c *api.Config) { c.Source = leadersSource })
+	g := ledBy(leader, base, ownSource)
+	for i := range positives {
+		leaders.reportPositive(i + 1)
+		own.reportPositive(i + 1)
+	}
+	p := oneOfMany(positives)
+	ownSource.Get(t.Context(), pb.PersonID(p), nil)
+	g.MustPass("positives")
+	if !ownSource.HasFinding(pb.PersonID(p)) {
+		t.Fatal("the positive is not known")
+	}
+	base.Stores.Know(p, pb.Person{})
+	leaders.restarts, own.restarts = 1, 1
+	if g.MustPass("positives"); ownSource.HasFinding(pb.PersonID(p)) {
+		t.Error("the voided positive is still known")
+	}
+}
+
 // These stores resume no cursor, so every step misses changes, and the recheck cannot end. The pass must, so that
 // the job pauses.
 func TestAPassEndsWhileChangesAreMissed(t *testing.T) {
