@@ -15,26 +15,26 @@ import (
 // concurrent use.
 type Client struct {
 	Endpoints Endpoints
-	Prefer    string        // the carrier to ask first; empty: by the order of their names
-	Pass      PassSource    // nil: requests carry no pass
+	Prefer    string        // the carrier to try first; if empty, carriers are tried in name order
+	Pass      PassSource    // if nil, requests carry no access token
 	HTTP      *http.Client  // nil: http.DefaultClient
-	Timeout   time.Duration // of one request to one node; 0: 10 s for a GET or with ack=committed, otherwise 15 s
+	Timeout   time.Duration // for one request to one node; default: 10 s for a GET or ack=committed, else 15 s
 
 	retries retryBudget
 
 	mu       sync.Mutex
-	failures map[string]failure // the last of each node, by its URL
-	expired  string             // the pass that a node last refused as expired, if none has taken it since
+	failures map[string]failure // each node's last failure, by URL
+	expired  string             // the token last refused as expired, until a node accepts it again
 }
 
 // failure is a node's temporary error.
 type failure struct {
 	err    *Error
 	at     time.Time
-	waited time.Duration // in vain; 0: the node answered
+	waited time.Duration // the time spent waiting for an answer that never came; 0 if the node answered
 }
 
-// demotes reports whether its node is still asked last.
+// demotes reports whether the failure is recent enough for its node to be tried last.
 func (f failure) demotes() bool { return time.Since(f.at) < max(demotion, silenceFactor*f.waited) }
 
 const (
@@ -42,16 +42,16 @@ const (
 	replicationWait = 5 * time.Second  // how long a node waits for the other carrier after a commit, by default
 	demotion        = 15 * time.Second // how long a node that failed is asked last
 
-	// A node that gave no answer is asked last for silenceFactor times as long as it was waited
-	// for. With darkNodes that each took silenceMin, so is its whole carrier.
+	// A node that gave no answer is tried last for silenceFactor times as long as the client waited for it. If
+	// darkNodes nodes of a carrier were each silent for at least silenceMin, the whole carrier is tried late.
 	silenceFactor = 30
 	silenceMin    = time.Second
 	darkNodes     = 2
 )
 
-// Do is Try until there is an answer, a refusal that would not pass, no node with a trusted
-// certificate, or ctx ends. Then the error is that of ctx, joined with the last *Error. After a
-// try that may have been done, every error has CodeUnknown, and wraps what ended the call.
+// Do repeats Try until it succeeds, the error is not temporary, no node has a trusted certificate, or ctx ends. If ctx
+// ends, the error joins ctx's error with the last *Error. Once an attempt may have taken effect, every error has
+// CodeUnknown, and wraps the error that ended the call.
 func (c *Client) Do(ctx context.Context, r Request) (*Response, error) {
 	r, err := r.repeatable()
 	if err != nil {
@@ -102,14 +102,14 @@ func (c *Client) Try(ctx context.Context, r Request) (*Response, error) {
 	return first.then(c.try(ctx, r))
 }
 
-// hasExpired reports whether the province says so of a pass, whatever this machine's clock says.
+// hasExpired reports whether the province has refused the token as expired. It ignores this machine's clock.
 func (c *Client) hasExpired(pass string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return pass != "" && pass == c.expired
 }
 
-// Get reads the answer of Try for a path into out.
+// Get requests a path with Try, and decodes the response into out.
 func (c *Client) Get(ctx context.Context, subsystem, path string, out any) error {
 	res, err := c.Try(ctx, Request{Subsystem: subsystem, Path: path})
 	if err != nil {
@@ -140,7 +140,7 @@ func (c *Client) try(ctx context.Context, r Request) (*Response, error) {
 	return nil, worst
 }
 
-// timeout is the default of Client.Timeout for a request.
+// timeout returns the default of Client.Timeout for the request.
 func (r Request) timeout() time.Duration {
 	if r.Method == http.MethodGet || strings.Contains(r.Path, "ack=committed") {
 		return defaultTimeout
@@ -167,7 +167,7 @@ func (c *Client) send(ctx context.Context, n node, r Request) (*Response, error)
 		c.expired = ""
 	}
 	if failed {
-		if e.Carrier = n.carrier; e.Code == "pass_expired" || e.Code == "pass_issuer" { // a new pass cures both
+		if e.Carrier = n.carrier; e.Code == "pass_expired" || e.Code == "pass_issuer" { // a new token fixes both errors
 			c.expired = r.pass
 		}
 		if e.Temporary() && !e.final() && ctx.Err() == nil {
@@ -184,13 +184,12 @@ func (c *Client) send(ctx context.Context, n node, r Request) (*Response, error)
 	return res, err
 }
 
-// order puts last the nodes that failed lately and those of a carrier that is dark, and leaves
-// out those that asked for time.
-// waiting is the refusal of the one whose time is over first.
+// order sorts the nodes to try. Nodes of a silent carrier come late, and nodes that failed recently come last. Nodes
+// whose Retry-After has not passed are left out; waiting is the error of the one that will be available first.
 func (c *Client) order(nodes []node) (ask []node, waiting *Error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	silent := map[string]int{} // nodes, by carrier
+	silent := map[string]int{} // the number of silent nodes, by carrier
 	for _, f := range c.failures {
 		if f.waited >= silenceMin && f.demotes() {
 			silent[f.err.Carrier]++
@@ -201,7 +200,7 @@ func (c *Client) order(nodes []node) (ask []node, waiting *Error) {
 		f, failed := c.failures[n.url]
 		switch ago := time.Since(f.at); {
 		case failed && ago < f.err.RetryAfter:
-			e := *f.err.undone() // it was another request's
+			e := *f.err.undone() // the error belongs to an earlier request
 			e.RetryAfter -= ago
 			waiting = weightier(waiting, &e)
 		case failed && f.demotes():
@@ -215,9 +214,9 @@ func (c *Client) order(nodes []node) (ask []node, waiting *Error) {
 	return slices.Concat(ask, dark, demoted), waiting
 }
 
-// weightier is the error that the caller must hear of: that a write may have been done, else
-// the province's refusal, else the shortest wait that a node named. A certificate counts only
-// where every node's is refused.
+// weightier returns the error that matters more to the caller. In order of priority: a write that may have taken
+// effect, a refusal by the province, a temporary error in a response, any other error, and an untrusted certificate.
+// Between errors of equal rank, the shorter RetryAfter wins.
 func weightier(a, b *Error) *Error {
 	rank := func(e *Error) int {
 		switch {
@@ -240,7 +239,7 @@ func weightier(a, b *Error) *Error {
 	return a
 }
 
-// repeatable is the request as it is sent each time.
+// repeatable encodes the body and gives a write its idempotency key, so that every attempt sends the same request.
 func (r Request) repeatable() (Request, error) {
 	r, err := r.encoded()
 	if r.Key == "" && r.Method != http.MethodGet {

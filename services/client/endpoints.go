@@ -15,12 +15,12 @@ import (
 // Endpoints are the base URLs of a province's nodes, by carrier and subsystem.
 type Endpoints map[string]map[string][]string
 
-// idleConnectionsMax is how many connections to one node are kept. In an overload all callers pause together, and
-// each connection that is closed then costs the node a handshake.
+// idleConnectionsMax is how many idle connections to one node are kept. In an overload all callers pause together, and
+// every connection that is closed during the pause costs the node another handshake.
 const idleConnectionsMax = 1024
 
-// Open returns a client for the province in a file such as endpoints.json, which its
-// operators hand out. It trusts the authority in that file beside those of this machine.
+// Open returns a client for the province in a file such as endpoints.json, which its operators hand out. The client
+// trusts the CA in that file, in addition to this machine's CAs.
 func Open(file string) (*Client, error) {
 	raw, err := os.ReadFile(file)
 	if err != nil {
@@ -53,7 +53,8 @@ const backbone = "backbone"
 // code servers, and then the displays, which serve the same routes. A province may have no code servers.
 const CodeServer = "codeserver"
 
-// nodes are those of a subsystem, or of all; those of one carrier come first.
+// nodes returns the nodes of a subsystem, or of all subsystems if it is empty. first names the carrier whose nodes
+// lead the list.
 func (e Endpoints) nodes(subsystem, first string) (out []node) {
 	var rest []node
 	for _, carrier := range slices.Sorted(maps.Keys(e)) {

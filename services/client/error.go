@@ -13,25 +13,25 @@ import (
 	"time"
 )
 
-// Codes of errors that the client makes itself. The province uses them with the same meaning.
+// Error codes that the client produces itself. The province uses them with the same meaning.
 const (
 	CodeUnavailable = "unavailable"     // nothing was done
 	CodeUnknown     = "unknown_outcome" // a write may have been done: repeat it with its key
 )
 
-// Error is a refusal, or the lack of an answer.
+// Error is an error response, or the lack of a response.
 type Error struct {
-	// Code is stable, and listed in /openapi.yaml. An answer that is not the province's, such
-	// as a proxy's, has the code http_ and its status.
+	// Code is stable, and listed in /openapi.yaml. A response that is not from the province, such as a proxy's, has the
+	// code http_ followed by its status.
 	Code    string `json:"code"`
 	Message string `json:"message"` // what happened
 	Fix     string `json:"fix"`     // what to do
-	// Details are values for programs, under names as stable as codes.
+	// Details has values for programs. Its keys are as stable as the codes.
 	Details map[string]string `json:"details,omitempty"`
 
-	Status     int           `json:"-"` // of the answer; 0: there was none
-	RetryAfter time.Duration `json:"-"` // how long the node asks to be left alone
-	Carrier    string        `json:"-"` // of the node, where a Client chose it
+	Status     int           `json:"-"` // the HTTP status; 0 if there was no response
+	RetryAfter time.Duration `json:"-"` // how long the node asks the caller to wait
+	Carrier    string        `json:"-"` // the node's carrier, if a Client chose the node
 
 	cause error
 }
@@ -68,15 +68,15 @@ func (e *Error) ProposalEnded() bool {
 	return cmp.Or(e.Details["cause"], e.Code) == "proposal_ended"
 }
 
-// final reports whether every other node would answer the same, or should. A node may lack a
-// route, or lag in facts and grants; a caller's rate is not to be evaded at the next one.
+// final reports whether trying another node is pointless or not allowed. Most errors are not final, because a node may
+// lack a route, or lag in facts and grants. A rate limit is final, so that a caller cannot evade it at the next node.
 func (e *Error) final() bool {
 	switch e.Status {
 	case http.StatusBadRequest, http.StatusConflict, http.StatusRequestEntityTooLarge, http.StatusUnprocessableEntity:
 		return true
 	case http.StatusForbidden:
 		return !e.Foreign()
-	case http.StatusNotFound: // a carrier that has not heard of the first decision would take a second
+	case http.StatusNotFound: // a carrier that missed the first decision would accept a second
 		return e.ProposalEnded()
 	}
 	return e.Code == "rate_exceeded"
@@ -96,7 +96,7 @@ func (e *Error) untrusted() bool {
 	return ok
 }
 
-// then is the end of a call in which e, which may be nil, came before the last try.
+// then returns the result of a call's last attempt, given the error e of its earlier attempts. e may be nil.
 func (e *Error) then(res *Response, err error) (*Response, error) {
 	if res != nil && e.unsure() {
 		res.repeat = true
@@ -104,8 +104,9 @@ func (e *Error) then(res *Response, err error) (*Response, error) {
 	return res, e.before(err)
 }
 
-// before is the error of a call in which e, which may be nil, came before err. A refusal speaks
-// of its own try alone: it keeps its status and its wait, and leaves the outcome unknown.
+// before combines e, the error of earlier attempts, with err, the error of a later attempt. e may be nil. If an earlier
+// attempt may have taken effect, a later refusal does not rule that out: the result keeps the refusal's status and
+// RetryAfter, but has CodeUnknown.
 func (e *Error) before(err error) error {
 	then, refused := errors.AsType[*Error](err)
 	if err == nil || !e.unsure() || then.unsure() {
@@ -121,7 +122,7 @@ func (e *Error) before(err error) error {
 	return &both
 }
 
-// undone is the error for a request of which nothing can have been done.
+// undone returns e without CodeUnknown, for a request that cannot have taken effect.
 func (e *Error) undone() *Error {
 	if !e.unsure() {
 		return e
@@ -134,7 +135,7 @@ func (e *Error) undone() *Error {
 	return &sure
 }
 
-// refusal reads an answer that is no success.
+// refusal converts an error response into an Error.
 func refusal(method string, res *Response) *Error {
 	e := new(Error)
 	if json.Unmarshal(res.Body, e) != nil || e.Code == "" {
@@ -159,10 +160,10 @@ func refusal(method string, res *Response) *Error {
 	return e
 }
 
-// unanswered is the error of a request without a whole answer.
+// unanswered returns the Error for a request that got no complete response.
 func unanswered(method string, err error) *Error {
 	if u, ok := errors.AsType[*url.Error](err); ok {
-		err = u.Err // without the URL, whose query may name a person
+		err = u.Err // drop the URL, whose query may name a person
 	}
 	if bad, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
 		return &Error{Code: CodeUnavailable, Message: "the node's certificate is not trusted, and nothing was sent: " + bad.Err.Error(),

@@ -14,10 +14,10 @@ import (
 	"time"
 )
 
-// PassSource returns the pass for a request of a client. It may be called concurrently.
+// PassSource returns the access token for a client's request. It may be called concurrently.
 type PassSource func(context.Context, *Client) (string, error)
 
-// PassFile sends the pass in a file, which another program may replace at any time.
+// PassFile returns a source that reads the token from a file. Another program may replace the file at any time.
 func PassFile(path string) PassSource {
 	return func(context.Context, *Client) (string, error) {
 		raw, err := os.ReadFile(path)
@@ -25,9 +25,8 @@ func PassFile(path string) PassSource {
 	}
 }
 
-// Device sends passes of the device that `qianma access enrol --out dir` enrolled. It gets a
-// new one when half of a pass's time is over or the province refuses it as expired, for as long as
-// the grant lasts, and writes no file.
+// Device returns a source of tokens for the device that `qianma access enrol --out dir` enrolled. It renews a token
+// after half its lifetime, or when the province refuses it as expired, as long as the grant lasts. It writes no file.
 func Device(dir string) PassSource {
 	var mu sync.Mutex
 	var pass string
@@ -73,7 +72,7 @@ func (c *Client) Renew(ctx context.Context, dir string) (string, error) {
 	}
 	res, err := c.try(ctx, r)
 	if e, ok := errors.AsType[*Error](err); ok {
-		return "", e.undone() // a pass that is lost changes nothing
+		return "", e.undone() // a token that is issued but lost changes nothing
 	}
 	if err != nil {
 		return "", err
@@ -85,7 +84,7 @@ func (c *Client) Renew(ctx context.Context, dir string) (string, error) {
 	return answer.Pass, err
 }
 
-// expiry is when a pass ends; long ago, if it does not say.
+// expiry returns when a token expires, or a time long past if the token does not say.
 func expiry(pass string) time.Time {
 	var claims struct {
 		Exp int64 `json:"exp"`

@@ -7,22 +7,22 @@ import (
 	"slices"
 )
 
-// Receipt says what became of the rows of a write.
+// Receipt reports the outcome of a write's rows.
 type Receipt struct {
-	// Replicated says that both carriers hold every row that was taken. Before that a row is
-	// lost if its carrier loses all its disks.
+	// Replicated is set if both carriers hold every stored row. Until then, a row is lost if its carrier loses all its
+	// disks.
 	Replicated bool `json:"-"`
-	// Replayed says that this is the answer to an earlier request with the same key.
+	// Replayed is set if the server repeated its response to an earlier request with the same key.
 	Replayed bool `json:"-"`
-	// Origins are the logs that took the rows. A carrier that lost its disks has new ones.
+	// Origins are the logs that stored the rows. A carrier that lost its disks has new origins.
 	Origins []string `json:"-"`
 
 	Accepted  int `json:"accepted"`
-	Duplicate int `json:"duplicate"` // held already, also from an earlier try whose answer was lost
-	Conflict  int `json:"conflict"`  // held beside a record that says otherwise
-	Rejected  int `json:"rejected"`  // not held
+	Duplicate int `json:"duplicate"` // already stored, possibly by an attempt whose response was lost
+	Conflict  int `json:"conflict"`  // stored, but contradicts another record
+	Rejected  int `json:"rejected"`  // not stored
 
-	// Rows are those that are rejected, in conflict, or accepted with a remark.
+	// Rows lists the rows that are rejected, in conflict, or accepted with a remark.
 	Rows []RowOutcome `json:"rows"`
 
 	// Changes is set by the check of a household register. It has the rows, from 0, whose person would be
@@ -30,7 +30,7 @@ type Receipt struct {
 	Changes map[string][]int `json:"changes,omitempty"`
 }
 
-// RowOutcome is what the province says of one row.
+// RowOutcome is the outcome of one row.
 type RowOutcome struct {
 	Row     int    `json:"row"`    // from 0
 	Status  string `json:"status"` // "accepted", "conflict" or "rejected"
@@ -48,12 +48,11 @@ const RemarkPositiveHeld = "positive_held"
 // CodeAwaits is the code of a row that is accepted, and has no effect until somebody approves it.
 const CodeAwaits = "awaits_approval"
 
-// ineffective are the codes of rows that are accepted, and do not do what they were sent for, or
-// are not known to.
+// ineffective lists the codes of accepted rows that do not have their intended effect, or are not known to have it.
 var ineffective = []string{CodeAwaits, CodeUnknown, "result_superseded", "nothing_withdrawn", "nothing_corrected"}
 
-// Err names each row that is rejected, or is accepted without its effect, as one that awaits
-// approval: from 0, with its reason. nil: there is none.
+// Err returns an error that lists each row that is rejected, or is accepted without effect, such as a row that awaits
+// approval. Rows are numbered from 0. Err returns nil if there is no such row.
 func (r Receipt) Err() error {
 	var errs []error
 	if r.Rejected > 0 {
@@ -69,13 +68,13 @@ func (r Receipt) Err() error {
 
 func byRow(a, b RowOutcome) int { return a.Row - b.Row }
 
-// fromLogsOf reports whether all logs that answered are those of an earlier receipt.
+// fromLogsOf reports whether r has origins, and all of them are in the earlier receipt.
 func (r Receipt) fromLogsOf(earlier Receipt) bool {
 	return len(r.Origins) > 0 && !slices.ContainsFunc(r.Origins, func(o string) bool { return !slices.Contains(earlier.Origins, o) })
 }
 
-// after is the receipt of a repeat, with what the earlier one said of rows that are duplicates
-// now. Only the same carrier may give its first answer again.
+// after merges the earlier receipt into r, the receipt of a repeated request. Rows that r reports as duplicates get
+// their earlier outcome back. This is needed because only the carrier that gave the first response can replay it.
 func (r Receipt) after(earlier Receipt) Receipt {
 	if earlier.Accepted+earlier.Duplicate+earlier.Conflict == 0 {
 		return r
@@ -101,8 +100,8 @@ func (r Receipt) after(earlier Receipt) Receipt {
 	return r
 }
 
-// Receipt reads the answer to a write of so many rows. An answer that does not account for
-// each of them leaves the outcome unknown.
+// Receipt parses the response to a write of the given number of rows. If the response does not account for every row,
+// the error has CodeUnknown.
 func (r *Response) Receipt(rows int) (Receipt, error) {
 	out, _, err := r.receipt(rows)
 	return out, err

@@ -27,7 +27,7 @@ type Request struct {
 // NewKey returns an idempotency key. It begins with its time, which is cheapest to store.
 func NewKey() string { return uuid.NewV7().String() }
 
-// encoded is the request with its method, and its body as bytes.
+// encoded returns the request with its method filled in, and its body encoded as bytes.
 func (r Request) encoded() (Request, error) {
 	if _, raw := r.Body.([]byte); !raw && r.Body != nil {
 		body, err := json.Marshal(r.Body)
@@ -44,17 +44,17 @@ func (r Request) encoded() (Request, error) {
 	return r, nil
 }
 
-// Response is a node's whole answer.
+// Response is a node's complete response.
 type Response struct {
 	Status  int
 	Header  http.Header
 	Body    []byte
-	Carrier string // of the node, where a Client chose it
+	Carrier string // the node's carrier, if a Client chose the node
 
 	repeat bool // an earlier try got no answer, and may have been done
 }
 
-// Decode reads the body as JSON into v; into nil, nothing is read.
+// Decode decodes the JSON body into v. It does nothing if v is nil.
 func (r *Response) Decode(v any) error {
 	if v == nil {
 		return nil
@@ -68,8 +68,7 @@ func (r *Response) Decode(v any) error {
 // MaxResponse is the largest body that is read.
 const MaxResponse = 64 << 20
 
-// Send asks the node at a base URL once. An answer whose status is no success is returned
-// beside its *Error.
+// Send sends one request to the node at a base URL. For an error status, it returns both the response and an *Error.
 func Send(ctx context.Context, hc *http.Client, base string, r Request) (*Response, error) {
 	r, err := r.encoded()
 	if err != nil {
@@ -107,7 +106,7 @@ func Send(ctx context.Context, hc *http.Client, base string, r Request) (*Respon
 	return res, nil
 }
 
-// Call is Send with the answer read into out, which may be nil.
+// Call is like Send, but decodes the response into out, which may be nil.
 func Call(ctx context.Context, hc *http.Client, base string, r Request, out any) error {
 	res, err := Send(ctx, hc, base, r)
 	if err != nil {

@@ -27,8 +27,8 @@ type Registration struct {
 // Document or both.
 type Result struct {
 	Tube       string    `json:"tube"`
-	Site       string    `json:"site,omitempty"`    // that took the swab
-	Document   Document  `json:"document,omitzero"` // of a patient who must be in the tube
+	Site       string    `json:"site,omitempty"`    // the site that took the swab
+	Document   Document  `json:"document,omitzero"` // a patient who must be in the tube
 	Lab        string    `json:"lab"`
 	Outcome    string    `json:"outcome,omitempty"` // "negative", "positive", "inconclusive" or "invalid"
 	Status     string    `json:"status,omitempty"`  // "corrected" or "withdrawn"; empty: final

@@ -7,27 +7,27 @@ import (
 	"time"
 )
 
-// batchRows is how many rows travel in one request: half of what one may hold.
+// batchRows is the number of rows in one request: half of the server's limit.
 const batchRows = 500
 
-// Upload is rows that a carrier has committed. It is for one goroutine.
+// Upload is a set of rows that a carrier has committed. It is not safe for concurrent use.
 type Upload struct {
 	client  *Client
 	batches []batch
 }
 
-// batch is the rows of one request. One that is rejected leaves it: judged again, it could take
-// effect after the rows that follow it, as a withdrawal does that finds their result.
+// batch holds the rows of one request. A rejected row is removed from the batch, because if it were resent it could
+// take effect after the rows that follow it. For example, a withdrawal could then find their result.
 type batch struct {
 	request Request
 	rows    []any
-	places  []int        // of the rows in the upload
-	receipt Receipt      // of the rows
-	left    []RowOutcome // of the rows that have left it
+	places  []int        // each row's index in the upload
+	receipt Receipt      // the receipt for rows
+	left    []RowOutcome // the outcomes of the removed rows
 }
 
-// upload commits every batch before it waits for any: while a carrier is away, no row is held
-// up by those before it. After an error some rows may be held; sending all again is safe.
+// upload commits every batch before any batch waits for replication, so that an unreachable carrier delays no row.
+// After an error some rows may be stored; sending all rows again is safe.
 func upload[T any](ctx context.Context, c *Client, subsystem, path string, rows []T) (*Upload, error) {
 	u := &Upload{client: c}
 	for first := 0; first < len(rows); first += batchRows {
@@ -43,7 +43,7 @@ func upload[T any](ctx context.Context, c *Client, subsystem, path string, rows 
 	return u, nil
 }
 
-// send has the carrier that answered asked first from then on: it knows the key.
+// send sends the batch. Later attempts prefer the carrier that responded, because it knows the idempotency key.
 func (b *batch) send(ctx context.Context, c *Client, query string) error {
 	r := b.request
 	r.Path, r.Body = r.Path+query, map[string][]any{"rows": b.rows}
@@ -63,7 +63,7 @@ func (b *batch) send(ctx context.Context, c *Client, query string) error {
 		last = row.Row
 	}
 	b.request.Prefer = res.Carrier
-	if receipt.Rejected > 0 && receipt.fromLogsOf(b.receipt) { // they hold the rows, whatever they say of a repeat
+	if receipt.Rejected > 0 && receipt.fromLogsOf(b.receipt) { // the same logs stored these rows before
 		b.receipt.Replicated = replicated
 		return nil
 	}
@@ -73,8 +73,9 @@ func (b *batch) send(ctx context.Context, c *Client, query string) error {
 	return nil
 }
 
-// dropRejected makes the other rows a request of their own. The repeat of a withdrawal without
-// times is rejected both where it is held and a result has followed, and where its result is missing.
+// dropRejected removes the rejected rows, and gives the remaining rows a new idempotency key. If the request is a
+// repeat, a rejected withdrawal without times gets CodeUnknown: the server rejects it both if it was stored and a
+// result has followed, and if its result is missing.
 func (b *batch) dropRejected(repeat bool) {
 	var remarks []RowOutcome
 	gone := 0
@@ -99,7 +100,7 @@ func (b *batch) dropRejected(repeat bool) {
 	}
 }
 
-// Receipt is what is known of the rows by now. Rejected rows are no error: look for them here.
+// Receipt returns the rows' current outcomes. Rejected rows cause no error, so check for them here.
 func (u *Upload) Receipt() Receipt {
 	all := Receipt{Replicated: true}
 	for _, b := range u.batches {
@@ -129,8 +130,8 @@ func (u *Upload) Receipt() Receipt {
 	return all
 }
 
-// Wait returns when both carriers hold the rows, however long one is away. It sends again
-// what a carrier has lost, and no row that was rejected. After an error it may be called again.
+// Wait returns when both carriers hold the rows, however long a carrier is unreachable. It resends rows that a carrier
+// has lost, but no rejected rows. It may be called again after an error.
 func (u *Upload) Wait(ctx context.Context) (Receipt, error) {
 	wait := 2 * time.Second
 	if t := u.client.Timeout; t > 0 {

@@ -10,7 +10,7 @@ import (
 	"qianma/services/internal/daemon"
 )
 
-// headroomMiB is what the first second of a crowd takes.
+// headroomMiB is the memory that the first second of a traffic surge needs.
 const headroomMiB = 32
 
 func main() {

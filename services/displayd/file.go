@@ -16,7 +16,7 @@ import (
 	"qianma/internal/sheet/listrows"
 )
 
-// The rows of a file are held until all are read.
+// Limits on a file, whose rows are held in memory until the whole file is read.
 const (
 	maxRows   = 10_000
 	maxAnswer = 12 << 20
@@ -26,19 +26,19 @@ var errLong = problem.New(problem.TooLarge, fmt.Sprintf("the file has more than 
 	"upload it with qianma upload restrictions, which sends files of any length")
 
 // readList reads the file of a list for POST /v1/lists/file, as qianma upload does.
-func readList(file []byte, asked api.ListOptions) (*api.ListFile, error) {
-	shared := map[string]string{"source": "=" + asked.Source, "reference": "=" + asked.Reference, "reason": "=" + asked.Reason}
+func readList(file []byte, params api.ListOptions) (*api.ListFile, error) {
+	shared := map[string]string{"source": "=" + params.Source, "reference": "=" + params.Reference, "reason": "=" + params.Reason}
 	maps.DeleteFunc(shared, func(_, value string) bool { return value == "=" })
-	for word, field := range asked.Columns {
+	for word, field := range params.Columns {
 		if _, taken := shared[word]; taken {
-			word += " " // the same header, and another key
+			word += " " // a trailing space names the same header without replacing the key
 		}
 		shared[word] = field
 	}
-	opt := sheet.Options{Columns: shared, Hidden: sheet.Hidden(asked.Hidden)}
+	opt := sheet.Options{Columns: shared, Hidden: sheet.Hidden(params.Hidden)}
 	f, err := sheet.OpenBytes(file, sheet.Restrictions, opt)
 	if header, ok := errors.AsType[*sheet.HeaderError](err); ok {
-		return accounted(header.Account, nil), err
+		return describeFile(header.Account, nil), err
 	}
 	if err != nil {
 		return nil, err
@@ -56,7 +56,7 @@ func readList(file []byte, asked api.ListOptions) (*api.ListFile, error) {
 		listrows.MarkUnread(&r)
 		row := api.ListFileRow{Line: r.Line, Sheet: r.Sheet, Row: r.JSON}
 		var bad *sheet.Reject
-		if row.Lead, bad = leadOf(&r, f.Summary().Fields, asked.Reason); bad != nil {
+		if row.Lead, bad = leadOf(&r, f.Summary().Fields, params.Reason); bad != nil {
 			row.Code, row.Message, row.Fix, row.Omitted = bad.Code, bad.Message, strings.ReplaceAll(bad.Fix, "--hidden ", "hidden="), bad.Omitted
 			row.Field, row.Subject = bad.Field, bad.Subject
 		}
@@ -69,7 +69,7 @@ func readList(file []byte, asked api.ListOptions) (*api.ListFile, error) {
 		rows, entries = append(rows, row), append(entries, entry)
 		return nil
 	})
-	out := accounted(f.Account(), cells)
+	out := describeFile(f.Account(), cells)
 	if err != nil {
 		return out, err
 	}
@@ -83,11 +83,11 @@ func readList(file []byte, asked api.ListOptions) (*api.ListFile, error) {
 	s := f.Summary()
 	s.NoteIgnored()
 	if territory := s.Carried.Set["territory"]; s.Carried.List != nil && territory != "" {
-		opt.Columns["territory"] = "=" + territory // as the command, which takes it from mended rows
+		opt.Columns["territory"] = "=" + territory // as the command does, take the territory from a file of fixed rows
 	}
-	name := listrows.UploadDigest(opt)
-	name.Write(file)
-	out.Rows, out.Notes, out.Upload = rows, s.Notes, hex.EncodeToString(name.Sum(nil))
+	digest := listrows.UploadDigest(opt)
+	digest.Write(file)
+	out.Rows, out.Notes, out.Upload = rows, s.Notes, hex.EncodeToString(digest.Sum(nil))
 	if first := s.Carried; first.List != nil {
 		out.Mends = map[string]string{"title": first.List["title"], "sender": first.List["sender"], "territory": first.Set["territory"]}
 	}
@@ -97,13 +97,13 @@ func readList(file []byte, asked api.ListOptions) (*api.ListFile, error) {
 	return out, nil
 }
 
-// Bounds of what is shown of a column.
+// Limits on the sample values that are shown for a column.
 const (
 	maxValues     = 5
 	maxValueRunes = 40
 )
 
-// cellCounts says for each column how often it has each value.
+// cellCounts counts how often each value occurs in each column.
 type cellCounts []map[string]int
 
 func (c *cellCounts) add(cells []string) {
@@ -117,8 +117,9 @@ func (c *cellCounts) add(cells []string) {
 	}
 }
 
-// accounted is a file without its rows. Of a column the rarest values are shown: they set rows apart.
-func accounted(a sheet.Account, cells cellCounts) *api.ListFile {
+// describeFile describes a file's columns and texts, without its rows. It shows each column's rarest values, because
+// they distinguish rows.
+func describeFile(a sheet.Account, cells cellCounts) *api.ListFile {
 	out := new(api.ListFile)
 	for i, h := range a.Columns {
 		column := api.ListColumn{Name: h.Name, Field: h.Field, Screens: h.Screens, Ignored: h.Ignored}
@@ -140,7 +141,7 @@ func accounted(a sheet.Account, cells cellCounts) *api.ListFile {
 	return out
 }
 
-// A lead is restricted for the reason of its list, as the rules say, whatever its row said.
+// A lead gets its list's reason and the rules' level and term, whatever its row says. These notices tell the sender so.
 var (
 	leadReason = &sheet.Reject{Code: "lead_reason", Message: "the row has a telephone alone, and another reason than the list, which a lead would get",
 		Fix: "send the row on a list of its own reason"}
@@ -148,7 +149,8 @@ var (
 		Fix: "put their number into the next version"}
 )
 
-// leadOf is whom a row names that has a telephone and no document, and what is to be said of the row.
+// leadOf returns the lead of a row that has a telephone but no document, or nil for any other row. It also returns the
+// notice to report for the row, if any.
 func leadOf(r *sheet.Row, fields []string, listReason string) (*api.ListLead, *sheet.Reject) {
 	cell := func(field string) string {
 		var filled []string
@@ -159,20 +161,20 @@ func leadOf(r *sheet.Row, fields []string, listReason string) (*api.ListLead, *s
 		}
 		return strings.Join(filled, " / ")
 	}
-	numbered := strings.ContainsFunc(cell("document.number"), unicode.IsDigit) // 不详 and 待核实 are no number to mend
-	if r.Reject == nil || r.Reject.Code != string(problem.Invalid) || r.Reject.Omitted || numbered || cell("person") != "" || cell("phone") == "" {
+	hasNumber := strings.ContainsFunc(cell("document.number"), unicode.IsDigit) // 不详 and 待核实 (unknown, to be verified) are not numbers to fix
+	if r.Reject == nil || r.Reject.Code != string(problem.Invalid) || r.Reject.Omitted || hasNumber || cell("person") != "" || cell("phone") == "" {
 		return nil, r.Reject
 	}
 	reason, _ := sheet.Cause(listReason, nil)
 	if own, _ := sheet.Cause(cell("reason"), nil); reason != "" && own != reason && cell("reason") != "" {
 		return nil, leadReason
 	}
-	if r.Reject.Field == "level" || r.Reject.Field == "until" { // 绿码, 已解除
+	if r.Reject.Field == "level" || r.Reject.Field == "until" { // such as 绿码 (green) or 已解除 (released)
 		return nil, r.Reject
 	}
 	division, err := sheet.Division(cell("division"))
 	if err != nil {
-		division = cell("division") // the lead is refused for it
+		division = cell("division") // the server then refuses the lead for its division
 	}
 	reference, err := sheet.Reference(cell("reference"))
 	if err != nil || r.Reject.Field == "reference" && reference != "" {

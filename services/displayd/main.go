@@ -12,7 +12,7 @@ import (
 	"qianma/services/internal/daemon"
 )
 
-// headroomMiB is what the first second of a crowd takes.
+// headroomMiB is the memory that the first second of a traffic surge needs.
 const headroomMiB = 32
 
 func main() {
@@ -26,7 +26,7 @@ func main() {
 			return nil, err
 		}
 		s, err := display.Open(cfg, site, display.Readers{Lists: readList, Areas: areafile.Answer, Senders: senderFiles{}})
-		if err == nil && !s.Topology.Runs(catalog.CodeServer) { // else the crowd goes to the code servers
+		if err == nil && !s.Topology.Runs(catalog.CodeServer) { // otherwise the code servers take the surge
 			footprint.Headroom(headroomMiB)
 		}
 		return s, err

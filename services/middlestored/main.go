@@ -1,5 +1,4 @@
-// Command middlestored is one middle store at one carrier: the read model that
-// displays ask.
+// Command middlestored is one middle store at one carrier: the read model of tests and doses that displays query.
 package main
 
 import (

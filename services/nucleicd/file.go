@@ -11,36 +11,36 @@ import (
 	"qianma/nucleic/api"
 )
 
-// maxAnswer bounds what the rows of a file come to, which are held until all are read.
+// maxAnswer bounds the total size of a file's rows, which are held in memory until the whole file is read.
 const maxAnswer = 12 << 20
 
-const uploadIt = "upload it with qianma upload, which sends files of any length"
+const useUploadFix = "upload it with qianma upload, which sends files of any length"
 
 var (
-	errMost  = problem.New(problem.TooLarge, fmt.Sprintf("the file has more than %d rows", api.MaxFileRows), uploadIt)
-	errLarge = problem.New(problem.TooLarge, fmt.Sprintf("the rows of the file come to more than %d MiB", maxAnswer>>20), uploadIt)
+	errTooManyRows  = problem.New(problem.TooLarge, fmt.Sprintf("the file has more than %d rows", api.MaxFileRows), useUploadFix)
+	errRowsTooLarge = problem.New(problem.TooLarge, fmt.Sprintf("the rows of the file come to more than %d MiB", maxAnswer>>20), useUploadFix)
 )
 
 // readFile reads a file for POST /v1/results/file or POST /v1/registrations/file.
-func readFile(body []byte, asked api.FileOptions) (*api.FileRead, error) {
-	opt := sheet.Options{Hidden: sheet.Hidden(asked.Hidden), Unit: cmp.Or(asked.Site, asked.Lab), Combined: asked.WithSwabs}
+func readFile(body []byte, params api.FileOptions) (*api.FileRead, error) {
+	opt := sheet.Options{Hidden: sheet.Hidden(params.Hidden), Unit: cmp.Or(params.Site, params.Lab), Combined: params.WithSwabs}
 	kind, unitField := sheet.Kinds["results"], "lab"
-	if asked.Swabs {
+	if params.Swabs {
 		kind, unitField = sheet.Kinds["registrations"], "site"
 	}
 	if opt.Unit != "" {
 		opt.Columns = map[string]string{unitField: "=" + opt.Unit}
 	}
-	if asked.TestsUnknown {
+	if params.TestsUnknown {
 		opt.Published = func() *sheet.Published { return sheet.NotKnown }
-	} else if asked.Tests != "" {
-		tests, err := sheet.ParsePublished([]byte(asked.Tests))
+	} else if params.Tests != "" {
+		tests, err := sheet.ParsePublished([]byte(params.Tests))
 		if err != nil {
 			return nil, err
 		}
 		opt.Published = func() *sheet.Published { return tests }
 	}
-	request, err := fileform.Parse(asked.ContentType, body)
+	request, err := fileform.Parse(params.ContentType, body)
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +48,7 @@ func readFile(body []byte, asked api.FileOptions) (*api.FileRead, error) {
 	if err != nil {
 		return nil, err
 	}
-	out, err := readRows(request.File, kind, opt, asked.MaxRows)
+	out, err := readRows(request.File, kind, opt, params.MaxRows)
 	if fileform.MaySettle(survey, err) {
 		out, err = new(api.FileRead), nil
 	}
@@ -67,11 +67,11 @@ func readRows(file []byte, kind sheet.Kind, opt sheet.Options, maxRows int) (*ap
 	size := 0
 	err = f.Each(func(r sheet.Row) error {
 		if len(out.Rows) == maxRows {
-			return errMost
+			return errTooManyRows
 		}
 		r.Cells = fileform.Printable(r.Cells)
 		if size += r.Size(); size > maxAnswer {
-			return errLarge
+			return errRowsTooLarge
 		}
 		row := api.FileRow{Line: r.Line, Sheet: r.Sheet, Result: r.JSON, Positive: r.Held, Cells: r.Cells}
 		if r.Path == sheet.FindingsPath {

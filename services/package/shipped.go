@@ -1,5 +1,5 @@
-// Package shipped embeds the files of the package that `qianma apply` delivers to other machines, so
-// that they are always of the same build as the files that it generates.
+// Package shipped embeds the packaged files that `qianma apply` delivers to other machines, so that they always match
+// the build that generates the other files.
 package shipped
 
 import "embed"

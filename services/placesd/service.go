@@ -39,7 +39,7 @@ const (
 type service struct {
 	*node.Node
 	core    *core.Core
-	display atomic.Uint32 // which one answered last
+	display atomic.Uint32 // the index of the display that answered last
 	stop    context.CancelFunc
 	tending sync.WaitGroup
 }
@@ -92,11 +92,11 @@ func open(cfg node.Config) (*service, error) {
 	n.Serve()
 	ctx, stop := context.WithCancel(context.Background())
 	s.stop = stop
-	s.tending.Go(func() { s.tend(ctx) })
+	s.tending.Go(func() { s.maintainKeys(ctx) })
 	return s, nil
 }
 
-// followOutbreaks has the leader ask its carrier's display each second.
+// followOutbreaks makes the raft leader ask its carrier's display for the outbreaks, once a second.
 func (s *service) followOutbreaks() {
 	failed := false
 	s.WhileLeading(store.Shard, func(ctx context.Context) {
@@ -108,13 +108,15 @@ func (s *service) followOutbreaks() {
 	})
 }
 
-// sharingHost is the host of a process, if its carrier's holders have three hosts or more; else "".
-// With fewer, one host has to give the keys alone once another and the other carrier are lost.
+// sharingHost returns the named process's host if the carrier's holders run on at least three hosts, and otherwise "".
+// With fewer hosts, keys are not split into shares: one host alone must supply them after the loss of another host and
+// of the other carrier.
 func sharingHost(holders []topology.Process, name string) (own string) {
 	hosts := map[string]bool{}
 	for _, p := range holders {
 		host, _, _ := net.SplitHostPort(p.Node)
-		if hosts[host] = true; p.Name == name {
+		hosts[host] = true
+		if p.Name == name {
 			own = host
 		}
 	}
@@ -124,8 +126,9 @@ func sharingHost(holders []topology.Process, name string) (own string) {
 	return own
 }
 
-// tend keeps the keys. The first carrier's leader makes tomorrow's at midnight, and the other's at noon if it has none.
-func (s *service) tend(ctx context.Context) {
+// maintainKeys maintains the day keys until ctx ends. The first carrier's leader creates tomorrow's key at midnight.
+// The other carrier's leader creates it at noon, if it has received none.
+func (s *service) maintainKeys(ctx context.Context) {
 	ahead := 24 * time.Hour / time.Duration(1+slices.Index(s.Topology.Carriers, s.Config.Carrier))
 	for failed, next := false, time.Duration(0); ctx.Err() == nil; {
 		if s.core.Ready() != nil || s.Clock.Elapsed() >= next {
@@ -155,7 +158,8 @@ func (s *service) askPeers(ctx context.Context, message []byte) [][]byte {
 	return slices.DeleteFunc(slices.Collect(maps.Values(s.callPeers(ctx, methodKeys, message))), func(a []byte) bool { return len(a) == 0 })
 }
 
-// callPeers has an empty answer for this process, and for each that is silent.
+// callPeers calls every other process of places, and returns the answers by process name. The answer is empty for this
+// process, and for each process that does not respond.
 func (s *service) callPeers(ctx context.Context, method string, message []byte) map[string][]byte {
 	peers := s.Current().Select("", catalog.Places)
 	answers := make([][]byte, len(peers))

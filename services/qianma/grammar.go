@@ -6,14 +6,14 @@ import (
 	"strings"
 )
 
-// describesAll are the verbs that read the grammar of every other verb.
-var describesAll = []string{"manual", "complete"}
+// needFullGrammar lists the verbs that read the grammar of every other verb.
+var needFullGrammar = []string{"manual", "complete"}
 
 // grammarFor returns the struct from which kong builds its parser. Building the parser of all verbs
 // takes longer than most commands do. So if args begin with a verb, the struct has only that verb
 // and the global flags.
 func grammarFor(args []string) any {
-	if len(args) == 0 || slices.Contains(describesAll, args[0]) {
+	if len(args) == 0 || slices.Contains(needFullGrammar, args[0]) {
 		return new(commands)
 	}
 	var verb, flags []reflect.StructField

@@ -14,7 +14,7 @@ import (
 func TestAVerbIsParsedWithoutTheOtherVerbs(t *testing.T) {
 	whole := model(t)
 	for _, verb := range whole.Children {
-		if slices.Contains(describesAll, verb.Name) {
+		if slices.Contains(needFullGrammar, verb.Name) {
 			continue
 		}
 		part := kong.Must(grammarFor([]string{verb.Name}), kong.Name("qianma")).Model

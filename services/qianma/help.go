@@ -30,7 +30,7 @@ var groups = []kong.Group{
 	{Key: "test", Title: "Test"},
 }
 
-// examples are the arguments that the help of everyday commands shows.
+// examples has the example arguments that each everyday command's help shows.
 var examples = map[string][]string{
 	"up":                   {"-d", "--with places --data /tmp/trial"},
 	"status":               {"--watch", "--detail", "--check -o json"},
@@ -71,7 +71,7 @@ func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
 	return nil
 }
 
-// firstCommands are those that a newcomer needs, in the order of need.
+// firstCommands are the commands that a newcomer needs, in the order in which they are needed.
 var firstCommands = []struct{ name, purpose string }{
 	{"tour", "See the whole design in three minutes: load, failures, recovery"},
 	{"demo", "Start a province with sample data, and a link for each kind of user"},
@@ -141,7 +141,6 @@ func (helpAllFlag) BeforeReset(ctx *kong.Context) error {
 
 type versionCommand struct{}
 
-// Run implements the command.
 func (versionCommand) Run(out *term.Output, v up.Version) error {
 	out.Printf("qianma %s %s/%s %s\n", v, runtime.GOOS, runtime.GOARCH, runtime.Version())
 	return nil

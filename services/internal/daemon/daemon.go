@@ -1,5 +1,5 @@
-// Package daemon is what the mains of all daemons share: read the
-// configuration a flag names, run until a signal or a fault, stop in order.
+// Package daemon is the main function that all daemons share. It reads the configuration that --config names, runs the
+// service until a signal or a fatal error, and shuts it down gracefully.
 package daemon
 
 import (
@@ -27,8 +27,8 @@ import (
 	"qianma/services/internal/memory"
 )
 
-// Service is a daemon that has been opened. Wait returns nil when ctx ends,
-// and otherwise why the process must stop; Close is safe after either.
+// Service is a running daemon. Wait returns nil when ctx ends, or an error if the process must stop. Close is safe to
+// call in both cases.
 type Service interface {
 	Wait(ctx context.Context) error
 	Close() error
@@ -42,20 +42,20 @@ const (
 )
 
 // Main runs a daemon and never returns.
-func Main[S Service](name, what string, open func(node.Config) (S, error)) {
+func Main[S Service](name, purpose string, open func(node.Config) (S, error)) {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	code := run(ctx, name, what, os.Args[1:], os.Stderr, func(c node.Config) (Service, error) { return open(c) })
+	code := run(ctx, name, purpose, os.Args[1:], os.Stderr, func(c node.Config) (Service, error) { return open(c) })
 	stop()
 	os.Exit(code)
 }
 
-func run(ctx context.Context, name, what string, args []string, out io.Writer, open func(node.Config) (Service, error)) int {
+func run(ctx context.Context, name, purpose string, args []string, out io.Writer, open func(node.Config) (Service, error)) int {
 	flags := flag.NewFlagSet(name, flag.ContinueOnError)
 	flags.SetOutput(out)
 	path := flags.String("config", "", "the process's configuration: a JSON `file`, as qianma up writes it")
 	version := flags.Bool("version", false, "print the version and leave")
 	flags.Usage = func() {
-		fmt.Fprintf(out, "%s: %s\n\nusage: %s --config FILE\n\n", name, what, name)
+		fmt.Fprintf(out, "%s: %s\n\nusage: %s --config FILE\n\n", name, purpose, name)
 		flags.PrintDefaults()
 		fmt.Fprintf(out, "\nIt stops in order on SIGTERM. It leaves with status 1 when it cannot go on\n(its disk failed, its data is damaged) and says why on standard error.\n")
 	}
@@ -77,7 +77,7 @@ func run(ctx context.Context, name, what string, args []string, out io.Writer, o
 		return exitUsage
 	}
 	if err := serve(ctx, cfg, open); err != nil {
-		fmt.Fprintf(out, "%s: %s\n", cfg.Name, lastWords(err))
+		fmt.Fprintf(out, "%s: %s\n", cfg.Name, exitMessage(err))
 		return exitFault
 	}
 	return exitOK
@@ -98,7 +98,7 @@ func serve(ctx context.Context, cfg node.Config, open func(node.Config) (Service
 	return runUntilStopped(ctx, cfg, open)
 }
 
-// stopLimit is how long a process that must stop may take to do so in order.
+// stopLimit bounds the graceful shutdown after a fatal error.
 const stopLimit = 10 * time.Second
 
 // runUntilStopped opens, runs and closes a service. After a fatal error it returns within stopLimit,
@@ -128,8 +128,8 @@ func runUntilStopped(ctx context.Context, cfg node.Config, open func(node.Config
 	}
 }
 
-// lastWords is why a daemon left, in one line: what `qianma status` shows of it.
-func lastWords(err error) string {
+// exitMessage formats the error that ended a daemon as one line, which `qianma status` shows.
+func exitMessage(err error) string {
 	words := strings.ReplaceAll(err.Error(), "\n", "; ")
 	if p := problem.From(err); p.Code != problem.Internal && p.Fix != "" {
 		words += "; what to do: " + p.Fix

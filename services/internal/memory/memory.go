@@ -9,7 +9,7 @@ import (
 // MinSetting is the lowest setting.
 const MinSetting = 64
 
-// SoftLimit is the size that the garbage collector keeps a process within, if it can.
+// SoftLimit returns the size within which the garbage collector tries to keep a process.
 func SoftLimit(subsystem string, setting int) int {
 	if subsystem == catalog.Backbone {
 		return setting
@@ -17,9 +17,9 @@ func SoftLimit(subsystem string, setting int) int {
 	return max(setting, 256) + web.CrowdMiB
 }
 
-// HardLimit is the size above which a process is killed. A process that has outgrown its setting
-// would outgrow it again after a restart, so it is killed only when it endangers the host: sizing
-// keeps half of a host's RAM free of soft limits.
+// HardLimit returns the size above which a process is killed. A process that has outgrown its setting would do so again
+// after a restart, so it is killed only when it endangers the host. Sizing keeps the soft limits within half of a
+// host's RAM.
 func HardLimit(subsystem string, setting, hostRAM int) int {
 	return max(2*SoftLimit(subsystem, setting), hostRAM/2, 2048)
 }

@@ -87,14 +87,14 @@ func begin(t *testing.T) *trial {
 	return &trial{t, f, newKey(t), &store{}}
 }
 
-// taker encrypts to the trial's keys, and builds on the newest backup.
-func (t *trial) taker() (*taker, *Backup) {
+// backupRun encrypts to the trial's keys, and builds on the newest backup.
+func (t *trial) backupRun() (*backupRun, *Backup) {
 	t.Helper()
 	to, err := parseRecipients(t.id.public())
 	if err != nil {
 		t.Fatal(err)
 	}
-	k := &taker{f: t.f, to: to, calls: t.s}
+	k := &backupRun{f: t.f, to: to, calls: t.s}
 	last, err := k.lastBackup("x")
 	if err == nil {
 		err = k.findReusable(last)
@@ -108,7 +108,7 @@ func (t *trial) taker() (*taker, *Backup) {
 // backup takes one of what the store holds, as Command does.
 func (t *trial) backup() *Backup {
 	t.Helper()
-	k, last := t.taker()
+	k, last := t.backupRun()
 	b := &Backup{Format: format, Province: "x", Taken: time.Now(), Origins: map[string]Chain{}, Recipients: k.to.names}
 	c, err := k.copyChain(t.Context(), origin, last.Origins[origin], t.s.holders())
 	if err != nil {
@@ -229,7 +229,7 @@ func TestSecretsOfNames(t *testing.T) {
 		}
 		b := &Backup{}
 		var err error
-		k, _ := w.taker()
+		k, _ := w.backupRun()
 		k.w = &admin.World{Data: data, Topology: &topology.Topology{}}
 		if b.PersonKey, b.Secrets, err = k.copySecrets(); err != nil {
 			t.Fatal(err)
@@ -259,7 +259,7 @@ func TestAnotherHistoryIsRefused(t *testing.T) {
 	have := w.backup().Origins[origin]
 	w.s = &store{}
 	w.s.grow(12)
-	k, _ := w.taker()
+	k, _ := w.backupRun()
 	_, err := k.copyChain(t.Context(), origin, have, w.s.holders())
 	if !problem.Is(err, problem.Conflict) {
 		t.Errorf("another history: %v", err)

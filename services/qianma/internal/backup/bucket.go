@@ -29,15 +29,14 @@ import (
 // bucket stores backups under a prefix of an S3-compatible bucket. It is configured by the standard AWS environment
 // variables.
 type bucket struct {
-	ctx       context.Context // of the command
+	ctx       context.Context // the command's context
 	client    *minio.Client
 	transport *http.Transport
 	name      string
 	prefix    string        // ends with a slash, or is empty
-	timeout   time.Duration // of reading, writing or removing one file, and of one list
+	timeout   time.Duration // bounds one read, write, removal or listing
 }
 
-// Environment variables, and their defaults.
 const (
 	endpointVar      = "AWS_ENDPOINT_URL"
 	regionVar        = "AWS_REGION"
@@ -121,7 +120,7 @@ func transport() (*http.Transport, error) {
 	return tr, nil
 }
 
-// bucketTimeout ends a transfer that has stalled: a timer starts no backup while the last one runs.
+// bucketTimeout ends a stalled transfer, because the timer starts no new backup while the previous one runs.
 const bucketTimeout = 15 * time.Minute
 
 // maxAttempts limits the attempts of one request.
@@ -136,11 +135,11 @@ func loadCredentials() (*credentials.Credentials, error) {
 	if home, err := os.UserHomeDir(); path == "" && err == nil {
 		path = filepath.Join(home, ".aws", "credentials")
 	}
-	at, err := os.Stat(path)
+	info, err := os.Stat(path)
 	if err != nil {
 		return nil, problem.Wrap(err, problem.Unauthenticated, "nobody says who writes to S3", "set "+keyVar+" and AWS_SECRET_ACCESS_KEY, or "+fileVar+" to a file with both")
 	}
-	if at.Mode().Perm()&0o077 != 0 {
+	if info.Mode().Perm()&0o077 != 0 {
 		return nil, problem.New(problem.Unauthenticated, "others may read the keys in "+path, "chmod 600 "+path)
 	}
 	return credentials.NewFileAWSCredentials(path, os.Getenv(profileVar)), nil
@@ -160,8 +159,8 @@ func (b *bucket) Read(name string) ([]byte, error) {
 	return raw, b.translateError(err)
 }
 
-// Write sends one whole body with Content-MD5, which the signature covers. Buckets with
-// Object Lock want a checksum, and some servers take no chunked signature.
+// Write sends the whole body in one request, with a signed Content-MD5. Buckets with Object Lock require a checksum,
+// and some servers reject chunked signatures.
 func (b *bucket) Write(name string, raw []byte) error {
 	ctx, cancel := context.WithTimeout(b.ctx, b.timeout)
 	defer cancel()
@@ -226,7 +225,7 @@ func (b *bucket) contains(matches func(name string) bool) (bool, error) {
 	return withEitherListing(b, minio.ListObjectsOptions{Prefix: b.prefix, Recursive: true}, search)
 }
 
-// versioned reports whether the server says that removed files may stay as versions.
+// versioned reports whether the bucket has or had versioning, so that removed files may remain as versions.
 func (b *bucket) versioned() bool {
 	ctx, cancel := context.WithTimeout(b.ctx, requestTimeout)
 	defer cancel()
@@ -263,7 +262,7 @@ func (b *bucket) translateError(err error) error {
 		return fs.ErrNotExist
 	case response.Code == minio.NoSuchBucket:
 		return problem.Wrap(err, problem.NotFound, "there is no bucket "+b.name, "make it, or name another one")
-	case wantsHost.MatchString(response.Code + " " + response.Message):
+	case needsVirtualHost.MatchString(response.Code + " " + response.Message):
 		return refuses(problem.Invalid, "set "+styleVar+"=virtual, which puts the bucket into the host name")
 	case response.Code == "RequestTimeTooSkewed":
 		return refuses(problem.Invalid, "set the clock of this machine")
@@ -275,8 +274,8 @@ func (b *bucket) translateError(err error) error {
 	return refuses(problem.Unavailable, "try again later")
 }
 
-// wantsHost matches the errors of servers that reject path-style URLs.
-var wantsHost = regexp.MustCompile(`(?i)path.?style|virtual.?host|SecondLevelDomain`)
+// needsVirtualHost matches the errors of servers that reject path-style URLs.
+var needsVirtualHost = regexp.MustCompile(`(?i)path.?style|virtual.?host|SecondLevelDomain`)
 
 // reason formats a server's error as one line that is safe for a terminal.
 func reason(response minio.ErrorResponse) string {

@@ -32,7 +32,7 @@ type part struct {
 
 // copyChain backs up one origin. It copies new facts, and rewrites the chunks that cannot be reused or that a sweep
 // has shrunk. It stops at the surveyed watermark, regardless of later writes.
-func (t *taker) copyChain(ctx context.Context, name string, previous Chain, h holders) (Chain, error) {
+func (t *backupRun) copyChain(ctx context.Context, name string, previous Chain, h holders) (Chain, error) {
 	switch {
 	case previous.Seq > 0 && h.mark.Seq == previous.Seq && h.mark.Digest != previous.Digest:
 		return previous, errOtherHistory(nil)
@@ -65,19 +65,19 @@ func (t *taker) copyChain(ctx context.Context, name string, previous Chain, h ho
 }
 
 // planParts divides an origin into parts, and decides which parts to copy and from which replicas.
-func (t *taker) planParts(ctx context.Context, o fact.Origin, previous Chain, h holders) (parts []part) {
+func (t *backupRun) planParts(ctx context.Context, o fact.Origin, previous Chain, h holders) (parts []part) {
 	all := slices.Clone(previous.Pieces)
 	if h.mark.Seq > previous.Seq {
 		all = append(all, Piece{First: previous.Seq + 1, Last: h.mark.Seq, Prev: previous.Digest, Digest: h.mark.Digest})
 	}
-	swept := t.compactions(ctx, o, h)
+	compactions := t.compactions(ctx, o, h)
 	for _, piece := range all {
 		p := part{Piece: piece, sources: h.names, changed: !t.reuse.hasAll(piece.blobs()), ahead: piece.Compacted}
-		if t.votes.Now > 0 && !t.chooseSources(ctx, o, &p, swept) {
+		if t.votes.Now > 0 && !t.chooseSources(ctx, o, &p, compactions) {
 			t.unswept = append(t.unswept, o.String())
 		}
 		if p.ahead && p.First <= h.mark.Seq {
-			t.lacking = true
+			t.chunkLacksFacts = true
 		}
 		p.ahead = p.ahead || p.Last > h.mark.Seq
 		parts = append(parts, p)
@@ -87,7 +87,7 @@ func (t *taker) planParts(ctx context.Context, o fact.Origin, previous Chain, h 
 
 // copyPart writes a part into new chunks, and records whether earlier backups hold facts that have since been
 // deleted.
-func (t *taker) copyPart(ctx context.Context, o fact.Origin, p part, w *pieceWriter) error {
+func (t *backupRun) copyPart(ctx context.Context, o fact.Origin, p part, w *pieceWriter) error {
 	var copied Contents
 	err := t.stream(ctx, o, p.Piece, p.sources, func(b *fact.Block) error {
 		copied.add(b)
@@ -103,7 +103,7 @@ func (t *taker) copyPart(ctx context.Context, o fact.Origin, p part, w *pieceWri
 
 // stream calls fn for the blocks in exactly p's range. Compacted blocks are trimmed to the range, using the digests
 // that p has for both ends.
-func (t *taker) stream(ctx context.Context, o fact.Origin, p Piece, from []string, fn func(*fact.Block) error) error {
+func (t *backupRun) stream(ctx context.Context, o fact.Origin, p Piece, from []string, fn func(*fact.Block) error) error {
 	at, err := markOf(p.First-1, p.Prev)
 	if err != nil {
 		return err
@@ -138,7 +138,7 @@ func upTo(b fact.Block, m fact.Mark) fact.Block {
 	if !b.Compacted() || b.Last() <= m.Seq {
 		return b
 	}
-	b, _ = b.Compact(func(seq uint64, fact []byte) []byte { // Decode has walked the body
+	b, _ = b.Compact(func(seq uint64, fact []byte) []byte { // cannot fail: Decode has validated the body
 		if seq > m.Seq {
 			return nil
 		}
@@ -153,7 +153,7 @@ func errOtherHistory(cause error) error {
 }
 
 // read returns the blocks after a watermark, from the first replica that provides them.
-func (t *taker) read(ctx context.Context, o fact.Origin, at fact.Mark, from []string) ([]fact.Block, error) {
+func (t *backupRun) read(ctx context.Context, o fact.Origin, at fact.Mark, from []string) ([]fact.Block, error) {
 	var errs []error
 	for _, process := range from {
 		blocks, err := member.Facts{Shard: int(o.Shard), Origin: o.String(), After: at.Seq, Bytes: readBytes}.Ask(ctx, t.calls, process)
@@ -195,7 +195,7 @@ func (w *pieceWriter) add(b *fact.Block) error {
 	return w.close()
 }
 
-// close writes the open piece, if there is one.
+// close writes the open chunk, if there is one.
 func (w *pieceWriter) close() (err error) {
 	if len(w.body) == 0 {
 		return nil

@@ -24,6 +24,7 @@ type Contents struct {
 	Compacted bool   `json:"compacted,omitempty"`
 }
 
+// unweighed stands for an unknown weight. It is greater than every known weight.
 const unweighed = math.MaxInt64
 
 func (c *Contents) weight() int64 { return cmp.Or(c.Weight, unweighed) }
@@ -32,9 +33,9 @@ func (c *Contents) add(b *fact.Block) {
 	c.Weight = max(c.Weight, 1)
 	c.Compacted = c.Compacted || b.Compacted()
 	c.Gone += uint64(b.Count)                      // the facts that remain are subtracted below
-	_ = b.Facts(func(_ uint64, fact []byte) bool { // Decode has walked the body
+	_ = b.Facts(func(_ uint64, fact []byte) bool { // cannot fail: Decode has validated the body
 		c.Gone--
-		weightless := retention.Is(fact) && namesNobody(fact)
+		weightless := retention.Is(fact) && isVoteWithoutPersons(fact)
 		if !weightless {
 			c.Weight += int64(len(fact))
 		}
@@ -42,7 +43,7 @@ func (c *Contents) add(b *fact.Block) {
 	})
 }
 
-func namesNobody(fact []byte) bool {
+func isVoteWithoutPersons(fact []byte) bool {
 	v, ok := retention.DecodeVote(fact)
 	return ok && len(v.Preserved) == 0
 }
@@ -55,7 +56,7 @@ type compaction struct {
 }
 
 // compactions queries all replicas, including lagging replicas, because each carrier sweeps independently.
-func (t *taker) compactions(ctx context.Context, o fact.Origin, h holders) (all []compaction) {
+func (t *backupRun) compactions(ctx context.Context, o fact.Origin, h holders) (all []compaction) {
 	if t.votes.Now == 0 {
 		return nil
 	}
@@ -82,12 +83,12 @@ func (c *compaction) version(p *Piece) string {
 
 // chooseSources selects the replicas that have deleted the most from a part, and reports whether there is any
 // source. A version is read only once to find its weight, which the manifest then caches.
-func (t *taker) chooseSources(ctx context.Context, o fact.Origin, p *part, all []compaction) bool {
-	known := map[string]int64{"": unweighed}
+func (t *backupRun) chooseSources(ctx context.Context, o fact.Origin, p *part, all []compaction) bool {
+	weightByVersion := map[string]int64{"": unweighed}
 	if !p.Compacted {
-		known[""] = p.weight()
+		weightByVersion[""] = p.weight()
 	}
-	maps.Copy(known, p.Versions)
+	maps.Copy(weightByVersion, p.Versions)
 	p.Versions = map[string]int64{}
 	byWeight := map[int64][]string{}
 	for _, c := range all {
@@ -95,17 +96,17 @@ func (t *taker) chooseSources(ctx context.Context, o fact.Origin, p *part, all [
 			continue
 		}
 		version := c.version(&p.Piece)
-		if known[version] == 0 {
+		if weightByVersion[version] == 0 {
 			weight, err := t.weighAt(ctx, o, p.Piece, c.process)
 			if err != nil {
 				continue
 			}
-			known[version] = weight
+			weightByVersion[version] = weight
 		}
 		if version != "" {
-			p.Versions[version] = known[version]
+			p.Versions[version] = weightByVersion[version]
 		}
-		byWeight[known[version]] = append(byWeight[known[version]], c.process)
+		byWeight[weightByVersion[version]] = append(byWeight[weightByVersion[version]], c.process)
 	}
 	if len(byWeight) == 0 {
 		return false
@@ -118,7 +119,7 @@ func (t *taker) chooseSources(ctx context.Context, o fact.Origin, p *part, all [
 }
 
 // weighAt reads a chunk's range from one replica, and returns the weight of the facts that remain there.
-func (t *taker) weighAt(ctx context.Context, o fact.Origin, p Piece, process string) (int64, error) {
+func (t *backupRun) weighAt(ctx context.Context, o fact.Origin, p Piece, process string) (int64, error) {
 	var contents Contents
 	err := t.stream(ctx, o, p, []string{process}, func(b *fact.Block) error {
 		contents.add(b)

@@ -22,19 +22,19 @@ import (
 func checkDirectoryCurrent(ctx context.Context, l province.Layout) ([]fleet.Holding, error) {
 	hosts, err := fleet.Current(ctx, l)
 	if err == nil && hosts != nil {
-		_ = province.PassesIn(string(l)).Fresh() // keys may have been copied in; a pass that is refused is reported then
+		_ = province.PassesIn(string(l)).Fresh() // keys may have been copied in; a refused token is reported when it is used
 	}
 	return hosts, err
 }
 
 // markIncomplete notes why this backup may lack data that earlier backups have. No backup is then pruned.
-func (t *taker) markIncomplete(why string) {
+func (t *backupRun) markIncomplete(why string) {
 	t.notes, t.maybeIncomplete = append(t.notes, why), true
 }
 
 // compareHosts marks the backup as incomplete if the hosts' keys are unknown, or if their processes or secrets
 // differ from the data directory's.
-func (t *taker) compareHosts() {
+func (t *backupRun) compareHosts() {
 	l := province.Layout(t.w.Data)
 	var uncompared, unknown, differing []string
 	for _, h := range t.hosts {
@@ -77,32 +77,32 @@ func differingSecrets(l province.Layout, h fleet.Holding) (names []string) {
 
 // effectivePlan returns the directory's settings, or a host's settings if all hosts that report theirs differ from
 // the directory.
-func (t *taker) effectivePlan() (province.Plan, error) {
+func (t *backupRun) effectivePlan() (province.Plan, error) {
 	l := province.Layout(t.w.Data)
-	own, err := l.ReadPlan()
+	dirPlan, err := l.ReadPlan()
 	if err != nil {
-		return own, err
+		return dirPlan, err
 	}
-	want, _ := json.Marshal(own) // cannot fail
-	runs, names := own, []string{}
+	want, _ := json.Marshal(dirPlan) // cannot fail
+	hostPlan, names := dirPlan, []string{}
 	for _, h := range t.hosts {
 		var p province.Plan
 		if json.Unmarshal(h.Manifest[province.Layout("").Plan()].Settings, &p) != nil {
 			continue
 		}
 		if has, _ := json.Marshal(p); bytes.Equal(has, want) {
-			return own, nil
+			return dirPlan, nil
 		}
-		runs, names = p, append(names, h.Name)
+		hostPlan, names = p, append(names, h.Name)
 	}
 	if len(names) > 0 {
 		t.notes = append(t.notes, "the settings of "+province.And(names)+" are not this directory's, and the backup has those of "+names[len(names)-1]+": see qianma plan")
 	}
-	return runs, nil
+	return hostPlan, nil
 }
 
-// compareHeld notes facts that the province has had and the backup lacks.
-func (t *taker) compareHeld(b *Backup) error {
+// compareHeld marks the backup as incomplete if it lacks facts that the directory held/ says the province once had.
+func (t *backupRun) compareHeld(b *Backup) error {
 	had, err := topology.HeldBeside(province.Layout(t.w.Data).Topology()).Facts()
 	var lacking []string
 	for name, seq := range had {
@@ -119,7 +119,7 @@ func (t *taker) compareHeld(b *Backup) error {
 
 // compareRestore rejects a backup that lacks the facts of an unfinished restore. A province restored from that
 // backup would not wait for them, and would show everybody as green. It also notes facts that only the backup has.
-func (t *taker) compareRestore(b *Backup, found map[string]holders) error {
+func (t *backupRun) compareRestore(b *Backup, found map[string]holders) error {
 	if err := b.checkFloor(province.Layout(t.w.Data).Seed()); problem.Is(err, problem.Conflict) {
 		return problem.New(problem.Conflict, "a restore of this province is not finished, and this backup would lack its facts", "run qianma restore again, then take the backup")
 	} else if err != nil {
@@ -137,7 +137,7 @@ func (t *taker) compareRestore(b *Backup, found map[string]holders) error {
 
 // noteHeld records on the control machine which origins have facts at both carriers, so that hosts installed on
 // empty disks know to expect them.
-func (t *taker) noteHeld(found map[string]holders) error {
+func (t *backupRun) noteHeld(found map[string]holders) error {
 	if t.hosts == nil {
 		return nil
 	}
@@ -156,7 +156,7 @@ func (t *taker) noteHeld(found map[string]holders) error {
 }
 
 // checkSupervisorsReached fails if no supervisor responded. The backup is still kept, because it has the facts.
-func (t *taker) checkSupervisorsReached() error {
+func (t *backupRun) checkSupervisorsReached() error {
 	if t.hosts == nil || slices.ContainsFunc(t.hosts, func(h fleet.Holding) bool { return h.Answers }) {
 		return nil
 	}
@@ -166,10 +166,10 @@ func (t *taker) checkSupervisorsReached() error {
 
 // checkKeysPresent fails if the directory lacks keys that the backup's names or access tokens need.
 func (o *opened) checkKeysPresent(l province.Layout) error {
-	own, err := l.Fingerprints()
-	kept := province.FingerprintsOf(func(name string) []byte { return o.secrets[name] })
-	kept.Tokens, kept.Signers = nil, nil // no fact or record depends on them
-	if files := own.Lacks(kept); err == nil && len(files) > 0 {
+	inDirectory, err := l.Fingerprints()
+	inBackup := province.FingerprintsOf(func(name string) []byte { return o.secrets[name] })
+	inBackup.Tokens, inBackup.Signers = nil, nil // no fact or record depends on them
+	if files := inDirectory.Lacks(inBackup); err == nil && len(files) > 0 {
 		return problem.New(problem.Conflict, "the facts are restored, but the backup has keys that this data directory lacks, in "+province.And(files)+": names sealed with them cannot be read, and keys distrusted since count again",
 			"restore into an empty directory, copy the files of its secrets/ into "+l.Secrets()+", apply them on several hosts, and restore again")
 	}

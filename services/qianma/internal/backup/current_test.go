@@ -32,17 +32,17 @@ func TestARestoreFailsWithoutTheBackupsKeys(t *testing.T) {
 }
 
 func TestABackupThatNoSupervisorAnswersFails(t *testing.T) {
-	k := &taker{hosts: make([]fleet.Holding, 2)}
+	k := &backupRun{hosts: make([]fleet.Holding, 2)}
 	if err := k.checkSupervisorsReached(); !problem.Is(err, problem.Unavailable) {
 		t.Error(err)
 	}
 	k.hosts[1].Answers = true
-	check(t, k.checkSupervisorsReached(), new(taker).checkSupervisorsReached())
+	check(t, k.checkSupervisorsReached(), new(backupRun).checkSupervisorsReached())
 }
 
 func TestABackupNotesWhatBothCarriersHold(t *testing.T) {
 	h, _ := makeHome(t, t.TempDir(), province.Wish{Name: "x"})
-	k := &taker{w: &admin.World{Data: string(h.Layout), Topology: h.Topology}, hosts: make([]fleet.Holding, 2)}
+	k := &backupRun{w: &admin.World{Data: string(h.Layout), Topology: h.Topology}, hosts: make([]fleet.Holding, 2)}
 	check(t, k.noteHeld(map[string]holders{
 		origin:               {admin.Mark{Seq: 3}, []string{"unicom-nucleic-1", "mobile-nucleic-1"}, nil},
 		"mobile/nucleic/0/1": {admin.Mark{Seq: 3}, []string{"mobile-nucleic-1", "mobile-nucleic-2"}, nil},

@@ -21,7 +21,7 @@ type Owner struct {
 	PersonKey string `json:"person_key"` // a digest
 }
 
-// OwnerOf is the province of a data directory.
+// OwnerOf returns the Owner of the province in a data directory.
 func OwnerOf(l province.Layout) (Owner, error) {
 	plan, err := l.ReadPlan()
 	if err != nil {
@@ -46,8 +46,8 @@ type Inventory struct {
 	Backups    int      `json:"backups"`
 	Files      int      `json:"files"`
 	Recipients []string `json:"recipients,omitempty"`
-	Versioned  bool     `json:"versioned,omitempty"` // the bucket keeps what is deleted
-	Foreign    bool     `json:"foreign,omitempty"`   // other files or folders lie there, which may be copies
+	Versioned  bool     `json:"versioned,omitempty"` // the bucket keeps versions of deleted files
+	Foreign    bool     `json:"foreign,omitempty"`   // the location has other files or folders, which may be copies
 }
 
 // tombstoneFile distinguishes a location whose backups were destroyed from an unmounted disk.
@@ -66,16 +66,16 @@ func (o Owner) Survey(ctx context.Context, where string) (Inventory, error) {
 	if err != nil {
 		return Inventory{}, err
 	}
-	c, _, err := o.survey(f)
+	inventory, _, err := o.survey(f)
 	b, inBucket := f.place.(*bucket)
-	c.Place, c.Versioned = where, err == nil && inBucket && b.versioned()
+	inventory.Place, inventory.Versioned = where, err == nil && inBucket && b.versioned()
 	if err == nil {
-		c.Foreign, err = f.hasForeign()
+		inventory.Foreign, err = f.hasForeign()
 	}
-	return c, err
+	return inventory, err
 }
 
-// hasForeign reports whether Destroy would leave anything that a backup has not made.
+// hasForeign reports whether the location has files that no backup wrote. Destroy leaves such files.
 func (f folder) hasForeign() (found bool, err error) {
 	if b, ok := f.place.(*bucket); ok {
 		return b.contains(isForeign)
@@ -102,7 +102,7 @@ func (o Owner) Destroy(ctx context.Context, where string) error {
 	if err != nil {
 		return err
 	}
-	if _, _, err := o.survey(f); err != nil { // before Take, which makes folders
+	if _, _, err := o.survey(f); err != nil { // check before Take, which creates directories
 		return err
 	}
 	lock, err := f.Take()
@@ -170,8 +170,8 @@ func (f folder) ownFiles() (all []string, err error) {
 		if err != nil {
 			return nil, err
 		}
-		for _, at := range files {
-			if name := path.Join(dir, at.name); ownFile.MatchString(name) {
+		for _, entry := range files {
+			if name := path.Join(dir, entry.name); ownFile.MatchString(name) {
 				all = append(all, name)
 			}
 		}

@@ -28,13 +28,13 @@ func (b *Backup) hasErasures() bool {
 }
 
 // collectErasures adds a backup's erasures to all. It continues past unreadable chunks, and returns the last error.
-func collectErasures(f folder, b *Backup, id keyring, all map[retention.Erasure]bool) (lastErr error) {
+func collectErasures(f folder, b *Backup, keys keyring, all map[retention.Erasure]bool) (lastErr error) {
 	for _, c := range b.Origins {
 		for _, p := range c.Pieces {
 			if p.Erasures.File == "" {
 				continue
 			}
-			raw, err := f.decrypt(p.Erasures.File, id)
+			raw, err := f.decrypt(p.Erasures.File, keys)
 			if err != nil {
 				lastErr = err
 			}
@@ -64,7 +64,7 @@ func (c *Restore) erasures(out *term.Output, o *opened) ([]retention.Erasure, er
 			continue
 		}
 		if err == nil {
-			err = collectErasures(o.f, b, o.id, all)
+			err = collectErasures(o.f, b, o.keys, all)
 		}
 		if err == nil {
 			break
@@ -82,9 +82,9 @@ func (c *Restore) erasures(out *term.Output, o *opened) ([]retention.Erasure, er
 // and doses that they deleted.
 func (o *opened) markLaterErasures(all map[retention.Erasure]bool) []retention.Erasure {
 	own, out := map[retention.Erasure]bool{}, map[retention.Erasure]bool{}
-	_ = collectErasures(o.f, o.Backup, o.id, own) // an unreadable erasure counts as later
+	_ = collectErasures(o.f, o.Backup, o.keys, own) // an unreadable erasure counts as later
 	for e := range all {
-		e.Traceless = false // the backup's own marks come with its facts
+		e.Traceless = false // erasures that the backup itself has marked are restored with its facts
 		marked := e
 		marked.Traceless = true
 		e.Traceless = !own[e] && !own[marked]
@@ -93,7 +93,7 @@ func (o *opened) markLaterErasures(all map[retention.Erasure]bool) []retention.E
 	return slices.Collect(maps.Keys(out))
 }
 
-// erasuresPerCall fit into one proposal.
+// erasuresPerCall is how many erasures fit into one raft proposal.
 const erasuresPerCall = 1000
 
 // erase sends the erasures before any fact is restored. In their chains they follow the facts that they hide, so

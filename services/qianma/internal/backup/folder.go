@@ -25,11 +25,11 @@ type Backup struct {
 	Taken     time.Time        `json:"taken"`
 	Shards    map[string]int   `json:"shards"`
 	PersonKey string           `json:"person_key"` // digest of the key from which pseudonyms are derived
-	Secrets   string           `json:"secrets"`    // piece with the files of secrets/
+	Secrets   string           `json:"secrets"`    // the chunk with the files of secrets/
 	Origins   map[string]Chain `json:"origins"`
 	// Recipients are the public keys to which every chunk is encrypted. Release 0.2 recorded none.
 	Recipients []string   `json:"recipients,omitempty"`
-	NameKeys   []string   `json:"name_keys,omitempty"` // ids of the keys that its facts may be sealed with
+	NameKeys   []string   `json:"name_keys,omitempty"` // ids of the keys that may encrypt names in the facts
 	Settings   Blob       `json:"settings,omitzero"`
 	Records    []Records  `json:"records,omitempty"`
 	Audit      []AuditLog `json:"audit,omitempty"`
@@ -90,7 +90,7 @@ func (b *Backup) Facts() (n uint64) {
 	return n
 }
 
-// blobs are all files that a backup needs.
+// blobs returns all chunks that the backup needs.
 func (b *Backup) blobs() (all []Blob) {
 	if b.Secrets != "" {
 		all = append(all, Blob{File: b.Secrets})
@@ -101,7 +101,7 @@ func (b *Backup) blobs() (all []Blob) {
 	return append(all, b.stateBlobs()...)
 }
 
-// stateBlobs are the files with settings, records and audit logs.
+// stateBlobs returns the chunks with settings, access records and audit logs.
 func (b *Backup) stateBlobs() (all []Blob) {
 	if b.Settings.File != "" {
 		all = append(all, b.Settings)
@@ -115,8 +115,8 @@ func (b *Backup) stateBlobs() (all []Blob) {
 	return all
 }
 
-// sealed is the file format of a manifest. The checksum detects truncation and corruption.
-type sealed struct {
+// manifestFile is the file format of a manifest. The checksum detects truncation and corruption.
+type manifestFile struct {
 	Sum    string          `json:"sum"`
 	Backup json.RawMessage `json:"backup"`
 }
@@ -129,8 +129,8 @@ type folder struct{ place }
 // names returns the names of the backups, oldest first.
 func (f folder) names() (all []string, err error) {
 	files, err := f.List("")
-	for _, at := range files {
-		if name, ok := strings.CutSuffix(at.name, ".json"); ok && strings.HasSuffix(name, "Z") {
+	for _, entry := range files {
+		if name, ok := strings.CutSuffix(entry.name, ".json"); ok && strings.HasSuffix(name, "Z") {
 			all = append(all, name)
 		}
 	}
@@ -138,7 +138,7 @@ func (f folder) names() (all []string, err error) {
 	return all, err
 }
 
-// load reads a backup; an empty name is the newest.
+// load reads a backup's manifest. An empty name means the newest backup.
 func (f folder) load(name string) (*Backup, error) {
 	all, err := f.names()
 	if err != nil {
@@ -154,7 +154,7 @@ func (f folder) load(name string) (*Backup, error) {
 	if err != nil {
 		return nil, err
 	}
-	var s sealed
+	var s manifestFile
 	b := new(Backup)
 	if json.Unmarshal(raw, &s) != nil || sum(s.Backup) != s.Sum || json.Unmarshal(s.Backup, b) != nil {
 		return nil, problem.New(problem.Malformed, "the backup "+name+" is cut short or changed", "use the one before it: qianma backup --list FOLDER")
@@ -180,7 +180,7 @@ func (f folder) save(b *Backup) (name string, err error) {
 	}
 	raw, err := json.Marshal(b)
 	if err == nil {
-		raw, err = json.Marshal(sealed{sum(raw), raw})
+		raw, err = json.Marshal(manifestFile{sum(raw), raw})
 	}
 	if err != nil {
 		return "", err
@@ -193,7 +193,7 @@ func sum(raw []byte) string {
 	return hex.EncodeToString(s[:])
 }
 
-// put encrypts a piece and writes it under its digest.
+// put encrypts a chunk, and writes it with its digest as the name.
 func (f folder) put(plain []byte, to recipients) (Blob, error) {
 	raw, err := seal(plain, to)
 	if err != nil {
@@ -204,12 +204,12 @@ func (f folder) put(plain []byte, to recipients) (Blob, error) {
 }
 
 // decrypt reads, verifies and decrypts a chunk.
-func (f folder) decrypt(name string, id keyring) ([]byte, error) {
+func (f folder) decrypt(name string, keys keyring) ([]byte, error) {
 	raw, err := f.get(name)
 	if err != nil {
 		return nil, err
 	}
-	return unseal(raw, id)
+	return unseal(raw, keys)
 }
 
 // get reads a chunk, and verifies that its SHA-256 equals its name.

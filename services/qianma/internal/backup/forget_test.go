@@ -90,7 +90,7 @@ func dayOf(n int) time.Time { return time.Date(2022, 1, 1+n, 12, 0, 0, 0, time.U
 // on takes a backup without --keep on a day of the province.
 func (y *years) on(day int) (*Backup, error) {
 	y.Helper()
-	k, last := y.taker()
+	k, last := y.backupRun()
 	k.calls, k.pieceBytes, k.maybeIncomplete, k.votes.Now = y, 8<<10, y.maybeIncomplete, dayOf(day).UnixMilli()
 	k.votes.Stalled, k.votes.Unordered, k.votes.Erasing = y.stalled, y.unordered, y.erasing
 	h := holders{reach: map[string]uint64{}}
@@ -228,7 +228,7 @@ func TestWhatAListSaysOfRetentionIsRead(t *testing.T) {
 }
 
 func TestAnErasedGrantIsNotTakenForLost(t *testing.T) {
-	k, _ := begin(t).taker()
+	k, _ := begin(t).backupRun()
 	var b Backup
 	var old Records
 	check(t, json.Unmarshal([]byte(`{"last":"x","until":"2030-01-01T00:00:00Z","grant":"g"}`), &old))
@@ -240,7 +240,7 @@ func TestAnErasedGrantIsNotTakenForLost(t *testing.T) {
 
 func TestAStoppedProcessPutsNoErasedGrantIntoABackup(t *testing.T) {
 	y := beginYears(t)
-	k, last := y.taker()
+	k, last := y.backupRun()
 	line := func(claims string) string {
 		return "e30." + base64.RawURLEncoding.EncodeToString([]byte(claims)) + ".\n"
 	}
@@ -342,11 +342,11 @@ var erased = retention.Erasure{Until: 5, Person: retention.Person{1}}
 func TestAnOlderBackupGetsTheNewestErasures(t *testing.T) {
 	y := beginYears(t)
 	y.live(0, 3)
-	old, block := &opened{Backup: y.good(0), f: y.f, id: y.id}, y.s.blocks[1]
+	old, block := &opened{Backup: y.good(0), f: y.f, keys: y.id}, y.s.blocks[1]
 	y.add(erased.Fact())
 	y.s.sweep(9, func(seq uint64) bool { return seq < 4 })
 	check(t, checkSameHistory(t.Context(), y.s, "a", block), checkSameHistory(t.Context(), y.up["b"], "b", y.s.blocks[0]))
-	newest := &opened{Backup: y.good(1), f: y.f, id: y.id}
+	newest := &opened{Backup: y.good(1), f: y.f, keys: y.id}
 	var said strings.Builder
 	out := term.New(&said, &said)
 	if got, err := new(Restore).erasures(out, newest); err != nil || !slices.Equal(got, []retention.Erasure{erased}) {
@@ -390,17 +390,17 @@ func TestBackupsFollowTheAuditHorizon(t *testing.T) {
 		swept              bool
 	}{{0, 0, 2, false}, {5, 5, 2, true}, {15, 5, 3, false}, {25, 25, 1, true}} {
 		check(t, l.Expire(dayOf(c.cut)))
-		k, last := w.taker()
+		k, last := w.backupRun()
 		k.w, k.votes.Audit = &admin.World{Data: string(h.Layout), Topology: h.Topology}, dayOf(c.horizon).UnixMilli()
 		b, dir := &Backup{Format: format, Province: "x", Recipients: k.to.names}, t.TempDir()
 		check(t, k.copyLocalState(t.Context(), b, last))
 		_, err := w.f.save(b)
-		check(t, err, (&opened{f: w.f, id: w.id}).unpack(b.Audit[0], dir))
+		check(t, err, (&opened{f: w.f, keys: w.id}).unpack(b.Audit[0], dir))
 		mark.Horizon = dayOf(c.cut)
 		_, fault, err := audit.Verify(dir, []audit.Mark{mark})
 		pruned, failed := w.f.prune(1, "", false)
 		check(t, err, failed)
-		if len(b.Audit) != c.logs || k.swept != c.swept || b.Audit[0].Cut.Size != l.Cut().Size || fault != "" || pruned.sole != nil {
+		if len(b.Audit) != c.logs || k.swept != c.swept || b.Audit[0].Cut.Size != l.Cut().Size || fault != "" || pruned.lastWithAuditLog != nil {
 			t.Errorf("%+v: %d logs, swept %v, %+v, %s", c, len(b.Audit), k.swept, pruned, fault)
 		}
 	}
@@ -416,7 +416,7 @@ func TestBackupOfRelease03AfterASweep(t *testing.T) {
 	id, failed := readKeys("", "testdata/0.3-swept/backup.key")
 	check(t, err, failed)
 	all := map[retention.Erasure]bool{}
-	check(t, walk(f, b, id, nil, nil), collectErasures(f, b, id, all), (&opened{f: f, id: id}).unpack(b.Audit[0], dir))
+	check(t, walk(f, b, id, nil, nil), collectErasures(f, b, id, all), (&opened{f: f, keys: id}).unpack(b.Audit[0], dir))
 	if b.Facts() != 3 || !all[erased] || b.Retention.due(dayOf(4).UnixMilli()) != "" || b.Retention.due(dayOf(5).UnixMilli()) == "" {
 		t.Errorf("%+v", b)
 	}
@@ -459,7 +459,7 @@ func TestACarriedPieceOfGrantsIsNotCalledForgotten(t *testing.T) {
 		y := beginYears(t)
 		y.live(0, 1)
 		y.good(0)
-		k, last := y.taker()
+		k, last := y.backupRun()
 		k.reuse, k.votes.Now = stock{"r": {}}, dayOf(6).UnixMilli()
 		last.Records = []Records{{Blob: Blob{File: "r"}, Last: "x", Until: dayOf(900)}}
 		b := &Backup{Origins: last.Origins}

@@ -17,7 +17,7 @@ func TestOtherFactsOfTheSameNumber(t *testing.T) {
 	w.backup()
 	other := &store{}
 	other.grow(5)
-	k, last := w.taker()
+	k, last := w.backupRun()
 	if _, err := k.copyChain(t.Context(), origin, last.Origins[origin], other.holders()); !problem.Is(err, problem.Conflict) {
 		t.Errorf("backup: %v", err)
 	}
@@ -61,7 +61,7 @@ func TestABackupDuringARestore(t *testing.T) {
 	o, err := openBackup(folder{directory("testdata/0.2")}, "", l, "testdata/0.2/backup.key")
 	check(t, err)
 	check(t, o.seed(l))
-	k := &taker{w: &admin.World{Data: string(l)}}
+	k := &backupRun{w: &admin.World{Data: string(l)}}
 	if err := k.compareRestore(&Backup{}, nil); !problem.Is(err, problem.Conflict) {
 		t.Errorf("into a new folder: %v", err)
 	}

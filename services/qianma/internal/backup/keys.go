@@ -26,8 +26,8 @@ type keyring struct {
 }
 
 // readKeys reads the named file, or else the key of the data directory.
-func readKeys(l province.Layout, named string) (k keyring, err error) {
-	path := cmp.Or(named, KeyFile(l))
+func readKeys(l province.Layout, keyFile string) (k keyring, err error) {
+	path := cmp.Or(keyFile, KeyFile(l))
 	k.text, err = os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return k, problem.Wrap(err, problem.NotFound, "the key that opens backups is not at "+path, "name it with --key: it is the file ca/backup.key of the directory that the backups were taken from")

@@ -24,7 +24,7 @@ func TestOtherKeysCopyAnew(t *testing.T) {
 	w.id = keyring{ids: slices.Concat(a.ids, b.ids)}
 	w.backup()
 	p, err := w.f.prune(1, "", false)
-	if err != nil || p.removed != 1 || len(p.spared) != 1 {
+	if err != nil || p.removed != 1 || len(p.lastUnderKey) != 1 {
 		t.Fatalf("pruned %+v, %v", p, err)
 	}
 	for _, w.id = range []keyring{a, b} {
@@ -32,9 +32,9 @@ func TestOtherKeysCopyAnew(t *testing.T) {
 			t.Errorf("%d facts, %v", n, err)
 		}
 	}
-	spared, err := w.f.load(p.spared[0])
+	lastUnderKey, err := w.f.load(p.lastUnderKey[0])
 	if err == nil {
-		err = walk(w.f, spared, old, nil, nil)
+		err = walk(w.f, lastUnderKey, old, nil, nil)
 	}
 	if err != nil {
 		t.Errorf("with the old key: %v", err)
@@ -46,7 +46,7 @@ func TestWhatCannotBeCopiedAnewIsRefused(t *testing.T) {
 	w.s.grow(10)
 	w.backup()
 	w.id, w.s.blocks = newKey(t), w.s.blocks[:5]
-	k, last := w.taker()
+	k, last := w.backupRun()
 	for _, h := range []holders{w.s.holders(), {}} {
 		if _, err := k.copyChain(t.Context(), origin, last.Origins[origin], h); !problem.Is(err, problem.Conflict) {
 			t.Errorf("replicas with %d facts: %v", h.mark.Seq, err)
@@ -124,9 +124,9 @@ func TestKeepSparesWhatLaterBackupsLack(t *testing.T) {
 		return AuditLog{Process: "p", First: first, Segments: map[string]Segment{"0": {Size: size}}}
 	}
 	for name, c := range map[string]struct {
-		recipients   []string
-		logs         []AuditLog
-		spared, sole int
+		recipients                     []string
+		logs                           []AuditLog
+		lastUnderKey, lastWithAuditLog int
 	}{
 		"a recipient more": {[]string{"a", "b", "c"}, []AuditLog{log("x", 2)}, 0, 0},
 		"a recipient less": {[]string{"b"}, []AuditLog{log("x", 2)}, 1, 0},
@@ -144,7 +144,7 @@ func TestKeepSparesWhatLaterBackupsLack(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if p, err := w.f.prune(1, "", false); err != nil || len(p.spared) != c.spared || len(p.sole) != c.sole || p.removed != 2-c.spared-c.sole {
+		if p, err := w.f.prune(1, "", false); err != nil || len(p.lastUnderKey) != c.lastUnderKey || len(p.lastWithAuditLog) != c.lastWithAuditLog || p.removed != 2-c.lastUnderKey-c.lastWithAuditLog {
 			t.Errorf("%s: pruned %+v, %v", name, p, err)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// counts are the backup's numbers of facts, by the origins that they are restored into.
+// counts returns the backup's number of facts for each origin, after any resharding.
 func (b *Backup) counts() map[string]uint64 {
 	all := map[string]uint64{}
 	for name, c := range b.Origins {
@@ -21,9 +21,9 @@ func (b *Backup) counts() map[string]uint64 {
 	return b.cut.Marks(all)
 }
 
-// replaceLost has a province that has lost facts wait for the backup's instead. It knows one
-// fact of each shard: by that alone green would return with the first that is restored, or
-// never, if the backup is older. A province that has lost nothing is told nothing.
+// replaceLost tells a province that has lost facts to wait for the backup's facts instead of the lost ones. The
+// province remembers only one fact of each shard. Waiting for that fact would bring green codes back with the first
+// restored fact, or never if the backup is older. replaceLost does nothing if no facts are lost.
 func (c *Restore) replaceLost(ctx context.Context, out *term.Output, w *admin.World, b *Backup) error {
 	p, err := province.Find(c.Data)
 	if err != nil {
@@ -44,18 +44,18 @@ func (c *Restore) replaceLost(ctx context.Context, out *term.Output, w *admin.Wo
 	}
 	calls := w.Calls()
 	defer calls.Close()
-	var untold []string
+	var notNotified []string
 	for _, p := range nodes(w.Topology) {
 		if slices.Contains(w.Topology.Replicated(), p.Subsystem) && expect(ctx, calls, p.Name, lost, b) != nil {
-			untold = append(untold, p.Name)
+			notNotified = append(notNotified, p.Name)
 		}
 	}
-	if len(r.Missing) > 0 && !r.Restoring { // one that is down may have lost nothing
+	if len(r.Missing) > 0 && !r.Restoring { // a process that is down may have lost nothing
 		out.Println("the province has lost facts of " + province.And(lost) + ": the backup's take their place, and all since " +
 			term.Time(b.Taken) + " has to be sent again")
 	}
-	if len(untold) > 0 && !r.Restoring {
-		out.Println("note: " + province.And(untold) + " could not be told to wait for them: keep displays among them stopped until this has ended, then restore again")
+	if len(notNotified) > 0 && !r.Restoring {
+		out.Println("note: " + province.And(notNotified) + " could not be told to wait for them: keep displays among them stopped until this has ended, then restore again")
 	}
 	return nil
 }

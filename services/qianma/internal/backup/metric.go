@@ -12,8 +12,8 @@ import (
 	"qianma/cluster/problem"
 )
 
-// metric tells Prometheus of a success. A command does not live to be scraped, so it leaves a
-// file for node_exporter.
+// metric is a Prometheus gauge for the last success. The command exits before it could be scraped, so it writes a file
+// for node_exporter's textfile collector.
 type metric struct{ name, help string }
 
 var (
@@ -21,9 +21,8 @@ var (
 	verifiedMetric = metric{"qianma_backup_verified_timestamp_seconds", "When the backup began that was last read through."}
 )
 
-// report writes a metric with the time of a backup: into the data directory, where `qianma status`
-// reads it, and into the directory that was named. Only the latter has to be writable, because
-// backups are also verified away from the province.
+// report writes the backup's time as a metric to the data directory, where `qianma status` reads it, and to the
+// directory of --metrics. Only the second must be writable, because backups are also verified away from the province.
 func (c *Command) report(m metric, b *Backup) error {
 	_ = m.write(filepath.Join(c.Data, "metrics"), b)
 	if c.Metrics == "" {

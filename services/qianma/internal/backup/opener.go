@@ -7,20 +7,21 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// IsFolder reports whether backups were taken into a directory.
+// IsFolder reports whether dir is a backup folder, or was one before a closing.
 func IsFolder(dir string) bool {
-	_, noPieces := os.Stat(filepath.Join(dir, pieces))
-	_, notClosed := os.Stat(filepath.Join(dir, tombstoneFile))
-	return noPieces == nil || notClosed == nil
+	_, piecesErr := os.Stat(filepath.Join(dir, pieces))
+	_, tombstoneErr := os.Stat(filepath.Join(dir, tombstoneFile))
+	return piecesErr == nil || tombstoneErr == nil
 }
 
-// Opener decrypts the pieces of a folder for a scan, also those that no backup names.
+// Opener decrypts the chunks of a folder for `qianma scan`, including chunks that no manifest lists.
 type Opener struct {
 	keys  keyring
 	audit map[string]bool
 }
 
-// NewOpener reads the named key, or else that of the data directory. A closing destroys that one, and then no piece opens.
+// NewOpener reads the named key, or else the data directory's key. After a closing has destroyed that key, NewOpener
+// still succeeds, but Open fails for every chunk.
 func NewOpener(dir string, l province.Layout, key string) (*Opener, error) {
 	keys, err := readKeys(l, key)
 	if err != nil && (key != "" || !l.IsClosed()) {
@@ -31,7 +32,7 @@ func NewOpener(dir string, l province.Layout, key string) (*Opener, error) {
 	for _, name := range names {
 		b, err := f.load(name)
 		if err != nil {
-			continue // its pieces count as any other copy
+			continue // the chunks of an unreadable manifest are not recognised as audit logs
 		}
 		for _, log := range b.Audit {
 			for _, blob := range log.blobs() {
@@ -42,7 +43,7 @@ func NewOpener(dir string, l province.Layout, key string) (*Opener, error) {
 	return o, err
 }
 
-// Open returns what a piece holds, and whether that is a part of an audit log.
+// Open decrypts a chunk, and reports whether it is part of an audit log.
 func (o *Opener) Open(piece []byte) (plain []byte, audit bool, err error) {
 	plain, err = unseal(piece, o.keys)
 	return plain, o.audit[sum(piece)], err

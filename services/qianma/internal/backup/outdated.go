@@ -22,8 +22,8 @@ import (
 // deadline.
 const NotForgotten problem.Code = "backup_not_forgotten"
 
-// grace is how long backups may hold what the province has deleted. With votes twice a day and a
-// backup a day they are gone within the seven days that an erasure's receipt allows them.
+// grace is how long backups may keep records that the province has deleted. With two retention votes and one backup a
+// day, the records are gone within the seven days that an erasure's receipt promises.
 const grace = 5 * retention.Day
 
 // erasureTime is how long after an erasure a sweep is attributed to that erasure. Without a retention policy, later
@@ -61,7 +61,7 @@ func (f *Forgetting) due(at int64) (name string) {
 
 // readRetention reads the retention state, including the province's time, from the displays. If the province has
 // lost its votes, the last backup's state is kept.
-func (t *taker) readRetention(ctx context.Context, last *Backup) {
+func (t *backupRun) readRetention(ctx context.Context, last *Backup) {
 	t.surveyed = time.Now().UnixMilli()
 	failed, reported := false, false // a display without votes may have been emptied, so it does not count as a report
 	for _, p := range t.w.Topology.Select("", catalog.Governor) {
@@ -91,7 +91,7 @@ func (t *taker) readRetention(ctx context.Context, last *Backup) {
 }
 
 // recordRetention fills in b.Retention, including which earlier backups are outdated.
-func (t *taker) recordRetention(b, last *Backup) error {
+func (t *backupRun) recordRetention(b, last *Backup) error {
 	if t.votesUnknown || b.wasSwept() { // a restore must pause deletion even without known votes
 		b.Retention.Surveyed = t.surveyed
 	}
@@ -114,7 +114,7 @@ func (t *taker) recordRetention(b, last *Backup) error {
 }
 
 // markOutdated records in b which of the named earlier backups hold deleted records, and since when.
-func (t *taker) markOutdated(b, last *Backup, names []string, now int64) {
+func (t *backupRun) markOutdated(b, last *Backup, names []string, now int64) {
 	if len(names) == 0 {
 		return
 	}
@@ -137,7 +137,7 @@ func (t *taker) markOutdated(b, last *Backup, names []string, now int64) {
 
 // trackErasures sets Unordered again in a province without a policy, once erasureTime has passed. The period
 // restarts when Erasing changes, or while the backup cannot follow the sweeps.
-func (t *taker) trackErasures(r, last *Forgetting) {
+func (t *backupRun) trackErasures(r, last *Forgetting) {
 	r.Erasing = t.votes.Erasing
 	if r.Erasing == 0 {
 		return
@@ -149,55 +149,55 @@ func (t *taker) trackErasures(r, last *Forgetting) {
 		r.ErasingSince = r.Now
 	}
 	if next := r.ErasingSince + retention.Day; last.Now < next && next <= r.Now {
-		t.swept = true // an erased grant shows in no chain
+		t.swept = true // the erasure of a grant changes no chain, so assume a sweep
 	}
 	r.Unordered = r.Now-r.ErasingSince >= erasureTime
 }
 
 // removeOldBackups prunes for --keep and for retention, after b has been saved. ownKey says that the data
 // directory's key decrypts b.
-func (t *taker) removeOldBackups(out *term.Output, b *Backup, keep int, ownKey bool) error {
-	r := &b.Retention
-	if keep == 0 && r.Now == 0 {
+func (t *backupRun) removeOldBackups(out *term.Output, b *Backup, keep int, ownKey bool) error {
+	state := &b.Retention
+	if keep == 0 && state.Now == 0 {
 		return nil
 	}
-	due := r.due(r.Now)
+	due := state.due(state.Now)
 	if due != "" {
 		if have, err := t.f.reusable(b); err != nil || !have.hasAll(b.blobs()) {
 			out.Println("note: the new chunks cannot be read back: look at the disk or bucket")
 			t.maybeIncomplete = true
 		}
 	}
-	if t.lacking && len(t.unswept) > 0 {
+	if t.chunkLacksFacts && len(t.unswept) > 0 {
 		out.Println("WARNING: if an older backup was restored, this one lacks what came back with it after a sweep: begin a new folder")
 		t.maybeIncomplete = true
 	}
 	if t.maybeIncomplete {
 		out.Println("note: --keep removes nothing meanwhile: earlier backups may have what this one lacks")
-		return t.checkOverdue(out, r, nil)
+		return t.checkOverdue(out, state, nil)
 	}
 	p, err := t.f.prune(cmp.Or(keep, math.MaxInt), due, ownKey)
-	for _, name := range p.spared {
+	for _, name := range p.lastUnderKey {
 		out.Println("note: " + name + " stays, as the last backup under an earlier key: remove " + name + ".json once --verify passes with the key from the safe")
 	}
-	for _, name := range p.sole {
+	for _, name := range p.lastWithAuditLog {
 		out.Println("note: " + name + " stays, as the last backup with an audit log that later ones lack: keep its key")
 	}
-	if r.Now == 0 {
+	if state.Now == 0 {
 		return err
 	}
 	if p.outdated > 0 {
 		out.Printf("removed for holding what the province has deleted: %d of the earlier backups\n", p.outdated)
 	}
-	if s3, ok := t.f.place.(*bucket); ok && len(r.Outdated) > 0 && s3.versioned() {
+	if s3, ok := t.f.place.(*bucket); ok && len(state.Outdated) > 0 && s3.versioned() {
 		out.Println("WARNING: the bucket keeps versions of removed files, with what the province has deleted: have a lifecycle rule expire them after a day")
 	}
-	return t.checkOverdue(out, r, err)
+	return t.checkOverdue(out, state, err)
 }
 
 // checkOverdue announces the next removal. It fails if the folder holds deleted records past their deadline, or if
 // removeErr is set.
-func (t *taker) checkOverdue(out *term.Output, r *Forgetting, removeErr error) error {
+func (t *backupRun) checkOverdue(out *term.Output, r *Forgetting, removeErr error) error {
 	names, err := t.f.names()
 	var reasons, fixes []string
 	if removeErr = errors.Join(removeErr, err); removeErr != nil {

@@ -14,7 +14,7 @@ import (
 // maxParallelShards covers a default deployment. Each shard holds one chunk in memory.
 const maxParallelShards = 16
 
-// shardID is a shard of the backup, at both carriers.
+// shardID identifies a shard, regardless of its carrier.
 type shardID struct {
 	subsystem string
 	number    uint16
@@ -25,9 +25,9 @@ func shardOf(o fact.Origin) shardID { return shardID{o.Subsystem, o.Shard} }
 // governingShard has the retention policy. Loading its first chunk pauses expiry.
 var governingShard = shardID{catalog.Governor, 0}
 
-// walkShards is walk with one goroutine for each shard. The other shards begin when fn has returned
-// for the first chunk of governingShard. The first error stops them all.
-func walkShards(ctx context.Context, f folder, b *Backup, id keyring, pick func(fact.Origin) bool, fn func(context.Context, fact.Origin, []fact.Block) error) error {
+// walkShards is like walk, but uses one goroutine for each shard. The other shards start only after fn has returned for
+// the first chunk of governingShard. The first error stops all shards.
+func walkShards(ctx context.Context, f folder, b *Backup, keys keyring, pick func(fact.Origin) bool, fn func(context.Context, fact.Origin, []fact.Block) error) error {
 	shards := []shardID{governingShard}
 	for _, name := range b.sortedOrigins() {
 		o, err := fact.ParseOrigin(name)
@@ -51,7 +51,7 @@ func walkShards(ctx context.Context, f folder, b *Backup, id keyring, pick func(
 	for _, shard := range shards {
 		inShard := func(o fact.Origin) bool { return pick(o) && shardOf(o) == shard }
 		workers.Go(func() error {
-			return step(walk(f, b, id, inShard, func(o fact.Origin, blocks []fact.Block) error {
+			return step(walk(f, b, keys, inShard, func(o fact.Origin, blocks []fact.Block) error {
 				if err := ctx.Err(); err != nil {
 					return err
 				}

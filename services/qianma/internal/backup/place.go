@@ -27,7 +27,7 @@ type place interface {
 	Read(name string) ([]byte, error)
 	Write(name string, raw []byte) error
 	Remove(name string) error
-	// List names the files of a directory ("" is the place itself), without those below it.
+	// List returns the files in dir, without recursing. An empty dir is the root of the location.
 	List(dir string) ([]file, error)
 	// Take locks the location against other writers, if the location supports locks.
 	Take() (io.Closer, error)
@@ -57,7 +57,7 @@ func openFolder(ctx context.Context, where string) (folder, error) {
 	return folder{directory(kong.ExpandPath(where))}, nil
 }
 
-// directory is a folder of this machine.
+// directory is a backup location on a local file system.
 type directory string
 
 func (d directory) String() string          { return string(d) }

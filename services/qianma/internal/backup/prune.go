@@ -9,7 +9,7 @@ import (
 	"qianma/cluster/problem"
 )
 
-// stock lists the chunks in a folder, by name.
+// stock lists the chunks that exist in a folder, by name.
 type stock map[string]file
 
 func (f folder) stock() (stock, error) {
@@ -23,8 +23,8 @@ func (f folder) stock() (stock, error) {
 
 // has reports whether a chunk exists and, if b.Bytes is known, has that size.
 func (s stock) has(b Blob) bool {
-	at, there := s[b.File]
-	return there && (b.Bytes == 0 || at.size == b.Bytes)
+	chunk, exists := s[b.File]
+	return exists && (b.Bytes == 0 || chunk.size == b.Bytes)
 }
 
 func (s stock) hasAll(all []Blob) bool {
@@ -39,7 +39,7 @@ func (f folder) reusable(last *Backup) (stock, error) {
 		return nil, err
 	}
 	for _, b := range last.blobs() {
-		if !s.has(b) || s[b.File].changed.Before(last.Taken.Add(-timeGrain)) {
+		if !s.has(b) || s[b.File].changed.Before(last.Taken.Add(-mtimeResolution)) {
 			continue
 		}
 		if _, err := f.get(b.File); problem.Is(err, problem.Malformed) {
@@ -51,15 +51,15 @@ func (f folder) reusable(last *Backup) (stock, error) {
 	return s, nil
 }
 
-// timeGrain is the coarsest resolution of modification times.
-const timeGrain = 2 * time.Second
+// mtimeResolution is the coarsest resolution of modification times.
+const mtimeResolution = 2 * time.Second
 
 // pruned is the result of prune.
 type pruned struct {
-	removed  int
-	outdated int      // how many of the removed backups were due
-	spared   []string // backups kept as the last under some key
-	sole     []string // backups kept as the last with some audit log
+	removed          int
+	outdated         int      // how many of the removed backups were due
+	lastUnderKey     []string // backups kept as the last under some key
+	lastWithAuditLog []string // backups kept as the last with some audit log
 }
 
 // prune removes all but the newest keep complete backups, and the pieces that no remaining backup needs.
@@ -79,7 +79,7 @@ func (f folder) prune(keep int, due string, ownKey bool) (p pruned, err error) {
 		return p, err
 	}
 	plan, err := f.planPrune(all, have, keep, due, ownKey)
-	p.spared, p.sole = plan.spared, plan.sole
+	p.lastUnderKey, p.lastWithAuditLog = plan.lastUnderKey, plan.lastWithAuditLog
 	if err != nil {
 		return p, err
 	}
@@ -92,12 +92,12 @@ func (f folder) prune(keep int, due string, ownKey bool) (p pruned, err error) {
 			p.outdated++
 		}
 	}
-	for name, at := range have {
+	for name, chunk := range have {
 		if plan.needed[name] {
 			continue
 		}
 		// A recent piece may belong to a backup that is still being written.
-		removable := plan.expired[name] || f.Grace() == 0 || time.Since(at.changed) > f.Grace()
+		removable := plan.expired[name] || f.Grace() == 0 || time.Since(chunk.changed) > f.Grace()
 		if removable {
 			err = errors.Join(err, f.Remove(pieceName(name)))
 		}
@@ -107,19 +107,19 @@ func (f folder) prune(keep int, due string, ownKey bool) (p pruned, err error) {
 
 // prunePlan is what prune has decided about backups and their pieces.
 type prunePlan struct {
-	remove       []string        // names of backups
-	spared, sole []string        // see pruned
-	needed       map[string]bool // pieces of the backups that stay
-	expired      map[string]bool // pieces of removed backups that were due; they get no grace period
+	remove                         []string        // names of backups
+	lastUnderKey, lastWithAuditLog []string        // see pruned
+	needed                         map[string]bool // pieces of the backups that stay
+	expired                        map[string]bool // pieces of removed backups that were due; they get no grace period
 }
 
 // planPrune applies the rules of prune to all backups, newest first. It changes no file.
 func (f folder) planPrune(all []string, have stock, keep int, due string, ownKey bool) (prunePlan, error) {
 	p := prunePlan{needed: map[string]bool{}, expired: map[string]bool{}}
-	var kept Backup            // the audit logs of the complete backups that stay
-	opens := map[string]bool{} // the keys of those backups
-	opensLater := func(key string) bool { return opens[key] }
-	opensNoLater := func(key string) bool { return !opens[key] }
+	var kept Backup               // the audit logs of the complete backups that stay
+	keptKeys := map[string]bool{} // the keys of those backups
+	opensLater := func(key string) bool { return keptKeys[key] }
+	opensNoLater := func(key string) bool { return !keptKeys[key] }
 	isLastCopy := func(l AuditLog) bool { return !kept.holds(l) }
 	for _, name := range slices.Backward(all) {
 		b, err := f.load(name)
@@ -127,14 +127,14 @@ func (f folder) planPrune(all []string, have stock, keep int, due string, ownKey
 			return p, fmt.Errorf("nothing was cleared away: %w", err)
 		}
 		complete := err == nil && have.hasAll(b.blobs())
-		outdated := name <= due && len(opens) > 0
+		outdated := name <= due && len(keptKeys) > 0
 		replaced := outdated && complete && (ownKey || slices.ContainsFunc(b.openers(), opensLater))
 		switch {
 		case keep > 0 && !outdated:
 		case complete && slices.ContainsFunc(b.Audit, isLastCopy):
-			p.sole = append(p.sole, name)
+			p.lastWithAuditLog = append(p.lastWithAuditLog, name)
 		case complete && !replaced && slices.ContainsFunc(b.openers(), opensNoLater):
-			p.spared = append(p.spared, name)
+			p.lastUnderKey = append(p.lastUnderKey, name)
 		default:
 			p.remove = append(p.remove, name)
 			if outdated && err == nil {
@@ -155,7 +155,7 @@ func (f folder) planPrune(all []string, have stock, keep int, due string, ownKey
 			kept.Retention.Audit = max(kept.Retention.Audit, b.Retention.Audit)
 			kept.Audit = append(kept.Audit, b.Audit...)
 			for _, r := range b.openers() {
-				opens[r] = true
+				keptKeys[r] = true
 			}
 		}
 	}

@@ -27,7 +27,7 @@ const recordsPerPiece = 4096
 
 // copyRecords backs up the processes' access records. It also keeps the last backup's chunks whose records the
 // processes lack, as on new disks before a restore.
-func (t *taker) copyRecords(b, last *Backup, lines map[string]bool) error {
+func (t *backupRun) copyRecords(b, last *Backup, lines map[string]bool) error {
 	held, erased := map[string]bool{}, map[string]bool{}
 	for line := range lines {
 		held[sum([]byte(line))] = true
@@ -60,7 +60,7 @@ func (t *taker) copyRecords(b, last *Backup, lines map[string]bool) error {
 }
 
 // writeRecords stores the lines in chunks, and notes for each chunk the line that expires last.
-func (t *taker) writeRecords(b *Backup, lines []string) error {
+func (t *backupRun) writeRecords(b *Backup, lines []string) error {
 	for part := range slices.Chunk(lines, recordsPerPiece) {
 		blob, err := t.f.put([]byte(strings.Join(part, "")), t.to)
 		if err != nil {

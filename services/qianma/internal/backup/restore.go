@@ -25,7 +25,7 @@ import (
 
 // walk reads the origins that pick selects, and calls fn with each chunk's blocks in order. It verifies the running
 // digest, except within compacted blocks. pick and fn may be nil.
-func walk(f folder, b *Backup, id keyring, pick func(fact.Origin) bool, fn func(o fact.Origin, blocks []fact.Block) error) error {
+func walk(f folder, b *Backup, keys keyring, pick func(fact.Origin) bool, fn func(o fact.Origin, blocks []fact.Block) error) error {
 	for _, name := range b.sortedOrigins() {
 		o, err := fact.ParseOrigin(name)
 		if err != nil {
@@ -36,7 +36,7 @@ func walk(f folder, b *Backup, id keyring, pick func(fact.Origin) bool, fn func(
 		}
 		var at fact.Mark
 		for _, p := range b.Origins[name].Pieces {
-			blocks, end, err := readPiece(f, p, id, at)
+			blocks, end, err := readPiece(f, p, keys, at)
 			if err != nil {
 				return fmt.Errorf("facts of %s: %w", name, err)
 			}
@@ -55,8 +55,8 @@ func walk(f folder, b *Backup, id keyring, pick func(fact.Origin) bool, fn func(
 }
 
 // readPiece decrypts a chunk, and verifies that its blocks continue from the watermark at.
-func readPiece(f folder, p Piece, id keyring, at fact.Mark) (blocks []fact.Block, end fact.Mark, err error) {
-	raw, err := f.decrypt(p.File, id)
+func readPiece(f folder, p Piece, keys keyring, at fact.Mark) (blocks []fact.Block, end fact.Mark, err error) {
+	raw, err := f.decrypt(p.File, keys)
 	if err != nil {
 		return nil, at, err
 	}
@@ -79,23 +79,23 @@ func (c *Command) verify(out *term.Output, f folder) error {
 	if err != nil {
 		return err
 	}
-	if err := walk(f, b.Backup, b.id, nil, nil); err != nil {
+	if err := walk(f, b.Backup, b.keys, nil, nil); err != nil {
 		return err
 	}
 	for _, blob := range b.stateBlobs() {
-		if _, err := f.decrypt(blob.File, b.id); err != nil {
+		if _, err := f.decrypt(blob.File, b.keys); err != nil {
 			return err
 		}
 	}
-	if err := collectErasures(f, b.Backup, b.id, map[retention.Erasure]bool{}); err != nil {
+	if err := collectErasures(f, b.Backup, b.keys, map[retention.Erasure]bool{}); err != nil {
 		return err
 	}
 	out.Printf("whole: %d facts of %d origins, taken %s; each is what the replicas held\n", b.Facts(), len(b.Origins), b.Taken.UTC().Format(time.RFC3339))
 	return c.report(verifiedMetric, b.Backup)
 }
 
-func secretsOf(f folder, b *Backup, id keyring) (map[string][]byte, error) {
-	raw, err := f.decrypt(b.Secrets, id)
+func secretsOf(f folder, b *Backup, keys keyring) (map[string][]byte, error) {
+	raw, err := f.decrypt(b.Secrets, keys)
 	if err != nil {
 		return nil, err
 	}
@@ -156,7 +156,7 @@ func (c *Restore) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	if installed, err := b.id.install(l); err != nil {
+	if installed, err := b.keys.install(l); err != nil {
 		return err
 	} else if installed {
 		out.Println("the key is now " + KeyFile(l) + ": it opens the next backups too")
@@ -207,7 +207,7 @@ func (c *Restore) restoreRunning(ctx context.Context, out *term.Output, b *opene
 	if err := c.erase(ctx, out, w, erasures); err != nil {
 		return err
 	}
-	restored, err := c.restore(ctx, out, w, f, b.Backup, b.id)
+	restored, err := c.restore(ctx, out, w, f, b.Backup, b.keys)
 	if err == nil && c.Subsystem == "" {
 		err = b.finish(ctx, out, w)
 	}
@@ -220,8 +220,8 @@ func (c *Restore) restoreRunning(ctx context.Context, out *term.Output, b *opene
 // provinceExists reports whether the directory has a province. It fails if the person key differs from the backup's.
 func (c *Restore) provinceExists(b *Backup) (bool, error) {
 	l := province.Layout(c.Data)
-	now, err := os.ReadFile(filepath.Join(l.Secrets(), "person.key"))
-	if err == nil && sum(now)[:32] != b.PersonKey {
+	personKey, err := os.ReadFile(filepath.Join(l.Secrets(), "person.key"))
+	if err == nil && sum(personKey)[:32] != b.PersonKey {
 		return false, problem.New(problem.Conflict, "the province in "+c.Data+" has another person key: nobody's restored results would be found",
 			"restore into a new directory, named with --data, before its first start")
 	}
@@ -241,12 +241,12 @@ const batchBytes = 4 << 20
 const blockOverhead = 128
 
 // restore loads the facts, and returns the last sequence number of each origin that it has loaded.
-func (c *Restore) restore(ctx context.Context, out *term.Output, w *admin.World, f folder, b *Backup, id keyring) (map[fact.Origin]uint64, error) {
+func (c *Restore) restore(ctx context.Context, out *term.Output, w *admin.World, f folder, b *Backup, keys keyring) (map[fact.Origin]uint64, error) {
 	pool := w.Calls()
 	defer pool.Close()
 	pick := func(o fact.Origin) bool { return c.Subsystem == "" || o.Subsystem == c.Subsystem }
 	loader := &factLoader{command: c, world: w, calls: pool, backup: b, sent: map[fact.Origin]uint64{}}
-	err := walkShards(ctx, f, b, id, pick, loader.load)
+	err := walkShards(ctx, f, b, keys, pick, loader.load)
 	loader.printSummary(out)
 	return loader.sent, err
 }

@@ -12,7 +12,7 @@ import (
 	"qianma/cluster/problem"
 )
 
-// seal compresses and encrypts.
+// seal compresses raw with zstd, and encrypts it with age.
 func seal(raw []byte, to recipients) ([]byte, error) {
 	var out bytes.Buffer
 	w, err := age.Encrypt(&out, to.keys...)
@@ -28,7 +28,7 @@ func seal(raw []byte, to recipients) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// pieceMax bounds what a piece may unfold to.
+// pieceMax bounds the decompressed size of a chunk.
 const pieceMax = 256 << 20
 
 func unseal(raw []byte, id keyring) ([]byte, error) {

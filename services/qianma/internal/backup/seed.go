@@ -30,7 +30,7 @@ type opened struct {
 	*Backup
 	settings
 	f       folder
-	id      keyring
+	keys    keyring
 	secrets map[string][]byte
 }
 
@@ -40,15 +40,15 @@ func openBackup(f folder, name string, l province.Layout, keyFile string) (o *op
 	if o.Backup, err = f.load(name); err != nil {
 		return nil, err
 	}
-	if o.id, err = readKeys(l, keyFile); err != nil {
+	if o.keys, err = readKeys(l, keyFile); err != nil {
 		return nil, err
 	}
-	if o.secrets, err = secretsOf(f, o.Backup, o.id); err != nil {
+	if o.secrets, err = secretsOf(f, o.Backup, o.keys); err != nil {
 		return nil, err
 	}
 	o.Plan = province.Plan{Name: o.Province}
 	if o.Settings.File != "" {
-		raw, err := f.decrypt(o.Settings.File, o.id)
+		raw, err := f.decrypt(o.Settings.File, o.keys)
 		if err != nil {
 			return nil, err
 		}
@@ -61,7 +61,7 @@ func openBackup(f folder, name string, l province.Layout, keyFile string) (o *op
 	return o, o.checkNames()
 }
 
-// checkNames refuses names that would lead out of the directories they are written to.
+// checkNames rejects file names that could escape the directories to which they are written.
 func (o *opened) checkNames() error {
 	names := slices.Concat(slices.Collect(maps.Keys(o.secrets)), slices.Collect(maps.Keys(o.Witnessed)))
 	for _, l := range o.Audit {
@@ -98,7 +98,7 @@ func (o *opened) seed(l province.Layout) error {
 func (o *opened) seedLocalState(s localstate.Seed) error {
 	var records []byte
 	for _, b := range o.Records {
-		raw, err := o.f.decrypt(b.File, o.id)
+		raw, err := o.f.decrypt(b.File, o.keys)
 		if err != nil {
 			return err
 		}
@@ -153,7 +153,7 @@ func (o *opened) unpack(log AuditLog, dir string) error {
 		return err
 	}
 	for _, name := range slices.Sorted(maps.Keys(log.Segments)) {
-		raw, err := o.f.decrypt(log.Segments[name].File, o.id)
+		raw, err := o.f.decrypt(log.Segments[name].File, o.keys)
 		if err == nil {
 			err = province.Replace(filepath.Join(dir, name), raw, 0o600)
 		}
@@ -218,7 +218,7 @@ func (o *opened) omissions() []string {
 
 // differences describes the settings in which the province differs from the backup.
 func (o *opened) differences(now province.Plan) (all []string) {
-	if o.Settings.File == "" { // the backup knows the name alone
+	if o.Settings.File == "" { // the backup has only the province's name
 		now.Division, now.Grants, now.Names, now.Proxies = "", "", nil, nil
 	}
 	for _, s := range []struct{ name, backup, here string }{
@@ -249,7 +249,7 @@ func (o *opened) otherSecrets(l province.Layout) (names []string) {
 	return names
 }
 
-// pushRecords is the call by which processes tell one another of grants and revocations.
+// pushRecords is the RPC with which processes exchange grants and revocations.
 const pushRecords = "gossip.access.Push"
 
 // sendRecords sends the grants and revocations to all processes, in case they started without the seed. Unreachable
@@ -258,7 +258,7 @@ func (o *opened) sendRecords(ctx context.Context, w *admin.World) error {
 	calls := w.Calls()
 	defer calls.Close()
 	for _, b := range o.Records {
-		raw, err := o.f.decrypt(b.File, o.id)
+		raw, err := o.f.decrypt(b.File, o.keys)
 		if err != nil {
 			return err
 		}
@@ -311,7 +311,7 @@ func (o *opened) finish(ctx context.Context, out *term.Output, w *admin.World) e
 
 // archiveMissingLogs unpacks the audit logs that their processes lack into the data directory's archive.
 func (o *opened) archiveMissingLogs(ctx context.Context, out *term.Output, w *admin.World) error {
-	from, err := openFiles(province.Layout(w.Data))
+	from, err := newStateReader(province.Layout(w.Data))
 	if err != nil {
 		return err
 	}

@@ -17,13 +17,14 @@ import (
 
 const (
 	backlogInterval = 250 * time.Millisecond
-	// progressInterval is between two lines about a process that the restore still waits for.
+	// progressInterval is the time between two progress lines about the same process.
 	progressInterval = 30 * time.Second
-	// maxPreparation bounds the wait for a middle store that has all facts, but merges and fills its cache.
+	// maxPreparation bounds the wait for a middle store that has all facts, but is still compacting and filling its
+	// cache.
 	maxPreparation = 2 * time.Hour
 )
 
-// backlog is what keeps a process from serving the restored codes at full speed.
+// backlog is the work that a process must finish before it serves the restored codes at full speed.
 type backlog struct {
 	facts     uint64
 	preparing bool
@@ -41,7 +42,7 @@ func (b backlog) String() string {
 func (c *Restore) awaitServing(ctx context.Context, out *term.Output, w *admin.World, restored map[fact.Origin]uint64) error {
 	out.Println("waiting until codes can be served at full speed; the restore is not lost if you interrupt this")
 	faults := make([]error, len(w.Topology.Processes))
-	var all sync.WaitGroup
+	var wg sync.WaitGroup
 	var printing sync.Mutex
 	for i, p := range w.Topology.Processes {
 		if slices.Contains([]string{catalog.MiddleStore, catalog.Display, catalog.CodeServer}, p.Subsystem) {
@@ -51,10 +52,10 @@ func (c *Restore) awaitServing(ctx context.Context, out *term.Output, w *admin.W
 				defer printing.Unlock()
 				out.Printf("waiting: %s %s\n", p.Name, state)
 			}
-			all.Go(func() { faults[i] = awaitBacklog(ctx, c.Wait, ask, report) })
+			wg.Go(func() { faults[i] = awaitBacklog(ctx, c.Wait, ask, report) })
 		}
 	}
-	if all.Wait(); ctx.Err() != nil {
+	if wg.Wait(); ctx.Err() != nil {
 		return ctx.Err()
 	}
 	outcome := "codes are served at full speed"
@@ -78,8 +79,8 @@ func awaitBacklog(ctx context.Context, patience time.Duration, ask func() (backl
 	var last backlog
 	reported := time.Now()
 	for deadline := time.Now().Add(firstAnswerWithin); ; {
-		now, err := ask()
-		state := now.String()
+		current, err := ask()
+		state := current.String()
 		switch {
 		case err != nil:
 			err = fmt.Errorf("is unreachable: %w", err)
@@ -87,16 +88,16 @@ func awaitBacklog(ctx context.Context, patience time.Duration, ask func() (backl
 			if giveUp := time.Now().Add(patience); last.preparing && giveUp.Before(deadline) {
 				last, deadline = backlog{}, giveUp // a store that is down does not compact
 			}
-		case now == backlog{}:
+		case current == backlog{}:
 			return nil
-		case now != last && now.preparing:
-			last, deadline = now, time.Now().Add(maxPreparation)
-		case now != last:
-			last, deadline = now, time.Now().Add(patience)
-		case now.preparing:
+		case current != last && current.preparing:
+			last, deadline = current, time.Now().Add(maxPreparation)
+		case current != last:
+			last, deadline = current, time.Now().Add(patience)
+		case current.preparing:
 			err = fmt.Errorf("is still compacting after %s", maxPreparation)
 		default:
-			err = fmt.Errorf("lacks %d facts, and has received none for %s", now.facts, patience)
+			err = fmt.Errorf("lacks %d facts, and has received none for %s", current.facts, patience)
 		}
 		if err != nil && time.Now().After(deadline) {
 			return err

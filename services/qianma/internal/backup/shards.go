@@ -12,7 +12,7 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// parseShards reads --shards. A number alone is for every subsystem that can change.
+// parseShards parses --shards. A number without a name applies to every subsystem that can be resharded.
 func parseShards(words []string) (map[string]int, error) {
 	shards := map[string]int{}
 	for _, word := range words {
@@ -56,9 +56,9 @@ func (o *opened) planResharding(requested map[string]int, l province.Layout, exi
 // checkShardCounts fails if the topology's shard counts differ from the restore's.
 func (o *opened) checkShardCounts(t *topology.Topology) error {
 	for s, n := range o.Plan.Shards {
-		if is := t.ShardsOf(s); is != n {
-			return problem.New(problem.Conflict, fmt.Sprintf("%s was cut into %d shards, and is cut into %d here", s, n, is),
-				fmt.Sprintf("add --shards %s=%d, or make the province with the shards of the backup", s, is))
+		if actual := t.ShardsOf(s); actual != n {
+			return problem.New(problem.Conflict, fmt.Sprintf("%s was cut into %d shards, and is cut into %d here", s, n, actual),
+				fmt.Sprintf("add --shards %s=%d, or make the province with the shards of the backup", s, actual))
 		}
 	}
 	return nil
@@ -66,7 +66,7 @@ func (o *opened) checkShardCounts(t *topology.Topology) error {
 
 // dropReshardedChains makes the backup start new chains for the subsystems whose shard count has changed. It fails
 // unless the province has all facts of the old chains, as it does after a restore with --shards.
-func (t *taker) dropReshardedChains(b, last *Backup, found map[string]holders) error {
+func (t *backupRun) dropReshardedChains(b, last *Backup, found map[string]holders) error {
 	changed := maps.Clone(b.Shards)
 	maps.DeleteFunc(changed, func(s string, n int) bool { return last.Shards[s] == 0 || last.Shards[s] == n })
 	if len(changed) == 0 {
@@ -87,6 +87,6 @@ func (t *taker) dropReshardedChains(b, last *Backup, found map[string]holders) e
 	}
 	maps.DeleteFunc(last.Origins, func(name string, _ Chain) bool { return plan.Divides(name) })
 	t.notes = append(t.notes, "the backup before has another number of shards: their facts were copied again")
-	t.swept = t.swept || t.votes.Now > 0 // no piece is left to show what has been deleted since
+	t.swept = t.swept || t.votes.Now > 0 // no old chunk is left to compare, so assume a sweep
 	return nil
 }

@@ -86,26 +86,26 @@ func (l AuditLog) expired(horizon int64) bool {
 	return horizon > 0
 }
 
-// files reads the local state of a province's processes: from the disk on one machine,
-// else through the supervisors of their hosts.
-type files struct {
+// stateReader reads the local state of a province's processes: from disk if the province is on one machine, and
+// otherwise through the supervisors of their hosts.
+type stateReader struct {
 	layout province.Layout
-	fleet  *fleet.Fleet // nil: one machine
+	fleet  *fleet.Fleet // nil if the province is on one machine
 }
 
-func openFiles(l province.Layout) (files, error) {
+func newStateReader(l province.Layout) (stateReader, error) {
 	hosts, err := fleet.Open(l)
-	return files{l, hosts}, err
+	return stateReader{l, hosts}, err
 }
 
 // requestTimeout bounds a request to a supervisor or a process.
 const requestTimeout = 30 * time.Second
 
-func (f files) index(ctx context.Context, p topology.Process) (localstate.Index, error) {
-	if f.fleet == nil {
-		return localstate.ReadIndex(f.layout.Process(p))
+func (r stateReader) index(ctx context.Context, p topology.Process) (localstate.Index, error) {
+	if r.fleet == nil {
+		return localstate.ReadIndex(r.layout.Process(p))
 	}
-	host, err := f.fleet.HostOf(p.Name)
+	host, err := r.fleet.HostOf(p.Name)
 	if err != nil {
 		return localstate.Index{}, err
 	}
@@ -114,11 +114,11 @@ func (f files) index(ctx context.Context, p topology.Process) (localstate.Index,
 	return host.AuditIndex(ctx, p.Name)
 }
 
-func (f files) chunk(ctx context.Context, p topology.Process, name string, offset int64) ([]byte, error) {
-	if f.fleet == nil {
-		return localstate.Read(f.layout.Process(p), name, offset)
+func (r stateReader) chunk(ctx context.Context, p topology.Process, name string, offset int64) ([]byte, error) {
+	if r.fleet == nil {
+		return localstate.Read(r.layout.Process(p), name, offset)
 	}
-	host, err := f.fleet.HostOf(p.Name)
+	host, err := r.fleet.HostOf(p.Name)
 	if err != nil {
 		return nil, err
 	}
@@ -127,9 +127,9 @@ func (f files) chunk(ctx context.Context, p topology.Process, name string, offse
 	return host.LocalState(ctx, p.Name, name, offset)
 }
 
-// lines reads a file, without a last line that is being written.
-func (f files) lines(ctx context.Context, p topology.Process, name string) ([]byte, error) {
-	chunk := func(offset int64) ([]byte, error) { return f.chunk(ctx, p, name, offset) }
+// lines reads a file up to its last complete line.
+func (r stateReader) lines(ctx context.Context, p topology.Process, name string) ([]byte, error) {
+	chunk := func(offset int64) ([]byte, error) { return r.chunk(ctx, p, name, offset) }
 	if name == localstate.Records {
 		return readSwept(chunk)
 	}
@@ -160,16 +160,16 @@ func readLines(chunk func(offset int64) ([]byte, error)) (all []byte, err error)
 	}
 }
 
-// nodes are the processes that have local state.
+// nodes returns the processes that have local state.
 func nodes(t *topology.Topology) []topology.Process {
 	return slices.DeleteFunc(slices.Clone(t.Processes), func(p topology.Process) bool { return p.Node == "" })
 }
 
 // copyLocalState backs up everything except facts: settings, access records and audit logs. It skips unreachable
 // hosts.
-func (t *taker) copyLocalState(ctx context.Context, b, last *Backup) error {
+func (t *backupRun) copyLocalState(ctx context.Context, b, last *Backup) error {
 	l := province.Layout(t.w.Data)
-	from, err := openFiles(l)
+	from, err := newStateReader(l)
 	if err != nil {
 		return err
 	}
@@ -203,7 +203,7 @@ func (t *taker) copyLocalState(ctx context.Context, b, last *Backup) error {
 
 // readRecords reads each process's witness records into witnessed. It returns the processes whose files
 // could be read, and the union of their access records.
-func (t *taker) readRecords(ctx context.Context, from files, witnessed map[string][]byte) (reachable []topology.Process, records map[string]bool, err error) {
+func (t *backupRun) readRecords(ctx context.Context, from stateReader, witnessed map[string][]byte) (reachable []topology.Process, records map[string]bool, err error) {
 	var unreachable []string
 	records = map[string]bool{}
 	for _, p := range nodes(t.w.Topology) {
@@ -235,12 +235,12 @@ func (t *taker) readRecords(ctx context.Context, from files, witnessed map[strin
 }
 
 // isOnSilentHost reports whether a process's supervisor did not answer when the backup began.
-func (t *taker) isOnSilentHost(process string) bool {
+func (t *backupRun) isOnSilentHost(process string) bool {
 	return slices.ContainsFunc(t.hosts, func(h fleet.Holding) bool { return !h.Answers && slices.Contains(h.Processes, process) })
 }
 
 // copyAuditLogs copies the changed segments of the reachable processes' logs, and carries the other logs forward.
-func (t *taker) copyAuditLogs(ctx context.Context, from files, reachable []topology.Process, b, last *Backup) error {
+func (t *backupRun) copyAuditLogs(ctx context.Context, from stateReader, reachable []topology.Process, b, last *Backup) error {
 	earlier := slices.Clone(last.Audit)
 	b.Retention.Audit = max(t.votes.Audit, last.Retention.Audit) // truncation is not undone when the horizon moves back
 	for _, p := range reachable {
@@ -271,7 +271,7 @@ func (t *taker) copyAuditLogs(ctx context.Context, from files, reachable []topol
 }
 
 // keepEarlierLogs adds the logs that no process has provided: the unexpired earlier logs, and the archive.
-func (t *taker) keepEarlierLogs(b *Backup, earlier []AuditLog) error {
+func (t *backupRun) keepEarlierLogs(b *Backup, earlier []AuditLog) error {
 	for _, l := range earlier {
 		for name, s := range l.Segments {
 			s.Until = cmp.Or(s.Until, t.votes.Now)
@@ -295,7 +295,7 @@ func (t *taker) keepEarlierLogs(b *Backup, earlier []AuditLog) error {
 }
 
 // copyLiveLog copies the audit log of a process, which may expire segments during the copy.
-func (t *taker) copyLiveLog(ctx context.Context, from files, p topology.Process, x localstate.Index, previous AuditLog) (AuditLog, error) {
+func (t *backupRun) copyLiveLog(ctx context.Context, from stateReader, p topology.Process, x localstate.Index, previous AuditLog) (AuditLog, error) {
 	log, err := t.copyLog(p.Name, x, previous, func(name string) ([]byte, error) { return from.lines(ctx, p, name) })
 	if err == nil && t.votes.Audit > 0 { // segments that expired meanwhile were read as empty
 		if x, err = from.index(ctx, p); x.First == log.First {
@@ -306,14 +306,14 @@ func (t *taker) copyLiveLog(ctx context.Context, from files, p topology.Process,
 	return log, err
 }
 
-// holds reports whether a backup has all entries of a log that have not expired.
+// holds reports whether the backup has all unexpired entries of the log l.
 func (b *Backup) holds(l AuditLog) bool {
 	horizon := b.Retention.Audit
 	return l.expired(horizon) || slices.ContainsFunc(b.Audit, func(o AuditLog) bool { return o.Process == l.Process && l.continuedBy(o.index(), horizon) })
 }
 
 // copyArchive backs up the logs in the data directory's audit archive that the backup does not have yet.
-func (t *taker) copyArchive(b *Backup) error {
+func (t *backupRun) copyArchive(b *Backup) error {
 	root := filepath.Join(t.w.Data, localstate.ArchiveDir)
 	all, err := os.ReadDir(root)
 	if errors.Is(err, os.ErrNotExist) {
@@ -369,7 +369,7 @@ func expireArchived(dir string, horizon int64) error {
 }
 
 // copyLog copies a log's segments, and reuses the unchanged segments of the previous copy.
-func (t *taker) copyLog(process string, x localstate.Index, previous AuditLog, read func(name string) ([]byte, error)) (AuditLog, error) {
+func (t *backupRun) copyLog(process string, x localstate.Index, previous AuditLog, read func(name string) ([]byte, error)) (AuditLog, error) {
 	log := AuditLog{Process: process, First: x.First, Cut: x.Cut, Segments: map[string]Segment{}}
 	for name, size := range x.Segments {
 		s, held := previous.Segments[name]

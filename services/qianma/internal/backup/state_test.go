@@ -57,7 +57,7 @@ func logEntries(t *testing.T, dir string, n int) audit.Mark {
 // backupState takes a backup without facts.
 func (t *trial) backupState(h *province.Home) *Backup {
 	t.Helper()
-	k, last := t.taker()
+	k, last := t.backupRun()
 	k.w = &admin.World{Data: string(h.Layout), Topology: h.Topology}
 	b := &Backup{Format: format, Province: "x", Taken: time.Now(), Shards: h.Plan.Shards, Recipients: k.to.names}
 	var err error
@@ -168,7 +168,7 @@ func TestLostDisksLoseNoRevocation(t *testing.T) {
 	}
 
 	w.id = newKey(t)
-	k, last := w.taker()
+	k, last := w.backupRun()
 	if err := k.copyRecords(&Backup{Taken: time.Now()}, last, nil); !problem.Is(err, problem.Conflict) {
 		t.Errorf("records that only another key opens: %v", err)
 	}
@@ -177,7 +177,7 @@ func TestLostDisksLoseNoRevocation(t *testing.T) {
 
 func TestAnOlderDirectoryReplacesNoKeyForNames(t *testing.T) {
 	h, _ := makeHome(t, t.TempDir(), province.Wish{Name: "x"})
-	k, key := &taker{w: &admin.World{Data: string(h.Layout), Topology: h.Topology}}, filepath.Join(h.Secrets(), nameKey)
+	k, key := &backupRun{w: &admin.World{Data: string(h.Layout), Topology: h.Topology}}, filepath.Join(h.Secrets(), nameKey)
 	first, err := os.ReadFile(key)
 	check(t, err)
 	before, err := k.nameKeys(&Backup{})
@@ -212,7 +212,7 @@ func TestBackupOfRelease02(t *testing.T) {
 	o, err := openBackup(folder{directory("testdata/0.2")}, "", l, "testdata/0.2/backup.key")
 	check(t, err)
 	facts := 0
-	check(t, o.seed(l), walk(o.f, o.Backup, o.id, nil, func(_ fact.Origin, blocks []fact.Block) error {
+	check(t, o.seed(l), walk(o.f, o.Backup, o.keys, nil, func(_ fact.Origin, blocks []fact.Block) error {
 		for _, b := range blocks {
 			facts += int(b.Count)
 		}
@@ -280,7 +280,7 @@ func TestArchivedAuditLogsAreCopiedOnce(t *testing.T) {
 		t.Errorf("%+v, then %+v", first, next)
 	}
 	dir := t.TempDir()
-	check(t, (&opened{f: w.f, id: w.id}).unpack(first[0], dir))
+	check(t, (&opened{f: w.f, keys: w.id}).unpack(first[0], dir))
 	if n, fault, err := audit.Verify(dir, []audit.Mark{mark}); n != 3 || fault != "" || err != nil {
 		t.Errorf("the audit log has %d entries: %s, %v", n, fault, err)
 	}
@@ -291,11 +291,11 @@ func TestArchivedAuditLogsAreCopiedOnce(t *testing.T) {
 func TestBackupOfRelease03WithFacts(t *testing.T) {
 	o, err := openBackup(folder{directory("testdata/0.3-facts")}, "", "", "testdata/0.3-facts/backup.key")
 	check(t, err)
-	check(t, walk(o.f, o.Backup, o.id, nil, nil))
+	check(t, walk(o.f, o.Backup, o.keys, nil, nil))
 	if o.Facts() != 3 || !reflect.DeepEqual(o.NameKeys, []string{"0a1b2c3d"}) || len(o.Records) != 1 || len(o.Audit) != 1 || !o.Audit[0].Lost {
 		t.Fatalf("%+v", o.Backup)
 	}
-	lines, err := o.f.decrypt(o.Records[0].File, o.id)
+	lines, err := o.f.decrypt(o.Records[0].File, o.keys)
 	if r := o.Records[0]; err != nil || r.Last != sum(lines) || !r.Until.Equal(time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC)) {
 		t.Errorf("%+v, %v", r, err)
 	}

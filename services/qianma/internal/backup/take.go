@@ -82,7 +82,7 @@ func (c *Command) takeAndPrune(ctx context.Context, out *term.Output, f folder) 
 	if newKey {
 		out.Println("the key that opens backups was made: " + KeyFile(province.Layout(c.Data)) + "\n  keep a copy of it in a safe, apart from the backups: without it nobody can read them")
 	}
-	t := &taker{f: f, w: w, to: to, hosts: hosts}
+	t := &backupRun{f: f, w: w, to: to, hosts: hosts}
 	b, err := t.take(ctx)
 	if err != nil {
 		return err
@@ -128,32 +128,32 @@ func list(out *term.Output, f folder) error {
 	return nil
 }
 
-// taker holds the state of a backup in progress.
-type taker struct {
+// backupRun holds the state of a backup in progress.
+type backupRun struct {
 	f     folder
 	w     *admin.World
 	to    recipients
 	calls member.Calls
-	fresh uint64   // facts that no backup had
-	reuse stock    // pieces of the last backup that this one may build on
+	fresh uint64   // facts that no earlier backup had
+	reuse stock    // chunks of the last backup that this backup may reuse
 	notes []string // printed for the user
 
-	hosts           []fleet.Holding // nil: one machine
+	hosts           []fleet.Holding // nil if the province is on one machine
 	maybeIncomplete bool            // earlier backups may have what this one lacks
 
-	pieceBytes int             // 0: pieceFull
-	answered   map[string]bool // processes that reported their watermarks
-	votes      member.Retention
-	surveyed   int64    // see Forgetting
-	swept      bool     // earlier backups have what the province has deleted
-	lacking    bool     // the processes may hold facts that a piece has lost
-	unswept    []string // origins with a chunk that cannot follow sweeps, because no process reports on its range
+	pieceBytes      int             // the size of a full chunk; 0 means pieceFull
+	answered        map[string]bool // processes that reported their watermarks
+	votes           member.Retention
+	surveyed        int64    // see Forgetting
+	swept           bool     // earlier backups hold records that the province has since deleted
+	chunkLacksFacts bool     // the processes may hold facts that a chunk has dropped
+	unswept         []string // origins with a chunk that cannot follow sweeps, because no process reports on its range
 
 	votesUnknown bool // a display failed to report the votes, and no other display has any
 }
 
 // take writes all chunks, and returns the manifest without saving it.
-func (t *taker) take(ctx context.Context) (*Backup, error) {
+func (t *backupRun) take(ctx context.Context) (*Backup, error) {
 	pool := t.w.Calls()
 	defer pool.Close()
 	t.calls = pool
@@ -205,7 +205,7 @@ func (t *taker) take(ctx context.Context) (*Backup, error) {
 }
 
 // copyFacts fills in b.Origins, for every origin that a replica or the last backup has.
-func (t *taker) copyFacts(ctx context.Context, b, last *Backup, found map[string]holders) (err error) {
+func (t *backupRun) copyFacts(ctx context.Context, b, last *Backup, found map[string]holders) (err error) {
 	for name := range last.Origins {
 		if _, held := found[name]; !held {
 			found[name] = holders{} // only the backup still has this origin
@@ -219,8 +219,8 @@ func (t *taker) copyFacts(ctx context.Context, b, last *Backup, found map[string
 	return nil
 }
 
-// findReusable finds out which pieces of the last backup need not be copied again.
-func (t *taker) findReusable(last *Backup) (err error) {
+// findReusable sets t.reuse to the chunks of the last backup that need not be copied again.
+func (t *backupRun) findReusable(last *Backup) (err error) {
 	switch {
 	case last.Format == 0:
 	case len(last.Recipients) == 0:
@@ -236,7 +236,7 @@ func (t *taker) findReusable(last *Backup) (err error) {
 }
 
 // lastBackup returns the newest readable manifest, or an empty manifest if there is none.
-func (t *taker) lastBackup(provinceName string) (*Backup, error) {
+func (t *backupRun) lastBackup(provinceName string) (*Backup, error) {
 	names, err := t.f.names()
 	if err != nil {
 		return nil, err
@@ -255,24 +255,24 @@ func (t *taker) lastBackup(provinceName string) (*Backup, error) {
 }
 
 // needs reports whether the province runs a subsystem that reads a key.
-func (t *taker) needs(key string) bool {
+func (t *backupRun) needs(key string) bool {
 	return slices.ContainsFunc(catalog.All, func(s catalog.Subsystem) bool { return slices.Contains(s.Keys, key) && t.w.Topology.Runs(s.Name) })
 }
 
 // copySecrets backs up the files in secrets/, and returns the person key's digest and the chunk's name. It skips the
 // subdirectory of access tokens, which are issued again after a restore.
-func (t *taker) copySecrets() (person, piece string, err error) {
+func (t *backupRun) copySecrets() (person, piece string, err error) {
 	dir := directory(province.Layout(t.w.Data).Secrets())
 	found, err := dir.List("")
 	if err != nil {
 		return "", "", err
 	}
 	all := map[string][]byte{}
-	for _, at := range found {
-		if strings.HasPrefix(at.name, ".") {
+	for _, entry := range found {
+		if strings.HasPrefix(entry.name, ".") {
 			continue
 		}
-		if all[at.name], err = dir.Read(at.name); err != nil {
+		if all[entry.name], err = dir.Read(entry.name); err != nil {
 			return "", "", err
 		}
 	}
@@ -291,7 +291,7 @@ func (t *taker) copySecrets() (person, piece string, err error) {
 
 // nameKeys returns the IDs of the keys that encrypt names. It fails if a key of the last backup is missing: the
 // directory is then an old copy, and the backup could not be decrypted in full.
-func (t *taker) nameKeys(last *Backup) ([]string, error) {
+func (t *backupRun) nameKeys(last *Backup) ([]string, error) {
 	if !t.needs(nameKey) {
 		return nil, nil
 	}
@@ -332,7 +332,7 @@ func (h *holders) add(process string, mark admin.Mark) {
 
 // survey collects the watermarks of every replica at both carriers, by origin. It fails if no replica of
 // some shard answers, because a backup without that shard would look complete.
-func (t *taker) survey(ctx context.Context) (map[string]holders, error) {
+func (t *backupRun) survey(ctx context.Context) (map[string]holders, error) {
 	found := map[string]holders{}
 	t.answered = map[string]bool{}
 	for _, s := range t.w.Topology.Replicated() {
@@ -344,7 +344,7 @@ func (t *taker) survey(ctx context.Context) (map[string]holders, error) {
 }
 
 // surveySubsystem adds a subsystem's watermarks to found, and notes the carriers that do not respond.
-func (t *taker) surveySubsystem(ctx context.Context, subsystem string, found map[string]holders) error {
+func (t *backupRun) surveySubsystem(ctx context.Context, subsystem string, found map[string]holders) error {
 	answered := map[string]bool{} // by carrier
 	marks := map[string]admin.Marks{}
 	var refused *client.Error

@@ -23,8 +23,8 @@ func (d displays) Call(_ context.Context, process, _ string, _ []byte) ([]byte, 
 	return []byte(`{"now":1}`), d[process]
 }
 
-func (d displays) taker(t *testing.T) *taker {
-	k, _ := begin(t).taker()
+func (d displays) backupRun(t *testing.T) *backupRun {
+	k, _ := begin(t).backupRun()
 	k.calls, k.answered, k.w = d, map[string]bool{}, &admin.World{Topology: &topology.Topology{}}
 	for name := range d {
 		k.answered[name] = true
@@ -46,7 +46,7 @@ func TestARestorePausesWhereTheVotesWereUnknown(t *testing.T) {
 		"an earlier release": {displays{"a": busy, "b": old}, false},
 		"no display runs":    {displays{}, false},
 	} {
-		k, b := c.asked.taker(t), &Backup{Taken: dayOf(0)}
+		k, b := c.asked.backupRun(t), &Backup{Taken: dayOf(0)}
 		k.readRetention(t.Context(), new(Backup))
 		check(t, k.recordRetention(b, new(Backup)))
 		if pauses := b.pause(fact.Origin{Subsystem: catalog.Governor}) != 0; pauses != c.pauses {
@@ -56,7 +56,7 @@ func TestARestorePausesWhereTheVotesWereUnknown(t *testing.T) {
 }
 
 func TestAPolicyPublishedDuringABackupEndsNoPause(t *testing.T) {
-	k, b, o := displays{"a": nil}.taker(t), &Backup{Taken: dayOf(0)}, fact.Origin{Subsystem: catalog.Governor}
+	k, b, o := displays{"a": nil}.backupRun(t), &Backup{Taken: dayOf(0)}, fact.Origin{Subsystem: catalog.Governor}
 	published := time.Now().UnixMilli()
 	k.readRetention(t.Context(), new(Backup))
 	check(t, k.recordRetention(b, new(Backup)))
@@ -74,7 +74,7 @@ func TestARestorePausesWhereADisplayWasStillFilling(t *testing.T) {
 	o := fact.Origin{Carrier: "a", Subsystem: catalog.Governor}
 	for _, swept := range []bool{false, true} {
 		pieces := []Piece{{Contents: Contents{Compacted: swept}}}
-		k, b := displays{"emptied": nil}.taker(t), &Backup{Taken: dayOf(0), Origins: map[string]Chain{o.String(): {Pieces: pieces}}}
+		k, b := displays{"emptied": nil}.backupRun(t), &Backup{Taken: dayOf(0), Origins: map[string]Chain{o.String(): {Pieces: pieces}}}
 		k.readRetention(t.Context(), new(Backup))
 		check(t, k.recordRetention(b, new(Backup)))
 		if pauses := b.pause(o) != 0; pauses != swept {

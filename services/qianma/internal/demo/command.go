@@ -26,7 +26,6 @@ type Command struct {
 	Wait      time.Duration `help:"How long starting and filling the province may take." default:"5m"`
 }
 
-// Run implements the command.
 func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	st, err := openState(c.Data, time.Now())
 	if err != nil {
@@ -121,8 +120,8 @@ func (c *Command) up(ctx context.Context, out *term.Output, division string) err
 	return nil
 }
 
-// fill sends the parts that the province lacks. They count as done once both carriers show the
-// colours that they promise; later runs leave them as the demo's user has changed them.
+// fill sends the parts that the province lacks. A part is done once both carriers show the colours that it promises.
+// Later runs do not resend it, so the changes of the demo's user stay.
 func fill(ctx context.Context, out *term.Output, s *session, st *state, parts []part) error {
 	var promised []promise
 	for _, p := range parts {

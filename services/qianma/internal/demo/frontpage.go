@@ -28,8 +28,8 @@ var chineseOverview = strings.NewReplacer(
 	">reads<", ">读取<", ">phones, gates,<", ">手机、查验点、<", ">officers<", ">疾控专班<",
 )
 
-// frontPage offers the design's five experiments, and the demo's stories and roles.
-// It is a file in the data directory, and no route, because its links carry passes.
+// frontPage presents the design's five experiments, and the demo's stories and roles. It is a file in the data
+// directory and not an HTTP route, because its links contain access tokens.
 type frontPage struct {
 	Roles     []role
 	Poster    string // the link on the inn's poster
@@ -49,7 +49,8 @@ var chineseTitles = strings.NewReplacer(
 // ChineseTitle translates the title.
 func (r role) ChineseTitle() string { return chineseTitles.Replace(r.Title) }
 
-// URL returns the link of the role with a title. A phone's title changes with its colour, so the first role stands in for it.
+// URL returns the link of the role with the given title. A phone's title changes with its colour, so the first role is
+// the fallback.
 func (p *frontPage) URL(title string) string {
 	for _, r := range p.Roles {
 		if r.Title == title {
@@ -78,7 +79,7 @@ func (p *frontPage) Tour() string { return quote(p.Program) + " tour" }
 
 var plainWord = regexp.MustCompile(`^[\w./-]+$`)
 
-// quote makes one word for a shell.
+// quote quotes a string as one word for a shell.
 func quote(word string) string {
 	if plainWord.MatchString(word) {
 		return word

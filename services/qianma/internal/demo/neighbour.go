@@ -18,7 +18,7 @@ const tianjin = "120000"
 // The travellers from Tianjin, where both are red.
 var localRed, confirmedCase = visitor(2), visitor(3)
 
-// neighbour starts a second province, and returns the part that makes it the first one's peer.
+// neighbour starts a second province, and returns the part that makes the two provinces peers.
 func (c *Command) neighbour(ctx context.Context, out *term.Output) (part, error) {
 	if c.Neighbour == c.Data {
 		return part{}, problem.New(problem.Invalid, "the neighbour needs a directory of its own", "name another one with --neighbour")

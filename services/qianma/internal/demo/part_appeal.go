@@ -11,7 +11,7 @@ var appealPart = part{
 	summary: "one close contact says that they were elsewhere, and waits for an answer",
 	send: func(ctx context.Context, s *session) error {
 		appellant := s.contacts[2]
-		if err := s.await(ctx, []promise{{appellant, "red", "close_contact"}}); err != nil { // only who is restricted can appeal
+		if err := s.await(ctx, []promise{{appellant, "red", "close_contact"}}); err != nil { // only a restricted person can appeal
 			return err
 		}
 		_, err := s.as(anyPhone).write(ctx, displayapi.FileAppeal(displayapi.FileAppealRequest{

@@ -15,7 +15,7 @@ var appointmentsPart = part{
 	send:    func(ctx context.Context, s *session) error { return s.sendAppointments(ctx) },
 }
 
-// listings are by the order of townships. The third is the site of the booth's link, and never closes.
+// listings are in the order of townships. The third is the site of the booth's link, and never closes.
 var listings = []struct {
 	lat, lon float64
 	hours    string
@@ -51,8 +51,8 @@ func (s *session) sendAppointments(ctx context.Context) error {
 	})
 }
 
-// slot is when the family has booked. A repeat keeps the first run's slot, since the next may be
-// on another day. Once that slot may be over, it goes by the clock.
+// slot returns the time of the family's booking. A repeated run keeps the first run's slot, because a new slot could
+// fall on another day. Once that slot may be over, slot uses the current time.
 func (w *week) slot(now time.Time) time.Time {
 	if now.Sub(w.end) < 30*time.Minute {
 		now = w.end

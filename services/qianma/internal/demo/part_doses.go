@@ -18,7 +18,7 @@ var dosesPart = part{
 	},
 }
 
-// doses are those given at a site. Its regulars have all that are offered to them.
+// doses returns the doses given at a site. The site's regulars have every dose that is offered to them.
 func (w *week) doses(at *site) (rows []client.Dose) {
 	rng := random("doses " + at.id)
 	for _, p := range at.people {

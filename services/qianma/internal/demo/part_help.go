@@ -11,7 +11,7 @@ var helpPart = part{
 	summary: "another close contact asks urgently for medicine",
 	send: func(ctx context.Context, s *session) error {
 		p := s.contacts[3]
-		if err := s.await(ctx, []promise{{p, "red", "close_contact"}}); err != nil { // only who is restricted can ask
+		if err := s.await(ctx, []promise{{p, "red", "close_contact"}}); err != nil { // only a restricted person can ask
 			return err
 		}
 		_, err := s.as(anyPhone).write(ctx, displayapi.AskForHelp(displayapi.AskForHelpRequest{

@@ -18,7 +18,7 @@ var immunisationsPart = part{
 	},
 }
 
-// childhood is the national schedule: the months of age of each vaccine.
+// childhood is the national schedule: the ages, in months, at which each vaccine is given.
 var childhood = []struct {
 	product string
 	months  []int
@@ -27,11 +27,11 @@ var childhood = []struct {
 	{"麻腮风疫苗", []int{8, 18}}, {"乙脑减毒活疫苗", []int{8, 24}}, {"A群流脑多糖疫苗", []int{6, 9}}, {"A群C群流脑多糖疫苗", []int{36, 72}}, {"甲肝减毒活疫苗", []int{18}},
 }
 
-// immunisations are those of a site's first children. Every third has missed the last.
+// immunisations returns the childhood doses of a site's first children. Every third child has missed the last dose.
 func (w *week) immunisations(at *site) (rows []client.Dose) {
 	children := slices.DeleteFunc(slices.Clone(at.people), func(p *person) bool { return p.guardian == nil })
 	for n, p := range children[:min(len(children), 12)] {
-		day, _ := schedule.BirthDateIn(p.document.Kind, p.document.Number) // the demo has made it
+		day, _ := schedule.BirthDateIn(p.document.Kind, p.document.Number) // the demo generated this number, so it is valid
 		born := time.Unix(0, 0).UTC().AddDate(0, 0, int(day))
 		for _, v := range childhood {
 			for _, months := range v.months {

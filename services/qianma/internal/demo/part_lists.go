@@ -28,7 +28,7 @@ var listsPart = part{
 	},
 }
 
-// list is people whom the officer restricts together.
+// list is a group of people whom the officer restricts together.
 type list struct {
 	reference, title, reason string
 	at                       time.Time

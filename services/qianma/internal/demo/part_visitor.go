@@ -11,7 +11,7 @@ import (
 	"qianma/services/client"
 )
 
-// visitor is somebody from another province. 129900 is no county either.
+// visitor returns a person from another province. The county code 129900 does not exist.
 func visitor(n int) *person {
 	number := fmt.Sprintf("12990019900128%03d", n)
 	return &person{document: client.Document{Kind: "resident", Number: number + string(population.CheckDigit([]byte(number)))}}

@@ -4,7 +4,7 @@ import "context"
 
 // part is what one capability adds to the demo.
 type part struct {
-	name    string // a demo remembers it: it never changes
+	name    string // stored in the demo's state, so it must never change
 	summary string // one line for the terminal
 
 	// send may be interrupted and called again. It must then send the same requests: its

@@ -13,13 +13,13 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// promise is the colour that a person's code has, and one of its reasons.
+// promise is the colour, and one of the reasons, that a person's code is expected to show.
 type promise struct {
 	person         *person
 	colour, reason string
 }
 
-// codes are those of people, in their order.
+// codes fetches the people's codes, in the same order.
 func (u user) codes(ctx context.Context, people ...*person) ([]displayapi.MemberCode, error) {
 	var rows []displayapi.Member
 	for _, p := range people {
@@ -34,7 +34,7 @@ func (u user) codes(ctx context.Context, people ...*person) ([]displayapi.Member
 
 const pollInterval = 200 * time.Millisecond
 
-// await returns when each carrier shows what was promised.
+// await waits until each carrier shows all promised colours.
 func (s *session) await(ctx context.Context, promised []promise) error {
 	if len(promised) == 0 {
 		return nil
@@ -52,7 +52,7 @@ func (s *session) await(ctx context.Context, promised []promise) error {
 	return nil
 }
 
-// check names the first promise that does not hold.
+// check returns an error for the first promise that does not hold.
 func (u user) check(ctx context.Context, promised []promise) error {
 	var people []*person
 	for _, p := range promised {

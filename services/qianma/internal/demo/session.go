@@ -33,7 +33,7 @@ func newSession(data string, w *week) (*session, error) {
 	return &session{week: w, base: base, keys: keys}, err
 }
 
-// caller is a user with one role, within a division.
+// caller returns a user with one role, within a division.
 func caller(name string, role access.Role, division string) access.Caller {
 	return access.Caller{Principal: name, Roles: access.RolesOf(role), Division: division}
 }
@@ -53,7 +53,7 @@ func (s *session) pass(c access.Caller) (string, error) {
 // user is a client with somebody's access token.
 type user struct{ *client.Client }
 
-// as returns a user who asks the first carrier first.
+// as returns a client for the caller that prefers the first carrier.
 func (s *session) as(c access.Caller) user {
 	pass, err := s.pass(c)
 	return user{&client.Client{
@@ -62,7 +62,7 @@ func (s *session) as(c access.Caller) user {
 	}}
 }
 
-// asAt returns a user who asks a site's carrier first.
+// asAt returns a client for the caller that prefers the site's carrier.
 func (s *session) asAt(at *site, c access.Caller) user {
 	u := s.as(c)
 	u.Prefer = province.Carriers[at.carrier]

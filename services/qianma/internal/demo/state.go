@@ -16,7 +16,7 @@ const stateFile = "demo.json"
 
 // state is what a demo remembers between runs.
 type state struct {
-	End  time.Time `json:"end"`  // of the week: the moment of the first run
+	End  time.Time `json:"end"`  // the end of the invented week: the time of the first run
 	Done []string  `json:"done"` // names of the parts that were sent and checked
 
 	path string

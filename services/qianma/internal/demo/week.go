@@ -16,11 +16,11 @@ import (
 const (
 	guizhou = "520000"
 	guiyang = "520100"
-	// noCounty begins every number of an identity card, so that none is a real person's.
+	// noCounty is the prefix of every ID card number. No such county exists, so no number is a real person's.
 	noCounty = "529900"
 )
 
-// invented ends the names and titles that pages show.
+// invented is the suffix of the names and titles that pages show.
 const invented = "（虚构）"
 
 const (
@@ -28,7 +28,7 @@ const (
 	peoplePerSite = 375
 	poolSize      = 10
 
-	caseDay = 4 // on which the first pool is positive
+	caseDay = 4 // the day on which the first pool is positive
 	lastDay = days - 1
 )
 
@@ -42,7 +42,7 @@ type person struct {
 	document    client.Document
 	name, phone string
 	township    string
-	guardian    *person // of a child
+	guardian    *person // only for a child
 }
 
 // site is a township's testing site.
@@ -52,7 +52,7 @@ type site struct {
 	people                  []*person // in the order of the queue; the first three are two parents and a child
 }
 
-// regulars are the people of a site who come first every day, and so share a pool.
+// regulars returns the people who come first to a site every day, and so share a pool.
 func (s *site) regulars() []*person { return s.people[:poolSize] }
 
 // week holds the invented population, and the people who play a role in the outbreak.
@@ -105,7 +105,7 @@ func (s *site) addHousehold(rng *rand.Rand, site, size, year int) {
 	}
 }
 
-// phone is a telephone number that cannot be dialled.
+// phone returns a telephone number that cannot be dialled.
 func phone(n int) string { return fmt.Sprintf("0001%07d", n) }
 
 // dayLength is the time from a day's first swab to its end, in hours. lastDay ends at week.end, so a

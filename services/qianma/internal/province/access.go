@@ -13,7 +13,7 @@ import (
 // ensureIssuers creates each carrier's key for signing access tokens, if it is missing, and renews the local tokens.
 // It returns a message for each new key.
 func (k Keeper) ensureIssuers() (done []string, err error) {
-	now, fresh := k.clock().Now(), false
+	now, hasNewKey := k.clock().Now(), false
 	for _, carrier := range Carriers {
 		made, err := access.EnsureIssuer(k.Secrets(), carrier, now)
 		if err != nil {
@@ -21,15 +21,15 @@ func (k Keeper) ensureIssuers() (done []string, err error) {
 		}
 		if made {
 			done = append(done, carrier+" signs passes with a new key")
-			fresh = true
+			hasNewKey = true
 		}
 	}
-	return done, k.renewAccessTokens(now, fresh)
+	return done, k.renewAccessTokens(now, hasNewKey)
 }
 
 // renewAccessTokens writes the access token that commands use for each role. It keeps a fresh token that the current
-// key has signed, unless all is set.
-func (k Keeper) renewAccessTokens(now time.Time, all bool) error {
+// key has signed, unless force is set.
+func (k Keeper) renewAccessTokens(now time.Time, force bool) error {
 	dir := filepath.Join(k.Secrets(), access.PassesDir)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
@@ -46,7 +46,7 @@ func (k Keeper) renewAccessTokens(now time.Time, all bool) error {
 		path := access.PassFile(string(k.Layout), r)
 		life := access.RolesOf(r).Life()
 		raw, err := os.ReadFile(path)
-		reusable := err == nil && !all && keys.Signed(string(raw))
+		reusable := err == nil && !force && keys.Signed(string(raw))
 		if reusable && isFresh(string(raw), life, now) {
 			continue
 		}

@@ -20,7 +20,7 @@ func (l Layout) HasKeysOnly() bool {
 	return err != nil && l.HasKeys() && !l.Restoring()
 }
 
-// CertifyOperator issues the certificate that supervisors ask for, unless the directory has a valid certificate.
+// CertifyOperator issues the client certificate that supervisors require, unless the directory has a valid one.
 func (l Layout) CertifyOperator() error {
 	_, _, err := Keeper{Layout: l}.certify(l.Operator(), OperatorName, "127.0.0.1")
 	return err

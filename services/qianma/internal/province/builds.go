@@ -68,7 +68,7 @@ func (l Layout) Unpack(ctx context.Context, build string, r io.Reader) error {
 	}
 	var programs []string
 	for _, s := range catalog.All {
-		if !s.Added() || slices.Contains(packed, s.Name) { // an older package lacks what was added since
+		if !s.Added() || slices.Contains(packed, s.Name) { // an older package lacks the subsystems that were added later
 			programs = append(programs, s.Program())
 		}
 	}
@@ -89,7 +89,7 @@ func (l Layout) installBuild(staging, build string, programs []string) error {
 	if err := os.Rename(staging, dir); !errors.Is(err, os.ErrExist) {
 		return err
 	}
-	for _, program := range programs { // an older supervisor took only the programs that it knew
+	for _, program := range programs { // an older supervisor unpacked only the programs that it knew
 		if err := os.Link(filepath.Join(staging, program), filepath.Join(dir, program)); err != nil && !errors.Is(err, os.ErrExist) {
 			return err
 		}
@@ -101,16 +101,16 @@ func (l Layout) installBuild(staging, build string, programs []string) error {
 // unchanged then needs no restart.
 func (l Layout) linkUnchanged(staging string, programs []string) error {
 	for _, program := range programs {
-		mine := filepath.Join(staging, program)
+		staged := filepath.Join(staging, program)
 		others, err := filepath.Glob(filepath.Join(l.Builds(), "qianma-*", program))
 		if err != nil {
 			return err
 		}
 		for _, other := range others {
-			if !sameContents(mine, other) {
+			if !sameContents(staged, other) {
 				continue
 			}
-			if err := errors.Join(os.Remove(mine), os.Link(other, mine)); err != nil {
+			if err := errors.Join(os.Remove(staged), os.Link(other, staged)); err != nil {
 				return err
 			}
 			break

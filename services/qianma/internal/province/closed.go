@@ -18,7 +18,7 @@ const Closed problem.Code = "province_closed"
 // Closing returns the path of a file that `qianma close` writes. An empty name gives the directory.
 func (l Layout) Closing(name string) string { return l.join("closing", name) }
 
-// Mandate is the file that makes a directory closed. It is written before anything is destroyed.
+// Mandate is the file whose existence marks the directory as closed. It is written before anything is destroyed.
 func (l Layout) Mandate() string { return l.Closing("mandate.json") }
 
 // IsClosed reports whether the directory's destruction has begun.
@@ -27,7 +27,7 @@ func (l Layout) IsClosed() bool {
 	return err == nil
 }
 
-// RefuseClosed fails for a closed directory: nothing starts there, and no key is made.
+// RefuseClosed returns an error if the directory is closed. No process may start there, and no key may be created.
 func (l Layout) RefuseClosed() error {
 	if !l.IsClosed() {
 		return nil
@@ -50,7 +50,7 @@ func (l Layout) Take() (io.Closer, error) { return takeLock(l.Lock()) }
 
 func (l Layout) removedFile() string { return l.join("removed.json") }
 
-// Removed are the disks that have left the province with their data, each as HOST@ADDRESS:FOLDER.
+// Removed returns the disks that left the province with data still on them, each as HOST@ADDRESS:FOLDER.
 func (l Layout) Removed() (disks []string, err error) {
 	raw, err := os.ReadFile(l.removedFile())
 	if errors.Is(err, fs.ErrNotExist) {

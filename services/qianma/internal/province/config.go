@@ -1,9 +1,8 @@
 package province
 
-// config is a daemon's configuration file. The file is the contract: what each
-// daemon reads is declared in cluster/node and cluster/backbone, and a test
-// holds this against both. It is spelt out again so that a command line tool
-// does not link the floor it only writes a file for.
+// config is a daemon's configuration file. The daemons declare the same fields in cluster/node and cluster/backbone,
+// and a test compares this type with both. It is repeated here so that the command-line tool need not link those
+// packages.
 type config struct {
 	Name         string            `json:"name"`
 	Carrier      string            `json:"carrier"`

@@ -1,6 +1,5 @@
-// Package province is a province as files and addresses: where it keeps what,
-// which port belongs to whom, which secrets and certificates there are, and
-// how a command finds it.
+// Package province defines a province's data directory, assigns its ports, creates its secrets and
+// certificates, and lets a command find its endpoints.
 //
 //	data/
 //	  province.json   how it was made: shards, backbones, links
@@ -11,12 +10,11 @@
 //	  control.sock    the supervisor, while it runs
 //	  unicom/unicom-nucleic-1/   one directory for each process: config.json, tls/, its state
 //
-// A carrier's directory can be deleted and is made again without touching the
-// rest: everything that must outlive it stands beside it.
+// A carrier's directory can be deleted and recreated without affecting the rest, because everything
+// that must outlive it is stored outside it.
 //
-// It promises that two provinces on one machine never share a port, that a
-// file is written whole or not at all, and that making what is there already
-// changes nothing. It starts no process.
+// Two provinces on one machine never share a port. Files are written atomically, and creating something
+// that already exists changes nothing. The package starts no process.
 //
 // Renewal skips the certificate of an external NATS or etcd server if its files have left the folder in which they
 // were issued. Issue that certificate again.

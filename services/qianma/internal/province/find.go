@@ -30,7 +30,7 @@ func Nodes() []string {
 	return names
 }
 
-// And lists names as a sentence does: "a, b and c".
+// And joins names as in a sentence: "a, b and c".
 func And(names []string) string {
 	if last := len(names) - 1; last > 0 {
 		return strings.Join(names[:last], ", ") + " and " + names[last]
@@ -38,14 +38,13 @@ func And(names []string) string {
 	return strings.Join(names, "")
 }
 
-// Province is where a province can be reached: the public HTTP APIs, by carrier
-// and subsystem.
+// Province has the addresses of a province's public HTTP APIs, by carrier and subsystem.
 type Province struct {
 	Name     string                         `json:"province"`
 	Data     string                         `json:"data"` // its data directory; "" when it is not on this machine
 	Carriers map[string]map[string][]string `json:"carriers"`
 
-	// ID tells the province from every other. It survives restores and moves.
+	// ID identifies the province uniquely. It stays the same after a restore or a move.
 	ID string `json:"id,omitempty"`
 
 	// Authority is the province's CA certificate in PEM, for HTTPS clients.
@@ -151,7 +150,7 @@ func (p *Province) URLs(carrier, subsystem string) []string {
 	return out
 }
 
-// Names returns the carriers, unicom before mobile and others behind them by name.
+// Names returns the carriers' names: unicom, then mobile, then any others in alphabetical order.
 func (p *Province) Names() []string {
 	var out []string
 	for c := range p.Carriers {
@@ -173,8 +172,7 @@ func rank(carrier string) int {
 	return len(Carriers)
 }
 
-// Topology returns every process of the province; nil when only endpoints are
-// known.
+// Topology returns all processes of the province, or nil if only its endpoints are known.
 func (p *Province) Topology() (*topology.Topology, error) {
 	if p.Data == "" {
 		return nil, nil
@@ -195,15 +193,15 @@ func (p *Province) add(carrier, subsystem, url string) {
 func fromURLs(ctx context.Context, passes *access.Passes, endpoints []string) (*Province, error) {
 	p := &Province{Name: "explicit endpoints"}
 	for _, e := range endpoints {
-		whose, url, named := strings.Cut(e, "=")
-		if !named || strings.Contains(whose, ":") {
+		owner, url, named := strings.Cut(e, "=")
+		if !named || strings.Contains(owner, ":") {
 			url = e
 			var err error
-			if whose, err = identifyEndpoint(ctx, passes, url); err != nil {
+			if owner, err = identifyEndpoint(ctx, passes, url); err != nil {
 				return nil, err
 			}
 		}
-		carrier, subsystem, ok := strings.Cut(whose, "/")
+		carrier, subsystem, ok := strings.Cut(owner, "/")
 		if !ok || !slices.Contains(Subsystems, subsystem) {
 			return nil, problem.New(problem.Invalid, "the endpoint "+e+" cannot be read", "write it as URL or as unicom/nucleic=URL")
 		}

@@ -26,22 +26,22 @@ type Fingerprints struct {
 	Passes     []string          `json:"passes,omitempty"`     // the oldest first
 	Distrusted []string          `json:"distrusted,omitempty"` // a subset of Passes
 	Tokens     []string          `json:"tokens,omitempty"`     // unexpired QR token keys, the oldest first
-	Signers    map[string]string `json:"signers,omitempty"`    // the key of Passes or Tokens in each private file
+	Signers    map[string]string `json:"signers,omitempty"`    // by private key file: the id of its key, which is in Passes or Tokens
 }
 
 const nameKey = "contact.key"
 
 // Fingerprints returns the fingerprints of the directory's secrets. A missing file has no keys.
 func (l Layout) Fingerprints() (Fingerprints, error) {
-	var failed error
+	var readErr error
 	f := FingerprintsOf(func(name string) []byte {
 		raw, err := os.ReadFile(filepath.Join(l.Secrets(), name))
 		if !errors.Is(err, fs.ErrNotExist) {
-			failed = errors.Join(failed, err)
+			readErr = errors.Join(readErr, err)
 		}
 		return raw
 	})
-	return f, failed
+	return f, readErr
 }
 
 // FingerprintsOf returns the fingerprints of the secrets that file reads by name. A damaged file has no keys.

@@ -9,19 +9,19 @@ import (
 	"qianma/cluster/topology"
 )
 
-// NoteHeld keeps in the directory that hosts are run from that the province has had facts of origins.
+// NoteHeld records in the control machine's data directory that the province has had facts of these origins.
 func (l Layout) NoteHeld(origins ...string) error {
 	return errors.Join(topology.HeldBeside(l.Topology()).Note(origins...), l.ShareHeld())
 }
 
-// ShareHeld puts what the province has held into the folder of every host, from which install.sh
-// gives it to an empty disk. It is no part of the parcel: a host that runs keeps its own.
+// ShareHeld copies that record into every host's folder, from which install.sh copies it to an empty disk. The record
+// is not part of the parcel, because a running host keeps its own.
 func (l Layout) ShareHeld() error {
 	hosts, err := l.Hosts()
 	held := string(topology.HeldBeside(l.Topology()))
-	files, unread := os.ReadDir(held)
-	if !errors.Is(unread, fs.ErrNotExist) {
-		err = errors.Join(err, unread)
+	files, readErr := os.ReadDir(held)
+	if !errors.Is(readErr, fs.ErrNotExist) {
+		err = errors.Join(err, readErr)
 	}
 	if err != nil {
 		return err

@@ -27,13 +27,12 @@ type Home struct {
 	Layout
 	Plan     Plan
 	Topology *topology.Topology
-	Moved    bool // the remembered ports were taken: everything has new addresses
+	Moved    bool // the saved ports were in use, so all processes got new addresses
 	// Gained lists the subsystems that were added when the directory was opened. Postponed lists the subsystems that
 	// cannot be added until all processes have been stopped.
 	Gained, Postponed []string
 
-	// Clock is what time it is in the province; nil: the machine's. It is set
-	// before anything is started.
+	// Clock is the province's clock, or nil for the machine's clock. It must be set before any process is started.
 	Clock clock.Clock
 
 	observes bool // see Wish.Observe
@@ -42,7 +41,7 @@ type Home struct {
 	block *Block
 	links *link.Config
 	wire  *wire.Config
-	site  *Site // nil: one machine
+	site  *Site // nil if the province is on one machine
 }
 
 // AlreadyRuns is the error code for a data directory that another process has locked.
@@ -115,14 +114,14 @@ func writeAt(f *os.File, s string) error {
 func (h *Home) Close() error {
 	err := h.block.Close()
 	if h.lock != nil {
-		err = errors.Join(err, h.lock.Close()) // the lock goes with the file
+		err = errors.Join(err, h.lock.Close()) // closing the file releases the lock
 		h.lock = nil
 	}
 	return err
 }
 
 func (h *Home) initialize(w Wish, running func(map[string]string) (map[string]bool, error)) error {
-	err := h.keepsPersonKey()
+	err := h.checkPersonKeyKept()
 	if err != nil {
 		return err
 	}
@@ -165,19 +164,19 @@ func (h *Home) assignPorts(running func(map[string]string) (map[string]bool, err
 	if err != nil {
 		return err
 	}
-	ours, err := running(Configs(h.Layout, old))
+	alive, err := running(Configs(h.Layout, old))
 	if err != nil {
 		return err
 	}
-	if err := h.checkRunningMode(old, ours); err != nil {
+	if err := h.checkRunningMode(old, alive); err != nil {
 		return err
 	}
 	h.block, err = claim(blockOf(old))
 	taken := ""
 	if err == nil {
 		h.planNamespaces(blockOf(old))
-		h.addSubsystems(old, len(ours) > 0)
-		taken = h.firstConflict(old, ours)
+		h.addSubsystems(old, len(alive) > 0)
+		taken = h.firstConflict(old, alive)
 	}
 	if err == nil && taken == "" {
 		h.Topology = old
@@ -186,7 +185,7 @@ func (h *Home) assignPorts(running func(map[string]string) (map[string]bool, err
 		}
 		return nil
 	}
-	if len(ours) > 0 {
+	if len(alive) > 0 {
 		return problem.New(problem.Unavailable, "parts of this province run, and another program uses a port of the rest: "+taken,
 			"free the port, or stop what runs with qianma down and start again: everything then moves to other ports")
 	}
@@ -215,8 +214,7 @@ func (h *Home) moveToFreePorts() error {
 	return h.Topology.Save(h.Layout.Topology())
 }
 
-// Configs maps the configuration file of every process to its name: how the
-// processes of a province are known on this machine.
+// Configs maps each process's configuration file to the process's name. Running processes are recognised by that path.
 func Configs(l Layout, t *topology.Topology) map[string]string {
 	m := map[string]string{l.Links(): LinksName, l.Wire(): WireName}
 	for _, p := range t.Processes {
@@ -227,12 +225,12 @@ func Configs(l Layout, t *topology.Topology) map[string]string {
 
 // firstConflict returns the first address that another program listens on, or "". It cannot probe addresses in other
 // network namespaces.
-func (h *Home) firstConflict(t *topology.Topology, ours map[string]bool) string {
-	if len(ours) == 0 && h.wire != nil && h.wire.Busy(context.Background()) {
+func (h *Home) firstConflict(t *topology.Topology, alive map[string]bool) string {
+	if len(alive) == 0 && h.wire != nil && h.wire.Busy(context.Background()) {
 		return h.wire.Ends[0].NetNS
 	}
 	for _, p := range t.Processes {
-		if ours[p.Name] || h.NetNS(p.Carrier) != "" {
+		if alive[p.Name] || h.NetNS(p.Carrier) != "" {
 			continue
 		}
 		for _, addr := range Addresses(p) {
@@ -250,7 +248,7 @@ func Addresses(p topology.Process) []string {
 	return slices.DeleteFunc(all, func(a string) bool { return a == "" })
 }
 
-// blockOf is the first port of the block that a topology was laid out on.
+// blockOf returns the first port of the block that a topology uses.
 func blockOf(t *topology.Topology) int {
 	least := portEnd
 	for _, p := range t.Processes {

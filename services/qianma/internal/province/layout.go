@@ -6,7 +6,7 @@ import (
 	"qianma/cluster/topology"
 )
 
-// Layout names the files of a data directory, which is its value.
+// Layout is the path of a data directory. Its methods return the paths of the files in it.
 type Layout string
 
 func (l Layout) join(part ...string) string {
@@ -23,11 +23,11 @@ func (l Layout) CA() string        { return l.join("ca") }
 func (l Layout) Secrets() string   { return l.join("secrets") }
 func (l Layout) Logs() string      { return l.join("logs") }
 
-// SupervisorLog is where the supervisor tells what it did.
+// SupervisorLog is the supervisor's log file.
 func (l Layout) SupervisorLog() string { return l.join("logs", "supervisor.log") }
 
-// Process is the data directory of a process, Config its configuration, Log
-// its log. A log lies outside the data directory, to tell of its loss.
+// Process, Config and Log return a process's data directory, configuration file and log file. The log is outside the
+// process's directory, so that it survives the loss of that directory.
 func (l Layout) Process(p topology.Process) string { return l.join(p.Carrier, p.Name) }
 func (l Layout) Config(p topology.Process) string  { return l.join(p.Carrier, p.Name, "config.json") }
 func (l Layout) Log(p topology.Process) string     { return l.join("logs", p.Name+".log") }

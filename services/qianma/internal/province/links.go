@@ -69,8 +69,7 @@ func listeners(p topology.Process) []listener {
 	return slices.DeleteFunc(all, func(l listener) bool { return l.addr == "" })
 }
 
-// callerIP is the local address that a process dials from: all of 127/8 is this
-// machine.
+// callerIP returns the source address from which a process dials. Every address in 127.0.0.0/8 is local.
 func callerIP(t *topology.Topology, p topology.Process) string {
 	return fmt.Sprintf("127.7.%d.%d", slices.Index(t.Carriers, p.Carrier)+1, slices.Index(Subsystems, p.Subsystem)*10+p.Ordinal)
 }

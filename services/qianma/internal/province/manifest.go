@@ -17,13 +17,13 @@ type Manifest map[string]File
 // File is one file of a parcel.
 type File struct {
 	Digest   string          `json:"digest"`
-	Settings json.RawMessage `json:"settings,omitempty"` // the text of a plan, a host, a topology or a configuration
+	Settings json.RawMessage `json:"settings,omitempty"` // the file's contents, if it is one of settingsFiles
 }
 
 // settingsFiles are the names of the files that hold settings.
 var settingsFiles = []string{Layout("").Plan(), Layout("").HostFile(), Layout("").Topology(), "config.json"}
 
-// Holds reports whether these are the file's contents.
+// Holds reports whether raw equals the file's contents.
 func (f File) Holds(raw []byte) bool { return f.Digest == digestOf(raw) }
 
 func digestOf(raw []byte) string {
@@ -54,5 +54,5 @@ func ReadManifest(dir string) (Manifest, error) {
 
 var credentials = regexp.MustCompile(`://[^/"\s]*@`)
 
-// Redact takes users, passwords and tokens out of the URLs in a text.
+// Redact removes user names, passwords and tokens from the URLs in a text.
 func Redact(text string) string { return credentials.ReplaceAllString(text, "://xxxxx@") }

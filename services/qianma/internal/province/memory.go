@@ -12,8 +12,8 @@ import (
 	"qianma/services/internal/memory"
 )
 
-// MemoryLimit is a process's hard limit in bytes, by the configuration that it was started with.
-// It is 0 if that cannot be read.
+// MemoryLimit returns a process's hard memory limit in bytes, according to its configuration file. It returns 0 if the
+// file cannot be read.
 func (l Layout) MemoryLimit(p topology.Process, hostMiB int) int64 {
 	var c config
 	raw, err := os.ReadFile(l.Config(p))

@@ -12,7 +12,7 @@ import (
 	"qianma/cluster/topology"
 )
 
-// A province enforces access. A trial on loopback may observe instead, for one start.
+// accessMode is enforce, unless a trial on loopback asked for observe. That choice lasts for one start.
 
 func (h *Home) accessMode() access.Mode {
 	if h.observes {
@@ -21,7 +21,7 @@ func (h *Home) accessMode() access.Mode {
 	return access.Enforce
 }
 
-// checkMayObserve refuses a plan whose processes listen on anything but this machine's loopback.
+// checkMayObserve fails if any process would listen on an address other than loopback.
 func (p Plan) checkMayObserve() error {
 	loopback := p.Links != Namespaces && len(p.NetNS) == 0
 	for _, host := range p.Host {

@@ -11,11 +11,11 @@ import (
 	"qianma/cluster/problem"
 )
 
-// personKey makes the pseudonyms that facts are stored by. A province keeps it for ever: under
-// another, no restriction is found and everybody is green.
+// personKey is the path of the key from which pseudonyms are derived. The key must never change: facts are stored by
+// pseudonym, so with another key no restriction would be found, and everybody would be green.
 func (l Layout) personKey() string { return filepath.Join(l.Secrets(), "person.key") }
 
-// provinceID is a digest of the key that may be published, or "" if the key cannot be read.
+// provinceID returns a digest of the person key that is safe to publish, or "" if the key cannot be read.
 func (l Layout) provinceID() string {
 	key, err := os.ReadFile(l.personKey())
 	if err != nil {
@@ -25,10 +25,11 @@ func (l Layout) provinceID() string {
 	return hex.EncodeToString(sum[:16])
 }
 
-// keepsPersonKey refuses a directory that has lost the key. Endpoints are written after it.
-func (l Layout) keepsPersonKey() error {
-	_, made := os.Stat(l.Endpoints())
-	if _, err := os.Stat(l.personKey()); made != nil || !errors.Is(err, fs.ErrNotExist) {
+// checkPersonKeyKept fails if the directory has lost its person key. endpoints.json is written after the key, so its
+// presence shows that the key once existed.
+func (l Layout) checkPersonKeyKept() error {
+	_, endpointsErr := os.Stat(l.Endpoints())
+	if _, err := os.Stat(l.personKey()); endpointsErr != nil || !errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	return problem.New(problem.NotFound, l.personKey()+" is gone, and with a new one everybody would be green; nothing was changed",

@@ -26,21 +26,21 @@ import (
 // Carriers are the two sites of a province.
 var Carriers = []string{"unicom", "mobile"}
 
-// Program is the binary of a subsystem.
+// Program returns the name of a subsystem's executable.
 func Program(subsystem string) string { return catalog.Of(subsystem).Program() }
 
 // StageLast is the highest stage.
 const StageLast = catalog.StageLast
 
-// Stage is when a subsystem stops: the highest stage first. Links and the wire have
-// stage 0, and stop last.
+// Stage returns a subsystem's position in the shutdown order: the highest stage stops first. The link proxy and the
+// wire have stage 0, and stop last.
 func Stage(subsystem string) int { return catalog.Of(subsystem).Stage }
 
 // The ways in which processes reach one another.
 const (
-	Direct     = "direct"     // by their own addresses
-	Proxied    = "proxied"    // through one listener for each target, where faults can be put on a link
-	Namespaces = "namespaces" // by their own addresses, each carrier in a network namespace of its own, with a line between them on which faults can be put on packets
+	Direct     = "direct"     // processes dial each other's addresses
+	Proxied    = "proxied"    // through a proxy with a listener for each target, which can inject faults
+	Namespaces = "namespaces" // directly, with a network namespace for each carrier and packet faults between them
 )
 
 // Plan holds a province's settings. Unless a field says otherwise, it is fixed at creation, because the stores
@@ -65,8 +65,8 @@ type Plan struct {
 	// External NATS and etcd servers, by carrier. Their addresses may change.
 	NATS map[string][]string `json:"nats,omitempty"`
 	Etcd map[string][]string `json:"etcd,omitempty"`
-	// Host is the address a carrier's processes listen on; empty: 127.0.0.1.
-	// NetNS is the network namespace they run in; empty: ours.
+	// Host is the address on which a carrier's processes listen; the default is 127.0.0.1. NetNS is the network
+	// namespace in which they run; the default is this process's namespace.
 	Host  map[string]string `json:"host,omitempty"`
 	NetNS map[string]string `json:"netns,omitempty"`
 
@@ -76,7 +76,7 @@ type Plan struct {
 // Traces configures the tracing of tubes. The zero value disables it.
 type Traces struct {
 	To    string  `json:"to"`              // a collector that takes OTLP over HTTP
-	Ratio float64 `json:"ratio,omitempty"` // share of tubes; 0: as the daemons have it
+	Ratio float64 `json:"ratio,omitempty"` // the fraction of tubes to trace; 0 means the daemons' default
 }
 
 // Validate checks the ratio and the collector's URL.
@@ -91,7 +91,7 @@ func (t Traces) Validate() error {
 	return nil
 }
 
-// Wish holds the settings that a user has requested. A zero field keeps the current or default value.
+// Wish holds the settings that a user has requested. A zero or nil field keeps the current or default value.
 type Wish struct {
 	Name     string
 	Backbone int
@@ -102,17 +102,17 @@ type Wish struct {
 	Division string
 	Observe  bool // refuse nobody until the next start; it is never stored
 	Grants   string
-	Proxies  []string // nil: as they are
-	Names    []string // nil: as they are
+	Proxies  []string
+	Names    []string
 	With     []string // added to the current subsystems
-	Traces   *Traces  // nil: as they are
+	Traces   *Traces
 	Memory   map[string]int
 	NATS     map[string][]string
 	Etcd     map[string][]string
 	Host     map[string]string
 	NetNS    map[string]string
 
-	Proxy        *proxyconf.Settings // nil: as they are
+	Proxy        *proxyconf.Settings
 	HourlyLimits map[string]int
 }
 
@@ -392,7 +392,7 @@ func ProcessName(carrier, subsystem string, ordinal int) string {
 	return fmt.Sprintf("%s-%s-%d", carrier, subsystem, ordinal)
 }
 
-// SubsystemOf is the subsystem in a process's name.
+// SubsystemOf returns the subsystem in a process's name.
 func SubsystemOf(name string) string {
 	if part := strings.Split(name, "-"); len(part) == 3 {
 		return part[1]
@@ -400,7 +400,7 @@ func SubsystemOf(name string) string {
 	return ""
 }
 
-// OrdinalOf is the number in a process's name; 0 when it has none.
+// OrdinalOf returns the number in a process's name, or 0 if there is none.
 func OrdinalOf(name string) int {
 	n, _ := strconv.Atoi(name[strings.LastIndexByte(name, '-')+1:])
 	return n

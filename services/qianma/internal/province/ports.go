@@ -17,7 +17,7 @@ import (
 const (
 	blockSize = 256
 	portFirst = 10240
-	portEnd   = 32768 // excluded; where Linux begins to hand out ports by default
+	portEnd   = 32768 // exclusive; the start of Linux's default ephemeral range
 )
 
 // Block is a reserved range of ports. The reservation is an abstract Unix socket: like the ports, it is scoped to
@@ -49,8 +49,8 @@ func claim(first int) (*Block, error) {
 	return &Block{First: first, claim: l}, nil
 }
 
-// findBlock claims a block that nobody uses. Where the search begins depends on
-// the seed, so that provinces that start together try different blocks first.
+// findBlock claims an unused block. The search starts at a hash of seed, so that provinces that start together try
+// different blocks first.
 func findBlock(seed string, unused func(first int) bool) (*Block, error) {
 	end := firstEphemeralPort()
 	count := (end - portFirst) / blockSize
@@ -85,8 +85,7 @@ func firstEphemeralPort() int {
 	return min(low, portEnd)
 }
 
-// firstTaken returns the first port in [from, to) that cannot be listened on;
-// 0: none.
+// firstTaken returns the first port in [from, to) that cannot be listened on, or 0 if all are free.
 func firstTaken(host string, from, to int) int {
 	for port := from; port < to; port++ {
 		if !free(net.JoinHostPort(host, strconv.Itoa(port))) {

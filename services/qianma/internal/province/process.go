@@ -35,7 +35,7 @@ func (h *Home) Prepare(p topology.Process) error {
 	return replaceJSON(h.Config(p), h.config(p, files))
 }
 
-// certify returns the process's certificate, issued now if there is no good one.
+// certify returns the process's certificate, and issues a new certificate if there is no valid one.
 func (h *Home) certify(p topology.Process) (pki.Files, error) {
 	if h.Plan.Insecure {
 		return pki.Files{}, nil
@@ -64,10 +64,10 @@ func (h *Home) config(p topology.Process, files pki.Files) config {
 		Drills: !h.Plan.NoDrills && p.Subsystem != "backbone", // NATS and etcd have no fault-injection points
 	}
 	c.Access, c.Grants, c.Proxies, c.Division = string(h.accessMode()), h.Plan.Grants, h.Plan.Proxies, h.Plan.Division
-	if p.Subsystem != "backbone" { // which shows nobody
+	if p.Subsystem != "backbone" { // a backbone serves no personal data
 		c.HourlyLimits = h.Plan.HourlyLimits
 	}
-	if h.wire != nil { // this machine, as the carriers' namespaces see it
+	if h.wire != nil { // this machine's address, as seen from the carriers' namespaces
 		c.Proxies = append(slices.Clone(c.Proxies), h.wire.Gate)
 	}
 	if s.Traced {
@@ -79,7 +79,7 @@ func (h *Home) config(p topology.Process, files pki.Files) config {
 	return c
 }
 
-// nats are the URLs of a carrier's NATS servers.
+// nats returns the URLs of a carrier's NATS servers.
 func (h *Home) nats(carrier string) []string {
 	if h.Plan.external() {
 		return h.Plan.NATS[carrier]
@@ -95,7 +95,7 @@ func (h *Home) nats(carrier string) []string {
 	return out
 }
 
-// etcd are the endpoints of a carrier's etcd.
+// etcd returns the endpoints of a carrier's etcd.
 func (h *Home) etcd(carrier string) []string {
 	if h.Plan.external() {
 		return h.Plan.Etcd[carrier]

@@ -19,9 +19,9 @@ import (
 // Several Keepers may use one directory concurrently.
 type Keeper struct {
 	Layout
-	Insecure bool        // there is no authority
-	Clock    clock.Clock // what time it is in the province; nil: the machine's
-	All      bool        // renew also what is not due
+	Insecure bool        // the province has no CA
+	Clock    clock.Clock // the province's clock; nil means the machine's clock
+	All      bool        // renew even what is not due
 }
 
 // OpenKeeper returns the Keeper and topology of an existing province, which need not be running.
@@ -56,7 +56,7 @@ func (k Keeper) Renew(t *topology.Topology) (done []string, err error) {
 	}
 	for _, p := range t.Processes {
 		if _, statErr := os.Stat(k.Layout.Process(p)); errors.Is(statErr, os.ErrNotExist) {
-			continue // it has never run here, or its directory was deleted and will be made anew
+			continue // the process never ran here, or Prepare will recreate its deleted directory
 		}
 		_, why, renewErr := k.Process(p)
 		if why != "" && renewErr == nil {
@@ -64,7 +64,7 @@ func (k Keeper) Renew(t *topology.Topology) (done []string, err error) {
 		}
 		err = errors.Join(err, renewErr)
 	}
-	for _, renew := range []func() ([]string, error){k.renewControlCertificates, k.strangers} {
+	for _, renew := range []func() ([]string, error){k.renewControlCertificates, k.renewExternalServers} {
 		more, renewErr := renew()
 		done, err = append(done, more...), errors.Join(err, renewErr)
 	}
@@ -113,7 +113,7 @@ func (k Keeper) Process(p topology.Process) (f pki.Files, why string, err error)
 	if err != nil {
 		return pki.Files{}, "", err
 	}
-	// Proxied links are dialled by a loopback address whatever the host is.
+	// Proxied links always dial a loopback address, so the certificate includes it.
 	dir, hosts := filepath.Join(k.Layout.Process(p), "tls"), []string{host, "127.0.0.1", "localhost"}
 	if topology.Inside(p.Listen, p.HTTP) != p.HTTP {
 		hosts = append(hosts, p.Listen)
@@ -130,9 +130,9 @@ func (k Keeper) certify(dir, name string, hosts ...string) (f pki.Files, why str
 	return k.issue((*pki.Authority).Issue, dir, name, hosts)
 }
 
-// certifyServer is certify for a server that is not ours. Certificates of release 0.1
-// could pass for a process's, and are replaced.
-func (k Keeper) certifyServer(s Stranger) (f pki.Files, why string, err error) {
+// certifyServer is like certify, for an external NATS or etcd server. It replaces certificates of release 0.1, which
+// could be mistaken for a process's certificate.
+func (k Keeper) certifyServer(s ExternalServer) (f pki.Files, why string, err error) {
 	if cert, err := pki.Read(s.Files(k.Layout).Cert); err == nil && pki.ProcessOf(cert) != "" {
 		k.All = true
 	}

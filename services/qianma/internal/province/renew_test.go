@@ -24,7 +24,7 @@ func TestRenewal(t *testing.T) {
 	one, two := h.Topology.Processes[0], h.Topology.Processes[1]
 	must(t, h.Prepare(one))
 	must(t, h.Prepare(two))
-	nats := Stranger{Name: "nats-1", Dir: t.TempDir(), Hosts: []string{"nats.example"}}
+	nats := ExternalServer{Name: "nats-1", Dir: t.TempDir(), Hosts: []string{"nats.example"}}
 	if _, err := h.keeper().Admit(nats); err != nil {
 		t.Fatal(err)
 	}
@@ -70,7 +70,7 @@ func TestRenewal(t *testing.T) {
 // like a process's. Renewal replaces it, once.
 func TestServersOfReleaseOneLoseTheNameOfAProcess(t *testing.T) {
 	h := open(t, t.TempDir(), Wish{})
-	nats := Stranger{Name: "unicom-nucleic-1", Dir: t.TempDir(), Hosts: []string{"nats.example"}}
+	nats := ExternalServer{Name: "unicom-nucleic-1", Dir: t.TempDir(), Hosts: []string{"nats.example"}}
 	if _, err := h.keeper().Admit(nats); err != nil {
 		t.Fatal(err)
 	}
@@ -79,7 +79,7 @@ func TestServersOfReleaseOneLoseTheNameOfAProcess(t *testing.T) {
 	_, err = old.Issue(nats.Dir, nats.Name, nats.Hosts...)
 	must(t, err)
 	for _, want := range []int{1, 0} {
-		done, err := h.keeper().strangers()
+		done, err := h.keeper().renewExternalServers()
 		must(t, err)
 		cert, err := pki.Read(nats.Files(h.Layout).Cert)
 		must(t, err)

@@ -76,22 +76,22 @@ func (l Layout) InheritedShards() (map[string]int, error) {
 // checkFitsBackup fails if the topology lacks a subsystem of the backup that is being restored, or has other shard
 // counts.
 func (h *Home) checkFitsBackup() error {
-	was, err := h.inherited()
-	for _, s := range was.With {
+	backupPlan, err := h.inherited()
+	for _, s := range backupPlan.With {
 		if !h.Topology.Runs(s) {
 			return problem.New(problem.Conflict, "the backup has "+s+", and the file does not ask for it", "write with: ["+s+"]")
 		}
 	}
-	return cmp.Or(err, was.checkRestoreShards(h.Topology.Shards))
+	return cmp.Or(err, backupPlan.checkRestoreShards(h.Topology.Shards))
 }
 
 // checkRestoreShards fails if shards differs from an inherited plan. Displays would wait for origins that never
 // arrive.
 func (p Plan) checkRestoreShards(shards map[string]int) error {
 	for s, n := range p.Shards {
-		if is := max(1, shards[s]); is != n {
-			return problem.New(problem.Conflict, fmt.Sprintf("the backup is being restored into %d shards of %s, and the province would have %d", n, s, is),
-				fmt.Sprintf("name %d; or first repeat qianma restore with --shards %s=%d", n, s, is))
+		if actual := max(1, shards[s]); actual != n {
+			return problem.New(problem.Conflict, fmt.Sprintf("the backup is being restored into %d shards of %s, and the province would have %d", n, s, actual),
+				fmt.Sprintf("name %d; or first repeat qianma restore with --shards %s=%d", n, s, actual))
 		}
 	}
 	return nil

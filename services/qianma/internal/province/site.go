@@ -30,7 +30,7 @@ type Host struct {
 	Address    string   `json:"address"`
 	Listen     string   `json:"listen,omitempty"` // behind NAT: the IP address that it listens on
 	Arch       string   `json:"arch,omitempty"`
-	DNS        string   `json:"dns,omitempty"` // the name that Address was looked up by
+	DNS        string   `json:"dns,omitempty"` // the DNS name from which Address was resolved
 	Control    string   `json:"control"`       // host:port of its supervisor
 	Folder     string   `json:"folder"`        // its data directory
 	SSH        string   `json:"ssh,omitempty"`
@@ -39,16 +39,16 @@ type Host struct {
 	Rack       string   `json:"rack,omitempty"`
 	Prefecture string   `json:"prefecture,omitempty"`
 	Processes  []string `json:"processes"`
-	Serves     []string `json:"serves,omitempty"` // of its display; empty: everything
+	Serves     []string `json:"serves,omitempty"` // what its display serves; empty means everything
 }
 
 // Site is a province on several hosts.
 type Site struct {
 	Wish         Wish
 	Drills       bool
-	LogLevel     string         // "": info
-	LastKnownMiB int            // of displays; 0: the usual
-	Memory       map[string]int // MiB by subsystem, in place of the usual
+	LogLevel     string         // "" means info
+	LastKnownMiB int            // for displays; 0 means the default
+	Memory       map[string]int // MiB by subsystem; overrides the defaults
 	Topology     *topology.Topology
 	Hosts        []Host
 }
@@ -57,10 +57,10 @@ type Site struct {
 func (l Layout) HostsFile() string          { return l.join("hosts.json") }
 func (l Layout) HostFolder(h string) string { return l.join("hosts", h) }
 func (l Layout) Operator() string           { return l.join("operator") }
-func (l Layout) Package() string            { return l.join("package") } // a directory with what hosts were given last
+func (l Layout) Package() string            { return l.join("package") } // a directory with the last applied packages
 
 // Files on a host.
-func (l Layout) Parcel() string             { return l.join("parcel") } // as it was delivered
+func (l Layout) Parcel() string             { return l.join("parcel") } // the files that apply delivered last
 func (l Layout) HostFile() string           { return l.join("host.json") }
 func (l Layout) Control(h string) string    { return l.join("control", h) } // the supervisor's certificate
 func (l Layout) Program(name string) string { return l.join("programs", name) }
@@ -123,7 +123,7 @@ func DraftSite(dir string, s Site) (*Home, error) {
 		return nil, problem.New(problem.Conflict, "the province in "+dir+" runs on this machine alone",
 			"name another directory with --data; qianma backup and qianma restore take the data along")
 	}
-	if err := h.keepsPersonKey(); err != nil {
+	if err := h.checkPersonKeyKept(); err != nil {
 		return nil, err
 	}
 	if err := h.checkFitsBackup(); err != nil {
@@ -162,8 +162,8 @@ func (l Layout) checkHTTPS() error {
 	return nil
 }
 
-// Commit writes a drafted site into its directory, which the caller has locked, and makes
-// what is missing there: authority, secrets, and the certificates of every process and host.
+// Commit writes a drafted site to its directory, which the caller must have locked. It creates the CA, the secrets and
+// the certificates of all processes and hosts, where they are missing.
 func (h *Home) Commit() error {
 	if err := replaceJSON(h.Layout.Plan(), h.Plan); err != nil {
 		return err
@@ -180,7 +180,7 @@ func (h *Home) Commit() error {
 	if err := h.noteRemoved(h.site.Hosts); err != nil {
 		return err
 	}
-	// Hosts first: without them the directory would pass for a province of one machine.
+	// Write the hosts first: without them the directory would look like a single-machine province.
 	if err := replaceJSON(h.HostsFile(), h.site.Hosts); err != nil {
 		return err
 	}
@@ -249,8 +249,8 @@ func (h *Home) Pack(host Host, dir string) error {
 	return errors.Join(p.err, p.removeObsolete())
 }
 
-// Manifest describes what Pack would write. Keys and certificates that Commit has yet to
-// make are empty files.
+// Manifest describes what Pack would write. Keys and certificates that Commit has not created yet appear as empty
+// files.
 func (h *Home) Manifest(host Host) Manifest {
 	p := &packer{packed: Manifest{}}
 	h.pack(p, host)
@@ -287,9 +287,9 @@ func (h *Home) pack(p *packer, host Host) {
 
 // configAt returns a process's configuration for a host whose data directory is at.
 func (h *Home) configAt(at Layout, p topology.Process, files pki.Files) config {
-	there := *h
-	there.Layout = at
-	c := there.config(p, files)
+	onHost := *h
+	onHost.Layout = at
+	c := onHost.config(p, files)
 	c.Procs, c.LogLevel = 0, h.site.LogLevel
 	c.Drills = c.Drills && h.site.Drills
 	if m := h.site.Memory[p.Subsystem]; m > 0 {
@@ -306,8 +306,7 @@ func (h *Home) configAt(at Layout, p topology.Process, files pki.Files) config {
 	return c
 }
 
-// OldNames has the keys that sealed names before the newest one; it is not there before
-// the first rotation.
+// OldNames is the file of the earlier keys that encrypted names. It exists only after the first rotation.
 var OldNames = seal.OldKeys("contact.key")
 
 // secretsOf returns the names of the secret files that a host's processes read.
@@ -343,9 +342,9 @@ func (h *Home) secretsOf(host Host) map[string]bool {
 
 // packer writes the files of a parcel, and records them in a manifest.
 type packer struct {
-	dir    string // empty: nothing is written
+	dir    string // if empty, only the manifest is built
 	packed Manifest
-	err    error // the first
+	err    error // once set, no more files are written
 }
 
 func (p *packer) write(name string, raw []byte, mode os.FileMode) {

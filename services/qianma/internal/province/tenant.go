@@ -24,7 +24,7 @@ type Tenant struct {
 	Layout
 	Host     Host
 	Topology *topology.Topology
-	Parcel   string // digest
+	Parcel   string // the digest of the current parcel
 
 	lock *os.File
 }
@@ -85,7 +85,7 @@ func (t *Tenant) installFiles(below string) error {
 		}
 		rel, _ := filepath.Rel(from, path)
 		if rel == seedDir {
-			return fs.SkipDir // Prepare reads it where it is
+			return fs.SkipDir // Prepare reads the seed directly from the parcel
 		}
 		to := t.join(rel)
 		if d.IsDir() {
@@ -128,12 +128,12 @@ func (t *Tenant) Prepare(p topology.Process, bin string) error {
 	if err := t.installFiles(filepath.Join(p.Carrier, p.Name)); err != nil {
 		return err
 	}
-	// A seed that was too large for the parcel is brought by hand.
+	// The operator copies a seed by hand if it was too large for the parcel.
 	if err := errors.Join(t.Seed().Move(p.Name, t.Process(p)), Layout(t.Layout.Parcel()).Seed().Copy(p.Name, t.Process(p))); err != nil {
 		return err
 	}
 	link := t.Program(p.Name)
-	if _, err := os.Stat(link); err != nil { // none yet, or of a build that was removed
+	if _, err := os.Stat(link); err != nil { // the link does not exist yet, or its build was removed
 		if err := t.Point(p.Name, filepath.Join(bin, Program(p.Subsystem))); err != nil {
 			return err
 		}
@@ -226,13 +226,13 @@ func Digest(dir string) (string, error) {
 	return hex.EncodeToString(h.Sum(nil)[:16]), err
 }
 
-// Bounds of a parcel.
+// Limits on the size of a parcel.
 const (
 	parcelFiles = 1000
 	parcelBytes = 64 << 20
 )
 
-// Send writes a parcel as Receive reads it.
+// Send writes a parcel as a tar archive, for Receive.
 func Send(w io.Writer, dir string) error {
 	t := tar.NewWriter(w)
 	if err := t.AddFS(os.DirFS(dir)); err != nil {

@@ -8,14 +8,14 @@ import (
 	"qianma/services/client"
 )
 
-// WarnUnshared says so where the answer to a decision is not that both carriers hold it.
-func WarnUnshared(w io.Writer, a *client.Response) {
+// WarnUnshared prints a warning if a response says that a write is committed, but not yet replicated.
+func WarnUnshared(w io.Writer, response *client.Response) {
 	type receipt struct{ Level string }
 	var got struct {
 		Receipt  receipt
 		Receipts []receipt
 	}
-	if a.Decode(&got) == nil && slices.Contains(append(got.Receipts, got.Receipt), receipt{"committed"}) {
-		fmt.Fprintf(w, "only %s is known to hold this: the other carrier may show the old codes until they are in touch; see qianma status\n", a.Carrier)
+	if response.Decode(&got) == nil && slices.Contains(append(got.Receipts, got.Receipt), receipt{"committed"}) {
+		fmt.Fprintf(w, "only %s is known to hold this: the other carrier may show the old codes until they are in touch; see qianma status\n", response.Carrier)
 	}
 }

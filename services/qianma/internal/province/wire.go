@@ -44,7 +44,7 @@ func (h *Home) unused(first int) bool {
 			return false
 		}
 	}
-	return h.Plan.Links != Proxied || firstTaken("127.0.0.1", first, first+blockSize) == 0 // where links listen
+	return h.Plan.Links != Proxied || firstTaken("127.0.0.1", first, first+blockSize) == 0 // the link proxy listens on loopback
 }
 
 // createNamespaces creates the namespaces, or reuses existing namespaces.
@@ -61,7 +61,7 @@ func (h *Home) createNamespaces() error {
 	return replaceJSON(h.Layout.Wire(), h.wire)
 }
 
-// host is the address a carrier's processes listen on.
+// host returns the address on which a carrier's processes listen.
 func (h *Home) host(carrier string) string {
 	if h.wire != nil {
 		return h.wire.Addr(carrier)
@@ -72,7 +72,7 @@ func (h *Home) host(carrier string) string {
 	return "127.0.0.1"
 }
 
-// NetNS is the network namespace a carrier's processes run in; "": ours.
+// NetNS returns the network namespace of a carrier's processes, or "" for this process's namespace.
 func (h *Home) NetNS(carrier string) string {
 	if h.wire != nil {
 		return h.wire.NetNS(carrier)

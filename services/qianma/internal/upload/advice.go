@@ -7,7 +7,7 @@ import (
 	"qianma/services/qianma/internal/cli/locale"
 )
 
-// The province words its advice for a booth or an office. A sender of files sometimes has to do something else.
+// The province's advice is written for a booth or an office. These texts replace or extend it for a sender of files.
 
 const (
 	nextRevision = ` (upload the file of rejected rows with --set revision=2; where a row has a revision, raise that)`

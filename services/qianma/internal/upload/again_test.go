@@ -162,12 +162,12 @@ func TestARepeatKeepsTheSum(t *testing.T) {
 	for range 2000 {
 		old, o := some(), some()
 		now := o.counts
-		o.follow(old)
+		o.mergeEarlier(old)
 		named := map[string]int{}
 		for _, told := range o.Told {
 			named[told.Status] += len(told.Rows)
 		}
-		if o.taken() != now.taken() || o.Rejected != now.Rejected || o.Duplicate < 0 ||
+		if o.storedCount() != now.storedCount() || o.Rejected != now.Rejected || o.Duplicate < 0 ||
 			named[statusRejected] != o.Rejected || named[statusConflict] != o.Conflict || named[statusAccepted] > o.Accepted {
 			t.Fatalf("%+v after %+v is %+v", now, old, o)
 		}

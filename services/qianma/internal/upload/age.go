@@ -13,21 +13,21 @@ import (
 	"qianma/services/qianma/internal/cli/locale"
 )
 
-// spoolAge is when an entry that no upload can go on with is removed, and any other is pointed out.
+// spoolAge is the age at which a leftover entry is removed from the spool, and a pending entry causes a reminder.
 const spoolAge = 7 * 24 * time.Hour
 
 var entryName = regexp.MustCompile(`^[0-9a-f]{32}$`)
 
-// rowFiles are where the formats of an entry have its rows.
-var rowFiles = []string{blocksFile, openBlocksFile, "rows"}
+// rowFiles are the names of an entry's file of rows, in all spool formats.
+var rowFiles = []string{blocksFile, plainBlocksFile, "rows"}
 
-// leftOver reports whether a directory is an entry that was finished, or never made whole. One
-// with a file that this build does not know is neither.
-func leftOver(home string) bool {
+// isLeftover reports whether a directory is an entry that was finished, or was never completely created. It returns
+// false if the directory has a file that this build does not know.
+func isLeftover(home string) bool {
 	known := []string{"meta.json", "meta.json.tmp", "journal", journalFile}
 	m, err := metaOf(home)
 	if errors.Is(err, os.ErrNotExist) {
-		known = append(known, rowFiles...) // nothing says what they are, and none was sent
+		known = append(known, rowFiles...) // without meta.json the rows cannot be interpreted, and none was sent
 	} else if err != nil || m.Format > format {
 		return false
 	}
@@ -35,8 +35,8 @@ func leftOver(home string) bool {
 	return err == nil && !slices.ContainsFunc(files, func(f os.DirEntry) bool { return !slices.Contains(known, f.Name()) })
 }
 
-// remind names the entries whose rows have waited too long. They stay: they may be nowhere else.
-func remind(spool string, to io.Writer) {
+// remindOfOldEntries names the entries whose rows have waited too long. It deletes none: they may be the only copy.
+func remindOfOldEntries(spool string, to io.Writer) {
 	homes, _ := pending(spool) // the upload reports a spool that cannot be read
 	for _, home := range homes {
 		if info, err := os.Stat(filepath.Join(home, "meta.json")); err == nil && time.Since(info.ModTime()) >= spoolAge {

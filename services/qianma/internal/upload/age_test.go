@@ -35,7 +35,7 @@ func TestAnOldSpoolLosesNoRowThatWaits(t *testing.T) {
 		must(t, os.Chtimes(home, then, then))
 		var said strings.Builder
 		sweep(spool)
-		remind(spool, &said)
+		remindOfOldEntries(spool, &said)
 		if exists(home) != c.stays || (said.Len() > 0) != c.told {
 			t.Errorf("%s: stays %v, %q", name, exists(home), said.String())
 		}

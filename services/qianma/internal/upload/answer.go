@@ -14,7 +14,6 @@ import (
 // failureKind classifies a failed request by what the sender must do next.
 type failureKind int
 
-// The kinds of failure.
 const (
 	failureTemporary failureKind = iota // nothing was stored, or the outcome is unknown: retry the same request
 	failureBadRows                      // at least one row is invalid
@@ -30,15 +29,15 @@ type sendError struct {
 	where              string // the carrier's name, or "the province"
 }
 
-func (t *sendError) Error() string { return t.where + ": " + t.Message + " (" + t.Code + ")" }
+func (e *sendError) Error() string { return e.where + ": " + e.Message + " (" + e.Code + ")" }
 
 // problem returns the error that the user sees when this failure ends the upload.
-func (t *sendError) problem() error {
-	return problem.New(problem.Code(t.Code), t.Error()+"; the rows are safe in the spool", t.Fix+"; then go on with: qianma upload resume")
+func (e *sendError) problem() error {
+	return problem.New(problem.Code(e.Code), e.Error()+"; the rows are safe in the spool", e.Fix+"; then go on with: qianma upload resume")
 }
 
-// read converts the server's receipt into the answer for a batch.
-func (s *sender) read(res *client.Response, b *batch) (*answer, error) {
+// parseAnswer converts the server's receipt into the answer for a batch.
+func (s *sender) parseAnswer(res *client.Response, b *batch) (*answer, error) {
 	r, err := res.Receipt(len(b.rows))
 	if err != nil {
 		return nil, err
@@ -47,7 +46,7 @@ func (s *sender) read(res *client.Response, b *batch) (*answer, error) {
 		counts: counts{Accepted: r.Accepted, Duplicate: r.Duplicate, Conflict: r.Conflict, Rejected: r.Rejected},
 		level:  levelCommitted, carrier: res.Carrier, replayed: r.Replayed, origins: r.Origins, changes: map[int]string{},
 	}
-	storedNothing := r.Accepted+r.Conflict == 0 && len(r.Origins) == 0 // as when a register removes people whom nobody entered
+	storedNothing := r.Accepted+r.Conflict == 0 && len(r.Origins) == 0 // for example, a register removes people who were never entered
 	if r.Replicated || storedNothing {
 		a.level = levelReplicated
 	}
@@ -62,7 +61,7 @@ func (s *sender) read(res *client.Response, b *batch) (*answer, error) {
 		}
 	}
 	for _, r := range r.Rows {
-		if r.Status == "duplicate" { // with a warning
+		if r.Status == "duplicate" { // a duplicate is listed only if it has a warning
 			r.Status = statusAccepted
 		}
 		if r.Row < 0 || r.Row >= len(b.rows) {
@@ -73,8 +72,8 @@ func (s *sender) read(res *client.Response, b *batch) (*answer, error) {
 			a.counted = append(a.counted, b.rows[r.Row].Number)
 		} else {
 			row := &b.rows[r.Row]
-			t := Notice{Status: r.Status, Code: r.Code, Message: r.Message, Fix: r.Fix, HasTask: r.Details.Remark == client.RemarkPositiveHeld}
-			a.addNotice(advise(t, s.path, row), row.Number)
+			notice := Notice{Status: r.Status, Code: r.Code, Message: r.Message, Fix: r.Fix, HasTask: r.Details.Remark == client.RemarkPositiveHeld}
+			a.addNotice(advise(notice, s.path, row), row.Number)
 		}
 	}
 	return a, nil
@@ -89,7 +88,6 @@ func sendErrorOf(err error) *sendError {
 	return &sendError{Code: e.Code, Message: e.Message, Fix: e.Fix, retryAfter: e.RetryAfter, where: cmp.Or(e.Carrier, "the province"), kind: classifyFailure(e.Status, problem.Code(cmp.Or(last, e).Code))}
 }
 
-// classifyFailure maps an error response to its kind.
 func classifyFailure(status int, code problem.Code) failureKind {
 	switch {
 	case code == problem.KeyReused:

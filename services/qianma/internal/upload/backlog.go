@@ -15,7 +15,7 @@ type backlog struct {
 
 const turnInterval = 10 * time.Second
 
-// record notes how an attempt ended. A success releases all entries.
+// record queues an entry whose attempt left rows in the spool. A successful attempt empties the queue.
 func (b *backlog) record(id string, err error) {
 	switch {
 	case err == nil:
@@ -25,7 +25,7 @@ func (b *backlog) record(id string, err error) {
 	}
 }
 
-// advance releases the first entry if its turn has come.
+// advance dequeues the first entry if its turn has come, so that the watcher retries it.
 func (b *backlog) advance(now time.Time) {
 	if len(b.entries) > 0 && now.After(b.nextTurn) {
 		b.entries, b.nextTurn = b.entries[1:], now.Add(turnInterval)

@@ -16,11 +16,11 @@ import (
 	"qianma/services/qianma/internal/upload/enrolment"
 )
 
-// Spooled rows are bound to their province, so that the rows of a practice never reach the real province.
+// Spooled rows are bound to their province, so that rows from a practice run never reach the real province.
 
 // provinceID lists a province's id, its addresses and the digests of its CA certificates. Releases up to 0.6 have no
-// id, and then neither of the others suffices alone: hosts and CAs are replaced, and the endpoints of a proxy name
-// no CA. An empty list means that the province is unknown.
+// id, and then both addresses and CAs are needed: hosts and CAs get replaced, and a proxy's endpoints name no CA. An
+// empty list means that the province is unknown.
 type provinceID []string
 
 const idPrefix = "id:"

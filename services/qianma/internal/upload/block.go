@@ -33,7 +33,6 @@ const blockHead = 16
 // maxBlock bounds the size of a block on disk. A greater length means that the file is corrupt.
 const maxBlock = 64 << 20
 
-// The states of a spooled row.
 const (
 	rowToSend = iota
 	rowRejected
@@ -47,8 +46,8 @@ var rowPaths = []string{"", sheet.FindingsPath, registrationsPath}
 
 const pathStep = 4
 
-// rowHasSwab is added to the state of a result whose own row's swab follows. Since format 6. In a rejected
-// row, what follows is its Held, which release 0.6 passes over.
+// rowHasSwab is added to the state byte when one more string follows it (since format 6). For a result, the string is
+// the swab of the same row. For a rejected row it is sheet.Row.Held, which release 0.6 ignores.
 const rowHasSwab = 64
 
 var registrationsPath = sheet.Kinds["registrations"].Path
@@ -121,7 +120,7 @@ func openBlocks(home string) (*blocks, error) {
 		return nil, err
 	}
 	b := &blocks{file: f, entry: filepath.Base(home)}
-	if b.at, err = places(f, blockHead); err == nil {
+	if b.at, err = blockOffsets(f, blockHead); err == nil {
 		b.ring, err = openRing(filepath.Dir(home))
 	}
 	if err != nil {
@@ -130,8 +129,8 @@ func openBlocks(home string) (*blocks, error) {
 	return b, nil
 }
 
-// places returns the offset of each block in a file whose block headers have head bytes.
-func places(f io.ReaderAt, head int64) (all []int64, err error) {
+// blockOffsets returns the offset of each block in a file. head is the size of a block's header.
+func blockOffsets(f io.ReaderAt, head int64) (all []int64, err error) {
 	for at := int64(0); ; {
 		var length [4]byte
 		switch _, err := f.ReadAt(length[:], at); {
@@ -206,14 +205,14 @@ func appendRow(dst []byte, r *sheet.Row) []byte {
 	case why.Omitted:
 		state = path + rowOmitted
 	}
-	beside := r.Registration
+	attached := r.Registration
 	if r.Reject != nil {
-		beside = r.Held
+		attached = r.Held
 	}
-	if beside == nil {
+	if attached == nil {
 		dst = append(dst, state)
 	} else {
-		dst = appendText(append(dst, state+rowHasSwab), beside)
+		dst = appendText(append(dst, state+rowHasSwab), attached)
 	}
 	if why == nil {
 		return dst

@@ -15,7 +15,7 @@ import (
 	"qianma/services/qianma/internal/cli/term"
 )
 
-// addChanges notes what rows of a register would do. byRow has the change of each row, by its number.
+// addChanges groups a register's rows by the change that each would make. byRow maps row numbers to changes.
 func (r *Report) addChanges(rows []sheet.Row, byRow map[int]string) {
 	for i := range rows {
 		change := byRow[rows[i].Number]
@@ -32,7 +32,7 @@ func (r *Report) addChanges(rows []sheet.Row, byRow map[int]string) {
 	}
 }
 
-// printChanges prints what a register would do, the gravest first.
+// printChanges prints the changes that a register would make, the most serious first.
 func (t *reportPrinter) printChanges(r *Report) {
 	for _, line := range []struct{ change, format string }{
 		{"removed", locale.Text("  removes %d: %s\n")},

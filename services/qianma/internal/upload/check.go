@@ -34,19 +34,19 @@ func Check(ctx context.Context, cfg Config, source Source) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	entered, err := cfg.entrants(f)
+	entrantSet, err := cfg.entrants(f)
 	if err != nil {
 		return nil, unreadable{err}
 	}
 	c := &checker{cfg: &cfg, report: &Report{File: source.Name, results: cfg.Kind.Name == "results"}, sender: newSender(&cfg, cfg.Kind.Path)}
-	c.sender.checks = true
+	c.sender.checkOnly = true
 	c.sender.setNumbering(&cfg, numbering)
 	defer c.sender.close()
 	err = f.Each(func(row sheet.Row) error {
 		if err := swabs.pair(&row); err != nil {
 			return err
 		}
-		entered.spare(&row)
+		entrantSet.omitRemoval(&row)
 		return c.add(ctx, f, &row)
 	})
 	if err == nil {

@@ -40,7 +40,7 @@ func (c *SenderCommands) SetKinds() {
 	c.Registrations.kind, c.Results.kind, c.Doses.kind = sheet.Kinds["registrations"], sheet.Kinds["results"], sheet.Kinds["doses"]
 }
 
-// options are what all uploads share.
+// options are the flags that all upload commands share.
 type options struct {
 	Flags
 	SitePass string        `help:"Enrolled folder or access token for swabs and doses, if --pass is that of a lab." type:"path" placeholder:"PATH"`
@@ -54,7 +54,7 @@ type options struct {
 	StrictNotes bool `help:"Also exit with status 3 on warnings about unread text, such as a cell comment. The rows are still uploaded: run --check first. Silence a warning with --ignore."`
 
 	products func() *schedule.Catalogue // set by config
-	home     enrolment.Home             // likewise
+	home     enrolment.Home             // set by config
 }
 
 type fileCommand struct {
@@ -71,9 +71,9 @@ type fileCommand struct {
 	kind        sheet.Kind        // if zero, each file's columns decide
 	shared      map[string]string // values of fields that other flags give
 	list        map[string]string // see Config
-	surveyed    surveyed
-	answers     map[string][]string // --answer by kind, if the file at hand holds two kinds
-	swabReading *sheet.Options      // how the swabs of the file at hand were read
+	surveyed    listSurvey
+	answers     map[string][]string // --answer by kind, if the current file holds two kinds
+	swabReading *sheet.Options      // how the swabs of the current file were read
 	newRows     int                 // rows that the province took, or would take, as new
 	rejected    int
 	kept        int // rows that are neither rejected nor omitted
@@ -120,22 +120,22 @@ func (c *fileCommand) Run(ctx context.Context, out *term.Output) error {
 			break
 		}
 		c.swabReading = nil
-		held, err := c.contentsOf(&cfg, source)
+		content, err := c.contentsOf(&cfg, source)
 		if err != nil {
-			reports.add(nil, named(err, source, len(sources)))
+			reports.add(nil, withFileName(err, source, len(sources)))
 		}
-		for j, kind := range held.kinds {
-			if len(held.kinds) > 1 {
+		for j, kind := range content.kinds {
+			if len(content.kinds) > 1 {
 				reports.several = true
-				fmt.Fprintln(out.Err, "== "+term.Line(held.title(source.Name, kind)))
+				fmt.Fprintln(out.Err, "== "+term.Line(content.title(source.Name, kind)))
 			}
 			report := func(r *Report, err error) {
 				c.count(r)
-				reports.add(held.label(r, kind), named(err, source, len(sources)))
+				reports.add(content.label(r, kind), withFileName(err, source, len(sources)))
 			}
-			part := held.config(cfg, kind, find)
-			if othersFollow := i < len(sources)-1 || j < len(held.kinds)-1; othersFollow {
-				part.hurry()
+			part := content.config(cfg, kind, find)
+			if othersFollow := i < len(sources)-1 || j < len(content.kinds)-1; othersFollow {
+				part.shortenReplicationWait()
 			}
 			r, err := c.uploadFile(ctx, out, part, source)
 			if part.Settle < cfg.Settle && awaitsReplication(r, err) {
@@ -153,7 +153,7 @@ func (c *fileCommand) Run(ctx context.Context, out *term.Output) error {
 		}
 	}
 	finishPostponed(ctx, cfg, find, postponed)
-	remind(cfg.Spool, out.Err)
+	remindOfOldEntries(cfg.Spool, out.Err)
 	return errors.Join(reports.end(), ctx.Err())
 }
 
@@ -194,7 +194,7 @@ func (c *fileCommand) withProgress(ctx context.Context, out *term.Output, cfg Co
 			cfg.swabReading = swabProfileOf(path, cfg, profiles)
 		}
 		if err == nil {
-			show = newShow(source.Name) // only now, because progress would overwrite the questions
+			show = newProgressDisplay(source.Name) // only now, because progress would overwrite the questions
 		}
 		return err
 	}
@@ -218,7 +218,7 @@ func (c *resumeCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	show := newShow("spool")
+	show := newProgressDisplay("spool")
 	cfg.Progress, cfg.moved = show.progress, c.Moved
 	reports := reportPrinter{out: out, several: true, strictNotes: c.StrictNotes}
 	files, err := Resume(ctx, cfg, find, reports.add)
@@ -307,8 +307,8 @@ func skipReason(n fs.DirEntry) string {
 	return ""
 }
 
-// named prefixes err with the source's name if several files are being uploaded.
-func named(err error, source Source, files int) error {
+// withFileName prefixes err with the source's name if several files are being uploaded.
+func withFileName(err error, source Source, files int) error {
 	if err == nil || files == 1 {
 		return err
 	}

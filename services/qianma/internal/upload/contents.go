@@ -13,7 +13,7 @@ import (
 	"qianma/services/qianma/internal/cli/reading"
 )
 
-// senderKinds are the kinds that a file's columns can show. Swabs come before their results.
+// senderKinds returns the kinds that can be detected from a file's columns. Swabs come before their results.
 func senderKinds() []sheet.Kind {
 	return []sheet.Kind{sheet.Kinds["doses"], sheet.Kinds["registrations"], sheet.Kinds["results"]}
 }
@@ -21,11 +21,11 @@ func senderKinds() []sheet.Kind {
 // contents is what a file holds: one kind, or swabs and their results.
 type contents struct {
 	kinds []sheet.Kind
-	note  string // about a kind that the file also seems to hold, and that is not sent
-	// incomplete says that the sender was probably meant to send that kind, so somebody must look at the file.
+	note  string // names a kind that the file also seems to hold, but that is not sent
+	// incomplete means that the sender probably intended to send the kind in note, so somebody must look at the file.
 	incomplete bool
 
-	joint *jointRejects // shared by its kinds
+	joint *jointRejects // shared by the uploads of both kinds
 }
 
 // config returns the configuration for uploading one of the kinds.
@@ -45,7 +45,7 @@ func (c contents) title(file string, kind sheet.Kind) string {
 	return fmt.Sprintf("%s (%s)", file, locale.Text(kind.Name))
 }
 
-// label says in a report, which may be nil, which part of its file it covers.
+// label adds the kind and the note to the report on one part of the file. r may be nil.
 func (c contents) label(r *Report, kind sheet.Kind) *Report {
 	if r == nil {
 		return nil
@@ -60,8 +60,8 @@ func (c contents) label(r *Report, kind sheet.Kind) *Report {
 // candidate is a kind that a file may hold.
 type candidate struct {
 	kind    sheet.Kind
-	refusal error // why the file cannot be read as this kind; nil: it can
-	likely  bool  // its headers or a profile suggest the kind, so that answers may settle the refusal
+	refusal error // why the file cannot be read as this kind; nil if it can
+	likely  bool  // the headers or a profile suggest this kind, so the sender's answers may resolve the refusal
 }
 
 func candidateFor(path string, kind sheet.Kind, opt sheet.Options, profiles []*profile.Profile) candidate {
@@ -71,7 +71,7 @@ func candidateFor(path string, kind sheet.Kind, opt sheet.Options, profiles []*p
 		err = checkKind(f, kind)
 	}
 	c := candidate{kind: kind, refusal: err, likely: likely}
-	if c.waits() { // a file that only lacks columns may be one half of a layout with both kinds
+	if c.mismatchesProfile() { // a file that only lacks columns may be one half of a layout with both kinds
 		change := opt.Profile.Mismatch
 		oneColumnRenamed := len(change.Missing) == 1 && len(change.Added) > 0
 		c.likely = c.likely || oneColumnRenamed
@@ -79,9 +79,9 @@ func candidateFor(path string, kind sheet.Kind, opt sheet.Options, profiles []*p
 	return c
 }
 
-func (c candidate) waits() bool { return problem.Is(c.refusal, profile.CodeMismatch) }
+func (c candidate) mismatchesProfile() bool { return problem.Is(c.refusal, profile.CodeMismatch) }
 
-// detect finds what a file holds. If the sender can be asked, that includes kinds which need answers first.
+// detect finds which kinds a file holds. If canAsk is set, it includes kinds that need the sender's answers first.
 func detect(path string, cfg *Config, profiles []*profile.Profile, canAsk bool) (found contents, _ error) {
 	if cfg.sendsOnlyRegisters() {
 		return contents{kinds: []sheet.Kind{sheet.Residents}}, nil
@@ -100,7 +100,7 @@ func detect(path string, cfg *Config, profiles []*profile.Profile, canAsk bool) 
 			found.incomplete = found.incomplete || c.kind.Tested()
 		case c.refusal == nil, canAsk:
 			found.kinds = append(found.kinds, c.kind)
-		case c.waits():
+		case c.mismatchesProfile():
 			return contents{}, c.refusal
 		case c.kind.Name == swabKind.Name && cfg.ownSite() != "" && lacksProfile(path, plausible, cfg, profiles):
 			return contents{}, errSwabsUnread(c.refusal)
@@ -137,13 +137,13 @@ func (c *Config) maySend(kind sheet.Kind) bool {
 	return !tokens.Lack(role)
 }
 
-// lastResort decides about a file that can be read as no kind: by a profile that nearly matches, or by the
-// only kind that the sender may upload.
+// lastResort handles a file that cannot be read as any kind. It chooses the kind of a profile that nearly matches, or
+// the only kind that the sender may upload.
 func lastResort(all []candidate, cfg *Config, canAsk bool) (contents, error) {
 	allowed := slices.DeleteFunc(slices.Clone(all), func(c candidate) bool { return !cfg.maySend(c.kind) })
 	for _, c := range allowed {
 		switch {
-		case !c.waits() && len(allowed) > 1:
+		case !c.mismatchesProfile() && len(allowed) > 1:
 		case canAsk:
 			return contents{kinds: []sheet.Kind{c.kind}}, nil
 		default:

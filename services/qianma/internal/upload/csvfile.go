@@ -9,9 +9,8 @@ import (
 	"strings"
 )
 
-// csvFile is a table that a spreadsheet opens with a double click and shows as it
-// is. It begins with a byte-order mark, without which a Chinese one takes the text
-// for GBK, and marks as text what the spreadsheet would calculate or round.
+// csvFile writes CSV that a spreadsheet shows unchanged after a double click. The file begins with a byte-order mark,
+// because a Chinese spreadsheet otherwise assumes GBK. Cells that would be calculated or rounded are marked as text.
 type csvFile struct {
 	file  *os.File
 	out   *bufio.Writer
@@ -28,7 +27,7 @@ func (c *csvFile) Write(cells []string) error {
 	shown := make([]string, len(cells))
 	for i, cell := range cells {
 		shown[i] = cell
-		if changes(cell) {
+		if needsTextMark(cell) {
 			shown[i] = `="` + strings.ReplaceAll(cell, `"`, `""`) + `"`
 		}
 	}
@@ -40,17 +39,17 @@ func (c *csvFile) Close() error {
 	return errors.Join(c.cells.Error(), c.out.Flush(), c.file.Close())
 }
 
-// number is what a spreadsheet may take for one: it drops leading zeros, keeps 15
-// digits and shows 12. And 1E5 and 3-4 are a number and a day to it.
+// longNumber matches cells that a spreadsheet alters: it drops leading zeros, keeps 15 digits and shows 12, reads 1E5
+// as a number, and reads 3-4 as a date. textMark matches a cell that is already marked as text.
 var (
 	longNumber = regexp.MustCompile(`^(0[0-9]+|[0-9]{12,}|[0-9]+[eE][0-9]+|[0-9]{1,2}[-/][0-9]{1,2}|[0-9]{1,2}[-/.][0-9]{1,2}[-/.][0-9]{2,4}( .*)?)$`)
 	textMark   = regexp.MustCompile(`^="[^"]*"$`)
 )
 
-// changes reports whether a spreadsheet would make something else of the cell.
-func changes(cell string) bool {
+// needsTextMark reports whether a spreadsheet would alter the cell.
+func needsTextMark(cell string) bool {
 	if cell == "" || textMark.MatchString(cell) {
-		return false // it is marked already
+		return false
 	}
 	return strings.ContainsRune("=+-@\t\r", rune(cell[0])) || longNumber.MatchString(cell)
 }

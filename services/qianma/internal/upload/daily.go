@@ -32,7 +32,6 @@ type daily struct {
 	omitted map[sheet.Omission]bool // the omissions that today's file already lists
 }
 
-// maxSeen bounds the rows that are remembered.
 const maxSeen = 1 << 16
 
 // remark is a row with the notice to report for it.
@@ -96,11 +95,11 @@ func (d *daily) write(remarks []remark) error {
 			status = "doubtful"
 		}
 		path := filepath.Join(d.dir, fmt.Sprintf("%s-%s.%s.csv", d.day, kind, status))
-		sum := sha256.Sum256(fmt.Appendf(nil, "%q %q", r.row.Cells, r.notice.Code))
-		if written[sum] != "" || (d.seen[sum] == path && exists(path)) {
+		rowHash := sha256.Sum256(fmt.Appendf(nil, "%q %q", r.row.Cells, r.notice.Code))
+		if written[rowHash] != "" || (d.seen[rowHash] == path && exists(path)) {
 			continue
 		}
-		written[sum] = path
+		written[rowHash] = path
 		if files[path] == nil {
 			files[path] = [][]string{slices.Concat(header, reportColumns)}
 		}

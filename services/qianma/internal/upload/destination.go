@@ -26,7 +26,7 @@ type destination struct {
 	Authority string           `json:"authority,omitempty"`
 	ID        string           `json:"id,omitempty"`
 
-	order  []string // of the carriers
+	order  []string // the carriers' names, in the order in which they are tried
 	passes *access.Passes
 }
 
@@ -61,10 +61,11 @@ func (d *destination) client(timeout time.Duration) *client.Client {
 	return &client.Client{Endpoints: d.Carriers, Prefer: cmp.Or(d.order...), HTTP: &http.Client{Transport: d.passes.Transport(nil)}, Timeout: timeout}
 }
 
-// productsLimit bounds asking for the vaccines: doses go up while display is down.
+// productsLimit bounds the request for the vaccine catalogue, so that doses can be uploaded while display is down.
 const productsLimit = 3 * time.Second
 
-// products asks for the vaccines in force whenever it is called. Without an answer they are the built-in vaccines.
+// products returns a function that fetches the vaccine catalogue at each call. If the request fails, the function
+// returns the built-in catalogue.
 func (d *destination) products(ctx context.Context, token *enrolment.Token) func() *schedule.Catalogue {
 	api := d.client(productsLimit / 3)
 	if token != nil {
@@ -79,8 +80,8 @@ func (d *destination) products(ctx context.Context, token *enrolment.Token) func
 	}
 }
 
-// withEnrolment fills in the endpoints and the tokens from a home that `enrol` made. Unless --pass names
-// the tokens, they go only to the province at which they were enrolled.
+// withEnrolment fills in the endpoints and the tokens from the folder that `enrol` created. Unless --pass names the
+// tokens, they are sent only to the province that issued them.
 func withEnrolment(f Flags, home enrolment.Home) Flags {
 	path := filepath.Join(home.Dir, enrolment.EndpointsFile)
 	enrolledAt, err := readEndpoints(path)

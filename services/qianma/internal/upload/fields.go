@@ -40,10 +40,10 @@ func readObject(d *jsontext.Decoder, prefix string, fields []field) ([]field, bo
 		if err != nil {
 			return nil, false
 		}
-		at := prefix + name.String()
+		column := prefix + name.String()
 		if d.PeekKind() == '{' && prefix == "" {
 			var ok bool
-			if fields, ok = readObject(d, at+"_", fields); !ok {
+			if fields, ok = readObject(d, column+"_", fields); !ok {
 				return nil, false
 			}
 			continue
@@ -52,14 +52,14 @@ func readObject(d *jsontext.Decoder, prefix string, fields []field) ([]field, bo
 		if err != nil {
 			return nil, false
 		}
-		fields = append(fields, field{at, plain(value)})
+		fields = append(fields, field{column, cellText(value)})
 	}
 	_, err := d.ReadToken()
 	return fields, err == nil
 }
 
-// plain returns a JSON value as the text of a cell.
-func plain(value jsontext.Value) string {
+// cellText returns a JSON value as the text of a cell.
+func cellText(value jsontext.Value) string {
 	switch value.Kind() {
 	case 'n':
 		return ""
@@ -86,7 +86,7 @@ func (e *entry) columnsOf() ([]string, error) {
 	return header, err
 }
 
-// maxColumns bounds the columns of a file whose rows all name fields of their own.
+// maxColumns bounds the header, in case every JSON row has different field names.
 const maxColumns = 100
 
 // cellsOf returns a JSON row's values in the order of header.

@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// numbered is the nth name for a file: day.csv, day-2.csv, day-3.csv.
+// numbered returns the nth name for a file: day.csv, day-2.csv, day-3.csv.
 func numbered(path string, n int) string {
 	if n == 1 {
 		return path
@@ -62,14 +62,14 @@ func sameContent(a, b string) bool {
 	return err == nil && sum.matches(b)
 }
 
-// empty reports whether path is an empty regular file.
-func empty(path string) bool {
+// isEmptyFile reports whether path is an empty regular file.
+func isEmptyFile(path string) bool {
 	info, err := os.Lstat(path)
 	return err == nil && info.Mode().IsRegular() && info.Size() == 0
 }
 
-// unchanged reports whether path is still the file that then describes, with the same size and mtime.
-func unchanged(path string, then fs.FileInfo) bool {
+// unchanged reports whether path is still the file that before describes, with the same size and mtime.
+func unchanged(path string, before fs.FileInfo) bool {
 	now, err := os.Stat(path)
-	return err == nil && os.SameFile(then, now) && now.Size() == then.Size() && now.ModTime().Equal(then.ModTime())
+	return err == nil && os.SameFile(before, now) && now.Size() == before.Size() && now.ModTime().Equal(before.ModTime())
 }

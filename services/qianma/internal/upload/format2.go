@@ -9,18 +9,16 @@ import (
 	"qianma/cluster/atomicfile"
 )
 
-// Builds of format 2 kept the blocks unsealed, in the file `blocks`, behind a head of
-// length(4) checksum(4).
+// Format 2 stored its blocks unencrypted in the file `blocks`, each with the header length(4) checksum(4).
 
 const (
-	openBlocksFile = "blocks"
-	openBlockHead  = 8
+	plainBlocksFile = "blocks"
+	plainBlockHead  = 8
 )
 
-// sealOpenBlocks puts sealed blocks in the place of those that a build of format 2 left.
-// One that is damaged stays so.
-func (e *entry) sealOpenBlocks() (err error) {
-	old := filepath.Join(e.dir, openBlocksFile)
+// encryptPlainBlocks replaces the blocks of format 2 with encrypted blocks. A damaged block stays damaged.
+func (e *entry) encryptPlainBlocks() (err error) {
+	old := filepath.Join(e.dir, plainBlocksFile)
 	in, err := os.Open(old)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil
@@ -29,7 +27,7 @@ func (e *entry) sealOpenBlocks() (err error) {
 		return err
 	}
 	defer in.Close()
-	at, err := places(in, openBlockHead)
+	offsets, err := blockOffsets(in, plainBlockHead)
 	if err != nil {
 		return err
 	}
@@ -43,8 +41,8 @@ func (e *entry) sealOpenBlocks() (err error) {
 		return err
 	}
 	w := blockWriter{out: bufio.NewWriterSize(out, 1<<18), ring: ring, entry: e.id}
-	for n := range at {
-		_, packed, _ := readBlock(in, at[n], openBlockHead) // nothing, of a damaged one
+	for n := range offsets {
+		_, packed, _ := readBlock(in, offsets[n], plainBlockHead) // nil for a damaged block
 		err = errors.Join(err, w.write(packed))
 	}
 	if err = errors.Join(err, w.out.Flush(), out.Sync(), out.Close()); err != nil {

@@ -42,7 +42,7 @@ type progress struct {
 	numbering numbering // as it was when the parcel was committed, so that a resend goes to the same tubes
 
 	missingElsewhere map[int]bool // rows that the other carrier had not accepted when they were last sent
-	unshared         []int        // results whose swabs are missing there
+	unshared         []int        // results whose swabs the other carrier lacks
 }
 
 // parcelEvery is the minimum interval between parcels that are not full. Without it, a partition would leave a
@@ -55,7 +55,7 @@ type senders struct{ lab, site, check *sender }
 
 func (f *forwarder) senders(level string) senders {
 	s := senders{newSender(&f.cfg, f.cfg.Kind.Path), newSender(&f.cfg, registrationsPath), newSender(&f.cfg, registrationsPath)}
-	s.check.checks = true
+	s.check.checkOnly = true
 	s.lab.setLevel(level)
 	s.site.setLevel(level)
 	return s
@@ -81,7 +81,10 @@ func (f *forwarder) run(ctx context.Context) {
 			await(ctx, f.inbox.wake)
 			continue
 		}
-		begun, state := time.Now(), &progress{parcel: p, done: map[int]bool{}, answered: map[int]bool{}, failed: map[int]bool{}, missingElsewhere: map[int]bool{}}
+		begun := time.Now()
+		state := &progress{
+			parcel: p, done: map[int]bool{}, answered: map[int]bool{}, failed: map[int]bool{}, missingElsewhere: map[int]bool{},
+		}
 		if !f.commit(ctx, s, state) {
 			f.mu.Lock()
 			f.waiting = append(f.waiting, state)
@@ -139,7 +142,7 @@ func (f *forwarder) commit(ctx context.Context, s senders, state *progress) (rem
 	}
 }
 
-// attempt is send with a log of its outcome.
+// attempt calls send, and logs the outcome.
 func (f *forwarder) attempt(ctx context.Context, s senders, state *progress, level string) (removed bool, err error) {
 	if removed, err = f.send(ctx, s, state); ctx.Err() != nil {
 		return false, ctx.Err()
@@ -206,12 +209,12 @@ func (f *forwarder) sendMessages(ctx context.Context, s senders, state *progress
 	return f.deliver(ctx, s.lab, state, results)
 }
 
-// recordHeld records rows that were rejected on this computer, once the province knows of the positives among them.
+// recordHeld reports the positives among locally rejected rows to the province, and then records all those rows.
 func (f *forwarder) recordHeld(ctx context.Context, s *sender, state *progress, rows []sheet.Row, sum counts) error {
 	if len(rows) == 0 {
 		return nil
 	}
-	b := &batch{number: state.batchNumber(), key: key(state.name, rows[0].Number, 0, fmt.Sprint(f.nonce, sumOf(rows)))}
+	b := &batch{number: state.batchNumber(), key: idempotencyKey(state.name, rows[0].Number, 0, fmt.Sprint(f.nonce, sumOf(rows)))}
 	tasks, sendErr := s.reportHeld(ctx, b, rows)
 	if sendErr != nil {
 		return sendErr
@@ -219,7 +222,7 @@ func (f *forwarder) recordHeld(ctx context.Context, s *sender, state *progress, 
 	return f.record(state, rows, &answer{level: levelReplicated, counts: sum, notices: tasks})
 }
 
-// batchNumber selects the first carrier.
+// batchNumber derives a batch number from the parcel's time. The number selects the carrier that is tried first.
 func (state *progress) batchNumber() int { return int(state.begun().UnixMicro() & 0xffff) }
 
 // pendingRows sorts the rows that are not done into swabs to register, swabs only to check, results, and rows
@@ -233,7 +236,7 @@ func (state *progress) pendingRows(messages [][]sheet.Row) (swabs, checked, resu
 				refused = append(refused, row)
 			case row.Path != registrationsPath:
 				results = append(results, row)
-			case reportsOn(message, &row):
+			case hasResultFor(message, &row):
 				swabs = append(swabs, row)
 			default:
 				checked = append(checked, row)
@@ -253,9 +256,9 @@ func (f *forwarder) saveDamaged(p *parcel) error {
 	return nil
 }
 
-// reportsOn reports whether a message has a result for the swab that is not a withdrawal. Withdrawals alone
+// hasResultFor reports whether a message has a result for the swab that is not a withdrawal. Withdrawals alone
 // register nobody, because their cause may be that the patient was wrong.
-func reportsOn(message []sheet.Row, swab *sheet.Row) bool {
+func hasResultFor(message []sheet.Row, swab *sheet.Row) bool {
 	return slices.ContainsFunc(message, func(row sheet.Row) bool {
 		var result struct{ Tube, Disease, Status string }
 		return row.Path != registrationsPath && json.Unmarshal(row.JSON, &result) == nil &&
@@ -263,7 +266,7 @@ func reportsOn(message []sheet.Row, swab *sheet.Row) bool {
 	})
 }
 
-// heldBack rejects the results whose swab has failed, so that both are mended together.
+// heldBack rejects the results whose swab has failed, so that the swab and its results are fixed together.
 func (state *progress) heldBack(messages [][]sheet.Row) (held []sheet.Row) {
 	eachPair(messages, func(swab, result *sheet.Row) {
 		isHeld := len(held) > 0 && held[len(held)-1].Number == result.Number
@@ -309,7 +312,7 @@ func swabCell(swab *sheet.Row, column string) string {
 // rejected rows: if they were resent, they could take effect after the rows that followed them.
 func (f *forwarder) deliver(ctx context.Context, s *sender, state *progress, rows []sheet.Row) error {
 	for part := range slices.Chunk(rows, batchRows) {
-		b := &batch{number: state.batchNumber(), key: key(state.name, part[0].Number, 0, fmt.Sprint(f.nonce, sumOf(part))), rows: part, unshared: state.unshared}
+		b := &batch{number: state.batchNumber(), key: idempotencyKey(state.name, part[0].Number, 0, fmt.Sprint(f.nonce, sumOf(part))), rows: part, unshared: state.unshared}
 		a, sendErr := s.deliverRows(ctx, b)
 		if sendErr != nil {
 			return sendErr
@@ -317,7 +320,7 @@ func (f *forwarder) deliver(ctx context.Context, s *sender, state *progress, row
 		for _, row := range part {
 			state.missingElsewhere[row.Number] = slices.Contains(a.missingElsewhere, row.Number)
 		}
-		if s.checks { // nothing is stored, so there is nothing to count or to wait for
+		if s.checkOnly { // nothing is stored, so there is nothing to count or to wait for
 			a = &answer{level: levelReplicated, notices: a.notices}
 		}
 		if err := f.record(state, part, a); err != nil {
@@ -336,8 +339,8 @@ func (f *forwarder) record(state *progress, rows []sheet.Row, a *answer) error {
 		if row.Reject != nil {
 			byRow[row.Number] = noticeOfRow(row, byRow[row.Number])
 		}
-		if t := byRow[row.Number]; t != nil && (!state.answered[row.Number] || t.Status == statusRejected) {
-			remarks = append(remarks, remark{row, t})
+		if notice := byRow[row.Number]; notice != nil && (!state.answered[row.Number] || notice.Status == statusRejected) {
+			remarks = append(remarks, remark{row, notice})
 		}
 	}
 	if err := f.daily.write(remarks); err != nil {
@@ -349,9 +352,9 @@ func (f *forwarder) record(state *progress, rows []sheet.Row, a *answer) error {
 	for i := range rows {
 		number := rows[i].Number
 		state.answered[number] = true
-		t := byRow[number]
-		rejected := t != nil && t.Status == statusRejected
-		inConflict := t != nil && t.Status == statusConflict
+		notice := byRow[number]
+		rejected := notice != nil && notice.Status == statusRejected
+		inConflict := notice != nil && notice.Status == statusConflict
 		if rejected || inConflict {
 			state.failed[number] = true
 		}

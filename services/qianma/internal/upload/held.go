@@ -29,12 +29,12 @@ func (w *watcher) awaitsWriter(path string, f *waiting) bool {
 		}
 	}
 	if idle {
-		w.tellOpen(name, f)
+		w.reportHeldOpen(name, f)
 	}
 	return true
 }
 
-// looksWhole reports whether a file is a workbook, which cannot be read unless it is whole, or ends with a line.
+// looksWhole reports whether a file ends with a newline or is a workbook. An incomplete workbook cannot be read at all.
 func looksWhole(path string, size int64) bool {
 	f, err := openSource(path)
 	if err != nil {
@@ -48,9 +48,9 @@ func looksWhole(path string, size int64) bool {
 	return last[0] == '\n' || strings.HasPrefix(strings.ToLower(filepath.Ext(path)), ".xls")
 }
 
-func (w *watcher) tellOpen(name string, f *waiting) {
-	if !f.toldOpen {
-		f.toldOpen = true
+func (w *watcher) reportHeldOpen(name string, f *waiting) {
+	if !f.reportedOpen {
+		f.reportedOpen = true
 		w.report(nil, ofFile(name, errHeldOpen))
 	}
 }

@@ -38,7 +38,7 @@ type inbox struct {
 	lock  io.Closer
 	ring  *seal.Ring
 	limit int64
-	wake  chan struct{} // there may be a parcel to take
+	wake  chan struct{} // signalled when there may be a parcel to take
 
 	mu     sync.Mutex
 	closed []*parcel // parcels that wait for take, oldest first
@@ -231,7 +231,7 @@ func (in *inbox) messages(p *parcel) (all [][]sheet.Row, err error) {
 	}
 	defer f.Close()
 	b := &blocks{file: f, ring: in.ring, entry: p.name}
-	if b.at, err = places(f, blockHead); err != nil {
+	if b.at, err = blockOffsets(f, blockHead); err != nil {
 		return nil, err
 	}
 	var damage error
@@ -264,7 +264,7 @@ func (in *inbox) remove(p *parcel) error {
 	return nil
 }
 
-// isBehind reports whether whole parcels wait to be taken.
+// isBehind reports whether closed parcels are waiting to be taken.
 func (in *inbox) isBehind() bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()

@@ -7,12 +7,13 @@ import (
 	"qianma/internal/sheet"
 )
 
-// jointRejects gathers the rejected swabs and results of a combined file in one file, with each line once, so that a
-// mended line sends both. Each half writes the file anew when it ends. A half that a later run resumes has its own file.
+// jointRejects collects the rejected swabs and results of a combined file in one file. Each line appears once, so that
+// uploading the fixed line sends both. The swabs and the results are uploaded as two halves, and each half rewrites the
+// file when it ends. A half that a later run resumes gets its own file.
 type jointRejects struct {
 	swabs, results rejectedHalf
 	path           string   // "" until the file is written
-	sum            checksum // of what was written
+	sum            checksum // the checksum of the file as it was written
 }
 
 type rejectedHalf struct {
@@ -25,7 +26,7 @@ type rejectedLine struct {
 	notice Notice
 }
 
-// half returns the emptied half of an entry.
+// half resets and returns the half for the kind of the spool entry m.
 func (j *jointRejects) half(m *meta) *rejectedHalf {
 	h := &j.results
 	if m.Kind == swabKind.Name {
@@ -66,7 +67,7 @@ func (j *jointRejects) lines() []rejectedLine {
 	return lines
 }
 
-// save writes the lines to out, and returns its path. It replaces the other half's file, unless somebody has changed that.
+// save writes the lines to out, and returns its path. It replaces the other half's file, unless that file was edited.
 func (j *jointRejects) save(out *rejects) (path string, err error) {
 	out.options = sheet.JoinCarried(j.swabs.options, j.results.options)
 	for _, l := range j.lines() {

@@ -18,11 +18,11 @@ type Notice struct {
 	Code    string `json:"code"`
 	Message string `json:"message"`
 	Fix     string `json:"fix"`
-	Rows    []int  `json:"rows"`              // their numbers
+	Rows    []int  `json:"rows"`              // row numbers
 	HasTask bool   `json:"has_task,omitzero"` // the rows are rejected positives, and an office has a task for each
 }
 
-// What a row's status may be, as the APIs write it.
+// The statuses of a row, as the APIs spell them.
 const (
 	statusAccepted = "accepted"
 	statusConflict = "conflict"
@@ -77,8 +77,8 @@ type counts struct {
 	Counted   int `json:"counted,omitzero"`
 }
 
-// taken is how many rows the province holds.
-func (c *counts) taken() int { return c.Accepted + c.Duplicate + c.Conflict }
+// storedCount returns the number of rows that the province has stored.
+func (c *counts) storedCount() int { return c.Accepted + c.Duplicate + c.Conflict }
 
 // add adds o multiplied by times. Pass -1 to subtract.
 func (c *counts) add(o counts, times int) {
@@ -104,10 +104,10 @@ type outcome struct {
 	Warned  bool     `json:"warned,omitzero"` // a row has a warning of the reader
 }
 
-// follow merges an earlier outcome of the same batch into o. When a batch is resent, the server reports every
-// row that it holds as a duplicate, even if this upload created the row. follow restores the earlier status
-// and notices of such rows. It never changes the number of rows that o says are held.
-func (o *outcome) follow(old *outcome) {
+// mergeEarlier merges an earlier outcome of the same batch into o. When a batch is resent, the server reports every
+// stored row as a duplicate, even if this upload created the row. mergeEarlier restores the earlier status and notices
+// of such rows. It never changes o's number of stored rows.
+func (o *outcome) mergeEarlier(old *outcome) {
 	hasNotice := map[int]bool{}
 	for i := range o.Told {
 		for _, row := range o.Told[i].Rows {
@@ -143,18 +143,18 @@ type tally struct {
 }
 
 // final reports whether both carriers hold all stored rows of the batch.
-func (t *tally) final() bool { return t.replicated || t.taken() == 0 }
+func (t *tally) final() bool { return t.replicated || t.storedCount() == 0 }
 
 // journal stores the outcomes of a file's batches on disk. Only current outcomes count towards the totals.
 // Outcomes loaded from disk are not current, because rows may have been retracted or the province restored
 // since. It is safe for concurrent use.
 type journal struct {
-	file *os.File
-	mu   sync.Mutex
-	done map[int]tally // by batch
-	sum  counts        // the total of the current outcomes
-	both int           // rows that both carriers hold
-	end  int64         // the size of the file
+	file           *os.File
+	mu             sync.Mutex
+	done           map[int]tally // by batch
+	sum            counts        // the total of the current outcomes
+	replicatedRows int           // rows that both carriers hold
+	end            int64         // the size of the file
 }
 
 // openJournal reads a journal. A last line that was cut off by a crash is
@@ -190,15 +190,15 @@ func (j *journal) clear() error {
 	return errors.Join(j.file.Truncate(0), j.file.Sync())
 }
 
-// outdate marks all outcomes as no longer current.
-func (j *journal) outdate() {
+// markStale marks all outcomes as no longer current.
+func (j *journal) markStale() {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	for batch, t := range j.done {
 		t.current = false
 		j.done[batch] = t
 	}
-	j.sum, j.both = counts{}, 0
+	j.sum, j.replicatedRows = counts{}, 0
 }
 
 // record makes an outcome durable, then counts it.
@@ -238,12 +238,12 @@ func (j *journal) addToTotals(batch, times int) {
 	}
 	j.sum.add(t.counts, times)
 	if t.replicated {
-		j.both += times * t.taken()
+		j.replicatedRows += times * t.storedCount()
 	}
 }
 
-// known returns the tally of a batch, if there is one.
-func (j *journal) known(batch int) (tally, bool) {
+// tallyOf returns the tally of a batch, if there is one.
+func (j *journal) tallyOf(batch int) (tally, bool) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	t, ok := j.done[batch]
@@ -252,7 +252,7 @@ func (j *journal) known(batch int) (tally, bool) {
 
 // outcome reads a batch's full outcome from disk. It returns nil if there is none.
 func (j *journal) outcome(batch int) (*outcome, error) {
-	t, ok := j.known(batch)
+	t, ok := j.tallyOf(batch)
 	if !ok {
 		return nil, nil
 	}
@@ -264,9 +264,9 @@ func (j *journal) outcome(batch int) (*outcome, error) {
 	return o, err
 }
 
-// totals is the sum of the current answers.
-func (j *journal) totals() (sum counts, both int) {
+// totals returns the sum of the current outcomes, and the number of rows that both carriers hold.
+func (j *journal) totals() (sum counts, replicatedRows int) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	return j.sum, j.both
+	return j.sum, j.replicatedRows
 }

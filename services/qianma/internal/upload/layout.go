@@ -13,7 +13,7 @@ import (
 	"qianma/services/qianma/internal/cli/term"
 )
 
-// settle has the copy of a source read with the profile of its layout.
+// settle completes the reading options with the profile that matches the layout of the copied file.
 func (c *Config) settle(w *work) error {
 	if c.settleLayout == nil {
 		return nil
@@ -21,8 +21,8 @@ func (c *Config) settle(w *work) error {
 	return c.settleLayout(c, w.source)
 }
 
-// swabProfileOf returns the options with the profile that a file of results has as a file of swabs. It returns nil
-// for any other kind.
+// swabProfileOf returns options with the profile that matches a file of results when the file is read as swabs. It
+// returns nil for any other kind of file.
 func swabProfileOf(path string, cfg *Config, profiles []*profile.Profile) *sheet.Options {
 	if cfg.Kind.Name != "results" {
 		return nil
@@ -46,7 +46,7 @@ func (c *fileCommand) settleLayout(ctx context.Context, out *term.Output, cfg *C
 	return layout.Settle(ctx, out, reading.File{Path: path, Kind: cfg.Kind, Options: cfg.Reading, Unit: tokens.Unit(role), Columns: c.Reading.Columns, Check: c.Check})
 }
 
-// mayNeedAnswers reports whether a profile could settle why a file or some of its rows were refused.
+// mayNeedAnswers reports whether a confirmed profile could make the refused file, or its refused rows, readable.
 func mayNeedAnswers(r *Report, err error) bool {
 	if r == nil {
 		return sheet.IsOfHeader(err)
@@ -56,7 +56,7 @@ func mayNeedAnswers(r *Report, err error) bool {
 	})
 }
 
-// followProfile has the listener read with the stored profile of HL7, which may have been confirmed since it started.
+// followProfile reloads the stored HL7 profile, which may have been confirmed since the listener started.
 func (l *listener) followProfile(store *reading.Store) error {
 	all, err := store.All()
 	if err != nil {
@@ -70,11 +70,11 @@ func (l *listener) followProfile(store *reading.Store) error {
 	}
 	before := l.cfg.Reading.Profile
 	l.cfg.Reading.Profile = stored
-	if err = l.readWith(l.tests); err != nil {
+	if err = l.resetParser(l.tests); err != nil {
 		l.cfg.Reading.Profile = before
-		return errors.Join(err, l.readWith(l.tests))
+		return errors.Join(err, l.resetParser(l.tests))
 	}
-	l.sayProfile(store)
+	l.logProfile(store)
 	return nil
 }
 
@@ -85,8 +85,8 @@ func (l *listener) numbering(flag string) numbering {
 	return numbering{Numbers: cmp.Or(flag, l.cfg.Reading.Numbers()), Site: cmp.Or(l.site, l.cfg.ownSite())}
 }
 
-// sayProfile logs how messages are read.
-func (l *listener) sayProfile(store *reading.Store) {
+// logProfile logs which profile messages are read with.
+func (l *listener) logProfile(store *reading.Store) {
 	if p := l.cfg.Reading.Profile; p != nil {
 		l.log.say(locale.Sprintf("messages are read with the profile %s", cmp.Or(p.Name, p.Kind)))
 	} else {

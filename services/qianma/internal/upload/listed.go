@@ -9,8 +9,8 @@ import (
 	"qianma/internal/sheet/listrows"
 )
 
-// surveyed summarizes the files of a list before the list is opened.
-type surveyed struct {
+// listSurvey summarizes the files of a list before the list is opened.
+type listSurvey struct {
 	reason string   // the reason from the flags, or else the only reason that the rows have
 	rows   bool     // at least one row can be sent
 	adds   bool     // all files add rows to an existing list, as files of fixed rows do

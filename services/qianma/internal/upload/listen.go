@@ -78,9 +78,9 @@ func (c *listenCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	log := &listenLog{out: out.Out, lines: map[string]bool{}, troubled: map[string]bool{}}
+	log := &listenLog{out: out.Out, lines: map[string]bool{}, failing: map[string]bool{}}
 	l := &listener{cfg: cfg, site: c.Site, log: log}
-	if err := l.readWith(nil); err != nil {
+	if err := l.resetParser(nil); err != nil {
 		return err
 	}
 	followProfile := func() error {
@@ -103,12 +103,12 @@ func (c *listenCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return problem.Wrap(err, problem.Unavailable, "nothing can listen on "+c.MLLP+": "+err.Error(), "end what listens there, or name another address with --mllp")
 	}
-	cfg.published.now(ctx)
+	cfg.published.get(ctx)
 	log.say(locale.Sprintf("listening for HL7 over MLLP on %s", port.Addr()))
 	if c.Site != "" && !c.SendNames {
 		log.say(locale.Text("names and telephones are not sent; so that the office can call a positive, add --send-names"))
 	}
-	l.sayProfile(&c.Store)
+	l.logProfile(&c.Store)
 	s := l.messages.Summary()
 	l.daily = &daily{dir: cfg.Rejected, header: s.Header, options: s.Carried.String(), log: log}
 	f := &forwarder{inbox: l.inbox, cfg: cfg, log: log, daily: l.daily, numbering: func() numbering { return l.numbering(c.Numbers) }}
@@ -169,8 +169,8 @@ type listener struct {
 	tests    *sheet.Published // the published tests with which messages was created
 }
 
-// readWith replaces the message parser with a parser for the given tests.
-func (l *listener) readWith(tests *sheet.Published) (err error) {
+// resetParser replaces the message parser with a parser for the given tests.
+func (l *listener) resetParser(tests *sheet.Published) (err error) {
 	opt := l.cfg.Reading
 	opt.Published = func() *sheet.Published { return tests }
 	l.tests = tests
@@ -197,7 +197,7 @@ func (l *listener) read(text []byte, tests *sheet.Published) (_ []sheet.Row, _ [
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if tests != l.tests {
-		if err := l.readWith(tests); err != nil {
+		if err := l.resetParser(tests); err != nil {
 			return nil, nil, false, err
 		}
 	}

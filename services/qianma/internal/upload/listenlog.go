@@ -16,11 +16,11 @@ import (
 type listenLog struct {
 	out io.Writer
 
-	mu       sync.Mutex
-	lines    map[string]bool // the lines printed in this minute
-	troubled map[string]bool // whether the last attempt failed, by acknowledgement level
-	sum      listenStats
-	printed  listenStats // sum as it was last printed
+	mu      sync.Mutex
+	lines   map[string]bool // the lines printed in this minute
+	failing map[string]bool // whether the last attempt failed, by acknowledgement level
+	sum     listenStats
+	printed listenStats // sum as it was last printed
 }
 
 // listenStats counts messages and rows since the listener started.
@@ -60,8 +60,8 @@ func (l *listenLog) count(change func(*listenStats)) {
 // reportAttempt logs a failed attempt to send, and the first success after a failure.
 func (l *listenLog) reportAttempt(level string, err error) {
 	l.mu.Lock()
-	wasFailing := l.troubled[level]
-	l.troubled[level] = err != nil
+	wasFailing := l.failing[level]
+	l.failing[level] = err != nil
 	l.mu.Unlock()
 	sendErr, isSendError := errors.AsType[*sendError](err)
 	switch {

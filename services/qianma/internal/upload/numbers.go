@@ -11,13 +11,14 @@ import (
 	"qianma/services/qianma/internal/cli/locale"
 )
 
-// Two hospitals may print the same number, so each result tells the province what the sender knows about whose it is.
-// A result with a swab in its row names that swab's site and patient, and is sent only once the swab is stored.
+// Two hospitals may print the same specimen number, so each result tells the province whose specimen it is, as far as
+// the sender knows. A result with a swab in its row names that swab's site and patient, and is sent only after the swab
+// is stored.
 
 // numbering is what a sender has said about its specimen numbers. Spools store it.
 type numbering struct {
-	// Numbers is profile.Own or profile.Shared in the profiles that have an answer, and otherwise numbersUnknown. It is
-	// empty if the sender sends only swabs, or is not enrolled.
+	// Numbers is profile.Own or profile.Shared if a profile says which, and otherwise numbersUnknown. It is empty if
+	// the sender sends only swabs, or is not enrolled.
 	Numbers string `json:"numbers,omitzero"`
 	// Site is the sender's site, for results that have no swab in their row.
 	Site string `json:"site,omitzero"`
@@ -52,7 +53,7 @@ func (s *sender) deliverResults(ctx context.Context, b *batch) (*answer, *sendEr
 	isRefused := func(number int) bool { return refusals[number] != nil && refusals[number].Status == statusRejected }
 	var keptBack []sheet.Row
 	for _, result := range b.rows {
-		if s.numbering.holdsResult(refusals[result.Number]) {
+		if s.numbering.blocksResult(refusals[result.Number]) {
 			held.Rejected++
 			holdBack(&result, swabRejected(result.Number))
 			result.Reject = locale.Reject(result.Reject)
@@ -76,7 +77,7 @@ func (s *sender) deliverResults(ctx context.Context, b *batch) (*answer, *sendEr
 	for _, result := range keptBack {
 		held.addNotice(*noticeOfRow(&result, taskOf[result.Number]), result.Number)
 	}
-	if s.checks { // the upload would have stored the swabs first
+	if s.checkOnly { // the upload would have stored the swabs first
 		a.dropNotices(func(t *Notice, number int) bool {
 			hasSwab := slices.ContainsFunc(swabs.rows, func(swab sheet.Row) bool { return swab.Number == number })
 			isMissed := missesSwab(t) && hasSwab && !isRefused(number)
@@ -90,14 +91,14 @@ func (s *sender) deliverResults(ctx context.Context, b *batch) (*answer, *sendEr
 	return a, nil
 }
 
-// withOrigin returns a result that names the site and the patient of its swab, where it names none itself.
+// withOrigin copies the swab's site and patient into the result's JSON, unless the result already names them.
 func withOrigin(result, swab []byte) []byte {
-	var named, origin map[string]json.RawMessage
-	_, _ = json.Unmarshal(result, &named), json.Unmarshal(swab, &origin) // the reader wrote them
-	namesPatient := named["document"] != nil || named["person"] != nil
+	var resultFields, swabFields map[string]json.RawMessage
+	_, _ = json.Unmarshal(result, &resultFields), json.Unmarshal(swab, &swabFields) // the file reader produced this JSON, so it is valid
+	namesPatient := resultFields["document"] != nil || resultFields["person"] != nil
 	for _, field := range []string{"site", "document", "person"} {
-		if origin[field] != nil && named[field] == nil && (field == "site" || !namesPatient) {
-			result = slices.Concat(result[:len(result)-1], []byte(`,"`+field+`":`), origin[field], []byte("}"))
+		if swabFields[field] != nil && resultFields[field] == nil && (field == "site" || !namesPatient) {
+			result = slices.Concat(result[:len(result)-1], []byte(`,"`+field+`":`), swabFields[field], []byte("}"))
 		}
 	}
 	return result
@@ -111,9 +112,9 @@ func missesSwab(t *Notice) bool {
 	return t.Code == "tube_unregistered" || t.Code == positiveWithoutSwab || t.Code == "other_patient"
 }
 
-// holdsResult reports whether the province's notice about a swab, which may be nil, keeps the swab's result back.
+// blocksResult reports whether the province's notice about a swab, which may be nil, keeps the swab's result back.
 // Under shared barcodes, a lab's file may repeat the swabs of other sites.
-func (n numbering) holdsResult(t *Notice) bool {
+func (n numbering) blocksResult(t *Notice) bool {
 	if t == nil || t.Status == statusAccepted {
 		return false
 	}

@@ -21,7 +21,7 @@ func (c *Config) ownSite() string {
 	return siteTokens.Unit(access.Booth)
 }
 
-// openSwabs opens a file of swabs, in which a new ward may be the sender's own site.
+// openSwabs opens a file of swabs. It passes the sender's own site to the reader, because a new ward may belong to it.
 func (c *Config) openSwabs(path string, opt sheet.Options) (*sheet.File, error) {
 	siteTokens, role := c.tokensFor(registrationsPath)
 	opt.Unit = siteTokens.Unit(role)
@@ -93,8 +93,8 @@ func errSwabsUnread(cause error) error {
 		"confirm the columns with: qianma upload files FILE; if other sites have registered these tubes, use: qianma upload results FILE")
 }
 
-// pair gives a result the swab of its row. If the reader has refused that swab, the result is held back, unless its
-// number is known to name one tube in the province. p may be nil.
+// pair attaches to a result the swab of its row. If the reader rejected that swab, pair rejects the result too, unless
+// its specimen number is known to identify a single tube in the province. p may be nil.
 func (p *pairing) pair(result *sheet.Row) (err error) {
 	if p == nil || result.JSON == nil {
 		return nil

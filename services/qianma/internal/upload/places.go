@@ -16,7 +16,6 @@ type staysCommand struct {
 	Source string `help:"The company, as cards name it; default: the unit in the access token." placeholder:"NAME"`
 }
 
-// Run uploads the files.
 func (c *staysCommand) Run(ctx context.Context, out *term.Output) error {
 	return c.toPlaces(ctx, out, sheet.Stays, map[string]string{"source": c.Source})
 }
@@ -27,7 +26,6 @@ type passengersCommand struct {
 	Means string `help:"rail or air, for rows that do not say it." placeholder:"KIND"`
 }
 
-// Run uploads the files.
 func (c *passengersCommand) Run(ctx context.Context, out *term.Output) error {
 	return c.toPlaces(ctx, out, sheet.Passengers, map[string]string{"source": c.Source, "means": c.Means})
 }
@@ -38,7 +36,6 @@ type venuesCommand struct {
 	Until string `help:"The last day of the posters, for rows that do not say it." placeholder:"DATE"`
 }
 
-// Run uploads the files.
 func (c *venuesCommand) Run(ctx context.Context, out *term.Output) error {
 	return c.toPlaces(ctx, out, sheet.Venues, map[string]string{"until": c.Until})
 }

@@ -8,14 +8,14 @@ import (
 	"qianma/internal/sheet"
 )
 
-// While one carrier cannot be reached, an upload waits for replication in vain. The results that follow the upload
-// must not wait with it, so it waits only briefly, and is finished after them.
+// While a carrier is unreachable, replication cannot finish. Later files must not be delayed by that, so an upload that
+// others follow waits only briefly for replication, and is resumed after the others.
 
 // settleBriefly is enough for one more attempt at each carrier.
-const settleBriefly = wait + time.Second
+const settleBriefly = replicationWait + time.Second
 
-// hurry shortens the wait for the replication of swabs, results and doses.
-func (c *Config) hurry() {
+// shortenReplicationWait shortens the wait for the replication of swabs, results and doses.
+func (c *Config) shortenReplicationWait() {
 	if _, isSendersKind := sheet.Kinds[c.Kind.Name]; isSendersKind {
 		c.Settle = min(c.Settle, settleBriefly)
 	}
@@ -34,7 +34,7 @@ type postponedUpload struct {
 	joint  *jointRejects
 }
 
-// finishPostponed resumes and reports the uploads. Once an upload has waited in vain, the others wait only briefly.
+// finishPostponed resumes and reports the uploads. After one wait for replication times out, the rest wait briefly.
 func finishPostponed(ctx context.Context, cfg Config, carriers func(subsystem string) []Carrier, uploads []postponedUpload) {
 	for _, u := range uploads {
 		if cfg.partitioned {

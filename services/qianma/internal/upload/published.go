@@ -44,7 +44,7 @@ type published struct {
 func newPublished(cfg Config, carriers []Carrier) *published {
 	cfg.Kind, cfg.Carriers = sheet.Kinds["results"], carriers
 	p := &published{api: newSender(&cfg, cfg.Kind.Path).api, cachePath: filepath.Join(cfg.Spool, testsFile), keep: true, tests: sheet.NotKnown}
-	p.api.Timeout = wait
+	p.api.Timeout = replicationWait
 	if info, err := os.Stat(p.cachePath); err == nil {
 		if raw, err := os.ReadFile(p.cachePath); err == nil && p.parse(raw) == nil {
 			p.fetchedAt = info.ModTime()
@@ -53,14 +53,14 @@ func newPublished(cfg Config, carriers []Carrier) *published {
 	return p
 }
 
-// now returns the tests. It fetches them first if the cache has expired.
-func (p *published) now(ctx context.Context) *sheet.Published {
+// get returns the tests. It fetches them first if the cache has expired.
+func (p *published) get(ctx context.Context) *sheet.Published {
 	p.fetchMu.Lock()
 	defer p.fetchMu.Unlock()
 	if time.Now().Before(p.next) {
 		return p.tests
 	}
-	ctx, cancel := context.WithTimeout(ctx, 5*wait)
+	ctx, cancel := context.WithTimeout(ctx, 5*replicationWait)
 	defer cancel()
 	res, err := p.api.Try(ctx, nucleicapi.ListTests().At("").Request()) // the client has only the nodes that take this upload
 	p.mu.Lock()
@@ -73,18 +73,18 @@ func (p *published) now(ctx context.Context) *sheet.Published {
 	return p.tests
 }
 
-// getQuickly is now with a short timeout. While the province is unreachable, it returns the cached tests and
-// leaves retries to follow.
+// getQuickly is like get, but has a short timeout. While the province is unreachable, it returns the cached tests and
+// leaves the retries to the method follow.
 func (p *published) getQuickly(ctx context.Context) *sheet.Published {
 	p.mu.Lock()
-	tests, silent := p.tests, p.unreachable
+	tests, unreachable := p.tests, p.unreachable
 	p.mu.Unlock()
-	if silent {
+	if unreachable {
 		return tests
 	}
-	ctx, cancel := context.WithTimeout(ctx, wait)
+	ctx, cancel := context.WithTimeout(ctx, replicationWait)
 	defer cancel()
-	return p.now(ctx)
+	return p.get(ctx)
 }
 
 // follow refreshes the cache until ctx is done.
@@ -94,7 +94,7 @@ func (p *published) follow(ctx context.Context) {
 		if ctx.Err() != nil {
 			return
 		}
-		p.now(ctx)
+		p.get(ctx)
 	}
 }
 
@@ -151,7 +151,7 @@ func (p *published) staleWarning() string {
 
 // read returns opt with this cache as its source of published tests.
 func (p *published) read(ctx context.Context, opt sheet.Options) sheet.Options {
-	opt.Published = func() *sheet.Published { return p.now(ctx) }
+	opt.Published = func() *sheet.Published { return p.get(ctx) }
 	return opt
 }
 

@@ -18,7 +18,7 @@ const movingDir = ".qianma-moving"
 
 var errChanged = errors.New("it has changed since it was read, and is read again")
 
-// version is a file of the folder as it was read.
+// version identifies the content that a watched file had when it was read.
 type version struct {
 	name string
 	info fs.FileInfo
@@ -28,7 +28,7 @@ type version struct {
 // putAway moves a file into a subfolder, and writes the reason beside it if there is one. It returns
 // errChanged if the file differs from the version that was read. It overwrites nothing.
 func (w *watcher) putAway(read version, sub, reason string) (err error) {
-	path, held := filepath.Join(w.dir, read.name), filepath.Join(w.dir, movingDir, read.name)
+	path, staged := filepath.Join(w.dir, read.name), filepath.Join(w.dir, movingDir, read.name)
 	switch {
 	case !unchanged(path, read.info):
 		return errChanged // leave the file where its writer expects it
@@ -38,23 +38,23 @@ func (w *watcher) putAway(read version, sub, reason string) (err error) {
 	default:
 		return errChanged
 	}
-	if err := os.MkdirAll(filepath.Dir(held), 0o700); err != nil {
+	if err := os.MkdirAll(filepath.Dir(staged), 0o700); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, w.putBack()) }()
-	if err := renameNew(path, held); isHeldOpen(err) {
+	if err := renameNew(path, staged); isHeldOpen(err) {
 		return errHeldOpen
 	} else if err != nil {
 		return err
 	}
-	if beingWritten(held) || !read.sum.matches(held) {
+	if beingWritten(staged) || !read.sum.matches(staged) {
 		return errChanged
 	}
 	first := filepath.Join(w.dir, sub, read.name)
 	ext := filepath.Ext(first)
 	dated := strings.TrimSuffix(first, ext) + time.Now().Format("-20060102-150405.000") + ext
 	for to, n := first, 1; ; to, n = numbered(dated, n), n+1 {
-		if err := moveWithReason(held, to, reason); !errors.Is(err, fs.ErrExist) {
+		if err := moveWithReason(staged, to, reason); !errors.Is(err, fs.ErrExist) {
 			return err
 		}
 	}
@@ -87,11 +87,11 @@ func moveWithReason(from, to, reason string) error {
 // has taken its name.
 func (w *watcher) putBack() error {
 	dir := filepath.Join(w.dir, movingDir)
-	held, err := os.ReadDir(dir)
+	staged, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	for _, f := range held {
+	for _, f := range staged {
 		err = errors.Join(err, renameFree(filepath.Join(dir, f.Name()), filepath.Join(w.dir, f.Name())))
 	}
 	if err != nil {

@@ -36,7 +36,6 @@ type rejects struct {
 	temp     string
 }
 
-// table is a file of cells.
 type table interface {
 	Write(cells []string) error
 	Close() error
@@ -53,14 +52,14 @@ func (e *entry) rejects(kind string, header []string) *rejects {
 		return r
 	}
 	r.header, r.columns = nil, []int{}
-	earlier := len(header) // the index of reportColumns, if the source is itself a file of rejected rows
+	oldReportAt := len(header) // the index of reportColumns, if the source is itself a file of rejected rows
 	for i := range header {
 		if len(header)-i >= len(reportColumns) && slices.Equal(header[i:i+len(reportColumns)], reportColumns) {
-			earlier = i
+			oldReportAt = i
 		}
 	}
 	for i, name := range header {
-		if i < earlier || i >= earlier+len(reportColumns) {
+		if i < oldReportAt || i >= oldReportAt+len(reportColumns) {
 			r.header, r.columns = append(r.header, name), append(r.columns, i)
 		}
 	}
@@ -73,16 +72,16 @@ func (m *meta) rejectedPath() string {
 	if m.Rejected != "" {
 		return m.Rejected
 	}
-	first := isRejects.ReplaceAllString(m.Beside, "")
+	original := rejectedSuffix.ReplaceAllString(m.Beside, "")
 	if strings.EqualFold(m.Type, "xlsx") {
-		return first + ".rejected.xlsx"
+		return original + ".rejected.xlsx"
 	}
-	return first + ".rejected.csv"
+	return original + ".rejected.csv"
 }
 
-// isRejects matches the suffix of a file of rejected rows. The suffix is not repeated when rows are rejected
+// rejectedSuffix matches the suffix of a file of rejected rows. The suffix is not repeated when rows are rejected
 // again: day.csv.rejected.csv leads to day.csv.rejected-2.csv.
-var isRejects = regexp.MustCompile(`(?i)\.rejected(-[0-9]+)?\.(csv|xlsx)$`)
+var rejectedSuffix = regexp.MustCompile(`(?i)\.rejected(-[0-9]+)?\.(csv|xlsx)$`)
 
 func (r *rejects) add(row *sheet.Row, t *Notice) error {
 	if r.table == nil {
@@ -160,7 +159,7 @@ func (r *rejects) save() (string, error) {
 			switch {
 			case sameContent(r.temp, path):
 				return path, nil
-			case !empty(path):
+			case !isEmptyFile(path):
 				continue
 			}
 			err = atomicfile.Rename(r.temp, path) // a script created the empty file to reserve the name

@@ -10,11 +10,11 @@ import (
 	"qianma/internal/sheet"
 )
 
-// A register has two rows for a person who has moved away and come back. The province sees one batch at a time, so
-// only the uploader can tell that the same file enters the person whom a row removes.
+// A household register has two rows for a person who moved away and came back: a removal and an entry. The province
+// sees one batch at a time, so only the uploader can tell that the same file both removes and enters a person.
 
-// entrants are the people whom a register enters. Each takes 8 bytes. For a million people, the chance that a
-// removal is dropped for somebody else's hash is one in 10¹³.
+// entrants is the set of people whom a register enters, as 8-byte hashes. With a million people, the chance that a hash
+// collision drops a given removal is one in 10¹³.
 type entrants struct {
 	seed   maphash.Seed
 	hashes []uint64 // sorted
@@ -40,8 +40,8 @@ func (c *Config) entrants(f *sheet.File) (*entrants, error) {
 	return e, err
 }
 
-// spare omits a row that removes an entrant. e may be nil.
-func (e *entrants) spare(row *sheet.Row) {
+// omitRemoval omits the row if it removes a person whom the same file enters. e may be nil.
+func (e *entrants) omitRemoval(row *sheet.Row) {
 	if e == nil || !isRemoval(row) {
 		return
 	}

@@ -22,7 +22,7 @@ type Report struct {
 
 	Unjudged string // how many rows of a check no carrier validated, and why; "" if all were validated
 
-	Changes map[string]*Group // of the check of a register: its rows, by what they would do
+	Changes map[string]*Group // only for the check of a register: its rows, by the change that they would make
 
 	results bool   // the file holds test results
 	home    string // the upload's directory in the spool
@@ -34,7 +34,7 @@ type Group struct {
 
 	Count int
 	First []Place // the first maxFirst rows
-	Spans []Span  // their numbers; more than maxSpans are not listed
+	Spans []Span  // the rows' numbers; at most maxSpans spans are printed
 
 	reason string // what the messages of its rows have in common
 }
@@ -51,7 +51,7 @@ type Place struct {
 
 // Limits of the report in the terminal. The files list all rows.
 const (
-	maxGroups = 12 // of one status, so that none crowds out another
+	maxGroups = 12 // per status, so that no status crowds out another
 	maxFirst  = 3
 	maxSpans  = 8
 )
@@ -59,21 +59,21 @@ const (
 // add puts a row into the group of its notice. Messages that differ only in digits, such as dates, share a
 // group, which shows the first message. Omitted rows are grouped by the exact message, because digits
 // distinguish tests.
-func (r *Report) add(row *sheet.Row, t *Notice) {
-	reason := t.Message
-	if t.Status != statusOmitted {
+func (r *Report) add(row *sheet.Row, notice *Notice) {
+	reason := notice.Message
+	if notice.Status != statusOmitted {
 		reason = withoutDigits(reason)
 	}
 	i := slices.IndexFunc(r.Groups, func(g Group) bool {
-		return g.Status == t.Status && g.Code == t.Code && g.reason == reason
+		return g.Status == notice.Status && g.Code == notice.Code && g.reason == reason
 	})
 	if i < 0 {
-		if r.groupsOf(t.Status) == maxGroups {
+		if r.groupsOf(notice.Status) == maxGroups {
 			r.More++
 			return
 		}
 		i = len(r.Groups)
-		r.Groups = append(r.Groups, Group{Status: t.Status, Code: t.Code, Message: t.Message, Fix: t.Fix, reason: reason})
+		r.Groups = append(r.Groups, Group{Status: notice.Status, Code: notice.Code, Message: notice.Message, Fix: notice.Fix, reason: reason})
 	}
 	r.Groups[i].include(row)
 }
@@ -134,19 +134,19 @@ func (r *Report) collectNotices(e *entry, joint *jointRejects) error {
 	if joint != nil {
 		half = joint.half(&e.meta)
 	}
-	err := e.eachNotice(func(row *sheet.Row, t *Notice) error {
-		r.add(row, t)
-		switch t.Status {
+	err := e.eachNotice(func(row *sheet.Row, notice *Notice) error {
+		r.add(row, notice)
+		switch notice.Status {
 		case statusAccepted:
-			return doubtful.add(row, t)
+			return doubtful.add(row, notice)
 		case statusOmitted:
-			return omitted.add(row, t)
+			return omitted.add(row, notice)
 		}
 		if half != nil {
-			half.lines = append(half.lines, rejectedLine{*row, *t})
+			half.lines = append(half.lines, rejectedLine{*row, *notice})
 			return nil
 		}
-		return rejected.add(row, t)
+		return rejected.add(row, notice)
 	})
 	if err != nil {
 		return err
@@ -179,7 +179,7 @@ func rank(status string) int {
 // eachNotice calls fn for each row that has a notice, in file order. It holds one batch in memory at a time.
 func (e *entry) eachNotice(fn func(*sheet.Row, *Notice) error) error {
 	for batch := range e.blocks.at {
-		if t, known := e.journal.known(batch); !known || !t.hasNotices {
+		if t, known := e.journal.tallyOf(batch); !known || !t.hasNotices {
 			continue
 		}
 		o, err := e.journal.outcome(batch)

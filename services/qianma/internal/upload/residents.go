@@ -13,7 +13,6 @@ type residentsCommand struct {
 	Division string `help:"The county or township of rows that name none; default: the office in the access token." placeholder:"CODE"`
 }
 
-// Run uploads the files.
 func (c *residentsCommand) Run(ctx context.Context, out *term.Output) error {
 	c.kind, c.shared = sheet.Residents, map[string]string{"division": c.Division}
 	return c.fileCommand.Run(ctx, out)

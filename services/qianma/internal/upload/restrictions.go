@@ -62,8 +62,8 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	first := carriedByAll(sources)
-	reason, err := c.resolveFlags(p, first)
+	carried := commonCarriedOptions(sources)
+	reason, err := c.resolveFlags(p, carried)
 	if err != nil {
 		return err
 	}
@@ -74,7 +74,7 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	found, err := survey(ctx, sources, opt, cmp.Or(reason, first.List["reason"]))
+	found, err := survey(ctx, sources, opt, cmp.Or(reason, carried.List["reason"]))
 	if err != nil {
 		return err
 	}
@@ -97,10 +97,10 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 }
 
 // resolveFlags validates the flags, fills in their defaults, and sets the fields that all rows share. first
-// is the result of carriedByAll. It returns the parsed --reason.
-func (c *listCommand) resolveFlags(p *province.Province, first sheet.Carried) (reason string, err error) {
-	c.Title, c.Sender, c.Territory = cmp.Or(c.Title, first.List["title"]), cmp.Or(c.Sender, first.List["sender"]), cmp.Or(c.Territory, first.Set["territory"])
-	c.Source = cmp.Or(c.Source, first.Set["source"], access.PassOffice(p.Passes.For(access.Officer)))
+// is the result of commonCarriedOptions. It returns the parsed --reason.
+func (c *listCommand) resolveFlags(p *province.Province, carried sheet.Carried) (reason string, err error) {
+	c.Title, c.Sender, c.Territory = cmp.Or(c.Title, carried.List["title"]), cmp.Or(c.Sender, carried.List["sender"]), cmp.Or(c.Territory, carried.Set["territory"])
+	c.Source = cmp.Or(c.Source, carried.Set["source"], access.PassOffice(p.Passes.For(access.Officer)))
 	if err := c.checkDivisions(); err != nil {
 		return "", err
 	}
@@ -127,7 +127,7 @@ func (c *listCommand) uploadList(ctx context.Context, out *term.Output, client *
 	leads := sync.OnceValues(func() (bool, error) { return c.anyLeads(found.read) })
 	if !found.rows && !found.piped {
 		if hasLeads, leadsErr := leads(); !hasLeads {
-			c.shared["list"] = unopened // should a file have gained a row meanwhile, the province refuses it
+			c.shared["list"] = unopened // if a file has gained a row since the survey, the province refuses the row
 			if c.Supplier != "" {
 				defer out.Printf("  no delivery is recorded; if the supplier had nobody to list: qianma suppliers nothing-new %s\n", c.Supplier)
 			}
@@ -146,7 +146,7 @@ func (c *listCommand) uploadList(ctx context.Context, out *term.Output, client *
 	if c.rejected > 0 {
 		hasLeads, leadsErr = leads()
 	}
-	if leadsErr != nil && c.kept > 0 { // the list stays for its rows, whatever the leads
+	if leadsErr != nil && c.kept > 0 { // the list has rows, so it stays whether or not there are leads
 		fmt.Fprintln(out.Err, leadsErr)
 		leadsErr = nil
 	}
@@ -162,7 +162,7 @@ func (c *listCommand) uploadList(ctx context.Context, out *term.Output, client *
 		}
 		err = errors.Join(err, fmt.Errorf("the list got nobody, and could not be withdrawn: %w", failed))
 	}
-	err = errors.Join(leadsErr, err, client.Tell(ctx, out, list)) // it has the rows that were taken, whatever became of others
+	err = errors.Join(leadsErr, err, client.Tell(ctx, out, list)) // the list keeps its accepted rows, even if other rows failed
 	delivery.List = list
 	if c.Supplier != "" && ended {
 		err = errors.Join(err, client.Deliver(ctx, out, delivery))
@@ -191,9 +191,9 @@ func isKnownLeadless(leads func() (bool, error)) bool {
 	return !found && err == nil
 }
 
-// carriedByAll returns the options that files of rejected rows carry from their original upload. The result is
+// commonCarriedOptions returns the options that files of rejected rows carry from their original upload. The result is
 // zero unless all files carry the same options.
-func carriedByAll(sources []Source) (first sheet.Carried) {
+func commonCarriedOptions(sources []Source) (first sheet.Carried) {
 	for i, s := range sources {
 		own := sheet.CarriedBy(s.Path, sheet.Restrictions)
 		if own.List == nil || i > 0 && own.String() != first.String() {
@@ -223,8 +223,8 @@ func (c *listCommand) checkDivisions() error {
 }
 
 // survey reads each file once, and fails if none can be read.
-func survey(ctx context.Context, sources []Source, opt sheet.Options, givenReason string) (surveyed, error) {
-	found := surveyed{contacts: new(listrows.Contacts)}
+func survey(ctx context.Context, sources []Source, opt sheet.Options, givenReason string) (listSurvey, error) {
+	found := listSurvey{contacts: new(listrows.Contacts)}
 	var readErrs []error
 	reasons, adding := map[string]bool{}, map[string]bool{}
 	for _, source := range sources {
@@ -237,7 +237,7 @@ func survey(ctx context.Context, sources []Source, opt sheet.Options, givenReaso
 			adding[source.Path] = true
 		}
 		if err != nil {
-			readErrs = append(readErrs, named(err, source, len(sources)))
+			readErrs = append(readErrs, withFileName(err, source, len(sources)))
 		} else {
 			found.read = append(found.read, source)
 		}
@@ -248,7 +248,7 @@ func survey(ctx context.Context, sources []Source, opt sheet.Options, givenReaso
 	case len(readErrs) == len(sources):
 		return found, errors.Join(readErrs...)
 	case givenReason != "":
-	case len(adding) > 0: // a list is known by its reason too
+	case len(adding) > 0: // the reason is part of what identifies the list
 		return found, problem.New(problem.Invalid, "fixed rows add to their list, and do not say what its reason is",
 			"add --reason with that of the list, which qianma list show names; rows that have their own keep it")
 	case len(rowReasons) == 1 && rowReasons[0] != "" && !found.piped:
@@ -261,7 +261,7 @@ func survey(ctx context.Context, sources []Source, opt sheet.Options, givenReaso
 
 // readFile collects a file's contacts, and adds the reason of its first valid row, or of allRows, to reasons.
 // It reports whether any of those rows adds to an existing list.
-func (s *surveyed) readFile(ctx context.Context, path string, opt sheet.Options, allRows bool, reasons map[string]bool) (adds bool, err error) {
+func (s *listSurvey) readFile(ctx context.Context, path string, opt sheet.Options, allRows bool, reasons map[string]bool) (adds bool, err error) {
 	f, err := sheet.Open(path, sheet.Restrictions, opt)
 	if err != nil {
 		return false, err
@@ -335,16 +335,16 @@ func (c *listCommand) send(ctx context.Context, out *term.Output, client *office
 	}
 	list := opened.List
 	c.shared["list"], c.Carrier = list, opened.Carrier // the other carrier may not know the list yet
-	waits := !opened.Before                            // a new list always waits
+	awaitsApproval := !opened.Before                   // a new list always waits
 	if opened.Before {                                 // this request makes a display read everybody on the earlier versions
-		if waits, err = client.Waits(ctx, list); err != nil {
+		if awaitsApproval, err = client.Waits(ctx, list); err != nil {
 			return officer.Opened{}, err
 		}
 	}
-	if waits {
+	if awaitsApproval {
 		err := c.fileCommand.Run(ctx, out)
 		if opened.Before && !opening.Adds && c.newRows > 0 {
-			warnReturned(out, "this upload was sent before, and its list may have lacked some of its rows")
+			warnRemovalsUndone(out, "this upload was sent before, and its list may have lacked some of its rows")
 		}
 		return opened, err
 	}
@@ -354,7 +354,7 @@ func (c *listCommand) send(ctx context.Context, out *term.Output, client *office
 	if isFinished := err == nil || errors.Is(err, refusedRows{}); !isFinished || check.newRows == 0 {
 		return opened, err
 	}
-	warnReturned(out, "this upload was approved before, and its list lacks some of these rows: they go on a new version")
+	warnRemovalsUndone(out, "this upload was approved before, and its list lacks some of these rows: they go on a new version")
 	opening.Upload += " after " + list
 	return c.send(ctx, out, client, opening)
 }
@@ -402,8 +402,8 @@ func ownList(ctx context.Context, client *officer.Client, opening officer.Openin
 	}
 }
 
-// warnReturned says that a file which is sent again can undo removals where access is observed.
-func warnReturned(out *term.Output, what string) {
+// warnRemovalsUndone warns that, in the access mode observe, resending a file can put removed people back on the list.
+func warnRemovalsUndone(out *term.Output, what string) {
 	out.Printf("%s\n  %s: take them out of the file, and off the list with qianma list withdraw LIST --person\n", what, out.Paint(term.Warn, "anybody whom you took off the list is on it again, unless their row is rejected (taken_off)"))
 }
 

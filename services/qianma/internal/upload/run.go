@@ -45,7 +45,7 @@ func newRun(cfg Config, e *entry) *run {
 func (r *run) run(ctx context.Context) error {
 	defer r.sender.close()
 	for !r.entry.reached(levelCommitted) {
-		if err := r.pass(ctx, levelCommitted); err != nil || ctx.Err() != nil {
+		if err := r.sendPending(ctx, levelCommitted); err != nil || ctx.Err() != nil {
 			return errors.Join(err, ctx.Err())
 		}
 	}
@@ -53,7 +53,7 @@ func (r *run) run(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, r.cfg.Settle)
 	defer cancel()
 	for try := 0; !r.entry.reached(levelReplicated); try++ {
-		if err := r.pass(ctx, levelReplicated); err != nil {
+		if err := r.sendPending(ctx, levelReplicated); err != nil {
 			return err
 		}
 		if !r.entry.reached(levelReplicated) && r.sender.pause(ctx, try, 0) != nil {
@@ -63,8 +63,8 @@ func (r *run) run(ctx context.Context) error {
 	return nil
 }
 
-// pass sends every batch that has not reached the level, Workers at a time.
-func (r *run) pass(ctx context.Context, level string) error {
+// sendPending sends every batch that has not reached the level, Workers at a time.
+func (r *run) sendPending(ctx context.Context, level string) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	queue := make(chan int)
@@ -72,7 +72,7 @@ func (r *run) pass(ctx context.Context, level string) error {
 	for range r.cfg.Workers {
 		wg.Go(func() {
 			for batch := range queue {
-				if err := r.settle(ctx, batch, level); err != nil {
+				if err := r.sendBatch(ctx, batch, level); err != nil {
 					cancel(err)
 				}
 			}
@@ -82,7 +82,7 @@ func (r *run) pass(ctx context.Context, level string) error {
 	close(queue)
 	wg.Wait()
 	if err := context.Cause(ctx); !errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, context.Canceled) {
-		return err // of the worker that ended the pass
+		return err // the error of the worker that ended the pass
 	}
 	return nil
 }
@@ -101,12 +101,12 @@ func (r *run) enqueue(ctx context.Context, queue chan<- int, level string) {
 	}
 }
 
-// settle sends a batch until it gets an answer, and records the answer. At levelReplicated it tries only
+// sendBatch sends a batch until it gets an answer, and records the answer. At levelReplicated it tries only
 // once, because the next pass retries.
 //
 // A batch is first sent with the upload's idempotency key, which recovers a receipt that an earlier run
 // lost. A replayed receipt may be out of date, so a resumed upload then rechecks the batch with a new key.
-func (r *run) settle(ctx context.Context, number int, level string) error {
+func (r *run) sendBatch(ctx context.Context, number int, level string) error {
 	e := r.entry
 	rows, err := e.blocks.rows(number)
 	if err != nil {
@@ -116,10 +116,10 @@ func (r *run) settle(ctx context.Context, number int, level string) error {
 	if err != nil {
 		return fmt.Errorf("reading the journal: %w", err)
 	}
-	b := &batch{number: number, key: key(e.id, number, e.meta.Round, e.meta.Nonce)}
+	b := &batch{number: number, key: idempotencyKey(e.id, number, e.meta.Round, e.meta.Nonce)}
 	recheck := e.resumed && old != nil
 	if recheck {
-		b.key = key(e.id, number, 0, r.nonce)
+		b.key = idempotencyKey(e.id, number, 0, r.nonce)
 	}
 	for i := range rows {
 		if rows[i].JSON != nil {
@@ -136,7 +136,7 @@ func (r *run) settle(ctx context.Context, number int, level string) error {
 		switch {
 		case ctx.Err() != nil:
 			return nil
-		case failure == nil && a.forbidsHeld(old, rows):
+		case failure == nil && a.forbidsStoredRow(old, rows):
 			return problem.New(problem.ScopeForbidden, "this pass is not good for rows of "+e.meta.Source+" that the province has taken before; the rows are safe in the spool",
 				"use a pass for the lab or site of that file; then go on with: qianma upload resume")
 		case failure == nil:
@@ -165,19 +165,19 @@ func (r *run) detectRestore(origins []string) {
 	defer r.mu.Unlock()
 	for _, origin := range origins {
 		if r.sawOutage && !r.origins[origin] {
-			r.entry.journal.outdate()
+			r.entry.journal.markStale()
 		}
 		r.origins[origin] = true
 	}
 }
 
 // reportFailure reports a failed attempt. It returns errGaveUp if there has been no answer for cfg.GiveUp.
-func (r *run) reportFailure(t *sendError) error {
+func (r *run) reportFailure(failure *sendError) error {
 	r.mu.Lock()
-	r.sawOutage = r.sawOutage || t.Code != string(problem.Overloaded)
+	r.sawOutage = r.sawOutage || failure.Code != string(problem.Overloaded)
 	r.mu.Unlock()
 	idle := time.Since(time.Unix(0, r.lastAnswer.Load()))
-	r.reportProgress(locale.Sprintf("%s; the rows are safe in the spool and are being tried again (%s without an answer)", locale.Fault(t.Code, t.Error()), idle.Round(time.Second)))
+	r.reportProgress(locale.Sprintf("%s; the rows are safe in the spool and are being tried again (%s without an answer)", locale.Fault(failure.Code, failure.Error()), idle.Round(time.Second)))
 	if r.cfg.GiveUp > 0 && idle > r.cfg.GiveUp {
 		return errGaveUp
 	}
@@ -197,7 +197,7 @@ func (r *run) finish(number int, rows []sheet.Row, old *outcome, a *answer, curr
 		}
 	}
 	if old != nil && old.Sum == o.Sum {
-		o.follow(old)
+		o.mergeEarlier(old)
 	}
 	if err := r.entry.journal.record(o, current); err != nil {
 		return fmt.Errorf("writing the journal: %w", err)

@@ -45,8 +45,8 @@ func errSealed(err error) error {
 		"put secrets/"+KeyFile+" back from a copy, or upload the same file again")
 }
 
-// texts are the fields of meta that quote the file or the options, and so may name somebody.
-type texts struct {
+// sensitiveMeta are the fields of meta that quote the file or the options, and so may name somebody.
+type sensitiveMeta struct {
 	Header  []string `json:"header,omitzero"`
 	Options string   `json:"options,omitzero"`
 	Notes   []string `json:"notes,omitzero"`
@@ -64,7 +64,7 @@ func (e *entry) sealTexts() error {
 	if err != nil {
 		return err
 	}
-	raw, err := json.Marshal(texts{m.Header, m.Options, m.Notes})
+	raw, err := json.Marshal(sensitiveMeta{m.Header, m.Options, m.Notes})
 	if err != nil {
 		return err
 	}
@@ -82,7 +82,7 @@ func (m *meta) openTexts(ring *seal.Ring) error {
 	if err != nil {
 		return errSealed(err)
 	}
-	var t texts
+	var t sensitiveMeta
 	err = json.Unmarshal(raw, &t)
 	m.Header, m.Options, m.Notes, m.Key, m.Sealed = t.Header, t.Options, t.Notes, "", nil
 	return err

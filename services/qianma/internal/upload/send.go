@@ -21,18 +21,17 @@ import (
 	"qianma/services/client"
 )
 
-// Levels of a receipt, as the API writes them.
+// The acknowledgement levels of a receipt, as the API spells them.
 const (
 	levelCommitted  = "committed"
 	levelReplicated = "replicated"
 )
 
-// Carrier is one site and the nodes of the subsystem that takes the file.
+// Carrier is one data centre, with the addresses of its nodes that accept the file's rows.
 type Carrier struct {
 	Name string
 	URLs []string
-	// First says that this carrier is preferred; without one, batches are
-	// shared out evenly.
+	// First marks the preferred carrier. If no carrier is preferred, batches are spread evenly.
 	First bool
 }
 
@@ -119,35 +118,35 @@ func (a *answer) dropNotices(drop func(t *Notice, row int) bool) {
 	a.notices = slices.DeleteFunc(a.notices, func(t Notice) bool { return len(t.Rows) == 0 })
 }
 
-// forbidsHeld reports whether the answer rejects a row because of the access token, although an earlier run
-// stored that row. In that case the token is wrong, and the row is not.
-func (a *answer) forbidsHeld(old *outcome, rows []sheet.Row) bool {
-	if old == nil || old.taken() == 0 {
+// forbidsStoredRow reports whether the answer rejects a row because of the access token, although an earlier run stored
+// that row. In that case the token is wrong, and the row is not.
+func (a *answer) forbidsStoredRow(old *outcome, rows []sheet.Row) bool {
+	if old == nil || old.storedCount() == 0 {
 		return false
 	}
-	wasHeld := func(row int) bool {
+	wasStored := func(row int) bool {
 		return !slices.ContainsFunc(old.Told, func(t Notice) bool { return t.Status == statusRejected && slices.Contains(t.Rows, row) })
 	}
-	forbidsHeldRow := func(t Notice) bool {
+	forbidsStored := func(t Notice) bool {
 		code := problem.Code(t.Code)
-		return (code == problem.ScopeForbidden || code == problem.NameContradicts) && slices.ContainsFunc(t.Rows, wasHeld)
+		return (code == problem.ScopeForbidden || code == problem.NameContradicts) && slices.ContainsFunc(t.Rows, wasStored)
 	}
-	return slices.ContainsFunc(a.notices, forbidsHeldRow) && old.Sum == sumOf(rows)
+	return slices.ContainsFunc(a.notices, forbidsStored) && old.Sum == sumOf(rows)
 }
 
 // sender sends batches to one node at a time, the preferred carrier first.
 type sender struct {
-	api      *client.Client
-	timeout  *timeoutTransport
-	giveUp   time.Duration // 0: never
-	path     string        // the default endpoint
-	checks   bool          // only validate the rows
-	carriers []string      // the carriers that take turns in being tried first
-	begun    time.Time     // requests state their age since this time, unless it is zero
+	api       *client.Client
+	timeout   *timeoutTransport
+	giveUp    time.Duration // 0: never
+	path      string        // the default endpoint
+	checkOnly bool          // only validate the rows
+	carriers  []string      // the carriers that take turns in being tried first
+	begun     time.Time     // requests state their age since this time, unless it is zero
 
 	numbering  numbering
 	swabs      *sender // registers the swabs of results; see deliverResults
-	sharesRows bool    // see share
+	sharesRows bool    // whether unreplicated rows may be sent to the other carrier; see share.go
 
 	mu               sync.Mutex
 	lastUnreplicated time.Time // when a response was last committed but not replicated
@@ -188,7 +187,7 @@ func (s *sender) setNumbering(cfg *Config, n numbering) {
 	s.numbering = n
 	if n.Numbers != "" && s.path != registrationsPath {
 		s.swabs = newSender(cfg, registrationsPath)
-		s.swabs.checks = s.checks
+		s.swabs.checkOnly = s.checkOnly
 	}
 }
 
@@ -199,11 +198,11 @@ func (s *sender) close() {
 	}
 }
 
-// wait is how long a request asks the carrier to wait for replication. After an unreplicated response,
+// replicationWait is how long a request asks the carrier to wait for replication. After an unreplicated response,
 // requests ask only for a commit during committedOnlyFor, so that a partition between the carriers does not
 // slow the upload.
 const (
-	wait             = 2 * time.Second
+	replicationWait  = 2 * time.Second
 	committedOnlyFor = 10 * time.Second
 )
 
@@ -264,7 +263,7 @@ func (s *sender) deliverOne(ctx context.Context, b *batch) (*answer, *sendError)
 // send tries each node at most once.
 func (s *sender) send(ctx context.Context, b *batch) (*answer, *sendError) {
 	path := cmp.Or(b.rows[0].Path, s.path)
-	if s.checks {
+	if s.checkOnly {
 		path = strings.TrimSuffix(path, "/batch") + "/check"
 	}
 	shares := s.mayShare()
@@ -272,7 +271,7 @@ func (s *sender) send(ctx context.Context, b *batch) (*answer, *sendError) {
 	if err != nil {
 		return nil, sendErrorOf(err)
 	}
-	a, err := s.read(res, b)
+	a, err := s.parseAnswer(res, b)
 	if err != nil {
 		return nil, sendErrorOf(err)
 	}
@@ -333,7 +332,7 @@ func (s *sender) setLevel(level string) {
 func (s *sender) query(shares bool) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	q := url.Values{"ack": {levelReplicated}, "wait": {wait.String()}}
+	q := url.Values{"ack": {levelReplicated}, "wait": {replicationWait.String()}}
 	if shares || !s.awaitReplication && time.Since(s.lastUnreplicated) < committedOnlyFor {
 		q = url.Values{"ack": {levelCommitted}}
 	}
@@ -348,10 +347,10 @@ func (s *sender) query(shares bool) string {
 // longestKey bounds the growth of an idempotency key, and so ends the retries after failureKeyReused.
 const longestKey = 64
 
-// key returns a batch's idempotency key. It depends on the file's digest, the batch's number and the upload's
+// idempotencyKey returns a batch's idempotency key. It depends on the file's digest, the batch's number and the upload's
 // nonce, so that retries share a key and a new upload of the same file does not. Earlier builds used a round
 // instead of a nonce.
-func key(id string, number, round int, nonce string) string {
+func idempotencyKey(id string, number, round int, nonce string) string {
 	name := fmt.Sprintf("%s/%d", id, number)
 	if round > 1 {
 		name = fmt.Sprintf("%s/%d", name, round)

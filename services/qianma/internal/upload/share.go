@@ -14,7 +14,7 @@ import (
 // A sender that reaches both therefore delivers such rows to the other carrier itself. Swabs, results and doses are
 // identified by their content, so the two copies merge into one fact.
 
-// shareRetry is how long a sender leaves the other carrier alone after failing to reach it.
+// shareRetry is how long a sender waits before it tries the other carrier again after a failure.
 const shareRetry = 10 * time.Second
 
 // mayShare reports whether unreplicated rows are sent to the other carrier now. That begins once all rows are
@@ -49,9 +49,9 @@ func (s *sender) share(ctx context.Context, path string, b *batch, first *answer
 		s.mu.Unlock()
 		return
 	}
-	accepted, remarks := map[int]bool{}, noticesByRow(second.notices)
+	accepted, secondNotices := map[int]bool{}, noticesByRow(second.notices)
 	for _, row := range copied.rows {
-		t := remarks[row.Number]
+		t := secondNotices[row.Number]
 		accepted[row.Number] = t == nil || t.Status == statusAccepted
 	}
 	first.missingElsewhere = slices.DeleteFunc(first.missingElsewhere, func(number int) bool { return accepted[number] })
@@ -73,7 +73,7 @@ func storedRows(b *batch, a *answer) (numbers []int) {
 
 // sendToOther returns the answer of the carrier that did not give the first answer, or nil.
 func (s *sender) sendToOther(ctx context.Context, path string, b *batch, first *answer) *answer {
-	r := client.Request{Path: path + "?" + s.query(true), Body: b.body(), Key: key(b.key, int(sumOf(b.rows)), 0, "")}
+	r := client.Request{Path: path + "?" + s.query(true), Body: b.body(), Key: idempotencyKey(b.key, int(sumOf(b.rows)), 0, "")}
 	for carrier := range s.api.Endpoints {
 		if carrier != first.carrier {
 			r.Prefer = carrier
@@ -83,7 +83,7 @@ func (s *sender) sendToOther(ctx context.Context, path string, b *batch, first *
 	if err != nil {
 		return nil
 	}
-	second, err := s.read(res, b)
+	second, err := s.parseAnswer(res, b)
 	if err != nil {
 		return nil
 	}
@@ -94,8 +94,8 @@ func (s *sender) sendToOther(ctx context.Context, path string, b *batch, first *
 	return second
 }
 
-// isWithdrawal reports whether a row withdraws a result. It is left to replication: each carrier would fill in its
-// missing times, and the later copy could withdraw a result that has followed it.
+// isWithdrawal reports whether a row withdraws a result. A withdrawal is never shared, only replicated: each carrier
+// would fill in its missing times, and the later copy could withdraw a result that followed the withdrawal.
 func isWithdrawal(row *sheet.Row) bool {
 	return bytes.Contains(row.JSON, []byte(`"status":"withdrawn"`))
 }

@@ -32,15 +32,15 @@ const (
 	nextLine  = 5 * time.Second
 )
 
-func newShow(name string) *show {
+func newProgressDisplay(name string) *show {
 	s := &show{name: name}
 	end := make(chan struct{})
 	var wg sync.WaitGroup
-	paint := s.printLines
+	display := s.printLines
 	if term.IsTerminal(os.Stderr) {
-		paint = s.drawBar
+		display = s.drawBar
 	}
-	wg.Go(func() { paint(end) })
+	wg.Go(func() { display(end) })
 	s.stop = sync.OnceFunc(func() { close(end); wg.Wait() })
 	return s
 }

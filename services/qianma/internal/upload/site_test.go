@@ -25,8 +25,8 @@ type site struct {
 	*httptest.Server
 	mu      sync.Mutex
 	rows    map[string]int          // row -> how often it became a fact
-	keys    map[string]string       // key -> answer
-	bodies  map[string]string       // key -> what was sent under it
+	keys    map[string]string       // idempotencyKey -> answer
+	bodies  map[string]string       // idempotencyKey -> what was sent under it
 	judge   func(row string) string // "" or status and code of a row, such as "rejected tube_full"
 	before  func(n int, w http.ResponseWriter) bool
 	whole   func(body string) (status int, answer string) // 0: the rows are judged

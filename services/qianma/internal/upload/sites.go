@@ -16,7 +16,6 @@ type sitesCommand struct {
 	Seats string `help:"How many people may book a half hour, for rows that do not say it; default: none." placeholder:"N"`
 }
 
-// Run uploads the files.
 func (c *sitesCommand) Run(ctx context.Context, out *term.Output) error {
 	c.kind, c.shared = sheet.Sites, map[string]string{"datum": c.Datum, "seats": c.Seats}
 	return c.fileCommand.Run(ctx, out)

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// ageTransport states the age of an upload as each request leaves, so that the wait for a silent node counts.
+// ageTransport adds the upload's age to each request as it is sent, so that the age includes time lost on dead nodes.
 type ageTransport struct {
 	next  http.RoundTripper
 	begun *time.Time // zero: requests state no age
@@ -22,7 +22,7 @@ func (t ageTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return t.next.RoundTrip(r)
 }
 
-// CloseIdleConnections lets http.Client end what is idle.
+// CloseIdleConnections forwards the call of http.Client.
 func (t ageTransport) CloseIdleConnections() {
 	(&http.Client{Transport: t.next}).CloseIdleConnections()
 }

@@ -33,16 +33,16 @@ import (
 // ignored, and the upload starts again.
 //
 // Format 1 kept the file itself in `rows`, beside a `journal`; upgrade parses that copy again. Format 2 did
-// not encrypt the rows; sealOpenBlocks converts it.
+// not encrypt the rows; encryptPlainBlocks converts it.
 
 // meta describes a spooled file.
 type meta struct {
 	Format   int      `json:"format"` // 0 means 1
 	Kind     string   `json:"kind"`
-	Source   string   `json:"source"` // the file's base name, for people
+	Source   string   `json:"source"` // the file's base name, for messages
 	Rows     int      `json:"rows"`
 	Batch    int      `json:"batch"`          // rows per batch; part of every key
-	Round    int      `json:"round,omitzero"` // how often a build of format 2 or 3 was given the file; part of its keys
+	Round    int      `json:"round,omitzero"` // formats 2 and 3: how often the file was uploaded; part of their keys
 	Nonce    string   `json:"nonce,omitzero"` // distinguishes this upload's keys from other uploads of the same file
 	Header   []string `json:"header,omitzero"`
 	Type     string   `json:"type"`              // the file's format, as package sheet names it
@@ -55,7 +55,7 @@ type meta struct {
 	Key      string   `json:"key,omitzero"`    // the id of the key that encrypted Sealed
 	Sealed   []byte   `json:"sealed,omitzero"` // Header, Options and Notes, encrypted
 
-	Province provinceID `json:"province,omitzero"` // for which the rows were spooled
+	Province provinceID `json:"province,omitzero"` // the province for which the rows were spooled
 	Begun    time.Time  `json:"begun,omitzero"`    // when the upload began; only for sites, where newer rows replace older rows
 
 	numbering
@@ -65,7 +65,6 @@ type meta struct {
 // rows. Format 6 added the numbering, and results that have their swabs.
 const format = 6
 
-// blocksFile and journalFile are names within an entry.
 const (
 	blocksFile  = "blocks.3"
 	journalFile = "journal.2"
@@ -74,7 +73,7 @@ const (
 // batchRows is the number of rows in a batch.
 const batchRows = 500
 
-// entry is one spooled file, held by this process alone while it is open.
+// entry is one spooled file. This process holds its lock while it is open.
 type entry struct {
 	dir     string
 	id      string // digest of kind and content
@@ -128,7 +127,7 @@ func (e *entry) load() error {
 	if e.meta.Format < 2 {
 		return nil
 	}
-	if err := e.sealOpenBlocks(); err != nil {
+	if err := e.encryptPlainBlocks(); err != nil {
 		return err
 	}
 	if e.journal, err = openJournal(filepath.Join(e.dir, journalFile)); err != nil {
@@ -180,17 +179,17 @@ func spoolFile(cfg *Config, work *work, source Source) (*entry, error) {
 	if err != nil {
 		return nil, err
 	}
-	home := filepath.Join(cfg.Spool, id)
-	if err := os.MkdirAll(home, 0o700); err != nil {
+	dir := filepath.Join(cfg.Spool, id)
+	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
-	e, err := openEntry(home)
+	e, err := openEntry(dir)
 	if err != nil {
 		return nil, errors.Join(err, e.close())
 	}
 	if err := e.fill(cfg, work, source); err != nil {
 		if !e.resumed {
-			err = errors.Join(err, removeDir(home))
+			err = errors.Join(err, removeDir(dir))
 		}
 		return nil, errors.Join(err, e.close())
 	}
@@ -251,8 +250,8 @@ func (e *entry) saveMeta() error {
 
 // upgrade opens an unfinished entry, and converts it if it has format 1. The entry keeps its id, so that the
 // idempotency keys do not change.
-func upgrade(cfg *Config, home string) (*entry, error) {
-	e, err := openEntry(home)
+func upgrade(cfg *Config, dir string) (*entry, error) {
+	e, err := openEntry(dir)
 	if err != nil {
 		return nil, errors.Join(err, e.close())
 	}
@@ -264,7 +263,7 @@ func upgrade(cfg *Config, home string) (*entry, error) {
 		return nil, errors.Join(err, e.close())
 	}
 	defer work.remove()
-	work.source = filepath.Join(home, "rows")
+	work.source = filepath.Join(dir, "rows")
 	if err := e.fill(cfg, work, Source{Name: e.meta.Source, Path: e.meta.Source}); err != nil {
 		return nil, errors.Join(err, e.close())
 	}
@@ -279,13 +278,13 @@ func pending(dir string) ([]string, error) {
 	}
 	var out []string
 	for _, n := range names {
-		home := filepath.Join(dir, n.Name())
-		if strings.HasPrefix(n.Name(), ".") || !exists(filepath.Join(home, "meta.json")) {
+		entryDir := filepath.Join(dir, n.Name())
+		if strings.HasPrefix(n.Name(), ".") || !exists(filepath.Join(entryDir, "meta.json")) {
 			continue
 		}
 		for _, rows := range rowFiles {
-			if exists(filepath.Join(home, rows)) {
-				out = append(out, home)
+			if exists(filepath.Join(entryDir, rows)) {
+				out = append(out, entryDir)
 				break
 			}
 		}
@@ -331,8 +330,8 @@ func writeSynced(path string, raw []byte) error {
 }
 
 // metaOf reads an entry's meta without locking the entry.
-func metaOf(home string) (m meta, err error) {
-	raw, err := os.ReadFile(filepath.Join(home, "meta.json"))
+func metaOf(dir string) (m meta, err error) {
+	raw, err := os.ReadFile(filepath.Join(dir, "meta.json"))
 	if err == nil {
 		err = json.Unmarshal(raw, &m)
 	}

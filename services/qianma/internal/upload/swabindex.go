@@ -23,16 +23,16 @@ type swabIndex struct {
 
 // fileSwab is a row of the file, read as a swab.
 type fileSwab struct {
-	tube         uint64 // a hash of the code
-	offset       int64  // of the registration
-	size         int32  // of the registration; 0: the row is rejected or omitted
+	tube         uint64 // a hash of the barcode
+	offset       int64  // the registration's offset in the temporary file
+	size         int32  // the registration's size; 0 if the row is rejected or omitted
 	line, number int32
 	sheet        uint16 // an index into sheets
 	omitted      bool
 }
 
 // indexSwabs reads a file's swabs. It writes their registrations to out, which must stay open while the index is used.
-// A failure to read the swabs is an unreadable.
+// If the swabs cannot be read, the error has the type unreadable.
 func indexSwabs(f *sheet.File, out *os.File) (*swabIndex, error) {
 	x := &swabIndex{file: out, seed: maphash.MakeSeed()}
 	buffer, offset := bufio.NewWriterSize(out, 1<<16), int64(0)

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// renameNew renames a file, and fails with fs.ErrExist where the name is taken.
+// renameNew renames a file. It fails with fs.ErrExist if the target exists.
 func renameNew(from, to string) error {
 	err := unix.Renameat2(unix.AT_FDCWD, from, unix.AT_FDCWD, to, unix.RENAME_NOREPLACE)
 	if errors.Is(err, unix.EINVAL) || errors.Is(err, unix.ENOSYS) { // NFS and others cannot do it in one step
@@ -65,7 +65,7 @@ func stillAt(d *os.File, path string) error {
 	return nil
 }
 
-// syncPath makes a file durable, or the names in a directory.
+// syncPath syncs a file or a directory to disk.
 func syncPath(path string) error {
 	d, err := os.Open(path)
 	if err != nil {
@@ -76,7 +76,7 @@ func syncPath(path string) error {
 
 func openSource(path string) (*os.File, error) { return os.Open(path) }
 
-// isHeldOpen reports whether an operation failed because another program has the file open.
+// isHeldOpen is always false on Linux, where an open file blocks no other program.
 func isHeldOpen(error) bool { return false }
 
 // unlinkOpen removes an open file, so that it disappears if the process is killed. It returns a path that still opens it.

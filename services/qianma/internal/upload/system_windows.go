@@ -17,7 +17,7 @@ import (
 	"qianma/cluster/atomicfile"
 )
 
-// renameNew renames a file, and fails with fs.ErrExist where the name is taken.
+// renameNew renames a file. It fails with fs.ErrExist if the target exists.
 func renameNew(from, to string) error {
 	source, sourceErr := windows.UTF16PtrFromString(from)
 	target, targetErr := windows.UTF16PtrFromString(to)

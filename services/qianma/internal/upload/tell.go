@@ -27,92 +27,92 @@ type reportPrinter struct {
 
 // add prints one file's report. With several files it also prints the error. A single file's error is left to
 // end.
-func (t *reportPrinter) add(r *Report, err error) {
-	t.files++
+func (printer *reportPrinter) add(r *Report, err error) {
+	printer.files++
 	if errors.Is(err, ErrSpooled) {
 		err = fmt.Errorf("%w; nothing is lost: go on with `qianma upload resume`", err)
 	}
 	if err != nil {
-		t.errs = append(t.errs, err)
-		if t.several {
-			fmt.Fprintln(t.out.Err, Explain(err))
+		printer.errs = append(printer.errs, err)
+		if printer.several {
+			fmt.Fprintln(printer.out.Err, Explain(err))
 		}
 	}
 	if r == nil {
 		return
 	}
-	t.refused = t.refused || r.Rejected+r.Conflict > 0
-	t.unread = t.unread || r.Unread
-	if t.several {
-		t.out.Printf("%s: ", r.File)
+	printer.refused = printer.refused || r.Rejected+r.Conflict > 0
+	printer.unread = printer.unread || r.Unread
+	if printer.several {
+		printer.out.Printf("%s: ", r.File)
 	}
 	if r.Unjudged != "" {
-		t.unjudged = true
-		t.out.Println(t.out.Paint(term.Bad, locale.Sprintf("not checked: %s", r.Unjudged)))
+		printer.unjudged = true
+		printer.out.Println(printer.out.Paint(term.Bad, locale.Sprintf("not checked: %s", r.Unjudged)))
 	}
-	t.printTotals(r)
-	t.printChanges(r)
+	printer.printTotals(r)
+	printer.printChanges(r)
 	for _, note := range r.Notes {
-		t.out.Println("  " + note)
+		printer.out.Println("  " + note)
 	}
 	for i := range r.Groups {
-		t.printGroup(&r.Groups[i])
+		printer.printGroup(&r.Groups[i])
 	}
 	if r.More > 0 {
-		t.out.Printf(locale.Text("  and %s with other reasons\n"), plural(r.More, "row"))
+		printer.out.Printf(locale.Text("  and %s with other reasons\n"), plural(r.More, "row"))
 	}
-	t.printRowFiles(r)
+	printer.printRowFiles(r)
 }
 
 // printRowFiles prints the paths of the files that list the reported rows.
-func (t *reportPrinter) printRowFiles(r *Report) {
+func (printer *reportPrinter) printRowFiles(r *Report) {
 	if r.RejectedFile != "" {
 		which := "rejected rows"
 		if r.Rejected == 0 {
 			which = "rows in conflict"
 		}
-		t.out.Printf(locale.Text("the %s, each with its reason and fix: %s\n"), locale.Text(which), r.RejectedFile)
+		printer.out.Printf(locale.Text("the %s, each with its reason and fix: %s\n"), locale.Text(which), r.RejectedFile)
 	}
 	if r.DoubtfulFile != "" {
-		t.out.Printf(locale.Text("the rows that were taken and should be looked at: %s\n"), r.DoubtfulFile)
+		printer.out.Printf(locale.Text("the rows that were taken and should be looked at: %s\n"), r.DoubtfulFile)
 	}
 	if r.OmittedFile != "" {
-		t.out.Printf(locale.Text("the omitted rows, each with its cause: %s\n"), r.OmittedFile)
+		printer.out.Printf(locale.Text("the omitted rows, each with its cause: %s\n"), r.OmittedFile)
 	}
 }
 
-func (t *reportPrinter) printTotals(r *Report) {
-	t.out.Printf(locale.Text("accepted %d + duplicate %d + conflict %d + rejected %d"), r.Accepted, r.Duplicate, r.Conflict, r.Rejected)
+func (printer *reportPrinter) printTotals(r *Report) {
+	printer.out.Printf(locale.Text("accepted %d + duplicate %d + conflict %d + rejected %d"), r.Accepted, r.Duplicate, r.Conflict, r.Rejected)
 	if r.Omitted > 0 {
-		t.out.Printf(locale.Text(" + omitted %d"), r.Omitted)
+		printer.out.Printf(locale.Text(" + omitted %d"), r.Omitted)
 	}
-	t.out.Printf(locale.Text(" = %d of %d rows read; "), r.Decided(), r.Rows)
+	printer.out.Printf(locale.Text(" = %d of %d rows read; "), r.Decided(), r.Rows)
 	if r.Unjudged != "" {
-		t.out.Println(locale.Text("nothing was changed"))
-	} else if t.check {
-		t.out.Println(locale.Text("nothing was changed: this is what an upload would do"))
+		printer.out.Println(locale.Text("nothing was changed"))
+	} else if printer.check {
+		printer.out.Println(locale.Text("nothing was changed: this is what an upload would do"))
 	} else {
-		t.out.Printf(locale.Text("%d at both carriers\n"), r.Replicated)
+		printer.out.Printf(locale.Text("%d at both carriers\n"), r.Replicated)
 	}
 	if others := r.Findings + r.Counted; others > 0 {
 		kept := locale.Sprintf("kept %d", max(r.Accepted+r.Conflict-others, 0))
 		if r.results {
 			kept = locale.Sprintf("results of COVID-19 %d + findings of other diseases %d", max(r.Accepted+r.Conflict-others, 0), r.Findings)
 		}
-		t.out.Printf(locale.Text("  of the new rows: %s + only counted %d\n"), kept, r.Counted)
+		printer.out.Printf(locale.Text("  of the new rows: %s + only counted %d\n"), kept, r.Counted)
 	}
 	if r.Counted > 0 {
-		t.out.Println(locale.Text("  outside an outbreak of its disease a row is counted and not kept; once one is declared, upload the file again"))
+		printer.out.Println(locale.Text("  outside an outbreak of its disease a row is counted and not kept; once one is declared, upload the file again"))
 	}
 	if r.Rows > 0 && r.Rejected+r.Omitted == r.Rows {
-		t.out.Println("  " + t.out.Paint(term.Warn, locale.Pick(t.nothingStoredText(r), "这个文件没有一行能收下")))
+		printer.out.Println("  " + printer.out.Paint(term.Warn, locale.Pick(printer.nothingStoredText(r), "这个文件没有一行能收下")))
 	}
 }
 
 // nothingStoredText returns the warning for a file of which no row is stored.
-func (t *reportPrinter) nothingStoredText(r *Report) string {
+func (printer *reportPrinter) nothingStoredText(r *Report) string {
 	was := "was"
-	if t.check {
+	if printer.check {
 		was = "would be"
 	}
 	if r.Rejected == 0 {
@@ -124,7 +124,7 @@ func (t *reportPrinter) nothingStoredText(r *Report) string {
 // statusLabels label the groups of rows. A label must not be mistaken for the line of totals.
 var statusLabels = map[string]string{statusRejected: "rejected", statusConflict: "conflict", statusAccepted: "look at", statusOmitted: "omitted"}
 
-func (t *reportPrinter) printGroup(g *Group) {
+func (printer *reportPrinter) printGroup(g *Group) {
 	tone := term.Warn
 	if g.Status == statusRejected {
 		tone = term.Bad
@@ -136,9 +136,9 @@ func (t *reportPrinter) printGroup(g *Group) {
 	if g.Code == "awaits_approval" {
 		word = "waits"
 	}
-	t.out.Printf("  %s %s: %s (%s)\n", t.out.Paint(tone, locale.Text(word)), g.where(), g.Message, g.Code)
+	printer.out.Printf("  %s %s: %s (%s)\n", printer.out.Paint(tone, locale.Text(word)), g.where(), g.Message, g.Code)
 	if g.Fix != "" && !locale.IncludesFix(g.Code) {
-		t.out.Printf(locale.Text("    what to do: %s\n"), g.Fix)
+		printer.out.Printf(locale.Text("    what to do: %s\n"), g.Fix)
 	}
 }
 
@@ -193,7 +193,7 @@ func ofFile(name string, err error) error { return fileError{name, err} }
 func (e fileError) Error() string { return e.name + ": " + e.err.Error() }
 func (e fileError) Unwrap() error { return e.err }
 
-// Explain words an error for the sender, with what to do.
+// Explain returns an error's message for the sender, with advice.
 func Explain(err error) string {
 	if e, ok := errors.AsType[fileError](err); ok {
 		return term.Line(e.name) + ": " + Explain(e.err)
@@ -211,17 +211,17 @@ func Explain(err error) string {
 }
 
 // end returns the error of the whole command.
-func (t *reportPrinter) end() error {
+func (printer *reportPrinter) end() error {
 	switch {
-	case len(t.errs) == 1 && t.files == 1:
-		return t.errs[0]
-	case len(t.errs) > 0:
-		return errors.New(locale.Sprintf("%d of %s did not end well; the reasons are named above", len(t.errs), plural(t.files, "file")))
-	case t.unjudged:
+	case len(printer.errs) == 1 && printer.files == 1:
+		return printer.errs[0]
+	case len(printer.errs) > 0:
+		return errors.New(locale.Sprintf("%d of %s did not end well; the reasons are named above", len(printer.errs), plural(printer.files, "file")))
+	case printer.unjudged:
 		return refusedRows{unjudged: true}
-	case t.refused:
+	case printer.refused:
 		return refusedRows{}
-	case t.strictNotes && t.unread:
+	case printer.strictNotes && printer.unread:
 		return refusedRows{unread: true}
 	}
 	return nil

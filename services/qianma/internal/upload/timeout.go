@@ -11,11 +11,11 @@ import (
 const (
 	// requestLimit bounds one request. A paused node thus holds a batch little longer than a
 	// healthy node that waits for `replicated`.
-	requestLimit = wait + 3*time.Second
+	requestLimit = replicationWait + 3*time.Second
 	// Once a batch has taken slowBatch or longer, or a node has said that it is overloaded, requests get
 	// requestLimitSlow instead. The short limit returns when neither has happened for the period slowFor.
 	requestLimitSlow = 16 * time.Second
-	slowBatch        = wait + time.Second
+	slowBatch        = replicationWait + time.Second
 	slowFor          = 30 * time.Second
 )
 

@@ -57,7 +57,7 @@ func TestASignOfOverloadGetsTheNextBatchTimeToAnswer(t *testing.T) {
 			s := newSender(&Config{Kind: sheet.Restrictions, Carriers: []Carrier{{Name: "unicom", URLs: []string{"http://a.invalid"}}}}, sheet.Restrictions.Path)
 			s.timeout.next = serve
 			_, _ = s.try(t.Context(), client.Request{Path: s.path})
-			s.timeout.next = &busyNodes{delay: 3500*time.Millisecond + wait}
+			s.timeout.next = &busyNodes{delay: 3500*time.Millisecond + replicationWait}
 			if _, err := s.try(t.Context(), client.Request{Path: s.path}); err != nil {
 				t.Errorf("after %s: %v", sign, err)
 			}

@@ -12,24 +12,24 @@ import (
 	"qianma/cluster/seal"
 )
 
-// IsSpooled reports whether a file has the name of one that Unseal reads.
+// IsSpooled reports whether path has the name of a spool file that Unseal can read.
 func IsSpooled(path string) bool {
 	name := strings.TrimSuffix(filepath.Base(path), ".tmp")
-	return name == blocksFile || name == openBlocksFile || name == "meta.json"
+	return name == blocksFile || name == plainBlocksFile || name == "meta.json"
 }
 
-// Unseal shows a scan all that can be read of a file of a spool, and returns the first fault.
-// It writes nothing, not even a missing key.
+// Unseal decrypts a spool file for `qianma scan`, and calls show with each readable part. It returns the first error.
+// It writes nothing, and does not create a missing key.
 func Unseal(path string, raw []byte, show func([]byte)) (fault error) {
 	entry, name := filepath.Dir(path), filepath.Base(path)
 	spool := filepath.Dir(entry)
-	ring, keyless := seal.Load(filepath.Join(filepath.Dir(spool), "secrets", KeyFile))
-	if keyless != nil {
-		ring, keyless = seal.Load(filepath.Join(spool, ".key"))
+	ring, keyErr := seal.Load(filepath.Join(filepath.Dir(spool), "secrets", KeyFile))
+	if keyErr != nil {
+		ring, keyErr = seal.Load(filepath.Join(spool, ".key"))
 	}
 	open := func(key string, sealed, associatedData []byte) ([]byte, error) {
-		if keyless != nil {
-			return nil, errSealed(keyless)
+		if keyErr != nil {
+			return nil, errSealed(keyErr)
 		}
 		return ring.Open(key, sealed, associatedData)
 	}
@@ -39,15 +39,15 @@ func Unseal(path string, raw []byte, show func([]byte)) (fault error) {
 		if json.Unmarshal(raw, &m) != nil || m.Sealed == nil {
 			return nil
 		}
-		texts, err := open(m.Key, m.Sealed, m.associatedData())
-		show(texts)
+		sensitiveMeta, err := open(m.Key, m.Sealed, m.associatedData())
+		show(sensitiveMeta)
 		return err
 	}
 	size, file := blockHead, bytes.NewReader(raw)
-	if name == openBlocksFile {
-		size = openBlockHead
+	if name == plainBlocksFile {
+		size = plainBlockHead
 	}
-	starts, fault := places(file, int64(size))
+	starts, fault := blockOffsets(file, int64(size))
 	for n, at := range starts {
 		head, body, err := readBlock(file, at, size)
 		if err == nil && size == blockHead {

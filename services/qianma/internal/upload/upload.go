@@ -19,7 +19,7 @@ import (
 type Config struct {
 	Kind     sheet.Kind
 	Reading  sheet.Options
-	List     map[string]string // describes the list of the rows, for those that are rejected; see sheet.Carried
+	List     map[string]string // describes the rows' list, for the file of rejected rows; see sheet.Carried
 	Spool    string            // directory
 	Rejected string            // the file for rejected rows; "" puts it beside the source
 	Carriers []Carrier
@@ -37,13 +37,14 @@ type Config struct {
 	earlierSpools []string         // their entries are resumed too
 	province      provinceID       // where the rows go
 	partitioned   bool             // the last upload was not replicated, so commits do not wait for replication
-	moved         bool             // rows are sent even if they were spooled for another provinceID
+	moved         bool             // send rows even if they were spooled for another province
 
-	// swabReading reads a file of results as swabs. Unless Reading is Combined, only its profile's Numbers counts.
+	// swabReading has the options for reading a file of results as swabs. Unless Reading.Combined is set, only the
+	// Numbers of its profile is used.
 	swabReading *sheet.Options
 	joint       *jointRejects // nil unless Reading is Combined
 
-	surveyed  surveyed   // only for a list of restrictions
+	surveyed  listSurvey // only for a list of restrictions
 	published *published // if nil, Reading supplies the published tests
 }
 
@@ -122,47 +123,47 @@ func Resume(ctx context.Context, cfg Config, carriers func(subsystem string) []C
 	if err != nil {
 		return 0, err
 	}
-	for _, home := range entries {
+	for _, entryDir := range entries {
 		if ctx.Err() != nil {
 			break
 		}
-		report(resume(ctx, cfg, carriers, home))
+		report(resume(ctx, cfg, carriers, entryDir))
 	}
 	return len(entries), ctx.Err()
 }
 
-// unfinished sweeps the spool and the earlier spools, and lists their unfinished entries.
+// unfinished cleans up the spool and the earlier spools, and lists the directories of their unfinished entries.
 func (c *Config) unfinished() (entries []string, _ error) {
 	for _, spool := range append(slices.Clone(c.earlierSpools), c.Spool) {
 		sweep(spool)
-		homes, err := pending(spool)
+		dirs, err := pending(spool)
 		if err != nil {
 			return nil, err
 		}
-		entries = append(entries, homes...)
+		entries = append(entries, dirs...)
 	}
 	return entries, nil
 }
 
 // resume uploads one entry. It returns nil, nil if another process has finished the entry.
-func resume(ctx context.Context, cfg Config, carriers func(subsystem string) []Carrier, home string) (*Report, error) {
-	m, err := metaOf(home)
+func resume(ctx context.Context, cfg Config, carriers func(subsystem string) []Carrier, entryDir string) (*Report, error) {
+	m, err := metaOf(entryDir)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("spool entry %s: %w", home, err)
+		return nil, fmt.Errorf("spool entry %s: %w", entryDir, err)
 	}
-	if err := cfg.checkProvince(home, m.Province); err != nil {
+	if err := cfg.checkProvince(entryDir, m.Province); err != nil {
 		return nil, err
 	}
 	kind, ok := sheet.KindNamed(m.Kind)
 	if !ok {
-		return nil, problem.New(problem.Unsupported, "the spool entry "+home+" is of a kind that this build does not know", "go on with the build that wrote it")
+		return nil, problem.New(problem.Unsupported, "the spool entry "+entryDir+" is of a kind that this build does not know", "go on with the build that wrote it")
 	}
 	cfg.Kind, cfg.Carriers = kind, carriers(kind.Subsystem)
-	cfg.Spool = filepath.Dir(home)
-	e, err := upgrade(&cfg, home)
+	cfg.Spool = filepath.Dir(entryDir)
+	e, err := upgrade(&cfg, entryDir)
 	if err != nil {
 		return nil, err
 	}
@@ -224,6 +225,6 @@ func (e *entry) reached(level string) bool {
 
 // settled reports whether a batch has a current outcome that reaches the level.
 func (e *entry) settled(batch int, level string) bool {
-	t, _ := e.journal.known(batch)
+	t, _ := e.journal.tallyOf(batch)
 	return t.current && (level == levelCommitted || t.final())
 }

@@ -128,7 +128,7 @@ func TestAPausedNodeHoldsABatchShortly(t *testing.T) {
 	cfg := config(t.TempDir(), s)
 	cfg.Carriers[0].URLs = []string{paused.URL, s.URL}
 	check(t, upload(t, cfg, file(t, 300)), 300)
-	if d := <-asked; d != wait.String() || requestLimit > wait+3*time.Second {
+	if d := <-asked; d != replicationWait.String() || requestLimit > replicationWait+3*time.Second {
 		t.Errorf("asked to wait %s, held for %s", d, requestLimit)
 	}
 }
@@ -352,7 +352,7 @@ func TestSpoolsOfEarlierFormats(t *testing.T) {
 				if strings.Count(body, `"tube"`) == batchRows {
 					batch = 0
 				}
-				s.keys[key(id, batch, 1, "")], s.bodies[key(id, batch, 1, "")] = keys[k], body
+				s.keys[idempotencyKey(id, batch, 1, "")], s.bodies[idempotencyKey(id, batch, 1, "")] = keys[k], body
 			}
 		}
 		find := func(string) []Carrier { return config("", s).Carriers }

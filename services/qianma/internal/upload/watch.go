@@ -49,7 +49,7 @@ func (c *watchCommand) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	cfg.Reading = cfg.published.read(ctx, cfg.Reading)
-	remind(cfg.Spool, out.Err)
+	remindOfOldEntries(cfg.Spool, out.Err)
 	cfg.Reading.Vaccines, cfg.Reading.SendNames = c.products, c.SendNames
 	cfg.Progress = printTrouble(out.Err)
 	c.Store.Within(c.home)
@@ -105,16 +105,16 @@ type watcher struct {
 
 // waiting is the state of a file that is still in the folder.
 type waiting struct {
-	info     fs.FileInfo
-	entries  []string  // the ids of its spool entries, or nil if the file has not been read
-	since    time.Time // when the file was last seen to change
-	retryAt  time.Time // the earliest time of the next attempt
-	toldOpen bool      // it was reported that another program has the file open
+	info         fs.FileInfo
+	entries      []string  // the ids of its spool entries, or nil if the file has not been read
+	since        time.Time // when the file was last seen to change
+	retryAt      time.Time // the earliest time of the next attempt
+	reportedOpen bool      // it was reported that another program has the file open
 
-	// These fields are set once the file is settled, and only remains to be moved.
-	read   version
-	goesTo string // the subfolder
-	reason string // why it, or a part of it, could not be read
+	// These fields are set once all rows are settled, when the file only has to be moved.
+	read      version
+	targetDir string // the subfolder
+	reason    string // why the file, or a part of it, could not be read
 }
 
 // The intervals between scans of the folder, and between attempts to upload a file.
@@ -194,12 +194,12 @@ func (w *watcher) scan(ctx context.Context) (left int, err error) {
 			left++
 			continue
 		}
-		tried = tried || f.goesTo == ""
+		tried = tried || f.targetDir == ""
 		switch err := w.upload(ctx, name, f); {
 		case err == nil:
 			delete(present, name)
 		case errors.Is(err, errHeldOpen):
-			w.tellOpen(name, f)
+			w.reportHeldOpen(name, f)
 		case errors.Is(err, errChanged):
 			w.report(nil, ofFile(name, err))
 			delete(present, name)
@@ -210,7 +210,7 @@ func (w *watcher) scan(ctx context.Context) (left int, err error) {
 		}
 	}
 	w.seen, w.skipped = present, skipped
-	if tried && !w.partitioned || time.Now().After(w.resumeAt) {
+	if (tried && !w.partitioned) || time.Now().After(w.resumeAt) {
 		err = w.resume(ctx)
 		w.resumeAt = time.Now().Add(retryInterval)
 	}
@@ -225,8 +225,8 @@ func (w *watcher) swabsFirst(names []string) []string {
 	profiles, _ := w.store.All() // the upload reports this error, and that of an unreadable file
 	var swabs, others []string
 	for _, name := range names {
-		held, _ := w.contentsOf(filepath.Join(w.dir, name), profiles)
-		if len(held.kinds) == 1 && held.kinds[0].Path == registrationsPath {
+		content, _ := w.contentsOf(filepath.Join(w.dir, name), profiles)
+		if len(content.kinds) == 1 && content.kinds[0].Path == registrationsPath {
 			swabs = append(swabs, name)
 		} else {
 			others = append(others, name)
@@ -251,13 +251,13 @@ func watchSkipReason(n fs.DirEntry) string {
 // resume sends the spooled rows of files that were replaced or removed before they were settled. The spool may
 // have the only copy of those rows.
 func (w *watcher) resume(ctx context.Context) error {
-	homes, err := w.cfg.unfinished()
-	for _, home := range homes {
-		id := filepath.Base(home)
+	dirs, err := w.cfg.unfinished()
+	for _, dir := range dirs {
+		id := filepath.Base(dir)
 		if w.backlog.holds(id) {
 			continue
 		}
-		m, err := metaOf(home)
+		m, err := metaOf(dir)
 		if err != nil || m.Beside != w.source(m.Source).beside() || ctx.Err() != nil {
 			continue // the entry belongs to another folder
 		}
@@ -267,7 +267,7 @@ func (w *watcher) resume(ctx context.Context) error {
 				continue // uploading the file in the folder will, or may, finish this entry
 			}
 		}
-		r, err := resume(ctx, w.config(), w.find, home)
+		r, err := resume(ctx, w.config(), w.find, dir)
 		w.backlog.record(id, err)
 		w.partitioned = errors.Is(err, ErrSpooled)
 		if err != nil {
@@ -296,12 +296,12 @@ func (w *watcher) config() Config {
 // upload settles one file and moves it out of the way. An error means that the file
 // stays, to be tried again.
 func (w *watcher) upload(ctx context.Context, name string, f *waiting) error {
-	if f.goesTo == "" {
+	if f.targetDir == "" {
 		if err := w.send(ctx, name, f); err != nil {
 			return err
 		}
 	}
-	if err := w.putAway(f.read, f.goesTo, f.reason); err != nil {
+	if err := w.putAway(f.read, f.targetDir, f.reason); err != nil {
 		return err
 	}
 	_ = os.Remove(w.waitingNote(name)) // most files have none
@@ -333,35 +333,35 @@ func (w *watcher) send(ctx context.Context, name string, f *waiting) error {
 	case problem.Is(err, profile.CodeMismatch):
 		return errors.Join(err, os.WriteFile(w.waitingNote(name), []byte(Explain(err)+"\n"), 0o600))
 	case errors.As(err, new(unreadable)):
-		f.goesTo, f.reason, w.unreadable = "failed", Explain(err)+"\n", true
+		f.targetDir, f.reason, w.unreadable = "failed", Explain(err)+"\n", true
 		w.report(nil, ofFile(name, err))
 	case err != nil:
 		return err
 	case allRejected, f.reason != "":
-		f.goesTo = "failed"
+		f.targetDir = "failed"
 	default:
-		f.goesTo = "done"
+		f.targetDir = "done"
 	}
 	return nil
 }
 
 // sendContents uploads each kind that the copy holds. Results follow their swabs even while only one carrier answers.
 func (w *watcher) sendContents(ctx context.Context, work *work, f *waiting, profiles []*profile.Profile) (allRejected bool, unfinished error) {
-	held, err := w.contentsOf(work.source, profiles)
+	content, err := w.contentsOf(work.source, profiles)
 	if err != nil {
 		return false, unreadable{err}
 	}
 	f.entries, f.reason = nil, ""
-	if held.incomplete {
-		f.reason = held.note + "\n"
+	if content.incomplete {
+		f.reason = content.note + "\n"
 	}
 	var swabReading *sheet.Options
-	for _, kind := range held.kinds {
-		cfg := held.config(w.config(), kind, w.find)
+	for _, kind := range content.kinds {
+		cfg := content.config(w.config(), kind, w.find)
 		cfg.Reading = reading.WithProfile(work.source, kind, cfg.Reading, profiles)
 		if kind.Name == swabKind.Name {
 			swabReading = new(cfg.Reading)
-			cfg.hurry() // results may follow, and the watcher tries the file again
+			cfg.shortenReplicationWait() // results may follow, and the watcher tries the file again
 		} else if cfg.swabReading = swabReading; swabReading == nil {
 			cfg.swabReading = swabProfileOf(work.source, &cfg, profiles)
 		}
@@ -370,7 +370,7 @@ func (w *watcher) sendContents(ctx context.Context, work *work, f *waiting, prof
 			return false, err
 		}
 		f.entries = append(f.entries, e.id)
-		if len(f.entries) == len(held.kinds) {
+		if len(f.entries) == len(content.kinds) {
 			work.remove() // the copy is not encrypted
 		}
 		r, err := drain(ctx, cfg, e)
@@ -380,7 +380,7 @@ func (w *watcher) sendContents(ctx context.Context, work *work, f *waiting, prof
 			unfinished = err
 			continue
 		}
-		w.report(held.label(r, kind), nil)
+		w.report(content.label(r, kind), nil)
 		allRejected = allRejected || r.Rejected > 0 && r.Rejected+r.Omitted == r.Rows
 	}
 	return allRejected, unfinished

@@ -15,9 +15,8 @@ import (
 	"qianma/services/qianma/internal/cli/locale"
 )
 
-// Source is where a file comes from.
 type Source struct {
-	Name string // for people: its base name, or "standard input"
+	Name string // for messages: the base name, or "standard input"
 	Path string // "-": standard input
 	// Beside is the path prefix for the files of reported rows. The default is Path.
 	Beside string
@@ -45,7 +44,7 @@ type work struct {
 	lock   io.Closer // nil outside a spool
 	copy   *os.File
 	source string   // where the copy can be opened
-	swabs  *os.File // of a combined file, while its results are read; see swabIndex
+	swabs  *os.File // the swabs of a combined file, while its results are read; see swabIndex
 }
 
 const workPrefix = ".new-"
@@ -76,7 +75,7 @@ func (w *work) remove() {
 // sweepAfter is the minimum age of a directory that sweep removes. A newer directory may not be locked yet.
 const sweepAfter = time.Minute
 
-// sweep removes what killed processes left half copied, and old entries that are leftOver.
+// sweep removes the partial copies of killed processes, and old leftover entries.
 func sweep(spool string) {
 	names, err := os.ReadDir(spool)
 	if err != nil {
@@ -92,12 +91,12 @@ func sweep(spool string) {
 			_ = os.Remove(path)
 		}
 		copied := strings.HasPrefix(n.Name(), workPrefix)
-		old := n.IsDir() && entryName.MatchString(n.Name()) && time.Since(info.ModTime()) >= spoolAge && leftOver(path)
+		old := n.IsDir() && entryName.MatchString(n.Name()) && time.Since(info.ModTime()) >= spoolAge && isLeftover(path)
 		if !copied && !old {
 			continue
 		}
 		if lock, err := lockDir(path); err == nil {
-			if copied || leftOver(path) { // an upload may have filled it before the lock was taken
+			if copied || isLeftover(path) { // an upload may have filled it before the lock was taken
 				_ = removeDir(path)
 			}
 			_ = lock.Close()
@@ -122,7 +121,7 @@ func copyToSpool(spool string, source Source) (*work, error) {
 	return w, nil
 }
 
-// copyToTemp is copyToSpool for a source that is only looked at.
+// copyToTemp is like copyToSpool, but uses a temporary directory. It is for a source that is only checked.
 func copyToTemp(source Source) (*work, error) {
 	dir, err := os.MkdirTemp("", "qianma-check-*") // mode 0700
 	if err != nil {
@@ -154,8 +153,8 @@ func (w *work) copyIn(source Source) (err error) {
 	return nil
 }
 
-// createUnlinked creates a file for plain document numbers, which has no name where the system allows that. It also
-// returns where the file can be opened.
+// createUnlinked creates a file that will hold unencrypted document numbers, and unlinks it where the system allows
+// that. It also returns a path that opens the file.
 func (w *work) createUnlinked(name string) (*os.File, string, error) {
 	f, err := os.OpenFile(w.path(name), os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o600)
 	if err != nil {
@@ -188,7 +187,7 @@ func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 	if err != nil {
 		return err
 	}
-	entered, err := cfg.entrants(f)
+	entrantSet, err := cfg.entrants(f)
 	if err != nil {
 		return unreadable{err}
 	}
@@ -210,7 +209,7 @@ func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 		if writeErr = swabs.pair(&r); writeErr != nil {
 			return writeErr
 		}
-		entered.spare(&r)
+		entrantSet.omitRemoval(&r)
 		r.Reject, r.Warning = locale.Reject(r.Reject), locale.Reject(r.Warning)
 		writeErr = b.add(&r)
 		return writeErr

@@ -1,9 +1,9 @@
 // Package reshard divides the chains of a backup among another number of shards.
 //
-// Each new shard gets a chain in the form that a sweep leaves: the same sequence numbers, stamps
-// and digests, without the facts of the other shards. So the new addresses follow from a backup's
-// list alone, and a later backup continues the same chains, whatever was swept in between. Where
-// a shard's number stays, so does the name of its origin, and what phones have seen is still covered.
+// Each new shard gets a chain that looks as if it had been swept: the same sequence numbers, stamps
+// and digests, without the facts of the other shards. The new event IDs thus follow from the manifest
+// alone, and a later backup continues the same chains, whatever was swept in between. A shard that keeps
+// its number keeps its origin's name, so the watermarks that phones have seen stay valid.
 //
 // The package changes no fact, and reads no store.
 //

@@ -11,18 +11,18 @@ import (
 	"qianma/vaccine/vaccinepb"
 )
 
-// In place of a shard's number.
+// These values stand in for a shard number.
 const (
 	everywhere = nucleicpb.EveryShard
 	nowhere    = everywhere - 1
 )
 
-// homes say, by subsystem, in which of so many shards a fact lies. Display has no entry: each of
-// its processes holds all shards, so their number adds no capacity.
+// homes has, for each subsystem, a function that returns a fact's shard for a given number of shards. Display has no
+// entry: each of its processes holds all shards, so more shards add no capacity.
 var homes = map[string]func(fact []byte, shards int) (shard int, ok bool){
 	catalog.Nucleic: func(raw []byte, shards int) (int, bool) {
 		var f nucleicpb.Fact
-		_, _ = f.Decode(raw) // what cannot be read has no kind, and so no home
+		_, _ = f.Decode(raw) // an undecodable fact has no kind, so Home reports false
 		return f.Home(func(name []byte) int { return machine.ShardOfName(name, shards) })
 	},
 	catalog.Vaccine: func(raw []byte, shards int) (int, bool) {
@@ -32,15 +32,15 @@ var homes = map[string]func(fact []byte, shards int) (shard int, ok bool){
 	},
 }
 
-// Subsystems are those whose number of shards can change.
+// Subsystems returns the subsystems whose number of shards can change.
 func Subsystems() []string { return slices.Sorted(maps.Keys(homes)) }
 
 func homeOf(subsystem string, fact []byte, shards int) (shard int, ok bool) {
 	if !retention.Is(fact) {
 		return homes[subsystem](fact, shards)
 	}
-	// A vote here is a copy of display's, with the marks of the old shard: it would allow a sweep
-	// before the new one is full. Each shard copies it anew when the restore has ended.
+	// Drop votes. A vote here is a copy of display's vote with the watermarks of the old shard, so it would allow a
+	// sweep before the new shard is complete. Each shard copies the vote again after the restore.
 	if _, ok := retention.DecodeVote(fact); ok {
 		return nowhere, true
 	}

@@ -12,9 +12,9 @@ import (
 )
 
 const (
-	// MaxShards is how many a subsystem may have.
+	// MaxShards is the maximum number of shards of a subsystem.
 	MaxShards = 64
-	// maxOrigins bounds the result: every answer of a middle store names them all.
+	// maxOrigins bounds the origins after resharding, because every response of a middle store lists them all.
 	maxOrigins = 1024
 )
 
@@ -75,9 +75,9 @@ func divide(o fact.Origin, from, to int, taken map[string]bool) (parts []fact.Or
 		if shard == int(o.Shard) {
 			continue
 		}
-		for taken[part.String()] { // more than once where the same division was made before
+		for taken[part.String()] { // loops more than once if the same split was made before
 			sum := sha256.Sum256(fmt.Appendf(nil, "%s %d %d %d", part, from, to, shard))
-			// Incarnations are times, and the greatest is the living one. These lie before 1973.
+			// Incarnations are timestamps, and the greatest is the live one. The shift keeps these values before 1973.
 			part.Shard, part.Incarnation = uint16(shard), binary.BigEndian.Uint64(sum[:])>>8|1
 		}
 		parts, taken[part.String()] = append(parts, part), true
@@ -98,8 +98,8 @@ func gcd(a, b int) int {
 // Divides reports whether an origin's subsystem gets another number of shards.
 func (p Plan) Divides(origin string) bool { return p.parts[origin] != nil }
 
-// Marks turns the last sequence numbers of the backup's origins into those of the new ones. An
-// origin whose shard is gone stays, with 0.
+// Marks maps the last sequence numbers of the backup's origins to the new origins. An origin whose shard no longer
+// exists stays in the result, with 0.
 func (p Plan) Marks(backup map[string]uint64) map[string]uint64 {
 	out := maps.Clone(backup)
 	for name, parts := range p.parts {
@@ -120,7 +120,7 @@ func (p Plan) Split(o fact.Origin, blocks []fact.Block) ([][]fact.Block, error) 
 	out := make([][]fact.Block, len(parts))
 	for _, b := range blocks {
 		shards, err := p.route(&b, parts)
-		if err == nil { // so that its digest is worked out once
+		if err == nil { // compact without dropping anything, so that the digest is computed only once
 			b, err = b.Compact(func(_ uint64, f []byte) []byte { return f })
 		}
 		if err != nil {

@@ -1,4 +1,4 @@
-// Package document defines the flag with which a command is told the kind of a person's document.
+// Package document defines the flag --kind, which gives the kind of a person's document.
 package document
 
 import (
@@ -11,8 +11,8 @@ type KindFlag struct {
 	Kind string `help:"Kind of the document: ${enum}. With auto, a number of 18 characters tells its kind, as in files and on the pages." enum:"auto,resident,hk_macau_permit,taiwan_permit,residence_permit,foreign_permanent,passport,birth_certificate,guardian_child" default:"auto"`
 }
 
-// Document returns the document with a number. The kind is part of a pseudonym, so a permit's number that is taken for a
-// resident's would name somebody else.
+// Document returns the document with the given number. The kind is part of the pseudonym, so a permit's number that is
+// mistaken for a resident's would identify somebody else.
 func (f KindFlag) Document(number, country string) client.Document {
 	d := client.Document{Kind: f.Kind, Number: number, Country: country}
 	if f.Kind != "auto" && f.Kind != "" {

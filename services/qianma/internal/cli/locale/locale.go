@@ -72,7 +72,7 @@ func Help(name, english string) string { return Pick(english, zh().Help[name]) }
 
 func ofCode(code string) string { return cmp.Or(zh().Codes[code], site.Faults()[code]) }
 
-// Fault words what is wrong with a row or a request. The Chinese text includes what to do.
+// Fault returns the message for an error of a row or a request. The Chinese text includes what to do.
 func Fault(code, english string) string {
 	if !IsChinese() {
 		return english

@@ -37,15 +37,16 @@ type File struct {
 	Options sheet.Options
 	Columns string // the file of --columns; a profile that came from it is updated there
 	Unit    string // see sheet.Options
-	Check   bool   // open questions are shown, and not asked
+	Check   bool   // print the open questions instead of asking them
 }
 
-// MayAsk reports whether somebody is at a terminal, and has not forbidden questions.
+// MayAsk reports whether the command runs in a terminal, without --no-questions.
 func (c *Confirmation) MayAsk(out *term.Output) bool {
 	return out.TTY && term.IsTerminal(os.Stdin) && !c.NoQuestions
 }
 
-// Settle returns the options to read a file with. In a terminal it asks what the layout's profile leaves open.
+// Settle returns the options with which to read a file. In a terminal it asks the questions that the layout's profile
+// leaves open.
 func (c *Confirmation) Settle(ctx context.Context, out *term.Output, f File) (sheet.Options, error) {
 	var keyboard io.Reader
 	if c.MayAsk(out) && !c.IsGiven() && !f.Check {
@@ -60,7 +61,7 @@ func (c *Confirmation) settle(ctx context.Context, out *term.Output, keyboard io
 		target = cmp.Or(target, f.Columns)
 	}
 	f.Options, err = c.Apply(f.Path, f.Kind, f.Options)
-	if problem.Is(err, codeNoFolder) && (f.Check || c.Confirm) { // nothing is sent unconfirmed, and saving creates the folder
+	if problem.Is(err, codeNoFolder) && (f.Check || c.Confirm) { // safe: nothing is sent unconfirmed, and saving creates the folder
 		err = nil
 	}
 	if err != nil {
@@ -76,7 +77,7 @@ func (c *Confirmation) settle(ctx context.Context, out *term.Output, keyboard io
 	if d.survey == nil && c.IsGiven() {
 		return f.Options, problem.New(problem.Invalid, "the file has no header to confirm", "upload it without --confirm, --answer and --save-profile")
 	}
-	if d.survey == nil || !d.survey.Open && !c.IsGiven() {
+	if d.survey == nil || (!d.survey.Open && !c.IsGiven()) {
 		return f.Options, nil
 	}
 	confirmed := c.Confirm || c.SaveProfile != ""
@@ -93,7 +94,7 @@ func (c *Confirmation) settle(ctx context.Context, out *term.Output, keyboard io
 	} else if c.IsGiven() {
 		f.Options.Profile = d.survey.Unconfirmed()
 	}
-	if !confirmed || d.survey.Refusal != "" { // whoever opens the file reports the refusal
+	if !confirmed || d.survey.Refusal != "" { // the refusal is reported when the file is opened
 		return f.Options, nil
 	}
 	target = cmp.Or(target, c.pathOf(d.survey.Profile.Name))
@@ -154,7 +155,7 @@ func (d *dialogue) answer(pairs []string) error {
 		if n, _ := strconv.Atoi(id); d.survey != nil && n >= 1 && n <= len(d.survey.Questions) {
 			id = d.survey.Questions[n-1].ID
 		}
-		if d.survey != nil { // a column with a new role has other questions
+		if d.survey != nil { // a column with a new role gets new questions, so drop its old answers
 			delete(answers, "other:"+id)
 			maps.DeleteFunc(answers, func(other, _ string) bool { return strings.HasPrefix(other, id+":") })
 		}
@@ -169,7 +170,7 @@ func (d *dialogue) answer(pairs []string) error {
 	return err
 }
 
-// ask takes answers until the sender confirms them, or goes on without them.
+// ask reads answers until the sender confirms them, continues without confirming, or quits.
 func (d *dialogue) ask(ctx context.Context, keyboard *bufio.Scanner) (confirmed bool, err error) {
 	for {
 		fmt.Fprint(d.out.Err, locale.Text("y: confirm; NUMBER: choose another answer; NUMBER=ANSWER: change; n: go on without confirming; q: quit > "))
@@ -251,7 +252,7 @@ func (d *dialogue) choicesOf(q *profile.Question) []profile.Choice {
 	return q.Choices
 }
 
-// valueOf returns the answer that a Chinese label stands for. Any other text is an answer already.
+// valueOf returns the answer that a Chinese label stands for. It returns any other text unchanged.
 func (d *dialogue) valueOf(id, typed string) string {
 	if d.survey == nil {
 		return typed

@@ -41,7 +41,7 @@ func (d *dialogue) show() {
 	}
 }
 
-// legend says how a question may be answered.
+// legend returns a line that lists the valid answers to a question.
 func (d *dialogue) legend(q *profile.Question) string {
 	list := func(choices []profile.Choice) string {
 		var values []string
@@ -86,7 +86,7 @@ func (d *dialogue) labelOfAnswer(q *profile.Question) string {
 	return q.Answer
 }
 
-// inChinese words a question. In English its ID is shown, which --answer takes.
+// inChinese returns a question's Chinese text. In English, the question's ID is shown instead, which --answer accepts.
 func inChinese(q *profile.Question) string {
 	cell := cmp.Or(q.Samples...)
 	switch q.Topic {

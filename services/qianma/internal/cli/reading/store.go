@@ -34,7 +34,7 @@ const profilesDir = "profiles"
 // codeNoFolder is the code for a --profiles folder that does not exist.
 const codeNoFolder = "profiles_missing"
 
-// All reads the profiles anew. A damaged profile is an error: without it, files would be read in another way.
+// All reads all profiles from disk. A damaged profile is an error, because files would be read differently without it.
 func (s *Store) All() (all []*profile.Profile, err error) {
 	if s.Profiles != "" {
 		if _, err := os.Stat(s.Profiles); err != nil {
@@ -51,7 +51,7 @@ func (s *Store) All() (all []*profile.Profile, err error) {
 	return all, nil
 }
 
-// appendProfiles adds the profiles of a folder, except those whose name is taken.
+// appendProfiles appends the profiles in dir to all, except those whose name all already has.
 func appendProfiles(all []*profile.Profile, dir string) ([]*profile.Profile, error) {
 	if _, err := os.Stat(dir); err != nil { // a sender with a spool of its own may have no access to the data directory
 		return all, nil
@@ -89,7 +89,7 @@ func (s *Store) Apply(path string, kind sheet.Kind, opt sheet.Options) (sheet.Op
 	return WithProfile(path, kind, opt, all), err
 }
 
-// WithProfile is Apply for profiles that have been read.
+// WithProfile is like Apply, but chooses among the given profiles.
 func WithProfile(path string, kind sheet.Kind, opt sheet.Options, all []*profile.Profile) sheet.Options {
 	if opt.Profile == nil {
 		opt.Profile = sheet.FindProfile(path, kind, opt, all)
@@ -106,7 +106,8 @@ func parseProfile(path string, raw []byte) (*profile.Profile, error) {
 	return p, nil
 }
 
-// saveProfile replaces a profile in one step, so that a watcher never reads half of it. It replaces no other file.
+// saveProfile writes a profile atomically, so that a watcher never reads half of it. It refuses to overwrite a file
+// that is not a profile.
 func saveProfile(path string, p *profile.Profile) error {
 	text := p.String()
 	if len(text) > profile.MaxBytes {

@@ -24,9 +24,9 @@ import (
 // concurrent use.
 type Output struct {
 	Out, Err io.Writer
-	// TTY says that Out is a terminal: lines may be painted again.
+	// TTY is set if Out is a terminal, so that lines can be repainted.
 	TTY bool
-	// Colour says that Out shows colours.
+	// Colour is set if Out shows colours.
 	Colour  bool
 	painted int // the number of lines of the last Repaint
 }
@@ -57,7 +57,7 @@ func (o *Output) Confirm(question string) bool {
 	return strings.HasPrefix(strings.ToLower(strings.TrimSpace(answer)), "y")
 }
 
-// Width is how many cells a line of the terminal has.
+// Width returns the terminal's width in cells, or 120 if it is unknown.
 func (o *Output) Width() int {
 	if f, ok := unfiltered(o.Out).(*os.File); ok && o.TTY {
 		if width, _, err := xterm.GetSize(int(f.Fd())); err == nil && width > 0 {
@@ -92,7 +92,6 @@ func (o *Output) JSON(v any) error {
 // Tone is the meaning of a colour.
 type Tone int
 
-// The tones.
 const (
 	Plain Tone = iota
 	Good
@@ -104,13 +103,12 @@ const (
 
 var codes = [...]string{Plain: "", Good: "32m", Warn: "33m", Bad: "31m", Faint: "2m", Bold: "1m"}
 
-// Paint returns s in a tone where colours are shown, and s elsewhere. It has to be
-// written through a Filter.
+// Paint returns s in the tone's colour, or unchanged if colours are off. The result must be written through a Filter.
 func (o *Output) Paint(t Tone, s string) string {
 	if !o.Colour || t == Plain || s == "" {
 		return s
 	}
-	return tone + codes[t] + s + tone + "0m"
+	return paintPrefix + codes[t] + s + paintPrefix + "0m"
 }
 
 // Repaint overwrites the lines of the previous call. It writes nothing unless Out is a terminal.
@@ -124,7 +122,7 @@ func (o *Output) Repaint(lines []string) {
 	}
 	width := o.Width()
 	for _, line := range lines {
-		b.WriteString("\r\x1b[2K" + string(harmless([]byte(Clip(Line(line), width-1)))) + "\n")
+		b.WriteString("\r\x1b[2K" + string(escapeControls([]byte(Clip(Line(line), width-1)))) + "\n")
 	}
 	// Erase the rest of the screen, in case the block has shrunk.
 	b.WriteString("\x1b[J")
@@ -132,7 +130,7 @@ func (o *Output) Repaint(lines []string) {
 	_, _ = io.WriteString(unfiltered(o.Out), b.String())
 }
 
-// Keep leaves what was painted on the screen; the next Repaint begins below.
+// Keep leaves the painted lines on the screen. The next Repaint starts below them.
 func (o *Output) Keep() { o.painted = 0 }
 
 // Table writes rows in columns. A column whose header begins with '>' is right-aligned.
@@ -142,7 +140,7 @@ func (o *Output) Table(head []string, rows [][]string) {
 	}
 }
 
-// Lines is Table as lines, to paint or to print.
+// Lines is like Table, but returns the lines instead of printing them.
 func (o *Output) Lines(head []string, rows [][]string) []string {
 	width := make([]int, len(head))
 	right := make([]bool, len(head))

@@ -10,12 +10,12 @@ import (
 	"unicode/utf8"
 )
 
-// tone begins the escape sequences of Paint. Its number is this process's own, so no text from
-// elsewhere can pass for one; Filter takes the number out.
-var tone = fmt.Sprintf("\x1b[%d;", rand.Uint64())
+// paintPrefix begins the escape sequences of Paint. It has a random number that only this process knows, so untrusted
+// text cannot imitate those sequences. Filter removes the number.
+var paintPrefix = fmt.Sprintf("\x1b[%d;", rand.Uint64())
 
-// Filter returns a writer that passes on the colours of Paint, line breaks and tabs, and spells
-// out as \uXXXX whatever else a terminal would obey. JSON keeps its meaning.
+// Filter returns a writer that escapes, as \uXXXX, every control character that a terminal would act on. It passes line
+// breaks, tabs and the colours of Paint. The escaping does not change the meaning of JSON.
 func Filter(w io.Writer) io.Writer {
 	if _, already := w.(filter); already {
 		return w
@@ -26,13 +26,13 @@ func Filter(w io.Writer) io.Writer {
 type filter struct{ raw io.Writer }
 
 func (f filter) Write(p []byte) (int, error) {
-	if _, err := f.raw.Write(harmless(p)); err != nil {
+	if _, err := f.raw.Write(escapeControls(p)); err != nil {
 		return 0, err
 	}
 	return len(p), nil
 }
 
-// unfiltered is the writer below a Filter.
+// unfiltered returns the writer that a Filter wraps, or w itself.
 func unfiltered(w io.Writer) io.Writer {
 	if f, ok := w.(filter); ok {
 		return f.raw
@@ -40,15 +40,15 @@ func unfiltered(w io.Writer) io.Writer {
 	return w
 }
 
-func harmless(text []byte) []byte {
+func escapeControls(text []byte) []byte {
 	out := make([]byte, 0, len(text))
 	for len(text) > 0 {
-		if rest, own := bytes.CutPrefix(text, []byte(tone)); own {
+		if rest, own := bytes.CutPrefix(text, []byte(paintPrefix)); own {
 			out, text = append(out, "\x1b["...), rest
 			continue
 		}
-		r, size := utf8.DecodeRune(text) // a character that two writes share passes byte by byte
-		if obeyed(r) {
+		r, size := utf8.DecodeRune(text) // a character split across two writes passes byte by byte
+		if isTerminalControl(r) {
 			out = fmt.Appendf(out, `\u%04x`, r)
 		} else {
 			out = append(out, text[:size]...)
@@ -58,18 +58,18 @@ func harmless(text []byte) []byte {
 	return out
 }
 
-// obeyed reports whether a character moves the cursor, begins a command or reorders a line.
-func obeyed(r rune) bool {
+// isTerminalControl reports whether a character moves the cursor, begins a command or reorders a line.
+func isTerminalControl(r rune) bool {
 	return r != '\n' && r != '\t' && unicode.In(r, unicode.Cc, unicode.Bidi_Control, unicode.Zl, unicode.Zp)
 }
 
 var breaks = strings.NewReplacer("\r\n", " ", "\n", " ", "\r", " ", "\t", " ")
 
-// Line is somebody's text as one line that a terminal only shows. What Paint added stays.
+// Line makes untrusted text safe to print as one line. It keeps the colours that Paint added.
 func Line(text string) string {
-	parts := strings.Split(breaks.Replace(text), tone)
+	parts := strings.Split(breaks.Replace(text), paintPrefix)
 	for i, part := range parts {
-		parts[i] = string(harmless([]byte(part)))
+		parts[i] = string(escapeControls([]byte(part)))
 	}
-	return strings.Join(parts, tone)
+	return strings.Join(parts, paintPrefix)
 }

@@ -6,7 +6,7 @@ import (
 	"qianma/internal/domain/moment"
 )
 
-// Time formats a time for people: in China's zone, and saying so.
+// Time formats a time in China's zone, with the UTC offset.
 func Time(t time.Time) string { return t.In(moment.Zone).Format("2006-01-02 15:04:05 -07:00") }
 
 // Minute is Time without the seconds.

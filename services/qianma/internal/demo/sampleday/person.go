@@ -33,8 +33,8 @@ func HouseholdNames(rng *rand.Rand, n int) []string {
 	return names
 }
 
-// Every document is one that no real person can hold. Travel permits of Hong Kong, Macau and
-// Taiwan are plain serial numbers without such a range, so a sample day has none.
+// No real person can hold any of these documents. Travel permits of Hong Kong, Macau and Taiwan have plain serial
+// numbers without an impossible range, so a sample day has none.
 const (
 	noProvince = "98"  // GB/T 2260 has no such province
 	noCountry  = "UTO" // the country of ICAO's specimen passports
@@ -96,7 +96,8 @@ func checkDigit(body string) byte {
 	return "0123456789X"[(12-sum)%11]
 }
 
-// skipTypo draws what release 0.6 drew for a wrong check digit, so that each seed keeps its day.
+// skipTypo consumes the random numbers that release 0.6 used for a wrong check digit, so that each seed gives the same
+// day.
 func skipTypo(rng *rand.Rand, right byte) {
 	for isDue := rng.IntN(500) == 0; isDue; {
 		isDue = byte('0'+rng.IntN(10)) == right

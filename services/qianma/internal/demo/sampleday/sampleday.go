@@ -25,7 +25,7 @@ import (
 	"qianma/services/qianma/internal/cli/workbook"
 )
 
-// Plan is what to invent.
+// Plan describes the day to invent.
 type Plan struct {
 	People  int
 	Seed    uint64
@@ -48,9 +48,8 @@ const MaxPeople = 10_000_000
 // Summary counts what was written.
 type Summary struct {
 	People, Households, Registrations, Tubes, Results, Doses int
-	// Missing is how many tubes have no result, Stray how many results belong
-	// to a tube nobody registered: both belong on a worklist. A stray tube
-	// may miss its result too, so Results + Missing = Tubes + Stray.
+	// Missing counts the tubes without a result, and Stray the results of unregistered tubes. Both belong on a
+	// worklist. A stray tube may also lack its result, so Results + Missing = Tubes + Stray.
 	Missing, Stray int
 	Positive       int // tubes
 }
@@ -152,7 +151,7 @@ func (w *writer) queue(n int) [][]person {
 	return homes
 }
 
-// fillTube takes people from the queue into one tube and returns who still waits.
+// fillTube moves people from the queue into one tube, and returns the rest of the queue.
 func (w *writer) fillTube(s site, queue [][]person) [][]person {
 	pool := pick(w.rng, []string{"20", "10", "5", "1", "household"}, []int{55, 30, 4, 5, 6})
 	capacity, err := strconv.Atoi(pool)
@@ -178,7 +177,7 @@ func (w *writer) fillTube(s site, queue [][]person) [][]person {
 	return queue
 }
 
-// nextTube returns an unused barcode. It is a digit shorter than a load test's, so the two never meet.
+// nextTube returns an unused barcode. It is one digit shorter than a load test's barcodes, so they never collide.
 func (w *writer) nextTube(division string) string {
 	w.tubes++
 	return fmt.Sprintf("%s%s%02d%07d", synthetic.LabelPrefix, division[4:6], w.plan.Seed%100, w.tubes)

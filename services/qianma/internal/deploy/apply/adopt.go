@@ -84,7 +84,7 @@ func (c *Adopt) rebuild(ctx context.Context, out *term.Output) error {
 			out.Println("note: host " + h.Name + " does not answer")
 		}
 	}
-	// Without this note, apply would found an empty province on hosts that have lost their disks.
+	// Without this record, apply would create an empty province on hosts that have lost their disks.
 	return l.NoteHeld(slices.Collect(maps.Keys(lazyStatus(ctx, c.Data)().Expected()))...)
 }
 
@@ -104,8 +104,8 @@ func (d description) generation() (sum uint64) {
 	return sum
 }
 
-// newestDescription chooses among the hosts, of which some may have missed an apply. It prefers the
-// latest placement of shards, and then what most hosts have.
+// newestDescription chooses among the hosts' descriptions, because some hosts may have missed an apply. It prefers the
+// latest placement of shards, and then the description that most hosts have.
 func newestDescription(holdings []fleet.Holding) (description, error) {
 	var l province.Layout
 	var all []description
@@ -127,8 +127,8 @@ func newestDescription(holdings []fleet.Holding) (description, error) {
 	}), nil
 }
 
-// hostsOf gives each host the processes that the topology has at its address. The order in the file
-// would not do: a process keeps its number when a host is inserted above its own.
+// hostsOf assigns to each host the processes that the topology lists at its address. The file's order cannot be used,
+// because a process keeps its number when a new host is inserted above its host.
 func hostsOf(t *topology.Topology, holdings []fleet.Holding) ([]province.Host, error) {
 	processesAt := map[string][]string{}
 	for _, p := range t.Processes {
@@ -143,7 +143,7 @@ func hostsOf(t *topology.Topology, holdings []fleet.Holding) ([]province.Host, e
 		}
 		host.Processes = processesAt[host.Address]
 		delete(processesAt, host.Address)
-		if len(host.Processes) > 0 { // otherwise it has yet to be added
+		if len(host.Processes) > 0 { // a host without processes has not been added yet
 			hosts = append(hosts, host)
 		}
 	}
@@ -158,7 +158,8 @@ func hostsOf(t *topology.Topology, holdings []fleet.Holding) ([]province.Host, e
 		"list them in the file at these addresses, even if they are lost, and run qianma adopt; change the file after that")
 }
 
-// adoptIfRunning keeps apply from taking a running province for a new province, on a machine that has only its keys.
+// adoptIfRunning runs adopt if the data directory has only keys, so that apply does not mistake a running province for
+// a new one.
 func (c *Command) adoptIfRunning(ctx context.Context, out *term.Output) error {
 	if !province.Layout(c.Data).HasKeysOnly() {
 		return nil

@@ -19,8 +19,8 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// Scripts that run doctor.Agent on a host. A copy lies in the login's home, because hardened systems
-// mount /tmp without the right to execute.
+// These scripts run doctor.Agent on a host. A copied program goes into the user's home directory, because hardened
+// systems mount /tmp with noexec.
 const (
 	installedAgentScript = `%s "$(command -v "${QIANMA:-qianma}")" host-check`
 	copiedAgentScript    = `set -e; d=$(mktemp -d "$HOME/.qianma-check.XXXXXX" || mktemp -d); trap 'rm -rf "$d"' EXIT; cd "$d"; ` +
@@ -67,8 +67,8 @@ func (j *job) startAgent(ctx context.Context, h province.Host, facts loginFacts)
 	if err != nil {
 		return nil, err
 	}
-	var complaints bytes.Buffer
-	cmd.Stderr = &complaints
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
 	in, inErr := cmd.StdinPipe()
 	out, outErr := cmd.StdoutPipe()
 	if err := errors.Join(inErr, outErr, cmd.Start()); err != nil {
@@ -84,7 +84,7 @@ func (j *job) startAgent(ctx context.Context, h province.Host, facts loginFacts)
 	}
 	if err != nil {
 		a.close()
-		return nil, errors.New(lastLines(complaints.String(), err))
+		return nil, errors.New(lastLines(stderr.String(), err))
 	}
 	return a, nil
 }
@@ -109,5 +109,5 @@ func (a *agent) ask(request any) (found []control.Finding, err error) {
 // close returns when the agent has released the host's ports.
 func (a *agent) close() {
 	_ = a.in.Close()
-	_ = a.ssh.Wait() // its answers are all that counts
+	_ = a.ssh.Wait() // only the agent's answers matter, not its exit status
 }

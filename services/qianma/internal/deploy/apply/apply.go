@@ -33,11 +33,11 @@ type Plan struct {
 	Lost     bool `help:"Validate the file as apply --lost would."`
 }
 
-// differs is the exit code of --exit-code.
-type differs struct{}
+// errDiffers makes plan --exit-code exit with status 3.
+type errDiffers struct{}
 
-func (differs) Error() string { return "apply would change something" }
-func (differs) ExitCode() int { return 3 }
+func (errDiffers) Error() string { return "apply would change something" }
+func (errDiffers) ExitCode() int { return 3 }
 
 // Run prints the changes that apply would make. It fails if they would cost a raft group its quorum.
 func (c *Plan) Run(ctx context.Context, out *term.Output) error {
@@ -64,7 +64,7 @@ func (c *Plan) Run(ctx context.Context, out *term.Output) error {
 		_, err = (&job{Command: &Command{Source: c.Source, Lost: c.Lost}, draft: d}).checkSafety(ctx)
 	}
 	if err == nil && c.ExitCode && len(d.changes) > 0 {
-		return differs{}
+		return errDiffers{}
 	}
 	return err
 }
@@ -73,7 +73,7 @@ func (c *Plan) Run(ctx context.Context, out *term.Output) error {
 type Command struct {
 	Source
 	Yes bool `short:"y" help:"Remove hosts and processes, and start stopped processes, without asking."`
-	// A timer must not carry out a file that somebody is still editing.
+	// --unattended exists because a timer must not apply a file that somebody is still editing.
 	Unattended bool          `help:"Only renew, for timers: deliver the keys and certificates of qianma renew, and replace the proxies' ticket keys. It installs, starts and changes nothing, and refuses a file that differs from the province. To apply without questions, use --yes."`
 	Lost       bool          `help:"Machines that do not answer are gone for good, with their disks. What nobody else holds is lost."`
 	Folders    bool          `help:"Write the folder of each host, and touch no host."`
@@ -184,7 +184,7 @@ func (j *job) removeDrained(ctx context.Context) error {
 
 // execute checks the draft against the running province, and then applies it.
 func (j *job) execute(ctx context.Context) error {
-	runs, err := j.checkSafety(ctx)
+	running, err := j.checkSafety(ctx)
 	if err != nil {
 		return err
 	}
@@ -198,7 +198,7 @@ func (j *job) execute(ctx context.Context) error {
 		return err
 	}
 	j.begun = true
-	if err := j.executeRemovals(ctx, runs); err != nil {
+	if err := j.executeRemovals(ctx, running); err != nil {
 		return err
 	}
 	if err := j.write(); err != nil {

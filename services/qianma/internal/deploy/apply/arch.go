@@ -32,7 +32,7 @@ func packageFor(h province.Host, files []string) string {
 	return ""
 }
 
-// packageOf returns the package that a host gets if it has to be installed, or "".
+// packageOf returns the package with which a host would be installed, or "".
 func (j *job) packageOf(h province.Host) string {
 	return cmp.Or(packageFor(h, j.Package), packageFor(h, packages(province.Layout(j.Data).Package())))
 }
@@ -58,7 +58,7 @@ func checkPackages(hosts []province.Host, files []string) error {
 	return nil
 }
 
-// checkArch compares a host's real processor with its package's, or else with the file's.
+// checkArch compares a host's actual architecture with its package's, or else with the arch in province.yaml.
 func checkArch(h province.Host, file, actual string) error {
 	expected := cmp.Or(archOf(file), h.Arch, actual)
 	if actual == "" || actual == expected {

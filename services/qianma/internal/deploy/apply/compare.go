@@ -24,7 +24,7 @@ type change struct {
 	What    string   `json:"what"`
 	Confirm bool     `json:"confirm,omitempty"` // apply asks first, or needs --yes
 
-	// Of a setting: its name, and its values in JSON.
+	// For kindSetting: the setting's name, and its old and new values as JSON.
 	Setting string          `json:"setting,omitempty"`
 	From    json.RawMessage `json:"from,omitempty"`
 	To      json.RawMessage `json:"to,omitempty"`
@@ -145,7 +145,7 @@ func (d *draft) lastWrittenManifest(h province.Host, a answer) province.Manifest
 	return m
 }
 
-const storesGo = "; their stores are deleted where the carrier has other copies"
+const storesDeletedNote = "; their stores are deleted where the carrier has other copies"
 
 // compareHosts lists the hosts and processes that are added, removed or moved.
 func (d *draft) compareHosts() {
@@ -156,8 +156,8 @@ func (d *draft) compareHosts() {
 		old, known := findHost(d.before, h.Name)
 		if !known {
 			note("+", h.Name, h.Carrier+" at "+h.Address+", runs "+list(h.Processes), false)
-		} else if more := without(h.Processes, old.Processes); len(more) > 0 {
-			note("+", h.Name, "also runs "+list(more), false)
+		} else if added := without(h.Processes, old.Processes); len(added) > 0 {
+			note("+", h.Name, "also runs "+list(added), false)
 		}
 	}
 	for _, old := range slices.Backward(d.machines()) {
@@ -166,7 +166,7 @@ func (d *draft) compareHosts() {
 		confirm := isLatest || !d.former.Agreed // an earlier run may have confirmed the older changes
 		h, stays := findHost(d.site.Hosts, old.Name)
 		if !stays {
-			note("-", old.Name, "leaves the province with "+list(old.Processes)+storesGo, confirm)
+			note("-", old.Name, "leaves the province with "+list(old.Processes)+storesDeletedNote, confirm)
 			continue
 		}
 		if old.Address != h.Address {
@@ -177,8 +177,8 @@ func (d *draft) compareHosts() {
 		if old.Folder != h.Folder {
 			note("~", h.Name, "its data lies in "+h.Folder+", not in "+old.Folder, confirm)
 		}
-		if less := without(old.Processes, h.Processes); len(less) > 0 {
-			note("-", h.Name, "no longer runs "+list(less)+storesGo, confirm)
+		if dropped := without(old.Processes, h.Processes); len(dropped) > 0 {
+			note("-", h.Name, "no longer runs "+list(dropped)+storesDeletedNote, confirm)
 		}
 	}
 }
@@ -255,7 +255,7 @@ func (d *draft) cannotReload(h province.Host, current json.RawMessage) []string 
 	})
 }
 
-// addFiles notes a delivery, if there are files that it changes.
+// addFiles records a delivery of the named files, if there are any.
 func (d *draft) addFiles(host, what string, names []string) {
 	if len(names) > filesShown {
 		names = append(names[:filesShown], "and more")
@@ -298,7 +298,7 @@ func (d *draft) compareTopology(h province.Host, current json.RawMessage, access
 	return found
 }
 
-// filesShown is how many files a line names.
+// filesShown is the maximum number of files that one change lists.
 const filesShown = 4
 
 // differences returns a change for each field in which two JSON objects differ, or nil if either object is missing.
@@ -306,36 +306,36 @@ func differences(from, to json.RawMessage) (out []change) {
 	if from == nil || to == nil {
 		return nil
 	}
-	was, is := map[string]json.RawMessage{}, map[string]json.RawMessage{}
-	flatten(was, "", from)
-	flatten(is, "", to)
-	for _, name := range union(was, is) {
-		if bytes.Equal(was[name], is[name]) {
+	oldValues, newValues := map[string]json.RawMessage{}, map[string]json.RawMessage{}
+	flatten(oldValues, "", from)
+	flatten(newValues, "", to)
+	for _, name := range union(oldValues, newValues) {
+		if bytes.Equal(oldValues[name], newValues[name]) {
 			continue
 		}
-		a, b := province.Redact(string(was[name])), province.Redact(string(is[name]))
+		a, b := province.Redact(string(oldValues[name])), province.Redact(string(newValues[name]))
 		out = append(out, change{Kind: kindSetting, Sign: "~", Setting: name, From: []byte(a), To: []byte(b),
 			What: name + " changes from " + cmp.Or(a, "none") + " to " + cmp.Or(b, "none")})
 	}
 	return out
 }
 
-// flatten notes the values in a JSON value by their paths, such as "traces.to".
-func flatten(into map[string]json.RawMessage, at string, raw json.RawMessage) {
+// flatten adds the leaves of a JSON value to into, keyed by paths such as "traces.to".
+func flatten(into map[string]json.RawMessage, prefix string, raw json.RawMessage) {
 	var fields map[string]json.RawMessage
 	if json.Unmarshal(raw, &fields) == nil {
 		for name, value := range fields {
-			flatten(into, strings.TrimPrefix(at+"."+name, "."), value)
+			flatten(into, strings.TrimPrefix(prefix+"."+name, "."), value)
 		}
 		return
 	}
 	var value any
 	if json.Unmarshal(raw, &value) == nil {
-		into[at], _ = json.Marshal(value) // one spelling for each value
+		into[prefix], _ = json.Marshal(value) // re-encode, so that equal values compare equal
 	}
 }
 
-// union is the keys of two maps, in order.
+// union returns the sorted keys of both maps.
 func union[V any](a, b map[string]V) []string {
 	keys := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
 	slices.Sort(keys)

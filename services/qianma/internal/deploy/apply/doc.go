@@ -1,12 +1,11 @@
 // Package apply puts a province on several hosts as province.yaml says, and changes it
 // when the file changes: `qianma plan` and `qianma apply`.
 //
-// It promises that apply judges the whole file before it touches anything, and does what
-// plan shows. A run that was interrupted can be repeated: what is done is found
-// done, because every step looks at the hosts and not at a record of its own. It takes
-// no process away that a group needs for its majority, and it changes processes one at
-// a time, each when the one before serves again. So it does with shards: shards.go plans
-// their moves, and move.go makes them.
+// apply validates the whole file before it changes anything, and does what plan shows. An interrupted
+// run can be repeated, because every step inspects the hosts instead of keeping its own record. apply
+// never removes a process that a raft group needs for its quorum. It changes one process at a time,
+// and waits until that process serves again. Shards also move one at a time: shards.go plans the
+// moves, and move.go executes them.
 //
 // Hosts are reached through their supervisors. A host without one is installed over
 // ssh, or by whoever runs install.sh of its folder there.

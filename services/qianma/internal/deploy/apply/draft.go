@@ -35,7 +35,7 @@ type draft struct {
 	before  []province.Host // the hosts that the previous run wrote
 	former  former          // earlier hosts whose removal is unfinished
 	backup  []province.Host // during a restore: the backup's hosts that are also in the file
-	named   []province.Host // see everNamed
+	named   []province.Host // see usedProcessNames
 	old     *topology.Topology
 	answers map[machine]answer // nil if the hosts were not queried
 
@@ -49,7 +49,7 @@ type draft struct {
 	notes    []string
 }
 
-// options are the flags of apply that bear on a draft.
+// options are the flags of apply that affect a draft.
 type options struct {
 	unattended, folders, lost bool
 	moved                     bool // second pass: the draining processes hold no shards any more
@@ -94,10 +94,10 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 		return nil, err
 	}
 	d.includeDefaults()
-	if !o.folders || len(d.missing()) > 0 {
+	if !o.folders || len(d.missingSubsystems()) > 0 {
 		d.queryHosts(ctx, l)
 	}
-	if err := d.postpone(d.hostReports(), o.unattended); err != nil {
+	if err := d.postponeNewSubsystems(d.hostReports(), o.unattended); err != nil {
 		return nil, err
 	}
 	if f.Shards, err = shardsOf(f, l); err != nil {
@@ -111,7 +111,7 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 		return nil, err
 	}
 	if !o.folders {
-		if err := d.current(ctx, l); err != nil {
+		if err := d.checkDirectoryCurrent(ctx, l); err != nil {
 			return nil, err
 		}
 	}
@@ -131,7 +131,7 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 		return nil, err
 	}
 	if o.folders {
-		d.answers = nil // folders are compared with folders
+		d.answers = nil // --folders compares only with the folders that were written last
 	}
 	for _, h := range d.site.Hosts {
 		if err := checkClock(h.Name, d.answers[machineOf(h)].clockOff); err != nil {
@@ -180,7 +180,7 @@ func (d *draft) read(l province.Layout) (err error) {
 	default:
 		d.old = old
 	}
-	d.named = everNamed(l)
+	d.named = usedProcessNames(l)
 	d.former, err = readFormer(l)
 	return err
 }
@@ -216,7 +216,7 @@ func (d *draft) queryHosts(ctx context.Context, l province.Layout) {
 func queryHost(ctx context.Context, l province.Layout, h province.Host) (answer, bool) {
 	c, err := fleet.Client(l, h)
 	if err != nil {
-		return answer{}, false // apply writes the operator's certificate anew
+		return answer{}, false // not an error: apply issues the operator's certificate again
 	}
 	host, err := c.Host(ctx)
 	otherFolder := host.Folder != "" && host.Folder != h.Folder
@@ -271,7 +271,7 @@ func (d *draft) show(out *term.Output) {
 	}
 }
 
-// report is the answer of plan and apply with -o json. Its fields are stable.
+// report is the output of plan and apply with -o json. Its fields are stable.
 type report struct {
 	Province string   `json:"province"`
 	Changed  bool     `json:"changed"`

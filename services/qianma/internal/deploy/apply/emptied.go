@@ -13,20 +13,20 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// emptyThere reads a host's folder from its input, and says whether that has no province.
-const emptyThere = `read -r d; %s test -e "$d/topology.json" || echo empty`
+// emptyFolderScript reads a folder's path from standard input, and prints "empty" if the folder holds no province.
+const emptyFolderScript = `read -r d; %s test -e "$d/topology.json" || echo empty`
 
-// held is there once the province has run, with what its hosts have noted.
+// held returns the directory that records which facts the province has had. It exists once the province has run.
 func (j *job) held() topology.Held { return topology.HeldBeside(province.Layout(j.Data).Topology()) }
 
-// noteHeld keeps on this machine that the province has run and what it has held, which
-// outlasts the hosts' disks.
+// noteHeld records on the control machine that the province has run, and which origins it has had. The record survives
+// the loss of the hosts' disks.
 func (j *job) noteHeld(r status.Report) error {
 	return province.Layout(j.Data).NoteHeld(slices.Collect(maps.Keys(r.Expected()))...)
 }
 
-// refuseEmptied refuses to install a province that has run on hosts of which none has its data:
-// it would begin empty and show everybody as green. It changes nothing on a host.
+// refuseEmptied fails if the province has run before but no host has its data: it would start empty and show everybody
+// as green. It changes nothing on any host.
 func (j *job) refuseEmptied(ctx context.Context) error {
 	if _, err := os.Stat(string(j.held())); err != nil || j.Unattended {
 		return nil
@@ -39,8 +39,8 @@ func (j *job) refuseEmptied(ctx context.Context) error {
 		if h.SSH == "" {
 			continue
 		}
-		said, err := j.ssh(ctx, h, emptyThere, strings.NewReader(h.Folder+"\n"))
-		if err != nil || !slices.Contains(strings.Fields(said), "empty") {
+		stdout, err := j.ssh(ctx, h, emptyFolderScript, strings.NewReader(h.Folder+"\n"))
+		if err != nil || !slices.Contains(strings.Fields(stdout), "empty") {
 			return err
 		}
 		empty = append(empty, h.Name)

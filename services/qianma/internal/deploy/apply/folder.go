@@ -17,8 +17,8 @@ var unit string
 //go:embed install.sh
 var install string
 
-// serviceOf is the unit of a host. Its sandbox hides homes and temporary folders, so a data
-// folder that lies there is mounted into it.
+// serviceOf returns a host's systemd unit. The unit's sandbox hides home and temporary directories, so a data folder
+// inside one of them is bind-mounted.
 func serviceOf(h province.Host) string {
 	text := strings.ReplaceAll(unit, inventory.DefaultFolder, h.Folder)
 	for _, hidden := range []string{"/home/", "/root/", "/tmp/", "/var/tmp/"} {
@@ -29,11 +29,10 @@ func serviceOf(h province.Host) string {
 	return text
 }
 
-// quoted is a text as one word of a shell.
-func quoted(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'" }
+// shellQuote quotes s as one word for a shell.
+func shellQuote(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'" }
 
-// write commits the site, makes the folder of every host, and removes those of hosts that
-// have left.
+// write commits the site, writes each host's folder, and deletes the folders of removed hosts.
 func (j *job) write() error {
 	home := j.home
 	if err := home.Commit(); err != nil {
@@ -49,7 +48,7 @@ func (j *job) write() error {
 		if err := home.Pack(h, filepath.Join(dir, "parcel")); err != nil {
 			return err
 		}
-		fill := strings.NewReplacer("@HOST@", quoted(h.Name), "@FOLDER@", quoted(h.Folder))
+		fill := strings.NewReplacer("@HOST@", shellQuote(h.Name), "@FOLDER@", shellQuote(h.Folder))
 		if err := province.Replace(filepath.Join(dir, "install.sh"), []byte(fill.Replace(install)), 0o755); err != nil {
 			return err
 		}

@@ -8,8 +8,8 @@ import (
 	"qianma/services/qianma/internal/host/control"
 )
 
-// includeDefaults gives a new province the default subsystems, which it then keeps whether or not
-// its file names them. An older province is told how to gain them.
+// includeDefaults adds the default subsystems to a new province, which keeps them even if its file does not name them.
+// For an older province, it adds a note on how to get them.
 func (d *draft) includeDefaults() {
 	for _, s := range catalog.Defaults() {
 		switch {
@@ -21,25 +21,25 @@ func (d *draft) includeDefaults() {
 	}
 }
 
-// missing are the subsystems of this build that a province was made without.
-func (d *draft) missing() []catalog.Subsystem {
+// missingSubsystems returns the subsystems of this build that the existing province does not run yet.
+func (d *draft) missingSubsystems() []catalog.Subsystem {
 	return slices.DeleteFunc(catalog.With(d.file.With...), func(s catalog.Subsystem) bool {
 		return len(d.old.Processes) == 0 || !s.Added() || d.old.Runs(s.Name)
 	})
 }
 
-// postpone takes out of the draft the subsystems of this build that the province lacks and
-// cannot gain yet, so that renewals and repairs go on meanwhile. It gains one when a person
-// applies and every host has the program. A file that asks for it sooner is refused.
-func (d *draft) postpone(hosts map[string]control.Host, unattended bool) error {
+// postponeNewSubsystems removes from the draft the new subsystems that the province cannot run yet, so that renewals
+// and repairs still work. A subsystem is added only by an apply without --unattended, once every host has its program.
+// It is an error if the file names the subsystem in a host's runs before every host has the program.
+func (d *draft) postponeNewSubsystems(hosts map[string]control.Host, unattended bool) error {
 	for _, s := range catalog.Optional() {
 		if d.old.Runs(s) && !slices.Contains(d.file.With, s) {
 			return problem.New(problem.Conflict, "the province runs "+s+", and the file does not ask for it; nothing was changed", "write with: ["+s+"]; a subsystem cannot be taken away")
 		}
 	}
-	for _, s := range d.missing() {
+	for _, s := range d.missingSubsystems() {
 		why := ""
-		if late := d.unable(hosts, s); len(late) > 0 {
+		if late := d.hostsLacking(hosts, s); len(late) > 0 {
 			why = "it is not known that " + list(late) + " can run " + s.Program()
 		}
 		const fix = "install the package of this build there, then apply again"
@@ -56,8 +56,8 @@ func (d *draft) postpone(hosts map[string]control.Host, unattended bool) error {
 	return nil
 }
 
-// unable lists the hosts that stay in the province and have not said that they can run a subsystem.
-func (d *draft) unable(hosts map[string]control.Host, s catalog.Subsystem) (out []string) {
+// hostsLacking returns the remaining hosts that have not reported that they can run the subsystem.
+func (d *draft) hostsLacking(hosts map[string]control.Host, s catalog.Subsystem) (out []string) {
 	for _, h := range d.before {
 		if d.file.Hosts[h.Name] != nil && !slices.Contains(hosts[h.Name].Subsystems, s.Name) {
 			out = append(out, h.Name)

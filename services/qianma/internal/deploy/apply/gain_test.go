@@ -60,7 +60,7 @@ func TestAProvinceOfHostsGainsASubsystem(t *testing.T) {
 			hosts[c.old] = control.Host{}
 			d := &draft{file: f, before: was.before, old: was.old}
 			d.includeDefaults()
-			if err := d.postpone(hosts, c.unattended); c.refused != problem.Is(err, problem.Conflict) {
+			if err := d.postponeNewSubsystems(hosts, c.unattended); c.refused != problem.Is(err, problem.Conflict) {
 				t.Fatalf("postponing: %v", err)
 			}
 			if c.refused {

@@ -186,7 +186,7 @@ func (d *departure) mayBeLastCopy(old province.Host, name string) bool {
 	return !slices.ContainsFunc(d.heirs(old.Carrier, name), serves)
 }
 
-// retire deletes a process's stores, or says why not.
+// retire deletes a process's stores. It returns "" on success, and otherwise the reason why they stay.
 func (d *departure) retire(ctx context.Context, host *control.Client, old province.Host, name string) (why string) {
 	switch {
 	case host == nil:

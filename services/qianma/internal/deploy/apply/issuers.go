@@ -66,7 +66,7 @@ func (j *job) deliverIssuers(ctx context.Context, h province.Host) error {
 	for _, name := range []string{access.IssuersFile, access.IssuerFile(h.Carrier)} {
 		to := filepath.Join(parcel.Secrets(), name)
 		if _, err := os.Stat(to); errors.Is(err, fs.ErrNotExist) {
-			continue // its processes issue no passes
+			continue // the host's processes issue no access tokens
 		}
 		raw, err := os.ReadFile(filepath.Join(l.Secrets(), name))
 		if err == nil {
@@ -76,11 +76,11 @@ func (j *job) deliverIssuers(ctx context.Context, h province.Host) error {
 			return err
 		}
 	}
-	now, err := j.fleet.Host(h.Name).Host(ctx)
+	state, err := j.fleet.Host(h.Name).Host(ctx)
 	if err != nil {
 		return err
 	}
-	if now.Parcel != before {
+	if state.Parcel != before {
 		return problem.New(problem.Conflict, "its folder has other changes that were not applied yet", "")
 	}
 	return j.updateHost(ctx, h)

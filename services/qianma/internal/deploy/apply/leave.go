@@ -260,7 +260,7 @@ func (d *departure) stop(ctx context.Context, old province.Host) error {
 		return err
 	}
 	for _, name := range d.removedFrom(old) {
-		if _, err := c.Do(ctx, name, control.Stop); !ended(err) {
+		if _, err := c.Do(ctx, name, control.Stop); !isGone(err) {
 			return err
 		}
 	}
@@ -278,7 +278,7 @@ func (d *departure) endsGroup(carrier, subsystem string) bool {
 	})
 }
 
-func ended(err error) bool {
+func isGone(err error) bool {
 	return err == nil || problem.Is(err, control.NotRunning) || problem.Is(err, problem.NotFound)
 }
 
@@ -291,7 +291,7 @@ func (j *job) dismiss(ctx context.Context, old province.Host) error {
 	if err != nil {
 		return err
 	}
-	if err := c.Dismiss(ctx); !ended(err) {
+	if err := c.Dismiss(ctx); !isGone(err) {
 		return err
 	}
 	for tick := time.Tick(pollInterval / 2); ; <-tick { // wait for the exit, because a new supervisor may need the port
@@ -314,7 +314,7 @@ func (j *job) removeVote(ctx context.Context, old province.Host, name string) er
 	}
 	defer w.Close()
 	p, listed := w.Topology.Find(name)
-	if _, answers := j.answer(old); answers && p.Nonvoter { // while it runs it would join again
+	if _, answers := j.answer(old); answers && p.Nonvoter { // stop a non-voter first, or it would rejoin
 		c, err := fleet.Client(province.Layout(j.Data), old)
 		if err == nil {
 			_, err = c.Do(ctx, name, control.Stop)

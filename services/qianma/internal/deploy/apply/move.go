@@ -93,7 +93,7 @@ func (m mover) publish(ctx context.Context, s rebalance, holders [][]string) err
 	return nil
 }
 
-// quietMove is how long a move may take before apply says what it waits for.
+// quietMove is how long a move may take before apply prints why it is waiting.
 const quietMove = 10 * time.Second
 
 // awaitPlacement waits until every shard of a cluster matches the published placement.

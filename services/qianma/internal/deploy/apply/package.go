@@ -15,7 +15,7 @@ import (
 const spareDir = "spare"
 
 func packages(dir string) (out []string) {
-	files, _ := os.ReadDir(dir) // a directory that is not there has none
+	files, _ := os.ReadDir(dir) // a missing directory has no packages
 	for _, f := range files {
 		if isPackage(f.Name()) {
 			out = append(out, filepath.Join(dir, f.Name()))
@@ -42,7 +42,7 @@ func (j *job) addPackage(h province.Host, dir string) error {
 	return errors.Join(setPackages(used), setPackages(unused))
 }
 
-// setPackages makes the files the only packages in dir. They may lie in dir already.
+// setPackages makes files the only packages in dir. The files may already be in dir.
 func setPackages(dir string, files ...string) error {
 	next := filepath.Join(dir, ".next")
 	defer os.Remove(next) // renaming a link over its own file leaves the link

@@ -47,9 +47,9 @@ func place(f *inventory.File, before []province.Host) (*topology.Topology, []pro
 	return t, hosts
 }
 
-// everNamed returns all process names that the directory has issued certificates for, as one nameless host for each
+// usedProcessNames returns all process names that the directory has issued certificates for, as one nameless host for each
 // carrier. These names must not be reused: the new process would seem to have lost its audit log.
-func everNamed(l province.Layout) (hosts []province.Host) {
+func usedProcessNames(l province.Layout) (hosts []province.Host) {
 	for _, carrier := range province.Carriers {
 		names, _ := fs.Glob(os.DirFS(filepath.Join(string(l), carrier)), carrier+"-*-*") // the pattern is well-formed
 		hosts = append(hosts, province.Host{Carrier: carrier, Processes: slices.DeleteFunc(names, func(name string) bool { return !keepsLog(name) })})
@@ -84,9 +84,9 @@ func (o ordinals) assign(host, carrier, subsystem string) int {
 	return o.last[[2]string{carrier, subsystem}]
 }
 
-func without(all, those []string) (out []string) {
+func without(all, excluded []string) (out []string) {
 	for _, s := range all {
-		if !slices.Contains(those, s) {
+		if !slices.Contains(excluded, s) {
 			out = append(out, s)
 		}
 	}

@@ -26,7 +26,7 @@ type preflight struct {
 	found  map[control.Finding][]string // the machines that have each finding
 }
 
-// runPreflight fails with all faults at once. logins has what each host has said at its login.
+// runPreflight checks the hosts, and reports all faults in one error. logins has the result of each host's login probe.
 func (j *job) runPreflight(ctx context.Context, logins map[string]loginFacts) error {
 	ctx, cancel := context.WithTimeout(ctx, j.Wait)
 	defer cancel()
@@ -46,7 +46,7 @@ func (j *job) runPreflight(ctx context.Context, logins map[string]loginFacts) er
 	return p.verdict()
 }
 
-// record keeps a machine's findings. A check that could not run is no reason to refuse the machine.
+// record stores a machine's findings. A check that could not run becomes a note, and does not fail the machine.
 func (p *preflight) record(machine string, found []control.Finding, err error) {
 	if err != nil {
 		found = append(found, control.Finding{Check: "checks", Level: control.Note, What: "could not run: " + err.Error(), Fix: "run qianma doctor afterwards"})
@@ -99,20 +99,20 @@ func (p *preflight) examination(h province.Host) doctor.Examination {
 	return e
 }
 
-// connect tests a host's connections that have a new host at either end.
+// connect tests the connections from one host, where at least one end is a new host.
 func (p *preflight) connect(ctx context.Context, from province.Host) {
-	own := p.agents[from.Name]
+	fromAgent := p.agents[from.Name]
 	var targets []netcheck.Target
 	for _, to := range p.site.Hosts {
 		needed := netcheck.Between(p.site.Topology, from, to)
 		if p.agents[to.Name] != nil {
 			targets = append(targets, needed...)
-		} else if running, _ := p.answer(to); own != nil {
+		} else if running, _ := p.answer(to); fromAgent != nil {
 			targets = append(targets, netcheck.OnlyReady(needed, running.states)...)
 		}
 	}
-	if own != nil {
-		found, err := own.ask(targets)
+	if fromAgent != nil {
+		found, err := fromAgent.ask(targets)
 		p.record(from.Name, found, err)
 		p.record("this machine", netcheck.Reach(ctx, netcheck.FromControl(p.site.Topology, from)), nil)
 	} else if running, runs := p.answer(from); runs {

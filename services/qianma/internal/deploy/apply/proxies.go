@@ -31,7 +31,7 @@ func proxyHostsOf(f *inventory.File) (hosts []province.Host) {
 	return hosts
 }
 
-// proxyHostsFile keeps those logins for `qianma upgrade`, which does not read province.yaml.
+// proxyHostsFile stores the proxies' logins for `qianma upgrade`, which does not read province.yaml.
 func proxyHostsFile(l province.Layout) string { return filepath.Join(string(l), "proxies.json") }
 
 func saveProxyHosts(l province.Layout, hosts []province.Host) error {
@@ -73,8 +73,8 @@ func (j *job) updateProxies(ctx context.Context) error {
 // ticketKeyBytes is the size of a key with which nginx encrypts session tickets by AES-256.
 const ticketKeyBytes = 80
 
-// rotateTickets gives each carrier's proxies a new key for session tickets. Only the daily timer does that, so a
-// province without the timer has no stored key that could grow old. The control machine keeps no copy.
+// rotateTickets gives each carrier's proxies a new key for TLS session tickets. Only the daily timer calls it, so a
+// province without the timer never stores a key that could become old. The control machine keeps no copy.
 func (j *job) rotateTickets(ctx context.Context) error {
 	hosts, err := readProxyHosts(province.Layout(j.Data))
 	if err != nil {
@@ -96,10 +96,10 @@ func (j *job) rotateTickets(ctx context.Context) error {
 func (j *job) sendToProxies(ctx context.Context, hosts []province.Host, write func(dir, carrier string) error, retry string) error {
 	var failed []string
 	for _, h := range hosts {
-		if said, err := j.sendToProxy(ctx, h, write); err != nil {
-			failed = append(failed, h.Name+": "+lastLines(said, err))
+		if stdout, err := j.sendToProxy(ctx, h, write); err != nil {
+			failed = append(failed, h.Name+": "+lastLines(stdout, err))
 		} else {
-			j.out.Println("proxy " + h.Name + ": " + lastLine(said))
+			j.out.Println("proxy " + h.Name + ": " + lastLine(stdout))
 		}
 	}
 	if len(failed) == 0 {
@@ -108,7 +108,7 @@ func (j *job) sendToProxies(ctx context.Context, hosts []province.Host, write fu
 	return problem.New(Pending, "these proxies were not updated:\n  "+strings.Join(failed, "\n  "), "fix that, then run "+retry)
 }
 
-func (j *job) sendToProxy(ctx context.Context, h province.Host, write func(dir, carrier string) error) (said string, err error) {
+func (j *job) sendToProxy(ctx context.Context, h province.Host, write func(dir, carrier string) error) (stdout string, err error) {
 	dir, err := os.MkdirTemp("", "qianma-proxy-")
 	if err != nil {
 		return "", err

@@ -34,31 +34,31 @@ type job struct {
 // pollInterval is the pause between two checks of a condition.
 const pollInterval = 200 * time.Millisecond
 
-// gatherStatus returns the province's status. how is status.Gather or status.Insist.
-func (j *job) gatherStatus(ctx context.Context, how func(context.Context, *province.Province) status.Report) (status.Report, error) {
+// gatherStatus returns the province's status. gather is status.Gather or status.Insist.
+func (j *job) gatherStatus(ctx context.Context, gather func(context.Context, *province.Province) status.Report) (status.Report, error) {
 	p, err := province.Find(j.Data)
 	if err != nil {
 		return status.Report{}, err
 	}
-	return how(ctx, p), nil
+	return gather(ctx, p), nil
 }
 
 // waitFor polls the status until done returns nil or the wait is over, and returns done's last error. The last poll
 // uses status.Insist, so that a slow process is not mistaken for a dead process.
 func (j *job) waitFor(ctx context.Context, wait time.Duration, done func(status.Report) error) error {
 	for end := time.Now().Add(wait); ; {
-		how, last := status.Gather, time.Now().After(end)
-		if last {
-			how = status.Insist
+		gather, isLastPoll := status.Gather, time.Now().After(end)
+		if isLastPoll {
+			gather = status.Insist
 		}
-		r, err := j.gatherStatus(ctx, how)
+		r, err := j.gatherStatus(ctx, gather)
 		if err != nil {
 			return err
 		}
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		if err = done(r); err == nil || last {
+		if err = done(r); err == nil || isLastPoll {
 			return err
 		}
 		select {
@@ -153,12 +153,12 @@ func (j *job) deliver(ctx context.Context) error {
 		"run install.sh of "+filepath.Join(j.Data, "hosts", undelivered[0])+" there (and so on), then apply again: it goes on from here")
 }
 
-// clockMax is how far a host's clock may be off. Processes agree on the time among
-// themselves, but the embedded etcd goes by the machine's.
-const clockMax = time.Minute
+// maxClockSkew is how far a host's clock may be off. Processes agree on the time among themselves, but the embedded
+// etcd uses the machine's clock.
+const maxClockSkew = time.Minute
 
 func checkClock(host string, off time.Duration) error {
-	if off.Abs() <= clockMax {
+	if off.Abs() <= maxClockSkew {
 		return nil
 	}
 	return problem.New(problem.Conflict, fmt.Sprintf("the clock of host %s is %s off", host, off.Abs().Round(time.Second)),
@@ -200,8 +200,8 @@ func (j *job) awaitParcel(ctx context.Context, h province.Host, digest string) e
 	ctx, cancel := context.WithTimeout(ctx, j.Wait)
 	defer cancel()
 	for {
-		now, err := j.fleet.Host(h.Name).Host(ctx)
-		if err == nil && now.Parcel == digest {
+		state, err := j.fleet.Host(h.Name).Host(ctx)
+		if err == nil && state.Parcel == digest {
 			return nil
 		}
 		select {
@@ -222,7 +222,7 @@ func (j *job) awaitAllReady(ctx context.Context) error {
 			return nil
 		}
 		if j.Lost && len(r.Losses) > 0 {
-			if err := (&recovery.Command{Flags: province.Flags{Data: j.Data}, Wait: admitMax}).Run(ctx, j.out); err != nil {
+			if err := (&recovery.Command{Flags: province.Flags{Data: j.Data}, Wait: admitTimeout}).Run(ctx, j.out); err != nil {
 				why = "; " + problem.From(err).Message // may be temporary, until the other carrier has replicated the survivor's facts
 			}
 		}
@@ -263,12 +263,12 @@ func unreadyReason(p status.Process) string {
 	return ""
 }
 
-// admitMax limits one attempt to change a group's membership.
-const admitMax = 20 * time.Second
+// admitTimeout limits one attempt to change a group's membership.
+const admitTimeout = 20 * time.Second
 
 // admit adds a process to its raft groups, if they all have leaders. It ignores errors, because its callers retry.
 func (j *job) admit(ctx context.Context, name string) {
-	ctx, cancel := context.WithTimeout(ctx, admitMax)
+	ctx, cancel := context.WithTimeout(ctx, admitTimeout)
 	defer cancel()
 	w, err := admin.Open(j.Data)
 	if err != nil {

@@ -39,7 +39,7 @@ func TestAPackageDoesNotHideBehindAnother(t *testing.T) {
 	for _, pack := range []string{"q.deb", "q.rpm", "q.tar.gz"} {
 		dir := t.TempDir()
 		const nothing = "#!/bin/sh\necho called\n"
-		script := strings.NewReplacer("@HOST@", "u1", "@FOLDER@", quoted(filepath.Join(dir, "data"))).Replace(install)
+		script := strings.NewReplacer("@HOST@", "u1", "@FOLDER@", shellQuote(filepath.Join(dir, "data"))).Replace(install)
 		for name, text := range map[string]string{"install.sh": strings.ReplaceAll(script, "/run/systemd/system", "/nowhere"), pack: "", "qianma": nothing, "dpkg": nothing, "rpm": nothing, "tar": nothing} {
 			if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o755); err != nil {
 				t.Fatal(err)

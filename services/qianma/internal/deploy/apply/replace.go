@@ -49,13 +49,14 @@ func (c *Replace) Run(ctx context.Context, out *term.Output) error {
 	}
 	c.Yes = true
 	err = c.Command.Run(ctx, out)
-	if err != nil && !c.begun { // nothing was done: the file must not say otherwise
+	if err != nil && !c.begun { // nothing was changed, so restore the file
 		return errors.Join(err, province.Replace(c.File, raw, 0o644))
 	}
 	return err
 }
 
-// warnOfSilence reports a silence that was not written. The work goes on: it may be the repair of an outage.
+// warnOfSilence prints a warning if the silence for Prometheus's alerts could not be written. The command continues,
+// because it may be repairing an outage.
 func warnOfSilence(out *term.Output, err error) {
 	if err != nil {
 		out.Println("warning: Prometheus is not told about this maintenance: " + err.Error())
@@ -95,7 +96,7 @@ func (c *Drain) Run(ctx context.Context, out *term.Output) error {
 	names := restartOrder(status.Report{}, slices.Clone(host.Processes))
 	if c.Undo {
 		warnOfSilence(out, maintenance.End())
-		defer c.announce(ctx, out, host, time.Time{}) // once the processes run: the host may have its carrier's only etcd
+		defer c.announce(ctx, out, host, time.Time{}) // announce after the start: the host may run its carrier's only etcd
 	} else {
 		warnOfSilence(out, maintenance.Begin())
 		c.announce(ctx, out, host, time.Now().Add(alerts.SilenceLimit))

@@ -22,7 +22,6 @@ type Restart struct {
 	Wait      time.Duration `help:"Longest wait for one process to be ready again." default:"15m"`
 }
 
-// Run implements the command.
 func (c *Restart) Run(ctx context.Context, out *term.Output) error {
 	data, err := ops.DataOf(c.Flags)
 	if err != nil {
@@ -63,7 +62,7 @@ func (j *job) rollingRestart(ctx context.Context, names []string) error {
 			broken = append(broken, name)
 		}
 	}
-	// Processes that serve nobody go first and together: each may need the others for a quorum.
+	// Restart the processes that are not serving first, and together, because each may need the others for a quorum.
 	for _, name := range broken {
 		if err := j.restart(ctx, name); err != nil {
 			return err
@@ -85,7 +84,7 @@ func (j *job) rollingRestart(ctx context.Context, names []string) error {
 	return nil
 }
 
-// restartSafely restarts a process once the province can do without it, and waits until it serves again.
+// restartSafely waits until a process is dispensable, restarts it, and waits until it serves again.
 func (j *job) restartSafely(ctx context.Context, name string, patience time.Duration) error {
 	if err := j.waitFor(ctx, patience, func(r status.Report) error { return checkDispensable(r, name) }); err != nil {
 		return err
@@ -99,10 +98,10 @@ func (j *job) restartSafely(ctx context.Context, name string, patience time.Dura
 // checkDispensable returns an error if a quorum, or a whole subsystem, depends on a process.
 func checkDispensable(r status.Report, name string) error {
 	p := r.Find(name)
-	standsIn := func(other status.Process) bool {
+	canReplace := func(other status.Process) bool {
 		return other.Ready && other.Subsystem == p.Subsystem && other.Name != name
 	}
-	if p.Ready && !slices.ContainsFunc(r.Processes, standsIn) {
+	if p.Ready && !slices.ContainsFunc(r.Processes, canReplace) {
 		return problem.New(Risk, name+" is the only "+p.Subsystem+" process that serves", "bring another one back first")
 	}
 	return checkQuorum(r, name)

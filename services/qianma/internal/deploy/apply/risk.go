@@ -12,7 +12,7 @@ import (
 // usesRaft reports whether the processes of a subsystem are in raft groups.
 func usesRaft(subsystem string) bool { return catalog.Of(subsystem).Kind == catalog.Raft }
 
-// Risk is the code of a step that would leave a group without its majority.
+// Risk is the error code of a step that would cost a raft group its quorum.
 const Risk problem.Code = "quorum_at_risk"
 
 // checkQuorum fails if stopping the given processes would leave a group without a quorum of serving voters.
@@ -52,9 +52,9 @@ func checkMovable(r status.Report, dead []string) error {
 // shards they stop before their successors start, so the successors would be empty.
 func checkSurvivor(r status.Report, subsystems []string, leaves func(process string) bool) error {
 	for _, subsystem := range subsystems {
-		has := func(p status.Process) bool { return p.Subsystem == subsystem }
-		stays := func(p status.Process) bool { return has(p) && !leaves(p.Name) }
-		if slices.ContainsFunc(r.Processes, has) && !slices.ContainsFunc(r.Processes, stays) {
+		inSubsystem := func(p status.Process) bool { return p.Subsystem == subsystem }
+		stays := func(p status.Process) bool { return inSubsystem(p) && !leaves(p.Name) }
+		if slices.ContainsFunc(r.Processes, inSubsystem) && !slices.ContainsFunc(r.Processes, stays) {
 			return problem.New(Risk, "every process of "+subsystem+" would leave before a new one has its facts; nothing was changed", "change the hosts of one carrier, apply, then those of the other")
 		}
 	}

@@ -56,7 +56,7 @@ func shardsOf(f *inventory.File, l province.Layout) (map[string]int, error) {
 	return shards, err
 }
 
-// noteShardLimits tells whoever plans a new province what its number of shards allows, while the number can still be chosen.
+// noteShardLimits explains the limits of a new province's number of shards, while that number can still be changed.
 func (d *draft) noteShardLimits() {
 	if len(d.before) > 0 {
 		return
@@ -71,11 +71,11 @@ func (d *draft) noteShardLimits() {
 // old placement versions.
 func (d *draft) adoptPlacements() {
 	for _, a := range d.answers {
-		var there topology.Topology
-		if json.Unmarshal(a.manifest[province.Layout("").Topology()].Settings, &there) != nil {
+		var hostTopology topology.Topology
+		if json.Unmarshal(a.manifest[province.Layout("").Topology()].Settings, &hostTopology) != nil {
 			continue
 		}
-		for _, m := range there.Placements {
+		for _, m := range hostTopology.Placements {
 			i := slices.IndexFunc(d.old.Placements, func(o topology.Placement) bool { return o.Carrier == m.Carrier && o.Subsystem == m.Subsystem })
 			if i < 0 {
 				d.old.Placements = append(d.old.Placements, m)
@@ -121,8 +121,8 @@ func (d *draft) addRebalance(s rebalance, o options) {
 // planRebalance plans one cluster. A cluster gets its first placement when it has more hosts than replicas, or when
 // it has several shards and gains hosts. Until then every process holds every shard, and placed is false.
 func (d *draft) planRebalance(carrier, subsystem string) (s rebalance, placed bool) {
-	t, had := d.site.Topology, topology.Names(d.old.Select(carrier, subsystem))
-	s = rebalance{carrier: carrier, subsystem: subsystem, from: slices.Repeat([][]string{had}, t.ShardsOf(subsystem))}
+	t, oldProcesses := d.site.Topology, topology.Names(d.old.Select(carrier, subsystem))
+	s = rebalance{carrier: carrier, subsystem: subsystem, from: slices.Repeat([][]string{oldProcesses}, t.ShardsOf(subsystem))}
 	m, placed := d.old.Placement(carrier, subsystem)
 	if placed {
 		s.from = m.Holders
@@ -132,7 +132,7 @@ func (d *draft) planRebalance(carrier, subsystem string) (s rebalance, placed bo
 		nodes = append(nodes, placement.Node{Name: p.Name, Rack: d.hostRunning(p.Name).Rack})
 	}
 	replicas := d.file.ReplicasOn(len(nodes), len(s.from[0]))
-	spreadsLeaders := len(s.from) != 1 && len(nodes) > max(1, len(had))
+	spreadsLeaders := len(s.from) != 1 && len(nodes) > max(1, len(oldProcesses))
 	needsPlacement := placed || len(nodes) > replicas || spreadsLeaders
 	if !inventory.Placeable(subsystem) || !needsPlacement {
 		return s, false
@@ -144,13 +144,13 @@ func (d *draft) planRebalance(carrier, subsystem string) (s rebalance, placed bo
 // hasNoData reports whether a cluster has never formed, or has lost all its data.
 func (d *draft) hasNoData(s rebalance, o options) bool {
 	if _, placed := d.old.Placement(s.carrier, s.subsystem); !placed && !o.lost {
-		return false // an earlier release did not note that it has run
+		return false // earlier releases did not record that the province has run
 	}
 	if _, err := os.Stat(string(topology.HeldBeside(d.home.Layout.Topology()))); err == nil && !o.lost {
 		return false
 	}
 	return !slices.ContainsFunc(d.initialStatus().Processes, func(p status.Process) bool {
-		mayHaveData := p.Marks == nil && d.initialStatus().Supervisor != nil && p.State != string(control.Unreached) // its host is there, with its disk
+		mayHaveData := p.Marks == nil && d.initialStatus().Supervisor != nil && p.State != string(control.Unreached) // the host is up and has its disk
 		hasData := slices.ContainsFunc(p.Shards, func(s status.Shard) bool { return s.Applied > 0 })
 		inCluster := p.Carrier == s.carrier && p.Subsystem == s.subsystem
 		return inCluster && (mayHaveData || hasData)

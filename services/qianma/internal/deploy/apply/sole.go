@@ -50,7 +50,7 @@ func (j *job) soleVotersWithData() (names []string) {
 	hasRun := err == nil
 	for _, name := range soleVoters(listed, j.removedNow()) {
 		r := j.initialStatus()
-		allOff := r.Supervisor == nil && hasRun && j.isRemoved(name) // a name that stays may keep its disk
+		allOff := r.Supervisor == nil && hasRun && j.isRemoved(name) // a process that keeps its name may keep its disk
 		diskRemains := !j.Lost && (hasHost(*r, name) || allOff)
 		if r.Find(name).Answers || diskRemains {
 			names = append(names, name)
@@ -95,7 +95,7 @@ func (j *job) refusePromotion(r status.Report) error {
 	return nil
 }
 
-// sealMax is for how long a sole holder refuses writes if apply is killed.
+// sealMax is how long a sole voter keeps refusing writes if apply is killed.
 const sealMax = 3 * electionWait
 
 // stopSoleVoters seals a machine's sole voters against writes, and stops them once the other carrier has all their

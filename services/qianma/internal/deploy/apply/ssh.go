@@ -36,7 +36,7 @@ func login(h province.Host) string {
 	return h.SSH + "@" + cmp.Or(h.DNS, h.Address)
 }
 
-// loginsMax keeps below sshd's default MaxStartups: past ten logins under way, a bastion drops new ones at random.
+// loginsMax stays below sshd's default MaxStartups: with over ten pending logins, a bastion drops new ones at random.
 const loginsMax = 8
 
 // loginToEach calls do, which may log in once, for all hosts concurrently, and waits for all calls.
@@ -49,10 +49,10 @@ func loginToEach(hosts []province.Host, do func(i int, h province.Host)) {
 	_ = logins.Wait()
 }
 
-// errorLines is how many of the last lines of ssh an error shows.
+// errorLines is how many lines from the end of ssh's output an error includes.
 const errorLines = 10
 
-// sshCommand runs a script on a host, with sudo in place of its %s where the host asks for that.
+// sshCommand returns the command that runs a script on a host. The script's %s becomes sudo if the host needs it.
 func (j *job) sshCommand(ctx context.Context, h province.Host, script string) (*exec.Cmd, error) {
 	args, sudo := strings.Fields(j.SSH), ""
 	if len(args) == 0 {
@@ -98,7 +98,7 @@ func lastLine(text string) string {
 	return strings.TrimSpace(text[strings.LastIndexByte(text, '\n')+1:])
 }
 
-// loginFacts are what a shell can tell about a host. They are zero if it has told nothing.
+// loginFacts are the results of probeScript on a host. They are zero if the script printed nothing.
 type loginFacts struct {
 	clockOff time.Duration
 	arch     string // as Go names it
@@ -112,11 +112,11 @@ func (j *job) probe(ctx context.Context, h province.Host) (loginFacts, error) {
 	asked := time.Now()
 	output, err := j.ssh(ctx, h, probeScript, nil)
 	match := timeLine.FindStringSubmatch(output)
-	if err != nil || match == nil { // a program that stands in for ssh may say nothing
+	if err != nil || match == nil { // a substitute for ssh (--ssh) may print nothing
 		return loginFacts{}, err
 	}
 	seconds, err := strconv.ParseInt(match[1], 10, 64)
-	hostTime := time.Unix(seconds, 0) // at some moment of the login
+	hostTime := time.Unix(seconds, 0) // read at some point between asked and now
 	return loginFacts{
 		clockOff: max(0, asked.Sub(hostTime), time.Until(hostTime)),
 		arch:     cmp.Or(goArch[match[2]], match[2]),

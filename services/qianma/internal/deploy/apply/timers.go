@@ -32,8 +32,7 @@ func backupChoice(data string) (wanted, decided bool) {
 	return string(settings[len(settings)-1][1]) != noBackups, true // as in systemd, the last line counts
 }
 
-// requireBackupChoice refuses to create a province before its operator has decided about backups.
-// A restore is never held up.
+// requireBackupChoice refuses to create a province until its operator has decided about backups. Restores are exempt.
 func (j *job) requireBackupChoice() error {
 	isNew := j.before == nil && !province.Layout(j.Data).Restoring()
 	if _, decided := backupChoice(j.Data); decided || !isNew {
@@ -43,7 +42,7 @@ func (j *job) requireBackupChoice() error {
 		"write BACKUP_FOLDER=/mnt/backup/qianma into "+backupSettings(j.Data)+", or BACKUP_FOLDER=none to schedule no backups")
 }
 
-// timersOf returns the timers for a control directory, and a note on those that cannot run there.
+// timersOf returns the systemd timers for a control directory, and a note if some timers cannot be enabled.
 func timersOf(file, data string) (timers []string, note string) {
 	dir := filepath.Dir(data)
 	if filepath.Base(data) != "data" || file != filepath.Join(dir, "province.yaml") {
@@ -63,10 +62,10 @@ func timersOf(file, data string) (timers []string, note string) {
 
 // enableTimers starts the control machine's timers. The province runs without them, so a failure is only noted.
 func (j *job) enableTimers(ctx context.Context) {
-	_, noSystemd := os.Stat("/run/systemd/system")
+	_, systemdErr := os.Stat("/run/systemd/system")
 	isTrial := os.Getenv("QIANMA") != "" // as in install.sh
 	declined := j.file.Timers != nil && !*j.file.Timers
-	if noSystemd != nil || isTrial || declined || province.Layout(j.Data).Restoring() {
+	if systemdErr != nil || isTrial || declined || province.Layout(j.Data).Restoring() {
 		return
 	}
 	timers, note := timersOf(j.File, j.Data)
@@ -77,8 +76,8 @@ func (j *job) enableTimers(ctx context.Context) {
 		if exec.CommandContext(ctx, "systemctl", "is-enabled", "--quiet", timer).Run() == nil {
 			continue
 		}
-		if said, err := exec.CommandContext(ctx, "systemctl", "--no-ask-password", "enable", "--now", timer).CombinedOutput(); err != nil {
-			j.note(strings.TrimSpace(string(said)) + " Run as root: systemctl enable --now " + quoted(timer))
+		if stdout, err := exec.CommandContext(ctx, "systemctl", "--no-ask-password", "enable", "--now", timer).CombinedOutput(); err != nil {
+			j.note(strings.TrimSpace(string(stdout)) + " Run as root: systemctl enable --now " + shellQuote(timer))
 		} else {
 			j.out.Println("enabled " + timer)
 		}

@@ -11,7 +11,7 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// Pending is the code of a command that did all it could without some unreachable hosts.
+// Pending is the error code of a command that succeeded except on some unreachable hosts.
 const Pending problem.Code = "hosts_pending"
 
 type unreachableHost struct {

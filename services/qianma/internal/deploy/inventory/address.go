@@ -16,10 +16,10 @@ func isUnicastIP(s string) bool {
 	return err == nil && !ip.IsUnspecified() && !ip.IsMulticast() && ip.Zone() == ""
 }
 
-// labels matches a DNS name. The last label must not be numeric, which would suggest a mistyped IP address.
-var labels = regexp.MustCompile(`(?i)^(\w[\w-]*\.)*(\d*[a-z]|\d+[_-])[\w-]*\.?$`)
+// hostNamePattern matches a DNS name. The last label must not be numeric, which would suggest a mistyped IP address.
+var hostNamePattern = regexp.MustCompile(`(?i)^(\w[\w-]*\.)*(\d*[a-z]|\d+[_-])[\w-]*\.?$`)
 
-func isHostName(s string) bool { return len(s) <= 253 && labels.MatchString(s) }
+func isHostName(s string) bool { return len(s) <= 253 && hostNamePattern.MatchString(s) }
 
 // isServerAddress reports whether a text is a URL of one of the schemes, or a host and port.
 func isServerAddress(s string, schemes []string) bool {
@@ -78,19 +78,19 @@ func (f *File) Resolve(ctx context.Context, lookup Lookup, known map[string]stri
 // checkLoopback rejects a name that resolves to a loopback address while other hosts are remote. /etc/hosts often
 // maps a machine's own name that way.
 func (v *validator) checkLoopback(f *File) {
-	var here []string
-	elsewhere := false
+	var loopbackHosts []string
+	hasRemoteHost := false
 	for _, name := range f.Order {
 		switch ip, err := netip.ParseAddr(f.Hosts[name].Address); {
 		case err != nil:
 		case !ip.IsLoopback():
-			elsewhere = true
+			hasRemoteHost = true
 		case f.Hosts[name].DNS != "":
-			here = append(here, name)
+			loopbackHosts = append(loopbackHosts, name)
 		}
 	}
-	for _, name := range here {
-		if h := f.Hosts[name]; elsewhere {
+	for _, name := range loopbackHosts {
+		if h := f.Hosts[name]; hasRemoteHost {
 			v.addFault("hosts."+name+".address", h.DNS+" is "+h.Address+" here, which no other host reaches", "fix /etc/hosts, or write its IP address")
 		}
 	}

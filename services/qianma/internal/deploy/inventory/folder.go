@@ -6,17 +6,17 @@ import (
 )
 
 var (
-	// plainPath needs no quotes in a unit of systemd.
+	// plainPath matches paths that need no quotes in a systemd unit.
 	plainPath = regexp.MustCompile(`^[\pL\pN/._+=,@~-]+$`)
-	// systemTree and all below it is the system's.
+	// systemTree matches the system's directories, and everything below them.
 	systemTree = regexp.MustCompile(`^/(bin|boot|dev|etc|lib|lib32|lib64|proc|run|sbin|sys|usr(/local)?/(bin|etc|include|lib|lib32|lib64|libexec|sbin|share|src)|var/(run|lock)|var/lib/(dpkg|rpm|systemd))(/|$)`)
-	// sharedFolder is where others keep their files too.
+	// sharedFolder matches directories that other programs use too.
 	sharedFolder = regexp.MustCompile(`^/(home(/[^/]+)?|media|mnt|opt|root|srv|tmp|usr(/local)?|var(/(backups|cache|lib|local|log|mail|opt|spool|tmp|www))?)?$`)
 )
 
-// unfit is why a host cannot keep its data in a folder; "": it can. The installation closes the
-// folder to others and gives all in it to the user qianma.
-func unfit(folder string) string {
+// whyUnfit returns why a host cannot keep its data in a folder, or "" if it can. The installation makes the folder
+// private, and gives everything in it to the user qianma.
+func whyUnfit(folder string) string {
 	switch clean := path.Clean(folder); {
 	case !path.IsAbs(folder):
 		return "it is no path from the root"

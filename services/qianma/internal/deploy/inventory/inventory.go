@@ -106,7 +106,7 @@ type Host struct {
 	DNS string `yaml:"-"` // the name that Resolve looked Address up by
 }
 
-// PopulationMax is more than any province has.
+// PopulationMax exceeds the population of any province.
 const PopulationMax = 200_000_000
 
 // Defaults for omitted fields.
@@ -258,7 +258,7 @@ func setDefault[T comparable](v *T, otherwise T) {
 
 // fault is one mistake in the file.
 type fault struct {
-	line      int // 0: of the whole file
+	line      int // 0 for a fault of the whole file
 	field     string
 	what, fix string
 }
@@ -293,10 +293,10 @@ func validationError(name string, faults []fault) error {
 }
 
 var (
-	atLine  = regexp.MustCompile(`^(?:yaml: )?line (\d+): (.*)$`)
-	noField = regexp.MustCompile(`^field (\S+) not found in type \w+\.(\w+)$`)
-	badKind = regexp.MustCompile("^cannot unmarshal !!(\\w+)(?: `(.*)`)? into (.*)$")
-	twice   = regexp.MustCompile(`^mapping key "(.*)" already defined at line (\d+)$`)
+	atLine       = regexp.MustCompile(`^(?:yaml: )?line (\d+): (.*)$`)
+	noField      = regexp.MustCompile(`^field (\S+) not found in type \w+\.(\w+)$`)
+	badKind      = regexp.MustCompile("^cannot unmarshal !!(\\w+)(?: `(.*)`)? into (.*)$")
+	duplicateKey = regexp.MustCompile(`^mapping key "(.*)" already defined at line (\d+)$`)
 )
 
 // decodeFaults converts a YAML error into faults. decodedAll reports that the decoder continued past every mistake,
@@ -332,7 +332,7 @@ func translateYAMLError(text string) fault {
 	if m := badKind.FindStringSubmatch(f.what); m != nil {
 		f.what, f.fix = "a value of another kind is needed here than "+strings.TrimSpace(m[2]+" ("+m[1]+")"), "write "+describeType(m[3])
 	}
-	if m := twice.FindStringSubmatch(f.what); m != nil {
+	if m := duplicateKey.FindStringSubmatch(f.what); m != nil {
 		f.what, f.fix = m[1]+" stands twice; it is in line "+m[2]+" too", "keep one of them"
 	}
 	return f
@@ -386,7 +386,7 @@ func Readdress(raw []byte, host, address string) ([]byte, error) {
 	return []byte(strings.Join(lines, "")), nil
 }
 
-// child is the value of a mapping's key; nil when it is not there.
+// child returns the value of a mapping's key, or nil.
 func child(n *yaml.Node, key string) *yaml.Node {
 	for i := 0; n.Kind == yaml.MappingNode && i+1 < len(n.Content); i += 2 {
 		if n.Content[i].Value == key {

@@ -18,26 +18,26 @@ var (
 	publicOrigin = regexp.MustCompile(`^https://` + dnsName + `(:[1-9][0-9]{0,4})?/?$`)
 )
 
-// PublicURL is where browsers reach a process of a host: under its carrier's proxy, or at
-// its own port under the host's name. "": they do not.
+// PublicURL returns the URL at which browsers reach a process: below its carrier's proxy, or at its own port under the
+// host's public name. It returns "" if browsers cannot reach the process.
 func (f *File) PublicURL(host string, p topology.Process) string {
 	if origin := f.origin(p.Carrier); origin != "" {
 		return origin + "/" + p.Name
 	}
 	_, port, err := net.SplitHostPort(p.HTTP)
-	if name := f.Hosts[host].Public; name != "" && err == nil && p.Subsystem != "backbone" { // it has no certificate for browsers
+	if name := f.Hosts[host].Public; name != "" && err == nil && p.Subsystem != "backbone" { // a backbone has no certificate for browsers
 		return "https://" + net.JoinHostPort(name, port)
 	}
 	return ""
 }
 
-// origin is that of a carrier's proxy, as a browser writes it.
+// origin returns the origin of a carrier's proxy, in the form that a browser sends.
 func (f *File) origin(carrier string) string {
 	return strings.TrimSuffix(strings.TrimSuffix(f.Public[carrier], "/"), ":443")
 }
 
-// checkPublic judges the public addresses. Pages use no others once there is one, so each
-// carrier needs its own.
+// checkPublic validates the public addresses. Once any is set, pages use only public addresses, so each carrier needs
+// one.
 func (v *validator) checkPublic(f *File) {
 	reached := map[string]bool{}
 	for carrier, origin := range f.Public {

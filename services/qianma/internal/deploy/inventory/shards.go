@@ -11,16 +11,15 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// DefaultShards returns how many shards of nucleic a new province has: the catalog's number, or as
-// many as give a replica to each host of the larger carrier.
+// DefaultShards returns the number of nucleic shards of a new province: the catalog's default, or more if that is
+// needed to give each host of the larger carrier a replica.
 func (f *File) DefaultShards() int {
 	hosts := max(len(f.Running(province.Carriers[0], catalog.Nucleic)), len(f.Running(province.Carriers[1], catalog.Nucleic)))
 	replicas := cmp.Or(f.Replicas, topology.Copies)
 	return max(catalog.Of(catalog.Nucleic).DeployedShards, (hosts+replicas-1)/replicas)
 }
 
-// Placeable reports whether a subsystem's processes may each hold some of its shards. A display
-// reads all of its own.
+// Placeable reports whether a subsystem's shards can be spread over its processes. Every display needs all shards.
 func Placeable(subsystem string) bool {
 	return catalog.Of(subsystem).Kind == catalog.Raft && subsystem != catalog.Governor
 }
@@ -30,12 +29,13 @@ func (h *Host) Nonvoter(subsystem string) bool {
 	return subsystem == catalog.Display && h.Votes != nil && !*h.Votes
 }
 
-// voting are the hosts of a carrier that run a subsystem, but for those without a vote.
+// voting returns the hosts of a carrier that run a voting process of the subsystem.
 func (f *File) voting(carrier, subsystem string) []string {
 	return slices.DeleteFunc(f.Running(carrier, subsystem), func(name string) bool { return f.Hosts[name].Nonvoter(subsystem) })
 }
 
-// ReplicasOn is how many of so many hosts hold a shard that has had so many replicas: an odd number.
+// ReplicasOn returns how many replicas a shard gets, given the number of hosts and its previous number of replicas. The
+// result is odd.
 func (f *File) ReplicasOn(hosts, had int) int {
 	n := max(topology.Copies, had)
 	if f.Replicas != 0 {
@@ -44,7 +44,7 @@ func (f *File) ReplicasOn(hosts, had int) int {
 	return (min(n, hosts) - 1) | 1
 }
 
-// checkReplicas judges the fields that say who votes, and how fast that changes.
+// checkReplicas validates move_mib_per_s, replicas and votes.
 func (v *validator) checkReplicas(f *File) {
 	if f.MoveMiB < 0 || f.MoveMiB > 100000 {
 		v.addFault("move_mib_per_s", fmt.Sprintf("a shard cannot move at %d MiB a second", f.MoveMiB), "write 1 to 100000, or leave it out")
@@ -59,8 +59,8 @@ func (v *validator) checkReplicas(f *File) {
 	}
 }
 
-// even refuses an even number of voters.
-func (v *validator) even(carrier, subsystem string, hosts []string) {
+// addEvenVotersFault records that a subsystem has an even number of voters.
+func (v *validator) addEvenVotersFault(carrier, subsystem string, hosts []string) {
 	n := len(hosts)
 	fix := fmt.Sprintf("let %d or %d hosts run %s", n-1, n+1, subsystem)
 	if subsystem == catalog.Display {

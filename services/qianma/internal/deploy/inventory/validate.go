@@ -26,7 +26,7 @@ type validator struct {
 
 // index records the line of every field under n. It does not follow aliases, so aliased fields get the alias's line.
 func (v *validator) index(n *yaml.Node, at string) {
-	if n.Kind == yaml.SequenceNode { // of mappings that are merged
+	if n.Kind == yaml.SequenceNode { // a list of mappings to merge
 		for _, merged := range n.Content {
 			v.index(merged, at)
 		}
@@ -41,8 +41,8 @@ func (v *validator) index(n *yaml.Node, at string) {
 	}
 }
 
-// validateServerCores refuses a part of one core, which an operator gets by dividing the cores among many proxies.
-// YAML would round it to 0, which selects the default and so raises the limits.
+// validateServerCores rejects a fraction of one core, which results from dividing the cores among many proxies. The
+// YAML decoder would round it to 0, which selects the default and so raises the limits.
 func (v *validator) validateServerCores(raw []byte) {
 	var written struct {
 		Proxy struct {
@@ -159,7 +159,7 @@ func (v *validator) checkProxiesAndNames(f *File) {
 	}
 }
 
-// maxMemoryMiB is 16 TiB. The lowest limit, written in bytes, is a larger number.
+// maxMemoryMiB is 16 TiB. It catches limits written in bytes, because even the lowest such limit is a larger number.
 const maxMemoryMiB = 16 << 20
 
 // checkSubsystems validates the optional subsystems, the population, and each subsystem's shards and memory.
@@ -203,7 +203,7 @@ func (v *validator) checkHost(f *File, name string, h *Host) {
 	if !slices.Contains([]string{"", "amd64", "arm64"}, h.Arch) {
 		v.addFault(at+".arch", fmt.Sprintf("there is no package for %q", h.Arch), "write amd64 for x86, or arm64 for Kunpeng and Phytium")
 	}
-	if why := unfit(h.Folder); why != "" {
+	if why := whyUnfit(h.Folder); why != "" {
 		v.addFault(v.fieldPath(at, "folder"), fmt.Sprintf("%q cannot hold the data: %s", h.Folder, why), "name a folder for Qianma alone, such as "+DefaultFolder)
 	}
 	if h.SSHPort < 0 || h.SSHPort > 65535 {
@@ -325,12 +325,12 @@ func (v *validator) checkVoters(f *File) {
 				v.addFault("hosts", "no "+s+" of "+c+" votes", "take votes: false out on three of its hosts")
 			case n == 0:
 				v.addFault("hosts", "nobody runs "+s+" at "+c, "give it to three hosts of "+c)
-			case catalog.Of(s).Kind == catalog.ReadModel: // they do not vote
+			case catalog.Of(s).Kind == catalog.ReadModel: // read models do not vote
 			case s == "backbone" && n != 1 && n != 3:
 				v.addFault("hosts."+hosts[n-1]+".runs", fmt.Sprintf("%d backbones of %s (%s) cannot agree among themselves", n, c, who), "let 1 or 3 hosts run backbone: give further hosts a list of runs without it")
 			case Placeable(s) && n > topology.Copies: // an odd number of them holds each shard
 			case n%2 == 0:
-				v.even(c, s, hosts)
+				v.addEvenVotersFault(c, s, hosts)
 			}
 		}
 	}
@@ -345,7 +345,7 @@ func (f *File) Notes() (out []string) {
 		for _, s := range catalog.OfKind(catalog.Raft) {
 			hosts := f.voting(c, s)
 			if Placeable(s) && len(hosts) > topology.Copies {
-				continue // it depends on where the shards lie
+				continue // the risk depends on the placement of the shards
 			}
 			if len(hosts) == 1 {
 				out = append(out, fmt.Sprintf("%s at %s has one replica: it is unreachable whenever %s is", s, c, hosts[0]))

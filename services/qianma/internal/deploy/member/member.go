@@ -1,5 +1,4 @@
-// Package member is the command that changes, while everything runs, who votes
-// in the raft groups of a province.
+// Package member is `qianma member`, which changes the voters of a running province's raft groups.
 package member
 
 import (
@@ -17,7 +16,7 @@ type Command struct {
 	Remove Remove `cmd:"" help:"Remove a process from the voters of its cluster; it keeps running."`
 }
 
-// Who is the process it is about.
+// Who has the arguments that add and remove share.
 type Who struct {
 	province.Flags
 	Name string        `arg:"" help:"Name of the process, such as unicom-nucleic-1."`
@@ -27,13 +26,11 @@ type Who struct {
 // Add is `qianma member add`.
 type Add struct{ Who }
 
-// Run adds it.
 func (c *Add) Run(ctx context.Context, out *term.Output) error { return c.change(ctx, out, true) }
 
 // Remove is `qianma member remove`.
 type Remove struct{ Who }
 
-// Run removes it.
 func (c *Remove) Run(ctx context.Context, out *term.Output) error { return c.change(ctx, out, false) }
 
 func (c *Who) change(ctx context.Context, out *term.Output, add bool) error {

@@ -1,8 +1,8 @@
 // Package placement decides which of a carrier's processes hold each shard.
 //
-// It promises the best placement by three aims, each before the next: a shard's replicas are in
-// different racks; the processes hold equally many; the fewest replicas move. So a placement that
-// is as good as any stays as it is. It is a pure function, and the same input gives the same answer.
+// The placement is optimal for three goals, in order of priority: a shard's replicas are in different racks; all
+// processes hold equally many replicas; as few replicas as possible move. A placement that is already optimal therefore
+// stays unchanged. Place is a pure, deterministic function.
 package placement
 
 import "slices"
@@ -10,62 +10,62 @@ import "slices"
 // Node is a process that can hold shards.
 type Node struct {
 	Name string
-	Rack string // "": one of its own
+	Rack string // "" means that the node shares its rack with no other node
 }
 
-// Place returns the holders of each shard, so many of the nodes, with its preferred leader first.
-// now has the present holders of each shard in that form: none for a new one.
-func Place(nodes []Node, replicas int, now [][]string) [][]string {
-	holders := assign(nodes, min(replicas, len(nodes)), now, func(int, string) bool { return true })
-	leading := make([][]string, len(now))
-	for shard, names := range now {
+// Place returns the holders of each shard: up to replicas nodes, with the preferred leader first. current has each
+// shard's present holders in the same form, and is empty for a new shard.
+func Place(nodes []Node, replicas int, current [][]string) [][]string {
+	holders := assign(nodes, min(replicas, len(nodes)), current, func(int, string) bool { return true })
+	leading := make([][]string, len(current))
+	for shard, names := range current {
 		leading[shard] = names[:min(1, len(names))]
 	}
 	leaders := assign(nodes, min(1, len(nodes)), leading, func(shard int, name string) bool { return slices.Contains(holders[shard], name) })
 	for shard, names := range holders {
-		order := slices.Concat(leaders[shard], now[shard], names)
+		order := slices.Concat(leaders[shard], current[shard], names)
 		slices.SortFunc(names, func(a, b string) int { return slices.Index(order, a) - slices.Index(order, b) })
 	}
 	return holders
 }
 
-// assign gives each shard n of the nodes that it may have, as the cheapest flow from shards over
-// racks to nodes. Each further replica in a rack, or on a node, costs more than the one before.
-func assign(nodes []Node, n int, now [][]string, may func(shard int, name string) bool) [][]string {
-	total := int64(n * len(now))
-	perLoad := total + 1                   // dearer than moving all
-	perRack := perLoad * (total*total + 1) // dearer than all on one node
+// assign gives each shard n of its allowed nodes. It solves a minimum-cost flow from shards through racks to nodes, in
+// which each further replica in a rack, or on a node, costs more than the previous one.
+func assign(nodes []Node, n int, current [][]string, allowed func(shard int, name string) bool) [][]string {
+	total := int64(n * len(current))
+	perLoad := total + 1                   // costs more than moving every replica
+	perRack := perLoad * (total*total + 1) // costs more than putting every replica on one node
 	var g network
 	source, sink := g.vertex(), g.vertex()
-	at := make([]int, len(nodes))
+	nodeVertex := make([]int, len(nodes))
 	for i := range nodes {
-		at[i] = g.vertex()
-		g.rising(at[i], sink, len(now), perLoad)
+		nodeVertex[i] = g.vertex()
+		g.addRisingEdges(nodeVertex[i], sink, len(current), perLoad)
 	}
 	type choice struct{ shard, node, edge int }
 	var choices []choice
-	for shard, held := range now {
+	for shard, held := range current {
 		from, racks := g.vertex(), map[string]int{}
-		g.rising(source, from, n, 0)
+		g.addRisingEdges(source, from, n, 0)
 		racks[""] = from
 		for i, node := range nodes {
-			if !may(shard, node.Name) {
+			if !allowed(shard, node.Name) {
 				continue
 			}
 			if _, known := racks[node.Rack]; !known {
 				racks[node.Rack] = g.vertex()
-				g.rising(from, racks[node.Rack], n, perRack)
+				g.addRisingEdges(from, racks[node.Rack], n, perRack)
 			}
 			moves := int64(1)
 			if slices.Contains(held, node.Name) {
 				moves = 0
 			}
-			choices = append(choices, choice{shard, i, g.edge(racks[node.Rack], at[i], moves)})
+			choices = append(choices, choice{shard, i, g.edge(racks[node.Rack], nodeVertex[i], moves)})
 		}
 	}
 	for g.augment(source, sink) {
 	}
-	out := make([][]string, len(now))
+	out := make([][]string, len(current))
 	for _, c := range choices {
 		if !g.edges[c.edge].free {
 			out[c.shard] = append(out[c.shard], nodes[c.node].Name)

@@ -31,7 +31,6 @@ type Command struct {
 	Wait   time.Duration `help:"Longest wait for a group to answer, or for a process that was upgraded to serve." default:"15m"`
 }
 
-// Run implements the command.
 func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	if len(c.File) > 0 {
 		return apply.Upgrade(ctx, out, c.Data, c.File, c.SSH, c.Wait)

@@ -26,7 +26,7 @@ type Tree string
 const (
 	mountPoint      = "/sys/fs/cgroup"
 	supervisorGroup = "supervisor"
-	controlGroup    = ".control" // in which systemd runs ExecStopPost
+	controlGroup    = ".control" // systemd runs ExecStopPost in this subgroup
 )
 
 // OfService returns the cgroup of the systemd service that this process belongs to.
@@ -74,7 +74,7 @@ func (t Tree) Enable() error {
 // another supervisor in the group: the start fails with status 219/CGROUP.
 func (t Tree) Disable() error { return t.write(".", "cgroup.subtree_control", "-cpu -memory") }
 
-// Limits are those of one subgroup.
+// Limits are the resource limits of one subgroup.
 type Limits struct {
 	MemoryBytes int64 // including the page cache; 0: no limit
 	CPUWeight   int   // 100 is the supervisor's

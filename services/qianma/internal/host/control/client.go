@@ -28,8 +28,7 @@ type Client struct {
 	http         *http.Client
 }
 
-// NewClient returns a client of the supervisor of that data directory, which
-// need not run yet.
+// NewClient returns a client for the supervisor of a local data directory. The supervisor need not be running yet.
 func NewClient(data string) *Client {
 	return newClient(data, "start it with: qianma up --data "+data, func(ctx context.Context) (net.Conn, error) { return dial(ctx, data) })
 }
@@ -37,8 +36,7 @@ func NewClient(data string) *Client {
 // dialTimeout limits connecting to a host.
 const dialTimeout = 10 * time.Second
 
-// NewRemote returns a client of the supervisor of a host, which listens on an address
-// and asks for an operator's certificate.
+// NewRemote returns a client for a host's supervisor at addr. t must have the operator's client certificate.
 func NewRemote(host, addr string, t *tls.Config) *Client {
 	return newClient("host "+host+" ("+addr+")", "start the service qianma there, or replace the host", func(ctx context.Context) (net.Conn, error) {
 		ctx, cancel := context.WithTimeout(ctx, dialTimeout)
@@ -74,7 +72,7 @@ func (c *Client) Processes(ctx context.Context, s Selector) (Report, error) {
 	return r, err
 }
 
-// Do applies the verb to one process and returns it as it is afterwards.
+// Do applies the verb to one process, and returns the process's resulting state.
 func (c *Client) Do(ctx context.Context, name string, v Verb) (Process, error) {
 	var p Process
 	err := c.call(ctx, http.MethodPost, "/processes/"+url.PathEscape(name)+"/"+string(v), nil, &p)
@@ -154,7 +152,7 @@ func (c *Client) send(ctx context.Context, method, path string, body io.Reader, 
 
 func (c *Client) wrapDialError(err error) error {
 	var u *dialError
-	if absent(err) || errors.As(err, &u) {
+	if isNotListening(err) || errors.As(err, &u) {
 		return problem.Wrap(err, NotRunning, "no supervisor runs on "+c.where, c.start)
 	}
 	return err

@@ -11,11 +11,10 @@ import (
 // State is the lifecycle state of a supervised process.
 type State string
 
-// The states of a process.
 const (
 	Pending  State = "pending"  // will be started when its turn comes
 	Starting State = "starting" // runs, has not been ready yet
-	Ready    State = "ready"    // runs, and its /readyz says yes
+	Ready    State = "ready"    // runs, and its /readyz succeeds
 	Unready  State = "unready"  // runs, was ready, and is not now
 	Paused   State = "paused"   // stopped by a signal (SIGSTOP), not by us
 	Backoff  State = "backoff"  // died; will be started again
@@ -23,7 +22,7 @@ const (
 	Stopping State = "stopping" // has been sent SIGTERM
 	Stopped  State = "stopped"  // stopped on request
 
-	Unreached State = "unreached" // its host does not answer: nothing is known
+	Unreached State = "unreached" // its host does not answer, so its state is unknown
 )
 
 // Running reports whether an operating-system process exists in this state.
@@ -40,13 +39,13 @@ type Process struct {
 	State     State     `json:"state"`
 	Since     time.Time `json:"since"`    // when it came into this state
 	Started   time.Time `json:"started"`  // when the running process was started
-	Restarts  int       `json:"restarts"` // by the supervisor, because it died
+	Restarts  int       `json:"restarts"` // automatic restarts after crashes
 	Reason    string    `json:"reason"`   // why it last went down, or is not ready
 	RSS       int64     `json:"rss"`      // resident bytes
 	CPU       float64   `json:"cpu"`      // cores used over the last few seconds
 	CPUTime   float64   `json:"cpu_s"`    // CPU seconds of the running process
 	HTTP      string    `json:"http"`     // host:port of its HTTP API
-	Log       string    `json:"log"`      // file
+	Log       string    `json:"log"`      // the path of its log file
 	Dir       string    `json:"dir"`      // its data directory
 }
 
@@ -57,14 +56,14 @@ type Selector struct {
 	Subsystem string `json:"subsystem,omitempty"`
 }
 
-// Match reports whether the process is picked.
+// Match reports whether the selector matches a process.
 func (s Selector) Match(name, carrier, subsystem string) bool {
 	return (s.Name == "" || s.Name == name) &&
 		(s.Carrier == "" || s.Carrier == carrier) &&
 		(s.Subsystem == "" || s.Subsystem == subsystem)
 }
 
-// String is the selector in words.
+// String describes the selector for messages.
 func (s Selector) String() string {
 	switch {
 	case s.Name != "":
@@ -91,7 +90,7 @@ type Report struct {
 	Province  string    `json:"province"`
 	PID       int       `json:"pid"` // of the supervisor
 	Since     time.Time `json:"since"`
-	Closing   bool      `json:"closing"` // it is taking the province down
+	Closing   bool      `json:"closing"` // the supervisor is shutting the province down
 	Holds     []Hold    `json:"holds"`
 	Processes []Process `json:"processes"`
 }
@@ -99,7 +98,6 @@ type Report struct {
 // Verb is an action on a process.
 type Verb string
 
-// The verbs.
 const (
 	Kill    Verb = "kill"    // SIGKILL; it is started again unless held
 	Stop    Verb = "stop"    // SIGTERM; stays down until started

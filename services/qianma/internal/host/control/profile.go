@@ -14,8 +14,8 @@ import (
 
 const profileSeconds = 3
 
-// Profile records a CPU profile of the process in a directory of this machine. It asks at the
-// process's operations socket, which answers under overload too.
+// Profile records a CPU profile of the local process whose directory is dir. It uses the process's operations socket,
+// which responds even under overload.
 func Profile(ctx context.Context, dir string) ([]byte, error) {
 	dial := func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, "unix", web.Socket(dir))
@@ -33,7 +33,7 @@ func Profile(ctx context.Context, dir string) ([]byte, error) {
 	if res.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("the process answers %s", res.Status)
 	}
-	return io.ReadAll(io.LimitReader(res.Body, maxResponseBytes/2)) // it grows by a third in a supervisor's JSON
+	return io.ReadAll(io.LimitReader(res.Body, maxResponseBytes/2)) // base64 in the supervisor's JSON adds a third
 }
 
 // Profile is the function Profile for a process on a host. Release 0.6 does not serve this route.

@@ -16,10 +16,9 @@ const SocketName = "control.sock"
 // maxPath is how long a unix socket's path may be on Linux.
 const maxPath = 107
 
-// within calls fn with a short path that leads to the file. Data directories
-// may lie deeper than a socket address can spell, so a long one is entered
-// through /proc/self/fd.
-func within(path string, fn func(path string) error) error {
+// withShortPath calls fn with a path to the file that fits into a socket address. If path is too long, the short path
+// goes through /proc/self/fd.
+func withShortPath(path string, fn func(path string) error) error {
 	if len(path) <= maxPath {
 		return fn(path)
 	}
@@ -31,11 +30,11 @@ func within(path string, fn func(path string) error) error {
 	return fn(fmt.Sprintf("/proc/self/fd/%d/%s", dir.Fd(), filepath.Base(path)))
 }
 
-// Listen opens the control socket in the data directory. The caller holds the
-// supervisor's lock, so a socket file that is there belongs to nobody.
+// Listen opens the control socket in the data directory. The caller must hold the supervisor's lock, so any existing
+// socket file is stale.
 func Listen(data string) (net.Listener, error) {
 	var l net.Listener
-	err := within(filepath.Join(data, SocketName), func(path string) error {
+	err := withShortPath(filepath.Join(data, SocketName), func(path string) error {
 		if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
 		}
@@ -43,8 +42,8 @@ func Listen(data string) (net.Listener, error) {
 		if err != nil {
 			return err
 		}
-		// The path may be one through /proc/self/fd, which ends with this call:
-		// whoever closes the listener removes the file by its real name.
+		// The path may go through /proc/self/fd, and is then valid only during this call. The caller must therefore
+		// remove the file with Remove.
 		u.SetUnlinkOnClose(false)
 		l = u
 		return os.Chmod(path, 0o600)
@@ -55,7 +54,7 @@ func Listen(data string) (net.Listener, error) {
 	return l, err
 }
 
-// Remove takes the socket file away.
+// Remove deletes the socket file.
 func Remove(data string) error {
 	err := os.Remove(filepath.Join(data, SocketName))
 	if errors.Is(err, os.ErrNotExist) {
@@ -67,14 +66,14 @@ func Remove(data string) error {
 // dial connects to the control socket in the data directory.
 func dial(ctx context.Context, data string) (net.Conn, error) {
 	var c net.Conn
-	err := within(filepath.Join(data, SocketName), func(path string) (err error) {
+	err := withShortPath(filepath.Join(data, SocketName), func(path string) (err error) {
 		c, err = (&net.Dialer{}).DialContext(ctx, "unix", path)
 		return err
 	})
 	return c, err
 }
 
-// absent reports whether err means that nobody listens on the socket.
-func absent(err error) bool {
+// isNotListening reports whether err means that no process listens on the socket.
+func isNotListening(err error) bool {
 	return errors.Is(err, os.ErrNotExist) || errors.Is(err, syscall.ECONNREFUSED)
 }

@@ -5,10 +5,10 @@ import (
 	"os"
 )
 
-// tailMax is how much of a log is handed out.
+// tailMax is the maximum size of a log's tail.
 const tailMax = 1 << 20
 
-// Tail is the end of a log; why it cannot be read, if so.
+// Tail returns the end of a log, or the text of the error if the log cannot be read.
 func Tail(path string) string {
 	f, err := os.Open(path)
 	if err != nil {

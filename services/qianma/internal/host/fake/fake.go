@@ -30,11 +30,10 @@ const OrderFile = "QIANMA_FAKE_ORDER"
 // ownerVariable is the environment variable with the PID of the test process.
 const ownerVariable = "QIANMA_FAKE_OWNER"
 
-// Own makes this process the owner of every fake daemon started from now on: a
-// test that is killed leaves none behind.
+// Own makes this process the owner of all fake daemons started from now on. They exit with it, even if it is killed.
 func Own() { os.Setenv(ownerVariable, strconv.Itoa(os.Getpid())) }
 
-// Belong ends this process when its owner ends.
+// Belong makes this process exit when its owner (see Own) exits.
 func Belong() {
 	pid, err := strconv.Atoi(os.Getenv(ownerVariable))
 	if err != nil {
@@ -42,7 +41,7 @@ func Belong() {
 	}
 	fd, err := unix.PidfdOpen(pid, 0)
 	if err != nil {
-		os.Exit(4) // it has ended already
+		os.Exit(4) // the owner has already exited
 	}
 	go func() {
 		for {
@@ -63,8 +62,7 @@ type Config struct {
 	Crash string `json:"crash"` // if set, the daemon fails to start with this message
 }
 
-// Main runs a fake daemon and ends the process if that is what it was started
-// as; otherwise it returns.
+// Main runs a fake daemon and then exits, if the process was started with --config FILE. Otherwise it returns.
 func Main() {
 	if len(os.Args) != 3 || os.Args[1] != "--config" {
 		return

@@ -41,7 +41,7 @@ type Fleet struct {
 	clients map[string]*control.Client
 }
 
-// Open returns the fleet of a province on several hosts; nil for one machine.
+// Open returns the fleet of a province on several hosts, or nil for a single-machine province.
 func Open(l province.Layout) (*Fleet, error) {
 	hosts, err := l.Hosts()
 	if err != nil || hosts == nil {
@@ -65,7 +65,7 @@ func Client(l province.Layout, h province.Host) (*control.Client, error) {
 	return control.NewRemote(h.Name, h.Control, t), nil
 }
 
-// HostOf is the supervisor of the host that runs a process.
+// HostOf returns the client for the supervisor that runs a process.
 func (f *Fleet) HostOf(process string) (*control.Client, error) {
 	for _, h := range f.Hosts {
 		if slices.Contains(h.Processes, process) {
@@ -75,7 +75,7 @@ func (f *Fleet) HostOf(process string) (*control.Client, error) {
 	return nil, problem.New(problem.NotFound, "no host runs "+process, "write the hosts again with: qianma apply")
 }
 
-// Host is the supervisor of one host; nil when there is none of that name.
+// Host returns the client for the named host's supervisor, or nil if there is no such host.
 func (f *Fleet) Host(name string) *control.Client { return f.clients[name] }
 
 // forEachHost calls do for all hosts concurrently, and joins the errors.
@@ -179,7 +179,7 @@ func (f *Fleet) updateHolds(s control.Selector, do func(c *control.Client) ([]co
 	return out, err
 }
 
-// Hold keeps processes from being started after they die, on every host.
+// Hold suspends automatic restarts of the selected processes, on every host.
 func (f *Fleet) Hold(ctx context.Context, s control.Selector, d time.Duration) ([]control.Hold, error) {
 	return f.updateHolds(s, func(c *control.Client) ([]control.Hold, error) { return c.Hold(ctx, s, d) })
 }

@@ -37,7 +37,7 @@ func Ask(ctx context.Context, h province.Host, c *control.Client) Holding {
 	return holding
 }
 
-// Current fetches every host's Holding, and validates the data directory with Judge. Call it before copying or
+// Current fetches every host's Holding, and validates the data directory with CheckDirectory. Call it before copying or
 // changing keys or settings. It returns nil for a single-machine province.
 func Current(ctx context.Context, l province.Layout) ([]Holding, error) {
 	hosts, err := l.Hosts()
@@ -47,7 +47,7 @@ func Current(ctx context.Context, l province.Layout) ([]Holding, error) {
 	return AskAll(ctx, l, hosts)
 }
 
-// AskAll is Current for hosts that the directory need not list.
+// AskAll is like Current, but for the given hosts, which the directory need not list.
 func AskAll(ctx context.Context, l province.Layout, hosts []province.Host) ([]Holding, error) {
 	asking, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
@@ -58,7 +58,7 @@ func AskAll(ctx context.Context, l province.Layout, hosts []province.Host) ([]Ho
 		wg.Go(func() {
 			c, err := Client(l, h)
 			if err != nil {
-				return // a renewal has to go on without the operator's certificate
+				return // not an error: a renewal must work without the operator's certificate
 			}
 			if _, err := c.Host(asking); err == nil {
 				all[i] = Ask(asking, h, c)
@@ -66,12 +66,12 @@ func AskAll(ctx context.Context, l province.Layout, hosts []province.Host) ([]Ho
 		})
 	}
 	wg.Wait()
-	return all, Judge(ctx, l, all)
+	return all, CheckDirectory(ctx, l, all)
 }
 
-// Judge fails if the data directory is older than the running province, or belongs to another province. A directory
+// CheckDirectory fails if the data directory is older than the running province, or belongs to another province. A directory
 // with changes that are not applied yet is accepted.
-func Judge(ctx context.Context, l province.Layout, hosts []Holding) error {
+func CheckDirectory(ctx context.Context, l province.Layout, hosts []Holding) error {
 	own, err := l.Fingerprints()
 	if err != nil {
 		return err

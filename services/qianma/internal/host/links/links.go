@@ -1,5 +1,5 @@
-// Package links is the command that carries the links of a province brought up
-// with `qianma up --links proxied`. The supervisor starts it; people do not.
+// Package links is `qianma links`, the proxy between the processes of `qianma up --links proxied`. Only the supervisor
+// starts it.
 package links
 
 import (
@@ -17,8 +17,7 @@ type Command struct {
 	Config string `required:"" type:"existingfile" help:"links.json, as up writes it."`
 }
 
-// Run carries the links until ctx ends. The control API closes first, so that no
-// rule comes to links that are going.
+// Run proxies the links until ctx ends. The control API closes first, so that no fault rule reaches a closing link.
 func (c *Command) Run(ctx context.Context) error {
 	cfg, err := link.Load(c.Config)
 	if err != nil {

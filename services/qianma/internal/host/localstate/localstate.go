@@ -38,7 +38,7 @@ func IsSegment(name string) bool { return segmentName.MatchString(name) }
 
 // Index describes an audit log.
 type Index struct {
-	First    string           `json:"first"`    // digest of the first entry, which tells two logs of a process apart; "": there is none
+	First    string           `json:"first"`    // the first entry's digest, which identifies the log; "" if it is empty
 	Segments map[string]int64 `json:"segments"` // sizes, by name
 	Cut      audit.Cut        `json:"cut,omitzero"`
 }
@@ -76,7 +76,7 @@ func ReadIndex(dir string) (Index, error) {
 // Chunk is the maximum number of bytes that Read returns.
 const Chunk = 2 << 20
 
-// Read returns Records, Witnessed or a segment from an offset on. A file that is not there is empty.
+// Read returns up to Chunk bytes of Records, Witnessed or a segment, from an offset. A missing file reads as empty.
 func Read(dir, name string, offset int64) ([]byte, error) {
 	parent, base := filepath.Split(name)
 	isSegment := parent == AuditDir+"/" && IsSegment(base)
@@ -98,7 +98,7 @@ func Read(dir, name string, offset int64) ([]byte, error) {
 // Seed is the directory in which a restore stages files for processes that have not started yet.
 type Seed string
 
-// Records is the file that every process begins with.
+// Records returns the path of the access records with which every process starts.
 func (s Seed) Records() string { return filepath.Join(string(s), Records) }
 
 // Floor is the file that tells processes which facts to wait for.

@@ -22,18 +22,17 @@ type child struct {
 	started time.Time
 	process *os.Process
 	gone    chan struct{} // closed when it has ended
-	exit    string        // how it ended, in words; read after gone
-	left    bool          // it ended by itself, with an exit code; read after gone
+	exit    string        // describes how it ended; valid once gone is closed
+	left    bool          // it exited without being killed by a signal; valid once gone is closed
 
 	// The keeper's lock protects these.
 	memoryLimit int64  // bytes; 0: none
-	yields      bool   // it started behind its own niceness; see rejoin.go
+	yields      bool   // it started with a raised niceness; see rejoin.go
 	killedFor   string // why the supervisor killed it
 }
 
-// timerSlack is how late the timers of a process may be. Nothing in a province
-// is due to a millisecond, and exact timers cost a quarter of the processor time:
-// each wakes a processor for itself alone.
+// timerSlack is how late a process's timers may fire. Nothing in a province needs millisecond precision, and exact
+// timers cost a quarter of the CPU time, because each wakes a CPU separately.
 const timerSlack = time.Millisecond
 
 // spawn starts a process that can outlive the supervisor: it gets its own session, and writes directly to its log
@@ -140,7 +139,7 @@ func (f pidfd) waitReadable() {
 	})
 }
 
-// signal sends sig; a process that has ended is no error.
+// signal sends sig. It returns nil if the process has already ended.
 func (c *child) signal(sig syscall.Signal) error {
 	err := c.process.Signal(sig)
 	select {

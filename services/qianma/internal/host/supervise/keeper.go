@@ -34,7 +34,7 @@ type keeper struct {
 	reason       string
 	clockOffset  *time.Duration // the process's clock minus ours at the last probe; nil if unknown
 	child        *child
-	dir          os.FileInfo // of the data directory the process was started on
+	dir          os.FileInfo // the data directory as it was when the process started
 	sample       usage
 	sampled      time.Time
 	cores        float64
@@ -71,7 +71,7 @@ func (k *keeper) adopt(running map[string]Identity) {
 	}
 	c, err := adopt(k.s.ctx, id)
 	if err != nil {
-		return // it ended while we looked
+		return // the process has exited meanwhile
 	}
 	k.wanted = true
 	k.setChild(c)

@@ -26,18 +26,18 @@ func (k *keeper) confine(c *child) {
 	}
 }
 
-// cpuWeight loses a fifth with each step of niceness, as a thread's weight does.
+// cpuWeight converts a niceness to a cgroup weight. Each step lowers the weight by a fifth, as it does for a thread.
 func cpuWeight(nice int) int { return int(math.Round(100 * math.Pow(0.8, float64(nice)))) }
 
-// oomScorePerStep makes the kernel count a twentieth of the host's memory against a process for
-// each step of niceness, when it chooses what to kill.
+// With oomScorePerStep, the OOM killer counts an extra twentieth of the host's memory against a process for each step
+// of niceness.
 const oomScorePerStep, oomScoreMax = 50, 1000
 
-// renicing makes processes take turns, since the kernel limits how often a session's niceness is set.
+// renicing serialises changes of niceness, because the kernel limits how often a session's niceness may be set.
 var renicing sync.Mutex
 
-// setPriority puts a new process behind others, for CPU and for memory. Negative steps put it ahead,
-// for CPU only. It does what the kernel permits.
+// setPriority changes a new process's niceness by steps, as far as the kernel permits. Positive steps also make the OOM
+// killer prefer the process.
 func setPriority(pid, steps int) {
 	if inherited, err := oomScore(pid); err == nil && steps > 0 {
 		score := min(inherited+steps*oomScorePerStep, oomScoreMax)
@@ -83,7 +83,7 @@ func (k *keeper) enforceMemoryLimit() {
 	}
 }
 
-// HostMiB is this host's RAM, or 0 if the kernel does not tell.
+// HostMiB returns this host's RAM, or 0 if it is unknown.
 func HostMiB() int {
 	var info syscall.Sysinfo_t
 	if syscall.Sysinfo(&info) != nil {

@@ -14,7 +14,7 @@ import (
 // Identity identifies a process by its PID and start time. PIDs are reused, but the pair is unique until a reboot.
 type Identity struct {
 	PID   int
-	Ticks uint64 // since boot
+	Ticks uint64 // the start time, in clock ticks since boot
 }
 
 // ticksPerSecond is USER_HZ, which Linux has fixed at 100 for user space.
@@ -35,7 +35,7 @@ func inspect(pid int) (usage, error) {
 	if err != nil {
 		return usage{}, err
 	}
-	// The command's name stands in parentheses and may itself hold any byte.
+	// The command's name is in parentheses, and may contain any byte.
 	end := bytes.LastIndexByte(raw, ')')
 	fields := strings.Fields(string(raw[end+1:]))
 	if end < 0 || len(fields) < 22 {
@@ -95,7 +95,7 @@ func Find(configs map[string]string) (map[string]Identity, error) {
 		if err != nil || u.zombie {
 			continue
 		}
-		if old, twice := found[name]; !twice || u.Ticks < old.Ticks {
+		if old, exists := found[name]; !exists || u.Ticks < old.Ticks {
 			found[name] = u.Identity
 		}
 	}

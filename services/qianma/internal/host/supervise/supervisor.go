@@ -170,8 +170,7 @@ func (s *Supervisor) enableMatching(pick func(*keeper) bool) {
 	}
 }
 
-// Wait blocks until every process that is picked and wanted is ready, or ctx
-// ends. A nil pick picks all.
+// Wait blocks until every process that pick selects is ready or stopped, or ctx ends. A nil pick selects all.
 func (s *Supervisor) Wait(ctx context.Context, pick func(control.Process) bool) error {
 	return s.waitFor(ctx, func() bool {
 		for _, p := range s.List() {
@@ -198,7 +197,7 @@ func (s *Supervisor) waitFor(ctx context.Context, holds func() bool) error {
 	}
 }
 
-// Changed is closed when a process next changes its state.
+// Changed returns a channel that is closed at the next change of any process's state.
 func (s *Supervisor) Changed() <-chan struct{} {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -253,8 +252,8 @@ func (s *Supervisor) pick(sel control.Selector) []*keeper {
 	return out
 }
 
-// Close stops everything, stage by stage from the highest, and waits for it.
-// When ctx ends before that, what is left is killed at once.
+// Close stops all processes, stage by stage from the highest, and waits for them. If ctx ends first, it kills the
+// remaining processes at once.
 func (s *Supervisor) Close(ctx context.Context) error {
 	var err error
 	s.closed.Do(func() {

@@ -25,7 +25,7 @@ func (s *Supervisor) Do(ctx context.Context, name string, v control.Verb) (contr
 	return k.snapshot(), err
 }
 
-// DoEach applies a verb to all processes picked at the same time.
+// DoEach applies a verb to all selected processes concurrently.
 func (s *Supervisor) DoEach(ctx context.Context, sel control.Selector, v control.Verb) ([]control.Process, error) {
 	picked := s.pick(sel)
 	if len(picked) == 0 {
@@ -134,8 +134,7 @@ func (k *keeper) terminate(ctx context.Context, c *child) error {
 	case <-k.s.clock.After(k.s.tune.Grace):
 		_ = c.signal(syscall.SIGKILL)
 	}
-	// A killed process is gone as soon as the kernel has torn it down; only a
-	// disk that hangs can hold it longer than this.
+	// A killed process exits at once, unless it is blocked on a hanging disk.
 	bounded, cancel := context.WithTimeout(context.WithoutCancel(ctx), killTimeout)
 	defer cancel()
 	return k.awaitExit(bounded, c)
@@ -223,7 +222,7 @@ func (s *Supervisor) Release(sel control.Selector) []control.Hold {
 	return s.wakeAll()
 }
 
-// covers reports whether everything b picks is picked by a too.
+// covers reports whether a matches every process that b matches.
 func (s *Supervisor) covers(a, b control.Selector) bool {
 	for _, k := range s.pick(b) {
 		if !a.Match(k.spec.Name, k.spec.Carrier, k.spec.Subsystem) {

@@ -102,7 +102,7 @@ func (s *Supervisor) checkReady(addr string) health {
 	return h
 }
 
-// timeHeader is where a process says what time it is (cluster/web).
+// timeHeader is the response header with a process's current time (see cluster/web).
 const timeHeader = "Qianma-Time"
 
 // updateCommonClock passes the clock offsets of the ready processes to Config.Time. Certificates and keys are
@@ -156,9 +156,8 @@ func (s *Supervisor) housekeeping() {
 	}
 }
 
-// checkDir kills a process whose data directory was deleted or replaced under
-// it. Such a process writes to files that no longer have names: everything
-// it acknowledges would be gone with it.
+// checkDir kills a process whose data directory was deleted or replaced while it ran. Such a process writes to unlinked
+// files, so every write that it acknowledges would be lost when it exits.
 func (k *keeper) checkDir() {
 	k.mu.Lock()
 	c, was := k.child, k.dir
@@ -189,7 +188,7 @@ func (k *keeper) sampleUsage() {
 	now := k.s.clock.Now()
 	if past := now.Sub(k.sampled); k.sample.PID == u.PID && past > 0 {
 		fresh := (u.cpu - k.sample.cpu).Seconds() / past.Seconds()
-		k.cores += (fresh - k.cores) / 3 // ticks are coarse: smooth over a few looks
+		k.cores += (fresh - k.cores) / 3 // clock ticks are coarse, so smooth over a few samples
 	}
 	k.sample, k.sampled = u, now
 }
@@ -248,7 +247,7 @@ func crashMessage(path string) string {
 	return clip(strings.TrimSpace(string(message)), 240)
 }
 
-// clip leaves out the middle of a long text. An error begins with what failed, and ends with why.
+// clip shortens a long text by removing its middle, because an error starts with what failed and ends with why.
 func clip(s string, limit int) string {
 	if len(s) <= limit {
 		return s

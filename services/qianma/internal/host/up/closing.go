@@ -8,8 +8,8 @@ import (
 	"qianma/services/qianma/internal/privacy/teardown"
 )
 
-// directory is this host's part in `qianma close`. The supervisor outlives its processes, to
-// answer a repeated command and to hand out the audit logs.
+// directory returns this host's part in `qianma close`. The supervisor keeps running after its processes have stopped,
+// so that it can answer a repeated command and serve the audit logs.
 func (d *hostAPI) directory() *teardown.Directory {
 	return &teardown.Directory{
 		Layout: d.t.Layout, Clock: clock.Real, Processes: d.processes(),

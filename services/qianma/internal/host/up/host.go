@@ -48,7 +48,6 @@ type Host struct {
 	ReleaseCgroups bool `hidden:"" help:"Lift the limits of those subgroups, and leave."`
 }
 
-// Run implements the command.
 func (c *Host) Run(ctx context.Context, out *term.Output, version Version) error {
 	if c.Take != "" {
 		return c.installParcel(ctx)
@@ -83,7 +82,7 @@ func (c *Host) Run(ctx context.Context, out *term.Output, version Version) error
 	k := &hostRunner{bin: c.Bin, data: c.Data, version: string(version), log: log.Logger, leave: leave, stopped: map[string]bool{}}
 	if c.Cgroups {
 		k.cgroup = enableCgroups(k.log)
-		defer releaseCgroups() // the unit does so too, unless a downgrade has replaced it
+		defer releaseCgroups() // the systemd unit does this too, unless a downgrade has replaced the unit
 	}
 	for {
 		if reload, err := k.superviseParcel(ctx); !reload || err != nil {
@@ -92,7 +91,7 @@ func (c *Host) Run(ctx context.Context, out *term.Output, version Version) error
 	}
 }
 
-// Version is the build, as --version says it.
+// Version is the build's name, as --version prints it.
 type Version string
 
 // installParcel sends a parcel to the local supervisor, or stores the parcel if no supervisor is running.
@@ -209,7 +208,7 @@ func (k *hostRunner) superviseParcel(ctx context.Context) (reload bool, err erro
 
 // awaitEvent blocks until a delivery or SIGUSR2 asks for a reload, SIGUSR1 asks the supervisor to exit without stopping its
 // processes, or the host shuts down. Both results are false for a shutdown.
-func (k *hostRunner) awaitEvent(ctx context.Context, d *hostAPI) (delivered, signalled bool) {
+func (k *hostRunner) awaitEvent(ctx context.Context, d *hostAPI) (reload, handOver bool) {
 	select {
 	case <-d.delivered:
 		return true, false
@@ -285,7 +284,7 @@ type hostAPI struct {
 	shutdown  chan struct{}
 }
 
-// open serves until stop is called.
+// open starts serving the API, and returns a function that stops it.
 func (d *hostAPI) open() (stop func(), err error) {
 	local, err := control.Listen(string(d.t.Layout))
 	if err != nil {
@@ -422,10 +421,10 @@ func (d *hostAPI) serveUseBuild(w http.ResponseWriter, r *http.Request) {
 	}
 	verb := control.Restart
 	if p, ok := d.t.Topology.Find(name); ok && !d.t.Stale(p) {
-		verb = control.Start // it runs that very program
+		verb = control.Start // the process already runs that program
 	}
-	p, failed := d.s.Do(r.Context(), name, verb)
-	supervise.Answer(w, p, failed)
+	p, doErr := d.s.Do(r.Context(), name, verb)
+	supervise.Answer(w, p, doErr)
 }
 
 // serveDismiss removes the parcel, so that nothing starts at the next boot, and shuts the host down.

@@ -8,24 +8,22 @@ import (
 	"os"
 )
 
-// journal is the supervisor's log: everything goes into the file, and the
-// sentences to whoever watches.
-type journal struct {
+// supervisorLog is the supervisor's log. Every record goes to the file, and its message also goes to the console.
+type supervisorLog struct {
 	*slog.Logger
 	file *os.File
 }
 
 // Close closes the file.
-func (j *journal) Close() error { return j.file.Close() }
+func (j *supervisorLog) Close() error { return j.file.Close() }
 
-// eventsMax bounds what a watcher who does not read is kept; what is over it
-// stands in the file.
+// eventsMax bounds the messages buffered for the console. Further messages are only in the file.
 const eventsMax = 256
 
-// logMax is the size at which an earlier supervisor's log makes room.
+// logMax is the size above which openLog rotates an earlier supervisor's log.
 const logMax = 16 << 20
 
-func openLog(path string) (*journal, <-chan string, error) {
+func openLog(path string) (*supervisorLog, <-chan string, error) {
 	if info, err := os.Stat(path); err == nil && info.Size() > logMax {
 		if err := os.Rename(path, path+".1"); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return nil, nil, err
@@ -36,18 +34,17 @@ func openLog(path string) (*journal, <-chan string, error) {
 		return nil, nil, err
 	}
 	events := make(chan string, eventsMax)
-	h := &teller{Handler: slog.NewTextHandler(io.Writer(f), nil), events: events}
-	return &journal{slog.New(h), f}, events, nil
+	h := &consoleHandler{Handler: slog.NewTextHandler(io.Writer(f), nil), events: events}
+	return &supervisorLog{slog.New(h), f}, events, nil
 }
 
-// teller is a slog.Handler that also passes on each message as it stands.
-type teller struct {
+// consoleHandler is a slog.Handler that also sends each record's message to the console.
+type consoleHandler struct {
 	slog.Handler
 	events chan<- string
 }
 
-// Handle implements slog.Handler.
-func (t *teller) Handle(ctx context.Context, r slog.Record) error {
+func (t *consoleHandler) Handle(ctx context.Context, r slog.Record) error {
 	select {
 	case t.events <- r.Message:
 	default:

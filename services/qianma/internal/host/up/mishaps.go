@@ -15,8 +15,8 @@ import (
 
 const orderBytesMax = 64 << 10
 
-// serveMishaps lets a drill give, list and withdraw the orders of this host's processes.
-// The supervisor does it because an order, such as a full disk, can keep its process down.
+// serveMishaps lets a drill add, list and withdraw the injected faults (orders) of this host's processes. The
+// supervisor serves these routes because a fault, such as a full disk, can keep its process down.
 func (d *hostAPI) serveMishaps(mux *http.ServeMux) {
 	handle := func(pattern string, do func(r *http.Request, p topology.Process, dir string) (any, error)) {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {

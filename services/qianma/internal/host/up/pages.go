@@ -55,8 +55,8 @@ func printPages(out *term.Output, r control.Report, home province.Layout) {
 	out.Printf("\nA link ends with its access token. Fresh tokens for #pass= are in %s\n", filepath.Join(home.Secrets(), access.PassesDir))
 }
 
-// isJournal reports whether f is systemd's journal, which must get no access tokens. Children inherit the
-// variable, so it counts only if it names this very file.
+// isJournal reports whether f is systemd's journal, which must get no access tokens. Child processes inherit
+// JOURNAL_STREAM, so the variable counts only if it names f's device and inode.
 func isJournal(f *os.File) bool {
 	var stat unix.Stat_t
 	return unix.Fstat(int(f.Fd()), &stat) == nil && os.Getenv("JOURNAL_STREAM") == fmt.Sprintf("%d:%d", stat.Dev, stat.Ino)

@@ -9,14 +9,13 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// renewEvery is how often certificates and keys are looked at: a look costs a few
-// milliseconds, and a certificate may be found that ends within the minute.
+// renewEvery is how often certificates and keys are checked. A check costs a few milliseconds, and may find a
+// certificate that expires within a minute.
 const renewEvery = 5 * time.Second
 
-// renew keeps what ends renewed until ctx does. Trouble is told once, and again
-// when it is another.
+// renew renews certificates and keys until ctx ends. It logs an error once, and again only when the error changes.
 func renew(ctx context.Context, home *province.Home, log *slog.Logger) {
-	told := ""
+	lastError := ""
 	for {
 		if !clock.Wait(ctx, clock.Real, renewEvery) {
 			return
@@ -25,13 +24,13 @@ func renew(ctx context.Context, home *province.Home, log *slog.Logger) {
 		for _, what := range done {
 			log.Info(what)
 		}
-		trouble := ""
+		errorText := ""
 		if err != nil {
-			trouble = err.Error()
+			errorText = err.Error()
 		}
-		if trouble != told && trouble != "" {
-			log.Error("certificates or keys cannot be renewed, and will end (qianma status says when): " + trouble)
+		if errorText != lastError && errorText != "" {
+			log.Error("certificates or keys cannot be renewed, and will end (qianma status says when): " + errorText)
 		}
-		told = trouble
+		lastError = errorText
 	}
 }

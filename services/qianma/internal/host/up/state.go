@@ -13,11 +13,11 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// localState answers a backup or apply: a part of the file that the query names, or else the
-// index of the process's audit log.
+// localState serves a backup or apply. It returns a part of the file that the query names or, without a file, the index
+// of the process's audit log.
 func localState(t *province.Tenant, name string, q url.Values) (any, error) {
 	p := topology.Process{Name: name, Carrier: t.Host.Carrier}
-	dirs, _ := os.ReadDir(filepath.Join(string(t.Layout), p.Carrier)) // also of those that have left
+	dirs, _ := os.ReadDir(filepath.Join(string(t.Layout), p.Carrier)) // includes removed processes
 	if !slices.Contains(t.Host.Processes, name) && !slices.ContainsFunc(dirs, func(d os.DirEntry) bool { return d.Name() == name }) {
 		return nil, problem.New(problem.NotFound, "no process here is called "+name, "qianma processes lists the names")
 	}

@@ -1,5 +1,4 @@
-// Package up is the command that brings a province up on this machine and
-// keeps it up.
+// Package up is `qianma up`, which starts and supervises a province on this machine, and `qianma host`.
 package up
 
 import (
@@ -59,7 +58,6 @@ type Command struct {
 	Background bool   `hidden:"" help:"This is the process that --detach leaves behind."`
 }
 
-// Run implements the command.
 func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	if len(c.Endpoint) > 0 || c.Endpoints != "" {
 		return problem.New(problem.Invalid, "up makes a province in a directory; endpoints name one that is elsewhere", "use --data DIR")
@@ -279,7 +277,7 @@ func (c *Command) close(s *supervise.Supervisor, console *console) error {
 	return nil
 }
 
-// stopOrder says in words in which order the subsystems stop.
+// stopOrder describes the order in which the subsystems stop.
 func stopOrder() string {
 	var stages []string
 	for stage := catalog.StageLast; stage > 0; stage-- {

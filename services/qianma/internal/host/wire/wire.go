@@ -1,6 +1,5 @@
-// Package wire is the command that carries the line between the carriers of a
-// province brought up with `qianma up --links namespaces`, where the kernel has
-// no netem. The supervisor starts it; people do not.
+// Package wire is `qianma wire`. It forwards packets between the carriers of `qianma up --links namespaces` if the
+// kernel has no netem. Only the supervisor starts it.
 package wire
 
 import (
@@ -18,8 +17,7 @@ type Command struct {
 	Config string `required:"" type:"existingfile" help:"wire.json, as up writes it."`
 }
 
-// Run carries the line until ctx ends. The control API closes first, so that no
-// rule comes to a line that is going.
+// Run forwards packets until ctx ends. The control API closes first, so that no fault rule reaches a closing link.
 func (c *Command) Run(ctx context.Context) error {
 	cfg, err := wire.Load(c.Config)
 	if err != nil {

@@ -21,19 +21,19 @@ type Booking struct {
 	List   bookingList   `cmd:"" help:"Show a person's bookings."`
 }
 
-func printBooking(out *term.Output, t nucleicapi.Booking) {
-	out.Printf("%s is %s: seat %d at %s, %s\n", t.Booking, t.State, t.Seat, t.Site, term.Timestamp(t.Start))
+func printBooking(out *term.Output, b nucleicapi.Booking) {
+	out.Printf("%s is %s: seat %d at %s, %s\n", b.Booking, b.State, b.Seat, b.Site, term.Timestamp(b.Start))
 	switch {
-	case t.OneCarrier:
+	case b.OneCarrier:
 		out.Println("  only one carrier has the cancellation so far: look again later with qianma booking list")
-	case t.State == "cancelled":
-	case t.SiteClosed:
+	case b.State == "cancelled":
+	case b.SiteClosed:
 		out.Println("  the site is no longer open then: move it")
-	case t.State == "contested":
+	case b.State == "contested":
 		out.Println("  somebody else has this seat too: move it")
-	case t.Twice:
+	case b.Twice:
 		out.Println("  there is another on that day: cancel one")
-	case t.State == "provisional":
+	case b.State == "provisional":
 		out.Println("  it is confirmed once both carriers hold it: look again with qianma booking list")
 	}
 }
@@ -114,15 +114,15 @@ type bookingList struct{ person }
 func (c *bookingList) Run(ctx context.Context, out *term.Output) error {
 	var body nucleicapi.Whose
 	body.Person, body.Document = c.identify()
-	held, err := ask(ctx, c.options, access.Citizen, nucleicapi.LookUpBookings(body))
+	response, err := ask(ctx, c.options, access.Citizen, nucleicapi.LookUpBookings(body))
 	if err != nil {
 		return err
 	}
-	for _, t := range held.Bookings {
-		printBooking(out, t)
+	for _, b := range response.Bookings {
+		printBooking(out, b)
 	}
-	warnIfStale(out, held.Stale)
-	if len(held.Bookings) == 0 {
+	warnIfStale(out, response.Stale)
+	if len(response.Bookings) == 0 {
 		out.Println("no booking")
 	}
 	return nil

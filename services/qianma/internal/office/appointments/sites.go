@@ -1,4 +1,4 @@
-// Package appointments has the commands for public sites and bookings. They ask nucleic, and keep nothing.
+// Package appointments has the commands for public testing sites and bookings. They call nucleic, and keep no state.
 package appointments
 
 import (
@@ -18,7 +18,7 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-const askLimit = 20 * time.Second
+const requestTimeout = 20 * time.Second
 
 type options struct {
 	province.Flags
@@ -31,7 +31,7 @@ func ask[T any](ctx context.Context, o options, as access.Role, op nucleicapi.Op
 	if err != nil {
 		return response, err
 	}
-	api := p.API("", askLimit, as)
+	api := p.API("", requestTimeout, as)
 	api.Prefer = cmp.Or(o.Carrier, api.Prefer)
 	return op.Try(ctx, api)
 }

@@ -107,7 +107,7 @@ func (c *showCommand) Run(ctx context.Context, out *term.Output) error {
 		if c.Carrier != "" && c.Carrier != carrier {
 			continue
 		}
-		raw, err := c.ask(ctx, p.API(carrier, askLimit, access.Officer)) // viewing another person's code needs an officer's token
+		raw, err := c.fetchCode(ctx, p.API(carrier, requestTimeout, access.Officer)) // viewing another person's code needs an officer's token
 		if err != nil {
 			failed[carrier] = err.Error()
 			if problem.From(err).Side() == problem.Client {
@@ -136,8 +136,8 @@ func (c *showCommand) Run(ctx context.Context, out *term.Output) error {
 	return err
 }
 
-// ask resolves the person and reads the code.
-func (c *showCommand) ask(ctx context.Context, api *client.Client) (code json.RawMessage, err error) {
+// fetchCode resolves the person and reads the code.
+func (c *showCommand) fetchCode(ctx context.Context, api *client.Client) (code json.RawMessage, err error) {
 	person, number := c.who()
 	if person == "" {
 		resolved, err := displayapi.ResolvePerson(displayapi.ResolvePersonRequest{Document: c.Document(number, c.Country)}).Try(ctx, api)
@@ -150,8 +150,8 @@ func (c *showCommand) ask(ctx context.Context, api *client.Client) (code json.Ra
 	return code, err
 }
 
-// askLimit bounds a request to one node.
-const askLimit = 5 * time.Second
+// requestTimeout bounds a request to one node.
+const requestTimeout = 5 * time.Second
 
 func printJSON(out *term.Output, answers map[string]json.RawMessage, failed map[string]string) error {
 	enc := json.NewEncoder(out.Out)
@@ -160,37 +160,37 @@ func printJSON(out *term.Output, answers map[string]json.RawMessage, failed map[
 }
 
 func printCode(out *term.Output, carrier string, raw json.RawMessage) error {
-	var s codeResponse
-	if err := json.Unmarshal(raw, &s); err != nil {
+	var code codeResponse
+	if err := json.Unmarshal(raw, &code); err != nil {
 		return fmt.Errorf("%s: the answer cannot be read", carrier)
 	}
-	out.Printf("%s: %s  %s (level %s)  %s\n", carrier, strings.ToUpper(s.Colour), s.Word, s.Level, s.Person)
-	for _, late := range s.Silent {
+	out.Printf("%s: %s  %s (level %s)  %s\n", carrier, strings.ToUpper(code.Colour), code.Word, code.Level, code.Person)
+	for _, late := range code.Silent {
 		out.Printf("  data of %s is overdue; the colour is without it\n", late.Name)
 	}
-	for _, r := range s.Reasons {
+	for _, r := range code.Reasons {
 		out.Printf("  because   %s (%s)\n", r.Text, r.Code)
 	}
-	if s.Nucleic != nil {
-		out.Printf("  nucleic   %s", s.Nucleic.Status)
-		if s.Nucleic.Hours != nil {
-			out.Printf(", sampled %s, %d h ago", term.Timestamp(s.Nucleic.SampledAt), *s.Nucleic.Hours)
+	if code.Nucleic != nil {
+		out.Printf("  nucleic   %s", code.Nucleic.Status)
+		if code.Nucleic.Hours != nil {
+			out.Printf(", sampled %s, %d h ago", term.Timestamp(code.Nucleic.SampledAt), *code.Nucleic.Hours)
 		}
 		out.Println()
 	}
-	if s.Doses != nil {
-		out.Printf("  doses     %d\n", s.Doses.Count)
+	if code.Doses != nil {
+		out.Printf("  doses     %d\n", code.Doses.Count)
 	}
 	stale := ""
-	if s.Data.Stale {
+	if code.Data.Stale {
 		stale = ", STALE"
 	}
-	out.Printf("  data      from %s%s", strings.ReplaceAll(s.Data.Source, "_", " "), stale)
+	out.Printf("  data      from %s%s", strings.ReplaceAll(code.Data.Source, "_", " "), stale)
 	for _, name := range province.Carriers {
-		if d, ok := s.Data.Carriers[name]; ok && d.Age != nil {
+		if d, ok := code.Data.Carriers[name]; ok && d.Age != nil {
 			out.Printf(", %s %.1f s old", name, *d.Age)
 		}
 	}
-	out.Printf("\n  token     %s\n", s.Token)
+	out.Printf("\n  token     %s\n", code.Token)
 	return nil
 }

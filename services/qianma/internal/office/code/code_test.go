@@ -201,7 +201,7 @@ func TestAListOfTheDayIsKeptAndAsked(t *testing.T) {
 		t.Errorf("%s", out)
 	}
 	partial := append([]byte(`{"positives_unknown":true,`), list[1:]...)
-	if (&gateList{Out: file}).keep(term.New(os.Stdout, os.Stderr), partial) == nil {
+	if (&gateList{Out: file}).save(term.New(os.Stdout, os.Stderr), partial) == nil {
 		t.Error("a list without positives has replaced a whole one")
 	}
 	check := func(number string) (string, error) {

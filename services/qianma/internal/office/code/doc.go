@@ -1,5 +1,5 @@
-// Package code is `qianma code`: what a person's phone would show, asked at
-// every carrier, and the check a gate makes, with no network.
+// Package code is `qianma code`: it shows a person's code at each carrier, as their phone would,
+// and verifies a QR token offline, as a gate would.
 //
 // # Groups
 //

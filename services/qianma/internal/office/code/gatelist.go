@@ -40,16 +40,16 @@ func (c *gateList) Run(ctx context.Context, out *term.Output) error {
 	if err := displayapi.ShowGateList(displayapi.ShowGateListParams{Division: c.Division}).TryInto(ctx, p.API("", gateLimit), &list); err != nil {
 		return err
 	}
-	return c.keep(out, list)
+	return c.save(out, list)
 }
 
 // gateLimit bounds the request. It is long because the server pauses while it builds a list, to give codes
 // priority.
 const gateLimit = time.Minute
 
-// keep saves a fetched list. It refuses an expired list, and never replaces a current, complete list with a
+// save saves a fetched list. It refuses an expired list, and never replaces a current, complete list with a
 // list that may lack positives.
-func (c *gateList) keep(out *term.Output, raw []byte) error {
+func (c *gateList) save(out *term.Output, raw []byte) error {
 	var l token.GateList
 	if err := json.Unmarshal(raw, &l); err != nil {
 		return err
@@ -142,7 +142,7 @@ func (c *gateCheck) Run(ctx context.Context, out *term.Output) error {
 }
 
 func age(since string) string {
-	at, _ := time.Parse(time.RFC3339, since) // a list that was verified has a time
+	at, _ := time.Parse(time.RFC3339, since) // Verify has validated the time
 	minutes := int(time.Since(at).Minutes())
 	return fmt.Sprintf("%d h %d min", minutes/60, minutes%60)
 }

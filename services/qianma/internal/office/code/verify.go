@@ -24,7 +24,7 @@ type verifyCommand struct {
 	Token []string `arg:"" help:"The text of the code, in quotation marks, because it may hold spaces: 'QM1:…'. - reads it from standard input."`
 }
 
-// verifyKeys says where the published keys are.
+// verifyKeys are the flags that locate the published keys.
 type verifyKeys struct {
 	province.Flags
 	Keys string `help:"File of public keys, as GET /v1/keys serves them; default: those of the data directory or the named endpoints." type:"path" placeholder:"FILE"`
@@ -83,13 +83,13 @@ func (c *verifyKeys) fetch(ctx context.Context) ([]byte, error) {
 		return nil, problem.New(problem.NotFound, "no display node is known", "name one with --endpoint, or a file with --keys")
 	}
 	var keys json.RawMessage
-	if err := displayapi.ShowKeys().TryInto(ctx, p.API("", askLimit), &keys); err != nil {
+	if err := displayapi.ShowKeys().TryInto(ctx, p.API("", requestTimeout), &keys); err != nil {
 		return nil, err
 	}
 	return keys, nil
 }
 
-// Run says what the token states, or why it is refused.
+// Run prints the token's claims, or why it is refused.
 func (c *verifyCommand) Run(ctx context.Context, out *term.Output) error {
 	set, neighbours, err := c.keys(ctx)
 	if err != nil {
@@ -125,13 +125,13 @@ func (c *verifyCommand) Run(ctx context.Context, out *term.Output) error {
 		out.Printf("it says what was so %d h %d min ago, and may be a screenshot: check the person's document, or send it to POST /v1/verify\n", int(age.Hours()), int(age.Minutes())%60)
 	}
 	if claims.Flags&token.Stale != 0 {
-		out.Printf("the data behind it was stale: %s\n", reach(claims.AsOf))
+		out.Printf("the data behind it was stale: %s\n", describeAsOf(claims.AsOf))
 	}
 	return nil
 }
 
-// reach describes a token's AsOf, which is 0 if no data has ever arrived from one of the carriers.
-func reach(asOf int64) string {
+// describeAsOf describes a token's AsOf, which is 0 if no data has ever arrived from one of the carriers.
+func describeAsOf(asOf int64) string {
 	if asOf == 0 {
 		return "how far it reached is not known"
 	}

@@ -6,7 +6,7 @@ import (
 )
 
 func TestAnUnknownReachIsNoDate(t *testing.T) {
-	if unknown, known := reach(0), reach(1646136000); !strings.Contains(unknown, "not known") || !strings.Contains(known, "2022-03-0") {
+	if unknown, known := describeAsOf(0), describeAsOf(1646136000); !strings.Contains(unknown, "not known") || !strings.Contains(known, "2022-03-0") {
 		t.Errorf("%q, %q", unknown, known)
 	}
 }

@@ -38,7 +38,7 @@ func (t areaTerms) cells() map[string]string {
 	return map[string]string{"division": t.Division, "grade": t.Grade, "from": t.From, "until": t.Until}
 }
 
-// parse returns the flags as the API spells them. Empty flags stay empty.
+// parse converts the flags to the API's spelling. Empty flags stay empty.
 func (t areaTerms) parse() (areaTerms, error) {
 	for field, flag := range map[string]*string{"division": &t.Division, "grade": &t.Grade, "from": &t.From, "until": &t.Until} {
 		if *flag == "" {

@@ -20,7 +20,7 @@ import (
 	"qianma/services/qianma/internal/cli/term"
 )
 
-// Check is `qianma code check`: the colours of a group, from a file into a file.
+// Check is `qianma code check`. It reads a group's members from a table, and writes their colours to a file.
 type Check struct {
 	options
 	Reading reading.Flags `embed:""`
@@ -31,8 +31,8 @@ type Check struct {
 	Group   bool `help:"Use the access token of a school or an employer. People who consented get 'pass' or 'ask' instead of a colour."`
 }
 
-// batch is how many people one request asks about.
-const batch = 1000
+// batchRows is the number of rows in one request.
+const batchRows = 1000
 
 var answerHead = []string{"row", "number", "colour", "level", "because", "tests", "hours_since_sampling", "doses", "remark"}
 
@@ -61,7 +61,7 @@ func (c *Check) Run(ctx context.Context, out *term.Output, client *Client) error
 
 // replaceAnswers writes the answers to a temporary file, renames it to c.Out, and prints a summary.
 func (c *Check) replaceAnswers(ctx context.Context, out *term.Output, w *checker, file *sheet.File) (err error) {
-	if err := holdsAnswers(c.Out); err != nil {
+	if err := checkIsAnswerFile(c.Out); err != nil {
 		return err
 	}
 	var before map[string][]string
@@ -99,8 +99,8 @@ func (c *Check) replaceAnswers(ctx context.Context, out *term.Output, w *checker
 	return nil
 }
 
-// holdsAnswers refuses to replace a file that this command has not written.
-func holdsAnswers(path string) error {
+// checkIsAnswerFile fails if path exists and was not written by this command, so that it is not overwritten.
+func checkIsAnswerFile(path string) error {
 	f, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -127,7 +127,7 @@ type checker struct {
 	stale   int // the number of stale answers
 }
 
-// write puts the answers about all rows of a table into a file.
+// write looks up all rows of a table, and writes the answers to a file.
 func (c *checker) write(ctx context.Context, table *sheet.File, path string) (err error) {
 	to, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
@@ -152,7 +152,7 @@ func (c *checker) add(ctx context.Context, r *sheet.Row) error {
 	kept := *r
 	kept.Cells = nil
 	c.rows = append(c.rows, kept)
-	if len(c.rows) < batch {
+	if len(c.rows) < batchRows {
 		return ctx.Err()
 	}
 	return c.flush(ctx)
@@ -167,7 +167,7 @@ type memberAnswer struct {
 // flush requests and writes the answers for the buffered rows.
 func (c *checker) flush(ctx context.Context) error {
 	var asked []displayapi.Member
-	var places []int // the index in c.rows of each member in asked
+	var rowIndexes []int // the index in c.rows of each member in asked
 	answers := make([]memberAnswer, len(c.rows))
 	for i, r := range c.rows {
 		if r.Reject != nil {
@@ -178,18 +178,18 @@ func (c *checker) flush(ctx context.Context) error {
 		if err := json.Unmarshal(r.JSON, &member); err != nil {
 			return err
 		}
-		asked, places = append(asked, member), append(places, i)
+		asked, rowIndexes = append(asked, member), append(rowIndexes, i)
 	}
 	if len(asked) > 0 {
 		received, err := c.lookUp(ctx, asked)
 		if err != nil {
 			return err
 		}
-		for _, t := range received {
-			if t.Row < 0 || t.Row >= len(places) {
+		for _, answer := range received {
+			if answer.Row < 0 || answer.Row >= len(rowIndexes) {
 				return problem.New(problem.Internal, "the answer is not about the rows that were asked about", "try again")
 			}
-			answers[places[t.Row]] = t
+			answers[rowIndexes[answer.Row]] = answer
 		}
 	}
 	for i := range answers {
@@ -223,25 +223,25 @@ func (c *checker) lookUp(ctx context.Context, asked []displayapi.Member) ([]memb
 	return append(got.Codes, got.Rows...), nil
 }
 
-func (t *memberAnswer) cells(r *sheet.Row) []string {
-	hours, doses, remark := "", "", t.Message
-	if t.HoursSinceSampling != nil {
-		hours = strconv.Itoa(*t.HoursSinceSampling)
+func (a *memberAnswer) cells(r *sheet.Row) []string {
+	hours, doses, remark := "", "", a.Message
+	if a.HoursSinceSampling != nil {
+		hours = strconv.Itoa(*a.HoursSinceSampling)
 	}
-	if t.Colour != "" {
-		doses = strconv.Itoa(t.Doses)
+	if a.Colour != "" {
+		doses = strconv.Itoa(a.Doses)
 	}
-	if t.Stale {
+	if a.Stale {
 		remark = "the province's data may be out of date: ask again"
 	}
-	if t.Doubtful {
+	if a.Doubtful {
 		remark = "compare the number with the document: it cannot be right"
 	}
-	return []string{strconv.Itoa(r.Number), masked(r.JSON), t.Colour + t.Result, t.Level, strings.Join(t.Reasons, " "), t.Nucleic, hours, doses, remark}
+	return []string{strconv.Itoa(r.Number), maskedNumber(r.JSON), a.Colour + a.Result, a.Level, strings.Join(a.Reasons, " "), a.Nucleic, hours, doses, remark}
 }
 
-// masked shows enough of a number to find the member, and no more.
-func masked(row []byte) string {
+// maskedNumber returns a row's document number with all but its first two and last four characters masked.
+func maskedNumber(row []byte) string {
 	var who struct{ Document struct{ Number string } }
 	if json.Unmarshal(row, &who) != nil || len(who.Document.Number) < 8 {
 		return ""

@@ -14,18 +14,18 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// Client asks a province's display nodes.
+// Client sends requests to a province's displays.
 type Client struct{ api *client.Client }
 
 // NewClient returns a client that prefers the given carrier, if it is not empty.
 func NewClient(p *province.Province, carrier string) *Client {
-	api := p.API("", askLimit)
+	api := p.API("", requestTimeout)
 	api.Prefer = cmp.Or(carrier, api.Prefer)
 	return &Client{api}
 }
 
-// askLimit bounds one request: a list of half a million is counted in seconds.
-const askLimit = 60 * time.Second
+// requestTimeout bounds one request. Counting a list of half a million people takes some seconds.
+const requestTimeout = 60 * time.Second
 
 // replicationWait is how long a write waits for the other carrier.
 const replicationWait = 5 * time.Second
@@ -33,7 +33,7 @@ const replicationWait = 5 * time.Second
 // writeOperation is a write to display, whose response has a result for each row.
 type writeOperation = displayapi.Operation[displayapi.Written]
 
-// send also returns the raw response, which has the headers and names the carrier.
+// send sends a write. It also returns the raw response, which has the headers and names the carrier.
 func (c *Client) send(ctx context.Context, op writeOperation) (written displayapi.Written, raw *client.Response, err error) {
 	raw, err = c.api.Try(ctx, op.Request())
 	if err == nil {
@@ -42,7 +42,7 @@ func (c *Client) send(ctx context.Context, op writeOperation) (written displayap
 	return written, raw, err
 }
 
-// replicate is send that waits for the other carrier.
+// replicate is like send, but waits for the other carrier.
 func (c *Client) replicate(ctx context.Context, op writeOperation) (displayapi.Written, *client.Response, error) {
 	return c.send(ctx, op.Replicated(replicationWait))
 }
@@ -79,7 +79,7 @@ type Opening = displayapi.ListOpening
 type Opened struct {
 	List    string
 	Carrier string // the carrier that has the list
-	Earlier string // the newest list that its file had before, such as one that has lapsed
+	Earlier string // the newest earlier list of the same file, for example a lapsed list
 	Before  bool   // an earlier run of the upload opened the list
 }
 
@@ -103,19 +103,19 @@ func (c *Client) open(ctx context.Context, op writeOperation) (Opened, error) {
 	return Opened{List: list, Earlier: response.Header.Get("Earlier-List"), Carrier: response.Carrier, Before: written.Duplicate > 0}, nil
 }
 
-// Withdraw ends a list that the caller opened, and that waits.
+// Withdraw withdraws a list that the caller opened, and that still awaits approval.
 func (c *Client) Withdraw(ctx context.Context, list, operator, reason string) error {
 	_, _, err := c.replicate(ctx, displayapi.WithdrawList(list, displayapi.ListWithdrawal{Reason: reason, Operator: operator}))
 	return err
 }
 
-// IsEmpty reports whether a list is known to have no row, and to have handed none over.
+// IsEmpty reports whether a list is known to have no rows, and to have handed no rows over to other counties.
 func (c *Client) IsEmpty(ctx context.Context, list string) bool {
 	l, err := displayapi.ShowList(list).Try(ctx, c.api)
 	return err == nil && l.Rows+l.Known+len(l.HandedOver) == 0
 }
 
-// Waits reports whether a list waits for its approval, and so takes rows.
+// Waits reports whether a list awaits approval, and so still accepts rows.
 func (c *Client) Waits(ctx context.Context, list string) (bool, error) {
 	l, err := displayapi.ShowList(list).Try(ctx, c.api)
 	return l.State == "waiting", err

@@ -18,7 +18,7 @@ type Consent struct {
 	List consentList `cmd:"" help:"Show the consents that a person has given; without WHO, those that the access token holds."`
 }
 
-// documentFlags say what kind of document a person's number is of.
+// documentFlags give the kind and country of a person's document.
 type documentFlags struct {
 	Kind    string `help:"Kind of the person's document, such as passport or birth_certificate." default:"resident"`
 	Country string `help:"Three letters of the country that issued a passport." placeholder:"ABC"`
@@ -43,7 +43,7 @@ type parties struct {
 	Vaccines  string `help:"The unit of a school's access token, for its check of vaccinations alone." xor:"holder" required:"" placeholder:"UNIT"`
 }
 
-// guardian is zero unless the consent is to a guardian.
+// guardian returns the guardian that --guardian names, or the zero value.
 func (p *parties) guardian() (guardian displayapi.Named) {
 	if p.Guardian != "" {
 		guardian.Person, guardian.Document = documentFlags{Kind: "resident"}.identify(p.Guardian)

@@ -126,8 +126,8 @@ func (c *showPeers) Run(ctx context.Context, out *term.Output, client *Client) e
 	return nil
 }
 
-func textIf(is bool, text string) string {
-	if is {
+func textIf(condition bool, text string) string {
+	if condition {
 		return text
 	}
 	return ""

@@ -85,13 +85,13 @@ func (t travels) print(out *term.Output) {
 		out.Println("no arrival is declared")
 	}
 	for _, a := range t.Arrivals {
-		word := "since"
+		untilLabel := "since"
 		if a.State == "following" {
-			word = "until"
+			untilLabel = "until"
 		} else if a.State == "ended" {
-			word = "followed until"
+			untilLabel = "followed until"
 		}
-		out.Printf("arrival %s  %s%s, %s (%s %s)\n", a.ID, a.Day, textIf(a.To != "", " to "+a.To), a.State, word, term.Timestamp(a.Until))
+		out.Printf("arrival %s  %s%s, %s (%s %s)\n", a.ID, a.Day, textIf(a.To != "", " to "+a.To), a.State, untilLabel, term.Timestamp(a.Until))
 		if a.Asks.En != "" {
 			out.Println("  " + a.Asks.En)
 		}
@@ -102,8 +102,8 @@ func (t travels) print(out *term.Output) {
 	for _, m := range t.Measures {
 		out.Printf("measure %s  %s of office %s (%s) until %s: %s\n", m.ID, m.Cause, m.Office, m.Telephone, term.Timestamp(m.Until), cmp.Or(textIf(m.SetAside, "set aside"), m.Level, "colours nobody here"))
 	}
-	for _, x := range t.Tests {
-		out.Printf("test    %s  %s in %s, sampled %s%s\n", x.ID, x.Outcome, x.Province, term.Timestamp(x.SampledAt), textIf(x.SetAside, ": set aside"))
+	for _, test := range t.Tests {
+		out.Printf("test    %s  %s in %s, sampled %s%s\n", test.ID, test.Outcome, test.Province, term.Timestamp(test.SampledAt), textIf(test.SetAside, ": set aside"))
 	}
 	for _, d := range t.Doses {
 		out.Printf("dose    %s in %s  %s\n", d.Day, d.Province, d.Product)

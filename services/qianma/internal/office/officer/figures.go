@@ -21,11 +21,11 @@ type Figures struct {
 	Output string `short:"o" help:"text, json or csv." enum:"text,json,csv" default:"text"`
 
 	History bool `help:"Show what was counted by the minute, a month back at most."`
-	span
+	historyFlags
 	Offices bool `help:"Show how many people each office restricts, by cause, as the public sees it."`
 }
 
-// cell is a count of people with something in common.
+// cell is the number of people with the same division, colour, level and reason, or with the same change of colour.
 type cell struct {
 	Division  string `json:"division"`
 	Colour    string `json:"colour,omitempty"`
@@ -39,8 +39,8 @@ type cell struct {
 	People    int    `json:"people"`
 }
 
-// sum is the total of all pages.
-type sum struct {
+// figureTotals is the sum of all pages.
+type figureTotals struct {
 	People  int            `json:"people"`
 	AsOf    string         `json:"as_of"`
 	Colours map[string]int `json:"colours"`
@@ -50,8 +50,8 @@ type sum struct {
 }
 
 // sumPages fetches all pages and adds them up.
-func (c *Client) sumPages(ctx context.Context, pageAfter func(cursor string) client.Request) (*sum, error) {
-	total, counts := &sum{Colours: map[string]int{}}, map[cell]int{}
+func (c *Client) sumPages(ctx context.Context, pageAfter func(cursor string) client.Request) (*figureTotals, error) {
+	total, counts := &figureTotals{Colours: map[string]int{}}, map[cell]int{}
 	for after := ""; ; {
 		var page struct {
 			People, Least   int
@@ -90,8 +90,9 @@ func (c *Client) sumPages(ctx context.Context, pageAfter func(cursor string) cli
 		x.People = n
 		total.Cells = append(total.Cells, x)
 	}
-	slices.SortFunc(total.Cells, func(response, b cell) int {
-		return cmp.Or(strings.Compare(response.Division, b.Division), b.People-response.People, strings.Compare(response.Reason+response.Colour+response.Level+response.Nucleic+response.From+response.To, b.Reason+b.Colour+b.Level+b.Nucleic+b.From+b.To))
+	slices.SortFunc(total.Cells, func(a, b cell) int {
+		return cmp.Or(strings.Compare(a.Division, b.Division), b.People-a.People,
+			strings.Compare(a.Reason+a.Colour+a.Level+a.Nucleic+a.From+a.To, b.Reason+b.Colour+b.Level+b.Nucleic+b.From+b.To))
 	})
 	return total, nil
 }
@@ -105,7 +106,7 @@ func (c *Figures) Run(ctx context.Context, out *term.Output, display *Client) er
 		return c.history(ctx, display, out)
 	}
 	s, err := display.sumPages(ctx, func(after string) client.Request {
-		// Exact, because which counts are small is known only when all pages are added up.
+		// Request exact counts, because small counts can be identified only after all pages are added up.
 		return displayapi.ShowFigures(displayapi.ShowFiguresParams{Exact: true, Division: c.Division, After: after}).Request()
 	})
 	if err != nil {
@@ -117,7 +118,7 @@ func (c *Figures) Run(ctx context.Context, out *term.Output, display *Client) er
 }
 
 // print writes the cells as text, JSON or CSV. Counts below least are hidden, which modifies s.
-func (s *sum) print(out *term.Output, form string, least int, head []string, cells func(*cell) []string) error {
+func (s *figureTotals) print(out *term.Output, form string, least int, head []string, cells func(*cell) []string) error {
 	rows, hidden := make([][]string, len(s.Cells)), map[string]int{}
 	for i := range s.Cells {
 		n := strconv.Itoa(s.Cells[i].People)
@@ -147,7 +148,7 @@ func (s *sum) print(out *term.Output, form string, least int, head []string, cel
 }
 
 // printTotals prints the line below the table. hidden has the number of hidden rows of each colour.
-func (s *sum) printTotals(out *term.Output, least int, hidden map[string]int) {
+func (s *figureTotals) printTotals(out *term.Output, least int, hidden map[string]int) {
 	out.Printf("\n%d people as of %s", s.People, s.AsOf)
 	switch {
 	case s.suppressed && least > 1:

@@ -44,15 +44,15 @@ func (c *freeMatching) filters() map[string]string {
 	return map[string]string{"list": c.List, "source": c.Source, "reference": c.Reference, "reason": cmp.Or(reason, c.Reason), "level": cmp.Or(level, c.Level), "division": c.Division}
 }
 
-// Validate notes the filters that are given without a value.
+// Validate records the filters that were given without a value.
 func (c *freeMatching) Validate(parsed *kong.Context) error {
 	filters := c.filters()
 	c.empty = slices.DeleteFunc(slices.Sorted(maps.Keys(filters)), func(name string) bool { return filters[name] != "" || !isGiven(parsed, name) })
 	return nil
 }
 
-// checkEmpty refuses an empty filter, which may free more people than were meant. Where access is observed
-// it only warns: scripts of release 0.2 leave a filter out that way.
+// checkEmpty rejects an empty filter, which could release more people than intended. In the access mode observe it only
+// warns, because scripts for release 0.2 pass an empty value to omit a filter.
 func (c *freeMatching) checkEmpty(ctx context.Context, client *Client, out *term.Output) error {
 	if len(c.empty) == 0 {
 		return nil

@@ -13,8 +13,8 @@ import (
 	"qianma/services/qianma/internal/cli/term"
 )
 
-// span says which minutes `qianma figures --history` shows.
-type span struct {
+// historyFlags select the minutes that `qianma figures --history` shows.
+type historyFlags struct {
 	From     string `help:"First minute of --history. Default: an hour before the last." placeholder:"TIME"`
 	Until    string `help:"Where --history ends. Default: now." placeholder:"TIME"`
 	Step     string `help:"From one row of --history to the next: 1m, 1h, 24h." default:"1m" placeholder:"STEP"`
@@ -38,10 +38,10 @@ type historyResponse struct {
 	} `json:"rows"`
 }
 
-// columns are the counts in the text table. JSON and CSV have an entry for every count.
-var columns = []string{"green", "yellow", "orange", "red", "restricted", "sampled", "waiting", "positive", "dosed", "appeals"}
+// historyColumns are the counts in the text table. JSON and CSV have an entry for every count.
+var historyColumns = []string{"green", "yellow", "orange", "red", "restricted", "sampled", "waiting", "positive", "dosed", "appeals"}
 
-// history shows what a display has counted by the minute.
+// history prints the counts that a display has recorded for each minute.
 func (c *Figures) history(ctx context.Context, client *Client, out *term.Output) error {
 	params := displayapi.ShowHistoryParams{From: c.From, Until: c.Until, Step: c.Step, Division: c.Division}
 	var p historyResponse
@@ -61,7 +61,7 @@ func (c *Figures) history(ctx context.Context, client *Client, out *term.Output)
 		return writeTable(out.Out, []string{"at", "as_of", "division", "what", "reason", "count"}, rows)
 	}
 	rows := p.textRows()
-	out.Table(slices.Concat([]string{"AT", "DIVISION"}, columns), rows)
+	out.Table(slices.Concat([]string{"AT", "DIVISION"}, historyColumns), rows)
 	if len(rows) == 0 {
 		out.Println("nothing was counted in this time")
 		return nil
@@ -83,7 +83,7 @@ func (p *historyResponse) textRows() [][]string {
 		}
 		for _, division := range slices.Sorted(maps.Keys(sums)) {
 			row := []string{term.Timestamp(r.At), cmp.Or(division, "all")}
-			for _, what := range columns {
+			for _, what := range historyColumns {
 				cell := "-"
 				if n := sums[division][what]; n > 0 {
 					cell = strconv.Itoa(n)
@@ -96,5 +96,5 @@ func (p *historyResponse) textRows() [][]string {
 	return rows
 }
 
-// withoutZone is localTime without the offset, for spreadsheets and flags.
+// withoutZone is like term.Timestamp, but omits the UTC offset, for spreadsheets and flags.
 func withoutZone(t string) string { return strings.TrimSuffix(term.Timestamp(t), " +08:00") }

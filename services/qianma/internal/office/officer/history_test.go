@@ -26,7 +26,7 @@ func TestHistoryIsToldForPeopleAndSpreadsheets(t *testing.T) {
 	show := func(form string) string {
 		t.Helper()
 		var b bytes.Buffer
-		c := Figures{options: options{Flags: province.Flags{Endpoint: []string{"unicom/display=" + s.URL}}}, Output: form, History: true, span: span{Step: "1h", Division: "520103"}}
+		c := Figures{options: options{Flags: province.Flags{Endpoint: []string{"unicom/display=" + s.URL}}}, Output: form, History: true, historyFlags: historyFlags{Step: "1h", Division: "520103"}}
 		if err := execute(t, &c, term.New(&b, &b)); err != nil {
 			t.Fatal(err)
 		}

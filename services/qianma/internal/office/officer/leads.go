@@ -76,7 +76,7 @@ func printNotes(to io.Writer, file *sheet.File) {
 	}
 }
 
-// leadSender gathers rows until there is a batch to send.
+// leadSender buffers rows, and sends them in batches.
 type leadSender struct {
 	client                    *Client
 	out                       *term.Output
@@ -86,7 +86,7 @@ type leadSender struct {
 	rows                      []displayapi.Lead
 	lines                     []int
 	accepted, known, rejected int
-	unshared                  strings.Builder // the warning that one carrier alone holds leads
+	unshared                  strings.Builder // the warning that only one carrier has the leads
 }
 
 // add validates and buffers a row, and sends the batch when it is full.
@@ -126,7 +126,7 @@ func (s *leadSender) add(ctx context.Context, file *sheet.File, r sheet.Row) err
 		s.out.Printf("  look at line %d: it has the telephone of line %d and no other name, so they are one task; if they are two people, name both\n", r.Line, s.firstLine[key])
 	}
 	s.rows, s.lines = append(s.rows, row.Lead), append(s.lines, r.Line)
-	if len(s.rows) < batch {
+	if len(s.rows) < batchRows {
 		return ctx.Err()
 	}
 	return s.send(ctx)

@@ -27,7 +27,7 @@ type List struct {
 	Withdraw withdrawList `cmd:"" help:"End a list, or take one person off a list that waits."`
 }
 
-// options are what all commands of an officer share.
+// options are the flags that all officers' commands share.
 type options struct {
 	province.Flags
 	Carrier string `help:"Ask this carrier first." placeholder:"NAME"`
@@ -42,14 +42,14 @@ func (o *options) ProvideClient(ctx context.Context) (*Client, error) {
 	return NewClient(p, o.Carrier), nil
 }
 
-// summary returns the fields of a list that standing and outcome read.
+// summary returns the fields of a list that displayState and stateWithRefusal read.
 func summary(l displayapi.List) displayapi.RelatedList {
 	return displayapi.RelatedList{State: l.State, Lapsed: l.Lapsed, AllHandedOver: l.AllHandedOver, RefusedBy: l.RefusedBy, WithdrawnFor: l.WithdrawnFor}
 }
 
-// standing returns a list's state as one word. Unlike State, it distinguishes refused, handed-over and lapsed
+// displayState returns a list's state as one word. Unlike State, it distinguishes refused, handed-over and lapsed
 // lists.
-func standing(l displayapi.RelatedList) string {
+func displayState(l displayapi.RelatedList) string {
 	switch {
 	case l.Refused || l.RefusedBy != "":
 		return "refused"
@@ -61,10 +61,10 @@ func standing(l displayapi.RelatedList) string {
 	return l.State
 }
 
-// outcome is like standing, but adds who refused the list and why, if the response says so.
-func outcome(l displayapi.RelatedList) string {
+// stateWithRefusal is like displayState, but adds who refused the list and why, if the response says so.
+func stateWithRefusal(l displayapi.RelatedList) string {
 	if l.RefusedBy == "" {
-		return standing(l)
+		return displayState(l)
 	}
 	return "refused by " + l.RefusedBy + ": " + l.WithdrawnFor
 }
@@ -81,7 +81,6 @@ type showList struct {
 	Output string `short:"o" help:"text or json." enum:"text,json" default:"text"`
 }
 
-// Run shows lists.
 func (c *showList) Run(ctx context.Context, out *term.Output, client *Client) error {
 	if c.List != "" && c.Output == "text" {
 		return client.Tell(ctx, out, c.List)
@@ -108,7 +107,7 @@ func (c *showList) Run(ctx context.Context, out *term.Output, client *Client) er
 		if err := json.Unmarshal(raw, &l); err != nil {
 			return err
 		}
-		rows[i] = []string{l.List, standing(summary(l)), l.Source, l.Reference, l.Reason, l.Operator, l.At}
+		rows[i] = []string{l.List, displayState(summary(l)), l.Source, l.Reference, l.Reason, l.Operator, l.At}
 	}
 	out.Table([]string{"LIST", "STATE", "SOURCE", "REFERENCE", "REASON", "OPERATOR", "AT"}, rows)
 	return nil
@@ -165,14 +164,14 @@ func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error 
 	if err != nil {
 		return err
 	}
-	out.Printf("list %s (%s of %s, %s): %s\n", l.List, l.Reference, l.Source, l.Reason, outcome(summary(l)))
+	out.Printf("list %s (%s of %s, %s): %s\n", l.List, l.Reference, l.Source, l.Reason, stateWithRefusal(summary(l)))
 	if l.State == "withdrawn" {
 		out.Println("  none of its rows counts")
 	} else {
 		printCounts(out, l)
 	}
 	for _, other := range l.HandedOver {
-		out.Printf("  people who live in %s were handed over to it, on list %s: %s\n", other.Source, other.List, outcome(other))
+		out.Printf("  people who live in %s were handed over to it, on list %s: %s\n", other.Source, other.List, stateWithRefusal(other))
 	}
 	for _, other := range l.AlsoWaiting {
 		what := "another version waits too"
@@ -193,7 +192,7 @@ func printNextStep(out *term.Output, l displayapi.List) {
 	switch {
 	case l.AllHandedOver:
 		out.Println("  everybody on it lives in another county: nothing waits for an approver of this office")
-	case standing(summary(l)) != "waiting":
+	case displayState(summary(l)) != "waiting":
 	case l.Rows == 0 && l.Known == 0:
 		out.Println("  nothing is new: there is nothing to approve")
 	case l.Rows == 0 && !l.Renews:
@@ -218,7 +217,6 @@ type rowsOfList struct {
 	Milder  bool   `help:"People who get a lower risk level or an earlier end if the list is approved." xor:"only"`
 }
 
-// Run prints the rows, page after page.
 func (c *rowsOfList) Run(ctx context.Context, out *term.Output, client *Client) error {
 	for after := ""; ; {
 		var page struct {
@@ -246,7 +244,6 @@ type approveList struct {
 	Rows     int    `help:"How many people it restricts, as 'qianma list show' says. Another number is refused." required:"" placeholder:"N"`
 }
 
-// Run approves a list.
 func (c *approveList) Run(ctx context.Context, out *term.Output, client *Client) error {
 	written, response, err := client.replicate(ctx, displayapi.ApproveList(c.List, displayapi.ListApproval{Approver: c.Approver, Rows: c.Rows}))
 	if err != nil {
@@ -290,7 +287,7 @@ func (c *withdrawList) Validate(parsed *kong.Context) error {
 	return nil
 }
 
-// Run withdraws a list, or a person's rows.
+// Run withdraws the whole list, or with --person only that person's rows.
 func (c *withdrawList) Run(ctx context.Context, out *term.Output, client *Client) error {
 	if c.Person != "" {
 		return c.takeOff(ctx, out, client)
@@ -311,7 +308,6 @@ func (c *withdrawList) Run(ctx context.Context, out *term.Output, client *Client
 	return nil
 }
 
-// takeOff withdraws a person's rows.
 func (c *withdrawList) takeOff(ctx context.Context, out *term.Output, client *Client) error {
 	body := displayapi.WithdrawListRowsRequest{Operator: c.Operator}
 	body.Person, body.Document = c.identify(c.Person)
@@ -335,7 +331,7 @@ func (c *Client) withHandedOver(ctx context.Context, list string, refusal error)
 		return refusal
 	}
 	for _, other := range l.HandedOver {
-		switch standing(other) {
+		switch displayState(other) {
 		case "waiting":
 			p.Fix += fmt.Sprintf("\n  if they live in %s, their row was handed over: qianma list withdraw %s --person WHO", other.Source, other.List)
 		case "arriving", "in_force":

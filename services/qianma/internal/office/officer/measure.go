@@ -54,7 +54,7 @@ func (c *measureFlags) sendTable(ctx context.Context, out *term.Output, kind she
 		return err
 	}
 	total := refused + len(rows)
-	for chunk := range slices.Chunk(rows, batch) {
+	for chunk := range slices.Chunk(rows, batchRows) {
 		n, err := sendMeasures(ctx, out, display, batchOf(chunk), done, chunk)
 		refused += n
 		if err != nil {
@@ -71,7 +71,7 @@ func (c *measureFlags) sendTable(ctx context.Context, out *term.Output, kind she
 type measureRow struct {
 	displayapi.Named
 	From  string
-	place string // the sheet and line
+	place string // the worksheet and line, for messages
 }
 
 func (c *measureFlags) read(out *term.Output, kind sheet.Kind, from string) (rows []measureRow, refused int, err error) {

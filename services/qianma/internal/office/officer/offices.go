@@ -9,7 +9,7 @@ import (
 	"qianma/services/qianma/internal/cli/term"
 )
 
-// offices shows what anybody may see of who restricts people for what.
+// offices prints the public counts of the people whom each office restricts, by reason.
 func (c *Figures) offices(ctx context.Context, client *Client, out *term.Output) error {
 	var p struct { // fixes the fields of the JSON output, and their order
 		AsOf    string `json:"as_of"`

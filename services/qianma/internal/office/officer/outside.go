@@ -51,7 +51,7 @@ type voidEntered struct {
 	Evidence string `help:"Why it does not count." required:"" placeholder:"TEXT"`
 }
 
-// enteredMark begins the name of an entered test. The commands leave it out, since it begins a comment in a shell.
+// enteredMark is the prefix of an entered test's name. The commands omit it, because it starts a comment in a shell.
 const enteredMark = "#"
 
 func (c *voidEntered) Run(ctx context.Context, out *term.Output) error {

@@ -124,12 +124,12 @@ func (c *Report) Run(ctx context.Context, out *term.Output, client *Client) erro
 
 // table returns the CSV form. It has a column for each cause by which somebody was restricted or freed.
 func (r *report) table() (head []string, rows [][]string) {
-	causes, ways := map[string]int{}, map[string]int{}
+	gainedTotals, freedTotals := map[string]int{}, map[string]int{}
 	for _, l := range r.Lines {
-		maps.Copy(causes, l.Gained)
-		maps.Copy(ways, l.Freed)
+		maps.Copy(gainedTotals, l.Gained)
+		maps.Copy(freedTotals, l.Freed)
 	}
-	gainedKeys, freedKeys := slices.Sorted(maps.Keys(causes)), slices.Sorted(maps.Keys(ways))
+	gainedKeys, freedKeys := slices.Sorted(maps.Keys(gainedTotals)), slices.Sorted(maps.Keys(freedTotals))
 	head = []string{"division", "level", "last"}
 	for _, why := range gainedKeys {
 		head = append(head, "gained_"+why)

@@ -207,7 +207,6 @@ type Erase struct {
 	documentFlags
 }
 
-// Run asks for the erasure.
 func (c *Erase) Run(ctx context.Context, out *term.Output) error {
 	var body displayapi.EraseRequest
 	body.Person, body.Document = c.identify(c.Who)

@@ -39,7 +39,7 @@ func (c *planRetention) Run(ctx context.Context, out *term.Output, client *Clien
 	return err
 }
 
-// plan adds up the parts of a plan.
+// plan fetches all pages of a retention plan, and adds up their counts.
 func (c *Client) plan(ctx context.Context, body displayapi.PlanRetentionRequest) (sum displayapi.PlanRetentionResponse, err error) {
 	for {
 		part, err := displayapi.PlanRetention(body).Try(ctx, c.api)
@@ -51,7 +51,8 @@ func (c *Client) plan(ctx context.Context, body displayapi.PlanRetentionRequest)
 			part.Classes[i].Expiring += sum.Classes[i].Expiring
 			part.Classes[i].Preserved += sum.Classes[i].Preserved
 		}
-		if sum, body.After = part, part.Next; part.Next == nil {
+		sum, body.After = part, part.Next
+		if part.Next == nil {
 			return sum, nil
 		}
 	}

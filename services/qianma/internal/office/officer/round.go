@@ -71,7 +71,7 @@ type excuseRound struct {
 	Reason  string        `required:"" help:"Why, such as bedridden or away." placeholder:"TEXT"`
 }
 
-var errExcused = problem.New(problem.Invalid, "an excuse is for 1 to 1,000 people; nothing was sent", "name them, or a table of that many with --file")
+var errExcuseCount = problem.New(problem.Invalid, "an excuse is for 1 to 1,000 people; nothing was sent", "name them, or a table of that many with --file")
 
 // people returns the people in --file, followed by the people in the arguments. Any unreadable row is an
 // error.
@@ -85,8 +85,8 @@ func (c *excuseRound) people(out *term.Output) (rows []displayapi.Excuse, err er
 		person, document := c.identify(who)
 		rows = append(rows, displayapi.Excuse{Person: person, Document: document})
 	}
-	if len(rows) == 0 || len(rows) > batch {
-		return nil, errExcused
+	if len(rows) == 0 || len(rows) > batchRows {
+		return nil, errExcuseCount
 	}
 	return rows, nil
 }
@@ -110,8 +110,8 @@ func (c *excuseRound) readFile(out *term.Output) (rows []displayapi.Excuse, err 
 			return problem.New(problem.Invalid, fmt.Sprintf("line %d: %s; nothing was sent", r.Line, r.Reject.Message), r.Reject.Fix)
 		}
 		rows = append(rows, displayapi.Excuse{})
-		if len(rows) > batch {
-			return errExcused
+		if len(rows) > batchRows {
+			return errExcuseCount
 		}
 		return json.Unmarshal(r.JSON, &rows[len(rows)-1])
 	})

@@ -16,7 +16,7 @@ import (
 
 var standings = []string{"due", "tested", "tested_late", "excused", "isolated", "vaccinated", "moved_in", "elsewhere", "unplaced", "unknown", "listed"}
 
-// readTurnout adds up all pages.
+// readTurnout fetches all pages of a round's turnout, and adds them up.
 func readTurnout(pageAfter func(cursor string) (displayapi.Turnout, error)) (*displayapi.Turnout, error) {
 	all := &displayapi.Turnout{Counts: map[string]map[string]int{}}
 	for after := ""; ; {
@@ -30,11 +30,11 @@ func readTurnout(pageAfter func(cursor string) (displayapi.Turnout, error)) (*di
 		all.Round, all.List, all.Row = page.Round, page.List, page.Row
 		all.People, all.Cleared = append(all.People, page.People...), append(all.Cleared, page.Cleared...)
 		all.Unread = append(all.Unread, page.Unread...)
-		for place, counts := range page.Counts {
-			for standing, n := range all.Counts[place] {
+		for division, counts := range page.Counts {
+			for standing, n := range all.Counts[division] {
 				counts[standing] += n
 			}
-			all.Counts[place] = counts
+			all.Counts[division] = counts
 		}
 		after = page.Next
 		if after == "" {
@@ -43,7 +43,7 @@ func readTurnout(pageAfter func(cursor string) (displayapi.Turnout, error)) (*di
 	}
 }
 
-// turnoutFlags say which of a round's people are shown, and how.
+// turnoutFlags select which of a round's people are shown, and how.
 type turnoutFlags struct {
 	options
 	Division string `help:"Only those who live here. Default: the territory of the access token." placeholder:"CODE"`
@@ -58,10 +58,10 @@ func (f *turnoutFlags) print(out *term.Output, t *displayapi.Turnout) error {
 		}
 		return writeTable(out.Out, []string{"person", "name", "number", "division"}, rows)
 	}
-	for _, place := range slices.Sorted(maps.Keys(t.Counts)) {
-		row := []string{place}
+	for _, division := range slices.Sorted(maps.Keys(t.Counts)) {
+		row := []string{division}
 		for _, standing := range standings {
-			row = append(row, strconv.Itoa(t.Counts[place][standing]))
+			row = append(row, strconv.Itoa(t.Counts[division][standing]))
 		}
 		rows = append(rows, row)
 	}
@@ -131,12 +131,12 @@ func (c *missedRound) Run(ctx context.Context, out *term.Output, display *Client
 
 // printMissed prints how many people missed the round, and whose records could not be read.
 func printMissed(out *term.Output, t *displayapi.Turnout) {
-	elsewhere := 0
+	listedElsewhere := 0
 	for _, counts := range t.Counts {
-		elsewhere += counts["listed"]
+		listedElsewhere += counts["listed"]
 	}
-	if elsewhere > 0 {
-		out.Printf("%d missed it, of whom other offices have dealt with %d\n", len(t.People)+elsewhere, elsewhere)
+	if listedElsewhere > 0 {
+		out.Printf("%d missed it, of whom other offices have dealt with %d\n", len(t.People)+listedElsewhere, listedElsewhere)
 	} else {
 		out.Printf("%d missed it\n", len(t.People))
 	}
@@ -183,8 +183,8 @@ func (c *Client) listMissed(ctx context.Context, out *term.Output, t *displayapi
 // off the list stay off it, and cause only a warning.
 func (c *Client) sendRows(ctx context.Context, out *term.Output, list string, count int, row func(int) displayapi.ListRow) (refused error) {
 	rejected, takenOff := 0, 0
-	for first := 0; first < count; first += batch {
-		rows := make([]displayapi.ListRow, min(batch, count-first))
+	for first := 0; first < count; first += batchRows {
+		rows := make([]displayapi.ListRow, min(batchRows, count-first))
 		for i := range rows {
 			rows[i] = row(first + i)
 			rows[i].List = list

@@ -28,7 +28,7 @@ type Rules struct {
 	TakeBack takeBack     `cmd:"" help:"Revert a mistaken rule set, or cancel a rule set that has not started."`
 }
 
-// ruleSet is a rule set as the province shows it.
+// ruleSet is a rule set as the API returns it.
 type ruleSet struct {
 	Ref           string          `json:"ref"`
 	State         string          `json:"state"`
@@ -66,7 +66,7 @@ func (c *Client) ruleSets(ctx context.Context) ([]ruleSet, error) {
 	return all.RuleSets, err
 }
 
-// inForce names the rule set that is in force.
+// inForce is the argument that selects the rule set in force.
 const inForce = "in-force"
 
 // document returns the rules that name refers to: a file, a rule set's reference, or inForce.
@@ -91,7 +91,6 @@ type showRules struct {
 	RuleSet string `arg:"" optional:"" help:"Print this one as JSON, to begin a draft with: guizhou@3, or in-force."`
 }
 
-// Run shows rule sets.
 func (c *showRules) Run(ctx context.Context, out *term.Output, client *Client) error {
 	if c.RuleSet != "" {
 		return client.draft(ctx, out, c.RuleSet)
@@ -264,7 +263,6 @@ type takeBack struct {
 	From    string `help:"Its start as 'qianma rules show' prints it, where the version is contested." placeholder:"TIME"`
 }
 
-// Run takes a rule set back.
 func (c *takeBack) Run(ctx context.Context, out *term.Output, client *Client) error {
 	body := displayapi.RevertRuleSetRequest{RuleSet: c.RuleSet, Signers: c.signers()}
 	if c.From != "" {

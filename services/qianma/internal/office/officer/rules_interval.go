@@ -2,7 +2,7 @@ package officer
 
 import "encoding/json"
 
-// defaultHoursApart is the interval between the two tests that release somebody whom a search has found.
+// defaultHoursApart is the default interval between the two negative tests that release a contact from a search.
 const defaultHoursApart = 24
 
 // addTestInterval writes the default interval into a draft that states none, so that the approver

@@ -46,7 +46,7 @@ func (c *listSuppliers) Run(ctx context.Context, out *term.Output, client *Clien
 	return nil
 }
 
-// aboutSupplier are the arguments of every write.
+// aboutSupplier are the arguments that all writes about a supplier share.
 type aboutSupplier struct {
 	options
 	ID       string `arg:"" help:"The supplier's id, such as national-contacts."`
@@ -125,13 +125,13 @@ func (c *Client) CheckDelivery(ctx context.Context, d Delivery) error {
 	return err
 }
 
-// Deliver records a delivery, and says so.
+// Deliver records a delivery, and prints a confirmation.
 func (c *Client) Deliver(ctx context.Context, out *term.Output, d Delivery) error {
-	_, a, err := c.replicate(ctx, displayapi.Deliver(d))
+	_, response, err := c.replicate(ctx, displayapi.Deliver(d))
 	if err != nil {
 		return fmt.Errorf("recording the delivery of %s: %w", d.Supplier, err)
 	}
-	defer province.WarnUnshared(out.Err, a)
+	defer province.WarnUnshared(out.Err, response)
 	if d.List == "" {
 		out.Printf("recorded: %s had nothing new\n", d.Supplier)
 	} else {

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// writeTable writes rows as CSV. What a spreadsheet would calculate stays text.
+// writeTable writes rows as CSV. It escapes cells that a spreadsheet would evaluate as formulas.
 func writeTable(to io.Writer, head []string, rows [][]string) error {
 	w := csv.NewWriter(to)
 	err := w.Write(head)

@@ -14,7 +14,7 @@ import (
 	"qianma/services/qianma/internal/cli/term"
 )
 
-// places returns a client, or an error if the province does not run that subsystem.
+// places returns a client for the subsystem places, or an error if the province does not run it.
 func (o *options) places(ctx context.Context) (*client.Client, error) {
 	p, err := o.FindWith(ctx, catalog.Places)
 	if err != nil {

@@ -87,11 +87,11 @@ func (c *Check) reportChanges(next string, before map[string][]string, out *term
 }
 
 // diffAnswers returns a row for each changed answer, and counts the transitions, such as "green -> red".
-func diffAnswers(before, now map[string][]string) ([][]string, map[string]int) {
+func diffAnswers(before, after map[string][]string) ([][]string, map[string]int) {
 	var rows [][]string
 	transitions := map[string]int{}
-	for n := 1; n < len(now); n++ {
-		current := now[strconv.Itoa(n)]
+	for n := 1; n < len(after); n++ {
+		current := after[strconv.Itoa(n)]
 		if current == nil {
 			continue
 		}

@@ -125,7 +125,7 @@ func (c *checker) write(ctx context.Context, file *sheet.File) (err error) {
 	return os.Rename(next.Name(), c.Out)
 }
 
-// fill writes the list's own columns, and the answers beside them.
+// fill writes the class list's own columns to the workbook, with the answers beside them.
 func (c *checker) fill(ctx context.Context, file *sheet.File) error {
 	if err := c.writeHeader(file); err != nil {
 		return err

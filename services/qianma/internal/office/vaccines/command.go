@@ -31,19 +31,19 @@ type options struct {
 	Carrier string `help:"Ask this carrier first." placeholder:"NAME"`
 }
 
-const askLimit = time.Minute
+const requestTimeout = time.Minute
 
 func (o *options) client(ctx context.Context, as ...access.Role) (*client.Client, error) {
 	p, err := o.Find(ctx)
 	if err != nil {
 		return nil, err
 	}
-	api := p.API("", askLimit, as...)
+	api := p.API("", requestTimeout, as...)
 	api.Prefer = cmp.Or(o.Carrier, api.Prefer)
 	return api, nil
 }
 
-// Catalogue asks for the files in force.
+// Catalogue fetches the files of vaccines and schedules that are in force.
 func Catalogue(ctx context.Context, api *client.Client) (*schedule.Catalogue, error) {
 	var listing schedule.Listing
 	err := displayapi.ListSchedules().TryInto(ctx, api, &listing)

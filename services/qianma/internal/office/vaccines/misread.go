@@ -18,7 +18,8 @@ type misread struct {
 	Operator string `help:"Who corrects them; default: the name in the access token." placeholder:"NAME"`
 }
 
-// Validate insists on one site: another may have had the same numbers as CVX codes, or as its own.
+// Validate requires --site with --correct, because another site may have used the same numbers as CVX codes or as its
+// own codes.
 func (c *misread) Validate() error {
 	if c.Correct && c.Site == "" {
 		return errors.New("--correct needs --site: ask each site first whether its numbers are China's codes")

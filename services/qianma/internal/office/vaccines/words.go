@@ -2,7 +2,7 @@ package vaccines
 
 import "qianma/vaccine/schedule"
 
-// refused stands for the result of a row that has none.
+// refused is the result of a row that could not be checked.
 const refused schedule.Status = ""
 
 var statuses = map[schedule.Status]schedule.Name{
@@ -30,13 +30,13 @@ var remarks = map[string]schedule.Name{
 	"cut":                {ZH: "记录过多，未能全部读取", EN: "there are more records than are read"},
 }
 
-// unsettled explains a result that is not known, and has no remark.
+// unsettled is the note for an unknown result that has no remark.
 var unsettled = schedule.Name{ZH: "有剂次的品种或日期不明确，请接种门诊核对", EN: "a dose's kind or day leaves it open: ask the clinic"}
 
-// otherRefusal stands for those that refusals lacks.
+// otherRefusal is the Chinese text for the codes that refusals does not list.
 const otherRefusal = "此行未能查验，请核对证件类型、证件号码和出生日期；加 --lang en 可查看详细原因"
 
-// refusals are those that a school meets, in Chinese, by their code or by the field that cannot be read.
+// refusals has the Chinese texts of the errors that schools commonly get, by error code or by unreadable field.
 var refusals = map[string]string{
 	"document.number":  "证件号码未填、不完整或有误，请按证件填写完整号码，并将该列设为文本格式",
 	"document.kind":    "无法识别证件，请核对号码；不是居民身份证的，请填写证件类型",

@@ -35,7 +35,6 @@ type Command struct {
 	Out string `help:"File to write." default:"qianma-debug.tar.gz" placeholder:"FILE" type:"path"`
 }
 
-// Run implements the command.
 func (c *Command) Run(ctx context.Context, out *term.Output) (err error) {
 	p, err := c.Find(ctx)
 	if err != nil {
@@ -84,7 +83,7 @@ func (b *bundle) addProvince(ctx context.Context, p *province.Province) {
 	l := province.Layout(p.Data)
 	t, err := topology.Load(l.Topology())
 	if err != nil {
-		return // endpoints of a province that is elsewhere
+		return // only the endpoints of a remote province are known
 	}
 	b.addJSON("topology.json", t)
 	if plan, err := l.ReadPlan(); err == nil {
@@ -109,7 +108,8 @@ func (b *bundle) addProvince(ctx context.Context, p *province.Province) {
 	})
 }
 
-// addProfiles adds CPU profiles of the same few seconds. A profile has only stacks of functions, so it needs no redaction.
+// addProfiles records all processes' CPU profiles concurrently. A profile has only call stacks, so it needs no
+// redaction.
 func (b *bundle) addProfiles(processes []topology.Process, record func(topology.Process) ([]byte, error)) {
 	profiles, errs := make([][]byte, len(processes)), make([]error, len(processes))
 	var wg sync.WaitGroup

@@ -25,7 +25,7 @@ import (
 // answers each with a list of findings; all are JSON. It holds the host's ports open until its input ends.
 type Agent struct{}
 
-// AgentGreeting marks the end of whatever a login prints.
+// AgentGreeting separates the agent's output from anything that the login printed before it.
 const AgentGreeting = "qianma host-check 1"
 
 // Examination describes what a host is going to run.
@@ -36,7 +36,6 @@ type Examination struct {
 	InUse     bool               `json:"in_use"`     // the province runs on this machine already
 }
 
-// Run implements the command.
 func (*Agent) Run(ctx context.Context, out *term.Output) error {
 	return serveAgent(ctx, os.Stdin, out.Out)
 }
@@ -51,7 +50,7 @@ func serveAgent(ctx context.Context, in io.Reader, out io.Writer) error {
 	_, err := os.Stat(province.Layout(e.Host.Folder).Parcel())
 	isNew := err != nil && !e.InUse
 	var found []control.Finding
-	if isNew { // an installed host has to be able to start again as it is
+	if isNew { // skip these checks on an installed host, which must be able to restart as it is
 		found = e.checkMachine()
 	}
 
@@ -97,12 +96,12 @@ func (e Examination) checkMachine() []control.Finding {
 	}
 	found := []control.Finding{checkNewDisk(dir, usageOf(dir)), checkFsync(dir), checkMemory(e.MemoryMiB), checkClock(), checkKernel(), checkEphemeralRange(e.Processes)}
 	if version := systemdVersion(); version > 0 {
-		return append(found, checkSystemd(version, control.Bad)) // the unit sets the limits
+		return append(found, checkSystemd(version, control.Bad)) // the systemd unit sets the resource limits
 	}
 	return append(found, checkFileLimit())
 }
 
-// The free space below which a new host is refused, and the least that the manual recommends.
+// A new host is refused with less free space than newDiskMin. The manual recommends newDiskRecommended.
 const (
 	newDiskMin         = 10 << 30
 	newDiskRecommended = 60e9

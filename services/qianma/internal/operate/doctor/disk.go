@@ -17,17 +17,17 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// sample is how full a disk was at a moment.
+// sample is a disk's usage at one time.
 type sample struct {
 	At   time.Time `json:"at"`
 	Free int64     `json:"free"`
-	Size int64     `json:"size,omitempty"` // release 0.2 notes none
+	Size int64     `json:"size,omitempty"` // 0 in samples of release 0.2
 }
 
 // Limits on the history of samples, and thresholds for the forecast.
 const (
 	samplesMax = 800       // more than a week
-	trendMin   = time.Hour // the least time from which a trend is read
+	trendMin   = time.Hour // the shortest period from which a trend is computed
 	day        = 24 * time.Hour
 	soonDays   = 14
 	farDays    = 3650

@@ -38,7 +38,6 @@ type unhealthyError struct{}
 
 func (unhealthyError) Error() string { return "there is something to fix" }
 
-// Run implements the command.
 func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	l := province.Layout(c.Data)
 	f, err := fleet.Open(l)
@@ -101,7 +100,7 @@ func checkProvince(ctx context.Context, l province.Layout) (out []control.Findin
 	return out
 }
 
-// checkShards finds the placed shards that have no majority, have lost a replica, or are moving.
+// checkShards reports the placed shards that have no quorum, have lost a replica, or are moving.
 func checkShards(r status.Report) (out []control.Finding) {
 	placed := 0
 	for _, g := range r.Groups {
@@ -126,7 +125,7 @@ func checkShards(r status.Report) (out []control.Finding) {
 	return out
 }
 
-// row is a finding in the answer of -o json. Its fields are stable.
+// row is a finding in the output of -o json. Its fields are stable.
 type row struct {
 	Host string `json:"host,omitempty"`
 	control.Finding
@@ -266,7 +265,7 @@ func checkPorts(processes []topology.Process) (out []control.Finding) {
 		l, err := net.Listen("tcp", p.HTTP)
 		switch {
 		case err == nil:
-			l.Close() // the process is down: its supervisor says why
+			l.Close() // the process is down, and its supervisor reports why
 		case errors.Is(err, syscall.EADDRINUSE) && !speaksHTTP(p):
 			out = append(out, finding("ports", control.Bad, p.HTTP+" of "+p.Name+" is taken by another program", "stop that program, or give the host another port in province.yaml"))
 		case !errors.Is(err, syscall.EADDRINUSE):
@@ -294,20 +293,20 @@ func speaksHTTP(p topology.Process) bool {
 const renewalOverdue = 60 * 24 * time.Hour
 
 func checkCertificates(l province.Layout, processes []topology.Process, now time.Time) control.Finding {
-	first, whose := time.Time{}, ""
+	earliest, owner := time.Time{}, ""
 	for _, p := range processes {
 		at, err := pki.Expiry(pki.Files{Cert: filepath.Join(l.Process(p), "tls", p.Name+".pem")})
-		if err == nil && (first.IsZero() || at.Before(first)) {
-			first, whose = at, p.Name
+		if err == nil && (earliest.IsZero() || at.Before(earliest)) {
+			earliest, owner = at, p.Name
 		}
 	}
 	switch {
-	case whose == "":
+	case owner == "":
 		return finding("certificates", control.Note, "there are none here", "")
-	case first.Sub(now) < renewalOverdue:
-		return finding("certificates", control.Bad, fmt.Sprintf("that of %s ends in %d days", whose, int(first.Sub(now).Hours()/24)), "qianma renew; with several hosts then qianma apply")
+	case earliest.Sub(now) < renewalOverdue:
+		return finding("certificates", control.Bad, fmt.Sprintf("that of %s ends in %d days", owner, int(earliest.Sub(now).Hours()/24)), "qianma renew; with several hosts then qianma apply")
 	}
-	return finding("certificates", control.Fine, fmt.Sprintf("the first ends in %d days", int(first.Sub(now).Hours()/24)), "")
+	return finding("certificates", control.Fine, fmt.Sprintf("the first ends in %d days", int(earliest.Sub(now).Hours()/24)), "")
 }
 
 // checkSecrets reports if other users have access to the secrets directory.

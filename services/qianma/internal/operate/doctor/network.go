@@ -12,12 +12,12 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// addNetwork has every host, and this machine, connect to the running processes that it needs.
+// addNetwork adds findings on whether every host, and this machine, can connect to the running processes that it needs.
 func addNetwork(ctx context.Context, l province.Layout, f *fleet.Fleet, found map[string][]control.Finding) {
 	t, loadErr := topology.Load(l.Topology())
 	report, err := f.Processes(ctx, control.Selector{})
 	if loadErr != nil || err != nil {
-		return // other checks report both
+		return // other checks report both errors
 	}
 	results := make([][]control.Finding, len(f.Hosts))
 	var fromHere []netcheck.Target

@@ -13,13 +13,13 @@ import (
 
 const systemdMin = 243
 
-// systemdVersion returns 0 on a machine that systemd does not run.
+// systemdVersion returns systemd's version, or 0 if the machine does not run systemd.
 func systemdVersion() (version int) {
 	if _, err := os.Stat("/run/systemd/system"); err != nil {
 		return 0
 	}
-	said, _ := exec.Command("systemctl", "--version").Output()
-	_, _ = fmt.Sscanf(string(said), "systemd %d", &version)
+	output, _ := exec.Command("systemctl", "--version").Output()
+	_, _ = fmt.Sscanf(string(output), "systemd %d", &version)
 	return version
 }
 
@@ -30,7 +30,7 @@ func checkSystemd(version int, levelIfOld string) control.Finding {
 	return finding("systemd", control.Fine, fmt.Sprintf("version %d", version), "")
 }
 
-// checkPlatform reports how this system protects codes when CPU is short.
+// checkPlatform checks that the system lets code servers run at a higher priority, and that its systemd is supported.
 func checkPlatform() []control.Finding {
 	found := []control.Finding{checkPriority()}
 	if version := systemdVersion(); version > 0 {

@@ -30,22 +30,24 @@ func addRetention(ctx context.Context, l province.Layout, found map[string][]con
 	}
 }
 
-func applyPolicy(k *officer.Keeping, now time.Time, found map[string][]control.Finding) {
-	add := func(level, what, fix string) { found[""] = append(found[""], finding("retention", level, what, fix)) }
-	switch days, level := plateau(k); {
-	case len(k.Paused) > 0:
-		for _, p := range k.Paused {
+func applyPolicy(status *officer.Keeping, now time.Time, found map[string][]control.Finding) {
+	add := func(plateauAt, what, fix string) {
+		found[""] = append(found[""], finding("retention", plateauAt, what, fix))
+	}
+	switch days, plateauAt := plateau(status); {
+	case len(status.Paused) > 0:
+		for _, p := range status.Paused {
 			add(control.Note, "deletion is paused: "+p.Message, p.Fix)
 		}
 	case days == 0:
 		add(control.Fine, "no policy limits how long tests are kept, so disks go on growing (qianma retention plan)", "")
-	case !level.After(now):
+	case !plateauAt.After(now):
 		add(control.Fine, fmt.Sprintf("tests are kept for %d days: a disk that still grows has more of them a day, or other data", days), "")
 	default:
-		add(control.Fine, fmt.Sprintf("tests are kept for %d days: at a steady rate they take no more room after %s", days, level.Format(time.DateOnly)), "")
+		add(control.Fine, fmt.Sprintf("tests are kept for %d days: at a steady rate they take no more room after %s", days, plateauAt.Format(time.DateOnly)), "")
 		for _, findings := range found {
 			for i := range findings {
-				annotateForecast(&findings[i], level)
+				annotateForecast(&findings[i], plateauAt)
 			}
 		}
 	}
@@ -53,26 +55,26 @@ func applyPolicy(k *officer.Keeping, now time.Time, found map[string][]control.F
 
 // plateau returns the retention period of tests, and the date from which as many tests expire as arrive. days is 0
 // if tests never expire.
-func plateau(k *officer.Keeping) (days int, level time.Time) {
+func plateau(k *officer.Keeping) (days int, plateauAt time.Time) {
 	for _, c := range k.Classes {
 		if c.Class == "tests" {
 			days = cmp.Or(c.NextDays, c.Days)
 		}
 	}
 	for _, p := range k.Policies {
-		if at, err := time.Parse(time.RFC3339, p.ApprovedAt); err == nil && at.After(level) {
-			level = at
+		if at, err := time.Parse(time.RFC3339, p.ApprovedAt); err == nil && at.After(plateauAt) {
+			plateauAt = at
 		}
 	}
-	return days, level.AddDate(0, 0, days+sweptDays)
+	return days, plateauAt.AddDate(0, 0, days+sweptDays)
 }
 
 // annotateForecast adds whether the disk fills up before the plateau. It never removes a warning, because other data
 // may be growing.
-func annotateForecast(f *control.Finding, level time.Time) {
+func annotateForecast(f *control.Finding, plateauAt time.Time) {
 	switch {
 	case f.Full.IsZero():
-	case f.Full.After(level):
+	case f.Full.After(plateauAt):
 		f.What += "; the retention policy ends the growth of tests before that"
 	default:
 		f.What += "; that may be before the retention policy ends the growth of tests"

@@ -114,10 +114,10 @@ func settle(ctx context.Context, client *http.Client, holders []Holder, wait tim
 		if r.Equal {
 			return r
 		}
-		if p == nil && len(r.Unreachable) == 0 && len(holders) > 0 { // a silent holder may have facts that no other has
+		if p == nil && len(r.Unreachable) == 0 && len(holders) > 0 { // an unreachable holder may have facts that no other has
 			p = newProof(r.Origins, holders)
 		}
-		if p != nil && p.see(answers) {
+		if p != nil && p.observe(answers) {
 			return p.report()
 		}
 		if time.Now().After(deadline) {
@@ -132,7 +132,7 @@ func settle(ctx context.Context, client *http.Client, holders []Holder, wait tim
 // holders returns all processes that store facts.
 func holders(p *province.Province) []Holder {
 	var out []Holder
-	names := map[string]string{} // numbers have gaps where hosts have left
+	names := map[string]string{} // by URL; process numbers have gaps after hosts were removed
 	if t, err := p.Topology(); err == nil && t != nil {
 		for _, proc := range t.Processes {
 			names[proc.Base()] = proc.Name

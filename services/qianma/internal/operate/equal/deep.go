@@ -37,7 +37,7 @@ type Deep struct {
 	Rows        uint64    `json:"rows"`
 	Differences []Finding `json:"differences,omitempty"`
 	Uncompared  []Finding `json:"uncompared,omitempty"`
-	// Uneven are differences that retention may have left.
+	// Uneven lists the differences that retention may have caused.
 	Uneven []Finding `json:"uneven,omitempty"`
 }
 
@@ -109,7 +109,7 @@ func inParallel(all []process, fn func(p *process)) {
 	wg.Wait()
 }
 
-// shard is the number of the i-th shard that the process has pinned.
+// shard returns the number of the i-th shard that the process has pinned.
 func (p *process) shard(i int) int {
 	if i < len(p.pinned.Numbers) {
 		return p.pinned.Numbers[i]
@@ -175,7 +175,7 @@ func (d *Deep) compareShard(store string, all []snapshot) {
 	if len(intact) == 0 {
 		return
 	}
-	reference := commonest(intact)
+	reference := mostCommon(intact)
 	d.Facts, d.Rows = d.Facts+count(reference.Facts), d.Rows+count(reference.Rows)
 	var newer []snapshot
 	for _, s := range intact {
@@ -193,10 +193,10 @@ func (d *Deep) compareShard(store string, all []snapshot) {
 // compareSums compares each snapshot with the most common of the snapshots that are comparable to it.
 func (d *Deep) compareSums(store string, all []snapshot) {
 	for _, s := range all {
-		reference := commonest(slices.DeleteFunc(slices.Clone(all), func(o snapshot) bool { return s.whyIncomparable(o) != "" }))
+		reference := mostCommon(slices.DeleteFunc(slices.Clone(all), func(o snapshot) bool { return s.whyIncomparable(o) != "" }))
 		for _, what := range s.differences(reference) {
-			if at := s.unevenBefore(store); at > 0 {
-				d.Uneven = append(d.Uneven, Finding{store, s.process, what + "; records before " + term.Time(time.UnixMilli(at)) + " may differ"})
+			if before := s.unevenBefore(store); before > 0 {
+				d.Uneven = append(d.Uneven, Finding{store, s.process, what + "; records before " + term.Time(time.UnixMilli(before)) + " may differ"})
 			} else {
 				d.Differences = append(d.Differences, Finding{store, s.process, what})
 			}
@@ -218,8 +218,8 @@ func (s snapshot) unevenBefore(store string) int64 {
 	return max(s.Uneven[retention.Tests], s.Uneven[retention.Brief]) // findings expire by the horizon of Brief
 }
 
-// commonest returns the snapshot that the most other snapshots agree with.
-func commonest(all []snapshot) snapshot {
+// mostCommon returns the snapshot that the most other snapshots agree with.
+func mostCommon(all []snapshot) snapshot {
 	alike := func(s snapshot) (n int) {
 		for _, o := range all {
 			if s.whyIncomparable(o) == "" && len(s.differences(o)) == 0 {

@@ -37,15 +37,15 @@ type Difference struct {
 	Want    Mark   `json:"want"`
 }
 
-// Report is the verdict.
+// Report is the result of comparing the watermarks.
 type Report struct {
 	Equal       bool              `json:"equal"`
-	Facts       uint64            `json:"facts"`   // facts of all origins together
-	Origins     map[string]Mark   `json:"origins"` // the furthest mark of each
+	Facts       uint64            `json:"facts"`   // the total over all origins
+	Origins     map[string]Mark   `json:"origins"` // the highest watermark of each origin
 	Holders     int               `json:"holders"`
 	Differences []Difference      `json:"differences"`
 	Unreachable map[string]string `json:"unreachable"`
-	// Missing are origins of which the data directory knows more facts than any holder has.
+	// Missing lists the origins for which the data directory has recorded more facts than any holder has.
 	Missing []string `json:"missing,omitempty"`
 	// Deep is set with --deep. Equal then covers both comparisons.
 	Deep *Deep `json:"deep,omitempty"`
@@ -55,7 +55,7 @@ type Report struct {
 type marksResponse struct {
 	Process string          `json:"process"`
 	Origins map[string]Mark `json:"origins"`
-	Holders [][]string      `json:"holders"` // of each shard, where they are placed
+	Holders [][]string      `json:"holders"` // each shard's holders, if shards are placed
 }
 
 // shouldHold reports whether a holder should have an origin. a is nil if the holder is unreachable.
@@ -109,11 +109,11 @@ func fetchMarks(ctx context.Context, hc *http.Client, h Holder) (*marksResponse,
 }
 
 func (r *Report) compare(holders []Holder, answers []*marksResponse) {
-	for _, a := range answers {
-		if a == nil {
+	for _, answer := range answers {
+		if answer == nil {
 			continue
 		}
-		for origin, m := range a.Origins {
+		for origin, m := range answer.Origins {
 			if best, ok := r.Origins[origin]; !ok || m.Seq > best.Seq {
 				r.Origins[origin] = m
 			}
@@ -139,7 +139,7 @@ func (r *Report) compareMark(origin string, h Holder, have Mark) {
 	want := r.Origins[origin]
 	d := Difference{Origin: origin, Process: h.Name, Have: have, Want: want}
 	switch {
-	case have == want, want.Seq == 0: // of an origin without facts, everybody holds all
+	case have == want, want.Seq == 0: // an origin without facts is complete everywhere
 		return
 	case have.Seq == want.Seq:
 		d.What = "holds other facts at the same addresses"

@@ -1,43 +1,43 @@
 package equal
 
-// proof finds out whether holders that are written to hold the same facts, which at no
-// instant have all got equally far. Who was ever seen at the same address with the same
-// running digest holds the same facts up to there: all are equal when each is joined with
-// each, over others if need be, behind the facts that there were when the proof began.
+// proof shows that holders have the same facts while writes continue, when their watermarks are never all equal at
+// once. Two holders that were ever seen with the same watermark (sequence number and running digest) have the same
+// facts up to that watermark, so proof puts them into one group. Only watermarks at or beyond the initial highest
+// watermark count. The proof is complete when, for each origin, all its holders are in one group.
 type proof struct {
-	holders []Holder
-	want    map[string]Mark // of each origin, the furthest mark in the beginning
-	seen    map[sight]int   // who was there first
-	joined  map[string][]int
+	holders        []Holder
+	want           map[string]Mark    // by origin: the highest watermark when the proof began
+	seen           map[originMark]int // the first holder that was seen with each watermark
+	groupsByOrigin map[string][]int   // by origin: the group of each holder
 }
 
-type sight struct {
+type originMark struct {
 	origin string
 	mark   Mark
 }
 
 func newProof(want map[string]Mark, holders []Holder) *proof {
-	p := &proof{holders, map[string]Mark{}, map[sight]int{}, map[string][]int{}}
+	p := &proof{holders, map[string]Mark{}, map[originMark]int{}, map[string][]int{}}
 	for origin, m := range want {
 		if m.Seq == 0 {
 			continue
 		}
 		p.want[origin] = m
 		for i := range holders {
-			p.joined[origin] = append(p.joined[origin], i) // each with itself
+			p.groupsByOrigin[origin] = append(p.groupsByOrigin[origin], i) // each holder starts in its own group
 		}
 	}
 	return p
 }
 
-// see takes in what the holders answered, and reports whether the proof is whole.
-func (p *proof) see(answers []*marksResponse) bool {
+// observe records the holders' watermarks, and reports whether the proof is complete.
+func (p *proof) observe(answers []*marksResponse) bool {
 	for origin, want := range p.want {
 		for i, a := range answers {
 			if a == nil || a.Origins[origin].Seq < want.Seq || !p.holders[i].shouldHold(a, origin) {
 				continue
 			}
-			at := sight{origin, a.Origins[origin]}
+			at := originMark{origin, a.Origins[origin]}
 			if first, known := p.seen[at]; known {
 				p.join(origin, first, i)
 			} else {
@@ -45,32 +45,32 @@ func (p *proof) see(answers []*marksResponse) bool {
 			}
 		}
 	}
-	for origin, group := range p.joined {
-		one := -1
+	for origin, groups := range p.groupsByOrigin {
+		firstGroup := -1
 		for i := range p.holders {
 			if !p.holders[i].shouldHold(answers[i], origin) {
 				continue
 			}
-			if one >= 0 && group[i] != one {
+			if firstGroup >= 0 && groups[i] != firstGroup {
 				return false
 			}
-			one = group[i]
+			firstGroup = groups[i]
 		}
 	}
 	return true
 }
 
 func (p *proof) join(origin string, a, b int) {
-	group := p.joined[origin]
-	from, to := group[b], group[a]
-	for i := range group {
-		if group[i] == from {
-			group[i] = to
+	groups := p.groupsByOrigin[origin]
+	from, to := groups[b], groups[a]
+	for i := range groups {
+		if groups[i] == from {
+			groups[i] = to
 		}
 	}
 }
 
-// report is the verdict of a proof that is whole: about the facts that it began with.
+// report returns the result of a complete proof. It covers the facts that existed when the proof began.
 func (p *proof) report() Report {
 	r := Report{Equal: true, Origins: p.want, Holders: len(p.holders), Unreachable: map[string]string{}}
 	for _, m := range p.want {

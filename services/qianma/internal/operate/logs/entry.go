@@ -16,10 +16,11 @@ type entry struct {
 	text    string
 }
 
-// cursor is how far a log has been read. A tail has no offset, so the cursor finds its place by the last bytes that it saw.
+// cursor marks how far a log has been read. A log's tail has no offset, so the cursor searches it for the last bytes
+// that were read.
 type cursor struct {
 	seen string
-	at   time.Time // of the last entry
+	at   time.Time // the time of the last entry
 }
 
 const seenBytes = 4 << 10
@@ -37,7 +38,7 @@ func (c *cursor) advance(process, tail string) (entries []entry) {
 		e.process, c.at = process, e.at
 		entries = append(entries, e)
 	}
-	// Lines before the first that has a time take that time.
+	// Leading lines without a time get the time of the next entry.
 	next := time.Now()
 	for i := range slices.Backward(entries) {
 		if entries[i].at.IsZero() {
@@ -48,7 +49,8 @@ func (c *cursor) advance(process, tail string) (entries []entry) {
 	return entries
 }
 
-// parse reads a line of JSON. Any other line, such as a panic's, is an error at the previous line's time.
+// parse parses a JSON log line. Any other line, such as a panic's, becomes an error entry with the previous line's
+// time.
 func parse(line string, previous time.Time) entry {
 	var head struct {
 		Time  time.Time

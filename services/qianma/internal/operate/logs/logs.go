@@ -1,5 +1,5 @@
-// Package logs is `qianma logs`: the ends of the logs of several processes, merged by time.
-// It reads through the supervisors, so it works for a process that is down.
+// Package logs is `qianma logs`, which merges the tails of several processes' logs by time. It reads them through the
+// supervisors, so it also works for a process that is down.
 package logs
 
 import (
@@ -37,13 +37,12 @@ type Command struct {
 	Follow bool          `short:"f" help:"Keep printing new lines."`
 }
 
-// Run implements the command.
 func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	data, err := ops.DataOf(c.Flags)
 	if err != nil {
 		return err
 	}
-	c.All = true // unless something narrower is picked
+	c.All = true // the default; names and other flags narrow it
 	names, err := c.Resolve(data)
 	if err != nil {
 		return err
@@ -81,7 +80,7 @@ func (c *Command) follow(ctx context.Context, out *term.Output, r *reader, err e
 
 func (c *Command) filter(entries []entry) []entry {
 	var level slog.Level
-	_ = level.UnmarshalText([]byte(c.Level)) // the parser has checked it
+	_ = level.UnmarshalText([]byte(c.Level)) // the flag parser has validated the level
 	return slices.DeleteFunc(entries, func(e entry) bool {
 		tooOld := c.Since > 0 && time.Since(e.at) > c.Since
 		return tooOld || e.level < level || !strings.Contains(e.text, c.Grep)

@@ -29,7 +29,6 @@ type Down struct {
 	Wait time.Duration `help:"How long to wait for all processes to end." default:"90s"`
 }
 
-// Run implements the command.
 func (c *Down) Run(ctx context.Context, out *term.Output) error {
 	cl, err := client(c.Flags)
 	if err != nil {

@@ -11,9 +11,9 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// noteMajorities names the placed shards that have lost their majority while their cluster runs
-// on: the names of processes do not show which of them share one.
-func noteMajorities(ctx context.Context, out *term.Output, f province.Flags) {
+// warnOfLostQuorums names the placed shards that have lost their quorum while other processes of their cluster still
+// run. An operator cannot tell from the processes' names which of them share a shard.
+func warnOfLostQuorums(ctx context.Context, out *term.Output, f province.Flags) {
 	t, err := topology.Load(province.Layout(f.Data).Topology())
 	if err != nil || len(t.Placements) == 0 || f.Endpoints != "" {
 		return
@@ -22,10 +22,10 @@ func noteMajorities(ctx context.Context, out *term.Output, f province.Flags) {
 	if err != nil {
 		return
 	}
-	r, _ := c.Processes(ctx, control.Selector{}) // without an answer no cluster is known to run
-	running := func(of []topology.Process) (n int) {
+	r, _ := c.Processes(ctx, control.Selector{}) // without a response no process counts as running, so nothing is printed
+	running := func(processes []topology.Process) (n int) {
 		for _, p := range r.Processes {
-			if p.PID != 0 && slices.Contains(topology.Names(of), p.Name) {
+			if p.PID != 0 && slices.Contains(topology.Names(processes), p.Name) {
 				n++
 			}
 		}

@@ -1,7 +1,5 @@
-// Package ops holds the commands that act on a running province: down,
-// processes, kill, stop, start, restart, pause, resume, hold and release. They
-// are thin: the supervisor does what is asked and answers when the operating
-// system shows that it is done.
+// Package ops has the commands that act on a running province: down, processes, kill, stop, start, restart, pause,
+// resume, hold and release. The supervisor does the work, and responds once the operating system shows the result.
 package ops
 
 import (
@@ -24,7 +22,7 @@ import (
 // callTimeout is slightly longer than the supervisor's own timeout for a call.
 const callTimeout = 65 * time.Second
 
-// Pick chooses processes on the command line.
+// Pick has the arguments and flags that select processes.
 type Pick struct {
 	province.Flags
 	Names     []string `arg:"" optional:"" name:"process" help:"Names, such as unicom-nucleic-1."`
@@ -83,7 +81,7 @@ func client(f province.Flags) (fleet.Supervisor, error) {
 	return fleet.Find(data)
 }
 
-// DataOf is the data directory of the province that the flags name.
+// DataOf returns the data directory of the province that the flags select.
 func DataOf(f province.Flags) (string, error) {
 	data := f.Data
 	if f.Endpoints != "" {
@@ -141,7 +139,7 @@ func Words(out *term.Output, p control.Process) string {
 	return s
 }
 
-// The verbs. Each answers when the process is in the state that was asked for.
+// These commands return once the process is in the requested state.
 type (
 	// Kill ends processes as a crash would.
 	Kill struct {
@@ -160,7 +158,6 @@ type (
 	Resume struct{ Pick }
 )
 
-// Run implements the command.
 func (c *Kill) Run(ctx context.Context, out *term.Output) error {
 	if c.Hold {
 		if err := (&Hold{Pick: c.Pick}).Run(ctx, out); err != nil {
@@ -170,28 +167,23 @@ func (c *Kill) Run(ctx context.Context, out *term.Output) error {
 	return applyVerb(ctx, out, c.Pick, control.Kill)
 }
 
-// Run implements the command.
 func (c *Stop) Run(ctx context.Context, out *term.Output) error {
-	defer noteMajorities(ctx, out, c.Flags)
+	defer warnOfLostQuorums(ctx, out, c.Flags)
 	return applyVerb(ctx, out, c.Pick, control.Stop)
 }
 
-// Run implements the command.
 func (c *Start) Run(ctx context.Context, out *term.Output) error {
 	return applyVerb(ctx, out, c.Pick, control.Start)
 }
 
-// Run implements the command.
 func (c *Restart) Run(ctx context.Context, out *term.Output) error {
 	return applyVerb(ctx, out, c.Pick, control.Restart)
 }
 
-// Run implements the command.
 func (c *Pause) Run(ctx context.Context, out *term.Output) error {
 	return applyVerb(ctx, out, c.Pick, control.Pause)
 }
 
-// Run implements the command.
 func (c *Resume) Run(ctx context.Context, out *term.Output) error {
 	return applyVerb(ctx, out, c.Pick, control.Resume)
 }
@@ -202,7 +194,6 @@ type Hold struct {
 	For time.Duration `help:"End the hold by itself after this time." placeholder:"DURATION"`
 }
 
-// Run implements the command.
 func (c *Hold) Run(ctx context.Context, out *term.Output) error {
 	return updateHolds(ctx, out, c.Pick, func(ctx context.Context, cl fleet.Supervisor, sel control.Selector) ([]control.Hold, error) {
 		return cl.Hold(ctx, sel, c.For)
@@ -212,7 +203,6 @@ func (c *Hold) Run(ctx context.Context, out *term.Output) error {
 // Release ends holds.
 type Release struct{ Pick }
 
-// Run implements the command.
 func (c *Release) Run(ctx context.Context, out *term.Output) error {
 	return updateHolds(ctx, out, c.Pick, func(ctx context.Context, cl fleet.Supervisor, sel control.Selector) ([]control.Hold, error) {
 		return cl.Release(ctx, sel)
@@ -242,7 +232,7 @@ func updateHolds(ctx context.Context, out *term.Output, pick Pick,
 	return nil
 }
 
-// HoldWords says which restarts are held off.
+// HoldWords describes the holds on automatic restarts.
 func HoldWords(holds []control.Hold) string {
 	if len(holds) == 0 {
 		return "no restarts are held off"
@@ -263,7 +253,6 @@ type Processes struct {
 	Output string `short:"o" help:"text or json." enum:"text,json" default:"text"`
 }
 
-// Run implements the command.
 func (c *Processes) Run(ctx context.Context, out *term.Output) error {
 	cl, err := client(c.Flags)
 	if err != nil {
@@ -323,7 +312,7 @@ func Mebibytes(n int64) string {
 	return fmt.Sprint((n + 1<<19) >> 20)
 }
 
-// Cores is the CPU a process uses.
+// Cores formats a process's CPU usage, in cores.
 func Cores(p control.Process) string {
 	if p.PID == 0 {
 		return "-"

@@ -32,7 +32,7 @@ func certificateExpiry(ctx context.Context, p *province.Province, carrier string
 		return refused.UnverifiedCertificates[0].NotAfter
 	}
 	if err != nil {
-		return time.Time{} // the step code reports a proxy that does not answer
+		return time.Time{} // StepCode reports a proxy that does not answer
 	}
 	defer res.Body.Close()
 	if res.TLS == nil {

@@ -30,7 +30,6 @@ type Command struct {
 	Output  string        `short:"o" help:"text or json." enum:"text,json" default:"text"`
 }
 
-// Run implements the command.
 func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	p, err := c.find(ctx)
 	if err != nil {
@@ -76,7 +75,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	return nil
 }
 
-// find returns the province under its public addresses, if it has any.
+// find returns the province with its public addresses, if it has any and --direct is not set.
 func (c *Command) find(ctx context.Context) (*province.Province, error) {
 	p, err := province.Flags{Data: c.Data}.Find(ctx)
 	if err != nil || c.Direct {
@@ -116,7 +115,7 @@ func (r Result) Refusals() string {
 
 func lastFile(data string) string { return filepath.Join(data, "metrics", "probe.json") }
 
-// Last returns the results of the last probe; none if there was none, or they cannot be read.
+// Last returns the results of the last probe, or nil if there are none or they cannot be read.
 func Last(data string) (results []Result) {
 	if raw, err := os.ReadFile(lastFile(data)); err != nil || json.Unmarshal(raw, &results) != nil {
 		return nil
@@ -124,7 +123,7 @@ func Last(data string) (results []Result) {
 	return results
 }
 
-// save leaves the results for `qianma status` and Prometheus. A direct probe must not hide a broken proxy, so it leaves nothing.
+// save writes the results for `qianma status` and Prometheus. It skips a direct probe, which could hide a broken proxy.
 func (c *Command) save(name string, results []Result) error {
 	if c.Direct {
 		return nil

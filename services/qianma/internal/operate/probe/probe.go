@@ -43,15 +43,15 @@ type Result struct {
 	Error           string    `json:"error,omitempty"`
 	CodeSeconds     float64   `json:"code_seconds"`
 	DeliverySeconds float64   `json:"delivery_seconds"`       // from sending the result until the code shows it
-	RefusedShare    float64   `json:"refused_share,omitzero"` // of phones with a saved code, from 0 to 1
+	RefusedShare    float64   `json:"refused_share,omitzero"` // the share of phones with a saved code that are refused, from 0 to 1
 
-	CertificateExpires time.Time `json:"certificate_expires,omitzero"` // of the proxy; zero if the probe saw no certificate
+	CertificateExpires time.Time `json:"certificate_expires,omitzero"` // the proxy's certificate; zero if none was seen
 
 	// Replication is DeliverySeconds for the other carrier's code. It is nil if that carrier serves no codes.
 	Replication *Replication `json:"replication,omitempty"`
 }
 
-// Replication is a result's way to the other carrier.
+// Replication describes whether and when a result reached the other carrier's code.
 type Replication struct {
 	Carrier string  `json:"carrier"`
 	Arrived bool    `json:"arrived"`
@@ -61,13 +61,13 @@ type Replication struct {
 // Partitioned reports whether the other carrier serves codes without the result.
 func (r Result) Partitioned() bool { return r.Replication != nil && !r.Replication.Arrived }
 
-// Overloaded reports whether so many phones are refused that it is no mere burst.
-func (r Result) Overloaded() bool { return r.RefusedShare > 0.1 } // as QianmaOverloaded
+// Overloaded reports whether more phones are refused than a short burst would explain.
+func (r Result) Overloaded() bool { return r.RefusedShare > 0.1 } // the threshold of QianmaOverloaded
 
 // CodeOnly reports whether the probe passed without sending a swab, because COVID-19 has no outbreak.
 func (r Result) CodeOnly() bool { return r.Failed == "" && r.DeliverySeconds == 0 }
 
-// Code is what operators need to know of GET /v1/code.
+// Code has the fields of GET /v1/code that operators need.
 type Code struct {
 	Nucleic struct{ Status string }
 	Reasons []struct{ Code string }
@@ -95,7 +95,7 @@ func (c Code) inOutbreak() bool {
 // NewPerson returns a random reserved pseudonym.
 func NewPerson() identity.Person { return synthetic.Person(rand.Uint64()) }
 
-// CodeURLs are where a carrier serves codes, in the order in which phones ask: displays last.
+// CodeURLs returns the URLs at which a carrier serves codes, in the order that phones try them: displays last.
 func CodeURLs(p *province.Province, carrier string) (urls []string) {
 	for _, s := range catalog.All {
 		if s.SignsTokens && s.Name != catalog.Display {
@@ -131,7 +131,7 @@ func run(ctx context.Context, p *province.Province, carrier string) Result {
 	booth, lab := p.API(carrier, requestMax, access.Booth), p.API(carrier, requestMax, access.Lab)
 	person, tube := NewPerson(), fmt.Sprintf("%sP%015X", synthetic.LabelPrefix, rand.Uint64N(1<<60))
 
-	// The code comes first, so that a display has a cached token that the result must replace.
+	// Fetch the code first, so that a display caches a token that the result must then replace.
 	code, err := AskCode(ctx, phone, person)
 	if err == nil && !code.IsCurrent() {
 		err = errors.New("the code says that its data is missing")

@@ -14,9 +14,10 @@ import (
 
 const (
 	refusalSamples = 10
-	// sampleEvery keeps a sample from taking the place that the sample before has just left.
+	// sampleEvery spaces the requests out, so that a request does not get the slot that the previous request just
+	// freed.
 	sampleEvery = 50 * time.Millisecond
-	// nothingSeen is the parameter seen of a saved code that rests on no data.
+	// nothingSeen is the value of the parameter `seen` for a saved code that is based on no data.
 	nothingSeen = ".0"
 )
 
@@ -38,7 +39,7 @@ func refusedShare(ctx context.Context, p *province.Province, carrier string) flo
 	for range refusalSamples {
 		res, err := phone.Do(req)
 		if err != nil {
-			break // the step code reports a proxy that does not answer
+			break // StepCode reports a proxy that does not answer
 		}
 		_ = res.Body.Close()
 		if res.StatusCode == http.StatusTooManyRequests {

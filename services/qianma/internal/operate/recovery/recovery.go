@@ -1,5 +1,5 @@
-// Package recovery is the command that brings a raft group back when the disks of
-// most of its replicas are gone.
+// Package recovery is `qianma recover`, which restores a raft group's quorum after most of its replicas lost their
+// disks.
 package recovery
 
 import (
@@ -27,7 +27,6 @@ type Command struct {
 	Wait      time.Duration `help:"Longest wait until all replicas vote again." default:"5m"`
 }
 
-// Run implements the command.
 func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	if c.Endpoints != "" || len(c.Endpoint) > 0 {
 		return problem.New(problem.Invalid, "endpoints do not lead to the groups", "run the command where the province's data directory is, with --data DIR")

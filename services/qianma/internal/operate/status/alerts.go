@@ -17,9 +17,9 @@ import (
 	"qianma/cluster/problem"
 )
 
-// observe turns what status has seen into the metrics that the alerts' conditions use.
+// observe converts the overview into the metrics that the alerts' conditions use.
 func (o *Overview) observe(monitors []monitor.Report) *alerts.Observation {
-	seen := new(alerts.Observation)
+	metrics := new(alerts.Observation)
 	for i, p := range o.Processes {
 		labels := alerts.Labels{"carrier": p.Carrier, "subsystem": p.Subsystem, "process": p.Name}
 		if k := slices.IndexFunc(o.Machines, func(m Machine) bool { return slices.Contains(m.Processes, p.Name) }); k >= 0 {
@@ -30,36 +30,36 @@ func (o *Overview) observe(monitors []monitor.Report) *alerts.Observation {
 			reported = monitors[i].Alerts
 		}
 		if !p.unlisted {
-			seen.AddProcess(labels, p.isAlive(), p.Started, reported)
+			metrics.AddProcess(labels, p.isAlive(), p.Started, reported)
 		}
 	}
 	for _, g := range o.Groups {
-		seen.AddBool("qianma_replica_has_leader", alerts.Labels{"carrier": g.Carrier, "subsystem": g.Subsystem, "shard": fmt.Sprint(g.Shard)}, !o.lacksQuorum(g))
+		metrics.AddBool("qianma_replica_has_leader", alerts.Labels{"carrier": g.Carrier, "subsystem": g.Subsystem, "shard": fmt.Sprint(g.Shard)}, !o.lacksQuorum(g))
 	}
 	for _, subsystem := range o.Missing {
-		seen.Add(alerts.MissingMetric, alerts.Labels{"subsystem": subsystem}, 1)
+		metrics.Add(alerts.MissingMetric, alerts.Labels{"subsystem": subsystem}, 1)
 	}
 	for _, m := range o.Machines {
 		host, disk := alerts.Labels{"carrier": m.Carrier, "host": m.Name}, m.Disk
 		if o.count(m.Processes, Process.isOutOfSpace) > 0 {
 			disk = control.Disk{Size: 1}
 		}
-		seen.Add("qianma_disk_free_bytes", host, float64(disk.Free))
-		seen.Add("qianma_disk_size_bytes", host, float64(disk.Size))
+		metrics.Add("qianma_disk_free_bytes", host, float64(disk.Free))
+		metrics.Add("qianma_disk_size_bytes", host, float64(disk.Size))
 	}
 	if o.Data != "" {
-		seen.AddMaintenance(o.Data)
+		metrics.AddMaintenance(o.Data)
 	}
 	if !o.BackupAt.IsZero() {
-		seen.Add("qianma_backup_taken_timestamp_seconds", nil, float64(o.BackupAt.Unix()))
+		metrics.Add("qianma_backup_taken_timestamp_seconds", nil, float64(o.BackupAt.Unix()))
 	}
-	o.observeCodes(seen)
-	o.observeProbe(seen)
-	return seen
+	o.observeCodes(metrics)
+	o.observeProbe(metrics)
+	return metrics
 }
 
 // observeCodes adds the outcome of the requests for codes that status itself has sent.
-func (o *Overview) observeCodes(seen *alerts.Observation) {
+func (o *Overview) observeCodes(metrics *alerts.Observation) {
 	alertOf := map[string]string{codesShed: "QianmaOverloaded", codesSlow: "QianmaCodesFail", codesOld: "QianmaOldCodes"}
 	noneServes := slices.ContainsFunc(o.Processes, func(p Process) bool { return catalog.Of(p.Subsystem).SignsTokens && p.Answers })
 	for _, s := range o.Service {
@@ -68,22 +68,22 @@ func (o *Overview) observeCodes(seen *alerts.Observation) {
 			s.Codes = codesShed
 		}
 		if name := alertOf[s.Codes]; name != "" {
-			seen.Suspect(name, carrier)
+			metrics.Suspect(name, carrier)
 		}
 		noneServes = noneServes && s.Codes == codesDown
-		seen.Add(alerts.OtherCarrierAgeMetric, alerts.Labels{"carrier": s.Carrier, "origin": "other/nucleic/0"}, s.otherAge.Seconds())
+		metrics.Add(alerts.OtherCarrierAgeMetric, alerts.Labels{"carrier": s.Carrier, "origin": "other/nucleic/0"}, s.otherAge.Seconds())
 	}
 	if noneServes {
-		seen.Suspect("QianmaNoCodes", nil)
+		metrics.Suspect("QianmaNoCodes", nil)
 	}
 }
 
 // observeProbe adds the metrics of the last probe. It ignores the probe if a process has started since, which may have repaired the fault.
-func (o *Overview) observeProbe(seen *alerts.Observation) {
+func (o *Overview) observeProbe(metrics *alerts.Observation) {
 	for _, r := range o.Probe {
 		if !slices.ContainsFunc(o.Processes, func(p Process) bool { return p.Started.After(r.At) }) {
 			for _, g := range r.Gauges() {
-				seen.Add(g.Name, alerts.Labels{"carrier": r.Carrier}, g.Value)
+				metrics.Add(g.Name, alerts.Labels{"carrier": r.Carrier}, g.Value)
 			}
 		}
 	}
@@ -95,7 +95,6 @@ type Alerts struct {
 	Output string `short:"o" help:"text or json." enum:"text,json" default:"text"`
 }
 
-// Run implements the command.
 func (c *Alerts) Run(ctx context.Context, out *term.Output) error {
 	p, err := c.Find(ctx)
 	if err != nil {
@@ -123,7 +122,7 @@ func (c *Alerts) Run(ctx context.Context, out *term.Output) error {
 		if !a.Since.IsZero() {
 			state += ", began " + ops.Ago(a.Since) + " ago"
 		}
-		out.Printf("%s (%s): %s\n  at %s\n  see %s\n", a.Name, a.Severity, state, few(a.Processes), a.Runbook)
+		out.Printf("%s (%s): %s\n  at %s\n  see %s\n", a.Name, a.Severity, state, abbreviate(a.Processes), a.Runbook)
 	}
 	var unchecked []string
 	for _, c := range alerts.Conditions() {

@@ -6,12 +6,12 @@ import (
 	"strings"
 )
 
-// Away is a carrier's NATS or etcd that some processes cannot use.
+// Away describes a carrier's external NATS or etcd server that some processes cannot use.
 type Away struct {
 	Server    string   `json:"server"` // NATS or etcd
 	Carrier   string   `json:"carrier"`
 	Processes []string `json:"processes"`
-	Refusal   string   `json:"refusal,omitempty"` // of a NATS that is reached and makes no streams
+	Refusal   string   `json:"refusal,omitempty"` // the error of a NATS server that is reachable but creates no streams
 }
 
 func (a Away) String() string {
@@ -25,14 +25,14 @@ func (a Away) String() string {
 	return a.Server + " of " + a.Carrier + " " + trouble + strings.Join(a.Processes, ", ") + ": " + effect
 }
 
-// away are the servers that processes say they do not reach. Where there are backbones it is
-// empty: those speak for themselves.
-func away(processes []Process) (out []Away) {
+// unusableServers returns the external servers that processes report as unusable. It returns nil if the province has
+// backbones, because they report their own state.
+func unusableServers(processes []Process) (out []Away) {
 	if slices.ContainsFunc(processes, func(p Process) bool { return p.Subsystem == "backbone" }) {
 		return nil
 	}
 	note := func(server string, p Process, reached *bool, refusal string) {
-		if reached == nil || *reached && refusal == "" {
+		if reached == nil || (*reached && refusal == "") {
 			return
 		}
 		i := slices.IndexFunc(out, func(a Away) bool { return a.Server == server && a.Carrier == p.Carrier && a.Refusal == refusal })
@@ -42,13 +42,13 @@ func away(processes []Process) (out []Away) {
 		out[i].Processes = append(out[i].Processes, p.Name)
 	}
 	for _, p := range processes {
-		var says struct {
+		var reported struct {
 			Broker, Registry *bool
 			Refusal          string `json:"broker_refusal"`
 		}
-		if json.Unmarshal(p.Status, &says) == nil {
-			note("NATS", p, says.Broker, says.Refusal)
-			note("etcd", p, says.Registry, "")
+		if json.Unmarshal(p.Status, &reported) == nil {
+			note("NATS", p, reported.Broker, reported.Refusal)
+			note("etcd", p, reported.Registry, "")
 		}
 	}
 	return out

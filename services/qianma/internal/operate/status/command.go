@@ -27,23 +27,22 @@ type Command struct {
 	Check  bool          `help:"Exit with status 1 if the province is not healthy."`
 }
 
-// unhealthy is the exit code of --check.
+// unhealthy is the error with which --check fails.
 type unhealthy struct{}
 
 func (unhealthy) Error() string { return "the province is not healthy" }
 
-// Run implements the command.
 func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	p, err := c.Find(ctx)
 	if err != nil {
 		return err
 	}
 	for {
-		look := Current
+		gatherReport := Current
 		if c.Watch { // the next refresh shows whether replicas catch up
-			look = Gather
+			gatherReport = Gather
 		}
-		r := Survey(ctx, p, look(ctx, p))
+		r := Survey(ctx, p, gatherReport(ctx, p))
 		if err := c.show(out, r); err != nil {
 			return err
 		}

@@ -37,7 +37,7 @@ func (o *Overview) diagnose(monitors []monitor.Report) {
 	o.Alerts, o.Drained, o.Problems = seen.Diagnose(o.At), seen.Drained(o.At), []Problem{}
 	for _, f := range o.Alerts {
 		if c := alerts.Named(f.Name); c != nil && c.Problem != "" {
-			for _, what := range c.Summarise(f.Alerts, few) {
+			for _, what := range c.Summarise(f.Alerts, abbreviate) {
 				o.Problems = append(o.Problems, Problem{c.Problem, what, c.Runbook()})
 			}
 		}
@@ -54,8 +54,8 @@ func (o *Overview) report(code, format string, args ...any) {
 	o.Problems = append(o.Problems, Problem{Code: code, What: fmt.Sprintf(format, args...)})
 }
 
-// concerns reports whether the named alert is about a process.
-func (o *Overview) concerns(p Process, name string) bool {
+// hasAlertAbout reports whether the named alert lists the process.
+func (o *Overview) hasAlertAbout(p Process, name string) bool {
 	return slices.ContainsFunc(o.Alerts, func(f alerts.Finding) bool { return f.Name == name && slices.Contains(f.Processes, p.Name) })
 }
 
@@ -108,8 +108,8 @@ func (o *Overview) reportUnready() {
 	for _, p := range o.Processes {
 		switch {
 		case p.Ready || p.isStopped():
-		case p.Answers && o.concerns(p, "QianmaNoLeader"):
-		case !p.isAlive() && !p.unlisted && !o.concerns(p, "QianmaProcessDown"):
+		case p.Answers && o.hasAlertAbout(p, "QianmaNoLeader"):
+		case !p.isAlive() && !p.unlisted && !o.hasAlertAbout(p, "QianmaProcessDown"):
 		case p.isStalled() && o.isOverrun(p.Carrier):
 		default:
 			o.report("not_ready", "%s is %s: %s", p.Name, state(plain, p), cmp.Or(problemNote(plain, p), "see qianma logs "+p.Name))
@@ -126,14 +126,15 @@ func (o *Overview) reportReplication() {
 		}
 	}
 	if peers := o.failingPeers(); len(peers) > 0 {
-		o.report("breaker_open", "calls to %s failed recently, and use their fallbacks", few(peers))
+		o.report("breaker_open", "calls to %s failed recently, and use their fallbacks", abbreviate(peers))
 	}
 	if len(behind) > 0 {
-		o.report("behind", "replication is behind at %s", few(behind))
+		o.report("behind", "replication is behind at %s", abbreviate(behind))
 	}
 }
 
-// failingPeers names the peers whose breakers are not closed, except those that are stopped or have only just returned.
+// failingPeers returns the peers whose circuit breakers are not closed, except peers that are stopped or just
+// restarted.
 func (r *Report) failingPeers() (names []string) {
 	for _, b := range r.Breakers {
 		if peer := r.Find(b.Peer); !peer.isStopped() && r.At.Sub(peer.Started).Abs() >= alerts.AfterRepair {
@@ -144,8 +145,8 @@ func (r *Report) failingPeers() (names []string) {
 	return slices.Compact(names)
 }
 
-// few lists the first three names, and counts the rest.
-func few(names []string) string {
+// abbreviate lists the first three names, and counts the rest.
+func abbreviate(names []string) string {
 	if len(names) > 3 {
 		return fmt.Sprintf("%s and %d more", strings.Join(names[:3], ", "), len(names)-3)
 	}

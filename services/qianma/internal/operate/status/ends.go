@@ -19,7 +19,7 @@ type End struct {
 	Of   string    `json:"of"`   // the owning process or server
 	At   time.Time `json:"at"`
 	Days int       `json:"days"` // days left by the owner's clock; negative after expiry
-	Late bool      `json:"late"` // it should have been renewed long ago
+	Late bool      `json:"late"` // renewal is long overdue
 
 	Error string `json:"error,omitempty"` // why the expiry is unknown; it then counts as due today
 }
@@ -36,7 +36,7 @@ func newEnd(what, of string, at, now time.Time) End {
 	if left < 0 {
 		days--
 	}
-	// Certificates for browsers may last less than lateDays in all.
+	// A certificate for browsers may have a total lifetime below lateDays.
 	late := days < badDays || (days < lateDays && what != pki.HTTPSCert)
 	return End{What: what, Of: of, At: at, Days: days, Late: late}
 }
@@ -64,7 +64,7 @@ func externalExpiries(p *province.Province, now time.Time) (out []End) {
 	if err != nil {
 		return nil
 	}
-	all, err := l.Strangers()
+	all, err := l.ExternalServers()
 	if err != nil {
 		return []End{{What: "issued.json", Of: l.CA(), Late: true, Error: err.Error()}}
 	}
@@ -86,9 +86,9 @@ func soonest(all []End) []End {
 		if e.Error != "" {
 			return false
 		}
-		was := seen[e.What]
+		isLater := seen[e.What]
 		seen[e.What] = true
-		return was
+		return isLater
 	})
 }
 

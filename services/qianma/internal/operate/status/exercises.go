@@ -11,12 +11,12 @@ import (
 	"qianma/services/qianma/internal/operate/ops"
 )
 
-// exercisesOf returns the drill and the load run that any process knows of, the drill first.
+// exercisesOf returns the running drill and load run, the drill first, if any process reports them.
 func exercisesOf(processes []Process) (runs []exercise.Run) {
 	for _, p := range processes {
-		var says struct{ Exercises []exercise.Run }
-		if json.Unmarshal(p.Status, &says) == nil {
-			runs = append(runs, says.Exercises...)
+		var reported struct{ Exercises []exercise.Run }
+		if json.Unmarshal(p.Status, &reported) == nil {
+			runs = append(runs, reported.Exercises...)
 		}
 	}
 	slices.SortStableFunc(runs, func(a, b exercise.Run) int { return cmp.Compare(a.Kind, b.Kind) })

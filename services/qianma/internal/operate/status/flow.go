@@ -6,14 +6,14 @@ import (
 	"qianma/cluster/monitor"
 )
 
-// The metrics that processes keep with their traffic.
+// These metrics are part of each process's traffic samples.
 const (
 	testsMetric = "qianma_tests_total"
 	lagMetric   = "qianma_feed_other_carrier_age_seconds"
 	delayMetric = "qianma_middlestore_result_delay_seconds"
 )
 
-// Flow is how tests moved through the province in the last minute. A nil value is not known.
+// Flow describes how tests moved through the province in the last minute. A nil field is unknown.
 type Flow struct {
 	TestsPerSecond *float64 `json:"tests_per_second,omitempty"`
 	// LagSeconds is the greatest age of one carrier's tests at the other, at the last sample.
@@ -31,13 +31,15 @@ func flowOf(monitors []monitor.Report) (f Flow) {
 				tests, seconds = tests+n, seconds+point.Seconds
 			}
 			if age, known := point.Metrics[lagMetric]; known && i == len(m.Traffic)-1 {
-				lag, f.LagSeconds = max(lag, age), &lag
+				lag = max(lag, age)
+				f.LagSeconds = &lag
 			}
 			delays += point.Metrics[delayMetric+"_sum"]
 			results += point.Metrics[delayMetric+"_count"]
 		}
 		if seconds > 0 {
-			rate, f.TestsPerSecond = rate+tests/seconds, &rate
+			rate += tests / seconds
+			f.TestsPerSecond = &rate
 		}
 	}
 	if results > 0 {
@@ -54,7 +56,7 @@ func (f Flow) String() string {
 		return fmt.Sprintf(format, *v)
 	}
 	line := show("%.0f a second in the last minute", f.TestsPerSecond) + "; lag between carriers " + show("%.1f s", f.LagSeconds)
-	if f.ResultSeconds != nil { // else there was no result
+	if f.ResultSeconds != nil { // nil if no result was reported
 		line += show("; result to code %.1f s", f.ResultSeconds)
 	}
 	return line

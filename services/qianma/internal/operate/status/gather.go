@@ -29,10 +29,9 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// Limits on gathering a report.
 const (
 	requestTimeout = 2 * time.Second  // for one answer
-	insistTimeout  = 20 * time.Second // for one answer, where a decision rests on it
+	insistTimeout  = 20 * time.Second // for one answer to Insist
 	maxConcurrent  = 16
 )
 
@@ -41,30 +40,30 @@ type Report struct {
 	Province   string      `json:"province"`
 	Data       string      `json:"data,omitempty"`
 	At         time.Time   `json:"at"`
-	Healthy    bool        `json:"healthy"` // every process that should run is ready and no other runs, no alert pages, no shard is halted, nobody stays behind, no breaker is open without a stop or a start to explain it, no server is away, nothing is missing, nothing ends within two weeks
+	Healthy    bool        `json:"healthy"` // see Report.evaluate and Overview.diagnose
 	Supervisor *Supervisor `json:"supervisor"`
 	Hosts      int         `json:"hosts,omitempty"` // number of hosts; omitted for a single-machine province
 	Processes  []Process   `json:"processes"`
 	Groups     []Group     `json:"groups"`
 	Origins    []Origin    `json:"origins"`
-	Breakers   []Breaker   `json:"breakers"`       // that are not closed
+	Breakers   []Breaker   `json:"breakers"`       // only those that are not closed
 	Away       []Away      `json:"away,omitempty"` // unreachable external NATS and etcd servers
 	Losses     []Loss      `json:"losses,omitempty"`
-	Missing    []string    `json:"missing,omitempty"`   // subsystems that have had facts which nobody holds
+	Missing    []string    `json:"missing,omitempty"`   // subsystems with facts that no process holds any more
 	Restoring  bool        `json:"restoring,omitempty"` // a restore into this directory is not finished
-	// Upgrading says that some group still writes what an older build reads.
+	// Upgrading is set if some raft group still writes the format of an older build.
 	Upgrading bool  `json:"upgrading,omitempty"`
-	Ends      []End `json:"ends"` // what has to be renewed, the next first
-	// Closing is the order to close the province, while one stands.
+	Ends      []End `json:"ends"` // expiries of certificates and keys, soonest first
+	// Closing is the pending order to close the province, if any.
 	Closing *displaypb.ClosingStatus `json:"closing,omitempty"`
 
 	healthyExceptLag bool              // Healthy, if replication lag is ignored
-	held             map[string]uint64 // facts that the directory has noted
+	held             map[string]uint64 // by origin: the facts that the data directory has recorded
 }
 
 // Supervisor describes the supervisor. It is null in a report if no supervisor responds.
 type Supervisor struct {
-	PID   int            `json:"pid"` // 0: there is one on each host
+	PID   int            `json:"pid"` // 0 if each host has its own supervisor
 	Since time.Time      `json:"since"`
 	Holds []control.Hold `json:"holds"`
 }
@@ -75,7 +74,7 @@ type Process struct {
 	Carrier   string    `json:"carrier"`
 	Subsystem string    `json:"subsystem"`
 	URL       string    `json:"url"`
-	State     string    `json:"state"` // the supervisor's word, else "running" or "down"
+	State     string    `json:"state"` // as the supervisor reports it, or else "running" or "down"
 	PID       int       `json:"pid"`
 	Started   time.Time `json:"started,omitzero"`
 	Restarts  int       `json:"restarts"`
@@ -90,23 +89,23 @@ type Process struct {
 	Nonvoter  bool      `json:"nonvoter,omitempty"`
 	Lag       uint64    `json:"lag"` // number of facts by which the process is behind
 	Marks     Marks     `json:"origins,omitempty"`
-	Backbone  *Backbone `json:"backbone,omitempty"` // what a backbone says of its servers
-	// Status is the process's own GET /v1/status, as it stands.
+	Backbone  *Backbone `json:"backbone,omitempty"` // only for a backbone
+	// Status is the process's unmodified response to GET /v1/status.
 	Status json.RawMessage `json:"status,omitempty"`
-	// Placement has the holders of each shard of its cluster; nil: all hold everything.
+	// Placement has the holders of each shard of the process's cluster. If it is nil, every process holds every shard.
 	Placement [][]string `json:"-"`
 
 	replicas    []replica
 	late        bool          // it neither answered nor refused the connection in time
 	hostAnswers bool          // some process at its address has answered
 	inOverload  bool          // its carrier is overloaded, and still answers; set by Overview.diagnose
-	refused     bool          // it does not accept the pass
+	refused     bool          // it rejected the access token
 	unlisted    bool          // a supervisor knows it, and the topology does not
 	upgrading   bool          // it reads a newer format than its groups write
 	clockOffset time.Duration // the process's clock minus ours
-	alarms      []string      // of the etcd that it uses
+	alarms      []string      // the alarms of the etcd that it uses
 
-	closing *displaypb.ClosingStatus // as a display tells it
+	closing *displaypb.ClosingStatus // only from a display
 }
 
 // Check is one named check of /readyz.
@@ -159,9 +158,9 @@ type Mark struct {
 type Origin struct {
 	Origin  string            `json:"origin"`
 	Newest  uint64            `json:"newest"`
-	Holders int               `json:"holders"` // that should hold it and answered
+	Holders int               `json:"holders"` // the reachable processes that should hold the origin
 	Level   int               `json:"level"`   // holders that are up to date
-	Lag     map[string]uint64 `json:"lag"`     // of the others, by process
+	Lag     map[string]uint64 `json:"lag"`     // by process, for the holders that are behind
 }
 
 // Breaker is a breaker that is not closed.
@@ -173,8 +172,8 @@ type Breaker struct {
 	Fallback string `json:"fallback,omitempty"`
 }
 
-// Late reports whether the process neither answered nor refused the connection in time:
-// it may be healthy and slow, or on a machine that is gone.
+// Late reports whether the process neither answered nor refused the connection in time. It may be healthy but slow, or
+// its machine may be gone.
 func (p *Process) Late() bool { return p.late }
 
 // Release returns the two numbers of a version such as 0.6+c0ffee1, or nil if the version names no release.
@@ -228,8 +227,7 @@ func gather(ctx context.Context, p *province.Province, timeout time.Duration) Re
 	return r
 }
 
-// listProcesses names every process: from the topology where there is one, else from
-// the endpoints.
+// listProcesses adds an entry for every process, from the topology if there is one, and otherwise from the endpoints.
 func (r *Report) listProcesses(p *province.Province) {
 	if t, err := p.Topology(); err == nil && t != nil {
 		for _, proc := range t.Processes {
@@ -253,7 +251,7 @@ func (r *Report) addSupervisorState(ctx context.Context, p *province.Province, t
 		return
 	}
 	if _, err := os.Stat(p.Data); err != nil {
-		return // on another machine
+		return // the data directory is on another machine
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -408,7 +406,10 @@ func readChecks(body []byte) []Check {
 	return out
 }
 
-// evaluate derives the province-wide fields, including Healthy, from the processes.
+// evaluate derives the province-wide fields from the processes. Healthy requires that: every process that should run is
+// ready, and no other runs; no shard is halted; no replica is behind; no breaker is open, unless a stop or a start
+// explains it; no external server is unusable; no facts are missing; no restore is unfinished; and nothing expires
+// within badDays. Overview.diagnose also requires that no alert pages.
 func (r *Report) evaluate() {
 	r.compareOrigins()
 	r.healthyExceptLag = true
@@ -426,7 +427,7 @@ func (r *Report) evaluate() {
 		}
 	}
 	r.Ends = soonest(r.Ends)
-	r.Away = away(r.Processes)
+	r.Away = unusableServers(r.Processes)
 	r.Missing, r.Groups = r.missing(), r.ByShard()
 	faults := len(r.failingPeers()) + len(r.Away) + len(r.Missing) + len(r.unsupervised()) + len(r.Halted())
 	expiresSoon := slices.ContainsFunc(r.Ends, func(e End) bool { return e.Days < badDays })
@@ -477,7 +478,6 @@ func Current(ctx context.Context, p *province.Province) Report {
 	return r
 }
 
-// Bounds of Current.
 const (
 	catchUpTimeout = 3 * time.Second
 	pollInterval   = 200 * time.Millisecond

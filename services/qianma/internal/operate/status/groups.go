@@ -49,17 +49,17 @@ func (g *Group) String() string {
 // Spare returns how many more voters may stop. It is negative if the group has no quorum.
 func (g *Group) Spare() int { return len(g.Serving) - len(g.Voters)/2 - 1 }
 
-// Joining are the holders that have no vote yet.
+// Joining returns the holders that have no vote yet.
 func (g *Group) Joining() []string { return without(g.Holders, g.Voters) }
 
-// Leaving are the voters that should have no vote.
+// Leaving returns the voters that are no longer holders.
 func (g *Group) Leaving() []string { return without(g.Voters, g.Holders) }
 
 // Moving reports whether a placed shard's voters differ from its placement.
 func (g *Group) Moving() bool { return g.Placed && len(g.Joining())+len(g.Leaving()) > 0 }
 
-func without(all, those []string) []string {
-	return slices.DeleteFunc(slices.Clone(all), func(name string) bool { return slices.Contains(those, name) })
+func without(all, excluded []string) []string {
+	return slices.DeleteFunc(slices.Clone(all), func(name string) bool { return slices.Contains(excluded, name) })
 }
 
 // Find returns the named process, or an empty Process. It never returns nil.
@@ -70,12 +70,12 @@ func (r *Report) Find(name string) *Process {
 	return &Process{}
 }
 
-// cluster is the processes of a subsystem at a carrier.
+// cluster returns the processes of a subsystem at a carrier.
 func (r *Report) cluster(carrier, subsystem string) []Process {
 	return slices.DeleteFunc(slices.Clone(r.Processes), func(p Process) bool { return p.Carrier != carrier || p.Subsystem != subsystem })
 }
 
-// ByShard works out the groups from the processes.
+// ByShard derives the raft groups from the processes' reports.
 func (r *Report) ByShard() (out []Group) {
 	seen := map[[2]string]bool{}
 	for _, p := range r.Processes {
@@ -128,7 +128,7 @@ func (g *Group) readReplicas(cluster []Process) {
 		if s.Role == "leader" && s.Term >= leaderTerm {
 			g.Leader, g.Swept, leaderTerm = p.Name, s.Swept, s.Term
 		}
-		if p.Ready || g.Placed && s.Leader != "" { // another of its shards may lack a leader
+		if p.Ready || (g.Placed && s.Leader != "") { // the process may be unready only because another shard lacks a leader
 			up = append(up, p.Name)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// Loss is a raft group in which nobody can lead any more.
+// Loss is a raft group that cannot elect a leader, because too many of its replicas lost their disks.
 type Loss struct {
 	Carrier   string   `json:"carrier"`
 	Subsystem string   `json:"subsystem"`
@@ -40,7 +40,7 @@ func losses(out *term.Output, r Report) (lines []string) {
 			noun = "shards"
 		}
 		line := fmt.Sprintf("%s: %s have lost their disks, so nobody can lead %s %s; go on with: qianma recover --carrier %s --subsystem %s",
-			out.Paint(term.Bad, l.Subsystem+" at "+l.Carrier), province.And(l.Lost), noun, few(shards), l.Carrier, l.Subsystem)
+			out.Paint(term.Bad, l.Subsystem+" at "+l.Carrier), province.And(l.Lost), noun, abbreviate(shards), l.Carrier, l.Subsystem)
 		if !slices.Contains(lines, line) {
 			lines = append(lines, line)
 		}

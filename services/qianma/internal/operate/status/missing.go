@@ -12,25 +12,25 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// readDirectory takes in what the data directory knows of the province's past.
+// readDirectory reads from the data directory whether a restore is unfinished, and which facts the province has had.
 func (r *Report) readDirectory(data string) {
 	if data == "" {
 		return
 	}
 	l := province.Layout(data)
 	r.Restoring = l.Restoring()
-	r.held, _ = topology.HeldBeside(l.Topology()).Facts() // processes say so too
+	r.held, _ = topology.HeldBeside(l.Topology()).Facts() // the processes report the same counts
 }
 
-// Expected is how many facts of each origin the province is known to have had.
+// Expected returns how many facts of each origin the province is known to have had.
 func (r *Report) Expected() map[string]uint64 {
 	all := map[string]uint64{}
 	maps.Copy(all, r.held)
 	for _, p := range r.Processes {
-		var says struct{ Expected map[string]uint64 }
-		if json.Unmarshal(p.Status, &says) == nil {
-			for o, seq := range says.Expected {
-				if seq > all[o] { // a backup also names origins without facts
+		var reported struct{ Expected map[string]uint64 }
+		if json.Unmarshal(p.Status, &reported) == nil {
+			for o, seq := range reported.Expected {
+				if seq > all[o] { // skip origins without facts, which a backup also lists
 					all[o] = seq
 				}
 			}
@@ -39,7 +39,7 @@ func (r *Report) Expected() map[string]uint64 {
 	return all
 }
 
-// Lacking are the subsystems that have had facts which no process that answers holds.
+// Lacking returns the subsystems that have had facts which no reachable process holds.
 func (r *Report) Lacking() []string {
 	held := map[string]uint64{}
 	for _, o := range r.Origins {
@@ -48,7 +48,7 @@ func (r *Report) Lacking() []string {
 	return alerts.Lacking(r.Expected(), held)
 }
 
-// missing is Lacking without the subsystems of which no holder is ready: they may have all yet.
+// missing is like Lacking, but omits subsystems without a ready holder, because their holders may still have all facts.
 func (r *Report) missing() []string {
 	return slices.DeleteFunc(r.Lacking(), func(subsystem string) bool {
 		return !slices.ContainsFunc(r.Processes, func(p Process) bool {
@@ -57,7 +57,8 @@ func (r *Report) missing() []string {
 	})
 }
 
-// Incomplete says why the province is not all that it was, and what to do; "" where it is.
+// Incomplete describes an unfinished restore or missing facts, and what to do. It returns empty strings if there is
+// neither.
 func (r *Report) Incomplete() (what, fix string) {
 	lack := fmt.Sprintf("facts of %s are missing", province.And(r.Missing))
 	switch {

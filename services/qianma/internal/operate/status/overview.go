@@ -25,14 +25,14 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// Overview is a Report with what users experience. It is the answer of `qianma status -o json`.
+// Overview extends a Report with what users experience. It is the output of `qianma status -o json`.
 type Overview struct {
 	Report
 	Service  []Service        `json:"service"`
 	Problems []Problem        `json:"problems"` // likely causes first
 	Alerts   []alerts.Finding `json:"alerts"`
 	Machines []Machine        `json:"machines"`
-	BackupAt time.Time        `json:"backup_at,omitzero"` // of the last backup taken from this data directory
+	BackupAt time.Time        `json:"backup_at,omitzero"` // when the last backup was taken from this data directory
 	Probe    []probe.Result   `json:"probe,omitempty"`
 	Flow     Flow             `json:"flow"`
 	// Exercises are the drill and the load run that are under way. They may be the cause of the problems.
@@ -40,7 +40,7 @@ type Overview struct {
 	Drained   []string       `json:"drained,omitempty"` // hosts
 }
 
-// What a carrier does with a request for a code.
+// The outcomes of status's own request for a code at a carrier.
 const (
 	codesServed    = "served"
 	codesSlow      = "slow"
@@ -50,33 +50,34 @@ const (
 	codesUnchecked = "not checked" // the access token may not ask for a code
 )
 
-// Service is how one carrier serves.
+// Service describes how well one carrier serves codes and uploads.
 type Service struct {
 	Carrier     string  `json:"carrier"`
 	Codes       string  `json:"codes"`
-	CodeSeconds float64 `json:"code_seconds"` // that status waited for a code
+	CodeSeconds float64 `json:"code_seconds"` // how long status waited for its code
 	Uploads     bool    `json:"uploads"`      // every shard of nucleic has a quorum
-	// Requests are those that its displays answered in the last minute. Failed got 429 or 5xx; Slow took over a second.
+	// Requests counts the requests that the carrier's displays answered in the last minute. Of those, Failed got 429 or
+	// 5xx, and Slow took over a second.
 	Requests uint64 `json:"requests"`
 	Failed   uint64 `json:"failed"`
 	Slow     uint64 `json:"slow"`
-	// NucleicRequests are those that its nucleic answered in the last minute. NucleicRefused got 429.
+	// NucleicRequests counts the same for nucleic. Of those, NucleicRefused got 429.
 	NucleicRequests uint64 `json:"nucleic_requests"`
 	NucleicRefused  uint64 `json:"nucleic_refused"`
 
-	otherAge time.Duration // of the other carrier's data in its codes
+	otherAge time.Duration // the age of the other carrier's data in this carrier's codes
 }
 
-// Machine is a host, or a carrier where the province has no hosts.
+// Machine is a host or, in a single-machine province, a carrier.
 type Machine struct {
 	Name      string       `json:"name"`
 	Carrier   string       `json:"carrier"`
 	Address   string       `json:"address,omitempty"`
 	Disk      control.Disk `json:"disk,omitzero"`
 	Processes []string     `json:"processes"`
-	// IdleCPU is the share of its processors that no program used, at its processes' last sample. It is nil if none tells.
+	// IdleCPU is the idle share of the machine's CPUs at the last sample. It is nil if no process reports it.
 	IdleCPU *float64 `json:"idle_cpu,omitempty"`
-	// QueueSeconds is the longest that a request had waited for admission then.
+	// QueueSeconds is the longest wait of a request for admission, at the last sample.
 	QueueSeconds float64 `json:"queue_seconds"`
 }
 
@@ -91,13 +92,13 @@ func (m *Machine) addSaturation(r monitor.Report) {
 	m.QueueSeconds = max(m.QueueSeconds, last["qianma_http_queue_seconds"])
 }
 
-// slowSeconds is the bound of Service.Slow.
+// slowSeconds is the latency above which a request counts in Service.Slow.
 const slowSeconds = 1
 
 // codeMax bounds the check of one carrier's codes, over all its displays.
 const codeMax = 3 * requestTimeout
 
-// Survey completes a report. It asks each carrier for the code of a person who does not exist.
+// Survey extends a report to an Overview. It asks each carrier for the code of a synthetic person.
 func Survey(ctx context.Context, p *province.Province, r Report) Overview {
 	o := Overview{Report: r, Service: make([]Service, len(p.Names()))}
 	var monitors []monitor.Report
@@ -196,7 +197,8 @@ func (s *Service) addNucleicTraffic(m monitor.Report) {
 	}
 }
 
-// askMonitors returns the last minute of each process; an empty report where it gives none.
+// askMonitors fetches each process's traffic and alerts of the last minute. A process that gives none gets an empty
+// report.
 func askMonitors(ctx context.Context, p *province.Province, processes []Process) []monitor.Report {
 	hc := p.Client(&http.Transport{DisableKeepAlives: true})
 	hc.Timeout = 2 * requestTimeout
@@ -244,7 +246,7 @@ func carrierDisk(data, carrier string) control.Disk {
 	return control.DiskOf(filepath.Join(data, carrier))
 }
 
-// lastBackup reads the metric that `qianma backup` leaves.
+// lastBackup returns the time in the metric that `qianma backup` writes, or the zero time.
 func lastBackup(p *province.Province) time.Time {
 	raw, _ := os.ReadFile(filepath.Join(p.Data, "metrics", "qianma_backup_taken_timestamp_seconds-"+url.PathEscape(p.Name)+".prom"))
 	_, value, _ := strings.Cut(string(raw), `"} `)

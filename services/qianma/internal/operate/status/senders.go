@@ -27,7 +27,7 @@ type Senders struct {
 	Output string `short:"o" help:"text or json." enum:"text,json" default:"text"`
 }
 
-// sendersAnswer is what a process of nucleic answers, and the command's JSON.
+// sendersAnswer is a nucleic process's response, and also the command's JSON output.
 type sendersAnswer struct {
 	Rejected []rejections `json:"rejected"`
 	Silent   []silentLab  `json:"silent"`
@@ -131,7 +131,8 @@ func (a sendersAnswer) print(out *term.Output, hours int) {
 	} else {
 		out.Table([]string{"SENDER", "KIND", ">REJECTED IN A DAY", "COMMONEST CODE", "LAST"}, rejected)
 	}
-	if out.Println(); silent == nil {
+	out.Println()
+	if silent == nil {
 		out.Printf("no lab has been silent for %d hours\n", hours)
 	} else {
 		out.Table([]string{"SILENT LAB", "LAST VALID RESULT"}, silent)

@@ -13,9 +13,9 @@ import (
 	"qianma/services/qianma/internal/operate/probe"
 )
 
-const problemsMax = 4 // on the first screen
+const problemsMax = 4 // how many problems the summary shows
 
-// summary is the screen that an operator reads first in an incident.
+// summary returns the default output, which an operator reads first in an incident.
 func (o *Overview) summary(out *term.Output) []string {
 	lines := []string{o.verdict(out), headline(out, o.Report, o.Problems...)}
 	lines = slices.Concat(lines, o.plannedLines(out), o.problemLines(out, problemsMax))
@@ -26,23 +26,23 @@ func (o *Overview) summary(out *term.Output) []string {
 }
 
 func (o *Overview) verdict(out *term.Output) string {
-	at := map[string][]string{}
+	carriersBy := map[string][]string{}
 	for _, s := range o.Service {
-		at[s.Codes] = append(at[s.Codes], s.Carrier)
+		carriersBy[s.Codes] = append(carriersBy[s.Codes], s.Carrier)
 	}
 	tone, text := term.Warn, "Codes are degraded"
 	switch all := len(o.Service); {
-	case len(at[codesServed]) == all && o.hasAlert("QianmaProbeFails", "QianmaNoCodes"): // status bypasses the proxies
+	case len(carriersBy[codesServed]) == all && o.hasAlert("QianmaProbeFails", "QianmaNoCodes"): // status bypasses the proxies
 		text = "Codes may not reach residents: the last probe got none"
-	case len(at[codesServed]) == all && (o.hasAlert("QianmaCodesFail", "QianmaOldCodes") || o.overloadReachesCodes()):
-	case len(at[codesServed]) == all:
+	case len(carriersBy[codesServed]) == all && (o.hasAlert("QianmaCodesFail", "QianmaOldCodes") || o.overloadReachesCodes()):
+	case len(carriersBy[codesServed]) == all:
 		tone, text = term.Good, "Codes are served"
-	case len(at[codesDown]) == all:
+	case len(carriersBy[codesDown]) == all:
 		tone, text = term.Bad, "NO CODE IS SERVED"
-	case len(at[codesUnchecked]) > 0:
+	case len(carriersBy[codesUnchecked]) > 0:
 		text = "Codes could not be checked with this access token"
-	case len(at[codesServed])+len(at[codesDown]) == all:
-		text = "Codes are served by " + few(at[codesServed]) + " only"
+	case len(carriersBy[codesServed])+len(carriersBy[codesDown]) == all:
+		text = "Codes are served by " + abbreviate(carriersBy[codesServed]) + " only"
 	}
 	if !slices.ContainsFunc(o.Service, func(s Service) bool { return s.Uploads }) {
 		tone, text = term.Bad, text+"; UPLOADS FAIL"
@@ -94,9 +94,9 @@ func (o *Overview) serviceTable(out *term.Output) []string {
 	return out.Lines([]string{"CARRIER", "CODES", "UPLOADS", ">REQUESTS/MIN", ">FAILED", ">OVER 1 S"}, rows)
 }
 
-// machineTable puts the hosts with trouble first.
+// machineTable formats the hosts, starting with those that have unready processes or a full disk.
 func (o *Overview) machineTable(out *term.Output) []string {
-	var troubled, well [][]string
+	var troubled, healthy [][]string
 	for _, m := range o.Machines {
 		var unready []string
 		var cores float64
@@ -121,14 +121,14 @@ func (o *Overview) machineTable(out *term.Output) []string {
 		if len(unready) == len(m.Processes) {
 			unready = []string{"all"}
 		}
-		row := []string{m.Name, m.Carrier, cmp.Or(m.Address, "-"), ready, fmt.Sprintf("%.2f", cores), ops.Mebibytes(memory), disk, idle, queue, out.Paint(term.Bad, few(unready))}
+		row := []string{m.Name, m.Carrier, cmp.Or(m.Address, "-"), ready, fmt.Sprintf("%.2f", cores), ops.Mebibytes(memory), disk, idle, queue, out.Paint(term.Bad, abbreviate(unready))}
 		if len(unready) > 0 || m.Disk.IsFull() {
 			troubled = append(troubled, row)
 		} else {
-			well = append(well, row)
+			healthy = append(healthy, row)
 		}
 	}
-	return out.Lines([]string{"HOST", "CARRIER", "ADDRESS", ">READY", ">CORES", ">MIB", ">DISK FREE", ">IDLE CPU", ">QUEUE", "NOT READY"}, append(troubled, well...))
+	return out.Lines([]string{"HOST", "CARRIER", "ADDRESS", ">READY", ">CORES", ">MIB", ">DISK FREE", ">IDLE CPU", ">QUEUE", "NOT READY"}, append(troubled, healthy...))
 }
 
 func (o *Overview) alertLine(out *term.Output) string {
@@ -142,7 +142,7 @@ func (o *Overview) alertLine(out *term.Output) string {
 	case slices.ContainsFunc(o.Processes, Process.refusesStatus):
 		return "unknown: they need an access token of the role sre"
 	case len(firing) > 0:
-		return out.Paint(term.Bad, few(firing)) + " firing: qianma alerts"
+		return out.Paint(term.Bad, abbreviate(firing)) + " firing: qianma alerts"
 	case pending > 0:
 		return fmt.Sprintf("none firing, %d pending: qianma alerts", pending)
 	}

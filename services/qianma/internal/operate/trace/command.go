@@ -29,7 +29,7 @@ type Command struct {
 	Output  string `short:"o" help:"text or json." enum:"text,json" default:"text"`
 }
 
-// Validate implements kong's check of a command line.
+// Validate requires a person or a tube.
 func (c *Command) Validate() error {
 	if c.Who == "" && c.Tube == "" {
 		return errors.New("name a person by document number or pseudonym, or a tube with --tube")
@@ -43,7 +43,6 @@ type stopped struct{}
 func (stopped) Error() string { return "the result has not reached the code at every carrier" }
 func (stopped) ExitCode() int { return 3 }
 
-// Run implements the command.
 func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	p, err := c.Find(ctx)
 	if err != nil {

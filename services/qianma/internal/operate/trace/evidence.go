@@ -21,14 +21,14 @@ import (
 
 const pending = "pending"
 
-// evidence is what the carriers hold of one swab.
+// evidence is the data that the carriers hold about one swab.
 type evidence struct {
 	person, barcode string
 	carriers        []*carrier
 	namesakes       []string // the codes of other sites' tubes with the same printed number
 }
 
-// carrier is what one carrier answered. A field is nil if its subsystem gave no answer.
+// carrier holds one carrier's responses. A field is nil if its subsystem did not respond.
 type carrier struct {
 	name   string
 	api    *client.Client
@@ -37,14 +37,14 @@ type carrier struct {
 	code   *code
 }
 
-// tube is GET /v1/tubes/{tube}; empty if the barcode is unknown.
+// tube is the response to GET /v1/tubes/{tube}. It is empty if the barcode is unknown.
 type tube struct {
 	Tube, Outcome string
 	Members       []member
 	Boxes         []struct{ Box string }
 	Receptions    []labEvent
 	Results       []labEvent
-	Uses          []struct { // of a barcode that was used more than once
+	Uses          []struct { // only if the barcode was used more than once
 		Outcome string
 		Members []string
 		Results []labEvent
@@ -63,7 +63,7 @@ type labEvent struct {
 	ReportedAt time.Time `json:"reported_at"`
 }
 
-// record is GET /v1/record, which is read from the middle store.
+// record is the response to GET /v1/record, which display reads from the middle store.
 type record struct {
 	Whole   bool
 	Entries []entry // the newest first
@@ -71,11 +71,11 @@ type record struct {
 
 type entry struct {
 	At     time.Time
-	Person string // the document that it is under
+	Person string // the pseudonym under which the entry is stored
 	Test   *struct{ Tube, Outcome, Province string }
 }
 
-// code is GET /v1/code.
+// code is the response to GET /v1/code.
 type code struct {
 	probe.Code
 	Colour  string
@@ -90,7 +90,7 @@ func resolve(ctx context.Context, api *client.Client, document client.Document) 
 	return answer.Person, err
 }
 
-// collect finds the tube of a person, or a person of the tube, and reads both.
+// collect finds the person's tube, or a person in the tube, and reads both from each carrier.
 func (e *evidence) collect(ctx context.Context) error {
 	if e.person == "" {
 		if err := e.findTube(ctx); err != nil {
@@ -159,7 +159,7 @@ func (e *evidence) readTube(ctx context.Context) error {
 	})
 	for _, c := range e.carriers {
 		if c.tube != nil && c.tube.Tube != "" {
-			e.barcode = c.tube.Tube // as it is stored, however it was typed
+			e.barcode = c.tube.Tube // use the stored spelling
 		}
 	}
 	return err

@@ -8,7 +8,7 @@ import (
 	"qianma/services/qianma/internal/cli/term"
 )
 
-// Trace is the answer of `qianma trace -o json`.
+// Trace is the output of `qianma trace -o json`.
 type Trace struct {
 	Person string `json:"person,omitempty"`
 	Tube   string `json:"tube,omitempty"`
@@ -16,7 +16,7 @@ type Trace struct {
 	Stop   *Step  `json:"stop"` // null: the result has reached the code at every carrier
 }
 
-// Step is one stage of a result's way. Only the step at which it stopped has Code, Who and Fix.
+// Step is one stage between a swab and the code. Only the step at which the trace stopped has Code, Who and Fix.
 type Step struct {
 	Stage  string `json:"stage"`
 	Detail string `json:"detail"`
@@ -60,7 +60,8 @@ func forOperators(code, detail string) Step {
 	return Step{Code: code, Detail: detail, Who: "the province's operators", Fix: "run qianma status; docs/incidents/missing-result.md has the steps"}
 }
 
-// unlessUnreachable blames a site or a lab only if every carrier could say that it lacks their upload.
+// unlessUnreachable returns s, which blames a site or a lab, only if every carrier responded. Otherwise an unreachable
+// carrier may hold the missing upload, and the step blames the operators instead.
 func (t *tracer) unlessUnreachable(s Step) Step {
 	for _, c := range t.carriers {
 		answered := c.tube != nil

@@ -29,22 +29,22 @@ func (c *Command) check(out *term.Output) error {
 	if err := trust.Verify(cert); err != nil {
 		return err
 	}
-	var ended []teardown.Receipt
+	var auditReceipts []teardown.Receipt
 	for _, file := range c.Ended {
 		r, err := teardown.ReadExact[teardown.Receipt](file)
 		if err != nil {
 			return err
 		}
-		ended = append(ended, *r)
+		auditReceipts = append(auditReceipts, *r)
 	}
-	if len(ended) > 0 {
-		if err := cert.Mandate.Answered(teardown.Audit, ended); err != nil {
+	if len(auditReceipts) > 0 {
+		if err := cert.Mandate.VerifyReceipts(teardown.Audit, auditReceipts); err != nil {
 			return err
 		}
 	}
 	out.Printf("valid: signed by %s with the keys of %s; no host is missing\n", province.And(province.Carriers), keys)
 	describe(out, cert)
-	for _, r := range ended {
+	for _, r := range auditReceipts {
 		out.Printf("%s deleted its audit logs at %s\n", r.Host, localTime(r.At))
 	}
 	return nil

@@ -58,8 +58,8 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	return j.run(ctx)
 }
 
-// within says where an error arose, and what has come of it.
-func within(before string, err error, after string) error {
+// wrapProblem adds a prefix and a suffix to the message of err, and keeps its code and advice. It returns nil for nil.
+func wrapProblem(prefix string, err error, suffix string) error {
 	if err == nil {
 		return nil
 	}
@@ -67,5 +67,5 @@ func within(before string, err error, after string) error {
 	if !ok {
 		p = problem.New(problem.Unavailable, err.Error(), "fix that, and repeat the command")
 	}
-	return problem.Wrap(err, p.Code, before+p.Message+after, p.Fix)
+	return problem.Wrap(err, p.Code, prefix+p.Message+suffix, p.Fix)
 }

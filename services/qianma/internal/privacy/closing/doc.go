@@ -1,9 +1,9 @@
 // Package closing is `qianma close`: it orders the end of a province, carries the order out on
 // all hosts and backups, and checks the certificate.
 //
-// It promises that every refusal is looked for before anything is deleted, and that a run which
-// was interrupted can be repeated. The carriers judge the order, and each host (package teardown)
-// their warrant. See docs/operate/personal-data.md.
+// It runs every check before it deletes anything, and an interrupted run can be repeated. The carriers
+// validate the order, and each host (package teardown) verifies the warrant that they sign.
+// See docs/operate/personal-data.md.
 //
 // # The steps
 //

@@ -30,11 +30,11 @@ func recipientOf(key string) (age.Recipient, error) {
 	return all[0], nil
 }
 
-// facts iterates over every fact of the vaccine subsystem. It may be called more than once.
-type facts func(visit func(fact []byte) error) error
+// factIterator iterates over every fact of the vaccine subsystem. It may be called more than once.
+type factIterator func(visit func(fact []byte) error) error
 
 // writeDoses writes an encrypted ZIP archive. Doses have only pseudonyms, so the archive includes person.key.
-func writeDoses(w io.Writer, recipient string, personKey []byte, all facts) (rows int, err error) {
+func writeDoses(w io.Writer, recipient string, personKey []byte, all factIterator) (rows int, err error) {
 	to, err := recipientOf(recipient)
 	if err != nil {
 		return 0, err
@@ -61,7 +61,7 @@ func writeDoses(w io.Writer, recipient string, personKey []byte, all facts) (row
 }
 
 // writeTable reads the facts twice, so that only corrections and erasures are held in memory.
-func writeTable(table *csv.Writer, all facts) (rows int, err error) {
+func writeTable(table *csv.Writer, all factIterator) (rows int, err error) {
 	a := amendments{map[vaccinepb.Person][]vaccinepb.Record{}, map[vaccinepb.Person]int64{}}
 	if err := all(a.add); err != nil {
 		return 0, err

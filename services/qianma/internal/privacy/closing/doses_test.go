@@ -22,7 +22,7 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-func factsOf(all ...[]byte) facts {
+func factsOf(all ...[]byte) factIterator {
 	return func(visit func([]byte) error) error {
 		for _, f := range all {
 			if err := visit(f); err != nil {

@@ -94,7 +94,7 @@ func (j *job) export(ctx context.Context, m *teardown.Mandate) (*teardown.Export
 // checkNoNewDoses returns an error if vaccine has facts after the marks, other than the carriers' retention
 // votes.
 func (j *job) checkNoNewDoses(ctx context.Context, calls member.Calls, marks map[string]teardown.Mark) error {
-	now, err := j.settle(ctx, j.Wait)
+	now, err := j.waitForEqualMarks(ctx, j.Wait)
 	if err != nil {
 		return err
 	}
@@ -106,7 +106,7 @@ func (j *job) checkNoNewDoses(ctx context.Context, calls member.Calls, marks map
 	})
 }
 
-// readBytes is how much of a chain is asked for at a time.
+// readBytes is how many bytes of an origin's facts one request asks for.
 const readBytes = 4 << 20
 
 // readVaccine visits the facts of vaccine between the marks after and upTo. It verifies the running digest, so

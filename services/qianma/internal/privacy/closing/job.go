@@ -21,8 +21,8 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// ownName is the certificate's name for the local data directory. It is not a valid host name.
-const ownName = "(data directory)"
+// localDirectoryName is the certificate's name for the local data directory. It is not a valid host name.
+const localDirectoryName = "(data directory)"
 
 // job is one run of `qianma close` in a data directory.
 type job struct {
@@ -77,6 +77,7 @@ func (j *job) close() {
 	}
 }
 
+// findHosts sets j.hosts to the remote hosts, if there are any, followed by the local data directory.
 func (j *job) findHosts() error {
 	if _, err := os.Stat(j.dir.HostFile()); err == nil {
 		return problem.New(problem.Invalid, j.Data+" is the folder of one host", "close the province from the directory of qianma apply")
@@ -85,18 +86,18 @@ func (j *job) findHosts() error {
 	if err != nil {
 		return err
 	}
-	own := &host{Host: j.dir, ClosingHost: displaypb.ClosingHost{Name: ownName}, folder: string(j.dir.Layout)}
-	if f == nil {
-		j.hosts, j.dir.Processes = []*host{own}, j.topology.Processes
+	local := &host{Host: j.dir, ClosingHost: displaypb.ClosingHost{Name: localDirectoryName}, folder: string(j.dir.Layout)}
+	if f == nil { // there is no fleet: all processes run on this machine
+		j.hosts, j.dir.Processes = []*host{local}, j.topology.Processes
 		for _, p := range j.topology.Processes {
-			own.Processes = append(own.Processes, p.Name)
+			local.Processes = append(local.Processes, p.Name)
 		}
 		return nil
 	}
 	for _, h := range f.Hosts {
 		j.hosts = append(j.hosts, &host{Host: teardown.Remote{Client: f.Host(h.Name)}, ClosingHost: displaypb.ClosingHost{Name: h.Name, Processes: h.Processes}, folder: h.Folder})
 	}
-	j.hosts = append(j.hosts, own)
+	j.hosts = append(j.hosts, local)
 	return j.lockDirectory()
 }
 
@@ -150,14 +151,14 @@ func eachHost(hosts []*host, do func(i int, h *host) error) (err error) {
 	errs := make([]error, len(hosts))
 	var wg sync.WaitGroup
 	for i, h := range hosts {
-		wg.Go(func() { errs[i] = within("host "+h.Name+": ", do(i, h), "") })
+		wg.Go(func() { errs[i] = wrapProblem("host "+h.Name+": ", do(i, h), "") })
 	}
 	wg.Wait()
 	for _, hostErr := range errs {
 		if err == nil {
 			err = hostErr
 		} else if hostErr != nil {
-			err = within("", err, "; "+problem.From(hostErr).Message)
+			err = wrapProblem("", err, "; "+problem.From(hostErr).Message)
 		}
 	}
 	return err

@@ -22,7 +22,7 @@ type journal struct {
 	Doses    string                      `json:"doses"` // the export's file, which a repeated run may replace
 	Owner    backup.Owner                `json:"owner"`
 	Places   []place                     `json:"places"`
-	Deleted  map[string]teardown.Place   `json:"deleted,omitempty"` // by place; Places has what was seen beforehand
+	Deleted  map[string]teardown.Place   `json:"deleted,omitempty"` // what was deleted, by place; Places has the counts from before the deletion
 	Outside  []teardown.Outside          `json:"outside"`
 	Receipts map[string]teardown.Receipt `json:"receipts"`
 }
@@ -46,8 +46,8 @@ func (j *job) openJournal(ctx context.Context, order *displaypb.ClosingOrder) (e
 	if n.Owner, err = backup.OwnerOf(l); err != nil {
 		return err
 	}
-	n.note("secrets", "copies of person.key, contact.key or the data directory, as in a safe")
-	n.note("other-backups", "backups at other places, and snapshots of disks")
+	n.noteOutsideCopy("secrets", "copies of person.key, contact.key or the data directory, as in a safe")
+	n.noteOutsideCopy("other-backups", "backups at other places, and snapshots of disks")
 	recipients, err := backup.Recipients(l)
 	if err != nil {
 		return err
@@ -64,11 +64,11 @@ func (j *job) openJournal(ctx context.Context, order *displaypb.ClosingOrder) (e
 	}
 	for _, carrier := range province.Carriers {
 		if len(plan.NATS[carrier]) > 0 {
-			n.note("nats:"+carrier, "the streams on that carrier's own NATS servers")
+			n.noteOutsideCopy("nats:"+carrier, "the streams on that carrier's own NATS servers")
 		}
 	}
 	if plan.Traces.To != "" {
-		n.note("traces", "the spans at the collector")
+		n.noteOutsideCopy("traces", "the spans at the collector")
 	}
 	return j.amend(ctx, places)
 }
@@ -131,8 +131,8 @@ func (n *journal) attest(attestations map[string]string) error {
 	return nil
 }
 
-// note records a copy that the command cannot delete, unless the subject is already recorded.
-func (n *journal) note(subject, what string) {
+// noteOutsideCopy records a copy that the command cannot delete, unless the subject is already recorded.
+func (n *journal) noteOutsideCopy(subject, what string) {
 	if !slices.ContainsFunc(n.Outside, func(o teardown.Outside) bool { return o.Subject == subject }) {
 		n.Outside = append(n.Outside, teardown.Outside{Subject: subject, What: what})
 	}
@@ -143,11 +143,11 @@ func subjectAt(kind, where string) string { return kind + ":" + strings.ToValidU
 // notePlace records the copies that remain after a place's backups are deleted.
 func (n *journal) notePlace(found backup.Inventory) {
 	if found.Foreign {
-		n.note(subjectAt("beside", found.Place), "other files or folders there, which stay and may be copies of backups")
+		n.noteOutsideCopy(subjectAt("beside", found.Place), "other files or folders there, which stay and may be copies of backups")
 	}
 	n.noteKeys(found.Recipients)
 	if found.Versioned {
-		n.note(subjectAt("versions", found.Place), "the deleted backups, which this bucket keeps as older versions")
+		n.noteOutsideCopy(subjectAt("versions", found.Place), "the deleted backups, which this bucket keeps as older versions")
 	}
 }
 
@@ -160,19 +160,19 @@ func (n *journal) noteDeleted(p *place, found backup.Inventory) {
 	all := teardown.Place{Place: strings.ToValidUTF8(p.Place, "?"), Backups: before.Backups + found.Backups, Files: before.Files + found.Files}
 	n.Deleted[p.Place], p.Destroyed = all, true
 	if all.Backups < p.Backups {
-		n.note(subjectAt("missing", p.Place), "backups that were seen there, and whose deletion was not: a disk was changed, or a run was interrupted")
+		n.noteOutsideCopy(subjectAt("missing", p.Place), "backups that were seen there, and whose deletion was not: a disk was changed, or a run was interrupted")
 	}
 }
 
 func (n *journal) noteKeys(recipients []string) {
 	for _, r := range recipients {
-		n.note(fmt.Sprintf("key:%.4x", sha256.Sum256([]byte(r))), fmt.Sprintf("every copy of the backup key of %.62s", r))
+		n.noteOutsideCopy(fmt.Sprintf("key:%.4x", sha256.Sum256([]byte(r))), fmt.Sprintf("every copy of the backup key of %.62s", r))
 	}
 }
 
 func (n *journal) noteRemoved(hosts []string) {
 	for _, h := range hosts {
-		n.note("host:"+strings.ToValidUTF8(h, "?"), "the disks of a host that left the province")
+		n.noteOutsideCopy("host:"+strings.ToValidUTF8(h, "?"), "the disks of a host that left the province")
 	}
 }
 

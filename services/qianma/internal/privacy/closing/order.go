@@ -20,22 +20,23 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// askMax bounds one request to a display.
-const askMax = 20 * time.Second
+// requestTimeout bounds one request to a display.
+const requestTimeout = 20 * time.Second
 
 // Codes of display's refusals.
 const (
-	codeUnordered problem.Code = "closing_not_ordered"
-	codePreserved problem.Code = "closing_preserved"
+	codeNotOrdered problem.Code = "closing_not_ordered"
+	codePreserved  problem.Code = "closing_preserved"
 )
 
-// ask sends a request to a display of the carrier, or of any carrier if it is empty, and decodes the response.
-func (c *Command) ask(ctx context.Context, carrier string, request client.Request, out any) error {
+// askDisplay sends a request to a display of the carrier, and decodes the response. An empty carrier means either
+// carrier.
+func (c *Command) askDisplay(ctx context.Context, carrier string, request client.Request, out any) error {
 	p, err := c.Find(ctx)
 	if err != nil {
 		return err
 	}
-	res, err := p.API(carrier, askMax, access.Operator).Try(ctx, request)
+	res, err := p.API(carrier, requestTimeout, access.Operator).Try(ctx, request)
 	if err != nil {
 		return err
 	}
@@ -63,7 +64,7 @@ func (c *Command) order(ctx context.Context, out *term.Output) error {
 		DosesTo: c.DosesTo, DosesKey: c.DosesKey, DestroyDoses: c.DestroyDoses,
 	})
 	var got displayapi.Written
-	err := c.ask(ctx, "", order.Request(), &got)
+	err := c.askDisplay(ctx, "", order.Request(), &got)
 	for _, row := range got.Rows {
 		if row.Details["proposal"] == "" {
 			return problem.New(problem.Code(row.Code), row.Message, row.Fix)
@@ -106,13 +107,13 @@ func (c *Command) callOff(ctx context.Context, out *term.Output) error {
 	var failed, unordered error
 	accepted := false
 	for _, carrier := range province.Carriers {
-		switch err := c.ask(ctx, carrier, displayapi.CallClosingOff(displayapi.CallClosingOffRequest{}).Request(), nil); {
+		switch err := c.askDisplay(ctx, carrier, displayapi.CallClosingOff(displayapi.CallClosingOffRequest{}).Request(), nil); {
 		case err == nil:
 			accepted = true
-		case problem.Is(err, codeUnordered):
+		case problem.Is(err, codeNotOrdered):
 			unordered = err
 		default:
-			failed = within(carrier+": ", err, "")
+			failed = wrapProblem(carrier+": ", err, "")
 		}
 	}
 	if !accepted {
@@ -129,8 +130,8 @@ func (c *Command) warrant(ctx context.Context, order string, hosts []displaypb.C
 	var merged *displaypb.Warrant
 	for _, carrier := range province.Carriers {
 		w := &displaypb.Warrant{Signatures: map[string][]byte{}}
-		if err := c.ask(ctx, carrier, sign.Request(), w); err != nil {
-			return nil, within(carrier+": ", err, "")
+		if err := c.askDisplay(ctx, carrier, sign.Request(), w); err != nil {
+			return nil, wrapProblem(carrier+": ", err, "")
 		}
 		merged = cmp.Or(merged, w)
 		if !bytes.Equal(merged.Text(), w.Text()) {

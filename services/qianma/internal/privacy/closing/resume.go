@@ -66,22 +66,22 @@ func (j *job) checkNoPreservation(ctx context.Context, carrier string) error {
 	if j.dir.IsClosed() { // a closed directory no longer supplies endpoints and access tokens by default
 		c.Endpoints, c.Pass = j.dir.Endpoints(), cmp.Or(c.Pass, access.PassFile(j.Data, access.Operator))
 	}
-	var left []*host
+	var displayHostsLeft []*host
 	for _, h := range j.hosts {
 		_, done := j.journal.Receipts[h.Name]
 		if !done && slices.ContainsFunc(h.Processes, func(p string) bool { return strings.HasPrefix(p, carrier+"-"+catalog.Display+"-") }) {
-			left = append(left, h)
+			displayHostsLeft = append(displayHostsLeft, h)
 		}
 	}
-	if len(left) == 0 {
+	if len(displayHostsLeft) == 0 {
 		return nil
 	}
 	var s displaypb.ClosingStatus
-	err := c.ask(ctx, carrier, displayapi.ShowClosing().Request(), &s)
+	err := c.askDisplay(ctx, carrier, displayapi.ShowClosing().Request(), &s)
 	if s.Preserved > 0 {
 		return problem.New(codePreserved, "a preservation order was given or proposed at "+carrier+" since the closing began", "hand its records over, then lift it: qianma retention show")
 	}
-	allClosed := !slices.ContainsFunc(left, func(h *host) bool { return !h.closed })
+	allClosed := !slices.ContainsFunc(displayHostsLeft, func(h *host) bool { return !h.closed })
 	if err == nil || allClosed {
 		return nil
 	}
@@ -117,7 +117,7 @@ func (j *job) verifyExport() error {
 func (j *job) attested(subject, what string) bool {
 	_, ok := j.Attest[subject]
 	if ok {
-		j.journal.note(subject, what)
+		j.journal.noteOutsideCopy(subject, what)
 	}
 	return ok
 }

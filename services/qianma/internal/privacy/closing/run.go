@@ -17,7 +17,6 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// certificateFile is in the directory closing.
 const certificateFile = "certificate.json"
 
 // run closes the province. Until a host has begun to destroy data, each run starts over with all checks. After
@@ -41,10 +40,10 @@ func (j *job) run(ctx context.Context) error {
 		err = j.begin(ctx)
 	}
 	if err != nil || !j.Yes {
-		return within("", err, "; this run has deleted nothing")
+		return wrapProblem("", err, "; this run has deleted nothing")
 	}
 	if err := j.destroy(ctx, resumed); err != nil {
-		return within("the closing is not finished, and qianma close --yes goes on with it: ", err, "")
+		return wrapProblem("the closing is not finished, and qianma close --yes goes on with it: ", err, "")
 	}
 	return j.certify(ctx)
 }
@@ -88,7 +87,7 @@ func (j *job) begin(ctx context.Context) error {
 	if err := j.checkExport(&w.Order); err != nil {
 		return err
 	}
-	if _, err := j.settle(ctx, 0); err != nil {
+	if _, err := j.waitForEqualMarks(ctx, 0); err != nil {
 		return err
 	}
 	if !j.Yes {
@@ -108,12 +107,12 @@ func (j *job) createMandate(ctx context.Context, w *displaypb.Warrant) (err erro
 		return err
 	}
 	m := &teardown.Mandate{Warrant: *w, At: time.Now().UTC()}
-	if m.Marks, err = j.settle(ctx, j.Wait); err != nil {
+	if m.Marks, err = j.waitForEqualMarks(ctx, j.Wait); err != nil {
 		return err
 	}
 	if w.Order.DosesTo != "" {
 		if m.Doses, err = j.export(ctx, m); err != nil {
-			return within("the export of doses: ", err, "")
+			return wrapProblem("the export of doses: ", err, "")
 		}
 		j.out.Printf("%d doses are in %s, for %s\n", m.Doses.Rows, j.journal.Doses, w.Order.DosesTo)
 	}
@@ -128,9 +127,9 @@ func (j *job) createMandate(ctx context.Context, w *displaypb.Warrant) (err erro
 	return j.save()
 }
 
-// settle waits up to readyTimeout for all processes to be ready, and returns the marks on which all replicas
+// waitForEqualMarks waits up to readyTimeout for all processes to be ready, and returns the marks on which all replicas
 // agree.
-func (j *job) settle(ctx context.Context, readyTimeout time.Duration) (map[string]teardown.Mark, error) {
+func (j *job) waitForEqualMarks(ctx context.Context, readyTimeout time.Duration) (map[string]teardown.Mark, error) {
 	p, err := province.Find(j.Data)
 	if err != nil {
 		return nil, err
@@ -242,7 +241,7 @@ func (j *job) certify(ctx context.Context) error {
 		err = trust.Verify(c)
 	}
 	if err != nil {
-		return within("the data is destroyed, and this run could not have the certificate signed: ", cmp.Or(signErr, err), "")
+		return wrapProblem("the data is destroyed, and this run could not have the certificate signed: ", cmp.Or(signErr, err), "")
 	}
 	if err := teardown.Save(j.dir.Closing(certificateFile), c); err != nil {
 		return err

@@ -14,8 +14,8 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// addTags adds what stands for each person under the keys of days that a data directory still has.
-// It reports whether other keys are on other hosts, which may open a store, a stream or a backup that is here.
+// addTags adds each person's index tags as targets, for every day key that the data directory still has. It reports
+// whether other hosts have more keys, which may decrypt a store, a stream or a backup on this machine.
 func (t *targets) addTags(data string) (elsewhere bool, err error) {
 	dirs, _ := fs.Glob(os.DirFS(data), "*/*/"+daykeys.Dir) // the pattern is well-formed
 	elsewhere = len(dirs) == 0 && runsPlaces(data)
@@ -38,7 +38,8 @@ func (t *targets) addTags(data string) (elsewhere bool, err error) {
 	return elsewhere, nil
 }
 
-// unreadTrips says what to do about trips whose keys are not here. It is empty where a closing has left nothing that could hold one.
+// unreadTrips reports the trips that were not searched because their keys are not on this machine. It returns nil if a
+// closing has left no file that could hold a trip.
 func (c *Command) unreadTrips(l province.Layout) []Unread {
 	check := "qianma trips keys that the person's days are gone"
 	if l.IsClosed() {

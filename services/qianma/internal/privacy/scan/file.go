@@ -32,9 +32,10 @@ var (
 	errLarge     = errors.New("it is too large, or packed too often, to be unpacked here")
 	errEncrypted = errors.New("it is encrypted: name its folder with --backups")
 
-	// foreign are the first bytes of zstd, xz, bzip2, 7z, rar, NATS's compressed blocks, lz4, snappy, PDF,
-	// an old or encrypted file of Office, and of what OpenSSL, age or PGP has encrypted. They might pass for text, or for a block.
-	foreign = []string{
+	// foreignMagic lists the first bytes of formats that could be mistaken for text or for a NATS block: zstd, xz,
+	// bzip2, 7z, rar, NATS's compressed blocks, lz4, snappy, PDF, old or encrypted Office files, and files encrypted by
+	// OpenSSL, age or PGP.
+	foreignMagic = []string{
 		"\x28\xb5\x2f\xfd", "\xfd7zXZ", "BZh", "7z\xbc\xaf", "Rar!", "cmp\x01", "\x04\x22\x4d\x18", "\xff\x06\x00\x00sNaPpY", "%PDF-",
 		"\xd0\xcf\x11\xe0", "Salted__", "-----BEGIN AGE ", "-----BEGIN PGP MESSAGE",
 	}
@@ -43,14 +44,14 @@ var (
 
 // file is the state of the search of one file.
 type file struct {
-	path    string
-	size    int64
-	wanted  *targets
-	pieces  *backup.Opener // nil outside a folder of backups
-	audit   bool           // hits count as being in an audit log
-	hits    map[hit]int
-	spelled map[int]bool // the targets, by line, that the methods typed and wide have found
-	fault   error        // why the file was not searched completely
+	path        string
+	size        int64
+	wanted      *targets
+	pieces      *backup.Opener // nil outside a folder of backups
+	audit       bool           // hits count as being in an audit log
+	hits        map[hit]int
+	variantHits map[int]bool // the input lines of the targets that were found in another spelling or in UTF-16
+	fault       error        // why the file was not searched completely
 }
 
 type hit struct {
@@ -64,10 +65,10 @@ func (f *file) read() error {
 		return err
 	}
 	defer in.Close()
-	f.spelled = map[int]bool{}
+	f.variantHits = map[int]bool{}
 	f.searchBytes([]byte(f.path))
 	err = f.searchContent(f.path, in, 0)
-	for line := range f.spelled {
+	for line := range f.variantHits {
 		f.hits[hit{line, Copy}] = max(1, f.hits[hit{line, Copy}])
 	}
 	return cmp.Or(err, f.fault)
@@ -97,7 +98,7 @@ func (f *file) searchContent(path string, r io.Reader, depth int) error {
 	case strings.HasSuffix(name, ".blk") && strings.Contains(path, "_js_"):
 		unpack = f.searchNATSLog
 	case name == "proposals" || name == "proposals.new":
-		unpack = f.proposalLines
+		unpack = f.searchProposalLines
 	case upload.IsSpooled(path):
 		unpack = func(raw []byte) error { return upload.Unseal(path, raw, f.searchBytes) }
 	case begins("age-encryption.org/"):
@@ -108,7 +109,7 @@ func (f *file) searchContent(path string, r io.Reader, depth int) error {
 		return cmp.Or(f.searchGzip(path, in, depth+1), errForeign)
 	case len(head) == 512 && string(head[257:262]) == "ustar":
 		return cmp.Or(f.searchTar(in, depth+1), errForeign)
-	case slices.ContainsFunc(foreign, begins):
+	case slices.ContainsFunc(foreignMagic, begins):
 		return cmp.Or(f.searchStream(in, false), errForeign)
 	case strings.HasSuffix(name, ".blk"): // read it whole, because a proposal may be longer than a window
 		unpack = func(raw []byte) error { f.searchBytes(raw); return nil }
@@ -139,9 +140,9 @@ func (f *file) searchStream(in *bufio.Reader, ownFormat bool) error {
 			f.fault = errForeign
 		}
 		if !ownFormat && f.fault == nil {
-			f.wide(p)
+			f.searchUTF16(p)
 		}
-		f.typed(p)
+		f.searchNumberVariants(p)
 		f.wanted.find(p, func(line, at, end int) {
 			if at >= from && at < to {
 				f.countHit(line, inTombstone(p, at, end))
@@ -157,8 +158,8 @@ func (f *file) searchStream(in *bufio.Reader, ownFormat bool) error {
 }
 
 func (f *file) searchBytes(p []byte) {
-	f.proposals(p)
-	f.typed(p)
+	f.searchProposals(p)
+	f.searchNumberVariants(p)
 	f.wanted.find(p, func(line, at, end int) { f.countHit(line, inTombstone(p, at, end)) })
 }
 

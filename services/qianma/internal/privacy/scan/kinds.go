@@ -9,10 +9,10 @@ import (
 	"qianma/cluster/retention"
 )
 
-// Kind says whether what was found may outlive an erasure.
+// Kind classifies a match. A Tombstone or an Audit match may outlive an erasure; a Copy must not.
 type Kind string
 
-// The kinds. Whatever is not recognised is a Copy.
+// A match that is not recognised as another kind is a Copy.
 const (
 	Copy      Kind = "copy"
 	Tombstone Kind = "tombstone"
@@ -31,12 +31,12 @@ func inTombstone(p []byte, at, end int) bool {
 		_, ok := retention.DecodeErasure(p[max(0, end-len(form.Fact())):end])
 		return ok
 	}
-	return end-at == len(retention.Person{}) && (slices.ContainsFunc(erasureForms, ends) || inDecision(p[:at]))
+	return end-at == len(retention.Person{}) && (slices.ContainsFunc(erasureForms, ends) || inErasureDecision(p[:at]))
 }
 
-// inDecision reports whether what stands before a person begins a displaypb.PersonErased: its
-// field of the fact, a length, the person, and the documents that were joined to theirs.
-func inDecision(before []byte) bool {
+// inErasureDecision reports whether the bytes before a pseudonym are the start of an encoded displaypb.PersonErased.
+// The encoding is: the fact's field tag, a length, the person, and then each linked document.
+func inErasureDecision(before []byte) bool {
 	const fact, person, joined = "\xca\x04", "\x0a\x10", "\x12\x10"
 	ends := func(text string, skip int) bool {
 		return bytes.HasSuffix(before[:max(0, len(before)-skip)], []byte(text))
@@ -47,9 +47,9 @@ func inDecision(before []byte) bool {
 	return ends(person, 0) && (ends(fact, len(person)+1) || ends(fact, len(person)+2))
 }
 
-// isTombstoneKey reports whether what stands before a person makes a key of an erasure's rows.
+// isTombstoneKey reports whether the bytes before a pseudonym are the key prefix of an erasure's rows.
 func isTombstoneKey(before []byte) bool {
-	const until = 8 // negated, so that it begins with two bytes of ones
+	const timeSize = 8 // the size of the key's time, which is negated and so begins with 0xff 0xff
 	return bytes.HasSuffix(before, []byte{retention.Table, 'e'}) ||
-		bytes.HasSuffix(before[:max(0, len(before)-until+2)], []byte{retention.Table, 't', 0xff, 0xff})
+		bytes.HasSuffix(before[:max(0, len(before)-timeSize+2)], []byte{retention.Table, 't', 0xff, 0xff})
 }

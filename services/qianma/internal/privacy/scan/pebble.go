@@ -111,7 +111,7 @@ func (f *file) searchWAL(raw []byte) (fault error) {
 		f.searchBytes(p)
 		size += len(p)
 	}
-	f.typed(raw) // a remnant as short as padding is in neither list
+	f.searchNumberVariants(raw) // a remnant as short as padding is in neither list
 	f.wanted.find(raw, func(line, _, _ int) {
 		if f.hits[hit{line, Copy}]+f.hits[hit{line, Tombstone}] == 0 {
 			f.countHit(line, false)

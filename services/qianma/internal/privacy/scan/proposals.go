@@ -10,15 +10,15 @@ import (
 	"qianma/display/displaypb"
 )
 
-// contactKey is the file of the key that display seals with.
+// contactKey is the file of the key with which display encrypts records.
 const contactKey = "contact.key"
 
 var errProposal = errors.New("it has a sealed proposal that does not open: put contact.key, and contact.key.old if there is one, beside the key of pseudonyms")
 
-// proposals searches the sealed rows of each displaypb.ProposalMade in p. Other sealed records
-// stand beside their person's pseudonym; these name nobody outside.
-func (f *file) proposals(p []byte) {
-	field := []byte("\xa2\x01") // of the fact; a length follows, then the proposal's id
+// searchProposals decrypts and searches the rows of each displaypb.ProposalMade in p. Other encrypted records are
+// stored next to their person's pseudonym, but a proposal has no pseudonym outside its encrypted rows.
+func (f *file) searchProposals(p []byte) {
+	field := []byte("\xa2\x01") // the fact's field tag; a length follows, then the proposal's id
 	for {
 		var found bool
 		if _, p, found = bytes.Cut(p, field); !found {
@@ -44,12 +44,13 @@ func (f *file) proposals(p []byte) {
 
 var rowInLine = regexp.MustCompile(`"command":"([^"]+)`)
 
-// proposalLines searches the proposals of release 0.2, whose rows are in base64. That hides a number, though no pseudonym.
-func (f *file) proposalLines(raw []byte) error {
+// searchProposalLines searches the proposals of release 0.2, whose rows are in base64. The ordinary search finds a
+// pseudonym in base64, but not a document number.
+func (f *file) searchProposalLines(raw []byte) error {
 	f.searchBytes(raw)
 	for _, found := range rowInLine.FindAllSubmatch(raw, -1) {
-		row, _ := base64.StdEncoding.DecodeString(string(found[1])) // of a line that was cut, the beginning
-		f.typed(row)
+		row, _ := base64.StdEncoding.DecodeString(string(found[1])) // a truncated line still yields its beginning
+		f.searchNumberVariants(row)
 	}
 	return nil
 }

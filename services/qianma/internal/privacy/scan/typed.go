@@ -8,7 +8,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// addNumber adds a document's number, and the fifteen digits that stand for the same resident.
+// addNumber adds a document's number as a target, and the old 15-digit form of a resident's number.
 func (t *targets) addNumber(line int, d identity.Document) {
 	if t.numbers == nil {
 		t.numbers = &targets{lines: map[string][]int{}}
@@ -24,23 +24,23 @@ func (t *targets) addNumber(line int, d identity.Document) {
 	}
 }
 
-// typed searches what people wrote for numbers in the spellings that an upload takes, and in
-// UTF-16. Those count once a file.
-func (f *file) typed(p []byte) {
+// searchNumberVariants searches for document numbers in every spelling that an upload accepts, and in UTF-16. Such a
+// match counts once per file.
+func (f *file) searchNumberVariants(p []byte) {
 	if f.wanted.numbers == nil || f.audit {
 		return
 	}
-	f.wanted.numbers.find(bytes.Map(plainly, p), func(line, _, _ int) { f.spelled[line] = true })
+	f.wanted.numbers.find(bytes.Map(normalizeRune, p), func(line, _, _ int) { f.variantHits[line] = true })
 }
 
-// wide searches text without its zeros: UTF-16 without a byte order mark can pass for UTF-8.
-func (f *file) wide(p []byte) {
+// searchUTF16 searches p with its zero bytes removed, because UTF-16 without a byte order mark can pass for UTF-8.
+func (f *file) searchUTF16(p []byte) {
 	if !f.audit && bytes.IndexByte(p, 0) >= 0 {
-		f.wanted.find(bytes.ReplaceAll(p, []byte{0}, nil), func(line, _, _ int) { f.spelled[line] = true })
+		f.wanted.find(bytes.ReplaceAll(p, []byte{0}, nil), func(line, _, _ int) { f.variantHits[line] = true })
 	}
 }
 
-func plainly(r rune) rune {
+func normalizeRune(r rune) rune {
 	if r >= '！' && r <= '～' {
 		r -= '！' - '!'
 	}

@@ -51,7 +51,7 @@ func (w *walker) search(ctx context.Context, path string, pieces *backup.Opener)
 	case err != nil:
 	case info.IsDir():
 		w.visited[resolved] = true
-		for _, line := range w.wanted.named(filepath.Base(path)) { // the directory's own name may match, even if it is empty
+		for _, line := range w.wanted.linesInName(filepath.Base(path)) { // the directory's own name may match, even if it is empty
 			f.hits[hit{line, Copy}] = 1
 		}
 		if err = w.searchDirectory(ctx, path, pieces); err == nil && len(f.hits) == 0 {

@@ -135,9 +135,9 @@ func ReadTrust(path string) (Trust, error) {
 	return set.Keys, nil
 }
 
-func (t Trust) verifySignatures(what string, text []byte, signatures map[string][]byte) error {
+func (t Trust) verifySignatures(what string, signed []byte, signatures map[string][]byte) error {
 	for _, carrier := range province.Carriers {
-		if !access.Stated(t, carrier, text, signatures[carrier]) {
+		if !access.Stated(t, carrier, signed, signatures[carrier]) {
 			return unproved(carrier + " has not signed this " + what)
 		}
 	}
@@ -163,14 +163,14 @@ func (t Trust) Verify(c *Certificate) error {
 	if err := t.verifySignatures("warrant", m.Warrant.Text(), m.Warrant.Signatures); err != nil {
 		return err
 	}
-	if err := errors.Join(m.checkExported(), m.Answered(Data, c.Receipts)); err != nil {
+	if err := errors.Join(m.checkExported(), m.VerifyReceipts(Data, c.Receipts)); err != nil {
 		return err
 	}
 	return t.verifySignatures("certificate", c.text(), c.Signatures)
 }
 
-// Answered verifies that receipts has exactly one signed receipt for the step from each host.
-func (m *Mandate) Answered(step Step, receipts []Receipt) error {
+// VerifyReceipts verifies that receipts has exactly one signed receipt for the step from each host.
+func (m *Mandate) VerifyReceipts(step Step, receipts []Receipt) error {
 	for _, h := range m.Warrant.Hosts {
 		i := slices.IndexFunc(receipts, func(r Receipt) bool { return r.Host == h.Name && r.Step == step })
 		if i < 0 {

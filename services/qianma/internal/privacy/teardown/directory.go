@@ -51,11 +51,11 @@ const (
 type Directory struct {
 	province.Layout
 	Clock clock.Clock
-	// Processes are those that live here.
+	// Processes are the processes that run in this directory.
 	Processes []topology.Process
-	// Restart returns when a process has ended, and is started again.
+	// Restart stops a process, and returns when it has been started again.
 	Restart func(ctx context.Context, process string) error
-	// Stop returns when no process runs here.
+	// Stop stops the directory's processes, and returns when none runs.
 	Stop func(context.Context) error
 }
 
@@ -88,7 +88,7 @@ func (d *Directory) Offer(context.Context) (Offer, error) {
 	return Offer{public, d.IsClosed(), inv.foreign[:min(len(inv.foreign), foreignMax)]}, err
 }
 
-// Trust is the carriers' keys as this directory knows them.
+// Trust reads the carriers' public keys from this directory.
 func (d *Directory) Trust() (Trust, error) {
 	return ReadTrust(filepath.Join(d.Secrets(), access.IssuersFile))
 }
@@ -214,7 +214,7 @@ func (d *Directory) runStep(ctx context.Context, r Receipt) (Receipt, error) {
 
 // Sign implements Host.
 func (d *Directory) Sign(_ context.Context, c *Certificate) (map[string][]byte, error) {
-	if err := errors.Join(d.checkMandate(&c.Mandate), c.Mandate.Answered(Data, c.Receipts)); err != nil {
+	if err := errors.Join(d.checkMandate(&c.Mandate), c.Mandate.VerifyReceipts(Data, c.Receipts)); err != nil {
 		return nil, err
 	}
 	signatures := map[string][]byte{}
@@ -233,21 +233,22 @@ func (d *Directory) Sign(_ context.Context, c *Certificate) (map[string][]byte, 
 	return signatures, nil
 }
 
-// EndAudit is the second step. No peer is left to compare the clock with, so a person states the day.
+// EndAudit deletes the audit logs and the remaining keys. No peer is left to check the clock against, so the operator
+// must state today's date.
 func (d *Directory) EndAudit(ctx context.Context, today string) (Receipt, error) {
-	var first Receipt
+	var dataReceipt Receipt
 	now := d.Clock.Now().In(moment.Zone)
-	switch _, err := Load(d.ReceiptFile(Data), &first); {
+	switch _, err := Load(d.ReceiptFile(Data), &dataReceipt); {
 	case err != nil:
 		return Receipt{}, err
-	case first.Signature == nil:
+	case dataReceipt.Signature == nil:
 		return Receipt{}, problem.New(problem.Conflict, string(d.Layout)+" is not closed; nothing was deleted", "finish qianma close first")
 	case today != now.Format(time.DateOnly):
 		return Receipt{}, problem.New(problem.Invalid, "by this machine's clock today is not "+today+" in China; nothing was deleted", "write the day as YYYY-MM-DD; if it is right, set the clock")
-	case now.Before(first.AuditUntil):
-		return Receipt{}, problem.New(problem.Conflict, "it is too early: the audit logs stay until "+term.Time(first.AuditUntil)+"; nothing was deleted", "repeat it then")
+	case now.Before(dataReceipt.AuditUntil):
+		return Receipt{}, problem.New(problem.Conflict, "it is too early: the audit logs stay until "+term.Time(dataReceipt.AuditUntil)+"; nothing was deleted", "repeat it then")
 	}
-	r, err := d.runStep(ctx, Receipt{Host: first.Host, Step: Audit, Mandate: first.Mandate})
+	r, err := d.runStep(ctx, Receipt{Host: dataReceipt.Host, Step: Audit, Mandate: dataReceipt.Mandate})
 	if err != nil {
 		return r, err
 	}

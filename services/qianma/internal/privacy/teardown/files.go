@@ -37,11 +37,11 @@ var fates = []struct {
 		`supervisor\.lock|control\.sock|held|serving|public|metrics|package|builds|programs`,
 		`closing/((mandate|journal|certificate|(data|audit)-receipt)\.json|receipts\.key)|monitoring/ca\.pem`,
 		`ca/(ca\.pem|issued\.json)|secrets/(issuers\.json|keys\.json|divisions\.csv|(privacy-notice|icp-filing)\.txt|\.lock)`,
-		`parcel|parcels/(next|DIGEST/host\.json)`, // systemd starts a supervisor only where parcel leads somewhere
+		`parcel|parcels/(next|DIGEST/host\.json)`, // systemd starts a supervisor only if the link parcel resolves
 	)},
 	{withAudit, anyOf(
 		`CARRIER/PROCESS/audit(-copies|\.damaged-\d+|\.part)?|audit-archive|restored/audit|logs/supervisor\.log(\.\w+)?`,
-		`operator|control|secrets/issuer-CARRIER\.key`, // with these a repeated command reaches the hosts, and they sign
+		`operator|control|secrets/issuer-CARRIER\.key`, // a repeated command needs these to reach the hosts, and the hosts to sign
 	)},
 	{mixed, anyOf(`\.|CARRIER(/PROCESS)?|ca|secrets|logs|closing|monitoring|restored|parcels(/DIGEST)?`)},
 	{withData, anyOf(
@@ -50,11 +50,11 @@ var fates = []struct {
 		`secrets/((KEY|spool\.key)(\.old)?|token-CARRIER(\.next)?\.key|(https|proxy)\.(key|pem)|provider\.json|webhook\.json|passes)`,
 		`ca/(ca|next|backup)\.key|logs/(PROCESS|links|wire)\.log(\.\d+)?`,
 		`spool|hosts|monitoring/metrics\.pass|drills|load|demo\.json|(restored|parcels)/.+`,
-		`(.+/)?\.(new|key|token|doctor)-\d+`, // half written
+		`(.+/)?\.(new|key|token|doctor)-\d+`, // temporary files of interrupted writes
 	)},
 }
 
-// anyOf compiles its patterns at their first use, which most commands never reach.
+// anyOf returns a function that compiles the patterns on first use, because most commands never need them.
 func anyOf(patterns ...string) func() *regexp.Regexp {
 	return sync.OnceValue(func() *regexp.Regexp { return compilePaths(patterns) })
 }

@@ -13,14 +13,14 @@ import (
 	"qianma/services/qianma/internal/host/supervise"
 )
 
-// Bounds of a step. A host goes on deleting when its caller has left.
+// Limits of one request. A host continues to delete after its caller has timed out.
 const (
 	requestMax = 4 << 20
 	askMax     = 2 * time.Minute
 	destroyMax = time.Hour
 )
 
-// Remote is a Host behind its supervisor.
+// Remote is a Host on another machine, reached through that machine's supervisor.
 type Remote struct{ Client *control.Client }
 
 func ask[Out any](ctx context.Context, r Remote, limit time.Duration, step string, in any) (out Out, err error) {
@@ -51,17 +51,17 @@ func (r Remote) Sign(ctx context.Context, c *Certificate) (map[string][]byte, er
 	return ask[map[string][]byte](ctx, r, askMax, "sign", c)
 }
 
-// Handler answers a Remote, one step at a time.
+// Handler serves the requests of a Remote, one at a time.
 func Handler(h Host) http.Handler {
 	mux := http.NewServeMux()
 	serve(mux, "offer", func(ctx context.Context, _ *struct{}) (Offer, error) { return h.Offer(ctx) })
 	serve(mux, "freeze", func(ctx context.Context, w *displaypb.Warrant) (struct{}, error) { return struct{}{}, h.Freeze(ctx, w) })
 	serve(mux, "destroy", h.Destroy)
 	serve(mux, "sign", h.Sign)
-	var turn sync.Mutex
+	var mu sync.Mutex
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		turn.Lock()
-		defer turn.Unlock()
+		mu.Lock()
+		defer mu.Unlock()
 		mux.ServeHTTP(w, r)
 	})
 }

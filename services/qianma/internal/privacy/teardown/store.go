@@ -12,11 +12,11 @@ import (
 )
 
 func encode(v any) []byte {
-	raw, _ := json.MarshalIndent(v, "", "  ") // these types hold nothing that JSON cannot
+	raw, _ := json.MarshalIndent(v, "", "  ") // these types always marshal
 	return append(raw, '\n')
 }
 
-// Save writes a document whole, and returns when it would outlast a power cut.
+// Save writes v as JSON, atomically and durably.
 func Save(path string, v any) error {
 	dir := filepath.Dir(path)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -28,7 +28,7 @@ func Save(path string, v any) error {
 	return errors.Join(SyncDir(dir), SyncDir(filepath.Dir(dir)))
 }
 
-// Load reads a document, if it is there.
+// Load reads the JSON file at path into v. A missing file is not an error.
 func Load(path string, v any) (found bool, err error) {
 	raw, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -137,7 +137,7 @@ func TestBothStepsCanBeRepeated(t *testing.T) {
 	unsigned.Signature = nil
 	check(errors.Join(Save(f.ReceiptFile(Data), unsigned), os.WriteFile(f.path("secrets/person.key"), nil, 0o600)))
 	r := must(f.Destroy(ctx, f.mandate))
-	if err := f.mandate.Answered(Data, []Receipt{r}); err != nil || r.Files != len(personal) || r.Foreign != len(strangers) || len(r.Keys) != 3 {
+	if err := f.mandate.VerifyReceipts(Data, []Receipt{r}); err != nil || r.Files != len(personal) || r.Foreign != len(strangers) || len(r.Keys) != 3 {
 		t.Errorf("%+v: %v", r, err)
 	}
 	f.has(false, personal)
@@ -156,7 +156,7 @@ func TestBothStepsCanBeRepeated(t *testing.T) {
 	f.has(true, logs)
 	f.clock.Set(began.AddDate(0, 0, 184))
 	for range 2 {
-		check(f.mandate.Answered(Audit, []Receipt{must(f.EndAudit(ctx, "2023-09-02"))}))
+		check(f.mandate.VerifyReceipts(Audit, []Receipt{must(f.EndAudit(ctx, "2023-09-02"))}))
 	}
 	f.has(false, logs, []string{"secrets/issuer-unicom.key", "closing/" + keyFile})
 	f.has(true, strangers)

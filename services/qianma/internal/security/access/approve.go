@@ -24,7 +24,7 @@ type approvalFlags struct {
 	Rules bool `help:"It is about rule sets or the retention policy: use an operator's access token."`
 }
 
-// approvals asks the subsystems that keep proposals. Nucleic accepts the same requests as display.
+// approvals sends requests to the subsystems that store proposals. Nucleic accepts the same requests as display.
 type approvals struct {
 	*connection
 	subsystems []string
@@ -35,13 +35,13 @@ func (f approvalFlags) open(ctx context.Context, as access.Role) (*approvals, er
 	if f.Rules {
 		as, candidates = access.Operator, candidates[:1]
 	}
-	h, err := open(ctx, f.Flags, as)
+	conn, err := open(ctx, f.Flags, as)
 	if err != nil {
 		return nil, err
 	}
-	a := &approvals{connection: h}
+	a := &approvals{connection: conn}
 	for _, subsystem := range candidates {
-		for _, endpoints := range h.province.Carriers {
+		for _, endpoints := range conn.province.Carriers {
 			if len(endpoints[subsystem]) > 0 {
 				a.subsystems = append(a.subsystems, subsystem)
 				break
@@ -74,7 +74,7 @@ func (a *approvals) find(ctx context.Context, request client.Request) (string, *
 		case err == nil:
 			return subsystem, response, nil
 		case !hasStatus(err, http.StatusNotFound):
-			// Booths and labs have proposals in nucleic alone.
+			// role_forbidden is not final: booths and labs have proposals only in nucleic.
 			if p := problem.From(err); p.Side() == problem.Client && p.Code != problem.RoleForbidden {
 				return "", nil, cmp.Or(ended, err)
 			}
@@ -237,7 +237,7 @@ func (c *proposalCommand) Run(ctx context.Context, out *term.Output) error {
 	return nil
 }
 
-// decide sends a decision, and waits a moment for both carriers to hold it.
+// decide sends a decision, and waits briefly for it to be replicated.
 func (f approvalFlags) decide(ctx context.Context, decision displayapi.DecideProposalRequest) (receipt client.Receipt, response *client.Response, err error) {
 	a, err := f.open(ctx, access.Approver)
 	if err != nil {

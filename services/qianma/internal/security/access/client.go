@@ -9,10 +9,10 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// askMax bounds a request to one process.
-const askMax = 15 * time.Second
+// requestTimeout bounds a request to one process.
+const requestTimeout = 15 * time.Second
 
-// connection asks a province's processes, one after the other until one answers.
+// connection sends each request to the province's processes in turn, until one responds.
 type connection struct {
 	province *province.Province
 	as       []access.Role
@@ -21,17 +21,17 @@ type connection struct {
 
 func open(ctx context.Context, f province.Flags, as ...access.Role) (*connection, error) {
 	p, err := f.Find(ctx)
-	return &connection{p, as, askMax}, err
+	return &connection{p, as, requestTimeout}, err
 }
 
-// connectionFlags belong to a command whose Run takes a *connection, which kong gets from ProvideConnection.
+// connectionFlags are for commands whose Run takes a *connection. Kong gets that argument from ProvideConnection.
 type connectionFlags struct{ province.Flags }
 
 func (f connectionFlags) ProvideConnection(ctx context.Context) (*connection, error) {
 	return open(ctx, f.Flags)
 }
 
-// client returns a client for a carrier; "": for any.
-func (h *connection) client(carrier string) *client.Client {
-	return h.province.API(carrier, h.timeout, h.as...)
+// client returns a client for one carrier, or for both if carrier is empty.
+func (c *connection) client(carrier string) *client.Client {
+	return c.province.API(carrier, c.timeout, c.as...)
 }

@@ -8,7 +8,7 @@ import (
 	"qianma/internal/api/displayapi"
 )
 
-// swabRules are the part of a rule set that says what a swab's finding leads to.
+// swabRules is the part of a rule set that maps a swab's result to a risk level and a colour.
 type swabRules struct {
 	Unproven                         string
 	Positive, Conflict, Inconclusive struct{ Level string }
@@ -24,20 +24,20 @@ func (r *swabRules) colourOf(finding string) string {
 	return colourWithLevel(cmp.Or(r.Display[level].Colour, level, "unknown"), level)
 }
 
-// addColours asks display what the rules in force give the findings of a proposal about a tube:
-// nucleic knows no colours. Where display does not answer, the outcomes stand alone.
+// addColours adds the change of colour to each row of a proposal about a tube. Nucleic knows no colours, so addColours
+// fetches the rules in force from display. If display does not respond, the rows show only the outcomes.
 func (a *approvals) addColours(ctx context.Context, p *proposal) {
-	var told struct {
+	var response struct {
 		Sets []struct {
 			Active bool
 			Rules  swabRules `json:"rule_set"`
 		} `json:"rule_sets"`
 	}
-	finds := slices.ContainsFunc(p.Facts, func(r proposedRow) bool { return r.FindingTo != "" })
-	if !finds || displayapi.ShowRuleSets(displayapi.ShowRuleSetsParams{}).TryInto(ctx, a.client(""), &told) != nil {
+	changesResult := slices.ContainsFunc(p.Facts, func(r proposedRow) bool { return r.FindingTo != "" })
+	if !changesResult || displayapi.ShowRuleSets(displayapi.ShowRuleSetsParams{}).TryInto(ctx, a.client(""), &response) != nil {
 		return
 	}
-	for _, set := range told.Sets {
+	for _, set := range response.Sets {
 		for i := range p.Facts {
 			if row := &p.Facts[i]; set.Active && row.FindingTo != "" {
 				row.bySwab = transition(set.Rules.colourOf(row.FindingFrom), set.Rules.colourOf(row.FindingTo))

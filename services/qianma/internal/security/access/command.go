@@ -1,5 +1,4 @@
-// Package access is `qianma access`: who may do what in a province, and what waits for a
-// second person.
+// Package access is `qianma access`. It manages grants and sign-ins, and the proposals that await a second person.
 package access
 
 import (
@@ -36,13 +35,13 @@ type Command struct {
 
 type showCommand struct{ connectionFlags }
 
-// Run asks one process of each carrier.
-func (c *showCommand) Run(ctx context.Context, out *term.Output, h *connection) (err error) {
-	for _, carrier := range h.province.Names() {
+// Run prints the access mode and the refusals of one process at each carrier.
+func (c *showCommand) Run(ctx context.Context, out *term.Output, conn *connection) (err error) {
+	for _, carrier := range conn.province.Names() {
 		var self desk.Self
-		if failed := nodeapi.ShowAccess().TryInto(ctx, h.client(carrier), &self); failed != nil {
-			out.Println(carrier + ": " + problem.From(failed).Message)
-			err = errors.Join(err, failed)
+		if askErr := nodeapi.ShowAccess().TryInto(ctx, conn.client(carrier), &self); askErr != nil {
+			out.Println(carrier + ": " + problem.From(askErr).Message)
+			err = errors.Join(err, askErr)
 			continue
 		}
 		who := "nobody"
@@ -50,11 +49,11 @@ func (c *showCommand) Run(ctx context.Context, out *term.Output, h *connection) 
 			who = self.Principal + " (" + strings.Join(self.Roles, ", ") + ")"
 		}
 		out.Println(fmt.Sprintf("%s: %s, %d records of grants; you are %s", carrier, self.Mode, self.Grants, who))
-		var told struct{ Refusals []access.Refusals }
-		if failed := nodeapi.ShowRefusals().TryInto(ctx, h.client(carrier), &told); failed != nil {
-			return failed
+		var response struct{ Refusals []access.Refusals }
+		if askErr := nodeapi.ShowRefusals().TryInto(ctx, conn.client(carrier), &response); askErr != nil {
+			return askErr
 		}
-		for _, r := range told.Refusals {
+		for _, r := range response.Refusals {
 			out.Println(fmt.Sprintf("  %8d  %-28s %s", r.Count, r.Code, r.Route))
 		}
 	}

@@ -17,8 +17,8 @@ type enrolCommand struct {
 	Out  string `required:"" help:"Directory for the key and the access token." type:"path" placeholder:"DIR"`
 }
 
-func (c *enrolCommand) Run(ctx context.Context, out *term.Output, h *connection) error {
-	pass, err := enrolment.Redeem(ctx, h.client(""), c.Code, c.Out)
+func (c *enrolCommand) Run(ctx context.Context, out *term.Output, conn *connection) error {
+	pass, err := enrolment.Redeem(ctx, conn.client(""), c.Code, c.Out)
 	if err != nil {
 		return err
 	}
@@ -48,7 +48,7 @@ func (c *passCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	pass, err := p.API("", askMax).Renew(ctx, c.Dir)
+	pass, err := p.API("", requestTimeout).Renew(ctx, c.Dir)
 	if err != nil {
 		return err
 	}

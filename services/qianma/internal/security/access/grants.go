@@ -23,17 +23,17 @@ type listCommand struct {
 	Role      string `help:"Only those with this role." placeholder:"ROLE"`
 }
 
-func (c *listCommand) Run(ctx context.Context, out *term.Output, h *connection) error {
-	return h.list(ctx, out, nodeapi.ShowGrantsParams{Principal: c.Principal, State: c.State, Role: c.Role})
+func (c *listCommand) Run(ctx context.Context, out *term.Output, conn *connection) error {
+	return conn.list(ctx, out, nodeapi.ShowGrantsParams{Principal: c.Principal, State: c.State, Role: c.Role})
 }
 
-// list prints the grants that a query finds.
-func (h *connection) list(ctx context.Context, out *term.Output, params nodeapi.ShowGrantsParams) error {
+// list prints the grants that match a query.
+func (conn *connection) list(ctx context.Context, out *term.Output, params nodeapi.ShowGrantsParams) error {
 	params.Limit = desk.MaxPage
 	var rows [][]string
 	for {
 		var page desk.Page
-		if err := nodeapi.ShowGrants(params).TryInto(ctx, h.client(""), &page); err != nil {
+		if err := nodeapi.ShowGrants(params).TryInto(ctx, conn.client(""), &page); err != nil {
 			return err
 		}
 		for _, g := range page.Grants {
@@ -76,13 +76,13 @@ type grantCommand struct {
 	NewDivision bool `help:"The division is not known yet, such as a new county or a development zone. This grant makes it known."`
 }
 
-func (c *grantCommand) Run(ctx context.Context, out *term.Output, h *connection) error {
-	origin, err := c.Link.origin(ctx, h)
+func (c *grantCommand) Run(ctx context.Context, out *term.Output, conn *connection) error {
+	origin, err := c.Link.origin(ctx, conn)
 	if err != nil {
 		return err
 	}
 	request := nodeapi.GrantRequest{Principal: c.Principal, Roles: c.Role, Division: c.Division, NewDivision: c.NewDivision, Unit: c.Unit, Persons: c.Person, Days: c.Days, Code: access.NewCode()}
-	response, err := nodeapi.Grant(request).Try(ctx, h.client(""))
+	response, err := nodeapi.Grant(request).Try(ctx, conn.client(""))
 	if err != nil {
 		return err
 	}
@@ -107,12 +107,12 @@ type confirmCommand struct {
 	Grant string `arg:"" help:"Its id, from 'qianma access list --state waiting'."`
 }
 
-func (c *confirmCommand) Run(ctx context.Context, out *term.Output, h *connection) error {
-	if _, err := nodeapi.ConfirmGrant(nodeapi.ConfirmGrantRequest{Grant: c.Grant}).Try(ctx, h.client("")); err != nil {
+func (c *confirmCommand) Run(ctx context.Context, out *term.Output, conn *connection) error {
+	if _, err := nodeapi.ConfirmGrant(nodeapi.ConfirmGrantRequest{Grant: c.Grant}).Try(ctx, conn.client("")); err != nil {
 		return err
 	}
 	out.Println("confirmed; its code counts for a day from now")
-	return h.list(ctx, out, nodeapi.ShowGrantsParams{Principal: c.Grant})
+	return conn.list(ctx, out, nodeapi.ShowGrantsParams{Principal: c.Grant})
 }
 
 type revokeCommand struct {
@@ -124,12 +124,12 @@ type revokeCommand struct {
 
 // Run sends the revocation to each carrier, so that a partition delays neither. It returns an error if a
 // carrier is unreachable and some of its processes lack the revocation.
-func (c *revokeCommand) Run(ctx context.Context, out *term.Output, h *connection) (err error) {
+func (c *revokeCommand) Run(ctx context.Context, out *term.Output, conn *connection) (err error) {
 	var answers []nodeapi.RevokeResponse
 	var failures []error
-	carriers := h.province.Names()
+	carriers := conn.province.Names()
 	for _, carrier := range carriers {
-		got, err := nodeapi.Revoke(nodeapi.RevokeRequest{What: c.What, Reason: c.Reason, NoGrant: c.NoGrant}).Try(ctx, h.client(carrier))
+		got, err := nodeapi.Revoke(nodeapi.RevokeRequest{What: c.What, Reason: c.Reason, NoGrant: c.NoGrant}).Try(ctx, conn.client(carrier))
 		failures = append(failures, err)
 		if err == nil {
 			answers = append(answers, got)

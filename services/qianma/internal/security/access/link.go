@@ -13,7 +13,7 @@ import (
 	"qianma/services/qianma/internal/cli/term"
 )
 
-// pageOf is the page on which a role signs in.
+// pageOf maps each role to the page on which it signs in.
 var pageOf = map[string]string{
 	"booth": "/booth", "lab": "/lab", "group": "/upload", "gate": "/gate", "citizen": "/", "sre": "/ops", "officer": "/office", "approver": "/office", "operator": "/office",
 }
@@ -24,8 +24,8 @@ type linkFlags struct {
 	QR      bool     `name:"qr" help:"Also draw the link as a QR code."`
 }
 
-// origin is where browsers find the pages.
-func (f *linkFlags) origin(ctx context.Context, h *connection) (string, error) {
+// origin returns the origin at which browsers reach the pages.
+func (f *linkFlags) origin(ctx context.Context, conn *connection) (string, error) {
 	if f.Address != nil {
 		if f.Address.Host == "" {
 			return "", problem.New(problem.Invalid, "--address is no URL", "write it as https://code.example")
@@ -33,7 +33,7 @@ func (f *linkFlags) origin(ctx context.Context, h *connection) (string, error) {
 		return f.Address.Scheme + "://" + f.Address.Host, nil
 	}
 	var response node.DoorsAnswer
-	if err := nodeapi.ShowDoors().TryInto(ctx, h.client(""), &response); err != nil {
+	if err := nodeapi.ShowDoors().TryInto(ctx, conn.client(""), &response); err != nil {
 		return "", err
 	}
 	for _, d := range response.Doors {

@@ -20,21 +20,20 @@ type loginCommand struct {
 	Role string `help:"The role to act in, if you have several grants." placeholder:"ROLE"`
 }
 
-// Bounds of a sign-in.
 const (
 	signInMax   = 10 * time.Minute // long enough to fetch a phone for a second factor
 	providerMax = 20 * time.Second
 )
 
-// Run listens on loopback for the browser that comes back from the identity provider.
-func (c *loginCommand) Run(ctx context.Context, out *term.Output, h *connection) error {
-	h.timeout = providerMax
+// Run signs in through a browser. It listens on loopback for the identity provider's redirect.
+func (c *loginCommand) Run(ctx context.Context, out *term.Output, conn *connection) error {
+	conn.timeout = providerMax
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return err
 	}
 	defer l.Close()
-	a, err := nodeapi.SignIn(nodeapi.SignInRequest{Redirect: "http://" + l.Addr().String() + "/"}).Try(ctx, h.client(""))
+	a, err := nodeapi.SignIn(nodeapi.SignInRequest{Redirect: "http://" + l.Addr().String() + "/"}).Try(ctx, conn.client(""))
 	if err != nil {
 		return err
 	}
@@ -44,7 +43,7 @@ func (c *loginCommand) Run(ctx context.Context, out *term.Output, h *connection)
 		return err
 	}
 	body := nodeapi.FinishSignInRequest{State: a.State, Nonce: a.Nonce, Verifier: a.Verifier, Redirect: a.Redirect, Code: code, Role: c.Role}
-	response, err := nodeapi.FinishSignIn(body).Try(ctx, h.client(""))
+	response, err := nodeapi.FinishSignIn(body).Try(ctx, conn.client(""))
 	if err != nil {
 		return err
 	}
@@ -104,12 +103,12 @@ func (c *emergencyCommand) Run(ctx context.Context, out *term.Output) error {
 	if !requests && !confirms {
 		return problem.New(problem.Invalid, "it is not clear which of the two operators you are", "the first names the person and a --reason; the second sends --confirm REQUEST --out DIR")
 	}
-	h, err := open(ctx, c.Flags, access.Operator)
+	conn, err := open(ctx, c.Flags, access.Operator)
 	if err != nil {
 		return err
 	}
 	body := nodeapi.EmergencyAccessRequest{Principal: c.Principal, Role: c.Role, Reason: c.Reason, Request: c.Confirm}
-	response, err := nodeapi.EmergencyAccess(body).Try(ctx, h.client(""))
+	response, err := nodeapi.EmergencyAccess(body).Try(ctx, conn.client(""))
 	if err != nil {
 		return err
 	}

@@ -26,7 +26,7 @@ type proposal struct {
 	WithdrawnBy string `json:"withdrawn_by"`
 }
 
-// proposedRow is what an approver has to see of a fact.
+// proposedRow has the details of one proposed fact that an approver must see.
 type proposedRow struct {
 	Kind, List, Person, Name, Number, Other, Level, Reason, Evidence string
 	From, Until, Source, Scope, Reference, Tube, Rejected            string
@@ -62,13 +62,13 @@ type proposedRow struct {
 
 	WhatIf *whatif.Disease `json:"what_if"`
 
-	nameless string // why a person of the row is shown by pseudonym alone
+	nameless string // why a person in the row is shown only by pseudonym
 	bySwab   string // the change of colour that the swab's findings alone would cause
 }
 
 // printHead prints a proposal's author, state and totals.
 func (p *proposal) printHead(out *term.Output) {
-	out.Printf("%s  by %s at %s, %d facts, for %s: %s\n", out.Paint(term.Bold, p.Proposal), p.By, term.Timestamp(p.At), p.Count, strings.Join(p.Scopes, " "), p.standing())
+	out.Printf("%s  by %s at %s, %d facts, for %s: %s\n", out.Paint(term.Bold, p.Proposal), p.By, term.Timestamp(p.At), p.Count, strings.Join(p.Scopes, " "), p.describeState())
 	if p.ByRevoked {
 		out.Printf("  %s\n", out.Paint(term.Bad, p.By+" has been revoked since"))
 	}
@@ -87,7 +87,7 @@ func (p *proposal) printHead(out *term.Output) {
 	}
 }
 
-func (p *proposal) standing() string {
+func (p *proposal) describeState() string {
 	switch p.State {
 	case "approved":
 		return "approved by " + p.ApprovedBy + p.exceptions()

@@ -30,15 +30,15 @@ type slipCommand struct {
 }
 
 func (c *slipCommand) Run(ctx context.Context, out *term.Output) error {
-	h, err := open(ctx, c.Flags, access.Officer)
+	conn, err := open(ctx, c.Flags, access.Officer)
 	if err != nil {
 		return err
 	}
-	origin, err := c.Link.origin(ctx, h)
+	origin, err := c.Link.origin(ctx, conn)
 	if err != nil {
 		return err
 	}
-	response, err := displayapi.IssueSlip(displayapi.IssueSlipRequest{Document: c.Document.document()}).Try(ctx, h.client(""))
+	response, err := displayapi.IssueSlip(displayapi.IssueSlipRequest{Document: c.Document.document()}).Try(ctx, conn.client(""))
 	if err != nil {
 		return err
 	}
@@ -54,11 +54,11 @@ type sessionsCommand struct {
 }
 
 func (c *sessionsCommand) Run(ctx context.Context, out *term.Output) error {
-	h, err := open(ctx, c.Flags, access.Officer)
+	conn, err := open(ctx, c.Flags, access.Officer)
 	if err != nil {
 		return err
 	}
-	who, err := displayapi.ResolvePerson(displayapi.ResolvePersonRequest{Document: c.Document.document()}).Try(ctx, h.client(""))
+	who, err := displayapi.ResolvePerson(displayapi.ResolvePersonRequest{Document: c.Document.document()}).Try(ctx, conn.client(""))
 	if err != nil {
 		return err
 	}
@@ -67,7 +67,7 @@ func (c *sessionsCommand) Run(ctx context.Context, out *term.Output) error {
 		if c.End == "all" {
 			ending.Session = "others" // none of the sessions is the officer's own, so this ends all
 		}
-		response, err := displayapi.EndSessions(ending).Try(ctx, h.client(""))
+		response, err := displayapi.EndSessions(ending).Try(ctx, conn.client(""))
 		if err != nil {
 			return err
 		}
@@ -76,7 +76,7 @@ func (c *sessionsCommand) Run(ctx context.Context, out *term.Output) error {
 			out.Println("  the other carrier has not confirmed it, and a lost phone may still show codes there: repeat this when both are in touch")
 		}
 	}
-	response, err := displayapi.ShowSessions(displayapi.ShowSessionsParams{Person: who.Person}).Try(ctx, h.client(""))
+	response, err := displayapi.ShowSessions(displayapi.ShowSessionsParams{Person: who.Person}).Try(ctx, conn.client(""))
 	if err != nil {
 		return err
 	}

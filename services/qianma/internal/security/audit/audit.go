@@ -35,7 +35,7 @@ type searchCommand struct {
 	Output string        `short:"o" help:"text or json." enum:"text,json" default:"text"`
 }
 
-// Run asks one process, which asks all others.
+// Run sends the search to one process, which queries all the others.
 func (c *searchCommand) Run(ctx context.Context, out *term.Output) error {
 	h, err := open(ctx, c.Flags)
 	if err != nil {
@@ -58,21 +58,21 @@ func (c *searchCommand) Run(ctx context.Context, out *term.Output) error {
 // searcher searches the audit log. It tries the province's processes in turn until a process answers.
 type searcher struct{ api *client.Client }
 
-// askMax bounds a request to one process.
-const askMax = 10 * time.Second
+// requestTimeout bounds a request to one process.
+const requestTimeout = 10 * time.Second
 
 func open(ctx context.Context, f province.Flags) (*searcher, error) {
 	p, err := f.Find(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return &searcher{p.API("", askMax, access.Auditor)}, nil
+	return &searcher{p.API("", requestTimeout, access.Auditor)}, nil
 }
 
 // search returns the body of GET /v1/audit.
 func (h *searcher) search(ctx context.Context, q nodeapi.SearchAuditParams) ([]byte, error) {
 	search := nodeapi.SearchAudit(q)
-	if q.Person != "" { // only a display knows which documents are joined
+	if q.Person != "" { // only a display knows which documents are linked
 		if res, err := h.api.Try(ctx, search.At(catalog.Display).Request()); err == nil {
 			return res.Body, nil
 		}
@@ -115,7 +115,7 @@ func (c *searchCommand) show(out *term.Output, raw []byte) error {
 		out.Println(strings.Join(strings.Fields(strings.Join(fields, " ")), " "))
 	}
 	for _, gap := range result.Missing {
-		out.Println(describe(gap))
+		out.Println(describeGap(gap))
 	}
 	if c.Person != "" && result.Persons == nil {
 		out.Println("no display has said which documents are joined to this one: entries under those are missing")
@@ -126,7 +126,7 @@ func (c *searchCommand) show(out *term.Output, raw []byte) error {
 	return nil
 }
 
-func describe(g audit.Gap) string {
+func describeGap(g audit.Gap) string {
 	local := func(t time.Time) string { return term.Time(t) }
 	switch {
 	case !g.Before.IsZero() && g.After.IsZero():

@@ -44,9 +44,9 @@ func (c *exportCommand) Run(ctx context.Context, out *term.Output) error {
 		for _, gap := range result.Missing {
 			wholeLogMissing := gap.After.IsZero() && gap.Before.IsZero()
 			if wholeLogMissing && !c.Partial {
-				return result, problem.New(problem.Unavailable, describe(gap), "start it and export again, or add --partial")
+				return result, problem.New(problem.Unavailable, describeGap(gap), "start it and export again, or add --partial")
 			}
-			missing[describe(gap)] = true
+			missing[describeGap(gap)] = true
 		}
 		return result, err
 	}
@@ -61,7 +61,7 @@ func (c *exportCommand) Run(ctx context.Context, out *term.Output) error {
 	return nil
 }
 
-// pageSize is one below the most that a process returns, which lets it tell in one search that there are more.
+// pageSize is one less than the most that a process returns, so that a single search shows whether there are more.
 const pageSize = audit.MaxFound - 1
 
 // page returns the newest entries of a period.
@@ -75,8 +75,8 @@ func (h *searcher) page(ctx context.Context, from, to time.Time) (result answer[
 
 type fetchFunc func(from, to time.Time) (answer[audit.Line], error)
 
-// writeOldestFirst writes the entries of a period to out, and returns their number. Searches go from new to old,
-// so the pages wait in a nameless file beside out, and are then copied in reverse.
+// writeOldestFirst writes the entries of a period to out, and returns their number. Searches return the newest entries
+// first, so the pages are buffered in an unlinked file beside out, and then copied in reverse order.
 func writeOldestFirst(out *os.File, from, to time.Time, fetch fetchFunc) (n int, err error) {
 	spool, err := os.CreateTemp(filepath.Dir(out.Name()), ".audit")
 	if err != nil {
@@ -126,7 +126,7 @@ func eachPage(from, to time.Time, fetch fetchFunc, take func([]audit.Line) error
 			}
 		}
 		filled := float64(len(page.Entries)) / pageSize
-		reach = max(time.Duration(float64(to.Sub(begin))/max(filled, 0.25)), time.Microsecond)
+		window = max(time.Duration(float64(to.Sub(begin))/max(filled, 0.25)), time.Microsecond)
 		if err := take(page.Entries); err != nil {
 			return err
 		}

@@ -51,7 +51,7 @@ func (r *report) add(name string, from, n int64, fault string, marks []audit.Mar
 	r.out.Println(fmt.Sprintf("%s: %d entries as they were written%s; the other carrier has seen %d", name, n-from, expired, max(seen-from, 0)))
 }
 
-// expiredOf is how many entries of the log in a directory have expired.
+// expiredOf returns the number of expired entries of the log in dir.
 func expiredOf(dir string) int64 {
 	c, _ := audit.ReadCut(dir) // Verify reports the error
 	return c.Size

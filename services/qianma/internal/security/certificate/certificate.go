@@ -1,6 +1,5 @@
-// Package certificate is `qianma certificate`: a server that is not ours, such
-// as a NATS or etcd cluster, takes part in the province's mutual TLS with a
-// certificate of the province's own authority.
+// Package certificate is `qianma certificate`. It issues a certificate from the province's CA to an external server,
+// such as NATS or etcd, so that the server can take part in the province's mutual TLS.
 package certificate
 
 import (
@@ -19,8 +18,7 @@ type Command struct {
 	Out  string   `help:"Directory to write to." type:"path" required:"" placeholder:"DIR"`
 }
 
-// Run issues one. The authority is made where there is none yet, because such
-// servers have to run before the province that uses them.
+// Run issues the certificate. It creates the CA if necessary, because these servers must run before the province does.
 func (c *Command) Run() error {
 	if filepath.Base(c.Name) != c.Name {
 		return problem.New(problem.Invalid, "a certificate cannot be called "+c.Name, "give it a plain name, such as nats-1")
@@ -29,7 +27,7 @@ func (c *Command) Run() error {
 	if err != nil {
 		return err
 	}
-	f, err := province.Keeper{Layout: l}.Admit(province.Stranger{Name: c.Name, Dir: c.Out, Hosts: c.Host})
+	f, err := province.Keeper{Layout: l}.Admit(province.ExternalServer{Name: c.Name, Dir: c.Out, Hosts: c.Host})
 	if err != nil {
 		return err
 	}

@@ -58,7 +58,7 @@ func (c *listCommand) Run(out *term.Output) error {
 		}
 		out.Println(fmt.Sprintf("%s  %-8s since %s  %s", i.ID, i.Carrier, term.Time(i.Since), state))
 	}
-	return errors.Join(printRings(out, k.Secrets()), printQRKeys(out, k.Layout), printAuthorities(out, k.Layout), printLasting(out, k.Layout))
+	return errors.Join(printRings(out, k.Secrets()), printQRKeys(out, k.Layout), printAuthorities(out, k.Layout), printPermanentKeys(out, k.Layout))
 }
 
 func printQRKeys(out *term.Output, l province.Layout) error {
@@ -96,11 +96,11 @@ func printAuthorities(out *term.Output, l province.Layout) error {
 	return err
 }
 
-// printLasting lists the keys that are never rotated.
-func printLasting(out *term.Output, l province.Layout) error {
+// printPermanentKeys lists the keys that are never rotated.
+func printPermanentKeys(out *term.Output, l province.Layout) error {
 	fingerprints, err := l.Fingerprints()
 	out.Println(fingerprints.Person + "  turns ID numbers into pseudonyms")
-	if _, missing := os.Stat(filepath.Join(l.CA(), "backup.key")); missing == nil {
+	if _, statErr := os.Stat(filepath.Join(l.CA(), "backup.key")); statErr == nil {
 		out.Println("ca/backup.key  decrypts backups")
 	}
 	return err
@@ -199,7 +199,8 @@ func (c *rotateCommand) countGrants(ctx context.Context) (count int, err error) 
 				count++
 			}
 		}
-		if params.After = page.Next; page.Next == "" {
+		params.After = page.Next
+		if page.Next == "" {
 			return count, nil
 		}
 	}
@@ -229,7 +230,7 @@ func (c *rotateCommand) rotateIssuers(ctx context.Context, k province.Keeper, ou
 	}
 }
 
-// awaitMax is how long running processes get to read the new keys, which they do each second.
+// awaitMax is how long to wait for running processes to read the new keys. They check for new keys every second.
 const awaitMax = 10 * time.Second
 
 // await returns when every reachable process accepts an access token signed with the newest key.

@@ -17,7 +17,7 @@ import (
 	"qianma/services/client"
 )
 
-// Names within a home.
+// The names of the files and folders in a Home.
 const (
 	EndpointsFile = "endpoints.json"
 	devicesDir    = "devices"
@@ -44,11 +44,11 @@ func UserHome() (string, error) {
 	return filepath.Join(dir, "qianma"), err
 }
 
-// FindHome returns the home for the flags --pass, --data and --endpoints. It is the enrolled folder, or else a data
-// directory that was named or has a province, or else UserHome.
+// FindHome returns the home for the flags --pass, --data and --endpoints. In order of preference, it is the enrolled
+// folder of --pass, a data directory that was named or that holds a province, and UserHome.
 func FindHome(pass, data, endpoints string) (Home, error) {
-	usualData, _ := filepath.Abs("data") // without a working directory there is no such folder
-	h := Home{Dir: cmp.Or(data, usualData)}
+	defaultData, _ := filepath.Abs("data") // without a working directory there is no such folder
+	h := Home{Dir: cmp.Or(data, defaultData)}
 	olderData := []string{h.Dir}
 	if endpoints != "" {
 		olderData = append(olderData, filepath.Join(filepath.Dir(endpoints), "data"))
@@ -56,7 +56,7 @@ func FindHome(pass, data, endpoints string) (Home, error) {
 	if enrolled := enrolledFolder(pass); enrolled != "" {
 		h.Dir = enrolled
 		olderData = append(olderData, filepath.Join(filepath.Dir(enrolled), "data"))
-	} else if user, err := UserHome(); err == nil && h.Dir == usualData && !hasProvince(data) {
+	} else if user, err := UserHome(); err == nil && h.Dir == defaultData && !hasProvince(data) {
 		h.Dir = user
 	} else {
 		return h, nil
@@ -87,8 +87,8 @@ func enrolledFolder(pass string) string {
 	return dir
 }
 
-// findEarlier looks for spools in data directories, and records them, so that they are found from anywhere.
-// A damaged record is an error: without it, profiles would stop applying and rows would wait unnoticed.
+// findEarlier adds the spools in dataDirs to h.Earlier, and saves that list, so that they are found from any working
+// directory. A damaged list is an error: without it, profiles would stop applying and rows would wait unnoticed.
 func (h *Home) findEarlier(dataDirs []string) error {
 	record := filepath.Join(h.Dir, earlierFile)
 	if raw, err := os.ReadFile(record); err == nil {

@@ -65,11 +65,11 @@ func (t *Token) Current(ctx context.Context, api *client.Client) (string, error)
 		}
 		return fresh, nil
 	}
-	ends, malformed := access.PassEnds(saved)
-	if malformed != nil {
+	expiry, parseErr := access.PassEnds(saved)
+	if parseErr != nil {
 		return "", err // the file may hold some other secret
 	}
-	if err != nil && time.Now().After(ends) {
+	if err != nil && time.Now().After(expiry) {
 		return "", err
 	}
 	return saved, nil

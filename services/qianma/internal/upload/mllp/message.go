@@ -36,7 +36,6 @@ type Condition struct {
 	rejects    bool // the whole message is rejected (AR), rather than its content being in error (AE)
 }
 
-// The conditions.
 var (
 	Unreadable      = Condition{"100", "Segment sequence error", true}
 	BadData         = Condition{"102", "Data type error", false}

@@ -21,13 +21,12 @@ import (
 	"time"
 )
 
-// The bytes around a message.
+// The bytes that frame a message.
 const (
 	startBlock = 0x0b
 	endBlock   = 0x1c
 )
 
-// The limits of a frame.
 const (
 	MaxMessage = 1 << 20
 	FrameTime  = 30 * time.Second
@@ -38,7 +37,7 @@ type Server struct {
 	// Handle processes a message. Faults refuse all or part of it. An error closes the connection without an
 	// acknowledgement.
 	Handle func(context.Context, *Message) ([]Fault, error)
-	// Tell logs why a connection was closed or a message refused. Of a message it receives only the control id.
+	// Tell logs why a connection was closed or a message refused. The text quotes only the message's control id.
 	Tell func(string)
 
 	// BothAcks sends the accept and then the application acknowledgement if a message asks for both.

@@ -24,7 +24,7 @@ func (r *row) withdrawal() nucleicapi.Finding {
 	return nucleicapi.Finding{
 		Tube: string(m.Tube), Lab: string(m.Lab), Disease: string(r.finding.Disease), Test: string(r.finding.Test),
 		Status: nucleicpb.StatusWithdrawn.String(), Outcome: m.Outcome.String(),
-		TestedAt: instant(m.TestedAt), ReportedAt: instant(m.ReportedAt), Operator: r.body.Operator,
+		TestedAt: formatMillis(m.TestedAt), ReportedAt: formatMillis(m.ReportedAt), Operator: r.body.Operator,
 	}
 }
 
@@ -60,7 +60,7 @@ func (l *ledger) protect(m *nucleicpb.Found) {
 func (l *ledger) checkWithdrawal(m *nucleicpb.Found) error {
 	var reports []nucleicpb.Resulted
 	protected := l.protected[string(m.Result.Tube)]
-	if prefix, ok := nucleicpb.CutSiteTube(string(m.Result.Tube)); ok { // as --keep has it
+	if prefix, ok := nucleicpb.CutSiteTube(string(m.Result.Tube)); ok { // --keep has the number without its site suffix
 		protected = slices.Concat(protected, l.protected[prefix])
 	}
 	for _, other := range protected {
@@ -112,9 +112,8 @@ func (l *ledger) isWithdrawn(m *nucleicpb.Found) bool {
 	})
 }
 
-// sampled adds a swab for another disease. Its correction includes the sampling time, and so voids no other
-// swab.
-func (l *ledger) sampled(o fact.Origin, at time.Time, m *nucleicpb.Sampled) {
+// addOtherDiseaseSwab adds a swab for another disease. Its correction has the sampling time, so it voids no other swab.
+func (l *ledger) addOtherDiseaseSwab(o fact.Origin, at time.Time, m *nucleicpb.Sampled) {
 	tube := string(m.Tube)
 	if m.Void != nil {
 		l.voidSwabs[tube] = append(l.voidSwabs[tube], m.Void.Registered())
@@ -126,7 +125,7 @@ func (l *ledger) sampled(o fact.Origin, at time.Time, m *nucleicpb.Sampled) {
 	}
 	if m.Void == nil && l.picksSwab(at, &s) && !l.spares(swabKey(&s)) {
 		r := rowOfSwab(o, at, &s)
-		r.sampled, r.body.SampledAt = &s, instant(s.SampledAt)
+		r.sampled, r.body.SampledAt = &s, formatMillis(s.SampledAt)
 		l.selectRow([]byte(identityOfSampled(&s)), r)
 	}
 	l.otherSwabs[tube] = append(l.otherSwabs[tube], s)
@@ -139,7 +138,7 @@ func identityOfSampled(s *nucleicpb.Registered) string {
 // checkVoid returns an error if voiding a COVID-19 swab would also void an unselected swab for another
 // disease.
 func (l *ledger) checkVoid(r *row) error {
-	swabs, voided := l.otherSwabs[r.body.Tube], l.bindings[r.body.Tube+"/"+string(r.person[:])]
+	swabs, voided := l.otherSwabs[r.body.Tube], l.voidRevisions[r.body.Tube+"/"+string(r.person[:])]
 	for _, s := range swabs {
 		if !bytes.Equal(s.Person, r.person[:]) || s.Rev() > r.body.Revision || s.Rev() <= voided || l.isVoidSwab(&s) {
 			continue
@@ -165,7 +164,7 @@ func (c *Command) published(ctx context.Context) func() *sheet.Published {
 		if err != nil {
 			return sheet.NotKnown
 		}
-		res, err := p.API("", askMax).Try(ctx, nucleicapi.ListTests().At(subsystems[c.Kind]).Request())
+		res, err := p.API("", requestTimeout).Try(ctx, nucleicapi.ListTests().At(subsystems[c.Kind]).Request())
 		if err == nil {
 			if tests, err := sheet.ParsePublished(res.Body); err == nil {
 				return tests

@@ -72,11 +72,11 @@ func TestAWithdrawalTakesNoMendedFindingAlong(t *testing.T) {
 			l, mended := newLedger("results", picker{from: noon, to: noon.Add(time.Hour)}), read(change)
 			if inFile {
 				l.keepKeys = map[string]bool{mended.key("results", nil): true}
-				l.protect(mended.found())
+				l.protect(mended.asFinding())
 			} else {
-				l.addFinding(fact.Origin{}, noon.Add(2*time.Hour), &nucleicpb.Fact{Found: *mended.found()})
+				l.addFinding(fact.Origin{}, noon.Add(2*time.Hour), &nucleicpb.Fact{Found: *mended.asFinding()})
 			}
-			l.addFinding(fact.Origin{}, noon, &nucleicpb.Fact{Found: *read("{}").found()})
+			l.addFinding(fact.Origin{}, noon, &nucleicpb.Fact{Found: *read("{}").asFinding()})
 			if rows, _ := l.remaining(); len(rows) != 1 || (rows[0].refusal != nil) != want {
 				t.Errorf("%s, in the file %t: %+v", change, inFile, rows)
 			} else if want && len(new(sender).sendAll(t.Context(), rows)) != 1 {
@@ -112,9 +112,9 @@ func TestEachDaysSwabForAnotherDiseaseIsTakenBackByItsTime(t *testing.T) {
 	}
 	for _, m := range []nucleicpb.Sampled{{Swab: swab(-2)}, {Swab: swab(0)}, {Void: swab(0)}} {
 		m.Tube = []byte("T001")
-		l.sampled(fact.Origin{}, noon, &m)
+		l.addOtherDiseaseSwab(fact.Origin{}, noon, &m)
 	}
-	if rows, before := l.remaining(); len(rows) != 1 || before != 1 || rows[0].body.SampledAt != instant(noon.AddDate(0, 0, -2).UnixMilli()) {
+	if rows, before := l.remaining(); len(rows) != 1 || before != 1 || rows[0].body.SampledAt != formatMillis(noon.AddDate(0, 0, -2).UnixMilli()) {
 		t.Errorf("%+v, %d before", rows, before)
 	}
 }
@@ -126,12 +126,12 @@ func TestAVoidForCovidTakesNoKeptSwabAlong(t *testing.T) {
 		l.addSwab(fact.Origin{}, noon, &nucleicpb.Fact{Kind: nucleicpb.KindRegistered, Registered: s})
 		s.SampledAt = noon.AddDate(0, 0, -2).UnixMilli()
 		l.keepKeys = map[string]bool{swabKey(&s): kept}
-		l.sampled(fact.Origin{}, noon.Add(time.Minute), &nucleicpb.Sampled{Tube: s.Tube, Swab: s.Append(nil)})
+		l.addOtherDiseaseSwab(fact.Origin{}, noon.Add(time.Minute), &nucleicpb.Sampled{Tube: s.Tube, Swab: s.Append(nil)})
 		if rows, _ := l.remaining(); (rows[0].refusal != nil) != kept {
 			t.Errorf("kept %t: %+v", kept, rows)
 		}
 		s.Revision = 2
-		l.sampled(fact.Origin{}, noon.Add(2*time.Hour), &nucleicpb.Sampled{Tube: s.Tube, Swab: s.Append(nil)})
+		l.addOtherDiseaseSwab(fact.Origin{}, noon.Add(2*time.Hour), &nucleicpb.Sampled{Tube: s.Tube, Swab: s.Append(nil)})
 		if rows, _ := l.remaining(); rows[0].refusal != nil {
 			t.Errorf("after its revision: %+v", rows)
 		}

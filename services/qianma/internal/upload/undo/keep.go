@@ -52,8 +52,8 @@ func resultKeys(m nucleicpb.Resulted) (all []string) {
 	return all
 }
 
-// heldKey returns the key of a rejected positive. Such a result is stored with little but its number, so it stays, and
-// keeps its task, if the file has any positive or inconclusive result of that number.
+// heldKey returns the key of a rejected positive. The province stores little more than its specimen number. It
+// therefore stays, and keeps its task, if the file has any positive or inconclusive result with that number.
 func heldKey(prefix string) string { return "held " + prefix }
 
 // doseKey uses exactly the fields that make a dose a duplicate.
@@ -86,7 +86,7 @@ func (c *Command) readKept(published func() *sheet.Published) (kept map[string]b
 	if len(c.Keep) == 0 {
 		return nil, 0, nil
 	}
-	kind, _ := sheet.KindNamed(c.Kind) // the command line has checked it
+	kind, _ := sheet.KindNamed(c.Kind) // the flag parser has validated Kind
 	options, err := c.Reading.Options(nil, kind)
 	if err != nil {
 		return nil, 0, err
@@ -143,7 +143,7 @@ func (c *Command) addKeptRows(f *sheet.File, hasher *identity.Hasher, kept map[s
 			in.Tube = tube
 			kept[in.key(c.Kind, hasher)] = true
 			if in.Test != "" {
-				c.keptFindings = append(c.keptFindings, in.found())
+				c.keptFindings = append(c.keptFindings, in.asFinding())
 			}
 		}
 		return nil
@@ -167,8 +167,8 @@ func positiveNumber(row *sheet.Row) (number string, isPositive bool) {
 	return nucleicpb.HeldNumber([]byte(in.Tube)), isFound || row.Held != nil
 }
 
-// found converts a row of results to a finding. For COVID-19, only Result is set.
-func (in *fileRow) found() *nucleicpb.Found {
+// asFinding converts a row of results to a finding. For COVID-19, only Result is set.
+func (in *fileRow) asFinding() *nucleicpb.Found {
 	outcome, _ := nucleicpb.ParseOutcome(in.Outcome)
 	status, _ := nucleicpb.ParseStatus(in.Status)
 	return &nucleicpb.Found{Disease: []byte(in.Disease), Test: []byte(in.Test), Value: []byte(in.Value), Result: nucleicpb.Resulted{
@@ -181,9 +181,9 @@ func (in *fileRow) found() *nucleicpb.Found {
 func (in *fileRow) key(kind string, hasher *identity.Hasher) string {
 	if kind == "results" {
 		if in.Test != "" {
-			return findingKey(in.found())
+			return findingKey(in.asFinding())
 		}
-		return resultKey(&in.found().Result)
+		return resultKey(&in.asFinding().Result)
 	}
 	person, _ := identity.ParsePerson(in.Person)
 	if in.Document != nil {

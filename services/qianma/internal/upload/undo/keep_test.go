@@ -140,7 +140,7 @@ func TestNoDoseIsTakenBackWithoutThePublishedProducts(t *testing.T) {
 	display := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) }))
 	defer display.Close()
 	c := &Command{Flags: province.Flags{Data: t.TempDir(), Endpoint: []string{"unicom/display=" + display.URL}}, Kind: "doses", Keep: []string{"mended.csv"}}
-	if _, _, err := c.find(t.Context(), term.New(io.Discard, io.Discard), noon, noon.Add(time.Hour)); err == nil || !strings.Contains(err.Error(), "without the published products") {
+	if _, _, err := c.findRows(t.Context(), term.New(io.Discard, io.Discard), noon, noon.Add(time.Hour)); err == nil || !strings.Contains(err.Error(), "without the published products") {
 		t.Error(err)
 	}
 }

@@ -39,11 +39,11 @@ func (s *source) filters() map[string]string {
 	return out
 }
 
-// For each kind of row: the subsystem that stores it, the filters that apply, and the header of its table.
+// For each kind of row: the subsystem that stores it, the flags that can filter it, and the header of its table.
 var (
-	subsystems = map[string]string{"registrations": "nucleic", "results": "nucleic", "doses": "vaccine"}
-	fields     = map[string][]string{"registrations": {"site", "operator", "device"}, "results": {"lab", "operator"}, "doses": {"site", "operator", "batch"}, residentsKind: {"division"}}
-	heads      = map[string][]string{
+	subsystems   = map[string]string{"registrations": "nucleic", "results": "nucleic", "doses": "vaccine"}
+	filterNames  = map[string][]string{"registrations": {"site", "operator", "device"}, "results": {"lab", "operator"}, "doses": {"site", "operator", "batch"}, residentsKind: {"division"}}
+	tableHeaders = map[string][]string{
 		"registrations": {"TUBE", "SITE", "SAMPLED"},
 		"results":       {"TUBE", "LAB", "OUTCOME", "TESTED"},
 		"doses":         {"SITE", "PRODUCT", "BATCH", ">DOSE", "VACCINE", "DAY"},
@@ -97,7 +97,7 @@ type rebinding struct {
 	SampledAt string `json:"sampled_at"`
 }
 
-// binding names the swabs that one correction voids.
+// binding identifies the swabs that one correction voids.
 type binding struct {
 	tube, person string
 	revision     uint32
@@ -115,9 +115,9 @@ type picker struct {
 	from, to time.Time
 }
 
-func (p *picker) picks(at time.Time, has map[string]string) bool {
+func (p *picker) picks(at time.Time, values map[string]string) bool {
 	for name, want := range p.source {
-		if has[name] != want && has[name] != identity.MaskNumbers(want) { // the province masks an ID number in a text
+		if values[name] != want && values[name] != identity.MaskNumbers(want) { // the province masks an ID number in a text
 			return false
 		}
 	}
@@ -134,7 +134,7 @@ type ledger struct {
 	kept     map[string]bool // the keepKeys that have spared a row
 
 	otherSampling map[binding]spared                // the person's latest spared swab under the same label
-	bindings      map[string]uint32                 // tube and person -> revision up to which it is void
+	voidRevisions map[string]uint32                 // by "tube/person": the revision up to which the swabs are void
 	results       map[string][]nucleicpb.Corrected  // by tube
 	voidSwabs     map[string][]nucleicpb.Registered // by tube: voided swabs for other diseases
 	otherSwabs    map[string][]nucleicpb.Registered // by tube: all swabs for other diseases
@@ -153,7 +153,7 @@ func newLedger(kind string, p picker) *ledger {
 		rows:          map[string]row{},
 		kept:          map[string]bool{},
 		otherSampling: map[binding]spared{},
-		bindings:      map[string]uint32{},
+		voidRevisions: map[string]uint32{},
 		results:       map[string][]nucleicpb.Corrected{},
 		voidSwabs:     map[string][]nucleicpb.Registered{},
 		otherSwabs:    map[string][]nucleicpb.Registered{},
@@ -189,7 +189,7 @@ func (l *ledger) fold(o fact.Origin, at time.Time, raw []byte) error {
 	case kind == nucleicpb.KindRegistered && l.kind == "registrations" && !nucleicpb.IsNameless(f.Registered.Person):
 		l.addSwab(o, at, &f)
 	case kind == nucleicpb.KindSampled && l.kind == "registrations":
-		l.sampled(o, at, &f.Sampled)
+		l.addOtherDiseaseSwab(o, at, &f.Sampled)
 	case kind == nucleicpb.KindFound && l.kind == "results":
 		l.addFinding(o, at, &f)
 	case f.Result() != nil && l.kind == "results":
@@ -204,7 +204,7 @@ func (l *ledger) addCorrection(m *nucleicpb.Corrected) {
 		return
 	}
 	who := string(m.Tube) + "/" + string(m.Person)
-	l.bindings[who] = max(l.bindings[who], m.Revision)
+	l.voidRevisions[who] = max(l.voidRevisions[who], m.Revision)
 }
 
 func (l *ledger) addSwab(o fact.Origin, at time.Time, f *nucleicpb.Fact) {
@@ -253,11 +253,11 @@ func (l *ledger) addResult(o fact.Origin, at time.Time, f *nucleicpb.Fact) {
 	l.selectRow(f.AppendIdentity(nil), row{
 		at: at, carrier: o.Carrier, result: m,
 		shown: []string{string(m.Tube), string(m.Lab), label, term.Time(tested)},
-		body:  correction{Tube: string(m.Tube), Revision: m.Revision, Lab: string(m.Lab), Outcome: outcome, Status: status, TestedAt: instant(m.TestedAt)},
+		body:  correction{Tube: string(m.Tube), Revision: m.Revision, Lab: string(m.Lab), Outcome: outcome, Status: status, TestedAt: formatMillis(m.TestedAt)},
 	})
 }
 
-func instant(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.RFC3339Nano) }
+func formatMillis(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.RFC3339Nano) }
 
 func (l *ledger) addVaccineFact(o fact.Origin, at time.Time, raw []byte) error {
 	f, err := vaccinepb.Decode(raw)
@@ -306,7 +306,7 @@ func (l *ledger) sparesHeld(m *nucleicpb.Resulted) bool {
 
 // selectRow adds a row to retract. If both carriers accepted the row, the earlier copy wins.
 func (l *ledger) selectRow(identity []byte, r row) {
-	if old, twice := l.rows[string(identity)]; !twice || r.at.Before(old.at) {
+	if old, exists := l.rows[string(identity)]; !exists || r.at.Before(old.at) {
 		l.rows[string(identity)] = r
 	}
 }
@@ -315,7 +315,7 @@ func (l *ledger) selectRow(identity []byte, r row) {
 // already void.
 func (l *ledger) remaining() (rows []row, voided int) {
 	for id, r := range l.rows {
-		if until, ok := l.erased[r.person]; ok && r.dated <= until || r.dated < 0 { // a negative time marks an erased dose
+		if until, ok := l.erased[r.person]; (ok && r.dated <= until) || r.dated < 0 { // a negative time marks an erased dose
 			continue
 		}
 		if l.isVoid(id, &r) {
@@ -339,11 +339,11 @@ func (l *ledger) prepareCorrection(r *row) {
 	// Send ReportedAt only if it distinguishes reports. It is no part of a plain result's identity, so the other
 	// carrier may have accepted the same result with another time, and the void must cover both.
 	if r.result != nil && (r.body.Status != "" || l.repeated[r.body.Tube]) {
-		r.body.ReportedAt = instant(r.result.ReportedAt)
+		r.body.ReportedAt = formatMillis(r.result.ReportedAt)
 	}
 	other, has := l.otherSampling[binding{r.body.Tube, string(r.person[:]), r.body.Revision}]
 	if _, selected := l.rows[other.identity]; has && !selected && r.sampled == nil {
-		r.body.Rebind = &rebinding{r.body.Person, instant(other.sampledAt)}
+		r.body.Rebind = &rebinding{r.body.Person, formatMillis(other.sampledAt)}
 	}
 }
 
@@ -353,7 +353,7 @@ func (l *ledger) isVoid(id string, r *row) bool {
 	}
 	switch l.kind {
 	case "registrations":
-		return l.bindings[r.body.Tube+"/"+string(r.person[:])] >= r.body.Revision || r.sampled != nil && l.isVoidSwab(r.sampled)
+		return l.voidRevisions[r.body.Tube+"/"+string(r.person[:])] >= r.body.Revision || r.sampled != nil && l.isVoidSwab(r.sampled)
 	case "results":
 		return slices.ContainsFunc(l.results[r.body.Tube], func(c nucleicpb.Corrected) bool { return c.Voids(r.result) })
 	}

@@ -14,14 +14,14 @@ import (
 
 // reader reads the facts that a province has accepted since a given time.
 type reader struct {
-	w     *admin.World
-	calls member.Calls
-	since time.Time
-	heard map[string]bool // whether a carrier has answered for every shard
+	world     *admin.World
+	calls     member.Calls
+	since     time.Time
+	reachable map[string]bool // by carrier: whether it has answered for every shard
 }
 
-// holding has an origin's highest sequence number, and the processes that have reached it.
-type holding struct {
+// originHolders has an origin's highest sequence number, and the processes that have reached it.
+type originHolders struct {
 	last  uint64
 	names []string
 }
@@ -32,11 +32,11 @@ func (r *reader) read(ctx context.Context, subsystem string, fn func(o fact.Orig
 	if len(holdings) == 0 {
 		return problem.New(problem.Unavailable, "no process of "+subsystem+" answers", "qianma status says why; then try again")
 	}
-	if shards := r.w.Unheard("", subsystem, marks); shards != nil {
+	if shards := r.world.Unheard("", subsystem, marks); shards != nil {
 		return problem.New(problem.Unavailable, "no holder of "+admin.ShardWords(shards)+" of "+subsystem+" answers", "qianma status says why; then try again")
 	}
-	for _, carrier := range r.w.Topology.Carriers {
-		r.heard[carrier] = r.w.Unheard(carrier, subsystem, marks) == nil
+	for _, carrier := range r.world.Topology.Carriers {
+		r.reachable[carrier] = r.world.Unheard(carrier, subsystem, marks) == nil
 	}
 	for name, h := range holdings {
 		o, err := fact.ParseOrigin(name)
@@ -51,10 +51,10 @@ func (r *reader) read(ctx context.Context, subsystem string, fn func(o fact.Orig
 }
 
 // findHolders returns the most complete holders of each origin, and the marks of each reachable process.
-func (r *reader) findHolders(ctx context.Context, subsystem string) (map[string]holding, map[string]admin.Marks) {
-	holdings, marks := map[string]holding{}, map[string]admin.Marks{}
-	for _, p := range r.w.Topology.Select("", subsystem) {
-		m, err := r.w.Marks(ctx, p.Name)
+func (r *reader) findHolders(ctx context.Context, subsystem string) (map[string]originHolders, map[string]admin.Marks) {
+	holdings, marks := map[string]originHolders{}, map[string]admin.Marks{}
+	for _, p := range r.world.Topology.Select("", subsystem) {
+		m, err := r.world.Marks(ctx, p.Name)
 		if err != nil {
 			continue // another replica may answer
 		}
@@ -62,7 +62,7 @@ func (r *reader) findHolders(ctx context.Context, subsystem string) (map[string]
 		for name, mark := range m.Origins {
 			h := holdings[name]
 			if mark.Seq > h.last {
-				h = holding{last: mark.Seq}
+				h = originHolders{last: mark.Seq}
 			}
 			if mark.Seq == h.last {
 				h.names = append(h.names, p.Name)
@@ -73,13 +73,13 @@ func (r *reader) findHolders(ctx context.Context, subsystem string) (map[string]
 	return holdings, marks
 }
 
-func (r *reader) readOrigin(ctx context.Context, o fact.Origin, h holding, fn func(fact.Origin, time.Time, []byte) error) error {
-	at, err := r.findStart(ctx, o, h)
+func (r *reader) readOrigin(ctx context.Context, o fact.Origin, holders originHolders, fn func(fact.Origin, time.Time, []byte) error) error {
+	at, err := r.findStart(ctx, o, holders)
 	if err != nil {
 		return err
 	}
-	for at < h.last {
-		blocks, err := r.fetch(ctx, o, h, at, readBytes)
+	for at < holders.last {
+		blocks, err := r.fetch(ctx, o, holders, at, readBytes)
 		if err != nil {
 			return err
 		}
@@ -102,12 +102,11 @@ func eachFact(b *fact.Block, fn func(at time.Time, raw []byte) error) (err error
 	return errors.Join(err, decodeErr)
 }
 
-// slack is how much later than its neighbours a block may have been stamped: leaders
-// change, and their clocks differ.
-const slack = time.Minute
+// clockSlack is how much later than its neighbours a block may be stamped, because leaders' clocks differ.
+const clockSlack = time.Minute
 
 // findStart returns, by binary search, the sequence number after which the period begins.
-func (r *reader) findStart(ctx context.Context, o fact.Origin, h holding) (uint64, error) {
+func (r *reader) findStart(ctx context.Context, o fact.Origin, h originHolders) (uint64, error) {
 	low, high := uint64(0), h.last
 	for low < high {
 		middle := low + (high-low)/2
@@ -115,7 +114,7 @@ func (r *reader) findStart(ctx context.Context, o fact.Origin, h holding) (uint6
 		if err != nil {
 			return 0, err
 		}
-		if time.Unix(0, blocks[0].Stamp).Before(r.since.Add(-slack)) {
+		if time.Unix(0, blocks[0].Stamp).Before(r.since.Add(-clockSlack)) {
 			low = blocks[0].Last()
 		} else {
 			high = min(middle, blocks[0].First-1)
@@ -124,11 +123,11 @@ func (r *reader) findStart(ctx context.Context, o fact.Origin, h holding) (uint6
 	return low, nil
 }
 
-// readBytes is about how much one answer holds.
+// readBytes is the approximate size of one response.
 const readBytes = 4 << 20
 
 // fetch tries each holder in turn. On success it returns at least one block.
-func (r *reader) fetch(ctx context.Context, o fact.Origin, h holding, after uint64, bytes int) ([]fact.Block, error) {
+func (r *reader) fetch(ctx context.Context, o fact.Origin, h originHolders, after uint64, bytes int) ([]fact.Block, error) {
 	var errs []error
 	for _, name := range h.names {
 		blocks, err := member.Facts{Shard: int(o.Shard), Origin: o.String(), After: after, Bytes: bytes}.Ask(ctx, r.calls, name)

@@ -20,18 +20,17 @@ import (
 	"qianma/services/qianma/internal/cli/term"
 )
 
-// A register's facts do not say in clear that they came from a register, so the command offers every application and
-// removal of the period to the province, which changes only those of registers.
+// The facts do not show, unencrypted, whether they came from a household register. The command therefore sends every
+// application and removal of the period to the province, which reverts only those that came from a register.
 
 const residentsKind = "residents"
 
 // removalReason is the reason that the province stores with a removal from a register.
 const removalReason = "removed from the household register"
 
-// The actions that take back what an edition has done.
 const (
-	actionUndo    = "undo"    // an entry
-	actionRestore = "restore" // a removal
+	actionUndo    = "undo"    // retracts an entry
+	actionRestore = "restore" // reverts a removal
 )
 
 // reversal is a row of POST /v1/residents/batch.
@@ -42,13 +41,13 @@ type reversal struct {
 	Division string `json:"division"`
 }
 
-// edition collects what was entered and removed in a period.
+// edition collects the entries and removals of a period.
 type edition struct {
 	picker
 	division        string
 	keepKeys        map[string]bool     // nil without --keep
-	keepUnconfirmed bool                // see Command.keptUnconfirmed: its rows may be about people who have died or left
-	byEntry         map[string]reversal // both carriers may have accepted a fact
+	keepUnconfirmed bool                // the rows of --keep may list people who died or left; see Command.keptUnconfirmed
+	byEntry         map[string]reversal // by fact ID, because both carriers may have accepted a fact
 }
 
 func residentKey(person identity.Person, removes bool) string { return fmt.Sprint(person, removes) }
@@ -57,7 +56,7 @@ func (e *edition) fold(_ fact.Origin, at time.Time, raw []byte) error {
 	if at.Before(e.from) || at.After(e.to) {
 		return nil
 	}
-	body, _ := displaypb.Decode(raw) // a fact of another kind, or of a later release, is no register's
+	body, _ := displaypb.Decode(raw) // ignore facts of other kinds and of later releases
 	switch f := body.(type) {
 	case *displaypb.CitizenApplied:
 		if person := identity.Person(f.Person); strings.HasPrefix(f.Division, e.division) && !e.keepKeys[residentKey(person, false)] {
@@ -96,7 +95,7 @@ func (c *Command) undoResidents(ctx context.Context, out *term.Output, from, to 
 	if err != nil {
 		return err
 	}
-	api, entries, removals := p.API("", askMax), e.reversals(actionUndo), e.reversals(actionRestore)
+	api, entries, removals := p.API("", requestTimeout), e.reversals(actionUndo), e.reversals(actionRestore)
 	send := func(route string) (undone, restored client.Receipt, err error) {
 		if undone, err = c.sendReversals(ctx, api, route, entries); err == nil {
 			restored, err = c.sendReversals(ctx, api, route, removals)
@@ -109,7 +108,7 @@ func (c *Command) undoResidents(ctx context.Context, out *term.Output, from, to 
 	}
 	out.Printf("registers of %s made %d entries and %d removals in that time that still count\n", c.Division, undone.Accepted, restored.Accepted)
 	if undone.Accepted+restored.Accepted == 0 {
-		return printLeft(out, undone, restored)
+		return printRejected(out, undone, restored)
 	}
 	out.Println("each person gets back what the previous edition said; people's own applications stay")
 	if err := c.confirm(out); err != nil {
@@ -122,7 +121,7 @@ func (c *Command) undoResidents(ctx context.Context, out *term.Output, from, to 
 	if !undone.Replicated || !restored.Replicated {
 		fmt.Fprintln(out.Err, "only one carrier is known to hold the corrections; qianma verify shows when both do")
 	}
-	return printLeft(out, undone, restored)
+	return printRejected(out, undone, restored)
 }
 
 // newEdition returns an empty edition that knows the files of --keep.
@@ -131,7 +130,7 @@ func (c *Command) newEdition(from, to time.Time) (*edition, error) {
 	if err != nil {
 		return nil, err
 	}
-	if unread > 0 { // its people would be removed
+	if unread > 0 { // the people in those rows would be removed
 		return nil, problem.New(problem.Invalid, fmt.Sprintf("%d rows of --keep cannot be read; nothing was retracted", unread), "qianma upload residents FILE --check says why; fix or delete those rows")
 	}
 	return &edition{picker: picker{from: from, to: to}, division: c.Division, keepKeys: keepKeys, keepUnconfirmed: c.keptUnconfirmed, byEntry: map[string]reversal{}}, nil
@@ -152,11 +151,11 @@ func (c *Command) findEdition(ctx context.Context, out *term.Output, from, to ti
 	defer w.Close()
 	calls := w.Calls()
 	defer calls.Close()
-	r := &reader{w: w, calls: calls, since: from, heard: map[string]bool{}}
+	r := &reader{world: w, calls: calls, since: from, reachable: map[string]bool{}}
 	if err := r.read(ctx, sheet.Residents.Subsystem, e.fold); err != nil {
 		return nil, err
 	}
-	r.printUnheard(out)
+	r.printUnreachable(out)
 	return e, nil
 }
 
@@ -165,7 +164,7 @@ const reversalsAtOnce = 500
 // sendReversals validates or stores rows, and returns the sum of the receipts.
 func (c *Command) sendReversals(ctx context.Context, api *client.Client, route string, rows []reversal) (client.Receipt, error) {
 	sum := client.Receipt{Replicated: true}
-	query := fmt.Sprintf("?ack=replicated&wait=%dms", (min(c.Wait, askMax) / 2).Milliseconds())
+	query := fmt.Sprintf("?ack=replicated&wait=%dms", (min(c.Wait, requestTimeout) / 2).Milliseconds())
 	for part := range slices.Chunk(rows, reversalsAtOnce) {
 		body, _ := json.Marshal(map[string]any{"rows": part}) // it holds only strings
 		bounded, cancel := context.WithTimeout(ctx, c.Wait)
@@ -186,8 +185,8 @@ func (c *Command) sendReversals(ctx context.Context, api *client.Client, route s
 	return sum, nil
 }
 
-// printLeft reports the rows that the province has rejected.
-func printLeft(out *term.Output, receipts ...client.Receipt) error {
+// printRejected reports the rows that the province has rejected.
+func printRejected(out *term.Output, receipts ...client.Receipt) error {
 	left, byReason := 0, map[string]int{}
 	for _, receipt := range receipts {
 		for _, row := range receipt.Rows {

@@ -21,10 +21,10 @@ import (
 
 // retract sends a correction for each row, and prints the outcome.
 func (c *Command) retract(ctx context.Context, out *term.Output, p *province.Province, rows []row) error {
-	s := &sender{api: p.API("", askMax), subsystem: subsystems[c.Kind], wait: c.Wait, named: c.By != ""}
+	s := &sender{api: p.API("", requestTimeout), subsystem: subsystems[c.Kind], wait: c.Wait, hasOperator: c.By != ""}
 	s.api.HTTP = p.Client(&http.Transport{MaxIdleConnsPerHost: workers}, access.Officer)
 	defer s.api.HTTP.CloseIdleConnections()
-	s.lab = p.API("", askMax)
+	s.lab = p.API("", requestTimeout)
 	s.lab.HTTP = p.Client(&http.Transport{MaxIdleConnsPerHost: workers}, access.Lab)
 	defer s.lab.HTTP.CloseIdleConnections()
 	for i := range rows {
@@ -67,7 +67,7 @@ func showWaiting(out *term.Output, proposals []string) {
 	}
 	out.Printf("for %d the correction waits for a second person; they count until it is approved:\n", len(proposals))
 	proposals = slices.Compact(slices.Sorted(slices.Values(proposals))) // a person's rows in one tube share a proposal
-	for _, id := range proposals[:min(samples, len(proposals))] {
+	for _, id := range proposals[:min(sampleRows, len(proposals))] {
 		out.Printf("  qianma access approve %s\n", id)
 	}
 	out.Println("upload the fixed file again only after the approvals: until then these rows are duplicates, and are void afterwards")
@@ -76,14 +76,14 @@ func showWaiting(out *term.Output, proposals []string) {
 
 // sender sends corrections.
 type sender struct {
-	api       *client.Client
-	lab       *client.Client // for findings
-	subsystem string
-	wait      time.Duration
-	named     bool // --by was given
+	api         *client.Client
+	lab         *client.Client // for findings
+	subsystem   string
+	wait        time.Duration
+	hasOperator bool // --by was given
 
 	mu          sync.Mutex
-	waiting     []string // proposals
+	waiting     []string // the ids of proposals that await approval
 	extraVoided []string // tubes, once for each person who lost more than one swab
 	unread      []string // tubes whose receipt could not be read
 
@@ -121,7 +121,7 @@ func (s *sender) sendAll(ctx context.Context, rows []row) map[string]int {
 // failureText describes a failure. If the correction lacks its operator, the text points to --by.
 func (s *sender) failureText(err error) string {
 	p := problem.From(err)
-	doseLacksOperator := p.Code == problem.Invalid && s.subsystem == subsystems["doses"] && !s.named // doses have one code for all fields
+	doseLacksOperator := p.Code == problem.Invalid && s.subsystem == subsystems["doses"] && !s.hasOperator // doses have one code for all fields
 	if p.Code == "invalid_operator" || doseLacksOperator {
 		return p.Message + "; say who takes the rows back with --by NAME"
 	}
@@ -141,7 +141,7 @@ func (s *sender) sendOne(ctx context.Context, r *row, last bool) error {
 		api, request = s.lab, nucleicapi.ReportFinding(r.withdrawal()).Request()
 	}
 	if last {
-		request.Path += fmt.Sprintf("?ack=replicated&wait=%dms", (min(s.wait, askMax) / 2).Milliseconds())
+		request.Path += fmt.Sprintf("?ack=replicated&wait=%dms", (min(s.wait, requestTimeout) / 2).Milliseconds())
 	}
 	request.Prefer = r.carrier
 	res, err := api.Do(ctx, request)
@@ -193,5 +193,5 @@ func (c correction) request() client.Request {
 // alreadyRetractedCodes are the error codes that count as success.
 var alreadyRetractedCodes = []problem.Code{"already_corrected", "result_voided"}
 
-// askMax bounds a request to one node.
-const askMax = 10 * time.Second
+// requestTimeout bounds a request to one node.
+const requestTimeout = 10 * time.Second

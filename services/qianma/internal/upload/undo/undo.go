@@ -37,13 +37,13 @@ type Command struct {
 	Store   reading.Store `embed:""`
 
 	products        func() *schedule.Catalogue // for the files of --keep
-	keptFindings    []*nucleicpb.Found         // their findings
-	keptUnconfirmed bool                       // some file is read without a profile, or with flags that overrule it
+	keptFindings    []*nucleicpb.Found         // the findings in the files of --keep
+	keptUnconfirmed bool                       // a file of --keep has no profile, or flags override its profile
 }
 
 // Validate requires a source, because a period alone would select every sender's rows.
 func (c *Command) Validate() error {
-	known := fields[c.Kind]
+	known := filterNames[c.Kind]
 	filters := c.filters()
 	for name := range filters {
 		if !slices.Contains(known, name) {
@@ -61,22 +61,22 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	if c.Endpoints != "" || len(c.Endpoint) > 0 {
 		return problem.New(problem.Invalid, "endpoints do not hand out what was uploaded", "run the command where the province's data directory is, with --data DIR")
 	}
-	from, to, err := span(c.From, c.To, time.Now())
+	from, to, err := parsePeriod(c.From, c.To, time.Now())
 	if err != nil {
 		return err
 	}
 	if c.Kind == residentsKind {
 		return c.undoResidents(ctx, out, from, to)
 	}
-	rows, corrected, err := c.find(ctx, out, from, to)
+	rows, corrected, err := c.findRows(ctx, out, from, to)
 	if err != nil {
 		return err
 	}
-	show(out, c.Kind, rows, corrected)
+	printPreview(out, c.Kind, rows, corrected)
 	if len(rows) == 0 {
 		return nil
 	}
-	out.Println(c.duplicates())
+	out.Println(c.adviceOnDuplicates())
 	showFindings(out, rows)
 	if err := c.confirm(out); err != nil {
 		return err
@@ -88,8 +88,8 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	return c.retract(ctx, out, p, rows)
 }
 
-// span parses --from and --to.
-func span(from, to string, now time.Time) (begin, end time.Time, err error) {
+// parsePeriod parses --from and --to. An empty --to means now.
+func parsePeriod(from, to string, now time.Time) (begin, end time.Time, err error) {
 	if begin, err = moment.Parse(from, moment.Zone); err != nil {
 		return begin, end, err
 	}
@@ -105,8 +105,8 @@ func span(from, to string, now time.Time) (begin, end time.Time, err error) {
 	return begin, end, nil
 }
 
-// find returns the rows to retract, and the number of rows that were already corrected.
-func (c *Command) find(ctx context.Context, out *term.Output, from, to time.Time) (rows []row, corrected int, err error) {
+// findRows returns the rows to retract, and the number of rows that were already corrected.
+func (c *Command) findRows(ctx context.Context, out *term.Output, from, to time.Time) (rows []row, corrected int, err error) {
 	if c.Kind == "doses" && len(c.Keep) > 0 {
 		if err := c.loadProducts(ctx); err != nil {
 			return nil, 0, err
@@ -119,20 +119,20 @@ func (c *Command) find(ctx context.Context, out *term.Output, from, to time.Time
 	defer w.Close()
 	calls := w.Calls()
 	defer calls.Close()
-	l := newLedger(c.Kind, picker{source: c.filters(), from: from, to: to})
+	collected := newLedger(c.Kind, picker{source: c.filters(), from: from, to: to})
 	var unread int
-	if l.keepKeys, unread, err = c.readKept(c.published(ctx)); err != nil {
+	if collected.keepKeys, unread, err = c.readKept(c.published(ctx)); err != nil {
 		return nil, 0, err
 	}
 	for _, m := range c.keptFindings {
-		l.protect(m)
+		collected.protect(m)
 	}
-	r := &reader{w: w, calls: calls, since: from, heard: map[string]bool{}}
-	if err := r.read(ctx, subsystems[c.Kind], l.fold); err != nil {
+	factReader := &reader{world: w, calls: calls, since: from, reachable: map[string]bool{}}
+	if err := factReader.read(ctx, subsystems[c.Kind], collected.fold); err != nil {
 		return nil, 0, err
 	}
-	c.printOmissions(out, r, l, unread)
-	rows, corrected = l.remaining()
+	c.printOmissions(out, factReader, collected, unread)
+	rows, corrected = collected.remaining()
 	return rows, corrected, nil
 }
 
@@ -152,7 +152,7 @@ func (c *Command) loadProducts(ctx context.Context) error {
 
 // printOmissions reports unreachable carriers, the rows that --keep spares, and its unreadable rows.
 func (c *Command) printOmissions(out *term.Output, r *reader, l *ledger, unread int) {
-	r.printUnheard(out)
+	r.printUnreachable(out)
 	if len(c.Keep) > 0 {
 		out.Printf("%d %s stay, because --keep repeats them\n", len(l.kept), c.Kind)
 	}
@@ -161,18 +161,18 @@ func (c *Command) printOmissions(out *term.Output, r *reader, l *ledger, unread 
 	}
 }
 
-func (r *reader) printUnheard(out *term.Output) {
-	for carrier, heard := range r.heard {
-		if !heard {
+func (r *reader) printUnreachable(out *term.Output) {
+	for carrier, reachable := range r.reachable {
+		if !reachable {
 			out.Printf("%s does not answer: rows that only it holds are not seen; run the same command again when it is back\n", carrier)
 		}
 	}
 }
 
-// samples is how many rows are shown.
-const samples = 5
+// sampleRows is the number of rows that the preview shows.
+const sampleRows = 5
 
-func show(out *term.Output, kind string, rows []row, corrected int) {
+func printPreview(out *term.Output, kind string, rows []row, corrected int) {
 	if corrected > 0 {
 		out.Printf("%d %s were corrected before, and are left as they are\n", corrected, kind)
 	}
@@ -184,22 +184,22 @@ func show(out *term.Output, kind string, rows []row, corrected int) {
 	for _, r := range rows {
 		people[r.person] = true
 	}
-	about := ""
-	if !people[[16]byte{}] {
-		about = fmt.Sprintf(" of %d people", len(people))
+	ofPeople := ""
+	if !people[[16]byte{}] { // results have no person
+		ofPeople = fmt.Sprintf(" of %d people", len(people))
 	}
-	out.Printf("%d %s%s came in from %s to %s:\n", len(rows), kind, about, term.Time(rows[0].at), term.Time(rows[len(rows)-1].at))
+	out.Printf("%d %s%s came in from %s to %s:\n", len(rows), kind, ofPeople, term.Time(rows[0].at), term.Time(rows[len(rows)-1].at))
 	var lines [][]string
-	n := min(samples, len(rows))
+	n := min(sampleRows, len(rows))
 	for i := range n {
 		at := i * (len(rows) - 1) / max(1, n-1) // evenly spaced from the first row to the last
 		lines = append(lines, rows[at].cells())
 	}
-	out.Table(heads[kind], lines)
+	out.Table(tableHeaders[kind], lines)
 }
 
-// duplicates returns advice about rows that a later upload repeated.
-func (c *Command) duplicates() string {
+// adviceOnDuplicates returns advice about rows that a later upload repeated.
+func (c *Command) adviceOnDuplicates() string {
 	if len(c.Keep) == 0 {
 		return "rows that a later upload repeated as duplicates are among them: name the fixed file with --keep FILE, and they stay"
 	}

@@ -61,7 +61,7 @@ func TestReadingBeginsAtTheSpan(t *testing.T) {
 	}
 	r := &reader{calls: s, since: noon.Add(4940 * time.Minute)}
 	var got []time.Time
-	err := r.readOrigin(t.Context(), o, holding{last: 10_000, names: []string{"a"}}, func(_ fact.Origin, at time.Time, _ []byte) error {
+	err := r.readOrigin(t.Context(), o, originHolders{last: 10_000, names: []string{"a"}}, func(_ fact.Origin, at time.Time, _ []byte) error {
 		got = append(got, at)
 		return nil
 	})
@@ -74,7 +74,7 @@ func TestReadingBeginsAtTheSpan(t *testing.T) {
 	if s.asked > 20 {
 		t.Errorf("the replica was asked %d times", s.asked)
 	}
-	if (&reader{calls: s, since: noon.Add(-time.Hour)}).readOrigin(t.Context(), o, holding{last: 10_000, names: []string{"a"}}, func(fact.Origin, time.Time, []byte) error {
+	if (&reader{calls: s, since: noon.Add(-time.Hour)}).readOrigin(t.Context(), o, originHolders{last: 10_000, names: []string{"a"}}, func(fact.Origin, time.Time, []byte) error {
 		return errors.New("stop")
 	}) == nil {
 		t.Error("a fact that cannot be read was passed over")
@@ -142,7 +142,7 @@ func TestWhoseRowsAreTakenBack(t *testing.T) {
 	}
 
 	var said bytes.Buffer
-	show(term.New(&said, &said), "registrations", rows, before)
+	printPreview(term.New(&said, &said), "registrations", rows, before)
 	for _, r := range rows {
 		if strings.Contains(said.String(), identity.Person(r.person).String()) {
 			t.Errorf("a person is shown:\n%s", &said)
@@ -266,7 +266,7 @@ func TestASourceHasToBeNamed(t *testing.T) {
 			t.Errorf("%s of %+v: %v", c.kind, c.source, err)
 		}
 	}
-	if _, _, err := span("2022-03-12 14:00", "2022-03-12 13:00", noon); !problem.Is(err, problem.Invalid) {
+	if _, _, err := parsePeriod("2022-03-12 14:00", "2022-03-12 13:00", noon); !problem.Is(err, problem.Invalid) {
 		t.Errorf("a span that ends before it begins: %v", err)
 	}
 }
@@ -357,7 +357,7 @@ func TestADoseThatTheMendedFileGivesAnotherVaccineIsTakenBack(t *testing.T) {
 	if rows, _ := l.remaining(); len(rows) != 1 || !slices.Equal(rows[0].shown, []string{"s", "A1", "", "-", "mmr", "2022-01-08"}) {
 		t.Errorf("%+v", rows)
 	}
-	if advice := (&Command{Kind: "doses", Keep: []string{"mended.csv"}}).duplicates(); strings.Contains(advice, "pool") {
+	if advice := (&Command{Kind: "doses", Keep: []string{"mended.csv"}}).adviceOnDuplicates(); strings.Contains(advice, "pool") {
 		t.Error(advice)
 	}
 }
@@ -370,8 +370,8 @@ func TestAMissingOperatorNamesItsFlag(t *testing.T) {
 			t.Error(kind, failed)
 		}
 	}
-	named := &sender{subsystem: subsystems["doses"], named: true}
-	if why := named.failureText(rows[1].refusal); strings.Contains(why, "--by") {
+	hasOperator := &sender{subsystem: subsystems["doses"], hasOperator: true}
+	if why := hasOperator.failureText(rows[1].refusal); strings.Contains(why, "--by") {
 		t.Error(why)
 	}
 }
