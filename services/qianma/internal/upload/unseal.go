@@ -39,8 +39,8 @@ func Unseal(path string, raw []byte, show func([]byte)) (fault error) {
 		if json.Unmarshal(raw, &m) != nil || m.Sealed == nil {
 			return nil
 		}
-		sensitiveMeta, err := open(m.Key, m.Sealed, m.associatedData())
-		show(sensitiveMeta)
+		plain, err := open(m.Key, m.Sealed, m.associatedData())
+		show(plain)
 		return err
 	}
 	size, file := blockHead, bytes.NewReader(raw)

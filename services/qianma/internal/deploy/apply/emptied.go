@@ -39,8 +39,8 @@ func (j *job) refuseEmptied(ctx context.Context) error {
 		if h.SSH == "" {
 			continue
 		}
-		stdout, err := j.ssh(ctx, h, emptyFolderScript, strings.NewReader(h.Folder+"\n"))
-		if err != nil || !slices.Contains(strings.Fields(stdout), "empty") {
+		output, err := j.ssh(ctx, h, emptyFolderScript, strings.NewReader(h.Folder+"\n"))
+		if err != nil || !slices.Contains(strings.Fields(output), "empty") {
 			return err
 		}
 		empty = append(empty, h.Name)

@@ -26,8 +26,8 @@ func TestEmptiedHostsAreRefused(t *testing.T) {
 		declineBackups(t, cmd.Data)
 		file := fmt.Sprintf("province: trial\nssh: me\nhosts:\n  u1: {carrier: unicom, address: 127.9.9.1, folder: %[1]s/u1}\n  m1: {carrier: mobile, address: 127.9.9.2, folder: %[1]s/m1}\n", dir)
 		const login = `case "$2" in *install.sh*) echo would install; exit 1;; *date*) exit;; esac; exec sh -c "$2"`
-		var stdout strings.Builder
-		first, out := cmd, term.New(&stdout, t.Output())
+		var said strings.Builder
+		first, out := cmd, term.New(&said, t.Output())
 		first.Folders = true
 		err := errors.Join(os.WriteFile(cmd.File, []byte(file), 0o600), os.WriteFile(filepath.Join(dir, "login"), []byte(login), 0o600), first.Run(t.Context(), out))
 		if c.ran {
@@ -42,8 +42,8 @@ func TestEmptiedHostsAreRefused(t *testing.T) {
 		if err := cmd.Run(t.Context(), out); problem.Is(err, Risk) != c.refused || strings.Contains(fmt.Sprint(err), "would install") == c.refused {
 			t.Errorf("%+v: %v", c, err)
 		}
-		if strings.Contains(stdout.String(), "shows everybody as green") != c.lost {
-			t.Errorf("%+v: %s", c, &stdout)
+		if strings.Contains(said.String(), "shows everybody as green") != c.lost {
+			t.Errorf("%+v: %s", c, &said)
 		}
 	}
 }

@@ -80,16 +80,16 @@ func TestIssuersAreDeliveredAlone(t *testing.T) {
 	}
 	write("")
 	u1, m1 := supervise(t, l, listener), province.Layout(filepath.Join(l.HostFolder("m1"), "parcel"))
-	if stdout := distrust(); strings.Contains(stdout, "u1:") || !strings.Contains(stdout, "m1:") {
-		t.Errorf("m1 alone is silent: %s", stdout)
+	if said := distrust(); strings.Contains(said, "u1:") || !strings.Contains(said, "m1:") {
+		t.Errorf("m1 alone is silent: %s", said)
 	}
 	if !has(u1, access.IssuersFile) || !has(u1, access.IssuerFile("unicom")) || !has(m1, access.IssuersFile) || has(m1, access.IssuerFile("unicom")) {
 		t.Error("each host is to have the new list, and the key of its own carrier alone")
 	}
 
 	write("grants: one-operator")
-	stdout := distrust()
-	if plan, err := u1.ReadPlan(); err != nil || plan.Grants != access.TwoOperators || !strings.Contains(stdout, "u1: its folder has other changes") {
-		t.Errorf("grants are %q, %v: %s", plan.Grants, err, stdout)
+	said := distrust()
+	if plan, err := u1.ReadPlan(); err != nil || plan.Grants != access.TwoOperators || !strings.Contains(said, "u1: its folder has other changes") {
+		t.Errorf("grants are %q, %v: %s", plan.Grants, err, said)
 	}
 }

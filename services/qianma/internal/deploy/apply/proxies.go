@@ -96,10 +96,10 @@ func (j *job) rotateTickets(ctx context.Context) error {
 func (j *job) sendToProxies(ctx context.Context, hosts []province.Host, write func(dir, carrier string) error, retry string) error {
 	var failed []string
 	for _, h := range hosts {
-		if stdout, err := j.sendToProxy(ctx, h, write); err != nil {
-			failed = append(failed, h.Name+": "+lastLines(stdout, err))
+		if output, err := j.sendToProxy(ctx, h, write); err != nil {
+			failed = append(failed, h.Name+": "+lastLines(output, err))
 		} else {
-			j.out.Println("proxy " + h.Name + ": " + lastLine(stdout))
+			j.out.Println("proxy " + h.Name + ": " + lastLine(output))
 		}
 	}
 	if len(failed) == 0 {
@@ -108,7 +108,7 @@ func (j *job) sendToProxies(ctx context.Context, hosts []province.Host, write fu
 	return problem.New(Pending, "these proxies were not updated:\n  "+strings.Join(failed, "\n  "), "fix that, then run "+retry)
 }
 
-func (j *job) sendToProxy(ctx context.Context, h province.Host, write func(dir, carrier string) error) (stdout string, err error) {
+func (j *job) sendToProxy(ctx context.Context, h province.Host, write func(dir, carrier string) error) (output string, err error) {
 	dir, err := os.MkdirTemp("", "qianma-proxy-")
 	if err != nil {
 		return "", err

@@ -48,12 +48,12 @@ func TestAProxyListensOnItsOwnReservedAddresses(t *testing.T) {
 		}
 		install := exec.Command("sh", filepath.Join(dir, "sent/install.sh"))
 		install.Env = []string{"PATH=" + dir + "/bin:/usr/bin:/bin"}
-		stdout, err := install.CombinedOutput()
+		said, err := install.CombinedOutput()
 		installed, _ := os.ReadFile(filepath.Join(dir, "etc/qianma/admission.conf"))
 		got := strings.Join(regexp.MustCompile(`\S*443`).FindAllString(string(installed), -1), " ")
-		refused := err != nil && strings.Contains(string(stdout), "none of the reserved addresses")
+		refused := err != nil && strings.Contains(string(said), "none of the reserved addresses")
 		if got != c.want || refused != (c.want == "") {
-			t.Errorf("%+v: listens on %q: %v\n%s", c, got, err, stdout)
+			t.Errorf("%+v: listens on %q: %v\n%s", c, got, err, said)
 		}
 	}
 }

@@ -76,8 +76,8 @@ func (j *job) enableTimers(ctx context.Context) {
 		if exec.CommandContext(ctx, "systemctl", "is-enabled", "--quiet", timer).Run() == nil {
 			continue
 		}
-		if stdout, err := exec.CommandContext(ctx, "systemctl", "--no-ask-password", "enable", "--now", timer).CombinedOutput(); err != nil {
-			j.note(strings.TrimSpace(string(stdout)) + " Run as root: systemctl enable --now " + shellQuote(timer))
+		if output, err := exec.CommandContext(ctx, "systemctl", "--no-ask-password", "enable", "--now", timer).CombinedOutput(); err != nil {
+			j.note(strings.TrimSpace(string(output)) + " Run as root: systemctl enable --now " + shellQuote(timer))
 		} else {
 			j.out.Println("enabled " + timer)
 		}

@@ -31,8 +31,8 @@ func addRetention(ctx context.Context, l province.Layout, found map[string][]con
 }
 
 func applyPolicy(status *officer.Keeping, now time.Time, found map[string][]control.Finding) {
-	add := func(plateauAt, what, fix string) {
-		found[""] = append(found[""], finding("retention", plateauAt, what, fix))
+	add := func(level, what, fix string) {
+		found[""] = append(found[""], finding("retention", level, what, fix))
 	}
 	switch days, plateauAt := plateau(status); {
 	case len(status.Paused) > 0:
