@@ -34,17 +34,17 @@ func (s *Service) checkpoint(level *node.Level, retired map[uint64]bool) codepat
 	c := codepath.Checkpoint{Known: true, Facts: map[string]uint64{}, Floor: codepath.Floor{Tests: map[uint64]uint64{}, Retired: retired}}
 	now := s.Clock.Now()
 	for shard := range s.Replica.Shards() {
-		heard := s.heard(shard)
+		heardAt := s.heard(shard)
 		others, hasOthers := level.AsOf(shard)
 		if !hasOthers {
 			others = now
 		}
-		if heard.IsZero() || others.IsZero() || level.Starting(shard) {
+		if heardAt.IsZero() || others.IsZero() || level.Starting(shard) {
 			c.Known = false
 		} else {
-			c.Age, c.OthersAge = max(c.Age, now.Sub(heard)), max(c.OthersAge, now.Sub(others))
+			c.Age, c.OthersAge = max(c.Age, now.Sub(heardAt)), max(c.OthersAge, now.Sub(others))
 		}
-		// Facts only grow, so those that are read after the times include all that the times speak of.
+		// The watermarks are read after the ages. They only grow, so they cover every fact that the ages refer to.
 		for origin, mark := range s.Replica.Marks(shard) {
 			c.Facts[origin.String()] = mark.Seq
 		}

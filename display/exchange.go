@@ -9,7 +9,7 @@ import (
 	"qianma/display/api"
 )
 
-// exchange has the leader of the first shard send for its carrier.
+// exchange configures the exchange with other provinces. The leader of shard 0 sends for its carrier.
 func (s *Service) exchange() api.Exchange {
 	c := api.Exchange{URLs: s.cardURLs, Marks: s.Replica.Marks, Leads: func() bool { _, self := s.Replica.Leader(0); return self }}
 	if s.Config.CA != "" {
@@ -18,7 +18,7 @@ func (s *Service) exchange() api.Exchange {
 	return c
 }
 
-// cardURLs name the displays that the carriers have now, in turn.
+// cardURLs returns the URLs of the current displays for the province's card, alternating between carriers.
 func (s *Service) cardURLs() (all []string) {
 	t := s.Current()
 	displays, urls := slices.Clone(t.Select("", "display")), t.PageURLs()

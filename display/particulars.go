@@ -10,8 +10,8 @@ import (
 	"qianma/internal/contract/particulars"
 )
 
-// particularsLimit bounds the call to one nucleic process.
-const particularsLimit = 2 * time.Second
+// particularsTimeout bounds the call to one nucleic process.
+const particularsTimeout = 2 * time.Second
 
 const particularsBreaker = "particulars"
 
@@ -30,7 +30,7 @@ func (s *Service) callNucleic(ctx context.Context, carrier string, request []byt
 	err = fmt.Errorf("%s runs no nucleic", carrier)
 	for _, p := range s.Current().Select(carrier, catalog.Nucleic) {
 		err = s.Breakers.Do(ctx, p.Name, particularsBreaker, func(ctx context.Context) (err error) {
-			ctx, cancel := context.WithTimeout(ctx, particularsLimit)
+			ctx, cancel := context.WithTimeout(ctx, particularsTimeout)
 			defer cancel()
 			answer, err = s.Calls.Call(ctx, p.Name, particulars.Method, request)
 			return err

@@ -10,11 +10,11 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-const placesLimit = 2 * time.Second
+const placesTimeout = 2 * time.Second
 
 func (s *Service) runsPlaces() bool { return s.Current().Runs(catalog.Places) }
 
-// askPlaces is the only call to that subsystem, for a person's copy of their data or its erasure.
+// askPlaces fetches a person's data from the places subsystem, for a data export or an erasure.
 func (s *Service) askPlaces(ctx context.Context, p identity.Person) ([]byte, error) {
 	return s.callPlaces(ctx, placespb.MethodExport, p[:])
 }
@@ -24,9 +24,9 @@ func (s *Service) askBasis(ctx context.Context, reference []byte) ([]byte, error
 }
 
 func (s *Service) callPlaces(ctx context.Context, method string, request []byte) (answer []byte, err error) {
-	for _, holder := range s.Current().Select(s.Config.Carrier, catalog.Places) {
-		short, cancel := context.WithTimeout(ctx, placesLimit)
-		answer, err = s.Calls.Call(short, holder.Name, method, request)
+	for _, process := range s.Current().Select(s.Config.Carrier, catalog.Places) {
+		callCtx, cancel := context.WithTimeout(ctx, placesTimeout)
+		answer, err = s.Calls.Call(callCtx, process.Name, method, request)
 		if cancel(); err == nil {
 			break
 		}

@@ -8,9 +8,9 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// floor is how many facts of each origin the province is known to have had: by the backup that
-// it was made from, and by topology.Held. A replica or middle store with fewer knows nothing that
-// a colour may rest on. So a restore ends when its facts are there.
+// floor is how many facts of each origin the province is known to have had, according to the backup that it was restored
+// from and to topology.Held. No colour may rest on a replica or middle store that has fewer, so a restore ends only when
+// its facts have arrived.
 type floor map[fact.Origin]uint64
 
 // retire takes out the origins whose shards a restore into fewer has left behind, and returns their keys.
@@ -25,7 +25,7 @@ func (f floor) retire(shardsOf func(subsystem string) int) map[uint64]bool {
 	return keys
 }
 
-// tests is the floor for middle stores. Doses decide no colour.
+// tests returns nucleic's part of the floor, for middle stores. Vaccine is left out, because doses decide no colour.
 func (f floor) tests() (marks pb.Marks) {
 	for o, seq := range f {
 		if o.Subsystem == "nucleic" {
@@ -35,7 +35,7 @@ func (f floor) tests() (marks pb.Marks) {
 	return marks
 }
 
-// awaited is a floor as every code needs it.
+// awaited is the current floor, prepared so that checking it costs each code little.
 type awaited struct {
 	floor   floor
 	retired map[uint64]bool // from floor.retire
@@ -48,7 +48,7 @@ func (s *Service) await(facts map[fact.Origin]uint64) {
 	s.awaited.Store(&awaited{facts, retired, floor(facts).tests(), make([]atomic.Bool, s.Replica.Shards())})
 }
 
-// heard is the node's Heard, and zero while the replica lacks facts of the floor.
+// heard returns the node's Heard, or the zero time while the replica lacks facts of the floor.
 func (s *Service) heard(shard int) time.Time {
 	a := s.awaited.Load()
 	if a.reached[shard].Load() {

@@ -1,10 +1,8 @@
-// Package display is the display subsystem as a daemon: citizens, restrictions
-// and rule sets on the replicated floor, codes from the middle stores, behind
-// one HTTP door.
+// Package display is the display daemon. It replicates citizens, restrictions and rule sets with raft, and
+// serves health codes over HTTP, with tests and doses from the middle stores.
 //
-// It promises that a code is shown as long as this one process lives. It knows
-// nothing of nucleic or vaccine: what it knows of tests and doses, a middle store
-// told it. Only the office asks nucleic, for who a swab is of. See docs/internals/codes.md.
+// A code is shown as long as this one process runs. Tests and doses come only from the middle stores. Only the
+// office's routes call nucleic, to learn whose swab is in a tube. See docs/internals/codes.md.
 package display
 
 import (
@@ -31,50 +29,50 @@ import (
 	"qianma/vaccine/schedule"
 )
 
-// PersonKey is the file among the secrets that pseudonyms hang on.
+// PersonKey is the name of the secret file with the key that hashes documents to pseudonyms.
 const PersonKey = codepath.PersonKey
 
-// Service is one running replica of the subsystem. Wait blocks until it must
-// end, Close ends it.
+// Service is one running replica of the subsystem. Wait blocks until the replica must stop.
 type Service struct {
 	*node.Node
 	tests   *codepath.Tests
 	awaited atomic.Pointer[awaited]
 
 	api     *api.API
-	stop    context.CancelFunc // of the jobs
+	stop    context.CancelFunc // stops the jobs
 	jobs    sync.WaitGroup
 	minutes *minutes.Log
 	shown   *minutes.Log
 }
 
-// servesCodesOnly reads the field serves.
+// servesCodesOnly validates the setting serves, and reports whether it leaves out the office's routes.
 func servesCodesOnly(serves []string) (bool, error) {
-	if len(serves) > 0 && !slices.Contains(serves, "codes") || slices.ContainsFunc(serves, func(s string) bool { return s != "codes" && s != "office" }) {
+	isUnknown := func(s string) bool { return s != "codes" && s != "office" }
+	if len(serves) > 0 && !slices.Contains(serves, "codes") || slices.ContainsFunc(serves, isUnknown) {
 		return false, fmt.Errorf(`a display cannot serve %q: write ["codes"], or leave serves out for codes and office`, serves)
 	}
 	return len(serves) > 0 && !slices.Contains(serves, "office"), nil
 }
 
-// Readers read the files that pages send. Any may be nil.
+// Readers parse the files that are uploaded through the web pages. Any may be nil.
 type Readers struct {
 	Lists   api.ListReader
 	Areas   api.AreaReader
 	Senders api.SenderFiles
 }
 
-// Open starts a replica and its listeners. pages is what browsers are shown, and may be nil.
+// Open starts a replica and its listeners. pages holds the web pages, and may be nil.
 func Open(cfg node.Config, pages *web.Static, read Readers) (*Service, error) {
 	codesOnly, err := servesCodesOnly(cfg.Serves)
 	if err != nil {
 		return nil, err
 	}
-	given, err := codepath.LoadSecrets(cfg)
+	secrets, err := codepath.LoadSecrets(cfg)
 	if err != nil {
 		return nil, err
 	}
 	cache := api.NewCache(codepath.CacheBytes(cfg.MemoryMiB))
-	n, err := node.Open(cfg, api.KeyedMachines(cache, given.Hasher))
+	n, err := node.Open(cfg, api.KeyedMachines(cache, secrets.Hasher))
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +96,7 @@ func Open(cfg node.Config, pages *web.Static, read Readers) (*Service, error) {
 	}
 	s.minutes, s.shown = minutes.Open(filepath.Join(cfg.Dir, "figures")), minutes.Open(filepath.Join(cfg.Dir, "figures", "shown"))
 	level := n.WatchLevel()
-	door := api.New(api.Config{
+	server := api.New(api.Config{
 		LegacyProposals: filepath.Join(cfg.Dir, "proposals"), Version: n.Replica.Rules, Minutes: s.minutes, Shown: s.shown, AskCounts: s.askCounts, HurryLeader: s.hurryLeader, CodesOnly: codesOnly, IssuePass: n.IssuePass, Grants: n,
 		Closing:        api.Closing{Topology: *n.Topology, Current: n.Current, Rehearsal: cfg.Drills, Sign: n.SignStatement},
 		AskParticulars: s.askParticulars(),
@@ -111,24 +109,24 @@ func Open(cfg node.Config, pages *web.Static, read Readers) (*Service, error) {
 		Tasks: tasks, AskTubes: s.askTubes, Exchange: s.exchange(), RunsPlaces: s.runsPlaces, AskPlaces: s.askPlaces, AskBasis: s.askBasis,
 		LooksDir: filepath.Join(cfg.Dir, "looks"), SweepFiles: true, AskLooks: s.askLooks, SearchAudit: n.SearchAudit, UnusualReaders: n.UnusualReaders, ListReader: read.Lists, AreaReader: read.Areas, SenderFiles: read.Senders,
 		Name: cfg.Name, Carrier: cfg.Carrier, Division: cfg.Division, Proposer: n.Replica, Chains: n.Replica, Heard: s.heard, Others: level.AsOf, CatchingUp: level.CatchingUp, Starting: level.Starting, DoorsVersion: n.DoorsVersion, Sync: level.Sync, Source: s.tests.Source,
-		Hasher: given.Hasher, Vault: given.Vault, Keys: given.Keys, Cache: cache, Pages: pages, DoorsNow: func() []string { return n.Current().PageOrigins() }, Runs: reports(filepath.Dir(cfg.Topology)), Clock: n.Clock, Logger: n.Log, Traces: n.Traces,
+		Hasher: secrets.Hasher, Vault: secrets.Vault, Keys: secrets.Keys, Cache: cache, Pages: pages, DoorsNow: func() []string { return n.Current().PageOrigins() }, Runs: reports(filepath.Dir(cfg.Topology)), Clock: n.Clock, Logger: n.Log, Traces: n.Traces,
 	})
-	door.Register(n.Web)
+	server.Register(n.Web)
 	n.RPC.Permit(map[string]rpc.Callers{methodCounts: {Members: true}, methodHurry: {Members: true}, methodLooks: {Kin: true}, methodDiseases: {Subsystems: []string{catalog.Nucleic}}})
-	n.RPC.Handle(methodCounts, door.TellCounts)
-	n.RPC.Handle(methodHurry, door.HurryCount)
-	n.RPC.Handle(methodLooks, door.TellLooks)
-	n.RPC.Handle(methodDiseases, door.TellDiseases)
+	n.RPC.Handle(methodCounts, server.TellCounts)
+	n.RPC.Handle(methodHurry, server.HurryCount)
+	n.RPC.Handle(methodLooks, server.TellLooks)
+	n.RPC.Handle(methodDiseases, server.TellDiseases)
 	n.RPC.Permit(map[string]rpc.Callers{schedule.MethodFiles: {Subsystems: []string{catalog.Vaccine}}})
-	n.RPC.Handle(schedule.MethodFiles, door.TellSchedules)
-	n.OnOwnSearch(door.LooksAt)
-	n.OnJoined(door.Documents)
-	n.OnProviderDocument(door.KeepDocument)
-	n.ServeGuardians(door.IsGuardian)
-	n.ServeHistory(door.HistoryFrom)
-	n.Govern(door.Orders)
+	n.RPC.Handle(schedule.MethodFiles, server.TellSchedules)
+	n.OnOwnSearch(server.LooksAt)
+	n.OnJoined(server.Documents)
+	n.OnProviderDocument(server.KeepDocument)
+	n.ServeGuardians(server.IsGuardian)
+	n.ServeHistory(server.HistoryFrom)
+	n.Govern(server.Orders)
 	n.ExpectPlaced(catalog.Nucleic)
-	s.api = door
+	s.api = server
 	s.answerPlaces()
 	s.answerTubes()
 	s.answerMessages()
@@ -136,7 +134,7 @@ func Open(cfg node.Config, pages *web.Static, read Readers) (*Service, error) {
 	n.Serve()
 	var ctx context.Context
 	ctx, s.stop = context.WithCancel(context.Background())
-	s.jobs.Go(func() { door.RunJobs(ctx) })
+	s.jobs.Go(func() { server.RunJobs(ctx) })
 	return s, nil
 }
 
@@ -147,7 +145,7 @@ const (
 	methodDiseases = "display.diseases"
 )
 
-// peers are the other displays, of both carriers.
+// peers returns the names of the other displays, at both carriers.
 func (s *Service) peers() (names []string) {
 	for _, p := range s.Current().Select("", "display") {
 		if p.Name != s.Config.Name {
@@ -199,20 +197,18 @@ func (s *Service) hurryLeader(ctx context.Context) {
 	}
 }
 
-// reports are the folders in a province's directory where the commands leave what drills
-// and load runs came to.
+// reports returns the folders of a province's directory that hold the reports of drills and load runs.
 func reports(province string) map[string]fs.FS {
 	return map[string]fs.FS{"drill": os.DirFS(filepath.Join(province, "drills", "reports")), "load": os.DirFS(filepath.Join(province, "load"))}
 }
 
-// Close ends the service: the door, what answers behind it, then the floor.
-// It may be called twice.
+// Close stops the jobs and the node, and then closes the API and its stores. It may be called twice.
 func (s *Service) Close() error {
 	if s.stop != nil {
 		s.stop()
 		s.jobs.Wait()
 	}
-	err := s.Node.Close() // ends the door first: no request is left when the rest goes
+	err := s.Node.Close() // closes the listeners first, so no request uses what is closed below
 	if s.api != nil {
 		err = errors.Join(err, s.api.Close())
 	}

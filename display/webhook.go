@@ -15,11 +15,11 @@ import (
 )
 
 const (
-	methodMessages = "display.Messages"
-	messagesLimit  = 5 * time.Second
+	methodMessages  = "display.Messages"
+	messagesTimeout = 5 * time.Second
 )
 
-// webhook says where the webhook's settings and its outbox lie. A display that serves codes alone deletes the
+// webhook says where the webhook's settings and its outbox are stored. A display that serves only codes deletes the
 // outbox of an earlier run, since nothing would sweep it.
 func (s *Service) webhook(codesOnly bool) (api.Webhook, error) {
 	w := api.Webhook{
@@ -43,7 +43,7 @@ func (s *Service) askMessages(ctx context.Context, request []byte) (reply []byte
 	if self || leader == "" {
 		return nil, self
 	}
-	ctx, cancel := context.WithTimeout(ctx, messagesLimit)
+	ctx, cancel := context.WithTimeout(ctx, messagesTimeout)
 	defer cancel()
 	reply, _ = s.Calls.Call(ctx, leader, methodMessages, request) // without a reply, this display sends after a while
 	return reply, false

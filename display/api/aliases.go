@@ -13,7 +13,7 @@ import (
 // MaxRows is the most rows one request may carry.
 const MaxRows = rest.MaxRows
 
-// What GET /v1/code says.
+// The types of the response of GET /v1/code.
 type (
 	Answer       = code.Answer
 	AnswerOffice = code.AnswerOffice
@@ -30,7 +30,7 @@ func (a *API) Routes() []Route {
 	return web.Bindings[Route](a.routes())
 }
 
-// Survey runs one of the jobs of RunJobs: it looks at everybody who is restricted.
+// Survey runs only the job "survey" of RunJobs, which scans all restricted people.
 func (a *API) Survey(ctx context.Context) { a.runner.Run(ctx, a.jobsNamed("survey")...) }
 
 func (a *API) jobsNamed(names ...string) []jobs.Job {

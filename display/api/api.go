@@ -1,12 +1,10 @@
 // Package api assembles the parts of display, which lie under display/internal, into its HTTP
 // API and its background jobs. A new part is one line of New, and its routes in openapi.yaml.
 //
-// It promises that a code is answered as long as this one process lives,
-// whatever else is dead: from the middle stores, from the last-known copy, or
-// with the words that nothing is known; that every answer says how old it is;
-// that a reader who sends `seen` back is never shown the past unawares; that
-// nothing of a document's number is kept in the clear, logged or repeated in an
-// error; and that openapi.yaml describes exactly what it serves.
+// A code is answered as long as this one process runs: from the middle stores, from the last-known copy, or
+// with a notice that nothing is known. Every answer says how old it is, and a client that sends `seen` back
+// never gets older data without a warning. No part of a document's number is stored in plaintext, logged or
+// repeated in an error. openapi.yaml describes exactly the routes that are served.
 package api
 
 import (
@@ -81,7 +79,7 @@ var allKinds = codepath.Kinds
 // Machines makes the machine of each shard, with all kinds of fact. The watcher may be nil.
 func Machines(w rules.Watcher) func(shard int) machine.Machine { return KeyedMachines(w, nil) }
 
-// KeyedMachines is Machines for a replica that sweeps: those also know an erased person by a number in a text.
+// KeyedMachines is like Machines. With the hasher, sweeps also find an erased person's document number in a text.
 func KeyedMachines(w rules.Watcher, h *identity.Hasher) func(shard int) machine.Machine {
 	return codepath.Machines(w, h)
 }
@@ -89,34 +87,34 @@ func KeyedMachines(w rules.Watcher, h *identity.Hasher) func(shard int) machine.
 // API answers requests. It is safe for concurrent use.
 type API struct {
 	Config
-	// ForPlaces are the methods that that subsystem calls.
+	// ForPlaces are the RPC methods that the places subsystem calls.
 	ForPlaces map[string]tracing.Method
 	// TellSchedules answers vaccine's schedule.MethodFiles.
 	TellSchedules func(context.Context, []byte) ([]byte, error)
 	// KeepDocument stores the document of somebody who signs in at the identity provider.
 	KeepDocument func(context.Context, identity.Document)
 
-	path     *codepath.Path
-	core     *core.Core
-	codes    *code.Handler
-	figures  *figures.Handler
-	keeping  *datapolicy.Handler
-	declared *outbreaks.Board
-	looks    *looks.Service
-	exchange *exchanger.Service
-	tasks    *taskstore.Store
-	worklist *tasks.Handler
-	messages *messages.Service
-	parts    []core.Part
-	runner   *jobs.Runner
+	path       *codepath.Path
+	core       *core.Core
+	codes      *code.Handler
+	figures    *figures.Handler
+	dataPolicy *datapolicy.Handler
+	declared   *outbreaks.Board
+	looks      *looks.Service
+	exchange   *exchanger.Service
+	tasks      *taskstore.Store
+	worklist   *tasks.Handler
+	messages   *messages.Service
+	parts      []core.Part
+	runner     *jobs.Runner
 }
 
-// New assembles the office's parts around those that show codes.
+// New assembles the parts that show codes (package codepath), and then the office's parts on top of them.
 func New(c Config) *API {
 	c.fill()
 	path := codepath.New(c.codePath())
 	shared, replica, codes := path.Core, path.Replica, path.Codes
-	declared, book, forRounds := path.Outbreaks, path.Peers, path.Rounds
+	declared, book, roundOutbreaks := path.Outbreaks, path.Peers, path.Rounds
 	o := &office.Office{Core: shared, Kinds: allKinds, Version: c.Version, RestrictedSince: citizens.RestrictedSince(codes), Outside: codes.Contributed}
 	o.HasCovidIn = declared.HasCovidIn
 	o.Remote = &remote.Carrier{Proposer: shared.Intake.Proposer, Alone: o.Alone, Linked: o.Linked, Sync: c.Sync}
@@ -124,33 +122,33 @@ func New(c Config) *API {
 	drafts := outbreaks.Drafts{Board: declared, Check: datapolicy.CheckDisease}
 	diseases := measures.New(o, codes, path.Measures, drafts)
 	codes.Counties = &c.Cache.counties
-	restricted := roster.New(shared, codes, &c.Cache.roster)
-	keeper := datapolicy.New(o, datapolicy.Config{
+	restrictedRoster := roster.New(shared, codes, &c.Cache.roster)
+	policies := datapolicy.New(o, datapolicy.Config{
 		Codes: codes, Outbreaks: declared, Chains: c.Chains, IsClosing: closing.IsOrdered,
 		Elsewhere: export.HeldElsewhere(o, c.AskBookings), Grants: c.Grants, AskPlaces: c.AskPlaces,
 	})
 	previewer := &preview.Previewer{
-		Codes: codes, Kinds: allKinds, Undo: editions.Undoer{Office: o, Roster: restricted}.Revisions, Receipt: keeper.Receipt, Retell: keeper.Retell,
-		Detail: func(held kinds.Lookup, f displaypb.Body, row *preview.Row) {
-			keeper.Detail(held, f, row)
-			diseases.Detail(held, f, row)
+		Codes: codes, Kinds: allKinds, Undo: editions.Undoer{Office: o, Roster: restrictedRoster}.Revisions, Receipt: policies.Receipt, Retell: policies.Retell,
+		Detail: func(lookup kinds.Lookup, f displaypb.Body, row *preview.Row) {
+			policies.Detail(lookup, f, row)
+			diseases.Detail(lookup, f, row)
 		},
 	}
-	listPart := lists.New(o, restricted, previewer)
+	listPart := lists.New(o, restrictedRoster, previewer)
 	taskStore := taskstore.New(taskstore.Config{FS: c.Tasks.FS, Dir: c.Tasks.Dir, CacheBytes: c.Tasks.CacheBytes, Clock: c.Clock, Logger: c.Logger})
-	taskPart := tasks.New(listPart, restricted, codes, declared, &c.Cache.activity, taskStore, c.AskTubes)
+	taskPart := tasks.New(listPart, restrictedRoster, codes, declared, &c.Cache.activity, taskStore, c.AskTubes)
 	o.Approvals = approvals.New(approvals.Config{
-		Carrier: c.Carrier, Kinds: allKinds, Intake: shared.Intake, Vault: c.Vault, LegacyFile: c.LegacyProposals, Lists: rounds.Guard(tracing.Guard(o, listPart.ForApprovals(), c.AskBasis), o, codes, forRounds), Clock: c.Clock, Logger: c.Logger,
+		Carrier: c.Carrier, Kinds: allKinds, Intake: shared.Intake, Vault: c.Vault, LegacyFile: c.LegacyProposals, Lists: rounds.Guard(tracing.Guard(o, listPart.ForApprovals(), c.AskBasis), o, codes, roundOutbreaks), Clock: c.Clock, Logger: c.Logger,
 		Version: c.Version, Explain: o.Explain, Lookup: shared.Begin, Preview: previewer, AcquireBulk: shared.AcquireBulkSlot, Remote: o.Remote,
 		CheckNew: appeals.CheckNew(o), Moot: appeals.Moot(o), Heads: shared.Lists.Finder, Erased: replica.Erasure,
 		Recheck: func(ctx context.Context, facts []displaypb.Body, made approvals.Premises) error {
-			return o.Recheck(restrictions.Recheck, restrictions.RecheckReleases, appeals.Recheck, citizens.Recheck, rounds.Recheck(forRounds),
+			return o.Recheck(restrictions.Recheck, restrictions.RecheckReleases, appeals.Recheck, citizens.Recheck, rounds.Recheck(roundOutbreaks),
 				citizens.RecheckCounties(made.Offices), citizens.RecheckEffect(previewer, made.Effect), peers.Recheck(book),
-				consent.Recheck, paperreport.Recheck(book, made.Offices), keeper.Recheck(made.Offices), rulesets.Recheck(made.At), editions.RecheckMatch(tasks.Misplaced), lists.Recheck(listPart))(ctx, facts)
+				consent.Recheck, paperreport.Recheck(book, made.Offices), policies.Recheck(made.Offices), rulesets.Recheck(made.At), editions.RecheckMatch(tasks.Misplaced), lists.Recheck(listPart))(ctx, facts)
 		},
 	})
-	a := &API{Config: c, core: shared, codes: codes, keeping: keeper, tasks: taskStore, declared: declared, runner: jobs.NewRunner(c.Clock, c.Logger)}
-	a.figures = figures.New(o, figures.Config{Codes: a.codes, Tasks: taskPart, Roster: restricted, CovidCovers: diseases.CovidCovers, Visitors: visitortask.Source{Book: book}, Minutes: c.Minutes, AskCounts: c.AskCounts, HurryLeader: c.HurryLeader, UnusualReaders: c.UnusualReaders})
+	a := &API{Config: c, core: shared, codes: codes, dataPolicy: policies, tasks: taskStore, declared: declared, runner: jobs.NewRunner(c.Clock, c.Logger)}
+	a.figures = figures.New(o, figures.Config{Codes: a.codes, Tasks: taskPart, Roster: restrictedRoster, CovidCovers: diseases.CovidCovers, Visitors: visitortask.Source{Book: book}, Minutes: c.Minutes, AskCounts: c.AskCounts, HurryLeader: c.HurryLeader, UnusualReaders: c.UnusualReaders})
 	consents := consent.New(o, a.codes)
 	a.path, a.looks, a.TellSchedules = path, path.Looks, path.Schedules.Tell
 	a.worklist = taskPart
@@ -160,7 +158,7 @@ func New(c Config) *API {
 	a.exchange = exchanger.New(o, codes, book, declared, &c.Cache.touched, c.Exchange)
 	desk := &arrivals.Desk{Core: shared, Board: path.Areas, Declared: declared, Runs: c.RunsPlaces}
 	taskPart.Add(desk)
-	a.messages = messages.New(o, c.Webhook, messages.Sources{Codes: codes, Roster: restricted, Tasks: taskPart, Touched: &c.Cache.toTell})
+	a.messages = messages.New(o, c.Webhook, messages.Sources{Codes: codes, Roster: restrictedRoster, Tasks: taskPart, Touched: &c.Cache.toTell})
 	a.ForPlaces = tracing.Methods(o, path.Areas, declared, path.Devices.TripsFrom)
 	signIns := sessions.New(o, codes, path.Devices)
 	a.KeepDocument = signIns.KeepDocument
@@ -169,8 +167,8 @@ func New(c Config) *API {
 		{Routes: pages.New(c.Pages, c.doors, c.Runs).Part().Routes},
 		citizens.New(o, a.codes, consents.EndUnbound).Part(),
 		signIns.Part(),
-		restrictions.New(o, restricted).Part(),
-		{Jobs: []jobs.Job{restricted.Job(), c.Cache.counties.Job(shared.Proposer)}},
+		restrictions.New(o, restrictedRoster).Part(),
+		{Jobs: []jobs.Job{restrictedRoster.Job(), c.Cache.counties.Job(shared.Proposer)}},
 		listPart.Part(),
 		lists.LeadsPart(listPart),
 		listfile.Part(c.ListReader),
@@ -184,7 +182,7 @@ func New(c Config) *API {
 		export.Part(o, a.codes, a.looks, c.SearchAudit, c.AskBookings, export.Places{Ask: c.AskPlaces, TripsFrom: path.Devices.TripsFrom}, c.Grants),
 		a.messages.Part(),
 		help.Part(o, a.codes),
-		rounds.Part(o, a.codes, forRounds),
+		rounds.Part(o, a.codes, roundOutbreaks),
 		areas.Part(o, path.Areas, c.AreaReader),
 		outbreaks.Part(o, drafts),
 		diseases.Part(),
@@ -195,8 +193,8 @@ func New(c Config) *API {
 		closing.Part(o, c.Closing),
 		{Routes: a.looks.Part().Routes},
 		rulesets.New(o, datapolicy.CheckRuleSet).Part(),
-		keeper.Part(),
-		{Jobs: []jobs.Job{datapolicy.GrantsJob(keeper), replica.Job("sweep-heads", shared.Lists.Sweep)}},
+		policies.Part(),
+		{Jobs: []jobs.Job{datapolicy.GrantsJob(policies), replica.Job("sweep-heads", shared.Lists.Sweep)}},
 		paperreport.Part(o, book),
 		{Routes: o.Approvals.Routes(), Jobs: []jobs.Job{o.Approvals.Job(), replica.ProposalsJob(c.Vault, c.Hasher)}},
 		suppliers.Part(listPart, path.Suppliers),
@@ -213,15 +211,14 @@ func New(c Config) *API {
 
 var errCodesOnly = problem.New(problem.Unavailable, "this display serves codes alone, and nothing was done", "ask another display")
 
-// degradingRoutes serve codes. They answer with what is known after a failed read, where every other route refuses.
+// degradingRoutes serve codes. After a failed read they answer with what is known, while other routes refuse.
 var degradingRoutes = []string{
 	"GET /v1/opening", "GET /v1/code", "GET /v1/code.png", "GET /v1/vaccinations",
 	"POST /v1/codes/batch", "POST /v1/verify", "POST /v1/booths/looks", "POST /v1/sessions/passes",
 	"GET /plain", "POST /plain",
 }
 
-// routes are all routes. Those that this process does not serve say so with the status at which
-// every client goes on to the next.
+// routes returns all routes. With CodesOnly, the office's routes answer 503, so that clients try the next display.
 func (a *API) routes() []web.Route {
 	all, redactor := []web.Route{web.ContractRoute(openAPI)}, redact.Redactor{Hasher: a.core.Hasher}
 	for _, p := range a.parts {
@@ -245,7 +242,7 @@ func (a *API) routes() []web.Route {
 	return all
 }
 
-// jobs are those that this process runs.
+// jobs returns the jobs that this process runs.
 func (a *API) jobs() (all []jobs.Job) {
 	for _, p := range a.parts {
 		if all = append(all, p.PhoneJobs...); !a.CodesOnly {
@@ -317,18 +314,17 @@ func (a *API) TellDiseases(ctx context.Context, question []byte) ([]byte, error)
 	return a.declared.Tell(ctx, question)
 }
 
-// LooksAt is how gates have looked a person up, for that person alone, and the displays that did
-// not answer.
+// LooksAt returns the gates' lookups of a person, which only that person may see, and the displays that did not answer.
 func (a *API) LooksAt(ctx context.Context, c *access.Caller, q audit.Query) ([]audit.Entry, []string) {
 	return a.looks.Entries(ctx, c, q)
 }
 
-// Documents are a person's own and those that are joined to it.
+// Documents returns a person's document and its linked documents.
 func (a *API) Documents(p identity.Person) ([]identity.Person, error) { return a.core.Documents(p) }
 
-// Orders are what people have decided about retention. It fails while that is not known.
+// Orders returns the retention periods and preservations in force. It fails while the replica may lack decisions.
 func (a *API) Orders(ctx context.Context) (retention.Orders, error) {
-	o, err := a.keeping.Orders(ctx)
+	o, err := a.dataPolicy.Orders(ctx)
 	o.Travel = o.Travel || a.RunsPlaces != nil && a.RunsPlaces()
 	if err == nil && !o.Travel {
 		o.Travel, err = vehicles.NeedExpiry(a.core)
@@ -336,5 +332,5 @@ func (a *API) Orders(ctx context.Context) (retention.Orders, error) {
 	return o, err
 }
 
-// Close writes what waits for the disk. It is called when no request is left.
+// Close flushes the looks, and closes the stores of tasks and messages. Call it after the last request has ended.
 func (a *API) Close() error { return errors.Join(a.looks.Flush(), a.tasks.Close(), a.messages.Close()) }

@@ -13,8 +13,8 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Cache is what the parts remember beside the replica. It is told what has changed
-// (rules.Watcher), and passes that on.
+// Cache holds the caches and indexes that the parts keep beside the replica. It implements rules.Watcher, and passes each
+// change on to them.
 type Cache struct {
 	changes  core.Changes
 	codes    *code.Cache
@@ -28,7 +28,7 @@ type Cache struct {
 	toTell   core.Backlog[identity.Person] // for the webhook
 }
 
-// NewCache bounds answers and tokens in bytes; 0: 16 and 64 MiB.
+// NewCache returns a Cache with byte limits for answers and tokens. Zero selects 16 MiB and 64 MiB respectively.
 func NewCache(answers, tokens int64) *Cache {
 	c := &Cache{codes: code.NewCache(answers, tokens)}
 	c.changes.Lists = &c.heads

@@ -31,26 +31,24 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Config is what the parts stand on.
+// Config holds the dependencies of the API. Where a field may be nil or zero, its comment says what that means.
 type Config struct {
-	Name    string // of this process: served_by
+	Name    string // this process's name, shown as served_by
 	Carrier string // issuer of tokens
-	// Division is the province's own; "": every restriction colours, wherever it holds.
+	// Division is this province's code. If it is "", every restriction affects colours, whatever its scope.
 	Division string
 	// CodesOnly leaves out the office's routes and the jobs that go with them.
 	CodesOnly bool
 	Proposer  machine.Proposer
-	// Chains are the facts of that replica. Nil: no retention plan can be made.
+	// Chains reads the replica's log of facts. Nil: no retention plan can be made.
 	Chains datapolicy.Chains
-	// Heard is when this process last heard from a shard's majority: how far
-	// the restrictions it knows reach. Nil: always just now.
+	// Heard returns when this process last heard from a shard's raft majority. Its restrictions are complete
+	// up to that time. Nil: always now.
 	Heard func(shard int) time.Time
-	// Others is how far this process has taken in what the other carriers hold
-	// of a shard: the zero time when nothing is known of that, and applies is
-	// false where there is no other carrier. Nil: there is none.
+	// Others returns the time up to which this process has the other carriers' facts of a shard, or the zero
+	// time if that is unknown. applies is false if there is no other carrier. Nil: there is no other carrier.
 	Others func(shard int) (at time.Time, applies bool)
-	// CatchingUp reports whether this process is still taking in what it missed of a
-	// shard. Nil: it never is.
+	// CatchingUp reports whether this process is still fetching a shard's missed facts. Nil: never.
 	CatchingUp func(shard int) bool
 	// Starting reports whether a shard that is catching up has been doing so since this process
 	// started, as opposed to after a stall. Nil: it always has.
@@ -63,19 +61,18 @@ type Config struct {
 	Vault  *vault.Vault
 	Keys   *Keyring
 	Cache  *Cache
-	// IssuePass signs the pass of a citizen's session. Nil: nobody can sign in.
+	// IssuePass signs the access token of a citizen's session. Nil: nobody can sign in.
 	IssuePass func(c access.Caller, life time.Duration) (string, error)
-	Pages     *web.Static // what browsers are shown; nil: nothing but /plain
-	Doors     []string    // origins of the province that pages may ask
-	// DoorsNow takes the place of Doors where processes come and go.
+	Pages     *web.Static // the web pages; nil: only /plain
+	Doors     []string    // the origins of the endpoints that the pages may call
+	// DoorsNow replaces Doors if processes can be added or removed.
 	DoorsNow func() []string
 	// DoorsVersion changes whenever the list of GET /v1/doors does. Nil: the list never changes.
 	DoorsVersion func() string
-	// Runs are the folders where drills and load runs leave their reports, by what they are
-	// of: "drill", "load".
+	// Runs has the folders with the reports of drills and load runs, under the keys "drill" and "load".
 	Runs map[string]fs.FS
 	// AskCounts calls TellCounts of the process that counts everybody for this carrier; ok is
-	// false where that is this one, or none answers. Nil: this one counts.
+	// false if that is this process, or it does not answer. Nil: this process counts.
 	AskCounts func(context.Context) (answer []byte, ok bool)
 	// HurryLeader calls HurryCount of the same process. It may be nil.
 	HurryLeader func(context.Context)
@@ -105,34 +102,34 @@ type Config struct {
 	AskLooks func(ctx context.Context, question []byte) (answers [][]byte, silent []string)
 	// UnusualReaders asks all processes who has read unusually much. Nil: nobody has.
 	UnusualReaders func(context.Context) (unusual []access.Reader, silent []string)
-	// SearchAudit reads the audit logs for a person's copy. Nil: no copy is whole.
+	// SearchAudit reads the audit logs for a person's data export. Nil: no export is complete.
 	SearchAudit export.AuditSearch
 	// Reminders supply the bookings and the notices of searches in a code's next steps.
 	Reminders codepath.Reminders
-	// AskBookings reads a person's bookings for that copy. Nil: there are none.
+	// AskBookings reads a person's bookings for the data export. Nil: there are none.
 	AskBookings export.AskBookings
 	// AskParticulars reads the document, name and telephone of swabs at each carrier. Nil: swabs have none.
 	AskParticulars []swabbed.Ask
-	// RunsPlaces reports whether the province has that subsystem, and AskPlaces reads its part of that copy. Nil: it has not.
+	// RunsPlaces reports whether the province runs places, and AskPlaces reads its part of an export. Nil: it does not.
 	RunsPlaces func() bool
 	AskPlaces  export.AskPlaces
 	// AskBasis calls placespb.MethodBasis. Nil: there are no searches.
 	AskBasis tracing.Method
 	// Grants are erased with the people whom they name. Nil: there are none.
 	Grants datapolicy.Grants
-	// Version is that of the rules which a shard judges by. Nil: the newest.
+	// Version returns the version of the state machine with which a shard validates commands. Nil: the newest.
 	Version func(shard int) uint32
 	// LegacyProposals is the file in which an earlier release may have left proposals; "": there is none.
 	LegacyProposals string
 
 	Minutes *minutes.Log // figures by the minute; nil: none are kept
-	Shown   *minutes.Log // codes shown by the minute; nil: the same
+	Shown   *minutes.Log // codes shown by the minute; nil: none are kept
 	Clock   clock.Clock  // nil: the machine's
 	Logger  *slog.Logger
 	Traces  *trace.Tracer // nil: no tube is followed
 }
 
-// fill gives what was left out its default.
+// fill sets the defaults of the fields that are nil.
 func (c *Config) fill() {
 	if c.Clock == nil {
 		c.Clock = clock.Real
@@ -147,7 +144,7 @@ func (c *Config) fill() {
 	}
 	if c.Cache == nil {
 		c.Cache = NewCache(0, 0)
-		c.Cache.changes.Lists = nil // no machine tells it of them
+		c.Cache.changes.Lists = nil // no state machine reports changes to this cache
 		c.Cache.appeals.Unwatched, c.Cache.help.Unwatched = true, true
 	}
 	if c.Version == nil {
@@ -177,7 +174,7 @@ func (c *Config) fill() {
 	}
 }
 
-// codePath is the part of the configuration that showing codes needs.
+// codePath returns the part of the configuration that showing codes needs.
 func (c *Config) codePath() codepath.Config {
 	return codepath.Config{
 		Core: core.Config{
@@ -199,13 +196,13 @@ func (c *Config) doors() []string {
 	return c.DoorsNow()
 }
 
-// Closing is the province's processes, and this carrier's signature.
+// Closing holds what closing the province needs: the topology, and a way to sign for this carrier.
 type Closing = closing.Config
 
-// Exchange is how this process stands in its carrier, and where peers reach the province.
+// Exchange says whether this process sends to other provinces, and at which URLs they reach this province.
 type Exchange = exchanger.Config
 
-// Webhook is where the webhook's settings and messages lie, and how this process reaches its leader.
+// Webhook says where the webhook's settings and messages are stored, and how this process reaches its leader.
 type Webhook = messages.Config
 
 // Keyring is this carrier's private token key and every carrier's public ones.
@@ -214,7 +211,7 @@ type Keyring = keyring.Keyring
 // OpenKeyring reads the files of a secrets directory.
 func OpenKeyring(dir, carrier string) (*Keyring, error) { return keyring.Open(dir, carrier) }
 
-// TaskStorage is a directory of its own, and the memory for its cache.
+// TaskStorage configures the store of tasks: a dedicated directory, and the size of its cache.
 type TaskStorage struct {
 	FS         vfs.FS
 	Dir        string

@@ -33,7 +33,7 @@ type internals struct {
 // Internals is for display's own tests. Its result may change in any release.
 func (a *API) Internals() internals {
 	return internals{
-		Core: a.core, Codes: a.codes, Figures: a.figures, DataPolicy: a.keeping, Exchange: a.exchange,
+		Core: a.core, Codes: a.codes, Figures: a.figures, DataPolicy: a.dataPolicy, Exchange: a.exchange,
 		Tasks: a.tasks, Routes: a.routes, Jobs: a.jobs(), JobsNamed: a.jobsNamed,
 		Kinds: allKinds, Contract: openAPI, CodesAtWork: codepath.CodesAtWork,
 	}

@@ -8,7 +8,7 @@ import (
 // AreaReader is the reader of POST /v1/areas/file.
 type AreaReader = areas.FileReader
 
-// What a program needs to give POST /v1/lists/file its reader.
+// The types that a program needs to implement the file reader of POST /v1/lists/file.
 type (
 	ListReader  = listfile.Reader
 	ListOptions = listfile.Options
@@ -20,7 +20,7 @@ type (
 	ListLead    = listfile.Lead
 )
 
-// What a program needs to serve the files of clinics and schools.
+// The types that a program needs to serve the files of clinics and schools.
 type (
 	SenderFiles    = listfile.Senders
 	VaccineRequest = listfile.VaccineRequest

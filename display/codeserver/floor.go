@@ -9,9 +9,8 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// floorLife is how long the floor of a display that has fallen silent counts beside those of
-// displays that still report.
-const floorLife = time.Minute
+// floorTTL is how long a silent display's last floor is still merged with the floors of the other displays.
+const floorTTL = time.Minute
 
 // floors merges the floors of the displays. A floor is how many tests the province is known to have
 // had: a middle store with fewer has lost data, and is not believed. Each display reads its floor from
@@ -21,7 +20,7 @@ const floorLife = time.Minute
 type floors struct {
 	byDisplay map[string]report
 	merged    atomic.Pointer[codepath.Floor]
-	marks     atomic.Pointer[pb.Marks] // of merged
+	marks     atomic.Pointer[pb.Marks] // merged, as watermarks
 }
 
 func newFloors(saved codepath.Floor) *floors {
@@ -30,7 +29,7 @@ func newFloors(saved codepath.Floor) *floors {
 	return f
 }
 
-// note takes in a report. That of another code server counts only until a display has reported:
+// note merges a report's floor. Another code server's floor counts only until a display has reported:
 // code servers would otherwise keep an outdated floor alive among themselves.
 func (f *floors) note(r report, fromDisplay bool) {
 	if !fromDisplay {
@@ -40,7 +39,7 @@ func (f *floors) note(r report, fromDisplay bool) {
 		return
 	}
 	f.byDisplay[r.from] = r
-	maps.DeleteFunc(f.byDisplay, func(_ string, old report) bool { return r.asked-old.asked > floorLife })
+	maps.DeleteFunc(f.byDisplay, func(_ string, old report) bool { return r.asked-old.asked > floorTTL })
 	var all []codepath.Floor
 	for _, latest := range f.byDisplay {
 		all = append(all, latest.Floor)

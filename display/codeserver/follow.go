@@ -24,7 +24,7 @@ import (
 
 const (
 	pollInterval  = time.Second            // between two rounds of asking for checkpoints
-	startInterval = 250 * time.Millisecond // the same until the code server has started
+	startInterval = 250 * time.Millisecond // replaces pollInterval until the first catch-up
 	askTimeout    = 2 * time.Second
 	// foldBytes bounds one fold and what waits for it, so that a list of a million people passes
 	// through in pieces.
@@ -35,12 +35,12 @@ const (
 type follower struct {
 	*replica.Mirror
 	base      *node.Base
-	carriers  []string // its own first
+	carriers  []string // this carrier first
 	feeds     map[string]*feed.Follower
 	freshness *freshness
 	floors    *floors
 	reachable atomic.Pointer[map[string]string] // by carrier, a display that has reported lately
-	syncs     chan struct{}                     // holds one for each catchUp under way
+	syncs     chan struct{}                     // a semaphore for the calls of catchUp
 
 	path   string     // of the saved checkpoint
 	saving sync.Mutex // orders the notes and saves of folds
@@ -92,7 +92,7 @@ func (f *follower) openFeed(shard int) error {
 	return err
 }
 
-// sources are the displays, and then the other code servers, which have the facts when no display runs.
+// sources returns the displays, and then the other code servers, which have the facts when no display runs.
 func (f *follower) sources(shard int) (all []feed.Peer) {
 	for _, carrier := range f.carriers {
 		all = append(all, f.base.Sources(carrier, catalog.Display, shard)...)
@@ -106,7 +106,7 @@ func (f *follower) sources(shard int) (all []feed.Peer) {
 	return all
 }
 
-// peers are the other code servers.
+// peers returns the other code servers.
 func (f *follower) peers() []topology.Process {
 	all := slices.Clone(f.base.Current().Select("", catalog.CodeServer))
 	return slices.DeleteFunc(all, func(p topology.Process) bool { return p.Name == f.base.Config.Name })
@@ -153,10 +153,10 @@ func (f *follower) checkpoint() codepath.Checkpoint {
 	return c
 }
 
-// poll asks for checkpoints until the context ends. retire is told Floor.Retired after each round.
+// poll asks for checkpoints until the context ends. It calls retire with Floor.Retired after each round.
 func (f *follower) poll(ctx context.Context, retire func(map[uint64]bool)) {
 	for turn := 0; ; turn++ {
-		asked, interval := f.inTurn(turn), pollInterval
+		asked, interval := f.displaysForRound(turn), pollInterval
 		if !f.freshness.hasStarted() {
 			asked, interval = slices.Concat(f.base.Current().Select("", catalog.Display), f.peers()), startInterval
 		}
@@ -175,8 +175,8 @@ func (f *follower) poll(ctx context.Context, retire func(map[uint64]bool)) {
 	}
 }
 
-// inTurn is one display of each carrier.
-func (f *follower) inTurn(turn int) (displays []topology.Process) {
+// displaysForRound returns one display of each carrier, and rotates through them with turn.
+func (f *follower) displaysForRound(turn int) (displays []topology.Process) {
 	for _, carrier := range f.carriers {
 		if all := f.base.Current().Select(carrier, catalog.Display); len(all) > 0 {
 			displays = append(displays, all[turn%len(all)])
@@ -185,7 +185,7 @@ func (f *follower) inTurn(turn int) (displays []topology.Process) {
 	return displays
 }
 
-// askAll asks processes side by side, notes their floors and who is reachable, and returns the answers.
+// askAll asks the processes in parallel, records their floors and which are reachable, and returns the answers.
 func (f *follower) askAll(ctx context.Context, asked []topology.Process) (round []report) {
 	reports, errs := make([]report, len(asked)), make([]error, len(asked))
 	var calls sync.WaitGroup

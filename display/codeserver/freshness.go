@@ -23,8 +23,8 @@ func (held counts) cover(wanted counts) bool {
 	return true
 }
 
-// report is a checkpoint, with when it was asked for. That and all other times in this file are
-// of clock.Elapsed, so that setting the clock makes no data younger.
+// report is another process's checkpoint, with the time of the request. All times in this file are
+// clock.Elapsed values, so that setting the wall clock cannot make data look newer.
 type report struct {
 	codepath.Checkpoint
 	from  string // the process
@@ -36,8 +36,8 @@ type basis struct{ newest, others time.Duration }
 
 func (r *report) basis() basis { return basis{r.asked - r.Age, r.asked - r.OthersAge} }
 
-// reportLife is how long a process counts as reachable after it has reported.
-const reportLife = 5 * time.Second
+// reportTTL is how long a process counts as reachable after it has reported.
+const reportTTL = 5 * time.Second
 
 // freshness decides how old the mirror's data is, and whether codes may rest on it.
 //
@@ -69,7 +69,7 @@ func newFreshness(c clock.Clock, held counts, lastRun *report) *freshness {
 	return f
 }
 
-// asOf is Facts.AsOf.
+// asOf implements Facts.AsOf.
 func (f *freshness) asOf() (newest, others time.Time) {
 	b := f.usable.Load()
 	if b == nil {
@@ -92,17 +92,17 @@ func (f *freshness) folded(held counts) {
 func (f *freshness) reported(round []report) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	most := counts{}
+	highest := counts{}
 	for _, r := range round {
 		for origin, n := range r.Facts {
-			most[origin] = max(most[origin], n)
+			highest[origin] = max(highest[origin], n)
 		}
 		if r.Known {
 			f.pending = append(f.pending, r)
 		}
 	}
 	if !f.started {
-		f.noteTarget(most)
+		f.noteTarget(highest)
 	}
 	f.update()
 }
@@ -120,7 +120,7 @@ func (f *freshness) noteTarget(latest counts) {
 	}
 }
 
-// factsAreKnown reports whether any process has vouched for its facts. The caller holds mu.
+// factsAreKnown reports whether any process has reported a checkpoint with Known set. The caller holds mu.
 func (f *freshness) factsAreKnown() bool { return f.inherited != nil || len(f.pending) > 0 }
 
 func (f *freshness) hasStarted() bool {
@@ -136,7 +136,7 @@ func (f *freshness) isCatchingUp() bool {
 	return f.usable.Load() == nil && f.factsAreKnown()
 }
 
-// update inherits what can be inherited, and publishes the result. The caller holds mu.
+// update inherits the ages of the reports that the mirror now covers, and publishes the result. The caller holds mu.
 func (f *freshness) update() {
 	now := f.clock.Elapsed()
 	if f.lastRun != nil && f.held.cover(f.lastRun.Facts) {
@@ -173,12 +173,12 @@ func (f *freshness) inherit(b basis) {
 // core.StallLimit. Clients are better off there.
 func (f *freshness) isOvertaken(now time.Duration) bool {
 	return slices.ContainsFunc(f.pending, func(r report) bool {
-		reachable := now-r.asked < reportLife
+		reachable := now-r.asked < reportTTL
 		return reachable && r.basis().newest-f.inherited.newest > core.StallLimit
 	})
 }
 
-// checkpoint is the mirror's own, without a floor.
+// checkpoint returns the mirror's own checkpoint, without a floor.
 func (f *freshness) checkpoint() codepath.Checkpoint {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -94,11 +94,11 @@ func TestAMirrorFarBehindAReachableDisplayRefuses(t *testing.T) {
 	m.clock.Advance(time.Second)
 	m.round(m.report(12, 0))
 	m.want("further behind", unknown)
-	m.clock.Advance(reportLife)
+	m.clock.Advance(reportTTL)
 	m.round()
-	m.want("the display has died", time.Minute+time.Second+reportLife)
+	m.want("the display has died", time.Minute+time.Second+reportTTL)
 	m.holds(12)
-	m.want("caught up", reportLife)
+	m.want("caught up", reportTTL)
 }
 
 func TestARestartKeepsTheAge(t *testing.T) {
@@ -150,7 +150,7 @@ func TestTheHighestFloorCounts(t *testing.T) {
 		{"display-2", 0, 1, 9},
 		{"codeserver", 0, 20, 9},
 		{"display-1", 0, 5, 5}, // an older backup was restored
-		{"display-2", 2 * floorLife, 1, 1},
+		{"display-2", 2 * floorTTL, 1, 1},
 	} {
 		r := report{from: step.from, asked: step.at}
 		r.Floor.Tests = map[uint64]uint64{1: step.says}

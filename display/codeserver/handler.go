@@ -27,8 +27,8 @@ import (
 // Sessions are kept in memory only if it also has the method AwaitFolds of replica.Mirror.
 type Facts interface {
 	machine.Proposer
-	// AsOf returns when the copy last had all facts of some carrier, and of the carriers beside
-	// that one. Both are zero while no code may rest on the copy.
+	// AsOf returns when the copy last had all facts of some carrier, and of the other carriers. Both are zero while no
+	// code may rest on the copy.
 	AsOf() (newest, others time.Time)
 	// Sync waits until the copy has what all carriers hold now, and reports whether it does.
 	Sync(ctx context.Context) bool
@@ -37,7 +37,7 @@ type Facts interface {
 // Secrets are the keys of pseudonyms, names and tokens.
 type Secrets = codepath.Secrets
 
-// Config is what a Handler is made of. The fields mean what they do in api.Config.
+// Config holds the dependencies of a Handler. The fields mean what they do in api.Config.
 type Config struct {
 	Name          string
 	Carrier       string
@@ -71,7 +71,7 @@ type Handler struct {
 
 // NewHandler assembles a Handler.
 func NewHandler(cfg Config) *Handler {
-	never := func(int) bool { return false } // Facts.AsOf says all there is to say
+	never := func(int) bool { return false } // a mirror that is catching up has a zero Facts.AsOf instead
 	path := codepath.New(codepath.Config{
 		Core: core.Config{
 			Name: cfg.Name, Carrier: cfg.Carrier, Division: cfg.Division, Proposer: cfg.Facts, Changes: &cfg.Cache.changes,
@@ -140,14 +140,14 @@ func (h *Handler) RunJobs(ctx context.Context) {
 	h.runner.Run(ctx, all...)
 }
 
-// Cache holds recent answers, tokens and the sessions, and drops what a new fact outdates.
+// Cache holds recent answers, tokens and the sessions, and drops the entries that a new fact outdates.
 type Cache struct {
 	changes  core.Changes
 	codes    *code.Cache
 	sessions *signedin.Table
 }
 
-// NewCache bounds answers and tokens in bytes; 0: 16 and 64 MiB. It has room for three million sessions.
+// NewCache takes byte limits for answers and tokens (0: 16 and 64 MiB). It has room for three million sessions.
 func NewCache(answers, tokens int64) *Cache { return newCache(answers, tokens, sessionBytes(0)) }
 
 func newCache(answers, tokens, sessions int64) *Cache {

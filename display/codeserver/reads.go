@@ -25,7 +25,7 @@ var (
 func (f *follower) AsOf() (newest, others time.Time) { return f.freshness.asOf() }
 
 // View implements machine.Proposer. Before a linearizable view, all shards catch up with the carriers
-// that are reachable, of which there has to be one.
+// that are reachable. It fails if none is reachable.
 func (f *follower) View(ctx context.Context, shard int, linearizable bool) (machine.View, error) {
 	if linearizable && !f.catchUp(ctx, 1) {
 		return nil, errUnconfirmed

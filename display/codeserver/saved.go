@@ -18,7 +18,7 @@ type savedCheckpoint struct {
 	SavedAt time.Time `json:"saved_at"`
 }
 
-// saveCheckpoint does not sync. After a power cut the file is older or unreadable, and neither
+// saveCheckpoint writes the file without fsync. After a power cut the file is older or unreadable, and neither
 // makes the data look newer than it is.
 func saveCheckpoint(path string, c codepath.Checkpoint, now time.Time) error {
 	raw, err := json.Marshal(savedCheckpoint{c, now})

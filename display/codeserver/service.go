@@ -32,7 +32,7 @@ type Service struct {
 	work sync.WaitGroup
 }
 
-// Open starts a code server. Browsers are shown pages; nil: none.
+// Open starts a code server. pages holds the web pages, and may be nil.
 func Open(cfg node.Config, pages *web.Static) (*Service, error) {
 	if cfg.Division != "" && !rules.IsDivision(cfg.Division) {
 		return nil, fmt.Errorf("division %q is not a code of GB/T 2260", cfg.Division)
@@ -76,7 +76,7 @@ func Open(cfg node.Config, pages *web.Static) (*Service, error) {
 	return s, nil
 }
 
-// registerCalls adds what other processes and `qianma verify` ask.
+// registerCalls adds the RPC methods that other processes and `qianma verify` call.
 func (s *Service) registerCalls() {
 	s.RPC.Permit(map[string]rpc.Callers{
 		codepath.MethodCheckpoint: {Kin: true},

@@ -12,7 +12,7 @@ import (
 	"qianma/cluster/web"
 )
 
-// registerStatus adds what `qianma status` and Prometheus look at.
+// registerStatus adds the endpoints, checks and metrics for `qianma status` and Prometheus.
 func (s *Service) registerStatus() {
 	s.Web.HandleClass(web.Operations, "GET /v1/marks", func(w http.ResponseWriter, _ *http.Request) error {
 		answer := node.MarksAnswer{Process: s.Config.Name, Origins: map[string]node.MarkJSON{}}
@@ -34,8 +34,8 @@ func (s *Service) registerStatus() {
 	}, s.dataAge))
 }
 
-// checkReady fails while the code server has somebody to catch up with. Where nobody knows the
-// restrictions it passes after a while, as a display's does: a restore needs a province that is ready.
+// checkReady fails while the code server is catching up with another process. If no process knows the restrictions, it
+// passes after a while, like a display's check, because a restore needs a ready province.
 func (s *Service) checkReady(context.Context) error {
 	if s.facts.freshness.isCatchingUp() {
 		return errCatchingUp

@@ -20,8 +20,7 @@ import (
 //go:embed guizhou.json
 var builtin []byte
 
-// Builtin is the rule set in force where none was ever published: version 0,
-// from the beginning of time.
+// Builtin returns the rule set that applies until another is published. It is version 0, and has always been in force.
 func Builtin() *RuleSet {
 	rs, err := ParseRuleSet(builtin)
 	if err != nil {
@@ -31,8 +30,7 @@ func Builtin() *RuleSet {
 }
 
 // ParseRuleSet reads the document of a rule set and reports every fault at
-// once. A field this build does not know is a fault: rules that are half
-// understood would colour people by accident.
+// once. An unknown field is a fault, because partly understood rules could give people the wrong colour.
 func ParseRuleSet(document []byte) (*RuleSet, error) {
 	if len(document) > MaxRuleSet {
 		return nil, fmt.Errorf("the rule set has %d bytes; at most %d", len(document), MaxRuleSet)
@@ -79,7 +77,7 @@ func (c *compiler) fault(format string, args ...any) {
 func (c *compiler) digest() {
 	rules := *c.rs
 	rules.Version, rules.EffectiveFrom, rules.TakesBack, rules.Shorten = 0, time.Time{}, "", nil
-	document, _ := json.Marshal(&rules) // what was read can be written
+	document, _ := json.Marshal(&rules) // it was parsed from JSON, so this cannot fail
 	c.rs.ready.rules = sha256.Sum256(document)
 }
 

@@ -1,26 +1,24 @@
 package colour
 
-// Ending is which negative tests end a restriction. The zero Ending is none: time or
-// a release does.
+// Ending says which negative tests end a restriction early. With the zero Ending, only time or a release ends it.
 type Ending struct {
-	Negatives int   // so many
-	After     int64 // sampled after this moment
-	Apart     int64 // each so long after the one before that counts, milliseconds
+	Negatives int   // how many negatives are needed
+	After     int64 // a swab counts only if it was taken after this time
+	Apart     int64 // the minimum milliseconds between two swabs that count
 	Pools     bool  // a negative pool counts too
-	By        int64 // sampled no later than this moment; 0: at any
-	Term      int64 // the end of the restriction. A negative that lapses sooner does not count: it would come back
+	By        int64 // a swab counts only if it was taken by this time; 0: no limit
+	Term      int64 // the restriction's end; a negative that lapses sooner does not count, or the restriction would return
 	// Or is another condition that ends the restriction too; nil: there is none.
 	Or *Ending
 }
 
-// Reached reports whether the tests, newest sampled first, hold what is asked for.
-// Whatever is found between them begins the count anew. Nothing of it is written
-// down, so a negative that is voided brings the restriction back.
+// Reached reports whether the tests, sorted newest first, end the restriction. A positive, conflicting or inconclusive
+// result restarts the count. The result is never stored, so voiding a negative brings the restriction back.
 func (e *Ending) Reached(tests []Test, now int64) bool {
 	return e.reachedUntil(tests, now, e.Term)
 }
 
-// reachedUntil counts the negatives that are held until some time.
+// reachedUntil is like Reached, but counts only the negatives that do not lapse before until.
 func (e *Ending) reachedUntil(tests []Test, now, until int64) bool {
 	return e.met(tests, now, until) || e.Or != nil && e.Or.reachedUntil(tests, now, until)
 }

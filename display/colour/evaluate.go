@@ -2,8 +2,7 @@ package colour
 
 import "slices"
 
-// Restriction is a restriction that no release has named. Whether it holds at
-// a moment is decided by From and Until.
+// Restriction is a restriction that has not been released. It applies from From until Until.
 type Restriction struct {
 	Cause  Code
 	Level  Level
@@ -11,14 +10,13 @@ type Restriction struct {
 	Until  int64
 	Source string
 	Rule   string
-	// Scope is where it holds, if that is elsewhere: then it is told and colours
-	// nobody here.
+	// Scope is set if the restriction applies only in another division. It is then shown, but affects no colour.
 	Scope string
 	// Ends says which tests end it before Until.
 	Ends Ending
-	// Office answers for it; nil: the one that the rule set names for Source.
+	// Office is the responsible office. If it is nil, the rule set's office for Source is responsible.
 	Office *Office
-	// Heard: it is another province's, and has the level that the rules give its cause. Without one it colours nobody.
+	// Heard marks another province's restriction. It gets the local level for its cause, or else affects no colour.
 	Heard bool
 }
 
@@ -29,7 +27,7 @@ type Declaration struct {
 	Contact  bool
 }
 
-// Carrier is how far the data of one carrier reaches.
+// Carrier says how current one carrier's test data is.
 type Carrier struct {
 	Name string
 	AsOf int64 // all that happened there before this moment is known; 0: nothing is
@@ -42,30 +40,27 @@ type Input struct {
 	Declarations []Declaration
 	Tests        []Test // newest sampled first
 
-	// Known: some source of test data answered about the person, even with
-	// "nothing". Carriers says how old that answer is.
+	// Known is true if a source of tests answered, even if it has none. Carriers says how old the answer is.
 	Known    bool
 	Carriers []Carrier
-	// Cut: there are more tests than the source looks at, and one that decides may be
-	// among them.
+	// Cut is true if the source truncated the tests, so a deciding test may be missing.
 	Cut bool
-	// LastKnown: the source is this process's own copy.
+	// LastKnown is true if the tests come from this process's last-known copy.
 	LastKnown bool
-	// Behind: the reader has seen newer data than this.
+	// Behind is true if the client has already seen newer data.
 	Behind bool
-	// RestrictionsAsOf is how far the restrictions reach; 0: never heard.
+	// RestrictionsAsOf is the time up to which this carrier's restrictions are complete, or 0 if unknown.
 	RestrictionsAsOf int64
-	// OthersAsOf is how far what the other carriers hold of restrictions has
-	// been taken in here; 0: there is no other carrier.
+	// OthersAsOf is the same for the other carriers' restrictions. It is 0 if there is no other carrier.
 	OthersAsOf int64
-	// OthersMissing: others hold, or may hold, restrictions of which nothing
-	// was ever taken in here: a carrier that has come back empty.
+	// OthersMissing is true if other carriers may have restrictions, and none of their facts has ever arrived
+	// here, as at a carrier that has restarted empty.
 	OthersMissing bool
 
 	Outbreaks Outbreaks
 }
 
-// Reach is how far all restrictions reach; 0: not known.
+// Reach returns the time up to which all carriers' restrictions are complete, or 0 if that is unknown.
 func (in *Input) Reach() int64 {
 	switch {
 	case in.OthersMissing:
@@ -76,13 +71,13 @@ func (in *Input) Reach() int64 {
 	return in.RestrictionsAsOf
 }
 
-// Verdict is the answer.
+// Verdict is the result of Evaluate.
 type Verdict struct {
 	Level   Level
 	Colour  Colour
 	Managed bool // shown as green, but under management
 	Stale   bool // some of the data is older than the rule set calls fresh
-	Blind   bool // there was no ground for green
+	Blind   bool // data is missing or too old, so the code cannot be green
 	AsOf    int64
 	Reasons []Reason // never empty; the worst first
 
@@ -91,7 +86,7 @@ type Verdict struct {
 	Hours   int64 // whole hours since Decided's time that counts
 }
 
-// Evaluate computes a verdict into v, whose slices are used again.
+// Evaluate computes a verdict into v, and reuses v's slices.
 func (rs *RuleSet) Evaluate(in *Input, v *Verdict) {
 	*v = Verdict{Level: Green, Reasons: v.Reasons[:0]}
 	rs.weighRestrictions(in, v)
@@ -103,7 +98,7 @@ func (rs *RuleSet) Evaluate(in *Input, v *Verdict) {
 	v.Reasons = append(v.Reasons, in.Outbreaks.Reasons...)
 	rs.weighData(in, v)
 	if in.Outbreaks.NoCovid && !slices.ContainsFunc(v.Reasons, func(r Reason) bool { return r.Level > Green }) {
-		v.because(Reason{Code: NothingApplies, Level: Green, Says: &nothingApplies})
+		v.addReason(Reason{Code: NothingApplies, Level: Green, Says: &nothingApplies})
 	}
 	sortReasons(v.Reasons)
 	for i := range v.Reasons {
@@ -116,7 +111,7 @@ func (rs *RuleSet) Evaluate(in *Input, v *Verdict) {
 	}
 }
 
-func (v *Verdict) because(r Reason) { v.Reasons = append(v.Reasons, r) }
+func (v *Verdict) addReason(r Reason) { v.Reasons = append(v.Reasons, r) }
 
 func (rs *RuleSet) weighRestrictions(in *Input, v *Verdict) {
 	for i := range in.Restrictions {
@@ -131,24 +126,24 @@ func (rs *RuleSet) weighRestrictions(in *Input, v *Verdict) {
 		if _, ok := codeNumber[cause]; !ok {
 			cause = Restricted
 		}
-		why := Reason{Code: cause, Level: min(max(r.Level, Yellow), Purple), Since: r.From, Until: r.Until, Source: r.Source, Rule: r.Rule, Scope: r.Scope, Office: r.Office}
+		reason := Reason{Code: cause, Level: min(max(r.Level, Yellow), Purple), Since: r.From, Until: r.Until, Source: r.Source, Rule: r.Rule, Scope: r.Scope, Office: r.Office}
 		if r.Heard && r.Scope == "" {
 			level, _, known := rs.For(string(cause))
-			why.Level, why.Rule = level, rs.ready.ref
+			reason.Level, reason.Rule = level, rs.ready.ref
 			if !known {
-				why.Scope = r.Source
+				reason.Scope = r.Source
 			}
 		}
-		if why.Scope != "" {
-			why.Level = 0
+		if reason.Scope != "" {
+			reason.Level = 0
 		} else if m := rs.ready.measures[cause]; m != nil {
-			why.Measure = m
+			reason.Measure = m
 			if in.Known {
-				why.TestBy = m.NextTest(r.From, r.Until, in.Now, in.Tests)
+				reason.TestBy = m.NextTest(r.From, r.Until, in.Now, in.Tests)
 			}
 		}
-		v.because(why)
-		if in.Known && why.Scope == "" && r.Ends.reachedUntil(in.Tests, in.Now, 0) {
+		v.addReason(reason)
+		if in.Known && reason.Scope == "" && r.Ends.reachedUntil(in.Tests, in.Now, 0) {
 			v.askForLocalTest()
 		}
 	}
@@ -156,7 +151,7 @@ func (rs *RuleSet) weighRestrictions(in *Input, v *Verdict) {
 
 func (v *Verdict) askForLocalTest() {
 	if !slices.ContainsFunc(v.Reasons, func(r Reason) bool { return r.Code == LocalTestNeeded }) {
-		v.because(Reason{Code: LocalTestNeeded})
+		v.addReason(Reason{Code: LocalTestNeeded})
 	}
 }
 
@@ -169,34 +164,34 @@ func (rs *RuleSet) weighTests(in *Input, v *Verdict) {
 	if v.Decided != nil {
 		v.Hours = rs.hoursSince(v.Decided, in.Now)
 	}
-	proven := s.negative != nil && in.Now < rs.ValidUntil(s.negative)
-	least := rs.ready.unproven // what the lack of a negative that still counts asks for
-	if proven {
-		least = Green
+	hasValidNegative := s.negative != nil && in.Now < rs.ValidUntil(s.negative)
+	minLevel := rs.ready.unproven // the level for a person without a valid negative
+	if hasValidNegative {
+		minLevel = Green
 	}
 	before := len(v.Reasons)
 	add := func(t *Test, code Code, level Level) {
 		if t != nil {
-			v.because(Reason{Code: code, Level: max(level, least), Since: t.Sampled, Hours: rs.hoursSince(t, in.Now), Rule: rs.ready.ref, Outside: t.Province != "", Entered: t.Entered})
+			v.addReason(Reason{Code: code, Level: max(level, minLevel), Since: t.Sampled, Hours: rs.hoursSince(t, in.Now), Rule: rs.ready.ref, Outside: t.Province != "", Entered: t.Entered})
 		}
 	}
 	add(s.positive, Positive, rs.ready.positive.level)
-	if s.open != nil {
+	if s.awaitingRetest != nil {
 		code := PoolPositive
-		if s.open.Outcome == OutcomeConflict {
+		if s.awaitingRetest.Outcome == OutcomeConflict {
 			code = ResultsConflict
 		}
-		add(s.open, code, rs.openLevel(s.open))
+		add(s.awaitingRetest, code, rs.openLevel(s.awaitingRetest))
 	}
 	add(s.inconclusive, Inconclusive, rs.ready.inconclusive.level)
 	switch {
 	case len(v.Reasons) > before: // a negative beside a worse result would only confuse
-	case proven:
+	case hasValidNegative:
 		add(s.negative, NegativeValid, Green)
 	default:
 		add(s.negative, NegativeExpired, Green)
 	}
-	if s.outlasted != nil && (s.outlasted == s.open || s.outlasted == s.inconclusive) {
+	if s.outlasted != nil && (s.outlasted == s.awaitingRetest || s.outlasted == s.inconclusive) {
 		v.askForLocalTest()
 	}
 	add(s.pending, ResultPending, 0)
@@ -206,12 +201,11 @@ func (rs *RuleSet) weighTests(in *Input, v *Verdict) {
 		if len(in.Tests) > 0 {
 			code = NoResult
 		}
-		v.because(Reason{Code: code, Level: least, Rule: rs.ready.ref})
+		v.addReason(Reason{Code: code, Level: minLevel, Rule: rs.ready.ref})
 	}
 }
 
-// hoursSince is whole hours since the time of a test that counts, never
-// negative.
+// hoursSince returns a test's age in whole hours, from the time that the rule set counts from, and at least 0.
 func (rs *RuleSet) hoursSince(t *Test, now int64) int64 {
 	return max(0, (now-t.counted(rs.Validity.CountedFrom))/hour)
 }
@@ -227,10 +221,10 @@ func (rs *RuleSet) weighDeclarations(in *Input, v *Verdict) {
 		}
 	}
 	if symptoms != 0 {
-		v.because(Reason{Code: DeclaredSymptoms, Level: rs.ready.symptoms.level, Since: symptoms, Until: symptoms + rs.ready.symptoms.ms, Rule: rs.ready.ref})
+		v.addReason(Reason{Code: DeclaredSymptoms, Level: rs.ready.symptoms.level, Since: symptoms, Until: symptoms + rs.ready.symptoms.ms, Rule: rs.ready.ref})
 	}
 	if contact != 0 {
-		v.because(Reason{Code: DeclaredContact, Level: rs.ready.contact.level, Since: contact, Until: contact + rs.ready.contact.ms, Rule: rs.ready.ref})
+		v.addReason(Reason{Code: DeclaredContact, Level: rs.ready.contact.level, Since: contact, Until: contact + rs.ready.contact.ms, Rule: rs.ready.ref})
 	}
 }
 
@@ -252,42 +246,41 @@ func (rs *RuleSet) weighData(in *Input, v *Verdict) {
 	}
 	rs.weighReach(in, v)
 	if in.Behind {
-		v.because(Reason{Code: OlderThanSeen})
+		v.addReason(Reason{Code: OlderThanSeen})
 		v.Stale = true
 	}
 }
 
-// weighAge is the part of weighData that is about tests. newest is how far the best carrier's reach.
+// weighAge is the part of weighData that is about tests. newest is the AsOf of the most current carrier.
 func (rs *RuleSet) weighAge(in *Input, v *Verdict, newest int64) {
 	r := &rs.ready
 	switch {
 	case !in.Known || newest == 0 || in.Outbreaks.Unasked:
-		v.because(Reason{Code: DataMissing, Level: r.blind, Rule: r.ref})
+		v.addReason(Reason{Code: DataMissing, Level: r.blind, Rule: r.ref})
 		v.Blind = true
 	case in.Now-newest > r.trusted:
-		v.because(Reason{Code: DataTooOld, Level: r.blind, Since: newest, Rule: r.ref})
+		v.addReason(Reason{Code: DataTooOld, Level: r.blind, Since: newest, Rule: r.ref})
 		v.Blind = true
 	}
 	if in.Known && (in.Cut || in.Outbreaks.Cut) {
-		v.because(Reason{Code: TestsCut, Level: r.blind, Rule: r.ref})
+		v.addReason(Reason{Code: TestsCut, Level: r.blind, Rule: r.ref})
 		v.Blind = true
 	}
 	v.Stale = v.Blind
 	for _, c := range in.Carriers {
 		if in.Known && in.Now-c.AsOf > r.fresh {
-			v.because(Reason{Code: DataStale, Since: c.AsOf, Source: c.Name})
+			v.addReason(Reason{Code: DataStale, Since: c.AsOf, Source: c.Name})
 			v.Stale = true
 		}
 	}
 	if in.Known && in.LastKnown {
-		v.because(Reason{Code: DataLastKnown, Since: v.AsOf})
+		v.addReason(Reason{Code: DataLastKnown, Since: v.AsOf})
 	}
 }
 
-// weighReach says how far the restrictions reach. Not to have heard from
-// one's own majority for a day, or to know nothing of what the other carriers
-// hold, withholds green: somebody's red may be missing here. Another carrier
-// that has fallen silent does not, because restrictions are then made here.
+// weighReach adds a reason if the restrictions are not fresh. Green is withheld if this carrier's are older than
+// data.trusted_seconds, or nothing is known of the other carriers', because a red restriction may be missing. A carrier
+// that has only fallen silent does not withhold green, because new restrictions are then made here.
 func (rs *RuleSet) weighReach(in *Input, v *Verdict) {
 	r := &rs.ready
 	reach := in.Reach()
@@ -298,7 +291,7 @@ func (rs *RuleSet) weighReach(in *Input, v *Verdict) {
 	if in.OthersMissing || in.Now-in.RestrictionsAsOf > r.trusted {
 		stale.Level, stale.Rule, v.Blind = r.blind, r.ref, true
 	}
-	v.because(stale)
+	v.addReason(stale)
 	v.Stale = true
 }
 

@@ -4,11 +4,11 @@
 // store, no network. The same input gives the same verdict on every replica of
 // both carriers, and every verdict carries its reasons.
 //
-// What it promises, and the tests hold it to:
+// What it promises, as its tests check:
 //   - The level is the worst that any single reason asks for. One more
 //     restriction, or one more positive, never makes it better.
-//   - Only time or a release ends a restriction. A negative result does where the
-//     restriction itself says which (Ending), and nowhere else.
+//   - Only time or a release ends a restriction. Negative results end it only if the
+//     restriction's Ending says so.
 //   - A positive pool asks for a single retest and is not green; only the
 //     person's own later single result decides it. A person's own positive
 //     holds for as long as the rule set says, whatever comes after, unless two
@@ -21,7 +21,7 @@
 // may be, the words in Chinese and English) stands in the RuleSet, which is
 // versioned data with a date from which it holds.
 //
-// It knows pseudonyms of nobody: facts come in without a name on them.
+// The package never sees a name or a pseudonym.
 package colour
 
 // Level is an internal risk level. A higher number is worse. The numbers are

@@ -4,13 +4,13 @@ import (
 	"qianma/internal/domain/moment"
 )
 
-// Measure is what somebody is to do whom an office restricts for a cause.
+// Measure is what a person must do who is restricted for a given cause.
 type Measure struct {
 	Order Text `json:"order"` // a clause: "five days in a centre, then three at home"
-	// TestDays are numbered; day 1 is the one on which the restriction begins. The swab of a
-	// day may be taken until the next of them begins.
+	// TestDays lists the days on which a test is due. The restriction begins on day 1. A day's swab may be
+	// taken late, until the next test day begins.
 	TestDays   []int `json:"test_days,omitempty"`
-	HoursApart int   `json:"hours_apart,omitempty"` // at least, between two swabs that count
+	HoursApart int   `json:"hours_apart,omitempty"` // the minimum between two swabs that count
 }
 
 // Bounds of a measure.
@@ -20,10 +20,10 @@ const (
 	maxApart    = 14 * 24 // hours
 )
 
-// NextTest is the end of the day by which the next swab of a restriction is due, which may
-// have passed; 0: none is before the restriction ends. Tests come newest sampled first.
+// NextTest returns the end of the day on which a restriction's next swab is due, which may be in the past. It returns 0
+// if no swab is due before the restriction ends. tests must be sorted newest first.
 func (m *Measure) NextTest(from, until, now int64, tests []Test) int64 {
-	free, next := from, len(tests)-1 // from when on a swab counts, and the oldest that was not looked at
+	countsFrom, next := from, len(tests)-1 // next is the index of the oldest test not yet examined
 	for i, day := range m.TestDays {
 		opens, closes := dayOf(from, day), until
 		if i+1 < len(m.TestDays) {
@@ -32,11 +32,11 @@ func (m *Measure) NextTest(from, until, now int64, tests []Test) int64 {
 		if opens >= until {
 			return 0
 		}
-		for next >= 0 && tests[next].Sampled < max(opens, free) {
+		for next >= 0 && tests[next].Sampled < max(opens, countsFrom) {
 			next--
 		}
 		if next >= 0 && tests[next].Sampled < closes {
-			free = tests[next].Sampled + int64(m.HoursApart)*hour
+			countsFrom = tests[next].Sampled + int64(m.HoursApart)*hour
 			continue
 		}
 		if now < closes {

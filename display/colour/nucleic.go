@@ -2,7 +2,7 @@ package colour
 
 import "cmp"
 
-// Outcome is what a tube came to.
+// Outcome is a tube's result.
 type Outcome uint8
 
 // The outcomes.
@@ -24,18 +24,18 @@ type Test struct {
 	Sampled  int64
 	Received int64
 	Reported int64
-	// Discharged: two people have said that the person recovered from what was found, or
-	// have accepted an appeal against it. It colours no more.
+	// Discharged is true if two officers have decided that the person has recovered, or have accepted an
+	// appeal against the result. The test then no longer affects the colour.
 	Discharged bool
-	Entered    bool   // by two people, from a report
-	Province   string // that made it; "": this one
-	Lapses     int64  // from when a test that was heard may be forgotten; 0: it is kept while it matters
+	Entered    bool   // two officers entered it from a paper report
+	Province   string // the province that made the test; "" for this province
+	Lapses     int64  // when another province's test may be deleted; 0: it is kept while it matters
 }
 
 func (t *Test) lasts(until int64) bool { return t.Lapses == 0 || t.Lapses >= until }
 
-// counted is the time from which the rule set counts validity. A time that was
-// never told falls back to an earlier step, which only makes the result older.
+// counted returns the time from which a test's validity counts. If that time is unknown, it falls back to an earlier
+// step, which can only make the result older.
 func (t *Test) counted(from string) int64 {
 	switch {
 	case from == FromReported && t.Reported != 0:
@@ -51,7 +51,7 @@ func (rs *RuleSet) ValidUntil(t *Test) int64 {
 	return rs.Grace.extend(t.counted(rs.Validity.CountedFrom) + rs.ready.validity)
 }
 
-// Status is what a person's tests come to.
+// Status summarises a person's tests.
 type Status uint8
 
 // The statuses.
@@ -70,20 +70,20 @@ var statusNames = [...]string{"none", "pending", "negative", "inconclusive", "co
 // String is the status as the API shows it.
 func (s Status) String() string { return statusNames[s] }
 
-// standing is what the tests of a person come to at a moment.
-type standing struct {
-	positive     *Test // the newest positive of the person's own that still holds
-	open         *Test // a pool positive or a conflict that waits for a single retest
-	openLast     int64 // when the newest open tube was sampled: a retest must be later
-	inconclusive *Test // not yet followed by a result that decides
-	negative     *Test // the newest by the time that counts
-	invalid      *Test // the newest tube of all, and it could not be tested
-	pending      *Test // the newest tube of all, and it has no result
-	outlasted    *Test // the finding that a retest would have settled, were that kept for as long
+// assessment holds the tests that decide a person's status at one moment. A field is nil if there is no such test.
+type assessment struct {
+	positive       *Test // the newest positive of the person's own that still holds
+	awaitingRetest *Test // a pool positive or a conflict that waits for a single retest
+	lastAwaitingAt int64 // when the newest open tube was sampled: a retest must be later
+	inconclusive   *Test // not yet followed by a result that decides
+	negative       *Test // the newest by the time that counts
+	invalid        *Test // the newest tube of all, and it could not be tested
+	pending        *Test // the newest tube of all, and it has no result
+	outlasted      *Test // a finding that stays only because its retest will be deleted too soon
 }
 
-// assess folds the tests, newest sampled first, into a standing.
-func (rs *RuleSet) assess(tests []Test, now int64) (s standing) {
+// assess folds the tests, newest sampled first, into an assessment.
+func (rs *RuleSet) assess(tests []Test, now int64) (s assessment) {
 	for i := len(tests) - 1; i >= 0; i-- { // oldest first: later results decide over earlier ones
 		t := &tests[i]
 		if t.Sampled > now { // a sample of the future decides nothing
@@ -95,22 +95,22 @@ func (rs *RuleSet) assess(tests []Test, now int64) (s standing) {
 	return s
 }
 
-// Colours reports whether one of the tests, newest sampled first, counts against its person: it would
-// also if nothing else had been found.
+// Colours reports whether tests[i] affects the colour, or would if it were the person's only finding. tests must be
+// sorted newest first.
 func (rs *RuleSet) Colours(tests []Test, i int, now int64) bool {
-	var s standing
+	var s assessment
 	for ; i >= 0; i-- {
-		if t := &tests[i]; t.Sampled <= now && (s == standing{} || t.Outcome == OutcomeNegative) {
+		if t := &tests[i]; t.Sampled <= now && (s == assessment{} || t.Outcome == OutcomeNegative) {
 			s.take(rs, t, now)
 		}
-		if s.positive == nil && s.open == nil && s.inconclusive == nil {
+		if s.positive == nil && s.awaitingRetest == nil && s.inconclusive == nil {
 			return false
 		}
 	}
 	return true
 }
 
-func (s *standing) take(rs *RuleSet, t *Test, now int64) {
+func (s *assessment) take(rs *RuleSet, t *Test, now int64) {
 	r := &rs.ready
 	within := func(p span) bool { return !t.Discharged && now-t.Sampled < p.ms }
 	switch t.Outcome {
@@ -134,36 +134,36 @@ func (s *standing) take(rs *RuleSet, t *Test, now int64) {
 			s.reopen(rs, t)
 		}
 	case OutcomeNegative:
-		s.negate(rs, t)
+		s.takeNegative(rs, t)
 	}
 }
 
-// negate takes a negative. It never touches a positive of the person's own;
+// takeNegative takes a negative. It never touches a positive of the person's own;
 // it settles an open pool only where it is their own, sampled later.
-func (s *standing) negate(rs *RuleSet, t *Test) {
+func (s *assessment) takeNegative(rs *RuleSet, t *Test) {
 	from := rs.Validity.CountedFrom
 	if s.negative == nil || t.counted(from) >= s.negative.counted(from) {
 		s.negative = t
 	}
-	isRetest := s.open != nil && t.Single && t.Sampled > s.openLast
-	if isRetest && s.settles(t, s.open, s.openLast+max(rs.ready.poolPositive.ms, rs.ready.conflict.ms)) {
-		s.open = nil
+	isRetest := s.awaitingRetest != nil && t.Single && t.Sampled > s.lastAwaitingAt
+	if isRetest && s.settles(t, s.awaitingRetest, s.lastAwaitingAt+max(rs.ready.poolPositive.ms, rs.ready.conflict.ms)) {
+		s.awaitingRetest = nil
 	}
 	if s.inconclusive != nil && t.Sampled > s.inconclusive.Sampled && s.settles(t, s.inconclusive, s.inconclusive.Sampled+rs.ready.inconclusive.ms) {
 		s.inconclusive = nil
 	}
 }
 
-// heardKept is for how long after its swab a heard test is kept, however early its arrival is ended.
-const heardKept = 14 * 24 * hour
+// receivedTestRetention is for how long after its swab a heard test is kept, however early its arrival is ended.
+const receivedTestRetention = 14 * 24 * hour
 
 // settles reports whether a retest will be kept for as long as a finding affects the colour.
 // Otherwise the colour would return when the retest is deleted.
-func (s *standing) settles(retest, finding *Test, until int64) bool {
+func (s *assessment) settles(retest, finding *Test, until int64) bool {
 	if retest.Lapses == 0 {
 		return true
 	}
-	retestKeptUntil := min(retest.Lapses, retest.Sampled+heardKept)
+	retestKeptUntil := min(retest.Lapses, retest.Sampled+receivedTestRetention)
 	findingCountsUntil := min(until, cmp.Or(finding.Lapses, until))
 	deletedTogether := finding.Lapses != 0 && finding.Province == retest.Province
 	if retestKeptUntil >= findingCountsUntil || deletedTogether {
@@ -173,13 +173,12 @@ func (s *standing) settles(retest, finding *Test, until int64) bool {
 	return false
 }
 
-// reopen keeps the open tube that asks for the higher level; of equals, the
-// later.
-func (s *standing) reopen(rs *RuleSet, t *Test) {
-	if s.open == nil || rs.openLevel(t) >= rs.openLevel(s.open) {
-		s.open = t
+// reopen records a tube that needs a retest. Of two, it keeps the higher level, and then the later.
+func (s *assessment) reopen(rs *RuleSet, t *Test) {
+	if s.awaitingRetest == nil || rs.openLevel(t) >= rs.openLevel(s.awaitingRetest) {
+		s.awaitingRetest = t
 	}
-	s.openLast = max(s.openLast, t.Sampled)
+	s.lastAwaitingAt = max(s.lastAwaitingAt, t.Sampled)
 }
 
 func (rs *RuleSet) openLevel(t *Test) Level {
@@ -189,15 +188,15 @@ func (rs *RuleSet) openLevel(t *Test) Level {
 	return rs.ready.poolPositive.level
 }
 
-// status names the standing, worst first, with the test it rests on.
-func (s *standing) status() (Status, *Test) {
+// status returns the highest-risk status that applies, and the test that decides it.
+func (s *assessment) status() (Status, *Test) {
 	switch {
 	case s.positive != nil:
 		return StatusPositive, s.positive
-	case s.open != nil && s.open.Outcome == OutcomeConflict:
-		return StatusConflict, s.open
-	case s.open != nil:
-		return StatusPoolPositive, s.open
+	case s.awaitingRetest != nil && s.awaitingRetest.Outcome == OutcomeConflict:
+		return StatusConflict, s.awaitingRetest
+	case s.awaitingRetest != nil:
+		return StatusPoolPositive, s.awaitingRetest
 	case s.inconclusive != nil:
 		return StatusInconclusive, s.inconclusive
 	case s.negative != nil:

@@ -1,12 +1,12 @@
 package colour
 
-// Office is who answers for restrictions of a division.
+// Office is the contact of the office that is responsible for a division's restrictions.
 type Office struct {
 	Name      Text   `json:"name"`
 	Telephone string `json:"telephone"`
 }
 
-// OfficeFor is who answers for a reason.
+// OfficeFor returns the office that is responsible for a reason.
 func (rs *RuleSet) OfficeFor(r *Reason) (Office, bool) {
 	if r.Office != nil {
 		return *r.Office, true
@@ -14,11 +14,11 @@ func (rs *RuleSet) OfficeFor(r *Reason) (Office, bool) {
 	return rs.OfficeOf(r.Source)
 }
 
-// maxTelephone is the length of the longest: with a country's code, spaces, and an extension.
+// maxTelephone is the longest telephone number in bytes, with a country code, spaces and an extension.
 const maxTelephone = 32
 
-// around is the division that a place lies in, as place has it.
-func around(place string) string {
+// parentPrefix returns the prefix of the division that contains the division with the given prefix.
+func parentPrefix(place string) string {
 	if len(place) > 6 {
 		return place[:len(place)-3]
 	}

@@ -1,23 +1,23 @@
 package colour
 
-// Origin is what the publication of a rule set says beside its document.
+// Origin is the metadata of a rule set's publication, which is not part of its JSON document.
 type Origin struct {
-	// TakesBackFrom is when the rule set that it takes back begins, Unix ms: a contested version has several.
+	// TakesBackFrom is the start of the reverted rule set, in Unix ms. It tells apart rule sets that share a version.
 	TakesBackFrom int64
-	// Retracted reports whether a rule set went with that one when this was decided. Without it, that is
-	// the rule set which the named one looks like a copy of.
+	// Retracted reports whether this revert also undid the given rule set, as recorded when it was decided.
+	// If it is nil, the revert undoes the rule set of which the reverted set looks like a copy.
 	Retracted func(*RuleSet) bool
-	// Digest is that of the document as it was published.
+	// Digest is the hash of the document as it was published.
 	Digest [16]byte
-	// Proposed is when it was sent, Unix ms.
+	// Proposed is when the rule set was proposed, in Unix ms.
 	Proposed int64
-	// Missed reports whether its carrier lacked a rule set when it was proposed; nil: that was not recorded.
+	// Missed reports whether the proposing carrier lacked the given rule set. It is nil if that was not recorded.
 	Missed func(*RuleSet) bool
 }
 
 func (o *Origin) saw(rs *RuleSet) bool { return o.Missed == nil || !o.Missed(rs) }
 
-// Follows reports whether a rule set was proposed in the knowledge of another. Where that was not recorded, the versions tell.
+// Follows reports whether the proposer of rs knew o. If that was not recorded, it compares their versions.
 func (rs *RuleSet) Follows(o *RuleSet) bool {
 	if rs == o || !rs.saw(o) {
 		return false

@@ -4,20 +4,20 @@ import "slices"
 
 // Outbreaks is what declared outbreaks mean for one person. The zero value is COVID-19 alone.
 type Outbreaks struct {
-	NoCovid bool     // none of COVID-19 covers them, so its tests, declarations and restrictions colour nothing
-	None    bool     // none of any disease does, so no test is missed
-	Cut     bool     // as Input.Cut, of the tests of other diseases
+	NoCovid bool     // no COVID-19 outbreak covers the person, so COVID-19 records affect no colour
+	None    bool     // no outbreak of any disease covers the person, so missing tests do not matter
+	Cut     bool     // like Input.Cut, for the tests of other diseases
 	Unasked bool     // those tests may exist, and the last-known copy was written without asking for them
-	Reasons []Reason // of other diseases
+	Reasons []Reason // the reasons that come from other diseases
 }
 
-// OtherDisease is what a reason of another disease than COVID-19 rests on.
+// OtherDisease holds the details of a reason that comes from a disease other than COVID-19.
 type OtherDisease struct {
 	Disease string
 	Cause   string   // as the disease's file names it; "": the reason is no measure
 	ID      [16]byte // of the measure
 	Tube    string   // of a result
-	Office  string   // that answers for the measure
+	Office  string   // the office responsible for the measure
 	Home    string   // the division by which an outbreak covers the person
 }
 
@@ -39,8 +39,8 @@ var (
 	undisclosed    = Text{"有防疫措施，详情仅本人可见", "A measure applies; only the person is told which"}
 )
 
-// Conceal takes out of the reasons all that could tell another disease than COVID-19: its name, causes,
-// offices and terms. Those that colour become one, which has nothing but their level.
+// Conceal removes from the reasons everything that could reveal a disease other than COVID-19: its name, causes, offices
+// and terms. If such reasons affect the colour, one generic reason with their highest level replaces them.
 func (v *Verdict) Conceal() {
 	worst := slices.IndexFunc(v.Reasons, func(r Reason) bool { return r.Other != nil && r.Level > Green })
 	if worst >= 0 {

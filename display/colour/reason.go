@@ -114,21 +114,21 @@ var defaultWords = map[Code]Text{
 // Reason is one ground for a verdict.
 type Reason struct {
 	Code    Code
-	Level   Level  // what it asks for; 0: it only informs
+	Level   Level  // the level that the reason causes; 0: it only informs
 	Since   int64  // Unix milliseconds; 0: not stated
 	Until   int64  // Unix milliseconds; 0: not stated
 	Outside bool   // its test is another province's
-	Entered bool   // and was entered from a report
+	Entered bool   // that test was entered from a paper report
 	Hours   int64  // whole hours since the time that counts
 	Source  string // division or carrier it comes from
-	Rule    string // rule set, with version, it follows
-	Scope   string // division it holds in, where that is elsewhere
+	Rule    string // the name and version of the rule set
+	Scope   string // set if the restriction applies only in another division
 
 	Office  *Office  // see RuleSet.OfficeFor
 	Measure *Measure // what the person is to do; nil: nothing is ordered
 	TestBy  int64    // the end of the day of their next test; Unix milliseconds, 0: none is due
 
-	Says  *Text         // its sentence, where rule sets have none for its code
+	Says  *Text         // the sentence, for a code that rule sets have no words for
 	Other *OtherDisease // nil: it is of COVID-19, or of no disease
 }
 

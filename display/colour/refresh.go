@@ -2,14 +2,14 @@ package colour
 
 import "cmp"
 
-// AreaRefresh is after how many seconds a phone asks again whose person lives in the township of a
-// risk area, or elsewhere in its county. Zero is the default.
+// AreaRefresh has the intervals, in seconds, at which a phone refreshes its code if the person lives in a risk area's
+// township, or elsewhere in its county. Zero selects the default.
 type AreaRefresh struct {
 	Township int64 `json:"township_seconds,omitzero"`
 	County   int64 `json:"county_seconds,omitzero"`
 }
 
-// Filled has the defaults in the place of zeros. The township is never slower than its county.
+// Filled returns r with defaults for zeros. The township's interval is at most the county's.
 func (r AreaRefresh) Filled() AreaRefresh {
 	county := cmp.Or(r.County, 20)
 	return AreaRefresh{min(cmp.Or(r.Township, 15), county), county}

@@ -66,18 +66,17 @@ type RuleSet struct {
 
 	// Measures are what is ordered, by cause.
 	Measures map[string]Measure `json:"measures,omitempty"`
-	// Shorten says what becomes of restrictions that were imposed before this rule set began:
-	// by cause, after how many hours they end, where they do not end sooner; 0: at once.
+	// Shorten limits the restrictions that were imposed before this rule set began. For each cause, it has
+	// the hours from a restriction's start after which it ends at the latest. With 0 it ends at once.
 	Shorten map[string]int `json:"shorten,omitempty"`
-	// TakesBack names a rule set that was a mistake ("guizhou@3"). What that one shortened is
-	// as long as before.
+	// TakesBack names the rule set that this one reverts ("guizhou@3"). The revert undoes its shortening.
 	TakesBack string `json:"takes_back,omitempty"`
 	Origin    `json:"-"`
 
 	Display map[string]Display `json:"display"` // by level
 	Words   map[Code]Text      `json:"words"`   // sentences by reason; missing ones are the built-in ones
 
-	// Offices are who answers for restrictions, by division.
+	// Offices has the office responsible for restrictions, by division.
 	Offices map[string]Office `json:"offices,omitempty"`
 
 	AreaRefresh AreaRefresh `json:"area_refresh,omitzero"`
@@ -100,7 +99,7 @@ type Duration struct {
 type compiled struct {
 	ref           string // "guizhou@3"
 	effectiveFrom int64
-	rules         [sha256.Size]byte // digest of what it orders, whatever its version and beginning
+	rules         [sha256.Size]byte // digest of the rules, without their version, start and shortening
 	validity      int64
 	unproven      Level
 	blind         Level
@@ -109,7 +108,7 @@ type compiled struct {
 	trusted       int64
 	level         [Purple + 1]shown
 	words         [codeCount][2]template
-	offices       map[string]Office // by place
+	offices       map[string]Office // by the division's prefix
 	measures      map[Code]*Measure
 
 	poolPositive, positive, conflict, inconclusive, symptoms, contact span
@@ -140,8 +139,8 @@ func (rs *RuleSet) Ref() string { return rs.ready.ref }
 // Fresh reports whether data as of a moment is still fresh at another.
 func (rs *RuleSet) Fresh(now, asOf int64) bool { return now-asOf <= rs.ready.fresh }
 
-// Reach is for how long after sampling a test can still decide a colour. What counts
-// from a report is given a month for that.
+// Reach returns for how long after sampling a test can still decide a colour. If validity counts from reception or
+// report, it adds 30 days for that delay.
 func (rs *RuleSet) Reach() time.Duration {
 	r := &rs.ready
 	valid := r.validity + int64(rs.Grace.ExtraHours)*hour
@@ -151,15 +150,14 @@ func (rs *RuleSet) Reach() time.Duration {
 	return time.Duration(max(valid, r.positive.ms, r.poolPositive.ms, r.conflict.ms, r.inconclusive.ms)) * time.Millisecond
 }
 
-// Names checks the names that a rule set gives to causes. A stored one is used
-// whatever it says; one that is being published must not: a misspelt cause is a
-// restriction that can no longer be imposed.
+// Names checks that every cause in the rule set is known. Call it before publishing, because a misspelt cause could no
+// longer be imposed. A stored rule set is used without this check.
 func (rs *RuleSet) Names() error {
 	var faults []error
 	check := func(field string, causes iter.Seq[string]) {
 		for _, name := range slices.Sorted(causes) {
 			if n, ok := codeNumber[Code(name)]; !ok || n >= codeNumber[Restricted] {
-				faults = append(faults, fmt.Errorf("%s.%s: no such cause; did you mean %s?", field, name, nearest(name, codes[:codeNumber[Restricted]])))
+				faults = append(faults, fmt.Errorf("%s.%s: no such cause; did you mean %s?", field, name, closestCode(name, codes[:codeNumber[Restricted]])))
 			}
 		}
 	}
@@ -169,19 +167,19 @@ func (rs *RuleSet) Names() error {
 	return errors.Join(faults...)
 }
 
-// nearest is the known word that takes the fewest changes of a letter.
-func nearest(word string, known []Code) (best Code) {
+// closestCode returns the known code with the smallest edit distance to word.
+func closestCode(word string, known []Code) (best Code) {
 	least := math.MaxInt
 	for _, k := range known {
-		if d := distance(strings.ToLower(word), string(k)); d < least {
+		if d := editDistance(strings.ToLower(word), string(k)); d < least {
 			best, least = k, d
 		}
 	}
 	return best
 }
 
-// distance is how many letters must be put in, taken out or changed (Levenshtein).
-func distance(a, b string) int {
+// editDistance returns the Levenshtein distance between the first 64 bytes of a, and b.
+func editDistance(a, b string) int {
 	a = a[:min(len(a), 64)]
 	row := make([]int, len(b)+1)
 	for j := range row {
@@ -201,18 +199,16 @@ func distance(a, b string) int {
 	return row[len(b)]
 }
 
-// For is the level and the duration that a cause asks for.
+// For returns the level and the duration that the rule set gives a cause.
 func (rs *RuleSet) For(cause string) (Level, time.Duration, bool) {
 	d, ok := rs.Restrictions[cause]
 	l, _ := ParseLevel(d.Level)
 	return l, time.Duration(d.Hours) * time.Hour, ok
 }
 
-// Active is the rule set in force at a moment (Unix milliseconds): of those
-// that have begun, the one that began last; of those, the highest version. One that was
-// called off never begins, and neither does the one that called it off, nor one whose place it had taken. The
-// sets come ordered by nothing; the answer does not depend on their order as
-// long as no two share both a beginning and a version.
+// Active returns the rule set in force at now, in Unix milliseconds: the set that began last, and among those the highest
+// version. If a scheduled set is cancelled ("called off"), neither it, nor the cancelling set, nor a set that it had
+// replaced ever begins. The order of sets does not matter, unless two share both a start and a version.
 func Active(sets []*RuleSet, now int64) *RuleSet {
 	var best *RuleSet
 	for _, rs := range slices.Backward(sets) {
@@ -268,10 +264,9 @@ func callsOff(sets []*RuleSet, rs, planned *RuleSet) bool {
 	return rs.TakesBackFrom == rs.Begins() || slices.ContainsFunc(sets, restored)
 }
 
-// Shortening are the rule sets that shorten what was in force when they began. One that
-// another took the place of at that moment never began.
+// Shortening returns the rule sets that shorten earlier restrictions, except those that never began or were reverted.
 func Shortening(sets []*RuleSet) (out []*RuleSet) {
-	for _, rs := range upheld(sets, nil) {
+	for _, rs := range standingSets(sets, nil) {
 		if len(rs.Shorten) > 0 {
 			out = append(out, rs)
 		}
@@ -279,8 +274,8 @@ func Shortening(sets []*RuleSet) (out []*RuleSet) {
 	return out
 }
 
-// Undone is the rule set whose act a new one would undo by taking its place at its beginning: it
-// shortens more, or took rules back. nil: there is none.
+// Undone returns the rule set that next would replace at the same start, if that set shortens more than next or is a
+// revert. Publishing next would undo that effect. Otherwise Undone returns nil.
 func Undone(sets []*RuleSet, next *RuleSet) *RuleSet {
 	old := Active(sets, next.Begins())
 	if old == nil || old.Begins() != next.Begins() || order(old, next) >= 0 {
@@ -301,10 +296,10 @@ func Undone(sets []*RuleSet, next *RuleSet) *RuleSet {
 
 func began(sets []*RuleSet, rs *RuleSet) bool { return Active(sets, rs.ready.effectiveFrom) == rs }
 
-// upheld are the rule sets that begin and are no mistake, in their order. A copy that is one takes
-// with it the rule set that it restored, and no other that happens to say the same. mistake is about
-// to be taken back, or nil.
-func upheld(sets []*RuleSet, mistake *RuleSet) (out []*RuleSet) {
+// standingSets returns the rule sets that begin and are not reverted, in order. A revert is a copy of an earlier set.
+// Reverting that copy also drops the set that it restored, but no other set with equal rules. mistake is a set that is
+// about to be reverted, or nil.
+func standingSets(sets []*RuleSet, mistake *RuleSet) (out []*RuleSet) {
 	original := map[*RuleSet]*RuleSet{}
 	drop := func(back *RuleSet) {
 		if back.Retracted != nil {
@@ -341,7 +336,7 @@ func upheld(sets []*RuleSet, mistake *RuleSet) (out []*RuleSet) {
 	return slices.DeleteFunc(out, func(rs *RuleSet) bool { return TakenBack(sets, rs) })
 }
 
-// TakenBack reports whether another rule set says that this one was a mistake.
+// TakenBack reports whether another rule set reverts rs.
 func TakenBack(sets []*RuleSet, rs *RuleSet) bool {
 	return slices.ContainsFunc(sets, func(o *RuleSet) bool { return Retracts(sets, o, rs) && (began(sets, o) || callsOff(sets, o, rs)) })
 }
@@ -352,7 +347,7 @@ func Mistaken(sets []*RuleSet, rs *RuleSet) bool {
 		return true
 	}
 	laterRetraction := slices.ContainsFunc(sets, func(o *RuleSet) bool { return o.TakesBack != "" && order(rs, o) < 0 })
-	return laterRetraction && began(sets, rs) && !slices.Contains(upheld(sets, nil), rs)
+	return laterRetraction && began(sets, rs) && !slices.Contains(standingSets(sets, nil), rs)
 }
 
 // Retraction makes the rule set that takes back one that is in force, or is going to be. It puts in force the
@@ -364,7 +359,7 @@ func Retraction(sets []*RuleSet, named *RuleSet, now int64) *RuleSet {
 		version = max(version, rs.Version)
 	}
 	var before *RuleSet
-	for _, rs := range upheld(sets, named) {
+	for _, rs := range standingSets(sets, named) {
 		if order(rs, named) < 0 {
 			before = rs
 		}
@@ -376,27 +371,26 @@ func Retraction(sets []*RuleSet, named *RuleSet, now int64) *RuleSet {
 	out := *before
 	out.Version, out.EffectiveFrom = version+1, time.UnixMilli(begins).UTC()
 	out.TakesBack, out.Origin = named.Ref(), Origin{TakesBackFrom: named.Begins()}
-	out.Shorten = nil // it has done so when it began
+	out.Shorten = nil // the restored set has already shortened, when it first began
 	return &out
 }
 
-// Ends is when the rule set, beginning at a moment, ends a restriction that was imposed
-// before it; ok is false where it says nothing of the cause.
+// Ends returns when the rule set, which starts at begins, ends an earlier restriction. ok is false if it does not shorten
+// the cause, or the restriction was not imposed before begins.
 func (rs *RuleSet) Ends(cause string, imposed, from, begins int64) (at int64, ok bool) {
 	hours, ok := rs.Shorten[cause]
 	return max(begins, from+int64(hours)*hour), ok && imposed < begins
 }
 
-// Begins is from when on the rule set is in force, Unix milliseconds.
+// Begins returns when the rule set comes into force, in Unix milliseconds.
 func (rs *RuleSet) Begins() int64 { return rs.ready.effectiveFrom }
 
-// MeasureOf is what the rule set orders for a cause; nil: nothing.
+// MeasureOf returns the rule set's measure for a cause, or nil.
 func (rs *RuleSet) MeasureOf(cause Code) *Measure { return rs.ready.measures[cause] }
 
-// OfficeOf is the office of a division, else that of the smallest one around it that has
-// one.
+// OfficeOf returns the office of a division, or else of the smallest enclosing division that has an office.
 func (rs *RuleSet) OfficeOf(division string) (Office, bool) {
-	for code := divisions.Code(division).Prefix(); len(code) >= 2; code = around(code) {
+	for code := divisions.Code(division).Prefix(); len(code) >= 2; code = parentPrefix(code) {
 		if o, ok := rs.ready.offices[code]; ok {
 			return o, true
 		}

@@ -7,14 +7,14 @@ import (
 	"qianma/internal/domain/moment"
 )
 
-// onlyIn stands around the division of what colours nobody here.
-var onlyIn = [2][2]string{ZH: {"仅在", "有效："}, EN: {"Holds in ", " only: "}}
+// scopeAffixes has the words before and after the division of a restriction that applies only elsewhere.
+var scopeAffixes = [2][2]string{ZH: {"仅在", "有效："}, EN: {"Holds in ", " only: "}}
 
 // AppendText writes the reason's sentence.
 func (rs *RuleSet) AppendText(dst []byte, r *Reason, l Lang) []byte {
 	if r.Scope != "" {
-		dst = append(append(dst, onlyIn[l][0]...), r.Scope...)
-		dst = append(dst, onlyIn[l][1]...)
+		dst = append(append(dst, scopeAffixes[l][0]...), r.Scope...)
+		dst = append(dst, scopeAffixes[l][1]...)
 	}
 	words := rs.ready.words[codeNumber[r.Code]][l]
 	if r.Says != nil {

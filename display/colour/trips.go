@@ -2,18 +2,18 @@ package colour
 
 import "cmp"
 
-// Trips is what the rules say of the trip card and of arrivals. None of it colours. Zero is the default.
+// Trips has the settings for the trip card and arrivals. They affect no colour. Zero selects the defaults.
 type Trips struct {
 	Days    int  `json:"card_days,omitzero"`
 	NoStars bool `json:"no_stars,omitzero"`
 
-	// What is asked of somebody who arrives, by the gravest area where they come from.
+	// The instructions for a traveller, by the highest risk at their origin.
 	FromHigh      Text `json:"from_high,omitzero"`
 	FromMedium    Text `json:"from_medium,omitzero"`
 	FromElsewhere Text `json:"from_elsewhere,omitzero"`
 }
 
-// Asks is what an arrival is told whose origin's risk is high, medium, none, or not known.
+// Asks returns the instructions for a traveller. risk is "high", "medium" or "none"; any other value means unknown.
 func (t Trips) Asks(risk string) Text {
 	call := Text{ZH: "出发地有风险区：请保持电话畅通，等候乡镇（街道）联系", EN: "there are risk areas where you come from: expect a call from the township"}
 	switch risk {

@@ -1,6 +1,6 @@
 package displaypb
 
-// AppealOutcome is what an answer to an appeal comes to.
+// AppealOutcome is the decision on an appeal.
 type AppealOutcome uint32
 
 // The outcomes. Numbers never change.
@@ -13,7 +13,7 @@ const (
 
 var appealOutcomes = [...]string{"", "accepted", "refused", "handed_on", "withdrawn"}
 
-// String is the outcome as the API shows it.
+// String returns the outcome's name in the API.
 func (o AppealOutcome) String() string {
 	if int(o) >= len(appealOutcomes) {
 		return "unknown"

@@ -1,6 +1,6 @@
 package displaypb
 
-// Approve notes the time of the approval, unless the rules of its day kept none.
+// Approve records the time of the approval. It leaves a zero ApprovedAt, from a version without that field.
 func (m *RuleSetPublished) Approve(at int64) {
 	if m.ApprovedAt != 0 {
 		m.ApprovedAt = max(m.ApprovedAt, at)
@@ -10,17 +10,17 @@ func (m *RuleSetPublished) Approve(at int64) {
 // Approve notes the time of the approval.
 func (m *PolicyPublished) Approve(at int64) { m.ApprovedAt = max(m.ApprovedAt, at) }
 
-// unseen is how much older than a check a fact can be that the check misses, in milliseconds: it is
-// dated before its commit, and perhaps by a clock that is behind.
-const unseen = 60_000
+// uncheckedMargin is how many milliseconds before a check a fact can be dated, and still be missed by the check. A fact
+// is dated before its commit, and perhaps by a clock that is behind.
+const uncheckedMargin = 60_000
 
-// Approve extends the erasure over what the approval's check has seen, given when that began.
-func (m *PersonErased) Approve(at int64) { m.ApprovedAt = max(m.ApprovedAt, at-unseen) }
+// Approve extends the erasure to the facts that the approval's check has seen. at is when the check began.
+func (m *PersonErased) Approve(at int64) { m.ApprovedAt = max(m.ApprovedAt, at-uncheckedMargin) }
 
-// Approve dates a lifting: the area was in force until then.
+// Approve dates the lifting at its approval, because the risk area was in force until then.
 func (m *AreaLifted) Approve(at int64) { m.At = max(m.At, at) }
 
-// Approve dates an edition.
+// Approve dates the disease's new version at its approval.
 func (m *DiseasePublished) Approve(at int64) { m.At = max(m.At, at) }
 
 // Approve dates the decision: an outbreak begins and ends with an approval.

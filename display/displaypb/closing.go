@@ -20,8 +20,8 @@ type ClosingOrder struct {
 
 // ClosingStatus is the answer of GET /v1/closing.
 type ClosingStatus struct {
-	Order       *ClosingOrder `json:"order,omitempty"` // nil: none stands
-	LeftSeconds uint32        `json:"left_seconds"`    // of the wait, at the carrier that has counted less
+	Order       *ClosingOrder `json:"order,omitempty"` // nil if no order is in force
+	LeftSeconds uint32        `json:"left_seconds"`    // the longest remaining wait among the carriers
 	Begun       bool          `json:"begun"`           // all carriers have signed: it cannot be called off
 	Preserved   int           `json:"preserved"`       // preservation orders in force, or else proposed
 }
@@ -30,7 +30,7 @@ type ClosingStatus struct {
 type ClosingHost struct {
 	Name      string   `json:"name"`
 	Processes []string `json:"processes,omitempty"`
-	Key       string   `json:"key"` // that signs its receipts: Ed25519, in hex
+	Key       string   `json:"key"` // the host's Ed25519 key for receipts, in hex
 }
 
 // Warrant is what a carrier signs once an order is due. A host destroys its data for a warrant
@@ -43,7 +43,7 @@ type Warrant struct {
 	Signatures map[string][]byte `json:"signatures,omitempty"` // by carrier
 }
 
-// Text is what the signatures are of. A field that is added must be left out where it is zero.
+// Text returns the bytes that the carriers sign. A new field of Warrant must be omitted when it is zero.
 func (w Warrant) Text() []byte {
 	w.Signatures = nil
 	raw, _ := json.Marshal(w) // it was made of JSON, or of a fact that a judge has checked

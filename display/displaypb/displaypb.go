@@ -3,8 +3,7 @@
 //
 // It promises that equal facts have equal bytes and equal ids, and that a
 // reader skips what a newer writer added. It knows no store, no transport, no
-// clock and no key: names and numbers stand in it only as sealed bytes. It
-// imports nothing of ours.
+// clock and no key: names and numbers stand in it only as sealed bytes. It imports no other Qianma package.
 package displaypb
 
 import (
@@ -95,7 +94,7 @@ const (
 // FeverFrom is the temperature, in tenths of a degree, that counts as fever.
 const FeverFrom = 373
 
-// Ill reports whether the declaration names anything that calls for care.
+// Ill reports whether the declaration reports a symptom, a fever or a contact.
 func (m *Declared) Ill() bool {
 	return m.Symptoms != 0 || m.Temperature >= FeverFrom || m.Contact
 }
@@ -106,7 +105,7 @@ func TestID(tube string, sampledAt int64) ID {
 }
 
 // ReferenceID stands for all restrictions of a source under one reference, up to a
-// level. A Released that names it closes them, those that come later too.
+// level. A Released that names it closes them, including restrictions that arrive later.
 func ReferenceID(source, reference string, level Level) ID {
 	return IDOf(append(append(append([]byte{byte(level), 0}, source...), 0), reference...))
 }
@@ -117,17 +116,17 @@ type Body interface {
 	message
 }
 
-// What a decoder refuses.
+// Errors that Decode returns.
 var (
 	ErrMalformed = errors.New("displaypb: malformed fact")
 	ErrUnknown   = errors.New("displaypb: a kind of fact this build does not know")
 )
 
-// Decode reads one fact. ErrUnknown: well-formed, but of a kind that only a
-// newer build knows. The fact keeps nothing of p.
+// Decode decodes one fact. It returns ErrUnknown for a well-formed fact of a kind that only a newer build knows. The fact
+// does not alias p.
 func Decode(p []byte) (Body, error) { return DecodeUpTo(p, kindLast) }
 
-// DecodeUpTo is Decode of a build that knows kinds up to last alone.
+// DecodeUpTo is like Decode, but treats the kinds above last as unknown, as an older build would.
 func DecodeUpTo(p []byte, last Kind) (Body, error) {
 	kind, body, ok := split(p, last)
 	f := newBody(kind)

@@ -8,7 +8,7 @@ import (
 )
 
 // A text that names an erased person is replaced by a digest of it. The fact keeps its ids, so that approvals
-// and releases still find it, and the text stays equal to what it was, so that a repeat is known.
+// and releases still find it, and SameText still matches the original text, so that a duplicate is recognised.
 
 const (
 	redactedPrefix = "[erased "
@@ -18,7 +18,7 @@ const (
 
 func isRedacted(s string) bool { return len(s) == redactedSize && strings.HasPrefix(s, redactedPrefix) }
 
-// Redacted is what stands for a text. That of an empty or redacted one is the text itself.
+// Redacted returns the digest that replaces a text. An empty or already redacted text is returned unchanged.
 func Redacted(s string) string {
 	if s == "" || isRedacted(s) {
 		return s
@@ -44,8 +44,8 @@ func (m *Restricted) Same(other *Restricted) bool {
 	return a == *other
 }
 
-// The field former has two pairs in base64: the beginning of the fact's digest as it is now, and its id. The
-// second is of the fact without its approver. A changed copy of the fact fits neither, and has an id of its own.
+// A redacted fact's field Former has two pairs in base64, each a prefix of the current digest and the original id.
+// The second pair is for the fact without its approver. Any other change matches neither pair, and gets a new id.
 const (
 	pairKey    = 8
 	pairSize   = pairKey + len(ID{})
@@ -60,9 +60,9 @@ func FactID(fact []byte) ID {
 		return IDOf(fact)
 	}
 	if f, err := Decode(fact); err == nil && fieldOf(f, "Former").IsValid() {
-		pairs, _ := base64.StdEncoding.DecodeString(fieldOf(f, "Former").String()) // what is none has no pair
-		for now := IDOf(without(f, "Former")); len(pairs) >= pairSize; pairs = pairs[pairSize:] {
-			if bytes.HasPrefix(pairs, now[:pairKey]) {
+		pairs, _ := base64.StdEncoding.DecodeString(fieldOf(f, "Former").String()) // invalid base64 matches no pair
+		for digest := IDOf(encodeWithout(f, "Former")); len(pairs) >= pairSize; pairs = pairs[pairSize:] {
+			if bytes.HasPrefix(pairs, digest[:pairKey]) {
 				return ID(pairs[pairKey:])
 			}
 		}
@@ -70,14 +70,14 @@ func FactID(fact []byte) ID {
 	return IDOf(fact)
 }
 
-// InPlaceOf encodes a fact that was decoded from another and then changed, with the ids of that other.
+// InPlaceOf encodes changed, a modified copy of the fact original, so that it keeps the ids of original.
 // Its kind must have the field former.
 func InPlaceOf(original []byte, changed Body) []byte {
-	was, _ := Decode(original) // changed has come of it
+	was, _ := Decode(original) // it cannot fail: changed was decoded from it
 	var pairs []byte
-	for _, left := range []string{"", "Approver"} {
-		now, id := IDOf(without(changed, "Former", left)), FactID(without(was, left))
-		pairs = append(append(pairs, now[:pairKey]...), id[:]...)
+	for _, omitted := range []string{"", "Approver"} {
+		digest, id := IDOf(encodeWithout(changed, "Former", omitted)), FactID(encodeWithout(was, omitted))
+		pairs = append(append(pairs, digest[:pairKey]...), id[:]...)
 	}
 	fieldOf(changed, "Former").SetString(base64.StdEncoding.EncodeToString(pairs))
 	return Append(nil, changed)
@@ -85,11 +85,11 @@ func InPlaceOf(original []byte, changed Body) []byte {
 
 func fieldOf(f Body, name string) reflect.Value { return reflect.ValueOf(f).Elem().FieldByName(name) }
 
-// without encodes a fact without those of some fields that it has.
-func without(f Body, fields ...string) []byte {
-	held := reflect.ValueOf(f).Elem()
-	copied := reflect.New(held.Type())
-	copied.Elem().Set(held)
+// encodeWithout encodes a fact with the named fields cleared. It ignores fields that the fact's kind lacks.
+func encodeWithout(f Body, fields ...string) []byte {
+	original := reflect.ValueOf(f).Elem()
+	copied := reflect.New(original.Type())
+	copied.Elem().Set(original)
 	for _, name := range fields {
 		if v := copied.Elem().FieldByName(name); v.IsValid() {
 			v.SetZero()

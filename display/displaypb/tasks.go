@@ -8,7 +8,7 @@ type Act uint32
 // The acts. Numbers never change.
 const (
 	Claimed  Act = 1
-	HandedOn Act = 2 // to another division, which has its time anew
+	HandedOn Act = 2 // to another division, whose deadline starts again
 	Returned Act = 3 // nobody can be found behind the lead
 	Matched  Act = 4 // the lead is this person
 	Noted    Act = 5
@@ -19,7 +19,7 @@ const (
 
 var acts = []string{"", "claimed", "handed_on", "returned", "matched", "noted", "done", "taken_over"}
 
-// String is the act as the API has it.
+// String returns the act's name in the API.
 func (a Act) String() string { return nameOf(acts, uint32(a)) }
 
 // ParseAct reads what String wrote.
@@ -44,7 +44,7 @@ const (
 
 var returnReasons = []string{"", "not_in_province", "never_there", "will_not_say", "no_answer", "number_dead", "too_little_said", "other"}
 
-// String is the reason as the API has it.
+// String returns the reason's name in the API.
 func (r ReturnReason) String() string { return nameOf(returnReasons, uint32(r)) }
 
 // ParseReturnReason reads what String wrote.
@@ -53,7 +53,7 @@ func ParseReturnReason(s string) (ReturnReason, bool) {
 	return ReturnReason(n), ok
 }
 
-// nameOf is "unknown" for a number that only a newer build knows.
+// nameOf returns names[n], or "unknown" for a number that only a newer build knows.
 func nameOf(names []string, n uint32) string {
 	if n == 0 || int(n) >= len(names) {
 		return "unknown"

@@ -1,10 +1,10 @@
-// Package lru keeps values by person within a bound given in bytes, and drops
-// what was used least lately. A Map is safe for concurrent use.
+// Package lru is a cache of values by person with a limit in bytes. It evicts the least recently used. A Map is safe for
+// concurrent use.
 package lru
 
 import "sync"
 
-// Map is cut in shards, each with a lock of its own. Make one with New.
+// Map is an LRU cache, divided into shards that each have their own lock. Make one with New.
 type Map[K ~[16]byte, V any] struct{ shards [shards]shard[K, V] }
 
 const shards = 64
@@ -28,7 +28,7 @@ type item[K ~[16]byte, V any] struct {
 // its place in the map and the pointers to it.
 const Overhead = 240
 
-// New bounds a map in bytes.
+// New returns a Map that holds at most bound bytes.
 func New[K ~[16]byte, V any](bound int64) *Map[K, V] {
 	m := new(Map[K, V])
 	for i := range m.shards {
@@ -40,10 +40,10 @@ func New[K ~[16]byte, V any](bound int64) *Map[K, V] {
 	return m
 }
 
-// shard uses the last byte: the first ones choose shards of the subsystem.
+// shard selects by the key's last byte, because the first bytes already select the subsystem's raft shard.
 func (m *Map[K, V]) shard(p K) *shard[K, V] { return &m.shards[p[15]%shards] }
 
-// Get returns what is kept of a person, which is used by that.
+// Get returns a person's value, and marks it as most recently used.
 func (m *Map[K, V]) Get(p K) (v V, ok bool) {
 	s := m.shard(p)
 	s.mu.Lock()
@@ -53,7 +53,7 @@ func (m *Map[K, V]) Get(p K) (v V, ok bool) {
 		return v, false
 	}
 	it.unlink()
-	s.front(it)
+	s.pushFront(it)
 	return it.value, true
 }
 
@@ -67,7 +67,7 @@ func (m *Map[K, V]) Update(p K, change func(*V)) {
 	}
 }
 
-// Put keeps a value that holds so many bytes outside itself.
+// Put stores a value. bytes is the size of the memory that the value points to.
 func (m *Map[K, V]) Put(p K, v V, bytes int) {
 	s := m.shard(p)
 	s.mu.Lock()
@@ -82,11 +82,11 @@ func (m *Map[K, V]) Put(p K, v V, bytes int) {
 	}
 	it.value, it.size = v, int64(bytes)+Overhead
 	s.size += it.size
-	s.front(it)
+	s.pushFront(it)
 	s.evict()
 }
 
-// Resizable is a Map of any type, for whoever divides memory between maps.
+// Resizable is a Map of any type, for code that divides a memory budget among maps.
 type Resizable interface {
 	Bytes() int64
 	Resize(bound int64)
@@ -124,7 +124,7 @@ func (m *Map[K, V]) Clear() {
 	}
 }
 
-// Bytes is how much is held.
+// Bytes returns the size of all items, including their Overhead.
 func (m *Map[K, V]) Bytes() (n int64) {
 	for i := range m.shards {
 		s := &m.shards[i]
@@ -141,7 +141,7 @@ func (s *shard[K, V]) evict() {
 	}
 }
 
-func (s *shard[K, V]) front(it *item[K, V]) {
+func (s *shard[K, V]) pushFront(it *item[K, V]) {
 	it.prev, it.next = &s.head, s.head.next
 	it.prev.next, it.next.prev = it, it
 }

@@ -1,8 +1,8 @@
 // Package minutes keeps counts by the minute for a month, in a folder with one file a day.
 //
 // It promises that a process that is killed loses its last minute at most, that the folder
-// stays below a bound, and that a file of a later build is left as it is. It refuses to know
-// what is counted: whoever counts keeps back what may tell of a person.
+// stays below a bound, and that a file of a later build is left as it is. It does not know what is counted, so the caller
+// must withhold counts that could identify a person.
 //
 // A file is lines of JSON. The first one names the format; each of the others is a minute
 // with the counts that have changed in it. A minute without a line was not counted.
@@ -25,11 +25,11 @@ import (
 )
 
 const (
-	format = 1
-	days   = 32      // that are kept: a month, and the present day
-	maxDay = 8 << 20 // bytes of a day; what would come later that day is not kept
-	ending = ".jsonl"
-	oneDay = 24 * time.Hour
+	format      = 1
+	daysKept    = 32      // a month, and the current day
+	maxDayBytes = 8 << 20 // once a day's file has this size, later minutes are dropped
+	extension   = ".jsonl"
+	oneDay      = 24 * time.Hour
 )
 
 // Counts are numbers under names.
@@ -46,8 +46,8 @@ type Row struct {
 type line struct {
 	At   int64 `json:"at"`    // minutes since 1970
 	AsOf int64 `json:"as_of"` // likewise
-	// Whole: what is not in Set is not counted. Else it is as in the line before, and 0
-	// takes a count away.
+	// If Whole is true, Set has all counts. Otherwise Set has the changes since the previous line, and 0
+	// removes a count.
 	Whole bool   `json:"whole,omitempty"`
 	Set   Counts `json:"set,omitempty"`
 }
@@ -70,11 +70,11 @@ type Log struct {
 	last Counts // in the file's last line
 }
 
-// Open names the folder; it is made with the first minute.
+// Open returns the log in dir. The first Add creates the folder.
 func Open(dir string) *Log { return &Log{dir: dir} }
 
 func (l *Log) path(day int64) string {
-	return filepath.Join(l.dir, time.Unix(day*86400, 0).UTC().Format(time.DateOnly)+ending)
+	return filepath.Join(l.dir, time.Unix(day*86400, 0).UTC().Format(time.DateOnly)+extension)
 }
 
 // Add keeps the counts of a minute.
@@ -82,7 +82,7 @@ func (l *Log) Add(at, asOf time.Time, counts Counts) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if day := at.Unix() / 86400; l.file == nil || day != l.day {
-		if err := l.begin(day); err != nil {
+		if err := l.openDay(day); err != nil {
 			return err
 		}
 	}
@@ -98,50 +98,50 @@ func (l *Log) Add(at, asOf time.Time, counts Counts) error {
 		}
 	}
 	raw, err := json.Marshal(&next)
-	if err != nil || l.size+int64(len(raw)) > maxDay {
+	if err != nil || l.size+int64(len(raw)) > maxDayBytes {
 		return err
 	}
 	n, err := l.file.Write(append(raw, '\n'))
 	if l.size += int64(n); err != nil {
-		return errors.Join(err, l.end()) // the next minute begins behind the last whole line
+		return errors.Join(err, l.closeFile()) // the next minute begins behind the last whole line
 	}
 	l.last = maps.Clone(counts)
 	return nil
 }
 
-// begin opens the file of a day behind its last whole line, and drops what is too old.
-func (l *Log) begin(day int64) error {
-	if err := errors.Join(l.end(), os.MkdirAll(l.dir, 0o700)); err != nil {
+// openDay opens a day's file for appending after its last complete line, and deletes expired files.
+func (l *Log) openDay(day int64) error {
+	if err := errors.Join(l.closeFile(), os.MkdirAll(l.dir, 0o700)); err != nil {
 		return err
 	}
 	f, err := os.OpenFile(l.path(day), os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return err
 	}
-	raw, err := io.ReadAll(io.LimitReader(f, 2*maxDay))
-	whole := int64(bytes.LastIndexByte(raw, '\n') + 1)
-	if err == nil && whole > 0 && !known(raw) {
+	raw, err := io.ReadAll(io.LimitReader(f, 2*maxDayBytes))
+	validBytes := int64(bytes.LastIndexByte(raw, '\n') + 1)
+	if err == nil && validBytes > 0 && !hasKnownFormat(raw) {
 		err = ErrLater
 	}
 	if err == nil {
-		err = f.Truncate(whole)
+		err = f.Truncate(validBytes)
 	}
 	if err == nil {
-		_, err = f.Seek(whole, io.SeekStart)
+		_, err = f.Seek(validBytes, io.SeekStart)
 	}
-	if err == nil && whole == 0 {
+	if err == nil && validBytes == 0 {
 		var n int
 		n, err = fmt.Fprintf(f, "{\"format\":%d}\n", format)
-		whole = int64(n)
+		validBytes = int64(n)
 	}
 	if err != nil {
 		return errors.Join(err, f.Close())
 	}
-	l.file, l.day, l.size, l.last = f, day, whole, nil
-	return l.drop(day - days)
+	l.file, l.day, l.size, l.last = f, day, validBytes, nil
+	return l.drop(day - daysKept)
 }
 
-func known(raw []byte) bool {
+func hasKnownFormat(raw []byte) bool {
 	var h head
 	first, _, _ := bytes.Cut(raw, []byte("\n"))
 	return json.Unmarshal(first, &h) == nil && h.Format == format
@@ -151,14 +151,14 @@ func known(raw []byte) bool {
 func (l *Log) drop(day int64) error {
 	all, err := os.ReadDir(l.dir)
 	for _, e := range all {
-		if strings.HasSuffix(e.Name(), ending) && e.Name() <= filepath.Base(l.path(day)) {
+		if strings.HasSuffix(e.Name(), extension) && e.Name() <= filepath.Base(l.path(day)) {
 			err = errors.Join(err, os.Remove(filepath.Join(l.dir, e.Name())))
 		}
 	}
 	return err
 }
 
-func (l *Log) end() (err error) {
+func (l *Log) closeFile() (err error) {
 	if l.file != nil {
 		err = l.file.Close()
 	}
@@ -170,14 +170,14 @@ func (l *Log) end() (err error) {
 func (l *Log) Close() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.end()
+	return l.closeFile()
 }
 
 // Each calls fn with the first minute that was counted in each step of [from, until), until
 // fn returns false.
 func (l *Log) Each(from, until time.Time, step time.Duration, fn func(Row) bool) error {
 	next := from
-	for day := max(from.Unix()/86400, until.Unix()/86400-days); day <= until.Unix()/86400; day++ {
+	for day := max(from.Unix()/86400, until.Unix()/86400-daysKept); day <= until.Unix()/86400; day++ {
 		more, err := l.read(day, func(r Row) bool {
 			if r.At.Before(next) {
 				return true
@@ -195,7 +195,7 @@ func (l *Log) Each(from, until time.Time, step time.Duration, fn func(Row) bool)
 	return nil
 }
 
-// read calls fn with the minutes of a day. A last line that was cut short is no minute.
+// read calls fn with the minutes of a day. It ignores a truncated last line.
 func (l *Log) read(day int64, fn func(Row) bool) (more bool, err error) {
 	f, err := os.Open(l.path(day))
 	if errors.Is(err, os.ErrNotExist) {
@@ -208,7 +208,7 @@ func (l *Log) read(day int64, fn func(Row) bool) (more bool, err error) {
 	r, counts := bufio.NewReader(f), Counts{}
 	for first := true; ; first = false {
 		raw, err := r.ReadBytes('\n')
-		if errors.Is(err, io.EOF) || first && !known(raw) {
+		if errors.Is(err, io.EOF) || first && !hasKnownFormat(raw) {
 			return true, nil
 		}
 		if err != nil {
@@ -232,5 +232,5 @@ func (l *Log) read(day int64, fn func(Row) bool) (more bool, err error) {
 	}
 }
 
-// Names are the names of the counts, in order.
+// Names returns the names of the counts, sorted.
 func (c Counts) Names() []string { return slices.Sorted(maps.Keys(c)) }

@@ -77,11 +77,11 @@ func TestAMonthIsKept(t *testing.T) {
 		add(t, l, noon.Add(time.Duration(day)*oneDay), Counts{"a": 100 + day})
 	}
 	files, err := os.ReadDir(dir)
-	if err != nil || len(files) != days {
+	if err != nil || len(files) != daysKept {
 		t.Fatalf("%d files, %v", len(files), err)
 	}
 	got := told(t, l, noon, noon.Add(40*oneDay), oneDay)
-	if n := strings.Count(got, "\n"); n != days || !strings.HasSuffix(got, "a=139\n") {
+	if n := strings.Count(got, "\n"); n != daysKept || !strings.HasSuffix(got, "a=139\n") {
 		t.Errorf("%d days: %s", n, got)
 	}
 }
@@ -101,7 +101,7 @@ func TestADayIsSmall(t *testing.T) {
 		add(t, l, noon.Add(time.Duration(minute-720)*time.Minute), counts)
 	}
 	info, err := os.Stat(filepath.Join(dir, "2022-03-01.jsonl"))
-	if err != nil || info.Size() > maxDay {
+	if err != nil || info.Size() > maxDayBytes {
 		t.Fatalf("%v, %v", info, err)
 	}
 	t.Logf("%d bytes", info.Size())

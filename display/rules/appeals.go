@@ -8,10 +8,10 @@ import (
 	"qianma/display/internal/store/casework"
 )
 
-// MaxAppeals is how many appeals of one person this carrier's door has open at a time.
+// MaxAppeals is how many open appeals a carrier accepts for one person.
 const MaxAppeals = 8
 
-// Appeal is an appeal with what became of it.
+// Appeal is an appeal with its answers.
 type Appeal = casework.Appeal
 
 // EachAppeal calls fn with the appeals of a shard, or of one person, until fn returns false.
@@ -19,7 +19,7 @@ func EachAppeal(r machine.Reader, of displaypb.Person, fn func(*Appeal) bool) {
 	casework.EachAppeal(r, of, fn)
 }
 
-// AppealOf is one appeal of a person; nil: it is not held.
+// AppealOf returns a person's appeal with the given id, or nil.
 func AppealOf(r machine.Reader, p displaypb.Person, id displaypb.ID) (found *Appeal) {
 	EachAppeal(r, p, func(a *Appeal) bool {
 		if a.ID == id {

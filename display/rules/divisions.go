@@ -17,8 +17,8 @@ type DivisionWatcher interface {
 	Linked(p displaypb.Person, division string)
 }
 
-// tellDivisions tells a DivisionWatcher of a home, and of the office of an encoded restriction, if any.
-func tellDivisions(c kinds.Change, p displaypb.Person, home string, restriction []byte) {
+// notifyDivisions tells a DivisionWatcher of a home, and of the office of an encoded restriction, if any.
+func notifyDivisions(c kinds.Change, p displaypb.Person, home string, restriction []byte) {
 	if w, ok := c.Watcher.(DivisionWatcher); ok {
 		w.Linked(p, home)
 		w.Linked(p, sourceOf(restriction))
@@ -35,7 +35,7 @@ func sourceOf(restriction []byte) string {
 	return ""
 }
 
-// ScanDivisions finds in up to limit stored rows what a DivisionWatcher was told of their facts. It
+// ScanDivisions replays the calls of DivisionWatcher.Linked from up to limit stored rows. It
 // starts at a key, or with nil at the beginning. It returns the key to continue at, or nil at the end.
 func ScanDivisions(r machine.Reader, start []byte, limit int, linked func(displaypb.Person, string)) (next []byte) {
 	tables := []byte{stored.SpaceCitizen, stored.SpaceHome, stored.SpacePerson, stored.SpaceRow}

@@ -17,7 +17,7 @@ func numberKey(p displaypb.Person) []byte {
 func foldDocument(c kinds.Change, f *displaypb.Documented) {
 	tx, fact := c.Tx, c.Fact
 	next := append(binary.BigEndian.AppendUint64(make([]byte, 0, 8+len(fact)), uint64(f.At)), fact...)
-	if held, _ := tx.Get(numberKey(f.Person)); bytes.Compare(next, held) > 0 { // the newest counts
+	if current, _ := tx.Get(numberKey(f.Person)); bytes.Compare(next, current) > 0 { // the newest counts
 		tx.Set(numberKey(f.Person), next)
 	}
 }
@@ -31,14 +31,14 @@ func (j *judge) documented(f *displaypb.Documented) (machine.Status, string) {
 	case len(f.Sealed) < 28 || len(f.Sealed) > MaxSealed:
 		return machine.Rejected, CodeSealed
 	}
-	if _, held := j.r.Get(numberKey(f.Person)); held {
+	if _, exists := j.r.Get(numberKey(f.Person)); exists {
 		return machine.Duplicate, ""
 	}
 	return machine.Accepted, ""
 }
 
-// DocumentOf is what is held of a person's document, sealed: by the newest application, else
-// as an office that restricted the person gave it.
+// DocumentOf returns a person's encrypted document: from their newest application, or else from an office that restricted
+// them.
 func DocumentOf(r machine.Reader, p displaypb.Person) (kind, keyID string, sealed []byte, ok bool) {
 	if c, _, ok := Citizen(r, p); ok {
 		return c.DocumentKind, c.KeyID, c.Sealed, true

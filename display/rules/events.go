@@ -7,8 +7,8 @@ import (
 	"qianma/display/internal/store/event"
 )
 
-// SettleEvents applies what people decided about a row of a rule service to the state's other rows of that event, whenever and
-// under whichever document they came. all are the rows of the person.
+// SettleEvents extends officers' decisions about a rule service's row to the state's other rows of the same event,
+// whenever and under whichever document those arrived. all holds the rows of all the person's documents.
 func (s *State) SettleEvents(all []Held) {
 	for i := range s.Held {
 		h := &s.Held[i]
@@ -38,13 +38,14 @@ func (h *Held) releaseWith(row *Held) {
 	}
 }
 
-// Overrules reports whether people have put a restriction in the place of a rule service's row. Under a joined
-// document a list's has to tell of the same event, and the maker of a single one has to have seen the row.
+// Overrules reports whether h is an officer's restriction that replaces a rule service's row. Under a linked document, a
+// list's row must describe the same event, and the author of a single restriction must have seen the row.
 func (h *Held) Overrules(row *Held) bool {
-	f, was, listed := &h.Fact, &row.Fact, h.List != displaypb.ID{}
-	return !event.ByRule(f) && h.Matched == displaypb.ID{} && f.Reference != "" && event.SameReference(f, was) && f.At > event.EditionAt(was) &&
-		(f.Person == was.Person || listed && event.Same(f, true, was) || !listed && event.SawJoined(f, was))
+	f, was, listed := &h.Fact, &row.Fact, h.IsListRow()
+	byOfficer := !event.ByRule(f) && !h.IsMatch()
+	isLaterEdition := byOfficer && f.Reference != "" && event.SameReference(f, was) && f.At > event.EditionAt(was)
+	return isLaterEdition && (f.Person == was.Person || listed && event.Same(f, true, was) || !listed && event.SawJoined(f, was))
 }
 
-// FactOf is the fact of a row.
+// FactOf returns a row's fact.
 func FactOf(h *Held) *displaypb.Restricted { return &h.Fact }

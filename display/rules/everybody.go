@@ -13,19 +13,19 @@ import (
 type Entry struct {
 	Person   displaypb.Person
 	Division string // where the person lives: DivisionOf
-	Applied  bool   // for a code; Division is then that of the application
+	Applied  bool   // the person has applied for a code; Division then comes from the application
 	// Elsewhere says that an earlier application or a list names another division.
 	Elsewhere bool
 	record    stored.Record
 }
 
-// Fill fills s with what is held; it is State.Read.
+// Fill is like State.Read, from the entry's copy of the record.
 func (e *Entry) Fill(s *State) { s.fill(e.record) }
 
-// Entries are what a shard holds about the people behind one, in the order of their ids: three
-// walks in place of four questions about each. They end at a person, or sooner, where there are
-// more than most: then until says at whom, and all up to there are told.
-func Entries(r machine.Reader, behind, last displaypb.Person, most int) (out []Entry, until displaypb.Person) {
+// Entries returns the entries of a shard's people whose ids follow behind, up to and including last, in order. It needs
+// three scans instead of four lookups for each person. If a table has more than limit people in the range, it stops
+// early. The result is complete up to and including until.
+func Entries(r machine.Reader, behind, last displaypb.Person, limit int) (out []Entry, until displaypb.Person) {
 	until = last
 	walk := func(space byte, take func(e *Entry, key, value []byte)) {
 		first := len(out)
@@ -38,7 +38,7 @@ func Entries(r machine.Reader, behind, last displaypb.Person, most int) (out []E
 				return true
 			}
 			if len(out) == first || out[len(out)-1].Person != p {
-				if len(out)-first == most {
+				if len(out)-first == limit {
 					until = out[len(out)-1].Person
 					return false
 				}
@@ -69,11 +69,11 @@ func Entries(r machine.Reader, behind, last displaypb.Person, most int) (out []E
 			e.Division = string(value[8:])
 		}
 	})
-	return together(out, until), until
+	return mergeEntries(out, until), until
 }
 
-// together makes one entry of those that the walks have found of a person, in their order.
-func together(all []Entry, until displaypb.Person) (out []Entry) {
+// mergeEntries combines the entries that the three scans found for each person, and sorts them by person.
+func mergeEntries(all []Entry, until displaypb.Person) (out []Entry) {
 	slices.SortStableFunc(all, func(a, b Entry) int { return bytes.Compare(a.Person[:], b.Person[:]) })
 	out = all[:0]
 	for _, e := range all {

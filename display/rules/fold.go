@@ -13,7 +13,7 @@ import (
 
 func foldCitizen(c kinds.Change, f *displaypb.CitizenApplied) {
 	c.Tx.Set(stored.CitizenKey(f.Person, f.At, cmp.Or(f.Was, c.ID)), c.Fact)
-	tellDivisions(c, f.Person, f.Division, nil)
+	notifyDivisions(c, f.Person, f.Division, nil)
 	if f.Guardian != (displaypb.Person{}) {
 		stored.Add(c.Tx, f.Person, stored.TagGuardian, stored.OrderedKey(f.At, c.ID), f.Guardian[:])
 	}

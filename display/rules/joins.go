@@ -8,11 +8,11 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// MaxJoins is how many joins one document may have had at this carrier's door.
+// MaxJoins is how many links a carrier accepts for one document, including undone links.
 const MaxJoins = 64
 
-// answerFor checks what is always done by two people: why, where, when and who.
-func (j *judge) answerFor(evidence, source string, at int64, operator, approver string) string {
+// checkTwoPersonDecision validates a decision's evidence, office, time and signers. It returns an error code, or "".
+func (j *judge) checkTwoPersonDecision(evidence, source string, at int64, operator, approver string) string {
 	switch {
 	case !j.text(evidence, 1, MaxSentence):
 		return CodeText
@@ -21,14 +21,14 @@ func (j *judge) answerFor(evidence, source string, at int64, operator, approver 
 	case !j.time(at):
 		return CodeTime
 	}
-	return j.hands(operator, approver, "", 0)
+	return j.checkSigners(operator, approver, "", 0)
 }
 
 func (j *judge) joined(f *displaypb.Joined) (machine.Status, string) {
 	if !stored.Ordered(f.Person, f.Other) {
 		return machine.Rejected, CodeJoin
 	}
-	if code := j.answerFor(f.Evidence, f.Source, f.At, f.Operator, f.Approver); code != "" {
+	if code := j.checkTwoPersonDecision(f.Evidence, f.Source, f.At, f.Operator, f.Approver); code != "" {
 		return machine.Rejected, code
 	}
 	a, b, id := stored.RecordOf(j.r, f.Person), stored.RecordOf(j.r, f.Other), stored.JoinID(*f, j.id)
@@ -48,7 +48,7 @@ func (j *judge) parted(f *displaypb.Parted) (machine.Status, string) {
 	case !stored.Ascending(f.Joins, MaxNamed):
 		return machine.Rejected, CodeNoNames
 	}
-	if code := j.answerFor(f.Evidence, f.Source, f.At, f.Operator, f.Approver); code != "" {
+	if code := j.checkTwoPersonDecision(f.Evidence, f.Source, f.At, f.Operator, f.Approver); code != "" {
 		return machine.Rejected, code
 	}
 	rec := stored.RecordOf(j.r, f.Person)
@@ -71,7 +71,7 @@ func (j *judge) discharged(f *displaypb.Discharged) (machine.Status, string) {
 	if !j.text(f.Tube, 4, MaxText) || f.SampledAt < epoch || f.SampledAt > j.latest {
 		return machine.Rejected, CodeTest
 	}
-	if code := j.answerFor(f.Evidence, f.Source, f.At, f.Operator, f.Approver); code != "" {
+	if code := j.checkTwoPersonDecision(f.Evidence, f.Source, f.At, f.Operator, f.Approver); code != "" {
 		return machine.Rejected, code
 	}
 	rec, tests := stored.RecordOf(j.r, f.Person), stored.DischargedTests(f)

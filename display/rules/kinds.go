@@ -33,19 +33,19 @@ const versionCharacters = 6
 // codeStillOpen refuses the match of a lead whose restriction was refused.
 const codeStillOpen = "task_still_open"
 
-// Table is the kinds of this package and those of other parts of display. It panics if one of
+// Table returns the kinds of this package together with those of display's other parts. It panics if one of
 // them is declared incompletely, so that the program does not start.
 func Table(more ...[]*kinds.Kind) *kinds.Table {
 	return machine.MustKinds(common, slices.Concat(append([][]*kinds.Kind{citizenKinds, restrictionKinds, joinKinds, listKinds, appealKinds, taskKinds}, more...)...)...)
 }
 
-// own is the kinds of this package alone.
+// own has only this package's kinds.
 var own = Table()
 
 // Codes lists every code that a row of this package's kinds can carry.
 func Codes() []string { return own.Codes() }
 
-// judged turns a method of judge into the judge of a kind.
+// judged adapts a method of judge to the signature of kinds.Of.Judge.
 func judged[F displaypb.Body](method func(*judge, F) (machine.Status, string)) func(*kinds.Command, F) (machine.Status, string) {
 	return func(c *kinds.Command, f F) (machine.Status, string) {
 		return method(&judge{r: c.Reader, latest: c.Now + Skew.Milliseconds(), id: c.ID, version: c.Version}, f)

@@ -15,20 +15,18 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// A list's rows lie with their persons; its beginning, its approval and its withdrawal
-// lie in ListShard. Which rows are in force is worked out when somebody reads, so the
-// order in which all of this arrives does not matter, and no list is half in force.
+// A list's rows are stored in their persons' shards. Its opening, approval and withdrawal are in ListShard.
+// Readers compute which rows are in force, so the order of arrival does not matter, and no list is half in force.
 
 // ListShard is the shard that says which lists there are.
 const ListShard = RuleSetShard
 
-// MaxProposed is how many rows of lists this carrier's door lets in about one person.
+// MaxProposed is how many rows of lists a carrier accepts for one person.
 const MaxProposed = 512
 
 // Lists says which lists are in force.
 type Lists interface {
-	// InForce reports whether a row that came at a time is in force, and who approved
-	// it.
+	// InForce reports whether a list's row that was sent at the given time is in force, and who approved it.
 	InForce(list displaypb.ID, at int64) (approver string, ok bool)
 }
 
@@ -46,34 +44,34 @@ func rowKey(f *displaypb.Proposed, id displaypb.ID) []byte {
 }
 
 func foldProposed(c kinds.Change, f *displaypb.Proposed) {
-	tx, id, says := c.Tx, c.ID, byte(0)
+	tx, id, hasRestriction := c.Tx, c.ID, byte(0)
 	if len(f.Restriction) > 0 {
-		says = 1
+		hasRestriction = 1
 		value := binary.BigEndian.AppendUint64(append(make([]byte, 0, 24+len(f.Restriction)), f.List[:]...), uint64(f.At))
 		stored.Add(tx, f.Person, stored.TagProposed, id[:], append(value, f.Restriction...))
 	}
-	value := append([]byte{says}, f.Division...)
+	value := append([]byte{hasRestriction}, f.Division...)
 	if len(f.Statement) > 0 {
 		value = append(append(value, 0), f.Statement...)
 	}
 	tx.Set(rowKey(f, id), value)
-	tellDivisions(c, f.Person, f.Division, f.Restriction)
+	notifyDivisions(c, f.Person, f.Division, f.Restriction)
 	if f.Division == "" {
 		return
 	}
 	home := append(binary.BigEndian.AppendUint64(nil, uint64(f.At)), f.Division...)
-	if held, _ := tx.Get(stored.HomeKey(f.Person)); bytes.Compare(home, held) > 0 { // the newest counts
+	if current, _ := tx.Get(stored.HomeKey(f.Person)); bytes.Compare(home, current) > 0 { // the newest counts
 		tx.Set(stored.HomeKey(f.Person), home)
 	}
 }
 
-// RowDivision is where the row that a restriction came with says that the person lives.
+// RowDivision returns the person's home according to the list's row from which h came.
 func RowDivision(r machine.Reader, h *Held) string {
 	division, _ := storedRow(r, h)
 	return string(division)
 }
 
-// RowStatement is the encoded displaypb.Statement of that row; empty: it has none.
+// RowStatement returns the encoded displaypb.Statement of the list's row from which h came. It may be empty.
 func RowStatement(r machine.Reader, h *Held) []byte {
 	_, statement := storedRow(r, h)
 	return statement
@@ -89,7 +87,7 @@ func cutRow(value []byte) (division, statement []byte) {
 	return division, statement
 }
 
-// takeProposed takes in a row of a list (list, time and the fact), and its withdrawal, if any.
+// takeProposed adds a list's row, and its withdrawal if any. value is the list's id (16 bytes), a time (8) and the fact.
 func (s *State) takeProposed(row displaypb.ID, value, withdrawn []byte) {
 	if s.Lists == nil || len(value) < 24 {
 		return
@@ -117,7 +115,7 @@ func (s *State) takeProposed(row displaypb.ID, value, withdrawn []byte) {
 	s.Held = append(s.Held, h)
 }
 
-// takeOff has a person's removal from a list reach all rows that were sent until then: a carrier that was away may have one too.
+// takeOff extends a person's removal from a list to all its earlier rows, such as a partitioned carrier's.
 func (s *State) takeOff() {
 	for _, off := range s.TakenOff {
 		s.Waiting = slices.DeleteFunc(s.Waiting, func(h Held) bool {
@@ -131,15 +129,15 @@ func (s *State) takeOff() {
 }
 
 func (s *State) takeMatched(restriction, list displaypb.ID) {
-	is := func(h Held) bool { return rowset.Unsigned(h.Fact) == restriction }
+	isMatch := func(h Held) bool { return rowset.Unsigned(h.Fact) == restriction }
 	for i := range s.Held {
-		if is(s.Held[i]) {
+		if isMatch(s.Held[i]) {
 			s.Held[i].Matched, s.Held[i].Row = list, restriction
 		}
 	}
 	if lists, ok := s.Lists.(rowset.Lists); ok && lists.Undone(list) {
-		if i := slices.IndexFunc(s.Held, is); i >= 0 {
-			s.Waiting, s.Held = append(s.Waiting, s.Held[i]), slices.DeleteFunc(s.Held, is)
+		if i := slices.IndexFunc(s.Held, isMatch); i >= 0 {
+			s.Waiting, s.Held = append(s.Waiting, s.Held[i]), slices.DeleteFunc(s.Held, isMatch)
 		}
 	}
 }
@@ -153,7 +151,7 @@ func (j *judge) proposed(f *displaypb.Proposed) (machine.Status, string) {
 	case f.Division != "" && !IsDivision(f.Division):
 		return machine.Rejected, CodeDivision
 	}
-	if _, held := j.r.Get(rowKey(f, j.id)); held {
+	if _, exists := j.r.Get(rowKey(f, j.id)); exists {
 		return machine.Duplicate, ""
 	}
 	if len(f.Restriction) == 0 {
@@ -188,7 +186,7 @@ func (j *judge) listOpened(f *displaypb.ListOpened) (machine.Status, string) {
 	case !j.time(f.At):
 		return machine.Rejected, CodeTime
 	}
-	if _, held := j.r.Get(listKey(j.id, f, j.id)); held {
+	if _, exists := j.r.Get(listKey(j.id, f, j.id)); exists {
 		return machine.Duplicate, ""
 	}
 	return machine.Accepted, ""
@@ -230,12 +228,12 @@ func (j *judge) listWithdrawn(f *displaypb.ListWithdrawn) (machine.Status, strin
 	return machine.Accepted, ""
 }
 
-// List is a list with what became of it. While it waits, it is withdrawn with its parent.
+// List is a list with its approval or withdrawal. A pending list is withdrawn when its parent is.
 type List struct {
 	ID        displaypb.ID
 	Opened    *displaypb.ListOpened   // nil: not here yet
 	Approved  *displaypb.ListApproved // the first
-	Second    *displaypb.ListApproved // that of the other carrier, if both took one
+	Second    *displaypb.ListApproved // the later approval, if both carriers approved the list
 	Withdrawn *displaypb.ListWithdrawn
 	// Overruled is one person's withdrawal of the list as a proposal, which met an approval at
 	// the other carrier. It does not count: one person frees nobody.
@@ -247,7 +245,7 @@ func EachList(r machine.Reader, fn func(List)) {
 	eachList(r, []byte{stored.SpaceList}, []byte{stored.SpaceList + 1}, fn)
 }
 
-// ListOf is one list.
+// ListOf returns the list with the given id, or the zero List.
 func ListOf(r machine.Reader, id displaypb.ID) (l List) {
 	prefix := listPrefix(stored.SpaceList, id)
 	eachList(r, prefix, stored.After(prefix), func(found List) { l = found })
@@ -256,7 +254,7 @@ func ListOf(r machine.Reader, id displaypb.ID) (l List) {
 
 func eachList(r machine.Reader, start, end []byte, fn func(List)) {
 	var l List
-	tell := func() {
+	emit := func() {
 		if l.Approved == nil {
 			l.Withdrawn, l.Overruled = decisions.Earlier(l.Withdrawn, l.Overruled), nil
 			if l.Withdrawn == nil && l.Opened != nil && l.Opened.Parent != (displaypb.ID{}) {
@@ -269,13 +267,13 @@ func eachList(r machine.Reader, start, end []byte, fn func(List)) {
 	}
 	r.Scan(start, end, func(key, value []byte) bool {
 		if id := displaypb.ID(key[1:]); id != l.ID {
-			tell()
+			emit()
 			l = List{ID: id}
 		}
 		l.take(value)
 		return true
 	})
-	tell()
+	emit()
 }
 
 func (l *List) take(fact []byte) {
@@ -305,9 +303,9 @@ type Row struct {
 	ID       displaypb.ID // of the Proposed fact
 	Person   displaypb.Person
 	At       int64
-	Says     bool // something new
+	Says     bool // the row has a new restriction
 	Division string
-	Key      []byte // to go on behind
+	Key      []byte // the cursor for EachRow
 }
 
 // EachRow calls fn with the rows of a list that one shard holds, in the order in which
@@ -332,8 +330,7 @@ func parseRow(key, value []byte) (_ Row, ok bool) {
 	return Row{ID: displaypb.ID(key[41:]), Person: displaypb.Person(key[25:]), At: int64(binary.BigEndian.Uint64(key[17:])), Says: value[0] == 1, Division: string(division), Key: bytes.Clone(key)}, true
 }
 
-// EachPerson calls fn with everybody of whom a shard holds more than tests, from behind
-// a person, until fn returns false.
+// EachPerson calls fn with each person who has a record in a shard and whose id follows behind, until fn returns false.
 func EachPerson(r machine.Reader, behind displaypb.Person, fn func(p displaypb.Person, fill func(*State)) bool) {
 	start := []byte{stored.SpacePerson}
 	if behind != (displaypb.Person{}) {

@@ -33,7 +33,7 @@ type unwatched struct{}
 func (unwatched) Touched(displaypb.Person)             {}
 func (unwatched) Acted(displaypb.ID, displaypb.Person) {}
 
-// Rules is the machine.
+// Rules is display's state machine for one shard.
 type Rules struct {
 	kinds   *kinds.Table // nil: those of this package
 	watcher Watcher
@@ -49,7 +49,7 @@ var (
 // New returns the machine of a shard, with the kinds of this package. The watcher may be nil.
 func New(w Watcher) *Rules { return NewWith(own, w) }
 
-// NewWith is New with the kinds of a table.
+// NewWith is like New, with the kinds in table.
 func NewWith(table *kinds.Table, w Watcher) *Rules { return &Rules{kinds: table, watcher: w} }
 
 // Factory makes the machine of each shard with the kinds of this package alone. A display
@@ -122,7 +122,7 @@ func (m *Rules) Decide(r machine.Reader, at int64, command []byte) machine.Decis
 	return d
 }
 
-// lastKind is the highest kind that the version accepts. Those above it are skipped unread, as
+// lastKind returns the highest kind that the version accepts. Those above it are skipped unread, as
 // a build of that version skips them.
 func (m *Rules) lastKind() (last displaypb.Kind) {
 	for k := range m.table().All() {
@@ -150,7 +150,7 @@ func (m *Rules) Fold(tx machine.Tx, fact []byte) error {
 	k.Apply(c, f)
 	switch k.About {
 	case kinds.Person:
-		tellPerson(c, f)
+		notifyPerson(c, f)
 	case kinds.Everybody:
 		c.Watcher.Touched(displaypb.Person{})
 	}

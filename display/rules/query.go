@@ -13,33 +13,32 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// Held is a restriction that is known, with what became of it.
+// Held is a stored restriction, with its release, replacement or shortening.
 type Held struct {
 	ID         displaypb.ID
 	Fact       displaypb.Restricted
 	ReleasedAt int64        // Unix ms; 0: not released
 	ReleasedBy displaypb.ID // the Released fact
-	// SparedAt is when a release closed its reference and left it, as a new event; 0: none did.
+	// SparedAt is when a release closed the reference but left this row in force, as a new event; 0: never.
 	SparedAt int64
-	// ReplacedAt is from when a newer restriction of the same source and reference
-	// speaks in its place; Unix ms, 0: none does.
+	// ReplacedAt is when a newer restriction of the same source and reference replaces it, in Unix ms; 0: never.
 	ReplacedAt int64
 	// ShortenedTo is when later rules end it; Unix ms, 0: none do.
 	ShortenedTo int64
-	List        displaypb.ID // it is a row of; zero: imposed by itself
+	List        displaypb.ID // the list that it is a row of; zero if it is on no list
 	Row         displaypb.ID // the Proposed fact that it came with; of a lead's match, its first reading without the approver
 	Matched     displaypb.ID // the list whose lead the person was found by; zero: none
 	Twin        displaypb.ID // its second id, where both carriers approved it; zero: none
-	Revision    uint32       // that it is read by; 0: it is as it was sent
+	Revision    uint32       // the revision that applies to it; 0: it is as it was sent
 	Beside      bool         // it is what its row adds to
-	Corrected   bool         // by a rule service: it is as if it had never come
-	KeptOut     bool         // a revision has it wait for good: its event was released, or its row is of a newer one
+	Corrected   bool         // a rule service has corrected it, so it counts as never sent
+	KeptOut     bool         // a revision keeps it out of force: its event was released, or its row is of a newer event
 }
 
 // Is reports whether an id names the restriction.
 func (h *Held) Is(id displaypb.ID) bool { return id == h.ID || id == h.Twin && id != displaypb.ID{} }
 
-// End is when it ends by itself: by its own date, that of a newer one or that of later rules.
+// End returns when the restriction ends unless released: at its own end, its replacement or its shortening.
 func (h *Held) End() int64 {
 	end := h.Fact.Until
 	for _, at := range [...]int64{h.ReplacedAt, h.ShortenedTo} {
@@ -50,7 +49,7 @@ func (h *Held) End() int64 {
 	return end
 }
 
-// Editions says what later rules make of restrictions that were in force when they began.
+// Editions says how later rule sets shorten the restrictions that were in force when they began.
 type Editions interface {
 	// ShortenedTo is when they end a restriction; 0: they leave it.
 	ShortenedTo(f *displaypb.Restricted) int64
@@ -64,14 +63,14 @@ type Join struct {
 	Source string // the office that made it; "": not kept, as by release 0.2
 }
 
-// joinedLists is what a Lists implements besides, if it can read a person's other documents.
+// joinedLists is an optional extension of Lists that can read a person's other documents.
 type joinedLists interface {
 	// ReplaceJoined sets ReplacedAt and ReleasedAt of the rows that have ended under one of those.
 	ReplaceJoined(*State)
 }
 
-// lift is one entry that ends something.
-type lift struct {
+// releaseEntry says that the release by, at the time at, names what: a restriction, reference or horizon.
+type releaseEntry struct {
 	what displaypb.ID
 	at   int64
 	by   displaypb.ID
@@ -84,19 +83,19 @@ type State struct {
 	Guardian     displaypb.Person   // zero: none
 	Guardians    []displaypb.Person // all that are bound, Guardian last
 	Ill          []displaypb.ID     // the first Declarations, those that name symptoms or contact; the newest last
-	Facts        int                // how many entries there are; only forgetting lowers it
+	Facts        int                // the number of entries in the record; only a sweep lowers it
 	Joins        []Join
 	Extra        []stored.Entry // those from stored.TagExtra on, which their parts read
 	Waiting      []Held         // rows of lists that are not in force, and what came of their leads
 	Otherwise    []Held         // rows as they are read after another decision about a list or a join
 	TakenOff     []Held         // rows that were withdrawn, at ReleasedAt, while their list waited
-	Lists        Lists          // says which are; nil: none. Reset leaves it
-	Editions     Editions       // of the rules; nil: none. Reset leaves it
-	Until        int64          // restrictions and releases of later than that are left out; 0: none. Reset leaves it
-	Alone        bool           // rows are read as if every join were parted. Reset leaves it
+	Lists        Lists          // says which lists are in force; nil: none. Reset keeps it
+	Editions     Editions       // shortens restrictions; nil: none. Reset keeps it
+	Until        int64          // later restrictions and releases are ignored; 0: no limit. Reset keeps it
+	Alone        bool           // rows are read as if every join were parted. Reset keeps it
 	discharged   []displaypb.ID // tests
-	closed       []lift         // what releases named
-	order        []int32        // of Held, in references
+	closed       []releaseEntry // the targets of all releases
+	order        []int32        // indexes into Held, sorted by reference
 }
 
 // Discharged reports whether a positive test of the person no longer colours.
@@ -117,8 +116,7 @@ func (s *State) Reset() {
 // Read fills s with what is held about a person.
 func (s *State) Read(r machine.Reader, p displaypb.Person) { s.fill(stored.RecordOf(r, p)) }
 
-// Peek fills s with what this replica holds about a person, without a view of it:
-// there is but one key to read.
+// Peek is like Read, but opens no view of the replica, because it reads only one key.
 func (s *State) Peek(from machine.Proposer, shard int, p displaypb.Person) error {
 	raw, _, err := from.Peek(shard, stored.PersonKey(p))
 	s.fill(raw)
@@ -141,7 +139,7 @@ func (s *State) fill(rec stored.Record) {
 	s.takeRevisions(revisions, &joined)
 	for _, rows := range [...][]Held{s.Held, s.Waiting} {
 		for i := range rows {
-			if l := s.liftOf(rows[i].ID); l != nil {
+			if l := s.firstReleaseOf(rows[i].ID); l != nil {
 				rows[i].ReleasedAt, rows[i].ReleasedBy = l.at, l.by
 			}
 		}
@@ -178,15 +176,15 @@ func (s *State) take(rec stored.Record, e stored.Entry, joined *rowset.Joined) {
 	}
 	switch e.Tag {
 	case stored.TagRestricted:
-		if f, ok := stored.DecodeRestricted(e.Value); ok && !s.later(f.At) {
+		if f, ok := stored.DecodeRestricted(e.Value); ok && !s.isAfterUntil(f.At) {
 			s.Held = append(s.Held, Held{ID: displaypb.ID(e.Key), Fact: *f})
 		}
 	case stored.TagReleased:
-		s.takeLift(displaypb.ID(e.Key), e.Value)
+		s.takeRelease(displaypb.ID(e.Key), e.Value)
 	case stored.TagRelease:
 		if !rec.Has(stored.TagWithdrawn, e.Key) && joined.Reaches(rec, e.Key) {
 			for what := range slices.Chunk(e.Value[24:], len(displaypb.ID{})) {
-				s.takeLift(displaypb.ID(what), e.Value)
+				s.takeRelease(displaypb.ID(what), e.Value)
 			}
 		}
 	case stored.TagIll, stored.TagWell:
@@ -222,15 +220,15 @@ func (s *State) take(rec stored.Record, e stored.Entry, joined *rowset.Joined) {
 	}
 }
 
-// takeLift takes in that a release, given by its time and id, names something.
-func (s *State) takeLift(what displaypb.ID, release []byte) {
-	if at := int64(binary.BigEndian.Uint64(release)); !s.later(at) {
-		s.closed = append(s.closed, lift{what, at, displaypb.ID(release[8:])})
+// takeRelease records that a release names what. release holds its time (8 bytes) and id.
+func (s *State) takeRelease(what displaypb.ID, release []byte) {
+	if at := int64(binary.BigEndian.Uint64(release)); !s.isAfterUntil(at) {
+		s.closed = append(s.closed, releaseEntry{what, at, displaypb.ID(release[8:])})
 	}
 }
 
-// liftOf is the first release that names something; nil: none does.
-func (s *State) liftOf(what displaypb.ID) (first *lift) {
+// firstReleaseOf returns the earliest release that names what, or nil.
+func (s *State) firstReleaseOf(what displaypb.ID) (first *releaseEntry) {
 	for i := range s.closed {
 		if l := &s.closed[i]; l.what == what && (first == nil || l.at < first.at) {
 			first = l
@@ -239,10 +237,10 @@ func (s *State) liftOf(what displaypb.ID) (first *lift) {
 	return first
 }
 
-// later reports whether something was dated later than the state is read for.
-func (s *State) later(at int64) bool { return s.Until != 0 && at > s.Until }
+// isAfterUntil reports whether at lies after s.Until, if that is set.
+func (s *State) isAfterUntil(at int64) bool { return s.Until != 0 && at > s.Until }
 
-// Citizen is the newest application of a person that was not withdrawn.
+// Citizen returns the newest application of a person that was not withdrawn.
 func Citizen(r machine.Reader, p displaypb.Person) (citizen *displaypb.CitizenApplied, id displaypb.ID, ok bool) {
 	EachApplication(r, p, func(c *displaypb.CitizenApplied, at displaypb.ID) { citizen, id = c, at })
 	return citizen, id, citizen != nil
@@ -264,8 +262,8 @@ func EachApplication(r machine.Reader, p displaypb.Person, fn func(*displaypb.Ci
 type Published struct {
 	ID   displaypb.ID
 	Fact displaypb.RuleSetPublished
-	// Contested: another document was published with this name and version, at
-	// the other carrier. Both are kept; the one with the lower id is in force.
+	// Contested is true if the other carrier published another document with this name and version. Both are kept; the
+	// one with the lower id is in force.
 	Contested bool
 }
 
@@ -314,8 +312,7 @@ func KnowsRule(r machine.Reader, name string, version uint32) (known bool) {
 	return known
 }
 
-// DivisionOf is where a person lives, as far as their newest application or the newest
-// list that has them says it; "": nowhere is it said.
+// DivisionOf returns a person's home from their newest application, or else from their newest list row, or else "".
 func DivisionOf(r machine.Reader, p displaypb.Person) string {
 	if c, _, ok := Citizen(r, p); ok {
 		return c.Division

@@ -12,12 +12,11 @@ import (
 	"qianma/display/internal/store/territory"
 )
 
-// A source imposes one restriction under one reference, however often it sends it
-// and whatever it changes. Every row stays a fact; what they come to is worked out
-// when somebody reads, so neither order nor repetition nor a split between carriers
-// can matter:
+// An office (source) imposes one restriction under one reference, however often it resends or changes it.
+// Each version is an "edition". Every row stays a fact, and readers compute the combined effect, so order,
+// repetition and partitions do not matter:
 //
-//   - The newest edition speaks, with all of its rows: those of one list, or those that
+//   - The newest edition applies, with all of its rows: those of one list, or those that
 //     were imposed at one moment. Each holds by itself, so the graver level and the
 //     later end count. An edition before it holds until the newer one begins. A row
 //     that rests on a rule alone replaces none that people decided, and one that came of a
@@ -106,11 +105,11 @@ func (s *State) markReplaced(rows []int32) {
 
 // markReleased extends releases from the rows that they name to the other rows of the reference.
 func (s *State) markReleased(rows []int32) {
-	var newestRelease [displaypb.Purple + 1]lift // by the level of the row that it names
+	var newestRelease [displaypb.Purple + 1]releaseEntry // by the level of the row that it names
 	for _, i := range rows {
 		if h := &s.Held[i]; h.ReleasedAt != 0 && h.Fact.Level <= displaypb.Purple {
 			if l := &newestRelease[h.Fact.Level]; h.ReleasedAt > l.at {
-				*l = lift{h.ID, h.ReleasedAt, h.ReleasedBy}
+				*l = releaseEntry{h.ID, h.ReleasedAt, h.ReleasedBy}
 			}
 		}
 	}
@@ -254,14 +253,14 @@ func stoodBefore(f, was *displaypb.Restricted, documents []*State) bool {
 	if f.Cause == was.Cause || was.Reference == "" {
 		return false
 	}
-	came := was.At
+	arrivedAt := was.At
 	var earlier, named []*displaypb.Restricted
 	for _, s := range documents {
 		for i := range s.Held {
 			switch h := &s.Held[i]; {
 			case !event.SameReference(&h.Fact, was):
 			case h.Fact.Cause == was.Cause && h.Fact.From == was.From:
-				came = min(came, h.Fact.At)
+				arrivedAt = min(arrivedAt, h.Fact.At)
 			case h.Fact.Cause == f.Cause && s.names(h):
 				named = append(named, &h.Fact)
 			case h.Fact.Cause == f.Cause:
@@ -270,13 +269,13 @@ func stoodBefore(f, was *displaypb.Restricted, documents []*State) bool {
 		}
 	}
 	return slices.ContainsFunc(earlier, func(e *displaypb.Restricted) bool {
-		return e.At < came && came < e.Until && !slices.ContainsFunc(named, func(n *displaypb.Restricted) bool { return n.From == e.From })
+		return e.At < arrivedAt && arrivedAt < e.Until && !slices.ContainsFunc(named, func(n *displaypb.Restricted) bool { return n.From == e.From })
 	})
 }
 
 // names reports whether a release names a row.
 func (s *State) names(h *Held) bool {
-	return slices.ContainsFunc(s.closed, func(l lift) bool { return h.Is(l.what) })
+	return slices.ContainsFunc(s.closed, func(l releaseEntry) bool { return h.Is(l.what) })
 }
 
 // Ends reports whether a release has ended a row before it is in force.
@@ -289,21 +288,20 @@ func (s *State) Ends(h *Held) bool {
 	return false
 }
 
-// closing is the release that has closed a reference up to a level; nil: none.
-func (s *State) closing(source, reference string, level displaypb.Level) *lift {
+// closing returns the release that has closed a reference up to a level, or nil.
+func (s *State) closing(source, reference string, level displaypb.Level) *releaseEntry {
 	if len(s.closed) == 0 {
 		return nil
 	}
 	for _, id := range decisions.ReferenceIDs(source, reference, level) {
-		if l := s.liftOf(id); l != nil {
+		if l := s.firstReleaseOf(id); l != nil {
 			return l
 		}
 	}
 	return nil
 }
 
-// Speakers are the restrictions of a reference's newest edition that are neither released
-// nor over at a moment.
+// Speakers returns the restrictions of a reference's newest edition that are neither released nor expired at now.
 func (s *State) Speakers(source, reference string, now int64) (out []*Held) {
 	for i := range s.Held {
 		h := &s.Held[i]

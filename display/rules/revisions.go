@@ -9,9 +9,10 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// takeAlone takes in a restriction as it reads without joined documents.
+// takeAlone adds the form that a restriction has without linked documents. counts says whether that form applies.
 func (s *State) takeAlone(f *displaypb.ReadAlone, r *displaypb.Restricted, counts bool) {
-	if r == nil || s.later(r.At) || slices.ContainsFunc(s.Held, func(h Held) bool { return h.Fact.Same(r) }) { // it was sent again since
+	sentAgain := func(h Held) bool { return h.Fact.Same(r) }
+	if r == nil || s.isAfterUntil(r.At) || slices.ContainsFunc(s.Held, sentAgain) {
 		return
 	}
 	alone := Held{ID: displaypb.FactID(f.Restriction), Fact: *r}
@@ -40,16 +41,16 @@ func (s *State) takeRevisions(entries []stored.Entry, joined *rowset.Joined) {
 	}
 }
 
-// revised are the restrictions of a revision whose rows are held.
+// revised returns a revision's restrictions, for those of its rows that the state has.
 func (s *State) revised(f *displaypb.RowsRevised) (out []Held) {
 	rows := slices.Concat(s.Held, s.Waiting)
-	for _, one := range f.Rows {
-		i := slices.IndexFunc(rows, func(h Held) bool { return cmp.Or(h.List, h.Row) == f.Of && h.Row == one.Row })
-		said, ok := stored.DecodeRestricted(one.Restriction)
+	for _, revisedRow := range f.Rows {
+		i := slices.IndexFunc(rows, func(h Held) bool { return cmp.Or(h.List, h.Row) == f.Of && h.Row == revisedRow.Row })
+		restriction, ok := stored.DecodeRestricted(revisedRow.Restriction)
 		if i < 0 || !ok {
 			continue
 		}
-		h := Held{ID: one.ID, Fact: *said, List: rows[i].List, Matched: rows[i].Matched, Row: one.Row, Revision: f.Revision, Beside: one.Beside, KeptOut: one.KeptOut}
+		h := Held{ID: revisedRow.ID, Fact: *restriction, List: rows[i].List, Matched: rows[i].Matched, Row: revisedRow.Row, Revision: f.Revision, Beside: revisedRow.Beside, KeptOut: revisedRow.KeptOut}
 		if !h.KeptOut {
 			h.Fact.Approver = rows[i].Fact.Approver
 		}
@@ -61,7 +62,7 @@ func (s *State) revised(f *displaypb.RowsRevised) (out []Held) {
 	return out
 }
 
-// Revise has the state's rows read as a revision says. It does not work out what replaces or releases them.
+// Revise replaces the state's rows by their revised forms. It does not recompute replacements or releases.
 func (s *State) Revise(f *displaypb.RowsRevised) {
 	revised := s.revised(f)
 	if len(revised) > 0 && revised[0].Matched != (displaypb.ID{}) {
@@ -70,11 +71,11 @@ func (s *State) Revise(f *displaypb.RowsRevised) {
 	}
 	for _, rows := range [...]*[]Held{&s.Held, &s.Waiting} {
 		*rows = slices.DeleteFunc(*rows, func(h Held) bool {
-			is := slices.ContainsFunc(revised, func(now Held) bool { return now.Row == h.Row })
-			if is {
+			isRevised := slices.ContainsFunc(revised, func(newer Held) bool { return newer.Row == h.Row })
+			if isRevised {
 				s.Otherwise = append(s.Otherwise, h)
 			}
-			return is
+			return isRevised
 		})
 	}
 	for _, h := range revised {
@@ -87,12 +88,12 @@ func (s *State) Revise(f *displaypb.RowsRevised) {
 }
 
 // reviseMatch keeps the id and the approver of a match, of which each carrier may have its own.
-func (s *State) reviseMatch(now Held) {
+func (s *State) reviseMatch(revised Held) {
 	for _, rows := range [...][]Held{s.Held, s.Waiting} {
 		for i := range rows {
-			if h := &rows[i]; h.Row == now.Row {
-				now.ID, now.Fact.Approver = h.ID, h.Fact.Approver
-				s.Otherwise, *h = append(s.Otherwise, *h), now
+			if h := &rows[i]; h.Row == revised.Row {
+				revised.ID, revised.Fact.Approver = h.ID, h.Fact.Approver
+				s.Otherwise, *h = append(s.Otherwise, *h), revised
 			}
 		}
 	}

@@ -15,8 +15,8 @@ type RowWatcher interface {
 	DetailsStored(p displaypb.Person)
 }
 
-// tellPerson tells the watcher of a folded fact about a person.
-func tellPerson(c kinds.Change, f displaypb.Body) {
+// notifyPerson tells the watcher of a folded fact about a person.
+func notifyPerson(c kinds.Change, f displaypb.Body) {
 	if w, ok := c.Watcher.(RowWatcher); ok {
 		switch f := f.(type) {
 		case *displaypb.Documented, *displaypb.ContactListed:

@@ -8,8 +8,8 @@
 // before them. What those of one source and reference come to is worked out when
 // somebody reads (reference.go). What is imposed or lifted by hand needs two people.
 //
-// It refuses to know the time (the proposer stamps it), names, documents, the
-// network, and colours: those are computed when somebody looks.
+// It reads no clock (the proposer stamps the time), and knows no names, documents or network. It stores no
+// colours: readers compute them.
 package rules
 
 import (
@@ -75,7 +75,7 @@ const (
 	MaxSentence     = 300 // characters of a reason or an evidence
 	MaxSealed       = 1024
 	MaxNamed        = 64  // restrictions that one release names
-	MaxRestrictions = 256 // about one person that this carrier's door lets in
+	MaxRestrictions = 256 // that a carrier accepts for one person
 	MaxPeriod       = 366 * 24 * time.Hour
 	// Skew is how far a stated time may lie ahead of the proposer's clock.
 	Skew = casework.Skew
@@ -84,7 +84,7 @@ const (
 // epoch is the first moment a stated time can have.
 var epoch = time.Date(2019, 12, 1, 0, 0, 0, 0, time.UTC).UnixMilli()
 
-// judge looks at one command.
+// judge validates one command. Its methods are named after the kinds of fact.
 type judge struct {
 	r       machine.Reader
 	latest  int64 // the latest time a command may state, Unix ms
@@ -118,9 +118,9 @@ func IsDivision(s string) bool { return colour.IsDivision(s) }
 // TwoPeople reports whether an approver is named who is not the operator.
 func TwoPeople(operator, approver string) bool { return signer.TwoPeople(operator, approver) }
 
-// hands checks who did it: by hand, an operator and somebody else who
-// approved; by rule, an operator (a service counts) and a rule set held here.
-func (j *judge) hands(operator, approver, rule string, version uint32) string {
+// checkSigners validates who made a decision, and returns an error code or "". A manual decision needs an operator and a
+// different approver. A decision by rule needs an operator, which may be a service, and a known rule set.
+func (j *judge) checkSigners(operator, approver, rule string, version uint32) string {
 	switch {
 	case !j.text(operator, 1, MaxText) || !j.text(approver, 0, MaxText) || !j.text(rule, 0, MaxText) || signer.Blank(operator):
 		return CodeText
@@ -173,21 +173,21 @@ func (j *judge) restricted(f *displaypb.Restricted) (machine.Status, string) {
 	if !j.time(f.At) || f.From < epoch {
 		return machine.Rejected, CodeTime
 	}
-	if code := j.hands(f.Operator, f.Approver, f.Rule, f.RuleVersion); code != "" {
+	if code := j.checkSigners(f.Operator, f.Approver, f.Rule, f.RuleVersion); code != "" {
 		return machine.Rejected, code
 	}
 	rec := stored.RecordOf(j.r, f.Person)
 	switch {
 	case rec.Has(stored.TagRestricted, j.id[:]):
 		return machine.Duplicate, ""
-	case j.held(rec) >= MaxRestrictions:
+	case j.countRestrictions(rec) >= MaxRestrictions:
 		return machine.Rejected, CodeTooMany
 	}
 	return machine.Accepted, ""
 }
 
-// held is how many restrictions a person has that may still count.
-func (j *judge) held(rec stored.Record) (n int) {
+// countRestrictions returns how many of a person's restrictions count towards MaxRestrictions.
+func (j *judge) countRestrictions(rec stored.Record) (n int) {
 	if n = rec.Count(stored.TagRestricted); n < MaxRestrictions || j.version < versionJoins {
 		return n
 	}
@@ -201,7 +201,7 @@ func (j *judge) held(rec stored.Record) (n int) {
 	return n
 }
 
-// checkRestricted looks at what needs neither clock nor store.
+// checkRestricted runs the checks that need neither the clock nor the store.
 func (j *judge) checkRestricted(f *displaypb.Restricted) string {
 	switch {
 	case f.Level < displaypb.Yellow || f.Level > displaypb.Purple:
@@ -232,7 +232,7 @@ func (j *judge) released(f *displaypb.Released) (machine.Status, string) {
 	case !j.time(f.At):
 		return machine.Rejected, CodeTime
 	}
-	if code := j.hands(f.Operator, f.Approver, f.Rule, f.RuleVersion); code != "" {
+	if code := j.checkSigners(f.Operator, f.Approver, f.Rule, f.RuleVersion); code != "" {
 		return machine.Rejected, code
 	}
 	rec := stored.RecordOf(j.r, f.Person)
@@ -265,7 +265,7 @@ func (j *judge) ruleSet(f *displaypb.RuleSetPublished) (machine.Status, string) 
 	case !IsDivision(f.Source):
 		return machine.Rejected, CodeDivision
 	}
-	if code := j.hands(f.Operator, f.Approver, "", 0); code != "" {
+	if code := j.checkSigners(f.Operator, f.Approver, "", 0); code != "" {
 		return machine.Rejected, code
 	}
 	if _, ok := j.r.Get(stored.RuleSetKey(f.EffectiveFrom, f.Version, j.id)); ok {

@@ -20,10 +20,10 @@ const (
 // TaskState is where a task stands.
 type TaskState = casework.TaskState
 
-// Task is a task with what became of it.
+// Task is a task with the officers' acts on it.
 type Task = casework.Task
 
-// TaskOf is a task, whether or not anything was done about it.
+// TaskOf returns a task with its acts, even if it has none.
 func TaskOf(r machine.Reader, about displaypb.ID, p displaypb.Person) *Task {
 	return casework.TaskOf(r, about, p)
 }
@@ -47,7 +47,7 @@ func (j *judge) lead(f *displaypb.Lead) (machine.Status, string) {
 		return machine.Rejected, CodeText
 	case len(f.Sealed) < 28 || len(f.Sealed) > j.maxNote():
 		return machine.Rejected, CodeSealed
-	case TaskOf(j.r, f.List, f.Person).Lead != nil: // sealed twice, it has other bytes
+	case TaskOf(j.r, f.List, f.Person).Lead != nil: // a repeated lead is encrypted anew, so its id differs
 		return machine.Duplicate, ""
 	}
 	return machine.Accepted, ""

@@ -3,17 +3,16 @@ package rules
 import (
 	"slices"
 
-	"qianma/display/displaypb"
 	"qianma/display/internal/store/decisions"
 )
 
-// mergeTwins makes one restriction of two that are decisions.TwinRestrictions. The first release of either ends it.
+// mergeTwins merges the two copies of a restriction that both carriers approved. The first release of either ends it.
 func (s *State) mergeTwins() {
 	for i := len(s.Held) - 1; i > 0; i-- {
 		twin := &s.Held[i]
 		for j := range s.Held[:i] {
 			h := &s.Held[j]
-			if h.List != (displaypb.ID{}) || twin.List != (displaypb.ID{}) || !decisions.TwinRestrictions(&h.Fact, &twin.Fact) {
+			if h.IsListRow() || twin.IsListRow() || !decisions.TwinRestrictions(&h.Fact, &twin.Fact) {
 				continue
 			}
 			h.Twin = twin.ID

@@ -73,7 +73,7 @@ func (b *batcher) join(person pb.PersonID) *flight {
 	if f, ok := b.index[person]; ok {
 		return f
 	}
-	if len(b.waiting) >= maxWait {
+	if len(b.waiting) >= maxWaiting {
 		b.health.markSlow()
 		return nil
 	}
@@ -133,7 +133,7 @@ func (b *batcher) run() {
 		batch := b.take()
 		last = b.clock.Elapsed()
 		b.work.start(func() {
-			b.fly(batch)
+			b.send(batch)
 			<-b.slots
 		})
 	}
@@ -149,7 +149,7 @@ func (b *batcher) slot() bool {
 	select {
 	case b.slots <- struct{}{}:
 		return true
-	case <-b.clock.After(b.limit(slotLimit)):
+	case <-b.clock.After(b.limit(slotTimeout)):
 	case <-b.ctx.Done():
 	}
 	return false
@@ -183,7 +183,7 @@ func (b *batcher) pause(last time.Duration) bool {
 	return true
 }
 
-func (b *batcher) fly(batch []*flight) {
+func (b *batcher) send(batch []*flight) {
 	if len(batch) == 0 {
 		return
 	}

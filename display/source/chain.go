@@ -11,31 +11,31 @@ import (
 )
 
 // chain tries the stores in order, and hedges: if a store is slow, it asks the next store too. A paused store
-// therefore delays lookups by hedge rather than callLimit, until its circuit breaker opens.
+// therefore delays lookups by hedge rather than callTimeout, until its circuit breaker opens.
 type chain struct {
 	ctx     context.Context
 	cfg     Config
 	met     *meters
 	peers   []string // this carrier's stores first
 	own     int      // how many peers are at this carrier
-	slow    *budget
+	hedges  *budget
 	calls   *workers
 	retries *budget // limits the retries after a timeout that bring no answer
 	health  *health
 }
 
 func (s *Source) newChain(own, others []string) *chain {
-	return &chain{ctx: s.ctx, cfg: s.cfg, met: s.met, peers: slices.Concat(own, others), own: len(own), slow: s.slow, calls: s.calls, retries: newBudget(), health: s.health}
+	return &chain{ctx: s.ctx, cfg: s.cfg, met: s.met, peers: slices.Concat(own, others), own: len(own), hedges: s.hedges, calls: s.calls, retries: newBudget(), health: s.health}
 }
 
 // silentMax is how many stores may time out on one lookup, so that more stores do not mean a longer wait.
 const silentMax = 4
 
 type reply struct {
-	resp *pb.LookupResponse
-	kind Kind
-	err  error
-	late bool
+	resp     *pb.LookupResponse
+	kind     Kind
+	err      error
+	timedOut bool
 }
 
 var errNoStore = errors.New("source: no middle store is known")
@@ -45,41 +45,41 @@ var errNoStore = errors.New("source: no middle store is known")
 func (c *chain) ask(req *pb.LookupRequest) (*pb.LookupResponse, Kind, error) {
 	raw := req.Append(nil)
 	replies := make(chan reply, len(c.peers))
-	flying, next, silent, retried := 0, 0, 0, 0
+	running, next, timeouts, retried := 0, 0, 0, 0
 	order := c.order()
-	hasNext := func() bool { return next < len(c.peers) && silent < silentMax }
+	hasNext := func() bool { return next < len(c.peers) && timeouts < silentMax }
 	launch := func() {
 		if hasNext() {
 			peer := order[next]
 			c.calls.start(func() { replies <- c.call(peer, raw, len(req.Persons)) })
 			next++
-			flying++
+			running++
 		}
 	}
-	c.slow.earn()
+	c.hedges.earn()
 	c.retries.earn()
 	launch()
-	var faults []error
-	for flying > 0 {
+	var errs []error
+	for running > 0 {
 		select {
 		case r := <-replies:
 			if r.err == nil {
 				c.retries.refund(retried) // a retry that brings an answer costs no budget
 				return r.resp, r.kind, nil
 			}
-			faults = append(faults, r.err)
-			if flying--; r.late {
-				silent++
+			errs = append(errs, r.err)
+			if running--; r.timedOut {
+				timeouts++
 			}
 			switch {
-			case !r.late:
+			case !r.timedOut:
 				launch()
 			case hasNext() && c.retries.spend(): // a retry after a timeout can double the stores' work
 				retried++
 				launch()
 			}
 		case <-c.cfg.Clock.After(hedge):
-			if hasNext() && !c.cfg.isBusy() && c.slow.spend() {
+			if hasNext() && !c.cfg.isBusy() && c.hedges.spend() {
 				c.met.hedges.Inc()
 				launch()
 			}
@@ -87,10 +87,10 @@ func (c *chain) ask(req *pb.LookupRequest) (*pb.LookupResponse, Kind, error) {
 			return nil, None, c.ctx.Err()
 		}
 	}
-	if silent > 0 || slices.ContainsFunc(faults, isOverloaded) {
+	if timeouts > 0 || slices.ContainsFunc(errs, isOverloaded) {
 		c.health.markSlow()
 	}
-	return nil, None, errors.Join(append(faults, errNoStore)...)
+	return nil, None, errors.Join(append(errs, errNoStore)...)
 }
 
 func isOverloaded(err error) bool { return problem.Is(err, problem.Overloaded) }
@@ -120,7 +120,7 @@ func (c *chain) kind(i int) Kind {
 // call asks one store under its breaker.
 func (c *chain) call(i int, raw []byte, persons int) (r reply) {
 	r.kind = c.kind(i)
-	ctx, cancel := context.WithTimeout(c.ctx, c.cfg.limit(callLimit))
+	ctx, cancel := context.WithTimeout(c.ctx, c.cfg.limit(callTimeout))
 	defer cancel()
 	r.err = c.cfg.Guard.Do(ctx, c.peers[i], "lookup", func(ctx context.Context) error {
 		answer, err := c.cfg.Caller.Call(ctx, c.peers[i], pb.MethodLookup, raw)
@@ -139,7 +139,7 @@ func (c *chain) call(i int, raw []byte, persons int) (r reply) {
 		}
 		return nil
 	})
-	if r.late = ctx.Err() != nil; r.err == nil {
+	if r.timedOut = ctx.Err() != nil; r.err == nil {
 		r.err = c.cfg.checkFloor(r.resp)
 	}
 	return r

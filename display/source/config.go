@@ -18,19 +18,19 @@ const (
 	// tubes that the rules in force may need (see Reach).
 	Tubes = 16
 
-	// A request waits at most slotLimit for its batch to be sent, and the batch waits callLimit plus a few
+	// A request waits at most slotTimeout for its batch to be sent, and the batch waits callTimeout plus a few
 	// hedges for the stores. Then the last-known copy answers. The few goroutines that send batches enforce
 	// these limits, so the many waiting requests need no timers.
-	slotLimit = 400 * time.Millisecond
-	callLimit = 400 * time.Millisecond // one call to one store
-	hedge     = 40 * time.Millisecond  // before the next store is asked as well
-	// peopleLimit is the timeout of a background call, such as a page of people. No code waits for such a call.
-	peopleLimit = 5 * time.Second
+	slotTimeout = 400 * time.Millisecond
+	callTimeout = 400 * time.Millisecond // one call to one store
+	hedge       = 40 * time.Millisecond  // before the next store is asked as well
+	// backgroundTimeout is the timeout of a background call, such as a page of people. No code waits for such a call.
+	backgroundTimeout = 5 * time.Second
 	// linger is the minimum interval between two batches. It delays a request by half of linger on average,
 	// and saves a call for each request but the first.
-	linger   = 10 * time.Millisecond
-	inFlight = 4     // batches under way
-	maxWait  = 16384 // requests waiting; over it the last-known copy answers at once
+	linger     = 10 * time.Millisecond
+	inFlight   = 4     // batches under way
+	maxWaiting = 16384 // requests waiting; over it the last-known copy answers at once
 )
 
 // Caller calls another process. *rpc.Pool implements it.
@@ -61,16 +61,16 @@ type Config struct {
 	Metrics prometheus.Registerer // nil: none
 }
 
-// busyLimit replaces slotLimit and callLimit in an overloaded process, which is slow to read a store's
+// busyTimeout replaces slotTimeout and callTimeout in an overloaded process, which is slow to read a store's
 // answer. Timing out then would waste each admitted request, and open the circuit breakers of healthy stores.
-const busyLimit = 1200 * time.Millisecond
+const busyTimeout = 1200 * time.Millisecond
 
 func (c *Config) isBusy() bool { return c.Busy != nil && c.Busy() }
 
 // limit returns how long to wait for stores.
 func (c *Config) limit(usual time.Duration) time.Duration {
 	if c.isBusy() {
-		return busyLimit
+		return busyTimeout
 	}
 	return usual
 }

@@ -59,7 +59,7 @@ type pebbleCopy struct {
 	cfg   CopyConfig
 	db    *pebble.DB
 	pace  *compaction.Pace
-	queue chan kept
+	queue chan queuedRecord
 	full  chan struct{} // a whole batch is queued
 	stop  chan struct{}
 	wg    sync.WaitGroup
@@ -70,9 +70,9 @@ type pebbleCopy struct {
 	// a person who was just shown as positive does not turn green when the stores stop.
 	unwritten sync.Map
 
-	disk  atomic.Pointer[diskState] // belongs to the last successful open
-	ahead int                       // bytes written since flushes were last seen to keep up; guarded by writing
-	ended error                     // the error from closing a failed store; owned by the writer goroutine
+	disk           atomic.Pointer[diskState] // belongs to the last successful open
+	unflushedBytes int                       // bytes written since flushes were last seen to keep up; guarded by writing
+	ended          error                     // the error from closing a failed store; owned by the writer goroutine
 
 	writing  sync.Mutex // held while records are written
 	sweeping sync.Mutex // held during a step of a sweep
@@ -107,7 +107,7 @@ type CopyConfig struct {
 // DefaultCopyBytes gives each generation room for 38 million people.
 const DefaultCopyBytes = 16 << 30
 
-type kept struct {
+type queuedRecord struct {
 	person pb.PersonID
 	value  []byte
 	vital  bool // it is written even if flushes are behind
@@ -143,7 +143,7 @@ func OpenCopy(cfg CopyConfig) (*Copy, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	c := &pebbleCopy{cfg: cfg, queue: make(chan kept, copyQueue), full: make(chan struct{}, 1), stop: make(chan struct{})}
+	c := &pebbleCopy{cfg: cfg, queue: make(chan queuedRecord, copyQueue), full: make(chan struct{}, 1), stop: make(chan struct{})}
 	if err := c.open(); err != nil {
 		cfg.Logger.Warn("the last-known copy cannot be read and is begun anew", "error", err)
 		if err := errors.Join(cfg.FS.RemoveAll(cfg.Dir), c.open()); err != nil {
@@ -227,7 +227,7 @@ func (c *pebbleCopy) put(person pb.PersonID, p *pb.Person, batch *pb.LookupRespo
 	}
 }
 
-// putVital is put for a record that must not be dropped. It waits for room in the queue. The caller
+// putVital is like put, for a record that must not be dropped. It waits for room in the queue. The caller
 // bounds memory by pausing while isBehind is true.
 func (c *pebbleCopy) putVital(ctx context.Context, person pb.PersonID, p *pb.Person, batch *pb.LookupResponse) error {
 	k := c.prepare(person, p, batch)
@@ -244,8 +244,8 @@ func (c *pebbleCopy) putVital(ctx context.Context, person pb.PersonID, p *pb.Per
 }
 
 // prepare encodes a record for the queue. Call release once the record is written or dropped.
-func (c *pebbleCopy) prepare(person pb.PersonID, p *pb.Person, batch *pb.LookupResponse) kept {
-	k := kept{person: person, value: encode(p, batch)}
+func (c *pebbleCopy) prepare(person pb.PersonID, p *pb.Person, batch *pb.LookupResponse) queuedRecord {
+	k := queuedRecord{person: person, value: encode(p, batch)}
 	if len(findingsOf(p)) > 0 {
 		k.unwritten = new(k.value)
 		c.unwritten.Store(person, k.unwritten)
@@ -253,7 +253,7 @@ func (c *pebbleCopy) prepare(person pb.PersonID, p *pb.Person, batch *pb.LookupR
 	return k
 }
 
-func (c *pebbleCopy) release(k kept) {
+func (c *pebbleCopy) release(k queuedRecord) {
 	if k.unwritten != nil {
 		c.unwritten.CompareAndDelete(k.person, k.unwritten)
 	}
@@ -326,7 +326,7 @@ func (c *pebbleCopy) write() {
 			}
 			dirty, flush = false, c.cfg.Clock.After(flushEvery)
 		case <-c.broken():
-			if c.ended = c.end(); !c.beginAnew() {
+			if c.ended = c.end(); !c.restartEmpty() {
 				return
 			}
 		case <-c.stop:
@@ -359,9 +359,9 @@ func (c *pebbleCopy) end() error {
 	return c.db.Close()
 }
 
-// beginAnew retries until an empty store opens, and returns false if the copy is closed first. It discards
+// restartEmpty retries until an empty store opens, and returns false if the copy is closed first. It discards
 // the old records, because newer answers about their people were dropped meanwhile.
-func (c *pebbleCopy) beginAnew() bool {
+func (c *pebbleCopy) restartEmpty() bool {
 	for {
 		select {
 		case <-c.cfg.Clock.After(flushEvery):
@@ -398,7 +398,7 @@ func (c *pebbleCopy) log(err error) {
 }
 
 // commit writes k and up to a batch of other queued records.
-func (c *pebbleCopy) commit(k kept) error {
+func (c *pebbleCopy) commit(k queuedRecord) error {
 	c.writing.Lock()
 	defer c.writing.Unlock()
 	if c.failure() != nil || !k.vital && c.behind() {
@@ -411,7 +411,7 @@ func (c *pebbleCopy) commit(k kept) error {
 			defer c.release(k) // after the batch is applied
 		}
 		c.size += int64(len(k.value) + 21)
-		c.ahead += len(k.value) + 21
+		c.unflushedBytes += len(k.value) + 21
 		if err := b.Set(recordOf(c.generation, k.person), k.value, nil); err != nil {
 			return errors.Join(err, b.Close())
 		}
@@ -423,23 +423,24 @@ func (c *pebbleCopy) commit(k kept) error {
 	if err := c.db.Apply(b, pebble.NoSync); err != nil {
 		return errors.Join(err, b.Close())
 	}
-	return errors.Join(b.Close(), c.turn())
+	return errors.Join(b.Close(), c.rotateGeneration())
 }
 
 // behind reports whether too many memtables are waiting for a flush.
 func (c *pebbleCopy) behind() bool {
-	if c.ahead < memTable {
+	if c.unflushedBytes < memTable {
 		return false
 	}
 	if c.db.Metrics().MemTable.Count > memTables {
 		return true
 	}
-	c.ahead = 0
+	c.unflushedBytes = 0
 	return false
 }
 
-// turn starts a new generation when the current one reaches half of MaxBytes, and drops the previous generation.
-func (c *pebbleCopy) turn() error {
+// rotateGeneration starts a new generation when the current one reaches half of MaxBytes, and drops the previous
+// generation.
+func (c *pebbleCopy) rotateGeneration() error {
 	if c.size < c.cfg.MaxBytes/2 {
 		return nil
 	}

@@ -27,7 +27,7 @@ type Window struct {
 	Depth      Depth
 }
 
-// negativeBy returns the request's field of that name.
+// negativeBy returns the value for pb.LookupRequest.NegativeBy, or 0 if older tubes must not be left out.
 func (w Window) negativeBy() int64 {
 	if w.Depth == Full || w.Now-w.Since > maxRecentReach.Milliseconds() {
 		return 0

@@ -145,7 +145,7 @@ func (s *Source) NotBehind(ctx context.Context, person pb.PersonID, a Answer) An
 // If neither has such an answer, it returns fallback, marked Behind.
 func (s *Source) findCovering(ctx context.Context, person pb.PersonID, wanted pb.Marks, fallback Answer) Answer {
 	if ctx.Err() == nil {
-		req := s.question([]pb.PersonID{person}, s.since(s.reach.Load()))
+		req := s.newRequest([]pb.PersonID{person}, s.since(s.reach.Load()))
 		req.Seen, req.StaleOK = wanted, false // a store that is behind refuses, and the next store is asked
 		resp, kind, err := s.lanes.Load().of(person).chain.ask(req)
 		if err == nil && len(resp.Persons) == 1 && resp.Marks.Covers(wanted) {

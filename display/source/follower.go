@@ -22,7 +22,7 @@ type Follower struct {
 	source *Source
 
 	store    int                  // which of the source's stores is followed
-	turnedAt time.Duration        // when a store last failed; a clock.Elapsed value
+	failedAt time.Duration        // when a store last failed; a clock.Elapsed value
 	cursors  map[string]pb.Cursor // by store, so that returning to a store needs no listing
 	listed   extent               // what the last listing covered
 	covid    tubeQueue
@@ -38,9 +38,9 @@ const (
 	// maxFollowerLag is how far the follower may trail the process's last answer from a store, before the
 	// process stops showing green from its copy.
 	maxFollowerLag = 2 * time.Second
-	// pollLimit is short, so that the follower leaves a store that hangs within maxFollowerLag.
-	pollLimit = time.Second
-	// returnAfter is when the follower tries the first store again, which is the store that codes ask.
+	// pollTimeout is short, so that the follower leaves a store that hangs within maxFollowerLag.
+	pollTimeout = time.Second
+	// returnAfter is how long after a failure the follower tries the first store again, which is the store that codes ask.
 	returnAfter = 30 * time.Second
 	// followerBatch is large enough for a store to treat a full lookup as a scan, which yields to codes.
 	followerBatch = 2 * Batch
@@ -77,7 +77,7 @@ func (s *Source) MayLackFinding(person pb.PersonID, a *Answer) bool {
 		return s.positivesUnread.Load() || a.Kind == None && s.inWave.Load()
 	}
 	completeAt := f.completeAt.Load()
-	return completeAt == nil || time.Duration(s.heardAt.Load())-*completeAt > maxFollowerLag
+	return completeAt == nil || time.Duration(s.lastAnsweredAt.Load())-*completeAt > maxFollowerLag
 }
 
 // SetPositivesUnread is for a process that finds positives by building tasks. unread says that the process
@@ -107,22 +107,22 @@ func (f *Follower) step(ctx context.Context) (done bool, err error) {
 	if s.cfg.Copy != nil && s.cfg.Copy.store.isBehind() {
 		return true, nil
 	}
-	if now-f.turnedAt > returnAfter {
+	if now-f.failedAt > returnAfter {
 		f.store = 0
 	}
 	store := storeClient{s, stores[f.store%len(stores)]}
 	hasRoom, atEndOfLog := len(f.covid.fresh)+len(f.assays.fresh)+len(f.people) < pb.MaxPositives, false
 	if hasRoom {
 		if atEndOfLog, err = f.poll(ctx, store); err != nil {
-			f.turn()
+			f.nextStore()
 			return false, err
 		}
-		s.heardAt.Store(int64(now))
+		s.lastAnsweredAt.Store(int64(now))
 	}
 	// A late swab names its person, who is looked up even if nucleic cannot say who is in other tubes.
 	if err := cmp.Or(f.readPeople(ctx, store), f.covid.read(ctx, store), f.assays.read(ctx, store)); err != nil {
 		if !hasRoom { // otherwise the next poll shows whether the store or nucleic has failed
-			f.turn()
+			f.nextStore()
 		}
 		return false, err
 	}
@@ -133,14 +133,14 @@ func (f *Follower) step(ctx context.Context) (done bool, err error) {
 	return done, nil
 }
 
-func (f *Follower) turn() {
+func (f *Follower) nextStore() {
 	f.store++
-	f.turnedAt = f.source.cfg.Clock.Elapsed()
+	f.failedAt = f.source.cfg.Clock.Elapsed()
 }
 
 // poll queues one page of a store's log.
 func (f *Follower) poll(ctx context.Context, store storeClient) (atEnd bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, pollLimit)
+	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
 	// No report is that late, so a store that cannot resume sends only a new cursor.
 	page, err := store.positives(ctx, pb.MethodPositives, pb.PositivesRequest{ReportedAt: math.MaxInt64, Cursor: f.cursors[store.name]})
@@ -187,7 +187,7 @@ type storeClient struct {
 }
 
 func (c storeClient) call(ctx context.Context, method string, request []byte, decode func([]byte) error) error {
-	ctx, cancel := context.WithTimeout(ctx, peopleLimit)
+	ctx, cancel := context.WithTimeout(ctx, backgroundTimeout)
 	defer cancel()
 	answer, err := c.source.cfg.Caller.Call(ctx, c.name, method, request)
 	if err != nil {
@@ -209,7 +209,7 @@ func (c storeClient) keep(ctx context.Context, people []pb.PersonID, fn func(i i
 	s, done := c.source, 0
 	for batch := range slices.Chunk(people, followerBatch) {
 		resp := new(pb.LookupResponse)
-		if err := c.call(ctx, pb.MethodLookup, s.question(batch, s.since(s.reach.Load())).Append(nil), resp.Decode); err != nil {
+		if err := c.call(ctx, pb.MethodLookup, s.newRequest(batch, s.since(s.reach.Load())).Append(nil), resp.Decode); err != nil {
 			return err
 		}
 		if len(resp.Persons) != len(batch) {

@@ -37,27 +37,29 @@ func (s *Source) isWhollyErased(person pb.PersonID, a *Answer) bool {
 
 // without returns p without its erased data and expired tests. It returns p itself if nothing is removed.
 func without(p *pb.Person, erased int64, expired func(sampledAt int64) bool, outbreakOver func(pb.Assay) bool) *pb.Person {
-	goes := func(t pb.Tube) bool { return retention.Hidden(erased, t.SampledAt, t.Outlives) || expired(t.SampledAt) }
-	early := func(d pb.Dose) bool { // a dose is dated at the start of its day in China
+	dropsTube := func(t pb.Tube) bool { return retention.Hidden(erased, t.SampledAt, t.Outlives) || expired(t.SampledAt) }
+	isErasedDose := func(d pb.Dose) bool { // a dose is dated at the start of its day in China
 		return retention.Hidden(erased, int64(d.Day)*retention.Day-retention.Day/3, d.Outlives)
 	}
-	allEarly := p.HasDoses && early(pb.Dose{Day: p.Doses.LastDay}) && !slices.ContainsFunc(p.Doses.Doses, func(d pb.Dose) bool { return !early(d) })
-	others := immunisationsAfter(p.Immunisations, erased)
-	assayGoes := func(a pb.Assay) bool {
-		return outbreakOver(a) || goes(pb.Tube{SampledAt: a.SampledAt, Outlives: a.Outlives})
+	allDosesErased := p.HasDoses && isErasedDose(pb.Dose{Day: p.Doses.LastDay}) && !slices.ContainsFunc(p.Doses.Doses, func(d pb.Dose) bool { return !isErasedDose(d) })
+	immunisations := immunisationsAfter(p.Immunisations, erased)
+	dropsAssay := func(a pb.Assay) bool {
+		return outbreakOver(a) || dropsTube(pb.Tube{SampledAt: a.SampledAt, Outlives: a.Outlives})
 	}
-	if !allEarly && len(others.Doses) == len(p.Immunisations.Doses) && !slices.ContainsFunc(p.Assays, assayGoes) && !slices.ContainsFunc(p.Tubes, goes) && !slices.ContainsFunc(p.Doses.Doses, early) {
+	dropsDoses := allDosesErased || len(immunisations.Doses) != len(p.Immunisations.Doses) ||
+		slices.ContainsFunc(p.Doses.Doses, isErasedDose)
+	if !dropsDoses && !slices.ContainsFunc(p.Assays, dropsAssay) && !slices.ContainsFunc(p.Tubes, dropsTube) {
 		return p
 	}
-	out := pb.Person{Tubes: slices.DeleteFunc(slices.Clone(p.Tubes), goes), Cut: p.Cut}
-	out.Assays, out.AssaysCut = slices.DeleteFunc(slices.Clone(p.Assays), assayGoes), p.AssaysCut
-	out.Immunisations, out.HasImmunisations = others, p.HasImmunisations
+	out := pb.Person{Tubes: slices.DeleteFunc(slices.Clone(p.Tubes), dropsTube), Cut: p.Cut}
+	out.Assays, out.AssaysCut = slices.DeleteFunc(slices.Clone(p.Assays), dropsAssay), p.AssaysCut
+	out.Immunisations, out.HasImmunisations = immunisations, p.HasImmunisations
 	if len(out.Tubes) > 0 {
 		out.Status, out.MoreTubes = p.Status, p.MoreTubes
 	}
-	if !allEarly {
+	if !allDosesErased {
 		out.HasDoses, out.Doses = p.HasDoses, p.Doses
-		out.Doses.Doses = slices.DeleteFunc(slices.Clone(p.Doses.Doses), early)
+		out.Doses.Doses = slices.DeleteFunc(slices.Clone(p.Doses.Doses), isErasedDose)
 		if n := len(out.Doses.Doses); n < len(p.Doses.Doses) {
 			out.Doses.Count = min(p.Doses.Count, uint32(n))
 		}
@@ -125,17 +127,17 @@ func (c *pebbleCopy) sweep(t *retention.Terms, assaysFrom map[string]int64, from
 		}
 		who := retention.Person(it.Key()[len(it.Key())-len(pb.PersonID{}):])
 		erased, expired := t.ErasedUntil(who), func(at int64) bool { return t.Expires(retention.Tests, who, at) }
-		over := func(a pb.Assay) bool {
+		outbreakOver := func(a pb.Assay) bool {
 			return a.SampledAt < assaysFrom[a.Disease] && !t.Preserves(retention.Tests, who, a.SampledAt, a.SampledAt)
 		}
-		switch left := without(&resp.Persons[0], erased, expired, over); {
-		case (erased > 0 || len(resp.Persons[0].Assays) > 0) && isEmpty(left), len(left.Tubes)+len(left.Assays) == 0 && expired(resp.AnsweredAt):
+		switch remaining := without(&resp.Persons[0], erased, expired, outbreakOver); {
+		case (erased > 0 || len(resp.Persons[0].Assays) > 0) && isEmpty(remaining), len(remaining.Tubes)+len(remaining.Assays) == 0 && expired(resp.AnsweredAt):
 			err = b.Delete(it.Key(), nil)
-		case left != &resp.Persons[0]:
-			err = b.Set(it.Key(), encode(left, &resp), nil)
+		case remaining != &resp.Persons[0]:
+			err = b.Set(it.Key(), encode(remaining, &resp), nil)
 		}
 	}
-	c.ahead += b.Len()
+	c.unflushedBytes += b.Len()
 	return next, errors.Join(err, it.Close(), c.db.Apply(b, pebble.NoSync), b.Close())
 }
 

@@ -25,7 +25,7 @@ func TestTheCopyForgets(t *testing.T) {
 	p := &pb.Person{HasDoses: true, Doses: pb.Doses{Count: 1, LastDay: 18000}, Tubes: []pb.Tube{{SampledAt: today - 1}, {SampledAt: today - 40*retention.Day}}}
 	p.Assays = []pb.Assay{{Disease: "measles", SampledAt: today - 2}}
 	for _, who := range []pb.PersonID{erased, other, preserved} {
-		if err := c.commit(kept{person: who, value: encode(p, &pb.LookupResponse{AnsweredAt: today})}); err != nil {
+		if err := c.commit(queuedRecord{person: who, value: encode(p, &pb.LookupResponse{AnsweredAt: today})}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -31,11 +31,11 @@ func (s *Source) Immunisations(ctx context.Context, persons []pb.PersonID) (out 
 
 // immunisationsAfter returns the immunisations that remain after an erasure up to the given time.
 func immunisationsAfter(all pb.Immunisations, erased int64) pb.Immunisations {
-	goes := func(d pb.Immunisation) bool {
+	isErased := func(d pb.Immunisation) bool {
 		return retention.Hidden(erased, int64(d.Day)*retention.Day-retention.Day/3, d.Outlives)
 	}
-	if slices.ContainsFunc(all.Doses, goes) {
-		all.Doses = slices.DeleteFunc(slices.Clone(all.Doses), goes)
+	if slices.ContainsFunc(all.Doses, isErased) {
+		all.Doses = slices.DeleteFunc(slices.Clone(all.Doses), isErased)
 	}
 	return all
 }

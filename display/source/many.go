@@ -13,37 +13,37 @@ func (s *Source) Many(ctx context.Context, persons []pb.PersonID, since int64) (
 	return s.ManyPromptly(ctx, persons, Window{Since: since})
 }
 
-// ManyPromptly is Many with a Window. Like a code's lookup, it soon gives up on a slow store.
+// ManyPromptly is like Many, with a Window. Like a code's lookup, it soon gives up on a slow store.
 func (s *Source) ManyPromptly(ctx context.Context, persons []pb.PersonID, w Window) (*pb.LookupResponse, Kind, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, None, err
 	}
-	req := s.question(persons, w.Since)
+	req := s.newRequest(persons, w.Since)
 	req.NegativeBy = w.negativeBy()
 	return s.lanes.Load().any.ask(req)
 }
 
-// ManyPatiently is Many for a decision, which can wait longer than a code. If no store answers within a
+// ManyPatiently is like Many, for a decision, which can wait longer than a code. If no store answers within a
 // code's timeout, it asks the stores once more.
 func (s *Source) ManyPatiently(ctx context.Context, persons []pb.PersonID, since int64) (*pb.LookupResponse, Kind, error) {
 	resp, kind, err := s.Many(ctx, persons, since)
 	if err == nil {
 		return resp, kind, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, peopleLimit)
+	ctx, cancel := context.WithTimeout(ctx, backgroundTimeout)
 	defer cancel()
 	return s.ManyInTurn(ctx, persons, since)
 }
 
-// ManyInTurn is Many for background work, with up to pb.MaxPersons people. It waits for a slow
+// ManyInTurn is like Many, for background work, with up to pb.MaxPersons people. It waits for a slow
 // store, because asking a second store would double the work when there is too much of it.
 func (s *Source) ManyInTurn(ctx context.Context, persons []pb.PersonID, since int64) (resp *pb.LookupResponse, kind Kind, err error) {
 	return s.ManyToDepth(ctx, persons, Window{Since: since})
 }
 
-// ManyToDepth is ManyInTurn with a Window. It waits for a slow store.
+// ManyToDepth is like ManyInTurn, with a Window. It waits for a slow store.
 func (s *Source) ManyToDepth(ctx context.Context, persons []pb.PersonID, w Window) (resp *pb.LookupResponse, kind Kind, err error) {
-	req := s.question(persons, w.Since)
+	req := s.newRequest(persons, w.Since)
 	req.NegativeBy = w.negativeBy()
 	kind, err = s.inTurn(ctx, "people", pb.MethodLookup, req.Append(nil), func(answer []byte) error {
 		resp = new(pb.LookupResponse)
@@ -62,16 +62,16 @@ func (s *Source) People(ctx context.Context, after pb.PersonID, limit int, since
 	return s.PeopleToDepth(ctx, after, limit, Window{Since: since}, into)
 }
 
-// PeopleToDepth is People for a caller that may need fewer tubes.
+// PeopleToDepth is like People, for a caller that may need fewer tubes.
 func (s *Source) PeopleToDepth(ctx context.Context, after pb.PersonID, limit int, w Window, into *pb.LookupResponse) (Kind, error) {
-	q := s.question(nil, w.Since)
+	q := s.newRequest(nil, w.Since)
 	return askPeople(ctx, s, &pb.PeopleRequest{
 		After: after, Limit: uint32(limit), Tubes: Tubes, Since: q.Since, NegativeBy: w.negativeBy(),
 		Assays: q.Assays, Immunisations: q.Immunisations,
 	}, into)
 }
 
-// AllSwabs is People for Batch people, with their swabs of any age and disease, also without an outbreak.
+// AllSwabs is like People, for Batch people, with their swabs of any age and disease, also without an outbreak.
 func AllSwabs(ctx context.Context, s *Source, after pb.PersonID, into *pb.LookupResponse) (Kind, error) {
 	return askPeople(ctx, s, &pb.PeopleRequest{After: after, Limit: uint32(Batch), Tubes: Tubes, Since: 1, Assays: true}, into)
 }
@@ -89,12 +89,12 @@ func askPeople(ctx context.Context, s *Source, req *pb.PeopleRequest, into *pb.L
 }
 
 // inTurn tries the stores one at a time, until take accepts an answer.
-func (s *Source) inTurn(ctx context.Context, what, method string, raw []byte, take func(answer []byte) error) (Kind, error) {
-	faults, stores := []error{errNoStore}, s.lanes.Load().any
+func (s *Source) inTurn(ctx context.Context, breakerKind, method string, raw []byte, take func(answer []byte) error) (Kind, error) {
+	errs, stores := []error{errNoStore}, s.lanes.Load().any
 	for _, i := range stores.order() {
 		peer := stores.peers[i]
-		err := s.cfg.Guard.Do(ctx, peer, what, func(ctx context.Context) error {
-			ctx, cancel := context.WithTimeout(ctx, peopleLimit)
+		err := s.cfg.Guard.Do(ctx, peer, breakerKind, func(ctx context.Context) error {
+			ctx, cancel := context.WithTimeout(ctx, backgroundTimeout)
 			defer cancel()
 			answer, err := s.cfg.Caller.Call(ctx, peer, method, raw)
 			if err != nil {
@@ -108,7 +108,7 @@ func (s *Source) inTurn(ctx context.Context, what, method string, raw []byte, ta
 		if ctx.Err() != nil {
 			return None, ctx.Err()
 		}
-		faults = append(faults, err)
+		errs = append(errs, err)
 	}
-	return None, errors.Join(faults...)
+	return None, errors.Join(errs...)
 }

@@ -16,9 +16,9 @@ const (
 	placesBytes = 4 << 20
 	// placesFor is how long a correction of a swab's place may go unnoticed.
 	placesFor = time.Minute
-	// placesLimit bounds a call, for which a code waits. After a failure, no call is made for placesPause.
-	placesLimit = 400 * time.Millisecond
-	placesPause = 2 * time.Second
+	// placesTimeout bounds a call, for which a code waits. After a failure, no call is made for placesPause.
+	placesTimeout = 400 * time.Millisecond
+	placesPause   = 2 * time.Second
 )
 
 // placeCache is the state of SwabbedIn.
@@ -58,7 +58,7 @@ func (s *Source) SwabbedIn(tube string, sampledAt int64) (divisions []string) {
 }
 
 func (s *Source) askPlaces(tube string) (swabs []pb.Swab, ok bool) {
-	ctx, cancel := context.WithTimeout(s.ctx, placesLimit)
+	ctx, cancel := context.WithTimeout(s.ctx, placesTimeout)
 	defer cancel()
 	var resp pb.SwabsResponse
 	request := (&pb.SwabsRequest{Tubes: []pb.Positive{{Tube: tube}}}).Append(nil)

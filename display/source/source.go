@@ -23,7 +23,7 @@ type Source struct {
 	cancel context.CancelFunc
 	mu     sync.Mutex // held while lanes are replaced or closed
 	lanes  atomic.Pointer[lanes]
-	slow   *budget
+	hedges *budget
 	health *health
 	calls  *workers
 	opened time.Duration // a clock.Elapsed value
@@ -35,11 +35,11 @@ type Source struct {
 	retired  atomic.Pointer[map[uint64]bool]
 	findings *lru.Map[pb.PersonID, knownFindings]
 
-	follower atomic.Pointer[Follower]
-	heardAt  atomic.Int64   // the clock.Elapsed time at which the last answered lookup was sent
-	warning  rate.Sometimes // rate-limits the warning that no store answers
-	recent   recentPositives
-	places   placeCache
+	follower       atomic.Pointer[Follower]
+	lastAnsweredAt atomic.Int64   // the clock.Elapsed time at which the last answered lookup was sent
+	warning        rate.Sometimes // rate-limits the warning that no store answers
+	recent         recentPositives
+	places         placeCache
 
 	positivesUnread atomic.Bool
 	inWave          atomic.Bool
@@ -68,13 +68,13 @@ func (s *Source) wantsAssays() bool {
 	return needs != nil && needs.wanted()
 }
 
-// question builds a request for all data that can decide the people's colours.
-func (s *Source) question(persons []pb.PersonID, since int64) *pb.LookupRequest {
-	others := s.wantsAssays() // doses may exempt a person from those diseases' measures
-	if others {
+// newRequest builds a request for all data that can decide the people's colours.
+func (s *Source) newRequest(persons []pb.PersonID, since int64) *pb.LookupRequest {
+	otherDiseases := s.wantsAssays() // doses may exempt a person from those diseases' measures
+	if otherDiseases {
 		since = min(since, s.assays.Load().since())
 	}
-	return &pb.LookupRequest{Persons: persons, Tubes: Tubes, Since: since, StaleOK: true, Assays: others, Immunisations: others}
+	return &pb.LookupRequest{Persons: persons, Tubes: Tubes, Since: since, StaleOK: true, Assays: otherDiseases, Immunisations: otherDiseases}
 }
 
 // since returns the oldest sampling time that matters now, or 0 if Reach has not been called.
@@ -101,7 +101,7 @@ func Open(cfg Config) (*Source, error) {
 	}
 	s := &Source{cfg: cfg, met: newMeters(cfg.Metrics), findings: lru.New[pb.PersonID, knownFindings](findingsBytes), opened: cfg.Clock.Elapsed()}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
-	s.slow, s.calls = newBudget(), newWorkers(s.ctx)
+	s.hedges, s.calls = newBudget(), newWorkers(s.ctx)
 	s.health = &health{clock: cfg.Clock}
 	s.warning.Interval = 10 * time.Second
 	s.Retire(cfg.Retired)
@@ -144,13 +144,13 @@ func (s *Source) Find(ctx context.Context, person pb.PersonID, depth Depth, seen
 		depth = Full // an answer without an old finding would look like a lagging store's
 	}
 	a := s.lookUp(ctx, person, depth)
-	silent := a.Kind == None
-	if silent {
+	noStoreAnswered := a.Kind == None
+	if noStoreAnswered {
 		a = s.lastKnown(person)
 	}
 	switch {
 	case len(seen) == 0 || a.Batch != nil && a.Batch.Marks.Covers(seen):
-	case silent && (s.cfg.isBusy() || s.StoresAreSlow()): // otherwise each request of the batch would retry alone
+	case noStoreAnswered && (s.cfg.isBusy() || s.StoresAreSlow()): // otherwise each request of the batch would retry alone
 		a.Behind = true
 	default:
 		a = s.findCovering(ctx, person, seen, a)
@@ -168,7 +168,7 @@ func (s *Source) Find(ctx context.Context, person pb.PersonID, depth Depth, seen
 // ask sends one batch to the stores.
 func (s *Source) ask(stores *chain, depth Depth, persons []pb.PersonID) (*pb.LookupResponse, Kind) {
 	asked := s.cfg.Clock.Elapsed()
-	req := s.question(persons, s.since(s.reach.Load()))
+	req := s.newRequest(persons, s.since(s.reach.Load()))
 	req.Subjects = true // tells the store that codes wait for this lookup
 	req.NegativeBy = Window{req.Since, s.cfg.Clock.Now().UnixMilli(), depth}.negativeBy()
 	resp, kind, err := stores.ask(req)
@@ -178,7 +178,7 @@ func (s *Source) ask(stores *chain, depth Depth, persons []pb.PersonID) (*pb.Loo
 		})
 		return nil, None
 	}
-	s.heardAt.Store(int64(asked))
+	s.lastAnsweredAt.Store(int64(asked))
 	return resp, kind
 }
 
@@ -194,7 +194,7 @@ func (s *Source) Extend(ctx context.Context, person pb.PersonID, since int64, ma
 	if ctx.Err() != nil {
 		return Answer{}, false
 	}
-	req := s.question([]pb.PersonID{person}, since)
+	req := s.newRequest([]pb.PersonID{person}, since)
 	req.Seen, req.StaleOK, req.Assays = marks, len(marks) == 0, true // records show assays after an outbreak too
 	resp, kind, err := s.lanes.Load().of(person).chain.ask(req)
 	if err != nil || len(resp.Persons) != 1 {

@@ -6,7 +6,7 @@ import "time"
 type timing struct {
 	linger time.Duration // between two batches
 	enough int           // a batch of this size is sent at once
-	rounds bool
+	rounds bool          // batches are sent at wall-clock multiples of linger
 }
 
 // roundsOf returns the timing for people partitioned among stores. Calls then grow with displays times

@@ -24,7 +24,7 @@ type tubeQueue struct {
 type retry struct {
 	due   time.Duration // a clock.Elapsed value
 	pause time.Duration
-	// unknown is set for a new report of which nucleic names neither a swab nor an unmatched result.
+	// unknown is set for a new report whose tube nucleic does not know yet: it has no swab and no unmatched result.
 	unknown bool
 }
 

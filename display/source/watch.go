@@ -7,8 +7,8 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// watchLimit bounds a call of a Watch.
-const watchLimit = 3 * time.Second
+// watchTimeout bounds a call of a Watch.
+const watchTimeout = 3 * time.Second
 
 // Watch reads both changes and data from the same store, so that no change is missed between the two. After a
 // failure it moves to the next store. It is not safe for concurrent use.
@@ -26,7 +26,7 @@ func (w *Watch) call(ctx context.Context, method string, raw []byte, take func([
 	if len(stores) == 0 {
 		return errNoStore
 	}
-	ctx, cancel := context.WithTimeout(ctx, watchLimit)
+	ctx, cancel := context.WithTimeout(ctx, watchTimeout)
 	defer cancel()
 	answer, err := w.source.cfg.Caller.Call(ctx, stores[w.store%len(stores)], method, raw)
 	if err == nil {

@@ -10,7 +10,7 @@ const (
 	maxIssuer    = 16
 	maxKeyID     = 16
 	maxSignature = 96
-	claimCount   = 9 // and one more where the holder is known
+	claimCount   = 9 // a token with a Holder has one more
 )
 
 // CBOR major types used here.
@@ -104,7 +104,7 @@ func appendEnvelope(dst, protected, payload, signature []byte) []byte {
 	return appendBytes(dst, signature)
 }
 
-// envelope is a token taken apart; the slices alias one decoded buffer.
+// envelope is a parsed token; the slices alias one decoded buffer.
 type envelope struct {
 	algorithm                     int64
 	kid                           []byte
@@ -112,15 +112,15 @@ type envelope struct {
 	claims                        Claims
 }
 
-// parse takes a token apart. It accepts only the one form Sign writes (shortest
+// parse decodes a token without verifying it. It accepts only the one form Sign writes (shortest
 // heads, fixed order), so that a token has exactly one text. It skips a stamp.
 func parse(text string) (envelope, error) {
 	_, text = CutStamp(text)
 	body, ok := strings.CutPrefix(text, Prefix)
-	held := false
+	hasHolder := false
 	if !ok {
 		body, ok = strings.CutPrefix(text, PrefixHolder)
-		held = ok
+		hasHolder = ok
 	}
 	if !ok || len(text) > maxText {
 		return envelope{}, refuse(Malformed, "it is not a token of this system")
@@ -137,7 +137,7 @@ func parse(text string) (envelope, error) {
 	e.payload = r.bytes(128)
 	e.signature = r.bytes(maxSignature)
 	e.algorithm, e.kid = parseProtected(&r, e.protected)
-	e.claims = parsePayload(&r, e.payload, held)
+	e.claims = parsePayload(&r, e.payload, hasHolder)
 	if r.bad || len(r.p) != 0 {
 		return envelope{}, refuse(Malformed, "its content is damaged")
 	}
@@ -155,10 +155,10 @@ func parseProtected(outer *reader, p []byte) (alg int64, kid []byte) {
 	return alg, kid
 }
 
-func parsePayload(outer *reader, p []byte, held bool) (c Claims) {
+func parsePayload(outer *reader, p []byte, hasHolder bool) (c Claims) {
 	r := reader{p: p, bad: outer.bad}
 	count := uint64(claimCount)
-	if held {
+	if hasHolder {
 		count++
 	}
 	r.head(majorArray, count, count)
@@ -175,7 +175,7 @@ func parsePayload(outer *reader, p []byte, held bool) (c Claims) {
 	c.Expires = int64(r.head(majorUint, 0, maxTime))
 	c.AsOf = int64(r.head(majorUint, 0, maxTime))
 	c.Flags = Flags(r.head(majorUint, 0, math.MaxUint8))
-	if held {
+	if hasHolder {
 		c.Holder = Holder{true, uint16(r.head(majorUint, 0, math.MaxUint16))}
 	}
 	outer.bad = r.bad || len(r.p) != 0
@@ -185,7 +185,7 @@ func parsePayload(outer *reader, p []byte, held bool) (c Claims) {
 // maxTime keeps every time inside what time.Unix and JSON can show.
 const maxTime = 1 << 37
 
-// reader walks canonical CBOR; after the first fault it only reports bad.
+// reader walks canonical CBOR; after the first error bad stays set, and reads return zero.
 type reader struct {
 	p   []byte
 	bad bool

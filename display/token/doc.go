@@ -14,12 +14,12 @@
 // a screenshot is worth little; an offline token counts for a day and says so
 // in its kind, so a gate asks the province about its stamp, or for a document.
 //
-// It refuses to know people. The subject is blinded with the second of issue
+// A token does not identify its holder. The subject is blinded with the second of issue
 // (Subject): two tokens of one person look unrelated, so a gate that keeps
 // what it scans cannot follow anyone; whoever already holds the person's
 // pseudonym can still ask a token whether it is theirs (Claims.Belongs).
 //
-// It refuses to know one algorithm: Signer and Verifier stand between the
+// The format is not tied to one algorithm: Signer and Verifier stand between the
 // format and the keys, so a hardware module or SM2 joins without a new format.
 //
 // The package is a leaf: standard library only, so a command-line verifier

@@ -24,9 +24,9 @@ type GateList struct {
 	Format   int    `json:"format"`
 	Division string `json:"division"`
 	AsOf     string `json:"as_of"`   // RFC 3339
-	People   int    `json:"people"`  // whose documents it holds
-	Missing  int    `json:"missing"` // who are restricted too, and whose document nobody knows
-	OneIn    int    `json:"one_in"`  // of those who are not on it seems to be
+	People   int    `json:"people"`  // the number of documents on the list
+	Missing  int    `json:"missing"` // restricted people whose document is unknown
+	OneIn    int    `json:"one_in"`  // the false-positive rate is 1/OneIn
 	Key      string `json:"key"`
 	Filter   string `json:"filter"`    // base64
 	KeyID    string `json:"kid"`       // of the key that signed
@@ -36,7 +36,7 @@ type GateList struct {
 	PositivesUnknown bool `json:"positives_unknown,omitempty"`
 }
 
-// A later format is refused by who does not know it.
+// The parameters of the list's format. Verify refuses any other format.
 const (
 	gateFormat = 1
 	gateBits   = 10 // of a remainder; also the logarithm of OneIn
@@ -96,7 +96,7 @@ func (b *GateListBuilder) Sign(s Signer, division string, asOf time.Time, missin
 	return l, nil
 }
 
-// gateDigest has 48 bits, so that a browser can reckon with it.
+// gateDigest has 48 bits, so that it fits a JavaScript number.
 func gateDigest(key, document string) uint64 {
 	sum := sha256.Sum256([]byte("qianma gate list 1:" + key + ":" + document))
 	return binary.BigEndian.Uint64(sum[:]) >> 16
@@ -104,21 +104,21 @@ func gateDigest(key, document string) uint64 {
 
 func (l *GateList) markRange() uint64 { return uint64(max(l.People, 1)) * gateOneIn }
 
-// mark is where a document stands in the set.
+// mark returns a document's value in the set.
 func (l *GateList) mark(document string) uint64 { return gateDigest(l.Key, document) % l.markRange() }
 
-// statement is what is signed.
+// statement returns the bytes that are signed.
 func (l *GateList) statement() []byte {
 	return fmt.Appendf(nil, "qianma gate list %d\n%s\n%s\n%d\n%d\n%d\n%s\n%s", l.Format, l.Division, l.AsOf, l.People, l.Missing, l.OneIn, l.Key, l.Filter)
 }
 
-// Verify proves who signed the list, and that it is of the present day in China. The
+// Verify checks the list's signature, and that it is from today in China. The
 // error is a *Refusal.
 func (l *GateList) Verify(set *KeySet, now time.Time) error {
 	kid, err := hex.DecodeString(l.KeyID)
-	at, wrong := time.Parse(time.RFC3339, l.AsOf)
-	signature, damaged := base64.StdEncoding.DecodeString(l.Signed)
-	if l.Format != gateFormat || l.OneIn != gateOneIn || l.People < 0 || err != nil || wrong != nil || damaged != nil {
+	at, timeErr := time.Parse(time.RFC3339, l.AsOf)
+	signature, signatureErr := base64.StdEncoding.DecodeString(l.Signed)
+	if l.Format != gateFormat || l.OneIn != gateOneIn || l.People < 0 || err != nil || timeErr != nil || signatureErr != nil {
 		return refuse(Malformed, "it is not a list that this program knows")
 	}
 	key, ok := set.find(kid)

@@ -174,7 +174,7 @@ func (s *KeySet) document() keySetJSON {
 	return doc
 }
 
-// Names of the key files inside a secrets directory.
+// KeySetFile is the name of the file with the public keys, inside a secrets directory.
 const KeySetFile = "keys.json"
 
 // PrivateFile is the name of a carrier's private key file.
@@ -204,7 +204,7 @@ func LoadSigner(path string) (Signer, error) {
 	}
 	var doc privateJSON
 	if err := json.Unmarshal(raw, &doc); err != nil {
-		// The decoder's own words could quote the key.
+		// The decoder's error could quote the key.
 		return nil, fmt.Errorf("private key %s is not the JSON of a token key", path)
 	}
 	if doc.Algorithm != EdDSA.Name || len(doc.Seed) != ed25519.SeedSize {
@@ -222,7 +222,7 @@ func GenerateKey(dir, carrier string, from time.Time, life time.Duration) error 
 	return generate(dir, carrier, PrivateFile(carrier), from, life)
 }
 
-// generate is GenerateKey with the private half in another file.
+// generate is like GenerateKey, and writes the private key to the given file.
 func generate(dir, carrier, file string, from time.Time, life time.Duration) error {
 	public, private, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {

@@ -13,7 +13,7 @@ const (
 // NoNegative states that the person has no negative test of the last 124 hours.
 const NoNegative Flags = noNegative << negativeShift
 
-// NegativeFlags states a negative test that was sampled so long ago. The age is rounded up to
+// NegativeFlags states a negative test of the given age. The age is rounded up to
 // the next even hour, so a token never makes a test look newer than it is.
 func NegativeFlags(age time.Duration) Flags {
 	return Flags(min(max(age, 0)/negativeStep+1, noNegative)) << negativeShift

@@ -16,7 +16,7 @@ type Neighbour struct {
 	keys     *KeySet
 }
 
-// Name is that of a province.
+// Name is a province's name in Chinese and English.
 type Name struct {
 	ZH string `json:"zh"`
 	EN string `json:"en"`
@@ -25,8 +25,8 @@ type Name struct {
 // maxNeighbourKeys keeps the keys of all provinces together within maxKeySet.
 const maxNeighbourKeys = 8
 
-// NewNeighbour reads the key set that a province publishes, and takes its newest keys. Those whom
-// it trusts in turn are left out.
+// NewNeighbour reads the key set that a province publishes, and takes its newest keys. That province's own neighbours are
+// ignored.
 func NewNeighbour(province string, name Name, published []byte) (Neighbour, error) {
 	set, err := ParseKeySet(published)
 	if err != nil {
@@ -57,7 +57,7 @@ func (all Neighbours) Publish(own *KeySet) ([]byte, error) {
 	return json.Marshal(doc)
 }
 
-// ParseNeighbours reads those of a published key set.
+// ParseNeighbours reads the neighbours in a key set that Publish wrote.
 func ParseNeighbours(published []byte) (all Neighbours, err error) {
 	var doc struct{ Trusted []json.RawMessage }
 	if err := json.Unmarshal(published, &doc); err != nil {
@@ -76,15 +76,15 @@ func ParseNeighbours(published []byte) (all Neighbours, err error) {
 	return all, nil
 }
 
-// Verify is the function Verify with the province's own keys, and then with each neighbour's.
+// Verify calls the function Verify with the province's own keys, and then with each neighbour's.
 // by is the neighbour who signed the token; nil: none did.
 func (all Neighbours) Verify(own *KeySet, text string, now time.Time) (c Claims, by *Neighbour, err error) {
 	if c, err = Verify(own, text, now); !refusedFor(err, UnknownKey) {
 		return c, nil, err
 	}
 	for i := range all {
-		if theirs, refused := Verify(all[i].keys, text, now); !refusedFor(refused, UnknownKey, BadSignature) {
-			return theirs, &all[i], refused
+		if theirs, theirErr := Verify(all[i].keys, text, now); !refusedFor(theirErr, UnknownKey, BadSignature) {
+			return theirs, &all[i], theirErr
 		}
 	}
 	return c, nil, err

@@ -26,8 +26,7 @@ func Sign(s Signer, c Claims) (string, error) {
 	return string(appendBase45(append(text[:0], prefix...), env)), nil
 }
 
-// Open reads a token and proves its signature against the key set, but leaves
-// the clock alone. The error is a *Refusal.
+// Open decodes a token and verifies its signature, but does not check its expiry. The error is a *Refusal.
 func Open(set *KeySet, text string) (Claims, error) {
 	env, err := parse(text)
 	if err != nil {
@@ -55,7 +54,7 @@ func Open(set *KeySet, text string) (Claims, error) {
 // clock is late must not extend anything.
 const Leeway = 30 * time.Second
 
-// Verify is Open and the clock. The claims are returned with the Refusal where
+// Verify calls Open, and checks that the token is valid at now. The claims are returned with the Refusal where
 // they could be read, so that a gate can show what it refuses.
 func Verify(set *KeySet, text string, now time.Time) (Claims, error) {
 	c, err := Open(set, text)

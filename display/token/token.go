@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// Prefixes open a token and name its layout. Releases that know the first alone go on
-// reading it: the second is written where the claims say whose the token is.
+// A token's prefix names its layout. PrefixHolder is used only if the claims have a Holder, so that older
+// releases can still read all other tokens.
 const (
 	Prefix       = "QM1:"
 	PrefixHolder = "QM2:"
@@ -117,9 +117,9 @@ func (c *Claims) Belongs(person [16]byte) bool {
 	return want == c.Subject
 }
 
-// Holder tells whether a document is that of the person whom a token was issued for. It
-// is 16 bits under the day of issue: some hundred people of a province share one, so
-// that a collection of tokens names nobody, and it is another one tomorrow.
+// Holder lets a gate check that a document belongs to a token's holder. Mark is a 16-bit hash of the document and the day
+// of issue. Some hundred people of a province share it, and it changes daily, so a collection of tokens identifies
+// nobody.
 type Holder struct {
 	Known bool
 	Mark  uint16
@@ -128,7 +128,7 @@ type Holder struct {
 // chinaTime is the offset of China Standard Time in seconds: a day begins there.
 const chinaTime = 8 * 3600
 
-// HolderOf is the mark of a document, such as "resident:11010519491231002X", in tokens of
+// HolderOf returns the mark of a document, such as "resident:11010519491231002X", in tokens of
 // that day.
 func HolderOf(document string, issued int64) Holder {
 	sum := sha256.Sum256([]byte("qianma holder 1:" + strconv.FormatInt((issued+chinaTime)/86400, 10) + ":" + document))
@@ -153,7 +153,7 @@ type Refusal struct {
 	Message string // a plain sentence that continues "the token is refused: "
 }
 
-// Error is the sentence behind its reason.
+// Error returns the reason and the message.
 func (r *Refusal) Error() string { return "token: " + string(r.Reason) + ": " + r.Message }
 
 func refuse(r Reason, message string) *Refusal { return &Refusal{r, message} }

@@ -16,7 +16,7 @@ const (
 	vehicleText    = 32
 )
 
-// Vehicle is what the sheet of a vehicle pass states. It has no colour and no pseudonym.
+// Vehicle is what the QR code on a printed vehicle pass states. It has no colour and no pseudonym.
 type Vehicle struct {
 	Issuer              string
 	Issued, From, Until int64 // Unix seconds
@@ -26,7 +26,7 @@ type Vehicle struct {
 	Crew                string // the ends of their documents' numbers, with spaces between
 }
 
-// SignVehicle issues the code of a sheet.
+// SignVehicle returns the text of the QR code that is printed on a vehicle pass.
 func SignVehicle(s Signer, v Vehicle) (string, error) {
 	pay := appendText(appendHead(nil, majorArray, vehicleClaims), v.Issuer)
 	pay = appendBytes(appendInt(appendInt(appendInt(pay, v.Issued), v.From), v.Until), v.Pass[:])
@@ -41,7 +41,7 @@ func SignVehicle(s Signer, v Vehicle) (string, error) {
 	return string(appendBase45([]byte(PrefixVehicle), appendEnvelope(nil, pro, pay, sig))), nil
 }
 
-// OpenVehicle reads the code of a sheet and proves its signature, but leaves the clock alone.
+// OpenVehicle decodes a vehicle pass's QR code and verifies its signature, but does not check From or Until.
 func OpenVehicle(set *KeySet, text string) (Vehicle, *Refusal) {
 	body, ok := strings.CutPrefix(text, PrefixVehicle)
 	if !ok || len(text) > maxText {
@@ -60,7 +60,7 @@ func OpenVehicle(set *KeySet, text string) (Vehicle, *Refusal) {
 		return Vehicle{}, refuse(Malformed, "its content is damaged")
 	}
 	key, ok := set.find(kid)
-	if at := time.Unix(v.Issued, 0); !ok || key.Verifier.Algorithm() != algorithm || key.Carrier != v.Issuer || at.Before(key.NotBefore) || !at.Before(key.NotAfter) {
+	if !ok || key.Verifier.Algorithm() != algorithm || key.Carrier != v.Issuer || !key.isValidAt(time.Unix(v.Issued, 0)) {
 		return Vehicle{}, refuse(UnknownKey, "it was signed with a key that does not count")
 	}
 	if key.Verifier.Verify(appendToSign(nil, pro, pay), sig) != nil {

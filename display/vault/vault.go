@@ -21,7 +21,7 @@ import (
 // KeyFile is the name of the newest key inside a secrets directory.
 const KeyFile = "contact.key"
 
-// Citizen is what is sealed.
+// Citizen holds the personal details that are stored encrypted ("sealed").
 type Citizen struct {
 	Name          string `json:"name,omitempty"`
 	Number        string `json:"number,omitempty"`
@@ -55,7 +55,7 @@ func (c Citizen) MayReveal(application Citizen) bool {
 // Format implements fmt.Formatter: no verb shows anything.
 func (Citizen) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, "[sealed]") }
 
-// Masked is the name as a gate may see it: the first character, then stars.
+// Masked returns the name as a gate may see it: the first character, then stars.
 func (c Citizen) Masked() string {
 	for i, r := range c.Name {
 		if i == 0 {
@@ -65,7 +65,7 @@ func (c Citizen) Masked() string {
 	return ""
 }
 
-// Vault seals and opens.
+// Vault encrypts (Seal) and decrypts (Open) records with a key ring.
 type Vault struct{ ring *seal.Ring }
 
 // Load reads the ring whose newest key is the file.
@@ -74,7 +74,7 @@ func Load(path string) (*Vault, error) {
 	return &Vault{ring}, err
 }
 
-// Seal encrypts for one person, and names the key that did.
+// Seal encrypts for one person, and returns the id of the key that it used.
 func (v *Vault) Seal(person [16]byte, c Citizen) (keyID string, sealed []byte, err error) {
 	plain, err := json.Marshal(c)
 	if err != nil {
@@ -101,7 +101,7 @@ func (v *Vault) Open(person [16]byte, keyID string, sealed []byte) (Citizen, err
 	return c, nil
 }
 
-// SealBytes encrypts what is no citizen's record, such as a proposal, under its name.
+// SealBytes encrypts other data, such as a proposal. It can be opened only with the same name.
 func (v *Vault) SealBytes(name string, plain []byte) (keyID string, sealed []byte) {
 	return v.ring.Seal(plain, []byte(name))
 }

@@ -78,11 +78,11 @@ type Path struct {
 	// Parts are the routes and jobs of a code server.
 	Parts []core.Part
 
-	closes closing.Notice
-	server *web.Server // nil before Register
+	closingNotice closing.Notice
+	server        *web.Server // nil before Register
 }
 
-// knows reports whether the access guard of the server knows a division, or the rehearsal's people live there.
+// knows reports whether the access guard of the server knows a division, or the division is a rehearsal's.
 func (p *Path) knows(division string) bool {
 	return p.server == nil || p.server.Knows(division) || residence.IsOfRehearsal(division)
 }
@@ -131,9 +131,9 @@ func New(cfg Config) *Path {
 
 func (p *Path) parts(cfg *Config) []core.Part {
 	site := pages.New(cfg.Pages, cfg.PageOrigins, nil)
-	upkeep := append(p.Looks.Part().PhoneJobs, p.closes.Job(p.Core, cfg.OtherCarriers), p.Replica.AnybodyJob(&p.Codes.Erasures))
+	maintenance := append(p.Looks.Part().PhoneJobs, p.closingNotice.Job(p.Core, cfg.OtherCarriers), p.Replica.AnybodyJob(&p.Codes.Erasures))
 	if cfg.SweepFiles {
-		upkeep = append(upkeep, p.Replica.Job("sweep-looks", p.Looks.Sweep), p.Replica.SourceJob(p.Core.Source, p.Outbreaks.Expired))
+		maintenance = append(maintenance, p.Replica.Job("sweep-looks", p.Looks.Sweep), p.Replica.SourceJob(p.Core.Source, p.Outbreaks.Expired))
 	}
 	return []core.Part{
 		p.Codes.Part(),
@@ -143,7 +143,7 @@ func (p *Path) parts(cfg *Config) []core.Part {
 		p.Looks.BoothPart(p.Codes),
 		figures.ShownPart(p.Codes, cfg.Shown),
 		{PhoneRoutes: site.Part().PhoneRoutes},
-		{PhoneJobs: upkeep},
+		{PhoneJobs: maintenance},
 		{PhoneJobs: p.reminderJobs(cfg.Reminders)},
 	}
 }
@@ -158,7 +158,7 @@ func (p *Path) Register(s *web.Server, routes []web.Route, runner *jobs.Runner) 
 	s.Bound(web.Vital, CodesAtWork)
 	s.BoundTimes(web.Vital, time.Second, 400*time.Millisecond) // the proxy waits two seconds for a code
 	for _, r := range routes {
-		r.Handler = p.closes.Wrap(r.Handler)
+		r.Handler = p.closingNotice.Wrap(r.Handler)
 		s.Mount(r)
 	}
 	p.server = s

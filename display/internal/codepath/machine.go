@@ -58,18 +58,20 @@ var Kinds = rules.Table(
 // Machines makes the state machine of each shard. The watcher may be nil. With a hasher, sweeps
 // also find an erased person's document number in a text.
 func Machines(w rules.Watcher, h *identity.Hasher) func(shard int) machine.Machine {
-	return func(int) machine.Machine { return swept{forget.New(Kinds, w).Keyed(h)} }
+	return func(int) machine.Machine { return sweptMachine{forget.New(Kinds, w).Keyed(h)} }
 }
 
-// swept adds the method Waits, by which a replica's sweeper learns which facts it must check again each day.
-type swept struct{ *forget.Machine }
+// sweptMachine adds the method Waits, by which a replica's sweeper learns which facts it must check again each day.
+type sweptMachine struct{ *forget.Machine }
 
 // Unobserved implements machine.Observed.
-func (m swept) Unobserved() machine.Machine { return swept{m.Machine.Unobserved().(*forget.Machine)} }
+func (m sweptMachine) Unobserved() machine.Machine {
+	return sweptMachine{m.Machine.Unobserved().(*forget.Machine)}
+}
 
 // Waits reports whether a fact is a proposal that still has its encrypted rows. An erasure removes those
 // rows only after a job has marked the proposal (see forget.Replica.ProposalsJob).
-func (swept) Waits(fact []byte) bool {
+func (sweptMachine) Waits(fact []byte) bool {
 	if kind, _, _ := protowire.ConsumeTag(fact); displaypb.Kind(kind) != displaypb.KindProposalMade {
 		return false
 	}

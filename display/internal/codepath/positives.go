@@ -7,7 +7,7 @@ import (
 	"qianma/display/internal/jobs"
 )
 
-// followPause is about how long a middle store has a positive before the last-known copy has it too.
+// followPause is the interval between polls, and so about how long a new positive takes to reach the last-known copy.
 const followPause = 250 * time.Millisecond
 
 // FollowPositives returns the job that writes positives to the last-known copy, for a process that builds no

@@ -14,8 +14,8 @@ import (
 const (
 	bookingsBytes = 16 << 20
 	noticesBytes  = 8 << 20
-	// remindersLimit bounds a call. A page has at least one whole search, which can have 50,000 people.
-	remindersLimit = 5 * time.Second
+	// remindersTimeout bounds a call. A page has at least one whole search, which can have 50,000 people.
+	remindersTimeout = 5 * time.Second
 )
 
 // Reminders are the sources of the next steps that other subsystems own. Either may be nil.
@@ -26,25 +26,26 @@ func RemindersOf(n *node.Base) Reminders {
 	return Reminders{Bookings: askReminders(n, catalog.Nucleic), Notices: askReminders(n, catalog.Places)}
 }
 
-// askReminders keeps to one holder of the subsystem's first shard until that holder fails.
+// askReminders returns a function that calls a replica of the subsystem's first shard, and changes replica on failure.
 func askReminders(n *node.Base, subsystem string) reminder.Ask {
-	turn := rand.Uint()
+	replica := rand.Uint()
 	return func(ctx context.Context, cursor []byte) ([]byte, error) {
 		holders := n.Current().Holders(n.Config.Carrier, subsystem, 0)
 		if len(holders) == 0 {
 			return nil, nil
 		}
-		ctx, cancel := context.WithTimeout(ctx, remindersLimit)
+		ctx, cancel := context.WithTimeout(ctx, remindersTimeout)
 		defer cancel()
-		reply, err := n.Calls.Call(ctx, holders[turn%uint(len(holders))].Name, reminder.Method, cursor)
+		reply, err := n.Calls.Call(ctx, holders[replica%uint(len(holders))].Name, reminder.Method, cursor)
 		if err != nil {
-			turn++
+			replica++
 		}
 		return reply, err
 	}
 }
 
-// reminderJobs refresh the copies. A job's share includes its wait for the owner, so it bounds the owner's work too.
+// reminderJobs returns the jobs that copy bookings and notices. A job's Share includes its wait for the other subsystem,
+// so it also limits that subsystem's work.
 func (p *Path) reminderJobs(from Reminders) (all []jobs.Job) {
 	add := func(name string, copied *reminder.Copy, ask reminder.Ask, maxBytes int) {
 		if ask == nil {

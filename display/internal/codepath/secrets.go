@@ -10,7 +10,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// PersonKey is the file of the key that pseudonyms are made with.
+// PersonKey is the name of the file with the key that hashes documents to pseudonyms.
 const PersonKey = "person.key"
 
 // Secrets are the keys that a display or code server must have been given.

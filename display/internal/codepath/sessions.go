@@ -13,8 +13,8 @@ import (
 	"qianma/display/internal/service/residence"
 )
 
-// UseSessions has openings ask a table before they read rows, and returns the job that keeps the table filled.
-// The watcher of the path's facts must drop people from the table. Call it before the first request.
+// UseSessions makes openings look for a session in table before they read the store. It returns the job that fills table.
+// The caller must drop a person from table whenever a fact about them is applied. Call it before the first request.
 func (p *Path) UseSessions(table *signedin.Table, awaitFolds func()) jobs.Job {
 	p.Devices.Table = table
 	filler := &signedin.Filler{
@@ -27,10 +27,10 @@ func (p *Path) UseSessions(table *signedin.Table, awaitFolds func()) jobs.Job {
 			}
 		},
 	}
-	atOnce := make(chan struct{})
-	close(atOnce)
+	alwaysReady := make(chan struct{})
+	close(alwaysReady)
 	return jobs.Job{
-		Name: "read-sessions", Every: time.Second, Hurry: atOnce, Share: 0.05, Urgent: true,
+		Name: "read-sessions", Every: time.Second, Hurry: alwaysReady, Share: 0.05, Urgent: true,
 		Begin: func() jobs.Step { return filler.Step },
 	}
 }

@@ -89,8 +89,7 @@ func isArrivalDay(day string, now int64) bool {
 	return protocol.IsDay(day) && first <= day && day <= last
 }
 
-// traveller identifies the person in a request, and checks that the caller may act for the person.
-func (h handler) traveller(req *office.Request, who *rest.Who) (identity.Person, error) {
+func (h handler) identifyAndAuthorize(req *office.Request, who *rest.Who) (identity.Person, error) {
 	person, _, bad := h.Identify(who)
 	if bad == nil {
 		bad = h.ActFor(req.Visit, person)
@@ -103,7 +102,7 @@ func (h handler) traveller(req *office.Request, who *rest.Who) (identity.Person,
 
 // declare is POST /v1/arrivals.
 func (h handler) declare(req *office.Request, in *input) error {
-	person, err := h.traveller(req, &in.Who)
+	person, err := h.identifyAndAuthorize(req, &in.Who)
 	if err = cmp.Or(err, in.check(req.At)); err != nil {
 		return err
 	}
@@ -238,7 +237,7 @@ type endInput struct {
 
 // end is POST /v1/arrivals/end. It needs no approver, because it changes no colour: see travel.Following.Open.
 func (h handler) end(req *office.Request, in *endInput) error {
-	person, err := h.traveller(req, &in.Who)
+	person, err := h.identifyAndAuthorize(req, &in.Who)
 	if err != nil {
 		return err
 	}

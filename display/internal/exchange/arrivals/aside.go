@@ -68,14 +68,14 @@ func (h handler) setAside(req *office.Request, in *asideInput) error {
 }
 
 // newSetAside returns an unsigned SetAside that describes the received measure or test with the given id, for the
-// approver to see. It returns nil if k has no such record.
-func newSetAside(k travel.Known, id string) *displaypb.SetAside {
-	for _, m := range k.Measures {
+// approver to see. It returns nil if there is no such record.
+func newSetAside(received travel.Known, id string) *displaypb.SetAside {
+	for _, m := range received.Measures {
 		if m.Ref.String() == id {
 			return &displaypb.SetAside{Person: m.Person, Item: m.Ref, Province: m.Province, What: m.Cause, From: m.From, Until: m.Until}
 		}
 	}
-	for _, t := range k.Tests {
+	for _, t := range received.Tests {
 		if t.Ref.String() == id { // set aside until the test is too old for any arrival's statements
 			return &displaypb.SetAside{Person: t.Person, Item: t.Ref, Province: t.Province, What: protocol.Outcomes[t.Outcome], From: t.SampledAt, Until: t.SampledAt + 2*protocol.Term}
 		}

@@ -22,7 +22,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Answer is what GET /v1/arrivals says.
+// Answer is the response of GET /v1/arrivals.
 type Answer struct {
 	Arrivals   []Arrival  `json:"arrivals"`
 	Tests      []Test     `json:"tests"`
@@ -38,7 +38,7 @@ func (a Answer) IsZero() bool {
 	return len(a.Arrivals)+len(a.Tests)+len(a.Doses)+len(a.Measures)+len(a.FollowedBy) == 0
 }
 
-// Arrival is a declaration.
+// Arrival is a traveller's declaration that they came from other provinces.
 type Arrival struct {
 	ID        string     `json:"id"`
 	From      []string   `json:"from"`
@@ -56,7 +56,7 @@ type Arrival struct {
 	Asks colour.Text `json:"asks,omitzero"`
 }
 
-// Asked is a province that an arrival names.
+// Asked is the state of the query to one of the provinces that the traveller came from.
 type Asked struct {
 	Province string      `json:"province"`
 	Name     colour.Text `json:"name,omitzero"`
@@ -143,9 +143,9 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 
 // Reader is the caller for whom Of reads. It sees the journeys since From, and the arrivals that it has sent itself.
 type Reader struct {
-	From   int64  // core.Core.HistoryFrom
-	Sender string // disclosure.SenderOf
-	// Disclose returns the details of an arrival as the caller may see them. Nil: no telephone is shown.
+	From   int64  // the result of core.Core.HistoryFrom, in Unix ms
+	Sender string // the result of disclosure.SenderOf
+	// Disclose returns the details of an arrival as the caller may see them. If it is nil, no telephone is shown.
 	Disclose func(storedAt int64, details vault.Citizen) vault.Citizen
 }
 

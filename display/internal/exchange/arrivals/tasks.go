@@ -37,7 +37,7 @@ type Desk struct {
 	Declared *outbreaks.Board
 	Runs     func() bool // reports whether the province has the trip card; nil means no
 
-	open atomic.Pointer[[]tasks.Task] // as of the last pass
+	open atomic.Pointer[[]tasks.Task] // the open tasks that the last scan found
 }
 
 func (d *Desk) isEnabled() bool {
@@ -99,50 +99,51 @@ func tasksOf(r machine.Reader, p displaypb.Person, risks placespb.Risks, now int
 	return all
 }
 
-// refreshTask updates c's state and division from the officers' actions, and reports whether the task is still open.
-func refreshTask(r machine.Reader, c *tasks.Task) bool {
-	t := rules.TaskOf(r, c.About, c.Person)
-	c.State, c.Division = t.State, cmp.Or(t.Division, c.Division)
-	return t.DoneAt == 0
+// refreshTask updates a task's state and division from the officers' actions, and reports whether the task is still open.
+func refreshTask(r machine.Reader, task *tasks.Task) bool {
+	acts := rules.TaskOf(r, task.About, task.Person)
+	task.State, task.Division = acts.State, cmp.Or(acts.Division, task.Division)
+	return acts.DoneAt == 0
 }
 
-// isRepeat reports whether task c duplicates the task of another declaration of the same trip. The other task must have been
-// completed since, or be open and either older or acted on. A task that an officer has acted on is never a duplicate.
-func isRepeat(r machine.Reader, c *tasks.Task, current []tasks.Task, now int64) bool {
-	all := travel.Arrivals(travel.Entries(r, c.Person), now)
-	ownIndex := slices.IndexFunc(all, func(a travel.Arrival) bool { return a.Arrival == c.About })
-	if ownIndex < 0 || len(all) == 1 || len(rules.TaskOf(r, c.About, c.Person).Acts) > 0 {
+// isRepeat reports whether a task duplicates the task of another declaration of the same trip. The other task must have
+// been completed since, or be open and either older or acted on. A task that an officer has acted on is never a
+// duplicate.
+func isRepeat(r machine.Reader, task *tasks.Task, current []tasks.Task, now int64) bool {
+	arrivals := travel.Arrivals(travel.Entries(r, task.Person), now)
+	ownIndex := slices.IndexFunc(arrivals, func(a travel.Arrival) bool { return a.Arrival == task.About })
+	if ownIndex < 0 || len(arrivals) == 1 || len(rules.TaskOf(r, task.About, task.Person).Acts) > 0 {
 		return false
 	}
 	var lastDoneAt int64
-	for _, a := range all {
-		if sameTrip(a.Arrived, all[ownIndex].Arrived) {
-			lastDoneAt = max(lastDoneAt, rules.TaskOf(r, a.Arrival, c.Person).DoneAt)
+	for _, a := range arrivals {
+		if sameTrip(a.Arrived, arrivals[ownIndex].Arrived) {
+			lastDoneAt = max(lastDoneAt, rules.TaskOf(r, a.Arrival, task.Person).DoneAt)
 		}
 	}
-	for i, a := range all {
-		if i == ownIndex || !sameTrip(a.Arrived, all[ownIndex].Arrived) {
+	for i, a := range arrivals {
+		if i == ownIndex || !sameTrip(a.Arrived, arrivals[ownIndex].Arrived) {
 			continue
 		}
-		t := rules.TaskOf(r, a.Arrival, c.Person)
+		t := rules.TaskOf(r, a.Arrival, task.Person)
 		open := t.DoneAt == 0 && slices.ContainsFunc(current, func(other tasks.Task) bool { return other.About == a.Arrival })
-		olderAndUnhandled := i > ownIndex && a.At >= lastDoneAt // all is sorted newest first
+		olderAndUnhandled := i > ownIndex && a.At >= lastDoneAt // arrivals is sorted newest first
 		if open && (olderAndUnhandled || len(t.Acts) > 0) {
 			return true
 		}
 	}
-	return lastDoneAt > all[ownIndex].At
+	return lastDoneAt > arrivals[ownIndex].At
 }
 
 func (d *Desk) jobs() []jobs.Job {
 	if d.Runs == nil {
 		return nil
 	}
-	return []jobs.Job{{Name: "arrivals", Every: 5 * time.Second, Begin: d.pass}}
+	return []jobs.Job{{Name: "arrivals", Every: 5 * time.Second, Begin: d.beginScan}}
 }
 
-// pass returns the steps of a scan over all travellers, which rebuilds d.open.
-func (d *Desk) pass() jobs.Step {
+// beginScan returns the steps of a scan over all travellers, which rebuilds d.open.
+func (d *Desk) beginScan() jobs.Step {
 	var open []tasks.Task
 	var after displaypb.Person
 	shard := 0

@@ -14,7 +14,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// followings returns the followings of all of a document's arrivals.
+// followings returns a travel.Following for each province that is queried about any of the document's arrivals.
 func (s *Service) followings(tx *core.Tx, trusted peers.List, p displaypb.Person, now int64) (all []travel.Following) {
 	entries := travel.Entries(tx.Reader(p), p)
 	arrivals := travel.Arrivals(entries, now)

@@ -139,8 +139,8 @@ type importAnswer struct {
 }
 
 // importLine is POST /v1/exchange/imports.
-func (s *Service) importLine(req *office.Request, line *importInput) error {
-	in, err := s.open(req.Visit, line.Line)
+func (s *Service) importLine(req *office.Request, input *importInput) error {
+	in, err := s.open(req.Visit, input.Line)
 	if err != nil {
 		return err
 	}
@@ -151,13 +151,13 @@ func (s *Service) importLine(req *office.Request, line *importInput) error {
 		err = protocol.ErrMalformed
 	case m.SentAt < in.now-travel.Kept:
 		err = errFileOld
-	case (m.Type == protocol.Manifest) != (line.Digest != "") || m.Digest != line.Digest:
+	case (m.Type == protocol.Manifest) != (input.Digest != "") || m.Digest != input.Digest:
 		err = errFile
 	case m.Type == protocol.Manifest:
-		err = in.finish(req, &out, line.Check)
+		err = in.finish(req, &out, input.Check)
 	case in.reader() == nil:
 		err = errType
-	case !line.Check:
+	case !input.Check:
 		var results []protocol.Result
 		results, _, err = in.commitRows(req.Context)
 		for _, r := range results {
@@ -177,18 +177,18 @@ func (in *inbound) finish(req *office.Request, out *importAnswer, checkOnly bool
 	if err != nil {
 		return err
 	}
-	files, this := peers.Files(peersShard, out.Peer), displaypb.PeerReached{Province: out.Peer, At: in.message.SentAt, Day: out.Day}
+	files, imported := peers.Files(peersShard, out.Peer), displaypb.PeerReached{Province: out.Peer, At: in.message.SentAt, Day: out.Day}
 	switch {
-	case slices.Contains(files, this):
+	case slices.Contains(files, imported):
 		out.File = "duplicate"
-	case slices.ContainsFunc(files, func(f displaypb.PeerReached) bool { return f.Day == this.Day }):
+	case slices.ContainsFunc(files, func(f displaypb.PeerReached) bool { return f.Day == imported.Day }):
 		out.File = "second"
-	case len(files) > 0 && files[len(files)-1].At > this.At:
+	case len(files) > 0 && files[len(files)-1].At > imported.At:
 		out.File = "late"
 	default:
 		out.File = "new"
 	}
-	_, out.Missing = importedDays(append(files, this), in.now)
+	_, out.Missing = importedDays(append(files, imported), in.now)
 	if checkOnly {
 		return nil
 	}

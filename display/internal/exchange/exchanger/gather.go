@@ -31,7 +31,7 @@ var errUnknown = problem.New(problem.Unavailable, "cannot prepare records for th
 type followed struct {
 	person    displaypb.Person
 	follows   []*displaypb.Followed // the active questions
-	document  *identity.Document    // for the hub
+	document  *identity.Document    // the number that a notice gives the hub; nil if unknown
 	documents []identity.Person     // person, then the linked documents
 	states    []rules.State         // parallel to documents
 	records   []pb.Person           // parallel to documents
@@ -121,9 +121,9 @@ func (s *Service) readDisplayRecords(tx *core.Tx, trusted peers.List, p displayp
 	f.states = append([]rules.State{own}, joined.States...)
 	f.unknown = slices.ContainsFunc(f.states, func(state rules.State) bool { return lists.MayRestrict(&state, now) })
 	if hub != nil {
-		if known := travel.Documents(tx.Reader(p), s.Vault, p, now); len(known) > 0 {
-			f.document = &known[0]
-			if normal, _, err := known[0].Normalize(); err == nil {
+		if documents := travel.Documents(tx.Reader(p), s.Vault, p, now); len(documents) > 0 {
+			f.document = &documents[0]
+			if normal, _, err := documents[0].Normalize(); err == nil {
 				f.document = &normal
 			}
 		}
@@ -137,14 +137,14 @@ func (s *Service) isSharedWithProvinces(f *displaypb.Restricted) bool {
 	return protocol.IsNational(f.Cause.String()) && !rules.IsDivision(f.Scope) && protocol.ProvinceOf(f.Source) == protocol.ProvinceOf(s.Division)
 }
 
-// rowsOf returns all restrictions of a document, including the rows of lists that are not in force.
-func rowsOf(s *rules.State) []rules.Held {
+// allRestrictions returns all restrictions of a document, including the rows of lists that are not in force.
+func allRestrictions(s *rules.State) []rules.Held {
 	return slices.Concat(s.Held, s.Waiting, s.Otherwise, s.TakenOff)
 }
 
 // mayBeNational reports whether a document has a restriction that is shared with provinces, or would be after a decision about a list.
 func (s *Service) mayBeNational(state *rules.State, now int64) bool {
-	return slices.ContainsFunc(rowsOf(state), func(h rules.Held) bool { return h.Fact.Until > now && s.isSharedWithProvinces(&h.Fact) })
+	return slices.ContainsFunc(allRestrictions(state), func(h rules.Held) bool { return h.Fact.Until > now && s.isSharedWithProvinces(&h.Fact) })
 }
 
 // readRecords fills in each person's tests and doses from the middle store, and adds the store's watermarks to
@@ -230,7 +230,7 @@ func (f *followed) subjects() (all []uint32) {
 		if i > 0 {
 			all = append(all, subjectOf(p))
 		}
-		if len(rowsOf(&f.states[i])) > 0 {
+		if len(allRestrictions(&f.states[i])) > 0 {
 			all = append(all, subjectShared)
 		}
 	}

@@ -63,7 +63,7 @@ const minUniqueIDLength = 24
 
 // toFact converts a statement to a fact. It stores digests of the peer's ids, because the ids may contain anything.
 func (in *inbound) toFact(a travel.Arrival, s *protocol.Statement) *displaypb.Heard {
-	id := func(name string) displaypb.ID {
+	digestOf := func(name string) displaypb.ID {
 		if len(name) < minUniqueIDLength {
 			return displaypb.IDOf(slices.Concat(a.Person[:], []byte(name)))
 		}
@@ -79,7 +79,7 @@ func (in *inbound) toFact(a travel.Arrival, s *protocol.Statement) *displaypb.He
 	for _, t := range s.Tests {
 		if t.SampledAt >= a.At-protocol.Term {
 			f.Tests = append(f.Tests, displaypb.HeardTest{
-				ID: id(t.ID), Outcome: uint32(slices.Index(protocol.Outcomes, t.Outcome)), Pool: t.Pool, Revision: t.Revision,
+				ID: digestOf(t.ID), Outcome: uint32(slices.Index(protocol.Outcomes, t.Outcome)), Pool: t.Pool, Revision: t.Revision,
 				SampledAt: t.SampledAt, ReceivedAt: t.ReceivedAt, ReportedAt: t.ReportedAt,
 			})
 		}
@@ -97,15 +97,15 @@ func (in *inbound) toFact(a travel.Arrival, s *protocol.Statement) *displaypb.He
 			in.metrics.ignored.WithLabelValues(unknownCause).Inc()
 		}
 		f.Measures = append(f.Measures, displaypb.HeardMeasure{
-			ID: id(m.ID), Cause: m.Cause, From: m.From, Until: m.Until, Office: m.Office, Telephone: cmp.Or(m.Telephone, in.peer.Telephone),
+			ID: digestOf(m.ID), Cause: m.Cause, From: m.From, Until: m.Until, Office: m.Office, Telephone: cmp.Or(m.Telephone, in.peer.Telephone),
 			Chinese: cmp.Or(m.OfficeName.ZH, in.peer.Name.ZH), English: cmp.Or(m.OfficeName.EN, in.peer.Name.EN),
 		})
 	}
 	for _, name := range s.Documents {
-		f.Documents = append(f.Documents, id(name))
+		f.Documents = append(f.Documents, digestOf(name))
 	}
 	for _, name := range s.Ended {
-		f.Ended = append(f.Ended, id(name))
+		f.Ended = append(f.Ended, digestOf(name))
 	}
 	return f
 }

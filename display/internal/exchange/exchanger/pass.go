@@ -21,7 +21,7 @@ const (
 	recordsPerStep = 5000
 )
 
-// pass offers every question and statement again, which repairs whatever either side has lost.
+// pass is the state of a scan that queues every question and statement again, to repair losses on either side.
 type pass struct {
 	missed bool             // changes may have gone unseen, so the next pass begins at once, and is urgent
 	urgent bool             // batches follow each other without waiting for batchInterval

@@ -94,9 +94,9 @@ func (in *inbound) end(e *protocol.End) (displaypb.Body, protocol.Result) {
 // quota counts a peer's questions since midnight. Questions are facts, so every process gets the same count.
 // The count of questions older than a minute is cached, and refreshed once a minute.
 type quota struct {
-	sync.Mutex // held until new questions are committed
-	until      int64
-	before     int
+	sync.Mutex        // held until new questions are committed
+	until       int64 // Unix ms
+	cachedCount int   // the questions from midnight to until
 }
 
 func (s *Service) quotaOf(p *peers.Peer) *quota {
@@ -104,8 +104,7 @@ func (s *Service) quotaOf(p *peers.Peer) *quota {
 	return q.(*quota)
 }
 
-// used returns how many questions the peer has asked today. It refreshes q.before, the cached count up to
-// q.until.
+// used returns how many questions the peer has asked today. It refreshes q.cachedCount.
 func (q *quota) used(s *Service, tx *core.Tx, p *peers.Peer, now int64) int {
 	count := func(from, until int64) (n int) {
 		for shard := range s.Proposer.Shards() {
@@ -115,8 +114,8 @@ func (q *quota) used(s *Service, tx *core.Tx, p *peers.Peer, now int64) int {
 	}
 	midnight := moment.DayOf(now).Start()
 	minuteAgo := time.UnixMilli(now).Add(-time.Minute).Truncate(time.Minute).UnixMilli()
-	if until := max(midnight, minuteAgo); until != q.until || q.before == 0 {
-		q.until, q.before = until, count(midnight, until)
+	if until := max(midnight, minuteAgo); until != q.until || q.cachedCount == 0 {
+		q.until, q.cachedCount = until, count(midnight, until)
 	}
-	return q.before + count(q.until, math.MaxInt64)
+	return q.cachedCount + count(q.until, math.MaxInt64)
 }

@@ -25,7 +25,7 @@ type row struct {
 	body      json.RawMessage
 	repeat    bool // the peer should already have this row
 	person    displaypb.Person
-	at, until int64 // when the arrival was declared, and until when the row is of use
+	at, until int64 // when the arrival was declared, and when the row expires
 }
 
 func encode(v any) json.RawMessage {
@@ -36,13 +36,13 @@ func encode(v any) json.RawMessage {
 // statement builds the row that sends content to one follower.
 func (s *Service) statement(f *followed, follower *displaypb.Followed, c protocol.Content, repeat bool) row {
 	r := row{peer: follower.Peer, kind: protocol.Statements, repeat: repeat, person: f.person, at: follower.At, until: follower.Until}
-	stated := protocol.Statement{Handle: follower.Handle, Province: protocol.ProvinceOf(s.Division), Marks: f.marks, MadeAt: s.Now(), CompleteAt: f.complete, Repeat: repeat, Content: c}
+	body := protocol.Statement{Handle: follower.Handle, Province: protocol.ProvinceOf(s.Division), Marks: f.marks, MadeAt: s.Now(), CompleteAt: f.complete, Repeat: repeat, Content: c}
 	if follower.Unasked {
-		r.kind, stated.Document = protocol.Notices, f.document
+		r.kind, body.Document = protocol.Notices, f.document
 	} else {
 		r.until += travel.Kept // a statement made within the term may be delivered after the term
 	}
-	r.key, r.body = string(r.kind)+follower.Handle, encode(stated)
+	r.key, r.body = string(r.kind)+follower.Handle, encode(body)
 	return r
 }
 
@@ -90,7 +90,7 @@ func (f *followed) tests() []colour.Test {
 // addTests adds the tests from protocol.Term before the arrival onwards. A discharged test is listed as ended.
 // Findings, such as positives, come first, so that the limit on tests drops the other results first.
 func (s *Service) addTests(c *protocol.Content, f *followed, follower *displaypb.Followed) {
-	latest, until := s.Now()+protocol.Skew/2, s.statedUntil()
+	latest, until := s.Now()+protocol.Skew/2, s.statementCutoff()
 	plausibleOrZero := func(at int64) int64 { // a lab's wrong clock must not have the whole statement refused
 		if at > latest || at < protocol.Earliest {
 			return 0
@@ -149,7 +149,7 @@ func textOrEmpty(s string) string {
 // addMeasures adds the restrictions that are shared with provinces, the latest end first. A restriction that
 // was released or ended by tests is listed as ended.
 func (s *Service) addMeasures(c *protocol.Content, f *followed, follower *displaypb.Followed) {
-	now, tests, until := s.Now(), f.tests(), s.statedUntil()
+	now, tests, until := s.Now(), f.tests(), s.statementCutoff()
 	rs := s.RuleSets.Active(now)
 	for _, state := range f.states {
 		for _, h := range state.Held {

@@ -35,7 +35,7 @@ type sender struct {
 
 	watched  watched
 	changed  map[displaypb.Person]bool // people whose statements must be rebuilt
-	shared   int64                     // the count of changes to lists and rule sets
+	shared   int64                     // the value of Changes.Shared at the last step
 	rules    string                    // the reference of the rule set in force at the last step
 	rereadAt time.Duration             // when rereadDelay ends, or 0
 	stopped  bool                      // no outbreak was in force at the last step
@@ -100,8 +100,8 @@ func (x *sender) openLanes(trusted peers.List) {
 
 // readTouched queues the questions for new arrivals, and notes whose statements the changed records may affect.
 func (x *sender) readTouched(ctx context.Context, trusted peers.List) (subjects []uint32, more bool, err error) {
-	touched, whole := x.touched.Pending()
-	if !whole {
+	touched, complete := x.touched.Pending()
+	if !complete {
 		x.touched.Begin()
 		x.pass.missed = true
 		return nil, false, nil
@@ -211,13 +211,13 @@ func (x *sender) queueStatementsOf(f *followed, repair bool) {
 		contents[i] = x.content(f, follower)
 		_, _ = sum.Write(encode([]any{follower.Peer, follower.Handle, contents[i]})) // it cannot fail
 	}
-	last, known := x.watched.get(f.person)
+	lastDigest, known := x.watched.get(f.person)
 	x.watched.put(watch{f.person, sum.Sum64(), f.subjects()})
-	unchanged := last == sum.Sum64()
+	unchanged := lastDigest == sum.Sum64()
 	if unchanged && !repair {
 		return
 	}
-	presumedSent := repair && !known // by an earlier leader
+	presumedSent := repair && !known // an earlier leader has probably sent it
 	for i, follower := range f.follows {
 		x.queue(x.statement(f, follower, contents[i], unchanged || presumedSent))
 	}

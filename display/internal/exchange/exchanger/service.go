@@ -27,7 +27,7 @@ type Config struct {
 	Leads func() bool
 	// Marks returns the replica's watermarks for a shard. Any later read includes at least those facts.
 	Marks func(shard int) map[fact.Origin]fact.Mark
-	// URLs are where peers reach the province now, unless a card says otherwise. It may be nil.
+	// URLs returns the province's current addresses, which are the default for a new card. It may be nil.
 	URLs func() []string
 	// Authorities returns the root certificates for URLs, in PEM. It may be nil.
 	Authorities func() ([]byte, error)
@@ -160,7 +160,7 @@ func newMetrics() metrics {
 	return m
 }
 
-// Why a measure is ignored.
+// The reasons why a restriction is ignored, as values of the metric label "why".
 const (
 	unknownCause = "unknown_cause"
 	passedOn     = "passed_on"

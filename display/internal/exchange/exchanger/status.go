@@ -45,15 +45,15 @@ func (s *Service) status(w http.ResponseWriter, r *http.Request) error {
 }
 
 // importedDays returns the day of each imported file, and the days without a file between the first file and yesterday.
-func importedDays(files []displaypb.PeerReached, now int64) (taken, missing []string) {
-	taken, missing = []string{}, []string{}
+func importedDays(files []displaypb.PeerReached, now int64) (imported, missing []string) {
+	imported, missing = []string{}, []string{}
 	for _, f := range files {
-		taken = append(taken, f.Day)
+		imported = append(imported, f.Day)
 	}
-	for at := now - travel.Kept; at < now && len(taken) > 0; at += retention.Day {
-		if day := protocol.DayOf(at); day > slices.Min(taken) && !slices.Contains(taken, day) {
+	for at := now - travel.Kept; at < now && len(imported) > 0; at += retention.Day {
+		if day := protocol.DayOf(at); day > slices.Min(imported) && !slices.Contains(imported, day) {
 			missing = append(missing, day)
 		}
 	}
-	return taken, missing
+	return imported, missing
 }

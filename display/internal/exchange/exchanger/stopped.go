@@ -16,11 +16,11 @@ func (s *Service) isStopped() bool {
 	return s.declared.Period(now).IsOver(now)
 }
 
-// statedUntil returns the latest date of the tests and restrictions that statements include. During an outbreak
+// statementCutoff returns the latest date of the tests and restrictions that statements include. During an outbreak
 // there is no limit. Afterwards the limit lies some days past the ending, because the other carrier may learn
 // of the ending late and send more records meanwhile. Those records must stay in later statements, since a peer
 // treats an omitted record as void.
-func (s *Service) statedUntil() int64 {
+func (s *Service) statementCutoff() int64 {
 	if p := s.declared.Period(s.Now()); p.IsOver(s.Now()) {
 		return p.Until + stored.ProposalLifetime.Milliseconds()
 	}

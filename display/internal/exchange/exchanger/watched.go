@@ -11,7 +11,7 @@ type watched struct {
 
 type watch struct {
 	person   displaypb.Person
-	digest   uint64 // of what was stated last
+	digest   uint64 // a hash of the content of the last statements
 	subjects []uint32
 }
 
@@ -22,12 +22,12 @@ func (w *watched) get(p displaypb.Person) (digest uint64, known bool) {
 	return 0, false
 }
 
-func (w *watched) put(one watch) {
-	if i, ok := w.indexOf[one.person]; ok {
-		w.all[i] = one
+func (w *watched) put(entry watch) {
+	if i, ok := w.indexOf[entry.person]; ok {
+		w.all[i] = entry
 		return
 	}
-	w.indexOf[one.person], w.all = int32(len(w.all)), append(w.all, one)
+	w.indexOf[entry.person], w.all = int32(len(w.all)), append(w.all, entry)
 }
 
 func (w *watched) drop(p displaypb.Person) {
@@ -44,7 +44,7 @@ func (w *watched) mark(changed []uint32, into map[displaypb.Person]bool) {
 	if len(changed) == 0 || len(w.all) == 0 {
 		return
 	}
-	var filter [1 << 16]bool // it spares nearly all looks into the map
+	var filter [1 << 16]bool // a prefilter on the low 16 bits, which avoids nearly all map lookups
 	exact := make(map[uint32]bool, len(changed))
 	for _, s := range changed {
 		filter[uint16(s)], exact[s] = true, true

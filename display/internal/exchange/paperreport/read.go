@@ -98,5 +98,5 @@ func yieldsTo(entered displaypb.ReportedTest, known *pb.Tube) bool {
 	return sentByProvince && test.Outcome != colour.OutcomeNone
 }
 
-// minute is how exactly reports state a time, in milliseconds.
+// minute is the precision of the times in paper reports, in milliseconds.
 const minute = 60_000

@@ -92,11 +92,11 @@ func (h *handler) enter(req *office.Request, in *entryInput) error {
 		return err
 	}
 	f := &displaypb.TestEntered{Person: displaypb.Person(person), Test: t, Source: in.Source, Operator: in.Operator, Approver: in.Approver, At: req.At}
-	hosts, err := hostsOf(req.Snapshot, h.book, f)
+	hosts, err := hostOfficesOf(req.Snapshot, h.book, f)
 	if err != nil {
 		return err
 	}
-	req.Offices = slices.Concat(req.Offices, hosts, countingOffices(req.Snapshot, f))
+	req.Offices = slices.Concat(req.Offices, hosts, officesCountingNegatives(req.Snapshot, f))
 	row := h.RowOf(f)
 	if row.Awaits() && slices.ContainsFunc(Entries(req.StateOf(person).Extra), func(e Entry) bool { return e.Test == t && !e.Voided }) {
 		return req.SubmitHeld(row)
@@ -107,10 +107,10 @@ func (h *handler) enter(req *office.Request, in *entryInput) error {
 	return req.SubmitOne(row)
 }
 
-// hostsOf returns the offices that could void or set aside a visitor's entered positives and received findings.
-// An entered negative may settle those findings, so it needs the authority of the same offices. hostsOf returns
+// hostOfficesOf returns the offices that could void or set aside a visitor's entered positives and received findings.
+// An entered negative may settle those findings, so it needs the authority of the same offices. hostOfficesOf returns
 // nil if f is positive, or if the person has a home county.
-func hostsOf(snap *office.Snapshot, book *peers.Book, f *displaypb.TestEntered) (hosts []string, err error) {
+func hostOfficesOf(snap *office.Snapshot, book *peers.Book, f *displaypb.TestEntered) (hosts []string, err error) {
 	p := identity.Person(f.Person)
 	if county, err := snap.CountyOf(p, nil); f.Test.Positive || county != "" || err != nil {
 		return nil, err
@@ -138,9 +138,9 @@ func hostsOf(snap *office.Snapshot, book *peers.Book, f *displaypb.TestEntered) 
 	return hosts, err
 }
 
-// countingOffices returns the offices whose restrictions on the person end by negative tests, and so may be
+// officesCountingNegatives returns the offices whose restrictions on the person end by negative tests, and so may be
 // ended by f. It returns nil if f is positive.
-func countingOffices(snap *office.Snapshot, f *displaypb.TestEntered) (offices []string) {
+func officesCountingNegatives(snap *office.Snapshot, f *displaypb.TestEntered) (offices []string) {
 	for _, s := range snap.Tx.Person(identity.Person(f.Person)) {
 		for i := range s.Held {
 			h := &s.Held[i]
@@ -165,10 +165,10 @@ func Recheck(book *peers.Book, proposedTo []string) office.Check {
 			if !ok {
 				continue
 			}
-			switch hosts, err := hostsOf(snap, book, f); {
+			switch hosts, err := hostOfficesOf(snap, book, f); {
 			case err != nil:
 				return err
-			case slices.ContainsFunc(countingOffices(snap, f), outside):
+			case slices.ContainsFunc(officesCountingNegatives(snap, f), outside):
 				return office.Outdated("another office has restricted the person until they test negative")
 			case slices.ContainsFunc(hosts, outside):
 				return office.Outdated("another province's finding was heard or entered, and the person is another office's visitor")

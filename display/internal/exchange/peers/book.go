@@ -21,9 +21,9 @@ type Peer struct {
 	Fingerprint string
 	Hub         bool
 	Quota       int
-	Since       int64 // from when it has been trusted without a break, Unix ms
-	TrustedAt   int64 // from when its current card has been trusted, Unix ms
-	Reached     int64 // its newest hello or file, Unix ms; 0: none of the last 14 days
+	Since       int64 // when the current period of trust began, in Unix ms
+	TrustedAt   int64 // when the peer's current card was trusted, in Unix ms
+	Reached     int64 // the time of the newest hello or file, in Unix ms; 0 if there was none in 14 days
 }
 
 // Due returns how long the peer may be silent before it is overdue. A peer without URLs sends only a daily
@@ -46,7 +46,7 @@ func (p *Peer) IsLive(r machine.Reader, now int64) bool {
 	return len(p.URLs) > 0 && !p.Silent(now) && !slices.ContainsFunc(Files(r, p.Province), func(f displaypb.PeerReached) bool { return f.At == p.Reached })
 }
 
-// List is the peers, by province.
+// List holds the trusted peers, sorted by province.
 type List []*Peer
 
 // Find returns the peer with the given province code, or nil.
@@ -70,11 +70,11 @@ func (l List) first(matches func(*Peer) bool) *Peer {
 // Book reads peers from the replica. It is safe for concurrent use.
 type Book struct {
 	core   *core.Core
-	parsed sync.Map // province -> parsed
+	parsed sync.Map // province -> cachedPeer
 }
 
-// parsed caches the Peer for a stored row, so that showing a health code does not parse a card each time.
-type parsed struct {
+// cachedPeer caches the Peer for a stored row, so that showing a health code does not parse a card each time.
+type cachedPeer struct {
 	row  []byte
 	peer *Peer
 }
@@ -91,14 +91,14 @@ func (b *Book) Trusted(province string) (*Peer, error) {
 
 // parse returns the peer in a stored decision, or nil if the decision has no valid card. It caches the result.
 func (b *Book) parse(province string, row []byte) (p *Peer) {
-	if last, ok := b.parsed.Load(province); ok && bytes.Equal(last.(parsed).row, row) {
-		return last.(parsed).peer
+	if last, ok := b.parsed.Load(province); ok && bytes.Equal(last.(cachedPeer).row, row) {
+		return last.(cachedPeer).peer
 	}
 	if f, ok := stored.DatedFact[*displaypb.PeerDecided](row); ok {
 		if card, err := protocol.ParseCard(f.Card); err == nil {
 			p = &Peer{Card: card, Fingerprint: protocol.Fingerprint(f.Card), Hub: f.Hub, Quota: int(f.Quota), Since: cmp.Or(f.Since, f.At), TrustedAt: cmp.Or(f.CardSince, f.At)}
 		}
-		b.parsed.Store(province, parsed{bytes.Clone(row), p})
+		b.parsed.Store(province, cachedPeer{bytes.Clone(row), p})
 	}
 	return p
 }
@@ -132,7 +132,7 @@ func scan(r machine.Reader, prefix []byte, fn func(rest, row []byte)) {
 	r.Scan(prefix, stored.After(prefix), func(key, row []byte) bool { fn(key[len(prefix):], row); return true })
 }
 
-// Ever reports whether the province has had a peer.
+// Ever reports whether the province has ever trusted a peer.
 func Ever(r machine.Reader) (had bool) {
 	scan(r, key(tableDecisions, ""), func(_, _ []byte) { had = true })
 	return had

@@ -20,7 +20,7 @@ import (
 const (
 	// Shard stores the exchange's facts that are not about a person.
 	Shard = 0
-	// Since is the version of the rules that has the exchange.
+	// Since is the first version of the state machine that has the exchange's kinds of fact.
 	Since = 7
 )
 

@@ -20,7 +20,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Questions that a peer may ask in a day.
+// The default and the highest number of questions that a peer may ask in a day.
 const (
 	quotaDefault = 20_000
 	quotaMax     = 1_000_000
@@ -30,7 +30,7 @@ const (
 // certificates.
 type Own func() (protocol.Card, error)
 
-// OfOperators is a route for the operators of the whole province.
+// OfOperators returns a route that only an operator of the whole province may call.
 func OfOperators(pattern string, handle web.HandlerFunc) web.Route {
 	return web.Route{Pattern: pattern, Class: web.Normal, Access: access.Only(access.Operator).Within(access.ScopeDivision), Handler: func(w http.ResponseWriter, r *http.Request) error {
 		if bad := web.Visit(r).Reach(kinds.Province); bad != nil {
@@ -62,7 +62,7 @@ func Part(o *office.Office, book *Book, own Own) core.Part {
 	}
 }
 
-// Public is what anybody may know of a peer.
+// Public holds the details of a peer that need no access token.
 type Public struct {
 	Province  string      `json:"province"`
 	Name      colour.Text `json:"name"`
@@ -70,7 +70,7 @@ type Public struct {
 	Hub       bool        `json:"hub"`
 }
 
-// Public is the peer as GET /v1/peers has it.
+// Public returns the peer's entry in GET /v1/peers.
 func (p *Peer) Public() Public { return Public{p.Province, p.Name, p.Telephone, p.Hub} }
 
 func (h handler) list(w http.ResponseWriter, _ *http.Request) error {
@@ -235,7 +235,7 @@ func (l List) checkConflicts(card *protocol.Card, hub bool) error {
 	return nil
 }
 
-// Recheck refuses the approval of a card that could no longer be proposed.
+// Recheck returns the check that refuses to approve a card which now conflicts with a trusted peer.
 func Recheck(b *Book) office.Check {
 	return func(snap *office.Snapshot, facts []displaypb.Body) error { return recheck(b, snap, facts) }
 }

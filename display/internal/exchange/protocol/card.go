@@ -63,13 +63,13 @@ func (c *Card) SharesKey(other *Card) bool {
 	return slices.ContainsFunc(other.Keys, func(k PublicKey) bool { return c.Key(k.id()) != nil })
 }
 
-// Fingerprint is the SHA-256 of a card's file, which people compare.
+// Fingerprint returns the SHA-256 of a card's file. Operators compare it before they trust the card.
 func Fingerprint(card []byte) string {
 	sum := sha256.Sum256(card)
 	return hex.EncodeToString(sum[:])
 }
 
-// ParseCard reads a card. Its error says what is wrong with it.
+// ParseCard decodes and validates a card.
 func ParseCard(raw []byte) (c Card, err error) {
 	switch {
 	case len(raw) > MaxCard || json.Unmarshal(raw, &c) != nil || c.Version != Version:

@@ -17,7 +17,7 @@ func IsText(all ...string) bool {
 
 func isTelephone(s string) bool { return len(s) <= 32 && IsText(s) }
 
-// DayOf is the day in China at a time.
+// DayOf returns the date in China at a time in Unix ms, such as "2022-03-01".
 func DayOf(at int64) string { return moment.DayOf(at).String() }
 
 // IsDay reports whether s is a day as DayOf writes it.

@@ -14,7 +14,7 @@ import (
 	"qianma/cluster/problem"
 )
 
-// Why an envelope is refused.
+// The errors with which Open refuses an envelope.
 var (
 	ErrTooLarge  = problem.New(problem.TooLarge, "the message has over 512 KiB or 200 rows; nothing was taken", "send it in parts")
 	ErrMalformed = problem.New(problem.Malformed, "this is no message of the exchange's version 1; nothing was taken", "see docs/reference/exchange-protocol.md")
@@ -60,7 +60,7 @@ type Self struct {
 	Keys     []Key
 }
 
-// Seal addresses a message, encrypts it for every key of the receiver, and signs that.
+// Seal addresses a message, encrypts it for every key of the receiver, and signs the ciphertext.
 func (s Self) Seal(m Message, to *Card) ([]byte, error) {
 	m.Version, m.From, m.To = Version, s.Province, to.Province
 	var recipients []age.Recipient
@@ -115,7 +115,7 @@ func (s Self) decrypt(payload []byte, from *Card) (*Message, error) {
 		identities = append(identities, k.decrypt)
 	}
 	r, err := age.Decrypt(bytes.NewReader(payload), identities...)
-	if _, other := errors.AsType[*age.NoIdentityMatchError](err); other {
+	if _, forOtherKey := errors.AsType[*age.NoIdentityMatchError](err); forOtherKey {
 		return nil, ErrReceiver
 	} else if err != nil {
 		return nil, ErrMalformed

@@ -1,5 +1,5 @@
-// Package protocol is what provinces send each other: cards, messages and their envelopes, as
-// docs/reference/exchange-protocol.md states them. It keeps nothing and reads no clock. Times are Unix ms.
+// Package protocol defines the cards, messages and envelopes that provinces exchange, as specified in
+// docs/reference/exchange-protocol.md. It has no state and reads no clock. Times are Unix ms.
 package protocol
 
 import (
@@ -15,7 +15,7 @@ import (
 // Version is the format version of cards and messages.
 const Version = 1
 
-// Path is where a peer takes messages, and MediaType what they are sent as.
+// Path is the URL path to which messages are posted, and MediaType is their Content-Type.
 const (
 	Path      = "/v1/exchange/messages"
 	MediaType = "application/cose"
@@ -33,9 +33,9 @@ const (
 	MaxMarks     = 512
 	MaxText      = 200 // bytes
 
-	// Term is how long somebody is followed, and how far before the arrival their tests are stated.
+	// Term is how long a question lasts. Statements include the tests from equally long before the arrival.
 	Term = int64(14 * 24 * time.Hour / time.Millisecond)
-	// CheckTerm is how far ahead a check may end: far enough for files to go both ways.
+	// CheckTerm is how long a daily check may stay open, which is long enough for files to go both ways.
 	CheckTerm = int64(4 * 24 * time.Hour / time.Millisecond)
 	// Skew is how far the clocks of two provinces may differ.
 	Skew = int64(10 * time.Minute / time.Millisecond)
@@ -59,7 +59,7 @@ const (
 	Receipt    Type = "receipt"
 )
 
-// Message is what an envelope holds.
+// Message is the decrypted content of an envelope.
 type Message struct {
 	Version int               `json:"version"`
 	Type    Type              `json:"type"`
@@ -80,7 +80,7 @@ type Message struct {
 	Durable bool     `json:"durable,omitempty"`
 }
 
-// Result is what became of a row.
+// Result is the receiver's response to one row.
 type Result string
 
 // The results.
@@ -110,7 +110,7 @@ type Question struct {
 	At       int64             `json:"at"`
 	Until    int64             `json:"until"`
 	Asker    string            `json:"asker,omitempty"` // the province on whose behalf the hub asks
-	IsCheck  bool              `json:"check,omitempty"` // the following has ended, and left something open
+	IsCheck  bool              `json:"check,omitempty"` // a daily question about an arrival that has ended with an open record
 }
 
 // End cancels a question.
@@ -130,7 +130,7 @@ type Statement struct {
 	Content
 }
 
-// Content is what a statement says.
+// Content holds a statement's records. Ended lists the ids of released restrictions and discharged tests.
 type Content struct {
 	Tests    []Test    `json:"tests,omitempty"`
 	Doses    []Dose    `json:"doses,omitempty"`
@@ -173,7 +173,7 @@ type Measure struct {
 	Telephone  string      `json:"telephone,omitempty"`
 }
 
-// IsNational reports whether a cause holds beyond its province.
+// IsNational reports whether other provinces recognise a restriction with this cause.
 func IsNational(cause string) bool {
 	switch colour.Code(cause) {
 	case colour.Confirmed, colour.Asymptomatic, colour.InitialPositive, colour.CloseContact, colour.Entrant:

@@ -70,28 +70,28 @@ func contribute(c *code.Evaluation, book *peers.Book, now int64) {
 	for _, s := range c.States() {
 		entries = AppendEntries(entries, s)
 	}
-	k, err := Read(book, entries, now)
+	received, err := Read(book, entries, now)
 	if err != nil {
 		c.AddBasis(core.Basis{}) // an empty basis marks the code's data as unknown
 	}
-	for _, m := range k.Measures {
+	for _, m := range received.Measures {
 		if m.Aside < m.Until {
 			c.AddRestriction(m.restriction())
 		}
 	}
-	var p pb.Person
-	for _, t := range k.Tests {
+	var records pb.Person
+	for _, t := range received.Tests {
 		if t.Aside == 0 {
-			p.Tubes = append(p.Tubes, t.Tube())
+			records.Tubes = append(records.Tubes, t.Tube())
 		}
 	}
-	for _, d := range k.Doses {
-		p.Doses.Doses = append(p.Doses.Doses, pb.Dose{Dose: d.Dose, Day: int32(d.Day), Product: d.Product, Site: d.Province})
-		p.HasDoses = true
-		p.Doses.Count++
-		p.Doses.LastDay = max(p.Doses.LastDay, int32(d.Day))
+	for _, d := range received.Doses {
+		records.Doses.Doses = append(records.Doses.Doses, pb.Dose{Dose: d.Dose, Day: int32(d.Day), Product: d.Product, Site: d.Province})
+		records.HasDoses = true
+		records.Doses.Count++
+		records.Doses.LastDay = max(records.Doses.LastDay, int32(d.Day))
 	}
-	c.AddRecords(&p)
+	c.AddRecords(&records)
 }
 
 // restriction converts m for evaluation. It sets no level, because the local rule set decides the level.

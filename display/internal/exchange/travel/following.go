@@ -32,9 +32,9 @@ type Following struct {
 	Open bool
 
 	// These fields are set only after the arrival has ended.
-	heard   []statement
-	known   Known // the merged statements
-	counted int64 // until when a received negative counts towards ending a local restriction
+	statements          []statement
+	known               Known // the merged statements
+	negativeCountsUntil int64 // until when a received negative counts towards ending a local restriction
 }
 
 // Followings returns a Following for each origin that has a trusted peer, except the local province, which contains
@@ -49,20 +49,20 @@ func (a Arrival) Followings(entries []stored.Entry, trusted peers.List, rs *colo
 		if f.Peer == nil || isLocal || repeatsProvince {
 			continue
 		}
-		heard := slices.DeleteFunc(statementsIn(entries), func(s statement) bool {
+		statements := slices.DeleteFunc(statementsIn(entries), func(s statement) bool {
 			return s.Arrival != a.Arrival || s.Province != f.Province || !s.isAuthorized(trusted.Find(s.Peer))
 		})
 		f.Senders = []string{f.Peer.Province}
-		for _, s := range heard {
+		for _, s := range statements {
 			f.HeardAt = max(f.HeardAt, s.MadeAt)
 			if !slices.Contains(f.Senders, s.Peer) {
 				f.Senders = append(f.Senders, s.Peer)
 			}
 		}
 		if !a.Follows(now) {
-			f.heard, f.known = heard, merge(heard, entries)
-			f.counted = countedUntil(entries, f.known.Tests)
-			f.Open = f.isOpen(heard, rs, now)
+			f.statements, f.known = statements, merge(statements, entries)
+			f.negativeCountsUntil = lastEndHelpedByNegative(entries, f.known.Tests)
+			f.Open = f.isOpen(statements, rs, now)
 		}
 		all = append(all, f)
 	}
@@ -71,35 +71,35 @@ func (a Arrival) Followings(entries []stored.Entry, trusted peers.List, rs *colo
 
 // isOpen computes Open as of the time up to which the province's statements are complete. The local clock alone
 // closes nothing: when a restriction expires, the statement with its successor may still be in transit.
-func (f Following) isOpen(heard []statement, rs *colour.RuleSet, now int64) bool {
-	var complete int64
-	for _, s := range heard {
-		complete = max(complete, s.complete())
+func (f Following) isOpen(statements []statement, rs *colour.RuleSet, now int64) bool {
+	var completeUntil int64
+	for _, s := range statements {
+		completeUntil = max(completeUntil, s.complete())
 	}
-	if f.lacksFinalStatement(heard) || f.awaitsResult(complete) {
+	if f.lacksFinalStatement(statements) || f.awaitsResult(completeUntil) {
 		return true
 	}
-	negativeStillCounts := complete < f.counted
-	return negativeStillCounts || f.mayColour(rs, min(now, max(f.End, complete)))
+	negativeStillCounts := completeUntil < f.negativeCountsUntil
+	return negativeStillCounts || f.mayColour(rs, min(now, max(f.End, completeUntil)))
 }
 
 // IsClosedBy reports whether a statement with unchanged content closes f by its newer timestamps.
 func (f Following) IsClosedBy(repeat *displaypb.Heard, rs *colour.RuleSet, now int64) bool {
-	return f.Open && !f.isOpen(append(slices.Clip(f.heard), statement{Heard: repeat}), rs, now)
+	return f.Open && !f.isOpen(append(slices.Clip(f.statements), statement{Heard: repeat}), rs, now)
 }
 
 // lacksFinalStatement reports whether the final statement is missing. A final statement is made after the arrival's end,
 // and has the records of all the sender's sites up to the newest statement.
-func (f Following) lacksFinalStatement(heard []statement) bool {
-	if len(heard) == 0 && f.Peer.Since > f.End {
+func (f Following) lacksFinalStatement(statements []statement) bool {
+	if len(statements) == 0 && f.Peer.Since > f.End {
 		return false // the province became a peer only after the end
 	}
 	isFinal := func(s statement) bool { return s.MadeAt > f.End && s.complete() > max(f.End, f.HeardAt)-maxLag }
-	return !slices.ContainsFunc(heard, isFinal)
+	return !slices.ContainsFunc(statements, isFinal)
 }
 
-// countedUntil returns the latest end of the local restrictions that a negative among the tests helps to end.
-func countedUntil(entries []stored.Entry, tests []Test) (until int64) {
+// lastEndHelpedByNegative returns the latest end of the local restrictions that a negative among the tests helps to end.
+func lastEndHelpedByNegative(entries []stored.Entry, tests []Test) (until int64) {
 	for _, entry := range entries {
 		m, ok := stored.MeasureIn(entry).(*displaypb.Restricted)
 		if !ok {

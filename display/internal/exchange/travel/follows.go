@@ -31,7 +31,7 @@ var followedKind = kinds.Declare(kinds.Of[*displaypb.Followed]{
 var followEndedKind = kinds.Declare(kinds.Of[*displaypb.FollowEnded]{
 	Since: peers.Since, About: kinds.Office, Signers: machine.OnePerson, Retention: retention.Travel,
 	Lifetime: func(f *displaypb.FollowEnded) kinds.Lifetime {
-		return kinds.From(f.At) // its period outlasts the question's term
+		return kinds.From(f.At) // the retention period is longer than any question's term
 	},
 	Judge: func(c *kinds.Command, f *displaypb.FollowEnded) (machine.Status, string) {
 		return duplicateIf(IsEnded(c, f.Peer, f.Handle))

@@ -17,7 +17,7 @@ import (
 
 // Limits for one document.
 const (
-	maxArrivals = 16 // of one term
+	maxArrivals = 16 // within protocol.Term
 	maxSetAside = 64
 )
 
@@ -31,7 +31,7 @@ var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.Arrived]{
 		Since: peers.Since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Travel,
 		Lifetime: func(f *displaypb.Arrived) kinds.Lifetime {
-			return kinds.From(f.At).AsDependent() // it is needed until its following ends, which may be at once
+			return kinds.From(f.At).AsDependent() // an arrival is needed only until it ends, which may be at once
 		},
 		Judge: validateArrival,
 		Fold: func(c kinds.Change, f *displaypb.Arrived) {
@@ -118,7 +118,7 @@ func Entries(r machine.Reader, p displaypb.Person) []stored.Entry {
 	return slices.Collect(stored.RecordOf(r, p).All())
 }
 
-// factsIn decodes the entries of a tag.
+// factsIn decodes the entries that have the given tag.
 func factsIn[F displaypb.Body](entries []stored.Entry, tag byte) (all []F) {
 	for _, e := range entries {
 		if e.Tag != tag {

@@ -15,7 +15,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Kept is how long received records count after their following has ended.
+// Kept is how long received records still count after the queries about their arrival have ended.
 const Kept = retention.TravelDays * retention.Day
 
 // peerRetention is how long another province is assumed to keep a swab. In its statements, a deleted swab looks like a voided swab.
@@ -57,7 +57,7 @@ func HeardAt(entries []stored.Entry, arrival displaypb.ID, province string) (at 
 	return at
 }
 
-// Item is what tests and measures of other provinces have in common.
+// Item holds the fields that a received Test and a received Measure have in common.
 type Item struct {
 	Ref       displaypb.ID // identifies the record in a SetAside
 	Person    displaypb.Person
@@ -151,7 +151,7 @@ func (k *Known) add(s statement, all, current []statement, aside []*displaypb.Se
 		return
 	}
 	k.addDoses(s)
-	for _, m := range s.Measures { // each edition of a list has other ids for the same measures
+	for _, m := range s.Measures { // m.ID changes with each version of a list, so Ref does not use it
 		if !ended(m.ID) {
 			k.addMeasure(Measure{item(m.Office, m.Cause, m.From), m})
 		}

@@ -172,8 +172,8 @@ func Repeats(r machine.Reader, f *displaypb.Heard) bool {
 			return false
 		}
 	}
-	standing := currentStatements(statementsIn(Entries(r, f.Person)))
-	return !slices.ContainsFunc(standing, s.outdates)
+	current := currentStatements(statementsIn(Entries(r, f.Person)))
+	return !slices.ContainsFunc(current, s.outdates)
 }
 
 func (s statement) hasContentOf(o statement) bool {

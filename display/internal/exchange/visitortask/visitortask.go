@@ -49,9 +49,9 @@ func (s Source) Find(snap *office.Snapshot, t *rules.Task) (*tasks.Task, error) 
 // Of returns a document's tasks, without the tasks for positives that no longer colour the evaluated code.
 func (s Source) Of(snap *office.Snapshot, p displaypb.Person, e *code.Evaluation) ([]tasks.Task, error) {
 	all, err := s.candidates(snap, p)
-	return slices.DeleteFunc(all, func(c tasks.Task) bool {
+	return slices.DeleteFunc(all, func(task tasks.Task) bool {
 		for i := range e.Input.Tests {
-			if e.Person.Tubes[i].Tube == c.Details.Tube {
+			if e.Person.Tubes[i].Tube == task.Details.Tube {
 				return !e.Rules.Colours(e.Input.Tests, i, e.Input.Now)
 			}
 		}
@@ -70,7 +70,7 @@ func (s Source) candidates(snap *office.Snapshot, p displaypb.Person) (all []tas
 		return nil, err
 	}
 	all = appendEnteredPositives(all, entries)
-	all = slices.DeleteFunc(all, func(c tasks.Task) bool { return c.Person != p || c.Since > snap.At })
+	all = slices.DeleteFunc(all, func(task tasks.Task) bool { return task.Person != p || task.Since > snap.At })
 	if len(all) == 0 {
 		return nil, nil
 	}
@@ -85,7 +85,7 @@ func (s Source) candidates(snap *office.Snapshot, p displaypb.Person) (all []tas
 func appendEnteredPositives(all []tasks.Task, entries []stored.Entry) []tasks.Task {
 	for _, e := range paperreport.Entries(entries) {
 		about := displaypb.IDOf(e.Test.Append(nil))
-		if e.Test.Positive && !e.Voided && !slices.ContainsFunc(all, func(c tasks.Task) bool { return c.About == about }) {
+		if e.Test.Positive && !e.Voided && !slices.ContainsFunc(all, func(task tasks.Task) bool { return task.About == about }) {
 			all = append(all, tasks.Task{About: about, Person: e.Person, Division: e.Source, Since: e.Test.SampledAt, Due: e.At + callWithin, Details: detailsOf(paperreport.TubeOf(e.Test), e.Test.Province)})
 		}
 	}
@@ -112,13 +112,13 @@ func (s Source) receivedTasks(snap *office.Snapshot, entries []stored.Entry) (al
 		to := travel.Destination(entries, i.Province, snap.Office.Division, snap.At)
 		all = append(all, tasks.Task{About: i.Ref, Person: i.Person, Division: to, Since: since, Due: max(since, known, i.ArrivedAt) + callWithin, Details: d})
 	}
-	k, err := travel.Read(s.Book, entries, snap.At)
-	for _, m := range k.Measures {
+	received, err := travel.Read(s.Book, entries, snap.At)
+	for _, m := range received.Measures {
 		if _, _, known := snap.RuleSet.For(m.Cause); known && protocol.IsNational(m.Cause) && snap.At < m.Until {
 			add(m.Item, max(m.From, m.Aside), 0, &tasks.Details{Source: m.Office, Reason: m.Cause})
 		}
 	}
-	for _, t := range k.Tests {
+	for _, t := range received.Tests {
 		if t.Aside == 0 && colour.Outcome(t.Outcome) == colour.OutcomePositive {
 			add(t.Item, t.SampledAt, t.ReportedAt, detailsOf(t.Tube(), t.Province))
 		}

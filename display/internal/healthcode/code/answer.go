@@ -44,7 +44,7 @@ type Answer struct {
 	Silent           []AnswerSilent  `json:"silent,omitempty"`
 }
 
-// AnswerReason is one ground for the colour.
+// AnswerReason is one reason for the colour.
 type AnswerReason struct {
 	Code   string `json:"code"`
 	Text   string `json:"text"`
@@ -58,7 +58,7 @@ type AnswerReason struct {
 	Scope string `json:"scope,omitempty"`
 	// Office is the responsible office, if the rule set names it.
 	Office *AnswerOffice `json:"office,omitempty"`
-	// Order is what the person is to do, and TestBy the end of the day of their next test.
+	// Order is the instruction for the person. TestBy is the end of the day on which their next test is due.
 	Order  string `json:"order,omitempty"`
 	TestBy string `json:"test_by,omitempty"`
 	// Disease is the id of a disease other than COVID-19, and Cause is the cause of the measure for that disease.
@@ -83,7 +83,7 @@ type AnswerSilent struct {
 	AsOf *string `json:"as_of"`
 }
 
-// AnswerOffice is whom a person can ask.
+// AnswerOffice is the office that a person can call about a reason.
 type AnswerOffice struct {
 	Name      string `json:"name"`
 	Telephone string `json:"telephone"`

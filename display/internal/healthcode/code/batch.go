@@ -53,7 +53,7 @@ func (h *Handler) showCodes(w http.ResponseWriter, r *http.Request) error {
 		Codes []BatchAnswer `json:"codes"`
 		Same  int           `json:"same,omitempty"` // the number of rows omitted because they are unchanged
 	}{Codes: []BatchAnswer{}}
-	var was []*lastAnswer
+	var previous []*lastAnswer
 	var people []identity.Person
 	var indexes []int // for each of people, the index in out.Codes
 	err := web.EachRow(r, rest.MaxRows, func(i int, raw []byte) error {
@@ -68,7 +68,7 @@ func (h *Handler) showCodes(w http.ResponseWriter, r *http.Request) error {
 			row.Doubtful = flags.Doubt() != ""
 		}
 		out.Codes = append(out.Codes, row)
-		was = append(was, in.Was)
+		previous = append(previous, in.Was)
 		return nil
 	})
 	if err != nil {
@@ -86,7 +86,7 @@ func (h *Handler) showCodes(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	rows := len(out.Codes)
-	out.Codes = slices.DeleteFunc(out.Codes, func(c BatchAnswer) bool { return was[c.Row].same(&c) })
+	out.Codes = slices.DeleteFunc(out.Codes, func(c BatchAnswer) bool { return previous[c.Row].same(&c) })
 	out.Same = rows - len(out.Codes)
 	return web.WriteJSON(w, http.StatusOK, &out)
 }

@@ -13,7 +13,8 @@ type Cache struct {
 	tokens  *lru.Map[identity.Person, cachedToken]
 }
 
-// cachedAnswer is the response to a query without options (see query.isDefault).
+// cachedAnswer is the response to a query without options (see query.isDefault). marks, facts and lists are the parsed
+// form of seen.
 type cachedAnswer struct {
 	body  []byte
 	until int64 // Unix ms
@@ -25,12 +26,12 @@ type cachedAnswer struct {
 
 // cachedToken is a QR token, with a note of when its person was last saved in the last-known copy.
 type cachedToken struct {
-	text    string
-	expires int64 // Unix seconds
-	content uint32
-	green   bool
-	kept    uint64 // digest of the person's entry in the last-known copy
-	keptAt  int64  // Unix ms
+	text        string
+	expires     int64  // Unix seconds
+	content     uint32 // from the function content
+	green       bool   // the person's last code was green
+	savedDigest uint64 // digest of the person's entry in the last-known copy
+	savedAt     int64  // Unix ms
 
 	mustApply         bool
 	applicationReadAt int64 // Unix ms
@@ -49,23 +50,23 @@ func NewCache(answers, tokens int64) *Cache {
 
 // answer returns a cached response, or nil if the response has expired or is older than what the client has seen.
 func (c *Cache) answer(q *query, now int64) []byte {
-	got, ok := c.answers.Get(q.person)
-	if !ok || now >= got.until {
+	cached, ok := c.answers.Get(q.person)
+	if !ok || now >= cached.until {
 		return nil
 	}
-	if q.seenRaw == "" || q.seenRaw == got.seen {
-		return got.body
+	if q.seenRaw == "" || q.seenRaw == cached.seen {
+		return cached.body
 	}
-	if got.facts < q.seen.facts || got.lists < q.seen.lists || !got.marks.Covers(q.seen.marks) {
+	if cached.facts < q.seen.facts || cached.lists < q.seen.lists || !cached.marks.Covers(q.seen.marks) {
 		return nil
 	}
-	return got.body
+	return cached.body
 }
 
 // Tokens returns the cache of tokens.
 func (c *Cache) Tokens() lru.Resizable { return c.tokens }
 
-// Drop forgets the answer about a person, and whether they have applied.
+// Drop invalidates a person's cached response, and the cached check of their application.
 func (c *Cache) Drop(p identity.Person) {
 	c.answers.Drop(p)
 	c.tokens.Update(p, func(cached *cachedToken) { cached.applicationReadAt = 0 })

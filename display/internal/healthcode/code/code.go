@@ -45,13 +45,13 @@ func (h *Handler) render(ctx context.Context, c *Evaluation, q *query, now int64
 
 // trace records the last step in the trace of each traced tube of the person: a code that reflects the tube
 // was shown.
-func (h *Handler) trace(c *Evaluation, asked int64) {
+func (h *Handler) trace(c *Evaluation, requestedAt int64) {
 	if c.Person == nil {
 		return
 	}
 	for i := range c.Person.Tubes {
 		t := &c.Person.Tubes[i]
-		h.traces.Shown(t.Tube, "code", time.UnixMilli(max(t.SampledAt, t.ReportedAt)), time.UnixMilli(asked), h.Clock.Now())
+		h.traces.Shown(t.Tube, "code", time.UnixMilli(max(t.SampledAt, t.ReportedAt)), time.UnixMilli(requestedAt), h.Clock.Now())
 	}
 }
 
@@ -105,16 +105,16 @@ func (c *Evaluation) appendSeen(dst []byte, before seen) []byte {
 	if c.source.Batch != nil {
 		marks = c.source.Batch.Marks
 	}
-	return appendSeen(dst, seen{marks.Seen(before.marks, c.further), max(c.state.Facts, before.facts), c.listsSeen})
+	return appendSeen(dst, seen{marks.Seen(before.marks, c.otherMarks), max(c.state.Facts, before.facts), c.listsSeen})
 }
 
 // cacheAnswer caches the response in c.body for answerTTL.
 func (h *Handler) cacheAnswer(c *Evaluation, p identity.Person, now int64) {
-	got := cachedAnswer{body: append([]byte(nil), c.body...), until: now + answerTTL, seen: string(c.seen), facts: c.state.Facts, lists: c.listsSeen}
+	cached := cachedAnswer{body: append([]byte(nil), c.body...), until: now + answerTTL, seen: string(c.seen), facts: c.state.Facts, lists: c.listsSeen}
 	if c.source.Batch != nil {
-		got.marks = c.source.Batch.Marks
+		cached.marks = c.source.Batch.Marks
 	}
-	h.cache.answers.Put(p, got, len(got.body)+len(got.seen))
+	h.cache.answers.Put(p, cached, len(cached.body)+len(cached.seen))
 }
 
 // drawCode is GET /v1/code.png: the QR picture of a person's token, or of

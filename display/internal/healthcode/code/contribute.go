@@ -32,23 +32,23 @@ type contributed struct {
 
 func (h *Handler) findContributed(c *Evaluation, now int64) {
 	c.added = contributed{restrictions: c.added.restrictions[:0]}
-	for _, part := range h.contributors {
-		if part.Find != nil {
-			part.Find(c, now)
+	for _, contributor := range h.contributors {
+		if contributor.Find != nil {
+			contributor.Find(c, now)
 		}
 	}
 }
 
 func (h *Handler) answerContributed(c *Evaluation, l colour.Lang) {
 	c.members, c.pace = c.members[:0], refreshAfter
-	for _, part := range h.contributors {
-		if part.Answer != nil {
-			c.members = part.Answer(c.members, c, l)
+	for _, contributor := range h.contributors {
+		if contributor.Answer != nil {
+			c.members = contributor.Answer(c.members, c, l)
 		}
 	}
 }
 
-// RefreshWithin has the phone ask again sooner, unless the process is overloaded. It is for Contributor.Answer.
+// RefreshWithin shortens the phone's refresh interval, except under overload. Call it from Contributor.Answer.
 func (c *Evaluation) RefreshWithin(seconds int64) { c.pace = min(c.pace, seconds) }
 
 // States yields the state of each of the person's documents, starting with the requested document.

@@ -7,7 +7,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// currentWithin is how old any carrier's tests or restrictions may be for a saved code to pass without a document.
+// currentWithin is the greatest age of any carrier's data at which a gate accepts a saved code without a document.
 const currentWithin = 30_000 // milliseconds
 
 // Current is what a gate learns about the holder of a saved code. It has no more than a fresh token states,

@@ -25,19 +25,19 @@ func isOwnFinding(t pb.Tube) bool {
 	return t.Pool == 1 && (t.Conflict || t.Outcome == pb.OutcomePositive)
 }
 
-// deepen replaces answers of source.Recent by full answers, for people who need older tests or have a finding of their own.
-func (h *Handler) deepen(ctx context.Context, tests lookup, w source.Window, people []pb.PersonID, answers []source.Answer) error {
+// loadFullAnswers replaces source.Recent answers by full ones, for people who need older tests or have their own finding.
+func (h *Handler) loadFullAnswers(ctx context.Context, tests lookup, w source.Window, people []pb.PersonID, answers []source.Answer) error {
 	c, bases := evaluations.Get().(*Evaluation), h.shardBases()
 	defer evaluations.Put(c)
 	var ids []pb.PersonID
-	var places []int
+	var indexes []int
 	for i, a := range answers {
 		if !a.Person.MoreTubes {
 			continue
 		}
 		h.findLocalState(c, identity.Person(people[i]), bases)
 		if needsOlderTests(&c.state, w.Now) || slices.ContainsFunc(a.Person.Tubes, isOwnFinding) {
-			ids, places = append(ids, people[i]), append(places, i)
+			ids, indexes = append(ids, people[i]), append(indexes, i)
 		}
 	}
 	if len(ids) == 0 {
@@ -46,7 +46,7 @@ func (h *Handler) deepen(ctx context.Context, tests lookup, w source.Window, peo
 	w.Depth = source.Full
 	full, err := tests.answers(ctx, ids, w)
 	for i := range full {
-		answers[places[i]] = full[i]
+		answers[indexes[i]] = full[i]
 	}
 	return err
 }

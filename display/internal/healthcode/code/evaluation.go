@@ -29,10 +29,10 @@ func (c *Evaluation) known() bool {
 
 // Unheard reports whether no middle store answered about one of the person's documents.
 func (c *Evaluation) Unheard() bool {
-	return !heard(c.source) || slices.ContainsFunc(c.joined, func(a source.Answer) bool { return !heard(a) })
+	return !isFromStore(c.source) || slices.ContainsFunc(c.joined, func(a source.Answer) bool { return !isFromStore(a) })
 }
 
-func heard(a source.Answer) bool {
+func isFromStore(a source.Answer) bool {
 	return a.Kind == source.MiddleStore || a.Kind == source.OtherCarrier
 }
 
@@ -70,19 +70,19 @@ type Evaluation struct {
 	documents       []identity.Person // the linked documents, in the order of others
 	added           contributed
 	joined          []source.Answer                     // the tests and doses of the linked documents
-	further         pb.Marks                            // watermarks of the lookups for linked documents and older tests
-	applied         bool                                // the person applied for a code; false may also mean that nobody has looked
+	otherMarks      pb.Marks                            // watermarks of the lookups for linked documents and older tests
+	applied         bool                                // the person applied for a code; false may also mean not checked
 	savedBuffer     pb.Person                           // buffer for what is saved in the last-known copy
 	reread          func(identity.Person, *rules.State) // replaces each state that is read; set during a Preview
 
 	hasReminders bool // the answer depends on who asks
 
-	session    signedin.Ref   // the query's
+	session    signedin.Ref   // the session that the request came with, if it is in memory
 	home       residence.Home // valid if isHomeRead
 	isHomeRead bool
 }
 
-// signed is a token with its end, in Unix seconds.
+// signed is a signed token with its expiry, in Unix seconds.
 type signed struct {
 	text    string
 	expires int64
@@ -102,7 +102,7 @@ func (c *Evaluation) Judge(now int64, province, place string) {
 	c.Rules.Evaluate(in, &c.Verdict)
 	for i := range c.Verdict.Reasons {
 		if r := &c.Verdict.Reasons[i]; r.Source != "" && r.Other == nil { // a declaration has no source
-			prolong(r, in)
+			extendReason(r, in)
 		}
 	}
 }
@@ -160,13 +160,13 @@ func (c *Evaluation) addTestsToInput(now int64) {
 	}
 }
 
-// prolong moves a reason's end to the end of the future restrictions that extend the reason.
-func prolong(r *colour.Reason, in *colour.Input) {
+// extendReason moves a reason's end to the end of the future restrictions that extend the reason.
+func extendReason(r *colour.Reason, in *colour.Input) {
 	for i := range in.Restrictions {
 		next := &in.Restrictions[i]
 		if next.From > in.Now && extends(next, r) && !next.Ends.Reached(in.Tests, in.Now) {
 			r.Until = next.Until
-			prolong(r, in)
+			extendReason(r, in)
 			return
 		}
 	}

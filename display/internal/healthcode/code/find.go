@@ -28,7 +28,7 @@ func (h *Handler) find(ctx context.Context, c *Evaluation, q *query, now int64) 
 		depth = source.Full
 	}
 	c.source = h.Source.Find(ctx, pb.PersonID(q.person), depth, q.seen.marks)
-	h.findRest(ctx, c, q.person, q.seen.marks, now)
+	h.findLinkedAndContributed(ctx, c, q.person, q.seen.marks, now)
 	c.session = q.session
 	c.applied = c.Resident().HasApplied
 	c.Known(h, q.person)
@@ -52,8 +52,8 @@ func (c *Evaluation) Known(h *Handler, p identity.Person) bool {
 func (h *Handler) findState(ctx context.Context, c *Evaluation, q *query) {
 	c.lists.Reset(h.Lists, false)
 	c.state.Lists, c.state.Editions = &c.lists, h.RuleSets
-	on, err := h.readState(ctx, &c.state, q)
-	c.basis, c.Unread = c.basis.And(on), err
+	basis, err := h.readState(ctx, &c.state, q)
+	c.basis, c.Unread = c.basis.And(basis), err
 	decided, waiting := h.Lists.CountOf(&c.state)
 	lacksDecision := waiting > 0 && decided < q.seen.lists // otherwise the missing lists have been deleted
 	c.behind, c.listsSeen = c.state.Facts < q.seen.facts || lacksDecision, decided
@@ -62,13 +62,13 @@ func (h *Handler) findState(ctx context.Context, c *Evaluation, q *query) {
 	}
 }
 
-// findRest is the last stage of find, after c has the person's own state and tests. It adds linked documents, older
-// tests and the contributors' inputs.
-func (h *Handler) findRest(ctx context.Context, c *Evaluation, p identity.Person, seen pb.Marks, now int64) {
+// findLinkedAndContributed is the last stage of find, once c has the person's own state and tests. It adds linked
+// documents, older tests and the contributors' inputs.
+func (h *Handler) findLinkedAndContributed(ctx context.Context, c *Evaluation, p identity.Person, seen pb.Marks, now int64) {
 	c.Who, c.Person = p, c.source.Person
 	// c is reused, so clear what the previous person has left.
 	c.others = c.others[:0]
-	c.documents, c.joined, c.further = nil, nil, nil
+	c.documents, c.joined, c.otherMarks = nil, nil, nil
 	c.Input.Cut, c.applied = false, false
 	c.session, c.isHomeRead = signedin.Ref{}, false
 	if len(c.state.Joins) > 0 {

@@ -26,22 +26,22 @@ func (h *Handler) findJoined(ctx context.Context, c *Evaluation, p identity.Pers
 		return nil
 	}
 	answers := make([]source.Answer, len(found.Persons))
-	var wait sync.WaitGroup
+	var wg sync.WaitGroup
 	for i, other := range found.Persons {
-		wait.Go(func() {
+		wg.Go(func() {
 			answers[i] = h.Source.Get(ctx, pb.PersonID(other), seen)
 			h.Source.Keep(pb.PersonID(other), &answers[i])
 		})
 	}
-	wait.Wait()
+	wg.Wait()
 	merged := new(pb.Person)
-	for _, one := range append(answers, c.source) {
-		if one.Kind == source.None {
+	for _, answer := range append(answers, c.source) {
+		if answer.Kind == source.None {
 			c.Input.Cut = true
 			continue
 		}
-		merge(merged, one.Person)
-		c.further = c.further.Merge(one.Batch.Marks)
+		merge(merged, answer.Person)
+		c.otherMarks = c.otherMarks.Merge(answer.Batch.Marks)
 	}
 	sortRecords(merged)
 	c.Person, c.joined = merged, answers
@@ -72,7 +72,7 @@ func merge(into *pb.Person, p *pb.Person) {
 	d.Conflict = d.Conflict || p.Doses.Conflict
 	d.LastDay = max(d.LastDay, p.Doses.LastDay)
 	for _, dose := range p.Doses.Doses {
-		if slices.ContainsFunc(existing, func(h pb.Dose) bool { return h.Day == dose.Day }) {
+		if slices.ContainsFunc(existing, func(known pb.Dose) bool { return known.Day == dose.Day }) {
 			d.Count-- // the same injection, recorded under two documents
 			continue
 		}
@@ -94,7 +94,7 @@ func (h *Handler) findOlder(ctx context.Context, c *Evaluation, p identity.Perso
 	extend := func(document identity.Person, first *source.Answer) (*pb.Person, bool) {
 		all, ok := h.Source.Extend(ctx, pb.PersonID(document), oldest, first.Batch.Marks)
 		if ok {
-			c.further = c.further.Merge(all.Batch.Marks)
+			c.otherMarks = c.otherMarks.Merge(all.Batch.Marks)
 		}
 		if !ok && c.Person.MoreTubes {
 			c.behind = true

@@ -14,16 +14,16 @@ import (
 // over resaveInterval ago. It records that in cached, along with whether the code is green.
 func (h *Handler) saveLastKnown(c *Evaluation, p identity.Person, cached *cachedToken, now int64) {
 	cached.green = c.Verdict.Level == colour.Green
-	if !heard(c.source) {
+	if !isFromStore(c.source) {
 		return
 	}
-	if d := digest(c.source.Person); d != cached.kept || now-cached.keptAt > resaveInterval {
-		kept := c.source
+	if d := digest(c.source.Person); d != cached.savedDigest || now-cached.savedAt > resaveInterval {
+		toSave := c.source
 		if len(c.state.Held) == 0 && len(c.state.Joins) == 0 { // a restriction may need all negatives
-			kept.Person = withDecidingTubes(kept.Person, &c.savedBuffer, now)
+			toSave.Person = withDecidingTubes(toSave.Person, &c.savedBuffer, now)
 		}
-		h.Source.Keep(pb.PersonID(p), &kept)
-		cached.kept, cached.keptAt = d, now
+		h.Source.Keep(pb.PersonID(p), &toSave)
+		cached.savedDigest, cached.savedAt = d, now
 	}
 }
 
@@ -44,10 +44,9 @@ func (c *Evaluation) UnaskedAt() int64 {
 	return at
 }
 
-// withDecidingTubes returns p with only the tubes that can decide a colour, stored in buffer. Behind the
-// newest negative, it drops swabs without a usable result, and the negatives that the newest outweighs. If
-// any tube has another outcome, it returns p whole, because the rules decide which negative settles that
-// tube.
+// withDecidingTubes returns p with only the tubes that can decide a colour, stored in buffer. Of the swabs older than the
+// newest negative, it drops those without a usable result, and the negatives that the newest outweighs. If any tube has
+// another outcome, it returns p whole, because the rules decide which negative settles that tube.
 func withDecidingTubes(p, buffer *pb.Person, now int64) *pb.Person {
 	tubes := buffer.Tubes[:0]
 	var newest *pb.Tube

@@ -60,17 +60,17 @@ func (h *Handler) UpdateLastKnown(ctx context.Context, people []identity.Person)
 
 // Covers reports whether the person's tests are certainly as new as marks.
 func (c *Evaluation) Covers(marks pb.Marks) bool {
-	return len(c.joined) == 0 && heard(c.source) && c.source.Batch.Marks.Covers(marks)
+	return len(c.joined) == 0 && isFromStore(c.source) && c.source.Batch.Marks.Covers(marks)
 }
 
 // errNoStore can also result from overload, so it has a Retry-After.
 var errNoStore error = problem.New(problem.Unavailable, "no middle store answers, and without tests nobody can be evaluated", "try again in a moment").After(time.Second)
 
-// lookup is a way to get many people's tests from the middle stores.
+// lookup is a strategy for fetching many people's tests from the middle stores.
 type lookup struct {
 	batch  int // people in one call
 	ask    func(context.Context, []pb.PersonID, source.Window) (*pb.LookupResponse, source.Kind, error)
-	accept func(context.Context, pb.PersonID, source.Answer) source.Answer
+	accept func(context.Context, pb.PersonID, source.Answer) source.Answer // reconciles with earlier answers
 }
 
 func (h *Handler) promptLookup() lookup {
@@ -96,31 +96,31 @@ func (l lookup) answers(ctx context.Context, people []pb.PersonID, w source.Wind
 
 func evaluateMany(ctx context.Context, h *Handler, tests lookup, depth source.Depth, people []identity.Person, now int64, fn func(i int, c *Evaluation)) error {
 	h.Await(ctx, rules.RuleSetShard)
-	rs, on := h.RuleSets.Current(now)
+	rs, rulesBasis := h.RuleSets.Current(now)
 	c := evaluations.Get().(*Evaluation)
 	defer evaluations.Put(c)
-	window, at := source.Window{Since: now - rs.Reach().Milliseconds(), Now: now, Depth: depth}, 0
-	for part := range slices.Chunk(people, tests.batch) {
-		ids := make([]pb.PersonID, len(part))
-		for i := range part {
-			ids[i] = pb.PersonID(part[i])
+	window, offset := source.Window{Since: now - rs.Reach().Milliseconds(), Now: now, Depth: depth}, 0
+	for batch := range slices.Chunk(people, tests.batch) {
+		ids := make([]pb.PersonID, len(batch))
+		for i := range batch {
+			ids[i] = pb.PersonID(batch[i])
 		}
 		answers, err := tests.answers(ctx, ids, window)
 		if err == nil && depth == source.Recent {
-			err = h.deepen(ctx, tests, window, ids, answers)
+			err = h.loadFullAnswers(ctx, tests, window, ids, answers)
 		}
 		if err != nil {
 			return err
 		}
 		bases := h.shardBases()
-		for i := range part {
-			c.Rules, c.basis = rs, on
+		for i := range batch {
+			c.Rules, c.basis = rs, rulesBasis
 			c.source = tests.accept(ctx, ids[i], answers[i])
-			h.findLocalState(c, part[i], bases)
-			h.findRest(ctx, c, part[i], nil, now)
-			fn(at+i, c)
+			h.findLocalState(c, batch[i], bases)
+			h.findLinkedAndContributed(ctx, c, batch[i], nil, now)
+			fn(offset+i, c)
 		}
-		at += len(part)
+		offset += len(batch)
 	}
 	return nil
 }
@@ -150,21 +150,21 @@ func (h *Handler) findLocalState(c *Evaluation, p identity.Person, bases []core.
 // which has their home. It returns the number of people evaluated, and the id from which to continue.
 // source.Recent is deep enough for the verdict, and for the tests within the rules' reach.
 func (h *Handler) EvaluateAll(ctx context.Context, after identity.Person, limit int, rs *colour.RuleSet, depth source.Depth, now int64, fn func(who *rules.Entry, c *Evaluation)) (n int, last identity.Person, err error) {
-	all, err := h.openPopulation(ctx, after, rs, depth, now)
+	people, err := h.openPopulation(ctx, after, rs, depth, now)
 	if err != nil {
 		return 0, last, err
 	}
-	defer all.close()
+	defer people.close()
 	c := evaluations.Get().(*Evaluation)
 	defer evaluations.Put(c)
 	for n < limit {
-		one, err := all.next(ctx)
-		if err != nil || one == nil {
+		person, err := people.next(ctx)
+		if err != nil || person == nil {
 			return n, last, err
 		}
-		last, c.Rules = identity.Person(one.Person), rs
-		if all.evaluate(ctx, c, one, now) {
-			fn(&one.Entry, c)
+		last, c.Rules = identity.Person(person.Person), rs
+		if people.evaluate(ctx, c, person, now) {
+			fn(&person.Entry, c)
 			n++
 		}
 	}

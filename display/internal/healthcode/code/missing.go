@@ -16,7 +16,7 @@ var (
 		"ask another code server or a display, or show the saved code")
 	errPositivesUnknown = problem.New(problem.Unavailable, "no middle store answers, and this server may have missed a positive result",
 		"ask another code server or a display, or show the saved code")
-	// errSlowStores is an overload, so that the client does not ask a display, which has the same stores.
+	// errSlowStores reports an overload, so that the client does not retry at a display, which uses the same stores.
 	errSlowStores = problem.New(problem.Overloaded, "the middle stores are too slow to tell the person's tests",
 		"show the saved code, and ask again later").After(3 * time.Second)
 	errNoOfflineToken = problem.New(problem.Unavailable, "data about the person is missing, so no offline token is issued",
@@ -68,14 +68,14 @@ func (h *Handler) mayLackFinding(c *Evaluation) bool {
 // is also refused while the process is starting, and a code server refuses whatever the cause.
 // Every process refuses a code that only slow middle stores keep from green.
 func (h *Handler) refuseWithoutData(c *Evaluation, q *query) error {
-	unsureGreen := h.CheckPositivesKnown(c) != nil
-	if (c.lacksTests() || unsureGreen) && h.Source.StoresAreSlow() {
+	mayMissPositive := h.CheckPositivesKnown(c) != nil
+	if (c.lacksTests() || mayMissPositive) && h.Source.StoresAreSlow() {
 		return errSlowStores
 	}
 	if h.Mirrored && (c.lacksData() || c.lacksTests()) {
 		return errLacksData
 	}
-	if unsureGreen {
+	if mayMissPositive {
 		return errPositivesUnknown
 	}
 	if !c.lacksData() {

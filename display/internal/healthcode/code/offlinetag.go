@@ -14,7 +14,7 @@ import (
 // changes it only decides when it gets its own next token.
 type offlineTag struct {
 	issued  uint32 // Unix seconds; 0: the phone has no token
-	content uint32 // checksum of what the token rests on
+	content uint32 // checksum of the person, colour and times that the token depends on
 	stale   bool   // the token says that its data is old
 }
 
@@ -25,7 +25,7 @@ const (
 	offlineTagSize   = 9
 )
 
-// tagOffline is the tag that an offline token of a judged code would have.
+// tagOffline returns the tag that an offline token would have if it were signed now. Call it after Judge.
 func (c *Evaluation) tagOffline(holder string) offlineTag {
 	v := &c.Verdict
 	content := c.body[:0] // the body is written later

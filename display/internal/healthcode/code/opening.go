@@ -30,14 +30,14 @@ type Authenticator interface {
 	Knows(credential string, p identity.Person) bool
 }
 
-// OpeningConfig is what an opening needs beside the code.
+// OpeningConfig holds the dependencies of GET /v1/opening.
 type OpeningConfig struct {
 	Devices      Authenticator
 	PagesVersion func() string
 	DoorsVersion func() string
 }
 
-// AnswerVersions tells a phone which of the things that it has saved are out of date.
+// AnswerVersions tells a phone whether its saved pages, endpoints (Doors) and appeals are out of date.
 type AnswerVersions struct {
 	Pages   string `json:"pages"`
 	Doors   string `json:"doors"`
@@ -51,7 +51,7 @@ type openings struct {
 	site   atomic.Pointer[siteVersions]
 }
 
-// siteVersions are the versions that are the same for everybody, as read in one second.
+// siteVersions caches, for one second, the versions that are the same for everybody.
 type siteVersions struct {
 	second       int64
 	pages, doors string
@@ -60,7 +60,7 @@ type siteVersions struct {
 var errOpeningParameter = problem.New(problem.UnknownField, "the query names a parameter this endpoint does not have",
 	"use person, lang, holder, seen, offline and urgent")
 
-// OpeningPart is GET /v1/opening.
+// OpeningPart returns the route GET /v1/opening.
 func (h *Handler) OpeningPart(config OpeningConfig) core.Part {
 	o := &openings{codes: h, config: config}
 	rule := core.ForPerson
@@ -121,7 +121,7 @@ func (o *openings) authorize(r *http.Request, q *query) error {
 	return nil
 }
 
-// appendMembers appends what an opening has beyond a code, each member with a comma before it.
+// appendMembers appends the JSON members that only an opening has, each preceded by a comma.
 func (o *openings) appendMembers(b []byte, c *Evaluation, now int64) []byte {
 	if c.offline.text != "" {
 		b = append(c.offlineTag.append(append(b, `,"offline_tag":"`...)), '"')

@@ -33,11 +33,11 @@ var plainPage = template.Must(template.New("plain").Parse(plainText))
 type PlainPage struct {
 	Status int
 	Notice string
-	Person identity.Person // whose code; zero: a form is shown
+	Person identity.Person // the person whose code is shown; if zero, the page is a form
 	SignIn bool            // the form signs in, and does not look a code up
 	Family int             // how many people are signed in on the browser
-	Shown  int             // which of them Person is, from 1
-	Caller *access.Caller  // who asks; nil if anonymous
+	Shown  int             // the position of Person among them, from 1
+	Caller *access.Caller  // nil if anonymous
 }
 
 // PlainBadDocument is the notice for a malformed document number.
@@ -50,7 +50,7 @@ const plainDoubtful = "这个号码像是有误，请与证件核对。The numbe
 type plainView struct {
 	PlainPage
 	Members []int // 1 to Family
-	Asked   bool  // there is a code
+	Asked   bool  // the page shows a code
 	Why     bool  // the page has all reasons, and no QR code
 	Private bool  // reasons of another disease were omitted, so that a gate does not see them
 	Colour  string
@@ -100,7 +100,7 @@ func (h *Handler) showPlainCode(w http.ResponseWriter, r *http.Request) error {
 	return h.WritePlain(w, r, page)
 }
 
-// WritePlain answers with the page. Whether the caller may see the person is not checked here.
+// WritePlain renders the page. It does not check that the caller may see the person.
 func (h *Handler) WritePlain(w http.ResponseWriter, r *http.Request, page PlainPage) error {
 	v := plainView{PlainPage: page, Why: r.URL.Query().Has("why")}
 	for i := range page.Family {
@@ -136,7 +136,7 @@ func (h *Handler) fillPlain(ctx context.Context, v *plainView, by viewer) error 
 	v.Word = string(c.Rules.AppendWord(nil, &c.Verdict, colour.ZH))
 	v.At, v.Ends = civilTime(now), civilTime(1000*c.online.expires)
 	if v.Known && !v.Why {
-		v.Picture = template.URL(c.picture) // #nosec: made here, a PNG in base64
+		v.Picture = template.URL(c.picture) // #nosec: this process has generated the PNG
 	}
 	if c.Verdict.AsOf != 0 {
 		v.AsOf = civilTime(c.Verdict.AsOf)

@@ -47,21 +47,21 @@ type resident struct {
 
 var (
 	lastPerson = identity.Person(bytes.Repeat([]byte{0xff}, len(identity.Person{})))
-	untested   pb.Person
+	noTests    pb.Person
 )
 
-// openPopulation returns an iterator that starts behind after, or at the beginning if after is zero. The
+// openPopulation returns an iterator that starts just past the id after, or at the beginning if after is zero. The
 // caller must close it.
 func (h *Handler) openPopulation(ctx context.Context, after identity.Person, rs *colour.RuleSet, depth source.Depth, now int64) (*population, error) {
 	r := &population{h: h, window: source.Window{Since: now - rs.Reach().Milliseconds(), Now: now, Depth: depth}, until: after}
 	for shard := range h.Proposer.Shards() {
-		one := shardView{basis: h.BasisOf(shard)}
+		opened := shardView{basis: h.BasisOf(shard)}
 		var err error
-		if one.view, err = h.Proposer.View(ctx, shard, false); err != nil {
+		if opened.view, err = h.Proposer.View(ctx, shard, false); err != nil {
 			r.close()
 			return nil, err
 		}
-		r.shards = append(r.shards, one)
+		r.shards = append(r.shards, opened)
 	}
 	return r, nil
 }
@@ -95,7 +95,7 @@ func (r *population) takeLowest(tested, local bool) *resident {
 		order := bytes.Compare(r.tested.Who[r.at][:], r.local[0].Person[:])
 		tested, local = order <= 0, order >= 0
 	}
-	r.one = resident{answer: source.Answer{Kind: r.kind, Person: &untested, Batch: &r.tested}}
+	r.one = resident{answer: source.Answer{Kind: r.kind, Person: &noTests, Batch: &r.tested}}
 	if local {
 		r.one.Entry, r.local = r.local[0], r.local[1:]
 	}
@@ -156,20 +156,20 @@ func (r *population) readLocal(end identity.Person) {
 // evaluate loads a resident's inputs into c. It returns false for somebody who is not counted, such as a
 // person who is known only from a list that is not in force.
 func (r *population) evaluate(ctx context.Context, c *Evaluation, one *resident, now int64) bool {
-	h, person := r.h, identity.Person(one.Person)
+	h, id := r.h, identity.Person(one.Person)
 	c.source = one.answer
-	c.basis = r.shards[h.ShardOf(person)].basis.And(r.shards[rules.RuleSetShard].basis)
+	c.basis = r.shards[h.ShardOf(id)].basis.And(r.shards[rules.RuleSetShard].basis)
 	c.behind, c.Unread = false, nil
 	r.fillState(c, &one.Entry)
 	if s := &c.state; !one.Applied && len(s.Held) == 0 && !c.lists.MayRestrict(s, now) {
 		one.Division = "" // a list that is not in force supplies no home
-		hasTests := one.answer.Person != &untested
+		hasTests := one.answer.Person != &noTests
 		hasFacts := len(s.Declarations)+len(s.Joins)+len(s.Guardians)+len(s.Extra) > 0
 		if !hasTests && !hasFacts {
 			return false
 		}
 	}
-	h.findRest(ctx, c, person, nil, now)
+	h.findLinkedAndContributed(ctx, c, id, nil, now)
 	return true
 }
 

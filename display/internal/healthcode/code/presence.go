@@ -9,7 +9,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Presence is a code as it is now, without a token.
+// Presence is a person's current code, without a token.
 type Presence struct {
 	Instruction     string         `json:"instruction"`    // for a gate: pass, ask, stop, or register (an unknown person)
 	Name            string         `json:"name,omitempty"` // masked, to compare with the card
@@ -32,7 +32,7 @@ func (h *Handler) Present(ctx context.Context, p identity.Person, place string) 
 	return h.present(ctx, c, p, place)
 }
 
-// present is Present, and leaves the evaluation in c.
+// present implements Present, and leaves the evaluation in c for the caller.
 func (h *Handler) present(ctx context.Context, c *Evaluation, p identity.Person, place string) (*Presence, error) {
 	q := query{person: p, lang: colour.ZH, place: place}
 	now := h.Now()
@@ -75,7 +75,7 @@ func (p *Presence) HideCause() {
 	}
 }
 
-// instruction returns what a gate should do with the person. It is pass only where the gate's page needs no guard.
+// instruction returns what a gate should do with the person. It returns "pass" only if no guard has to check.
 func (c *Evaluation) instruction() string {
 	switch {
 	case c.Verdict.Colour == colour.ShowRed:

@@ -28,7 +28,7 @@ func (h *Handler) Preview(ctx context.Context, people []identity.Person, reread 
 		reread(people[i], &c.state)
 		c.reread = reread
 		defer func() { c.reread = nil }()
-		h.findRest(ctx, c, people[i], nil, now)
+		h.findLinkedAndContributed(ctx, c, people[i], nil, now)
 		fn(i, before, judge(c))
 	})
 }

@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	scale = 5 // pixels along the side of a module, one square of a QR code
-	quiet = 4 // modules of white margin, as the standard requires
+	modulePixels = 5 // pixels along the side of a module, one square of a QR code
+	quietZone    = 4 // modules of white margin, as the standard requires
 )
 
 // DrawQR draws a token as a PNG. Error correction level Q survives a cracked screen. Tokens use only the
@@ -27,19 +27,19 @@ func DrawQR(text string) ([]byte, error) {
 		return nil, err
 	}
 	n := square.Bounds().Dx()
-	side := (n + 2*quiet) * scale
+	side := (n + 2*quietZone) * modulePixels
 	img := image.NewPaletted(image.Rect(0, 0, side, side), color.Palette{color.White, color.Black})
 	for y := range n {
-		row := img.Pix[(y+quiet)*scale*img.Stride:]
+		row := img.Pix[(y+quietZone)*modulePixels*img.Stride:]
 		for x := range n {
 			if r, _, _, _ := square.At(x, y).RGBA(); r != 0 {
 				continue
 			}
-			for dx := range scale {
-				row[(x+quiet)*scale+dx] = 1
+			for dx := range modulePixels {
+				row[(x+quietZone)*modulePixels+dx] = 1
 			}
 		}
-		for dy := 1; dy < scale; dy++ {
+		for dy := 1; dy < modulePixels; dy++ {
 			copy(row[dy*img.Stride:(dy+1)*img.Stride], row[:img.Stride])
 		}
 	}
@@ -49,7 +49,7 @@ func DrawQR(text string) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// drawWait is how long a picture may wait for its turn.
+// drawWait is how long a request may wait for a slot to draw its picture.
 const drawWait = 300 * time.Millisecond
 
 // drawLimited calls DrawQR when a slot is free, and gives up after drawWait. A picture costs a hundred

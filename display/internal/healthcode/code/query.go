@@ -29,7 +29,7 @@ type query struct {
 	seenRaw string
 	seen    seen
 	viewer  viewer
-	session signedin.Ref // of the person, if the request came with a session that is in memory
+	session signedin.Ref // the request's session; zero unless it is in memory
 
 	opening         *openings  // nil unless the request is GET /v1/opening
 	saved           offlineTag // identifies the offline token that the phone holds
@@ -89,7 +89,7 @@ func parseQuery(raw string) (query, error) { return parseQueryOf(nil, raw) }
 // parseQueryOf is parseQuery, with the parameters of an opening unless opening is nil.
 func parseQueryOf(opening *openings, raw string) (q query, err error) {
 	q.opening = opening
-	named := false
+	hasPerson := false
 	for len(raw) > 0 {
 		var pair string
 		pair, raw, _ = strings.Cut(raw, "&")
@@ -105,14 +105,14 @@ func parseQueryOf(opening *openings, raw string) (q query, err error) {
 			if q.person, err = identity.ParsePerson(value); err != nil {
 				return q, err
 			}
-			named = true
+			hasPerson = true
 		default:
 			if err := q.set(name, value); err != nil {
 				return q, err
 			}
 		}
 	}
-	if !named {
+	if !hasPerson {
 		return q, rest.Invalid("the query names no person", "ask with ?person=p_…; POST /v1/persons/resolve finds it from a document")
 	}
 	return q, nil

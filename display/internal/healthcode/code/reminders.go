@@ -9,10 +9,10 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// viewer is who asks for a code.
+// viewer is the caller who requests a code.
 type viewer struct {
 	caller   *access.Caller // nil if anonymous
-	enforced bool
+	enforced bool           // the access mode is enforce
 }
 
 func viewerOf(v *access.Visit) viewer { return viewer{v.Caller, v.Enforced()} }

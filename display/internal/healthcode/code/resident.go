@@ -26,14 +26,14 @@ func (c *Evaluation) Resident() signedin.Resident {
 
 // Home returns where the evaluated person lives, or the zero value if that is unknown or cannot be read.
 // It reads the person's rows at most once for a code.
-func (c *Evaluation) Home(of *core.Core) residence.Home {
+func (c *Evaluation) Home(display *core.Core) residence.Home {
 	mayBeListed := len(c.state.Held) > 0 // a list can have an address
 	if home := c.Resident().Home; home.Division != "" && !mayBeListed {
 		return home
 	}
 	if !c.isHomeRead {
 		c.home, c.isHomeRead = residence.Home{}, true
-		residence.Local(of, c.States(), func(home residence.Home, _ residence.Reader) { c.home = home })
+		residence.Local(display, c.States(), func(home residence.Home, _ residence.Reader) { c.home = home })
 	}
 	return c.home
 }

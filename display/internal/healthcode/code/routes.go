@@ -7,7 +7,7 @@ import (
 	"qianma/internal/contract/urgency"
 )
 
-// Part is the routes that show one person's code.
+// Part returns the routes that show one person's code.
 func (h *Handler) Part() core.Part {
 	return core.Part{
 		PhoneRoutes: []web.Route{

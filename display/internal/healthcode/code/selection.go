@@ -25,7 +25,7 @@ type Selection struct {
 	Evaluated int // people so far
 }
 
-// CountyIndex says where among all ids the people of a county may be.
+// CountyIndex gives the ranges of ids that may contain a county's people.
 type CountyIndex interface {
 	// Narrows reports whether the index is complete, and leaves at most one person in n to read.
 	Narrows(county string, n int) bool
@@ -48,15 +48,15 @@ const (
 	batchEntries     = 50_000 // the limit of a batch, however few people it has selected
 )
 
-// EvaluateSelected is EvaluateAll for the next batch of a selection.
+// EvaluateSelected is like EvaluateAll, for the next batch of a selection.
 func (h *Handler) EvaluateSelected(ctx context.Context, s *Selection, now int64, fn func(who *rules.Entry, c *Evaluation)) error {
 	rs := h.RuleSets.Active(now)
-	all, err := h.openPopulation(ctx, s.After, rs, s.Depth, now)
+	cursor, err := h.openPopulation(ctx, s.After, rs, s.Depth, now)
 	if err != nil {
 		return err
 	}
-	defer all.close()
-	selected := s.nextBatch(all)
+	defer cursor.close()
+	selected := s.nextBatch(cursor)
 	if len(selected) == 0 {
 		return ctx.Err()
 	}
@@ -64,20 +64,20 @@ func (h *Handler) EvaluateSelected(ctx context.Context, s *Selection, now int64,
 	for i := range selected {
 		ids[i] = pb.PersonID(selected[i].Person)
 	}
-	resp, kind, err := h.Source.ManyToDepth(ctx, ids, all.window)
+	resp, kind, err := h.Source.ManyToDepth(ctx, ids, cursor.window)
 	if err != nil {
 		return cmp.Or(ctx.Err(), errNoStore)
 	}
-	if err := all.addOlderTests(ctx, selected, func(i int) *pb.Person { return &resp.Persons[i] }); err != nil {
+	if err := cursor.addOlderTests(ctx, selected, func(i int) *pb.Person { return &resp.Persons[i] }); err != nil {
 		return err
 	}
 	c := evaluations.Get().(*Evaluation)
 	defer evaluations.Put(c)
 	for i := range selected {
-		one := resident{Entry: selected[i], answer: source.Answer{Kind: kind, Person: &resp.Persons[i], Batch: resp}}
+		person := resident{Entry: selected[i], answer: source.Answer{Kind: kind, Person: &resp.Persons[i], Batch: resp}}
 		c.Rules = rs
-		if all.evaluate(ctx, c, &one, now) {
-			fn(&one.Entry, c)
+		if cursor.evaluate(ctx, c, &person, now) {
+			fn(&person.Entry, c)
 			s.Evaluated++
 		}
 	}
@@ -85,18 +85,18 @@ func (h *Handler) EvaluateSelected(ctx context.Context, s *Selection, now int64,
 }
 
 // nextBatch moves the walk on, and returns up to source.Batch selected entries.
-func (s *Selection) nextBatch(all *population) (selected []rules.Entry) {
-	seekCost := entriesPerSeek * len(all.shards)
-	indexed := all.h.Counties != nil && all.h.Counties.Narrows(s.County, seekCost)
-	for limit := s.Scanned + batchEntries; s.Scanned < limit && !s.Done(); s.After = all.until {
+func (s *Selection) nextBatch(cursor *population) (selected []rules.Entry) {
+	seekCost := entriesPerSeek * len(cursor.shards)
+	indexed := cursor.h.Counties != nil && cursor.h.Counties.Narrows(s.County, seekCost)
+	for limit := s.Scanned + batchEntries; s.Scanned < limit && !s.Done(); s.After = cursor.until {
 		if indexed {
-			all.seekLocal(s.County)
+			cursor.seekLocal(s.County)
 			s.Scanned += seekCost
 		} else {
-			all.readLocal(lastPerson)
+			cursor.readLocal(lastPerson)
 		}
-		for i := range all.local {
-			entry := &all.local[i]
+		for i := range cursor.local {
+			entry := &cursor.local[i]
 			s.Scanned++
 			if s.Selects(entry) {
 				selected = append(selected, *entry)
@@ -110,7 +110,7 @@ func (s *Selection) nextBatch(all *population) (selected []rules.Entry) {
 	return selected
 }
 
-// seekLocal is readLocal for the next range of ids that may have people of a county.
+// seekLocal calls readLocal for the next range of ids that may have people of a county.
 func (r *population) seekLocal(county string) {
 	from, last, ok := r.h.Counties.Next(county, displaypb.Person(r.until))
 	if !ok {

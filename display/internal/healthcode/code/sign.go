@@ -9,12 +9,12 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// tokenLeft is the least remaining life that a cached token needs to be reused.
-const tokenLeft = 20 // seconds
+// minTokenLife is the least remaining life that a cached token needs to be reused.
+const minTokenLife = 20 // seconds
 
 // content returns a token's flags, and a number that packs its level, colour and flags. A cached token can
 // be reused while that number is unchanged.
-func content(c *Evaluation) (n uint32, flags token.Flags) {
+func content(c *Evaluation) (packed uint32, flags token.Flags) {
 	v := &c.Verdict
 	if v.Colour == colour.ShowGreen { // beside red, a recent negative test would tell a contact from a case
 		flags = c.negative()
@@ -52,16 +52,16 @@ func (c *Evaluation) negativeSampled() int64 {
 	return 0
 }
 
-// signOnline sets c.online. It reuses the cached token if that has the same content and at least tokenLeft
+// signOnline sets c.online. It reuses the cached token if that has the same content and at least minTokenLife
 // to live. Otherwise it signs a new token, and stores it in cached.
 func (h *Handler) signOnline(c *Evaluation, p identity.Person, cached *cachedToken, now int64) {
-	says, _ := content(c)
-	if cached.content == says && cached.expires-now/1000 >= tokenLeft {
+	packed, _ := content(c)
+	if cached.content == packed && cached.expires-now/1000 >= minTokenLife {
 		c.online = signed{cached.text, cached.expires}
 		return
 	}
 	c.online = h.sign(token.Online, c, p, now, token.Holder{})
-	cached.text, cached.expires, cached.content = c.online.text, c.online.expires, says
+	cached.text, cached.expires, cached.content = c.online.text, c.online.expires, packed
 }
 
 // sign issues a token. If signing fails, for example because a hardware module is unreachable, it returns

@@ -10,7 +10,7 @@ import (
 // AnswerStep is something that the person should do next.
 type AnswerStep = steps.Step
 
-// AddStep adds a next step. It is for Contributor.Answer.
+// AddStep adds a next step. Call it from Contributor.Answer.
 func (c *Evaluation) AddStep(s AnswerStep) { c.steps = append(c.steps, s) }
 
 // planSteps sets c.steps, the most pressing first. It runs the contributors, which also sets c.members.
@@ -29,14 +29,14 @@ func (h *Handler) planSteps(c *Evaluation, v viewer, lang colour.Lang) {
 	}
 }
 
-// applicationTTL is how long it is remembered whether a person has applied, unless their record changes.
+// applicationTTL is how long the check of a person's application is cached, unless their record changes.
 const applicationTTL = 2 * 60 * 1000 // milliseconds
 
 // checkApplication sets c.mustApply. An application is not in the person's record and costs a scan, so the
 // result is cached beside the token.
 func (h *Handler) checkApplication(c *Evaluation, cached *cachedToken, now int64) {
 	switch {
-	case c.applied || !c.known(): // find has just looked
+	case c.applied || !c.known(): // find has just checked for an application
 		cached.mustApply = !c.applied
 	case now-cached.applicationReadAt >= applicationTTL:
 		cached.mustApply, cached.applicationReadAt = h.lacksApplication(c), now

@@ -18,7 +18,7 @@ type handler struct {
 	neighbours *core.Recent[token.Neighbours]
 }
 
-// Part is the routes.
+// Part returns the routes that verify tokens and publish the keys.
 func Part(codes *code.Handler, book *peers.Book, recorder *looks.Service) core.Part {
 	h := &handler{codes, recorder, core.NewRecent(codes.Core, func(r machine.Reader) token.Neighbours { return neighboursOf(book.In(r)) })}
 	return core.Part{PhoneRoutes: []web.Route{

@@ -15,11 +15,11 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// searchLimit bounds the search for a holder in the middle stores.
-const searchLimit = time.Second
+// searchTimeout bounds the search for a holder in the middle stores.
+const searchTimeout = time.Second
 
-// checkLiveHolder refuses a green online token if its holder may no longer pass. The token is under a minute old, so
-// it stands if nothing newer is known. A refusal counts as a lookup, as for a saved code.
+// checkLiveHolder refuses a green online token if its holder may no longer pass. The token is under a minute old, so it
+// stays valid if nothing newer is known. A refusal counts as a lookup, as for a saved code.
 func (h *handler) checkLiveHolder(r *http.Request, c *token.Claims, out *Verification) error {
 	holder, found, err := h.findHolder(r.Context(), c)
 	if !found {
@@ -30,9 +30,9 @@ func (h *handler) checkLiveHolder(r *http.Request, c *token.Claims, out *Verific
 		return err
 	}
 	if h.recordLookup(web.Visit(r), holder, "") != nil {
-		out.unconfirmed("the holder's present code cannot be shown: look up their document")
+		out.refuseUnconfirmed("the holder's present code cannot be shown: look up their document")
 	} else {
-		out.follow(current.Instruction, current.Colour)
+		out.applyInstruction(current.Instruction, current.Colour)
 	}
 	return nil
 }
@@ -56,9 +56,9 @@ func (h *handler) findHolder(ctx context.Context, c *token.Claims) (holder ident
 	if found || err != nil {
 		return holder, err == nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, searchLimit)
+	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
 	defer cancel()
-	candidates, _ := h.Source.Pseudonyms(ctx, pb.PersonID(first), pb.PersonID(last)) // silent stores have no newer result to tell
+	candidates, _ := h.Source.Pseudonyms(ctx, pb.PersonID(first), pb.PersonID(last)) // after an error, nothing newer is known
 	for _, candidate := range candidates {
 		if c.Belongs(candidate) {
 			return identity.Person(candidate), true, nil

@@ -41,7 +41,7 @@ func (v *Verification) setNeighbour(n *token.Neighbour, shown token.Colour) {
 	}
 }
 
-// needsGuard reports whether the gate's page has a guard check the holder of a valid green token.
+// needsGuard reports whether a guard must check the holder, although the token is valid and green.
 func (v *Verification) needsGuard() bool {
 	managedHere := v.Present != nil && v.Present.UnderManagement
 	return managedHere || v.Claims.UnderManagement || v.Claims.Stale || v.Claims.Kind == token.Offline.String()

@@ -9,8 +9,8 @@ import (
 	"qianma/display/token"
 )
 
-// current returns the present code of a valid offline token's holder, or nil if that is in any doubt or
-// the stamp is not fresh.
+// current returns the current code of a valid offline token's holder. It returns nil if the code is uncertain or the
+// stamp is not fresh.
 //
 // A person who may pass is not recorded: that would be a trail of where healthy people have been. Any other
 // answer counts as a lookup, so that nobody learns bad news from a token without the holder seeing it.
@@ -28,7 +28,7 @@ func (h *handler) current(r *http.Request, c *token.Claims, stamp token.Stamp) (
 		return current, err
 	}
 	if h.recordLookup(v, holder, "") != nil {
-		return nil, nil // an error would itself give the news away
+		return nil, nil // an error would reveal that the holder may not pass
 	}
 	return current, nil
 }

@@ -18,7 +18,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// verifyRequest is POST /v1/verify.
+// verifyRequest is the body of POST /v1/verify.
 type verifyRequest struct {
 	Token string `json:"token"`
 	// Person is optional. It asks for that person's current code, and whether the token belongs to them.
@@ -62,7 +62,7 @@ type claims struct {
 	Age             int64   `json:"age_s"` // how long ago it was issued
 }
 
-// verify is POST /v1/verify. It keeps nothing of a token.
+// verify is POST /v1/verify. It stores nothing about the token.
 func (h *handler) verify(w http.ResponseWriter, r *http.Request) error {
 	if err := urgency.Admit(r, nil); err != nil {
 		return err
@@ -87,7 +87,7 @@ func (h *handler) verify(w http.ResponseWriter, r *http.Request) error {
 		out.Claims = claimsOf(&c, now.Unix())
 	}
 	if in.Person != "" || in.Document != nil {
-		p, err := h.named(&in)
+		p, err := h.personNamedIn(&in)
 		if err != nil {
 			return err
 		}
@@ -102,7 +102,7 @@ func (h *handler) verify(w http.ResponseWriter, r *http.Request) error {
 	if neighbour != nil {
 		out.setNeighbour(neighbour, c.Colour)
 		if mayOpenGate && out.Neighbour.Instruction != "pass" {
-			out.unconfirmed(out.Message)
+			out.refuseUnconfirmed(out.Message)
 		}
 	} else if mayOpenGate {
 		stamp, _ := token.CutStamp(in.Token)
@@ -161,8 +161,8 @@ func (h *handler) recordLookup(v *access.Visit, p identity.Person, place string)
 	return nil
 }
 
-// named returns the person whom the request names.
-func (h *handler) named(in *verifyRequest) (identity.Person, error) {
+// personNamedIn returns the person whom the request names.
+func (h *handler) personNamedIn(in *verifyRequest) (identity.Person, error) {
 	if in.Document == nil {
 		return identity.ParsePerson(in.Person)
 	}

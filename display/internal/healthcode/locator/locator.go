@@ -18,7 +18,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// These are the kinds of no real document, so neither a pad nor a secret is anybody's pseudonym.
+// Pads and secrets are hashed like documents. No real document has these kinds, so they never equal a pseudonym.
 const (
 	padKind    = "stamp pad"
 	secretKind = "stamp secret"
@@ -47,7 +47,8 @@ func Issue(key *identity.Hasher, c *token.Claims, p identity.Person) (locator, s
 	return digitsOf(encrypted), digitsOf(derive(key, secretKind, c))
 }
 
-// Holder returns whose token c is. It finds nobody for a token without a fresh stamp, which may be a screenshot.
+// Holder returns the holder of offline token c. It finds nobody for a token without a fresh stamp, which may be a
+// screenshot.
 func Holder(key *identity.Hasher, c *token.Claims, stamp token.Stamp, now time.Time) (p identity.Person, found bool) {
 	secret := digitsOf(derive(key, secretKind, c))
 	encrypted, err := hex.DecodeString(stamp.Locator)
@@ -59,7 +60,7 @@ func Holder(key *identity.Hasher, c *token.Claims, stamp token.Stamp, now time.T
 	return p, c.Belongs(p)
 }
 
-// Prefix is the start of a pseudonym. Among 38 million people, it is shared by one in a hundred.
+// Prefix is the start of a pseudonym. Among 38 million people, one in a hundred shares their prefix with another.
 type Prefix [token.SubjectSize - token.OnlineDigestSize]byte
 
 // crypt encrypts or decrypts a prefix for an online token.
@@ -75,7 +76,7 @@ func Embed(key *identity.Hasher, c *token.Claims, p identity.Person) {
 	copy(c.Subject[token.OnlineDigestSize:], encrypted[:])
 }
 
-// Range returns the pseudonyms, from first to last inclusive, among which an online token's holder is.
+// Range returns the inclusive range of pseudonyms that contains an online token's holder.
 func Range(key *identity.Hasher, c *token.Claims) (first, last identity.Person) {
 	prefix := crypt(key, c, Prefix(c.Subject[token.OnlineDigestSize:]))
 	for i := range last {

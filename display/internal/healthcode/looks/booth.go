@@ -34,7 +34,7 @@ func asksForRetest(r colour.Reason) bool {
 	return false
 }
 
-// BoothPart is POST /v1/booths/looks. Its looks are bounded and recorded as a gate's are.
+// BoothPart returns the route POST /v1/booths/looks. Its lookups are rate-limited and recorded like a gate's.
 func (s *Service) BoothPart(codes *code.Handler) core.Part {
 	look := func(w http.ResponseWriter, r *http.Request) error {
 		var who rest.Who
@@ -51,8 +51,8 @@ func (s *Service) BoothPart(codes *code.Handler) core.Part {
 		out := BoothLook{Doubtful: who.Doubtful()}
 		var refusal error
 		codes.Evaluate(r.Context(), p, func(c *code.Evaluation) {
-			now := c.Presence(colour.ZH)
-			out.Red, out.Stale = now.Colour == "red", now.Stale
+			current := c.Presence(colour.ZH)
+			out.Red, out.Stale = current.Colour == "red", current.Stale
 			out.SingleTube = out.Red || slices.ContainsFunc(c.Verdict.Reasons, asksForRetest)
 			refusal = codes.CheckPositivesKnown(c)
 		})

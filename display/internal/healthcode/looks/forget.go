@@ -15,7 +15,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Sweep returns the steps of a pass that takes erased people out of the files.
+// Sweep returns the steps of a pass that removes erased people's looks from the files.
 func (s *Service) Sweep(t *retention.Terms) jobs.Step {
 	var files []string
 	if s.cfg.Dir != "" && t.ErasedSum != 0 {
@@ -41,18 +41,18 @@ func (l *log) erase(path string, t *retention.Terms) error {
 	if err != nil {
 		return err
 	}
-	left := bytes.Join(slices.DeleteFunc(bytes.Split(raw, []byte{'\n'}), func(line []byte) bool {
-		var x look
-		if json.Unmarshal(line, &x) != nil {
+	remaining := bytes.Join(slices.DeleteFunc(bytes.Split(raw, []byte{'\n'}), func(line []byte) bool {
+		var entry look
+		if json.Unmarshal(line, &entry) != nil {
 			return len(line) > 0
 		}
-		p, err := identity.ParsePerson(x.Person)
-		return err == nil && x.At.UnixMilli() <= t.ErasedUntil(p)
+		p, err := identity.ParsePerson(entry.Person)
+		return err == nil && entry.At.UnixMilli() <= t.ErasedUntil(p)
 	}), []byte{'\n'})
-	if len(left) == len(raw) {
+	if len(remaining) == len(raw) {
 		return nil
 	}
-	if err := os.WriteFile(path+".new", left, 0o600); err != nil {
+	if err := os.WriteFile(path+".new", remaining, 0o600); err != nil {
 		return err
 	}
 	if err := os.RemoveAll(path + indexSuffix); err != nil {

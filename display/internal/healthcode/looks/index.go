@@ -31,7 +31,7 @@ const (
 	wordSize    = 8
 	headerWords = 2
 	offsetBits  = 48
-	// maxUnindexed is by how many bytes a file may outgrow its index before that is extended.
+	// maxUnindexed is how many bytes of a file may be unindexed before the index is extended.
 	maxUnindexed = 128 << 10
 	checkedBytes = 512
 )
@@ -50,10 +50,10 @@ type index struct {
 	file    *os.File
 	covered int64
 	entries int
-	err     error // of the first read that failed
+	err     error // the first read error
 }
 
-// openIndex returns the index of an open file, or the zero index if there is none that fits.
+// openIndex returns the index of an open file, or the zero index if the index is missing or outdated.
 func openIndex(looks *os.File) *index {
 	file, err := os.Open(looks.Name() + indexSuffix)
 	if err != nil {
@@ -135,7 +135,7 @@ func (l *log) indexJob() jobs.Job {
 	}}
 }
 
-// extendIndex makes a file's index cover all of it, unless little is uncovered.
+// extendIndex extends a file's index to the end of the file, if more than maxUnindexed bytes are not covered.
 func (l *log) extendIndex(path string) error {
 	l.files.Lock()
 	defer l.files.Unlock()

@@ -19,8 +19,8 @@ import (
 )
 
 const (
-	// keptFor is how long a look is shown. A day's folder is deleted when all its looks are older.
-	keptFor = 14 * 24 * time.Hour
+	// retentionPeriod is how long a look is shown. A day's folder is deleted when all its looks are older.
+	retentionPeriod = 14 * 24 * time.Hour
 	// buckets is the number of files for each day. A person's looks are all in one bucket, so a search
 	// reads one file a day.
 	buckets = 64
@@ -105,14 +105,14 @@ func appendTo(path string, raw []byte) error {
 	return errors.Join(err, f.Close())
 }
 
-// expire removes the days of which no look is shown any more.
+// expire deletes the folders of the days that are older than retentionPeriod.
 func (l *log) expire(now time.Time) error {
 	days, err := os.ReadDir(l.dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	for _, day := range days {
-		if day.Name() < dayOf(now.Add(-keptFor)) {
+		if day.Name() < dayOf(now.Add(-retentionPeriod)) {
 			err = errors.Join(err, os.RemoveAll(filepath.Join(l.dir, day.Name())))
 		}
 	}

@@ -20,7 +20,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Config is what a Service needs beside the core.
+// Config holds the dependencies of a Service.
 type Config struct {
 	Dir string // for the files; if empty, looks are limited but not recorded
 	// AskOthers calls Answer of every other display, and names those that did not answer.
@@ -30,23 +30,23 @@ type Config struct {
 	TrailFrom func(context.Context, *access.Caller, identity.Person) (int64, error)
 }
 
-// Service is safe for concurrent use.
+// Service limits, records and searches looks. It is safe for concurrent use.
 type Service struct {
 	core *core.Core
 	cfg  Config
 	log  log
 
-	mu     sync.Mutex
-	minute time.Duration
-	taken  map[string]int // looks of this minute, by gate
+	mu          sync.Mutex
+	minute      time.Duration  // the start of the current minute, by Clock.Elapsed
+	countByGate map[string]int // the looks in that minute
 }
 
 // New returns the service.
 func New(c *core.Core, cfg Config) *Service {
-	return &Service{core: c, cfg: cfg, log: log{dir: cfg.Dir}, taken: map[string]int{}}
+	return &Service{core: c, cfg: cfg, log: log{dir: cfg.Dir}, countByGate: map[string]int{}}
 }
 
-// Part is the route and the jobs.
+// Part returns the auditors' route, and the jobs that flush and index the files.
 func (s *Service) Part() core.Part {
 	part := core.Part{Routes: []web.Route{
 		{Pattern: "GET /v1/gates/looks", Class: web.Normal, Access: access.Only(access.Auditor).Strict(), Handler: s.core.Bulk(s.showCounts)},
@@ -98,9 +98,9 @@ func (s *Service) countLook(gate string) time.Duration {
 	defer s.mu.Unlock()
 	if minute := now.Truncate(time.Minute); minute != s.minute {
 		s.minute = minute
-		clear(s.taken)
+		clear(s.countByGate)
 	}
-	if s.taken[gate]++; s.taken[gate] <= access.LooksPerMinute {
+	if s.countByGate[gate]++; s.countByGate[gate] <= access.LooksPerMinute {
 		return 0
 	}
 	return s.minute + time.Minute - now

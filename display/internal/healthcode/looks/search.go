@@ -20,14 +20,14 @@ import (
 // searchWait is how long the other displays may take.
 const searchWait = 5 * time.Second
 
-// question is what one display asks another: the counts of a day, or else a person's looks.
+// question is a request from one display to another: for the counts of Day if it is set, or else for a person's looks.
 type question struct {
 	Day   string      `json:"day,omitempty"`
 	Query audit.Query `json:"query"`
 }
 
 type answer struct {
-	Looks  []look         `json:"looks,omitempty"`  // the newest, no more than the query's limit
+	Looks  []look         `json:"looks,omitempty"`  // the newest looks, up to the query's limit
 	Counts map[string]int `json:"counts,omitempty"` // by gate
 }
 
@@ -75,7 +75,7 @@ func (s *Service) find(ctx context.Context, q *audit.Query) (found []look, err e
 		return nil, err
 	}
 	now := s.core.Clock.Now()
-	oldest, erased := now.Add(-keptFor), s.core.Erased(displaypb.Person(p))
+	oldest, erased := now.Add(-retentionPeriod), s.core.Erased(displaypb.Person(p))
 	for at := oldest; !at.After(now); at = at.Add(24 * time.Hour) {
 		err := s.log.each(ctx, dayOf(at), bucketOf(p), q.Person, func(x look) {
 			retained := x.At.After(oldest) && x.At.UnixMilli() > erased
@@ -157,7 +157,7 @@ func (x look) auditEntry(withheld bool) audit.Entry {
 	return e
 }
 
-// Count is how many looks a gate took on a day.
+// Count is the number of a gate's lookups on one day.
 type Count struct {
 	Gate  string `json:"gate"`
 	Looks int    `json:"looks"`

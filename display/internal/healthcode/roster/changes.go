@@ -20,7 +20,7 @@ type change entry
 // Touch notes that a person's record has changed.
 func (x *Index) Touch(p identity.Person) { x.changes.Add(change{person: p}) }
 
-// AddFirstRow is Touch for a row that is the only restriction in its person's record.
+// AddFirstRow replaces Touch if the row is the only restriction in its person's record.
 func (x *Index) AddFirstRow(row *displaypb.Proposed) {
 	c := change{person: identity.Person(row.Person)}
 	if f, ok := stored.DecodeRestricted(row.Restriction); ok {
@@ -44,19 +44,19 @@ func peopleOf(changes []change) []identity.Person {
 func (r *Roster) update(ctx context.Context) (done bool, err error) {
 	changes, _ := r.index.changes.Pending()
 	done, changes = len(changes) <= stepRecords, changes[:min(len(changes), stepRecords)]
-	lists, unread := r.core.Lists.Batch(), map[int][]identity.Person{}
+	lists, toReadByShard := r.core.Lists.Batch(), map[int][]identity.Person{}
 	var added []entry
 	for _, c := range changes {
 		if e, ok := r.firstRowEntry(c, lists); ok {
 			added = append(added, e)
 		} else {
 			shard := r.core.ShardOf(c.person)
-			unread[shard] = append(unread[shard], c.person)
+			toReadByShard[shard] = append(toReadByShard[shard], c.person)
 		}
 	}
 	state, read := r.core.NewState(), map[identity.Person][]entry{}
 	state.Lists = lists
-	for shard, people := range unread {
+	for shard, people := range toReadByShard {
 		v, stale, err := r.core.Intake.View(ctx, shard) // linearizable, because a change is queued before it is visible
 		if err != nil {
 			return false, err

@@ -30,9 +30,9 @@ type Filter struct {
 	Hasher   *identity.Hasher
 	Cause    displaypb.Cause
 	Level    displaypb.Level
-	Division string // contains the person's Home
-	Under    string // is the imposing office, or is above it
-	Office   string // is the imposing office or the person's Home, or is above either
+	Division string // a division that contains the person's Home
+	Under    string // a division that is the imposing office, or is above it
+	Office   string // a division that is the imposing office or the person's Home, or is above either
 	Table    string // a list's reference; Find may skip people who are on no edition of that list
 	Coming   bool   // include restrictions that have not begun
 }
@@ -92,7 +92,7 @@ func (r *Roster) Find(ctx context.Context, f Filter, after identity.Person, limi
 	return r.FindExcept(ctx, f, func(identity.Person) bool { return false }, after, limit, fn)
 }
 
-// FindExcept is Find without the people who are skipped, whose records it does not read.
+// FindExcept is like Find, but does not read the people for whom isSkipped returns true.
 func (r *Roster) FindExcept(ctx context.Context, f Filter, isSkipped func(identity.Person) bool, after identity.Person, limit int, fn func(*Found) bool) (next identity.Person, err error) {
 	m := matcher{core: r.core, filter: &f}
 	candidates := r.candidates(ctx, &f, after, &m.err)
@@ -194,12 +194,12 @@ func (m *matcher) addIfFits(h *rules.Held, home string) {
 // members are the people of a list that is in force.
 type members struct {
 	rules.List
-	people   []identity.Person
-	unstated map[identity.Person]bool // their row, of release 0.2, holds no restriction
+	people       []identity.Person
+	hasLegacyRow map[identity.Person]bool // the person's row was written by release 0.2, and holds no restriction
 }
 
 func (r *Roster) membersOf(ctx context.Context, id displaypb.ID) (*members, error) {
-	m := &members{unstated: map[identity.Person]bool{}}
+	m := &members{hasLegacyRow: map[identity.Person]bool{}}
 	err := r.core.ReadNewest(ctx, rules.ListShard, func(v machine.View) { m.List = rules.ListOf(v, id) })
 	inForce := m.Opened != nil && m.Approved != nil && m.Withdrawn == nil
 	if err != nil || !inForce {
@@ -210,7 +210,7 @@ func (r *Roster) membersOf(ctx context.Context, id displaypb.ID) (*members, erro
 	}
 	return m, r.core.EachRow(ctx, id, "", func(row rules.Row, _ int) bool {
 		if m.people = append(m.people, identity.Person(row.Person)); !row.Says {
-			m.unstated[identity.Person(row.Person)] = true
+			m.hasLegacyRow[identity.Person(row.Person)] = true
 		}
 		return true
 	})
@@ -220,7 +220,7 @@ func (m *members) has(rec *Record, h *rules.Held) bool {
 	if StandsOn(&rec.State, h, m.ID) {
 		return true
 	}
-	return m.unstated[rec.Person] && event.Under(&h.Fact, m.Opened.Source, m.Opened.Reference)
+	return m.hasLegacyRow[rec.Person] && event.Under(&h.Fact, m.Opened.Source, m.Opened.Reference)
 }
 
 // StandsOn reports whether h has the same reference as a restriction that the list gave the person,
@@ -254,7 +254,7 @@ func (r *Roster) Candidates(ctx context.Context, division string) (iter.Seq[iden
 	return slices.Values(people), err
 }
 
-// indexedInForce is indexed without the rows of lists that are pending or withdrawn.
+// indexedInForce is like indexed, but omits the rows of lists that are pending or withdrawn.
 func (r *Roster) indexedInForce(after identity.Person, fits func(traits) bool) iter.Seq[identity.Person] {
 	inForce := map[displaypb.ID]bool{{}: true}
 	return r.indexed(after, func(t traits) bool {
@@ -281,7 +281,7 @@ func (r *Roster) candidates(ctx context.Context, f *Filter, after identity.Perso
 	}
 }
 
-// IndexedAfter returns up to limit people behind after who may be restricted, now or later. It reads no record,
+// IndexedAfter returns up to limit people past the cursor after who may be restricted, now or later. It reads no record,
 // and returns nobody until the index is built.
 func (r *Roster) IndexedAfter(after identity.Person, limit int) (people []identity.Person) {
 	indexed := r.indexedInForce(after, func(traits) bool { return true })

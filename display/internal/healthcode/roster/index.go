@@ -81,14 +81,14 @@ func (r *Roster) SortedAfter(people []identity.Person, after identity.Person) []
 	return slices.Compact(slices.Concat(shards...))
 }
 
-// indexed yields, in order, the people behind after who have an unexpired entry that fits, or whose record
+// indexed yields, in order, the people past the cursor after who have an unexpired entry that fits, or whose record
 // has changed since it was indexed. It returns nil if the index is not built or has missed changes.
 func (r *Roster) indexed(after identity.Person, fits func(traits) bool) iter.Seq[identity.Person] {
 	x, now := r.index, r.core.Now()
 	x.mu.RLock()
 	defer x.mu.RUnlock()
-	changes, whole := x.changes.Pending()
-	if !whole || !x.built {
+	changes, complete := x.changes.Pending()
+	if !complete || !x.built {
 		return nil
 	}
 	buckets := maps.Clone(x.buckets) // a bucket is appended to or replaced, and never overwritten
@@ -131,7 +131,7 @@ func (r *Roster) Job() jobs.Job {
 		x := r.index
 		x.mu.Lock()
 		defer x.mu.Unlock()
-		if _, whole := x.changes.Pending(); whole && x.built {
+		if _, complete := x.changes.Pending(); complete && x.built {
 			return r.update
 		}
 		x.buckets, x.built = map[int][]entry{}, false
@@ -143,7 +143,7 @@ func (r *Roster) Job() jobs.Job {
 // stepRecords is how many records one step of the job reads.
 const stepRecords = 10_000
 
-// build is a pass over everybody.
+// build is a scan of all records that builds the index.
 type build struct {
 	*Roster
 	after identity.Person
@@ -189,11 +189,11 @@ func (r *Roster) entriesOf(v machine.Reader, lists *core.ListBatch, p identity.P
 		if h.Fact.Until <= now || released {
 			continue
 		}
-		told := cluesOf(v, s, &h)
-		if _, known := homes[told]; !known {
-			homes[told] = r.stableHome(v, s, told)
+		homeClues := cluesOf(v, s, &h)
+		if _, known := homes[homeClues]; !known {
+			homes[homeClues] = r.stableHome(v, s, homeClues)
 		}
-		t := traitsOf(&h, homes[told])
+		t := traitsOf(&h, homes[homeClues])
 		if list := cmp.Or(h.List, h.Matched); list == (displaypb.ID{}) {
 			t.table = ""
 		} else if opened := lists.Opening(list); opened != nil {
@@ -206,7 +206,7 @@ func (r *Roster) entriesOf(v machine.Reader, lists *core.ListBatch, p identity.P
 
 // stableHome returns the person's home, or anywhere if the home could change unnoticed. The index is not told
 // when a linked document gets an application, or when a zone outside the list of divisions becomes known.
-func (r *Roster) stableHome(v machine.Reader, s *rules.State, told clues) string {
+func (r *Roster) stableHome(v machine.Reader, s *rules.State, homeClues clues) string {
 	if len(s.Joins) > 0 {
 		return anywhere
 	}
@@ -215,7 +215,7 @@ func (r *Roster) stableHome(v machine.Reader, s *rules.State, told clues) string
 		allListed = allListed && access.IsListed(division)
 		return true
 	}
-	home, _ := homeBy(r.core, check, v, s, told) // only reads of linked documents can fail
+	home, _ := homeBy(r.core, check, v, s, homeClues) // only reads of linked documents can fail
 	if !allListed {
 		return anywhere
 	}
@@ -240,7 +240,7 @@ func addEntry(entries []entry, p identity.Person, until int64, t traits) []entry
 	return entries
 }
 
-// anywhere is a home or a table that fits every filter.
+// anywhere is the wildcard for traits.home and traits.table: it matches every filter.
 const anywhere = "*"
 
 func traitsOf(h *rules.Held, home string) traits {

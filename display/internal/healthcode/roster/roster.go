@@ -59,8 +59,8 @@ func (r *Record) Restricts(h *rules.Held, at int64) bool {
 	return core.InForce(h, at) && !Freed(&h.Fact, r.Tests, at)
 }
 
-// chunk is how many people's tests are asked for at once.
-const chunk = 256
+// peoplePerLookup is how many people's tests are fetched at once.
+const peoplePerLookup = 256
 
 // Each calls fn with the record of each person, in their order, until fn returns false. It is fastest if
 // the people are sorted.
@@ -74,7 +74,7 @@ func (r *Roster) Each(ctx context.Context, people iter.Seq[identity.Person], fn 
 		}
 	}()
 	r.core.RuleSets.Refresh()
-	records, lists := make([]Record, 0, chunk), r.core.Lists.Batch()
+	records, lists := make([]Record, 0, peoplePerLookup), r.core.Lists.Batch()
 	flush := func() bool {
 		r.readTests(ctx, records)
 		for i := range records {
@@ -98,7 +98,7 @@ func (r *Roster) Each(ctx context.Context, people iter.Seq[identity.Person], fn 
 		rec.Person, rec.Reader, rec.Tested = p, views[shard], Tested{}
 		rec.Lists, rec.Editions = lists, r.core.RuleSets
 		rec.Read(rec.Reader, displaypb.Person(p))
-		if len(records) == chunk && !flush() {
+		if len(records) == peoplePerLookup && !flush() {
 			return ctx.Err()
 		}
 	}
@@ -114,8 +114,8 @@ func (r *Roster) readTests(ctx context.Context, records []Record) {
 	var people []identity.Person
 	var indexes []int
 	for i := range records {
-		if one := &records[i]; len(one.Joins) > 0 || slices.ContainsFunc(one.Held, byTests) || slices.ContainsFunc(one.Waiting, byTests) {
-			people, indexes = append(people, one.Person), append(indexes, i)
+		if rec := &records[i]; len(rec.Joins) > 0 || slices.ContainsFunc(rec.Held, byTests) || slices.ContainsFunc(rec.Waiting, byTests) {
+			people, indexes = append(people, rec.Person), append(indexes, i)
 		}
 	}
 	for i, tests := range r.Tests(ctx, people) {
@@ -127,7 +127,7 @@ func (r *Roster) readTests(ctx context.Context, records []Record) {
 func (r *Roster) Tests(ctx context.Context, people []identity.Person) []Tested {
 	now, all := r.core.Now(), slices.Repeat([]Tested{{TestsUnknown: true}}, len(people))
 	if len(people) > 0 {
-		_ = r.codes.EvaluateMany(ctx, people, now, func(i int, c *code.Evaluation) { // whom it does not reach stays unknown
+		_ = r.codes.EvaluateMany(ctx, people, now, func(i int, c *code.Evaluation) { // an error leaves TestsUnknown set
 			c.Judge(now, r.core.Division, "")
 			all[i] = TestedOf(c)
 		})
@@ -148,7 +148,8 @@ func Home(c *core.Core, r machine.Reader, s *rules.State, h *rules.Held) (string
 	return homeBy(c, c.Knows, r, s, cluesOf(r, s, h))
 }
 
-// clues are what a restriction tells of its person's home. Unchanged versions of a row have equal clues.
+// clues holds the details of a restriction from which Home derives the person's home. Unchanged versions of a row have
+// equal clues.
 type clues struct {
 	person                 displaypb.Person
 	office, address, found string // the imposing office, the address in the list's row, and where a lead found the person
@@ -157,26 +158,26 @@ type clues struct {
 }
 
 func cluesOf(r machine.Reader, s *rules.State, h *rules.Held) clues {
-	told := clues{person: h.Fact.Person, office: h.Fact.Source, found: foundIn(r, s, h), isCase: core.IsCase(h.Fact.Cause), began: core.Began(s, h)}
+	clue := clues{person: h.Fact.Person, office: h.Fact.Source, found: foundIn(r, s, h), isCase: core.IsCase(h.Fact.Cause), began: core.Began(s, h)}
 	if h.List != (displaypb.ID{}) {
-		told.address = rowDivision(r, s, h)
+		clue.address = rowDivision(r, s, h)
 	}
-	return told
+	return clue
 }
 
 // homeBy is Home with a custom test of whether a division is known.
-func homeBy(c *core.Core, knows func(string) bool, r machine.Reader, s *rules.State, told clues) (string, error) {
-	office, met := told.office, told.isCase
-	if told.address != "" && knows(told.address) && inProvince(c, told.address, office) {
-		if core.NamesCounty(told.address) {
-			return told.address, nil
+func homeBy(c *core.Core, knows func(string) bool, r machine.Reader, s *rules.State, clue clues) (string, error) {
+	office, wasMetThere := clue.office, clue.isCase
+	if clue.address != "" && knows(clue.address) && inProvince(c, clue.address, office) {
+		if core.NamesCounty(clue.address) {
+			return clue.address, nil
 		}
-		office = narrowed(office, told.address)
+		office = narrowed(office, clue.address)
 	}
-	if core.NamesCounty(told.found) && knows(told.found) && SameProvince(told.found, office) {
-		office, met = told.found, true
+	if core.NamesCounty(clue.found) && knows(clue.found) && SameProvince(clue.found, office) {
+		office, wasMetThere = clue.found, true
 	}
-	return homeAtBy(c, knows, r, s, told.person, told.began, office, met)
+	return homeAtBy(c, knows, r, s, clue.person, clue.began, office, wasMetThere)
 }
 
 // inProvince reports whether a division in an office's list lies in this province.
@@ -224,11 +225,11 @@ func HomeAt(c *core.Core, r machine.Reader, s *rules.State, p displaypb.Person, 
 	return homeAtBy(c, c.Knows, r, s, p, at, home, true)
 }
 
-// homeAtBy is HomeAt with a custom test of whether a division is known. met says that the person was met in home.
-func homeAtBy(c *core.Core, knows func(string) bool, r machine.Reader, s *rules.State, p displaypb.Person, at int64, home string, met bool) (_ string, err error) {
+// homeAtBy is HomeAt with a custom test of whether a division is known. wasMetThere says that the person was met in home.
+func homeAtBy(c *core.Core, knows func(string) bool, r machine.Reader, s *rules.State, p displaypb.Person, at int64, home string, wasMetThere bool) (_ string, err error) {
 	var known residence.Sources // the applications up to at
-	var metIn, after string     // after is from the first later application
-	if met && core.NamesCounty(home) && knows(home) {
+	var metIn, laterHome string // laterHome is from the first later application
+	if wasMetThere && core.NamesCounty(home) && knows(home) {
 		metIn = home
 	}
 	read := func(r machine.Reader, p displaypb.Person) {
@@ -240,7 +241,7 @@ func homeAtBy(c *core.Core, knows func(string) bool, r machine.Reader, s *rules.
 			case a.At <= at:
 				known.Add(c, a)
 			default:
-				after = cmp.Or(after, a.Division)
+				laterHome = cmp.Or(laterHome, a.Division)
 			}
 		})
 	}
@@ -257,8 +258,8 @@ func homeAtBy(c *core.Core, knows func(string) bool, r machine.Reader, s *rules.
 	if before := known.Home(metIn).Division; SameProvince(before, home) {
 		home = before
 	}
-	if after != "" && colour.Within(after, home) {
-		home = after
+	if laterHome != "" && colour.Within(laterHome, home) {
+		home = laterHome
 	}
 	return home, core.Unread(err)
 }

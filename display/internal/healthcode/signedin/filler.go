@@ -32,10 +32,10 @@ type Filler struct {
 	// Resident describes a person who has such a session.
 	Resident func(r machine.Reader, p displaypb.Person) Resident
 
-	unread []unreadPart // what is left of the pass over everybody
+	unread []unreadPart // the parts that the full pass has not read yet
 }
 
-// unreadPart is the people of a shard from a prefix on.
+// unreadPart is the range of a shard's people whose prefix is at least first.
 type unreadPart struct {
 	shard int
 	first prefix
@@ -68,12 +68,12 @@ func (f *Filler) Step(ctx context.Context) (done bool, err error) {
 }
 
 func (f *Filler) readChanged(ctx context.Context, changed []prefix) error {
-	for i, of := range changed {
+	for i, pre := range changed {
 		var p identity.Person
-		binary.BigEndian.PutUint32(p[:], uint32(of))
-		if _, _, err := f.read(ctx, f.Core.ShardOf(p), of, of); err != nil {
-			for _, left := range changed[i:] {
-				f.Table.drop(left)
+		binary.BigEndian.PutUint32(p[:], uint32(pre))
+		if _, _, err := f.read(ctx, f.Core.ShardOf(p), pre, pre); err != nil {
+			for _, unread := range changed[i:] {
+				f.Table.drop(unread)
 			}
 			return err
 		}

@@ -18,7 +18,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Resident is what a table knows of a signed-in person. A field with its zero value says nothing.
+// Resident is what a table knows of a signed-in person. A field's zero value means unknown.
 type Resident struct {
 	HasApplied  bool
 	Home        residence.Home // the result of residence.ByApplications
@@ -34,7 +34,7 @@ func prefixOf(p displaypb.Person) prefix { return prefix(binary.BigEndian.Uint32
 func (p prefix) span() uint16 { return uint16(p >> 16) }
 func (p prefix) tag() uint16  { return uint16(p) }
 
-// check identifies a person together with a device.
+// check is a keyed hash of a person and a device, truncated to 64 bits: see checkOf.
 type check [8]byte
 
 // entry is one session. It has no pointer, so the garbage collector does not scan entries.
@@ -43,7 +43,7 @@ type entry struct {
 	tag      uint16
 	endDay   uint16  // the session is valid at least until this day begins
 	resident uint16  // index of Table.residents
-	since    [6]byte // of the resident's home
+	since    [6]byte // the low 48 bits of the resident's Home.Since
 }
 
 const (
@@ -74,7 +74,7 @@ type Table struct {
 	isFilled     bool                // the last such pass has ended
 }
 
-// NewTable returns an empty table whose entries take at most so many bytes.
+// NewTable returns an empty table whose entries take at most bytesMax bytes.
 func NewTable(bytesMax int64) *Table {
 	t := &Table{
 		bytesMax: bytesMax, residents: []Resident{{}}, residentNumbers: map[Resident]uint16{{}: 0},
@@ -138,33 +138,33 @@ func (r Ref) Resident(p identity.Person) Resident {
 }
 
 // bounds returns where a prefix's entries are in their span, or would be. The caller holds mu.
-func (t *Table) bounds(of prefix) (first, end int) {
-	span := t.spans[of.span()]
-	first, _ = slices.BinarySearchFunc(span, of.tag(), func(e entry, tag uint16) int { return cmp.Compare(e.tag, tag) })
+func (t *Table) bounds(pre prefix) (first, end int) {
+	span := t.spans[pre.span()]
+	first, _ = slices.BinarySearchFunc(span, pre.tag(), func(e entry, tag uint16) int { return cmp.Compare(e.tag, tag) })
 	end = first
-	for end < len(span) && span[end].tag == of.tag() {
+	for end < len(span) && span[end].tag == pre.tag() {
 		end++
 	}
 	return first, end
 }
 
-func (t *Table) entriesOf(of prefix) []entry {
-	first, end := t.bounds(of)
-	return t.spans[of.span()][first:end]
+func (t *Table) entriesOf(pre prefix) []entry {
+	first, end := t.bounds(pre)
+	return t.spans[pre.span()][first:end]
 }
 
 // Drop forgets a person until the filler has read them again. Call it before a fact about them becomes visible.
 func (t *Table) Drop(p displaypb.Person) { t.drop(prefixOf(p)) }
 
-func (t *Table) drop(of prefix) {
+func (t *Table) drop(pre prefix) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.remove(of)
+	t.remove(pre)
 	if len(t.changed) == changedMax {
 		t.markAllUnread()
 	}
 	if !t.allAreUnread {
-		t.changed[of] = struct{}{}
+		t.changed[pre] = struct{}{}
 	}
 }
 
@@ -184,9 +184,9 @@ func (t *Table) markAllUnread() {
 }
 
 // remove deletes a prefix's entries. The caller holds mu.
-func (t *Table) remove(of prefix) {
-	first, end := t.bounds(of)
-	t.spans[of.span()] = slices.Delete(t.spans[of.span()], first, end)
+func (t *Table) remove(pre prefix) {
+	first, end := t.bounds(pre)
+	t.spans[pre.span()] = slices.Delete(t.spans[pre.span()], first, end)
 	t.sessions -= end - first
 }
 
@@ -198,12 +198,12 @@ func (t *Table) takeChanged(limit int) (changed []prefix, everybody bool) {
 		t.allAreUnread, t.isFull = false, false
 		return nil, true
 	}
-	for of := range t.changed {
+	for pre := range t.changed {
 		if len(changed) == limit {
 			break
 		}
-		changed = append(changed, of)
-		delete(t.changed, of)
+		changed = append(changed, pre)
+		delete(t.changed, pre)
 	}
 	if len(changed) > 0 && len(t.changed) == 0 {
 		t.changed = map[prefix]struct{}{} // a map never shrinks
@@ -249,15 +249,15 @@ func (t *Table) putInSpan(span uint16, readings []reading) {
 	}
 	t.grow(span, len(readings))
 	for i := range readings {
-		of := prefixOf(readings[i].person)
-		if _, wasDropped := t.changed[of]; wasDropped {
+		pre := prefixOf(readings[i].person)
+		if _, wasDropped := t.changed[pre]; wasDropped {
 			continue
 		}
 		if len(t.spans[span]) == cap(t.spans[span]) {
 			t.isFull = true
 			return
 		}
-		_, end := t.bounds(of)
+		_, end := t.bounds(pre)
 		t.spans[span] = slices.Insert(t.spans[span], end, t.pack(&readings[i]))
 		t.sessions++
 	}

@@ -11,13 +11,13 @@ import (
 // resultWithin is how long a person waits for a result before another test is advised.
 const resultWithin = 24 * time.Hour
 
-// Tests is how a person's tests stand. Times are Unix milliseconds, and 0 means that there is no such test.
+// Tests summarises a person's tests. Times are Unix milliseconds, and 0 means that there is no such test.
 type Tests struct {
-	ValidUntil   int64 // of the negative test
-	PendingSince int64 // of the swab that awaits its result
+	ValidUntil   int64 // when the negative test expires
+	PendingSince int64 // when the swab that awaits its result was taken
 }
 
-// AppendAdvice appends the steps of a person whom nothing restricts to the steps that they have already.
+// AppendAdvice appends advice about testing, for a person who is not restricted.
 func AppendAdvice(all []Step, in *colour.Input, tests Tests, lang colour.Lang) []Step {
 	if in.Outbreaks.NoCovid {
 		return append(all, Step{Code: "nothing", Text: nothingToDo.In(lang)})
@@ -42,7 +42,7 @@ func AppendAdvice(all []Step, in *colour.Input, tests Tests, lang colour.Lang) [
 	return append(all, advice)
 }
 
-// Apply is the step of a person who has not applied for a code. known says whether they have any other record.
+// Apply returns the step for a person who has not applied for a code. known says whether they have any other record.
 func Apply(known bool, lang colour.Lang) Step {
 	if known {
 		return Step{Code: "apply", Text: addName.In(lang)}

@@ -32,7 +32,7 @@ func latestEnd(rules *colour.RuleSet, in *colour.Input, v *colour.Verdict) (end 
 	return afterAnnounced(in, end), true
 }
 
-// isOtherDisease also recognises a reason whose disease was concealed.
+// isOtherDisease reports whether r is about a disease other than COVID-19, even if the disease was concealed.
 func isOtherDisease(r *colour.Reason) bool { return r.Other != nil || r.Says != nil }
 
 // termOf returns for how long after its swab a test can colour a code.

@@ -11,7 +11,7 @@ import (
 	"qianma/internal/domain/moment"
 )
 
-// reminderTexts are formats of a place and a time.
+// reminderTexts are format strings. Their arguments are a place or office, and then a time.
 var reminderTexts = map[reminder.Kind]colour.Text{
 	reminder.Booked:      {ZH: "已预约 %[2]s，%[1]s", EN: "Booked for %[2]s at %[1]s"},
 	reminder.Unconfirmed: {ZH: "已预约 %[2]s，%[1]s（待确认）", EN: "Booked for %[2]s at %[1]s (not confirmed)"},
@@ -25,7 +25,7 @@ var (
 	getTested = colour.Text{ZH: "请做核酸检测。", EN: " Please get tested."}
 )
 
-// AppendNotices appends what contact searches have to tell the person. A contact is asked to test until
+// AppendNotices appends a step for each contact search that involves the person. A contact is asked to test until
 // they are swabbed, unless they are restricted: the restriction's steps then say how to test.
 func AppendNotices(all []Step, notices []reminder.Reminder, in *colour.Input, level colour.Level, lang colour.Lang) []Step {
 	for _, n := range notices {
@@ -59,7 +59,7 @@ func AppendBookings(all []Step, bookings []reminder.Reminder, now int64, lang co
 	return all
 }
 
-// isFulfilledBy ignores a deadline that has passed, because any swab is then better than none.
+// isFulfilledBy reports whether a booking is in time for s. A past deadline is ignored: a late swab is better than none.
 func (s *Step) isFulfilledBy(booking reminder.Reminder, now int64) bool {
 	tooEarly := s.From.After(utc(max(now, booking.Start)))
 	tooLate := s.Until.After(utc(now)) && s.Until.Before(utc(booking.End))

@@ -113,7 +113,7 @@ func (p *plan) addTest(s Step, since int64) {
 	p.add(s)
 }
 
-// addRestriction puts the tests first for somebody who can go and take them. Anybody else must first read the instruction.
+// addRestriction puts the tests first if the person may go out to take them, and otherwise the instruction.
 func (p *plan) addRestriction(r *colour.Reason) {
 	if p.mayGoOut {
 		p.addTestsOf(r)
@@ -146,20 +146,20 @@ func (p *plan) addTestsOf(r *colour.Reason) {
 		return
 	}
 	for i := range p.in.Restrictions {
-		if held := &p.in.Restrictions[i]; givesReason(held, r) {
-			p.addReleaseTests(held)
+		if restriction := &p.in.Restrictions[i]; givesReason(restriction, r) {
+			p.addReleaseTests(restriction)
 		}
 	}
 }
 
-func givesReason(held *colour.Restriction, r *colour.Reason) bool {
-	return held.Cause == r.Code && held.From == r.Since && held.Source == r.Source && held.Scope == r.Scope
+func givesReason(restriction *colour.Restriction, r *colour.Reason) bool {
+	return restriction.Cause == r.Code && restriction.From == r.Since && restriction.Source == r.Source && restriction.Scope == r.Scope
 }
 
 // addReleaseTests adds the negative tests that can still end a restriction early.
-func (p *plan) addReleaseTests(held *colour.Restriction) {
-	progress, possible := held.Ends.Progress(p.in.Tests, p.in.Now)
-	if !possible || max(progress.NextFrom, p.in.Now) >= held.Until {
+func (p *plan) addReleaseTests(restriction *colour.Restriction) {
+	progress, possible := restriction.Ends.Progress(p.in.Tests, p.in.Now)
+	if !possible || max(progress.NextFrom, p.in.Now) >= restriction.Until {
 		return
 	}
 	s := Step{Code: "release_tests", Bookable: p.mayGoOut, TestsDone: progress.Done, TestsNeeded: progress.Needed}

@@ -25,7 +25,7 @@ import (
 
 const (
 	minWait = 72 * time.Hour
-	// syncTimeout bounds the wait for what the other carrier has decided.
+	// syncTimeout bounds the wait for the other carrier's facts.
 	syncTimeout = 10 * time.Second
 )
 
@@ -34,9 +34,9 @@ type Config struct {
 	Topology topology.Topology
 	// Current returns the topology with any processes added or removed since the start. If nil, Topology is used.
 	Current func() *topology.Topology
-	// Rehearsal allows any wait: the province is open to drills.
+	// Rehearsal allows a wait below minWait. It is set if the province allows drills.
 	Rehearsal bool
-	// Sign signs in this carrier's name.
+	// Sign signs the warrant with this carrier's key.
 	Sign func(text []byte) ([]byte, error)
 }
 
@@ -52,7 +52,7 @@ type handler struct {
 	cfg Config
 }
 
-// Part is the routes, and the job that counts the wait.
+// Part returns the routes, and the job that counts the wait.
 func Part(o *office.Office, cfg Config) core.Part {
 	h := &handler{o, cfg}
 	operator := access.Only(access.Operator).Within(access.ScopeDivision).Strict()

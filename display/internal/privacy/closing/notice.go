@@ -11,13 +11,13 @@ import (
 	"qianma/display/internal/service/core"
 )
 
-// Notice tells phones and gates during the wait when the province may close: afterwards nobody
-// answers them. The zero value is ready, and it is safe for concurrent use.
+// Notice is a response header that tells phones and gates when the province may close, because no server can tell them
+// afterwards. The zero value is ready, and it is safe for concurrent use.
 type Notice struct{ at atomic.Pointer[string] }
 
 const noticeHeader = "Province-Closes"
 
-// Job keeps the notice up to date.
+// Job returns the job that keeps the notice up to date.
 func (n *Notice) Job(c *core.Core, otherCarriers []string) jobs.Job {
 	carriers := append([]string{c.Carrier}, otherCarriers...)
 	update := func(r machine.Reader) {

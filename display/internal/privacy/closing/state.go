@@ -75,10 +75,10 @@ func (o order) shown() *displaypb.ClosingOrder {
 	}
 }
 
-// IsOrdered reports whether an order to close stands in shard 0.
+// IsOrdered reports whether an order to close is in force. r must read shard 0.
 func IsOrdered(r machine.Reader) bool { return len(activeOrders(r)) > 0 }
 
-// secondsLeft is how long an order has yet to wait at the carrier that has waited least.
+// secondsLeft returns the longest remaining wait of an order among the carriers.
 func secondsLeft(r machine.Reader, o order, carriers []string) (left uint32) {
 	for _, carrier := range carriers {
 		left = max(left, o.WaitSeconds-min(o.WaitSeconds, secondsWaited(r, o.id, carrier)))

@@ -10,13 +10,13 @@ import (
 	"qianma/display/internal/approval/office"
 )
 
-// countEvery is how much of the wait is committed at a time, and so the most that a restart of
-// all of a carrier's displays adds to it.
-const countEvery = 10 * time.Minute
+// commitInterval is how often the elapsed wait is committed. A restart of all of a carrier's displays therefore lengthens
+// the wait by at most this much.
+const commitInterval = 10 * time.Minute
 
-// countLate replaces countEvery after the wait is over. The count then serves only to expire preservation
+// commitIntervalLate replaces commitInterval after the wait is over. The count then serves only to expire preservation
 // orders.
-const countLate = time.Hour
+const commitIntervalLate = time.Hour
 
 // stopwatch measures an order's wait with the monotonic clock. It reads the committed count, and adds only the
 // time that has passed in this process since that read. So even with several processes counting, the count
@@ -42,14 +42,14 @@ func (s *stopwatch) count(ctx context.Context) error {
 	if o.id != s.order || committed != s.base {
 		s.order, s.base, s.baseReadAt = o.id, committed, s.Clock.Elapsed()
 	}
-	passed, step := s.Clock.Elapsed()-s.baseReadAt, countLate
+	elapsed, interval := s.Clock.Elapsed()-s.baseReadAt, commitIntervalLate
 	if committed < o.WaitSeconds {
-		step = min(countEvery, duration(o.WaitSeconds-committed))
+		interval = min(commitInterval, duration(o.WaitSeconds-committed))
 	}
-	if passed < step {
+	if elapsed < interval {
 		return nil
 	}
-	f := &displaypb.ClosingWaited{Order: o.id, Carrier: s.Carrier, Seconds: committed + uint32(passed/time.Second)}
+	f := &displaypb.ClosingWaited{Order: o.id, Carrier: s.Carrier, Seconds: committed + uint32(elapsed/time.Second)}
 	_, err = s.Intake.One(ctx, web.Options{}, s.RowIn(shard, f).Row)
 	return err
 }

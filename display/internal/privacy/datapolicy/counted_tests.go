@@ -49,12 +49,12 @@ type countedTests struct {
 // pass is the state of one scan, which may take several calls of List.
 type pass struct {
 	horizon, confirmed int64                 // the horizon of tests, and the newest policy's approval, which can end a pause
-	measures           int64                 // the horizon of measures
+	measures           int64                 // the horizon of the class retention.Measures
 	others             []retention.Preserved // the other preservations when the pass began
 	after              identity.Person
 	done               bool
-	everybody          bool // read all people, not only those in left
-	left               []displaypb.Person
+	everybody          bool // read all people, not only those in remaining
+	remaining          []displaypb.Person
 	running            []displaypb.Person // people read so far whose restrictions preserve records, now or later
 	found              []retention.Preserved
 	erasures           uint64 // the ErasuresSum at the last dropErased
@@ -75,7 +75,7 @@ func (t *countedTests) List(ctx context.Context, c *core.Core, horizons retentio
 		movedBack := horizon < t.horizon || measures < t.measures
 		next.everybody = !t.done || movedBack || confirmed != t.confirmed
 		if !next.everybody {
-			if err := next.choose(ctx, c, t.running); err != nil {
+			if err := next.selectPeople(ctx, c, t.running); err != nil {
 				return nil, err
 			}
 		}
@@ -97,8 +97,8 @@ func (t *countedTests) List(ctx context.Context, c *core.Core, horizons retentio
 	return t.found, nil
 }
 
-// choose sets t.left to the given people, plus the people in the index of running restrictions.
-func (t *pass) choose(ctx context.Context, c *core.Core, people []displaypb.Person) error {
+// selectPeople sets t.remaining to the given people, plus the people in the index of running restrictions.
+func (t *pass) selectPeople(ctx context.Context, c *core.Core, people []displaypb.Person) error {
 	tx, chosen := c.Begin(ctx), map[displaypb.Person]bool{}
 	for _, p := range people {
 		chosen[p] = true
@@ -106,7 +106,7 @@ func (t *pass) choose(ctx context.Context, c *core.Core, people []displaypb.Pers
 	for shard := range c.Proposer.Shards() {
 		index.EachRunning(tx.Shard(shard), c.Now()-retention.Margin, func(p displaypb.Person) { chosen[p] = true })
 	}
-	t.left = slices.Collect(maps.Keys(chosen))
+	t.remaining = slices.Collect(maps.Keys(chosen))
 	return tx.Close()
 }
 
@@ -127,8 +127,8 @@ func (t *pass) step(ctx context.Context, c *core.Core) error {
 		})
 	} else {
 		tx := c.Begin(ctx)
-		for ; len(next.left) > 0 && count < recordsPerStep; next.left = next.left[1:] {
-			visit(next.left[0], tx.State(next.left[0]))
+		for ; len(next.remaining) > 0 && count < recordsPerStep; next.remaining = next.remaining[1:] {
+			visit(next.remaining[0], tx.State(next.remaining[0]))
 		}
 		err = tx.Close()
 	}
@@ -193,18 +193,18 @@ func (t *pass) dropErased(r machine.Reader) {
 	if sum == t.erasures {
 		return
 	}
-	var left []retention.Preserved
+	var remaining []retention.Preserved
 	for _, p := range t.found {
 		if p.Class == retention.Measures {
 			if p.From > retention.ErasedUntil(r, p.Person) {
-				left = append(left, p)
+				remaining = append(remaining, p)
 			}
 			continue
 		}
 		p.From = max(p.From, retention.ErasedUntil(r, p.Person)+1)
 		if p.From < t.horizon+lookAhead {
-			left = append(left, p)
+			remaining = append(remaining, p)
 		}
 	}
-	t.found, t.erasures = left, sum
+	t.found, t.erasures = remaining, sum
 }

@@ -33,7 +33,7 @@ const (
 // The keys, all in shard:
 //
 //	'R' 'p' id             -> PolicyPublished
-//	'R' 'o' its end, id    -> PreservationOrdered
+//	'R' 'o' end time, id    -> PreservationOrdered
 //	'R' 'l' id of a term   -> 1: it is lifted
 var space = stored.SpaceKeeping
 
@@ -57,15 +57,15 @@ type Config struct {
 // Handler answers the part's routes. It is safe for concurrent use.
 type Handler struct {
 	*office.Office
-	codes         *code.Handler
-	board         *outbreaks.Board
-	chains        Chains
-	heldElsewhere Elsewhere
-	closing       func(machine.Reader) bool
-	grants        Grants
-	askPlaces     func(context.Context, identity.Person) ([]byte, error)
+	codes               *code.Handler
+	board               *outbreaks.Board
+	chains              Chains
+	hasRecordsElsewhere Elsewhere
+	closing             func(machine.Reader) bool
+	grants              Grants
+	askPlaces           func(context.Context, identity.Person) ([]byte, error)
 
-	started     int64 // when the monotonic clock was zero, by the wall clock of the start
+	started     int64 // the wall-clock time at which Clock.Elapsed was zero, as measured in New
 	counted     countedTests
 	forDiseases diseaseTests
 	steady      steadyClock
@@ -75,7 +75,7 @@ type Handler struct {
 func New(o *office.Office, cfg Config) *Handler {
 	started := o.Now() - o.Clock.Elapsed().Milliseconds()
 	return &Handler{
-		Office: o, codes: cfg.Codes, board: cfg.Outbreaks, chains: cfg.Chains, heldElsewhere: cfg.Elsewhere,
+		Office: o, codes: cfg.Codes, board: cfg.Outbreaks, chains: cfg.Chains, hasRecordsElsewhere: cfg.Elsewhere,
 		closing: cfg.IsClosing, grants: cfg.Grants, askPlaces: cfg.AskPlaces,
 		started: started, steady: steadyClock{offset: started},
 	}

@@ -20,10 +20,10 @@ import (
 // version of a list finds its restriction. This file finds those mentions, so that the erasure's receipt can
 // say when they expire.
 
-// fillMentions sets f.NamedUntil and f.Passports. asked is the document in the request, and may be nil.
-func fillMentions(c *core.Core, tx *core.Tx, f *displaypb.PersonErased, asked *identity.Document) error {
+// fillMentions sets f.NamedUntil and f.Passports. requested is the document in the request, and may be nil.
+func fillMentions(c *core.Core, tx *core.Tx, f *displaypb.PersonErased, requested *identity.Document) error {
 	people := documents(f.Person, f.Others)
-	numbered, err := documentNumbers(c, tx, people, asked)
+	numbered, err := documentNumbers(c, tx, people, requested)
 	var names []string
 	for _, p := range people {
 		names = append(names, p.String())
@@ -55,7 +55,7 @@ func tombstones(f *displaypb.PersonErased) []identity.Person {
 // latest time from which the retention period of such a record runs, or 0. isRedacted reports whether the sweep
 // redacts an identifier.
 func namedUntil(c *core.Core, tx *core.Tx, people []identity.Person, names []string, isRedacted func(string) bool) (until int64, err error) {
-	found := func(f displaypb.Body) {
+	onMention := func(f displaypb.Body) {
 		owner := displaypb.PersonOf(f)
 		if lead, ok := f.(*displaypb.Lead); ok { // a lead is erased with the person to whom it was matched
 			owner = rules.TaskOf(tx.Reader(owner), lead.List, owner).Match
@@ -68,12 +68,12 @@ func namedUntil(c *core.Core, tx *core.Tx, people []identity.Person, names []str
 		for _, name := range names {
 			index.EachMention(tx.Shard(shard), name, func(f displaypb.Body) {
 				if index.Outlasts(f, name, isRedacted) {
-					found(f)
+					onMention(f)
 				}
 			})
 		}
 	}
-	err = eachAppealMention(c, tx, people, names, found)
+	err = eachAppealMention(c, tx, people, names, onMention)
 	return until, err
 }
 
@@ -102,9 +102,9 @@ func eachAppealMention(c *core.Core, tx *core.Tx, people []identity.Person, name
 
 // documentNumbers returns the requested document, if any, and the decrypted stored documents of people. The stored
 // documents have no country.
-func documentNumbers(c *core.Core, tx *core.Tx, people []identity.Person, asked *identity.Document) (all []identity.Document, err error) {
-	if asked != nil {
-		if normal, _, bad := asked.Normalize(); bad == nil {
+func documentNumbers(c *core.Core, tx *core.Tx, people []identity.Person, requested *identity.Document) (all []identity.Document, err error) {
+	if requested != nil {
+		if normal, _, bad := requested.Normalize(); bad == nil {
 			all = append(all, normal)
 		}
 	}

@@ -28,7 +28,7 @@ import (
 )
 
 const (
-	// syncWait bounds the wait for what the other carrier holds.
+	// syncWait bounds the wait for the other carrier's facts, and for the newest tests.
 	syncWait      = 5 * time.Second
 	retryInterval = 200 * time.Millisecond
 	// maxTestDataAge is how far each carrier's test data may lag. A rule set may tolerate much more.
@@ -53,9 +53,9 @@ var (
 type Elsewhere func(context.Context, identity.Person) (found, sure bool)
 
 // checkErasure refuses to erase a person who has, or may have, an open matter. It fills in NamedUntil,
-// Passports and Measured. Measured is read first, so that the check sees every measure that it covers.
-// The last check before the erasure is committed also waits for the newest tests. asked may be nil.
-func (h *Handler) checkErasure(ctx context.Context, f *displaypb.PersonErased, asked *identity.Document, last bool) (err error) {
+// Passports and Measured. Measured is read first, so that the checks see every measure that the erasure covers.
+// The last check before the erasure is committed also waits for the newest tests. asked is the request's document, or nil.
+func (h *Handler) checkErasure(ctx context.Context, f *displaypb.PersonErased, asked *identity.Document, isLastCheck bool) (err error) {
 	if !h.syncWithOtherCarrier(ctx) {
 		return errUnconfirmed
 	}
@@ -67,7 +67,7 @@ func (h *Handler) checkErasure(ctx context.Context, f *displaypb.PersonErased, a
 	if err = cmp.Or(tx.Close(), err); err != nil {
 		return err
 	}
-	if !last {
+	if !isLastCheck {
 		return h.checkNothingOpen(ctx, f, 0)
 	}
 	return h.checkWithNewestTests(ctx, f)
@@ -125,7 +125,7 @@ func (h *Handler) checkNothingOpen(ctx context.Context, f *displaypb.PersonErase
 		return err
 	}
 	if len(people) > 1 {
-		if err := h.checkEachAlone(ctx, tx, people); err != nil {
+		if err := h.checkEachUnlinked(ctx, tx, people); err != nil {
 			return err
 		}
 	}
@@ -170,10 +170,10 @@ func (h *Handler) checkHasOtherData(ctx context.Context, tx *core.Tx, person ide
 	if h.hasNonCodeRecords(tx, displaypb.Person(person)) {
 		return nil
 	}
-	if there, err := isHeldByPlaces(ctx, h.askPlaces, person); there || err != nil {
+	if inPlaces, err := placesHasData(ctx, h.askPlaces, person); inPlaces || err != nil {
 		return err
 	}
-	if found, sure := h.heldElsewhere(ctx, person); found {
+	if found, sure := h.hasRecordsElsewhere(ctx, person); found {
 		return nil
 	} else if !sure {
 		return errStale
@@ -215,8 +215,8 @@ func isAskedAbout(c *core.Core, tx *core.Tx, people []identity.Person) bool {
 	return false
 }
 
-// checkEachAlone refuses if unlinking the documents might bring back a colour for any of them.
-func (h *Handler) checkEachAlone(ctx context.Context, tx *core.Tx, people []identity.Person) (refusal error) {
+// checkEachUnlinked refuses if unlinking the documents might bring back a colour for any of them.
+func (h *Handler) checkEachUnlinked(ctx context.Context, tx *core.Tx, people []identity.Person) (refusal error) {
 	readUnlinked := func(p identity.Person, s *rules.State) {
 		s.Alone = true
 		s.Read(tx.Reader(displaypb.Person(p)), displaypb.Person(p))

@@ -27,11 +27,11 @@ const (
 	codePaused     = "deletion_paused"
 	codeErased     = "person_erased"
 
-	// lastCopyLifetime is how long after an erasure a copy may be left.
+	// lastCopyLifetime is the longest time for which a copy of the data may outlive an erasure.
 	lastCopyLifetime = 14 * retention.Day
 	unlessLater      = ", unless the receipt names a later day"
 	fixFollowed      = "ask again when their arrival there has ended; they can end it there themselves"
-	// whatStays ends every receipt. What it covers is a closed list; what stays are examples.
+	// whatStays ends every receipt. It lists everything that is erased, but only examples of what stays.
 	whatStays = ". This covers only the province's running hosts and daily backups, and there: the records under the person's documents, " +
 		"and their pseudonym or number, as usually written, in the evidence or grounds of other people's measures and appeals, and in titles of lists. " +
 		"Anything else stays, such as the audit log, tombstones, nameless swabs and rows, files outside the stores, an unmatched lead, a child's guardian_child document, " +

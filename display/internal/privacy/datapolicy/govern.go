@@ -18,27 +18,27 @@ func (h *Handler) Orders(ctx context.Context) (o retention.Orders, err error) {
 	if !known || h.AnyShard(h.IsUnknown) {
 		return o, errUnknown
 	}
-	var all policies
+	var allPolicies policies
 	var orders []*Order
 	var declared *outbreaks.Reading
 	if err := h.ReadLocal(shard, func(r machine.Reader) {
-		all, orders, o.Travel = policiesOf(r), OrdersInForce(r, now-retention.Margin), peers.Ever(r)
+		allPolicies, orders, o.Travel = policiesOf(r), OrdersInForce(r, now-retention.Margin), peers.Ever(r)
 		declared, o.Confirmed = h.board.In(r), h.confirmedAt(r, now)
 	}); err != nil {
 		return o, err
 	}
-	published := all.confirmed()
-	steadyNow := h.steady.now(now, h.Clock.Elapsed().Milliseconds(), published)
-	o.Days = all.at(steadyNow).extendToCover(sets, declared.Diseases.Files())
+	lastApprovedAt := allPolicies.confirmed()
+	steadyNow := h.steady.now(now, h.Clock.Elapsed().Milliseconds(), lastApprovedAt)
+	o.Days = allPolicies.at(steadyNow).extendToCover(sets, declared.Diseases.Files())
 	if o.Preserved, err = h.preservedBy(orders); err != nil {
 		return o, err
 	}
-	forDiseases, err := h.forDiseases.List(ctx, h.Core, declared, published, o.Days[retention.Tests], o.Preserved)
+	forDiseases, err := h.forDiseases.List(ctx, h.Core, declared, lastApprovedAt, o.Days[retention.Tests], o.Preserved)
 	o.Preserved = append(o.Preserved, forDiseases...)
 	if err != nil || o.Days[retention.Tests]+o.Days[retention.Measures] == 0 {
 		return o, err
 	}
-	counted, err := h.counted.List(ctx, h.Core, periods(o.Days).horizons(now), published, o.Preserved)
+	counted, err := h.counted.List(ctx, h.Core, periods(o.Days).horizons(now), lastApprovedAt, o.Preserved)
 	o.Preserved = append(o.Preserved, counted...)
 	return o, err
 }

@@ -18,7 +18,7 @@ const fixGranted = "have an operator revoke it, and grant it again without this 
 
 // Grants gives access to the province's grants that name people.
 type Grants interface {
-	// GrantsNaming returns the grants with a pseudonym for which fits is true. If settled is false, some may be
+	// GrantsNaming returns the grants with a pseudonym for which matches is true. If settled is false, some may be
 	// missing.
 	GrantsNaming(matches func(person string) bool) (all []access.Naming, settled bool)
 	EraseGrant(ctx context.Context, id string) error

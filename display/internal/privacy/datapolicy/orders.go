@@ -60,7 +60,7 @@ var orderKind = kinds.Declare(kinds.Of[*displaypb.PreservationOrdered]{
 var liftKind = kinds.Declare(kinds.Of[*displaypb.PreservationLifted]{
 	Since: version, About: kinds.Office, Signers: machine.TwoPeople, Retention: retention.Measures,
 	Lifetime: func(f *displaypb.PreservationLifted) kinds.Lifetime {
-		return kinds.From(f.At).ErasedWithAny(f.Others) // the shortest period outlasts its order
+		return kinds.From(f.At).ErasedWithAny(f.Others) // even the shortest retention period outlasts the lifted order
 	},
 	Judge: func(c *kinds.Command, f *displaypb.PreservationLifted) (machine.Status, string) {
 		notLifted := func(term displaypb.ID) bool { return !has(c, stored.LiftKey(term)) }
@@ -135,7 +135,7 @@ func termKey(ends int64, id displaypb.ID) []byte {
 	return append(binary.BigEndian.AppendUint64([]byte{space, 'o'}, uint64(max(ends, 0))), id[:]...)
 }
 
-// orderID is the same for an order and its renewals.
+// orderID returns an id that an order shares with its renewals.
 func orderID(f *displaypb.PreservationOrdered) displaypb.ID {
 	return stored.TermID(displaypb.PreservationOrdered{Person: f.Person, From: f.From, Until: f.Until, Case: f.Case, Source: territory.Office(f.Source)})
 }

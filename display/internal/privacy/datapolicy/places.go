@@ -9,8 +9,8 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// isHeldByPlaces reports whether the places subsystem has data about a person. A passenger may be known only there.
-func isHeldByPlaces(ctx context.Context, ask func(context.Context, identity.Person) ([]byte, error), p identity.Person) (bool, error) {
+// placesHasData reports whether the places subsystem has data about a person. A passenger may be known only there.
+func placesHasData(ctx context.Context, ask func(context.Context, identity.Person) ([]byte, error), p identity.Person) (bool, error) {
 	if ask == nil {
 		return false, nil
 	}

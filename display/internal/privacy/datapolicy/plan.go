@@ -42,12 +42,12 @@ type planCursor struct {
 	Person string `json:"person,omitempty"`
 }
 
-// planned has the counts of one class in one page of a plan.
-type planned struct {
+// classCounts has the counts of one class in one page of a plan.
+type classCounts struct {
 	Class     string     `json:"class"`
 	Days      int        `json:"days,omitzero"`
-	From      kinds.Time `json:"from,omitzero"`   // when that period holds
-	Before    kinds.Time `json:"before,omitzero"` // the horizon then
+	From      kinds.Time `json:"from,omitzero"`   // when the period of Days starts to apply
+	Before    kinds.Time `json:"before,omitzero"` // the horizon at From
 	Counted   bool       `json:"counted"`
 	Held      int        `json:"held"`
 	Expiring  int        `json:"expiring"`
@@ -56,13 +56,13 @@ type planned struct {
 
 // census is one page of a plan: how many records a policy would delete.
 type census struct {
-	Classes []*planned  `json:"classes"`
-	Next    *planCursor `json:"next,omitempty"`
+	Classes []*classCounts `json:"classes"`
+	Next    *planCursor    `json:"next,omitempty"`
 
-	byClass  map[retention.Class]*planned
-	terms    *retention.Terms
-	declared *outbreaks.Reading
-	over     map[string]int64 // for each disease, the time before which swabs expire with their outbreak
+	byClass       map[retention.Class]*classCounts
+	terms         *retention.Terms
+	declared      *outbreaks.Reading
+	expiredBefore map[string]int64 // for each disease, the time before which swabs expire with their outbreak
 }
 
 // plan is POST /v1/retention/plan.
@@ -113,16 +113,16 @@ func (h *Handler) newCensus(snap *office.Snapshot, draft map[string]int) (*censu
 	sets, _ := h.RuleSets.Coming(snap.At)
 	final, from := all.final(snap.At)
 	days := final.extendToCover(sets, reading.Diseases.Files())
-	c := &census{byClass: map[retention.Class]*planned{}}
+	c := &census{byClass: map[retention.Class]*classCounts{}}
 	for _, l := range retention.Limits {
-		p := &planned{Class: l.Name, Days: days[l.Class], Counted: l.Class != retention.Audit}
+		p := &classCounts{Class: l.Name, Days: days[l.Class], Counted: l.Class != retention.Audit}
 		if p.Days > 0 {
 			p.From, p.Before = kinds.Time(from), kinds.Time(retention.HorizonAt(from, p.Days))
 		}
 		c.Classes = append(c.Classes, p)
 		c.byClass[l.Class] = p
 	}
-	c.declared, c.over = reading, reading.Expired(from)
+	c.declared, c.expiredBefore = reading, reading.Expired(from)
 	c.terms, err = h.termsWith(snap.Context, days.horizons(from))
 	return c, err
 }
@@ -230,7 +230,7 @@ func (c *census) neededFrom(snap *office.Snapshot, p identity.Person) int64 {
 	for _, s := range snap.Tx.Person(p) {
 		from = min(from, countsFrom(s, snap.At))
 		for _, f := range imposedIn(s.Extra, snap.At-retention.Margin) {
-			if outlivesTests(c.declared, f, c.terms.Horizons[retention.Tests] > 0, c.over[f.Disease] > 0) {
+			if outlivesTests(c.declared, f, c.terms.Horizons[retention.Tests] > 0, c.expiredBefore[f.Disease] > 0) {
 				from = 0
 			}
 		}
@@ -239,10 +239,10 @@ func (c *census) neededFrom(snap *office.Snapshot, p identity.Person) int64 {
 }
 
 // addSwabs counts each of a person's swabs once, even if it was tested for several diseases.
-func (c *census) addSwabs(p identity.Person, tested *pb.Person, keptFrom int64) {
-	add := func(at, over int64) {
-		expired := at < max(over, c.terms.Horizons[retention.Tests])
-		preserved := at >= keptFrom || c.terms.Preserves(retention.Tests, p, at, at)
+func (c *census) addSwabs(person identity.Person, tested *pb.Person, keptFrom int64) {
+	add := func(at, expiredBefore int64) {
+		expired := at < max(expiredBefore, c.terms.Horizons[retention.Tests])
+		preserved := at >= keptFrom || c.terms.Preserves(retention.Tests, person, at, at)
 		c.count(retention.Tests, expired, preserved)
 	}
 	for _, t := range tested.Tubes {
@@ -252,7 +252,7 @@ func (c *census) addSwabs(p identity.Person, tested *pb.Person, keptFrom int64) 
 		countedAsTube := slices.ContainsFunc(tested.Tubes, func(t pb.Tube) bool { return t.Tube == a.Tube && t.SampledAt == a.SampledAt })
 		countedAsAssay := slices.ContainsFunc(tested.Assays[:i], func(o pb.Assay) bool { return o.Tube == a.Tube && o.SampledAt == a.SampledAt })
 		if !countedAsTube && !countedAsAssay {
-			add(a.SampledAt, c.over[a.Disease])
+			add(a.SampledAt, c.expiredBefore[a.Disease])
 		}
 	}
 }

@@ -10,8 +10,8 @@ import (
 	"qianma/display/displaypb"
 )
 
-// notice is how long a policy still counts after its replacement is approved.
-const notice = 3 * retention.Day
+// noticePeriod is how long a policy still counts after its replacement is approved.
+const noticePeriod = 3 * retention.Day
 
 // periods maps each class that expires to its retention period in days.
 type periods map[retention.Class]int
@@ -55,7 +55,7 @@ func (all policies) fillEnds() policies {
 	for i := range all {
 		for _, next := range all {
 			if slices.Contains(next.Replaces, all[i].id) {
-				all[i].ends = min(all[i].ends, next.ApprovedAt+notice)
+				all[i].ends = min(all[i].ends, next.ApprovedAt+noticePeriod)
 			}
 		}
 	}
@@ -82,7 +82,7 @@ func (all policies) before(at int64) policies {
 // at returns the periods at the given time, assuming no further publication. A class has a period only if every
 // policy that counts gives it a period, and only after the first policy's notice has run.
 func (all policies) at(at int64) periods {
-	if !slices.ContainsFunc(all, func(p policy) bool { return p.ApprovedAt+notice <= at }) {
+	if !slices.ContainsFunc(all, func(p policy) bool { return p.ApprovedAt+noticePeriod <= at }) {
 		return periods{}
 	}
 	var days periods
@@ -109,7 +109,7 @@ func (all policies) final(now int64) (days periods, from int64) {
 		return days, now
 	}
 	for _, p := range all {
-		if at := p.ApprovedAt + notice; at > now && maps.Equal(days, all.at(at)) {
+		if at := p.ApprovedAt + noticePeriod; at > now && maps.Equal(days, all.at(at)) {
 			from = min(from, at)
 		}
 	}

@@ -91,8 +91,8 @@ func (h *Handler) readOrders(ctx context.Context) (orders []*Order, err error) {
 func (h *Handler) recheckLift(snap *office.Snapshot, f *displaypb.PreservationLifted) error {
 	orders, err := h.readOrders(snap.Context)
 	id := orderID(&displaypb.PreservationOrdered{Person: f.Person, From: f.From, Until: f.Until, Case: f.Case, Source: f.Source})
-	unseen := func(term displaypb.ID) bool { return !slices.Contains(f.Terms, term) }
-	if slices.ContainsFunc(orders, func(o *Order) bool { return o.ID == id && slices.ContainsFunc(o.terms, unseen) }) {
+	notInLift := func(term displaypb.ID) bool { return !slices.Contains(f.Terms, term) }
+	if slices.ContainsFunc(orders, func(o *Order) bool { return o.ID == id && slices.ContainsFunc(o.terms, notInLift) }) {
 		return office.Outdated("the order was renewed")
 	}
 	return err
@@ -110,7 +110,7 @@ type shownOrder struct {
 	Approver string     `json:"approver"`
 }
 
-// listOrders is GET /v1/preservations: those of the caller's territory, and those about everybody.
+// listOrders is GET /v1/preservations. It lists the orders of the caller's territory, and the orders about everybody.
 func (h *Handler) listOrders(w http.ResponseWriter, r *http.Request) error {
 	orders, err := h.readOrders(r.Context())
 	if err != nil {

@@ -49,7 +49,7 @@ func validatePolicy(c *kinds.Command, f *displaypb.PolicyPublished) (machine.Sta
 	return commandStatus(validateSigners(c, f.Operator, f.Approver, f.ApprovedAt), has(c, policyKey(c.ID)))
 }
 
-// parsePeriods reads the days of a request, by the names of their classes.
+// parsePeriods validates and converts a request's periods, which map a class's name to a number of days.
 func parsePeriods(days map[string]int) (out []displaypb.Period, err error) {
 	refuse := func(format string, args ...any) error {
 		return problem.New(codePolicy, fmt.Sprintf(format, args...)+"; nothing was done", fixPolicy)

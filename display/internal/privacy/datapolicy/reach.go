@@ -19,7 +19,7 @@ func reach(rs *colour.RuleSet) periods {
 	return periods{retention.Tests: tests, retention.Declarations: declarations, retention.Measures: max(tests, declarations)}
 }
 
-// diseaseReach is for how many days a result of a disease can begin or end a measure.
+// diseaseReach returns for how many days a result of a disease can begin or end a measure.
 func diseaseReach(f *disease.File) int {
 	return int((f.Reach() + retention.Day - 1) / retention.Day)
 }
@@ -61,7 +61,7 @@ func checkDiseasePeriod(f *disease.File, days periods) error {
 		fmt.Sprintf("publish a policy with at least %d days, or the disease with shorter terms", needed))
 }
 
-// CheckDisease refuses a disease that needs results which are going to be deleted.
+// CheckDisease refuses a disease that needs results that the policy will delete.
 func CheckDisease(snap *office.Snapshot, f *disease.File) error {
 	all, err := readPolicies(snap)
 	if err != nil {
@@ -97,7 +97,7 @@ func (h *Handler) checkPeriods(snap *office.Snapshot, days periods) error {
 	return nil
 }
 
-// CheckRuleSet refuses a rule set that needs facts which are going to be deleted, or were.
+// CheckRuleSet refuses a rule set that needs facts that the policy will delete or has deleted.
 func CheckRuleSet(snap *office.Snapshot, rs *colour.RuleSet) error {
 	all, err := readPolicies(snap)
 	if err != nil || len(all) == 0 {

@@ -135,7 +135,7 @@ func (h *Handler) orderRemark(ctx context.Context, f *displaypb.PreservationOrde
 	if err != nil || known {
 		return codePreserving
 	}
-	if found, sure := h.heldElsewhere(ctx, p); found || !sure {
+	if found, sure := h.hasRecordsElsewhere(ctx, p); found || !sure {
 		return codePreserving
 	}
 	return codeNobody
@@ -158,9 +158,11 @@ func (h *Handler) orderReceipt(r machine.Reader, f *displaypb.PreservationOrdere
 		noteExpired(l.Name, l.Name, expired[l.Class])
 	}
 	noteExpired("travel", "arrivals and vehicle passes", expired[retention.Travel])
-	over := h.board.In(r).Expired(expired[retention.Brief])
-	for _, id := range slices.SortedFunc(maps.Keys(over), func(a, b string) int { return cmp.Or(cmp.Compare(over[a], over[b]), cmp.Compare(a, b)) }) {
-		noteExpired("findings", "tests of "+id, over[id]) // sorted, so that expired_findings ends up with the latest day
+	expiredBefore := h.board.In(r).Expired(expired[retention.Brief])
+	for _, id := range slices.SortedFunc(maps.Keys(expiredBefore), func(a, b string) int {
+		return cmp.Or(cmp.Compare(expiredBefore[a], expiredBefore[b]), cmp.Compare(a, b))
+	}) {
+		noteExpired("findings", "tests of "+id, expiredBefore[id]) // sorted, so that expired_findings ends up with the latest day
 	}
 	text := "nothing that it covers has expired"
 	if len(lost) > 0 {
@@ -189,7 +191,7 @@ func (h *Handler) latestHorizons(r machine.Reader) retention.Horizons {
 	return expired
 }
 
-// deletedUntil is the time up to which horizons may have moved: now, unless a carrier has paused.
+// deletedUntil returns the time up to which horizons may have moved: now, unless a carrier has paused.
 func deletedUntil(votes []retention.Vote, now int64) int64 {
 	for _, v := range votes {
 		if v.Paused() {

@@ -13,7 +13,7 @@ import (
 // retentionStatus is the answer of GET /v1/retention.
 type retentionStatus struct {
 	Now      kinds.Time    `json:"now"`
-	Policies []shownPolicy `json:"policies"` // that nothing replaces
+	Policies []shownPolicy `json:"policies"` // the policies that no other policy replaces
 	Classes  []shownClass  `json:"classes"`
 	Votes    []shownVote   `json:"votes"`
 	Paused   []pause       `json:"paused"`
@@ -42,7 +42,7 @@ type shownVote struct {
 	Preserved int                   `json:"preserved"`
 }
 
-// pause is a reason why the horizons stand still.
+// pause is a reason why deletion is paused.
 type pause struct {
 	Cause   string `json:"cause"`
 	Message string `json:"message"`
@@ -81,8 +81,8 @@ func (h *Handler) retentionStatus(r machine.Reader, now int64) retentionStatus {
 	if !known || h.AnyShard(h.IsUnknown) {
 		out.Paused = append(out.Paused, pause{"unknown", "this display does not know yet all that was decided", "qianma status shows what is behind"})
 	}
-	expires := len(next) > 0 || slices.ContainsFunc(votes, func(v retention.Vote) bool { return len(v.Horizons) > 0 })
-	restored := expires && head.Restore.Pauses(h.confirmedAt(r, now))
+	anythingExpires := len(next) > 0 || slices.ContainsFunc(votes, func(v retention.Vote) bool { return len(v.Horizons) > 0 })
+	restored := anythingExpires && head.Restore.Pauses(h.confirmedAt(r, now))
 	if restored {
 		out.Paused = append(out.Paused, pause{"restored", "the province was restored from a backup of " + formatMinute(int64(head.Restore)) + ", and may lack later preservation orders and policies",
 			"repeat those orders, then publish the policy again, or where there is none the empty one, " + `{"days":{}}`})

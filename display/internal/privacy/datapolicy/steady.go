@@ -11,10 +11,10 @@ import (
 // clock by at most retention.Margin, because a larger jump pauses the votes anyway.
 type steadyClock struct {
 	mu        sync.Mutex
-	offset    int64 // the least by which the wall clock has been ahead of the monotonic one
-	confirmed int64
+	offset    int64 // the smallest value of wall clock minus monotonic clock so far
+	confirmed int64 // the argument confirmed of the last call
 	lastCall  int64 // the time of the last call, by the monotonic clock
-	known     bool  // now has been called before
+	wasCalled bool
 }
 
 // maxCallGap is the most milliseconds between two calls of now while the process is the leader.
@@ -25,9 +25,10 @@ const maxCallGap = 60_000
 func (c *steadyClock) now(wall, elapsed, confirmed int64) int64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if confirmed != c.confirmed && c.known && elapsed-c.lastCall < maxCallGap { // approved since the last call, whatever the approver's clock said
+	calledRecently := c.wasCalled && elapsed-c.lastCall < maxCallGap
+	if confirmed != c.confirmed && calledRecently { // approved since the last call, whatever the approver's clock said
 		c.offset = confirmed - c.lastCall
 	}
-	c.offset, c.confirmed, c.lastCall, c.known = min(c.offset, wall-elapsed), confirmed, elapsed, true
+	c.offset, c.confirmed, c.lastCall, c.wasCalled = min(c.offset, wall-elapsed), confirmed, elapsed, true
 	return max(elapsed+c.offset, wall-retention.Margin)
 }

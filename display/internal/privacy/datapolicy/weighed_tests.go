@@ -29,8 +29,8 @@ type diseaseTests struct {
 // of tests or 0, and ordered is what the preservation orders keep.
 func (t *diseaseTests) List(ctx context.Context, c *core.Core, declared *outbreaks.Reading, confirmed int64, days int, ordered []retention.Preserved) ([]retention.Preserved, error) {
 	now := c.Now()
-	over := declared.Expired(now + lookAhead)
-	if len(declared.Diseases) == 0 || days == 0 && len(over) == 0 {
+	expiredBefore := declared.Expired(now + lookAhead)
+	if len(declared.Diseases) == 0 || days == 0 && len(expiredBefore) == 0 {
 		return nil, nil
 	}
 	t.mu.Lock()
@@ -41,14 +41,14 @@ func (t *diseaseTests) List(ctx context.Context, c *core.Core, declared *outbrea
 		return t.found, tx.Close()
 	}
 	var found []retention.Preserved
-	heldFrom := testsHeld(tx.Shard(shard), declared)
+	keptFrom := testsKeptFrom(tx.Shard(shard), declared)
 	for n := range c.Proposer.Shards() {
 		for _, f := range imposedAfter(tx.Shard(n), now-retention.Margin) {
-			if !outlivesTests(declared, f, days > 0, over[f.Disease] > 0) {
+			if !outlivesTests(declared, f, days > 0, expiredBefore[f.Disease] > 0) {
 				continue
 			}
 			for _, p := range tx.Documents(identity.Person(f.Person)) {
-				if from := heldFrom(p, f.Disease); outlivesTests(declared, f, days > 0, from < over[f.Disease]) {
+				if from := keptFrom(p, f.Disease); outlivesTests(declared, f, days > 0, from < expiredBefore[f.Disease]) {
 					found = append(found, retention.Preserved{Person: p, Class: retention.Tests, From: from})
 				}
 			}
@@ -61,10 +61,10 @@ func (t *diseaseTests) List(ctx context.Context, c *core.Core, declared *outbrea
 	return t.found, nil
 }
 
-// testsHeld returns a function that gives the time from which the current votes keep a document's tests of a
+// testsKeptFrom returns a function that gives the time from which the current votes keep a document's tests of a
 // disease, for any reason. A measure preserves tests from that time, and that preservation enters the next
 // vote. So the time does not advance until the document's last measure ends. r must read shard 0.
-func testsHeld(r machine.Reader, declared *outbreaks.Reading) func(identity.Person, string) int64 {
+func testsKeptFrom(r machine.Reader, declared *outbreaks.Reading) func(identity.Person, string) int64 {
 	preserved := map[retention.Person][]int64{}
 	for _, v := range retention.Votes(r) {
 		for _, kept := range v.Preserved {
@@ -74,9 +74,9 @@ func testsHeld(r machine.Reader, declared *outbreaks.Reading) func(identity.Pers
 		}
 	}
 	horizons := retention.HeadOf(r).Horizons
-	over := declared.Expired(horizons[retention.Brief])
+	expiredBefore := declared.Expired(horizons[retention.Brief])
 	return func(p identity.Person, id string) int64 {
-		from := slices.Min(slices.Concat(preserved[p], preserved[retention.Person{}], []int64{max(horizons[retention.Tests], over[id])}))
+		from := slices.Min(slices.Concat(preserved[p], preserved[retention.Person{}], []int64{max(horizons[retention.Tests], expiredBefore[id])}))
 		return max(from, retention.ErasedUntil(r, p)+1)
 	}
 }

@@ -10,7 +10,7 @@ import (
 
 const partBookings = "bookings"
 
-// AskBookings returns a person's bookings as JSON, from nucleic; nothing in a province that takes none.
+// AskBookings returns a person's bookings as JSON, from nucleic. The result is empty if the province has no bookings.
 type AskBookings func(context.Context, identity.Person) ([]byte, error)
 
 // Booking is an appointment for a swab.

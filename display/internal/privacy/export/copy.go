@@ -51,8 +51,8 @@ type Document struct {
 	Division     string            `json:"division,omitempty"`
 	ErasedUntil  *string           `json:"erased_until,omitempty"`
 	Applications []Contact         `json:"applications,omitempty"`
-	Contacts     []Contact         `json:"contacts,omitempty"` // as lists have them
-	Leads        []Contact         `json:"leads,omitempty"`    // that were matched with the person
+	Contacts     []Contact         `json:"contacts,omitempty"` // the contact details in offices' lists
+	Leads        []Contact         `json:"leads,omitempty"`    // the leads that were matched to the person
 	Joins        []Join            `json:"joins,omitempty"`
 	Guardians    []Guardian        `json:"guardians,omitempty"`
 	Declarations []Declaration     `json:"declarations,omitempty"`
@@ -112,7 +112,7 @@ type Contact struct {
 	At       string `json:"at"`
 	Name     string `json:"name,omitempty"`
 	Phone    string `json:"phone,omitempty"`
-	Division string `json:"division,omitempty"` // where an applicant lives; else the office
+	Division string `json:"division,omitempty"` // an applicant's home, or else the office that sent the contact
 	Note     string `json:"note,omitempty"`     // of a lead
 }
 
@@ -181,7 +181,7 @@ type Help struct {
 	Text   string `json:"text,omitempty"`
 }
 
-// Act is what an officer did about a task.
+// Act is an officer's action on a task.
 type Act struct {
 	At       string `json:"at"`
 	About    string `json:"about"` // a restriction, request for help, tube, arrival, or the list of a lead
@@ -234,7 +234,7 @@ type OtherResult struct {
 	ReportedAt string `json:"reported_at"`
 }
 
-// Test is a swab with what came of it.
+// Test is a swab with its result.
 type Test struct {
 	SampledAt  string  `json:"sampled_at"`
 	Tube       string  `json:"tube"`

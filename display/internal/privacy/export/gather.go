@@ -131,14 +131,14 @@ func (d *document) addTests(ctx context.Context) {
 		addHistory(d, &d.Entered, e.At, EnteredTest{rest.FormatTime(e.At), e.Source, e.Test.Province, t.OutcomeName(), t.PoolName(), rest.FormatTime(t.SampledAt), rest.FormatTime(t.ReportedAt), e.Test.Report, e.Voided})
 	}
 	for range maxPages {
-		got, err := d.h.Source.History(ctx, req)
+		page, err := d.h.Source.History(ctx, req)
 		if err != nil {
 			break
 		}
-		d.addHistoryPage(ctx, &got, states)
-		d.addSwabDetails(ctx, &got)
-		req.Before = got.Next
-		if got.Next == 0 {
+		d.addHistoryPage(ctx, &page, states)
+		d.addSwabDetails(ctx, &page)
+		req.Before = page.Next
+		if page.Next == 0 {
 			return
 		}
 	}
@@ -146,9 +146,9 @@ func (d *document) addTests(ctx context.Context) {
 }
 
 // addHistoryPage adds the tests, results and doses in one page of the middle store's history.
-func (d *document) addHistoryPage(ctx context.Context, got *pb.HistoryResponse, states []*rules.State) {
-	p, fresh := &got.Page.Persons[0], got.Page.Freshness
-	d.markMissingIf(partTests, p.Cut || len(fresh) == 0 || slices.ContainsFunc(fresh, func(f pb.Freshness) bool { return d.isStale(f.AsOf) }))
+func (d *document) addHistoryPage(ctx context.Context, page *pb.HistoryResponse, states []*rules.State) {
+	p, freshness := &page.Page.Persons[0], page.Page.Freshness
+	d.markMissingIf(partTests, p.Cut || len(freshness) == 0 || slices.ContainsFunc(freshness, func(f pb.Freshness) bool { return d.isStale(f.AsOf) }))
 	swabs := d.swabsIn(ctx, p.Tubes)
 	for i := range p.Tubes {
 		d.addTest(&p.Tubes[i], swabs, states)
@@ -160,14 +160,14 @@ func (d *document) addHistoryPage(ctx context.Context, got *pb.HistoryResponse, 
 		}
 		d.subjects = append(d.subjects, taskSubject{measures.AboutResult(&a), a.Tube})
 	}
-	for _, t := range got.Voided.Tubes {
+	for _, t := range page.Voided.Tubes {
 		if at, sampled := max(t.SampledAt, t.Outlives+1), rest.FormatTime(t.SampledAt); t.Revision == 0 {
 			add(d, &d.VoidedSwabs, at, VoidedSwab{sampled, t.Tube})
 		} else {
 			add(d, &d.OtherResults, at, OtherResult{sampled, t.Tube, t.OutcomeName(), t.Revision, rest.FormatTime(t.ReportedAt)})
 		}
 	}
-	d.Doses, d.VoidedDoses = d.doses(p.Doses.Doses), d.doses(got.Voided.Doses.Doses) // every page has them
+	d.Doses, d.VoidedDoses = d.doses(p.Doses.Doses), d.doses(page.Voided.Doses.Doses) // every page has them
 	d.Immunised = d.immunisations(&p.Immunisations)
 }
 

@@ -26,7 +26,8 @@ const (
 	maxConcurrentExports = 4  // further requests wait
 )
 
-// AuditSearch returns a page of all audit logs, the Query.To of the next (zero: none), and whether all answered.
+// AuditSearch returns one page from all processes' audit logs. next is the Query.To of the next page, or zero at the end.
+// whole is false if a process did not answer.
 type AuditSearch func(context.Context, audit.Query) (entries []audit.Entry, next time.Time, whole bool)
 
 type handler struct {
@@ -40,14 +41,14 @@ type handler struct {
 	places   Places
 	grants   datapolicy.Grants
 
-	mu    sync.Mutex
-	hour  time.Duration
-	taken map[string]int // in this hour, by principal
+	mu                 sync.Mutex
+	hour               time.Duration  // the start of the current hour, by Clock.Elapsed
+	exportsByPrincipal map[string]int // the exports in that hour
 }
 
 // Part returns the export's route. If search is nil, every export reports the audit log as missing.
 func Part(o *office.Office, codes *code.Handler, gates *looks.Service, search AuditSearch, bookings AskBookings, places Places, grants datapolicy.Grants) core.Part {
-	h := &handler{Office: o, codes: codes, looks: gates, search: search, bookings: bookings, places: places, grants: grants, slots: make(chan struct{}, maxConcurrentExports), taken: map[string]int{}}
+	h := &handler{Office: o, codes: codes, looks: gates, search: search, bookings: bookings, places: places, grants: grants, slots: make(chan struct{}, maxConcurrentExports), exportsByPrincipal: map[string]int{}}
 	return core.Part{Routes: []web.Route{
 		{Pattern: "POST /v1/persons/export", Class: web.Normal, Access: access.Only(access.Citizen).Within(access.ScopePerson).Strict(), Handler: h.export},
 	}}
@@ -116,7 +117,7 @@ func (h *handler) authorize(ctx context.Context, v *access.Visit, p identity.Per
 		unmasked = m.Document
 		auditText += " as guardian, by a consent that " + cmp.Or(m.Officer, "the person") + " entered"
 	}
-	slip, err := h.SlipOf(ctx, v.Caller, p) // refuses a device that was shut out
+	slip, err := h.SlipOf(ctx, v.Caller, p) // fails if the device's session has been ended
 	if slip.Issuer != "" {
 		auditText += ", on a device that a slip or grant of " + slip.Issuer + " signed in"
 	}
@@ -130,10 +131,10 @@ func (h *handler) chargeQuota(principal string) time.Duration {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if hour := now.Truncate(time.Hour); hour != h.hour {
-		h.hour, h.taken = hour, map[string]int{}
+		h.hour, h.exportsByPrincipal = hour, map[string]int{}
 	}
-	h.taken[principal]++
-	if h.taken[principal] <= maxExportsPerHour {
+	h.exportsByPrincipal[principal]++
+	if h.exportsByPrincipal[principal] <= maxExportsPerHour {
 		return 0
 	}
 	return h.hour + time.Hour - now

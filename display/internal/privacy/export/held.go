@@ -52,7 +52,7 @@ func add[T any](d *document, to *[]T, at int64, item T) {
 	}
 }
 
-// addHistory is add for an item that the colour does not rest on. It leaves out the history that the caller may not see.
+// addHistory is like add, but omits an item from a time that the caller may not see. No colour depends on such items.
 func addHistory[T any](d *document, to *[]T, at int64, item T) {
 	if d.maySeeHistoryAt(at) {
 		add(d, to, at, item)
@@ -62,14 +62,14 @@ func addHistory[T any](d *document, to *[]T, at int64, item T) {
 // maySeeHistoryAt reports whether the caller may see the person's history at a time.
 func (g *builder) maySeeHistoryAt(at int64) bool { return at >= g.asPerson.From() }
 
-// unseal decrypts details, which only show and showSent may pass on.
+// unseal decrypts personal details. They may enter the export only through show or showSent.
 func (d *document) unseal(p displaypb.Person, keyID string, sealed []byte) vault.Citizen {
 	details, err := d.h.Unseal(p, keyID, sealed)
 	d.markMissingIf(partDisplay, err != nil)
 	return details
 }
 
-// showSent is show for details that the caller may have sent.
+// showSent is like show, for details that the caller may have sent themselves.
 func (d *document) showSent(sentAt int64, details vault.Citizen) vault.Citizen {
 	return d.show(d.purpose().ForSent(sentAt, details), details)
 }
@@ -85,7 +85,7 @@ func (d *document) show(why disclosure.Own, details vault.Citizen) vault.Citizen
 	return shown
 }
 
-// purpose is the caller's, except under a linked document.
+// purpose returns the caller's right to see details. Under a linked document it is the zero value, which masks them.
 func (d *document) purpose() disclosure.Own {
 	if d.joined {
 		return disclosure.Own{}
@@ -104,9 +104,9 @@ func (d *document) addDisplayRecords() {
 	d.addRestrictions(s.Held, "")
 	d.addRestrictions(s.Waiting, "list_not_in_force")
 	d.addRestrictions(s.TakenOff, "taken_off")
-	var others measures.Held
-	others.Add(s.Extra)
-	for at, f := range others.All() {
+	var otherDiseases measures.Held
+	otherDiseases.Add(s.Extra)
+	for at, f := range otherDiseases.All() {
 		d.addDecision(f, at, "")
 	}
 	d.addRecord()

@@ -21,7 +21,7 @@ type SwabDetails struct {
 	Phone     string `json:"phone,omitempty"`
 }
 
-// addSwabDetails adds those of the swabs in one page of the history. Nucleic omits what is erased.
+// addSwabDetails adds the details of the swabs in one page of the history. Nucleic omits erased details.
 func (d *document) addSwabDetails(ctx context.Context, page *pb.HistoryResponse) {
 	swabs, err := d.h.Swabbed.Read(ctx, swabbed.Queries(identity.Person(d.id), &page.Page.Persons[0], &page.Voided))
 	d.markMissingIf(partTests, err != nil)

@@ -12,13 +12,13 @@ import (
 
 const partPlaces = "places"
 
-// AskPlaces returns a person's placespb.Export as JSON; nothing in a province without that subsystem.
+// AskPlaces returns a person's placespb.Export as JSON. The result is empty if the province does not run places.
 type AskPlaces func(context.Context, identity.Person) ([]byte, error)
 
-// Places is what a copy needs of that subsystem.
+// Places holds the export's calls to the places subsystem.
 type Places struct {
 	Ask AskPlaces
-	// TripsFrom gives placespb.Card.From.
+	// TripsFrom returns the first day whose trips the caller may see, as in placespb.Card.From.
 	TripsFrom func(context.Context, *access.Caller, identity.Person) (string, error)
 }
 
@@ -33,8 +33,8 @@ func (d *document) addPlaces(ctx context.Context, c *access.Caller, asked identi
 		return
 	}
 	var records placespb.Export
-	from, unread := d.h.places.TripsFrom(ctx, c, asked)
-	if err != nil || unread != nil || json.Unmarshal(raw, &records) != nil {
+	from, fromErr := d.h.places.TripsFrom(ctx, c, asked)
+	if err != nil || fromErr != nil || json.Unmarshal(raw, &records) != nil {
 		d.markMissingIf(partPlaces, true)
 		return
 	}

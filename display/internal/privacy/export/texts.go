@@ -13,10 +13,10 @@ import (
 const withheld = disclosure.Withheld
 
 var (
-	// commonWords stand beside a name in the evidence of an exposure.
+	// commonWords matches the words in an exposure's evidence that are not part of a name.
 	commonWords = regexp.MustCompile(`关联|病例|确诊|阳性|无症状|感染者|密切|接触者?|密接|(?i:\b(case|close|contact|of|the|with)\b)`)
 	hanRun      = regexp.MustCompile(`\p{Han}{2,}`)
-	// maskedNumber is what identity.MaskFields leaves of a number, beside which a name may stand.
+	// maskedNumber matches a number masked by identity.MaskFields. A name may be next to it.
 	maskedNumber = regexp.MustCompile(`\d{3}\*{11}\d{3}`)
 	latinName    = regexp.MustCompile(`\p{Lu}\p{Latin}+`)
 )
@@ -32,7 +32,7 @@ func (d *document) noteCase(evidence string) {
 	d.cases = append(d.cases, evidence)
 	evidence = commonWords.ReplaceAllString(evidence, " ")
 	d.cases = append(d.cases, latinName.FindAllString(evidence, -1)...)
-	for _, run := range hanRun.FindAllString(evidence, -1) { // nothing says where in it a name ends
+	for _, run := range hanRun.FindAllString(evidence, -1) { // Chinese has no spaces, so take every pair of characters
 		for letters := []rune(run); len(letters) > 1; letters = letters[1:] {
 			d.cases = append(d.cases, string(letters[:2]))
 		}
@@ -45,12 +45,12 @@ func (d *document) text(s string) string {
 	if s == "" {
 		return s
 	}
-	named := index.Identifiers(s)
-	another := func(id string) bool { return !strings.EqualFold(id, d.Person) && !slices.Contains(d.own, id) }
-	repeats := func(name string) bool {
+	identifiers := index.Identifiers(s)
+	isAnotherPerson := func(id string) bool { return !strings.EqualFold(id, d.Person) && !slices.Contains(d.own, id) }
+	isInText := func(name string) bool {
 		return len([]rune(name)) > 1 && strings.Contains(strings.ToLower(s), strings.ToLower(name))
 	}
-	if d.joined || slices.ContainsFunc(named, another) || maskedNumber.MatchString(s) || slices.ContainsFunc(d.cases, repeats) {
+	if d.joined || slices.ContainsFunc(identifiers, isAnotherPerson) || maskedNumber.MatchString(s) || slices.ContainsFunc(d.cases, isInText) {
 		return withheld
 	}
 	return s

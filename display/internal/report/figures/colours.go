@@ -47,12 +47,12 @@ type Figure struct {
 
 // showFigures is GET /v1/figures: colours by county and reason.
 func (h *Handler) showFigures(w http.ResponseWriter, r *http.Request) error {
-	within, err := scopeOf(r)
+	area, err := scopeOf(r)
 	if err != nil {
 		return err
 	}
 	pages := h.cursorsOf(r)
-	pages.county = within.county()
+	pages.county = area.county()
 	after, err := pages.parse(r.URL.Query().Get("after"))
 	if err != nil {
 		return err
@@ -64,8 +64,8 @@ func (h *Handler) showFigures(w http.ResponseWriter, r *http.Request) error {
 	if byDay {
 		depth = source.Full
 	}
-	last, more, err := h.evaluatePage(r.Context(), within.county(), after, depth, now, func(who *rules.Entry, c *code.Evaluation) {
-		home, included := within.countyOf(who, c)
+	last, more, err := h.evaluatePage(r.Context(), area.county(), after, depth, now, func(who *rules.Entry, c *code.Evaluation) {
+		home, included := area.countyOf(who, c)
 		if !included {
 			return
 		}
@@ -87,7 +87,7 @@ func (h *Handler) showFigures(w http.ResponseWriter, r *http.Request) error {
 	}{Least: shown.least(), Figures: []Figure{}, Days: swabs.sorted(shown)}
 	out.fill(pages, more, last, tests.limit(now))
 	for f, n := range count {
-		if n >= leastShown || shown.exact(f.Division) {
+		if n >= minPublishedCount || shown.exact(f.Division) {
 			f.People = n
 			out.Figures = append(out.Figures, f)
 			out.People += n // including omitted figures in the total would reveal them
@@ -116,8 +116,8 @@ func figureOf(county string, c *code.Evaluation) Figure {
 
 // Turn counts the people of a county whose colour or level a draft rule set would change in the same way.
 type Turn struct {
-	Division  string `json:"division"` // "": not known, or what is rounded off the counties
-	Reason    string `json:"reason"`   // the gravest under the draft
+	Division  string `json:"division"` // "" if unknown, and in the row that sums the counties' rounding remainders
+	Reason    string `json:"reason"`   // the highest-risk reason under the draft
 	From      string `json:"from"`
 	FromLevel string `json:"from_level"`
 	To        string `json:"to"`
@@ -136,7 +136,7 @@ func (h *Handler) whatIf(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	within, err := scopeOf(r)
+	area, err := scopeOf(r)
 	if err != nil {
 		return err
 	}
@@ -156,7 +156,7 @@ func (h *Handler) whatIf(w http.ResponseWriter, r *http.Request) error {
 	pacer := pace.Loop{Share: jobs.ScanShare}
 	n, last, err := h.Codes.EvaluateAll(r.Context(), after, pagePeople, longer, source.Recent, now, func(who *rules.Entry, c *code.Evaluation) {
 		_ = pacer.Next(r.Context())
-		if home, included := within.countyOf(who, c); included {
+		if home, included := area.countyOf(who, c); included {
 			t.add(home, c)
 		}
 	})

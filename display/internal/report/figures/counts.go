@@ -35,28 +35,28 @@ type count struct {
 	Count    int    `json:"count"`
 }
 
-// What is counted beside colours: people, and appeals that wait for an answer.
+// The values of count.What other than colours. All count people, except countAppeals, which counts open appeals.
 const (
 	countSampled  = "sampled"  // a swab is known within the time that the rules look back
 	countWaiting  = "waiting"  // the newest swab has no result
-	countPositive = "positive" // under the rules in force
-	countApplied  = "applied"  // for a code
+	countPositive = "positive" // the test status is positive under the rules in force
+	countApplied  = "applied"  // the person has applied for a code
 	countDosed    = "dosed"
 	countAppeals  = "appeals"
 
-	countRestricted = "restricted" // by an office; the reason is the level
+	countRestricted = "restricted" // an office restricts the person; Reason has the level
 )
 
 const (
-	countPeople = 2000 // people in one step, which takes about 100 ms
-	countShare  = 0.01 // of a processor, unless that would take longer than counts.within
+	peoplePerCountStep = 2000 // people in one step, which takes about 100 ms
+	countShare         = 0.01 // of a processor, unless that would take longer than counts.within
 
-	countLasts   = 6 * time.Hour         // the greatest age of a row of the history that is restored
-	countResumes = 2 * countWithinUnread // the greatest age at which an interrupted count is continued
+	maxRestoreAge = 6 * time.Hour         // the greatest age of a row of the history that is restored
+	maxResumeAge  = 2 * countWithinUnread // the greatest age at which an interrupted count is continued
 )
 
 // counts is the background job that evaluates everybody, with its last result. The result omits counts
-// below leastShown, so they reach neither the metrics nor the history.
+// below minPublishedCount, so they reach neither the metrics nor the history.
 type counts struct {
 	*sources
 	survey  *survey
@@ -102,8 +102,8 @@ type place struct {
 // progress returns the fraction of people counted so far. Ids are evenly distributed, so the last id gives
 // the fraction.
 func (s *counts) progress() float64 {
-	if at := s.place.Load(); at != nil {
-		return float64(binary.BigEndian.Uint32(at.After[:])) / (1 << 32)
+	if position := s.place.Load(); position != nil {
+		return float64(binary.BigEndian.Uint32(position.After[:])) / (1 << 32)
 	}
 	return 0
 }
@@ -148,9 +148,9 @@ func (s *counts) latest() (asOf int64, of minutes.Counts) {
 	if of == nil {
 		asOf, of = found.asOf, minutes.Counts{}
 	}
-	for at, n := range found.people {
-		if n >= leastShown {
-			of[countName(at[0], countRestricted, at[1])] = n
+	for countyAndLevel, n := range found.people {
+		if n >= minPublishedCount {
+			of[countName(countyAndLevel[0], countRestricted, countyAndLevel[1])] = n
 		}
 	}
 	return asOf, of
@@ -159,7 +159,7 @@ func (s *counts) latest() (asOf int64, of minutes.Counts) {
 // restore loads the last counts from the history, because a new count may take a day after a start.
 func (s *counts) restore() {
 	now, last := s.Clock.Now(), minutes.Row{}
-	err := s.Minutes.Each(now.Add(-countLasts), now.Add(time.Hour), time.Minute, func(r minutes.Row) bool { last = r; return true })
+	err := s.Minutes.Each(now.Add(-maxRestoreAge), now.Add(time.Hour), time.Minute, func(r minutes.Row) bool { last = r; return true })
 	if err == nil && last.Counts != nil { // AsOf may be far older than the row, if a carrier was unreachable
 		maps.DeleteFunc(last.Counts, func(name string, _ int) bool { return countOf(name, 0).What == countRestricted })
 		s.result.CompareAndSwap(nil, &counted{asOf: last.AsOf.UnixMilli(), of: last.Counts})
@@ -169,13 +169,13 @@ func (s *counts) restore() {
 // step counts the next people, from where this or another process has stopped. It works on a copy, so a
 // failed step changes nothing.
 func (s *counts) step(ctx context.Context) (done bool, err error) {
-	at := s.place.Load()
-	if at == nil {
-		at = &place{sharedCounts: sharedCounts{AsOf: s.Now()}}
+	position := s.place.Load()
+	if position == nil {
+		position = &place{sharedCounts: sharedCounts{AsOf: s.Now()}}
 	}
-	found := &counted{asOf: at.AsOf, of: minutes.Counts{}, tests: at.Tests}
-	maps.Copy(found.of, at.Of)
-	last, more, err := s.addPeople(ctx, found, at.After)
+	found := &counted{asOf: position.AsOf, of: minutes.Counts{}, tests: position.Tests}
+	maps.Copy(found.of, position.Of)
+	last, more, err := s.addPeople(ctx, found, position.After)
 	if err == nil && !more {
 		err = s.addAppeals(found)
 	}
@@ -186,16 +186,16 @@ func (s *counts) step(ctx context.Context) (done bool, err error) {
 		s.place.Store(&place{sharedCounts{found.asOf, found.of, found.tests}, last})
 		return false, nil
 	}
-	maps.DeleteFunc(found.of, func(_ string, n int) bool { return n < leastShown })
+	maps.DeleteFunc(found.of, func(_ string, n int) bool { return n < minPublishedCount })
 	s.result.Store(found)
 	s.place.Store(nil)
 	return true, nil
 }
 
-// addPeople evaluates the next countPeople people behind after, and adds them to into.
+// addPeople evaluates the next peoplePerCountStep people past the cursor after, and adds them to into.
 func (s *counts) addPeople(ctx context.Context, into *counted, after identity.Person) (last identity.Person, more bool, err error) {
 	now, found := s.Now(), map[count]int{}
-	n, last, err := s.Codes.EvaluateAll(ctx, after, countPeople, s.RuleSets.Active(now), source.Recent, now, func(who *rules.Entry, c *code.Evaluation) {
+	n, last, err := s.Codes.EvaluateAll(ctx, after, peoplePerCountStep, s.RuleSets.Active(now), source.Recent, now, func(who *rules.Entry, c *code.Evaluation) {
 		mishap.InScan()
 		home, included := scope("").countyOf(who, c)
 		if !included {
@@ -205,10 +205,10 @@ func (s *counts) addPeople(ctx context.Context, into *counted, after identity.Pe
 		into.tests.observe(&c.Verdict)
 		countPerson(found, home, who, c, now)
 	})
-	for of, n := range found {
-		into.of[countName(of.Division, of.What, of.Reason)] += n
+	for key, n := range found {
+		into.of[countName(key.Division, key.What, key.Reason)] += n
 	}
-	return last, n == countPeople, err
+	return last, n == peoplePerCountStep, err
 }
 
 // countPerson counts an evaluated resident of the county home under their colour, and under each other

@@ -41,11 +41,11 @@ func (c cursors) format(last identity.Person) string {
 }
 
 func (c cursors) parse(text string) (after identity.Person, err error) {
-	key, encoded, sealed := strings.Cut(text, ".")
+	key, encoded, isSealed := strings.Cut(text, ".")
 	switch {
 	case text == "":
 		return after, nil
-	case !sealed && !c.sealed:
+	case !isSealed && !c.sealed:
 		return identity.ParsePerson(text)
 	}
 	raw, err := base64.RawURLEncoding.DecodeString(encoded)

@@ -14,7 +14,7 @@ import (
 type Day struct {
 	Day      string `json:"day"`
 	Division string `json:"division"`
-	What     string `json:"what"` // swabs, or of those: positive (taken alone), pool_positive
+	What     string `json:"what"` // swabs (all of them), positive (in a single tube) or pool_positive
 	Count    int    `json:"count"`
 }
 

@@ -13,23 +13,23 @@ import (
 // an officer or approver who sends ?exact=true, and only within their territory, where they can list the
 // people anyway. All other counts are safe to publish.
 type disclosure struct {
-	visit *access.Visit
-	asked bool // an officer or approver asked for exact counts
+	visit      *access.Visit
+	wantsExact bool // an officer or approver asked for exact counts
 }
 
 func disclosureOf(r *http.Request) disclosure {
 	return disclosureTo(web.Visit(r), r.URL.Query().Get("exact") == "true")
 }
 
-func disclosureTo(v *access.Visit, asked bool) disclosure {
+func disclosureTo(v *access.Visit, wantsExact bool) disclosure {
 	staff := v.Caller != nil && v.Caller.Roles&access.RolesOf(access.Officer, access.Approver) != 0
-	return disclosure{v, staff && asked}
+	return disclosure{v, staff && wantsExact}
 }
 
 // least returns the smallest count that is published. It is 0 in observe mode, where all counts are exact.
 func (d disclosure) least() int {
 	if d.visit.Enforced() {
-		return leastShown
+		return minPublishedCount
 	}
 	return 0
 }
@@ -38,13 +38,13 @@ func (d disclosure) exact(division string) bool {
 	if d.least() == 0 {
 		return true
 	}
-	return d.asked && d.visit.Covers(division)
+	return d.wantsExact && d.visit.Covers(division)
 }
 
-// rounded rounds n down to a multiple of leastShown. Omitting small counts is not enough when counts
+// rounded rounds n down to a multiple of minPublishedCount. Omitting small counts is not enough when counts
 // overlap: if 13 people have applied and 12 are green, the difference reveals one person. No sum or
 // difference of rounded counts is that small.
-func rounded(n int) int { return n - n%leastShown }
+func rounded(n int) int { return n - n%minPublishedCount }
 
 // count returns n, rounded down unless the caller may see the division's exact counts.
 func (d disclosure) count(division string, n int) int {
@@ -96,7 +96,7 @@ func (d disclosure) roundLines(all []ReportLine) []ReportLine {
 	return slices.DeleteFunc(all, func(l ReportLine) bool { return !d.exact(l.Division) && l.Last+l.Now == 0 })
 }
 
-// roundWork does the same for the counts of open work.
+// roundWork rounds the counts of open work in place, and drops the counts that round to zero.
 func (d disclosure) roundWork(all []Work) []Work {
 	for i := range all {
 		if w := &all[i]; !d.exact(w.Division) {

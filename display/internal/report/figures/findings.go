@@ -30,30 +30,30 @@ type officeCause struct{ office, cause string }
 // rules give.
 const beyondRules = ""
 
-// countOffice counts a person once under an office and cause. already lists the pairs under which the
+// countOffice counts a person once under an office and cause. counted lists the pairs under which the
 // person has been counted, and is returned with this pair added.
-func (s *findings) countOffice(one officeCause, already []officeCause) []officeCause {
-	if slices.Contains(already, one) {
-		return already
+func (s *findings) countOffice(key officeCause, counted []officeCause) []officeCause {
+	if slices.Contains(counted, key) {
+		return counted
 	}
 	if s.offices == nil {
 		s.offices = map[officeCause]int{}
 	}
-	s.offices[one]++
-	return append(already, one)
+	s.offices[key]++
+	return append(counted, key)
 }
 
 const (
-	endsSoon   = int64(24 * time.Hour / time.Millisecond) // how long before its end a restriction gets a task
-	sparedTime = int64(2 * time.Hour / time.Millisecond)  // the time allowed for a spared or softened task
-	testEvery  = int64(24 * time.Hour / time.Millisecond) // the shortest interval between required tests
+	endsSoon       = int64(24 * time.Hour / time.Millisecond) // how long before its end a restriction gets a task
+	sparedTaskTime = int64(2 * time.Hour / time.Millisecond)  // the time allowed for a spared or softened task
+	testInterval   = int64(24 * time.Hour / time.Millisecond) // the shortest interval between required tests
 )
 
 // findings is the result of one pass of the survey.
 type findings struct {
 	asOf       int64
 	restricted int                           // people with a restriction in force
-	tasks      *tasks.Survey                 // takes the people to be followed up
+	tasks      *tasks.Survey                 // collects the follow-up tasks
 	people     map[[2]string]int             // restricted, by county and level
 	listed     map[string][]displaypb.Person // the people on each division's offline restriction list
 	offices    map[officeCause]int           // people whom an office restricts for a cause
@@ -104,16 +104,16 @@ func (s *findings) addPerson(snap *office.Snapshot, p displaypb.Person, restrict
 // addFollowUps adds the tasks that a restriction needs now. A division to which the task was handed on gets
 // a handover task if nothing else is due.
 func (s *findings) addFollowUps(snap *office.Snapshot, p displaypb.Person, h *rules.Held, home string, tests []colour.Test) {
-	t, owed := taskOf(snap, h.ID, p), false
+	t, hasTask := taskOf(snap, h.ID, p), false
 	add := func(kind string, since, due int64) {
-		owed = s.addTask(t, tasks.Task{Kind: kind, Division: home, Since: since, Due: due}) || owed
+		hasTask = s.addTask(t, tasks.Task{Kind: kind, Division: home, Since: since, Due: due}) || hasTask
 	}
 	if !colour.Meet(home, h.Fact.Source) {
-		add(tasks.KindHandover, h.Fact.From, h.Fact.From+testEvery)
+		add(tasks.KindHandover, h.Fact.From, h.Fact.From+testInterval)
 	}
 	if h.SparedAt != 0 { // after the release, the person may believe that they are free
 		since := max(h.SparedAt, h.Fact.From)
-		add(tasks.KindSpared, since, since+sparedTime)
+		add(tasks.KindSpared, since, since+sparedTaskTime)
 	}
 	if end := h.End(); end-s.asOf <= endsSoon {
 		add(tasks.KindEnding, end-endsSoon, end)
@@ -124,10 +124,10 @@ func (s *findings) addFollowUps(snap *office.Snapshot, p displaypb.Person, h *ru
 		due = m.NextTest(h.Fact.From, h.End(), s.asOf, tests)
 	}
 	if due != 0 && due < s.asOf {
-		add(tasks.KindTest, due, due+testEvery)
+		add(tasks.KindTest, due, due+testInterval)
 	}
-	if !owed && t.Division != "" && t.DoneAt == 0 {
-		add(tasks.KindHandover, t.Since, t.Since+testEvery)
+	if !hasTask && t.Division != "" && t.DoneAt == 0 {
+		add(tasks.KindHandover, t.Since, t.Since+testInterval)
 	}
 	for _, division := range tasks.HandedTo(t) {
 		s.list(p, division)
@@ -138,7 +138,7 @@ func (s *findings) addFollowUps(snap *office.Snapshot, p displaypb.Person, h *ru
 // is a case that kept the dates or tests of its earlier contact row.
 func (s *findings) addIfSoftened(snap *office.Snapshot, state *rules.State, h *rules.Held, home string) {
 	if references.SoftensUnseen(state, h, s.asOf) || editions.KeepsLeftOver(snap.Office.Core, state, h) {
-		s.addTask(taskOf(snap, h.ID, h.Fact.Person), tasks.Task{Kind: tasks.KindSoftened, Division: home, Since: h.Fact.At, Due: h.Fact.At + sparedTime})
+		s.addTask(taskOf(snap, h.ID, h.Fact.Person), tasks.Task{Kind: tasks.KindSoftened, Division: home, Since: h.Fact.At, Due: h.Fact.At + sparedTaskTime})
 	}
 }
 
@@ -187,16 +187,18 @@ func taskOf(snap *office.Snapshot, about displaypb.ID, p displaypb.Person) *rule
 	return rules.TaskOf(v, about, p)
 }
 
-// addTask adds the task c with the state and division that follow from the acts in t, unless the task is done.
-func (s *findings) addTask(t *rules.Task, c tasks.Task) (added bool) {
-	if again := t.DoneAt + testEvery; c.Kind == tasks.KindTest && t.DoneAt >= c.Since && again < s.asOf { // no swab followed the call, so the task reopens
-		c.Since, c.Due = again, again+testEvery
+// addTask adds a task with the state and division that follow from the acts in t, unless the task is done.
+func (s *findings) addTask(t *rules.Task, task tasks.Task) (added bool) {
+	reopensAt := t.DoneAt + testInterval
+	isDoneTestCall := task.Kind == tasks.KindTest && t.DoneAt >= task.Since
+	if isDoneTestCall && reopensAt < s.asOf { // no swab followed the call, so the task reopens
+		task.Since, task.Due = reopensAt, reopensAt+testInterval
 	}
-	if t.DoneAt >= c.Since {
+	if t.DoneAt >= task.Since {
 		return false
 	}
-	c.About, c.Person, c.State, c.Division = t.About, t.Person, t.State, cmp.Or(t.Division, c.Division)
-	s.tasks.Add(c)
+	task.About, task.Person, task.State, task.Division = t.About, t.Person, t.State, cmp.Or(t.Division, task.Division)
+	s.tasks.Add(task)
 	return true
 }
 
@@ -221,7 +223,7 @@ func nextTestDue(ends *colour.Ending, from int64, tests []colour.Test) int64 {
 			last = max(last, t.Sampled)
 		}
 	}
-	return last + max(ends.Apart, testEvery)
+	return last + max(ends.Apart, testInterval)
 }
 
 // Unequal is a group of people who got different levels, although one office restricted them on the same
@@ -233,7 +235,7 @@ type Unequal struct {
 	Reason    string         `json:"reason"`
 	Evidence  string         `json:"evidence"`
 	Day       string         `json:"day"`
-	Levels    map[string]int `json:"levels"`  // people under each
+	Levels    map[string]int `json:"levels"`  // the number of people at each level
 	Example   string         `json:"example"` // the first person found with another level
 
 	group uint64
@@ -262,9 +264,9 @@ func (s *findings) addToGroup(h *rules.Held, p displaypb.Person) {
 		levels = new([displaypb.Purple + 1]uint32)
 		s.groups[key] = levels
 	}
-	alike := levels[f.Level] > 0 || *levels == [displaypb.Purple + 1]uint32{}
+	addsNoSecondLevel := levels[f.Level] > 0 || *levels == [displaypb.Purple + 1]uint32{}
 	levels[f.Level]++
-	if !alike && len(s.unequal) < maxUnequal && !slices.ContainsFunc(s.unequal, func(u Unequal) bool { return u.group == key }) {
+	if !addsNoSecondLevel && len(s.unequal) < maxUnequal && !slices.ContainsFunc(s.unequal, func(u Unequal) bool { return u.group == key }) {
 		day := time.UnixMilli(f.At).In(calendar.Zone).Format(time.DateOnly)
 		s.unequal = append(s.unequal, Unequal{Source: f.Source, Reference: f.Reference, Reason: f.Cause.String(), Evidence: f.Evidence, Day: day, Example: identity.Person(p).String(), group: key})
 	}

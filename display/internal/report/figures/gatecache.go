@@ -11,10 +11,10 @@ import (
 // gateLists caches the offline restriction lists by division, because hundreds of gates in a county ask for
 // the same list.
 type gateLists struct {
-	mu     sync.Mutex
-	made   map[string]gateList
-	bytes  int
-	queued []string // divisions whose lists the job must build; it is working on the first
+	mu         sync.Mutex
+	byDivision map[string]gateList
+	bytes      int
+	queued     []string // divisions whose lists the job must build; it is working on the first
 }
 
 type gateList struct {
@@ -28,43 +28,43 @@ type gateList struct {
 }
 
 const (
-	GateListPace   = 5 * time.Minute  // a list serves as long as this, unless an approval outdates it
-	gateListRetry  = 15 * time.Second // replaces GateListPace while the documents of swabs cannot be read
-	gateListsKept  = 2048
-	gateListsBytes = 48 << 20 // a million people take 2 MB
-	gateListsQueue = 256
+	GateListPace       = 5 * time.Minute  // a list serves as long as this, unless an approval outdates it
+	gateListRetry      = 15 * time.Second // replaces GateListPace while the documents of swabs cannot be read
+	maxGateLists       = 2048
+	maxGateListBytes   = 48 << 20 // a million people take 2 MB
+	maxQueuedGateLists = 256
 )
 
 // get returns a division's cached list for the given day, or the zero list. current is false if the list
-// should be rebuilt: it is too old, or it lacks positives and whole says that they are known now.
-func (l *gateLists) get(division string, now int64, day int, whole bool) (_ gateList, current bool) {
+// should be rebuilt: it is too old, or it lacks positives and positivesKnown is now set.
+func (l *gateLists) get(division string, now int64, day int, positivesKnown bool) (_ gateList, current bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	made, ok := l.made[division]
-	if !ok || made.day != day {
+	list, ok := l.byDivision[division]
+	if !ok || list.day != day {
 		return gateList{}, false
 	}
-	improvable := whole && !made.whole
+	improvable := positivesKnown && !list.whole
 	pace := GateListPace
-	if made.swabsUnread {
+	if list.swabsUnread {
 		pace = gateListRetry
 	}
-	return made, now-made.at < pace.Milliseconds() && !improvable
+	return list, now-list.at < pace.Milliseconds() && !improvable
 }
 
 // put keeps a list, and drops the oldest ones to make room.
-func (l *gateLists) put(division string, made gateList) {
+func (l *gateLists) put(division string, list gateList) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.made == nil {
-		l.made = map[string]gateList{}
+	if l.byDivision == nil {
+		l.byDivision = map[string]gateList{}
 	}
-	l.bytes += len(made.raw) - len(l.made[division].raw)
-	l.made[division] = made
-	for len(l.made) > gateListsKept || l.bytes > gateListsBytes {
-		oldest := slices.MinFunc(slices.Collect(maps.Keys(l.made)), func(a, b string) int { return cmp.Compare(l.made[a].at, l.made[b].at) })
-		l.bytes -= len(l.made[oldest].raw)
-		delete(l.made, oldest)
+	l.bytes += len(list.raw) - len(l.byDivision[division].raw)
+	l.byDivision[division] = list
+	for len(l.byDivision) > maxGateLists || l.bytes > maxGateListBytes {
+		oldest := slices.MinFunc(slices.Collect(maps.Keys(l.byDivision)), func(a, b string) int { return cmp.Compare(l.byDivision[a].at, l.byDivision[b].at) })
+		l.bytes -= len(l.byDivision[oldest].raw)
+		delete(l.byDivision, oldest)
 	}
 }
 
@@ -73,7 +73,7 @@ func (l *gateLists) put(division string, made gateList) {
 func (l *gateLists) enqueue(division string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if len(l.queued) < gateListsQueue && !slices.Contains(l.queued, division) {
+	if len(l.queued) < maxQueuedGateLists && !slices.Contains(l.queued, division) {
 		l.queued = append(l.queued, division)
 	}
 }

@@ -30,7 +30,7 @@ func unlisted(candidates iter.Seq[identity.Person], listed []displaypb.Person) (
 	return people
 }
 
-// checkCandidates adds to a draft those of its next candidates who belong on the list.
+// checkCandidates reads a draft's next candidates, and adds those who belong on the list to d.people.
 func (h *Handler) checkCandidates(snap *office.Snapshot, d *gateListDraft) error {
 	next := d.candidates[:min(len(d.candidates), gateListPart)]
 	var restricted []displaypb.Person
@@ -68,11 +68,11 @@ const approvalLag = 15 * time.Second
 
 // missesApproval reports whether an office in or above a division has approved a list of people
 // that a gate's list may lack.
-func (h *Handler) missesApproval(division string, made gateList) bool {
-	if h.Now()-made.at < approvalLag.Milliseconds() {
+func (h *Handler) missesApproval(division string, list gateList) bool {
+	if h.Now()-list.at < approvalLag.Milliseconds() {
 		return false
 	}
-	since := made.begunAt - approvalLag.Milliseconds()
+	since := list.begunAt - approvalLag.Milliseconds()
 	decided, _ := h.Lists.Lately(since) // if lists cannot be read, neither can their people
 	return slices.ContainsFunc(decided, func(l rules.List) bool {
 		if l.Approved == nil || l.Approved.At <= since {

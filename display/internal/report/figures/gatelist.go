@@ -26,9 +26,9 @@ import (
 )
 
 const (
-	gateListMost   = 2_000_000 // people: more than any county has, and what a browser can store
-	gateListInline = 100_000   // people: a longer list is made by a job, and not within a request
-	gateListPart   = 5000      // people whose documents are looked up between two rests
+	gateListMaxPeople = 2_000_000 // people: more than any county has, and what a browser can store
+	gateListInline    = 100_000   // people: a longer list is made by a job, and not within a request
+	gateListPart      = 5000      // people whose documents are looked up between two rests
 )
 
 var errGateListPending = problem.New(problem.Unavailable, "the list of this division is long, and is being made", "ask again in a minute; the list that the gate has counts until midnight").After(20 * time.Second)
@@ -53,7 +53,7 @@ func (h *Handler) showGateList(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// gateListOf returns a division's list. While the job makes a long one, it returns the day's previous list, or nil.
+// gateListOf returns a division's list. While the job builds a long list, it returns the day's previous list, or nil.
 func (h *Handler) gateListOf(ctx context.Context, division string) ([]byte, error) {
 	cached := func() (raw []byte, final bool) {
 		queued := h.gateLists.isQueued(division)
@@ -128,13 +128,13 @@ func (h *Handler) surveyDay() int {
 // gateListDraft is a list that is being made.
 type gateListDraft struct {
 	division   string
-	asOf       time.Time // of the survey
+	asOf       time.Time // when the survey began
 	begunAt    int64
 	whole      bool               // the positives were known
-	people     []displaypb.Person // whose documents are yet to be looked up
-	candidates []identity.Person  // who may have been restricted since the survey, and are yet to be checked
-	unnumbered []personDocuments  // of whom display lacks a number, and whose swabs are yet to be asked for
-	missing    int
+	people     []displaypb.Person // listed people whose documents must still be looked up
+	candidates []identity.Person  // unchecked people who may have been restricted since the survey
+	unnumbered []personDocuments  // people whose numbers must be fetched from their swabs
+	missing    int                // people who could not be listed
 	builder    *token.GateListBuilder
 
 	swabsUnread bool // the documents of some swabs could not be read
@@ -163,12 +163,12 @@ func (h *Handler) beginGateList(ctx context.Context, division string) (*gateList
 	}
 	slices.SortFunc(people, comparePeople)
 	people = slices.Compact(people)
-	if len(people) > gateListMost {
-		return nil, problem.New(problem.TooLarge, "more than "+rest.People(gateListMost)+" are restricted there", "ask for the list of a smaller division")
+	if len(people) > gateListMaxPeople {
+		return nil, problem.New(problem.TooLarge, "more than "+rest.People(gateListMaxPeople)+" are restricted there", "ask for the list of a smaller division")
 	}
 	// A record that has failed the survey would fail the list too, so it counts as missing.
 	candidates := slices.DeleteFunc(unlisted(indexed, people), func(p identity.Person) bool { return slices.Contains(found.skipped, p) })
-	checked := min(len(candidates), gateListMost-len(people))
+	checked := min(len(candidates), gateListMaxPeople-len(people))
 	missing := len(found.skipped) + unread + len(candidates) - checked
 	return &gateListDraft{
 		division: division, asOf: time.UnixMilli(found.asOf), whole: whole, people: people, missing: missing, builder: token.NewGateListBuilder(),
@@ -259,18 +259,18 @@ func documentsOf(snap *office.Snapshot, p identity.Person) (out personDocuments,
 		}
 		all = append(all, found.Persons...)
 	}
-	for _, one := range all {
-		if v, err = snap.ViewOf(one); err != nil {
+	for _, document := range all {
+		if v, err = snap.ViewOf(document); err != nil {
 			return out, err
 		}
 		before := len(out.numbers)
-		if kind, key, sealed, ok := rules.DocumentOf(v, displaypb.Person(one)); ok {
-			out.numbers = addDocument(snap.Office.Vault, out.numbers, one, kind, key, sealed)
-		} else if all := travel.Arrivals(travel.Entries(v, displaypb.Person(one)), snap.At); len(all) > 0 {
-			out.numbers = addDocument(snap.Office.Vault, out.numbers, one, all[0].DocumentKind, all[0].KeyID, all[0].Sealed)
+		if kind, key, sealed, ok := rules.DocumentOf(v, displaypb.Person(document)); ok {
+			out.numbers = addDocument(snap.Office.Vault, out.numbers, document, kind, key, sealed)
+		} else if all := travel.Arrivals(travel.Entries(v, displaypb.Person(document)), snap.At); len(all) > 0 {
+			out.numbers = addDocument(snap.Office.Vault, out.numbers, document, all[0].DocumentKind, all[0].KeyID, all[0].Sealed)
 		}
 		if len(out.numbers) == before {
-			out.unnumbered = append(out.unnumbered, one)
+			out.unnumbered = append(out.unnumbered, document)
 		}
 	}
 	return out, nil

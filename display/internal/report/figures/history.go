@@ -28,7 +28,7 @@ const (
 // HistoryRow has the counts of one minute.
 type HistoryRow struct {
 	At     string  `json:"at"`
-	AsOf   string  `json:"as_of"` // when the count of everybody began, or its tests end if that is earlier
+	AsOf   string  `json:"as_of"` // when the count began, or the end of its test data if that is earlier
 	Counts []count `json:"counts"`
 }
 
@@ -68,7 +68,7 @@ func parseTimeOr(text string, fallback time.Time) (time.Time, error) {
 	return calendar.Parse(text, calendar.Zone)
 }
 
-// showHistory is GET /v1/figures/history: what this process has counted, by the minute.
+// showHistory is GET /v1/figures/history: it returns this process's stored counts, minute by minute.
 func (h *Handler) showHistory(w http.ResponseWriter, r *http.Request) error {
 	s, err := parseSpan(r.URL.Query(), h.Clock.Now())
 	if err != nil {
@@ -78,7 +78,7 @@ func (h *Handler) showHistory(w http.ResponseWriter, r *http.Request) error {
 	out := struct {
 		Least int          `json:"least"` // counts below this are left out
 		Rows  []HistoryRow `json:"rows"`
-	}{leastShown, []HistoryRow{}}
+	}{minPublishedCount, []HistoryRow{}}
 	total, shown := 0, disclosureOf(r)
 	if h.Minutes != nil {
 		err = h.Minutes.Each(s.from, s.until, s.step, func(m minutes.Row) bool {

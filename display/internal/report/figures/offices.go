@@ -23,16 +23,16 @@ func (h *Handler) showOffices(w http.ResponseWriter, r *http.Request) error {
 		AsOf    *string       `json:"as_of"` // null: this process has not seen everybody yet
 		Least   int           `json:"least"`
 		Offices []OfficeCount `json:"offices"`
-		Marked  []OfficeCount `json:"marked"` // restricted more gravely or for longer than the rules say
-	}{Least: leastShown, Offices: []OfficeCount{}, Marked: []OfficeCount{}}
+		Marked  []OfficeCount `json:"marked"` // restricted at a higher level or for longer than the rules say
+	}{Least: minPublishedCount, Offices: []OfficeCount{}, Marked: []OfficeCount{}}
 	if s := h.survey.result.Load(); s != nil {
 		at := rest.FormatTime(s.asOf)
 		out.AsOf = &at
 		shown := disclosureTo(web.Visit(r), false)
-		for of, n := range s.offices {
-			switch count := (OfficeCount{of.office, of.cause, shown.count(of.office, n)}); {
-			case n < leastShown:
-			case of.cause == beyondRules:
+		for key, n := range s.offices {
+			switch count := (OfficeCount{key.office, key.cause, shown.count(key.office, n)}); {
+			case n < minPublishedCount:
+			case key.cause == beyondRules:
 				out.Marked = append(out.Marked, count)
 			default:
 				out.Offices = append(out.Offices, count)

@@ -118,7 +118,7 @@ func (h *Handler) showReport(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	t, shown := newTally(e.at-editionEvery.Milliseconds(), e.at), disclosureOf(r)
-	if shown.asked && e.division != "" && shown.visit.Enforced() && !shown.visit.Covers(e.division) {
+	if shown.wantsExact && e.division != "" && shown.visit.Enforced() && !shown.visit.Covers(e.division) {
 		return problem.New(problem.ScopeForbidden, "exact counts are for the territory of your access token, and this division is not within it", "ask for your own division, or without exact for counts that are rounded down to tens")
 	}
 	next, err := h.tallyPeople(r.Context(), &e, t)
@@ -146,34 +146,34 @@ func (h *Handler) showReport(w http.ResponseWriter, r *http.Request) error {
 // tallyPeople adds the next page of currently or formerly restricted people to t. It returns the cursor of
 // the following page, or "" at the end.
 func (h *Handler) tallyPeople(ctx context.Context, e *edition, t *tally) (next string, err error) {
-	x := newMeasurer(t, h.Lists.AsOf, h.RuleSets, h.Division)
-	other, tx := newMeasurer(t, h.Lists.AsOf, h.RuleSets, h.Division), h.Begin(ctx)
+	own := newMeasurer(t, h.Lists.AsOf, h.RuleSets, h.Division)
+	linked, tx := newMeasurer(t, h.Lists.AsOf, h.RuleSets, h.Division), h.Begin(ctx)
 	defer func() { err = cmp.Or(err, tx.Close()) }()
 	var awaitingTests []measured // people whose tests must be fetched first
 	var people []identity.Person
 	seen := 0
 	err = h.EachPerson(ctx, e.after, func(v machine.View, p displaypb.Person, fill func(*rules.State)) bool {
-		m, known := x.measure(v, p, fill)
-		if !known {
+		m, hasRestrictions := own.measure(v, p, fill)
+		if !hasRestrictions {
 			return true
 		}
 		seen++
 		if seen == pagePeople {
 			next = e.cursors.format(identity.Person(p))
 		}
-		var asked bool
-		if len(x.after.Joins) > 0 {
-			if documents := tx.Documents(identity.Person(p)); other.addLinked(&m, tx, documents) {
-				m.division, asked = e.place(divisionOf(tx, documents))
+		var inReport bool
+		if len(own.after.Joins) > 0 {
+			if documents := tx.Documents(identity.Person(p)); linked.addLinked(&m, tx, documents) {
+				m.division, inReport = e.place(divisionOf(tx, documents))
 			}
 		} else if len(m.before)+len(m.after) > 0 {
-			m.division, asked = e.place(cmp.Or(rules.DivisionOf(v, p), m.syntheticHome()))
+			m.division, inReport = e.place(cmp.Or(rules.DivisionOf(v, p), m.syntheticHome()))
 		}
 		switch {
-		case asked && m.needsTests():
+		case inReport && m.needsTests():
 			m.detach()
 			awaitingTests, people = append(awaitingTests, m), append(people, identity.Person(p))
-		case asked:
+		case inReport:
 			t.addPerson(&m, nil)
 		}
 		return next == ""
@@ -188,7 +188,7 @@ func (h *Handler) tallyPeople(ctx context.Context, e *edition, t *tally) (next s
 	})
 }
 
-// divisionOf is rules.DivisionOf for all of a person's documents.
+// divisionOf returns the home in the newest application among the documents, or else the first rules.DivisionOf.
 func divisionOf(tx *core.Tx, documents []identity.Person) (division string) {
 	var applied int64
 	for _, document := range documents {

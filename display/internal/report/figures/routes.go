@@ -8,7 +8,7 @@ import (
 	"qianma/display/internal/service/core"
 )
 
-// Part is the routes and the jobs.
+// Part returns the routes and the jobs.
 func (h *Handler) Part() core.Part {
 	return core.Part{
 		Routes: []web.Route{

@@ -55,15 +55,15 @@ func (h *Handler) TellCounts() ([]byte, error) {
 
 // renew begins a pass. The pass copies another display's count if it can, and otherwise counts by itself.
 func (s *counts) renew() jobs.Step {
-	if at := s.place.Load(); at != nil && !s.canResume(at) {
+	if position := s.place.Load(); position != nil && !s.canResume(position) {
 		s.place.Store(nil)
 	}
-	own := false
+	countsLocally := false
 	return func(ctx context.Context) (done bool, err error) {
 		failed := true // stays true after a panic
 		defer func() { s.failing.Store(failed) }()
-		own = own || !s.copyFromLeader(ctx)
-		if !own {
+		countsLocally = countsLocally || !s.copyFromLeader(ctx)
+		if !countsLocally {
 			failed = false
 			return true, nil
 		}
@@ -74,9 +74,9 @@ func (s *counts) renew() jobs.Step {
 }
 
 // canResume reports whether an unfinished count is neither too old nor dated in the future.
-func (s *counts) canResume(at *place) bool {
-	age := s.Now() - at.AsOf
-	return 0 <= age && age <= countResumes.Milliseconds()
+func (s *counts) canResume(position *place) bool {
+	age := s.Now() - position.AsOf
+	return 0 <= age && age <= maxResumeAge.Milliseconds()
 }
 
 // copyFromLeader fetches the counting display's position, and its result if that is newer than the local

@@ -17,8 +17,8 @@ import (
 
 const countShown = "shown"
 
-// shown keeps how many codes this process has answered in each minute. Unlike the counts of
-// people these differ between processes, so a reader asks every display and code server and adds them up.
+// shown records how many codes this process has served in each minute. These counts differ between processes, so a reader
+// asks every display and code server and adds them up.
 type shown struct {
 	*code.Handler
 	log *minutes.Log
@@ -49,7 +49,7 @@ func (s shown) record(context.Context) error {
 
 // show is GET /v1/figures/shown: a sum for each step in which this process has counted.
 func (s shown) show(w http.ResponseWriter, r *http.Request) error {
-	asked, err := parseSpan(r.URL.Query(), s.Clock.Now())
+	period, err := parseSpan(r.URL.Query(), s.Clock.Now())
 	if err != nil {
 		return err
 	}
@@ -59,8 +59,8 @@ func (s shown) show(w http.ResponseWriter, r *http.Request) error {
 	}
 	rows := []row{}
 	if s.log != nil {
-		err = s.log.Each(asked.from, asked.until, time.Minute, func(m minutes.Row) bool {
-			at := rest.FormatTime(asked.from.Add(m.At.Sub(asked.from).Truncate(asked.step)).UnixMilli())
+		err = s.log.Each(period.from, period.until, time.Minute, func(m minutes.Row) bool {
+			at := rest.FormatTime(period.from.Add(m.At.Sub(period.from).Truncate(period.step)).UnixMilli())
 			if len(rows) == 0 || rows[len(rows)-1].At != at {
 				rows = append(rows, row{At: at})
 			}

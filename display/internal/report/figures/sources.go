@@ -15,7 +15,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Config is what figures need beside the office.
+// Config holds the dependencies of a Handler.
 type Config struct {
 	Visitors visitortask.Source // supplies tasks about other provinces' results and restrictions
 	Codes    *code.Handler
@@ -33,7 +33,7 @@ type Config struct {
 	UnusualReaders UnusualReaders
 }
 
-// sources are what figures are made from.
+// sources holds the dependencies that the handler and its background scans share.
 type sources struct {
 	*office.Office
 	Config
@@ -55,5 +55,5 @@ const pagePeople = 20_000
 
 var errUnknown = problem.New(problem.Unavailable, "this process has just begun, and has not yet seen who is restricted", "ask again in a minute, or ask another display").After(10 * time.Second)
 
-// leastShown is the smallest count that is published. A smaller count could identify a person.
-const leastShown = 10
+// minPublishedCount is the smallest count that is published. A smaller count could identify a person.
+const minPublishedCount = 10

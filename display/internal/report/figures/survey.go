@@ -40,13 +40,13 @@ type survey struct {
 }
 
 const (
-	surveyShare    = 0.03             // of a processor
-	surveyPause    = time.Minute      // between two passes
-	surveyRate     = 50_000           // restricted people a minute, averaged over passes and pauses
-	urgentSurvey   = 10 * time.Second // the goal of a pass while gates wait for it
-	partRecords    = 200_000          // the most records in one step, which takes about 100 ms
-	partRestricted = 5000             // the most restricted people in one step
-	firstWait      = 3 * time.Second  // of a request, for the first pass
+	surveyShare       = 0.03             // of a processor
+	surveyPause       = time.Minute      // between two passes
+	surveyRate        = 50_000           // restricted people a minute, averaged over passes and pauses
+	urgentSurvey      = 10 * time.Second // the goal of a pass while gates wait for it
+	recordsPerStep    = 200_000          // the most records in one step, which takes about 100 ms
+	restrictedPerStep = 5000             // the most restricted people in one step
+	firstWait         = 3 * time.Second  // how long a request waits for the first pass
 )
 
 func (s *survey) job() jobs.Job {
@@ -90,7 +90,7 @@ type surveyPass struct {
 	*survey
 	found    *findings
 	midnight int64           // the end of the day on which it began
-	after    identity.Person // the last whose record was read
+	after    identity.Person // the last person whose record was read
 	read     bool            // all records have been read
 	warned   bool            // a failure to read a visitor's tasks has been logged
 	pending  []pendingPerson // people whose tests must still be fetched
@@ -124,7 +124,7 @@ func midnightAfter(at int64) int64 {
 }
 
 func (s *surveyPass) step(ctx context.Context) (done bool, err error) {
-	if _, on := s.RuleSets.Current(s.Now()); !on.Known() || s.AnyShard(s.IsUnknown) {
+	if _, basis := s.RuleSets.Current(s.Now()); !basis.Known() || s.AnyShard(s.IsUnknown) {
 		return false, errUnknown
 	}
 	snap := s.Open(ctx)
@@ -165,12 +165,12 @@ func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) err
 				state.Held[i].ID = tasks.About(s.Lists, &state, &state.Held[i])
 			}
 			covered := len(state.Held)+len(state.Waiting) == 0 || s.CovidCovers(identity.Person(p), &state)
-			idle := func(h rules.Held) bool {
+			isInactive := func(h rules.Held) bool {
 				return !core.InForce(&h, s.found.asOf) || core.Elsewhere(h.Fact.Scope, s.Division, "") || !covered
 			}
 			var homes []string
 			for i := range state.Held { // before DeleteFunc below removes the earlier editions
-				if h := &state.Held[i]; !idle(*h) {
+				if h := &state.Held[i]; !isInactive(*h) {
 					home, _ := roster.Home(s.Core, v, &state, h) // on an error use the best guess, rather than fail the whole pass
 					homes = append(homes, home)
 					s.found.addIfSoftened(snap, &state, h, home)
@@ -179,17 +179,18 @@ func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) err
 			if covered {
 				s.listUpcoming(snap, v, p, &state, &lists)
 			}
-			held := slices.DeleteFunc(state.Held, idle)
+			held := slices.DeleteFunc(state.Held, isInactive)
 			s.found.countOutsider(s.Core, v, &state, p, held)
+			needsTests := func(h rules.Held) bool { return stored.EndsByTests(&h.Fact) || testDays(snap, &h) != nil }
 			switch {
-			case travel.MayColour(state.Extra), paperreport.HasPositive(state.Extra), slices.ContainsFunc(held, func(h rules.Held) bool { return stored.EndsByTests(&h.Fact) || testDays(snap, &h) != nil }):
+			case travel.MayColour(state.Extra), paperreport.HasPositive(state.Extra), slices.ContainsFunc(held, needsTests):
 				s.pending = append(s.pending, pendingPerson{s.after, slices.Clone(held), homes})
 			case len(held) > 0:
 				s.found.addPerson(snap, p, held, homes, nil)
 			}
 			restricted += min(len(held), 1)
 		})
-		more = seen == partRecords || restricted == partRestricted
+		more = seen == recordsPerStep || restricted == restrictedPerStep
 		return !more
 	})
 	s.found.restricted += restricted
@@ -227,19 +228,19 @@ func (s *surveyPass) readTests(ctx context.Context, snap *office.Snapshot) error
 	}
 	now := s.Now()
 	return s.Codes.EvaluateMany(ctx, people, now, func(_ int, c *code.Evaluation) {
-		one := s.pending[0]
+		next := s.pending[0]
 		s.pending = s.pending[1:]
-		s.found.attempt(one.person, func() {
+		s.found.attempt(next.person, func() {
 			c.Judge(now, s.Division, "")
-			s.found.addPerson(snap, displaypb.Person(one.person), one.held, one.homes, c.Input.Tests)
+			s.found.addPerson(snap, displaypb.Person(next.person), next.held, next.homes, c.Input.Tests)
 			if !c.Input.Outbreaks.NoCovid && travel.Colours(c, s.midnight) { // a traveller may be anywhere
-				s.found.list(displaypb.Person(one.person), s.Division)
-				owed, err := s.Visitors.Of(snap, displaypb.Person(one.person), c)
+				s.found.list(displaypb.Person(next.person), s.Division)
+				visitorTasks, err := s.Visitors.Of(snap, displaypb.Person(next.person), c)
 				if err != nil && !s.warned {
 					s.warned = true
 					s.Logger.Warn("a visitor's tasks cannot be read, and may be missing until the next pass", "error", err)
 				}
-				for _, t := range owed {
+				for _, t := range visitorTasks {
 					s.found.addTask(taskOf(snap, t.About, t.Person), t)
 				}
 			}

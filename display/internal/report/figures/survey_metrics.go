@@ -21,9 +21,9 @@ func (s *survey) Collect(to chan<- prometheus.Metric) {
 	if result == nil {
 		return
 	}
-	for of, n := range result.people {
-		if n >= leastShown {
-			to <- prometheus.MustNewConstMetric(restrictedPeople, prometheus.GaugeValue, s.gauge(n), of[0], of[1])
+	for countyAndLevel, n := range result.people {
+		if n >= minPublishedCount {
+			to <- prometheus.MustNewConstMetric(restrictedPeople, prometheus.GaugeValue, s.gauge(n), countyAndLevel[0], countyAndLevel[1])
 		}
 	}
 	to <- prometheus.MustNewConstMetric(unequalGroups, prometheus.GaugeValue, float64(len(result.unequal)))

@@ -27,9 +27,9 @@ const (
 	freedRules    = "rules"       // new rules ended it sooner
 )
 
-// ways lists how a person can be freed, by precedence. If several restrictions ended in different ways, the
+// freedPrecedence lists how a person can be freed, by precedence. If several restrictions ended in different ways, the
 // report uses the way that comes first here.
-var ways = []string{freedAppeal, freedDecision, freedTest, freedRules, freedDate}
+var freedPrecedence = []string{freedAppeal, freedDecision, freedTest, freedRules, freedDate}
 
 // ReportLine is the number of a division's people at one level, with the changes since the previous report:
 // Last + Gained - Freed = Now.
@@ -38,7 +38,7 @@ type ReportLine struct {
 	Level    string         `json:"level"`
 	Last     int            `json:"last"`
 	Gained   map[string]int `json:"gained"` // by cause
-	Freed    map[string]int `json:"freed"`  // by way
+	Freed    map[string]int `json:"freed"`  // by how the people were freed
 	Now      int            `json:"now"`
 }
 
@@ -152,28 +152,28 @@ func (t *tally) line(division string, level displaypb.Level) *ReportLine {
 
 // addPerson counts one person, under their highest-level restriction at each closing time.
 func (t *tally) addPerson(m *measured, tests []colour.Test) {
-	was, is := t.gravest(m.before, tests, t.last), t.gravest(m.after, tests, t.edition)
-	if was != nil {
-		t.line(m.division, was.Fact.Level).Last++
+	previous, current := t.highestInForce(m.before, tests, t.last), t.highestInForce(m.after, tests, t.edition)
+	if previous != nil {
+		t.line(m.division, previous.Fact.Level).Last++
 	}
-	if is != nil {
-		t.line(m.division, is.Fact.Level).Now++
+	if current != nil {
+		t.line(m.division, current.Fact.Level).Now++
 	}
 	switch {
-	case was == nil && is == nil:
-	case was == nil:
-		t.line(m.division, is.Fact.Level).Gained[is.Fact.Cause.String()]++
-	case is == nil:
-		t.line(m.division, was.Fact.Level).Freed[t.way(m, tests)]++
-	case was.Fact.Level != is.Fact.Level:
-		t.line(m.division, was.Fact.Level).Freed[otherLevel]++
-		t.line(m.division, is.Fact.Level).Gained[otherLevel]++
+	case previous == nil && current == nil:
+	case previous == nil:
+		t.line(m.division, current.Fact.Level).Gained[current.Fact.Cause.String()]++
+	case current == nil:
+		t.line(m.division, previous.Fact.Level).Freed[t.howFreed(m, tests)]++
+	case previous.Fact.Level != current.Fact.Level:
+		t.line(m.division, previous.Fact.Level).Freed[otherLevel]++
+		t.line(m.division, current.Fact.Level).Gained[otherLevel]++
 	}
 }
 
-// gravest returns the highest-level restriction that was in force at the given time, or nil. The earlier
+// highestInForce returns the highest-level restriction that was in force at the given time, or nil. The earlier
 // start, and then the lower id, breaks a tie.
-func (t *tally) gravest(held []rules.Held, tests []colour.Test, at int64) (worst *rules.Held) {
+func (t *tally) highestInForce(held []rules.Held, tests []colour.Test, at int64) (worst *rules.Held) {
 	for i := range held {
 		h := &held[i]
 		if !core.InForce(h, at) || t.endedByTests(h, tests, at) {
@@ -201,19 +201,19 @@ func (t *tally) endedByTests(h *rules.Held, tests []colour.Test, at int64) bool 
 	return ends.Reached(t.tests, at)
 }
 
-// way returns how a person was freed between the two closing times. If none of their restrictions has
+// howFreed returns how a person was freed between the two closing times. If none of their restrictions has
 // ended, its list must have been withdrawn, which counts as a decision.
-func (t *tally) way(m *measured, tests []colour.Test) string {
-	best := len(ways)
+func (t *tally) howFreed(m *measured, tests []colour.Test) string {
+	best := len(freedPrecedence)
 	for i := range m.after {
-		if n := slices.Index(ways, t.ended(&m.after[i], m, tests)); n >= 0 {
+		if n := slices.Index(freedPrecedence, t.ended(&m.after[i], m, tests)); n >= 0 {
 			best = min(best, n)
 		}
 	}
-	if best == len(ways) {
+	if best == len(freedPrecedence) {
 		return freedDecision
 	}
-	return ways[best]
+	return freedPrecedence[best]
 }
 
 // ended returns how a restriction ended between the two closing times, or "" if it did not.
@@ -243,13 +243,13 @@ func (t *tally) ended(h *rules.Held, m *measured, tests []colour.Test) string {
 
 // sorted returns the lines by division, and then from the highest level down.
 func (t *tally) sorted() []ReportLine {
-	grave := func(l *ReportLine) colour.Level { level, _ := colour.ParseLevel(l.Level); return level }
+	levelOf := func(l *ReportLine) colour.Level { level, _ := colour.ParseLevel(l.Level); return level }
 	out := []ReportLine{}
 	for l := range maps.Values(t.lines) {
 		out = append(out, *l)
 	}
 	slices.SortFunc(out, func(a, b ReportLine) int {
-		return cmp.Or(strings.Compare(a.Division, b.Division), cmp.Compare(grave(&b), grave(&a)))
+		return cmp.Or(strings.Compare(a.Division, b.Division), cmp.Compare(levelOf(&b), levelOf(&a)))
 	})
 	return out
 }

@@ -22,10 +22,10 @@ import (
 // UnusualReaders returns the principals that have read unusually much in an hour, and the processes that did not answer.
 type UnusualReaders func(context.Context) (unusual []access.Reader, silent []string)
 
-// manyOutsiders is how many people from elsewhere an office restricts before the office above is told.
+// manyOutsiders is the number of restricted non-residents from which an office is reported as unusual.
 const manyOutsiders = 100
 
-// outsiders is an office that restricts many people who live outside its territory.
+// outsiders reports an office that restricts at least manyOutsiders people who live outside its territory.
 type outsiders struct {
 	Source string `json:"source"`
 	People int    `json:"people"`

@@ -29,7 +29,7 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// testLookback is how far back tests are asked for.
+// testLookback is how far back a record shows tests.
 const testLookback = 180 * 24 * time.Hour
 
 // Record is the response of GET /v1/record.
@@ -111,13 +111,13 @@ type Test struct {
 	Discharged bool    `json:"discharged,omitempty"`
 	Lapsed     bool    `json:"lapsed,omitempty"`   // it is not negative, and no longer colours the code
 	Province   string  `json:"province,omitempty"` // set if another province made the test
-	Entered    bool    `json:"entered,omitempty"`  // by two people, from a report
+	Entered    bool    `json:"entered,omitempty"`  // two officers entered it from a paper report
 }
 
 // Result is a test of another disease than COVID-19.
 type Result struct {
 	measures.Result
-	Name string `json:"name"` // of the test, else of the disease
+	Name string `json:"name"` // the name of the test, or else of the disease
 }
 
 // nameOf returns the name of a result's test, or else of its disease, in the language l. If the diseases
@@ -146,7 +146,7 @@ type handler struct {
 	tasks *tasks.Handler
 }
 
-// Part is the route.
+// Part returns the route GET /v1/record.
 func Part(o *office.Office, codes *code.Handler, board *outbreaks.Board, worklists *tasks.Handler) core.Part {
 	return core.Part{Routes: []web.Route{
 		{Pattern: "GET /v1/record", Class: web.Normal, Access: core.ForPerson, Handler: handler{o, codes, board, worklists}.show},
@@ -269,9 +269,9 @@ func (r *Record) addDocument(snap *office.Snapshot, p identity.Person, tests ros
 			r.add(held.Fact.At, p, Entry{Kind: "restriction", Restriction: &one})
 		}
 	}
-	var others measures.Held
-	others.Add(s.Extra)
-	for at, f := range others.All() {
+	var otherDiseases measures.Held
+	otherDiseases.Add(s.Extra)
+	for at, f := range otherDiseases.All() {
 		k, _ := snap.Office.Kinds.Lookup(uint8(f.Kind()))
 		r.addHistory(at, p, Entry{Kind: "measure", Measure: new(k.Summarize(f))})
 	}
@@ -297,20 +297,20 @@ func directLinks(s *rules.State) (joined []string) {
 
 // addTestsAndDoses adds what the middle store holds under a document.
 func (r *Record) addTestsAndDoses(snap *office.Snapshot, p identity.Person, documents []identity.Person) {
-	got, ok := snap.Office.Source.Since(snap.Context, pb.PersonID(p), snap.At-testLookback.Milliseconds())
-	r.Whole = r.Whole && ok && !got.Cut
+	local, ok := snap.Office.Source.Since(snap.Context, pb.PersonID(p), snap.At-testLookback.Milliseconds())
+	r.Whole = r.Whole && ok && !local.Cut
 	if !ok {
-		got = new(pb.Person)
+		local = new(pb.Person)
 	}
-	outside := snap.Outside(p)
-	for _, t := range slices.Concat(got.Tubes, outside.Tubes) {
+	fromOtherProvinces := snap.Outside(p)
+	for _, t := range slices.Concat(local.Tubes, fromOtherProvinces.Tubes) {
 		r.add(t.SampledAt, p, Entry{Kind: "test", Test: r.testOf(snap, t, documents)})
 	}
-	r.Whole = r.Whole && !got.AssaysCut
-	for _, a := range got.Assays {
+	r.Whole = r.Whole && !local.AssaysCut
+	for _, a := range local.Assays {
 		r.addHistory(a.SampledAt, p, Entry{Kind: "result", Result: &Result{Result: measures.ResultOf(&a)}})
 	}
-	for _, d := range slices.Concat(got.Doses.Doses, outside.Doses.Doses) {
+	for _, d := range slices.Concat(local.Doses.Doses, fromOtherProvinces.Doses.Doses) {
 		d.Site = core.SiteShown(r.reader, d.Site)
 		dose := code.DoseOf(d, r.historyFrom)
 		r.add(int64(d.Day)*(24*time.Hour).Milliseconds(), p, Entry{Kind: "dose", Dose: &dose})
@@ -328,8 +328,8 @@ func (r *Record) testOf(snap *office.Snapshot, t pb.Tube, documents []identity.P
 	})
 	input := core.TestOf(&t)
 	test.Province, test.Entered = input.Province, input.Entered
-	_, finding := core.AppealedAs(input)
+	_, isFinding := core.AppealedAs(input)
 	outdated := t.SampledAt < r.since || r.lapsed[swab{t.Tube, t.SampledAt}]
-	test.Lapsed = test.Discharged || (finding && outdated)
+	test.Lapsed = test.Discharged || (isFinding && outdated)
 	return test
 }
