@@ -25,46 +25,46 @@ type wanted struct {
 	shards int
 }
 
-// standing is the combined progress of a group's origins.
-type standing struct {
-	shards map[uint16]life // the newest incarnation of each
-	behind uint64
+// groupProgress is the combined progress of a group's origins.
+type groupProgress struct {
+	shards map[uint16]shardProgress // the newest incarnation of each shard
+	behind uint64                   // the number of facts that are known to be missing
 	newest time.Time
 	// late is the oldest as-of time among the origins that are known to lack facts. The group never claims to
 	// be fresher than this.
 	late time.Time
 }
 
-// life is one incarnation of a shard.
-type life struct {
+// shardProgress is the progress of one incarnation of a shard.
+type shardProgress struct {
 	incarnation uint64
 	asOf        time.Time
 	confirmed   bool
 }
 
-// standings groups the origins' progress by carrier and subsystem.
-func (a account) standings() map[group]*standing {
-	out := map[group]*standing{}
+// progressByGroup groups the origins' progress by carrier and subsystem.
+func (a account) progressByGroup() map[group]*groupProgress {
+	out := map[group]*groupProgress{}
 	for i := range a.lags {
 		l := &a.lags[i]
 		g := group{l.Origin.Carrier, l.Origin.Subsystem}
 		s := out[g]
 		if s == nil {
-			s = &standing{shards: map[uint16]life{}}
+			s = &groupProgress{shards: map[uint16]shardProgress{}}
 			out[g] = s
 		}
-		s.add(a.asOf(l), a.sane(a.newest[l.Origin]), l)
+		s.add(a.asOf(l), a.dropIfFuture(a.newest[l.Origin]), l)
 	}
 	return out
 }
 
-// ahead is how far another machine's clock may run ahead of ours before its timestamps are ignored.
-const ahead = 5 * time.Second
+// maxClockSkew is how far another machine's clock may run ahead of ours before its timestamps are ignored.
+const maxClockSkew = 5 * time.Second
 
-// sane returns another machine's timestamp, or the zero time if it lies in the future. One of the clocks is
+// dropIfFuture returns another machine's timestamp, or the zero time if it lies in the future. One of the clocks is
 // then wrong, and the data would look fresh for as long as they differ.
-func (a account) sane(t time.Time) time.Time {
-	if t.After(a.now.Add(ahead)) {
+func (a account) dropIfFuture(t time.Time) time.Time {
+	if t.After(a.now.Add(maxClockSkew)) {
 		return time.Time{}
 	}
 	return t
@@ -72,16 +72,16 @@ func (a account) sane(t time.Time) time.Time {
 
 // asOf is like feed.Lag.AsOf, but ignores timestamps in the future.
 func (a account) asOf(l *feed.Lag) time.Time {
-	stamped, confirmed := a.sane(l.Stamp), a.sane(l.Confirmed)
+	stamped, confirmed := a.dropIfFuture(l.Stamp), a.dropIfFuture(l.Confirmed)
 	if confirmed.After(stamped) {
 		return confirmed
 	}
 	return stamped
 }
 
-// add takes one origin into account. The age of a shard is that of its newest
+// add merges one origin's progress into s. The age of a shard is that of its newest
 // incarnation, unless an older one is known to be incomplete here.
-func (s *standing) add(asOf, newest time.Time, l *feed.Lag) {
+func (s *groupProgress) add(asOf, newest time.Time, l *feed.Lag) {
 	if newest.After(asOf) {
 		asOf = newest
 	}
@@ -94,14 +94,14 @@ func (s *standing) add(asOf, newest time.Time, l *feed.Lag) {
 		}
 		s.behind += l.Known - l.Held
 	}
-	if held, ok := s.shards[l.Origin.Shard]; !ok || l.Origin.Incarnation >= held.incarnation {
-		s.shards[l.Origin.Shard] = life{l.Origin.Incarnation, asOf, !l.Confirmed.IsZero()}
+	if known, ok := s.shards[l.Origin.Shard]; !ok || l.Origin.Incarnation >= known.incarnation {
+		s.shards[l.Origin.Shard] = shardProgress{l.Origin.Incarnation, asOf, !l.Confirmed.IsZero()}
 	}
 }
 
 // asOf returns the time before which all of the group's facts are applied, which is the minimum over its
 // shards. It returns the zero time if that is unknown for any shard.
-func (s *standing) asOf(shards int) time.Time {
+func (s *groupProgress) asOf(shards int) time.Time {
 	var oldest time.Time
 	if len(s.shards) < shards {
 		return oldest
@@ -120,7 +120,7 @@ func (s *standing) asOf(shards int) time.Time {
 
 // freshness reports how fresh each group's data is in this store. Unknown times stay zero, so that they do not look recent.
 func (a account) freshness(want []wanted) []middlestorepb.Freshness {
-	known := a.standings()
+	known := a.progressByGroup()
 	out := make([]middlestorepb.Freshness, 0, len(want))
 	for _, w := range want {
 		f := middlestorepb.Freshness{Carrier: w.carrier, Subsystem: w.subsystem}
@@ -140,23 +140,23 @@ func millis(t time.Time) int64 {
 }
 
 // complete reports whether the store has caught up: each group's own carrier has confirmed that no facts are
-// missing. If late is set, the wait for unreachable carriers is over. It is then enough that one carrier has
+// missing. If waitIsOver is set, the wait for unreachable carriers is over. It is then enough that one carrier has
 // confirmed each subsystem, and that no facts are known to be missing.
-func (a account) complete(want []wanted, late bool) bool {
-	known := a.standings()
-	heard, silent := map[string]bool{}, map[string]bool{}
+func (a account) complete(want []wanted, waitIsOver bool) bool {
+	known := a.progressByGroup()
+	confirmed, unconfirmed := map[string]bool{}, map[string]bool{}
 	for _, w := range want {
 		switch s := known[w.group]; {
 		case s != nil && s.behind > 0:
 			return false
 		case s != nil && s.confirmed(w.shards):
-			heard[w.subsystem] = true
+			confirmed[w.subsystem] = true
 		default:
-			silent[w.subsystem] = true
+			unconfirmed[w.subsystem] = true
 		}
 	}
-	for sub := range silent {
-		if !late || !heard[sub] {
+	for sub := range unconfirmed {
+		if !waitIsOver || !confirmed[sub] {
 			return false
 		}
 	}
@@ -168,7 +168,7 @@ func (a account) behind() bool {
 	return slices.ContainsFunc(a.lags, func(l feed.Lag) bool { return l.Known > l.Held })
 }
 
-func (s *standing) confirmed(shards int) bool {
+func (s *groupProgress) confirmed(shards int) bool {
 	for _, l := range s.shards {
 		if !l.confirmed {
 			return false

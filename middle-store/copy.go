@@ -9,7 +9,7 @@ import (
 	"qianma/middle-store/store"
 )
 
-// copyPhase is how far a new store is with copying a peer.
+// copyPhase says from where a new store is copying a peer, if at all.
 type copyPhase int
 
 const (
@@ -52,7 +52,7 @@ func (s *Service) copyFromPeer(ctx context.Context) error {
 	return nil
 }
 
-// copyNearest crosses the link only if no store of this carrier has a copy or is getting a copy.
+// copyNearest copies from the other carrier only if no store of this carrier has a copy or is getting a copy.
 // The stores of an emptied carrier therefore share one transfer.
 func (s *Service) copyNearest(ctx context.Context, near, far []serve.Peer) error {
 	copied, busy := s.copyAny(ctx, near)
@@ -101,8 +101,8 @@ func (s *Service) setCopyPhase(phase copyPhase) {
 	s.copyPhase = phase
 }
 
-// promisesCopy reports whether a peer should wait for this store. Of stores that start together, the
-// first by name goes ahead, so that no two wait for each other.
+// promisesCopy reports whether a peer should wait for this store. Among stores that start together, the first by name
+// copies first, so that no two wait for each other.
 func (s *Service) promisesCopy(peer string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -6,7 +6,7 @@ import (
 	"qianma/middle-store/store"
 )
 
-// collector shows the store to Prometheus.
+// collector exports the store's size and state as Prometheus metrics.
 type collector struct{ s *Service }
 
 var (
@@ -45,7 +45,7 @@ func (c collector) Collect(ch chan<- prometheus.Metric) {
 	}
 }
 
-// costCollector shows Prometheus what lookups cost, and why.
+// costCollector exports the metrics that explain the cost of lookups.
 type costCollector struct{ s *Service }
 
 var (

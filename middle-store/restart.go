@@ -7,7 +7,7 @@ import (
 	"qianma/middle-store/fold"
 )
 
-// stalledAfter is how long a restarted store waits for tests that it knows of and does not receive.
+// stalledAfter is how long a restarted store waits without progress for tests that it knows to be missing.
 const stalledAfter = 2 * localWait
 
 // catchUp waits until a restarted store has the tests from before its start. A crash loses the last minutes, and
@@ -27,7 +27,7 @@ func (s *Service) catchUp(ctx context.Context) error {
 			return nil
 		}
 		select {
-		case <-s.Clock.After(completePace):
+		case <-s.Clock.After(catchUpPoll):
 		case <-ctx.Done():
 			return ctx.Err()
 		}
@@ -40,12 +40,12 @@ type backlog struct {
 	progress int64 // changes when the store folds newer tests of those carriers
 }
 
-// backlog ignores tests from after the start, so that constant uploads cannot keep a store waiting.
+// backlog returns the current backlog. It ignores tests from after the start, or uploads could keep a store waiting.
 func (a account) backlog(want []wanted, uptime time.Duration) (b backlog) {
 	startedAt := a.now.Add(-uptime).UnixMilli()
 	for _, f := range a.freshness(want) {
 		caughtUp := f.AsOf >= startedAt
-		unreachable := f.Behind == 0 && uptime > completeWait
+		unreachable := f.Behind == 0 && uptime > unreachableWait
 		if f.Subsystem != fold.Nucleic || caughtUp || unreachable {
 			continue
 		}

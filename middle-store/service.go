@@ -98,7 +98,7 @@ func Open(cfg node.Config) (*Service, error) {
 	s.sums.Register(base.RPC)
 	replica.ServeSource(base.RPC, s.tail)
 	s.server.RegisterHTTP(base.Web)
-	s.publish()
+	s.registerStatus()
 	ctx, cancel := context.WithCancel(context.Background())
 	s.cancel = cancel
 	s.work.Go(func() {
@@ -139,7 +139,7 @@ func (s *Service) run(ctx context.Context) error {
 	}
 	await := s.catchUp
 	if isNew {
-		await = s.completed
+		await = s.awaitComplete
 	}
 	if err := await(ctx); err != nil {
 		return err
@@ -151,11 +151,11 @@ func (s *Service) run(ctx context.Context) error {
 
 // peers returns the other processes of a subsystem, this carrier's first. Each store starts at a different
 // process, which spreads the load.
-func (s *Service) peers(of string) (out []serve.Peer) {
+func (s *Service) peers(subsystemName string) (out []serve.Peer) {
 	t := s.Current()
 	self, _ := t.Find(s.Config.Name)
 	for _, carrier := range append([]string{s.Config.Carrier}, s.Topology.Others(s.Config.Carrier)...) {
-		all := t.Select(carrier, of)
+		all := t.Select(carrier, subsystemName)
 		for i := range all {
 			if p := &all[(i+max(0, self.Ordinal-1))%len(all)]; p.Name != s.Config.Name {
 				out = append(out, serve.Peer{Calls: s.Calls, Name: p.Name, By: s.Config.Name})
@@ -231,19 +231,19 @@ func (s *Service) noteDivergence(d feed.Divergence) {
 	}
 }
 
-// completePace is how often the store checks whether it has caught up. completeWait is how long it waits for unreachable
+// catchUpPoll is how often the store checks whether it has caught up. unreachableWait is how long it waits for unreachable
 // carriers if another carrier has answered. That is a few polls longer than a carrier needs when both start together. Facts
 // that only an unreachable carrier holds arrive when it returns; until then their freshness is unknown.
 const (
-	completePace = 50 * time.Millisecond
-	completeWait = 6 * time.Second
+	catchUpPoll     = 50 * time.Millisecond
+	unreachableWait = 6 * time.Second
 )
 
-// completed waits until the store holds all facts that reachable replicas know, and then marks it complete.
-func (s *Service) completed(ctx context.Context) error {
-	for !s.level() {
+// awaitComplete waits until the store holds all facts that reachable replicas know, and then marks it complete.
+func (s *Service) awaitComplete(ctx context.Context) error {
+	for !s.isCaughtUp() {
 		select {
-		case <-s.Clock.After(completePace):
+		case <-s.Clock.After(catchUpPoll):
 		case <-ctx.Done():
 			return ctx.Err()
 		}
@@ -251,11 +251,14 @@ func (s *Service) completed(ctx context.Context) error {
 	return s.store.SetComplete()
 }
 
-// level reports whether a new store may answer. A copy of a peer ages during its transfer, so it must catch
-// up too. After completeWait, a copy that knows of no missing facts answers as it is, like its peer.
-func (s *Service) level() bool {
-	a, late := s.account(), s.Clock.Elapsed()-s.began > completeWait
-	return a.complete(s.wanted(), late) || late && s.store.Complete() && !a.behind()
+// isCaughtUp reports whether a new store may answer. A copy of a peer ages during its transfer, so it must catch
+// up too. After unreachableWait, a copy that knows of no missing facts answers as it is, like its peer.
+func (s *Service) isCaughtUp() bool {
+	a, waitIsOver := s.account(), s.Clock.Elapsed()-s.began > unreachableWait
+	if a.complete(s.wanted(), waitIsOver) {
+		return true
+	}
+	return waitIsOver && s.store.Complete() && !a.behind()
 }
 
 // wanted returns the followed groups that exist in the topology.
@@ -288,7 +291,7 @@ func (s *Service) freshness() []middlestorepb.Freshness {
 	return s.account().freshness(s.wanted())
 }
 
-// Status is GET /v1/status.
+// Status is the response of GET /v1/status.
 type Status struct {
 	node.StatusAnswer
 	Store    store.Status `json:"store"`
@@ -296,8 +299,8 @@ type Status struct {
 	Diverged []string     `json:"diverged,omitempty"`
 }
 
-// publish registers the status endpoints, health checks and metrics.
-func (s *Service) publish() {
+// registerStatus registers the status endpoints, health checks and metrics.
+func (s *Service) registerStatus() {
 	s.Web.HandleClass(web.Operations, "GET /v1/marks", func(w http.ResponseWriter, _ *http.Request) error {
 		return web.WriteJSON(w, http.StatusOK, s.marks())
 	})
@@ -325,7 +328,7 @@ func (s *Service) publish() {
 	s.Web.Metrics().MustRegister(collector{s}, costCollector{s}, s.resultDelay)
 }
 
-// openStore returns nil while a peer is being copied.
+// openStore returns the store, or nil while a peer is being copied.
 func (s *Service) openStore() *store.Store {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -70,10 +70,10 @@ func (r *Reader) sampledTubes(it Iterator, p *person, id []byte) (tubes []string
 	}
 	prefix := append(personKey(nil, id), personSampled)
 	for ok, rows := it.Seek(prefix[:len(prefix)-1]), 0; ok; ok, rows = it.Next(), rows+1 {
-		if !r.whole && (rows == tubeRowsMost || len(tubes) == personRows) {
+		if !r.whole && (rows == maxTubeRows || len(tubes) == maxPersonRows) {
 			return tubes, true
 		}
-		if key, is := bytes.CutPrefix(it.Key(), prefix); is {
+		if key, found := bytes.CutPrefix(it.Key(), prefix); found {
 			if rest := row(key); !p.hides(rest.newest()) {
 				tubes = append(tubes, string(rest))
 			}
@@ -101,18 +101,18 @@ func (r *Reader) joinAssays(it Iterator, p *person, id []byte, names string) {
 
 // readLabel reads a barcode's assay rows, and then its COVID-19 rows. The iterator must be at the first assay row.
 func (r *Reader) readLabel(it Iterator, p *person, id []byte, code string) *nucleicpb.Label {
-	l, n := new(nucleicpb.Label), len(r.prefix)
+	assayLabel, n := new(nucleicpb.Label), len(r.prefix)
 	for ok, rows := true, 0; ok; ok, rows = it.Next(), rows+1 {
-		if rows == tubeRowsMost {
+		if rows == maxTubeRows {
 			r.out.AssaysCut = true
 			break
 		}
-		l.Add(storedFact(it.Key()[n:]))
+		assayLabel.Add(storedFact(it.Key()[n:]))
 	}
 	h, t := &r.held, r.readTube(it, []byte(code))
-	r.out.Subjects, r.out.AssaysCut = append(r.out.Subjects, of(r.rests, t.rests)...), r.out.AssaysCut || t.cut
-	l.Results = of(h.results, t.results)
-	l.Unbound = func(person []byte, sampledAt int64) uint32 {
+	r.out.Subjects, r.out.AssaysCut = append(r.out.Subjects, sliceOf(r.subjects, t.subjects)...), r.out.AssaysCut || t.cut
+	assayLabel.Results = sliceOf(h.results, t.results)
+	assayLabel.Unbound = func(person []byte, sampledAt int64) uint32 {
 		var v void
 		if i := slices.IndexFunc(h.gone, func(u unbound) bool { return bytes.Equal(u.person[:], person) }); i >= 0 {
 			v.revision = h.gone[i].revision
@@ -125,10 +125,10 @@ func (r *Reader) readLabel(it Iterator, p *person, id []byte, code string) *nucl
 		return v.revision
 	}
 	add := func(s nucleicpb.Registered, void bool) {
-		l.Swabs = append(l.Swabs, nucleicpb.Specimen{Registered: s, Void: void})
+		assayLabel.Swabs = append(assayLabel.Swabs, nucleicpb.Specimen{Registered: s, Void: void})
 	}
 	isVoid := func(at int64) bool { return t.unbound && slices.Contains(h.void, at) && !slices.Contains(h.given, at) }
-	for _, at := range of(h.spans, t.spans) {
+	for _, at := range sliceOf(h.spans, t.spans) {
 		add(nucleicpb.Registered{SampledAt: at}, isVoid(at))
 	}
 	for _, at := range h.void {
@@ -136,7 +136,7 @@ func (r *Reader) readLabel(it Iterator, p *person, id []byte, code string) *nucl
 			add(nucleicpb.Registered{SampledAt: at}, true)
 		}
 	}
-	for _, o := range of(h.occupants, t.occupants) {
+	for _, o := range sliceOf(h.occupants, t.occupants) {
 		s := nucleicpb.Registered{SampledAt: o.at, Pool: nucleicpb.Pool(o.pool)}
 		if o.pool == 0 && !bytes.Equal(o.person[:], id) {
 			s.Person = o.person[:]
@@ -148,8 +148,8 @@ func (r *Reader) readLabel(it Iterator, p *person, id []byte, code string) *nucl
 			add(nucleicpb.Registered{Person: id, SampledAt: s.sampledAt, Pool: nucleicpb.Pool(s.pool), Revision: s.revision, Outlives: s.outlives}, false)
 		}
 	}
-	l.Settle()
-	return l
+	assayLabel.Settle()
+	return assayLabel
 }
 
 // addAssays adds the person's results under one barcode. A swab registered twice, or as both kinds, counts once.
@@ -174,16 +174,17 @@ func (r *Reader) addAssays(l *nucleicpb.Label, p *person, id []byte, code string
 			if !shown.Conflict {
 				shown.Outcome = middlestorepb.Outcome(a.Outcome)
 			}
-			twin := slices.IndexFunc(r.out.Assays[first:], func(o middlestorepb.Assay) bool {
+			duplicate := slices.IndexFunc(r.out.Assays[first:], func(o middlestorepb.Assay) bool {
 				return o.Disease == shown.Disease && o.Test == shown.Test && o.TestedAt == shown.TestedAt && s.Near(id, o.SampledAt)
 			})
-			if twin < 0 {
+			if duplicate < 0 {
 				r.out.Assays = append(r.out.Assays, shown)
 				continue
 			}
-			held := &r.out.Assays[first+twin]
-			if held.Division = cmp.Or(string(s.Division), held.Division, shown.Division); a.Grave() { // higher risk wins
-				held.Pool = min(held.Pool, shown.Pool)
+			existing := &r.out.Assays[first+duplicate]
+			existing.Division = cmp.Or(string(s.Division), existing.Division, shown.Division)
+			if a.Grave() { // higher risk wins
+				existing.Pool = min(existing.Pool, shown.Pool)
 			}
 		}
 	}

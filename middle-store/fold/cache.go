@@ -30,7 +30,7 @@ const bucketEntries = 16
 // bucket holds the tubes and boxes whose subjects map to it.
 type bucket struct {
 	mu      sync.Mutex
-	changed uint64 // the version of the last change to any of them
+	changed uint64 // the version of the last change to any subject of this bucket
 	entries [bucketEntries]cached
 }
 
@@ -51,7 +51,7 @@ type cached struct {
 type packedFinding [8]byte
 
 func packFinding(findings string) (packed packedFinding, ok bool) {
-	raw, _ := hex.DecodeString(findings) // several findings fail the comparison
+	raw, _ := hex.DecodeString(findings) // with several findings, the comparison below fails
 	copy(packed[:], raw)
 	return packed, packed.String() == findings
 }
@@ -164,12 +164,12 @@ func (v TubeView) tube(prefix []byte) (e cached, ok bool) {
 	return e, ok
 }
 
-func (v TubeView) get(subject uint32, check, readBy uint64) (cached, bool) {
+func (v TubeView) get(subject uint32, check, maxReadVersion uint64) (cached, bool) {
 	b := v.cache.lock(subject)
 	defer v.cache.unlock(b)
 	for i := range b.entries {
 		if e := &b.entries[i]; e.check == check && e.subject == subject {
-			return *e, e.read <= readBy
+			return *e, e.read <= maxReadVersion
 		}
 	}
 	return cached{}, false
@@ -197,14 +197,14 @@ func (v TubeView) add(e cached) bool {
 	e.read = v.version
 	victim := &b.entries[0]
 	for i := range b.entries {
-		switch held := &b.entries[i]; {
-		case held.check == e.check && held.subject == e.subject:
+		switch candidate := &b.entries[i]; {
+		case candidate.check == e.check && candidate.subject == e.subject:
 			if e.check != boxCheck { // a box keeps its read version, on which other tubes depend
-				*held = e
+				*candidate = e
 			}
 			return true
-		case victim.check != 0 && (held.check == 0 || held.opened < victim.opened):
-			victim = held
+		case victim.check != 0 && (candidate.check == 0 || candidate.opened < victim.opened):
+			victim = candidate
 		}
 	}
 	if victim.check != 0 && (v.scan || victim.opened > e.opened) {

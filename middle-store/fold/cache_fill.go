@@ -15,7 +15,7 @@ func (r *Reader) CacheTubes(walk Walker, others Iterator, from []byte, limit int
 		}
 		r.begin(Window{})
 		r.readTube(w, w.tube[2:])
-		for w.isInTube() { // rows beyond tubeRowsMost
+		for w.isInTube() { // rows beyond maxTubeRows
 			w.valid = walk.Next()
 		}
 	}

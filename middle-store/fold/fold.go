@@ -44,8 +44,8 @@ var seed = maphash.MakeSeed()
 // Folder may skip them as duplicates later.
 func (f *Folder) Forget() { f.spans = nil }
 
-// swabbed adds the row that records a swab in a tube's time span, unless that row was added recently.
-func (f *Folder) swabbed(w Writer, m *nucleicpb.Registered) {
+// addSwabbedRow adds the row that records a swab in a tube's time span, unless that row was added recently.
+func (f *Folder) addSwabbedRow(w Writer, m *nucleicpb.Registered) {
 	f.key = swabbedKey(f.key[:0], m)
 	if f.spans == nil {
 		f.spans = new([recentSpans]uint64)
@@ -112,7 +112,7 @@ func (f *Folder) foldNucleic(w Writer, fact []byte) error {
 }
 
 func (f *Folder) registered(w Writer, m *nucleicpb.Registered) error {
-	if !named(m.Tube) || len(m.Person) != personSize || !m.Pool.Known() {
+	if !isValidName(m.Tube) || len(m.Person) != personSize || !m.Pool.Known() {
 		return notFolded(nucleicpb.ErrMalformed)
 	}
 	if m.Outlives != 0 {
@@ -125,7 +125,7 @@ func (f *Folder) registered(w Writer, m *nucleicpb.Registered) error {
 		f.key = registeredKey(f.key[:0], m.Person, m.SampledAt, m.Rev(), byte(m.Pool), m.Tube)
 	}
 	w.Set(f.key, nil)
-	f.swabbed(w, m)
+	f.addSwabbedRow(w, m)
 	f.recalled(w, m.Tube, m.Recalls)
 	return nil
 }
@@ -138,7 +138,7 @@ func (f *Folder) recalled(w Writer, tube, recalls []byte) {
 }
 
 func (f *Folder) resulted(w Writer, kind byte, m *nucleicpb.Resulted) error {
-	if !named(m.Tube) || len(m.Lab) > maxName || !m.Foldable() {
+	if !isValidName(m.Tube) || len(m.Lab) > maxName || !m.Foldable() {
 		return notFolded(nucleicpb.ErrMalformed)
 	}
 	f.key = resultKey(f.key[:0], kind, m.Tube, m.Revision, byte(m.Outcome), m.Lab)
@@ -160,7 +160,7 @@ func (f *Folder) resulted(w Writer, kind byte, m *nucleicpb.Resulted) error {
 }
 
 func (f *Folder) corrected(w Writer, m *nucleicpb.Corrected) error {
-	if !named(m.Tube) || len(m.Lab) > maxName {
+	if !isValidName(m.Tube) || len(m.Lab) > maxName {
 		return notFolded(nucleicpb.ErrMalformed)
 	}
 	if len(m.Person) == 0 {
@@ -174,7 +174,7 @@ func (f *Folder) corrected(w Writer, m *nucleicpb.Corrected) error {
 		if m.NamesReport() {
 			f.key = append(binary.BigEndian.AppendUint64(f.key, ordered(m.ReportedAt)), byte(m.Status))
 		}
-		f.dated(w, m.SaidAt())
+		f.setWithTime(w, m.SaidAt())
 		return nil
 	}
 	if len(m.Person) != personSize {
@@ -199,12 +199,12 @@ func (f *Folder) corrected(w Writer, m *nucleicpb.Corrected) error {
 	f.key = voidKey(f.key[:0], m.Person, max(1, m.Revision), m.Tube)
 	w.Set(f.key, nil)
 	f.key = unboundKey(f.key[:0], m.Person, max(1, m.Revision), m.Tube)
-	f.dated(w, m.SaidAt())
+	f.setWithTime(w, m.SaidAt())
 	return nil
 }
 
-// dated adds the row in f.key, which has no timestamp, and a second row with the time of its fact.
-func (f *Folder) dated(w Writer, at int64) {
+// setWithTime adds the row in f.key, which has no timestamp, and a second row with the time of its fact.
+func (f *Folder) setWithTime(w Writer, at int64) {
 	w.Set(f.key, nil)
 	n := len(f.key)
 	f.key = datedKey(f.key, f.key, at)
@@ -212,11 +212,11 @@ func (f *Folder) dated(w Writer, at int64) {
 }
 
 func (f *Folder) boxed(w Writer, m *nucleicpb.Boxed) error {
-	if !named(m.Tube) || !named(m.Box) {
+	if !isValidName(m.Tube) || !isValidName(m.Box) {
 		return notFolded(nucleicpb.ErrMalformed)
 	}
 	f.key = append(append(nameKey(f.key[:0], tagTube, m.Tube), tubeBoxed), m.Box...)
-	f.dated(w, m.PackedAt)
+	f.setWithTime(w, m.PackedAt)
 	return nil
 }
 
@@ -225,7 +225,7 @@ func (f *Folder) labReceived(w Writer, m *nucleicpb.LabReceived) error {
 	if len(m.Tube) == 0 {
 		tag, name, kind = tagBox, m.Box, boxReceived
 	}
-	if !named(name) {
+	if !isValidName(name) {
 		return notFolded(nucleicpb.ErrMalformed)
 	}
 	f.key = append(nameKey(f.key[:0], tag, name), kind)
@@ -234,6 +234,6 @@ func (f *Folder) labReceived(w Writer, m *nucleicpb.LabReceived) error {
 	return nil
 }
 
-func named(name []byte) bool { return len(name) > 0 && len(name) <= maxName }
+func isValidName(name []byte) bool { return len(name) > 0 && len(name) <= maxName }
 
 func notFolded(err error) error { return fmt.Errorf("%w: %w", ErrNotFolded, err) }

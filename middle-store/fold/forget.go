@@ -27,7 +27,7 @@ func Sweep(walk Walker, it Iterator, t *retention.Terms, change func(key []byte,
 	s.tubes()
 	s.people()
 	s.immunisations()
-	for _, key := range s.last {
+	for _, key := range s.deferredVoids {
 		s.change(key, false)
 	}
 	s.table(tagBox, func(prefix []byte, _ byte, rest row) {
@@ -47,7 +47,7 @@ type sweep struct {
 
 	preserved             map[string][]nucleicpb.Swabbed // by tube: swabs of people named in a preservation order
 	tubeFloors, boxFloors map[string]int64               // only floors that differ from the horizon
-	last                  [][]byte                       // voids, which are deleted after their swabs
+	deferredVoids         [][]byte                       // voids, which are deleted after their swabs
 }
 
 // everybody is the Person to use for rows that name no person.
@@ -106,7 +106,7 @@ func (s *sweep) swabsOf(person, tube []byte) (swabs []nucleicpb.Registered) {
 		if key := s.it.Key(); key[len(prefix)-1] == personLate {
 			late = append(late, readLate(key[len(prefix):]))
 		}
-		if rest, is := bytes.CutPrefix(s.it.Key(), prefix); is && (tube == nil || bytes.Equal(readRegistered(rest).Tube, tube)) {
+		if rest, found := bytes.CutPrefix(s.it.Key(), prefix); found && (tube == nil || bytes.Equal(readRegistered(rest).Tube, tube)) {
 			swabs = append(swabs, late.read(bytes.Clone(rest)))
 		}
 	}
@@ -150,8 +150,8 @@ func (s *sweep) people() {
 				return
 			}
 			if s.stays(m.SampledAt, s.floor(s.tubeFloors, m.Tube)) {
-				void := slices.ContainsFunc(voids, func(c nucleicpb.Corrected) bool { return c.Revision >= m.Rev() && bytes.Equal(c.Tube, m.Tube) })
-				s.change(reboundKey(nil, new(m.Nameless(void))), true)
+				isVoid := slices.ContainsFunc(voids, func(c nucleicpb.Corrected) bool { return c.Revision >= m.Rev() && bytes.Equal(c.Tube, m.Tube) })
+				s.change(reboundKey(nil, new(m.Nameless(isVoid))), true)
 			}
 			s.change(s.walk.Key(), false)
 		}

@@ -40,7 +40,8 @@ func (s *sweep) assays() {
 	s.forgetAssays(&k, facts, preserved)
 }
 
-// forgetAssays sweeps one barcode. It deletes results first, so that none moves to another's swab, and voids last.
+// forgetAssays sweeps one barcode. It deletes results first, so that no result moves to another person's swab, and voids
+// last.
 func (s *sweep) forgetAssays(k *nucleicpb.Keeper, facts [][]byte, preserved map[string][]nucleicpb.Specimen) {
 	if len(facts) == 0 {
 		return
@@ -55,27 +56,27 @@ func (s *sweep) forgetAssays(k *nucleicpb.Keeper, facts [][]byte, preserved map[
 	l.Swabs = append(l.Swabs, preserved[string(tube)]...)
 	l.Unbound = func(person []byte, _ int64) uint32 { return s.voidedUpTo(person, tube) }
 	k.Label = func() *nucleicpb.Label { return &l }
-	var going, voids [][]byte
-	staying := map[string]bool{}
+	var deletions, voids [][]byte
+	keptKeys := map[string]bool{}
 	for i, raw := range facts {
 		kept := k.Keep(decoded[i], raw)
-		changes := !bytes.Equal(kept, raw)
-		if changes && decoded[i].Sampled.Void != nil {
+		isChanged := !bytes.Equal(kept, raw)
+		if isChanged && decoded[i].Sampled.Void != nil {
 			voids = append(voids, assayRows(decoded[i], raw)...)
-		} else if changes {
-			going = append(going, assayRows(decoded[i], raw)...)
+		} else if isChanged {
+			deletions = append(deletions, assayRows(decoded[i], raw)...)
 		}
 		if kept == nil {
 			continue
 		}
 		for _, key := range assayRows(storedFact(kept), kept) {
-			if staying[string(key)] = true; changes {
+			if keptKeys[string(key)] = true; isChanged {
 				s.change(key, true)
 			}
 		}
 	}
-	for _, key := range slices.Concat(going, voids) {
-		if !staying[string(key)] {
+	for _, key := range slices.Concat(deletions, voids) {
+		if !keptKeys[string(key)] {
 			s.change(key, false)
 		}
 	}

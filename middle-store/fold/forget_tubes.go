@@ -16,11 +16,11 @@ type label struct {
 	arena  []byte
 	keys   [][]byte
 
-	swabs   []nucleicpb.Swabbed
-	results []nucleicpb.Resulted // void ones too
-	voids   []unbound
-	struck  resultVoids
-	floor   int64
+	swabs          []nucleicpb.Swabbed
+	results        []nucleicpb.Resulted // including void results
+	voids          []unbound
+	voidsOfResults resultVoids
+	floor          int64
 }
 
 func (s *sweep) tubes() {
@@ -46,7 +46,7 @@ func (l *label) parts(key []byte) (kind byte, rest row) {
 // read parses the rows and computes the barcode's floor.
 func (l *label) read() {
 	l.swabs, l.results, l.voids = append(l.swabs[:0], l.preserved[string(l.code())]...), l.results[:0], l.voids[:0]
-	l.struck = l.struck[:0]
+	l.voidsOfResults = l.voidsOfResults[:0]
 	for _, key := range l.keys {
 		switch kind, rest := l.parts(key); kind {
 		case tubeResult, tubeAmended:
@@ -55,9 +55,9 @@ func (l *label) read() {
 			at := int64(rest.uint32()) * span
 			l.swabs = append(l.swabs, nucleicpb.Swabbed{Span: at, Void: kind == tubeNamelessVoid, Preserved: l.terms.Preserves(retention.Tests, everybody, at, at+span-1)})
 		case tubeVoid:
-			l.struck = append(l.struck, readResultVoid(rest))
+			l.voidsOfResults = append(l.voidsOfResults, readResultVoid(rest))
 		case tubeDated:
-			l.struck.date(rest)
+			l.voidsOfResults.date(rest)
 		case tubeUnbound:
 			revision := rest.uint32()
 			l.voids = append(l.voids, unbound{[personSize]byte(rest), revision})
@@ -66,7 +66,7 @@ func (l *label) read() {
 			}
 		}
 	}
-	l.struck.presume(l.results)
+	l.voidsOfResults.inferDates(l.results)
 	l.floor = nucleicpb.Floor(l.horizon, retention.Margin, l.swabs, l.results)
 	if slices.ContainsFunc(l.swabs, func(s nucleicpb.Swabbed) bool { return l.floor <= s.Span && s.Span < l.horizon }) {
 		l.tubeFloors[string(l.code())] = l.floor
@@ -98,7 +98,7 @@ func (l *label) forget() {
 		case tubeBoxed:
 			l.forgetPacking(key, rest)
 		case tubeVoid:
-			l.forgetResultVoid(key, l.struck.find(new(readResultVoid(rest))))
+			l.forgetResultVoid(key, l.voidsOfResults.find(new(readResultVoid(rest))))
 		case tubeUnbound:
 			l.forgetSwabVoid(key, rest)
 		}
@@ -144,16 +144,16 @@ func (l *label) dates(key []byte) iter.Seq2[[]byte, int64] {
 
 // expired lists a row's expired timestamp rows, and then the row itself if none remains. A row written by
 // release 0.2 has no timestamp, so presumed is used for it.
-func (l *label) expired(key []byte, presumed int64, stays func(at int64) bool) (keys [][]byte, gone bool) {
-	dated, kept := false, false
+func (l *label) expired(key []byte, presumed int64, stays func(at int64) bool) (keys [][]byte, rowExpired bool) {
+	hasDate, kept := false, false
 	for date, at := range l.dates(key) {
-		if dated = true; stays(at) {
+		if hasDate = true; stays(at) {
 			kept = true
 		} else {
 			keys = append(keys, date)
 		}
 	}
-	if kept || !dated && stays(presumed) {
+	if kept || !hasDate && stays(presumed) {
 		return keys, false
 	}
 	return append(keys, key), true
@@ -167,11 +167,11 @@ func (l *label) lastUsed() (at int64) {
 }
 
 func (l *label) forgetPacking(key, box []byte) {
-	keys, gone := l.expired(key, l.lastUsed(), l.keeps)
+	keys, rowExpired := l.expired(key, l.lastUsed(), l.keeps)
 	for _, key := range keys {
 		l.change(key, false)
 	}
-	if !gone && l.floor < l.sweep.floor(l.boxFloors, box) {
+	if !rowExpired && l.floor < l.sweep.floor(l.boxFloors, box) {
 		l.boxFloors[string(box)] = l.floor
 	}
 }
@@ -190,16 +190,17 @@ func (l *label) forgetResultVoid(key []byte, c *nucleicpb.Corrected) {
 func (l *label) forgetSwabVoid(key []byte, rest row) {
 	revision := rest.uint32()
 	person, swabs := retention.Person(rest), l.swabsOf(rest, l.code())
-	keys, gone := l.expired(key, 0, func(at int64) bool {
+	keys, rowExpired := l.expired(key, 0, func(at int64) bool {
 		erased := l.terms.ErasedUntil(person) > 0 && at < l.terms.At && !l.terms.Preserves(retention.Tests, person, at, at)
-		return !erased && !l.drops(rest, at) || slices.ContainsFunc(swabs, func(m nucleicpb.Registered) bool {
+		keptByOwnTime := !erased && !l.drops(rest, at)
+		return keptByOwnTime || slices.ContainsFunc(swabs, func(m nucleicpb.Registered) bool {
 			return (&nucleicpb.Corrected{Revision: revision, CorrectedAt: at}).IsKeptBy(&m) && !l.dropsSwab(rest, &m)
 		})
 	})
-	if gone {
-		l.last = append(l.last, voidKey(nil, rest, revision, l.code()))
+	if rowExpired {
+		l.deferredVoids = append(l.deferredVoids, voidKey(nil, rest, revision, l.code()))
 	}
 	for _, key := range keys {
-		l.last = append(l.last, bytes.Clone(key))
+		l.deferredVoids = append(l.deferredVoids, bytes.Clone(key))
 	}
 }

@@ -20,19 +20,21 @@ func (r *Reader) History(it Iterator, id middlestorepb.PersonID, before int64, l
 	r.open(p, id[:])
 	for ok := it.Seek(r.prefix); ok && r.take(p, it, 0); ok = it.Next() {
 	}
-	r.spareSwabs(it, p, id[:])
-	outside := func(at, margin int64) bool {
-		return before != 0 && at >= before+margin || next != 0 && at < next-margin
+	r.restoreLateSwabs(it, p, id[:])
+	isOutsidePage := func(at, margin int64) bool {
+		tooNew := before != 0 && at >= before+margin
+		tooOld := next != 0 && at < next-margin
+		return tooNew || tooOld
 	}
-	if first := slices.IndexFunc(r.swabs, func(s swab) bool { return !outside(s.sampledAt, 0) }); first >= 0 && first+limit < len(r.swabs) {
+	if first := slices.IndexFunc(r.swabs, func(s swab) bool { return !isOutsidePage(s.sampledAt, 0) }); first >= 0 && first+limit < len(r.swabs) {
 		next = r.swabs[first+limit-1].sampledAt
 	}
 	// A swab just outside the page may supersede a duplicate inside it.
-	r.swabs = slices.DeleteFunc(r.swabs, func(s swab) bool { return outside(s.sampledAt, nucleicpb.Apart.Milliseconds()) })
-	r.shut(p)
+	r.swabs = slices.DeleteFunc(r.swabs, func(s swab) bool { return isOutsidePage(s.sampledAt, nucleicpb.Apart.Milliseconds()) })
+	r.closePerson(p)
 	voided := &middlestorepb.Person{HasDoses: true}
 	for _, s := range r.voided {
-		if !outside(s.sampledAt, 0) && r.isVoid(p, &s, r.text(s.name)) {
+		if !isOutsidePage(s.sampledAt, 0) && r.isVoid(p, &s, r.text(s.name)) {
 			voided.Tubes = append(voided.Tubes, middlestorepb.Tube{Tube: string(r.text(s.name)), SampledAt: s.sampledAt, Outlives: s.outlives})
 		}
 	}
@@ -42,13 +44,13 @@ func (r *Reader) History(it Iterator, id middlestorepb.PersonID, before int64, l
 		}
 	}
 	r.finish(it, []middlestorepb.PersonID{id}, func(_ int, read *middlestorepb.Person) {
-		elsewhere := func(t middlestorepb.Tube) bool { return outside(t.SampledAt, 0) }
-		tubes := slices.DeleteFunc(read.Tubes, elsewhere)
-		voided.Tubes = append(voided.Tubes, slices.DeleteFunc(slices.Compact(r.voidSampled), elsewhere)...)
+		isOnOtherPage := func(t middlestorepb.Tube) bool { return isOutsidePage(t.SampledAt, 0) }
+		tubes := slices.DeleteFunc(read.Tubes, isOnOtherPage)
+		voided.Tubes = append(voided.Tubes, slices.DeleteFunc(slices.Compact(r.voidSampled), isOnOtherPage)...)
 		for i := range tubes {
 			voided.Tubes = r.appendOtherResults(voided.Tubes, it, &tubes[i])
 		}
-		assays := slices.DeleteFunc(slices.Clone(read.Assays), func(a middlestorepb.Assay) bool { return outside(a.SampledAt, 0) })
+		assays := slices.DeleteFunc(slices.Clone(read.Assays), func(a middlestorepb.Assay) bool { return isOutsidePage(a.SampledAt, 0) })
 		emit(&middlestorepb.Person{Tubes: tubes, Assays: assays, AssaysCut: read.AssaysCut, Doses: read.Doses, HasDoses: read.HasDoses,
 			Immunisations: read.Immunisations, HasImmunisations: len(read.Immunisations.Doses) > 0, Cut: read.Cut}, voided)
 	})
@@ -58,9 +60,9 @@ func (r *Reader) History(it Iterator, id middlestorepb.PersonID, before int64, l
 // appendOtherResults appends a swab's results other than the shown one: void, replaced, repeated or contradicting.
 func (r *Reader) appendOtherResults(dst []middlestorepb.Tube, it Iterator, shown *middlestorepb.Tube) []middlestorepb.Tube {
 	t := r.readTube(it, []byte(shown.Tube)) // the cache holds only verdicts
-	uses, live := r.held.usesFor(&t, shown.SampledAt), of(r.held.results, t.results)
+	uses, live := r.held.usesFor(&t, shown.SampledAt), sliceOf(r.held.results, t.results)
 	own := nucleicpb.UseAt(uses, shown.SampledAt)
-	for i, m := range slices.Concat(live, of(r.held.voided, t.voided)) {
+	for i, m := range slices.Concat(live, sliceOf(r.held.voided, t.voided)) {
 		outcome := middlestorepb.Outcome(m.Outcome)
 		isShown := i < len(live) && m.ReportedAt == shown.ReportedAt && outcome == shown.Outcome
 		if isShown || m.Outcome == nucleicpb.OutcomePending || m.Status == nucleicpb.StatusWithdrawn || own < 0 || nucleicpb.UseOf(uses, &m) != own {

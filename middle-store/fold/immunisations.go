@@ -12,8 +12,8 @@ import (
 //	'v' person(16) id(16)    = vaccine fact
 const tagImmunised = 'v'
 
-// immunisationRows limits the rows read for one person. It is more than both carriers accept during a partition.
-const immunisationRows = 1024
+// maxImmunisationRows limits the rows read for one person. It is more than both carriers accept during a partition.
+const maxImmunisationRows = 1024
 
 // Detail says how much of a person's immunisations is asked for.
 type Detail uint8
@@ -39,7 +39,7 @@ func (r *Reader) addImmunisations(it Iterator, p *person, id []byte) {
 		if f, err := vaccinepb.Decode(it.Value()); err == nil && !p.hides(f.Time()) {
 			records = append(records, vaccinepb.Record{ID: vaccinepb.ID(it.Key()[len(r.prefix):]), Fact: f})
 		}
-		out.Cut = len(records) > immunisationRows
+		out.Cut = len(records) > maxImmunisationRows
 	}
 	for _, x := range vaccinepb.ImmunisationsOf(records).Doses {
 		shown := middlestorepb.Immunisation{Vaccine: x.Vaccine, Day: x.Given.Day, Outlives: x.Given.Outlives, Withdrawn: x.State == vaccinepb.Withdrawn}

@@ -164,7 +164,7 @@ func datedKey(dst, key []byte, at int64) []byte {
 	return binary.BigEndian.AppendUint64(dst, ordered(at))
 }
 
-// reboundKey appends the tube's key that records whose swab m is.
+// reboundKey appends the tube's key that names the person of swab m: row 8, or row 9 for a nameless void swab.
 func reboundKey(dst []byte, m *nucleicpb.Registered) []byte {
 	if string(m.Person) == nucleicpb.NamelessVoid {
 		dst = binary.BigEndian.AppendUint32(append(nameKey(dst, tagTube, m.Tube), tubeNamelessVoid), spanOf(m.SampledAt))
@@ -180,7 +180,7 @@ func resultKey(dst []byte, kind byte, tube []byte, revision uint32, outcome byte
 	return append(dst, lab...)
 }
 
-// ordered maps a time so that its bytes sort like the time.
+// ordered flips a time's sign bit, so that its big-endian bytes sort like the time.
 func ordered(t int64) uint64 { return uint64(t) ^ 1<<63 }
 
 func unordered(v uint64) int64 { return int64(v ^ 1<<63) }

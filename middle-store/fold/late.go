@@ -21,7 +21,7 @@ func readLate(rest row) (m nucleicpb.Registered) {
 	return m
 }
 
-// read is readRegistered, with the last erasure that the swab outlives.
+// read calls readRegistered, and sets Outlives to the last erasure that the swab outlives.
 func (all lateSwabs) read(rest row) nucleicpb.Registered {
 	m := readRegistered(rest)
 	m.Outlives = all.outlives(m.Tube, m.SampledAt)

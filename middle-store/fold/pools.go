@@ -7,8 +7,8 @@ import (
 )
 
 // During a partition, the carriers may accept rows that disagree on whether a tube holds a single swab. The
-// higher-risk reading counts: a negative is a pool's if anybody else is in the tube, and a positive is the
-// person's own if any of their rows says single.
+// higher-risk reading counts: a negative counts as pooled if anybody else is in the tube, and a
+// positive counts as individual if any of the person's rows says single.
 
 // occupant is what one row records about the swabs of a span: their pool size, or else the person of one swab.
 type occupant struct {
@@ -28,7 +28,7 @@ func sharedAs(occupants []occupant, uses []nucleicpb.Use, use int) (pool byte) {
 		case first == nil:
 			first = o
 		case first.person != o.person:
-			pool = max(pool, byte(nucleicpb.PoolFive)) // the smallest
+			pool = max(pool, byte(nucleicpb.PoolFive)) // the smallest pool size
 		}
 	}
 	return pool
@@ -41,13 +41,13 @@ func (h *tubeRows) poolOf(s *swab, t *tube, uses []nucleicpb.Use, use int, o nuc
 	case s.alsoSingle && (o == nucleicpb.OutcomePositive || o == nucleicpb.OutcomeConflict):
 		return nucleicpb.PoolSingle
 	case pool.Single() && o == nucleicpb.OutcomeNegative:
-		return max(pool, nucleicpb.Pool(t.shared), nucleicpb.Pool(sharedAs(of(h.occupants, t.occupants), uses, use)))
+		return max(pool, nucleicpb.Pool(t.shared), nucleicpb.Pool(sharedAs(sliceOf(h.occupants, t.occupants), uses, use)))
 	}
 	return pool
 }
 
 // dropOccupant removes the pool size that a void swab gave its span. The span's other swabs have their own rows.
 func (h *tubeRows) dropOccupant(t *tube, void occupant) {
-	kept := slices.DeleteFunc(of(h.occupants, t.occupants), func(o occupant) bool { return o == void })
+	kept := slices.DeleteFunc(sliceOf(h.occupants, t.occupants), func(o occupant) bool { return o == void })
 	t.occupants.until(int(t.occupants.at) + len(kept))
 }

@@ -31,7 +31,7 @@ func ParsePositive(key []byte) (reportedAt int64, tube []byte, ok bool) {
 // TubeUpdate is a row that can change whose codes a tube's results affect. Its slices point into the row's key.
 type TubeUpdate struct {
 	Tube   []byte
-	Person []byte // whose swab was added or voided; nil: the row concerns everybody in the tube
+	Person []byte // the person whose swab was added or voided; nil if the row concerns the whole tube
 	Assay  bool   // the row is about another disease than COVID-19
 	Report bool   // the row indexes such a disease's result, which is not negative
 }
@@ -83,7 +83,7 @@ func walkIndex(walk Walker, tag byte, afterAt int64, afterTube string, fn func(r
 // carrier accepts only one, and nucleic keeps only one. A void covers both, though its author may have seen only one.
 func ScannedAgain(it Iterator, person, tube []byte, sampledAt int64) bool {
 	prefix, seen := append(personKey(nil, person), personRegistered), map[uint32]bool{}
-	for ok, rows := it.Seek(prefix[:len(prefix)-1]), 0; ok && rows < personRows; ok, rows = it.Next(), rows+1 {
+	for ok, rows := it.Seek(prefix[:len(prefix)-1]), 0; ok && rows < maxPersonRows; ok, rows = it.Next(), rows+1 {
 		key, registered := bytes.CutPrefix(it.Key(), prefix)
 		rest := row(key)
 		at, revision, _ := rest.newest(), rest.uint32(), rest.byte()

@@ -44,10 +44,10 @@ type Walker interface {
 // Limits of one answer. They keep a person with an absurd number of rows from slowing other lookups. Real
 // data stays far below them.
 const (
-	standTubes   = middlestorepb.MaxTubes // this many newest tubes are read, however old
-	personRows   = 512                    // the most rows read for one person
-	tubeRowsMost = 1 << 15                // the most rows read for one tube; a barcode in daily use has a few a day
-	tubeBoxes    = 16                     // for a tube in more boxes, the boxes' reception times are not read
+	minTubesRead  = middlestorepb.MaxTubes // this many newest tubes are read, however old
+	maxPersonRows = 512                    // the most rows read for one person
+	maxTubeRows   = 1 << 15                // the most rows read for one tube; a barcode in daily use has a few a day
+	maxTubeBoxes  = 16                     // for a tube in more boxes, the boxes' reception times are not read
 )
 
 // Window says which of a person's tubes are asked for.
@@ -90,7 +90,7 @@ type Reader struct {
 	whole  bool // History is reading, so row limits are lifted
 	hits   int  // tubes that came from the cache
 
-	rests []uint32 // the subjects on which the tubes depend
+	subjects []uint32 // the subjects on which the tubes depend
 
 	late   lateSwabs
 	voids  []void
@@ -123,21 +123,21 @@ type swab struct {
 	revision   uint32
 	pool       byte
 	repeat     bool   // another registration of the person supersedes it
-	alsoSingle bool   // it, or another of the person's swabs in its sampling, says single
+	alsoSingle bool   // this or another of the person's swabs in the sampling is registered as single
 	tube       int32  // index of its tube
 	result     uint32 // revision of the result that counts
 	findings   string // the findings of its sampling
 }
 
-// name is a part of the arena.
+// name is the range of Reader.arena that holds a tube's barcode.
 type name struct{ at, end int32 }
 
 // void cancels a person's registrations in a tube, up to a revision.
 type void struct {
 	name     name
 	revision uint32
-	said     int64 // the time of the void; 0: unknown
-	before   int64 // if said is 0, an upper bound on that time; 0: unknown
+	voidedAt int64 // the time of the void; 0: unknown
+	before   int64 // if voidedAt is 0, an upper bound on that time; 0: unknown
 }
 
 // Read evaluates each person and calls emit, in the order of persons. The Person passed to emit is valid only
@@ -155,8 +155,8 @@ func (r *Reader) Read(it Iterator, persons []middlestorepb.PersonID, w Window, e
 		r.open(p, persons[i][:])
 		for ok, rows := it.Seek(r.prefix), 0; ok && r.take(p, it, rows); ok, rows = it.Next(), rows+1 {
 		}
-		r.spareSwabs(it, p, persons[i][:])
-		r.shut(p)
+		r.restoreLateSwabs(it, p, persons[i][:])
+		r.closePerson(p)
 	}
 	r.finish(it, persons, emit)
 }
@@ -178,8 +178,10 @@ func (r *Reader) People(walk Walker, it Iterator, behind []byte, limit int, w Wi
 				ok = walk.SeekGE(BehindPerson(id[:]))
 			}
 		}
-		r.spareSwabs(it, p, id[:])
-		if r.shut(p); p.erased > 0 && p.swab == p.swabEnd && p.fact == p.factEnd && !p.cut && !p.sampled {
+		r.restoreLateSwabs(it, p, id[:])
+		r.closePerson(p)
+		isEmpty := p.swab == p.swabEnd && p.fact == p.factEnd && !p.cut && !p.sampled
+		if p.erased > 0 && isEmpty {
 			r.ids, r.people = r.ids[:len(r.ids)-1], r.people[:len(r.people)-1]
 		}
 	}
@@ -193,7 +195,7 @@ func (r *Reader) Counts() (people, hits, misses int) {
 
 func (r *Reader) begin(w Window) {
 	r.window, r.whole, r.hits = w, false, 0
-	r.people, r.swabs, r.tubes, r.facts, r.arena, r.rests = r.people[:0], r.swabs[:0], r.tubes[:0], r.facts[:0], r.arena[:0], r.rests[:0]
+	r.people, r.swabs, r.tubes, r.facts, r.arena, r.subjects = r.people[:0], r.swabs[:0], r.tubes[:0], r.facts[:0], r.arena[:0], r.subjects[:0]
 	r.held.reset()
 }
 
@@ -209,7 +211,7 @@ func (r *Reader) finish(it Iterator, persons []middlestorepb.PersonID, emit func
 	names := string(r.arena)
 	for i := range r.people {
 		r.join(&r.people[i], names)
-		r.rest(&r.people[i], persons[i][:])
+		r.addSubjects(&r.people[i], persons[i][:])
 		if r.window.Assays {
 			r.joinAssays(it, &r.people[i], persons[i][:], names)
 		}
@@ -218,14 +220,14 @@ func (r *Reader) finish(it Iterator, persons []middlestorepb.PersonID, emit func
 	}
 }
 
-// rest lists in r.out the subjects on which the answer depends: the person, and every tube that was read,
+// addSubjects lists in r.out the subjects on which the answer depends: the person, and every tube that was read,
 // even if the answer does not show that tube.
-func (r *Reader) rest(p *person, id []byte) {
+func (r *Reader) addSubjects(p *person, id []byte) {
 	r.prefix = personKey(r.prefix[:0], id)
 	r.out.Subjects = append(r.out.Subjects, Subject(r.prefix))
 	for i := range r.swabs[p.swab:p.swabEnd] {
 		t := &r.tubes[r.swabs[int(p.swab)+i].tube]
-		r.out.Subjects = append(r.out.Subjects, of(r.rests, t.rests)...)
+		r.out.Subjects = append(r.out.Subjects, sliceOf(r.subjects, t.subjects)...)
 	}
 }
 
@@ -240,14 +242,14 @@ func (r *Reader) open(p *person, id []byte) {
 	r.prefix = personKey(r.prefix[:0], id)
 }
 
-func (r *Reader) shut(p *person) {
+func (r *Reader) closePerson(p *person) {
 	p.swabEnd, p.factEnd = int32(len(r.swabs)), int32(len(r.facts))
 }
 
 // take consumes one row of a person, and reports whether to read the next.
 func (r *Reader) take(p *person, at entry, rows int) bool {
 	key, n := at.Key(), len(r.prefix)
-	if rows == personRows {
+	if rows == maxPersonRows {
 		p.more, p.cut = true, true
 	} else if len(key) > n {
 		rest := row(key[n+1:])
@@ -291,7 +293,7 @@ func (r *Reader) addSwab(p *person, rest row) {
 		r.voided = append(r.voided, s)
 		return
 	}
-	if len(r.swabs)-int(p.swab) >= standTubes && s.sampledAt < r.window.Since {
+	if len(r.swabs)-int(p.swab) >= minTubesRead && s.sampledAt < r.window.Since {
 		p.more = true
 		return
 	}
@@ -309,23 +311,25 @@ func (r *Reader) dropRepeats(swabs []swab) []swab {
 				continue
 			}
 			uses := r.held.usesFor(&r.tubes[a.tube], a.sampledAt, b.sampledAt)
-			oneUse := nucleicpb.UseAt(uses, a.sampledAt) == nucleicpb.UseAt(uses, b.sampledAt)
-			if oneUse && nucleicpb.Pool(min(a.pool, b.pool)).Single() {
+			sameSampling := nucleicpb.UseAt(uses, a.sampledAt) == nucleicpb.UseAt(uses, b.sampledAt)
+			if sameSampling && nucleicpb.Pool(min(a.pool, b.pool)).Single() {
 				a.alsoSingle, b.alsoSingle = true, true
 			}
-			if a.revision != b.revision || oneUse {
-				a.repeat, b.repeat = a.repeat || b.before(a), b.repeat || !b.before(a)
+			if a.revision != b.revision || sameSampling {
+				a.repeat = a.repeat || b.supersedes(a)
+				b.repeat = b.repeat || !b.supersedes(a)
 			}
 		}
 	}
 	return slices.DeleteFunc(swabs, func(s swab) bool { return s.repeat })
 }
 
-// before reports whether s supersedes t, another registration in the same tube.
-func (s *swab) before(t *swab) bool {
+// supersedes reports whether s supersedes t, another registration in the same tube.
+func (s *swab) supersedes(t *swab) bool {
 	return cmp.Or(cmp.Compare(t.revision, s.revision), cmp.Compare(s.sampledAt, t.sampledAt), cmp.Compare(s.pool, t.pool)) < 0
 }
 
+// keep copies a tube's barcode into the arena.
 func (r *Reader) keep(p []byte) name {
 	at := int32(len(r.arena))
 	r.arena = append(r.arena, p...)
@@ -347,15 +351,15 @@ func (r *Reader) join(p *person, names string) {
 		r.tests = append(r.tests, r.test(&swabs[i]))
 		p.cut = p.cut || r.tubes[swabs[i].tube].cut && swabs[i].sampledAt >= r.window.Since
 	}
-	standing, by := nucleicpb.Stand(r.tests, r.window.Since)
+	status, deciding := nucleicpb.Stand(r.tests, r.window.Since)
 	tubes := r.shown(swabs)
-	r.out.Status = middlestorepb.Status(standing)
+	r.out.Status = middlestorepb.Status(status)
 	r.out.MoreTubes, r.out.Cut = p.more || len(swabs) > tubes, p.cut
 	for i := range swabs[:min(tubes, len(swabs))] {
-		r.addTube(names, i, &swabs[i], by)
+		r.addTube(names, i, &swabs[i], deciding)
 	}
-	if by >= tubes { // the deciding tube is always shown
-		r.addTube(names, by, &swabs[by], by)
+	if deciding >= tubes { // the deciding tube is always shown
+		r.addTube(names, deciding, &swabs[deciding], deciding)
 	}
 	r.joinDoses(r.facts[p.fact:p.factEnd])
 }
@@ -369,7 +373,7 @@ func (r *Reader) shown(swabs []swab) int {
 	return n
 }
 
-func (r *Reader) addTube(names string, i int, s *swab, by int) {
+func (r *Reader) addTube(names string, i int, s *swab, deciding int) {
 	t := &r.tests[i]
 	shown := middlestorepb.Tube{
 		Tube: names[s.name.at:s.name.end], Pool: uint32(t.Pool), SampledAt: t.SampledAt,
@@ -382,7 +386,7 @@ func (r *Reader) addTube(names string, i int, s *swab, by int) {
 		shown.Outcome = middlestorepb.Outcome(o)
 	}
 	r.out.Tubes = append(r.out.Tubes, shown)
-	if i == by {
+	if i == deciding {
 		r.out.DecidedBy = uint32(len(r.out.Tubes))
 	}
 }

@@ -11,11 +11,11 @@ import (
 
 // tube is the data read for one tube, as ranges of the lists in a Reader's tubeRows.
 type tube struct {
-	results, voided, spans, uses, receptions, occupants, rests part
+	results, voided, spans, uses, receptions, occupants, subjects part
 	// unbound is set if a registration in the tube is void. The tube's samplings then depend on whose swab is
 	// being evaluated.
 	unbound bool
-	cut     bool          // it has more than tubeRowsMost rows
+	cut     bool          // it has more than maxTubeRows rows
 	shared  byte          // for a cached tube: the result of sharedAs, which replaces occupants
 	finding packedFinding // for a cached tube, whose Use lacks the finding
 }
@@ -23,9 +23,9 @@ type tube struct {
 // part is a range of a list.
 type part struct{ at, end int32 }
 
-func from(n int) part                { return part{at: int32(n)} }
-func (p *part) until(n int)          { p.end = int32(n) }
-func of[T any](list []T, p part) []T { return list[p.at:p.end] }
+func from(n int) part                     { return part{at: int32(n)} }
+func (p *part) until(n int)               { p.end = int32(n) }
+func sliceOf[T any](list []T, p part) []T { return list[p.at:p.end] }
 
 // tubeRows holds the data of all tubes that were read, concatenated, and scratch space.
 type tubeRows struct {
@@ -92,21 +92,21 @@ func (r *Reader) fromCache(s *swab) bool {
 		return false
 	}
 	r.hits++
-	t := tube{shared: e.shared, finding: e.finding, uses: from(len(r.held.uses)), rests: from(len(r.rests))}
+	t := tube{shared: e.shared, finding: e.finding, uses: from(len(r.held.uses)), subjects: from(len(r.subjects))}
 	r.held.uses = append(r.held.uses, nucleicpb.Use{Opened: int64(e.opened) * span, Verdict: e.verdict})
-	if r.rests = append(r.rests, e.subject); e.box != e.subject {
-		r.rests = append(r.rests, e.box)
+	if r.subjects = append(r.subjects, e.subject); e.box != e.subject {
+		r.subjects = append(r.subjects, e.box)
 	}
 	t.uses.until(len(r.held.uses))
-	t.rests.until(len(r.rests))
+	t.subjects.until(len(r.subjects))
 	s.tube, r.tubes = int32(len(r.tubes)), append(r.tubes, t)
 	return true
 }
 
 // toCache caches a tube that was read, if it has one sampling and at most one box.
 func (r *Reader) toCache(text []byte, t *tube) {
-	uses, rests := of(r.held.uses, t.uses), of(r.rests, t.rests)
-	fitsEntry := len(uses) == 1 && len(rests) <= 2 // the tube itself, and at most one box
+	uses, subjects := sliceOf(r.held.uses, t.uses), sliceOf(r.subjects, t.subjects)
+	fitsEntry := len(uses) == 1 && len(subjects) <= 2 // the tube itself, and at most one box
 	if t.unbound || t.cut || !fitsEntry {
 		return
 	}
@@ -115,10 +115,10 @@ func (r *Reader) toCache(text []byte, t *tube) {
 		return
 	}
 	r.prefix = nameKey(r.prefix[:0], tagTube, text)
-	e := cached{check: checkOf(r.prefix), opened: spanOf(uses[0].Opened), verdict: uses[0].Verdict, finding: finding, subject: rests[0], box: rests[len(rests)-1]}
-	e.shared = sharedAs(of(r.held.occupants, t.occupants), uses, 0)
+	e := cached{check: checkOf(r.prefix), opened: spanOf(uses[0].Opened), verdict: uses[0].Verdict, finding: finding, subject: subjects[0], box: subjects[len(subjects)-1]}
+	e.shared = sharedAs(sliceOf(r.held.occupants, t.occupants), uses, 0)
 	if e.verdict.ReceivedAt == 0 {
-		e.verdict.ReceivedAt = firstWithin(of(r.held.receptions, t.receptions), uses[0].Opened, math.MaxInt64)
+		e.verdict.ReceivedAt = firstWithin(sliceOf(r.held.receptions, t.receptions), uses[0].Opened, math.MaxInt64)
 	}
 	r.Tubes.put(e)
 }
@@ -137,20 +137,20 @@ func (r *Reader) CacheResulted(it Iterator, key []byte) {
 // readTube reads the rows of one tube and computes its samplings.
 func (r *Reader) readTube(it Iterator, text []byte) tube {
 	h := &r.held
-	t := tube{results: from(len(h.results)), spans: from(len(h.spans)), uses: from(len(h.uses)), receptions: from(len(h.receptions)), rests: from(len(r.rests))}
+	t := tube{results: from(len(h.results)), spans: from(len(h.spans)), uses: from(len(h.uses)), receptions: from(len(h.receptions)), subjects: from(len(r.subjects))}
 	t.voided, t.occupants = from(len(h.voided)), from(len(h.occupants))
 	h.voids, h.boxes, h.boxCount, h.gone, h.given = h.voids[:0], h.boxes[:0], 0, h.gone[:0], h.given[:0]
 	h.nameless = h.nameless[:0]
 	r.prefix = nameKey(r.prefix[:0], tagTube, text)
 	n := len(r.prefix)
-	r.rests = append(r.rests, Subject(r.prefix))
+	r.subjects = append(r.subjects, Subject(r.prefix))
 	for ok, rows := it.Seek(r.prefix), 0; ok && !t.cut; ok, rows = it.Next(), rows+1 {
-		t.cut = rows == tubeRowsMost
+		t.cut = rows == maxTubeRows
 		if key := it.Key(); len(key) > n {
 			h.take(key[n], row(key[n+1:]))
 		}
 	}
-	h.spareResults(int(t.voided.at))
+	h.restoreLateResults(int(t.voided.at))
 	t.results.until(len(h.results))
 	t.voided.until(len(h.voided))
 	t.occupants.until(len(h.occupants))
@@ -159,15 +159,15 @@ func (r *Reader) readTube(it Iterator, text []byte) tube {
 	if t.unbound = len(h.gone)+len(h.nameless) > 0; t.unbound {
 		r.dropVoid(it, text, &t)
 	} else {
-		h.uses = nucleicpb.AppendUsesBeside(h.uses, of(h.spans, t.spans), of(h.results, t.results), of(h.voided, t.voided))
+		h.uses = nucleicpb.AppendUsesBeside(h.uses, sliceOf(h.spans, t.spans), sliceOf(h.results, t.results), sliceOf(h.voided, t.voided))
 	}
 	t.uses.until(len(h.uses))
 	lacksReception := func(u nucleicpb.Use) bool { return u.Verdict.ReceivedAt == 0 }
-	if t.unbound || slices.ContainsFunc(of(h.uses, t.uses), lacksReception) {
+	if t.unbound || slices.ContainsFunc(sliceOf(h.uses, t.uses), lacksReception) {
 		r.readBoxes(it)
 	}
 	t.receptions.until(len(h.receptions))
-	t.rests.until(len(r.rests))
+	t.subjects.until(len(r.subjects))
 	if !hasFailed(it) {
 		r.toCache(text, &t)
 	}
@@ -258,7 +258,7 @@ func (r *Reader) dropVoid(it Iterator, text []byte, t *tube) {
 		h.dropOccupant(t, o)
 	}
 	live := func(s int64) bool { return !slices.Contains(h.void, s) || slices.Contains(h.given, s) }
-	kept := nucleicpb.DropWrongScans(of(h.spans, t.spans), live, of(h.results, t.results))
+	kept := nucleicpb.DropWrongScans(sliceOf(h.spans, t.spans), live, sliceOf(h.results, t.results))
 	h.spans = h.spans[:int(t.spans.at)+len(kept)]
 	t.spans.until(len(h.spans))
 }
@@ -270,7 +270,7 @@ func (r *Reader) readVoid(it Iterator, text []byte, t *tube, u *unbound) {
 	r.prefix = append(personKey(r.prefix[:0], u.person[:]), personRegistered)
 	n := len(r.prefix)
 	before := len(h.void)
-	for ok, rows := it.Seek(r.prefix[:n-1]), 0; ok && rows < personRows; ok, rows = it.Next(), rows+1 {
+	for ok, rows := it.Seek(r.prefix[:n-1]), 0; ok && rows < maxPersonRows; ok, rows = it.Next(), rows+1 {
 		key := it.Key()
 		if !bytes.HasPrefix(key, r.prefix) {
 			continue
@@ -292,13 +292,13 @@ func (r *Reader) readVoid(it Iterator, text []byte, t *tube, u *unbound) {
 // readBoxes adds the times at which labs received the tube's boxes. A missing time is safe: it only makes a
 // test look older.
 func (r *Reader) readBoxes(it Iterator) {
-	if r.held.boxCount > tubeBoxes {
+	if r.held.boxCount > maxTubeBoxes {
 		return
 	}
 	for boxes := row(r.held.boxes); len(boxes) > 0; {
 		r.prefix = nameKey(r.prefix[:0], tagBox, boxes.text())
-		r.rests = append(r.rests, Subject(r.prefix))
-		for ok, rows := it.Seek(r.prefix), 0; ok && rows < tubeRowsMost; ok, rows = it.Next(), rows+1 {
+		r.subjects = append(r.subjects, Subject(r.prefix))
+		for ok, rows := it.Seek(r.prefix), 0; ok && rows < maxTubeRows; ok, rows = it.Next(), rows+1 {
 			if key := it.Key(); len(key) > len(r.prefix) {
 				rest := row(key[len(r.prefix)+1:])
 				r.held.receptions = append(r.held.receptions, rest.time())
@@ -327,7 +327,7 @@ func (r *Reader) test(s *swab) nucleicpb.Test {
 		if k+1 < len(uses) {
 			until = uses[k+1].Opened
 		}
-		out.ReceivedAt = firstWithin(of(r.held.receptions, t.receptions), uses[k].Opened, until)
+		out.ReceivedAt = firstWithin(sliceOf(r.held.receptions, t.receptions), uses[k].Opened, until)
 	}
 	return out
 }
@@ -335,14 +335,14 @@ func (r *Reader) test(s *swab) nucleicpb.Test {
 // usesFor returns a tube's samplings as they apply to a person who was swabbed at the given times.
 func (h *tubeRows) usesFor(t *tube, sampledAt ...int64) []nucleicpb.Use {
 	if !t.unbound {
-		return of(h.uses, t.uses)
+		return sliceOf(h.uses, t.uses)
 	}
-	h.own = append(h.own[:0], of(h.spans, t.spans)...)
+	h.own = append(h.own[:0], sliceOf(h.spans, t.spans)...)
 	for _, at := range sampledAt {
 		h.own = append(h.own, nucleicpb.SpanOf(at))
 	}
 	slices.Sort(h.own)
-	h.ownUses = nucleicpb.AppendUsesBeside(h.ownUses[:0], slices.Compact(h.own), of(h.results, t.results), of(h.voided, t.voided))
+	h.ownUses = nucleicpb.AppendUsesBeside(h.ownUses[:0], slices.Compact(h.own), sliceOf(h.results, t.results), sliceOf(h.voided, t.voided))
 	return h.ownUses
 }
 

@@ -1,6 +1,6 @@
 package fold
 
-// kindOf is a row's table and kind.
+// kindOf returns a row's table and kind. The kind is 0 for a key that has none.
 func kindOf(key []byte) [2]byte {
 	if n := Split(key); n < len(key) {
 		return [2]byte{key[0], key[n]}

@@ -21,24 +21,24 @@ func (all resultVoids) date(rest row) {
 	if rest.byte() != tubeVoid || len(rest) < 8 {
 		return
 	}
-	of, at := readResultVoid(rest[:len(rest)-8]), new(rest[len(rest)-8:]).time()
-	if c := all.find(&of); c != nil {
+	target, at := readResultVoid(rest[:len(rest)-8]), new(rest[len(rest)-8:]).time()
+	if c := all.find(&target); c != nil {
 		c.CorrectedAt = max(c.CorrectedAt, at)
 	}
 }
 
-func (all resultVoids) find(of *nucleicpb.Corrected) *nucleicpb.Corrected {
+func (all resultVoids) find(target *nucleicpb.Corrected) *nucleicpb.Corrected {
 	for i := range all {
-		if c := &all[i]; c.Revision == of.Revision && c.Outcome == of.Outcome && c.Status == of.Status &&
-			c.TestedAt == of.TestedAt && c.ReportedAt == of.ReportedAt && bytes.Equal(c.Lab, of.Lab) {
+		if c := &all[i]; c.Revision == target.Revision && c.Outcome == target.Outcome && c.Status == target.Status &&
+			c.TestedAt == target.TestedAt && c.ReportedAt == target.ReportedAt && bytes.Equal(c.Lab, target.Lab) {
 			return c
 		}
 	}
 	return nil
 }
 
-// presume dates each void that release 0.2 applied by its target: the first result that no other void names.
-func (all resultVoids) presume(results []nucleicpb.Resulted) {
+// inferDates dates each void that release 0.2 applied by its target: the first result that no other void names.
+func (all resultVoids) inferDates(results []nucleicpb.Resulted) {
 	for i := range all {
 		c := &all[i]
 		if c.CorrectedAt != 0 || c.TestedAt != 0 {
@@ -52,9 +52,9 @@ func (all resultVoids) presume(results []nucleicpb.Resulted) {
 	}
 }
 
-// spareResults restores the current tube's voided results that are too late for their voids to cover.
-func (h *tubeRows) spareResults(first int) {
-	h.voids.presume(h.voided[first:])
+// restoreLateResults restores the current tube's voided results that are too late for their voids to cover.
+func (h *tubeRows) restoreLateResults(first int) {
+	h.voids.inferDates(h.voided[first:])
 	for i := len(h.voided) - 1; i >= first; i-- {
 		if !h.isVoid(&h.voided[i]) {
 			h.results = append(h.results, h.voided[i])
@@ -63,17 +63,17 @@ func (h *tubeRows) spareResults(first int) {
 	}
 }
 
-// spareSwabs restores the current person's voided swabs that are too late for their voids to cover.
-func (r *Reader) spareSwabs(it Iterator, p *person, id []byte) {
+// restoreLateSwabs restores the current person's voided swabs that are too late for their voids to cover.
+func (r *Reader) restoreLateSwabs(it Iterator, p *person, id []byte) {
 	if len(r.voided) == 0 {
 		return
 	}
 	for i := range r.voids {
 		r.dateVoid(it, id, r.text(r.voids[i].name), &r.voids[i])
 	}
-	for _, s := range r.voided {
-		if !r.isVoid(p, &s, r.text(s.name)) {
-			r.swabs = append(r.swabs, s)
+	for _, voided := range r.voided {
+		if !r.isVoid(p, &voided, r.text(voided.name)) {
+			r.swabs = append(r.swabs, voided)
 		}
 	}
 	slices.SortStableFunc(r.swabs[p.swab:], func(a, b swab) int { return cmp.Compare(b.sampledAt, a.sampledAt) })
@@ -82,15 +82,15 @@ func (r *Reader) spareSwabs(it Iterator, p *person, id []byte) {
 func (r *Reader) dateVoid(it Iterator, id, tube []byte, v *void) {
 	key := datedKey(nil, unboundKey(nil, id, v.revision, tube), 0)
 	for ok, rows := it.Seek(key[:Split(key)]), 0; ok; ok, rows = it.Next(), rows+1 {
-		if rows == tubeRowsMost {
-			v.said = 0
+		if rows == maxTubeRows {
+			v.voidedAt = 0
 			return
 		}
-		if at, dates := bytes.CutPrefix(it.Key(), key[:len(key)-8]); dates {
-			v.said = new(row(at)).time() // ascending
+		if at, isDateRow := bytes.CutPrefix(it.Key(), key[:len(key)-8]); isDateRow {
+			v.voidedAt = new(row(at)).time() // ascending
 		}
 	}
-	if v.said == 0 && r.ForgetsSince != nil {
+	if v.voidedAt == 0 && r.ForgetsSince != nil {
 		v.before = r.ForgetsSince()
 	}
 }
@@ -106,6 +106,7 @@ func (v *void) reaches(p *person, sampledAt int64) bool {
 	if v.before != 0 && sampledAt > v.before {
 		return false
 	}
-	erased := v.said != 0 && p.hides(v.said) && sampledAt > v.said+time.Hour.Milliseconds() // a booth's clock may be ahead
-	return !erased && (&nucleicpb.Corrected{CorrectedAt: v.said}).Reaches(sampledAt)
+	sampledAfterVoid := sampledAt > v.voidedAt+time.Hour.Milliseconds() // a booth's clock may be ahead
+	endedByErasure := v.voidedAt != 0 && p.hides(v.voidedAt) && sampledAfterVoid
+	return !endedByErasure && (&nucleicpb.Corrected{CorrectedAt: v.voidedAt}).Reaches(sampledAt)
 }

@@ -27,14 +27,14 @@ func NewIterator(views []View) *Iterator { return &Iterator{views: views} }
 // rows that begin with key[:prefix].
 func (it *Iterator) Seek(key []byte, prefix int) bool {
 	it.prefix, it.cursors = append(it.prefix[:0], key[:prefix]...), it.cursors[:0]
-	hi, lo := abbreviate(key)
+	hi, lo := keyPrefixWords(key)
 	for _, v := range it.views {
 		for _, rows := range v.runs {
 			first := sort.Search(len(rows), func(i int) bool {
 				r := &rows[i]
 				return r.hi > hi || r.hi == hi && (r.lo > lo || r.lo == lo && bytes.Compare(v.arena.key(r), key) >= 0)
 			})
-			it.keep(cursor{v.arena, rows[first:]})
+			it.addCursor(cursor{v.arena, rows[first:]})
 		}
 	}
 	return len(it.cursors) > 0
@@ -48,13 +48,13 @@ func (it *Iterator) Next() bool {
 		for len(c.rest) > 0 && bytes.Equal(c.key(), key) {
 			c.rest = c.rest[1:]
 		}
-		it.keep(c)
+		it.addCursor(c)
 	}
 	return len(it.cursors) > 0
 }
 
-// keep adds a cursor, unless it is exhausted or past the prefix.
-func (it *Iterator) keep(c cursor) {
+// addCursor adds a cursor, unless it is exhausted or past the prefix.
+func (it *Iterator) addCursor(c cursor) {
 	if len(c.rest) == 0 || !bytes.HasPrefix(c.key(), it.prefix) {
 		return
 	}

@@ -44,7 +44,7 @@ type row struct {
 // run is a list of rows in key order. A key may occur more than once.
 type run []row
 
-func abbreviate(key []byte) (hi, lo uint64) {
+func keyPrefixWords(key []byte) (hi, lo uint64) {
 	if len(key) < 16 {
 		var padded [16]byte
 		copy(padded[:], key)
@@ -66,12 +66,12 @@ func (t *Table) Set(key, value []byte) {
 	if need := len(key) + binary.MaxVarintLen32 + len(value); cap(t.arena)-len(t.arena) < need {
 		t.arena = slices.Grow(t.arena, len(t.arena)+need) // append alone would copy a large arena five times over
 	}
-	hi, lo := abbreviate(key)
+	hi, lo := keyPrefixWords(key)
 	t.pending = append(t.pending, row{hi, lo, uint32(len(t.arena)), uint32(len(key))})
 	t.arena = append(binary.AppendUvarint(append(t.arena, key...), uint64(len(value))), value...)
 }
 
-// Pending is how many rows were set since the last Commit.
+// Pending returns how many rows were set since the last Commit.
 func (t *Table) Pending() int { return len(t.pending) }
 
 // Truncate discards all pending rows but the first n.
@@ -102,14 +102,13 @@ func (t *Table) Commit() iter.Seq[[]byte] {
 	}
 }
 
-// Bytes is the memory that the rows take.
+// Bytes returns the memory that the rows take.
 func (t *Table) Bytes() int { return len(t.arena) + t.rows*int(unsafe.Sizeof(row{})) }
 
 // View returns a snapshot of the committed rows.
 func (t *Table) View() View { return View{t.arena, t.runs} }
 
-// Reset empties the table and makes room for as many rows as it had. Its views stay
-// as they are.
+// Reset empties the table and makes room for as many rows as it had. Existing views are unaffected.
 func (t *Table) Reset() {
 	*t = Table{arena: make(arena, 0, len(t.arena)+len(t.arena)/8)}
 }
@@ -120,15 +119,15 @@ func (v View) All() iter.Seq2[[]byte, []byte] {
 		// Adjacent keys lie far apart in the arena. They are copied only to prefetch them into the CPU cache:
 		// in a loop this short, the cache misses overlap.
 		var keys, last []byte
-		for some := range slices.Chunk(v.arena.merged(v.runs), 64) {
+		for chunk := range slices.Chunk(v.arena.merged(v.runs), 64) {
 			keys = keys[:0]
-			for i := range some {
-				keys = append(keys, v.arena.key(&some[i])...)
+			for i := range chunk {
+				keys = append(keys, v.arena.key(&chunk[i])...)
 			}
-			for i := range some {
-				key := v.arena.key(&some[i])
+			for i := range chunk {
+				key := v.arena.key(&chunk[i])
 				repeated := last != nil && bytes.Equal(key, last)
-				if !repeated && !yield(key, v.arena.value(&some[i])) {
+				if !repeated && !yield(key, v.arena.value(&chunk[i])) {
 					return
 				}
 				last = key

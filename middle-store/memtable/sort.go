@@ -59,19 +59,19 @@ func (a arena) merged(runs []run) run {
 	return all
 }
 
-// merge picks each row without branching. People's keys are random, so the CPU would mispredict half of the
-// branches. y may alias the tail of out.
+// merge merges x and y into out, without a branch for each row. People's keys are random, so the CPU would mispredict
+// half of the branches. y may alias the tail of out.
 func (a arena) merge(out, x, y run) {
 	i, j := 0, 0
 	for i < len(x) && j < len(y) {
 		p, q := &x[i], &y[j]
-		lo, second := bits.Sub64(q.lo, p.lo, 0)
-		hi, second := bits.Sub64(q.hi, p.hi, second)
+		lo, takeY := bits.Sub64(q.lo, p.lo, 0)
+		hi, takeY := bits.Sub64(q.hi, p.hi, takeY)
 		if hi|lo == 0 && a.less(q, p) {
-			second = 1
+			takeY = 1
 		}
-		out[i+j] = *[2]*row{p, q}[second&1]
-		i, j = i+1-int(second), j+int(second)
+		out[i+j] = *[2]*row{p, q}[takeY&1]
+		i, j = i+1-int(takeY), j+int(takeY)
 	}
 	copy(out[i+j:], x[i:])
 	copy(out[len(x)+j:], y[j:])

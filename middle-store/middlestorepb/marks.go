@@ -77,8 +77,8 @@ const maxMarks = 4096
 func (m Marks) has() bool      { return len(m) > 0 }
 func (m Marks) emptied() Marks { return m[:0] }
 
-// read adds encoded marks, packed or one by one. Sequence numbers without an
-// origin, or the other way round, are malformed.
+// read adds encoded marks, packed or one by one. It returns false unless there are equally many origins and sequence
+// numbers.
 func (m *Marks) read(r reader) bool {
 	var origins, seqs []byte
 	for r.next() {

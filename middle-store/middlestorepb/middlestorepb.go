@@ -52,12 +52,12 @@ const CodeBehind = "behind"
 // PersonID is the 16-byte keyed hash of a document.
 type PersonID [16]byte
 
-// String is the status as answers show it.
+// String returns the status's name in responses.
 func (s Status) String() string {
 	return name(s, "none", "pending", "negative", "pool_positive_retest", "positive", "conflict")
 }
 
-// String is the outcome as answers show it.
+// String returns the outcome's name in responses.
 func (o Outcome) String() string {
 	return name(o, "pending", "negative", "positive", "inconclusive", "invalid")
 }
@@ -69,7 +69,7 @@ func name[T ~uint8](i T, names ...string) string {
 	return "unknown"
 }
 
-// PoolName is a tube's pool as people write it.
+// PoolName returns a pool size as text: a number, or "household".
 func PoolName(pool uint32) string {
 	if pool == household {
 		return "household"
@@ -77,13 +77,12 @@ func PoolName(pool uint32) string {
 	return strconv.FormatUint(uint64(pool), 10)
 }
 
-// PoolName is the tube's pool as people write it.
+// PoolName returns the tube's pool size as text.
 func (t *Tube) PoolName() string { return PoolName(t.Pool) }
 
 const household = 99 // the Pool value of a household in nucleicpb
 
-// OutcomeName is the outcome as answers show it; a contradiction is
-// "conflict".
+// OutcomeName returns the outcome's name in responses, or "conflict" if results contradict each other.
 func (t *Tube) OutcomeName() string {
 	if t.Conflict {
 		return "conflict"
@@ -96,7 +95,7 @@ func (a *Assay) OutcomeName() string {
 	return (&Tube{Outcome: a.Outcome, Conflict: a.Conflict}).OutcomeName()
 }
 
-// AppendPerson encodes one person as the next of a response.
+// AppendPerson appends one element of a LookupResponse's Persons.
 func AppendPerson(dst []byte, p *Person) []byte {
 	dst, start := open(dst, 1)
 	return shut(p.Append(dst), start)

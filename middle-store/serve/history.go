@@ -10,11 +10,11 @@ import (
 // historyTubes is the size of a page of MethodHistory.
 const historyTubes = 200
 
-// history is MethodHistory.
+// history handles MethodHistory.
 func (s *Server) history(_ context.Context, raw []byte) ([]byte, error) {
 	var req middlestorepb.HistoryRequest
 	if req.Decode(raw) != nil {
-		return nil, notACopy()
+		return nil, errMalformedRequest()
 	}
 	st, err := s.current()
 	if err != nil {

@@ -10,11 +10,11 @@ import (
 	"qianma/middle-store/middlestorepb"
 )
 
-// question is POST /v1/lookup.
+// question is the body of POST /v1/lookup.
 type question struct {
 	Persons []identity.Person `json:"persons"`
 	Tubes   uint32            `json:"tubes"`
-	Seen    string            `json:"seen"` // of an earlier answer
+	Seen    string            `json:"seen"` // the value of seen in an earlier response
 	StaleOK bool              `json:"stale_ok"`
 }
 
@@ -31,7 +31,7 @@ type shownPerson struct {
 	Status    string          `json:"status"`
 	Tubes     []shownTube     `json:"tubes"`
 	MoreTubes bool            `json:"more_tubes"`
-	DecidedBy string          `json:"decided_by,omitempty"` // a tube
+	DecidedBy string          `json:"decided_by,omitempty"` // the barcode of the tube that decides Status
 	Doses     *shownDoses     `json:"doses,omitempty"`
 }
 
@@ -133,7 +133,7 @@ func render(persons []identity.Person, got *middlestorepb.LookupResponse) answer
 		out.Persons = append(out.Persons, renderPerson(persons[i], &got.Persons[i]))
 	}
 	for _, f := range got.Freshness {
-		out.Freshness = append(out.Freshness, shownFreshness{f.Carrier, f.Subsystem, moment(f.AsOf), moment(f.Newest), f.Behind})
+		out.Freshness = append(out.Freshness, shownFreshness{f.Carrier, f.Subsystem, formatTime(f.AsOf), formatTime(f.Newest), f.Behind})
 	}
 	return out
 }
@@ -143,8 +143,8 @@ func renderPerson(id identity.Person, p *middlestorepb.Person) shownPerson {
 	for i := range p.Tubes {
 		t := &p.Tubes[i]
 		out.Tubes = append(out.Tubes, shownTube{
-			Tube: t.Tube, Pool: middlestorepb.PoolName(t.Pool), SampledAt: moment(t.SampledAt), ReceivedAt: moment(t.ReceivedAt),
-			TestedAt: moment(t.TestedAt), ReportedAt: moment(t.ReportedAt), Outcome: t.OutcomeName(), Revision: t.Revision,
+			Tube: t.Tube, Pool: middlestorepb.PoolName(t.Pool), SampledAt: formatTime(t.SampledAt), ReceivedAt: formatTime(t.ReceivedAt),
+			TestedAt: formatTime(t.TestedAt), ReportedAt: formatTime(t.ReportedAt), Outcome: t.OutcomeName(), Revision: t.Revision,
 		})
 	}
 	if p.DecidedBy > 0 && int(p.DecidedBy) <= len(p.Tubes) {
@@ -159,7 +159,7 @@ func renderPerson(id identity.Person, p *middlestorepb.Person) shownPerson {
 	return out
 }
 
-func moment(ms int64) string {
+func formatTime(ms int64) string {
 	if ms == 0 {
 		return ""
 	}

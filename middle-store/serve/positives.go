@@ -14,12 +14,12 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// Positives is MethodPositives.
+// Positives handles MethodPositives.
 func (s *Server) Positives(_ context.Context, raw []byte) ([]byte, error) {
 	return s.positives(raw, (*store.Store).FollowPositives)
 }
 
-// assayPositives is MethodAssayPositives.
+// assayPositives handles MethodAssayPositives.
 func (s *Server) assayPositives(_ context.Context, raw []byte) ([]byte, error) {
 	return s.positives(raw, store.ListAssayPositives)
 }
@@ -27,7 +27,7 @@ func (s *Server) assayPositives(_ context.Context, raw []byte) ([]byte, error) {
 func (s *Server) positives(raw []byte, read func(*store.Store, middlestorepb.PositivesRequest) (middlestorepb.PositivesResponse, error)) ([]byte, error) {
 	var req middlestorepb.PositivesRequest
 	if req.Decode(raw) != nil {
-		return nil, notACopy()
+		return nil, errMalformedRequest()
 	}
 	st, err := s.current()
 	if err != nil {
@@ -51,7 +51,7 @@ func (s *Server) Swabs(ctx context.Context, raw []byte) ([]byte, error) {
 	return s.swabs(ctx, raw, nucleicpb.MethodSwabs)
 }
 
-// assaySwabs is MethodAssaySwabs.
+// assaySwabs handles MethodAssaySwabs.
 func (s *Server) assaySwabs(ctx context.Context, raw []byte) ([]byte, error) {
 	return s.swabs(ctx, raw, nucleicpb.MethodAssaySwabs)
 }
@@ -84,25 +84,25 @@ func (s *Server) askNucleic(ctx context.Context, method string, about any) ([]by
 	if err != nil {
 		return nil, err
 	}
-	var faults error
+	var errs error
 	replicas := s.cfg.NucleicNow()
 	for range replicas {
 		at := s.replica.Load()
 		var swabs []nucleicpb.Swab
-		answer, err := replicas[int(at)%len(replicas)].call(ctx, swabsTimeout, method, question)
+		answer, err := replicas[int(at)%len(replicas)].call(ctx, swabsTimeout, method, request)
 		if err == nil {
 			err = jsonv2.Unmarshal(answer, &swabs) // json/v2 decodes in one pass; v1 takes two
 		}
 		if err == nil {
 			return s.answerSwabs(swabs)
 		}
-		faults = errors.Join(faults, err)
+		errs = errors.Join(errs, err)
 		s.replica.CompareAndSwap(at, at+1)
 		if ctx.Err() != nil { // otherwise the rest fail untried, and the next call starts at the same replica
 			break
 		}
 	}
-	return nil, problem.Wrap(faults, problem.Unavailable, "no replica of nucleic says who is in these tubes", "try again in a moment")
+	return nil, problem.Wrap(errs, problem.Unavailable, "no replica of nucleic says who is in these tubes", "try again in a moment")
 }
 
 // answerSwabs converts nucleic's answer. It omits a void swab, or returns it without a person if it was scanned again.

@@ -7,7 +7,7 @@ import (
 	"qianma/middle-store/middlestorepb"
 )
 
-// pseudonyms is MethodPseudonyms. The two persons of a LookupRequest are the ends of a range, and the
+// pseudonyms handles MethodPseudonyms. The two persons of a LookupRequest are the ends of a range, and the
 // LookupResponse has only Who.
 func (s *Server) pseudonyms(_ context.Context, raw []byte) ([]byte, error) {
 	var req middlestorepb.LookupRequest

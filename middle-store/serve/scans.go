@@ -8,7 +8,7 @@ import (
 	"qianma/cluster/rpc"
 )
 
-// scanSlots keeps work about many people to a quarter of a store's processors, however many
+// scanSlots is a semaphore that limits scans of many people to a quarter of a store's processors, however many
 // displays ask. Codes have their own slots. Each display has only a few scans in flight, which bounds the queue.
 //
 // After each scan a slot pauses as package pace decides, because the calling display may be on a less busy host.
@@ -42,7 +42,7 @@ func (s scanSlots) acquire(ctx context.Context) (release func(), err error) {
 	}, nil
 }
 
-// limit makes a handler hold a slot.
+// limit wraps a handler so that it holds a slot while it runs.
 func (s scanSlots) limit(scan rpc.Handler) rpc.Handler {
 	return func(ctx context.Context, request []byte) ([]byte, error) {
 		release, err := s.acquire(ctx)

@@ -21,7 +21,7 @@ import (
 type Config struct {
 	Name  string      // the process name, included in every answer
 	Clock clock.Clock // nil: the machine's
-	// Freshness reports how fresh the data is. Its result is cached for freshFor. If it is nil, freshness is unknown.
+	// Freshness reports how fresh the data is. Its result is cached for freshnessTTL. If it is nil, freshness is unknown.
 	Freshness func() []middlestorepb.Freshness
 	// Nucleic lists the replicas to ask who is in a tube, the nearest first.
 	Nucleic []Peer
@@ -31,9 +31,9 @@ type Config struct {
 	PromisesCopy func(peer string) bool
 }
 
-// freshFor is how long the result of Config.Freshness is cached. A lookup takes only microseconds, and
+// freshnessTTL is how long the result of Config.Freshness is cached. A lookup takes only microseconds, and
 // computing freshness takes locks.
-const freshFor = 50 * time.Millisecond
+const freshnessTTL = 50 * time.Millisecond
 
 // Server answers from the store it has been given.
 type Server struct {
@@ -44,13 +44,13 @@ type Server struct {
 	scans   scanSlots
 	lookups lookupSlots
 
-	asking sync.Mutex
-	fresh  atomic.Pointer[account]
-	work   sync.Pool // of *work
+	refreshing sync.Mutex
+	fresh      atomic.Pointer[cachedFreshness]
+	work       sync.Pool // of *work
 }
 
-// account is a cached result of Config.Freshness.
-type account struct {
+// cachedFreshness is a cached result of Config.Freshness.
+type cachedFreshness struct {
 	at   time.Duration // a clock.Elapsed value
 	list []middlestorepb.Freshness
 }
@@ -100,7 +100,7 @@ func (s *Server) Register(r *rpc.Server) {
 	r.Handle(middlestorepb.MethodCheckpointClose, s.closeCopy)
 }
 
-// current is the store to answer from.
+// current returns the store to answer from, or an error if there is none yet.
 func (s *Server) current() (*store.Store, error) {
 	if st := s.store.Load(); st != nil {
 		return st, nil
@@ -108,7 +108,7 @@ func (s *Server) current() (*store.Store, error) {
 	return nil, problem.New(problem.Unavailable, "this middle store is still being opened or rebuilt", "ask another replica").After(time.Second)
 }
 
-// Pin is checksum.Server.Open: a middle store is one shard.
+// Pin implements checksum.Server.Open. It ignores the shard, because a middle store is not sharded.
 func (s *Server) Pin(int) (checksum.Snapshot, error) {
 	st, err := s.current()
 	if err != nil {
@@ -199,7 +199,7 @@ func unreadable(err error) error {
 	return problem.Wrap(err, problem.Unavailable, "this middle store cannot read its rows", "ask another replica")
 }
 
-// window is which tubes a request asks for.
+// window converts a request's options to a fold.Window.
 func window(req *middlestorepb.LookupRequest, now int64) fold.Window {
 	w := fold.Window{Tubes: int(req.Tubes), Since: req.Since, All: req.Since != 0, NegativeBy: req.NegativeBy, Assays: req.Assays}
 	w.Scan = !req.Subjects // lookups for codes ask for subjects
@@ -227,12 +227,12 @@ func (s *Server) changes(_ context.Context, raw []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	asked, fresh := s.cfg.Clock.Now().UnixMilli(), s.freshness() // read before the changes, so never overstated
+	answeredAt, fresh := s.cfg.Clock.Now().UnixMilli(), s.freshness() // read before the changes, so never overstated
 	out, err := st.Changes(req.Epoch, req.After)
 	if err != nil {
 		return nil, unreadable(err)
 	}
-	out.Head.AnsweredAt, out.Head.ServedBy, out.Head.Freshness = asked, s.cfg.Name, fresh
+	out.Head.AnsweredAt, out.Head.ServedBy, out.Head.Freshness = answeredAt, s.cfg.Name, fresh
 	return out.Append(make([]byte, 0, 4*len(out.Changed)+512)), nil
 }
 
@@ -240,21 +240,21 @@ func behind() error {
 	return problem.New(middlestorepb.CodeBehind, "this replica is behind what the reader has already seen", "ask another replica, or accept an older answer").After(200 * time.Millisecond)
 }
 
-// freshness returns the cached result of Config.Freshness, and refreshes it after freshFor.
+// freshness returns the cached result of Config.Freshness, and refreshes it after freshnessTTL.
 func (s *Server) freshness() []middlestorepb.Freshness {
 	now := s.cfg.Clock.Elapsed()
 	a := s.fresh.Load()
-	if a != nil && now-a.at < freshFor {
+	if a != nil && now-a.at < freshnessTTL {
 		return a.list
 	}
-	if a != nil && !s.asking.TryLock() {
+	if a != nil && !s.refreshing.TryLock() {
 		return a.list // another goroutine is refreshing it
 	}
 	if a == nil {
-		s.asking.Lock()
+		s.refreshing.Lock()
 	}
-	defer s.asking.Unlock()
-	a = &account{now, s.cfg.Freshness()}
+	defer s.refreshing.Unlock()
+	a = &cachedFreshness{now, s.cfg.Freshness()}
 	s.fresh.Store(a)
 	return a.list
 }
@@ -263,7 +263,7 @@ func (s *Server) freshness() []middlestorepb.Freshness {
 func (s *Server) openCopy(_ context.Context, raw []byte) ([]byte, error) {
 	var req middlestorepb.CheckpointOpenRequest
 	if req.Decode(raw) != nil {
-		return nil, notACopy()
+		return nil, errMalformedRequest()
 	}
 	promised := s.cfg.PromisesCopy != nil && s.cfg.PromisesCopy(req.By)
 	if promised && !s.Ready() {
@@ -284,7 +284,7 @@ func (s *Server) openCopy(_ context.Context, raw []byte) ([]byte, error) {
 func (s *Server) readCopy(_ context.Context, raw []byte) ([]byte, error) {
 	var req middlestorepb.CheckpointReadRequest
 	if req.Decode(raw) != nil {
-		return nil, notACopy()
+		return nil, errMalformedRequest()
 	}
 	st, err := s.current()
 	if err != nil {
@@ -301,7 +301,7 @@ func (s *Server) readCopy(_ context.Context, raw []byte) ([]byte, error) {
 func (s *Server) closeCopy(_ context.Context, raw []byte) ([]byte, error) {
 	var req middlestorepb.CheckpointCloseRequest
 	if req.Decode(raw) != nil {
-		return nil, notACopy()
+		return nil, errMalformedRequest()
 	}
 	if st := s.store.Load(); st != nil {
 		st.CloseCopy(req.ID)
@@ -309,15 +309,15 @@ func (s *Server) closeCopy(_ context.Context, raw []byte) ([]byte, error) {
 	return nil, nil
 }
 
-func notACopy() error {
+func errMalformedRequest() error {
 	return problem.New(problem.Malformed, "not a message of middlestore.proto", "check that both processes run versions that belong together")
 }
 
 // Peer is another process, such as a middle store to take a copy from.
 type Peer struct {
 	Calls Caller
-	Name  string // of the peer
-	By    string // of this process
+	Name  string // the peer's process name
+	By    string // this process's name
 }
 
 // Caller makes a call to a named process.

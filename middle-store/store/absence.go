@@ -25,8 +25,8 @@ func (o *orders) missedRetention(from fact.Origin, data []byte) bool {
 	o.mu.RLock()
 	defer o.mu.RUnlock()
 	prefix := votesPrefix(from.Subsystem, int(from.Shard))
-	for key, held := range o.votes {
-		if strings.HasPrefix(key, prefix) && held.at >= v.Horizons[retention.Tests] {
+	for key, stored := range o.votes {
+		if strings.HasPrefix(key, prefix) && stored.at >= v.Horizons[retention.Tests] {
 			return false
 		}
 	}

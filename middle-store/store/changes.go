@@ -16,25 +16,25 @@ type changes struct {
 	epoch uint64
 
 	mu    sync.Mutex
-	ring  []uint32 // grows to ringMost; then the oldest entries are overwritten
+	ring  []uint32 // grows to ringSize; then the oldest entries are overwritten
 	count uint64   // entries ever added, which is the position of the newest
 }
 
-// ringMost is the size of the ring: about ten seconds at 20,000 facts a second. One response lists at most
+// ringSize is the size of the ring: about ten seconds at 20,000 facts a second. One response lists at most
 // half as many subjects.
-const ringMost = 2 * middlestorepb.MaxChanges
+const ringSize = 2 * middlestorepb.MaxChanges
 
 func newChanges() *changes { return &changes{epoch: rand.Uint64() | 1} }
 
-// add records the subjects of one parcel. Its rows must already be readable.
+// add records the subjects of one foldBatch. Its rows must already be readable.
 func (c *changes) add(subjects []uint32) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, s := range subjects {
-		if len(c.ring) < ringMost {
+		if len(c.ring) < ringSize {
 			c.ring = append(c.ring, s)
 		} else {
-			c.ring[c.count%ringMost] = s
+			c.ring[c.count%ringSize] = s
 		}
 		c.count++
 	}
@@ -56,7 +56,7 @@ func (c *changes) since(epoch, after uint64) (changed []uint32, position uint64)
 	}
 	changed = make([]uint32, 0, c.count-after)
 	for at := after; at < c.count; at++ {
-		changed = append(changed, c.ring[at%ringMost])
+		changed = append(changed, c.ring[at%ringSize])
 	}
 	return changed, c.count
 }
@@ -73,7 +73,9 @@ func appendSubjects(all, tubes []uint32, keys iter.Seq[[]byte]) (_, _ []uint32) 
 		if bytes.Equal(prefix, last) { // the rows of one subject are adjacent
 			continue
 		}
-		if last, all = prefix, append(all, fold.Subject(key)); !fold.OfPerson(key) {
+		last = prefix
+		all = append(all, fold.Subject(key))
+		if !fold.OfPerson(key) {
 			tubes = append(tubes, all[len(all)-1])
 		}
 	}

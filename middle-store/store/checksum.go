@@ -29,7 +29,7 @@ func (s *Store) Pin() (checksum.Snapshot, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	p := &pinned{leave: leave, terms: s.orders.agree(s.cfg.Shards), native: s.native}
-	p.basis = checksum.Basis{Marks: checksum.OfMarks(s.Marks()), Aside: s.aside.Load(), Sweeping: s.owes(p.terms)}
+	p.basis = checksum.Basis{Marks: checksum.OfMarks(s.Marks()), Aside: s.aside.Load(), Sweeping: s.isSweepOwed(p.terms)}
 	if p.basis.Sweeping {
 		s.sweeps.hurried.Store(true)
 		s.sweeps.poke()
@@ -56,7 +56,7 @@ func (p *pinned) Sum(ctx context.Context) (out checksum.Sums, err error) {
 	if err != nil {
 		return out, err
 	}
-	var common, newer checksum.Tables
+	var commonRows, newerRows checksum.Tables
 	var last []byte
 	walk, prefixes := &throttled{rows: all, ctx: ctx}, append(bytes.Split([]byte(fold.Tables), nil), []byte(keyErasure))
 	for _, prefix := range prefixes {
@@ -64,16 +64,16 @@ func (p *pinned) Sum(ctx context.Context) (out checksum.Sums, err error) {
 			key := walk.Key()
 			shared := fold.Common(key, p.terms.At != 0)
 			if shared != nil && !bytes.Equal(shared, last) {
-				common.Add(shared, walk.Value())
+				commonRows.Add(shared, walk.Value())
 				last = append(last[:0], shared...)
 			}
 			if len(shared) < len(key) {
-				newer.Add(key, walk.Value())
+				newerRows.Add(key, walk.Value())
 			}
 		}
 	}
-	if out.Rows, out.Uneven = common.Rows(), p.terms.Uneven; p.native {
-		out.Newer = newer.Rows()
+	if out.Rows, out.Uneven = commonRows.Rows(), p.terms.Uneven; p.native {
+		out.Newer = newerRows.Rows()
 	}
 	err = p.rows.sweep(ctx, p.terms.Terms, func(key []byte, _ bool) bool { out.Due.Add(key, nil); return true })
 	return out, errors.Join(err, all.close())

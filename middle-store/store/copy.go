@@ -20,9 +20,9 @@ import (
 	"qianma/middle-store/middlestorepb"
 )
 
-// Bounds of copying.
+// Limits on serving copies to peers.
 const (
-	copiesMax = 2       // checkpoints open at a time
+	maxCopies = 2       // checkpoints open at a time
 	copyChunk = 1 << 20 // bytes of one read
 )
 
@@ -34,11 +34,11 @@ const copyUnique = 1 << 63
 // for the files that compactions have since replaced.
 type copies struct {
 	mu   sync.Mutex
-	open map[uint64]*copied
+	open map[uint64]*checkpoint
 	last uint64
 }
 
-type copied struct {
+type checkpoint struct {
 	dir     string
 	files   []middlestorepb.File
 	touched time.Duration // a clock.Elapsed value, so setting the wall clock does not expire the copy
@@ -52,24 +52,24 @@ func (c *copies) len() int {
 }
 
 // expire drops the copies that were last read before since.
-func (c *copies) expire(since time.Duration, drop func(*copied)) {
+func (c *copies) expire(since time.Duration, drop func(*checkpoint)) {
 	c.mu.Lock()
-	var gone []*copied
-	for id, x := range c.open {
-		if x.touched < since {
-			gone = append(gone, x)
+	var gone []*checkpoint
+	for id, cp := range c.open {
+		if cp.touched < since {
+			gone = append(gone, cp)
 			delete(c.open, id)
 		}
 	}
 	c.mu.Unlock()
-	for _, x := range gone {
-		drop(x)
+	for _, cp := range gone {
+		drop(cp)
 	}
 }
 
-func (s *Store) dropCopy(x *copied) {
-	x.reads.Wait()
-	if err := s.cfg.FS.RemoveAll(x.dir); err != nil {
+func (s *Store) dropCopy(cp *checkpoint) {
+	cp.reads.Wait()
+	if err := s.cfg.FS.RemoveAll(cp.dir); err != nil {
 		s.cfg.Logger.Warn("a peer's copy could not be removed; the next start will", "err", err)
 	}
 }
@@ -90,90 +90,90 @@ func (s *Store) OpenCopy() (middlestorepb.CheckpointOpenResponse, error) {
 		return out, nil
 	}
 	s.copies.expire(s.cfg.Clock.Elapsed()-s.cfg.CopyIdle, s.dropCopy)
-	x, id, err := s.reserveCopy()
+	cp, id, err := s.reserveCopy()
 	if err != nil {
 		return out, err
 	}
-	if err := s.fillCopy(x); err != nil {
+	if err := s.fillCopy(cp); err != nil {
 		s.copies.remove(id)
-		s.dropCopy(x)
+		s.dropCopy(cp)
 		return out, err
 	}
-	out.ID, out.Files = id, slices.Clone(x.files)
+	out.ID, out.Files = id, slices.Clone(cp.files)
 	return out, nil
 }
 
-func (s *Store) reserveCopy() (*copied, uint64, error) {
+func (s *Store) reserveCopy() (*checkpoint, uint64, error) {
 	c := &s.copies
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(c.open) >= copiesMax {
+	if len(c.open) >= maxCopies {
 		return nil, 0, problem.New(problem.Overloaded, "as many peers as can be served are copying this store", "ask another replica, or wait").After(5 * time.Second)
 	}
 	c.last++
-	x := &copied{dir: s.cfg.FS.PathJoin(s.cfg.Dir, fmt.Sprintf("copy-%06d", c.last)), touched: s.cfg.Clock.Elapsed()}
+	cp := &checkpoint{dir: s.cfg.FS.PathJoin(s.cfg.Dir, fmt.Sprintf("copy-%06d", c.last)), touched: s.cfg.Clock.Elapsed()}
 	id := rand.Uint64() | copyUnique
-	c.open[id] = x
-	return x, id, nil
+	c.open[id] = cp
+	return cp, id, nil
 }
 
 // fillCopy flushes the memtable and creates the checkpoint.
-func (s *Store) fillCopy(x *copied) error {
+func (s *Store) fillCopy(cp *checkpoint) error {
 	if err := s.flushNow(); err != nil {
 		return err
 	}
-	if err := s.db.Checkpoint(x.dir); err != nil {
+	if err := s.db.Checkpoint(cp.dir); err != nil {
 		return err
 	}
-	names, err := s.cfg.FS.List(x.dir)
+	names, err := s.cfg.FS.List(cp.dir)
 	if err != nil {
 		return err
 	}
 	slices.Sort(names)
 	for _, name := range names {
-		info, err := s.cfg.FS.Stat(s.cfg.FS.PathJoin(x.dir, name))
+		info, err := s.cfg.FS.Stat(s.cfg.FS.PathJoin(cp.dir, name))
 		if err != nil {
 			return err
 		}
-		x.files = append(x.files, middlestorepb.File{Name: name, Size: uint64(info.Size())})
+		cp.files = append(cp.files, middlestorepb.File{Name: name, Size: uint64(info.Size())})
 	}
 	return nil
 }
 
-func (c *copies) remove(id uint64) *copied {
+func (c *copies) remove(id uint64) *checkpoint {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	x := c.open[id]
+	cp := c.open[id]
 	delete(c.open, id)
-	return x
+	return cp
 }
 
 // use keeps a copy from being dropped until done is called.
-func (c *copies) use(id uint64, now time.Duration) (x *copied, done func(), err error) {
+func (c *copies) use(id uint64, now time.Duration) (cp *checkpoint, done func(), err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	x = c.open[id]
-	if x == nil {
+	cp = c.open[id]
+	if cp == nil {
 		return nil, nil, problem.New(problem.NotFound, "this copy has ended", "open a new one and begin again")
 	}
-	x.touched = now
-	x.reads.Add(1)
-	return x, x.reads.Done, nil
+	cp.touched = now
+	cp.reads.Add(1)
+	return cp, cp.reads.Done, nil
 }
 
 // ReadCopy returns one chunk of a checkpoint's file. A chunk is short only at the end of the file.
 func (s *Store) ReadCopy(r middlestorepb.CheckpointReadRequest) (out middlestorepb.CheckpointReadResponse, err error) {
-	x, done, err := s.copies.use(r.ID, s.cfg.Clock.Elapsed())
+	cp, done, err := s.copies.use(r.ID, s.cfg.Clock.Elapsed())
 	if err != nil {
 		return out, err
 	}
 	defer done()
-	if uint64(r.File) >= uint64(len(x.files)) || r.Offset > x.files[r.File].Size {
+	if uint64(r.File) >= uint64(len(cp.files)) || r.Offset > cp.files[r.File].Size {
 		return out, problem.New(problem.Invalid, "no such part of this copy", "read within the sizes that were told")
 	}
-	file := x.files[r.File]
+	file := cp.files[r.File]
 	out.Data = make([]byte, min(copyChunk, file.Size-r.Offset))
-	f, err := s.cfg.FS.Open(s.cfg.FS.PathJoin(x.dir, file.Name))
+	f, err := s.cfg.FS.Open(s.cfg.FS.PathJoin(cp.dir, file.Name))
 	if err != nil {
 		return out, err
 	}
@@ -189,8 +189,8 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // CloseCopy deletes a checkpoint. It ignores an unknown or expired ID.
 func (s *Store) CloseCopy(id uint64) {
-	if x := s.copies.remove(id); x != nil {
-		s.dropCopy(x)
+	if cp := s.copies.remove(id); cp != nil {
+		s.dropCopy(cp)
 	}
 }
 
@@ -201,7 +201,7 @@ type Peer interface {
 	CloseCopy(ctx context.Context, id uint64) error
 }
 
-// ErrNothing says that a peer has nothing worth copying.
+// ErrNothing means that the peer's store is empty, incomplete, or has another key layout.
 var ErrNothing = errors.New("middle-store: the peer has nothing worth copying")
 
 // Take replaces the store in cfg.Dir, which must not be open, with a copy of a peer's store. After an error
@@ -213,30 +213,30 @@ func Take(ctx context.Context, cfg Config, peer Peer) (facts uint64, err error) 
 	if err != nil {
 		return 0, err
 	}
-	told, err := peer.OpenCopy(ctx)
+	offer, err := peer.OpenCopy(ctx)
 	if err != nil {
 		return 0, err
 	}
-	if told.Facts == 0 || told.Layout != fold.Layout {
+	if offer.Facts == 0 || offer.Layout != fold.Layout {
 		return 0, ErrNothing
 	}
-	defer func() { _ = peer.CloseCopy(context.WithoutCancel(ctx), told.ID) }()
-	if err := checkFiles(told.Files); err != nil {
+	defer func() { _ = peer.CloseCopy(context.WithoutCancel(ctx), offer.ID) }()
+	if err := checkFiles(offer.Files); err != nil {
 		return 0, err
 	}
 	dir := h.path(current + 1)
 	if err := cfg.FS.MkdirAll(dir, 0o755); err != nil {
 		return 0, err
 	}
-	for i, file := range told.Files {
-		if err := takeFile(ctx, cfg, cfg.FS.PathJoin(dir, file.Name), peer, told.ID, uint32(i), file.Size); err != nil {
-			return 0, fmt.Errorf("middle-store: copy of file %d of %d: %w", i+1, len(told.Files), err)
+	for i, file := range offer.Files {
+		if err := takeFile(ctx, cfg, cfg.FS.PathJoin(dir, file.Name), peer, offer.ID, uint32(i), file.Size); err != nil {
+			return 0, fmt.Errorf("middle-store: copy of file %d of %d: %w", i+1, len(offer.Files), err)
 		}
 	}
 	if err := errors.Join(raftlog.SyncDir(cfg.FS, dir), raftlog.SyncDir(cfg.FS, cfg.Dir)); err != nil {
 		return 0, err
 	}
-	return told.Facts, h.point(current + 1)
+	return offer.Facts, h.setCurrent(current + 1)
 }
 
 // checkFiles refuses names that would lead out of the directory.

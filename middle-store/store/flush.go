@@ -26,8 +26,8 @@ const tableBytes = 4 << 20
 // waits for a table's worth of rows, but for no more than maxFlushIntervals.
 const maxFlushIntervals = 15
 
-// tend flushes the memtable and deletes idle checkpoints, until Close.
-func (s *Store) tend(ctx context.Context) {
+// flushLoop flushes the memtable and deletes idle checkpoints, until Close.
+func (s *Store) flushLoop(ctx context.Context) {
 	for intervals := 1; ; intervals++ {
 		select {
 		case <-ctx.Done():
@@ -76,7 +76,7 @@ func (s *Store) flush() error {
 	}
 	s.mu.Lock()
 	s.frozen = memtable.View{}
-	s.show()
+	s.publishViews()
 	s.mu.Unlock()
 	return nil
 }
@@ -84,7 +84,7 @@ func (s *Store) flush() error {
 // writeRow puts a row, or its tombstone, into a table.
 type writeRow func(table *sstable.Writer, key, value []byte) error
 
-// ingest puts at least one row on disk. The caller holds flushing.
+// ingest writes rows, which must not be empty, to SSTables that Pebble ingests. The caller holds flushing.
 func (s *Store) ingest(rows memtable.View, write writeRow) error {
 	paths, err := s.writeTables(rows, write)
 	if err == nil {
@@ -113,8 +113,8 @@ func (s *Store) freeze() (frozen memtable.View, dirty bool) {
 	return s.frozen, true
 }
 
-// show publishes the current memtables to lookups. The caller holds mu.
-func (s *Store) show() { s.views.Store(&[]memtable.View{s.frozen, s.table.View()}) }
+// publishViews publishes the current memtables to lookups. The caller holds mu.
+func (s *Store) publishViews() { s.views.Store(&[]memtable.View{s.frozen, s.table.View()}) }
 
 func (s *Store) memTableBytes() int {
 	s.mu.Lock()

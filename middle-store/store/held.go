@@ -50,7 +50,7 @@ type origin struct {
 	stamp int64 // of the newest folded block, Unix nanoseconds
 }
 
-func newHeld(origins map[fact.Origin]origin) *held {
+func newWatermarks(origins map[fact.Origin]origin) *held {
 	h := &held{origins: origins, marks: make(middlestorepb.Marks, 0, len(origins))}
 	newestFirst := func(a, b fact.Origin) int { return cmp.Compare(origins[b].stamp, origins[a].stamp) }
 	for _, o := range slices.SortedFunc(maps.Keys(origins), newestFirst) {
@@ -144,7 +144,7 @@ func (s *Store) load() error {
 	if err != nil {
 		return err
 	}
-	s.held.Store(newHeld(origins))
+	s.held.Store(newWatermarks(origins))
 	_, closer, err := s.db.Get([]byte{tagComplete})
 	if err == nil {
 		s.complete.Store(true)
@@ -158,7 +158,7 @@ func (s *Store) load() error {
 	if err := errors.Join(s.each(retention.Table, s.orders.load), s.each(tagSwept, s.sweeps.load), s.each(tagNative, s.loadNative)); err != nil {
 		return err
 	}
-	return s.refold()
+	return s.retrySetAside()
 }
 
 // loadNative also detects a rollback: release 0.2 applies more facts without updating the key.
@@ -186,21 +186,21 @@ func (s *Store) SetComplete() error {
 	return nil
 }
 
-// refold retries the facts that were set aside, since this build may understand them. One batch adds their
+// retrySetAside retries the facts that were set aside, since this build may understand them. One batch adds their
 // rows and deletes their set-aside keys.
-func (s *Store) refold() error {
+func (s *Store) retrySetAside() error {
 	batch := s.db.NewBatch()
 	defer batch.Close()
 	var folder fold.Folder
 	var rows memtable.Table
-	left := uint64(0)
+	stillAside := uint64(0)
 	err := s.each(tagAside, func(key, value []byte) error {
 		o, ok := asideOrigin(key)
 		if !ok {
 			return errors.New("an unreadable key of a fact set aside")
 		}
 		if !(retention.Is(value) && s.orders.fold(&rows, o, value)) && folder.Fold(&rows, o.Subsystem, value) != nil {
-			left++
+			stillAside++
 			return nil
 		}
 		return batch.Delete(key, nil)
@@ -210,7 +210,7 @@ func (s *Store) refold() error {
 	for key, value := range rows.View().All() {
 		err = errors.Join(err, batch.Set(key, value, nil))
 	}
-	s.aside.Store(left)
+	s.aside.Store(stillAside)
 	if err != nil || batch.Empty() {
 		return err
 	}
@@ -227,7 +227,7 @@ func asideOrigin(key []byte) (fact.Origin, bool) {
 	return o, err == nil
 }
 
-// each walks the keys with a tag.
+// each calls fn with every key on disk that begins with tag.
 func (s *Store) each(tag byte, fn func(key, value []byte) error) error {
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{tag}, UpperBound: []byte{tag + 1}})
 	if err != nil {

@@ -42,14 +42,14 @@ func (h home) prepare() (uint64, error) {
 	}
 	if _, err := h.fs.Stat(h.fs.PathJoin(h.path(current), condemnedFile)); err == nil || current == 0 {
 		current++
-		if err := h.point(current); err != nil {
+		if err := h.setCurrent(current); err != nil {
 			return 0, err
 		}
 	}
-	return current, h.sweep(current)
+	return current, h.removeOthers(current)
 }
 
-func (h home) sweep(current uint64) error {
+func (h home) removeOthers(current uint64) error {
 	names, err := h.fs.List(h.dir)
 	if err != nil {
 		return err
@@ -86,8 +86,8 @@ func (h home) read() (uint64, error) {
 	return n, nil
 }
 
-// point makes generation n the current one.
-func (h home) point(n uint64) error {
+// setCurrent makes generation n the current one.
+func (h home) setCurrent(n uint64) error {
 	tmp := h.fs.PathJoin(h.dir, currentFile+".tmp")
 	if err := writeFile(h.fs, tmp, fmt.Appendf(nil, "%d\n", n)); err != nil {
 		return err

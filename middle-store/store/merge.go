@@ -23,7 +23,7 @@ const (
 	rowBytes  = 128 // the most memtable bytes that one fact takes
 
 	// Level 0 has more than usualSublevels only while facts come faster than they are compacted,
-	// as in a replay. Merges then wait, and from maxSublevels on, so does folding.
+	// as in a replay. Merges then wait. From maxSublevels on, writes wait too.
 	usualSublevels = 4
 	maxSublevels   = 20
 	stallCheck     = 50 * time.Millisecond
@@ -65,7 +65,7 @@ func (s *Store) mergeWhenNeeded(ctx context.Context) {
 	}
 }
 
-// mergeSpans examines each span once. It gives way to a backlog in level 0, and then stays due.
+// mergeSpans examines each span once. It stops early if level 0 has a backlog, and the merge then stays due.
 func (s *Store) mergeSpans(ctx context.Context, size uint64) error {
 	facts := s.Facts()
 	spans, err := s.planMerge(size)

@@ -43,7 +43,7 @@ func walkIndex(s *Store, bounds func() (first, end []byte), read func(fold.Walke
 	return err
 }
 
-// ScannedAgain is fold.ScannedAgain.
+// ScannedAgain runs fold.ScannedAgain on the current version of the store.
 func (s *Store) ScannedAgain(person []byte, tube string, sampledAt int64) (again bool, err error) {
 	_, err = s.read(func(_ *fold.Reader, it *rows) error {
 		again = fold.ScannedAgain(it, person, []byte(tube), sampledAt)

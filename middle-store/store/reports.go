@@ -16,7 +16,7 @@ import (
 // reportLog holds the latest positive reports in the order in which they were folded. The index on
 // disk cannot serve as a cursor: it is ordered by the labs' times, and reports arrive late.
 //
-// It also holds what arrives for a tube after its report, such as a late swab. So a reader need not
+// It also holds the rows that arrive for a tube after its report, such as a late swab. So a reader need not
 // remember the positive tubes. The log is empty until the first reader asks for a cursor.
 type reportLog struct {
 	starting sync.Mutex // held while reported is filled from the disk; taken before mu
@@ -129,8 +129,8 @@ func (l *reportLog) after(from pb.Cursor) (out pb.PositivesResponse) {
 	return out
 }
 
-// FollowPositives returns what was folded since the request's cursor. If that cursor is of another
-// store or too old, it returns a page of all positive reports. The caller fills in Head.
+// FollowPositives returns what was folded since the request's cursor. If that cursor is from another store or too old, it
+// returns a page of all positive reports. The caller fills in Head.
 func (s *Store) FollowPositives(req pb.PositivesRequest) (out pb.PositivesResponse, err error) {
 	if err := s.reports.start(s); err != nil {
 		return out, err

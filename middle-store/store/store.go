@@ -124,15 +124,15 @@ type Store struct {
 	frozen          memtable.View // the memtable that is being flushed
 	dirty           bool          // folded since the last flush
 	foldedCompacted bool          // a compacted block was folded since the store was opened
-	named           []uint32      // the subjects of the current parcel
-	namedTubes      []uint32      // the tubes and boxes among them
+	changedSubjects []uint32      // the subjects of the current foldBatch
+	changedTubes    []uint32      // the tubes and boxes among them
 
 	flushing     sync.Mutex // held during a flush; taken before mu
 	tables       uint64     // SSTables written since the start
 	tableOptions sstable.WriterOptions
 	full         chan struct{} // capacity 1; asks for a flush
 
-	// publishing makes a parcel's rows, changes and marks appear to lookups at one moment.
+	// publishing makes a foldBatch's rows, changes and marks appear to lookups at one moment.
 	publishing sync.RWMutex
 
 	views   atomic.Pointer[[]memtable.View] // the memtables that lookups read in addition to db
@@ -165,12 +165,12 @@ type Store struct {
 func Open(cfg Config) (*Store, error) {
 	cfg.setDefaults()
 	s := &Store{cfg: cfg, home: home{cfg.FS, cfg.Dir}, changes: newChanges(), tubes: fold.NewTubeCache(cfg.TubeCacheBytes), full: make(chan struct{}, 1)}
-	s.show()
+	s.publishViews()
 	s.sweeps.wake = make(chan struct{}, 1)
 	s.warmer.wake = make(chan struct{}, 1)
 	s.merger.wake = make(chan struct{}, 1)
 	s.readers.New = func() any { return &fold.Reader{ErasedUntil: s.ErasedUntil, ForgetsSince: s.forgetsSince} }
-	s.copies.open = map[uint64]*copied{}
+	s.copies.open = map[uint64]*checkpoint{}
 	current, err := s.home.prepare()
 	if err != nil {
 		return nil, fmt.Errorf("middle-store: %w", err)
@@ -184,7 +184,7 @@ func Open(cfg Config) (*Store, error) {
 	}
 	var ctx context.Context
 	ctx, s.stop = context.WithCancel(context.Background())
-	s.stopped.Go(func() { s.tend(ctx) })
+	s.stopped.Go(func() { s.flushLoop(ctx) })
 	s.stopped.Go(func() { s.keepWarm(ctx) })
 	s.stopped.Go(func() { s.mergeWhenNeeded(ctx) })
 	s.stopped.Go(func() { s.sweepWhenDue(ctx) })
@@ -199,7 +199,7 @@ func (s *Store) openCurrent(current uint64) error {
 		return err
 	}
 	s.cfg.Logger.Warn("the store cannot be used; starting an empty one", "err", err)
-	if err := s.home.point(current + 1); err != nil {
+	if err := s.home.setCurrent(current + 1); err != nil {
 		return err
 	}
 	return s.openGeneration(current + 1)
@@ -313,10 +313,10 @@ func (s *Store) Newest() map[fact.Origin]time.Time {
 	return out
 }
 
-// Facts is how many facts are folded, over all origins.
+// Facts returns how many facts are folded, over all origins.
 func (s *Store) Facts() uint64 { return s.held.Load().facts() }
 
-// Status is how a store is doing.
+// Status describes a store's size and background work.
 type Status struct {
 	Facts   uint64 `json:"facts"`   // folded, over all origins
 	Folded  uint64 `json:"folded"`  // since this start
@@ -326,14 +326,14 @@ type Status struct {
 	Copies  int    `json:"copies"` // checkpoints open for peers
 	// Complete is true once the store has caught up with all known facts.
 	Complete bool `json:"complete"`
-	// Preparing: lookups cost more than usual, until the store has filled its cache and merged its levels.
+	// Preparing is true until the store has filled its cache and merged its levels. Lookups cost more meanwhile.
 	Preparing bool `json:"preparing,omitempty"`
-	// Sweeping: a sweep is due or runs. Swept is when the last whole one began.
+	// Sweeping is true if a sweep is due or running. Swept is when the last completed sweep began.
 	Sweeping bool      `json:"sweeping,omitempty"`
 	Swept    time.Time `json:"swept,omitzero"`
 }
 
-// Status reports how the store is doing.
+// Status returns the store's current Status.
 func (s *Store) Status() Status {
 	st := Status{Facts: s.Facts(), Folded: s.folded.Load(), Repeats: s.repeats.Load(), Aside: s.aside.Load(), Copies: s.copies.len(), Complete: s.Complete()}
 	if leave, err := s.enter(); err == nil {
@@ -371,7 +371,7 @@ func (s *Store) FoldHashed(ctx context.Context, blocks []fact.Block, sums []fact
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	p := &parcel{s: s, origins: maps.Clone(s.held.Load().origins)}
+	p := &foldBatch{s: s, origins: maps.Clone(s.held.Load().origins)}
 	for i := range blocks {
 		if err = p.fold(&blocks[i], sums[i]); err != nil {
 			break
@@ -385,17 +385,17 @@ func (s *Store) FoldHashed(ctx context.Context, blocks []fact.Block, sums []fact
 	return err
 }
 
-// parcel is the blocks of one call of Fold, whose rows are pending in the memtable.
-type parcel struct {
-	s       *Store
-	origins map[fact.Origin]origin // the watermarks after the commit
-	facts   uint64
-	aside   uint64
-	erased  []uint32 // the subjects of erased people
-	ordered bool     // it has a vote or an erasure
+// foldBatch is the blocks of one call of Fold, whose rows are pending in the memtable.
+type foldBatch struct {
+	s        *Store
+	origins  map[fact.Origin]origin // the watermarks after the commit
+	facts    uint64
+	aside    uint64
+	erased   []uint32 // the subjects of erased people
+	hasOrder bool     // it has a vote or an erasure
 }
 
-func (p *parcel) fold(b *fact.Block, sum fact.Digest) error {
+func (p *foldBatch) fold(b *fact.Block, sum fact.Digest) error {
 	at := p.origins[b.Origin]
 	switch err := b.Follows(at.mark); {
 	case errors.Is(err, fact.ErrRepeat):
@@ -404,9 +404,9 @@ func (p *parcel) fold(b *fact.Block, sum fact.Digest) error {
 	case err != nil:
 		return fmt.Errorf("middle-store: %s, block %d after %d: %w", b.Origin, b.First, at.mark.Seq, err)
 	}
-	rows, aside, lacked := p.s.table.Pending(), uint64(0), b.After(at.mark)
+	rows, aside, unapplied := p.s.table.Pending(), uint64(0), b.After(at.mark)
 	var orders []order // applied last, because they cannot be rolled back
-	err := lacked.Facts(func(seq uint64, f []byte) bool {
+	err := unapplied.Facts(func(seq uint64, f []byte) bool {
 		if mishap.FoldFact.Omitted() {
 			return true
 		}
@@ -431,7 +431,7 @@ func (p *parcel) fold(b *fact.Block, sum fact.Digest) error {
 		p.foldOrder(b.Origin, o)
 	}
 	p.aside += aside
-	p.facts += uint64(lacked.Count)
+	p.facts += uint64(unapplied.Count)
 	p.origins[b.Origin] = origin{fact.Mark{Seq: b.Last(), Digest: sum}, max(at.stamp, b.Stamp)}
 	return nil
 }
@@ -442,8 +442,8 @@ type order struct {
 	fact []byte
 }
 
-func (p *parcel) foldOrder(from fact.Origin, o order) {
-	p.ordered = true
+func (p *foldBatch) foldOrder(from fact.Origin, o order) {
+	p.hasOrder = true
 	if !p.s.orders.fold(&p.s.table, from, o.fact) {
 		p.s.table.Set(asideKey(from, o.seq), o.fact)
 		p.aside++
@@ -453,29 +453,29 @@ func (p *parcel) foldOrder(from fact.Origin, o order) {
 	}
 }
 
-// commit publishes a parcel's rows, changed subjects and marks together.
-func (s *Store) commit(p *parcel) {
+// commit publishes a foldBatch's rows, changed subjects and marks together.
+func (s *Store) commit(p *foldBatch) {
 	if p.facts == 0 {
 		return
 	}
 	mishap.MidFold.Hit()
 	keys := s.table.Commit()
-	s.named, s.namedTubes = appendSubjects(s.named[:0], s.namedTubes[:0], keys)
-	s.sweeps.spare(keys)
+	s.changedSubjects, s.changedTubes = appendSubjects(s.changedSubjects[:0], s.changedTubes[:0], keys)
+	s.sweeps.protectRefolded(keys)
 	s.dirty = true
-	held := newHeld(p.origins)
-	s.tubes.Change(s.namedTubes, func() {
+	held := newWatermarks(p.origins)
+	s.tubes.Change(s.changedTubes, func() {
 		s.publishing.Lock()
 		defer s.publishing.Unlock()
-		s.show()
-		s.changes.add(append(s.named, p.erased...))
+		s.publishViews()
+		s.changes.add(append(s.changedSubjects, p.erased...))
 		s.reports.add(keys)
 		s.held.Store(held)
 	})
 	s.warmer.add(keys)
 	s.folded.Add(p.facts)
 	s.aside.Add(p.aside)
-	if p.ordered || s.sweeps.behind.Load() {
+	if p.hasOrder || s.sweeps.behind.Load() {
 		s.sweeps.poke()
 	}
 }

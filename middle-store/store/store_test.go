@@ -670,7 +670,7 @@ func BenchmarkFoldRegistrations(b *testing.B) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	const per, blocks, ahead, booths, pool = 500, 4, 200, 500, 20
 	n := 0
-	parcel := func() (p []fact.Block) {
+	foldBatch := func() (p []fact.Block) {
 		for range blocks {
 			var facts [][]byte
 			for range per {
@@ -689,7 +689,7 @@ func BenchmarkFoldRegistrations(b *testing.B) {
 			b.StopTimer()
 			before := processor(b)
 			for range ahead {
-				waiting = append(waiting, parcel())
+				waiting = append(waiting, foldBatch())
 			}
 			busy += processor(b) - before
 			b.StartTimer()

@@ -45,8 +45,8 @@ type sweeps struct {
 
 func (w *sweeps) poke() { signal(w.wake) }
 
-// spare protects a parcel's Undated rows from the running sweep.
-func (w *sweeps) spare(keys iter.Seq[[]byte]) {
+// protectRefolded protects a foldBatch's Undated rows from the running sweep.
+func (w *sweeps) protectRefolded(keys iter.Seq[[]byte]) {
 	if w.refolded == nil {
 		return
 	}
@@ -86,14 +86,14 @@ func (s *Store) sweepWhenDue(ctx context.Context) {
 	}
 }
 
-// owes reports whether the agreed retention terms allow a sweep that has not been completed.
-func (s *Store) owes(t *agreed) bool {
+// isSweepOwed reports whether the agreed retention terms allow a sweep that has not been completed.
+func (s *Store) isSweepOwed(t *agreed) bool {
 	return t.At != 0 && t.Round() != s.sweeps.last.Load().Round && t.Reached(s.Marks())
 }
 
 // due reports whether an owed sweep should start now. The clock decides when to sweep, never what to delete.
 func (s *Store) due(t *agreed) bool {
-	if !s.owes(t) {
+	if !s.isSweepOwed(t) {
 		return false
 	}
 	if s.sweeps.hurried.Load() || s.isSmall() {
@@ -118,7 +118,7 @@ func (s *Store) Sweep(ctx context.Context) error {
 	s.sweeps.running.Lock()
 	defer s.sweeps.running.Unlock()
 	t := s.orders.agree(s.cfg.Shards)
-	if !s.owes(t) {
+	if !s.isSweepOwed(t) {
 		return nil
 	}
 	s.sweeps.hurried.Store(true)
@@ -145,12 +145,12 @@ func (s *Store) Sweep(ctx context.Context) error {
 
 // deletion applies the changes of one sweep, in batches.
 type deletion struct {
-	s            *Store
-	terms        *agreed
-	adds, doomed memtable.Table
-	deleted      int
-	// named are the changed subjects. They are published once, at the end, because too many empty displays' caches.
-	named []uint32
+	s               *Store
+	terms           *agreed
+	adds, deletions memtable.Table
+	deleted         int
+	// changedSubjects are published once, at the end, because a long list makes displays clear their caches.
+	changedSubjects []uint32
 }
 
 func (d *deletion) run(ctx context.Context) error {
@@ -163,7 +163,7 @@ func (d *deletion) run(ctx context.Context) error {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.sweeps.refolded = nil
-		s.changes.add(d.named)
+		s.changes.add(d.changedSubjects)
 	}()
 	if err != nil {
 		return err
@@ -171,18 +171,18 @@ func (d *deletion) run(ctx context.Context) error {
 	if err := s.flushNow(); err != nil { // tombstones cannot delete rows in the memtable
 		return errors.Join(err, it.close())
 	}
-	walked := it.sweep(ctx, d.terms.Terms, func(key []byte, add bool) bool {
+	walkErr := it.sweep(ctx, d.terms.Terms, func(key []byte, add bool) bool {
 		if add {
 			d.adds.Set(key, nil)
 		} else {
-			d.doomed.Set(key, nil)
+			d.deletions.Set(key, nil)
 		}
-		if d.doomed.Bytes() >= s.cfg.MemTableBytes/4 {
+		if d.deletions.Bytes() >= s.cfg.MemTableBytes/4 {
 			err = d.apply()
 		}
 		return err == nil
 	})
-	if err = errors.Join(err, walked, it.close()); err != nil {
+	if err = errors.Join(err, walkErr, it.close()); err != nil {
 		return err
 	}
 	return d.apply()
@@ -194,17 +194,17 @@ func (d *deletion) apply() error {
 	if now := s.orders.agree(s.cfg.Shards); now != d.terms && now.narrows(d.terms) {
 		return errNarrowed
 	}
-	if err := d.add(); err != nil || d.doomed.Pending() == 0 {
+	if err := d.add(); err != nil || d.deletions.Pending() == 0 {
 		return err
 	}
-	d.deleted += d.doomed.Pending()
-	all, tubes := appendSubjects(nil, nil, d.doomed.Commit())
-	defer d.doomed.Reset()
+	d.deleted += d.deletions.Pending()
+	all, tubes := appendSubjects(nil, nil, d.deletions.Commit())
+	defer d.deletions.Reset()
 	defer s.pace.Hurry()()
 	s.flushing.Lock() // so a row that is folded from now on is newer than its tombstone
 	defer s.flushing.Unlock()
 	s.sweeps.purged = false
-	if err := s.ingest(d.doomed.View(), d.tombstone); err != nil {
+	if err := s.ingest(d.deletions.View(), d.tombstone); err != nil {
 		return err
 	}
 	s.mu.Lock()
@@ -232,8 +232,8 @@ func (d *deletion) add() error {
 
 // changed invalidates cached tubes and collects the changed subjects. The caller holds mu.
 func (d *deletion) changed(all, tubes []uint32) {
-	d.s.tubes.Change(tubes, d.s.show)
-	d.named = append(d.named, all[:min(len(all), middlestorepb.MaxChanges+1-len(d.named))]...)
+	d.s.tubes.Change(tubes, d.s.publishViews)
+	d.changedSubjects = append(d.changedSubjects, all[:min(len(all), middlestorepb.MaxChanges+1-len(d.changedSubjects))]...)
 }
 
 func (d *deletion) tombstone(table *sstable.Writer, key, _ []byte) error {

@@ -55,7 +55,7 @@ type vote struct {
 	loaded  bool // read from disk by Open
 }
 
-// votedAt is when a carrier voted. While the carrier's clock is behind, Trusted is nearer to the truth.
+// votedAt returns when a carrier voted. While the carrier's clock is behind, Trusted is nearer to the truth.
 func votedAt(v retention.Vote) int64 { return max(v.At, v.Trusted) }
 
 func newOrders() *orders {
@@ -117,7 +117,7 @@ func (o *orders) load(key, value []byte) error {
 	return nil
 }
 
-// ErasedUntil is the time up to which a person's swabs and doses are hidden; 0 for most people.
+// ErasedUntil returns the time up to which a person's swabs and doses are hidden, or 0 without an erasure.
 func (s *Store) ErasedUntil(p retention.Person) (until int64) {
 	s.orders.mu.RLock()
 	defer s.orders.mu.RUnlock()
@@ -127,7 +127,8 @@ func (s *Store) ErasedUntil(p retention.Person) (until int64) {
 	return until
 }
 
-// forgetsSince is fold.Reader.ForgetsSince. Voting starts only after an upgrade is finished, and sweeps need votes.
+// forgetsSince implements fold.Reader.ForgetsSince. Voting starts only after an upgrade is finished, and sweeps need
+// votes.
 func (s *Store) forgetsSince() int64 {
 	s.orders.mu.RLock()
 	defer s.orders.mu.RUnlock()
@@ -191,7 +192,7 @@ func (a *agreed) read(held map[string]vote, prefix string) (votes []retention.Vo
 	return votes
 }
 
-// narrows reports whether a may keep something that earlier terms delete.
+// narrows reports whether the terms a may keep a row that the earlier terms delete.
 func (a *agreed) narrows(earlier *agreed) bool {
 	horizon := earlier.Horizons[retention.Tests]
 	oldest := max(horizon+retention.Margin, earlier.Horizons[retention.Brief]) // findings expire even without a retention policy

@@ -16,7 +16,7 @@ import (
 
 const (
 	// Each step takes a few milliseconds.
-	stepTubes   = 2048 // of a pass, which needs no seeks
+	stepTubes   = 2048 // tubes in a step of a pass over all tubes, which needs no seeks
 	stepResults = 256
 	// maxQueuedResults bounds the memory of the queue. Beyond it, a pass over all tubes replaces the queue.
 	maxQueuedResults = 1 << 15
@@ -30,7 +30,7 @@ var warmShare = pace.Share{Least: pace.Awaited.Least, MaxRest: 25 * time.Millise
 
 // warmer is the work that keeps the tube cache full.
 type warmer struct {
-	wake chan struct{} // holds one: there is work
+	wake chan struct{} // capacity 1; signals that there is work
 	warm atomic.Bool   // the first pass since the start has ended
 
 	mu        sync.Mutex
@@ -40,7 +40,7 @@ type warmer struct {
 	taken     int // results that are being read
 }
 
-// add is told the rows of each parcel.
+// add queues the results among a foldBatch's new rows.
 func (w *warmer) add(keys iter.Seq[[]byte]) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -73,7 +73,7 @@ func (w *warmer) done() {
 	w.taken, w.inPass = 0, false
 }
 
-// lagsBy reports whether the cache may lack the tubes of so many results, or more.
+// lagsBy reports whether the cache may lack the tubes of at least the given number of results.
 func (w *warmer) lagsBy(results int) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -143,7 +143,7 @@ func (s *Store) cacheStep(ctx context.Context, read func(*fold.Reader, *rows) er
 	return pace.Rest(ctx, warmShare, time.Since(began)) == nil
 }
 
-// signal fills a channel that holds one, unless it is full.
+// signal sends on a channel of capacity 1, without blocking.
 func signal(c chan<- struct{}) {
 	select {
 	case c <- struct{}{}:
