@@ -18,17 +18,17 @@ import (
 )
 
 const (
-	askLimit   = 500 * time.Millisecond // for all displays together
-	askPause   = time.Second
-	faultPause = 10 * time.Second
-	idlePause  = 5 * time.Second // while no dose comes
+	fetchTimeout    = 500 * time.Millisecond // for all displays together
+	refreshInterval = time.Second
+	retryInterval   = 10 * time.Second
+	idleInterval    = 5 * time.Second // between polls while no dose is uploaded
 
 	productsFile = "products.json" // the last answer, in the process's directory
 )
 
-// published caches the products that the province has published, fetched from this carrier's displays. While
+// productCache caches the products that the province has published, fetched from this carrier's displays. While
 // no display answers, doses are checked against the last answer, which survives a restart.
-type published struct {
+type productCache struct {
 	clock    clock.Clock
 	log      *slog.Logger
 	path     string
@@ -37,13 +37,13 @@ type published struct {
 
 	mu        sync.Mutex
 	catalogue *schedule.Catalogue
-	digest    [sha256.Size]byte // of the last answer
+	digest    [sha256.Size]byte // the SHA-256 of the last answer
 	next      time.Duration     // when to ask again
 	first     int               // the display that answered last
 }
 
-func publishedAt(n *node.Node) *published {
-	p := &published{clock: n.Clock, log: n.Log, path: filepath.Join(n.Config.Dir, productsFile)}
+func newProductCache(n *node.Node) *productCache {
+	p := &productCache{clock: n.Clock, log: n.Log, path: filepath.Join(n.Config.Dir, productsFile)}
 	p.displays = func() (names []string) {
 		for _, d := range n.Current().Select(n.Config.Carrier, catalog.Governor) {
 			names = append(names, d.Name)
@@ -57,16 +57,16 @@ func publishedAt(n *node.Node) *published {
 }
 
 // load starts with the built-in products, and adds the last saved answer if there is one.
-func (p *published) load() *published {
+func (p *productCache) load() *productCache {
 	p.catalogue = schedule.Shipped()
 	if raw, err := os.ReadFile(p.path); err == nil {
-		p.learn(raw)
+		p.merge(raw)
 	}
 	return p
 }
 
-// learn merges an answer into the catalogue, so a lagging display cannot remove products.
-func (p *published) learn(raw []byte) bool {
+// merge merges an answer into the catalogue, so a lagging display cannot remove products.
+func (p *productCache) merge(raw []byte) bool {
 	var listing schedule.Listing
 	if json.Unmarshal(raw, &listing) != nil {
 		return false
@@ -76,7 +76,7 @@ func (p *published) learn(raw []byte) bool {
 }
 
 // follow polls until ctx ends, so that even an idle process knows the products when display fails.
-func (p *published) follow(ctx context.Context, pause time.Duration) {
+func (p *productCache) follow(ctx context.Context, pause time.Duration) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -85,28 +85,28 @@ func (p *published) follow(ctx context.Context, pause time.Duration) {
 		}
 		p.mu.Lock()
 		if p.clock.Elapsed() >= p.next {
-			p.ask(ctx)
+			p.fetch(ctx)
 		}
 		p.mu.Unlock()
 	}
 }
 
 // get returns the catalogue. It refreshes it at most once a second, and less often after a failure.
-func (p *published) get(ctx context.Context) *schedule.Catalogue {
+func (p *productCache) get(ctx context.Context) *schedule.Catalogue {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.clock.Elapsed() >= p.next {
-		pause := faultPause
-		if p.ask(context.WithoutCancel(ctx)) {
-			pause = askPause
+		pause := retryInterval
+		if p.fetch(context.WithoutCancel(ctx)) {
+			pause = refreshInterval
 		}
 		p.next = p.clock.Elapsed() + pause
 	}
 	return p.catalogue
 }
 
-func (p *published) ask(ctx context.Context) (answered bool) {
-	ctx, cancel := context.WithTimeout(ctx, askLimit)
+func (p *productCache) fetch(ctx context.Context) (answered bool) {
+	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
 	displays := p.displays()
 	for i := 0; i < len(displays) && ctx.Err() == nil; i, p.first = i+1, p.first+1 {
@@ -114,7 +114,7 @@ func (p *published) ask(ctx context.Context) (answered bool) {
 		if err == nil && len(raw) == 0 { // nothing has changed
 			return true
 		}
-		if err == nil && p.learn(raw) {
+		if err == nil && p.merge(raw) {
 			p.digest = sha256.Sum256(raw)
 			if err := atomicfile.Replace(p.path, raw, 0o600); err != nil {
 				p.log.Warn("the published products are not kept for the next start", "error", err)

@@ -44,11 +44,11 @@ func Open(cfg node.Config) (*Service, error) {
 	if err != nil {
 		return nil, err
 	}
-	products := publishedAt(n)
+	products := newProductCache(n)
 	api.New(api.Config{Proposer: n.Proposer(n.WatchLevel()), Hasher: hasher, Clock: n.Clock, Catalogue: products.get, Rules: n.Replica.Rules, HistoryFrom: n.HistoryFrom}).Register(n.Web)
 	n.Serve()
 	ctx, stop := context.WithCancel(context.Background())
 	var following sync.WaitGroup
-	following.Go(func() { products.follow(ctx, idlePause) })
+	following.Go(func() { products.follow(ctx, idleInterval) })
 	return &Service{Node: n, stopFollowing: func() { stop(); following.Wait() }}, nil
 }

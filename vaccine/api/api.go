@@ -27,7 +27,7 @@ type Config struct {
 	Proposer machine.Proposer
 	Hasher   *identity.Hasher
 	Clock    clock.Clock // nil: the machine's
-	// Catalogue has the products in force. Nil: those that ship.
+	// Catalogue returns the products in force. If it is nil, the built-in products apply.
 	Catalogue func(context.Context) *schedule.Catalogue
 	// Rules returns the version of the rules with which a shard validates commands. Nil: the newest.
 	Rules func(shard int) uint32

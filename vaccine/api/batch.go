@@ -46,7 +46,7 @@ func (a *API) checkDoses(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	a.name(r.Context(), rows, outcomes)
+	a.explainConflicts(r.Context(), rows, outcomes)
 	return web.WriteRows(w, nil, outcomes, explain)
 }
 
@@ -55,7 +55,7 @@ func (a *API) rows(r *http.Request) (rows []row, err error) {
 	v := web.Visit(r)
 	if web.MediaType(r) == web.Facts {
 		err = web.EachFact(r, MaxRows, func(_ int, raw []byte) error {
-			rows = append(rows, a.ofOwnSite(r, a.factRow(r.Context(), v, raw)))
+			rows = append(rows, a.checkCorrectionScope(r, a.factRow(r.Context(), v, raw)))
 			return nil
 		})
 	} else {
@@ -67,9 +67,9 @@ func (a *API) rows(r *http.Request) (rows []row, err error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, one := range rows {
-		if one.Problem != nil && one.Problem.Code == problem.Unavailable {
-			return nil, one.Problem
+	for _, parsed := range rows {
+		if parsed.Problem != nil && parsed.Problem.Code == problem.Unavailable {
+			return nil, parsed.Problem
 		}
 	}
 	return rows, nil

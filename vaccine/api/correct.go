@@ -25,44 +25,44 @@ func (a *API) correct(w http.ResponseWriter, r *http.Request) error {
 	if err := web.Visit(r).Named(&in.Operator); err != nil {
 		return err
 	}
-	return a.submitOne(w, r, o, a.ofOwnSite(r, a.correctionRow(&in)))
+	return a.submitOne(w, r, o, a.checkCorrectionScope(r, a.correctionRow(&in)))
 }
 
 // countyOfSite finds the county with which a site's id begins.
 var countyOfSite = regexp.MustCompile(`^\d{6}`)
 
-// ofOwnSite rejects a correction if a site makes it for another site's dose, or an officer for another county's.
+// checkCorrectionScope rejects a correction if a site makes it for another site's dose, or an officer for another county's.
 // Corrections of that dose's corrections are checked the same way. Other rows are returned unchanged.
-func (a *API) ofOwnSite(r *http.Request, one row) row {
+func (a *API) checkCorrectionScope(r *http.Request, correction row) row {
 	v := web.Visit(r)
-	if one.Problem != nil || v.Caller == nil {
-		return one
+	if correction.Problem != nil || v.Caller == nil {
+		return correction
 	}
-	officer := v.Caller.Roles.Has(access.Officer)
-	if !officer && v.Caller.Unit == "" {
-		return one
+	isOfficer := v.Caller.Roles.Has(access.Officer)
+	if !isOfficer && v.Caller.Unit == "" {
+		return correction
 	}
-	f, err := vaccinepb.Decode(one.Command)
+	f, err := vaccinepb.Decode(correction.Command)
 	if err != nil || f.Kind != vaccinepb.KindCorrected {
-		return one
+		return correction
 	}
-	h, err := a.everyDose(r.Context(), one.Shard, f.PersonOf())
+	h, err := a.everyDose(r.Context(), correction.Shard, f.PersonOf())
 	if err != nil {
 		return refused(err)
 	}
-	site, held := siteOf(&h, f.Corrected.Target)
-	if officer {
+	site, found := siteOf(&h, f.Corrected.Target)
+	if isOfficer {
 		if county := countyOfSite.FindString(site); county != "" {
 			if bad := v.Reach(county); bad != nil {
 				return refused(bad)
 			}
 		}
-	} else if bad := v.Place(site, ""); bad != nil && held {
+	} else if bad := v.Place(site, ""); bad != nil && found {
 		return refused(bad)
 	} else if bad != nil {
 		return refused(explain(rules.CodeUnknownFact))
 	}
-	return one
+	return correction
 }
 
 // everyDose returns a person's doses and corrections for all vaccines.
@@ -80,7 +80,7 @@ func (a *API) everyDose(ctx context.Context, shard int, p vaccinepb.Person) (vac
 }
 
 // siteOf returns the site of the dose with the given ID. If the ID is a correction's, it follows it to the dose.
-func siteOf(h *vaccinepb.History, id vaccinepb.ID) (site string, held bool) {
+func siteOf(h *vaccinepb.History, id vaccinepb.ID) (site string, found bool) {
 	for range h.Corrections {
 		if i := slices.IndexFunc(h.Corrections, func(c vaccinepb.Correction) bool { return c.ID == id }); i >= 0 {
 			id = h.Corrections[i].Target

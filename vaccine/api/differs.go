@@ -11,8 +11,8 @@ import (
 	"qianma/vaccine/vaccinepb"
 )
 
-// name adds, to the outcome of each conflicting dose, which fields differ.
-func (a *API) name(ctx context.Context, rows []row, outcomes []web.Outcome) {
+// explainConflicts adds the names of the differing fields to the outcome of each conflicting dose.
+func (a *API) explainConflicts(ctx context.Context, rows []row, outcomes []web.Outcome) {
 	for i := range outcomes {
 		if outcomes[i].Code == rules.CodeOtherDose {
 			outcomes[i].Problem = a.differs(ctx, &rows[i])
@@ -32,11 +32,11 @@ func (a *API) differs(ctx context.Context, r *row) *problem.Problem {
 	if err != nil {
 		return general
 	}
-	what := otherwise(&h, &f.DoseGiven)
-	if len(what) == 0 {
+	fields := differingFields(&h, &f.DoseGiven)
+	if len(fields) == 0 {
 		return general
 	}
-	return problem.New(general.Code, "another record of this dose number has "+strings.Join(what, " and "), general.Fix)
+	return problem.New(general.Code, "another record of this dose number has "+strings.Join(fields, " and "), general.Fix)
 }
 
 // history reads what a shard holds about a person.
@@ -49,23 +49,23 @@ func (a *API) history(ctx context.Context, shard int, p vaccinepb.Person) (vacci
 	return h, view.Close()
 }
 
-// otherwise lists the fields in which d differs from the unvoided records of the same dose number.
-func otherwise(h *vaccinepb.History, d *vaccinepb.DoseGiven) []string {
-	var what []string
+// differingFields lists the fields in which d differs from the unvoided records of the same dose number.
+func differingFields(h *vaccinepb.History, d *vaccinepb.DoseGiven) []string {
+	var fields []string
 	note := func(differs bool, name string) {
-		if differs && !slices.Contains(what, name) {
-			what = append(what, name)
+		if differs && !slices.Contains(fields, name) {
+			fields = append(fields, name)
 		}
 	}
 	for i := range h.Doses {
-		held := &h.Doses[i]
-		if held.Dose != d.Dose || held.State == vaccinepb.Withdrawn {
+		stored := &h.Doses[i]
+		if stored.Dose != d.Dose || stored.State == vaccinepb.Withdrawn {
 			continue
 		}
-		note(held.Day != d.Day, "another day")
-		note(held.Product != d.Product, "another product")
-		note(held.Batch != d.Batch, "another batch")
-		note(held.Site != d.Site, "another site")
+		note(stored.Day != d.Day, "another day")
+		note(stored.Product != d.Product, "another product")
+		note(stored.Batch != d.Batch, "another batch")
+		note(stored.Site != d.Site, "another site")
 	}
-	return what
+	return fields
 }

@@ -17,7 +17,7 @@ import (
 	"qianma/vaccine/vaccinepb"
 )
 
-// dose is a dose as clients write it.
+// dose is the JSON form of a dose in a request.
 type dose struct {
 	Document *identity.Document `json:"document"`
 	Person   string             `json:"person"`
@@ -32,7 +32,7 @@ type dose struct {
 	Revision uint32             `json:"revision"`
 }
 
-// correction is a correction as clients write it.
+// correction is the JSON form of a correction in a request.
 type correction struct {
 	Document    *identity.Document `json:"document"`
 	Person      string             `json:"person"`
@@ -49,9 +49,9 @@ func (a *API) rowOf(person vaccinepb.Person, command []byte) row {
 	return row{Shard: machine.ShardOfKey(person[:], a.proposer.Shards()), Command: command}
 }
 
-// place checks that a dose belongs to the site of the caller's access token. It also keeps an unauthenticated
+// checkSiteAndOperator checks that a dose belongs to the site of the caller's access token. It also keeps an unauthenticated
 // operator's name from looking authenticated.
-func place(v *access.Visit, site string, operator *string) error {
+func checkSiteAndOperator(v *access.Visit, site string, operator *string) error {
 	if bad := v.Place(site, ""); bad != nil {
 		return bad
 	}
@@ -59,7 +59,7 @@ func place(v *access.Visit, site string, operator *string) error {
 }
 
 func (a *API) doseRow(ctx context.Context, v *access.Visit, in *dose) row {
-	if err := place(v, in.Site, &in.Operator); err != nil {
+	if err := checkSiteAndOperator(v, in.Site, &in.Operator); err != nil {
 		return refused(err)
 	}
 	person, flags, err := a.person(in.Document, in.Person)
@@ -86,7 +86,7 @@ func (a *API) doseRow(ctx context.Context, v *access.Visit, in *dose) row {
 	}
 	out := a.rowOf(person, factOf(&d, vaccine))
 	if out.Doubt = flags.Doubt(); out.Doubt == "" && in.Vaccine == "" {
-		out.Doubt = a.doubtAbout(ctx, in.Product, vaccine)
+		out.Doubt = a.warningFor(ctx, in.Product, vaccine)
 	}
 	return out
 }
@@ -126,7 +126,7 @@ func (a *API) factRow(ctx context.Context, v *access.Visit, raw []byte) row {
 	}
 	d := f.Given()
 	d.Product, d.Batch, d.Operator = identity.MaskNumbers(d.Product), identity.MaskNumbers(d.Batch), identity.MaskNumbers(d.Operator)
-	if err := place(v, d.Site, &d.Operator); err != nil {
+	if err := checkSiteAndOperator(v, d.Site, &d.Operator); err != nil {
 		return refused(err)
 	}
 	if !f.IsCovid() && (f.Immunised.Vaccine == "" || f.Immunised.Vaccine == schedule.Covid) {
@@ -156,8 +156,8 @@ func (a *API) useStoredBatch(ctx context.Context, d *vaccinepb.DoseGiven) error 
 		return problem.Wrap(err, problem.Unavailable, "this process cannot read whether a dose is already stored; nothing was stored", "send the request again, or to another process")
 	}
 	for i := range h.Doses {
-		if held := &h.Doses[i]; held.State != vaccinepb.Withdrawn && held.Day == d.Day && identity.MaskNumbers(held.Batch) == d.Batch {
-			d.Batch = held.Batch
+		if stored := &h.Doses[i]; stored.State != vaccinepb.Withdrawn && stored.Day == d.Day && identity.MaskNumbers(stored.Batch) == d.Batch {
+			d.Batch = stored.Batch
 		}
 	}
 	return nil

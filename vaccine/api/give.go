@@ -6,7 +6,7 @@ import (
 	"qianma/cluster/web"
 )
 
-// give is POST /v1/doses: one dose was given.
+// give is POST /v1/doses, which records one dose.
 func (a *API) give(w http.ResponseWriter, r *http.Request) error {
 	o, err := web.WriteOptions(r)
 	if err != nil {

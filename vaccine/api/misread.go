@@ -26,8 +26,8 @@ const (
 	maxMisread = 1000
 )
 
-// standingDose returns a dose that is neither voided nor erased, and its vaccine's ID. That is "" if there is no such dose.
-func standingDose(view machine.Reader, p vaccinepb.Person, id vaccinepb.ID) (vaccinepb.DoseGiven, string) {
+// liveDose returns a dose that is neither voided nor erased, and its vaccine's ID. The ID is "" if there is no such dose.
+func liveDose(view machine.Reader, p vaccinepb.Person, id vaccinepb.ID) (vaccinepb.DoseGiven, string) {
 	for _, d := range rules.HistoryOf(view, p).Doses {
 		if d.ID == id && d.State != vaccinepb.Withdrawn {
 			return d.DoseGiven, schedule.Covid
@@ -41,7 +41,7 @@ func standingDose(view machine.Reader, p vaccinepb.Person, id vaccinepb.ID) (vac
 	return vaccinepb.DoseGiven{}, ""
 }
 
-// nationalMeaning is the id of the product that a bare number means in China; "": none is known.
+// nationalMeaning returns the ID of the product that a bare number means in China, or "" if that is unknown.
 func nationalMeaning(c *schedule.Catalogue, number string) string {
 	p, err := c.Identify("CN " + number)
 	if err != nil {
@@ -91,7 +91,7 @@ func (a *API) listMisread(w http.ResponseWriter, r *http.Request) error {
 	page := schedule.MisreadPage{Doses: []schedule.MisreadDose{}}
 	var people []identity.Person
 	for _, c := range candidates {
-		if d, stored := standingDose(view, c.Fact.PersonOf(), c.ID); schedule.IsMisread(d.Product, stored) {
+		if d, stored := liveDose(view, c.Fact.PersonOf(), c.ID); schedule.IsMisread(d.Product, stored) {
 			people = append(people, identity.Person(d.Person))
 			page.Doses = append(page.Doses, schedule.MisreadDose{
 				Person: identity.Person(d.Person).String(), Fact: c.ID.String(), Site: d.Site, Day: schedule.Day(d.Day),
@@ -131,7 +131,7 @@ func (a *API) correctMisread(w http.ResponseWriter, r *http.Request) error {
 	if in.Operator == "" || in.Reason == "" {
 		return problem.New(problem.Invalid, "a correction needs an operator and a reason", "name both")
 	}
-	withdrawal := a.ofOwnSite(r, a.correctionRow(&in))
+	withdrawal := a.checkCorrectionScope(r, a.correctionRow(&in))
 	receipt, err := a.intake.One(r.Context(), web.Options{Ack: machine.Committed}, a.replacement(r.Context(), withdrawal))
 	if err != nil {
 		return err
@@ -155,7 +155,7 @@ func (a *API) replacement(ctx context.Context, withdrawal row) row {
 	if err != nil {
 		return refused(err)
 	}
-	d, stored := standingDose(view, f.Corrected.Person, f.Corrected.Target)
+	d, stored := liveDose(view, f.Corrected.Person, f.Corrected.Target)
 	if err := view.Close(); err != nil {
 		return refused(err)
 	}

@@ -12,8 +12,8 @@ const (
 	codeOtherKind  = "other_kind"
 )
 
-// words holds the message and the fix for each warning code.
-var words = map[string][2]string{
+// warningTexts holds the message and the fix for each warning code.
+var warningTexts = map[string][2]string{
 	codeCheckDigit:  {"the row was accepted, but the document's check digit does not fit its number", "compare the number with the document; if it was typed wrong, correct this dose and send it again"},
 	codeOtherKind:   {"the row was accepted, but the number is that of another kind of document", "compare the kind with the document; if it is wrong, correct this dose and send it again"},
 	codeReadAsCovid: {"the row was accepted as a dose against COVID-19, but its product is not known and may be another vaccine", `if it is another, correct this dose and send it again with "vaccine"; if not, "vaccine": "covid-19" spares this remark`},
@@ -21,7 +21,7 @@ var words = map[string][2]string{
 }
 
 func explain(code string) *problem.Problem {
-	w, ok := words[code]
+	w, ok := warningTexts[code]
 	if !ok {
 		return rules.Explain(code)
 	}

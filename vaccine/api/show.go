@@ -81,15 +81,15 @@ func (a *API) showDoses(w http.ResponseWriter, r *http.Request) error {
 			Batch: d.Batch, Site: d.Site, Day: formatDay(d.Day), Operator: d.Operator, day: moment.Day(d.Day),
 		})
 	}
-	a.limit(r, person, &out)
+	a.restrictToCaller(r, person, &out)
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 
-// limit removes what the caller's job does not need. A booth needs the COVID-19 doses to give the next one, and its own
-// site's records to correct them. An officer below the province needs the sites of their territory.
-// A citizen's session may have been opened by the issuer of its sign-in code, so it gets no more of the past than a booth.
-// The same limit applies to every citizen while no display can say what their session may see.
-func (a *API) limit(r *http.Request, person identity.Person, h *history) {
+// restrictToCaller removes the details that the caller's job does not need. A booth needs the COVID-19 doses to give the
+// next one, and its own site's records to correct them. An officer below the province needs the sites of their territory.
+// A citizen's session may have been opened by the issuer of its sign-in code, so it gets no more of the past than a
+// booth. The same limit applies to every citizen while no display can say what their session may see.
+func (a *API) restrictToCaller(r *http.Request, person identity.Person, h *history) {
 	caller := web.Visit(r).Caller
 	switch {
 	case caller == nil:

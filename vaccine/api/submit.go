@@ -33,6 +33,6 @@ func (a *API) submit(w http.ResponseWriter, r *http.Request, o web.Options, rows
 	if err != nil {
 		return err
 	}
-	a.name(r.Context(), rows, outcomes)
+	a.explainConflicts(r.Context(), rows, outcomes)
 	return web.WriteRows(w, receipts, outcomes, explain)
 }

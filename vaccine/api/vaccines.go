@@ -23,22 +23,22 @@ var errCodeSystem = problem.New(codeUnknownVaccine, "product: "+schedule.ErrCode
 
 // vaccineOf returns the ID of a row's product. An unknown product, or a number that may be a site's own code,
 // is taken as COVID-19, as in releases that knew no other vaccines.
-func (a *API) vaccineOf(ctx context.Context, d *vaccinepb.DoseGiven, named string) (string, error) {
+func (a *API) vaccineOf(ctx context.Context, d *vaccinepb.DoseGiven, requested string) (string, error) {
 	const fix = `send "vaccine" with the id of a product that GET /v1/schedules lists; a new one is published first`
 	catalogue := a.catalogue(ctx)
-	if named != "" {
-		if catalogue.Product(named) == nil {
+	if requested != "" {
+		if catalogue.Product(requested) == nil {
 			return "", problem.New(codeUnknownVaccine, "this process knows no product of the id in vaccine", fix+", and is known a few seconds later")
 		}
-		if named != schedule.Covid && schedule.IsMisread(d.Product, named) { // as the upload of release 0.3 sends it
+		if requested != schedule.Covid && schedule.IsMisread(d.Product, requested) { // as the upload of release 0.3 sends it
 			return "", errCodeSystem
 		}
-		if p, err := catalogue.Identify(d.Product); err == nil && p.ID != named {
-			if shipped, _ := schedule.Shipped().Identify(d.Product); shipped != nil && shipped.ID == named {
+		if p, err := catalogue.Identify(d.Product); err == nil && p.ID != requested {
+			if shipped, _ := schedule.Shipped().Identify(d.Product); shipped != nil && shipped.ID == requested {
 				return "", problem.New(codeUnknownVaccine, "a published file gives this name to another product than that in vaccine", "upload the row again when a display answers, or make product and vaccine agree")
 			}
 		}
-		return named, nil
+		return requested, nil
 	}
 	switch p, err := catalogue.IdentifyStrictly(d.Product); {
 	case mayBeOwnCode(d) && !schedule.MayBeNational(d.Product):
@@ -56,12 +56,14 @@ func (a *API) vaccineOf(ctx context.Context, d *vaccinepb.DoseGiven, named strin
 	}
 }
 
-// doubtAbout returns the warning code, or "", for a row whose vaccine was inferred from its product name alone.
-func (a *API) doubtAbout(ctx context.Context, product, vaccine string) string {
+// warningFor returns the warning code, or "", for a row whose vaccine was inferred from its product name alone.
+func (a *API) warningFor(ctx context.Context, product, vaccine string) string {
 	if vaccine != schedule.Covid {
 		return ""
 	}
-	if p, err := a.catalogue(ctx).Identify(product); err == nil && p.ID != schedule.Covid || err != nil && schedule.MayBeAnother(product) {
+	p, err := a.catalogue(ctx).Identify(product)
+	isOtherProduct := err == nil && p.ID != schedule.Covid
+	if isOtherProduct || err != nil && schedule.MayBeAnother(product) {
 		return codeReadAsCovid
 	}
 	return ""
@@ -107,7 +109,7 @@ func checkBirth(in *dose, vaccine string, day int32) error {
 		if schedule.Day(day) < schedule.DayOf(t) {
 			return problem.New(codeBeforeBirth, "the dose's day is before the birth date of the row", "compare both with the vaccination record")
 		}
-		if written, known := birthDateOf(in.Document); known && vaccine != schedule.Covid && schedule.DayOf(t) > written {
+		if inNumber, known := birthDateOf(in.Document); known && vaccine != schedule.Covid && schedule.DayOf(t) > inNumber {
 			return problem.New(problem.Invalid, "born: the date is later than that in the document's number, which may be a parent's",
 				`send the child's own number, or a guardian's as guardian_child; if the number is the person's own, leave "born" out`)
 		}

@@ -25,14 +25,14 @@ func (Rules) Keep(_ machine.Reader, t *retention.Terms, fact []byte) []byte {
 // lateDays is how many days before an erasure a dose may be dated, and still be accepted if it is first sent afterwards.
 const lateDays = 7
 
-func dayAt(ms int64) int32 { return int32((ms/1000 + zone) / 86400) }
+func dayAt(ms int64) int32 { return int32((ms/1000 + zoneOffset) / 86400) }
 
 func mayBeLate(d *vaccinepb.DoseGiven, until int64) bool {
 	day := dayAt(until)
 	return day-lateDays <= d.Day && d.Day <= day
 }
 
-// outlives returns until if d is a late dose that the erasure at until did not cover. Otherwise it returns 0.
+// outlives returns the erasure's time, until, if d is a late dose that the erasure did not cover, and otherwise 0.
 func outlives(r machine.Reader, d *vaccinepb.DoseGiven, until int64) int64 {
 	if !mayBeLate(d, until) || d.Day <= dayAt(retention.TracelessUntil(r, d.Person)) {
 		return 0
@@ -71,11 +71,11 @@ func (Rules) Restate(r machine.Reader, fact []byte, missed func(retention.Person
 		return nil
 	}
 	d.Outlives = until
-	again := f.Append(nil)
-	for _, held := range recordsOf(r, d.Person) {
-		if c := held.Fact.Correction(); held.ID == vaccinepb.IDOf(again) || c != nil && c.Target == vaccinepb.IDOf(fact) {
+	restated := f.Append(nil)
+	for _, record := range recordsOf(r, d.Person) {
+		if c := record.Fact.Correction(); record.ID == vaccinepb.IDOf(restated) || c != nil && c.Target == vaccinepb.IDOf(fact) {
 			return nil
 		}
 	}
-	return again
+	return restated
 }

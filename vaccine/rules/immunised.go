@@ -33,9 +33,9 @@ func (m *Machine) Decide(r machine.Reader, at int64, command []byte) machine.Dec
 
 func checkImmunised(f *vaccinepb.Fact, at int64) string {
 	switch d := f.Given(); {
-	case !filled(f.Immunised.Vaccine), d.Product == "", len(d.Product) > MaxProduct, d.Dose != 0:
+	case !isValidText(f.Immunised.Vaccine), d.Product == "", len(d.Product) > MaxProduct, d.Dose != 0:
 		return CodeInvalid
-	case !filled(d.Site), len(d.Batch) > MaxText, len(d.Operator) > MaxText:
+	case !isValidText(d.Site), len(d.Batch) > MaxText, len(d.Operator) > MaxText:
 		return CodeInvalid
 	case d.Day < 1:
 		return CodeTooEarly
@@ -45,13 +45,13 @@ func checkImmunised(f *vaccinepb.Fact, at int64) string {
 	return ""
 }
 
-// standingImmunised reports whether the unvoided records of m's vaccine and day match m, or differ from it.
-func standingImmunised(records []vaccinepb.Record, m *vaccinepb.Immunised) (same, differs bool) {
-	for _, held := range vaccinepb.ImmunisationsOf(records).Doses {
-		if held.State == vaccinepb.Withdrawn || held.Vaccine != m.Vaccine || held.Given.Day != m.Given.Day {
+// compareImmunised reports whether the unvoided records of m's vaccine and day match m, or differ from it.
+func compareImmunised(records []vaccinepb.Record, m *vaccinepb.Immunised) (same, differs bool) {
+	for _, stored := range vaccinepb.ImmunisationsOf(records).Doses {
+		if stored.State == vaccinepb.Withdrawn || stored.Vaccine != m.Vaccine || stored.Given.Day != m.Given.Day {
 			continue
 		}
-		if held.Given.Batch == m.Given.Batch && held.Given.Site == m.Given.Site {
+		if stored.Given.Batch == m.Given.Batch && stored.Given.Site == m.Given.Site {
 			return true, differs
 		}
 		differs = true

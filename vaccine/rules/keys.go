@@ -2,7 +2,7 @@ package rules
 
 import "qianma/vaccine/vaccinepb"
 
-// One key per fact, all of a person's under one prefix:
+// Each fact has one key, and all of a person's keys share a prefix:
 //
 //	'p' person(16) id(16)  ->  the fact's bytes
 //

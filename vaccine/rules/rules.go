@@ -37,7 +37,7 @@ const (
 // first emergency use.
 var firstDay = int32(time.Date(2020, 7, 1, 0, 0, 0, 0, time.UTC).Unix() / 86400)
 
-// Rules is the machine at its newest version. The zero value is ready.
+// Rules is the state machine at its newest version. The zero value is ready.
 type Rules struct{}
 
 // New returns the state machine of a shard. It has the signature that node.Open requires.
@@ -85,12 +85,12 @@ func decide(r machine.Reader, at int64, command []byte, version uint32) machine.
 		return reject(retention.CodeErased)
 	}
 	records := recordsOf(r, f.PersonOf())
-	if f.Kind == vaccinepb.KindCorrected && holds(ofKind(records, false), f.Corrected.Target) { // clients know only Corrected
+	if f.Kind == vaccinepb.KindCorrected && hasRecord(ofKind(records, false), f.Corrected.Target) { // clients know only Corrected
 		return decide(r, at, (&vaccinepb.Retracted{Correction: f.Corrected}).AppendFact(nil), version)
 	}
 	records = ofKind(records, f.IsCovid())
-	if holds(records, vaccinepb.IDOf(command)) || version >= VersionImmunised && holdsCorrection(records, f.Correction()) {
-		if same, _ := standing(records, &f); f.Given() != nil && !same {
+	if hasRecord(records, vaccinepb.IDOf(command)) || version >= VersionImmunised && hasCorrection(records, f.Correction()) {
+		if same, _ := compareWithStored(records, &f); f.Given() != nil && !same {
 			return reject(CodeDoseVoided)
 		}
 		return machine.Decision{Status: machine.Duplicate}
@@ -122,18 +122,18 @@ func ofKind(records []vaccinepb.Record, covid bool) []vaccinepb.Record {
 	return slices.DeleteFunc(slices.Clone(records), other)
 }
 
-// standing reports whether the unvoided records of the same dose match a fact, or differ from it.
-func standing(records []vaccinepb.Record, f *vaccinepb.Fact) (same, differs bool) {
+// compareWithStored reports whether the unvoided records of the same dose match a fact, or differ from it.
+func compareWithStored(records []vaccinepb.Record, f *vaccinepb.Fact) (same, differs bool) {
 	if f.Kind == vaccinepb.KindImmunised {
-		return standingImmunised(records, &f.Immunised)
+		return compareImmunised(records, &f.Immunised)
 	}
 	d, history := &f.DoseGiven, vaccinepb.HistoryOf(records)
 	for i := range history.Doses {
-		held := &history.Doses[i]
-		if held.Dose != d.Dose || held.State == vaccinepb.Withdrawn {
+		stored := &history.Doses[i]
+		if stored.Dose != d.Dose || stored.State == vaccinepb.Withdrawn {
 			continue
 		}
-		if held.SameDose(d) {
+		if stored.SameDose(d) {
 			return true, differs
 		}
 		differs = true
@@ -142,7 +142,7 @@ func standing(records []vaccinepb.Record, f *vaccinepb.Fact) (same, differs bool
 }
 
 func decideDose(records []vaccinepb.Record, f *vaccinepb.Fact, command []byte) machine.Decision {
-	switch same, differs := standing(records, f); {
+	switch same, differs := compareWithStored(records, f); {
 	case same:
 		return machine.Decision{Status: machine.Duplicate}
 	case differs && !f.IsCovid():
@@ -154,7 +154,7 @@ func decideDose(records []vaccinepb.Record, f *vaccinepb.Fact, command []byte) m
 }
 
 func decideCorrected(records []vaccinepb.Record, f *vaccinepb.Fact, command []byte) machine.Decision {
-	if !holds(records, f.Correction().Target) {
+	if !hasRecord(records, f.Correction().Target) {
 		return reject(CodeUnknownFact)
 	}
 	return machine.Decision{Status: machine.Accepted, Fact: command}
@@ -162,7 +162,7 @@ func decideCorrected(records []vaccinepb.Record, f *vaccinepb.Fact, command []by
 
 func checkDose(f *vaccinepb.Fact, at int64) string {
 	switch d := &f.DoseGiven; {
-	case !filled(d.Product), !filled(d.Batch), !filled(d.Site), len(d.Operator) > MaxText:
+	case !isValidText(d.Product), !isValidText(d.Batch), !isValidText(d.Site), len(d.Operator) > MaxText:
 		return CodeInvalid
 	case d.Dose < 1 || d.Dose > MaxDose:
 		return CodeInvalid
@@ -176,7 +176,7 @@ func checkDose(f *vaccinepb.Fact, at int64) string {
 
 func checkCorrected(f *vaccinepb.Fact, at int64) string {
 	switch c := f.Correction(); {
-	case c.Target == (vaccinepb.ID{}), !filled(c.Operator), c.Reason == "", utf8.RuneCountInString(c.Reason) > MaxReason:
+	case c.Target == (vaccinepb.ID{}), !isValidText(c.Operator), c.Reason == "", utf8.RuneCountInString(c.Reason) > MaxReason:
 		return CodeInvalid
 	case c.At <= 0:
 		return CodeInvalid
@@ -189,21 +189,21 @@ func checkCorrected(f *vaccinepb.Fact, at int64) string {
 // clockSlack is how far a sender's clock may run ahead of the proposer's.
 const clockSlack = 10 * time.Minute
 
-// zone is the calendar of the sites, in seconds east of UTC.
-const zone = 8 * 3600
+// zoneOffset is the time zone of the sites, in seconds east of UTC.
+const zoneOffset = 8 * 3600
 
 // newestDay returns the current day at the sites, given the proposer's time and allowing for clockSlack.
 func newestDay(at int64) int32 {
-	return int32((at/int64(time.Second) + int64(clockSlack/time.Second) + zone) / 86400)
+	return int32((at/int64(time.Second) + int64(clockSlack/time.Second) + zoneOffset) / 86400)
 }
 
-func filled(s string) bool { return s != "" && len(s) <= MaxText }
+func isValidText(s string) bool { return s != "" && len(s) <= MaxText }
 
 func reject(code string) machine.Decision {
 	return machine.Decision{Status: machine.Rejected, Code: code}
 }
 
-func holds(records []vaccinepb.Record, id vaccinepb.ID) bool {
+func hasRecord(records []vaccinepb.Record, id vaccinepb.ID) bool {
 	for i := range records {
 		if records[i].ID == id {
 			return true
@@ -212,12 +212,12 @@ func holds(records []vaccinepb.Record, id vaccinepb.ID) bool {
 	return false
 }
 
-// holdsCorrection reports whether a stored correction equals c, ignoring masked parts of the reason. c may be nil.
-func holdsCorrection(records []vaccinepb.Record, c *vaccinepb.Corrected) bool {
+// hasCorrection reports whether a stored correction equals c, ignoring masked parts of the reason. c may be nil.
+func hasCorrection(records []vaccinepb.Record, c *vaccinepb.Corrected) bool {
 	alike := func(a, b rune) bool { return a == b || a == '*' || b == '*' }
 	return c != nil && slices.ContainsFunc(records, func(r vaccinepb.Record) bool {
-		held := r.Fact.Correction()
-		return held != nil && held.Target == c.Target && held.At == c.At && held.Operator == c.Operator &&
-			slices.EqualFunc([]rune(held.Reason), []rune(c.Reason), alike)
+		stored := r.Fact.Correction()
+		return stored != nil && stored.Target == c.Target && stored.At == c.At && stored.Operator == c.Operator &&
+			slices.EqualFunc([]rune(stored.Reason), []rune(c.Reason), alike)
 	})
 }

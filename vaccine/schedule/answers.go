@@ -23,7 +23,7 @@ type ReportedDose struct {
 	Verdict
 }
 
-// MaxChecked is how many children one check asks about.
+// MaxChecked is the most children that one request to POST /v1/immunisations/check may name.
 const MaxChecked = 200
 
 // Results of a check for a child, in addition to Unknown.
@@ -39,7 +39,7 @@ type Check struct {
 	Rows     []Checked `json:"rows"`
 }
 
-// Checked is one child: a result, or why there is none.
+// Checked is the row of one child. It has either a Result, or an error's Code, Message and Fix.
 type Checked struct {
 	Row     int             `json:"row"`
 	Result  Status          `json:"result,omitempty"`

@@ -12,9 +12,9 @@ type attempt struct {
 	disease string
 	series  *Series
 
-	target   int   // index of the next dose that the series needs
-	valid    []Day // the days of the valid doses
-	last     *given
+	target   int    // index of the next dose that the series needs
+	valid    []Day  // the days of the valid doses
+	last     *given // the last dose that was valid or too early; intervals count from it
 	judged   []judged
 	progress Progress
 }
@@ -24,7 +24,7 @@ type judged struct {
 	ForDisease
 }
 
-func (a *attempt) takes(p *Product) bool {
+func (a *attempt) accepts(p *Product) bool {
 	return p.covers(a.disease) && (len(a.series.Products) == 0 || p.is(a.series.Products))
 }
 
@@ -37,8 +37,8 @@ func (a *attempt) skips(t *Target, day Day) bool {
 	return a.reached(day, t.SkipFromAge) || len(a.valid) > 0 && a.reached(a.valid[len(a.valid)-1], t.SkipIfLastFromAge)
 }
 
-// waitsFor returns the next dose that the series needs on a day, or nil if it needs none.
-func (a *attempt) waitsFor(day Day) *Target {
+// nextTarget returns the next dose that the series needs on a day, or nil if it needs none.
+func (a *attempt) nextTarget(day Day) *Target {
 	for ; a.target < len(a.series.Doses); a.target++ {
 		if t := &a.series.Doses[a.target]; !a.skips(t, day) {
 			return t
@@ -63,17 +63,19 @@ func (a *attempt) take(dose int) ForDisease {
 
 func (a *attempt) judge(dose int) (Status, string) {
 	g := &a.given[dose]
-	t := a.waitsFor(g.day)
+	t := a.nextTarget(g.day)
 	switch {
 	case t == nil:
 		return Extra, ReasonComplete
-	case !a.takes(g.product):
+	case !a.accepts(g.product):
 		return Extra, ReasonOtherSeries
 	case a.reached(g.day, t.MaxAge):
 		return Extra, ReasonTooOld
 	case g.day < a.validFrom(a.Born, t.MinAge, t.ValidAge):
 		return TooEarly, ReasonAge
-	case len(a.valid) > 0 && (g.day < a.validFrom(a.last.day, t.MinInterval, t.ValidInterval) || g.day < a.validFrom(a.valid[0], t.MinIntervalFromFirst, Span{})):
+	case len(a.valid) > 0 && g.day < a.validFrom(a.last.day, t.MinInterval, t.ValidInterval):
+		return TooEarly, ReasonInterval
+	case len(a.valid) > 0 && g.day < a.validFrom(a.valid[0], t.MinIntervalFromFirst, Span{}):
 		return TooEarly, ReasonInterval
 	}
 	for i := range a.given[:dose] {
@@ -96,14 +98,14 @@ func (a *attempt) validFrom(from Day, least, valid Span) Day {
 func (a *attempt) forecast() {
 	p := &a.progress
 	*p = Progress{Disease: a.disease, Series: a.series.ID, Status: Complete, Valid: len(a.valid)}
-	t := a.waitsFor(a.AsOf)
+	t := a.nextTarget(a.AsOf)
 	if t == nil {
-		if p.Valid == 0 { // all was skipped
+		if p.Valid == 0 { // every dose was skipped
 			p.Status = AgedOut
 		}
 		return
 	}
-	n := &Next{Dose: p.Valid + 1, Earliest: max(a.file.after(a.Born, t.MinAge), a.clearOfLive()), Recommended: a.file.after(a.Born, t.Age)}
+	n := &Next{Dose: p.Valid + 1, Earliest: max(a.file.after(a.Born, t.MinAge), a.firstDayAfterLive()), Recommended: a.file.after(a.Born, t.Age)}
 	if p.Valid > 0 {
 		n.Earliest = max(n.Earliest, a.file.after(a.last.day, t.MinInterval), a.file.after(a.valid[0], t.MinIntervalFromFirst))
 	}
@@ -129,32 +131,32 @@ func (a *attempt) forecast() {
 
 // liveUntil returns the first day on which a product may be given after a dose, and the first day on which it
 // would be valid. A product that is not live waits only if that dose covers the same disease.
-func (a *attempt) liveUntil(first *given, then *Product) (asked, valid Day) {
+func (a *attempt) liveUntil(first *given, then *Product) (earliest, valid Day) {
 	for _, l := range a.file.LiveIntervals {
 		if first.product.is(l.First) && then.is(l.Then) && (then.Live != "" || first.product.covers(a.disease)) {
-			if asked = a.file.after(first.day, l.MinInterval); first.early {
-				return asked, asked
+			if earliest = a.file.after(first.day, l.MinInterval); first.early {
+				return earliest, earliest
 			}
-			return asked, a.file.after(first.day, l.ValidInterval.or(l.MinInterval))
+			return earliest, a.file.after(first.day, l.ValidInterval.or(l.MinInterval))
 		}
 	}
 	return first.day, first.day
 }
 
-// clearOfLive returns the first day from which some product of the series conflicts with no live vaccine.
-func (a *attempt) clearOfLive() Day {
+// firstDayAfterLive returns the first day from which some product of the series conflicts with no live vaccine.
+func (a *attempt) firstDayAfterLive() Day {
 	first := Day(math.MaxInt32)
 	for _, p := range a.catalogue.all {
-		if !a.takes(p) {
+		if !a.accepts(p) {
 			continue
 		}
-		clear := a.Born
+		from := a.Born
 		for i := range a.given {
-			if asked, _ := a.liveUntil(&a.given[i], p); asked > a.given[i].day {
-				clear = max(clear, asked)
+			if earliest, _ := a.liveUntil(&a.given[i], p); earliest > a.given[i].day {
+				from = max(from, earliest)
 			}
 		}
-		first = min(first, clear)
+		first = min(first, from)
 	}
 	if first == math.MaxInt32 {
 		return a.Born
@@ -165,11 +167,11 @@ func (a *attempt) clearOfLive() Day {
 // compareAttempts ranks a complete series first, and then the series with more valid doses. In a tie, the
 // first series in the file wins.
 func compareAttempts(a, b *attempt) int {
-	open := func(x *attempt) int {
+	rank := func(x *attempt) int {
 		if x.progress.Status == Complete {
 			return 0
 		}
 		return 1
 	}
-	return cmp.Or(open(a)-open(b), b.progress.Valid-a.progress.Valid)
+	return cmp.Or(rank(a)-rank(b), b.progress.Valid-a.progress.Valid)
 }

@@ -12,7 +12,7 @@ import (
 
 // Ids with a fixed meaning.
 const (
-	National = "cn"       // the schedule of a question that names none
+	National = "cn"       // the default schedule
 	Covid    = "covid-19" // the product whose doses are stored as DoseGiven facts
 )
 
@@ -33,7 +33,7 @@ var (
 	Example []byte
 )
 
-// Catalogue is the files that are in force. It is safe for concurrent use.
+// Catalogue holds the files in force, and indexes their products. It is safe for concurrent use.
 type Catalogue struct {
 	files    map[string]*File
 	products map[string]*Product
@@ -43,7 +43,7 @@ type Catalogue struct {
 	faults   faults
 }
 
-// Shipped is the catalogue of a province that has published nothing.
+// Shipped returns the built-in catalogue, which applies until the province publishes a file.
 var Shipped = sync.OnceValue(func() *Catalogue {
 	var files []*File
 	for _, raw := range [][]byte{productsFile, nationalFile} {
@@ -61,7 +61,7 @@ func (c *Catalogue) With(files ...*File) *Catalogue {
 	out := &Catalogue{files: map[string]*File{}, products: map[string]*Product{}, names: map[string][]*Product{}, words: map[string][]*Product{}}
 	maps.Copy(out.files, c.files)
 	for _, f := range files {
-		if held := out.files[f.ID]; held == nil || cmp.Or(cmp.Compare(f.Version, held.Version), bytes.Compare(f.Bytes(), held.Bytes())) > 0 {
+		if current := out.files[f.ID]; current == nil || cmp.Or(cmp.Compare(f.Version, current.Version), bytes.Compare(f.Bytes(), current.Bytes())) > 0 {
 			out.files[f.ID] = f
 		}
 	}
@@ -82,7 +82,7 @@ func (c *Catalogue) addProduct(p *Product) {
 	c.products[p.ID] = first
 	c.faults.unless(first.sameAs(p), "product %s: two files give it other diseases, or say otherwise whether it is live or vague", p.ID)
 	for _, code := range append([]string{p.ID}, p.Codes...) {
-		c.mean("code", code, first)
+		c.addName("code", code, first)
 	}
 	for _, w := range append([]string{p.Name.ZH, p.Name.EN}, p.Words...) {
 		c.addWord(w, first)
@@ -98,26 +98,26 @@ func sameSet(a, b []string) bool {
 }
 
 func (c *Catalogue) addWord(w string, p *Product) {
-	c.mean("word", w, p)
+	c.addName("word", w, p)
 	key := fold(w)
 	c.words[key] = append(c.words[key], p)
 }
 
-func (c *Catalogue) mean(what, text string, p *Product) {
+func (c *Catalogue) addName(what, text string, p *Product) {
 	key := keyOf(text)
-	c.faults.unless(key != "" && fold(text) != "", "%s: the %s %.48q says nothing", p.called(), what, text)
+	c.faults.unless(key != "" && fold(text) != "", "%s: the %s %.48q says nothing", p.label(), what, text)
 	if key == "" {
 		return
 	}
 	for _, other := range c.names[key] {
-		c.faults.unless(other == p, "the %s %.48q has two meanings: %s and %s", what, text, other.called(), p.called())
+		c.faults.unless(other == p, "the %s %.48q has two meanings: %s and %s", what, text, other.label(), p.label())
 	}
 	if !slices.Contains(c.names[key], p) {
 		c.names[key] = append(c.names[key], p)
 	}
 }
 
-func (p *Product) called() string {
+func (p *Product) label() string {
 	if p == nil {
 		return "no_vaccine"
 	}
@@ -127,8 +127,8 @@ func (p *Product) called() string {
 // Check returns the reasons why a file cannot be added. A file that is already in force passes.
 func (c *Catalogue) Check(f *File) error {
 	var e faults
-	if held := c.files[f.ID]; held != nil {
-		e.unless(f.Version > held.Version || bytes.Equal(f.Bytes(), held.Bytes()), "the file: version %d of %s is in force, so a change needs a higher one", held.Version, f.ID)
+	if current := c.files[f.ID]; current != nil {
+		e.unless(f.Version > current.Version || bytes.Equal(f.Bytes(), current.Bytes()), "the file: version %d of %s is in force, so a change needs a higher one", current.Version, f.ID)
 	}
 	next := c.With(f)
 	for _, fault := range next.faults {
@@ -167,7 +167,7 @@ func (c *Catalogue) File(id string) *File { return c.files[id] }
 // Product returns the product with the given ID, or nil.
 func (c *Catalogue) Product(id string) *Product { return c.products[id] }
 
-// NameOf is the name of a product, or else its id.
+// NameOf returns a product's name, or its ID if the product is unknown.
 func (c *Catalogue) NameOf(id string) Name {
 	if p := c.products[id]; p != nil {
 		return p.Name
@@ -178,7 +178,7 @@ func (c *Catalogue) NameOf(id string) Name {
 // Products returns all products, sorted by ID.
 func (c *Catalogue) Products() []*Product { return c.all }
 
-// Covers reports whether the product of an id is against a disease.
+// Covers reports whether the product with the given ID protects against a disease.
 func (c *Catalogue) Covers(product, disease string) bool { return c.products[product].covers(disease) }
 
 func (p *Product) covers(disease string) bool {

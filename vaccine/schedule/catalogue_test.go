@@ -49,7 +49,7 @@ func TestNamesAsClinicsWriteThem(t *testing.T) {
 		for name := range strings.SplitSeq(names, "|") {
 			p, err := Shipped().Identify(name)
 			if err == nil && p.ID != want || err != nil && err.Error() != want {
-				t.Errorf("%s: %s, %v; want %s", name, p.called(), err, want)
+				t.Errorf("%s: %s, %v; want %s", name, p.label(), err, want)
 			}
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// dosesBeforeCatchUp are the days of the doses that decide whether a catch-up series applies.
+// dosesBeforeCatchUp returns the days of the doses that decide whether a catch-up series applies.
 func (a *attempt) dosesBeforeCatchUp() (days []Day) {
 	rule := a.series.CatchUp
 	if rule == nil {
@@ -35,9 +35,9 @@ func (a *attempt) asksClinic() bool {
 	return false
 }
 
-// NeedsClinic reports whether a clinic must decide if a dose is missing. It is false if a firm rule says that one is.
+// NeedsClinic reports whether a clinic must decide if a dose is missing. It is false if a dose is certainly missing.
 func (s *Standing) NeedsClinic() bool {
-	open := slices.ContainsFunc(s.Diseases, func(p Progress) bool { return p.AskClinic })
-	lacking := slices.ContainsFunc(s.Diseases, func(p Progress) bool { return p.isBehind() && !p.AskClinic })
-	return open && !lacking
+	undecided := slices.ContainsFunc(s.Diseases, func(p Progress) bool { return p.AskClinic })
+	certainlyBehind := slices.ContainsFunc(s.Diseases, func(p Progress) bool { return p.isBehind() && !p.AskClinic })
+	return undecided && !certainlyBehind
 }

@@ -100,7 +100,7 @@ func (c *Catalogue) isPublished(name string) bool {
 	return c.names[key] != nil && Shipped().names[key] == nil
 }
 
-// IdentifyStrictly is Identify for a dose that is to be stored: a bare number is never another vaccine's CVX code.
+// IdentifyStrictly is like Identify, for a dose to be stored. It never reads a bare number as another vaccine's CVX code.
 func (c *Catalogue) IdentifyStrictly(name string) (*Product, error) {
 	p, err := c.Identify(name)
 	if err != nil || p.ID == Covid {

@@ -12,15 +12,16 @@ type Day int32
 
 const secondsOfDay = 24 * 60 * 60
 
-// DayOf is the day that a time has in its own zone.
+// DayOf returns the date of t in t's own time zone.
 func DayOf(t time.Time) Day {
 	y, m, d := t.Date()
 	return Day(time.Date(y, m, d, 0, 0, 0, 0, time.UTC).Unix() / secondsOfDay)
 }
 
-// BirthDateIn is the birth date in the normalized number of a document, if its kind has one.
+// BirthDateIn returns the birth date in the normalized number of a document, if its kind has one.
 func BirthDateIn(kind, number string) (Day, bool) {
-	if len(number) != 18 || kind != "resident" && kind != "residence_permit" && kind != "foreign_permanent" {
+	hasBirthDate := kind == "resident" || kind == "residence_permit" || kind == "foreign_permanent"
+	if len(number) != 18 || !hasBirthDate {
 		return 0, false
 	}
 	t, err := time.Parse("20060102", number[6:14])
@@ -48,7 +49,7 @@ func (d *Day) UnmarshalText(text []byte) error {
 // of the next month is used: a month after 31 January is 1 March.
 func (d Day) Add(s Span) Day { return d.add(s, 1) }
 
-// after is Add by the file's rule for short months.
+// after is like Day.Add, but with f.MonthEnd a day that the month lacks becomes the month's last day.
 func (f *File) after(d Day, s Span) Day {
 	if f.MonthEnd {
 		return d.add(s, 0)

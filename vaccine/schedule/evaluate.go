@@ -109,10 +109,10 @@ type Next struct {
 	Recommended Day  `json:"recommended"`
 	Latest      *Day `json:"latest,omitempty"` // after it the dose is overdue
 
-	late bool // by the age alone it is overdue, though it may have to wait for an interval
+	late bool // the dose is overdue by age, even if it must still wait for an interval
 }
 
-// IsBehind reports whether a dose should have been given by now, also where it has to wait after another.
+// IsBehind reports whether a dose should have been given by now, even if it must wait after another dose.
 func (s *Standing) IsBehind() bool {
 	return s.Status.Lacks() || s.Next != nil && slices.ContainsFunc(s.Diseases, Progress.isBehind)
 }
@@ -156,14 +156,14 @@ func (c *Catalogue) Evaluate(f *File, q Question) Evaluation {
 		}
 		for _, p := range c.all { // try each product that the vague one may have been
 			if !p.Vague && !slices.ContainsFunc(p.Diseases, func(d string) bool { return !vague.covers(d) }) {
-				out.doubt(c.evaluate(f, q.with(vague.ID, p.ID)), vague)
+				out.markUnknownIfAmbiguous(c.evaluate(f, q.with(vague.ID, p.ID)), vague)
 			}
 		}
 	}
 	return out
 }
 
-// with is the question with one product in place of another.
+// with returns a copy of q in which product replaces old.
 func (q Question) with(old, product string) Question {
 	q.Doses = slices.Clone(q.Doses)
 	for i := range q.Doses {
@@ -174,8 +174,9 @@ func (q Question) with(old, product string) Question {
 	return q
 }
 
-// doubt sets a disease to Unknown if it lacks a dose, but would not in other, another reading of a vague product.
-func (e *Evaluation) doubt(other Evaluation, vague *Product) {
+// markUnknownIfAmbiguous sets a disease to Unknown if it lacks a dose in e but not in other, which reads the vague
+// product as a specific product.
+func (e *Evaluation) markUnknownIfAmbiguous(other Evaluation, vague *Product) {
 	for i := range e.Courses {
 		s := &e.Courses[i]
 		for j := range s.Diseases {
@@ -188,7 +189,7 @@ func (e *Evaluation) doubt(other Evaluation, vague *Product) {
 
 func (c *Catalogue) evaluate(f *File, q Question) Evaluation {
 	e := &evaluation{Question: q, catalogue: c, file: f, out: Evaluation{Doses: make([]Verdict, len(q.Doses))}}
-	e.admit()
+	e.sortDoses()
 	var all [][]*attempt // for each disease of each course
 	for _, course := range f.Courses {
 		for _, disease := range course.Diseases {
@@ -197,14 +198,14 @@ func (c *Catalogue) evaluate(f *File, q Question) Evaluation {
 	}
 	for i := range e.given {
 		for _, attempts := range all {
-			e.given[i].early = offer(attempts, i) || e.given[i].early
+			e.given[i].early = evaluateInAllSeries(attempts, i) || e.given[i].early
 		}
 	}
 	for i := range f.Courses {
 		course := &f.Courses[i]
 		s := Standing{Course: course.ID, Name: course.Name}
 		for range course.Diseases {
-			s.Diseases, all = append(s.Diseases, e.settle(course, all[0])), all[1:]
+			s.Diseases, all = append(s.Diseases, e.chooseSeries(course, all[0])), all[1:]
 		}
 		s.combine(q.AsOf)
 		e.out.Courses = append(e.out.Courses, s)
@@ -212,8 +213,8 @@ func (c *Catalogue) evaluate(f *File, q Question) Evaluation {
 	return e.out
 }
 
-// admit orders the doses, and sets aside those that cannot be judged.
-func (e *evaluation) admit() {
+// sortDoses orders the doses, and sets aside those that cannot be judged.
+func (e *evaluation) sortDoses() {
 	for i, d := range e.Doses {
 		v, p := &e.out.Doses[i], e.catalogue.products[d.Product]
 		v.Status, v.Reason = NotJudged, ReasonNotScheduled
@@ -249,8 +250,8 @@ func (e *evaluation) attempts(c *Course, disease string) (all []*attempt) {
 	return all
 }
 
-// offer evaluates a dose in each series of a disease, and reports whether it was too early and valid in none.
-func offer(attempts []*attempt, dose int) (early bool) {
+// evaluateInAllSeries evaluates a dose in each series of a disease, and reports whether it was too early and valid in none.
+func evaluateInAllSeries(attempts []*attempt, dose int) (early bool) {
 	counts := false
 	for _, a := range attempts {
 		if a.given[dose].product.covers(a.disease) {
@@ -276,8 +277,8 @@ func (v *Verdict) add(d ForDisease) {
 	}
 }
 
-// settle chooses the series that counts for a disease, and gives its verdicts to the doses.
-func (e *evaluation) settle(c *Course, attempts []*attempt) Progress {
+// chooseSeries chooses the series that counts for a disease, and gives its verdicts to the doses.
+func (e *evaluation) chooseSeries(c *Course, attempts []*attempt) Progress {
 	for _, a := range attempts {
 		a.forecast()
 	}
@@ -290,7 +291,7 @@ func (e *evaluation) settle(c *Course, attempts []*attempt) Progress {
 	if p.Status == Complete {
 		return p
 	}
-	if instead := e.excuse(c, p.Disease); instead != "" {
+	if instead := e.exemption(c, p.Disease); instead != "" {
 		p.Status, p.Missing, p.Next = instead, 0, nil
 	} else if p.isBehind() && e.inDoubt(best) {
 		p.Status, p.Next = Unknown, nil
@@ -298,8 +299,8 @@ func (e *evaluation) settle(c *Course, attempts []*attempt) Progress {
 	return p
 }
 
-// excuse returns Immune or Contraindicated if no dose is needed against the disease, and "" otherwise.
-func (e *evaluation) excuse(c *Course, disease string) (why Status) {
+// exemption returns Immune or Contraindicated if no dose is needed against the disease, and "" otherwise.
+func (e *evaluation) exemption(c *Course, disease string) (why Status) {
 	if c.ImmuneBornBefore != nil && e.Born < *c.ImmuneBornBefore {
 		return Immune
 	}

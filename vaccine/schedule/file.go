@@ -82,7 +82,7 @@ type Course struct {
 	Series           []Series    `json:"series"`
 }
 
-// Condition is something in a person's history that a question may name.
+// Condition is a medical condition that makes doses unnecessary. Question.Conditions names it by its Code.
 type Condition struct {
 	Code     string   `json:"code"`
 	Means    Status   `json:"means"`              // Immune or Contraindicated
@@ -107,7 +107,7 @@ type Series struct {
 type CatchUp struct {
 	Age         Span   `json:"age"`
 	AtMost      int    `json:"at_most"`               // doses before that age
-	Disease     string `json:"disease,omitempty"`     // which those doses are against; "": the series' disease
+	Disease     string `json:"disease,omitempty"`     // the disease of those doses; "" means the series' disease
 	MinInterval Span   `json:"min_interval,omitzero"` // from the last of them to the next dose
 }
 
@@ -123,10 +123,10 @@ var clinicCases = []string{"", askIfComplete, askIfBehind, askIfInterval}
 // Target is one dose of a series.
 type Target struct {
 	MinAge     Span `json:"min_age,omitzero"`
-	ValidAge   Span `json:"valid_age,omitzero"` // in place of MinAge less the grace
+	ValidAge   Span `json:"valid_age,omitzero"` // if set, replaces MinAge minus the grace period
 	Age        Span `json:"age,omitzero"`       // recommended
 	OverdueAge Span `json:"overdue_age,omitzero"`
-	MaxAge     Span `json:"max_age,omitzero"` // from which the dose is neither asked for nor counted
+	MaxAge     Span `json:"max_age,omitzero"` // from this age the dose is neither required nor counted
 
 	MinInterval          Span `json:"min_interval,omitzero"` // from the last dose, also one that was too early
 	ValidInterval        Span `json:"valid_interval,omitzero"`
@@ -141,7 +141,7 @@ var (
 	errNoDay = errors.New("a day is written as 2024-09-01")
 )
 
-// Parse reads a file, and checks what can be checked without the others.
+// Parse reads a file, and validates it. Catalogue.Check validates it against the other files.
 func Parse(raw []byte) (*File, error) {
 	if len(raw) > MaxFile {
 		return nil, fmt.Errorf("the file has more than %d KiB", MaxFile>>10)
@@ -211,7 +211,7 @@ func (e *faults) within(where string, some, all []string) {
 	}
 }
 
-func each[T any](all []T, of func(*T) string) (out []string) {
+func mapToStrings[T any](all []T, of func(*T) string) (out []string) {
 	for i := range all {
 		out = append(out, of(&all[i]))
 	}
@@ -226,7 +226,7 @@ func (f *File) check() error {
 	e.unless(len(f.Products)+len(f.Courses) > 0 && len(f.Courses) <= maxCourses, "the file: it has products, or 1 to %d courses, or both", maxCourses)
 	e.unless(len(f.Courses) == 0 || f.Source != "", "the file: a schedule names its source")
 	e.unless(f.Grace.months == 0, "grace: it is given in days")
-	e.ids("products", each(f.Products, func(p *Product) string { return p.ID })...)
+	e.ids("products", mapToStrings(f.Products, func(p *Product) string { return p.ID })...)
 	for _, p := range f.Products {
 		where := "product " + p.ID
 		e.named(where, p.Name)
@@ -239,7 +239,7 @@ func (f *File) check() error {
 	for i, l := range f.LiveIntervals {
 		e.unless(len(l.First) > 0 && len(l.Then) > 0 && !l.MinInterval.IsZero(), "live interval %d: it needs first, then and min_interval", i+1)
 	}
-	e.ids("courses", each(f.Courses, func(c *Course) string { return c.ID })...)
+	e.ids("courses", mapToStrings(f.Courses, func(c *Course) string { return c.ID })...)
 	for i := range f.Courses {
 		f.Courses[i].check(&e)
 	}
@@ -274,7 +274,7 @@ func (c *Course) check(e *faults) {
 			e.unless(slices.ContainsFunc(c.Series, func(s Series) bool { return s.CatchUp == nil && s.isFor(disease, born) }), "%s: no series is for %s of those born on %s", where, disease, born)
 		}
 	}
-	e.ids(where, each(c.Series, func(s *Series) string { return s.ID })...)
+	e.ids(where, mapToStrings(c.Series, func(s *Series) string { return s.ID })...)
 	for _, s := range c.Series {
 		where := where + ", series " + s.ID
 		e.within(where, s.Diseases, c.Diseases)

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Why a name means no product.
+// The errors with which Identify rejects a name.
 var (
 	ErrUnknown     = errors.New("no product has this name or code")
 	ErrAmbiguous   = errors.New("the name fits several vaccines")
@@ -130,12 +130,12 @@ func fold(s string) string {
 	var out strings.Builder
 	inRun := false
 	for _, r := range strings.ToLower(norm.NFKC.String(s)) + " " {
-		keeps := unicode.IsLetter(r) || unicode.IsDigit(r)
-		if latin := keeps && r < 0x80; latin != inRun {
+		isAlphanumeric := unicode.IsLetter(r) || unicode.IsDigit(r)
+		if latin := isAlphanumeric && r < 0x80; latin != inRun {
 			inRun = latin
 			out.WriteByte(' ')
 		}
-		if keeps {
+		if isAlphanumeric {
 			out.WriteRune(r)
 		}
 	}

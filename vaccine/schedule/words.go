@@ -23,7 +23,7 @@ var makerName = sync.OnceValue(func() *regexp.Regexp {
 
 // Patterns for lower-case names. They match more than the products' own words do.
 var (
-	// CovidName names COVID-19 or a vaccine against it.
+	// CovidName matches the names of COVID-19 and of the vaccines against it.
 	CovidName = vocabulary(`新型?冠状?(?:病毒)?(?:肺炎|感染)?(?:[二三四]价)?|冠状病毒|克尔来福|众爱可维|众康可维|克威莎(?:雾优)?|智克威得|可维克|科维福|丽康|威克欣|复必泰|度恩泰|安诺能|沁可宁`,
 		`covid|corona ?(?:vac|virus)?|(?:sars[- ]?)?cov-?2|ncov|bbibp(?:-?corv)?|wibp(?:-?corv)?|zf-?2001|zifivax|convidecia|kconvac|comirnaty|bnt162b2|spikevax|mrna-?1273|vaxzevria|azd1222|chadox1|covishield|covaxin|covilo|ad26|nuvaxovid|sputnik`)
 	// CovidWords matches the words expected in a COVID-19 vaccine's name: its kind, maker and packaging.
@@ -56,7 +56,7 @@ func MayBeAnother(name string) bool {
 	return !CovidName.MatchString(name) && word.MatchString(CovidWords.ReplaceAllString(name, " "))
 }
 
-// SaysNotGiven reports whether a name has the words with which a child's record says why a vaccine is missing.
+// SaysNotGiven reports whether a name contains a note that the vaccine was not given, such as "refused".
 func SaysNotGiven(name string) bool { return notGiven.MatchString(strings.ToLower(name)) }
 
 // IsBatch reports whether a text has the form of a batch number, and not that of a note.

@@ -16,7 +16,7 @@ const (
 	Withdrawn State = 3 // voided by a correction that is in force
 )
 
-// String is the state as answers show it.
+// String returns the state's name in responses.
 func (s State) String() string {
 	switch s {
 	case Counts:
@@ -81,10 +81,10 @@ func HistoryOf(records []Record) History {
 // settle decides which corrections are in force, and then the state of each dose.
 func (h *History) settle() {
 	for i := range h.Corrections {
-		h.Corrections[i].Stands = !h.named(h.Corrections[i].ID, len(h.Corrections))
+		h.Corrections[i].Stands = !h.isVoided(h.Corrections[i].ID, len(h.Corrections))
 	}
 	for i := range h.Doses {
-		if h.named(h.Doses[i].ID, len(h.Corrections)) {
+		if h.isVoided(h.Doses[i].ID, len(h.Corrections)) {
 			h.Doses[i].State = Withdrawn
 		}
 	}
@@ -98,23 +98,23 @@ func (h *History) settle() {
 	}
 }
 
-// named reports whether a correction in force targets the fact. A correction's ID is a digest that covers its
+// isVoided reports whether a correction in force targets the fact. A correction's ID is a digest that covers its
 // target's ID, so corrections cannot form a cycle. depth bounds the recursion anyway.
-func (h *History) named(id ID, depth int) bool {
+func (h *History) isVoided(id ID, depth int) bool {
 	if depth == 0 {
 		return false
 	}
 	return slices.ContainsFunc(h.Corrections, func(c Correction) bool {
-		return c.Target == id && !h.named(c.ID, depth-1)
+		return c.Target == id && !h.isVoided(c.ID, depth-1)
 	})
 }
 
 // tally counts the records of one dose number and marks those that disagree.
-func (h *History) tally(same []Dose) {
+func (h *History) tally(records []Dose) {
 	var first *Dose
 	differ := false
-	for i := range same {
-		d := &same[i]
+	for i := range records {
+		d := &records[i]
 		if d.State == Withdrawn {
 			continue
 		}
@@ -129,9 +129,9 @@ func (h *History) tally(same []Dose) {
 		return
 	}
 	h.Conflict = true
-	for i := range same {
-		if same[i].State == Counts {
-			same[i].State = Conflicts
+	for i := range records {
+		if records[i].State == Counts {
+			records[i].State = Conflicts
 		}
 	}
 }
@@ -151,7 +151,7 @@ func compareCorrections(a, b Correction) int {
 	return cmp.Or(cmp.Compare(a.At, b.At), bytes.Compare(a.ID[:], b.ID[:]))
 }
 
-// Time is the time that an erasure compares, in Unix milliseconds: when a correction was made, or when a
+// Time returns the time that an erasure compares, in Unix milliseconds: when a correction was made, or when a
 // dose's day began in China. A dose that outlives an erasure is dated just after that erasure.
 func (f *Fact) Time() int64 {
 	if c := f.Correction(); c != nil {

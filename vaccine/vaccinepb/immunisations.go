@@ -38,13 +38,13 @@ type Immunisation struct {
 	Immunised
 }
 
-// Immunisations is all that is recorded of a person's other vaccines.
+// Immunisations holds a person's doses of other vaccines, and their corrections.
 type Immunisations struct {
 	Doses       []Immunisation // by (day, vaccine, id), withdrawn ones too
 	Corrections []Correction   // by (time, id)
 }
 
-// ImmunisationsOf is HistoryOf for the other vaccines.
+// ImmunisationsOf is like HistoryOf, for vaccines other than COVID-19's.
 func ImmunisationsOf(records []Record) (out Immunisations) {
 	var retractions []Record
 	for _, r := range records {
@@ -61,7 +61,7 @@ func ImmunisationsOf(records []Record) (out Immunisations) {
 	out.Doses = slices.CompactFunc(out.Doses, func(a, b Immunisation) bool { return a.ID == b.ID })
 	h := HistoryOf(retractions)
 	for i := range out.Doses {
-		if h.named(out.Doses[i].ID, len(h.Corrections)) {
+		if h.isVoided(out.Doses[i].ID, len(h.Corrections)) {
 			out.Doses[i].State = Withdrawn
 		}
 	}

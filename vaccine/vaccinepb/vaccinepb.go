@@ -25,7 +25,7 @@ var (
 	ErrUnknown   = errors.New("vaccinepb: a kind of fact this build does not know")
 )
 
-// IDOf is the id of an encoded fact.
+// IDOf returns the ID of an encoded fact.
 func IDOf(fact []byte) ID {
 	sum := sha256.Sum256(fact)
 	return ID(sum[:16])
@@ -33,7 +33,7 @@ func IDOf(fact []byte) ID {
 
 var text = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567").WithPadding(base32.NoPadding)
 
-// String is the id as people and programs quote it: "f_" and 26 characters.
+// String returns the ID's text form: "f_" and 26 characters.
 func (id ID) String() string { return "f_" + text.EncodeToString(id[:]) }
 
 // ParseID reads what String wrote.
