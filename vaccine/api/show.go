@@ -116,10 +116,24 @@ func (h *history) hideSites(isHidden func(shownDose) bool) {
 		for i, d := range doses {
 			if isHidden(d) {
 				doses[i].Site, doses[i].Operator = "", ""
-				h.Corrections = slices.DeleteFunc(h.Corrections, func(c shownCorrection) bool { return c.Corrects == d.Fact })
+				h.hideCorrectionsOf(d.Fact)
 			}
 		}
 	}
+}
+
+// hideCorrectionsOf removes the corrections of a fact, and the corrections of those corrections.
+func (h *history) hideCorrectionsOf(fact string) {
+	hidden := map[string]bool{fact: true}
+	for size := 0; size < len(hidden); {
+		size = len(hidden)
+		for _, c := range h.Corrections {
+			if hidden[c.Corrects] {
+				hidden[c.Fact] = true
+			}
+		}
+	}
+	h.Corrections = slices.DeleteFunc(h.Corrections, func(c shownCorrection) bool { return hidden[c.Corrects] })
 }
 
 func render(person identity.Person, h *vaccinepb.History, asOf int64) history {

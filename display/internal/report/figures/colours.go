@@ -5,6 +5,7 @@ import (
 	"encoding/json/jsontext"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 
 	"qianma/cluster/pace"
@@ -98,7 +99,8 @@ func (h *Handler) showFigures(w http.ResponseWriter, r *http.Request) error {
 }
 
 func compareFigures(a, b Figure) int {
-	return cmp.Or(strings.Compare(a.Division, b.Division), strings.Compare(a.Colour, b.Colour), strings.Compare(a.Reason, b.Reason), strings.Compare(a.Nucleic, b.Nucleic), strings.Compare(a.Level, b.Level), b.People-a.People)
+	key := func(f Figure) []string { return []string{f.Division, f.Colour, f.Reason, f.Nucleic, f.Level} }
+	return cmp.Or(slices.Compare(key(a), key(b)), b.People-a.People, strings.Compare(strconv.FormatBool(a.Dosed), strconv.FormatBool(b.Dosed)))
 }
 
 // figureOf returns the figure under which an evaluated person is counted. Its field People is zero.

@@ -1,6 +1,7 @@
 package code
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -117,8 +118,12 @@ func (c *showCommand) Run(ctx context.Context, out *term.Output) error {
 		}
 		answers[carrier] = raw
 	}
+	var unanswered error
+	if len(answers) == 0 {
+		unanswered = cmp.Or[error](refused, problem.New(problem.Unavailable, "no display node answered", "look for what is down with: qianma status"))
+	}
 	if c.Output == "json" {
-		return printJSON(out, answers, failed)
+		return cmp.Or(printJSON(out, answers, failed), unanswered)
 	}
 	if refused != nil && len(answers) == 0 {
 		return refused // the request itself is invalid
@@ -130,10 +135,7 @@ func (c *showCommand) Run(ctx context.Context, out *term.Output) error {
 			out.Printf("%s: %s\n", carrier, why)
 		}
 	}
-	if len(answers) == 0 {
-		return errors.Join(err, problem.New(problem.Unavailable, "no display node answered", "look for what is down with: qianma status"))
-	}
-	return err
+	return errors.Join(err, unanswered)
 }
 
 // fetchCode resolves the person and reads the code.

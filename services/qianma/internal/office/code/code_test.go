@@ -93,6 +93,10 @@ func TestShowSaysWhoIsAtFault(t *testing.T) {
 	if _, err := output(t, func() error { return wrong.Run(t.Context(), term.New(os.Stdout, os.Stderr)) }); problem.From(err).Code != "invalid_document" {
 		t.Errorf("a wrong number: %v", err)
 	}
+	wrong.Output = "json"
+	if out, err := output(t, func() error { return wrong.Run(t.Context(), term.New(os.Stdout, os.Stderr)) }); err == nil || !json.Valid([]byte(out)) {
+		t.Errorf("a wrong number, as JSON: %q, %v", out, err)
+	}
 	gone := httptest.NewServer(nil)
 	gone.Close()
 	nobody := showCommand{Flags: at(gone.URL, gone.URL), Who: person}

@@ -232,6 +232,8 @@ func (c *proposalCommand) Run(ctx context.Context, out *term.Output) error {
 		if err := next.TryInto(ctx, a.client(""), &p); err != nil {
 			return err
 		}
+		a.addNames(ctx, subsystem, &p)
+		a.addColours(ctx, &p)
 		p.printRows(out)
 	}
 	return nil

@@ -117,6 +117,29 @@ func TestAProposalAboutATubeIsShownWithNames(t *testing.T) {
 	}
 }
 
+func TestEveryPageOfAProposalHasItsNames(t *testing.T) {
+	nucleic := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.FormValue("after") == "" {
+			fmt.Fprint(w, `{"proposal":"q_1","facts":[{"kind":"result"}],"next":"2"}`)
+			return
+		}
+		fmt.Fprint(w, `{"proposal":"q_1","facts":[{"kind":"outcome","person":"p_1"}]}`)
+	}))
+	t.Cleanup(nucleic.Close)
+	names := http.NewServeMux()
+	names.HandleFunc("POST /v1/persons/names", func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, `{"people":[{"person":"p_1","name":"张*"}]}`)
+	})
+	display := httptest.NewServer(names)
+	t.Cleanup(display.Close)
+	command := proposalCommand{Proposal: "q_1"}
+	command.Endpoint = []string{"unicom/nucleic=" + nucleic.URL, "unicom/display=" + display.URL}
+	var got strings.Builder
+	if err := command.Run(t.Context(), term.New(&got, &got)); err != nil || !strings.Contains(got.String(), "outcome 张* p_1") {
+		t.Errorf("%v after\n%s", err, &got)
+	}
+}
+
 // Goal: a withdrawal that the other carrier has not confirmed is not told as one that it has.
 func TestAnUnconfirmedWithdrawalSaysSo(t *testing.T) {
 	for rows, want := range map[string]string{"": "withdrawn\n", `{"code":"unconfirmed","message":"at one carrier"}`: "at one carrier"} {
