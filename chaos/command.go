@@ -64,16 +64,16 @@ type Where struct {
 
 func (w Where) home() agent.Home { return agent.At(w.Data) }
 
-// verdict is the error for a drill that did not pass. It carries the exit status.
-type verdict struct {
+// verdictError is the error for a drill that did not pass. It carries the exit status.
+type verdictError struct {
 	report.Verdict
 	text string
 }
 
-func (v verdict) Error() string { return v.text }
+func (v verdictError) Error() string { return v.text }
 
 // ExitCode returns the process's exit status.
-func (v verdict) ExitCode() int { return v.Code() }
+func (v verdictError) ExitCode() int { return v.Code() }
 
 // List is `qianma drill list`.
 type List struct{}
@@ -169,12 +169,12 @@ func (c *Plan) Run(ctx context.Context, k *kong.Context) error {
 	}
 	defer w.Close()
 	d = d.Drawn(c.Seed, w.Topology.Carriers)
-	if err := fault.Meets(w, d.Needs); err != nil {
-		return verdict{report.Refused, err.Error()}
+	if err := fault.CheckNeeds(w, d.Needs); err != nil {
+		return verdictError{report.Refused, err.Error()}
 	}
 	plans, err := d.Plan(ctx, w, c.Seed)
 	if err != nil {
-		return verdict{report.Refused, err.Error()}
+		return verdictError{report.Refused, err.Error()}
 	}
 	for i, p := range plans {
 		printPlan(k.Stdout, w, i, d.Steps[i], p)
@@ -199,7 +199,7 @@ func printPlan(out io.Writer, w *admin.World, i int, s drill.Step, p fault.Plan)
 	part("do", p.Inject)
 	part("undo", p.Undo)
 	part("shown by", p.Verify)
-	lines, _ := drill.Left(w, p.Down)
+	lines, _ := drill.RemainingVoters(w, p.Down)
 	for _, l := range lines {
 		fmt.Fprintf(out, "   quorum of %s\n", l)
 	}
@@ -227,9 +227,9 @@ func (c *Run) Run(ctx context.Context, k *kong.Context) error {
 		d.After = fault.Duration(c.For)
 	}
 	if c.Runs > 1 {
-		return c.often(ctx, k, d)
+		return c.runRepeatedly(ctx, k, d)
 	}
-	rep, err := rehearse(ctx, d, c.Data, c.Seed, c.Report, newView(k.Stderr, c.Watch))
+	rep, err := runDrill(ctx, d, c.Data, c.Seed, c.Report, newView(k.Stderr, c.Watch))
 	if err != nil {
 		return err
 	}
@@ -238,12 +238,12 @@ func (c *Run) Run(ctx context.Context, k *kong.Context) error {
 		enc.SetIndent("", " ")
 		err = enc.Encode(rep)
 	} else {
-		summary(k.Stdout, rep)
+		printSummary(k.Stdout, rep)
 	}
-	return errors.Join(err, outcome(rep))
+	return errors.Join(err, errorOf(rep))
 }
 
-func rehearse(ctx context.Context, d *drill.Drill, data string, seed uint64, out string, v *view) (*report.Report, error) {
+func runDrill(ctx context.Context, d *drill.Drill, data string, seed uint64, out string, v *view) (*report.Report, error) {
 	if seed == 0 {
 		seed = rand.Uint64N(1 << 32)
 	}
@@ -263,11 +263,11 @@ func runOptions(data string, seed uint64, out string) (drill.Options, error) {
 		Agent: []string{self, "drill", "agent", "--data", data}, Alerts: []string{self, "alerts", "-o", "json", "--data", data}}, err
 }
 
-func outcome(r *report.Report) error {
+func errorOf(r *report.Report) error {
 	if r.Verdict == report.Held {
 		return nil
 	}
-	return verdict{r.Verdict, r.Name + " " + r.Verdict.Words()}
+	return verdictError{r.Verdict, r.Name + " " + r.Verdict.Words()}
 }
 
 // Abort is `qianma drill abort`.
@@ -297,16 +297,16 @@ func (c *Recover) Run(ctx context.Context, k *kong.Context) error {
 			fmt.Fprintf(k.Stdout, "undone: %s\n", id)
 		}
 		if err = errors.Join(err, agent.Sweep(ctx, w)); err != nil {
-			return verdict{report.Stuck, err.Error()}
+			return verdictError{report.Stuck, err.Error()}
 		}
 	}
 	left, err := agent.Leftovers(ctx, w)
 	if err != nil {
 		return err
 	}
-	left = append(left, agent.Open(agent.At(w.Data))...)
+	left = append(left, agent.Journalled(agent.At(w.Data))...)
 	if len(left) > 0 {
-		return verdict{report.Stuck, "left: " + strings.Join(left, "; ")}
+		return verdictError{report.Stuck, "left: " + strings.Join(left, "; ")}
 	}
 	fmt.Fprintln(k.Stdout, "nothing is left of any drill")
 	return nil
@@ -325,7 +325,7 @@ func (c *Status) Run(ctx context.Context, k *kong.Context) error {
 	if c.home().Engaged() {
 		fmt.Fprintln(k.Stdout, "the lever is pulled")
 	}
-	for _, id := range agent.Open(c.home()) {
+	for _, id := range agent.Journalled(c.home()) {
 		fmt.Fprintf(k.Stdout, "in force: %s\n", id)
 	}
 	left, err := agent.Leftovers(ctx, w)
@@ -343,7 +343,7 @@ type History struct{ Where }
 
 // Run prints a line for each report, oldest first.
 func (c *History) Run(k *kong.Context) error {
-	all, err := history(c.home().Reports())
+	all, err := loadReports(c.home().Reports())
 	if err != nil {
 		return err
 	}
@@ -354,9 +354,9 @@ func (c *History) Run(k *kong.Context) error {
 	return t.Flush()
 }
 
-// history returns every readable report under a directory, oldest first. Reports of repeated runs (often.go) are one
+// loadReports returns every readable report under a directory, oldest first. Reports of repeated runs (often.go) are one
 // level deeper than the others.
-func history(dir string) ([]report.Entry, error) {
+func loadReports(dir string) ([]report.Entry, error) {
 	var all []report.Entry
 	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) {
@@ -471,7 +471,7 @@ func (c *Engage) Run(k *kong.Context) error {
 // Release is `qianma drill lever release`.
 type Release struct{ Where }
 
-// Run lets drills run again.
+// Run releases the kill switch, so that drills may run again.
 func (c *Release) Run(k *kong.Context) error {
 	if err := os.Remove(c.home().Lever()); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err

@@ -19,9 +19,9 @@ import (
 	"qianma/chaos/report"
 )
 
-// often runs a drill with consecutive seeds. It continues after a run that is refused, is aborted or fails, because its
+// runRepeatedly runs a drill with consecutive seeds. It continues after a run that is refused, is aborted or fails, because its
 // purpose is to measure how often that happens.
-func (c *Run) often(ctx context.Context, k *kong.Context, d *drill.Drill) error {
+func (c *Run) runRepeatedly(ctx context.Context, k *kong.Context, d *drill.Drill) error {
 	first := cmp.Or(c.Seed, rand.Uint64N(1<<32)+1)
 	dir := c.Report
 	if dir == "" {
@@ -30,13 +30,13 @@ func (c *Run) often(ctx context.Context, k *kong.Context, d *drill.Drill) error 
 	var all []*report.Report
 	for n := range c.Runs {
 		seed := first + uint64(n)
-		rep, err := rehearse(ctx, d, c.Data, seed, filepath.Join(dir, fmt.Sprintf("seed-%d", seed)), newView(k.Stderr, c.Watch))
+		rep, err := runDrill(ctx, d, c.Data, seed, filepath.Join(dir, fmt.Sprintf("seed-%d", seed)), newView(k.Stderr, c.Watch))
 		if err != nil {
 			return err
 		}
 		all = append(all, rep)
 		if c.Output == "text" {
-			summary(k.Stdout, rep)
+			printSummary(k.Stdout, rep)
 		}
 		if ctx.Err() != nil {
 			break
@@ -45,7 +45,7 @@ func (c *Run) often(ctx context.Context, k *kong.Context, d *drill.Drill) error 
 	if err := writeTable(dir); err != nil {
 		return err
 	}
-	t := total(all)
+	t := summariseRuns(all)
 	if c.Output == "json" {
 		if err := json.NewEncoder(k.Stdout).Encode(t); err != nil {
 			return err
@@ -55,7 +55,7 @@ func (c *Run) often(ctx context.Context, k *kong.Context, d *drill.Drill) error 
 		fmt.Fprintf(k.Stdout, "  %s\n", filepath.Join(dir, "index.html"))
 	}
 	if t.Verdict != report.Held {
-		return verdict{t.Verdict, fmt.Sprintf("%s: %d of %d runs passed", d.Name, t.Held, t.Runs)}
+		return verdictError{t.Verdict, fmt.Sprintf("%s: %d of %d runs passed", d.Name, t.Held, t.Runs)}
 	}
 	return nil
 }
@@ -80,7 +80,7 @@ type Total struct {
 	People *check.People `json:"people,omitempty"` // of all towns
 }
 
-func total(all []*report.Report) Total {
+func summariseRuns(all []*report.Report) Total {
 	t := Total{Verdict: report.Held, Runs: len(all), UploadSuccess: 100, DisplaySuccess: 100}
 	var gaps []float64
 	for _, r := range all {
@@ -102,12 +102,12 @@ func total(all []*report.Report) Total {
 		t.Lost, t.Repeated, t.StaleGreen = t.Lost+r.Lost, t.Repeated+r.Repeated, t.StaleGreen+r.StaleGreen
 	}
 	slices.Sort(gaps)
-	t.WriteGapP50, t.WriteGapP99 = rank(gaps, .5), rank(gaps, .99)
+	t.WriteGapP50, t.WriteGapP99 = quantile(gaps, .5), quantile(gaps, .99)
 	return t
 }
 
-// rank returns a quantile of a sorted list by the nearest-rank method. share must be above 0.
-func rank(sorted []float64, share float64) float64 {
+// quantile returns a quantile of a sorted list by the nearest-rank method. share must be above 0.
+func quantile(sorted []float64, share float64) float64 {
 	if len(sorted) == 0 {
 		return 0
 	}

@@ -15,14 +15,14 @@ func TestRunsAddUp(t *testing.T) {
 		return &report.Report{Name: "x", Verdict: report.Held, LongestWriteGap: gap, UploadSuccess: 100, DisplaySuccess: 100}
 	}
 	all := []*report.Report{held(300), held(100), held(200)}
-	if got := total(all); got.Verdict != report.Held || got.Held != 3 || got.WriteGapP50 != 200 || got.WriteGapP99 != 300 || got.DisplaySuccess != 100 {
+	if got := summariseRuns(all); got.Verdict != report.Held || got.Held != 3 || got.WriteGapP50 != 200 || got.WriteGapP99 != 300 || got.DisplaySuccess != 100 {
 		t.Errorf("%+v", got)
 	}
 	bad := held(900)
 	bad.Verdict, bad.Lost, bad.Repeated, bad.StaleGreen, bad.DisplaySuccess = report.Broken, 2, 1, 4, 97
 	ended := held(5000)
 	ended.Verdict, ended.DisplaySuccess = report.Refused, 0
-	got := total(append(all, bad, ended))
+	got := summariseRuns(append(all, bad, ended))
 	want := Total{Name: "x", Verdict: report.Broken, Runs: 5, Held: 3, Judged: 4, WriteGapP50: 200, WriteGapP99: 900,
 		UploadSuccess: 100, DisplaySuccess: 97, Lost: 2, Repeated: 1, StaleGreen: 4}
 	if got != want {
@@ -34,7 +34,7 @@ func TestRunsAddUp(t *testing.T) {
 // deeper than others, and are reports of the province all the same.
 func TestHistoryListsRunsToo(t *testing.T) {
 	home := t.TempDir()
-	if all, err := history(filepath.Join(home, "none")); err != nil || len(all) != 0 {
+	if all, err := loadReports(filepath.Join(home, "none")); err != nil || len(all) != 0 {
 		t.Errorf("before any drill: %v, %v", all, err)
 	}
 	noon := time.Date(2022, 1, 4, 12, 0, 0, 0, time.UTC)
@@ -44,7 +44,7 @@ func TestHistoryListsRunsToo(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	all, err := history(home)
+	all, err := loadReports(home)
 	if err != nil || len(all) != 3 {
 		t.Fatalf("%d reports: %v", len(all), err)
 	}

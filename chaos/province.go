@@ -36,8 +36,8 @@ func startProvince(ctx context.Context, stderr io.Writer, flags ...string) (data
 	})
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // out of reach of the terminal's Ctrl-C
 	cmd.Stderr = stderr
-	lease, errIn := cmd.StdinPipe()
-	answer, errOut := cmd.StdoutPipe()
+	stdin, errIn := cmd.StdinPipe()
+	stdout, errOut := cmd.StdoutPipe()
 	if err := errors.Join(errIn, errOut); err != nil {
 		return "", nil, err
 	}
@@ -45,11 +45,11 @@ func startProvince(ctx context.Context, stderr io.Writer, flags ...string) (data
 		return "", nil, err
 	}
 	down = func() {
-		_ = lease.Close()
+		_ = stdin.Close()
 		_ = cmd.Wait() // it has printed its error
 	}
-	defer context.AfterFunc(ctx, func() { _ = lease.Close() })()
-	line, err := bufio.NewReader(answer).ReadString('\n')
+	defer context.AfterFunc(ctx, func() { _ = stdin.Close() })()
+	line, err := bufio.NewReader(stdout).ReadString('\n')
 	if err != nil {
 		down()
 		return "", nil, errors.New("the temporary province did not start")
@@ -86,12 +86,12 @@ func (c *keeper) Run(ctx context.Context) error {
 	}
 
 	// `up` is not interrupted: `down` might miss a supervisor that is still starting.
-	errUp := qianma(upMax+time.Minute, append([]string{"up", "--detach", "--wait", upMax.String(), "--data", data}, c.Flags...)...)
+	errUp := runQianma(upMax+time.Minute, append([]string{"up", "--detach", "--wait", upMax.String(), "--data", data}, c.Flags...)...)
 	if errUp == nil {
 		fmt.Println(data)
 		<-ctx.Done()
 	}
-	errDown := qianma(downMax, "down", "--data", data)
+	errDown := runQianma(downMax, "down", "--data", data)
 	if _, err := os.Stat(filepath.Join(data, "topology.json")); err == nil && errDown != nil {
 		return errors.Join(errUp, fmt.Errorf("%s is left: %w", dir, errDown))
 	}
@@ -131,8 +131,8 @@ func mountDisks(data string) (unmount func(), err error) {
 	return unmount, nil
 }
 
-// qianma runs this program. Its output is shown only if it fails.
-func qianma(limit time.Duration, args ...string) error {
+// runQianma runs this program. Its output is shown only if it fails.
+func runQianma(limit time.Duration, args ...string) error {
 	self, err := os.Executable()
 	if err != nil {
 		return err

@@ -37,9 +37,9 @@ type Suite struct {
 	results *loads.RunTable
 }
 
-// ci are the drills of the short suite, in order: every row of the failure
-// table that fits, the canary, and a small town.
-var ci = []string{
+// ciDrills lists the drills of the short suite, in order: one for every row of the failure table that fits, the canary,
+// and a small town.
+var ciDrills = []string{
 	"kill-one-nucleic-node", "pause-nucleic-leader", "all-of-nucleic", "middle-store-of-one-carrier", "broker-of-one-carrier", "line-between-carriers", "starved-nucleic", "canary",
 	"harmed-packets", "rehearsal-small",
 }
@@ -47,11 +47,11 @@ var ci = []string{
 // nightMax is the maximum duration of a drill in the nightly suite. The game-day suite has no limit.
 const nightMax = 5 * time.Minute
 
-// stands lists the kinds of province that drills need. No single province has every feature.
-var stands = []struct {
-	links string // value of `qianma up --links`
-	able  func() error
-	takes func(d *drill.Drill) bool
+// provinceKinds lists the kinds of province that drills need. No single province has every feature.
+var provinceKinds = []struct {
+	links        string // value of `qianma up --links`
+	checkMachine func() error
+	suits        func(d *drill.Drill) bool
 }{
 	{"proxied", func() error { return nil }, func(d *drill.Drill) bool {
 		return d.Needs != fault.Namespaces && d.Needs != fault.Disks && d.Traffic.Visits == 0 && d.Town == nil
@@ -73,11 +73,11 @@ func (c *Suite) Run(ctx context.Context, k *kong.Context) error {
 		return err
 	}
 	worst := report.Held
-	for _, s := range stands {
-		part := slices.DeleteFunc(slices.Clone(list), func(d *drill.Drill) bool { return !s.takes(d) })
-		why := s.able()
+	for _, s := range provinceKinds {
+		part := slices.DeleteFunc(slices.Clone(list), func(d *drill.Drill) bool { return !s.suits(d) })
+		why := s.checkMachine()
 		if c.Data != "" {
-			why = c.lacks(ctx, part)
+			why = c.checkProvince(ctx, part)
 		}
 		switch {
 		case len(part) == 0:
@@ -89,8 +89,8 @@ func (c *Suite) Run(ctx context.Context, k *kong.Context) error {
 			}
 			continue
 		}
-		for _, share := range shares(part) {
-			v, err := c.part(ctx, k, s.links, share)
+		for _, group := range splitByProvince(part) {
+			v, err := c.runOnProvince(ctx, k, s.links, group)
 			if err != nil {
 				return err
 			}
@@ -102,7 +102,7 @@ func (c *Suite) Run(ctx context.Context, k *kong.Context) error {
 	}
 	fmt.Fprintf(k.Stdout, "\nsuite %s, %d drills: %s\nreport: %s\n", c.Name, len(list), worst.Words(), filepath.Join(c.Report, "index.html"))
 	if worst != report.Held {
-		return verdict{worst, "suite " + c.Name + " " + worst.Words()}
+		return verdictError{worst, "suite " + c.Name + " " + worst.Words()}
 	}
 	return nil
 }
@@ -115,8 +115,8 @@ func names(list []*drill.Drill) string {
 	return strings.Join(out, ", ")
 }
 
-// lacks returns an error if the province of --data lacks something that these drills need.
-func (c *Suite) lacks(ctx context.Context, part []*drill.Drill) error {
+// checkProvince returns an error if the province of --data lacks something that these drills need.
+func (c *Suite) checkProvince(ctx context.Context, part []*drill.Drill) error {
 	w, err := admin.Open(c.Data)
 	if err != nil {
 		return err
@@ -134,32 +134,32 @@ func (c *Suite) lacks(ctx context.Context, part []*drill.Drill) error {
 				return err
 			}
 		}
-		if err := fault.Meets(w, d.Needs); err != nil {
+		if err := fault.CheckNeeds(w, d.Needs); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// shares splits drills into groups that can share one temporary province. A canary with a real fault, rather than a
+// splitByProvince splits drills into groups that can share one temporary province. A canary with a real fault, rather than a
 // plant, may damage the province permanently, so it runs alone. A drill that sets its number of shards also runs alone.
-func shares(list []*drill.Drill) (out [][]*drill.Drill) {
-	var well []*drill.Drill
+func splitByProvince(list []*drill.Drill) (out [][]*drill.Drill) {
+	var shared []*drill.Drill
 	for _, d := range list {
 		if breaksProvince := d.MustFail != "" && d.Plant == ""; breaksProvince || d.Shards > 0 {
 			out = append(out, []*drill.Drill{d})
 		} else {
-			well = append(well, d)
+			shared = append(shared, d)
 		}
 	}
-	if len(well) > 0 {
-		out = slices.Insert(out, 0, well)
+	if len(shared) > 0 {
+		out = slices.Insert(out, 0, shared)
 	}
 	return out
 }
 
-// part runs drills on one province and returns the worst verdict.
-func (c *Suite) part(ctx context.Context, k *kong.Context, links string, part []*drill.Drill) (report.Verdict, error) {
+// runOnProvince runs drills on one province and returns the worst verdict.
+func (c *Suite) runOnProvince(ctx context.Context, k *kong.Context, links string, part []*drill.Drill) (report.Verdict, error) {
 	worst := report.Held
 	data, down, err := c.province(ctx, k, links, part[0])
 	if err != nil {
@@ -167,7 +167,7 @@ func (c *Suite) part(ctx context.Context, k *kong.Context, links string, part []
 	}
 	defer down()
 	for _, d := range part {
-		rep, err := c.rehearse(ctx, k, d, data)
+		rep, err := c.runWithRetry(ctx, k, d, data)
 		if err != nil {
 			return worst, err
 		}
@@ -179,30 +179,30 @@ func (c *Suite) part(ctx context.Context, k *kong.Context, links string, part []
 	return worst, nil
 }
 
-// tries is the maximum number of attempts at one drill of a suite.
-const tries = 2
+// attemptsMax is the maximum number of attempts at one drill of a suite.
+const attemptsMax = 2
 
-// rehearse runs a drill and prints its result. A drill that was refused or aborted is run once more, because a busy
+// runWithRetry runs a drill and prints its result. A drill that was refused or aborted is run once more, because a busy
 // machine may not have been ready in time. Any other verdict is final.
-func (c *Suite) rehearse(ctx context.Context, k *kong.Context, d *drill.Drill, data string) (*report.Report, error) {
+func (c *Suite) runWithRetry(ctx context.Context, k *kong.Context, d *drill.Drill, data string) (*report.Report, error) {
 	for try := 1; ; try++ {
-		rep, err := rehearse(ctx, d, data, c.Seed, filepath.Join(c.Report, d.Name), newView(k.Stderr, true))
+		rep, err := runDrill(ctx, d, data, c.Seed, filepath.Join(c.Report, d.Name), newView(k.Stderr, true))
 		if err != nil {
 			return nil, err
 		}
-		summary(k.Stdout, rep)
-		if try == tries || ctx.Err() != nil || !inVain(rep, agent.At(data)) {
+		printSummary(k.Stdout, rep)
+		if try == attemptsMax || ctx.Err() != nil || !shouldRetry(rep, agent.At(data)) {
 			return rep, nil
 		}
 		fmt.Fprintln(k.Stdout, "  it came to no verdict: once more")
 	}
 }
 
-// inVain reports whether a drill was refused or aborted although no operator stopped it.
-func inVain(r *report.Report, home agent.Home) bool {
+// shouldRetry reports whether a drill was refused or aborted although no operator stopped it.
+func shouldRetry(r *report.Report, home agent.Home) bool {
 	_, err := os.Stat(home.Abort())
-	told := err == nil || home.Engaged()
-	return !told && (r.Verdict == report.Refused || r.Verdict == report.Aborted)
+	stoppedByOperator := err == nil || home.Engaged()
+	return !stoppedByOperator && (r.Verdict == report.Refused || r.Verdict == report.Aborted)
 }
 
 func (c *Suite) drills() ([]*drill.Drill, error) {
@@ -219,7 +219,7 @@ func (c *Suite) drills() ([]*drill.Drill, error) {
 		}
 	}
 	if c.Name == "ci" {
-		names = ci
+		names = ciDrills
 	}
 	if len(c.Only) > 0 {
 		names = c.Only

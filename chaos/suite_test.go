@@ -28,8 +28,8 @@ func TestTheShortSuiteCutsBothWays(t *testing.T) {
 	for _, d := range list {
 		needs[d.Needs]++
 		stand := 0
-		for _, s := range stands {
-			if s.takes(d) {
+		for _, s := range provinceKinds {
+			if s.suits(d) {
 				stand++
 			}
 		}
@@ -48,7 +48,7 @@ func TestACanaryThatBreaksAProvinceHasItToItself(t *testing.T) {
 	d := func(name, mustFail, plant string) *drill.Drill {
 		return &drill.Drill{Name: name, MustFail: mustFail, Plant: plant}
 	}
-	got := shares([]*drill.Drill{d("a", "", ""), d("lies", "lost", ""), d("only told", "lost", "forget-one"), d("forgets", "lost", ""), d("b", "", "")})
+	got := splitByProvince([]*drill.Drill{d("a", "", ""), d("lies", "lost", ""), d("only told", "lost", "forget-one"), d("forgets", "lost", ""), d("b", "", "")})
 	var text []string
 	for _, s := range got {
 		text = append(text, names(s))
@@ -56,7 +56,7 @@ func TestACanaryThatBreaksAProvinceHasItToItself(t *testing.T) {
 	if want := []string{"a, only told, b", "lies", "forgets"}; !slices.Equal(text, want) {
 		t.Errorf("%q, want %q", text, want)
 	}
-	if got := shares(nil); got != nil {
+	if got := splitByProvince(nil); got != nil {
 		t.Errorf("of nothing: %v", got)
 	}
 }
@@ -113,7 +113,7 @@ func TestOnlyWhatWasNotJudgedIsRunAgain(t *testing.T) {
 	}
 	vain := func() (out []report.Verdict) {
 		for _, v := range []report.Verdict{report.Held, report.Missed, report.Broken, report.Refused, report.Aborted, report.Stuck} {
-			if inVain(&report.Report{Verdict: v}, home) {
+			if shouldRetry(&report.Report{Verdict: v}, home) {
 				out = append(out, v)
 			}
 		}

@@ -51,11 +51,11 @@ func (c *Tour) Run(ctx context.Context, k *kong.Context) error {
 	switch {
 	case res != nil:
 	case ctx.Err() != nil:
-		return verdict{report.Aborted, "the tour was interrupted"}
-	case errors.As(err, new(verdict)):
+		return verdictError{report.Aborted, "the tour was interrupted"}
+	case errors.As(err, new(verdictError)):
 		return err
 	default:
-		return verdict{report.Refused, "the tour could not start: " + err.Error()}
+		return verdictError{report.Refused, "the tour could not start: " + err.Error()}
 	}
 
 	fmt.Fprintln(stdout)
@@ -76,7 +76,7 @@ func (c *Tour) Run(ctx context.Context, k *kong.Context) error {
 	for _, p := range res.Failed() {
 		failed = append(failed, fmt.Sprintf("%q", p.Says))
 	}
-	return verdict{res.Verdict, "the tour failed: " + strings.Join(failed, ", ")}
+	return verdictError{res.Verdict, "the tour failed: " + strings.Join(failed, ", ")}
 }
 
 // play runs the drill on a province of its own, and has removed that province when it returns.
@@ -130,7 +130,7 @@ func (c *Tour) play(ctx context.Context, n *narrator, stderr io.Writer) (*tour.R
 	case err != nil || ctx.Err() != nil:
 		return nil, errors.Join(err, ctx.Err())
 	case !rep.Measured():
-		return nil, verdict{rep.Verdict, fmt.Sprintf("the tour was %s: %s", rep.Verdict, strings.Join(rep.Why, "; "))}
+		return nil, verdictError{rep.Verdict, fmt.Sprintf("the tour was %s: %s", rep.Verdict, strings.Join(rep.Why, "; "))}
 	}
 	res := script.Judge(rep)
 	res.Baseline, res.Shards = speed, shards
@@ -180,7 +180,8 @@ const (
 
 func (n *narrator) say(text string) { n.screen.Say(console.Wrap(text, "", n.width)) }
 
-// narrate opens a scene, or tells an event. The carriers' lines stay above it as they were.
+// narrate prints the heading of a scene, or an event if scene is 0. It first prints the carriers' live lines, so that
+// they remain above the text.
 func (n *narrator) narrate(scene int, text string) {
 	if text == "" {
 		return

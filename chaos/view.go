@@ -44,8 +44,8 @@ func (v *view) attach(d *drill.Drill, o *drill.Options) {
 	}
 }
 
-// summary prints what each fault did to clients, each objective with its value, the verdict and the report's path.
-func summary(out io.Writer, r *report.Report) {
+// printSummary prints what each fault did to clients, each objective with its value, the verdict and the report's path.
+func printSummary(out io.Writer, r *report.Report) {
 	fmt.Fprintln(out)
 	if r.Measured() {
 		if r.People != nil {

@@ -58,7 +58,7 @@ func TestADrillSpeaksPlainlyAndAgreesWithItsJSON(t *testing.T) {
 	}
 	saved.Dir = dir
 	var terminal strings.Builder
-	summary(&terminal, saved)
+	printSummary(&terminal, saved)
 	page, err := os.ReadFile(filepath.Join(dir, "report.html"))
 	if err != nil {
 		t.Fatal(err)

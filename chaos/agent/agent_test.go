@@ -51,12 +51,12 @@ func tool() int {
 		return 1
 	}
 	for n := 0; ; n++ {
-		p, err := fault.Prepare(ctx, w, fmt.Sprintf("%stool-%d", Marked, n), specs[n%len(specs)], uint64(n))
+		p, err := fault.Prepare(ctx, w, fmt.Sprintf("%stool-%d", RulePrefix, n), specs[n%len(specs)], uint64(n))
 		if err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			return 1
 		}
-		h, err := Raise(ctx, command("agent", w.Data), p)
+		h, err := Start(ctx, command("agent", w.Data), p)
 		fmt.Println(n)
 		if err != nil {
 			return 1
@@ -116,21 +116,21 @@ func TestAFaultComesAndGoes(t *testing.T) {
 	p := admintest.Start(t)
 	w := open(t, p)
 	for _, s := range specs[:4] {
-		h, err := Raise(t.Context(), command("agent", p.Data), prepare(t, w, Marked+s.Fault, s))
+		h, err := Start(t.Context(), command("agent", p.Data), prepare(t, w, RulePrefix+s.Fault, s))
 		if err != nil {
 			t.Fatal(err)
 		}
 		if err := h.Done(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		if len(p.Touched()) == 0 || len(Open(At(w.Data))) != 1 {
-			t.Errorf("%s: touched %v, journals %v", s.Fault, p.Touched(), Open(At(w.Data)))
+		if len(p.Touched()) == 0 || len(Journalled(At(w.Data))) != 1 {
+			t.Errorf("%s: touched %v, journals %v", s.Fault, p.Touched(), Journalled(At(w.Data)))
 		}
 		if err := h.Undo(t.Context()); err != nil {
 			t.Error(err)
 		}
-		if left := p.Touched(); len(left) > 0 || len(Open(At(w.Data))) != 0 || h.Undone.IsZero() {
-			t.Errorf("%s left %v, journals %v", s.Fault, left, Open(At(w.Data)))
+		if left := p.Touched(); len(left) > 0 || len(Journalled(At(w.Data))) != 0 || h.Undone.IsZero() {
+			t.Errorf("%s left %v, journals %v", s.Fault, left, Journalled(At(w.Data)))
 		}
 	}
 	if _, err := os.Stat(filepath.Join(p.Data, "mobile", "mobile-display-1")); err == nil {
@@ -168,7 +168,7 @@ func TestKilledAtAnyMoment(t *testing.T) {
 		// is known when it has ended.
 		eventually(t, "the agent has ended", func() bool { return !plays(t, p.Data) })
 		left, err := Leftovers(t.Context(), w)
-		if left = slices.Concat(left, p.Touched(), Open(At(p.Data))); len(left) > 0 || err != nil {
+		if left = slices.Concat(left, p.Touched(), Journalled(At(p.Data))); len(left) > 0 || err != nil {
 			t.Fatalf("run %d left %v, %v", i, left, err)
 		}
 	}
@@ -193,7 +193,7 @@ func plays(t *testing.T, data string) bool {
 func TestADeadAgentIsRecovered(t *testing.T) {
 	p := admintest.Start(t)
 	w := open(t, p)
-	h, err := Raise(t.Context(), command("agent", p.Data), prepare(t, w, Marked+"x", specs[0]))
+	h, err := Start(t.Context(), command("agent", p.Data), prepare(t, w, RulePrefix+"x", specs[0]))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -225,8 +225,8 @@ func TestSweepNeedsNoJournal(t *testing.T) {
 	ctx := t.Context()
 	for _, err := range []error{
 		w.Hold(ctx, "unicom-nucleic-1", time.Minute), w.Do(ctx, "unicom-nucleic-1", "kill"), w.Do(ctx, "mobile-vaccine-2", "pause"),
-		w.SetRule(ctx, link.Rule{ID: Marked + "9"}, time.Minute),
-		w.Order(ctx, "unicom-display-1", mishap.Order{ID: Marked + "8", Kind: mishap.DiskFull, At: time.Now(), Until: time.Now().Add(time.Minute)}),
+		w.SetRule(ctx, link.Rule{ID: RulePrefix + "9"}, time.Minute),
+		w.Order(ctx, "unicom-display-1", mishap.Order{ID: RulePrefix + "8", Kind: mishap.DiskFull, At: time.Now(), Until: time.Now().Add(time.Minute)}),
 	} {
 		if err != nil {
 			t.Fatal(err)
@@ -248,7 +248,7 @@ func TestSweepNeedsNoJournal(t *testing.T) {
 func TestUndoIsNotBelievedUntilShown(t *testing.T) {
 	p := admintest.Start(t)
 	w := open(t, p)
-	plan := prepare(t, w, Marked+"y", specs[0])
+	plan := prepare(t, w, RulePrefix+"y", specs[0])
 	for i := range plan.Verify {
 		plan.Verify[i].For = fault.Duration(3 * time.Second)
 	}
@@ -266,11 +266,11 @@ func TestUndoIsNotBelievedUntilShown(t *testing.T) {
 		}
 		cancel()
 	}()
-	if err := fault.TakeAway(ctx, w, plan); err == nil || !strings.Contains(err.Error(), plan.Targets[0]+" is ") {
+	if err := fault.Undo(ctx, w, plan); err == nil || !strings.Contains(err.Error(), plan.Targets[0]+" is ") {
 		t.Errorf("error %v", err)
 	}
 	p.Refuse("resume", plan.Targets[0], false)
-	if err := fault.TakeAway(t.Context(), w, plan); err != nil {
+	if err := fault.Undo(t.Context(), w, plan); err != nil {
 		t.Error(err)
 	}
 }
@@ -280,18 +280,18 @@ func TestTheLever(t *testing.T) {
 	p := admintest.Start(t)
 	w := open(t, p)
 	home := At(w.Data)
-	h, err := Raise(t.Context(), command("agent", p.Data), prepare(t, w, Marked+"z", specs[2]))
+	h, err := Start(t.Context(), command("agent", p.Data), prepare(t, w, RulePrefix+"z", specs[2]))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := os.WriteFile(home.Lever(), []byte("ops"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the agent lets go", func() bool { return len(p.Touched()) == 0 && len(Open(home)) == 0 })
+	eventually(t, "the agent lets go", func() bool { return len(p.Touched()) == 0 && len(Journalled(home)) == 0 })
 	if err := h.Undo(t.Context()); err != nil {
 		t.Error(err)
 	}
-	if h, err := Raise(t.Context(), command("agent", p.Data), prepare(t, w, Marked+"w", specs[2])); err == nil {
+	if h, err := Start(t.Context(), command("agent", p.Data), prepare(t, w, RulePrefix+"w", specs[2])); err == nil {
 		t.Error("a fault came although the lever is pulled")
 		_ = h.Undo(t.Context())
 	}
@@ -305,9 +305,9 @@ func TestTheLever(t *testing.T) {
 func TestAFaultThatCannotComeIsSaid(t *testing.T) {
 	p := admintest.Start(t)
 	w := open(t, p)
-	plan := prepare(t, w, Marked+"half", specs[1])
+	plan := prepare(t, w, RulePrefix+"half", specs[1])
 	p.Refuse("kill", plan.Targets[3], true)
-	h, err := Raise(t.Context(), command("agent", p.Data), plan)
+	h, err := Start(t.Context(), command("agent", p.Data), plan)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -317,7 +317,7 @@ func TestAFaultThatCannotComeIsSaid(t *testing.T) {
 	if err := h.Undo(t.Context()); err != nil {
 		t.Error(err)
 	}
-	if left := p.Touched(); len(left) > 0 || len(Open(At(w.Data))) != 0 {
+	if left := p.Touched(); len(left) > 0 || len(Journalled(At(w.Data))) != 0 {
 		t.Errorf("left %v", left)
 	}
 }

@@ -19,27 +19,27 @@ import (
 	"qianma/loadtest/guard"
 )
 
-// Hand is the drill's handle on one agent process.
-type Hand struct {
+// Handle is the drill's handle on one agent process.
+type Handle struct {
 	Plan fault.Plan
 
-	cmd    *exec.Cmd
-	in     io.WriteCloser
-	words  chan Word
-	stop   chan struct{} // closed to stop renewing the lease
-	ended  sync.Once
-	wg     sync.WaitGroup
-	stderr strings.Builder
+	cmd      *exec.Cmd
+	in       io.WriteCloser
+	messages chan Message
+	stop     chan struct{} // closed to stop renewing the lease
+	undoOnce sync.Once
+	wg       sync.WaitGroup
+	stderr   strings.Builder
 
 	Injecting time.Time // when the first action began
 	Injected  time.Time // when the last action was done
 	Undone    time.Time // when the undo had been verified
 }
 
-// Raise starts an agent as a process that outlives the drill, and returns when the agent begins to inject the fault. The
+// Start starts an agent as a process that outlives the drill, and returns when the agent begins to inject the fault. The
 // injection may take long; Done waits for its end.
-func Raise(ctx context.Context, command []string, p fault.Plan) (*Hand, error) {
-	h := &Hand{Plan: p, words: make(chan Word, 8), stop: make(chan struct{})}
+func Start(ctx context.Context, command []string, p fault.Plan) (*Handle, error) {
+	h := &Handle{Plan: p, messages: make(chan Message, 8), stop: make(chan struct{})}
 	h.cmd = exec.Command(command[0], command[1:]...)
 	h.cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	h.cmd.Stderr = &h.stderr
@@ -60,22 +60,22 @@ func Raise(ctx context.Context, command []string, p fault.Plan) (*Hand, error) {
 	if err := json.NewEncoder(in).Encode(p); err != nil {
 		return h, errors.Join(err, h.Undo(ctx))
 	}
-	return h, h.until(ctx, "injecting")
+	return h, h.awaitMessage(ctx, "injecting")
 }
 
-func (h *Hand) read(out io.Reader) {
-	defer close(h.words)
+func (h *Handle) read(out io.Reader) {
+	defer close(h.messages)
 	lines := bufio.NewScanner(out)
 	for lines.Scan() {
-		var w Word
+		var w Message
 		if json.Unmarshal(lines.Bytes(), &w) == nil {
-			h.words <- w
+			h.messages <- w
 		}
 	}
 }
 
 // renew keeps the lease alive until Undo is called.
-func (h *Hand) renew() {
+func (h *Handle) renew() {
 	tick := time.NewTicker(Lease / 10)
 	defer tick.Stop()
 	for {
@@ -83,22 +83,22 @@ func (h *Hand) renew() {
 		case <-h.stop:
 			return
 		case <-tick.C:
-			if _, err := io.WriteString(h.in, stay+"\n"); err != nil {
+			if _, err := io.WriteString(h.in, renewMessage+"\n"); err != nil {
 				return
 			}
 		}
 	}
 }
 
-// until reads the agent's messages until the given message arrives.
-func (h *Hand) until(ctx context.Context, word string) error {
+// awaitMessage reads the agent's messages until the given message arrives.
+func (h *Handle) awaitMessage(ctx context.Context, word string) error {
 	for {
 		select {
-		case w, ok := <-h.words:
+		case w, ok := <-h.messages:
 			if !ok {
 				return fmt.Errorf("the agent ended before it had %s the fault %s", word, strings.TrimSpace(h.stderr.String()))
 			}
-			h.note(w)
+			h.recordTime(w)
 			if w.Said == "failed" {
 				return fmt.Errorf("%s: %s", h.Plan.ID, w.Error)
 			}
@@ -114,7 +114,7 @@ func (h *Hand) until(ctx context.Context, word string) error {
 	}
 }
 
-func (h *Hand) note(w Word) {
+func (h *Handle) recordTime(w Message) {
 	switch w.Said {
 	case "injecting":
 		h.Injecting = w.At
@@ -126,26 +126,26 @@ func (h *Hand) note(w Word) {
 }
 
 // Done waits until the fault has been fully injected.
-func (h *Hand) Done(ctx context.Context) error {
+func (h *Handle) Done(ctx context.Context) error {
 	if !h.Injected.IsZero() {
 		return nil
 	}
-	return h.until(ctx, "injected")
+	return h.awaitMessage(ctx, "injected")
 }
 
 // Undo has the agent undo the fault, and returns when the undo has been verified. It is safe to call twice.
-func (h *Hand) Undo(ctx context.Context) error {
+func (h *Handle) Undo(ctx context.Context) error {
 	var err error
-	h.ended.Do(func() {
+	h.undoOnce.Do(func() {
 		close(h.stop)
-		_, _ = io.WriteString(h.in, undo+"\n")
+		_, _ = io.WriteString(h.in, undoMessage+"\n")
 		bounded, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoMax+Lease)
 		defer cancel()
 		if h.Undone.IsZero() {
-			err = h.until(bounded, "undone")
+			err = h.awaitMessage(bounded, "undone")
 		}
 		_ = h.in.Close()
-		for range h.words { // drain the agent's remaining messages
+		for range h.messages { // drain the agent's remaining messages
 			continue
 		}
 		h.wg.Wait()
@@ -160,20 +160,20 @@ func Recover(ctx context.Context, w *admin.World) (undone []string, err error) {
 	home := At(w.Data)
 	left, err := orphans(home)
 	for j, p := range left {
-		if e := fault.TakeAway(ctx, w, p); e != nil {
-			j.leave()
+		if e := fault.Undo(ctx, w, p); e != nil {
+			j.unlock()
 			err = errors.Join(err, fmt.Errorf("%s: %w", p.ID, e))
 			continue
 		}
 		undone = append(undone, p.ID)
-		err = errors.Join(err, j.done())
+		err = errors.Join(err, j.remove())
 	}
 	return undone, err
 }
 
-// Marked is the prefix of the ids of a drill's rules, which tells them from other rules. A drill's holds are recognised
+// RulePrefix is the prefix of the ids of a drill's rules, which tells them from other rules. A drill's holds are recognised
 // by their expiry time instead.
-const Marked = "drill-"
+const RulePrefix = "drill-"
 
 // Leftovers asks the system for faults that should not exist between drills. It does not read the journals.
 func Leftovers(ctx context.Context, w *admin.World) (out []string, err error) {
@@ -198,11 +198,11 @@ func Leftovers(ctx context.Context, w *admin.World) (out []string, err error) {
 	}
 	rules, err := w.Rules(ctx)
 	for _, x := range rules {
-		if strings.HasPrefix(x.ID, Marked) {
+		if strings.HasPrefix(x.ID, RulePrefix) {
 			out = append(out, "the rule "+x.ID+" is on the links")
 		}
 	}
-	harmed, e := harmful(ctx, w)
+	harmed, e := packetRules(ctx, w)
 	for _, r := range harmed {
 		out = append(out, "packets that leave "+r.From+" are harmed")
 	}
@@ -234,11 +234,11 @@ func Sweep(ctx context.Context, w *admin.World) error {
 	rules, e := w.Rules(ctx)
 	err = errors.Join(err, e)
 	for _, x := range rules {
-		if strings.HasPrefix(x.ID, Marked) {
+		if strings.HasPrefix(x.ID, RulePrefix) {
 			err = errors.Join(err, w.RemoveRule(ctx, x.ID))
 		}
 	}
-	harmed, e := harmful(ctx, w)
+	harmed, e := packetRules(ctx, w)
 	err = errors.Join(err, e)
 	for _, r := range harmed {
 		err = errors.Join(err, w.Wire().Remove(ctx, r))
@@ -246,13 +246,13 @@ func Sweep(ctx context.Context, w *admin.World) error {
 	return err
 }
 
-// harmful returns the packet rules. Only drills create such rules.
-func harmful(ctx context.Context, w *admin.World) ([]wire.Rule, error) {
+// packetRules returns the packet rules. Only drills create such rules.
+func packetRules(ctx context.Context, w *admin.World) ([]wire.Rule, error) {
 	if w.Wire() == nil {
 		return nil, nil
 	}
 	return w.Wire().Rules(ctx)
 }
 
-// Pulled returns an error if the kill switch (the lever) is engaged.
-func Pulled(h Home) error { return guard.Controls(h).Pulled() }
+// CheckLever returns an error if the kill switch (the lever) is engaged.
+func CheckLever(h Home) error { return guard.Controls(h).Pulled() }

@@ -62,8 +62,8 @@ type journal struct {
 
 const journalExt = ".json"
 
-// write atomically and durably saves the plan as a journal, and locks the journal.
-func write(h Home, p fault.Plan) (*journal, error) {
+// createJournal atomically and durably saves the plan as a journal, and locks the journal.
+func createJournal(h Home, p fault.Plan) (*journal, error) {
 	if err := h.Make(); err != nil {
 		return nil, err
 	}
@@ -92,11 +92,11 @@ func syncDir(path string) error {
 	return errors.Join(d.Sync(), d.Close())
 }
 
-// done deletes the journal after its fault has been undone.
-func (j *journal) done() error { return errors.Join(os.Remove(j.path), j.file.Close()) }
+// remove deletes the journal after its fault has been undone.
+func (j *journal) remove() error { return errors.Join(os.Remove(j.path), j.file.Close()) }
 
-// leave unlocks the journal, so that another process can take it over.
-func (j *journal) leave() { j.file.Close() }
+// unlock unlocks the journal, so that another process can take it over.
+func (j *journal) unlock() { j.file.Close() }
 
 // orphans opens and locks the journals whose agents are dead. The caller calls done or leave on each.
 func orphans(h Home) (map[*journal]fault.Plan, error) {
@@ -112,7 +112,7 @@ func orphans(h Home) (map[*journal]fault.Plan, error) {
 		if !strings.HasSuffix(e.Name(), journalExt) {
 			continue
 		}
-		j, p, err := take(filepath.Join(h.Journals(), e.Name()))
+		j, p, err := lockJournal(filepath.Join(h.Journals(), e.Name()))
 		if err != nil {
 			return out, err
 		}
@@ -123,8 +123,8 @@ func orphans(h Home) (map[*journal]fault.Plan, error) {
 	return out, nil
 }
 
-// take opens and locks a journal. It returns nil if another process holds the lock.
-func take(path string) (*journal, fault.Plan, error) {
+// lockJournal opens and locks a journal. It returns nil if another process holds the lock.
+func lockJournal(path string) (*journal, fault.Plan, error) {
 	var p fault.Plan
 	f, err := os.Open(path)
 	if errors.Is(err, os.ErrNotExist) {
@@ -144,8 +144,8 @@ func take(path string) (*journal, fault.Plan, error) {
 	return &journal{path, f}, p, nil
 }
 
-// Open lists the ids of all journalled faults, whether or not their agents are alive.
-func Open(h Home) []string {
+// Journalled lists the ids of all journalled faults, whether or not their agents are alive.
+func Journalled(h Home) []string {
 	names, err := filepath.Glob(filepath.Join(h.Journals(), "*"+journalExt))
 	if err != nil {
 		return nil

@@ -16,8 +16,8 @@ import (
 	"qianma/internal/admin"
 )
 
-// Word is a message from an agent to its drill, sent as one line of JSON.
-type Word struct {
+// Message is a message from an agent to its drill, sent as one line of JSON.
+type Message struct {
 	Said  string    `json:"said"` // journalled, injecting, injected, undone, failed
 	At    time.Time `json:"at"`
 	Error string    `json:"error,omitempty"`
@@ -25,15 +25,15 @@ type Word struct {
 
 // The drill's messages to its agent, one line each.
 const (
-	stay = "stay" // renew the lease
-	undo = "undo" // undo the fault now
+	renewMessage = "stay" // renew the lease
+	undoMessage  = "undo" // undo the fault now
 )
 
 // Bounds of an agent.
 const (
-	Lease   = 10 * time.Second // how long a fault stays without a message from the drill
-	undoMax = 3 * time.Minute  // for the undo and its verification
-	leverAt = 500 * time.Millisecond
+	Lease          = 10 * time.Second // how long a fault stays without a message from the drill
+	undoMax        = 3 * time.Minute  // for the undo and its verification
+	leverPollEvery = 500 * time.Millisecond
 )
 
 // Serve runs an agent. It reads the plan and then the drill's messages from in, and reports its progress on out. It
@@ -68,9 +68,9 @@ type agent struct {
 	out  *json.Encoder
 }
 
-// say sends a message to the drill. It ignores errors, because the drill may have died.
-func (a *agent) say(what string, err error) {
-	word := Word{Said: what, At: time.Now()}
+// send sends a message to the drill. It ignores errors, because the drill may have died.
+func (a *agent) send(what string, err error) {
+	word := Message{Said: what, At: time.Now()}
 	if err != nil {
 		word.Error = err.Error()
 	}
@@ -80,33 +80,33 @@ func (a *agent) say(what string, err error) {
 func (a *agent) run(ctx context.Context, lines *bufio.Reader) error {
 	if a.home.Engaged() {
 		err := problem.New(problem.Conflict, "drills are stopped by the lever", "qianma drill lever release")
-		a.say("failed", err)
+		a.send("failed", err)
 		return err
 	}
-	j, err := write(a.home, a.plan)
+	j, err := createJournal(a.home, a.plan)
 	if err != nil {
-		a.say("failed", err)
+		a.send("failed", err)
 		return err
 	}
-	a.say("journalled", nil)
+	a.send("journalled", nil)
 	held, end := context.WithCancel(ctx)
 	defer end()
 	go a.listen(lines, end) // ends with the pipe, and the process with it
 	injected := make(chan error, 1)
 	go func() { injected <- a.inject(held) }()
 	failed := a.hold(held, end, injected)
-	return a.takeAway(j, failed)
+	return a.undo(j, failed)
 }
 
 func (a *agent) inject(ctx context.Context) error {
-	a.say("injecting", nil)
+	a.send("injecting", nil)
 	return fault.ActAll(ctx, a.w, a.plan.Inject)
 }
 
 // hold keeps the fault until the lease ends, the lever is pulled or the
 // injection fails. It returns when the injection has stopped, with its error.
 func (a *agent) hold(ctx context.Context, end func(), injected <-chan error) error {
-	lever := time.NewTicker(leverAt)
+	lever := time.NewTicker(leverPollEvery)
 	defer lever.Stop()
 	running := injected
 	for {
@@ -114,7 +114,7 @@ func (a *agent) hold(ctx context.Context, end func(), injected <-chan error) err
 		case err := <-running:
 			running = nil
 			if err == nil {
-				a.say("injected", nil)
+				a.send("injected", nil)
 				continue
 			}
 			end()
@@ -139,26 +139,26 @@ func (a *agent) listen(lines *bufio.Reader, end func()) {
 	defer end()
 	for {
 		line, err := lines.ReadString('\n')
-		if err != nil || line == undo+"\n" {
+		if err != nil || line == undoMessage+"\n" {
 			return
 		}
 		lease.Reset(Lease)
 	}
 }
 
-func (a *agent) takeAway(j *journal, failed error) error {
+func (a *agent) undo(j *journal, failed error) error {
 	ctx, cancel := context.WithTimeout(context.Background(), undoMax)
 	defer cancel()
-	if err := fault.TakeAway(ctx, a.w, a.plan); err != nil {
-		j.leave()
+	if err := fault.Undo(ctx, a.w, a.plan); err != nil {
+		j.unlock()
 		err = errors.Join(failed, err)
-		a.say("failed", err)
+		a.send("failed", err)
 		return err
 	}
-	if err := j.done(); err != nil {
-		a.say("failed", err)
+	if err := j.remove(); err != nil {
+		a.send("failed", err)
 		return err
 	}
-	a.say("undone", failed)
+	a.send("undone", failed)
 	return nil
 }

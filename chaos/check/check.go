@@ -51,11 +51,11 @@ type Finding struct {
 	Unsure string   `json:"unsure,omitempty"` // why the check could not decide
 }
 
-const firstFew = 10
+const examplesMax = 10
 
-func (f *Finding) found(format string, args ...any) {
+func (f *Finding) addViolation(format string, args ...any) {
 	f.Broken++
-	if len(f.First) < firstFew {
+	if len(f.First) < examplesMax {
 		f.First = append(f.First, fmt.Sprintf(format, args...))
 	}
 }
@@ -78,7 +78,7 @@ func checkLinearizable(h *model.History) Finding {
 		one.Partition = nil
 		switch porcupine.CheckOperationsTimeout(one, part, solveMax) {
 		case porcupine.Illegal:
-			f.found("no order explains the %d operations of a tube that began at %s", len(part), time.Duration(part[0].Call).Round(time.Millisecond))
+			f.addViolation("no order explains the %d operations of a tube that began at %s", len(part), time.Duration(part[0].Call).Round(time.Millisecond))
 		case porcupine.Unknown:
 			f.Unsure = "the search for an order took too long"
 		}
@@ -100,8 +100,8 @@ func checkLost(h *model.History, owed model.Level) Finding {
 	acked := map[member]time.Duration{}
 	home := map[string]string{}
 	for _, op := range h.Ops {
-		reached := owed != model.Replicated || op.Receipt != nil && op.Receipt.Level == owed
-		if op.Kind == model.Register && op.Tube != "" && op.Outcome == model.OK && reached {
+		durableEnough := owed != model.Replicated || op.Receipt != nil && op.Receipt.Level == owed
+		if op.Kind == model.Register && op.Tube != "" && op.Outcome == model.OK && durableEnough {
 			acked[member{op.Tube, op.Member}] = op.End
 			home[op.Tube] = op.Carrier
 		}
@@ -113,15 +113,15 @@ func checkLost(h *model.History, owed model.Level) Finding {
 			continue
 		}
 		if op.Strange > 0 {
-			f.found("read %d shows %d members that nobody sent", i, op.Strange)
+			f.addViolation("read %d shows %d members that nobody sent", i, op.Strange)
 		}
 		for n := range 64 {
 			m := member{op.Tube, n}
 			at, ok := acked[m]
-			due := op.Final || !op.Stale && op.Carrier == home[op.Tube] && op.Start > at
-			if ok && due && op.Members>>n&1 == 0 && !missing[m] {
+			mustShow := op.Final || !op.Stale && op.Carrier == home[op.Tube] && op.Start > at
+			if ok && mustShow && op.Members>>n&1 == 0 && !missing[m] {
 				missing[m] = true
-				f.found("member %d of tube %s was acknowledged at %s; read %d at %s does not show it", n, op.Tube, at.Round(time.Millisecond), i, op.Carrier)
+				f.addViolation("member %d of tube %s was acknowledged at %s; read %d at %s does not show it", n, op.Tube, at.Round(time.Millisecond), i, op.Carrier)
 			}
 		}
 	}
@@ -132,11 +132,11 @@ func checkLost(h *model.History, owed model.Level) Finding {
 // can be read at the other carrier.
 func checkReceipts(h *model.History) Finding {
 	f := Finding{Name: Receipts}
-	type place struct {
+	type eventID struct {
 		origin string
 		seq    uint64
 	}
-	whose := map[place]string{}
+	keyOfEvent := map[eventID]string{}
 	replicated := map[member]time.Duration{}
 	home := map[string]string{}
 	for i, op := range h.Ops {
@@ -146,15 +146,15 @@ func checkReceipts(h *model.History) Finding {
 		}
 		f.Looked++
 		if r.First > r.Last || r.Origin == "" && r.Last > 0 {
-			f.found("receipt of operation %d names no place", i)
+			f.addViolation("receipt of operation %d names no place", i)
 			continue
 		}
 		for seq := max(r.First, 1); seq <= r.Last; seq++ {
-			p := place{r.Origin, seq}
-			if other, ok := whose[p]; ok && other != op.Key {
-				f.found("operation %d was given %s %d, which another request had", i, p.origin, p.seq)
+			p := eventID{r.Origin, seq}
+			if other, ok := keyOfEvent[p]; ok && other != op.Key {
+				f.addViolation("operation %d was given %s %d, which another request had", i, p.origin, p.seq)
 			}
-			whose[p] = op.Key
+			keyOfEvent[p] = op.Key
 		}
 		if r.Level == model.Replicated && op.Kind == model.Register {
 			m := member{op.Tube, op.Member}
@@ -164,12 +164,12 @@ func checkReceipts(h *model.History) Finding {
 			home[op.Tube] = op.Carrier
 		}
 	}
-	f.claims(h, replicated, home)
+	f.checkReplicatedReads(h, replicated, home)
 	return f
 }
 
-// claims checks that each member acknowledged as replicated appears in later reads at the other carrier.
-func (f *Finding) claims(h *model.History, replicated map[member]time.Duration, home map[string]string) {
+// checkReplicatedReads checks that each member acknowledged as replicated appears in later reads at the other carrier.
+func (f *Finding) checkReplicatedReads(h *model.History, replicated map[member]time.Duration, home map[string]string) {
 	for i, op := range h.Ops {
 		if op.Kind != model.Read || op.Outcome != model.OK || op.Stale || op.Carrier == home[op.Tube] {
 			continue
@@ -177,7 +177,7 @@ func (f *Finding) claims(h *model.History, replicated map[member]time.Duration, 
 		for n := range 64 {
 			at, ok := replicated[member{op.Tube, n}]
 			if ok && op.Start > at && op.Members>>n&1 == 0 {
-				f.found("member %d of tube %s was called replicated; read %d at %s, after that, does not show it", n, op.Tube, i, op.Carrier)
+				f.addViolation("member %d of tube %s was called replicated; read %d at %s, after that, does not show it", n, op.Tube, i, op.Carrier)
 			}
 		}
 	}
@@ -191,33 +191,33 @@ func (f *Finding) claims(h *model.History, replicated map[member]time.Duration, 
 // incarnation are always a violation.
 func checkRepeats(h *model.History, owed model.Level) Finding {
 	f := Finding{Name: Repeats}
-	type asked struct{ key, carrier string }
-	first := map[asked]model.Receipt{}
+	type request struct{ key, carrier string }
+	first := map[request]model.Receipt{}
 	for i, op := range h.Ops {
 		if op.Key == "" || op.Receipt == nil || op.Outcome != model.OK {
 			continue
 		}
-		k := asked{op.Key, op.Carrier}
+		k := request{op.Key, op.Carrier}
 		was, ok := first[k]
 		if !ok {
 			first[k] = op.Receipt.Address()
 			continue
 		}
 		f.Looked++
-		if owed == model.Replicated && anotherLife(was.Origin, op.Receipt.Origin) {
+		if owed == model.Replicated && differOnlyInIncarnation(was.Origin, op.Receipt.Origin) {
 			first[k] = op.Receipt.Address()
 			continue
 		}
 		if was != op.Receipt.Address() {
-			f.found("operation %d repeats a request and was given %s %d-%d; before it was %s %d-%d", i,
+			f.addViolation("operation %d repeats a request and was given %s %d-%d; before it was %s %d-%d", i,
 				op.Receipt.Origin, op.Receipt.First, op.Receipt.Last, was.Origin, was.First, was.Last)
 		}
 	}
 	return f
 }
 
-// anotherLife reports whether two origins are the same shard of the same carrier in different incarnations of its disks.
-func anotherLife(a, b string) bool {
+// differOnlyInIncarnation reports whether two origins are the same shard of the same carrier in different incarnations of its disks.
+func differOnlyInIncarnation(a, b string) bool {
 	i, k := strings.LastIndexByte(a, '/'), strings.LastIndexByte(b, '/')
 	return i > 0 && k > 0 && a[:i] == b[:k] && a != b
 }
@@ -235,9 +235,9 @@ func checkMonotonic(h *model.History) Finding {
 		f.Looked++
 		r, v := reader{op.Client, op.Person}, *op.View
 		was, ok := last[r]
-		if back := ok && (v.Sampled < was.Sampled || v.Sampled == was.Sampled && rank(v.Status) < rank(was.Status)); back {
+		if wentBack := ok && (v.Sampled < was.Sampled || v.Sampled == was.Sampled && statusRank(v.Status) < statusRank(was.Status)); wentBack {
 			if !v.Behind && !v.Stale {
-				f.found("answer %d takes a reader back from %s sampled at %d to %s sampled at %d", i, was.Status, was.Sampled, v.Status, v.Sampled)
+				f.addViolation("answer %d takes a reader back from %s sampled at %d to %s sampled at %d", i, was.Status, was.Sampled, v.Status, v.Sampled)
 			}
 			continue
 		}
@@ -246,8 +246,8 @@ func checkMonotonic(h *model.History) Finding {
 	return f
 }
 
-// rank orders the statuses of one test: none, pending, then any result.
-func rank(status string) int {
+// statusRank orders the statuses of one test: none, pending, then any result.
+func statusRank(status string) int {
 	switch status {
 	case "", "none":
 		return 0
@@ -287,17 +287,17 @@ func checkStaleGreen(h *model.History) Finding {
 			continue
 		}
 		f.Looked++
-		told := op.View.Stale || op.View.Behind
+		markedOld := op.View.Stale || op.View.Behind
 		k, ok := known[op.Person]
-		if excused := told && (k.Kind == model.Settle || op.View.Colour != "green"); ok && op.Start > k.End && op.View.Colour != k.Colour && !excused {
-			f.found("answer %d shows %s to a person who is %s since %s", i, op.View.Colour, k.Colour, k.End.Round(time.Millisecond))
+		if excused := markedOld && (k.Kind == model.Settle || op.View.Colour != "green"); ok && op.Start > k.End && op.View.Colour != k.Colour && !excused {
+			f.addViolation("answer %d shows %s to a person who is %s since %s", i, op.View.Colour, k.Colour, k.End.Round(time.Millisecond))
 		}
-		if told {
+		if markedOld {
 			continue
 		}
 		for _, x := range facts[op.Person] {
 			if op.View.AsOf[x.carrier] > x.acked && op.View.Sampled < x.sampled {
-				f.found("answer %d says it knows all of %s as of %d and lacks a result acknowledged by %d", i, x.carrier, op.View.AsOf[x.carrier], x.acked)
+				f.addViolation("answer %d says it knows all of %s as of %d and lacks a result acknowledged by %d", i, x.carrier, op.View.AsOf[x.carrier], x.acked)
 				break
 			}
 		}
@@ -321,9 +321,9 @@ func checkDecided(h *model.History, owed model.Level) Finding {
 			d = new(decided)
 			lists[op.List] = d
 		}
-		sure := op.Outcome == model.OK && (owed != model.Replicated || op.Receipt != nil && op.Receipt.Level == owed)
+		certain := op.Outcome == model.OK && (owed != model.Replicated || op.Receipt != nil && op.Receipt.Level == owed)
 		switch {
-		case !sure:
+		case !certain:
 			d.maybe |= op.Members
 		case op.Kind == model.Impose:
 			d.imposed |= op.Members
@@ -340,8 +340,8 @@ func checkDecided(h *model.History, owed model.Level) Finding {
 		if d != nil && d.imposed&^d.lifted&op.Members != 0 {
 			want = "red"
 		}
-		if open := d != nil && d.maybe&^d.lifted&op.Members != 0; !open && op.View.Colour != want {
-			f.found("answer %d at %s shows %s to a person of the list %s (%b), who has to be %s", i, op.Carrier, op.View.Colour, op.List, op.Members, want)
+		if eitherColour := d != nil && d.maybe&^d.lifted&op.Members != 0; !eitherColour && op.View.Colour != want {
+			f.addViolation("answer %d at %s shows %s to a person of the list %s (%b), who has to be %s", i, op.Carrier, op.View.Colour, op.List, op.Members, want)
 		}
 	}
 	return f

@@ -12,12 +12,12 @@ func CodeServers(h *model.History) []Finding {
 		}
 		answers.Looked++
 		if op.Outcome != model.OK {
-			answers.found("request %d got no code from %s: %s", i, op.Node, op.Code)
+			answers.addViolation("request %d got no code from %s: %s", i, op.Node, op.Code)
 			continue
 		}
 		colours.Looked++
 		if op.View.Colour != op.Colour {
-			colours.found("answer %d of %s shows %s to a person who is %s", i, op.Node, op.View.Colour, op.Colour)
+			colours.addViolation("answer %d of %s shows %s to a person who is %s", i, op.Node, op.View.Colour, op.Colour)
 		}
 	}
 	return []Finding{colours, answers}

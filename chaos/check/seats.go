@@ -16,14 +16,14 @@ func Bookings(h *model.History) Finding {
 		switch b := op.Booking; {
 		case b != nil && b.State == "confirmed":
 			if other, taken := holder[b.Seat]; taken && other != op.Person {
-				f.found("operation %d: seat %d of %s is confirmed to a second person", i, b.Number, b.Start)
+				f.addViolation("operation %d: seat %d of %s is confirmed to a second person", i, b.Number, b.Start)
 			}
 			f.Looked++
 			holder[b.Seat], confirmed[op.Person] = op.Person, true
 		case op.Final && confirmed[op.Person]:
-			f.found("operation %d: %s has lost a confirmed booking", i, op.Carrier)
+			f.addViolation("operation %d: %s has lost a confirmed booking", i, op.Carrier)
 		case op.Final && b != nil && b.State == "provisional":
-			f.found("operation %d: a booking stays provisional at %s", i, op.Carrier)
+			f.addViolation("operation %d: a booking stays provisional at %s", i, op.Carrier)
 		}
 	}
 	return f

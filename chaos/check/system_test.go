@@ -234,7 +234,7 @@ func (s *toy) code(w http.ResponseWriter, node, person string) {
 func (s *toy) judged(t *testing.T) map[string]Finding {
 	t.Helper()
 	h := model.NewHistory()
-	p := traffic.Begin(s.serve(t), nil, h, 1)
+	p := traffic.StartProbes(s.serve(t), nil, h, 1)
 	defer p.Close()
 	select {
 	case <-s.enough:

@@ -1,21 +1,22 @@
 package check
 
-// Search runs the Visits check. met maps each person who scanned the case's poster to whether the scan was acknowledged.
-func Search(met map[string]bool, found []string, failed error) Finding {
+// Search runs the Visits check. visitors maps each person who scanned the case's poster to whether the scan was
+// acknowledged. found is the result of the contact search, and failed its error.
+func Search(visitors map[string]bool, found []string, failed error) Finding {
 	f, listed := Finding{Name: Visits}, map[string]bool{}
 	if failed != nil {
-		f.found("%v", failed)
+		f.addViolation("%v", failed)
 		return f
 	}
 	for _, who := range found {
-		if _, there := met[who]; !there || listed[who] {
-			f.found("%s is listed twice, or was not there", who)
+		if _, visited := visitors[who]; !visited || listed[who] {
+			f.addViolation("%s is listed twice, or was not there", who)
 		}
 		listed[who] = true
 	}
-	for who, acknowledged := range met {
+	for who, acknowledged := range visitors {
 		if f.Looked++; acknowledged && !listed[who] {
-			f.found("%s was there, and is not found", who)
+			f.addViolation("%s was there, and is not found", who)
 		}
 	}
 	return f

@@ -21,19 +21,19 @@ type listedAlert struct {
 
 // firedAlerts collects the alerts that Prometheus would have fired.
 type firedAlerts struct {
-	since map[string]time.Time // when each alert of the last poll was first seen
-	names []string
+	trafficMillis map[string]time.Time // when each alert of the last poll was first seen
+	names         []string
 }
 
-// see records one poll. `qianma alerts` fires status conditions at once, so see applies their For delay.
-func (f *firedAlerts) see(listed []listedAlert, now time.Time) {
+// recordPoll records one poll. `qianma alerts` fires status conditions at once, so see applies their For delay.
+func (f *firedAlerts) recordPoll(listed []listedAlert, now time.Time) {
 	since := map[string]time.Time{}
 	for _, a := range listed {
 		c := alerts.Named(a.Name)
 		if c == nil || c.NoRule || !a.Firing {
 			continue
 		}
-		began, seen := f.since[a.Name]
+		began, seen := f.trafficMillis[a.Name]
 		if !seen {
 			began = now
 		}
@@ -42,7 +42,7 @@ func (f *firedAlerts) see(listed []listedAlert, now time.Time) {
 			f.names = append(f.names, a.Name)
 		}
 	}
-	f.since = since
+	f.trafficMillis = since
 }
 
 // watchAlerts notes in the report which alerts fire, if the drill asserts an alert. stop waits for the last poll.
@@ -59,7 +59,7 @@ func (r *run) watchAlerts(ctx context.Context) (stop func()) {
 			var listed []listedAlert
 			out, err := exec.CommandContext(ctx, r.o.Alerts[0], r.o.Alerts[1:]...).Output()
 			if err == nil && json.Unmarshal(out, &listed) == nil {
-				fired.see(listed, time.Now())
+				fired.recordPoll(listed, time.Now())
 			}
 		}
 		r.rep.Alerts = fired.names

@@ -26,7 +26,7 @@ func TestADrillAssertsItsAlertAndNoOtherPage(t *testing.T) {
 			for _, name := range names {
 				listed = append(listed, listedAlert{name, true})
 			}
-			fired.see(listed, time.Unix(int64(30*i), 0))
+			fired.recordPoll(listed, time.Unix(int64(30*i), 0))
 		}
 		r := report.Report{UndoVerified: true, Objectives: report.Objectives{Alert: carrier}, Alerts: fired.names}
 		if r.Judge(); strings.Join(r.Why, "; ") != c.why || (r.Verdict == report.Missed) != (c.why != "") {

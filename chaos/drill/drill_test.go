@@ -106,7 +106,7 @@ func TestLimitsGrowWithTheProvince(t *testing.T) {
 		}
 	}
 	for limits, want := range map[Limits]int{{}: 1, {Processes: 4}: 4, {Hosts: 1}: 3, {Carriers: 1}: 6, {Carriers: 1, Processes: 2}: 8} {
-		if got := limits.most(province); got != want {
+		if got := limits.processesMax(province); got != want {
 			t.Errorf("%+v allow %d processes, want %d", limits, got, want)
 		}
 	}
@@ -280,7 +280,7 @@ func TestMeasures(t *testing.T) {
 		t.Errorf("%+v", r)
 	}
 	// No write at all until the end is the longest gap there is.
-	if got := gap([]traffic.Try{ok(9*s, 9*s+1, 0)}, 10*s, 15*s); got != 5*s {
+	if got := longestWriteGap([]traffic.Try{ok(9*s, 9*s+1, 0)}, 10*s, 15*s); got != 5*s {
 		t.Errorf("gap %s", got)
 	}
 }
@@ -289,15 +289,15 @@ func TestMeasures(t *testing.T) {
 func TestWriteGapEndsWithTheLoad(t *testing.T) {
 	const s = time.Second
 	for name, c := range map[string]struct {
-		last   traffic.Try
-		wantMS float64
+		lastFaultEnd traffic.Try
+		wantMS       float64
 	}{
 		"the last write succeeds":  {traffic.Try{End: 12 * s, Write: true, Outcome: "ok"}, 1000},
 		"the last write times out": {traffic.Try{End: 17 * s, Write: true, Outcome: "unknown"}, 6000},
 		"only codes go on":         {traffic.Try{End: 15 * s, Outcome: "ok"}, 4000},
 	} {
 		r := new(report.Report)
-		measure(r, []traffic.Try{{End: 11 * s, Write: true, Outcome: "ok"}, c.last}, nil, 10*s, 20*s)
+		measure(r, []traffic.Try{{End: 11 * s, Write: true, Outcome: "ok"}, c.lastFaultEnd}, nil, 10*s, 20*s)
 		if r.LongestWriteGap != c.wantMS {
 			t.Errorf("%s: a gap of %g ms, want %g", name, r.LongestWriteGap, c.wantMS)
 		}
@@ -345,12 +345,12 @@ func TestAStepWaitsForAnElection(t *testing.T) {
 	r := &run{Drill: &Drill{}, w: w, h: model.NewHistory(), id: "x"}
 	p.Elects("unicom-nucleic-2", 3) // the three that are asked first know of nobody
 	step := Step{Spec: fault.Spec{Fault: "pause", Target: "leader(nucleic@unicom)", For: fault.Duration(time.Second)}}
-	plan, err := r.find(t.Context(), 0, step)
+	plan, err := r.resolveStep(t.Context(), 0, step)
 	if err != nil || !slices.Equal(plan.Targets, []string{"unicom-nucleic-2"}) {
 		t.Errorf("it hits %v, %v", plan.Targets, err)
 	}
 	step.Target = "leader(nucleic@nowhere)"
-	if _, err := r.find(t.Context(), 0, step); err == nil {
+	if _, err := r.resolveStep(t.Context(), 0, step); err == nil {
 		t.Error("a target that is not there was found")
 	}
 }

@@ -95,14 +95,14 @@ type Limits struct {
 // mayLose is the value of Limits.Quorum that allows the loss of a quorum.
 const mayLose = "may be lost"
 
-// fileMax bounds a drill file; stepsMax its steps; lengthMax their length.
+// Limits of a drill file.
 const (
-	fileMax   = 64 << 10
+	fileMax   = 64 << 10 // bytes
 	stepsMax  = 100
 	shardsMax = 64
-	listedMax = 1_000_000 // people on its list
-	testedMax = 100       // tests of each person beforehand
-	lengthMax = fault.Duration(2 * time.Hour)
+	listedMax = 1_000_000                     // people on its list
+	testedMax = 100                           // tests of each person beforehand
+	lengthMax = fault.Duration(2 * time.Hour) // of all steps together
 )
 
 var unknownField = regexp.MustCompile(`field (\S+) not found in type \S+`)
@@ -117,22 +117,22 @@ func Parse(raw []byte) (*Drill, error) {
 		Limits: Limits{Processes: 1, Quorum: "keep"}, Traffic: traffic.Shape{Tests: 60, Displays: 120},
 		Owes: model.Committed,
 	}
-	var faults []error
+	var errs []error
 	err := dec.Decode(d)
 	if fields, ok := errors.AsType[*yaml.TypeError](err); ok {
 		for _, text := range fields.Errors {
-			faults = append(faults, errors.New(unknownField.ReplaceAllString(text, "there is no field $1 here; see reference/drills.md of the manual")))
+			errs = append(errs, errors.New(unknownField.ReplaceAllString(text, "there is no field $1 here; see reference/drills.md of the manual")))
 		}
 	} else if err != nil {
 		return nil, err
 	}
-	return d, errors.Join(append(faults, d.Validate())...)
+	return d, errors.Join(append(errs, d.Validate())...)
 }
 
 // Validate reports every mistake in the drill at once.
 func (d *Drill) Validate() error {
-	var faults []error
-	bad := func(format string, args ...any) { faults = append(faults, fmt.Errorf(format, args...)) }
+	var errs []error
+	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
 	if d.Name == "" || strings.ContainsAny(d.Name, " /\\.") {
 		bad("name %q must be one word, as the file is called", d.Name)
 	}
@@ -212,7 +212,7 @@ func (d *Drill) Validate() error {
 	if d.Plant != "" && plants[d.Plant] == nil {
 		bad("there is no plant %q", d.Plant)
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
 // Length returns the time from the end of the steady period until the end of the last step.

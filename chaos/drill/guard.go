@@ -14,8 +14,8 @@ import (
 	"qianma/internal/admin"
 )
 
-// well returns the province's health problems. An empty result means that the steady state holds.
-func well(ctx context.Context, w *admin.World, needs string, unequal func(context.Context) []string) []string {
+// healthProblems returns the province's health problems. An empty result means that the steady state holds.
+func healthProblems(ctx context.Context, w *admin.World, needs string, unequal func(context.Context) []string) []string {
 	r, err := w.Report(ctx)
 	if err != nil {
 		return []string{err.Error()}
@@ -43,37 +43,37 @@ func well(ctx context.Context, w *admin.World, needs string, unequal func(contex
 	return append(out, unequal(ctx)...)
 }
 
-// differences returns the check that replicas have converged. Only on one machine is a drill the sole writer.
-func differences(w *admin.World) func(context.Context) []string {
+// convergenceCheck returns the check that replicas have converged. Only on one machine is a drill the sole writer.
+func convergenceCheck(w *admin.World) func(context.Context) []string {
 	if w.Hosts != nil {
 		return w.CatchingUp()
 	}
 	return w.Unequal
 }
 
-// lookAgain is the interval between two polls of the whole province.
-const lookAgain = 300 * time.Millisecond
+// pollEvery is the interval between two polls of the whole province.
+const pollEvery = 300 * time.Millisecond
 
-// settle polls ill until it returns no problems. On timeout, it returns the problems of the last complete poll.
-func settle(ctx context.Context, within time.Duration, ill func(context.Context) []string) []string {
-	ctx, cancel := context.WithTimeout(ctx, within)
+// pollUntilHealthy polls until there are no problems. On timeout, it returns the problems of the last complete poll.
+func pollUntilHealthy(ctx context.Context, timeout time.Duration, problems func(context.Context) []string) []string {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	last := []string{"nobody has looked"}
 	for ctx.Err() == nil {
-		if now := ill(ctx); ctx.Err() == nil {
+		if now := problems(ctx); ctx.Err() == nil {
 			last = now
 		}
 		if len(last) == 0 {
 			return nil
 		}
-		clock.Wait(ctx, clock.Real, lookAgain)
+		clock.Wait(ctx, clock.Real, pollEvery)
 	}
 	return last
 }
 
-// Left describes how many voters of each raft group remain when the given processes are down. lost names the groups that
+// RemainingVoters describes how many voters of each raft group remain when the given processes are down. lost names the groups that
 // lose their quorum.
-func Left(w *admin.World, down []string) (lines, lost []string) {
+func RemainingVoters(w *admin.World, down []string) (lines, lost []string) {
 	for _, g := range admin.Groups(w.Topology) {
 		voters := g.Voters(w.Topology)
 		all := len(voters)
@@ -97,10 +97,10 @@ func (d *Drill) admit(w *admin.World, p fault.Plan, others []fault.Plan) error {
 	}
 	slices.Sort(touched)
 	var refusals []error
-	if n, most := len(slices.Compact(touched)), d.Limits.most(w.Topology); n > most && len(down) > 0 && clustersOf(w.Topology, touched[:n]) > d.Limits.Clusters {
+	if n, most := len(slices.Compact(touched)), d.Limits.processesMax(w.Topology); n > most && len(down) > 0 && clustersOf(w.Topology, touched[:n]) > d.Limits.Clusters {
 		refusals = append(refusals, fmt.Errorf("%s would touch %d processes at once; limits.processes allows %d", p.Spec.Fault, n, most))
 	}
-	if _, lost := Left(w, down); len(lost) > 0 && d.Limits.Quorum != mayLose {
+	if _, lost := RemainingVoters(w, down); len(lost) > 0 && d.Limits.Quorum != mayLose {
 		refusals = append(refusals, fmt.Errorf("%s would take the quorum of %v; a drill that means it says limits: {quorum: %s}", p.Spec.Fault, lost, mayLose))
 	}
 	return errors.Join(refusals...)
@@ -116,8 +116,8 @@ func clustersOf(t *topology.Topology, names []string) int {
 	return len(all)
 }
 
-// most is how many processes of a province may be touched at once.
-func (l Limits) most(t *topology.Topology) int {
+// processesMax is how many processes of a province may be touched at once.
+func (l Limits) processesMax(t *topology.Topology) int {
 	carrier, subsystems := 0, map[string]bool{} // a host runs at most one process of each subsystem
 	for _, p := range t.Processes {
 		carrier, subsystems[p.Subsystem] = max(carrier, len(t.Select(p.Carrier, ""))), true
@@ -137,15 +137,15 @@ func (d *Drill) plan(w *admin.World, seed uint64, prepare func(id string, s faul
 	var out []fault.Plan
 	var refusals []error
 	for i, s := range d.Steps {
-		var beside []fault.Plan
+		var concurrent []fault.Plan
 		for k, o := range out {
 			if at := d.Steps[k]; at.At <= s.At && s.At < at.At+max(at.For, 1) {
-				beside = append(beside, o)
+				concurrent = append(concurrent, o)
 			}
 		}
-		p, err := prepare(fmt.Sprintf("%splan-%d", agent.Marked, i+1), s.Spec, stepSeed(seed, i))
+		p, err := prepare(fmt.Sprintf("%splan-%d", agent.RulePrefix, i+1), s.Spec, stepSeed(seed, i))
 		if err == nil {
-			err = d.admit(w, p, beside)
+			err = d.admit(w, p, concurrent)
 		}
 		if err != nil {
 			p, refusals = fault.Plan{}, append(refusals, fmt.Errorf("step %d: %w", i+1, err))

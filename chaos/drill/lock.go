@@ -51,7 +51,7 @@ func takeLock(ctx context.Context, w *admin.World) (*lock, error) {
 	if err := errors.Join(f.Truncate(0), writeAt(f, strconv.Itoa(os.Getpid())+"\n")); err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
-	if err := l.far(ctx, w); err != nil {
+	if err := l.lockInEtcd(ctx, w); err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
 	return l, nil
@@ -62,8 +62,8 @@ func writeAt(f *os.File, s string) error {
 	return err
 }
 
-// far takes the lock in the first carrier's etcd. It returns an error only if another drill holds the lock.
-func (l *lock) far(ctx context.Context, w *admin.World) error {
+// lockInEtcd takes the lock in the first carrier's etcd. It returns an error only if another drill holds the lock.
+func (l *lock) lockInEtcd(ctx context.Context, w *admin.World) error {
 	var err error
 	if l.reg, err = exercise.OpenRegistry(w.Data, w.Topology, w.Topology.Carriers[0]); err != nil {
 		l.note("the lock in etcd was not taken, so only drills on this machine are kept apart: " + err.Error())

@@ -11,8 +11,8 @@ import (
 	"qianma/loadtest/drive"
 )
 
-// slow is the latency above which a request counts as affected by a fault.
-const slow = time.Second
+// slowLatency is the latency above which a request counts as affected by a fault.
+const slowLatency = time.Second
 
 // measure computes the report's figures from the load's requests. from is when the first fault began, on the history's
 // clock; until is when the drill stopped its probes.
@@ -20,7 +20,7 @@ func measure(r *report.Report, tries []traffic.Try, changes []traffic.Change, fr
 	r.DetectedMS, r.RecoveredMS = -1, 0
 	r.Failed = map[string]int{}
 	detected := time.Duration(-1)
-	sign := func(at time.Duration) {
+	noteSymptom := func(at time.Duration) {
 		if at >= from && (detected < 0 || at < detected) {
 			detected = at
 		}
@@ -34,17 +34,17 @@ func measure(r *report.Report, tries []traffic.Try, changes []traffic.Change, fr
 		if !t.OK() {
 			r.Failed[t.Code]++
 		}
-		late := t.OK() && t.Took > slow
+		late := t.OK() && t.Took > slowLatency
 		if t.End < from || t.OK() && !late {
 			continue
 		}
-		sign(t.End)
+		noteSymptom(t.End)
 		if late || !t.Again { // a failure does no harm if the client retries at another node
 			last = max(last, t.End)
 		}
 	}
 	for _, c := range changes {
-		sign(c.At)
+		noteSymptom(c.At)
 	}
 	if detected >= 0 {
 		r.DetectedMS = millis(detected - from)
@@ -52,7 +52,7 @@ func measure(r *report.Report, tries []traffic.Try, changes []traffic.Change, fr
 	if last > from {
 		r.RecoveredMS = millis(last - from)
 	}
-	r.LongestWriteGap = millis(gap(tries, from, min(until, loadEnd(tries))))
+	r.LongestWriteGap = millis(longestWriteGap(tries, from, min(until, loadEnd(tries))))
 }
 
 // loadEnd returns when the load's last request ended, with any outcome. The load has a fixed
@@ -82,9 +82,9 @@ func requireLoad(r *report.Report, end time.Duration) {
 
 func millis(d time.Duration) float64 { return float64(d.Milliseconds()) }
 
-// gap is the longest time in which the clients of one carrier saw no write
+// longestWriteGap is the longest time in which the clients of one carrier saw no write
 // succeed, from the first fault until traffic ended.
-func gap(tries []traffic.Try, from, until time.Duration) (longest time.Duration) {
+func longestWriteGap(tries []traffic.Try, from, until time.Duration) (longest time.Duration) {
 	ends := map[int][]time.Duration{}
 	for i := range tries {
 		if t := &tries[i]; t.Write && t.OK() && !t.Surge {
@@ -104,15 +104,15 @@ func gap(tries []traffic.Try, from, until time.Duration) (longest time.Duration)
 	return longest
 }
 
-// success copies the success rates and the other results of the load into the report.
-func success(r *report.Report, l *traffic.Load) {
+// copyLoadResults copies the success rates and the other results of the load into the report.
+func copyLoadResults(r *report.Report, l *traffic.Load) {
 	for _, s := range l.Result.Streams {
 		r.Streams = append(r.Streams, report.Stream{Name: s.Name, Units: s.Units, Series: s.Series, ByCarrier: s.ByCarrier})
 		share := 100 * float64(s.Units.Acked) / float64(max(1, s.Units.Asked))
 		if s.Name == "displays" {
 			r.DisplaySuccess, r.DisplayP99 = share, s.ResponseMS.P99
 		} else {
-			r.UploadSuccess = writes(s.Kinds)
+			r.UploadSuccess = uploadSuccess(s.Kinds)
 		}
 	}
 	r.Moments, r.Machine, r.Commit, r.Version = l.Result.Seconds, l.Result.Machine, l.Result.Commit, l.Result.Version
@@ -125,8 +125,8 @@ func success(r *report.Report, l *traffic.Load) {
 	}
 }
 
-// writes returns the percentage of upload requests that were acknowledged.
-func writes(kinds map[string]*drive.Tally) float64 {
+// uploadSuccess returns the percentage of upload requests that were acknowledged.
+func uploadSuccess(kinds map[string]*drive.Tally) float64 {
 	var started, ok int64
 	for name, t := range kinds {
 		if name != drive.Display.String() && name != drive.Verify.String() && name != drive.Tube.String() {

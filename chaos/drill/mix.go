@@ -48,41 +48,41 @@ func (d *Drill) Drawn(seed uint64, carriers []string) *Drill {
 
 // draw shuffles the pairs, moves each pair to the other carrier at random, and starts its second fault at a random time
 // during its first.
-func (m *Mix) draw(chance *rand.Rand, carriers []string) (steps []Step) {
+func (m *Mix) draw(random *rand.Rand, carriers []string) (steps []Step) {
 	var pairs [][2]fault.Spec
 	for i, a := range m.Of {
 		for _, b := range m.Of[i+1:] {
 			pairs = append(pairs, [2]fault.Spec{a, b})
 		}
 	}
-	chance.Shuffle(len(pairs), func(i, j int) { pairs[i], pairs[j] = pairs[j], pairs[i] })
+	random.Shuffle(len(pairs), func(i, j int) { pairs[i], pairs[j] = pairs[j], pairs[i] })
 	for i, p := range pairs {
-		if chance.IntN(2) == 1 {
+		if random.IntN(2) == 1 {
 			p[0], p[1] = p[1], p[0]
 		}
-		if chance.IntN(2) == 1 {
-			p[0].Target, p[1].Target = turned(p[0].Target, carriers), turned(p[1].Target, carriers)
+		if random.IntN(2) == 1 {
+			p[0].Target, p[1].Target = swapCarriers(p[0].Target, carriers), swapCarriers(p[1].Target, carriers)
 		}
-		apart(&p, carriers)
+		avoidDeadCarrier(&p, carriers)
 		at := m.Slot * fault.Duration(i)
-		steps = append(steps, Step{At: at, Spec: p[0]}, Step{At: at + fault.Duration(chance.Int64N(int64(p[0].For))), Spec: p[1]})
+		steps = append(steps, Step{At: at, Spec: p[0]}, Step{At: at + fault.Duration(random.Int64N(int64(p[0].For))), Spec: p[1]})
 	}
 	return steps
 }
 
-// apart moves one fault of a pair to the other carrier if the other fault takes its whole carrier down, because a
+// avoidDeadCarrier moves one fault of a pair to the other carrier if the other fault takes its whole carrier down, because a
 // process that is already down cannot be stopped again.
-func apart(p *[2]fault.Spec, carriers []string) {
+func avoidDeadCarrier(p *[2]fault.Spec, carriers []string) {
 	for i := range p {
 		lost, whole := strings.CutPrefix(p[i].Target, "carrier:")
 		if other := &p[1-i]; whole && strings.HasSuffix(other.Target, "@"+lost+")") {
-			other.Target = turned(other.Target, carriers)
+			other.Target = swapCarriers(other.Target, carriers)
 		}
 	}
 }
 
-// turned replaces each carrier in a target expression with the next carrier.
-func turned(target string, carriers []string) string {
+// swapCarriers replaces each carrier in a target expression with the next carrier.
+func swapCarriers(target string, carriers []string) string {
 	var to []string
 	for i, c := range carriers {
 		to = append(to, c, carriers[(i+1)%len(carriers)])

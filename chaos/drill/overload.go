@@ -12,8 +12,8 @@ import (
 	"qianma/loadtest/drive"
 )
 
-// refusals checks that every refusal of the load said when to ask again.
-func refusals(tries []traffic.Try) check.Finding {
+// checkRetryAfter checks that every refusal of the load said when to ask again.
+func checkRetryAfter(tries []traffic.Try) check.Finding {
 	f := check.Finding{Name: check.RetryAfter}
 	without := map[string]int{} // by error code
 	for i := range tries {
@@ -32,9 +32,9 @@ func refusals(tries []traffic.Try) check.Finding {
 	return f
 }
 
-// shedding checks that an overload cost refusals and not timeouts, and that it ended. At most 5% of all tries may
+// checkShedding checks that an overload cost refusals and not timeouts, and that it ended. At most 5% of all tries may
 // fail other than as overloaded. Of the last tenth of the uploads, at most 5% may need a second try.
-func shedding(tries []traffic.Try) check.Finding {
+func checkShedding(tries []traffic.Try) check.Finding {
 	writes := slices.DeleteFunc(slices.Clone(tries), func(t traffic.Try) bool { return !t.Write })
 	f := check.Finding{Name: check.Sheds, Looked: len(writes)}
 	allowFew := func(among []traffic.Try, isBad func(traffic.Try) bool, what string) {
@@ -54,9 +54,9 @@ func shedding(tries []traffic.Try) check.Finding {
 	return f
 }
 
-// untested adds the codes of a morning to a finding. Everybody has had a test, so a code
+// addUntestedCodes adds the codes of a morning to a finding. Everybody has had a test, so a code
 // that shows none has to say that its data is old.
-func untested(f *check.Finding, morning []traffic.Try) {
+func addUntestedCodes(f *check.Finding, morning []traffic.Try) {
 	var wrong int
 	var first time.Duration
 	for i := range morning {

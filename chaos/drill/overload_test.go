@@ -17,11 +17,11 @@ func TestLiesUnderOverloadAreFound(t *testing.T) {
 		traffic.Try{Outcome: "refused", Code: "unavailable", NoRetryAfter: true},
 		traffic.Try{Outcome: "ok", End: time.Second, Untested: true})
 	for broken, tries := range [][]traffic.Try{honest, lies} {
-		if f := refusals(tries); f.Looked != 1+broken || f.Broken != broken || len(f.First) != broken {
+		if f := checkRetryAfter(tries); f.Looked != 1+broken || f.Broken != broken || len(f.First) != broken {
 			t.Errorf("refusals with %d lies: %+v", broken, f)
 		}
 		var f check.Finding
-		if untested(&f, tries); f.Looked != 2+broken || f.Broken != broken || len(f.First) != broken {
+		if addUntestedCodes(&f, tries); f.Looked != 2+broken || f.Broken != broken || len(f.First) != broken {
 			t.Errorf("codes with %d lies: %+v", broken, f)
 		}
 	}
@@ -66,7 +66,7 @@ func TestSheddingAllowsRefusalsButNoLateFailureAndNoLastingOverload(t *testing.T
 				tries[i].Outcome, tries[i].Code = c.outcome, c.code
 			}
 		}
-		if f := shedding(tries); f.Broken != c.wantBroken {
+		if f := checkShedding(tries); f.Broken != c.wantBroken {
 			t.Errorf("%s: %+v", name, f)
 		}
 	}

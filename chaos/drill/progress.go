@@ -22,7 +22,7 @@ const (
 	Calm                   // the traffic has ended
 )
 
-func (r *run) reach(stage Stage, step int) {
+func (r *run) reportStage(stage Stage, step int) {
 	if r.o.Reached != nil {
 		r.o.Reached(stage, step)
 	}

@@ -69,11 +69,11 @@ func slowest(requests []traffic.Try, from, to time.Duration) (longest time.Durat
 }
 
 // suffered reports whether a request failed in the end, or was slow.
-func suffered(t *traffic.Try) bool { return !t.OK() || t.Took > slow }
+func suffered(t *traffic.Try) bool { return !t.OK() || t.Took > slowLatency }
 
-// recovery is the time from a fault until the end of the last request that the fault interrupted, or that
-// suffered. It stops at the first gap of calmFor between such requests, so a slow request long after
-// that, as when a carrier returns, does not prolong the failover.
+// recovery returns the time from a fault's onset until the end of the last request that was interrupted, failed or was
+// slow. It stops at the first gap of calmFor between such requests, so a slow request long after that, as when a carrier
+// returns, does not prolong the failover.
 func recovery(requests []traffic.Try, onset, injected, undoing time.Duration) time.Duration {
 	recovered, calmAt := onset, undoing+calmFor
 	for i := range requests {

@@ -18,14 +18,14 @@ const (
 	moreMemory     = 128 << 20
 )
 
-// calmMax is how long after the quiet period a process may take to release memory and goroutines.
-const calmMax = time.Minute
+// releaseMax is how long after the quiet period a process may take to release memory and goroutines.
+const releaseMax = time.Minute
 
 // resources compares memory and goroutines after the quiet period with their values before the drill.
 func (r *run) resources(ctx context.Context) check.Finding {
 	f := check.Finding{Name: check.Resources, Unsure: "nobody was asked in time"}
-	settle(ctx, calmMax, func(ctx context.Context) []string {
-		g := grown(r.before, traffic.Usages(ctx, r.w))
+	pollUntilHealthy(ctx, releaseMax, func(ctx context.Context) []string {
+		g := checkGrowth(r.before, traffic.Usages(ctx, r.w))
 		if ctx.Err() == nil { // otherwise the processes had no time to answer
 			f = g
 		}
@@ -34,9 +34,9 @@ func (r *run) resources(ctx context.Context) check.Finding {
 	return f
 }
 
-// grown compares each process's resource usage with its earlier usage. A process that no longer answers counts as a
+// checkGrowth compares each process's resource usage with its earlier usage. A process that no longer answers counts as a
 // violation, because its usage is unknown.
-func grown(was, now map[string]traffic.Usage) check.Finding {
+func checkGrowth(was, now map[string]traffic.Usage) check.Finding {
 	f := check.Finding{Name: check.Resources}
 	for _, name := range slices.Sorted(maps.Keys(was)) {
 		a, b := was[name], now[name]

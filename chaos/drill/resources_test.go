@@ -21,7 +21,7 @@ func TestWhatStaysIsFound(t *testing.T) {
 		"memory":               {map[string]traffic.Usage{"a": {Goroutines: 100, RSS: 700 << 20}}, 1},
 		"silent":               {map[string]traffic.Usage{}, 1},
 	} {
-		if f := grown(map[string]traffic.Usage{"a": before}, c.now); f.Broken != c.broken || f.Looked != 1 {
+		if f := checkGrowth(map[string]traffic.Usage{"a": before}, c.now); f.Broken != c.broken || f.Looked != 1 {
 			t.Errorf("%s: %+v", name, f)
 		}
 	}

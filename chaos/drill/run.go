@@ -66,7 +66,7 @@ func (d *Drill) Run(ctx context.Context, o Options) (*report.Report, error) {
 	}
 	d = d.Drawn(o.Seed, w.Topology.Carriers)
 	r := &run{
-		Drill: d, o: o, w: w, home: home, id: fmt.Sprintf("%s%d", agent.Marked, time.Now().UnixMilli()),
+		Drill: d, o: o, w: w, home: home, id: fmt.Sprintf("%s%d", agent.RulePrefix, time.Now().UnixMilli()),
 		rep: &report.Report{Name: d.Name, Says: d.Says, Row: d.Row, Seed: o.Seed, Start: time.Now(), Objectives: d.Objectives,
 			MustFail: d.MustFail, UndoVerified: true, ConvergedMS: -1,
 			Again: cmp.Or(o.Again, fmt.Sprintf("qianma drill run %s --seed %d --data %s", d.Name, o.Seed, w.Data))},
@@ -83,7 +83,7 @@ func (d *Drill) Run(ctx context.Context, o Options) (*report.Report, error) {
 	}
 	defer r.lock.Close()
 	defer exercise.Announce(w.Data, exercise.Drill, d.Name)()
-	if err := r.rehearse(ctx); err != nil {
+	if err := r.execute(ctx); err != nil {
 		r.rep.Why = append(r.rep.Why, err.Error())
 	}
 	if !o.Temporary {
@@ -92,7 +92,7 @@ func (d *Drill) Run(ctx context.Context, o Options) (*report.Report, error) {
 		}
 	}
 	r.rep.Judge()
-	return r.rep, errors.Join(r.rep.Save(r.o.Out), r.keep())
+	return r.rep, errors.Join(r.rep.Save(r.o.Out), r.saveHistory())
 }
 
 // run is one run of a drill.
@@ -110,10 +110,10 @@ type run struct {
 	before map[string]traffic.Usage
 	begun  time.Duration // when traffic began, on the history's clock
 
-	mu      sync.Mutex // protects the fields below
-	force   []fault.Plan
-	extra   []traffic.Try // requests of surges
-	morning []traffic.Try // the surges' requests for codes of people who all have tests
+	mu           sync.Mutex // protects the fields below
+	active       []fault.Plan
+	surgeTries   []traffic.Try // requests of surges
+	morningTries []traffic.Try // the surges' requests for codes of people who all have tests
 
 	visitors *traffic.Visitors // nil: there are none
 
@@ -123,7 +123,7 @@ type run struct {
 
 // prepare makes sure that the drill may run. It changes nothing, except to undo the leftovers of an earlier drill.
 func (r *run) prepare(ctx context.Context) error {
-	if err := agent.Pulled(r.home); err != nil {
+	if err := agent.CheckLever(r.home); err != nil {
 		return err
 	}
 	var err error
@@ -132,14 +132,14 @@ func (r *run) prepare(ctx context.Context) error {
 	}
 	r.rep.Notes = append(r.rep.Notes, r.lock.Notes...)
 	_ = os.Remove(r.home.Abort())
-	err = r.may(ctx)
+	err = r.checkPreconditions(ctx)
 	if err != nil {
 		return errors.Join(err, r.lock.Close())
 	}
 	return nil
 }
 
-func (r *run) may(ctx context.Context) error {
+func (r *run) checkPreconditions(ctx context.Context) error {
 	undone, err := agent.Recover(ctx, r.w)
 	if err != nil {
 		return fmt.Errorf("what an earlier drill left behind cannot be undone: %w", err)
@@ -147,22 +147,22 @@ func (r *run) may(ctx context.Context) error {
 	if len(undone) > 0 {
 		r.o.Say("undone first, because its drill and its agent died: %v", undone)
 	}
-	if err := fault.Meets(r.w, r.Needs); err != nil {
+	if err := fault.CheckNeeds(r.w, r.Needs); err != nil {
 		return err
 	}
 	r.o.Say("checking that the province is healthy")
-	unequal := differences(r.w)
-	said := ""
+	unequal := convergenceCheck(r.w)
+	lastProblem := ""
 	check := func(ctx context.Context) []string {
-		ill := well(ctx, r.w, r.Needs, unequal)
-		if len(ill) > 0 && ill[0] != said {
-			said = ill[0]
-			r.o.Say("not yet: %s", said)
+		problems := healthProblems(ctx, r.w, r.Needs, unequal)
+		if len(problems) > 0 && problems[0] != lastProblem {
+			lastProblem = problems[0]
+			r.o.Say("not yet: %s", lastProblem)
 		}
-		return ill
+		return problems
 	}
-	if ill := settle(ctx, steadyMax, check); len(ill) > 0 {
-		return fmt.Errorf("the steady state does not hold: %v", ill[:min(len(ill), 6)])
+	if problems := pollUntilHealthy(ctx, steadyMax, check); len(problems) > 0 {
+		return fmt.Errorf("the steady state does not hold: %v", problems[:min(len(problems), 6)])
 	}
 	plans, err := r.Plan(ctx, r.w, r.o.Seed)
 	for _, p := range plans {
@@ -173,10 +173,10 @@ func (r *run) may(ctx context.Context) error {
 	return err
 }
 
-// rehearse runs the traffic, the faults and the checks.
-func (r *run) rehearse(ctx context.Context) error {
+// execute runs the traffic, the faults and the checks.
+func (r *run) execute(ctx context.Context) error {
 	if r.Town != nil {
-		return r.rehearseTown(ctx)
+		return r.executeTown(ctx)
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -186,11 +186,11 @@ func (r *run) rehearse(ctx context.Context) error {
 	}
 	r.before = traffic.Usages(ctx, r.w)
 	r.h = model.NewHistory()
-	r.watch = traffic.Look(r.w, r.h)
+	r.watch = traffic.StartWatch(r.w, r.h)
 	defer r.watch.Close()
-	probes := traffic.Begin(r.w.Topology, &access.Passes{Data: r.w.Data}, r.h, r.o.Seed)
+	probes := traffic.StartProbes(r.w.Topology, &access.Passes{Data: r.w.Data}, r.h, r.o.Seed)
 	defer probes.Close()
-	go r.heed(ctx, cancel) // ends with ctx
+	go r.watchForAbort(ctx, cancel) // ends with ctx
 	if n := r.Traffic.Listed; n > 0 {
 		r.o.Say("%d people are put on a list", n)
 		if err := probes.PutOnList(ctx, n); err != nil {
@@ -234,7 +234,7 @@ func (r *run) rehearse(ctx context.Context) error {
 		r.rep.Verdict = report.Aborted
 		return err
 	}
-	r.reach(Loaded, 0)
+	r.reportStage(Loaded, 0)
 	r.o.Say("sending %s tests and %s codes a second", console.Count(r.Traffic.Tests), console.Count(r.Traffic.Displays))
 	stopProtecting := r.protectUsers(ctx, cancel)
 	stopWatching := r.watchAlerts(ctx)
@@ -254,7 +254,7 @@ func (r *run) rehearse(ctx context.Context) error {
 	if failed != nil {
 		cancel()
 	}
-	since := max(r.last(), until)
+	since := max(r.lastFaultEnd(), until)
 	calm <- since
 	got := <-load
 	r.rep.Changes = r.watch.Close()
@@ -262,7 +262,7 @@ func (r *run) rehearse(ctx context.Context) error {
 		r.rep.Verdict = report.Aborted
 		return cmp.Or(failed, err, ctx.Err())
 	}
-	r.quiet(ctx, since)
+	r.checkReplicasEqual(ctx, since)
 	if err := probes.Final(ctx); err != nil {
 		r.rep.Why = append(r.rep.Why, err.Error())
 	}
@@ -272,8 +272,8 @@ func (r *run) rehearse(ctx context.Context) error {
 
 // startLoad returns when the load sends its first request, so that faults and charts share a clock.
 // The load ends with the drill's duration, or in a paced drill when ended is closed.
-func (r *run) startLoad(ctx context.Context, calm <-chan time.Duration, ended <-chan struct{}) (<-chan loaded, error) {
-	load, begun := make(chan loaded, 1), make(chan time.Time)
+func (r *run) startLoad(ctx context.Context, calm <-chan time.Duration, ended <-chan struct{}) (<-chan loadResult, error) {
+	load, begun := make(chan loadResult, 1), make(chan time.Time)
 	o := traffic.Options{Data: r.w.Data, Shape: r.Traffic, Duration: r.Duration(), Seed: r.o.Seed,
 		Out: filepath.Join(r.o.Out, "load"), History: r.h, Settle: settleLost,
 		Rest:  func(ctx context.Context) { r.converge(ctx, calm) },
@@ -284,7 +284,7 @@ func (r *run) startLoad(ctx context.Context, calm <-chan time.Duration, ended <-
 	}
 	go func() {
 		l, err := traffic.Run(ctx, o)
-		load <- loaded{l, err}
+		load <- loadResult{l, err}
 	}()
 	select {
 	case start := <-begun:
@@ -305,21 +305,21 @@ func (r *run) preload(ctx context.Context) error {
 	if err := traffic.Preload(ctx, r.w.Data, r.Traffic, r.o.Seed); err != nil {
 		return err
 	}
-	if differ := settle(ctx, r.Quiet.D(), differences(r.w)); len(differ) > 0 {
+	if differ := pollUntilHealthy(ctx, r.Quiet.D(), convergenceCheck(r.w)); len(differ) > 0 {
 		return fmt.Errorf("the tests before the drill did not reach every replica: %s", differ[0])
 	}
 	return nil
 }
 
-type loaded struct {
+type loadResult struct {
 	load *traffic.Load
 	err  error
 }
 
-// heed cancels the drill when an operator engages the kill switch or requests an abort.
-func (r *run) heed(ctx context.Context, cancel func()) {
+// watchForAbort cancels the drill when an operator engages the kill switch or requests an abort.
+func (r *run) watchForAbort(ctx context.Context, cancel func()) {
 	for {
-		if !clock.Wait(ctx, clock.Real, lookAgain) {
+		if !clock.Wait(ctx, clock.Real, pollEvery) {
 			return
 		}
 		if _, err := os.Stat(r.home.Abort()); err == nil || r.home.Engaged() {
@@ -334,7 +334,7 @@ func (r *run) heed(ctx context.Context, cancel func()) {
 func (r *run) steps(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	faults := make([]error, len(r.Steps))
+	errs := make([]error, len(r.Steps))
 	r.rep.Faults = make([]report.Fault, len(r.Steps))
 	var wg sync.WaitGroup
 	due, over := make([]chan struct{}, len(r.Steps)), make([]chan struct{}, len(r.Steps))
@@ -354,7 +354,7 @@ func (r *run) steps(ctx context.Context) error {
 			if ctx.Err() != nil {
 				return
 			}
-			if faults[i] = r.step(ctx, i, s); faults[i] != nil {
+			if errs[i] = r.step(ctx, i, s); errs[i] != nil {
 				cancel()
 			} else if r.Paced {
 				r.catchUp(ctx, i)
@@ -362,49 +362,49 @@ func (r *run) steps(ctx context.Context) error {
 		})
 	}
 	wg.Wait()
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
 // step runs one fault, from its injection to the verification of its undo.
 func (r *run) step(ctx context.Context, i int, s Step) error {
-	p, err := r.find(ctx, i, s)
+	p, err := r.resolveStep(ctx, i, s)
 	if err != nil {
 		return err
 	}
 	f := &r.rep.Faults[i]
 	*f = report.Fault{ID: p.ID, Spec: s.Spec, Targets: p.Targets, Inject: p.Inject, Undo: p.Undo, From: r.now()}
-	if err := r.enter(p); err != nil {
+	if err := r.activate(p); err != nil {
 		f.Error = err.Error()
 		return err
 	}
-	defer r.leave(p)
-	r.reach(Injecting, i)
+	defer r.deactivate(p)
+	r.reportStage(Injecting, i)
 	r.o.Say("%s", f.Words())
 	if p.Traffic {
 		err = r.surge(ctx, s)
 	} else {
-		err = r.bring(ctx, p, i, s)
+		err = r.injectAndUndo(ctx, p, i, s)
 	}
 	if err != nil {
 		f.Error = err.Error()
 	}
 	f.To = r.now()
-	r.reach(Undone, i)
+	r.reportStage(Undone, i)
 	return err
 }
 
 // catchUp waits after a step until every replica has all writes made so far.
 func (r *run) catchUp(ctx context.Context, i int) {
-	if len(settle(ctx, catchUpMax, r.w.CatchingUp())) == 0 {
+	if len(pollUntilHealthy(ctx, catchUpMax, r.w.CatchingUp())) == 0 {
 		r.rep.Faults[i].CaughtUp = r.now()
-		r.reach(CaughtUp, i)
+		r.reportStage(CaughtUp, i)
 	}
 }
 
-// find resolves a step's targets. After the previous fault, a group may still be electing a leader, so find retries
+// resolveStep resolves a step's targets. After the previous fault, a group may still be electing a leader, so find retries
 // rather than failing the drill.
-func (r *run) find(ctx context.Context, i int, s Step) (p fault.Plan, err error) {
-	for until := r.h.Now() + electionMax; ; clock.Wait(ctx, clock.Real, lookAgain) {
+func (r *run) resolveStep(ctx context.Context, i int, s Step) (p fault.Plan, err error) {
+	for until := r.h.Now() + electionMax; ; clock.Wait(ctx, clock.Real, pollEvery) {
 		p, err = fault.Prepare(ctx, r.w, fmt.Sprintf("%s-%d", r.id, i+1), s.Spec, stepSeed(r.o.Seed, i))
 		if !errors.Is(err, fault.ErrNoLeader) || r.h.Now() > until || ctx.Err() != nil {
 			return p, err
@@ -414,35 +414,35 @@ func (r *run) find(ctx context.Context, i int, s Step) (p fault.Plan, err error)
 
 func (r *run) now() float64 { return millis(r.h.Now() - r.begun) }
 
-// enter checks the plan and the active plans against the limits, and records the plan as active.
-func (r *run) enter(p fault.Plan) error {
+// activate checks the plan and the active plans against the limits, and records the plan as active.
+func (r *run) activate(p fault.Plan) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if err := r.admit(r.w, p, r.force); err != nil {
+	if err := r.admit(r.w, p, r.active); err != nil {
 		return err
 	}
-	r.force = append(r.force, p)
+	r.active = append(r.active, p)
 	return nil
 }
 
-func (r *run) leave(p fault.Plan) {
+func (r *run) deactivate(p fault.Plan) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.force = slices.DeleteFunc(r.force, func(o fault.Plan) bool { return o.ID == p.ID })
+	r.active = slices.DeleteFunc(r.active, func(o fault.Plan) bool { return o.ID == p.ID })
 }
 
-// bring has an agent inject the fault, waits for the fault's duration, and has the agent undo it.
-func (r *run) bring(ctx context.Context, p fault.Plan, i int, s Step) error {
+// injectAndUndo has an agent inject the fault, waits for the fault's duration, and has the agent undo it.
+func (r *run) injectAndUndo(ctx context.Context, p fault.Plan, i int, s Step) error {
 	f := &r.rep.Faults[i]
-	h, err := agent.Raise(ctx, r.o.Agent, p)
+	h, err := agent.Start(ctx, r.o.Agent, p)
 	if h == nil {
 		return err
 	}
 	if err == nil {
-		r.attend(p)
+		r.watchFaultGauge(p)
 		f.From = r.now()
-		err = r.stay(ctx, h, s)
-		f.Injected = r.since(h.Injected)
+		err = r.holdFault(ctx, h, s)
+		f.Injected = r.trafficMillis(h.Injected)
 		if err == nil {
 			r.mu.Lock()
 			r.rep.Injected++
@@ -450,7 +450,7 @@ func (r *run) bring(ctx context.Context, p fault.Plan, i int, s Step) error {
 		}
 	}
 	f.Undoing = r.now()
-	r.reach(Undoing, i)
+	r.reportStage(Undoing, i)
 	if undo := h.Undo(ctx); undo != nil {
 		r.mu.Lock()
 		r.rep.UndoVerified = false
@@ -461,8 +461,8 @@ func (r *run) bring(ctx context.Context, p fault.Plan, i int, s Step) error {
 	return err
 }
 
-// attend makes the watch poll the gauge through which the targets report the fault.
-func (r *run) attend(p fault.Plan) {
+// watchFaultGauge makes the watch poll the gauge through which the targets report the fault.
+func (r *run) watchFaultGauge(p fault.Plan) {
 	if p.Tells == "" {
 		return
 	}
@@ -471,9 +471,9 @@ func (r *run) attend(p fault.Plan) {
 	}
 }
 
-// stay keeps a fault active for its duration, and returns the error of its injection. An injection that takes longer
+// holdFault keeps a fault active for its duration, and returns the error of its injection. An injection that takes longer
 // than the duration is cut short.
-func (r *run) stay(ctx context.Context, h *agent.Hand, s Step) error {
+func (r *run) holdFault(ctx context.Context, h *agent.Handle, s Step) error {
 	if s.For == 0 {
 		return h.Done(ctx)
 	}
@@ -498,7 +498,7 @@ func (r *run) stay(ctx context.Context, h *agent.Hand, s Step) error {
 func (r *run) drain(ctx context.Context, s Step) {
 	clock.Wait(ctx, clock.Real, s.DrainAfter.D())
 	began := r.h.Now()
-	behind := settle(ctx, s.For.D(), r.w.CatchingUp())
+	behind := pollUntilHealthy(ctx, s.For.D(), r.w.CatchingUp())
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if len(behind) > 0 {
@@ -508,8 +508,8 @@ func (r *run) drain(ctx context.Context, s Step) {
 	r.rep.Notes = append(r.rep.Notes, fmt.Sprintf("the backlog drained in %.1f s under %s", (r.h.Now()-began).Seconds(), s.Fault))
 }
 
-// since converts a time to milliseconds after the start of traffic. It returns 0 for the zero time.
-func (r *run) since(at time.Time) float64 {
+// trafficMillis converts a time to milliseconds after the start of traffic. It returns 0 for the zero time.
+func (r *run) trafficMillis(at time.Time) float64 {
 	if at.IsZero() {
 		return 0
 	}
@@ -531,15 +531,15 @@ func (r *run) surge(ctx context.Context, s Step) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.rep.Injected++
-	r.extra = append(r.extra, l.Tries...)
+	r.surgeTries = append(r.surgeTries, l.Tries...)
 	if o.Morning {
-		r.morning = append(r.morning, l.Tries...)
+		r.morningTries = append(r.morningTries, l.Tries...)
 	}
 	return nil
 }
 
-// first and last return when the first fault began and the last fault was undone, on the history's clock.
-func (r *run) first() time.Duration {
+// firstFaultStart and lastFaultEnd return when the first fault began and the last was undone, on the history's clock.
+func (r *run) firstFaultStart() time.Duration {
 	at := r.h.Now()
 	for _, f := range r.rep.Faults {
 		at = min(at, r.begun+time.Duration(f.From)*time.Millisecond)
@@ -547,7 +547,7 @@ func (r *run) first() time.Duration {
 	return at
 }
 
-func (r *run) last() (at time.Duration) {
+func (r *run) lastFaultEnd() (at time.Duration) {
 	for _, f := range r.rep.Faults {
 		at = max(at, r.begun+time.Duration(f.To)*time.Millisecond)
 	}
@@ -564,17 +564,17 @@ func (r *run) converge(ctx context.Context, calm <-chan time.Duration) {
 	case <-ctx.Done():
 		return
 	}
-	r.reach(Calm, 0)
+	r.reportStage(Calm, 0)
 	r.o.Say("traffic has ended; waiting for the replicas, then reading back")
-	if len(settle(ctx, r.Quiet.D(), differences(r.w))) == 0 {
+	if len(pollUntilHealthy(ctx, r.Quiet.D(), convergenceCheck(r.w))) == 0 {
 		r.rep.ConvergedMS = millis(r.h.Now() - since)
 	}
 }
 
-// quiet waits until all replicas of both carriers are equal, after all writes and reads have ended.
-func (r *run) quiet(ctx context.Context, since time.Duration) {
+// checkReplicasEqual waits until all replicas of both carriers are equal, after all writes and reads have ended.
+func (r *run) checkReplicasEqual(ctx context.Context, since time.Duration) {
 	r.o.Say("comparing the replicas once more")
-	differ := settle(ctx, r.Quiet.D(), differences(r.w))
+	differ := pollUntilHealthy(ctx, r.Quiet.D(), convergenceCheck(r.w))
 	f := check.Finding{Name: check.Equal, Looked: 1, Broken: len(differ), First: differ[:min(len(differ), 10)]}
 	if len(differ) == 0 && r.rep.ConvergedMS < 0 {
 		r.rep.ConvergedMS = millis(r.h.Now() - since)
@@ -587,23 +587,23 @@ func (r *run) judge(ctx context.Context, l *traffic.Load, until time.Duration) {
 	if plant := plants[r.Plant]; plant != nil {
 		plant(r.h)
 	}
-	success(r.rep, l)
-	tries := append(l.Tries, r.extra...)
-	measure(r.rep, tries, r.rep.Changes, r.first(), until)
+	copyLoadResults(r.rep, l)
+	tries := append(l.Tries, r.surgeTries...)
+	measure(r.rep, tries, r.rep.Changes, r.firstFaultStart(), until)
 	measureFaults(r.rep, l.Tries, r.begun, r.Steady.D())
 	requireLoad(r.rep, loadEnd(tries)-r.begun)
-	found := append(check.History(r.h, r.Owes), refusals(tries), shedding(tries), check.Bookings(r.h), check.RiskAreas(r.h), check.VehiclePasses(r.h), check.Search(r.visitors.Search(ctx)))
+	found := append(check.History(r.h, r.Owes), checkRetryAfter(tries), checkShedding(tries), check.Bookings(r.h), check.RiskAreas(r.h), check.VehiclePasses(r.h), check.Search(r.visitors.Search(ctx)))
 	if slices.Contains(r.invariants(), check.Resources) { // it may wait for a minute
 		found = append(found, r.resources(ctx))
 	}
 	found = append(found, check.CodeServers(r.h)...)
 	for i := range found {
 		if found[i].Name == check.Lost {
-			book(&found[i], l.Result.Ledger)
+			addLedgerResults(&found[i], l.Result.Ledger)
 			r.rep.Lost = max(r.rep.Lost, int64(found[i].Broken))
 		}
 		if found[i].Name == check.StaleGreen {
-			untested(&found[i], r.morning)
+			addUntestedCodes(&found[i], r.morningTries)
 			r.rep.StaleGreen = found[i].Broken
 		}
 	}
@@ -621,8 +621,8 @@ func (r *run) judge(ctx context.Context, l *traffic.Load, until time.Duration) {
 	}
 }
 
-// book adds the results of the load's ledger to a finding.
-func book(f *check.Finding, l *ledger.Report) {
+// addLedgerResults adds the results of the load's ledger to a finding.
+func addLedgerResults(f *check.Finding, l *ledger.Report) {
 	if l == nil {
 		f.Unsure = "the load's ledger was not read back; the notes in load/result.json say why"
 		return
@@ -638,8 +638,8 @@ func refText(x ledger.Ref) string {
 	return fmt.Sprintf("%s: test %d, tube %d, at %s %s", x.What, x.Test, x.Tube, x.Carrier, x.Seen)
 }
 
-// keep saves the whole history beside the report.
-func (r *run) keep() error {
+// saveHistory saves the whole history beside the report.
+func (r *run) saveHistory() error {
 	if r.h == nil {
 		return nil
 	}

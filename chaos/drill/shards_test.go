@@ -19,7 +19,7 @@ func TestQuorumsOfPlacedShards(t *testing.T) {
 	w.Topology.Place("unicom", "nucleic", [][]string{{"a", "b", "c"}, {"d", "e", "f"}})
 	for target, want := range map[string]string{"all(nucleic/1@unicom)": "3 [shard 1 of nucleic at unicom]", "minority(nucleic@unicom)": "1 []"} {
 		found, err := fault.Find(t.Context(), w, target, 1)
-		if _, lost := Left(w, found.Names()); err != nil || fmt.Sprint(len(found.Processes), lost) != want {
+		if _, lost := RemainingVoters(w, found.Names()); err != nil || fmt.Sprint(len(found.Processes), lost) != want {
 			t.Errorf("%s is %v, and costs %v: %v", target, found.Names(), lost, err)
 		}
 	}

@@ -59,11 +59,11 @@ func (d *Drill) Writes() []string {
 	}
 }
 
-// rehearseTown replaces rehearse in a drill that has a town.
-func (r *run) rehearseTown(ctx context.Context) error {
+// executeTown replaces execute in a drill that has a town.
+func (r *run) executeTown(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	go r.heed(ctx, cancel) // ends with ctx
+	go r.watchForAbort(ctx, cancel) // ends with ctx
 	rehearsal, err := town.Open(ctx, town.Config{
 		Data: r.w.Data, Topology: r.w.Topology, Command: r.o.Agent[0], Seed: r.o.Seed, Say: r.o.Say,
 		People: r.Town.People, StopWithin: cmp.Or(r.Town.StopWithin.D(), stopWithinDefault),
@@ -77,7 +77,7 @@ func (r *run) rehearseTown(ctx context.Context) error {
 	r.rep.Machine, r.rep.Commit, r.rep.Version = loads.ThisMachine(r.w.Data), loads.Commit(), release.Number
 	r.rep.Faults = make([]report.Fault, len(r.Steps))
 	r.h = model.NewHistory()
-	r.watch = traffic.Look(r.w, r.h)
+	r.watch = traffic.StartWatch(r.w, r.h)
 
 	if err = rehearsal.Run(ctx); err != nil {
 		r.rep.Verdict = report.Aborted
@@ -103,9 +103,9 @@ func (r *run) townFaults() (faults []town.Fault) {
 }
 
 func (r *run) awaitRecovery(ctx context.Context) error {
-	unequal := differences(r.w)
-	if ill := settle(ctx, r.Quiet.D(), func(ctx context.Context) []string { return well(ctx, r.w, "", unequal) }); len(ill) > 0 {
-		return fmt.Errorf("the province did not recover: %s", ill[0])
+	unequal := convergenceCheck(r.w)
+	if problems := pollUntilHealthy(ctx, r.Quiet.D(), func(ctx context.Context) []string { return healthProblems(ctx, r.w, "", unequal) }); len(problems) > 0 {
+		return fmt.Errorf("the province did not recover: %s", problems[0])
 	}
 	return nil
 }

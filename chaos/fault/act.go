@@ -17,11 +17,11 @@ import (
 var acts = map[string]func(context.Context, *admin.World, Action) error{
 	"hold":             func(ctx context.Context, w *admin.World, a Action) error { return w.Hold(ctx, a.On, a.For.D()) },
 	"release":          func(ctx context.Context, w *admin.World, a Action) error { return w.Release(ctx, a.On) },
-	"kill":             verb("kill"),
-	"pause":            verb("pause"),
-	"restart":          verb("restart"),
+	"kill":             supervisorAction("kill"),
+	"pause":            supervisorAction("pause"),
+	"restart":          supervisorAction("restart"),
 	"resume":           resume,
-	"start":            begin,
+	"start":            startIfDown,
 	"wipe":             wipe,
 	"halve-streams":    halveStreams,
 	"flip":             flip,
@@ -30,7 +30,7 @@ var acts = map[string]func(context.Context, *admin.World, Action) error{
 	"flap":             flapping,
 	"member-add":       memberAdd,
 	"member-remove":    memberRemove,
-	"harm":             harm,
+	"harm":             setPacketRule,
 	"squeeze":          squeeze,
 	"unsqueeze":        unsqueeze,
 	"unharm":           func(ctx context.Context, w *admin.World, a Action) error { return w.Wire().Remove(ctx, *a.Harm) },
@@ -40,21 +40,21 @@ var acts = map[string]func(context.Context, *admin.World, Action) error{
 	"renew":            renew,
 	"revoke":           revokePass,
 	// Checks that verify the state of the system:
-	"ready":     ready,
-	"unheld":    unheld,
-	"unruled":   unruled,
-	"certified": certified,
-	"revoked":   revokedPass,
-	"harmed":    harmed,
-	"votes":     votes,
+	"ready":     awaitReady,
+	"unheld":    checkNoHold,
+	"unruled":   checkNoRule,
+	"certified": checkCertificates,
+	"revoked":   checkRevoked,
+	"harmed":    checkPacketRule,
+	"votes":     awaitVoter,
 
-	"squeezed":   squeezed,
-	"unsqueezed": unsqueezed,
-	"unharmed":   unharmed,
+	"squeezed":   checkSqueezed,
+	"unsqueezed": checkUnsqueezed,
+	"unharmed":   checkNoPacketRule,
 }
 
-// patient lists the actions that wait. Only these actions stop when their context ends.
-var patient = map[string]bool{"ready": true, "flap": true, "votes": true, "member-add": true}
+// cancellable lists the actions that wait. Only these actions stop when their context ends.
+var cancellable = map[string]bool{"ready": true, "flap": true, "votes": true, "member-add": true}
 
 // Act performs one action. An action that changes something ignores cancellation, because if it were abandoned half way,
 // it could still take effect after its undo. The timeouts of admin.World bound it instead.
@@ -66,7 +66,7 @@ func Act(ctx context.Context, w *admin.World, a Action) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	if !patient[a.Do] {
+	if !cancellable[a.Do] {
 		ctx = context.WithoutCancel(ctx)
 	}
 	if err := act(ctx, w, a); err != nil {
@@ -88,34 +88,34 @@ func ActAll(ctx context.Context, w *admin.World, list []Action) error {
 // retryEvery is the pause between two attempts to undo a fault.
 const retryEvery = 500 * time.Millisecond
 
-// TakeAway undoes a plan and verifies the undo against the system. It runs every undo action even if one fails, and
+// Undo undoes a plan and verifies the undo against the system. It runs every undo action even if one fails, and
 // repeats them until the system shows that the fault is gone, or ctx ends. It returns the error of the last complete
 // attempt, because an attempt that ctx cut short says nothing about the system.
-func TakeAway(ctx context.Context, w *admin.World, p Plan) error {
-	var found error
+func Undo(ctx context.Context, w *admin.World, p Plan) error {
+	var lastErr error
 	for {
-		var faults []error
+		var errs []error
 		for _, a := range p.Undo {
 			if err := Act(ctx, w, a); err != nil {
-				faults = append(faults, err)
+				errs = append(errs, err)
 			}
 		}
 		err := Verify(ctx, w, p)
 		if err == nil {
 			return nil
 		}
-		if found == nil || ctx.Err() == nil {
-			found = errors.Join(append(faults, err)...)
+		if lastErr == nil || ctx.Err() == nil {
+			lastErr = errors.Join(append(errs, err)...)
 		}
 		if !clock.Wait(ctx, clock.Real, retryEvery) {
-			return found
+			return lastErr
 		}
-		p.Undo = gentle(p.Undo)
+		p.Undo = repeatable(p.Undo)
 	}
 }
 
-// gentle removes the actions that must not be repeated, so that a recovering node is not taken down again.
-func gentle(list []Action) (out []Action) {
+// repeatable removes the actions that must not be repeated, so that a recovering node is not taken down again.
+func repeatable(list []Action) (out []Action) {
 	for _, a := range list {
 		if a.Do != "kill" && a.Do != "wipe" && a.Do != "hold" {
 			out = append(out, a)
@@ -126,16 +126,16 @@ func gentle(list []Action) (out []Action) {
 
 // Verify asks the system whether the fault is gone.
 func Verify(ctx context.Context, w *admin.World, p Plan) error {
-	var faults []error
+	var errs []error
 	for _, a := range p.Verify {
 		if err := Act(ctx, w, a); err != nil {
-			faults = append(faults, err)
+			errs = append(errs, err)
 		}
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-func verb(v string) func(context.Context, *admin.World, Action) error {
+func supervisorAction(v string) func(context.Context, *admin.World, Action) error {
 	return func(ctx context.Context, w *admin.World, a Action) error { return w.Do(ctx, a.On, v) }
 }
 
@@ -148,8 +148,8 @@ func resume(ctx context.Context, w *admin.World, a Action) error {
 	return w.Do(ctx, a.On, "resume")
 }
 
-// begin starts a process that is down, whatever the reason.
-func begin(ctx context.Context, w *admin.World, a Action) error {
+// startIfDown starts a process that is down, whatever the reason.
+func startIfDown(ctx context.Context, w *admin.World, a Action) error {
 	p, err := w.Process(ctx, a.On)
 	if err != nil || p.PID > 0 && p.State != "stopping" {
 		return err
@@ -157,10 +157,10 @@ func begin(ctx context.Context, w *admin.World, a Action) error {
 	return w.Do(ctx, a.On, "start")
 }
 
-// lookEvery is the polling interval of actions that wait.
-const lookEvery = 100 * time.Millisecond
+// pollEvery is the polling interval of actions that wait.
+const pollEvery = 100 * time.Millisecond
 
-func ready(ctx context.Context, w *admin.World, a Action) error {
+func awaitReady(ctx context.Context, w *admin.World, a Action) error {
 	ctx, cancel := context.WithTimeout(ctx, a.For.D())
 	defer cancel()
 	var seen error // kept from earlier polls, because the timeout may cut the last poll short
@@ -174,13 +174,13 @@ func ready(ctx context.Context, w *admin.World, a Action) error {
 		case seen == nil:
 			seen = err
 		}
-		if !clock.Wait(ctx, clock.Real, lookEvery) {
+		if !clock.Wait(ctx, clock.Real, pollEvery) {
 			return seen
 		}
 	}
 }
 
-func unheld(ctx context.Context, w *admin.World, a Action) error {
+func checkNoHold(ctx context.Context, w *admin.World, a Action) error {
 	r, err := w.Report(ctx)
 	if err != nil {
 		return err
@@ -193,7 +193,7 @@ func unheld(ctx context.Context, w *admin.World, a Action) error {
 	return nil
 }
 
-func unruled(ctx context.Context, w *admin.World, a Action) error {
+func checkNoRule(ctx context.Context, w *admin.World, a Action) error {
 	rules, err := w.Rules(ctx)
 	if err != nil {
 		return err
@@ -225,16 +225,16 @@ func flapping(ctx context.Context, w *admin.World, a Action) error {
 
 // wipe deletes all or part of the directory of a process that is down.
 func wipe(ctx context.Context, w *admin.World, a Action) error {
-	dir, err := grave(ctx, w, a)
+	dir, err := stoppedProcessDir(ctx, w, a)
 	if err != nil {
 		return err
 	}
 	return os.RemoveAll(filepath.Join(dir, a.Path))
 }
 
-// grave returns the directory of a process that is down. It checks that the directory lies inside the province's data
+// stoppedProcessDir returns the directory of a process that is down. It checks that the directory lies inside the province's data
 // directory, rather than trusting the reported path.
-func grave(ctx context.Context, w *admin.World, a Action) (string, error) {
+func stoppedProcessDir(ctx context.Context, w *admin.World, a Action) (string, error) {
 	p, err := w.Process(ctx, a.On)
 	if err != nil {
 		return "", err

@@ -6,40 +6,40 @@ import (
 	"qianma/internal/netfault/link"
 )
 
-// comeback bounds the wait for a process that was down to serve again.
-const comeback = Duration(90e9)
+// restartMax bounds the wait for a process that was down to serve again.
+const restartMax = Duration(90e9)
 
 func init() {
-	enter(Fault{Name: "kill", Says: "processes end as in a crash (kill -9); with for they stay down that long", plan: kill})
-	enter(Fault{Name: "pause", Says: "processes hang (SIGSTOP)", plan: pause})
-	enter(Fault{Name: "destroy", Says: "processes end and all they had on disk is gone", plan: destroy})
-	enter(Fault{Name: "restart", Says: "processes are asked to leave and started again, one after another", plan: restart})
-	enter(Fault{Name: "delete-broker-store", Says: "a broker loses everything it stored", plan: deleteBrokerStore})
-	enter(Fault{Name: "half-make-streams", Says: "a broker dies between the description of its new streams and their checksum", plan: halfMakeStreams})
-	enter(Fault{Name: "flip-bit", Says: "one bit of a process's files on disk is wrong; it is repaired from its peers", plan: flipBit})
-	enter(Fault{Name: "rotate-authority", Says: "the authority and every certificate are replaced while all run", plan: rotateAuthority})
-	enter(Fault{Name: "expire-certificate", Says: "the certificate of a process is over: nobody new speaks with it", plan: expireCertificate})
-	enter(Fault{Name: "poison", Says: "bytes that are no facts come down the feed", plan: poison})
-	enter(Fault{Name: "surge", Says: "many times the usual traffic", plan: surge})
-	enter(Fault{Name: Morning, Says: "many times the usual codes, of everybody alike, after a mass test", plan: surge})
-	onLinks("cut", "no byte passes; connections stay open (a line that is cut)", func(*link.Rule, Spec) {})
-	onLinks("delay", "every byte is late", func(r *link.Rule, s Spec) { r.Cut, r.Delay, r.Jitter = false, s.Delay.D(), s.Jitter.D() })
-	onLinks("narrow", "few bytes a second pass", func(r *link.Rule, s Spec) { r.Cut, r.BytesRate = false, s.Bytes })
-	onLinks("drop", "a share of new connections is lost", func(r *link.Rule, s Spec) { r.Cut, r.Loss = false, s.Share })
-	onLinks("refuse", "new connections are refused and open ones are reset", func(r *link.Rule, s Spec) { r.Cut, r.Refuse, r.Reset = false, true, true })
-	onLinks("reset", "every open connection is reset at once (a reconnect storm)", func(r *link.Rule, s Spec) { r.Cut, r.Reset = false, true })
-	enter(Fault{Name: "flap", Says: "links refuse and serve in turns, so that breakers open and close", Needs: Links, plan: flap})
-	enter(Fault{Name: "ring", Says: "three nodes of a cluster that each see another majority", Needs: Links, plan: ring})
+	register(Fault{Name: "kill", Says: "processes end as in a crash (kill -9); with for they stay down that long", plan: kill})
+	register(Fault{Name: "pause", Says: "processes hang (SIGSTOP)", plan: pause})
+	register(Fault{Name: "destroy", Says: "processes end and all they had on disk is gone", plan: destroy})
+	register(Fault{Name: "restart", Says: "processes are asked to leave and started again, one after another", plan: restart})
+	register(Fault{Name: "delete-broker-store", Says: "a broker loses everything it stored", plan: deleteBrokerStore})
+	register(Fault{Name: "half-make-streams", Says: "a broker dies between the description of its new streams and their checksum", plan: halfMakeStreams})
+	register(Fault{Name: "flip-bit", Says: "one bit of a process's files on disk is wrong; it is repaired from its peers", plan: flipBit})
+	register(Fault{Name: "rotate-authority", Says: "the authority and every certificate are replaced while all run", plan: rotateAuthority})
+	register(Fault{Name: "expire-certificate", Says: "the certificate of a process is over: nobody new speaks with it", plan: expireCertificate})
+	register(Fault{Name: "poison", Says: "bytes that are no facts come down the feed", plan: poison})
+	register(Fault{Name: "surge", Says: "many times the usual traffic", plan: surge})
+	register(Fault{Name: Morning, Says: "many times the usual codes, of everybody alike, after a mass test", plan: surge})
+	registerLinkFault("cut", "no byte passes; connections stay open (a line that is cut)", func(*link.Rule, Spec) {})
+	registerLinkFault("delay", "every byte is late", func(r *link.Rule, s Spec) { r.Cut, r.Delay, r.Jitter = false, s.Delay.D(), s.Jitter.D() })
+	registerLinkFault("narrow", "few bytes a second pass", func(r *link.Rule, s Spec) { r.Cut, r.BytesRate = false, s.Bytes })
+	registerLinkFault("drop", "a share of new connections is lost", func(r *link.Rule, s Spec) { r.Cut, r.Loss = false, s.Share })
+	registerLinkFault("refuse", "new connections are refused and open ones are reset", func(r *link.Rule, s Spec) { r.Cut, r.Refuse, r.Reset = false, true, true })
+	registerLinkFault("reset", "every open connection is reset at once (a reconnect storm)", func(r *link.Rule, s Spec) { r.Cut, r.Reset = false, true })
+	register(Fault{Name: "flap", Says: "links refuse and serve in turns, so that breakers open and close", Needs: Links, plan: flap})
+	register(Fault{Name: "ring", Says: "three nodes of a cluster that each see another majority", Needs: Links, plan: ring})
 }
 
-// down marks the targets as down, and adds the actions that bring them back and verify that they are ready.
-func (p *Plan) down(t Targets) {
+// markDown marks the targets as down, and adds the actions that bring them back and verify that they are ready.
+func (p *Plan) markDown(t Targets) {
 	for _, name := range t.Names() {
 		p.undo(Action{Do: "release", On: name}, Action{Do: "resume", On: name}, Action{Do: "start", On: name})
 		p.verify(Action{Do: "unheld", On: name})
 	}
 	for _, name := range t.Names() {
-		p.verify(Action{Do: "ready", On: name, For: comeback})
+		p.verify(Action{Do: "ready", On: name, For: restartMax})
 	}
 	p.Down = t.Names()
 }
@@ -50,13 +50,13 @@ func kill(p *Plan, s Spec, t Targets) error {
 	}
 	if s.For > 0 {
 		for _, name := range t.Names() {
-			p.inject(Action{Do: "hold", On: name, For: p.lease()})
+			p.inject(Action{Do: "hold", On: name, For: p.expiry()})
 		}
 	}
 	for _, name := range t.Names() {
 		p.inject(Action{Do: "kill", On: name})
 	}
-	p.down(t)
+	p.markDown(t)
 	return nil
 }
 
@@ -67,7 +67,7 @@ func pause(p *Plan, s Spec, t Targets) error {
 	for _, name := range t.Names() {
 		p.inject(Action{Do: "pause", On: name})
 	}
-	p.down(t)
+	p.markDown(t)
 	return t.needProcesses()
 }
 
@@ -75,20 +75,20 @@ func pause(p *Plan, s Spec, t Targets) error {
 // process is started again.
 func destroy(p *Plan, s Spec, t Targets) error {
 	for _, name := range t.Names() {
-		p.inject(Action{Do: "hold", On: name, For: p.lease()}, Action{Do: "kill", On: name})
+		p.inject(Action{Do: "hold", On: name, For: p.expiry()}, Action{Do: "kill", On: name})
 	}
 	for _, name := range t.Names() {
 		p.inject(Action{Do: "wipe", On: name})
 	}
-	p.down(t)
+	p.markDown(t)
 	return t.needProcesses()
 }
 
 func restart(p *Plan, _ Spec, t Targets) error {
 	for _, name := range t.Names() {
-		p.inject(Action{Do: "restart", On: name}, Action{Do: "ready", On: name, For: comeback})
+		p.inject(Action{Do: "restart", On: name}, Action{Do: "ready", On: name, For: restartMax})
 	}
-	p.down(t)
+	p.markDown(t)
 	p.Down = nil
 	if len(t.Processes) > 0 {
 		p.Down = t.Names()[:1] // one at a time
@@ -97,23 +97,23 @@ func restart(p *Plan, _ Spec, t Targets) error {
 }
 
 func deleteBrokerStore(p *Plan, _ Spec, t Targets) error {
-	return p.spoilBrokers(t, Action{Do: "wipe", Path: "nats"})
+	return p.damageBrokers(t, Action{Do: "wipe", Path: "nats"})
 }
 
 func halfMakeStreams(p *Plan, _ Spec, t Targets) error {
-	return p.spoilBrokers(t, Action{Do: "halve-streams"})
+	return p.damageBrokers(t, Action{Do: "halve-streams"})
 }
 
-// spoilBrokers kills the target brokers, and applies a to their stores while they are down.
-func (p *Plan) spoilBrokers(t Targets, a Action) error {
+// damageBrokers kills the target brokers, and applies a to their stores while they are down.
+func (p *Plan) damageBrokers(t Targets, a Action) error {
 	for _, x := range t.Processes {
 		if x.Subsystem != "backbone" {
 			return fmt.Errorf("%s keeps no broker: name a backbone", x.Name)
 		}
 		a.On = x.Name
-		p.inject(Action{Do: "hold", On: x.Name, For: p.lease()}, Action{Do: "kill", On: x.Name}, a)
+		p.inject(Action{Do: "hold", On: x.Name, For: p.expiry()}, Action{Do: "kill", On: x.Name}, a)
 	}
-	p.down(t)
+	p.markDown(t)
 	return t.needProcesses()
 }
 
@@ -124,14 +124,14 @@ func flipBit(p *Plan, s Spec, t Targets) error {
 		return fmt.Errorf("a process stores no %q: say part: log, part: state, or nothing", s.Part)
 	}
 	for i, name := range t.Names() {
-		hold := Action{Do: "hold", On: name, For: p.lease()}
+		hold := Action{Do: "hold", On: name, For: p.expiry()}
 		if s.Part == "state" { // a graceful restart flushes the memtables to table files
-			p.inject(Action{Do: "restart", On: name}, Action{Do: "ready", On: name, For: comeback})
+			p.inject(Action{Do: "restart", On: name}, Action{Do: "ready", On: name, For: restartMax})
 		}
 		p.inject(hold, Action{Do: "kill", On: name}, Action{Do: "flip", On: name, Path: s.Part, Seed: p.Seed + uint64(i)}, Action{Do: "release", On: name})
 		p.undo(hold, Action{Do: "kill", On: name}, Action{Do: "wipe", On: name})
 	}
-	p.down(t)
+	p.markDown(t)
 	return t.needProcesses()
 }
 
@@ -173,9 +173,9 @@ func surge(p *Plan, s Spec, _ Targets) error {
 	return nil
 }
 
-// onLinks registers a fault that is a rule of the link proxy. change turns a rule that cuts into the fault's rule.
-func onLinks(name, says string, change func(*link.Rule, Spec)) {
-	enter(Fault{Name: name, Says: says, Needs: Links, plan: func(p *Plan, s Spec, t Targets) error {
+// registerLinkFault registers a fault that is a rule of the link proxy. change turns a rule that cuts into the fault's rule.
+func registerLinkFault(name, says string, change func(*link.Rule, Spec)) {
+	register(Fault{Name: name, Says: says, Needs: Links, plan: func(p *Plan, s Spec, t Targets) error {
 		rules, err := t.rules(p.ID, s)
 		if err != nil {
 			return err
@@ -188,12 +188,12 @@ func onLinks(name, says string, change func(*link.Rule, Spec)) {
 			if name == "delay" && r.Delay == 0 || name == "narrow" && r.BytesRate == 0 || name == "drop" && r.Loss == 0 {
 				return fmt.Errorf("%s does not say how much", name)
 			}
-			p.inject(Action{Do: "rule", Rule: &r, For: p.lease()})
+			p.inject(Action{Do: "rule", Rule: &r, For: p.expiry()})
 			p.undo(Action{Do: "unrule", Path: r.ID})
 			p.verify(Action{Do: "unruled", Path: r.ID})
 		}
 		if name == "cut" || name == "refuse" {
-			p.Down = t.alone()
+			p.Down = t.isolatedNames()
 		}
 		return nil
 	}})
@@ -222,7 +222,7 @@ func ring(p *Plan, s Spec, t Targets) error {
 		return fmt.Errorf("a ring needs for and a cluster of three, such as all(nucleic@unicom)")
 	}
 	r := link.Rule{ID: p.ID, From: link.Selector{Name: t.Names()[0]}, To: link.Selector{Name: t.Names()[2]}, Both: true, Cut: true}
-	p.inject(Action{Do: "rule", Rule: &r, For: p.lease()})
+	p.inject(Action{Do: "rule", Rule: &r, For: p.expiry()})
 	p.undo(Action{Do: "unrule", Path: r.ID})
 	p.verify(Action{Do: "unruled", Path: r.ID})
 	return nil

@@ -13,9 +13,9 @@ import (
 )
 
 func init() {
-	enter(Fault{Name: "fill-disk", Says: "a file takes all free space of the file system under a carrier", Needs: Disks, plan: fillDisk})
+	register(Fault{Name: "fill-disk", Says: "a file takes all free space of the file system under a carrier", Needs: Disks, plan: fillDisk})
 	acts["fill"], acts["unfill"] = fill, unfill
-	patient["fill"] = true
+	cancellable["fill"] = true
 }
 
 // ErrNoDisks is returned when a fault would fill a file system that holds more than one carrier.
@@ -41,7 +41,7 @@ func fillDisk(p *Plan, s Spec, t Targets) error {
 	p.inject(Action{Do: "fill", Path: ballast})
 	p.undo(Action{Do: "unfill", Path: ballast})
 	for _, name := range t.Names() {
-		p.verify(Action{Do: "ready", On: name, For: comeback})
+		p.verify(Action{Do: "ready", On: name, For: restartMax})
 	}
 	p.Down = t.Names()
 	return nil

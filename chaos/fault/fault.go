@@ -110,10 +110,10 @@ func (a Action) String() string {
 		s += " " + a.Path
 	}
 	if a.Rule != nil {
-		s += " " + text(a.Rule)
+		s += " " + compactJSON(a.Rule)
 	}
 	if a.Harm != nil {
-		s += " " + text(a.Harm)
+		s += " " + compactJSON(a.Harm)
 	}
 	if a.Order != nil {
 		s += " " + string(a.Order.Kind)
@@ -122,7 +122,7 @@ func (a Action) String() string {
 		s += " of " + strings.Join(a.All, " ")
 	}
 	if a.Squeeze != nil {
-		s += " " + text(a.Squeeze)
+		s += " " + compactJSON(a.Squeeze)
 	}
 	if a.Every > 0 {
 		s += " every " + a.Every.String()
@@ -133,7 +133,7 @@ func (a Action) String() string {
 	return s
 }
 
-func text(rule any) string {
+func compactJSON(rule any) string {
 	raw, err := json.Marshal(rule)
 	if err != nil {
 		return err.Error()
@@ -168,20 +168,20 @@ type Fault struct {
 	Says  string // description for users
 	Needs string // what the province must have: Links, Namespaces, Disks
 	plan  func(p *Plan, s Spec, t Targets) error
-	tells string // Plan.Tells
+	gauge string // Plan.Tells
 }
 
 // Catalogue lists every fault by its stable name.
 var Catalogue = map[string]Fault{}
 
-func enter(f Fault) { Catalogue[f.Name] = f }
+func register(f Fault) { Catalogue[f.Name] = f }
 
 // Names returns the names of all faults, sorted.
 func Names() []string { return slices.Sorted(maps.Keys(Catalogue)) }
 
 // Prepare resolves the targets and builds the plan. It changes nothing.
 func Prepare(ctx context.Context, w *admin.World, id string, s Spec, seed uint64) (Plan, error) {
-	if err := Meets(w, Catalogue[s.Fault].Needs); err != nil {
+	if err := CheckNeeds(w, Catalogue[s.Fault].Needs); err != nil {
 		return Plan{}, err
 	}
 	t, err := Find(ctx, w, s.Target, seed)
@@ -197,7 +197,7 @@ func Prepare(ctx context.Context, w *admin.World, id string, s Spec, seed uint64
 			return p, err
 		}
 	}
-	return p, p.obeyed(ctx, w)
+	return p, p.checkTakesOrders(ctx, w)
 }
 
 // Sketch is Prepare for a province that need not run. The first voter of a group stands for its leader.
@@ -215,7 +215,7 @@ func layOut(id string, s Spec, seed uint64, t Targets) (Plan, error) {
 	if !ok {
 		return Plan{}, fmt.Errorf("there is no fault %q; there are %v", s.Fault, Names())
 	}
-	p := Plan{ID: id, Spec: s, Seed: seed, Tells: f.tells, Targets: t.Names()}
+	p := Plan{ID: id, Spec: s, Seed: seed, Tells: f.gauge, Targets: t.Names()}
 	err := f.plan(&p, s, t)
 	return p, err
 }
@@ -234,8 +234,8 @@ var (
 	ErrNoNamespaces = fmt.Errorf("the carriers of this province are in no network namespaces; bring it up, as root, with: qianma up --links namespaces")
 )
 
-// Meets returns an error if the province lacks the feature that needs names.
-func Meets(w *admin.World, needs string) error {
+// CheckNeeds returns an error if the province lacks the feature that needs names.
+func CheckNeeds(w *admin.World, needs string) error {
 	switch {
 	case needs == Links && !w.HasLinks():
 		return ErrNoLinks
@@ -255,4 +255,4 @@ func (p *Plan) inject(a ...Action) { p.Inject = append(p.Inject, a...) }
 func (p *Plan) undo(a ...Action)   { p.Undo = append(p.Undo, a...) }
 func (p *Plan) verify(a ...Action) { p.Verify = append(p.Verify, a...) }
 
-func (p *Plan) lease() Duration { return p.Spec.For + Duration(grace) }
+func (p *Plan) expiry() Duration { return p.Spec.For + Duration(grace) }

@@ -101,7 +101,7 @@ func TestEveryFaultHasAWayBack(t *testing.T) {
 		if !slices.Contains(atOnce, name) && (len(p.Inject) == 0 || len(p.Undo) == 0 || len(p.Verify) == 0) {
 			t.Errorf("%s: do %v, undo %v, shown by %v", name, p.Inject, p.Undo, p.Verify)
 		}
-		if clock := strings.HasPrefix(name, "clock-"); clock != (p.Tells == clockOff) {
+		if clock := strings.HasPrefix(name, "clock-"); clock != (p.Tells == clockOffsetGauge) {
 			t.Errorf("%s: told by %q", name, p.Tells) // clients feel nothing of a wrong clock
 		}
 		for _, a := range slices.Concat(p.Inject, p.Undo, p.Verify) {
@@ -258,7 +258,7 @@ func TestHarmToPackets(t *testing.T) {
 	if err := ActAll(ctx, w, plan.Inject); err != nil { // the same again is the same
 		t.Error(err)
 	}
-	if err := TakeAway(ctx, w, plan); err != nil {
+	if err := Undo(ctx, w, plan); err != nil {
 		t.Error(err)
 	}
 	if got := p.Touched(); len(got) != 0 {

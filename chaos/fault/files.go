@@ -23,11 +23,11 @@ import (
 
 // flip flips one bit in a log or state file of a process that is down.
 func flip(ctx context.Context, w *admin.World, a Action) error {
-	dir, err := grave(ctx, w, a)
+	dir, err := stoppedProcessDir(ctx, w, a)
 	if err != nil {
 		return err
 	}
-	files, err := stores(dir)
+	files, err := storeFiles(dir)
 	files = slices.DeleteFunc(files, func(path string) bool { return !parts[a.Path](path) })
 	if err != nil || len(files) == 0 {
 		return errors.Join(err, fmt.Errorf("%s keeps no file of %q in which a bit could be wrong", a.On, a.Path))
@@ -39,7 +39,7 @@ func flip(ctx context.Context, w *admin.World, a Action) error {
 // halveStreams imitates a broker that died while creating its streams: it keeps their metadata, which is written first,
 // and deletes the metadata's checksum.
 func halveStreams(ctx context.Context, w *admin.World, a Action) error {
-	dir, err := grave(ctx, w, a)
+	dir, err := stoppedProcessDir(ctx, w, a)
 	if err != nil {
 		return err
 	}
@@ -63,8 +63,8 @@ var parts = map[string]func(path string) bool{
 // fileMin is the minimum size of a file in which a bit is flipped.
 const fileMin = 4 << 10
 
-// stores returns the table and log files under a directory.
-func stores(dir string) (out []string, err error) {
+// storeFiles returns the table and log files under a directory.
+func storeFiles(dir string) (out []string, err error) {
 	err = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
@@ -147,8 +147,8 @@ func reissue(w *admin.World, name string, life time.Duration) error {
 	return issue(w, authority, p)
 }
 
-// certified checks that the certificate of one process, or of every process, has not expired.
-func certified(_ context.Context, w *admin.World, a Action) error {
+// checkCertificates checks that the certificate of one process, or of every process, has not expired.
+func checkCertificates(_ context.Context, w *admin.World, a Action) error {
 	for _, p := range w.Topology.Processes {
 		if a.On != "" && p.Name != a.On {
 			continue

@@ -10,16 +10,16 @@ import (
 )
 
 func init() {
-	enter(Fault{Name: "member-removed", Says: "a raft group loses one of its voters, by an operator's word, and is given it back", plan: memberRemoved})
-	enter(Fault{Name: "member-added", Says: "a process that holds nothing is taken into a raft group as a voter, in the place of one that was removed", plan: memberAdded})
-	enter(Fault{Name: "member-replaced", Says: "a voter's machine is replaced: the process comes back with an empty disk, and its group puts its new life in the place of the old one", plan: memberReplaced})
+	register(Fault{Name: "member-removed", Says: "a raft group loses one of its voters, by an operator's word, and is given it back", plan: memberRemoved})
+	register(Fault{Name: "member-added", Says: "a process that holds nothing is taken into a raft group as a voter, in the place of one that was removed", plan: memberAdded})
+	register(Fault{Name: "member-replaced", Says: "a voter's machine is replaced: the process comes back with an empty disk, and its group puts its new life in the place of the old one", plan: memberReplaced})
 }
 
 // newcomerMax bounds the wait for a new member to be resynchronised and become a voter.
 const newcomerMax = Duration(90e9)
 
-// voting adds the actions that undo any membership change, so that each target ends up as a voter.
-func (p *Plan) voting(t Targets) {
+// restoreVoters adds the actions that undo any membership change, so that each target ends up as a voter.
+func (p *Plan) restoreVoters(t Targets) {
 	for _, name := range t.Names() {
 		p.undo(Action{Do: "member-add", On: name, For: newcomerMax})
 		p.verify(Action{Do: "votes", On: name, For: newcomerMax})
@@ -34,19 +34,19 @@ func memberRemoved(p *Plan, s Spec, t Targets) error {
 		p.inject(Action{Do: "member-remove", On: name})
 	}
 	p.Down = t.Names()
-	p.voting(t)
+	p.restoreVoters(t)
 	return t.needRemovable()
 }
 
 // memberAdded first removes and wipes the target, because only an empty member has to be resynchronised under traffic.
 func memberAdded(p *Plan, _ Spec, t Targets) error {
 	for _, name := range t.Names() {
-		p.inject(Action{Do: "member-remove", On: name}, Action{Do: "hold", On: name, For: p.lease()}, Action{Do: "kill", On: name},
+		p.inject(Action{Do: "member-remove", On: name}, Action{Do: "hold", On: name, For: p.expiry()}, Action{Do: "kill", On: name},
 			Action{Do: "wipe", On: name}, Action{Do: "release", On: name}, Action{Do: "start", On: name},
 			Action{Do: "member-add", On: name, For: newcomerMax}, Action{Do: "votes", On: name, For: newcomerMax})
 	}
-	p.down(t)
-	p.voting(t)
+	p.markDown(t)
+	p.restoreVoters(t)
 	return t.needRemovable()
 }
 
@@ -85,11 +85,11 @@ func memberRemove(ctx context.Context, w *admin.World, a Action) error {
 // memberAdd retries until the process has joined its group. A process that has just started does not answer yet, and its
 // resynchronisation may outlast one request.
 func memberAdd(ctx context.Context, w *admin.World, a Action) error {
-	return until(ctx, a.For, func(ctx context.Context) error { return w.ChangeMember(ctx, a.On, true) })
+	return retryUntil(ctx, a.For, func(ctx context.Context) error { return w.ChangeMember(ctx, a.On, true) })
 }
 
-func votes(ctx context.Context, w *admin.World, a Action) error {
-	return until(ctx, a.For, func(ctx context.Context) error {
+func awaitVoter(ctx context.Context, w *admin.World, a Action) error {
+	return retryUntil(ctx, a.For, func(ctx context.Context) error {
 		on, err := w.Votes(ctx, a.On)
 		if err == nil && !on {
 			err = fmt.Errorf("%s has no vote in its group", a.On)
@@ -98,9 +98,8 @@ func votes(ctx context.Context, w *admin.World, a Action) error {
 	})
 }
 
-// until tries something until it works, and returns its last error when the
-// time is over.
-func until(ctx context.Context, within Duration, try func(context.Context) error) error {
+// retryUntil calls try until it succeeds. If the time runs out, it returns the last error.
+func retryUntil(ctx context.Context, within Duration, try func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, within.D())
 	defer cancel()
 	for {
@@ -108,7 +107,7 @@ func until(ctx context.Context, within Duration, try func(context.Context) error
 		if err == nil {
 			return nil
 		}
-		if !clock.Wait(ctx, clock.Real, lookEvery) {
+		if !clock.Wait(ctx, clock.Real, pollEvery) {
 			return err
 		}
 	}

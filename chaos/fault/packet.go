@@ -11,27 +11,27 @@ import (
 	"qianma/internal/netfault/wire"
 )
 
-// overtake is the default delay of the packets that reordered packets overtake.
-const overtake = Duration(20 * time.Millisecond)
+// reorderDelay is the default delay of the packets that reordered packets overtake.
+const reorderDelay = Duration(20 * time.Millisecond)
 
 func init() {
-	onPackets("packet-loss", "a share of the packets between the carriers is lost", func(r *wire.Rule, s Spec) { r.Loss = s.Share })
-	onPackets("packet-duplicate", "a share of the packets between the carriers comes twice", func(r *wire.Rule, s Spec) { r.Duplicate = s.Share })
-	onPackets("packet-corrupt", "a share of the packets between the carriers has one bit wrong", func(r *wire.Rule, s Spec) { r.Corrupt = s.Share })
-	onPackets("packet-reorder", "a share of the packets between the carriers overtakes the others", func(r *wire.Rule, s Spec) {
+	registerPacketFault("packet-loss", "a share of the packets between the carriers is lost", func(r *wire.Rule, s Spec) { r.Loss = s.Share })
+	registerPacketFault("packet-duplicate", "a share of the packets between the carriers comes twice", func(r *wire.Rule, s Spec) { r.Duplicate = s.Share })
+	registerPacketFault("packet-corrupt", "a share of the packets between the carriers has one bit wrong", func(r *wire.Rule, s Spec) { r.Corrupt = s.Share })
+	registerPacketFault("packet-reorder", "a share of the packets between the carriers overtakes the others", func(r *wire.Rule, s Spec) {
 		r.Reorder, r.Delay = s.Share, s.Delay.D()
 		if s.Delay == 0 {
-			r.Delay = overtake.D()
+			r.Delay = reorderDelay.D()
 		}
 	})
-	onPackets("packet-delay", "packets between the carriers are late, each by another time", func(r *wire.Rule, s Spec) { r.Delay, r.Jitter = s.Delay.D(), s.Jitter.D() })
-	onPackets("packet-rate", "few bytes a second pass between the carriers", func(r *wire.Rule, s Spec) { r.BytesRate = s.Bytes })
+	registerPacketFault("packet-delay", "packets between the carriers are late, each by another time", func(r *wire.Rule, s Spec) { r.Delay, r.Jitter = s.Delay.D(), s.Jitter.D() })
+	registerPacketFault("packet-rate", "few bytes a second pass between the carriers", func(r *wire.Rule, s Spec) { r.BytesRate = s.Bytes })
 }
 
-// onPackets registers a fault on the packets between the carriers. change sets the fault's fields of the rule.
-func onPackets(name, says string, change func(*wire.Rule, Spec)) {
-	enter(Fault{Name: name, Says: says, Needs: Namespaces, plan: func(p *Plan, s Spec, t Targets) error {
-		from, err := t.leaving()
+// registerPacketFault registers a fault on the packets between the carriers. change sets the fault's fields of the rule.
+func registerPacketFault(name, says string, change func(*wire.Rule, Spec)) {
+	register(Fault{Name: name, Says: says, Needs: Namespaces, plan: func(p *Plan, s Spec, t Targets) error {
+		from, err := t.sourceCarriers()
 		if err != nil {
 			return err
 		}
@@ -44,7 +44,7 @@ func onPackets(name, says string, change func(*wire.Rule, Spec)) {
 			if err := r.Validate(); err != nil {
 				return fmt.Errorf("%s: %w", name, err)
 			}
-			p.inject(Action{Do: "harm", Harm: &r, For: p.lease()}, Action{Do: "harmed", Harm: &r})
+			p.inject(Action{Do: "harm", Harm: &r, For: p.expiry()}, Action{Do: "harmed", Harm: &r})
 			p.undo(Action{Do: "unharm", Harm: &r})
 			p.verify(Action{Do: "unharmed", Harm: &r})
 		}
@@ -52,12 +52,12 @@ func onPackets(name, says string, change func(*wire.Rule, Spec)) {
 	}})
 }
 
-// leaving returns the carriers whose outgoing packets the target's links select. Only whole carriers can be selected,
+// sourceCarriers returns the carriers whose outgoing packets the target's links select. Only whole carriers can be selected,
 // because packets do not name a process.
-func (t Targets) leaving() ([]string, error) {
+func (t Targets) sourceCarriers() ([]string, error) {
 	var out []string
 	for _, x := range t.Links {
-		if !whole(x.from) || !whole(x.to) {
+		if !isWholeCarrier(x.from) || !isWholeCarrier(x.to) {
 			return nil, fmt.Errorf("packets are harmed between whole carriers: write link:unicom-mobile or link:unicom->mobile, not %s", t.Text)
 		}
 		out = append(out, x.from[0].Carrier)
@@ -71,32 +71,32 @@ func (t Targets) leaving() ([]string, error) {
 	return out, nil
 }
 
-func whole(side []link.Selector) bool {
+func isWholeCarrier(side []link.Selector) bool {
 	return len(side) == 1 && side[0].Carrier != "" && side[0].Name == "" && side[0].Subsystem == ""
 }
 
-func harm(ctx context.Context, w *admin.World, a Action) error {
+func setPacketRule(ctx context.Context, w *admin.World, a Action) error {
 	return w.Wire().Set(ctx, *a.Harm, a.For.D())
 }
 
-// harmed checks on the inter-carrier link itself that the rule is in force.
-func harmed(ctx context.Context, w *admin.World, a Action) error {
-	on, err := bears(ctx, w, a.Harm)
+// checkPacketRule checks on the inter-carrier link itself that the rule is in force.
+func checkPacketRule(ctx context.Context, w *admin.World, a Action) error {
+	on, err := hasPacketRule(ctx, w, a.Harm)
 	if err == nil && !on {
 		err = fmt.Errorf("the line shows no harm to the packets of %s", a.Harm.From)
 	}
 	return err
 }
 
-func unharmed(ctx context.Context, w *admin.World, a Action) error {
-	on, err := bears(ctx, w, a.Harm)
+func checkNoPacketRule(ctx context.Context, w *admin.World, a Action) error {
+	on, err := hasPacketRule(ctx, w, a.Harm)
 	if err == nil && on {
 		err = fmt.Errorf("the packets of %s are still harmed", a.Harm.From)
 	}
 	return err
 }
 
-func bears(ctx context.Context, w *admin.World, r *wire.Rule) (bool, error) {
+func hasPacketRule(ctx context.Context, w *admin.World, r *wire.Rule) (bool, error) {
 	rules, err := w.Wire().Rules(ctx)
 	return slices.ContainsFunc(rules, func(o wire.Rule) bool { return o.From == r.From }), err
 }

@@ -13,24 +13,24 @@ import (
 )
 
 func init() {
-	inScan(mishap.ScanPanic, "panic", "the background scans of a display panic, until it has counted that")
-	inScan(mishap.ScanLoop, "stuck", "the background scans of a display loop without end, until it has counted them as stuck")
+	registerScanFault(mishap.ScanPanic, "panic", "the background scans of a display panic, until it has counted that")
+	registerScanFault(mishap.ScanLoop, "stuck", "the background scans of a display loop without end, until it has counted them as stuck")
 	acts["job-fails"] = jobFails
-	patient["job-fails"] = true
+	cancellable["job-fails"] = true
 }
 
 // scanWait is how long it may take until a scan has begun and is past its deadline.
 const scanWait = Duration(3 * time.Minute)
 
-// inScan registers a fault that lasts until every target has counted a failed job with the given cause.
-func inScan(kind mishap.Kind, cause, says string) {
-	enter(Fault{Name: string(kind), Says: says, plan: func(p *Plan, _ Spec, t Targets) error {
+// registerScanFault registers a fault that lasts until every target has counted a failed job with the given cause.
+func registerScanFault(kind mishap.Kind, cause, says string) {
+	register(Fault{Name: string(kind), Says: says, plan: func(p *Plan, _ Spec, t Targets) error {
 		for _, x := range t.Processes {
 			if x.Subsystem != "display" {
 				return fmt.Errorf("%s has no scans: only displays do", x.Name)
 			}
 		}
-		if err := p.orders(t, mishap.Order{ID: p.ID, Kind: kind}); err != nil {
+		if err := p.addOrders(t, mishap.Order{ID: p.ID, Kind: kind}); err != nil {
 			return err
 		}
 		for i := range p.Inject {
@@ -46,7 +46,7 @@ func inScan(kind mishap.Kind, cause, says string) {
 func jobFails(ctx context.Context, w *admin.World, a Action) error {
 	ctx, cancel := context.WithTimeout(ctx, a.For.D())
 	defer cancel()
-	return each(a.All, func(name string) error {
+	return forEachParallel(a.All, func(name string) error {
 		for first := -1.0; ; {
 			if raw, err := w.Text(ctx, name, "/metrics"); err == nil {
 				n := metrictext.Parse(raw).Sum("qianma_display_job_failures_total", "cause="+a.Path)

@@ -14,8 +14,8 @@ import (
 )
 
 func init() {
-	enter(Fault{Name: "cpu-starvation", Says: "processes get only a share of one CPU (a cgroup's quota)", plan: squeezing("cpu")})
-	enter(Fault{Name: "memory-pressure", Says: "processes may take only so many more bytes of memory, cached files among them (a cgroup's limit); the kernel may end them", plan: squeezing("memory")})
+	register(Fault{Name: "cpu-starvation", Says: "processes get only a share of one CPU (a cgroup's quota)", plan: squeezing("cpu")})
+	register(Fault{Name: "memory-pressure", Says: "processes may take only so many more bytes of memory, cached files among them (a cgroup's limit); the kernel may end them", plan: squeezing("memory")})
 }
 
 // Squeeze is a dedicated cgroup that limits one process.
@@ -41,7 +41,7 @@ func squeezing(controller string) func(*Plan, Spec, Targets) error {
 			q := &Squeeze{controller, p.ID + "-" + name, limit}
 			p.inject(Action{Do: "squeeze", On: name, Squeeze: q}, Action{Do: "squeezed", On: name, Squeeze: q})
 			p.undo(Action{Do: "unsqueeze", On: name, Squeeze: q}, Action{Do: "start", On: name})
-			p.verify(Action{Do: "unsqueezed", On: name, Squeeze: q}, Action{Do: "ready", On: name, For: comeback})
+			p.verify(Action{Do: "unsqueezed", On: name, Squeeze: q}, Action{Do: "ready", On: name, For: restartMax})
 		}
 		p.Down = t.Names() // a starved process may be unable to serve
 		return t.needProcesses()
@@ -93,7 +93,7 @@ func (q *Squeeze) find(ctx context.Context, w *admin.World) (cgroup, error) {
 	return cgroup{dir: filepath.Join(hierarchies, q.Group), home: filepath.Join(hierarchies, unified), unified: true}, nil
 }
 
-// limits are the files to write, in order, and what to write into them.
+// limits returns the cgroup files to write, in order, each with its content.
 func (q *Squeeze) limits(unified bool) [][2]string {
 	n := strconv.FormatInt(q.Limit, 10)
 	switch {
@@ -132,8 +132,8 @@ func enterGroup(dir string, pid int) error {
 	return os.WriteFile(filepath.Join(dir, "cgroup.procs"), []byte(strconv.Itoa(pid)), 0o644)
 }
 
-// squeezed checks with the kernel that the process is in the cgroup and that the limit is set.
-func squeezed(ctx context.Context, w *admin.World, a Action) error {
+// checkSqueezed checks with the kernel that the process is in the cgroup and that the limit is set.
+func checkSqueezed(ctx context.Context, w *admin.World, a Action) error {
 	g, err := a.Squeeze.find(ctx, w)
 	if err != nil {
 		return err
@@ -172,25 +172,25 @@ func unsqueeze(ctx context.Context, w *admin.World, a Action) error {
 	if err != nil {
 		return err
 	}
-	return until(ctx, Duration(leaveMax), func(context.Context) error {
+	return retryUntil(ctx, Duration(leaveMax), func(context.Context) error {
 		raw, err := os.ReadFile(filepath.Join(g.dir, "cgroup.procs"))
 		if errors.Is(err, os.ErrNotExist) {
 			return nil
 		}
-		var faults []error
+		var errs []error
 		for _, text := range strings.Fields(string(raw)) {
 			pid, err := strconv.Atoi(text)
 			if err == nil {
 				err = enterGroup(g.home, pid)
 			}
-			faults = append(faults, err)
+			errs = append(errs, err)
 		}
-		return errors.Join(append(faults, err, os.Remove(g.dir))...)
+		return errors.Join(append(errs, err, os.Remove(g.dir))...)
 	})
 }
 
-// unsqueezed asks the kernel whether the group is gone.
-func unsqueezed(ctx context.Context, w *admin.World, a Action) error {
+// checkUnsqueezed asks the kernel whether the group is gone.
+func checkUnsqueezed(ctx context.Context, w *admin.World, a Action) error {
 	g, err := a.Squeeze.find(ctx, w)
 	if err != nil {
 		return err

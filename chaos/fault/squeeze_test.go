@@ -48,7 +48,7 @@ func TestASqueezeIsSeenAndUndone(t *testing.T) {
 			t.Errorf("%s is in force and counts as gone", s.Fault)
 		}
 		for range 2 {
-			if err := TakeAway(ctx, w, plan); err != nil {
+			if err := Undo(ctx, w, plan); err != nil {
 				t.Fatalf("%s: %v", s.Fault, err)
 			}
 		}

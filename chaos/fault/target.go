@@ -38,18 +38,17 @@ type Targets struct {
 	Text      string
 	Processes []topology.Process
 	Carriers  []string // set if the expression is carrier:NAME
-	Links     []way
-	loners    []string
+	Links     []targetLink
+	isolated  []string
 	placed    bool // some of the processes hold shards by a placement map
 }
 
-// way is a link from one set of processes to another.
-type way struct {
+// targetLink is a link from one set of processes to another.
+type targetLink struct {
 	from, to []link.Selector
 	both     bool
 }
 
-// Names are the processes' names.
 func (t Targets) Names() []string {
 	out := make([]string, len(t.Processes))
 	for i, p := range t.Processes {
@@ -77,7 +76,7 @@ func find(w *admin.World, leader leaderFunc, text string, seed uint64) (Targets,
 	f := finder{leader, w, rand.New(rand.NewPCG(seed, 0x7a7))}
 	var err error
 	if rest, ok := strings.CutPrefix(text, "link:"); ok {
-		err = f.ways(&t, rest)
+		err = f.parseLink(&t, rest)
 	} else {
 		t.Processes, err = f.processes(text)
 		t.placed = slices.ContainsFunc(t.Processes, func(p topology.Process) bool {
@@ -107,13 +106,13 @@ func (f finder) processes(text string) ([]topology.Process, error) {
 		return f.w.Topology.Processes, nil
 	}
 	if text == "one(*)" {
-		return f.few("one", f.clustered(), 0)
+		return f.pick("one", f.clustered(), 0)
 	}
 	if c, ok := strings.CutPrefix(text, "carrier:"); ok {
-		return some(f.w.Topology.Select(c, ""), text)
+		return nonEmpty(f.w.Topology.Select(c, ""), text)
 	}
 	if c, ok := strings.CutPrefix(strings.TrimSuffix(text, ")"), "host("); ok {
-		return some(f.host(c), text)
+		return nonEmpty(f.host(c), text)
 	}
 	how, rest, ok := strings.Cut(strings.TrimSuffix(text, ")"), "(")
 	if !ok || !strings.HasSuffix(text, ")") {
@@ -129,30 +128,30 @@ func (f finder) processes(text string) ([]topology.Process, error) {
 	if named || how != "all" && how != "one" {
 		all = slices.DeleteFunc(all, func(p topology.Process) bool { return p.Nonvoter || !slices.Contains(f.w.Topology.ShardsAt(p), shard) })
 	}
-	all, err = some(all, text)
+	all, err = nonEmpty(all, text)
 	if err != nil || how == "all" {
 		return all, err
 	}
 	if carrier == "" {
 		return nil, fmt.Errorf("%q does not say at which carrier: write %s(%s@unicom)", text, how, subsystem)
 	}
-	return f.few(how, all, shard)
+	return f.pick(how, all, shard)
 }
 
 // host returns all processes on one randomly chosen machine of a carrier.
 func (f finder) host(carrier string) (out []topology.Process) {
-	var there []*admin.Host
+	var hosts []*admin.Host
 	for _, h := range f.w.Hosts {
 		if h.Carrier == carrier {
-			there = append(there, h)
+			hosts = append(hosts, h)
 		}
 	}
 	nth := 1 + f.rand.IntN(3)
-	if len(there) > 0 {
-		nth = f.rand.IntN(len(there))
+	if len(hosts) > 0 {
+		nth = f.rand.IntN(len(hosts))
 	}
 	for _, p := range f.w.Topology.Select(carrier, "") {
-		if len(there) > 0 && slices.Contains(there[nth].Processes, p.Name) || len(there) == 0 && p.Ordinal == nth {
+		if len(hosts) > 0 && slices.Contains(hosts[nth].Processes, p.Name) || len(hosts) == 0 && p.Ordinal == nth {
 			out = append(out, p)
 		}
 	}
@@ -166,8 +165,8 @@ func (f finder) clustered() []topology.Process {
 	})
 }
 
-// few picks processes from one cluster: one, minority, leader or follower.
-func (f finder) few(how string, all []topology.Process, shard int) ([]topology.Process, error) {
+// pick picks processes from one cluster: one, minority, leader or follower.
+func (f finder) pick(how string, all []topology.Process, shard int) ([]topology.Process, error) {
 	if len(all) == 0 {
 		return nil, fmt.Errorf("%s() has no process to pick: no cluster has more than one replica", how)
 	}
@@ -195,15 +194,15 @@ func (f finder) few(how string, all []topology.Process, shard int) ([]topology.P
 	return nil, fmt.Errorf("%q is no way to pick: use leader, follower, one, minority or all", how)
 }
 
-func some(ps []topology.Process, text string) ([]topology.Process, error) {
+func nonEmpty(ps []topology.Process, text string) ([]topology.Process, error) {
 	if len(ps) == 0 {
 		return nil, fmt.Errorf("the target %q names nothing", text)
 	}
 	return slices.Clone(ps), nil
 }
 
-func (f finder) ways(t *Targets, text string) error {
-	x := way{both: true}
+func (f finder) parseLink(t *Targets, text string) error {
+	x := targetLink{both: true}
 	a, b, ok := strings.Cut(text, "<->")
 	if !ok {
 		if a, b, ok = strings.Cut(text, "->"); ok {
@@ -220,7 +219,7 @@ func (f finder) ways(t *Targets, text string) error {
 		x.to, err = f.side(t, b)
 	}
 	if (a == "*") != (b == "*") && len(t.Processes) == 1 && x.both {
-		t.loners = t.Names()
+		t.isolated = t.Names()
 	}
 	t.Links = append(t.Links, x)
 	return err
@@ -260,8 +259,8 @@ func (t Targets) needProcesses() error {
 	return nil
 }
 
-// alone returns the processes that a full cut of these links isolates from all others.
-func (t Targets) alone() []string { return t.loners }
+// isolatedNames returns the processes that a full cut of these links isolates from all others.
+func (t Targets) isolatedNames() []string { return t.isolated }
 
 // rules returns link proxy rules that cut the target's links.
 func (t Targets) rules(id string, s Spec) ([]link.Rule, error) {

@@ -35,18 +35,18 @@ const (
 	Stuck   Verdict = "undo incomplete"
 )
 
-var codes = map[Verdict]int{Held: 0, Missed: 1, Broken: 2, Refused: 3, Aborted: 4, Stuck: 5}
+var exitCodes = map[Verdict]int{Held: 0, Missed: 1, Broken: 2, Refused: 3, Aborted: 4, Stuck: 5}
 
 // Code is the exit code.
-func (v Verdict) Code() int { return codes[v] }
+func (v Verdict) Code() int { return exitCodes[v] }
 
-// gravity orders verdicts by severity. A refused or aborted drill has no result, so it ranks below a drill that found a
+// bySeverity orders verdicts by severity. A refused or aborted drill has no result, so it ranks below a drill that found a
 // violation.
-var gravity = []Verdict{Held, Missed, Refused, Aborted, Broken, Stuck}
+var bySeverity = []Verdict{Held, Missed, Refused, Aborted, Broken, Stuck}
 
 // Worse returns the more severe of two verdicts.
 func Worse(a, b Verdict) Verdict {
-	if slices.Index(gravity, b) > slices.Index(gravity, a) {
+	if slices.Index(bySeverity, b) > slices.Index(bySeverity, a) {
 		return b
 	}
 	return a
@@ -94,7 +94,8 @@ type Period struct {
 	Seconds float64 `json:"seconds"`
 	Tests   Answers `json:"tests"` // swabs that were to be registered
 	Codes   Answers `json:"codes"`
-	// OldAfterMS is from when on every code stated the age of its data; about the whole period if none did.
+	// OldAfterMS is the time into the period after which every code was marked as old. It is about the whole period if
+	// none was.
 	OldAfterMS float64 `json:"old_after_ms"`
 }
 
@@ -182,7 +183,7 @@ func (r *Report) Judge() {
 	}
 	broken := len(r.Why) > 0
 	if r.endedEarly = !r.Measured(); !r.endedEarly {
-		r.objectives()
+		r.judgeObjectives()
 	}
 	switch {
 	case !r.UndoVerified: // which also aborts the drill
@@ -229,12 +230,12 @@ func (r *Report) judgeAlerts() {
 	}
 }
 
-func (r *Report) objectives() {
+func (r *Report) judgeObjectives() {
 	r.judgeAlerts()
 	for _, m := range r.measures() {
 		switch {
 		case m.met():
-		case m.share:
+		case m.isPercent:
 			r.Why = append(r.Why, fmt.Sprintf("%s: %.3f%%, asked for at least %.3f%%", m.name, m.value, m.limit))
 		default:
 			r.Why = append(r.Why, fmt.Sprintf("%s: %.0f ms, asked for at most %.0f", m.name, m.value, m.limit))

@@ -9,15 +9,15 @@ import (
 
 // TestWorse: what broke outweighs what could not be judged, whatever came first.
 func TestWorse(t *testing.T) {
-	for i, a := range gravity {
-		for j, b := range gravity {
-			if got, want := Worse(a, b), gravity[max(i, j)]; got != want {
+	for i, a := range bySeverity {
+		for j, b := range bySeverity {
+			if got, want := Worse(a, b), bySeverity[max(i, j)]; got != want {
 				t.Errorf("of %q and %q it is %q, want %q", a, b, got, want)
 			}
 		}
 	}
-	if len(gravity) != len(codes) {
-		t.Errorf("%d verdicts are ordered, %d have a code", len(gravity), len(codes))
+	if len(bySeverity) != len(exitCodes) {
+		t.Errorf("%d verdicts are ordered, %d have a code", len(bySeverity), len(exitCodes))
 	}
 }
 

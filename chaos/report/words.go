@@ -37,11 +37,11 @@ func (r *Report) Measured() bool {
 type measure struct {
 	name, words  string  // in Why, and for people
 	value, limit float64 // ms, or percent; a limit of 0 is none
-	share        bool
+	isPercent    bool
 }
 
 func (m measure) met() bool {
-	if m.share {
+	if m.isPercent {
 		return m.value >= m.limit
 	}
 	return m.limit == 0 || m.value >= 0 && m.value <= m.limit
@@ -91,7 +91,7 @@ func (r *Report) Rows() []console.Objective {
 	var rows, unjudged []console.Objective
 	for _, m := range r.measures() {
 		format, bound := console.Millis, "at most "
-		if m.share {
+		if m.isPercent {
 			format, bound = console.Percent, "at least "
 		}
 		row := console.Objective{What: m.words, Value: format(m.value)}

@@ -18,8 +18,8 @@ const pebble = "github.com/cockroachdb/pebble/v2"
 //go:embed testdata/pebble
 var files embed.FS
 
-// lacking lists the OS-specific files that Pebble lacks for wasip1. It maps each path in Pebble to the source here.
-var lacking = map[string]string{
+// missingFiles lists the OS-specific files that Pebble lacks for wasip1. It maps each path in Pebble to the source here.
+var missingFiles = map[string]string{
 	"vfs/default_wasip1.go":              "testdata/pebble/vfs_wasip1.go",
 	"internal/rawalloc/rawalloc_wasm.go": "testdata/pebble/rawalloc_wasm.go",
 }
@@ -27,7 +27,7 @@ var lacking = map[string]string{
 // build compiles the program of a subsystem (rules) and returns its file. It must run in the module's root, and leaves
 // no files there.
 func build(rules, cache string) (file string, err error) {
-	modfile, err := patched(cache)
+	modfile, err := writeModfile(cache)
 	if err != nil {
 		return "", err
 	}
@@ -47,16 +47,16 @@ func build(rules, cache string) (file string, err error) {
 	return file, os.Rename(built, file)
 }
 
-// patched writes a go.mod that replaces Pebble with a copy from the module cache, to which the lacking files are added.
-func patched(cache string) (modfile string, err error) {
+// writeModfile writes a go.mod that replaces Pebble with a copy from the module cache, to which the lacking files are added.
+func writeModfile(cache string) (modfile string, err error) {
 	said, err := exec.Command("go", "list", "-m", "-f", "{{.Version}} {{.Dir}}", pebble).CombinedOutput()
 	if err != nil {
 		return "", fmt.Errorf("where is Pebble? %w\n%s", err, said)
 	}
 	version, dir, _ := strings.Cut(strings.TrimSpace(string(said)), " ")
 	sum := sha256.New()
-	for _, to := range slices.Sorted(maps.Keys(lacking)) {
-		raw, err := files.ReadFile(lacking[to])
+	for _, to := range slices.Sorted(maps.Keys(missingFiles)) {
+		raw, err := files.ReadFile(missingFiles[to])
 		if err != nil {
 			return "", err
 		}
@@ -64,7 +64,7 @@ func patched(cache string) (modfile string, err error) {
 	}
 	copied := filepath.Join(cache, fmt.Sprintf("pebble-%s-%x", version, sum.Sum(nil)[:6]))
 	if _, err := os.Stat(copied); err != nil {
-		if err := patch(dir, copied); err != nil {
+		if err := copyAndPatch(dir, copied); err != nil {
 			return "", err
 		}
 	}
@@ -88,8 +88,8 @@ func patched(cache string) (modfile string, err error) {
 	return modfile, nil
 }
 
-// patch copies a module and adds the lacking files. The copy appears atomically.
-func patch(from, to string) error {
+// copyAndPatch copies a module and adds the lacking files. The copy appears atomically.
+func copyAndPatch(from, to string) error {
 	tmp := to + fmt.Sprint(".", os.Getpid())
 	defer os.RemoveAll(tmp)
 	src := os.DirFS(from)
@@ -113,7 +113,7 @@ func patch(from, to string) error {
 	if err != nil {
 		return err
 	}
-	for name, ours := range lacking {
+	for name, ours := range missingFiles {
 		raw, err := files.ReadFile(ours)
 		if err != nil {
 			return err

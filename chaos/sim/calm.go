@@ -11,9 +11,9 @@ import (
 	"qianma/cluster/simulated/contract"
 )
 
-// calm is how long the carriers may take after the last fault to acknowledge writes again, and then how long the
+// recoveryMax is how long the carriers may take after the last fault to acknowledge writes again, and then how long the
 // replicas may take to become equal.
-const calm = 10 * time.Second
+const recoveryMax = 10 * time.Second
 
 // check runs after the last fault. It requires that writes progress, that all replicas show the same newest state, and
 // that every acknowledged fact is stored exactly once, under its event id.
@@ -29,11 +29,11 @@ func (w *world) check() {
 		}
 		return ""
 	}
-	for end := w.now + calm; w.failure == "" && (w.now < w.schedule.For.D() || w.now < end && behind() != ""); {
+	for end := w.now + recoveryMax; w.failure == "" && (w.now < w.schedule.For.D() || w.now < end && behind() != ""); {
 		w.run(w.now + 100*time.Millisecond)
 	}
 	if c := behind(); w.failure == "" && c != "" {
-		w.fail("no progress: %d writes acknowledged at %s within %v of calm, the last of all at %v", t.done[c]-before[c], c, calm, t.lastAck)
+		w.fail("no progress: %d writes acknowledged at %s within %v of calm, the last of all at %v", t.done[c]-before[c], c, recoveryMax, t.lastAck)
 		return
 	}
 	t.ended = true
@@ -46,8 +46,8 @@ func (w *world) check() {
 			var next func(int)
 			next = func(i int) {
 				if i == len(origins) {
-					if t.differ = t.overdue(have); t.differ != "" {
-						w.log("%s", t.differ)
+					if t.lastDifference = t.overdue(have); t.lastDifference != "" {
+						w.log("%s", t.lastDifference)
 						w.at(w.now+time.Second, look)
 						return
 					}
@@ -61,19 +61,20 @@ func (w *world) check() {
 		})
 	}
 	w.at(w.now, look)
-	for end := w.now + calm; !done && w.now < end && w.failure == ""; {
+	for end := w.now + recoveryMax; !done && w.now < end && w.failure == ""; {
 		w.run(w.now + 100*time.Millisecond)
 	}
 	if w.failure == "" && !done {
-		w.fail("the replicas are not equal %v after the last write: %s", calm, t.differ)
+		w.fail("the replicas are not equal %v after the last write: %s", recoveryMax, t.lastDifference)
 	}
 }
 
+// compare checks the stored facts, by event id, against the acknowledgements: none is lost, changed or stored twice.
 func (w *world) compare(have map[string]string) {
 	t := w.traffic
-	for _, at := range slices.Sorted(maps.Keys(t.promised)) {
-		if have[at] != t.address[at] && (have[at] != "" || !t.mayGo(t.address[at])) {
-			w.fail("%s was %s and holds %x, not %x", at, t.promised[at], have[at], t.address[at])
+	for _, at := range slices.Sorted(maps.Keys(t.ackedLevel)) {
+		if have[at] != t.factAt[at] && (have[at] != "" || !t.isExpired(t.factAt[at])) {
+			w.fail("%s was %s and holds %x, not %x", at, t.ackedLevel[at], have[at], t.factAt[at])
 			return
 		}
 	}
@@ -89,8 +90,8 @@ func (w *world) compare(have map[string]string) {
 
 // states asks every machine for its state, again and again until all are equal.
 func (t *traffic) states(then func(equal *contract.Answer)) {
-	if t.under > 0 { // a write acknowledged after this read would seem lost
-		t.differ = fmt.Sprintf("%d writes are not done", t.under)
+	if t.inFlight > 0 { // a write acknowledged after this read would seem lost
+		t.lastDifference = fmt.Sprintf("%d writes are not done", t.inFlight)
 		t.w.at(t.w.now+50*time.Millisecond, func() { t.states(then) })
 		return
 	}
@@ -102,7 +103,7 @@ func (t *traffic) states(then func(equal *contract.Answer)) {
 			if left--; left > 0 {
 				return
 			}
-			if t.differ = t.difference(all); t.differ == "" {
+			if t.lastDifference = t.difference(all); t.lastDifference == "" {
 				then(all[0])
 				return
 			}

@@ -27,8 +27,8 @@ type disk struct {
 }
 
 type node struct {
-	names map[string]*node // of a directory; nil for a file
-	kept  map[string]*node // the names that survive a power cut
+	names        map[string]*node // of a directory; nil for a file
+	durableNames map[string]*node // the names that survive a power cut
 
 	data   []byte
 	synced int           // length that was synced
@@ -52,7 +52,7 @@ type edit struct {
 	to   *node // nil: gone
 }
 
-func newDir() *node { return &node{names: map[string]*node{}, kept: map[string]*node{}} }
+func newDir() *node { return &node{names: map[string]*node{}, durableNames: map[string]*node{}} }
 
 func newDisk(rng *rand.Rand) *disk { return &disk{rng: rng, root: newDir()} }
 
@@ -85,16 +85,16 @@ func (d *disk) edit(c ...edit) {
 func (c change) keep() {
 	for _, e := range c {
 		if e.to == nil {
-			delete(e.dir.kept, e.name)
+			delete(e.dir.durableNames, e.name)
 		} else {
-			e.dir.kept[e.name] = e.to
+			e.dir.durableNames[e.name] = e.to
 		}
 	}
 }
 
-// settle syncs a directory's names, and the changes that they depend on. For example, a file that was moved here also
+// syncDir syncs a directory's names, and the changes that they depend on. For example, a file that was moved here also
 // disappears durably from its old directory.
-func (d *disk) settle(dir *node) {
+func (d *disk) syncDir(dir *node) {
 	with := map[*node]bool{dir: true}
 	take := make([]bool, len(d.journal))
 	for i := len(d.journal) - 1; i >= 0; i-- {
@@ -133,7 +133,7 @@ func (n *node) cut(rng *rand.Rand, seen map[*node]bool) {
 		n.tear(rng)
 		return
 	}
-	n.names = maps.Clone(n.kept)
+	n.names = maps.Clone(n.durableNames)
 	for _, name := range slices.Sorted(maps.Keys(n.names)) {
 		n.names[name].cut(rng, seen)
 	}
@@ -155,7 +155,7 @@ func (n *node) clone(seen map[*node]*node) *node {
 		for _, name := range slices.Sorted(maps.Keys(n.names)) {
 			out.names[name] = n.names[name].clone(seen)
 		}
-		out.kept = maps.Clone(out.names)
+		out.durableNames = maps.Clone(out.names)
 	}
 	return out
 }
@@ -182,7 +182,7 @@ func (d *disk) loseTable() {
 	if len(tables) > 0 {
 		lost := tables[d.rng.IntN(len(tables))]
 		delete(lost.dir.names, lost.name)
-		delete(lost.dir.kept, lost.name)
+		delete(lost.dir.durableNames, lost.name)
 	}
 }
 
@@ -219,13 +219,13 @@ func (n *node) tear(rng *rand.Rand) {
 	n.synced, n.old, n.lost = len(n.data), nil, nil
 }
 
-// takes returns the duration of the next sync.
-func (d *disk) takes() time.Duration {
+// syncDuration returns the duration of the next sync.
+func (d *disk) syncDuration() time.Duration {
 	return time.Duration(float64(200*time.Microsecond) + d.rng.ExpFloat64()*float64(500*time.Microsecond+d.slow))
 }
 
-// act counts one disk operation of a process, and kills the process if a fault has chosen this operation.
-func (in *instance) act() {
+// countDiskOp counts one disk operation of a process, and kills the process if a fault has chosen this operation.
+func (in *instance) countDiskOp() {
 	in.tick()
 	in.steps++
 	if in.steps == in.dieAt {
@@ -237,7 +237,7 @@ func (in *instance) open(how int, name string) int64 {
 	d := in.h.disk
 	_, at := d.find(name)
 	if how == contract.OpenCreate || how == contract.OpenWrite && at == nil {
-		in.act()
+		in.countDiskOp()
 		parent, base := d.parent(name)
 		switch {
 		case d.full:
@@ -265,7 +265,7 @@ func (d *disk) parent(name string) (dir *node, base string) {
 }
 
 func (in *instance) write(n *node, at int, p []byte) int64 {
-	in.act()
+	in.countDiskOp()
 	if in.h.disk.full {
 		return contract.NoSpace
 	}
@@ -281,7 +281,7 @@ func (in *instance) write(n *node, at int, p []byte) int64 {
 }
 
 func (in *instance) sync(n *node) int64 {
-	in.act()
+	in.countDiskOp()
 	d := in.h.disk
 	switch {
 	case d.broken && n.names != nil:
@@ -291,7 +291,7 @@ func (in *instance) sync(n *node) int64 {
 		n.synced, n.old = len(n.data), nil
 		return contract.Broken
 	case n.names != nil:
-		d.settle(n)
+		d.syncDir(n)
 	default:
 		n.synced, n.old = len(n.data), nil
 	}
@@ -299,7 +299,7 @@ func (in *instance) sync(n *node) int64 {
 }
 
 func (in *instance) change(what int, name, other string) int64 {
-	in.act()
+	in.countDiskOp()
 	d := in.h.disk
 	dir, at := d.find(name)
 	base := path.Base(name)

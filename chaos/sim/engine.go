@@ -93,8 +93,8 @@ func export(b wazero.HostModuleBuilder, calls map[string]call) {
 
 type instanceKey struct{}
 
-// view returns a slice of a process's memory.
-func view(mem api.Memory, at, size uint64) []byte {
+// memoryAt returns a slice of a process's memory.
+func memoryAt(mem api.Memory, at, size uint64) []byte {
 	p, ok := mem.Read(uint32(at), uint32(size))
 	if !ok {
 		panic("sim: a process named memory that it does not have")

@@ -38,7 +38,7 @@ func main() {
 	flag.BoolVar(&o.shrink, "shrink", false, "look for the fewest faults with which the first failure comes, and print that schedule")
 	flag.IntVar(&o.workers, "workers", runtime.NumCPU(), "how many are played at a time")
 	flag.Parse()
-	if o.schedule != "" && !given("seeds") {
+	if o.schedule != "" && !isFlagSet("seeds") {
 		o.seeds = 0
 	}
 	ok, err := run(&o)
@@ -51,7 +51,7 @@ func main() {
 	}
 }
 
-func given(name string) (found bool) {
+func isFlagSet(name string) (found bool) {
 	flag.Visit(func(f *flag.Flag) { found = found || f.Name == name })
 	return found
 }
@@ -91,7 +91,7 @@ func (o *options) schedules() (list []*Schedule, err error) {
 		return nil, fmt.Errorf("there are no rules %q", o.rules)
 	}
 	for seed := o.from; seed < o.from+o.seeds; seed++ {
-		s := random(o.rules, seed, o.length)
+		s := randomSchedule(o.rules, seed, o.length)
 		s.Debug, s.Plant = o.debug, o.plant
 		list = append(list, s)
 	}

@@ -23,13 +23,13 @@ type network struct {
 
 // end is one side of a connection.
 type end struct {
-	id     uint64
-	in     *instance
-	peer   *end          // nil: not connected
-	to     string        // the host asked for
-	clear  time.Duration // when all sent frames will have arrived
-	held   []frame       // sent over a link that is cut
-	closed bool
+	id        uint64
+	in        *instance
+	peer      *end          // nil: not connected
+	to        string        // the host asked for
+	drainedAt time.Duration // when all sent frames will have arrived
+	held      []frame       // sent over a link that is cut
+	closed    bool
 }
 
 type frame struct {
@@ -38,7 +38,7 @@ type frame struct {
 }
 
 func newNetwork(w *world) network {
-	return network{w: w, rng: w.stream("network"), ends: map[uint64]*end{}, cuts: map[[2]string]int{},
+	return network{w: w, rng: w.randomFor("network"), ends: map[uint64]*end{}, cuts: map[[2]string]int{},
 		slow: map[[2]string]time.Duration{}, rate: map[[2]string]uint64{}, busy: map[[2]string]time.Duration{}}
 }
 
@@ -66,26 +66,26 @@ func (n *network) add(in *instance, to string) *end {
 // dial starts a connection. The process learns the result from a later frame.
 func (n *network) dial(in *instance, to string) uint64 {
 	e := n.add(in, to)
-	n.w.at(in.tick()+n.delay(in.h.name, to), func() { n.knock(e, time.Second) })
+	n.w.at(in.tick()+n.delay(in.h.name, to), func() { n.tryConnect(e, time.Second) })
 	return e.id
 }
 
-// knock is a connection attempt, like a TCP SYN. An unanswered attempt is repeated with exponential backoff.
-func (n *network) knock(e *end, again time.Duration) {
+// tryConnect is a connection attempt, like a TCP SYN. An unanswered attempt is repeated with exponential backoff.
+func (n *network) tryConnect(e *end, again time.Duration) {
 	from, to := e.in.h.name, e.to
 	h := n.w.host(to)
 	switch {
-	case e.closed || e.in.over:
-	case h == nil || h.dark || n.isCut(from, to) || n.isCut(to, from) || n.w.now < h.until:
-		n.w.at(n.w.now+again, func() { n.knock(e, 2*again) })
+	case e.closed || e.in.exited:
+	case h == nil || h.poweredOff || n.isCut(from, to) || n.isCut(to, from) || n.w.now < h.pausedUntil:
+		n.w.at(n.w.now+again, func() { n.tryConnect(e, 2*again) })
 	case h.in == nil:
-		n.w.at(n.w.now+n.delay(to, from), func() { e.in.hear(contract.Refused, e.id, nil) })
+		n.w.at(n.w.now+n.delay(to, from), func() { e.in.deliver(contract.Refused, e.id, nil) })
 	default:
 		e.peer = n.add(h.in, from)
 		e.peer.peer = e
-		h.in.hear(contract.Incoming, e.peer.id, []byte(from))
-		n.w.at(n.w.now+n.delay(to, from), func() { e.in.hear(contract.Opened, e.id, nil) })
-		e.peer.clear = n.w.now + time.Millisecond
+		h.in.deliver(contract.Incoming, e.peer.id, []byte(from))
+		n.w.at(n.w.now+n.delay(to, from), func() { e.in.deliver(contract.Opened, e.id, nil) })
+		e.peer.drainedAt = n.w.now + time.Millisecond
 	}
 }
 
@@ -108,19 +108,19 @@ func (n *network) put(e *end, now time.Duration, f frame) {
 		now = max(now, n.busy[link]) + time.Duration(len(f.body))*time.Second/time.Duration(rate)
 		n.busy[link] = now
 	}
-	e.clear = max(e.clear+1, now+n.delay(link[0], link[1]))
-	n.w.at(e.clear, func() { n.arrive(e, f) })
+	e.drainedAt = max(e.drainedAt+1, now+n.delay(link[0], link[1]))
+	n.w.at(e.drainedAt, func() { n.arrive(e, f) })
 }
 
 func (n *network) arrive(e *end, f frame) {
 	from, to := e.in.h, e.peer.in.h
 	switch {
-	case n.isCut(from.name, to.name) || len(e.held) > 0 || to.dark:
+	case n.isCut(from.name, to.name) || len(e.held) > 0 || to.poweredOff:
 		e.held = append(e.held, f)
-	case e.peer.in.over || e.peer.closed:
+	case e.peer.in.exited || e.peer.closed:
 		n.reset(e)
 	default:
-		e.peer.in.hear(f.kind, e.peer.id, f.body)
+		e.peer.in.deliver(f.kind, e.peer.id, f.body)
 	}
 	if f.kind == contract.Closed && len(e.held) == 0 {
 		delete(n.ends, e.id)
@@ -130,7 +130,7 @@ func (n *network) arrive(e *end, f frame) {
 // reset answers a frame on an unknown connection by closing the sender's end, like a TCP RST.
 func (n *network) reset(e *end) {
 	if !e.closed {
-		n.w.at(n.w.now+n.delay(e.peer.in.h.name, e.in.h.name), func() { e.in.hear(contract.Closed, e.id, nil) })
+		n.w.at(n.w.now+n.delay(e.peer.in.h.name, e.in.h.name), func() { e.in.deliver(contract.Closed, e.id, nil) })
 	}
 }
 
@@ -144,20 +144,20 @@ func (n *network) resend() {
 }
 
 func (n *network) release(e *end) {
-	if len(e.held) == 0 || e.peer == nil || n.isCut(e.in.h.name, e.peer.in.h.name) || e.peer.in.h.dark {
+	if len(e.held) == 0 || e.peer == nil || n.isCut(e.in.h.name, e.peer.in.h.name) || e.peer.in.h.poweredOff {
 		return
 	}
 	held := e.held
 	e.held = nil
-	e.clear = max(e.clear, n.w.now+time.Duration(n.rng.IntN(int(300*time.Millisecond))))
+	e.drainedAt = max(e.drainedAt, n.w.now+time.Duration(n.rng.IntN(int(300*time.Millisecond))))
 	for _, f := range held {
-		e.clear++
-		n.w.at(e.clear, func() { n.arrive(e, f) })
+		e.drainedAt++
+		n.w.at(e.drainedAt, func() { n.arrive(e, f) })
 	}
 }
 
-// gone closes the connections of a process that has ended.
-func (n *network) gone(in *instance) {
+// closeAll closes the connections of a process that has ended.
+func (n *network) closeAll(in *instance) {
 	for id := uint64(1); id <= n.last; id++ {
 		if e := n.ends[id]; e != nil && e.in == in && !e.closed {
 			n.put(e, n.w.now, frame{contract.Closed, nil})
@@ -168,10 +168,10 @@ func (n *network) gone(in *instance) {
 // poweredOn delivers held frames, so that peers learn that the host's former process is gone.
 func (n *network) poweredOn(*host) { n.resend() }
 
-// cut and mend break and restore one direction of a link.
+// cut and heal break and restore one direction of a link.
 func (n *network) cut(from, to string) { n.cuts[[2]string{from, to}]++ }
 
-func (n *network) mend(from, to string) {
+func (n *network) heal(from, to string) {
 	n.cuts[[2]string{from, to}]--
 	n.resend()
 }

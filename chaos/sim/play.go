@@ -31,13 +31,13 @@ func play(eng *engine, s *Schedule, print func(string)) outcome {
 	w := &world{eng: eng, schedule: s, trace: xxhash.New(), print: print}
 	w.network = newNetwork(w)
 	w.traffic = newTraffic(w)
-	w.road = newRoad(w)
+	w.broker = newBroker(w)
 	one, other := "unicom", ""
 	if s.Both {
 		other = "telecom"
-		w.found(other, one, second, first)
+		w.addCarrier(other, one, secondHosts, firstHosts)
 	}
-	w.found(one, other, first, second)
+	w.addCarrier(one, other, firstHosts, secondHosts)
 	for i := range s.Faults {
 		w.inject(&s.Faults[i])
 	}
@@ -53,15 +53,15 @@ func play(eng *engine, s *Schedule, print func(string)) outcome {
 
 // The machines of the carriers.
 var (
-	first  = []string{"a", "b", "c"}
-	second = []string{"d", "e", "f"}
+	firstHosts  = []string{"a", "b", "c"}
+	secondHosts = []string{"d", "e", "f"}
 )
 
-// found sets up a carrier with its clients.
-func (w *world) found(carrier, other string, names, others []string) {
+// addCarrier sets up a carrier with its clients.
+func (w *world) addCarrier(carrier, other string, names, others []string) {
 	s := w.schedule
 	for _, name := range names {
-		h := &host{w: w, name: name, rules: s.Rules, disk: newDisk(w.stream(name + "/pace"))}
+		h := &host{w: w, name: name, rules: s.Rules, disk: newDisk(w.randomFor(name + "/pace"))}
 		h.boot = contract.Boot{Name: name, Carrier: carrier, Subsystem: s.Rules, Peers: names, Tuning: s.tuning(), Debug: s.Debug}
 		if other != "" {
 			h.boot.Other, h.boot.Others = other, others
@@ -70,7 +70,7 @@ func (w *world) found(carrier, other string, names, others []string) {
 		w.at(0, h.start)
 	}
 	for range cmp.Or(s.Writers, writers) {
-		w.at(0, func() { w.traffic.write(&client{carrier, w.traffic.anybody(carrier)}) })
+		w.at(0, func() { w.traffic.write(&client{carrier, w.traffic.randomHost(carrier)}) })
 	}
 	if s.Forgets {
 		w.at(0, func() { w.traffic.vote(carrier); w.traffic.writeOld(carrier) })
@@ -80,8 +80,8 @@ func (w *world) found(carrier, other string, names, others []string) {
 	}
 }
 
-// of returns the machines of a carrier.
-func (w *world) of(carrier string) (out []*host) {
+// hostsOf returns the machines of a carrier.
+func (w *world) hostsOf(carrier string) (out []*host) {
 	for _, h := range w.hosts {
 		if h.boot.Carrier == carrier {
 			out = append(out, h)

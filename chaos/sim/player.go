@@ -15,14 +15,14 @@ type player struct {
 	o   *options
 	eng *engine
 
-	mu        sync.Mutex
-	bad       int
-	runs      int
-	simulated time.Duration
-	acks      int
-	reads     int
-	mirrored  int
-	shrunk    bool
+	mu         sync.Mutex
+	failures   int
+	runs       int
+	simulated  time.Duration
+	acks       int
+	reads      int
+	replicated int
+	shrunk     bool
 }
 
 func (p *player) all(list []*Schedule) (ok bool) {
@@ -42,8 +42,8 @@ func (p *player) all(list []*Schedule) (ok bool) {
 	close(next)
 	wait.Wait()
 	fmt.Printf("%d runs of %d schedules, %d failed; %.1f simulated minutes in %.0f s, each %.1f s of a processor; %d writes acknowledged, %d of them seen replicated, %d linearizable reads\n",
-		p.runs, len(list), p.bad, p.simulated.Minutes(), time.Since(began).Seconds(), (processorTime()-used).Seconds()/p.simulated.Minutes(), p.acks, p.mirrored, p.reads)
-	return p.bad == 0
+		p.runs, len(list), p.failures, p.simulated.Minutes(), time.Since(began).Seconds(), (processorTime()-used).Seconds()/p.simulated.Minutes(), p.acks, p.replicated, p.reads)
+	return p.failures == 0
 }
 
 func (p *player) play(s *Schedule, print func(string)) outcome {
@@ -52,17 +52,17 @@ func (p *player) play(s *Schedule, print func(string)) outcome {
 	defer p.mu.Unlock()
 	p.runs++
 	p.simulated += out.simulated
-	p.acks, p.reads, p.mirrored = p.acks+out.acks, p.reads+out.reads, p.mirrored+out.replicated
+	p.acks, p.reads, p.replicated = p.acks+out.acks, p.reads+out.reads, p.replicated+out.replicated
 	return out
 }
 
 func (p *player) one(s *Schedule) {
 	if s.Name != "" && s.Plant != "" {
-		p.guard(s)
+		p.checkFindsPlant(s)
 		return
 	}
 	first := p.play(s, p.print())
-	same := p.same(s, &first)
+	same := p.replaysEqually(s, &first)
 	if first.failure == "" && same {
 		p.say("%s: %d faults, %d writes, trace %016x", s.title(), len(s.Faults), first.acks, first.trace)
 		return
@@ -86,8 +86,8 @@ func (p *player) print() func(string) {
 	return func(line string) { fmt.Println(line) }
 }
 
-// same reports whether a second run has the same trace.
-func (p *player) same(s *Schedule, first *outcome) bool {
+// replaysEqually reports whether a second run has the same trace.
+func (p *player) replaysEqually(s *Schedule, first *outcome) bool {
 	if p.o.once && (s.Name == "" || p.o.log) {
 		return true
 	}
@@ -99,18 +99,18 @@ func (p *player) same(s *Schedule, first *outcome) bool {
 	return false
 }
 
-// guard runs a schedule that must find a plant: the run must pass without the plant and fail with it. A change of the
+// checkFindsPlant runs a schedule that must find a plant: the run must pass without the plant and fail with it. A change of the
 // code changes the course of a run, so the seeds after the schedule's own seed are tried too.
-func (p *player) guard(s *Schedule) {
+func (p *player) checkFindsPlant(s *Schedule) {
 	if err := moved[s.Plant]; err != nil {
 		p.failed(s, &outcome{failure: err.Error()})
 		return
 	}
-	sound := *s
-	sound.Plant = ""
+	unplanted := *s
+	unplanted.Plant = ""
 	if !p.o.log {
-		if out := p.play(&sound, nil); out.failure != "" {
-			p.failed(&sound, &out)
+		if out := p.play(&unplanted, nil); out.failure != "" {
+			p.failed(&unplanted, &out)
 			return
 		}
 	}
@@ -120,7 +120,7 @@ func (p *player) guard(s *Schedule) {
 	for i := range p.o.search {
 		next := *s
 		next.Seed += i
-		if out := p.play(&next, p.print()); out.failure != "" && p.same(&next, &out) {
+		if out := p.play(&next, p.print()); out.failure != "" && p.replaysEqually(&next, &out) {
 			p.say("%s: %d faults, found with seed %d: %s", s.title(), len(s.Faults), next.Seed, out.failure)
 			return
 		}
@@ -137,7 +137,7 @@ func (p *player) say(format string, args ...any) {
 // failed prints a failure and the command that reproduces it.
 func (p *player) failed(s *Schedule, out *outcome) {
 	p.mu.Lock()
-	p.bad++
+	p.failures++
 	p.mu.Unlock()
 	again := "make sim SCHEDULE=" + s.Name
 	if s.Name == "" {

@@ -17,17 +17,17 @@ import (
 
 // host is a machine with a disk and a clock, and with one process while it is up.
 type host struct {
-	w       *world
-	name    string
-	rules   string // the subsystem whose program it runs
-	boot    contract.Boot
-	disk    *disk
-	in      *instance     // nil: no process runs
-	dark    bool          // powered off: it does not even refuse connections
-	ordered bool          // a fault has ordered its process to exit at some point
-	pardon  time.Duration // until then, its process may exit because of a disk fault
-	until   time.Duration // it is stopped until then, as by SIGSTOP
-	starts  int
+	w            *world
+	name         string
+	rules        string // the subsystem whose program it runs
+	boot         contract.Boot
+	disk         *disk
+	in           *instance     // nil: no process runs
+	poweredOff   bool          // it does not even refuse connections
+	exitOrdered  bool          // a fault has ordered its process to exit at some point
+	mayExitUntil time.Duration // until then, its process may exit because of a disk fault
+	pausedUntil  time.Duration // it is stopped until then, as by SIGSTOP
+	starts       int
 
 	ahead time.Duration // offset of the wall clock
 	drift float64       // seconds that it gains each second
@@ -51,23 +51,23 @@ type instance struct {
 	random *rand.ChaCha8
 	jitter *rand.Rand
 
-	goOn   func() (struct{}, bool) // runs the process until it waits; false: it has ended
+	resume func() (struct{}, bool) // runs the process until it waits; false: it has ended
 	end    func()                  // kills the waiting process
-	wait   func(struct{}) bool     // yields to the world; false: the process must die
+	yield  func(struct{}) bool     // yields to the world; false: the process must die
 	parked bool
 	reads  bool   // parked, and to be woken by input
 	turn   uint64 // counts resumptions, so that an outdated wake-up does nothing
 	inbox  []byte
-	over   bool
+	exited bool
 	code   uint32
 	err    error
 
-	files map[int64]*node
-	next  int64
-	steps uint64 // number of its disk operations
-	dieAt uint64 // it dies at this disk operation; 0: never
-	power bool   // the power fails when it dies
-	line  bytes.Buffer
+	files           map[int64]*node
+	next            int64
+	steps           uint64 // number of its disk operations
+	dieAt           uint64 // it dies at this disk operation; 0: never
+	cutPowerAtDeath bool   // the power fails when it dies
+	line            bytes.Buffer
 }
 
 // start starts the host's process.
@@ -76,9 +76,9 @@ func (h *host) start() {
 		return
 	}
 	w := h.w
-	h.dark = false
+	h.poweredOff = false
 	h.starts++
-	rng := w.stream(h.name + string(rune(h.starts)))
+	rng := w.randomFor(h.name + string(rune(h.starts)))
 	var key [32]byte
 	for i := range key {
 		key[i] = byte(rng.Uint32())
@@ -91,16 +91,16 @@ func (h *host) start() {
 		w.fail("%v", err)
 		return
 	}
-	in.goOn, in.end = iter.Pull(in.live(string(arg)))
+	in.resume, in.end = iter.Pull(in.coroutine(string(arg)))
 	w.network.poweredOn(h)
 	w.step(in)
 }
 
-// live returns the process as a coroutine. Switching goroutines through a channel would cost more than most turns of the
+// coroutine returns the process as a coroutine. Switching goroutines through a channel would cost more than most turns of the
 // process do.
-func (in *instance) live(arg string) iter.Seq[struct{}] {
-	return func(wait func(struct{}) bool) {
-		in.wait = wait
+func (in *instance) coroutine(arg string) iter.Seq[struct{}] {
+	return func(yield func(struct{}) bool) {
+		in.yield = yield
 		eng := in.h.w.eng
 		ctx := context.WithValue(eng.ctx, instanceKey{}, in)
 		cfg := wazero.NewModuleConfig().WithName("").WithArgs(in.h.name, arg).WithStdout(in).WithStderr(in).
@@ -137,12 +137,12 @@ const (
 
 // step lets a process go on until it waits for something.
 func (w *world) step(in *instance) {
-	if in.over || !in.parked {
+	if in.exited || !in.parked {
 		return
 	}
-	if w.now < in.h.until { // paused: resume it when the pause is over
+	if w.now < in.h.pausedUntil { // paused: resume it when the pause is over
 		turn := in.turn
-		w.at(in.h.until, func() {
+		w.at(in.h.pausedUntil, func() {
 			if in.turn == turn {
 				w.step(in)
 			}
@@ -152,8 +152,8 @@ func (w *world) step(in *instance) {
 	in.now = max(in.now, w.now)
 	in.parked, in.reads = false, false
 	in.turn++
-	if _, runs := in.goOn(); !runs {
-		in.over = true
+	if _, runs := in.resume(); !runs {
+		in.exited = true
 		w.ended(in)
 	}
 }
@@ -166,15 +166,15 @@ func (w *world) ended(in *instance) {
 	}
 	h.in = nil
 	w.log("%s has ended: code %d %v", h.name, in.code, errText(in.err))
-	h.hangUp(in, in.power)
-	if in.power {
+	h.hangUp(in, in.cutPowerAtDeath)
+	if in.cutPowerAtDeath {
 		h.powerOff()
 	}
-	if in.code != exitDied && !h.ordered && !h.excused() {
+	if in.code != exitDied && !h.exitOrdered && !h.mayExit() {
 		w.fail("%s ended by itself with code %d", h.name, in.code)
 		return
 	}
-	h.ordered = false
+	h.exitOrdered = false
 	w.at(w.now+restartAfter, h.start)
 }
 
@@ -195,24 +195,24 @@ func (h *host) kill() {
 		return
 	}
 	h.in = nil
-	h.hangUp(in, h.dark)
+	h.hangUp(in, h.poweredOff)
 	in.end()
-	in.over = true
+	in.exited = true
 }
 
 // hangUp closes the connections of an ended process, as the kernel does unless the power is off.
-func (h *host) hangUp(in *instance, dark bool) {
-	if !dark {
-		h.w.network.gone(in)
+func (h *host) hangUp(in *instance, poweredOff bool) {
+	if !poweredOff {
+		h.w.network.closeAll(in)
 		h.w.traffic.hungUp(in)
 	}
 }
 
 // powerOff cuts the host's power. The disk keeps the synced data and a random part of the rest.
 func (h *host) powerOff() {
-	h.dark = true
+	h.poweredOff = true
 	h.kill()
-	h.disk.cut(h.w.stream(h.name + "/disk" + string(rune(h.starts))))
+	h.disk.cut(h.w.randomFor(h.name + "/disk" + string(rune(h.starts))))
 }
 
 // park yields to the world until the process is woken.
@@ -227,14 +227,14 @@ func (in *instance) park(until time.Duration, reads bool) {
 			}
 		})
 	}
-	if !in.wait(struct{}{}) {
+	if !in.yield(struct{}{}) {
 		panic(sys.NewExitError(exitKilled))
 	}
 }
 
-// hear appends a frame to a process's standard input, and wakes the process.
-func (in *instance) hear(kind contract.Kind, id uint64, body []byte) {
-	if in == nil || in.over {
+// deliver appends a frame to a process's standard input, and wakes the process.
+func (in *instance) deliver(kind contract.Kind, id uint64, body []byte) {
+	if in == nil || in.exited {
 		return
 	}
 	in.inbox = contract.AppendFrame(in.inbox, kind, id, body)

@@ -7,29 +7,29 @@ import (
 	"qianma/cluster/simulated/contract"
 )
 
-// road simulates the broker that carries blocks from one carrier to the other. It guarantees nothing: it drops,
+// broker simulates the broker that carries blocks from one carrier to the other. It guarantees nothing: it drops,
 // duplicates and reorders blocks, loses the blocks that it holds, and is sometimes down.
-type road struct {
-	w     *world
-	rng   *rand.Rand
-	last  map[string]uint64 // by origin: the last sequence number published
-	down  int               // how many faults keep it down
-	loses int               // percentage of blocks dropped
+type broker struct {
+	w           *world
+	rng         *rand.Rand
+	last        map[string]uint64 // by origin: the last sequence number published
+	down        int               // how many faults keep it down
+	lossPercent int               // percentage of blocks dropped
 }
 
-func newRoad(w *world) *road {
-	rng := w.stream("road")
-	return &road{w: w, rng: rng, last: map[string]uint64{}, loses: []int{0, 1, 10}[rng.IntN(3)]}
+func newBroker(w *world) *broker {
+	rng := w.randomFor("road")
+	return &broker{w: w, rng: rng, last: map[string]uint64{}, lossPercent: []int{0, 1, 10}[rng.IntN(3)]}
 }
 
-// publish takes a block from a carrier; false while the road is down.
-func (r *road) publish(in *instance, carrier, origin string, last uint64, block []byte) bool {
+// publish sends a carrier's block to the other carrier's hosts. It returns false while the broker is down.
+func (r *broker) publish(in *instance, carrier, origin string, last uint64, block []byte) bool {
 	if r.down > 0 {
 		return false
 	}
 	r.last[origin] = last
 	for _, h := range r.w.hosts {
-		if h.boot.Carrier == carrier || r.rng.IntN(100) < r.loses {
+		if h.boot.Carrier == carrier || r.rng.IntN(100) < r.lossPercent {
 			continue
 		}
 		copies := 1
@@ -40,7 +40,7 @@ func (r *road) publish(in *instance, carrier, origin string, last uint64, block 
 			d := time.Millisecond + time.Duration(r.rng.ExpFloat64()*float64(2*time.Millisecond))
 			r.w.at(in.now+d, func() {
 				if r.down == 0 {
-					h.in.hear(contract.Brought, 0, block)
+					h.in.deliver(contract.Brought, 0, block)
 				}
 			})
 		}

@@ -31,17 +31,17 @@ type Schedule struct {
 
 // calmAt is when no fault is left.
 func (s *Schedule) calmAt() time.Duration {
-	at := max(s.For.D()-calm, warmUp)
+	at := max(s.For.D()-recoveryMax, warmUp)
 	for _, f := range s.Faults {
-		if !f.stays() {
+		if !f.isPermanent() {
 			at = max(at, (f.At + f.For).D())
 		}
 	}
 	return at
 }
 
-// stays reports whether a fault is permanent. The checks must then pass while the fault is active.
-func (f *Fault) stays() bool { return f.For < 0 }
+// isPermanent reports whether a fault is permanent. The checks must then pass while the fault is active.
+func (f *Fault) isPermanent() bool { return f.For < 0 }
 
 // Span is a duration that is written 1.5s.
 type Span time.Duration
@@ -118,18 +118,18 @@ const (
 // losses are the faults that destroy synced data. A run has at most one, because two could destroy a majority's data.
 var losses = []string{"new-disk", "table-lost", "burn"}
 
-// random makes the schedule of a seed.
-func random(rules string, seed uint64, length time.Duration) *Schedule {
+// randomSchedule makes the schedule of a seed.
+func randomSchedule(rules string, seed uint64, length time.Duration) *Schedule {
 	rng := rand.New(rand.NewPCG(seed, 1))
 	s := &Schedule{Rules: rules, Seed: seed, For: Span(length), Both: seed%3 == 0, Forgets: rules == "nucleic" && seed%2 == 0}
 	// Each run uses a random subset of the kinds, so that faults of the same kind overlap more often.
 	var kinds []string
 	for _, k := range faultNames() {
-		if rng.IntN(3) > 0 && (s.Both || !faults[k].both) && faults[k].draw != nil {
+		if rng.IntN(3) > 0 && (s.Both || !faults[k].needsTwoCarriers) && faults[k].draw != nil {
 			kinds = append(kinds, k)
 		}
 	}
-	last := length - calm
+	last := length - recoveryMax
 	for at := warmUp; len(kinds) > 0; {
 		at += time.Duration(rng.ExpFloat64() * float64(faultEvery))
 		if at >= last {
@@ -142,7 +142,7 @@ func random(rules string, seed uint64, length time.Duration) *Schedule {
 		}
 		if s.Both && rng.IntN(2) == 0 { // at the other carrier
 			for i, name := range f.Who {
-				f.Who[i] = second[slices.Index(first, name)]
+				f.Who[i] = secondHosts[slices.Index(firstHosts, name)]
 			}
 		}
 		f.Do, f.At = kind, Span(at.Truncate(time.Microsecond))
@@ -152,12 +152,12 @@ func random(rules string, seed uint64, length time.Duration) *Schedule {
 	return s
 }
 
-func span(rng *rand.Rand, most time.Duration) Span {
+func randomSpan(rng *rand.Rand, most time.Duration) Span {
 	return Span(time.Duration(rng.Int64N(int64(most))).Truncate(time.Microsecond))
 }
 
-func some(rng *rand.Rand, n int) []string {
-	names := slices.Clone(first)
+func randomHosts(rng *rand.Rand, n int) []string {
+	names := slices.Clone(firstHosts)
 	rng.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
 	names = names[:n]
 	slices.Sort(names)

@@ -47,11 +47,11 @@ func TestSchedulesFitTheCode(t *testing.T) {
 // Goal: one seed is one schedule, and its faults end before the calm.
 func TestASeedIsOneSchedule(t *testing.T) {
 	for seed := range uint64(300) {
-		s, again := random("nucleic", seed, time.Minute), random("nucleic", seed, time.Minute)
+		s, again := randomSchedule("nucleic", seed, time.Minute), randomSchedule("nucleic", seed, time.Minute)
 		if !slices.EqualFunc(s.Faults, again.Faults, func(a, b Fault) bool { return a.String() == b.String() && a.At == b.At }) {
 			t.Fatalf("seed %d has two schedules", seed)
 		}
-		if s.calmAt() != time.Minute-calm {
+		if s.calmAt() != time.Minute-recoveryMax {
 			t.Errorf("seed %d: calm begins at %v", seed, s.calmAt())
 		}
 		lost := 0
@@ -68,7 +68,7 @@ func TestASeedIsOneSchedule(t *testing.T) {
 
 // Goal: what is left are the faults without which the failure does not come.
 func TestShrinkLeavesWhatIsNeeded(t *testing.T) {
-	s := random("nucleic", 4, 10*time.Minute)
+	s := randomSchedule("nucleic", 4, 10*time.Minute)
 	first, last := s.Faults[3].At, s.Faults[len(s.Faults)-2].At
 	least := shrink(s, func(s *Schedule) bool {
 		has := func(at Span) bool { return slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.At == at }) }

@@ -33,14 +33,14 @@ func person(n uint64) (p [16]byte) {
 func registered(n uint64) []byte {
 	who := person(n)
 	m := nucleicpb.Registered{
-		Tube: digits(n / 5), Person: who[:], Pool: nucleicpb.PoolTen,
+		Tube: barcode(n / 5), Person: who[:], Pool: nucleicpb.PoolTen,
 		Site: []byte("S-1"), SampledAt: epoch.Add(-6 * time.Hour).UnixMilli(), Channel: nucleicpb.ChannelCode,
 	}
 	return m.AppendFact(nil)
 }
 
-// digits returns the barcode of the nth tube.
-func digits(n uint64) []byte {
+// barcode returns the barcode of the nth tube.
+func barcode(n uint64) []byte {
 	code := []byte("T000000000")
 	for i := len(code) - 1; n > 0; i, n = i-1, n/10 {
 		code[i] += byte(n % 10)

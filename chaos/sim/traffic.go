@@ -17,25 +17,25 @@ import (
 
 // traffic holds the carriers' clients and every acknowledgement that they received.
 type traffic struct {
-	w     *world
-	rng   *rand.Rand
-	last  uint64
-	asked map[uint64]*ask
-	ended bool          // no new work
-	under int           // writes in flight
-	quiet time.Duration // clients send nothing until then
+	w        *world
+	rng      *rand.Rand
+	last     uint64
+	asked    map[uint64]*ask
+	ended    bool          // no new work
+	inFlight int           // writes in flight
+	quiet    time.Duration // clients send nothing until then
 
-	address  map[string]string        // origin#sequence -> the fact that it was given to
-	promised map[string]machine.Level // its acknowledged level; only replicated facts survive a burn
-	burned   map[string]time.Duration // when each carrier last lost its disks
-	acked    map[string][]acked       // by carrier, in the order of their answers
-	dated    map[string]int64         // the times of the facts that expire
+	factAt      map[string]string        // origin#sequence -> the fact that it was given to
+	ackedLevel  map[string]machine.Level // its acknowledged level; only replicated facts survive a burn
+	disksLostAt map[string]time.Duration // when each carrier last lost its disks
+	acked       map[string][]acked       // by carrier, in the order of their answers
+	factTimes   map[string]int64         // the times of the facts that expire
 
 	writes, acks, replicated, reads int
 	done                            map[string]int // acks by carrier
 
-	lastAck time.Duration
-	differ  string // how replicas differed when they were last asked
+	lastAck        time.Duration
+	lastDifference string // how replicas differed when they were last asked
 }
 
 // acked is an acknowledged write. Every later linearizable read must see it.
@@ -51,13 +51,13 @@ type ask struct {
 }
 
 func newTraffic(w *world) *traffic {
-	return &traffic{w: w, rng: w.stream("clients"), asked: map[uint64]*ask{}, address: map[string]string{},
-		promised: map[string]machine.Level{}, burned: map[string]time.Duration{}, acked: map[string][]acked{}, done: map[string]int{}, dated: map[string]int64{}}
+	return &traffic{w: w, rng: w.randomFor("clients"), asked: map[uint64]*ask{}, factAt: map[string]string{},
+		ackedLevel: map[string]machine.Level{}, disksLostAt: map[string]time.Duration{}, acked: map[string][]acked{}, done: map[string]int{}, factTimes: map[string]int64{}}
 }
 
 const (
-	patience = 5 * time.Second  // how long clients wait
-	keyAge   = 20 * time.Second // how long replicas remember idempotency keys at least; see tuning
+	clientTimeout = 5 * time.Second  // how long clients wait
+	keyAge        = 20 * time.Second // how long replicas remember idempotency keys at least; see tuning
 )
 
 // ask sends a request to a host's process and hands over its answer, or nil when
@@ -68,19 +68,19 @@ func (t *traffic) ask(h *host, req contract.Request, then func(*contract.Answer)
 	id := t.last
 	a := &ask{in: h.in, then: then}
 	t.asked[id] = a
-	req.Patience = patience
+	req.Patience = clientTimeout
 	raw, err := json.Marshal(req)
 	if err != nil {
 		w.fail("%v", err)
 		return
 	}
 	w.at(w.now+t.delay(), func() {
-		if a.in == nil && !h.dark { // refused
+		if a.in == nil && !h.poweredOff { // refused
 			t.settle(id, nil)
 		}
-		a.in.hear(contract.Asked, id, raw)
+		a.in.deliver(contract.Asked, id, raw)
 	})
-	w.at(w.now+patience+100*time.Millisecond, func() { t.settle(id, nil) })
+	w.at(w.now+clientTimeout+100*time.Millisecond, func() { t.settle(id, nil) })
 }
 
 // hungUp fails the pending requests to a process that has ended.
@@ -117,9 +117,9 @@ func (t *traffic) settle(id uint64, out *contract.Answer) {
 	}
 }
 
-// anybody returns a random machine of a carrier.
-func (t *traffic) anybody(carrier string) *host {
-	hosts := t.w.of(carrier)
+// randomHost returns a random machine of a carrier.
+func (t *traffic) randomHost(carrier string) *host {
+	hosts := t.w.hostsOf(carrier)
 	return hosts[t.rng.IntN(len(hosts))]
 }
 
@@ -144,12 +144,12 @@ func (t *traffic) write(c *client) {
 		return
 	}
 	t.writes++
-	t.under++
+	t.inFlight++
 	req := contract.Request{Do: contract.Propose, Commands: [][]byte{t.command()}}
 	binary.BigEndian.PutUint64(req.Key[:], t.rng.Uint64())
 	binary.BigEndian.PutUint64(req.Key[8:], uint64(t.writes))
 	t.try(c, req, t.w.now, func(r machine.Receipt) {
-		t.under--
+		t.inFlight--
 		if t.w.schedule.Both && t.rng.IntN(3) == 0 {
 			t.await(c.carrier, r)
 		}
@@ -160,13 +160,13 @@ func (t *traffic) write(c *client) {
 // command returns a command that has not been sent yet.
 func (t *traffic) command() []byte { return subsystems[t.w.schedule.Rules].command(uint64(t.writes)) }
 
-// blurt writes without waiting for the answer.
-func (t *traffic) blurt(h *host) {
+// writeOnce writes without waiting for the answer.
+func (t *traffic) writeOnce(h *host) {
 	t.writes++
-	t.under++
+	t.inFlight++
 	req := contract.Request{Do: contract.Propose, Commands: [][]byte{t.command()}}
 	t.ask(h, req, func(out *contract.Answer) {
-		t.under--
+		t.inFlight--
 		if out != nil && out.Problem == "" && out.Receipt.Last != 0 { // a write that was validated twice is a duplicate
 			t.ack(h.boot.Carrier, req.Commands, out)
 		}
@@ -179,12 +179,12 @@ func (t *traffic) try(c *client, req contract.Request, since time.Duration, done
 	t.ask(c.at, req, func(out *contract.Answer) {
 		switch {
 		case out == nil || out.Problem == string(problem.Unavailable) || out.Problem == string(problem.Unknown) || out.Problem == string(problem.Overloaded):
-			c.at = t.anybody(c.carrier)
+			c.at = t.randomHost(c.carrier)
 			t.later(100*time.Millisecond, func() { t.try(c, req, since, done) })
 		case out.Problem != "":
 			t.w.fail("a write was refused: %s: %s", out.Problem, out.Detail)
 		case out.Receipt.Last == 0 && t.w.now > since+keyAge:
-			t.under--
+			t.inFlight--
 			t.write(c)
 		default:
 			t.ack(c.carrier, req.Commands, out)
@@ -195,7 +195,7 @@ func (t *traffic) try(c *client, req contract.Request, since time.Duration, done
 
 func (t *traffic) ack(carrier string, commands [][]byte, out *contract.Answer) {
 	r, now := &out.Receipt, t.w.now
-	t.w.tell("client: a write is at %s#%d, %s", r.Origin, r.First, r.Level)
+	t.w.logUntailed("client: a write is at %s#%d, %s", r.Origin, r.First, r.Level)
 	if gap := t.w.schedule.Gap.D(); gap > 0 && t.acks > 0 && now-t.lastAck > gap {
 		t.w.fail("nothing was acknowledged for %v, which is more than %v", now-t.lastAck, gap)
 	}
@@ -208,45 +208,45 @@ func (t *traffic) ack(carrier string, commands [][]byte, out *contract.Answer) {
 	}
 	for i, c := range commands {
 		at := fmt.Sprintf("%s#%d", r.Origin, r.First+uint64(i))
-		if old, ok := t.address[at]; ok && old != string(c) {
+		if old, ok := t.factAt[at]; ok && old != string(c) {
 			t.w.fail("the address %s was given to two facts", at)
 		}
-		t.address[at] = string(c)
-		t.promise(carrier, at, r.Level, out.Sent)
-		if out.Sent >= t.burned[carrier] {
+		t.factAt[at] = string(c)
+		t.recordLevel(carrier, at, r.Level, out.Sent)
+		if out.Sent >= t.disksLostAt[carrier] {
 			t.acked[carrier] = append(t.acked[carrier], acked{c, now})
 		}
 	}
 }
 
-// promise records the level at which an event id was acknowledged.
-func (t *traffic) promise(carrier, at string, level machine.Level, said time.Duration) {
-	if level >= machine.Replicated || said >= t.burned[carrier] {
-		t.promised[at] = max(t.promised[at], level)
+// recordLevel records the level at which an event id was acknowledged.
+func (t *traffic) recordLevel(carrier, at string, level machine.Level, sentAt time.Duration) {
+	if level >= machine.Replicated || sentAt >= t.disksLostAt[carrier] {
+		t.ackedLevel[at] = max(t.ackedLevel[at], level)
 	}
 }
 
-// burn forgets a carrier's acknowledged facts that were not known to be replicated, after the carrier has lost its
+// forgetUnreplicated forgets a carrier's acknowledged facts that were not known to be replicated, after the carrier has lost its
 // disks. The carrier may reuse their event ids.
-func (t *traffic) burn(carrier string) {
-	t.burned[carrier], t.acked[carrier] = t.w.now, nil
-	for at, level := range t.promised {
+func (t *traffic) forgetUnreplicated(carrier string) {
+	t.disksLostAt[carrier], t.acked[carrier] = t.w.now, nil
+	for at, level := range t.ackedLevel {
 		if level < machine.Replicated && strings.HasPrefix(at, carrier+"/") {
-			delete(t.promised, at)
-			delete(t.address, at)
+			delete(t.ackedLevel, at)
+			delete(t.factAt, at)
 		}
 	}
 }
 
 // await has a client wait for the acknowledgement that its write is replicated to the other carrier.
 func (t *traffic) await(carrier string, r machine.Receipt) {
-	t.ask(t.anybody(carrier), contract.Request{Do: contract.Await, Receipt: r}, func(out *contract.Answer) {
+	t.ask(t.randomHost(carrier), contract.Request{Do: contract.Await, Receipt: r}, func(out *contract.Answer) {
 		if out == nil || out.Problem != "" || out.Receipt.Level < machine.Replicated {
 			return
 		}
 		t.replicated++
 		for seq := r.First; seq <= r.Last; seq++ {
-			t.promise(carrier, fmt.Sprintf("%s#%d", r.Origin, seq), machine.Replicated, out.Sent)
+			t.recordLevel(carrier, fmt.Sprintf("%s#%d", r.Origin, seq), machine.Replicated, out.Sent)
 		}
 	})
 }
@@ -277,10 +277,10 @@ func (t *traffic) read(carrier string) {
 		want = append(want, all[at])
 		req.Facts = append(req.Facts, all[at].command)
 	}
-	h, asked := t.anybody(carrier), t.w.now
+	h, asked := t.randomHost(carrier), t.w.now
 	t.ask(h, req, func(out *contract.Answer) {
 		defer again()
-		if out == nil || out.Problem != "" || asked <= t.burned[carrier] {
+		if out == nil || out.Problem != "" || asked <= t.disksLostAt[carrier] {
 			return
 		}
 		t.reads++

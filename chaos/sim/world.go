@@ -14,17 +14,17 @@ import (
 // world is one run: processes, disks, network and clients under one clock. Either the world or exactly one process's
 // coroutine runs at any moment, so the schedule alone determines what happens.
 type world struct {
-	eng      *engine
-	schedule *Schedule
-	now      time.Duration
-	events   events
-	order    uint64
-	hosts    []*host
-	network  network
-	traffic  *traffic
-	road     *road
-	parts    map[string]string // machine names by role (see cast); nil: not assigned yet
-	failure  string
+	eng        *engine
+	schedule   *Schedule
+	now        time.Duration
+	events     events
+	order      uint64
+	hosts      []*host
+	network    network
+	traffic    *traffic
+	broker     *broker
+	hostOfRole map[string]string // machine names by role (see resolveRoles); nil: not assigned yet
+	failure    string
 
 	trace *xxhash.Digest
 	print func(string) // nil: only the log's tail is kept
@@ -80,14 +80,14 @@ func (w *world) fail(format string, args ...any) {
 	}
 }
 
-// stream returns a separate random number generator for one purpose, so that removing a fault changes the rest of the
+// randomFor returns a separate random number generator for one purpose, so that removing a fault changes the rest of the
 // run as little as possible.
-func (w *world) stream(purpose string) *rand.Rand {
+func (w *world) randomFor(purpose string) *rand.Rand {
 	return rand.New(rand.NewPCG(w.schedule.Seed, xxhash.Sum64String(purpose)))
 }
 
-// note adds values to the trace hash, which must be equal in two runs of one schedule.
-func (w *world) note(kind byte, numbers ...uint64) {
+// hashValues adds values to the trace hash, which must be equal in two runs of one schedule.
+func (w *world) hashValues(kind byte, numbers ...uint64) {
 	var b [8 * 6]byte
 	p := append(b[:0], kind)
 	for _, n := range numbers {
@@ -99,8 +99,8 @@ func (w *world) note(kind byte, numbers ...uint64) {
 // tailLines is how much of the log a failure shows.
 const tailLines = 25
 
-// tell logs a line without keeping it in the tail that a failure shows.
-func (w *world) tell(format string, args ...any) string {
+// logUntailed logs a line without keeping it in the tail that a failure shows.
+func (w *world) logUntailed(format string, args ...any) string {
 	line := fmt.Sprintf("%12.6f ", w.now.Seconds()) + strings.TrimRight(fmt.Sprintf(format, args...), "\n")
 	_, _ = w.trace.WriteString(line)
 	if w.print != nil {
@@ -110,7 +110,7 @@ func (w *world) tell(format string, args ...any) string {
 }
 
 func (w *world) log(format string, args ...any) {
-	line := w.tell(format, args...)
+	line := w.logUntailed(format, args...)
 	if w.tail = append(w.tail, line); len(w.tail) > 2*tailLines {
 		w.tail = append([]string(nil), w.tail[tailLines:]...)
 	}

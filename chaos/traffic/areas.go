@@ -24,15 +24,15 @@ var showAreas = displayapi.ShowAreas(displayapi.ShowAreasParams{Division: synthe
 func (p *Probes) DeclareAreas() {
 	for i, carrier := range p.topo.Carriers {
 		c := &probe{Probes: p, id: 6000 + i, carrier: carrier, rand: rand.New(rand.NewPCG(p.seed, uint64(6000+i)))}
-		p.wg.Go(func() { c.live((*probe).declareArea) })
+		p.wg.Go(func() { c.loop((*probe).declareArea) })
 	}
 }
 
 func (c *probe) declareArea() {
-	defer c.rest(time.Second)
-	words := fmt.Sprintf("演练（非真实风险区）%d-%d", c.begins.Unix(), time.Since(c.begins)/(2*time.Second)%areasMax)
+	defer c.sleep(time.Second)
+	words := fmt.Sprintf("演练（非真实风险区）%d-%d", c.startedAt.Unix(), time.Since(c.startedAt)/(2*time.Second)%areasMax)
 	c.decideArea(model.Declare, words, displayapi.DeclareArea(displayapi.AreaDeclaration{
-		Division: synthetic.County, Words: words, Grade: "high", From: c.begins.Format(time.RFC3339), Until: c.begins.Add(areaLife).Format(time.RFC3339),
+		Division: synthetic.County, Words: words, Grade: "high", From: c.startedAt.Format(time.RFC3339), Until: c.startedAt.Add(areaLife).Format(time.RFC3339),
 		Operator: localOfficer, Approver: secondOfficer, Source: synthetic.Prefecture,
 	}))
 	for _, a := range fetch(c, showAreas).Areas {
@@ -52,13 +52,13 @@ func (c *probe) declareArea() {
 
 func (c *probe) decideArea(kind model.Kind, words string, decision displayWrite) {
 	op := model.Op{Client: c.id, Kind: kind, Carrier: c.carrier, Areas: []string{words}, Start: c.h.Now()}
-	op.Outcome = c.tell(c.carrier, decision)
+	op.Outcome = c.sendOutcome(c.carrier, decision)
 	op.End = c.h.Now()
 	c.h.Add(op)
 }
 
-// lastAreas reads the areas at every carrier, if the drill has declared any.
-func (c *probe) lastAreas() error {
+// finalAreas reads the areas at every carrier, if the drill has declared any.
+func (c *probe) finalAreas() error {
 	if !slices.ContainsFunc(c.h.Ops, func(op model.Op) bool { return op.Kind == model.Declare }) {
 		return nil
 	}

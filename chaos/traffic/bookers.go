@@ -30,7 +30,7 @@ func (p *Probes) Book(ctx context.Context, seats int) error {
 	}
 	for i := range bookersPerCarrier * len(p.topo.Carriers) {
 		c := &probe{Probes: p, id: 5000 + i, carrier: p.topo.Carriers[i/bookersPerCarrier], rand: rand.New(rand.NewPCG(p.seed, uint64(5000+i)))}
-		p.wg.Go(func() { c.live((*probe).book) })
+		p.wg.Go(func() { c.loop((*probe).book) })
 	}
 	return nil
 }
@@ -40,14 +40,14 @@ func (p *Probes) CloseSite(ctx context.Context) error {
 	return p.publish(context.WithoutCancel(ctx), nucleicapi.Listing{State: "closed"})
 }
 
-func (p *Probes) site() string { return fmt.Sprintf("drill-%d", p.begins.UnixMilli()) }
+func (p *Probes) site() string { return fmt.Sprintf("drill-%d", p.startedAt.UnixMilli()) }
 
 func (p *Probes) publish(ctx context.Context, site nucleicapi.Listing) error {
 	site.Site, site.Name, site.Division = p.site(), "演练点位（请勿前往）", synthetic.Prefecture
 	publish := nucleicapi.PublishSites(nucleicapi.PublishSitesRequest{Rows: []nucleicapi.Listing{site}}).Replicated(replicationWait)
 	for _, node := range p.topo.Select("", "nucleic") {
-		var told nucleicapi.WriteAnswer
-		if raw, err := p.ask(ctx, node, publish, ""); err == nil && json.Unmarshal(raw, &told) == nil && told.Accepted+told.Duplicate == 1 {
+		var answer nucleicapi.WriteAnswer
+		if raw, err := p.ask(ctx, node, publish, ""); err == nil && json.Unmarshal(raw, &answer) == nil && answer.Accepted+answer.Duplicate == 1 {
 			return nil
 		}
 	}
@@ -57,7 +57,7 @@ func (p *Probes) publish(ctx context.Context, site nucleicapi.Listing) error {
 // book has a new person book a seat. One person in four then cancels.
 func (c *probe) book() {
 	op := model.Op{Client: c.id, Kind: model.Book, Carrier: c.carrier, Person: firstBooker + c.id<<20 + c.seq, Key: c.key()}
-	start := c.begins.Truncate(slotLength).Add((2 + time.Since(c.begins)/slotRush) * slotLength)
+	start := c.startedAt.Truncate(slotLength).Add((2 + time.Since(c.startedAt)/slotRush) * slotLength)
 	person := c.person(op.Person).String()
 	book := nucleicapi.Book(nucleicapi.BookingRequest{Person: person, Site: c.site(), Start: start.Format(time.RFC3339)})
 	c.do(&op, book, func(raw []byte) error { return json.Unmarshal(raw, &op.Booking) })
@@ -67,8 +67,8 @@ func (c *probe) book() {
 	}
 }
 
-// lastBookings looks up, at every carrier, everybody who may have a seat.
-func (c *probe) lastBookings() error {
+// finalBookings looks up, at every carrier, everybody who may have a seat.
+func (c *probe) finalBookings() error {
 	for _, asked := range c.h.Ops {
 		if asked.Kind != model.Book || asked.Outcome == model.Refused {
 			continue

@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	firstGlancer  = 9000    // number of the first client
-	firstGlanced  = 1 << 42 // number of the first person
-	strangersEach = 1 << 24 // range of person numbers reserved for each client
+	firstCodeClient   = 9000    // number of the first client
+	firstCodePerson   = 1 << 42 // number of the first person
+	uncachedPerClient = 1 << 24 // range of person numbers reserved for each client
 )
 
 // WatchCodeServers has phones query every code server until the probes stop. They ask for the codes of a restricted
@@ -25,29 +25,29 @@ func (p *Probes) WatchCodeServers(ctx context.Context) error {
 		return errors.New("the province runs no code servers")
 	}
 	client := func(n int, carrier string) *probe {
-		return &probe{Probes: p, id: firstGlancer + n, carrier: carrier, rand: rand.New(rand.NewPCG(p.seed, uint64(firstGlancer+n)))}
+		return &probe{Probes: p, id: firstCodeClient + n, carrier: carrier, rand: rand.New(rand.NewPCG(p.seed, uint64(firstCodeClient+n)))}
 	}
 	c := client(0, p.topo.Carriers[0])
-	contact, patient, healthy := &guard{person: firstGlanced}, &guard{person: firstGlanced + 1}, &guard{person: firstGlanced + 2}
-	if !c.found(healthy, c.carrier, "negative") || !c.restrict(contact) || !c.infect(patient) {
+	contact, patient, healthy := &colourProbe{person: firstCodePerson}, &colourProbe{person: firstCodePerson + 1}, &colourProbe{person: firstCodePerson + 2}
+	if !c.reportTest(healthy, c.carrier, "negative") || !c.restrict(contact) || !c.infect(patient) {
 		return errors.New("the people who ask the code servers could not be given their colours")
 	}
 	for i, server := range servers {
 		if err := errors.Join(c.awaitRed(server, p.person(contact.person)), c.awaitRed(server, p.person(patient.person))); err != nil {
 			return err
 		}
-		stranger := firstGlanced + (1+i)*strangersEach
-		untested, err := c.viewAt(server, stranger) // the rule set decides the colour of an untested person
+		uncached := firstCodePerson + (1+i)*uncachedPerClient
+		untested, err := c.viewAt(server, uncached) // the rule set decides the colour of an untested person
 		if err != nil {
 			return err
 		}
 		p.wg.Go(func() {
-			client(1+i, server.Carrier).live(func(c *probe) {
-				stranger++
-				c.glance(server, contact.person, "red")
-				c.glance(server, patient.person, "red")
-				c.glance(server, healthy.person, "green")
-				c.glance(server, stranger, untested.Colour)
+			client(1+i, server.Carrier).loop(func(c *probe) {
+				uncached++
+				c.askCodeServer(server, contact.person, "red")
+				c.askCodeServer(server, patient.person, "red")
+				c.askCodeServer(server, healthy.person, "green")
+				c.askCodeServer(server, uncached, untested.Colour)
 			})
 		})
 	}
@@ -59,17 +59,17 @@ func (c *probe) viewAt(server topology.Process, person int) (*model.View, error)
 	if err != nil {
 		return nil, err
 	}
-	v, _, err := view(raw)
+	v, _, err := parseCode(raw)
 	return v, err
 }
 
-func (c *probe) glance(server topology.Process, person int, colour string) {
+func (c *probe) askCodeServer(server topology.Process, person int, colour string) {
 	op := model.Op{Client: c.id, Kind: model.Glance, Carrier: c.carrier, Node: server.Name, Person: person, Colour: colour, Start: c.h.Now(), Outcome: model.Refused}
 	var err error
 	if op.View, err = c.viewAt(server, person); c.ctx.Err() != nil {
 		return // the drill is over
 	}
-	c.settle(&op, err)
+	c.recordAttempt(&op, err)
 	op.End = c.h.Now()
 	c.h.Add(op)
 }

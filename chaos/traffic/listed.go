@@ -29,8 +29,8 @@ func (p *Probes) PutOnList(ctx context.Context, n int) error {
 		people[i] = p.person(firstListed + i)
 	}
 	c := &probe{Probes: p, id: 1000, carrier: p.topo.Carriers[0], rand: rand.New(rand.NewPCG(p.seed, 1000))}
-	p.bigList = c.propose(fmt.Sprintf("drill-%d", p.begins.UnixMilli()), people)
-	if p.bigList == "" || c.tell(c.carrier, listApproval(p.bigList, n)) != model.OK {
+	p.bigList = c.propose(fmt.Sprintf("drill-%d", p.startedAt.UnixMilli()), people)
+	if p.bigList == "" || c.sendOutcome(c.carrier, listApproval(p.bigList, n)) != model.OK {
 		return errors.New("the list could not be put in force")
 	}
 	displays := slices.Concat(p.topo.Select("", catalog.Display), p.topo.Select("", catalog.CodeServer))
@@ -44,16 +44,16 @@ func (p *Probes) PutOnList(ctx context.Context, n int) error {
 		d, person := &displays[i%len(displays)], firstListed+i*n/phones
 		phone := &probe{Probes: p, id: c.id + 1 + i, carrier: d.Carrier, only: d, rand: rand.New(rand.NewPCG(p.seed, uint64(c.id+1+i)))}
 		p.h.Add(model.Op{Client: phone.id, Kind: model.Restrict, Person: person, Colour: "red", Outcome: model.OK, End: p.h.Now()})
-		p.wg.Go(func() { phone.live(func(c *probe) { c.showListed(person) }) })
+		p.wg.Go(func() { phone.loop(func(c *probe) { c.showListed(person) }) })
 	}
 	return nil
 }
 
 // awaitRed waits until a display shows a person red.
 func (c *probe) awaitRed(d topology.Process, person identity.Person) error {
-	for until := c.h.Now() + finalMax; c.ctx.Err() == nil && c.h.Now() < until; c.rest(pace) {
+	for until := c.h.Now() + finalMax; c.ctx.Err() == nil && c.h.Now() < until; c.sleep(pace) {
 		if raw, err := c.ask(c.ctx, d, showCode(person, ""), ""); err == nil {
-			if v, _, err := view(raw); err == nil && v.Colour == "red" {
+			if v, _, err := parseCode(raw); err == nil && v.Colour == "red" {
 				return nil
 			}
 		}
@@ -64,7 +64,7 @@ func (c *probe) awaitRed(d topology.Process, person identity.Person) error {
 func (c *probe) showListed(person int) {
 	op := model.Op{Client: c.id, Kind: model.Show, Carrier: c.carrier, Person: person}
 	c.do(&op, showCode(c.person(person), ""), func(raw []byte) (err error) {
-		op.View, _, err = view(raw)
+		op.View, _, err = parseCode(raw)
 		return err
 	})
 }

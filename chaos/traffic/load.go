@@ -83,9 +83,9 @@ type Load struct {
 	Tries  []Try
 }
 
-// absentMost is how long the read-back waits for a carrier that does not answer. A process that the drill broke may
+// absentMax is how long the read-back waits for a carrier that does not answer. A process that the drill broke may
 // return late: each query may take a minute, and missing tests are looked for during another minute.
-const absentMost = 5 * time.Minute
+const absentMax = 5 * time.Minute
 
 // boothConnections is how many connections booths keep to each node, as in `qianma load booth`.
 const boothConnections = 128
@@ -149,14 +149,14 @@ func Run(ctx context.Context, o Options) (*Load, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &tap{h: o.History, surge: o.Surge, began: map[*drive.Op]time.Duration{}, last: map[*drive.Op]int{}}
+	t := &recorder{h: o.History, surge: o.Surge, began: map[*drive.Op]time.Duration{}, last: map[*drive.Op]int{}}
 	settings := o.settings(system, people)
 	settings.Wrap = func(target drive.Target) drive.Target {
 		t.Target = target
 		return t
 	}
-	result, book, err := loadtest.Run(ctx, settings)
-	return &Load{result, book, t.tries}, err
+	result, acked, err := loadtest.Run(ctx, settings)
+	return &Load{result, acked, t.tries}, err
 }
 
 func (o *Options) settings(system loadtest.System, people *population.People) loadtest.Options {
@@ -169,7 +169,7 @@ func (o *Options) settings(system loadtest.System, people *population.People) lo
 	}
 	out := loadtest.Options{Settings: s, System: system, Out: o.Out, Settle: o.Settle, Rest: o.Rest,
 		Shared: true, // the drill makes other writes beside its load
-		Absent: absentMost, Begun: o.Begun, Until: o.Until, Live: o.Live, Progress: o.Progress}
+		Absent: absentMax, Begun: o.Begun, Until: o.Until, Live: o.Live, Progress: o.Progress}
 	if b := o.Shape.Booths; b != nil {
 		out.Profile, out.Rate, out.Ease, out.Askers, out.Cold, out.Watches = "booth", b.Rate, b.Ease, b.Phones, 1, -1
 		out.Drive.Tries, out.Drive.Patience, out.Drive.Open = 100, time.Minute, 1_000_000
@@ -189,8 +189,8 @@ func (o *Options) settings(system loadtest.System, people *population.People) lo
 	return out
 }
 
-// tap wraps a target and records every attempt. Like any target, it is used only by the driver's goroutine.
-type tap struct {
+// recorder wraps a target and records every attempt. Like any target, it is used only by the driver's goroutine.
+type recorder struct {
 	drive.Target
 	h     *model.History
 	surge bool
@@ -200,12 +200,12 @@ type tap struct {
 	last  map[*drive.Op]int // index of an operation's last try
 }
 
-func (t *tap) Begin(start time.Time) {
+func (t *recorder) Begin(start time.Time) {
 	t.start = start.Sub(t.h.Start)
 	t.Target.Begin(start)
 }
 
-func (t *tap) Start(op *drive.Op) {
+func (t *recorder) Start(op *drive.Op) {
 	t.began[op] = t.h.Now()
 	if i, ok := t.last[op]; ok && op.Tries > 1 {
 		t.tries[i].Again = true
@@ -213,7 +213,7 @@ func (t *tap) Start(op *drive.Op) {
 	t.Target.Start(op)
 }
 
-func (t *tap) Poll(wait time.Duration, done func(*drive.Op)) error {
+func (t *recorder) Poll(wait time.Duration, done func(*drive.Op)) error {
 	return t.Target.Poll(wait, func(op *drive.Op) {
 		t.last[op] = len(t.tries)
 		t.tries = append(t.tries, Try{

@@ -32,8 +32,8 @@ func (p *Probes) listed(reference string, n int) identity.Person {
 	return p.person(1<<40 + client<<24 + list*listSize + n)
 }
 
-// decide takes one list from its first row to its last release.
-func (c *probe) decide(o *officer) {
+// runList takes one list from its first row to its last release.
+func (c *probe) runList(o *officer) {
 	o.lists++
 	reference := fmt.Sprintf("drill-%d-%d", c.id, o.lists)
 	people := make([]identity.Person, listSize)
@@ -47,25 +47,25 @@ func (c *probe) decide(o *officer) {
 	c.mu.Lock()
 	c.lists = append(c.lists, reference)
 	c.mu.Unlock()
-	if c.decided(model.Impose, reference, everybody, c.carrier, listApproval(list, listSize)) != model.OK {
+	if c.recordDecision(model.Impose, reference, everybody, c.carrier, listApproval(list, listSize)) != model.OK {
 		return
 	}
 	first := displayapi.Freeing{
 		Person: c.listed(reference, 0).String(), List: list, Reason: drillReason, Evidence: drillReason,
 		Operator: localOfficer, Approver: secondOfficer, Source: synthetic.Prefecture,
 	}
-	c.decided(model.Lift, reference, 1, c.anywhere(), displayapi.ReleaseBatch(displayapi.ReleaseBatchRequest{Rows: []displayapi.Freeing{first}}))
+	c.recordDecision(model.Lift, reference, 1, c.randomCarrier(), displayapi.ReleaseBatch(displayapi.ReleaseBatchRequest{Rows: []displayapi.Freeing{first}}))
 	c.appeal(reference)
 	if o.lists%3 == 0 {
-		c.decided(model.Lift, reference, everybody, c.anywhere(), listWithdrawal(list))
+		c.recordDecision(model.Lift, reference, everybody, c.randomCarrier(), listWithdrawal(list))
 	}
-	c.rest(listEvery)
+	c.sleep(listEvery)
 }
 
 // propose opens a list, sends its rows twice and returns its id, or "" unless all rows are known to be stored.
 func (c *probe) propose(reference string, people []identity.Person) (list string) {
 	opening := displayapi.ListOpening{Source: synthetic.Prefecture, Reference: reference, Reason: "confirmed", Title: drillReason, Operator: localOfficer}
-	if c.tell(c.carrier, displayapi.OpenList(opening)) != model.OK {
+	if c.sendOutcome(c.carrier, displayapi.OpenList(opening)) != model.OK {
 		return ""
 	}
 	all := fetch(c, displayapi.ShowLists(displayapi.ShowListsParams{Source: synthetic.Prefecture, State: "waiting"}))
@@ -80,7 +80,7 @@ func (c *probe) propose(reference string, people []identity.Person) (list string
 			rows = append(rows, displayapi.ListRow{List: list, Person: p.String()})
 		}
 		for range 2 {
-			if list == "" || c.tell(c.carrier, displayapi.AddListRows(displayapi.AddListRowsRequest{Rows: rows})) != model.OK {
+			if list == "" || c.sendOutcome(c.carrier, displayapi.AddListRows(displayapi.AddListRowsRequest{Rows: rows})) != model.OK {
 				return ""
 			}
 		}
@@ -91,45 +91,45 @@ func (c *probe) propose(reference string, people []identity.Person) (list string
 // appeal files an appeal for the second person of a list, and accepts the appeal.
 func (c *probe) appeal(reference string) {
 	who := c.listed(reference, 1).String()
-	if c.tell(c.carrier, displayapi.FileAppeal(displayapi.FileAppealRequest{Person: who, Text: drillReason})) != model.OK {
+	if c.sendOutcome(c.carrier, displayapi.FileAppeal(displayapi.FileAppealRequest{Person: who, Text: drillReason})) != model.OK {
 		return
 	}
 	all := fetch(c, displayapi.ShowAppeals(displayapi.ShowAppealsParams{Person: who}))
 	if len(all.Appeals) > 0 {
-		c.decided(model.Lift, reference, 2, c.carrier, displayapi.AnswerAppeal(all.Appeals[0].Appeal, displayapi.AnswerAppealRequest{
+		c.recordDecision(model.Lift, reference, 2, c.carrier, displayapi.AnswerAppeal(all.Appeals[0].Appeal, displayapi.AnswerAppealRequest{
 			Person: who, Outcome: "accepted", Reason: drillReason, Operator: localOfficer, Approver: secondOfficer, Source: synthetic.Prefecture,
 		}))
 	}
 }
 
-// decided sends an officer's decision and records its outcome in the history.
-func (c *probe) decided(kind model.Kind, reference string, members uint64, carrier string, write displayWrite) model.Outcome {
+// recordDecision sends an officer's decision and records its outcome in the history.
+func (c *probe) recordDecision(kind model.Kind, reference string, members uint64, carrier string, write displayWrite) model.Outcome {
 	op := model.Op{Client: c.id, Kind: kind, Carrier: carrier, List: reference, Members: members, Start: c.h.Now()}
-	op.Outcome, op.Receipt = c.order(carrier, write)
+	op.Outcome, op.Receipt = c.sendDecision(carrier, write)
 	op.End = c.h.Now()
 	c.h.Add(op)
 	return op.Outcome
 }
 
-func (c *probe) tell(carrier string, write displayWrite) model.Outcome {
-	outcome, _ := c.order(carrier, write)
+func (c *probe) sendOutcome(carrier string, write displayWrite) model.Outcome {
+	outcome, _ := c.sendDecision(carrier, write)
 	return outcome
 }
 
-// order sends an officer's write. A process may refuse it because earlier writes have not reached it yet, so a refused
+// sendDecision sends an officer's write. A process may refuse it because earlier writes have not reached it yet, so a refused
 // write is retried. Each retry has a new idempotency key, because the old key would replay the refusal.
-func (c *probe) order(carrier string, write displayWrite) (model.Outcome, *model.Receipt) {
-	for until := c.h.Now() + patience; ; c.rest(pace) {
+func (c *probe) sendDecision(carrier string, write displayWrite) (model.Outcome, *model.Receipt) {
+	for until := c.h.Now() + operationMax; ; c.sleep(pace) {
 		op := model.Op{Client: c.id, Kind: model.Restrict, Carrier: carrier, Key: c.key()}
-		c.do(&op, write.Replicated(replicationWait), func(raw []byte) error { return taken(&op, raw) })
+		c.do(&op, write.Replicated(replicationWait), func(raw []byte) error { return readReceipt(&op, raw) })
 		if op.Outcome != model.Refused || c.ctx.Err() != nil || c.h.Now() > until {
 			return op.Outcome, op.Receipt
 		}
 	}
 }
 
-// taken parses a response: it fails if a row was rejected, and otherwise stores the receipt with the lowest level.
-func taken(op *model.Op, raw []byte) error {
+// readReceipt parses a response: it fails if a row was rejected, and otherwise stores the receipt with the lowest level.
+func readReceipt(op *model.Op, raw []byte) error {
 	var a struct {
 		Rejected int
 		Rows     []struct{ Code string }
@@ -140,7 +140,7 @@ func taken(op *model.Op, raw []byte) error {
 		return err
 	}
 	if a.Rejected > 0 && len(a.Rows) > 0 {
-		return &errTry{code: a.Rows[0].Code, sure: true, last: true}
+		return &attemptError{code: a.Rows[0].Code, noEffect: true, final: true}
 	}
 	if a.Receipt == nil && len(a.Receipts) > 0 {
 		a.Receipt = &a.Receipts[0]
@@ -161,11 +161,11 @@ func fetch[T any](c *probe, read displayapi.Operation[T]) (response T) {
 	return response
 }
 
-// lastLook asks each carrier for the codes of everybody on a list.
-func (c *probe) lastLook(ctx context.Context, reference string) error {
+// finalCodes asks each carrier for the codes of everybody on a list.
+func (c *probe) finalCodes(ctx context.Context, reference string) error {
 	for n := range listSize {
 		for _, carrier := range c.topo.Carriers {
-			for until := c.h.Now() + finalMax; !c.lookAt(carrier, reference, n); c.rest(pace) {
+			for until := c.h.Now() + finalMax; !c.readFinalCode(carrier, reference, n); c.sleep(pace) {
 				if ctx.Err() != nil || c.h.Now() > until {
 					return fmt.Errorf("the codes of the list %s could not be read at %s after the quiet period", reference, carrier)
 				}
@@ -175,11 +175,11 @@ func (c *probe) lastLook(ctx context.Context, reference string) error {
 	return nil
 }
 
-func (c *probe) lookAt(carrier, reference string, n int) bool {
+func (c *probe) readFinalCode(carrier, reference string, n int) bool {
 	op := model.Op{Client: c.id, Kind: model.Show, Carrier: carrier, List: reference, Members: 1 << n, Final: true}
 	c.do(&op, showCode(c.listed(reference, n), ""), func(raw []byte) (err error) {
-		if op.View, _, err = view(raw); err == nil && (op.View.Stale || op.View.Behind) {
-			err = &errTry{code: "stale", sure: true}
+		if op.View, _, err = parseCode(raw); err == nil && (op.View.Stale || op.View.Behind) {
+			err = &attemptError{code: "stale", noEffect: true}
 		}
 		return err
 	})

@@ -20,37 +20,37 @@ import (
 )
 
 // Probes are clients whose every operation is recorded. They are few and slow, because the recorded history finds
-// violations, not the volume. Tables write and read tubes. Phones each follow one person across all nodes of both
-// carriers. Guards track people whose colour is known (guard.go), and officers decide on lists of people (officer.go).
+// violations, not the volume. Sampling tables write and read tubes. Phones each follow one person across all nodes of
+// both carriers. Colour probes track people whose colour is known (guard.go), and officers decide on lists (officer.go).
 type Probes struct {
-	h       *model.History
-	topo    *topology.Topology
-	passes  *access.Passes
-	seed    uint64
-	base    uint64       // first tube number
-	http    *http.Client // sends the access token of the role that each path needs
-	phones  *http.Client // sends a citizen's access token that is valid for any person
-	begins  time.Time
-	bigList string // the list that PutOnList made; "": none
+	h         *model.History
+	topo      *topology.Topology
+	passes    *access.Passes
+	seed      uint64
+	base      uint64       // first tube number
+	http      *http.Client // sends the access token of the role that each path needs
+	phones    *http.Client // sends a citizen's access token that is valid for any person
+	startedAt time.Time
+	bigList   string // the list that PutOnList made; "": none
 
 	ctx  context.Context
 	stop context.CancelFunc
 	wg   sync.WaitGroup
 
-	mu   sync.Mutex // protects the fields below
-	next uint64     // counter of tubes
-	used []string   // the tables' tubes with an acknowledged write, for the final read
+	mu         sync.Mutex // protects the fields below
+	next       uint64     // counter of tubes
+	ackedTubes []string   // the tables' tubes with an acknowledged write, for the final read
 	// lists holds the references of lists that may have been approved, for the final read.
 	lists []string
 }
 
 // Bounds of a probe.
 const (
-	tryMax   = 5 * time.Second  // one request
-	patience = 20 * time.Second // one operation, with all its tries
-	finalMax = 2 * time.Minute  // the final read of a tube; long, because a slow answer is not data loss
-	pace     = 150 * time.Millisecond
-	tubeSize = 10
+	tryMax       = 5 * time.Second  // one request
+	operationMax = 20 * time.Second // one operation, with all its tries
+	finalMax     = 2 * time.Minute  // the final read of a tube; long, because a slow answer is not data loss
+	pace         = 150 * time.Millisecond
+	tubeSize     = 10
 )
 
 // tubesApart keeps the probes' tubes clear of the load's.
@@ -61,35 +61,35 @@ func newProbes(topo *topology.Topology, passes *access.Passes, h *model.History,
 		return &http.Client{Timeout: tryMax, Transport: passes.Transport(&http.Transport{MaxIdleConnsPerHost: 4, IdleConnTimeout: 30 * time.Second}, as...)}
 	}
 	return &Probes{
-		h: h, topo: topo, passes: passes, seed: seed, begins: time.Now(), base: population.TubeBase(time.Now()) + tubesApart,
+		h: h, topo: topo, passes: passes, seed: seed, startedAt: time.Now(), base: population.TubeBase(time.Now()) + tubesApart,
 		http: client(), phones: client(access.Citizen),
 	}
 }
 
-// Begin starts the probes; Close stops them.
-func Begin(topo *topology.Topology, passes *access.Passes, h *model.History, seed uint64) *Probes {
+// StartProbes starts the probes; Close stops them.
+func StartProbes(topo *topology.Topology, passes *access.Passes, h *model.History, seed uint64) *Probes {
 	p := newProbes(topo, passes, h, seed)
 	p.ctx, p.stop = context.WithCancel(context.Background())
 	n := 0
 	loop := func(carrier string, step func(*probe)) {
 		n++
 		c := &probe{Probes: p, id: n, carrier: carrier, rand: rand.New(rand.NewPCG(seed, uint64(n)))}
-		p.wg.Go(func() { c.live(step) })
+		p.wg.Go(func() { c.loop(step) })
 	}
 	for i, carrier := range topo.Carriers {
 		t := new(table)
 		loop(carrier, func(c *probe) { c.write(t) })
 		loop(carrier, func(c *probe) { c.write(t) })
-		loop(carrier, func(c *probe) { c.look(t) })
+		loop(carrier, func(c *probe) { c.readOpenTube(t) })
 		for k := range 2 {
 			f := &phone{person: 1 + 2*i + k}
 			loop(carrier, func(c *probe) { c.follow(f) })
 		}
 		o := new(officer)
-		loop(carrier, func(c *probe) { c.decide(o) })
-		for k, known := range []guard{restricted, []guard{infected, freed}[i%2]} {
+		loop(carrier, func(c *probe) { c.runList(o) })
+		for k, known := range []colourProbe{restricted, []colourProbe{infected, freed}[i%2]} {
 			known.person = 100 + 2*i + k
-			loop(carrier, func(c *probe) { c.guard(&known) })
+			loop(carrier, func(c *probe) { c.watchColour(&known) })
 		}
 	}
 	return p
@@ -105,7 +105,7 @@ func (p *Probes) Close() {
 
 // person returns a synthetic pseudonym. The probes hold no identity documents.
 func (p *Probes) person(n int) identity.Person {
-	return synthetic.Person(population.Mix(p.seed^uint64(p.begins.UnixNano()), uint64(n)))
+	return synthetic.Person(population.Mix(p.seed^uint64(p.startedAt.UnixNano()), uint64(n)))
 }
 
 // tube returns an unused tube barcode.
@@ -116,13 +116,13 @@ func (p *Probes) tube() string {
 	return string(population.AppendTube(nil, p.base+p.next))
 }
 
-// owe records a tube with an acknowledged write, which must be readable at the end. A tube without such a write may not
+// recordAckedTube records a tube with an acknowledged write, which must be readable at the end. A tube without such a write may not
 // exist, because its only swab may have been lost on the way.
-func (p *Probes) owe(tube string) {
+func (p *Probes) recordAckedTube(tube string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !slices.Contains(p.used, tube) {
-		p.used = append(p.used, tube)
+	if !slices.Contains(p.ackedTubes, tube) {
+		p.ackedTubes = append(p.ackedTubes, tube)
 	}
 }
 
@@ -136,15 +136,15 @@ type probe struct {
 	only    *topology.Process // the only process that it asks; nil: any
 }
 
-func (c *probe) live(step func(*probe)) {
+func (c *probe) loop(step func(*probe)) {
 	for c.ctx.Err() == nil {
 		step(c)
-		c.rest(pace/2 + time.Duration(c.rand.Int64N(int64(pace))))
+		c.sleep(pace/2 + time.Duration(c.rand.Int64N(int64(pace))))
 	}
 }
 
-// rest waits for d, or until the probes stop.
-func (c *probe) rest(d time.Duration) {
+// sleep waits for d, or until the probes stop.
+func (c *probe) sleep(d time.Duration) {
 	select {
 	case <-c.ctx.Done():
 	case <-time.After(d):
@@ -162,7 +162,7 @@ func (c *probe) node(carrier, subsystem string) topology.Process {
 
 func (c *probe) key() string {
 	c.seq++
-	return fmt.Sprintf("drill-%d-%d-%d", c.begins.UnixNano(), c.id, c.seq)
+	return fmt.Sprintf("drill-%d-%d-%d", c.startedAt.UnixNano(), c.id, c.seq)
 }
 
 // table is a sampling table: two probes write into its open tube, and a third reads that tube.
@@ -172,8 +172,8 @@ type table struct {
 	size int
 }
 
-// place reserves the next member of the open tube, and opens a new tube when necessary.
-func (t *table) place(c *probe) (tube string, member int) {
+// reserveMember reserves the next member of the open tube, and opens a new tube when necessary.
+func (t *table) reserveMember(c *probe) (tube string, member int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.tube == "" || t.size == tubeSize {
@@ -200,7 +200,7 @@ func (p *Probes) memberOf(tube string, n int) identity.Person {
 
 // write registers one member. For every second member, it repeats the request with the same idempotency key.
 func (c *probe) write(t *table) {
-	tube, n := t.place(c)
+	tube, n := t.reserveMember(c)
 	op := model.Op{Client: c.id, Kind: model.Register, Carrier: c.carrier, Tube: tube, Member: n, Key: c.key()}
 	register := registration(tube, "10", c.memberOf(tube, n), time.Now())
 	if n%3 == 0 {
@@ -211,15 +211,15 @@ func (c *probe) write(t *table) {
 	if op.Outcome != model.OK {
 		return
 	}
-	c.owe(tube)
+	c.recordAckedTube(tube)
 	if n%2 == 0 {
 		again := model.Op{Client: c.id, Kind: model.Repeat, Carrier: c.carrier, Key: op.Key}
 		c.do(&again, register, nil)
 	}
 }
 
-// look reads the tube that is open, at the table's carrier or at the other.
-func (c *probe) look(t *table) {
+// readOpenTube reads the tube that is open, at the table's carrier or at the other.
+func (c *probe) readOpenTube(t *table) {
 	tube := t.open()
 	if tube == "" {
 		return
@@ -252,10 +252,10 @@ func (c *probe) follow(f *phone) {
 		f.tested = time.Now()
 		c.test(f)
 	}
-	op := model.Op{Client: c.id, Kind: model.Show, Carrier: c.anywhere(), Person: f.person}
+	op := model.Op{Client: c.id, Kind: model.Show, Carrier: c.randomCarrier(), Person: f.person}
 	c.do(&op, showCode(c.person(f.person), f.seen), func(raw []byte) error {
 		var err error
-		op.View, f.seen, err = view(raw)
+		op.View, f.seen, err = parseCode(raw)
 		return err
 	})
 }
@@ -279,29 +279,29 @@ func (p *Probes) Final(ctx context.Context) error {
 	p.ctx, p.stop = context.WithCancel(ctx)
 	defer p.Close()
 	c := &probe{Probes: p, id: 0, rand: rand.New(rand.NewPCG(p.seed, 0))}
-	for _, tube := range p.used {
+	for _, tube := range p.ackedTubes {
 		for _, carrier := range p.topo.Carriers {
 			for until := p.h.Now() + finalMax; c.read(carrier, tube, true) != model.OK; {
 				if ctx.Err() != nil || p.h.Now() > until {
 					return fmt.Errorf("tube %s could not be read at %s after the quiet period", tube, carrier)
 				}
-				c.rest(pace) // refusals return at once, and each attempt is recorded
+				c.sleep(pace) // refusals return at once, and each attempt is recorded
 			}
 		}
 	}
 	for _, reference := range p.lists {
-		if err := c.lastLook(ctx, reference); err != nil {
+		if err := c.finalCodes(ctx, reference); err != nil {
 			return err
 		}
 	}
-	if p.bigList != "" && c.tell(p.topo.Carriers[0], listWithdrawal(p.bigList)) != model.OK {
+	if p.bigList != "" && c.sendOutcome(p.topo.Carriers[0], listWithdrawal(p.bigList)) != model.OK {
 		return fmt.Errorf("the drill's list %s could not be withdrawn", p.bigList)
 	}
-	if err := c.lastVehiclePasses(); err != nil {
+	if err := c.finalVehiclePasses(); err != nil {
 		return err
 	}
-	if err := c.lastAreas(); err != nil {
+	if err := c.finalAreas(); err != nil {
 		return err
 	}
-	return c.lastBookings()
+	return c.finalBookings()
 }

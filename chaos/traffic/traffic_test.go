@@ -32,7 +32,7 @@ func alone(t *testing.T, h http.HandlerFunc) *probe {
 	for _, sub := range []string{"nucleic", "display"} {
 		topo.Processes = append(topo.Processes, topology.Process{Name: "unicom-" + sub + "-1", Carrier: "unicom", Subsystem: sub, HTTP: strings.TrimPrefix(s.URL, "http://")})
 	}
-	p := &Probes{h: model.NewHistory(), topo: topo, seed: 1, begins: time.Now(), http: &http.Client{}, phones: &http.Client{}}
+	p := &Probes{h: model.NewHistory(), topo: topo, seed: 1, startedAt: time.Now(), http: &http.Client{}, phones: &http.Client{}}
 	p.ctx = t.Context()
 	t.Cleanup(func() { p.http.CloseIdleConnections(); p.phones.CloseIdleConnections() })
 	return &probe{Probes: p, id: 1, carrier: "unicom", rand: rand.New(rand.NewPCG(1, 1))}
@@ -132,7 +132,7 @@ func (s *still) Poll(_ time.Duration, done func(*drive.Op)) error {
 // followed by another.
 func TestTheTapTellsTriesFromEnds(t *testing.T) {
 	target := &still{ends: []drive.Outcome{drive.NotSent, drive.OK, drive.Unknown}}
-	tap := &tap{Target: target, h: model.NewHistory(), began: map[*drive.Op]time.Duration{}, last: map[*drive.Op]int{}}
+	tap := &recorder{Target: target, h: model.NewHistory(), began: map[*drive.Op]time.Duration{}, last: map[*drive.Op]int{}}
 	op := new(drive.Op) // used again, as the driver does
 	for _, try := range []int{1, 2, 1} {
 		op.Tries = try
@@ -207,7 +207,7 @@ func TestADecisionIsApproved(t *testing.T) {
 				w.WriteHeader(http.StatusBadRequest)
 			}
 		})
-		if got := c.restrict(&guard{person: 1}); got != want {
+		if got := c.restrict(&colourProbe{person: 1}); got != want {
 			t.Errorf("approval answers %d: restricted %v, want %v", approved, got, want)
 		}
 	}

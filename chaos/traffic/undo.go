@@ -42,7 +42,7 @@ func (c *probe) withdrawLists() error {
 			return errors.New("the lists of drills could not be read: " + op.Code)
 		}
 		for _, l := range page.Lists {
-			if l.State != "withdrawn" && c.tell(c.carrier, listWithdrawal(l.List)) != model.OK {
+			if l.State != "withdrawn" && c.sendOutcome(c.carrier, listWithdrawal(l.List)) != model.OK {
 				return fmt.Errorf("the drill's list %s could not be withdrawn", l.List)
 			}
 		}

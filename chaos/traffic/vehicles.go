@@ -22,13 +22,13 @@ var showVehicles = displayapi.VehiclesOfOffice(displayapi.VehiclesOfOfficeParams
 func (p *Probes) IssueVehiclePasses() {
 	for i, carrier := range p.topo.Carriers {
 		c := &probe{Probes: p, id: 8000 + i, carrier: carrier, rand: rand.New(rand.NewPCG(p.seed, uint64(8000+i)))}
-		p.wg.Go(func() { c.live((*probe).issueVehiclePass) })
+		p.wg.Go(func() { c.loop((*probe).issueVehiclePass) })
 	}
 }
 
 func (c *probe) issueVehiclePass() {
-	defer c.rest(time.Second)
-	cargo, day := fmt.Sprintf("演练%d-%d", c.begins.Unix(), time.Since(c.begins)/(2*time.Second)%vehiclesMax), c.begins.In(moment.Zone)
+	defer c.sleep(time.Second)
+	cargo, day := fmt.Sprintf("演练%d-%d", c.startedAt.Unix(), time.Since(c.startedAt)/(2*time.Second)%vehiclesMax), c.startedAt.In(moment.Zone)
 	send := func(kind model.Kind, write displayWrite) {
 		op := model.Op{Client: c.id, Kind: kind, Carrier: c.carrier, Key: c.key(), Passes: []string{cargo}}
 		c.do(&op, write, func([]byte) error { return nil })
@@ -50,8 +50,8 @@ func (c *probe) issueVehiclePass() {
 	}
 }
 
-// lastVehiclePasses reads the passes at every carrier, if the drill has applied for any.
-func (c *probe) lastVehiclePasses() error {
+// finalVehiclePasses reads the passes at every carrier, if the drill has applied for any.
+func (c *probe) finalVehiclePasses() error {
 	if !slices.ContainsFunc(c.h.Ops, func(op model.Op) bool { return op.Kind == model.IssuePass }) {
 		return nil
 	}

@@ -27,14 +27,14 @@ const (
 
 // Visitors scan the posters of two venues at both carriers. One visitor of the first venue later tests positive.
 type Visitors struct {
-	p       *Probes
-	keys    *access.Keys
-	http    *http.Client
-	posters []string
-	met     sync.Map // pseudonym -> whether a visit at the first venue was acknowledged
+	p            *Probes
+	keys         *access.Keys
+	http         *http.Client
+	posters      []string
+	acknowledged sync.Map // pseudonym -> whether a visit at the first venue was acknowledged
 }
 
-func (v *Visitors) as(role access.Role, carrier string, persons ...string) *client.Client {
+func (v *Visitors) clientAs(role access.Role, carrier string, persons ...string) *client.Client {
 	urls := map[string][]string{}
 	for _, p := range v.p.topo.Processes {
 		if p.Carrier == carrier {
@@ -42,7 +42,7 @@ func (v *Visitors) as(role access.Role, carrier string, persons ...string) *clie
 		}
 	}
 	pass, err := v.keys.Issue(v.p.topo.Province, access.Caller{Principal: "drill-" + role.String(), Roles: access.RolesOf(role), Persons: persons}, time.Now(), 0)
-	return &client.Client{Endpoints: client.Endpoints{carrier: urls}, HTTP: v.http, Timeout: patience, Pass: func(context.Context, *client.Client) (string, error) { return pass, err }}
+	return &client.Client{Endpoints: client.Endpoints{carrier: urls}, HTTP: v.http, Timeout: operationMax, Pass: func(context.Context, *client.Client) (string, error) { return pass, err }}
 }
 
 // try sends a request whose response does not matter.
@@ -63,8 +63,8 @@ func (p *Probes) Visit(ctx context.Context, secrets string, rate int) (*Visitors
 	}
 	v := &Visitors{p: p, keys: keys, http: &http.Client{Transport: p.passes.Transport(&http.Transport{MaxIdleConnsPerHost: rate, IdleConnTimeout: time.Second})}}
 	for i := range 2 {
-		code, officer := fmt.Sprintf("DRILL-%d-%d", p.begins.Unix(), i), v.as(access.Officer, first)
-		venue := placesapi.Venue{Division: synthetic.County, Venue: code, Name: "演练（非真实场所）", Kind: "hotel", Until: p.begins.AddDate(0, 0, 2).Format(time.DateOnly)}
+		code, officer := fmt.Sprintf("DRILL-%d-%d", p.startedAt.Unix(), i), v.clientAs(access.Officer, first)
+		venue := placesapi.Venue{Division: synthetic.County, Venue: code, Name: "演练（非真实场所）", Kind: "hotel", Until: p.startedAt.AddDate(0, 0, 2).Format(time.DateOnly)}
 		addErr := try(ctx, officer, placesapi.AddVenues(placesapi.AddVenuesRequest{Rows: []placesapi.Venue{venue}}))
 		got, listErr := placesapi.ListVenues(placesapi.ListVenuesParams{Q: code}).Try(ctx, officer)
 		if err := errors.Join(addErr, listErr); err != nil || len(got.Venues) != 1 {
@@ -90,22 +90,22 @@ func (v *Visitors) arrive(apart time.Duration) {
 		v.p.wg.Go(func() {
 			carriers, who, venue := v.p.topo.Carriers, v.p.person(firstGuest+n).String(), min(n%3, 1)
 			if taken := v.scan(carriers[n%len(carriers)], who, venue, visitsEach); venue == 0 {
-				v.met.Store(who, taken)
+				v.acknowledged.Store(who, taken)
 			}
 		})
 	}
 }
 
-func (v *Visitors) scan(carrier, who string, venue, times int) (taken bool) {
-	ctx, phone, pace, agreed := v.p.ctx, v.as(access.Citizen, carrier, who), time.Tick(visitPace), false
+func (v *Visitors) scan(carrier, who string, venue, times int) (acknowledged bool) {
+	ctx, phone, pace, agreed := v.p.ctx, v.clientAs(access.Citizen, carrier, who), time.Tick(visitPace), false
 	for range times {
 		agreed = agreed || try(ctx, phone, placesapi.SetConsent(placesapi.Consent{Person: who, Purpose: "venues", Agreed: true})) == nil
 		if agreed && try(ctx, phone, placesapi.RecordVisit(placesapi.Visit{Person: who, Poster: v.posters[venue]})) == nil {
-			taken = true
+			acknowledged = true
 		}
 		<-pace
 	}
-	return taken
+	return acknowledged
 }
 
 // Search returns the visitors of the case's venue, and the people whom a contact search finds. It approves no list.
@@ -117,7 +117,7 @@ func (v *Visitors) Search(ctx context.Context) (met map[string]bool, found []str
 	ctx, cancel := context.WithTimeout(ctx, finalMax)
 	defer cancel()
 	met = map[string]bool{}
-	for who, taken := range v.met.Range {
+	for who, taken := range v.acknowledged.Range {
 		met[who.(string)] = taken.(bool)
 	}
 	found, err = v.search(ctx)
@@ -126,7 +126,7 @@ func (v *Visitors) Search(ctx context.Context) (met map[string]bool, found []str
 
 func (v *Visitors) search(ctx context.Context) (found []string, err error) {
 	last, sick, tube := v.p.topo.Carriers[len(v.p.topo.Carriers)-1], v.p.person(firstGuest), v.p.tube()
-	officer := v.as(access.Officer, last)
+	officer := v.clientAs(access.Officer, last)
 	var s placesapi.Search
 	ask := func() (err error) {
 		s, err = placesapi.RequestSearch(placesapi.RequestSearchRequest{Person: sick.String()}).Try(ctx, officer)
@@ -135,8 +135,8 @@ func (v *Visitors) search(ctx context.Context) (found []string, err error) {
 	if err := ask(); !problem.Is(err, "case_unconfirmed") {
 		return nil, fmt.Errorf("as in Mainz, a search without a positive: %v", err)
 	}
-	_, swabbed := v.as(access.Booth, last).Do(ctx, registration(tube, "1", sick, time.Now()).Request())
-	_, tested := v.as(access.Lab, last).Do(ctx, result(tube, "positive", time.Now()).Request())
+	_, swabbed := v.clientAs(access.Booth, last).Do(ctx, registration(tube, "1", sick, time.Now()).Request())
+	_, tested := v.clientAs(access.Lab, last).Do(ctx, result(tube, "positive", time.Now()).Request())
 	if err := errors.Join(swabbed, tested); err != nil {
 		return nil, err
 	}
@@ -147,7 +147,7 @@ func (v *Visitors) search(ctx context.Context) (found []string, err error) {
 		List displayapi.ListOpening
 		Rows []displayapi.ListRow
 	}
-	approveErr := try(ctx, v.as(access.Approver, last), placesapi.ApproveSearch(s.Search, placesapi.ApproveSearchRequest{}))
+	approveErr := try(ctx, v.clientAs(access.Approver, last), placesapi.ApproveSearch(s.Search, placesapi.ApproveSearchRequest{}))
 	listErr := placesapi.DraftSearchList(s.Search, placesapi.DraftSearchListRequest{}).TryInto(ctx, officer, &got)
 	if err := cmp.Or(approveErr, listErr); err != nil || len(got.Rows) == 0 {
 		return nil, cmp.Or(err, errors.New("the search found nobody"))

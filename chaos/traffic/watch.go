@@ -32,8 +32,8 @@ type Watch struct {
 
 const watchEvery = 250 * time.Millisecond
 
-// Look starts watching; Close stops it.
-func Look(w *admin.World, h *model.History) *Watch {
+// StartWatch starts watching; Close stops it.
+func StartWatch(w *admin.World, h *model.History) *Watch {
 	o := &Watch{w: w, h: h, last: map[string]string{}}
 	ctx, cancel := context.WithCancel(context.Background())
 	o.ctx, o.stop = ctx, cancel
@@ -57,7 +57,7 @@ func (o *Watch) states(ctx context.Context) {
 		return
 	}
 	for _, p := range r.Processes {
-		o.see(p.Name, p.State)
+		o.observe(p.Name, p.State)
 	}
 }
 
@@ -67,14 +67,14 @@ func (o *Watch) leaders(ctx context.Context) {
 			leaders := o.w.Leaders(ctx, carrier, subsystem)
 			for shard := range o.w.Topology.ShardsOf(subsystem) {
 				if g := (admin.Group{Carrier: carrier, Subsystem: subsystem, Shard: shard}); ctx.Err() == nil && (shard == 0 || g.Placed(o.w.Topology)) {
-					o.see("leader of "+g.Name(o.w.Topology), leaders[shard])
+					o.observe("leader of "+g.Name(o.w.Topology), leaders[shard])
 				}
 			}
 		}
 	}
 }
 
-func (o *Watch) see(what, now string) {
+func (o *Watch) observe(what, now string) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	was, ok := o.last[what]
@@ -104,11 +104,11 @@ func (o *Watch) Ready(carrier string) (ready, all int) {
 // reports faults that clients do not notice. Gauge must not be called after Close.
 func (o *Watch) Gauge(process, name string) {
 	what := name + " of " + process
-	o.see(what, atZero)
+	o.observe(what, atZero)
 	o.wg.Go(func() {
 		o.run(o.ctx, func(ctx context.Context) {
 			if raw, err := o.w.Text(ctx, process, "/metrics"); err == nil {
-				o.see(what, reading(raw, name))
+				o.observe(what, gaugeState(raw, name))
 			}
 		})
 	})
@@ -116,7 +116,7 @@ func (o *Watch) Gauge(process, name string) {
 
 const atZero, offZero = "0", "not 0"
 
-func reading(raw []byte, name string) string {
+func gaugeState(raw []byte, name string) string {
 	if metrictext.Parse(raw).Sum(name) == 0 {
 		return atZero
 	}

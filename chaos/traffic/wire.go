@@ -35,19 +35,19 @@ const (
 	drillReason   = "a drill"
 )
 
-// errTry is a failed attempt. sure is true if the attempt certainly had no effect.
-type errTry struct {
-	code string
-	sure bool
-	last bool // retrying is pointless
+// attemptError is a failed attempt. noEffect is true if the attempt certainly changed nothing.
+type attemptError struct {
+	code     string
+	noEffect bool
+	final    bool // retrying is pointless
 }
 
-func (e *errTry) Error() string { return e.code }
+func (e *attemptError) Error() string { return e.code }
 
 // do performs an operation. It tries random nodes with the same idempotency key until a node answers, and records all
 // attempts as one operation. read, if not nil, parses the response.
 func (c *probe) do(op *model.Op, r request, read func([]byte) error) {
-	ctx, cancel := context.WithTimeout(c.ctx, patience)
+	ctx, cancel := context.WithTimeout(c.ctx, operationMax)
 	defer cancel()
 	op.Start = c.h.Now()
 	op.Outcome = model.Refused
@@ -56,21 +56,21 @@ func (c *probe) do(op *model.Op, r request, read func([]byte) error) {
 		raw, err := c.ask(ctx, node, r, op.Key)
 		op.Node = node.Name
 		if err == nil {
-			err = c.take(op, raw, read)
+			err = c.parseAnswer(op, raw, read)
 		}
-		if c.settle(op, err) || ctx.Err() != nil {
+		if c.recordAttempt(op, err) || ctx.Err() != nil {
 			break
 		}
-		c.rest(pace / 3)
+		c.sleep(pace / 3)
 	}
 	op.End = c.h.Now()
-	if op.Kind != model.Restrict {
+	if op.Kind != model.Restrict { // callers use this kind for requests that are not to be recorded
 		c.h.Add(*op)
 	}
 }
 
-// take reads an answer into the operation.
-func (c *probe) take(op *model.Op, raw []byte, read func([]byte) error) error {
+// parseAnswer reads an answer into the operation.
+func (c *probe) parseAnswer(op *model.Op, raw []byte, read func([]byte) error) error {
 	if read != nil {
 		return read(raw)
 	}
@@ -84,21 +84,21 @@ func (c *probe) take(op *model.Op, raw []byte, read func([]byte) error) error {
 	return nil
 }
 
-// settle records the outcome of one attempt, and reports whether the operation is over.
-func (c *probe) settle(op *model.Op, err error) bool {
+// recordAttempt records the outcome of one attempt, and reports whether the operation is over.
+func (c *probe) recordAttempt(op *model.Op, err error) bool {
 	if err == nil {
 		op.Outcome, op.Code = model.OK, ""
 		return true
 	}
-	var e *errTry
+	var e *attemptError
 	if !errors.As(err, &e) {
-		e = &errTry{code: "unreadable"}
+		e = &attemptError{code: "unreadable"}
 	}
 	op.Code = e.code
-	if !e.sure {
+	if !e.noEffect {
 		op.Outcome = model.Unknown // even if later attempts are refused, this attempt may have taken effect
 	}
-	return e.last
+	return e.final
 }
 
 var codePath = displayapi.ShowCode(displayapi.ShowCodeParams{}).Request().Path
@@ -116,7 +116,7 @@ func (p *Probes) ask(ctx context.Context, node topology.Process, r request, key 
 	}
 	res, err := client.Send(ctx, caller, node.Base(), keyed)
 	if e, ok := errors.AsType[*client.Error](err); ok {
-		return nil, failedTry(e)
+		return nil, classifyError(e)
 	} else if err != nil {
 		return nil, err
 	}
@@ -128,22 +128,22 @@ func (p *Probes) ask(ctx context.Context, node topology.Process, r request, key 
 	return res.Body, nil
 }
 
-// failedTry classifies an error: whether the request may have taken effect, and whether to retry.
-func failedTry(e *client.Error) *errTry {
+// classifyError classifies an error: whether the request may have taken effect, and whether to retry.
+func classifyError(e *client.Error) *attemptError {
 	switch {
 	case e.Status == 0:
 		op, ok := errors.AsType[*net.OpError](e)
-		return &errTry{code: "connection", sure: ok && op.Op == "dial"}
+		return &attemptError{code: "connection", noEffect: ok && op.Op == "dial"}
 	case e.Code == client.CodeUnknown:
-		return &errTry{code: e.Code}
+		return &attemptError{code: e.Code}
 	case e.Status == http.StatusTooManyRequests || e.Status == http.StatusServiceUnavailable:
-		return &errTry{code: e.Code, sure: true}
+		return &attemptError{code: e.Code, noEffect: true}
 	case e.Status >= 500:
-		return &errTry{code: e.Code}
+		return &attemptError{code: e.Code}
 	case e.Status == http.StatusNotFound:
-		return &errTry{code: e.Code, sure: true} // the record may not have been replicated yet
+		return &attemptError{code: e.Code, noEffect: true} // the record may not have been replicated yet
 	}
-	return &errTry{code: e.Code, sure: true, last: true}
+	return &attemptError{code: e.Code, noEffect: true, final: true}
 }
 
 func timestamp(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000Z") }
@@ -194,15 +194,15 @@ func (c *probe) members(op *model.Op, raw []byte) error {
 		return err
 	}
 	if a.Stale && op.Final {
-		return &errTry{code: "stale", sure: true}
+		return &attemptError{code: "stale", noEffect: true}
 	}
-	whose := map[string]int{}
+	memberIndex := map[string]int{}
 	for n := range tubeSize {
-		whose[c.memberOf(op.Tube, n).String()] = n
+		memberIndex[c.memberOf(op.Tube, n).String()] = n
 	}
 	op.Stale, op.Members, op.Strange = a.Stale, 0, 0
 	for _, m := range a.Members {
-		n, ok := whose[m.Person]
+		n, ok := memberIndex[m.Person]
 		switch {
 		case !ok:
 			op.Strange++
@@ -213,8 +213,8 @@ func (c *probe) members(op *model.Op, raw []byte) error {
 	return nil
 }
 
-// view parses a health code, and also returns its seen value for the next request.
-func view(raw []byte) (*model.View, string, error) {
+// parseCode parses a health code, and also returns its seen value for the next request.
+func parseCode(raw []byte) (*model.View, string, error) {
 	var a struct {
 		Colour  string `json:"colour"`
 		Nucleic *struct {

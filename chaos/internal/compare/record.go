@@ -137,7 +137,7 @@ func (r *Recorder) Serve(carrier int, subsystem string, req *http.Request) (*htt
 	return &http.Response{StatusCode: answer.Status, Header: header, Body: io.NopCloser(strings.NewReader(answer.Body))}, err
 }
 
-// Until calls holds once, so that its reads are recorded, and ignores the model's verdict.
+// Until evaluates the condition once, so that its reads are recorded, and ignores the model's verdict.
 func (r *Recorder) Until(holds func() error) error {
 	_ = holds()
 	return nil

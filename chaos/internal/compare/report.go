@@ -126,9 +126,9 @@ func (r *Report) dropVolatile(field string, parent object, name string) {
 // idOrTime matches what differs between two runs of Data: ids, pseudonyms, timestamps, and times in sentences.
 var idOrTime = regexp.MustCompile(`\b([a-z]_)?[a-z0-9]{26,}\b|(\d{4}-)?\d\d-\d\d[T ]\d\d:[\d:.]+Z?|\d{4}-\d\d-\d\d`)
 
-// lastingValues is like values, but omits the parts that differ between two runs of Data. Each run reads different
+// stableValues is like values, but omits the parts that differ between two runs of Data. Each run reads different
 // people, so one newly masked name, or one newly omitted phone number, stands for all values of its field.
-func (d difference) lastingValues() string {
+func (d difference) stableValues() string {
 	was, _ := d.was.(string)
 	_, first := utf8.DecodeRuneInString(was)
 	switch {
@@ -156,7 +156,7 @@ func (r *Report) groups() (groups []group) {
 		}
 		key := d.field
 		if r.suite == Data {
-			key += " " + d.lastingValues()
+			key += " " + d.stableValues()
 		}
 		byKey[key] = append(byKey[key], d)
 	}
@@ -169,7 +169,7 @@ func (r *Report) groups() (groups []group) {
 func (r *Report) correctionOf(differences []difference) correction {
 	c := correction{suite: r.suite, where: differences[0].field, example: differences[0].values()}
 	if r.suite == Data {
-		c.example = differences[0].lastingValues()
+		c.example = differences[0].stableValues()
 		c.count, c.digest = "any", digestOf(c.example)
 	} else {
 		var all strings.Builder

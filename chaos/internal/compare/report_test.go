@@ -107,7 +107,7 @@ func TestACorrectionAcceptsOnlyItsOwnDifferences(t *testing.T) {
 
 func TestACorrectionOfDataHoldsForOtherPeoplesMasks(t *testing.T) {
 	values := func(field string, was, is any) string {
-		return difference{change: change{field: field, was: was, is: is}}.lastingValues()
+		return difference{change: change{field: field, was: was, is: is}}.stableValues()
 	}
 	if values("body.name", "张示例", "张**") != values("body.name", "an", "a*") || values("body.phone", "199", nil) != values("body.phone", "188", nil) {
 		t.Error("a correction holds for one person only")

@@ -36,11 +36,11 @@ var people = slices.Sorted(maps.Keys(homes))
 // nobody is the actor of steps that no user performs, such as the passing of time.
 const nobody = "-"
 
-// hands holds all callers, by name.
-var hands = func() map[string]oracle.Hand {
-	all := map[string]oracle.Hand{}
+// callers holds all callers, by name.
+var callers = func() map[string]oracle.Caller {
+	all := map[string]oracle.Caller{}
 	add := func(name string, office oracle.Office, unit string, roles ...string) {
-		all[name] = oracle.Hand{Name: name, Roles: roles, Office: office, Unit: unit}
+		all[name] = oracle.Caller{Name: name, Roles: roles, Office: office, Unit: unit}
 	}
 	for name, office := range map[string]oracle.Office{"yunyan": yunyan, "nanming": nanming, "township": township, "city": city} {
 		add("officer-"+name, office, "", "officer")
@@ -61,4 +61,4 @@ var hands = func() map[string]oracle.Hand {
 	return all
 }()
 
-var names = slices.Sorted(maps.Keys(hands))
+var callerNames = slices.Sorted(maps.Keys(callers))

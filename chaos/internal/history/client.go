@@ -21,35 +21,36 @@ type object = map[string]any
 
 // Two callers that appear in no history: a phone that may read every code, and a provincial officer who looks up ids.
 var (
-	phone = oracle.Hand{Name: "phone", Roles: []string{"citizen"}}
-	clerk = oracle.Hand{Name: "clerk", Roles: []string{"officer"}, Office: oracle.Province}
+	phone = oracle.Caller{Name: "phone", Roles: []string{"citizen"}}
+	clerk = oracle.Caller{Name: "clerk", Roles: []string{"officer"}, Office: oracle.Province}
 )
 
 // client sends the steps of one history, and remembers the province's ids for the objects that they create.
+// Its maps with int keys are by the number of the step that created the object.
 type client struct {
 	province Province
 	model    *oracle.Model
 	cast     uint64
 	step     Step
-	answered oracle.Answer              // the province's answer to step
-	before   map[oracle.Person]standing // the people's state before step
+	answered oracle.Answer                 // the province's answer to step
+	before   map[oracle.Person]personState // the people's state before step
 	requests int
 	key      string // idempotency key of the last write; reused if repeat is set
 	repeat   bool
 	err      error // the first unexpected failure; no request is sent after it
 
-	passes     map[string]pass
-	pseudonyms map[oracle.Person]string
-	proposals  map[int]proposal
-	lists      map[int]string
-	sent       map[int]request      // the request of each step that restricts
-	leads      map[int]string       // the task of each lead
-	matches    map[int]oracle.Order // by matching step: the order of the lead's list
-	swabs      map[int]swabbing
-	reports    map[int]object
-	rules      rules
-	shown      [2]map[oracle.Person]oracle.Code // each carrier's codes at the last step
-	unlisted   [2]bool                          // a code has changed since the carrier's worklists last matched
+	passes       map[string]pass
+	pseudonyms   map[oracle.Person]string
+	proposals    map[int]proposal
+	lists        map[int]string
+	sent         map[int]request      // the request of each step that restricts
+	leads        map[int]string       // the task of each lead
+	matches      map[int]oracle.Order // by matching step: the order of the lead's list
+	swabs        map[int]sampling
+	reports      map[int]object
+	rules        rules
+	shown        [2]map[oracle.Person]oracle.Code // each carrier's codes at the last step
+	worklistsDue [2]bool                          // a code has changed since the carrier's worklists last matched
 }
 
 // request is a write that can be sent again.
@@ -70,13 +71,13 @@ func newClient(p Province, cast uint64, m *oracle.Model) (*client, error) {
 	c := &client{
 		province: p, model: m, cast: cast, passes: map[string]pass{}, pseudonyms: map[oracle.Person]string{},
 		shown: [2]map[oracle.Person]oracle.Code{{}, {}}, proposals: map[int]proposal{}, lists: map[int]string{}, sent: map[int]request{}, leads: map[int]string{}, matches: map[int]oracle.Order{},
-		swabs: map[int]swabbing{}, reports: map[int]object{},
+		swabs: map[int]sampling{}, reports: map[int]object{},
 	}
 	for _, person := range people {
 		var resolved struct{ Person string }
 		c.must(c.send(clerk, catalog.Display, "/v1/persons/resolve", object{"document": c.document(person)})).into(c, &resolved)
 		c.pseudonyms[person] = resolved.Person
-		c.must(c.send(hands[string(person)], catalog.Display, "/v1/citizens", c.application(person, homes[person])))
+		c.must(c.send(callers[string(person)], catalog.Display, "/v1/citizens", c.application(person, homes[person])))
 	}
 	c.resetRules()
 	return c, cmp.Or(c.err, p.Settle())
@@ -93,15 +94,15 @@ func (c *client) application(p oracle.Person, home oracle.Office) object {
 // name returns an identifier that is unique to this history.
 func (c *client) name(what any) string { return fmt.Sprintf("M%d-%v", c.cast, what) }
 
-// who returns the pseudonym of the person that an argument names.
-func (c *client) who(person string) string { return c.pseudonyms[oracle.Person(person)] }
+// pseudonymOf returns the pseudonym of the person that an argument names.
+func (c *client) pseudonymOf(person string) string { return c.pseudonyms[oracle.Person(person)] }
 
 // evidence returns a text that names the step, so that the step's restriction can be found later.
 func (c *client) evidence() string { return c.name(c.step.N) }
 
 func (c *client) now() string { return c.province.Now().Format(time.RFC3339Nano) }
 
-func (c *client) pass(h oracle.Hand) (string, error) {
+func (c *client) pass(h oracle.Caller) (string, error) {
 	if p, ok := c.passes[h.Name]; ok && c.province.Now().Sub(p.issued) < 50*time.Minute {
 		return p.token, nil
 	}
@@ -170,11 +171,11 @@ func (c *client) must(r reply) reply {
 
 // display and nucleic post as the step's caller, at the step's carrier.
 func (c *client) display(path string, body object) reply {
-	return c.send(hands[c.step.By], catalog.Display, path, body)
+	return c.send(callers[c.step.By], catalog.Display, path, body)
 }
 
 func (c *client) nucleic(path string, body object) reply {
-	return c.send(hands[c.step.By], catalog.Nucleic, path, body)
+	return c.send(callers[c.step.By], catalog.Nucleic, path, body)
 }
 
 // lookUp reads data that the step needs from display, as the clerk.
@@ -182,7 +183,7 @@ func (c *client) lookUp(path string, v any) {
 	c.must(c.send(clerk, catalog.Display, path, nil)).into(c, v)
 }
 
-func (c *client) send(by oracle.Hand, subsystem, path string, body object) (r reply) {
+func (c *client) send(by oracle.Caller, subsystem, path string, body object) (r reply) {
 	if c.err == nil {
 		r, c.err = c.request(c.step.Carrier, by, subsystem, path, body)
 	}
@@ -190,7 +191,7 @@ func (c *client) send(by oracle.Hand, subsystem, path string, body object) (r re
 }
 
 // request sends a POST if body is not nil, and otherwise a GET.
-func (c *client) request(carrier int, by oracle.Hand, subsystem, path string, body object) (reply, error) {
+func (c *client) request(carrier int, by oracle.Caller, subsystem, path string, body object) (reply, error) {
 	method, raw := http.MethodGet, []byte(nil)
 	token, err := c.pass(by)
 	if err == nil && body != nil {

@@ -16,21 +16,22 @@ import (
 // single code also has reasons and end times, but costs as much as the batch. So it is read only for people whose code
 // should have changed and for one more person in turn, unless all is true. Worklists are read after a code has changed.
 func (c *client) compare(all bool) error {
-	var differences, late []error
+	var differences, worklistErrs []error
 	for carrier := range Carriers {
 		c.model.At(c.step.N, c.province.Now(), carrier)
 		group, err := c.group(carrier)
 		if err != nil {
 			return err
 		}
-		if all || c.step.takes() > 0 && len(c.model.RuleSets()) > 0 { // rule sets take effect as time passes
+		if all || c.step.duration() > 0 && len(c.model.RuleSets()) > 0 { // rule sets take effect as time passes
 			differences = append(differences, c.compareRules(carrier))
 		}
 		changed := all
 		for i, p := range people {
 			want := c.model.Code(p)
 			changed = changed || !equal(want, c.shown[carrier][p])
-			if all || !group[i].is(want) || !equal(want, c.shown[carrier][p]) || (c.step.N+carrier)%(2*len(people)) == 2*i {
+			hasTurn := (c.step.N+carrier)%(2*len(people)) == 2*i
+			if all || hasTurn || !group[i].is(want) || !equal(want, c.shown[carrier][p]) {
 				err = c.comparePhone(carrier, p, want)
 			}
 			if err == nil && !group[i].is(want) {
@@ -41,14 +42,14 @@ func (c *client) compare(all bool) error {
 			}
 			differences, err = append(differences, err), nil
 		}
-		if c.unlisted[carrier] = c.unlisted[carrier] || changed; c.unlisted[carrier] && errors.Join(differences...) == nil {
+		if c.worklistsDue[carrier] = c.worklistsDue[carrier] || changed; c.worklistsDue[carrier] && errors.Join(differences...) == nil {
 			err := c.compareWorklists(carrier)
-			if c.unlisted[carrier] = err != nil; err != nil {
-				late = append(late, err)
+			if c.worklistsDue[carrier] = err != nil; err != nil {
+				worklistErrs = append(worklistErrs, err)
 			}
 		}
 	}
-	return cmp.Or(errors.Join(differences...), errors.Join(late...))
+	return cmp.Or(errors.Join(differences...), errors.Join(worklistErrs...))
 }
 
 func equal(a, b oracle.Code) bool {

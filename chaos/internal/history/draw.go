@@ -25,9 +25,9 @@ var themes = []string{
 func Draw(seed uint64, steps int) []Step { return draw(seed, steps, false) }
 
 func draw(seed uint64, steps int, years bool) (history []Step) {
-	d := &dice{Rand: rand.New(rand.NewPCG(seed, 0)), m: oracle.New(homes)}
+	d := &generator{Rand: rand.New(rand.NewPCG(seed, 0)), m: oracle.New(homes)}
 	// Beside its theme, each seed favours some verbs and some people, so that steps often interact.
-	var bag, idle []*verb
+	var weighted, noOps []*verb
 	theme := strings.Fields(themes[seed%uint64(len(themes))])
 	verbs := verbs
 	if years {
@@ -35,39 +35,39 @@ func draw(seed uint64, steps int, years bool) (history []Step) {
 	}
 	for i, v := range verbs {
 		if v.weight == 0 {
-			idle = append(idle, &verbs[i])
+			noOps = append(noOps, &verbs[i])
 			continue
 		}
 		weight := v.weight * pick(d, 1, 1, 1, 3)
 		if slices.Contains(theme, v.name) {
 			weight = 5 * max(v.weight, 6)
 		}
-		bag = append(bag, slices.Repeat([]*verb{&verbs[i]}, weight)...)
+		weighted = append(weighted, slices.Repeat([]*verb{&verbs[i]}, weight)...)
 	}
 	d.people = append(slices.Repeat([]oracle.Person{pick(d, people...)}, 3), people...)
 	d.offices = append(slices.Repeat([]oracle.Office{pick(d, offices...)}, 4), offices...)
 	// Verbs without a weight change nothing. They have their own generator, so a seed's other steps stay the same.
-	aside := &dice{Rand: rand.New(rand.NewPCG(seed, 1)), m: d.m}
+	noOpGenerator := &generator{Rand: rand.New(rand.NewPCG(seed, 1)), m: d.m}
 	for now := time.Unix(0, 0); len(history) < steps; now = now.Add(time.Second) {
-		d, bag := d, bag
-		if aside.oneIn(40) {
-			d, bag = aside, idle
+		d, weighted := d, weighted
+		if noOpGenerator.oneIn(40) {
+			d, weighted = noOpGenerator, noOps
 		}
-		v := pick(d, bag...)
+		v := pick(d, weighted...)
 		s := Step{N: len(history) + 1, Carrier: d.IntN(2), Verb: v.name, Args: Args{}}
 		d.m.At(s.N, now, s.Carrier)
 		if s.By = v.draw(d, s.Args); years {
 			d.stretch(s)
 		}
 		if s.By != "" && s.answer(d.m) != oracle.Unspecified {
-			history, now = append(history, s), now.Add(s.takes())
+			history, now = append(history, s), now.Add(s.duration())
 		}
 	}
 	return history
 }
 
-// takes returns how much time the step lets pass.
-func (s Step) takes() time.Duration {
+// duration returns how much time the step lets pass.
+func (s Step) duration() time.Duration {
 	switch s.Verb {
 	case "wait":
 		return time.Duration(s.Args.number("hours")) * time.Hour
@@ -77,8 +77,8 @@ func (s Step) takes() time.Duration {
 	return 0
 }
 
-// dice generates the random arguments of steps.
-type dice struct {
+// generator generates the random arguments of steps.
+type generator struct {
 	*rand.Rand
 	m       *oracle.Model
 	people  []oracle.Person
@@ -86,26 +86,26 @@ type dice struct {
 }
 
 // pick returns a random choice, or the zero value if there are none.
-func pick[T any](d *dice, choices ...T) (zero T) {
+func pick[T any](d *generator, choices ...T) (zero T) {
 	if len(choices) == 0 {
 		return zero
 	}
 	return choices[d.IntN(len(choices))]
 }
 
-func (d *dice) oneIn(n int) bool { return d.IntN(n) == 0 }
+func (d *generator) oneIn(n int) bool { return d.IntN(n) == 0 }
 
 // sometimes sets an argument to one of the values, once in n times.
-func (d *dice) sometimes(n int, a Args, key string, values ...any) {
+func (d *generator) sometimes(n int, a Args, key string, values ...any) {
 	if d.oneIn(n) {
 		a[key] = fmt.Sprint(pick(d, values...))
 	}
 }
 
-func (d *dice) person() string { return string(pick(d, d.people...)) }
+func (d *generator) person() string { return string(pick(d, d.people...)) }
 
 // several returns up to n different people, separated by commas.
-func (d *dice) several(n int) string {
+func (d *generator) several(n int) string {
 	var some []string
 	for range 1 + d.IntN(n) {
 		some = append(some, d.person())
@@ -114,30 +114,30 @@ func (d *dice) several(n int) string {
 	return strings.Join(slices.Compact(some), ",")
 }
 
-// hand returns a caller, usually with the role in the offices, but sometimes with the role anywhere, or any caller.
-func (d *dice) hand(role string, in ...oracle.Office) string {
+// caller returns a caller, usually with the role in the offices, but sometimes with the role anywhere, or any caller.
+func (d *generator) caller(role string, in ...oracle.Office) string {
 	switch d.IntN(16) {
 	case 0:
-		return pick(d, names...)
+		return pick(d, callerNames...)
 	case 1, 2, 3:
 		in = nil
 	}
-	return pick(d, slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !hands[name].Is(role, in...) })...)
+	return pick(d, slices.DeleteFunc(slices.Clone(callerNames), func(name string) bool { return !callers[name].Is(role, in...) })...)
 }
 
-// mostly usually returns the caller right, and sometimes any caller with the role.
-func (d *dice) mostly(right, role string) string {
+// mostly returns the caller named right four times in five, and otherwise any caller with the role.
+func (d *generator) mostly(right, role string) string {
 	if d.oneIn(5) {
-		return d.hand(role)
+		return d.caller(role)
 	}
 	return right
 }
 
-// matter picks the object of a step and stores its number under key. It prefers objects that are recent and current. It
+// pickTarget picks the object of a step and stores its number under key. It prefers objects that are recent and current. It
 // reports whether there is any object.
-func (d *dice) matter(a Args, key string, all []oracle.Matter) (oracle.Matter, bool) {
+func (d *generator) pickTarget(a Args, key string, all []oracle.Target) (oracle.Target, bool) {
 	if !d.oneIn(20) {
-		all = slices.DeleteFunc(all, func(x oracle.Matter) bool { return !x.Current })
+		all = slices.DeleteFunc(all, func(x oracle.Target) bool { return !x.Current })
 	}
 	if d.oneIn(2) {
 		all = all[max(0, len(all)-2):]
@@ -147,10 +147,10 @@ func (d *dice) matter(a Args, key string, all []oracle.Matter) (oracle.Matter, b
 	return x, x.N != 0
 }
 
-// about returns the draw function of a verb that acts on one of the objects that all returns.
-func about(key string, all func(*oracle.Model) []oracle.Matter, draw func(*dice, Args, oracle.Matter) string) func(*dice, Args) string {
-	return func(d *dice, a Args) string {
-		if x, ok := d.matter(a, key, all(d.m)); ok {
+// onTarget returns the draw function of a verb that acts on one of the objects that all returns.
+func onTarget(key string, all func(*oracle.Model) []oracle.Target, draw func(*generator, Args, oracle.Target) string) func(*generator, Args) string {
+	return func(d *generator, a Args) string {
+		if x, ok := d.pickTarget(a, key, all(d.m)); ok {
 			return draw(d, a, x)
 		}
 		return ""

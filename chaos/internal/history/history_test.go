@@ -19,10 +19,10 @@ func TestHistoriesReachEveryVerb(t *testing.T) {
 		m, now := oracle.New(homes), time.Unix(0, 0)
 		for _, s := range Draw(1+seed, 200) {
 			m.At(s.N, now, s.Carrier)
-			if a := verbOf(s.Verb).model(m, hands[s.By], s.Args); a != oracle.Done|oracle.Refused {
+			if a := verbOf(s.Verb).model(m, callers[s.By], s.Args); a != oracle.Done|oracle.Refused {
 				answers[s.Verb] |= a
 			}
-			levels[m.Code(people[0]).Level], now = true, now.Add(time.Second+s.takes())
+			levels[m.Code(people[0]).Level], now = true, now.Add(time.Second+s.duration())
 		}
 	}
 	for _, v := range verbs {
@@ -48,7 +48,7 @@ func TestYearsReachEveryFate(t *testing.T) {
 					fates[f.Class+" "+string(f.Fate)] = true
 				}
 			}
-			now = now.Add(time.Second + s.takes())
+			now = now.Add(time.Second + s.duration())
 		}
 	}
 	for _, v := range yearVerbs {

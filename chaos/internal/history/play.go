@@ -20,7 +20,7 @@ type Province interface {
 	Now() time.Time
 	// Settle returns when every fact has reached every replica that it can reach.
 	Settle() error
-	// Until calls holds until it returns nil. It returns the error of holds when retrying cannot help.
+	// Until retries the condition holds until it returns nil. It returns the condition's error when retrying cannot help.
 	Until(holds func() error) error
 
 	Advance(time.Duration) error
@@ -55,7 +55,7 @@ func PlayWhole(p Province, cast uint64, story []Step) *Failure {
 	return play(p, cast, story, true, nil)
 }
 
-func play(p Province, cast uint64, history []Step, whole bool, afterStep func(*client)) *Failure {
+func play(p Province, cast uint64, history []Step, strict bool, afterStep func(*client)) *Failure {
 	f, m := new(Failure), oracle.New(homes)
 	c, err := newClient(p, cast, m)
 	if f.Err = err; err != nil {
@@ -64,9 +64,9 @@ func play(p Province, cast uint64, history []Step, whole bool, afterStep func(*c
 	for _, s := range history {
 		v := verbOf(s.Verb)
 		m.At(s.N, p.Now(), s.Carrier)
-		before := standings(m)
+		before := personStates(m)
 		want := s.answer(m)
-		if want == oracle.Unspecified && whole {
+		if want == oracle.Unspecified && strict {
 			f.Err = fmt.Errorf("step %d is not sent: the model does not say what it does", s.N)
 			return f
 		} else if want == oracle.Unspecified {
@@ -86,13 +86,13 @@ func play(p Province, cast uint64, history []Step, whole bool, afterStep func(*c
 	return nil
 }
 
-func (c *client) play(v *verb, s Step, want oracle.Answer, before map[oracle.Person]standing) error {
+func (c *client) play(v *verb, s Step, want oracle.Answer, before map[oracle.Person]personState) error {
 	c.step, c.before = s, before
 	c.model.At(s.N, c.model.Now(), s.Carrier) // re-evaluates the rows
-	after, approves := standings(c.model), want == oracle.Done && s.approves()
-	var seen []seenRow
+	after, approves := personStates(c.model), want == oracle.Done && s.approves()
+	var seen []approvalRow
 	if approves {
-		seen = c.seen(s)
+		seen = c.approvalRows(s)
 	}
 	got := v.send(c, s.Args)
 	if c.err != nil {
@@ -112,7 +112,7 @@ func (c *client) play(v *verb, s Step, want oracle.Answer, before map[oracle.Per
 	}
 	err := c.province.Until(func() error { return c.compare(false) })
 	if err == nil && approves {
-		err = c.compareSigned(seen, before, after)
+		err = c.compareApproval(seen, before, after)
 	}
 	return cmp.Or(err, c.compareAudit(before, after))
 }

@@ -17,10 +17,10 @@ import (
 var reasons = []any{"confirmed", "close_contact", "close_contact", "secondary_contact", "control_zone", "spacetime", "missed_test"}
 
 // order draws the arguments of a restriction, and returns the caller.
-func (d *dice) order(a Args) string {
+func (d *generator) order(a Args) string {
 	office := pick(d, d.offices...)
-	by := d.hand("officer", office)
-	if hands[by].Office != office || d.oneIn(2) {
+	by := d.caller("officer", office)
+	if callers[by].Office != office || d.oneIn(2) {
 		a["source"] = string(office)
 	}
 	d.sometimes(1, a, "reason", reasons...)
@@ -83,7 +83,7 @@ func (c *client) row(p oracle.Person, o oracle.Order) object {
 	if o.Negatives != 0 {
 		row["ends_with"] = object{"negatives": o.Negatives}
 	}
-	return with(row)
+	return merge(row)
 }
 
 // restriction returns the id of the restriction that step n imposed on a person, under any of their documents.
@@ -106,36 +106,36 @@ func (c *client) restriction(p oracle.Person, n int) string {
 
 var restrictionVerbs = []verb{{
 	name: "restrict", weight: 6, needs: "person reason",
-	draw: func(d *dice, a Args) string {
+	draw: func(d *generator, a Args) string {
 		a["person"] = d.person()
 		by := d.order(a)
 		if d.oneIn(3) || d.m.IsCut() && d.oneIn(3) {
 			delete(a, "reference")
 		}
 		if d.oneIn(3) {
-			a["source"] = cmp.Or(a["source"], string(hands[by].Office))
+			a["source"] = cmp.Or(a["source"], string(callers[by].Office))
 			delete(a, "negatives")
 			return "rule-service"
 		}
 		return by
 	},
-	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
+	model: func(m *oracle.Model, by oracle.Caller, a Args) oracle.Answer {
 		return m.Restrict(by, a.person(), a.order())
 	},
 	send: func(c *client, a Args) reply {
 		fields := object{"from": c.now()}
-		if hands[c.step.By].Is("rules") {
+		if callers[c.step.By].Is("rules") {
 			fields = object{"operator": c.step.By, "rule": c.rules.name, "rule_version": uint(c.rules.version(c.model.RulesInForce()))}
 		}
-		body := with(c.row(a.person(), a.order()), fields, object{"evidence": c.evidence()})
+		body := merge(c.row(a.person(), a.order()), fields, object{"evidence": c.evidence()})
 		answer := c.display("/v1/restrictions", body)
 		c.sent[c.step.N] = request{c.key, body}
 		return answer
 	},
 }, {
 	name: "restrict-again", weight: 30, needs: "proposal",
-	draw: about("proposal", (*oracle.Model).HiddenRestrictions, func(d *dice, _ Args, p oracle.Matter) string { return pick(d, p.Maker, p.Maker, "lab-1") }),
-	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
+	draw: onTarget("proposal", (*oracle.Model).HiddenRestrictions, func(d *generator, _ Args, p oracle.Target) string { return pick(d, p.Maker, p.Maker, "lab-1") }),
+	model: func(m *oracle.Model, by oracle.Caller, a Args) oracle.Answer {
 		return m.RestrictAgain(by, a.number("proposal"))
 	},
 	send: func(c *client, a Args) reply {
@@ -145,42 +145,44 @@ var restrictionVerbs = []verb{{
 	},
 }, {
 	name: "repeat-rule", needs: "of",
-	draw: about("of", (*oracle.Model).RuleRows, func(d *dice, _ Args, _ oracle.Matter) string { return pick(d, "rule-service", "rule-service", "lab-1") }),
-	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
+	draw: onTarget("of", (*oracle.Model).RuleRows, func(d *generator, _ Args, _ oracle.Target) string {
+		return pick(d, "rule-service", "rule-service", "lab-1")
+	}),
+	model: func(m *oracle.Model, by oracle.Caller, a Args) oracle.Answer {
 		return m.RepeatRule(by, a.number("of"))
 	},
 	send: func(c *client, a Args) reply { return c.display("/v1/restrictions", c.sent[a.number("of")].body) },
 }, {
 	name: "release", weight: 3, needs: "person of",
-	draw: about("of", (*oracle.Model).Restrictions, func(d *dice, a Args, r oracle.Matter) string {
+	draw: onTarget("of", (*oracle.Model).Restrictions, func(d *generator, a Args, r oracle.Target) string {
 		a["person"] = string(r.Person)
-		return d.hand("officer", r.Office)
+		return d.caller("officer", r.Office)
 	}),
-	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
+	model: func(m *oracle.Model, by oracle.Caller, a Args) oracle.Answer {
 		return m.Release(by, a.person(), a.number("of"))
 	},
 	send: func(c *client, a Args) reply {
 		ids := []string{c.restriction(a.person(), a.number("of"))}
-		return c.display("/v1/releases", object{"person": c.who(a["person"]), "restrictions": ids, "reason": "mistake", "evidence": c.evidence()})
+		return c.display("/v1/releases", object{"person": c.pseudonymOf(a["person"]), "restrictions": ids, "reason": "mistake", "evidence": c.evidence()})
 	},
 }}
 
-func waitingLists(m *oracle.Model) []oracle.Matter { return m.Lists(true) }
-func listsInForce(m *oracle.Model) []oracle.Matter { return m.Lists(false) }
+func waitingLists(m *oracle.Model) []oracle.Target { return m.Lists(true) }
+func listsInForce(m *oracle.Model) []oracle.Target { return m.Lists(false) }
 
 // sendRows sends the rows of a list.
 func (c *client) sendRows(n int, people []oracle.Person) reply {
 	order, _ := c.model.OrderOf(n)
 	var rows []object
 	for _, p := range people {
-		rows = append(rows, with(c.row(p, order), object{"list": c.lists[n], "evidence": order.Case}))
+		rows = append(rows, merge(c.row(p, order), object{"list": c.lists[n], "evidence": order.Case}))
 	}
 	return c.display("/v1/lists/rows/batch", object{"rows": rows})
 }
 
 // upload opens the current step's list, for the file that the step numbered file first sent, and sends its rows.
 func (c *client) upload(file int, o oracle.Order, people []oracle.Person) reply {
-	opened := c.display("/v1/lists", with(object{"source": string(o.Source), "reference": c.reference(o.Reference), "reason": o.Reason, "upload": c.name(file)}))
+	opened := c.display("/v1/lists", merge(object{"source": string(o.Source), "reference": c.reference(o.Reference), "reason": o.Reason, "upload": c.name(file)}))
 	if opened.answer() == oracle.Refused {
 		return opened
 	}
@@ -208,7 +210,7 @@ func (c *client) lead(a Args, send func(object) reply) reply {
 	return sent
 }
 
-// openLead waits until the step's carrier lists an open lead that fits accepts, and returns its task.
+// openLead waits until the step's carrier lists an open lead whose task satisfies fits, and returns that task.
 func (c *client) openLead(a Args, fits func(task string) bool) (task string) {
 	c.err = cmp.Or(c.err, c.province.Until(func() error {
 		var owed struct {
@@ -235,12 +237,12 @@ func (c *client) match(a Args) reply {
 	if claimed := c.display("/v1/tasks/batch", object{"rows": []object{{"task": task, "act": "claimed"}}}); claimed.answer() == oracle.Refused {
 		return claimed
 	}
-	return c.display("/v1/leads/match", with(object{"task": task, "person": c.who(a["person"]), "level": a["level"]}))
+	return c.display("/v1/leads/match", merge(object{"task": task, "person": c.pseudonymOf(a["person"]), "level": a["level"]}))
 }
 
 var listVerbs = []verb{{
 	name: "upload", weight: 7, needs: "people reason reference",
-	draw: func(d *dice, a Args) string {
+	draw: func(d *generator, a Args) string {
 		a["people"] = d.several(3)
 		d.sometimes(3, a, "evidence", "bus")
 		d.sometimes(5, a, "territory", "yes")
@@ -259,11 +261,11 @@ var listVerbs = []verb{{
 			d.sometimes(4, a, "adds", "yes")
 			d.sometimes(4, a, "level", oracle.Orange)
 			d.sometimes(6, a, "reason", reasons...)
-			return d.hand("officer", order.Source)
+			return d.caller("officer", order.Source)
 		}
 		return d.order(a)
 	},
-	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
+	model: func(m *oracle.Model, by oracle.Caller, a Args) oracle.Answer {
 		return m.Upload(by, a.people(), a.order())
 	},
 	send: func(c *client, a Args) reply {
@@ -271,8 +273,10 @@ var listVerbs = []verb{{
 	},
 }, {
 	name: "upload-again", weight: 12, needs: "list",
-	draw: about("list", (*oracle.Model).Hidden, func(d *dice, _ Args, l oracle.Matter) string { return pick(d, l.Maker, d.hand("officer", l.Office)) }),
-	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
+	draw: onTarget("list", (*oracle.Model).Hidden, func(d *generator, _ Args, l oracle.Target) string {
+		return pick(d, l.Maker, d.caller("officer", l.Office))
+	}),
+	model: func(m *oracle.Model, by oracle.Caller, a Args) oracle.Answer {
 		return m.UploadAgain(by, a.number("list"))
 	},
 	send: func(c *client, a Args) reply {
@@ -281,36 +285,36 @@ var listVerbs = []verb{{
 	},
 }, {
 	name: "drop-row", weight: 2, needs: "list person",
-	draw: about("list", waitingLists, func(d *dice, a Args, l oracle.Matter) string {
+	draw: onTarget("list", waitingLists, func(d *generator, a Args, l oracle.Target) string {
 		_, people := d.m.OrderOf(l.N)
 		a["person"] = cmp.Or(string(pick(d, people...)), d.person())
 		return d.mostly(l.Maker, "officer")
 	}),
-	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
+	model: func(m *oracle.Model, by oracle.Caller, a Args) oracle.Answer {
 		return m.Drop(by, a.number("list"), a.person())
 	},
 	send: func(c *client, a Args) reply {
-		return c.display("/v1/lists/"+c.lists[a.number("list")]+"/rows/withdrawal", object{"person": c.who(a["person"])})
+		return c.display("/v1/lists/"+c.lists[a.number("list")]+"/rows/withdrawal", object{"person": c.pseudonymOf(a["person"])})
 	},
 }, {
 	name: "add-rows", weight: 4, needs: "list people",
-	draw: about("list", waitingLists, func(d *dice, a Args, l oracle.Matter) string {
+	draw: onTarget("list", waitingLists, func(d *generator, a Args, l oracle.Target) string {
 		a["people"] = d.several(2)
-		return pick(d, "chief-yunyan", d.hand("officer", l.Office)) // chief-yunyan could also approve the list
+		return pick(d, "chief-yunyan", d.caller("officer", l.Office)) // chief-yunyan could also approve the list
 	}),
-	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
+	model: func(m *oracle.Model, by oracle.Caller, a Args) oracle.Answer {
 		return m.Add(by, a.number("list"), a.people())
 	},
 	send: func(c *client, a Args) reply { return c.sendRows(a.number("list"), a.people()) },
 }, {
 	name: "lead", weight: 2, needs: "list in",
-	draw: func(d *dice, a Args) string {
-		return about("list", pick(d, waitingLists, listsInForce), func(d *dice, a Args, l oracle.Matter) string {
+	draw: func(d *generator, a Args) string {
+		return onTarget("list", pick(d, waitingLists, listsInForce), func(d *generator, a Args, l oracle.Target) string {
 			a["in"] = string(pick(d, l.Office, l.Office, yunyan, nanming))
-			return d.hand("officer", l.Office)
+			return d.caller("officer", l.Office)
 		})(d, a)
 	},
-	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
+	model: func(m *oracle.Model, by oracle.Caller, a Args) oracle.Answer {
 		return m.Lead(by, a.number("list"), oracle.Office(a["in"]))
 	},
 	send: func(c *client, a Args) reply {
@@ -318,10 +322,10 @@ var listVerbs = []verb{{
 	},
 }, {
 	name: "match", weight: 3, needs: "list in person",
-	draw: func(d *dice, a Args) string {
-		if x, ok := d.matter(a, "lead", d.m.Leads()); ok && !d.oneIn(4) {
+	draw: func(d *generator, a Args) string {
+		if x, ok := d.pickTarget(a, "lead", d.m.Leads()); ok && !d.oneIn(4) {
 			a["list"], a["in"] = fmt.Sprint(d.m.ListOf(x.N)), string(x.Office)
-		} else if l, ok := d.matter(a, "list", pick(d, waitingLists, listsInForce)(d.m)); ok {
+		} else if l, ok := d.pickTarget(a, "list", pick(d, waitingLists, listsInForce)(d.m)); ok {
 			delete(a, "lead")
 			a["in"] = string(pick(d, l.Office, yunyan, nanming))
 		} else {
@@ -330,21 +334,21 @@ var listVerbs = []verb{{
 		_, people := d.m.OrderOf(a.number("list"))
 		a["person"] = cmp.Or(string(pick(d, append(people, "", "", "")...)), d.person())
 		d.sometimes(4, a, "level", oracle.Yellow, oracle.Purple)
-		return d.hand("officer", oracle.Office(a["in"]))
+		return d.caller("officer", oracle.Office(a["in"]))
 	},
-	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
+	model: func(m *oracle.Model, by oracle.Caller, a Args) oracle.Answer {
 		return m.Match(by, a.number("list"), oracle.Office(a["in"]), a.number("lead"), a.person(), levelOf(a["level"]))
 	},
 	send: (*client).match,
 }, {
 	name: "approve-list", weight: 14, needs: "list",
-	draw: about("list", waitingLists, func(d *dice, _ Args, l oracle.Matter) string {
+	draw: onTarget("list", waitingLists, func(d *generator, _ Args, l oracle.Target) string {
 		if l.Maker != "chief-yunyan" && d.m.HasSent("chief-yunyan", l.N) && d.oneIn(2) {
 			return "chief-yunyan"
 		}
-		return pick(d, "chief-yunyan", d.hand("approver", l.Office), d.hand("approver", l.Office), d.hand("approver", l.Office))
+		return pick(d, "chief-yunyan", d.caller("approver", l.Office), d.caller("approver", l.Office), d.caller("approver", l.Office))
 	}),
-	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
+	model: func(m *oracle.Model, by oracle.Caller, a Args) oracle.Answer {
 		return m.ApproveList(by, a.number("list"))
 	},
 	send: func(c *client, a Args) reply {
@@ -355,11 +359,13 @@ var listVerbs = []verb{{
 	},
 }, {
 	name: "withdraw-list", weight: 3, needs: "list",
-	draw: func(d *dice, a Args) string {
+	draw: func(d *generator, a Args) string {
 		all := pick(d, waitingLists, listsInForce, listsInForce, listsInForce)
-		return about("list", all, func(d *dice, _ Args, l oracle.Matter) string { return pick(d, l.Maker, d.hand("officer", l.Office)) })(d, a)
+		return onTarget("list", all, func(d *generator, _ Args, l oracle.Target) string {
+			return pick(d, l.Maker, d.caller("officer", l.Office))
+		})(d, a)
 	},
-	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
+	model: func(m *oracle.Model, by oracle.Caller, a Args) oracle.Answer {
 		return m.WithdrawList(by, a.number("list"))
 	},
 	send: func(c *client, a Args) reply {

@@ -63,8 +63,8 @@ func (c *client) resetRules() {
 		c.err = errors.New("GET /v1/rule-sets lacks the built-in rules")
 	}
 	if c.rules.first > 0 {
-		proposed := c.must(c.send(hands["operator-1"], catalog.Display, "/v1/rule-sets", c.ruleSet(0, oracle.RuleSet{})))
-		c.must(c.send(hands["operator-2"], catalog.Display, "/v1/approvals", object{"proposal": proposed.proposal()}))
+		proposed := c.must(c.send(callers["operator-1"], catalog.Display, "/v1/rule-sets", c.ruleSet(0, oracle.RuleSet{})))
+		c.must(c.send(callers["operator-2"], catalog.Display, "/v1/approvals", object{"proposal": proposed.proposal()}))
 	}
 }
 
@@ -129,20 +129,22 @@ func (a Args) ruleSet() oracle.RuleSet {
 
 var ruleVerbs = []verb{{
 	name: "publish", weight: 2, needs: "reason level hours",
-	draw: func(d *dice, a Args) string {
+	draw: func(d *generator, a Args) string {
 		d.sometimes(1, a, "reason", ruleReasons...)
 		d.sometimes(1, a, "level", oracle.Orange, oracle.Red, oracle.Purple)
 		d.sometimes(1, a, "hours", 48, 120, 480)
 		d.sometimes(3, a, "shorten", 0, 48)
 		d.sometimes(2, a, "delay", 72, 168)
-		return d.hand("operator", oracle.Province)
+		return d.caller("operator", oracle.Province)
 	},
-	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer { return m.Publish(by, a.ruleSet()) },
+	model: func(m *oracle.Model, by oracle.Caller, a Args) oracle.Answer { return m.Publish(by, a.ruleSet()) },
 	send:  func(c *client, a Args) reply { return c.display("/v1/rule-sets", c.ruleSet(c.step.N, a.ruleSet())) },
 }, {
 	name: "take-back", weight: 3, needs: "rules",
-	draw:  about("rules", (*oracle.Model).RuleSets, func(d *dice, _ Args, s oracle.Matter) string { return d.hand("operator", s.Office) }),
-	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer { return m.TakeBack(by, a.number("rules")) },
+	draw: onTarget("rules", (*oracle.Model).RuleSets, func(d *generator, _ Args, s oracle.Target) string { return d.caller("operator", s.Office) }),
+	model: func(m *oracle.Model, by oracle.Caller, a Args) oracle.Answer {
+		return m.TakeBack(by, a.number("rules"))
+	},
 	send: func(c *client, a Args) reply {
 		return c.display("/v1/rule-sets/withdrawal", object{"rule_set": c.ref(a.number("rules"))})
 	},

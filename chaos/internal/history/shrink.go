@@ -31,7 +31,7 @@ func Shrink(f *Failure, play func([]Step) *Failure) *Failure {
 		}
 		for i := 0; i < len(f.Steps); i++ {
 			steps := f.Steps
-			progress = slices.ContainsFunc(plainer(steps[i]), func(s Step) bool {
+			progress = slices.ContainsFunc(simplerSteps(steps[i]), func(s Step) bool {
 				return try(slices.Concat(steps[:i], []Step{s}, steps[i+1:]))
 			}) || progress
 		}
@@ -39,9 +39,9 @@ func Shrink(f *Failure, play func([]Step) *Failure) *Failure {
 	return f
 }
 
-// plainer returns simpler variants of a step: at the first carrier, without one of its optional arguments, or with one
+// simplerSteps returns simpler variants of a step: at the first carrier, without one of its optional arguments, or with one
 // item less in a list.
-func plainer(s Step) (out []Step) {
+func simplerSteps(s Step) (out []Step) {
 	with := func(key, value string) {
 		next := s
 		next.Args = maps.Clone(s.Args)

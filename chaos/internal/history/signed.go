@@ -11,28 +11,28 @@ import (
 	"qianma/cluster/catalog"
 )
 
-// standing is a person's state in the model at one moment.
-type standing struct {
+// personState is a person's state in the model at one moment.
+type personState struct {
 	oracle.Code
 	at        time.Time
 	documents []oracle.Person
 }
 
-func standings(m *oracle.Model) map[oracle.Person]standing {
-	all := map[oracle.Person]standing{}
+func personStates(m *oracle.Model) map[oracle.Person]personState {
+	all := map[oracle.Person]personState{}
 	for _, p := range people {
-		all[p] = standing{m.Code(p), m.Now(), m.Documents(p)}
+		all[p] = personState{m.Code(p), m.Now(), m.Documents(p)}
 	}
 	return all
 }
 
-// isOf reports whether a pseudonym belongs to one of a person's documents, before or after a step.
-func (c *client) isOf(pseudonym string, before, after standing) bool {
+// belongsTo reports whether a pseudonym belongs to one of a person's documents, before or after a step.
+func (c *client) belongsTo(pseudonym string, before, after personState) bool {
 	return slices.ContainsFunc(slices.Concat(before.documents, after.documents), func(d oracle.Person) bool { return c.pseudonyms[d] == pseudonym })
 }
 
-// seenRow is a row of a proposal, as it is shown to the approver.
-type seenRow struct {
+// approvalRow is a row of a proposal, as it is shown to the approver.
+type approvalRow struct {
 	Kind, Person, Other, List string
 	RuleSet                   string `json:"rule_set"`
 	From                      string `json:"level_from"`
@@ -40,13 +40,13 @@ type seenRow struct {
 	OtherTo                   string `json:"other_colour_to"`
 	Level, Reason, Source     string
 	Until                     time.Time
-	Lifts                     []seenRow
+	Lifts                     []approvalRow
 }
 
 func (s Step) approves() bool { return s.Verb == "approve" || s.Verb == "approve-list" }
 
-// seen returns the rows of the proposal that a step is about to approve, or nil if the proposal is not pending.
-func (c *client) seen(s Step) []seenRow {
+// approvalRows returns the rows of the proposal that a step is about to approve, or nil if the proposal is not pending.
+func (c *client) approvalRows(s Step) []approvalRow {
 	p := c.proposals[s.Args.number("proposal")]
 	if s.Verb == "approve-list" {
 		p = c.proposalOf(c.lists[s.Args.number("list")])
@@ -56,7 +56,7 @@ func (c *client) seen(s Step) []seenRow {
 	}
 	var shown struct {
 		State string
-		Facts []seenRow
+		Facts []approvalRow
 	}
 	if c.must(c.send(clerk, p.subsystem, "/v1/approvals/"+p.id, nil)).into(c, &shown); shown.State != "waiting" {
 		return nil
@@ -69,7 +69,7 @@ func (c *client) proposalOf(list string) proposal {
 	var inbox struct {
 		Proposals []struct {
 			Proposal string
-			Facts    []seenRow
+			Facts    []approvalRow
 		}
 	}
 	c.lookUp("/v1/approvals", &inbox)
@@ -81,17 +81,17 @@ func (c *client) proposalOf(list string) proposal {
 	return proposal{}
 }
 
-// compareSigned checks the rows shown to an approver against the approval's effect in the model. Each row must state its
+// compareApproval checks the rows shown to an approver against the approval's effect in the model. Each row must state its
 // person's levels before and after, and a person whom no row names must not change.
-func (c *client) compareSigned(rows []seenRow, before, after map[oracle.Person]standing) error {
-	if slices.ContainsFunc(rows, func(r seenRow) bool { return r.RuleSet != "" }) {
+func (c *client) compareApproval(rows []approvalRow, before, after map[oracle.Person]personState) error {
+	if slices.ContainsFunc(rows, func(r approvalRow) bool { return r.RuleSet != "" }) {
 		return nil
 	}
 	var differences []error
 	for _, p := range people {
 		was, is, named := before[p], after[p], false
 		for _, r := range rows {
-			named = named || c.isOf(r.Person, was, is) || c.isOf(r.Other, was, is)
+			named = named || c.belongsTo(r.Person, was, is) || c.belongsTo(r.Other, was, is)
 			if r.Person == c.pseudonyms[p] && r.To != "" && (r.From != was.Level.String() || r.To != is.Level.String()) ||
 				r.Other == c.pseudonyms[p] && cmp.Or(r.OtherTo, is.Colour()) != is.Colour() {
 				differences = append(differences, fmt.Errorf("%s goes from %s to %s, and the approver was shown %+v", p, was.Level, is.Level, r))
@@ -107,17 +107,17 @@ func (c *client) compareSigned(rows []seenRow, before, after map[oracle.Person]s
 
 // compareTerms checks that the approver of a restriction was shown each restriction that begins, with its end, and that
 // the approver of a release was shown each restriction that ends.
-func (c *client) compareTerms(rows []seenRow, p oracle.Person, was, is standing) error {
+func (c *client) compareTerms(rows []approvalRow, p oracle.Person, was, is personState) error {
 	var shown []string
 	for _, row := range rows {
-		if c.isOf(row.Person, was, is) {
+		if c.belongsTo(row.Person, was, is) {
 			for _, r := range append(row.Lifts, row) {
 				shown = append(shown, oracle.Describe(levelOf(r.Level), r.Reason, officeOf(r.Source), r.Until.Sub(is.at)))
 			}
 		}
 	}
 	has := func(kind string) bool {
-		return slices.ContainsFunc(rows, func(r seenRow) bool { return r.Kind == kind })
+		return slices.ContainsFunc(rows, func(r approvalRow) bool { return r.Kind == kind })
 	}
 	more, fewer := is.Restrictions, was.Restrictions
 	if has("release") {

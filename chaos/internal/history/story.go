@@ -22,7 +22,7 @@ type Step struct {
 	// N identifies the step and the object that it creates: a proposal, a list, a tube or an appeal.
 	N       int
 	Carrier int
-	By      string // a key of hands, or "-"
+	By      string // a key of callers, or "-"
 	Verb    string
 	Args    Args
 }
@@ -77,8 +77,8 @@ func parseStep(words []string) (s Step, ok bool) {
 			return s, false
 		}
 	}
-	_, cast := hands[s.By]
+	_, knownCaller := callers[s.By]
 	v := verbOf(s.Verb)
-	whole := v != nil && !slices.ContainsFunc(strings.Fields(v.needs), func(key string) bool { _, has := s.Args[key]; return !has })
-	return s, err == nil && n > 0 && s.Carrier >= 0 && (cast || s.By == nobody) && whole
+	hasRequiredArgs := v != nil && !slices.ContainsFunc(strings.Fields(v.needs), func(key string) bool { _, has := s.Args[key]; return !has })
+	return s, err == nil && n > 0 && s.Carrier >= 0 && (knownCaller || s.By == nobody) && hasRequiredArgs
 }

@@ -42,7 +42,7 @@ func DrawYears(seed uint64, steps int) []Step {
 }
 
 // stretch makes many orders outlast the tests that end them, and gives each half year references of its own.
-func (d *dice) stretch(s Step) {
+func (d *generator) stretch(s Step) {
 	if s.Verb != "restrict" && s.Verb != "upload" {
 		return
 	}
@@ -69,30 +69,30 @@ func (s Step) answer(m *oracle.Model) oracle.Answer {
 	if a := s.Args; m.MayRepeatErased(a.number("list"), a["reference"], a.people()) {
 		return oracle.Unspecified
 	}
-	return verbOf(s.Verb).model(m, hands[s.By], s.Args)
+	return verbOf(s.Verb).model(m, callers[s.By], s.Args)
 }
 
-// together has one caller propose, and another approve at once.
-func (c *client) together(maker, approver, path string, body object) reply {
-	r := c.send(hands[maker], catalog.Display, path, body)
+// proposeAndApprove has one caller propose, and another approve at once.
+func (c *client) proposeAndApprove(maker, approver, path string, body object) reply {
+	r := c.send(callers[maker], catalog.Display, path, body)
 	if r.answer() != oracle.Waits {
 		return r
 	}
-	return c.send(hands[approver], catalog.Display, "/v1/approvals", object{"proposal": r.proposal()})
+	return c.send(callers[approver], catalog.Display, "/v1/approvals", object{"proposal": r.proposal()})
 }
 
 func (c *client) byCity(path string, body object) reply {
-	return c.together("officer-city", "approver-city", path, body)
+	return c.proposeAndApprove("officer-city", "approver-city", path, body)
 }
 
 // publishPolicy publishes the retention policy, which also confirms the date, and has both carriers vote and sweep.
 func (c *client) publishPolicy(p Forgetful) error {
-	c.must(c.together("operator-1", "operator-2", "/v1/retention", object{"days": oracle.Periods}))
+	c.must(c.proposeAndApprove("operator-1", "operator-2", "/v1/retention", object{"days": oracle.Periods}))
 	return p.Sweep(0, 0, 1)
 }
 
-// forgetting returns the send function of a verb that needs a Forgetful.
-func forgetting(do func(*client, Forgetful, Args) error) func(*client, Args) reply {
+// withRetention returns the send function of a verb that needs a Forgetful.
+func withRetention(do func(*client, Forgetful, Args) error) func(*client, Args) reply {
 	return func(c *client, a Args) reply {
 		if p, ok := c.province.(Forgetful); ok {
 			return c.done(do(c, p, a))
@@ -102,8 +102,8 @@ func forgetting(do func(*client, Forgetful, Args) error) func(*client, Args) rep
 }
 
 // someDays returns a draw function that picks one of the given numbers of days.
-func someDays(days ...any) func(*dice, Args) string {
-	return func(d *dice, a Args) string {
+func someDays(days ...any) func(*generator, Args) string {
+	return func(d *generator, a Args) string {
 		d.sometimes(1, a, "days", days...)
 		return nobody
 	}
@@ -113,23 +113,23 @@ func (a Args) days() time.Duration { return time.Duration(a.number("days")) * da
 
 var yearVerbs = []verb{{
 	name: "policy", weight: 10, draw: rarely(1),
-	model: func(m *oracle.Model, _ oracle.Hand, _ Args) oracle.Answer { return m.Policy() },
-	send: forgetting(func(c *client, p Forgetful, _ Args) error {
+	model: func(m *oracle.Model, _ oracle.Caller, _ Args) oracle.Answer { return m.Policy() },
+	send: withRetention(func(c *client, p Forgetful, _ Args) error {
 		return cmp.Or(c.publishPolicy(p), c.compareHeld(p, true))
 	}),
 }, {
-	name: "age", weight: 8, needs: "days", draw: someDays(5, 12, 20, 29, 35), model: always,
-	send: forgetting(func(c *client, p Forgetful, a Args) error { return cmp.Or(p.Age(a.days()), p.Sweep(0, c.step.Carrier)) }),
+	name: "age", weight: 8, needs: "days", draw: someDays(5, 12, 20, 29, 35), model: alwaysDone,
+	send: withRetention(func(c *client, p Forgetful, a Args) error { return cmp.Or(p.Age(a.days()), p.Sweep(0, c.step.Carrier)) }),
 }, {
-	name: "leap", weight: 3, needs: "days", draw: someDays(100, 380, 440), model: always,
+	name: "leap", weight: 3, needs: "days", draw: someDays(100, 380, 440), model: alwaysDone,
 	send: func(c *client, a Args) reply { return c.done(c.province.Advance(a.days())) },
 }, {
-	name: "wrong-clock", weight: 4, needs: "days", model: always,
-	draw: func(d *dice, a Args) string {
+	name: "wrong-clock", weight: 4, needs: "days", model: alwaysDone,
+	draw: func(d *generator, a Args) string {
 		d.sometimes(2, a, "both", "yes")
 		return someDays(-40, 1, 40, 2000)(d, a)
 	},
-	send: forgetting(func(c *client, p Forgetful, a Args) error {
+	send: withRetention(func(c *client, p Forgetful, a Args) error {
 		carriers := []int{c.step.Carrier}
 		if a["both"] != "" {
 			carriers = []int{0, 1}
@@ -138,20 +138,20 @@ var yearVerbs = []verb{{
 	}),
 }, {
 	name: "preserve", weight: 2, needs: "person days",
-	draw: func(d *dice, a Args) string {
+	draw: func(d *generator, a Args) string {
 		a["person"] = d.person()
 		return someDays(50, 360)(d, a)
 	},
-	model: func(m *oracle.Model, _ oracle.Hand, a Args) oracle.Answer {
+	model: func(m *oracle.Model, _ oracle.Caller, a Args) oracle.Answer {
 		return m.Preserve(a.person(), a.number("days"))
 	},
 	send: func(c *client, a Args) reply {
-		return c.byCity("/v1/preservations", object{"person": c.who(a["person"]), "case": c.evidence(), "ends": c.province.Now().Add(a.days())})
+		return c.byCity("/v1/preservations", object{"person": c.pseudonymOf(a["person"]), "case": c.evidence(), "ends": c.province.Now().Add(a.days())})
 	},
 }, {
 	name: "lift", weight: 1, needs: "order",
-	draw:  about("order", (*oracle.Model).Preservations, func(*dice, Args, oracle.Matter) string { return nobody }),
-	model: func(m *oracle.Model, _ oracle.Hand, a Args) oracle.Answer { return m.Lift(a.number("order")) },
+	draw:  onTarget("order", (*oracle.Model).Preservations, func(*generator, Args, oracle.Target) string { return nobody }),
+	model: func(m *oracle.Model, _ oracle.Caller, a Args) oracle.Answer { return m.Lift(a.number("order")) },
 	send: func(c *client, a Args) reply {
 		var held struct {
 			Orders []struct{ Order, Case string }
@@ -166,13 +166,13 @@ var yearVerbs = []verb{{
 	},
 }, {
 	name: "erase", weight: 10, needs: "person",
-	draw: func(d *dice, a Args) string {
+	draw: func(d *generator, a Args) string {
 		a["person"] = d.person()
 		return nobody
 	},
-	model: func(m *oracle.Model, _ oracle.Hand, a Args) oracle.Answer { return m.Erase(a.person()) },
+	model: func(m *oracle.Model, _ oracle.Caller, a Args) oracle.Answer { return m.Erase(a.person()) },
 	send: func(c *client, a Args) reply {
-		erase := func() reply { return c.byCity("/v1/erasures", object{"person": c.who(a["person"])}) }
+		erase := func() reply { return c.byCity("/v1/erasures", object{"person": c.pseudonymOf(a["person"])}) }
 		r := erase()
 		if p, ok := c.province.(Forgetful); ok && strings.Contains(string(r.text), `"deletion_paused"`) { // as after a leap
 			c.done(c.publishPolicy(p))
@@ -180,7 +180,7 @@ var yearVerbs = []verb{{
 		}
 		for _, p := range c.before[a.person()].documents {
 			if r.answer() == oracle.Done {
-				c.must(c.send(hands[string(p)], catalog.Display, "/v1/citizens", c.application(p, homes[p])))
+				c.must(c.send(callers[string(p)], catalog.Display, "/v1/citizens", c.application(p, homes[p])))
 			}
 		}
 		return r

@@ -27,7 +27,7 @@ func (m *Model) answered(a *appeal) bool {
 
 // Appeal files an appeal against the restriction or the tube of a step, or against the link to the document joined. If
 // it names neither, it is against everything that restricts the person now.
-func (m *Model) Appeal(by Hand, p Person, step int, joined Person) Answer {
+func (m *Model) Appeal(by Caller, p Person, step int, joined Person) Answer {
 	all := step == 0 && joined == ""
 	var made []*appeal
 	to := func(office Office) *appeal {
@@ -41,7 +41,7 @@ func (m *Model) Appeal(by Hand, p Person, step int, joined Person) Answer {
 		a := to(r.Source)
 		a.rows = append(a.rows, r)
 	}
-	for _, t := range where(m.colouring(p), func(t test) bool { return all || t.n == step }) {
+	for _, t := range where(m.colouringTests(p), func(t test) bool { return all || t.n == step }) {
 		a := to(m.home(p))
 		a.findings = append(a.findings, t)
 	}
@@ -50,7 +50,7 @@ func (m *Model) Appeal(by Hand, p Person, step int, joined Person) Answer {
 	}
 	open := where(m.appeals, func(a *appeal) bool { return slices.Contains(m.documents(p), a.person) && !m.answered(a) })
 	switch {
-	case len(m.colouring(p)) > 0 && m.home(p) == unsure, len(open) > 3, !all && (len(made) != 1 || len(made[0].rows) > 1 || slices.ContainsFunc(made[0].rows, m.oneOfLeads)), by.Is("officer"):
+	case len(m.colouringTests(p)) > 0 && m.home(p) == unknownCounty, len(open) > 3, !all && (len(made) != 1 || len(made[0].rows) > 1 || slices.ContainsFunc(made[0].rows, m.oneOfLeads)), by.Is("officer"):
 		return Unspecified
 	case len(made) == 0, !by.isPerson(p):
 		return Refused
@@ -60,7 +60,7 @@ func (m *Model) Appeal(by Hand, p Person, step int, joined Person) Answer {
 }
 
 // Answer ends an appeal: an office's outcome is "accepted" or "refused", and the appellant's is "withdrawn".
-func (m *Model) Answer(by Hand, n int, p Person, office Office, outcome string) Answer {
+func (m *Model) Answer(by Caller, n int, p Person, office Office, outcome string) Answer {
 	at := slices.IndexFunc(m.appeals, func(a *appeal) bool { return a.n == n && a.person == p && a.office == office })
 	subject := fmt.Sprint("appeal ", at)
 	if at < 0 || !m.open(m.appeals[at]) || m.contested(subject) {
@@ -89,26 +89,26 @@ func (m *Model) mayLiveOutside(p Person, office Office) bool {
 	})
 }
 
-// reaches reports whether a document belongs to the appellant now.
-func (m *Model) reaches(a *appeal, document Person) bool {
+// covers reports whether a document belongs to the appellant now.
+func (m *Model) covers(a *appeal, document Person) bool {
 	return slices.Contains(m.documents(a.person), document)
 }
 
-// against returns an appeal's rows, except rows under documents that have since been unlinked.
-func (m *Model) against(a *appeal) []*row {
-	return where(a.rows, func(r *row) bool { return m.reaches(a, r.person) })
+// appealedRows returns an appeal's rows, except rows under documents that have since been unlinked.
+func (m *Model) appealedRows(a *appeal) []*row {
+	return where(a.rows, func(r *row) bool { return m.covers(a, r.person) })
 }
 
 // accept proposes the acceptance and its releases as one step. An appeal covers later versions of its rows, but no other
 // later fact.
-func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
+func (m *Model) accept(by Caller, a *appeal, subject string) Answer {
 	horizons, step := map[*row]time.Time{}, m.step // the release covers only the events of the appealed rows
-	for _, r := range m.against(a) {
+	for _, r := range m.appealedRows(a) {
 		following := where(m.following(r), func(e *row) bool { return m.decided(e) && !m.released(e) })
 		if !slices.ContainsFunc(following, m.restricts) {
 			return Unspecified // the restriction has ended by itself
 		}
-		for _, e := range where(m.allEditions(r), m.decided) {
+		for _, e := range where(m.allVersions(r), m.decided) {
 			if slices.ContainsFunc(following, func(l *row) bool {
 				unaware := l.Reason == e.Reason && !l.from.Equal(e.from) && (m.sentBefore(l, e) || e.lead != nil && e.at.Before(l.at)) && m.saysNoMore(l, e)
 				return l == e || (unaware || l.person != e.person && l.Reason == e.Reason && follows(l, e)) && !m.released(e)
@@ -125,11 +125,11 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 	offices := []Office{by.Office, a.office}
 	var recheck func() Answer
 	if a.join != nil {
-		if !m.stands(a.join) {
+		if !m.isLinked(a.join) {
 			return Unspecified
 		}
 		offices = append(offices, m.home(a.join.a), m.home(a.join.b))
-		recheck = m.keepEffect(a.join.a, a.join.b, a.join)
+		recheck = m.sameEffectCheck(a.join.a, a.join.b, a.join)
 	}
 	findings := map[*swab][]test{} // the appealed tests, by the person's current swabs in their tubes
 	for _, t := range a.findings {
@@ -140,11 +140,11 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 	outdated := func() bool {
 		parted, gone := false, false
 		for s, appealed := range findings {
-			parted = parted || !m.reaches(a, s.person)
+			parted = parted || !m.covers(a, s.person)
 			gone = gone || slices.ContainsFunc(appealed, func(t test) bool { return len(m.reached(s.person, t)) == 0 })
 		}
 		for r := range horizons {
-			parted = parted || !m.reaches(a, r.person)
+			parted = parted || !m.covers(a, r.person)
 		}
 		return gone || m.open(a) && (parted || m.overtaken(a, horizons))
 	}
@@ -182,14 +182,14 @@ func (m *Model) otherEvent(e, was *row) bool {
 	if e.Reason == was.Reason {
 		return anew
 	}
-	apart := slices.ContainsFunc(where(m.allEditions(was), m.decided), func(third *row) bool {
+	apart := slices.ContainsFunc(where(m.allVersions(was), m.decided), func(third *row) bool {
 		if !third.at.After(was.at) {
 			return false
 		}
 		if third.Reason != was.Reason {
 			return third.at.Before(e.at) && third.Level >= was.Level && !milderExposure(third, was)
 		}
-		beside := third.list != nil && slices.ContainsFunc(where(m.allEditions(was), m.decided), func(x *row) bool {
+		beside := third.list != nil && slices.ContainsFunc(where(m.allVersions(was), m.decided), func(x *row) bool {
 			return x.list == third.list && x.Reason == e.Reason && !x.at.After(e.at)
 		})
 		return beside || third.at.Before(e.at) && m.otherEvent(third, was)
@@ -200,7 +200,7 @@ func (m *Model) otherEvent(e, was *row) bool {
 
 // following returns the versions of a row that an appeal against the row covers.
 func (m *Model) following(r *row) []*row {
-	return where(m.allEditions(r), func(e *row) bool {
+	return where(m.allVersions(r), func(e *row) bool {
 		return m.follows(e, r) && (!e.at.Before(r.at) || m.decided(e) && e.Reason == r.Reason && m.follows(r, e)) && !m.resumes(e, r)
 	})
 }
@@ -211,7 +211,7 @@ func (m *Model) follows(e, was *row) bool {
 
 // resumes reports whether a row tells of another event than was, which stood before that or beside it.
 func (m *Model) resumes(e, was *row) bool {
-	return m.apart(e, was, m.allEditions(was)) || slices.ContainsFunc(where(m.allEditions(was), m.decided), func(first *row) bool {
+	return m.apart(e, was, m.allVersions(was)) || slices.ContainsFunc(where(m.allVersions(was), m.decided), func(first *row) bool {
 		stood := first.at.Before(was.at)
 		if sameFile(first, was) {
 			stood = !m.follows(first, was)
@@ -222,9 +222,9 @@ func (m *Model) resumes(e, was *row) bool {
 
 // overtaken reports whether releasing the rows in lifts would leave in force a version that the appeal covers.
 func (m *Model) overtaken(a *appeal, lifts map[*row]time.Time) bool {
-	return slices.ContainsFunc(m.against(a), func(r *row) bool {
+	return slices.ContainsFunc(m.appealedRows(a), func(r *row) bool {
 		return slices.ContainsFunc(where(m.following(r), m.runs), func(e *row) bool {
-			return !slices.ContainsFunc(m.editions(e), func(l *row) bool {
+			return !slices.ContainsFunc(m.versions(e), func(l *row) bool {
 				_, named := lifts[l]
 				return named && l.Level >= e.Level && sameEvent(e, l)
 			})
@@ -233,9 +233,9 @@ func (m *Model) overtaken(a *appeal, lifts map[*row]time.Time) bool {
 }
 
 // Appeals returns the open appeals.
-func (m *Model) Appeals() (out []Matter) {
+func (m *Model) Appeals() (out []Target) {
 	for _, a := range where(m.appeals, m.open) {
-		out = append(out, Matter{N: a.n, Office: a.office, Person: a.person, Current: true})
+		out = append(out, Target{N: a.n, Office: a.office, Person: a.person, Current: true})
 	}
 	return out
 }

@@ -10,11 +10,11 @@ import (
 // added is the prefix of a contact's name if another contact has, or had, the same case.
 const added = "added"
 
-func exposed(r *row) bool { return slices.Contains(exposures, r.Reason) }
+func isExposure(r *row) bool { return slices.Contains(exposures, r.Reason) }
 
-func nearby(r *row) bool { return r.Reason == "spacetime" }
+func isSpacetime(r *row) bool { return r.Reason == "spacetime" }
 
-func sameKind(a, b *row) bool { return a.Reason == b.Reason || exposed(a) && exposed(b) }
+func sameKind(a, b *row) bool { return a.Reason == b.Reason || isExposure(a) && isExposure(b) }
 
 // listedAlike returns the list rows in r's table that have the same kind of reason as r, oldest first.
 func (m *Model) listedAlike(r *row) []*row {
@@ -26,15 +26,15 @@ func (m *Model) listedAlike(r *row) []*row {
 	return rows
 }
 
-// further reports whether r is a second contact after rows, which belong to one contact. r must name another case, and
+// isFurtherContact reports whether r is a second contact after rows, which belong to one contact. r must name another case, and
 // either be marked as adding, or have a new case and also a new day or kind of exposure.
-func (m *Model) further(r *row, rows []*row) bool {
+func (m *Model) isFurtherContact(r *row, rows []*row) bool {
 	if len(rows) == 0 {
 		return false
 	}
 	last, known := rows[len(rows)-1], slices.ContainsFunc(rows, func(e *row) bool { return e.Case == r.Case })
-	otherDay := exposed(r) && (min(last.Contact, r.Contact) != 0 && r.Contact != last.Contact || m.laterContact(r, last))
-	return r.Case != last.Case && r.Case != "" && last.Case != "" && (r.Adds || !known && (otherDay || nearby(r) != nearby(last)))
+	otherDay := isExposure(r) && (min(last.Contact, r.Contact) != 0 && r.Contact != last.Contact || m.laterContact(r, last))
+	return r.Case != last.Case && r.Case != "" && last.Case != "" && (r.Adds || !known && (otherDay || isSpacetime(r) != isSpacetime(last)))
 }
 
 // contactOf returns the name of the contact that a list's row is about: the first case that the contact had.
@@ -42,7 +42,7 @@ func (m *Model) contactOf(r *row) string {
 	rows := m.listedAlike(r)
 	same := where(rows, func(e *row) bool { return e.Case == r.Case })
 	newest := where(lastOfEach(rows), func(e *row) bool { return e.Case == r.Case })
-	alike := where(newest, func(e *row) bool { return nearby(e) == nearby(r) })
+	alike := where(newest, func(e *row) bool { return isSpacetime(e) == isSpacetime(r) })
 	switch {
 	case r.Case == "":
 		return ""
@@ -54,9 +54,9 @@ func (m *Model) contactOf(r *row) string {
 		return added + r.at.String()
 	case m.twoContacts(r) && len(same) > 0:
 		return same[len(same)-1].contact
-	case m.further(r, rows) && rows[0].contact == r.Case:
+	case m.isFurtherContact(r, rows) && rows[0].contact == r.Case:
 		return added
-	case m.further(r, rows):
+	case m.isFurtherContact(r, rows):
 		return r.Case
 	}
 	return rows[0].contact
@@ -70,7 +70,9 @@ func (m *Model) twoContacts(r *row) bool {
 
 // otherContact reports whether two rows of a table are about different contacts.
 func otherContact(r, was *row) bool {
-	return sameKind(r, was) && r.contact != "" && was.contact != "" && r.contact != was.contact && (r.Case != was.Case || strings.HasPrefix(r.contact, added) || strings.HasPrefix(was.contact, added))
+	namesDiffer := r.contact != "" && was.contact != "" && r.contact != was.contact
+	eitherAdded := strings.HasPrefix(r.contact, added) || strings.HasPrefix(was.contact, added)
+	return sameKind(r, was) && namesDiffer && (r.Case != was.Case || eitherAdded)
 }
 
 // leavesCase reports whether an earlier contact stays beside a row of a list: that is another contact, or
@@ -83,10 +85,10 @@ func (m *Model) leavesCase(r, e *row) bool {
 	if sameKind(&said, e) {
 		return otherContact(r, e)
 	}
-	had := slices.ContainsFunc(slices.Concat(m.allEditions(e), m.allEditions(m.asMoved(&said))), func(o *row) bool {
+	had := slices.ContainsFunc(slices.Concat(m.allVersions(e), m.allVersions(m.asMoved(&said))), func(o *row) bool {
 		return o.contact != "" && sameKind(o, &said) && !otherContact(o, r) && o.list != r.list && m.newest(o) && !m.superseded(o)
 	})
-	nameless := slices.ContainsFunc(m.allEditions(e), func(o *row) bool { // a match, to which a row has added a case
+	nameless := slices.ContainsFunc(m.allVersions(e), func(o *row) bool { // a match, to which a row has added a case
 		return e.Adds && o.Case == "" && o.list != nil && !o.beside && sameKind(o, e) && m.decided(o) && o.at.Before(e.at)
 	})
 	return had || said.Case != e.Case && (nameless || m.twoContacts(e) && !m.joinedAlike(e))
@@ -95,7 +97,7 @@ func (m *Model) leavesCase(r, e *row) bool {
 // joinedAlike reports whether the contacts of a row's table have come to say the same, under documents that are joined.
 func (m *Model) joinedAlike(r *row) bool {
 	return m.caseTwice(r) && !slices.ContainsFunc(lastOfEach(m.listedAlike(r)), func(e *row) bool {
-		return e.Case != r.Case || e.Contact != r.Contact || nearby(e) != nearby(r)
+		return e.Case != r.Case || e.Contact != r.Contact || isSpacetime(e) != isSpacetime(r)
 	})
 }
 
@@ -108,7 +110,7 @@ func lastOfEach(rows []*row) []*row {
 
 // mayKeep reports whether a case may stay beside a row.
 func (m *Model) mayKeep(r *row) bool {
-	return slices.ContainsFunc(m.allEditions(r), func(e *row) bool { return e.beside && e.list == r.list || e.at.Before(r.at) && m.leavesCase(r, e) })
+	return slices.ContainsFunc(m.allVersions(r), func(e *row) bool { return e.beside && e.list == r.list || e.at.Before(r.at) && m.leavesCase(r, e) })
 }
 
 // caseTwice reports whether linking documents has left one case as two contacts in a row's table. The manual does not say
@@ -122,14 +124,18 @@ func (m *Model) caseTwice(r *row) bool {
 
 // listedAgain reports whether r began at its upload, although it has the exposure, case and day of the earlier row was.
 func listedAgain(r, was *row) bool {
-	return !r.Anew && r.from.Equal(r.at) && r.at.After(was.at) && r.Reason == was.Reason && exposed(r) && (r.contact == was.contact || r.Case == was.Case) && r.Contact != 0 && r.Contact == was.Contact
+	beganAtUpload := !r.Anew && r.from.Equal(r.at)
+	sameExposure := r.Reason == was.Reason && isExposure(r)
+	sameCase := r.contact == was.contact || r.Case == was.Case
+	sameDay := r.Contact != 0 && r.Contact == was.Contact
+	return beganAtUpload && r.at.After(was.at) && sameExposure && sameCase && sameDay
 }
 
 // asCorrected returns r with the contact of e, a row that is not in force, if e has r's case and is the last row to name that
 // contact. Otherwise it returns r.
 func (m *Model) asCorrected(r, e *row) *row {
 	if r.Case == "" || r.Case != e.Case || slices.ContainsFunc(lastOfEach(m.listedAlike(r)), func(o *row) bool {
-		return o.contact == e.contact && (!o.at.Before(e.at) || o.Case == e.Case && nearby(o) == nearby(e))
+		return o.contact == e.contact && (!o.at.Before(e.at) || o.Case == e.Case && isSpacetime(o) == isSpacetime(e))
 	}) {
 		return r
 	}

@@ -31,11 +31,11 @@ func (m *Model) Code(p Person) (c Code) {
 	c.Restrictions = slices.Compact(c.Restrictions)
 
 	for _, d := range m.declarations {
-		if slices.Contains(m.documents(p), d.person) && m.declared(d) {
+		if slices.Contains(m.documents(p), d.person) && m.isDeclarationActive(d) {
 			c.Level = max(c.Level, m.rule(d.what).Level)
 		}
 	}
-	for _, t := range m.colouring(p) {
+	for _, t := range m.colouringTests(p) {
 		c.Level = max(c.Level, m.rule(t.reason()).Level)
 	}
 	return c
@@ -49,19 +49,19 @@ func (t test) reason() string {
 	return Outcomes[t.outcome]
 }
 
-// colouring returns the tests that affect a person's colour now. No negative ends a person's own positive; a discharge
-// does. Any later negative ends an inconclusive test, and a single-person negative also ends the other kinds.
-func (m *Model) colouring(p Person) []test {
+// colouringTests returns the tests that affect a person's colour now. Only a discharge ends a single-person positive. Any
+// later negative ends an inconclusive test. A later single-person negative also ends a positive pool or a conflict.
+func (m *Model) colouringTests(p Person) []test {
 	tests := m.tests(p)
 	return where(tests, func(t test) bool {
 		answered := t.reason() != "positive" && slices.ContainsFunc(tests, func(next test) bool {
 			return next.sampled.After(t.sampled) && next.outcome == Negative && (next.single || t.outcome == Inconclusive)
 		})
-		return t.outcome >= Inconclusive && !answered && !m.discharged(p, t) && m.within(m.rule(t.reason()).Hours, t.sampled)
+		return t.outcome >= Inconclusive && !answered && !m.discharged(p, t) && m.isWithinHours(m.rule(t.reason()).Hours, t.sampled)
 	})
 }
 
 // IsToBeCalled reports whether a positive tube or contradictory results colour a person's code.
 func (m *Model) IsToBeCalled(p Person) bool {
-	return slices.ContainsFunc(m.colouring(p), func(t test) bool { return t.outcome != Inconclusive })
+	return slices.ContainsFunc(m.colouringTests(p), func(t test) bool { return t.outcome != Inconclusive })
 }

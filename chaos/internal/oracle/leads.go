@@ -16,11 +16,11 @@ type lead struct {
 }
 
 func (m *Model) takesLeads(l *list) bool {
-	return l != nil && m.knows(l.opened) && !m.withdrawn(l) && m.within(29*24, l.at) && l.parent == nil
+	return l != nil && m.knows(l.opened) && !m.withdrawn(l) && m.isWithinHours(29*24, l.at) && l.parent == nil
 }
 
 // Lead adds a lead to a list, for an office to identify. A lead restricts no one.
-func (m *Model) Lead(by Hand, n int, in Office) Answer {
+func (m *Model) Lead(by Caller, n int, in Office) Answer {
 	switch l := m.lists[n]; {
 	case !m.takesLeads(l):
 		return Unspecified
@@ -33,10 +33,10 @@ func (m *Model) Lead(by Hand, n int, in Office) Answer {
 }
 
 // Leads returns the unclaimed leads, each with the office that has to identify it.
-func (m *Model) Leads() (out []Matter) {
+func (m *Model) Leads() (out []Target) {
 	for n, x := range m.leads {
 		if !x.taken {
-			out = append(out, Matter{N: n, Office: x.in, Current: m.takesLeads(x.list)})
+			out = append(out, Target{N: n, Office: x.in, Current: m.takesLeads(x.list)})
 		}
 	}
 	return sorted(out)
@@ -49,7 +49,7 @@ func (m *Model) ListOf(lead int) int { return m.leads[lead].list.n }
 // sent the lead, or 0 to send it now. If the list is pending and belongs to the officer, the person becomes a row of the
 // list, unless a later version lists them. Otherwise two people restrict the person under the list's reference. They
 // must belong to the list's office if that office has restricted the person more severely under the reference.
-func (m *Model) Match(by Hand, n int, in Office, sent int, p Person, level Level) Answer {
+func (m *Model) Match(by Caller, n int, in Office, sent int, p Person, level Level) Answer {
 	l, x := m.lists[n], m.leads[sent]
 	if sent == 0 {
 		x = &lead{list: l, in: in, at: m.now, sent: m.recorded()}
@@ -67,8 +67,8 @@ func (m *Model) Match(by Hand, n int, in Office, sent int, p Person, level Level
 	if x.waitsElsewhere(m, m.newRow(by, p, o)) {
 		return Unspecified // whether it adds to the row that waits in the other county
 	}
-	overtaken := slices.ContainsFunc(m.allEditions(m.newRow(by, p, o)), func(e *row) bool { return m.mayCount(e) && e.list.at.After(l.at) })
-	if m.listWaits(l) && !m.lapsed(l) && by.Is("officer", l.Source) && !overtaken {
+	overtaken := slices.ContainsFunc(m.allVersions(m.newRow(by, p, o)), func(e *row) bool { return m.mayCount(e) && e.list.at.After(l.at) })
+	if m.isListPending(l) && !m.lapsed(l) && by.Is("officer", l.Source) && !overtaken {
 		if m.hasRowOf(l, m.documents(p)...) {
 			return Unspecified
 		}
@@ -84,7 +84,7 @@ func (m *Model) Match(by Hand, n int, in Office, sent int, p Person, level Level
 		return Unspecified
 	}
 	office := by.Office
-	if slices.ContainsFunc(where(m.editions(r), m.newest), func(e *row) bool {
+	if slices.ContainsFunc(where(m.versions(r), m.newest), func(e *row) bool {
 		fewerTests := r.Negatives > 0 && (e.Negatives == 0 || r.Negatives < e.Negatives)
 		return !m.released(e) && !m.superseded(e) && m.now.Before(e.until) && (e.Level > r.Level || m.end(e).After(r.until) || fewerTests)
 	}) {
@@ -133,15 +133,15 @@ func (m *Model) mayCount(r *row) bool {
 
 // keepAlone stores how a match would read if its documents were unlinked, and reports whether the model specifies that.
 func (x *lead) keepAlone(m *Model, r, fresh *row) bool {
-	others := where(m.telling(r), func(p Person) bool { return p != r.person })
+	others := where(m.documentsWithRows(r), func(p Person) bool { return p != r.person })
 	if len(others) == 0 {
 		return true
 	}
-	m.alone = true
-	m.settle()
+	m.withoutLinks = true
+	m.applyRevisions()
 	alone, answer := x.found(m, fresh)
-	m.alone = false
-	m.settle()
+	m.withoutLinks = false
+	m.applyRevisions()
 	if answer != Waits || !alone.at.Equal(r.at) {
 		return false
 	}
@@ -160,11 +160,11 @@ func (x *lead) found(m *Model, fresh *row) (*row, Answer) {
 	if m.closed(&asRow) {
 		return nil, Unspecified // whether the release spares it, as it has what it continues
 	}
-	if len(continued) > 1 && slices.ContainsFunc(where(m.allEditions(fresh), m.decided), func(e *row) bool { return e.lead == x.list }) {
+	if len(continued) > 1 && slices.ContainsFunc(where(m.allVersions(fresh), m.decided), func(e *row) bool { return e.lead == x.list }) {
 		return nil, Unspecified // whether it repeats the list's earlier match
 	}
 	if len(continued) == 0 || asRow.Reference == fresh.Reference && continued[0].at.After(at) && replacesLead(continued[0], fresh.person) {
-		continued = where(m.allEditions(fresh), func(e *row) bool { return m.newestAt(e, at) && !m.released(e) && m.continues(fresh, e) })
+		continued = where(m.allVersions(fresh), func(e *row) bool { return m.newestAt(e, at) && !m.released(e) && m.continues(fresh, e) })
 	}
 	r := *fresh
 	switch {
@@ -182,13 +182,13 @@ func (x *lead) found(m *Model, fresh *row) (*row, Answer) {
 	r.said.until = at.Add(hours(m.rulesAt(r.said.termAt, m.published).rule(r.Reason).Hours))
 	own := where(continued, func(e *row) bool { return (e.list == x.list || e.lead == x.list) && e.Level >= r.Level })
 	switch {
-	case !m.now.Before(m.endUnder(&r, m.begun)) || m.testedFree(&r):
+	case !m.now.Before(m.endUnder(&r, m.begun)) || m.endedByTests(&r):
 		return nil, Done
 	case len(own) > 0 && len(own) < len(continued):
 		return nil, Unspecified // which of them it repeats
 	case len(own) > 0:
 		return nil, Done
-	case slices.ContainsFunc(m.editions(fresh), func(e *row) bool { return e.lead != nil && e.at.Equal(at) && e.Level != r.Level }):
+	case slices.ContainsFunc(m.versions(fresh), func(e *row) bool { return e.lead != nil && e.at.Equal(at) && e.Level != r.Level }):
 		return nil, Unspecified // which of two leads is the later
 	}
 	return &r, Waits
@@ -216,7 +216,7 @@ func replacesLead(e *row, document Person) bool {
 // about other events, and rows that had another reason before the lead arrived.
 func (x *lead) date(m *Model, r *row) time.Time {
 	at := x.list.at.Add(-time.Microsecond) // it was opened before its rows came
-	for _, e := range where(m.allEditions(r), func(e *row) bool { return m.stored(e) || m.knows(e.imposed) }) {
+	for _, e := range where(m.allVersions(r), func(e *row) bool { return m.stored(e) || m.knows(e.imposed) }) {
 		replaces := e.Reason == r.Reason || e.at.After(x.at) && slices.Contains(exposures, e.Reason) && slices.Contains(exposures, r.Reason)
 		if e.list == x.list || !replaces {
 			at = later(at, e.at.Add(time.Millisecond))
@@ -228,7 +228,7 @@ func (x *lead) date(m *Model, r *row) time.Time {
 // beginning returns the start of the first later version that would have continued the lead, or now. A version in force takes
 // precedence.
 func (x *lead) beginning(m *Model, r *row, at time.Time) time.Time {
-	rows := where(m.allEditions(r), func(e *row) bool {
+	rows := where(m.allVersions(r), func(e *row) bool {
 		return m.mayCount(e) && (m.decided(e) || m.beginsAtUpload(e)) && e.at.After(at) && e.from.After(at) && (e.Reason == r.Reason || milderExposure(e, r))
 	})
 	if rows = append(where(rows, m.decided), rows...); len(rows) > 0 {
@@ -239,5 +239,5 @@ func (x *lead) beginning(m *Model, r *row, at time.Time) time.Time {
 
 // oneOfLeads reports whether a row is one of several running matches, which look alike, so that a step cannot name it.
 func (m *Model) oneOfLeads(r *row) bool {
-	return r.lead != nil && len(where(m.editions(r), func(e *row) bool { return e.lead != nil && m.runs(e) })) > 1
+	return r.lead != nil && len(where(m.versions(r), func(e *row) bool { return e.lead != nil && m.runs(e) })) > 1
 }

@@ -18,7 +18,7 @@ type list struct {
 	parent *list // the list that handed these rows over; n is the parent's n, negated
 
 	opened, approved event
-	takenBack        event     // withdrawn by its opener alone; an approval at the other carrier overrules that
+	retracted        event     // withdrawn by its opener alone; an approval at the other carrier overrules that
 	undone           event     // withdrawn by two people
 	withdrawnAt      time.Time // when either was first asked for
 }
@@ -26,15 +26,15 @@ type list struct {
 func (l *list) subject() string { return fmt.Sprint("list ", l.file) }
 
 func (m *Model) withdrawn(l *list) bool {
-	return m.knows(l.undone) || !m.knows(l.approved) && (m.knows(l.takenBack) || l.parent != nil && m.withdrawn(l.parent))
+	return m.knows(l.undone) || !m.knows(l.approved) && (m.knows(l.retracted) || l.parent != nil && m.withdrawn(l.parent))
 }
 
-func (m *Model) listWaits(l *list) bool {
+func (m *Model) isListPending(l *list) bool {
 	return m.knows(l.opened) && !m.knows(l.approved) && !m.withdrawn(l)
 }
 
 // lapsed reports whether a list has waited for seven days.
-func (m *Model) lapsed(l *list) bool { return m.listWaits(l) && !m.within(7*24, l.at) }
+func (m *Model) lapsed(l *list) bool { return m.isListPending(l) && !m.isWithinHours(7*24, l.at) }
 
 // stored reports whether a list's row was sent, and is either approved or still on the list.
 func (m *Model) stored(r *row) bool {
@@ -48,7 +48,7 @@ func (m *Model) rowsOf(l *list) []*row {
 func sameFile(a, b *row) bool { return a.list != nil && b.list != nil && a.list.file == b.list.file }
 
 // Upload opens a list and sends its rows. The rows have no effect until the list is approved.
-func (m *Model) Upload(by Hand, people []Person, o Order) Answer {
+func (m *Model) Upload(by Caller, people []Person, o Order) Answer {
 	if o.Source == "" {
 		o.Source = by.Office
 	}
@@ -80,7 +80,7 @@ func (m *Model) Upload(by Hand, people []Person, o Order) Answer {
 }
 
 // UploadAgain sends a list's file again, to the carrier that has not seen the list because of a partition.
-func (m *Model) UploadAgain(by Hand, n int) Answer {
+func (m *Model) UploadAgain(by Caller, n int) Answer {
 	l := m.lists[n]
 	if l == nil || l.parent != nil || len(m.twins(l)) > 0 || m.knows(l.opened) {
 		return Unspecified
@@ -132,9 +132,9 @@ func (m *Model) oneList(a, b *list) bool {
 }
 
 // Add sends more rows to a list. The answer is Refused if any row is refused; the other rows are still stored.
-func (m *Model) Add(by Hand, n int, people []Person) Answer {
+func (m *Model) Add(by Caller, n int, people []Person) Answer {
 	l := m.lists[n]
-	if l == nil || !m.listWaits(l) || l.Territory || l.parent != nil {
+	if l == nil || !m.isListPending(l) || l.Territory || l.parent != nil {
 		return Unspecified
 	}
 	if !by.Is("officer", l.Source) || m.lapsed(l) {
@@ -165,7 +165,7 @@ func (m *Model) hasRowOf(l *list, people ...Person) bool {
 }
 
 // send adds rows to a list that accepts them. After a release, a row can only continue an event that the release spared.
-func (m *Model) send(by Hand, l *list, people []Person, o Order) Answer {
+func (m *Model) send(by Caller, l *list, people []Person, o Order) Answer {
 	answer := Done
 	for _, p := range people {
 		r := m.newRow(by, p, o)
@@ -216,12 +216,12 @@ func (m *Model) follow(r *row) (continued []*row, closed bool) {
 		m.inherit(r, continued[0])
 		return continued, m.closed(r) && m.released(r)
 	}
-	return nil, m.keptOut(r) || m.retells(r, near) || m.repeatsReleased(m.asListed(r))
+	return nil, m.keptOut(r) || m.repeatsReleasedRow(r, near) || m.repeatsReleased(m.asListed(r))
 }
 
 // tableName returns a row's reference qualified by its sender. An office's own reference may look like a handed-over one.
 func (m *Model) tableName(r *row) string {
-	if slices.ContainsFunc(append(where(m.allEditions(r), m.stored), r), func(e *row) bool {
+	if slices.ContainsFunc(append(where(m.allVersions(r), m.stored), r), func(e *row) bool {
 		return e.list != nil && e.list.parent != nil && e.list.Reference == r.Reference
 	}) {
 		return r.Reference
@@ -233,7 +233,7 @@ func (m *Model) tableName(r *row) string {
 func (m *Model) table(r *row) []*row {
 	return where(m.rows, func(e *row) bool {
 		handed := e.Reference == r.handed() || r.Reference == e.handed() || e.Reference == r.Reference && strings.Contains(r.Reference, "/")
-		return slices.Contains(m.papers(r.person), e.person) && (handed || e.Source == r.Source && e.Reference == r.Reference)
+		return slices.Contains(m.consideredDocuments(r.person), e.person) && (handed || e.Source == r.Source && e.Reference == r.Reference)
 	})
 }
 
@@ -246,18 +246,18 @@ func (m *Model) beginsAtUpload(r *row) bool {
 
 // keptOut reports whether a row's reference is closed to new events, or the row repeats a released event at any level.
 func (m *Model) keptOut(r *row) bool {
-	toNew := slices.ContainsFunc(m.everywhere(r), func(one *row) bool {
+	toNew := slices.ContainsFunc(m.underEachDocument(r), func(one *row) bool {
 		return m.anyRelease(one, func(_ *row, x release) bool { return !x.horizon.IsZero() })
 	})
 	mildest := *r
 	mildest.Level = Yellow
-	return toNew && !m.revising || m.closed(&mildest) && m.retells(r, m.allEditions(r))
+	return toNew && !m.revising || m.closed(&mildest) && m.repeatsReleasedRow(r, m.allVersions(r))
 }
 
-// retells reports whether r repeats a released row among rows. A row without a case is about the running contact.
-func (m *Model) retells(r *row, rows []*row) bool {
+// repeatsReleasedRow reports whether r repeats a released row among rows. A row without a case is about the running contact.
+func (m *Model) repeatsReleasedRow(r *row, rows []*row) bool {
 	running := where(lastOfEach(m.listedAlike(r)), func(e *row) bool {
-		return r.list != nil && r.Case == "" && nearby(e) == nearby(r) && !m.released(e) && m.continues(r, e)
+		return r.list != nil && r.Case == "" && isSpacetime(e) == isSpacetime(r) && !m.released(e) && m.continues(r, e)
 	})
 	return slices.ContainsFunc(rows, func(e *row) bool {
 		another := slices.ContainsFunc(running, func(told *row) bool { return e.contact != "" && e.contact != told.contact })
@@ -269,15 +269,15 @@ func (m *Model) retells(r *row, rows []*row) bool {
 // person so far: at the sender, or at the county that the sender handed the person to.
 func (m *Model) asMoved(r *row) *row {
 	var was *row
-	isFirst := !slices.ContainsFunc(m.allEditions(r), m.decided)
-	for _, e := range where(m.rows, func(e *row) bool { return slices.Contains(m.papers(r.person), e.person) && m.decided(e) }) {
+	isFirst := !slices.ContainsFunc(m.allVersions(r), m.decided)
+	for _, e := range where(m.rows, func(e *row) bool { return slices.Contains(m.consideredDocuments(r.person), e.person) && m.decided(e) }) {
 		if e.Reference == r.handed() && e.list != nil && e.list.parent != nil || r.foreign && r.Reference == e.handed() && (isFirst || e.list != nil) {
 			if was == nil || e.at.After(was.at) || e.at.Equal(was.at) && e.person == r.person {
 				was = e
 			}
 		}
 	}
-	if was == nil || m.keptOut(r) || slices.ContainsFunc(where(m.editions(m.asListed(r)), m.newest), func(e *row) bool { return e.at.After(was.at) || e.from.Equal(was.from) }) {
+	if was == nil || m.keptOut(r) || slices.ContainsFunc(where(m.versions(m.asListed(r)), m.newest), func(e *row) bool { return e.at.After(was.at) || e.from.Equal(was.from) }) {
 		return r
 	}
 	moved := *r
@@ -290,14 +290,14 @@ func (o Order) handed() string { return string(o.Source) + "/" + o.Reference }
 
 // repeatsReleased reports whether a row repeats an event that was released at a lower level than it once had.
 func (m *Model) repeatsReleased(r *row) bool {
-	decided := where(m.editions(r), m.decided)
+	decided := where(m.versions(r), m.decided)
 	return slices.ContainsFunc(where(decided, m.newest), func(last *row) bool {
 		return m.released(last) && slices.ContainsFunc(decided, func(e *row) bool { return e.Level >= r.Level && sameEvent(last, e) && m.continues(r, e) })
 	})
 }
 
 // Drop removes a person from a pending list and from its twin. Only the list's opener or the row's sender may do so.
-func (m *Model) Drop(by Hand, n int, p Person) Answer {
+func (m *Model) Drop(by Caller, n int, p Person) Answer {
 	l := m.lists[n]
 	if l == nil || !m.knows(l.opened) {
 		return Unspecified
@@ -313,9 +313,9 @@ func (m *Model) Drop(by Hand, n int, p Person) Answer {
 	}
 	p = append(listed, p)[0]
 	for _, one := range m.withTwins(l) {
-		rows = append(rows, where(m.rowsOf(one), func(r *row) bool { return r.person == p && (m.listWaits(one) || m.knows(r.imposed)) })...)
+		rows = append(rows, where(m.rowsOf(one), func(r *row) bool { return r.person == p && (m.isListPending(one) || m.knows(r.imposed)) })...)
 	}
-	if !m.listWaits(l) || len(rows) == 0 || slices.ContainsFunc(rows, func(r *row) bool {
+	if !m.isListPending(l) || len(rows) == 0 || slices.ContainsFunc(rows, func(r *row) bool {
 		return m.knows(r.imposed) || by.Name != r.list.opener && by.Name != r.sender
 	}) {
 		return Refused
@@ -339,9 +339,9 @@ func aboutSame(r, before *row) bool { return r.Reason == before.Reason || milder
 // continued returns the rows in force that are about the same event as the new row r. A higher-risk exposure, any other
 // reason, another start and a later contact each make a new event.
 func (m *Model) continued(r *row) []*row {
-	followed := where(m.editions(m.asListed(r)), m.newest)
+	followed := where(m.versions(m.asListed(r)), m.newest)
 	if !slices.ContainsFunc(followed, func(e *row) bool { return m.continues(r, e) }) {
-		followed = where(m.allEditions(r), func(e *row) bool { return m.newest(e) && !m.superseded(e) })
+		followed = where(m.allVersions(r), func(e *row) bool { return m.newest(e) && !m.superseded(e) })
 	}
 	if told := m.sameContact(r); told != nil {
 		if followed = where(followed, func(e *row) bool { return sameEvent(e, told) && !otherContact(r, e) }); len(followed) == 0 {
@@ -352,14 +352,14 @@ func (m *Model) continued(r *row) []*row {
 }
 
 // sameContact is the newest row of any edition that has a row's exposure and day of contact; nil: there is none.
-func (m *Model) sameContact(r *row) (told *row) {
-	for _, e := range where(m.allEditions(r), m.decided) {
+func (m *Model) sameContact(r *row) (newest *row) {
+	for _, e := range where(m.allVersions(r), m.decided) {
 		same := r.Contact != 0 && e.Contact == r.Contact && e.Reason == r.Reason && slices.Contains(exposures, r.Reason)
-		if same && m.continues(r, e) && (told == nil || e.at.After(told.at)) {
-			told = e
+		if same && m.continues(r, e) && (newest == nil || e.at.After(newest.at)) {
+			newest = e
 		}
 	}
-	return told
+	return newest
 }
 
 func (m *Model) laterContact(r, before *row) bool {
@@ -378,12 +378,12 @@ func sameEvent(r, before *row) bool {
 
 // ambiguous reports whether a person's new row would continue two rows that differ, or follow one list under two other
 // documents.
-func (m *Model) ambiguous(by Hand, people []Person, o Order) bool {
+func (m *Model) ambiguous(by Caller, people []Person, o Order) bool {
 	return slices.ContainsFunc(people, func(p Person) bool {
 		r := m.asMoved(m.newRow(by, p, o))
 		r.contact = m.contactOf(r)
 		listed := m.last(m.asListed(r))
-		alike := where(m.everywhere(r), func(one *row) bool { return listed != nil && m.last(one) != nil && m.last(one).at.Equal(listed.at) })
+		alike := where(m.underEachDocument(r), func(one *row) bool { return listed != nil && m.last(one) != nil && m.last(one).at.Equal(listed.at) })
 		return differ(m.continued(r)) || m.caseTwice(r) || len(alike) > 1 && listed.person != p
 	})
 }
@@ -446,7 +446,7 @@ func (m *Model) inherit(r, before *row) {
 
 // wouldRestrict reports whether a pending row has not ended, and no later version is in force.
 func (m *Model) wouldRestrict(r *row) bool {
-	return !r.out && m.now.Before(m.end(r)) && !m.released(r) && !m.testedFree(r) && !slices.ContainsFunc(where(m.editions(r), m.newest), func(e *row) bool { return e.at.After(r.at) })
+	return !r.out && m.now.Before(m.end(r)) && !m.released(r) && !m.endedByTests(r) && !slices.ContainsFunc(where(m.versions(r), m.newest), func(e *row) bool { return e.at.After(r.at) })
 }
 
 // sentBefore reports whether r was sent while the list of the earlier row e was pending.
@@ -461,21 +461,21 @@ func (m *Model) HasSent(name string, n int) bool {
 
 // ApproveList puts in force the list's rows that this carrier has. Other rows take effect only if the other carrier
 // approves them.
-func (m *Model) ApproveList(by Hand, n int) Answer {
+func (m *Model) ApproveList(by Caller, n int) Answer {
 	l := m.lists[n]
 	if l == nil || !m.knows(l.opened) || m.knows(l.approved) {
 		return Unspecified
 	}
-	if !m.listWaits(l) || m.lapsed(l) || !by.Is("approver", l.Source) || by.Name == l.opener || m.HasSent(by.Name, n) {
+	if !m.isListPending(l) || m.lapsed(l) || !by.Is("approver", l.Source) || by.Name == l.opener || m.HasSent(by.Name, n) {
 		return Refused
 	}
-	defer m.settle()
-	m.alone = true
-	m.settle()
+	defer m.applyRevisions()
+	m.withoutLinks = true
+	m.applyRevisions()
 	changedAlone, specifiedAlone := m.revise(l)
 	alone := m.readings()
-	m.alone = false
-	m.settle()
+	m.withoutLinks = false
+	m.applyRevisions()
 	changed, specified := m.revise(l)
 	if !specified || !specifiedAlone || !slices.ContainsFunc(m.rowsOf(l), m.wouldRestrict) {
 		return Unspecified
@@ -485,13 +485,13 @@ func (m *Model) ApproveList(by Hand, n int) Answer {
 		m.record(&r.imposed)
 	}
 	m.keepReadings(alone, changedAlone, func(*row) []Person { return nil })
-	m.keepReadings(m.readings(), append(changed, changedAlone...), m.telling)
+	m.keepReadings(m.readings(), append(changed, changedAlone...), m.documentsWithRows)
 	return Done
 }
 
 // WithdrawList undoes a list and its twin as if they had never been sent. Their opener may do so alone while they are
 // pending; after their approval, it takes two people.
-func (m *Model) WithdrawList(by Hand, n int) Answer {
+func (m *Model) WithdrawList(by Caller, n int) Answer {
 	l, asked := m.lists[n], m.now
 	if l == nil || !m.knows(l.opened) || m.withdrawn(l) || m.pending(l.subject()) {
 		return Unspecified
@@ -500,7 +500,7 @@ func (m *Model) WithdrawList(by Hand, n int) Answer {
 	switch {
 	case slices.ContainsFunc(all, func(l *list) bool { return m.knows(l.approved) }), !by.Is("officer", l.Source) && by.Name != l.opener:
 		return m.propose(by, "officer", proposal{offices: []Office{l.Source}, subject: l.subject(), commit: func() Answer {
-			defer m.settle()
+			defer m.applyRevisions()
 			changed, specified := m.undo(all)
 			if !specified {
 				return Unspecified
@@ -516,7 +516,7 @@ func (m *Model) WithdrawList(by Hand, n int) Answer {
 		return Unspecified
 	}
 	for _, l := range all {
-		if m.record(&l.takenBack); l.withdrawnAt.IsZero() {
+		if m.record(&l.retracted); l.withdrawnAt.IsZero() {
 			l.withdrawnAt = asked
 		}
 	}
@@ -524,18 +524,18 @@ func (m *Model) WithdrawList(by Hand, n int) Answer {
 }
 
 // Lists returns the pending lists if waiting is true, and otherwise the lists in force.
-func (m *Model) Lists(waiting bool) (out []Matter) {
+func (m *Model) Lists(waiting bool) (out []Target) {
 	for n, l := range m.lists {
 		if !m.withdrawn(l) && m.knows(l.approved) != waiting {
-			out = append(out, Matter{N: n, Office: l.Source, Maker: l.opener, Current: !waiting || m.within(7*24, l.at)})
+			out = append(out, Target{N: n, Office: l.Source, Maker: l.opener, Current: !waiting || m.isWithinHours(7*24, l.at)})
 		}
 	}
 	return sorted(out)
 }
 
 // Hidden returns the lists that this carrier has not seen because of a partition.
-func (m *Model) Hidden() []Matter {
-	return where(m.Lists(true), func(l Matter) bool { return l.N > 0 && !m.knows(m.lists[l.N].opened) })
+func (m *Model) Hidden() []Target {
+	return where(m.Lists(true), func(l Target) bool { return l.N > 0 && !m.knows(m.lists[l.N].opened) })
 }
 
 // OrderOf returns a list's order and its people, including the people whom it handed over to another county.

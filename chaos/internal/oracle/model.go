@@ -4,6 +4,10 @@
 //
 // A request method, such as Restrict, returns the answer that the product must give. Code returns the code that a phone
 // must show afterwards. Nothing is cached, stored or optimised.
+//
+// The model's terms: a row is a restriction of one person. Its versions are the rows with the same person, source and
+// reference. Its table also has the rows under linked documents and handed-over references. Its reading is its effective
+// terms, after it has inherited from earlier versions. A row is decided once it is approved, and until it is withdrawn.
 package oracle
 
 import (
@@ -52,8 +56,8 @@ func (o Office) Covers(other Office) bool {
 // Person is the holder of one identity document.
 type Person string
 
-// Hand is the caller of a request, as its access token describes it.
-type Hand struct {
+// Caller is the caller of a request, as its access token describes it.
+type Caller struct {
 	Name   string
 	Roles  []string
 	Office Office
@@ -61,7 +65,7 @@ type Hand struct {
 }
 
 // Is reports whether the caller has a role, and a territory that covers all of the offices.
-func (h Hand) Is(role string, offices ...Office) bool {
+func (h Caller) Is(role string, offices ...Office) bool {
 	return slices.Contains(h.Roles, role) && !slices.ContainsFunc(offices, func(o Office) bool { return !h.Office.Covers(o) })
 }
 
@@ -82,10 +86,10 @@ type Model struct {
 	lists        map[int]*list
 	tubes        map[int]*tube
 	ruleSets     map[int]*ruleSet
-	takingsBack  []takingBack
+	reverts      []revert
 	rows, absent []*row
 	revising     bool // rows are being re-evaluated
-	alone        bool // links between documents are ignored
+	withoutLinks bool // links between documents are ignored
 	appeals      []*appeal
 	joins        []*join
 	moves        []*move
@@ -99,7 +103,11 @@ type Model struct {
 
 // New returns an empty province with the given people and their home counties.
 func New(homes map[Person]Office) *Model {
-	return &Model{homes: homes, erased: map[Person]int{}, times: map[int]time.Time{}, leads: map[int]*lead{}, proposals: map[int]*proposal{}, repeats: map[int]int{}, lists: map[int]*list{}, tubes: map[int]*tube{}, ruleSets: map[int]*ruleSet{}}
+	return &Model{
+		homes: homes, erased: map[Person]int{}, times: map[int]time.Time{}, leads: map[int]*lead{},
+		proposals: map[int]*proposal{}, repeats: map[int]int{}, lists: map[int]*list{}, tubes: map[int]*tube{},
+		ruleSets: map[int]*ruleSet{},
+	}
 }
 
 // At sets the step, the time and the carrier of the following calls.
@@ -109,7 +117,7 @@ func (m *Model) At(step int, now time.Time, carrier int) {
 	if m.start.IsZero() {
 		m.start = now
 	}
-	m.settle()
+	m.applyRevisions()
 }
 
 // Now is the time that At has set.
@@ -189,8 +197,8 @@ func earlier(a, b time.Time) time.Time { return slices.MinFunc([]time.Time{a, b}
 
 func later(a, b time.Time) time.Time { return slices.MaxFunc([]time.Time{a, b}, time.Time.Compare) }
 
-// within reports whether fewer than n hours have passed since a time.
-func (m *Model) within(n int, since time.Time) bool { return m.now.Before(since.Add(hours(n))) }
+// isWithinHours reports whether fewer than n hours have passed since a time.
+func (m *Model) isWithinHours(n int, since time.Time) bool { return m.now.Before(since.Add(hours(n))) }
 
 func where[T any](all []T, keep func(T) bool) []T {
 	return slices.DeleteFunc(slices.Clone(all), func(x T) bool { return !keep(x) })

@@ -27,14 +27,14 @@ type proposal struct {
 }
 
 // propose records a decision as pending, if the caller may make it.
-func (m *Model) propose(by Hand, role string, p proposal) Answer {
-	if slices.Contains(p.offices, unsure) {
+func (m *Model) propose(by Caller, role string, p proposal) Answer {
+	if slices.Contains(p.offices, unknownCounty) {
 		return Unspecified
 	}
 	if !by.Is(role, p.offices...) {
 		return Refused
 	}
-	if first, ok := m.waitingWith(by, p.effect); ok {
+	if first, ok := m.pendingWithEffect(by, p.effect); ok {
 		m.repeats[m.step] = first
 		return Waits
 	}
@@ -46,8 +46,8 @@ func (m *Model) propose(by Hand, role string, p proposal) Answer {
 	return Waits
 }
 
-// waitingWith returns the oldest proposal with the given effect that the caller may see and that can still be approved.
-func (m *Model) waitingWith(by Hand, effect string) (n int, ok bool) {
+// pendingWithEffect returns the oldest proposal with the given effect that the caller may see and that can still be approved.
+func (m *Model) pendingWithEffect(by Caller, effect string) (n int, ok bool) {
 	for _, n := range slices.Sorted(maps.Keys(m.proposals)) {
 		p := m.proposals[n]
 		if effect == "" || p.effect != effect || !m.waits(p) {
@@ -71,7 +71,7 @@ func (m *Model) ProposalOf(step int) int {
 }
 
 func (m *Model) waits(p *proposal) bool {
-	return m.knows(p.made) && !m.knows(p.ended) && m.within(7*24, p.at)
+	return m.knows(p.made) && !m.knows(p.ended) && m.isWithinHours(7*24, p.at)
 }
 
 // pending reports whether a proposal about the subject waits.
@@ -85,22 +85,22 @@ func (m *Model) pending(subject string) bool {
 }
 
 // Decide applies "approve", "refuse" or "withdraw" to the proposal of step n.
-func (m *Model) Decide(by Hand, n int, how string) Answer {
+func (m *Model) Decide(by Caller, n int, how string) Answer {
 	p := m.proposals[n]
 	if p == nil {
 		return Unspecified
 	}
-	second, own := by.Is(p.role, p.offices...), by.Name == p.maker
+	mayDecide, isMaker := by.Is(p.role, p.offices...), by.Name == p.maker
 	switch {
 	case m.knows(p.ended) && slices.Contains(p.decisions, by.Name+" "+how):
 		return Done | Refused // a repeat changes nothing
-	case !m.waits(p), !second && !(own && how == "withdraw"), own && how == "approve":
+	case !m.waits(p), !mayDecide && !(isMaker && how == "withdraw"), isMaker && how == "approve":
 		return Refused
-	case own && how == "refuse", (how == "approve" || !p.undoable) && m.contested(p.subject):
+	case isMaker && how == "refuse", (how == "approve" || !p.undoable) && m.contested(p.subject):
 		return Unspecified
 	case how == "approve" && p.outdated != nil && p.outdated():
 		return Refused
-	case how == "approve" && slices.ContainsFunc(m.rows, func(r *row) bool { return r.n == n && r.list == nil && m.misled(r, p.at) }):
+	case how == "approve" && slices.ContainsFunc(m.rows, func(r *row) bool { return r.n == n && r.list == nil && m.usesRevertedRule(r, p.at) }):
 		return Refused
 	case how == "approve" && p.recheck != nil && p.recheck() != Done:
 		return p.recheck()
@@ -118,8 +118,8 @@ func (m *Model) Decide(by Hand, n int, how string) Answer {
 	return answer
 }
 
-// Matter is an object that a later step can refer to.
-type Matter struct {
+// Target is an object that a later step can refer to.
+type Target struct {
 	N       int // the step that made it
 	Office  Office
 	Person  Person
@@ -128,19 +128,19 @@ type Matter struct {
 }
 
 // Proposals returns all proposals that were made.
-func (m *Model) Proposals() (out []Matter) {
+func (m *Model) Proposals() (out []Target) {
 	for n, p := range m.proposals {
-		out = append(out, Matter{N: n, Office: p.offices[0], Maker: p.maker, Current: m.waits(p)})
+		out = append(out, Target{N: n, Office: p.offices[0], Maker: p.maker, Current: m.waits(p)})
 	}
 	return sorted(out)
 }
 
 // Divided returns the proposals that are pending at this carrier, and have ended at the other.
-func (m *Model) Divided() []Matter {
-	return where(m.Proposals(), func(p Matter) bool { return p.Current && len(m.proposals[p.N].ended) > 0 })
+func (m *Model) Divided() []Target {
+	return where(m.Proposals(), func(p Target) bool { return p.Current && len(m.proposals[p.N].ended) > 0 })
 }
 
-func sorted(all []Matter) []Matter {
-	slices.SortStableFunc(all, func(a, b Matter) int { return a.N - b.N })
+func sorted(all []Target) []Target {
+	slices.SortStableFunc(all, func(a, b Target) int { return a.N - b.N })
 	return all
 }

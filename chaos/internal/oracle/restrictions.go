@@ -79,10 +79,10 @@ type release struct {
 }
 
 func (m *Model) counts(x release) bool {
-	return m.knows(x.event) && !m.knows(*x.stopped) && (x.asked == x.reached || slices.Contains(m.papers(x.reached), x.asked))
+	return m.knows(x.event) && !m.knows(*x.stopped) && (x.asked == x.reached || slices.Contains(m.consideredDocuments(x.reached), x.asked))
 }
 
-func (m *Model) newRow(by Hand, p Person, o Order) *row {
+func (m *Model) newRow(by Caller, p Person, o Order) *row {
 	rule := m.rule(o.Reason)
 	r := &row{reading: reading{Order: o, termAt: m.now, from: m.now, until: m.now.Add(hours(cmp.Or(o.Hours, rule.Hours)))}, n: m.step, person: p, at: m.now, stated: o.Level}
 	r.Source, r.Level = cmp.Or(o.Source, by.Office), cmp.Or(o.Level, rule.Level)
@@ -102,8 +102,8 @@ func (r *row) fromContact() bool {
 	return r.Contact != 0 && r.Hours == 0 && slices.Contains(exposures, r.Reason)
 }
 
-// editions returns the versions of a row: the rows with the same person, source and reference.
-func (m *Model) editions(r *row) []*row {
+// versions returns the versions of a row: the rows with the same person, source and reference.
+func (m *Model) versions(r *row) []*row {
 	return where(m.rows, func(e *row) bool {
 		return e == r || r.Reference != "" && e.person == r.person && e.Source == r.Source && e.Reference == r.Reference
 	})
@@ -120,7 +120,7 @@ func (m *Model) newest(r *row) bool { return m.newestAt(r, m.now.Add(time.Hour))
 
 // newestAt is newest among the rows that are dated up to a moment.
 func (m *Model) newestAt(r *row, at time.Time) bool {
-	return m.decided(r) && !r.at.After(at) && !slices.ContainsFunc(m.editions(r), func(e *row) bool {
+	return m.decided(r) && !r.at.After(at) && !slices.ContainsFunc(m.versions(r), func(e *row) bool {
 		again := r.lead != nil && e.lead != r.lead && e.from.Equal(r.from) && e.Reason == r.Reason && e.Level >= r.Level
 		return m.decided(e) && e.at.After(r.at) && !e.at.After(at) && !e.byRule && (e.lead == nil || again) && !leavesMatch(e, r)
 	})
@@ -128,19 +128,19 @@ func (m *Model) newestAt(r *row, at time.Time) bool {
 
 // closed reports whether a row is refused because a release under any document has closed its reference at its level.
 func (m *Model) closed(r *row) bool {
-	return slices.ContainsFunc(m.everywhere(r), func(one *row) bool { return m.anyRelease(one, func(*row, release) bool { return true }) })
+	return slices.ContainsFunc(m.underEachDocument(r), func(one *row) bool { return m.anyRelease(one, func(*row, release) bool { return true }) })
 }
 
 // releasedHere reports whether a release under the row's own document has ended the row. A release of a later version of
 // the same event ends it at any level, even if that version is withdrawn.
 func (m *Model) releasedHere(r *row) bool {
 	return m.anyRelease(r, func(named *row, x release) bool {
-		return named == r || m.saw(x.horizon, r) || slices.ContainsFunc(m.editions(r), func(e *row) bool {
+		return named == r || m.saw(x.horizon, r) || slices.ContainsFunc(m.versions(r), func(e *row) bool {
 			twin := e.list != named.list && sameFile(e, named) && e.Reason == named.Reason && m.stored(e)
-			return (e == named || twin || listedAgain(e, named) && m.stored(e)) && sameEvent(r, e) && !m.apart(r, e, m.editions(r))
+			return (e == named || twin || listedAgain(e, named) && m.stored(e)) && sameEvent(r, e) && !m.apart(r, e, m.versions(r))
 		})
 	}) || (r.list == nil || !m.withdrawn(r.list)) && // else no withdrawal restores it
-		slices.ContainsFunc(m.editions(r), func(e *row) bool {
+		slices.ContainsFunc(m.versions(r), func(e *row) bool {
 			return e.list != nil && (m.withdrawn(e.list) || e.out) && e.at.After(r.at) && sameEvent(e, r) && slices.ContainsFunc(e.releases, func(x release) bool {
 				return m.counts(x) && (e.Reason == r.Reason || !x.horizon.IsZero())
 			})
@@ -171,8 +171,8 @@ func (m *Model) stoodBefore(r, was *row, rows []*row) bool {
 
 // saw reports whether a row's event, or a file that lists the event, is no later than a horizon.
 func (m *Model) saw(horizon time.Time, r *row) bool {
-	rows := where(m.editions(r), m.stored)
-	began := !r.at.After(horizon) || slices.ContainsFunc(m.editions(r), func(e *row) bool {
+	rows := where(m.versions(r), m.stored)
+	began := !r.at.After(horizon) || slices.ContainsFunc(m.versions(r), func(e *row) bool {
 		return (e.list == nil || m.stored(e)) && e.from.Equal(r.from) && !e.at.After(horizon)
 	})
 	return began || slices.ContainsFunc(rows, func(told *row) bool {
@@ -182,7 +182,7 @@ func (m *Model) saw(horizon time.Time, r *row) bool {
 
 func (m *Model) anyRelease(r *row, fits func(named *row, x release) bool) bool {
 	gone := where(m.absent, func(e *row) bool { return e.person == r.person && e.Source == r.Source && e.Reference == r.Reference })
-	return slices.ContainsFunc(append(m.editions(r), gone...), func(e *row) bool {
+	return slices.ContainsFunc(append(m.versions(r), gone...), func(e *row) bool {
 		return e.Level >= r.Level && slices.ContainsFunc(e.releases, func(x release) bool { return m.counts(x) && fits(e, x) })
 	})
 }
@@ -190,21 +190,21 @@ func (m *Model) anyRelease(r *row, fits func(named *row, x release) bool) bool {
 // horizon returns the time of the newest row in force that a release of r would see now. The horizon stays before any
 // pending new event.
 func (m *Model) horizon(r *row) (newest time.Time) {
-	decided, limit := where(m.editions(r), m.decided), m.now
-	for _, e := range m.editions(r) {
+	decided, limit := where(m.versions(r), m.decided), m.now
+	for _, e := range m.versions(r) {
 		continues := slices.ContainsFunc(decided, func(d *row) bool { return m.saysNoMore(e, d) })
 		if m.decided(e) {
 			newest = later(newest, e.at)
 		}
-		if !continues && m.rowWaits(e) {
+		if !continues && m.isRowPending(e) {
 			limit = earlier(limit, e.at.Add(-time.Millisecond))
 		}
 	}
 	return earlier(newest, limit)
 }
 
-func (m *Model) rowWaits(r *row) bool {
-	return r.list != nil && m.stored(r) && m.listWaits(r.list) && !m.lapsed(r.list)
+func (m *Model) isRowPending(r *row) bool {
+	return r.list != nil && m.stored(r) && m.isListPending(r.list) && !m.lapsed(r.list)
 }
 
 // saysNoMore reports whether r is about the same event as was, or would be if it could have inherited from was.
@@ -235,12 +235,12 @@ func (m *Model) endUnder(r *row, counts func(*ruleSet) bool) time.Time {
 	return end
 }
 
-// testedFree reports whether enough consecutive single-person negative tests have followed the row's start.
-func (m *Model) testedFree(r *row) bool {
-	return m.met(r, ending{r.Negatives, m.now}) || slices.ContainsFunc(r.ended, func(e ending) bool { return m.met(r, e) })
+// endedByTests reports whether enough consecutive single-person negative tests have followed the row's start.
+func (m *Model) endedByTests(r *row) bool {
+	return m.meetsEnding(r, ending{r.Negatives, m.now}) || slices.ContainsFunc(r.ended, func(e ending) bool { return m.meetsEnding(r, e) })
 }
 
-func (m *Model) met(r *row, e ending) bool {
+func (m *Model) meetsEnding(r *row, e ending) bool {
 	negatives := 0
 	for _, t := range m.tests(r.person) {
 		switch {
@@ -261,7 +261,7 @@ func (m *Model) runs(r *row) bool { return m.now.Before(m.end(r)) && m.applies(r
 
 func (m *Model) applies(r *row) bool { return m.newest(r) && !m.released(r) && !m.superseded(r) }
 
-func (m *Model) restricts(r *row) bool { return m.runs(r) && !m.testedFree(r) }
+func (m *Model) restricts(r *row) bool { return m.runs(r) && !m.endedByTests(r) }
 
 // restrictions are the rows that restrict a person now, under any of their documents.
 func (m *Model) restrictions(p Person) []*row {
@@ -270,7 +270,7 @@ func (m *Model) restrictions(p Person) []*row {
 }
 
 // Restrict imposes an order from now on. An officer's order needs an approval; a rule service's order does not.
-func (m *Model) Restrict(by Hand, p Person, o Order) Answer {
+func (m *Model) Restrict(by Caller, p Person, o Order) Answer {
 	o.Case = strconv.Itoa(m.step) // each has its own evidence
 	r := m.newRow(by, p, o)
 	if by.Is("rules") {
@@ -282,7 +282,7 @@ func (m *Model) Restrict(by Hand, p Person, o Order) Answer {
 	if slices.ContainsFunc(m.rows, func(e *row) bool { return m.waitsAsSameDiagnosis(e, r) }) {
 		return Unspecified // it is a repeat only if the product receives each request in the millisecond that it states
 	}
-	for _, e := range where(m.allEditions(r), func(e *row) bool { return e.person != p && m.decided(e) }) {
+	for _, e := range where(m.allVersions(r), func(e *row) bool { return e.person != p && m.decided(e) }) {
 		r.sawJoined, r.sawUnder = later(r.sawJoined, e.at), append(r.sawUnder, e.person)
 	}
 	return m.proposeRow(by, r, proposal{offices: []Office{r.Source}})
@@ -298,7 +298,7 @@ func (m *Model) waitsAsSameDiagnosis(e, r *row) bool {
 	return sameTerms && e.person == r.person && e.Source == r.Source && e.Reference == r.Reference
 }
 
-func (m *Model) proposeRow(by Hand, r *row, p proposal) Answer {
+func (m *Model) proposeRow(by Caller, r *row, p proposal) Answer {
 	p.commit = func() Answer {
 		if m.record(&r.imposed); m.released(r) {
 			return Done | Refused
@@ -314,8 +314,8 @@ func (m *Model) proposeRow(by Hand, r *row, p proposal) Answer {
 
 // RestrictAgain repeats a request with the same idempotency key, at the carrier that has not seen its proposal because
 // of a partition. The result is still one proposal and one restriction.
-func (m *Model) RestrictAgain(by Hand, n int) Answer {
-	if !slices.ContainsFunc(m.HiddenRestrictions(), func(x Matter) bool { return x.N == n }) {
+func (m *Model) RestrictAgain(by Caller, n int) Answer {
+	if !slices.ContainsFunc(m.HiddenRestrictions(), func(x Target) bool { return x.N == n }) {
 		return Unspecified
 	}
 	p := m.proposals[n]
@@ -331,16 +331,16 @@ func (m *Model) RestrictAgain(by Hand, n int) Answer {
 
 // HiddenRestrictions returns the proposals without a reference that the other carrier made within the last hour, during
 // a partition in which the rules have not changed.
-func (m *Model) HiddenRestrictions() (out []Matter) {
-	for _, r := range where(m.rows, func(r *row) bool { return r.Reference == "" && !r.byRule && m.within(1, r.at) }) {
+func (m *Model) HiddenRestrictions() (out []Target) {
+	for _, r := range where(m.rows, func(r *row) bool { return r.Reference == "" && !r.byRule && m.isWithinHours(1, r.at) }) {
 		if _, changing := m.changed["rules"]; !changing && !m.knows(m.proposals[r.n].made) {
-			out = append(out, Matter{N: r.n, Office: r.Source, Maker: m.proposals[r.n].maker, Current: true})
+			out = append(out, Target{N: r.n, Office: r.Source, Maker: m.proposals[r.n].maker, Current: true})
 		}
 	}
 	return out
 }
 
-func (m *Model) restrictByRule(by Hand, r *row) Answer {
+func (m *Model) restrictByRule(by Caller, r *row) Answer {
 	rule := m.rule(r.Reason)
 	if r.Negatives != 0 || r.Hours != 0 && r.Hours <= rule.Hours {
 		return Unspecified
@@ -348,7 +348,7 @@ func (m *Model) restrictByRule(by Hand, r *row) Answer {
 	if !by.Is("rules", r.Source) || r.Level != rule.Level || r.Hours != 0 || m.closed(r) {
 		return Refused
 	}
-	graver := where(m.editions(r), func(e *row) bool {
+	graver := where(m.versions(r), func(e *row) bool {
 		return m.newest(e) && (e.Level > r.Level || e.Level == r.Level && e.until.After(r.until))
 	})
 	if slices.ContainsFunc(graver, func(e *row) bool { return m.restricts(e) && (e.Level > r.Level || m.end(e).After(r.until)) }) {
@@ -364,9 +364,9 @@ func (m *Model) restrictByRule(by Hand, r *row) Answer {
 
 // RepeatRule sends a rule service's row again, as a new request. The row contains nothing new, so it changes nothing,
 // even if it has been replaced since.
-func (m *Model) RepeatRule(by Hand, n int) Answer {
+func (m *Model) RepeatRule(by Caller, n int) Answer {
 	switch {
-	case by.Is("officer") || !slices.ContainsFunc(m.RuleRows(), func(x Matter) bool { return x.N == n }):
+	case by.Is("officer") || !slices.ContainsFunc(m.RuleRows(), func(x Target) bool { return x.N == n }):
 		return Unspecified
 	case !by.Is("rules"):
 		return Refused
@@ -375,17 +375,17 @@ func (m *Model) RepeatRule(by Hand, n int) Answer {
 }
 
 // RuleRows returns the unexpired rows that the rules in force have imposed under an open reference.
-func (m *Model) RuleRows() (out []Matter) {
+func (m *Model) RuleRows() (out []Target) {
 	for _, r := range where(m.rows, func(r *row) bool { return r.byRule && r.Reference != "" && m.decided(r) }) {
 		if r.cites == m.RulesInForce() && m.now.Before(r.until) && !m.closed(r) {
-			out = append(out, Matter{N: r.n, Office: r.Source, Person: r.person, Current: true})
+			out = append(out, Target{N: r.n, Office: r.Source, Person: r.person, Current: true})
 		}
 	}
 	return out
 }
 
 // Release proposes to end the restriction that a step has imposed on a person.
-func (m *Model) Release(by Hand, p Person, n int) Answer {
+func (m *Model) Release(by Caller, p Person, n int) Answer {
 	found := where(m.restrictions(p), func(r *row) bool { return r.n == n })
 	if len(found) != 1 || m.oneOfLeads(found[0]) {
 		return Unspecified
@@ -411,9 +411,9 @@ func (m *Model) release(asked Person, lifts map[*row]time.Time, by *proposal) {
 }
 
 // Restrictions returns the restrictions that are in force now.
-func (m *Model) Restrictions() (out []Matter) {
+func (m *Model) Restrictions() (out []Target) {
 	for _, r := range where(m.rows, m.restricts) {
-		out = append(out, Matter{N: r.n, Office: r.Source, Person: r.person, Current: true})
+		out = append(out, Target{N: r.n, Office: r.Source, Person: r.person, Current: true})
 	}
 	return out
 }

@@ -44,13 +44,13 @@ func (m *Model) MayBeGone(class string, n int) bool {
 		return true
 	}
 	at, made := m.times[max(n, -n)]
-	return made && len(m.policy) > 0 && !m.within(24*Periods[class], at)
+	return made && len(m.policy) > 0 && !m.isWithinHours(24*Periods[class], at)
 }
 
 // IsWorn reports whether rows of an order's reference may be deleted, or a long order would extend a row beyond a year.
 func (m *Model) IsWorn(o Order) bool {
 	return o.Reference != "" && (len(m.policy) > 0 || o.Hours > 30*24) && slices.ContainsFunc(m.rows, func(r *row) bool {
-		return strings.HasSuffix(r.Reference, o.Reference) && !m.within(330*24-o.Hours, r.at)
+		return strings.HasSuffix(r.Reference, o.Reference) && !m.isWithinHours(330*24-o.Hours, r.at)
 	})
 }
 
@@ -61,9 +61,9 @@ func (m *Model) Preserve(p Person, days int) Answer {
 }
 
 // Preservations are the orders in force.
-func (m *Model) Preservations() (out []Matter) {
+func (m *Model) Preservations() (out []Target) {
 	for _, o := range where(m.preservations, func(o *preservation) bool { return m.now.Before(o.ends) }) {
-		out = append(out, Matter{N: o.n, Current: true})
+		out = append(out, Target{N: o.n, Current: true})
 	}
 	return out
 }
@@ -83,7 +83,7 @@ func (m *Model) Lift(n int) Answer {
 func (m *Model) ordersOn(p Person, ago int) []*preservation {
 	documents := m.documents(p)
 	return where(m.preservations, func(o *preservation) bool {
-		return m.within(ago, o.ends) && slices.ContainsFunc(o.documents, func(d Person) bool { return slices.Contains(documents, d) })
+		return m.isWithinHours(ago, o.ends) && slices.ContainsFunc(o.documents, func(d Person) bool { return slices.Contains(documents, d) })
 	})
 }
 
@@ -95,7 +95,7 @@ func (m *Model) rowsAbout(p Person) []*row {
 // erasedMark stands between the name of a document and the step that erased it.
 const erasedMark = "†"
 
-// IsErased reports whether this is the name under which the model keeps erased facts.
+// IsErased reports whether p is the name under which the model keeps the facts of an erased document.
 func (p Person) IsErased() bool { return strings.Contains(string(p), erasedMark) }
 
 // Erase has two people erase a person, who then applies anew with each document. The model reassigns the erased facts to
@@ -103,7 +103,7 @@ func (p Person) IsErased() bool { return strings.Contains(string(p), erasedMark)
 func (m *Model) Erase(p Person) Answer {
 	inTerm := func(r *row) bool { return m.now.Before(later(r.until, later(r.said.until, r.asSent.until))) }
 	awaits := func(days int) bool {
-		return slices.ContainsFunc(m.tests(p), func(t test) bool { return t.outcome == Pending && m.within(24*days, t.sampled) })
+		return slices.ContainsFunc(m.tests(p), func(t test) bool { return t.outcome == Pending && m.isWithinHours(24*days, t.sampled) })
 	}
 	switch {
 	case m.IsCut():
@@ -121,7 +121,7 @@ func (m *Model) Erase(p Person) Answer {
 	for _, d := range documents {
 		m.erased[d] = m.step
 	}
-	m.eachName(func(name *Person) {
+	m.eachPerson(func(name *Person) {
 		if slices.Contains(documents, *name) {
 			*name += Person(fmt.Sprint(erasedMark, m.step))
 		}
@@ -155,12 +155,12 @@ func (m *Model) MayRepeatErased(list int, reference string, people []Person) boo
 // undecided reports whether a row's list waits, or has lapsed within the row's term.
 func (m *Model) undecided(r *row) bool {
 	return slices.ContainsFunc([]*list{r.list, r.lead}, func(l *list) bool {
-		return l != nil && m.listWaits(l) && (!m.lapsed(l) || m.now.Before(r.until))
+		return l != nil && m.isListPending(l) && (!m.lapsed(l) || m.now.Before(r.until))
 	})
 }
 
-// eachName calls fn with the person of every fact.
-func (m *Model) eachName(fn func(*Person)) {
+// eachPerson calls fn with the person of every fact.
+func (m *Model) eachPerson(fn func(*Person)) {
 	for _, r := range slices.Concat(m.rows, m.absent) {
 		fn(&r.person)
 	}
@@ -207,7 +207,7 @@ type Fact struct {
 func (m *Model) Facts() (out []Fact) {
 	add := func(class string, p Person, at time.Time) {
 		name, step, _ := strings.Cut(string(p), erasedMark)
-		if n, err := strconv.Atoi(step); err == nil && m.within(13, m.times[n]) {
+		if n, err := strconv.Atoi(step); err == nil && m.isWithinHours(13, m.times[n]) {
 			return // an erasure waits for the next vote
 		}
 		f := Fact{Class: class, Person: Person(name), At: at}
@@ -240,10 +240,10 @@ func (m *Model) fate(f Fact, erased bool) Fate {
 	mayNeed := func(r *row) bool {
 		end := later(r.until, r.asSent.until)
 		counts := r.Negatives+r.asSent.Negatives+len(r.ended) > 0
-		return f.Class == Tests && counts && m.within(grace, end) || f.Class == Measures && m.within(period+grace, later(end, r.at))
+		return f.Class == Tests && counts && m.isWithinHours(grace, end) || f.Class == Measures && m.isWithinHours(period+grace, later(end, r.at))
 	}
 	switch {
-	case !erased && (len(m.policy) == 0 || m.within(period, f.At)):
+	case !erased && (len(m.policy) == 0 || m.isWithinHours(period, f.At)):
 		return Young
 	case !erased && slices.ContainsFunc(m.ordersOn(f.Person, 0), inTime):
 		return Preserved
@@ -251,7 +251,7 @@ func (m *Model) fate(f Fact, erased bool) Fate {
 		return ""
 	case erased:
 		return Erased
-	case m.within(72, m.policy[0].at), m.within(period+grace, f.At), slices.ContainsFunc(m.rowsAbout(f.Person), mayNeed):
+	case m.isWithinHours(72, m.policy[0].at), m.isWithinHours(period+grace, f.At), slices.ContainsFunc(m.rowsAbout(f.Person), mayNeed):
 		return ""
 	}
 	return Expired

@@ -13,13 +13,13 @@ type revision struct {
 	documents []Person // the documents whose rows it depends on; it counts while they are linked
 }
 
-// settle sets each row's reading to its last revision that counts.
-func (m *Model) settle() {
+// applyRevisions sets each row's reading to its last revision that counts.
+func (m *Model) applyRevisions() {
 	all := slices.Concat(m.rows, m.absent)
 	for _, r := range where(all, func(r *row) bool { return r.list != nil || r.lead != nil || len(r.revisions) > 0 }) {
 		r.reading = r.asSent
 		for _, x := range r.revisions {
-			if m.knows(x.event) && !slices.ContainsFunc(x.documents, func(p Person) bool { return !slices.Contains(m.papers(r.person), p) }) {
+			if m.knows(x.event) && !slices.ContainsFunc(x.documents, func(p Person) bool { return !slices.Contains(m.consideredDocuments(r.person), p) }) {
 				r.reading = x.reading
 			}
 		}
@@ -45,16 +45,16 @@ func (m *Model) keepReadings(readings map[*row]reading, changed []*row, document
 	}
 }
 
-// telling returns the documents of r's person that have rows.
-func (m *Model) telling(r *row) []Person {
+// documentsWithRows returns the documents of r's person that have rows.
+func (m *Model) documentsWithRows(r *row) []Person {
 	return where(m.documents(r.person), func(p Person) bool {
 		return slices.ContainsFunc(m.rows, func(e *row) bool { return e.person == p && (m.stored(e) || m.knows(e.imposed)) })
 	})
 }
 
-// papers are the documents under which a person's rows are read.
-func (m *Model) papers(p Person) []Person {
-	if m.alone {
+// consideredDocuments are the documents under which a person's rows are read.
+func (m *Model) consideredDocuments(p Person) []Person {
+	if m.withoutLinks {
 		return []Person{p}
 	}
 	return m.documents(p)
@@ -66,7 +66,7 @@ func (m *Model) revise(l *list) (changed []*row, specified bool) {
 	own := m.rowsOf(l)
 	rows := where(m.rows, func(e *row) bool {
 		return slices.Contains(own, e) || e.list != nil && !e.beside && m.decided(e) && slices.ContainsFunc(own, func(r *row) bool {
-			return e.at.After(r.at) && slices.Contains(m.allEditions(r), e)
+			return e.at.After(r.at) && slices.Contains(m.allVersions(r), e)
 		})
 	})
 	slices.SortStableFunc(rows, func(a, b *row) int { return a.at.Compare(b.at) })
@@ -88,7 +88,7 @@ func (m *Model) revise(l *list) (changed []*row, specified bool) {
 		for _, e := range m.rows {
 			e.unseen = false
 		}
-		if m.entangled(r, l) || m.caseTwice(r) || r.list != l && m.released(r) {
+		if m.isRevisionUnspecified(r, l) || m.caseTwice(r) || r.list != l && m.released(r) {
 			return nil, false
 		}
 		for _, e := range m.rows {
@@ -99,8 +99,8 @@ func (m *Model) revise(l *list) (changed []*row, specified bool) {
 		again := *r
 		again.reading, again.releases = m.statement(r), nil
 		continued, closed := m.read(&again)
-		last := where(m.editions(m.asListed(&again)), m.newest)
-		if differ(continued) || r.list != l && (r.Adds || m.mayKeep(r) || m.mayKeep(&again) || slices.ContainsFunc(continued, m.testedFree) || slices.ContainsFunc(where(m.allEditions(r), m.decided), m.released)) {
+		last := where(m.versions(m.asListed(&again)), m.newest)
+		if differ(continued) || r.list != l && (r.Adds || m.mayKeep(r) || m.mayKeep(&again) || slices.ContainsFunc(continued, m.endedByTests) || slices.ContainsFunc(where(m.allVersions(r), m.decided), m.released)) {
 			return nil, false
 		}
 		switch {
@@ -108,14 +108,14 @@ func (m *Model) revise(l *list) (changed []*row, specified bool) {
 			r.out, changed = true, append(changed, r)
 			continue
 		case r.list != l && !slices.ContainsFunc(append(last, continued...), fresh):
-		case r.list != l && len(where(own, func(e *row) bool { return slices.Contains(m.papers(r.person), e.person) })) > 1:
+		case r.list != l && len(where(own, func(e *row) bool { return slices.Contains(m.consideredDocuments(r.person), e.person) })) > 1:
 			return nil, false // each document is read by itself
 		case r.list != l && again.from.After(r.from) && !r.from.Equal(r.said.from):
 			r.out, changed = true, append(changed, r, m.add(again))
 		case !reflect.DeepEqual(r.reading, again.reading):
 			r.reading, changed = again.reading, append(changed, r)
 		}
-		standing := where(m.allEditions(r), func(e *row) bool {
+		standing := where(m.allVersions(r), func(e *row) bool {
 			return (e.person == r.person || e.person == m.asListed(&again).person) && m.now.Before(e.until) && m.applies(e)
 		})
 		for _, e := range standing {
@@ -151,19 +151,19 @@ func (m *Model) statement(r *row) reading {
 	return said.reading
 }
 
-// entangled reports whether the model leaves a row's reading at an approval unspecified: a later restriction of its
+// isRevisionUnspecified reports whether the model leaves a row's reading at an approval unspecified: a later restriction of its
 // table will not follow the row, or has inherited from a withdrawn version.
-func (m *Model) entangled(r *row, l *list) bool {
+func (m *Model) isRevisionUnspecified(r *row, l *list) bool {
 	return slices.ContainsFunc(m.table(r), func(e *row) bool {
-		inherits := slices.ContainsFunc(m.allEditions(r), func(x *row) bool {
+		inherits := slices.ContainsFunc(m.allVersions(r), func(x *row) bool {
 			return m.knows(x.imposed) && x.list != l && !m.decided(x) && !x.out && follows(e, x)
 		})
-		unfollowing := r.list == l && (e.list == nil || !slices.Contains(m.allEditions(r), e)) && aboutSame(e, r)
+		unfollowing := r.list == l && (e.list == nil || !slices.Contains(m.allVersions(r), e)) && aboutSame(e, r)
 		return m.decided(e) && !e.at.Before(r.at) && (inherits || unfollowing)
 	})
 }
 
 // hiddenFrom reports whether the re-evaluation of r ignores e's release, because e is on r's list or will follow r.
 func (m *Model) hiddenFrom(r, e *row) bool {
-	return e.unseen && (e.list == r.list || e.list != nil && m.knows(e.imposed) && !m.withdrawn(e.list) && slices.Contains(m.allEditions(r), e))
+	return e.unseen && (e.list == r.list || e.list != nil && m.knows(e.imposed) && !m.withdrawn(e.list) && slices.Contains(m.allVersions(r), e))
 }

@@ -48,7 +48,7 @@ type RuleSet struct {
 type ruleSet struct {
 	RuleSet
 	begins               time.Time
-	published, takenBack event
+	published, retracted event
 }
 
 // rule returns a rule set's rule for a reason. A nil rule set stands for the built-in rules.
@@ -65,20 +65,23 @@ func (s *ruleSet) carries(mistake, restored *ruleSet) bool {
 		is, wrong, right := s.rule(reason), mistake.rule(reason), restored.rule(reason)
 		cut, shortens := s.Shorten[reason]
 		wrongCut, shortened := mistake.Shorten[reason]
-		if is.Level == wrong.Level && is.Level != right.Level || is.Hours == wrong.Hours && is.Hours != right.Hours || shortens && shortened && cut == wrongCut {
+		hasWrongLevel := is.Level == wrong.Level && is.Level != right.Level
+		hasWrongTerm := is.Hours == wrong.Hours && is.Hours != right.Hours
+		hasWrongShortening := shortens && shortened && cut == wrongCut
+		if hasWrongLevel || hasWrongTerm || hasWrongShortening {
 			return true
 		}
 	}
 	return false
 }
 
-// takingBack is a proposal to revert a rule set, with all rule sets that it cancels.
-type takingBack struct {
+// revert is a proposal to revert a rule set, with all rule sets that it cancels.
+type revert struct {
 	*proposal
 	mistakes map[*ruleSet]*ruleSet // the rules that preceded each; nil: the built-in rules
 }
 
-func (m *Model) published(s *ruleSet) bool { return m.knows(s.published) && !m.knows(s.takenBack) }
+func (m *Model) published(s *ruleSet) bool { return m.knows(s.published) && !m.knows(s.retracted) }
 
 func (m *Model) begun(s *ruleSet) bool { return m.published(s) && !m.now.Before(s.begins) }
 
@@ -107,10 +110,10 @@ func (m *Model) rulesAt(at time.Time, counts func(*ruleSet) bool) (in *ruleSet) 
 	return in
 }
 
-// misled reports whether a pending row has a level or a term that comes only from a reverted rule set: neither the
+// usesRevertedRule reports whether a pending row has a level or a term that comes only from a reverted rule set: neither the
 // preceding rules nor the current rules give it, and the row's event does not have it already.
-func (m *Model) misled(r *row, sent time.Time) bool {
-	wrong := m.rulesAt(sent, func(s *ruleSet) bool { return m.published(s) || m.first(s.takenBack).After(sent) }).rule(r.Reason)
+func (m *Model) usesRevertedRule(r *row, sent time.Time) bool {
+	wrong := m.rulesAt(sent, func(s *ruleSet) bool { return m.published(s) || m.first(s.retracted).After(sent) }).rule(r.Reason)
 	before, today := m.rulesAt(sent, m.published).rule(r.Reason), m.rule(r.Reason)
 	level := r.Level == wrong.Level && wrong.Level != before.Level && wrong.Level != today.Level
 	if r.Level > wrong.Level {
@@ -127,13 +130,13 @@ func (m *Model) misled(r *row, sent time.Time) bool {
 }
 
 // Publish proposes a rule set.
-func (m *Model) Publish(by Hand, rules RuleSet) Answer {
+func (m *Model) Publish(by Caller, rules RuleSet) Answer {
 	s, n, made := &ruleSet{RuleSet: rules, begins: m.now.Add(hours(rules.Delay))}, m.step, m.now
 	if by.Is("operator", Province) && (m.pending("rules") || m.contested("rules")) {
 		return Unspecified
 	}
-	since := func() []takingBack {
-		return where(m.takingsBack, func(t takingBack) bool {
+	since := func() []revert {
+		return where(m.reverts, func(t revert) bool {
 			return t.at.After(made) && (m.waits(t.proposal) || m.knows(t.ended) && !m.knows(t.stopped))
 		})
 	}
@@ -149,7 +152,7 @@ func (m *Model) Publish(by Hand, rules RuleSet) Answer {
 		return in != nil && in.begins.After(s.begins)
 	}
 	return m.propose(by, "operator", proposal{offices: []Office{Province}, subject: "rules", outdated: outdated, commit: func() Answer {
-		if slices.ContainsFunc(since(), func(t takingBack) bool { return m.waits(t.proposal) || !s.begins.After(t.at) }) {
+		if slices.ContainsFunc(since(), func(t revert) bool { return m.waits(t.proposal) || !s.begins.After(t.at) }) {
 			return Unspecified // which of the two holds
 		}
 		m.record(&s.published)
@@ -159,7 +162,7 @@ func (m *Model) Publish(by Hand, rules RuleSet) Answer {
 }
 
 // TakeBack proposes to revert a rule set, and to cancel the later rule sets that would bring one of its changes back.
-func (m *Model) TakeBack(by Hand, n int) Answer {
+func (m *Model) TakeBack(by Caller, n int) Answer {
 	s := m.ruleSets[n]
 	if s == nil || !m.published(s) {
 		return Unspecified
@@ -167,7 +170,7 @@ func (m *Model) TakeBack(by Hand, n int) Answer {
 	if m.begun(s) && m.RulesInForce() != n {
 		return Refused // another rule set has followed it
 	}
-	if by.Is("operator", Province) && (slices.ContainsFunc(m.takingsBack, func(t takingBack) bool { return m.waits(t.proposal) }) || m.contested("rules")) {
+	if by.Is("operator", Province) && (slices.ContainsFunc(m.reverts, func(t revert) bool { return m.waits(t.proposal) }) || m.contested("rules")) {
 		return Unspecified
 	}
 	mistakes := map[*ruleSet]*ruleSet{}
@@ -183,20 +186,20 @@ func (m *Model) TakeBack(by Hand, n int) Answer {
 	}
 	answer := m.propose(by, "operator", proposal{offices: []Office{Province}, subject: "rules", commit: func() Answer {
 		for o := range mistakes {
-			m.record(&o.takenBack)
+			m.record(&o.retracted)
 		}
 		return Done
 	}})
 	if answer == Waits {
-		m.takingsBack = append(m.takingsBack, takingBack{m.proposals[m.step], mistakes})
+		m.reverts = append(m.reverts, revert{m.proposals[m.step], mistakes})
 	}
 	return answer
 }
 
 // RuleSets returns all rule sets that were published.
-func (m *Model) RuleSets() (out []Matter) {
+func (m *Model) RuleSets() (out []Target) {
 	for n, s := range m.ruleSets {
-		out = append(out, Matter{N: n, Office: Province, Current: m.published(s) && (!m.begun(s) || m.RulesInForce() == n)})
+		out = append(out, Target{N: n, Office: Province, Current: m.published(s) && (!m.begun(s) || m.RulesInForce() == n)})
 	}
 	return sorted(out)
 }

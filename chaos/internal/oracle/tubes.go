@@ -33,7 +33,7 @@ type result struct {
 	Report
 	n            int
 	lab          string
-	alone        bool // no second person has approved it
+	unapproved   bool // no second person has approved it
 	made, voided event
 }
 
@@ -56,26 +56,26 @@ type lifting struct {
 }
 
 type tube struct {
-	n       int
-	booth   Hand
-	opened  time.Time
-	pooled  bool
-	made    event
-	swabs   []*swab
-	results []*result // in the order in which they came
-	keepers []string  // the labs that received it before another lab reported
-	amended bool      // a result with a status was sent
+	n         int
+	booth     Caller
+	opened    time.Time
+	pooled    bool
+	made      event
+	swabs     []*swab
+	results   []*result // in the order in which they came
+	receivers []string  // the labs that received it before another lab reported
+	amended   bool      // a result with a status was sent
 }
 
 func (t *tube) subject() string { return fmt.Sprint("tube ", t.n) }
 
 // has reports whether a lab has the tube: the lab received it or, if no lab did, reported first.
 func (t *tube) has(lab string) bool {
-	return slices.Contains(t.keepers, lab) || len(t.keepers) == 0 && (len(t.results) == 0 || t.results[0].lab == lab)
+	return slices.Contains(t.receivers, lab) || len(t.receivers) == 0 && (len(t.results) == 0 || t.results[0].lab == lab)
 }
 
-// counting returns the results that are neither voided nor replaced or withdrawn by their lab.
-func (m *Model) counting(results []*result) (out []*result) {
+// validResults returns the results that are neither voided nor replaced or withdrawn by their lab.
+func (m *Model) validResults(results []*result) (out []*result) {
 	for _, r := range where(results, func(r *result) bool { return m.knows(r.made) && !m.knows(r.voided) }) {
 		if r.Status != "" {
 			out = where(out, func(before *result) bool { return before.lab != r.lab })
@@ -91,7 +91,7 @@ func (m *Model) counting(results []*result) (out []*result) {
 // highest revision is positive, any other non-negative result is a conflict too, if it is not superseded by a higher
 // revision: its own lab's, or a later result that a second person has approved.
 func (m *Model) outcome(results []*result) Outcome {
-	counting := m.counting(results)
+	counting := m.validResults(results)
 	if len(counting) == 0 {
 		return Pending
 	}
@@ -106,7 +106,7 @@ func (m *Model) outcome(results []*result) Outcome {
 
 func (r *result) answered(counting []*result) bool {
 	return slices.ContainsFunc(counting, func(a *result) bool {
-		return a.Revision > r.Revision && (a.lab == r.lab || !a.alone && a.n > r.n)
+		return a.Revision > r.Revision && (a.lab == r.lab || !a.unapproved && a.n > r.n)
 	})
 }
 
@@ -121,7 +121,7 @@ type test struct {
 // found returns the results that have a tube's outcome. In a conflict, it returns the positive and inconclusive results
 // whose outcome stands, except an inconclusive below a positive's revision; invalid results only if there are no others.
 func (m *Model) found(t *tube) []*result {
-	outcome, counting := m.outcome(t.results), m.counting(t.results)
+	outcome, counting := m.outcome(t.results), m.validResults(t.results)
 	if outcome != Conflict {
 		return where(counting, func(r *result) bool { return r.Outcome == outcome })
 	}
@@ -150,7 +150,7 @@ func (m *Model) tests(p Person) (out []test) {
 }
 
 // Swab takes people's swabs at a site, into one new tube.
-func (m *Model) Swab(by Hand, site string, people []Person) Answer {
+func (m *Model) Swab(by Caller, site string, people []Person) Answer {
 	if !by.Is("booth") || site != by.Unit {
 		return Refused
 	}
@@ -172,24 +172,24 @@ func (m *Model) tube(n int) *tube {
 }
 
 // Receive has a lab take a tube in.
-func (m *Model) Receive(by Hand, n int) Answer {
+func (m *Model) Receive(by Caller, n int) Answer {
 	t := m.tube(n)
 	switch {
 	case t == nil:
 		return Unspecified
 	case !by.Is("lab"):
 		return Refused
-	case len(m.counting(t.results)) < len(t.results):
+	case len(m.validResults(t.results)) < len(t.results):
 		return Unspecified
 	case !slices.ContainsFunc(t.results, func(r *result) bool { return r.lab != by.Unit }):
-		t.keepers = append(t.keepers, by.Unit)
+		t.receivers = append(t.receivers, by.Unit)
 	}
 	return Done
 }
 
 // changeTube applies a change at once if alone is true. Otherwise the change waits for an approver of the swabs' county,
 // whose approval covers only its effect on the tube's current state.
-func (m *Model) changeTube(by Hand, t *tube, alone bool, change func()) Answer {
+func (m *Model) changeTube(by Caller, t *tube, alone bool, change func()) Answer {
 	if alone {
 		change()
 		return Done
@@ -197,7 +197,7 @@ func (m *Model) changeTube(by Hand, t *tube, alone bool, change func()) Answer {
 	if m.pending(t.subject()) {
 		return Unspecified
 	}
-	state := func() string { return fmt.Sprint(m.counting(t.results), m.swabs(t), t.keepers) }
+	state := func() string { return fmt.Sprint(m.validResults(t.results), m.swabs(t), t.receivers) }
 	shown, outcome := state(), m.outcome(t.results)
 	by.Office = t.booth.Office
 	return m.propose(by, by.Roles[0], proposal{offices: []Office{t.booth.Office}, subject: t.subject(), commit: func() Answer {
@@ -212,8 +212,8 @@ func (m *Model) changeTube(by Hand, t *tube, alone bool, change func()) Answer {
 // changeResults applies a lab's change of the results. It needs no approval if the lab has the tube, or if it is a
 // finding that lowers no risk. But lowering the risk of a tube in which another lab has a non-negative result always
 // needs an approval.
-func (m *Model) changeResults(by Hand, t *tube, after []*result, finding bool, change func()) Answer {
-	counting := m.counting(t.results)
+func (m *Model) changeResults(by Caller, t *tube, after []*result, finding bool, change func()) Answer {
+	counting := m.validResults(t.results)
 	milder := m.outcome(after) < m.outcome(t.results)
 	others := slices.ContainsFunc(counting, func(r *result) bool { return r.lab != by.Unit && r.Outcome != Negative })
 	switch {
@@ -228,7 +228,7 @@ func (m *Model) changeResults(by Hand, t *tube, after []*result, finding bool, c
 }
 
 // Report is a lab's result, its correction or its withdrawal.
-func (m *Model) Report(by Hand, n int, report Report) Answer {
+func (m *Model) Report(by Caller, n int, report Report) Answer {
 	t := m.tube(n)
 	if t == nil {
 		return Unspecified
@@ -237,7 +237,7 @@ func (m *Model) Report(by Hand, n int, report Report) Answer {
 		return Refused
 	}
 	r := &result{Report: report, n: m.step, lab: by.Unit, made: m.recorded()}
-	own := where(m.counting(t.results), func(e *result) bool { return e.lab == r.lab })
+	own := where(m.validResults(t.results), func(e *result) bool { return e.lab == r.lab })
 	numbered := slices.ContainsFunc(t.results, func(e *result) bool { return e.Revision > 1 || m.knows(e.voided) })
 	repeated := slices.ContainsFunc(t.results, func(e *result) bool {
 		return e.lab == r.lab && (e.Revision > r.Revision || e.Revision == r.Revision && e.Outcome == r.Outcome)
@@ -247,18 +247,18 @@ func (m *Model) Report(by Hand, n int, report Report) Answer {
 	}
 	t.amended = t.amended || r.Status != "" // even if the result is still pending
 	return m.changeResults(by, t, append(slices.Clip(t.results), r), r.Outcome > Negative, func() {
-		r.made, r.alone = m.recorded(), m.step == r.n
+		r.made, r.unapproved = m.recorded(), m.step == r.n
 		t.results = append(t.results, r)
 	})
 }
 
 // VoidResult voids the result that a step has reported.
-func (m *Model) VoidResult(by Hand, n, reported int) Answer {
+func (m *Model) VoidResult(by Caller, n, reported int) Answer {
 	t := m.tube(n)
 	if t == nil || t.amended {
 		return Unspecified
 	}
-	counting := m.counting(t.results)
+	counting := m.validResults(t.results)
 	at := slices.IndexFunc(counting, func(r *result) bool { return r.n == reported })
 	if at < 0 {
 		return Unspecified
@@ -285,7 +285,7 @@ type Rebinding struct {
 }
 
 // VoidSwab takes a person out of a tube, and gives the swab to its owner if one is named. That may be the same person.
-func (m *Model) VoidSwab(by Hand, n int, p Person, to Rebinding) Answer {
+func (m *Model) VoidSwab(by Caller, n int, p Person, to Rebinding) Answer {
 	t := m.tube(n)
 	if t == nil || to.Owner != p && slices.ContainsFunc(t.swabs, func(s *swab) bool { return s.person == to.Owner }) {
 		return Unspecified
@@ -313,7 +313,7 @@ func (m *Model) VoidSwab(by Hand, n int, p Person, to Rebinding) Answer {
 func (m *Model) discharged(p Person, t test) bool {
 	left := t.found
 	for _, s := range where(t.swabs, func(s *swab) bool { return slices.Contains(m.documents(p), s.person) }) {
-		if m.knows(s.discharged) && s.reaches(t) && t.outcome >= Inconclusive {
+		if m.knows(s.discharged) && s.covers(t) && t.outcome >= Inconclusive {
 			return true
 		}
 		for _, l := range where(s.lifted, func(l lifting) bool { return m.counts(l.release) && (l.single || !t.single) }) {
@@ -325,16 +325,16 @@ func (m *Model) discharged(p Person, t test) bool {
 
 // reached returns a person's swabs in the tube of an appealed test, whatever their time and outcome are now.
 func (m *Model) reached(p Person, t test) []test {
-	return where(m.tests(p), func(now test) bool { return now.tube == t.tube && (t.outcome == Inconclusive || t.reaches(now)) })
+	return where(m.tests(p), func(now test) bool { return now.tube == t.tube && (t.outcome == Inconclusive || t.covers(now)) })
 }
 
-// reaches reports whether a decision about a swab also covers a test of its tube. A decision about a positive pool does
+// covers reports whether a decision about a swab also covers a test of its tube. A decision about a positive pool does
 // not cover the person's single swab.
-func (s *swab) reaches(t test) bool { return s.single || !t.single }
+func (s *swab) covers(t test) bool { return s.single || !t.single }
 
 // dischargeable are the positive and contradictory tests, own and pooled, that colour a person now.
 func (m *Model) dischargeable(p Person) []test {
-	return where(m.colouring(p), func(t test) bool { return t.outcome >= Conflict })
+	return where(m.colouringTests(p), func(t test) bool { return t.outcome >= Conflict })
 }
 
 // unchanged reports whether a test is still the person's under any document, with the same time, and
@@ -342,19 +342,19 @@ func (m *Model) dischargeable(p Person) []test {
 func (m *Model) unchanged(p Person, t test) bool {
 	return slices.ContainsFunc(m.tests(p), func(now test) bool {
 		same := now.outcome == Positive && t.outcome == Positive || slices.ContainsFunc(now.found, func(r *result) bool { return slices.Contains(t.found, r) })
-		return now.tube == t.tube && slices.Contains(m.documents(t.person), now.person) && same && now.sampled.Equal(t.sampled) && t.reaches(now)
+		return now.tube == t.tube && slices.Contains(m.documents(t.person), now.person) && same && now.sampled.Equal(t.sampled) && t.covers(now)
 	})
 }
 
 // Discharge proposes that a positive or contradictory test no longer colours the code. The officer must cover the county
 // where the person lives or was swabbed.
-func (m *Model) Discharge(by Hand, p Person, n int) Answer {
+func (m *Model) Discharge(by Caller, p Person, n int) Answer {
 	found := where(m.dischargeable(p), func(t test) bool { return t.n == n && t.person == p })
 	if len(found) == 0 || slices.ContainsFunc(m.tests(p), func(t test) bool { return t.n == n && t.sampled.After(found[0].sampled) }) {
 		return Unspecified // a request without a time means the newest swab
 	}
 	t, county := found[0], m.home(p)
-	if county != unsure && !by.Office.Covers(county) {
+	if county != unknownCounty && !by.Office.Covers(county) {
 		county = t.booth.Office
 	}
 	effect := fmt.Sprint("discharge ", p, n, t.sampled.UnixMilli(), t.outcome)
@@ -373,11 +373,11 @@ func (m *Model) Discharge(by Hand, p Person, n int) Answer {
 }
 
 // Swabs returns the swabs that count, in tubes with one of the given outcomes, or in all tubes if none is given.
-func (m *Model) Swabs(with ...Outcome) (out []Matter) {
+func (m *Model) Swabs(with ...Outcome) (out []Target) {
 	for n, t := range m.tubes {
 		for _, s := range m.swabs(t) {
 			if len(with) == 0 || slices.Contains(with, m.outcome(t.results)) {
-				out = append(out, Matter{N: n, Office: t.booth.Office, Person: s.person, Maker: t.booth.Name, Current: m.within(7*24, t.opened)})
+				out = append(out, Target{N: n, Office: t.booth.Office, Person: s.person, Maker: t.booth.Name, Current: m.isWithinHours(7*24, t.opened)})
 			}
 		}
 	}
@@ -385,9 +385,9 @@ func (m *Model) Swabs(with ...Outcome) (out []Matter) {
 }
 
 // Results returns a tube's results that count. Maker is the lab.
-func (m *Model) Results(n int) (out []Matter) {
-	for _, r := range m.counting(m.tubes[n].results) {
-		out = append(out, Matter{N: r.n, Office: m.tubes[n].booth.Office, Maker: r.lab, Current: true})
+func (m *Model) Results(n int) (out []Target) {
+	for _, r := range m.validResults(m.tubes[n].results) {
+		out = append(out, Target{N: r.n, Office: m.tubes[n].booth.Office, Maker: r.lab, Current: true})
 	}
 	return out
 }

@@ -12,7 +12,7 @@ func (m *Model) undo(lists []*list) (changed []*row, specified bool) {
 	gone := where(m.rows, func(e *row) bool { return isGone(e) && m.decided(e) && (e.lead == nil || m.knows(e.lead.approved)) })
 	rows := where(m.rows, func(e *row) bool {
 		return (e.list != nil || e.lead != nil) && !isGone(e) && m.decided(e) && !m.released(e) && slices.ContainsFunc(gone, func(x *row) bool {
-			return e.at.After(x.at) && slices.Contains(m.allEditions(x), e)
+			return e.at.After(x.at) && slices.Contains(m.allVersions(x), e)
 		})
 	})
 	slices.SortStableFunc(rows, func(a, b *row) int { return a.at.Compare(b.at) })
@@ -46,18 +46,18 @@ func (m *Model) without(r *row, gone, changed []*row) (_ reading, touched, speci
 		}
 	}()
 	hide(nil)
-	touched = slices.ContainsFunc(m.editions(r), func(e *row) bool { return slices.Contains(gone, e) && (tellsMore(r, e) || m.newest(e)) })
+	touched = slices.ContainsFunc(m.versions(r), func(e *row) bool { return slices.Contains(gone, e) && (updatesEvent(r, e) || m.newest(e)) })
 	hide(gone)
 	again := *r
 	again.reading, again.releases = m.statement(r), nil
 	again.contact = r.contact
 	continued, _ := m.read(&again)
-	touched = touched || slices.ContainsFunc(append(where(m.editions(r), m.newest), continued...), func(e *row) bool { return slices.Contains(changed, e) })
-	left := where(m.editions(r), func(e *row) bool {
-		return m.knows(e.imposed) && !e.out && tellsMore(r, e) && (slices.Contains(gone, e) || e.list != nil && m.withdrawn(e.list))
+	touched = touched || slices.ContainsFunc(append(where(m.versions(r), m.newest), continued...), func(e *row) bool { return slices.Contains(changed, e) })
+	left := where(m.versions(r), func(e *row) bool {
+		return m.knows(e.imposed) && !e.out && updatesEvent(r, e) && (slices.Contains(gone, e) || e.list != nil && m.withdrawn(e.list))
 	})
 	if len(continued) == 0 && len(left) > 0 {
-		if was := m.remnant(left[len(left)-1], &again); len(left) > 1 || slices.ContainsFunc(where(m.editions(r), m.decided), func(e *row) bool { return !e.at.Before(was.at) }) {
+		if was := m.remnant(left[len(left)-1], &again); len(left) > 1 || slices.ContainsFunc(where(m.versions(r), m.decided), func(e *row) bool { return !e.at.Before(was.at) }) {
 			return reading{}, false, false
 		} else if m.continues(&again, was) {
 			m.inherit(&again, was)
@@ -65,7 +65,7 @@ func (m *Model) without(r *row, gone, changed []*row) (_ reading, touched, speci
 		}
 	}
 	touched = touched && (r.lead == nil || len(continued) > 0)
-	return again.reading, touched, !differ(continued) && !slices.ContainsFunc(continued, m.testedFree)
+	return again.reading, touched, !differ(continued) && !slices.ContainsFunc(continued, m.endedByTests)
 }
 
 // remnant returns the withdrawn row was without its test conditions, and without the contact and end that by omits.

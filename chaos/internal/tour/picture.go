@@ -27,15 +27,15 @@ var pageText string
 
 var page = template.Must(template.New("page").Parse(pageText))
 
-// labels name the faults in the picture.
-var labels = map[string]string{carrier: "unicom killed", testServers: "testing killed", middleStores: "middle stores killed"}
+// faultLabels name the faults in the picture.
+var faultLabels = map[string]string{killedCarrier: "unicom killed", testServers: "testing killed", middleStores: "middle stores killed"}
 
-// Picture is the tests and codes a second at each carrier, with the faults shaded and the promises below.
+// Picture draws the tests and codes a second at each carrier as SVG, with the faults shaded and the promises below.
 func (r *Result) Picture() []byte {
 	d := r.Drill
 	var shades []loads.Shade
 	for _, f := range d.Faults {
-		if label, announced := labels[f.Spec.Target]; announced {
+		if label, announced := faultLabels[f.Spec.Target]; announced {
 			shades = append(shades, f.Shades(label)...)
 		}
 	}
@@ -49,7 +49,7 @@ func (r *Result) Picture() []byte {
 	for _, plot := range p.Plots {
 		plot.Shades = shades
 	}
-	if s, back := (Script{Rate: r.Rate}), faultAt(d, carrier).CaughtUp; s.laterRate() < s.Rate && back > 0 {
+	if s, back := (Script{Rate: r.Rate}), faultAt(d, killedCarrier).CaughtUp; s.offPeakRate() < s.Rate && back > 0 {
 		p.Plots[0].Remarks = []loads.Remark{{At: back / 1000, Text: "peak ends"}}
 	}
 	p.Footer = append(p.Footer, r.Notes()...)

@@ -29,7 +29,7 @@ type Promise struct {
 	Limit    string `json:"limit"`
 	Passed   bool   `json:"passed"`
 
-	ofData bool // the promise is about data, so its failure gives the verdict Broken
+	aboutData bool // the promise is about data, so its failure gives the verdict Broken
 }
 
 // Result is a finished tour.
@@ -45,14 +45,14 @@ type Result struct {
 
 // Judge checks the promises against the report of a tour that ran to its end.
 func (s Script) Judge(r *report.Report) *Result {
-	lost, testing, stores := faultAt(r, carrier), faultAt(r, testServers), faultAt(r, middleStores)
+	lost, testing, stores := faultAt(r, killedCarrier), faultAt(r, testServers), faultAt(r, middleStores)
 	res := &Result{Verdict: report.Held, Rate: s.Rate, Plant: s.Plant, Drill: r, Promises: []Promise{
 		s.rate(r.Steady), failover(lost), survivorGoesOn(r, lost), carrierReturns(lost), codesGoOn(testing), codesStateAge(stores),
 		neverStale(r), delivered(r), readBack(r), replicasEqual(r),
 	}}
 	for _, p := range res.Failed() {
 		verdict := report.Missed
-		if p.ofData {
+		if p.aboutData {
 			verdict = report.Broken
 		}
 		res.Verdict = report.Worse(res.Verdict, verdict)
@@ -102,7 +102,7 @@ func finding(r *report.Report, name string) check.Finding {
 // nearlyAll reports whether part is at least inTimeShare of whole. It returns false if whole is 0.
 func nearlyAll(part, whole int) bool { return whole > 0 && float64(part) >= inTimeShare*float64(whole) }
 
-func within(ms, limit float64) bool { return ms >= 0 && ms <= limit }
+func withinLimit(ms, limit float64) bool { return ms >= 0 && ms <= limit }
 
 func outOf[N int | int64](part, whole N) string {
 	return console.Count(part) + " of " + console.Count(whole)
@@ -124,7 +124,7 @@ func failover(f report.Fault) Promise {
 	p := Promise{ID: "failover", Says: "The other carrier takes over",
 		Measured: fmt.Sprintf("in %s, %s failed", console.Millis(f.RecoveredMS), console.Count(tests.Asked-tests.Answered+codes.Asked-codes.Answered)),
 		Limit:    "within " + console.Millis(failoverMaxMS),
-		Passed:   within(f.RecoveredMS, failoverMaxMS) && nearlyAll(tests.Answered, tests.Asked) && nearlyAll(codes.Answered, codes.Asked)}
+		Passed:   withinLimit(f.RecoveredMS, failoverMaxMS) && nearlyAll(tests.Answered, tests.Asked) && nearlyAll(codes.Answered, codes.Asked)}
 	return p.unlessStalled(tests).unlessStalled(codes)
 }
 
@@ -145,7 +145,7 @@ func survivorGoesOn(r *report.Report, f report.Fault) Promise {
 	}
 	slowest := max(tests.MaxMS, codes.MaxMS)
 	p := Promise{ID: "restart", Says: "The restart leaves mobile alone", Measured: "slowest " + console.Millis(slowest), Limit: "all in " + console.Millis(restartMaxMS),
-		Passed: within(slowest, restartMaxMS) && nearlyAll(tests.Answered, tests.Asked) && nearlyAll(codes.Answered, codes.Asked)}
+		Passed: withinLimit(slowest, restartMaxMS) && nearlyAll(tests.Answered, tests.Asked) && nearlyAll(codes.Answered, codes.Asked)}
 	if failed := tests.Asked - tests.Answered + codes.Asked - codes.Answered; failed > 0 {
 		p.Measured += ", " + console.Count(failed) + " failed"
 	}
@@ -156,7 +156,7 @@ func carrierReturns(f report.Fault) Promise {
 	p := Promise{ID: "return", Says: "The killed carrier catches up", Measured: "not seen", Limit: "within " + console.Millis(catchUpMaxMS)}
 	if f.CaughtUp > 0 {
 		took := f.CaughtUp - f.Undoing
-		p.Measured, p.Passed = "in "+console.Millis(took), within(took, catchUpMaxMS)
+		p.Measured, p.Passed = "in "+console.Millis(took), withinLimit(took, catchUpMaxMS)
 	}
 	return p
 }
@@ -166,7 +166,7 @@ func codesGoOn(f report.Fault) Promise {
 	c := f.During.Codes
 	p := Promise{ID: "isolation", Says: "Codes do not wait for testing", Limit: "99% in " + console.Millis(codeP99MaxMS),
 		Measured: fmt.Sprintf("%s, p99 %s", percent(c.Answered, c.Asked), console.Millis(c.P99MS)),
-		Passed:   within(c.P99MS, codeP99MaxMS)}
+		Passed:   withinLimit(c.P99MS, codeP99MaxMS)}
 	if p.Passed && c.P50MS > codeP50MaxMS {
 		p.Measured, p.Limit, p.Passed = "median "+console.Millis(c.P50MS), "half in "+console.Millis(codeP50MaxMS), false
 	}
@@ -178,13 +178,13 @@ func codesStateAge(f report.Fault) Promise {
 	c := f.During.Codes
 	return Promise{ID: "age", Says: "Codes outlive the middle stores", Limit: "within " + console.Millis(agedMaxMS),
 		Measured: fmt.Sprintf("%s, aged after %s", percent(c.InTime, c.Asked), console.Millis(f.During.OldAfterMS)),
-		Passed:   nearlyAll(c.InTime, c.Asked) && within(f.During.OldAfterMS, agedMaxMS)}.unlessStalled(f.During.Tests)
+		Passed:   nearlyAll(c.InTime, c.Asked) && withinLimit(f.During.OldAfterMS, agedMaxMS)}.unlessStalled(f.During.Tests)
 }
 
 func neverStale(r *report.Report) Promise {
 	f := finding(r, check.StaleGreen)
 	return Promise{ID: "honesty", Says: "No code is silently out of date", Measured: outOf(f.Broken, f.Looked) + " out of date", Limit: "none",
-		Passed: report.Passes(f), ofData: true}
+		Passed: report.Passes(f), aboutData: true}
 }
 
 func delivered(r *report.Report) Promise {
@@ -194,7 +194,7 @@ func delivered(r *report.Report) Promise {
 }
 
 func readBack(r *report.Report) Promise {
-	p := Promise{ID: "durability", Says: "No acknowledged test is lost", Measured: "not read back", Limit: "none", ofData: true}
+	p := Promise{ID: "durability", Says: "No acknowledged test is lost", Measured: "not read back", Limit: "none", aboutData: true}
 	// A report that is broken without a finding could not read back the drill's own probes.
 	unread := r.Verdict == report.Broken && !slices.ContainsFunc(r.Findings, func(f check.Finding) bool { return f.Broken > 0 })
 	if f := finding(r, check.Lost); r.Ledger != nil && !unread {
@@ -207,5 +207,5 @@ func readBack(r *report.Report) Promise {
 func replicasEqual(r *report.Report) Promise {
 	f := finding(r, check.Equal)
 	return Promise{ID: "equality", Says: "All replicas are equal", Measured: console.Count(f.Broken) + " differences", Limit: "none",
-		Passed: report.Passes(f) && r.UndoVerified, ofData: true}
+		Passed: report.Passes(f) && r.UndoVerified, aboutData: true}
 }

@@ -1,5 +1,5 @@
-// Package tour is what `qianma tour` shows: one drill in five scenes, the promises that the
-// drill's report must keep, and a picture of both.
+// Package tour defines `qianma tour`: one drill in five scenes, the promises that the drill's report must keep, and a
+// picture of both.
 //
 // It sends nothing and breaks nothing itself. Every figure comes from the drill's report.
 package tour
@@ -33,11 +33,11 @@ func RateFor(speed float64) float64 {
 	if speed >= baseline.ForGoal {
 		return RateGoal
 	}
-	return max(RateMin, 100*math.Floor(speed/slowShare/100))
+	return max(RateMin, 100*math.Floor(speed/slowMachineDivisor/100))
 }
 
-// slowShare divides the bare server's rate to give the rate of tests on a slow machine.
-const slowShare = 25
+// slowMachineDivisor divides the bare server's rate to give the rate of tests on a slow machine.
+const slowMachineDivisor = 25
 
 // Plant is a fault that the tour does not announce to its promises. The tour must then fail.
 type Plant string
@@ -50,9 +50,9 @@ const (
 
 // The targets of the three faults.
 const (
-	carrier      = "carrier:unicom"
-	testServers  = "all(nucleic)"
-	middleStores = "all(middlestore)"
+	killedCarrier = "carrier:unicom"
+	testServers   = "all(nucleic)"
+	middleStores  = "all(middlestore)"
 )
 
 // survivor is the carrier that is not killed.
@@ -62,7 +62,7 @@ const (
 	steady      = 15 * time.Second
 	carrierDown = 12 * time.Second
 	outage      = 8 * time.Second // of a subsystem
-	rest        = 5 * time.Second // between two scenes
+	scenePause  = 5 * time.Second // between two scenes
 )
 
 // Script is a tour at a rate.
@@ -71,14 +71,14 @@ type Script struct {
 	Plant Plant
 }
 
-// laterRate leaves a small machine room for the backlogs that the outages cause.
-func (s Script) laterRate() float64 { return max(RateMin, s.Rate/5) }
+// offPeakRate leaves a small machine room for the backlogs that the outages cause.
+func (s Script) offPeakRate() float64 { return max(RateMin, s.Rate/5) }
 
 func (s Script) codeRate() float64 { return max(100, math.Round(s.Rate/20)) }
 
 // EndsPeak reports whether the booths slow down at a stage of a step, and by which factor.
 func (s Script) EndsPeak(stage drill.Stage, step drill.Step) (factor float64, ends bool) {
-	return s.laterRate() / s.Rate, step.Target == carrier && stage == drill.CaughtUp
+	return s.offPeakRate() / s.Rate, step.Target == killedCarrier && stage == drill.CaughtUp
 }
 
 // Drill is the tour's traffic and faults. A value on ease multiplies the booths' rate.
@@ -87,13 +87,13 @@ func (s Script) Drill(ease <-chan float64) *drill.Drill {
 		return fault.Spec{Fault: "kill", Target: target, For: fault.Duration(length)}
 	}
 	steps := []drill.Step{
-		{Spec: kill(carrier, carrierDown)},
-		{Spec: kill(testServers, outage), Then: true, Rest: rest},
-		{Spec: kill(middleStores, outage), Then: true, Rest: rest},
+		{Spec: kill(killedCarrier, carrierDown)},
+		{Spec: kill(testServers, outage), Then: true, Rest: scenePause},
+		{Spec: kill(middleStores, outage), Then: true, Rest: scenePause},
 	}
 	switch s.Plant {
 	case LoseTests:
-		omit := fault.Spec{Fault: "omit", Target: "leader(nucleic@mobile)", Job: string(mishap.JudgeFact), Nth: 10, For: fault.Duration(rest)}
+		omit := fault.Spec{Fault: "omit", Target: "leader(nucleic@mobile)", Job: string(mishap.JudgeFact), Nth: 10, For: fault.Duration(scenePause)}
 		steps = slices.Insert(steps, 1, drill.Step{Spec: omit, With: true})
 	case CodesWait:
 		for _, target := range []string{"all(codeserver)", "all(display)"} {
@@ -105,17 +105,17 @@ func (s Script) Drill(ease <-chan float64) *drill.Drill {
 		Name: "tour", Says: "A carrier, then all of nucleic, then all middle stores are killed, while booths and phones run.",
 		// People are tested several times. That bounds the read-back, which finds their earlier tests in the tubes.
 		Traffic: traffic.Shape{Tests: s.Rate, Displays: s.codeRate(), People: uint32(5 * s.Rate), Booths: booths},
-		Steady:  fault.Duration(steady), Steps: steps, After: fault.Duration(rest), Quiet: fault.Duration(time.Minute), Paced: true,
+		Steady:  fault.Duration(steady), Steps: steps, After: fault.Duration(scenePause), Quiet: fault.Duration(time.Minute), Paced: true,
 		Limits:     drill.Limits{Carriers: 2, Quorum: "may be lost"},
 		Invariants: []string{check.Lost, check.StaleGreen, check.Equal}, Owes: model.Committed,
 	}
 }
 
-// Scenes is how many there are.
+// Scenes is the number of scenes in a tour.
 const Scenes = 5
 
-// Narrate returns what is said when the drill reaches a stage of a step. scene is above 0 if the
-// text opens a scene. Nothing is said of a plant.
+// Narrate returns the text to print when the drill reaches a stage of a step. scene is above 0 if the text opens a scene.
+// A planted fault gets no text.
 func (s Script) Narrate(stage drill.Stage, step drill.Step) (scene int, text string) {
 	switch stage {
 	case drill.Loaded:
@@ -128,12 +128,12 @@ func (s Script) Narrate(stage drill.Stage, step drill.Step) (scene int, text str
 		stage  drill.Stage
 	}
 	switch (cue{step.Target, stage}) {
-	case cue{carrier, drill.Injecting}:
+	case cue{killedCarrier, drill.Injecting}:
 		return 2, "Every process of the carrier unicom is killed under that load, so its booths and phones move to mobile."
-	case cue{carrier, drill.Undoing}:
+	case cue{killedCarrier, drill.Undoing}:
 		return 0, "unicom starts again"
-	case cue{carrier, drill.CaughtUp}:
-		return 0, fmt.Sprintf("unicom has caught up; booths stay with mobile, and now send %s tests a second", console.Count(s.laterRate()))
+	case cue{killedCarrier, drill.CaughtUp}:
+		return 0, fmt.Sprintf("unicom has caught up; booths stay with mobile, and now send %s tests a second", console.Count(s.offPeakRate()))
 	case cue{testServers, drill.Injecting}:
 		return 3, "The testing cluster is killed at both carriers: booths keep their swabs, and codes go on, because they read only the middle stores."
 	case cue{testServers, drill.Undoing}:

@@ -11,8 +11,8 @@ import (
 	"qianma/display/token"
 )
 
-// sighting is one server's answer to a gate about a person.
-type sighting struct {
+// gateAnswer is one server's answer to a gate about a person.
+type gateAnswer struct {
 	Colour      string `json:"colour"`
 	Instruction string `json:"instruction"` // only for a card
 	Managed     bool   `json:"under_management"`
@@ -21,31 +21,31 @@ type sighting struct {
 }
 
 // admits reports whether a guard or a turnstile may let the person in. A guard admits a green code even if it is stale.
-func (s sighting) admits() bool {
+func (s gateAnswer) admits() bool {
 	return s.Colour == "green" || s.Instruction == "pass" || s.Instruction == "register"
 }
 
-// accuses reports whether the server states a risk for the person. Yellow only says that data is missing.
-func (s sighting) accuses() bool {
+// showsRisk reports whether the server states a risk for the person. Yellow only says that data is missing.
+func (s gateAnswer) showsRisk() bool {
 	showsRisk := s.Colour == "red" || s.Colour == "orange"
 	return showsRisk || s.Instruction == "stop"
 }
 
-func (s sighting) err() error {
+func (s gateAnswer) err() error {
 	return fmt.Errorf("%s calls the %s %s, with the instruction %q", s.server, s.of, s.Colour, s.Instruction)
 }
 
-func (r *Rehearsal) showCard(ctx context.Context, server topology.Process, p *person) (sighting, error) {
-	answer := struct{ Present sighting }{sighting{of: "card", server: server.Name}}
+func (r *Rehearsal) showCard(ctx context.Context, server topology.Process, p *person) (gateAnswer, error) {
+	answer := struct{ Present gateAnswer }{gateAnswer{of: "card", server: server.Name}}
 	err := r.ask(ctx, server, staff(access.Gate, townCounty, p.index), "/v1/verify", object{"document": p.document}, &answer)
 	return answer.Present, err
 }
 
 // showCode has the phone fetch a fresh code, and a gate scan it.
-func (r *Rehearsal) showCode(ctx context.Context, server topology.Process, p *person) (sighting, error) {
+func (r *Rehearsal) showCode(ctx context.Context, server topology.Process, p *person) (gateAnswer, error) {
 	var code struct{ Colour, Token string }
 	err := r.ask(ctx, server, phoneOf(p), "/v1/code?person="+p.pseudonym, nil, &code)
-	answer := struct{ Claims sighting }{sighting{of: "code", server: server.Name, Colour: code.Colour}}
+	answer := struct{ Claims gateAnswer }{gateAnswer{of: "code", server: server.Name, Colour: code.Colour}}
 	if err == nil && code.Token != "" {
 		err = r.ask(ctx, server, staff(access.Gate, townCounty, p.index), "/v1/verify", object{"token": code.Token}, &answer)
 	}
@@ -54,8 +54,8 @@ func (r *Rehearsal) showCode(ctx context.Context, server topology.Process, p *pe
 
 // visitGates shows a person's card and code at each server. The error is about the servers that did not answer.
 // A person who is not watched shows only the card, at one server.
-func (r *Rehearsal) visitGates(ctx context.Context, p *person) (seen []sighting, unanswered error) {
-	note := func(s sighting, err error) {
+func (r *Rehearsal) visitGates(ctx context.Context, p *person) (seen []gateAnswer, unanswered error) {
+	note := func(s gateAnswer, err error) {
 		if err != nil {
 			unanswered = err
 		} else {
@@ -76,8 +76,8 @@ func (r *Rehearsal) visitGates(ctx context.Context, p *person) (seen []sighting,
 	return seen, unanswered
 }
 
-// firstThat returns an error about the first sighting that is wrong, or nil.
-func firstThat(seen []sighting, isWrong func(sighting) bool) error {
+// firstWrong returns an error about the first sighting that is wrong, or nil.
+func firstWrong(seen []gateAnswer, isWrong func(gateAnswer) bool) error {
 	for _, s := range seen {
 		if isWrong(s) {
 			return s.err()
@@ -89,12 +89,12 @@ func firstThat(seen []sighting, isWrong func(sighting) bool) error {
 // checkGates sends people to the gates of a healthy province. Every server must answer.
 func (r *Rehearsal) checkGates(ctx context.Context, people []*person) {
 	// People who were never stopped before go first: their deadline has just passed.
-	fresh := filter(people, func(p *person) bool { return p.isPositive() && !p.everHeld })
-	known := filter(people, func(p *person) bool { return p.isPositive() && p.everHeld })
-	expect(ctx, r.tally, checkStopped, append(fresh, known...), func(p *person) error {
-		p.everHeld = true
+	newlyPositive := filter(people, func(p *person) bool { return p.isPositive() && !p.everRestricted })
+	stoppedBefore := filter(people, func(p *person) bool { return p.isPositive() && p.everRestricted })
+	expect(ctx, r.tally, checkStopped, append(newlyPositive, stoppedBefore...), func(p *person) error {
+		p.everRestricted = true
 		seen, unanswered := r.visitGates(ctx, p)
-		if passed := firstThat(seen, sighting.admits); passed != nil {
+		if passed := firstWrong(seen, gateAnswer.admits); passed != nil {
 			r.tally.recordLate(p, passed)
 			return passed
 		}
@@ -102,11 +102,11 @@ func (r *Rehearsal) checkGates(ctx context.Context, people []*person) {
 	})
 	expect(ctx, r.tally, checkFree, filter(people, (*person).isFree), func(p *person) error {
 		seen, unanswered := r.visitGates(ctx, p)
-		if accused := firstThat(seen, sighting.accuses); accused != nil && !p.everHeld {
+		if accused := firstWrong(seen, gateAnswer.showsRisk); accused != nil && !p.everRestricted {
 			r.tally.record(checkFree, p, accused) // fails at once: no pending release could explain it
 		}
-		delays := func(s sighting) bool { return s.Colour != "green" || s.Managed || s.accuses() }
-		return errors.Join(firstThat(seen, delays), unanswered)
+		delays := func(s gateAnswer) bool { return s.Colour != "green" || s.Managed || s.showsRisk() }
+		return errors.Join(firstWrong(seen, delays), unanswered)
 	})
 }
 
@@ -122,9 +122,9 @@ func (r *Rehearsal) checkGatesInFault(ctx context.Context, people []*person) boo
 		}
 		answered.Store(true)
 		if p.isPositive() {
-			r.tally.record(checkStopped, p, firstThat(seen, sighting.admits))
+			r.tally.record(checkStopped, p, firstWrong(seen, gateAnswer.admits))
 		} else {
-			r.tally.record(checkFree, p, firstThat(seen, sighting.accuses))
+			r.tally.record(checkFree, p, firstWrong(seen, gateAnswer.showsRisk))
 		}
 	})
 	return answered.Load()
@@ -154,7 +154,7 @@ func (r *Rehearsal) checkBooths(ctx context.Context, people []*person) {
 func (r *Rehearsal) checkOfflineLists(ctx context.Context, people []*person) error {
 	var inTown, atHome token.GateList
 	for county, list := range map[string]*token.GateList{townCounty: &inTown, commuterCounty: &atHome} {
-		request := atDisplay("/v1/gate-list?division="+township(county, r.town.run), nil)
+		request := displayRequest("/v1/gate-list?division="+township(county, r.town.run), nil)
 		if _, err := r.call(ctx, staff(access.Gate, county, 0), request, list); err != nil {
 			return err
 		}
@@ -162,7 +162,7 @@ func (r *Rehearsal) checkOfflineLists(ctx context.Context, people []*person) err
 	for _, p := range filter(people, (*person).isPositive) {
 		card := p.document.Kind + ":" + p.document.Number
 		r.tally.record(checkOfflineList, p, errorIf(!inTown.Has(card), "the card is not on the town's offline list"))
-		r.tally.record(checkOfflineList, p, errorIf(p.hasToldOfHome() && !atHome.Has(card), "the card is not on the offline list of their home"))
+		r.tally.record(checkOfflineList, p, errorIf(p.declaredOutsideHome() && !atHome.Has(card), "the card is not on the offline list of their home"))
 	}
 	return nil
 }

@@ -21,7 +21,7 @@ func CanHost(ctx context.Context, data string, t *topology.Topology) error {
 	}
 	defer p.transport.CloseIdleConnections()
 	var control struct{ Mode string }
-	if _, err := p.call(ctx, supervisor, atDisplay("/v1/access", nil), &control); err != nil {
+	if _, err := p.call(ctx, supervisor, displayRequest("/v1/access", nil), &control); err != nil {
 		return err
 	}
 	if control.Mode != "enforce" {
@@ -30,7 +30,7 @@ func CanHost(ctx context.Context, data string, t *topology.Topology) error {
 	var declared struct {
 		Outbreaks []struct{ Disease, Division, State string }
 	}
-	if _, err := p.call(ctx, supervisor, atDisplay("/v1/outbreaks", nil), &declared); err != nil {
+	if _, err := p.call(ctx, supervisor, displayRequest("/v1/outbreaks", nil), &declared); err != nil {
 		return err
 	}
 	for _, o := range declared.Outbreaks {

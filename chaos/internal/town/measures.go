@@ -35,7 +35,7 @@ var measures = []measure{
 }
 
 // isHealthyCommuter reports whether nothing but a restriction can bring a person under the town's outbreak.
-func isHealthyCommuter(p *person) bool { return p.isKnownCommuter() && p.isFree() && !p.everHeld }
+func isHealthyCommuter(p *person) bool { return p.isKnownCommuter() && p.isFree() && !p.everRestricted }
 
 // hasCard reports whether a synthetic office may decide about the person, which needs a reserved resident number.
 func (p *person) hasCard() bool { return p.document.Kind == "resident" }
@@ -55,7 +55,7 @@ func (r *Rehearsal) imposeMeasures(ctx context.Context, people []*person) (restr
 		if err := r.decide(ctx, townOfficer, "/v1/restrictions", body); err != nil {
 			return nil, err
 		}
-		p.everHeld, restricted = true, append(restricted, p)
+		p.everRestricted, restricted = true, append(restricted, p)
 		expect(ctx, r.tally, checkMeasures, []*person{p}, func(p *person) error {
 			for _, server := range r.serversFor(p) {
 				if err := m.verify(r, ctx, server, p); err != nil {
@@ -122,7 +122,7 @@ func (r *Rehearsal) verifyNextSteps(ctx context.Context, server topology.Process
 
 func (r *Rehearsal) release(ctx context.Context, p *person) error {
 	var held struct{ Restrictions []struct{ ID string } }
-	if _, err := r.call(ctx, townOfficer, atDisplay("/v1/restrictions?person="+p.pseudonym, nil), &held); err != nil {
+	if _, err := r.call(ctx, townOfficer, displayRequest("/v1/restrictions?person="+p.pseudonym, nil), &held); err != nil {
 		return err
 	}
 	var ids []string
@@ -165,7 +165,7 @@ func (r *Rehearsal) discharge(ctx context.Context, cases []*person) error {
 	}
 	expect(ctx, r.tally, checkRecovered, cases, func(p *person) error {
 		seen, unanswered := r.visitGates(ctx, p)
-		return errors.Join(firstThat(seen, sighting.accuses), unanswered)
+		return errors.Join(firstWrong(seen, gateAnswer.showsRisk), unanswered)
 	})
 	return nil
 }

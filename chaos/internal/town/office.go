@@ -114,7 +114,7 @@ func (r *Rehearsal) checkOffice(ctx context.Context, tubes []*tube) {
 		return nil
 	})
 	expect(ctx, r.tally, checkTownTold, people, func(p *person) (err error) {
-		p.townsTask, err = lists.find(ctx, func(t task) bool { return t.Tube == p.positiveTube().barcode && countyOf(t.Division) == townCounty })
+		p.townTask, err = lists.find(ctx, func(t task) bool { return t.Tube == p.positiveTube().barcode && countyOf(t.Division) == townCounty })
 		return err
 	})
 	expect(ctx, r.tally, checkStray, filter(tubes, (*tube).isStray), func(stray *tube) error {
@@ -146,7 +146,7 @@ func (r *Rehearsal) checkContacts(ctx context.Context, people []*person) {
 	unclaimed := filter(people, func(p *person) bool { return p.claimed != p.task.Task })
 	expect(ctx, r.tally, checkIdentified, people, func(p *person) error {
 		got, err := r.claimAndOpen(ctx, p)
-		p.learned.Name, p.learned.Phone = cmp.Or(got.Name, p.learned.Name), cmp.Or(got.Phone, p.learned.Phone)
+		p.openedContact.Name, p.openedContact.Phone = cmp.Or(got.Name, p.openedContact.Name), cmp.Or(got.Phone, p.openedContact.Phone)
 		if err == nil && got.Document != p.document {
 			return errors.New("the officer in charge does not learn the document")
 		}
@@ -186,14 +186,14 @@ func officerFor(p *person) access.Caller {
 
 // act has the nth officer of a task's county record an action.
 func (r *Rehearsal) act(ctx context.Context, t task, n int, act string) error {
-	request := atDisplay("/v1/tasks/batch", object{"rows": []object{{"task": t.Task, "act": act}}})
+	request := displayRequest("/v1/tasks/batch", object{"rows": []object{{"task": t.Task, "act": act}}})
 	request.Prefer = r.carrier(n)
 	_, err := r.write(ctx, staff(access.Officer, countyOf(t.Division), n), request, 1, committed)
 	return err
 }
 
 func (r *Rehearsal) openContact(ctx context.Context, by access.Caller, p *person) (got contact, err error) {
-	request := atDisplay("/v1/tasks/contact", object{"task": p.task.Task})
+	request := displayRequest("/v1/tasks/contact", object{"task": p.task.Task})
 	request.Prefer = r.carrier(p.index)
 	_, err = r.call(ctx, by, request, &got)
 	return got, err
@@ -207,11 +207,11 @@ func (r *Rehearsal) callPeople(ctx context.Context, people []*person) error {
 
 // traceNonresidents has the town finish its tasks about the cases whom another county calls.
 func (r *Rehearsal) traceNonresidents(ctx context.Context, cases []*person) error {
-	return forEach(ctx, filter(cases, func(p *person) bool { return p.townsTask.Kind == nonresident }), func(p *person) error {
-		if err := r.act(ctx, p.townsTask, p.index, "claimed"); err != nil {
+	return forEach(ctx, filter(cases, func(p *person) bool { return p.townTask.Kind == nonresident }), func(p *person) error {
+		if err := r.act(ctx, p.townTask, p.index, "claimed"); err != nil {
 			return err
 		}
-		return r.act(ctx, p.townsTask, p.index, "done")
+		return r.act(ctx, p.townTask, p.index, "done")
 	})
 }
 
@@ -220,18 +220,18 @@ func (r *Rehearsal) traceNonresidents(ctx context.Context, cases []*person) erro
 func (r *Rehearsal) traceHouseholds(ctx context.Context) {
 	lists := &worklists{province: r.province}
 	isOthersCase := func(p *person) bool {
-		isRegisteredCommuter := p.role == commuter && len(p.registers) > 0 && !p.hasToldOfHome()
+		isRegisteredCommuter := p.role == commuter && len(p.registers) > 0 && !p.declaredOutsideHome()
 		return p.isPositive() && (p.isOnlyInVillageRegister() || isRegisteredCommuter) && p.task.Kind == "positive"
 	}
 	expect(ctx, r.tally, checkTownTold, filter(watched(r.town.tubes), isOthersCase), func(p *person) error {
-		told, err := lists.find(ctx, func(t task) bool { return t.Kind == household && t.Person == p.pseudonym })
+		homeTask, err := lists.find(ctx, func(t task) bool { return t.Kind == household && t.Person == p.pseudonym })
 		if err != nil {
 			return err
 		}
-		if err := r.act(ctx, told, p.index, "claimed"); err != nil {
+		if err := r.act(ctx, homeTask, p.index, "claimed"); err != nil {
 			return err
 		}
-		return r.act(ctx, told, p.index, "done")
+		return r.act(ctx, homeTask, p.index, "done")
 	})
 }
 

@@ -32,14 +32,14 @@ const (
 	visitor  role = "visitor"
 )
 
-// introduction is how the province learns of a person before any swab.
-type introduction string
+// enrolment is how the province learns of a person before any swab.
+type enrolment string
 
 const (
-	stranger   introduction = "never applied"
-	applied    introduction = "applied"
-	signedIn   introduction = "signed in through the real-name service"
-	registered introduction = "is in the household register"
+	unenrolled enrolment = "never applied"
+	applied    enrolment = "applied"
+	signedIn   enrolment = "signed in through the real-name service"
+	registered enrolment = "is in the household register"
 )
 
 type document struct {
@@ -49,32 +49,32 @@ type document struct {
 }
 
 type person struct {
-	index        int
-	role         role
-	introduction introduction
-	document     document
-	name         string
-	phone        string   // empty: the person has no phone
-	home         string   // the township where the person really lives; empty for a visitor
-	registers    []string // the townships whose registers have the person
-	guardian     *person
-	infected     bool
+	index     int
+	role      role
+	enrolment enrolment
+	document  document
+	name      string
+	phone     string   // empty: the person has no phone
+	home      string   // the township where the person really lives; empty for a visitor
+	registers []string // the townships whose registers have the person
+	guardian  *person
+	infected  bool
 
 	// The fields below change as the rehearsal goes on.
-	pseudonym  string // resolved only for people who are watched
-	tube       *tube  // of the round
-	retest     *tube
-	recovered  bool
-	discharged bool
-	everHeld   bool
-	task       task    // about the positive tube
-	claimed    string  // the last task that an officer claimed
-	townsTask  task    // the town's task about the positive tube
-	learned    contact // the details that the officer in charge got
+	pseudonym      string // resolved only for people who are watched
+	tube           *tube  // the person's tube in the first round of tests
+	retest         *tube
+	recovered      bool
+	discharged     bool
+	everRestricted bool
+	task           task    // about the positive tube
+	claimed        string  // the last task that an officer claimed
+	townTask       task    // the town's task about the positive tube
+	openedContact  contact // the details that the responsible officer could read
 }
 
 func (p *person) String() string {
-	return fmt.Sprintf("person %d (%s, %s, swabbed at the %s)", p.index, p.role, p.introduction, p.tube.booth)
+	return fmt.Sprintf("person %d (%s, %s, swabbed at the %s)", p.index, p.role, p.enrolment, p.tube.booth)
 }
 
 // positiveTube returns the person's newest tube if the province was told that it is positive, or nil.
@@ -94,16 +94,16 @@ func (p *person) isPositive() bool { return p.positiveTube() != nil }
 
 func (p *person) isFree() bool { return !p.isPositive() }
 
-func (p *person) isKnownCommuter() bool { return p.role == commuter && p.introduction != stranger }
+func (p *person) isKnownCommuter() bool { return p.role == commuter && p.enrolment != unenrolled }
 
-// hasToldOfHome reports whether the person lives outside the town, and has said so themselves.
-func (p *person) hasToldOfHome() bool {
-	return p.role == commuter && (p.introduction == applied || p.introduction == signedIn)
+// declaredOutsideHome reports whether the person lives outside the town, and has said so themselves.
+func (p *person) declaredOutsideHome() bool {
+	return p.role == commuter && (p.enrolment == applied || p.enrolment == signedIn)
 }
 
 // county returns where an officer can reach the person. A commuter who has given no home is found at work.
 func (p *person) county() string {
-	if p.hasToldOfHome() {
+	if p.declaredOutsideHome() {
 		return countyOf(p.home)
 	}
 	return townCounty
@@ -111,14 +111,14 @@ func (p *person) county() string {
 
 func (p *person) isOnlyInVillageRegister() bool { return p.role == migrant && len(p.registers) == 1 }
 
-// hardCases select the people whom the province can stop or call by only one means.
+// hardCases select the people whom the province has only one way to find or call. Every district includes them.
 var hardCases = []func(*person) bool{
 	(*person).isKnownCommuter,
 	(*person).isOnlyInVillageRegister,
-	func(p *person) bool { return p.introduction == registered && p.phone != "" },
-	func(p *person) bool { return p.introduction == signedIn },
+	func(p *person) bool { return p.enrolment == registered && p.phone != "" },
+	func(p *person) bool { return p.enrolment == signedIn },
 	func(p *person) bool {
-		return p.document.Kind == "guardian_child" && p.guardian.introduction != stranger && p.guardian.phone != ""
+		return p.document.Kind == "guardian_child" && p.guardian.enrolment != unenrolled && p.guardian.phone != ""
 	},
 }
 
@@ -142,44 +142,45 @@ func moveFirst(queue []*person, fits func(*person) bool) bool {
 
 // contactGiven returns the name and the telephone number that the province was given for a positive person.
 func (p *person) contactGiven() (name, phone string) {
-	introduced := p.introduction != stranger
-	if introduced || p.positiveTube().booth.sendsNames() {
+	enrolled := p.enrolment != unenrolled
+	if enrolled || p.positiveTube().booth.sendsNames() {
 		name, phone = p.name, p.phone
 	}
 	if p.guardian == nil {
 		return name, phone
 	}
-	namesGuardian := introduced || p.document.Kind == "guardian_child"
-	if namesGuardian && p.guardian.introduction != stranger {
+	namesGuardian := enrolled || p.document.Kind == "guardian_child"
+	if namesGuardian && p.guardian.enrolment != unenrolled {
 		phone = p.guardian.phone
 	}
 	return name, phone
 }
 
-// census invents the people of a run, household by household.
-type census struct {
+// generator invents the people of a run, household by household.
+type generator struct {
 	rand             *rand.Rand
 	run              int
 	adults, children int
 	parent           *person // the last resident, who has a child next
 }
 
-func (c *census) chance(percent int) bool { return c.rand.IntN(100) < percent }
+func (c *generator) chance(percent int) bool { return c.rand.IntN(100) < percent }
 
-func (c *census) next() *person {
-	p := &person{index: c.adults + c.children, name: c.name(), introduction: stranger}
+func (c *generator) next() *person {
+	p := &person{index: c.adults + c.children, name: c.name(), enrolment: unenrolled}
 	if c.parent != nil {
 		c.makeChild(p)
 	} else {
 		c.makeAdult(p)
 	}
-	if p.introduction == registered && p.registers == nil {
+	if p.enrolment == registered && p.registers == nil {
 		p.registers = []string{p.home}
 	}
 	return p
 }
 
-func (c *census) makeAdult(p *person) {
+// makeAdult makes 6% of adults visitors, 12% commuters, 8% migrants, and the rest residents.
+func (c *generator) makeAdult(p *person) {
 	c.adults++
 	p.document = c.card(time.Date(2004, 1, -c.adults, 0, 0, 0, 0, time.UTC))
 	if c.chance(86) { // with the children, a quarter of the town has no phone
@@ -195,7 +196,7 @@ func (c *census) makeAdult(p *person) {
 	case n < 18:
 		p.role, p.home = commuter, township(commuterCounty, c.run)
 	case n < 26:
-		p.role, p.home, p.introduction = migrant, township(townCounty, c.run), registered
+		p.role, p.home, p.enrolment = migrant, township(townCounty, c.run), registered
 		if p.registers = []string{township(commuterCounty, c.run)}; c.chance(30) {
 			p.registers = append(p.registers, p.home)
 		}
@@ -208,15 +209,15 @@ func (c *census) makeAdult(p *person) {
 	}
 	switch n := c.rand.IntN(100); {
 	case n < 12:
-		p.introduction = applied
+		p.enrolment = applied
 	case n < 20 && p.phone != "":
-		p.introduction = signedIn
+		p.enrolment = signedIn
 	case n < 45:
-		p.introduction = registered
+		p.enrolment = registered
 	}
 }
 
-func (c *census) makeChild(p *person) {
+func (c *generator) makeChild(p *person) {
 	c.children++
 	p.role, p.guardian, p.home = child, c.parent, c.parent.home
 	c.parent = nil
@@ -225,13 +226,13 @@ func (c *census) makeChild(p *person) {
 		return
 	}
 	p.document = c.card(time.Date(2024, 1, -c.children, 0, 0, 0, 0, time.UTC))
-	if p.guardian.introduction != signedIn {
-		p.introduction = p.guardian.introduction
+	if p.guardian.enrolment != signedIn {
+		p.enrolment = p.guardian.enrolment
 	}
 }
 
-// card returns a resident number with the check digit of GB 11643.
-func (c *census) card(born time.Time) document {
+// card returns a resident ID card whose number has a valid check digit (GB 11643).
+func (c *generator) card(born time.Time) document {
 	digits := fmt.Sprintf("52989%d%s%03d", c.run/1000, born.Format("20060102"), c.run%1000)
 	sum := 0
 	for _, digit := range digits {
@@ -240,7 +241,7 @@ func (c *census) card(born time.Time) document {
 	return document{Kind: "resident", Number: digits + string("10X98765432"[sum])}
 }
 
-// mistyped returns a card's number with a wrong last digit, which no other card has.
+// mistyped returns the document with a wrong last digit. The result is no other person's number.
 func (d document) mistyped() document {
 	last := len(d.Number) - 1
 	wrong := "0"
@@ -250,7 +251,7 @@ func (d document) mistyped() document {
 	return document{Kind: d.Kind, Number: d.Number[:last] + wrong}
 }
 
-func (c *census) name() string {
+func (c *generator) name() string {
 	families, given := []rune("王李张刘陈杨黄赵吴周"), []rune("甲乙丙丁戊己庚辛壬癸")
 	return string([]rune{pick(c.rand, families), pick(c.rand, given), pick(c.rand, given)})
 }

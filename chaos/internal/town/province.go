@@ -20,7 +20,7 @@ import (
 
 const (
 	callMax = 2 * time.Minute // for a request with its retries
-	doorMax = 5 * time.Second // for one server's answer to a gate or a phone
+	askMax  = 5 * time.Second // for one server's answer to a gate or a phone
 
 	// devices is how many gates and officers share the work. Each may look up 600 people a minute, and the
 	// whole town passes the gates within a minute. The number is prime, so that each device asks every server.
@@ -104,7 +104,7 @@ func (p *province) client(by access.Caller, endpoints client.Endpoints) *client.
 // carrier returns the carrier for item n, round-robin.
 func (p *province) carrier(n int) string { return p.topology.Carriers[n%len(p.topology.Carriers)] }
 
-func atDisplay(path string, body any) client.Request {
+func displayRequest(path string, body any) client.Request {
 	return client.Request{Subsystem: catalog.Display, Path: path, Body: body}
 }
 
@@ -122,10 +122,10 @@ func (p *province) call(ctx context.Context, by access.Caller, r client.Request,
 
 // ask sends a request to one server, once.
 func (p *province) ask(ctx context.Context, server topology.Process, by access.Caller, path string, body, out any) error {
-	ctx, cancel := context.WithTimeout(ctx, doorMax)
+	ctx, cancel := context.WithTimeout(ctx, askMax)
 	defer cancel()
 	only := client.Endpoints{server.Carrier: {catalog.Display: {"http://" + server.HTTP}}}
-	res, err := p.client(by, only).Try(ctx, atDisplay(path, body))
+	res, err := p.client(by, only).Try(ctx, displayRequest(path, body))
 	if err != nil {
 		return fmt.Errorf("%s: %w", server.Name, err)
 	}
@@ -193,6 +193,6 @@ func (p *province) write(ctx context.Context, by access.Caller, r client.Request
 
 // decide makes one decision of an office, and waits until both carriers have it.
 func (p *province) decide(ctx context.Context, by access.Caller, path string, body object) error {
-	_, err := p.write(ctx, by, atDisplay(path, body), 1, replicated)
+	_, err := p.write(ctx, by, displayRequest(path, body), 1, replicated)
 	return err
 }

@@ -34,8 +34,8 @@ func (d departure) String() string { return fmt.Sprintf("departure %d (%s)", d.i
 const peoplePerDeparture = 200
 
 // departures invents at least one row for each status. A mistyped number is derived from a resident's number.
-func (c *census) departures(people []*person) (all []departure) {
-	residents := filter(people, func(p *person) bool { return p.role == resident && p.introduction == registered })
+func (c *generator) departures(people []*person) (all []departure) {
+	residents := filter(people, func(p *person) bool { return p.role == resident && p.enrolment == registered })
 	statuses := []string{died, movedAway, numberIsWrong}
 	for i := range len(statuses) + len(people)/peoplePerDeparture {
 		born := time.Date(1930, 1, -i, 0, 0, 0, 0, time.UTC) // before every inhabitant
@@ -82,7 +82,7 @@ func (r *Rehearsal) uploadRegister(ctx context.Context, county string, e edition
 // checkWhoIsDue calls a round in the town and another in the migrants' village, and looks at who is due. The rounds
 // open after all swabs so far, so everybody who lives in their area is due.
 func (r *Rehearsal) checkWhoIsDue(ctx context.Context) error {
-	free := filter(watched(r.town.tubes), func(p *person) bool { return !p.everHeld && p.isFree() && p.tube.mistake == noMistake })
+	free := filter(watched(r.town.tubes), func(p *person) bool { return !p.everRestricted && p.isFree() && p.tube.mistake == noMistake })
 	departed := map[departure]string{}
 	for _, d := range r.town.departed {
 		var err error
@@ -138,7 +138,7 @@ func (r *Rehearsal) dueIn(ctx context.Context, county string) (due map[string]bo
 	var called struct {
 		Rounds []struct{ Round, Title string }
 	}
-	if _, err := r.call(ctx, officer, atDisplay("/v1/rounds", nil), &called); err != nil {
+	if _, err := r.call(ctx, officer, displayRequest("/v1/rounds", nil), &called); err != nil {
 		return nil, err
 	}
 	i := slices.IndexFunc(called.Rounds, func(round struct{ Round, Title string }) bool { return round.Title == title })
@@ -164,7 +164,7 @@ func (r *Rehearsal) readDue(ctx context.Context, officer access.Caller, round st
 			People []struct{ Person string }
 			Next   string
 		}
-		if _, err := r.call(ctx, officer, atDisplay(round+"/progress?names=true&after="+url.QueryEscape(after), nil), &page); err != nil {
+		if _, err := r.call(ctx, officer, displayRequest(round+"/progress?names=true&after="+url.QueryEscape(after), nil), &page); err != nil {
 			return nil, 0, err
 		}
 		for _, p := range page.People {

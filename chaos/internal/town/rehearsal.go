@@ -47,7 +47,7 @@ type Rehearsal struct {
 	began   time.Time
 	batches int // sent to nucleic
 
-	ledgerBefore     ledger
+	countsBefore     positiveCounts
 	reportedPositive map[string]bool // by barcode
 }
 
@@ -92,9 +92,9 @@ func (r *Rehearsal) begin(stage string) {
 func (r *Rehearsal) prepare(ctx context.Context) error {
 	r.begin("before the round")
 	var err error
-	r.ledgerBefore, err = r.readLedger(ctx, r.carrier(0))
+	r.countsBefore, err = r.readCounts(ctx, r.carrier(0))
 	r.tally.record(checkAccounted, topic("the counts before the round"), err)
-	if err := r.introduce(ctx); err != nil {
+	if err := r.enrol(ctx); err != nil {
 		return err
 	}
 	return forEach(ctx, watched(r.town.tubes), func(p *person) (err error) {
@@ -106,7 +106,7 @@ func (r *Rehearsal) prepare(ctx context.Context) error {
 // resolve has the nth booth ask for a document's pseudonym.
 func (r *Rehearsal) resolve(ctx context.Context, d document, n int) (string, error) {
 	var resolved struct{ Person string }
-	_, err := r.call(ctx, staff(access.Booth, townCounty, n), atDisplay("/v1/persons/resolve", object{"document": d}), &resolved)
+	_, err := r.call(ctx, staff(access.Booth, townCounty, n), displayRequest("/v1/persons/resolve", object{"document": d}), &resolved)
 	return resolved.Person, err
 }
 
@@ -127,7 +127,7 @@ func (r *Rehearsal) testDistricts(ctx context.Context) error {
 		}
 		clock.Wait(ctx, clock.Real, r.config.StopWithin)
 		r.begin("during " + fault.Name)
-		if err := r.endure(ctx, fault, watched(before), during); err != nil {
+		if err := r.testDuringFault(ctx, fault, watched(before), during); err != nil {
 			return err
 		}
 		r.begin("after " + fault.Name)
@@ -147,8 +147,8 @@ func (r *Rehearsal) testDistrict(ctx context.Context, tubes []*tube) error {
 	return r.sendResults(ctx, tubes, roundTimes, replicated)
 }
 
-// endure sends people to the gates from the start of a fault until it is undone, and tests a district meanwhile.
-func (r *Rehearsal) endure(ctx context.Context, fault Fault, people []*person, district []*tube) error {
+// testDuringFault sends people to the gates from the start of a fault until it is undone, and tests a district meanwhile.
+func (r *Rehearsal) testDuringFault(ctx context.Context, fault Fault, people []*person, district []*tube) error {
 	var work sync.WaitGroup
 	var uploadErr error
 	untilRecovery, recovered := context.WithCancel(ctx)
@@ -186,7 +186,7 @@ func (r *Rehearsal) audit(ctx context.Context, tubes []*tube) {
 	clock.Wait(ctx, clock.Real, r.config.StopWithin)
 	r.checkGates(ctx, watched(tubes))
 	r.checkOffice(ctx, tubes)
-	r.checkLedger(ctx)
+	r.checkCounts(ctx)
 }
 
 func (r *Rehearsal) correct(ctx context.Context) error {
@@ -245,7 +245,7 @@ func (r *Rehearsal) isolateAndRelease(ctx context.Context) error {
 			return err
 		}
 	}
-	r.checkLedger(ctx)
+	r.checkCounts(ctx)
 	r.checkNothingLeft(ctx)
 	restricted, err := r.imposeMeasures(ctx, people)
 	if err != nil {

@@ -173,8 +173,8 @@ func (t *tally) count(group *check.Group, p *person) {
 	group.People++
 	add(&group.GivenTask, hasTask)
 	add(&group.Identified, identified)
-	add(&group.WithName, p.learned.Name != "")
-	add(&group.WithPhone, p.learned.Phone != "")
+	add(&group.WithName, p.openedContact.Name != "")
+	add(&group.WithPhone, p.openedContact.Phone != "")
 	add(&group.Stopped, stopped)
 	add(&group.Missed, !hasTask || !identified || !stopped)
 }

@@ -117,7 +117,7 @@ type town struct {
 
 func newTown(seed uint64, run, people, faults int) *town {
 	random := rand.New(rand.NewPCG(seed, 0))
-	t, c := &town{run: run}, &census{rand: random, run: run}
+	t, c := &town{run: run}, &generator{rand: random, run: run}
 	for range people {
 		t.people = append(t.people, c.next())
 	}
@@ -159,14 +159,14 @@ func (t *town) newDistrict(random *rand.Rand, people []*person) (tubes []*tube) 
 		return filled
 	}
 	single((*person).isOnlyInVillageRegister, noMistake, true)
-	single((*person).hasToldOfHome, noMistake, true)
-	typed := single(func(p *person) bool { return isPlain(p) && p.phone != "" }, wrongNumber, true)
+	single((*person).declaredOutsideHome, noMistake, true)
+	typed := single(func(p *person) bool { return isOrdinaryResident(p) && p.phone != "" }, wrongNumber, true)
 	typed.booth, typed.hasWrongNumber = typingBooth, true
 	if duringFault := len(t.districts) > 0 && len(t.districts)%2 == 0; !duringFault { // the uploader waits for both carriers
 		for _, infectedAt := range []booth{firstHospital, secondHospital} {
 			t.serials++
 			for _, hospital := range []booth{firstHospital, secondHospital} {
-				own := single(isPlain, noMistake, hospital == infectedAt)
+				own := single(isOrdinaryResident, noMistake, hospital == infectedAt)
 				own.booth, own.printed = hospital, fmt.Sprintf("%sH%03d", barcodePrefix(t.run), t.serials)
 				own.barcode = own.printed // until learnCode reads the stored barcode
 			}
@@ -183,7 +183,7 @@ func (t *town) newDistrict(random *rand.Rand, people []*person) (tubes []*tube) 
 		}
 		if kind.mistake == lateSwabs { // its report is backdated to before the applications: see reportedAt
 			for seat := range min(kind.size, len(people)) {
-				moveFirst(people[seat:], func(p *person) bool { return !p.hasToldOfHome() })
+				moveFirst(people[seat:], func(p *person) bool { return !p.declaredOutsideHome() })
 			}
 		}
 		filled := fill(kind.size, kind.mistake)
@@ -201,8 +201,8 @@ func (t *town) newDistrict(random *rand.Rand, people []*person) (tubes []*tube) 
 	return tubes
 }
 
-// isPlain reports whether a person is an adult with a card, and no hard case.
-func isPlain(p *person) bool { return p.role == resident && p.introduction == stranger }
+// isOrdinaryResident reports whether a person is an adult with a card, and no hard case.
+func isOrdinaryResident(p *person) bool { return p.role == resident && p.enrolment == unenrolled }
 
 // newTube labels a tube. The booths that are online take turns.
 func (t *town) newTube(size int, people []*person) *tube {

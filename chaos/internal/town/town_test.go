@@ -51,7 +51,7 @@ func TestASeedRepeatsItsTown(t *testing.T) {
 func TestNoHomeIsGivenAfterItsPersonsReport(t *testing.T) {
 	for seed := range uint64(20) {
 		for _, p := range newTown(seed+1, 1, 20000, 3).people {
-			if p.hasToldOfHome() && p.tube.mistake == lateSwabs && p.tube.trueOutcome() == positive {
+			if p.declaredOutsideHome() && p.tube.mistake == lateSwabs && p.tube.trueOutcome() == positive {
 				t.Errorf("seed %d: %v", seed+1, p)
 			}
 		}
@@ -65,7 +65,7 @@ func TestATownIsUntidy(t *testing.T) {
 		least, most int // percent
 		applies     func(*person) bool
 	}{
-		"unknown before the round": {50, 70, func(p *person) bool { return p.introduction == stranger }},
+		"unknown before the round": {50, 70, func(p *person) bool { return p.enrolment == unenrolled }},
 		"without a phone":          {23, 27, func(p *person) bool { return p.phone == "" }},
 		"children":                 {10, 15, func(p *person) bool { return p.role == child }},
 		"commuters":                {8, 13, func(p *person) bool { return p.role == commuter }},
@@ -110,7 +110,7 @@ func TestEverySmallTownHasThePeopleWhomARegisterOrANumberMisplaces(t *testing.T)
 	for seed := range uint64(20) {
 		town := newTown(seed, 1, 400, 1)
 		for name, fits := range map[string]func(*person) bool{
-			"migrant": (*person).isOnlyInVillageRegister, "commuter": (*person).hasToldOfHome,
+			"migrant": (*person).isOnlyInVillageRegister, "commuter": (*person).declaredOutsideHome,
 			"mistyped number": func(p *person) bool { return p.tube.hasWrongNumber && p.hasCard() && p.phone != "" },
 			"patient whose number a healthy patient has too": func(p *person) bool {
 				return slices.ContainsFunc(town.tubes, func(other *tube) bool {

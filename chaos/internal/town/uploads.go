@@ -34,10 +34,10 @@ var (
 
 func (r *Rehearsal) ago(d time.Duration) string { return r.began.Add(-d).UTC().Format(time.RFC3339) }
 
-// introduce tells the province of the people whom it knows before the round.
-func (r *Rehearsal) introduce(ctx context.Context) error {
-	by := func(how introduction) []*person {
-		return filter(r.town.people, func(p *person) bool { return p.introduction == how })
+// enrol tells the province of the people whom it knows before the round.
+func (r *Rehearsal) enrol(ctx context.Context) error {
+	by := func(how enrolment) []*person {
+		return filter(r.town.people, func(p *person) bool { return p.enrolment == how })
 	}
 	for _, county := range []string{commuterCounty, townCounty} {
 		r.tally.record(checkAccepted, topic("the register of "+county), r.uploadRegister(ctx, county, firstEdition))
@@ -45,7 +45,7 @@ func (r *Rehearsal) introduce(ctx context.Context) error {
 
 	r.tally.record(checkAccepted, topic("names at sign-in"), forEach(ctx, by(signedIn), func(p *person) error {
 		body := object{"document": p.document, "name": p.name, "phone": p.phone, "division": p.home}
-		_, err := r.call(ctx, realNameService, atDisplay("/v1/sessions/verified", body), nil)
+		_, err := r.call(ctx, realNameService, displayRequest("/v1/sessions/verified", body), nil)
 		return err
 	}))
 
@@ -54,7 +54,7 @@ func (r *Rehearsal) introduce(ctx context.Context) error {
 		if p.guardian != nil {
 			body["guardian"] = object{"document": p.guardian.document}
 		}
-		request := atDisplay("/v1/citizens", body)
+		request := displayRequest("/v1/citizens", body)
 		request.Prefer = r.carrier(p.index)
 		_, err := r.write(ctx, staff(access.Officer, countyOf(p.home), p.index), request, 1, committed)
 		return err
@@ -245,7 +245,7 @@ func (r *Rehearsal) reportedAt(matchesSwabs bool) string {
 	return time.Now().UTC().Format(time.RFC3339Nano)
 }
 
-// resultRow returns a row for the lab to send, and notes it for the ledger.
+// resultRow returns a row for the lab to send, and remembers a positive barcode for checkCounts.
 func (r *Rehearsal) resultRow(barcode, status, outcome string, times schedule, reportedAt string) object {
 	if outcome == positive {
 		r.reportedPositive[barcode] = true
