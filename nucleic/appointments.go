@@ -19,8 +19,8 @@ import (
 	"qianma/nucleic/internal/appointments/sales"
 )
 
-// tendPace is the interval between scans for provisional bookings while nothing is stalled.
-const tendPace = 3 * time.Second
+// tendInterval is the interval between scans for provisional bookings while nothing is stalled.
+const tendInterval = 3 * time.Second
 
 // openSales starts this process's seat sales, and serves their RPCs to the other carrier and to display.
 func openSales(n *node.Node, proposer machine.Proposer) *sales.Seller {
@@ -36,11 +36,11 @@ func openSales(n *node.Node, proposer machine.Proposer) *sales.Seller {
 	}
 	n.RPC.Permit(map[string]rpc.Callers{reminder.Method: {Subsystems: []string{catalog.Display, catalog.CodeServer}}})
 	n.RPC.Handle(reminder.Method, s.Reminders)
-	tend(n, &sales.Tender{Seller: s})
+	runTender(n, &sales.Tender{Seller: s})
 	return s
 }
 
-func tend(n *node.Node, t *sales.Tender) {
+func runTender(n *node.Node, t *sales.Tender) {
 	var stalled atomic.Bool
 	var next time.Duration
 	n.WhileLeading(booking.Shard, func(ctx context.Context) {
@@ -52,7 +52,7 @@ func tend(n *node.Node, t *sales.Tender) {
 			return
 		}
 		if err == nil {
-			next = n.Clock.Elapsed() + tendPace
+			next = n.Clock.Elapsed() + tendInterval
 		}
 		if err = errors.Join(err, n.ExpireBrief(ctx, booking.Shard)); !stalled.Swap(err != nil) && err != nil {
 			n.Log.Info("appointments wait", "reason", err)

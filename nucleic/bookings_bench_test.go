@@ -62,7 +62,7 @@ func BenchmarkBookings(b *testing.B) {
 	s.measure("swept", benchBookings, benchBookings, func(int) {
 		s.commit(retentiontest.Votes(time.Now().UnixMilli(), retention.Horizons{retention.Brief: (tomorrow + 1).Start()}))
 		s.until(func(r machine.Reader) bool {
-			return !s.Replica.Status()[0].Swept.IsZero() && booking.Of(r, wish(benchBookings).Person, 0) == nil
+			return !s.Replica.Status()[0].Swept.IsZero() && booking.OfPerson(r, wish(benchBookings).Person, 0) == nil
 		})
 	})
 }

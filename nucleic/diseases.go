@@ -52,6 +52,8 @@ func followDiseases(n *node.Node) {
 	}))
 }
 
+// askDiseases tries this carrier's displays in turn, from the index *first, and leaves in *first the display that
+// answered.
 func askDiseases(ctx context.Context, n *node.Node, first *int) (answer []byte, err error) {
 	displays := n.Current().Select(n.Config.Carrier, catalog.Governor)
 	err = errors.New("this carrier has no display")
@@ -73,7 +75,7 @@ func copyDiseases(ctx context.Context, n *node.Node, shard int, answer []byte) e
 		return err
 	}
 	news, err := findings.News(v, answer)
-	keeps := findings.ReadListing(v).MayKeep()
+	mayStoreFindings := findings.ReadListing(v).MayKeep()
 	if err = errors.Join(err, v.Close()); err == nil && len(news) > 0 {
 		var receipt machine.Receipt
 		receipt, err = n.Replica.Propose(ctx, shard, machine.Proposal{Commands: news})
@@ -81,7 +83,7 @@ func copyDiseases(ctx context.Context, n *node.Node, shard int, answer []byte) e
 			err = errors.New("display lists a disease or an outbreak that this build cannot store")
 		}
 	}
-	if keeps {
+	if mayStoreFindings {
 		err = errors.Join(err, n.ExpireBrief(ctx, shard))
 	}
 	return err

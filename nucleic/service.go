@@ -1,5 +1,5 @@
-// Package nucleic is the nucleic subsystem as a daemon: the rules of testing
-// on the replicated floor, behind their HTTP door.
+// Package nucleic is the nucleic daemon. It runs the state machine of tests (package rules) on the replicated store, and
+// serves its HTTP API (package api).
 //
 // It knows nothing of vaccine, display or the middle store: others read its facts
 // from the feed. See docs/reference/records.md.
@@ -22,11 +22,10 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// PersonKey is the file among the secrets that pseudonyms hang on.
+// PersonKey is the secret file that holds the key from which pseudonyms are derived.
 const PersonKey = "person.key"
 
-// Service is one running replica of the subsystem. Wait blocks until it must
-// end.
+// Service is one running replica of the subsystem. Wait blocks until the process must end.
 type Service struct {
 	*node.Node
 	labIndexes  *labIndexes
@@ -43,12 +42,12 @@ func Open(cfg node.Config, files api.FileReader) (*Service, error) {
 	if err != nil {
 		return nil, err
 	}
-	tubes := max(cfg.MemoryMiB, 256) << 20 / 4 / max(1, t.ShardsOf(cfg.Subsystem)) // bytes: a quarter of all
+	cacheBytes := max(cfg.MemoryMiB, 256) << 20 / 4 / max(1, t.ShardsOf(cfg.Subsystem)) // all shards share a quarter of the memory
 	cfg.Subject = nucleicpb.Subject
 	cfg.Charted = []string{"qianma_tests_total", "qianma_feed_other_carrier_age_seconds"}
 	labIndexes := &labIndexes{shards: make([]rules.LabIndex, max(1, t.ShardsOf(cfg.Subsystem)))}
 	n, err := node.Open(cfg, func(shard int) machine.Machine {
-		m := rules.NewKeyed(tubes, hasher)
+		m := rules.NewKeyed(cacheBytes, hasher)
 		m.KeepLabIndex(&labIndexes.shards[shard])
 		return m
 	})

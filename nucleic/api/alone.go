@@ -43,7 +43,7 @@ type batchRegistration struct {
 var errNotAlone = problem.New(problem.Code(findings.TubeShared), "somebody else has a swab under this barcode, and a result with these times could count for them",
 	"check the specimen's number and its times of collection, reception and test; have the site void the swab that is wrong")
 
-func (c *aloneCheck) read(s *space, raw []byte) (row, error) {
+func (c *aloneCheck) read(s *submission, raw []byte) (row, error) {
 	in := &c.row
 	*in = batchRegistration{}
 	err := web.Decode(raw, in)
@@ -58,7 +58,8 @@ func (c *aloneCheck) read(s *space, raw []byte) (row, error) {
 func (c *aloneCheck) mark(r *http.Request, rows []row, outcomes []web.Outcome) error {
 	swabs, byShard := map[int]nucleicpb.Registered{}, map[int][]int{}
 	for i, times := range c.times {
-		if status := outcomes[i].Status; len(times) == 0 || rows[i].Problem != nil || status != machine.Accepted && status != machine.Duplicate {
+		taken := outcomes[i].Status == machine.Accepted || outcomes[i].Status == machine.Duplicate
+		if len(times) == 0 || rows[i].Problem != nil || !taken {
 			continue
 		}
 		var f nucleicpb.Fact
@@ -97,8 +98,8 @@ func (c *aloneCheck) mark(r *http.Request, rows []row, outcomes []web.Outcome) e
 	return nil
 }
 
-// reachesOthers reports whether another person is in the use of s, in the use of one of the times, or in a use
-// between them. sent means that s was submitted, so it has a use even if l does not contain it.
+// reachesOthers reports whether another person's swab is in the same use of the barcode as s, in the use at one of the
+// times, or in a use between them. sent means that s was submitted, so it has a use even if l does not contain it.
 func reachesOthers(l *nucleicpb.Label, s *nucleicpb.Registered, times []*web.Time, isOther func(*nucleicpb.Registered) bool, sent bool) bool {
 	var all, others, span []int64
 	for i := range l.Swabs {
@@ -120,7 +121,7 @@ func reachesOthers(l *nucleicpb.Label, s *nucleicpb.Registered, times []*web.Tim
 		all, span = append(all, s.SampledAt), append(span, s.SampledAt)
 	}
 	for _, t := range times {
-		span = append(span, ms(*t), ms(*t)+nucleicpb.Skew.Milliseconds())
+		span = append(span, millis(*t), millis(*t)+nucleicpb.Skew.Milliseconds())
 	}
 	tests := slices.Clone(l.Results)
 	for i := range l.Found {

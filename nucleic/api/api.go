@@ -1,13 +1,9 @@
-// Package api is the nucleic subsystem's HTTP door: it reads what a booth, a
-// packer, a lab or an operator sends, stamps it, turns it into commands of the
-// contract and hands them to the replicated group; and it shows tubes, boxes,
-// sites and worklists.
+// Package api is the nucleic subsystem's HTTP API. It parses what booths, packers, labs and operators send, timestamps
+// it, and proposes it as commands to the raft groups. It also shows tubes, boxes, sites and worklists.
 //
-// It promises that nothing of a request is half-written within a shard, that a
-// repeat under the same Idempotency-Key gets the same answer, that every row
-// that is not plainly accepted is told why and what to do, and that an answer
-// never says a level of safety that was not reached. It keeps no state, and
-// document numbers, names and telephones go on only encrypted.
+// A request is atomic within each shard. A repeat under the same Idempotency-Key gets the same answer. Every row that is
+// not plainly accepted gets a reason and a fix. An answer never states a durability level that was not reached. The
+// package keeps no state, and passes on document numbers, names and telephones only encrypted.
 //
 // # Which tube a result counts for
 //
@@ -57,22 +53,21 @@ import (
 const (
 	// MaxRows is the most rows one request may carry.
 	MaxRows = 1000
-	// commitWait bounds how long a write waits for its commit. What has not
-	// been answered by then is unknown, never failed.
+	// commitWait bounds how long a write waits for its commit. After that, its outcome is reported as unknown, never as
+	// failed.
 	commitWait = 15 * time.Second
 )
 
-// Config is what the door stands on.
+// Config holds the API's dependencies.
 type Config struct {
 	Proposer machine.Proposer
 	Hasher   *identity.Hasher
 	Clock    clock.Clock // nil: the machine's
-	// Carrier is this process's. Only its receipts are confirmed.
+	// Carrier is this process's carrier. Only receipts of that carrier are confirmed.
 	Carrier string
-	// Leader is the base address of the node that a shard's writes end up at;
-	// "" when it is not known. Nil: callers are not told.
+	// Leader returns the base URL of a shard's leader, or "" if it is not known. Nil: callers are not told the leader.
 	Leader func(shard int) string
-	// Rules is the version of the rules that a shard is judged by. Nil: the newest.
+	// Rules returns the version of the rules that validate a shard's commands. Nil: the newest.
 	Rules func(shard int) uint32
 	// Sync waits until this process holds what the other carrier holds of a shard now, and
 	// reports whether it does. Nil: there is no other carrier.
@@ -90,11 +85,12 @@ type Config struct {
 	LabPlaces func(ctx context.Context, shard int, q rules.LabQuery) (places [][]byte, ok bool)
 	// Seller sells seats. Nil: no appointments are taken.
 	Seller *sales.Seller
-	// NoteKey is that of intake.Intake. It may be nil.
+	// NoteKey is passed to intake.Intake. It may be nil.
 	NoteKey func(key [16]byte) (beside bool)
 	// HistoryFrom returns the time, in Unix ms, from which a citizen may see the sites of a person's swabs. Nil: always.
 	HistoryFrom func(context.Context, *access.Caller, identity.Person) (int64, error)
-	// IsGuardian reports whether a caller has the consent of a person whom their pass does not name. Nil: nobody has.
+	// IsGuardian reports whether a caller has the consent of a person whom their access token does not name. Nil: nobody
+	// has.
 	IsGuardian func(context.Context, *access.Caller, identity.Person) (bool, error)
 	// Log takes failures that no answer shows. It may be nil.
 	Log *slog.Logger
@@ -108,27 +104,27 @@ type API struct {
 	isRestoring func(context.Context) bool
 	labPlaces   func(context.Context, int, rules.LabQuery) ([][]byte, bool)
 
-	proposer machine.Proposer
-	hasher   *identity.Hasher
-	sealer   *particulars.Sealer
-	clock    clock.Clock
-	leader   func(shard int) string
-	version  func(shard int) uint32
-	sync     func(ctx context.Context, shard int) bool
-	behind   func(shard int) bool
-	files    fileService
-	labs     *labs.Register
-	intake   intake.Intake
-	receipts receiptsAPI
-	caughtUp sync.Map // the shards for which awaitVersion has succeeded
-	enforced bool     // by the server that it is registered with
+	proposer   machine.Proposer
+	hasher     *identity.Hasher
+	sealer     *particulars.Sealer
+	clock      clock.Clock
+	leader     func(shard int) string
+	version    func(shard int) uint32
+	sync       func(ctx context.Context, shard int) bool
+	catchingUp func(shard int) bool
+	files      fileService
+	labs       *labs.Register
+	intake     intake.Intake
+	receipts   receiptsAPI
+	caughtUp   sync.Map // the shards for which awaitVersion has succeeded
+	enforced   bool     // the server that it is registered with enforces access
 
 	appointments *appointments.Handler
 	tests        prometheus.Counter
 	rowCounter   rowCounter
 }
 
-// New returns the door.
+// New returns an API. Register adds it to a server.
 func New(c Config) *API {
 	if c.Clock == nil {
 		c.Clock = clock.Real
@@ -136,8 +132,8 @@ func New(c Config) *API {
 	if c.Rules == nil {
 		c.Rules = func(int) uint32 { return new(rules.Machine).RulesNewest() }
 	}
-	a := &API{version: c.Rules, sync: c.Sync, behind: c.CatchingUp, proposer: c.Proposer, hasher: c.Hasher, sealer: c.Sealer, clock: c.Clock, leader: c.Leader, files: newFileService(c),
-		intake: intake.Intake{Proposer: c.Proposer, Wait: commitWait, Look: look, Replays: true, NoteKey: c.NoteKey}}
+	a := &API{version: c.Rules, sync: c.Sync, catchingUp: c.CatchingUp, proposer: c.Proposer, hasher: c.Hasher, sealer: c.Sealer, clock: c.Clock, leader: c.Leader, files: newFileService(c),
+		intake: intake.Intake{Proposer: c.Proposer, Wait: commitWait, Look: lostResponseAdvice, Replays: true, NoteKey: c.NoteKey}}
 	a.receipts = receiptsAPI{proposer: c.Proposer, carrier: c.Carrier}
 	a.historyFrom, a.isRestoring, a.labPlaces = c.HistoryFrom, c.IsRestoring, c.LabPlaces
 	a.labs = cmp.Or(c.Labs, new(labs.Register))
@@ -158,5 +154,5 @@ func (a *API) rulesVersion() uint32 {
 // shardOf is the shard of a tube or a site.
 func (a *API) shardOf(id []byte) int { return rules.ShardOf(id, a.proposer.Shards()) }
 
-// now is the door's time in Unix milliseconds.
+// now returns the current time in Unix milliseconds.
 func (a *API) now() int64 { return a.clock.Now().UnixMilli() }

@@ -271,7 +271,7 @@ func with(row m, change ...any) m {
 	return row
 }
 
-func coded(err error) *problem.Problem {
+func withCode(err error) *problem.Problem {
 	var p *problem.Problem
 	if !errors.As(err, &p) {
 		return nil

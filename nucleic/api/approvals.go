@@ -18,8 +18,8 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// mineFor is how far back the caller's own proposals are listed.
-const mineFor = 30 * 24 * time.Hour
+// ownProposalsFor is how far back the caller's own proposals are listed.
+const ownProposalsFor = 30 * 24 * time.Hour
 
 // A withdrawal or refusal waits up to shareWait to be replicated to the other carrier, and then up to syncWait for
 // that carrier's facts.
@@ -85,35 +85,36 @@ func (q *query) oversees(p *proposal) bool {
 // countyDigits is the length of a county's code; a township's is longer.
 const countyDigits = 6
 
-// ofTownship reports whether the caller's office is below county level. A change to a result needs a county's
+// isTownshipOffice reports whether the caller's office is below county level. A change to a result needs a county's
 // approval, as a discharge does.
-func (q *query) ofTownship() bool { return len(q.visit.Caller.Division) > countyDigits }
+func (q *query) isTownshipOffice() bool { return len(q.visit.Caller.Division) > countyDigits }
 
 var errCountyMatter = problem.New(problem.ScopeForbidden, "a change of a tube is for the county to decide, not for a township",
 	"ask an approver of the county, or of an office above it").With("cause", "county_matter")
 
-func (q *query) made(p *proposal) bool { return bytes.EqualFold(p.By, nameOf(q.visit)) }
+func (q *query) isProposer(p *proposal) bool { return bytes.EqualFold(p.By, nameOf(q.visit)) }
 
-// hadPart reports whether the caller made a proposal, is an operator named in its tube, or is affected by it.
-func (q *query) hadPart(p *proposal) bool {
+// isInvolved reports whether the caller made a proposal, is an operator named in its tube, or is affected by it.
+func (q *query) isInvolved(p *proposal) bool {
 	c := q.visit.Caller
 	named := func(operator []byte) bool {
 		return strings.EqualFold(strings.TrimLeft(string(operator), access.Proven), c.Principal)
 	}
-	return q.made(p) || p.change.Result() != nil && named(p.change.Result().Operator) ||
-		p.change.Kind == nucleicpb.KindCorrected && named(p.change.Corrected.Operator) ||
+	operatedChange := p.change.Result() != nil && named(p.change.Result().Operator) ||
+		p.change.Kind == nucleicpb.KindCorrected && named(p.change.Corrected.Operator)
+	return q.isProposer(p) || operatedChange ||
 		slices.ContainsFunc(p.swabs, func(m rules.Member) bool { return named(m.Operator) }) ||
 		slices.ContainsFunc(p.tube.Results, func(r rules.Result) bool { return named(r.Operator) }) ||
 		slices.ContainsFunc(p.people(), func(who identity.Person) bool { return slices.Contains(c.Persons, who.String()) })
 }
 
 func (q *query) mayApprove(p *proposal, now int64) bool {
-	return p.State(now) == rules.Waiting && q.visit.Caller.Roles.Has(access.Approver) && q.oversees(p) && !q.ofTownship() && !q.hadPart(p)
+	return p.State(now) == rules.Waiting && q.visit.Caller.Roles.Has(access.Approver) && q.oversees(p) && !q.isTownshipOffice() && !q.isInvolved(p)
 }
 
 // mayDecide authorises a decision. Proposers may withdraw their own proposals; any other decision needs an approver.
 func (q *query) mayDecide(p *proposal, d nucleicpb.Decision) error {
-	if d == nucleicpb.DecisionWithdrawn && q.made(p) {
+	if d == nucleicpb.DecisionWithdrawn && q.isProposer(p) {
 		return nil
 	}
 	if bad := q.visit.As(access.Approver); bad != nil {
@@ -122,11 +123,11 @@ func (q *query) mayDecide(p *proposal, d nucleicpb.Decision) error {
 	if !q.oversees(p) {
 		return cmp.Or(q.refuse(), errOthers)
 	}
-	if q.ofTownship() {
+	if q.isTownshipOffice() {
 		_ = q.visit.Over(q.visit.Caller.Division[:countyDigits]) // counts the refusal
 		return errCountyMatter
 	}
-	if d == nucleicpb.DecisionApproved && q.hadPart(p) {
+	if d == nucleicpb.DecisionApproved && q.isInvolved(p) {
 		return cmp.Or(q.visit.Approve(q.visit.Caller.Principal, nil), explain(rules.OwnProposal)) // Approve counts the refusal
 	}
 	return nil
@@ -157,7 +158,7 @@ var decisionVerbs = [...]rules.State{nucleicpb.DecisionApproved: rules.Approved,
 // decide approves, refuses or withdraws a proposal. An approval and its change are one commit.
 func (a *API) decide(w http.ResponseWriter, r *http.Request) error {
 	var in decision
-	o, err := write(r, &in)
+	o, err := readWrite(r, &in)
 	if err != nil {
 		return err
 	}
@@ -243,7 +244,7 @@ func (a *API) showProposal(w http.ResponseWriter, r *http.Request) error {
 		switch {
 		case !ok:
 			return errNoProposal
-		case !q.made(p) && !q.oversees(p):
+		case !q.isProposer(p) && !q.oversees(p):
 			if bad := q.visit.As(access.Officer, access.Approver); bad != nil {
 				return bad
 			}
@@ -251,12 +252,12 @@ func (a *API) showProposal(w http.ResponseWriter, r *http.Request) error {
 		}
 		out = q.answerProposal(p, a.now())
 		approval = a.rowOf(p.Tube, &nucleicpb.Decided{ID: p.ID, Tube: p.Tube, Decision: nucleicpb.DecisionApproved, By: []byte(anyApprover), DecidedAt: a.now()})
-		return q.look(q.shownOf(p))
+		return q.auditRead(q.visiblePeople(p))
 	})
 	if err != nil {
 		return err
 	}
-	judged, err := a.try(r.Context(), []row{approval})
+	judged, err := a.dryRun(r.Context(), []row{approval})
 	if err != nil {
 		return err
 	}
@@ -282,12 +283,12 @@ func (a *API) listProposals(w http.ResponseWriter, r *http.Request) error {
 	err = a.read(r, func(q *query) error {
 		list := rules.OpenProposals(now)
 		if params.Get("mine") == "true" {
-			list = rules.ProposalsBy(nameOf(q.visit), now-mineFor.Milliseconds())
+			list = rules.ProposalsBy(nameOf(q.visit), now-ownProposalsFor.Milliseconds())
 		}
 		kept := map[string]*proposal{}
 		keep := func(e *rules.Entry) bool {
 			p, ok := q.proposal(e.Tube)
-			ok = ok && (q.made(p) || q.oversees(p)) && (params.Get("for_me") != "true" || q.mayApprove(p, now))
+			ok = ok && (q.isProposer(p) || q.oversees(p)) && (params.Get("for_me") != "true" || q.mayApprove(p, now))
 			if ok {
 				kept[string(e.Tube)] = p
 			}
@@ -306,11 +307,11 @@ func (a *API) listProposals(w http.ResponseWriter, r *http.Request) error {
 			if params.Get("counts") == "true" {
 				one.Facts = one.Facts[:0]
 			} else {
-				shown = append(shown, q.shownOf(p)...)
+				shown = append(shown, q.visiblePeople(p)...)
 			}
 			out.Proposals = append(out.Proposals, one)
 		}
-		return q.look(shown)
+		return q.auditRead(shown)
 	})
 	if err != nil {
 		return err

@@ -20,10 +20,10 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// look audits that the caller is shown people's rows. Booths and labs see only their own rows, at the pace of
+// auditRead audits that the caller is shown people's rows. Booths and labs see only their own rows, at the pace of
 // their work; other roles are rate-limited. If access is only observed, booths and labs are not audited, because a
 // load test reads every tube back.
-func (q *query) look(people []identity.Person) error {
+func (q *query) auditRead(people []identity.Person) error {
 	switch c := q.visit.Caller; {
 	case c == nil || len(people) == 0:
 	case c.Roles&access.RolesOf(access.Booth, access.Lab) == 0:
@@ -34,9 +34,9 @@ func (q *query) look(people []identity.Person) error {
 	return nil
 }
 
-// record writes rows to the audit log, except plain swabs and first negatives. Those are the majority, cost
+// auditWrites writes rows to the audit log, except plain swabs and first negatives. Those are the majority, cost
 // nothing here, and already name their site or lab.
-func (a *API) record(r *http.Request, rows []row, outcomes []web.Outcome, remark string) {
+func (a *API) auditWrites(r *http.Request, rows []row, outcomes []web.Outcome, remark string) {
 	v := web.Visit(r)
 	if v.Caller == nil {
 		return
@@ -50,10 +50,14 @@ func (a *API) record(r *http.Request, rows []row, outcomes []web.Outcome, remark
 			continue
 		}
 		raw := nucleicpb.Unwrap(rows[i].Command)
-		if kind, _, _ := nucleicpb.Split(raw); o.Status != machine.Accepted && o.Status != machine.Conflicts || kind == nucleicpb.KindRegistered && !waits {
+		kind, _, _ := nucleicpb.Split(raw)
+		stored := o.Status == machine.Accepted || o.Status == machine.Conflicts
+		isPlainSwab := kind == nucleicpb.KindRegistered && !waits
+		if !stored || isPlainSwab {
 			continue
 		}
-		if _, err := f.Decode(raw); err != nil || !waits && o.Code != rules.ResultConflict && o.Code != findings.Conflict && isRoutine(&f) {
+		needsAttention := waits || o.Code == rules.ResultConflict || o.Code == findings.Conflict
+		if _, err := f.Decode(raw); err != nil || !needsAttention && isRoutine(&f) {
 			continue
 		}
 		acts, codes = append(acts, i), append(codes, bytes.Clone(f.Tube()))
@@ -67,7 +71,7 @@ func (a *API) record(r *http.Request, rows []row, outcomes []web.Outcome, remark
 		if id, waits := rules.Awaited(outcomes[acts[n]].Code); waits {
 			what = "proposed " + id + ": " + what
 		}
-		people := concerned(&f, cmp.Or(tube, new(rules.Tube)))
+		people := affectedPeople(&f, cmp.Or(tube, new(rules.Tube)))
 		if tube == nil && len(people) == 0 {
 			what += " (people unknown)"
 		}
@@ -75,12 +79,12 @@ func (a *API) record(r *http.Request, rows []row, outcomes []web.Outcome, remark
 	}
 }
 
-// recordUnknown is record for a failed request whose rows may have been committed. A retry may never come, or may
-// see them as duplicates.
-func (a *API) recordUnknown(r *http.Request, rows []row, err error) {
+// auditUnknown is auditWrites for a failed request whose rows may have been committed. A retry may never come, or may see
+// them as duplicates.
+func (a *API) auditUnknown(r *http.Request, rows []row, err error) {
 	if problem.Is(err, problem.Unknown) {
 		sent := slices.DeleteFunc(slices.Clone(rows), func(one row) bool { return one.Problem != nil })
-		a.record(r, sent, slices.Repeat([]web.Outcome{{Status: machine.Accepted}}, len(sent)), " (outcome unknown)")
+		a.auditWrites(r, sent, slices.Repeat([]web.Outcome{{Status: machine.Accepted}}, len(sent)), " (outcome unknown)")
 	}
 }
 
@@ -166,9 +170,9 @@ func kindOf(f *nucleicpb.Fact) string {
 	return "voided_swab"
 }
 
-// concerned lists the people whom a change affects: the people it names, or else the tube's members when it was
+// affectedPeople lists the people whom a change affects: the people it names, or else the tube's members when it was
 // tested.
-func concerned(f *nucleicpb.Fact, t *rules.Tube) []identity.Person {
+func affectedPeople(f *nucleicpb.Fact, t *rules.Tube) []identity.Person {
 	if c := &f.Corrected; f.Kind == nucleicpb.KindCorrected && len(c.Person) > 0 {
 		bound, _ := c.Bound()
 		return peopleOf([]rules.Member{{Registered: nucleicpb.Registered{Person: c.Person}}, {Registered: bound}})

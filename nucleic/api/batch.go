@@ -13,12 +13,12 @@ import (
 )
 
 // batch reads rows, turns each into a command, and submits them.
-func (a *API) batch(w http.ResponseWriter, r *http.Request, kind nucleicpb.Kind, fromJSON func(s *space, raw []byte) (row, error), marks ...marker) error {
+func (a *API) batch(w http.ResponseWriter, r *http.Request, kind nucleicpb.Kind, fromJSON func(s *submission, raw []byte) (row, error), marks ...marker) error {
 	o, err := web.WriteOptions(r)
 	if err != nil {
 		return err
 	}
-	s := spaceOf(r)
+	s := newSubmission(r)
 	rows, err := a.rows(s, kind, fromJSON)
 	if err != nil {
 		return err
@@ -34,7 +34,7 @@ const jsonRowBytes = 160
 
 // rows reads a body of JSON, NDJSON or binary facts. An unreadable row is rejected individually; a body that
 // cannot be split into rows is refused as a whole.
-func (a *API) rows(s *space, kind nucleicpb.Kind, fromJSON func(s *space, raw []byte) (row, error)) (rows []row, err error) {
+func (a *API) rows(s *submission, kind nucleicpb.Kind, fromJSON func(s *submission, raw []byte) (row, error)) (rows []row, err error) {
 	r := s.request
 	if web.MediaType(r) == web.Facts {
 		f, now := new(nucleicpb.Fact), a.now()
@@ -65,7 +65,7 @@ func (a *API) rows(s *space, kind nucleicpb.Kind, fromJSON func(s *space, raw []
 	return rows, err
 }
 
-func readRow(s *space, kind nucleicpb.Kind, fromJSON func(s *space, raw []byte) (row, error), raw []byte) row {
+func readRow(s *submission, kind nucleicpb.Kind, fromJSON func(s *submission, raw []byte) (row, error), raw []byte) row {
 	one, err := fromJSON(s, raw)
 	if err != nil {
 		one = row{Problem: problem.From(err)}
@@ -76,31 +76,31 @@ func readRow(s *space, kind nucleicpb.Kind, fromJSON func(s *space, raw []byte) 
 	return one
 }
 
-// placeFact is place for a fact that a client sent in binary form.
-func (s *space) placeFact(f *nucleicpb.Fact) *problem.Problem {
-	place, unit, division, operator := (*space).placeAtSite, f.Registered.Site, f.Registered.Division, &f.Registered.Operator
+// authorizeFact is authorize for a fact that a client sent in binary form.
+func (s *submission) authorizeFact(f *nucleicpb.Fact) *problem.Problem {
+	authorize, unit, division, operator := (*submission).authorizeBooth, f.Registered.Site, f.Registered.Division, &f.Registered.Operator
 	if m := f.Result(); m != nil {
-		place, unit, division, operator = (*space).place, m.Lab, nil, &m.Operator
+		authorize, unit, division, operator = (*submission).authorize, m.Lab, nil, &m.Operator
 	}
 	if s.visit == nil || s.visit.Caller == nil {
 		*operator = bytes.TrimLeft(*operator, access.Proven)
 		return nil
 	}
-	last := &s.placed
+	last := &s.authorized
 	sameUnit := bytes.Equal(unit, last.unit) && bytes.Equal(division, last.division)
 	if last.ok && sameUnit && bytes.Equal(*operator, last.claimed) {
 		*operator = last.operator
 		return nil
 	}
 	name := string(*operator)
-	bad := place(s, string(unit), string(division), &name)
-	*last = placement{ok: bad == nil, unit: unit, division: division, claimed: *operator, operator: []byte(name)}
+	bad := authorize(s, string(unit), string(division), &name)
+	*last = authorization{ok: bad == nil, unit: unit, division: division, claimed: *operator, operator: []byte(name)}
 	*operator = last.operator
 	return bad
 }
 
-// placement caches placeFact's last check. A tube's facts are consecutive, and share it.
-type placement struct {
+// authorization caches authorizeFact's last check. A tube's facts are consecutive, and share it.
+type authorization struct {
 	ok                      bool
 	unit, division, claimed []byte // as the request's body has them
 	operator                []byte // as it is stored
@@ -121,7 +121,7 @@ func maskTexts(f *nucleicpb.Fact) {
 
 // fromFact turns a client's binary fact into a row. It does not trust the client's bytes: it re-encodes the fact
 // canonically and sets its arrival time.
-func (a *API) fromFact(s *space, f *nucleicpb.Fact, kind nucleicpb.Kind, now int64, raw []byte) row {
+func (a *API) fromFact(s *submission, f *nucleicpb.Fact, kind nucleicpb.Kind, now int64, raw []byte) row {
 	switch got, err := f.Decode(raw); {
 	case err != nil:
 		return row{Problem: explain("malformed")}
@@ -137,7 +137,7 @@ func (a *API) fromFact(s *space, f *nucleicpb.Fact, kind nucleicpb.Kind, now int
 		}
 		return row{Problem: bad}
 	}
-	if bad := s.placeFact(f); bad != nil {
+	if bad := s.authorizeFact(f); bad != nil {
 		return row{Problem: bad}
 	}
 	if kind == nucleicpb.KindRegistered {

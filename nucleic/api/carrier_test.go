@@ -174,7 +174,7 @@ func (d *door) waits(path string, body any, headers ...string) (proposal string)
 
 func (d *door) get(path string) string { d.t.Helper(); return string(d.ok("GET", path, nil).body) }
 
-func (d *door) shows(path string, want bool, texts ...string) {
+func (d *door) showsCode(path string, want bool, texts ...string) {
 	d.t.Helper()
 	body := d.get(path)
 	for _, text := range texts {

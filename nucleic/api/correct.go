@@ -13,10 +13,10 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// correction is POST /v1/corrections: of a registration when it names a
-// person, of a result when it names a revision.
+// correction is the body of POST /v1/corrections. It voids a registration if it names a person, and a result if it names
+// a revision.
 type correction struct {
-	who
+	personRef
 	Tube        string     `json:"tube"`
 	Revision    uint32     `json:"revision"`
 	SampledAt   web.Time   `json:"sampled_at"`
@@ -33,7 +33,7 @@ type correction struct {
 
 // rebinding names the swab's real owner, and any other corrected fields. Omitted fields keep their values.
 type rebinding struct {
-	who
+	personRef
 	contact
 	Pool      *poolText `json:"pool"`
 	SampledAt web.Time  `json:"sampled_at"`
@@ -43,11 +43,11 @@ type rebinding struct {
 // it belongs to. Nothing is erased.
 func (a *API) correct(w http.ResponseWriter, r *http.Request) error {
 	var in correction
-	o, err := write(r, &in)
+	o, err := readWrite(r, &in)
 	if err != nil {
 		return err
 	}
-	s := spaceOf(r)
+	s := newSubmission(r)
 	if err := mayCorrect(s, &in); err != nil {
 		return err
 	}
@@ -56,7 +56,7 @@ func (a *API) correct(w http.ResponseWriter, r *http.Request) error {
 		return bad
 	}
 	err = a.read(r, func(q *query) error {
-		if m.Tube = q.codeOfCorrection(m); s.asks.AsLab != 0 {
+		if m.Tube = q.codeOfCorrection(m); s.envelope.AsLab != 0 {
 			return nil
 		}
 		return q.mayCorrect(m)
@@ -65,8 +65,8 @@ func (a *API) correct(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	bound, _ := m.Bound()
-	if s.asks.Number = in.masked(); in.Rebind != nil {
-		s.asks.OtherNumber = in.Rebind.masked()
+	if s.envelope.Number = in.masked(); in.Rebind != nil {
+		s.envelope.OtherNumber = in.Rebind.masked()
 		a.sealParticulars(s, m.Tube, bound.Person, particulars.New(in.Rebind.normalized, in.Rebind.Name, in.Rebind.Phone))
 	}
 	if s.err != nil {
@@ -78,7 +78,7 @@ func (a *API) correct(w http.ResponseWriter, r *http.Request) error {
 }
 
 // masked returns the masked document number for an approver, or nil if the person is named by pseudonym.
-func (w *who) masked() []byte {
+func (w *personRef) masked() []byte {
 	if w.Document == nil {
 		return nil
 	}
@@ -86,22 +86,22 @@ func (w *who) masked() []byte {
 }
 
 // mayCorrect authorises a correction: a booth corrects registrations, a lab its own results, and an officer both.
-func mayCorrect(s *space, in *correction) error {
-	v, whose := s.visit, access.Booth
+func mayCorrect(s *submission, in *correction) error {
+	v, role := s.visit, access.Booth
 	if in.Person == "" && in.Document == nil {
-		whose = access.Lab
+		role = access.Lab
 	}
-	if bad := v.As(whose, access.Officer); bad != nil {
+	if bad := v.As(role, access.Officer); bad != nil {
 		return bad
 	}
-	if whose == access.Lab && v.Caller != nil && v.Caller.Roles.Has(access.Lab) {
+	if role == access.Lab && v.Caller != nil && v.Caller.Roles.Has(access.Lab) {
 		if enforced(v) {
 			in.Lab = cmp.Or(in.Lab, v.Caller.Unit)
 		}
 		if bad := v.Place(in.Lab, ""); bad != nil {
 			return bad
 		}
-		s.asks.AsLab = 1
+		s.envelope.AsLab = 1
 	}
 	return v.Named(&in.Operator)
 }
@@ -111,20 +111,20 @@ func (a *API) correction(in *correction) (*nucleicpb.Corrected, *problem.Problem
 	f := nucleicpb.Fact{Kind: nucleicpb.KindCorrected}
 	m := &f.Corrected
 	*m = nucleicpb.Corrected{
-		Tube: []byte(in.Tube), Revision: in.Revision, Lab: []byte(in.Lab), Outcome: outcomeOf(in.Outcome), TestedAt: ms(in.TestedAt),
-		CorrectedAt: or(in.CorrectedAt, now), Operator: []byte(in.Operator), Reason: []byte(identity.MaskText(in.Reason)), DoorAt: now,
+		Tube: []byte(in.Tube), Revision: in.Revision, Lab: []byte(in.Lab), Outcome: outcomeOf(in.Outcome), TestedAt: millis(in.TestedAt),
+		CorrectedAt: millisOr(in.CorrectedAt, now), Operator: []byte(in.Operator), Reason: []byte(identity.MaskText(in.Reason)), DoorAt: now,
 	}
 	status, known := nucleicpb.ParseStatus(in.Status)
 	if !known {
 		return nil, explain(rules.InvalidStatus)
 	}
-	m.Status, m.ReportedAt = status, ms(in.ReportedAt)
+	m.Status, m.ReportedAt = status, millis(in.ReportedAt)
 	if in.Person != "" || in.Document != nil {
-		person, _, bad := a.known(&in.who)
+		person, _, bad := a.resolvePerson(&in.personRef)
 		if bad != nil {
 			return nil, bad
 		}
-		m.Person, m.TestedAt = person[:], ms(in.SampledAt) // see findings.Rules.DecideVoid
+		m.Person, m.TestedAt = person[:], millis(in.SampledAt) // see findings.Rules.DecideVoid
 	}
 	if in.Rebind != nil {
 		bound, bad := a.rebinding(in.Rebind)
@@ -146,13 +146,13 @@ func outcomeOf(s string) nucleicpb.Outcome {
 }
 
 func (a *API) rebinding(in *rebinding) ([]byte, *problem.Problem) {
-	person, flags, bad := a.swabbed(&in.who)
+	person, flags, bad := a.resolveSwabPerson(&in.personRef)
 	if bad != nil {
 		return nil, bad
 	}
-	bound := nucleicpb.Registered{Person: person[:], SampledAt: ms(in.SampledAt), Flags: uint32(flags)}
+	bound := nucleicpb.Registered{Person: person[:], SampledAt: millis(in.SampledAt), Flags: uint32(flags)}
 	if in.Pool != nil {
-		bound.Pool = in.Pool.known()
+		bound.Pool = in.Pool.parse()
 	}
 	return bound.Append([]byte{}), nil
 }

@@ -26,7 +26,7 @@ func TestAResultWithOnlyADayCountsFromItsSwab(t *testing.T) {
 			}
 		}
 		shows("TUBE1", "negative")
-		d.shows("/v1/tubes/TUBE1", true, `"reported_at":"`+strings.TrimSuffix(stamp(-5*time.Hour), "Z"))
+		d.showsCode("/v1/tubes/TUBE1", true, `"reported_at":"`+strings.TrimSuffix(stamp(-5*time.Hour), "Z"))
 		d.ok("POST", "/v1/results", ofDay("TUBE1", "status", "corrected", "outcome", "positive"))
 		shows("TUBE1", "positive")
 

@@ -64,8 +64,8 @@ func TestOneHandDoesNotClearAPositive(t *testing.T) {
 			id := try(c)
 			c.outcome("positive")
 			before := c.ok("GET", "/v1/tubes/TUBE1", nil)
-			c.approver.shows("/v1/approvals?for_me=true", true, id, c.someone(1), `"from":"positive"`, countyB)
-			c.approverA.shows("/v1/approvals", false, id)
+			c.approver.showsCode("/v1/approvals?for_me=true", true, id, c.someone(1), `"from":"positive"`, countyB)
+			c.approverA.showsCode("/v1/approvals", false, id)
 			c.approverA.refused(403, "scope_forbidden", "POST", "/v1/approvals", m{"proposal": id})
 			c.officer.refused(403, "role_forbidden", "POST", "/v1/approvals", m{"proposal": id})
 
@@ -76,8 +76,8 @@ func TestOneHandDoesNotClearAPositive(t *testing.T) {
 			if again := c.approver.ok("POST", "/v1/approvals", m{"proposal": id}); again.str("duplicate") != "1" {
 				t.Fatalf("approved again: %s", again.body)
 			}
-			c.approver.shows("/v1/approvals", false, id)
-			c.officer.shows(takenBack, false, "TUBE1")
+			c.approver.showsCode("/v1/approvals", false, id)
+			c.officer.showsCode(takenBack, false, "TUBE1")
 			if !slices.ContainsFunc(c.notes, func(n access.Note) bool {
 				return n.Person == c.someone(1) && n.Caller.Principal == "wu" && strings.HasPrefix(n.Why, "approved "+id)
 			}) {
@@ -92,7 +92,7 @@ func TestASwabThatWouldTakeAnothersPositiveWaits(t *testing.T) {
 	c.booth.atOnce("/v1/registrations", c.swab(1, "sampled_at", stamp(-20*time.Hour)))
 	c.lab.atOnce("/v1/results", result("TUBE1", "outcome", "positive"))
 	c.boothA.atOnce("/v1/registrations", c.swab(2, "site", siteA)) // another site's swab is its own specimen
-	c.boothA.shows("/v1/tubes/TUBE1", false, c.someone(1), "positive")
+	c.boothA.showsCode("/v1/tubes/TUBE1", false, c.someone(1), "positive")
 	c.outcome("positive")
 	c.booth.waits("/v1/registrations", c.swab(2))
 	c.booth.waits("/v1/registrations", c.swab(3, "sampled_at", stamp(-20*time.Hour))) // it would join the reported tube
@@ -115,11 +115,11 @@ func TestTheLabThatHasATubeActsAloneAndIsSeen(t *testing.T) {
 			if len(c.notes) != 1 || c.notes[0].Person != c.someone(1) {
 				t.Errorf("%v is in the audit as %+v", row, c.notes)
 			}
-			c.shows("/v1/tubes/TUBE1", false, `"outcome":"positive","revision"`)
-			c.officer.shows(takenBack, true, "TUBE1")
-			c.officerA.shows(takenBack, false, "TUBE1")
+			c.showsCode("/v1/tubes/TUBE1", false, `"outcome":"positive","revision"`)
+			c.officer.showsCode(takenBack, true, "TUBE1")
+			c.officerA.showsCode(takenBack, false, "TUBE1")
 			c.clock.Advance(15 * 24 * time.Hour)
-			c.officer.shows(takenBack, false, "TUBE1")
+			c.officer.showsCode(takenBack, false, "TUBE1")
 		}
 	}
 }
@@ -138,13 +138,13 @@ func TestAPositiveThatAWithdrawalSparesIsNotTakenBack(t *testing.T) {
 			t.Errorf("outcome %v: the lab is told %s", named, a.body)
 		}
 		c.outcome("positive")
-		c.officer.shows(takenBack, false, "TUBE1")
+		c.officer.showsCode(takenBack, false, "TUBE1")
 
 		a = c.lab.ok("POST", "/v1/results", first("status", "withdrawn", "outcome", "positive", "tested_at", stamp(-time.Hour), "reported_at", stamp(0)))
 		if strings.Contains(a.str("rows"), "positive_stands") {
 			t.Errorf("the positive is withdrawn, and the lab is told %s", a.body)
 		}
-		c.officer.shows(takenBack, true, "TUBE1")
+		c.officer.showsCode(takenBack, true, "TUBE1")
 	}
 }
 
@@ -155,7 +155,7 @@ func TestWhoHasATube(t *testing.T) {
 	if a := c.lab2.ok("POST", "/v1/results/check", m{"rows": []m{other}}); !strings.Contains(a.str("rows"), rules.AwaitsApproval) {
 		t.Fatalf("a check does not say that it would wait: %s", a.body)
 	}
-	c.lab2.shows("/v1/approvals/"+c.lab2.waits("/v1/results", other), false, c.someone(1))
+	c.lab2.showsCode("/v1/approvals/"+c.lab2.waits("/v1/results", other), false, c.someone(1))
 	c.lab2.atOnce("/v1/results", with(other, "outcome", "positive"))
 	c.lab.waits("/v1/results", result("TUBE1", "revision", 2))
 	c.outcome("positive")
@@ -179,17 +179,17 @@ func TestTubesAreTheirSitesLabsAndCountys(t *testing.T) {
 	c.booth.atOnce("/v1/boxes", m{"box": "BOX1", "tubes": []string{"TUBE1"}})
 	for _, own := range []*door{c.booth, c.lab, c.officer} {
 		c.notes = nil
-		own.shows("/v1/tubes/TUBE1", true, c.someone(1))
+		own.showsCode("/v1/tubes/TUBE1", true, c.someone(1))
 		if len(c.notes) != 1 || c.notes[0].Person != c.someone(1) {
 			t.Errorf("a look is in the audit as %+v", c.notes)
 		}
-		own.shows("/v1/worklists/registrations-without-result", true, "TUBE1")
-		own.shows("/v1/boxes/BOX1", true, "TUBE1")
+		own.showsCode("/v1/worklists/registrations-without-result", true, "TUBE1")
+		own.showsCode("/v1/boxes/BOX1", true, "TUBE1")
 	}
 	for _, other := range []*door{c.boothA, c.lab2, c.officerA} {
 		other.refused(403, "scope_forbidden", "GET", "/v1/tubes/TUBE1", nil)
-		other.shows("/v1/worklists/registrations-without-result", false, "TUBE1")
-		other.shows("/v1/boxes/BOX1", false, "TUBE1")
+		other.showsCode("/v1/worklists/registrations-without-result", false, "TUBE1")
+		other.showsCode("/v1/boxes/BOX1", false, "TUBE1")
 	}
 	c.boothA.refused(403, "scope_forbidden", "POST", "/v1/tubes/TUBE1/seal", nil)
 	c.boothA.refused(403, "scope_forbidden", "POST", "/v1/corrections", c.void(1))
@@ -198,7 +198,7 @@ func TestTubesAreTheirSitesLabsAndCountys(t *testing.T) {
 
 	// A swab of its own gives a booth no hold on the others.
 	c.boothA.atOnce("/v1/registrations", c.swab(2, "site", siteA))
-	c.boothA.shows("/v1/tubes/TUBE1", false, c.someone(1))
+	c.boothA.showsCode("/v1/tubes/TUBE1", false, c.someone(1))
 	c.boothA.refused(403, "scope_forbidden", "POST", "/v1/corrections", c.void(1))
 	c.boothA.waits("/v1/registrations", c.swab(1, "site", siteA, "revision", 2))
 	c.booth.atOnce("/v1/corrections", c.void(1, "rebind", m{"person": c.someone(3)}))
@@ -207,7 +207,7 @@ func TestTubesAreTheirSitesLabsAndCountys(t *testing.T) {
 	c.as("gy", "", "GY-1", access.Booth).atOnce("/v1/registrations", c.registration("TUBE2", 1))
 	c.officer.refused(403, "scope_forbidden", "GET", "/v1/tubes/TUBE2", nil)
 	c.officer.atOnce("/v1/sites", m{"site": "GY-1"})
-	c.officer.shows("/v1/tubes/TUBE2", true, c.someone(1))
+	c.officer.showsCode("/v1/tubes/TUBE2", true, c.someone(1))
 }
 
 // Goal: a positive's task, its discharge and its corrections go to the county of the booth.
@@ -238,7 +238,7 @@ func TestTheApproverIsToldThatAMakerWasRevoked(t *testing.T) {
 	c := newCarrier(t, access.Enforce)
 	c.test("positive")
 	path := "/v1/approvals/" + c.lab2.waits("/v1/results", result("TUBE1", "lab", "lab-2", "revision", 2))
-	c.approver.shows(path, true, `"by_revoked":false`)
+	c.approver.showsCode(path, true, `"by_revoked":false`)
 	line, err := c.grants.Revoke("lab-2", "stolen", nil, c.clock.Now().Add(time.Second))
 	if err == nil {
 		_, err = c.grants.Take(line)
@@ -246,7 +246,7 @@ func TestTheApproverIsToldThatAMakerWasRevoked(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.approver.shows(path, true, `"by_revoked":true`)
+	c.approver.showsCode(path, true, `"by_revoked":true`)
 }
 
 func TestAProposalEndsInOneOfFiveWays(t *testing.T) {
@@ -267,9 +267,9 @@ func TestAProposalEndsInOneOfFiveWays(t *testing.T) {
 	c.booth.atOnce("/v1/approvals", m{"proposal": withdrawn, "withdraw": true})
 
 	outdated := propose()
-	c.approver.shows("/v1/approvals/"+outdated, false, `"outdated"`)
+	c.approver.showsCode("/v1/approvals/"+outdated, false, `"outdated"`)
 	c.lab.atOnce("/v1/results", result("TUBE1", "revision", 2, "outcome", "positive"))
-	c.approver.shows("/v1/approvals/"+outdated, true, `"outdated"`)
+	c.approver.showsCode("/v1/approvals/"+outdated, true, `"outdated"`)
 	c.approver.refused(422, "proposal_outdated", "POST", "/v1/approvals", m{"proposal": outdated})
 
 	expired := propose()
@@ -279,9 +279,9 @@ func TestAProposalEndsInOneOfFiveWays(t *testing.T) {
 	c.clock.Advance(rules.ProposalLife)
 	c.approver.refused(422, "proposal_ended", "POST", "/v1/approvals", m{"proposal": expired})
 
-	c.booth.shows("/v1/approvals?mine=true", true, refused, "the card was right", `"withdrawn"`, outdated, `"expired"`)
-	c.booth.shows("/v1/approvals?mine=true&limit=1", true, expired, `"next"`)
-	c.shows("/v1/tubes/TUBE1", true, `"live":true`)
+	c.booth.showsCode("/v1/approvals?mine=true", true, refused, "the card was right", `"withdrawn"`, outdated, `"expired"`)
+	c.booth.showsCode("/v1/approvals?mine=true&limit=1", true, expired, `"next"`)
+	c.showsCode("/v1/tubes/TUBE1", true, `"live":true`)
 	c.approver.refused(404, "not_found", "GET", "/v1/approvals/q_none", nil)
 }
 
@@ -300,13 +300,13 @@ func TestCarriersThatWereCutApart(t *testing.T) {
 		there.lab2.atOnce("/v1/results", result("TUBE1", "lab", "lab-2", "revision", 2, "reported_at", stamp(0)))
 		here.heal(there)
 		here.outcome("conflict")
-		here.officer.shows(takenBack, true, "TUBE1")
+		here.officer.showsCode(takenBack, true, "TUBE1")
 	})
 	t.Run("the booth voids the swab", func(t *testing.T) {
 		here, there := cut(t)
 		there.booth.atOnce("/v1/corrections", there.void(1))
 		here.heal(there)
-		here.officer.shows(takenBack, true, "TUBE1")
+		here.officer.showsCode(takenBack, true, "TUBE1")
 	})
 	t.Run("an approval meets a withdrawal", func(t *testing.T) {
 		here, there := cut(t)
@@ -317,11 +317,11 @@ func TestCarriersThatWereCutApart(t *testing.T) {
 		there.booth.atOnce("/v1/approvals", m{"proposal": there.booth.waits("/v1/corrections", there.void(1)), "withdraw": true})
 		here.approver.atOnce("/v1/approvals", m{"proposal": id})
 		there.heal(here)
-		there.officer.shows("/v1/approvals", true, id, `"contested"`)
+		there.officer.showsCode("/v1/approvals", true, id, `"contested"`)
 		if approved, contested := strayCounties(t, here.door), strayCounties(t, there.door); len(approved) != 0 || len(contested) != 1 {
 			t.Errorf("strays in %v where it is approved, and in %v where it is contested", approved, contested)
 		}
-		there.shows("/v1/tubes/TUBE1", true, `"live":false`)
+		there.showsCode("/v1/tubes/TUBE1", true, `"live":false`)
 	})
 }
 
@@ -362,11 +362,11 @@ func TestAnApprovalClearsNoPositiveThatItCouldNotSee(t *testing.T) {
 					t.Errorf("the approved row again: %s", a.body)
 				}
 			}
-			here.officer.shows(takenBack, c.earlier, "TUBE1")
+			here.officer.showsCode(takenBack, c.earlier, "TUBE1")
 			if here.heal(there); !c.void {
 				here.outcome(c.want)
 			}
-			here.officer.shows(takenBack, true, "TUBE1")
+			here.officer.showsCode(takenBack, true, "TUBE1")
 		})
 	}
 }
@@ -410,7 +410,7 @@ func TestObservingHoldsNothingBack(t *testing.T) {
 	c.test("positive")
 	c.lab2.atOnce("/v1/results", result("TUBE1", "lab", "lab-2", "revision", 2))
 	c.outcome("negative")
-	c.officerA.shows("/v1/tubes/TUBE1", true, c.someone(1))
+	c.officerA.showsCode("/v1/tubes/TUBE1", true, c.someone(1))
 	c.boothA.atOnce("/v1/corrections", c.void(1))
 }
 
@@ -422,7 +422,7 @@ func TestWhatWouldWaitIsRefusedUntilTheUpgradeIsFinished(t *testing.T) {
 	c.lab2.refused(422, "upgrade_unfinished", "POST", "/v1/results", result("TUBE1", "lab", "lab-2", "revision", 2))
 	c.lab.atOnce("/v1/results", result("TUBE1", "revision", 2))
 	c.outcome("negative")
-	c.officer.shows(takenBack, false, "TUBE1") // the fact bears no mark, so it came without an envelope
+	c.officer.showsCode(takenBack, false, "TUBE1") // the fact bears no mark, so it came without an envelope
 }
 
 func TestASiteListsItsTubesOfADay(t *testing.T) {
@@ -433,11 +433,11 @@ func TestASiteListsItsTubesOfADay(t *testing.T) {
 	c.booth.atOnce("/v1/registrations", c.swab(5, "tube", "TUBE4", "sampled_at", stamp(-13*time.Hour)))
 	path := "/v1/sites/" + siteB + "/tubes"
 	next := c.booth.ok("GET", path+"?limit=2", nil).str("next")
-	c.booth.shows(path+"?limit=2", true, "TUBE1", "TUBE2", c.someone(1), c.someone(2))
-	c.booth.shows(path+"?after="+next, true, "TUBE3")
-	c.booth.shows(path+"?after="+next, false, "TUBE2", "TUBE4", `"next"`)
-	c.officer.shows(path+"?day=2022-01-18", true, "TUBE4")
-	c.officerA.shows(path, false, "TUBE1")
+	c.booth.showsCode(path+"?limit=2", true, "TUBE1", "TUBE2", c.someone(1), c.someone(2))
+	c.booth.showsCode(path+"?after="+next, true, "TUBE3")
+	c.booth.showsCode(path+"?after="+next, false, "TUBE2", "TUBE4", `"next"`)
+	c.officer.showsCode(path+"?day=2022-01-18", true, "TUBE4")
+	c.officerA.showsCode(path, false, "TUBE1")
 	c.boothA.refused(403, "scope_forbidden", "GET", path, nil)
 	c.booth.refused(422, "invalid_day", "GET", path+"?day=today", nil)
 }
@@ -448,7 +448,7 @@ func TestAProposalSaysWhatEachOutcomeMeans(t *testing.T) {
 		c.booth.atOnce("/v1/registrations", c.swab(1, "pool", pool))
 		c.lab.atOnce("/v1/results", result("TUBE1", "outcome", "positive"))
 		id := c.booth.waits("/v1/corrections", c.void(1, "rebind", m{"person": c.someone(2)}))
-		c.approver.shows("/v1/approvals/"+id, true, `"finding_from":"`+was+`","finding_to":"none"`, `"finding_from":"none","finding_to":"`+was+`"`)
+		c.approver.showsCode("/v1/approvals/"+id, true, `"finding_from":"`+was+`","finding_to":"none"`, `"finding_from":"none","finding_to":"`+was+`"`)
 	}
 }
 
@@ -458,7 +458,7 @@ func TestAnOutcomeSaysWhereAndWhenItsSwabWasTaken(t *testing.T) {
 	c.booth.atOnce("/v1/registrations", c.swab(1, "sampled_at", stamp(-6*time.Hour)))
 	c.lab.atOnce("/v1/results", result("TUBE1", "outcome", "positive"))
 	path := "/v1/approvals/" + c.lab2.waits("/v1/results", result("TUBE1", "lab", "lab-2", "outcome", "negative", "revision", 2))
-	c.approver.shows(path, true, `"source":"`+siteB+`"`, `"sampled_at":"`+stamp(-6*time.Hour))
+	c.approver.showsCode(path, true, `"source":"`+siteB+`"`, `"sampled_at":"`+stamp(-6*time.Hour))
 }
 
 // Goal: the approver sees the numbers that a correction came with, masked, at either carrier.
@@ -471,8 +471,8 @@ func TestACorrectionByDocumentShowsItsMaskedNumbers(t *testing.T) {
 	path := "/v1/approvals/" + c.booth.waits("/v1/corrections", c.void(1, "person", nil, "document", document(wrong), "rebind", m{"document": document(right)}))
 	other.heal(c)
 	for _, approver := range []*door{c.approver, other.approver} {
-		approver.shows(path, true, `"number":"110***********002X","other_number":"110***********0011"`, `"number":"110***********0011"`)
-		approver.shows(path, false, wrong, right)
+		approver.showsCode(path, true, `"number":"110***********002X","other_number":"110***********0011"`, `"number":"110***********0011"`)
+		approver.showsCode(path, false, wrong, right)
 	}
 }
 
@@ -482,8 +482,8 @@ func TestACorrectedTimeOrPoolIsOneRow(t *testing.T) {
 		c.booth.atOnce("/v1/registrations", c.swab(1, "pool", 10))
 		c.lab.atOnce("/v1/results", result("TUBE1", "outcome", "positive"))
 		path := "/v1/approvals/" + c.booth.waits("/v1/corrections", c.void(1, "rebind", m{"person": c.someone(1), rebind[0].(string): rebind[1]}))
-		c.approver.shows(path, true, `"count":2`, `"finding_from":"pool_positive","finding_to":"`+becomes+`"`)
-		c.approver.shows(path, false, "not_in_tube", `"other"`)
+		c.approver.showsCode(path, true, `"count":2`, `"finding_from":"pool_positive","finding_to":"`+becomes+`"`)
+		c.approver.showsCode(path, false, "not_in_tube", `"other"`)
 	}
 }
 
@@ -493,7 +493,7 @@ func TestATownshipProposesAndItsCountyApproves(t *testing.T) {
 	c.lab.atOnce("/v1/results", result("TUBE1", "outcome", "positive"))
 	id := c.as("xu", township, "", access.Officer).waits("/v1/corrections", signed(c.void(1, "person", nil, "revision", 1), "xu"))
 	own := c.as("gao", township, "", access.Approver)
-	own.shows("/v1/approvals?for_me=true", false, id)
+	own.showsCode("/v1/approvals?for_me=true", false, id)
 	own.refused(403, "scope_forbidden", "POST", "/v1/approvals", m{"proposal": id})
 	c.outcome("positive")
 	c.approver.atOnce("/v1/approvals", m{"proposal": id})
@@ -514,7 +514,7 @@ func TestASiteThatACityOpensStaysItsCountys(t *testing.T) {
 		c := newCarrier(t, access.Enforce)
 		c.as("city", "520100", "", access.Officer).atOnce("/v1/sites", m{"site": site})
 		c.as("gy", division, site, access.Booth).atOnce("/v1/registrations", c.swab(1, "site", site))
-		c.officer.shows("/v1/tubes/TUBE1", true, c.someone(1))
+		c.officer.showsCode("/v1/tubes/TUBE1", true, c.someone(1))
 		if raw, err := c.api.Swabs(t.Context(), []byte(`["TUBE1"]`)); err != nil || !strings.Contains(string(raw), `"`+countyB+`"`) {
 			t.Errorf("%s: the swab is %s, %v", site, raw, err)
 		}
@@ -634,7 +634,7 @@ func TestAVoidThatWaitsNamesTheOtherSwabsToItsMaker(t *testing.T) {
 	if a := c.booth.ok("POST", "/v1/corrections", c.void(1)); !strings.Contains(string(a.body), `"remark":"other_swabs_voided"`) {
 		t.Errorf("its maker is told %s", a.body)
 	}
-	c.approver.shows("/v1/approvals/"+c.booth.waits("/v1/corrections", c.void(1)), true, "voided_swab")
+	c.approver.showsCode("/v1/approvals/"+c.booth.waits("/v1/corrections", c.void(1)), true, "voided_swab")
 }
 
 func TestAVoidSwabReturnsAloneOnlyAsItWas(t *testing.T) {

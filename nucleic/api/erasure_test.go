@@ -21,7 +21,7 @@ func TestAnErasureHidesAtOnce(t *testing.T) {
 	c.approver.atOnce("/v1/approvals", m{"proposal": id})
 	paths := []string{"/v1/tubes/TUBE1", "/v1/sites/" + siteB + "/tubes", "/v1/approvals/" + id}
 	for _, path := range paths {
-		c.officer.shows(path, true, c.someone(1), "wrong card")
+		c.officer.showsCode(path, true, c.someone(1), "wrong card")
 	}
 	person, _ := identity.ParsePerson(c.someone(1))
 	for shard := range c.proposer.Shards() {
@@ -30,8 +30,8 @@ func TestAnErasureHidesAtOnce(t *testing.T) {
 		}
 	}
 	for _, path := range paths {
-		c.officer.shows(path, false, c.someone(1), "wrong card")
-		c.officer.shows(path, true, c.someone(3), "positive")
+		c.officer.showsCode(path, false, c.someone(1), "wrong card")
+		c.officer.showsCode(path, true, c.someone(3), "positive")
 	}
 	if a := c.officerA.do("GET", paths[0], nil); a.str("code") != "scope_forbidden" {
 		t.Errorf("another county is told %s", a.body)
@@ -61,6 +61,6 @@ func TestAReasonKeepsNoNumber(t *testing.T) {
 	c.test("positive")
 	id := c.booth.waits("/v1/corrections", c.void(1, "reason", reason))
 	c.approver.atOnce("/v1/approvals", m{"proposal": id, "refuse": true, "reason": reason})
-	c.officer.shows("/v1/approvals/"+id, false, reason)
-	c.officer.shows("/v1/approvals/"+id, true, "it is 110***********002X")
+	c.officer.showsCode("/v1/approvals/"+id, false, reason)
+	c.officer.showsCode("/v1/approvals/"+id, true, "it is 110***********002X")
 }

@@ -29,8 +29,8 @@ func (p *poolText) UnmarshalJSON(raw []byte) error {
 	return nil
 }
 
-// known returns the pool, or an invalid value for the rules to reject.
-func (p poolText) known() nucleicpb.Pool {
+// parse returns the pool, or an invalid value for the rules to reject.
+func (p poolText) parse() nucleicpb.Pool {
 	pool, ok := nucleicpb.ParsePool(string(p))
 	if !ok {
 		return -1
@@ -38,71 +38,71 @@ func (p poolText) known() nucleicpb.Pool {
 	return pool
 }
 
-// who identifies a person in a row, by pseudonym or by document.
-type who struct {
+// personRef identifies a person in a row, by pseudonym or by document.
+type personRef struct {
 	Person   string             `json:"person"`
 	Document *identity.Document `json:"document"`
 
-	normalized identity.Document // set by known; empty for a pseudonym
+	normalized identity.Document // set by resolvePerson; empty for a pseudonym
 }
 
-// known resolves w to a pseudonym. The flags describe anomalies in the document.
-func (a *API) known(w *who) (p identity.Person, flags identity.Flags, bad *problem.Problem) {
+// resolvePerson resolves w to a pseudonym. The flags describe anomalies in the document.
+func (a *API) resolvePerson(w *personRef) (p identity.Person, flags identity.Flags, bad *problem.Problem) {
 	switch {
 	case w.Person == "" && w.Document == nil:
-		return p, 0, explain(whoIsMissing)
+		return p, 0, explain(personMissing)
 	case w.Person != "" && w.Document != nil:
-		return p, 0, explain(whoStandsTwice)
+		return p, 0, explain(personTwice)
 	case w.Document == nil:
 		p, err := identity.ParsePerson(w.Person)
 		if err != nil {
-			return p, 0, coded(err, "invalid_person")
+			return p, 0, withCode(err, "invalid_person")
 		}
 		return p, 0, nil
 	}
 	doc, flags, err := w.Document.Normalize()
 	if err != nil {
-		return p, 0, coded(err, invalidDocument)
+		return p, 0, withCode(err, invalidDocument)
 	}
 	w.normalized = doc
 	return a.hasher.Person(doc), flags, nil
 }
 
-// swabbed is like known, for the person of a new swab. It rejects a document of the wrong kind, which would file
-// the swab under a pseudonym that no gate or phone looks up.
-func (a *API) swabbed(w *who) (identity.Person, identity.Flags, *problem.Problem) {
-	person, flags, bad := a.known(w)
+// resolveSwabPerson is like resolvePerson, for the person of a new swab. It rejects a document of the wrong kind, which
+// would file the swab under a pseudonym that no gate or phone looks up.
+func (a *API) resolveSwabPerson(w *personRef) (identity.Person, identity.Flags, *problem.Problem) {
+	person, flags, bad := a.resolvePerson(w)
 	if flags.Has(identity.OtherKind) {
 		bad = explain(otherKind)
 	}
 	return person, flags, bad
 }
 
-// coded returns a shared package's error as a problem with this subsystem's code.
-func coded(err error, code problem.Code) *problem.Problem {
+// withCode returns a shared package's error as a problem with this subsystem's code.
+func withCode(err error, code problem.Code) *problem.Problem {
 	p := *problem.From(err)
 	p.Code = code
 	return &p
 }
 
-// ms converts a row's time to Unix milliseconds. The zero time means "not given", and becomes 0.
-func ms(t web.Time) int64 {
+// millis converts a row's time to Unix milliseconds. The zero time means "not given", and becomes 0.
+func millis(t web.Time) int64 {
 	if t.IsZero() {
 		return 0
 	}
 	return t.UnixMilli()
 }
 
-// or returns t in Unix milliseconds, or now if t was not given.
-func or(t web.Time, now int64) int64 {
+// millisOr returns t in Unix milliseconds, or now if t was not given.
+func millisOr(t web.Time, now int64) int64 {
 	if t.IsZero() {
 		return now
 	}
 	return t.UnixMilli()
 }
 
-// moment formats a time for a response. It returns nil if the time was not given.
-func moment(ms int64) *string {
+// formatMillis formats a time for a response. It returns nil if the time was not given.
+func formatMillis(ms int64) *string {
 	if ms == 0 {
 		return nil
 	}
@@ -119,8 +119,8 @@ func readOptional(r *http.Request, v any) error {
 	return web.ReadJSON(r, v)
 }
 
-// write reads the options and the JSON body of a write request.
-func write(r *http.Request, v any) (web.Options, error) {
+// readWrite reads the options and the JSON body of a write request.
+func readWrite(r *http.Request, v any) (web.Options, error) {
 	o, err := web.WriteOptions(r)
 	if err != nil {
 		return o, err

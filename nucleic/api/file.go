@@ -110,27 +110,27 @@ type FileWarning struct {
 // A file needs far more memory than any other request. So only a few file requests run at a time, which allows for
 // slow uploads and responses, and only one file is parsed at a time.
 const (
-	filesUnderWay = 4
-	fileWait      = 10 * time.Second // for each of the two semaphores
+	fileRequestsMax = 4
+	fileWait        = 10 * time.Second // for each of the two semaphores
 )
 
 // fileService parses files with bounded memory.
 type fileService struct {
 	read              FileReader
-	underWay, reading turns
+	requests, parsers semaphore
 }
 
 func newFileService(c Config) fileService {
 	if c.FileReader == nil {
 		c.FileReader = c.Files.Reader()
 	}
-	return fileService{read: c.FileReader, underWay: make(turns, filesUnderWay), reading: make(turns, 1)}
+	return fileService{read: c.FileReader, requests: make(semaphore, fileRequestsMax), parsers: make(semaphore, 1)}
 }
 
-// turns is a semaphore.
-type turns chan struct{}
+// semaphore is a semaphore.
+type semaphore chan struct{}
 
-func (t turns) run(ctx context.Context, fn func() error) error {
+func (t semaphore) run(ctx context.Context, fn func() error) error {
 	ctx, cancel := context.WithTimeout(ctx, fileWait)
 	defer cancel()
 	select {
@@ -174,7 +174,7 @@ func (a *API) serveFile(w http.ResponseWriter, r *http.Request, opt FileOptions)
 		}
 		opt.Tests = string(tests)
 	}
-	return a.files.underWay.run(r.Context(), func() error {
+	return a.files.requests.run(r.Context(), func() error {
 		file, err := web.Body(r)
 		if err != nil {
 			return err
@@ -189,7 +189,7 @@ func (a *API) serveFile(w http.ResponseWriter, r *http.Request, opt FileOptions)
 
 // answer parses a file and returns its content as JSON.
 func (s *fileService) answer(ctx context.Context, file []byte, opt FileOptions) (raw []byte, err error) {
-	err = s.reading.run(ctx, func() error {
+	err = s.parsers.run(ctx, func() error {
 		read, err := s.read(file, opt)
 		if problem.Is(err, problem.TooLarge) || problem.Is(err, problem.Malformed) || problem.Is(err, invalidProfile) {
 			return err

@@ -57,7 +57,7 @@ func (v *valueText) UnmarshalJSON(raw []byte) error {
 }
 
 func (a findingsAPI) reportOne(w http.ResponseWriter, r *http.Request) error {
-	return a.reportAlone(w, r, nucleicpb.KindFound, func(s *space, _ []byte) (row, error) {
+	return a.reportAlone(w, r, nucleicpb.KindFound, func(s *submission, _ []byte) (row, error) {
 		var in findingRow
 		if err := web.ReadJSON(r, &in); err != nil {
 			return row{}, err
@@ -71,10 +71,10 @@ func (a findingsAPI) reportMany(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a findingsAPI) check(w http.ResponseWriter, r *http.Request) error {
-	return a.judge(w, r, nucleicpb.KindFound, a.readFinding)
+	return a.serveDryRun(w, r, nucleicpb.KindFound, a.readFinding)
 }
 
-func (a findingsAPI) readFinding(s *space, raw []byte) (row, error) {
+func (a findingsAPI) readFinding(s *submission, raw []byte) (row, error) {
 	var in findingRow
 	if err := web.Decode(raw, &in); err != nil {
 		return row{}, err
@@ -82,7 +82,7 @@ func (a findingsAPI) readFinding(s *space, raw []byte) (row, error) {
 	return a.finding(s, &in), nil
 }
 
-func (a findingsAPI) finding(s *space, in *findingRow) row {
+func (a findingsAPI) finding(s *submission, in *findingRow) row {
 	status, ok := nucleicpb.ParseStatus(in.Status)
 	if !ok {
 		return row{Problem: explain(rules.InvalidStatus)}
@@ -91,16 +91,16 @@ func (a findingsAPI) finding(s *space, in *findingRow) row {
 		Disease: []byte(in.Disease), Test: []byte(in.Test), Value: []byte(in.Value), Unit: []byte(in.Unit),
 		Result: nucleicpb.Resulted{
 			Tube: []byte(in.Tube), Lab: []byte(in.Lab), Status: status, Outcome: outcomeOf(in.Outcome), Operator: []byte(in.Operator),
-			ReceivedAt: ms(in.ReceivedAt), TestedAt: ms(in.TestedAt), ReportedAt: ms(in.ReportedAt),
+			ReceivedAt: millis(in.ReceivedAt), TestedAt: millis(in.TestedAt), ReportedAt: millis(in.ReportedAt),
 		},
 	}}
 	return a.foundRow(s, f, in.DayOnly, &in.provenance)
 }
 
-func (a findingsAPI) foundRow(s *space, f *nucleicpb.Fact, dayOnly bool, from *provenance) row {
+func (a findingsAPI) foundRow(s *submission, f *nucleicpb.Fact, dayOnly bool, from *provenance) row {
 	res := &f.Found.Result
 	operator := string(res.Operator)
-	if bad := s.place(string(res.Lab), "", &operator); bad != nil {
+	if bad := s.authorize(string(res.Lab), "", &operator); bad != nil {
 		return row{Problem: bad}
 	}
 	res.Operator, f.Found.Digest = []byte(operator), nil
@@ -108,7 +108,7 @@ func (a findingsAPI) foundRow(s *space, f *nucleicpb.Fact, dayOnly bool, from *p
 		return row{Problem: bad}
 	}
 	a.noteLab(s, res)
-	return a.await(s, report{result: *res, finding: new(f.Found), dayOnly: dayOnly}, from)
+	return a.queueReport(s, report{result: *res, finding: new(f.Found), dayOnly: dayOnly}, from)
 }
 
 var errNoRules = problem.New(problem.Unavailable, "this carrier takes no other diseases yet: it is starting, or its upgrade is not finished; nothing was stored",
@@ -120,7 +120,7 @@ func lacksRules(rows []row) bool {
 }
 
 // diseaseRow is rowIn for a kind of fact that a leader of release 0.2 would reject as malformed.
-func (a findingsAPI) diseaseRow(s *space, tube []byte, d draft) row {
+func (a findingsAPI) diseaseRow(s *submission, tube []byte, d draft) row {
 	switch version := a.rulesVersion(); {
 	case version == 0:
 		return row{Problem: errNoRules}

@@ -187,7 +187,7 @@ func TestTheLabOfAFindingSeesItsTubeWithoutPeople(t *testing.T) {
 	c.booth.told("accepted", "/v1/registrations", c.rash(1))
 	c.lab.refused(403, "scope_forbidden", "GET", "/v1/tubes/TUBE1", nil)
 	c.lab.told("accepted", "/v1/findings", found())
-	c.lab.shows("/v1/tubes/TUBE1", false, c.someone(1))
+	c.lab.showsCode("/v1/tubes/TUBE1", false, c.someone(1))
 }
 
 func TestASealedTubeOfAnotherDiseaseTakesItsOwnPersonForCovid(t *testing.T) {

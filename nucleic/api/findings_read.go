@@ -50,8 +50,8 @@ func (a findingsAPI) tests(r *http.Request) ([]byte, error) {
 	out := []diseaseAnswer{}
 	for _, id := range slices.Sorted(maps.Keys(all[0].Documents)) {
 		if !slices.ContainsFunc(all, func(l *findings.Listing) bool { return l.Documents[id].Tests == nil }) {
-			calm := slices.ContainsFunc(all, func(l *findings.Listing) bool { return !l.Outbreaks.InForce(id, a.now()) })
-			out = append(out, diseaseAnswer{id, all[0].Documents[id], !calm})
+			lacksOutbreak := slices.ContainsFunc(all, func(l *findings.Listing) bool { return !l.Outbreaks.InForce(id, a.now()) })
+			out = append(out, diseaseAnswer{id, all[0].Documents[id], !lacksOutbreak})
 		}
 	}
 	return json.Marshal(map[string]any{"diseases": out})
@@ -106,7 +106,7 @@ func (a findingsAPI) showCounts(w http.ResponseWriter, r *http.Request) error {
 		if !ok {
 			return problem.New(problem.TooLarge, "these days have more than a million tests", "ask for fewer days at a time")
 		}
-		out.Counts, out.freshness = each(counts, answerCount), q.freshness()
+		out.Counts, out.freshness = mapSlice(counts, answerCount), q.freshness()
 		return nil
 	})
 	if err != nil {
@@ -206,8 +206,8 @@ func (a findingsAPI) showFindings(w http.ResponseWriter, r *http.Request) error 
 		v := q.view(a.shardOf(code))
 		l := rules.ReadLabel(v, code)
 		swabs, found := visibleSwabs(v, l), slices.Clone(l.Found)
-		if held := len(swabs); q.hides() {
-			if swabs, found = sharesOf(q, swabs, found); held > 0 && len(swabs)+len(found) == 0 && q.visit.Caller.Roles.Has(access.Officer) {
+		if held := len(swabs); q.hidesRows() {
+			if swabs, found = visibleParts(q, swabs, found); held > 0 && len(swabs)+len(found) == 0 && q.visit.Caller.Roles.Has(access.Officer) {
 				return asError(cmp.Or(q.refuse(), errOthers))
 			}
 		}
@@ -216,12 +216,12 @@ func (a findingsAPI) showFindings(w http.ResponseWriter, r *http.Request) error 
 		}
 		slices.SortStableFunc(found, func(a, b nucleicpb.Found) int { return cmp.Compare(a.Result.ReportedAt, b.Result.ReportedAt) })
 		var members []rules.Member
-		out.Swabs = each(swabs, func(s *nucleicpb.Specimen) specimenAnswer {
+		out.Swabs = mapSlice(swabs, func(s *nucleicpb.Specimen) specimenAnswer {
 			members = append(members, rules.Member{Registered: s.Registered, Live: !s.Void, Voided: l.VoidedAt(s.Person, s.SampledAt)})
 			return specimenAnswer{answerMember(&members[len(members)-1]), cmp.Or(string(s.Disease), nucleicpb.COVID19)}
 		})
-		out.Findings, out.freshness = each(found, func(m *nucleicpb.Found) reportAnswer { return answerReport(l, m) }), q.freshness()
-		return q.look(peopleOf(members))
+		out.Findings, out.freshness = mapSlice(found, func(m *nucleicpb.Found) reportAnswer { return answerReport(l, m) }), q.freshness()
+		return q.auditRead(peopleOf(members))
 	})
 	if err != nil {
 		return err
@@ -229,8 +229,8 @@ func (a findingsAPI) showFindings(w http.ResponseWriter, r *http.Request) error 
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 
-// sharesOf returns the swabs and findings of a barcode that the caller may see.
-func sharesOf(q *query, swabs []nucleicpb.Specimen, found []nucleicpb.Found) ([]nucleicpb.Specimen, []nucleicpb.Found) {
+// visibleParts returns the swabs and findings of a barcode that the caller may see.
+func visibleParts(q *query, swabs []nucleicpb.Specimen, found []nucleicpb.Found) ([]nucleicpb.Specimen, []nucleicpb.Found) {
 	c := q.visit.Caller
 	swabs = slices.DeleteFunc(swabs, func(s nucleicpb.Specimen) bool { return !c.Roles.Has(access.Officer) || !q.covers(&s.Registered) })
 	return swabs, slices.DeleteFunc(slices.Clone(found), func(m nucleicpb.Found) bool {
@@ -246,7 +246,7 @@ func answerReport(l *nucleicpb.Label, m *nucleicpb.Found) reportAnswer {
 	res := &m.Result
 	out := reportAnswer{
 		Disease: string(m.Disease), Test: string(m.Test), Lab: string(res.Lab), Status: res.Status.String(), Value: string(m.Value), Unit: string(m.Unit),
-		TestedAt: moment(res.TestedAt), ReportedAt: moment(res.ReportedAt), Verdict: l.VerdictOf(m).String(),
+		TestedAt: formatMillis(res.TestedAt), ReportedAt: formatMillis(res.ReportedAt), Verdict: l.VerdictOf(m).String(),
 	}
 	if res.Outcome.Known() {
 		out.Outcome = res.Outcome.String()

@@ -139,7 +139,7 @@ func TestOutsideAnOutbreakOnlyCountsAreKept(t *testing.T) {
 	a, b := newCarrier(t, access.Enforce), newCarrier(t, access.Enforce)
 	for _, c := range []*carrier{a, b} {
 		c.hears(measles)
-		c.lab.shows("/v1/tests", true, `"outbreak":false`, "48508-6", "麻疹")
+		c.lab.showsCode("/v1/tests", true, `"outbreak":false`, "48508-6", "麻疹")
 		c.booth.told("accepted counted", "/v1/registrations", c.rash(1))
 		c.lab.told("accepted counted", "/v1/findings", found("value", 21.5))
 		c.lab.told("duplicate", "/v1/findings", found("value", 21.5))
@@ -149,18 +149,18 @@ func TestOutsideAnOutbreakOnlyCountsAreKept(t *testing.T) {
 	a.counts("2022-01-19 measles swab 1", "2022-01-19 measles positive 1")
 
 	a.hears(outbreakOf(measles, time.Hour, 0))
-	a.lab.shows("/v1/tests", true, `"outbreak":true`)
+	a.lab.showsCode("/v1/tests", true, `"outbreak":true`)
 	a.lab.told("rejected swab_counted", "/v1/findings", found("value", 21.5))
 	a.booth.told("accepted", "/v1/registrations", a.rash(1))
 	a.lab.told("accepted", "/v1/findings", found("value", 21.5))
-	a.officer.shows("/v1/findings/tubes/TUBE1", true, `"verdict":"positive"`, `"value":"21.5","unit":"Ct"`, a.someone(1))
+	a.officer.showsCode("/v1/findings/tubes/TUBE1", true, `"verdict":"positive"`, `"value":"21.5","unit":"Ct"`, a.someone(1))
 	a.counts("2022-01-19 measles swab 1", "2022-01-19 measles positive 1")
 	a.lab.told("accepted counted", "/v1/findings", found("tube", "TUBE2", "received_at", nil, "tested_at", stamp(-32*24*time.Hour)))
 
 	a.hears(outbreakOf(measles, 0, time.Minute))
 	a.hears(outbreakOf(measles, time.Hour, 0)) // a display that is behind
 	a.hears()                                  // and one that was emptied
-	a.lab.shows("/v1/tests", true, `"outbreak":false`, "48508-6")
+	a.lab.showsCode("/v1/tests", true, `"outbreak":false`, "48508-6")
 	a.lab.told("accepted counted", "/v1/findings", found("tube", "TUBE2", "outcome", "negative"))
 	a.lab.told("accepted counted", "/v1/findings", found("tube", "TUBE2", "status", "withdrawn", "outcome", nil, "reported_at", stamp(0)))
 	a.lab.told("accepted", "/v1/findings", found("status", "corrected", "outcome", "negative", "reported_at", stamp(0)))
@@ -178,7 +178,7 @@ func TestWhatWasTakenBackBeforeAnOutbreakStaysSo(t *testing.T) {
 	c.booth.told("accepted", "/v1/registrations", c.rash(1))
 	c.lab.told("duplicate", "/v1/findings", found())
 	c.lab.told("accepted", "/v1/findings", correction)
-	c.officer.shows("/v1/findings/tubes/TUBE1", false, "positive")
+	c.officer.showsCode("/v1/findings/tubes/TUBE1", false, "positive")
 }
 
 func TestOneHandDoesNotClearAFinding(t *testing.T) {
@@ -197,7 +197,7 @@ func TestOneHandDoesNotClearAFinding(t *testing.T) {
 		c.lab2.told("accepted nothing_withdrawn", "/v1/findings", other("status", "withdrawn"))
 		c.lab2.told("conflict finding_conflict", "/v1/findings", other("status", "corrected", "outcome", "negative"))
 		c.lab2.told("accepted positive_stands", "/v1/findings", other("status", "withdrawn", "outcome", nil, "reported_at", stamp(0)))
-		c.lab2.shows("/v1/findings/tubes/TUBE1", false, "igg", c.someone(1))
+		c.lab2.showsCode("/v1/findings/tubes/TUBE1", false, "igg", c.someone(1))
 		c.officerA.refused(403, "scope_forbidden", "GET", "/v1/findings/tubes/TUBE1", nil)
 		rebind := c.void(1, "rebind", m{"person": c.someone(2)})
 		c.boothA.refused(403, "scope_forbidden", "POST", "/v1/corrections", rebind)
@@ -243,7 +243,7 @@ func TestASwabForAnotherDiseaseFillsItsTubeAndAwaitsNoResult(t *testing.T) {
 	c.booth.atOnce("/v1/boxes", m{"box": "B1", "tubes": []string{"TUBE2"}})
 	c.booth.atOnce("/v1/tubes/TUBE2/seal", m{})
 	c.booth.told("rejected tube_sealed", "/v1/registrations", c.rash(3, "tube", "TUBE2", "pool", "5"))
-	c.shows("/v1/worklists/registrations-without-result?older_than=0", false, "TUBE")
+	c.showsCode("/v1/worklists/registrations-without-result?older_than=0", false, "TUBE")
 	c.lab.told("accepted finding_unmatched", "/v1/findings", found("received_at", nil, "tested_at", stamp(-20*time.Hour)))
 }
 
@@ -252,7 +252,7 @@ func TestAfterTheEndOfCOVID19ItsRowsAreOnlyCounted(t *testing.T) {
 	c.test("negative")
 	ended := fmt.Sprintf(`"id":"covid-19","outbreaks":[{"id":"first","from":0,"until":%[1]d,"decided_at":%[1]d}]`, noon.UnixMilli())
 	c.hears(ended)
-	c.lab.shows("/v1/tests", false, "covid")
+	c.lab.showsCode("/v1/tests", false, "covid")
 	c.booth.told("duplicate", "/v1/registrations", c.swab(1))
 	c.lab.told("duplicate", "/v1/results", result("TUBE1"))
 	c.lab.told("accepted", "/v1/results", result("TUBE1", "status", "corrected", "outcome", "positive", "reported_at", stamp(0)))
@@ -270,7 +270,7 @@ func TestAfterTheEndOfCOVID19ItsRowsAreOnlyCounted(t *testing.T) {
 
 func TestATubeForAnotherDiseaseIsATubeLikeAny(t *testing.T) {
 	for name, try := range map[string]func(*carrier){
-		"its booth reads it": func(c *carrier) { c.booth.shows("/v1/tubes/TUBE1", true, c.someone(1), `"pool":"1"`) },
+		"its booth reads it": func(c *carrier) { c.booth.showsCode("/v1/tubes/TUBE1", true, c.someone(1), `"pool":"1"`) },
 		"no other reads it":  func(c *carrier) { c.boothA.refused(403, "scope_forbidden", "GET", "/v1/tubes/TUBE1", nil) },
 		"no other seals it":  func(c *carrier) { c.boothA.refused(403, "scope_forbidden", "POST", "/v1/tubes/TUBE1/seal", m{}) },
 		"it is full":         func(c *carrier) { c.booth.told("rejected tube_full", "/v1/registrations", c.swab(2, "pool", "1")) },
@@ -278,7 +278,7 @@ func TestATubeForAnotherDiseaseIsATubeLikeAny(t *testing.T) {
 		"a lab reads it once it has it": func(c *carrier) {
 			c.lab.refused(403, "scope_forbidden", "GET", "/v1/tubes/TUBE1", nil)
 			c.lab.atOnce("/v1/receptions", m{"lab": "lab-1", "tubes": []string{"TUBE1"}, "received_at": stamp(-3 * time.Hour)})
-			c.lab.shows("/v1/tubes/TUBE1", true, `"disease":"measles"`)
+			c.lab.showsCode("/v1/tubes/TUBE1", true, `"disease":"measles"`)
 		},
 		"one swab in both ways": func(c *carrier) {
 			c.booth.told("accepted", "/v1/registrations", c.swab(1, "pool", "1"))
@@ -326,7 +326,7 @@ func TestAProcessThatIsCatchingUpDoesNotSayThatThereIsNothing(t *testing.T) {
 	c := newCarrier(t, access.Enforce)
 	c.catchingUp = true
 	c.lab.refused(503, "unavailable", "GET", "/v1/tests", nil)
-	c.officer.shows("/v1/findings/counts", true, `"stale":true`)
+	c.officer.showsCode("/v1/findings/counts", true, `"stale":true`)
 	if raw, err := api.AssaySwabs(c.api)(t.Context(), []byte(`["TUBE1"]`)); err == nil {
 		t.Errorf("a middle store is told %s", raw)
 	}

@@ -65,7 +65,7 @@ func FuzzWrites(f *testing.F) {
 func plain(t *testing.T, h web.HandlerFunc) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if err := h(w, r); err != nil {
-			if p := coded(err); p == nil || p.Code == "" || p.Message == "" || p.Fix == "" || p.Status() >= 500 {
+			if p := withCode(err); p == nil || p.Code == "" || p.Message == "" || p.Fix == "" || p.Status() >= 500 {
 				t.Fatalf("%v", err)
 			}
 			return

@@ -17,8 +17,8 @@ import (
 
 // Bounds of GatherPools.
 const (
-	gatheredAfter = 10 * time.Minute // younger swabs have no result yet
-	gatherListed  = 250              // entries of the worklist in one call
+	gatherMinAge = 10 * time.Minute // younger swabs have no result yet
+	gatherListed = 250              // entries of the worklist in one call
 )
 
 // GatherPools scans one page of a shard's swabs without a result, and moves the swabs whose pool has a result
@@ -26,7 +26,7 @@ const (
 func (a *API) GatherPools(ctx context.Context, shard int, after []byte) (next []byte, err error) {
 	q := a.newQuery(ctx)
 	q.local = true
-	span := rules.RegistrationsWithoutResult.Range(a.now()-waitsFor.Milliseconds(), a.now()-gatheredAfter.Milliseconds())
+	span := rules.RegistrationsWithoutResult.Range(a.now()-waitingMax.Milliseconds(), a.now()-gatherMinAge.Milliseconds())
 	entries := span.List(q.view(shard), after, gatherListed)
 	if len(entries) == gatherListed {
 		next = entries[gatherListed-1].Place
@@ -37,7 +37,7 @@ func (a *API) GatherPools(ctx context.Context, shard int, after []byte) (next []
 			pools = append(pools, q.poolsUnder(e.Tube)...)
 		}
 	}
-	searches := each(pools, func(c *claim) *report { return &report{result: nucleicpb.Resulted{Tube: c.number()}} })
+	searches := mapSlice(pools, func(c *claim) *report { return &report{result: nucleicpb.Resulted{Tube: c.number()}} })
 	q.findCodes(searches)
 	var moves []*separation
 	for i, c := range pools {
@@ -48,7 +48,7 @@ func (a *API) GatherPools(ctx context.Context, shard int, after []byte) (next []
 	if err := q.close(); err != nil {
 		return after, err
 	}
-	return next, a.separate(&space{ctx: ctx, stores: true}, moves)
+	return next, a.separate(&submission{ctx: ctx, stores: true}, moves)
 }
 
 // mayHoldPartOfPool is a cheap filter that avoids reading the full history of most tubes.

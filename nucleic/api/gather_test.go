@@ -74,7 +74,7 @@ func TestAPoolThatAPartitionSplitsGetsOneResult(t *testing.T) {
 				for _, c := range []*carrier{unicom, mobile} {
 					c.wantPerson("TUBE1", 1, outcome)
 					c.wantPerson("TUBE1", 2, outcome)
-					c.shows(takenBack, false, "TUBE1")
+					c.showsCode(takenBack, false, "TUBE1")
 				}
 			})
 		}

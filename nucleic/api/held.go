@@ -53,7 +53,7 @@ func (a *API) ownerOf(r *report, cause string) string {
 	if cause == nucleicpb.CausePatient && r.site != "" {
 		return siteOwner(r.site)
 	}
-	if patient, flags, bad := a.known(&r.named); bad == nil && (flags&^identity.OtherKind).Doubt() == "" {
+	if patient, flags, bad := a.resolvePerson(&r.named); bad == nil && (flags&^identity.OtherKind).Doubt() == "" {
 		return patientOwner(patient[:])
 	}
 	if r.site != "" {
@@ -69,7 +69,7 @@ func needsOffice(m *nucleicpb.Resulted) bool {
 }
 
 // causeOfRejection returns the cause with which a rejected report is held, or "" if the rejection needs no task.
-func (s *space) causeOfRejection(code problem.Code) string {
+func (s *submission) causeOfRejection(code problem.Code) string {
 	switch code {
 	case numberAmbiguous:
 		return nucleicpb.CauseSites
@@ -88,7 +88,7 @@ func (s *space) causeOfRejection(code problem.Code) string {
 }
 
 // salvage keeps the readable fields of a result or finding that was rejected before it became a report.
-func (s *space) salvage(kind nucleicpb.Kind, raw []byte) {
+func (s *submission) salvage(kind nucleicpb.Kind, raw []byte) {
 	if n := len(s.reports); n > 0 && s.reports[n-1].row == s.row {
 		return
 	}
@@ -107,7 +107,7 @@ func (s *space) salvage(kind nucleicpb.Kind, raw []byte) {
 		if web.Decode(cells[name], &t) != nil {
 			return 0
 		}
-		return ms(t)
+		return millis(t)
 	}
 	if nucleicpb.NotNucleicAcid(text("method")) {
 		return
@@ -144,7 +144,7 @@ func likelyOutcome(text string) nucleicpb.Outcome {
 }
 
 // holdPositives returns the marker that stores the rejected positives among a request's reports, and tells their sender.
-func (a *API) holdPositives(s *space, o web.Options) marker {
+func (a *API) holdPositives(s *submission, o web.Options) marker {
 	return func(r *http.Request, _ []row, outcomes []web.Outcome) error {
 		var held []row
 		var rejected []*web.Outcome
@@ -183,7 +183,7 @@ func (a *API) holdPositives(s *space, o web.Options) marker {
 // refuseCounted rejects the held reports of diseases without an outbreak. They would open no task, and the
 // corrected row would be counted a second time.
 func (a *API) refuseCounted(ctx context.Context, held []row) error {
-	outcomes, err := a.try(ctx, held)
+	outcomes, err := a.dryRun(ctx, held)
 	for i := range outcomes {
 		if outcomes[i].Code == findings.Counted {
 			held[i].Problem = explain(heldBySender)
@@ -192,7 +192,7 @@ func (a *API) refuseCounted(ctx context.Context, held []row) error {
 	return err
 }
 
-func (a *API) heldRow(s *space, r *report, cause string) row {
+func (a *API) heldRow(s *submission, r *report, cause string) row {
 	m := a.heldResult(s, &r.result, a.ownerOf(r, cause), cause)
 	if r.finding == nil {
 		return a.rowOfReport(s, m, nil)
@@ -211,14 +211,14 @@ func rejectionOf(o *web.Outcome) *problem.Problem {
 }
 
 func waitingPositive(why *problem.Problem) *problem.Problem {
-	told := why.With("remark", positiveHeld)
-	told.Message += "; a POSITIVE or inconclusive result is waiting and colours nobody, so an office has a task until the row is sent again"
-	return told
+	remarked := why.With("remark", positiveHeld)
+	remarked.Message += "; a POSITIVE or inconclusive result is waiting and colours nobody, so an office has a task until the row is sent again"
+	return remarked
 }
 
 // heldResult builds a valid first result from the valid fields of a rejected result. Without a valid time it uses
 // the start of the current hour, so that a retry is a duplicate.
-func (a *API) heldResult(s *space, m *nucleicpb.Resulted, owner, cause string) *nucleicpb.Resulted {
+func (a *API) heldResult(s *submission, m *nucleicpb.Resulted, owner, cause string) *nucleicpb.Resulted {
 	now := a.now()
 	valid := func(at int64) int64 {
 		if at < rules.Epoch || at > now {
@@ -258,8 +258,8 @@ func (q *query) wasPlacedSince(code string, held *nucleicpb.Resulted) bool {
 	isCopy := func(r nucleicpb.Resulted) bool {
 		amends := !r.IsFirst() && r.TestedAt == held.TestedAt
 		sameTime := r.TestedAt == held.TestedAt || r.ReportedAt == held.TestedAt
-		isMended := hasNoTime && r.DoorAt > held.DoorAt && !nucleicpb.Stale(r.TestedAt, held.DoorAt)
-		repeats := r.Outcome == held.Outcome && (sameTime || isMended)
+		isRedated := hasNoTime && r.DoorAt > held.DoorAt && !nucleicpb.Stale(r.TestedAt, held.DoorAt)
+		repeats := r.Outcome == held.Outcome && (sameTime || isRedated)
 		return bytes.Equal(r.Lab, held.Lab) && (amends || repeats)
 	}
 	isOwner := func(owner string) bool { return isHeldFor(code, held, owner) || owner == suffixOf(code) }

@@ -33,7 +33,7 @@ func TestAPositiveInALabsOwnWordsIsHeld(t *testing.T) {
 			if strings.Contains(string(answer.body), "POSITIVE") != row.held {
 				t.Errorf("%s", answer.body)
 			}
-			c.shows("/v1/worklists/results-without-registration", row.held, "TUBE1-FAULT")
+			c.showsCode("/v1/worklists/results-without-registration", row.held, "TUBE1-FAULT")
 		})
 	}
 }

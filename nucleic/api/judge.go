@@ -14,23 +14,23 @@ import (
 // checkRegistrations is POST /v1/registrations/check.
 func (a *API) checkRegistrations(w http.ResponseWriter, r *http.Request) error {
 	alone := &aloneCheck{api: a}
-	return a.judge(w, r, nucleicpb.KindRegistered, alone.read, alone.mark)
+	return a.serveDryRun(w, r, nucleicpb.KindRegistered, alone.read, alone.mark)
 }
 
 // checkResults is POST /v1/results/check.
 func (a *API) checkResults(w http.ResponseWriter, r *http.Request) error {
-	return a.judge(w, r, nucleicpb.KindResulted, a.readResult)
+	return a.serveDryRun(w, r, nucleicpb.KindResulted, a.readResult)
 }
 
-// judge is a dry run: it responds with the outcomes that a batch would get now, and stores nothing.
-func (a *API) judge(w http.ResponseWriter, r *http.Request, kind nucleicpb.Kind, fromJSON func(s *space, raw []byte) (row, error), marks ...marker) error {
-	s := spaceOf(r)
+// serveDryRun is a dry run: it responds with the outcomes that a batch would get now, and stores nothing.
+func (a *API) serveDryRun(w http.ResponseWriter, r *http.Request, kind nucleicpb.Kind, fromJSON func(s *submission, raw []byte) (row, error), marks ...marker) error {
+	s := newSubmission(r)
 	s.stores = false
 	rows, err := a.rows(s, kind, fromJSON)
 	if err != nil {
 		return err
 	}
-	outcomes, err := a.try(r.Context(), rows)
+	outcomes, err := a.dryRun(r.Context(), rows)
 	if err != nil {
 		return err
 	}
@@ -50,8 +50,8 @@ func (a *API) judge(w http.ResponseWriter, r *http.Request, kind nucleicpb.Kind,
 	return web.WriteRows(w, nil, outcomes, explain)
 }
 
-// try validates rows as the replicas would, and commits nothing.
-func (a *API) try(ctx context.Context, rows []row) ([]web.Outcome, error) {
+// dryRun validates rows as the replicas would, and commits nothing.
+func (a *API) dryRun(ctx context.Context, rows []row) ([]web.Outcome, error) {
 	if lacksRules(rows) {
 		return nil, errNoRules
 	}

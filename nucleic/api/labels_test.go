@@ -182,7 +182,7 @@ func TestAnEarlierTripOfItsBoxGivesNoLabATube(t *testing.T) {
 		receive(c.lab, "lab-1", earlier)
 		c.booth.atOnce("/v1/registrations", c.swabAt(1, -7))
 		c.booth.atOnce("/v1/boxes", with(m{"box": "BOX1", "tubes": []string{"TUBE1"}}, "packed_at", packed))
-		c.shows("/v1/tubes/TUBE1", false, "lab-1")
+		c.showsCode("/v1/tubes/TUBE1", false, "lab-1")
 		c.lab.refused(403, "scope_forbidden", "GET", "/v1/tubes/TUBE1", nil)
 		receive(c.lab2, "lab-2", -3)
 		c.lab.waits("/v1/results", resultAt("negative", -1))
@@ -237,7 +237,7 @@ func TestAProposalShowsTheSwabOfItsOwnUse(t *testing.T) {
 	shown(c.lab2.waits("/v1/results", resultAt("negative", -2, "lab", "lab-2", "revision", 2)), "-5 positive negative")
 	shown(c.booth.waits("/v1/corrections", c.void(1, "rebind", m{"person": c.someone(1), "pool": 5})), "-30 negative none", "-5 positive pool_positive")
 	yesterday := c.booth.waits("/v1/corrections", c.void(1, "rebind", m{"person": c.someone(2), "sampled_at": stamp(-30 * time.Hour)}))
-	c.approver.shows("/v1/approvals/"+yesterday, false, `"path":"pool"`, `"path":"sampled_at"`)
+	c.approver.showsCode("/v1/approvals/"+yesterday, false, `"path":"pool"`, `"path":"sampled_at"`)
 }
 
 func TestCorrectionsOfALaterUseTakeNoPositiveBack(t *testing.T) {
@@ -248,10 +248,10 @@ func TestCorrectionsOfALaterUseTakeNoPositiveBack(t *testing.T) {
 	c.booth.atOnce("/v1/corrections", c.void(2, "rebind", m{"person": c.someone(3)}))
 	c.lab.atOnce("/v1/results", resultAt("invalid", -3))
 	c.lab.atOnce("/v1/results", resultAt("negative", -2, "revision", 2, "received_at", stamp(-4*time.Hour)))
-	c.officer.shows(takenBack, false, "TUBE1")
-	c.shows(takenBack, false, "TUBE1")
+	c.officer.showsCode(takenBack, false, "TUBE1")
+	c.showsCode(takenBack, false, "TUBE1")
 	c.lab.atOnce("/v1/results", resultAt("negative", -26, "status", "corrected", "reported_at", stamp(0)))
-	c.officer.shows(takenBack, true, "TUBE1")
+	c.officer.showsCode(takenBack, true, "TUBE1")
 }
 
 func TestALabelHasThePoolOfItsLastUse(t *testing.T) {
@@ -282,7 +282,7 @@ func TestOneExportReportsTwoUses(t *testing.T) {
 		for n, hours := range []time.Duration{first - 1, -3} {
 			c.booth.ok("POST", "/v1/registrations", c.swabAt(n, hours))
 		}
-		c.shows("/v1/tubes/TUBE1", false, "pending")
+		c.showsCode("/v1/tubes/TUBE1", false, "pending")
 	}
 }
 
@@ -306,14 +306,14 @@ func TestVoidingAUseLeavesTheOneBeforeAlone(t *testing.T) {
 	c.lab.atOnce("/v1/results", resultAt("negative", -26))
 	c.test("positive")
 	c.approver.atOnce("/v1/approvals", m{"proposal": c.booth.waits("/v1/corrections", c.void(1))})
-	c.shows("/v1/tubes/TUBE1", false, `"outcome":"conflict"`)
+	c.showsCode("/v1/tubes/TUBE1", false, `"outcome":"conflict"`)
 }
 
 func TestAPositiveWhoseSwabIsMovedBehindItIsAStray(t *testing.T) {
 	c := newCarrier(t, access.Enforce)
 	c.test("positive")
 	id := c.booth.waits("/v1/corrections", c.void(1, "rebind", m{"person": c.someone(1), "sampled_at": stamp(0)}))
-	c.approver.shows("/v1/approvals/"+id, true, `"finding_to":"none"`)
+	c.approver.showsCode("/v1/approvals/"+id, true, `"finding_to":"none"`)
 	c.approver.atOnce("/v1/approvals", m{"proposal": id})
 	if got := strayCounties(t, c.door); !slices.Equal(got, []string{countyB}) {
 		t.Errorf("strays in %v", got)
@@ -340,7 +340,7 @@ func TestAVoidRerunIsShownInItsOwnUse(t *testing.T) {
 	c.booth.atOnce("/v1/registrations", c.swabAt(2, -6))
 	c.lab.atOnce("/v1/results", resultAt("positive", -4, "received_at", received, "revision", 2))
 	c.lab.atOnce("/v1/corrections", m{"tube": "TUBE1", "lab": "lab-1", "outcome": "positive", "revision": 2, "reason": "wrong plate", "operator": "op"})
-	c.shows("/v1/tubes/TUBE1", true, `"results":[]`)
+	c.showsCode("/v1/tubes/TUBE1", true, `"results":[]`)
 	c.officer.lists(takenBack, 1)
 	c.lab.refused(422, rules.CorrectionUnclear, "POST", "/v1/results", resultAt("negative", -4, "status", "corrected"))
 }

@@ -17,20 +17,20 @@ import (
 const silentAfterHours = 24
 
 // noteLab records that a lab has sent a valid result. Dry runs and probes do not count.
-func (a *API) noteLab(s *space, m *nucleicpb.Resulted) {
-	if s.request == nil || bytes.Equal(m.Lab, s.heard) {
+func (a *API) noteLab(s *submission, m *nucleicpb.Resulted) {
+	if s.request == nil || bytes.Equal(m.Lab, s.lastNotedLab) {
 		return
 	}
 	if strings.HasSuffix(s.request.URL.Path, "/check") || synthetic.IsLabel(string(m.Tube)) {
 		return
 	}
-	s.heard = append(s.heard[:0], m.Lab...)
+	s.lastNotedLab = append(s.lastNotedLab[:0], m.Lab...)
 	a.labs.Note(string(m.Lab), labs.Heard{At: a.clock.Now().Truncate(time.Second), Division: s.division("")})
 }
 
 // listLabs is GET /v1/labs. An office sees the labs in its territory, and those that serve a wider territory.
 func (a *API) listLabs(w http.ResponseWriter, r *http.Request) error {
-	hours, err := number(r.URL.Query().Get("hours"), silentAfterHours, 0, hoursMax, invalidHours)
+	hours, err := intParam(r.URL.Query().Get("hours"), silentAfterHours, 0, hoursMax, invalidHours)
 	if err != nil {
 		return err
 	}

@@ -8,10 +8,10 @@ import (
 func TestALabIsSilentADayAfterItsLastResult(t *testing.T) {
 	everyShards(t, func(t *testing.T, d *door) {
 		d.ok("POST", "/v1/results", result("TUBE1"))
-		d.shows("/v1/labs", true, `"lab-1"`, `"silent":false`)
+		d.showsCode("/v1/labs", true, `"lab-1"`, `"silent":false`)
 		d.clock.Set(noon.Add(25 * time.Hour))
 		d.ok("POST", "/v1/results/check", m{"rows": []m{result("TUBE2")}})
-		d.shows("/v1/labs", true, `"silent":true`)
+		d.showsCode("/v1/labs", true, `"silent":true`)
 	})
 }
 
@@ -22,7 +22,7 @@ func TestSendersAreListedForADayAfterARejection(t *testing.T) {
 	for range 2 {
 		d.ok("POST", "/v1/results/batch", m{"rows": []m{result("TUBE1"), unreadable, unreadable}})
 	}
-	d.shows("/v1/senders", true, `"kind":"results"`, `"rows":4`, `"silent":[]`)
+	d.showsCode("/v1/senders", true, `"kind":"results"`, `"rows":4`, `"silent":[]`)
 	d.clock.Set(noon.Add(25 * time.Hour))
-	d.shows("/v1/senders", true, `"rejected":[]`, `"lab":"lab-1"`)
+	d.showsCode("/v1/senders", true, `"rejected":[]`, `"lab":"lab-1"`)
 }

@@ -26,7 +26,7 @@ func (a *API) newAppointments(c *Config) *appointments.Handler {
 		Seller: c.Seller, IsGuardian: c.IsGuardian, Intake: &a.intake, Clock: a.clock, ShardOf: a.shardOf,
 		Ready: a.takesAppointments, MayServe: a.mayServe, Outcomes: appointments.NewOutcomes(), Log: c.Log,
 		Identify: func(w appointments.Who) (identity.Person, error) {
-			p, _, bad := a.known(&who{Person: w.Person, Document: w.Document})
+			p, _, bad := a.resolvePerson(&personRef{Person: w.Person, Document: w.Document})
 			return p, asError(bad)
 		},
 	}
@@ -86,7 +86,7 @@ func (a *API) publishSites(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	outcomes = ofSites(outcomes)
+	outcomes = mergeSiteOutcomes(outcomes)
 	if changed := len(slices.DeleteFunc(slices.Clone(outcomes), func(o web.Outcome) bool { return o.Status != machine.Accepted })); changed > 0 {
 		web.Visit(r).Wrote(fmt.Sprintf("published %d sites", changed))
 	}
@@ -99,15 +99,15 @@ func (a *API) checkSites(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	outcomes, err := a.try(r.Context(), rows)
+	outcomes, err := a.dryRun(r.Context(), rows)
 	if err != nil {
 		return err
 	}
-	return web.WriteRows(w, nil, ofSites(outcomes), explain)
+	return web.WriteRows(w, nil, mergeSiteOutcomes(outcomes), explain)
 }
 
-// ofSites merges the two outcomes of each site into one.
-func ofSites(outcomes []web.Outcome) (sites []web.Outcome) {
+// mergeSiteOutcomes merges the two outcomes of each site into one.
+func mergeSiteOutcomes(outcomes []web.Outcome) (sites []web.Outcome) {
 	for both := range slices.Chunk(outcomes, 2) {
 		if both[0].Status == machine.Duplicate || both[1].Status == machine.Rejected {
 			both = both[1:]
@@ -193,7 +193,7 @@ func (q *query) listing(in *appointments.Listing, p *publication) (both [2]row, 
 	}
 	named := in.Division != ""
 	if !named {
-		in.Division = (&space{visit: q.visit}).division(q.officeOf(m.Site))
+		in.Division = (&submission{visit: q.visit}).division(q.officeOf(m.Site))
 		m.Division = []byte(in.Division)
 	}
 	public, bad := in.Fact()

@@ -49,7 +49,7 @@ func (a *API) chooseTubes(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	tubes, specimens, s := []string{}, map[int]*specimen{}, spaceOf(r)
+	tubes, specimens, s := []string{}, map[int]*specimen{}, newSubmission(r)
 	var codes [][]byte
 	var numbers []string
 	err = web.EachRow(r, MaxRows, func(_ int, raw []byte) error {
@@ -112,7 +112,7 @@ func (q *query) needsSuffixForResult(s *specimen) bool {
 	if !leadsBack && !s.looksUnused {
 		return false
 	}
-	isRival := func(o nucleicpb.Specimen) bool { return !o.Void && isOtherSitesOfLate(&o.Registered, &s.swab) }
+	isRival := func(o nucleicpb.Specimen) bool { return !o.Void && areCloseAtOtherSites(&o.Registered, &s.swab) }
 	return slices.ContainsFunc(q.siteTubesOf(string(s.number)), func(code []byte) bool {
 		return slices.ContainsFunc(q.label(code).Swabs, isRival)
 	})
@@ -154,17 +154,17 @@ func saysNumbersAreOwn(r *http.Request) (bool, error) {
 }
 
 // specimenOf returns nil if the row is invalid, or names a site that is not the caller's.
-func (a *API) specimenOf(s *space, in *batchRegistration) *specimen {
-	if in.Tube == "" || len(in.Tube) > rules.MaxTube || s.placeAtSite(in.Site, in.Division, &in.Operator) != nil {
+func (a *API) specimenOf(s *submission, in *batchRegistration) *specimen {
+	if in.Tube == "" || len(in.Tube) > rules.MaxTube || s.authorizeBooth(in.Site, in.Division, &in.Operator) != nil {
 		return nil
 	}
-	person, _, bad := a.known(&in.who)
+	person, _, bad := a.resolvePerson(&in.personRef)
 	if bad != nil {
 		return nil
 	}
 	return &specimen{
 		number: []byte(in.Tube), siteTube: []byte(nucleicpb.SiteTube(in.Site, in.Tube)),
-		swab:        nucleicpb.Registered{Person: person[:], Site: []byte(in.Site), SampledAt: or(in.SampledAt, a.now())},
+		swab:        nucleicpb.Registered{Person: person[:], Site: []byte(in.Site), SampledAt: millisOr(in.SampledAt, a.now())},
 		hasResult:   len(in.AloneAt) > 0,
 		resultTimes: slices.DeleteFunc(in.AloneAt, func(t *web.Time) bool { return t == nil }),
 	}
@@ -223,17 +223,17 @@ func mayBeTestOf(testedAt, sampledAt int64) bool {
 
 // reportsIn returns the results and findings of a label.
 func reportsIn(l *nucleicpb.Label) []nucleicpb.Resulted {
-	return append(each(l.Found, func(f *nucleicpb.Found) nucleicpb.Resulted { return f.Result }), l.Results...)
+	return append(mapSlice(l.Found, func(f *nucleicpb.Found) nucleicpb.Resulted { return f.Result }), l.Results...)
 }
 
 // competes reports whether a result could be about either of two sites' swabs. It could not if the label has a test
 // that has ended the earlier swab's use of the number.
 func competes(l *nucleicpb.Label, a, b *nucleicpb.Registered) bool {
-	return isOtherSitesOfLate(a, b) && !isTestedBetween(l, min(a.SampledAt, b.SampledAt), max(a.SampledAt, b.SampledAt))
+	return areCloseAtOtherSites(a, b) && !isTestedBetween(l, min(a.SampledAt, b.SampledAt), max(a.SampledAt, b.SampledAt))
 }
 
-// isOtherSitesOfLate reports whether two swabs are from different sites, and close enough that one test may follow both.
-func isOtherSitesOfLate(a, b *nucleicpb.Registered) bool {
+// areCloseAtOtherSites reports whether two swabs are from different sites, and close enough that one test may follow both.
+func areCloseAtOtherSites(a, b *nucleicpb.Registered) bool {
 	apart := max(a.SampledAt-b.SampledAt, b.SampledAt-a.SampledAt)
 	return !bytes.Equal(a.Site, b.Site) && apart <= swabAgeMax.Milliseconds()
 }
@@ -319,10 +319,10 @@ func (a *API) findTubes(w http.ResponseWriter, r *http.Request) error {
 		codes := q.codesOf(number, false)
 		for _, code := range codes {
 			t, ok := q.wholeTube(code)
-			if !ok || len(codes) > 1 && isVacated(t) || !q.trim(t) {
+			if !ok || len(codes) > 1 && isVacated(t) || !q.trimToVisible(t) {
 				continue
 			}
-			entry := foundTube{Tube: string(code), SampledAt: moment(firstSampled(t))}
+			entry := foundTube{Tube: string(code), SampledAt: formatMillis(firstSampled(t))}
 			if len(t.Members) > 0 {
 				entry.Site = string(t.Members[0].Site)
 			}

@@ -11,9 +11,9 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// numberedResult is a row of POST /v1/results/tubes: a result or finding that has a printed number and no swab beside it.
+// numberedResult is a row of POST /v1/results/tubes: a result or finding with a printed number, sent without its swab.
 type numberedResult struct {
-	who
+	personRef
 	Tube       string   `json:"tube"`
 	Lab        string   `json:"lab"`
 	Disease    string   `json:"disease"`
@@ -52,7 +52,7 @@ func (a *API) chooseResultTubes(w http.ResponseWriter, r *http.Request) error {
 			if one.ownSite = site; numbersAreOwn {
 				one.site = site
 			}
-			if patient, _, bad := a.known(&in.who); bad == nil {
+			if patient, _, bad := a.resolvePerson(&in.personRef); bad == nil {
 				one.patient = patient[:]
 			}
 			reports = append(reports, one)
@@ -88,7 +88,7 @@ func (in *numberedResult) report(row int) *report {
 	}
 	return &report{row: row, finding: finding, dayOnly: in.DayOnly, result: nucleicpb.Resulted{
 		Tube: []byte(in.Tube), Lab: []byte(in.Lab), Status: status, Outcome: outcomeOf(in.Outcome), Revision: max(in.Revision, 1),
-		TestedAt: ms(in.TestedAt), ReceivedAt: ms(in.ReceivedAt),
+		TestedAt: millis(in.TestedAt), ReceivedAt: millis(in.ReceivedAt),
 	}}
 }
 

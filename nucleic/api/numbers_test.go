@@ -124,11 +124,11 @@ func TestStaffFindTheirTubesByThePrintedNumber(t *testing.T) {
 	c.booth.told("accepted", "/v1/registrations", c.swab(2, "tube", atB))
 	c.booth.told("accepted", "/v1/registrations", c.swab(3, "tube", nucleicpb.SiteTube(siteB, "TUBE1-2")))
 	for name, each := range map[string]struct {
-		who  *door
-		want int
+		personRef *door
+		want      int
 	}{"the province": {c.door, 2}, "a county": {c.officerA, 1}, "a site": {c.booth, 1}, "a lab that has neither": {c.lab, 0}} {
-		found := each.who.ok("GET", "/v1/tubes?printed=TUBE1", nil).json["tubes"].([]any)
-		if len(found) != each.want || each.who == c.booth && found[0].(m)["tube"] != atB {
+		found := each.personRef.ok("GET", "/v1/tubes?printed=TUBE1", nil).json["tubes"].([]any)
+		if len(found) != each.want || each.personRef == c.booth && found[0].(m)["tube"] != atB {
 			t.Errorf("%s finds %v", name, found)
 		}
 	}

@@ -66,7 +66,7 @@ func (a *API) showOrigins(w http.ResponseWriter, r *http.Request) error {
 func (q *query) originsOf(t *rules.Tube, p identity.Person, from int64) (origins []originAnswer) {
 	for i := range t.Members {
 		if m := &t.Members[i]; m.Live && slices.Equal(m.Person, p[:]) {
-			origin := originAnswer{Tube: string(t.Code), SampledAt: moment(m.SampledAt), Labs: q.labsOf(t, m)}
+			origin := originAnswer{Tube: string(t.Code), SampledAt: formatMillis(m.SampledAt), Labs: q.labsOf(t, m)}
 			if m.SampledAt >= from {
 				origin.Site = q.unitName(m.Site)
 			}

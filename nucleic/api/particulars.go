@@ -30,7 +30,7 @@ type shardLookup struct {
 
 // sealParticulars encrypts a swab's personal details, for the commands added to s from now on. Until the upgrade
 // is finished it keeps nothing, because release 0.4 would never delete the details.
-func (a *API) sealParticulars(s *space, tube, person []byte, given particulars.Particulars) {
+func (a *API) sealParticulars(s *submission, tube, person []byte, given particulars.Particulars) {
 	s.sealed = s.sealed[:0]
 	if a.sealer == nil || given.Fields() == 0 || s.err != nil {
 		return

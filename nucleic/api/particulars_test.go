@@ -198,7 +198,7 @@ func TestParticularsExpireBeforeTheirSwab(t *testing.T) {
 			c.keeps(cardNamed)
 			c.sweep(story.lastDay + 1)
 			c.holdsNone()
-			c.officer.shows("/v1/tubes/TUBE1", true, c.person.String())
+			c.officer.showsCode("/v1/tubes/TUBE1", true, c.person.String())
 		})
 	}
 }

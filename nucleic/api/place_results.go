@@ -20,7 +20,7 @@ import (
 
 // provenance holds the optional fields of a result or finding that say whose specimen it is.
 type provenance struct {
-	who
+	personRef
 	Site string `json:"site"`
 	Held bool   `json:"held"` // the sender cannot vouch for the row
 }
@@ -31,16 +31,16 @@ type report struct {
 	result  nucleicpb.Resulted // its Tube is the number as it was sent
 	finding *nucleicpb.Found   // nil: COVID-19. Its Result is not used
 	dayOnly bool
-	named   who    // the patient as the row has them
-	patient []byte // nil: not named
-	site    string // "": not named
-	ownSite string // the sender's, which is only a default
-	refused bool   // the row is rejected already, and is kept for holdPositives
+	named   personRef // the patient as the row has them
+	patient []byte    // nil: not named
+	site    string    // "": not named
+	ownSite string    // the sender's, which is only a default
+	refused bool      // the row is rejected already, and is kept for holdPositives
 
-	codes  [][]byte    // the stored codes that the number may stand for
-	beside []*report   // the request's reports with this number
-	placed []byte      // the code that it was given
-	move   *separation // the move that must be committed before that code is safe; may be nil
+	codes      [][]byte    // the stored codes that the number may stand for
+	sameNumber []*report   // the request's reports with this number
+	placed     []byte      // the code that it was given
+	move       *separation // the move that must be committed before that code is safe; may be nil
 }
 
 // claim is a live swab that a report may belong to.
@@ -50,14 +50,14 @@ type claim struct {
 	label *nucleicpb.Label
 }
 
-// await queues a validated report until placeReports builds its row.
-func (a *API) await(s *space, r report, from *provenance) row {
+// queueReport queues a validated report until placeReports builds its row.
+func (a *API) queueReport(s *submission, r report, from *provenance) row {
 	if from.Person != "" || from.Document != nil {
-		person, _, bad := a.known(&from.who)
+		person, _, bad := a.resolvePerson(&from.personRef)
 		if bad != nil {
 			return row{Problem: bad}
 		}
-		r.named, r.patient = from.who, person[:]
+		r.named, r.patient = from.personRef, person[:]
 	}
 	r.row, r.site, r.refused = s.row, from.Site, from.Held
 	s.reports = append(s.reports, r)
@@ -68,7 +68,7 @@ func (a *API) await(s *space, r report, from *provenance) row {
 }
 
 // placeReports fills in the rows of the reports that a request has left in s.
-func (a *API) placeReports(s *space, rows []row) error {
+func (a *API) placeReports(s *submission, rows []row) error {
 	var reports []*report
 	routine := true
 	for i := range s.reports {
@@ -91,7 +91,7 @@ func (a *API) placeReports(s *space, rows []row) error {
 	if err != nil || moves == nil || !s.stores {
 		return err
 	}
-	synced := a.syncShards(s.ctx, each(moves, func(m **separation) int { return a.shardOf((*m).from) }))
+	synced := a.syncShards(s.ctx, mapSlice(moves, func(m **separation) int { return a.shardOf((*m).from) }))
 	q = a.newQuery(s.ctx)
 	q.mayMove = true
 	if moves, err = q.placeAll(s, reports, rows); err != nil {
@@ -109,7 +109,7 @@ func (a *API) placeReports(s *space, rows []row) error {
 }
 
 // placeAll fills in the reports' rows, and closes the query. It returns the moves that the rows rely on.
-func (q *query) placeAll(s *space, reports []*report, rows []row) (moves []*separation, _ error) {
+func (q *query) placeAll(s *submission, reports []*report, rows []row) (moves []*separation, _ error) {
 	q.findCodes(reports)
 	for _, r := range reports {
 		r.move = nil
@@ -129,7 +129,7 @@ func (r *report) isRoutine() bool {
 	return r.result.Outcome == nucleicpb.OutcomeNegative && r.result.IsFirst() && r.patient == nil && r.site == "" && !r.dayOnly
 }
 
-func (q *query) reportRow(s *space, r *report) row {
+func (q *query) reportRow(s *submission, r *report) row {
 	code, bad := q.place(r)
 	if bad != nil {
 		return row{Problem: bad}
@@ -152,7 +152,7 @@ func (q *query) reportRow(s *space, r *report) row {
 }
 
 // rowOfReport turns a validated result into a row. If finding is not nil, the row is a finding with that result.
-func (a *API) rowOfReport(s *space, m *nucleicpb.Resulted, finding *nucleicpb.Found) row {
+func (a *API) rowOfReport(s *submission, m *nucleicpb.Resulted, finding *nucleicpb.Found) row {
 	switch {
 	case finding != nil:
 		found := *finding
@@ -190,7 +190,7 @@ func (q *query) findCodes(reports []*report) {
 		}
 	}
 	for i, r := range reports {
-		r.beside = byNumber[numbers[i]]
+		r.sameNumber = byNumber[numbers[i]]
 		r.codes = q.codesOf(numbers[i], anyDisease)
 		all = append(all, r.codes...)
 	}
@@ -349,11 +349,11 @@ func (q *query) claimsOn(r *report) []claim {
 // rejected if other people have a swab where the patient's should be. It returns nil, nil if the caller must place
 // the report as if it named no patient.
 func (q *query) placeByPatient(r *report, site string, claims []claim) ([]byte, *problem.Problem) {
-	open := slices.DeleteFunc(slices.Clone(claims), r.isOverFor)
+	open := slices.DeleteFunc(slices.Clone(claims), r.isEarlierUse)
 	own := slices.DeleteFunc(slices.Clone(open), func(c claim) bool { return !bytes.Equal(c.Person, r.patient) })
 	if len(own) > 0 {
 		swab := latest(own)
-		return q.follow(r, swab, func(o *nucleicpb.Registered) bool { return !swab.isPoolMateOf(o) && !bytes.Equal(o.Person, r.patient) })
+		return q.codeOfClaim(r, swab, func(o *nucleicpb.Registered) bool { return !swab.isPoolMateOf(o) && !bytes.Equal(o.Person, r.patient) })
 	}
 	waiting := patientCode(r.result.Tube, r.patient)
 	if r.hasCode(waiting) && r.isStoredIn(q.label(waiting)) {
@@ -395,7 +395,7 @@ func (q *query) placeAtSite(r *report, site string, claims []claim) ([]byte, *pr
 	} else if last := latest(own); slices.ContainsFunc(own, func(c claim) bool { return r.mayBeOfBacklog(c, last) }) {
 		return nil, explain(numberAmbiguous)
 	}
-	return q.follow(r, latest(own), func(o *nucleicpb.Registered) bool { return string(o.Site) != site })
+	return q.codeOfClaim(r, latest(own), func(o *nucleicpb.Registered) bool { return string(o.Site) != site })
 }
 
 // mayBeOfBacklog reports whether a first result may be of an untested swab whose number its site has used again.
@@ -410,12 +410,12 @@ func (r *report) mayBeOfBacklog(c, last claim) bool {
 	bringsItsTest := func(o *report) bool {
 		return o.site == r.site && !nucleicpb.Stale(c.SampledAt, o.result.TestedAt) && nucleicpb.Stale(last.SampledAt, o.testedBy(0))
 	}
-	return !slices.ContainsFunc(reportsIn(c.label), isItsTest) && !slices.ContainsFunc(r.beside, bringsItsTest)
+	return !slices.ContainsFunc(reportsIn(c.label), isItsTest) && !slices.ContainsFunc(r.sameNumber, bringsItsTest)
 }
 
-// follow returns the code of the swab that a report names. isOther selects the swabs for which the report must not
+// codeOfClaim returns the code of the swab that a report names. isOther selects the swabs for which the report must not
 // count. If such a swab shares the code, follow sets r.move to separate the two, or rejects the report if it cannot.
-func (q *query) follow(r *report, swab claim, isOther func(*nucleicpb.Registered) bool) ([]byte, *problem.Problem) {
+func (q *query) codeOfClaim(r *report, swab claim, isOther func(*nucleicpb.Registered) bool) ([]byte, *problem.Problem) {
 	isSharing := r.reaches(swab, isOther, q.api.now())
 	if isDue := isSharing || q.mayMeetNextSwab(r, swab); q.mayMove && (isDue || q.mayMeetUnseenSwab(swab)) {
 		if r.move = q.moveOf(r, swab); r.move != nil {
@@ -440,7 +440,7 @@ func (q *query) placeByNumber(r *report, claims []claim) ([]byte, *problem.Probl
 	}
 	last := latest(claims)
 	isRival := func(c claim) bool {
-		mayBeRerun := !r.result.IsFirst() && !bytes.Equal(c.code, last.code) && isOtherSitesOfLate(&c.Registered, &last.Registered)
+		mayBeRerun := !r.result.IsFirst() && !bytes.Equal(c.code, last.code) && areCloseAtOtherSites(&c.Registered, &last.Registered)
 		return mayBeRerun || competes(c.label, &c.Registered, &last.Registered)
 	}
 	if slices.ContainsFunc(claims, isRival) {
@@ -452,18 +452,18 @@ func (q *query) placeByNumber(r *report, claims []claim) ([]byte, *problem.Probl
 // codeOfTest returns the one code under which the lab has stored the report's test, or nil. A repeat or an
 // amendment goes there. A code without swabs counts only with orEmpty, and only if no other has the test.
 func (q *query) codeOfTest(r *report, orEmpty bool) []byte {
-	var filled, empty [][]byte
+	var filled, emptyReader [][]byte
 	for _, code := range r.codes {
 		switch label := q.label(code); {
 		case !r.isStoredIn(label):
 		case len(label.Swabs) > 0:
 			filled = append(filled, code)
 		case !nucleicpb.IsHeldCode(string(code)) || r.result.Status == nucleicpb.StatusWithdrawn:
-			empty = append(empty, code)
+			emptyReader = append(emptyReader, code)
 		}
 	}
 	if filled == nil && orEmpty {
-		filled = empty
+		filled = emptyReader
 	}
 	if len(filled) != 1 {
 		return nil
@@ -478,16 +478,16 @@ func (r *report) waitingCode(site string) []byte {
 // openClaimsOf lists a site's claims that the report may be about.
 func (r *report) openClaimsOf(site string, claims []claim) (open []claim) {
 	for _, c := range claims {
-		if string(c.Site) == site && !r.isOverFor(c) {
+		if string(c.Site) == site && !r.isEarlierUse(c) {
 			open = append(open, c)
 		}
 	}
 	return open
 }
 
-// isOverFor reports whether a swab is too old for the report and already has a result. The report is then about a
+// isEarlierUse reports whether a swab is too old for the report and already has a result. The report is then about a
 // later use of the number.
-func (r *report) isOverFor(c claim) bool {
+func (r *report) isEarlierUse(c claim) bool {
 	if r.mayBeOf(c.SampledAt) || !r.result.IsFirst() || r.isStoredIn(c.label) {
 		return false
 	}

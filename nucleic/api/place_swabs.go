@@ -25,7 +25,7 @@ type filling struct {
 //
 // It reads the local replica, and treats an unreadable replica as empty, because a booth must not wait for a
 // quorum. If two sites' swabs still end up under one code, separate splits them later.
-func (a *API) placeSwabs(s *space, rows []row) {
+func (a *API) placeSwabs(s *submission, rows []row) {
 	p := a.newPeeker()
 	defer p.release()
 	fillings := p.fillingsOf(rows)
@@ -200,7 +200,7 @@ func (q *query) codeOfSwab(f *filling, swab nucleicpb.Registered, placed map[str
 }
 
 // moveSwab changes the tube code of a row. f is the decoded row.
-func (a *API) moveSwab(s *space, one *row, f *nucleicpb.Fact, code []byte) {
+func (a *API) moveSwab(s *submission, one *row, f *nucleicpb.Fact, code []byte) {
 	var moved draft
 	switch f.Kind {
 	case nucleicpb.KindRegistered:

@@ -10,10 +10,10 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// Codes of rows that the door refuses before the rules see them.
+// Codes of rows that the API refuses before the rules see them.
 const (
-	whoIsMissing    = "person_missing"
-	whoStandsTwice  = "person_twice"
+	personMissing   = "person_missing"
+	personTwice     = "person_twice"
 	invalidDocument = "invalid_document"
 	wrongKind       = "wrong_kind"
 	notNucleicAcid  = "not_nucleic_acid"
@@ -30,18 +30,16 @@ const (
 	// The remark of a rejected row that has become a task.
 	positiveHeld = "positive_held"
 
-	// Rows that were accepted though the number of their document is odd
-	// (identity.Flags).
+	// Warnings on accepted rows whose document number is doubtful (identity.Flags).
 	checkDigit = "check_digit"
 	birthDate  = "birth_date"
 )
 
-// words is what happened, and what to do about it.
-type words struct{ message, fix string }
+// explanation says what happened, and what to do about it.
+type explanation struct{ message, fix string }
 
-// table has the words of every code of this subsystem. Codes are stable; the
-// words may be improved at any time.
-var table = map[string]words{
+// explanations holds the text of every code of this subsystem. Codes are stable; the texts may be improved at any time.
+var explanations = map[string]explanation{
 	rules.Malformed:        {"the row is not one of this system's facts", "build it from nucleic.proto, or send JSON"},
 	rules.InvalidTube:      {"the tube's code is missing or not 4 to 32 letters, digits or hyphens", "scan the barcode on the tube again"},
 	rules.InvalidPerson:    {"the person is not a pseudonym of this system", "send the person as answers of this system give it, or send the document instead"},
@@ -118,8 +116,8 @@ var table = map[string]words{
 	heldBySender:    {"the sender has marked the row as held, so it counts for nobody", "mend the row, and send it again without held"},
 
 	invalidDay:      {"day is not a date", "send one such as day=2026-03-12, or leave it out for today"},
-	whoIsMissing:    {"the row says neither person nor document", "send one of them"},
-	whoStandsTwice:  {"the row says both person and document", "send one of them"},
+	personMissing:   {"the row says neither person nor document", "send one of them"},
+	personTwice:     {"the row says both person and document", "send one of them"},
 	invalidDocument: {"the document cannot be read", "check kind and number"},
 	checkDigit:      {"the row was accepted, but the document's check digit does not fit its number", "compare the number with the document; if it was typed wrong, give the swab to the right number with a correction"},
 	otherKind:       {"the number is that of another kind of document, so the swab would not count for its holder; it was not stored", "send residence_permit for a number that begins with 810000, 820000 or 830000, foreign_permanent if it begins with 9, and resident for an identity card"},
@@ -132,10 +130,10 @@ var table = map[string]words{
 	invalidAfter:    {"after is not a place in this worklist", "send the value of next from the page before"},
 }
 
-// problems are made once: a refusal under load must cost nothing.
+// problems holds a ready-made problem for each code, so that a refusal under load allocates nothing.
 var problems = func() map[string]*problem.Problem {
-	out := make(map[string]*problem.Problem, len(table))
-	for code, w := range table {
+	out := make(map[string]*problem.Problem, len(explanations))
+	for code, w := range explanations {
 		out[code] = problem.New(problem.Code(code), w.message, w.fix)
 	}
 	for _, r := range slices.Concat(retention.Refusals, findings.Refusals) {
@@ -144,7 +142,7 @@ var problems = func() map[string]*problem.Problem {
 	return out
 }()
 
-// explain finds the words of a code.
+// explain returns the problem for a code, or nil for an unknown code.
 func explain(code string) *problem.Problem {
 	if id, waits := rules.Awaited(code); waits {
 		p := problem.New(rules.AwaitsApproval, "waits for a second person, and is not in force until "+id+" is approved",

@@ -68,10 +68,10 @@ type changeAnswer struct {
 	To   string `json:"to,omitempty"`
 }
 
-// shownOf lists the people whose outcomes the caller may see in a proposal. A proposer must not learn about
-// another party's tube this way.
-func (q *query) shownOf(p *proposal) []identity.Person {
-	if q.oversees(p) || q.isLabOf(p.tube) || len(p.swabs) > 0 && !slices.ContainsFunc(p.swabs, func(m rules.Member) bool { return !q.mends(&m.Registered) }) {
+// visiblePeople lists the people whose outcomes the caller may see in a proposal. A proposer must not learn about another
+// party's tube this way.
+func (q *query) visiblePeople(p *proposal) []identity.Person {
+	if q.oversees(p) || q.isLabOf(p.tube) || len(p.swabs) > 0 && !slices.ContainsFunc(p.swabs, func(m rules.Member) bool { return !q.mayCorrectSwab(&m.Registered) }) {
 		return p.people()
 	}
 	return nil
@@ -79,12 +79,12 @@ func (q *query) shownOf(p *proposal) []identity.Person {
 
 func (q *query) answerProposal(p *proposal, now int64) proposalAnswer {
 	out := proposalAnswer{
-		Proposal: string(p.ID), By: string(p.By), At: moment(p.ProposedAt), Until: moment(p.Until()), State: p.State(now),
+		Proposal: string(p.ID), By: string(p.By), At: formatMillis(p.ProposedAt), Until: formatMillis(p.Until()), State: p.State(now),
 		Role: access.Approver.String(), Scopes: q.officesOf(p), MayApprove: q.mayApprove(p, now),
 		Totals: []totalAnswer{{kindOf(p.change), 1}}, Facts: []factAnswer{answerChange(p)},
 	}
 	out.ByRevoked = out.State == rules.Waiting && q.visit.RevokedSince(out.By, time.UnixMilli(p.ProposedAt))
-	shown := q.shownOf(p)
+	shown := q.visiblePeople(p)
 	for _, e := range joinMoves(p.EffectsIn(p.tube)) {
 		if slices.Contains(shown, e.Person) {
 			one := factAnswer{
@@ -109,7 +109,7 @@ func (q *query) answerProposal(p *proposal, now int64) proposalAnswer {
 	}
 	out.Count = len(out.Facts)
 	for _, d := range p.Decisions {
-		out.DecidedAt, out.Reason = moment(d.DecidedAt), cmp.Or(out.Reason, string(d.Reason))
+		out.DecidedAt, out.Reason = formatMillis(d.DecidedAt), cmp.Or(out.Reason, string(d.Reason))
 		switch d.Decision {
 		case nucleicpb.DecisionApproved:
 			out.ApprovedBy = string(d.By)
@@ -130,7 +130,7 @@ type move struct {
 
 // joinMoves merges two effects if a person loses one swab and gains another, as when a swab's time or pool is corrected.
 func joinMoves(effects []rules.Effect) []move {
-	moves := each(effects, func(e *rules.Effect) move { return move{*e, e.Pool} })
+	moves := mapSlice(effects, func(e *rules.Effect) move { return move{*e, e.Pool} })
 	at := slices.IndexFunc(moves, func(m move) bool { return m.Was == rules.NotInTube }) // a change binds one swab at most
 	if at < 0 {
 		return moves
@@ -170,7 +170,7 @@ func finding(o nucleicpb.Outcome, pool nucleicpb.Pool) string {
 
 // officesOf lists the counties where the people concerned were swabbed.
 func (q *query) officesOf(p *proposal) []string {
-	offices := each(p.swabs, func(m *rules.Member) string {
+	offices := mapSlice(p.swabs, func(m *rules.Member) string {
 		office := q.countyOf(&m.Registered)
 		return cmp.Or(office[:min(len(office), countyDigits)], "province")
 	})
@@ -230,7 +230,7 @@ func answerChange(p *proposal) factAnswer {
 }
 
 func momentText(ms int64) string {
-	if text := moment(ms); text != nil {
+	if text := formatMillis(ms); text != nil {
 		return *text
 	}
 	return ""

@@ -26,24 +26,24 @@ var (
 
 // publication holds the values that the rows of one batch share.
 type publication struct {
-	life  uint64
-	at    int64 // when they were first sent
-	aged  bool  // the sender gave the batch's age
-	apart bool  // the other carrier is unreachable
+	life        uint64 // the incarnation of this carrier's raft group for bookings
+	at          int64  // when the rows were first sent
+	hasAge      bool   // the sender gave the batch's age
+	partitioned bool   // the other carrier is unreachable
 }
 
 // publicationOf takes an age in place of a time, so that the sender's clock need not be right.
 func (a *API) publicationOf(r *http.Request) (*publication, error) {
-	said := r.URL.Query().Get("age")
-	age, err := time.ParseDuration(cmp.Or(said, "0s"))
+	ageParam := r.URL.Query().Get("age")
+	age, err := time.ParseDuration(cmp.Or(ageParam, "0s"))
 	if err != nil || age < 0 {
 		return nil, errBatchAge
 	}
-	p := &publication{at: a.now() - age.Milliseconds(), aged: said != ""}
+	p := &publication{at: a.now() - age.Milliseconds(), hasAge: ageParam != ""}
 	if p.life, err = a.appointments.Seller.Life(r.Context()); err != nil {
 		return nil, err
 	}
-	p.apart = a.appointments.Seller.ApartNow(r.Context())
+	p.partitioned = a.appointments.Seller.PartitionedNow(r.Context())
 	return p, nil
 }
 
@@ -52,20 +52,20 @@ func (p *publication) order(q *query, opening *nucleicpb.SiteOpened, public *boo
 	owner, opened := rules.ReadSite(q.view(q.api.shardOf(opening.Site)), opening.Site)
 	held := booking.Site(q.view(booking.Shard), public.Site)
 	// Ignore a change dated in the future, which would otherwise block the site until then.
-	since := func(at int64) bool { return p.at < at && at <= q.api.now() }
-	overtaken, moves := held != nil && since(held.At), !bytes.Equal(owner.Division, opening.Division)
+	isLater := func(at int64) bool { return p.at < at && at <= q.api.now() }
+	changedSince, moves := held != nil && isLater(held.At), !bytes.Equal(owner.Division, opening.Division)
 	switch {
 	case len(public.Week) == 0 && !opened && held == nil:
 		return errSiteUnknown
-	case overtaken && !booking.SameSite(held, public), moves && since(owner.OpenedAt):
+	case changedSince && !booking.SameSite(held, public), moves && isLater(owner.OpenedAt):
 		return errSiteChanged
-	case p.apart && len(owner.Division) >= countyDigits && !access.Above(string(owner.Division[:countyDigits]), public.Division):
+	case p.partitioned && len(owner.Division) >= countyDigits && !access.Above(string(owner.Division[:countyDigits]), public.Division):
 		return errNotMoved
 	case moves:
 		opening.OpenedAt = max(p.at, owner.OpenedAt+1)
 	}
 	public.Life = p.life
-	if (p.aged || p.apart) && !overtaken { // an earlier change may still arrive
+	if (p.hasAge || p.partitioned) && !changedSince { // an earlier change may still arrive
 		public.At = p.at
 	}
 	return nil

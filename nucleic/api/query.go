@@ -14,16 +14,16 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// query is what one request reads: a view of each shard that it touches, opened at first use.
+// query holds one request's reads: a view of each shard that it touches, opened at first use.
 type query struct {
 	api     *API
 	ctx     context.Context
 	visit   *access.Visit
 	views   map[int]machine.View
-	local   bool // it reads this process's own copy, and asks no majority
+	local   bool // read the local replica, without asking a quorum
 	mayMove bool // placing a report may rely on a move of its specimen
 	stale   bool
-	err     error // of the first view that did not open; its shard reads as empty
+	err     error // from the first view that failed to open; its shard reads as empty
 
 	offices   map[string]string // by site; the swabs of a query share a few sites
 	labels    map[string]*nucleicpb.Label
@@ -34,14 +34,14 @@ func (a *API) newQuery(ctx context.Context) *query {
 	return &query{api: a, ctx: ctx, views: map[int]machine.View{}}
 }
 
-// read runs fn over a query. A view that failed goes before what fn concluded without it.
+// read runs fn with a new query. The error of a failed view takes precedence over fn's, because fn then saw no data.
 func (a *API) read(r *http.Request, fn func(*query) error) error {
 	q := &query{api: a, ctx: r.Context(), visit: web.Visit(r), views: map[int]machine.View{}}
 	err := fn(q)
 	return cmp.Or(q.close(), err)
 }
 
-// close closes the views, and says whether all of them could be read.
+// close closes the views, and returns an error unless all of them could be read.
 func (q *query) close() error {
 	for _, v := range q.views {
 		q.err = errors.Join(q.err, v.Close())
@@ -54,11 +54,11 @@ func (q *query) view(shard int) machine.Reader {
 		return v
 	}
 	if q.err != nil {
-		return empty{}
+		return emptyReader{}
 	}
 	v, stale, err := q.open(shard)
 	if q.err = err; err != nil {
-		return empty{}
+		return emptyReader{}
 	}
 	q.views[shard], q.stale = v, q.stale || stale || q.api.isCatchingUp(shard)
 	return v
@@ -81,12 +81,12 @@ func (a *API) isCatchingUpAnywhere() bool {
 	return false
 }
 
-func (a *API) isCatchingUp(shard int) bool { return a.behind != nil && a.behind(shard) }
+func (a *API) isCatchingUp(shard int) bool { return a.catchingUp != nil && a.catchingUp(shard) }
 
-type empty struct{}
+type emptyReader struct{}
 
-func (empty) Get([]byte) ([]byte, bool)                        { return nil, false }
-func (empty) Scan(_, _ []byte, _ func(key, value []byte) bool) {}
+func (emptyReader) Get([]byte) ([]byte, bool)                        { return nil, false }
+func (emptyReader) Scan(_, _ []byte, _ func(key, value []byte) bool) {}
 
 func (q *query) tube(code []byte) (*rules.Tube, bool) {
 	return rules.ReadTube(q.view(q.api.shardOf(code)), code)
@@ -95,7 +95,7 @@ func (q *query) tube(code []byte) (*rules.Tube, bool) {
 // prefetchTubes is how many tubes are fetched ahead of a filter that may stop at any of them.
 const prefetchTubes = 250
 
-// prefetch announces that the tubes of entries will be read, for shards that lie elsewhere.
+// prefetch loads the tubes of entries from remote shards in advance.
 func (q *query) prefetch(entries []rules.Entry) {
 	byShard := map[int][]rules.Entry{}
 	for _, e := range entries {
@@ -116,16 +116,16 @@ func prefetch(shard machine.Reader, entries []rules.Entry) {
 	})
 }
 
-// freshness is that of all that was read so far.
+// freshness returns how up to date the views read so far are.
 func (q *query) freshness() freshness {
 	var asOf int64
 	for _, v := range q.views {
 		asOf = max(asOf, v.AsOf())
 	}
-	return fresh(asOf, q.stale)
+	return freshnessAt(asOf, q.stale)
 }
 
-// asError keeps a nil problem from becoming an error.
+// asError converts a problem to an error, and a nil problem to a nil error.
 func asError(p *problem.Problem) error {
 	if p == nil {
 		return nil

@@ -11,7 +11,7 @@ import (
 
 // registration is one row of POST /v1/registrations.
 type registration struct {
-	who
+	personRef
 	contact
 	Tube      string   `json:"tube"`
 	Pool      poolText `json:"pool"`
@@ -27,17 +27,16 @@ type registration struct {
 	listed uint32
 }
 
-// register registers one person's swab.
 func (a *API) register(w http.ResponseWriter, r *http.Request) error {
 	var in registration
-	o, err := write(r, &in)
+	o, err := readWrite(r, &in)
 	if err != nil {
 		return err
 	}
 	if a.rulesVersion() >= rules.VersionProposals {
 		in.listed = 1 // batches skip the site's daily list, unless they ask for it
 	}
-	s := spaceOf(r)
+	s := newSubmission(r)
 	rows := []row{a.registration(s, &in)}
 	if s.err != nil {
 		return s.err
@@ -55,21 +54,21 @@ func (a *API) registerBatch(w http.ResponseWriter, r *http.Request) error {
 	return a.batch(w, r, nucleicpb.KindRegistered, alone.read, alone.mark)
 }
 
-func (a *API) registration(s *space, in *registration) row {
-	if bad := s.placeAtSite(in.Site, in.Division, &in.Operator); bad != nil {
+func (a *API) registration(s *submission, in *registration) row {
+	if bad := s.authorizeBooth(in.Site, in.Division, &in.Operator); bad != nil {
 		return row{Problem: bad}
 	}
-	person, flags, bad := a.swabbed(&in.who)
+	person, flags, bad := a.resolveSwabPerson(&in.personRef)
 	if bad != nil {
 		return row{Problem: bad}
 	}
 	m := &s.swab
 	*m = nucleicpb.Registered{
-		Tube: refill(m.Tube, in.Tube), Person: append(m.Person[:0], person[:]...), Pool: in.Pool.known(), Site: refill(m.Site, in.Site), SampledAt: ms(in.SampledAt),
+		Tube: refill(m.Tube, in.Tube), Person: append(m.Person[:0], person[:]...), Pool: in.Pool.parse(), Site: refill(m.Site, in.Site), SampledAt: millis(in.SampledAt),
 		Channel: channelOf(in.Channel), Operator: refill(m.Operator, in.Operator), Device: refill(m.Device, in.Device),
 		Flags: uint32(flags), Division: refill(m.Division, s.division(in.Division)), Revision: in.Revision, Listed: in.listed, DoorAt: a.now(),
 	}
-	if bad := refusal(rules.CheckRegistered(m, always)); bad != nil {
+	if bad := refusal(rules.CheckRegistered(m, noFutureLimit)); bad != nil {
 		return row{Problem: bad}
 	}
 	a.sealParticulars(s, m.Tube, m.Person, particulars.New(in.normalized, in.Name, in.Phone))

@@ -26,7 +26,7 @@ type result struct {
 
 // report accepts one result of one tube.
 func (a *API) report(w http.ResponseWriter, r *http.Request) error {
-	return a.reportAlone(w, r, nucleicpb.KindResulted, func(s *space, _ []byte) (row, error) {
+	return a.reportAlone(w, r, nucleicpb.KindResulted, func(s *submission, _ []byte) (row, error) {
 		var in result
 		if err := web.ReadJSON(r, &in); err != nil {
 			return row{}, err
@@ -36,7 +36,7 @@ func (a *API) report(w http.ResponseWriter, r *http.Request) error {
 }
 
 // reportAlone answers a request whose body is one result or finding.
-func (a *API) reportAlone(w http.ResponseWriter, r *http.Request, kind nucleicpb.Kind, fromJSON func(s *space, raw []byte) (row, error)) error {
+func (a *API) reportAlone(w http.ResponseWriter, r *http.Request, kind nucleicpb.Kind, fromJSON func(s *submission, raw []byte) (row, error)) error {
 	o, err := web.WriteOptions(r)
 	if err != nil {
 		return err
@@ -45,7 +45,7 @@ func (a *API) reportAlone(w http.ResponseWriter, r *http.Request, kind nucleicpb
 	if err != nil {
 		return err
 	}
-	s := spaceOf(r)
+	s := newSubmission(r)
 	rows := []row{readRow(s, kind, fromJSON, raw)}
 	if err := a.placeReports(s, rows); err != nil {
 		return err
@@ -53,12 +53,11 @@ func (a *API) reportAlone(w http.ResponseWriter, r *http.Request, kind nucleicpb
 	return a.submitOne(w, r, o, rows[0], a.holdPositives(s, o))
 }
 
-// reportBatch accepts many results.
 func (a *API) reportBatch(w http.ResponseWriter, r *http.Request) error {
 	return a.batch(w, r, nucleicpb.KindResulted, a.readResult)
 }
 
-func (a *API) readResult(s *space, raw []byte) (row, error) {
+func (a *API) readResult(s *submission, raw []byte) (row, error) {
 	var in result
 	if err := web.Decode(raw, &in); err != nil {
 		return row{}, err
@@ -66,8 +65,8 @@ func (a *API) readResult(s *space, raw []byte) (row, error) {
 	return a.result(s, &in), nil
 }
 
-func (a *API) result(s *space, in *result) row {
-	if bad := s.place(in.Lab, "", &in.Operator); bad != nil {
+func (a *API) result(s *submission, in *result) row {
+	if bad := s.authorize(in.Lab, "", &in.Operator); bad != nil {
 		return row{Problem: bad}
 	}
 	revision := uint32(1)
@@ -80,10 +79,10 @@ func (a *API) result(s *space, in *result) row {
 	}
 	m := &nucleicpb.Resulted{
 		Tube: []byte(in.Tube), Lab: []byte(in.Lab), Revision: revision, Status: status, Outcome: outcomeOf(in.Outcome),
-		ReceivedAt: ms(in.ReceivedAt), TestedAt: ms(in.TestedAt), ReportedAt: ms(in.ReportedAt),
+		ReceivedAt: millis(in.ReceivedAt), TestedAt: millis(in.TestedAt), ReportedAt: millis(in.ReportedAt),
 		Method: []byte(in.Method), Operator: []byte(in.Operator), DoorAt: a.now(),
 	}
-	if bad := refusal(rules.CheckResulted(m, always)); bad != nil {
+	if bad := refusal(rules.CheckResulted(m, noFutureLimit)); bad != nil {
 		return row{Problem: bad}
 	}
 	return a.resultRow(s, m, in.DayOnly, &in.provenance)
@@ -91,10 +90,10 @@ func (a *API) result(s *space, in *result) row {
 
 // resultRow queues a validated result for placing. The method is checked here rather than in the rules, so that
 // its vocabulary can change without a new version of the rules.
-func (a *API) resultRow(s *space, m *nucleicpb.Resulted, dayOnly bool, from *provenance) row {
+func (a *API) resultRow(s *submission, m *nucleicpb.Resulted, dayOnly bool, from *provenance) row {
 	a.noteLab(s, m)
 	if len(m.Method) > 0 && nucleicpb.NotNucleicAcid(string(m.Method)) {
 		return row{Problem: explain(notNucleicAcid)}
 	}
-	return a.await(s, report{result: *m, dayOnly: dayOnly}, from)
+	return a.queueReport(s, report{result: *m, dayOnly: dayOnly}, from)
 }

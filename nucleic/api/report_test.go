@@ -128,7 +128,7 @@ func TestANewerResultOfALowerRevisionIsSaidNotToCount(t *testing.T) {
 		t.Errorf("%s", a.body)
 	}
 	d.ok("POST", "/v1/results", with(positive, "status", "corrected", "reported_at", stamp(-time.Minute)))
-	d.shows("/v1/tubes/TUBE1", false, `"outcome":"conflict"`)
+	d.showsCode("/v1/tubes/TUBE1", false, `"outcome":"conflict"`)
 	if got := d.ok("GET", "/v1/tubes/TUBE1", nil).str("outcome"); got != "positive" {
 		t.Errorf("sent as a correction: %s", got)
 	}

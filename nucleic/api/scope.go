@@ -11,21 +11,22 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// Whose a swab is: its site's, and the offices' of that site's county and of the row's division.
+// This file decides which swabs a caller may see and change. A swab belongs to its site, to the office of that site's
+// county, and to the office of the division that its row names.
 
-// enforced reports whether the caller's pass decides what happens.
+// enforced reports whether access is enforced for this request, and not only observed.
 func enforced(v *access.Visit) bool { return v.Waits() || v.ByRule() }
 
-// nameOf is the caller as facts name a proven person.
+// nameOf returns the caller's name as facts store it, with the prefix that marks an authenticated principal.
 func nameOf(v *access.Visit) []byte { return []byte(access.Proven + v.Caller.Principal) }
 
-// officeOf is the division of a site; "": it has none, and is the province's.
+// officeOf returns the division of a site, or "" if the site has none and so belongs to the province.
 func (q *query) officeOf(site []byte) string {
 	if office, ok := q.offices[string(site)]; ok {
 		return office
 	}
 	opened, _ := rules.ReadSite(q.view(q.api.shardOf(site)), site)
-	office := narrowed(string(opened.Division), access.CountyInID(string(site)))
+	office := narrowerOffice(string(opened.Division), access.CountyInID(string(site)))
 	if q.offices == nil {
 		q.offices = map[string]string{}
 	}
@@ -33,13 +34,13 @@ func (q *query) officeOf(site []byte) string {
 	return office
 }
 
-// countyOf is the office that is told of a swab: that of its site, else its own.
+// countyOf returns the office that is notified of a swab: the site's division, or else the swab's.
 func (q *query) countyOf(m *nucleicpb.Registered) string {
-	return narrowed(q.officeOf(m.Site), string(m.Division))
+	return narrowerOffice(q.officeOf(m.Site), string(m.Division))
 }
 
-// narrowed is an office or, where that is none or a whole city or province, another inside it.
-func narrowed(office, inside string) string {
+// narrowerOffice returns inside if office is empty, a city or a province, and contains it. Otherwise it returns office.
+func narrowerOffice(office, inside string) string {
 	if (len(office) < countyDigits || office[4:countyDigits] == "00") && access.Above(office, inside) {
 		return cmp.Or(inside, office)
 	}
@@ -51,17 +52,17 @@ func (q *query) covers(m *nucleicpb.Registered) bool {
 	return q.visit.Covers(string(m.Division)) || q.visit.Covers(q.officeOf(m.Site))
 }
 
-// unbounded reports whether every swab is the caller's.
-func (q *query) unbounded() bool {
+// seesEverything reports whether the caller may see every swab.
+func (q *query) seesEverything() bool {
 	c := q.visit.Caller
 	return c == nil || q.visit.Covers("") && (c.Unit == "" || c.Roles.Has(access.Officer))
 }
 
-// hides reports whether some rows are kept from the caller.
-func (q *query) hides() bool { return enforced(q.visit) && !q.unbounded() }
+// hidesRows reports whether some rows are kept from the caller.
+func (q *query) hidesRows() bool { return enforced(q.visit) && !q.seesEverything() }
 
-// mends reports whether a swab is the caller's to correct.
-func (q *query) mends(m *nucleicpb.Registered) bool {
+// mayCorrectSwab reports whether the caller may see and correct a swab: as the booth of its site, or by territory.
+func (q *query) mayCorrectSwab(m *nucleicpb.Registered) bool {
 	c := q.visit.Caller
 	if c.Roles.Has(access.Booth) && c.Unit != "" && c.Unit == string(m.Site) {
 		return true
@@ -69,7 +70,7 @@ func (q *query) mends(m *nucleicpb.Registered) bool {
 	return (c.Unit == "" || c.Roles.Has(access.Officer)) && q.covers(m)
 }
 
-// isLabOf reports whether the caller is a lab whose tube this is.
+// isLabOf reports whether the caller is a lab that has handled the tube.
 func (q *query) isLabOf(t *rules.Tube) bool {
 	c := q.visit.Caller
 	return c.Roles.Has(access.Lab) && c.Unit != "" && t.KnownTo([]byte(c.Unit))
@@ -77,13 +78,14 @@ func (q *query) isLabOf(t *rules.Tube) bool {
 
 // soleLab returns the caller's lab, if the caller may see only that lab's tubes.
 func (q *query) soleLab() string {
-	if c := q.visit.Caller; q.hides() && !c.Roles.Has(access.Booth) && !c.Roles.Has(access.Officer) {
+	if c := q.visit.Caller; q.hidesRows() && !c.Roles.Has(access.Booth) && !c.Roles.Has(access.Officer) {
 		return c.Unit
 	}
 	return ""
 }
 
-// reportedFinding reports whether the caller is a lab that has reported a finding of a tube. That shows it no people.
+// reportedFinding reports whether the caller is a lab that has reported a finding of a tube. Such a lab may see the tube,
+// but not its people.
 func reportedFinding(q *query, code []byte) bool {
 	c := q.visit.Caller
 	return c.Roles.Has(access.Lab) && slices.ContainsFunc(rules.ReadLabel(q.view(q.api.shardOf(code)), code).Found, func(m nucleicpb.Found) bool {
@@ -91,29 +93,29 @@ func reportedFinding(q *query, code []byte) bool {
 	})
 }
 
-// seesTube reports whether anything of a tube is the caller's.
+// seesTube reports whether the caller may see any part of a tube.
 func (q *query) seesTube(t *rules.Tube) bool {
-	return q.unbounded() || q.isLabOf(t) ||
-		slices.ContainsFunc(t.Members, func(m rules.Member) bool { return q.mends(&m.Registered) }) ||
-		t.Opened != nil && q.mends(&nucleicpb.Registered{Site: t.Opened.Site})
+	return q.seesEverything() || q.isLabOf(t) ||
+		slices.ContainsFunc(t.Members, func(m rules.Member) bool { return q.mayCorrectSwab(&m.Registered) }) ||
+		t.Opened != nil && q.mayCorrectSwab(&nucleicpb.Registered{Site: t.Opened.Site})
 }
 
-// shows reports whether a tube's code is shown to the caller.
-func (q *query) shows(code []byte) bool {
-	if !q.hides() {
+// showsCode reports whether a tube's code is shown to the caller.
+func (q *query) showsCode(code []byte) bool {
+	if !q.hidesRows() {
 		return true
 	}
 	t, ok := q.wholeTube(code)
 	return ok && q.seesTube(t)
 }
 
-// trim takes the people out of a tube who are not the caller's to see: a label may have been
-// at several sites. It reports whether the tube is shown at all.
-func (q *query) trim(t *rules.Tube) bool {
-	if !q.hides() || q.isLabOf(t) {
+// trimToVisible removes from a tube the people whom the caller may not see, because a barcode may have been used at
+// several sites. It reports whether the caller may see the tube at all.
+func (q *query) trimToVisible(t *rules.Tube) bool {
+	if !q.hidesRows() || q.isLabOf(t) {
 		return true
 	}
-	t.Members = slices.DeleteFunc(t.Members, func(m rules.Member) bool { return !q.mends(&m.Registered) })
+	t.Members = slices.DeleteFunc(t.Members, func(m rules.Member) bool { return !q.mayCorrectSwab(&m.Registered) })
 	t.Corrections = slices.DeleteFunc(t.Corrections, func(c nucleicpb.Corrected) bool {
 		return len(c.Person) > 0 && len(rowsOf(t, c.Person)) == 0
 	})
@@ -128,7 +130,7 @@ func rowsOf(t *rules.Tube, person []byte) []rules.Member {
 var errOthers = problem.New(problem.ScopeForbidden, "this is another site's, lab's or county's",
 	"ask whoever has the tube, or an officer of its county; a site whose county is not known is the province's until POST /v1/sites names it")
 
-// refuse counts a refusal of a caller who is not unbounded. It is nil where access is only observed.
+// refuse counts and returns the refusal of a caller with a limited scope. It returns nil if access is only observed.
 func (q *query) refuse() *problem.Problem {
 	if q.visit.Place("", "") != nil || q.visit.Caller.Unit == "" && q.visit.Over("") != nil {
 		return errOthers
@@ -136,9 +138,9 @@ func (q *query) refuse() *problem.Problem {
 	return nil
 }
 
-// mayHandle checks that a tube is the caller's to seal or pack. An unknown one is the rules' to refuse.
+// mayHandle checks that the caller may seal or pack a tube. It leaves an unknown tube for the rules to refuse.
 func (q *query) mayHandle(code []byte) *problem.Problem {
-	if q.unbounded() {
+	if q.seesEverything() {
 		return nil
 	}
 	if t, ok := q.wholeTube(code); ok && len(t.Members) > 0 && !q.seesTube(t) {
@@ -147,7 +149,7 @@ func (q *query) mayHandle(code []byte) *problem.Problem {
 	return nil
 }
 
-// mayOpen checks that a site is no other county's: its division says whose its tubes are.
+// mayOpen checks that a site belongs to no other county, because a site's division decides who may see its tubes.
 func (q *query) mayOpen(site []byte) error {
 	if q.visit.Covers("") {
 		return nil
@@ -164,10 +166,10 @@ func (q *query) mayOpen(site []byte) error {
 var errSiteInUse = problem.New(problem.ScopeForbidden, "booths of another county register swabs under this site's id; nothing was done",
 	"give your site another id, such as one that begins with your county's code, or have an office above both counties open it").With("cause", "site_in_use")
 
-// Whose a site is that nobody has opened is told by the first siteTubes of each of its last siteDays.
+// The county of an unopened site is inferred from the first siteTubes tubes of each of its last siteDays days.
 const siteDays, siteTubes = 14, 8
 
-// otherCountyAt is a division apart from the caller's that recent swabs of a site name; "": none does.
+// otherCountyAt returns a division outside the caller's territory that a site's recent swabs name, or "".
 func (q *query) otherCountyAt(site []byte) string {
 	home, now := q.visit.Home(), q.api.clock.Now()
 	for day := range siteDays {
@@ -185,10 +187,10 @@ func (q *query) otherCountyAt(site []byte) string {
 	return ""
 }
 
-// mayCorrect checks a booth's or an officer's correction. One of a swab reaches that person in
-// every use of the label, so all those rows have to be the caller's.
+// mayCorrect authorises a booth's or an officer's correction. Voiding a swab affects that person in every use of the
+// barcode, so the caller must be allowed to correct all of those rows.
 func (q *query) mayCorrect(c *nucleicpb.Corrected) error {
-	if q.unbounded() {
+	if q.seesEverything() {
 		return nil
 	}
 	t, held := q.wholeTube(c.Tube)
@@ -196,7 +198,7 @@ func (q *query) mayCorrect(c *nucleicpb.Corrected) error {
 	if len(c.Person) > 0 {
 		rows, unknown = rowsOf(t, c.Person), rules.RegistrationNone
 	}
-	others := slices.DeleteFunc(slices.Clone(rows), func(m rules.Member) bool { return q.mends(&m.Registered) })
+	others := slices.DeleteFunc(slices.Clone(rows), func(m rules.Member) bool { return q.mayCorrectSwab(&m.Registered) })
 	switch {
 	case held && !q.seesTube(t), len(c.Person) > 0 && len(others) > 0:
 		return asError(q.refuse())

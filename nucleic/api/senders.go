@@ -67,7 +67,7 @@ func (l *rejectionLog) list(now time.Time) []rejections {
 
 // listSenders is GET /v1/senders.
 func (a *API) listSenders(w http.ResponseWriter, r *http.Request) error {
-	hours, err := number(r.URL.Query().Get("hours"), silentAfterHours, 0, hoursMax, invalidHours)
+	hours, err := intParam(r.URL.Query().Get("hours"), silentAfterHours, 0, hoursMax, invalidHours)
 	if err != nil {
 		return err
 	}

@@ -110,7 +110,7 @@ func (q *query) mayMeetNextSwab(r *report, c claim) bool {
 
 // separate commits moves: first the copies with their particulars, then the voids. If it is interrupted in
 // between, the result follows the copy, and the swab that is left shows on the list of swabs without a result.
-func (a *API) separate(s *space, moves []*separation) error {
+func (a *API) separate(s *submission, moves []*separation) error {
 	var copies, voids []row
 	var ends []int // of each move's rows
 	q, planned := a.newQuery(s.ctx), map[string]bool{}

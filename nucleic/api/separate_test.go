@@ -31,14 +31,14 @@ func TestAMovedSwabKeepsItsParticularsAndItsNumber(t *testing.T) {
 	if len(codes) != 1 || codes[0] == "TUBE1" {
 		t.Fatalf("the number finds %v", codes)
 	}
-	c.shows("/v1/tubes/"+codes[0], true, c.person.String(), "positive")
+	c.showsCode("/v1/tubes/"+codes[0], true, c.person.String(), "positive")
 	asked, _ := json.Marshal([]particulars.Query{{Person: c.person, Barcode: codes[0]}})
 	var found []particulars.Found
 	raw, err := c.api.Particulars(t.Context(), asked)
 	if err != nil || json.Unmarshal(raw, &found) != nil || len(found) != 1 || found[0].Sealed.Fields() != cardNamed.Fields() {
 		t.Errorf("the moved swab has the particulars %s, %v", raw, err)
 	}
-	c.booth.shows("/v1/tubes/TUBE1", true, "positive")
+	c.booth.showsCode("/v1/tubes/TUBE1", true, "positive")
 	c.booth.ok("POST", "/v1/registrations", c.byName())
 	c.booth.waits("/v1/corrections", c.void(1, "person", c.person.String()))
 }
@@ -50,9 +50,9 @@ func TestAResultWaitsForItsPatientsSwab(t *testing.T) {
 	c.boothA.atOnce("/v1/registrations", c.swab(1, "site", siteA))
 	c.booth.atOnce("/v1/registrations", c.swab(2))
 	c.placeWaiting()
-	c.boothA.shows("/v1/tubes/TUBE1", false, "positive")
-	c.booth.shows("/v1/tubes/TUBE1", true, c.someone(2), "positive")
-	c.shows("/v1/worklists/results-without-registration", false, "TUBE1")
+	c.boothA.showsCode("/v1/tubes/TUBE1", false, "positive")
+	c.booth.showsCode("/v1/tubes/TUBE1", true, c.someone(2), "positive")
+	c.showsCode("/v1/worklists/results-without-registration", false, "TUBE1")
 }
 
 // The result names nothing but a number, and comes between two sites' swabs.

@@ -14,15 +14,14 @@ import (
 
 // freshness tells how up to date a response is.
 type freshness struct {
-	// AsOf is the time of the newest entry the answer contains; null before
-	// the first.
+	// AsOf is the time of the newest entry that the answer contains, or null if there is none.
 	AsOf *string `json:"as_of"`
 	// Stale means that no quorum confirmed that the response includes every acknowledged write.
 	Stale bool `json:"stale"`
 }
 
-func fresh(asOf int64, stale bool) freshness {
-	return freshness{moment(asOf / int64(time.Millisecond)), stale}
+func freshnessAt(asOf int64, stale bool) freshness {
+	return freshness{formatMillis(asOf / int64(time.Millisecond)), stale}
 }
 
 type tubeAnswer struct {
@@ -130,9 +129,9 @@ func (a *API) showTube(w http.ResponseWriter, r *http.Request) error {
 				return bad
 			}
 		}
-		q.trim(t)
+		q.trimToVisible(t)
 		out = q.answer(t)
-		return q.look(peopleOf(t.Members))
+		return q.auditRead(peopleOf(t.Members))
 	})
 	if err != nil {
 		return err
@@ -149,24 +148,24 @@ func (q *query) answer(t *rules.Tube) tubeAnswer {
 func answerTube(t *rules.Tube) tubeAnswer {
 	out := tubeAnswer{
 		Tube: string(t.Code), Pool: t.Pool().String(), Outcome: t.Verdict.Outcome.String(), Revision: t.Verdict.Revision,
-		SampledAt: moment(firstSampled(t)), ReceivedAt: moment(receivedAt(t)), ReportedAt: moment(t.Verdict.ReportedAt),
-		Boxes:      each(t.Boxes, answerBoxed),
-		Receptions: each(t.Receptions, answerReception), Members: each(t.Members, answerMember),
-		Results: each(t.Results, answerResult), Withdrawals: each(t.Withdrawals, answerResult),
-		Corrections: each(t.Corrections, answerCorrection),
+		SampledAt: formatMillis(firstSampled(t)), ReceivedAt: formatMillis(receivedAt(t)), ReportedAt: formatMillis(t.Verdict.ReportedAt),
+		Boxes:      mapSlice(t.Boxes, answerBoxed),
+		Receptions: mapSlice(t.Receptions, answerReception), Members: mapSlice(t.Members, answerMember),
+		Results: mapSlice(t.Results, answerResult), Withdrawals: mapSlice(t.Withdrawals, answerResult),
+		Corrections: mapSlice(t.Corrections, answerCorrection),
 		Conflicts:   append([]string{}, rules.ConflictNames(t.Conflicts)...),
 	}
 	if m := t.Opened; m != nil {
-		out.Opened = &openedAnswer{m.Pool.String(), string(m.Site), moment(m.OpenedAt), string(m.Operator)}
+		out.Opened = &openedAnswer{m.Pool.String(), string(m.Site), formatMillis(m.OpenedAt), string(m.Operator)}
 	}
 	if m := t.Sealed; m != nil {
-		out.Sealed = &sealedAnswer{moment(m.SealedAt), string(m.Operator), m.Count}
+		out.Sealed = &sealedAnswer{formatMillis(m.SealedAt), string(m.Operator), m.Count}
 	}
 	return out
 }
 
-// each maps fn over list. The result is never nil, so that JSON shows an empty list as [].
-func each[T, U any](list []T, fn func(*T) U) []U {
+// mapSlice maps fn over list. The result is never nil, so that JSON shows an empty list as [].
+func mapSlice[T, U any](list []T, fn func(*T) U) []U {
 	out := make([]U, len(list))
 	for i := range list {
 		out[i] = fn(&list[i])
@@ -195,16 +194,16 @@ func receivedAt(t *rules.Tube) int64 {
 }
 
 func answerBoxed(m *nucleicpb.Boxed) boxedAnswer {
-	return boxedAnswer{string(m.Box), moment(m.PackedAt), string(m.Operator)}
+	return boxedAnswer{string(m.Box), formatMillis(m.PackedAt), string(m.Operator)}
 }
 
 func answerReception(m *nucleicpb.LabReceived) receptionAnswer {
-	return receptionAnswer{string(m.Lab), string(m.Box), moment(m.ReceivedAt), string(m.Operator)}
+	return receptionAnswer{string(m.Lab), string(m.Box), formatMillis(m.ReceivedAt), string(m.Operator)}
 }
 
 func answerMember(m *rules.Member) memberAnswer {
 	out := memberAnswer{
-		Person: personOf(m.Person), Live: m.Live, Voided: m.Voided, SampledAt: moment(m.SampledAt), RegisteredAt: moment(m.DoorAt),
+		Person: personOf(m.Person), Live: m.Live, Voided: m.Voided, SampledAt: formatMillis(m.SampledAt), RegisteredAt: formatMillis(m.DoorAt),
 		Site: string(m.Site), Operator: string(m.Operator), Device: string(m.Device), Division: string(m.Division),
 		Flags: append([]string{}, identity.Flags(m.Flags).Strings()...), Disease: m.Disease,
 	}
@@ -223,7 +222,7 @@ func personOf(p []byte) string {
 
 func answerResult(m *rules.Result) resultAnswer {
 	out := resultAnswer{
-		string(m.Lab), m.Revision, "", outcomeName(m.Outcome), moment(m.ReceivedAt), moment(m.TestedAt), moment(m.ReportedAt),
+		string(m.Lab), m.Revision, "", outcomeName(m.Outcome), formatMillis(m.ReceivedAt), formatMillis(m.TestedAt), formatMillis(m.ReportedAt),
 		string(m.Method), string(m.Operator), m.Voided,
 	}
 	if m.Status != nucleicpb.StatusFinal {
@@ -243,7 +242,7 @@ func outcomeName(o nucleicpb.Outcome) string {
 func answerCorrection(m *nucleicpb.Corrected) correctionAnswer {
 	out := correctionAnswer{
 		Of: "result", Revision: m.Revision, Lab: string(m.Lab),
-		CorrectedAt: moment(m.CorrectedAt), Operator: string(m.Operator), Reason: string(m.Reason),
+		CorrectedAt: formatMillis(m.CorrectedAt), Operator: string(m.Operator), Reason: string(m.Reason),
 	}
 	if len(m.Person) == 0 {
 		out.Outcome = outcomeName(m.Outcome)
@@ -274,7 +273,7 @@ func (a *API) showBox(w http.ResponseWriter, r *http.Request) error {
 			part, _ := rules.ReadBox(q.view(shard), box)
 			out.Count += len(part.Tubes)
 			for _, code := range part.Tubes {
-				if q.shows(code) {
+				if q.showsCode(code) {
 					out.Tubes = append(out.Tubes, string(code))
 				}
 			}
@@ -285,7 +284,7 @@ func (a *API) showBox(w http.ResponseWriter, r *http.Request) error {
 		if out.Count == 0 && len(receptions) == 0 {
 			return problem.New(problem.NotFound, "nothing is held of this box here", "check its code; what was sent to the other carrier arrives within moments while the carriers are connected")
 		}
-		out.Receptions, out.freshness = each(receptions, answerReception), q.freshness()
+		out.Receptions, out.freshness = mapSlice(receptions, answerReception), q.freshness()
 		return nil
 	})
 	if err != nil {

@@ -25,7 +25,7 @@ type site struct {
 // openSite registers or renames a testing site. The site keeps its division unless the request names another.
 func (a *API) openSite(w http.ResponseWriter, r *http.Request) error {
 	var in site
-	o, err := write(r, &in)
+	o, err := readWrite(r, &in)
 	if err != nil {
 		return err
 	}
@@ -40,7 +40,7 @@ func (a *API) openSite(w http.ResponseWriter, r *http.Request) error {
 	f := nucleicpb.Fact{Kind: nucleicpb.KindSiteOpened}
 	m := &f.SiteOpened
 	*m = nucleicpb.SiteOpened{
-		Site: []byte(in.Site), Name: []byte(in.Name), Division: []byte(spaceOf(r).division(in.Division)), OpenedAt: or(in.OpenedAt, now),
+		Site: []byte(in.Site), Name: []byte(in.Name), Division: []byte(newSubmission(r).division(in.Division)), OpenedAt: millisOr(in.OpenedAt, now),
 		Operator: []byte(in.Operator), DoorAt: now,
 	}
 	if bad := check(&f); bad != nil {
@@ -71,7 +71,6 @@ type siteAnswer struct {
 	freshness
 }
 
-// showSite looks a site up.
 func (a *API) showSite(w http.ResponseWriter, r *http.Request) error {
 	id := []byte(r.PathValue("site"))
 	v, stale, err := a.intake.View(r.Context(), a.shardOf(id))
@@ -87,8 +86,8 @@ func (a *API) showSite(w http.ResponseWriter, r *http.Request) error {
 		return problem.New(problem.NotFound, "nobody has opened this site", "check its id, or open it with POST /v1/sites")
 	}
 	return web.WriteJSON(w, http.StatusOK, siteAnswer{
-		Site: string(m.Site), Name: string(m.Name), Division: string(m.Division), OpenedAt: moment(m.OpenedAt), Operator: string(m.Operator),
-		freshness: fresh(asOf, stale),
+		Site: string(m.Site), Name: string(m.Name), Division: string(m.Division), OpenedAt: formatMillis(m.OpenedAt), Operator: string(m.Operator),
+		freshness: freshnessAt(asOf, stale),
 	})
 }
 
@@ -108,8 +107,8 @@ func (a *API) showSiteTubes(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if said := r.URL.Query().Get("day"); said != "" {
-		if day, err = time.ParseInLocation(time.DateOnly, said, calendar.Zone); err != nil {
+	if dayParam := r.URL.Query().Get("day"); dayParam != "" {
+		if day, err = time.ParseInLocation(time.DateOnly, dayParam, calendar.Zone); err != nil {
 			return explain(invalidDay)
 		}
 	}
@@ -126,12 +125,12 @@ func (a *API) showSiteTubes(w http.ResponseWriter, r *http.Request) error {
 		q.prefetch(entries)
 		var shown []rules.Member
 		for _, e := range entries {
-			if t, ok := q.wholeTube(e.Tube); ok && q.trim(t) {
+			if t, ok := q.wholeTube(e.Tube); ok && q.trimToVisible(t) {
 				out.Tubes, shown = append(out.Tubes, q.answer(t)), append(shown, t.Members...)
 			}
 		}
 		out.freshness = q.freshness()
-		return q.look(peopleOf(shown))
+		return q.auditRead(peopleOf(shown))
 	})
 	if err != nil {
 		return err

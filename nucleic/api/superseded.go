@@ -12,9 +12,9 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// markSuperseded answers a duplicate finding that its lab has retracted as if it had arrived after the retraction,
-// because the sender may intend it to count again. It stays a duplicate if the same request amends its tube.
-// markSuperseded reports whether it changed an outcome.
+// markSuperseded finds duplicates of findings that their lab has retracted, and answers them as superseded, because the
+// sender may intend them to count again. A row stays a duplicate if the same request amends its tube. markSuperseded
+// reports whether it changed an outcome.
 func (a *API) markSuperseded(r *http.Request, rows []row, outcomes []web.Outcome) (changed bool, _ error) {
 	if !slices.ContainsFunc(outcomes, func(o web.Outcome) bool { return o.Status == machine.Duplicate }) {
 		return false, nil

@@ -24,23 +24,23 @@ type packing struct {
 // packBox packs tubes into a box. Each tube is a separate row, so a wrong barcode does not block the others.
 func (a *API) packBox(w http.ResponseWriter, r *http.Request) error {
 	var in packing
-	o, err := write(r, &in)
+	o, err := readWrite(r, &in)
 	if err != nil {
 		return err
 	}
-	if err := bounded(len(in.Tubes)); err != nil {
+	if err := checkTubeCount(len(in.Tubes)); err != nil {
 		return err
 	}
 	if err := web.Visit(r).Named(&in.Operator); err != nil {
 		return err
 	}
 	now := a.now()
-	rows, s := make([]row, len(in.Tubes)), new(space)
+	rows, s := make([]row, len(in.Tubes)), new(submission)
 	f := nucleicpb.Fact{Kind: nucleicpb.KindBoxed}
 	err = a.read(r, func(q *query) error {
 		for i, tube := range in.Tubes {
 			m := &f.Boxed
-			*m = nucleicpb.Boxed{Box: []byte(in.Box), Tube: q.codeAtBooth([]byte(tube)), PackedAt: or(in.PackedAt, now), Operator: []byte(in.Operator), DoorAt: now}
+			*m = nucleicpb.Boxed{Box: []byte(in.Box), Tube: q.codeAtBooth([]byte(tube)), PackedAt: millisOr(in.PackedAt, now), Operator: []byte(in.Operator), DoorAt: now}
 			if rows[i].Problem = cmp.Or(check(&f), q.mayHandle(m.Tube)); rows[i].Problem == nil {
 				rows[i] = a.rowIn(s, m.Tube, m)
 			}
@@ -53,8 +53,8 @@ func (a *API) packBox(w http.ResponseWriter, r *http.Request) error {
 	return a.submit(w, r, o, rows)
 }
 
-// bounded refuses an empty list and one that is too long.
-func bounded(n int) error {
+// checkTubeCount refuses an empty list and one that is too long.
+func checkTubeCount(n int) error {
 	switch {
 	case n == 0:
 		return problem.New(problem.Invalid, "there are no tubes in the list", "send at least one")
@@ -76,28 +76,28 @@ type reception struct {
 // receive records a lab's reception of tubes, or of a whole box.
 func (a *API) receive(w http.ResponseWriter, r *http.Request) error {
 	var in reception
-	o, err := write(r, &in)
+	o, err := readWrite(r, &in)
 	if err != nil {
 		return err
 	}
 	if (in.Box == "") == (len(in.Tubes) == 0) {
 		return explain("reception_of_what")
 	}
-	if bad := spaceOf(r).place(in.Lab, "", &in.Operator); bad != nil {
+	if bad := newSubmission(r).authorize(in.Lab, "", &in.Operator); bad != nil {
 		return bad
 	}
 	now := a.now()
 	f := nucleicpb.Fact{Kind: nucleicpb.KindLabReceived}
 	m := &f.LabReceived
-	*m = nucleicpb.LabReceived{Lab: []byte(in.Lab), Box: []byte(in.Box), ReceivedAt: or(in.ReceivedAt, now), Operator: []byte(in.Operator), DoorAt: now}
+	*m = nucleicpb.LabReceived{Lab: []byte(in.Lab), Box: []byte(in.Box), ReceivedAt: millisOr(in.ReceivedAt, now), Operator: []byte(in.Operator), DoorAt: now}
 	if in.Box != "" {
 		return a.receiveBox(w, r, o, &f)
 	}
-	if err := bounded(len(in.Tubes)); err != nil {
+	if err := checkTubeCount(len(in.Tubes)); err != nil {
 		return err
 	}
-	rows, s := make([]row, len(in.Tubes)), new(space)
-	for i, code := range a.receivedCodes(spaceOf(r), m, in.Tubes) {
+	rows, s := make([]row, len(in.Tubes)), new(submission)
+	for i, code := range a.receivedCodes(newSubmission(r), m, in.Tubes) {
 		m.Tube = []byte(in.Tubes[i])
 		if rows[i].Problem = check(&f); rows[i].Problem == nil {
 			m.Tube = code
@@ -109,16 +109,16 @@ func (a *API) receive(w http.ResponseWriter, r *http.Request) error {
 
 // receivedCodes returns the codes under which a lab's results for some numbers would be stored. A number is
 // unchanged if it is ambiguous, or if this process cannot read its data.
-func (a *API) receivedCodes(s *space, m *nucleicpb.LabReceived, numbers []string) [][]byte {
+func (a *API) receivedCodes(s *submission, m *nucleicpb.LabReceived, numbers []string) [][]byte {
 	ownSite := s.ownSite()
-	reports := each(numbers, func(number *string) *report {
+	reports := mapSlice(numbers, func(number *string) *report {
 		return &report{result: nucleicpb.Resulted{Tube: []byte(*number), Lab: m.Lab, Revision: 1, TestedAt: m.ReceivedAt}, ownSite: ownSite}
 	})
 	q := a.newQuery(s.ctx)
 	q.local = true
 	defer q.close()
 	q.findCodes(slices.DeleteFunc(slices.Clone(reports), func(r *report) bool { return len(r.result.Tube) > rules.MaxTube }))
-	return each(reports, func(r **report) []byte {
+	return mapSlice(reports, func(r **report) []byte {
 		if (*r).codes != nil {
 			if code, bad := q.place(*r); bad == nil {
 				return code
@@ -155,16 +155,16 @@ func (a *API) receiveBox(w http.ResponseWriter, r *http.Request, o web.Options, 
 	if err != nil {
 		return err
 	}
-	return web.WriteRows(w, receipts, []web.Outcome{joined(outcomes)}, explain)
+	return web.WriteRows(w, receipts, []web.Outcome{mergeOutcomes(outcomes)}, explain)
 }
 
-// joined merges the outcomes of one row that was sent to several shards. A rejection by any shard takes
+// mergeOutcomes merges the outcomes of one row that was sent to several shards. A rejection by any shard takes
 // precedence, then an acceptance by any shard.
-func joined(outcomes []web.Outcome) web.Outcome {
-	return slices.MinFunc(outcomes, func(a, b web.Outcome) int { return rank(a.Status) - rank(b.Status) })
+func mergeOutcomes(outcomes []web.Outcome) web.Outcome {
+	return slices.MinFunc(outcomes, func(a, b web.Outcome) int { return precedence(a.Status) - precedence(b.Status) })
 }
 
-func rank(s machine.Status) int {
+func precedence(s machine.Status) int {
 	switch s {
 	case machine.Rejected:
 		return 0

@@ -21,19 +21,19 @@ type opening struct {
 // openTube puts a tube into use.
 func (a *API) openTube(w http.ResponseWriter, r *http.Request) error {
 	var in opening
-	o, err := write(r, &in)
+	o, err := readWrite(r, &in)
 	if err != nil {
 		return err
 	}
-	s := spaceOf(r)
-	if bad := s.placeAtSite(in.Site, "", &in.Operator); bad != nil {
+	s := newSubmission(r)
+	if bad := s.authorizeBooth(in.Site, "", &in.Operator); bad != nil {
 		return bad
 	}
 	now := a.now()
 	f := nucleicpb.Fact{Kind: nucleicpb.KindTubeOpened}
 	m := &f.TubeOpened
 	*m = nucleicpb.TubeOpened{
-		Tube: []byte(in.Tube), Pool: in.Pool.known(), Site: []byte(in.Site), OpenedAt: or(in.OpenedAt, now),
+		Tube: []byte(in.Tube), Pool: in.Pool.parse(), Site: []byte(in.Site), OpenedAt: millisOr(in.OpenedAt, now),
 		Operator: []byte(in.Operator), DoorAt: now,
 	}
 	if len(in.From) > 0 {
@@ -71,7 +71,7 @@ func (a *API) sealTube(w http.ResponseWriter, r *http.Request) error {
 	f := nucleicpb.Fact{Kind: nucleicpb.KindTubeSealed}
 	m := &f.TubeSealed
 	*m = nucleicpb.TubeSealed{
-		Tube: []byte(r.PathValue("tube")), SealedAt: or(in.SealedAt, now), Operator: []byte(in.Operator), Count: in.Count, DoorAt: now,
+		Tube: []byte(r.PathValue("tube")), SealedAt: millisOr(in.SealedAt, now), Operator: []byte(in.Operator), Count: in.Count, DoorAt: now,
 	}
 	if bad := check(&f); bad != nil {
 		return bad

@@ -71,9 +71,10 @@ func (q *query) wasResentUnderNumber(code []byte, waiting *nucleicpb.Resulted) b
 	})
 }
 
-// lateRivals returns the swabs that cast doubt on a tube's positive or inconclusive result: one of the tube, and each
-// of another site that has its number, reached the province after the result, and is still untested. A result that
-// named neither site nor patient may have been that site's. Its colours stay, or any booth could clear a positive.
+// lateRivals returns pairs of swabs that cast doubt on a tube's positive or inconclusive result. Each pair is a swab of
+// the tube, and another site's swab with the same number that arrived after the result and is still untested. A result
+// that named neither site nor patient may have been about that swab. The colours stay, or any booth could clear a
+// positive.
 func (q *query) lateRivals(t *rules.Tube) (swabs []nucleicpb.Registered) {
 	var codes [][]byte
 	for _, r := range t.Results {

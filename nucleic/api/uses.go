@@ -18,8 +18,8 @@ type useAnswer struct {
 // answerUses lists a tube's uses, the oldest first. It returns nil if there is only one use and every result
 // belongs to it.
 func answerUses(t *rules.Tube) []useAnswer {
-	out := each(t.Uses, func(u *nucleicpb.Use) useAnswer {
-		return useAnswer{OpenedAt: moment(u.Opened), Outcome: u.Verdict.Outcome.String(), Members: []string{}, Results: []resultAnswer{}}
+	out := mapSlice(t.Uses, func(u *nucleicpb.Use) useAnswer {
+		return useAnswer{OpenedAt: formatMillis(u.Opened), Outcome: u.Verdict.Outcome.String(), Members: []string{}, Results: []resultAnswer{}}
 	})
 	for i := range t.Members {
 		if m := &t.Members[i]; m.Live {

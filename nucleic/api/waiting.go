@@ -16,7 +16,7 @@ import (
 
 // Bounds of PlaceWaiting.
 const (
-	waitsFor       = 14 * 24 * time.Hour
+	waitingMax     = 14 * 24 * time.Hour
 	waitingListed  = 1000 // entries of the worklist in one call
 	waitingPerCall = 100  // of those, the codes whose numbers are searched for
 )
@@ -72,7 +72,7 @@ func (a *API) PlaceWaiting(ctx context.Context, shard int, after []byte) (next [
 		return after, err
 	}
 	for _, lab := range slices.Sorted(maps.Keys(byLab)) {
-		if err := a.deliver(ctx, lab, byLab[lab]); err != nil {
+		if err := a.resubmit(ctx, lab, byLab[lab]); err != nil {
 			return next, err
 		}
 	}
@@ -81,7 +81,7 @@ func (a *API) PlaceWaiting(ctx context.Context, shard int, after []byte) (next [
 
 func (q *query) waitingCodes(shard int, after []byte) (codes [][]byte, next []byte) {
 	now := q.api.now()
-	span := rules.ResultsWithoutRegistration.Range(now-waitsFor.Milliseconds(), now+rules.Ahead.Milliseconds()+1)
+	span := rules.ResultsWithoutRegistration.Range(now-waitingMax.Milliseconds(), now+rules.Ahead.Milliseconds()+1)
 	entries := span.List(q.view(shard), after, waitingListed)
 	for i, e := range entries {
 		if _, hasSuffix := nucleicpb.NumberOf(string(e.Tube)); hasSuffix && !nucleicpb.IsHeldCode(string(e.Tube)) {
@@ -115,7 +115,7 @@ func (q *query) findWaiters(codes [][]byte) map[string][]*waiter {
 	q.findCodes(reports)
 	byLab := map[string][]*waiter{}
 	for _, w := range all {
-		for _, c := range slices.DeleteFunc(q.claimsOn(&w.report), w.isOverFor) {
+		for _, c := range slices.DeleteFunc(q.claimsOn(&w.report), w.isEarlierUse) {
 			if bytes.Equal(w.code, patientCode(w.result.Tube, c.Person)) {
 				w.patient = c.Person
 			} else if bytes.Equal(w.code, w.waitingCode(string(c.Site))) {
@@ -129,11 +129,11 @@ func (q *query) findWaiters(codes [][]byte) map[string][]*waiter {
 	return byLab
 }
 
-// deliver resubmits a lab's waiting results in the lab's name, so that they need the same approval as the lab would.
-func (a *API) deliver(ctx context.Context, lab string, waiters []*waiter) error {
-	s := &space{ctx: ctx, stores: true}
+// resubmit resubmits a lab's waiting results in the lab's name, so that they need the same approval as the lab would.
+func (a *API) resubmit(ctx context.Context, lab string, waiters []*waiter) error {
+	s := &submission{ctx: ctx, stores: true}
 	if a.enforced {
-		s.asks.By = []byte(lab)
+		s.envelope.By = []byte(lab)
 	}
 	for i, w := range waiters {
 		w.row = i

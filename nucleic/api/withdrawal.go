@@ -14,7 +14,7 @@ func untimed(m *nucleicpb.Resulted) bool {
 
 // dateWithdrawals dates each untimed withdrawal before the later rows that report the same test. A retry of the
 // request finds those rows stored, and would otherwise retract them.
-func (a *API) dateWithdrawals(s *space, rows []row) {
+func (a *API) dateWithdrawals(s *submission, rows []row) {
 	type subject struct{ tube, lab string }
 	later := map[subject][]*nucleicpb.Resulted{}
 	for i, one := range slices.Backward(rows) {
@@ -28,7 +28,7 @@ func (a *API) dateWithdrawals(s *space, rows []row) {
 		case m.Status != nucleicpb.StatusWithdrawn:
 			later[of] = append(later[of], m)
 		case untimed(m) && dateBefore(m, later[of]):
-			if rows[i] = a.rowOfReport(s, m, nil); rules.CheckResulted(m, always) != "" {
+			if rows[i] = a.rowOfReport(s, m, nil); rules.CheckResulted(m, noFutureLimit) != "" {
 				rows[i] = row{Problem: explain(rules.WithdrawalUnclear)}
 			}
 		}
@@ -37,12 +37,12 @@ func (a *API) dateWithdrawals(s *space, rows []row) {
 
 // dateBefore moves w's report time before the reports of the same test, and reports whether the time changed.
 func dateBefore(w *nucleicpb.Resulted, reports []*nucleicpb.Resulted) bool {
-	said := w.ReportedAt
+	before := w.ReportedAt
 	for _, r := range reports {
 		otherTest := w.TestedAt != 0 && nucleicpb.MoreThanApart(w.TestedAt, r.TestedAt)
 		if !otherTest && (w.ReportedAt == 0 || w.ReportedAt >= r.ReportedAt) {
 			w.ReportedAt = r.ReportedAt - 1
 		}
 	}
-	return w.ReportedAt != said
+	return w.ReportedAt != before
 }

@@ -31,7 +31,7 @@ const (
 type worklistAnswer struct {
 	Worklist string        `json:"worklist"`
 	Entries  []entryAnswer `json:"entries"`
-	// Next is where the next page begins; absent on the last one.
+	// Next is the cursor of the next page. The last page has none.
 	Next string `json:"next,omitempty"`
 	freshness
 }
@@ -52,16 +52,15 @@ var (
 		"ask another process, or again later").After(time.Second)
 )
 
-// takenBackFor is how long a positive that was taken back stays on its list.
+// takenBackFor is how long a retracted positive stays on its worklist.
 const takenBackFor = 14 * 24 * time.Hour
 
-// showWorklist pages through what people must look at, the longest waiting
-// first.
+// showWorklist is GET /v1/worklists/{list}. It pages through tubes that need attention, the longest waiting first.
 func (a *API) showWorklist(w http.ResponseWriter, r *http.Request) error {
 	now, params := a.now(), r.URL.Query()
 	list, ok := rules.ParseWorklist(r.PathValue("list"))
 	if !ok {
-		return coded(explain(unknownList), problem.NotFound)
+		return withCode(explain(unknownList), problem.NotFound)
 	}
 	span, err := readSpan(list, params.Get("hours"), now)
 	if err != nil {
@@ -92,20 +91,20 @@ func (a *API) showWorklist(w http.ResponseWriter, r *http.Request) error {
 		if q.stale && len(entries) == 0 && out.Next == "" {
 			return errWorklistUnknown
 		}
-		out.Entries, out.freshness = each(entries, func(e *rules.Entry) entryAnswer { return answerEntry(e, now) }), q.freshness()
+		out.Entries, out.freshness = mapSlice(entries, func(e *rules.Entry) entryAnswer { return answerEntry(e, now) }), q.freshness()
 		if !forOffices {
 			return nil
 		}
 		q.prefetch(entries)
 		var shown []rules.Member
 		for i := range entries {
-			if t, ok := q.tube(entries[i].Tube); ok && q.trim(t) {
+			if t, ok := q.tube(entries[i].Tube); ok && q.trimToVisible(t) {
 				if out.Entries[i].Uses = answerUses(t); out.Entries[i].Uses != nil {
 					shown = append(shown, t.Members...)
 				}
 			}
 		}
-		return q.look(peopleOf(shown))
+		return q.auditRead(peopleOf(shown))
 	})
 	if err != nil {
 		return err
@@ -113,11 +112,10 @@ func (a *API) showWorklist(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 
-// readSpan is the part of a list that has waited for so many hours.
-func readSpan(list rules.Worklist, waited string, now int64) (rules.Range, error) {
-	hours, err := number(waited, 0, 0, hoursMax, invalidHours)
-	// Without hours everything is asked for, also what the clock of a booth
-	// has put a little into the future.
+// readSpan returns the range of a list's entries that have waited for at least the given hours.
+func readSpan(list rules.Worklist, hoursParam string, now int64) (rules.Range, error) {
+	hours, err := intParam(hoursParam, 0, 0, hoursMax, invalidHours)
+	// Without hours, the range also covers entries that a booth's clock has dated slightly in the future.
 	from, before := int64(math.MinInt64), now+rules.Ahead.Milliseconds()+1
 	if hours > 0 {
 		before = now - int64(hours)*time.Hour.Milliseconds()
@@ -128,10 +126,10 @@ func readSpan(list rules.Worklist, waited string, now int64) (rules.Range, error
 	return list.Range(from, before), err
 }
 
-// worklistFilter keeps the tubes that the caller may see, and that a lab has received if one
-// is named. It is nil where that is all of them.
+// worklistFilter returns a filter for the tubes that the caller may see and, if lab is not empty, that the lab has
+// received. It returns nil if no filter is needed.
 func (q *query) worklistFilter(list rules.Worklist, lab string) func(*rules.Entry) bool {
-	if lab == "" && !q.hides() && list != rules.PositivesTakenBack {
+	if lab == "" && !q.hidesRows() && list != rules.PositivesTakenBack {
 		return nil
 	}
 	return func(e *rules.Entry) bool {
@@ -139,12 +137,12 @@ func (q *query) worklistFilter(list rules.Worklist, lab string) func(*rules.Entr
 		if ok {
 			t.Narrow(list, e)
 		}
-		return ok && (list != rules.PositivesTakenBack || t.TakenBack()) && q.trim(t) &&
+		return ok && (list != rules.PositivesTakenBack || t.TakenBack()) && q.trimToVisible(t) &&
 			(lab == "" || slices.ContainsFunc(t.Receptions, func(l nucleicpb.LabReceived) bool { return string(l.Lab) == lab }))
 	}
 }
 
-// page is which page of a list a reader asks for.
+// page selects a page of a list.
 type page struct {
 	after []byte
 	limit int
@@ -152,7 +150,7 @@ type page struct {
 }
 
 func (a *API) readPage(params url.Values) (p page, err error) {
-	if p.limit, err = number(params.Get("limit"), pageDefault, 1, pageMax, invalidLimit); err != nil {
+	if p.limit, err = intParam(params.Get("limit"), pageDefault, 1, pageMax, invalidLimit); err != nil {
 		return p, err
 	}
 	p.after, err = base64.RawURLEncoding.DecodeString(params.Get("after"))
@@ -163,9 +161,9 @@ func (a *API) readPage(params url.Values) (p page, err error) {
 	return p, nil
 }
 
-func number(s string, standard, least, most int, code string) (int, error) {
+func intParam(s string, fallback, least, most int, code string) (int, error) {
 	if s == "" {
-		return standard, nil
+		return fallback, nil
 	}
 	n, err := strconv.Atoi(s)
 	if err != nil || n < least || n > most {
@@ -174,8 +172,8 @@ func number(s string, standard, least, most int, code string) (int, error) {
 	return n, nil
 }
 
-// page merges a page of a list out of every shard. keep filters the entries; nil keeps all. next
-// is where to go on, also after a short page where a shard was not looked through to its end.
+// page merges one page of a list from all shards. keep filters the entries; nil keeps all. next is the cursor of the next
+// page. It may be set after a short page, if the scan of a shard stopped early.
 func (q *query) page(list rules.Range, p page, keep func(*rules.Entry) bool) (entries []rules.Entry, next string) {
 	var end []byte
 	for shard := range q.api.proposer.Shards() {
@@ -186,7 +184,7 @@ func (q *query) page(list rules.Range, p page, keep func(*rules.Entry) bool) (en
 		entries = append(entries, listed...)
 	}
 	slices.SortFunc(entries, func(a, b rules.Entry) int { return bytes.Compare(a.Place, b.Place) })
-	if end != nil { // what another shard has behind it comes with the next page
+	if end != nil { // later entries of other shards belong to the next page
 		entries = slices.DeleteFunc(entries, func(e rules.Entry) bool { return bytes.Compare(e.Place, end) > 0 })
 	}
 	if len(entries) > p.limit {
@@ -195,17 +193,17 @@ func (q *query) page(list rules.Range, p page, keep func(*rules.Entry) bool) (en
 	return entries, base64.RawURLEncoding.EncodeToString([]byte(q.api.hasher.AliasBarcode(string(end)))) // a place ends with a tube's code
 }
 
-// lookMax bounds the entries of a shard that are filtered for one page.
-var lookMax = 2000
+// scanMax bounds the entries of a shard that are filtered for one page.
+var scanMax = 2000
 
-// pageOfShard lists a shard's part of a page, and one entry more, which tells that there is another page.
-// end is how far it looked; nil: to the end of the list, or to where the page is full.
+// pageOfShard lists a shard's part of a page, plus one entry to show that another page follows. end is the cursor at
+// which scanMax stopped the scan, or nil if the list ended or the page is full.
 func (q *query) pageOfShard(shard int, list rules.Range, p page, keep func(*rules.Entry) bool) (listed []rules.Entry, end []byte) {
 	v := q.view(shard)
 	if keep == nil {
 		return list.List(v, p.after, p.limit+1), nil
 	}
-	looked, isCandidate := q.lookThrough(shard, list, p)
+	looked, isCandidate := q.scanCandidates(shard, list, p)
 	for some := range slices.Chunk(looked, prefetchTubes) {
 		some = candidates(v, some, isCandidate)
 		prefetch(v, some)
@@ -218,8 +216,8 @@ func (q *query) pageOfShard(shard int, list rules.Range, p page, keep func(*rule
 			}
 		}
 	}
-	if len(looked) == lookMax {
-		end = looked[lookMax-1].Place
+	if len(looked) == scanMax {
+		end = looked[scanMax-1].Place
 	}
 	return listed, end
 }
@@ -227,16 +225,16 @@ func (q *query) pageOfShard(shard int, list rules.Range, p page, keep func(*rule
 // entryCheck reports, from at most one key, whether an entry may belong on the page.
 type entryCheck func(machine.Reader, rules.Entry) bool
 
-// lookThrough returns the next entries of a shard that may be on a page.
-func (q *query) lookThrough(shard int, list rules.Range, p page) ([]rules.Entry, entryCheck) {
+// scanCandidates returns the next entries of a shard that may be on a page.
+func (q *query) scanCandidates(shard int, list rules.Range, p page) ([]rules.Entry, entryCheck) {
 	v := q.view(shard)
 	if len(p.lab) > 0 && q.api.labPlaces != nil {
 		find := func(wanted rules.LabQuery) ([][]byte, bool) { return q.api.labPlaces(q.ctx, shard, wanted) }
-		if own, ok := list.ListOfLab(v, p.lab, p.after, lookMax, find); ok {
+		if own, ok := list.ListOfLab(v, p.lab, p.after, scanMax, find); ok {
 			return own, rules.IsWaiting
 		}
 	}
-	return list.List(v, p.after, lookMax), func(r machine.Reader, e rules.Entry) bool {
+	return list.List(v, p.after, scanMax), func(r machine.Reader, e rules.Entry) bool {
 		return len(p.lab) == 0 || rules.MayHaveReached(r, e.Tube, p.lab)
 	}
 }
@@ -254,7 +252,7 @@ func answerEntry(e *rules.Entry, now int64) entryAnswer {
 	out := entryAnswer{Tube: string(e.Tube), Conflicts: rules.ConflictNames(e.Conflicts)}
 	if e.Since != 0 {
 		hours := float64(max(0, now-e.Since)/360_000) / 10
-		out.Since, out.HoursWaiting = moment(e.Since), &hours
+		out.Since, out.HoursWaiting = formatMillis(e.Since), &hours
 	}
 	return out
 }

@@ -117,8 +117,8 @@ func TestOfficesSettleNoSyntheticConflicts(t *testing.T) {
 		c.booth.atOnce("/v1/registrations", c.swabAt(1, -40, "tube", tube))
 		c.lab.ok("POST", "/v1/results/batch", m{"rows": []m{resultAt("negative", -38, "tube", tube), resultAt("positive", -38, "tube", tube)}})
 	}
-	c.shows("/v1/worklists/conflicts", true, "TUBE1")
-	c.shows("/v1/worklists/conflicts", false, "SYN-1")
+	c.showsCode("/v1/worklists/conflicts", true, "TUBE1")
+	c.showsCode("/v1/worklists/conflicts", false, "SYN-1")
 }
 
 func TestASyntheticTubeIsOnNoOfficesWorklist(t *testing.T) {

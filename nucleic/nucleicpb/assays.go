@@ -144,7 +144,7 @@ func (l *Label) Settle() {
 		for to < len(l.Found) && l.Found[to].SameTest(&l.Found[from]) {
 			to++
 		}
-		l.settleTest(l.Found[from:to], slices.Concat(tests[:len(l.Results)+from], tests[len(l.Results)+to:]))
+		l.computeTestUses(l.Found[from:to], slices.Concat(tests[:len(l.Results)+from], tests[len(l.Results)+to:]))
 	}
 }
 
@@ -153,12 +153,12 @@ func (m *Found) SameTest(o *Found) bool {
 	return bytes.Equal(m.Disease, o.Disease) && bytes.Equal(m.Test, o.Test)
 }
 
-// settleTest computes the uses for one test. Reports of other tests matter only because each ends a use.
-func (l *Label) settleTest(found []Found, others []Resulted) {
+// computeTestUses computes the uses for one test. Reports of other tests matter only because each ends a use.
+func (l *Label) computeTestUses(found []Found, others []Resulted) {
 	var t labelTest
 	for _, m := range found {
 		if i, _ := slices.BinarySearch(l.spans, m.Result.TestedAt+1); i == 0 || m.Result.TestedAt-l.spans[i-1] <= Reach.Milliseconds() {
-			t.found, t.results = append(t.found, m), append(t.results, m.ranked())
+			t.found, t.results = append(t.found, m), append(t.results, m.withRevision())
 		}
 	}
 	for _, r := range others {
@@ -172,8 +172,8 @@ func (l *Label) settleTest(found []Found, others []Resulted) {
 	}
 }
 
-// ranked returns the report with a revision, which a Found lacks, so that a valid run outranks an invalid run.
-func (m *Found) ranked() Resulted {
+// withRevision returns the report with a revision, which a Found lacks, so that a valid run outranks an invalid run.
+func (m *Found) withRevision() Resulted {
 	r := m.Result
 	if r.Outcome != OutcomeInvalid {
 		r.Revision = 1
@@ -207,7 +207,7 @@ func (l *Label) Assays(s *Specimen) (out []Assay) {
 			}
 		}
 		if a.Outcome == OutcomeNegative && s.Pool.Single() {
-			a.Pool = l.sharedAs(s, t.uses, k)
+			a.Pool = l.effectivePool(s, t.uses, k)
 		}
 		out = append(out, a)
 	}
@@ -217,8 +217,8 @@ func (l *Label) Assays(s *Specimen) (out []Assay) {
 	return out
 }
 
-// sharedAs returns the pool that a single swab's negative counts as: partitioned carriers may each add to the tube.
-func (l *Label) sharedAs(s *Specimen, uses []Use, k int) Pool {
+// effectivePool returns the pool that a single swab's negative counts as: partitioned carriers may each add to the tube.
+func (l *Label) effectivePool(s *Specimen, uses []Use, k int) Pool {
 	pool := s.Pool
 	for i := range l.Swabs {
 		o := &l.Swabs[i]
@@ -246,7 +246,7 @@ func (l *Label) Standing(m *Found) (out []Resulted) {
 
 // VerdictOf returns the outcome of the report's use, or OutcomePending if the report counts for no swab.
 func (l *Label) VerdictOf(m *Found) Outcome {
-	t, r := l.testOf(m), m.ranked()
+	t, r := l.testOf(m), m.withRevision()
 	if t == nil || !slices.ContainsFunc(t.found, func(o Found) bool { return o.Result.TestedAt == r.TestedAt }) {
 		return OutcomePending
 	}
@@ -277,7 +277,7 @@ func (l *Label) Unclaimed() (out []Resulted) {
 	for from, to := 0, 0; from < len(l.Found); from = to {
 		var reports []Resulted
 		for ; to < len(l.Found) && l.Found[to].SameTest(&l.Found[from]); to++ {
-			reports = append(reports, l.Found[to].ranked())
+			reports = append(reports, l.Found[to].withRevision())
 		}
 		for i, r := range Amend(l.spans, reports) {
 			if r.Outcome == OutcomePositive && l.VerdictOf(&l.Found[from+i]) == OutcomePending {

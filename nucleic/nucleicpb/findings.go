@@ -22,7 +22,7 @@ func findingsOf(uses []Use, k int, results, amended []Resulted) string {
 	}
 	outcomes := []Outcome{verdict}
 	if verdict == OutcomeConflict {
-		outcomes = disputed(uses, k, amended)
+		outcomes = disputedOutcomes(uses, k, amended)
 	}
 	var names []string
 	for i := range amended {
@@ -34,18 +34,18 @@ func findingsOf(uses []Use, k int, results, amended []Resulted) string {
 		if sent.Status != StatusFinal {
 			reported = sent.ReportedAt
 		}
-		names = append(names, findingName(fmt.Sprintf("%x %d %d %d %d", sent.Lab, sent.Revision, sent.Outcome, sent.TestedAt/findingPrecision, reported/findingPrecision)))
+		names = append(names, findingID(fmt.Sprintf("%x %d %d %d %d", sent.Lab, sent.Revision, sent.Outcome, sent.TestedAt/findingPrecision, reported/findingPrecision)))
 	}
 	slices.Sort(names)
 	if names = slices.Compact(names); len(names) > maxFindings {
-		names = append(names[:maxFindings-1], findingName(strings.Join(names[maxFindings-1:], " ")))
+		names = append(names[:maxFindings-1], findingID(strings.Join(names[maxFindings-1:], " ")))
 	}
 	return strings.Join(names, " ")
 }
 
-// disputed returns the outcomes in a conflict that would count against a person if the negatives were ignored, so
+// disputedOutcomes returns the outcomes in a conflict that would count against a person if the negatives were ignored, so
 // that a negative adds no finding. If there is no such outcome, the conflict comes from an invalid result.
-func disputed(uses []Use, k int, results []Resulted) []Outcome {
+func disputedOutcomes(uses []Use, k int, results []Resulted) []Outcome {
 	top := map[Outcome]int64{OutcomePositive: -1, OutcomeInconclusive: -1} // the highest revision not overruled
 	for r, of := range claims(uses, results) {
 		if of == k && !isOverruled(uses, k, r, results) {
@@ -63,7 +63,7 @@ func disputed(uses []Use, k int, results []Resulted) []Outcome {
 	return []Outcome{OutcomeInvalid}
 }
 
-func findingName(of string) string {
+func findingID(of string) string {
 	sum := sha256.Sum256([]byte(of))
 	return hex.EncodeToString(sum[:8])
 }

@@ -27,12 +27,12 @@ func (k *Keeper) Keep(f *Fact, raw []byte) []byte {
 	k.expiry = k.Outbreaks.Expiry(disease, at)
 	expired := at < k.Tests || k.expiry <= k.Midnight
 	if f.Kind == KindFound {
-		if !expired || k.isNeeded(at, at) {
+		if !expired || k.isPreserved(at, at) {
 			return raw
 		}
 		return f.Found.Counted().AppendFact(nil)
 	}
-	stays := !expired || k.isNeeded(at, at+Reach.Milliseconds()) // a finding is never kept without its swab
+	stays := !expired || k.isPreserved(at, at+Reach.Milliseconds()) // a finding is never kept without its swab
 	kept, changed := f.Sampled, false
 	for _, part := range []*Encoded{&kept.Swab, &kept.Void} {
 		s, isVoid := part.Registered(), part == &kept.Void
@@ -48,7 +48,7 @@ func (k *Keeper) Keep(f *Fact, raw []byte) []byte {
 			} else if k.isVoid(&s) {
 				nameless.Person, voids = []byte(NamelessVoid), 0
 			}
-			if k.waits(&s, voids, expired) {
+			if k.mustVisitSwabFirst(&s, voids, expired) {
 				continue
 			}
 			*part, changed = nameless.Append(nil), true
@@ -75,15 +75,16 @@ func (k *Keeper) isVoid(s *Registered) bool {
 	})
 }
 
-// waits reports whether the sweep must first visit a swab that void cancels up to revision, so the swab is marked void.
-func (k *Keeper) waits(void *Registered, revision uint32, expired bool) bool {
+// mustVisitSwabFirst reports whether void must keep its person for now: it cancels, up to revision, a swab that the sweep
+// has yet to anonymise and mark as void.
+func (k *Keeper) mustVisitSwabFirst(void *Registered, revision uint32, expired bool) bool {
 	return k.InTurn && slices.ContainsFunc(k.Label().Swabs, func(s Specimen) bool {
 		return s.Disease != nil && void.Near(s.Person, s.SampledAt) && s.Rev() <= revision && k.losesPerson(&s.Registered, expired)
 	})
 }
 
-// isNeeded reports whether all data dated at is preserved, or a finding between at and until may affect a preserved swab.
-func (k *Keeper) isNeeded(at, until int64) bool {
+// isPreserved reports whether all data dated at is preserved, or a finding between at and until may affect a preserved swab.
+func (k *Keeper) isPreserved(at, until int64) bool {
 	return k.Preserves([PersonSize]byte{}, at, k.expiry) || slices.ContainsFunc(k.Label().Swabs, func(s Specimen) bool {
 		return at-Reach.Milliseconds() <= s.SampledAt && s.SampledAt <= until+Apart.Milliseconds() && k.Preserves([PersonSize]byte(s.Person), s.SampledAt, k.expiry)
 	})

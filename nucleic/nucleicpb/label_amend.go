@@ -19,7 +19,7 @@ func Amend(swabs []int64, results []Resulted, void ...Resulted) []Resulted {
 	if !slices.ContainsFunc(results, func(r Resulted) bool { return r.Status != StatusFinal }) {
 		return results
 	}
-	var room reportRoom
+	var room reportBuffer
 	reports, voidReports := room.convert(results, void)
 	uses := tubeuse.Append[Verdict](nil, swabs, reports, voidReports)
 	uses.Assign(reports)
@@ -34,7 +34,7 @@ func Amend(swabs []int64, results []Resulted, void ...Resulted) []Resulted {
 	}
 	amended := slices.Clone(results)
 	for _, indexes := range groups {
-		for _, chain := range chains(results, reports, indexes) {
+		for _, chain := range groupByTest(results, reports, indexes) {
 			for _, i := range chain {
 				amended[i] = amendedIn(results, chain, i)
 			}
@@ -43,9 +43,9 @@ func Amend(swabs []int64, results []Resulted, void ...Resulted) []Resulted {
 	return amended
 }
 
-// chains groups one lab's reports about one use by test, each group in the order of reporting.
+// groupByTest groups one lab's reports about one use by test, each group in the order of reporting.
 // It takes and returns indexes into results and reports, which are parallel.
-func chains(results []Resulted, reports []tubeuse.Report, indexes []int) (out [][]int) {
+func groupByTest(results []Resulted, reports []tubeuse.Report, indexes []int) (out [][]int) {
 	slices.SortFunc(indexes, func(i, j int) int {
 		a, b := &results[i], &results[j]
 		return cmp.Or(cmp.Compare(a.ReportedAt, b.ReportedAt), cmp.Compare(a.Status, b.Status),
@@ -96,7 +96,7 @@ func amendedIn(results []Resulted, chain []int, i int) Resulted {
 	first := r.ReportedAt == results[chain[0]].ReportedAt
 	for _, j := range chain {
 		other := &results[j]
-		if other.supersedes(&results[i], first) && !other.spares(&results[i], results, chain) {
+		if other.supersedes(&results[i], first) && !other.leavesStanding(&results[i], results, chain) {
 			r.Outcome = OutcomePending
 		}
 		if r.Status == StatusCorrected && other.Status == StatusFinal && other.ReportedAt <= r.ReportedAt {
@@ -128,22 +128,22 @@ func (m *Resulted) supersedes(r *Resulted, first bool) bool {
 	return m.Outcome == r.Outcome && m.TestedAt == r.TestedAt
 }
 
-// spares reports whether m withdraws only an outcome less severe than r's. A withdrawal without an
+// leavesStanding reports whether m withdraws only an outcome less severe than r's. A withdrawal without an
 // outcome covers the runs of its chain up to its testing time, or all runs if there is no such run.
-func (m *Resulted) spares(r *Resulted, results []Resulted, chain []int) bool {
+func (m *Resulted) leavesStanding(r *Resulted, results []Resulted, chain []int) bool {
 	if m.Status != StatusWithdrawn {
 		return false
 	}
 	if m.Outcome != OutcomeUnknown {
 		return r.Outcome.Gravity() > m.Outcome.Gravity()
 	}
-	gravest := -1
+	mostSevere := -1
 	for _, i := range chain {
 		if run := &results[i]; run.isResult() && run.TestedAt < m.TestedAt+findingPrecision {
-			gravest = max(gravest, run.Outcome.Gravity())
+			mostSevere = max(mostSevere, run.Outcome.Gravity())
 		}
 	}
-	return gravest >= 0 && r.Outcome.Gravity() > gravest
+	return mostSevere >= 0 && r.Outcome.Gravity() > mostSevere
 }
 
 // Gravity orders outcomes by severity. It is 0 for outcomes that cause no restriction.

@@ -22,7 +22,7 @@ func AppendUses(dst []Use, swabs []int64, results []Resulted) []Use {
 // AppendUsesBeside is AppendUses for a label with void results. A void result counts for nobody,
 // but shows which use its later revisions belong to.
 func AppendUsesBeside(dst []Use, swabs []int64, results, void []Resulted) []Use {
-	var room reportRoom
+	var room reportBuffer
 	reports, voidReports := room.convert(results, void)
 	all := tubeuse.Append(labelUses(dst), swabs, reports, voidReports)
 
@@ -68,7 +68,7 @@ func MayBeNext(uses []Use, k int) bool {
 // InDoubt reports whether r could belong to another use of its label. Doubt moves nothing: r still
 // counts where PlacedAt puts it. results must exclude void results.
 func InDoubt(uses []Use, r *Resulted, results, void []Resulted) bool {
-	var room reportRoom
+	var room reportBuffer
 	reports, voidReports := room.convert(results, void)
 	return labelUses(uses).InDoubt(r.report(), reports, voidReports)
 }
@@ -76,7 +76,7 @@ func InDoubt(uses []Use, r *Resulted, results, void []Resulted) bool {
 // DropWrongScans filters a label's ascending spans in place, and keeps a
 // span whose swabs are all void only if the span was a real use.
 func DropWrongScans(spans []int64, live func(span int64) bool, results []Resulted) []int64 {
-	var room reportRoom
+	var room reportBuffer
 	reports, _ := room.convert(results, nil)
 	return tubeuse.DropWrongScans(spans, live, reports)
 }
@@ -109,11 +109,11 @@ func (m *Resulted) fillReport(r *tubeuse.Report) {
 	r.HasOutcome = m.isResult()
 }
 
-// reportRoom keeps the reports of an ordinary label on the stack.
-type reportRoom [8]tubeuse.Report
+// reportBuffer keeps the reports of an ordinary label on the stack.
+type reportBuffer [8]tubeuse.Report
 
 // convert returns a report for each result, and for each void result.
-func (room *reportRoom) convert(results, void []Resulted) (reports, voidReports []tubeuse.Report) {
+func (room *reportBuffer) convert(results, void []Resulted) (reports, voidReports []tubeuse.Report) {
 	all, n := room[:], len(results)+len(void)
 	if n > len(all) {
 		all = make([]tubeuse.Report, n)

@@ -80,9 +80,8 @@ var basisNames = [...]string{"sampled", "received", "reported"}
 // String is the basis as configuration writes it.
 func (b Basis) String() string { return name(basisNames[:], int(b)) }
 
-// Since is the time from which the test's validity counts. Where the chosen
-// time was not given it counts from sampling, the earliest of the three, so a
-// missing time never makes a test look younger.
+// Since returns the time from which the test's validity counts. If the chosen time was not given, it returns the sampling
+// time, the earliest of the three, so a missing time never makes a test look younger.
 func (t *Test) Since(b Basis) int64 {
 	switch {
 	case b == SinceReceived && t.ReceivedAt != 0:
@@ -145,15 +144,15 @@ func Stand(tests []Test, since int64) (Standing, int) {
 		if standing == Positive && tests[by].SampledAt >= since && tests[i].Counts() == OutcomeNegative {
 			continue
 		}
-		if next, decides := step(standing, &tests[i]); decides {
+		if next, decides := applyTest(standing, &tests[i]); decides {
 			standing, by = next, i
 		}
 	}
 	return standing, by
 }
 
-// step applies one test to a standing. decides is false if the test leaves the standing unchanged.
-func step(s Standing, t *Test) (next Standing, decides bool) {
+// applyTest applies one test to a standing. decides is false if the test leaves the standing unchanged.
+func applyTest(s Standing, t *Test) (next Standing, decides bool) {
 	grave := s == Positive || s == PoolPositiveRetest || s == Contested
 	single := t.Pool.Single()
 	switch t.Counts() {
@@ -172,8 +171,8 @@ func step(s Standing, t *Test) (next Standing, decides bool) {
 	return Pending, s == None || s == Pending
 }
 
-// sortTests appends the indexes of the tests in the order Stand takes them.
-// People have few tests, so insertion is the fast way.
+// sortTests appends the indexes of the tests in the order in which Stand applies them. People have few tests, so
+// insertion sort is fastest.
 func sortTests(order []int, tests []Test) []int {
 	for i := range tests {
 		order = append(order, i)
@@ -188,15 +187,15 @@ func earlier(a, b *Test) bool {
 	switch {
 	case a.SampledAt != b.SampledAt:
 		return a.SampledAt < b.SampledAt
-	case a.gravity() != b.gravity():
-		return a.gravity() < b.gravity()
+	case a.severity() != b.severity():
+		return a.severity() < b.severity()
 	case a.Pool != b.Pool:
 		return a.Pool < b.Pool
 	}
 	return bytes.Compare(a.Tube, b.Tube) < 0
 }
 
-func (t *Test) gravity() int {
+func (t *Test) severity() int {
 	switch t.Counts() {
 	case OutcomePending:
 		return 0

@@ -10,25 +10,26 @@ import (
 
 // Barcodes are reused. The first release validated each fact against the barcode's whole history, so the next
 // day's swab found the tube full or sealed, and its result was a duplicate of yesterday's. When that basic
-// validation does not accept a fact, judgeAgain validates it against only its own use of the barcode, inferred
+// validation does not accept a fact, decideByUse validates it against only its own use of the barcode, inferred
 // from times (nucleicpb.AppendUses). A fact that would have the identity of a fact in an earlier use is marked
 // (again = 1), so that it is stored separately.
 
-// life is a barcode's history: its swabs, results and transport.
-type life struct {
-	uses             []nucleicpb.Use
-	swabs            []nucleicpb.Registered // the swabs that count
-	revised, unbound []nucleicpb.Registered // replaced and voided swabs, if still stored
-	recalled         []nucleicpb.Registered // the recalled swabs among all three lists
+// history holds a barcode's swabs, results and transport.
+type history struct {
+	uses               []nucleicpb.Use
+	swabs              []nucleicpb.Registered // the swabs that count
+	revised, voidSwabs []nucleicpb.Registered // replaced and voided swabs, if still stored
+	recalled           []nucleicpb.Registered // the recalled swabs among all three lists
 	verdicts
-	rest       []handling
+	handlings  []handling
 	boxes      []nucleicpb.Boxed
 	receptions []nucleicpb.LabReceived
 	since      int64 // earlier history was not read; 0: all was read
 
 	partial bool // the roster and the head's summary do not describe a use, even if there is only one
 
-	exact, recallsNone bool // behaviour before versionAmendments: in validation, and in weigh
+	legacyTimes   bool // validate as before versionAmendments, with exact swab times
+	legacyRecalls bool // weigh as before versionAmendments, without recalls
 
 	// The results that are not void, as reported and as they count (nucleicpb.Amend).
 	reported, amended []nucleicpb.Resulted
@@ -42,53 +43,53 @@ type handling struct {
 	pool nucleicpb.Pool // of an opening
 }
 
-// lifeOf reads a barcode's history from well before at onwards, or all of it if at is 0. Only unusual cases need
+// historyOf reads a barcode's history from well before at onwards, or all of it if at is 0. Only unusual cases need
 // it.
-func lifeOf(r machine.Reader, t *tube, at int64) *life { return new(life).read(r, t, at) }
+func historyOf(r machine.Reader, t *tube, at int64) *history { return new(history).read(r, t, at) }
 
-// lifeOf reads the history that the current version of the rules validates against.
-func (m *Machine) lifeOf(r machine.Reader, t *tube, at int64) *life {
-	l := (&life{exact: m.version < versionAmendments}).read(r, t, at)
-	held, expiring := len(l.rest), min(periodBegin(m.retention(r)), at-nucleicpb.Apart.Milliseconds())
-	l.rest = slices.DeleteFunc(l.rest, func(h handling) bool { return h.at < expiring }) // their swabs may be gone
-	l.partial = t.overflowed || len(l.rest) < held
+// historyOf reads the history that the current version of the rules validates against.
+func (m *Machine) historyOf(r machine.Reader, t *tube, at int64) *history {
+	l := (&history{legacyTimes: m.version < versionAmendments}).read(r, t, at)
+	held, expiring := len(l.handlings), min(periodBegin(m.retention(r)), at-nucleicpb.Apart.Milliseconds())
+	l.handlings = slices.DeleteFunc(l.handlings, func(h handling) bool { return h.at < expiring }) // their swabs may be gone
+	l.partial = t.overflowed || len(l.handlings) < held
 	return l
 }
 
-func (l *life) read(r machine.Reader, t *tube, at int64) *life {
+func (l *history) read(r machine.Reader, t *tube, at int64) *history {
 	if at == 0 || t.overflows() {
-		l.swabs, l.unbound, l.since = t.recentSwabs(r, at)
+		l.swabs, l.voidSwabs, l.since = t.recentSwabs(r, at)
 	}
 	l.readHead(t)
 	if l.since != 0 {
 		l.results = slices.DeleteFunc(l.results, func(m nucleicpb.Resulted) bool { return m.TestedAt < l.since })
 		if slices.ContainsFunc(l.results, func(m nucleicpb.Resulted) bool { return m.Reach() < l.since }) {
-			return (&life{exact: l.exact}).read(r, t, 0)
+			return (&history{legacyTimes: l.legacyTimes}).read(r, t, 0)
 		}
 	}
 	l.swabs = slices.Grow(l.swabs, len(t.members))
-	for _, m := range t.everybody() {
+	for _, m := range t.allMembers() {
 		if m.Live {
 			l.swabs = append(l.swabs, m.Registered)
 		} else if m.SampledAt != 0 {
-			l.unbound = append(l.unbound, m.Registered)
+			l.voidSwabs = append(l.voidSwabs, m.Registered)
 		}
 	}
-	if !l.exact {
+	if !l.legacyTimes {
 		l.addRecalled(r, t)
 		l.dropRevised()
 	}
 	return l
 }
 
-func (l *life) readHead(t *tube) {
+func (l *history) readHead(t *tube) {
 	l.verdicts = readVerdicts(t.head, func(f *nucleicpb.Fact) {
 		switch f.Kind {
 		case nucleicpb.KindRegistered:
 			if f.Registered.Rev() > t.voided(f.Registered.Person) {
 				l.swabs = append(l.swabs, f.Registered)
 			} else {
-				l.unbound = append(l.unbound, f.Registered)
+				l.voidSwabs = append(l.voidSwabs, f.Registered)
 			}
 		case nucleicpb.KindBoxed:
 			l.boxes = append(l.boxes, f.Boxed)
@@ -96,33 +97,33 @@ func (l *life) readHead(t *tube) {
 			l.receptions = append(l.receptions, f.LabReceived)
 		case nucleicpb.KindTubeOpened, nucleicpb.KindTubeSealed:
 			if l.since == 0 || f.At() >= l.since {
-				l.rest = append(l.rest, handling{f.Kind, f.At(), f.TubeOpened.Pool})
+				l.handlings = append(l.handlings, handling{f.Kind, f.At(), f.TubeOpened.Pool})
 			}
 		}
 	})
 }
 
-// work computes the uses from the stored history, plus the swab time and the result that are being validated (0
+// computeUses computes the uses from the stored history, plus the swab time and the result that are being validated (0
 // and nil for none).
-func (l *life) work(swab int64, result *nucleicpb.Resulted) {
+func (l *history) computeUses(swab int64, result *nucleicpb.Resulted) {
 	if l.reported = l.valid(); result != nil {
 		l.reported = append(l.reported, *result)
 	}
 	l.voided = slices.DeleteFunc(slices.Clone(l.results), func(r nucleicpb.Resulted) bool { return !l.void(&r) })
 	at := l.spans(swab, nil)
-	if l.exact {
+	if l.legacyTimes {
 		at = l.times(swab)
 	}
 	l.uses, l.amended = l.usesWith(at), nucleicpb.Amend(at, l.reported, l.voided...)
 }
 
 // usesWith returns the uses that swabs at these times would form.
-func (l *life) usesWith(swabs []int64) []nucleicpb.Use {
+func (l *history) usesWith(swabs []int64) []nucleicpb.Use {
 	return nucleicpb.AppendUsesBeside(nil, swabs, l.reported, l.voided)
 }
 
 // counts reports whether a stored result is neither void nor superseded.
-func (l *life) counts(m *nucleicpb.Resulted) bool {
+func (l *history) counts(m *nucleicpb.Resulted) bool {
 	i := slices.IndexFunc(l.reported, func(o nucleicpb.Resulted) bool {
 		sameTimes := o.ReportedAt == m.ReportedAt && o.TestedAt == m.TestedAt
 		return sameTimes && o.Revision == m.Revision && sameReport(&o, m)
@@ -130,8 +131,8 @@ func (l *life) counts(m *nucleicpb.Resulted) bool {
 	return i >= 0 && l.amended[i].Outcome != nucleicpb.OutcomePending
 }
 
-// in lists the swabs of a use, except recalled swabs that duplicate another swab.
-func (l *life) in(use int) (out []nucleicpb.Registered) {
+// swabsOfUse lists the swabs of a use, except recalled swabs that duplicate another swab.
+func (l *history) swabsOfUse(use int) (out []nucleicpb.Registered) {
 	recalled := idsOf(l.recalled)
 	for _, m := range l.swabs {
 		repeats := func(o nucleicpb.Registered) bool { return bytes.Equal(o.Person, m.Person) && o.Rev() >= m.Rev() }
@@ -142,60 +143,60 @@ func (l *life) in(use int) (out []nucleicpb.Registered) {
 	return out
 }
 
-// said returns the opening or sealing of a use, depending on kind, or nil.
-func (l *life) said(kind nucleicpb.Kind, use int) *handling {
-	for i := range l.rest {
-		if f := &l.rest[i]; f.kind == kind && l.useAround(f.at) == use {
+// handlingOf returns the opening or sealing of a use, depending on kind, or nil.
+func (l *history) handlingOf(kind nucleicpb.Kind, use int) *handling {
+	for i := range l.handlings {
+		if f := &l.handlings[i]; f.kind == kind && l.useAround(f.at) == use {
 			return f
 		}
 	}
 	return nil
 }
 
-// judgeAgain validates a fact against its own use of the barcode. plain is the decision that ignores reuse.
-func (m *Machine) judgeAgain(r machine.Reader, f *nucleicpb.Fact, command []byte, plain machine.Decision) machine.Decision {
+// decideByUse validates a fact against its own use of the barcode. plain is the decision that ignores reuse.
+func (m *Machine) decideByUse(r machine.Reader, f *nucleicpb.Fact, command []byte, plain machine.Decision) machine.Decision {
 	overflow := m.version >= versionAmendments && f.Kind == nucleicpb.KindRegistered && m.tube(r, f.Tube()).overflows()
 	if !overflow && (plain.Status == machine.Accepted || plain.Code == TubeCrowded) {
 		return plain
 	}
 	switch f.Kind {
 	case nucleicpb.KindRegistered:
-		return m.registeredAgain(r, f, command, plain, overflow)
+		return m.decideSwabByUse(r, f, command, plain, overflow)
 	case nucleicpb.KindResulted:
-		return m.resultedAgain(r, f, command, plain)
+		return m.decideResultByUse(r, f, command, plain)
 	case nucleicpb.KindTubeSealed:
-		return m.sealedAgain(r, f, plain)
+		return m.decideSealByUse(r, f, plain)
 	case nucleicpb.KindTubeOpened:
-		return m.openedAgain(r, f, plain)
+		return m.decideOpeningByUse(r, f, plain)
 	case nucleicpb.KindLabReceived:
-		return m.receivedAgain(r, f, plain)
+		return m.decideReceptionByUse(r, f, plain)
 	}
 	return plain
 }
 
-func (m *Machine) registeredAgain(r machine.Reader, f *nucleicpb.Fact, command []byte, plain machine.Decision, overflow bool) machine.Decision {
+func (m *Machine) decideSwabByUse(r machine.Reader, f *nucleicpb.Fact, command []byte, plain machine.Decision, overflow bool) machine.Decision {
 	reg := &f.Registered
 	t := m.tube(r, reg.Tube)
 	held := t.find(reg.Person)
 	if held != nil && held.voided >= reg.Rev() {
 		return plain // voids name the tube and the person, not the day
 	}
-	l := m.lifeOf(r, t, reg.SampledAt)
-	l.work(reg.SampledAt, nil)
+	l := m.historyOf(r, t, reg.SampledAt)
+	l.computeUses(reg.SampledAt, nil)
 	use := nucleicpb.UseAt(l.uses, reg.SampledAt)
 	// Negatives that are too old for this use belong to an earlier use whose swabs have not arrived.
-	followsNegatives := plain.Code == SampledAfterTest && !t.sum.found
-	reused := !l.exact && followsNegatives && !nucleicpb.Stale(reg.SampledAt, l.uses[use].Verdict.TestedAt)
+	followsNegatives := plain.Code == SampledAfterTest && !t.sum.hasNonNegative
+	reused := !l.legacyTimes && followsNegatives && !nucleicpb.Stale(reg.SampledAt, l.uses[use].Verdict.TestedAt)
 	usedOnce := len(l.uses) < 2 && !l.partial && !reused
 	if usedOnce && plain.Code != TubeCrowded {
 		return plain
 	}
-	mates := l.in(use)
+	mates := l.swabsOfUse(use)
 	if i := slices.IndexFunc(mates, func(o nucleicpb.Registered) bool { return bytes.Equal(o.Person, reg.Person) && o.Rev() >= reg.Rev() }); i >= 0 {
 		return m.repeatedSwab(reg, mates[i].Rev(), mates[i].Pool)
 	}
 	pool := reg.Pool
-	if opened := l.said(nucleicpb.KindTubeOpened, use); opened != nil {
+	if opened := l.handlingOf(nucleicpb.KindTubeOpened, use); opened != nil {
 		pool = opened.pool
 	} else if len(mates) > 0 {
 		pool = mates[0].Pool
@@ -206,14 +207,14 @@ func (m *Machine) registeredAgain(r machine.Reader, f *nucleicpb.Fact, command [
 	takenOfflineBefore := func(at int64) bool {
 		return reg.Channel == nucleicpb.ChannelOffline && reg.SampledAt <= at+Ahead.Milliseconds()
 	}
-	switch sealed := l.said(nucleicpb.KindTubeSealed, use); {
+	switch sealed := l.handlingOf(nucleicpb.KindTubeSealed, use); {
 	case sealed != nil && !takenOfflineBefore(sealed.at) && !isInByDisease(m, r, reg):
 		return rejected(TubeSealed)
 	case pool != reg.Pool:
 		return rejected(PoolMismatch)
 	case len(mates) >= reg.Pool.Cap():
 		return rejected(TubeFull)
-	case overflow && t.sum.facts < MaxLabelFacts && t.boundNear(reg.SampledAt) < MaxMembers:
+	case overflow && t.sum.facts < MaxLabelFacts && t.membersNear(reg.SampledAt) < MaxMembers:
 		reg.Again = againOverflow
 		return accepted(f.Append(nil))
 	case len(t.members) >= MaxMembers || t.sum.facts >= MaxTubeFacts:
@@ -225,9 +226,9 @@ func (m *Machine) registeredAgain(r machine.Reader, f *nucleicpb.Fact, command [
 	return accepted(command)
 }
 
-// boundNear counts the people of the roster who were swabbed within Apart of a time, void
+// membersNear counts the people of the roster who were swabbed within Apart of a time, void
 // ones too.
-func (t *tube) boundNear(at int64) (n int) {
+func (t *tube) membersNear(at int64) (n int) {
 	for i := range t.members {
 		if !nucleicpb.MoreThanApart(t.members[i].sampledAt, at) {
 			n++
@@ -236,12 +237,12 @@ func (t *tube) boundNear(at int64) (n int) {
 	return n
 }
 
-// resultedAgain validates a result under version 1 of the rules. Later versions use decideReport.
-func (m *Machine) resultedAgain(r machine.Reader, f *nucleicpb.Fact, command []byte, plain machine.Decision) machine.Decision {
+// decideResultByUse validates a result under version 1 of the rules. Later versions use decideReport.
+func (m *Machine) decideResultByUse(r machine.Reader, f *nucleicpb.Fact, command []byte, plain machine.Decision) machine.Decision {
 	res := &f.Resulted
 	t := m.tube(r, res.Tube)
-	l := m.lifeOf(r, t, res.TestedAt)
-	l.work(0, res)
+	l := m.historyOf(r, t, res.TestedAt)
+	l.computeUses(0, res)
 	use := nucleicpb.UseOf(l.uses, res)
 	contradicted, taken := false, false
 	for i := range l.results {
@@ -276,18 +277,18 @@ func (m *Machine) resultedAgain(r machine.Reader, f *nucleicpb.Fact, command []b
 	return accepted(command)
 }
 
-func (m *Machine) sealedAgain(r machine.Reader, f *nucleicpb.Fact, plain machine.Decision) machine.Decision {
+func (m *Machine) decideSealByUse(r machine.Reader, f *nucleicpb.Fact, plain machine.Decision) machine.Decision {
 	t := m.tube(r, f.TubeSealed.Tube)
-	l := m.lifeOf(r, t, f.At())
-	l.work(0, nil)
+	l := m.historyOf(r, t, f.At())
+	l.computeUses(0, nil)
 	use := nucleicpb.UseAt(l.uses, f.TubeSealed.SealedAt)
 	if len(l.uses) < 2 && !l.partial || use < 0 {
 		return plain
 	}
 	switch count := f.TubeSealed.Count; {
-	case l.said(nucleicpb.KindTubeSealed, use) != nil:
+	case l.handlingOf(nucleicpb.KindTubeSealed, use) != nil:
 		return duplicate
-	case count != 0 && int(count) != len(l.in(use)):
+	case count != 0 && int(count) != len(l.swabsOfUse(use)):
 		return rejected(CountMismatch)
 	case t.sum.sealed:
 		f.TubeSealed.Again = 1
@@ -295,13 +296,13 @@ func (m *Machine) sealedAgain(r machine.Reader, f *nucleicpb.Fact, plain machine
 	return accepted(f.Append(nil))
 }
 
-func (m *Machine) openedAgain(r machine.Reader, f *nucleicpb.Fact, plain machine.Decision) machine.Decision {
+func (m *Machine) decideOpeningByUse(r machine.Reader, f *nucleicpb.Fact, plain machine.Decision) machine.Decision {
 	at := f.TubeOpened.OpenedAt
 	t := m.tube(r, f.TubeOpened.Tube)
-	l := m.lifeOf(r, t, at)
-	l.work(at, nil)
+	l := m.historyOf(r, t, at)
+	l.computeUses(at, nil)
 	use := nucleicpb.UseAt(l.uses, at)
-	held := l.said(nucleicpb.KindTubeOpened, use)
+	held := l.handlingOf(nucleicpb.KindTubeOpened, use)
 	switch {
 	case use < 1 && !l.partial: // the label's first use
 		return plain
@@ -310,15 +311,15 @@ func (m *Machine) openedAgain(r machine.Reader, f *nucleicpb.Fact, plain machine
 	case held != nil:
 		return duplicate
 	}
-	if mates := l.in(use); len(mates) > 0 && mates[0].Pool != f.TubeOpened.Pool {
+	if mates := l.swabsOfUse(use); len(mates) > 0 && mates[0].Pool != f.TubeOpened.Pool {
 		return plain
 	}
 	f.TubeOpened.Again = 1
 	return accepted(f.Append(nil))
 }
 
-// receivedAgain accepts a repeated reception if its time is far from the stored receptions.
-func (m *Machine) receivedAgain(r machine.Reader, f *nucleicpb.Fact, plain machine.Decision) machine.Decision {
+// decideReceptionByUse accepts a repeated reception if its time is far from the stored receptions.
+func (m *Machine) decideReceptionByUse(r machine.Reader, f *nucleicpb.Fact, plain machine.Decision) machine.Decision {
 	m.value = append(m.value[:0], m.receptionsOf(r, f)...)
 	near, within := false, nucleicpb.Apart.Milliseconds()
 	if len(f.LabReceived.Box) > 0 && m.version >= versionAmendments { // a box makes several trips a day

@@ -56,7 +56,7 @@ func TestATubeIsUsedAgain(t *testing.T) {
 	if want := []nucleicpb.Outcome{nucleicpb.OutcomeNegative, nucleicpb.OutcomeConflict, nucleicpb.OutcomePositive}; !slices.Equal(outcomes, want) || len(tube.Members) != 4 || len(tube.Results) != 4 {
 		t.Fatalf("%v, %d members, %d results", outcomes, len(tube.Members), len(tube.Results))
 	}
-	if got := d.list(ConflictsToSettle); !slices.Equal(got, []string{"TUBE1"}) {
+	if got := d.listAtSite(ConflictsToSettle); !slices.Equal(got, []string{"TUBE1"}) {
 		t.Fatalf("people are to look at it: %v", got)
 	}
 }

@@ -62,11 +62,11 @@ func (c *cache) empty() *tube {
 func (c *cache) add(t *tube) {
 	c.tubes[string(t.code)] = t
 	c.pushNewest(t)
-	c.weigh(t)
+	c.resize(t)
 }
 
-// weigh updates the size of t, the newest tube, and evicts the oldest tubes to make room for it.
-func (c *cache) weigh(t *tube) {
+// resize updates the size of t, the newest tube, and evicts the oldest tubes to make room for it.
+func (c *cache) resize(t *tube) {
 	c.bytes -= t.bytes
 	t.bytes = tubeBytes + cap(t.members)*memberBytes + cap(t.roster) + len(t.head) + cap(t.listedAs) + t.tally.bytes()
 	c.bytes += t.bytes

@@ -258,8 +258,8 @@ func validText(p []byte, limit int) bool {
 // validWords is validText with a limit in characters.
 func validWords(p []byte, limit int) bool { return utf8.RuneCount(p) <= limit && validText(p, len(p)) }
 
-// checkBytes limits words in bytes, as release 0.6 does. Before versionAmendments, every replica of a group may
-// still validate commands, and all of them must agree.
+// checkBytes limits names and reasons in bytes, as release 0.6 does. Before versionAmendments, every replica of a group
+// may still validate commands, and all of them must agree.
 func checkBytes(f *nucleicpb.Fact) string {
 	switch {
 	case f.Kind == nucleicpb.KindSiteOpened && len(f.SiteOpened.Name) > MaxName:
@@ -270,7 +270,7 @@ func checkBytes(f *nucleicpb.Fact) string {
 	return ""
 }
 
-// validDivision: a GB/T 2260 code of 6 to 12 digits, or none.
+// validDivision reports whether p is empty, or a GB/T 2260 code of 6 to 12 digits.
 func validDivision(p []byte) bool {
 	if len(p) == 0 {
 		return true

@@ -10,8 +10,8 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// correctionsMost is a higher limit on facts for corrections, so that a tube at MaxTubeFacts can still be corrected.
-const correctionsMost = MaxTubeFacts + MaxTubeFacts/2
+// correctionFactsMax is a higher limit on facts for corrections, so that a tube at MaxTubeFacts can still be corrected.
+const correctionFactsMax = MaxTubeFacts + MaxTubeFacts/2
 
 // decideCorrected completes a correction from stored state, so that the fact itself names the voided row and its
 // replacement. A consumer can then apply it without other data.
@@ -23,7 +23,7 @@ func (m *Machine) decideCorrected(r machine.Reader, c *nucleicpb.Corrected) mach
 		c.ReportedAt, c.Status = 0, nucleicpb.StatusFinal
 	}
 	t := m.tube(r, c.Tube)
-	if m.crowded(t.head, t.sum.facts, c.CorrectedAt, correctionsMost) {
+	if m.isFull(t.head, t.sum.facts, c.CorrectedAt, correctionFactsMax) {
 		return rejected(TubeCrowded)
 	}
 	if len(c.Person) == 0 {
@@ -38,7 +38,7 @@ func (m *Machine) voidRegistration(r machine.Reader, t *tube, c *nucleicpb.Corre
 	if m.version < versionUses {
 		swabs = slices.DeleteFunc(swabs, func(s nucleicpb.Registered) bool { return s.Again != 0 })
 	}
-	held, ok := meant(swabs, bound.SampledAt)
+	held, ok := correctedSwab(swabs, bound.SampledAt)
 	if !ok || c.Revision > held.Rev() {
 		return rejected(RegistrationNone)
 	}
@@ -46,21 +46,21 @@ func (m *Machine) voidRegistration(r machine.Reader, t *tube, c *nucleicpb.Corre
 		c.Revision = held.Rev()
 	}
 	var twin *nucleicpb.Registered
-	next := m.completed(t, c, held, bound)
+	next := m.replacementSwab(t, c, held, bound)
 	next.Outlives = m.findings.Outlives(r, m.retention(r), next)
 	if code := cmp.Or(m.swabTooLate(r, &held), m.swabTooLate(r, next)); code != "" {
 		return rejected(code)
 	}
 	if rebinds {
 		if m.version >= versionAmendments && !bytes.Equal(next.Person, c.Person) && t.holds([personSize]byte(next.Person)) {
-			if twin = t.twin(r, next); twin == nil || twin.Again != 0 { // their place in the roster is taken by a swab of another use
+			if twin = t.swabInSameUse(r, next); twin == nil || twin.Again != 0 { // their place in the roster is taken by a swab of another use
 				next.Again = 1
 			}
 		}
 		c.Rebind = next.Append(nil)
 	}
 	checksRebinding := rebinds && m.version >= versionAmendments
-	switch known, _ := lookup(t.head, m.fact.AppendIdentity(nil)); {
+	switch known, _ := findIdentity(t.head, m.fact.AppendIdentity(nil)); {
 	case known && (!checksRebinding || t.reboundAs(c, &bound)):
 		return duplicate
 	case t.voided(c.Person) >= c.Revision:
@@ -96,9 +96,9 @@ func (t *tube) swabsOf(r machine.Reader, person []byte) []nucleicpb.Registered {
 	return slices.DeleteFunc(swabs, func(s nucleicpb.Registered) bool { return !bytes.Equal(s.Person, person) })
 }
 
-// meant returns the swab that a correction refers to. Among the swabs with the highest revision, that is the
+// correctedSwab returns the swab that a correction refers to. Among the swabs with the highest revision, that is the
 // nearest to at, or the latest if at is 0.
-func meant(swabs []nucleicpb.Registered, at int64) (_ nucleicpb.Registered, ok bool) {
+func correctedSwab(swabs []nucleicpb.Registered, at int64) (_ nucleicpb.Registered, ok bool) {
 	if len(swabs) == 0 {
 		return nucleicpb.Registered{}, false
 	}
@@ -109,11 +109,11 @@ func meant(swabs []nucleicpb.Registered, at int64) (_ nucleicpb.Registered, ok b
 	}), true
 }
 
-// twin returns a swab that reg's person already has in the same use and that reg does not revise, or nil.
-func (t *tube) twin(r machine.Reader, reg *nucleicpb.Registered) *nucleicpb.Registered {
-	l := lifeOf(r, t, reg.SampledAt)
-	l.work(reg.SampledAt, nil)
-	for _, s := range l.in(nucleicpb.UseAt(l.uses, reg.SampledAt)) {
+// swabInSameUse returns a swab that reg's person already has in the same use and that reg does not revise, or nil.
+func (t *tube) swabInSameUse(r machine.Reader, reg *nucleicpb.Registered) *nucleicpb.Registered {
+	l := historyOf(r, t, reg.SampledAt)
+	l.computeUses(reg.SampledAt, nil)
+	for _, s := range l.swabsOfUse(nucleicpb.UseAt(l.uses, reg.SampledAt)) {
 		if bytes.Equal(s.Person, reg.Person) && s.Rev() >= reg.Rev() {
 			return &s
 		}
@@ -124,9 +124,9 @@ func (t *tube) twin(r machine.Reader, reg *nucleicpb.Registered) *nucleicpb.Regi
 // lacksRoom reports whether other people already fill reg's pool; from is the person who loses the swab. A
 // positive is exempt: a smaller pool does not lower its risk, and the change needs approval.
 func (t *tube) lacksRoom(r machine.Reader, reg *nucleicpb.Registered, from []byte) bool {
-	l := lifeOf(r, t, reg.SampledAt)
-	l.work(reg.SampledAt, nil)
-	return !l.graveAt(reg.SampledAt) && reg.Pool.Cap() <= len(slices.DeleteFunc(l.in(nucleicpb.UseAt(l.uses, reg.SampledAt)), func(s nucleicpb.Registered) bool {
+	l := historyOf(r, t, reg.SampledAt)
+	l.computeUses(reg.SampledAt, nil)
+	return !l.isGraveAt(reg.SampledAt) && reg.Pool.Cap() <= len(slices.DeleteFunc(l.swabsOfUse(nucleicpb.UseAt(l.uses, reg.SampledAt)), func(s nucleicpb.Registered) bool {
 		return bytes.Equal(s.Person, from) || bytes.Equal(s.Person, reg.Person)
 	}))
 }
@@ -141,9 +141,9 @@ func (t *tube) reboundAs(c *nucleicpb.Corrected, stated *nucleicpb.Registered) b
 	})
 }
 
-// completed fills in a replacement registration's missing fields from the old registration, and gives it a
+// replacementSwab fills in a replacement registration's missing fields from the old registration, and gives it a
 // revision that is not void.
-func (m *Machine) completed(t *tube, c *nucleicpb.Corrected, old, bound nucleicpb.Registered) *nucleicpb.Registered {
+func (m *Machine) replacementSwab(t *tube, c *nucleicpb.Corrected, old, bound nucleicpb.Registered) *nucleicpb.Registered {
 	next := old
 	next.Tube, next.Person, next.Again, next.DoorAt = t.code, bound.Person, 0, c.DoorAt
 	next.Flags, next.Recalls = bound.Flags, nil
@@ -177,13 +177,13 @@ func (m *Machine) voidResult(t *tube, c *nucleicpb.Corrected) machine.Decision {
 	v := readVerdicts(t.head, func(*nucleicpb.Fact) {})
 	// A correction without a status refers to an amendment only if it matches no final result.
 	anyStatus := c.Status == nucleicpb.StatusFinal && !slices.ContainsFunc(v.results, func(r nucleicpb.Resulted) bool {
-		return r.Status == nucleicpb.StatusFinal && names(c, &r)
+		return r.Status == nucleicpb.StatusFinal && matchesResult(c, &r)
 	})
 	var found, void *nucleicpb.Resulted
 	for i := range v.results {
 		held := &v.results[i]
 		switch {
-		case !names(c, held), !anyStatus && held.Status != c.Status:
+		case !matchesResult(c, held), !anyStatus && held.Status != c.Status:
 		case v.void(held):
 			void = held
 		case found == nil:
@@ -207,8 +207,8 @@ func (m *Machine) voidResult(t *tube, c *nucleicpb.Corrected) machine.Decision {
 	return accepted(c.AppendFact(nil))
 }
 
-// names reports whether a result fits every field that a correction states.
-func names(c *nucleicpb.Corrected, r *nucleicpb.Resulted) bool {
+// matchesResult reports whether a result fits every field that a correction states.
+func matchesResult(c *nucleicpb.Corrected, r *nucleicpb.Resulted) bool {
 	if c.Revision != r.Revision {
 		return false
 	}

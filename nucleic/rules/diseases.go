@@ -24,8 +24,8 @@ func NewKeyed(bytes int, h *identity.Hasher) *Machine {
 	return m
 }
 
-// plainLabel is findings.Rules.Plain.
-func plainLabel(r machine.Reader, code []byte) *nucleicpb.Label {
+// covidLabel returns a tube's swabs and results for COVID-19. It implements findings.Rules.Plain.
+func covidLabel(r machine.Reader, code []byte) *nucleicpb.Label {
 	t := new(tube)
 	t.load(r, code, nil)
 	l, v := &nucleicpb.Label{Unbound: func(person []byte, _ int64) uint32 { return t.voided(person) }}, t.verdicts(r)
@@ -38,13 +38,13 @@ func plainLabel(r machine.Reader, code []byte) *nucleicpb.Label {
 
 // ReadLabel reads the swabs and findings of a tube, those of erased people too.
 func ReadLabel(r machine.Reader, code []byte) *nucleicpb.Label {
-	return (&findings.Rules{Plain: plainLabel}).Label(r, code)
+	return (&findings.Rules{Plain: covidLabel}).Label(r, code)
 }
 
-// Twins is findings.Rules.Twins of a shard.
+// Twins calls findings.Rules.Twins for a shard.
 func Twins(r machine.Reader, now time.Time, from []byte) (commands [][]byte, next []byte) {
 	q := findings.Request{Reader: r, Now: now.UnixMilli(), Head: new(retention.HeadOf(r))}
-	return (&findings.Rules{Plain: plainLabel}).Twins(q, from)
+	return (&findings.Rules{Plain: covidLabel}).Twins(q, from)
 }
 
 // decideByDisease validates commands that concern another disease, or arrive after the end of COVID-19. ok is
@@ -109,7 +109,7 @@ func decideSampled(m *Machine, q findings.Request, at int64, f *nucleicpb.Fact) 
 	}
 	s := f.Sampled.Swab.Registered()
 	d := m.findings.DecideSampled(q, f.Sampled.Disease, s)
-	if t := m.tube(q.Reader, s.Tube); d.Fact != nil && d.Code == "" && !t.takes(&s) && !nucleicpb.MoreThanApart(t.sum.sealedAt, s.SampledAt) &&
+	if t := m.tube(q.Reader, s.Tube); d.Fact != nil && d.Code == "" && !t.sealAllows(&s) && !nucleicpb.MoreThanApart(t.sum.sealedAt, s.SampledAt) &&
 		!m.findings.WasCounted(q.Reader, &s) && !m.findings.IsIn(q.Reader, &s) {
 		if mayBeginUse(m, q.Reader, &s) {
 			return conflicts(findings.TubeShared, d.Fact)
@@ -127,10 +127,10 @@ func isInByDisease(m *Machine, r machine.Reader, s *nucleicpb.Registered) bool {
 // mayBeginUse is findings.Rules.MayBeginUse, but false if the tube was sealed, or opened for another pool, at any time from
 // an hour before the swab onwards.
 func mayBeginUse(m *Machine, r machine.Reader, s *nucleicpb.Registered) bool {
-	var l life
+	var l history
 	var first int64
 	l.readHead(m.tube(r, s.Tube))
-	for _, h := range l.rest {
+	for _, h := range l.handlings {
 		if !nucleicpb.Stale(s.SampledAt, h.at) && h.pool != s.Pool {
 			return false
 		}

@@ -16,22 +16,22 @@ func isGrave(o nucleicpb.Outcome) bool {
 	return o == nucleicpb.OutcomePositive || o == nucleicpb.OutcomeConflict
 }
 
-// twins reports whether two rows are of one person in one use.
-func (l *life) twins(a, b *nucleicpb.Registered) bool {
+// samePersonAndUse reports whether two rows are of one person in one use.
+func (l *history) samePersonAndUse(a, b *nucleicpb.Registered) bool {
 	return bytes.Equal(a.Person, b.Person) && l.useAround(a.SampledAt) == l.useAround(b.SampledAt)
 }
 
-func (l *life) graveAt(at int64) bool {
+func (l *history) isGraveAt(at int64) bool {
 	return len(l.uses) > 0 && isGrave(l.uses[l.useAround(at)].Verdict.Outcome)
 }
 
 // disputed returns the swabs in positive or conflicting uses that are marked single but share their tube, that a
 // revision may have moved out of their use, or whose proposal is contested.
 func (t *Tube) disputed() []nucleicpb.Registered {
-	l, out := t.life, slices.Clone(t.contested)
-	rows := slices.DeleteFunc(slices.Concat(l.swabs, l.revised), func(s nucleicpb.Registered) bool { return !l.graveAt(s.SampledAt) })
+	l, out := t.history, slices.Clone(t.contested)
+	rows := slices.DeleteFunc(slices.Concat(l.swabs, l.revised), func(s nucleicpb.Registered) bool { return !l.isGraveAt(s.SampledAt) })
 	for _, s := range rows {
-		stays := func(o nucleicpb.Registered) bool { return l.twins(&s, &o) }
+		stays := func(o nucleicpb.Registered) bool { return l.samePersonAndUse(&s, &o) }
 		shares := func(o nucleicpb.Registered) bool {
 			return l.useAround(o.SampledAt) == l.useAround(s.SampledAt) && (!o.Pool.Single() || !bytes.Equal(o.Person, s.Person))
 		}
@@ -41,7 +41,7 @@ func (t *Tube) disputed() []nucleicpb.Registered {
 			out = append(out, s)
 		}
 	}
-	for _, blind := range l.blindRevisions() {
+	for _, blind := range l.revisionsWithoutOriginal() {
 		if i := slices.IndexFunc(rows, func(s nucleicpb.Registered) bool { return !nucleicpb.MoreThanApart(s.SampledAt, blind.SampledAt) }); i >= 0 {
 			out = append(out, rows[i])
 		}
@@ -50,8 +50,8 @@ func (t *Tube) disputed() []nucleicpb.Registered {
 }
 
 // returnsPooled reports whether s restored a void single swab as pooled, after its positive arrived.
-func (l *life) returnsPooled(s *nucleicpb.Registered) bool {
-	single := func(o nucleicpb.Registered) bool { return o.Pool.Single() && l.twins(s, &o) }
+func (l *history) returnsPooled(s *nucleicpb.Registered) bool {
+	single := func(o nucleicpb.Registered) bool { return o.Pool.Single() && l.samePersonAndUse(s, &o) }
 	before := func(r nucleicpb.Resulted) bool {
 		return r.Outcome == nucleicpb.OutcomePositive && r.DoorAt < s.DoorAt && l.isAbout(&r, s.SampledAt)
 	}
@@ -59,27 +59,27 @@ func (l *life) returnsPooled(s *nucleicpb.Registered) bool {
 		to, _ := c.Bound()
 		return bytes.Equal(to.Person, s.Person) && to.Rev() == s.Rev()
 	}
-	becamePooled := !s.Pool.Single() && slices.ContainsFunc(l.unbound, single)
+	becamePooled := !s.Pool.Single() && slices.ContainsFunc(l.voidSwabs, single)
 	return becamePooled && slices.ContainsFunc(l.results, before) && !slices.ContainsFunc(l.voids, rebinds)
 }
 
-// blindRevisions lists the revisions that have no positive and whose original swab is not stored. The other carrier may have
+// revisionsWithoutOriginal lists the revisions that have no positive and whose original swab is not stored. The other carrier may have
 // had the original in a positive pool.
-func (l *life) blindRevisions() []nucleicpb.Registered {
-	all := slices.Concat(l.swabs, l.revised, l.unbound)
+func (l *history) revisionsWithoutOriginal() []nucleicpb.Registered {
+	all := slices.Concat(l.swabs, l.revised, l.voidSwabs)
 	return slices.DeleteFunc(slices.Clone(all), func(s nucleicpb.Registered) bool {
 		first := func(o nucleicpb.Registered) bool { return bytes.Equal(o.Person, s.Person) && o.Rev() == 1 }
-		positive := func(o nucleicpb.Registered) bool { return l.twins(&s, &o) && l.graveAt(o.SampledAt) }
+		positive := func(o nucleicpb.Registered) bool { return l.samePersonAndUse(&s, &o) && l.isGraveAt(o.SampledAt) }
 		return s.Rev() == 1 || slices.ContainsFunc(all, first) || slices.ContainsFunc(l.swabs, positive)
 	})
 }
 
 // VoidInPositives returns one void swab for each person who was removed from a use with a positive or a conflict.
 func (t *Tube) VoidInPositives() (out []nucleicpb.Registered) {
-	l := t.life
+	l := t.history
 	for _, s := range t.void {
-		twin := func(o nucleicpb.Registered) bool { return l.twins(&s, &o) }
-		if l.graveAt(s.SampledAt) && !slices.ContainsFunc(l.swabs, twin) && !slices.ContainsFunc(out, twin) {
+		twin := func(o nucleicpb.Registered) bool { return l.samePersonAndUse(&s, &o) }
+		if l.isGraveAt(s.SampledAt) && !slices.ContainsFunc(l.swabs, twin) && !slices.ContainsFunc(out, twin) {
 			out = append(out, s)
 		}
 	}
@@ -89,7 +89,7 @@ func (t *Tube) VoidInPositives() (out []nucleicpb.Registered) {
 // readContested notes a swab for each site that a contested proposal concerns.
 func (t *Tube) readContested(r machine.Reader) {
 	prefix := pairKey(nil, tableContested, t.Code, nil)
-	for _, e := range (Range{prefix, prefix, after(prefix)}).List(r, nil, MaxTubeFacts) {
+	for _, e := range (Range{prefix, prefix, prefixEnd(prefix)}).List(r, nil, MaxTubeFacts) {
 		effects := readProposal(r, e.Tube).Effects()
 		var concerned []Member
 		for _, m := range t.all {

@@ -11,19 +11,19 @@ import (
 
 // When access is enforced, a report that may belong to another use of its barcode is never accepted silently.
 
-// doubt reports whether a result's use is ambiguous, and whether its lab has already reported the same test. For
+// checkDoubt reports whether a result's use is ambiguous, and whether its lab has already reported the same test. For
 // an ordinary first result, the recent history is enough, so the full history is not read.
-func (m *Machine) doubt(r machine.Reader, res *nucleicpb.Resulted, recent *life) (doubted, held bool) {
+func (m *Machine) checkDoubt(r machine.Reader, res *nucleicpb.Resulted, recent *history) (doubted, held bool) {
 	if m.version < VersionProposals || res == nil {
 		return false, false
 	}
 	if res.IsFirst() && !recent.inDoubt(res) {
 		return false, false
 	}
-	l := lifeOf(r, m.tube(r, res.Tube), 0)
-	l.work(0, res)
+	l := historyOf(r, m.tube(r, res.Tube), 0)
+	l.computeUses(0, res)
 	return l.inDoubt(res), slices.ContainsFunc(l.valid(), func(h nucleicpb.Resulted) bool {
-		return h.TestedAt == res.TestedAt && bytes.Equal(h.Lab, res.Lab) && l.placeOf(&h) == l.placeOf(res)
+		return h.TestedAt == res.TestedAt && bytes.Equal(h.Lab, res.Lab) && l.placedUse(&h) == l.placedUse(res)
 	})
 }
 
@@ -32,7 +32,7 @@ func (t *tube) mayPrecedeSwab(res *nucleicpb.Resulted) bool {
 	if res.ReceivedAt == 0 {
 		return false
 	}
-	return res.ReceivedBefore(t.crowd.last) || t.sum.swabbedAgain || t.overflows()
+	return res.ReceivedBefore(t.liveMembers.last) || t.sum.swabbedAgain || t.overflows()
 }
 
 // sameReport reports whether two reports agree in everything but their times.
@@ -54,8 +54,8 @@ func (m *Machine) receptionDiffers(r machine.Reader, res *nucleicpb.Resulted, st
 	if res.IsFirst() && !(repeat && t.mayPrecedeSwab(res)) {
 		return false
 	}
-	l := lifeOf(r, t, 0)
-	l.work(0, nil)
+	l := historyOf(r, t, 0)
+	l.computeUses(0, nil)
 	same := slices.DeleteFunc(l.valid(), func(h nucleicpb.Resulted) bool {
 		sameTimes := h.TestedAt == res.TestedAt && h.ReportedAt == res.ReportedAt
 		if repeat {
@@ -64,10 +64,10 @@ func (m *Machine) receptionDiffers(r machine.Reader, res *nucleicpb.Resulted, st
 		return !sameTimes || !sameReport(&h, res)
 	})
 	use := min(nucleicpb.ReceivedIn(l.uses, res), nucleicpb.UseAt(l.uses, res.TestedAt))
-	return len(same) > 0 && !slices.ContainsFunc(same, func(h nucleicpb.Resulted) bool { return h.ReceivedAt == res.ReceivedAt || l.placeOf(&h) == use })
+	return len(same) > 0 && !slices.ContainsFunc(same, func(h nucleicpb.Resulted) bool { return h.ReceivedAt == res.ReceivedAt || l.placedUse(&h) == use })
 }
 
-func (l *life) inDoubt(res *nucleicpb.Resulted) bool {
+func (l *history) inDoubt(res *nucleicpb.Resulted) bool {
 	return nucleicpb.InDoubt(l.uses, res, l.reported, l.voided)
 }
 
@@ -79,12 +79,12 @@ func isFinding(res *nucleicpb.Resulted) bool {
 // StraysAndDoubts returns Strays and, for each ambiguous report, swabs of the use that the report was not assigned to.
 func (t *Tube) StraysAndDoubts() []nucleicpb.Registered {
 	strays := t.Strays()
-	for _, res := range t.life.reported {
-		if t.life.inDoubt(&res) {
+	for _, res := range t.history.reported {
+		if t.history.inDoubt(&res) {
 			strays = addStrays(strays, t.otherUse(&res))
 		}
 	}
-	return t.current(strays)
+	return t.unexpired(strays)
 }
 
 // otherUse returns a swab per site from the last use before res's test that has people and is not res's own use. If there is
@@ -95,7 +95,7 @@ func (t *Tube) otherUse(res *nucleicpb.Resulted) []nucleicpb.Registered {
 		slices.SortStableFunc(in, func(a, b Member) int { return cmp.Compare(a.SampledAt, b.SampledAt) })
 		return firstOfEachSite(in)
 	}
-	own := t.life.placeOf(res)
+	own := t.history.placedUse(res)
 	for k := nucleicpb.UseAt(t.Uses, res.TestedAt); k >= 0; k-- {
 		if swabs := sites(k); k != own && len(swabs) > 0 {
 			return swabs

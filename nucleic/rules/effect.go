@@ -37,36 +37,36 @@ func (a swabKey) compare(b swabKey) int {
 	return cmp.Or(bytes.Compare(a.person[:], b.person[:]), cmp.Compare(a.sampledAt, b.sampledAt), cmp.Compare(a.pool, b.pool))
 }
 
-// weighing is the computed effect of a fact on its tube.
-type weighing struct {
-	before  *life
+// impact is the computed effect of a fact on its tube.
+type impact struct {
+	before  *history
 	reports []nucleicpb.Resulted // the results that the fact reports or voids
 	effects []Effect             // on the swabs whose outcome changes, or that the reports are about
 }
 
 // weigh computes the effects that a fact would have. Validation must already have filled in the fact's missing fields.
-func (m *Machine) weigh(r machine.Reader, t *tube, f *nucleicpb.Fact) *weighing {
+func (m *Machine) weigh(r machine.Reader, t *tube, f *nucleicpb.Fact) *impact {
 	at := int64(0) // a correction reaches every use
 	if res := f.Result(); res != nil {
 		at = res.Reach()
 	} else if f.Kind == nucleicpb.KindRegistered {
 		at = f.Registered.SampledAt
 	}
-	l := lifeOf(r, t, at)
-	l.recallsNone = m.version < versionAmendments
+	l := historyOf(r, t, at)
+	l.legacyRecalls = m.version < versionAmendments
 	l.dropOtherTrips()
 	return l.weigh(f)
 }
 
-func (l *life) weigh(f *nucleicpb.Fact) *weighing {
-	w := &weighing{before: l, reports: l.reportsOf(f)}
+func (l *history) weigh(f *nucleicpb.Fact) *impact {
+	w := &impact{before: l, reports: l.reportsOf(f)}
 	if len(l.swabs) == 0 && len(w.reports) > 0 { // results may come before the swabs that they are about
 		first := slices.MinFunc(slices.Concat(l.results, w.reports), func(a, b nucleicpb.Resulted) int { return cmp.Compare(a.TestedAt, b.TestedAt) })
 		l.swabs = []nucleicpb.Registered{{SampledAt: first.TestedAt}}
 	}
 	after := l.with(f)
-	if len(w.reports) == 0 && !l.recallsNone {
-		after.recalled = slices.Concat(l.recalled, after.besideVoid())
+	if len(w.reports) == 0 && !l.legacyRecalls {
+		after.recalled = slices.Concat(l.recalled, after.sharingSpanWithVoid())
 	}
 	was, becomes := l.outcomes(), after.outcomes()
 	if res := f.Result(); res != nil { // uses computed without the result do not recognise it as a rerun
@@ -91,7 +91,7 @@ func (l *life) weigh(f *nucleicpb.Fact) *weighing {
 }
 
 // reportsOf lists the results that a fact reports or voids.
-func (l *life) reportsOf(f *nucleicpb.Fact) []nucleicpb.Resulted {
+func (l *history) reportsOf(f *nucleicpb.Fact) []nucleicpb.Resulted {
 	if res := f.Result(); res != nil {
 		return []nucleicpb.Resulted{*res}
 	}
@@ -101,9 +101,9 @@ func (l *life) reportsOf(f *nucleicpb.Fact) []nucleicpb.Resulted {
 }
 
 // with returns a copy of the history with f applied.
-func (l *life) with(f *nucleicpb.Fact) *life {
-	next := &life{
-		swabs: slices.Clone(l.swabs), revised: slices.Clone(l.revised), unbound: slices.Clone(l.unbound),
+func (l *history) with(f *nucleicpb.Fact) *history {
+	next := &history{
+		swabs: slices.Clone(l.swabs), revised: slices.Clone(l.revised), voidSwabs: slices.Clone(l.voidSwabs),
 		verdicts: verdicts{slices.Clone(l.results), slices.Clone(l.voids)}, recalled: l.recalled,
 	}
 	if res := f.Result(); res != nil {
@@ -113,8 +113,8 @@ func (l *life) with(f *nucleicpb.Fact) *life {
 		void := func(s nucleicpb.Registered) bool {
 			return len(c.Person) > 0 && bytes.Equal(s.Person, c.Person) && s.Rev() <= c.Revision
 		}
-		moveSwabs(&next.swabs, &next.unbound, void)
-		moveSwabs(&next.revised, &next.unbound, void)
+		moveSwabs(&next.swabs, &next.voidSwabs, void)
+		moveSwabs(&next.revised, &next.voidSwabs, void)
 	}
 	if reg := swabOf(f); reg.Person != nil {
 		next.swabs = append(next.swabs, reg)
@@ -124,8 +124,8 @@ func (l *life) with(f *nucleicpb.Fact) *life {
 }
 
 // outcomes returns the outcome of each swab.
-func (l *life) outcomes() map[swabKey]nucleicpb.Outcome {
-	l.work(0, nil)
+func (l *history) outcomes() map[swabKey]nucleicpb.Outcome {
+	l.computeUses(0, nil)
 	out, usesOf := make(map[swabKey]nucleicpb.Outcome, len(l.swabs)), l.usesBySwab()
 	for i := range l.swabs {
 		s := &l.swabs[i]
@@ -133,7 +133,7 @@ func (l *life) outcomes() map[swabKey]nucleicpb.Outcome {
 		v := &uses[nucleicpb.UseAt(uses, s.SampledAt)].Verdict
 		test := nucleicpb.Test{SampledAt: s.SampledAt, TestedAt: v.TestedAt, Outcome: v.Outcome}
 		key := swabKey{sampledAt: s.SampledAt, pool: s.Pool}
-		if isGrave(test.Counts()) && slices.ContainsFunc(l.revised, func(o nucleicpb.Registered) bool { return o.Pool.Single() && l.twins(&o, s) }) {
+		if isGrave(test.Counts()) && slices.ContainsFunc(l.revised, func(o nucleicpb.Registered) bool { return o.Pool.Single() && l.samePersonAndUse(&o, s) }) {
 			key.pool = nucleicpb.PoolSingle // as a middle store reads it
 		}
 		copy(key.person[:], s.Person)
@@ -142,38 +142,38 @@ func (l *life) outcomes() map[swabKey]nucleicpb.Outcome {
 	return out
 }
 
-func (l *life) isAbout(res *nucleicpb.Resulted, sampledAt int64) bool {
+func (l *history) isAbout(res *nucleicpb.Resulted, sampledAt int64) bool {
 	use := nucleicpb.UseOf(l.uses, res)
 	return use >= 0 && use == nucleicpb.UseAt(l.uses, sampledAt)
 }
 
-// takesTwo reports whether the fact needs a second person's approval.
-func (w *weighing) takesTwo(f *nucleicpb.Fact, asLab bool) bool {
+// needsApproval reports whether the fact needs a second person's approval.
+func (w *impact) needsApproval(f *nucleicpb.Fact, asLab bool) bool {
 	switch {
 	case f.Kind == nucleicpb.KindRegistered:
-		return w.weakens(nil) || w.revisesSwab(&f.Registered) || w.repoolsVoidSwab(&f.Registered) || w.joinsReportedTube(&f.Registered)
+		return w.lowersRisk(nil) || w.revisesSwab(&f.Registered) || w.repoolsVoidSwab(&f.Registered) || w.joinsReportedTube(&f.Registered)
 	case f.Kind == nucleicpb.KindCorrected && len(f.Corrected.Person) > 0:
 		return w.concernsResult()
 	case f.Kind == nucleicpb.KindCorrected && !asLab:
 		return true
 	}
 	return slices.ContainsFunc(w.reports, func(res nucleicpb.Resulted) bool {
-		if w.before.has(res.Lab, &res) {
-			return w.weakens(res.Lab)
+		if w.before.labOwns(res.Lab, &res) {
+			return w.lowersRisk(res.Lab)
 		}
 		finds := f.Result() != nil && isFinding(&res)
-		return !finds || w.weakens(nil)
+		return !finds || w.lowersRisk(nil)
 	})
 }
 
 // concernsResult reports whether a swab gains or loses a result.
-func (w *weighing) concernsResult() bool {
+func (w *impact) concernsResult() bool {
 	resulted := func(o nucleicpb.Outcome) bool { return o != nucleicpb.OutcomePending && o != NotInTube }
 	return slices.ContainsFunc(w.effects, func(e Effect) bool { return resulted(e.Was) || resulted(e.Becomes) })
 }
 
 // revisesSwab reports whether reg is a higher revision of a live swab, from another site or with a result at stake.
-func (w *weighing) revisesSwab(reg *nucleicpb.Registered) bool {
+func (w *impact) revisesSwab(reg *nucleicpb.Registered) bool {
 	return slices.ContainsFunc(w.before.swabs, func(old nucleicpb.Registered) bool {
 		if !bytes.Equal(old.Person, reg.Person) || old.Rev() >= reg.Rev() {
 			return false
@@ -186,7 +186,7 @@ func (w *weighing) revisesSwab(reg *nucleicpb.Registered) bool {
 const swabsTogether = 10 * time.Minute
 
 // joinsReportedTube reports whether reg adds a person to a use that has both people and a result.
-func (w *weighing) joinsReportedTube(reg *nucleicpb.Registered) bool {
+func (w *impact) joinsReportedTube(reg *nucleicpb.Registered) bool {
 	l := w.before
 	gainsResult := func(e Effect) bool {
 		return bytes.Equal(e.Person[:], reg.Person) && e.Was == NotInTube && e.Becomes != nucleicpb.OutcomePending && e.Becomes != NotInTube
@@ -204,20 +204,20 @@ func (w *weighing) joinsReportedTube(reg *nucleicpb.Registered) bool {
 }
 
 // repoolsVoidSwab reports whether reg brings a void single swab back as pooled, or the reverse, with a result at stake.
-func (w *weighing) repoolsVoidSwab(reg *nucleicpb.Registered) bool {
-	return w.concernsResult() && slices.ContainsFunc(w.before.unbound, func(old nucleicpb.Registered) bool {
+func (w *impact) repoolsVoidSwab(reg *nucleicpb.Registered) bool {
+	return w.concernsResult() && slices.ContainsFunc(w.before.voidSwabs, func(old nucleicpb.Registered) bool {
 		sameSwab := bytes.Equal(old.Person, reg.Person) && !nucleicpb.MoreThanApart(old.SampledAt, reg.SampledAt)
 		return sameSwab && old.Pool.Single() != reg.Pool.Single()
 	})
 }
 
-// weakens reports whether the fact lowers the risk of a swab that has a non-negative result from a lab other than
+// lowersRisk reports whether the fact lowers the risk of a swab that has a non-negative result from a lab other than
 // lab. A result that waits for the next use's swab counts when the fact is a report, but not when it is that swab.
-func (w *weighing) weakens(lab []byte) bool {
+func (w *impact) lowersRisk(lab []byte) bool {
 	uses := w.before.uses
 	for _, e := range w.effects {
 		against := func(res nucleicpb.Resulted) bool {
-			late := len(w.reports) > 0 && nucleicpb.UseOf(uses, &res) < 0 && w.before.placeOf(&res) == nucleicpb.UseAt(uses, e.SampledAt)
+			late := len(w.reports) > 0 && nucleicpb.UseOf(uses, &res) < 0 && w.before.placedUse(&res) == nucleicpb.UseAt(uses, e.SampledAt)
 			otherLabsFinding := res.Outcome.Gravity() > 0 && !bytes.Equal(res.Lab, lab)
 			return otherLabsFinding && (late || w.before.isAbout(&res, e.SampledAt))
 		}
@@ -228,9 +228,9 @@ func (w *weighing) weakens(lab []byte) bool {
 	return false
 }
 
-// has reports whether lab owns the tube in res's use: lab received the tube before another lab's result arrived,
+// labOwns reports whether lab owns the tube in res's use: lab received the tube before another lab's result arrived,
 // or no lab did and lab was the first to report. Arrival times decide the order, because a lab can state any time.
-func (l *life) has(lab []byte, res *nucleicpb.Resulted) bool {
+func (l *history) labOwns(lab []byte, res *nucleicpb.Resulted) bool {
 	use := nucleicpb.UseOf(l.uses, res)
 	sameUse := func(at int64) bool {
 		if use < 0 {

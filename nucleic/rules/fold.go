@@ -11,9 +11,9 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// errStrange means that a well-formed fact has a value that this build cannot store, such as a pool size from a
+// errUnsupportedFact means that a well-formed fact has a value that this build cannot store, such as a pool size from a
 // newer build.
-var errStrange = errors.New("nucleic: this build has no place for the fact")
+var errUnsupportedFact = errors.New("nucleic: this build has no place for the fact")
 
 // foldSwab folds the bare fact raw, whose message body is a Registered, and its particulars.
 func (m *Machine) foldSwab(tx machine.Tx, raw, body, sealed []byte) error {
@@ -22,12 +22,12 @@ func (m *Machine) foldSwab(tx machine.Tx, raw, body, sealed []byte) error {
 		return err
 	}
 	if !foldableRegistration(reg.Tube, reg) {
-		return errStrange
+		return errUnsupportedFact
 	}
 	m.storeParticulars(tx, reg, sealed)
 	m.foldRecalls(tx, reg.Tube, reg.Recalls)
 	if reg.Listed != 0 && keyable(reg.Site) {
-		m.list(tx, reg)
+		m.listAtSite(tx, reg)
 	}
 	if reg.Again == againOverflow || nucleicpb.IsNameless(reg.Person) {
 		m.foldOverflow(tx, reg, body)
@@ -53,18 +53,18 @@ func (m *Machine) foldBare(tx machine.Tx, raw []byte) error {
 		return err
 	}
 	if !foldable(f) {
-		return errStrange
+		return errUnsupportedFact
 	}
 	k, known := kinds.Lookup(uint8(kind))
 	if !known {
-		return errStrange
+		return errUnsupportedFact
 	}
 	k.fold(m, tx, f, raw)
 	return nil
 }
 
-// list adds a swab's tube to the list of its site and day. Only the first swab of a pool writes the key.
-func (m *Machine) list(tx machine.Tx, reg *nucleicpb.Registered) {
+// listAtSite adds a swab's tube to the list of its site and day. Only the first swab of a pool writes the key.
+func (m *Machine) listAtSite(tx machine.Tx, reg *nucleicpb.Registered) {
 	t := m.tube(tx, reg.Tube)
 	key := appendPlace(pairKey(m.key[:], tableSiteTubes, reg.Site, nil), dayOf(reg.SampledAt), reg.Tube)
 	if !bytes.Equal(key, t.listedAs) {
@@ -135,7 +135,7 @@ func keyable(id []byte) bool { return len(id) > 0 && len(id) <= MaxID }
 func (m *Machine) foldRegistered(tx machine.Tx, reg *nucleicpb.Registered, body []byte) error {
 	t := m.tube(tx, reg.Tube)
 	m.bind(tx, t, reg, body)
-	m.settle(tx, t, false)
+	m.storeAndReindex(tx, t, false)
 	return nil
 }
 
@@ -145,15 +145,15 @@ func (m *Machine) bind(tx machine.Tx, t *tube, reg *nucleicpb.Registered, body [
 	switch {
 	case held == nil:
 		held = t.add(reg.Person, reg.Pool.Cap())
-	case held.revision > 0 && !t.yieldsTo(tx, reg, body):
+	case held.revision > 0 && !t.isReplacedBy(tx, reg, body):
 		return
 	}
 	held.set(reg)
 	m.storeMember(tx, t, held, body)
 }
 
-// yieldsTo reports whether reg wins over the same person's stored registration, and shadows the loser.
-func (t *tube) yieldsTo(tx machine.Tx, reg *nucleicpb.Registered, body []byte) bool {
+// isReplacedBy reports whether reg wins over the same person's stored registration, and shadows the loser.
+func (t *tube) isReplacedBy(tx machine.Tx, reg *nucleicpb.Registered, body []byte) bool {
 	old := t.registration(reg.Person)
 	var held nucleicpb.Registered
 	if old == nil || held.Decode(old) != nil {
@@ -173,7 +173,7 @@ func (m *Machine) foldHead(tx machine.Tx, t *tube, f *nucleicpb.Fact, raw []byte
 		m.storeHead(tx, t, changed)
 		return
 	}
-	m.settle(tx, t, changed)
+	m.storeAndReindex(tx, t, changed)
 }
 
 // merge adds a fact to the head, and recomputes the summary if the head changed.
@@ -181,7 +181,7 @@ func (t *tube) merge(tx machine.Tx, f *nucleicpb.Fact, raw []byte) bool {
 	t.tally = t.tally.withFact(f.Kind)
 	if len(t.head) == 0 && f.Kind == nucleicpb.KindResulted { // for most tubes, the result is the only fact in the head
 		t.head = append(binary.AppendUvarint(make([]byte, 0, len(raw)+2), uint64(len(raw))), raw...)
-		t.sum = summary{facts: 1, results: 1, upgraded: isUpgraded(f.Resulted), found: f.Resulted.Outcome != nucleicpb.OutcomeNegative}
+		t.sum = summary{facts: 1, results: 1, upgraded: needsAmendmentRules(f.Resulted), hasNonNegative: f.Resulted.Outcome != nucleicpb.OutcomeNegative}
 		t.sum.count(&f.Resulted)
 		return true
 	}
@@ -211,7 +211,7 @@ func (m *Machine) foldCorrected(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {
 			m.bind(tx, t, &bound, c.Rebind)
 		}
 	}
-	m.settle(tx, t, changed)
+	m.storeAndReindex(tx, t, changed)
 }
 
 // void raises the revision up to which a member's registrations are void. The correction may arrive before the
@@ -230,7 +230,7 @@ func (m *Machine) void(tx machine.Tx, t *tube, c *nucleicpb.Corrected) {
 }
 
 func (m *Machine) foldSite(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {
-	key := plainKey(m.key[:], tableSite, f.SiteOpened.Site)
+	key := idKey(m.key[:], tableSite, f.SiteOpened.Site)
 	if old, ok := tx.Get(key); ok {
 		var held nucleicpb.Fact
 		if _, err := held.Decode(old); err == nil && !nucleicpb.Stands(f, raw, &held, old) {
@@ -259,14 +259,14 @@ func (m *Machine) foldBoxed(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {
 			return true
 		})
 	}
-	m.settle(tx, t, changed)
+	m.storeAndReindex(tx, t, changed)
 }
 
 func (m *Machine) foldBoxReceived(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {
 	box := f.LabReceived.Box
 	count, receptions := readBox(tx, m.key[:], box)
 	receptions, changed, contest := mergeFact(receptions, f, raw)
-	if contest.settle(tx, tableBox, box); !changed {
+	if contest.storeLoser(tx, tableBox, box); !changed {
 		return
 	}
 	m.storeBox(tx, box, count, receptions)
@@ -277,7 +277,7 @@ func (m *Machine) foldBoxReceived(tx machine.Tx, f *nucleicpb.Fact, raw []byte) 
 
 // readBox reads a box: how many tubes are in it here, and its receptions.
 func readBox(r machine.Reader, key, box []byte) (count int, receptions []byte) {
-	value, _ := r.Get(plainKey(key, tableBox, box))
+	value, _ := r.Get(idKey(key, tableBox, box))
 	n, w := binary.Uvarint(value)
 	if w <= 0 {
 		return 0, nil
@@ -287,24 +287,24 @@ func readBox(r machine.Reader, key, box []byte) (count int, receptions []byte) {
 
 func (m *Machine) storeBox(tx machine.Tx, box []byte, count int, receptions []byte) {
 	if count == 0 && len(receptions) == 0 {
-		tx.Delete(plainKey(m.key[:], tableBox, box))
+		tx.Delete(idKey(m.key[:], tableBox, box))
 		return
 	}
 	m.value = append(binary.AppendUvarint(m.value[:0], uint64(count)), receptions...)
-	tx.Set(plainKey(m.key[:], tableBox, box), m.value)
+	tx.Set(idKey(m.key[:], tableBox, box), m.value)
 }
 
 func tubesOf(r machine.Reader, box []byte) (codes [][]byte) {
 	prefix := pairKey(nil, tableInBox, box, nil)
-	r.Scan(prefix, after(prefix), func(key, _ []byte) bool {
+	r.Scan(prefix, prefixEnd(prefix), func(key, _ []byte) bool {
 		codes = append(codes, bytes.Clone(key[len(prefix):]))
 		return true
 	})
 	return codes
 }
 
-// settle stores the head if it is new or changed, recomputes the index, and writes the index rows that differ.
-func (m *Machine) settle(tx machine.Tx, t *tube, changed bool) {
+// storeAndReindex stores the head if it is new or changed, recomputes the index, and writes the index rows that differ.
+func (m *Machine) storeAndReindex(tx machine.Tx, t *tube, changed bool) {
 	m.storeHead(tx, t, changed)
 	m.reindex(tx, t, t.index)
 }
@@ -312,7 +312,7 @@ func (m *Machine) settle(tx machine.Tx, t *tube, changed bool) {
 func (m *Machine) reindex(tx machine.Tx, t *tube, last index) {
 	next := t.nextIndex(tx)
 	if t.tally != nil {
-		m.cache.weigh(t)
+		m.cache.resize(t)
 	}
 	m.indexLabs(t, last, next)
 	if t.index = next; next == last {
@@ -325,14 +325,14 @@ func (m *Machine) reindex(tx machine.Tx, t *tube, last index) {
 	m.move(tx, t, tableTakenBack, last.takenBackAt != 0, last.takenBackAt, next.takenBackAt != 0, next.takenBackAt)
 	t.rowsByUse(next, tx.Set)
 	if next.conflicts != last.conflicts {
-		m.mark(tx, t, next.conflicts)
+		m.storeConflicts(tx, t, next.conflicts)
 	}
 }
 
 func (m *Machine) storeHead(tx machine.Tx, t *tube, changed bool) {
 	if changed || !t.exists {
 		t.exists = true
-		tx.Set(plainKey(m.key[:], tableHead, t.code), t.head)
+		tx.Set(idKey(m.key[:], tableHead, t.code), t.head)
 	}
 }
 
@@ -349,8 +349,8 @@ func (m *Machine) move(tx machine.Tx, t *tube, table byte, was bool, wasAt int64
 	}
 }
 
-func (m *Machine) mark(tx machine.Tx, t *tube, bits uint64) {
-	key := plainKey(m.key[:], tableConflict, t.code)
+func (m *Machine) storeConflicts(tx machine.Tx, t *tube, bits uint64) {
+	key := idKey(m.key[:], tableConflict, t.code)
 	if bits == 0 {
 		tx.Delete(key)
 		return

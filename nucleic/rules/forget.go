@@ -13,7 +13,7 @@ import (
 
 // forgetBare undoes the fold of a fact without particulars, and then folds kept, its replacement, if any.
 func (m *Machine) forgetBare(tx machine.Tx, raw, kept []byte) {
-	if !m.understood(raw) || m.fact.Kind == nucleicpb.KindIdentified {
+	if !m.decodeFoldable(raw) || m.fact.Kind == nucleicpb.KindIdentified {
 		return
 	}
 	var again [][]byte
@@ -46,14 +46,14 @@ func (m *Machine) forgetBare(tx machine.Tx, raw, kept []byte) {
 	}
 }
 
-// forgetProposal returns the facts that were shadowed.
+// forgetProposal removes a fact from a proposal, and returns the facts that it had shadowed.
 func forgetProposal(tx machine.Tx, id, raw []byte) [][]byte {
-	old, _ := tx.Get(plainKey(nil, tableProposal, id))
+	old, _ := tx.Get(idKey(nil, tableProposal, id))
 	storeProposal(tx, id, old, withoutFact(old, raw))
 	return takeShadowed(tx, tableProposal, id, raw)
 }
 
-// forgetBoxReceived returns the facts that were shadowed.
+// forgetBoxReceived removes a reception from a box and its tubes, and returns the facts that it had shadowed.
 func (m *Machine) forgetBoxReceived(tx machine.Tx, box, raw []byte) [][]byte {
 	count, receptions := readBox(tx, m.key[:], box)
 	m.storeBox(tx, box, count, withoutFact(receptions, raw))
@@ -61,7 +61,7 @@ func (m *Machine) forgetBoxReceived(tx machine.Tx, box, raw []byte) [][]byte {
 		t := m.tube(tx, code)
 		head := t.head
 		t.unmerge(raw)
-		m.resettle(tx, t, head)
+		m.storeAfterRemoval(tx, t, head)
 	}
 	return takeShadowed(tx, tableBox, box, raw)
 }
@@ -86,7 +86,7 @@ func (m *Machine) forgetInTube(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {
 			m.unbind(tx, t, &swab, swabFact(f.Corrected.Rebind), false)
 		}
 	}
-	m.resettle(tx, t, head)
+	m.storeAfterRemoval(tx, t, head)
 }
 
 // unmerge takes facts out of the head.
@@ -97,12 +97,12 @@ func (t *tube) unmerge(facts ...[]byte) {
 	t.sum = summarise(t.head)
 }
 
-// unshadow merges a tube's shadowed facts again, except the fact but.
-func (m *Machine) unshadow(tx machine.Tx, t *tube, but []byte) {
+// unshadow merges a tube's shadowed facts again, except one.
+func (m *Machine) unshadow(tx machine.Tx, t *tube, except []byte) {
 	if t.shadowed(tx) == nil {
 		return
 	}
-	for _, raw := range takeShadowed(tx, tableHead, t.code, but) {
+	for _, raw := range takeShadowed(tx, tableHead, t.code, except) {
 		if f := decoded(raw); f.Kind == nucleicpb.KindRegistered {
 			m.bind(tx, t, &f.Registered, bodyOf(raw))
 		} else {
@@ -182,8 +182,8 @@ func (m *Machine) unpack(tx machine.Tx, t *tube, box []byte) {
 	t.unmerge(factsOf(receptions)...)
 }
 
-// resettle is settle for a tube from which a fact was removed. stored is the head before the removal.
-func (m *Machine) resettle(tx machine.Tx, t *tube, stored []byte) {
+// storeAfterRemoval is storeAndReindex for a tube from which a fact was removed. stored is the head before the removal.
+func (m *Machine) storeAfterRemoval(tx machine.Tx, t *tube, stored []byte) {
 	last := t.index
 	if places := t.waitingPlaces(last); m.labs != nil && places != nil {
 		m.labs.move(labsIn(stored), places, nil)
@@ -194,7 +194,7 @@ func (m *Machine) resettle(tx machine.Tx, t *tube, stored []byte) {
 		m.storeHead(tx, t, !bytes.Equal(t.head, stored))
 		return
 	}
-	tx.Delete(plainKey(m.key[:], tableHead, t.code))
+	tx.Delete(idKey(m.key[:], tableHead, t.code))
 	m.cache.drop(t)
 }
 

@@ -92,7 +92,7 @@ func TestAShadowedFactTakesThePlaceOfAnExpiredOne(t *testing.T) {
 func TestWhatOutlivesItsSwabsIsInNobodysWay(t *testing.T) {
 	seal := (&nucleicpb.TubeSealed{Tube: []byte("TUBE"), SealedAt: horizon}).AppendFact(nil)
 	d, left := swept(t, reg("TUBE", 1, takenAt(horizon-1)), seal, res("TUBE", 1, nucleicpb.OutcomeNegative, runAt(horizon+anHour)))
-	if got := d.list(ResultsWithoutRegistration); len(left) != 2 || got != nil {
+	if got := d.listAtSite(ResultsWithoutRegistration); len(left) != 2 || got != nil {
 		t.Errorf("%d facts are left, and results of %v are listed", len(left), got)
 	}
 	d.accept(reg("TUBE", 2))

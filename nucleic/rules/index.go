@@ -19,14 +19,17 @@ const entrySize = 1 + 8
 
 // mayBeReused is false for nearly all tubes. False guarantees a single use, on the first trip of the tube's box.
 func (t *tube) mayBeReused() bool {
-	c, s := &t.crowd, &t.sum
-	return s.results > 1 || s.corrected || s.swabbedAgain || s.laterTrip || c.revised || t.overflows() || c.live > 0 && t.mayOpenUse(c.last)
+	c, s := &t.liveMembers, &t.sum
+	repeatedFacts := s.results > 1 || s.swabbedAgain || s.laterTrip
+	changedRows := s.corrected || c.revised
+	return repeatedFacts || changedRows || t.overflows() || c.live > 0 && t.mayOpenUse(c.last)
 }
 
-// mayOpenUse reports whether a swab may be of another use than the roster's people or the result.
+// mayOpenUse reports whether a swab at this time may belong to another use than the roster's swabs or the result do.
 func (t *tube) mayOpenUse(at int64) bool {
-	c := &t.crowd
-	return c.live > 0 && max(at-c.first, c.last-at) >= (nucleicpb.Apart-nucleicpb.Span).Milliseconds() || nucleicpb.Stale(at, t.sum.verdict.TestedAt)
+	c := &t.liveMembers
+	farFromOthers := c.live > 0 && max(at-c.first, c.last-at) >= (nucleicpb.Apart-nucleicpb.Span).Milliseconds()
+	return farFromOthers || nucleicpb.Stale(at, t.sum.verdict.TestedAt)
 }
 
 // upgraded reports whether the tube has a fact that only versionAmendments makes.
@@ -36,22 +39,22 @@ func (t *tube) upgraded(r machine.Reader) bool {
 
 // loadIndex loads the index that nextIndex returned when the tube last changed. An overflowed barcode is listed by use.
 func (t *tube) loadIndex(r machine.Reader, key []byte) {
-	if row, ok := r.Get(plainKey(key, tableByUse, t.code)); ok {
+	if row, ok := r.Get(idKey(key, tableByUse, t.code)); ok {
 		t.index, t.overflowed = t.indexOf(row), t.hasRows(r, tableOverflow)
 	} else {
-		t.index = t.derive()
+		t.index = t.deriveIndex()
 	}
 }
 
 func (t *tube) nextIndex(r machine.Reader) index {
 	if !t.mayBeReused() || !t.upgraded(r) {
-		return t.derive()
+		return t.deriveIndex()
 	}
 	// ConflictStale over all uses is how people learn that a barcode was used twice.
-	bits := t.conflicts(&t.crowd) & (ConflictRebound | ConflictStale)
+	bits := t.conflicts(&t.liveMembers) & (ConflictRebound | ConflictStale)
 	var entries []byte
-	for _, u := range t.tallied(r) {
-		x := u.derive()
+	for _, u := range t.useSummaries(r) {
+		x := u.deriveIndex()
 		bits |= x.conflicts
 		entries = appendEntry(entries, x.waiting, tableWaiting, x.waitingAt)
 		entries = appendEntry(entries, x.unregistered, tableUnregistered, x.unregisteredAt)
@@ -78,7 +81,7 @@ func (t *tube) rowsByUse(x index, fn func(key, value []byte)) {
 		return
 	}
 	row := []byte(x.byUse)
-	fn(plainKey(nil, tableByUse, t.code), row)
+	fn(idKey(nil, tableByUse, t.code), row)
 	_, n := binary.Uvarint(row)
 	for entry := range slices.Chunk(row[n:], entrySize) {
 		fn(slices.Concat(entry, t.code), nil)
@@ -86,10 +89,10 @@ func (t *tube) rowsByUse(x index, fn func(key, value []byte)) {
 }
 
 // useAround returns the use that contains a time, or the first use for an earlier time.
-func (l *life) useAround(at int64) int { return max(0, nucleicpb.UseAt(l.uses, at)) }
+func (l *history) useAround(at int64) int { return max(0, nucleicpb.UseAt(l.uses, at)) }
 
 // tubes summarises each use as a separate tube. One more tube at the end holds the results that wait for a swab.
-func (l *life) tubes() []tube {
+func (l *history) tubes() []tube {
 	out := make([]tube, len(l.uses)+1)
 	for i := range l.swabs {
 		s := &l.swabs[i]
@@ -118,14 +121,14 @@ func (l *life) tubes() []tube {
 	return out
 }
 
-func (l *life) hasNameless() bool {
-	return slices.ContainsFunc(l.swabs, isNameless) || slices.ContainsFunc(l.unbound, isNameless)
+func (l *history) hasNameless() bool {
+	return slices.ContainsFunc(l.swabs, isNameless) || slices.ContainsFunc(l.voidSwabs, isNameless)
 }
 
 // join adds a swab to a use, unless its person is already a member.
 func (t *tube) join(s *nucleicpb.Registered) bool {
 	if nucleicpb.IsNameless(s.Person) {
-		t.crowd.nameless = true
+		t.liveMembers.nameless = true
 		return false
 	}
 	if t.find(s.Person) != nil {
@@ -133,17 +136,17 @@ func (t *tube) join(s *nucleicpb.Registered) bool {
 	}
 	m := t.add(s.Person, s.Pool.Cap())
 	m.set(s)
-	t.crowd.add(m)
+	t.liveMembers.add(m)
 	return true
 }
 
 // setTransport gives each use its seal, packing and reception.
-func (l *life) setTransport(uses []tube) {
+func (l *history) setTransport(uses []tube) {
 	for k := range uses {
 		s := &uses[k].sum
 		s.sealed, s.sealedAt, s.packed, s.packedAt, s.received = false, 0, false, 0, false
 	}
-	for _, f := range l.rest {
+	for _, f := range l.handlings {
 		if f.kind == nucleicpb.KindTubeSealed {
 			s := &uses[l.useAround(f.at)].sum
 			s.sealed, s.sealedAt = true, min(cmp.Or(s.sealedAt, math.MaxInt64), f.at)
@@ -166,7 +169,7 @@ func (t *Tube) Narrow(list Worklist, e *Entry) {
 	if !t.byUse || len(t.Uses) < 2 || list != RegistrationsWithoutResult && list != PackedNotReceived {
 		return
 	}
-	l := t.life
+	l := t.history
 	use := l.useAround(e.Since)
 	t.Members = slices.DeleteFunc(t.Members, func(m Member) bool { return l.useAround(m.SampledAt) != use })
 	l.results = slices.DeleteFunc(l.results, func(r nucleicpb.Resulted) bool { return nucleicpb.UseOf(l.uses, &r) != use })

@@ -17,13 +17,13 @@ func TestALabelIsListedByUseOnceNoReplicaOfRelease02IsLeft(t *testing.T) {
 	d.accept(reg("TUBE1", 1, onDay(2)))
 	d.accept(res("TUBE1", 1, negative, foundOn(2)))
 	d.accept(reg("TUBE1", 2, onDay(1)))
-	if row, held := d.mem.Get([]byte("iTUBE1")); held || d.list(RegistrationsWithoutResult) != nil {
+	if row, held := d.mem.Get([]byte("iTUBE1")); held || d.listAtSite(RegistrationsWithoutResult) != nil {
 		t.Fatalf("rows that release 0.2 does not write: %x", row)
 	}
 	d.m.UseRules(versionAmendments)
 	d.accept(reg("TUBE1", 3))
-	if row, _ := d.mem.Get([]byte("iTUBE1")); string(row) != "\x20w\x80\x00\x01\x7e\x6b\xfc\x3d\x80w\x80\x00\x01\x7e\x71\x22\x99\x80" || len(d.list(RegistrationsWithoutResult)) != 2 {
-		t.Errorf("the row is %x, the list %v", row, d.list(RegistrationsWithoutResult))
+	if row, _ := d.mem.Get([]byte("iTUBE1")); string(row) != "\x20w\x80\x00\x01\x7e\x6b\xfc\x3d\x80w\x80\x00\x01\x7e\x71\x22\x99\x80" || len(d.listAtSite(RegistrationsWithoutResult)) != 2 {
+		t.Errorf("the row is %x, the list %v", row, d.listAtSite(RegistrationsWithoutResult))
 	}
 }
 
@@ -58,7 +58,7 @@ func TestALabelIsPackedAgainOnceNoReplicaOfRelease02IsLeft(t *testing.T) {
 	}
 	d.accept(packedOn(0)) // before its swab
 	d.accept(reg("TUBE1", 2))
-	if got := d.list(PackedNotReceived); len(got) != 1 {
+	if got := d.listAtSite(PackedNotReceived); len(got) != 1 {
 		t.Errorf("the list is %v", got)
 	}
 }

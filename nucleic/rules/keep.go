@@ -19,11 +19,11 @@ var (
 	_ retention.Restater  = (*Machine)(nil)
 )
 
-// everybody is the zero person, used for facts that name no person.
-var everybody retention.Person
+// noPerson is the zero person, used for facts that name no person.
+var noPerson retention.Person
 
-// understood decodes a fact into m.fact, and reports whether Fold accepts it.
-func (m *Machine) understood(raw []byte) bool {
+// decodeFoldable decodes a fact into m.fact, and reports whether Fold accepts it.
+func (m *Machine) decodeFoldable(raw []byte) bool {
 	f := &m.fact
 	kind, _ := f.Decode(raw)
 	if kind == nucleicpb.KindRegistered {
@@ -35,7 +35,7 @@ func (m *Machine) understood(raw []byte) bool {
 
 // datedBare is Dated for a fact without particulars, which is as old as the oldest swab in it.
 func (m *Machine) datedBare(raw []byte) (retention.Class, int64) {
-	if !m.understood(raw) {
+	if !m.decodeFoldable(raw) {
 		return machine.Forever, 0
 	}
 	f := &m.fact
@@ -65,7 +65,7 @@ func recallsOf(f *nucleicpb.Fact) []byte {
 
 // keepBare is Keep for a fact without particulars.
 func (m *Machine) keepBare(r machine.Reader, terms *retention.Terms, raw []byte) []byte {
-	if !m.understood(raw) || m.fact.Kind == nucleicpb.KindSiteOpened || m.fact.Kind == nucleicpb.KindListed || m.fact.Kind == nucleicpb.KindCounted {
+	if !m.decodeFoldable(raw) || m.fact.Kind == nucleicpb.KindSiteOpened || m.fact.Kind == nucleicpb.KindListed || m.fact.Kind == nucleicpb.KindCounted {
 		return raw
 	}
 	f := &m.fact
@@ -110,7 +110,7 @@ type keeper struct {
 
 func (k *keeper) tube() *tube { return k.m.tube(k.r, k.code) }
 
-func (k *keeper) expires(at int64) bool { return k.terms.Expires(retention.Tests, everybody, at) }
+func (k *keeper) expires(at int64) bool { return k.terms.Expires(retention.Tests, noPerson, at) }
 
 // named reports whether a swab keeps its person.
 func (k *keeper) named(s *nucleicpb.Registered) bool {
@@ -131,7 +131,7 @@ func (k *keeper) stays(at int64) bool {
 func (k *keeper) floorOf(t *tube) int64 {
 	horizon := nucleicpb.SpanOf(k.terms.Horizons[retention.Tests])
 	plain := !t.mayBeReused() && !t.sum.amended && t.shadowed(k.r) == nil
-	if plain && t.crowd.last < horizon && t.sum.reportedAt < horizon+retention.Margin &&
+	if plain && t.liveMembers.last < horizon && t.sum.reportedAt < horizon+retention.Margin &&
 		!slices.ContainsFunc(t.members, func(m member) bool { return k.preserves(m.person, m.sampledAt) }) {
 		return horizon // the case for nearly all tubes
 	}
@@ -147,7 +147,7 @@ func (k *keeper) floorOf(t *tube) int64 {
 func (k *keeper) preserves(p retention.Person, at int64) bool {
 	span := nucleicpb.SpanOf(at)
 	return k.terms.PreservedSum != 0 &&
-		(k.terms.Preserves(retention.Tests, p, at, at) || k.terms.Preserves(retention.Tests, everybody, span, span+nucleicpb.Span.Milliseconds()-1))
+		(k.terms.Preserves(retention.Tests, p, at, at) || k.terms.Preserves(retention.Tests, noPerson, span, span+nucleicpb.Span.Milliseconds()-1))
 }
 
 // swab returns the form in which a swab is kept: unchanged, anonymised, or the zero value if it is deleted.
@@ -211,7 +211,7 @@ func (k *keeper) registered(s nucleicpb.Registered, raw []byte) []byte {
 }
 
 func (k *keeper) swabVoid(c nucleicpb.Corrected, raw []byte) []byte {
-	changed := maskVoid(&c, k.mentions(c.Person, c.SaidAt()) || k.needsVoid(&c), k.swab)
+	changed := maskVoid(&c, k.mayName(c.Person, c.SaidAt()) || k.needsVoid(&c), k.swab)
 	switch {
 	case nucleicpb.IsNameless(c.Person) && c.Rebind == nil && len(c.Recalls) == 0:
 		return nil
@@ -221,9 +221,9 @@ func (k *keeper) swabVoid(c nucleicpb.Corrected, raw []byte) []byte {
 	return c.AppendFact(nil)
 }
 
-// mentions reports whether a void or proposal may keep a person's pseudonym, regardless of their swabs. A fact later
+// mayName reports whether a void or proposal may keep a person's pseudonym, regardless of their swabs. A fact later
 // than the person's erasure loses it too, once the retention votes show that its swab is not still being replicated.
-func (k *keeper) mentions(person []byte, at int64) bool {
+func (k *keeper) mayName(person []byte, at int64) bool {
 	p := retention.Person(person)
 	erased := k.terms.ErasedUntil(p) > 0 && at < k.terms.At && !k.terms.Preserves(retention.Tests, p, at, at)
 	return !nucleicpb.IsNameless(person) && !erased && !k.terms.Drops(retention.Tests, p, at)
@@ -259,7 +259,7 @@ func (k *keeper) boxStays(h *nucleicpb.LabReceived) bool {
 func (k *keeper) proposed(p nucleicpb.Proposed, raw []byte) []byte {
 	swabs, names := append(slices.Collect(k.tube().swabs(k.r)), swabOf(decoded(p.Change))), false
 	changed := maskProposal(&p, func(person []byte, sampledAt int64) bool {
-		stays := k.mentions(person, p.ProposedAt) || slices.ContainsFunc(swabs, func(s nucleicpb.Registered) bool {
+		stays := k.mayName(person, p.ProposedAt) || slices.ContainsFunc(swabs, func(s nucleicpb.Registered) bool {
 			return bytes.Equal(s.Person, person) && s.SampledAt <= p.ProposedAt+Ahead.Milliseconds() && k.named(&s)
 		})
 		names = names || stays

@@ -64,7 +64,7 @@ const (
 	tableParticulars = 'P'
 )
 
-func plainKey(dst []byte, table byte, id []byte) []byte {
+func idKey(dst []byte, table byte, id []byte) []byte {
 	return append(append(dst[:0], table), id...)
 }
 
@@ -84,8 +84,8 @@ func appendPlace(dst []byte, ms int64, name []byte) []byte {
 	return append(binary.BigEndian.AppendUint64(dst, uint64(ms)^1<<63), name...)
 }
 
-// after returns the exclusive upper bound of the keys that begin with prefix.
-func after(prefix []byte) []byte {
+// prefixEnd returns the exclusive upper bound of the keys that begin with prefix.
+func prefixEnd(prefix []byte) []byte {
 	end := append([]byte(nil), prefix...)
 	for i := len(end) - 1; i >= 0; i-- {
 		if end[i]++; end[i] != 0 {
@@ -95,5 +95,5 @@ func after(prefix []byte) []byte {
 	return nil
 }
 
-// ShardOf is the shard that owns a tube or a site.
+// ShardOf returns the shard that owns a tube or a site.
 func ShardOf(id []byte, shards int) int { return machine.ShardOfName(id, shards) }

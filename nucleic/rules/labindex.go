@@ -10,8 +10,9 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// LabIndex divides a shard's list RegistrationsWithoutResult among the labs that have received its tubes, or
-// reported on them. The machine that applies the log keeps it current, and Load adds what was stored before.
+// LabIndex indexes a shard's worklist RegistrationsWithoutResult by the labs that have received its tubes or reported on
+// them. It stores the entries' cursors (places). The machine that applies the log keeps it current, and Load adds what
+// was stored before.
 //
 // It is in memory, because an earlier release would not update stored rows, and nobody could tell after a
 // rollback. It follows facts before they commit, so a reader checks each entry against its own view. The zero value
@@ -57,14 +58,14 @@ func (x *LabIndex) read(ctx context.Context, p machine.Proposer, shard int) erro
 	if err != nil {
 		return err
 	}
-	goesOn := true
+	proceed := true
 	v.Scan([]byte{tableWaiting}, []byte{tableWaiting + 1}, func(key, _ []byte) bool {
 		e := readEntry(RegistrationsWithoutResult, key[1:], nil)
-		head, _ := v.Get(plainKey(nil, tableHead, e.Tube))
-		goesOn = x.addStored(labsIn(head), e.Place) && ctx.Err() == nil
-		return goesOn
+		head, _ := v.Get(idKey(nil, tableHead, e.Tube))
+		proceed = x.addStored(labsIn(head), e.Place) && ctx.Err() == nil
+		return proceed
 	})
-	if err := v.Close(); err != nil || goesOn {
+	if err := v.Close(); err != nil || proceed {
 		return err
 	}
 	return ctx.Err()
@@ -92,7 +93,7 @@ func (x *LabIndex) add(labs []string, place string) {
 	}
 }
 
-// move takes a tube from its last places to its next ones, at each of the labs.
+// move replaces a tube's last cursors with its next cursors, for each of the labs.
 func (x *LabIndex) move(labs, last, next []string) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -150,15 +151,15 @@ func (g Range) ListOfLab(r machine.Reader, lab, place []byte, limit int, find fu
 
 // IsWaiting reports whether an entry from the index is still waiting in r.
 func IsWaiting(r machine.Reader, e Entry) bool {
-	_, is := r.Get(plainKey(nil, tableWaiting, e.Place))
+	_, is := r.Get(idKey(nil, tableWaiting, e.Place))
 	return is
 }
 
 // KeepLabIndex has the machine keep x current, if it is the one that applies the log. The machines that sweep or
 // sum a shard are told no version of the rules, and leave x alone.
-func (m *Machine) KeepLabIndex(x *LabIndex) { m.labsOffered = x }
+func (m *Machine) KeepLabIndex(x *LabIndex) { m.labIndexToKeep = x }
 
-// indexLabs updates the index after a change that removes no lab from the tube. resettle handles the other changes.
+// indexLabs updates the index after a change that removes no lab from the tube. storeAfterRemoval handles other changes.
 func (m *Machine) indexLabs(t *tube, last, next index) {
 	if m.labs == nil || !t.sum.received && t.sum.results == 0 {
 		return

@@ -70,7 +70,7 @@ func TestALabIndexHasWhatAFilterFinds(t *testing.T) {
 		all := RegistrationsWithoutResult.Range(math.MinInt64, math.MaxInt64)
 		for _, lab := range []string{"L1", "L2", "lab-1"} {
 			want := slices.DeleteFunc(all.List(d.mem, nil, 999), func(e Entry) bool {
-				head, _ := d.mem.Get(plainKey(nil, tableHead, e.Tube))
+				head, _ := d.mem.Get(idKey(nil, tableHead, e.Tube))
 				return !slices.ContainsFunc(factsOf(head), func(raw []byte) bool {
 					f := decoded(raw)
 					isReport := f.Kind == nucleicpb.KindResulted || f.Kind == nucleicpb.KindAmended

@@ -28,10 +28,10 @@ func maskVoid(c *nucleicpb.Corrected, named bool, swab func(nucleicpb.Registered
 	return !bytes.Equal(c.Person, was.Person) || !bytes.Equal(c.Rebind, was.Rebind) || !bytes.Equal(c.Recalls, was.Recalls)
 }
 
-// naming reports whether a person may be named for a swab taken at sampledAt; 0 means no particular swab.
-type naming func(person []byte, sampledAt int64) bool
+// nameFilter reports whether a person may be named for a swab taken at sampledAt; 0 means no particular swab.
+type nameFilter func(person []byte, sampledAt int64) bool
 
-func (names naming) swab(s nucleicpb.Registered) nucleicpb.Registered {
+func (names nameFilter) swab(s nucleicpb.Registered) nucleicpb.Registered {
 	if len(s.Person) != personSize || nucleicpb.IsNameless(s.Person) || names(s.Person, s.Dated()) {
 		return s
 	}
@@ -39,9 +39,9 @@ func (names naming) swab(s nucleicpb.Registered) nucleicpb.Registered {
 }
 
 // maskProposal removes people and their document numbers from a proposal, and reports whether p changed.
-func maskProposal(p *nucleicpb.Proposed, names naming) bool {
+func maskProposal(p *nucleicpb.Proposed, names nameFilter) bool {
 	was, f := *p, decoded(p.Change)
-	p.Effect = appendEffects(nil, slices.DeleteFunc(readEffects(p.Effect), func(e Effect) bool { return e.Person != everybody && !names(e.Person[:], 0) }))
+	p.Effect = appendEffects(nil, slices.DeleteFunc(readEffects(p.Effect), func(e Effect) bool { return e.Person != noPerson && !names(e.Person[:], 0) }))
 	if next := names.swab(f.Registered); !bytes.Equal(next.Person, f.Registered.Person) { // a change gets its recalls when it is approved
 		p.Change = next.AppendFact(nil)
 	}
@@ -62,7 +62,7 @@ func isMasked(change *nucleicpb.Fact) bool {
 }
 
 // unerased allows people who are not erased, or whose swab in the tube or in bound is later than their erasure.
-func unerased(r machine.Reader, code []byte, bound nucleicpb.Registered) naming {
+func unerased(r machine.Reader, code []byte, bound nucleicpb.Registered) nameFilter {
 	return func(person []byte, sampledAt int64) bool {
 		until := retention.ErasedUntil(r, retention.Person(person))
 		if until == 0 || sampledAt != 0 {
@@ -76,16 +76,16 @@ func unerased(r machine.Reader, code []byte, bound nucleicpb.Registered) naming 
 	}
 }
 
-// hide removes erased people and anonymised swabs from the tube's exported fields.
-func (t *Tube) hide(r machine.Reader) {
+// maskErased removes erased people and anonymised swabs from the tube's exported fields.
+func (t *Tube) maskErased(r machine.Reader) {
 	head := retention.HeadOf(r)
-	names := naming(func([]byte, int64) bool { return true })
+	names := nameFilter(func([]byte, int64) bool { return true })
 	if t.since = periodBegin(&head); head.Erasures > 0 {
 		names = unerased(r, t.Code, nucleicpb.Registered{})
 	}
 	hides := func(s nucleicpb.Registered) bool { return isNameless(names.swab(s)) }
 	t.Members = slices.DeleteFunc(slices.Clone(t.all), func(m Member) bool { return hides(m.Registered) })
-	t.void = slices.DeleteFunc(slices.Clone(t.life.unbound), hides)
+	t.void = slices.DeleteFunc(slices.Clone(t.history.voidSwabs), hides)
 	for i := range t.Corrections {
 		if c := &t.Corrections[i]; len(c.Person) > 0 {
 			maskVoid(c, names(c.Person, 0), names.swab)
@@ -99,8 +99,8 @@ func (t *Tube) hide(r machine.Reader) {
 
 func isNameless(s nucleicpb.Registered) bool { return nucleicpb.IsNameless(s.Person) }
 
-// hide removes erased people from a proposal.
-func (p *Proposal) hide(r machine.Reader) {
+// maskErased removes erased people from a proposal.
+func (p *Proposal) maskErased(r machine.Reader) {
 	if maskProposal(&p.Proposed, unerased(r, p.Tube, swabOf(decoded(p.Change)))) && isMasked(decoded(p.Change)) {
 		for i := range p.Decisions {
 			p.Decisions[i].Reason = nil
@@ -149,7 +149,7 @@ func (m *Machine) swabTooLate(r machine.Reader, s *nucleicpb.Registered) string 
 
 // restateBare is Restate for swabs and rebindings without particulars.
 func (m *Machine) restateBare(r machine.Reader, raw []byte, missed func(retention.Person) int64) []byte {
-	if !m.understood(raw) {
+	if !m.decodeFoldable(raw) {
 		return nil
 	}
 	if m.fact.Kind == nucleicpb.KindSampled {

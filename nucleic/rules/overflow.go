@@ -27,7 +27,7 @@ func (m *Machine) foldOverflow(tx machine.Tx, reg *nucleicpb.Registered, body []
 	t := m.tube(tx, reg.Tube)
 	m.storeSwab(tx, t, tableOverflow, reg, body)
 	t.tally = t.tally.withSwab(t, reg)
-	m.settle(tx, t, false)
+	m.storeAndReindex(tx, t, false)
 }
 
 func (m *Machine) storeSwab(tx machine.Tx, t *tube, table byte, reg *nucleicpb.Registered, body []byte) {
@@ -61,7 +61,7 @@ func (t *tube) hasRows(r machine.Reader, table byte) bool {
 func (t *tube) swabRows(r machine.Reader, table byte) iter.Seq[nucleicpb.Registered] {
 	return func(yield func(nucleicpb.Registered) bool) {
 		prefix := pairKey(nil, table, t.code, nil)
-		r.Scan(prefix, after(prefix), func(_, body []byte) bool {
+		r.Scan(prefix, prefixEnd(prefix), func(_, body []byte) bool {
 			var reg nucleicpb.Registered
 			return reg.Decode(bytes.Clone(body)) != nil || yield(reg)
 		})
@@ -101,9 +101,9 @@ func (t *tube) voided(person []byte) uint32 {
 	return 0
 }
 
-// crowded reports whether a tube has no room for another fact dated at: bound facts lie within Apart of that time,
+// isFull reports whether a tube has no room for another fact dated at: bound facts lie within Apart of that time,
 // or the barcode has reached its limit over all uses.
-func (m *Machine) crowded(head []byte, facts int, at int64, bound int) bool {
+func (m *Machine) isFull(head []byte, facts int, at int64, bound int) bool {
 	if facts < bound || m.version < versionAmendments {
 		return facts >= bound
 	}

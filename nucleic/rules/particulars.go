@@ -127,7 +127,7 @@ func particularsKey(dst []byte, swab *nucleicpb.Registered, sealed []byte) []byt
 func ReadParticulars(r machine.Reader, q particulars.Query) (found []particulars.Found) {
 	erasedUntil := retention.ErasedUntil(r, q.Person)
 	prefix := pairKey(nil, tableParticulars, []byte(q.Barcode), q.Person[:])
-	r.Scan(prefix, after(prefix), func(key, sealed []byte) bool {
+	r.Scan(prefix, prefixEnd(prefix), func(key, sealed []byte) bool {
 		times := key[len(prefix):]
 		sampledAt := int64(binary.BigEndian.Uint64(times))
 		outlives, _ := binary.Uvarint(times[8:])

@@ -49,7 +49,7 @@ func (m *Machine) Dated(raw []byte) (retention.Class, int64) {
 // Keep implements retention.Forgetter.
 func (m *Machine) Keep(r machine.Reader, terms *retention.Terms, raw []byte) []byte {
 	bare, sealed := nucleicpb.CutParticulars(raw)
-	if sealed == nil || !m.understood(bare) {
+	if sealed == nil || !m.decodeFoldable(bare) {
 		return m.keepBare(r, terms, raw)
 	}
 	if m.fact.Kind == nucleicpb.KindIdentified {

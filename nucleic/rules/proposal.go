@@ -40,26 +40,26 @@ func (m *Machine) decideSubmitted(r machine.Reader, at int64, s nucleicpb.Submit
 		return other
 	}
 	d := m.decide(r, at, f, s.Fact)
-	if m.unclear(r, f, d.Status) {
+	if m.isUnclearSwab(r, f, d.Status) {
 		return rejected(SwabUnclear)
 	}
 	if m.receptionDiffers(r, f.Result(), d.Status) {
 		return rejected(ReceptionDiffers)
 	}
-	if d.Fact == nil || !m.needsWeighing(r, f) {
+	if d.Fact == nil || !m.needsImpact(r, f) {
 		return d
 	}
 	if _, err := f.Decode(d.Fact); err != nil {
 		return rejected(Malformed)
 	}
 	w := m.weigh(r, m.tube(r, f.Tube()), f)
-	waits := w.takesTwo(f, s.AsLab != 0)
-	if doubted, held := m.doubt(r, f.Result(), w.before); doubted {
+	waits := w.needsApproval(f, s.AsLab != 0)
+	if doubted, held := m.checkDoubt(r, f.Result(), w.before); doubted {
 		finds := isFinding(f.Result())
 		if !finds && !held {
 			return rejected(UseUnclear)
 		}
-		waits, d.Code = waits || !finds || w.weakens(nil), cmp.Or(d.Code, UseInDoubt)
+		waits, d.Code = waits || !finds || w.lowersRisk(nil), cmp.Or(d.Code, UseInDoubt)
 	}
 	switch {
 	case f.Kind == nucleicpb.KindRegistered && w.before.revisesAnotherDay(&f.Registered):
@@ -83,8 +83,8 @@ func (m *Machine) decideSubmitted(r machine.Reader, at int64, s nucleicpb.Submit
 	return d
 }
 
-// unclear reports whether a swab was classified as a duplicate although it may be a different swab.
-func (m *Machine) unclear(r machine.Reader, f *nucleicpb.Fact, status machine.Status) bool {
+// isUnclearSwab reports whether a swab was classified as a duplicate although it may be a different swab.
+func (m *Machine) isUnclearSwab(r machine.Reader, f *nucleicpb.Fact, status machine.Status) bool {
 	return status == machine.Duplicate && f.Kind == nucleicpb.KindRegistered && !m.tube(r, f.Tube()).repeats(r, &f.Registered)
 }
 
@@ -114,7 +114,7 @@ func markUnseen(f *nucleicpb.Fact, alone uint32) bool {
 
 // revisesAnotherDay reports whether reg would replace a swab that is Apart or more away in time. Feed consumers
 // would keep both swabs.
-func (l *life) revisesAnotherDay(reg *nucleicpb.Registered) bool {
+func (l *history) revisesAnotherDay(reg *nucleicpb.Registered) bool {
 	return slices.ContainsFunc(l.swabs, func(old nucleicpb.Registered) bool {
 		return bytes.Equal(old.Person, reg.Person) && old.Rev() < reg.Rev() &&
 			nucleicpb.AtLeastApart(old.SampledAt, reg.SampledAt)
@@ -125,13 +125,13 @@ func mayOverrule(res *nucleicpb.Resulted) bool {
 	return res != nil && (res.Revision > 1 || res.Status != nucleicpb.StatusFinal)
 }
 
-// needsWeighing reports whether a fact's effects must be computed. It is false for nearly all swabs and first
+// needsImpact reports whether a fact's effects must be computed. It is false for nearly all swabs and first
 // results, so they cost no more than without access control.
-func (m *Machine) needsWeighing(r machine.Reader, f *nucleicpb.Fact) bool {
+func (m *Machine) needsImpact(r machine.Reader, f *nucleicpb.Fact) bool {
 	switch f.Kind {
 	case nucleicpb.KindRegistered:
 		t := m.tube(r, f.Tube())
-		return t.sum.results > 0 || t.sum.found || f.Registered.Rev() > 1
+		return t.sum.results > 0 || t.sum.hasNonNegative || f.Registered.Rev() > 1
 	case nucleicpb.KindResulted:
 		t, res := m.tube(r, f.Tube()), &f.Resulted
 		return t.sum.results > 0 || mayOverrule(res) || t.mayPrecedeSwab(res) || t.sum.received && !bytes.Equal(t.sum.receiver, res.Lab)
@@ -190,7 +190,7 @@ func (m *Machine) decideDecided(r machine.Reader, f *nucleicpb.Fact, command []b
 		return rejected(code)
 	}
 	t := m.tube(r, p.Tube)
-	if !ok || t.lostPlace(r, swabOf(change)) {
+	if !ok || t.lostRosterEntry(r, swabOf(change)) {
 		return rejected(ProposalOutdated)
 	}
 	if w := m.weigh(r, t, change); !bytes.Equal(appendEffects(nil, w.ifApproved(*change)), p.Effect) || w.before.revisesAnotherDay(&change.Registered) {
@@ -210,20 +210,20 @@ func swabOf(change *nucleicpb.Fact) (reg nucleicpb.Registered) {
 	return reg
 }
 
-// lostPlace reports whether a proposed swab lost its roster entry while it awaited approval: to a void, or to the
+// lostRosterEntry reports whether a proposed swab lost its roster entry while it awaited approval: to a void, or to the
 // same person's swab in another use or pool.
-func (t *tube) lostPlace(r machine.Reader, reg nucleicpb.Registered) bool {
+func (t *tube) lostRosterEntry(r machine.Reader, reg nucleicpb.Registered) bool {
 	held := t.find(reg.Person)
 	if held == nil {
 		return false
 	}
-	twin := t.twin(r, &reg)
+	twin := t.swabInSameUse(r, &reg)
 	return held.voided >= reg.Rev() || twin != nil && twin.Pool != reg.Pool ||
 		reg.Again == 0 && held.revision >= reg.Rev() && (twin == nil || twin.Again != 0)
 }
 
 // markApproved sets NoPositiveSeen on a change whose approver is shown no positive, and reports whether it did.
-func (w *weighing) markApproved(change *nucleicpb.Fact) bool {
+func (w *impact) markApproved(change *nucleicpb.Fact) bool {
 	held := slices.ContainsFunc(w.before.results, func(res nucleicpb.Resulted) bool { return res.Outcome == nucleicpb.OutcomePositive })
 	shown := slices.ContainsFunc(w.effects, func(e Effect) bool {
 		return e.Was == nucleicpb.OutcomePositive || e.Was == nucleicpb.OutcomeConflict && held
@@ -232,7 +232,7 @@ func (w *weighing) markApproved(change *nucleicpb.Fact) bool {
 }
 
 // ifApproved returns the effects of the change in the form in which an approval would store it.
-func (w *weighing) ifApproved(change nucleicpb.Fact) []Effect {
+func (w *impact) ifApproved(change nucleicpb.Fact) []Effect {
 	if w.markApproved(&change) {
 		return w.before.weigh(&change).effects
 	}
@@ -259,9 +259,9 @@ func (m *Machine) foldProposal(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {
 	if f.Kind == nucleicpb.KindDecided {
 		id = f.Decided.ID
 	}
-	old, _ := tx.Get(plainKey(nil, tableProposal, id))
+	old, _ := tx.Get(idKey(nil, tableProposal, id))
 	merged, changed, contest := mergeFact(old, f, raw)
-	if contest.settle(tx, tableProposal, id); changed {
+	if contest.storeLoser(tx, tableProposal, id); changed {
 		storeProposal(tx, id, old, merged)
 	}
 }
@@ -273,7 +273,7 @@ func storeProposal(tx machine.Tx, id, old, merged []byte) {
 	for _, fresh := range decodeProposal(merged).indexKeys() {
 		tx.Set(fresh, nil)
 	}
-	if key := plainKey(nil, tableProposal, id); len(merged) == 0 {
+	if key := idKey(nil, tableProposal, id); len(merged) == 0 {
 		tx.Delete(key)
 	} else {
 		tx.Set(key, merged)
@@ -302,12 +302,12 @@ const (
 // ReadProposal reads a proposal, with erased people removed. ok is false if this shard does not hold it.
 func ReadProposal(r machine.Reader, id []byte) (p *Proposal, ok bool) {
 	p = readProposal(r, id)
-	p.hide(r)
+	p.maskErased(r)
 	return p, p.ID != nil
 }
 
 func readProposal(r machine.Reader, id []byte) *Proposal {
-	held, _ := r.Get(plainKey(nil, tableProposal, id))
+	held, _ := r.Get(idKey(nil, tableProposal, id))
 	return decodeProposal(held)
 }
 
@@ -369,8 +369,8 @@ func (p *Proposal) Effects() []Effect { return readEffects(p.Effect) }
 // change would still have the same effect on its tube, or if the person has only one swab in the tube.
 func (p *Proposal) EffectsIn(t *Tube) []Effect {
 	change, ok := p.Fact()
-	if ok && t.life != nil {
-		l := *t.life
+	if ok && t.history != nil {
+		l := *t.history
 		if now := l.weigh(change).ifApproved(*change); bytes.Equal(appendEffects(nil, now), p.Effect) {
 			return now
 		}

@@ -43,7 +43,7 @@ type Tube struct {
 	Conflicts   uint64            // bits, see ConflictNames
 	Uses        []nucleicpb.Use   // the oldest first
 
-	life      *life
+	history   *history
 	all       []Member               // including erased people and anonymised swabs
 	void      []nucleicpb.Registered // void swabs, without erased people and anonymised swabs
 	since     int64                  // see periodBegin
@@ -53,7 +53,7 @@ type Tube struct {
 
 // KnownTo reports whether a lab has reported on the tube, or received it early enough to own it.
 func (t *Tube) KnownTo(lab []byte) bool {
-	l := t.life
+	l := t.history
 	if l == nil { // only swabs for other diseases are held
 		return false
 	}
@@ -61,14 +61,14 @@ func (t *Tube) KnownTo(lab []byte) bool {
 		slices.ContainsFunc(l.receptions, func(r nucleicpb.LabReceived) bool {
 			test := &nucleicpb.Resulted{TestedAt: r.ReceivedAt}
 			laterTrip := len(r.Box) > 0 && len(l.uses) > 0 && nucleicpb.UseOf(l.uses, test) < 0
-			return bytes.Equal(r.Lab, lab) && !laterTrip && l.has(lab, test)
+			return bytes.Equal(r.Lab, lab) && !laterTrip && l.labOwns(lab, test)
 		})
 }
 
 // TakenBack reports whether a positive may have been retracted without an approver seeing it. Unlike the stored
 // index, it ignores corrections in other uses of the barcode, and withdrawals that left the positive in place.
 func (t *Tube) TakenBack() bool {
-	return slices.ContainsFunc(t.life.results, func(p nucleicpb.Resulted) bool {
+	return slices.ContainsFunc(t.history.results, func(p nucleicpb.Resulted) bool {
 		if p.Outcome != nucleicpb.OutcomePositive || p.Status == nucleicpb.StatusWithdrawn {
 			return false
 		}
@@ -82,10 +82,10 @@ func (t *Tube) TakenBack() bool {
 				return bytes.Equal(m.Person, c.Person) && (m.Rev() > 1 || !nucleicpb.Stale(m.SampledAt, p.TestedAt))
 			})
 		}
-		v := verdicts{slices.DeleteFunc(slices.Clone(t.life.results), otherUse), slices.DeleteFunc(slices.Clone(t.life.voids), laterSwab)}
+		v := verdicts{slices.DeleteFunc(slices.Clone(t.history.results), otherUse), slices.DeleteFunc(slices.Clone(t.history.voids), laterSwab)}
 		v.results = slices.DeleteFunc(v.results, func(o nucleicpb.Resulted) bool {
 			milder := o.Outcome != nucleicpb.OutcomeUnknown && o.Outcome != p.Outcome
-			return o.Status == nucleicpb.StatusWithdrawn && (milder || t.life.counts(&p) && !t.life.void(&o))
+			return o.Status == nucleicpb.StatusWithdrawn && (milder || t.history.counts(&p) && !t.history.void(&o))
 		})
 		return v.takenBack() != 0
 	})
@@ -125,14 +125,14 @@ func ReadTube(r machine.Reader, code []byte) (*Tube, bool) {
 		m.Voided = held.voided(m.Person)
 		m.Live = m.Rev() > m.Voided
 	}
-	t.Members = append(t.Members, held.everybody()...)
-	l := lifeOf(r, held, 0)
-	l.work(0, nil)
+	t.Members = append(t.Members, held.allMembers()...)
+	l := historyOf(r, held, 0)
+	l.computeUses(0, nil)
 	l.dropOtherTrips()
-	t.life, t.Receptions = l, l.receptions
+	t.history, t.Receptions = l, l.receptions
 	t.addRecalled(held)
 	t.all = t.Members
-	if t.hide(r); held.sum.found {
+	if t.maskErased(r); held.sum.hasNonNegative {
 		t.readContested(r)
 	}
 	for _, m := range v.results {
@@ -154,19 +154,19 @@ func ReadTube(r machine.Reader, code []byte) (*Tube, bool) {
 // holds all its results and receptions, including its boxes' receptions, and so contains the lab's name.
 func MayHaveReached(r machine.Reader, code, lab []byte) bool {
 	var key [128]byte
-	head, _ := r.Get(plainKey(key[:], tableHead, code))
+	head, _ := r.Get(idKey(key[:], tableHead, code))
 	return bytes.Contains(head, lab)
 }
 
 // addRecalled lists the swabs that have lost their place in the roster, and still count in a use of their own.
 func (t *Tube) addRecalled(held *tube) {
-	l := t.life
+	l := t.history
 	if len(l.recalled) == 0 {
 		return
 	}
-	counts := idsOf(l.swabs)
+	counting := idsOf(l.swabs)
 	for _, s := range l.recalled {
-		if counts[idOf(&s)] && !slices.ContainsFunc(t.Members, func(m Member) bool {
+		if counting[idOf(&s)] && !slices.ContainsFunc(t.Members, func(m Member) bool {
 			return m.Live && bytes.Equal(m.Person, s.Person) && nucleicpb.UseAt(l.uses, m.SampledAt) == nucleicpb.UseAt(l.uses, s.SampledAt)
 		}) {
 			t.Members = append(t.Members, Member{Registered: s, Voided: held.voided(s.Person), Live: true})
@@ -189,8 +189,8 @@ func (t *Tube) add(f *nucleicpb.Fact) {
 	}
 }
 
-// everybody returns the members with their full registrations, sorted by person.
-func (t *tube) everybody() (out []Member) {
+// allMembers returns the members with their full registrations, sorted by person.
+func (t *tube) allMembers() (out []Member) {
 	out = slices.Grow(out, len(t.members))
 	for _, place := range t.roster.appendOrder(nil) {
 		person, stored, _ := t.roster[uint32(place):].first()
@@ -234,9 +234,8 @@ func ReadBox(r machine.Reader, box []byte) (b Box, ok bool) {
 	return b, len(b.Tubes) > 0 || len(b.Receptions) > 0
 }
 
-// ReadSite reads a site.
 func ReadSite(r machine.Reader, site []byte) (nucleicpb.SiteOpened, bool) {
-	raw, ok := r.Get(plainKey(nil, tableSite, site))
+	raw, ok := r.Get(idKey(nil, tableSite, site))
 	if !ok {
 		return nucleicpb.SiteOpened{}, false
 	}
@@ -304,12 +303,12 @@ func rangeOf(prefix []byte, from, before int64) Range {
 func (w Worklist) Range(from, before int64) Range {
 	prefix := []byte{byte(w)}
 	if w == ConflictsToSettle {
-		return Range{prefix, prefix, after(prefix)}
+		return Range{prefix, prefix, prefixEnd(prefix)}
 	}
 	return rangeOf(prefix, from, before)
 }
 
-// SiteTubes is the tubes that a site lists for the day of a time, by their codes.
+// SiteTubes returns the range of the tubes that a site lists for the day of a time, ordered by code.
 func SiteTubes(site []byte, at int64) Range {
 	return rangeOf(pairKey(nil, tableSiteTubes, site, nil), dayOf(at), dayOf(at)+1)
 }

@@ -8,8 +8,9 @@ import (
 )
 
 // To keep swabs cheap, a roster holds one swab per person, and a middle store does not record who was swabbed in a span.
-// If that would lose swabs that the uses depend on, the fact carries copies ("recalls"), and both stores keep them. A
-// single swab recalls itself: the other carrier may hold a row that replaces it, or another person in its tube.
+// If that would lose swabs that the uses depend on, the fact carries copies of them ("recalls"), and both stores keep the
+// copies. A single swab always carries a copy of itself, because the other carrier may hold a row that replaces it, or
+// another person in its tube.
 
 // withRecalls adds Recalls to the fact that was just validated.
 func (m *Machine) withRecalls(r machine.Reader, raw []byte) []byte {
@@ -44,8 +45,8 @@ func (t *tube) awaitsUpgrade(r machine.Reader, reg *nucleicpb.Registered) bool {
 
 // recalls encodes the swab that f displaces from the roster, and the swabs that share a span with a void swab.
 func (t *tube) recalls(r machine.Reader, f *nucleicpb.Fact) (out []byte) {
-	l := lifeOf(r, t, f.Registered.SampledAt).with(f)
-	for _, s := range l.besideVoid() {
+	l := historyOf(r, t, f.Registered.SampledAt).with(f)
+	for _, s := range l.sharingSpanWithVoid() {
 		out = nucleicpb.AppendRecalled(out, s)
 	}
 	var loser nucleicpb.Registered
@@ -62,16 +63,16 @@ func (t *tube) recalls(r machine.Reader, f *nucleicpb.Fact) (out []byte) {
 	return out
 }
 
-// besideVoid lists the swabs that share a span with a void swab, and that no fact has yet recalled for middle stores.
-func (l *life) besideVoid() []nucleicpb.Registered {
-	void, named := appendSpans(nil, l.unbound), l.named()
+// sharingSpanWithVoid lists the swabs that share a span with a void swab, and that no fact has yet recalled for middle stores.
+func (l *history) sharingSpanWithVoid() []nucleicpb.Registered {
+	void, named := appendSpans(nil, l.voidSwabs), l.named()
 	return slices.DeleteFunc(slices.Concat(l.swabs, l.revised), func(s nucleicpb.Registered) bool {
 		return !slices.Contains(void, nucleicpb.SpanOf(s.SampledAt)) || named[idOf(&s)]
 	})
 }
 
 // named returns the IDs of the swabs that were recalled, created by a rebinding, or anonymised.
-func (l *life) named() map[swabID]bool {
+func (l *history) named() map[swabID]bool {
 	ids := idsOf(l.recalled)
 	for i := range l.swabs {
 		if s := &l.swabs[i]; nucleicpb.IsNameless(s.Person) {
@@ -119,12 +120,12 @@ func (m *Machine) foldRecalls(tx machine.Tx, tube, recalls []byte) {
 }
 
 // addRecalled adds the swabs that are stored only as recalls. They matter only with a correction, a revision or a finding.
-func (l *life) addRecalled(r machine.Reader, t *tube) {
-	if !t.sum.corrected && !t.sum.found && !slices.ContainsFunc(l.unbound, isNameless) &&
+func (l *history) addRecalled(r machine.Reader, t *tube) {
+	if !t.sum.corrected && !t.sum.hasNonNegative && !slices.ContainsFunc(l.voidSwabs, isNameless) &&
 		!slices.ContainsFunc(t.members, func(m member) bool { return m.revision > 1 }) {
 		return
 	}
-	held := idsOf(l.swabs, l.unbound)
+	held := idsOf(l.swabs, l.voidSwabs)
 	for s := range t.swabRows(r, tableRecalled) {
 		if s.SampledAt < l.since {
 			return
@@ -132,7 +133,7 @@ func (l *life) addRecalled(r machine.Reader, t *tube) {
 		s.Again = 1 // it has no place in the roster
 		list := &l.swabs
 		if s.Rev() <= t.voided(s.Person) {
-			list = &l.unbound
+			list = &l.voidSwabs
 		}
 		if l.recalled = append(l.recalled, s); !held[idOf(&s)] {
 			*list = append(*list, s)

@@ -15,21 +15,21 @@ import (
 func (m *Machine) decideReport(r machine.Reader, f *nucleicpb.Fact, now int64) machine.Decision {
 	res := f.Result()
 	t := m.tube(r, res.Tube)
-	l := lifeOf(r, t, cmp.Or(res.Reach(), res.ReportedAt, now))
+	l := historyOf(r, t, cmp.Or(res.Reach(), res.ReportedAt, now))
 	if res.Status == nucleicpb.StatusWithdrawn && (res.TestedAt == 0 || res.ReportedAt == 0) {
 		if d, ok := l.completeWithdrawal(res, now); !ok {
 			return d
 		}
 	}
-	l.work(0, nil)
+	l.computeUses(0, nil)
 	before := l.amended
-	l.work(0, res)
-	if d, ok := l.repeated(res); ok {
+	l.computeUses(0, res)
+	if d, ok := l.decideRepeat(res); ok {
 		return d
 	}
 	bound := MaxTubeFacts
 	if res.Status != nucleicpb.StatusFinal {
-		res.Again, res.Revision, bound = res.Revision-1, l.nextRevision(res), correctionsMost
+		res.Again, res.Revision, bound = res.Revision-1, l.nextRevision(res), correctionFactsMax
 		res.ReceivedAt = cmp.Or(res.ReceivedAt, l.receptionOfRerun(res))
 	} else {
 		res.Again = nucleicpb.AgainByTest // the other carrier may hold an equal result, and a withdrawal between the two
@@ -37,11 +37,11 @@ func (m *Machine) decideReport(r machine.Reader, f *nucleicpb.Fact, now int64) m
 	switch {
 	case l.void(res): // by a correction that names no time of testing
 		return rejected(ResultVoid)
-	case m.crowded(t.head, t.sum.facts, res.ReportedAt, bound):
+	case m.isFull(t.head, t.sum.facts, res.ReportedAt, bound):
 		return rejected(TubeCrowded)
 	}
-	d := l.effect(before, res.Outcome)
-	if l.strays(res) {
+	d := l.decisionFor(before, res.Outcome)
+	if l.missesEarlierResult(res) {
 		if res.Outcome == nucleicpb.OutcomeNegative {
 			return rejected(CorrectionUnclear)
 		}
@@ -53,12 +53,12 @@ func (m *Machine) decideReport(r machine.Reader, f *nucleicpb.Fact, now int64) m
 
 // receptionOfRerun returns the reception time of the rerun that res amends, or 0 if it amends none. With that
 // time, res stays in its use if the rerun is voided.
-func (l *life) receptionOfRerun(res *nucleicpb.Resulted) (at int64) {
+func (l *history) receptionOfRerun(res *nucleicpb.Resulted) (at int64) {
 	if nucleicpb.PlacedAt(l.uses, res) == res.TestedAt {
 		return 0
 	}
 	for i := range l.reported {
-		if h := &l.reported[i]; h.TestedAt == res.TestedAt && bytes.Equal(h.Lab, res.Lab) && l.placeOf(h) == l.placeOf(res) {
+		if h := &l.reported[i]; h.TestedAt == res.TestedAt && bytes.Equal(h.Lab, res.Lab) && l.placedUse(h) == l.placedUse(res) {
 			at = max(at, h.ReceivedAt)
 		}
 	}
@@ -69,8 +69,8 @@ func (l *life) receptionOfRerun(res *nucleicpb.Resulted) (at int64) {
 // puts a new time on every export must leave room for a positive.
 const maxRepeats = 4
 
-// repeated decides on a report that repeats a stored report. ok is false if the report is new.
-func (l *life) repeated(res *nucleicpb.Resulted) (d machine.Decision, ok bool) {
+// decideRepeat decides on a report that repeats a stored report. ok is false if the report is new.
+func (l *history) decideRepeat(res *nucleicpb.Resulted) (d machine.Decision, ok bool) {
 	void, repeats := false, 0
 	for i := range l.results {
 		h := &l.results[i]
@@ -78,7 +78,7 @@ func (l *life) repeated(res *nucleicpb.Resulted) (d machine.Decision, ok bool) {
 		case h.Status != res.Status || h.Outcome != res.Outcome || !bytes.Equal(h.Lab, res.Lab):
 		case res.Status != nucleicpb.StatusFinal && (h.TestedAt != res.TestedAt || h.ReportedAt != res.ReportedAt):
 		case res.Status == nucleicpb.StatusFinal && h.Revision != res.Revision:
-		case res.Status == nucleicpb.StatusFinal && !l.together(h, res):
+		case res.Status == nucleicpb.StatusFinal && !l.inSameUse(h, res):
 		case l.void(h):
 			void = void || res.Status == nucleicpb.StatusFinal || res.Revision <= h.Again+1
 		case res.ReportedAt <= h.ReportedAt && nucleicpb.WithinSkew(res.TestedAt, h.TestedAt): // else a late swab may split them
@@ -93,16 +93,16 @@ func (l *life) repeated(res *nucleicpb.Resulted) (d machine.Decision, ok bool) {
 	return rejected(ResultVoid), void
 }
 
-// strays reports whether a correction finds nothing of its lab in its use of the tube,
-// while a result of that lab counts in the use before: it may bear the time of a rerun.
-func (l *life) strays(res *nucleicpb.Resulted) bool {
-	use, before := l.placeOf(res), false
+// missesEarlierResult reports whether a correction finds no result of its lab in its own use of the tube, while a result
+// of that lab counts in the previous use. The correction may then bear the time of a rerun.
+func (l *history) missesEarlierResult(res *nucleicpb.Resulted) bool {
+	use, before := l.placedUse(res), false
 	if res.Status != nucleicpb.StatusCorrected || use < 1 {
 		return false
 	}
 	for i := range l.results {
 		if h := &l.results[i]; bytes.Equal(h.Lab, res.Lab) {
-			at := l.placeOf(h)
+			at := l.placedUse(h)
 			if at == use {
 				return false
 			}
@@ -112,38 +112,38 @@ func (l *life) strays(res *nucleicpb.Resulted) bool {
 	return before
 }
 
-// placeOf is the use that a result falls into, whether or not it counts there; -1: before all.
-func (l *life) placeOf(res *nucleicpb.Resulted) int {
+// placedUse returns the use that a result falls into, whether or not it counts there, or -1 if it precedes all uses.
+func (l *history) placedUse(res *nucleicpb.Resulted) int {
 	return nucleicpb.UseAt(l.uses, nucleicpb.PlacedAt(l.uses, res))
 }
 
-// together reports whether two results are about one use, or wait for the same one.
-func (l *life) together(a, b *nucleicpb.Resulted) bool {
+// inSameUse reports whether two results are about one use, or wait for the same one.
+func (l *history) inSameUse(a, b *nucleicpb.Resulted) bool {
 	use := nucleicpb.UseOf(l.uses, a)
 	return use == nucleicpb.UseOf(l.uses, b) && (use >= 0 || !nucleicpb.MoreThanApart(a.TestedAt, b.TestedAt))
 }
 
 // nextRevision returns an amendment's revision: one above its lab's highest in that use. The number only
 // identifies the amendment, and does not affect the outcome.
-func (l *life) nextRevision(res *nucleicpb.Resulted) uint32 {
-	next, use := res.Revision, l.placeOf(res)
+func (l *history) nextRevision(res *nucleicpb.Resulted) uint32 {
+	next, use := res.Revision, l.placedUse(res)
 	for i := range l.results {
-		if h := &l.results[i]; bytes.Equal(h.Lab, res.Lab) && l.placeOf(h) == use {
+		if h := &l.results[i]; bytes.Equal(h.Lab, res.Lab) && l.placedUse(h) == use {
 			next = max(next, h.Revision+1)
 		}
 	}
 	return min(next, MaxRevision)
 }
 
-// effect returns the status and code for the sender of the report last passed to work. before holds the other
+// decisionFor returns the status and code for the sender of the report last passed to computeUses. before holds the other
 // reports as they counted without it, and stated is its outcome as sent.
-func (l *life) effect(before []nucleicpb.Resulted, stated nucleicpb.Outcome) machine.Decision {
+func (l *history) decisionFor(before []nucleicpb.Resulted, stated nucleicpb.Outcome) machine.Decision {
 	others, res := l.amended[:len(before)], &l.amended[len(before)]
 	noted := func(code string) machine.Decision { return machine.Decision{Status: machine.Accepted, Code: code} }
 	use := nucleicpb.UseOf(l.uses, res)
 	contradicted := slices.ContainsFunc(others, func(h nucleicpb.Resulted) bool {
 		disagrees := h.Outcome != nucleicpb.OutcomePending && h.Outcome != res.Outcome
-		return disagrees && h.Revision == res.Revision && l.together(&h, res)
+		return disagrees && h.Revision == res.Revision && l.inSameUse(&h, res)
 	})
 	if use >= 0 {
 		contradicted = l.uses[use].Verdict.Outcome == nucleicpb.OutcomeConflict
@@ -153,7 +153,7 @@ func (l *life) effect(before []nucleicpb.Resulted, stated nucleicpb.Outcome) mac
 		if slices.EqualFunc(before, others, func(a, b nucleicpb.Resulted) bool { return a.Outcome == b.Outcome }) {
 			return noted(NothingWithdrawn)
 		}
-		positive := func(h nucleicpb.Resulted) bool { return h.Outcome == nucleicpb.OutcomePositive && l.together(&h, res) }
+		positive := func(h nucleicpb.Resulted) bool { return h.Outcome == nucleicpb.OutcomePositive && l.inSameUse(&h, res) }
 		overruled := use >= 0 && !contradicted && l.uses[use].Verdict.Outcome != nucleicpb.OutcomePositive
 		if !overruled && slices.ContainsFunc(others, positive) {
 			return noted(PositiveStands)
@@ -181,8 +181,8 @@ func (l *life) effect(before []nucleicpb.Resulted, stated nucleicpb.Outcome) mac
 
 // completeWithdrawal fills in a withdrawal's missing times from the result that it retracts. ok is false if that
 // result is ambiguous or already withdrawn, and d then holds the decision.
-func (l *life) completeWithdrawal(w *nucleicpb.Resulted, now int64) (d machine.Decision, ok bool) {
-	l.work(0, nil)
+func (l *history) completeWithdrawal(w *nucleicpb.Resulted, now int64) (d machine.Decision, ok bool) {
+	l.computeUses(0, nil)
 	if w.ReportedAt != 0 {
 		now = w.ReportedAt
 	}
@@ -193,7 +193,7 @@ func (l *life) completeWithdrawal(w *nucleicpb.Resulted, now int64) (d machine.D
 		switch {
 		case !bytes.Equal(h.Lab, w.Lab) || l.void(h):
 		case w.ReportedAt != 0 && h.ReportedAt > w.ReportedAt: // reported after the withdrawal
-		case w.TestedAt != 0 && (nucleicpb.MoreThanApart(h.TestedAt, w.TestedAt) || l.placeOf(h) != l.placeOf(w)):
+		case w.TestedAt != 0 && (nucleicpb.MoreThanApart(h.TestedAt, w.TestedAt) || l.placedUse(h) != l.placedUse(w)):
 		case h.Status == nucleicpb.StatusWithdrawn:
 			withdrawn = true
 		default:

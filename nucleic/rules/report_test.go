@@ -53,7 +53,7 @@ func TestACorrectionIsTheNextRevision(t *testing.T) {
 	}
 	d.want(machine.Accepted, ResultSuperseded, report(corrected, positive, 25))
 	d.outcome(negative, 3)
-	if got := d.list(ConflictsToSettle); len(got) > 0 {
+	if got := d.listAtSite(ConflictsToSettle); len(got) > 0 {
 		t.Fatalf("a corrected result is no conflict: %v", got)
 	}
 
@@ -69,7 +69,7 @@ func TestAWithdrawalTakesBackWhatCameBeforeIt(t *testing.T) {
 	d.want(machine.Accepted, NothingWithdrawn, report(withdrawn, positive, 20))
 	d.want(machine.Accepted, ResultSuperseded, report(final, positive, 10))
 	d.outcome(pending, 0)
-	if got := d.list(RegistrationsWithoutResult); len(got) != 1 {
+	if got := d.listAtSite(RegistrationsWithoutResult); len(got) != 1 {
 		t.Fatalf("the tube waits for a result again: %v", got)
 	}
 	d.accept(report(final, positive, 30))

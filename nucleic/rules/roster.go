@@ -157,11 +157,11 @@ func unpackRosterInto(room, row []byte) roster {
 
 // readRoster reads a tube's members from its packed row, or else from one row per member.
 func readRoster(r machine.Reader, code []byte) (out roster, packed bool) {
-	if row, ok := r.Get(plainKey(nil, tableRoster, code)); ok {
+	if row, ok := r.Get(idKey(nil, tableRoster, code)); ok {
 		return unpackRoster(row), true
 	}
 	prefix := pairKey(nil, tableMember, code, nil)
-	r.Scan(prefix, after(prefix), func(key, member []byte) bool {
+	r.Scan(prefix, prefixEnd(prefix), func(key, member []byte) bool {
 		out = out.add(key[len(prefix):], member)
 		return true
 	})
@@ -183,7 +183,7 @@ func (m *Machine) storeMember(tx machine.Tx, t *tube, held *member, body []byte)
 		t.roster = t.roster.without(person)
 		t.recount()
 	} else {
-		t.crowd.add(held)
+		t.liveMembers.add(held)
 	}
 	if held.revision == 0 && held.voided == 0 {
 		m.dropMember(tx, t, held.person)
@@ -194,9 +194,9 @@ func (m *Machine) storeMember(tx machine.Tx, t *tube, held *member, body []byte)
 	}
 	t.roster, held.stored = t.roster.add(person, m.value), true
 	t.tally = nil
-	m.cache.weigh(t)
+	m.cache.resize(t)
 	if t.packed {
-		machine.SetPacked(tx, plainKey(m.key[:], tableRoster, t.code), t.roster, packRoster)
+		machine.SetPacked(tx, idKey(m.key[:], tableRoster, t.code), t.roster, packRoster)
 	} else {
 		tx.Set(pairKey(m.key[:], tableMember, t.code, person), m.value)
 	}
@@ -209,8 +209,8 @@ func (m *Machine) dropMember(tx machine.Tx, t *tube, person [personSize]byte) {
 	case !t.packed:
 		tx.Delete(pairKey(m.key[:], tableMember, t.code, person[:]))
 	case len(t.roster) == 0:
-		tx.Delete(plainKey(m.key[:], tableRoster, t.code))
+		tx.Delete(idKey(m.key[:], tableRoster, t.code))
 	default:
-		machine.SetPacked(tx, plainKey(m.key[:], tableRoster, t.code), t.roster, packRoster)
+		machine.SetPacked(tx, idKey(m.key[:], tableRoster, t.code), t.roster, packRoster)
 	}
 }

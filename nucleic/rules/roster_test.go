@@ -84,7 +84,7 @@ func TestRostersTakeThePlaceOfMembersRows(t *testing.T) {
 				t.Fatal("a roster was written that release 0.1 cannot read")
 			}
 			if all, packed := readRoster(mixed, code); packed {
-				mixed.Delete(plainKey(nil, tableRoster, code))
+				mixed.Delete(idKey(nil, tableRoster, code))
 				for who := range all.all() {
 					old.Delete(pairKey(nil, tableMember, code, who))
 				}

@@ -11,22 +11,21 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// Machine is the nucleic subsystem's machine.Machine. It is used by one
-// goroutine at a time.
+// Machine is the nucleic subsystem's machine.Machine. It is not safe for concurrent use.
 type Machine struct {
 	cache  *cache
-	head   *retention.Head // nil: not read
-	fact   nucleicpb.Fact  // the one being worked on
-	keeper keeper          // of that fact
+	head   *retention.Head // cached retention state; nil: not read yet
+	fact   nucleicpb.Fact  // the fact being validated or folded
+	keeper keeper          // decides whether a sweep keeps that fact
 	key    [256]byte
 	value  []byte
 
 	findings findings.Rules
 
-	labs, labsOffered *LabIndex // see KeepLabIndex
+	labs, labIndexToKeep *LabIndex // see KeepLabIndex
 
 	version uint32
-	packed  bool // rosters are written
+	packed  bool // write a tube's members as one roster row
 }
 
 var (
@@ -37,30 +36,29 @@ var (
 
 // Versions of the rules.
 const (
-	// 0: as the first release judged, byte for byte: before log format 2 every replica judges for itself.
-	versionUses       = 1 // a tube's number may come again; results of tubes that nobody knows are said to be so
-	versionAmendments = 2 // labs correct and withdraw results; changes wait for a second person; the bounds of a tube count for each use
+	// Version 0 validates as the first release did, byte for byte: before log format 2, every replica validates commands.
+	versionUses       = 1 // a barcode may be reused; a result for an unknown tube gets a warning
+	versionAmendments = 2 // labs correct and withdraw results; changes need approval; a tube's limits apply to each use
 )
 
 // VersionProposals is the first version that keeps proposals, and lists a site's tubes.
 const VersionProposals = versionAmendments
 
-// VersionAppointments is the first that takes public sites and bookings.
+// VersionAppointments is the first version that accepts public sites and bookings.
 const VersionAppointments = versionAmendments
 
 // RulesNewest implements machine.Versioned.
 func (*Machine) RulesNewest() uint32 { return kinds.Newest() }
 
 // UseRules implements machine.Versioned.
-func (m *Machine) UseRules(version uint32) { m.version, m.labs = version, m.labsOffered }
+func (m *Machine) UseRules(version uint32) { m.version, m.labs = version, m.labIndexToKeep }
 
 // UsePacked implements machine.Packer.
 func (m *Machine) UsePacked(packed bool) { m.packed = packed }
 
-// New returns a machine that holds tubes of about so many bytes in memory, and as
-// yet none.
+// New returns a machine with an empty cache of tubes, which may grow to about the given number of bytes.
 func New(bytes int) *Machine {
-	return &Machine{cache: newCache(bytes), findings: findings.Rules{Plain: plainLabel}}
+	return &Machine{cache: newCache(bytes), findings: findings.Rules{Plain: covidLabel}}
 }
 
 // Reset implements machine.Machine.
@@ -72,14 +70,14 @@ func (m *Machine) Reset() {
 	}
 }
 
-// Sought implements machine.Seeker: a tube is asked for when its first person is
-// registered, and again only when it has left the cache. Few are listed by use or have
-// shadowed facts, and few people are erased. Each single swab asks for its recalled row before it writes it.
+// Sought implements machine.Seeker. It lists the tables in which most lookups miss. A head is looked up for a tube's
+// first swab, and again only after it has left the cache. Few tubes are listed by use or have shadowed facts, and few
+// people are erased. Each single swab looks up its recalled row before it writes that row.
 func (m *Machine) Sought() []byte {
 	return []byte{tableHead, tableByUse, tableShadowed, tableRecalled, retention.Table}
 }
 
-// tube is what is held of a tube, from the cache or from r.
+// tube returns a tube's state from the cache, or loads it from r.
 func (m *Machine) tube(r machine.Reader, code []byte) *tube {
 	t, ok := m.cache.get(code)
 	if !ok {
@@ -106,7 +104,7 @@ func (m *Machine) decideBare(r machine.Reader, at int64, command []byte) (d mach
 		d = m.decideSubmitted(r, at, f.Submitted)
 	} else if other, ok := decideByDisease(m, r, at, f, false); ok {
 		return askForDisease(m, r, at, f, other)
-	} else if d = m.decide(r, at, f, command); m.version >= versionAmendments && m.unclear(r, f, d.Status) {
+	} else if d = m.decide(r, at, f, command); m.version >= versionAmendments && m.isUnclearSwab(r, f, d.Status) {
 		return rejected(SwabUnclear)
 	}
 	if d.Fact != nil && m.version >= versionAmendments {
@@ -115,7 +113,7 @@ func (m *Machine) decideBare(r machine.Reader, at int64, command []byte) (d mach
 	return askForDisease(m, r, at, f, d)
 }
 
-// decide judges a fact, whoever asks for it.
+// decide validates a fact, without regard to its sender or to approval.
 func (m *Machine) decide(r machine.Reader, at int64, f *nucleicpb.Fact, command []byte) machine.Decision {
 	if code := Check(f, at); code != "" {
 		return rejected(code)
@@ -139,17 +137,17 @@ func (m *Machine) decide(r machine.Reader, at int64, f *nucleicpb.Fact, command 
 	case m.version < versionUses:
 		return k.judge(m, r, f, command)
 	case f.Kind == nucleicpb.KindAmended,
-		f.Kind == nucleicpb.KindResulted && m.version >= versionAmendments && (f.Resulted.Outcome != nucleicpb.OutcomeNegative || m.tube(r, f.Tube()).eventful()):
+		f.Kind == nucleicpb.KindResulted && m.version >= versionAmendments && (f.Resulted.Outcome != nucleicpb.OutcomeNegative || m.tube(r, f.Tube()).needsFullHistory()):
 		return m.decideReport(r, f, at/int64(time.Millisecond))
 	case f.Kind == nucleicpb.KindResulted && m.version >= versionAmendments:
 		f.Resulted.Again = nucleicpb.AgainByTest // as in decideReport
 		command = f.Append(make([]byte, 0, len(command)+4))
 	}
-	return keepCounted(m, r, f, command, m.judgeAgain(r, f, command, k.judge(m, r, f, command)))
+	return keepCounted(m, r, f, command, m.decideByUse(r, f, command, k.judge(m, r, f, command)))
 }
 
-// eventful reports whether a result has more to be judged by than who is in the roster.
-func (t *tube) eventful() bool { return t.sum.results > 0 || t.overflows() }
+// needsFullHistory reports whether the roster alone is not enough to validate a result.
+func (t *tube) needsFullHistory() bool { return t.sum.results > 0 || t.overflows() }
 
 func rejected(code string) machine.Decision {
 	return machine.Decision{Status: machine.Rejected, Code: code}
@@ -165,9 +163,9 @@ func conflicts(code string, fact []byte) machine.Decision {
 
 var duplicate = machine.Decision{Status: machine.Duplicate}
 
-// decideSite takes any opening that says something new of a site.
+// decideSite accepts a newer opening that changes the site's name or division.
 func (m *Machine) decideSite(r machine.Reader, f *nucleicpb.Fact, command []byte) machine.Decision {
-	old, ok := r.Get(plainKey(m.key[:], tableSite, f.SiteOpened.Site))
+	old, ok := r.Get(idKey(m.key[:], tableSite, f.SiteOpened.Site))
 	if !ok {
 		return accepted(command)
 	}
@@ -186,23 +184,23 @@ func sameSite(a, b *nucleicpb.SiteOpened) bool {
 func (m *Machine) decideTubeOpened(r machine.Reader, f *nucleicpb.Fact, command []byte) machine.Decision {
 	t := m.tube(r, f.TubeOpened.Tube)
 	pool := f.TubeOpened.Pool
-	c := t.crowd
+	c := t.liveMembers
 	switch {
 	case t.sum.opened == pool:
 		return duplicate
 	case t.sum.opened != nucleicpb.PoolUnknown, c.live > 0 && c.pool != pool:
 		return rejected(PoolMismatch)
-	case m.crowded(t.head, t.sum.facts, f.At(), MaxTubeFacts):
+	case m.isFull(t.head, t.sum.facts, f.At(), MaxTubeFacts):
 		return rejected(TubeCrowded)
 	}
 	return accepted(command)
 }
 
-// decideRegistered guards the tube: its pool, its cap, its seal. What the
-// person is, or how the person was read, is never a reason to refuse a swab.
+// decideRegistered checks a swab against its tube's pool, capacity and seal. Who the person is, and how their document
+// was read, is never a reason to refuse a swab.
 func (m *Machine) decideRegistered(r machine.Reader, reg *nucleicpb.Registered, command []byte) machine.Decision {
 	t := m.tube(r, reg.Tube)
-	c := t.crowd
+	c := t.liveMembers
 	others := c.live
 	if held := t.find(reg.Person); held != nil {
 		switch {
@@ -217,7 +215,7 @@ func (m *Machine) decideRegistered(r machine.Reader, reg *nucleicpb.Registered, 
 		}
 	}
 	switch {
-	case !t.takes(reg) && !isInByDisease(m, r, reg):
+	case !t.sealAllows(reg) && !isInByDisease(m, r, reg):
 		return rejected(TubeSealed)
 	case t.poolFor(&c, reg.Pool) != reg.Pool:
 		return rejected(PoolMismatch)
@@ -231,8 +229,8 @@ func (m *Machine) decideRegistered(r machine.Reader, reg *nucleicpb.Registered, 
 	return accepted(command)
 }
 
-// repeatedSwab answers a swab whose person is in that use of the tube already. Another pool means another
-// colour, so it is no duplicate.
+// repeatedSwab decides on a swab whose person is already in that use of the tube. A swab with another pool is no
+// duplicate, because the pool affects the colour.
 func (m *Machine) repeatedSwab(reg *nucleicpb.Registered, revision uint32, pool nucleicpb.Pool) machine.Decision {
 	if m.version >= versionAmendments && reg.Rev() == revision && reg.Pool != pool {
 		return rejected(PoolMismatch)
@@ -240,17 +238,15 @@ func (m *Machine) repeatedSwab(reg *nucleicpb.Registered, revision uint32, pool 
 	return duplicate
 }
 
-// takes reports whether a swab may still be bound to the tube. A sealed tube
-// takes only what a booth kept while it had no network, and only if the swab
-// went in before the seal.
-func (t *tube) takes(reg *nucleicpb.Registered) bool {
+// sealAllows reports whether a swab may still be added to the tube. A sealed tube accepts only a swab that a booth
+// recorded offline, before the seal.
+func (t *tube) sealAllows(reg *nucleicpb.Registered) bool {
 	return !t.sum.sealed ||
 		(reg.Channel == nucleicpb.ChannelOffline && reg.SampledAt <= t.sum.sealedAt+Ahead.Milliseconds())
 }
 
-// poolFor is the pool a tube is held to be for: as opened, else as its members
-// say, else whatever the newcomer says.
-func (t *tube) poolFor(c *crowd, newcomer nucleicpb.Pool) nucleicpb.Pool {
+// poolFor returns the tube's pool: that of its opening, or else of its members, or else of the new swab.
+func (t *tube) poolFor(c *liveMembers, newcomer nucleicpb.Pool) nucleicpb.Pool {
 	switch {
 	case t.sum.opened != nucleicpb.PoolUnknown:
 		return t.sum.opened
@@ -262,7 +258,7 @@ func (t *tube) poolFor(c *crowd, newcomer nucleicpb.Pool) nucleicpb.Pool {
 
 func (m *Machine) decideTubeSealed(r machine.Reader, f *nucleicpb.Fact, command []byte) machine.Decision {
 	t := m.tube(r, f.TubeSealed.Tube)
-	live := t.crowd.live + m.findings.Filled(r, t.code, f.At())
+	live := t.liveMembers.live + m.findings.Filled(r, t.code, f.At())
 	switch {
 	case t.sum.sealed:
 		return duplicate
@@ -270,27 +266,26 @@ func (m *Machine) decideTubeSealed(r machine.Reader, f *nucleicpb.Fact, command 
 		return rejected(TubeUnknown)
 	case f.TubeSealed.Count != 0 && int(f.TubeSealed.Count) != live:
 		return rejected(CountMismatch)
-	case m.crowded(t.head, t.sum.facts, f.At(), MaxTubeFacts):
+	case m.isFull(t.head, t.sum.facts, f.At(), MaxTubeFacts):
 		return rejected(TubeCrowded)
 	}
 	return accepted(command)
 }
 
-// decideLabReceived takes in whatever a lab holds in its hands, known or not:
-// the registration may have gone through the other carrier.
+// decideLabReceived accepts a reception even of an unknown tube, because its swabs may have gone to the other carrier.
 func (m *Machine) decideLabReceived(r machine.Reader, f *nucleicpb.Fact, command []byte) machine.Decision {
 	held := m.receptionsOf(r, f)
-	known, facts := lookup(held, f.AppendIdentity(nil))
+	known, facts := findIdentity(held, f.AppendIdentity(nil))
 	switch {
 	case known:
 		return duplicate
-	case m.crowded(held, facts, f.At(), MaxTubeFacts):
+	case m.isFull(held, facts, f.At(), MaxTubeFacts):
 		return rejected(TubeCrowded)
 	}
 	return accepted(command)
 }
 
-// receptionsOf is what is held of the tube or the box that a lab took in.
+// receptionsOf returns the stored facts of the tube or the box that a reception names.
 func (m *Machine) receptionsOf(r machine.Reader, f *nucleicpb.Fact) []byte {
 	if box := f.LabReceived.Box; len(box) > 0 {
 		_, held := readBox(r, m.key[:], box)
@@ -299,8 +294,8 @@ func (m *Machine) receptionsOf(r machine.Reader, f *nucleicpb.Fact) []byte {
 	return m.tube(r, f.LabReceived.Tube).head
 }
 
-// lookup finds an identity among stored facts and counts them.
-func lookup(held, identity []byte) (known bool, facts int) {
+// findIdentity reports whether a fact with the identity is among the stored facts, and counts them all.
+func findIdentity(held, identity []byte) (known bool, facts int) {
 	var f nucleicpb.Fact
 	var room [128]byte
 	eachFact(held, func(raw []byte) bool {
@@ -312,8 +307,7 @@ func lookup(held, identity []byte) (known bool, facts int) {
 	return known, facts
 }
 
-// decideResulted keeps whatever a lab reports: a result that contradicts
-// another becomes a fact beside it, and people are asked.
+// decideResulted stores every new result. A result that contradicts another is stored too, as a conflict to review.
 func (m *Machine) decideResulted(r machine.Reader, res *nucleicpb.Resulted, command []byte) machine.Decision {
 	t := m.tube(r, res.Tube)
 	v := readVerdicts(t.head, func(*nucleicpb.Fact) {})
@@ -332,7 +326,7 @@ func (m *Machine) decideResulted(r machine.Reader, res *nucleicpb.Resulted, comm
 			contradicted = true
 		}
 	}
-	c := t.crowd
+	c := t.liveMembers
 	counts := res.Revision >= t.sum.verdict.Revision
 	switch {
 	case t.sum.facts >= MaxTubeFacts:

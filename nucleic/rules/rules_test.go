@@ -73,7 +73,7 @@ func (d *door) tube(code string) *Tube {
 	return t
 }
 
-func (d *door) list(list Worklist) (tubes []string) {
+func (d *door) listAtSite(list Worklist) (tubes []string) {
 	for _, e := range List(d.mem, list, nil, ms(time.Hour), 100) {
 		tubes = append(tubes, string(e.Tube))
 	}
@@ -260,11 +260,11 @@ func TestOutcomesThatContradictAreBothKeptAndShown(t *testing.T) {
 	if len(tube.Results) != 2 || tube.Verdict.Outcome != nucleicpb.OutcomeConflict || !slices.Equal(ConflictNames(tube.Conflicts), []string{"outcome"}) {
 		t.Fatalf("%+v", tube)
 	}
-	if got := d.list(ConflictsToSettle); !slices.Equal(got, []string{"TUBE1"}) {
+	if got := d.listAtSite(ConflictsToSettle); !slices.Equal(got, []string{"TUBE1"}) {
 		t.Fatalf("conflicts: %v", got)
 	}
 	d.accept(res("TUBE1", 2, nucleicpb.OutcomePositive)) // a revision settles it
-	if got := d.list(ConflictsToSettle); len(got) != 0 {
+	if got := d.listAtSite(ConflictsToSettle); len(got) != 0 {
 		t.Fatalf("still in conflict: %v", got)
 	}
 	d.want(machine.Accepted, "", res("TUBE1", 1, nucleicpb.OutcomeInvalid)) // an old revision changes nothing that counts
@@ -288,7 +288,7 @@ func TestACorrectionSettlesAConflict(t *testing.T) {
 	}
 	d.reject(ResultVoid, res("TUBE1", 1, nucleicpb.OutcomePositive))
 	d.accept(voidResult("TUBE1", 1, nucleicpb.OutcomeUnknown)) // one is left, so it needs no name
-	if got := d.list(RegistrationsWithoutResult); !slices.Equal(got, []string{"TUBE1"}) {
+	if got := d.listAtSite(RegistrationsWithoutResult); !slices.Equal(got, []string{"TUBE1"}) {
 		t.Fatalf("waiting: %v", got)
 	}
 }
@@ -324,7 +324,7 @@ func TestAVoidedRegistrationLeavesTheTubeAndMayReturn(t *testing.T) {
 	d.accept(reg("TUBE1", 2, pool(nucleicpb.PoolSingle))) // the room is free again
 	d.accept(voidPerson("TUBE1", 2))
 	d.accept(reg("TUBE1", 1, pool(nucleicpb.PoolSingle), func(m *nucleicpb.Registered) { m.Revision = 2 }))
-	if got := d.list(RegistrationsWithoutResult); !slices.Equal(got, []string{"TUBE1"}) {
+	if got := d.listAtSite(RegistrationsWithoutResult); !slices.Equal(got, []string{"TUBE1"}) {
 		t.Fatalf("waiting: %v", got)
 	}
 }
@@ -383,7 +383,7 @@ func TestWorklistsFollowWhatIsMissing(t *testing.T) {
 	check := func(when string, waiting, unregistered, packed []string) {
 		t.Helper()
 		for list, want := range map[Worklist][]string{RegistrationsWithoutResult: waiting, ResultsWithoutRegistration: unregistered, PackedNotReceived: packed} {
-			if got := d.list(list); !slices.Equal(got, want) {
+			if got := d.listAtSite(list); !slices.Equal(got, want) {
 				t.Errorf("%s: list %c has %v, want %v", when, list, got, want)
 			}
 		}

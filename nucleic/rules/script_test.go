@@ -66,7 +66,7 @@ func (s *script) run(t *testing.T, d *datadriven.TestData) string {
 		if !ok {
 			d.Fatalf(t, "there is no list %s", d.CmdArgs[0].Key)
 		}
-		return cmp.Or(strings.Join(unicom.list(list), "\n"), "nothing")
+		return cmp.Or(strings.Join(unicom.listAtSite(list), "\n"), "nothing")
 	}
 	d.Fatalf(t, "there is no command %s", d.Cmd)
 	return ""

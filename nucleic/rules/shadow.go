@@ -27,8 +27,8 @@ func contestOf(wins bool, fact, held []byte) contest {
 	return contest{held, fact}
 }
 
-// settle stores the loser in the shadow row of the winner's row.
-func (c contest) settle(tx machine.Tx, table byte, id []byte) {
+// storeLoser stores the loser in the shadow row of the winner's row.
+func (c contest) storeLoser(tx machine.Tx, table byte, id []byte) {
 	if c.loser == nil || slotOf(c.winner) == slotOf(c.loser) {
 		return
 	}
@@ -63,13 +63,13 @@ func standsOver(a, b []byte) bool {
 	return nucleicpb.Stands(f, a, g, b)
 }
 
-// takeShadowed deletes a row's shadowed facts, and returns them without the fact but.
-func takeShadowed(tx machine.Tx, table byte, id, but []byte) [][]byte {
+// takeShadowed deletes a row's shadowed facts, and returns all of them except one.
+func takeShadowed(tx machine.Tx, table byte, id, except []byte) [][]byte {
 	row, ok := tx.Get(shadowKey(table, id))
 	if ok {
 		tx.Delete(shadowKey(table, id))
 	}
-	return factsOf(withoutFact(row, but))
+	return factsOf(withoutFact(row, except))
 }
 
 // shadowed lists the shadowed facts of a tube's head and roster.
@@ -84,7 +84,7 @@ func (t *tube) shadowed(r machine.Reader) [][]byte {
 
 func (t *tube) shadow(tx machine.Tx, c contest) {
 	t.unshadowed = false
-	c.settle(tx, tableHead, t.code)
+	c.storeLoser(tx, tableHead, t.code)
 }
 
 // decoded decodes a fact that was already folded, and so ignores errors.

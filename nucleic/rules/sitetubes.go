@@ -15,7 +15,7 @@ import (
 // than limit codes.
 func SiteTubesOf(r machine.Reader, number string, limit int) (codes [][]byte) {
 	wanted := nucleicpb.SiteTubePrefix(number)
-	from := plainKey(nil, tableHead, []byte(wanted))
+	from := idKey(nil, tableHead, []byte(wanted))
 	r.Scan(from, append(bytes.Clone(from), 0xff), func(key, _ []byte) bool {
 		if prefix, _ := nucleicpb.CutSiteTube(string(key[1:])); prefix == wanted {
 			codes = append(codes, bytes.Clone(key[1:]))
@@ -70,7 +70,7 @@ func (s *Spellings) holdsPrefix(prefix string) bool {
 	if isKnown {
 		return held
 	}
-	from := plainKey(nil, tableHead, []byte(prefix))
+	from := idKey(nil, tableHead, []byte(prefix))
 	s.shard.Scan(from, append(bytes.Clone(from), 0xff), func(_, _ []byte) bool {
 		held = true
 		return false
@@ -86,14 +86,14 @@ type Getter interface {
 
 // Holds reports whether anything about COVID-19 is stored under a code. key is scratch space.
 func Holds(r Getter, code, key []byte) bool {
-	_, held := r.Get(plainKey(key, tableHead, code))
+	_, held := r.Get(idKey(key, tableHead, code))
 	return held
 }
 
 // SoleSite returns the site of a tube's swabs, if its packed roster shows that they have one, and that none was voided.
 // It is much cheaper than ReadLabel. key and room are scratch space, and site may lie in room.
 func SoleSite(r Getter, code, key, room []byte) (site []byte, ok bool) {
-	row, _ := r.Get(plainKey(key, tableRoster, code))
+	row, _ := r.Get(idKey(key, tableRoster, code))
 	var swab nucleicpb.Registered
 	members := 0
 	for rest := []byte(unpackRosterInto(room, row)); len(rest) > 0; members++ {

@@ -12,13 +12,13 @@ import (
 
 // spans returns, in ascending order, the rounded swab times from which uses are computed. It includes the time
 // swab unless that is 0, and treats the hidden spans as void.
-func (l *life) spans(swab int64, hidden []int64) []int64 {
+func (l *history) spans(swab int64, hidden []int64) []int64 {
 	at := slices.DeleteFunc(appendSpans(appendSpans(nil, l.swabs), l.revised), func(span int64) bool { return slices.Contains(hidden, span) })
 	if swab != 0 {
 		at = append(at, nucleicpb.SpanOf(swab))
 	}
 	slices.Sort(at)
-	all := appendSpans(slices.Clone(at), l.unbound)
+	all := appendSpans(slices.Clone(at), l.voidSwabs)
 	slices.Sort(all)
 	return nucleicpb.DropWrongScans(slices.Compact(all), func(span int64) bool {
 		_, live := slices.BinarySearch(at, span)
@@ -27,7 +27,7 @@ func (l *life) spans(swab int64, hidden []int64) []int64 {
 }
 
 // times is the release 0.2 version of spans: the exact times of the swabs that are not void.
-func (l *life) times(swab int64) (at []int64) {
+func (l *history) times(swab int64) (at []int64) {
 	for i := range l.swabs {
 		at = append(at, l.swabs[i].SampledAt)
 	}
@@ -40,9 +40,9 @@ func (l *life) times(swab int64) (at []int64) {
 
 // hiddenSpans lists the spans that a void swab shares with other swabs. A middle store knows of such a swab only when it
 // answers for its person, or if a fact recalled it. No fact did so before the upgrade, or across a partition.
-func (l *life) hiddenSpans() (hidden []int64) {
+func (l *history) hiddenSpans() (hidden []int64) {
 	swabs, named := slices.Concat(l.swabs, l.revised), l.named()
-	for _, void := range l.unbound {
+	for _, void := range l.voidSwabs {
 		span, shared, known := nucleicpb.SpanOf(void.SampledAt), false, false
 		for i := range swabs {
 			if s := &swabs[i]; nucleicpb.SpanOf(s.SampledAt) == span {
@@ -57,7 +57,7 @@ func (l *life) hiddenSpans() (hidden []int64) {
 }
 
 // usesBySwab returns a function that gives the uses as a middle store computes them for one swab's person.
-func (l *life) usesBySwab() func(sampledAt int64) []nucleicpb.Use {
+func (l *history) usesBySwab() func(sampledAt int64) []nucleicpb.Use {
 	hidden := l.hiddenSpans()
 	if len(hidden) == 0 {
 		return func(int64) []nucleicpb.Use { return l.uses }
@@ -81,7 +81,7 @@ func appendSpans(dst []int64, swabs []nucleicpb.Registered) []int64 {
 }
 
 // dropRevised sets aside the swabs whose person has a higher revision within Apart.
-func (l *life) dropRevised() {
+func (l *history) dropRevised() {
 	revisions := map[[personSize]byte][]swabID{}
 	for i := range l.swabs {
 		if id := idOf(&l.swabs[i]); id.revision > 1 {

@@ -24,14 +24,14 @@ func (t *Tube) Strays() (strays []nucleicpb.Registered) {
 	for i := range swabs {
 		times[i] = nucleicpb.SpanOf(swabs[i].SampledAt)
 	}
-	results := t.life.reported
-	uses := t.life.usesWith(times) // as if no swab were void
+	results := t.history.reported
+	uses := t.history.usesWith(times) // as if no swab were void
 	in := make([][]Member, len(uses))
 	for _, m := range swabs {
 		k := nucleicpb.UseAt(uses, m.SampledAt)
 		in[k] = append(in[k], m)
 	}
-	if len(uses) > 0 && slices.ContainsFunc(t.life.amended, func(r nucleicpb.Resulted) bool {
+	if len(uses) > 0 && slices.ContainsFunc(t.history.amended, func(r nucleicpb.Resulted) bool {
 		wrongDay := uses[0].Verdict.Outcome != nucleicpb.OutcomePositive && times[0] <= r.ReportedAt && nucleicpb.UseOf(uses, &r) < 0
 		movedBehind := swabs[0].Rev() > 1
 		positiveBeforeSwabs := r.Outcome == nucleicpb.OutcomePositive && r.TestedAt < times[0]
@@ -39,14 +39,14 @@ func (t *Tube) Strays() (strays []nucleicpb.Registered) {
 	}) {
 		strays = append(strays, swabs[0].Registered)
 	}
-	peopled := false // an earlier use has people
+	earlierUseHasPeople := false // an earlier use has people
 	for k := range uses {
 		outcome, live := uses[k].Verdict.Outcome, slices.IndexFunc(in[k], func(m Member) bool { return m.Live })
 		if isGrave(outcome) {
 			first := slices.ContainsFunc(results, func(r nucleicpb.Resulted) bool { // not just an earlier use's correction
 				return r.IsFirst() && nucleicpb.UseOf(uses, &r) == k
 			})
-			for _, j := range append(t.life.rivals(uses, k, times), passedOver(uses, k, results)...) {
+			for _, j := range append(t.history.rivals(uses, k, times), usesDuringRerun(uses, k, results)...) {
 				if live >= 0 || uses[j].Verdict.Outcome == nucleicpb.OutcomePending { // otherwise the rerun still counts for use j
 					strays = append(strays, firstOfEachSite(in[j])...)
 				}
@@ -58,17 +58,17 @@ func (t *Tube) Strays() (strays []nucleicpb.Registered) {
 			if len(sites) > 1 {
 				strays = append(strays, sites...)
 			}
-			if live < 0 && (first || !peopled) {
+			if live < 0 && (first || !earlierUseHasPeople) {
 				strays = append(strays, in[k][0].Registered)
 			}
 		}
-		peopled = peopled || live >= 0
+		earlierUseHasPeople = earlierUseHasPeople || live >= 0
 	}
-	return t.current(addStrays(strays, t.disputed()))
+	return t.unexpired(addStrays(strays, t.disputed()))
 }
 
-// current removes the strays that are older than the retention period for tests.
-func (t *Tube) current(strays []nucleicpb.Registered) []nucleicpb.Registered {
+// unexpired removes the strays that are older than the retention period for tests.
+func (t *Tube) unexpired(strays []nucleicpb.Registered) []nucleicpb.Registered {
 	return slices.DeleteFunc(strays, func(s nucleicpb.Registered) bool { return s.SampledAt < t.since })
 }
 
@@ -85,7 +85,7 @@ func firstOfEachSite(use []Member) (out []nucleicpb.Registered) {
 
 // rivals returns the earlier uses for which all results of use k would count if the later swabs were wrong scans. A
 // carrier that lacked those swabs would have shown the results that way, and no fact records whether that happened.
-func (l *life) rivals(uses []nucleicpb.Use, k int, swabs []int64) (out []int) {
+func (l *history) rivals(uses []nucleicpb.Use, k int, swabs []int64) (out []int) {
 	j := k - 1
 	for ; j >= 0 && uses[j].Verdict.Outcome == nucleicpb.OutcomePending; j-- {
 		out = append(out, j)
@@ -115,9 +115,9 @@ func hasLooseRerun(uses []nucleicpb.Use, k int, results []nucleicpb.Resulted) bo
 	})
 }
 
-// passedOver returns the later uses during which use k's tube was rerun, if the test may belong to them. A lab with one
+// usesDuringRerun returns the later uses during which use k's tube was rerun, if the test may belong to them. A lab with one
 // record per barcode leaves them without a result, and a reception time that no earlier result repeats may be a typo.
-func passedOver(uses []nucleicpb.Use, k int, results []nucleicpb.Resulted) (out []int) {
+func usesDuringRerun(uses []nucleicpb.Use, k int, results []nucleicpb.Resulted) (out []int) {
 	for i := range results {
 		r := &results[i]
 		j := nucleicpb.UseAt(uses, r.TestedAt)

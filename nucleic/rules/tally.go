@@ -11,32 +11,32 @@ import (
 // tally summarises each use of a barcode, which requires reading all its swabs. An overflowing barcode caches its
 // tally until a fact may change the uses. In an ordinary use, only the first swab and the result do.
 type tally struct {
-	uses    []nucleicpb.Use
-	tubes   []tube // see life.tubes
-	filling bool   // no result, void or revision affects the last use
-	carried bool   // the tubes have the head's seals, packings and receptions
+	uses         []nucleicpb.Use
+	tubes        []tube // see history.tubes
+	filling      bool   // no result, void or revision affects the last use
+	hasTransport bool   // the tubes have the head's seals, packings and receptions
 }
 
-// tallied returns a summary of each use of the barcode.
-func (t *tube) tallied(r machine.Reader) []tube {
+// useSummaries returns a summary of each use of the barcode.
+func (t *tube) useSummaries(r machine.Reader) []tube {
 	y := t.tally
 	switch {
 	case y == nil:
-		l := lifeOf(r, t, 0)
-		l.work(0, nil)
+		l := historyOf(r, t, 0)
+		l.computeUses(0, nil)
 		if y = (&tally{uses: l.uses, tubes: l.tubes(), filling: l.filling()}); t.overflows() {
 			t.tally = y
 		}
-	case !y.carried:
-		l := &life{uses: y.uses}
+	case !y.hasTransport:
+		l := &history{uses: y.uses}
 		l.readHead(t)
 		l.setTransport(y.tubes)
 	}
-	y.carried = true
+	y.hasTransport = true
 	return y.tubes
 }
 
-func (l *life) filling() bool {
+func (l *history) filling() bool {
 	if len(l.uses) == 0 {
 		return false
 	}
@@ -44,7 +44,7 @@ func (l *life) filling() bool {
 	tested := func(r nucleicpb.Resulted) bool { return !nucleicpb.Stale(opened, cmp.Or(r.TestedAt, r.ReportedAt)) }
 	near := func(s nucleicpb.Registered) bool { return opened-s.SampledAt < nucleicpb.Apart.Milliseconds() }
 	revises := func(s nucleicpb.Registered) bool { return s.Rev() > 1 && near(s) }
-	return !slices.ContainsFunc(l.results, tested) && !slices.ContainsFunc(l.unbound, near) &&
+	return !slices.ContainsFunc(l.results, tested) && !slices.ContainsFunc(l.voidSwabs, near) &&
 		!slices.ContainsFunc(l.revised, near) && !slices.ContainsFunc(l.swabs, revises)
 }
 
@@ -55,7 +55,7 @@ func (y *tally) withSwab(t *tube, reg *nucleicpb.Registered) *tally {
 	}
 	k := len(y.uses) - 1
 	u := &y.tubes[k]
-	if reg.SampledAt < y.uses[k].Opened || reg.SampledAt-nucleicpb.SpanOf(u.crowd.last) >= nucleicpb.Apart.Milliseconds() || !u.join(reg) {
+	if reg.SampledAt < y.uses[k].Opened || reg.SampledAt-nucleicpb.SpanOf(u.liveMembers.last) >= nucleicpb.Apart.Milliseconds() || !u.join(reg) {
 		return nil
 	}
 	return y
@@ -67,7 +67,7 @@ func (y *tally) withFact(kind nucleicpb.Kind) *tally {
 	if y == nil || !slices.Contains(transport, kind) {
 		return nil
 	}
-	y.carried = false
+	y.hasTransport = false
 	return y
 }
 

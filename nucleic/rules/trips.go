@@ -27,7 +27,7 @@ func (m *Machine) decideBoxed(r machine.Reader, f *nucleicpb.Fact, command []byt
 		return duplicate
 	case !again && count >= MaxBox:
 		return rejected(BoxFull)
-	case m.crowded(t.head, t.sum.facts, f.At(), MaxTubeFacts):
+	case m.isFull(t.head, t.sum.facts, f.At(), MaxTubeFacts):
 		return rejected(TubeCrowded)
 	case m.version >= versionAmendments && (again || len(receptions) > 0):
 		b.Again = 1
@@ -42,8 +42,8 @@ func isDated(b *nucleicpb.Boxed) bool { return b.PackedAt != b.DoorAt }
 // repeatsPacking reports whether b's use of the barcode is already packed in the box. A packing dated more than
 // Apart from the others belongs to a use whose swabs have not arrived.
 func (t *tube) repeatsPacking(r machine.Reader, b *nucleicpb.Boxed) bool {
-	l := lifeOf(r, t, b.PackedAt)
-	l.work(0, nil)
+	l := historyOf(r, t, b.PackedAt)
+	l.computeUses(0, nil)
 	return slices.ContainsFunc(l.boxes, func(h nucleicpb.Boxed) bool {
 		return bytes.Equal(h.Box, b.Box) && l.useAround(h.PackedAt) == l.useAround(b.PackedAt) && !(isDated(b) && nucleicpb.MoreThanApart(h.PackedAt, b.PackedAt))
 	})
@@ -51,7 +51,7 @@ func (t *tube) repeatsPacking(r machine.Reader, b *nucleicpb.Boxed) bool {
 
 // arrivals yields each packing with its receptions: the first after the tube was packed, and any others until the
 // barcode's next use or the box's next load.
-func (l *life) arrivals(yield func(*nucleicpb.Boxed, []*nucleicpb.LabReceived) bool) {
+func (l *history) arrivals(yield func(*nucleicpb.Boxed, []*nucleicpb.LabReceived) bool) {
 	byBox := map[string][]*nucleicpb.LabReceived{}
 	for i := range l.receptions {
 		h := &l.receptions[i]
@@ -106,12 +106,12 @@ func LastPacked(r machine.Reader, box []byte, until int64) (at int64) {
 }
 
 // dropOtherTrips removes a box's receptions from trips that did not carry the tube.
-func (l *life) dropOtherTrips() {
+func (l *history) dropOtherTrips() {
 	if len(l.boxes) == 0 || len(l.receptions) == 0 {
 		return
 	}
 	if l.uses == nil {
-		l.work(0, nil)
+		l.computeUses(0, nil)
 	}
 	own := map[*nucleicpb.LabReceived]bool{}
 	for _, receptions := range l.arrivals {

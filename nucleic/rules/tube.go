@@ -12,42 +12,42 @@ import (
 // tube is the in-memory state of one tube. It is enough to validate commands and compute the index without reading
 // the store.
 type tube struct {
-	code       []byte
-	exists     bool     // a head is stored
-	overflowed bool     // it has rows of tableOverflow
-	unshadowed bool     // it is known to have no shadowed facts
-	head       []byte   // as stored
-	members    []member // in any order
-	roster     roster   // the same, with their registrations
-	packed     bool     // the roster is stored as one row
-	bytes      int      // its size in the cache's accounting
-	crowd      crowd    // summary of the members
-	sum        summary  // of the head
-	index      index    // as stored
-	listedAs   []byte   // a key of tableSiteTubes that is known to be stored
-	tally      *tally   // nil: not computed, or outdated
-	newer      *tube    // neighbours in the cache
-	older      *tube
+	code        []byte
+	exists      bool        // a head is stored
+	overflowed  bool        // it has rows of tableOverflow
+	unshadowed  bool        // it is known to have no shadowed facts
+	head        []byte      // as stored
+	members     []member    // in any order
+	roster      roster      // the same, with their registrations
+	packed      bool        // the roster is stored as one row
+	bytes       int         // its size in the cache's accounting
+	liveMembers liveMembers // summary of the members
+	sum         summary     // of the head
+	index       index       // as stored
+	listedAs    []byte      // a key of tableSiteTubes that is known to be stored
+	tally       *tally      // nil: not computed, or outdated
+	newer       *tube       // neighbours in the cache
+	older       *tube
 }
 
 // summary aggregates the facts in a head.
 type summary struct {
-	facts       int
-	opened      nucleicpb.Pool // PoolUnknown: no opening is stored
-	sealed      bool
-	sealedAt    int64
-	packed      bool
-	packedAt    int64 // earliest
-	received    bool
-	receiver    []byte            // the only lab that received it; nil: none or several
-	found       bool              // a non-negative result is stored, void or not
-	takenBackAt int64             // see verdicts.takenBack
-	amended     bool              // an amendment is stored
-	resulted    bool              // some result is not void
-	reportedAt  int64             // earliest of those
-	verdict     nucleicpb.Verdict // of those
-	corrected   bool              // a correction is stored
-	rebinds     []rebind
+	facts          int
+	opened         nucleicpb.Pool // PoolUnknown: no opening is stored
+	sealed         bool
+	sealedAt       int64
+	packed         bool
+	packedAt       int64 // earliest
+	received       bool
+	receiver       []byte            // the only lab that received it; nil: none or several
+	hasNonNegative bool              // a non-negative result is stored, void or not
+	takenBackAt    int64             // see verdicts.takenBack
+	amended        bool              // an amendment is stored
+	resulted       bool              // some result is not void
+	reportedAt     int64             // earliest of those
+	verdict        nucleicpb.Verdict // of those
+	corrected      bool              // a correction is stored
+	rebinds        []rebind
 
 	results      int  // number of results and amendments, void or not
 	upgraded     bool // one of them was accepted under versionAmendments
@@ -123,8 +123,8 @@ func (t *tube) add(person []byte, expected int) *member {
 	return m
 }
 
-// crowd summarises the live members of a tube.
-type crowd struct {
+// liveMembers summarises the live members of a tube.
+type liveMembers struct {
 	live        int
 	first, last int64          // sampling times
 	pool        nucleicpb.Pool // the largest named
@@ -135,13 +135,13 @@ type crowd struct {
 
 // recount recomputes the crowd after a member has changed.
 func (t *tube) recount() {
-	t.crowd = crowd{}
+	t.liveMembers = liveMembers{}
 	for i := range t.members {
-		t.crowd.add(&t.members[i])
+		t.liveMembers.add(&t.members[i])
 	}
 }
 
-func (c *crowd) add(m *member) {
+func (c *liveMembers) add(m *member) {
 	if !m.live() {
 		return
 	}
@@ -154,10 +154,10 @@ func (c *crowd) add(m *member) {
 	c.pool, c.revised = max(c.pool, m.pool), c.revised || m.revision > 1
 }
 
-// derive computes the tube's worklist index from the set of its facts alone, so their order does not matter. The
+// deriveIndex computes the tube's worklist index from the set of its facts alone, so their order does not matter. The
 // index is stored: a build that derives it differently must rebuild the stored rows from the facts.
-func (t *tube) derive() index {
-	c, s := &t.crowd, &t.sum
+func (t *tube) deriveIndex() index {
+	c, s := &t.liveMembers, &t.sum
 	x := index{conflicts: t.conflicts(c), takenBackAt: s.takenBackAt}
 	if c.live > 0 && !s.resulted {
 		x.waiting, x.waitingAt = true, c.first
@@ -173,7 +173,7 @@ func (t *tube) derive() index {
 	return x
 }
 
-func (t *tube) conflicts(c *crowd) (bits uint64) {
+func (t *tube) conflicts(c *liveMembers) (bits uint64) {
 	s := &t.sum
 	set := func(is bool, bit uint64) {
 		if is {
@@ -193,7 +193,7 @@ func (t *tube) conflicts(c *crowd) (bits uint64) {
 
 // capOf returns the tube's capacity according to its members' registrations. PoolHousehold has the largest enum
 // value, so mixed pools always give the capacity of the larger tube.
-func capOf(c *crowd) int { return c.pool.Cap() }
+func capOf(c *liveMembers) int { return c.pool.Cap() }
 
 func (t *tube) reboundTwice() bool {
 	for i, a := range t.sum.rebinds {
@@ -211,8 +211,7 @@ func (t *tube) holds(person [nucleicpb.PersonSize]byte) bool {
 	return m != nil && m.live()
 }
 
-// eachFact walks the facts of a head or of a box. It stops at the first that
-// fn returns false for.
+// eachFact calls fn with each fact in the row of a head or a box, until fn returns false.
 func eachFact(head []byte, fn func(raw []byte) bool) {
 	for len(head) > 0 {
 		n, w := binary.Uvarint(head)
@@ -259,7 +258,7 @@ func uvarintLen(n int) int {
 	return binary.PutUvarint(room[:], uint64(n))
 }
 
-// verdicts are the facts of a head that must be read together.
+// verdicts holds a head's results and the corrections that may void them.
 type verdicts struct {
 	results []nucleicpb.Resulted // and amendments
 	voids   []nucleicpb.Corrected
@@ -305,8 +304,8 @@ func summarise(head []byte) summary {
 		s.add(f)
 	})
 	s.facts += len(v.results) + len(v.voids)
-	s.correct(v.voids)
-	s.judge(&v)
+	s.addCorrections(v.voids)
+	s.countResults(&v)
 	return s
 }
 
@@ -315,7 +314,7 @@ func (s *summary) add(f *nucleicpb.Fact) {
 	if f.Again() && f.Kind != nucleicpb.KindLabReceived {
 		s.swabbedAgain = s.swabbedAgain || f.Kind == nucleicpb.KindRegistered
 		s.laterTrip = s.laterTrip || f.Kind == nucleicpb.KindBoxed
-		return // judgeAgain handles facts of later uses
+		return // decideByUse handles facts of later uses
 	}
 	switch f.Kind {
 	case nucleicpb.KindTubeOpened:
@@ -335,7 +334,7 @@ func (s *summary) add(f *nucleicpb.Fact) {
 	}
 }
 
-func (s *summary) correct(voids []nucleicpb.Corrected) {
+func (s *summary) addCorrections(voids []nucleicpb.Corrected) {
 	s.corrected = len(voids) > 0
 	for i := range voids {
 		c := &voids[i]
@@ -348,11 +347,11 @@ func (s *summary) correct(voids []nucleicpb.Corrected) {
 	}
 }
 
-// judge counts the results that are neither void nor superseded. A head lacks the swabs, so amendments are matched
+// countResults counts the results that are neither void nor superseded. A head lacks the swabs, so amendments are matched
 // to results by testing time alone.
-func (s *summary) judge(v *verdicts) {
-	s.results, s.upgraded, s.takenBackAt = len(v.results), slices.ContainsFunc(v.results, isUpgraded), v.takenBack()
-	s.found = slices.ContainsFunc(v.results, func(r nucleicpb.Resulted) bool { return r.Outcome != nucleicpb.OutcomeNegative })
+func (s *summary) countResults(v *verdicts) {
+	s.results, s.upgraded, s.takenBackAt = len(v.results), slices.ContainsFunc(v.results, needsAmendmentRules), v.takenBack()
+	s.hasNonNegative = slices.ContainsFunc(v.results, func(r nucleicpb.Resulted) bool { return r.Outcome != nucleicpb.OutcomeNegative })
 	for _, r := range nucleicpb.Amend(nil, v.valid()) {
 		s.amended = s.amended || r.Status != nucleicpb.StatusFinal
 		if r.Outcome != nucleicpb.OutcomePending {
@@ -361,7 +360,7 @@ func (s *summary) judge(v *verdicts) {
 	}
 }
 
-func isUpgraded(r nucleicpb.Resulted) bool {
+func needsAmendmentRules(r nucleicpb.Resulted) bool {
 	return r.Again == nucleicpb.AgainByTest || r.Status != nucleicpb.StatusFinal
 }
 
@@ -376,7 +375,7 @@ func (s *summary) count(r *nucleicpb.Resulted) {
 // still be cached and filled. key is scratch space.
 func (t *tube) load(r machine.Reader, code, key []byte) {
 	t.code = append(t.code, code...)
-	if t.head, t.exists = r.Get(plainKey(key, tableHead, code)); !t.exists {
+	if t.head, t.exists = r.Get(idKey(key, tableHead, code)); !t.exists {
 		return
 	}
 	t.sum = summarise(t.head)

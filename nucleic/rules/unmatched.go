@@ -12,7 +12,7 @@ import (
 // mistyped or the booth has not uploaded. For each test it returns the first report for which isSettled is false.
 func (t *Tube) Unmatched(isSettled func(*nucleicpb.Resulted) bool) (unmatched []nucleicpb.Resulted) {
 	var loose []nucleicpb.Resulted
-	for _, r := range t.life.amended {
+	for _, r := range t.history.amended {
 		if r.Outcome != nucleicpb.OutcomePending && nucleicpb.UseOf(t.Uses, &r) < 0 {
 			loose = append(loose, r)
 		}

@@ -21,8 +21,8 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// nextSlots is how many free slots are suggested when the requested slot is full.
-const nextSlots = 3
+// suggestedSlots is how many free slots are suggested when the requested slot is full.
+const suggestedSlots = 3
 
 // Person identifies the subject of a request, and checks that the caller is that person or their guardian.
 func (h *Handler) Person(r *http.Request, who Who) (identity.Person, error) {
@@ -96,7 +96,7 @@ func (h *Handler) addRefusalDetails(ctx context.Context, b *pb.Booked, refusal *
 	_, err := h.read(ctx, func(r machine.Reader) {
 		if site := booking.Site(r, b.Site); full && site != nil {
 			detailed = h.withNextSlots(r, site, b, refusal)
-		} else if rival := booking.Rival(booking.Of(r, b.Person, 0), b); rival != nil {
+		} else if rival := booking.Rival(booking.OfPerson(r, b.Person, 0), b); rival != nil {
 			detailed = refusal.With("booking", rival.ID.String())
 		}
 	})
@@ -111,7 +111,7 @@ func (h *Handler) withNextSlots(r machine.Reader, site *pb.Site, b *pb.Booked, r
 	var next []string
 	slots, _ := booking.Slots(r, site, h.now())
 	for _, s := range slots {
-		if s.Start > b.Start && s.Free > 0 && len(next) < nextSlots {
+		if s.Start > b.Start && s.Free > 0 && len(next) < suggestedSlots {
 			next = append(next, sales.Local(s.Start).Format(time.RFC3339))
 		}
 	}
@@ -162,7 +162,7 @@ func (h *Handler) lookup(w http.ResponseWriter, r *http.Request) error {
 		Stale    bool           `json:"stale"`
 	}
 	out.Stale, err = h.read(r.Context(), func(r machine.Reader) {
-		bookings := booking.Of(r, p, booking.DayOf(h.now()))
+		bookings := booking.OfPerson(r, p, booking.DayOf(h.now()))
 		for _, b := range bookings {
 			if b.Live() {
 				out.Bookings = append(out.Bookings, sales.TicketOf(r, b, bookings))
@@ -172,7 +172,7 @@ func (h *Handler) lookup(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	out.Stale = out.Stale || h.Seller.Apart(r.Context())
+	out.Stale = out.Stale || h.Seller.Partitioned(r.Context())
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 
@@ -190,7 +190,7 @@ func (h *Handler) Export(ctx context.Context, p identity.Person) ([]byte, error)
 		return nil, err
 	}
 	var all []exported
-	for _, b := range booking.Of(v, p, 0) {
+	for _, b := range booking.OfPerson(v, p, 0) {
 		all = append(all, exported{b.ID.String(), sales.Local(b.At), sales.Local(b.Start), b.State(v), b.Site})
 	}
 	raw, err := json.Marshal(all)

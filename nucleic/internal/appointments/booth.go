@@ -36,7 +36,7 @@ func (h *Handler) listBooked(w http.ResponseWriter, r *http.Request) error {
 	}{Site: site, Day: sales.Local(now).Format(time.DateOnly)}
 	listed := false
 	out.Stale, err = h.read(r.Context(), func(r machine.Reader) {
-		page, next := booking.At(r, site, booking.DayOf(now), from, pageSize)
+		page, next := booking.OfSite(r, site, booking.DayOf(now), from, pageSize)
 		for _, b := range page {
 			out.Bookings = append(out.Bookings, sales.SeatOf(r, b))
 		}
@@ -50,7 +50,7 @@ func (h *Handler) listBooked(w http.ResponseWriter, r *http.Request) error {
 	case len(out.Bookings) > 0:
 		web.Visit(r).Wrote(fmt.Sprintf("saw %d bookings of site %s", len(out.Bookings), site))
 	}
-	out.Stale = out.Stale || h.Seller.Apart(r.Context())
+	out.Stale = out.Stale || h.Seller.Partitioned(r.Context())
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 

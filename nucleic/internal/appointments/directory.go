@@ -71,7 +71,7 @@ func (h *Handler) loadDirectory(ctx context.Context) error {
 		return err
 	}
 	if stale && len(sites) == 0 {
-		return errBehind
+		return errMayLackSites
 	}
 	h.applyOwnerDivisions(ctx, sites...)
 	d := newDirectory(sites, queues)
@@ -145,7 +145,7 @@ func (h *Handler) listSites(w http.ResponseWriter, r *http.Request) error {
 	sites, next := d.page(division, r.URL.Query().Get("after"))
 	shown := make([]publicSite, len(sites))
 	for i, s := range sites {
-		shown[i] = show(s, d.queues[s.Site], now)
+		shown[i] = publicSiteOf(s, d.queues[s.Site], now)
 	}
 	counties := slices.DeleteFunc(slices.Clone(d.counties), func(c county) bool { return synthetic.Hidden(c.Division, division) })
 	return web.WriteJSON(w, http.StatusOK, struct {

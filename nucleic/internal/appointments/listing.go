@@ -35,7 +35,7 @@ var (
 	errText  = problem.New("invalid_text", "the address or the note is over 300 bytes, or has a control character", "send up to 100 characters on one line")
 )
 
-func unusable(why string) *problem.Problem {
+func positionError(why string) *problem.Problem {
 	return problem.New("position_unusable", why, "check which column is which; name the datum (--datum): gcj02 for Amap and Tencent, bd09 for Baidu, wgs84 for a receiver")
 }
 
@@ -66,10 +66,10 @@ func (in *Listing) Fact() (*pb.Site, *problem.Problem) {
 	if in.Position != nil && (in.Position.Lat != 0 || in.Position.Lon != 0) {
 		p, err := in.Position.Point()
 		if err != nil {
-			return nil, unusable(err.Error())
+			return nil, positionError(err.Error())
 		}
 		if !p.MayLieIn(in.Division) {
-			return nil, unusable("the position lies outside the province of the site's division")
+			return nil, positionError("the position lies outside the province of the site's division")
 		}
 		s.Lat, s.Lon = p.E6()
 	}

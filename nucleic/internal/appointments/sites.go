@@ -47,7 +47,7 @@ func pointOf(s *pb.Site) (p geo.Point, known bool) {
 	return geo.FromE6(s.Lat, s.Lon), s.Lat != 0 || s.Lon != 0
 }
 
-func show(s *pb.Site, q *pb.Queue, at int64) publicSite {
+func publicSiteOf(s *pb.Site, q *pb.Queue, at int64) publicSite {
 	week, now := hours.Week(s.Week), sales.Local(at)
 	out := publicSite{Site: s.Site, Name: s.Name, Division: s.Division, Address: s.Address, Note: s.Note, Hours: s.Hours, Today: week.On(now), Seats: s.Seats}
 	if p, known := pointOf(s); known {
@@ -74,12 +74,12 @@ func levelOf(minutes uint32) string {
 	return "short"
 }
 
-var errBehind = problem.New(problem.Unavailable, "this carrier may lack sites at the moment", "ask the other carrier, or again later")
+var errMayLackSites = problem.New(problem.Unavailable, "this carrier may lack sites at the moment", "ask the other carrier, or again later")
 
 // siteNotFound returns the error for a read that found no site. After a stale read, the site may still exist.
 func siteNotFound(stale bool) error {
 	if stale {
-		return errBehind
+		return errMayLackSites
 	}
 	return errNoSite
 }
@@ -105,7 +105,7 @@ func (h *Handler) listSlots(w http.ResponseWriter, r *http.Request) error {
 		if site == nil {
 			return
 		}
-		out.Site = show(site, booking.Queue(r, id, now), now)
+		out.Site = publicSiteOf(site, booking.Queue(r, id, now), now)
 		slots, paused := booking.Slots(r, site, now)
 		for _, s := range slots {
 			out.Slots = append(out.Slots, slot{sales.Local(s.Start), sales.Local(s.Start).Add(booking.SlotLength), s.Free, s.Booked})

@@ -47,7 +47,7 @@ func (x *Rules) confirm(q Request, l *pb.Label, c *pb.Corrected) (_ machine.Deci
 // so far apart that a test may lie between them, or a counted swab has not been resent.
 func (x *Rules) needsConfirmation(r machine.Reader, l *pb.Label, tube []byte, sampledAt int64) bool {
 	whole, covid := useAt(l, sampledAt), useAt(covidOnly(l), sampledAt)
-	if whole.paused || covid.paused {
+	if whole.hasGap || covid.hasGap {
 		return true
 	}
 	first := whole.first

@@ -36,7 +36,7 @@ func supersedes(m, existing *pb.Counted) bool {
 // isCounted reports whether m was counted before, even if a later report has superseded it.
 func isCounted(r machine.Reader, m *pb.Counted) bool {
 	raw, ok := r.Get(countKey(m.Day, m.Digest))
-	if ok && !bytes.Equal(replacedKey(&decoded(raw).Counted), replacedKey(m)) {
+	if ok && !bytes.Equal(replacedKey(&decodeCopy(raw).Counted), replacedKey(m)) {
 		_, ok = r.Get(replacedKey(m))
 	}
 	return ok
@@ -49,7 +49,7 @@ func foldCount(tx machine.Tx, m *pb.Counted) {
 		return
 	}
 	if raw, ok := tx.Get(countKey(m.Day, m.Digest)); ok {
-		replaced := &decoded(raw).Counted
+		replaced := &decodeCopy(raw).Counted
 		if supersedes(replaced, m) {
 			m, replaced = replaced, m
 		}

@@ -15,7 +15,7 @@ func TestACountedReportKeepsItsFormat(t *testing.T) {
 	const at = 19011 * retention.Day
 	x, rows, got := new(Rules), machinetest.NewMem(), ""
 	fact := x.countReport(rows, x.asFinding(&pb.Resulted{Tube: []byte("TUBE"), Lab: []byte("L"), Outcome: pb.OutcomePositive, TestedAt: at, ReportedAt: at})).Fact
-	x.Fold(rows, decoded(fact), fact)
+	x.Fold(rows, decodeCopy(fact), fact)
 	rows.Scan([]byte{tableMarked}, nil, func(key, value []byte) bool {
 		got += fmt.Sprintf("%x %x", key, value)
 		return true
@@ -37,7 +37,7 @@ func TestSyntheticRowsAreInNoCount(t *testing.T) {
 					t.Fatalf("%s: %v, want %v", tube, d.Status, want)
 				}
 				if want == machine.Accepted {
-					x.Fold(rows, decoded(d.Fact), d.Fact)
+					x.Fold(rows, decodeCopy(d.Fact), d.Fact)
 				}
 			}
 		}

@@ -74,7 +74,7 @@ func (x *Rules) DecideFound(q Request, m pb.Found) machine.Decision {
 	// A stored report can be amended even after its outbreak.
 	isAmendment := res.Status != pb.StatusFinal
 	amendsStored := isAmendment && len(earlier) > 0
-	if !listing.keeps(m.Disease, res.TestedAt, q.Now) && !amendsStored {
+	if !listing.wouldStore(m.Disease, res.TestedAt, q.Now) && !amendsStored {
 		return x.countReport(q.Reader, &m)
 	}
 	if d, amended := x.decideIfAmended(q, l, &m); amended {
@@ -95,7 +95,7 @@ func (x *Rules) DecideFound(q Request, m pb.Found) machine.Decision {
 	case len(l.Found) >= limit:
 		return rejected(tubeCrowded)
 	}
-	m.Division = swabbedIn(l, res.TestedAt)
+	m.Division = divisionBeforeTest(l, res.TestedAt)
 	if isUncounted {
 		m.Digest = Uncounted[:]
 	}
@@ -126,9 +126,9 @@ func swabsWhere(swabs []pb.Specimen, keep func(pb.Specimen) bool) []pb.Specimen 
 	return slices.DeleteFunc(slices.Clone(swabs), func(s pb.Specimen) bool { return !keep(s) })
 }
 
-// placeOf returns where a swab was taken. If the swab's division is wider than a county,
-// placeOf prefers the county in the prefix of the site's id.
-func placeOf(s *pb.Registered) []byte {
+// divisionOf returns where a swab was taken. If the swab's division is wider than a county,
+// divisionOf prefers the county in the prefix of the site's id.
+func divisionOf(s *pb.Registered) []byte {
 	if county := access.CountyInID(string(s.Site)); county != "" && access.Above(string(s.Division), county) {
 		return []byte(county)
 	}
@@ -150,13 +150,13 @@ func lastSwab(l *pb.Label, testedAt int64) *pb.Specimen {
 	return last
 }
 
-// swabbedIn returns the place of the last swab before a test, or nil unless that swab is for COVID-19.
-func swabbedIn(l *pb.Label, testedAt int64) []byte {
+// divisionBeforeTest returns the place of the last swab before a test, or nil unless that swab is for COVID-19.
+func divisionBeforeTest(l *pb.Label, testedAt int64) []byte {
 	last := lastSwab(l, testedAt)
 	if last.Disease != nil {
 		return nil
 	}
-	return placeOf(&last.Registered)
+	return divisionOf(&last.Registered)
 }
 
 func sameReport(a, b *pb.Resulted) bool {
@@ -304,7 +304,7 @@ func (x *Rules) DecideSampled(q Request, disease []byte, s pb.Registered) machin
 	}
 	s.Outlives = x.Outlives(q.Reader, q.Head, &s)
 	s.Listed, s.Recalls, s.Again, s.DoorAt = 0, nil, 0, 0
-	s.Division = placeOf(&s)
+	s.Division = divisionOf(&s)
 
 	l := x.Label(q.Reader, s.Tube)
 	if code := TooLate(q.Reader, q.Head, &s); code != "" {
@@ -329,7 +329,7 @@ func (x *Rules) DecideSampled(q Request, disease []byte, s pb.Registered) machin
 	}
 
 	switch {
-	case !listing.keeps(disease, s.SampledAt, q.Now):
+	case !listing.wouldStore(disease, s.SampledAt, q.Now):
 		return x.countSwab(q.Reader, q.Now, disease, &s)
 	case len(l.Swabs) >= maxLabel:
 		return rejected(tubeCrowded)

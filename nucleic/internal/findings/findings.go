@@ -56,8 +56,8 @@ func markedPrefix(day uint32, mark []byte) []byte {
 	return append(binary.BigEndian.AppendUint32([]byte{tableMarked}, day), mark...)
 }
 
-// decoded decodes a copy of a stored fact.
-func decoded(raw []byte) *pb.Fact {
+// decodeCopy decodes a copy of a stored fact.
+func decodeCopy(raw []byte) *pb.Fact {
 	f := new(pb.Fact)
 	_, _ = f.Decode(bytes.Clone(raw)) // Fold has decoded it
 	return f
@@ -112,16 +112,16 @@ func Holds(r machine.Reader, tube []byte) (has bool) {
 
 // Label reads the swabs and reports of a tube for all diseases, and computes the label's uses.
 func (x *Rules) Label(r machine.Reader, tube []byte) *pb.Label {
-	l := x.unsettled(r, tube)
+	l := x.readLabelRows(r, tube)
 	l.Settle()
 	return l
 }
 
-// unsettled reads a label's rows without computing its uses.
-func (x *Rules) unsettled(r machine.Reader, tube []byte) *pb.Label {
+// readLabelRows reads a label's rows without computing its uses.
+func (x *Rules) readLabelRows(r machine.Reader, tube []byte) *pb.Label {
 	l := x.Plain(r, tube)
 	scanLabel(r, tube, func(_, raw []byte) bool {
-		l.Add(decoded(raw))
+		l.Add(decodeCopy(raw))
 		return true
 	})
 	return l
@@ -157,7 +157,7 @@ func (x *Rules) Keep(r machine.Reader, t *retention.Terms, f *pb.Fact, raw []byt
 		Outbreaks: x.Listing(r).Outbreaks, Midnight: t.Horizons[retention.Brief], Tests: t.Horizons[retention.Tests],
 		Preserves: t.PreservesFinding,
 		Erases:    func(p retention.Person, at int64) bool { return t.Erases(retention.Tests, p, at) },
-		Label:     sync.OnceValue(func() *pb.Label { return x.unsettled(r, f.Tube()) }),
+		Label:     sync.OnceValue(func() *pb.Label { return x.readLabelRows(r, f.Tube()) }),
 		InTurn:    true,
 	}
 	return k.Keep(f, raw)

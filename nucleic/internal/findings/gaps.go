@@ -19,7 +19,7 @@ import (
 // use is the time span of the swabs that a test applies to. It is zero if there are no such swabs.
 type use struct {
 	first, last int64
-	paused      bool // two people's swabs are so far apart that an unknown test may lie between them
+	hasGap      bool // two people's swabs are so far apart that an unknown test may lie between them
 }
 
 // useAt returns the use that a test at the given time applies to.
@@ -34,8 +34,8 @@ func useAt(l *pb.Label, testedAt int64) (u use) {
 	testedUse := max(pb.UseAt(uses, testedAt), 0)
 	for i, s := range swabs {
 		if pb.UseAt(uses, s.SampledAt) == testedUse && !pb.Stale(s.SampledAt, testedAt) {
-			pauses := pb.Stale(s.SampledAt, u.last) && !bytes.Equal(s.Person, swabs[i-1].Person)
-			u = use{first: cmp.Or(u.first, s.SampledAt), last: s.SampledAt, paused: u.paused || pauses}
+			leavesGap := pb.Stale(s.SampledAt, u.last) && !bytes.Equal(s.Person, swabs[i-1].Person)
+			u = use{first: cmp.Or(u.first, s.SampledAt), last: s.SampledAt, hasGap: u.hasGap || leavesGap}
 		}
 	}
 	return u
@@ -80,11 +80,11 @@ func (x *Rules) checkGaps(r machine.Reader, l *pb.Label, disease string, res *pb
 
 	earliest := res.TestedAt - pb.Reach.Milliseconds()
 	from := max(own.first-pb.Apart.Milliseconds(), earliest) // an earlier swab cannot join this use
-	paused := own.paused || whole.paused
+	hasGap := own.hasGap || whole.hasGap
 	switch {
 	case x.lacksSwab(r, l, res.Tube, from, res.TestedAt):
 		code = SwabCounted
-	case own.paused && own.first < whole.first, paused && incomplete():
+	case own.hasGap && own.first < whole.first, hasGap && incomplete():
 		code = ReportCounted
 	default:
 		return ""
@@ -106,7 +106,7 @@ func (x *Rules) mayLackRows(r machine.Reader, l *pb.Label, tube []byte, until in
 		if len(x.countedSwabs(r, tube, at)) > 0 {
 			return true
 		}
-		reports := countsUnder(r, markedPrefix(pb.DayOf(at), x.reportMark(tube, at)))
+		reports := countsWithPrefix(r, markedPrefix(pb.DayOf(at), x.reportMark(tube, at)))
 		if slices.ContainsFunc(reports, isMissing) {
 			return true
 		}

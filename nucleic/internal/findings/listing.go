@@ -37,7 +37,7 @@ func ReadListing(r machine.Reader) *Listing {
 	l := &Listing{Documents: map[string]Document{}, Outbreaks: pb.Outbreaks{}, tests: map[[2]string]test{}}
 	r.Scan([]byte{tableListed}, []byte{tableListed + 1}, func(_, raw []byte) bool {
 		var d Document
-		if m := decoded(raw).Listed; len(m.Outbreak) > 0 {
+		if m := decodeCopy(raw).Listed; len(m.Outbreak) > 0 {
 			l.Outbreaks.Add(m)
 		} else if json.Unmarshal(m.Document, &d) == nil {
 			l.addDocument(string(m.Disease), d)
@@ -67,8 +67,8 @@ func (l *Listing) MayKeep() bool {
 	return false
 }
 
-// keeps reports whether a finding or swab dated at would be stored now, and not only counted.
-func (l *Listing) keeps(disease []byte, at, now int64) bool {
+// wouldStore reports whether a finding or swab dated at would be stored now, and not only counted.
+func (l *Listing) wouldStore(disease []byte, at, now int64) bool {
 	return l.Outbreaks.InForce(string(disease), now) && l.Outbreaks.Expiry(disease, at) > now
 }
 
@@ -84,7 +84,7 @@ func (l *Listing) otherInForce(now int64) bool {
 
 func isNewer(r machine.Reader, m *pb.Listed) bool {
 	existing, ok := r.Get(nameKey(tableListed, m.Disease, m.Outbreak))
-	return !ok || m.Replaces(&decoded(existing).Listed)
+	return !ok || m.Replaces(&decodeCopy(existing).Listed)
 }
 
 // News returns the commands that bring a shard up to date with a response of MethodDiseases.

@@ -11,10 +11,10 @@ import (
 
 // This file looks up the counts of a tube, to validate a finding against rows that were not stored.
 
-// countsUnder returns the counts whose keys have the prefix.
-func countsUnder(r machine.Reader, prefix []byte) (out []pb.Counted) {
+// countsWithPrefix returns the counts whose keys have the prefix.
+func countsWithPrefix(r machine.Reader, prefix []byte) (out []pb.Counted) {
 	r.Scan(prefix, slices.Concat(prefix, bytes.Repeat([]byte{0xff}, pb.DigestSize)), func(_, raw []byte) bool {
-		out = append(out, decoded(raw).Counted)
+		out = append(out, decodeCopy(raw).Counted)
 		return true
 	})
 	return out
@@ -22,7 +22,7 @@ func countsUnder(r machine.Reader, prefix []byte) (out []pb.Counted) {
 
 // countedSwabs returns a tube's counted swabs on the day that contains at.
 func (x *Rules) countedSwabs(r machine.Reader, tube []byte, at int64) []pb.Counted {
-	return countsUnder(r, countKey(pb.DayOf(at), x.tubeMark(tube, at)))
+	return countsWithPrefix(r, countKey(pb.DayOf(at), x.tubeMark(tube, at)))
 }
 
 // countedBetween returns a tube's counted swabs in a range of days, including both ends.
@@ -57,8 +57,8 @@ func (x *Rules) countedReports(r machine.Reader, l *pb.Label, m *pb.Found, at in
 	if !ok {
 		return nil
 	}
-	all := []pb.Counted{decoded(last).Counted}
-	for _, c := range append(all, countsUnder(r, replacedPrefix(&all[0]))...) {
+	all := []pb.Counted{decodeCopy(last).Counted}
+	for _, c := range append(all, countsWithPrefix(r, replacedPrefix(&all[0]))...) {
 		if c.Status == pb.StatusFinal || !storesReport(l, &c) {
 			out = append(out, pb.Resulted{Lab: m.Result.Lab, Outcome: c.Outcome, Status: c.Status, TestedAt: at, ReportedAt: c.ReportedAt})
 		}
@@ -101,7 +101,7 @@ func (x *Rules) mayBeTwoUses(r machine.Reader, l *pb.Label, res *pb.Resulted, at
 	}
 	u := useAt(l, res.TestedAt)
 	outsideUse := func(s pb.Specimen) bool { return s.SampledAt < u.first || s.SampledAt > u.last }
-	return u.paused || x.lacksSwab(r, l, res.Tube, from, at) || slices.ContainsFunc(l.Swabs, outsideUse)
+	return u.hasGap || x.lacksSwab(r, l, res.Tube, from, at) || slices.ContainsFunc(l.Swabs, outsideUse)
 }
 
 // wasResent reports whether the label stores a swab that was counted. Any nameless swab of the same day matches.

@@ -22,13 +22,13 @@ func (x *Rules) missingTwins(q Request, tube []byte) (facts [][]byte) {
 			continue
 		}
 		twin := s.Registered
-		twin.Tube, twin.Division = tube, placeOf(&twin)
+		twin.Tube, twin.Division = tube, divisionOf(&twin)
 		twin.Listed, twin.Recalls, twin.Again, twin.DoorAt = 0, nil, 1, 0 // in a Sampled, Again marks a twin
 		for _, disease := range twinDiseases(l, &s) {
 			isRegistered := func(o pb.Specimen) bool {
 				return bytes.Equal(o.Disease, disease) && o.Rev() >= s.Rev() && o.Near(s.Person, s.SampledAt)
 			}
-			if !slices.ContainsFunc(l.Swabs, isRegistered) && x.Listing(q.Reader).keeps(disease, s.SampledAt, q.Now) {
+			if !slices.ContainsFunc(l.Swabs, isRegistered) && x.Listing(q.Reader).wouldStore(disease, s.SampledAt, q.Now) {
 				facts = append(facts, (&pb.Sampled{Tube: tube, Disease: disease, Swab: twin.Append(nil)}).AppendFact(nil))
 			}
 		}
@@ -40,7 +40,7 @@ func (x *Rules) missingTwins(q Request, tube []byte) (facts [][]byte) {
 // of the swabs that it replaces: after the person is erased, only a Sampled keeps those swabs void.
 func twinDiseases(l *pb.Label, s *pb.Specimen) (diseases [][]byte) {
 	for _, a := range l.Assays(s) {
-		lacksPlace := a.Grave() && !bytes.Equal(a.Division, placeOf(&s.Registered))
+		lacksPlace := a.Grave() && !bytes.Equal(a.Division, divisionOf(&s.Registered))
 		if !isForCovid(*s) || lacksPlace {
 			diseases = append(diseases, a.Disease)
 		}
@@ -103,8 +103,8 @@ const (
 	twinTubes = 100
 )
 
-// Twins scans a part of the label table, and returns a command for each missing twin.
-// A nil from starts a scan, and a nil next ends it.
+// Twins scans a part of the label table, and returns a command for each missing twin. A nil from starts a scan, and a nil
+// next means that the scan is complete.
 func (x *Rules) Twins(q Request, from []byte) (commands [][]byte, next []byte) {
 	if !x.Listing(q.Reader).otherInForce(q.Now) {
 		return nil, nil

@@ -34,22 +34,22 @@ type Register struct {
 	// Peers returns the output of Encode from the other processes, and whether all of them answered.
 	Peers func(context.Context) (records [][]byte, complete bool)
 
-	mu    sync.Mutex
-	heard map[string]Heard
-	dirty bool
+	mu         sync.Mutex
+	deliveries map[string]Heard
+	dirty      bool
 }
 
 // Note records a delivery.
 func (r *Register) Note(lab string, h Heard) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.heard == nil {
-		r.heard = map[string]Heard{}
+	if r.deliveries == nil {
+		r.deliveries = map[string]Heard{}
 	}
-	before, known := r.heard[lab]
-	hasRoom := known || len(r.heard) < maxLabs
+	before, known := r.deliveries[lab]
+	hasRoom := known || len(r.deliveries) < maxLabs
 	if hasRoom && h.At.After(before.At) {
-		r.heard[lab], r.dirty = h, true
+		r.deliveries[lab], r.dirty = h, true
 	}
 }
 
@@ -57,7 +57,7 @@ func (r *Register) Note(lab string, h Heard) {
 func (r *Register) Encode() []byte {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	raw, _ := json.Marshal(r.heard) // times and strings always marshal
+	raw, _ := json.Marshal(r.deliveries) // times and strings always marshal
 	return raw
 }
 
@@ -105,8 +105,8 @@ func (r *Register) List(ctx context.Context, grants []access.Grant, now time.Tim
 	byID := granted(grants)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	maps.DeleteFunc(r.heard, func(_ string, h Heard) bool { return now.Sub(h.At) > keptFor })
-	for id, h := range r.heard {
+	maps.DeleteFunc(r.deliveries, func(_ string, h Heard) bool { return now.Sub(h.At) > keptFor })
+	for id, h := range r.deliveries {
 		byID[id] = Lab{ID: id, Division: h.Division, LastResultAt: h.At.UTC(), GrantUntil: byID[id].GrantUntil}
 	}
 	for _, lab := range byID {

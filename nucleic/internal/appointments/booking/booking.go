@@ -25,7 +25,7 @@ import (
 // days. A single raft group can also move a booking, and enforce a person's limits, atomically.
 const Shard = 0
 
-// Bounds.
+// Limits of slots, bookings and queues.
 const (
 	SlotLength = 30 * time.Minute
 	DaysOnSale = 3   // including today

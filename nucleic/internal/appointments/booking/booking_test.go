@@ -57,7 +57,7 @@ func TestABoothsPagesHaveEverybodyOnce(t *testing.T) {
 	var got []string
 	for from := []byte{}; from != nil; {
 		var page []*Record
-		page, from = At(rows, "S", DayOf(noon), from, 1)
+		page, from = OfSite(rows, "S", DayOf(noon), from, 1)
 		for _, b := range page {
 			got = append(got, fmt.Sprint(b.Person[0], b.State(rows)))
 		}
@@ -68,7 +68,7 @@ func TestABoothsPagesHaveEverybodyOnce(t *testing.T) {
 }
 
 func TestSeatsNoLongerOfferedCountAgainstTheirShare(t *testing.T) {
-	if odd, even := (taken{2, 5, 7}).free(4, 0, 2), (taken{2, 5, 7}).free(4, 1, 2); odd != 0 || even != 4 {
+	if odd, even := (takenSeats{2, 5, 7}).lowestFreeSeat(4, 0, 2), (takenSeats{2, 5, 7}).lowestFreeSeat(4, 1, 2); odd != 0 || even != 4 {
 		t.Errorf("seats %d and %d are free", odd, even)
 	}
 }

@@ -89,8 +89,8 @@ func decideSale(r machine.Reader, now int64, f *pb.Sale) machine.Decision {
 	if f.Share >= f.Shares || dayIn(b.ID) != DayOf(b.Start) {
 		return rejected(errMalformed)
 	}
-	bookings := Of(r, b.Person, DayOf(now))
-	if Answers(bookings, b) != nil {
+	bookings := OfPerson(r, b.Person, DayOf(now))
+	if CreatedBy(bookings, b) != nil {
 		return duplicate
 	}
 	site := Site(r, b.Site)
@@ -110,21 +110,21 @@ func decideSale(r machine.Reader, now int64, f *pb.Sale) machine.Decision {
 	if bad := checkAndDate(bookings, b); bad != nil {
 		return rejected(bad)
 	}
-	t := takenIn(r, b)
+	t := takenSeatsOf(r, b)
 	if len(t) >= int(site.Seats) {
 		return rejected(ErrSlotFull)
 	}
-	b.Seat = t.free(site.Seats, f.Share, f.Shares)
+	b.Seat = t.lowestFreeSeat(site.Seats, f.Share, f.Shares)
 	if b.Seat == 0 {
 		return rejected(ErrShareSold)
 	}
 	return accepted(b)
 }
 
-// Answers returns the booking that request b has already created, or nil. Only the id is compared. Another
+// CreatedBy returns the booking that request b has already created, or nil. Only the id is compared. Another
 // booking for the same slot cannot answer the request: it may have been cancelled at the other carrier, and
 // retries of the request would not find it.
-func Answers(bookings []*Record, b *pb.Booked) *Record {
+func CreatedBy(bookings []*Record, b *pb.Booked) *Record {
 	for _, other := range bookings {
 		if other.ID == b.ID {
 			return other
@@ -177,7 +177,7 @@ func decideConfirmed(r machine.Reader, f *pb.Confirmed) machine.Decision {
 		return rejected(ErrNotOpened)
 	case Paused(r, dayIn(f.ID)):
 		return rejected(ErrPaused)
-	case !b.Alone(r, f.Seat):
+	case !b.HoldsAlone(r, f.Seat):
 		return rejected(ErrSlotFull)
 	}
 	f.BookedAt = b.At
@@ -189,7 +189,7 @@ func decideCancelled(r machine.Reader, now int64, f *pb.Cancelled) machine.Decis
 	switch {
 	case b == nil || dayIn(f.ID) < DayOf(now):
 		return rejected(ErrUnknown)
-	case slices.ContainsFunc(Of(r, f.Person, 0), func(other *Record) bool { return other.Replaces == f.ID }):
+	case slices.ContainsFunc(OfPerson(r, f.Person, 0), func(other *Record) bool { return other.Replaces == f.ID }):
 		return rejected(ErrEnded) // the person may still have a seat, also after a move to a day that is past
 	case b.ended:
 		return duplicate

@@ -85,7 +85,7 @@ func refsOf(f pb.Body) []Ref {
 // derived tables of taken seats, holders and provisional bookings.
 func updateFacts(tx machine.Tx, ref Ref, raw []byte, add bool) {
 	old, _ := tx.Get(ref.key())
-	facts := factsOf(old)
+	facts := splitFacts(old)
 	at, present := slices.BinarySearchFunc(facts, raw, bytes.Compare)
 	if present == add {
 		return
@@ -124,7 +124,7 @@ func (b *Record) indexSeats(tx machine.Tx, insert bool) {
 	if !b.Live() {
 		return
 	}
-	slot, t := slotOf(&b.Booked), takenIn(tx, &b.Booked)
+	slot, t := slotOf(&b.Booked), takenSeatsOf(tx, &b.Booked)
 	for _, seat := range b.seats {
 		setFlag(tx, key(tableHolder, slot, bytes16(seat), b.Person[:], b.ID[:]), insert)
 		at, found := slices.BinarySearch(t, seat)

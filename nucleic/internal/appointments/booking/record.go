@@ -31,13 +31,13 @@ const (
 
 // Record is a booking, computed from its facts.
 type Record struct {
-	pb.Booked // with the lowest seat that is confirmed, else the lowest
+	pb.Booked // its Seat is the lowest confirmed seat, or else the lowest seat
 
 	seats            []uint32 // empty until a Booked fact arrives
 	confirmed, ended bool
 }
 
-func factsOf(row []byte) (facts [][]byte) {
+func splitFacts(row []byte) (facts [][]byte) {
 	for {
 		raw, n := protowire.ConsumeBytes(row)
 		if n < 0 {
@@ -79,7 +79,7 @@ func recordOf(id pb.ID, facts [][]byte) *Record {
 	return b
 }
 
-// Ref names the booking.
+// Ref returns the booking's identifier.
 func (b *Record) Ref() Ref { return Ref{b.Person, b.ID} }
 
 // Live reports whether the booking has a seat.
@@ -92,31 +92,31 @@ func (b *Record) State(r machine.Reader) State {
 		return Cancelled
 	case b.confirmed:
 		return Confirmed
-	case !b.Alone(r, b.Seat):
+	case !b.HoldsAlone(r, b.Seat):
 		return Contested
 	}
 	return Provisional
 }
 
-// Alone reports whether the booking has the seat, and no other booking does.
-func (b *Record) Alone(r machine.Reader, seat uint32) bool {
-	return b.Live() && slices.Contains(b.seats, seat) && takenIn(r, &b.Booked).holders(seat) == 1
+// HoldsAlone reports whether the booking has the seat, and no other booking does.
+func (b *Record) HoldsAlone(r machine.Reader, seat uint32) bool {
+	return b.Live() && slices.Contains(b.seats, seat) && takenSeatsOf(r, &b.Booked).holders(seat) == 1
 }
 
 // Read returns a booking, or nil if the booking is unknown or erased.
 func Read(r machine.Reader, ref Ref) *Record {
 	row, _ := r.Get(ref.key())
-	if b := recordOf(ref.ID, factsOf(row)); b.At > retention.ErasedUntil(r, ref.Person) {
+	if b := recordOf(ref.ID, splitFacts(row)); b.At > retention.ErasedUntil(r, ref.Person) {
 		return b
 	}
 	return nil
 }
 
-// Of returns a person's bookings from a day on, ordered by day. It includes ended bookings.
-func Of(r machine.Reader, p pb.Person, from Day) (all []*Record) {
+// OfPerson returns a person's bookings from a day on, ordered by day. It includes ended bookings.
+func OfPerson(r machine.Reader, p pb.Person, from Day) (all []*Record) {
 	erased := retention.ErasedUntil(r, p)
 	scan(r, key(tableBooking, p[:]), bytes16(from), func(id, row []byte) bool {
-		if b := recordOf(pb.ID(id), factsOf(row)); b.At > erased {
+		if b := recordOf(pb.ID(id), splitFacts(row)); b.At > erased {
 			all = append(all, b)
 		}
 		return true
@@ -138,20 +138,20 @@ func Unconfirmed(r machine.Reader, from Day, after Ref, limit int) (refs []Ref) 
 	return refs
 }
 
-// In a key of tableHolder, a "place" is a slot's start time followed by a seat number.
+// In a key of tableHolder, the site is followed by a slot's start time and a seat number. The two serve as a page cursor.
 const (
-	startSize = 8
-	seatSize  = 2
-	placeSize = startSize + seatSize
+	startSize  = 8
+	seatSize   = 2
+	cursorSize = startSize + seatSize
 )
 
-// At lists a site's bookings of a day by slot and seat, from a place on. next is where the next
+// OfSite lists a site's bookings of a day by slot and seat, from a place on. next is where the next
 // page begins; nil after the last. A page has about limit bookings.
-func At(r machine.Reader, site string, d Day, from []byte, limit int) (all []*Record, next []byte) {
+func OfSite(r machine.Reader, site string, d Day, from []byte, limit int) (all []*Record, next []byte) {
 	var refs []Ref
 	var places [][]byte
 	scan(r, key(tableHolder, siteDay(site, d)), from, func(rest, _ []byte) bool {
-		place, who := slices.Clone(rest[:placeSize]), rest[placeSize:]
+		place, who := slices.Clone(rest[:cursorSize]), rest[cursorSize:]
 		if len(refs) >= limit && !slices.Equal(place, places[len(places)-1]) {
 			next = place
 			return false

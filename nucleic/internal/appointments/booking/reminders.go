@@ -20,8 +20,8 @@ type holder struct {
 
 func decodeHolder(key []byte) holder {
 	const siteOffset = 4 // after the day and the site's length
-	placeOffset := len(key) - len(pb.ID{}) - len(pb.Person{}) - placeSize
-	who := key[placeOffset+placeSize:]
+	placeOffset := len(key) - len(pb.ID{}) - len(pb.Person{}) - cursorSize
+	who := key[placeOffset+cursorSize:]
 	return holder{
 		Ref:   Ref{pb.Person(who), pb.ID(who[len(pb.Person{}):])},
 		site:  string(key[siteOffset:placeOffset]),

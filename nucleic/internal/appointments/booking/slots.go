@@ -11,10 +11,10 @@ import (
 	"qianma/nucleic/internal/appointments/hours"
 )
 
-// taken lists the booked seats of a slot, sorted. A seat appears once for each booking that has it.
-type taken []uint32
+// takenSeats lists the booked seats of a slot, sorted. A seat appears once for each booking that has it.
+type takenSeats []uint32
 
-func takenIn(r machine.Reader, b *pb.Booked) (t taken) {
+func takenSeatsOf(r machine.Reader, b *pb.Booked) (t takenSeats) {
 	row, _ := r.Get(key(tableTaken, slotOf(b)))
 	for seat := range slices.Chunk(row, seatSize) {
 		t = append(t, uint32(binary.BigEndian.Uint16(seat)))
@@ -22,23 +22,23 @@ func takenIn(r machine.Reader, b *pb.Booked) (t taken) {
 	return t
 }
 
-func (t taken) row() (row []byte) {
+func (t takenSeats) row() (row []byte) {
 	for _, seat := range t {
 		row = binary.BigEndian.AppendUint16(row, uint16(seat))
 	}
 	return row
 }
 
-func (t taken) holders(seat uint32) int {
+func (t takenSeats) holders(seat uint32) int {
 	from, _ := slices.BinarySearch(t, seat)
 	to, _ := slices.BinarySearch(t, seat+1)
 	return to - from
 }
 
-// free returns the lowest free seat in a carrier's share, or 0 if the share is sold out. The share consists of
+// lowestFreeSeat returns the lowest free seat in a carrier's share, or 0 if the share is sold out. The share consists of
 // the seats share+1, share+1+shares, and so on. If the site has reduced its seats, bookings on the removed
 // seats still count against the share.
-func (t taken) free(seats, share, shares uint32) (lowest uint32) {
+func (t takenSeats) lowestFreeSeat(seats, share, shares uint32) (lowest uint32) {
 	left := 0
 	for seat := share + 1; seat <= seats; seat += shares {
 		left++

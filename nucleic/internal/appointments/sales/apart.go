@@ -6,22 +6,22 @@ import (
 	"time"
 )
 
-const apartLife = 5 * time.Second
+const partitionCacheFor = 5 * time.Second
 
-// Apart reports whether another carrier is unreachable, and so may have bookings that this carrier lacks. The
-// answer is cached for apartLife.
-func (s *Seller) Apart(ctx context.Context) bool {
+// Partitioned reports whether another carrier is unreachable, and so may have bookings that this carrier lacks. The
+// answer is cached for partitionCacheFor.
+func (s *Seller) Partitioned(ctx context.Context) bool {
 	if s == nil { // an API without appointments
 		return false
 	}
-	if now, at := s.Clock.Elapsed(), s.askAt.Load(); int64(now) >= at && s.askAt.CompareAndSwap(at, int64(now+apartLife)) {
-		s.apart.Store(s.ApartNow(context.WithoutCancel(ctx)))
+	if now, at := s.Clock.Elapsed(), s.partitionExpiry.Load(); int64(now) >= at && s.partitionExpiry.CompareAndSwap(at, int64(now+partitionCacheFor)) {
+		s.partitioned.Store(s.PartitionedNow(context.WithoutCancel(ctx)))
 	}
-	return s.apart.Load()
+	return s.partitioned.Load()
 }
 
-// ApartNow is Apart without the cache. Writes use it.
-func (s *Seller) ApartNow(ctx context.Context) bool {
+// PartitionedNow is Partitioned without the cache. Writes use it.
+func (s *Seller) PartitionedNow(ctx context.Context) bool {
 	return slices.ContainsFunc(s.others(), func(carrier string) bool {
 		_, err := s.witness(ctx, carrier, nil)
 		return err != nil

@@ -73,12 +73,12 @@ var errNoHolder = problem.New(problem.Unavailable, "no process that holds the bo
 
 // witness calls MethodWitness at a carrier. It tries the processes that have booking.Shard until one answers.
 func (s *Seller) witness(ctx context.Context, carrier string, claims []claim) (witnessResponse, error) {
-	holders, first := s.Holders(carrier), int(s.first.Load())
+	holders, first := s.Holders(carrier), int(s.preferredHolder.Load())
 	for i := range holders {
 		at := (first + i) % len(holders)
 		w := witnessResponse{process: holders[at]}
 		if s.call(ctx, askWait, w.process, MethodWitness, claims, &w) == nil && len(w.Alone) == len(claims) {
-			s.first.Store(int64(at))
+			s.preferredHolder.Store(int64(at))
 			return w, nil
 		}
 	}
@@ -96,7 +96,7 @@ func (s *Seller) serveWitness(ctx context.Context, claims []claim) (w witnessRes
 		w.Opened = booking.IsOpened(r, w.Life)
 		for _, c := range claims {
 			b := booking.Read(r, c.Ref)
-			w.Alone = append(w.Alone, w.Opened && b != nil && b.Alone(r, c.Seat))
+			w.Alone = append(w.Alone, w.Opened && b != nil && b.HoldsAlone(r, c.Seat))
 		}
 	})
 	for o, m := range s.Replica.Marks(booking.Shard) { // after the read, so that they cover the facts it saw

@@ -53,9 +53,9 @@ type Seller struct {
 	// Holders names the processes of a carrier that hold booking.Shard.
 	Holders func(carrier string) []string
 
-	first atomic.Int64 // index of the holder that responded last, and is tried first
-	apart atomic.Bool  // the cached result of Apart
-	askAt atomic.Int64 // when that result expires, by Clock.Elapsed
+	preferredHolder atomic.Int64 // index of the holder that responded last, and is tried first
+	partitioned     atomic.Bool  // the cached result of Partitioned
+	partitionExpiry atomic.Int64 // when that result expires, by Clock.Elapsed
 }
 
 func (s *Seller) others() []string {
@@ -184,8 +184,8 @@ func (s *Seller) ticket(ctx context.Context, b *pb.Booked) (t Ticket, err error)
 	ctx, cancel := context.WithTimeout(ctx, commitWait)
 	defer cancel()
 	err = s.read(ctx, true, func(r machine.Reader) {
-		bookings := booking.Of(r, b.Person, 0)
-		if got := booking.Answers(bookings, b); got != nil {
+		bookings := booking.OfPerson(r, b.Person, 0)
+		if got := booking.CreatedBy(bookings, b); got != nil {
 			t = TicketOf(r, got, bookings)
 		}
 	})

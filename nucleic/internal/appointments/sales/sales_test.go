@@ -78,7 +78,7 @@ func TestALongCutIsConfirmedInOneStep(t *testing.T) {
 		a.answers(t, w.request(n, n%3, pb.ID{}), "provisional")
 	}
 	w.cut = false
-	w.clock.Advance(2 * overdue)
+	w.clock.Advance(2 * overdueAfter)
 	if _, err := a.sales.Tend(t.Context()); err == nil {
 		t.Error("the other carrier answers and gets no facts, and nothing is called stalled")
 	}

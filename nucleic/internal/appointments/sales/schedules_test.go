@@ -183,7 +183,7 @@ func (c *carrier) sweepsClean() error {
 			return fmt.Errorf("a sweep leaves %q otherwise than its facts would", diff)
 		}
 		for n := 1; n < people; n++ {
-			if !slices.EqualFunc(booking.Of(rows, person(n), day), booking.Of(c.rows, person(n), day), func(a, b *booking.Record) bool { return a.Live() == b.Live() }) {
+			if !slices.EqualFunc(booking.OfPerson(rows, person(n), day), booking.OfPerson(c.rows, person(n), day), func(a, b *booking.Record) bool { return a.Live() == b.Live() }) {
 				return fmt.Errorf("a sweep changes a later booking of person %d", n)
 			}
 		}

@@ -14,8 +14,8 @@ import (
 
 const (
 	pageClaims = 500
-	// overdue is the age at which a booking that is still provisional is a fault.
-	overdue = time.Minute
+	// overdueAfter is the age at which a booking that is still provisional is a fault.
+	overdueAfter = time.Minute
 )
 
 var (
@@ -132,7 +132,7 @@ func (s *Seller) claimsOf(r machine.Reader, refs []booking.Ref) (claims []claim,
 			continue
 		}
 		claims = append(claims, claim{ref, b.Seat})
-		if s.Clock.Now().Sub(Local(b.At)) > overdue {
+		if s.Clock.Now().Sub(Local(b.At)) > overdueAfter {
 			late++
 		}
 	}
