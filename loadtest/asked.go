@@ -9,22 +9,22 @@ import (
 	"qianma/loadtest/profiles"
 )
 
-// harmless lists the flags whose values are numbers, durations or fixed keywords. Any other flag may hold
+// safeFlags lists the flags whose values are numbers, durations or fixed keywords. Any other flag may hold
 // a secret, or a path that names a person, so a new flag is redacted until it is reviewed and listed here.
-var harmless = strings.Fields(`rate displays duration warm plan poisson people carriers split ack seed draw batch format
+var safeFlags = strings.Fields(`rate displays duration warm plan poisson people carriers split ack seed draw batch format
 	booths positive mix zipf cold roam watch wave closed target connections peer-workers shared spread quantum gather
 	timeout patience tries read-back settle max-p99 max-visible min-achieved max-failed max-cpu min-goodput output
 	quiet verbose generators pprof probe confirm tolerance ceiling part parts start-at tube-base unmetered
 	impatient hold-back scheme reconnect proxy-pid peer-copies harm-users`)
 
-// leftOut replaces a redacted value in a report.
-const leftOut = "[left out]"
+// redacted replaces a redacted value in a report.
+const redacted = "[left out]"
 
 // shortFlag matches single-letter flags, -o with its value, and negative numbers, which are values.
 var shortFlag = regexp.MustCompile(`^-([hqv]+|o(text|json)?|[0-9.]+)$`)
 
-// asked returns the command line for a report. Other people read reports, so possible secrets are redacted.
-func asked(args []string) string {
+// redactedCommand returns the command line for a report. Other people read reports, so possible secrets are redacted.
+func redactedCommand(args []string) string {
 	if len(args) == 0 {
 		return ""
 	}
@@ -32,32 +32,32 @@ func asked(args []string) string {
 	before := "" // the flag whose value may come next
 	for _, arg := range args[1:] {
 		var text string
-		text, before = askedOne(arg, before)
+		text, before = redactArg(arg, before)
 		out = append(out, text)
 	}
 	return strings.Join(out, " ")
 }
 
-// askedOne returns one argument, redacted if necessary, and the flag's name if the next argument may be its value.
-func askedOne(arg, before string) (text, flag string) {
+// redactArg returns one argument, redacted if necessary, and the flag's name if the next argument may be its value.
+func redactArg(arg, before string) (text, flag string) {
 	name, value, has := strings.Cut(strings.TrimPrefix(arg, "--"), "=")
 	switch {
 	case strings.HasPrefix(arg, "--") && !has:
 		return quoted(arg), name
-	case strings.HasPrefix(arg, "--") && !slices.Contains(harmless, name):
-		return quoted("--" + name + "=" + leftOut), ""
+	case strings.HasPrefix(arg, "--") && !slices.Contains(safeFlags, name):
+		return quoted("--" + name + "=" + redacted), ""
 	case strings.HasPrefix(arg, "--"):
 		return "--" + name + "=" + quoted(value), ""
 	case shortFlag.MatchString(arg):
 		return arg, strings.TrimPrefix(arg, "-")
-	case slices.Contains(harmless, before), before == "o", ours(arg):
+	case slices.Contains(safeFlags, before), before == "o", isCommandOrProfile(arg):
 		return quoted(arg), ""
 	}
-	return quoted(leftOut), ""
+	return quoted(redacted), ""
 }
 
-// ours reports whether an argument names a command or a profile.
-func ours(arg string) bool {
+// isCommandOrProfile reports whether an argument names a command or a profile.
+func isCommandOrProfile(arg string) bool {
 	for _, p := range profiles.Names {
 		if p.Name == arg {
 			return true
@@ -66,12 +66,12 @@ func ours(arg string) bool {
 	return arg == "load" || arg == "run" || arg == "find-max"
 }
 
-// plain matches arguments that need no shell quoting.
-var plain = regexp.MustCompile(`^[A-Za-z0-9_@%+=:,./-]+$`)
+// needsNoQuotes matches arguments that need no shell quoting.
+var needsNoQuotes = regexp.MustCompile(`^[A-Za-z0-9_@%+=:,./-]+$`)
 
 // quoted quotes an argument for a shell, if necessary.
 func quoted(arg string) string {
-	if plain.MatchString(arg) {
+	if needsNoQuotes.MatchString(arg) {
 		return arg
 	}
 	return "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"

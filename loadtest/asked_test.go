@@ -18,7 +18,7 @@ func TestTheCommandLineIsRepeatedWithoutSecrets(t *testing.T) {
 		"qianma|load|--token|abc|--password=abc|-pabc|abc":                   "qianma load --token '[left out]' '--password=[left out]' '[left out]' '[left out]'",
 		"qianma|load|--carriers=a b|--carriers|it's":                         `qianma load --carriers='a b' --carriers 'it'\''s'`,
 	} {
-		if got := asked(strings.Split(in, "|")); got != want {
+		if got := redactedCommand(strings.Split(in, "|")); got != want {
 			t.Errorf("%s: %s, want %s", in, got, want)
 		}
 	}
@@ -34,7 +34,7 @@ func TestEachFlagIsHarmlessOrLeftOut(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, f := range k.Model.Flags {
-			if slices.Contains(harmless, f.Name) == slices.Contains(kept, f.Name) {
+			if slices.Contains(safeFlags, f.Name) == slices.Contains(kept, f.Name) {
 				t.Errorf("--%s: its value is neither known to be harmless nor to be left out", f.Name)
 			}
 		}

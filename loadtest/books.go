@@ -10,30 +10,30 @@ import (
 	"qianma/loadtest/report"
 )
 
-// books compares the number of facts that all origins committed with the number acknowledged to this
+// factCounter compares the number of facts that all origins committed with the number acknowledged to this
 // run. The comparison is valid only without other writers, so it requires an idle system before the run.
-type books struct {
+type factCounter struct {
 	watch  *observer
 	before int64
 	why    string // why the count is not valid; empty if it is valid
 }
 
-// stillness is how long the system must commit no fact before the run for the count to be
+// idleBeforeRun is how long the system must commit no fact before the run for the count to be
 // valid. It is longer than any batching delay on a fact's path.
-const stillness = 500 * time.Millisecond
+const idleBeforeRun = 500 * time.Millisecond
 
-// openBooks counts the facts before the run. It returns nil if the run has no facts to count, or is not the only writer.
-func (r *run) openBooks(ctx context.Context) *books {
+// startFactCount counts the facts before the run. It returns nil if the run has no facts to count, or is not the only writer.
+func (r *run) startFactCount(ctx context.Context) *factCounter {
 	if r.o.System.Endpoints == nil || r.profile.Ledger == nil || r.o.Shared || r.o.Unmetered {
 		return nil
 	}
-	return openBooks(ctx, r.watch)
+	return startFactCount(ctx, r.watch)
 }
 
-func openBooks(ctx context.Context, watch *observer) *books {
-	b := &books{watch: watch}
+func startFactCount(ctx context.Context, watch *observer) *factCounter {
+	b := &factCounter{watch: watch}
 	early, why := watch.committed(ctx)
-	clock.Wait(ctx, clock.Real, stillness)
+	clock.Wait(ctx, clock.Real, idleBeforeRun)
 	if b.before, b.why = watch.committed(ctx); b.why == "" {
 		b.why = why
 	}
@@ -44,7 +44,7 @@ func openBooks(ctx context.Context, watch *observer) *books {
 }
 
 // close counts the facts again after the run.
-func (b *books) close(ctx context.Context, r *run) *report.Facts {
+func (b *factCounter) close(ctx context.Context, r *run) *report.Facts {
 	if r.o.System.Endpoints == nil || r.profile.Ledger == nil {
 		return nil
 	}
@@ -67,7 +67,7 @@ func (b *books) close(ctx context.Context, r *run) *report.Facts {
 	return f
 }
 
-func (b *books) read(ctx context.Context, f *report.Facts) {
+func (b *factCounter) read(ctx context.Context, f *report.Facts) {
 	after, why := b.watch.committed(ctx)
 	f.Committed = after - b.before
 	if f.Unmeasured = b.why; f.Unmeasured == "" {
@@ -77,12 +77,12 @@ func (b *books) read(ctx context.Context, f *report.Facts) {
 
 // The wait for replicas to catch up is bounded. If they never do, the run still ends, and the report says so.
 const (
-	settleMost = 10 * time.Second
-	settleLook = 200 * time.Millisecond
+	settleMax  = 10 * time.Second
+	settlePoll = 200 * time.Millisecond
 )
 
-// bill holds a run's resource usage, both at its end and after the replicas have caught up.
-type bill struct {
+// runCost holds a run's resource usage, both at its end and after the replicas have caught up.
+type runCost struct {
 	roles, settled []cost.Usage
 	busy, settledS float64 // settledS is -1 if the replicas were not seen to catch up
 	unmeasured     bool    // the system's own usage could not be measured
@@ -90,10 +90,10 @@ type bill struct {
 	notes          []string
 }
 
-// drawUp meters the processes after the run. If the system's processes can no longer be listed,
+// measureCost meters the processes after the run. If the system's processes can no longer be listed,
 // the bill has only the generator's cost, as it does for a system that cannot be metered at all.
-func drawUp(meter *cost.Meter) *bill {
-	b := &bill{settledS: -1}
+func measureCost(meter *cost.Meter) *runCost {
+	b := &runCost{settledS: -1}
 	err := meter.Sample()
 	b.roles, b.busy = meter.Usage(), meter.Machine().Seconds()
 	if err != nil {
@@ -104,12 +104,12 @@ func drawUp(meter *cost.Meter) *bill {
 	return b
 }
 
-// settle meters again once the replicas have caught up.
-func (b *bill) settle(ctx context.Context, watch *observer, meter *cost.Meter) {
+// awaitReplicas meters again once the replicas have caught up.
+func (b *runCost) settle(ctx context.Context, watch *observer, meter *cost.Meter) {
 	if b.unmeasured {
 		return // there are no processes to wait for
 	}
-	took, err := settle(ctx, watch, meter)
+	took, err := awaitReplicas(ctx, watch, meter)
 	if err != nil {
 		b.notes = append(b.notes, "what was still owed when the last answer came was not measured: "+err.Error())
 		return
@@ -118,7 +118,7 @@ func (b *bill) settle(ctx context.Context, watch *observer, meter *cost.Meter) {
 }
 
 // join adds the system's usage to the merged result of the generators, which metered only themselves.
-func (b *bill) join(res *report.Result) {
+func (b *runCost) join(res *report.Result) {
 	generators := res.Roles
 	res.Roles = append(slices.Clone(generators), b.roles...)
 	res.Settled, res.SettledS, res.BusyCPU = nil, b.settledS, b.busy
@@ -128,14 +128,14 @@ func (b *bill) join(res *report.Result) {
 	res.Notes = append(res.Notes, b.notes...)
 }
 
-// settle waits until every replica and every middle store holds every fact, and meters once
+// awaitReplicas waits until every replica and every middle store holds every fact, and meters once
 // more. It returns the seconds that it waited, or -1 if it gave up.
-func settle(ctx context.Context, watch *observer, meter *cost.Meter) (float64, error) {
+func awaitReplicas(ctx context.Context, watch *observer, meter *cost.Meter) (float64, error) {
 	start, took := time.Now(), -1.
-	for took < 0 && time.Since(start) < settleMost {
-		if watch.level(ctx) {
+	for took < 0 && time.Since(start) < settleMax {
+		if watch.isCaughtUp(ctx) {
 			took = time.Since(start).Seconds()
-		} else if !clock.Wait(ctx, clock.Real, settleLook) {
+		} else if !clock.Wait(ctx, clock.Real, settlePoll) {
 			break
 		}
 	}

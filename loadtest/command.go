@@ -122,14 +122,13 @@ type RunCommand struct {
 	Unmetered bool   `hidden:""`
 }
 
-// Run makes the run.
 func (c *RunCommand) Run(ctx context.Context, k *kong.Context) (err error) {
-	defer ending(k.Stderr, &err)
-	defer unheard()()
+	defer setExitCode(k.Stderr, &err)
+	defer ignoreSIGPIPE()()
 	if c.Out == "" {
 		c.Out = filepath.Join(c.Data, "load", c.Profile+"-"+time.Now().UTC().Format("20060102-150405.000"))
 	}
-	if err := c.untaken(); err != nil {
+	if err := c.checkOutUnused(); err != nil {
 		return err
 	}
 	system, stop, err := c.open(&c.Shape)
@@ -161,7 +160,7 @@ func (c *RunCommand) Run(ctx context.Context, k *kong.Context) (err error) {
 	finish := c.profileProcesses(ctx, system)
 	var res *report.Result
 	if c.Generators > 1 {
-		res, err = c.spread(ctx, o)
+		res, err = c.runGenerators(ctx, o)
 	} else {
 		res, _, err = Run(ctx, o)
 	}
@@ -173,35 +172,35 @@ func (c *RunCommand) Run(ctx context.Context, k *kong.Context) (err error) {
 	if res == nil || c.Unmetered { // the parent process judges the merged result
 		return err
 	}
-	return cmp.Or(c.print(k, res, err), c.unread(res))
+	return cmp.Or(c.print(k, res, err), c.readBackError(res))
 }
 
-// unheard ignores SIGPIPE until the returned function is called, so a write to a closed pipe
+// ignoreSIGPIPE ignores SIGPIPE until the returned function is called, so a write to a closed pipe
 // only returns an error. Thus `qianma load scan | head` still writes its ledger and report.
-func unheard() func() {
+func ignoreSIGPIPE() func() {
 	gone := make(chan os.Signal, 1)
 	signal.Notify(gone, syscall.SIGPIPE)
 	return func() { signal.Stop(gone) }
 }
 
-// untaken refuses an output directory that already holds a run, because that run's ledger is the only
+// checkOutUnused refuses an output directory that already holds a run, because that run's ledger is the only
 // proof of what was acknowledged. A child generator skips the check: its parent has emptied the directory.
-func (c *RunCommand) untaken() error {
-	for _, name := range kept {
+func (c *RunCommand) checkOutUnused() error {
+	for _, name := range outputFiles {
 		if _, err := os.Lstat(filepath.Join(c.Out, name)); err == nil && !c.Unmetered {
-			return misuse{fmt.Errorf("--out is %s: it holds a run already (%s); name another directory, or remove that one", c.Out, name)}
+			return usageError{fmt.Errorf("--out is %s: it holds a run already (%s); name another directory, or remove that one", c.Out, name)}
 		}
 	}
 	return nil
 }
 
-// unread returns an error if the ledger should have been read back and could not be. Meeting
+// readBackError returns an error if the ledger should have been read back and could not be. Meeting
 // the objectives then does not prove that the tests were stored.
-func (c *RunCommand) unread(res *report.Result) error {
+func (c *RunCommand) readBackError(res *report.Result) error {
 	if c.ReadBack < 0 || res.Ledger != nil || res.Settings["ledger"] != true || slices.Contains(res.Invalid, interrupted) {
 		return nil
 	}
-	return failure{errors.New(res.Profile + ": the ledger could not be read back; the report's notes say why")}
+	return runError{errors.New(res.Profile + ": the ledger could not be read back; the report's notes say why")}
 }
 
 // print shows the result even if it could not be saved. In that case it returns the error from saving.
@@ -226,13 +225,13 @@ func (c *RunCommand) print(k *kong.Context, res *report.Result, unwritten error)
 		return fmt.Errorf("%s: %s; not all of what came of it could be read back and written down: %w", res.Profile, res.Verdict(), unwritten)
 	}
 	if isSummary := c.Output != "json" && !c.Quiet; isSummary && res.Code() != report.Held {
-		return verdict{res.Code(), res.Profile + ": " + res.Outcome()}
+		return verdictError{res.Code(), res.Profile + ": " + res.Outcome()}
 	}
 	return Outcome(res)
 }
 
-// usual holds each profile's default rate.
-var usual = map[string]float64{"scan": 10_000, "batch": 50_000, "display": 30_000, "verify": 5_000, "day": 5_000,
+// defaultRates holds each profile's default rate.
+var defaultRates = map[string]float64{"scan": 10_000, "batch": 50_000, "display": 30_000, "verify": 5_000, "day": 5_000,
 	"surge": 20_000, "midnight": 1_000, "preload": 50_000, "signin": 1_000, "phone": 3_000, "booth": 10_000, "gate": 2_000}
 
 func (s *Shape) settings() (profiles.Settings, error) {
@@ -243,7 +242,7 @@ func (s *Shape) settings() (profiles.Settings, error) {
 		Impatient: s.Impatient, HoldBack: s.HoldBack,
 	}
 	if out.Rate == 0 {
-		out.Rate = usual[s.Profile]
+		out.Rate = defaultRates[s.Profile]
 	}
 	if s.Mix != "" {
 		mix, err := population.ParseMix(s.Mix)
@@ -266,8 +265,8 @@ func (s *Shape) settings() (profiles.Settings, error) {
 	return out, nil
 }
 
-// asks returns the subsystems that a profile needs. Reading back a ledger has no profile, and needs only display.
-func asks(profile string) []string {
+// subsystemsNeeded returns the subsystems that a profile needs. Reading back a ledger has no profile, and needs only display.
+func subsystemsNeeded(profile string) []string {
 	switch profile {
 	case "scan", "batch", "preload", "booth":
 		return []string{"nucleic"}
@@ -290,7 +289,7 @@ func (r *Reach) openFor(s *Shape, people *population.People) (System, func(), er
 	if err != nil {
 		return System{}, nil, err
 	}
-	if err := reachable(e, s.Carriers, asks(s.Profile)); err != nil {
+	if err := reachable(e, s.Carriers, subsystemsNeeded(s.Profile)); err != nil {
 		return System{}, nil, err
 	}
 	picked, err := e.Pick(s.Carriers)
@@ -324,14 +323,14 @@ func (r *Reach) openFor(s *Shape, people *population.People) (System, func(), er
 
 func (c *RunCommand) options(system System) (Options, error) {
 	settings, err := c.settings()
-	if err = errors.Join(err, c.fits(system.Carriers)); err != nil {
+	if err = errors.Join(err, c.checkSplit(system.Carriers)); err != nil {
 		return Options{}, err
 	}
 	o := Options{
 		Settings: settings, System: system, Out: c.Out, ReadBack: c.ReadBack, Settle: c.Settle,
 		Drive:      drive.Config{Tries: c.Tries, Patience: c.Patience, Quantum: c.Quantum, Closed: c.share(c.Closed)},
 		Objectives: c.objectives(c.Profile),
-		Part:       c.Part, Parts: c.Parts, TubeBase: c.TubeBase, Unmetered: c.Unmetered, Shared: c.Shared, Command: asked(os.Args),
+		Part:       c.Part, Parts: c.Parts, TubeBase: c.TubeBase, Unmetered: c.Unmetered, Shared: c.Shared, Command: redactedCommand(os.Args),
 	}
 	unpaced := c.Rate == 0 && c.Plan == ""
 	if loadsEverybody(c.Profile) && unpaced {

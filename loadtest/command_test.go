@@ -237,7 +237,7 @@ func TestAGeneratorIsToldAllOfTheRun(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := parser.Parse(append(c.again(), "--unmetered")); err != nil {
+	if _, err := parser.Parse(append(c.childArgs(), "--unmetered")); err != nil {
 		t.Fatal(err)
 	}
 	same := func(a, b reflect.Value) {
@@ -261,7 +261,7 @@ func TestNothingOfAnEarlierRunIsMerged(t *testing.T) {
 	dir := t.TempDir()
 	small := []string{"--data=" + p.Dir, "--rate=100", "--duration=1s", "--quiet", "--generators=2", "--out=" + dir}
 	runCommand(t, append([]string{"scan"}, small...)...)
-	if err := emptied(dir); err != nil { // somebody removed that run, but not its generators'
+	if err := removeOutputs(dir); err != nil { // somebody removed that run, but not its generators'
 		t.Fatal(err)
 	}
 	runCommand(t, append([]string{"display"}, small...)...)
@@ -271,7 +271,7 @@ func TestNothingOfAnEarlierRunIsMerged(t *testing.T) {
 		}
 	}
 	c := RunCommand{Generators: 2, Out: dir} // whose generators leave nothing
-	dirs, err := c.children(t.Context(), "/bin/true", time.Now(), func(string) {})
+	dirs, err := c.runChildren(t.Context(), "/bin/true", time.Now(), func(string) {})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -307,8 +307,8 @@ func TestSeveralGeneratorsMakeOneSurge(t *testing.T) {
 			t.Errorf("the report has %s %v, want %v", name, got, want)
 		}
 	}
-	if command, _ := res.Settings["command"].(string); command != asked(os.Args) {
-		t.Errorf("the report was asked for by %q, and says %q", asked(os.Args), command)
+	if command, _ := res.Settings["command"].(string); command != redactedCommand(os.Args) {
+		t.Errorf("the report was asked for by %q, and says %q", redactedCommand(os.Args), command)
 	}
 	if res.Settings["rate"] != 300. || res.Settings["draw"] != 77. || res.Settings["quantum_ms"] != 2. {
 		t.Errorf("the report shows a rate of %v, drawn by %v, arrivals made together within %v ms", res.Settings["rate"], res.Settings["draw"], res.Settings["quantum_ms"])

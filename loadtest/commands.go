@@ -33,10 +33,9 @@ type FindMaxCommand struct {
 	Quiet     bool          `short:"q" help:"Do not show progress."`
 }
 
-// Run searches for the highest rate.
 func (c *FindMaxCommand) Run(ctx context.Context, k *kong.Context) (err error) {
-	defer ending(k.Stderr, &err)
-	defer unheard()()
+	defer setExitCode(k.Stderr, &err)
+	defer ignoreSIGPIPE()()
 	if c.Out == "" {
 		c.Out = filepath.Join(c.Data, "load", "max-"+c.Profile+"-"+time.Now().UTC().Format("20060102-150405.000"))
 	}
@@ -53,9 +52,9 @@ func (c *FindMaxCommand) Run(ctx context.Context, k *kong.Context) (err error) {
 	view := newLive(k.Stderr, c.Quiet)
 	start := c.Rate
 	if start == 0 {
-		start = usual[c.Profile] / 4
+		start = defaultRates[c.Profile] / 4
 	}
-	found, err := FindMax(Search{Start: start, Ceiling: c.Ceiling, Floor: fewest / (c.Probe - c.Warm).Seconds(),
+	found, err := FindMax(Search{Start: start, Ceiling: c.Ceiling, Floor: minOpsPerTry / (c.Probe - c.Warm).Seconds(),
 		Tolerance: c.Tolerance, Confirm: c.Confirm}, c.tries(ctx, system, view))
 	view.done()
 	switch {
@@ -96,7 +95,7 @@ func (c *FindMaxCommand) tries(ctx context.Context, system System, view *live) f
 		}
 		res, _, err := Run(ctx, o)
 		if err == nil {
-			err = one.unread(res) // the rate is unproven, and the system is unreachable for the next try
+			err = one.readBackError(res) // the rate is unproven, and the system is unreachable for the next try
 		}
 		if ctx.Err() != nil {
 			return nil, ctx.Err() // an interrupted run says nothing about the rate
@@ -108,11 +107,11 @@ func (c *FindMaxCommand) tries(ctx context.Context, system System, view *live) f
 	}
 }
 
-// fewest is the minimum number of operations in a try. With fewer, the 99th percentile is just the slowest operation.
-const fewest = 100
+// minOpsPerTry is the minimum number of operations in a try. With fewer, the 99th percentile is just the slowest operation.
+const minOpsPerTry = 100
 
-// refuse records the flags and profiles that leave no rate to search for.
-func (c *FindMaxCommand) refuse(f *faults) {
+// validateConflicts records the flags and profiles that leave no rate to search for.
+func (c *FindMaxCommand) validateConflicts(f *flagErrors) {
 	if c.Plan != "" {
 		f.add("--plan is %s: find-max looks for a rate, and a plan gives the rates; leave it out, or use qianma load run", c.Plan)
 	}
@@ -155,14 +154,14 @@ func (f *Found) Verdict() error {
 	case report.Held:
 		return nil
 	case report.LedgerBroke:
-		return verdict{f.Code, fmt.Sprintf("the ledger was broken at %.0f/s: the search ended there; its report says which tests", f.Tried[len(f.Tried)-1].Rate)}
+		return verdictError{f.Code, fmt.Sprintf("the ledger was broken at %.0f/s: the search ended there; its report says which tests", f.Tried[len(f.Tried)-1].Rate)}
 	case report.InvalidRun:
 		if f.Interrupted {
-			return verdict{f.Code, "the search was interrupted: " + f.soFar()}
+			return verdictError{f.Code, "the search was interrupted: " + f.soFar()}
 		}
-		return verdict{f.Code, fmt.Sprintf("no rate held the objectives, and at the lowest, %.0f/s, it was the generator that could not keep up: give it more of the machine", f.Lowest)}
+		return verdictError{f.Code, fmt.Sprintf("no rate held the objectives, and at the lowest, %.0f/s, it was the generator that could not keep up: give it more of the machine", f.Lowest)}
 	}
-	return verdict{f.Code, fmt.Sprintf("no rate held the objectives; the lowest tried was %.0f/s, and one below %.3g/s would say nothing", f.Lowest, f.Floor)}
+	return verdictError{f.Code, fmt.Sprintf("no rate held the objectives; the lowest tried was %.0f/s, and one below %.3g/s would say nothing", f.Lowest, f.Floor)}
 }
 
 // listTried prints every try and how it ended.
@@ -203,9 +202,8 @@ type CompareCommand struct {
 	Output string `short:"o" help:"Output: ${enum}." enum:"text,json" default:"text"`
 }
 
-// Run compares.
 func (c *CompareCommand) Run(k *kong.Context) (err error) {
-	defer ending(k.Stderr, &err)
+	defer setExitCode(k.Stderr, &err)
 	a, err := loadAll(c.A)
 	if err != nil {
 		return err
@@ -229,7 +227,7 @@ func (c *CompareCommand) Run(k *kong.Context) (err error) {
 func ofOneProfile(rs []*report.Result) error {
 	for _, r := range rs {
 		if r.Profile != rs[0].Profile {
-			return misuse{fmt.Errorf("a %s run and a %s run cannot be compared: name results of one profile", rs[0].Profile, r.Profile)}
+			return usageError{fmt.Errorf("a %s run and a %s run cannot be compared: name results of one profile", rs[0].Profile, r.Profile)}
 		}
 	}
 	return nil
@@ -260,7 +258,7 @@ type MergeCommand struct {
 
 // Run merges, and reads the joint ledger back.
 func (c *MergeCommand) Run(ctx context.Context, k *kong.Context) (err error) {
-	defer ending(k.Stderr, &err)
+	defer setExitCode(k.Stderr, &err)
 	res, l, err := mergeParts(c.Parts)
 	if err != nil {
 		return err
@@ -314,9 +312,8 @@ type CheckCommand struct {
 	Output string `short:"o" help:"Output: ${enum}." enum:"text,json" default:"text"`
 }
 
-// Run reads the ledger back.
 func (c *CheckCommand) Run(ctx context.Context, k *kong.Context) (err error) {
-	defer ending(k.Stderr, &err)
+	defer setExitCode(k.Stderr, &err)
 	l, err := ledger.Load(c.Ledger)
 	if err != nil {
 		var dir error

@@ -42,40 +42,40 @@ func Outcome(res *report.Result) error {
 	if res.Code() == report.Held {
 		return nil
 	}
-	return verdict{res.Code(), res.Profile + ": " + res.Why()}
+	return verdictError{res.Code(), res.Profile + ": " + res.Why()}
 }
 
-type verdict struct {
+type verdictError struct {
 	code int
 	text string
 }
 
-func (v verdict) Error() string { return v.text }
+func (v verdictError) Error() string { return v.text }
 
 // ExitCode returns the process's exit status.
-func (v verdict) ExitCode() int { return v.code }
+func (v verdictError) ExitCode() int { return v.code }
 
-// misuse is a usage error that is detected only after the command line has been parsed.
-type misuse struct{ error }
+// usageError is a usage error that is detected only after the command line has been parsed.
+type usageError struct{ error }
 
-func (m misuse) Unwrap() error { return m.error }
-
-// ExitCode returns the process's exit status.
-func (misuse) ExitCode() int { return Usage }
-
-// failure is an error that prevented a verdict.
-type failure struct{ error }
-
-func (f failure) Unwrap() error { return f.error }
+func (m usageError) Unwrap() error { return m.error }
 
 // ExitCode returns the process's exit status.
-func (failure) ExitCode() int { return CouldNotRun }
+func (usageError) ExitCode() int { return Usage }
 
-// ending is deferred by every command, and gives an exit code to any error that lacks one. It also
+// runError is an error that prevented a verdict.
+type runError struct{ error }
+
+func (f runError) Unwrap() error { return f.error }
+
+// ExitCode returns the process's exit status.
+func (runError) ExitCode() int { return CouldNotRun }
+
+// setExitCode is deferred by every command, and gives an exit code to any error that lacks one. It also
 // turns a panic into a failure: otherwise Go would exit with status 2, which means a broken ledger.
-func ending(w io.Writer, err *error) {
+func setExitCode(w io.Writer, err *error) {
 	if why := recover(); why != nil {
-		*err = failure{crash.Say(w, why)}
+		*err = runError{crash.Say(w, why)}
 		return
 	}
 	var coded interface{ ExitCode() int }
@@ -83,8 +83,8 @@ func ending(w io.Writer, err *error) {
 	switch {
 	case *err == nil || errors.As(*err, &coded):
 	case errors.As(*err, &stranger):
-		*err = misuse{*err}
+		*err = usageError{*err}
 	default:
-		*err = failure{*err}
+		*err = runError{*err}
 	}
 }

@@ -22,7 +22,7 @@ func shareFiles(asked, nodes int, files uint64) (int, error) {
 	most := int(min(files, 1<<30)-min(files, spareFiles)) / max(1, nodes)
 	switch {
 	case asked > most:
-		return 0, misuse{fmt.Errorf("--connections is %d: to %d nodes they are %d files, and this process may open %d; give %d at most, or raise ulimit -n",
+		return 0, usageError{fmt.Errorf("--connections is %d: to %d nodes they are %d files, and this process may open %d; give %d at most, or raise ulimit -n",
 			asked, nodes, asked*nodes, files, most)}
 	case asked > 0:
 		return asked, nil

@@ -36,8 +36,8 @@ type Tried struct {
 	Why  string  `json:"why"`
 }
 
-// most is the maximum number of tries in a search.
-const most = 40
+// maxTries is the maximum number of tries in a search.
+const maxTries = 40
 
 // FindMax doubles the rate until a run misses its objectives, bisects until the gap is within the tolerance,
 // and then confirms the rate. A rate that fails confirmation is lowered, but not below the floor.
@@ -61,9 +61,9 @@ func (f *Found) interrupt() {
 	f.Interrupted, f.Code = true, report.InvalidRun
 }
 
-// depth is the largest factor by which a search goes below its start. If a system misses its
+// maxReduction is the largest factor by which a search goes below its start. If a system misses its
 // objectives at a 64th of the expected rate, the rate is not the cause.
-const depth = 64
+const maxReduction = 64
 
 // errBroken ends a search from within.
 var errBroken = errors.New("the ledger is broken")
@@ -90,7 +90,7 @@ func (f *Found) outcome() int {
 }
 
 func findMax(s Search, try func(rate float64) (*report.Result, error)) (Found, error) {
-	f := Found{Tried: []Tried{}, Confirmed: []*report.Result{}, Floor: max(s.Floor, s.Start/depth)}
+	f := Found{Tried: []Tried{}, Confirmed: []*report.Result{}, Floor: max(s.Floor, s.Start/maxReduction)}
 	attempt := func(rate float64) (*report.Result, bool, error) {
 		res, err := try(rate)
 		if err != nil {
@@ -117,7 +117,7 @@ func findMax(s Search, try func(rate float64) (*report.Result, error)) (Found, e
 	if err != nil || low == 0 {
 		return f, err
 	}
-	for high > low*(1+s.Tolerance) && len(f.Tried) < most {
+	for high > low*(1+s.Tolerance) && len(f.Tried) < maxTries {
 		mid := (low + high) / 2
 		held, _, err := twice(mid)
 		if err != nil {
@@ -150,7 +150,7 @@ func bracket(s Search, f *Found, try func(float64) (held, doubt bool, err error)
 	if s.Ceiling > 0 {
 		rate = min(rate, s.Ceiling)
 	}
-	for len(f.Tried) < most {
+	for len(f.Tried) < maxTries {
 		held, doubt, err := try(rate)
 		switch {
 		case err != nil:
@@ -178,7 +178,7 @@ func bracket(s Search, f *Found, try func(float64) (held, doubt bool, err error)
 }
 
 func confirm(s Search, rate float64, f *Found, attempt func(float64) (*report.Result, bool, error)) error {
-	for len(f.Tried) < most {
+	for len(f.Tried) < maxTries {
 		var runs []*report.Result
 		for len(runs) < max(1, s.Confirm) {
 			res, held, err := attempt(rate)

@@ -20,20 +20,20 @@ import (
 // All flags are validated before anything starts, because a run with unintended settings could still report
 // "objectives held". Kong calls Validate on a command and on each struct that it embeds; an error exits with Usage.
 
-// faults collects the errors in a command line, so that all are reported at once.
-type faults []string
+// flagErrors collects the errors in a command line, so that all are reported at once.
+type flagErrors []string
 
 // want records an invalid flag value unless ok is true.
-func (f *faults) want(ok bool, flag string, was any, allowed string) {
+func (f *flagErrors) want(ok bool, flag string, was any, allowed string) {
 	if !ok {
 		f.add("--%s is %v: it must be %s", flag, was, allowed)
 	}
 }
 
-func (f *faults) add(format string, args ...any) { *f = append(*f, fmt.Sprintf(format, args...)) }
+func (f *flagErrors) add(format string, args ...any) { *f = append(*f, fmt.Sprintf(format, args...)) }
 
 // err joins the faults on one line. It returns nil if there are none.
-func (f faults) err() error {
+func (f flagErrors) err() error {
 	if len(f) == 0 {
 		return nil
 	}
@@ -59,7 +59,7 @@ const (
 
 // Validate is called by kong.
 func (s *Shape) Validate() error {
-	var f faults
+	var f flagErrors
 	f.want(within(s.Rate, 0, mostRate), "rate", s.Rate, fmt.Sprintf("above 0 and %.0f at most, or 0 for the profile's own", mostRate))
 	f.want(within(s.Displays, 0, mostRate), "displays", s.Displays, fmt.Sprintf("from 0 to %.0f", mostRate))
 	f.want(s.Duration > 0, "duration", s.Duration, above0)
@@ -74,13 +74,13 @@ func (s *Shape) Validate() error {
 	f.want(s.Closed >= 0, "closed", s.Closed, notBelow0)
 	f.want(s.People >= 1 && s.People <= profiles.MostPeople, "people", s.People, fmt.Sprintf("from 1 to %d", profiles.MostPeople))
 	f.want(s.HoldBack == 0 || within(s.HoldBack, 1, 1000), "hold-back", s.HoldBack, "from 1 to 1000, or 0 for never")
-	s.texts(&f)
-	s.places(&f)
+	s.validateSyntax(&f)
+	s.validateCarriers(&f)
 	return f.err()
 }
 
-// texts validates the flags that have their own syntax.
-func (s *Shape) texts(f *faults) {
+// validateSyntax validates the flags that have their own syntax.
+func (s *Shape) validateSyntax(f *flagErrors) {
 	if s.Plan != "" {
 		if plan, err := schedule.Parse(s.Plan); err != nil {
 			f.add("--plan is %s: %v", s.Plan, err)
@@ -98,8 +98,8 @@ func (s *Shape) texts(f *faults) {
 	}
 }
 
-// places validates the flags about carriers, as far as possible before the carriers are known.
-func (s *Shape) places(f *faults) {
+// validateCarriers validates the flags about carriers, as far as possible before the carriers are known.
+func (s *Shape) validateCarriers(f *flagErrors) {
 	for i, c := range s.Carriers {
 		f.want(!slices.Contains(s.Carriers[:i], c), "carriers", strings.Join(s.Carriers, ","), "each carrier once")
 	}
@@ -111,16 +111,16 @@ func (s *Shape) places(f *faults) {
 	f.want(len(s.Split) == 0 || whole != 0, "split", s.Split, "above 0 for some carrier")
 }
 
-// fits validates the flags that can be checked only once the carriers are known.
-func (s *Shape) fits(carriers []string) error {
+// checkSplit validates the flags that can be checked only once the carriers are known.
+func (s *Shape) checkSplit(carriers []string) error {
 	if n := len(s.Split); n > 0 && n != len(carriers) {
-		return misuse{fmt.Errorf("--split is %v: it must be a share for each of %s", s.Split, strings.Join(carriers, ","))}
+		return usageError{fmt.Errorf("--split is %v: it must be a share for each of %s", s.Split, strings.Join(carriers, ","))}
 	}
 	return nil
 }
 
-// warms records a fault if the warm-up takes more than half of the run.
-func (s *Shape) warms(f *faults, length time.Duration) {
+// validateWarmUp records a fault if the warm-up takes more than half of the run.
+func (s *Shape) validateWarmUp(f *flagErrors, length time.Duration) {
 	if !loadsEverybody(s.Profile) { // such a profile has no fixed duration
 		f.want(s.Warm <= length/2, "warm", s.Warm, fmt.Sprintf("half of the run's %s at most", length))
 	}
@@ -128,7 +128,7 @@ func (s *Shape) warms(f *faults, length time.Duration) {
 
 // Validate is called by kong.
 func (r *Reach) Validate() error {
-	var f faults
+	var f flagErrors
 	if r.Target == "etcd" || r.Target == "jetstream-kv" {
 		f.add("--target is %s: that comparison has gone, and postgres is the one that a goal names", r.Target)
 	}
@@ -150,7 +150,7 @@ func (r *Reach) Validate() error {
 
 // Validate is called by kong.
 func (l *Limits) Validate() error {
-	var f faults
+	var f flagErrors
 	if d := l.MaxP99; d != nil {
 		f.want(*d >= 0, "max-p99", *d, "above 0, or 0 for none")
 	}
@@ -174,29 +174,29 @@ func (l *Limits) Validate() error {
 
 // Validate is called by kong.
 func (c *RunCommand) Validate(k *kong.Context) error {
-	var f faults
-	c.refuse(&f)
+	var f flagErrors
+	c.validateConflicts(&f)
 	length := c.Duration
 	if plan, err := schedule.Parse(c.Plan); err == nil {
 		length = plan.Duration()
 	}
-	c.warms(&f, length)
+	c.validateWarmUp(&f, length)
 	if !c.Unmetered { // a child generator gets every flag, even those that its profile ignores
-		c.unused(&f, given(k))
+		c.unused(&f, givenFlags(k))
 	}
 	return f.err()
 }
 
 // Validate is called by kong.
 func (c *FindMaxCommand) Validate(k *kong.Context) error {
-	var f faults
-	c.refuse(&f)
+	var f flagErrors
+	c.validateConflicts(&f)
 	f.want(c.Probe > 0, "probe", c.Probe, above0)
 	f.want(c.Confirm >= 1, "confirm", c.Confirm, "1 or more")
 	f.want(within(c.Tolerance, 1e-3, 1), "tolerance", c.Tolerance, "from 0.001 to 1")
 	f.want(notBelow(c.Ceiling, 0), "ceiling", c.Ceiling, "above 0, or 0 for none")
-	c.warms(&f, c.Probe)
-	was := given(k)
+	c.validateWarmUp(&f, c.Probe)
+	was := givenFlags(k)
 	if d, ok := was["duration"]; ok {
 		f.add("--duration is %s: it is of no use in find-max, where each try lasts as long as --probe says", d)
 	}
@@ -204,8 +204,8 @@ func (c *FindMaxCommand) Validate(k *kong.Context) error {
 	return f.err()
 }
 
-// given returns the flags that were set on the command line, with their values.
-func given(k *kong.Context) map[string]string {
+// givenFlags returns the flags that were set on the command line, with their values.
+func givenFlags(k *kong.Context) map[string]string {
 	out := map[string]string{}
 	for _, p := range k.Path {
 		if p.Flag != nil && !p.Resolved {
@@ -215,8 +215,8 @@ func given(k *kong.Context) map[string]string {
 	return out
 }
 
-// users maps a flag to the profiles that use it. An unlisted flag applies to all profiles, or is harmless when ignored.
-var users = map[string][]string{
+// profilesUsing maps a flag to the profiles that use it. An unlisted flag applies to all profiles, or is harmless when ignored.
+var profilesUsing = map[string][]string{
 	"displays":    {"batch", "day", "surge"},
 	"wave":        {"midnight"},
 	"batch":       {"batch", "preload"},
@@ -239,9 +239,9 @@ var (
 )
 
 // unused records the given flags that the profile would ignore, because the user expects a different run.
-func (s *Shape) unused(f *faults, was map[string]string) {
+func (s *Shape) unused(f *flagErrors, was map[string]string) {
 	for _, flag := range slices.Sorted(maps.Keys(was)) {
-		if who, ok := users[flag]; ok && !slices.Contains(who, s.Profile) {
+		if who, ok := profilesUsing[flag]; ok && !slices.Contains(who, s.Profile) {
 			f.add("--%s is %s: %s has no use for it, it is for %s", flag, was[flag], s.Profile, strings.Join(who, ", "))
 		}
 	}

@@ -170,7 +170,7 @@ func TestEveryProfileIsExplained(t *testing.T) {
 	var out bytes.Buffer
 	_ = command(t.Context(), &out, &out, "load", "scan", "--help")
 	for _, p := range profiles.Names {
-		if usual[p.Name] <= 0 || !strings.Contains(out.String(), "    "+p.Name+" ") || !strings.Contains(out.String(), p.What) {
+		if defaultRates[p.Name] <= 0 || !strings.Contains(out.String(), "    "+p.Name+" ") || !strings.Contains(out.String(), p.What) {
 			t.Errorf("no word of %s, or it has no rate:\n%s", p.Name, out.String())
 		}
 	}
@@ -184,9 +184,9 @@ func TestEveryProfileIsExplained(t *testing.T) {
 			t.Errorf("the help lacks %q:\n%s", want, out.String())
 		}
 	}
-	for flag, who := range users {
+	for flag, who := range profilesUsing {
 		for _, name := range who {
-			if usual[name] == 0 {
+			if defaultRates[name] == 0 {
 				t.Errorf("--%s is for %s, which is no profile", flag, name)
 			}
 		}

@@ -118,7 +118,7 @@ func (c *RunCommand) confirm(ctx context.Context, in io.Reader, out io.Writer, s
 		where = "the province in " + system.Endpoints.Data
 	}
 	fmt.Fprintf(out, "This sends %s tests a second for %.0f seconds to %s.\nThe tests are synthetic, and stay there. Start? [y/N] ",
-		console.Count(usual[c.Profile]), c.Duration.Seconds(), where)
+		console.Count(defaultRates[c.Profile]), c.Duration.Seconds(), where)
 	answer := make(chan string, 1)
 	go func() { // after an interrupt it ends with the process
 		line, _ := bufio.NewReader(in).ReadString('\n')
@@ -131,5 +131,5 @@ func (c *RunCommand) confirm(ctx context.Context, in io.Reader, out io.Writer, s
 		}
 	case <-ctx.Done():
 	}
-	return misuse{errors.New("nothing was sent; for a small run, try: qianma load booth --rate 500 --duration 10s")}
+	return usageError{errors.New("nothing was sent; for a small run, try: qianma load booth --rate 500 --duration 10s")}
 }

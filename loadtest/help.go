@@ -9,14 +9,12 @@ import (
 	"qianma/loadtest/report"
 )
 
-// profilesHelp says of each profile what it does, at which rate, and what must
-// hold, unless flags say otherwise. Lines that begin with blanks are left as they
-// are by kong.
+// profilesHelp describes each profile with its default rate and goals. Kong does not reflow lines that begin with spaces.
 func profilesHelp() string {
 	var b strings.Builder
 	b.WriteString("The profiles, each with its own rate and its own objectives:\n\n")
 	for _, p := range profiles.Names {
-		rate := fmt.Sprintf("%.0f %s a second", usual[p.Name], mainStream(p.Name))
+		rate := fmt.Sprintf("%.0f %s a second", defaultRates[p.Name], mainStream(p.Name))
 		if loadsEverybody(p.Name) {
 			rate = "as many " + mainStream(p.Name) + " as are taken"
 		}
@@ -28,7 +26,7 @@ func profilesHelp() string {
 // streams returns the streams that a profile may have, the main stream first.
 func streams(profile string) []string {
 	out := []string{mainStream(profile)}
-	if slices.Contains(users["displays"], profile) {
+	if slices.Contains(profilesUsing["displays"], profile) {
 		out = append(out, "displays")
 	}
 	return out

@@ -22,8 +22,8 @@ func newLive(w io.Writer, quiet bool) *live {
 	return &live{console.New(w)}
 }
 
-// every is the number of seconds between progress lines when the output is not a terminal.
-const every = 10
+// logEverySeconds is the number of seconds between progress lines when the output is not a terminal.
+const logEverySeconds = 10
 
 func (l *live) show(v View) {
 	switch {
@@ -33,7 +33,7 @@ func (l *live) show(v View) {
 			block[0] = console.Bar(float64(v.Second)/v.Length.Seconds()) + "  " + block[0]
 		}
 		l.screen.Show(block...)
-	case v.Second%every == 0:
+	case v.Second%logEverySeconds == 0:
 		l.screen.Say(strings.Join(lines(v), "; "))
 	}
 }

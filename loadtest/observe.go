@@ -134,7 +134,7 @@ func (o *observer) marks(ctx context.Context) map[string]map[string]uint64 {
 			if err != nil {
 				continue // another node has the same watermarks
 			}
-			if out[c] = furthest([]held{{seqs: out[c]}, seen}); seen.holders == nil {
+			if out[c] = highestMarks([]watermarks{{seqs: out[c]}, seen}); seen.holders == nil {
 				break
 			}
 		}
@@ -142,19 +142,19 @@ func (o *observer) marks(ctx context.Context) map[string]map[string]uint64 {
 	return out
 }
 
-// held holds one process's watermark for each nucleic origin.
-type held struct {
+// watermarks holds one process's watermark for each nucleic origin.
+type watermarks struct {
 	process string
 	seqs    map[string]uint64
 	holders [][]string // the replicas of each shard; nil: the process has all shards
 }
 
-func (h held) owes(origin string) bool {
+func (h watermarks) shouldHold(origin string) bool {
 	o, err := fact.ParseOrigin(origin)
 	return err != nil || int(o.Shard) >= len(h.holders) || slices.Contains(h.holders[o.Shard], h.process)
 }
 
-func (o *observer) marksOf(ctx context.Context, base string) (held, error) {
+func (o *observer) marksOf(ctx context.Context, base string) (watermarks, error) {
 	var answer struct {
 		Process string     `json:"process"`
 		Holders [][]string `json:"holders"`
@@ -163,7 +163,7 @@ func (o *observer) marksOf(ctx context.Context, base string) (held, error) {
 		} `json:"origins"`
 	}
 	if err := o.get(ctx, base+"/v1/marks", &answer); err != nil {
-		return held{}, err
+		return watermarks{}, err
 	}
 	seen := map[string]uint64{}
 	for origin, m := range answer.Origins {
@@ -171,12 +171,12 @@ func (o *observer) marksOf(ctx context.Context, base string) (held, error) {
 			seen[origin] = m.Seq
 		}
 	}
-	return held{answer.Process, seen, answer.Holders}, nil
+	return watermarks{answer.Process, seen, answer.Holders}, nil
 }
 
-// everyMark reads the watermarks of every process of a subsystem, and omits processes that
+// allMarks reads the watermarks of every process of a subsystem, and omits processes that
 // do not answer. why names a carrier at which no process answered.
-func (o *observer) everyMark(ctx context.Context, subsystem string) (all []held, why string) {
+func (o *observer) allMarks(ctx context.Context, subsystem string) (all []watermarks, why string) {
 	for _, c := range o.carriers {
 		before := len(all)
 		for _, base := range o.endpoints.Carriers[c][subsystem] {
@@ -193,14 +193,14 @@ func (o *observer) everyMark(ctx context.Context, subsystem string) (all []held,
 
 // committed returns the number of facts in all origins, using each origin's highest watermark, or why it is unknown.
 func (o *observer) committed(ctx context.Context) (n int64, why string) {
-	all, why := o.everyMark(ctx, "nucleic")
-	for _, seq := range furthest(all) {
+	all, why := o.allMarks(ctx, "nucleic")
+	for _, seq := range highestMarks(all) {
 		n += int64(seq)
 	}
 	return n, why
 }
 
-func furthest(all []held) map[string]uint64 {
+func highestMarks(all []watermarks) map[string]uint64 {
 	most := map[string]uint64{}
 	for _, h := range all {
 		for origin, seq := range h.seqs {
@@ -210,16 +210,15 @@ func furthest(all []held) map[string]uint64 {
 	return most
 }
 
-// level says whether every replica of nucleic and every middle store that
-// answers holds every fact.
-func (o *observer) level(ctx context.Context) bool {
-	all, why := o.everyMark(ctx, "nucleic")
-	stores, _ := o.everyMark(ctx, "middlestore")
+// isCaughtUp reports whether every nucleic replica and middle store that answers holds every fact.
+func (o *observer) isCaughtUp(ctx context.Context) bool {
+	all, why := o.allMarks(ctx, "nucleic")
+	stores, _ := o.allMarks(ctx, "middlestore")
 	all = append(all, stores...)
-	most := furthest(all)
+	most := highestMarks(all)
 	for _, h := range all {
 		for origin, seq := range most {
-			if h.seqs[origin] < seq && h.owes(origin) {
+			if h.seqs[origin] < seq && h.shouldHold(origin) {
 				return false
 			}
 		}
@@ -262,7 +261,6 @@ func (o *observer) seen() (newest report.Moment, all []report.Moment) {
 	return newest, o.moments
 }
 
-// Close stops the watching and waits for it.
 func (o *observer) Close() {
 	o.stop()
 	o.wg.Wait()

@@ -23,7 +23,7 @@ func (r *run) prepareDevices(ctx context.Context) error {
 		return nil
 	}
 	if !ok {
-		return misuse{errors.New(s.Profile + " sends what Qianma's pages send: leave out --target, or use scan, batch or display")}
+		return usageError{errors.New(s.Profile + " sends what Qianma's pages send: leave out --target, or use scan, batch or display")}
 	}
 	switch s.Profile {
 	case "booth":

@@ -31,7 +31,7 @@ func (r *Reach) peer(*Shape) (System, func(), error) {
 	defer cancel()
 	p, err := peers.Start(ctx, r.Target, dir, r.PeerCopies, r.PeerSet)
 	if err != nil {
-		return System{}, nil, fmt.Errorf("%s: %w", r.Target, errors.Join(err, r.sweep(dir)))
+		return System{}, nil, fmt.Errorf("%s: %w", r.Target, errors.Join(err, r.removePeerData(dir)))
 	}
 	s := System{Name: p.Name, Carriers: p.Places, Processes: p.Processes, Settings: p.Settings}
 	workers := cmp.Or(r.PeerWorkers, 2*r.Connections, peerWorkers())
@@ -39,7 +39,7 @@ func (r *Reach) peer(*Shape) (System, func(), error) {
 	s.Open = func(string) (drive.Target, error) {
 		return p.Target(workers, r.Timeout)
 	}
-	return s, func() { _ = errors.Join(p.Close(), r.sweep(dir)) }, nil
+	return s, func() { _ = errors.Join(p.Close(), r.removePeerData(dir)) }, nil
 }
 
 // peerWorkers returns how many operations are in flight at PostgreSQL. It has a process for each connection, and
@@ -50,8 +50,8 @@ func peerWorkers() int {
 	return perProcessor * places * runtime.NumCPU()
 }
 
-// sweep removes a peer's data unless the user chose its directory.
-func (r *Reach) sweep(dir string) error {
+// removePeerData removes a peer's data unless the user chose its directory.
+func (r *Reach) removePeerData(dir string) error {
 	if r.PeerDir != "" {
 		return nil
 	}

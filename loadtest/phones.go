@@ -29,7 +29,7 @@ type PhonesCommand struct {
 
 // Validate is called by kong.
 func (c *PhonesCommand) Validate() error {
-	var f faults
+	var f flagErrors
 	f.want(c.Count >= 0, "count", c.Count, notBelow0)
 	f.want(c.People >= 1 && c.People <= profiles.MostPeople, "people", c.People, fmt.Sprintf("from 1 to %d", profiles.MostPeople))
 	f.want(c.Zipf > 0 && notBelow(c.Zipf, 0), "zipf", c.Zipf, above0)
@@ -39,7 +39,7 @@ func (c *PhonesCommand) Validate() error {
 
 // Run prints one URL a line. All of a person's requests go to the same node.
 func (c *PhonesCommand) Run(k *kong.Context) (err error) {
-	defer ending(k.Stderr, &err)
+	defer setExitCode(k.Stderr, &err)
 	from := cmp.Or(c.Endpoints, c.Data)
 	e, err := province.LoadEndpoints(from)
 	if err != nil {

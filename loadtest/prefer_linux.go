@@ -17,7 +17,7 @@ const (
 	rescanEvery = time.Second // a new thread has normal priority until the next scan
 )
 
-// prefer gives this process priority over the servers that share its CPUs, if it is permitted to. It returns the
+// raisePriority gives this process priority over the servers that share its CPUs, if it is permitted to. It returns the
 // priority's name, and a function that undoes the change.
 //
 // The priority imitates a separate machine for the generator. Without it, a busy machine delays arrivals, which makes the run
@@ -25,11 +25,11 @@ const (
 // capacity is not overstated. Real-time priority goes to every thread, because the driver waits for the garbage collector's threads.
 //
 // Go's runtime sometimes spins while it waits for another thread. A spinning real-time thread keeps its CPU for
-// 100 ms, or for nearly a second if the awaited thread is new. So only preferFairly calls addSpareProcs: under real-time
-// scheduling, GOMAXPROCS stays at the number of CPUs.
-func prefer() (how string, restore func()) {
+// 100 ms, or for nearly a second if the awaited thread is new. So only raisePriorityFairly calls addSpareProcs: under
+// real-time scheduling, GOMAXPROCS stays at the number of CPUs.
+func raisePriority() (how string, restore func()) {
 	if !setScheduler(roundRobin|resetOnFork, 1) {
-		return preferFairly()
+		return raisePriorityFairly()
 	}
 	stop, stopped := make(chan struct{}), make(chan struct{})
 	go func() {
@@ -53,8 +53,8 @@ func prefer() (how string, restore func()) {
 	}
 }
 
-// preferFairly is prefer without real-time scheduling.
-func preferFairly() (how string, restore func()) {
+// raisePriorityFairly is raisePriority without real-time scheduling.
+func raisePriorityFairly() (how string, restore func()) {
 	restoreProcs := addSpareProcs()
 	if syscall.Setpriority(syscall.PRIO_PROCESS, 0, nicer) != nil {
 		return "as everybody", restoreProcs

@@ -29,7 +29,7 @@ func TestAllThreadsGoFirst(t *testing.T) {
 		return out
 	}
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(runtime.NumCPU()))
-	how, restore := prefer()
+	how, restore := raisePriority()
 	first, procs := policies(), runtime.GOMAXPROCS(0)
 	restore()
 	if !strings.HasPrefix(how, "real-time") {

@@ -2,4 +2,4 @@
 
 package loadtest
 
-func prefer() (how string, restore func()) { return "as everybody", addSpareProcs() }
+func raisePriority() (how string, restore func()) { return "as everybody", addSpareProcs() }

@@ -30,7 +30,7 @@ func reachable(e *province.Endpoints, carriers, subsystems []string) error {
 			if s == "display" {
 				bases = slices.Concat(bases, e.Carriers[c][province.CodeServer])
 			}
-			if why := knock(bases); why != nil {
+			if why := dialAny(bases); why != nil {
 				absent = append(absent, fmt.Errorf("no %s endpoint of carrier %s answers (%w); is the province up? `qianma status`, `qianma up`", s, c, why))
 			}
 		}
@@ -38,8 +38,8 @@ func reachable(e *province.Endpoints, carriers, subsystems []string) error {
 	return errors.Join(absent...)
 }
 
-// knock returns nil as soon as any endpoint accepts a connection, and otherwise one of the errors.
-func knock(bases []string) (why error) {
+// dialAny returns nil as soon as any endpoint accepts a connection, and otherwise one of the errors.
+func dialAny(bases []string) (why error) {
 	heard := make(chan error, len(bases)) // buffered, so that dials that end after the return do not block
 	for _, base := range bases {
 		go func() {

@@ -48,7 +48,7 @@ func TestASubsystemThatIsDownIsNotLoaded(t *testing.T) {
 	gone.Stop("unicom")
 	p.Endpoints.Carriers["unicom"]["nucleic"] = gone.Endpoints.Carriers["unicom"]["nucleic"]
 	for profile, down := range map[string]bool{"scan": true, "batch": true, "preload": true, "day": true, "surge": true, "display": false, "verify": false, "midnight": false, "": false} {
-		err := reachable(p.Endpoints, nil, asks(profile))
+		err := reachable(p.Endpoints, nil, subsystemsNeeded(profile))
 		if down && (err == nil || !strings.Contains(err.Error(), "no nucleic endpoint of carrier unicom answers")) || !down && err != nil {
 			t.Errorf("%q: %v", profile, err)
 		}

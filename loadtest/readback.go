@@ -12,33 +12,33 @@ import (
 	"qianma/loadtest/ledger"
 )
 
-// readback looks for every acknowledged test at every carrier, the way a phone
-// would, and for the swabs in every tube.
+// readback queries every carrier for each acknowledged test, as a phone would, and for the swabs in each tube. It works
+// in passes: the questions whose answers fall short are asked again in the next pass.
 type readback struct {
-	d       *drive.Driver
-	audit   *ledger.Audit
-	names   []string // of carriers
-	settle  time.Duration
-	width   int // questions in flight
-	todo    []question
-	missed  []question
-	fewest  int // misses of the best pass so far
-	since   time.Duration
-	waiting bool
-	step    int  // of the people every step-th is asked about, and of the tubes
-	tubes   int  // that are asked about
-	noTubes bool // the target cannot say what is in a tube
-	asked   int
-	say     func(string)  // of a reading that lasts; nil: nobody
-	told    time.Duration // when it was said last
-	draw    func(share float64)
-	notes   []string
-	own     time.Duration // see Reading
-	err     error         // why nothing can be said
+	d            *drive.Driver
+	audit        *ledger.Audit
+	names        []string // of carriers
+	settle       time.Duration
+	width        int // questions in flight
+	todo         []question
+	missed       []question
+	fewestMisses int // misses of the best pass so far
+	since        time.Duration
+	waiting      bool
+	step         int  // the sampling step for people and tubes
+	tubes        int  // the number of tubes sampled
+	noTubes      bool // the target cannot say what is in a tube
+	asked        int
+	say          func(string)  // prints progress; may be nil
+	reportedAt   time.Duration // when progress was last reported
+	draw         func(share float64)
+	notes        []string
+	own          time.Duration // see Reading
+	err          error         // why the audit has no result
 }
 
 type question struct {
-	n        uint32 // of a person's question, or a tube's ordinal
+	n        uint32 // the person's index in the audit, or the tube's ordinal
 	carrier  uint8
 	tube     bool
 	seen     ledger.Seen
@@ -46,33 +46,31 @@ type question struct {
 	borrowed bool // the answer does not count: see Reading.Own
 }
 
-// Reading is how a ledger is read back.
+// Reading holds the options of ReadBack.
 type Reading struct {
 	Sample int           // people to ask about at most, evenly spread; 0: all
-	Settle time.Duration // what is missing is looked for until nothing new has appeared for so long; 0: settleUsual
+	Settle time.Duration // stop looking for missing tests after this long without progress; 0: defaultSettle
 	Absent time.Duration // how long a carrier may leave everything unanswered; 0: absentMost
 	Own    time.Duration // how long to wait for a carrier's own middle stores; 0: answers from elsewhere count
 	Say    func(text string)
-	// Progress replaces what Say is told of the progress. It is called a few times a second.
+	// Progress, if set, receives the progress instead of Say. It is called a few times a second.
 	Progress func(share float64)
 }
 
-// settleUsual is how long is looked for what is missing.
-const settleUsual = 15 * time.Second
+const defaultSettle = 15 * time.Second
 
-// ReadBack audits a ledger against a target. A test that is not there yet is
-// looked for again. A carrier that answers nothing at all for too long ends it
-// with a *Silent: nothing is known of any test then, and a question takes its
-// whole patience each.
+// ReadBack audits a ledger against a target, and asks again for tests that have not arrived yet. It returns a *Silent if
+// a carrier answers nothing for too long: the audit could then prove nothing, and every question would wait for its full
+// timeout.
 func ReadBack(ctx context.Context, t drive.Target, l *ledger.Ledger, how Reading) (ledger.Report, []string, error) {
-	r := &readback{audit: l.Audit(), names: l.Head.Carriers, settle: cmp.Or(how.Settle, settleUsual), width: 128, say: how.Say, draw: how.Progress, own: how.Own}
+	r := &readback{audit: l.Audit(), names: l.Head.Carriers, settle: cmp.Or(how.Settle, defaultSettle), width: 128, say: how.Say, draw: how.Progress, own: how.Own}
 	reading, giveUp := context.WithCancel(ctx)
 	defer giveUp()
-	e := newEar(t, r.names, how, giveUp)
+	e := newSilenceDetector(t, r.names, how, giveUp)
 	r.d = drive.New(drive.Config{Tries: 100, Patience: time.Minute, Drain: 24 * time.Hour, KeepRefused: true}, e)
 	e.now = r.d.Now
 	r.plan(how.Sample)
-	r.fewest = len(r.todo) + 1
+	r.fewestMisses = len(r.todo) + 1
 	if err := r.d.Run(reading, time.Now(), r.fill); err != nil {
 		return ledger.Report{}, nil, err
 	}
@@ -129,25 +127,24 @@ func (r *readback) fill() bool {
 	if started || r.waiting {
 		return true
 	}
-	return r.pass()
+	return r.endPass()
 }
 
-// pass decides what follows when every question has been asked: nothing, or
-// another look at what was missing.
-func (r *readback) pass() bool {
+// endPass runs when every question has been asked. It schedules another pass over the misses, or returns false.
+func (r *readback) endPass() bool {
 	if r.err != nil {
 		return false
 	}
 	now := r.d.Now()
-	if len(r.missed) < r.fewest {
-		r.fewest, r.since = len(r.missed), now
+	if len(r.missed) < r.fewestMisses {
+		r.fewestMisses, r.since = len(r.missed), now
 	}
 	if len(r.missed) == 0 || r.noTubes && r.onlyTubes() {
 		return false
 	}
 	switch i := slices.IndexFunc(r.missed, func(q question) bool { return q.borrowed }); {
 	case i < 0 && now-r.since > r.settle:
-		r.accept()
+		r.recordLosses()
 		return false
 	case i >= 0 && now-r.since > max(r.settle, r.own):
 		r.err = fmt.Errorf("the tests were not read back at %s: its displays answered without its own middle stores; start those (see qianma status) and check again",
@@ -172,9 +169,9 @@ func (r *readback) onlyTubes() bool {
 	return true
 }
 
-// accept takes what is missing now for lost.
-func (r *readback) accept() {
-	for _, q := range r.missed { // people first: a tube that is short is short of them
+// recordLosses records everything that is still missing as lost.
+func (r *readback) recordLosses() {
+	for _, q := range r.missed { // people first, because they explain the swabs that a tube lacks
 		if !q.tube {
 			r.audit.Seen(int(q.n), r.names[q.carrier], q.seen)
 		}
@@ -187,7 +184,6 @@ func (r *readback) accept() {
 	r.missed = nil
 }
 
-// next asks the next question.
 func (r *readback) next() bool {
 	for r.asked < len(r.todo) && !r.d.Halted() {
 		q := r.todo[r.asked]
@@ -216,33 +212,33 @@ func (r *readback) answered(q question, op *drive.Op) {
 	if lostResult := q.tube && op.View.Status == "pending" && r.audit.Reported(q.n); lostResult {
 		q.swabs = 0 // none of its tests is complete
 	}
-	pleased := false
+	satisfied := false
 	if q.tube {
-		pleased = r.audit.TubePleases(q.n, q.swabs)
+		satisfied = r.audit.TubePleases(q.n, q.swabs)
 	} else {
-		pleased = r.audit.Pleases(int(q.n), q.seen) || r.audit.Overtaken(int(q.n), q.seen)
+		satisfied = r.audit.Pleases(int(q.n), q.seen) || r.audit.Overtaken(int(q.n), q.seen)
 	}
-	if !pleased || q.borrowed {
+	if !satisfied || q.borrowed {
 		r.missed = append(r.missed, q)
 	}
 	r.progress(r.d.Now())
 	r.next()
 }
 
-// sayEvery is between two words of a reading that lasts.
+// The intervals between progress reports.
 const (
 	sayEvery  = 10 * time.Second
 	drawEvery = 250 * time.Millisecond
 )
 
-// progress says now and then how far the reading is: everybody's takes minutes.
+// progress reports periodically, because reading everybody back takes minutes.
 func (r *readback) progress(now time.Duration) {
 	switch {
-	case r.draw != nil && now-r.told >= drawEvery:
-		r.told = now
+	case r.draw != nil && now-r.reportedAt >= drawEvery:
+		r.reportedAt = now
 		r.draw(float64(r.asked) / float64(len(r.todo)))
-	case r.draw == nil && r.say != nil && now-r.told >= sayEvery:
-		r.told = now
+	case r.draw == nil && r.say != nil && now-r.reportedAt >= sayEvery:
+		r.reportedAt = now
 		r.say(fmt.Sprintf("asked %d of %d questions, %d of them to be asked again", r.asked, len(r.todo), len(r.missed)))
 	}
 }

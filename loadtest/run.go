@@ -95,7 +95,7 @@ func Run(ctx context.Context, o Options) (*report.Result, *ledger.Ledger, error)
 	unread := r.check(ctx, res) // the report is useful even if the read-back fails
 	res.Headline()
 	judge(res, o.Objectives)
-	return res, r.profile.Ledger, errors.Join(r.unkept, unread, r.publish(res))
+	return res, r.profile.Ledger, errors.Join(r.saveErr, unread, r.publish(res))
 }
 
 // run is the state of a run in progress.
@@ -110,12 +110,12 @@ type run struct {
 	machine report.Machine
 	halted  bool
 	stopped []string // why a guard halted the run
-	unkept  error    // why the ledger was not saved; with a full disk, the figures are still reported
+	saveErr error    // why the ledger was not saved; with a full disk, the figures are still reported
 }
 
-// crowded is how long phones and booths keep trying in a surge: the timeout of one request. If they waited for half
+// surgePatience is how long phones and booths keep trying in a surge: the timeout of one request. If they waited for half
 // a minute, their backlog would last long after the surge, and no system that serves everybody could recover sooner.
-const crowded = 5 * time.Second
+const surgePatience = 5 * time.Second
 
 func prepare(o Options) (*run, error) {
 	now := time.Now()
@@ -140,7 +140,7 @@ func prepare(o Options) (*run, error) {
 	// In the overload profiles a refusal is final. In the others, a refused request is retried.
 	cfg.KeepRefused = cfg.KeepRefused || (o.Profile != "surge" && o.Profile != "midnight")
 	if o.Profile == "surge" && cfg.Patience == 0 {
-		cfg.Patience = crowded
+		cfg.Patience = surgePatience
 	}
 	cfg.Tick, cfg.Carriers = r.tick, len(o.System.Carriers)
 	driven := target
@@ -176,14 +176,14 @@ func (r *run) load(ctx context.Context) (*report.Result, error) {
 	}
 	r.watch = observe(meter, r.o.System.Endpoints, r.o.System.Carriers)
 	defer r.watch.Close()
-	books := r.openBooks(ctx)
+	books := r.startFactCount(ctx)
 	driven := r.drive(ctx)
-	r.unkept = r.keep()
+	r.saveErr = r.saveLedger()
 	if driven != nil {
-		return nil, errors.Join(driven, r.unkept)
+		return nil, errors.Join(driven, r.saveErr)
 	}
 	r.watch.Close()
-	b := drawUp(meter)
+	b := measureCost(meter)
 	if books != nil && !r.halted {
 		b.settle(ctx, r.watch, meter)
 	}
@@ -196,7 +196,7 @@ func (r *run) load(ctx context.Context) (*report.Result, error) {
 func (r *run) drive(ctx context.Context) error {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	how, restore := prefer()
+	how, restore := raisePriority()
 	defer restore()
 	r.machine.Generator = how
 	r.start = r.o.Start
@@ -248,7 +248,7 @@ func (r *run) source() cost.Source {
 	return cost.With(r.o.System.Processes, cost.Self())
 }
 
-func (r *run) result(b *bill) *report.Result {
+func (r *run) result(b *runCost) *report.Result {
 	o := r.o
 	_, moments := r.watch.seen()
 	took := max(r.profile.Main.Plan.Duration(), r.driver.Ended())
@@ -280,7 +280,7 @@ func (r *run) result(b *bill) *report.Result {
 	}
 	r.validate(res)
 	res.Headline()
-	if note := outside(res); note != "" && !o.Unmetered {
+	if note := busyNote(res); note != "" && !o.Unmetered {
 		res.Notes = append(res.Notes, note)
 	}
 	return res
@@ -289,8 +289,8 @@ func (r *run) result(b *bill) *report.Result {
 // outsideShare is the share of the machine's CPU that other processes may use before the report mentions it.
 const outsideShare = .05
 
-// outside returns a note if unrelated processes used much of the machine's CPU.
-func outside(res *report.Result) string {
+// busyNote returns a note if unrelated processes used much of the machine's CPU.
+func busyNote(res *report.Result) string {
 	if res.OthersShare() < outsideShare {
 		return ""
 	}
@@ -359,7 +359,7 @@ func (r *run) check(ctx context.Context, res *report.Result) error {
 		return nil
 	}
 	if r.halted {
-		noteCut(res, r.o.Out)
+		noteInterrupted(res, r.o.Out)
 		return nil
 	}
 	if r.o.Rest != nil {
@@ -377,7 +377,7 @@ func noteUnread(err error, res *report.Result, out string) error {
 		return nil
 	}
 	if out != "" {
-		err = fmt.Errorf("%w; %s", err, later(out))
+		err = fmt.Errorf("%w; %s", err, checkLaterHint(out))
 	}
 	res.Notes = append(res.Notes, "the ledger was not read back: "+err.Error())
 	var silent *Silent
@@ -387,13 +387,13 @@ func noteUnread(err error, res *report.Result, out string) error {
 	return err
 }
 
-// later returns a hint on how to read back a saved ledger.
-func later(out string) string { return "qianma load check " + out + " reads it back later" }
+// checkLaterHint returns a hint on how to read back a saved ledger.
+func checkLaterHint(out string) string { return "qianma load check " + out + " reads it back later" }
 
-// noteCut records in the result where the ledger of an interrupted run is.
-func noteCut(res *report.Result, out string) {
+// noteInterrupted records in the result where the ledger of an interrupted run is.
+func noteInterrupted(res *report.Result, out string) {
 	if out != "" {
-		res.Notes = append(res.Notes, "the run was interrupted and its ledger not read back: "+later(out))
+		res.Notes = append(res.Notes, "the run was interrupted and its ledger not read back: "+checkLaterHint(out))
 	}
 }
 
@@ -412,8 +412,8 @@ func Check(ctx context.Context, s System, l *ledger.Ledger, how Reading, res *re
 	return nil
 }
 
-// keep writes the ledger to the disk.
-func (r *run) keep() error {
+// saveLedger writes the ledger to the disk.
+func (r *run) saveLedger() error {
 	if r.o.Out == "" || r.profile.Ledger == nil {
 		return nil
 	}

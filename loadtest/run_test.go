@@ -183,7 +183,7 @@ func TestWhatIsStillOwedIsBilledToo(t *testing.T) {
 	if !meteredLevel.Load() {
 		t.Error("the last bill was drawn up while a carrier was behind")
 	}
-	if res.SettledS < (looks*settleLook).Seconds() || len(res.Settled) != 2 || res.CPUPerOpSettled < res.CPUPerOp || res.CPUPerOp <= 0 {
+	if res.SettledS < (looks*settlePoll).Seconds() || len(res.Settled) != 2 || res.CPUPerOpSettled < res.CPUPerOp || res.CPUPerOp <= 0 {
 		t.Errorf("settled after %v s, %v; CPU %v, settled %v", res.SettledS, res.Settled, res.CPUPerOp, res.CPUPerOpSettled)
 	}
 	if res.Facts.Committed != res.Facts.Acknowledged {

@@ -29,9 +29,9 @@ const (
 	absentSay = 10
 )
 
-// ear wraps a target during a read-back and detects carriers that answer nothing. Like any
+// silenceDetector wraps a target during a read-back and detects carriers that answer nothing. Like any
 // target, it is used only by the driver's goroutine.
-type ear struct {
+type silenceDetector struct {
 	drive.Target
 	now    func() time.Duration
 	names  []string // of carriers
@@ -55,12 +55,12 @@ type quiet struct {
 	said  bool
 }
 
-func newEar(t drive.Target, names []string, how Reading, giveUp func()) *ear {
-	return &ear{Target: t, names: names, most: cmp.Or(how.Absent, absentMost), say: how.Say, giveUp: giveUp, quiet: map[place]quiet{}}
+func newSilenceDetector(t drive.Target, names []string, how Reading, giveUp func()) *silenceDetector {
+	return &silenceDetector{Target: t, names: names, most: cmp.Or(how.Absent, absentMost), say: how.Say, giveUp: giveUp, quiet: map[place]quiet{}}
 }
 
 // Start begins to wait for an answer.
-func (e *ear) Start(op *drive.Op) {
+func (e *silenceDetector) Start(op *drive.Op) {
 	at := place{op.Carrier, op.Kind}
 	if _, asked := e.quiet[at]; !asked {
 		e.quiet[at] = quiet{since: e.now()}
@@ -69,15 +69,15 @@ func (e *ear) Start(op *drive.Op) {
 }
 
 // Poll records each finished operation and then passes it to done.
-func (e *ear) Poll(wait time.Duration, done func(*drive.Op)) error {
+func (e *silenceDetector) Poll(wait time.Duration, done func(*drive.Op)) error {
 	return e.Target.Poll(wait, func(op *drive.Op) {
-		e.hear(op)
+		e.recordTry(op)
 		done(op)
 	})
 }
 
-// hear records the end of one try. A refusal counts as an answer: the server is up, and may accept a retry.
-func (e *ear) hear(op *drive.Op) {
+// recordTry records the end of one try. A refusal counts as an answer: the server is up, and may accept a retry.
+func (e *silenceDetector) recordTry(op *drive.Op) {
 	at := place{op.Carrier, op.Kind}
 	if answered(op) {
 		delete(e.quiet, at)
@@ -102,7 +102,7 @@ func (e *ear) hear(op *drive.Op) {
 }
 
 // quietWith returns at's carrier and the others that were already reported as not answering this kind of request.
-func (e *ear) quietWith(at place) (names []string) {
+func (e *silenceDetector) quietWith(at place) (names []string) {
 	for i, name := range e.names {
 		if i == at.carrier || e.quiet[place{i, at.kind}].said {
 			names = append(names, name)

@@ -42,7 +42,7 @@ func TestOnlyACarrierThatAnswersNothingIsGivenUp(t *testing.T) {
 	gaveUp := 0
 	var said []string
 	how := Reading{Absent: 30 * time.Second, Say: func(s string) { said = append(said, s) }}
-	e := newEar(&mute{}, []string{"unicom", "mobile"}, how, func() { gaveUp++ })
+	e := newSilenceDetector(&mute{}, []string{"unicom", "mobile"}, how, func() { gaveUp++ })
 	e.now = func() time.Duration { return clock }
 	try := func(carrier int, k drive.Kind, o drive.Outcome, status int) {
 		t.Helper()
@@ -138,7 +138,7 @@ func TestACarrierThatIsGoneIsNotReadBack(t *testing.T) {
 	if all := 2 * kept.Len(); begun == 0 || begun > all*3/4 {
 		t.Errorf("%d questions were begun, of %d people's alone", begun, all)
 	}
-	if err := (&RunCommand{}).unread(res); exitCode(err) != CouldNotRun {
+	if err := (&RunCommand{}).readBackError(res); exitCode(err) != CouldNotRun {
 		t.Errorf("the command would end with %v: nobody looked, though it was asked", err)
 	}
 }
@@ -243,7 +243,7 @@ func TestBorrowedAnswersAreNotReadBack(t *testing.T) {
 }
 
 func TestALostTryBesideAnAnswerEndsNoLongReadBack(t *testing.T) {
-	e := newEar(&mute{}, []string{"unicom"}, Reading{}, func() { t.Error("the read-back was given up") })
+	e := newSilenceDetector(&mute{}, []string{"unicom"}, Reading{}, func() { t.Error("the read-back was given up") })
 	e.now = func() time.Duration { return time.Hour }
 	e.Start(&drive.Op{Kind: drive.Tube, Outcome: drive.OK})
 	e.Start(&drive.Op{Kind: drive.Tube, Outcome: drive.Unknown})

@@ -25,8 +25,8 @@ import (
 // mostGenerators is the limit on --generators. It is more than one machine can use.
 const mostGenerators = 64
 
-// refuse records flags that conflict.
-func (c *RunCommand) refuse(f *faults) {
+// validateConflicts records flags that conflict.
+func (c *RunCommand) validateConflicts(f *flagErrors) {
 	f.want(c.Generators >= 1 && c.Generators <= mostGenerators, "generators", c.Generators, fmt.Sprintf("from 1 to %d", mostGenerators))
 	f.want(c.Part < max(1, c.Parts), "part", c.Part, fmt.Sprintf("below the %d --parts: they count from 0", c.Parts))
 	if c.Generators > 1 && c.Target != "qianma" {
@@ -48,13 +48,13 @@ func (c *RunCommand) share(n int) int {
 	return max(1, (n+int(c.Parts-c.Part)-1)/int(c.Parts))
 }
 
-// kept are the files that a run leaves in its directory.
-var kept = []string{"result.json", "report.html", "ledger"}
+// outputFiles are the files that a run leaves in its directory.
+var outputFiles = []string{"result.json", "report.html", "ledger"}
 
-// emptied removes an earlier run's files from a directory, so that they are not mistaken for this run's.
-func emptied(dir string) error {
+// removeOutputs removes an earlier run's files from a directory, so that they are not mistaken for this run's.
+func removeOutputs(dir string) error {
 	var errs []error
-	for _, name := range kept {
+	for _, name := range outputFiles {
 		if err := os.Remove(filepath.Join(dir, name)); !errors.Is(err, fs.ErrNotExist) {
 			errs = append(errs, err)
 		}
@@ -62,9 +62,9 @@ func emptied(dir string) error {
 	return errors.Join(errs...)
 }
 
-// spread makes the run with several generator processes, which start at the same instant and share
+// runGenerators makes the run with several generator processes, which start at the same instant and share
 // the load, and merges their results. This process meters the system and audits the merged ledger.
-func (c *RunCommand) spread(ctx context.Context, o Options) (*report.Result, error) {
+func (c *RunCommand) runGenerators(ctx context.Context, o Options) (*report.Result, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err
@@ -76,22 +76,22 @@ func (c *RunCommand) spread(ctx context.Context, o Options) (*report.Result, err
 	machine := report.ThisMachine(c.Out)
 	watch := observe(meter, o.System.Endpoints, o.System.Carriers)
 	defer watch.Close()
-	var ours *books
+	var ours *factCounter
 	if o.System.Endpoints != nil && !o.Shared {
-		ours = openBooks(ctx, watch)
+		ours = startFactCount(ctx, watch)
 	}
 	start := time.Now().Add(2 * time.Second)
 	if profiles.ImitatesPages(c.Profile) { // each generator opens its connections first
 		start = start.Add(time.Duration(c.Generators) * 3 * time.Second)
 	}
 	c.Draw = cmp.Or(c.Draw, newDraw(c.Seed, uint64(start.UnixMicro())))
-	o.Say(fmt.Sprintf("%d generators begin at %s; each says every %d s how it goes", c.Generators, start.UTC().Format("15:04:05 UTC"), every))
-	dirs, err := c.children(ctx, self, start, o.Say)
+	o.Say(fmt.Sprintf("%d generators begin at %s; each says every %d s how it goes", c.Generators, start.UTC().Format("15:04:05 UTC"), logEverySeconds))
+	dirs, err := c.runChildren(ctx, self, start, o.Say)
 	watch.Close()
 	if err != nil {
 		return nil, err
 	}
-	bill := drawUp(meter)
+	bill := measureCost(meter)
 	res, l, err := mergeParts(dirs)
 	if err != nil {
 		return nil, err
@@ -116,7 +116,7 @@ func (c *RunCommand) spread(ctx context.Context, o Options) (*report.Result, err
 	}
 	var unread error
 	if l != nil && halted {
-		noteCut(res, c.Out)
+		noteInterrupted(res, c.Out)
 	} else if l != nil && c.ReadBack >= 0 {
 		how := Reading{Sample: c.ReadBack, Settle: c.Settle, Say: o.Say, Progress: o.Progress}
 		unread = noteUnread(Check(ctx, o.System, l, how, res), res, c.Out)
@@ -126,8 +126,8 @@ func (c *RunCommand) spread(ctx context.Context, o Options) (*report.Result, err
 	return res, errors.Join(unkept, unread, Publish(res, c.Out))
 }
 
-// children runs the generators and returns where each left its result.
-func (c *RunCommand) children(ctx context.Context, self string, start time.Time, say func(string)) ([]string, error) {
+// runChildren runs the generators and returns where each left its result.
+func (c *RunCommand) runChildren(ctx context.Context, self string, start time.Time, say func(string)) ([]string, error) {
 	var dirs []string
 	errs := make([]error, c.Generators)
 	var wg sync.WaitGroup
@@ -135,10 +135,10 @@ func (c *RunCommand) children(ctx context.Context, self string, start time.Time,
 	for i := range c.Generators {
 		dir := filepath.Join(c.Out, "generator-"+strconv.Itoa(i+1))
 		dirs = append(dirs, dir)
-		if errs[i] = emptied(dir); errs[i] != nil {
+		if errs[i] = removeOutputs(dir); errs[i] != nil {
 			continue
 		}
-		args := append(c.again(), "--generators=1", "--unmetered", "--read-back=-1", "--out="+dir,
+		args := append(c.childArgs(), "--generators=1", "--unmetered", "--read-back=-1", "--out="+dir,
 			"--part="+strconv.Itoa(i), "--parts="+strconv.Itoa(c.Generators), "--output=json",
 			"--start-at="+strconv.FormatInt(start.UnixMilli(), 10), "--tube-base="+itoa(population.TubeBase(start)))
 		said := &relay{one: &one, say: say, name: "generator " + strconv.Itoa(i+1)}
@@ -194,8 +194,8 @@ func (r *relay) Write(p []byte) (int, error) {
 	}
 }
 
-// again is the command line that makes the same run.
-func (c *RunCommand) again() []string {
+// childArgs is the command line that makes the same run.
+func (c *RunCommand) childArgs() []string {
 	args := []string{c.Profile}
 	add := func(name, value string) { args = append(args, "--"+name+"="+value) }
 	f := func(v float64) string { return strconv.FormatFloat(v, 'g', -1, 64) }

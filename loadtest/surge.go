@@ -8,8 +8,8 @@ import (
 	"qianma/loadtest/report"
 )
 
-// calm is the highest p99 latency at which a second counts as recovered.
-const calm = 250.0 // ms, p99 of every stream
+// recoveredP99MS is the highest p99 latency at which a second counts as recovered.
+const recoveredP99MS = 250.0 // ms, p99 of every stream
 
 // closing is the last part of a run, in which all booths close their tubes at once. The
 // resulting burst of lab reports is left out when measuring recovery.
@@ -85,7 +85,7 @@ func recovery(streams []*drive.Stream, fall, end time.Duration) float64 {
 
 func allCalm(streams []*drive.Stream, at int) bool {
 	for _, s := range streams {
-		if at >= len(s.Series) || !s.Series[at].Calm(calm) {
+		if at >= len(s.Series) || !s.Series[at].Calm(recoveredP99MS) {
 			return false
 		}
 	}

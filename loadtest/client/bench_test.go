@@ -141,7 +141,7 @@ func runGoroutines(b *testing.B, addr string) {
 						b.Error(err)
 						return
 					}
-					if n += k; parse(in[:n], false, &a) == whole {
+					if n += k; parse(in[:n], false, &a) == complete {
 						break
 					}
 				}

@@ -92,8 +92,8 @@ type Call struct {
 	SentAt     time.Duration // when the first byte was handed over, on the Loop's clock
 	EndedAt    time.Duration // when the answer was complete, or the call failed
 
-	group     *Group
-	node      *node // last one tried
-	deadline  time.Duration
-	prev, nxt *Call
+	group      *Group
+	node       *node // last one tried
+	deadline   time.Duration
+	prev, next *Call
 }

@@ -8,11 +8,11 @@ type list struct {
 }
 
 func (q *list) push(c *Call) {
-	c.prev, c.nxt = q.tail, nil
+	c.prev, c.next = q.tail, nil
 	if q.tail == nil {
 		q.head = c
 	} else {
-		q.tail.nxt = c
+		q.tail.next = c
 	}
 	q.tail = c
 	q.n++
@@ -20,16 +20,16 @@ func (q *list) push(c *Call) {
 
 func (q *list) remove(c *Call) {
 	if c.prev == nil {
-		q.head = c.nxt
+		q.head = c.next
 	} else {
-		c.prev.nxt = c.nxt
+		c.prev.next = c.next
 	}
-	if c.nxt == nil {
+	if c.next == nil {
 		q.tail = c.prev
 	} else {
-		c.nxt.prev = c.prev
+		c.next.prev = c.prev
 	}
-	c.prev, c.nxt = nil, nil
+	c.prev, c.next = nil, nil
 	q.n--
 }
 

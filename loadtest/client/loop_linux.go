@@ -34,33 +34,33 @@ type Loop struct {
 
 // Group is a set of nodes that can each answer the same calls.
 type Group struct {
-	loop  *Loop
-	nodes []*node
-	turn  int
-	first *node // the leader that answers name, preferred for writes; nil: round robin
-	wait  list  // for a free connection, oldest first
+	loop   *Loop
+	nodes  []*node
+	turn   int
+	leader *node // the leader that answers name, preferred for writes; nil: round robin
+	wait   list  // for a free connection, oldest first
 }
 
 type node struct {
-	host   string
-	prefix string      // of every path, behind a proxy
-	tls    *tls.Config // nil: plain HTTP
-	addr   syscall.Sockaddr
-	ipv6   bool
-	idle   []*conn // last used on top: few connections stay warm
-	open   int
-	down   time.Duration // not tried before this moment
-	told   time.Duration // when it last answered, or got a call while idle
+	host       string
+	prefix     string      // of every path, behind a proxy
+	tls        *tls.Config // nil: plain HTTP
+	addr       syscall.Sockaddr
+	ipv6       bool
+	idle       []*conn // last used on top: few connections stay warm
+	open       int
+	down       time.Duration // not tried before this moment
+	lastActive time.Duration // when it last answered, or got a call while idle
 }
 
-// lapse is how long a node with calls in flight may answer none before it counts as hung. A
+// hungAfter is how long a node with calls in flight may answer none before it counts as hung. A
 // busy node keeps answering some calls, however late.
-const lapse = 500 * time.Millisecond
+const hungAfter = 500 * time.Millisecond
 
 // up says whether the node may be tried: it is not down, and does not hang.
 func (n *node) up(now time.Duration) bool {
 	asked := n.open > len(n.idle)
-	return n.down <= now && !(asked && now-n.told > lapse)
+	return n.down <= now && !(asked && now-n.lastActive > hungAfter)
 }
 
 type conn struct {
@@ -182,27 +182,27 @@ func (l *Loop) Start(g *Group, c *Call) {
 func (l *Loop) dispatch(c *Call, now time.Duration) bool {
 	g := c.group
 	usable := g.usable(c.node, now)
-	first := g.first
+	first := g.leader
 	if c.Home > 0 {
 		first = g.nodes[int(c.Home)%len(g.nodes)]
 	}
-	if (c.Post || c.Home > 0) && first != nil && usable(first) && l.carry(first, c, now) {
+	if (c.Post || c.Home > 0) && first != nil && usable(first) && l.sendToNode(first, c, now) {
 		return true
 	}
 	for range g.nodes {
 		n := g.nodes[g.turn%len(g.nodes)]
 		g.turn++
-		if usable(n) && l.carry(n, c, now) {
+		if usable(n) && l.sendToNode(n, c, now) {
 			return true
 		}
 	}
 	return false
 }
 
-// carry sends the call to that node, if it has a connection or room for one.
-func (l *Loop) carry(n *node, c *Call, now time.Duration) bool {
+// sendToNode sends the call to that node, if it has a connection or room for one.
+func (l *Loop) sendToNode(n *node, c *Call, now time.Duration) bool {
 	if n.open == len(n.idle) {
-		n.told = now
+		n.lastActive = now
 	}
 	switch hasRoom := n.open < l.cfg.PerNode; {
 	case hasRoom && (c.Dial || len(n.idle) == 0):
@@ -215,15 +215,15 @@ func (l *Loop) carry(n *node, c *Call, now time.Duration) bool {
 	return true
 }
 
-// follow records the leader that an answer names. It ignores an address that is not in the group, as unreachable.
-func (g *Group) follow(leader []byte) {
+// setLeader records the leader that an answer names. It ignores an address that is not in the group, as unreachable.
+func (g *Group) setLeader(leader []byte) {
 	_, at, _ := bytes.Cut(leader, []byte("://"))
-	if g.first != nil && string(at) == g.first.host {
+	if g.leader != nil && string(at) == g.leader.host {
 		return
 	}
 	for _, n := range g.nodes {
 		if string(at) == n.host {
-			g.first = n
+			g.leader = n
 		}
 	}
 }
@@ -464,10 +464,10 @@ func (l *Loop) receive(cn *conn) {
 		l.drop(cn, fmt.Errorf("%w: read: %w", ErrLost, err))
 		return
 	}
-	l.understand(cn, err == io.EOF)
+	l.handleAnswer(cn, err == io.EOF)
 }
 
-func (l *Loop) understand(cn *conn, ended bool) {
+func (l *Loop) handleAnswer(cn *conn, ended bool) {
 	if cn.call == nil { // an idle connection was closed, or received unsolicited data
 		l.drop(cn, nil)
 		return
@@ -478,12 +478,12 @@ func (l *Loop) understand(cn *conn, ended bool) {
 	}
 	var a answer
 	switch parse(cn.in, ended, &a) {
-	case more:
+	case incomplete:
 		if len(cn.in) > l.cfg.MaxAnswer {
 			l.drop(cn, fmt.Errorf("%w: longer than %d bytes", ErrBadAnswer, l.cfg.MaxAnswer))
 		}
 		return
-	case bad:
+	case malformed:
 		l.drop(cn, ErrBadAnswer)
 		return
 	}
@@ -498,22 +498,22 @@ func (l *Loop) finish(cn *conn, a *answer, last bool) {
 	cn.call = nil
 	l.flight.remove(c)
 	c.Status, c.RetryAfter, c.Answer, c.EndedAt = a.status, a.retryAfter, a.body, now
-	cn.node.told = now
+	cn.node.lastActive = now
 	l.pacing.answered(now - c.SentAt)
 	if len(a.leader) > 0 && !l.cfg.Spread {
-		c.group.follow(a.leader)
+		c.group.setLeader(a.leader)
 	}
 	cn.in = cn.in[:0]
 	if last || l.cfg.Reconnect {
 		l.drop(cn, nil)
 	} else {
-		l.rest(cn, now)
+		l.reuse(cn, now)
 	}
 	l.done(c)
 }
 
-// rest gives a connection to the next waiting call, or returns it to the idle pool.
-func (l *Loop) rest(cn *conn, now time.Duration) {
+// reuse gives a connection to the next waiting call, or returns it to the idle pool.
+func (l *Loop) reuse(cn *conn, now time.Duration) {
 	for _, g := range l.groups {
 		if g.wait.n > 0 && slices.Contains(g.nodes, cn.node) {
 			l.send(cn, g.next(now, l.cfg.Timeout), now)
@@ -530,7 +530,7 @@ func (l *Loop) rest(cn *conn, now time.Duration) {
 // sending and have the same timeout, so the scan stops at the first unexpired call.
 func (l *Loop) expire(now time.Duration) {
 	for c := l.flight.head; c != nil && c.deadline <= now; c = l.flight.head {
-		cn := l.carrying(c)
+		cn := l.connOf(c)
 		cn.node.down = now + l.cfg.Down
 		if cn.up {
 			l.drop(cn, ErrTimeout)
@@ -559,7 +559,7 @@ func (l *Loop) dispatchable(g *Group, now time.Duration) bool {
 	})
 }
 
-func (l *Loop) carrying(c *Call) *conn {
+func (l *Loop) connOf(c *Call) *conn {
 	i := slices.IndexFunc(l.conns, func(cn *conn) bool { return cn.call == c })
 	return l.conns[i]
 }

@@ -414,7 +414,7 @@ func TestAHungNodeIsLeftAlone(t *testing.T) {
 	l := open(t, Config{})
 	g := group(t, l, hung.URL, good.URL)
 	n := g.nodes[0]
-	g.first = n
+	g.leader = n
 	l.Start(g, &Call{Post: true, Path: []byte("/")})
 	for there := false; !there; {
 		if err := l.Poll(time.Millisecond, func(c *Call) { t.Errorf("the call that hangs ended: %v", c.Err) }); err != nil {
@@ -426,7 +426,7 @@ func TestAHungNodeIsLeftAlone(t *testing.T) {
 		default:
 		}
 	}
-	n.told -= lapse + time.Second
+	n.lastActive -= hungAfter + time.Second
 	for range 20 {
 		l.Start(g, &Call{Post: true, Path: []byte("/")})
 		if c := finish(t, l, 1)[0]; c.Err != nil {
@@ -441,8 +441,8 @@ func TestAHungNodeIsLeftAlone(t *testing.T) {
 // Goal: what is slow does not hang: silence counts from the last word, or from
 // the first call after one.
 func TestWhoHangs(t *testing.T) {
-	busy := &node{open: 1, told: time.Second}
-	if !busy.up(time.Second+lapse) || busy.up(time.Second+lapse+1) {
+	busy := &node{open: 1, lastActive: time.Second}
+	if !busy.up(time.Second+hungAfter) || busy.up(time.Second+hungAfter+1) {
 		t.Error("a node with a call hangs after the lapse, and not before")
 	}
 	if idle := (&node{open: 1, idle: make([]*conn, 1)}); !idle.up(time.Hour) {

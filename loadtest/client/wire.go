@@ -62,26 +62,26 @@ type answer struct {
 	last       bool   // the server closes the connection after this answer
 }
 
-type progress int
+type parseState int
 
 const (
-	more  progress = iota // incomplete
-	whole                 // a complete answer, with no bytes after it
-	bad                   // not an answer
+	incomplete parseState = iota // incomplete
+	complete                     // a complete answer, with no bytes after it
+	malformed                    // not an answer
 )
 
 // parse reads an answer from the front of p. ended says that the server has
 // closed its side, so nothing more will come. It starts anew at each call:
 // nearly every answer arrives in one piece.
-func parse(p []byte, ended bool, out *answer) progress {
+func parse(p []byte, ended bool, out *answer) parseState {
 	for {
 		head := bytes.Index(p, crlf2)
 		if head < 0 {
-			return short(ended)
+			return truncated(ended)
 		}
 		h, ok := parseHead(p[:head+2])
 		if !ok {
-			return bad
+			return malformed
 		}
 		rest := p[head+4:]
 		if h.status >= 100 && h.status < 200 && h.status != 101 {
@@ -93,7 +93,7 @@ func parse(p []byte, ended bool, out *answer) progress {
 	}
 }
 
-func parseBody(h head, rest []byte, ended bool, out *answer) progress {
+func parseBody(h head, rest []byte, ended bool, out *answer) parseState {
 	switch {
 	case h.status == 204 || h.status == 304:
 		out.body = rest[:0]
@@ -102,72 +102,72 @@ func parseBody(h head, rest []byte, ended bool, out *answer) progress {
 		return parseChunks(rest, ended, out)
 	case h.length >= 0:
 		if len(rest) < h.length {
-			return short(ended)
+			return truncated(ended)
 		}
 		out.body = rest[:h.length]
 		return exact(len(rest) == h.length)
 	default: // it ends when the connection does
 		out.body, out.last = rest, true
 		if ended {
-			return whole
+			return complete
 		}
-		return more
+		return incomplete
 	}
 }
 
-func short(ended bool) progress {
+func truncated(ended bool) parseState {
 	if ended {
-		return bad
+		return malformed
 	}
-	return more
+	return incomplete
 }
 
 // exact rejects bytes after an answer: with one request in flight, they cannot belong to another request.
-func exact(ok bool) progress {
+func exact(ok bool) parseState {
 	if ok {
-		return whole
+		return complete
 	}
-	return bad
+	return malformed
 }
 
 // parseChunks joins the chunks in place, over their own framing. It only
 // writes once the last chunk is there, because parse may be called again.
-func parseChunks(p []byte, ended bool, out *answer) progress {
+func parseChunks(p []byte, ended bool, out *answer) parseState {
 	end, state := walkChunks(p, nil)
-	if state == more {
-		return short(ended)
+	if state == incomplete {
+		return truncated(ended)
 	}
-	if state == bad || end != len(p) {
-		return bad
+	if state == malformed || end != len(p) {
+		return malformed
 	}
 	n := 0
 	walkChunks(p, func(chunk []byte) { n += copy(p[n:], chunk) })
 	out.body = p[:n]
-	return whole
+	return complete
 }
 
-func walkChunks(p []byte, visit func([]byte)) (end int, state progress) {
+func walkChunks(p []byte, visit func([]byte)) (end int, state parseState) {
 	for at := 0; ; {
 		line := bytes.Index(p[at:], crlf)
 		if line < 0 {
-			return 0, more
+			return 0, incomplete
 		}
 		text, _, _ := bytes.Cut(p[at:at+line], []byte{';'})
 		size, err := strconv.ParseUint(string(bytes.TrimSpace(text)), 16, 31)
 		if err != nil {
-			return 0, bad
+			return 0, malformed
 		}
 		at += line + 2
 		if size == 0 {
 			return endOfChunks(p, at)
 		}
 		if len(p)-at < int(size)+2 {
-			return 0, more
+			return 0, incomplete
 		}
 		chunk := p[at : at+int(size)]
 		at += int(size)
 		if p[at] != '\r' || p[at+1] != '\n' {
-			return 0, bad
+			return 0, malformed
 		}
 		at += 2
 		if visit != nil {
@@ -177,15 +177,15 @@ func walkChunks(p []byte, visit func([]byte)) (end int, state progress) {
 }
 
 // endOfChunks skips trailers up to the empty line.
-func endOfChunks(p []byte, at int) (int, progress) {
+func endOfChunks(p []byte, at int) (int, parseState) {
 	for {
 		line := bytes.Index(p[at:], crlf)
 		if line < 0 {
-			return 0, more
+			return 0, incomplete
 		}
 		at += line + 2
 		if line == 0 {
-			return at, whole
+			return at, complete
 		}
 	}
 }

@@ -14,40 +14,40 @@ func TestParse(t *testing.T) {
 	for name, c := range map[string]struct {
 		in    string
 		ended bool
-		want  progress
+		want  parseState
 		body  string
 		code  int
 		last  bool
 		retry time.Duration
 	}{
-		"length":            {"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nhi", false, whole, "hi", 200, false, -1},
-		"lower case":        {"HTTP/1.1 200 OK\r\ncontent-length:2\r\n\r\nhi", false, whole, "hi", 200, false, -1},
-		"no reason":         {"HTTP/1.1 200\r\nContent-Length: 0\r\n\r\n", false, whole, "", 200, false, -1},
-		"refused":           {"HTTP/1.1 429 Too Many\r\nRetry-After: 3\r\nContent-Length: 0\r\n\r\n", false, whole, "", 429, false, 3 * time.Second},
-		"head in halves":    {"HTTP/1.1 200 OK\r\nContent-Le", false, more, "", 0, false, 0},
-		"body in halves":    {"HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhi", false, more, "", 200, false, -1},
-		"cut off":           {"HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhi", true, bad, "", 200, false, -1},
-		"too much":          {"HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\nhi", false, bad, "h", 200, false, -1},
-		"chunked":           {"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nhi\r\n3;x=y\r\n yo\r\n0\r\n\r\n", false, whole, "hi yo", 200, false, -1},
-		"chunked, trailer":  {"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n0\r\nX: y\r\n\r\n", false, whole, "a", 200, false, -1},
-		"chunked, not all":  {"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nhi\r\n0\r\n", false, more, "", 200, false, -1},
-		"chunked, nonsense": {"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\nhi\r\n", false, bad, "", 200, false, -1},
-		"to the end":        {"HTTP/1.1 200 OK\r\n\r\nhi", true, whole, "hi", 200, true, -1},
-		"to the end, open":  {"HTTP/1.1 200 OK\r\n\r\nhi", false, more, "hi", 200, true, -1},
-		"closing":           {"HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 2\r\n\r\nhi", false, whole, "hi", 200, true, -1},
-		"interim":           {"HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n", false, whole, "", 200, false, -1},
-		"no content":        {"HTTP/1.1 204 No Content\r\n\r\n", false, whole, "", 204, false, -1},
-		"bare newlines":     {"HTTP/1.0 200 000\n\n0\r\n\r\n", true, bad, "", 0, false, 0},
-		"not HTTP":          {"SSH-2.0-OpenSSH_9.2\r\n\r\n", false, bad, "", 0, false, 0},
-		"absurd length":     {"HTTP/1.1 200 OK\r\nContent-Length: 99999999999999999999\r\n\r\n", false, bad, "", 0, false, 0},
-		"negative length":   {"HTTP/1.1 200 OK\r\nContent-Length: -1\r\n\r\n", false, bad, "", 0, false, 0},
+		"length":            {"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nhi", false, complete, "hi", 200, false, -1},
+		"lower case":        {"HTTP/1.1 200 OK\r\ncontent-length:2\r\n\r\nhi", false, complete, "hi", 200, false, -1},
+		"no reason":         {"HTTP/1.1 200\r\nContent-Length: 0\r\n\r\n", false, complete, "", 200, false, -1},
+		"refused":           {"HTTP/1.1 429 Too Many\r\nRetry-After: 3\r\nContent-Length: 0\r\n\r\n", false, complete, "", 429, false, 3 * time.Second},
+		"head in halves":    {"HTTP/1.1 200 OK\r\nContent-Le", false, incomplete, "", 0, false, 0},
+		"body in halves":    {"HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhi", false, incomplete, "", 200, false, -1},
+		"cut off":           {"HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhi", true, malformed, "", 200, false, -1},
+		"too much":          {"HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\nhi", false, malformed, "h", 200, false, -1},
+		"chunked":           {"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nhi\r\n3;x=y\r\n yo\r\n0\r\n\r\n", false, complete, "hi yo", 200, false, -1},
+		"chunked, trailer":  {"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n0\r\nX: y\r\n\r\n", false, complete, "a", 200, false, -1},
+		"chunked, not all":  {"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nhi\r\n0\r\n", false, incomplete, "", 200, false, -1},
+		"chunked, nonsense": {"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\nhi\r\n", false, malformed, "", 200, false, -1},
+		"to the end":        {"HTTP/1.1 200 OK\r\n\r\nhi", true, complete, "hi", 200, true, -1},
+		"to the end, open":  {"HTTP/1.1 200 OK\r\n\r\nhi", false, incomplete, "hi", 200, true, -1},
+		"closing":           {"HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 2\r\n\r\nhi", false, complete, "hi", 200, true, -1},
+		"interim":           {"HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n", false, complete, "", 200, false, -1},
+		"no content":        {"HTTP/1.1 204 No Content\r\n\r\n", false, complete, "", 204, false, -1},
+		"bare newlines":     {"HTTP/1.0 200 000\n\n0\r\n\r\n", true, malformed, "", 0, false, 0},
+		"not HTTP":          {"SSH-2.0-OpenSSH_9.2\r\n\r\n", false, malformed, "", 0, false, 0},
+		"absurd length":     {"HTTP/1.1 200 OK\r\nContent-Length: 99999999999999999999\r\n\r\n", false, malformed, "", 0, false, 0},
+		"negative length":   {"HTTP/1.1 200 OK\r\nContent-Length: -1\r\n\r\n", false, malformed, "", 0, false, 0},
 	} {
 		var a answer
 		got := parse([]byte(c.in), c.ended, &a)
 		if got != c.want {
 			t.Errorf("%s: progress %v, want %v", name, got, c.want)
 		}
-		if got == whole && (string(a.body) != c.body || a.status != c.code || a.last != c.last || a.retryAfter != c.retry) {
+		if got == complete && (string(a.body) != c.body || a.status != c.code || a.last != c.last || a.retryAfter != c.retry) {
 			t.Errorf("%s: got %d %q last=%v retry=%v", name, a.status, a.body, a.last, a.retryAfter)
 		}
 	}
@@ -62,7 +62,7 @@ func FuzzParse(f *testing.F) {
 	f.Fuzz(func(t *testing.T, p []byte) {
 		var a answer
 		got := parse(bytes.Clone(p), true, &a)
-		if got != whole {
+		if got != complete {
 			return
 		}
 		res, err := http.ReadResponse(bufio.NewReader(bytes.NewReader(p)), nil)

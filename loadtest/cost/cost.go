@@ -44,15 +44,15 @@ type Usage struct {
 
 // Meter adds up usage between Begin and the last Sample.
 type Meter struct {
-	source Source
-	lives  map[int]*life
-	spent  map[string]*Usage // usage of processes that have exited
-	began  machine
-	last   machine
-	mute   bool // some disk counter could not be read
+	source       Source
+	running      map[int]*processUsage
+	exited       map[string]*Usage // usage of processes that have exited
+	began        machine
+	last         machine
+	ioUnreadable bool // some disk counter could not be read
 }
 
-type life struct {
+type processUsage struct {
 	proc        Process
 	first, last reading
 	fresh       bool // began during the run: everything it used counts
@@ -70,7 +70,7 @@ type machine struct{ busy time.Duration }
 
 // Begin takes the first reading.
 func Begin(source Source) (*Meter, error) {
-	m := &Meter{source: source, lives: map[int]*life{}, spent: map[string]*Usage{}}
+	m := &Meter{source: source, running: map[int]*processUsage{}, exited: map[string]*Usage{}}
 	if err := m.sample(false); err != nil {
 		return nil, err
 	}
@@ -105,38 +105,38 @@ func (m *Meter) sample(fresh bool) error {
 	if unlisted != nil {
 		return unlisted
 	}
-	for pid, l := range m.lives {
+	for pid, l := range m.running {
 		if !alive[pid] {
-			m.bury(l)
-			delete(m.lives, pid)
+			m.retire(l)
+			delete(m.running, pid)
 		}
 	}
 	return nil
 }
 
 func (m *Meter) take(p Process, r reading, fresh bool) {
-	l := m.lives[p.PID]
+	l := m.running[p.PID]
 	if l == nil {
-		l = &life{proc: p, first: r, fresh: fresh}
+		l = &processUsage{proc: p, first: r, fresh: fresh}
 		if fresh {
 			l.first = reading{}
 		}
-		m.lives[p.PID] = l
+		m.running[p.PID] = l
 	}
 	r.peak = max(r.peak, l.last.peak, r.rss)
 	l.last = r
 }
 
-func (m *Meter) bury(l *life) {
-	u := m.spent[l.proc.Role]
+func (m *Meter) retire(l *processUsage) {
+	u := m.exited[l.proc.Role]
 	if u == nil {
 		u = &Usage{Role: l.proc.Role}
-		m.spent[l.proc.Role] = u
+		m.exited[l.proc.Role] = u
 	}
 	l.add(u)
 }
 
-func (l *life) add(u *Usage) {
+func (l *processUsage) add(u *Usage) {
 	u.CPU += (l.last.cpu - l.first.cpu).Seconds()
 	u.Written += max(0, l.last.written-l.first.written)
 	u.Read += max(0, l.last.read-l.first.read)
@@ -145,10 +145,10 @@ func (l *life) add(u *Usage) {
 // Usage is what each role has used so far, in the order of role names.
 func (m *Meter) Usage() []Usage {
 	roles := map[string]*Usage{}
-	for role, u := range m.spent {
+	for role, u := range m.exited {
 		roles[role] = &Usage{Role: role, CPU: u.CPU, Written: u.Written, Read: u.Read}
 	}
-	for _, l := range m.lives {
+	for _, l := range m.running {
 		u := roles[l.proc.Role]
 		if u == nil {
 			u = &Usage{Role: l.proc.Role}
@@ -161,7 +161,7 @@ func (m *Meter) Usage() []Usage {
 	}
 	var out []Usage
 	for _, u := range roles {
-		if m.mute {
+		if m.ioUnreadable {
 			u.Written, u.Read = -1, -1
 		}
 		out = append(out, *u)
@@ -177,7 +177,7 @@ func (m *Meter) read(p Process) (reading, error) {
 	if !p.Tree {
 		r, err := m.readOne(p.PID)
 		if err == nil && p.Parent {
-			r.written, err = byThreads(p.PID)
+			r.written, err = writtenByThreads(p.PID)
 		}
 		return r, err
 	}
@@ -208,7 +208,7 @@ func (m *Meter) readOne(pid int) (reading, error) {
 	dir := "/proc/" + strconv.Itoa(pid)
 	stat, err := os.ReadFile(dir + "/stat")
 	if err != nil {
-		return reading{}, gone(err)
+		return reading{}, normalizeExitError(err)
 	}
 	var r reading
 	if r.cpu, err = parseStat(stat); err != nil {
@@ -216,28 +216,28 @@ func (m *Meter) readOne(pid int) (reading, error) {
 	}
 	status, err := os.ReadFile(dir + "/status")
 	if err != nil {
-		return reading{}, gone(err)
+		return reading{}, normalizeExitError(err)
 	}
 	r.rss, r.peak = field(status, "VmRSS:")*1024, field(status, "VmHWM:")*1024
 	io, err := os.ReadFile(dir + "/io")
 	if errors.Is(err, os.ErrPermission) {
-		m.mute = true
+		m.ioUnreadable = true
 		return r, nil
 	}
 	if err != nil {
-		return reading{}, gone(err)
+		return reading{}, normalizeExitError(err)
 	}
 	r.written, r.read = field(io, "\nwrite_bytes:"), field(io, "\nread_bytes:")
 	return r, nil
 }
 
-// byThreads returns the bytes written by a process's current threads. It misses threads that
+// writtenByThreads returns the bytes written by a process's current threads. It misses threads that
 // have exited, but Go ends a thread only when a goroutine that is locked to it exits.
-func byThreads(pid int) (written int64, err error) {
+func writtenByThreads(pid int) (written int64, err error) {
 	dir := "/proc/" + strconv.Itoa(pid) + "/task"
 	threads, err := os.ReadDir(dir)
 	if err != nil {
-		return 0, gone(err)
+		return 0, normalizeExitError(err)
 	}
 	for _, t := range threads {
 		io, err := os.ReadFile(dir + "/" + t.Name() + "/io")
@@ -246,15 +246,15 @@ func byThreads(pid int) (written int64, err error) {
 			written += field(io, "\nwrite_bytes:")
 		case errors.Is(err, os.ErrPermission):
 			return 0, nil // the process's own account could not be read either
-		case !errors.Is(gone(err), os.ErrNotExist):
+		case !errors.Is(normalizeExitError(err), os.ErrNotExist):
 			return 0, err
 		}
 	}
 	return written, nil
 }
 
-// gone maps "no such process" to os.ErrNotExist, so that callers check one error for a process that has just exited.
-func gone(err error) error {
+// normalizeExitError maps "no such process" to os.ErrNotExist, so that callers check one error for an exited process.
+func normalizeExitError(err error) error {
 	if strings.Contains(err.Error(), "no such process") {
 		return os.ErrNotExist
 	}

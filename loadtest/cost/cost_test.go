@@ -74,12 +74,12 @@ func TestBurnedTimeIsCountedForItsRole(t *testing.T) {
 // Goal: a process that dies keeps what it used, and its successor, which began
 // during the run, counts from zero.
 func TestBothLivesOfAProcessCount(t *testing.T) {
-	m := &Meter{lives: map[int]*life{}, spent: map[string]*Usage{}}
+	m := &Meter{running: map[int]*processUsage{}, exited: map[string]*Usage{}}
 	a, b := Process{Role: "r", PID: 1}, Process{Role: "r", PID: 2}
 	m.take(a, reading{cpu: 10 * time.Second, written: 100}, false)
 	m.take(a, reading{cpu: 13 * time.Second, written: 150}, true)
-	m.bury(m.lives[1])
-	delete(m.lives, 1)
+	m.retire(m.running[1])
+	delete(m.running, 1)
 	m.take(b, reading{cpu: 2 * time.Second, written: 30, rss: 5}, true)
 	u := m.Usage()
 	if len(u) != 1 || u[0].CPU != 5 || u[0].Written != 80 || u[0].Processes != 1 {
@@ -149,19 +149,19 @@ func TestASourceThatFailsHidesNobodyElse(t *testing.T) {
 		t.Fatal(err)
 	}
 	failing = errors.New("on purpose")
-	m.lives[os.Getpid()].last.rss = -1
+	m.running[os.Getpid()].last.rss = -1
 	if err := m.Sample(); !errors.Is(err, failing) {
 		t.Errorf("the failure is %v", err)
 	}
-	if own := m.lives[os.Getpid()]; own.last.rss <= 0 {
+	if own := m.running[os.Getpid()]; own.last.rss <= 0 {
 		t.Error("the generator was not read")
 	}
 	failing = nil
 	if err := m.Sample(); err != nil {
 		t.Fatal(err)
 	}
-	if l := m.lives[os.Getppid()]; l == nil || l.fresh || len(m.spent) > 0 {
-		t.Errorf("%+v, buried %v: it has lived all along", l, m.spent)
+	if l := m.running[os.Getppid()]; l == nil || l.fresh || len(m.exited) > 0 {
+		t.Errorf("%+v, buried %v: it has lived all along", l, m.exited)
 	}
 }
 

@@ -83,20 +83,20 @@ const Grace = 500 * time.Millisecond
 
 // Driver runs streams against a target. Make one with New.
 type Driver struct {
-	cfg     Config
-	target  Target
-	streams []*Stream
-	start   time.Time
-	open    int
-	wake    timers
-	seq     int
-	free    []*Op
-	second  int
-	Pace    Pace
-	ended   time.Duration // when the last operation that counts ended
-	halted  bool
-	left    bool          // draining is over: the driver no longer waits for answers
-	cut     time.Duration // when the run was interrupted; 0: it was not
+	cfg           Config
+	target        Target
+	streams       []*Stream
+	start         time.Time
+	open          int
+	wake          timers
+	seq           int
+	free          []*Op
+	second        int
+	Pace          Pace
+	ended         time.Duration // when the last operation that counts ended
+	halted        bool
+	abandoned     bool          // draining is over: the driver no longer waits for answers
+	interruptedAt time.Duration // when the run was interrupted; 0: it was not
 }
 
 // New returns a driver that has not begun.
@@ -127,10 +127,10 @@ func (d *Driver) Wall(at time.Duration) int64 { return d.start.Add(at).UnixMilli
 
 // Ended is when the last counted operation ended, or when the run was
 // interrupted if that was later.
-func (d *Driver) Ended() time.Duration { return max(d.ended, d.cut) }
+func (d *Driver) Ended() time.Duration { return max(d.ended, d.interruptedAt) }
 
 // Interrupted reports whether the run was cancelled early. Operations that were open then say nothing about the system.
-func (d *Driver) Interrupted() bool { return d.cut > 0 }
+func (d *Driver) Interrupted() bool { return d.interruptedAt > 0 }
 
 // Open is how many operations are in flight, waiting, or between two tries.
 func (d *Driver) Open() int { return d.open }
@@ -144,7 +144,7 @@ func (d *Driver) Arriving() bool {
 func (d *Driver) Halted() bool { return d.halted }
 
 // Abandoned reports whether the time for draining is over, so that no further operation may start.
-func (d *Driver) Abandoned() bool { return d.left }
+func (d *Driver) Abandoned() bool { return d.abandoned }
 
 // Halt ends the arrivals early. Open operations are drained.
 func (d *Driver) Halt() {
@@ -163,9 +163,9 @@ func (d *Driver) EndPlans() {
 	}
 }
 
-// hurry bounds the draining after an interruption. It is long enough for a request to find
+// interruptDrainMax bounds the draining after an interruption. It is long enough for a request to find
 // that its node is dead, and to be answered by another node.
-const hurry = 10 * time.Second
+const interruptDrainMax = 10 * time.Second
 
 // Run follows the schedules to their end and drains. The streams' clocks count from start, which
 // may be slightly in the future. flush may start operations that were held back. It is called
@@ -182,27 +182,27 @@ func (d *Driver) Run(ctx context.Context, start time.Time, flush func() bool) er
 	for {
 		now := d.Now()
 		if ctx.Err() != nil && !d.halted {
-			d.cut = max(now, 1)
+			d.interruptedAt = max(now, 1)
 			d.Halt()
-			drainUntil = min(drainUntil, now+hurry)
+			drainUntil = min(drainUntil, now+interruptDrainMax)
 		}
 		next, more := d.arrivals(now)
 		if arriving && !more {
 			arriving, drainUntil = false, now+d.cfg.Drain
-			if d.cut > 0 {
-				drainUntil = now + min(hurry, d.cfg.Drain)
+			if d.interruptedAt > 0 {
+				drainUntil = now + min(interruptDrainMax, d.cfg.Drain)
 			}
 			flush()
 		}
 		due := d.wake.run(now)
 		d.tick(now)
-		d.clock(now)
+		d.recordInTime(now)
 		if !arriving && d.open == 0 && len(d.wake) == 0 && !flush() && d.open == 0 {
-			d.clock(1 << 62)
+			d.recordInTime(1 << 62)
 			return nil
 		}
 		if !arriving && now > drainUntil {
-			d.clock(1 << 62)
+			d.recordInTime(1 << 62)
 			return d.abandon()
 		}
 		wait := 50 * time.Millisecond
@@ -231,7 +231,7 @@ func (d *Driver) arrivals(now time.Duration) (next time.Duration, more bool) {
 			if n%64 == 63 {
 				now = d.Now() // a long catch-up is lag, and must be measured as such
 			}
-			d.take(s, now)
+			d.startArrival(s, now)
 		}
 		if !s.over && (!more || s.next < next) {
 			next, more = s.next, true
@@ -240,8 +240,8 @@ func (d *Driver) arrivals(now time.Duration) (next time.Duration, more bool) {
 	return next, more
 }
 
-// clock records each stream's InTime once its grace period is over.
-func (d *Driver) clock(now time.Duration) {
+// recordInTime records each stream's InTime once its grace period is over.
+func (d *Driver) recordInTime(now time.Duration) {
 	for _, s := range d.streams {
 		if !s.timed && now > s.Plan.Duration()+Grace {
 			s.timed, s.InTime = true, s.Units.Acked
@@ -249,10 +249,10 @@ func (d *Driver) clock(now time.Duration) {
 	}
 }
 
-// fewest is how many operations may always be open, however many units each has.
-const fewest = 64
+// minOpen is how many operations may always be open, however many units each has.
+const minOpen = 64
 
-func (d *Driver) take(s *Stream, now time.Duration) {
+func (d *Driver) startArrival(s *Stream, now time.Duration) {
 	lag := now - s.next
 	d.Pace.Arrivals++
 	d.Pace.Lag.Record(lag)
@@ -262,7 +262,7 @@ func (d *Driver) take(s *Stream, now time.Duration) {
 	at := s.next
 	d.advance(s)
 	s.Units.Asked += s.weight()
-	if d.open >= max(fewest, d.cfg.Open/int(s.weight())) {
+	if d.open >= max(minOpen, d.cfg.Open/int(s.weight())) {
 		s.Units.Dropped += s.weight()
 		s.failed++
 		return
@@ -319,7 +319,7 @@ func (d *Driver) Go(s *Stream, op *Op, intended time.Duration, done func(*Op)) {
 
 // Ask starts an operation that no stream counts.
 func (d *Driver) Ask(op *Op, done func(*Op)) {
-	op.stream, op.Intended, op.done, op.quiet = nil, d.Now(), done, true
+	op.stream, op.Intended, op.done, op.uncounted = nil, d.Now(), done, true
 	d.open++
 	d.try(op)
 }
@@ -335,7 +335,7 @@ func (d *Driver) finished(op *Op) {
 	if op.stream != nil {
 		op.stream.Kinds[op.Kind].tried(op)
 	}
-	op.perhaps = op.perhaps || op.Outcome == Unknown
+	op.mayBeApplied = op.mayBeApplied || op.Outcome == Unknown
 	if op.Outcome == Unknown || op.Outcome == OK {
 		op.reached |= 1 << op.Carrier
 	}
@@ -343,7 +343,7 @@ func (d *Driver) finished(op *Op) {
 		d.After(wait, func() { d.try(op) })
 		return
 	}
-	if op.perhaps && op.Outcome != OK {
+	if op.mayBeApplied && op.Outcome != OK {
 		op.Outcome = Unknown // an earlier try may have been applied
 	}
 	d.open--
@@ -382,7 +382,7 @@ func (d *Driver) again(op *Op) (time.Duration, bool) {
 		if op.HoldsBack && op.Overloaded() {
 			return 0, false
 		}
-		if !d.cfg.KeepRefused || op.shed() && !op.quiet {
+		if !d.cfg.KeepRefused || op.shed() && !op.uncounted {
 			return 0, false
 		}
 	}
@@ -393,7 +393,7 @@ func (d *Driver) again(op *Op) (time.Duration, bool) {
 	}
 	isKept := op.RefusalWait != nil
 	isSpent := op.Tries >= d.cfg.Tries || now+wait > op.Intended+d.cfg.Patience
-	if d.left || isSpent && !isKept {
+	if d.abandoned || isSpent && !isKept {
 		return 0, false
 	}
 	if isKept && op.Overloaded() {
@@ -404,7 +404,7 @@ func (d *Driver) again(op *Op) (time.Duration, bool) {
 		return wait, true
 	}
 	nodes := max(1, d.target.Nodes(op.Home, op.Kind))
-	if !op.quiet && d.target.Carriers() > 1 {
+	if !op.uncounted && d.target.Carriers() > 1 {
 		op.Carrier = (op.Home + op.Tries/nodes) % d.target.Carriers()
 	}
 	if op.Tries < nodes {
@@ -416,7 +416,7 @@ func (d *Driver) again(op *Op) (time.Duration, bool) {
 // abandon ends the run when the time for draining is over. Unanswered operations count as
 // unknown, and their callbacks are still called.
 func (d *Driver) abandon() error {
-	d.halted, d.left = true, true
+	d.halted, d.abandoned = true, true
 	d.wake.run(1 << 62) // operations that wait for a retry must end too
 	return d.target.Close()
 }

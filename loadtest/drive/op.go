@@ -48,7 +48,6 @@ type Result struct {
 // Outcome is how an operation ended.
 type Outcome uint8
 
-// The outcomes.
 const (
 	OK       Outcome = iota
 	Refused          // temporary refusal: nothing was done
@@ -111,14 +110,14 @@ type Op struct {
 	Replayed   bool
 	View       View
 
-	Call     client.Call // for a target over HTTP
-	Body     []byte
-	stream   *Stream
-	done     func(*Op)
-	refusals int    // for overload
-	perhaps  bool   // some try may have been applied
-	reached  uint64 // bit set of the carriers where a try was or may have been applied
-	quiet    bool   // no stream counts it; only its done callback sees it
+	Call         client.Call // for a target over HTTP
+	Body         []byte
+	stream       *Stream
+	done         func(*Op)
+	refusals     int    // for overload
+	mayBeApplied bool   // some try may have been applied
+	reached      uint64 // bit set of the carriers where a try was or may have been applied
+	uncounted    bool   // no stream counts it; only its done callback sees it
 }
 
 // RowFault is one row of a batch that was not accepted.

@@ -86,7 +86,7 @@ func (t *Tally) ended(op *Op, counted bool, patience time.Duration) {
 			t.Service.RecordN(op.Ended-op.First, op.rows())
 		}
 		t.Rows += int64(max(len(op.Samples), len(op.Results)) - len(op.Row))
-		t.took(op, patience)
+		t.countAnswer(op, patience)
 	case Refused:
 		t.Refused++
 		if answered := op.shed() || op.toldToWait(); counted && answered {
@@ -103,8 +103,8 @@ func (t *Tally) ended(op *Op, counted bool, patience time.Duration) {
 	}
 }
 
-// took counts the other properties of a successful operation's answer.
-func (t *Tally) took(op *Op, patience time.Duration) {
+// countAnswer counts the other properties of a successful operation's answer.
+func (t *Tally) countAnswer(op *Op, patience time.Duration) {
 	count := func(n *int64, when bool) {
 		if when {
 			*n++

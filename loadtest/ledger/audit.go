@@ -36,25 +36,25 @@ func (e *Entry) Status() string {
 
 // Audit compares the results of reads with the ledger. It asks about each person and each tube once at each carrier.
 type Audit struct {
-	l       *Ledger
-	order   []uint32 // entries that did not fail, by person, newest first
-	persons []span   // of order
-	tubes   []members
-	missing []bool // by entry
-	wrong   []bool
-	last    int64           // when the run's last swab was taken, in Unix ms
-	behind  map[uint32]bool // newest tests that a test of another run hides
-	over    map[uint32]int  // by tube: the most swabs beyond those sent that some carrier showed
-	byTube  map[uint32][]uint32
-	shown   []bool // by entry, built with byTube: whether a code must show it
-	Report  Report
+	l          *Ledger
+	order      []uint32 // entries that did not fail, by person, newest first
+	persons    []span   // of order
+	tubes      []tubeCounts
+	missing    []bool // by entry
+	wrong      []bool
+	last       int64           // when the run's last swab was taken, in Unix ms
+	behind     map[uint32]bool // newest tests that a test of another run hides
+	extraSwabs map[uint32]int  // by tube: the most swabs beyond those sent that some carrier showed
+	byTube     map[uint32][]uint32
+	shown      []bool // by entry, built with byTube: whether a code must show it
+	Report     Report
 }
 
 type span struct{ from, to uint32 }
 
-type members struct {
-	sure, perhaps uint8
-	reported      bool // its result was acknowledged
+type tubeCounts struct {
+	sure, perhaps uint8 // swabs that were acknowledged, and swabs with an unknown outcome
+	reported      bool  // its result was acknowledged
 }
 
 // Report is the outcome of an audit.
@@ -88,7 +88,7 @@ type Ref struct {
 // Broken reports whether any test was lost, wrong or repeated.
 func (r *Report) Broken() bool { return r.Lost+r.Wrong+r.Repeated > 0 }
 
-// Text says in a line what was acknowledged, looked for and seen.
+// Text summarizes the report in one line.
 func (r *Report) Text(carriers []string) string {
 	sign := ","
 	if r.Visible+r.Hidden == r.Checked {
@@ -106,11 +106,11 @@ func (r *Report) Text(carriers []string) string {
 		n(r.Acked), n(r.Checked), strings.Join(carriers, " and "), sign, n(r.Visible), hidden, n(r.Lost), n(r.Wrong), repeated)
 }
 
-const firstFew = 20
+const maxRefs = 20
 
 // Audit prepares the queries that read the ledger back.
 func (l *Ledger) Audit() *Audit {
-	a := &Audit{l: l, missing: make([]bool, l.n), wrong: make([]bool, l.n), over: map[uint32]int{}, behind: map[uint32]bool{}}
+	a := &Audit{l: l, missing: make([]bool, l.n), wrong: make([]bool, l.n), extraSwabs: map[uint32]int{}, behind: map[uint32]bool{}}
 	a.Report.Missing = map[string]int64{}
 	for i := range uint32(l.n) {
 		e := l.At(i)
@@ -120,7 +120,7 @@ func (l *Ledger) Audit() *Audit {
 		if e.State != Failed {
 			a.order = append(a.order, i)
 		}
-		a.member(e)
+		a.countSwab(e)
 		a.last = max(a.last, l.Head.SampledAt(e))
 	}
 	slices.SortFunc(a.order, func(i, j uint32) int {
@@ -132,15 +132,15 @@ func (l *Ledger) Audit() *Audit {
 		for end < len(a.order) && l.At(a.order[end]).Person == l.At(a.order[at]).Person {
 			end++
 		}
-		a.ask(uint32(at), uint32(end))
+		a.addQuery(uint32(at), uint32(end))
 		at = end
 	}
 	return a
 }
 
-func (a *Audit) member(e *Entry) {
+func (a *Audit) countSwab(e *Entry) {
 	for int(e.Tube) >= len(a.tubes) {
-		a.tubes = append(a.tubes, members{})
+		a.tubes = append(a.tubes, tubeCounts{})
 	}
 	switch e.State {
 	case Registered, Acked:
@@ -151,9 +151,9 @@ func (a *Audit) member(e *Entry) {
 	}
 }
 
-// ask adds a query for a person, which covers their tests down to the newest acknowledged
+// addQuery adds a query for a person, which covers their tests down to the newest acknowledged
 // test. A code shows only the newest test, so older tests are looked for in their tubes.
-func (a *Audit) ask(from, to uint32) {
+func (a *Audit) addQuery(from, to uint32) {
 	for i := from; i < to; i++ {
 		if a.l.At(a.order[i]).State == Acked {
 			a.persons = append(a.persons, span{from, i + 1})
@@ -179,14 +179,14 @@ func (a *Audit) Tubes() []uint32 {
 	return out
 }
 
-// Number is the tube of an ordinal as the province knows it.
+// Number returns the province's number for the tube with that ordinal.
 func (a *Audit) Number(ordinal uint32) uint64 { return a.l.Head.TubeNumber(ordinal) }
 
 // Pleases reports whether s is a correct answer to query q.
 func (a *Audit) Pleases(q int, s Seen) bool { return a.match(q, s) == nil }
 
 // match returns nil if the answer is correct, and otherwise the entry that is lost or wrong.
-func (a *Audit) match(q int, s Seen) *verdict {
+func (a *Audit) match(q int, s Seen) *mismatch {
 	p := a.persons[q] // the span's last test is acknowledged; the newer tests may or may not exist
 	for _, i := range a.order[p.from:p.to] {
 		e := a.l.At(i)
@@ -194,11 +194,11 @@ func (a *Audit) match(q int, s Seen) *verdict {
 			continue
 		}
 		if e.State == Acked && s.Status != e.Status() {
-			return &verdict{i, "wrong"}
+			return &mismatch{i, "wrong"}
 		}
 		return nil
 	}
-	return &verdict{a.newest(q), "lost"}
+	return &mismatch{a.newest(q), "lost"}
 }
 
 // Overtaken reports whether another run's test hides a person's newest test, which is then looked for in its tube.
@@ -221,7 +221,7 @@ func (a *Audit) Overtaken(q int, s Seen) bool {
 // newest is a person's newest acknowledged test.
 func (a *Audit) newest(q int) uint32 { return a.order[a.persons[q].to-1] }
 
-type verdict struct {
+type mismatch struct {
 	entry uint32
 	what  string
 }
@@ -243,7 +243,7 @@ func (a *Audit) Seen(q int, carrier string, s Seen) {
 	} else {
 		a.wrong[v.entry] = true
 	}
-	a.first(Ref{What: v.what, Test: v.entry, Tube: a.l.Head.TubeNumber(e.Tube), Carrier: carrier, Seen: s.Status})
+	a.addRef(Ref{What: v.what, Test: v.entry, Tube: a.l.Head.TubeNumber(e.Tube), Carrier: carrier, Seen: s.Status})
 }
 
 // Reported says whether a tube's result was acknowledged.
@@ -262,19 +262,19 @@ func (a *Audit) SeenTube(ordinal uint32, carrier string, swabs int) {
 	ref := Ref{Tube: a.l.Head.TubeNumber(ordinal), Carrier: carrier}
 	switch {
 	case over > 0:
-		a.Report.Repeated += int64(max(0, over-a.over[ordinal]))
-		a.over[ordinal] = max(over, a.over[ordinal])
+		a.Report.Repeated += int64(max(0, over-a.extraSwabs[ordinal]))
+		a.extraSwabs[ordinal] = max(over, a.extraSwabs[ordinal])
 		ref.What = "repeated"
-		a.first(ref)
+		a.addRef(ref)
 	case swabs < int(m.sure):
-		a.short(ordinal, carrier, int(m.sure)-swabs)
+		a.markMissing(ordinal, carrier, int(m.sure)-swabs)
 	}
 }
 
-// short marks n of the tube's tests as missing, less those that the queries about people
+// markMissing marks n of the tube's tests as missing, less those that the queries about people
 // already found missing. A test that a code showed exists, so hidden tests are marked first.
-func (a *Audit) short(ordinal uint32, carrier string, n int) {
-	var there, shown []uint32
+func (a *Audit) markMissing(ordinal uint32, carrier string, n int) {
+	var candidates, shown []uint32
 	for _, i := range a.inTube(ordinal) {
 		switch {
 		case a.missing[i]:
@@ -282,14 +282,14 @@ func (a *Audit) short(ordinal uint32, carrier string, n int) {
 		case a.shown[i] && !a.behind[i]:
 			shown = append(shown, i)
 		default:
-			there = append(there, i)
+			candidates = append(candidates, i)
 		}
 	}
-	there = append(there, shown...)
-	for _, i := range there[:max(0, min(n, len(there)))] {
+	candidates = append(candidates, shown...)
+	for _, i := range candidates[:max(0, min(n, len(candidates)))] {
 		a.missing[i] = true
 		a.Report.Missing[carrier]++
-		a.first(Ref{What: "lost", Test: i, Tube: a.l.Head.TubeNumber(ordinal), Carrier: carrier, Seen: "not in its tube"})
+		a.addRef(Ref{What: "lost", Test: i, Tube: a.l.Head.TubeNumber(ordinal), Carrier: carrier, Seen: "not in its tube"})
 	}
 }
 
@@ -310,8 +310,8 @@ func (a *Audit) inTube(ordinal uint32) []uint32 {
 	return a.byTube[ordinal]
 }
 
-func (a *Audit) first(r Ref) {
-	if len(a.Report.First) < firstFew {
+func (a *Audit) addRef(r Ref) {
+	if len(a.Report.First) < maxRefs {
 		a.Report.First = append(a.Report.First, r)
 	}
 }

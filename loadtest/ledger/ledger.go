@@ -45,7 +45,7 @@ type Entry struct {
 
 const entrySize = 16
 
-// Head says what the entries are relative to.
+// Head describes the run. The entries' times, tubes and people are relative to it.
 type Head struct {
 	Run      string    `json:"run"`
 	Start    time.Time `json:"start"`
@@ -60,7 +60,7 @@ type Head struct {
 	Synthetic bool `json:"synthetic,omitempty"`
 }
 
-// TubeNumber is the tube of an entry as the province knows it.
+// TubeNumber returns the province's number for the tube with that ordinal.
 func (h *Head) TubeNumber(ordinal uint32) uint64 {
 	return h.TubeBase + uint64(ordinal)*max(1, h.Stride) + h.Part
 }
@@ -97,10 +97,10 @@ func (l *Ledger) Add(e Entry) uint32 {
 // At returns a pointer to entry i, which stays valid as the ledger grows.
 func (l *Ledger) At(i uint32) *Entry { return &l.chunks[i/chunk][i%chunk] }
 
-// Len is how many entries there are.
+// Len returns the number of entries.
 func (l *Ledger) Len() int { return l.n }
 
-// Count is how many entries are in each state.
+// Count returns the number of entries in each state.
 func (l *Ledger) Count() map[State]int {
 	out := map[State]int{}
 	for _, c := range l.chunks {

@@ -41,30 +41,30 @@ var ErrUnsupported = errors.New("unsupported")
 // errNotSent wraps failures before anything was sent.
 var errNotSent = errors.New("not sent")
 
-// queue is how many operations may wait for a connection.
-const queue = 1 << 16
+// queueMax is how many operations may wait for a connection.
+const queueMax = 1 << 16
 
-// gather is the window within which answers are read in one batch.
-const gather = 500 * time.Microsecond
+// batchWindow is the window within which answers are read in one batch.
+const batchWindow = 500 * time.Microsecond
 
-func tried(op *drive.Op, at time.Duration) {
+func recordTry(op *drive.Op, at time.Duration) {
 	op.Tried = at
 	if op.First == 0 {
 		op.First = at
 	}
 }
 
-func ended(op *drive.Op, at time.Duration, err error) {
+func recordEnd(op *drive.Op, at time.Duration, err error) {
 	op.Ended, op.Sent = at, !errors.Is(err, errNotSent)
-	op.Outcome, op.Code = judge(err)
+	op.Outcome, op.Code = outcomeOf(err)
 }
 
-// dropped ends an operation for which the queue has no room.
-func dropped(op *drive.Op, at time.Duration) {
+// recordDrop ends an operation for which the queue has no room.
+func recordDrop(op *drive.Op, at time.Duration) {
 	op.Outcome, op.Code, op.Ended = drive.Dropped, "generator_queue_full", at
 }
 
-func judge(err error) (drive.Outcome, string) {
+func outcomeOf(err error) (drive.Outcome, string) {
 	switch {
 	case err == nil:
 		return drive.OK, ""

@@ -22,35 +22,35 @@ import (
 // package client does for Qianma; pgconn opens them and pgproto3 encodes the messages. A worker is
 // called a lane: it does one operation at a time. Operations wait for a free lane in FIFO order.
 type pgTarget struct {
-	configs []*pgconn.Config // by place: the primary, then a standby
-	limit   time.Duration
-	start   time.Time
-	poller  *epoll.Poller
-	writer  *pgWriter
-	conns   []*pgConn // by slot
-	lanes   []*pgLane
-	free    []*pgLane      // last used on top: few of the server's processes stay warm
-	wait    chan *drive.Op // operations waiting for a lane; only the loop receives, and Start never overfills it
-	open    int            // started and not yet handed over by Poll
-	ready   []*drive.Op    // ended, not yet handed over
-	sweep   time.Duration  // time of the next check for expired operations
-	fresh   chan pgFresh   // connections that were opened again; a lane opens one at a time
-	opening int
-	ctx     context.Context
-	cancel  context.CancelFunc
-	wg      sync.WaitGroup
-	done    func(*drive.Op)
-	closed  bool
+	configs    []*pgconn.Config // by place: the primary, then a standby
+	limit      time.Duration
+	start      time.Time
+	poller     *epoll.Poller
+	writer     *pgWriter
+	conns      []*pgConn // by slot
+	lanes      []*pgLane
+	free       []*pgLane        // last used on top: few of the server's processes stay warm
+	wait       chan *drive.Op   // operations waiting for a lane; only the loop receives, and Start never overfills it
+	open       int              // started and not yet handed over by Poll
+	ready      []*drive.Op      // ended, not yet handed over
+	nextSweep  time.Duration    // time of the next check for expired operations
+	reconnects chan pgReconnect // connections that were opened again; a lane opens one at a time
+	opening    int
+	ctx        context.Context
+	cancel     context.CancelFunc
+	wg         sync.WaitGroup
+	done       func(*drive.Op)
+	closed     bool
 }
 
 // pgLane carries one operation at a time, over a connection to each place.
 type pgLane struct {
-	conns    []*pgConn
-	op       *drive.Op // nil: free
-	at       *pgConn   // where op was sent; nil: op waits for a reconnect
-	deadline time.Duration
-	complete bool  // the server has sent CommandComplete
-	fault    error // the server's error response
+	conns     []*pgConn
+	op        *drive.Op // nil: free
+	at        *pgConn   // where op was sent; nil: op waits for a reconnect
+	deadline  time.Duration
+	complete  bool  // the server has sent CommandComplete
+	serverErr error // the server's error response
 }
 
 // pgConn is a lane's connection to a place; link is nil while it is broken.
@@ -72,14 +72,14 @@ type pgLink struct {
 	front  *pgproto3.Frontend // reads
 }
 
-type pgFresh struct {
+type pgReconnect struct {
 	conn *pgConn
 	link *pgLink
 	err  error
 }
 
 var (
-	errShut     = errors.New("the target is closed")
+	errClosed   = errors.New("the target is closed")
 	errProtocol = errors.New("an answer that was not asked for")
 )
 
@@ -95,7 +95,7 @@ func openPostgres(configs []*pgconn.Config, lanes int, limit time.Duration) (dri
 		return nil, err
 	}
 	t := &pgTarget{configs: configs, limit: limit, poller: poller, writer: newPGWriter(),
-		wait: make(chan *drive.Op, queue), fresh: make(chan pgFresh, lanes)}
+		wait: make(chan *drive.Op, queueMax), reconnects: make(chan pgReconnect, lanes)}
 	t.ctx, t.cancel = context.WithCancel(context.Background())
 	for range lanes {
 		if err := t.addLane(); err != nil {
@@ -135,11 +135,11 @@ func (t *pgTarget) connect(place int) (*pgLink, error) {
 		if pgStatements[kind] == "" || kind.Write() && place > 0 {
 			continue
 		}
-		said, err := server.Prepare(ctx, kind.String(), pgStatements[kind], nil)
+		statement, err := server.Prepare(ctx, kind.String(), pgStatements[kind], nil)
 		if err != nil {
 			return nil, errors.Join(err, server.Close(ctx))
 		}
-		k.types[kind] = said.ParamOIDs
+		k.types[kind] = statement.ParamOIDs
 	}
 	if k.fd, err = ownSocket(server); err != nil {
 		return nil, err
@@ -150,26 +150,26 @@ func (t *pgTarget) connect(place int) (*pgLink, error) {
 // ownSocket takes a connection's socket out of the Go runtime's poller. Otherwise every
 // answer would also wake a runtime thread.
 func ownSocket(server *pgconn.PgConn) (int, error) {
-	had, err := server.Hijack()
+	hijacked, err := server.Hijack()
 	if err != nil {
 		return -1, err
 	}
-	defer had.Conn.Close()
-	if had.Frontend.ReadBufferLen() > 0 {
+	defer hijacked.Conn.Close()
+	if hijacked.Frontend.ReadBufferLen() > 0 {
 		return -1, errProtocol
 	}
-	conn, ok := had.Conn.(syscall.Conn)
+	conn, ok := hijacked.Conn.(syscall.Conn)
 	if !ok {
-		return -1, fmt.Errorf("%T is no socket", had.Conn)
+		return -1, fmt.Errorf("%T is no socket", hijacked.Conn)
 	}
 	raw, err := conn.SyscallConn()
 	if err != nil {
 		return -1, err
 	}
 	fd := -1
-	var dup error
-	err = raw.Control(func(s uintptr) { fd, dup = unix.FcntlInt(s, unix.F_DUPFD_CLOEXEC, 0) })
-	return fd, errors.Join(err, dup)
+	var errDup error
+	err = raw.Control(func(s uintptr) { fd, errDup = unix.FcntlInt(s, unix.F_DUPFD_CLOEXEC, 0) })
+	return fd, errors.Join(err, errDup)
 }
 
 // adopt attaches an established link to c and starts polling it.
@@ -185,45 +185,44 @@ func (t *pgTarget) adopt(c *pgConn, k *pgLink) error {
 	return nil
 }
 
-// Begin fixes the run's clock.
-func (t *pgTarget) Begin(start time.Time) { t.start, t.sweep = start, 0 }
+func (t *pgTarget) Begin(start time.Time) { t.start, t.nextSweep = start, 0 }
 
-// Carriers is how many places there are.
+// Carriers returns the number of servers that can be read.
 func (t *pgTarget) Carriers() int { return len(t.configs) }
 
-// Nodes is one: a place is one server.
+// Nodes returns 1, because a place is one server.
 func (t *pgTarget) Nodes(int, drive.Kind) int { return 1 }
 
 // Start sends the operation or queues it for a lane. It drops the operation if the queue is full.
 func (t *pgTarget) Start(op *drive.Op) {
 	t.open++
 	switch {
-	case t.closed || t.open > queue:
-		dropped(op, time.Since(t.start))
+	case t.closed || t.open > queueMax:
+		recordDrop(op, time.Since(t.start))
 		t.ready = append(t.ready, op)
 	case pgStatements[op.Kind] == "":
-		tried(op, time.Since(t.start))
+		recordTry(op, time.Since(t.start))
 		t.end(op, ErrUnsupported)
 	default:
 		t.wait <- op
-		t.feed()
+		t.dispatch()
 	}
 }
 
-// feed gives waiting operations to free lanes.
-func (t *pgTarget) feed() {
+// dispatch gives waiting operations to free lanes.
+func (t *pgTarget) dispatch() {
 	for len(t.free) > 0 && len(t.wait) > 0 {
 		l := t.free[len(t.free)-1]
 		t.free = t.free[:len(t.free)-1]
-		t.take(l, <-t.wait)
+		t.assign(l, <-t.wait)
 	}
 }
 
-func (t *pgTarget) take(l *pgLane, op *drive.Op) {
+func (t *pgTarget) assign(l *pgLane, op *drive.Op) {
 	now := time.Since(t.start)
-	tried(op, now)
+	recordTry(op, now)
 	op.View = drive.View{}
-	l.op, l.deadline, l.complete, l.fault = op, now+t.limit, false, nil
+	l.op, l.deadline, l.complete, l.serverErr = op, now+t.limit, false, nil
 	place := 0
 	if !op.Kind.Write() {
 		place = op.Carrier
@@ -241,7 +240,7 @@ func (t *pgTarget) reopen(c *pgConn) {
 	t.wg.Go(func() {
 		defer crash.Guard()
 		k, err := t.connect(c.place)
-		t.fresh <- pgFresh{c, k, err}
+		t.reconnects <- pgReconnect{c, k, err}
 	})
 }
 
@@ -249,7 +248,7 @@ func (t *pgTarget) reopen(c *pgConn) {
 func (t *pgTarget) reopened() {
 	for t.opening > 0 {
 		select {
-		case f := <-t.fresh:
+		case f := <-t.reconnects:
 			t.opening--
 			err := f.err
 			if err == nil {
@@ -299,14 +298,13 @@ func (t *pgTarget) drop(c *pgConn, err error) {
 	c.Close()
 	c.link, c.out = nil, nil
 	if l := c.lane; l.at == c {
-		if l.fault != nil {
-			err = l.fault
+		if l.serverErr != nil {
+			err = l.serverErr
 		}
 		t.finish(l, err)
 	}
 }
 
-// finish ends the lane's operation.
 func (t *pgTarget) finish(l *pgLane, err error) {
 	op := l.op
 	l.op, l.at = nil, nil
@@ -315,7 +313,7 @@ func (t *pgTarget) finish(l *pgLane, err error) {
 }
 
 func (t *pgTarget) end(op *drive.Op, err error) {
-	ended(op, time.Since(t.start), err)
+	recordEnd(op, time.Since(t.start), err)
 	t.ready = append(t.ready, op)
 }
 
@@ -328,25 +326,25 @@ func (t *pgTarget) Poll(wait time.Duration, done func(*drive.Op)) error {
 		wait = 0
 	}
 	if t.opening > 0 { // no epoll event announces a finished reconnect
-		wait = min(wait, gather)
+		wait = min(wait, batchWindow)
 	}
-	events, err := t.poller.Wait(wait, gather)
+	events, err := t.poller.Wait(wait, batchWindow)
 	if err != nil {
 		return err
 	}
 	t.reopened()
-	t.feed()
+	t.dispatch()
 	for i := range events {
 		ev := &events[i]
 		if c := t.conns[ev.Fd]; c.Meant(ev) {
 			t.handle(c, ev.Events)
-			t.feed()
+			t.dispatch()
 		}
 	}
-	if now := time.Since(t.start); now >= t.sweep {
+	if now := time.Since(t.start); now >= t.nextSweep {
 		t.expire(now)
-		t.feed()
-		t.sweep = now + sweepEvery
+		t.dispatch()
+		t.nextSweep = now + sweepEvery
 	}
 	t.deliver()
 	return nil
@@ -354,7 +352,7 @@ func (t *pgTarget) Poll(wait time.Duration, done func(*drive.Op)) error {
 
 // deliver calls done for the operations that have ended. done may start more, which may end at once.
 func (t *pgTarget) deliver() bool {
-	any := len(t.ready) > 0
+	delivered := len(t.ready) > 0
 	for len(t.ready) > 0 {
 		batch := t.ready
 		t.ready = nil
@@ -366,7 +364,7 @@ func (t *pgTarget) deliver() bool {
 			t.ready = batch[:0]
 		}
 	}
-	return any
+	return delivered
 }
 
 func (t *pgTarget) handle(c *pgConn, events uint32) {
@@ -385,23 +383,23 @@ func (t *pgTarget) receive(c *pgConn, toTheEnd bool) {
 		if err == epoll.ErrAgain {
 			return
 		}
-		over := false
+		finished := false
 		if err == nil {
-			over, err = t.hear(c, m)
+			finished, err = t.handleMessage(c, m)
 		}
 		if err != nil {
 			t.drop(c, err)
 			return
 		}
-		if over && !toTheEnd && c.link.front.ReadBufferLen() == 0 {
+		if finished && !toTheEnd && c.link.front.ReadBufferLen() == 0 {
 			return
 		}
 	}
 }
 
-// hear processes one message; over reports that it ended the operation. An acknowledgement is
+// handleMessage processes one message, and reports whether it ended the operation. An acknowledgement is
 // CommandComplete followed by ReadyForQuery, because the transaction commits between the two.
-func (t *pgTarget) hear(c *pgConn, m pgproto3.BackendMessage) (over bool, err error) {
+func (t *pgTarget) handleMessage(c *pgConn, m pgproto3.BackendMessage) (finished bool, err error) {
 	l := c.lane
 	switch m.(type) {
 	case *pgproto3.NoticeResponse, *pgproto3.ParameterStatus, *pgproto3.NotificationResponse:
@@ -419,13 +417,13 @@ func (t *pgTarget) hear(c *pgConn, m pgproto3.BackendMessage) (over bool, err er
 		l.complete = true
 		return false, nil
 	case *pgproto3.ErrorResponse:
-		l.fault = pgconn.ErrorResponseToPgError(m)
+		l.serverErr = pgconn.ErrorResponseToPgError(m)
 		return false, nil
 	case *pgproto3.ReadyForQuery:
-		if l.fault == nil && !l.complete || len(c.out) > 0 {
+		if l.serverErr == nil && !l.complete || len(c.out) > 0 {
 			return false, errProtocol
 		}
-		t.finish(l, l.fault)
+		t.finish(l, l.serverErr)
 		return true, nil
 	}
 	return false, errProtocol
@@ -460,19 +458,19 @@ func (t *pgTarget) Close() error {
 		if c.link != nil {
 			bye, _ := (&pgproto3.Terminate{}).Encode(nil)
 			_, _ = c.Write(bye) // if this fails, the server still sees the connection close
-			t.drop(c, errShut)
+			t.drop(c, errClosed)
 		}
 	}
 	t.wg.Wait()
 	for ; t.opening > 0; t.opening-- {
-		f := <-t.fresh
+		f := <-t.reconnects
 		if f.err == nil {
 			_ = syscall.Close(f.link.fd)
 		}
-		t.finish(f.conn.lane, fmt.Errorf("%w: %w", errNotSent, errShut))
+		t.finish(f.conn.lane, fmt.Errorf("%w: %w", errNotSent, errClosed))
 	}
 	for len(t.wait) > 0 {
-		t.end(<-t.wait, fmt.Errorf("%w: %w", errNotSent, errShut))
+		t.end(<-t.wait, fmt.Errorf("%w: %w", errNotSent, errClosed))
 	}
 	if t.done != nil {
 		t.deliver()

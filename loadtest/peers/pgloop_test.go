@@ -299,7 +299,7 @@ func TestAStalledPostgresTimesOut(t *testing.T) {
 	op := register(1)
 	pg.Start(op)
 	until(t, pg, "the operation at the server", func() bool { return len(got) == 1 })
-	pg.lanes[0].deadline, pg.sweep = 0, 0
+	pg.lanes[0].deadline, pg.nextSweep = 0, 0
 	next := register(2)
 	pg.Start(next) // waits for the only lane
 	poll(t, pg, 2, func(*drive.Op) {})
@@ -336,7 +336,7 @@ func TestAPostgresThatIsGoneWasSentNothing(t *testing.T) {
 // dropped, and Close reports each one once, as what it was.
 func TestPostgresWaitsInOrderAndClosesWhole(t *testing.T) {
 	defer leaktest.None(t)
-	const answered, n, lanes = 1000, queue + 1000 + 100, 2
+	const answered, n, lanes = 1000, queueMax + 1000 + 100, 2
 	type came struct {
 		pid  uint32
 		tube uint64
@@ -390,7 +390,7 @@ func TestPostgresWaitsInOrderAndClosesWhole(t *testing.T) {
 		}
 		outcomes[op.Outcome]++
 	}
-	want := map[drive.Outcome]int{drive.OK: answered, drive.Dropped: 100, drive.Unknown: lanes, drive.NotSent: queue - lanes}
+	want := map[drive.Outcome]int{drive.OK: answered, drive.Dropped: 100, drive.Unknown: lanes, drive.NotSent: queueMax - lanes}
 	if !reflect.DeepEqual(outcomes, want) {
 		t.Errorf("ended as %v, want %v", outcomes, want)
 	}

@@ -150,7 +150,7 @@ func (c *pgCluster) up(ctx context.Context, extra []string) error {
 	if c.bin, err = findPostgres(); err != nil {
 		return err
 	}
-	if err := c.own(); err != nil {
+	if err := c.chownDir(); err != nil {
 		return err
 	}
 	primary, err := c.add("primary")
@@ -179,12 +179,12 @@ func (c *pgCluster) up(ctx context.Context, extra []string) error {
 	return nil
 }
 
-// own gives the directory to the user that will run the servers.
-func (c *pgCluster) own() error {
+// chownDir gives the directory to the user that will run the servers.
+func (c *pgCluster) chownDir() error {
 	if err := os.MkdirAll(c.dir, 0o755); err != nil {
 		return err
 	}
-	id, ok, err := servant()
+	id, ok, err := serverUser()
 	if err != nil || !ok {
 		return err
 	}
@@ -313,7 +313,7 @@ func (c *pgCluster) down() error {
 func (c *pgCluster) run(ctx context.Context, program string, args ...string) error {
 	cmd := exec.CommandContext(ctx, filepath.Join(c.bin, program), args...)
 	cmd.Dir = c.dir
-	if err := serve(cmd); err != nil {
+	if err := runAsServerUser(cmd); err != nil {
 		return err
 	}
 	// A server started in the background keeps its standard output open, so
@@ -325,8 +325,8 @@ func (c *pgCluster) run(ctx context.Context, program string, args ...string) err
 	defer log.Close()
 	cmd.Stdout, cmd.Stderr = log, log
 	if err := cmd.Run(); err != nil {
-		said, _ := os.ReadFile(log.Name())
-		return fmt.Errorf("%s: %w: %s", program, err, strings.TrimSpace(string(said)))
+		output, _ := os.ReadFile(log.Name())
+		return fmt.Errorf("%s: %w: %s", program, err, strings.TrimSpace(string(output)))
 	}
 	return nil
 }

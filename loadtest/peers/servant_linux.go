@@ -9,9 +9,9 @@ import (
 	"syscall"
 )
 
-// servant returns the user that servers run as if this process is root. Otherwise ok is
+// serverUser returns the user that servers run as if this process is root. Otherwise ok is
 // false, and servers run as the current user.
-func servant() (id syscall.Credential, ok bool, err error) {
+func serverUser() (id syscall.Credential, ok bool, err error) {
 	if os.Geteuid() != 0 {
 		return id, false, nil
 	}
@@ -24,9 +24,9 @@ func servant() (id syscall.Credential, ok bool, err error) {
 	return syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}, true, nil
 }
 
-// serve makes the command run as the user that servant returns.
-func serve(cmd *exec.Cmd) error {
-	id, ok, err := servant()
+// runAsServerUser makes the command run as the user that serverUser returns.
+func runAsServerUser(cmd *exec.Cmd) error {
+	id, ok, err := serverUser()
 	if err != nil || !ok {
 		return err
 	}

@@ -17,5 +17,5 @@ func Legacy(seed uint64, n uint32) *People {
 
 // AppendTube writes the barcode under which a tube of this population is looked up.
 func (p *People) AppendTube(dst []byte, tube uint64) []byte {
-	return appendDigits(append(dst, p.tubePrefix...), tube%tubes, 12)
+	return appendDigits(append(dst, p.tubePrefix...), tube%tubeNumbers, 12)
 }

@@ -22,10 +22,10 @@ import (
 var divisions = synthetic.Counties(counties)
 
 const (
-	counties  = 31
-	days      = 31_000 // birthdays, from 1930-01-01
-	sequences = 999
-	most      = uint64(counties) * days * sequences // distinct numbers
+	counties        = 31
+	days            = 31_000 // birthdays, from 1930-01-01
+	sequences       = 999
+	distinctNumbers = uint64(counties) * days * sequences
 )
 
 var firstDay = time.Date(1930, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -46,19 +46,19 @@ const Most = uint32(900_000_000)
 
 // New returns the population of that seed.
 func New(seed uint64, n uint32) *People {
-	mul := Mix(seed, 1)%(most-1) + 1
-	for gcd(mul, most) != 1 {
+	mul := Mix(seed, 1)%(distinctNumbers-1) + 1
+	for gcd(mul, distinctNumbers) != 1 {
 		mul++
 	}
-	return &People{Seed: seed, N: min(max(n, 1), Most), mul: mul, add: Mix(seed, 2) % most, divisions: divisions, tubePrefix: synthetic.LabelPrefix}
+	return &People{Seed: seed, N: min(max(n, 1), Most), mul: mul, add: Mix(seed, 2) % distinctNumbers, divisions: divisions, tubePrefix: synthetic.LabelPrefix}
 }
 
 // AppendNumber writes the 18 characters of person i's document number.
 func (p *People) AppendNumber(dst []byte, i uint32) []byte {
 	// i -> i*mul+add mod most is one to one, so no two people share a number.
 	hi, lo := bits.Mul64(uint64(i), p.mul)
-	_, x := bits.Div64(hi, lo, most)
-	x = (x + p.add) % most
+	_, x := bits.Div64(hi, lo, distinctNumbers)
+	x = (x + p.add) % distinctNumbers
 	division, x := p.divisions[x%counties], x/counties
 	day, seq := x%days, x/days+1
 	year, month, date := firstDay.AddDate(0, 0, int(day)).Date()
@@ -95,14 +95,14 @@ func appendDigits(dst []byte, n uint64, width int) []byte {
 
 // AppendTube writes a tube's barcode: the reserved prefix and twelve digits.
 func AppendTube(dst []byte, tube uint64) []byte {
-	return appendDigits(append(dst, synthetic.LabelPrefix...), tube%tubes, 12)
+	return appendDigits(append(dst, synthetic.LabelPrefix...), tube%tubeNumbers, 12)
 }
 
-const tubes = 1_000_000_000_000
+const tubeNumbers = 1_000_000_000_000
 
 // TubeBase is the first tube of a run that begins now. Runs take tubes more
 // slowly than the base moves on (one each 50 µs), so no two runs share one.
-func TubeBase(now time.Time) uint64 { return uint64(now.UnixMicro()/50) % tubes }
+func TubeBase(now time.Time) uint64 { return uint64(now.UnixMicro()/50) % tubeNumbers }
 
 // Mix is a well-spread function of a seed and a number (SplitMix64).
 func Mix(seed, n uint64) uint64 {

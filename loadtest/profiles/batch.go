@@ -10,10 +10,10 @@ import (
 // batch models sites and labs that upload in batches. Each arrival is a batch of registrations
 // that ends at a tube boundary. The results of the accepted tubes follow in batches too.
 type batch struct {
-	p     *Profile
-	s     *drive.Stream
-	held  [][]*tube // by carrier: tubes whose results wait for a fuller request
-	timed []bool    // by carrier: a timer will send them
+	p        *Profile
+	s        *drive.Stream
+	held     [][]*tube // by carrier: tubes whose results wait for a fuller request
+	hasTimer []bool    // by carrier: a timer will send them
 
 	resultsMax  int                     // in one request
 	refusalWait func(int) time.Duration // of the labs, as in drive.Op
@@ -26,7 +26,7 @@ func (p *Profile) batch(plan schedule.Plan) *drive.Stream { return p.newBatch(pl
 
 func (p *Profile) newBatch(plan schedule.Plan) *batch {
 	n := len(p.shares)
-	w := &batch{p: p, held: make([][]*tube, n), timed: make([]bool, n), resultsMax: p.Settings.Batch}
+	w := &batch{p: p, held: make([][]*tube, n), hasTimer: make([]bool, n), resultsMax: p.Settings.Batch}
 	w.s = p.stream("tests", "tests", plan, p.Settings.Batch, w.arrive)
 	p.flushes = append(p.flushes, w.flush)
 	return w
@@ -67,18 +67,18 @@ func (w *batch) registered(tubes []*tube, op *drive.Op) {
 		w.p.registered(w.s, op, op.Samples[i].Test, faults[i])
 	}
 	for _, t := range tubes {
-		if !w.p.worthTesting(t) {
-			w.p.watch.never(t)
+		if !w.p.hasRegistration(t) {
+			w.p.watch.giveUpTube(t)
 			continue
 		}
 		t.held = w.p.d.Now()
 		w.held[carrier] = append(w.held[carrier], t)
 	}
 	w.send(carrier, w.p.Settings.Batch)
-	if len(w.held[carrier]) > 0 && !w.timed[carrier] {
-		w.timed[carrier] = true
+	if len(w.held[carrier]) > 0 && !w.hasTimer[carrier] {
+		w.hasTimer[carrier] = true
 		w.p.d.After(linger, func() {
-			w.timed[carrier] = false
+			w.hasTimer[carrier] = false
 			w.send(carrier, 1)
 		})
 	}
@@ -95,11 +95,10 @@ func faultsOf(op *drive.Op) map[int]string {
 	return out
 }
 
-// send uploads the held results in full requests, and the rest when there are
-// at least least.
-func (w *batch) send(carrier, least int) bool {
-	p, any := w.p, false
-	for len(w.held[carrier]) >= max(1, least) {
+// send uploads held results while at least minRows remain, and reports whether it sent any.
+func (w *batch) send(carrier, minRows int) bool {
+	p, sent := w.p, false
+	for len(w.held[carrier]) >= max(1, minRows) {
 		n := min(len(w.held[carrier]), w.resultsMax)
 		tubes := append([]*tube(nil), w.held[carrier][:n]...)
 		w.held[carrier] = append(w.held[carrier][:0], w.held[carrier][n:]...)
@@ -116,15 +115,15 @@ func (w *batch) send(carrier, least int) bool {
 				p.reported(w.s, t, op, faults[i])
 			}
 		})
-		any = true
+		sent = true
 	}
-	return any
+	return sent
 }
 
 func (w *batch) flush() bool {
-	any := false
+	flushed := false
 	for c := range w.held {
-		any = w.send(c, 1) || any
+		flushed = w.send(c, 1) || flushed
 	}
-	return any
+	return flushed
 }

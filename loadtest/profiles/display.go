@@ -11,11 +11,11 @@ import (
 
 // displays returns a stream of phones that refresh their codes.
 func (p *Profile) displays(plan schedule.Plan) *drive.Stream {
-	return p.asking("displays", plan, p.draw().Next)
+	return p.refreshStream("displays", plan, p.draw().Next)
 }
 
-// asking returns a stream of code refreshes for the people that person picks.
-func (p *Profile) asking(name string, plan schedule.Plan, person func() uint32) *drive.Stream {
+// refreshStream returns a stream of code refreshes for the people that person picks.
+func (p *Profile) refreshStream(name string, plan schedule.Plan, person func() uint32) *drive.Stream {
 	return p.stream(name, "displays", plan, 1, func(s *drive.Stream, at time.Duration) {
 		p.d.Go(s, p.phone(person()), at, func(op *drive.Op) { s.Units.Count(op) })
 	})
@@ -36,11 +36,11 @@ const (
 )
 
 type gate struct {
-	p     *Profile
-	draw  *population.Draw
-	line  [][]byte
-	next  int
-	early []func() // verifications that are due before the first token is there
+	p            *Profile
+	draw         *population.Draw
+	queuedTokens [][]byte
+	next         int
+	early        []func() // verifications that are due before the first token is there
 }
 
 // fill renews one token after the other for as long as there are arrivals.
@@ -52,20 +52,20 @@ func (v *gate) renew(n int) {
 	for range n {
 		op := v.p.phone(v.draw.Next())
 		op.WantToken = true
-		v.p.d.Ask(op, v.take)
+		v.p.d.Ask(op, v.addToken)
 	}
 	if v.p.d.Arriving() {
 		v.p.d.After(renewal/tokens*10, func() { v.renew(10) })
 	}
 }
 
-func (v *gate) take(op *drive.Op) {
+func (v *gate) addToken(op *drive.Op) {
 	if op.Outcome == drive.OK && len(op.Token) > 0 {
 		token := append([]byte(nil), op.Token...)
-		if len(v.line) < tokens {
-			v.line = append(v.line, token)
+		if len(v.queuedTokens) < tokens {
+			v.queuedTokens = append(v.queuedTokens, token)
 		} else {
-			v.line[v.next%tokens] = token
+			v.queuedTokens[v.next%tokens] = token
 			v.next++
 		}
 	}
@@ -77,7 +77,7 @@ func (v *gate) take(op *drive.Op) {
 }
 
 func (v *gate) arrive(s *drive.Stream, at time.Duration) {
-	if len(v.line) == 0 && v.p.d.Arriving() {
+	if len(v.queuedTokens) == 0 && v.p.d.Arriving() {
 		v.early = append(v.early, func() { v.check(s, at) })
 		return
 	}
@@ -85,39 +85,39 @@ func (v *gate) arrive(s *drive.Stream, at time.Duration) {
 }
 
 func (v *gate) check(s *drive.Stream, at time.Duration) {
-	if len(v.line) == 0 {
+	if len(v.queuedTokens) == 0 {
 		s.Units.Dropped++ // no phone had a token to show
 		return
 	}
 	op := v.p.d.Op(drive.Verify, v.p.carrier())
 	op.Device = v.p.device(op.Carrier)
-	op.Token = append(op.Token, v.line[v.p.rand.IntN(len(v.line))]...)
+	op.Token = append(op.Token, v.queuedTokens[v.p.rand.IntN(len(v.queuedTokens))]...)
 	v.p.d.Go(s, op, at, func(op *drive.Op) { s.Units.Count(op) })
 }
 
 // watcher measures how long tests take to become visible at the other carrier. It picks the tests at their intended
 // arrivals, before their outcome is known, because sampling acknowledged tests would omit those that the system delayed.
 type watcher struct {
-	p        *Profile
-	carriers int
-	every    float64 // watches a second; below 0: none
-	next     time.Duration
-	open     int
+	p         *Profile
+	carriers  int
+	perSecond float64 // watches a second; below 0: none
+	next      time.Duration
+	open      int
 }
 
 const (
-	watchesOpen = 2000                  // at once
-	watchDebt   = time.Second           // how far the sample may be behind what arrives
-	lookAgain   = 10 * time.Millisecond // minimum time between two polls
-	lookShare   = 5                     // also wait a fifth of the time so far, which bounds the overestimate
+	maxOpenWatches = 2000                  // at once
+	maxWatchLag    = time.Second           // how far the sample may be behind what arrives
+	pollMin        = 10 * time.Millisecond // minimum time between two polls
+	pollShare      = 5                     // also wait a fifth of the time so far, which bounds the overestimate
 )
 
 // picks reports whether to watch the test that arrives now.
 func (w *watcher) picks(at time.Duration) bool {
-	if w.every < 0 || at < max(w.next, w.p.Settings.Warm) {
+	if w.perSecond < 0 || at < max(w.next, w.p.Settings.Warm) {
 		return false
 	}
-	w.next = max(w.next+time.Duration(float64(time.Second)/w.every), at-watchDebt)
+	w.next = max(w.next+time.Duration(float64(time.Second)/w.perSecond), at-maxWatchLag)
 	w.p.Watched++
 	return true
 }
@@ -126,18 +126,18 @@ func (w *watcher) picks(at time.Duration) bool {
 // been acknowledged. Their time counts from when that result was due.
 func (w *watcher) begin(t *tube, carrier int) {
 	for _, test := range t.watched {
-		if w.p.Ledger.At(test).State != ledger.Acked || w.open >= watchesOpen {
+		if w.p.Ledger.At(test).State != ledger.Acked || w.open >= maxOpenWatches {
 			w.unseen(0) // also at the limit, which is reached only if tests do not become visible
 			continue
 		}
 		w.open++
-		w.look(test, (carrier+1)%w.carriers, t.due)
+		w.poll(test, (carrier+1)%w.carriers, t.due)
 	}
 	t.watched = nil
 }
 
-// never counts the watched tests of a tube without a result as unseen.
-func (w *watcher) never(t *tube) {
+// giveUpTube counts the watched tests of a tube without a result as unseen.
+func (w *watcher) giveUpTube(t *tube) {
 	for range t.watched {
 		w.unseen(0)
 	}
@@ -154,7 +154,7 @@ func (w *watcher) unseen(waited time.Duration) {
 	w.p.Visible.Record(max(waited, w.p.Settings.Unseen))
 }
 
-func (w *watcher) look(test uint32, carrier int, since time.Duration) {
+func (w *watcher) poll(test uint32, carrier int, since time.Duration) {
 	op := w.p.d.Op(drive.Display, carrier)
 	op.Person = w.p.Ledger.At(test).Person
 	w.p.d.Ask(op, func(op *drive.Op) {
@@ -169,7 +169,7 @@ func (w *watcher) look(test uint32, carrier int, since time.Duration) {
 		case waited > w.p.Settings.Unseen, w.p.d.Halted():
 			w.unseen(waited)
 		default:
-			w.p.d.After(max(lookAgain, waited/lookShare), func() { w.look(test, carrier, since) })
+			w.p.d.After(max(pollMin, waited/pollShare), func() { w.poll(test, carrier, since) })
 			return
 		}
 		w.open--

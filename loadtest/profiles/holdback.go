@@ -146,7 +146,7 @@ func (page *boothPage) upload(w *batch, at time.Duration) {
 			p.Ledger.At(sample.Test).State = ledger.Failed
 		}
 		for _, t := range tubes {
-			p.watch.never(t)
+			p.watch.giveUpTube(t)
 		}
 		page.spool(w, 1)
 		wait := p.runTime(p.boothWait(page.refusals))

@@ -111,7 +111,7 @@ func Build(s Settings, d *drive.Driver, carriers int, head ledger.Head) (*Profil
 		p.Ledger = ledger.New(head)
 		p.keys = 1
 	}
-	p.watch = watcher{p: p, carriers: carriers, every: s.Watches}
+	p.watch = watcher{p: p, carriers: carriers, perSecond: s.Watches}
 	return p, p.build()
 }
 
@@ -227,7 +227,7 @@ func (p *Profile) build() error {
 		p.Main = p.verify(steady)
 	case "day":
 		p.Main = p.scan(steady)
-		p.displays(schedule.Constant(p.second(2), steady.Duration()))
+		p.displays(schedule.Constant(p.secondRate(2), steady.Duration()))
 	case "surge":
 		p.surge()
 	case "midnight":
@@ -236,8 +236,8 @@ func (p *Profile) build() error {
 	return p.Main.Plan.Validate()
 }
 
-// second is the rate of the second stream.
-func (p *Profile) second(times float64) float64 {
+// secondRate returns the rate of the second stream, which defaults to a multiple of the main rate.
+func (p *Profile) secondRate(times float64) float64 {
 	if p.Settings.Displays > 0 {
 		return p.Settings.Displays
 	}
@@ -252,7 +252,7 @@ func (p *Profile) surge() {
 	hold, after := (d-climb)*2/5, (d-climb)*2/5
 	shape := func(top float64) schedule.Plan { return schedule.Surge(top/10, 10, before, climb, hold, after) }
 	p.Main = p.scan(shape(p.Settings.Rate))
-	p.displays(shape(p.second(2)))
+	p.displays(shape(p.secondRate(2)))
 	p.Cyc = Cycle{Climb: before, Hold: before + climb, Fall: before + climb + hold, End: before + climb + hold + after}
 }
 
@@ -267,9 +267,9 @@ func (p *Profile) midnight() {
 	walk := population.NewWalk(s.People.N, s.Draw, p.part, p.parts)
 	// Slightly more than the number of people, so that rounding omits no person.
 	wave := flat(0, (float64(walk.Share())+.001)/s.Wave.Seconds())
-	p.Main = p.asking("displays", wave, walk.Next)
+	p.Main = p.refreshStream("displays", wave, walk.Next)
 	p.Main.Times = p.even(wave) // Poisson arrivals would not give exactly one request for each person
-	p.asking("quiet", flat(s.Rate, 0), p.draw().Next)
+	p.refreshStream("quiet", flat(s.Rate, 0), p.draw().Next)
 }
 
 // stream makes a stream whose arrivals carry weight units each.
@@ -306,7 +306,7 @@ func Draw(people *population.People, draw, part uint64, skew, cold float64) *pop
 	return population.NewDraw(people, population.Mix(draw, part), skew, cold)
 }
 
-// Begin fixes the run's start, which the ledger's times count from.
+// Begin sets the run's start, from which the ledger's times count.
 func (p *Profile) Begin(start time.Time) {
 	if p.Ledger != nil {
 		p.Ledger.Head.Start = start
@@ -316,11 +316,11 @@ func (p *Profile) Begin(start time.Time) {
 // Flush sends the rows that were held back for a fuller request. The driver calls it after
 // the last arrival, and when all operations have ended.
 func (p *Profile) Flush() bool {
-	any := false
+	flushed := false
 	for _, f := range p.flushes {
-		any = f() || any
+		flushed = f() || flushed
 	}
-	return any
+	return flushed
 }
 
 // carrier draws a random carrier, weighted by the split.
@@ -352,7 +352,7 @@ func (p *Profile) key() uint64 {
 	return p.keys*max(1, p.Ledger.Head.Stride) + p.Ledger.Head.Part
 }
 
-// person returns the next person to test, until step advances: everybody once before anybody twice.
+// person returns the next person to test, until advancePerson: everybody once before anybody twice.
 //
 // The members of a positive tube stay suspected until they are tested singly, whatever later pools say. So they come
 // from a separate range, and no other run draws the same ones: their indexes advance with the clock, a hundred a second.
@@ -362,11 +362,10 @@ func (p *Profile) person(outcome uint8) uint32 {
 		i := uint64(h.Start.Unix())*100 + uint64(p.suspects)*max(1, h.Stride) + h.Part
 		return uint32(suspectsFrom + i%(uint64(population.Most)-suspectsFrom))
 	}
-	return uint32(p.turn() % uint64(p.Settings.People.N))
+	return uint32(p.testIndex() % uint64(p.Settings.People.N))
 }
 
-// step goes on to the next person.
-func (p *Profile) step(outcome uint8) {
+func (p *Profile) advancePerson(outcome uint8) {
 	if outcome == ledger.Positive {
 		p.suspects++
 	} else {
@@ -374,11 +373,11 @@ func (p *Profile) step(outcome uint8) {
 	}
 }
 
-// turn counts the tests of the population, those of all generators.
-func (p *Profile) turn() uint64 { return uint64(p.persons)*p.parts + p.part }
+// testIndex returns the position of the next test among the tests of all generators.
+func (p *Profile) testIndex() uint64 { return uint64(p.persons)*p.parts + p.part }
 
-// around reports whether everybody has been tested once, so that people repeat.
-func (p *Profile) around() bool { return p.turn() >= uint64(p.Settings.People.N) }
+// hasWrapped reports whether everybody has been tested once, so that people repeat.
+func (p *Profile) hasWrapped() bool { return p.testIndex() >= uint64(p.Settings.People.N) }
 
 // suspectsFrom is the first index of people in positive tubes; a population
 // ends before it.

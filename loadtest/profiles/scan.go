@@ -18,7 +18,7 @@ type tube struct {
 	pool    uint8
 	outcome uint8
 	tests   []uint32      // indexes in the ledger
-	watched []uint32      // of them, whose visibility is timed
+	watched []uint32      // the tests whose visibility is timed
 	open    int           // registrations that have not ended
 	closed  bool          // no more swabs go in
 	held    time.Duration // since when its result has waited for a fuller batch
@@ -44,7 +44,7 @@ func (p *Profile) swab(t *tube, at time.Duration) (s drive.Sample, ok bool) {
 		t.closed = true
 		return s, false
 	}
-	p.step(t.outcome)
+	p.advancePerson(t.outcome)
 	e := ledger.Entry{
 		Person:  who,
 		Tube:    t.ordinal,
@@ -65,7 +65,7 @@ func (p *Profile) swab(t *tube, at time.Duration) (s drive.Sample, ok bool) {
 
 // holds reports whether a person is in the tube. That is impossible until everybody has been swabbed once.
 func (p *Profile) holds(t *tube, who uint32) bool {
-	return p.around() && slices.ContainsFunc(t.tests, func(i uint32) bool { return p.Ledger.At(i).Person == who })
+	return p.hasWrapped() && slices.ContainsFunc(t.tests, func(i uint32) bool { return p.Ledger.At(i).Person == who })
 }
 
 // scan models booths at work: a registration at each arrival, and a result whenever a tube
@@ -111,7 +111,7 @@ func (w *scan) swab(t *tube, carrier int, at time.Duration) (*tube, drive.Sample
 			return t, sample
 		}
 		t.due = max(at, 0) // until now, the tube was waiting for another person
-		w.settle(t)
+		w.reportIfReady(t)
 	}
 	t = w.p.newTube(carrier)
 	sample, _ := w.p.swab(t, at) // an empty tube takes anybody
@@ -121,18 +121,18 @@ func (w *scan) swab(t *tube, carrier int, at time.Duration) (*tube, drive.Sample
 func (w *scan) registered(t *tube, op *drive.Op) {
 	w.p.registered(w.s, op, op.Samples[0].Test, "")
 	t.open--
-	w.settle(t)
+	w.reportIfReady(t)
 }
 
-// settle uploads the tube's result once the tube is closed and its registrations have ended.
+// reportIfReady uploads the tube's result once the tube is closed and its registrations have ended.
 // The result is due at that moment, so any wait of the lab counts against the system.
-func (w *scan) settle(t *tube) {
+func (w *scan) reportIfReady(t *tube) {
 	if !t.closed || t.open > 0 {
 		return
 	}
 	p := w.p
-	if !p.worthTesting(t) {
-		p.watch.never(t)
+	if !p.hasRegistration(t) {
+		p.watch.giveUpTube(t)
 		return
 	}
 	now := p.d.Now()
@@ -146,18 +146,18 @@ func (w *scan) settle(t *tube) {
 
 // flush closes the tubes that never filled.
 func (w *scan) flush() bool {
-	any := false
+	flushed := false
 	for _, booths := range w.booths {
 		for i, t := range booths {
 			if t != nil {
 				booths[i] = nil
-				t.closed, any = true, true
+				t.closed, flushed = true, true
 				t.due = w.p.d.Now() // until now, the tube was waiting for more swabs
-				w.settle(t)
+				w.reportIfReady(t)
 			}
 		}
 	}
-	return any
+	return flushed
 }
 
 // registered records the outcome of a test's registration. fault is its row's error code, if
@@ -182,8 +182,8 @@ func (p *Profile) registered(s *drive.Stream, op *drive.Op, test uint32, fault s
 	}
 }
 
-// worthTesting reports whether any registration in the tube was acknowledged.
-func (p *Profile) worthTesting(t *tube) bool {
+// hasRegistration reports whether any registration in the tube was acknowledged.
+func (p *Profile) hasRegistration(t *tube) bool {
 	for _, i := range t.tests {
 		if p.Ledger.At(i).State == ledger.Registered {
 			return true

@@ -16,12 +16,12 @@ import (
 func (t *Target) judge(op *drive.Op) {
 	c := &op.Call
 	if c.Err != nil {
-		op.Outcome, op.Code = transport(c)
+		op.Outcome, op.Code = transportOutcome(c)
 		return
 	}
 	op.RetryAfter = c.RetryAfter
 	if c.Status/100 != 2 {
-		op.Outcome, op.Code = refusal(c)
+		op.Outcome, op.Code = refusalOutcome(c)
 		op.View = drive.View{} // a person or a tube that is not there
 		return
 	}
@@ -45,7 +45,7 @@ func (t *Target) judge(op *drive.Op) {
 	}
 }
 
-func transport(c *client.Call) (drive.Outcome, string) {
+func transportOutcome(c *client.Call) (drive.Outcome, string) {
 	switch {
 	case errors.Is(c.Err, client.ErrQueueFull):
 		return drive.Dropped, "generator_queue_full"
@@ -61,7 +61,7 @@ func transport(c *client.Call) (drive.Outcome, string) {
 	return drive.Unknown, "connection_lost"
 }
 
-func refusal(c *client.Call) (drive.Outcome, string) {
+func refusalOutcome(c *client.Call) (drive.Outcome, string) {
 	code := string(unquote(field(c.Answer, "code")))
 	if code == "" {
 		code = "http_" + strconv.Itoa(c.Status)
@@ -123,7 +123,7 @@ func (t *Target) readRows(op *drive.Op, want int) {
 	}
 }
 
-// readCode reads what a phone shows.
+// readCode extracts the newest test and the data's freshness from a code.
 func readCode(a []byte) drive.View {
 	n := field(a, "nucleic")
 	data := field(a, "data")
@@ -135,7 +135,7 @@ func readCode(a []byte) drive.View {
 	if len(n) == 0 || n[0] != '{' {
 		return v
 	}
-	v.Status = word(unquote(field(n, "status")))
+	v.Status = internStatus(unquote(field(n, "status")))
 	at, err := time.Parse(time.RFC3339, string(unquote(field(n, "sampled_at"))))
 	if err == nil && !at.IsZero() {
 		v.Found, v.Sampled = true, at.UnixMilli()
@@ -143,8 +143,8 @@ func readCode(a []byte) drive.View {
 	return v
 }
 
-// word interns the common statuses, which saves an allocation for each of millions of answers.
-func word(p []byte) string {
+// internStatus interns the common statuses, which saves an allocation for each of millions of answers.
+func internStatus(p []byte) string {
 	switch string(p) {
 	case "negative":
 		return "negative"
@@ -193,25 +193,25 @@ func field(a []byte, name string) []byte {
 			rest = rest[end:]
 			continue
 		}
-		v := skip(rest[end+1:])
+		v := skipSpace(rest[end+1:])
 		if len(v) == 0 || v[0] != ':' {
 			rest = rest[end:]
 			continue
 		}
-		v = skip(v[1:])
-		return v[:extent(v)]
+		v = skipSpace(v[1:])
+		return v[:valueLen(v)]
 	}
 }
 
-func skip(p []byte) []byte { return bytes.TrimLeft(p, " \t\r\n") }
+func skipSpace(p []byte) []byte { return bytes.TrimLeft(p, " \t\r\n") }
 
-// extent is how long the value at the front of p is.
-func extent(p []byte) int {
+// valueLen returns the length of the JSON value at the start of p.
+func valueLen(p []byte) int {
 	depth := 0
 	for i := 0; i < len(p); i++ {
 		switch p[i] {
 		case '"':
-			i += quoted(p[i:])
+			i += closingQuote(p[i:])
 			if depth == 0 {
 				return min(i+1, len(p))
 			}
@@ -233,8 +233,8 @@ func extent(p []byte) int {
 	return len(p)
 }
 
-// quoted is the index of the quote that ends the string at the front of p.
-func quoted(p []byte) int {
+// closingQuote is the index of the quote that ends the string at the front of p.
+func closingQuote(p []byte) int {
 	for i := 1; i < len(p); i++ {
 		switch p[i] {
 		case '\\':

@@ -21,8 +21,8 @@ type device struct {
 	unconfirmed []byte // ORIGIN:LAST of the booth's latest receipt, escaped for a query
 }
 
-// Prepare signs in so many devices of a role, and opens the connections that they will use, so
-// that a run measures neither. Phones are not counted: their sessions are in the province.
+// Prepare signs in the devices of a role and opens their connections, so that a run measures neither. Phones are not
+// counted, because the province stores their sessions.
 func (t *Target) Prepare(ctx context.Context, role access.Role, devices int) (err error) {
 	if t.credentials, err = openCredentials(t.cfg.Endpoints, t.cfg.Carriers[0]); err != nil {
 		return err
@@ -67,7 +67,7 @@ func (t *Target) connectAll(ctx context.Context, sides ...side) error {
 		}
 		for carrier, group := range t.groups[s] {
 			if err := t.connect(ctx, group, perNode); err != nil {
-				return fmt.Errorf("cannot connect to %s of %s: %w", asked[s], t.cfg.Carriers[carrier], err)
+				return fmt.Errorf("cannot connect to %s of %s: %w", subsystemOf[s], t.cfg.Carriers[carrier], err)
 			}
 		}
 	}
@@ -152,7 +152,7 @@ func (t *Target) startFromPage(op *drive.Op) {
 	t.sendFromPage(sideOfTry(op), op.Carrier, c)
 }
 
-// noteAnswer does what a page does with a good answer.
+// noteAnswer keeps what a page would keep from a successful answer.
 func (t *Target) noteAnswer(op *drive.Op) {
 	if op.Kind.Write() {
 		t.confirmSwabs(op)
@@ -176,8 +176,8 @@ func (t *Target) sendFromPage(to side, carrier int, c *client.Call) {
 	t.loop.Start(t.groups[to][carrier], c)
 }
 
-// sendBeside sends a request that the page's user does not wait for. It is not timed or repeated.
-func (t *Target) sendBeside(op *drive.Op, to side, c client.Call) {
+// sendInBackground sends a request that the page's user does not wait for. It is not timed or repeated.
+func (t *Target) sendInBackground(op *drive.Op, to side, c client.Call) {
 	c.Home, c.Post, c.Type = op.Device, c.Body != nil, "application/json"
 	t.sendFromPage(to, op.Carrier, &c)
 }

@@ -31,7 +31,7 @@ func (t *Target) writeSignIn(op *drive.Op) {
 func (t *Target) writeOpening(op *drive.Op) {
 	c := &op.Call
 	if op.Tries == 1 && t.proxied { // a proxy answers for the page from its cache, so a run without a proxy leaves the page out
-		t.sendBeside(op, phones, client.Call{Path: []byte("/")})
+		t.sendInBackground(op, phones, client.Call{Path: []byte("/")})
 	}
 	document := t.document(op.Person)
 	p := t.person(op.Person)

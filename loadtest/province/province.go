@@ -26,7 +26,6 @@ import (
 // Format is how batches are written on the wire.
 type Format string
 
-// The formats.
 const (
 	NDJSON Format = "ndjson" // a line of JSON for each row
 	Binary Format = "binary" // length-prefixed facts of the contract
@@ -57,16 +56,16 @@ type Config struct {
 
 // Target is a province under load.
 type Target struct {
-	cfg     Config
-	loop    *client.Loop
-	groups  [sides][]*client.Group // by side, then carrier
-	start   time.Time              // of the run's clock
-	shift   time.Duration          // from the loop's clock to the run's
-	run     uint64                 // a digest of the run's name
-	known   map[uint32]identity.Person
-	done    func(*drive.Op)
-	suffix  string // query of writes
-	scratch []byte
+	cfg        Config
+	loop       *client.Loop
+	groups     [sides][]*client.Group // by side, then carrier
+	start      time.Time              // of the run's clock
+	shift      time.Duration          // from the loop's clock to the run's
+	run        uint64                 // a digest of the run's name
+	pseudonyms map[uint32]identity.Person
+	done       func(*drive.Op)
+	suffix     string // query of writes
+	scratch    []byte
 
 	credentials *credentials      // set by Prepare
 	devices     []device          // by Op.Device, less 1
@@ -95,8 +94,8 @@ const (
 	sides
 )
 
-// asked is the subsystem that each side asks.
-var asked = [sides]string{booths: "nucleic", labs: "nucleic", phones: "display", displays: "display"}
+// subsystemOf holds the subsystem that each side sends to.
+var subsystemOf = [sides]string{booths: "nucleic", labs: "nucleic", phones: "display", displays: "display"}
 
 // roles holds the role of each side's access token.
 var roles = [sides]access.Role{booths: access.Booth, labs: access.Lab, phones: access.Citizen}
@@ -122,12 +121,12 @@ func sideOfTry(op *drive.Op) side {
 
 // Nodes returns how many nodes the clients of these kinds of operation connect to. A node that two sides use counts twice.
 func (e *Endpoints) Nodes(carriers []string, kinds ...drive.Kind) (n int) {
-	var met [sides]bool
+	var counted [sides]bool
 	for _, k := range kinds {
-		if s := sideOf(k); !met[s] {
-			met[s] = true
+		if s := sideOf(k); !counted[s] {
+			counted[s] = true
 			for _, c := range carriers {
-				n += len(e.Carriers[c][asked[s]])
+				n += len(e.Carriers[c][subsystemOf[s]])
 				if s == phones {
 					n += len(e.Carriers[c][CodeServer])
 				}
@@ -137,7 +136,7 @@ func (e *Endpoints) Nodes(carriers []string, kinds ...drive.Kind) (n int) {
 	return n
 }
 
-// Open connects to nothing yet: connections are made as they are needed.
+// Open returns a target. It opens connections only when they are needed.
 func Open(cfg Config) (*Target, error) {
 	loop, err := client.Open(cfg.Client)
 	if err != nil {
@@ -145,7 +144,7 @@ func Open(cfg Config) (*Target, error) {
 	}
 	name := fnv.New64a()
 	_, _ = name.Write([]byte(cfg.Run))
-	t := &Target{cfg: cfg, loop: loop, run: name.Sum64(), known: map[uint32]identity.Person{}, requests: map[string]*int64{}, opened: peopleSet{}}
+	t := &Target{cfg: cfg, loop: loop, run: name.Sum64(), pseudonyms: map[uint32]identity.Person{}, requests: map[string]*int64{}, opened: peopleSet{}}
 	if cfg.Client.TLS == nil {
 		t.cfg.Scheme = "http"
 	}
@@ -160,7 +159,7 @@ func Open(cfg Config) (*Target, error) {
 		}
 		t.suffix = "?ack=replicated&wait=" + wait.String()
 	}
-	for s, name := range asked {
+	for s, name := range subsystemOf {
 		for i, c := range cfg.Carriers {
 			g, err := t.group(side(s), i)
 			if err != nil {
@@ -176,14 +175,14 @@ func Open(cfg Config) (*Target, error) {
 func (t *Target) group(s side, carrier int) (*client.Group, error) {
 	processes := t.cfg.Endpoints.Carriers[t.cfg.Carriers[carrier]]
 	hasCodeServers := t.cfg.CodeServers && len(processes[CodeServer]) > 0
-	urls := processes[asked[s]]
+	urls := processes[subsystemOf[s]]
 	switch {
 	case s == phones && hasCodeServers:
 		urls = processes[CodeServer]
 	case s == displays && !hasCodeServers:
 		return t.groups[phones][carrier], nil
 	}
-	if asked[s] == "display" && t.cfg.Pages {
+	if subsystemOf[s] == "display" && t.cfg.Pages {
 		urls, t.proxied = proxyOrigins(urls)
 	}
 	return t.loop.Group(withScheme(t.cfg.Scheme, urls))
@@ -200,10 +199,9 @@ func withScheme(scheme string, urls []string) (out []string) {
 	return out
 }
 
-// Begin fixes the run's clock.
+// Begin sets the start of the run's clock.
 func (t *Target) Begin(start time.Time) { t.start, t.shift = start, t.loop.Since(start) }
 
-// Carriers returns the number of carriers.
 func (t *Target) Carriers() int { return len(t.cfg.Carriers) }
 
 // Nodes is how many nodes a carrier has for the kind.
@@ -212,7 +210,6 @@ func (t *Target) Nodes(carrier int, k drive.Kind) int { return t.groups[sideOf(k
 // Close ends the open operations, and reports each to the done function of the last Poll.
 func (t *Target) Close() error { return t.loop.Close() }
 
-// Start sends the operation.
 func (t *Target) Start(op *drive.Op) {
 	c := &op.Call
 	c.Tag = op
@@ -221,7 +218,7 @@ func (t *Target) Start(op *drive.Op) {
 		return
 	}
 	if op.Kind == drive.Display && t.cfg.Hasher == nil {
-		if _, ok := t.known[op.Person]; !ok {
+		if _, ok := t.pseudonyms[op.Person]; !ok {
 			t.resolve(op)
 			return
 		}
@@ -292,7 +289,7 @@ func (t *Target) person(i uint32) identity.Person {
 	if t.cfg.Hasher != nil {
 		return t.cfg.Hasher.Person(t.document(i))
 	}
-	return t.known[i]
+	return t.pseudonyms[i]
 }
 
 // resolve asks the province for a person's pseudonym before the operation itself is sent.
@@ -317,7 +314,7 @@ func (t *Target) resolved(op *drive.Op) bool {
 	if err != nil {
 		return false
 	}
-	t.known[op.Person] = p
+	t.pseudonyms[op.Person] = p
 	t.write(op)
 	t.loop.Start(t.groups[sideOfTry(op)][op.Carrier], c)
 	return true
@@ -334,8 +331,8 @@ func (t *Target) ended(c *client.Call) {
 	if !awaited {
 		return
 	}
-	asking := string(c.Path) == resolvePath
-	if asking && t.resolved(op) {
+	isResolve := string(c.Path) == resolvePath
+	if isResolve && t.resolved(op) {
 		return
 	}
 	if c.Sent {
@@ -346,7 +343,7 @@ func (t *Target) ended(c *client.Call) {
 	}
 	op.Ended, op.Sent = c.EndedAt-t.shift, c.Sent
 	t.judge(op)
-	if asking && op.Outcome == drive.OK {
+	if isResolve && op.Outcome == drive.OK {
 		op.Outcome, op.Code = drive.Rejected, "no_person"
 	}
 	if servedPage := op.Device > 0 && op.Outcome == drive.OK; servedPage {

@@ -13,11 +13,11 @@ import (
 // kind identifies one kind of operation in one stream, for comparing two results.
 type kind struct {
 	stream, name string
-	lonely       bool // no other stream has operations of this kind
+	isUnique     bool // no other stream has operations of this kind
 }
 
-// bothHave lists the kinds that were answered in both groups, so that only like is compared with like.
-func bothHave(a, b []*Result) []kind {
+// commonKinds lists the kinds that were answered in both groups, so that only like is compared with like.
+func commonKinds(a, b []*Result) []kind {
 	ofB := kinds(b)
 	var out []kind
 	for _, k := range kinds(a) {
@@ -27,7 +27,7 @@ func bothHave(a, b []*Result) []kind {
 	}
 	for i := range out {
 		same := func(k kind) bool { return k.name == out[i].name && k.stream != out[i].stream }
-		out[i].lonely = !slices.ContainsFunc(out, same)
+		out[i].isUnique = !slices.ContainsFunc(out, same)
 	}
 	return out
 }
@@ -51,7 +51,7 @@ func kinds(rs []*Result) []kind {
 
 // String names the kind, and its stream if the kind alone is ambiguous.
 func (k kind) String() string {
-	if k.lonely {
+	if k.isUnique {
 		return k.name
 	}
 	return k.stream + " " + k.name
@@ -102,9 +102,9 @@ func (k kind) figures() []figure {
 	return out
 }
 
-// oneSided returns warnings about kinds that only one group has, and about headline figures
+// oneSidedNotes returns warnings about kinds that only one group has, and about headline figures
 // of different kinds, which a reader must not compare.
-func oneSided(a, b []*Result) []string {
+func oneSidedNotes(a, b []*Result) []string {
 	var out []string
 	ofA, ofB := kinds(a), kinds(b)
 	for _, k := range slices.Concat(ofA, ofB) {
@@ -113,7 +113,7 @@ func oneSided(a, b []*Result) []string {
 		}
 	}
 	headline := func(r *Result) string { return r.ResponseKind }
-	if p, q := each(a, headline), each(b, headline); p != q {
+	if p, q := joinDistinct(a, headline), joinDistinct(b, headline); p != q {
 		out = append(out, fmt.Sprintf("the reports' own headlines are of %s and of %s: they are not to be compared, the rows here are", orNothing(p), orNothing(q)))
 	}
 	return out
@@ -144,26 +144,26 @@ const unrecorded = "not recorded"
 
 // settings returns a group's value of a setting, or all its values if the runs differ.
 func settings(rs []*Result, name string) string {
-	return each(rs, func(r *Result) string { return setting(r, name) })
+	return joinDistinct(rs, func(r *Result) string { return setting(r, name) })
 }
 
-// each joins the distinct values that the runs of a group have.
-func each(rs []*Result, of func(*Result) string) string {
+// joinDistinct joins the distinct values that the runs of a group have.
+func joinDistinct(rs []*Result, of func(*Result) string) string {
 	var out []string
 	for _, r := range rs {
-		out = addNew(out, []string{of(r)})
+		out = appendUnique(out, []string{of(r)})
 	}
 	slices.Sort(out)
 	return strings.Join(out, " or ")
 }
 
-// compared lists the settings that affect the measurements. It omits the draw, which differs
+// comparedSettings lists the settings that affect the measurements. It omits the draw, which differs
 // in each run so that caches are not warm from the previous run.
-var compared = strings.Fields(`rate closed displays_per_s plan poisson duration_s warm_s people split pools booths batch positive
+var comparedSettings = strings.Fields(`rate closed displays_per_s plan poisson duration_s warm_s people split pools booths batch positive
 	zipf cold roam wave_s watches_per_s ack format ledger shared quantum_ms gather_ms spread connections_per_node workers
 	timeout_s patience_s tries hold_back`)
 
-// differences says what makes the two sides hard to compare.
+// differences lists the differences in setup that make the two groups hard to compare.
 func differences(a, b []*Result) []string {
 	out := []string{}
 	note := func(what, p, q string) {
@@ -173,7 +173,7 @@ func differences(a, b []*Result) []string {
 	}
 	about := func(what string, of func(*Result) any) {
 		text := func(r *Result) string { return fmt.Sprint(of(r)) }
-		note(what, each(a, text), each(b, text))
+		note(what, joinDistinct(a, text), joinDistinct(b, text))
 	}
 	about("profile", func(r *Result) any { return r.Profile })
 	about("target", func(r *Result) any { return r.Target })
@@ -181,7 +181,7 @@ func differences(a, b []*Result) []string {
 	about("carriers", func(r *Result) any { return strings.Join(r.Carriers, ",") })
 	about("generators", func(r *Result) any { return max(1, r.Parts) })
 	var unknown []string
-	for _, name := range comparedIn(a, b) {
+	for _, name := range settingsToCompare(a, b) {
 		p, q := settings(a, name), settings(b, name)
 		if p != q && (p == unrecorded || q == unrecorded) {
 			unknown = append(unknown, name)
@@ -198,12 +198,12 @@ func differences(a, b []*Result) []string {
 	return out
 }
 
-// comparedIn adds the seed if the runs only read: they request people who were loaded
+// settingsToCompare adds the seed if the runs only read: they request people who were loaded
 // earlier, and another seed's people may not have been loaded.
-func comparedIn(a, b []*Result) []string {
+func settingsToCompare(a, b []*Result) []string {
 	writes := func(r *Result) bool { return r.Settings["ledger"] == true }
 	if slices.ContainsFunc(slices.Concat(a, b), writes) {
-		return compared
+		return comparedSettings
 	}
-	return append([]string{"seed"}, compared...)
+	return append([]string{"seed"}, comparedSettings...)
 }

@@ -51,10 +51,10 @@ type chart struct {
 func (c *chart) known(p point) bool { return !math.IsNaN(p.y) && (!c.log || p.y > 0) }
 
 const (
-	width, height      = 720.0, 220.0
-	left, right        = 64.0, 12.0
-	top, bottom        = 20.0, 28.0
-	plotWide, plotHigh = width - left - right, height - top - bottom
+	width, height         = 720.0, 220.0
+	left, right           = 64.0, 12.0
+	top, bottom           = 20.0, 28.0
+	plotWidth, plotHeight = width - left - right, height - top - bottom
 )
 
 // tail turns a histogram into the line of its upper percentiles.
@@ -66,11 +66,11 @@ func tail(name string, h *hist.Hist) line {
 		l.points = append(l.points, point{1 / (1 - min(below/n, 1-1/n+1e-12)), hist.Millis(p.To)})
 		below += float64(p.Count)
 	}
-	return thin(l)
+	return downsample(l)
 }
 
-// thin keeps a line to as many points as can be seen.
-func thin(l line) line {
+// downsample reduces a line to the number of points that a chart can show.
+func downsample(l line) line {
 	const most = 600
 	if len(l.points) <= most {
 		return l
@@ -116,8 +116,8 @@ func (c *chart) spans() (x, y span, ok bool) {
 	return x, y, true
 }
 
-// place returns a value's position in a span, from 0 to 1.
-func place(v float64, s span, log bool) float64 {
+// position returns a value's position in a span, from 0 to 1.
+func position(v float64, s span, log bool) float64 {
 	if log {
 		return math.Log(v/s.from) / math.Log(s.to/s.from)
 	}
@@ -146,9 +146,9 @@ func (c *chart) body() string {
 		return ""
 	}
 	var b strings.Builder
-	c.shade(&b, x)
-	c.levels(&b, y)
-	c.marks(&b, x)
+	c.drawShades(&b, x)
+	c.drawYAxis(&b, y)
+	c.drawXAxis(&b, x)
 	for i, l := range c.lines {
 		fmt.Fprintf(&b, `<path class="%s" d="`, l.classAt(i))
 		drawing := false
@@ -157,7 +157,7 @@ func (c *chart) body() string {
 				drawing = false
 				continue
 			}
-			at := fmt.Sprintf("%.1f,%.1f", left+plotWide*place(p.x, x, c.tail), top+plotHigh*(1-place(p.y, y, c.log)))
+			at := fmt.Sprintf("%.1f,%.1f", left+plotWidth*position(p.x, x, c.tail), top+plotHeight*(1-position(p.y, y, c.log)))
 			if !drawing {
 				b.WriteString("M" + at) // with the line to itself, a point between two gaps is a dot
 			}
@@ -169,9 +169,9 @@ func (c *chart) body() string {
 	return b.String()
 }
 
-// shade draws the shades and the remarks. A shade has no label if an earlier label is in the way.
-func (c *chart) shade(b *strings.Builder, x span) {
-	at := func(v float64) float64 { return left + plotWide*min(max(place(v, x, false), 0), 1) }
+// drawShades draws the shades and the remarks. A shade has no label if an earlier label is in the way.
+func (c *chart) drawShades(b *strings.Builder, x span) {
+	at := func(v float64) float64 { return left + plotWidth*min(max(position(v, x, false), 0), 1) }
 	var labels strings.Builder
 	free := 0.0
 	for _, s := range c.shades {
@@ -179,33 +179,33 @@ func (c *chart) shade(b *strings.Builder, x span) {
 		if s.Light {
 			class = "undo"
 		}
-		fmt.Fprintf(b, `<rect x="%.1f" y="0" width="%.1f" height="%v" class="%s"><title>%s</title></rect>`, at(s.From), max(1, at(s.To)-at(s.From)), top+plotHigh, class, label)
-		wide := labelLetter * float64(len(s.Label))
+		fmt.Fprintf(b, `<rect x="%.1f" y="0" width="%.1f" height="%v" class="%s"><title>%s</title></rect>`, at(s.From), max(1, at(s.To)-at(s.From)), top+plotHeight, class, label)
+		wide := labelCharWidth * float64(len(s.Label))
 		if from := min(at(s.From)+4, width-wide); !s.Light && from >= free {
 			fmt.Fprintf(&labels, `<text x="%.1f" y="13" class="label">%s</text>`, from, label)
 			free = from + wide
 		}
 	}
 	for _, r := range c.remarks {
-		fmt.Fprintf(&labels, `<line class="grid" x1="%.1f" x2="%.1[1]f" y1="0" y2="%v"/><text x="%.1f" y="13">%s</text>`, at(r.At), top+plotHigh, at(r.At)+4, html.EscapeString(r.Text))
+		fmt.Fprintf(&labels, `<line class="grid" x1="%.1f" x2="%.1[1]f" y1="0" y2="%v"/><text x="%.1f" y="13">%s</text>`, at(r.At), top+plotHeight, at(r.At)+4, html.EscapeString(r.Text))
 	}
 	b.WriteString(labels.String())
 }
 
-// labelLetter is about as wide as a letter of a shade's label.
-const labelLetter = 6.0
+// labelCharWidth is the approximate width of a character in a shade's label.
+const labelCharWidth = 6.0
 
-// levels draws the horizontal grid lines, each with its value.
-func (c *chart) levels(b *strings.Builder, y span) {
+// drawYAxis draws the horizontal grid lines, each with its value.
+func (c *chart) drawYAxis(b *strings.Builder, y span) {
 	marks := ticks(y, c.log, c.whole)
 	for i, name := range labels(marks, c.log) {
-		at := top + plotHigh*(1-place(marks[i], y, c.log))
+		at := top + plotHeight*(1-position(marks[i], y, c.log))
 		fmt.Fprintf(b, `<line class="grid" x1="%v" x2="%v" y1="%.1f" y2="%.1f"/><text x="%v" y="%.1f" text-anchor="end">%s</text>`,
 			left, width-right, at, at, left-6, at+4, name)
 	}
 }
 
-func (c *chart) marks(b *strings.Builder, x span) {
+func (c *chart) drawXAxis(b *strings.Builder, x span) {
 	marks := ticks(x, c.tail, c.unit == "s") // ticks for seconds are integers
 	for i, name := range labels(marks, c.tail) {
 		switch {
@@ -214,30 +214,30 @@ func (c *chart) marks(b *strings.Builder, x span) {
 		case c.unit != "":
 			name += " " + c.unit
 		}
-		foot(b, place(marks[i], x, c.tail), name)
+		drawXLabel(b, position(marks[i], x, c.tail), name)
 	}
 }
 
-// foot writes a label under the chart; at is 0 at its left end and 1 at its right. A label
+// drawXLabel writes a label under the chart; at is 0 at its left end and 1 at its right. A label
 // that would overflow the picture is aligned with its edge.
-func foot(b *strings.Builder, at float64, text string) {
-	x, anchor := left+plotWide*at, "middle"
-	if half := letter * float64(len(text)) / 2; x+half > width {
+func drawXLabel(b *strings.Builder, at float64, text string) {
+	x, anchor := left+plotWidth*at, "middle"
+	if half := digitWidth * float64(len(text)) / 2; x+half > width {
 		x, anchor = width, "end"
 	}
 	fmt.Fprintf(b, `<text x="%.1f" y="%v" text-anchor="%s">%s</text>`, x, height-8, anchor, text)
 }
 
-// letter is about as wide as a digit of a label.
-const letter = 7.0
+// digitWidth is the approximate width of a digit in an axis label.
+const digitWidth = 7.0
 
-// percentile writes 1/(1-q) as people say it: 100 is 99%.
+// percentile formats 1/(1-q) as a percentage: 100 gives 99%.
 func percentile(v float64) string {
 	return fmt.Sprintf("%.10g%%", math.Round((100-100/v)*1e6)/1e6)
 }
 
-// fewTicks is the fewest ticks that make an axis readable.
-const fewTicks = 3
+// minTicks is the fewest ticks that make an axis readable.
+const minTicks = 3
 
 // ticks are the round values inside a span.
 func ticks(s span, log, whole bool) []float64 {
@@ -273,7 +273,7 @@ func logTicks(s span) []float64 {
 				}
 			}
 		}
-		if len(out) >= fewTicks {
+		if len(out) >= minTicks {
 			return out
 		}
 	}

@@ -59,7 +59,7 @@ func TestAxesCanBeRead(t *testing.T) {
 func TestNoLabelIsClipped(t *testing.T) {
 	for at, want := range map[float64]string{.5: `text-anchor="middle"`, .995: `x="720.0" y="212" text-anchor="end"`, 1: `x="720.0" y="212" text-anchor="end"`} {
 		var b strings.Builder
-		if foot(&b, at, "10,000 ms"); !strings.Contains(b.String(), want) {
+		if drawXLabel(&b, at, "10,000 ms"); !strings.Contains(b.String(), want) {
 			t.Errorf("at %v: %s, want %s", at, b.String(), want)
 		}
 	}

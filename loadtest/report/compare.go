@@ -34,17 +34,17 @@ type Row struct {
 
 // figure defines how to compute a row.
 type figure struct {
-	what    string
-	of      func(*Result) float64
-	seconds func(*Result) []float64 // nil: it has no per-second values
-	moves   []string                // settings that change it regardless of the system
+	what      string
+	of        func(*Result) float64
+	seconds   func(*Result) []float64 // nil: it has no per-second values
+	dependsOn []string                // settings that change it regardless of the system
 }
 
-// costMoves lists the settings that change how often a process is woken for one operation.
-var costMoves = []string{"rate", "plan", "displays_per_s", "quantum_ms", "gather_ms"}
+// cpuSettings lists the settings that change how often a process is woken for one operation.
+var cpuSettings = []string{"rate", "plan", "displays_per_s", "quantum_ms", "gather_ms"}
 
-// diskMoves lists the settings that change how much data is compacted, and how often, before a run ends.
-var diskMoves = []string{"rate", "plan", "duration_s"}
+// diskSettings lists the settings that change how much data is compacted, and how often, before a run ends.
+var diskSettings = []string{"rate", "plan", "duration_s"}
 
 // figures returns the rows for two groups. Each percentile row covers one kind of operation,
 // because the headline uses the slowest kind, which may differ between runs.
@@ -56,52 +56,52 @@ func figures(a, b []*Result) []figure {
 				return perSecond(r.Main(), func(s drive.Second) float64 { return s.Done })
 			}},
 	}
-	for _, k := range bothHave(a, b) {
+	for _, k := range commonKinds(a, b) {
 		out = append(out, k.figures()...)
 	}
 	return append(out,
 		figure{what: "visible p50 ms", of: func(r *Result) float64 { return p50.of(r.VisibleMS) }},
 		figure{what: "visible p99 ms", of: func(r *Result) float64 { return p99.of(r.VisibleMS) }},
-		figure{what: "CPU µs per op", of: func(r *Result) float64 { return r.CPUPerOp }, moves: costMoves},
-		figure{what: "bytes written per op", of: func(r *Result) float64 { return r.DiskPerOp }, moves: diskMoves},
+		figure{what: "CPU µs per op", of: func(r *Result) float64 { return r.CPUPerOp }, dependsOn: cpuSettings},
+		figure{what: "bytes written per op", of: func(r *Result) float64 { return r.DiskPerOp }, dependsOn: diskSettings},
 		figure{what: "failed, unknown, dropped", of: func(r *Result) float64 { return float64(r.Failed + r.Unknown + r.Dropped) }},
-		figure{what: "lost, wrong, repeated", of: ledgered})
+		figure{what: "lost, wrong, repeated", of: ledgerErrors})
 }
 
 // Compare puts the medians of two groups side by side.
 func Compare(nameA string, a []*Result, nameB string, b []*Result) Comparison {
-	c := Comparison{A: nameA, B: nameB, Unbelieved: unbelieved(slices.Concat(a, b))}
+	c := Comparison{A: nameA, B: nameB, Unbelieved: untrustedRuns(slices.Concat(a, b))}
 	for _, f := range figures(a, b) {
 		c.Rows = append(c.Rows, f.row(a, b, len(c.Unbelieved) == 0))
 	}
-	c.Notes = slices.Concat(differences(a, b), oneSided(a, b), aboutP(a, b))
+	c.Notes = slices.Concat(differences(a, b), oneSidedNotes(a, b), pValueNotes(a, b))
 	return c
 }
 
 // row computes a figure for two groups. It has no ratio if a run cannot be trusted, or if a group has no value.
-func (f figure) row(a, b []*Result, believed bool) Row {
+func (f figure) row(a, b []*Result, trusted bool) Row {
 	va, vb := values(a, f.of), values(b, f.of)
 	row := Row{What: f.what, A: orNone(Median(va)), B: orNone(Median(vb)), Ratio: -1, P: -1}
-	if !believed || len(va) == 0 || len(vb) == 0 {
+	if !trusted || len(va) == 0 || len(vb) == 0 {
 		return row
 	}
 	if row.A != 0 {
 		row.Ratio = row.B / row.A
 	}
-	if moved := moved(a, b, f.moves); len(moved) > 0 {
+	if moved := differingSettings(a, b, f.dependsOn); len(moved) > 0 {
 		row.Note = "not alike: " + strings.Join(moved, ", ")
 	}
 	switch {
-	case len(a) >= enough && len(b) >= enough:
-		row.P = differ(va, vb)
+	case len(a) >= minSamples && len(b) >= minSamples:
+		row.P = mannWhitneyP(va, vb)
 	case len(a) == 1 && len(b) == 1 && f.seconds != nil:
-		row.P = differ(f.seconds(a[0]), f.seconds(b[0]))
+		row.P = mannWhitneyP(f.seconds(a[0]), f.seconds(b[0]))
 	}
 	return row
 }
 
-// moved returns the named settings that differ, or may differ, between the groups.
-func moved(a, b []*Result, names []string) []string {
+// differingSettings returns the named settings that differ, or may differ, between the groups.
+func differingSettings(a, b []*Result, names []string) []string {
 	var out []string
 	for _, name := range names {
 		switch p, q := settings(a, name), settings(b, name); {
@@ -115,8 +115,8 @@ func moved(a, b []*Result, names []string) []string {
 	return out
 }
 
-// enough is how many values each side needs for a significance test.
-const enough = 4
+// minSamples is how many values each side needs for a significance test.
+const minSamples = 4
 
 // orNone maps NaN, which means not measured, to -1.
 func orNone(v float64) float64 {
@@ -137,16 +137,16 @@ func values(rs []*Result, of func(*Result) float64) []float64 {
 	return out
 }
 
-// ledgered returns the number of lost, wrong and repeated tests, or -1 if the ledger was not read back.
-func ledgered(r *Result) float64 {
+// ledgerErrors returns the number of lost, wrong and repeated tests, or -1 if the ledger was not read back.
+func ledgerErrors(r *Result) float64 {
 	if r.Ledger == nil {
 		return -1
 	}
 	return float64(r.Lost + r.Wrong + r.Repeated)
 }
 
-// unbelieved names the runs whose figures say nothing of the system.
-func unbelieved(rs []*Result) []string {
+// untrustedRuns names the runs whose figures say nothing of the system.
+func untrustedRuns(rs []*Result) []string {
 	out := []string{}
 	for _, r := range rs {
 		if r.Code() >= LedgerBroke {
@@ -156,18 +156,18 @@ func unbelieved(rs []*Result) []string {
 	return out
 }
 
-// aboutP returns a note on how reliable the p-values are, or on why there are none.
-func aboutP(a, b []*Result) []string {
-	left := func(r *Result) int { return len(perSecond(r.Main(), func(drive.Second) float64 { return 0 })) }
+// pValueNotes returns a note on how reliable the p-values are, or on why there are none.
+func pValueNotes(a, b []*Result) []string {
+	usableSeconds := func(r *Result) int { return len(perSecond(r.Main(), func(drive.Second) float64 { return 0 })) }
 	switch {
-	case len(a) >= enough && len(b) >= enough:
+	case len(a) >= minSamples && len(b) >= minSamples:
 		return nil
 	case len(a) > 1 || len(b) > 1:
-		return []string{fmt.Sprintf("there is no p: it needs %d runs on each side, or one on each, and here are %d and %d", enough, len(a), len(b))}
-	case left(a[0]) < enough || left(b[0]) < enough:
-		return []string{fmt.Sprintf("there is no p: of one run on each side it is told from their seconds, which needs runs of %d s; give longer runs, or %d on each side, separated by commas", enough+4, enough)}
+		return []string{fmt.Sprintf("there is no p: it needs %d runs on each side, or one on each, and here are %d and %d", minSamples, len(a), len(b))}
+	case usableSeconds(a[0]) < minSamples || usableSeconds(b[0]) < minSamples:
+		return []string{fmt.Sprintf("there is no p: of one run on each side it is told from their seconds, which needs runs of %d s; give longer runs, or %d on each side, separated by commas", minSamples+4, minSamples)}
 	}
-	return []string{fmt.Sprintf("one run on each side: p is of their seconds, which are not independent, and rows without it have no figure for each second; give %d runs on each side, separated by commas, to be sure", enough)}
+	return []string{fmt.Sprintf("one run on each side: p is of their seconds, which are not independent, and rows without it have no figure for each second; give %d runs on each side, separated by commas, to be sure", minSamples)}
 }
 
 // perSecond returns a figure for each second, except the first and the last few, in which the run starts and stops.
@@ -189,15 +189,15 @@ func Median(v []float64) float64 {
 	return (v[(len(v)-1)/2] + v[len(v)/2]) / 2
 }
 
-// differ returns the two-sided p of the Mann-Whitney test, by its normal approximation with
+// mannWhitneyP returns the two-sided p of the Mann-Whitney test, by its normal approximation with
 // ties. The test uses only ranks, and assumes no distribution.
-func differ(a, b []float64) float64 {
-	if len(a) < enough || len(b) < enough {
+func mannWhitneyP(a, b []float64) float64 {
+	if len(a) < minSamples || len(b) < minSamples {
 		return -1
 	}
 	type value struct {
-		v     float64
-		ofOne bool
+		v   float64
+		inA bool
 	}
 	var all []value
 	for _, v := range a {
@@ -224,7 +224,7 @@ func differ(a, b []float64) float64 {
 		same := float64(j - i)
 		ties += same*same*same - same
 		for k := i; k < j; k++ {
-			if all[k].ofOne {
+			if all[k].inA {
 				ranks += float64(i+j+1) / 2
 			}
 		}
@@ -255,7 +255,7 @@ func (c *Comparison) Text() string {
 		if r.P >= 0 {
 			p = fmt.Sprintf("%.3f", r.P)
 		}
-		fmt.Fprintf(&b, "%-26s %12s %12s %8s %8s%s\n", r.What, number(r.A), number(r.B), ratio, p, beside(r.Note))
+		fmt.Fprintf(&b, "%-26s %12s %12s %8s %8s%s\n", r.What, number(r.A), number(r.B), ratio, p, formatNote(r.Note))
 	}
 	for _, n := range c.Notes {
 		fmt.Fprintf(&b, "note: %s\n", n)
@@ -263,8 +263,8 @@ func (c *Comparison) Text() string {
 	return b.String()
 }
 
-// beside formats a row's note, if it has one.
-func beside(note string) string {
+// formatNote formats a row's note, if it has one.
+func formatNote(note string) string {
 	if note == "" {
 		return ""
 	}

@@ -75,7 +75,7 @@ func also(r *Result, kind drive.Kind, n int64, took time.Duration) *Result {
 	s := &r.Streams[0]
 	s.Kinds[kind.String()] = t
 	s.Slowest = ""
-	s.settle(0)
+	s.summarize(0)
 	r.Headline()
 	return r
 }
@@ -126,7 +126,7 @@ func TestComparingNamesTheStreamWhereTwoHaveAKind(t *testing.T) {
 // alike are the settings of runs that differ in nothing.
 func alike() map[string]any {
 	out := map[string]any{"seed": 1., "ledger": true}
-	for _, name := range compared {
+	for _, name := range comparedSettings {
 		if name != "ledger" {
 			out[name] = 1.
 		}

@@ -22,11 +22,11 @@ func number(f float64) string {
 	case math.Abs(f) >= 1:
 		return strconv.FormatFloat(f, 'f', 1, 64)
 	}
-	return short(f)
+	return formatFraction(f)
 }
 
-// short formats a value below 1 with three digits, or with more if it would round to 1.
-func short(f float64) string {
+// formatFraction formats a value below 1 with three digits, or with more if it would round to 1.
+func formatFraction(f float64) string {
 	for digits := 3; ; digits++ {
 		text := strconv.FormatFloat(f, 'g', digits, 64)
 		if digits == 17 || text != "1" && text != "-1" {

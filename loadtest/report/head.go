@@ -24,7 +24,7 @@ func (r *Result) heads() []head {
 	out := []head{r.head("response p99", responseCheck(r.Main()), r.ResponseKind, "response", r.ResponseMS)}
 	for i := range r.Streams[1:] {
 		s := &r.Streams[1+i]
-		if r.checked(responseCheck(s)) {
+		if r.hasCheck(responseCheck(s)) {
 			out = append(out, r.head(s.Name+" p99", responseCheck(s), "", "response", s.ResponseMS))
 		}
 	}
@@ -39,13 +39,12 @@ func (r *Result) head(what, check, kind, of string, s hist.Summary) head {
 	if kind != "" {
 		words = append(words, kind)
 	}
-	if few(s) {
+	if hasFewSamples(s) {
 		words = append(words, "of only "+Several(s.Count, of))
 	}
-	return head{What: what, Of: strings.Join(words, ", "), P99: p99.of(s), Judged: r.Valid && r.checked(check)}
+	return head{What: what, Of: strings.Join(words, ", "), P99: p99.of(s), Judged: r.Valid && r.hasCheck(check)}
 }
 
-// String is the head in a line of text.
 func (h head) String() string {
 	text := h.What + " " + number(h.P99) + " ms"
 	if h.Of != "" {
@@ -63,8 +62,8 @@ func (r *Result) Line() string {
 	return fmt.Sprintf("%s, CPU %s µs/op, lost %s, repeated %s", text, number(r.CPUPerOp), count(r.Lost), r.RepeatedText())
 }
 
-// checked reports whether a figure was checked against an objective.
-func (r *Result) checked(what string) bool {
+// hasCheck reports whether a figure was checked against an objective.
+func (r *Result) hasCheck(what string) bool {
 	for _, c := range r.Checks {
 		if c.What == what {
 			return true
@@ -84,5 +83,5 @@ func responseCheck(s *Stream) string {
 // visibleCheck names the objective for the visibility of watched tests.
 func (r *Result) visibleCheck() string { return r.Elsewhere() + " p99 ms" }
 
-// few reports whether the 99th percentile is among the ten slowest responses, and so varies between runs.
-func few(s hist.Summary) bool { return s.Count > 0 && s.Count < fewResponses }
+// hasFewSamples reports whether the 99th percentile is among the ten slowest responses, and so varies between runs.
+func hasFewSamples(s hist.Summary) bool { return s.Count > 0 && s.Count < fewResponses }

@@ -29,7 +29,7 @@ func TestNothingAnsweredIsNotAnsweredAtOnce(t *testing.T) {
 	r := &Result{Profile: "scan", Valid: true, Visible: hist.New(), Lag: hist.New(), Settings: map[string]any{},
 		Streams: []Stream{{Name: "tests", Unit: "tests", Kinds: map[string]*drive.Tally{"register": drive.NewTally()}}},
 		Roles:   []cost.Usage{{Role: "nucleic", CPU: 1, Written: -1}}}
-	r.Streams[0].settle(time.Second)
+	r.Streams[0].summarize(time.Second)
 	r.Headline()
 	r.Judge(Usual("scan"))
 	if first := firstLine(r); !strings.Contains(first, "response p99 n/a ms") {
@@ -133,7 +133,7 @@ func TestTheHeadlineOfADayHasItsDisplays(t *testing.T) {
 	displays.Name, displays.Unit = "displays", "displays"
 	delete(displays.Kinds, "register")
 	displays.Slowest = ""
-	displays.settle(0)
+	displays.summarize(0)
 	r.Profile, r.Streams = "day", append(r.Streams, displays)
 	r.Judge(Usual("day"))
 	if first := firstLine(r); !strings.Contains(first, "(register)   displays p99 9.0 ms   visible") {

@@ -46,21 +46,21 @@ func histogram(h *hist.Hist) string {
 	for _, b := range all {
 		most = max(most, b.count)
 	}
-	wide := plotWide / float64(len(all))
+	wide := plotWidth / float64(len(all))
 	step := math.Pow(10, 1./perDecade)
 	x := span{all[0].to / step, all[len(all)-1].to}
 	var b strings.Builder
 	fmt.Fprintf(&b, `<svg viewBox="0 0 %v %v" role="img" aria-label="histogram">`, width, height)
 	y := span{0, float64(most)}
-	(&chart{whole: true}).levels(&b, y)
+	(&chart{whole: true}).drawYAxis(&b, y)
 	marks := ticks(x, true, false)
 	for i, name := range labels(marks, true) {
-		foot(&b, place(marks[i], x, true), name+" ms")
+		drawXLabel(&b, position(marks[i], x, true), name+" ms")
 	}
 	for i, one := range all {
-		high := plotHigh * place(float64(one.count), y, false)
+		high := plotHeight * position(float64(one.count), y, false)
 		fmt.Fprintf(&b, `<rect x="%.1f" y="%.1f" width="%.1f" height="%.1f"><title>up to %s ms: %s</title></rect>`,
-			left+wide*float64(i), top+plotHigh-high, max(1, wide-1), high, number(one.to), count(one.count))
+			left+wide*float64(i), top+plotHeight-high, max(1, wide-1), high, number(one.to), count(one.count))
 	}
 	b.WriteString(`</svg>`)
 	return b.String()

@@ -115,13 +115,13 @@ func (r *Result) charts() []Figure {
 		for _, k := range sorted(s.Kinds) {
 			bar(s.Name+": histogram of "+k, "answers by their response time in ms, each bar a quarter longer than the one before", s.Kinds[k].Response)
 		}
-		add(s.Name+": distribution", "ms against the share of answers that took longer", r.spectrum(s))
+		add(s.Name+": distribution", "ms against the share of answers that took longer", r.distributionChart(s))
 	}
 	if r.Visible != nil && r.Visible.Count() > 0 {
 		bar(r.Elsewhere()+": histogram", "watched tests by the time in ms, each bar a quarter longer than the one before", r.Visible)
 		add(r.Elsewhere(), "ms from the intended upload of the result, against the share that took longer", chart{lines: []line{tail("visible", r.Visible)}, log: true, tail: true})
 	}
-	add("processors by role", "cores", r.cores())
+	add("processors by role", "cores", r.coresChart())
 	plot(BacklogPlot(r.Carriers, r.Seconds))
 	return out
 }
@@ -134,7 +134,7 @@ func series(name string, all []drive.Second, of func(drive.Second) float64) line
 	return l
 }
 
-func (r *Result) spectrum(s *Stream) chart {
+func (r *Result) distributionChart(s *Stream) chart {
 	c := chart{log: true, tail: true}
 	for _, k := range sorted(s.Kinds) {
 		t := s.Kinds[k]
@@ -145,7 +145,7 @@ func (r *Result) spectrum(s *Stream) chart {
 	return c
 }
 
-func (r *Result) cores() chart {
+func (r *Result) coresChart() chart {
 	byRole := map[string]*line{}
 	for _, m := range r.Seconds {
 		for role, cores := range m.CPU {

@@ -11,12 +11,12 @@ import (
 	"time"
 )
 
-// ThisMachine describes where we run; dir is on the disk whose fsync matters.
+// ThisMachine describes the local machine. The fsync time is measured in dir.
 func ThisMachine(dir string) Machine {
-	m := Machine{Cores: runtime.NumCPU(), Go: runtime.Version(), OS: runtime.GOOS + "/" + runtime.GOARCH, FsyncUS: fsync(dir)}
-	m.CPU = after(read("/proc/cpuinfo"), "model name")
+	m := Machine{Cores: runtime.NumCPU(), Go: runtime.Version(), OS: runtime.GOOS + "/" + runtime.GOARCH, FsyncUS: measureFsync(dir)}
+	m.CPU = fieldValue(read("/proc/cpuinfo"), "model name")
 	m.Kernel = strings.TrimSpace(read("/proc/sys/kernel/osrelease"))
-	kib, _ := strconv.ParseInt(strings.TrimSuffix(after(read("/proc/meminfo"), "MemTotal"), " kB"), 10, 64)
+	kib, _ := strconv.ParseInt(strings.TrimSuffix(fieldValue(read("/proc/meminfo"), "MemTotal"), " kB"), 10, 64)
 	m.MemoryMiB = kib / 1024
 	load, _, _ := strings.Cut(read("/proc/loadavg"), " ")
 	m.Load1, _ = strconv.ParseFloat(load, 64)
@@ -28,8 +28,8 @@ func read(path string) string {
 	return string(raw)
 }
 
-// after is the value of the first "name : value" line.
-func after(text, name string) string {
+// fieldValue is the value of the first "name : value" line.
+func fieldValue(text, name string) string {
 	for line := range strings.Lines(text) {
 		if key, value, ok := strings.Cut(line, ":"); ok && strings.TrimSpace(key) == name {
 			return strings.TrimSpace(value)
@@ -38,9 +38,8 @@ func after(text, name string) string {
 	return ""
 }
 
-// fsync is the median time of a small durable write, in µs; 0 when dir cannot
-// be written to.
-func fsync(dir string) float64 {
+// measureFsync returns the median time of a small durable write in µs, or 0 if dir is not writable.
+func measureFsync(dir string) float64 {
 	f, err := os.CreateTemp(dir, ".fsync-*")
 	if err != nil {
 		return 0

@@ -35,8 +35,8 @@ func Merge(parts []*Result) (*Result, error) {
 		out.Late += p.Late
 		out.Unseen += p.Unseen
 		out.Parts += max(1, p.Parts)
-		out.Invalid = addNew(out.Invalid, p.Invalid)
-		out.Notes = addNew(out.Notes, p.Notes)
+		out.Invalid = appendUnique(out.Invalid, p.Invalid)
+		out.Notes = appendUnique(out.Notes, p.Notes)
 		out.Roles = mergeRoles(out.Roles, p.Roles)
 		out.Settled = mergeRoles(out.Settled, p.Settled)
 		out.mergeFacts(p)
@@ -59,13 +59,13 @@ func Merge(parts []*Result) (*Result, error) {
 	return &out, nil
 }
 
-// shared are the settings of which each generator has a share.
-var shared = []string{"rate", "displays_per_s", "closed", "booths", "watches_per_s"}
+// splitSettings are the settings of which each generator has a share.
+var splitSettings = []string{"rate", "displays_per_s", "closed", "booths", "watches_per_s"}
 
 // mergeSettings returns the settings of the whole run.
 func mergeSettings(parts []*Result) map[string]any {
 	out := maps.Clone(parts[0].Settings)
-	for _, name := range shared {
+	for _, name := range splitSettings {
 		var whole float64
 		for _, p := range parts {
 			n, ok := p.Settings[name].(float64) // as JSON reads every number
@@ -120,7 +120,7 @@ func (r *Result) mergeSurge(parts []*Result) *Surge {
 	return out
 }
 
-func addNew(to, from []string) []string {
+func appendUnique(to, from []string) []string {
 	for _, s := range from {
 		if !slices.Contains(to, s) {
 			to = append(to, s)
@@ -189,7 +189,7 @@ func mergeStream(parts []*Result, i int) (Stream, error) {
 			sum.Answered, sum.Old = addSeries(sum.Answered, series.Answered), addSeries(sum.Old, series.Old)
 		}
 	}
-	out.settle(0)
+	out.summarize(0)
 	return out, nil
 }
 

@@ -41,7 +41,7 @@ func (p *Picture) SVG() []byte {
 		x := width - right
 		for i := len(plot.lines) - 1; i >= 0; i-- { // the key ends at the right edge
 			l := plot.lines[i]
-			x -= labelLetter * float64(len(l.name))
+			x -= labelCharWidth * float64(len(l.name))
 			text(x, y, "", "start", l.name)
 			fmt.Fprintf(&b, "<path class=\"%s\" d=\"M%.1f,%.1fh16\"/>\n", l.classAt(i), x-21, y-4)
 			x -= 32

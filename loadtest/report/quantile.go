@@ -9,9 +9,9 @@ import (
 
 // quantile is a percentile as reports show it.
 type quantile struct {
-	Name  string
-	read  func(hist.Summary) float64
-	needs int64 // fewest samples for which it is shown
+	Name     string
+	read     func(hist.Summary) float64
+	minCount int64 // fewest samples for which it is shown
 }
 
 // The percentiles of a report. p99 is shown for any number of responses, because objectives use it; a note warns if
@@ -29,7 +29,7 @@ var (
 
 // of returns the percentile, or -1 if there are too few samples.
 func (q quantile) of(s hist.Summary) float64 {
-	if s.Count < q.needs {
+	if s.Count < q.minCount {
 		return -1
 	}
 	return q.read(s)
@@ -44,8 +44,8 @@ func percentiles(s hist.Summary) []float64 {
 	return out
 }
 
-// spread writes all percentiles and the number of samples.
-func spread(b *strings.Builder, what string, s hist.Summary) {
+// writePercentiles writes all percentiles and the number of samples.
+func writePercentiles(b *strings.Builder, what string, s hist.Summary) {
 	fmt.Fprintf(b, "  %-10s", what)
 	for _, q := range quantiles {
 		fmt.Fprintf(b, " %s %s ", q.Name, number(q.of(s)))

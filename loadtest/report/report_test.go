@@ -198,12 +198,12 @@ func TestComparingTellsADifferenceFromNoise(t *testing.T) {
 
 // Published example of the Mann-Whitney test without ties: U = 3 of 5 and 5.
 func TestDiffer(t *testing.T) {
-	got := differ([]float64{1, 2, 3, 5, 8}, []float64{4, 6, 7, 9, 10})
+	got := mannWhitneyP([]float64{1, 2, 3, 5, 8}, []float64{4, 6, 7, 9, 10})
 	want := math.Erfc((12.5 - 4 - .5) / math.Sqrt(25.0/12*11) / math.Sqrt2)
 	if math.Abs(got-want) > 1e-9 {
 		t.Errorf("p = %v, want %v", got, want)
 	}
-	if differ([]float64{1, 1, 1, 1}, []float64{1, 1, 1, 1}) != 1 || differ([]float64{1}, []float64{2}) != -1 {
+	if mannWhitneyP([]float64{1, 1, 1, 1}, []float64{1, 1, 1, 1}) != 1 || mannWhitneyP([]float64{1}, []float64{2}) != -1 {
 		t.Error("equal samples differ, or one value is enough")
 	}
 }
@@ -398,7 +398,7 @@ func TestTheBarsHoldEveryCount(t *testing.T) {
 func TestEqualBillsHaveOnePrice(t *testing.T) {
 	bill := []cost.Usage{{Role: cost.Generator, CPU: 0.26}, {Role: "nucleic", CPU: 0.02}}
 	r := &Result{Roles: bill, Settled: bill, Streams: []Stream{{Units: drive.Units{Acked: 300}}}}
-	if r.price(); r.CPUPerOpSettled != r.CPUPerOp || math.Round(r.CPUPerOp) != 933 {
+	if r.computeCost(); r.CPUPerOpSettled != r.CPUPerOp || math.Round(r.CPUPerOp) != 933 {
 		t.Errorf("CPU %v, settled %v", r.CPUPerOp, r.CPUPerOpSettled)
 	}
 }

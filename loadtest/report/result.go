@@ -217,12 +217,12 @@ func Sum(s *drive.Stream, took time.Duration) Stream {
 		}
 	}
 	out.OfferedPerS = s.Plan.Arrivals() / s.Plan.Duration().Seconds()
-	out.settle(took)
+	out.summarize(took)
 	return out
 }
 
-// settle computes the stream's summaries and achieved rate from its counts.
-func (s *Stream) settle(took time.Duration) {
+// summarize computes the stream's summaries and achieved rate from its counts.
+func (s *Stream) summarize(took time.Duration) {
 	s.ByKind = map[string]hist.Summary{}
 	for _, name := range sorted(s.Kinds) {
 		t := s.Kinds[name]
@@ -239,7 +239,7 @@ func (s *Stream) settle(took time.Duration) {
 // stale returns how many of the stream's codes were stale. They were answered, but do not count as achieved.
 func (s *Stream) stale() int64 { return s.Count(func(t *drive.Tally) int64 { return t.Stale }) }
 
-// Count is the sum of a count over the kinds.
+// Count sums a counter over the kinds.
 func (s *Stream) Count(of func(*drive.Tally) int64) int64 {
 	var n int64
 	for _, t := range s.Kinds {
@@ -271,9 +271,9 @@ func (r *Result) Headline() {
 		r.Retries += r.Streams[i].Count(func(t *drive.Tally) int64 { return t.Retries })
 		r.Refusals += r.Streams[i].Count(func(t *drive.Tally) int64 { return t.Refusal.Count() })
 	}
-	_, r.FoundShare = r.shown(func(t *drive.Tally) int64 { return t.Found })
-	_, r.StaleShare = r.shown(func(t *drive.Tally) int64 { return t.Stale })
-	r.price()
+	_, r.FoundShare = r.displayShare(func(t *drive.Tally) int64 { return t.Found })
+	_, r.StaleShare = r.displayShare(func(t *drive.Tally) int64 { return t.Stale })
+	r.computeCost()
 }
 
 // OthersShare is the share of the machine that other programs used during the run; 0 if unknown.
@@ -296,8 +296,8 @@ func (r *Result) RepeatedText() string {
 	return count(r.Repeated)
 }
 
-// shown returns a count over the successful displays, and its share of them.
-func (r *Result) shown(of func(*drive.Tally) int64) (n int64, share float64) {
+// displayShare returns a count over the successful displays, and its share of them.
+func (r *Result) displayShare(of func(*drive.Tally) int64) (n int64, share float64) {
 	var all int64
 	for i := range r.Streams {
 		if t := r.Streams[i].Kinds[drive.Display.String()]; t != nil {
@@ -310,8 +310,8 @@ func (r *Result) shown(of func(*drive.Tally) int64) (n int64, share float64) {
 	return n, float64(n) / float64(all)
 }
 
-// price computes the cost per operation.
-func (r *Result) price() {
+// computeCost computes the cost per operation.
+func (r *Result) computeCost() {
 	r.CPUPerOp, r.DiskPerOp, r.GeneratorShare, r.CPUPerOpSettled = -1, -1, -1, -1
 	r.PartyCPU = r.partyCPU()
 	ops := r.ops()
@@ -359,8 +359,7 @@ func (r *Result) ops() int64 {
 	return n
 }
 
-// CPUOf is the processor time of one role, in µs per operation; -1 where there
-// was no operation.
+// CPUOf returns a role's CPU time in µs per operation, or -1 if there were no operations.
 func (r *Result) CPUOf(u cost.Usage) float64 {
 	ops := r.ops()
 	if ops == 0 {

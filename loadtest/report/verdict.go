@@ -99,16 +99,16 @@ func (r *Result) Judge(o Objectives) {
 		r.judgeStream(o, &r.Streams[i])
 	}
 	if o.Visible > 0 {
-		r.latency(r.visibleCheck(), r.VisibleMS, o.Visible, "no test was watched")
+		r.checkLatency(r.visibleCheck(), r.VisibleMS, o.Visible, "no test was watched")
 	}
-	if few(r.VisibleMS) && !r.Closed {
+	if hasFewSamples(r.VisibleMS) && !r.Closed {
 		r.Notes = append(r.Notes, fmt.Sprintf("%s%s: %s", fewNote, Several(r.VisibleMS.Count, "watched test"), r.Elsewhere()))
 	}
 	switch {
 	case o.CPU > 0 && r.CPUPerOp < 0:
 		r.unmeasured("CPU per operation", "the processes could not be metered, or nothing was done")
 	case o.CPU > 0:
-		r.most("CPU µs per operation", r.CPUPerOp, o.CPU)
+		r.checkAtMost("CPU µs per operation", r.CPUPerOp, o.CPU)
 	}
 	if o.Found > 0 {
 		r.judgeFound(o.Found)
@@ -124,7 +124,7 @@ func (r *Result) Judge(o Objectives) {
 
 // judgeFound checks the share of codes that showed a test, for runs that only read people who were loaded earlier.
 func (r *Result) judgeFound(want float64) {
-	_, got := r.shown(func(t *drive.Tally) int64 { return t.Found })
+	_, got := r.displayShare(func(t *drive.Tally) int64 { return t.Found })
 	if got < 0 {
 		r.unmeasured("share of the displays that showed a test", "nothing was answered well")
 		return
@@ -134,12 +134,12 @@ func (r *Result) judgeFound(want float64) {
 }
 
 func (r *Result) judgeOld(want float64) {
-	if _, old := r.shown(func(t *drive.Tally) int64 { return t.Stale }); old >= 0 {
-		r.most("share of the codes that were old", old, want)
+	if _, old := r.displayShare(func(t *drive.Tally) int64 { return t.Stale }); old >= 0 {
+		r.checkAtMost("share of the codes that were old", old, want)
 	}
 }
 
-func (r *Result) most(what string, got, want float64) {
+func (r *Result) checkAtMost(what string, got, want float64) {
 	r.Checks = append(r.Checks, Check{what, want, got, got <= want})
 }
 
@@ -147,15 +147,15 @@ func (r *Result) unmeasured(what, why string) {
 	r.NotMeasured = append(r.NotMeasured, what+" ("+why+")")
 }
 
-// latency checks a p99 against its objective, unless the run is closed-loop or has no samples.
-func (r *Result) latency(what string, got hist.Summary, want float64, ifNone string) {
+// checkLatency checks a p99 against its objective, unless the run is closed-loop or has no samples.
+func (r *Result) checkLatency(what string, got hist.Summary, want float64, ifNone string) {
 	switch {
 	case r.Closed:
 		r.unmeasured(what, "closed: each answer paced the next request")
 	case got.Count == 0:
 		r.unmeasured(what, ifNone)
 	default:
-		r.most(what, got.P99, want)
+		r.checkAtMost(what, got.P99, want)
 	}
 }
 
@@ -166,11 +166,11 @@ const (
 )
 
 func (r *Result) judgeStream(o Objectives, s *Stream) {
-	if few(s.ResponseMS) && !r.Closed {
+	if hasFewSamples(s.ResponseMS) && !r.Closed {
 		r.Notes = append(r.Notes, fmt.Sprintf("%s%s: %s (%s)", fewNote, Several(s.ResponseMS.Count, "response"), s.Name, s.Slowest))
 	}
 	if want := o.Response[s.Name]; want > 0 {
-		r.latency(responseCheck(s), s.ResponseMS, want, "nothing was answered well")
+		r.checkLatency(responseCheck(s), s.ResponseMS, want, "nothing was answered well")
 	}
 	if o.Achieved > 0 && !r.Closed {
 		got := float64(max(0, s.InTime-s.stale())) / float64(max(1, s.Units.Asked))
@@ -178,7 +178,7 @@ func (r *Result) judgeStream(o Objectives, s *Stream) {
 	}
 	if o.Failures >= 0 {
 		u := s.Units
-		r.most(s.Name+" failed, unknown or dropped share", float64(u.Failed+u.Unknown+u.Dropped)/float64(max(1, u.Asked)), o.Failures)
+		r.checkAtMost(s.Name+" failed, unknown or dropped share", float64(u.Failed+u.Unknown+u.Dropped)/float64(max(1, u.Asked)), o.Failures)
 	}
 }
 
@@ -218,11 +218,11 @@ func (r *Result) judgeSurge(o Objectives) {
 		r.Checks = append(r.Checks, Check{"recovery s", o.Recovery, got, got >= 0 && got <= o.Recovery})
 	}
 	if o.Refusal > 0 && r.Surge.RefusalMS.Count > 0 {
-		r.most("refusal p99 ms", r.Surge.RefusalMS.P99, o.Refusal)
-		r.most("refusals without Retry-After", float64(r.Surge.WithoutHint), 0)
+		r.checkAtMost("refusal p99 ms", r.Surge.RefusalMS.P99, o.Refusal)
+		r.checkAtMost("refusals without Retry-After", float64(r.Surge.WithoutHint), 0)
 	}
-	r.most("displays neither served nor refused", float64(r.Surge.DisplayUnserved-r.Surge.DisplayRefused), 0)
-	r.most("bindings neither served nor refused", float64(r.Surge.BindingUnserved-r.Surge.BindingRefused), 0)
+	r.checkAtMost("displays neither served nor refused", float64(r.Surge.DisplayUnserved-r.Surge.DisplayRefused), 0)
+	r.checkAtMost("bindings neither served nor refused", float64(r.Surge.BindingUnserved-r.Surge.BindingRefused), 0)
 }
 
 // The exit codes of a run.
@@ -250,10 +250,10 @@ func (r *Result) Code() int {
 	return Held
 }
 
-var words = [...]string{"objectives held", "objectives missed", "LEDGER BROKEN", "INVALID RUN"}
+var verdictWords = [...]string{"objectives held", "objectives missed", "LEDGER BROKEN", "INVALID RUN"}
 
 // Verdict returns the exit code in words.
-func (r *Result) Verdict() string { return words[r.Code()] }
+func (r *Result) Verdict() string { return verdictWords[r.Code()] }
 
 // Why is the verdict with what decided it.
 func (r *Result) Why() string {
@@ -357,19 +357,19 @@ func (r *Result) details(b *strings.Builder) {
 		u := s.Units
 		fmt.Fprintf(b, "\n%s: offered %s/s, achieved %s/s; sent %s, acked %s, failed %s, unknown %s, dropped %s\n", s.Name,
 			number(s.OfferedPerS), number(s.AchievedPerS), count(u.Sent), count(u.Acked), count(u.Failed), count(u.Unknown), count(u.Dropped))
-		spread(b, "response", s.ResponseMS)
+		writePercentiles(b, "response", s.ResponseMS)
 		if len(s.ByKind) > 1 {
 			for _, kind := range sorted(s.ByKind) {
-				spread(b, kind, s.ByKind[kind])
+				writePercentiles(b, kind, s.ByKind[kind])
 			}
 		}
-		spread(b, "service", s.ServiceMS)
+		writePercentiles(b, "service", s.ServiceMS)
 		codes(b, s)
 	}
 	if v := r.VisibleMS; v.Count > 0 {
-		spread(b, "visible", v)
+		writePercentiles(b, "visible", v)
 	}
-	spread(b, "lag", r.LagMS)
+	writePercentiles(b, "lag", r.LagMS)
 	if s := r.Surge; s != nil {
 		fmt.Fprintf(b, "  surge      refusals p50 %s p99 %s ms; recovered after %s s\n", number(p50.of(s.RefusalMS)), number(p99.of(s.RefusalMS)), number(s.RecoveryS))
 	}

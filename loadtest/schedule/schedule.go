@@ -140,8 +140,8 @@ func (p Plan) Scale(by float64) Plan {
 
 func (ph Phase) area() float64 { return (ph.From + ph.To) / 2 * ph.For.Seconds() }
 
-// when solves for the moment in the phase at which its area reaches a.
-func (ph Phase) when(a float64) time.Duration {
+// offsetOf returns the offset in the phase at which a arrivals are expected.
+func (ph Phase) offsetOf(a float64) time.Duration {
 	if a <= 0 {
 		return 0
 	}
@@ -193,7 +193,7 @@ func (s *Schedule) Next() (time.Duration, bool) {
 	if len(s.plan) == 0 {
 		return 0, false
 	}
-	at := s.base + min(s.plan[0].when(s.next-s.area), s.plan[0].For)
+	at := s.base + min(s.plan[0].offsetOf(s.next-s.area), s.plan[0].For)
 	s.next += s.gap()
 	s.last = max(s.last, at)
 	s.count++

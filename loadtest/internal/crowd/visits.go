@@ -8,7 +8,6 @@ import (
 // Outcome is what a person had after Patience.
 type Outcome int
 
-// The outcomes.
 const (
 	Unanswered Outcome = iota
 	Served             // a fresh code that a gate accepts

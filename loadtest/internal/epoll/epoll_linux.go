@@ -138,18 +138,18 @@ func (p *Poller) gather(wait, gather time.Duration) time.Duration {
 	return wait - nap
 }
 
-// Nap puts the thread itself to sleep, without telling the runtime; see briefly. If a signal
+// Nap puts the thread itself to sleep, without telling the runtime; see rawSleepMax. If a signal
 // interrupts it, the caller merely polls early.
 func Nap(d time.Duration) {
 	ts := syscall.NsecToTimespec(int64(d))
 	_, _, _ = syscall.RawSyscall(syscall.SYS_NANOSLEEP, uintptr(unsafe.Pointer(&ts)), 0, 0)
 }
 
-// briefly is the longest sleep that uses a raw system call, which the runtime does not see. During an ordinary system call,
-// the runtime lends the thread's processor to another goroutine, and the thread must then queue for it. On a busy machine, that
-// delays arrivals by tens of milliseconds. The runtime's monitor thread also wakes every 20 µs, which takes 5% of a CPU.
-// The runtime interrupts a raw system call with a signal when it preempts the goroutine or stops the world.
-const briefly = 10 * time.Millisecond
+// rawSleepMax is the longest sleep that uses a raw system call, which the runtime does not see. During an ordinary system
+// call, the runtime lends the thread's processor to another goroutine, and the thread must then queue for it. On a busy
+// machine, that delays arrivals by tens of milliseconds. The runtime's monitor thread also wakes every 20 µs, which takes 5%
+// of a CPU. The runtime interrupts a raw system call with a signal when it preempts the goroutine or stops the world.
+const rawSleepMax = 10 * time.Millisecond
 
 // sysEpollPwait2 has the same number on every architecture Go runs on.
 const sysEpollPwait2 = 441
@@ -163,7 +163,7 @@ func (p *Poller) wait(wait time.Duration) (int, error) {
 	ts := syscall.NsecToTimespec(int64(wait))
 	var n uintptr
 	var errno syscall.Errno
-	if wait <= briefly {
+	if wait <= rawSleepMax {
 		n, _, errno = syscall.RawSyscall6(sysEpollPwait2, uintptr(p.fd), uintptr(unsafe.Pointer(&p.events[0])),
 			uintptr(len(p.events)), uintptr(unsafe.Pointer(&ts)), 0, 0)
 	} else {

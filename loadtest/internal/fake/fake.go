@@ -180,7 +180,7 @@ func (p *Province) handler(carrier string) http.Handler {
 	mux.HandleFunc("POST /v1/verify", p.verify)
 	mux.HandleFunc("POST /v1/persons/resolve", p.resolve)
 	mux.HandleFunc("GET /v1/marks", func(w http.ResponseWriter, _ *http.Request) {
-		fmt.Fprintf(w, `{"process":"x","origins":{"unicom/nucleic/0/1":{"seq":%d,"digest":"00"},"unicom/vaccine/0/1":{"seq":7,"digest":"00"}}}`, p.mark(carrier))
+		fmt.Fprintf(w, `{"process":"x","origins":{"unicom/nucleic/0/1":{"seq":%d,"digest":"00"},"unicom/vaccine/0/1":{"seq":7,"digest":"00"}}}`, p.watermark(carrier))
 	})
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		p.mu.Lock()
@@ -193,8 +193,8 @@ func (p *Province) handler(carrier string) http.Handler {
 	})
 }
 
-// mark is how many facts a carrier says it holds.
-func (p *Province) mark(carrier string) uint64 {
+// watermark is how many facts a carrier says it holds.
+func (p *Province) watermark(carrier string) uint64 {
 	if p.Others {
 		p.commit()
 	}
@@ -213,7 +213,7 @@ func refuse(w http.ResponseWriter, status int, code string) {
 	fmt.Fprintf(w, `{"code":%q,"message":"no","fix":"none"}`, code)
 }
 
-func every(n *atomic.Int64, nth int64) bool { return nth > 0 && n.Load()%nth == 0 }
+func isNth(n *atomic.Int64, nth int64) bool { return nth > 0 && n.Load()%nth == 0 }
 
 // write wraps a write handler with idempotency keys, refusals, lost replies and the receipt.
 func (p *Province) write(carrier string, do func(carrier string, row []byte, binary bool) string) http.HandlerFunc {
@@ -223,7 +223,7 @@ func (p *Province) write(carrier string, do func(carrier string, row []byte, bin
 			return
 		}
 		p.writes.Add(1)
-		if every(&p.writes, p.RefuseEvery) {
+		if isNth(&p.writes, p.RefuseEvery) {
 			if p.Hint {
 				w.Header().Set("Retry-After", "1")
 			}
@@ -240,7 +240,7 @@ func (p *Province) write(carrier string, do func(carrier string, row []byte, bin
 			answer = bytes.Replace(answer, []byte(`"replayed":false`), []byte(`"replayed":true`), 1)
 		}
 		p.mu.Unlock()
-		if !known && every(&p.writes, p.DropReplyEvery) {
+		if !known && isNth(&p.writes, p.DropReplyEvery) {
 			panic(http.ErrAbortHandler)
 		}
 		w.Header().Set("Content-Type", "application/json")
@@ -299,10 +299,10 @@ func (p *Province) register(carrier string, row []byte, isBinary bool) string {
 	}
 	s.carrier, s.kept = carrier, time.Now()
 	p.rows.Add(1)
-	if every(&p.rows, p.RejectEvery) {
+	if isNth(&p.rows, p.RejectEvery) {
 		return "tube_full"
 	}
-	if every(&p.rows, p.LoseEvery) {
+	if isNth(&p.rows, p.LoseEvery) {
 		p.lost = append(p.lost, Swab{s.tube, person})
 		return ""
 	}
@@ -312,7 +312,7 @@ func (p *Province) register(carrier string, row []byte, isBinary bool) string {
 		p.tubes[s.tube] = t
 	}
 	t.swabs = append(t.swabs, s)
-	if every(&p.rows, p.RepeatEvery) {
+	if isNth(&p.rows, p.RepeatEvery) {
 		t.swabs = append(t.swabs, s)
 		p.commit()
 	}
@@ -380,7 +380,7 @@ func (p *Province) result(carrier string, row []byte, isBinary bool) string {
 	if first := p.results.Add(1) == 1; !first || !p.LoseFirstResult {
 		t.outcome, t.carrier, t.resulted = outcome, carrier, time.Now()
 	}
-	if every(&p.results, p.DoubleEvery) {
+	if isNth(&p.results, p.DoubleEvery) {
 		p.commit()
 	}
 	return ""
