@@ -19,8 +19,8 @@ import (
 	"qianma/chaos/report"
 )
 
-// runRepeatedly runs a drill with consecutive seeds. It continues after a run that is refused, is aborted or fails, because its
-// purpose is to measure how often that happens.
+// runRepeatedly runs a drill with consecutive seeds. It continues after a run that is refused, is aborted or fails, because
+// its purpose is to measure how often that happens.
 func (c *Run) runRepeatedly(ctx context.Context, k *kong.Context, d *drill.Drill) error {
 	first := cmp.Or(c.Seed, rand.Uint64N(1<<32)+1)
 	dir := c.Report

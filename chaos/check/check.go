@@ -216,7 +216,7 @@ func checkRepeats(h *model.History, owed model.Level) Finding {
 	return f
 }
 
-// differOnlyInIncarnation reports whether two origins are the same shard of the same carrier in different incarnations of its disks.
+// differOnlyInIncarnation reports whether two origins are different incarnations of the same shard and carrier.
 func differOnlyInIncarnation(a, b string) bool {
 	i, k := strings.LastIndexByte(a, '/'), strings.LastIndexByte(b, '/')
 	return i > 0 && k > 0 && a[:i] == b[:k] && a != b

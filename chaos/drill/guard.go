@@ -71,8 +71,8 @@ func pollUntilHealthy(ctx context.Context, timeout time.Duration, problems func(
 	return last
 }
 
-// RemainingVoters describes how many voters of each raft group remain when the given processes are down. lost names the groups that
-// lose their quorum.
+// RemainingVoters describes how many voters of each raft group remain when the given processes are down. lost names the
+// groups that lose their quorum.
 func RemainingVoters(w *admin.World, down []string) (lines, lost []string) {
 	for _, g := range admin.Groups(w.Topology) {
 		voters := g.Voters(w.Topology)

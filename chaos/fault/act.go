@@ -232,8 +232,8 @@ func wipe(ctx context.Context, w *admin.World, a Action) error {
 	return os.RemoveAll(filepath.Join(dir, a.Path))
 }
 
-// stoppedProcessDir returns the directory of a process that is down. It checks that the directory lies inside the province's data
-// directory, rather than trusting the reported path.
+// stoppedProcessDir returns the directory of a process that is down. It checks that the directory lies inside the province's
+// data directory, rather than trusting the reported path.
 func stoppedProcessDir(ctx context.Context, w *admin.World, a Action) (string, error) {
 	p, err := w.Process(ctx, a.On)
 	if err != nil {

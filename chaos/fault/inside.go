@@ -61,8 +61,8 @@ func (d Shift) MarshalJSON() ([]byte, error) { return json.Marshal(time.Duration
 // UnmarshalJSON reads -2h.
 func (d *Shift) UnmarshalJSON(raw []byte) error { return (*Duration)(d).UnmarshalJSON(raw) }
 
-// registerOrderFault registers a fault that gives each target one order for a limited time. ends is true if the order makes the
-// process exit.
+// registerOrderFault registers a fault that gives each target one order for a limited time. ends is true if the order makes
+// the process exit.
 func registerOrderFault(name, says string, exits bool, change func(*mishap.Order, Spec)) {
 	register(Fault{Name: name, Says: says, plan: func(p *Plan, s Spec, t Targets) error {
 		if s.For == 0 {

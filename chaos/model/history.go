@@ -17,7 +17,6 @@ import (
 // Kind is the type of an operation.
 type Kind string
 
-// The kinds.
 const (
 	Register Kind = "register" // add a member to a tube
 	Repeat   Kind = "repeat"   // the same request again, with the same key
@@ -45,7 +44,6 @@ const (
 // Outcome is how an operation ended.
 type Outcome string
 
-// The outcomes.
 const (
 	OK      Outcome = "ok"
 	Refused Outcome = "refused" // certainly not applied
@@ -55,7 +53,6 @@ const (
 // Level is the durability that a receipt states for a write.
 type Level string
 
-// The levels.
 const (
 	Committed  Level = "committed"
 	Replicated Level = "replicated"

@@ -25,7 +25,6 @@ import (
 // Verdict is how a drill ended. Its Code is the command's exit status.
 type Verdict string
 
-// The verdicts.
 const (
 	Held    Verdict = "held"
 	Missed  Verdict = "missed"  // an objective was missed

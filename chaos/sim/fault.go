@@ -275,9 +275,9 @@ func (w *world) inject(f *Fault) {
 	})
 }
 
-// resolveRoles resolves the roles that a schedule may name to machines of the first carrier: "leader", "follower", and "other"
-// (the second follower). So a schedule keeps its meaning when a change of the code changes the leader. A machine keeps
-// its role for the rest of the run.
+// resolveRoles resolves the roles that a schedule may name to machines of the first carrier: "leader", "follower", and
+// "other" (the second follower). So a schedule keeps its meaning when a change of the code changes the leader. A machine
+// keeps its role for the rest of the run.
 func (w *world) resolveRoles(who []string, then func([]string)) {
 	named := func() {
 		found := slices.Clone(who)

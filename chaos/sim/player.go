@@ -99,8 +99,8 @@ func (p *player) replaysEqually(s *Schedule, first *outcome) bool {
 	return false
 }
 
-// checkFindsPlant runs a schedule that must find a plant: the run must pass without the plant and fail with it. A change of the
-// code changes the course of a run, so the seeds after the schedule's own seed are tried too.
+// checkFindsPlant runs a schedule that must find a plant: the run must pass without the plant and fail with it. A change of
+// the code changes the course of a run, so the seeds after the schedule's own seed are tried too.
 func (p *player) checkFindsPlant(s *Schedule) {
 	if err := moved[s.Plant]; err != nil {
 		p.failed(s, &outcome{failure: err.Error()})

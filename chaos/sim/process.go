@@ -96,8 +96,8 @@ func (h *host) start() {
 	w.step(in)
 }
 
-// coroutine returns the process as a coroutine. Switching goroutines through a channel would cost more than most turns of the
-// process do.
+// coroutine returns the process as a coroutine. Switching goroutines through a channel would cost more than most turns of
+// the process do.
 func (in *instance) coroutine(arg string) iter.Seq[struct{}] {
 	return func(yield func(struct{}) bool) {
 		in.yield = yield

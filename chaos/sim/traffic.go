@@ -226,8 +226,8 @@ func (t *traffic) recordLevel(carrier, at string, level machine.Level, sentAt ti
 	}
 }
 
-// forgetUnreplicated forgets a carrier's acknowledged facts that were not known to be replicated, after the carrier has lost its
-// disks. The carrier may reuse their event ids.
+// forgetUnreplicated forgets a carrier's acknowledged facts that were not known to be replicated, after the carrier has lost
+// its disks. The carrier may reuse their event ids.
 func (t *traffic) forgetUnreplicated(carrier string) {
 	t.disksLostAt[carrier], t.acked[carrier] = t.w.now, nil
 	for at, level := range t.ackedLevel {

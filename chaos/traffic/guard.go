@@ -31,8 +31,8 @@ var (
 	freed = colourProbe{colour: "green", kind: model.Settle, setUp: (*probe).free, disturb: (*probe).listAgain}
 )
 
-// colourProbe gives the person the colour once and waits until every node shows it. Each later call reads the code at a random
-// node, so that the checks can find a wrong colour.
+// colourProbe gives the person the colour once and waits until every node shows it. Each later call reads the code at a
+// random node, so that the checks can find a wrong colour.
 func (c *probe) watchColour(g *colourProbe) {
 	if !g.isSetUp {
 		g.isSetUp = g.setUp(c, g) && c.shownByAll(g, g.colour)

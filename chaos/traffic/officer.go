@@ -116,8 +116,8 @@ func (c *probe) sendOutcome(carrier string, write displayWrite) model.Outcome {
 	return outcome
 }
 
-// sendDecision sends an officer's write. A process may refuse it because earlier writes have not reached it yet, so a refused
-// write is retried. Each retry has a new idempotency key, because the old key would replay the refusal.
+// sendDecision sends an officer's write. A process may refuse it because earlier writes have not reached it yet, so a
+// refused write is retried. Each retry has a new idempotency key, because the old key would replay the refusal.
 func (c *probe) sendDecision(carrier string, write displayWrite) (model.Outcome, *model.Receipt) {
 	for until := c.h.Now() + operationMax; ; c.sleep(pace) {
 		op := model.Op{Client: c.id, Kind: model.Restrict, Carrier: carrier, Key: c.key()}

@@ -116,8 +116,8 @@ func (p *Probes) tube() string {
 	return string(population.AppendTube(nil, p.base+p.next))
 }
 
-// recordAckedTube records a tube with an acknowledged write, which must be readable at the end. A tube without such a write may not
-// exist, because its only swab may have been lost on the way.
+// recordAckedTube records a tube with an acknowledged write, which must be readable at the end. A tube without such a write
+// may not exist, because its only swab may have been lost on the way.
 func (p *Probes) recordAckedTube(tube string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -63,8 +63,8 @@ func (l *history) returnsPooled(s *nucleicpb.Registered) bool {
 	return becamePooled && slices.ContainsFunc(l.results, before) && !slices.ContainsFunc(l.voids, rebinds)
 }
 
-// revisionsWithoutOriginal lists the revisions that have no positive and whose original swab is not stored. The other carrier may have
-// had the original in a positive pool.
+// revisionsWithoutOriginal lists the revisions that have no positive and whose original swab is not stored. The other
+// carrier may have had the original in a positive pool.
 func (l *history) revisionsWithoutOriginal() []nucleicpb.Registered {
 	all := slices.Concat(l.swabs, l.revised, l.voidSwabs)
 	return slices.DeleteFunc(slices.Clone(all), func(s nucleicpb.Registered) bool {

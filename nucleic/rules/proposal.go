@@ -289,7 +289,6 @@ type Proposal struct {
 // State is the status of a proposal.
 type State string
 
-// The states.
 const (
 	Waiting   State = "waiting"
 	Approved  State = "approved"

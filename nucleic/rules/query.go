@@ -247,7 +247,6 @@ func ReadSite(r machine.Reader, site []byte) (nucleicpb.SiteOpened, bool) {
 // Worklist is a list of tubes that need an operator's attention.
 type Worklist byte
 
-// The worklists.
 const (
 	ResultsWithoutRegistration Worklist = tableUnregistered
 	RegistrationsWithoutResult Worklist = tableWaiting

@@ -26,8 +26,8 @@ func (m *Model) listedAlike(r *row) []*row {
 	return rows
 }
 
-// isFurtherContact reports whether r is a second contact after rows, which belong to one contact. r must name another case, and
-// either be marked as adding, or have a new case and also a new day or kind of exposure.
+// isFurtherContact reports whether r is a second contact after rows, which belong to one contact. r must name another case,
+// and either be marked as adding, or have a new case and also a new day or kind of exposure.
 func (m *Model) isFurtherContact(r *row, rows []*row) bool {
 	if len(rows) == 0 {
 		return false

@@ -19,7 +19,6 @@ import (
 // Answer is the outcome of a request. It is a bit set: the product may give any answer in the set.
 type Answer uint8
 
-// The answers.
 const (
 	// Unspecified means that the manual gives no answer, or the request's target does not exist. It is not sent.
 	Unspecified Answer = 0

@@ -134,8 +134,8 @@ func (m *Model) home(p Person) Office {
 	return home
 }
 
-// makesMoveAmbiguous reports whether a test from before a move makes their order ambiguous. Every inconclusive, conflicting or
-// positive test does, except the person's own positive that colours their code and was reported before the move.
+// makesMoveAmbiguous reports whether a test from before a move makes their order ambiguous. Every inconclusive, conflicting
+// or positive test does, except the person's own positive that colours their code and was reported before the move.
 func (m *Model) makesMoveAmbiguous(p Person, t test, x *move) bool {
 	plain := t.reason() == "positive" && slices.ContainsFunc(m.colouringTests(p), func(own test) bool { return own.swab == t.swab }) && !slices.ContainsFunc(t.results, func(r *result) bool { return r.n > x.n })
 	return t.n < x.n && t.outcome >= Inconclusive && !plain

@@ -187,7 +187,6 @@ func (m *Model) eachPerson(fn func(*Person)) {
 // Fate is the reason why a fact must be kept or must be deleted.
 type Fate string
 
-// The fates.
 const (
 	Young     Fate = "young"
 	Preserved Fate = "preserved"

@@ -151,8 +151,8 @@ func (m *Model) statement(r *row) reading {
 	return said.reading
 }
 
-// isRevisionUnspecified reports whether the model leaves a row's reading at an approval unspecified: a later restriction of its
-// table will not follow the row, or has inherited from a withdrawn version.
+// isRevisionUnspecified reports whether the model leaves a row's reading at an approval unspecified: a later restriction of
+// its table will not follow the row, or has inherited from a withdrawn version.
 func (m *Model) isRevisionUnspecified(r *row, l *list) bool {
 	return slices.ContainsFunc(m.table(r), func(e *row) bool {
 		inherits := slices.ContainsFunc(m.allVersions(r), func(x *row) bool {

@@ -42,7 +42,6 @@ const slowMachineDivisor = 25
 // Plant is a fault that the tour does not announce to its promises. The tour must then fail.
 type Plant string
 
-// The plants.
 const (
 	LoseTests Plant = "lose-tests" // during the failover, a leader acknowledges tests that it does not store
 	CodesWait Plant = "codes-wait" // whatever serves codes hangs for as long as nucleic is down

@@ -21,7 +21,6 @@ func (ref Ref) key() []byte { return key(tableBooking, ref.Person[:], ref.ID[:])
 // State is the status of a booking.
 type State string
 
-// The states.
 const (
 	Provisional State = "provisional" // not yet known to have reached every carrier
 	Confirmed   State = "confirmed"
