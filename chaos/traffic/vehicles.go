@@ -33,7 +33,7 @@ func (c *probe) issueVehiclePass() {
 		op := model.Op{Client: c.id, Kind: kind, Carrier: c.carrier, Key: c.key(), Passes: []string{cargo}}
 		c.do(&op, write, func([]byte) error { return nil })
 	}
-	driver := c.person(1 << 41).String()
+	driver := c.person(1 << 43).String()
 	send(model.IssuePass, displayapi.ApplyForVehicle(displayapi.VehicleApplication{
 		Person: driver, Plate: "贵A00000", Origin: synthetic.County, Destination: synthetic.County, Cargo: cargo,
 		From: day.Format(time.DateOnly), Until: day.AddDate(0, 0, 1).Format(time.DateOnly), Operator: localOfficer,

@@ -80,7 +80,13 @@ func (r *Register) Save(path string) error {
 	if !dirty {
 		return nil
 	}
-	return atomicfile.Replace(path, r.Encode(), 0o600)
+	err := atomicfile.Replace(path, r.Encode(), 0o600)
+	if err != nil {
+		r.mu.Lock()
+		r.dirty = true
+		r.mu.Unlock()
+	}
+	return err
 }
 
 // Lab is a lab that has a grant in force, or has sent a result within keptFor.

@@ -18,6 +18,9 @@ func TestALabIsSilentIfNoProcessHasHeardIt(t *testing.T) {
 	before.Merge([]byte(`{"lab-1": {"at": "2022-09-03T08:00:00Z"}, "closed": {"at": "2022-07-01T08:00:00Z"}}`)) // the stored format
 	before.Note("lab-2", Heard{At: now.Add(-25 * time.Hour), Division: "520103"})
 	other.Note("lab-1", Heard{At: now.Add(-time.Hour)})
+	if before.Save(filepath.Join(path, "\x00")) == nil { // a failed write is repeated by the next call
+		t.Fatal("an impossible file was written")
+	}
 	if err := before.Save(path); err != nil {
 		t.Fatal(err)
 	}
