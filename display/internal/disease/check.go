@@ -30,8 +30,8 @@ var idPattern = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,31}$`)
 // checker collects the faults of a file. In its methods, path locates a value in the JSON, as in "tests.0.id".
 type checker struct{ faults []string }
 
-// want records a fault unless ok is true.
-func (c *checker) want(ok bool, path, format string, args ...any) {
+// require records a fault unless ok is true.
+func (c *checker) require(ok bool, path, format string, args ...any) {
 	if !ok {
 		c.faults = append(c.faults, path+": "+fmt.Sprintf(format, args...))
 	}
@@ -62,7 +62,7 @@ func (c *checker) walk(value any, t reflect.Type, path string) {
 		}
 		fields := reflect.VisibleFields(t)
 		i := slices.IndexFunc(fields, func(f reflect.StructField) bool { return strings.Split(f.Tag.Get("json"), ",")[0] == name })
-		c.want(i >= 0, path+name, "there is no such member")
+		c.require(i >= 0, path+name, "there is no such member")
 		if i >= 0 {
 			c.walk(object[name], fields[i].Type, path+name+".")
 		}
@@ -70,7 +70,7 @@ func (c *checker) walk(value any, t reflect.Type, path string) {
 }
 
 func (c *checker) id(path, id string) {
-	c.want(idPattern.MatchString(id), path, "want up to 32 small letters, digits, - and _, beginning with a letter")
+	c.require(idPattern.MatchString(id), path, "want up to 32 small letters, digits, - and _, beginning with a letter")
 	c.rejectReserved(path, id)
 }
 
@@ -79,7 +79,7 @@ func isLine(s string, maxBytes int) bool {
 }
 
 func (c *checker) text(path string, t colour.Text, maxBytes int) {
-	c.want(isLine(t.ZH, maxBytes) && isLine(t.EN, maxBytes), path, "want zh and en, each one line of up to %d bytes", maxBytes)
+	c.require(isLine(t.ZH, maxBytes) && isLine(t.EN, maxBytes), path, "want zh and en, each one line of up to %d bytes", maxBytes)
 }
 
 func (c *checker) name(path string, t colour.Text) {
@@ -91,17 +91,17 @@ func (c *checker) name(path string, t colour.Text) {
 func (c *checker) file(f *File) {
 	c.id("id", f.ID)
 	c.name("name", f.Name)
-	c.want(len(f.Note) <= maxNoteLen, "note", "want up to %d bytes", maxNoteLen)
-	c.want(len(f.Tests) > 0 && len(f.Tests) <= maxTests, "tests", "want 1 to %d", maxTests)
+	c.require(len(f.Note) <= maxNoteLen, "note", "want up to %d bytes", maxNoteLen)
+	c.require(len(f.Tests) > 0 && len(f.Tests) <= maxTests, "tests", "want 1 to %d", maxTests)
 	for i := range f.Tests {
 		t, path := &f.Tests[i], fmt.Sprint("tests.", i)
-		c.want(f.Test(t.ID) == t, path+".id", "an earlier test is %q too", t.ID)
+		c.require(f.Test(t.ID) == t, path+".id", "an earlier test is %q too", t.ID)
 		c.test(path, t)
 	}
 	_, hasPositive := f.Measures[CausePositive]
 	findsInfection := slices.ContainsFunc(f.Tests, func(t Test) bool { return t.Positive == Infection })
-	c.want(hasPositive || !findsInfection, "measures.positive", "a test finds an infection, so say what its positive asks for")
-	c.want(len(f.Measures) <= maxCauses, "measures", "want up to %d", maxCauses)
+	c.require(hasPositive || !findsInfection, "measures.positive", "a test finds an infection, so say what its positive asks for")
+	c.require(len(f.Measures) <= maxCauses, "measures", "want up to %d", maxCauses)
 	for _, cause := range slices.Sorted(maps.Keys(f.Measures)) {
 		c.measure(f, cause)
 	}
@@ -116,13 +116,13 @@ func (c *checker) test(path string, t *Test) {
 	if t.Strain != "" {
 		c.id(path+".strain", t.Strain)
 	}
-	c.want(len(t.Codes)+len(t.Words) > 0 && max(len(t.Codes), len(t.Words)) <= maxNames, path, "want codes or words by which labs name it, up to %d of each", maxNames)
-	c.want(slices.Contains([]string{Infection, Immunity, Suspicion}, t.Positive), path+".positive", "want infection, immunity or suspicion")
-	c.want(!t.NegativeProves || t.Positive != Immunity, path+".negative_proves", "a lack of immunity says nothing of an infection")
+	c.require(len(t.Codes)+len(t.Words) > 0 && max(len(t.Codes), len(t.Words)) <= maxNames, path, "want codes or words by which labs name it, up to %d of each", maxNames)
+	c.require(slices.Contains([]string{Infection, Immunity, Suspicion}, t.Positive), path+".positive", "want infection, immunity or suspicion")
+	c.require(!t.NegativeProves || t.Positive != Immunity, path+".negative_proves", "a lack of immunity says nothing of an infection")
 	if n := t.Number; n != nil {
-		faulty := func(unit string) bool { return !isLine(unit, 32) }
-		c.want(!faulty(n.Unit) && len(n.Units) <= maxNames && !slices.ContainsFunc(n.Units, faulty), path+".number.unit", "want a unit, and any other spellings, of up to 32 bytes")
-		c.want(n.Min < n.Max, path+".number", "want min below max")
+		isInvalidUnit := func(unit string) bool { return !isLine(unit, 32) }
+		c.require(!isInvalidUnit(n.Unit) && len(n.Units) <= maxNames && !slices.ContainsFunc(n.Units, isInvalidUnit), path+".number.unit", "want a unit, and any other spellings, of up to 32 bytes")
+		c.require(n.Min < n.Max, path+".number", "want min below max")
 	}
 }
 
@@ -136,9 +136,9 @@ func (c *checker) measure(f *File, cause string) {
 	if m.Order != (colour.Text{}) {
 		c.text(path+".order", m.Order, maxText)
 	}
-	c.want(m.RiskLevel() >= colour.Yellow, path+".level", "want yellow, orange, red or purple")
-	c.want(m.Hours >= 1 && m.Hours <= MaxHours, path+".hours", "want 1 to %d", MaxHours)
-	c.want(!unvaccinated.MatchString(fold(cause+" "+m.Name.ZH+" "+m.Name.EN)), path, "a missing vaccination is no cause; exempt the vaccinated from the measure for contacts")
+	c.require(m.RiskLevel() >= colour.Yellow, path+".level", "want yellow, orange, red or purple")
+	c.require(m.Hours >= 1 && m.Hours <= MaxHours, path+".hours", "want 1 to %d", MaxHours)
+	c.require(!unvaccinated.MatchString(foldName(cause+" "+m.Name.ZH+" "+m.Name.EN)), path, "a missing vaccination is no cause; exempt the vaccinated from the measure for contacts")
 	if m.Ends != nil {
 		c.ending(f, cause, m.Ends, path+".ends")
 	}
@@ -146,36 +146,36 @@ func (c *checker) measure(f *File, cause string) {
 
 // ending validates the tests that end the measure for a cause early.
 func (c *checker) ending(f *File, cause string, e *Ending, path string) {
-	c.want(cause != CauseRetest, path, "the retest itself ends this measure")
-	c.want(e.Times >= 1 && e.Times <= maxTimes, path+".times", "want 1 to %d", maxTimes)
-	c.want(e.HoursApart >= 0 && e.HoursApart <= MaxHours, path+".hours_apart", "want 0 to %d", MaxHours)
-	c.want(e.AtLeast == nil || e.AtMost == nil, path, "want at_least or at_most, not both")
-	c.want(len(e.Tests) > 0, path+".tests", "name the tests that count")
+	c.require(cause != CauseRetest, path, "the retest itself ends this measure")
+	c.require(e.Times >= 1 && e.Times <= maxTimes, path+".times", "want 1 to %d", maxTimes)
+	c.require(e.HoursApart >= 0 && e.HoursApart <= MaxHours, path+".hours_apart", "want 0 to %d", MaxHours)
+	c.require(e.AtLeast == nil || e.AtMost == nil, path, "want at_least or at_most, not both")
+	c.require(len(e.Tests) > 0, path+".tests", "name the tests that count")
 	for _, id := range e.Tests {
 		t, bound := f.Test(id), e.bound()
 		switch {
 		case t == nil:
-			c.want(false, path+".tests", "there is no test %q", id)
+			c.require(false, path+".tests", "there is no test %q", id)
 		case bound == nil:
-			c.want(t.NegativeProves, path+".tests", "a negative of %q proves nothing", id)
+			c.require(t.NegativeProves, path+".tests", "a negative of %q proves nothing", id)
 		default:
 			inRange := t.Number != nil && t.Number.Min < *bound && *bound < t.Number.Max
-			c.want(t.Positive != Immunity && inRange, path, "%q is no test for an infection with a number whose range has %v inside", id, *bound)
+			c.require(t.Positive != Immunity && inRange, path, "%q is no test for an infection with a number whose range has %v inside", id, *bound)
 		}
 	}
 }
 
 func (c *checker) exempt(f *File, e *Exempt) {
-	c.want(len(e.Causes) > 0, "exempt.causes", "name the causes from which people are exempt")
+	c.require(len(e.Causes) > 0, "exempt.causes", "name the causes from which people are exempt")
 	for _, cause := range e.Causes {
 		_, ok := f.Imposable(cause)
-		c.want(ok, "exempt.causes", "%q is no cause that officers impose", cause)
+		c.require(ok, "exempt.causes", "%q is no cause that officers impose", cause)
 	}
 	for _, id := range e.Tests {
-		c.want(f.Test(id) != nil && f.Test(id).Positive == Immunity, "exempt.tests", "%q is no test for immunity", id)
+		c.require(f.Test(id) != nil && f.Test(id).Positive == Immunity, "exempt.tests", "%q is no test for immunity", id)
 	}
-	c.want(e.Doses >= 0 && e.Doses <= maxTimes, "exempt.doses", "want 1 to %d", maxTimes)
-	c.want(e.Doses != 0 || len(e.Tests) > 0, "exempt", "want tests, doses or both")
+	c.require(e.Doses >= 0 && e.Doses <= maxTimes, "exempt.doses", "want 1 to %d", maxTimes)
+	c.require(e.Doses != 0 || len(e.Tests) > 0, "exempt", "want tests, doses or both")
 }
 
 // StrainFaults returns a fault for each test that names no strain, if the file has several tests for infection
@@ -187,7 +187,7 @@ func (f *File) StrainFaults() []string {
 	var c checker
 	diagnostic := slices.DeleteFunc(slices.Clone(f.Tests), func(t Test) bool { return t.Positive == Immunity })
 	for i, t := range f.Tests {
-		c.want(len(diagnostic) < 2 || t.Positive == Immunity || t.Strain != "", fmt.Sprint("tests.", i, ".strain"),
+		c.require(len(diagnostic) < 2 || t.Positive == Immunity || t.Strain != "", fmt.Sprint("tests.", i, ".strain"),
 			"say which type of the disease this test finds, such as a or b of influenza, or %q if it finds all", anyStrain)
 	}
 	return c.faults

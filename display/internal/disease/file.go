@@ -29,7 +29,7 @@ type File struct {
 	Exempt   *Exempt            `json:"exempt,omitempty"`
 }
 
-// What a positive means.
+// The values of Test.Positive, which say what a positive result means.
 const (
 	Infection = "infection"
 	Immunity  = "immunity"
@@ -66,7 +66,7 @@ type Number struct {
 	Max   float64  `json:"max"`
 }
 
-// The causes that results bring. Officers impose all others.
+// These causes come from lab results. Officers impose all other causes.
 const (
 	CausePositive = "positive"
 	CauseRetest   = "retest"
@@ -118,7 +118,7 @@ func Parse(document []byte, others []*File) (*File, []string) {
 	}
 	c.unknownMembers(document)
 	c.file(f)
-	c.meanings(f, others)
+	c.checkUniqueMeanings(f, others)
 	return f, c.faults
 }
 
@@ -153,7 +153,6 @@ const hour = 3600_000 // milliseconds
 // Term is how long the measure lasts, in milliseconds.
 func (m Measure) Term() int64 { return int64(m.Hours) * hour }
 
-// RiskLevel returns the parsed Level.
 func (m Measure) RiskLevel() colour.Level {
 	level, _ := colour.ParseLevel(m.Level)
 	return level

@@ -44,23 +44,23 @@ func normalizeWords(s string) string {
 	return b.String()
 }
 
-// fold returns the form in which uploads match a test's codes and words. "Flu-A RNA" becomes "fluarna".
-func fold(s string) string { return strings.ReplaceAll(normalizeWords(s), " ", "") }
+// foldName returns the form in which uploads match a test's codes and words. "Flu-A RNA" becomes "fluarna".
+func foldName(s string) string { return strings.ReplaceAll(normalizeWords(s), " ", "") }
 
-// subject recognises a group of diseases that no file may describe.
-type subject struct {
+// reservedSubject recognises a group of diseases that no file may describe.
+type reservedSubject struct {
 	why       string
 	anywhere  *regexp.Regexp // in a folded text
 	wholeWord *regexp.Regexp // abbreviations, which would be found inside other words
 	codes     []string       // of LOINC, folded
 }
 
-func newSubject(why, anywhere, abbreviations, codes string) subject {
+func newSubject(why, anywhere, abbreviations, codes string) reservedSubject {
 	var wholeWord []string
 	for word := range strings.FieldsSeq(abbreviations) {
 		wholeWord = append(wholeWord, strings.Join(strings.Split(word, ""), " ?"))
 	}
-	return subject{
+	return reservedSubject{
 		why, regexp.MustCompile(strings.Join(strings.Fields(anywhere), "|")),
 		regexp.MustCompile(`\b(?:anti)?(?:` + strings.Join(wholeWord, "|") + `)(?:ab|ag|dna|rna|pcr|ig[gm]|test)*\b`), strings.Fields(strings.ReplaceAll(codes, "-", "")),
 	}
@@ -75,8 +75,8 @@ var barredCodes string
 
 // reserved returns the subjects that no file may describe. Chlamydia of the lungs and of birds, and herpes
 // zoster, are deliberately not matched.
-var reserved = sync.OnceValue(func() []subject {
-	return []subject{
+var reserved = sync.OnceValue(func() []reservedSubject {
+	return []reservedSubject{
 		newSubject("tests for HIV, hepatitis B and C and sexually transmitted infections cannot be published",
 			`immunodeficiency hepatitis(?:virus|type)*[bc] (?:^|type)[bc]hepatitis hepacivirus hb[sec]a[gb] antihb[sec] syphil treponem pallidum reagin gonorrh gonococ
 		trachomatis chlamydia(?:$|[^p]|pcr) trichomon papilloma herpessimplex (?:^|[^n]|[^o]n)genital chancroid ducreyi venere sexuallytransmi urealyticum ureaplasma condyloma donovanosis
@@ -108,10 +108,10 @@ var (
 
 // rejectReserved records a fault if text names a reserved subject.
 func (c *checker) rejectReserved(path, text string) {
-	words, folded := normalizeWords(text), fold(text)
+	words, folded := normalizeWords(text), foldName(text)
 	for _, s := range reserved() {
 		isCode := slices.Contains(s.codes, strings.TrimSuffix(strings.TrimPrefix(folded, "loinc"), "ln"))
-		c.want(!isCode && !s.anywhere.MatchString(folded) && !s.wholeWord.MatchString(words), path, "%q: %s", text, s.why)
+		c.require(!isCode && !s.anywhere.MatchString(folded) && !s.wholeWord.MatchString(words), path, "%q: %s", text, s.why)
 	}
 }
 
@@ -122,7 +122,7 @@ func meaningsOf(files []*File) map[string][]string {
 	for _, f := range files {
 		for _, t := range f.Tests {
 			for _, name := range slices.Concat(t.Codes, t.Words) {
-				if key, test := fold(name), f.ID+"/"+t.ID; !slices.Contains(all[key], test) {
+				if key, test := foldName(name), f.ID+"/"+t.ID; !slices.Contains(all[key], test) {
 					all[key] = append(all[key], test)
 				}
 			}
@@ -131,8 +131,8 @@ func meaningsOf(files []*File) map[string][]string {
 	return all
 }
 
-// meanings checks that each code and word of f identifies exactly one test among all published diseases.
-func (c *checker) meanings(f *File, others []*File) {
+// checkUniqueMeanings checks that each code and word of f identifies exactly one test among all published diseases.
+func (c *checker) checkUniqueMeanings(f *File, others []*File) {
 	others = slices.DeleteFunc(slices.Clone(others), func(o *File) bool { return o.ID == f.ID })
 	all := meaningsOf(append(others, f))
 	for i, t := range f.Tests {
@@ -142,9 +142,9 @@ func (c *checker) meanings(f *File, others []*File) {
 				path = fmt.Sprintf("tests.%d.words", i)
 			}
 			c.rejectReserved(path, name)
-			c.want(isLine(name, maxText), path, "want lines of up to %d bytes", maxText)
-			c.want(!genericWord.MatchString(fold(name)), path, "%q could be any disease's test; name the disease in it", name)
-			c.want(len(all[fold(name)]) == 1, path, "%q has two meanings: %s", name, strings.Join(all[fold(name)], " and "))
+			c.require(isLine(name, maxText), path, "want lines of up to %d bytes", maxText)
+			c.require(!genericWord.MatchString(foldName(name)), path, "%q could be any disease's test; name the disease in it", name)
+			c.require(len(all[foldName(name)]) == 1, path, "%q has two meanings: %s", name, strings.Join(all[foldName(name)], " and "))
 		}
 	}
 }
@@ -156,7 +156,7 @@ func (f *File) Unambiguous(all []*File) (tests []Test, ambiguous []string) {
 	meanings := meaningsOf(all)
 	dropAmbiguous := func(names []string) (kept []string) {
 		for _, name := range names {
-			if len(meanings[fold(name)]) > 1 {
+			if len(meanings[foldName(name)]) > 1 {
 				ambiguous = append(ambiguous, name)
 			} else {
 				kept = append(kept, name)

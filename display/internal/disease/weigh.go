@@ -103,13 +103,13 @@ func orderOf(m Measure) *colour.Measure {
 // addImposed adds the reason for a measure that an officer imposed, unless the measure has ended. The level and
 // the term are those that were approved, or those of the current file where it is less strict.
 func (w *weighing) addImposed(f *displaypb.MeasureImposed) {
-	m, stated := w.Imposable(f.Cause)
+	m, inFile := w.Imposable(f.Cause)
 	r := colour.Reason{
 		Code: colour.DiseaseMeasure, Level: min(colour.Level(f.Level), m.RiskLevel()), Since: f.From, Until: min(f.Until, f.From+m.Term()), Source: f.Source, Measure: orderOf(m),
 		Other: &colour.OtherDisease{Cause: f.Cause, ID: IDOf(f), Office: f.Source, Home: f.Division},
 	}
 	switch {
-	case !stated: // this edition of the disease no longer has the measure
+	case !inFile: // this edition of the disease no longer has the measure
 		return
 	case w.now >= r.Until, w.isLifted(r.Other.ID), w.isEndedByTests(m.Ends, f.From, ""):
 		return
@@ -233,8 +233,8 @@ func (w *weighing) addResult(x *Result) {
 
 // retest returns the measure and the text templates for a positive pool, a conflict or an inconclusive result.
 func (w *weighing) retest(x *Result) (m Measure, zh, en string) {
-	m, stated := w.Measures[CauseRetest]
-	if positive := w.Measures[CausePositive]; !stated {
+	m, inFile := w.Measures[CauseRetest]
+	if positive := w.Measures[CausePositive]; !inFile {
 		m = Measure{Level: min(positive.RiskLevel(), colour.Orange).String(), Hours: positive.Hours}
 	}
 	switch x.Outcome {
@@ -247,8 +247,8 @@ func (w *weighing) retest(x *Result) (m Measure, zh, en string) {
 	return m, "{name}结果不确定，需重新采样，采样时间{since}", "{name} was inconclusive: test again, sampled {since}"
 }
 
-// supersedes reports whether r is an infection whose measure takes the place of the measure for x.
-func (w *weighing) supersedes(r, x *Result) bool {
+// takesPlaceOf reports whether r is an infection whose measure takes the place of the measure for x.
+func (w *weighing) takesPlaceOf(r, x *Result) bool {
 	switch {
 	case r.Home == "", !w.isInfected(r), !w.mayBeOneStrain(r, x):
 		return false
@@ -273,7 +273,7 @@ func (w *weighing) isSettled(x *Result) bool {
 			return false
 		}
 		ruledOut := negative(&r) && w.rulesOut(r.Sampled, w.strainOf(x), negative, required)
-		return ruledOut || w.supersedes(&r, x)
+		return ruledOut || w.takesPlaceOf(&r, x)
 	})
 }
 
@@ -283,7 +283,7 @@ func (w *weighing) isSettled(x *Result) bool {
 // File.Reach could decide.
 func (w *weighing) isRecovery(x *Result, m Measure) bool {
 	follows := func(later, r *Result) bool {
-		return w.supersedes(r, later) && r.Sampled < later.Sampled && later.Sampled < r.Sampled+m.Term()
+		return w.takesPlaceOf(r, later) && r.Sampled < later.Sampled && later.Sampled < r.Sampled+m.Term()
 	}
 	isFirst := func(r *Result) bool {
 		return !slices.ContainsFunc(w.Results, func(o Result) bool { return follows(r, &o) })
@@ -331,13 +331,13 @@ func (w *weighing) countsTowardsEnd(e *Ending, r *Result) bool {
 		return true
 	}
 	conclusive := r.Outcome == colour.OutcomePositive || r.Outcome == colour.OutcomeNegative
-	return conclusive && e.passes(r.Value)
+	return conclusive && e.isWithinBound(r.Value)
 }
 
 func (e *Ending) bound() *float64 { return cmp.Or(e.AtLeast, e.AtMost) }
 
-// passes reports whether a lab's value is surely within the bound: 36.2, >40, or a titre such as 1:160.
-func (e *Ending) passes(value string) bool {
+// isWithinBound reports whether a lab's value is surely within the bound: 36.2, >40, or a titre such as 1:160.
+func (e *Ending) isWithinBound(value string) bool {
 	digits := strings.TrimLeft(value, "<>=≤≥ ")
 	sign := value[:len(value)-len(digits)]
 	n, err := strconv.ParseFloat(strings.TrimPrefix(digits, "1:"), 64)

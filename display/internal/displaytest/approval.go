@@ -53,6 +53,7 @@ type ShownProposal struct {
 	MayApprove bool   `json:"may_approve"`
 }
 
+// Proposal reads a proposal as c, with the rows of all its pages.
 func (g *Enforced) Proposal(c access.Caller, id string) (p ShownProposal) {
 	g.T.Helper()
 	g.GetAs(c, "/v1/approvals/"+id, &p)
@@ -71,7 +72,7 @@ func (g *Enforced) Listed(c access.Caller, query string) []ShownProposal {
 	return page.Proposals
 }
 
-// Answers checks that a write is answered with some words.
+// Answers posts body as c, and reports an error unless the response contains want.
 func (g *Enforced) Answers(c access.Caller, path, body, want string) {
 	g.T.Helper()
 	if status, said, _ := g.As(c, "POST", path, body); !strings.Contains(said, want) {
@@ -79,6 +80,7 @@ func (g *Enforced) Answers(c access.Caller, path, body, want string) {
 	}
 }
 
+// Restrict proposes and approves a close contact's restriction. more holds further JSON members, each after a comma.
 func (g *Enforced) Restrict(p identity.Person, more string) {
 	g.T.Helper()
 	g.MustDecide(First, g.Propose("/v1/restrictions", ContactJSON(p, more)), false)
@@ -98,12 +100,12 @@ func (g *Enforced) PersonOf(number string) identity.Person {
 	return g.API.Hasher.Person(identity.Document{Kind: identity.Resident, Number: number})
 }
 
-// RulesJSON publishes a version of the rules from a moment on.
+// RulesJSON returns a request that publishes a rule set with a version and start. change has old, new pairs to replace.
 func RulesJSON(t *testing.T, version int, from time.Time, change ...string) string {
 	return strings.NewReplacer(`"version": 1`, fmt.Sprintf(`"version": %d`, version), "2022-03-01T12:00:05Z", from.UTC().Format(time.RFC3339)).Replace(RuleSetJSON(t, change...))
 }
 
-// UnderOneKey sends a request, and returns the proposal that waits for it, if any.
+// UnderOneKey posts body under a fixed idempotency key, and returns the id of the proposal that it made, or "".
 func (g *Enforced) UnderOneKey(c access.Caller, path, body, want string) string {
 	g.T.Helper()
 	_, said, header := g.As(c, http.MethodPost, path, body, "case-7")
@@ -115,7 +117,7 @@ func (g *Enforced) UnderOneKey(c access.Caller, path, body, want string) string 
 	return id
 }
 
-// Hooked calls a function before each write; an error is the write's.
+// Hooked is a Proposer that calls Before ahead of each write. If Before fails, the write fails.
 type Hooked struct {
 	machine.Proposer
 	Before func() error
@@ -135,7 +137,7 @@ func (h *Hooked) Claim(ctx context.Context, key, body [16]byte) error {
 	return h.Proposer.Claim(ctx, key, body)
 }
 
-// Dying is a display that commits one write, and no other.
+// Dying returns another display whose first write succeeds, and whose later writes fail.
 func (g *Enforced) Dying() *Enforced {
 	writes := 0
 	return g.Peer(func(c *api.Config) {
@@ -174,7 +176,7 @@ var (
 	Provincial = Caller("zhao", "520000", access.Officer)
 )
 
-// Peer is another display with the same secrets and, unless changed, the same replica.
+// Peer returns another display with the same secrets. It shares the replica, unless change sets another Proposer.
 func (g *Enforced) Peer(change func(*api.Config)) *Enforced {
 	g.T.Helper()
 	h, c := *g.Display, g.API.Config
@@ -192,7 +194,7 @@ func (g *Enforced) Peer(change func(*api.Config)) *Enforced {
 	return &Enforced{Display: &h, Keys: g.Keys, Guard: g.Guard, Server: server}
 }
 
-// OtherCarrier is a display with a replica of its own, which hears nothing until exchange.
+// OtherCarrier returns a display with its own replica, which gets this display's facts only through Exchange.
 func (g *Enforced) OtherCarrier() *Enforced {
 	return g.Peer(func(c *api.Config) {
 		c.Carrier, c.Cache = "mobile", api.NewCache(0, 0)
@@ -219,7 +221,7 @@ func Exchange(a, b *Enforced) {
 	}
 }
 
-// Reconcile lets some seconds pass, and has each display do what is left to it.
+// Reconcile advances the clock by three seconds, and runs each display's job that finishes approved proposals.
 func Reconcile(displays ...*Enforced) {
 	displays[0].Clock.Advance(3 * time.Second)
 	for _, g := range displays {
@@ -269,7 +271,7 @@ func (g *Enforced) GetAs(c access.Caller, path string, into any) {
 	}
 }
 
-// Waiting are the ids of all that waits, page after page.
+// Waiting returns the ids of all waiting proposals, from all pages.
 func (g *Enforced) Waiting() (ids []string) {
 	g.T.Helper()
 	for after := ""; ; {
@@ -287,7 +289,7 @@ func (g *Enforced) Waiting() (ids []string) {
 	}
 }
 
-// InForce are the ids of a person's restrictions that are.
+// InForce returns the ids of a person's restrictions in force.
 func (g *Enforced) InForce(p identity.Person) (ids []string) {
 	g.T.Helper()
 	var held struct{ Restrictions []struct{ ID, State string } }
@@ -313,7 +315,7 @@ func (g *Enforced) WaitingList(reference string, people ...identity.Person) (lis
 	return list
 }
 
-// Unfinished has a display work as it does until the upgrade from release 0.2 is finished.
+// Unfinished configures a display as it runs until the upgrade from release 0.2 is finished.
 func Unfinished(c *api.Config) { c.Version = func(int) uint32 { return rules.New(nil).RulesNewest() } }
 
 func LiftJSON(p identity.Person, restriction string) string {
@@ -334,7 +336,7 @@ func DischargeJSON(p identity.Person, tube string, at time.Time) string {
 	return fmt.Sprintf(`{"person":%q,"tube":%q,"sampled_at":%q,"evidence":"form 9"}`, p, tube, at.Format(time.RFC3339))
 }
 
-// Approves has a proposal approved, and fails unless the answer has the wanted text, and the record its count of rejected rows.
+// Approves approves a proposal. The response must contain want, and the stored proposal its count of rejected rows.
 func (g *Enforced) Approves(id, want string) {
 	g.T.Helper()
 	said := g.Told(First, "/v1/approvals", want, `{"proposal":%q}`, id)

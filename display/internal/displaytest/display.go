@@ -51,8 +51,8 @@ var Static = api.New(api.Config{}).Internals()
 
 var Now = time.Date(2022, 3, 1, 12, 0, 0, 0, time.UTC)
 
-// Display is the real door over a floor in memory and middle stores played by
-// the test. Every answer it gives is held against openapi.yaml.
+// Display is the real HTTP API on an in-memory replica, with fake middle stores. It checks every response against
+// openapi.yaml.
 type Display struct {
 	T        testing.TB
 	Proposer *machinetest.Proposer
@@ -69,10 +69,8 @@ type Display struct {
 	Client   *http.Client
 }
 
-// Patient never grows tired of waiting: a store of these tests that does not
-// answer at once is dead and says so, or has too little of a busy machine, and
-// another must not be asked in its place. It skips the pause between batches,
-// for which a test that asks for one code after another would wait each time.
+// Patient is a clock whose long timeouts never fire, so a fake store that is slow on a busy machine is not replaced by
+// another. Its short waits end at once, so tests do not wait for the pause between batches of lookups.
 type Patient struct{ clock.Clock }
 
 func (p Patient) After(d time.Duration) <-chan time.Time {
@@ -82,23 +80,23 @@ func (p Patient) After(d time.Duration) <-chan time.Time {
 	return p.Clock.After(0)
 }
 
-// Stores plays the middle stores: "own" of this carrier, "other" of the other.
+// Stores fakes two middle stores: "own" at this carrier, and "other" at the other carrier.
 type Stores struct {
 	mu     sync.Mutex
 	people map[pb.PersonID]pb.Person
 	Site   string           // the county of all swabs; "": 520103
-	Sites  map[int64]string // that of some, by their times
+	Sites  map[int64]string // overrides Site for the swabs taken at these times
 	seq    uint64
 	Fresh  []pb.Freshness
 	dead   map[string]bool
 	Calls  int
-	Late   int          // so many of the next calls run out of time
+	Late   int          // how many of the next calls time out
 	Since  atomic.Int64 // of the last lookup
 
 	Overloaded atomic.Bool  // every lookup is refused
 	Trimmed    atomic.Int64 // answers that left out old tubes
 
-	Ahead    time.Duration // of the first moment, when a lookup is answered
+	Ahead    time.Duration // how long after Now a lookup is answered
 	LastCall int           // not 0: the calls after it run out of time
 	LateCall int           // not 0: this call runs out of time
 	frozen   *Stores       // what "own" holds; nil: the same as "other"
@@ -109,10 +107,10 @@ func (s *Stores) Call(_ context.Context, peer, method string, raw []byte) ([]byt
 		return s.history(peer, raw)
 	}
 	if method == pb.MethodPseudonyms {
-		return s.everybody(peer, (&pb.PeopleRequest{Limit: pb.MaxPersons}).Append(nil))
+		return s.listPeople(peer, (&pb.PeopleRequest{Limit: pb.MaxPersons}).Append(nil))
 	}
 	if method == pb.MethodPeople {
-		return s.everybody(peer, raw)
+		return s.listPeople(peer, raw)
 	}
 	if method == pb.MethodPositives || method == pb.MethodSwabs {
 		return s.positives(peer, method)
@@ -141,11 +139,11 @@ func (s *Stores) Call(_ context.Context, peer, method string, raw []byte) ([]byt
 	if s.dead[peer] {
 		return nil, errors.New("connection refused")
 	}
-	held := s
+	store := s
 	if peer == "own" && s.frozen != nil {
-		held = s.frozen
+		store = s.frozen
 	}
-	resp := &pb.LookupResponse{Marks: pb.Marks{{Origin: 7, Seq: held.seq}}, Freshness: s.Fresh, AnsweredAt: Now.Add(s.Ahead).UnixMilli(), ServedBy: peer}
+	resp := &pb.LookupResponse{Marks: pb.Marks{{Origin: 7, Seq: store.seq}}, Freshness: s.Fresh, AnsweredAt: Now.Add(s.Ahead).UnixMilli(), ServedBy: peer}
 	if !resp.Marks.Covers(req.Seen) {
 		if !req.StaleOK {
 			return nil, errors.New(pb.CodeBehind)
@@ -153,7 +151,7 @@ func (s *Stores) Call(_ context.Context, peer, method string, raw []byte) ([]byt
 		resp.Behind = true
 	}
 	for _, p := range req.Persons {
-		one := s.trim(held.people[p], req.Since, req.NegativeBy, req.Assays)
+		one := s.trim(store.people[p], req.Since, req.NegativeBy, req.Assays)
 		if !req.Assays {
 			one.Assays, one.AssaysCut = nil, false
 		}
@@ -162,8 +160,8 @@ func (s *Stores) Call(_ context.Context, peer, method string, raw []byte) ([]byt
 	return resp.Append(nil), nil
 }
 
-// everybody is the next people whom the stores know.
-func (s *Stores) everybody(peer string, raw []byte) ([]byte, error) {
+// listPeople serves the next page of the people whom the stores know.
+func (s *Stores) listPeople(peer string, raw []byte) ([]byte, error) {
 	var req pb.PeopleRequest
 	if err := req.Decode(raw); err != nil {
 		return nil, err
@@ -198,7 +196,7 @@ func (s *Stores) Change(do func(*Stores)) {
 	do(s)
 }
 
-// FreshTo has the stores know all that happened until a moment.
+// FreshTo makes the stores report that their data is complete up to the given time.
 func (s *Stores) FreshTo(at time.Time) { s.Change(func(s *Stores) { s.Fresh = freshAsOf(at) }) }
 
 // Know sets what the stores hold about a person.
@@ -275,7 +273,7 @@ func NewDisplay(t testing.TB, shards int, options ...func(*api.Config)) *Display
 	kept, err := source.OpenCopy(source.CopyConfig{Dir: "copy", FS: vfs.NewMem()})
 	must(err)
 	h.Kept = kept
-	// The source's own pauses run on a clock of their own: the house's stands still.
+	// The source pauses on the real clock, because the display's clock stands still.
 	src, err := source.Open(source.Config{Caller: h.Stores, Own: []string{"own"}, Others: []string{"other"}, Copy: kept, Clock: Patient{clock.Real}})
 	must(err)
 	// The door's own clock stands still, so that a busy machine is not taken for a
@@ -328,16 +326,16 @@ func checkTables(t testing.TB, p *machinetest.Proposer) {
 	}
 }
 
-func described(t testing.TB) routers.Router {
+func openAPIRouter(t testing.TB) routers.Router {
 	t.Helper()
-	router, err := describedOnce()
+	router, err := loadOpenAPIRouter()
 	if err != nil {
 		t.Fatal(err)
 	}
 	return router
 }
 
-var describedOnce = sync.OnceValues(func() (routers.Router, error) {
+var loadOpenAPIRouter = sync.OnceValues(func() (routers.Router, error) {
 	doc, err := openapi3.NewLoader().LoadFromData(Static.Contract)
 	if err != nil {
 		return nil, err
@@ -352,10 +350,10 @@ type Reply struct {
 	Status int
 	Header http.Header
 	Raw    []byte
-	Body   written
+	Body   writeResponse
 }
 
-type written struct {
+type writeResponse struct {
 	Receipt struct {
 		Level    string
 		First    uint64
@@ -370,8 +368,7 @@ type written struct {
 	Code, Message, Fix string
 }
 
-// Send makes a request. One that the description should allow is checked
-// against it too; sloppy ones are sent on purpose.
+// Send makes a request, and checks the response against openapi.yaml. It also checks the request, unless sloppy is set.
 func (h *Display) Send(method, path, kind, key, body string, sloppy bool) Reply {
 	h.T.Helper()
 	req, err := http.NewRequest(method, h.Base+path, strings.NewReader(body))
@@ -438,7 +435,7 @@ func (h *Display) Get(path string) Reply {
 	return h.Send("GET", path, "", "", "", false)
 }
 
-// Accept posts what must be accepted.
+// Accept posts a request, and fails the test unless exactly one row is accepted.
 func (h *Display) Accept(path, body string) Reply {
 	h.T.Helper()
 	r := h.Post(path, "", body)
@@ -550,7 +547,7 @@ func (h *Display) ShowFresh(p identity.Person) (a api.Answer, fresh bool) {
 	return a, a.ServedBy == h.API.Internals().Core.Name
 }
 
-// Wait moves the clock past what the cache gives again.
+// Wait advances the clock by a second, so that cached codes expire.
 func (h *Display) Wait() { h.Clock.Advance(time.Second) }
 
 func Somebody(n int) identity.Person {

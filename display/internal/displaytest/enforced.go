@@ -12,7 +12,7 @@ import (
 	"qianma/display/api"
 )
 
-// Enforced is the house's door with a guard that enforces access.
+// Enforced is a Display with a second server, which enforces access.
 type Enforced struct {
 	*Display
 	Grants *access.Grants
@@ -43,7 +43,7 @@ func NewEnforced(t testing.TB, options ...func(*api.Config)) *Enforced {
 	return g
 }
 
-// As sends a request with the pass of a principal, and an idempotency key if one is given.
+// As sends a request with c's access token, and an idempotency key if given. It returns the status, body and header.
 func (g *Enforced) As(c access.Caller, method, path, body string, key ...string) (int, string, http.Header) {
 	g.T.Helper()
 	pass, err := g.Keys.Issue("guizhou", c, g.Clock.Now(), 0)

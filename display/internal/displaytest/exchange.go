@@ -56,22 +56,22 @@ func (g *Enforced) NamingEntered(p identity.Person) string {
 type Nation struct {
 	T         *testing.T
 	Provinces []*Province
-	Cut       atomic.Bool // the line between provinces
+	Cut       atomic.Bool // the link between the provinces is down
 }
 
 type Province struct {
 	*Enforced // of the first carrier
 	nation    *Nation
 	Code      string
-	Carriers  [2]*landCarrier
-	Apart     atomic.Bool // its carriers are
+	Carriers  [2]*provinceCarrier
+	Apart     atomic.Bool // the carriers are partitioned
 	Card      string
 
 	mu    sync.Mutex
 	Asked []access.Note
 }
 
-type landCarrier struct {
+type provinceCarrier struct {
 	*Enforced
 	Store  *ChangingStore
 	URL    string
@@ -124,59 +124,59 @@ func (s *ChangingStore) Put(carrier int, p identity.Person, x pb.Person) {
 
 func (n *Nation) Found(code string) *Province {
 	base := NewEnforced(n.T)
-	l := &Province{nation: n, Code: code}
+	province := &Province{nation: n, Code: code}
 	base.Guard.Listen(func(note access.Note) {
-		l.mu.Lock()
-		defer l.mu.Unlock()
+		province.mu.Lock()
+		defer province.mu.Unlock()
 		if note.Caller != nil && strings.HasPrefix(note.Caller.Principal, "peer:") {
-			l.Asked = append(l.Asked, note)
+			province.Asked = append(province.Asked, note)
 		}
 	})
 	for i, g := range []*Enforced{base, base.OtherCarrier()} {
-		l.Carriers[i] = l.carrier(i, g)
+		province.Carriers[i] = province.carrier(i, g)
 	}
-	l.Enforced, n.Provinces = l.Carriers[0].Enforced, append(n.Provinces, l)
-	l.MakeCard("")
-	return l
+	province.Enforced, n.Provinces = province.Carriers[0].Enforced, append(n.Provinces, province)
+	province.MakeCard("")
+	return province
 }
 
-func (l *Province) carrier(i int, g *Enforced) *landCarrier {
-	t := l.nation.T
-	c := &landCarrier{Store: &ChangingStore{Gate: g, People: map[pb.PersonID]pb.Person{}}, shared: map[int]int{}}
+func (province *Province) carrier(i int, g *Enforced) *provinceCarrier {
+	t := province.nation.T
+	c := &provinceCarrier{Store: &ChangingStore{Gate: g, People: map[pb.PersonID]pb.Person{}}, shared: map[int]int{}}
 	src, err := source.Open(source.Config{Caller: c.Store, Own: []string{"own"}, Clock: Patient{clock.Real}})
-	hasher, bad := identity.NewHasher(bytes.Repeat([]byte{l.Code[0] ^ l.Code[1]<<4}, identity.KeySize))
+	hasher, bad := identity.NewHasher(bytes.Repeat([]byte{province.Code[0] ^ province.Code[1]<<4}, identity.KeySize))
 	if err != nil || bad != nil {
 		t.Fatal(err, bad)
 	}
 	g.Proposer.Replicate()
 	c.Enforced = g.Peer(func(config *api.Config) {
-		config.Division, config.Source, config.Hasher = l.Code, src, hasher
+		config.Division, config.Source, config.Hasher = province.Code, src, hasher
 		config.Others = func(int) (time.Time, bool) {
-			if l.Apart.Load() {
+			if province.Apart.Load() {
 				return g.Clock.Now().Add(-time.Minute), true
 			}
 			return g.Clock.Now(), true
 		}
 		config.Exchange = api.Exchange{Leads: func() bool { return !c.lost.Load() }, Marks: func(shard int) map[fact.Origin]fact.Mark {
 			marks := map[fact.Origin]fact.Mark{}
-			for _, b := range append(g.Proposer.Blocks(shard), l.Carriers[1-i].Proposer.Blocks(shard)[:c.shared[shard]]...) {
+			for _, b := range append(g.Proposer.Blocks(shard), province.Carriers[1-i].Proposer.Blocks(shard)[:c.shared[shard]]...) {
 				marks[b.Origin] = fact.Mark{Seq: b.Last()}
 			}
 			return marks
 		}}
 	})
-	door := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if c.lost.Load() || l.nation.Cut.Load() {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if c.lost.Load() || province.nation.Cut.Load() {
 			panic(http.ErrAbortHandler)
 		}
 		c.Server.ServeHTTP(w, r)
 	}))
-	c.URL = door.URL
-	t.Cleanup(func() { c.API.Internals().Exchange.Close(); door.Close(); _ = src.Close() })
+	c.URL = server.URL
+	t.Cleanup(func() { c.API.Internals().Exchange.Close(); server.Close(); _ = src.Close() })
 	return c
 }
 
-// TwoProvinces trust each other.
+// TwoProvinces returns a nation of two provinces that trust each other.
 func TwoProvinces(t *testing.T) (n *Nation, tianjin, guizhou *Province) {
 	n = &Nation{T: t}
 	tianjin, guizhou = n.Found("120000"), n.Found("520000")
@@ -185,65 +185,65 @@ func TwoProvinces(t *testing.T) (n *Nation, tianjin, guizhou *Province) {
 	return n, tianjin, guizhou
 }
 
-func (l *Province) Staff(name string, role access.Role) access.Caller {
-	return Caller(name, l.Code, role)
+func (province *Province) Staff(name string, role access.Role) access.Caller {
+	return Caller(name, province.Code, role)
 }
 
-func (l *Province) MakeCard(more string) {
-	l.T.Helper()
+func (province *Province) MakeCard(more string) {
+	province.T.Helper()
 	if !strings.Contains(more, "urls") {
-		more += fmt.Sprintf(`,"urls":[%q,%q]`, l.Carriers[0].URL, l.Carriers[1].URL)
+		more += fmt.Sprintf(`,"urls":[%q,%q]`, province.Carriers[0].URL, province.Carriers[1].URL)
 	}
-	l.Card = l.Hears(l.Staff("one", access.Operator), "/v1/exchange/card", fmt.Sprintf(`{"name":{"zh":"省%s","en":"province"},"telephone":"0%.2[1]s-12345"%s}`, l.Code, more), "age1")
+	province.Card = province.Hears(province.Staff("one", access.Operator), "/v1/exchange/card", fmt.Sprintf(`{"name":{"zh":"省%s","en":"province"},"telephone":"0%.2[1]s-12345"%s}`, province.Code, more), "age1")
 }
 
-func (l *Province) OperatorsDecide(path, body string) {
-	l.T.Helper()
-	l.MustDecide(l.Staff("two", access.Operator), l.ProposeAs(l.Staff("one", access.Operator), path, body), false)
-	l.Share()
+func (province *Province) OperatorsDecide(path, body string) {
+	province.T.Helper()
+	province.MustDecide(province.Staff("two", access.Operator), province.ProposeAs(province.Staff("one", access.Operator), path, body), false)
+	province.Share()
 }
 
-func (l *Province) Trusts(card, more string) {
-	l.T.Helper()
-	l.OperatorsDecide("/v1/exchange/trust", fmt.Sprintf(`{"card":%q%s}`, card, more))
+func (province *Province) Trusts(card, more string) {
+	province.T.Helper()
+	province.OperatorsDecide("/v1/exchange/trust", fmt.Sprintf(`{"card":%q%s}`, card, more))
 }
 
-func (l *Province) OfficersDecide(path, body string) {
-	l.T.Helper()
-	l.MustDecide(l.Staff("four", access.Approver), l.ProposeAs(l.Staff("three", access.Officer), path, body), false)
+func (province *Province) OfficersDecide(path, body string) {
+	province.T.Helper()
+	province.MustDecide(province.Staff("four", access.Approver), province.ProposeAs(province.Staff("three", access.Officer), path, body), false)
 }
 
 // Share gives the carriers each other's facts, unless they are apart.
-func (l *Province) Share() {
-	for i, c := range l.Carriers {
-		for shard := 0; shard < c.Proposer.Shards() && !l.Apart.Load(); shard++ {
-			blocks := l.Carriers[1-i].Proposer.Blocks(shard)
+func (province *Province) Share() {
+	for i, c := range province.Carriers {
+		for shard := 0; shard < c.Proposer.Shards() && !province.Apart.Load(); shard++ {
+			blocks := province.Carriers[1-i].Proposer.Blocks(shard)
 			if err := c.Proposer.Ingest(shard, blocks[c.shared[shard]:]); err != nil {
-				l.T.Fatal(err)
+				province.T.Fatal(err)
 			}
 			c.shared[shard] = len(blocks)
 		}
 	}
 }
 
-// Loses a carrier; the other takes the requests.
-func (l *Province) Loses(carrier int) {
-	l.Apart.Store(true)
-	l.Carriers[carrier].lost.Store(true)
-	l.Enforced = l.Carriers[1-carrier].Enforced
+// Loses takes a carrier down. The other carrier then serves the requests.
+func (province *Province) Loses(carrier int) {
+	province.Apart.Store(true)
+	province.Carriers[carrier].lost.Store(true)
+	province.Enforced = province.Carriers[1-carrier].Enforced
 }
 
-// After lets time pass, and then every sender work, far too briefly for a pass of repairs.
+// After advances the clocks by d, and runs the exchange job a few times. That is too short for a pass of repairs.
 func (n *Nation) After(d time.Duration) {
 	n.T.Helper()
 	for range 4 {
-		for _, l := range n.Provinces {
-			l.Clock.Advance(d + time.Second)
+		for _, province := range n.Provinces {
+			province.Clock.Advance(d + time.Second)
 		}
 		d = 0
-		for _, l := range n.Provinces {
-			for _, c := range l.Carriers {
-				l.Share()
+		for _, province := range n.Provinces {
+			for _, c := range province.Carriers {
+				province.Share()
 				c.MustPass("exchange")
 				c.API.Internals().Exchange.Wait()
 			}
@@ -252,8 +252,8 @@ func (n *Nation) After(d time.Duration) {
 }
 
 func (n *Nation) Facts() (count int) {
-	for _, l := range n.Provinces {
-		for _, c := range l.Carriers {
+	for _, province := range n.Provinces {
+		for _, c := range province.Carriers {
 			for shard := range c.Proposer.Shards() {
 				count += len(c.FactsIn(shard))
 			}
@@ -262,7 +262,7 @@ func (n *Nation) Facts() (count int) {
 	return count
 }
 
-// Voyager is somebody's passport.
+// Voyager is a traveller, identified by the number of their passport.
 type Voyager int
 
 func (v Voyager) Document() identity.Document {
@@ -274,14 +274,16 @@ func (v Voyager) Json(more string) string {
 	return fmt.Sprintf(`{"document":%s,%s}`, doc, more)
 }
 
-func (l *Province) Person(v Voyager) identity.Person { return l.API.Hasher.Person(v.Document()) }
-
-func (l *Province) Receives(v Voyager, from ...string) {
-	l.T.Helper()
-	l.Hears(PhoneOf(l.Person(v)), "/v1/arrivals", v.Json(fmt.Sprintf(`"from":["%s"],"to":"%.2s0103"`, strings.Join(from, `","`), l.Code)), `"accepted":1`)
+func (province *Province) Person(v Voyager) identity.Person {
+	return province.API.Hasher.Person(v.Document())
 }
 
-func (l *Province) Travels(v Voyager) (a struct {
+func (province *Province) Receives(v Voyager, from ...string) {
+	province.T.Helper()
+	province.Hears(PhoneOf(province.Person(v)), "/v1/arrivals", v.Json(fmt.Sprintf(`"from":["%s"],"to":"%.2s0103"`, strings.Join(from, `","`), province.Code)), `"accepted":1`)
+}
+
+func (province *Province) Travels(v Voyager) (a struct {
 	Arrivals []struct {
 		ID, State string
 		Provinces []struct{ State string }
@@ -289,72 +291,72 @@ func (l *Province) Travels(v Voyager) (a struct {
 	Tests, Measures []struct{ ID string }
 	FollowedBy      []struct{ Ended, Unasked bool } `json:"followed_by"`
 }) {
-	l.T.Helper()
-	l.GetAs(PhoneOf(l.Person(v)), "/v1/arrivals?person="+l.Person(v).String(), &a)
+	province.T.Helper()
+	province.GetAs(PhoneOf(province.Person(v)), "/v1/arrivals?person="+province.Person(v).String(), &a)
 	return a
 }
 
-// Finds gives both carriers' stores a record that the first has made.
-func (l *Province) Finds(v Voyager, x pb.Person) {
-	for _, c := range l.Carriers {
-		c.Store.Put(0, l.Person(v), x)
+// Finds stores a traveller's tests in both carriers' middle stores, as a record from the first carrier.
+func (province *Province) Finds(v Voyager, x pb.Person) {
+	for _, c := range province.Carriers {
+		c.Store.Put(0, province.Person(v), x)
 	}
 }
 
-func (l *Province) Restricts(v Voyager, cause, more string) {
-	l.T.Helper()
-	l.OfficersDecide("/v1/restrictions", v.Json(fmt.Sprintf(`"reason":%q,"evidence":"case 7"%s`, cause, more)))
+func (province *Province) Restricts(v Voyager, cause, more string) {
+	province.T.Helper()
+	province.OfficersDecide("/v1/restrictions", v.Json(fmt.Sprintf(`"reason":%q,"evidence":"case 7"%s`, cause, more)))
 }
 
-func (l *Province) Releases(v Voyager) {
-	l.T.Helper()
+func (province *Province) Releases(v Voyager) {
+	province.T.Helper()
 	var held struct{ Restrictions []struct{ ID string } }
-	l.GetAs(l.Staff("three", access.Officer), "/v1/restrictions?person="+l.Person(v).String(), &held)
-	l.OfficersDecide("/v1/releases", v.Json(fmt.Sprintf(`"restrictions":[%q],"reason":"well","evidence":"form 4"`, held.Restrictions[0].ID)))
+	province.GetAs(province.Staff("three", access.Officer), "/v1/restrictions?person="+province.Person(v).String(), &held)
+	province.OfficersDecide("/v1/releases", v.Json(fmt.Sprintf(`"restrictions":[%q],"reason":"well","evidence":"form 4"`, held.Restrictions[0].ID)))
 }
 
-// Shows wants a colour and a first reason at each carrier that lives.
-func (l *Province) Shows(v Voyager, want string) (a api.Answer) {
-	l.T.Helper()
-	l.Share()
-	for i, c := range l.Carriers {
+// Shows checks the colour and first reason, such as "red close_contact", at each carrier that is up.
+func (province *Province) Shows(v Voyager, want string) (a api.Answer) {
+	province.T.Helper()
+	province.Share()
+	for i, c := range province.Carriers {
 		if c.lost.Load() {
 			continue
 		}
 		a = api.Answer{}
-		if c.GetAs(PhoneOf(l.Person(v)), "/v1/code?person="+l.Person(v).String(), &a); a.Colour+" "+a.Reasons[0].Code != want {
-			l.T.Fatalf("carrier %d of %s shows %d %s because %s, want %s", i, l.Code, v, a.Colour, ReasonsOf(a), want)
+		if c.GetAs(PhoneOf(province.Person(v)), "/v1/code?person="+province.Person(v).String(), &a); a.Colour+" "+a.Reasons[0].Code != want {
+			province.T.Fatalf("carrier %d of %s shows %d %s because %s, want %s", i, province.Code, v, a.Colour, ReasonsOf(a), want)
 		}
 	}
 	return a
 }
 
-// PlayedPeer is one whose messages the test writes. It takes all that it is sent.
+// PlayedPeer is a fake province whose messages the test writes. It records every row that it receives.
 type PlayedPeer struct {
 	protocol.Self
 	To   *Province
-	Card protocol.Card   // of that
-	Own  string          // its card
+	Card protocol.Card   // the card of the province To
+	Own  string          // the played peer's own card, as JSON
 	Hang chan struct{}   // it answers when this is closed
-	Says protocol.Result // in the place of taken
+	Says protocol.Result // the result for each row; the default is protocol.Taken
 
 	Mu   sync.Mutex
 	Rows map[protocol.Type][]json.RawMessage
 }
 
-func (l *Province) Plays(code, terms string) *PlayedPeer {
+func (province *Province) Plays(code, terms string) *PlayedPeer {
 	secret, err := protocol.NewSecret()
 	key, bad := protocol.ParseKey(secret)
-	card, worse := protocol.ParseCard([]byte(l.Card))
+	card, worse := protocol.ParseCard([]byte(province.Card))
 	if err := errors.Join(err, bad, worse); err != nil {
-		l.T.Fatal(err)
+		province.T.Fatal(err)
 	}
-	p := &PlayedPeer{Self: protocol.Self{Province: code, Keys: []protocol.Key{key}}, To: l, Card: card, Rows: map[protocol.Type][]json.RawMessage{}}
-	door := httptest.NewServer(p)
-	l.T.Cleanup(door.Close)
-	own, _ := json.Marshal(protocol.Card{Version: 1, Province: code, Name: colour.Text{ZH: "外", EN: "out"}, Telephone: "12320", URLs: []string{door.URL}, Keys: []protocol.PublicKey{key.Public()}})
+	p := &PlayedPeer{Self: protocol.Self{Province: code, Keys: []protocol.Key{key}}, To: province, Card: card, Rows: map[protocol.Type][]json.RawMessage{}}
+	server := httptest.NewServer(p)
+	province.T.Cleanup(server.Close)
+	own, _ := json.Marshal(protocol.Card{Version: 1, Province: code, Name: colour.Text{ZH: "外", EN: "out"}, Telephone: "12320", URLs: []string{server.URL}, Keys: []protocol.PublicKey{key.Public()}})
 	p.Own = string(own)
-	l.Trusts(p.Own, terms)
+	province.Trusts(p.Own, terms)
 	return p
 }
 
@@ -393,7 +395,7 @@ func (p *PlayedPeer) Post(envelope []byte, err error) string {
 	if receipt, err := p.Open(w.Body.Bytes(), &p.Card); err == nil {
 		return strings.Trim(fmt.Sprint(receipt.Results), "[]")
 	}
-	var said written
+	var said writeResponse
 	_ = json.Unmarshal(w.Body.Bytes(), &said)
 	return fmt.Sprint(w.Code, " ", said.Code)
 }
@@ -405,28 +407,28 @@ func (p *PlayedPeer) Sends(want string, kind protocol.Type, rows ...any) {
 	}
 }
 
-func (l *Province) EndsCovid() {
-	l.T.Helper()
-	l.OfficersDecide("/v1/outbreaks/endings", l.OutbreakJSON("covid-19", l.Code, 0))
-	l.Share()
+func (province *Province) EndsCovid() {
+	province.T.Helper()
+	province.OfficersDecide("/v1/outbreaks/endings", province.OutbreakJSON("covid-19", province.Code, 0))
+	province.Share()
 }
 
-func (l *Province) DeclaresCovid(days time.Duration) {
-	l.T.Helper()
-	l.OfficersDecide("/v1/outbreaks", l.OutbreakJSON("covid-19", l.Code, days))
-	l.Share()
+func (province *Province) DeclaresCovid(days time.Duration) {
+	province.T.Helper()
+	province.OfficersDecide("/v1/outbreaks", province.OutbreakJSON("covid-19", province.Code, days))
+	province.Share()
 }
 
-// Restarts has every sender forget what waits.
+// Restarts closes each carrier's exchange, which drops the messages that it has queued.
 func (n *Nation) Restarts() {
-	for _, l := range n.Provinces {
-		for _, c := range l.Carriers {
+	for _, province := range n.Provinces {
+		for _, c := range province.Carriers {
 			c.API.Internals().Exchange.Close()
 		}
 	}
 }
 
-// SwapsFiles has a file go each way, twice, and each take a day.
+// SwapsFiles exchanges files in both directions, twice. Each file takes a day.
 func (n *Nation) SwapsFiles() {
 	for i := range 4 {
 		from, to := n.Provinces[1-i%2], n.Provinces[i%2]
@@ -438,77 +440,77 @@ func (n *Nation) SwapsFiles() {
 	}
 }
 
-func (l *Province) HasArrival(v Voyager, want string) {
-	l.T.Helper()
-	if got := l.Travels(v).Arrivals[0].State; got != want {
-		l.T.Fatalf("the arrival of %d is %s, want %s", v, got, want)
+func (province *Province) HasArrival(v Voyager, want string) {
+	province.T.Helper()
+	if got := province.Travels(v).Arrivals[0].State; got != want {
+		province.T.Fatalf("the arrival of %d is %s, want %s", v, got, want)
 	}
 }
 
-func (l *Province) SwabsToday(v Voyager, o pb.Outcome) {
-	l.Finds(v, pb.Person{Tubes: []pb.Tube{Tested(o, 1, Now.Sub(l.Clock.Now())+7*time.Hour)}})
+func (province *Province) SwabsToday(v Voyager, o pb.Outcome) {
+	province.Finds(v, pb.Person{Tubes: []pb.Tube{Tested(o, 1, Now.Sub(province.Clock.Now())+7*time.Hour)}})
 }
 
 // StoresReach says how far both stores have heard of one carrier; 0: until now.
-func (l *Province) StoresReach(at int64) {
-	for _, c := range l.Carriers {
+func (province *Province) StoresReach(at int64) {
+	for _, c := range province.Carriers {
 		c.Store.CutAt.Store(at)
 	}
 }
 
-func (l *Province) AsksForALocalTest(v Voyager, shown string) {
-	l.T.Helper()
-	if a := l.Shows(v, shown); !strings.Contains(ReasonsOf(a), "local_test_needed") {
-		l.T.Fatal(ReasonsOf(a))
+func (province *Province) AsksForALocalTest(v Voyager, shown string) {
+	province.T.Helper()
+	if a := province.Shows(v, shown); !strings.Contains(ReasonsOf(a), "local_test_needed") {
+		province.T.Fatal(ReasonsOf(a))
 	}
 }
 
 // Stops has somebody ask for the end of their newest arrival.
-func (l *Province) Stops(v Voyager, want string) {
-	l.T.Helper()
-	l.Hears(PhoneOf(l.Person(v)), "/v1/arrivals/end", v.Json(fmt.Sprintf(`"arrival":%q`, l.Travels(v).Arrivals[0].ID)), want)
+func (province *Province) Stops(v Voyager, want string) {
+	province.T.Helper()
+	province.Hears(PhoneOf(province.Person(v)), "/v1/arrivals/end", v.Json(fmt.Sprintf(`"arrival":%q`, province.Travels(v).Arrivals[0].ID)), want)
 }
 
-func (l *Province) JoinsDocuments(a, b Voyager) {
-	l.T.Helper()
-	l.OfficersDecide("/v1/joins", a.Json(fmt.Sprintf(`"other":{"person":%q},"evidence":"renewed"`, l.Person(b))))
+func (province *Province) JoinsDocuments(a, b Voyager) {
+	province.T.Helper()
+	province.OfficersDecide("/v1/joins", a.Json(fmt.Sprintf(`"other":{"person":%q},"evidence":"renewed"`, province.Person(b))))
 }
 
 // Sweeps has both carriers vote by the province's orders, and the first sweep.
-func (l *Province) Sweeps() {
-	l.T.Helper()
-	orders, err := l.API.Orders(l.T.Context())
-	orders.Confirmed = l.Clock.Now().UnixMilli() // in place of the votes of the days between
+func (province *Province) Sweeps() {
+	province.T.Helper()
+	orders, err := province.API.Orders(province.T.Context())
+	orders.Confirmed = province.Clock.Now().UnixMilli() // in place of the votes of the days between
 	for _, name := range []string{"mobile", "unicom"} {
-		b := retention.Ballot{Carrier: name, Carriers: []string{"mobile", "unicom"}, Now: l.Clock.Now().UnixMilli(), Orders: orders}
-		vote, _ := b.Next(l.Proposer.State(0))
-		for shard := 0; shard < l.Proposer.Shards() && vote != nil && err == nil; shard++ {
-			if _, err = l.Proposer.Propose(l.T.Context(), shard, machine.Proposal{Commands: [][]byte{vote.Fact()}}); err == nil {
-				err = l.Proposer.Sweep(shard)
+		b := retention.Ballot{Carrier: name, Carriers: []string{"mobile", "unicom"}, Now: province.Clock.Now().UnixMilli(), Orders: orders}
+		vote, _ := b.Next(province.Proposer.State(0))
+		for shard := 0; shard < province.Proposer.Shards() && vote != nil && err == nil; shard++ {
+			if _, err = province.Proposer.Propose(province.T.Context(), shard, machine.Proposal{Commands: [][]byte{vote.Fact()}}); err == nil {
+				err = province.Proposer.Sweep(shard)
 			}
 		}
 	}
 	if err != nil {
-		l.T.Fatal(err)
+		province.T.Fatal(err)
 	}
 }
 
-func (l *Province) Holds(v Voyager, kind displaypb.Kind) bool {
-	return slices.ContainsFunc(l.FactsIn(l.API.Internals().Core.ShardOf(l.Person(v))), func(raw []byte) bool {
+func (province *Province) Holds(v Voyager, kind displaypb.Kind) bool {
+	return slices.ContainsFunc(province.FactsIn(province.API.Internals().Core.ShardOf(province.Person(v))), func(raw []byte) bool {
 		f, err := displaypb.Decode(raw)
-		return err == nil && f.Kind() == kind && displaypb.PersonOf(f) == displaypb.Person(l.Person(v))
+		return err == nil && f.Kind() == kind && displaypb.PersonOf(f) == displaypb.Person(province.Person(v))
 	})
 }
 
-// Exports is a file as the bodies that import its lines.
-func (l *Province) Exports(to *Province) (bodies []string) {
+// Exports exports a file for a peer, and returns the request bodies that import its lines.
+func (province *Province) Exports(to *Province) (bodies []string) {
 	sum := sha256.New()
 	for more, digest := "", ""; ; {
 		var page struct {
 			Lines [][]byte
 			Next  string
 		}
-		_ = json.Unmarshal([]byte(l.Hears(l.Staff("one", access.Operator), "/v1/exchange/exports", fmt.Sprintf(`{"peer":%q%s%s}`, to.Code, more, digest), `"lines"`)), &page)
+		_ = json.Unmarshal([]byte(province.Hears(province.Staff("one", access.Operator), "/v1/exchange/exports", fmt.Sprintf(`{"peer":%q%s%s}`, to.Code, more, digest), `"lines"`)), &page)
 		for _, line := range page.Lines {
 			text, _ := json.Marshal(line)
 			sum.Write(line)
@@ -525,10 +527,10 @@ func (l *Province) Exports(to *Province) (bodies []string) {
 	}
 }
 
-func (l *Province) Imports(file []string, words ...string) {
-	l.T.Helper()
+func (province *Province) Imports(file []string, words ...string) {
+	province.T.Helper()
 	for _, line := range file[:len(file)-1] {
-		l.Hears(l.Staff("one", access.Operator), "/v1/exchange/imports", line, `"results":{"taken"`)
+		province.Hears(province.Staff("one", access.Operator), "/v1/exchange/imports", line, `"results":{"taken"`)
 	}
-	l.Hears(l.Staff("one", access.Operator), "/v1/exchange/imports", file[len(file)-1], words...)
+	province.Hears(province.Staff("one", access.Operator), "/v1/exchange/imports", file[len(file)-1], words...)
 }

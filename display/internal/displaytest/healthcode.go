@@ -25,7 +25,7 @@ func (h *Display) Ingest(from *Display, shard int) {
 	}
 }
 
-// Unknown holds that every route that gives a colour gives yellow, and that nothing of it is kept.
+// Unknown checks that every route shows p as yellow for lack of data, and that no such answer is cached.
 func (h *Display) Unknown(p identity.Person) {
 	h.T.Helper()
 	h.Wait()
@@ -65,7 +65,7 @@ func (h *Display) ApprovedList(all ...identity.Person) string {
 	return list
 }
 
-// Outside is the nth person who is not in the shard of lists and rule sets.
+// Outside returns the nth person who is not in the shard of lists and rule sets.
 func (h *Display) Outside(n int) identity.Person {
 	for i := 1; ; i++ {
 		if h.API.Internals().Core.ShardOf(Somebody(i)) != rules.ListShard {
@@ -76,8 +76,8 @@ func (h *Display) Outside(n int) identity.Person {
 	}
 }
 
-// Scan reads a picture. It is told that there is nothing but the code in it: the
-// library's search for one in a photograph misses one in fifty.
+// Scan decodes a QR code. It tells the decoder that the picture has only the code, because its search misses one in
+// fifty.
 func Scan(t *testing.T, raw []byte) string {
 	t.Helper()
 	img, err := png.Decode(bytes.NewReader(raw))
@@ -96,7 +96,7 @@ func Scan(t *testing.T, raw []byte) string {
 	return got.GetText()
 }
 
-// LastKnown asks for a code until the copy, which is written lazily, answers with it. The stores are dead.
+// LastKnown polls a code until the last-known copy, which is written lazily, gives the colour. Kill the stores first.
 func (h *Display) LastKnown(p identity.Person, colour string) (a api.Answer) {
 	h.T.Helper()
 	for end := time.Now().Add(time.Minute); a.Data.Source != "last_known" || a.Colour != colour; a = h.Show(p, "") {

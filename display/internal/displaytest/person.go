@@ -73,12 +73,12 @@ func (g *Enforced) Decides(path string, a, b identity.Person) {
 	g.MustDecide(First, g.Propose(path, JoinJSON(a, b)), false)
 }
 
-// PhoneOf is the pass of a person's own phone.
+// PhoneOf returns the caller that a person's own phone signs in as.
 func PhoneOf(p identity.Person) access.Caller {
 	return access.Caller{Principal: p.String(), Roles: access.RolesOf(access.Citizen), Persons: []string{p.String()}}
 }
 
-// Told sends a request, with a body if there is one, and fails unless the answer has the wanted text.
+// Told sends a GET, or a POST if body is not empty. body is a format for args. The response must contain want.
 func (g *Enforced) Told(c access.Caller, path, want, body string, args ...any) string {
 	g.T.Helper()
 	method := http.MethodGet
@@ -139,7 +139,7 @@ func (g *Enforced) Accepted(a appeals.Answer) {
 	g.Later(time.Second)
 }
 
-// Resident is somebody who has applied for a code in county 520103.
+// Resident applies for a code in county 520103, and returns the applicant's pseudonym and document.
 func (h *Display) Resident() (p identity.Person, document string) {
 	h.T.Helper()
 	document = `{"kind":"resident","number":"11010519491231002X"}`
@@ -183,7 +183,7 @@ func NewSignIns(t *testing.T, options ...func(*api.Config)) *SignIns {
 	return s
 }
 
-// signedIn is any answer of these routes.
+// signedIn has the fields of all responses about sessions.
 type signedIn struct {
 	Code, Slip, Owner, Person, Pass string
 	Ended, More                     int
@@ -194,7 +194,7 @@ type signedIn struct {
 	}
 }
 
-// Call wants a request to be refused with a code; "": to succeed.
+// Call sends a request, and checks that it fails with the error code want, or succeeds if want is "".
 func (s *SignIns) Call(want, pass, method, path, body string) (out signedIn) {
 	s.T.Helper()
 	text := s.Text(pass, method, path, body)
@@ -250,7 +250,7 @@ func (s *SignIns) Renew(want string, p *Phone, person string) string {
 	return s.Call(want, "", "POST", "/v1/sessions/passes", fmt.Sprintf(`{"owner":%q,"secret":%q,"person":%q}`, p.Owner, p.Secret, person)).Pass
 }
 
-// UsedBy is the pass of a device on which an officer has used a slip of their own, a minute later.
+// UsedBy has an officer issue a sign-in code and use it themselves a minute later. It returns the device's access token.
 func (s *SignIns) UsedBy(officer, number string) string {
 	s.T.Helper()
 	s.Later(time.Minute)
@@ -266,7 +266,7 @@ func (s *SignIns) AtLevel(want string, p identity.Person) {
 	}
 }
 
-// AcceptedByNoneOf wants a person's appeal to free them, but not with one of some approvers.
+// AcceptedByNoneOf checks that none of the named approvers may accept a person's appeal, and that another approver can.
 func (s *SignIns) AcceptedByNoneOf(p identity.Person, names ...string) {
 	s.T.Helper()
 	id := s.ProposeAcceptance(s.AppealsOf(p)[0])

@@ -21,7 +21,7 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// Erases has two people erase somebody, and wants some words on the receipt.
+// Erases proposes and approves a person's erasure. The approval's response must contain all of words.
 func (g *Enforced) Erases(p identity.Person, words ...string) {
 	g.T.Helper()
 	g.Passes(time.Minute)
@@ -29,7 +29,7 @@ func (g *Enforced) Erases(p identity.Person, words ...string) {
 	g.Passes(time.Minute)
 }
 
-// VotesAt are those of both carriers, for the shortest periods and all erasures.
+// VotesAt returns both carriers' votes for the shortest retention periods and for all erasures.
 func VotesAt(at int64, preserved ...retention.Preserved) (facts [][]byte) {
 	v := retention.Vote{Carriers: []string{"mobile", "unicom"}, Number: uint64(at), At: at, Trusted: at, Erasures: at, Horizons: retention.Horizons{retention.Travel: retention.HorizonAt(at, retention.TravelDays)}, Preserved: preserved}
 	for _, l := range retention.Limits {
@@ -78,7 +78,7 @@ func (h *Display) FactsIn(shard int) (facts [][]byte) {
 	return facts
 }
 
-// SweepAll votes and sweeps, and wants the rows of what is left.
+// SweepAll votes and sweeps. It checks that each shard then equals a shard rebuilt from the remaining facts.
 func (h *Display) SweepAll(preserved ...retention.Preserved) {
 	h.T.Helper()
 	h.BothVote(preserved...)
@@ -105,7 +105,7 @@ func (g *Enforced) WantLevel(want string, who ...identity.Person) {
 	}
 }
 
-// WantGone wants a person in no fact but tombstones.
+// WantGone checks that no fact but a tombstone names the person.
 func (h *Display) WantGone(p identity.Person) {
 	h.T.Helper()
 	for shard := range h.Proposer.Shards() {
@@ -133,7 +133,7 @@ func (g *Enforced) Passes(d time.Duration) {
 	g.Stores.FreshTo(g.Clock.Now())
 }
 
-// Hears sends a request, a GET if it has no body, and wants some words in the answer.
+// Hears sends a GET, or a POST if body is not empty. The response must contain all of words.
 func (g *Enforced) Hears(c access.Caller, path, body string, words ...string) string {
 	g.T.Helper()
 	method := "POST"
@@ -185,7 +185,7 @@ var WholeApprover = Caller("zhou", "520000", access.Approver)
 
 const ExportPath = "/v1/persons/export"
 
-// history has one tube on a page.
+// history serves a person's tubes, one on each page.
 func (s *Stores) history(peer string, raw []byte) ([]byte, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

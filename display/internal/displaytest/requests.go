@@ -15,7 +15,7 @@ import (
 	"qianma/cluster/machine"
 )
 
-// OnDisk is one shard in Pebble, as a replica keeps it. It takes no writes while it is read.
+// OnDisk is a Proposer over one shard in Pebble, as a replica stores it. Do not write to it during a read.
 type OnDisk struct {
 	machine.Proposer
 	Db *pebble.DB
@@ -33,11 +33,11 @@ func (d OnDisk) Peek(_ int, key []byte) ([]byte, bool, error) {
 }
 
 func (d OnDisk) Get(key []byte) ([]byte, bool) {
-	value, held, err := d.Db.Get(key)
+	value, closer, err := d.Db.Get(key)
 	if err != nil {
 		return nil, false
 	}
-	defer held.Close()
+	defer closer.Close()
 	return slices.Clone(value), true
 }
 

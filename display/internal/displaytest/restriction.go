@@ -97,7 +97,7 @@ func (h *Display) NegativeNow(p identity.Person) {
 	h.Later(time.Hour)
 }
 
-// FindLeads sends leads to a list that is in force, and has each that is open matched and approved as whom its masked name stands for.
+// FindLeads sends leads to an approved list, and matches and approves each open lead. who maps masked names to people.
 func (g *Enforced) FindLeads(list string, who map[string]identity.Person, names ...string) {
 	g.T.Helper()
 	g.Later(time.Minute)
@@ -137,7 +137,7 @@ func ActJSON(task, act, operator, more string) string {
 	return fmt.Sprintf(`{"rows":[{"task":%q,"act":%q,"operator":%q%s}]}`, task, act, operator, more)
 }
 
-// Crowd has a person be restricted as often as anybody may be.
+// Crowd gives a person the maximum number of restrictions.
 func (g *Enforced) Crowd(person identity.Person) {
 	g.T.Helper()
 	var commands [][]byte
@@ -174,7 +174,7 @@ func (g *Enforced) MatchLead(list string, n int) (proposal string) {
 	return g.Propose("/v1/leads/match", g.ClaimedLead(list, n))
 }
 
-// ClaimedLead is the request that matches a new lead with somebody(n).
+// ClaimedLead adds and claims a lead, and returns the request that matches it with Somebody(n).
 func (g *Enforced) ClaimedLead(list string, n int) string {
 	g.T.Helper()
 	return g.ClaimedLeadWith(list, "", n)
@@ -195,7 +195,7 @@ var (
 	ApproverB = Caller("sun", "520102", access.Approver)
 )
 
-// Says sends a request, with a body as a POST, and wants some text in its answer.
+// Says sends a GET, or a POST if body is not empty. The response must contain text.
 func (g *Enforced) Says(c access.Caller, path, body, text string) string {
 	g.T.Helper()
 	method := "POST"
@@ -304,7 +304,7 @@ func (g *Enforced) Shorten(version, hours int, from time.Time) {
 
 const WholeDay = 24 * time.Hour
 
-// CodeNow is a code once every cache has let go.
+// CodeNow returns a person's code after all caches have expired.
 func (g *Enforced) CodeNow(p identity.Person) (a api.Answer) {
 	g.T.Helper()
 	g.Passes(time.Second)
@@ -320,94 +320,96 @@ func (g *Enforced) WantSilent(ids ...string) {
 	}
 }
 
-// happened is an event of the person.
-type happened struct {
+// storyEvent is one real cause for restricting the story's person, such as a contact.
+type storyEvent struct {
 	reason, contact string
 	period          string // the cells that state its beginning and end
 	byTests         bool   // an edition has let tests end it
 	undone          int    // the step that last withdrew all its editions
 	freed           bool   // by two people
-	unspecified     bool   // whether they have
+	unspecified     bool   // the model cannot tell whether the person is freed
 }
 
 var storyLevels = []string{"orange", "red", "purple"}
 
-type toldEdition struct {
-	*happened
+type storyEdition struct {
+	*storyEvent
 	list, reason, county string
 	level                int // of storyLevels
 	document             identity.Person
 	approved, withdrawn  bool
 }
 
-// proposedFreeing is a release or an acceptance that waits.
-type proposedFreeing struct {
-	id            string
-	ends, perhaps []*happened
-	step          int
-	named         []*toldEdition
-	appeal        bool
+// pendingRelease is a release, or an appeal's acceptance, that awaits approval.
+type pendingRelease struct {
+	id           string
+	ends, mayEnd []*storyEvent
+	step         int
+	named        []*storyEdition
+	appeal       bool
 }
 
+// TableStory is a model test. It takes random steps with one person's rows in an office's table, and Check compares the
+// person's colour with the model after each step.
 type TableStory struct {
 	*Enforced
 	*rand.Rand
-	Steps     []string
-	Colour    string // of the person, after the last step
-	Documents []identity.Person
-	Counties  []string // where the table says that the person lives
-	events    []*happened
-	editions  []*toldEdition
-	open      *appeals.Answer
-	filed     int // the step of the open appeal
-	against   []*happened
-	freeings  []proposedFreeing
-	tubes     []pb.Tube
+	Steps           []string
+	Colour          string // of the person, after the last step
+	Documents       []identity.Person
+	Counties        []string // where the table says that the person lives
+	events          []*storyEvent
+	editions        []*storyEdition
+	open            *appeals.Answer
+	filed           int // the step of the open appeal
+	against         []*storyEvent
+	pendingReleases []pendingRelease
+	tubes           []pb.Tube
 }
 
-func (s *TableStory) say(format string, args ...any) {
+func (s *TableStory) logStep(format string, args ...any) {
 	s.Steps = append(s.Steps, fmt.Sprintf(format, args...))
 }
 
 func OneOf[T any](s *TableStory, all ...T) T { return all[s.IntN(len(all))] }
 
-func (s *TableStory) editionsThat(fit func(*toldEdition) bool) []*toldEdition {
-	return slices.DeleteFunc(slices.Clone(s.editions), func(e *toldEdition) bool { return e.withdrawn || !fit(e) })
+func (s *TableStory) editionsWhere(fit func(*storyEdition) bool) []*storyEdition {
+	return slices.DeleteFunc(slices.Clone(s.editions), func(e *storyEdition) bool { return e.withdrawn || !fit(e) })
 }
 
-// speakers are the newest edition in force, and those that stand beside it: of another county, or of another event under another document.
-func (s *TableStory) speakers() (out []*toldEdition) {
-	for _, e := range s.editionsThat(func(e *toldEdition) bool { return e.approved }) {
-		out = append(slices.DeleteFunc(out, func(was *toldEdition) bool {
-			return was.county == e.county && (was.document == e.document || was.happened == e.happened)
+// editionsInForce are the newest edition in force, and those that stand beside it: of another county, or of another event under another document.
+func (s *TableStory) editionsInForce() (out []*storyEdition) {
+	for _, e := range s.editionsWhere(func(e *storyEdition) bool { return e.approved }) {
+		out = append(slices.DeleteFunc(out, func(was *storyEdition) bool {
+			return was.county == e.county && (was.document == e.document || was.storyEvent == e.storyEvent)
 		}), e)
 	}
 	return out
 }
 
-func (s *TableStory) eventsInForce() (out []*happened) {
-	for _, e := range s.speakers() {
-		out = append(out, e.happened)
+func (s *TableStory) eventsInForce() (out []*storyEvent) {
+	for _, e := range s.editionsInForce() {
+		out = append(out, e.storyEvent)
 	}
 	return out
 }
 
-// Check takes a step, and holds the person's colour against what has happened.
+// Check takes a step, and compares the person's colour with the model.
 func (s *TableStory) Check(step func()) {
 	done := len(s.Steps)
-	before, told, standing := s.Colour, s.eventsInForce(), len(s.editionsThat(func(e *toldEdition) bool { return e.approved }))
+	before, eventsBefore, standing := s.Colour, s.eventsInForce(), len(s.editionsWhere(func(e *storyEdition) bool { return e.approved }))
 	if step(); len(s.Steps) == done {
 		return
 	}
 	s.Later(time.Second)
 	s.Colour = s.Show(s.Documents[0], "").Colour
 	got, want := s.Colour, "green"
-	withdrew := len(s.editionsThat(func(e *toldEdition) bool { return e.approved })) < standing
-	graver := slices.ContainsFunc(s.speakers(), func(e *toldEdition) bool { return e.reason != e.happened.reason }) // than what has ended
-	if before == "green" && got != "green" && !withdrew && !(graver && len(s.Counties) > 1) && !slices.ContainsFunc(s.eventsInForce(), func(e *happened) bool { return !slices.Contains(told, e) }) {
+	withdrew := len(s.editionsWhere(func(e *storyEdition) bool { return e.approved })) < standing
+	graver := slices.ContainsFunc(s.editionsInForce(), func(e *storyEdition) bool { return e.reason != e.storyEvent.reason }) // than what has ended
+	if before == "green" && got != "green" && !withdrew && !(graver && len(s.Counties) > 1) && !slices.ContainsFunc(s.eventsInForce(), func(e *storyEvent) bool { return !slices.Contains(eventsBefore, e) }) {
 		s.T.Fatalf("the person was free, and is %s for the same event", got)
 	}
-	for _, e := range s.speakers() {
+	for _, e := range s.editionsInForce() {
 		switch {
 		case e.freed:
 		case e.unspecified || e.byTests && len(s.tubes) > 0:
@@ -423,13 +425,13 @@ func (s *TableStory) Check(step func()) {
 	}
 }
 
-// Happen is an event that a table can tell from all before it: by its day of contact, or as a case.
+// Happen adds an event that a table can tell from all earlier events: by its day of contact, or because it is a case.
 func (s *TableStory) Happen() {
 	if len(s.events) > 2 || len(s.events) > 0 && s.events[len(s.events)-1].reason == "confirmed" {
 		return
 	}
 	s.Later(30 * time.Hour)
-	e := &happened{reason: OneOf(s, "close_contact", "close_contact", "secondary_contact", "confirmed")}
+	e := &storyEvent{reason: OneOf(s, "close_contact", "close_contact", "secondary_contact", "confirmed")}
 	if e.reason != "confirmed" && (len(s.events) > 0 || s.IntN(2) == 0) {
 		e.contact = fmt.Sprintf(`,"last_contact":%q`, s.Clock.Now().Add(-time.Minute).Format(time.RFC3339))
 	}
@@ -439,13 +441,13 @@ func (s *TableStory) Happen() {
 		}
 	}
 	s.events = append(s.events, e)
-	s.say("event %d: %s%s", len(s.events), e.reason, e.contact+e.period)
+	s.logStep("event %d: %s%s", len(s.events), e.reason, e.contact+e.period)
 }
 
 func (s *TableStory) Reclassify() {
 	if e := s.events[len(s.events)-1]; e.reason == "close_contact" {
 		e.reason = "secondary_contact"
-		s.say("reclassify")
+		s.logStep("reclassify")
 	}
 }
 
@@ -454,7 +456,7 @@ func (s *TableStory) Join() {
 		card, _ := s.Resident()
 		s.MustDecide(CityApprover, s.ProposeAs(City, "/v1/joins", JoinJSON(card, s.Documents[0])), false)
 		s.Documents = append(s.Documents, card)
-		s.say("join")
+		s.logStep("join")
 	}
 }
 
@@ -463,16 +465,16 @@ func (s *TableStory) Send() { s.sendOf(s.events[len(s.events)-1]) }
 // Resend sends an old file. Its day of contact tells which event it is of, if an edition of that is in force.
 func (s *TableStory) Resend() {
 	e := OneOf(s, s.events...)
-	if e.contact != "" && len(s.Counties) == 1 && len(s.editionsThat(func(x *toldEdition) bool { return x.approved && x.happened == e && x.reason == e.reason })) > 0 {
-		s.say("of event %d", slices.Index(s.events, e)+1)
+	if e.contact != "" && len(s.Counties) == 1 && len(s.editionsWhere(func(x *storyEdition) bool { return x.approved && x.storyEvent == e && x.reason == e.reason })) > 0 {
+		s.logStep("of event %d", slices.Index(s.events, e)+1)
 		s.sendOf(e)
 	}
 }
 
-func (s *TableStory) sendOf(event *happened) {
-	e := &toldEdition{happened: event, reason: event.reason, county: OneOf(s, s.Counties...), document: OneOf(s, s.Documents...), level: s.IntN(len(storyLevels))}
+func (s *TableStory) sendOf(event *storyEvent) {
+	e := &storyEdition{storyEvent: event, reason: event.reason, county: OneOf(s, s.Counties...), document: OneOf(s, s.Documents...), level: s.IntN(len(storyLevels))}
 	cells := fmt.Sprintf(`,"level":%q`, storyLevels[e.level])
-	orangeContact := func(was *toldEdition) bool {
+	orangeContact := func(was *storyEdition) bool {
 		return was.reason != "confirmed" && was.level == 0 && (was.approved || !was.withdrawn)
 	}
 	if e.reason == "confirmed" && e.level == 0 && slices.ContainsFunc(s.editions, orangeContact) { // the cell is left over
@@ -490,19 +492,19 @@ func (s *TableStory) sendOf(event *happened) {
 		s.Decoded(CityApprover, "/v1/lists?state=waiting&source="+e.county, &handed)
 		e.list = handed.Lists[0].List
 	}
-	s.say("send %d (document %d, %s%s)", len(s.editions), slices.Index(s.Documents, e.document), e.county, cells)
+	s.logStep("send %d (document %d, %s%s)", len(s.editions), slices.Index(s.Documents, e.document), e.county, cells)
 	if strings.Contains(said, `"rejected":0`) {
 		s.editions = append(s.editions, e)
 		return
 	}
-	s.say("refused")
-	if !strings.Contains(said, "reference_closed") || !slices.ContainsFunc(s.events, func(e *happened) bool { return e.freed || e.unspecified }) {
+	s.logStep("refused")
+	if !strings.Contains(said, "reference_closed") || !slices.ContainsFunc(s.events, func(e *storyEvent) bool { return e.freed || e.unspecified }) {
 		s.T.Fatal(said)
 	}
 }
 
 func (s *TableStory) Approve() {
-	waiting := s.editionsThat(func(e *toldEdition) bool { return !e.approved })
+	waiting := s.editionsWhere(func(e *storyEdition) bool { return !e.approved })
 	if len(waiting) == 0 {
 		return
 	}
@@ -511,28 +513,28 @@ func (s *TableStory) Approve() {
 	s.Says(CityApprover, "/v1/lists/"+e.list+"/rows", "", "")
 	s.Decoded(CityApprover, "/v1/lists/"+e.list, &shown)
 	said := s.Says(CityApprover, "/v1/lists/"+e.list+"/approval", fmt.Sprintf(`{"rows":%d}`, shown.Rows), "")
-	s.say("approve %d", slices.Index(s.editions, e))
+	s.logStep("approve %d", slices.Index(s.editions, e))
 	if e.approved = strings.Contains(said, OneTaken); e.approved {
 		return
 	}
-	if s.say("refused"); !strings.Contains(said, "list_closed") && !(e.county != "520103" && strings.Contains(said, "list_empty")) {
+	if s.logStep("refused"); !strings.Contains(said, "list_closed") && !(e.county != "520103" && strings.Contains(said, "list_empty")) {
 		s.T.Fatal(said)
 	}
 }
 
 func (s *TableStory) Withdraw() {
-	standing := s.editionsThat(func(*toldEdition) bool { return true })
+	standing := s.editionsWhere(func(*storyEdition) bool { return true })
 	if len(standing) == 0 {
 		return
 	}
 	e := OneOf(s, standing...)
-	s.say("withdraw %d", slices.Index(s.editions, e))
+	s.logStep("withdraw %d", slices.Index(s.editions, e))
 	if e.withdrawn = true; e.approved || e.county != "520103" {
 		s.MustDecide(CityApprover, s.ProposeAs(City, "/v1/lists/"+e.list+"/withdrawal", `{"reason":"wrong train"}`), false)
 	} else {
 		s.Says(Maker, "/v1/lists/"+e.list+"/withdrawal", `{"reason":"wrong train"}`, OneTaken)
 	}
-	if len(s.editionsThat(func(x *toldEdition) bool { return x.approved && x.happened == e.happened })) == 0 {
+	if len(s.editionsWhere(func(x *storyEdition) bool { return x.approved && x.storyEvent == e.storyEvent })) == 0 {
 		e.undone = len(s.Steps)
 	}
 }
@@ -552,33 +554,33 @@ func (s *TableStory) Release() {
 	}
 	named, _ := json.Marshal(ids)
 	id := s.ProposeAs(City, "/v1/releases", fmt.Sprintf(`{"person":%q,"restrictions":%s,"reason":"step %d","evidence":"ticket"}`, s.Documents[0], named, len(s.Steps)))
-	s.freeings = append(s.freeings, proposedFreeing{id, s.restricting(), s.everInForce(), len(s.Steps), s.speakers(), false})
-	s.say("release")
+	s.pendingReleases = append(s.pendingReleases, pendingRelease{id, s.restricting(), s.everInForce(), len(s.Steps), s.editionsInForce(), false})
+	s.logStep("release")
 }
 
 // restricting are the events in force that certainly restrict the person.
-func (s *TableStory) restricting() []*happened {
+func (s *TableStory) restricting() []*storyEvent {
 	all := s.eventsInForce()
-	return slices.DeleteFunc(slices.Clone(all), func(e *happened) bool { return len(all) > 1 && (e.unspecified || e.byTests && len(s.tubes) > 0) })
+	return slices.DeleteFunc(slices.Clone(all), func(e *storyEvent) bool { return len(all) > 1 && (e.unspecified || e.byTests && len(s.tubes) > 0) })
 }
 
 // everInForce are the events that an edition has told of by the time of the newest in force.
-func (s *TableStory) everInForce() (out []*happened) {
-	speakers := s.speakers()
+func (s *TableStory) everInForce() (out []*storyEvent) {
+	speakers := s.editionsInForce()
 	for _, e := range s.editions[:slices.Index(s.editions, speakers[len(speakers)-1])+1] {
-		out = append(out, e.happened)
+		out = append(out, e.storyEvent)
 	}
 	return out
 }
 
 func (s *TableStory) Appeal() {
-	if s.open == nil && len(s.freeings) == 0 && s.Colour != "green" && len(s.Counties) == 1 {
+	if s.open == nil && len(s.pendingReleases) == 0 && s.Colour != "green" && len(s.Counties) == 1 {
 		known := s.AppealsOf(s.Documents[0])
 		all := slices.DeleteFunc(s.Appealed(s.Documents[0], ""), func(a appeals.Answer) bool {
 			return slices.ContainsFunc(known, func(k appeals.Answer) bool { return k.Appeal == a.Appeal })
 		})
 		s.open, s.against, s.filed = &all[0], s.eventsInForce(), len(s.Steps)
-		s.say("appeal")
+		s.logStep("appeal")
 	}
 }
 
@@ -587,36 +589,36 @@ func (s *TableStory) Accept() {
 	if s.open == nil {
 		return
 	}
-	s.say("accept")
-	ends := slices.DeleteFunc(slices.Clone(s.against), func(e *happened) bool {
-		return len(s.against) > 1 && (e.unspecified || e.byTests && len(s.tubes) > 0) || len(s.editionsThat(func(x *toldEdition) bool { return x.approved && x.happened == e })) == 0
+	s.logStep("accept")
+	ends := slices.DeleteFunc(slices.Clone(s.against), func(e *storyEvent) bool {
+		return len(s.against) > 1 && (e.unspecified || e.byTests && len(s.tubes) > 0) || len(s.editionsWhere(func(x *storyEdition) bool { return x.approved && x.storyEvent == e })) == 0
 	})
-	s.freeings = append(s.freeings, proposedFreeing{s.ProposeAcceptance(*s.open), ends, s.against, s.filed, s.speakers(), true})
+	s.pendingReleases = append(s.pendingReleases, pendingRelease{s.ProposeAcceptance(*s.open), ends, s.against, s.filed, s.editionsInForce(), true})
 	s.open = nil
 }
 
 func (s *TableStory) Sign() {
-	if len(s.freeings) == 0 {
+	if len(s.pendingReleases) == 0 {
 		return
 	}
-	f := s.freeings[0]
-	s.freeings = s.freeings[1:]
+	f := s.pendingReleases[0]
+	s.pendingReleases = s.pendingReleases[1:]
 	_, said := s.Decide(CityApprover, f.id, false)
-	s.say("sign")
+	s.logStep("sign")
 	if strings.Contains(said, "proposal_outdated") {
-		s.say("refused")
+		s.logStep("refused")
 		return
 	}
-	for _, e := range f.perhaps {
+	for _, e := range f.mayEnd {
 		e.unspecified = true
 	}
 	for _, e := range f.ends {
-		unnamed := s.editionsThat(func(x *toldEdition) bool { // a graver one, or another county's
-			return x.approved && x.happened == e && !slices.ContainsFunc(f.named, func(n *toldEdition) bool {
-				return n.happened == e && n.county == x.county && n.level >= x.level
+		unnamed := s.editionsWhere(func(x *storyEdition) bool { // a graver one, or another county's
+			return x.approved && x.storyEvent == e && !slices.ContainsFunc(f.named, func(n *storyEdition) bool {
+				return n.storyEvent == e && n.county == x.county && n.level >= x.level
 			})
 		})
-		graver := f.appeal && len(s.editionsThat(func(x *toldEdition) bool { return x.happened == e && x.reason != e.reason })) > 0 // may return
+		graver := f.appeal && len(s.editionsWhere(func(x *storyEdition) bool { return x.storyEvent == e && x.reason != e.reason })) > 0 // may return
 		e.freed = e.freed || len(unnamed) == 0 && !graver && e.undone <= f.step
 	}
 }
@@ -625,7 +627,7 @@ func (s *TableStory) Test() {
 	if s.IntN(2) == 0 {
 		s.tubes = append(s.tubes, pb.Tube{Tube: fmt.Sprint("TUBE", len(s.tubes)), Pool: 1, Outcome: pb.OutcomeNegative, SampledAt: s.Clock.Now().UnixMilli()})
 		s.Stores.Know(s.Documents[0], pb.Person{Tubes: s.tubes})
-		s.say("negative")
+		s.logStep("negative")
 	}
 }
 
@@ -652,7 +654,7 @@ func (g *Enforced) OnWorklist(want bool, p identity.Person) {
 	}
 }
 
-// Sent is a list of the reference G1 with one person, as an upload of a name opens it.
+// Sent uploads a list with the reference G1 and one person, under the given upload name.
 func (g *Enforced) Sent(upload, more string, p identity.Person) (list string) {
 	g.T.Helper()
 	g.Later(time.Minute)
@@ -661,7 +663,7 @@ func (g *Enforced) Sent(upload, more string, p identity.Person) (list string) {
 	return list
 }
 
-// Imposes is sent, and approved.
+// Imposes is like Sent, but also approves the list.
 func (g *Enforced) Imposes(upload, more string, p identity.Person) (list string) {
 	g.T.Helper()
 	list = g.Sent(upload, more, p)

@@ -35,7 +35,7 @@ func (h *Display) GateList(division string) (l token.GateList) {
 	return l
 }
 
-// Surveyed has the house look at everybody, some time later.
+// Surveyed advances the clock, and runs the job that surveys everybody.
 func (h *Display) Surveyed(after time.Duration) {
 	h.T.Helper()
 	h.Clock.Advance(after)
@@ -43,7 +43,7 @@ func (h *Display) Surveyed(after time.Duration) {
 	h.MustPass("survey")
 }
 
-// OwedBy is the worklist of a caller's office, after the jobs that find tasks.
+// OwedBy runs the jobs that find tasks, and returns the worklist of the caller's office.
 func (g *Enforced) OwedBy(c access.Caller) []tasks.Answer {
 	g.T.Helper()
 	g.Later(time.Second)
@@ -90,7 +90,7 @@ func WithTask(t *testing.T, kind string) (g *Enforced, p identity.Person, task s
 	return g, p, owed[0].Task
 }
 
-// positives answers about all positive tubes that the stores know.
+// positives serves the two RPCs about the positive tubes that the stores know.
 func (s *Stores) positives(peer, method string) ([]byte, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -45,7 +45,6 @@ func entryOf(raw []byte) (key, value []byte, f *schedule.File, err error) {
 	return append([]byte{space}, f.ID...), append(binary.BigEndian.AppendUint32(nil, f.Version), raw...), f, nil
 }
 
-// Kinds are the kinds of fact of this package.
 var Kinds = []*kinds.Kind{kinds.Declare(kinds.Of[*displaypb.SchedulePublished]{
 	Since: 7, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
 	Judge: validatePublication,
@@ -120,9 +119,9 @@ func catalogueOf(rawFiles [][]byte) *schedule.Catalogue {
 
 // Book caches the schedule files in force. It is safe for concurrent use.
 type Book struct {
-	core *core.Core
-	last atomic.Pointer[edition]
-	due  atomic.Int64 // when recent reads again, by the clock's Elapsed
+	core      *core.Core
+	last      atomic.Pointer[edition]
+	refreshAt atomic.Int64 // when recent reads again, by the clock's Elapsed
 }
 
 // edition is the parsed form of one set of stored files.
@@ -181,14 +180,14 @@ func (b *Book) Tell(_ context.Context, digest []byte) ([]byte, error) {
 // recent returns a catalogue that is at most a second old, or nil if the replica cannot be read.
 func (b *Book) recent() *schedule.Catalogue {
 	now := int64(b.core.Clock.Elapsed())
-	if now < b.due.Load() {
+	if now < b.refreshAt.Load() {
 		return b.last.Load().catalogue
 	}
 	e, err := b.read()
 	if err != nil {
 		return nil
 	}
-	b.due.Store(now + int64(time.Second))
+	b.refreshAt.Store(now + int64(time.Second))
 	return e.catalogue
 }
 
@@ -197,8 +196,8 @@ const minDaysApart = 24
 
 // DosesAgainst returns the days of a person's doses against a disease other than COVID-19, ascending and at
 // least 24 days apart. p must come from a lookup that asked for immunisations. Doses that were too early are
-// omitted, and so are all doses if no document gives the birth date. read is false if the replica could not be read.
-func (b *Book) DosesAgainst(p *pb.Person, documents residence.Documents, disease string) (days []int32, read bool) {
+// omitted, and so are all doses if no document gives the birth date. readable is false if the replica could not be read.
+func (b *Book) DosesAgainst(p *pb.Person, documents residence.Documents, disease string) (days []int32, readable bool) {
 	if p == nil || len(p.Immunisations.Doses) == 0 {
 		return nil, true
 	}
@@ -213,9 +212,9 @@ func (b *Book) DosesAgainst(p *pb.Person, documents residence.Documents, disease
 		}
 	}
 	slices.SortFunc(all, func(a, b schedule.Dose) int { return cmp.Compare(a.Day, b.Day) })
-	born, read := b.birthDateOf(documents)
-	if born == nil || !read {
-		return nil, read
+	born, readable := b.birthDateOf(documents)
+	if born == nil || !readable {
+		return nil, readable
 	}
 	return daysAgainst(catalogue, *born, all, disease), true
 }
@@ -248,17 +247,17 @@ func isDiscounted(dose schedule.Verdict, disease string) bool {
 	})
 }
 
-// birthDateOf returns the birth date in a stored document's number, or nil. read is false if the replica could
+// birthDateOf returns the birth date in a stored document's number, or nil. readable is false if the replica could
 // not be read.
-func (b *Book) birthDateOf(documents residence.Documents) (born *schedule.Day, read bool) {
+func (b *Book) birthDateOf(documents residence.Documents) (born *schedule.Day, readable bool) {
 	var p person
 	residence.Local(b.core, documents, func(_ residence.Home, shardOf residence.Reader) {
-		read = true
+		readable = true
 		for d := range documents {
 			p.setBirthFromStore(b.core, shardOf(displaypb.Person(d)), d)
 		}
 	})
-	return p.documentBirth, read
+	return p.documentBirth, readable
 }
 
 // Catalogue is the products and schedules that this replica holds now.

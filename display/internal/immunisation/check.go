@@ -17,9 +17,9 @@ import (
 	"qianma/vaccine/schedule"
 )
 
-// adult is the age from which a group, such as a school, may not check a person. The consent covers only a
+// adultAge is the age from which a group, such as a school, may not check a person. The consent covers only a
 // child's enrolment.
-var adult = schedule.Years(18)
+var adultAge = schedule.Years(18)
 
 var (
 	errNoConsent = problem.New("consent_missing", "no consent lets this group check the child's vaccinations; one for codes does not", "a guardian gives one on the phone, or an officer enters it; or have an officer check the class")
@@ -28,13 +28,13 @@ var (
 	errElsewhere = problem.New(problem.ScopeForbidden, "the child neither lives, is registered nor was vaccinated in the territory of this access token", "look the child up alone, or ask the office above")
 )
 
-type class struct {
+type checkInput struct {
 	Schedule string           `json:"schedule"`
 	AsOf     string           `json:"as_of"`
 	Rows     []jsontext.Value `json:"rows"`
 }
 
-// checklist is the rows of a check: people[i] is nil where rows[i] is refused.
+// checklist holds the rows of a check. people[i] is nil if rows[i] was refused.
 type checklist struct {
 	rows   []schedule.Checked
 	people []*person
@@ -59,20 +59,20 @@ func (l *checklist) remaining() (people []*person, ids []identity.Person, rowInd
 
 // check is POST /v1/immunisations/check: a school's entry check.
 func (h *handler) check(w http.ResponseWriter, r *http.Request) error {
-	var in class
+	var in checkInput
 	if err := web.ReadJSON(r, &in); err != nil {
 		return err
 	}
 	if len(in.Rows) == 0 || len(in.Rows) > schedule.MaxChecked {
 		return problem.New(problem.Invalid, "a check has 1 to 200 rows", "send a larger list in parts")
 	}
-	t, err := h.termsOf(r.Context(), in.Schedule, in.AsOf)
+	t, err := h.evaluatorFor(r.Context(), in.Schedule, in.AsOf)
 	if err != nil {
 		return err
 	}
 	v, l := web.Visit(r), h.checklistOf(in.Rows)
-	group := v.Caller != nil && v.Caller.Roles.Has(access.Group) && !v.Caller.Roles.Has(access.Officer)
-	if group {
+	isGroup := v.Caller != nil && v.Caller.Roles.Has(access.Group) && !v.Caller.Roles.Has(access.Officer)
+	if isGroup {
 		if t.asOf < h.today() {
 			return errPast
 		}
@@ -87,7 +87,7 @@ func (h *handler) check(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	h.refuseOutOfScope(snap, v, l, group)
+	h.refuseOutOfScope(snap, v, l, isGroup)
 	if err := snap.Err(); err != nil {
 		return err
 	}
@@ -104,12 +104,12 @@ func (h *handler) check(w http.ResponseWriter, r *http.Request) error {
 }
 
 // refuseOutOfScope refuses adults if the caller is a group, and otherwise the people outside the caller's territory.
-func (h *handler) refuseOutOfScope(snap *office.Snapshot, v *access.Visit, l *checklist, group bool) {
+func (h *handler) refuseOutOfScope(snap *office.Snapshot, v *access.Visit, l *checklist, isGroup bool) {
 	people, _, rowIndexes := l.remaining()
 	for i, p := range people {
-		if group && h.isAdult(p) {
+		if isGroup && h.isAdult(p) {
 			l.refuse(rowIndexes[i], errAdult)
-		} else if !group && h.isOutsideTerritory(snap, v, p) {
+		} else if !isGroup && h.isOutsideTerritory(snap, v, p) {
 			l.refuse(rowIndexes[i], errElsewhere)
 		}
 	}
@@ -149,7 +149,7 @@ func (h *handler) isAdult(p *person) bool {
 	if born == nil {
 		born = p.statedBirth
 	}
-	return born != nil && born.Add(adult) <= h.today()
+	return born != nil && born.Add(adultAge) <= h.today()
 }
 
 // isOutsideTerritory reports whether a person is outside the caller's territory. The person's counties come from their
@@ -179,7 +179,7 @@ func (h *handler) isOutsideTerritory(snap *office.Snapshot, v *access.Visit, p *
 
 // fillRow writes into row which doses a child lacks. It discloses no day, batch or site of a dose. The result
 // stays Unknown if the data is missing, stale or doubtful.
-func (t *terms) fillRow(row *schedule.Checked, p *person, stale bool) error {
+func (t *evaluator) fillRow(row *schedule.Checked, p *person, stale bool) error {
 	row.Result, row.Remarks = schedule.Unknown, p.remarks(stale)
 	if len(p.doses) == 0 || p.truncated {
 		return nil
@@ -196,7 +196,7 @@ func (t *terms) fillRow(row *schedule.Checked, p *person, stale bool) error {
 		row.Remarks = append(row.Remarks, remarkNoRecord) // a dose against rabies says nothing of the others
 		return nil
 	}
-	agedOut := p.born().Add(adult) <= t.asOf && slices.ContainsFunc(e.Courses, func(s schedule.Standing) bool { return s.Status == schedule.AgedOut })
+	agedOut := p.born().Add(adultAge) <= t.asOf && slices.ContainsFunc(e.Courses, func(s schedule.Standing) bool { return s.Status == schedule.AgedOut })
 	if agedOut { // a parent's number or a wrong year of birth must not appear up to date
 		row.Remarks = append(row.Remarks, remarkAdult)
 	}

@@ -20,21 +20,21 @@ import (
 	"qianma/vaccine/schedule"
 )
 
-// terms are the schedule and the day by which all people in a request are evaluated.
-type terms struct {
+// evaluator holds the schedule and the day by which all people in a request are evaluated.
+type evaluator struct {
 	catalogue *schedule.Catalogue
 	file      *schedule.File
 	asOf      schedule.Day
 }
 
-func (t *terms) ref() string { return fmt.Sprint(t.file.ID, "@", t.file.Version) }
+func (t *evaluator) ref() string { return fmt.Sprint(t.file.ID, "@", t.file.Version) }
 
-func (h *handler) termsOf(ctx context.Context, id, asOf string) (t terms, err error) {
+func (h *handler) evaluatorFor(ctx context.Context, id, asOf string) (t evaluator, err error) {
 	e, err := h.book.readNewest(ctx)
 	if err != nil {
 		return t, err
 	}
-	t = terms{e.catalogue, e.catalogue.File(cmp.Or(id, schedule.National)), h.today()}
+	t = evaluator{e.catalogue, e.catalogue.File(cmp.Or(id, schedule.National)), h.today()}
 	if t.file == nil || len(t.file.Courses) == 0 {
 		return t, problem.New(problem.NotFound, "no schedule of this id is in force", "GET /v1/schedules lists them; a new one counts once a second operator has approved it")
 	}
@@ -172,7 +172,7 @@ func (h *handler) isStale(all []pb.Freshness) bool {
 var errUnborn = problem.New(problem.Invalid, "the birth date is after the day that is asked about", "check born and as_of")
 
 // evaluate applies the schedule to the person's doses. p.born() must not be nil.
-func (t *terms) evaluate(p *person, conditions []string) (schedule.Evaluation, error) {
+func (t *evaluator) evaluate(p *person, conditions []string) (schedule.Evaluation, error) {
 	q := schedule.Question{Born: *p.born(), AsOf: t.asOf, Conditions: conditions}
 	if q.Born > q.AsOf {
 		return schedule.Evaluation{}, errUnborn

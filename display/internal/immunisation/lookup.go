@@ -13,7 +13,7 @@ import (
 
 const maxConditions = 16
 
-type question struct {
+type lookupInput struct {
 	subject
 	Schedule   string   `json:"schedule"`
 	AsOf       string   `json:"as_of"`
@@ -22,7 +22,7 @@ type question struct {
 
 // lookup is POST /v1/immunisations/lookup.
 func (h *handler) lookup(w http.ResponseWriter, r *http.Request) error {
-	var in question
+	var in lookupInput
 	if err := web.ReadJSON(r, &in); err != nil {
 		return err
 	}
@@ -33,7 +33,7 @@ func (h *handler) lookup(w http.ResponseWriter, r *http.Request) error {
 	if bad := h.ActFor(web.Visit(r), p.id); bad != nil {
 		return bad
 	}
-	t, err := h.termsOf(r.Context(), in.Schedule, in.AsOf)
+	t, err := h.evaluatorFor(r.Context(), in.Schedule, in.AsOf)
 	if err != nil {
 		return err
 	}
@@ -76,7 +76,8 @@ func (h *handler) lookup(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-// isBoothOfAnotherSite reports whether the caller needs only the courses, which say what is due, and not a site's dose.
+// isBoothOfAnotherSite reports whether the caller is another site's booth. It sees which doses are due, but not this
+// dose.
 func isBoothOfAnotherSite(c *access.Caller, site string) bool {
 	if c == nil || c.Roles.Has(access.Officer) || !c.Roles.Has(access.Booth) {
 		return false

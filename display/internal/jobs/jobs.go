@@ -90,8 +90,8 @@ const (
 	retryPause = 5 * time.Second // after a step that failed
 	// maxFailures consecutive failures abandon a pass, because its partial results are becoming stale.
 	maxFailures = 12
-	// grace is how long a step has to notice that its context has ended.
-	grace = time.Second
+	// stopGrace is how long a step has to notice that its context has ended.
+	stopGrace = time.Second
 )
 
 // Causes of a failed step, as the metric names them.
@@ -112,7 +112,6 @@ type Runner struct {
 	failing  *prometheus.GaugeVec
 }
 
-// NewRunner returns a runner.
 func NewRunner(c clock.Clock, log *slog.Logger) *Runner {
 	counter := func(name, help string, labels ...string) *prometheus.CounterVec {
 		return prometheus.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help}, labels)
@@ -188,11 +187,11 @@ func (r *Runner) repeat(ctx context.Context, j *Job) {
 // pass makes one pass. abandoned has the number of good steps in each of the last two abandoned passes. A job
 // stops failing once it gets further than one of them: soon after an outage, but never if the same step always fails.
 func (r *Runner) pass(ctx context.Context, j *Job, abandoned *[2]int) {
-	begin := sync.OnceValue(j.Begin) // runs within the first step, which recovers from panics
+	beginOnce := sync.OnceValue(j.Begin) // runs within the first step, which recovers from panics
 	steps := 0
 	for failures := 0; failures < maxFailures; {
-		began, before := r.clock.Elapsed(), j.progress()
-		done, err := r.step(ctx, j, func(ctx context.Context) (bool, error) { return begin()(ctx) })
+		began, progressBefore := r.clock.Elapsed(), j.progress()
+		done, err := r.step(ctx, j, func(ctx context.Context) (bool, error) { return beginOnce()(ctx) })
 		if ctx.Err() != nil {
 			return
 		}
@@ -215,7 +214,7 @@ func (r *Runner) pass(ctx context.Context, j *Job, abandoned *[2]int) {
 		default:
 			failures = 0
 			steps++
-			_ = pace.Rest(ctx, j.share(took, j.progress()-before), took)
+			_ = pace.Rest(ctx, j.share(took, j.progress()-progressBefore), took)
 		}
 		if ctx.Err() != nil {
 			return
@@ -238,14 +237,14 @@ func (j *Job) within() time.Duration {
 	return j.WithinNow()
 }
 
-// share returns the job's share after a step that lasted took and completed the fraction part of its pass.
-func (j *Job) share(took time.Duration, part float64) pace.Share {
+// share returns the job's share after a step that lasted took and completed the given fraction of its pass.
+func (j *Job) share(took time.Duration, fraction float64) pace.Share {
 	s := pace.Share{Least: j.Share, Most: j.Share, Urgent: j.Urgent}
 	if j.Deferrable {
 		s.Least = 0
 	}
-	if part > 0 {
-		onSchedule := float64(took) / max(part*float64(j.within()), 1)
+	if fraction > 0 {
+		onSchedule := float64(took) / max(fraction*float64(j.within()), 1)
 		s.Most = max(j.Share, min(onSchedule, MaxShare))
 	} else if j.Urgent && j.Progress == nil {
 		s.Most = MaxShare
@@ -276,27 +275,27 @@ func (r *Runner) recordFailure(j *Job, err error, first bool) {
 }
 
 // step runs one step in its own goroutine, and reports the step as stuck if it ignores its deadline. It
-// returns when the step returns, or within grace after ctx has ended.
+// returns when the step returns, or within stopGrace after ctx has ended.
 func (r *Runner) step(ctx context.Context, j *Job, step Step) (bool, error) {
-	bounded, cancel := context.WithTimeout(ctx, j.Deadline)
+	stepCtx, cancel := context.WithTimeout(ctx, j.Deadline)
 	defer cancel()
-	ended := make(chan stepResult, 1)
-	go runRecovering(bounded, step, ended)
+	results := make(chan stepResult, 1)
+	go runRecovering(stepCtx, step, results)
 	select {
-	case out := <-ended:
+	case out := <-results:
 		return out.done, out.err
-	case <-bounded.Done():
+	case <-stepCtx.Done():
 	}
 	select {
-	case out := <-ended:
+	case out := <-results:
 		return out.done, out.err
-	case <-time.After(grace):
+	case <-time.After(stopGrace):
 	}
 	r.log.Error("a background job does not stop; if it stays so, restart this process", "name", j.Name)
 	r.failures.WithLabelValues(j.Name, causeStuck).Inc()
 	r.stuck.WithLabelValues(j.Name).Set(1)
 	select {
-	case out := <-ended:
+	case out := <-results:
 		r.stuck.WithLabelValues(j.Name).Set(0)
 		return out.done, out.err
 	case <-ctx.Done():

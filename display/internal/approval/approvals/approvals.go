@@ -30,8 +30,8 @@ import (
 const (
 	// Shard holds all proposals, beside the lists.
 	Shard = rules.ListShard
-	// lifetime is how long a proposal waits, in milliseconds.
-	lifetime = int64(stored.ProposalLifetime / time.Millisecond)
+	// proposalLifetime is how long a proposal waits, in milliseconds.
+	proposalLifetime = int64(stored.ProposalLifetime / time.Millisecond)
 	// maxContent bounds the encoded rows of one proposal.
 	maxContent = 2 << 20
 )
@@ -71,18 +71,18 @@ type Config struct {
 type Service struct {
 	Acts AuditLog
 
-	cfg      Config
-	sources  []source
-	open     openLists
-	subjects atomic.Value // of type subjects
-	migrated atomic.Bool  // LegacyFile is gone
+	cfg           Config
+	sources       []proposalSource
+	openListCache openLists
+	peopleCache   atomic.Value // of type peopleByProposal
+	migrated      atomic.Bool  // LegacyFile has been migrated and deleted
 }
 
-// source is a store of proposals.
-type source interface {
-	// waiting yields the id and creation time of each proposal that may still be waiting, and was made at
+// proposalSource is a store of proposals.
+type proposalSource interface {
+	// waitingSince yields the id and creation time of each proposal that may still be waiting, and was made at
 	// or after since.
-	waiting(v view, since int64) iter.Seq2[string, int64]
+	waitingSince(v view, since int64) iter.Seq2[string, int64]
 	// madeBy yields the proposals of one author, in any state.
 	madeBy(v view, by string, since int64) iter.Seq2[string, int64]
 	// find returns nil if this source does not have the proposal.
@@ -91,7 +91,7 @@ type source interface {
 	decide(ctx context.Context, o web.Options, p *proposal, d decision) (result, error)
 }
 
-// view is a reader of Shard.
+// view is a reader of Shard, which records whether it may be stale.
 type view struct {
 	machine.View
 	stale bool // no quorum confirmed that the view is current
@@ -104,7 +104,7 @@ const (
 	waiting    state = iota
 	committing       // approved, and its rows may not be committed yet
 	approved
-	withdrawn // or refused, if there is a reason
+	withdrawn // withdrawn by the proposer; or refused, if proposal.reason is set
 	expired
 	contested // approved at one carrier and withdrawn at the other
 )
@@ -117,8 +117,8 @@ type proposal struct {
 	approvedBy, withdrawnBy string
 	reason                  string       // set only for a refusal
 	key                     displaypb.ID // idempotency key of the deciding request; zero if none is stored
-	refused                 int          // number of rows that were rejected at commit
-	source                  source
+	rejectedRows            int          // number of rows that were rejected at commit
+	source                  proposalSource
 
 	role    access.Role // the role that an approver needs
 	offices []string    // the offices that an approver's territory must cover
@@ -132,7 +132,7 @@ type proposal struct {
 	undone  bool                     // contested, and its rows are therefore cancelled
 
 	list    displaypb.ID  // the list that the proposal puts in force or withdraws, if any
-	heading []preview.Row // describes the list; nil unless the proposal is itself a list
+	listRow []preview.Row // describes the list; nil unless the proposal is itself a list
 	seen    Seen          // the list's content according to the id that the caller sent
 }
 
@@ -154,10 +154,9 @@ type result struct {
 	applied  machine.Receipt // receipt of the ProposalApplied; zero if none was committed
 }
 
-// refused counts the rejected rows.
-func (r *result) refused() (n uint32) {
+func (r *result) rejectedRows() (n uint32) {
 	for _, o := range r.outcomes {
-		if rejected(o) {
+		if isRejected(o) {
 			n++
 		}
 	}
@@ -216,9 +215,9 @@ func (s *Service) commit(ctx context.Context, facts ...displaypb.Body) (machine.
 	return receipts[0], receipts[0].Rows[0], nil
 }
 
-// notWaiting returns the error for deciding a proposal that has ended or, if p is nil, is unknown.
+// notWaitingError returns the error for deciding a proposal that has ended or, if p is nil, is unknown.
 // Clients retry at another node only for an unknown proposal.
-func notWaiting(p *proposal) *problem.Problem {
+func notWaitingError(p *proposal) *problem.Problem {
 	if p == nil {
 		return problem.New(problem.NotFound, "no such proposal waits here", "GET /v1/approvals lists those that do; one made at the other carrier arrives within seconds")
 	}
@@ -228,8 +227,8 @@ func notWaiting(p *proposal) *problem.Problem {
 func endedError(p *proposal) *problem.Problem {
 	const look = "GET /v1/approvals lists those that wait"
 	switch {
-	case p.refused > 0:
-		return problem.New(problem.NotFound, fmt.Sprintf("the proposal does not wait any more: %s approved it, and %d of its %d rows were refused", p.approvedBy, p.refused, p.count),
+	case p.rejectedRows > 0:
+		return problem.New(problem.NotFound, fmt.Sprintf("the proposal does not wait any more: %s approved it, and %d of its %d rows were refused", p.approvedBy, p.rejectedRows, p.count),
 			"have the request sent again: its answer says what stands against each row")
 	case p.approvedBy != "":
 		return problem.New(problem.NotFound, "the proposal does not wait any more: "+p.approvedBy+" approved it", look+"; what is in force is ended by a new proposal")
@@ -253,7 +252,7 @@ type Lists interface {
 	// Renews reports whether a pending list that changes no restriction would still replace the previous
 	// edition as the list that restricts at least one person.
 	Renews(ctx context.Context, list displaypb.ID) (bool, error)
-	// Shown notes that the caller is shown the rows of a list.
+	// Shown records that the caller is being shown the list's rows, so that an approval covers only those rows.
 	Shown(ctx context.Context, v *access.Visit, list displaypb.ID) error
 	// EachPerson calls fn for each person on a list, until fn returns false.
 	// To resume, set after to the last place that fn received.
@@ -281,7 +280,7 @@ type openLists struct {
 	settled bool          // lists was read at least settleTime later, and can be reused
 }
 
-func rejected(o web.Outcome) bool {
+func isRejected(o web.Outcome) bool {
 	neverSubmitted := o.Status == 0 && o.Problem != nil // an accepted row with a warning has a Problem too
 	return o.Status == machine.Rejected || neverSubmitted
 }

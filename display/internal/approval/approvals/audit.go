@@ -33,18 +33,18 @@ func (l *AuditLog) Record(ctx context.Context, v *access.Visit, action string, f
 		what   string
 		person identity.Person
 	}
-	written, what := map[entry]bool{}, action+": list"
+	written, entryText := map[entry]bool{}, action+": list"
 	recordOnce := func(p identity.Person) {
-		if !written[entry{what, p}] {
-			written[entry{what, p}] = true
-			v.Did(what, p)
+		if !written[entry{entryText, p}] {
+			written[entry{entryText, p}] = true
+			v.Did(entryText, p)
 		}
 	}
 	for _, f := range facts {
 		row := l.Preview.Brief(f)
-		what = strings.TrimSpace(action + ": " + row.Kind + " " + row.Level + row.RuleSet)
+		entryText = strings.TrimSpace(action + ": " + row.Kind + " " + row.Level + row.RuleSet)
 		if len(row.People()) == 0 && list == (displaypb.ID{}) {
-			v.Did(what)
+			v.Did(entryText)
 		}
 		for _, p := range l.Preview.Reached(context.WithoutCancel(ctx), &row) {
 			recordOnce(p)
@@ -53,8 +53,8 @@ func (l *AuditLog) Record(ctx context.Context, v *access.Visit, action string, f
 	if list == (displaypb.ID{}) {
 		return
 	}
-	what += " " + list.String()
-	v.Did(what)
+	entryText += " " + list.String()
+	v.Did(entryText)
 	for _, list := range preview.ListsOf(list, facts) {
 		// The action has happened, so record it even if the request was cancelled.
 		err := l.Lists.EachPerson(context.WithoutCancel(ctx), list, "", func(p displaypb.Person, _ string) bool {

@@ -55,16 +55,16 @@ func (s *Service) restore(ctx context.Context, p *proposal) error {
 	var rows []intake.Row
 	for i, f := range p.facts {
 		k, _ := s.cfg.Kinds.Lookup(uint8(f.Kind())) // cannot fail: decodeInto has looked the kind up
-		for _, undoing := range k.Restore(f) {
-			rows = append(rows, intake.Row{Shard: int(p.rows[i].Shard), Command: displaypb.Append(nil, undoing)})
+		for _, cancellation := range k.Restore(f) {
+			rows = append(rows, intake.Row{Shard: int(p.rows[i].Shard), Command: displaypb.Append(nil, cancellation)})
 		}
 	}
 	if len(rows) == 0 {
 		return nil
 	}
 	_, outcomes, err := s.cfg.Intake.Many(ctx, web.Options{}, rows)
-	if i := slices.IndexFunc(outcomes, rejected); err == nil && i >= 0 {
-		return s.refusal(outcomes[i].Code)
+	if i := slices.IndexFunc(outcomes, isRejected); err == nil && i >= 0 {
+		return s.rejectionError(outcomes[i].Code)
 	}
 	return err
 }

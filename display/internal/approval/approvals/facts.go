@@ -19,7 +19,7 @@ import (
 // factSource is the source for proposals that are stored as facts.
 type factSource struct{ *Service }
 
-func (factSource) waiting(v view, since int64) iter.Seq2[string, int64] {
+func (factSource) waitingSince(v view, since int64) iter.Seq2[string, int64] {
 	return indexWaiting.since(v, since)
 }
 
@@ -43,13 +43,13 @@ func (s factSource) find(_ context.Context, v view, id string) (*proposal, error
 		}
 	}
 	if rec.applied != nil {
-		p.refused = int(rec.applied.Refused)
+		p.rejectedRows = int(rec.applied.Refused)
 		if err := p.answer.Decode(rec.applied.Answer); err != nil {
 			return nil, err
 		}
 	}
 	sealed, _ := v.Get(stored.ProposalContentKey(p.version))
-	if rec.versions[p.version].KeyID == "" { // its rows are erased
+	if rec.versions[p.version].KeyID == "" { // an erasure has deleted the proposal's rows
 		p.offices, p.rows = []string{rec.made().Office}, []displaypb.ProposedRow{}
 		if p.state == waiting {
 			p.state = expired
@@ -81,7 +81,7 @@ func (s factSource) store(ctx context.Context, made displaypb.ProposalMade, cont
 	made.KeyID, made.Sealed = s.cfg.Vault.SealBytes(made.Proposal, content.Append(nil))
 	receipt, row, err := s.commit(ctx, &made)
 	if err == nil && row.Status == machine.Rejected {
-		err = s.refusal(row.Code)
+		err = s.rejectionError(row.Code)
 	}
 	return receipt, err
 }
@@ -98,9 +98,9 @@ func (s factSource) decide(ctx context.Context, o web.Options, p *proposal, d de
 	case err != nil:
 		return result{}, err
 	case row.Code == codeClosed:
-		return result{}, notWaiting(p)
+		return result{}, notWaitingError(p)
 	case row.Status == machine.Rejected:
-		return result{}, s.refusal(row.Code)
+		return result{}, s.rejectionError(row.Code)
 	case !d.approve:
 		return s.confirmWithdrawal(ctx, o, p, receipt)
 	}
@@ -129,8 +129,8 @@ func (s factSource) apply(ctx context.Context, o web.Options, p *proposal) (res 
 	if res, err = s.commitRows(ctx, withProposalKey(o, "rows of "+p.id, p.id), p.rows, p.approvedBy, p.decidedAt); err != nil {
 		return res, err
 	}
-	done := &displaypb.ProposalApplied{Proposal: p.id, At: p.decidedAt, Refused: res.refused(), Contested: p.state == contested, Answer: res.answer().Append(nil)}
-	if res.applied, _, err = s.commit(ctx, done); err != nil {
+	applied := &displaypb.ProposalApplied{Proposal: p.id, At: p.decidedAt, Refused: res.rejectedRows(), Contested: p.state == contested, Answer: res.answer().Append(nil)}
+	if res.applied, _, err = s.commit(ctx, applied); err != nil {
 		s.cfg.Logger.Info("the rows of a proposal are committed, and will be sent again", "proposal", p.id, "error", err)
 	}
 	return res, nil
@@ -184,8 +184,8 @@ func (s *Service) replay(ctx context.Context, o web.Options, p *proposal) result
 	return res
 }
 
-// refusal returns the error for a code with which the state machine rejected a fact.
-func (s *Service) refusal(code string) *problem.Problem {
+// rejectionError returns the error for a code with which the state machine rejected a fact.
+func (s *Service) rejectionError(code string) *problem.Problem {
 	if p := s.cfg.Explain(code); p != nil {
 		return p
 	}
@@ -198,7 +198,7 @@ func (s *Service) refusal(code string) *problem.Problem {
 func (s *Service) WaitingFor(ctx context.Context, role access.Role, includeCommitting bool) (facts map[string][]displaypb.Body, err error) {
 	facts = map[string][]displaypb.Body{}
 	err = s.read(ctx, func(v view) error {
-		ids := maps.Collect(indexWaiting.since(v, s.now()-lifetime+1))
+		ids := maps.Collect(indexWaiting.since(v, s.now()-proposalLifetime+1))
 		if includeCommitting {
 			maps.Insert(ids, indexDue.since(v, s.now()-rules.MaxPeriod.Milliseconds()))
 		}
@@ -210,7 +210,7 @@ func (s *Service) WaitingFor(ctx context.Context, role access.Role, includeCommi
 			if p == nil || p.role != role {
 				continue
 			}
-			if p.state == waiting || (includeCommitting && recordOf(v, id).due()) {
+			if p.state == waiting || (includeCommitting && recordOf(v, id).hasRowsToCommit()) {
 				facts[id] = p.facts
 			}
 		}
@@ -223,7 +223,7 @@ func (s *Service) WaitingFor(ctx context.Context, role access.Role, includeCommi
 // approval. v must be a view of Shard. If a proposal's rows have been erased, fn gets its ProposalMade
 // instead.
 func EachApproved(ctx context.Context, s *Service, v machine.View, after int64, fn func(f displaypb.Body, at int64)) error {
-	for _, id := range stored.ProposalsSince(v, after-lifetime) {
+	for _, id := range stored.ProposalsSince(v, after-proposalLifetime) {
 		rec := recordOf(v, id)
 		if rec.made() == nil || rec.approval == nil || rec.approval.At <= after {
 			continue

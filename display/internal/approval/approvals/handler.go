@@ -46,11 +46,11 @@ func (in *decisionInput) check() error {
 	return nil
 }
 
-// decide is POST /v1/approvals: another person approves or refuses exactly what was proposed, or
-// it is withdrawn.
+// decide is POST /v1/approvals. It approves, refuses or withdraws a proposal. Only a withdrawal may come from the
+// proposer. A retry under the same idempotency key gets the first response again.
 func (s *Service) decide(w http.ResponseWriter, r *http.Request) error {
 	var in decisionInput
-	o, err := web.WriteOptions(r)
+	options, err := web.WriteOptions(r)
 	if err != nil {
 		return err
 	}
@@ -67,19 +67,19 @@ func (s *Service) decide(w http.ResponseWriter, r *http.Request) error {
 	}
 	visit := web.Visit(r)
 	d := decision{visit: visit, by: access.Proven + visit.Caller.Principal, approve: !in.Withdraw && !in.Refuse, reason: in.Reason, began: s.now()}
-	if o.HasKey {
-		d.key = o.Key
+	if options.HasKey {
+		d.key = options.Key
 	}
 	var res result
 	switch {
 	case p == nil:
-		return notWaiting(p)
+		return notWaitingError(p)
 	case d.repeats(p) && !d.approve:
-		res, err = s.replayWithdrawal(r.Context(), o, p)
+		res, err = s.replayWithdrawal(r.Context(), options, p)
 	case d.repeats(p):
-		res = s.replay(r.Context(), o, p)
+		res = s.replay(r.Context(), options, p)
 	case p.state != waiting && !d.resumes(p):
-		return notWaiting(p)
+		return notWaitingError(p)
 	default:
 		withdrawsOwn := in.Withdraw && samePerson(d.by, p.by)
 		if !withdrawsOwn {
@@ -87,7 +87,7 @@ func (s *Service) decide(w http.ResponseWriter, r *http.Request) error {
 				return err
 			}
 		}
-		res, err = s.commitDecision(r.Context(), o, p, d)
+		res, err = s.commitDecision(r.Context(), options, p, d)
 	}
 	if err != nil {
 		return err
@@ -165,19 +165,19 @@ func (s *Service) authorize(ctx context.Context, v *access.Visit, p *proposal, a
 	if len(p.facts) > 0 && p.facts[0].Kind() == displaypb.KindClosingOrdered {
 		return v.Independent(p.by)
 	}
-	concerned, err := s.cfg.Preview.Concerns(ctx, v.Caller, p.facts, p.list)
+	hasInterest, err := s.cfg.Preview.Concerns(ctx, v.Caller, p.facts, p.list)
 	if errors.Is(err, core.ErrFilerUnknown) && !v.Enforced() { // observe mode would admit even the appeal's filer
 		return nil
 	}
-	if err != nil || !concerned {
+	if err != nil || !hasInterest {
 		return err
 	}
-	return refuseOwn(v)
+	return conflictOfInterestError(v)
 }
 
-// refuseOwn returns the error for a conflict of interest, which has the same code as approving one's own
+// conflictOfInterestError returns the error for a conflict of interest, which has the same code as approving one's own
 // proposal. It returns nil if access is not enforced.
-func refuseOwn(v *access.Visit) error {
+func conflictOfInterestError(v *access.Visit) error {
 	if bad := v.Approve(v.Caller.Principal, nil); bad != nil {
 		return problem.New(bad.Code, "nobody decides on what they had a part in, or on what is about themselves or somebody for whom they act", bad.Fix)
 	}

@@ -19,13 +19,13 @@ import (
 const (
 	// pageSize is the maximum number of proposals in a response.
 	pageSize = 500
-	// history is how far back a proposer's own proposals are listed, in milliseconds.
-	history = int64(30 * 24 * time.Hour / time.Millisecond)
+	// ownHistory is how far back a proposer's own proposals are listed, in milliseconds.
+	ownHistory = int64(30 * 24 * time.Hour / time.Millisecond)
 )
 
 type page struct {
-	Proposals []shown `json:"proposals"`
-	Next      string  `json:"next,omitempty"` // cursor for ?after=; empty on the last page
+	Proposals []proposalJSON `json:"proposals"`
+	Next      string         `json:"next,omitempty"` // cursor for ?after=; empty on the last page
 }
 
 // position is a proposal's sort key in a listing, and serves as the paging cursor.
@@ -42,7 +42,7 @@ func (p position) String() string { return strconv.FormatInt(p.at, 10) + "." + p
 
 // listQuery holds the query parameters of GET /v1/approvals.
 type listQuery struct {
-	after       position // zero: from the beginning
+	after       position // the zero position starts at the beginning
 	limit       int
 	mine, forMe bool
 }
@@ -58,13 +58,13 @@ func parseListQuery(values url.Values) (q listQuery, err error) {
 		at, id, _ := strings.Cut(s, ".")
 		q.after.id = id
 		if q.after.at, err = strconv.ParseInt(at, 10, 64); err != nil {
-			return q, errAfter
+			return q, errBadCursor
 		}
 	}
 	return q, nil
 }
 
-var errAfter = problem.New(problem.Invalid, "after is not a place in this listing", "send next of the answer before, as it is")
+var errBadCursor = problem.New(problem.Invalid, "after is not a place in this listing", "send next of the answer before, as it is")
 
 // list is GET /v1/approvals. By default it lists the waiting proposals in the caller's territory.
 // ?mine=true lists the caller's own proposals instead, and ?proposal= selects a single proposal.
@@ -73,7 +73,7 @@ func (s viewer) list(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	out := page{Proposals: []shown{}}
+	out := page{Proposals: []proposalJSON{}}
 	if id := r.URL.Query().Get("proposal"); id != "" {
 		err = s.addByID(r, id, &out)
 	} else {
@@ -92,10 +92,10 @@ func (s viewer) addByID(r *http.Request, id string, out *page) error {
 		return err
 	}
 	open := p.state == waiting || p.state == contested
-	if !open || !visible(web.Visit(r), p) {
+	if !open || !mayView(web.Visit(r), p) {
 		return nil
 	}
-	entry, err := s.full(r, p, "")
+	entry, err := s.fullView(r, p, "")
 	out.Proposals = append(out.Proposals, entry)
 	return err
 }
@@ -109,17 +109,17 @@ func (s viewer) fillPage(r *http.Request, q listQuery, out *page) error {
 	}
 	defer release()
 	return s.read(ctx, func(v view) error {
-		all := s.positions(v, q, access.Proven+visit.Caller.Principal)
-		for i, at := range all {
+		positions := s.positions(v, q, access.Proven+visit.Caller.Principal)
+		for i, pos := range positions {
 			if len(out.Proposals) == q.limit {
-				out.Next = all[i-1].String()
+				out.Next = positions[i-1].String()
 				break
 			}
-			p, err := s.find(ctx, v, at.id)
+			p, err := s.find(ctx, v, pos.id)
 			if err != nil {
 				return err
 			}
-			if p == nil || !visible(visit, p) {
+			if p == nil || !mayView(visit, p) {
 				continue
 			}
 			if !q.mine && isHiddenSynthetic(visit, p) {
@@ -133,7 +133,7 @@ func (s viewer) fillPage(r *http.Request, q listQuery, out *page) error {
 			} else if idle {
 				continue
 			}
-			entry, err := s.brief(ctx, visit, p)
+			entry, err := s.briefView(ctx, visit, p)
 			if err != nil {
 				return err
 			}
@@ -162,7 +162,7 @@ func (s viewer) changesNothing(ctx context.Context, v *access.Visit, p *proposal
 	if p.state != waiting || p.count != 0 {
 		return false, nil
 	}
-	if p.heading == nil || !v.Enforced() {
+	if p.listRow == nil || !v.Enforced() {
 		return true, nil
 	}
 	renews, err := s.cfg.Lists.Renews(ctx, p.list)
@@ -177,9 +177,9 @@ func (s viewer) positions(v view, q listQuery, caller string) (all []position) {
 		order = func(a, b position) int { return b.compare(a) }
 	}
 	for _, src := range s.sources {
-		ids := src.waiting(v, max(q.after.at, s.now()-lifetime+1))
+		ids := src.waitingSince(v, max(q.after.at, s.now()-proposalLifetime+1))
 		if q.mine {
-			ids = src.madeBy(v, caller, s.now()-history)
+			ids = src.madeBy(v, caller, s.now()-ownHistory)
 		}
 		for id, at := range ids {
 			if p := (position{at, id}); !seen[id] && (q.after == position{} || order(p, q.after) > 0) {

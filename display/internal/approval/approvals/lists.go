@@ -29,25 +29,25 @@ const settleTime = time.Second
 // openLists returns the pending and recently contested lists. After a change it rereads them on every
 // call until settleTime has passed, and from then on returns the cached result.
 func (s *Service) openLists(v view) []rules.List {
-	o, changes, now := &s.open, s.cfg.Lists.Changes(), s.cfg.Clock.Elapsed()
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if changes != o.changes {
-		o.changes, o.since, o.settled = changes, now, false
+	cache, changes, now := &s.openListCache, s.cfg.Lists.Changes(), s.cfg.Clock.Elapsed()
+	cache.mu.Lock()
+	defer cache.mu.Unlock()
+	if changes != cache.changes {
+		cache.changes, cache.since, cache.settled = changes, now, false
 	}
-	if o.settled {
-		return o.lists
+	if cache.settled {
+		return cache.lists
 	}
-	o.lists = nil
-	o.settled = now-o.since >= settleTime
-	oldest, recent := s.now()-lifetime, s.now()-max(lifetime, ConflictsLast)
+	cache.lists = nil
+	cache.settled = now-cache.since >= settleTime
+	oldest, recent := s.now()-proposalLifetime, s.now()-max(proposalLifetime, ConflictsLast)
 	for _, l := range s.cfg.Heads.Select(v, func(h listindex.Head) bool { return h.Last >= recent }) {
 		waits := isUndecided(&l) && l.Opened.At > oldest
 		if waits || l.Overruled != nil {
-			o.lists = append(o.lists, l)
+			cache.lists = append(cache.lists, l)
 		}
 	}
-	return o.lists
+	return cache.lists
 }
 
 // listSource presents lists as proposals. A list's rows are already stored as facts, and its decision is
@@ -84,9 +84,9 @@ func parseListID(id string) (list displaypb.ID, seen Seen, ok bool) {
 	return list, seen, id == ListID(list, seen)
 }
 
-// waiting yields ids with the zero Seen. Counting a list's rows is expensive, so it is left to find,
+// waitingSince yields ids with the zero Seen. Counting a list's rows is expensive, so it is left to find,
 // which is called only for the current page.
-func (s listSource) waiting(v view, since int64) iter.Seq2[string, int64] {
+func (s listSource) waitingSince(v view, since int64) iter.Seq2[string, int64] {
 	return func(yield func(string, int64) bool) {
 		for _, l := range s.openLists(v) {
 			if l.Approved == nil && l.Opened.At >= since && !yield(ListID(l.ID, Seen{}), l.Opened.At) {
@@ -133,7 +133,7 @@ func listProposal(l *rules.List, seen Seen) *proposal {
 	f := l.Opened
 	p := &proposal{
 		id: ListID(l.ID, seen), by: f.Operator, at: f.At, list: l.ID, role: access.Approver, offices: []string{f.Source}, count: seen.People,
-		heading: []preview.Row{{Summary: kinds.Summary{
+		listRow: []preview.Row{{Summary: kinds.Summary{
 			Kind: "list", List: l.ID.String(), Reason: f.Cause.String(), Evidence: cmp.Or(f.Title, f.Reference), Source: f.Source, Reference: f.Reference,
 		}}},
 	}
@@ -154,7 +154,7 @@ func listProposal(l *rules.List, seen Seen) *proposal {
 
 // Lapsed reports whether a list has waited for its approval longer than a proposal does.
 func Lapsed(l *rules.List, now int64) bool {
-	return isUndecided(l) && now >= l.Opened.At+lifetime
+	return isUndecided(l) && now >= l.Opened.At+proposalLifetime
 }
 
 func isUndecided(l *rules.List) bool {
@@ -167,7 +167,7 @@ func DeclinedAt(l *rules.List, now int64) int64 {
 	case l.Approved == nil && IsRefused(l):
 		return l.Withdrawn.At
 	case Lapsed(l, now):
-		return l.Opened.At + lifetime
+		return l.Opened.At + proposalLifetime
 	}
 	return 0
 }
@@ -178,19 +178,18 @@ func IsRefused(l *rules.List) bool {
 		return false
 	}
 	_, _, decided := parseListID(l.Withdrawn.Evidence)
-	return decided && l.Withdrawn.Reason != listWithdrawal && l.Withdrawn.Operator != l.Opened.Operator
+	return decided && l.Withdrawn.Reason != reasonPlainWithdrawal && l.Withdrawn.Operator != l.Opened.Operator
 }
 
-// listWithdrawal is the ListWithdrawn.Reason that distinguishes a plain withdrawal through POST
+// reasonPlainWithdrawal is the ListWithdrawn.Reason that distinguishes a plain withdrawal through POST
 // /v1/approvals from a refusal.
-const listWithdrawal = "withdrawn before its approval"
+const reasonPlainWithdrawal = "withdrawn before its approval"
 
-// hasConflictOfInterest reports whether a proposal is about the caller, or they sent rows of the list that it
-// puts in force.
+// hasConflictOfInterest reports whether the proposal is about the caller, or the caller sent rows of its list.
 func (s listSource) hasConflictOfInterest(ctx context.Context, p *proposal, c *access.Caller) (bool, error) {
-	concerned, err := s.cfg.Preview.Concerns(ctx, c, p.facts, p.list)
-	if concerned || err != nil || p.heading == nil {
-		return concerned, err
+	hasInterest, err := s.cfg.Preview.Concerns(ctx, c, p.facts, p.list)
+	if hasInterest || err != nil || p.listRow == nil {
+		return hasInterest, err
 	}
 	_, senders, err := s.cfg.Lists.Census(ctx, p.list)
 	return containsPerson(senders, c.Principal), err
@@ -204,14 +203,14 @@ func containsPerson(names []string, name string) bool {
 func (s listSource) approval(ctx context.Context, p *proposal, d decision) (*displaypb.ListApproved, error) {
 	return s.cfg.Lists.Approval(ctx, p.list, p.seen, d.by, d.visit.Enforced(), func(senders []string) error {
 		if d.visit.Caller != nil && containsPerson(senders, d.by) {
-			return refuseOwn(d.visit)
+			return conflictOfInterestError(d.visit)
 		}
 		return nil
 	})
 }
 
 func (s listSource) decide(ctx context.Context, o web.Options, p *proposal, d decision) (result, error) {
-	var f displaypb.Body = &displaypb.ListWithdrawn{List: p.list, Reason: cmp.Or(d.reason, listWithdrawal), Evidence: p.id, Operator: d.by, At: s.now()}
+	var f displaypb.Body = &displaypb.ListWithdrawn{List: p.list, Reason: cmp.Or(d.reason, reasonPlainWithdrawal), Evidence: p.id, Operator: d.by, At: s.now()}
 	if d.approve {
 		var err error
 		if f, err = s.approval(ctx, p, d); err != nil {
@@ -223,9 +222,9 @@ func (s listSource) decide(ctx context.Context, o web.Options, p *proposal, d de
 	case err != nil:
 		return result{}, err
 	case row.Status == machine.Duplicate, row.Code == rules.CodeListWithdrawn, row.Code == rules.CodeTwoPeople: // CodeTwoPeople: the list was approved before this withdrawal
-		return result{}, notWaiting(p)
+		return result{}, notWaitingError(p)
 	case row.Status == machine.Rejected:
-		return result{}, s.refusal(row.Code)
+		return result{}, s.rejectionError(row.Code)
 	case !d.approve:
 		return s.confirmWithdrawal(ctx, o, p, receipt)
 	}
@@ -274,7 +273,7 @@ func (s *Service) checkLeads(ctx context.Context, p *proposal) error {
 	return s.read(ctx, func(v view) error {
 		for _, f := range p.facts {
 			if match, ok := f.(*displaypb.FollowedUp); ok && rules.ListOf(v, match.About).Withdrawn != nil {
-				return s.refusal(rules.CodeListWithdrawn)
+				return s.rejectionError(rules.CodeListWithdrawn)
 			}
 		}
 		return nil

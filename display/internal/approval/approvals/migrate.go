@@ -32,7 +32,7 @@ type legacyLine struct {
 	} `json:"rows"`
 	Reason string `json:"reason"` // of a refusal
 
-	// What became of an approval's rows, as in ProposalApplied.
+	// Refused and Answer are the outcome of an approval's rows, as in ProposalApplied.
 	Refused uint32 `json:"refused"`
 	Answer  []byte `json:"answer"`
 }
@@ -112,7 +112,7 @@ func (s *Service) migrateProposal(ctx context.Context, proposal, decision *legac
 	}
 	for _, row := range receipt.Rows {
 		if row.Status == machine.Rejected {
-			return s.refusal(row.Code)
+			return s.rejectionError(row.Code)
 		}
 	}
 	return nil

@@ -59,11 +59,11 @@ func (s *Service) ProposeAll(r *http.Request, o web.Options, rows []Row) (Propos
 	if err != nil {
 		return Proposed{}, err
 	}
-	if i := slices.IndexFunc(outcomes, rejected); i >= 0 {
+	if i := slices.IndexFunc(outcomes, isRejected); i >= 0 {
 		if outcomes[i].Problem != nil {
 			return Proposed{}, outcomes[i].Problem
 		}
-		return Proposed{}, s.refusal(outcomes[i].Code)
+		return Proposed{}, s.rejectionError(outcomes[i].Code)
 	}
 	return s.propose(r, o, rows, outcomes)
 }
@@ -95,7 +95,7 @@ func (s *Service) retryOutcomes(r *http.Request, o web.Options, rows []intake.Ro
 			outcomes[i].Status = machine.Duplicate
 		}
 	}
-	_, existing, err := s.freeID(r, idOf(o, nil), valid, len(rows))
+	_, existing, err := s.findOrAllocateID(r, idOf(o, nil), valid, len(rows))
 	if err != nil || existing == nil {
 		return nil, err
 	}
@@ -111,11 +111,11 @@ func (s *Service) Done(r *http.Request, o web.Options) (bool, error) {
 	if !o.HasKey || !web.Visit(r).Waits() {
 		return false, nil
 	}
-	_, earlier, err := s.freeID(r, idOf(o, nil), nil, 0)
+	_, earlier, err := s.findOrAllocateID(r, idOf(o, nil), nil, 0)
 	if err != nil || earlier == nil {
 		return false, err
 	}
-	return earlier.state == approved && earlier.refused == 0, nil
+	return earlier.state == approved && earlier.rejectedRows == 0, nil
 }
 
 // validateRows returns the outcomes that rows would have if they were approved now.
@@ -145,7 +145,7 @@ func (s *Service) propose(r *http.Request, o web.Options, rows []Row, outcomes [
 	if err != nil || len(content.Rows) == 0 {
 		return out, err
 	}
-	id, existing, err := s.freeID(r, idOf(o, content), content.Rows, len(rows))
+	id, existing, err := s.findOrAllocateID(r, idOf(o, content), content.Rows, len(rows))
 	if err != nil {
 		return out, err
 	}
@@ -157,7 +157,7 @@ func (s *Service) propose(r *http.Request, o web.Options, rows []Row, outcomes [
 		if err := s.cfg.CheckNew(ctx, p.facts); err != nil {
 			return out, err
 		}
-		if existing, err = s.waitingTwin(ctx, visit, p.facts); err != nil {
+		if existing, err = s.waitingDuplicate(ctx, visit, p.facts); err != nil {
 			return out, err
 		}
 	}
@@ -166,7 +166,7 @@ func (s *Service) propose(r *http.Request, o web.Options, rows []Row, outcomes [
 			return out, err
 		}
 		out.receipt, err = s.storeAndAudit(ctx, visit, id, content, &p)
-	} else if outdatedErr := existing.outdated(ctx, visit, s.cfg.Recheck); outdatedErr != nil {
+	} else if outdatedErr := existing.outdatedReason(ctx, visit, s.cfg.Recheck); outdatedErr != nil {
 		return out, problem.New(outdatedErr.Code, outdatedErr.Message, "withdraw "+id+", which this request repeats, and send it again").With("proposal", id)
 	}
 
@@ -178,7 +178,7 @@ func (s *Service) propose(r *http.Request, o web.Options, rows []Row, outcomes [
 		validOutcome = web.Outcome{Status: machine.Accepted, Code: CodeAwaits, Problem: awaitsNotice(out.ID, p.role)}
 	}
 	for i := range outcomes {
-		if !rejected(outcomes[i]) {
+		if !isRejected(outcomes[i]) {
 			outcomes[i] = withWarning(validOutcome, rows[i].Doubt, s.cfg.Explain)
 		}
 	}
@@ -199,10 +199,10 @@ func (s *Service) storeAndAudit(ctx context.Context, visit *access.Visit, id str
 }
 
 // withWarning adds a row's warning to the outcome "awaits approval". The approval will not repeat the warning.
-func withWarning(out web.Outcome, doubt string, explain func(string) *problem.Problem) web.Outcome {
-	if out.Problem != nil && doubt != "" {
-		out.Problem = out.Problem.With("remark", doubt)
-		out.Problem.Message += " (" + explain(doubt).Message + ")"
+func withWarning(out web.Outcome, warning string, explain func(string) *problem.Problem) web.Outcome {
+	if out.Problem != nil && warning != "" {
+		out.Problem = out.Problem.With("remark", warning)
+		out.Problem.Message += " (" + explain(warning).Message + ")"
 	}
 	return out
 }
@@ -220,7 +220,7 @@ func awaitsNotice(id string, role access.Role) *problem.Problem {
 func contentOf(rows []Row, outcomes []web.Outcome) (*displaypb.ProposalContent, error) {
 	var offices []string
 	for i := range rows {
-		if !rejected(outcomes[i]) {
+		if !isRejected(outcomes[i]) {
 			offices = append(offices, rows[i].Offices...)
 		}
 	}
@@ -253,19 +253,19 @@ func hashID(data []byte) string {
 	return idPrefix + idEncoding.EncodeToString(sum[:idBytes])
 }
 
-// maxRepeats is how often the same request may be proposed anew.
+// maxRepeats limits how often one request can be proposed again after its proposal was withdrawn or expired.
 const maxRepeats = 32
 
-// freeID returns the id for a request's proposal, and the existing proposal with that id, if any.
-// If an existing proposal does not cover the request, freeID tries the hash of the id.
-func (s *Service) freeID(r *http.Request, id string, rows []displaypb.ProposedRow, sent int) (_ string, earlier *proposal, err error) {
+// findOrAllocateID returns the id for a request's proposal, and the existing proposal with that id, if any.
+// If an existing proposal does not cover the request, findOrAllocateID tries the hash of the id.
+func (s *Service) findOrAllocateID(r *http.Request, id string, rows []displaypb.ProposedRow, rowsSent int) (_ string, earlier *proposal, err error) {
 	ctx := r.Context()
 	err = s.read(ctx, func(v view) (err error) {
 		for range maxRepeats {
 			if earlier, err = s.find(ctx, v, id); err != nil {
 				return err
 			}
-			if earlier == nil || earlier.covers(web.Visit(r), rows, sent) {
+			if earlier == nil || earlier.coversRetry(web.Visit(r), rows, rowsSent) {
 				return nil
 			}
 			id = hashID([]byte(id))
@@ -275,10 +275,10 @@ func (s *Service) freeID(r *http.Request, id string, rows []displaypb.ProposedRo
 	return id, earlier, err
 }
 
-// covers reports whether p is still the proposal for a retry that has these valid rows. The set of valid rows may have
+// coversRetry reports whether p is still the proposal for a retry that has these valid rows. The set of valid rows may have
 // changed since the first attempt. Timestamps differ between attempts, so rows are compared by person and,
 // if p lacks some of the rows sent, also by subject.
-func (p *proposal) covers(v *access.Visit, rows []displaypb.ProposedRow, sent int) bool {
+func (p *proposal) coversRetry(v *access.Visit, rows []displaypb.ProposedRow, rowsSent int) bool {
 	if p.state == withdrawn || p.state == expired || p.undone {
 		return false
 	}
@@ -288,5 +288,5 @@ func (p *proposal) covers(v *access.Visit, rows []displaypb.ProposedRow, sent in
 	if !samePerson(p.by, v.Caller.Principal) && !slices.Contains(p.offices, v.Home()) {
 		return false // the office comes from the access token, so another office's identical request is a new decision
 	}
-	return decisions.CoversSubjects(p.rows, rows, sent > p.count) && p.count-p.refused >= len(rows)
+	return decisions.CoversSubjects(p.rows, rows, rowsSent > p.count) && p.count-p.rejectedRows >= len(rows)
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // Recheck refuses the approval of facts that would no longer do what they were proposed for.
-type Recheck func(ctx context.Context, facts []displaypb.Body, made Premises) error
+type Recheck func(ctx context.Context, facts []displaypb.Body, premises Premises) error
 
 // Premises are the circumstances in which a proposal was made. A Recheck compares them with the present.
 type Premises struct {
@@ -21,17 +21,17 @@ type Premises struct {
 }
 
 func (p *proposal) premises(v *access.Visit) Premises {
-	made := Premises{At: p.at}
+	premises := Premises{At: p.at}
 	if v.Enforced() {
-		made.Offices, made.Effect = p.offices, p.effect
+		premises.Offices, premises.Effect = p.offices, p.effect
 	}
-	return made
+	return premises
 }
 
-// outdated returns the reason why a waiting proposal can no longer be approved, or nil if none is known.
+// outdatedReason returns the reason why a waiting proposal can no longer be approved, or nil if none is known.
 // It skips proposals about lists: rechecking a list's withdrawal commits revisions, so it is done only at
 // approval.
-func (p *proposal) outdated(ctx context.Context, v *access.Visit, recheck Recheck) *problem.Problem {
+func (p *proposal) outdatedReason(ctx context.Context, v *access.Visit, recheck Recheck) *problem.Problem {
 	if p.state != waiting || p.list != (displaypb.ID{}) {
 		return nil
 	}

@@ -13,12 +13,12 @@ import (
 	"qianma/display/rules"
 )
 
-// Grace periods before Reconcile commits an approval's rows, in milliseconds. For ownGrace, the rows are
-// left to the process that accepted the approval. For otherGrace, they are left to that process's
+// Grace periods before Reconcile commits an approval's rows, in milliseconds. For graceSameCarrier, the rows are
+// left to the process that accepted the approval. For graceOtherCarrier, they are left to that process's
 // carrier, because facts on which they depend may not have reached the other carrier.
 const (
-	ownGrace   = 2_000
-	otherGrace = 60_000
+	graceSameCarrier  = 2_000
+	graceOtherCarrier = 60_000
 )
 
 // Job calls Reconcile every second.
@@ -39,14 +39,14 @@ func (s *Service) Reconcile(ctx context.Context) error {
 		steps, err = s.plan(ctx, true)
 	}
 	for _, st := range steps {
-		if failed := st.do(ctx); failed != nil {
-			err = errors.Join(err, fmt.Errorf("%s: %w", st.proposal, failed))
+		if stepErr := st.do(ctx); stepErr != nil {
+			err = errors.Join(err, fmt.Errorf("%s: %w", st.proposal, stepErr))
 		}
 	}
 	if s.cfg.LegacyFile != "" && !s.migrated.Load() {
-		failed := s.migrate(ctx)
-		s.migrated.Store(failed == nil)
-		err = errors.Join(err, failed)
+		stepErr := s.migrate(ctx)
+		s.migrated.Store(stepErr == nil)
+		err = errors.Join(err, stepErr)
 	}
 	return err
 }
@@ -77,13 +77,13 @@ func (s *Service) plan(ctx context.Context, linearizable bool) (steps []step, er
 
 // isGraceOver reports whether this process may commit the rows of a proposal that was approved age milliseconds ago.
 func (s *Service) isGraceOver(r machine.Reader, id string, age int64) bool {
-	if age >= otherGrace {
+	if age >= graceOtherCarrier {
 		return true
 	}
-	return age >= ownGrace && recordOf(r, id).mayApply(s.cfg.Carrier)
+	return age >= graceSameCarrier && recordOf(r, id).mayApply(s.cfg.Carrier)
 }
 
-// mayApply reports whether the carrier may apply the proposal before otherGrace has passed. It may if it
+// mayApply reports whether the carrier may apply the proposal before graceOtherCarrier has passed. It may if it
 // accepted the approval itself, or if the proposal is contested, because a code may then be wrongly
 // green.
 func (r *record) mayApply(carrier string) bool {
@@ -94,7 +94,7 @@ func (r *record) mayApply(carrier string) bool {
 func (s *Service) complete(ctx context.Context, id string) error {
 	var p *proposal
 	err := s.read(ctx, func(v view) (err error) {
-		if recordOf(v, id).due() {
+		if recordOf(v, id).hasRowsToCommit() {
 			p, err = factSource{s}.find(ctx, v, id)
 		}
 		return err
@@ -104,7 +104,7 @@ func (s *Service) complete(ctx context.Context, id string) error {
 	}
 	res, err := factSource{s}.apply(ctx, web.Options{}, p)
 	if err == nil {
-		s.cfg.Logger.Info("the rows of an approved proposal were committed", "proposal", id, "rows", len(res.outcomes), "refused", res.refused(), "contested", p.state == contested)
+		s.cfg.Logger.Info("the rows of an approved proposal were committed", "proposal", id, "rows", len(res.outcomes), "refused", res.rejectedRows(), "contested", p.state == contested)
 	}
 	return err
 }

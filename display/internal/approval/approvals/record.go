@@ -27,7 +27,6 @@ const (
 	codeOtherRow = "other_row_refused"
 )
 
-// Kinds are the kinds of fact of this package.
 var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.ProposalMade]{
 		Since: versionProposals, About: kinds.Office, Signers: machine.OnePerson, Retention: retention.Measures,
@@ -74,7 +73,7 @@ var Kinds = []*kinds.Kind{
 	}),
 }
 
-// The keys, all in Shard:
+// The package stores these keys, all in Shard:
 //
 //	'q' 'f' hash of the proposal's id, fact id -> the fact; a ProposalMade without its content
 //	'q' 'c' id of a ProposalMade               -> its sealed content
@@ -134,12 +133,12 @@ func (r *record) add(id displaypb.ID, f displaypb.Body) {
 		}
 		r.versions[id] = f
 	case *displaypb.ProposalDecided:
-		first := &r.withdrawal
+		earliest := &r.withdrawal
 		if f.Approved {
-			first = &r.approval
+			earliest = &r.approval
 		}
-		if *first == nil || f.At < (*first).At {
-			*first = f
+		if *earliest == nil || f.At < (*earliest).At {
+			*earliest = f
 		}
 	case *displaypb.ProposalApplied:
 		if r.applied == nil || f.Refused < r.applied.Refused {
@@ -154,8 +153,8 @@ func (r *record) made() *displaypb.ProposalMade { return r.versions[r.first] }
 
 func (r *record) contested() bool { return r.approval != nil && r.withdrawal != nil }
 
-// due reports whether rows of the proposal are still to be committed.
-func (r *record) due() bool {
+// hasRowsToCommit reports whether rows of the proposal are still to be committed.
+func (r *record) hasRowsToCommit() bool {
 	switch {
 	case r.approval == nil || r.versions[r.approval.Made] == nil:
 		return false
@@ -170,13 +169,13 @@ func (r *record) state(now int64) state {
 	switch {
 	case r.contested():
 		return contested
-	case r.due():
+	case r.hasRowsToCommit():
 		return committing
 	case r.approval != nil:
 		return approved
 	case r.withdrawal != nil:
 		return withdrawn
-	case now >= r.made().At+lifetime:
+	case now >= r.made().At+proposalLifetime:
 		return expired
 	}
 	return waiting
@@ -190,7 +189,7 @@ func (r *record) indexKeys() (keys [][]byte) {
 	if r.approval == nil && r.withdrawal == nil {
 		keys = append(keys, indexWaiting.key(r.made().At, r.id))
 	}
-	if r.due() {
+	if r.hasRowsToCommit() {
 		keys = append(keys, indexDue.key(r.approval.At, r.id))
 	}
 	if r.contested() {
@@ -237,13 +236,13 @@ func validateMade(c *kinds.Command, f *displaypb.ProposalMade) (machine.Status, 
 
 func validateDecided(c *kinds.Command, f *displaypb.ProposalDecided) (machine.Status, string) {
 	rec := recordOf(c, f.Proposal)
-	made, before := rec.versions[f.Made], cmp.Or(rec.approval, rec.withdrawal)
+	made, earlierDecision := rec.versions[f.Made], cmp.Or(rec.approval, rec.withdrawal)
 	switch {
 	case made == nil:
 		return machine.Rejected, codeUnknown
-	case before != nil && before.Approved == f.Approved && before.By == f.By:
+	case earlierDecision != nil && earlierDecision.Approved == f.Approved && earlierDecision.By == f.By:
 		return machine.Duplicate, ""
-	case before != nil || f.At >= made.At+lifetime:
+	case earlierDecision != nil || f.At >= made.At+proposalLifetime:
 		return machine.Rejected, codeClosed
 	case !isName(f.By) || len(f.Carrier) > rules.MaxText || rules.Length(f.Reason) > rules.MaxSentence:
 		return machine.Rejected, rules.CodeText

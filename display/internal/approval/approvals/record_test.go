@@ -50,7 +50,7 @@ func TestTheLeaderTakesOneDecision(t *testing.T) {
 		return displaypb.Append(nil, &displaypb.ProposalDecided{Proposal: "q_a", Made: displaypb.IDOf(proposal), Approved: approved, By: by, At: at})
 	}
 	applied := displaypb.Append(nil, &displaypb.ProposalApplied{Proposal: "q_a"})
-	m, mem, now := newMachine(), machinetest.NewMem(), (at+lifetime)*int64(time.Millisecond)
+	m, mem, now := newMachine(), machinetest.NewMem(), (at+proposalLifetime)*int64(time.Millisecond)
 	if d := rules.NewWith(table, nil).Decide(mem, now, proposal); d.Code != rules.CodeUnsupported {
 		t.Errorf("older rules: %+v", d)
 	}
@@ -64,7 +64,7 @@ func TestTheLeaderTakesOneDecision(t *testing.T) {
 		{made("q_a", at+1), machine.Duplicate, ""},
 		{applied, machine.Rejected, codeUnknown},
 		{decided(true, "@ZHANG", at), machine.Rejected, rules.CodeTwoPeople},
-		{decided(true, "@li", at+lifetime), machine.Rejected, codeClosed},
+		{decided(true, "@li", at+proposalLifetime), machine.Rejected, codeClosed},
 		{decided(true, "@li", at), machine.Accepted, ""},
 		{decided(true, "@li", at+1), machine.Duplicate, ""},
 		{decided(true, "@wang", at), machine.Rejected, codeClosed},

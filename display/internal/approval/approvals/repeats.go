@@ -10,15 +10,15 @@ import (
 	"qianma/display/internal/service/core"
 )
 
-// waitingTwin returns a waiting proposal that already has each of the decisions, or nil. An outdated proposal does not
+// waitingDuplicate returns a waiting proposal that already has each of the decisions, or nil. An outdated proposal does not
 // count, because it cannot be approved.
-func (s *Service) waitingTwin(ctx context.Context, v *access.Visit, decisions []displaypb.Body) (*proposal, error) {
+func (s *Service) waitingDuplicate(ctx context.Context, v *access.Visit, decisions []displaypb.Body) (*proposal, error) {
 	if slices.ContainsFunc(decisions, func(f displaypb.Body) bool { return !sameDecision(f, f) }) {
 		return nil, nil
 	}
 	candidates, err := s.waitingAbout(ctx, v, peopleOf(decisions[0]))
 	for _, p := range candidates {
-		if hasAll(s.unerased(p), decisions) && p.outdated(ctx, v, s.cfg.Recheck) == nil {
+		if hasAll(s.unerased(p), decisions) && p.outdatedReason(ctx, v, s.cfg.Recheck) == nil {
 			return p, nil
 		}
 	}
@@ -38,8 +38,8 @@ func hasAll(proposed, decisions []displaypb.Body) bool {
 	return true
 }
 
-// sameDecision reports whether two facts have the same effect, whoever proposed them, when, and in which words. It is
-// false for the kinds that it cannot compare.
+// sameDecision reports whether two facts have the same effect, ignoring their proposer, time and wording. It returns
+// false for kinds that it cannot compare, so sameDecision(f, f) tests whether f is comparable.
 func sameDecision(a, b displaypb.Body) bool {
 	first, isRestriction := a.(*displaypb.Restricted)
 	if second, ok := b.(*displaypb.Restricted); ok && isRestriction {
@@ -72,7 +72,8 @@ func effectOf(f displaypb.Body) []byte {
 	return nil
 }
 
-// sameRestriction compares restrictions. The evidence tells exposures apart, but a person is diagnosed only once.
+// sameRestriction reports whether two restrictions have the same terms. Evidence counts, because it tells exposures
+// apart, except for a diagnosis: a person is diagnosed only once.
 func sameRestriction(a, b *displaypb.Restricted) bool {
 	terms := func(f *displaypb.Restricted) []byte {
 		t := displaypb.Restricted{

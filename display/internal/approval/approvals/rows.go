@@ -112,30 +112,30 @@ func (s *Service) commitTogether(ctx context.Context, o web.Options, rows []inta
 	if res.outcomes, err = s.dryRun(ctx, rows); err != nil {
 		return res, err
 	}
-	if slices.ContainsFunc(res.outcomes, rejected) {
+	if slices.ContainsFunc(res.outcomes, isRejected) {
 		s.rejectRemaining(rows, res.outcomes)
 		return res, nil
 	}
 
-	var first []web.Outcome
-	if res.receipts, first, err = s.commitReviewed(ctx, o, rows[:1]); err != nil {
+	var firstOutcome []web.Outcome
+	if res.receipts, firstOutcome, err = s.commitReviewed(ctx, o, rows[:1]); err != nil {
 		return res, err
 	}
-	if rejected(first[0]) {
-		res.outcomes[0] = first[0]
+	if isRejected(firstOutcome[0]) {
+		res.outcomes[0] = firstOutcome[0]
 		s.rejectRemaining(rows, res.outcomes)
 		return res, nil
 	}
 
 	o.Key = machine.KeyOf(string(o.Key[:]) + " and the lead") // must equal the key that release 0.2 uses
-	receipts, others, err := s.commitReviewed(ctx, o, rows[1:])
-	return result{receipts: append(res.receipts, receipts...), outcomes: append(first, others...)}, err
+	receipts, otherOutcomes, err := s.commitReviewed(ctx, o, rows[1:])
+	return result{receipts: append(res.receipts, receipts...), outcomes: append(firstOutcome, otherOutcomes...)}, err
 }
 
 // rejectRemaining marks the valid rows of a failed decision as rejected. Duplicates keep their outcome.
 func (s *Service) rejectRemaining(rows []intake.Row, outcomes []web.Outcome) {
 	for i, row := range rows {
-		if rejected(outcomes[i]) || outcomes[i].Status == machine.Duplicate {
+		if isRejected(outcomes[i]) || outcomes[i].Status == machine.Duplicate {
 			continue
 		}
 		if _, k, err := s.decode(row.Command); err == nil {
@@ -158,7 +158,7 @@ func belongTogether(rows []intake.Row) bool {
 	return len(kinds) > 1 || severalRuleSets || oneFactInTwoShards
 }
 
-// dryRun is a dry run: it returns the outcomes that signed rows would have if they were committed now.
+// dryRun returns the outcomes that signed rows would have if they were committed now.
 func (s *Service) dryRun(ctx context.Context, rows []intake.Row) ([]web.Outcome, error) {
 	var version uint32 // rules version of the last opened shard; Judge creates a machine for each shard
 	open := func(ctx context.Context, shard int) (machine.View, error) {
@@ -182,7 +182,7 @@ func (s *Service) commitReviewed(ctx context.Context, o web.Options, rows []inta
 	}
 	next := 0
 	err = s.eachFact(ctx, proposedRows(rows, nil), func(k *kinds.Kind, tx kinds.Lookup, f displaypb.Body) {
-		if out := &outcomes[next]; !rejected(*out) {
+		if out := &outcomes[next]; !isRejected(*out) {
 			answer := k.Review(tx, f, machine.Row{Status: out.Status, Code: out.Code})
 			out.Status, out.Code = answer.Status, answer.Code
 		}
@@ -194,7 +194,7 @@ func (s *Service) commitReviewed(ctx context.Context, o web.Options, rows []inta
 // proposedRows returns the rows that have no Problem. If outcomes is not nil, it also omits the rejected rows.
 func proposedRows(rows []intake.Row, outcomes []web.Outcome) (valid []displaypb.ProposedRow) {
 	for i, row := range rows {
-		if row.Problem == nil && (outcomes == nil || !rejected(outcomes[i])) {
+		if row.Problem == nil && (outcomes == nil || !isRejected(outcomes[i])) {
 			valid = append(valid, displaypb.ProposedRow{Shard: uint32(row.Shard), Command: row.Command})
 		}
 	}

@@ -29,8 +29,8 @@ const (
 // viewer serves the GET routes.
 type viewer struct{ *Service }
 
-// shown is the JSON form of a proposal.
-type shown struct {
+// proposalJSON is the JSON form of a proposal.
+type proposalJSON struct {
 	Proposal   string          `json:"proposal"`
 	By         string          `json:"by"`
 	At         kinds.Time      `json:"at"`
@@ -63,8 +63,8 @@ func coversOffices(v *access.Visit, p *proposal) bool {
 	return !slices.ContainsFunc(p.offices, func(o string) bool { return !v.Covers(o) })
 }
 
-// visible reports whether the caller may see a proposal. Operators see rule sets, and no people.
-func visible(v *access.Visit, p *proposal) bool {
+// mayView reports whether the caller may see a proposal. Operators see rule sets, and no people.
+func mayView(v *access.Visit, p *proposal) bool {
 	if samePerson(p.by, v.Caller.Principal) {
 		return true
 	}
@@ -73,12 +73,12 @@ func visible(v *access.Visit, p *proposal) bool {
 	return coversOffices(v, p) && hasRole
 }
 
-// brief returns a proposal as a listing shows it: the first briefRows rows, without names or colours.
-func (s viewer) brief(ctx context.Context, v *access.Visit, p *proposal) (shown, error) {
-	out := shown{
-		Proposal: p.id, By: p.by, At: kinds.Time(p.at), Until: kinds.Time(p.at + lifetime), Offices: append([]string{}, p.offices...), Count: p.count,
-		Facts: append([]preview.Row{}, p.heading...), State: stateNames[p.state], Role: cmp.Or(p.role, access.Approver).String(),
-		ApprovedBy: p.approvedBy, WithdrawnBy: p.withdrawnBy, Reason: p.reason, DecidedAt: kinds.Time(p.decidedAt), Rejected: p.refused, Undone: p.undone,
+// briefView returns a proposal as a listing shows it: the first briefRows rows, without names or colours.
+func (s viewer) briefView(ctx context.Context, v *access.Visit, p *proposal) (proposalJSON, error) {
+	out := proposalJSON{
+		Proposal: p.id, By: p.by, At: kinds.Time(p.at), Until: kinds.Time(p.at + proposalLifetime), Offices: append([]string{}, p.offices...), Count: p.count,
+		Facts: append([]preview.Row{}, p.listRow...), State: stateNames[p.state], Role: cmp.Or(p.role, access.Approver).String(),
+		ApprovedBy: p.approvedBy, WithdrawnBy: p.withdrawnBy, Reason: p.reason, DecidedAt: kinds.Time(p.decidedAt), Rejected: p.rejectedRows, Undone: p.undone,
 	}
 	if p.state == withdrawn && p.reason != "" {
 		out.State, out.RefusedBy, out.WithdrawnBy = "refused", p.withdrawnBy, ""
@@ -124,34 +124,34 @@ func (s viewer) showProposal(w http.ResponseWriter, r *http.Request) error {
 	if p == nil {
 		return problem.New(problem.NotFound, "no such proposal is known here", "GET /v1/approvals lists those that wait; one made at the other carrier arrives within seconds")
 	}
-	if !visible(visit, p) {
+	if !mayView(visit, p) {
 		return cmp.Or(visit.As(access.Officer, access.Approver, p.role), visit.Over(kinds.Province), problem.New(problem.ScopeForbidden, "the proposal is another office's", "ask that office"))
 	}
-	out, err := s.full(r, p, r.URL.Query().Get("after"))
+	out, err := s.fullView(r, p, r.URL.Query().Get("after"))
 	if err != nil {
 		return err
 	}
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-// full returns a proposal with one page of rows, including names and colours. after is the paging cursor.
+// fullView returns a proposal with one page of rows, including names and colours. after is the paging cursor.
 // The read is audited for each person shown.
-func (s viewer) full(r *http.Request, p *proposal, after string) (out shown, err error) {
+func (s viewer) fullView(r *http.Request, p *proposal, after string) (out proposalJSON, err error) {
 	ctx, visit := r.Context(), web.Visit(r)
 	release, err := s.cfg.AcquireBulk(ctx)
 	if err != nil {
 		return out, err
 	}
 	defer release()
-	if out, err = s.brief(ctx, visit, p); err != nil {
+	if out, err = s.briefView(ctx, visit, p); err != nil {
 		return out, err
 	}
 	if after == "" {
-		if outdatedErr := p.outdated(ctx, visit, s.cfg.Recheck); outdatedErr != nil {
+		if outdatedErr := p.outdatedReason(ctx, visit, s.cfg.Recheck); outdatedErr != nil {
 			out.Outdated = outdatedErr.Message
 		}
 	}
-	if p.heading != nil && after == "" {
+	if p.listRow != nil && after == "" {
 		if err := s.cfg.Lists.Shown(ctx, visit, p.list); err != nil {
 			return out, err
 		}
@@ -172,10 +172,10 @@ func (s viewer) full(r *http.Request, p *proposal, after string) (out shown, err
 }
 
 // factRows sets out.Facts to a page of p's rows. after is the index of the page's first row.
-func (s viewer) factRows(ctx context.Context, p *proposal, after string, out *shown) error {
+func (s viewer) factRows(ctx context.Context, p *proposal, after string, out *proposalJSON) error {
 	from, err := strconv.Atoi(cmp.Or(after, "0"))
 	if err != nil || from < 0 || from > len(p.facts) {
-		return errAfter
+		return errBadCursor
 	}
 	to := min(from+pageRows, len(p.facts))
 	if to < len(p.facts) {
@@ -202,7 +202,7 @@ func (s viewer) addOutcomes(p *proposal, rows []preview.Row, from int) (remarked
 		if i >= from && i-from < len(rows) {
 			row = &rows[i-from]
 		}
-		row.Say(cmp.Or(o.Problem, s.refusal(o.Code)))
+		row.Say(cmp.Or(o.Problem, s.rejectionError(o.Code)))
 		if o.Status == machine.Rejected {
 			row.Rejected = o.Code
 		} else {
@@ -215,7 +215,7 @@ func (s viewer) addOutcomes(p *proposal, rows []preview.Row, from int) (remarked
 
 // listRows adds to out a page of the list that p approves or withdraws. The first page starts with a row
 // for the list itself. For an approval, it also has the totals of the whole list.
-func (s viewer) listRows(ctx context.Context, p *proposal, after string, out *shown) error {
+func (s viewer) listRows(ctx context.Context, p *proposal, after string, out *proposalJSON) error {
 	revisions, err := s.cfg.Lists.Revisions(ctx, p.list)
 	if err != nil {
 		return err
@@ -234,17 +234,17 @@ func (s viewer) listRows(ctx context.Context, p *proposal, after string, out *sh
 
 // scanList returns a page of the people on p's list, and sets out.Next. For the first page of an approval it
 // reads the whole list, to set out.Totals.
-func (s viewer) scanList(ctx context.Context, p *proposal, revisions preview.Revisions, after string, out *shown) (people []displaypb.Person, err error) {
+func (s viewer) scanList(ctx context.Context, p *proposal, revisions preview.Revisions, after string, out *proposalJSON) (people []displaypb.Person, err error) {
 	isWithdrawal := p.facts != nil
 	needsTotals := after == "" && !isWithdrawal
 	totals := preview.Totals{}
-	var last string // the cursor of the last person in people
+	var lastCursor string // the cursor of the last person in people
 	tx := s.cfg.Lookup(ctx)
-	err = preview.EachPerson(ctx, s.cfg.Lists, tx, preview.ListsOf(p.list, p.facts), after, func(person displaypb.Person, place string) bool {
+	err = preview.EachPerson(ctx, s.cfg.Lists, tx, preview.ListsOf(p.list, p.facts), after, func(person displaypb.Person, cursor string) bool {
 		if len(people) < pageRows {
-			people, last = append(people, person), place
+			people, lastCursor = append(people, person), cursor
 		} else {
-			out.Next = last
+			out.Next = lastCursor
 		}
 		if needsTotals {
 			for _, f := range preview.Listed(tx, p.list, person, revisions) {

@@ -10,11 +10,11 @@ import (
 	"qianma/display/internal/store/forget"
 )
 
-// subjects has the people of each waiting proposal, by its id, so that a search by person decrypts only that person's
+// peopleByProposal has the people of each waiting proposal, by its id, so that a search by person decrypts only that person's
 // proposals. A value is never changed once it is shared.
-type subjects map[string]map[displaypb.Person]bool
+type peopleByProposal map[string]map[displaypb.Person]bool
 
-// peopleOf returns whom a fact is about. For a fact about no person, that is the zero Person.
+// peopleOf returns the people whom a fact is about. For a fact about no person, it returns the zero Person.
 func peopleOf(f displaypb.Body) []displaypb.Person {
 	switch f := f.(type) {
 	case *displaypb.Joined:
@@ -25,12 +25,12 @@ func peopleOf(f displaypb.Body) []displaypb.Person {
 	return []displaypb.Person{displaypb.PersonOf(f)}
 }
 
-// currentSubjects returns the subjects of the proposals that may be waiting.
-func (s *Service) currentSubjects(ctx context.Context, v view) (subjects, error) {
-	known, _ := s.subjects.Load().(subjects)
-	current := make(subjects, len(known))
-	for id := range maps.Collect(indexWaiting.since(v, s.now()-lifetime+1)) {
-		if current[id] = known[id]; current[id] != nil {
+// currentPeople returns the people of each proposal that may be waiting, and updates the cache.
+func (s *Service) currentPeople(ctx context.Context, v view) (peopleByProposal, error) {
+	cached, _ := s.peopleCache.Load().(peopleByProposal)
+	current := make(peopleByProposal, len(cached))
+	for id := range maps.Collect(indexWaiting.since(v, s.now()-proposalLifetime+1)) {
+		if current[id] = cached[id]; current[id] != nil {
 			continue
 		}
 		p, err := factSource{s}.find(ctx, v, id)
@@ -47,7 +47,7 @@ func (s *Service) currentSubjects(ctx context.Context, v view) (subjects, error)
 			}
 		}
 	}
-	s.subjects.Store(current)
+	s.peopleCache.Store(current)
 	return current, nil
 }
 
@@ -55,7 +55,7 @@ func (s *Service) currentSubjects(ctx context.Context, v view) (subjects, error)
 // are among ids. The oldest comes first.
 func (s *Service) waitingAbout(ctx context.Context, visit *access.Visit, people []displaypb.Person, ids ...string) (found []*proposal, err error) {
 	err = s.read(ctx, func(v view) error {
-		all, err := s.currentSubjects(ctx, v)
+		all, err := s.currentPeople(ctx, v)
 		if err != nil {
 			return err
 		}
@@ -70,7 +70,7 @@ func (s *Service) waitingAbout(ctx context.Context, visit *access.Visit, people 
 			if err != nil {
 				return err
 			}
-			if p != nil && visible(visit, p) && (viewer{s}).needsDecision(ctx, p) {
+			if p != nil && mayView(visit, p) && (viewer{s}).needsDecision(ctx, p) {
 				found = append(found, p)
 			}
 		}
@@ -87,7 +87,7 @@ func (s *Service) unerased(p *proposal) []displaypb.Body {
 
 // Pending is the part of a person's record with the decisions that await approval.
 type Pending struct {
-	Proposals []shown `json:"proposals,omitempty"`
+	Proposals []proposalJSON `json:"proposals,omitempty"`
 }
 
 // PendingFor returns the proposals about a person's documents, each with only their rows. lists are the lists that have
@@ -110,11 +110,11 @@ func (s *Service) PendingFor(ctx context.Context, visit *access.Visit, documents
 		if len(p.facts) > 0 && len(s.unerased(p)) == 0 {
 			continue
 		}
-		one, err := viewer{s}.brief(ctx, visit, p)
+		entry, err := viewer{s}.briefView(ctx, visit, p)
 		if err != nil {
 			return out, err
 		}
-		out.Proposals = append(out.Proposals, one)
+		out.Proposals = append(out.Proposals, entry)
 	}
 	return out, nil
 }

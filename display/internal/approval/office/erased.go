@@ -80,14 +80,14 @@ func (s *Snapshot) ErasedEvent(f *displaypb.Restricted, statesStart bool) *probl
 	if erasedUntil == 0 || startsAfterErasure {
 		return nil
 	}
-	first, err := s.firstShard()
-	own, readErr := s.ViewOf(identity.Person(f.Person))
+	erasureShard, err := s.firstShard()
+	personShard, readErr := s.ViewOf(identity.Person(f.Person))
 	if err = cmp.Or(err, readErr); err != nil {
 		return problem.From(err)
 	}
 	datedAtStart := *f
 	datedAtStart.At = f.From
-	if forget.RepeatsErased(own, retention.ErasureOf(first, f.Person), &datedAtStart, 0) {
+	if forget.RepeatsErased(personShard, retention.ErasureOf(erasureShard, f.Person), &datedAtStart, 0) {
 		return errEventErased
 	}
 	return nil
@@ -97,9 +97,9 @@ func (s *Snapshot) ErasedEvent(f *displaypb.Restricted, statesStart bool) *probl
 // had for a person who has since been erased.
 //
 // A lead has two possible pseudonyms: byPhone, from the number alone, and byName, from the number and the
-// name. relative reports that byPhone belongs to an erased person, but this lead is somebody else who
+// name. isRelative reports that byPhone belongs to an erased person, but this lead is somebody else who
 // shares the number and is already known as byName.
-func (s *Snapshot) ErasedLead(list *displaypb.ListOpened, byPhone, byName identity.Person) (relative bool, err error) {
+func (s *Snapshot) ErasedLead(list *displaypb.ListOpened, byPhone, byName identity.Person) (isRelative bool, err error) {
 	v, err := s.firstShard()
 	if err != nil || s.head.Erasures == 0 {
 		return false, err
@@ -121,12 +121,12 @@ func (s *Snapshot) ErasedLead(list *displaypb.ListOpened, byPhone, byName identi
 }
 
 // hadTask reports whether any list of list's table has a task about the person for which match is true.
-func (s *Snapshot) hadTask(first machine.Reader, list *displaypb.ListOpened, p identity.Person, match func(*rules.Task) bool) (bool, error) {
+func (s *Snapshot) hadTask(listShard machine.Reader, list *displaypb.ListOpened, p identity.Person, match func(*rules.Task) bool) (bool, error) {
 	personShard, err := s.ViewOf(p)
 	if err != nil {
 		return false, err
 	}
-	for _, l := range s.listsOf(first, tableOf(list)) {
+	for _, l := range s.listsOf(listShard, tableOf(list)) {
 		if match(rules.TaskOf(personShard, l.ID, displaypb.Person(p))) {
 			return true, nil
 		}
@@ -160,7 +160,7 @@ func (t table) isFileOf(l *displaypb.ListOpened) bool {
 }
 
 // listsOf returns a table's lists, and the lists to which they handed rows over. It caches the result.
-func (s *Snapshot) listsOf(first machine.Reader, t table) []rules.List {
+func (s *Snapshot) listsOf(listShard machine.Reader, t table) []rules.List {
 	if found, ok := s.tables[t]; ok {
 		return found
 	}
@@ -169,10 +169,10 @@ func (s *Snapshot) listsOf(first machine.Reader, t table) []rules.List {
 		sameReference := other.office == t.office && other.reference == t.reference
 		return sameReference || t.isFileOf(h.ListOpened)
 	}
-	found, own := s.Office.Lists.WithHanded(first, inTable), map[displaypb.ID]bool{}
+	found, inThisTable := s.Office.Lists.WithHanded(listShard, inTable), map[displaypb.ID]bool{}
 	for _, l := range found {
-		own[l.ID] = inTable(listindex.Head{ListOpened: l.Opened})
+		inThisTable[l.ID] = inTable(listindex.Head{ListOpened: l.Opened})
 	}
-	s.tables[t] = slices.DeleteFunc(found, func(l rules.List) bool { return !own[l.ID] && !own[l.Opened.Parent] })
+	s.tables[t] = slices.DeleteFunc(found, func(l rules.List) bool { return !inThisTable[l.ID] && !inThisTable[l.Opened.Parent] })
 	return s.tables[t]
 }

@@ -71,8 +71,8 @@ func (o *Office) NewestList(ctx context.Context, id displaypb.ID) (l rules.List,
 	return l, err
 }
 
-// versionMarks is the version of the rules from which facts have Request, Follows, ProposedAt, Doubt, TestedAt and Statement.
-const versionMarks = 6
+// rulesV6 is the version of the rules from which facts have Request, Follows, ProposedAt, Doubt, TestedAt and Statement.
+const rulesV6 = 6
 
-// KnowsMarks reports whether the person's shard has reached versionMarks.
-func (o *Office) KnowsMarks(p identity.Person) bool { return o.Version(o.ShardOf(p)) >= versionMarks }
+// SupportsV6Fields reports whether the person's shard can store the fields that rulesV6 added to facts.
+func (o *Office) SupportsV6Fields(p identity.Person) bool { return o.Version(o.ShardOf(p)) >= rulesV6 }

@@ -130,9 +130,9 @@ func (req *Request) checkCovers(office string) *problem.Problem {
 	return problem.New(bad.Code, "this is for "+who+" to decide; nothing was done", "have an officer of "+who+" send it").With("office", office)
 }
 
-// Concerns adds the person's county to the request's responsible offices, and reports whether that county is known.
-// doc is the document in the request, or nil. The divisions in swabbed count like the person's home.
-func (req *Request) Concerns(p identity.Person, doc *identity.Document, source string, swabbed ...string) (known bool, err error) {
+// Concerns adds the person's county to the request's responsible offices, and reports whether that county is known. doc
+// is the request's document, or nil. The divisions in swabbed count like the person's home.
+func (req *Request) Concerns(p identity.Person, doc *identity.Document, source string, swabbed ...string) (countyKnown bool, err error) {
 	counties, err := req.counties(p, doc, source[:min(len(source), provinceDigits)], swabbed)
 	if len(counties) == 0 {
 		return false, err
@@ -154,16 +154,16 @@ func (req *Request) Concerns(p identity.Person, doc *identity.Document, source s
 
 // ConcernsDocument is Concerns for a decision that is not about a test. A pseudonym does not reveal the county in the
 // document's number, so the place of the last swab is the fallback. If the swabs cannot be read, only the province may decide.
-func (req *Request) ConcernsDocument(p identity.Person, doc *identity.Document, source string) (known bool, err error) {
+func (req *Request) ConcernsDocument(p identity.Person, doc *identity.Document, source string) (countyKnown bool, err error) {
 	v := req.Visit
-	known, err = req.Concerns(p, doc, source)
-	noCounty := !known && err == nil
+	countyKnown, err = req.Concerns(p, doc, source)
+	noCounty := !countyKnown && err == nil
 	if noCounty && doc == nil && v.Caller != nil {
-		known, err = req.Concerns(p, nil, source, req.LastSwabbed(p)...)
+		countyKnown, err = req.Concerns(p, nil, source, req.LastSwabbed(p)...)
 	}
 	switch {
 	case !req.SwabsUnknown || !v.Enforced():
-		return known, err
+		return countyKnown, err
 	case !v.Covers(kinds.Province):
 		return false, ErrPlaceUnknown
 	}
@@ -207,7 +207,7 @@ func (s *Snapshot) IsOutside(p identity.Person, offices []string, bySwab bool) b
 	}
 	counties, err := s.counties(p, nil, offices[0][:provinceDigits], nil)
 	if v, readErr := s.ViewOf(p); bySwab && len(counties) == 0 && cmp.Or(err, readErr) == nil {
-		if _, _, _, named := rules.DocumentOf(v, displaypb.Person(p)); !named { // a proposal that names a document also stores that document
+		if _, _, _, hasDocument := rules.DocumentOf(v, displaypb.Person(p)); !hasDocument { // a proposal that names a document also stores that document
 			counties, err = s.counties(p, nil, offices[0][:provinceDigits], s.LastSwabbed(p))
 		}
 	}
@@ -234,7 +234,7 @@ func Meets(offices []string, division string) bool {
 // A county that the province does not have never ends the search. It comes last, so that its prefecture can still act.
 func (s *Snapshot) counties(p identity.Person, doc *identity.Document, province string, swabbed []string) ([]string, error) {
 	found := countySet{office: s.Office, province: province}
-	since := s.RestrictedSince(p)
+	restrictedSince := s.RestrictedSince(p)
 	if s.Err() != nil {
 		return nil, s.Err()
 	}
@@ -243,17 +243,17 @@ func (s *Snapshot) counties(p identity.Person, doc *identity.Document, province 
 		if err != nil {
 			return nil, err
 		}
-		known := residence.Of(s.Office.Core, v, s.StateOf(document), displaypb.Person(document), since)
-		if known.IsStated() {
-			found.add(known.Home("").Division)
+		sources := residence.Of(s.Office.Core, v, s.StateOf(document), displaypb.Person(document), restrictedSince)
+		if sources.IsStated() {
+			found.add(sources.Home("").Division)
 		}
 		found.add(swabbed...)
-		registerSuffices := known.IsOnlyRegistered() && since == residence.Latest // nothing colours the code
+		registerSuffices := sources.IsOnlyRegistered() && restrictedSince == residence.Latest // nothing colours the code
 		if len(found.known) == 0 && !registerSuffices {
 			found.add(s.positiveDivisions(document)...)
 		}
-		if known.IsOnlyRegistered() {
-			for _, entry := range known.Homes() {
+		if sources.IsOnlyRegistered() {
+			for _, entry := range sources.Homes() {
 				found.add(entry.Division)
 			}
 		}
@@ -278,8 +278,8 @@ func (s *Snapshot) addFallbackCounties(found *countySet, v machine.View, documen
 	}
 	kind, _, _, _ := rules.DocumentOf(v, displaypb.Person(document))
 	storedDoc := &identity.Document{Kind: identity.Kind(kind), Number: s.Office.Holder(v, displaypb.Person(document)).Number}
-	if known, _, err := cmp.Or(doc, storedDoc).Normalize(); err == nil && known.Kind == identity.Resident {
-		found.add(known.Number)
+	if normalised, _, err := cmp.Or(doc, storedDoc).Normalize(); err == nil && normalised.Kind == identity.Resident {
+		found.add(normalised.Number)
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Masked is enough of a name and a number to compare with a card, and too little to learn either.
+// Masked is a partly hidden name and document number. It suffices to compare with a card, but not to learn either.
 type Masked struct {
 	Name   string `json:"name,omitempty"`
 	Number string `json:"number,omitempty"`
@@ -38,27 +38,27 @@ func (s *Snapshot) RestrictedSince(p identity.Person) int64 {
 
 // ResidenceAt returns a person's home at the given time, or "".
 func (s *Snapshot) ResidenceAt(p identity.Person, at int64) (string, error) {
-	known, err := s.SourcesAt(p, at)
-	return known.Home("").Division, err
+	sources, err := s.SourcesAt(p, at)
+	return sources.Home("").Division, err
 }
 
-// SourcesAt returns what says where a person lived at the given time. p's own document comes first.
+// SourcesAt returns the records that say where a person lived at the given time. p's own document comes first.
 func (s *Snapshot) SourcesAt(p identity.Person, at int64) (residence.Sources, error) {
 	return s.SourcesDoubting(p, at, "")
 }
 
-// SourcesDoubting is SourcesAt by the rule of residence.OfDoubting.
-func (s *Snapshot) SourcesDoubting(p identity.Person, at int64, office string) (known residence.Sources, _ error) {
+// SourcesDoubting is like SourcesAt, but ignores the homes in office's county that the county has entered itself.
+func (s *Snapshot) SourcesDoubting(p identity.Person, at int64, office string) (sources residence.Sources, _ error) {
 	for _, document := range s.Documents(p) {
 		v, err := s.ViewOf(document)
 		if err != nil {
 			return residence.Sources{}, err
 		}
-		if known.AddLinked(residence.OfDoubting(s.Office.Core, v, s.StateOf(document), displaypb.Person(document), at, office)); known.IsStated() {
+		if sources.AddLinked(residence.OfDoubting(s.Office.Core, v, s.StateOf(document), displaypb.Person(document), at, office)); sources.IsStated() {
 			break
 		}
 	}
-	return known, nil
+	return sources, nil
 }
 
 // CountiesOf returns this province's counties that are responsible for a person, starting with their home.

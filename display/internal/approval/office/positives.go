@@ -11,7 +11,7 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// Finding is a test of a person, their own or a pool's.
+// Finding is one test of a person, either an individual swab or a pool.
 type Finding struct {
 	Person    identity.Person // the document that was swabbed
 	Tube      string
@@ -28,8 +28,8 @@ var ErrPlaceUnknown = problem.New(problem.Unavailable, "it cannot be found out n
 
 // findingsOf returns one document's tests for which match is true. It looks back to since or as far as
 // the rule set does, whichever is earlier. If no middle store is reachable it uses the last-known copy;
-// known is false if there is no such copy either.
-func (s *Snapshot) findingsOf(document identity.Person, since int64, match func(*pb.Tube) bool) (out []Finding, known bool) {
+// readable is false if there is no such copy either.
+func (s *Snapshot) findingsOf(document identity.Person, since int64, match func(*pb.Tube) bool) (out []Finding, readable bool) {
 	tested, ok := s.Office.Source.Since(s.Context, pb.PersonID(document), min(since, s.At-s.RuleSet.Reach().Milliseconds()))
 	if !ok {
 		tested = s.Office.Source.Get(s.Context, pb.PersonID(document), nil).Person
@@ -59,8 +59,8 @@ func matching(document identity.Person, tested *pb.Person, match func(*pb.Tube) 
 // and some tests could not be read, it returns ErrTestsUnknown.
 func (s *Snapshot) FindingsIn(p identity.Person, tube string, sampledAt int64, match func(*pb.Tube) bool) (found []Finding, err error) {
 	for _, document := range s.Documents(p) {
-		all, known := s.findingsOf(document, cmp.Or(max(sampledAt, 0), s.At), match)
-		if !known {
+		all, readable := s.findingsOf(document, cmp.Or(max(sampledAt, 0), s.At), match)
+		if !readable {
 			err = ErrTestsUnknown
 		}
 		if core.IsOutside(tube) {
@@ -85,8 +85,8 @@ func (s *Snapshot) FindingsIn(p identity.Person, tube string, sampledAt int64, m
 func (s *Snapshot) Positives(p identity.Person) (found []Finding, err error) {
 	isPositive := func(t *pb.Tube) bool { return t.Outcome == pb.OutcomePositive }
 	for _, document := range s.Documents(p) {
-		own, known := s.findingsOf(document, s.At, isPositive)
-		if !known {
+		own, readable := s.findingsOf(document, s.At, isPositive)
+		if !readable {
 			return nil, ErrTestsUnknown
 		}
 		found = slices.Concat(found, own, matching(document, s.Outside(document), isPositive))
@@ -134,8 +134,8 @@ func isNearest(swab pb.Swab, all []pb.Swab, at int64) bool {
 
 // positiveDivisions returns the divisions in which a document's positive tests were swabbed.
 func (s *Snapshot) positiveDivisions(document identity.Person) []string {
-	positives, known := s.findingsOf(document, s.At, func(t *pb.Tube) bool { return t.Outcome == pb.OutcomePositive })
-	s.SwabsUnknown = s.SwabsUnknown || !known
+	positives, readable := s.findingsOf(document, s.At, func(t *pb.Tube) bool { return t.Outcome == pb.OutcomePositive })
+	s.SwabsUnknown = s.SwabsUnknown || !readable
 	return s.Swabbed(document, positives...)
 }
 

@@ -16,13 +16,13 @@ func (req *Request) referenceToStore(typed string) string {
 	if hidden == "" {
 		return ""
 	}
-	isSame := func(stored string) bool { return stored != hidden && rest.SameReference(hasher, stored, hidden) }
+	isOtherSpelling := func(stored string) bool { return stored != hidden && rest.SameReference(hasher, stored, hidden) }
 	if req.who != nil {
 		hidden = rest.HideDocument(hasher, hidden, req.who.Document)
 		if person, _, bad := req.Office.Identify(req.who); bad == nil { // the handler reports a bad document
 			for _, state := range req.Tx.Person(person) {
 				for _, h := range slices.Concat(state.Held, state.Waiting) {
-					if isSame(h.Fact.Reference) {
+					if isOtherSpelling(h.Fact.Reference) {
 						return h.Fact.Reference
 					}
 				}
@@ -32,7 +32,7 @@ func (req *Request) referenceToStore(typed string) string {
 	if !rest.HasHiddenNumber(hidden) {
 		return hidden
 	}
-	if lists := req.Office.Lists.Select(req.Tx.Shard(rules.ListShard), func(l listindex.Head) bool { return isSame(l.Reference) }); len(lists) > 0 {
+	if lists := req.Office.Lists.Select(req.Tx.Shard(rules.ListShard), func(l listindex.Head) bool { return isOtherSpelling(l.Reference) }); len(lists) > 0 {
 		return lists[0].Opened.Reference
 	}
 	return hidden

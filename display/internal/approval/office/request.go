@@ -99,7 +99,7 @@ func newRequest(w http.ResponseWriter, r *http.Request) (*Request, error) {
 // becomes empty, so that the fact is valid only if it matches a published rule.
 func (req *Request) Sign(operator, approver *string) error {
 	v := req.Visit
-	if v.ByRule() && *operator == "" { // a service may name its staff, and need not
+	if v.ByRule() && *operator == "" { // a rule service need not name a member of its staff
 		*operator = v.Caller.Principal
 	}
 	if err := v.Named(operator); err != nil {
@@ -110,13 +110,13 @@ func (req *Request) Sign(operator, approver *string) error {
 		*approver = kinds.Awaited
 	} else if v.ByRule() {
 		*approver = ""
-	} else if own := strings.TrimLeft(*operator, access.Proven); *approver != "" && own != *operator && !signer.TwoPeople(own, *approver) {
+	} else if principal := strings.TrimLeft(*operator, access.Proven); *approver != "" && principal != *operator && !signer.TwoPeople(principal, *approver) {
 		return rules.Table().Explain(rules.CodeTwoPeople) // the authenticated operator has named themselves as approver
 	}
 	return nil
 }
 
-// Write is the handler of a write whose body is one T.
+// Write returns the handler of a request whose body is one T. It decodes the body, and opens the snapshot for handle.
 func Write[T any](o *Office, handle func(*Request, *T) error) web.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		req, err := newRequest(w, r)
@@ -143,7 +143,6 @@ func Write[T any](o *Office, handle func(*Request, *T) error) web.HandlerFunc {
 // Priority says whether a batch is processed immediately, or queues with other bulk work.
 type Priority bool
 
-// The priorities.
 const (
 	Interactive Priority = false // processed immediately, because a person is waiting
 	Bulk        Priority = true  // rows from a file, which wait for a bulk slot

@@ -36,15 +36,15 @@ func (r Row) Awaits() bool { return r.kind != nil && r.kind.Awaits(r.fact) }
 // Refused returns a row that reports p, and commits nothing.
 func Refused(p *problem.Problem) Row { return Row{Row: intake.Row{Problem: p}} }
 
-// errHeld marks a row from Held. Clients never see it, because Send reports such a row as a duplicate.
-var errHeld = problem.New(problem.Conflict, "what the row says is held already", "nothing needs to be done")
+// errDuplicate marks a row from Held. Clients never see it, because Send reports such a row as a duplicate.
+var errDuplicate = problem.New(problem.Conflict, "what the row says is held already", "nothing needs to be done")
 
 // Held returns a row for an input whose content is already stored. The row is reported as a duplicate,
 // and commits nothing.
-func Held() Row { return Refused(errHeld) }
+func Held() Row { return Refused(errDuplicate) }
 
-// IsHeld reports whether the row came from Held.
-func (r Row) IsHeld() bool { return r.Problem == errHeld }
+// IsDuplicate reports whether the row came from Held, and so only reports a duplicate.
+func (r Row) IsDuplicate() bool { return r.Problem == errDuplicate }
 
 // RowOf turns a fact into a row of its person's shard.
 func (o *Office) RowOf(f displaypb.Body) Row {

@@ -56,10 +56,10 @@ func (s *Snapshot) StateOf(p identity.Person) *rules.State {
 
 // StateAlone returns the state that a document would have without its links. The caller may keep it.
 func (s *Snapshot) StateAlone(p identity.Person) *rules.State {
-	own := s.Office.NewState()
-	own.Alone = true
-	own.Read(s.Tx.Reader(displaypb.Person(p)), displaypb.Person(p))
-	return &own
+	unlinked := s.Office.NewState()
+	unlinked.Alone = true
+	unlinked.Read(s.Tx.Reader(displaypb.Person(p)), displaypb.Person(p))
+	return &unlinked
 }
 
 // Documents returns p, followed by the documents that are linked to p. It calls StateOf(p).

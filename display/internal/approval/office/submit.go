@@ -18,7 +18,7 @@ import (
 func (req *Request) SubmitOne(single Row) error {
 	rows := []Row{single}
 	switch {
-	case single.IsHeld():
+	case single.IsDuplicate():
 		return req.Submit(rows)
 	case single.Awaits():
 		return req.Propose(rows)
@@ -35,7 +35,7 @@ func (req *Request) SubmitOne(single Row) error {
 	}
 	if receipt.Rows[0].Status != machine.Rejected {
 		req.Office.CommitDocuments(req.Context, rows)
-		req.record(rows, []web.Outcome{{Status: receipt.Rows[0].Status}})
+		req.auditDecisions(rows, []web.Outcome{{Status: receipt.Rows[0].Status}})
 	}
 	if single.Confirm != nil {
 		if err := single.Confirm(&receipt); err != nil {
@@ -86,19 +86,19 @@ func (o *Office) Judge(ctx context.Context, rows []Row) ([]web.Outcome, error) {
 
 // dryRun is Judge under a rules version, which is raised to at least the newest version of package rules.
 func (o *Office) dryRun(ctx context.Context, version uint32, rows []Row) ([]web.Outcome, error) {
-	newest := func() machine.Machine {
+	newMachine := func() machine.Machine {
 		m := forget.New(o.Kinds, nil)
 		m.UseRules(max(version, rules.New(nil).RulesNewest()))
 		return m
 	}
-	return intake.Judge(ctx, IntakeRows(rows), o.Clock.Now().UnixNano(), newest, func(ctx context.Context, shard int) (machine.View, error) {
+	return intake.Judge(ctx, IntakeRows(rows), o.Clock.Now().UnixNano(), newMachine, func(ctx context.Context, shard int) (machine.View, error) {
 		v, _, err := o.Intake.View(ctx, shard)
 		return v, err
 	})
 }
 
-// SubmitHeld responds that a row is a duplicate, provided that the caller may submit the row.
-func (req *Request) SubmitHeld(single Row) error {
+// SubmitDuplicate responds that a row is a duplicate, provided that the caller may submit the row.
+func (req *Request) SubmitDuplicate(single Row) error {
 	rows := []Row{single}
 	if err := req.authorize(rows); err != nil {
 		return err
@@ -109,7 +109,8 @@ func (req *Request) SubmitHeld(single Row) error {
 	return req.Submit([]Row{Held()})
 }
 
-// WriteOne answers with the receipt of one row, and the request's Waits and Doubt.
+// WriteOne responds with the receipt of one row. An accepted row without a code gets req.Waits or req.Doubt as its
+// warning.
 func (req *Request) WriteOne(receipt machine.Receipt) error {
 	switch row, waits := receipt.Rows[0], req.Waits; {
 	case row.Status != machine.Accepted || row.Code != "":
@@ -140,7 +141,7 @@ func (req *Request) Submit(rows []Row) error {
 // SendAll is Send, but also sends the extra rows in Row.More. If an extra row fails, its parent row reports the failure.
 func (req *Request) SendAll(rows []Row) (approvals.Proposed, []machine.Receipt, error) {
 	n := len(rows)
-	var parents []int // places[i] is the index of the row whose More contains rows[n+i]
+	var parents []int // parents[i] is the index of the row whose More contains rows[n+i]
 	for i := range n {
 		for _, more := range rows[i].More {
 			rows = append(rows, more)
@@ -169,14 +170,14 @@ func (req *Request) Send(rows []Row) (p approvals.Proposed, receipts []machine.R
 	if slices.ContainsFunc(rows, Row.Awaits) {
 		p, err = req.Office.Approvals.Propose(req.HTTP, req.Options, proposedRows(rows))
 	} else if receipts, p.Outcomes, err = req.Office.Intake.Many(req.Context, req.Options, IntakeRows(rows)); err == nil {
-		req.record(rows, p.Outcomes)
+		req.auditDecisions(rows, p.Outcomes)
 	}
 	if err != nil {
 		return p, nil, err
 	}
 	for i := range rows {
 		switch out := &p.Outcomes[i]; {
-		case rows[i].IsHeld():
+		case rows[i].IsDuplicate():
 			*out = web.Outcome{Status: machine.Duplicate}
 		case out.Status == machine.Rejected:
 			rows[i].Document = nil
@@ -213,8 +214,8 @@ func (req *Request) attachDoubt(rows []Row) {
 	}
 }
 
-// record writes the decisions that were committed without a proposal into the audit log.
-func (req *Request) record(rows []Row, outcomes []web.Outcome) {
+// auditDecisions writes the decisions that were committed without a proposal into the audit log.
+func (req *Request) auditDecisions(rows []Row, outcomes []web.Outcome) {
 	var facts []displaypb.Body
 	for i, row := range rows {
 		if row.kind != nil && outcomes[i].Status == machine.Accepted {
@@ -224,7 +225,7 @@ func (req *Request) record(rows []Row, outcomes []web.Outcome) {
 	req.Office.Approvals.Acts.Record(req.Context, req.Visit, "decided", facts, displaypb.ID{})
 }
 
-// Batch is the handler of a write whose body has many T.
+// Batch returns the handler of a request whose body is a batch of T. rowOf converts each element to a row.
 func Batch[T any](o *Office, p Priority, rowOf func(*Request, *T) Row) web.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		req, rows, err := ReadBatch(o, w, r, p, rowOf)

@@ -54,6 +54,6 @@ func (s *Snapshot) IsSynthetic(p identity.Person, doc *identity.Document) bool {
 		kind, _, _, _ := rules.DocumentOf(v, displaypb.Person(p))
 		doc = &identity.Document{Kind: identity.Kind(kind), Number: s.Office.Holder(v, displaypb.Person(p)).Number}
 	}
-	normal, _, err := doc.Normalize()
-	return err == nil && normal.Kind == identity.Resident && synthetic.IsDivision(normal.Number)
+	normalised, _, err := doc.Normalize()
+	return err == nil && normalised.Kind == identity.Resident && synthetic.IsDivision(normalised.Number)
 }

@@ -19,11 +19,11 @@ import (
 // effect depends on what restricts the documents at the time of approval. So the proposal stores the
 // effect that it had when it was made (Effect), and the approval checks for changes (Departs).
 
-// reached returns the people whom a row names. For a join or a parting, it adds the documents that are
+// affectedPeople returns the people whom a row names. For a join or a parting, it adds the documents that are
 // linked to either side.
-func reached(tx *core.Tx, row *Row) []identity.Person {
+func affectedPeople(tx *core.Tx, row *Row) []identity.Person {
 	all := append(row.People(), row.Documents...)
-	if !row.isPair() {
+	if !row.isJoinOrParting() {
 		return all
 	}
 	for _, named := range row.People() {
@@ -40,15 +40,15 @@ func reached(tx *core.Tx, row *Row) []identity.Person {
 func (p *Previewer) Reached(ctx context.Context, row *Row) []identity.Person {
 	tx := p.Codes.Begin(ctx)
 	defer tx.Close() // a failed read is treated as "no links"
-	return reached(tx, row)
+	return affectedPeople(tx, row)
 }
 
-func (r *Row) isPair() bool { return r.Kind == "join" || r.Kind == "parting" }
+func (r *Row) isJoinOrParting() bool { return r.Kind == "join" || r.Kind == "parting" }
 
 // addDocuments fills in row.Also and row.Shared for a join or a parting: the other linked documents, and
 // the restrictions that any of the documents has before or after the approval.
 func (s *scenario) addDocuments(ctx context.Context, row *Row) {
-	for i, p := range reached(s.tx, row) {
+	for i, p := range affectedPeople(s.tx, row) {
 		shown := map[displaypb.Restricted]bool{}
 		for _, h := range slices.Concat(s.tx.State(displaypb.Person(p)).Held, s.restrictionsAfter(p)) {
 			if core.InForce(&h, max(h.Fact.From, s.Codes.Now())) && !shown[h.Fact] {
@@ -66,13 +66,13 @@ func (s *scenario) addDocuments(ctx context.Context, row *Row) {
 // adds to r.Shared the reasons that are not listed there yet, such as tests and declarations.
 func (r *Row) addReasons(before, after *colour.Verdict) {
 	for _, ended := range lostReasons(before, after) {
-		r.reasonChanges = append(r.reasonChanges, "-"+word(ended))
+		r.reasonChanges = append(r.reasonChanges, "-"+effectWord(ended))
 		if r.Kind == "join" { // the other document's tests or releases end the reason
 			r.Lifts = append(r.Lifts, ended)
 		}
 	}
 	for _, gained := range lostReasons(after, before) {
-		r.reasonChanges = append(r.reasonChanges, "+"+word(gained))
+		r.reasonChanges = append(r.reasonChanges, "+"+effectWord(gained))
 	}
 	for _, remainder := range append(remainders(before), remainders(after)...) {
 		if !slices.ContainsFunc(r.Shared, func(s kinds.Summary) bool { return s.Reason == remainder.Reason }) {
@@ -85,7 +85,7 @@ func (r *Row) addReasons(before, after *colour.Verdict) {
 // a lower level or an earlier end.
 func lostReasons(from, to *colour.Verdict) (out []kinds.Summary) {
 	for _, r := range from.Reasons {
-		kept := func(o colour.Reason) bool {
+		isKept := func(o colour.Reason) bool {
 			sameReason := o.Code == r.Code && o.Source == r.Source
 			milder := o.Level < r.Level || o.Until < r.Until
 			if !sameReason || milder {
@@ -93,15 +93,15 @@ func lostReasons(from, to *colour.Verdict) (out []kinds.Summary) {
 			}
 			return r.Other == nil || o.Other.Disease == r.Other.Disease
 		}
-		if r.Level > colour.Green && !slices.ContainsFunc(to.Reasons, kept) {
+		if r.Level > colour.Green && !slices.ContainsFunc(to.Reasons, isKept) {
 			out = append(out, kinds.Summary{Kind: "reason", Reason: string(r.Code), Level: r.Level.String(), Source: r.Source, Until: kinds.Time(r.Until)})
 		}
 	}
 	return out
 }
 
-// word encodes a reason or restriction as one word of an Effect.
-func word(r kinds.Summary) string {
+// effectWord encodes a reason or restriction as one word of an Effect.
+func effectWord(r kinds.Summary) string {
 	return fmt.Sprintf("%s:%s:%s:%s:%d:%d:%d", r.Level, r.Reason, r.Source, r.Scope, r.From, r.Until, r.Negatives)
 }
 
@@ -152,29 +152,29 @@ func (p *Previewer) effects(ctx context.Context, facts []displaypb.Body) (all, c
 	if err != nil {
 		return nil, nil, err
 	}
-	pair := rows[0]
-	other := Row{Summary: kinds.Summary{Person: pair.Other}, LevelFrom: pair.OtherLevelFrom, LevelTo: pair.OtherLevelTo}
-	for _, r := range append(pair.Also, pair, other) {
+	joinRow := rows[0]
+	other := Row{Summary: kinds.Summary{Person: joinRow.Other}, LevelFrom: joinRow.OtherLevelFrom, LevelTo: joinRow.OtherLevelTo}
+	for _, r := range append(joinRow.Also, joinRow, other) {
 		all = append(all, r.Person+":"+r.LevelFrom+":"+r.LevelTo)
 		if r.LevelFrom != r.LevelTo {
 			changed = append(changed, all[len(all)-1])
 		}
 	}
-	var more []string
+	var reasonWords []string
 	if facts[i].Kind() == displaypb.KindJoined {
-		more, err = p.partings(ctx, pair.Shown())
+		reasonWords, err = p.partings(ctx, joinRow.Shown())
 	}
-	for _, r := range pair.Shared {
-		more = append(more, word(r))
+	for _, r := range joinRow.Shared {
+		reasonWords = append(reasonWords, effectWord(r))
 	}
-	for _, r := range pair.Also {
+	for _, r := range joinRow.Also {
 		all = append(all, r.Person)
-		if len(pair.Shared) > 0 {
+		if len(joinRow.Shared) > 0 {
 			changed = append(changed, r.Person)
 		}
 	}
-	more = append(more, pair.reasonChanges...)
-	return append(all, more...), append(changed, more...), err
+	reasonWords = append(reasonWords, joinRow.reasonChanges...)
+	return append(all, reasonWords...), append(changed, reasonWords...), err
 }
 
 // partings returns the ids of the former joins between the given documents. A new join that connects the

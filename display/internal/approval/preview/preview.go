@@ -137,8 +137,8 @@ func (p *Previewer) shortened(f *displaypb.Restricted) *displaypb.Restricted {
 }
 
 // Facts returns full rows for the facts in page. all holds every fact of the proposal, including those in page.
-// waits means that the proposal awaits approval.
-func (p *Previewer) Facts(ctx context.Context, all, page []displaypb.Body, waits bool) (rows []Row, err error) {
+// isPending means that the proposal awaits approval.
+func (p *Previewer) Facts(ctx context.Context, all, page []displaypb.Body, isPending bool) (rows []Row, err error) {
 	s := p.open(ctx)
 	defer func() { err = errors.Join(err, s.tx.Close()) }()
 	if err := s.fold(all); err != nil {
@@ -155,19 +155,19 @@ func (p *Previewer) Facts(ctx context.Context, all, page []displaypb.Body, waits
 				row.ReplacedBy, row.Until = next.Ref(), kinds.Time(next.Begins())
 			}
 		case *displaypb.Released:
-			row.Lifts = s.released(f, waits)
+			row.Lifts = s.releasedRestrictions(f, isPending)
 		case *displaypb.Restricted:
-			row.Lifts, row.ReplacesOther = s.replaced(f, waits)
+			row.Lifts, row.ReplacesOther = s.replacedRestrictions(f, isPending)
 		case *displaypb.Corrected:
-			row.Lifts = s.declared(f)
+			row.Lifts = s.withdrawnDeclaration(f)
 		case *displaypb.Joined, *displaypb.Parted:
-			if waits {
+			if isPending {
 				s.addDocuments(ctx, &row)
 			}
 		}
 		rows = append(rows, row)
 	}
-	s.addNamesAndColours(ctx, rows, waits)
+	s.addNamesAndColours(ctx, rows, isPending)
 	for i, f := range page {
 		p.Detail(s.tx, f, &rows[i])
 	}
@@ -180,7 +180,7 @@ type Revisions map[displaypb.Person][]*displaypb.RowsRevised
 
 // List returns full rows for some people on a list. facts are the withdrawals of the list and its duplicates.
 // If facts is empty, List previews the list's approval.
-func (p *Previewer) List(ctx context.Context, list displaypb.ID, people []displaypb.Person, revisions Revisions, facts []displaypb.Body, waits bool) (rows []Row, err error) {
+func (p *Previewer) List(ctx context.Context, list displaypb.ID, people []displaypb.Person, revisions Revisions, facts []displaypb.Body, isPending bool) (rows []Row, err error) {
 	s := p.open(ctx)
 	defer func() { err = errors.Join(err, s.tx.Close()) }()
 	withdrawal, lists := len(facts) > 0, ListsOf(list, facts)
@@ -189,7 +189,7 @@ func (p *Previewer) List(ctx context.Context, list displaypb.ID, people []displa
 	} else {
 		s.approved = list
 	}
-	if withdrawal && waits {
+	if withdrawal && isPending {
 		if err := s.undo(ctx, people); err != nil {
 			return nil, err
 		}
@@ -198,14 +198,14 @@ func (p *Previewer) List(ctx context.Context, list displaypb.ID, people []displa
 		if err := s.revise(revisions[person]); err != nil {
 			return nil, err
 		}
-		for _, f := range Listed(s.tx, lists[max(0, firstWith(s.tx, lists, person))], person, revisions) {
-			rows = append(rows, s.listRow(f, withdrawal, waits))
+		for _, f := range Listed(s.tx, lists[max(0, firstListWith(s.tx, lists, person))], person, revisions) {
+			rows = append(rows, s.listRow(f, withdrawal, isPending))
 		}
-		if waits && (withdrawal || len(revisions[person]) > 0) {
-			rows = append(rows, s.changed(person)...)
+		if isPending && (withdrawal || len(revisions[person]) > 0) {
+			rows = append(rows, s.sideEffectRows(person)...)
 		}
 	}
-	s.addNamesAndColours(ctx, rows, waits)
+	s.addNamesAndColours(ctx, rows, isPending)
 	return rows, nil
 }
 
@@ -221,13 +221,13 @@ func (s *scenario) revise(revisions []*displaypb.RowsRevised) error {
 }
 
 // listRow returns the row for a restriction on a list that is being approved or withdrawn.
-func (s *scenario) listRow(f *displaypb.Restricted, withdrawal, waits bool) Row {
+func (s *scenario) listRow(f *displaypb.Restricted, withdrawal, isPending bool) Row {
 	row := s.Brief(f)
 	if withdrawal {
 		lifted := decisions.SummarizeRestriction(s.shortened(f))
 		return Row{Summary: kinds.Summary{Kind: "list_withdrawal", Person: row.Person}, Lifts: []kinds.Summary{lifted}}
 	}
-	row.Lifts, row.ReplacesOther = s.replaced(f, waits)
+	row.Lifts, row.ReplacesOther = s.replacedRestrictions(f, isPending)
 	return row
 }
 
@@ -272,7 +272,7 @@ func (p *Previewer) Concerns(ctx context.Context, c *access.Caller, facts []disp
 // isAboutAny reports whether the list or the facts name any of the people.
 func (p *Previewer) isAboutAny(tx *core.Tx, people []identity.Person, facts []displaypb.Body, list displaypb.ID) bool {
 	for _, person := range people {
-		if firstWith(tx, ListsOf(list, facts), displaypb.Person(person)) >= 0 {
+		if firstListWith(tx, ListsOf(list, facts), displaypb.Person(person)) >= 0 {
 			return true
 		}
 	}
@@ -386,8 +386,8 @@ func (s *scenario) restrictionsAfter(p identity.Person) []rules.Held {
 	return s.after[p]
 }
 
-// lifted summarises the document's present restrictions for which match is true.
-func (s *scenario) lifted(p displaypb.Person, match func(*rules.Held) bool) (lifts []kinds.Summary) {
+// summariseMatching summarises the document's present restrictions for which match is true.
+func (s *scenario) summariseMatching(p displaypb.Person, match func(*rules.Held) bool) (lifts []kinds.Summary) {
 	for _, h := range s.tx.State(p).Held {
 		if match(&h) {
 			lifts = append(lifts, decisions.SummarizeRestriction(s.shortened(&h.Fact)))
@@ -396,8 +396,8 @@ func (s *scenario) lifted(p displaypb.Person, match func(*rules.Held) bool) (lif
 	return lifts
 }
 
-// ends reports whether the approval releases or cuts short a restriction that is not over.
-func (s *scenario) ends(h *rules.Held) bool {
+// isEndedByApproval reports whether the approval releases or cuts short a restriction that is not over.
+func (s *scenario) isEndedByApproval(h *rules.Held) bool {
 	if h.ReleasedAt != 0 || h.End() <= s.Codes.Now() {
 		return false
 	}
@@ -406,25 +406,25 @@ func (s *scenario) ends(h *rules.Held) bool {
 	})
 }
 
-// released returns the restrictions that a release names. For a waiting release it adds the restrictions that would end
+// releasedRestrictions returns the restrictions that a release names. For a waiting release it adds the restrictions that would end
 // with them, including those of linked documents that have no release of their own.
-func (s *scenario) released(f *displaypb.Released, waits bool) (lifts []kinds.Summary) {
+func (s *scenario) releasedRestrictions(f *displaypb.Released, isPending bool) (lifts []kinds.Summary) {
 	isReleased := func(h *rules.Held) bool {
 		named := slices.ContainsFunc(f.Restrictions, h.Is)
-		return named || (waits && s.ends(h))
+		return named || (isPending && s.isEndedByApproval(h))
 	}
 	for i, p := range s.tx.Documents(identity.Person(f.Person)) {
 		sameDocument := i == 0
-		releasedByLink := waits && !s.freed[displaypb.Person(p)]
+		releasedByLink := isPending && !s.freed[displaypb.Person(p)]
 		if sameDocument || releasedByLink {
-			lifts = append(lifts, s.lifted(displaypb.Person(p), isReleased)...)
+			lifts = append(lifts, s.summariseMatching(displaypb.Person(p), isReleased)...)
 		}
 	}
 	return lifts
 }
 
-// declared summarizes the declaration that a correction would withdraw.
-func (s *scenario) declared(f *displaypb.Corrected) (lifts []kinds.Summary) {
+// withdrawnDeclaration summarizes the declaration that a correction would withdraw.
+func (s *scenario) withdrawnDeclaration(f *displaypb.Corrected) (lifts []kinds.Summary) {
 	state := s.tx.State(f.Person)
 	i := slices.Index(state.Ill, f.Target)
 	if i < 0 {
@@ -442,7 +442,7 @@ func (s *scenario) declared(f *displaypb.Corrected) (lifts []kinds.Summary) {
 
 // addNamesAndColours fills in the rows' masked names and numbers. If the proposal still awaits approval,
 // it also fills in the colours before and after.
-func (s *scenario) addNamesAndColours(ctx context.Context, rows []Row, waits bool) {
+func (s *scenario) addNamesAndColours(ctx context.Context, rows []Row, isPending bool) {
 	var people []identity.Person
 	var setters []func(before, after colour.Verdict)
 	for i := range rows {
@@ -450,17 +450,17 @@ func (s *scenario) addNamesAndColours(ctx context.Context, rows []Row, waits boo
 		for n, p := range row.People() {
 			name, number := s.Codes.Masked(s.tx.Reader(displaypb.Person(p)), displaypb.Person(p))
 			row.Doubtful = row.Doubtful || s.Codes.Doubtful(s.tx.Reader(displaypb.Person(p)), displaypb.Person(p))
-			set := row.setColours
+			setColours := row.setColours
 			if n == 0 {
 				row.Name, row.Number = name, number
 			} else {
-				row.OtherName, row.OtherNumber, set = name, number, row.setOtherColours
+				row.OtherName, row.OtherNumber, setColours = name, number, row.setOtherColours
 			}
 			people = append(people, p)
-			setters = append(setters, set)
+			setters = append(setters, setColours)
 		}
 	}
-	if !waits || len(people) == 0 {
+	if !isPending || len(people) == 0 {
 		return
 	}
 	// A decision does not depend on the middle stores: without them the rows have no colours.
@@ -475,14 +475,14 @@ func (r *Row) setColours(before, after colour.Verdict) {
 	r.ColourFrom, r.ColourTo, r.LevelFrom, r.LevelTo = before.Colour.String(), after.Colour.String(), before.Level.String(), after.Level.String()
 	if isReleasingKind(r.Kind) {
 		r.Remains = remainders(&after)
-	} else if r.isPair() {
+	} else if r.isJoinOrParting() {
 		r.addReasons(&before, &after)
 	}
 }
 
 func (r *Row) setOtherColours(before, after colour.Verdict) {
 	r.OtherFrom, r.OtherTo, r.OtherLevelFrom, r.OtherLevelTo = before.Colour.String(), after.Colour.String(), before.Level.String(), after.Level.String()
-	if r.isPair() {
+	if r.isJoinOrParting() {
 		r.addReasons(&before, &after)
 	}
 }

@@ -64,7 +64,7 @@ var errEnded = problem.New(rest.CodeOutsidePeriod, "the restriction had ended be
 func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []web.Outcome) {
 	var facts []displaypb.Body
 	var people []identity.Person
-	var freeing []*web.Outcome
+	var releaseOutcomes []*web.Outcome
 	now := p.Codes.Now()
 	for i, row := range rows {
 		f, err := displaypb.Decode(row.Command)
@@ -75,7 +75,7 @@ func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []we
 		facts = append(facts, f)
 		if brief := p.Brief(f); isReleasingKind(brief.Kind) && brief.Person != "" {
 			people = append(people, identity.Person(displaypb.PersonOf(f)))
-			freeing = append(freeing, &outcomes[i])
+			releaseOutcomes = append(releaseOutcomes, &outcomes[i])
 		}
 	}
 	if len(facts) > 0 && outcomes[0].Problem != nil {
@@ -85,7 +85,7 @@ func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []we
 		return
 	}
 	verdicts, err := p.after(ctx, facts, people)
-	for i, out := range freeing {
+	for i, out := range releaseOutcomes {
 		switch v := &verdicts[i]; {
 		case err != nil || v.Blind:
 			if out.Code == "" {
@@ -104,7 +104,7 @@ func (p *Previewer) remarkFact(ctx context.Context, out *web.Outcome, f displayp
 		out.Code, out.Problem = rest.CodeOutsidePeriod, errEnded
 	}
 	if parted, ok := f.(*displaypb.Parted); ok && p.staysJoined(ctx, parted) {
-		remarkJoined(out)
+		remarkStillLinked(out)
 	}
 	if out.Problem != nil {
 		return
@@ -169,7 +169,7 @@ func (p *Previewer) staysJoined(ctx context.Context, f *displaypb.Parted) bool {
 	return slices.Contains(reached, f.Other)
 }
 
-func remarkJoined(out *web.Outcome) {
+func remarkStillLinked(out *web.Outcome) {
 	if out.Problem != nil {
 		extended := *out.Problem // copy, because all rows of a proposal share this Problem
 		extended.Message += " (it does not part the two: another join connects them)"

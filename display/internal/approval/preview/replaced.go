@@ -15,18 +15,18 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// replaced returns the restrictions that the waiting row f would weaken or drop. dropsOther reports
+// replacedRestrictions returns the restrictions that the waiting row f would weaken or drop. dropsOther reports
 // whether any is dropped because it has another cause or case.
-func (s *scenario) replaced(f *displaypb.Restricted, waits bool) (lifts []kinds.Summary, dropsOther bool) {
-	if !waits || f.Reference == "" {
+func (s *scenario) replacedRestrictions(f *displaypb.Restricted, isPending bool) (lifts []kinds.Summary, dropsOther bool) {
+	if !isPending || f.Reference == "" {
 		return nil, false
 	}
 	now := s.Codes.Now()
 	row := &rules.Held{Fact: *f, List: s.approved}
 	for i, p := range s.tx.Documents(identity.Person(f.Person)) {
 		sameDocument := i == 0
-		lifts = append(lifts, s.lifted(displaypb.Person(p), func(h *rules.Held) bool {
-			if event.SameReference(&h.Fact, f) && s.ends(h) && !s.isContinued(h) {
+		lifts = append(lifts, s.summariseMatching(displaypb.Person(p), func(h *rules.Held) bool {
+			if event.SameReference(&h.Fact, f) && s.isEndedByApproval(h) && !s.isContinued(h) {
 				dropsOther = true
 				return true
 			}
@@ -45,7 +45,7 @@ func (s *scenario) takesPlaceOf(row, h *rules.Held, sameDocument bool) bool {
 	sameReference := event.SameReference(&h.Fact, &row.Fact)
 	if event.ByRule(&h.Fact) {
 		related := sameReference || h.Fact.Reference == ""
-		return related && s.ends(h)
+		return related && s.isEndedByApproval(h)
 	}
 	if !sameReference {
 		return false

@@ -22,7 +22,6 @@ type Total struct {
 // reason}.
 type Totals map[[3]string]Total
 
-// Add counts a row.
 func (t Totals) Add(row *Row) {
 	const kind, level, reason = 0, 1, 2
 	key := [3]string{kind: row.Kind, level: row.Level}

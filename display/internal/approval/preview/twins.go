@@ -32,22 +32,22 @@ func ListsOf(list displaypb.ID, facts []displaypb.Body) []displaypb.ID {
 	return lists
 }
 
-// firstWith returns the index of the first list that has a restriction for the person, or -1.
-func firstWith(tx *core.Tx, lists []displaypb.ID, p displaypb.Person) int {
+// firstListWith returns the index of the first list that has a restriction for the person, or -1.
+func firstListWith(tx *core.Tx, lists []displaypb.ID, p displaypb.Person) int {
 	return slices.IndexFunc(lists, func(list displaypb.ID) bool { return len(Listed(tx, list, p, nil)) > 0 })
 }
 
 // EachPerson is Lists.EachPerson over a list and its twins. It visits each person once. A cursor has one
 // leading "t" for each preceding list, so "tt" followed by c is the cursor c within lists[2].
 func EachPerson(ctx context.Context, source Lists, tx *core.Tx, lists []displaypb.ID, after string, fn func(displaypb.Person, string) bool) (err error) {
-	from, more := strings.TrimLeft(after, "t"), true
-	first := len(after) - len(from)
-	if first >= len(lists) {
+	cursor, more := strings.TrimLeft(after, "t"), true
+	firstList := len(after) - len(cursor)
+	if firstList >= len(lists) {
 		return rest.Invalid("after is not a place in this proposal", "send next of the answer before, as it is")
 	}
-	for i := first; i < len(lists) && more && err == nil; i, from = i+1, "" {
-		err = source.EachPerson(ctx, lists[i], from, func(p displaypb.Person, place string) bool {
-			more = firstWith(tx, lists[:i], p) >= 0 || fn(p, strings.Repeat("t", i)+place)
+	for i := firstList; i < len(lists) && more && err == nil; i, cursor = i+1, "" {
+		err = source.EachPerson(ctx, lists[i], cursor, func(p displaypb.Person, innerCursor string) bool {
+			more = firstListWith(tx, lists[:i], p) >= 0 || fn(p, strings.Repeat("t", i)+innerCursor)
 			return more
 		})
 	}

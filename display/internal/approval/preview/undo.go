@@ -24,9 +24,9 @@ func (s *scenario) undo(ctx context.Context, people []displaypb.Person) error {
 	return s.fold(facts)
 }
 
-// changed returns a row for each of the person's unreplaced restrictions that the decision on a list
+// sideEffectRows returns a row for each of the person's unreplaced restrictions that the decision on a list
 // would change as a side effect. Row.Lifts has the restriction's present form.
-func (s *scenario) changed(p displaypb.Person) (rows []Row) {
+func (s *scenario) sideEffectRows(p displaypb.Person) (rows []Row) {
 	for _, document := range s.tx.Documents(identity.Person(p)) {
 		after := s.Codes.NewState()
 		s.reread(document, &after)
@@ -37,15 +37,15 @@ func (s *scenario) changed(p displaypb.Person) (rows []Row) {
 			}
 			row := s.Brief(&h.Fact)
 			row.Follows = identity.Person(p).String()
-			for _, was := range before { // a revision may give a row another id
-				sameRow := h.IsListRow() && was.List == h.List && was.Row == h.Row
-				if sameRow || was.ID == h.ID {
-					row.Lifts = append(row.Lifts, decisions.SummarizeRestriction(s.shortened(&was.Fact)))
+			for _, old := range before { // a revision may give a row another id
+				sameRow := h.IsListRow() && old.List == h.List && old.Row == h.Row
+				if sameRow || old.ID == h.ID {
+					row.Lifts = append(row.Lifts, decisions.SummarizeRestriction(s.shortened(&old.Fact)))
 				}
 			}
-			if !slices.ContainsFunc(row.Lifts, func(was kinds.Summary) bool {
-				sameTerm := row.From == was.From && row.Until == was.Until
-				return sameTerm && row.Negatives == was.Negatives && row.Level == was.Level
+			if !slices.ContainsFunc(row.Lifts, func(old kinds.Summary) bool {
+				sameTerm := row.From == old.From && row.Until == old.Until
+				return sameTerm && row.Negatives == old.Negatives && row.Level == old.Level
 			}) {
 				rows = append(rows, row)
 			}

@@ -136,7 +136,7 @@ func (h handler) declare(req *office.Request, in *input) error {
 	earlier := travel.Arrivals(travel.Entries(reader, f.Person), req.At)
 	isDuplicate := slices.ContainsFunc(earlier, func(a travel.Arrival) bool { return a.At != at && a.Follows(req.At) && sameTrip(a.Arrived, f) })
 	if isDuplicate && (in.Phone == "" || h.isNewestPhone(earlier, in)) {
-		return req.SubmitHeld(h.RowOf(f))
+		return req.SubmitDuplicate(h.RowOf(f))
 	}
 	details, err := disclosure.AsRequest(req.Context, h.Core, req.Visit, person, vault.Citizen{Number: doc.Number, Phone: in.Phone})
 	if err != nil {

@@ -99,7 +99,7 @@ func (h *handler) enter(req *office.Request, in *entryInput) error {
 	req.Offices = slices.Concat(req.Offices, hosts, officesCountingNegatives(req.Snapshot, f))
 	row := h.RowOf(f)
 	if row.Awaits() && slices.ContainsFunc(Entries(req.StateOf(person).Extra), func(e Entry) bool { return e.Test == t && !e.Voided }) {
-		return req.SubmitHeld(row)
+		return req.SubmitDuplicate(row)
 	}
 	if row.Awaits() || t.Positive { // for the approver, and for the list of the day
 		row.Document = req.DocumentFact(person, in.Document)

@@ -24,7 +24,7 @@ type Board struct {
 	mu   sync.Mutex // held while the areas are reloaded
 	last atomic.Pointer[Reading]
 
-	checked, changes atomic.Int64 // the time and core.Changes.Shared at recent's last check
+	checkedAt, changes atomic.Int64 // the time and core.Changes.Shared at recent's last check
 }
 
 // NewBoard returns a board that loads the areas on first use.
@@ -43,9 +43,9 @@ type Reading struct {
 
 	digest      displaypb.ID
 	from, until int64
-	areas       []*area         // by id, until shownTime after their ends
+	areas       []*area         // by id, until listedAfterEnd after their ends
 	inForce     int             // how many real areas are in force
-	near        map[string]bool // the counties and townships with an area in force
+	affected    map[string]bool // the counties and townships with an area in force
 }
 
 // Edition describes the stored national list.
@@ -82,16 +82,16 @@ const (
 	countyDigits   = 6
 )
 
-const checkEvery = 1000 // milliseconds
+const checkIntervalMillis = 1000 // milliseconds
 
 // recent is like Read, but never fails or waits for another goroutine's read: it then returns the last reading.
 // Requests for health codes use it.
 func (b *Board) recent(now int64) *Reading {
-	checked, changes := b.checked.Load(), b.core.Changes.Shared.Load()
-	due := changes != b.changes.Load() || max(now-checked, checked-now) >= checkEvery
+	checked, changes := b.checkedAt.Load(), b.core.Changes.Shared.Load()
+	due := changes != b.changes.Load() || max(now-checked, checked-now) >= checkIntervalMillis
 	if due && b.mu.TryLock() {
 		defer b.mu.Unlock()
-		b.checked.Store(now)
+		b.checkedAt.Store(now)
 		b.changes.Store(changes)
 		_, _ = b.reload(now) // after an error, the last reading stays in use
 	}
@@ -101,71 +101,71 @@ func (b *Board) recent(now int64) *Reading {
 // reload reloads the reading if the stored facts have changed or the reading's time span is over. The caller
 // holds mu.
 func (b *Board) reload(now int64) (*Reading, error) {
-	s := b.last.Load()
+	reading := b.last.Load()
 	err := b.core.ReadLocal(shard, func(r machine.Reader) {
-		if digestOf(r) != s.digest || now < s.from || now >= s.until {
-			s = read(r, now)
+		if digestOf(r) != reading.digest || now < reading.from || now >= reading.until {
+			reading = readAreas(r, now)
 		}
 	})
 	if err == nil {
-		b.last.Store(s)
+		b.last.Store(reading)
 	}
-	return s, err
+	return reading, err
 }
 
-// splitAt reports whether now has reached moment. It also narrows [s.from, s.until) to the side of moment that
+// splitAt reports whether now has reached moment. It also narrows [from, until) to the side of moment that
 // contains now, so that the reading is reloaded when the answer changes.
-func (s *Reading) splitAt(moment, now int64) bool {
+func (reading *Reading) splitAt(moment, now int64) bool {
 	if now >= moment {
-		s.from = max(s.from, moment)
+		reading.from = max(reading.from, moment)
 	} else {
-		s.until = min(s.until, moment)
+		reading.until = min(reading.until, moment)
 	}
 	return now >= moment
 }
 
-func read(r machine.Reader, now int64) *Reading {
-	s := &Reading{digest: digestOf(r), until: math.MaxInt64, near: map[string]bool{}}
+func readAreas(r machine.Reader, now int64) *Reading {
+	reading := &Reading{digest: digestOf(r), until: math.MaxInt64, affected: map[string]bool{}}
 	var own []displaypb.EditionPlace
-	for _, a := range scan(r, slices.Concat(areaPrefix, stamp(now-lengthMax-shownTime)), stored.After(areaPrefix)) {
-		if s.splitAt(a.end()+shownTime, now) {
+	for _, a := range scan(r, slices.Concat(areaPrefix, encodeTime(now-lengthMax-listedAfterEnd)), stored.After(areaPrefix)) {
+		if reading.splitAt(a.end()+listedAfterEnd, now) {
 			continue
 		}
-		s.areas = append(s.areas, a)
-		inForce := a.lifted == 0 && s.splitAt(a.From, now) && !s.splitAt(a.until, now)
+		reading.areas = append(reading.areas, a)
+		inForce := a.liftedAt == 0 && reading.splitAt(a.From, now) && !reading.splitAt(a.until, now)
 		if !inForce {
 			continue
 		}
-		s.near[a.Division[:countyDigits]], s.near[townshipOf(a.Division)] = true, true
+		reading.affected[a.Division[:countyDigits]], reading.affected[townshipOf(a.Division)] = true, true
 		if synthetic.IsDivision(a.Division) {
 			continue // Risks would take a drill's area for a zone that may lie in any real city
 		}
 		city := cmp.Or(divisionNames()[a.Division[:cityDigits]], a.Division[:cityDigits]+"00")
 		own = append(own, displaypb.EditionPlace{Province: a.Division[:provinceDigits] + "0000", City: city, Division: a.Division, Grade: a.grade, Count: 1})
 	}
-	s.inForce, s.Cities = len(own), citiesOf(s.readEdition(r, now), own)
-	return s
+	reading.inForce, reading.Cities = len(own), citiesOf(reading.readEdition(r, now), own)
+	return reading
 }
 
-// readEdition adds the national list to s, and returns its places. It returns nil if the list is absent or has
+// readEdition adds the national list to the reading, and returns its places. It returns nil if the list is absent or has
 // lapsed.
-func (s *Reading) readEdition(r machine.Reader, now int64) []displaypb.EditionPlace {
+func (reading *Reading) readEdition(r machine.Reader, now int64) []displaypb.EditionPlace {
 	f, _ := editionOf(r)
 	if f.Published == 0 {
 		return nil
 	}
-	s.Edition = &Edition{kinds.Time(f.Published), "fresh", areasIn(f)}
+	reading.Edition = &Edition{kinds.Time(f.Published), "fresh", areasIn(f)}
 	switch {
-	case s.splitAt(f.Published+editionLife, now):
-		s.Edition.State = "lapsed"
+	case reading.splitAt(f.Published+editionLife, now):
+		reading.Edition.State = "lapsed"
 		return nil
-	case s.splitAt(f.Published+editionFresh, now):
-		s.Edition.State = "old"
+	case reading.splitAt(f.Published+editionFresh, now):
+		reading.Edition.State = "old"
 	}
 	for _, p := range f.Places {
-		s.Places = append(s.Places, Place{p.Province, p.City, p.County, p.Grade, p.Count, p.Division, strings.FieldsFunc(p.Words, func(c rune) bool { return c == '\n' })})
+		reading.Places = append(reading.Places, Place{p.Province, p.City, p.County, p.Grade, p.Count, p.Division, strings.FieldsFunc(p.Words, func(c rune) bool { return c == '\n' })})
 		if p.Division != "" {
-			s.near[p.Division] = true
+			reading.affected[p.Division] = true
 		}
 	}
 	return f.Places
@@ -211,6 +211,6 @@ func countByCity(places []displaypb.EditionPlace) map[string]City {
 }
 
 // Has reports whether a county or township of the province has an area in force that names it.
-func (s *Reading) Has(division string) bool {
-	return len(division) >= countyDigits && s.near[townshipOf(division)]
+func (reading *Reading) Has(division string) bool {
+	return len(division) >= countyDigits && reading.affected[townshipOf(division)]
 }

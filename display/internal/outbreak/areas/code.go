@@ -9,14 +9,14 @@ import (
 // nearHome returns the person's home township if it has an area, or else their county if it has an area, or
 // else "".
 func (b *Board) nearHome(e *code.Evaluation) string {
-	s := b.recent(e.Input.Now)
-	if len(s.near) == 0 {
+	reading := b.recent(e.Input.Now)
+	if len(reading.affected) == 0 {
 		return ""
 	}
 	switch home := e.Home(b.core).Division; {
-	case s.Has(home):
+	case reading.Has(home):
 		return townshipOf(home)
-	case home != "" && s.Has(home[:countyDigits]):
+	case home != "" && reading.Has(home[:countyDigits]):
 		return home[:countyDigits]
 	}
 	return ""
@@ -28,10 +28,10 @@ func (b *Board) appendAnswer(out []byte, e *code.Evaluation, _ colour.Lang) []by
 	if near == "" {
 		return out
 	}
-	if after := e.Rules.AreaRefresh.Filled(); len(near) > countyDigits {
-		e.RefreshWithin(after.Township)
+	if intervals := e.Rules.AreaRefresh.Filled(); len(near) > countyDigits {
+		e.RefreshWithin(intervals.Township)
 	} else {
-		e.RefreshWithin(after.County)
+		e.RefreshWithin(intervals.County)
 	}
 	return jsonout.String(append(out, `,"areas_in":`...), near[:countyDigits])
 }

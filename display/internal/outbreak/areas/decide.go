@@ -15,7 +15,7 @@ import (
 	"qianma/internal/domain/synthetic"
 )
 
-type declaration struct {
+type declareInput struct {
 	office.Signers
 	Division string        `json:"division"`
 	Words    string        `json:"words"`
@@ -25,7 +25,7 @@ type declaration struct {
 	Until    web.Time      `json:"until"`
 }
 
-func (h handler) rowOf(req *office.Request, in *declaration) office.Row {
+func (h handler) rowOf(req *office.Request, in *declareInput) office.Row {
 	if err := in.Sign(req); err != nil {
 		return office.Refused(problem.From(err))
 	}
@@ -51,7 +51,7 @@ func (h handler) rowOf(req *office.Request, in *declaration) office.Row {
 }
 
 // declare is POST /v1/areas.
-func (h handler) declare(req *office.Request, in *declaration) error {
+func (h handler) declare(req *office.Request, in *declareInput) error {
 	row := h.rowOf(req, in)
 	req.Doubt = row.Doubt
 	return h.submitOne(req, row)
@@ -117,14 +117,14 @@ func (h handler) signAndFind(req *office.Request, in *Change) (a *area, err erro
 	return nil, h.Explain(codeUnknown)
 }
 
-type regrading struct {
+type regradeInput struct {
 	Change
 	Grade string   `json:"grade"`
 	Until web.Time `json:"until"`
 }
 
 // regrade is POST /v1/areas/{area}/regrade.
-func (h handler) regrade(req *office.Request, in *regrading) error {
+func (h handler) regrade(req *office.Request, in *regradeInput) error {
 	a, err := h.signAndFind(req, &in.Change)
 	if err != nil {
 		return err

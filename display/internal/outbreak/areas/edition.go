@@ -32,7 +32,7 @@ const (
 )
 
 var editionKind = kinds.Declare(kinds.Of[*displaypb.AreaEdition]{
-	Since: since, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
+	Since: rulesVersion, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
 	Judge: validateEdition, Fold: foldEdition, Summary: summarizeEdition,
 	Approval: &kinds.Approval[*displaypb.AreaEdition]{
 		Role:    access.Approver,
@@ -63,11 +63,11 @@ func compareEditions(a, b *displaypb.AreaEdition) int {
 }
 
 func foldEdition(c kinds.Change, f *displaypb.AreaEdition) {
-	current, old := editionOf(c.Tx)
+	current, currentID := editionOf(c.Tx)
 	id := displaypb.IDOf(c.Fact)
-	if cmp.Or(compareEditions(f, current), bytes.Compare(id[:], old[:])) > 0 {
+	if cmp.Or(compareEditions(f, current), bytes.Compare(id[:], currentID[:])) > 0 {
 		c.Tx.Set(editionKey, c.Fact)
-		toggleInDigest(c.Tx, old)
+		toggleInDigest(c.Tx, currentID)
 		toggleInDigest(c.Tx, id)
 	}
 }
@@ -96,7 +96,7 @@ func isInvalidPlace(p displaypb.EditionPlace) bool {
 
 func validateEdition(c *kinds.Command, f *displaypb.AreaEdition) (machine.Status, string) {
 	switch current, _ := editionOf(c); {
-	case !areNames(f.Operator, f.Approver):
+	case !areValidNames(f.Operator, f.Approver):
 		return machine.Rejected, rules.CodeText
 	case f.Published <= 0 || f.Published > c.Now+hour:
 		return machine.Rejected, codeEdition
@@ -112,7 +112,7 @@ func validateEdition(c *kinds.Command, f *displaypb.AreaEdition) (machine.Status
 	return machine.Accepted, ""
 }
 
-// summarizeEdition names every city, and has all the words that phones will show.
+// summarizeEdition lists every city, and every description that phones will show, for the approver.
 func summarizeEdition(f *displaypb.AreaEdition) kinds.Summary {
 	var cities, words []string
 	for _, c := range citiesOf(f.Places, nil) {
@@ -129,7 +129,7 @@ func summarizeEdition(f *displaypb.AreaEdition) kinds.Summary {
 	}
 }
 
-// Place is the areas of one grade that an edition has in a county.
+// Place holds the areas of one grade that a national list has in one county.
 type Place struct {
 	Province string   `json:"province"` // the province's code
 	City     string   `json:"city"`

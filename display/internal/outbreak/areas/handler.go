@@ -16,9 +16,9 @@ import (
 	"qianma/display/internal/service/listfile"
 )
 
-// FileReader converts an uploaded file to the JSON response of POST /v1/areas/file. set has defaults for the
-// fields that the file leaves empty, and set["columns"] has the "columns" part of the upload form.
-type FileReader func(file []byte, set map[string]string) ([]byte, error)
+// FileReader converts an uploaded file to the JSON response of POST /v1/areas/file. defaults has values for the
+// fields that the file leaves empty, and defaults["columns"] has the "columns" part of the upload form.
+type FileReader func(file []byte, defaults map[string]string) ([]byte, error)
 
 type handler struct {
 	*office.Office
@@ -75,26 +75,26 @@ func (h handler) readFile(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	set := map[string]string{}
+	defaults := map[string]string{}
 	for _, field := range []string{"division", "grade", "from", "until", "datum"} {
-		set[field] = r.URL.Query().Get(field)
+		defaults[field] = r.URL.Query().Get(field)
 	}
 	if len(columns) > 0 {
 		raw, _ := json.Marshal(columns) // they were read as JSON
-		set["columns"] = string(raw)
+		defaults["columns"] = string(raw)
 	}
-	answer, err := h.readExclusively(file, set)
+	answer, err := h.readExclusively(file, defaults)
 	if err == nil {
 		web.WriteRaw(w, http.StatusOK, answer)
 	}
 	return err
 }
 
-func (h handler) readExclusively(file []byte, set map[string]string) ([]byte, error) {
+func (h handler) readExclusively(file []byte, defaults map[string]string) ([]byte, error) {
 	select {
 	case h.fileSlot <- struct{}{}:
 		defer func() { <-h.fileSlot }()
-		return h.reader(file, set)
+		return h.reader(file, defaults)
 	default:
 		return nil, problem.New(problem.Overloaded, "another file is being read here", "send it again in a moment").After(time.Second)
 	}

@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	shard = 0
-	since = 7 // version of the rules
+	shard        = 0
+	rulesVersion = 7 // the first version of the rules with these kinds of fact
 
 	wordsMax = 1500 // characters
 )
@@ -26,9 +26,9 @@ const (
 	hour = int64(time.Hour / time.Millisecond)
 	day  = 24 * hour
 
-	lengthMax = 90 * day
-	aheadMax  = 7 * day
-	shownTime = 14 * day // how long an area is listed after its end
+	lengthMax      = 90 * day
+	aheadMax       = 7 * day
+	listedAfterEnd = 14 * day // how long an area is listed after its end
 )
 
 // The grades. Official notices call the rest of a county "low risk", which is not stored as an area.
@@ -53,14 +53,13 @@ const (
 	codeReversed = "ring_reversed"
 )
 
-// Kinds are the kinds of fact of this package.
 var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.AreaDeclared]{
-		Since: since, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
+		Since: rulesVersion, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
 		Judge: validateDeclaration,
 		Fold: func(c kinds.Change, f *displaypb.AreaDeclared) {
 			id := idOf(f)
-			c.Tx.Set(append(placePrefix(id), id[:stampSize]...), id[:])
+			c.Tx.Set(append(placePrefix(id), id[:timeSize]...), id[:])
 			fold(c, id, f)
 		},
 		Approval: &kinds.Approval[*displaypb.AreaDeclared]{
@@ -88,7 +87,7 @@ var Kinds = []*kinds.Kind{
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.AreaRegraded]{
-		Since: since, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
+		Since: rulesVersion, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
 		Judge: validateRegrade,
 		Fold:  func(c kinds.Change, f *displaypb.AreaRegraded) { fold(c, f.Area, f) },
 		Approval: &kinds.Approval[*displaypb.AreaRegraded]{
@@ -105,7 +104,7 @@ var Kinds = []*kinds.Kind{
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.AreaLifted]{
-		Since: since, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
+		Since: rulesVersion, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
 		Judge: validateLift,
 		Fold:  func(c kinds.Change, f *displaypb.AreaLifted) { fold(c, f.Area, f) },
 		Approval: &kinds.Approval[*displaypb.AreaLifted]{
@@ -137,9 +136,11 @@ func extentOf(f *displaypb.AreaDeclared) string {
 	return fmt.Sprintf("%.0f m², %.4f°N %.4f°E (WGS-84)", s.SquareMetres, middle.Lat, middle.Lon)
 }
 
-func isText(s string, most int) bool { return strings.TrimSpace(s) != "" && rules.Length(s) <= most }
+func isText(s string, maxLength int) bool {
+	return strings.TrimSpace(s) != "" && rules.Length(s) <= maxLength
+}
 
-func areNames(operator, approver string) bool {
+func areValidNames(operator, approver string) bool {
 	return isText(operator, rules.MaxText) && rules.Length(approver) <= rules.MaxText
 }
 
@@ -152,7 +153,7 @@ func isValidTerm(from, until, now int64) bool {
 func validateDeclaration(c *kinds.Command, f *displaypb.AreaDeclared) (machine.Status, string) {
 	id := idOf(f)
 	switch existing := find(c, id); {
-	case !areNames(f.Operator, f.Approver):
+	case !areValidNames(f.Operator, f.Approver):
 		return machine.Rejected, rules.CodeText
 	case !rules.IsDivision(f.Source):
 		return machine.Rejected, rules.CodeDivision
@@ -170,7 +171,7 @@ func validateDeclaration(c *kinds.Command, f *displaypb.AreaDeclared) (machine.S
 		return machine.Rejected, codeTimes
 	case existing != nil || overlaps(c, id, f.From, f.Until):
 		return machine.Rejected, codeExists
-	case revives(c, f):
+	case undoesLifting(c, f):
 		return machine.Rejected, codeEnded
 	}
 	return machine.Accepted, ""
@@ -178,7 +179,7 @@ func validateDeclaration(c *kinds.Command, f *displaypb.AreaDeclared) (machine.S
 
 func validateRegrade(c *kinds.Command, f *displaypb.AreaRegraded) (machine.Status, string) {
 	switch existing := find(c, f.Area); {
-	case !areNames(f.Operator, f.Approver) || !isText(f.Reason, rules.MaxSentence):
+	case !areValidNames(f.Operator, f.Approver) || !isText(f.Reason, rules.MaxSentence):
 		return machine.Rejected, rules.CodeText
 	case existing == nil:
 		return machine.Rejected, codeUnknown
@@ -200,11 +201,11 @@ func validateRegrade(c *kinds.Command, f *displaypb.AreaRegraded) (machine.Statu
 
 func validateLift(c *kinds.Command, f *displaypb.AreaLifted) (machine.Status, string) {
 	switch existing := find(c, f.Area); {
-	case !areNames(f.Operator, f.Approver) || !isText(f.Reason, rules.MaxSentence):
+	case !areValidNames(f.Operator, f.Approver) || !isText(f.Reason, rules.MaxSentence):
 		return machine.Rejected, rules.CodeText
 	case existing == nil:
 		return machine.Rejected, codeUnknown
-	case existing.lifted != 0:
+	case existing.liftedAt != 0:
 		return machine.Duplicate, ""
 	case existing.revision != f.Follows || existing.Source != f.Source:
 		return machine.Rejected, codeChanged

@@ -13,26 +13,26 @@ import (
 // no area. Other provinces are known only from a national list that has not lapsed. No province is known while
 // the replica's data is stale.
 func (b *Board) Risks() placespb.Risks {
-	s, err := b.Read()
+	reading, err := b.Read()
 	if err != nil {
 		return placespb.Risks{}
 	}
-	r, now, basis := placespb.Risks{Grades: map[string]string{}, Known: map[string]bool{}}, b.core.Now(), b.core.BasisOf(shard)
+	risks, now, basis := placespb.Risks{Grades: map[string]string{}, Known: map[string]bool{}}, b.core.Now(), b.core.BasisOf(shard)
 	if b.core.RuleSets.Active(now).Fresh(now, min(basis.AsOf, cmp.Or(basis.OthersAsOf, now))) {
 		for n := 11; n <= 65; n++ { // the codes of the mainland provinces, which the national list covers
 			province := strconv.Itoa(n)
-			r.Known[province] = strings.HasPrefix(b.core.Division, province) || s.Edition != nil && s.Edition.State != "lapsed"
+			risks.Known[province] = strings.HasPrefix(b.core.Division, province) || reading.Edition != nil && reading.Edition.State != "lapsed"
 		}
 	}
-	for _, c := range s.Cities {
+	for _, c := range reading.Cities {
 		switch city, _ := divisions.City(cmp.Or(c.Division, c.Name)); {
 		case !strings.HasPrefix(city.Code, c.Province[:provinceDigits]): // a zone, which may lie in any city
-			r.Known[c.Province[:provinceDigits]] = false
+			risks.Known[c.Province[:provinceDigits]] = false
 		case c.High > 0:
-			r.Grades[city.Code] = placespb.High
+			risks.Grades[city.Code] = placespb.High
 		default:
-			r.Grades[city.Code] = cmp.Or(r.Grades[city.Code], placespb.Medium)
+			risks.Grades[city.Code] = cmp.Or(risks.Grades[city.Code], placespb.Medium)
 		}
 	}
-	return r
+	return risks
 }

@@ -17,10 +17,10 @@ import (
 	"qianma/internal/domain/synthetic"
 )
 
-const pageAreas = 200
+const areasPerPage = 200
 
-// shown is an area as anybody sees it. It names no officer.
-type shown struct {
+// areaJSON is the public JSON form of an area. It names no officer.
+type areaJSON struct {
 	Area     string        `json:"area"`
 	Division string        `json:"division"`
 	Words    string        `json:"words"`
@@ -33,17 +33,17 @@ type shown struct {
 	Revision uint32        `json:"revision"`
 }
 
-func (a *area) shownAt(now int64) shown {
+func (a *area) shownAt(now int64) areaJSON {
 	state := "in_force"
 	switch {
-	case a.lifted != 0:
+	case a.liftedAt != 0:
 		state = "lifted"
 	case now >= a.until:
 		state = "ended"
 	case now < a.From:
 		state = "announced"
 	}
-	return shown{a.id.String(), a.Division, a.Words, shapeOf(a.AreaDeclared), a.grade, kinds.Time(a.From), kinds.Time(a.end()), state, a.Source, a.revision}
+	return areaJSON{a.id.String(), a.Division, a.Words, shapeOf(a.AreaDeclared), a.grade, kinds.Time(a.From), kinds.Time(a.end()), state, a.Source, a.revision}
 }
 
 // Head has the fields that GET /v1/areas and GET /v1/areas/cities share.
@@ -61,9 +61,9 @@ func (h handler) writeWithETag(w http.ResponseWriter, r *http.Request, body func
 	if err != nil {
 		return err
 	}
-	set := h.RuleSets.Active(now)
+	ruleSet := h.RuleSets.Active(now)
 	asOf := min(basis.AsOf, cmp.Or(basis.OthersAsOf, now))
-	head := Head{Edition: s.Edition, Stale: !set.Fresh(now, asOf), Refresh: set.AreaRefresh.Filled().Township}
+	head := Head{Edition: s.Edition, Stale: !ruleSet.Fresh(now, asOf), Refresh: ruleSet.AreaRefresh.Filled().Township}
 	tag := `"` + displaypb.IDOf(fmt.Append(nil, s.digest, s.until, head.Stale, head.Refresh, r.URL.RequestURI())).String() + `"`
 	w.Header().Set("Etag", tag)
 	w.Header().Set("Cache-Control", "no-cache")
@@ -92,9 +92,9 @@ func (h handler) showCities(w http.ResponseWriter, r *http.Request) error {
 
 type page struct {
 	Head
-	Areas    []shown `json:"areas"`
-	National []Place `json:"national"` // on the first page
-	Next     string  `json:"next,omitempty"`
+	Areas    []areaJSON `json:"areas"`
+	National []Place    `json:"national"` // on the first page
+	Next     string     `json:"next,omitempty"`
 }
 
 // showAreas is GET /v1/areas.
@@ -134,7 +134,7 @@ func (s *Reading) nationalIn(division string) (places []Place) {
 
 // areasPage returns a page of the areas that overlap a division, and the cursor for the next page.
 // It includes the areas that are over only if includeEnded is set.
-func (s *Reading) areasPage(division string, after displaypb.ID, includeEnded bool) (areas []shown, next string) {
+func (s *Reading) areasPage(division string, after displaypb.ID, includeEnded bool) (areas []areaJSON, next string) {
 	for _, a := range s.areas {
 		if synthetic.Hidden(a.Division, division) {
 			continue
@@ -146,8 +146,8 @@ func (s *Reading) areasPage(division string, after displaypb.ID, includeEnded bo
 		if !includeEnded && a.isOver(s.from) {
 			continue
 		}
-		if len(areas) == pageAreas {
-			return areas, areas[pageAreas-1].Area
+		if len(areas) == areasPerPage {
+			return areas, areas[areasPerPage-1].Area
 		}
 		areas = append(areas, a.shownAt(s.from))
 	}

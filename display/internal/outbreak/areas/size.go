@@ -53,7 +53,7 @@ func oneLine(s string) string {
 
 // checkExtent refuses a declaration whose description or shape is invalid or too large. It returns the parsed
 // shape, which is empty if the request has none.
-func (h handler) checkExtent(in *declaration) (s geo.Shape, bad *problem.Problem) {
+func (h handler) checkExtent(in *declareInput) (s geo.Shape, bad *problem.Problem) {
 	if rules.Length(in.Words) <= wordsMax && wholeCounty().MatchString(strings.ReplaceAll(in.Words, " ", "")) {
 		return s, h.Explain(codeTooLarge)
 	}
@@ -67,10 +67,10 @@ func (h handler) checkExtent(in *declaration) (s geo.Shape, bad *problem.Problem
 	if err != nil {
 		return s, problem.New(codeShape, err.Error(), h.Explain(codeShape).Fix)
 	}
-	switch middle := geo.Centre(s.Corners); {
-	case !middle.MayLieIn(in.Division):
+	switch centre := geo.Centre(s.Corners); {
+	case !centre.MayLieIn(in.Division):
 		return s, h.Explain(codeOutside)
-	case s.SquareMetres > squareMetresMax || slices.ContainsFunc(s.Corners, func(p geo.Point) bool { return p.Metres(middle) > radiusMax }):
+	case s.SquareMetres > squareMetresMax || slices.ContainsFunc(s.Corners, func(p geo.Point) bool { return p.Metres(centre) > radiusMax }):
 		return s, h.Explain(codeTooLarge)
 	}
 	return s, nil

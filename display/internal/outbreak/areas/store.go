@@ -29,23 +29,23 @@ var (
 	digestKey  = []byte{stored.SpaceArea, 'd'}
 )
 
-const stampSize = 6
+const timeSize = 6
 
-func stamp(at int64) []byte { return binary.BigEndian.AppendUint64(nil, uint64(at))[8-stampSize:] }
+func encodeTime(at int64) []byte { return binary.BigEndian.AppendUint64(nil, uint64(at))[8-timeSize:] }
 
-// idOf returns an area's id: the start time in the first stampSize bytes, then a hash of the place (division
+// idOf returns an area's id: the start time in the first timeSize bytes, then a hash of the place (division
 // and description). A repeated declaration therefore gets the same id, and a scan by id can skip old areas.
 func idOf(f *displaypb.AreaDeclared) displaypb.ID {
 	county := divisions.Code(f.Division).County()
 	division := county + strings.TrimRight(f.Division[len(county):], "0")
 	description := strings.Join(strings.Fields(width.Fold.String(f.Words)), "")
 	id := displaypb.IDOf([]byte(division + " " + description))
-	copy(id[:], stamp(f.From))
+	copy(id[:], encodeTime(f.From))
 	return id
 }
 
 func placePrefix(area displaypb.ID) []byte {
-	return slices.Concat([]byte{stored.SpaceArea, 'p'}, area[stampSize:])
+	return slices.Concat([]byte{stored.SpaceArea, 'p'}, area[timeSize:])
 }
 
 func digestOf(r machine.Reader) (digest displaypb.ID) {
@@ -76,7 +76,7 @@ type area struct {
 	revision uint32 // how many different declarations and regrades there are
 	grade    string
 	until    int64
-	lifted   int64 // when the area was lifted, or 0
+	liftedAt int64 // when the area was lifted, or 0
 
 	decisions []decision
 }
@@ -109,9 +109,9 @@ func (a *area) mergeDecisions() {
 	}
 }
 
-func (a *area) end() int64 { return min(a.until, cmp.Or(a.lifted, a.until)) }
+func (a *area) end() int64 { return min(a.until, cmp.Or(a.liftedAt, a.until)) }
 
-func (a *area) isOver(now int64) bool { return a.lifted != 0 || now >= a.until }
+func (a *area) isOver(now int64) bool { return a.liftedAt != 0 || now >= a.until }
 
 // isRepeatedBy reports whether a declaration repeats the area as it is now.
 func (a *area) isRepeatedBy(f *displaypb.AreaDeclared) bool {
@@ -140,7 +140,7 @@ func scan(r machine.Reader, start, end []byte) (all []*area) {
 		case *displaypb.AreaRegraded:
 			a.decisions = append(a.decisions, decision{f.Follows, f.Grade, f.Until})
 		case *displaypb.AreaLifted:
-			a.lifted = min(f.At, cmp.Or(a.lifted, f.At))
+			a.liftedAt = min(f.At, cmp.Or(a.liftedAt, f.At))
 		}
 		return true
 	})
@@ -171,7 +171,7 @@ func find(r machine.Reader, id displaypb.ID) *area {
 // [from, until).
 func othersAtPlace(r machine.Reader, id displaypb.ID, from, until int64) (all []*area) {
 	var others []displaypb.ID
-	r.Scan(append(placePrefix(id), stamp(from-lengthMax)...), append(placePrefix(id), stamp(until)...), func(_, other []byte) bool {
+	r.Scan(append(placePrefix(id), encodeTime(from-lengthMax)...), append(placePrefix(id), encodeTime(until)...), func(_, other []byte) bool {
 		others = append(others, displaypb.ID(other))
 		return true
 	})
@@ -185,15 +185,15 @@ func othersAtPlace(r machine.Reader, id displaypb.ID, from, until int64) (all []
 
 // overlaps reports whether the place has another area in [from, until) that is not lifted.
 func overlaps(r machine.Reader, id displaypb.ID, from, until int64) bool {
-	return slices.ContainsFunc(othersAtPlace(r, id, from, until), func(a *area) bool { return a.lifted == 0 })
+	return slices.ContainsFunc(othersAtPlace(r, id, from, until), func(a *area) bool { return a.liftedAt == 0 })
 }
 
-// revives reports whether a declaration would undo a lifting at the same place: it was proposed before the
+// undoesLifting reports whether a declaration would undo a lifting at the same place: it was proposed before the
 // lifting, or it begins before an area that was lifted while in force.
-func revives(r machine.Reader, f *displaypb.AreaDeclared) bool {
+func undoesLifting(r machine.Reader, f *displaypb.AreaDeclared) bool {
 	return slices.ContainsFunc(othersAtPlace(r, idOf(f), f.From, f.Until), func(a *area) bool {
-		proposedBeforeLifting := f.At < a.lifted
-		beginsBeforeLiftedArea := f.From < a.From && a.From <= a.lifted
+		proposedBeforeLifting := f.At < a.liftedAt
+		beginsBeforeLiftedArea := f.From < a.From && a.From <= a.liftedAt
 		return proposedBeforeLifting || beginsBeforeLiftedArea
 	})
 }

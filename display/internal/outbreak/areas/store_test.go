@@ -37,7 +37,7 @@ func TestOrderAndRepeatsDoNotMatter(t *testing.T) {
 			raw := displaypb.Append(nil, facts[i])
 			Kinds[facts[i].Kind()-displaypb.KindAreaDeclared].Apply(kinds.Change{Tx: held, ID: displaypb.IDOf(raw), Fact: raw}, facts[i])
 		}
-		s := read(held, 201*day)
+		s := readAreas(held, 201*day)
 		if digests[s.digest] = true; len(digests) != 1 || len(s.areas) != 1 || s.areas[0].grade != high || s.areas[0].until != 205*day || len(s.Cities) != 2 {
 			t.Fatalf("%+v", s)
 		}

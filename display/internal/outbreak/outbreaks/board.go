@@ -18,8 +18,8 @@ type Reading struct {
 	Outbreaks []*Outbreak
 	Period    Period
 
-	open   []*Outbreak // the outbreaks that no decision has ended
-	digest displaypb.ID
+	notEnded []*Outbreak // the outbreaks that no decision has ended
+	digest   displaypb.ID
 }
 
 // Board caches the replica's Reading in memory. It is safe for concurrent use.
@@ -45,7 +45,7 @@ func (b *Board) In(reader machine.Reader) *Reading {
 	}
 	r := &Reading{Diseases: readDiseases(reader), Outbreaks: readOutbreaks(reader), digest: digest}
 	r.Period = periodOf(r.Outbreaks)
-	r.open = slices.DeleteFunc(slices.Clone(r.Outbreaks), func(o *Outbreak) bool { return o.Ended })
+	r.notEnded = slices.DeleteFunc(slices.Clone(r.Outbreaks), func(o *Outbreak) bool { return o.Ended })
 	if fallible, ok := reader.(interface{ Err() error }); !ok || fallible.Err() == nil {
 		b.last.Store(r)
 	}
@@ -86,7 +86,7 @@ func (b *Board) Newest(ctx context.Context) (r *Reading, err error) {
 
 // Any reports whether match returns true for any outbreak in force.
 func (r *Reading) Any(now int64, match func(*Outbreak) bool) bool {
-	for _, o := range r.open {
+	for _, o := range r.notEnded {
 		if o.InForce(now) && match(o) {
 			return true
 		}
@@ -96,7 +96,7 @@ func (r *Reading) Any(now int64, match func(*Outbreak) bool) bool {
 
 // InForce returns the outbreaks that are in force.
 func (r *Reading) InForce(now int64) []*Outbreak {
-	return slices.DeleteFunc(slices.Clone(r.open), func(o *Outbreak) bool { return !o.InForce(now) })
+	return slices.DeleteFunc(slices.Clone(r.notEnded), func(o *Outbreak) bool { return !o.InForce(now) })
 }
 
 // CovidEverywhere reports whether COVID-19 is declared for the whole province.
@@ -118,8 +118,8 @@ func (b *Board) HasOther(now int64) bool {
 // Reach returns the longest disease.File.Reach, in milliseconds, among the diseases with an outbreak in force.
 func (b *Board) Reach(now int64) (term int64) {
 	r := b.Recent(now)
-	for i := 0; r != nil && i < len(r.open); i++ {
-		if d := r.Diseases.Find(r.open[i].Disease); r.open[i].InForce(now) && d != nil && d.File != nil {
+	for i := 0; r != nil && i < len(r.notEnded); i++ {
+		if d := r.Diseases.Find(r.notEnded[i].Disease); r.notEnded[i].InForce(now) && d != nil && d.File != nil {
 			term = max(term, d.File.Reach())
 		}
 	}

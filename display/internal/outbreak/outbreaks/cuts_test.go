@@ -27,7 +27,7 @@ func bounds(history []made, at int64) (must, may bool) {
 		}
 		met, known := false, false
 		for _, end := range history {
-			if end.Act == ended && end.At <= at {
+			if end.Act == actEnded && end.At <= at {
 				met, known = met || end.At > f.began, known || f.At == 0 || slices.Contains(end.knew, f.OutbreakDecided)
 			}
 		}
@@ -70,14 +70,14 @@ func TestDecisionsMeetAfterCuts(t *testing.T) {
 				now += 1 + r.Int64N(6)
 				side := r.IntN(2)
 				_, last := tell(sides[side])
-				f := &displaypb.OutbreakDecided{Act: renewed, Follows: uint32(len(sides[side])), At: now, Until: now + 1 + r.Int64N(20), Source: "520000"}
+				f := &displaypb.OutbreakDecided{Act: actRenewed, Follows: uint32(len(sides[side])), At: now, Until: now + 1 + r.Int64N(20), Source: "520000"}
 				began := last.From
 				if !last.InForce(now) {
-					f.Act, began = declared, now
+					f.Act, began = actDeclared, now
 				} else if f.Until <= last.Until {
-					f.Act, f.Until = ended, 0
+					f.Act, f.Until = actEnded, 0
 				}
-				if f.Act != declared {
+				if f.Act != actDeclared {
 					f.DeclaredAt = last.declaredAt()
 				}
 				history, all = append(history, made{f, sides[side], began}), append(all, f)
@@ -106,11 +106,11 @@ func TestDecisionsMeetAfterCuts(t *testing.T) {
 }
 
 func TestAnEndingNamesItsOutbreak(t *testing.T) {
-	end := &displaypb.OutbreakDecided{Act: ended, Follows: 3, At: 60, DeclaredAt: 10}
+	end := &displaypb.OutbreakDecided{Act: actEnded, Follows: 3, At: 60, DeclaredAt: 10}
 	held := replayDecisions("measles", "520103", []*displaypb.OutbreakDecided{
-		{Act: declared, At: 10, Until: 100},
-		{Act: ended, Follows: 1, At: 20, DeclaredAt: 10}, {Act: declared, Follows: 2, At: 30, Until: 200},
-		{Act: renewed, Follows: 1, At: 40, Until: 110, DeclaredAt: 10}, {Act: renewed, Follows: 2, At: 50, Until: 120, DeclaredAt: 10}, end, // behind a cut
+		{Act: actDeclared, At: 10, Until: 100},
+		{Act: actEnded, Follows: 1, At: 20, DeclaredAt: 10}, {Act: actDeclared, Follows: 2, At: 30, Until: 200},
+		{Act: actRenewed, Follows: 1, At: 40, Until: 110, DeclaredAt: 10}, {Act: actRenewed, Follows: 2, At: 50, Until: 120, DeclaredAt: 10}, end, // behind a cut
 	})
 	if len(held) != 2 || held[0].Until != 20 || !held[1].InForce(199) {
 		t.Errorf("%d outbreaks, and the last is %+v", len(held), held[len(held)-1])

@@ -27,7 +27,6 @@ type handler struct {
 	drafts Drafts
 }
 
-// Part returns the routes.
 func Part(o *office.Office, drafts Drafts) core.Part {
 	b := drafts.Board
 	h, officer := handler{o, b, drafts}, access.Only(access.Officer).Within(access.ScopeDivision)
@@ -45,9 +44,9 @@ func Part(o *office.Office, drafts Drafts) core.Part {
 		},
 		Routes: []web.Route{
 			{Pattern: "POST /v1/diseases", Class: web.Normal, Access: access.Only(access.Operator).Within(access.ScopeDivision), Handler: office.Write(o, h.publish)},
-			{Pattern: "POST /v1/outbreaks", Class: web.Normal, Access: officer, Handler: office.Write(o, h.decide(declared))},
-			{Pattern: "POST /v1/outbreaks/renewals", Class: web.Normal, Access: officer, Handler: office.Write(o, h.decide(renewed))},
-			{Pattern: "POST /v1/outbreaks/endings", Class: web.Normal, Access: officer, Handler: office.Write(o, h.decide(ended))},
+			{Pattern: "POST /v1/outbreaks", Class: web.Normal, Access: officer, Handler: office.Write(o, h.decide(actDeclared))},
+			{Pattern: "POST /v1/outbreaks/renewals", Class: web.Normal, Access: officer, Handler: office.Write(o, h.decide(actRenewed))},
+			{Pattern: "POST /v1/outbreaks/endings", Class: web.Normal, Access: officer, Handler: office.Write(o, h.decide(actEnded))},
 		},
 		Metrics: []prometheus.Collector{
 			prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "qianma_display_outbreaks", Help: "Outbreaks in force now, those of COVID-19 too."}, inForce),
@@ -116,7 +115,7 @@ func (h handler) submit(req *office.Request, f displaypb.Body) error {
 	return req.SubmitOne(rows[0])
 }
 
-type decision struct {
+type decisionInput struct {
 	office.Signers
 	Disease  string   `json:"disease"`
 	Division string   `json:"division"`
@@ -128,8 +127,8 @@ var errOtherDivision = problem.New(CodeNone, "the outbreak of this division has 
 	"qianma outbreak list shows its division; name that one to end it")
 
 // decide returns the handler that declares, renews or ends an outbreak, according to act.
-func (h handler) decide(act string) func(*office.Request, *decision) error {
-	return func(req *office.Request, in *decision) error {
+func (h handler) decide(act string) func(*office.Request, *decisionInput) error {
+	return func(req *office.Request, in *decisionInput) error {
 		if err := in.Sign(req); err != nil {
 			return err
 		}
@@ -141,7 +140,7 @@ func (h handler) decide(act string) func(*office.Request, *decision) error {
 		if err := h.checkRequest(req, f); err != nil {
 			return err
 		}
-		if err := h.followEarlier(req, f); err != nil {
+		if err := h.linkToEarlier(req, f); err != nil {
 			return err
 		}
 		return h.submit(req, f)
@@ -153,7 +152,7 @@ func (h handler) checkRequest(req *office.Request, f *displaypb.OutbreakDecided)
 	switch {
 	case !rules.IsDivision(f.Division), h.Division != "" && f.Division[:2] != h.Division[:2]:
 		return h.Explain(codeTerritory)
-	case f.Act == ended && f.Until != 0:
+	case f.Act == actEnded && f.Until != 0:
 		return rest.Invalid("an outbreak ends when that is approved, and at no stated time", "leave until out")
 	case h.IsUnknown(shard):
 		return errCatchingUp
@@ -161,28 +160,28 @@ func (h handler) checkRequest(req *office.Request, f *displaypb.OutbreakDecided)
 	if bad := req.Visit.Over(f.Division); bad != nil {
 		return bad
 	}
-	if bad := req.Recipient(f.Division); bad != nil && f.Act == declared {
+	if bad := req.Recipient(f.Division); bad != nil && f.Act == actDeclared {
 		return bad
 	}
 	return nil
 }
 
-// followEarlier sets f.Follows and f.DeclaredAt from the stored decisions about f's disease and division.
-func (h handler) followEarlier(req *office.Request, f *displaypb.OutbreakDecided) error {
+// linkToEarlier sets f.Follows and f.DeclaredAt from the stored decisions about f's disease and division.
+func (h handler) linkToEarlier(req *office.Request, f *displaypb.OutbreakDecided) error {
 	var last *Outbreak
-	var touched bool
+	var coveredByOutbreak bool
 	err := h.ReadNewest(req.Context, shard, func(v machine.View) {
-		touched = Touches(v, f.Disease, f.Division, req.At)
+		coveredByOutbreak = Touches(v, f.Disease, f.Division, req.At)
 		last, f.Follows = lastOf(v, f.Disease, f.Division)
 	})
 	if err != nil {
 		return err
 	}
-	if f.Act != declared && last != nil {
+	if f.Act != actDeclared && last != nil {
 		f.DeclaredAt = last.declaredAt()
 	}
 	alreadyEnded := last != nil && last.Ended
-	if f.Act == ended && alreadyEnded && touched { // "duplicate" would suggest that no outbreak covers the division
+	if f.Act == actEnded && alreadyEnded && coveredByOutbreak { // "duplicate" would suggest that no outbreak covers the division
 		return errOtherDivision
 	}
 	return nil

@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	shard = 0
-	since = 7 // version of the rules
+	shard        = 0
+	rulesVersion = 7 // the first version of the rules with these kinds of fact
 
 	lengthMax   = 90 * retention.Day
 	diseasesMax = 64
@@ -23,12 +23,11 @@ const (
 
 // The acts of a decision.
 const (
-	declared = "declared"
-	renewed  = "renewed"
-	ended    = "ended"
+	actDeclared = "declared"
+	actRenewed  = "renewed"
+	actEnded    = "ended"
 )
 
-// Codes of refusals.
 const (
 	CodeDiseaseUnknown = "disease_unknown"
 	CodeNone           = "no_outbreak"
@@ -41,10 +40,9 @@ const (
 	codeChanged        = "outbreak_changed"
 )
 
-// Kinds are the kinds of fact of this package.
 var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.DiseasePublished]{
-		Since: since, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
+		Since: rulesVersion, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
 		Judge: validateEdition,
 		Fold:  func(c kinds.Change, f *displaypb.DiseasePublished) { fold(c, editionPrefix(f.Disease)) },
 		Approval: &kinds.Approval[*displaypb.DiseasePublished]{
@@ -61,7 +59,7 @@ var Kinds = []*kinds.Kind{
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.OutbreakDecided]{
-		Since: since, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
+		Since: rulesVersion, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
 		Judge: validateDecision,
 		Fold:  func(c kinds.Change, f *displaypb.OutbreakDecided) { fold(c, decisionPrefix(f.Disease, f.Division)) },
 		Approval: &kinds.Approval[*displaypb.OutbreakDecided]{
@@ -70,7 +68,7 @@ var Kinds = []*kinds.Kind{
 			Offices: officesOf,
 		},
 		Summary: func(f *displaypb.OutbreakDecided) kinds.Summary {
-			kind := map[string]string{declared: "outbreak", renewed: "outbreak_renewal", ended: "outbreak_end"}[f.Act]
+			kind := map[string]string{actDeclared: "outbreak", actRenewed: "outbreak_renewal", actEnded: "outbreak_end"}[f.Act]
 			return kinds.Summary{Kind: kind, Disease: f.Disease, Scope: f.Division, Reason: f.Reason, Source: f.Source, Until: kinds.Time(f.Until)}
 		},
 		Refusals: []machine.Refusal{
@@ -87,13 +85,13 @@ var Kinds = []*kinds.Kind{
 // officesOf returns the offices responsible for a decision. A renewal or an end also needs the office of the
 // previous decision, so that no office overrides a higher office.
 func officesOf(lookup kinds.Lookup, f *displaypb.OutbreakDecided) []string {
-	if last, _ := lastOf(lookup.Reader(displaypb.Person{}), f.Disease, f.Division); last != nil && f.Act != declared && last.Source != "" {
+	if last, _ := lastOf(lookup.Reader(displaypb.Person{}), f.Disease, f.Division); last != nil && f.Act != actDeclared && last.Source != "" {
 		return []string{f.Source, last.Source}
 	}
 	return []string{f.Source}
 }
 
-func areNames(operator, approver string) bool {
+func areValidNames(operator, approver string) bool {
 	return !signer.Blank(operator) && max(rules.Length(operator), rules.Length(approver)) <= rules.MaxText
 }
 
@@ -102,7 +100,7 @@ func validateEdition(c *kinds.Command, f *displaypb.DiseasePublished) (machine.S
 	file, faults := disease.Parse(f.Document, published.Files())
 	old := published.Find(f.Disease)
 	switch {
-	case !areNames(f.Operator, f.Approver):
+	case !areValidNames(f.Operator, f.Approver):
 		return machine.Rejected, rules.CodeText
 	case len(faults) > 0 || file.ID != f.Disease:
 		return machine.Rejected, codeInvalid
@@ -119,9 +117,9 @@ func validateEdition(c *kinds.Command, f *displaypb.DiseasePublished) (machine.S
 // checkDecision validates the fields of a decision, without regard to earlier decisions. It returns an error code, or "".
 func checkDecision(c *kinds.Command, f *displaypb.OutbreakDecided) string {
 	switch {
-	case !areNames(f.Operator, f.Approver) || signer.Blank(f.Reason) || rules.Length(f.Reason) > rules.MaxSentence:
+	case !areValidNames(f.Operator, f.Approver) || signer.Blank(f.Reason) || rules.Length(f.Reason) > rules.MaxSentence:
 		return rules.CodeText
-	case f.Act != declared && f.Act != renewed && f.Act != ended:
+	case f.Act != actDeclared && f.Act != actRenewed && f.Act != actEnded:
 		return rules.CodeMalformed
 	case f.Disease != disease.Covid && len(factsUnder[*displaypb.DiseasePublished](c, editionPrefix(f.Disease))) == 0:
 		return CodeDiseaseUnknown
@@ -142,7 +140,7 @@ func validateDecision(c *kinds.Command, f *displaypb.OutbreakDecided) (machine.S
 	sameEnd := inForce && last.Until == f.Until
 
 	var repeats bool
-	if f.Act == ended {
+	if f.Act == actEnded {
 		repeats = last != nil && last.Ended
 	} else {
 		// The same end from a higher office is no repeat: the lower office can then no longer end the outbreak.
@@ -154,13 +152,13 @@ func validateDecision(c *kinds.Command, f *displaypb.OutbreakDecided) (machine.S
 		return machine.Duplicate, ""
 	case f.Follows != decisions:
 		return machine.Rejected, codeChanged
-	case f.Act == declared && inForce && !sameEnd:
+	case f.Act == actDeclared && inForce && !sameEnd:
 		return machine.Rejected, codeExists
-	case f.Act != declared && !inForce:
+	case f.Act != actDeclared && !inForce:
 		return machine.Rejected, CodeNone
-	case f.Act != ended && !validEnd:
+	case f.Act != actEnded && !validEnd:
 		return machine.Rejected, codeTimes
-	case f.Act == renewed && f.Until < last.Until:
+	case f.Act == actRenewed && f.Until < last.Until:
 		return machine.Rejected, codeTimes
 	}
 	return machine.Accepted, ""

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Period is the last stretch of time throughout which some outbreak is in force. After it, visits, trips and the exchange stop.
+// Period is the last unbroken time in which any outbreak is in force. After it, visits, trips and the exchange stop.
 type Period struct {
 	From, Until int64
 	// Revision grows with every decision, whatever the carriers' clocks said. It is 0 before the first.

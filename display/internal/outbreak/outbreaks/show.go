@@ -71,19 +71,19 @@ func (h handler) showDiseases(w http.ResponseWriter, _ *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, map[string]any{"diseases": all, "stale": stale})
 }
 
-// shownOutbreak is an outbreak as anybody sees it. It names offices, and no officer.
-type shownOutbreak struct {
-	Disease   string          `json:"disease"`
-	Name      colour.Text     `json:"name"`
-	Division  string          `json:"division"`
-	Place     string          `json:"place,omitempty"` // the division's name
-	State     string          `json:"state"`
-	From      kinds.Time      `json:"from,omitzero"`
-	Until     kinds.Time      `json:"until,omitzero"`
-	Decisions []shownDecision `json:"decisions"`
+// outbreakJSON is the public JSON form of an outbreak. It names offices, but no officer.
+type outbreakJSON struct {
+	Disease   string         `json:"disease"`
+	Name      colour.Text    `json:"name"`
+	Division  string         `json:"division"`
+	Place     string         `json:"place,omitempty"` // the division's name
+	State     string         `json:"state"`
+	From      kinds.Time     `json:"from,omitzero"`
+	Until     kinds.Time     `json:"until,omitzero"`
+	Decisions []decisionJSON `json:"decisions"`
 }
 
-type shownDecision struct {
+type decisionJSON struct {
 	Act    string     `json:"act"`
 	At     kinds.Time `json:"at"`
 	Until  kinds.Time `json:"until,omitzero"`
@@ -91,20 +91,20 @@ type shownDecision struct {
 	Reason string     `json:"reason"`
 }
 
-type shownOutbreaks struct {
-	Outbreaks []shownOutbreak `json:"outbreaks"`
-	Stale     bool            `json:"stale"`
+type outbreaksResponse struct {
+	Outbreaks []outbreakJSON `json:"outbreaks"`
+	Stale     bool           `json:"stale"`
 }
 
 // outbreaks lists the outbreaks in force, followed by past outbreaks. Each group is sorted newest first.
-func (h handler) outbreaks() (out shownOutbreaks, err error) {
+func (h handler) outbreaks() (out outbreaksResponse, err error) {
 	reading, stale, err := h.board.readLocal()
 	out.Stale = stale
 	if err != nil {
 		return out, err
 	}
 	for _, o := range reading.Outbreaks {
-		entry := shownOutbreak{o.Disease, reading.NameOf(o.Disease), cmp.Or(o.Division, h.Division), placeName(o.Division), "in_force", kinds.Time(o.From), kinds.Time(o.Until), []shownDecision{}}
+		entry := outbreakJSON{o.Disease, reading.NameOf(o.Disease), cmp.Or(o.Division, h.Division), placeName(o.Division), "in_force", kinds.Time(o.From), kinds.Time(o.Until), []decisionJSON{}}
 		switch {
 		case o.Ended:
 			entry.State = "ended"
@@ -114,12 +114,12 @@ func (h handler) outbreaks() (out shownOutbreaks, err error) {
 			entry.Until = 0
 		}
 		for _, f := range o.decisions {
-			entry.Decisions = append(entry.Decisions, shownDecision{f.Act, kinds.Time(f.At), kinds.Time(f.Until), f.Source, f.Reason})
+			entry.Decisions = append(entry.Decisions, decisionJSON{f.Act, kinds.Time(f.At), kinds.Time(f.Until), f.Source, f.Reason})
 		}
 		out.Outbreaks = append(out.Outbreaks, entry)
 	}
 	rank := map[string]int{"in_force": -1}
-	slices.SortStableFunc(out.Outbreaks, func(a, b shownOutbreak) int { return cmp.Or(rank[a.State]-rank[b.State], cmp.Compare(b.From, a.From)) })
+	slices.SortStableFunc(out.Outbreaks, func(a, b outbreakJSON) int { return cmp.Or(rank[a.State]-rank[b.State], cmp.Compare(b.From, a.From)) })
 	return out, nil
 }
 
@@ -146,7 +146,7 @@ var pageText string
 var page = template.Must(template.New("outbreaks").Funcs(template.FuncMap{
 	"civil": func(t kinds.Time) string { return time.UnixMilli(int64(t)).In(moment.Zone).Format("2006-01-02 15:04") },
 	"word": func(code string) string {
-		return map[string]string{"in_force": "生效中 in force", "lapsed": "已到期 lapsed", ended: "已终止 ended", declared: "宣布 declared", renewed: "延期 renewed"}[code]
+		return map[string]string{"in_force": "生效中 in force", "lapsed": "已到期 lapsed", actEnded: "已终止 ended", actDeclared: "宣布 declared", actRenewed: "延期 renewed"}[code]
 	},
 }).Parse(pageText))
 
@@ -184,7 +184,7 @@ func spansOf(all []*Outbreak) map[string][]span {
 		entry := span{o.id(o.From), o.From, o.Until, periodOf(series[[2]string{o.Disease, o.Division}]).Revision}
 		spans[o.Disease] = append(spans[o.Disease], entry)
 		for _, f := range o.decisions { // if both carriers declared it during a partition, nucleic may know either id
-			if f.Act == declared && f.At != o.From {
+			if f.Act == actDeclared && f.At != o.From {
 				entry.ID, entry.From = o.id(f.At), min(f.At, o.Until)
 				spans[o.Disease] = append(spans[o.Disease], entry)
 			}

@@ -171,7 +171,7 @@ type Outbreak struct {
 	Disease     string
 	Division    string // "": the province
 	From, Until int64
-	FirstFrom   int64  // the start of its series in this division: see grace
+	FirstFrom   int64  // the start of its series in this division: see seriesGap
 	Ended       bool   // by a decision
 	Source      string // the highest office that has declared or renewed the outbreak, or ""
 
@@ -196,20 +196,20 @@ func (o *Outbreak) id(declaredAt int64) string {
 // sortDecisions orders decisions by time. A decision's Follows counts the decisions that its carrier knew,
 // and at least that many come before it, regardless of clocks.
 func sortDecisions(decisions []*displaypb.OutbreakDecided) {
-	rank := map[string]int{declared: 0, renewed: 1, ended: 2}
+	rank := map[string]int{actDeclared: 0, actRenewed: 1, actEnded: 2}
 	slices.SortStableFunc(decisions, func(a, b *displaypb.OutbreakDecided) int {
 		return cmp.Or(cmp.Compare(a.Follows, b.Follows), cmp.Compare(rank[a.Act], rank[b.Act]), cmp.Compare(a.At, b.At))
 	})
 	// Fill each position i with the earliest remaining decision that knew at most i others.
 	for i := range decisions {
-		first := i
+		earliest := i
 		for j := i + 1; j < len(decisions) && int(decisions[j].Follows) <= i; j++ {
-			if decisions[j].At < decisions[first].At {
-				first = j
+			if decisions[j].At < decisions[earliest].At {
+				earliest = j
 			}
 		}
-		f := decisions[first]
-		copy(decisions[i+1:], decisions[i:first])
+		f := decisions[earliest]
+		copy(decisions[i+1:], decisions[i:earliest])
 		decisions[i] = f
 	}
 }
@@ -219,7 +219,7 @@ func sortDecisions(decisions []*displaypb.OutbreakDecided) {
 // stated".
 func (o *Outbreak) declaredAt() int64 {
 	for _, f := range slices.Backward(o.decisions) {
-		if f.Act == declared {
+		if f.Act == actDeclared {
 			return f.At
 		}
 	}
@@ -230,12 +230,12 @@ func (o *Outbreak) declaredAt() int64 {
 // that f can have known and that matches f.DeclaredAt, if set. If no declaration matches, it returns the oldest
 // outbreak.
 func targetOf(f *displaypb.OutbreakDecided, all []*Outbreak) *Outbreak {
-	knew := func(d *displaypb.OutbreakDecided) bool {
+	isKnownDeclaration := func(d *displaypb.OutbreakDecided) bool {
 		named := f.DeclaredAt == 0 || f.DeclaredAt == d.At
-		return d.Act == declared && d.Follows < f.Follows && named
+		return d.Act == actDeclared && d.Follows < f.Follows && named
 	}
 	for _, o := range slices.Backward(all) {
-		if slices.ContainsFunc(o.decisions, knew) {
+		if slices.ContainsFunc(o.decisions, isKnownDeclaration) {
 			return o
 		}
 	}
@@ -252,15 +252,15 @@ func replayDecisions(id, division string, decisions []*displaypb.OutbreakDecided
 		all = append(all, o)
 	}
 	for i, f := range decisions {
-		if f.Act == declared && !o.InForce(f.At) {
+		if f.Act == actDeclared && !o.InForce(f.At) {
 			o = &Outbreak{Disease: id, Division: placeOf(division), From: f.At, FirstFrom: f.At}
-			if n := len(all); n > 0 && f.At-grace <= all[n-1].Until {
+			if n := len(all); n > 0 && f.At-seriesGap <= all[n-1].Until {
 				o.FirstFrom = min(f.At, all[n-1].FirstFrom)
 			}
 			all = append(all, o)
 		}
 		target := o
-		if f.Act != declared && len(all) > 0 {
+		if f.Act != actDeclared && len(all) > 0 {
 			target = targetOf(f, all)
 		}
 		concurrent := int(f.Follows) < i
@@ -273,10 +273,10 @@ func replayDecisions(id, division string, decisions []*displaypb.OutbreakDecided
 func (o *Outbreak) apply(f *displaypb.OutbreakDecided, concurrent bool) {
 	o.decisions = append(o.decisions, f)
 	switch {
-	case f.Act == ended:
+	case f.Act == actEnded:
 		o.Until = max(o.From, min(o.Until, f.At))
 		o.Ended = true
-	case f.Act == renewed && concurrent && !o.InForce(f.At):
+	case f.Act == actRenewed && concurrent && !o.InForce(f.At):
 	// A renewal during a partition does not revive an outbreak.
 	case !o.Ended:
 		o.Until = max(o.Until, f.Until)

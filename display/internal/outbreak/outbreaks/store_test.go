@@ -15,18 +15,18 @@ func TestAnEndingSparesALaterDeclarationBehindACut(t *testing.T) {
 		decisions facts
 		until     int64 // of the outbreak in force; 0: there is none
 	}{
-		"declared after it":           {facts{fact(ended, 1, 20, 0), fact(declared, 0, 30, 200)}, 200},
-		"renewed before it":           {facts{fact(renewed, 1, 15, 300), fact(ended, 2, 20, 0), fact(declared, 0, 30, 200)}, 200},
-		"ended on both sides":         {facts{fact(renewed, 1, 15, 300), fact(ended, 2, 20, 0), fact(ended, 1, 21, 0), fact(declared, 2, 30, 200)}, 200},
-		"the first ended again":       {facts{fact(ended, 1, 20, 0), fact(declared, 2, 30, 200), fact(ended, 1, 40, 0)}, 200},
-		"the first renewed and ended": {facts{fact(ended, 1, 20, 0), fact(declared, 2, 30, 200), fact(renewed, 1, 35, 300), fact(ended, 2, 40, 0)}, 200},
-		"the first renewed twice":     {facts{fact(ended, 1, 20, 0), fact(declared, 2, 30, 200), fact(renewed, 1, 35, 300), fact(renewed, 2, 40, 400)}, 200},
-		"declared before it":          {facts{fact(ended, 1, 20, 0), fact(declared, 0, 15, 200)}, 0},
-		"renewed after it":            {facts{fact(ended, 1, 20, 0), fact(renewed, 1, 30, 200)}, 0},
-		"ended anew, a slow clock":    {facts{fact(ended, 1, 20, 0), fact(declared, 0, 30, 200), fact(ended, 3, 29, 0)}, 0},
+		"declared after it":           {facts{fact(actEnded, 1, 20, 0), fact(actDeclared, 0, 30, 200)}, 200},
+		"renewed before it":           {facts{fact(actRenewed, 1, 15, 300), fact(actEnded, 2, 20, 0), fact(actDeclared, 0, 30, 200)}, 200},
+		"ended on both sides":         {facts{fact(actRenewed, 1, 15, 300), fact(actEnded, 2, 20, 0), fact(actEnded, 1, 21, 0), fact(actDeclared, 2, 30, 200)}, 200},
+		"the first ended again":       {facts{fact(actEnded, 1, 20, 0), fact(actDeclared, 2, 30, 200), fact(actEnded, 1, 40, 0)}, 200},
+		"the first renewed and ended": {facts{fact(actEnded, 1, 20, 0), fact(actDeclared, 2, 30, 200), fact(actRenewed, 1, 35, 300), fact(actEnded, 2, 40, 0)}, 200},
+		"the first renewed twice":     {facts{fact(actEnded, 1, 20, 0), fact(actDeclared, 2, 30, 200), fact(actRenewed, 1, 35, 300), fact(actRenewed, 2, 40, 400)}, 200},
+		"declared before it":          {facts{fact(actEnded, 1, 20, 0), fact(actDeclared, 0, 15, 200)}, 0},
+		"renewed after it":            {facts{fact(actEnded, 1, 20, 0), fact(actRenewed, 1, 30, 200)}, 0},
+		"ended anew, a slow clock":    {facts{fact(actEnded, 1, 20, 0), fact(actDeclared, 0, 30, 200), fact(actEnded, 3, 29, 0)}, 0},
 	} {
 		var until int64
-		for _, o := range replayDecisions("measles", "520103", append(facts{fact(declared, 0, 10, 100)}, c.decisions...)) {
+		for _, o := range replayDecisions("measles", "520103", append(facts{fact(actDeclared, 0, 10, 100)}, c.decisions...)) {
 			if o.InForce(50) {
 				until = o.Until
 			}

@@ -32,8 +32,8 @@ type reading struct {
 }
 
 const (
-	readingLife = 1000 // milliseconds
-	onCodeMax   = 3
+	readingLife     = 1000 // milliseconds
+	maxRoundsOnCode = 3
 )
 
 func newBoard(c *core.Core, declared Outbreaks) *board {
@@ -51,7 +51,7 @@ func (b *board) current(now int64) *reading {
 	defer b.mu.Unlock()
 	next := &reading{byPlace: map[string][]*round{}, at: now, changes: changes}
 	if b.ReadLocal(shard, func(reader machine.Reader) {
-		all := markLapsed(b.outbreaks.Board.In(reader), now, closingFrom(reader, now-followTime)...)
+		all := markLapsed(b.outbreaks.Board.In(reader), now, closingFrom(reader, now-followUpTime)...)
 		next.all = slices.DeleteFunc(all, func(r *round) bool { return r.ended != nil })
 	}) != nil {
 		next.all = last.all
@@ -66,21 +66,21 @@ func (b *board) current(now int64) *reading {
 	return next
 }
 
-// meeting returns the rounds whose area overlaps a home division. Rounds that have not closed come first, by
+// roundsOverlapping returns the rounds whose area overlaps a home division. Rounds that have not closed come first, by
 // earliest closing. Closed rounds follow, by latest closing. Ids sort by closing: see idOf.
-func (s *reading) meeting(home string, now int64) []*round {
+func (cached *reading) roundsOverlapping(home string, now int64) []*round {
 	if home == "" {
 		return nil
 	}
 	// Look up the home's county, city and province.
-	near := slices.Concat(s.byPlace[home[:6]], s.byPlace[home[:4]+"00"], s.byPlace[home[:2]+"0000"])
+	near := slices.Concat(cached.byPlace[home[:6]], cached.byPlace[home[:4]+"00"], cached.byPlace[home[:2]+"0000"])
 	slices.SortFunc(near, func(a, b *round) int {
 		if min(a.Closes, b.Closes) <= now {
 			a, b = b, a
 		}
 		return bytes.Compare(a.id[:], b.id[:])
 	})
-	return slices.DeleteFunc(slices.Compact(near), func(r *round) bool { return !r.meets(home) })
+	return slices.DeleteFunc(slices.Compact(near), func(r *round) bool { return !r.overlaps(home) })
 }
 
 // notice is a round on somebody's code.
@@ -93,21 +93,21 @@ type notice struct {
 // was swabbed after the latest opening, it reads nothing.
 func (b *board) onCode(e *code.Evaluation) (shown []notice) {
 	now := e.Input.Now
-	s := b.current(now)
-	if len(s.all) == 0 || swabbed(e, s.opensLast, latest) {
+	cached := b.current(now)
+	if len(cached.all) == 0 || hasSwabBetween(e, cached.opensLast, latest) {
 		return nil
 	}
 	home := e.Home(b.Core)
-	if !residence.OnDemand(b.Core, func(read residence.Reader) { shown = b.notices(s, e, home, read) }) {
+	if !residence.OnDemand(b.Core, func(read residence.Reader) { shown = b.notices(cached, e, home, read) }) {
 		return nil // the code says that it lacks data
 	}
 	return shown
 }
 
-func (b *board) notices(s *reading, e *code.Evaluation, home residence.Home, read residence.Reader) (shown []notice) {
+func (b *board) notices(cached *reading, e *code.Evaluation, home residence.Home, read residence.Reader) (shown []notice) {
 	now := e.Input.Now
 	var unsure []notice // rounds that may be for another township; they come last, so the limit drops them first
-	for _, r := range s.meeting(home.Division, now) {
+	for _, r := range cached.roundsOverlapping(home.Division, now) {
 		status := r.standingOf(b.Core, b.outbreaks, read, e, home)
 		hasSwab, closed := status == tested || status == testedLate, now >= r.Closes
 		if hasSwab || closed && status != due {
@@ -118,12 +118,12 @@ func (b *board) notices(s *reading, e *code.Evaluation, home residence.Home, rea
 			continue
 		}
 		shown = append(shown, notice{r, status})
-		if closed || len(shown) == onCodeMax { // only the latest missed round is shown
+		if closed || len(shown) == maxRoundsOnCode { // only the latest missed round is shown
 			break
 		}
 	}
 	shown = append(shown, unsure...)
-	return shown[:min(len(shown), onCodeMax)]
+	return shown[:min(len(shown), maxRoundsOnCode)]
 }
 
 // appendAnswer implements code.Contributor.Answer.

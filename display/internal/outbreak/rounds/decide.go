@@ -29,8 +29,8 @@ type callInput struct {
 	Closes    web.Time `json:"closes"`
 }
 
-// call is POST /v1/rounds.
-func (h handler) call(req *office.Request, in *callInput) error {
+// declare is POST /v1/rounds.
+func (h handler) declare(req *office.Request, in *callInput) error {
 	if err := in.Sign(req); err != nil {
 		return err
 	}
@@ -52,7 +52,7 @@ func (h handler) call(req *office.Request, in *callInput) error {
 	}
 	row, id := h.RowIn(shard, f), idOf(f).String()
 	if existing, err := h.findRound(req.Context, id); err == nil && existing.ended == nil {
-		return req.SubmitHeld(row)
+		return req.SubmitDuplicate(row)
 	} else if err == nil {
 		return h.Explain(codeEnded)
 	}
@@ -85,7 +85,7 @@ func (h handler) end(req *office.Request, in *endInput) error {
 		Round: r.id, Title: r.Title, Divisions: r.Divisions, Source: r.Source, Reason: in.Reason, Operator: in.Operator, Approver: in.Approver, At: req.At,
 	})
 	if r.ended != nil {
-		return req.SubmitHeld(row)
+		return req.SubmitDuplicate(row)
 	}
 	return req.SubmitOne(row)
 }
@@ -96,11 +96,11 @@ type excuseInput struct {
 	Reason string `json:"reason"`
 }
 
-// excuses is POST /v1/rounds/{round}/excuses.
-func (h handler) excuses(w http.ResponseWriter, hr *http.Request) error {
+// excuseBatch is POST /v1/rounds/{round}/excuses.
+func (h handler) excuseBatch(w http.ResponseWriter, httpReq *http.Request) error {
 	var roundErr error
-	loadRound := sync.OnceValues(func() (*round, error) { return h.findActive(hr.Context(), hr.PathValue("round")) })
-	req, rows, err := office.ReadBatch(h.Office, w, hr, office.Bulk, func(req *office.Request, in *excuseInput) office.Row {
+	loadRound := sync.OnceValues(func() (*round, error) { return h.findActive(httpReq.Context(), httpReq.PathValue("round")) })
+	req, rows, err := office.ReadBatch(h.Office, w, httpReq, office.Bulk, func(req *office.Request, in *excuseInput) office.Row {
 		if err := in.Sign(req); err != nil {
 			return office.Refused(problem.From(err))
 		}
@@ -108,7 +108,7 @@ func (h handler) excuses(w http.ResponseWriter, hr *http.Request) error {
 		if roundErr = err; err != nil {
 			return office.Row{}
 		}
-		return h.excuse(req, r, in)
+		return h.excuseRow(req, r, in)
 	})
 	if err := cmp.Or(err, roundErr); err != nil {
 		return err
@@ -116,13 +116,13 @@ func (h handler) excuses(w http.ResponseWriter, hr *http.Request) error {
 	return req.Submit(rows)
 }
 
-func (h handler) excuse(req *office.Request, r *round, in *excuseInput) office.Row {
+func (h handler) excuseRow(req *office.Request, r *round, in *excuseInput) office.Row {
 	p, _, bad := h.Identify(&in.Who)
 	if bad != nil {
 		return office.Refused(bad)
 	}
 	f := &displaypb.RoundExcused{
-		Person: displaypb.Person(p), Round: r.id, Title: r.Title, Until: r.Closes + followTime, Reason: in.Reason,
+		Person: displaypb.Person(p), Round: r.id, Title: r.Title, Until: r.Closes + followUpTime, Reason: in.Reason,
 		Source: in.Source, Operator: in.Operator, Approver: in.Approver, At: req.At,
 	}
 	if code := r.checkExcuse(req.Snapshot, f); code != "" {
@@ -138,21 +138,23 @@ func (h handler) excuse(req *office.Request, r *round, in *excuseInput) office.R
 // snap.
 func (r *round) checkExcuse(snap *office.Snapshot, f *displaypb.RoundExcused) string {
 	states, views := map[identity.Person]*rules.State{}, map[displaypb.Person]machine.Reader{}
-	listed := false
+	isListed := false
 	for _, document := range snap.Documents(identity.Person(f.Person)) {
 		if v, err := snap.ViewOf(document); err == nil {
 			s := snap.Office.NewState()
 			s.Read(v, displaypb.Person(document))
 			states[document], views[displaypb.Person(document)] = &s, v
-			listed = listed || slices.ContainsFunc(s.Held, func(h rules.Held) bool { return h.Fact.Reference == r.reference() && core.InForce(&h, snap.At) })
+			isListed = isListed || slices.ContainsFunc(s.Held, func(h rules.Held) bool { return h.Fact.Reference == r.reference() && core.InForce(&h, snap.At) })
 		}
 	}
-	known := residence.Read(snap.Office.Core, func(p displaypb.Person) machine.Reader { return views[p] }, maps.All(states), latest)
-	isOwn := func(home residence.Home) bool { return r.meets(home.Division) && access.Above(f.Source, home.Division) }
+	sources := residence.Read(snap.Office.Core, func(p displaypb.Person) machine.Reader { return views[p] }, maps.All(states), latest)
+	isOwn := func(home residence.Home) bool {
+		return r.overlaps(home.Division) && access.Above(f.Source, home.Division)
+	}
 	switch {
-	case !slices.ContainsFunc(known.Homes(), isOwn):
+	case !slices.ContainsFunc(sources.Homes(), isOwn):
 		return codeNotOwed
-	case listed:
+	case isListed:
 		return codeListed
 	}
 	return ""

@@ -33,15 +33,14 @@ func Contributor(c *core.Core, declared Outbreaks) code.Contributor {
 	return code.Contributor{Answer: b.appendAnswer}
 }
 
-// Part returns the routes.
 func Part(o *office.Office, codes *code.Handler, declared Outbreaks) core.Part {
 	h, b := handler{o, codes, declared}, newBoard(o.Core, declared)
 	officer, desk := access.Only(access.Officer).Within(access.ScopeDivision), access.Only(access.Officer, access.Approver)
 	return core.Part{
 		Routes: []web.Route{
-			{Pattern: "POST /v1/rounds", Class: web.Normal, Access: officer, Handler: office.Write(o, h.call)},
+			{Pattern: "POST /v1/rounds", Class: web.Normal, Access: officer, Handler: office.Write(o, h.declare)},
 			{Pattern: "POST /v1/rounds/{round}/end", Class: web.Normal, Access: officer, Handler: office.Write(o, h.end)},
-			{Pattern: "POST /v1/rounds/{round}/excuses", Class: web.Normal, Access: officer, Handler: h.excuses},
+			{Pattern: "POST /v1/rounds/{round}/excuses", Class: web.Normal, Access: officer, Handler: h.excuseBatch},
 			{Pattern: "GET /v1/rounds", Class: web.Normal, Access: desk, Handler: h.show},
 			{Pattern: "GET /v1/rounds/{round}/progress", Class: web.Normal, Access: desk.Within(access.ScopeDivision), Handler: h.Bulk(h.showProgress)},
 			{Pattern: "GET /v1/rounds/{round}/missed", Class: web.Normal, Access: officer, Handler: h.Bulk(h.showMissed)},
@@ -72,7 +71,7 @@ const (
 	stateAnnounced = "announced"
 	stateOpen      = "open"
 	stateUploading = "uploading"
-	stateClosed    = "closed" // those who missed it can be listed
+	stateClosed    = "closed" // the people who missed the round can be put on a list
 	statePast      = "past"
 	stateEnded     = "ended"
 )
@@ -87,7 +86,7 @@ func (r *round) stateAt(now int64) string {
 		return stateOpen
 	case now < r.Closes+uploadTime:
 		return stateUploading
-	case now < r.Closes+followTime:
+	case now < r.Closes+followUpTime:
 		return stateClosed
 	}
 	return statePast
@@ -106,7 +105,7 @@ func (h handler) findActive(ctx context.Context, name string) (*round, error) {
 	case statePast:
 		return nil, h.Explain(codeTooOld)
 	}
-	r.past = h.historySince(ctx, r.Opens)
+	r.history = h.historySince(ctx, r.Opens)
 	return r, nil
 }
 
@@ -134,13 +133,13 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 	if h.IsUnknown(shard) {
 		return errCatchingUp
 	}
-	own, _ := web.Visit(r).Office("") // nothing is claimed
+	callersOffice, _ := web.Visit(r).Office("") // an empty office cannot be refused
 	now, all := h.Now(), []answer{}
 	err := h.ReadNewest(r.Context(), shard, func(v machine.View) {
-		for _, one := range slices.Backward(markLapsed(h.outbreaks.Board.In(v), now, closingFrom(v, now-shownTime)...)) {
-			isInTerritory := !rules.IsDivision(own) || one.meets(own)
-			if isInTerritory && !synthetic.Hidden(one.Source, own) {
-				all = append(all, one.answerAt(now))
+		for _, round := range slices.Backward(markLapsed(h.outbreaks.Board.In(v), now, closingFrom(v, now-shownTime)...)) {
+			isInTerritory := !rules.IsDivision(callersOffice) || round.overlaps(callersOffice)
+			if isInTerritory && !synthetic.Hidden(round.Source, callersOffice) {
+				all = append(all, round.answerAt(now))
 			}
 		}
 	})

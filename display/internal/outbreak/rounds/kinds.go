@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	shard = 0
-	since = 7 // version of the rules
+	shard        = 0
+	rulesVersion = 7 // the first version of the rules with these kinds of fact
 
 	divisionsMax = 64 // of a round
 	openMax      = 32 // rounds of an office that have not closed
@@ -26,17 +26,16 @@ const (
 	hour = int64(time.Hour / time.Millisecond)
 	day  = 24 * hour
 
-	lengthMax  = 7 * day
-	aheadMax   = 7 * day  // of an opening
-	behindMax  = day      // of an opening: the morning's swabs count for a round that is called at noon
-	noticeMin  = 4 * hour // from the approval to the closing
-	lengthMin  = 2 * hour
-	uploadTime = 2 * hour // after the closing, for booths that worked without a network
-	followTime = 3 * day  // after the closing, in which those who missed are told, and can be listed
-	shownTime  = 30 * day
+	lengthMax    = 7 * day
+	aheadMax     = 7 * day  // how far ahead a round may open
+	behindMax    = day      // how far back a round may open, so that the morning's swabs count at noon
+	noticeMin    = 4 * hour // from the approval to the closing
+	lengthMin    = 2 * hour
+	uploadTime   = 2 * hour // after the closing, for booths that worked without a network
+	followUpTime = 3 * day  // after the closing; people who missed the round are told, and can be listed
+	shownTime    = 30 * day
 )
 
-// Codes of refusals.
 const (
 	codeTimes     = "round_times"
 	codeDivisions = "round_divisions"
@@ -54,11 +53,10 @@ const (
 	codeNoOutbreak = "round_no_outbreak"
 )
 
-// Kinds are the kinds of fact of this package.
 var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.RoundCalled]{
-		Since: since, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
-		Judge: judgeCall,
+		Since: rulesVersion, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
+		Judge: validateCall,
 		Fold:  func(c kinds.Change, f *displaypb.RoundCalled) { c.Tx.Set(roundKey(idOf(f), f, c.ID), c.Fact) },
 		Approval: &kinds.Approval[*displaypb.RoundCalled]{
 			Role:    access.Approver,
@@ -80,8 +78,8 @@ var Kinds = []*kinds.Kind{
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.RoundEnded]{
-		Since: since, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
-		Judge: judgeEnd,
+		Since: rulesVersion, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
+		Judge: validateEnd,
 		Fold:  func(c kinds.Change, f *displaypb.RoundEnded) { c.Tx.Set(roundKey(f.Round, f, c.ID), c.Fact) },
 		Approval: &kinds.Approval[*displaypb.RoundEnded]{
 			Role:    access.Approver,
@@ -94,10 +92,10 @@ var Kinds = []*kinds.Kind{
 		Refusals: []machine.Refusal{{Code: codeUnknown, Message: "no such round is known here", Fix: "qianma round show lists those that are approved"}},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.RoundExcused]{
-		Since: since, About: kinds.Person, Signers: machine.TwoPeople, Retention: retention.Declarations,
+		Since: rulesVersion, About: kinds.Person, Signers: machine.TwoPeople, Retention: retention.Declarations,
 		Lifetime: func(f *displaypb.RoundExcused) kinds.Lifetime { return kinds.From(f.At).NeededUntil(f.Until) },
 		Mentions: func(f *displaypb.RoundExcused) kinds.Mentions { return kinds.InTexts(&f.Reason) },
-		Judge:    judgeExcuse,
+		Judge:    validateExcuse,
 		Fold: func(c kinds.Change, f *displaypb.RoundExcused) {
 			c.Tx.Set(slices.Concat(excusePrefix(f.Person), f.Round[:], c.ID[:]), c.Fact)
 		},
@@ -118,8 +116,8 @@ var Kinds = []*kinds.Kind{
 
 func isText(s string, most int) bool { return strings.TrimSpace(s) != "" && rules.Length(s) <= most }
 
-// faultOf validates the fields that all three kinds of fact share. It returns an error code, or "".
-func faultOf(sentence, operator, approver, source string) string {
+// checkCommonFields validates the fields that all three kinds of fact share. It returns an error code, or "".
+func checkCommonFields(sentence, operator, approver, source string) string {
 	switch {
 	case !isText(sentence, rules.MaxSentence) || !isText(operator, rules.MaxText) || rules.Length(approver) > rules.MaxText:
 		return rules.CodeText
@@ -129,8 +127,8 @@ func faultOf(sentence, operator, approver, source string) string {
 	return ""
 }
 
-func judgeCall(c *kinds.Command, f *displaypb.RoundCalled) (machine.Status, string) {
-	if code := faultOf(f.Title, f.Operator, f.Approver, f.Source); code != "" {
+func validateCall(c *kinds.Command, f *displaypb.RoundCalled) (machine.Status, string) {
+	if code := checkCommonFields(f.Title, f.Operator, f.Approver, f.Source); code != "" {
 		return machine.Rejected, code
 	}
 	divisions := strings.Split(f.Divisions, " ")
@@ -151,8 +149,8 @@ func judgeCall(c *kinds.Command, f *displaypb.RoundCalled) (machine.Status, stri
 	return machine.Accepted, ""
 }
 
-func judgeEnd(c *kinds.Command, f *displaypb.RoundEnded) (machine.Status, string) {
-	switch existing, code := find(c, f.Round), faultOf(f.Reason, f.Operator, f.Approver, f.Source); {
+func validateEnd(c *kinds.Command, f *displaypb.RoundEnded) (machine.Status, string) {
+	switch existing, code := find(c, f.Round), checkCommonFields(f.Reason, f.Operator, f.Approver, f.Source); {
 	case code != "":
 		return machine.Rejected, code
 	case existing == nil || existing.Source != f.Source:
@@ -163,8 +161,8 @@ func judgeEnd(c *kinds.Command, f *displaypb.RoundEnded) (machine.Status, string
 	return machine.Accepted, ""
 }
 
-func judgeExcuse(c *kinds.Command, f *displaypb.RoundExcused) (machine.Status, string) {
-	if code := faultOf(f.Reason, f.Operator, f.Approver, f.Source); code != "" {
+func validateExcuse(c *kinds.Command, f *displaypb.RoundExcused) (machine.Status, string) {
+	if code := checkCommonFields(f.Reason, f.Operator, f.Approver, f.Source); code != "" {
 		return machine.Rejected, code
 	}
 	if isExcused(c, f.Person, f.Round) {

@@ -19,7 +19,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// listOpening is the body of POST /v1/lists for those who missed a round. A repeat goes on with the same list.
+// listOpening is the body of POST /v1/lists for the people who missed a round. Sending it again continues the same list.
 type listOpening struct {
 	Source    string `json:"source"`
 	Reference string `json:"reference"`
@@ -28,7 +28,7 @@ type listOpening struct {
 	Upload    string `json:"upload"`
 }
 
-// listRow is what each of its rows says beside the list and the person.
+// listRow holds the fields that all rows of that list share.
 type listRow struct {
 	EndsWith ending `json:"ends_with"`
 }
@@ -48,15 +48,15 @@ func (r *round) listOf(source string) (*listOpening, *listRow) {
 
 // Guard wraps lists so that a round's list is checked again at its approval.
 func Guard(lists approvals.Lists, o *office.Office, codes *code.Handler, declared Outbreaks) approvals.Lists {
-	return guarded{lists, handler{o, codes, declared}}
+	return guardedLists{lists, handler{o, codes, declared}}
 }
 
-type guarded struct {
+type guardedLists struct {
 	approvals.Lists
 	h handler
 }
 
-func (g guarded) Approval(ctx context.Context, id displaypb.ID, seen approvals.Seen, approver string, enforced bool, allow func([]string) error) (*displaypb.ListApproved, error) {
+func (g guardedLists) Approval(ctx context.Context, id displaypb.ID, seen approvals.Seen, approver string, enforced bool, allow func([]string) error) (*displaypb.ListApproved, error) {
 	return g.Lists.Approval(ctx, id, seen, approver, enforced, func(senders []string) error {
 		if err := allow(senders); err != nil {
 			return err
@@ -68,7 +68,7 @@ func (g guarded) Approval(ctx context.Context, id displaypb.ID, seen approvals.S
 // check refuses a round's list if it would restrict somebody who turns out not to have missed the round. What
 // people have done since the closing does not block the list. In a whole county somebody is always being
 // tested, so the list could never be approved.
-func (g guarded) check(ctx context.Context, id displaypb.ID) error {
+func (g guardedLists) check(ctx context.Context, id displaypb.ID) error {
 	l, err := g.h.NewestList(ctx, id)
 	if err != nil || l.Opened == nil || !strings.HasPrefix(l.Opened.Reference, referencePrefix+"f_") {
 		return err
@@ -82,30 +82,30 @@ func (g guarded) check(ctx context.Context, id displaypb.ID) error {
 		return err
 	}
 	now, asOf, tx := g.h.Now(), g.h.decisionsAsOf(), g.h.Begin(ctx)
-	var wronged, unread int
+	var wronglyListed, unreadable int
 	err = g.h.codes.EvaluateMany(ctx, people, now, func(_ int, e *code.Evaluation) {
 		e.Judge(now, g.h.Division, "")
 		asOf = min(asOf, e.RecordsAsOf())
 		cleared := g.h.isCleared(r, tx, l.Opened.Source, e)
 		switch restricts := wouldRestrict(e, id); {
 		case restricts && cleared:
-			wronged++
-		case restricts && isUnread(e), e.Unread != nil:
-			unread++
+			wronglyListed++
+		case restricts && hasUnreadRecords(e), e.Unread != nil:
+			unreadable++
 		}
 	})
-	switch err := cmp.Or(err, tx.Close(), r.past.err); {
+	switch err := cmp.Or(err, tx.Close(), r.history.err); {
 	case err != nil:
 		return err
 	case now < r.Closes+uploadTime:
 		return g.h.Explain(codeNotOver)
 	case asOf < r.Closes+uploadTime:
 		return g.h.Explain(codeBehind)
-	case wronged > 0:
-		return problem.New(rest.CodeOutdated, fmt.Sprintf("swabs, doses or restrictions of the round's time, excuses or rows of another office have arrived for %d of the list's people; nothing was approved", wronged),
+	case wronglyListed > 0:
+		return problem.New(rest.CodeOutdated, fmt.Sprintf("swabs, doses or restrictions of the round's time, excuses or rows of another office have arrived for %d of the list's people; nothing was approved", wronglyListed),
 			"have its maker run qianma round missed --list again, which takes them off").With("cause", codeOutdated)
-	case unread > 0:
-		return problem.New(codeBehind, fmt.Sprintf("not all about %d of the list's people can be read; nothing was approved", unread),
+	case unreadable > 0:
+		return problem.New(codeBehind, fmt.Sprintf("not all about %d of the list's people can be read; nothing was approved", unreadable),
 			"try again later; if it lasts, excuse those whom qianma round missed or the office's page names when the list is updated").With("cause", codeUnread)
 	}
 	return nil
@@ -113,8 +113,8 @@ func (g guarded) check(ctx context.Context, id displaypb.ID) error {
 
 // isCleared reports whether the office source must not list the evaluated person for missing the round.
 func (h handler) isCleared(r *round, tx *core.Tx, source string, e *code.Evaluation) bool {
-	tookPart := swabbed(e, r.Opens, r.Closes)
-	exempt := r.excuses(tx.Reader, e.States()) || r.dosed(e, r.Closes)
+	tookPart := hasSwabBetween(e, r.Opens, r.Closes)
+	exempt := r.isExcusedAnywhere(tx.Reader, e.States()) || r.hasRecentDose(e, r.Closes)
 	if tookPart || exempt || r.isListedByOtherOffice(h.Core, source, e) {
 		return true
 	}
@@ -127,7 +127,7 @@ func (h handler) isCleared(r *round, tx *core.Tx, source string, e *code.Evaluat
 // list.
 func (r *round) isListedByOtherOffice(c *core.Core, source string, e *code.Evaluation) bool {
 	byOtherOffice := func(h rules.Held) bool { return r.isOtherOfficesRow(source, &h) }
-	spared := func(h rules.Held) bool { return byOtherOffice(h) && !r.gaveWay(c, e, &h) }
+	spared := func(h rules.Held) bool { return byOtherOffice(h) && !r.wasForcedRemoval(c, e, &h) }
 	for _, state := range e.States() {
 		if slices.ContainsFunc(state.Held, byOtherOffice) || slices.ContainsFunc(state.TakenOff, spared) {
 			return true
@@ -140,9 +140,9 @@ func (r *round) isOtherOfficesRow(source string, h *rules.Held) bool {
 	return h.Fact.Source != source && h.Fact.Reference == r.reference()
 }
 
-// gaveWay reports whether a row was removed from its list while another office's list restricted the person for
+// wasForcedRemoval reports whether a row was removed from its list while another office's list restricted the person for
 // the round. Such a removal was forced, so it is not a decision to spare the person.
-func (r *round) gaveWay(c *core.Core, e *code.Evaluation, removed *rules.Held) bool {
+func (r *round) wasForcedRemoval(c *core.Core, e *code.Evaluation, removed *rules.Held) bool {
 	inForceElsewhere := func(h rules.Held) bool {
 		return r.isOtherOfficesRow(removed.Fact.Source, &h) && r.inForceAt(c, &h) <= removed.ReleasedAt
 	}

@@ -21,7 +21,7 @@ type Outbreaks struct {
 func (r *round) hasOutbreak(declared *outbreaks.Reading, now int64) bool {
 	for _, d := range r.divisions {
 		if !slices.ContainsFunc(declared.Outbreaks, func(o *outbreaks.Outbreak) bool {
-			return o.Disease == disease.Covid && o.Covers(d) && o.From <= r.At && (o.InForce(now) || r.Closes+followTime <= min(now, o.Until))
+			return o.Disease == disease.Covid && o.Covers(d) && o.From <= r.At && (o.InForce(now) || r.Closes+followUpTime <= min(now, o.Until))
 		}) {
 			return false
 		}

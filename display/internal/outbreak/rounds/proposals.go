@@ -17,10 +17,10 @@ import (
 // The difference matters to rounds. Suppose that a release is proposed at 07:00, a round opens at 08:00, and
 // the release is approved at 15:00. The fact says 07:00, but the person was isolated during the round.
 type decision struct {
-	kind   displaypb.Kind
-	person displaypb.Person
-	list   displaypb.ID
-	dated  int64
+	kind       displaypb.Kind
+	person     displaypb.Person
+	list       displaypb.ID
+	proposedAt int64
 }
 
 // history has the approval times that one request needs. It is nil when a code is shown, because showing a code
@@ -33,32 +33,32 @@ type history struct {
 
 // historySince returns the history of approvals since opens. The proposals are read on first use.
 func (h handler) historySince(ctx context.Context, opens int64) *history {
-	past := &history{erased: map[int64]int64{}}
-	past.approved = sync.OnceValue(func() map[decision]int64 {
+	result := &history{erased: map[int64]int64{}}
+	result.approved = sync.OnceValue(func() map[decision]int64 {
 		all := map[decision]int64{}
 		add := func(fact displaypb.Body, at int64) {
 			d := decision{kind: fact.Kind()}
 			switch f := fact.(type) {
 			case *displaypb.Released:
-				d.person, d.dated = f.Person, f.At
+				d.person, d.proposedAt = f.Person, f.At
 			case *displaypb.Restricted:
-				d.person, d.dated = f.Person, f.At
+				d.person, d.proposedAt = f.Person, f.At
 			case *displaypb.MeasureLifted:
-				d.person, d.dated = f.Person, f.At
+				d.person, d.proposedAt = f.Person, f.At
 			case *displaypb.ListWithdrawn:
-				d.list, d.dated = f.List, f.At
+				d.list, d.proposedAt = f.List, f.At
 			case *displaypb.ProposalMade:
-				past.erased[f.At] = max(past.erased[f.At], at)
+				result.erased[f.At] = max(result.erased[f.At], at)
 				return
 			default:
 				return
 			}
 			all[d] = max(all[d], at)
 		}
-		past.fail(h.ReadNewest(ctx, approvals.Shard, func(v machine.View) { past.fail(approvals.EachApproved(ctx, h.Approvals, v, opens, add)) }))
+		result.fail(h.ReadNewest(ctx, approvals.Shard, func(v machine.View) { result.fail(approvals.EachApproved(ctx, h.Approvals, v, opens, add)) }))
 		return all
 	})
-	return past
+	return result
 }
 
 func (p *history) fail(err error) {
@@ -70,25 +70,25 @@ func (p *history) fail(err error) {
 // proposingTime bounds the milliseconds between the date of a decision and the making of its proposal.
 const proposingTime = 60_000
 
-// tookEffect returns when a decision was approved, if that was after the round's opening, or else d.dated.
+// tookEffect returns when a decision was approved, if that was after the round's opening, or else d.proposedAt.
 func (p *history) tookEffect(d decision) int64 {
 	if p == nil {
-		return d.dated
+		return d.proposedAt
 	}
 	at, known := p.approved()[d]
 	for made, approved := range p.erased { // erasing one person deletes all rows of a proposal, so match by time
-		if !known && d.dated <= made && made-d.dated < proposingTime {
+		if !known && d.proposedAt <= made && made-d.proposedAt < proposingTime {
 			at = max(at, approved)
 		}
 	}
-	return max(d.dated, at)
+	return max(d.proposedAt, at)
 }
 
 // tookEffectFor returns the latest tookEffect among all of the evaluated person's documents.
-func (p *history) tookEffectFor(e *code.Evaluation, kind displaypb.Kind, dated int64) int64 {
-	at := dated
+func (p *history) tookEffectFor(e *code.Evaluation, kind displaypb.Kind, proposedAt int64) int64 {
+	at := proposedAt
 	for document := range e.States() {
-		at = max(at, p.tookEffect(decision{kind: kind, person: displaypb.Person(document), dated: dated}))
+		at = max(at, p.tookEffect(decision{kind: kind, person: displaypb.Person(document), proposedAt: proposedAt}))
 	}
 	return at
 }

@@ -18,9 +18,9 @@ import (
 // resident is what a walk keeps of an evaluated person, until it knows where they are.
 type resident struct {
 	person   identity.Person
-	known    residence.Sources
+	sources  residence.Sources
 	homes    []possibleHome // those that concern the walk
-	pending  []listed       // their rows on the office's pending list for the round
+	pending  []pendingRow   // their rows on the office's pending list for the round
 	lastSwab swab           // zero unless its place matters
 }
 
@@ -36,34 +36,34 @@ type swab struct {
 	sampledAt int64
 }
 
-// take counts a person, or leaves that to placeBySwabs.
-func (w *walk) take(who *rules.Entry, e *code.Evaluation) {
-	one := resident{person: e.Who}
-	if w.listing {
-		one.pending = w.pendingRows(who, e)
+// addResident counts an evaluated person, or queues them for placeBySwabs if their county depends on their last swab.
+func (w *walk) addResident(who *rules.Entry, e *code.Evaluation) {
+	person := resident{person: e.Who}
+	if w.findsMissed {
+		person.pending = w.pendingRows(who, e)
 	}
 	if w.mayLiveHere(who) {
-		one.known = residence.Read(w.Core, w.tx.Reader, e.States(), latest)
-		one.homes = w.possibleHomes(one.known, e)
+		person.sources = residence.Read(w.Core, w.tx.Reader, e.States(), latest)
+		person.homes = w.possibleHomes(person.sources, e)
 	}
-	swabMatters := len(one.homes) > 0 && (one.homes[0].status == due || len(one.known.Homes()) > 1)
-	if swabMatters && one.known.IsOnlyRegistered() {
-		one.lastSwab = lastSwabOf(e, w.round.Opens)
+	swabMatters := len(person.homes) > 0 && (person.homes[0].status == due || len(person.sources.Homes()) > 1)
+	if swabMatters && person.sources.IsOnlyRegistered() {
+		person.lastSwab = lastSwabOf(e, w.round.Opens)
 	}
-	if one.lastSwab != (swab{}) {
-		w.awaiting = append(w.awaiting, one)
+	if person.lastSwab != (swab{}) {
+		w.awaiting = append(w.awaiting, person)
 	} else {
-		w.count(&one, w.locate(&one, ""))
+		w.count(&person, w.locate(&person, ""))
 	}
 }
 
-func (w *walk) pendingRows(who *rules.Entry, e *code.Evaluation) (rows []listed) {
+func (w *walk) pendingRows(who *rules.Entry, e *code.Evaluation) (rows []pendingRow) {
 	for _, state := range e.States() {
 		for i := range state.Waiting {
 			row := &state.Waiting[i]
 			onOwnList := row.Fact.Source == w.division && row.Fact.Reference == w.round.reference()
 			if onOwnList && row.Fact.Person == who.Person {
-				rows = append(rows, listed{row.List.String(), e.Who.String()})
+				rows = append(rows, pendingRow{row.List.String(), e.Who.String()})
 			}
 		}
 	}
@@ -72,14 +72,14 @@ func (w *walk) pendingRows(who *rules.Entry, e *code.Evaluation) (rows []listed)
 
 // possibleHomes returns a person's standing in each of their homes that concerns the walk. A person with linked
 // documents is counted once, under the document that gives their home.
-func (w *walk) possibleHomes(known residence.Sources, e *code.Evaluation) (homes []possibleHome) {
-	for _, home := range known.Homes() {
+func (w *walk) possibleHomes(sources residence.Sources, e *code.Evaluation) (homes []possibleHome) {
+	for _, home := range sources.Homes() {
 		if home.Document != e.Who || !w.concerns(home.Division) {
 			continue
 		}
 		e.Judge(w.now, w.Division, "")
 		status := w.round.standingOf(w.Core, w.outbreaks, w.tx.Reader, e, home)
-		if status == due && w.listing && w.round.isListedByOtherOffice(w.Core, w.division, e) {
+		if status == due && w.findsMissed && w.round.isListedByOtherOffice(w.Core, w.division, e) {
 			status = listedElsewhere
 		}
 		homes, w.asOf = append(homes, possibleHome{home, status}), min(w.asOf, e.RecordsAsOf())
@@ -113,12 +113,12 @@ func (w *walk) placeBySwabs(ctx context.Context) {
 				places[swab{s.Tube, s.SampledAt}] = s.Division
 			}
 		}
-		for i := range some {
-			home := w.locate(&some[i], places[some[i].lastSwab])
+		for i := range chunk {
+			home := w.locate(&chunk[i], places[chunk[i].lastSwab])
 			if err != nil && home.status == due {
 				home.status = unknown
 			}
-			w.count(&some[i], home)
+			w.count(&chunk[i], home)
 		}
 	}
 	w.awaiting = w.awaiting[:0]
@@ -127,37 +127,37 @@ func (w *walk) placeBySwabs(ctx context.Context) {
 // locate returns the home under which the walk counts a person, or zero. A swab alone makes nobody a resident,
 // so somebody who was swabbed in a county without an entry for them is counted under their register. A swab in
 // the same prefecture is a visit to a hospital or a day at work, and excuses nobody.
-func (w *walk) locate(one *resident, swabbedIn string) possibleHome {
-	home := one.known.Home(swabbedIn)
+func (w *walk) locate(person *resident, swabbedIn string) possibleHome {
+	home := person.sources.Home(swabbedIn)
 	bySwabAlone := home.Document == identity.Person{}
 	if bySwabAlone {
-		home = one.known.Home("")
+		home = person.sources.Home("")
 	}
-	i := slices.IndexFunc(one.homes, func(h possibleHome) bool { return h.Home == home })
+	i := slices.IndexFunc(person.homes, func(h possibleHome) bool { return h.Home == home })
 	if i < 0 {
 		return possibleHome{}
 	}
 	hasLeft := bySwabAlone && !strings.HasPrefix(swabbedIn, home.Division[:prefectureDigits])
-	if hasLeft && one.homes[i].status == due && !w.round.meets(core.County(swabbedIn)) {
+	if hasLeft && person.homes[i].status == due && !w.round.overlaps(core.County(swabbedIn)) {
 		return possibleHome{home, elsewhere}
 	}
-	return one.homes[i]
+	return person.homes[i]
 }
 
 // count adds a person to the page. It also reports a person who is on the office's pending list but is not due:
 // in Unread if their standing is unknown, and otherwise in Cleared.
-func (w *walk) count(one *resident, home possibleHome) {
+func (w *walk) count(person *resident, home possibleHome) {
 	switch home.status {
 	case due:
 		if w.names {
-			document := displaypb.Person(one.person)
+			document := displaypb.Person(person.person)
 			name, number := w.Masked(w.tx.Reader(document), document)
-			w.People, w.named = append(w.People, owing{one.person.String(), office.Masked{Name: name, Number: number}, home.Division}), append(w.named, one.person)
+			w.People, w.named = append(w.People, duePerson{person.person.String(), office.Masked{Name: name, Number: number}, home.Division}), append(w.named, person.person)
 		}
 	case unknown:
-		w.Unread = append(w.Unread, one.pending...)
+		w.Unread = append(w.Unread, person.pending...)
 	default:
-		w.Cleared = append(w.Cleared, one.pending...)
+		w.Cleared = append(w.Cleared, person.pending...)
 	}
 	if home.status == "" {
 		return

@@ -18,7 +18,7 @@ func (r *round) asShown(c *core.Core, e *code.Evaluation, h rules.Held) *rules.H
 		h.ShortenedTo = c.RuleSets.EndBy(&h.Fact, max(r.Opens, h.Fact.From))
 	}
 	if h.ReleasedAt != 0 && h.ReleasedAt <= max(r.Opens, h.Fact.From) {
-		h.ReleasedAt = r.past.tookEffectFor(e, displaypb.KindReleased, h.ReleasedAt)
+		h.ReleasedAt = r.history.tookEffectFor(e, displaypb.KindReleased, h.ReleasedAt)
 	}
 	if h.ReplacedAt != 0 {
 		h.ReplacedAt = max(h.ReplacedAt, r.replacedAt(c, e, &h))
@@ -29,15 +29,15 @@ func (r *round) asShown(c *core.Core, e *code.Evaluation, h rules.Held) *rules.H
 // replacedAt returns when the first restriction that replaces h came into force, or 0. A replacement begins at
 // h.ReplacedAt, and came into force after h.
 func (r *round) replacedAt(c *core.Core, e *code.Evaluation, h *rules.Held) (first int64) {
-	own := r.inForceAt(c, h)
+	ownInForceAt := r.inForceAt(c, h)
 	for _, state := range e.States() {
 		for i := range state.Held {
-			by := &state.Held[i]
-			mayReplace := by.Fact.Reference == h.Fact.Reference || h.Corrected || h.Fact.Reference == ""
-			if !mayReplace || by.Fact.From != h.ReplacedAt {
+			replacement := &state.Held[i]
+			mayReplace := replacement.Fact.Reference == h.Fact.Reference || h.Corrected || h.Fact.Reference == ""
+			if !mayReplace || replacement.Fact.From != h.ReplacedAt {
 				continue
 			}
-			if at := r.inForceAt(c, by); at > own {
+			if at := r.inForceAt(c, replacement); at > ownInForceAt {
 				first = min(at, cmp.Or(first, at))
 			}
 		}
@@ -49,7 +49,7 @@ func (r *round) replacedAt(c *core.Core, e *code.Evaluation, h *rules.Held) (fir
 // assumes a time after the round's opening.
 func (r *round) inForceAt(c *core.Core, h *rules.Held) int64 {
 	if h.List == (displaypb.ID{}) {
-		return r.past.tookEffect(decision{kind: displaypb.KindRestricted, person: h.Fact.Person, dated: h.Fact.At})
+		return r.history.tookEffect(decision{kind: displaypb.KindRestricted, person: h.Fact.Person, proposedAt: h.Fact.At})
 	}
 	if l, _ := r.readList(c, h.List); l.Approved != nil {
 		return l.Approved.At
@@ -67,14 +67,14 @@ func (r *round) withdrawnAfter(c *core.Core, list displaypb.ID, at int64) bool {
 	if l.Approved == nil || l.Withdrawn == nil {
 		return false
 	}
-	return r.past.tookEffect(decision{kind: displaypb.KindListWithdrawn, list: list, dated: l.Withdrawn.At}) > at
+	return r.history.tookEffect(decision{kind: displaypb.KindListWithdrawn, list: list, proposedAt: l.Withdrawn.At}) > at
 }
 
-// readList reads a list. A failure is recorded in r.past and fails the request, because a person who is removed
+// readList reads a list. A failure is recorded in r.history and fails the request, because a person who is removed
 // from the round's list by a guess cannot be put back.
 func (r *round) readList(c *core.Core, id displaypb.ID) (l rules.List, ok bool) {
 	err := c.ReadLocal(rules.ListShard, func(reader machine.Reader) { l = rules.ListOf(reader, id) })
-	r.past.fail(err)
+	r.history.fail(err)
 	return l, err == nil
 }
 
@@ -82,6 +82,6 @@ func (r *round) readList(c *core.Core, id displaypb.ID) (l rules.List, ok bool) 
 // round's opening and until.
 func (r *round) hadOtherDisease(declared Outbreaks, e *code.Evaluation, until int64) bool {
 	return declared.KeptHome(e, r.Opens, until, func(f *displaypb.MeasureLifted) int64 {
-		return r.past.tookEffect(decision{kind: f.Kind(), person: f.Person, dated: f.At})
+		return r.history.tookEffect(decision{kind: f.Kind(), person: f.Person, proposedAt: f.At})
 	})
 }

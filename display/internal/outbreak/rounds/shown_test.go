@@ -26,9 +26,9 @@ func TestAListThatCannotBeReadFailsTheRequestAndNoCode(t *testing.T) {
 	} {
 		r := roundOf(new(displaypb.RoundCalled), displaypb.ID{})
 		read(r) // as a code does
-		r.past = new(history)
-		if read(r); !problem.Is(r.past.err, problem.Unavailable) {
-			t.Errorf("the request ends with %v", r.past.err)
+		r.history = new(history)
+		if read(r); !problem.Is(r.history.err, problem.Unavailable) {
+			t.Errorf("the request ends with %v", r.history.err)
 		}
 	}
 }
@@ -36,7 +36,7 @@ func TestAListThatCannotBeReadFailsTheRequestAndNoCode(t *testing.T) {
 func TestADecisionKeepsItsApprovalWhenItsProposalIsErased(t *testing.T) {
 	past := &history{approved: func() map[decision]int64 { return nil }, erased: map[int64]int64{2 * hour: 5 * hour}}
 	for dated, want := range map[int64]int64{hour: hour, 2*hour - 20: 5 * hour, 2 * hour: 5 * hour, 3 * hour: 3 * hour} {
-		if got := past.tookEffect(decision{kind: displaypb.KindReleased, dated: dated}); got != want {
+		if got := past.tookEffect(decision{kind: displaypb.KindReleased, proposedAt: dated}); got != want {
 			t.Errorf("dated %d: %d, want %d", dated, got, want)
 		}
 	}

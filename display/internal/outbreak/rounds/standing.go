@@ -36,29 +36,29 @@ const (
 const (
 	doseDays     = 2        // before the opening: a swab may then find the vaccine
 	recoveryTime = 14 * day // after a positive, in which a pool may find its remains
-	zone         = 8 * hour // China's offset from UTC, by which doses are dated
+	chinaOffset  = 8 * hour // China's offset from UTC, by which doses are dated
 )
 
 const latest = residence.Latest
 
-func swabbed(e *code.Evaluation, from, until int64) bool {
+func hasSwabBetween(e *code.Evaluation, from, until int64) bool {
 	return slices.ContainsFunc(e.Input.Tests, func(t colour.Test) bool { return from <= t.Sampled && t.Sampled <= until })
 }
 
 // standingOf returns the standing of an evaluated person whose home overlaps the round's area.
 func (r *round) standingOf(c *core.Core, declared Outbreaks, read residence.Reader, e *code.Evaluation, home residence.Home) standing {
 	switch {
-	case swabbed(e, r.Opens, r.Closes):
+	case hasSwabBetween(e, r.Opens, r.Closes):
 		return tested
-	case swabbed(e, r.Opens, latest):
+	case hasSwabBetween(e, r.Opens, latest):
 		return testedLate
-	case !e.Resident().HasNoExcuse && r.excuses(read, e.States()):
+	case !e.Resident().HasNoExcuse && r.isExcusedAnywhere(read, e.States()):
 		return excused
 	case r.findsIsolated(c, e), r.hadOtherDisease(declared, e, max(e.Input.Now, r.Opens)):
 		return isolated
-	case r.dosed(e, latest):
+	case r.hasRecentDose(e, latest):
 		return vaccinated
-	case isUnread(e):
+	case hasUnreadRecords(e):
 		return unknown
 	case !r.covers(home.Division):
 		return unplaced
@@ -72,25 +72,25 @@ func (r *round) movedInSinceOpening(c *core.Core, read residence.Reader, e *code
 	if appliedBefore := home.Since != 0 && home.Since <= r.Opens; appliedBefore {
 		return false
 	}
-	then := residence.Read(c, read, r.unended(e), r.Opens)
-	return !slices.ContainsFunc(then.Homes(), func(h residence.Home) bool { return r.covers(h.Division) })
+	atOpening := residence.Read(c, read, r.statesAtOpening(e), r.Opens)
+	return !slices.ContainsFunc(atOpening.Homes(), func(h residence.Home) bool { return r.covers(h.Division) })
 }
 
-// isUnread reports whether some of the evaluated person's tests or restrictions may be missing.
-func isUnread(e *code.Evaluation) bool {
+// hasUnreadRecords reports whether some of the evaluated person's tests or restrictions may be missing.
+func hasUnreadRecords(e *code.Evaluation) bool {
 	in := &e.Input
 	fromStore := in.Known && !in.LastKnown
 	partial := in.Cut || in.Behind || e.Unread != nil
 	return !fromStore || partial || in.Reach() == 0
 }
 
-// unended returns the person's documents without the restrictions that had ended by the round's opening. Such a
+// statesAtOpening returns the person's documents without the restrictions that had ended by the round's opening. Such a
 // restriction no longer shows where the person lives, because a visitor may have left since.
-func (r *round) unended(e *code.Evaluation) residence.Documents {
+func (r *round) statesAtOpening(e *code.Evaluation) residence.Documents {
 	return func(yield func(identity.Person, *rules.State) bool) {
 		for document, state := range e.States() {
 			left := rules.State{
-				Held:    slices.DeleteFunc(slices.Clone(state.Held), func(h rules.Held) bool { return !r.isOutlastedBy(&h, e) }),
+				Held:    slices.DeleteFunc(slices.Clone(state.Held), func(h rules.Held) bool { return !r.lastedBeyondOpening(&h, e) }),
 				Waiting: slices.Concat(state.Waiting, state.Held), // earlier editions say when a row began
 			}
 			if !yield(document, &left) {
@@ -100,9 +100,9 @@ func (r *round) unended(e *code.Evaluation) residence.Documents {
 	}
 }
 
-// isOutlastedBy reports whether a restriction lasted beyond the round's opening: neither its term, a release
+// lastedBeyondOpening reports whether a restriction lasted beyond the round's opening: neither its term, a release
 // nor tests had ended it by then.
-func (r *round) isOutlastedBy(h *rules.Held, e *code.Evaluation) bool {
+func (r *round) lastedBeyondOpening(h *rules.Held, e *code.Evaluation) bool {
 	end := min(h.End(), cmp.Or(h.ReleasedAt, latest))
 	if end <= max(h.Fact.From, r.Opens) {
 		return false
@@ -111,17 +111,17 @@ func (r *round) isOutlastedBy(h *rules.Held, e *code.Evaluation) bool {
 	return !byTests.Reached(reportedBy(e.Input.Tests, r.Opens), r.Opens)
 }
 
-// dosed reports whether the person's last dose exempts them: its day is at most doseDays before the day of the
+// hasRecentDose reports whether the person's last dose exempts them: its day is at most doseDays before the day of the
 // opening, and began no later than until.
-func (r *round) dosed(e *code.Evaluation, until int64) bool {
+func (r *round) hasRecentDose(e *code.Evaluation, until int64) bool {
 	if e.Person == nil {
 		return false
 	}
 	last := int64(e.Person.Doses.LastDay)
-	return last >= (r.Opens+zone)/day-doseDays && last*day-zone <= until
+	return last >= (r.Opens+chinaOffset)/day-doseDays && last*day-chinaOffset <= until
 }
 
-func (r *round) excuses(read residence.Reader, all residence.Documents) bool {
+func (r *round) isExcusedAnywhere(read residence.Reader, all residence.Documents) bool {
 	for document := range all {
 		if p := displaypb.Person(document); isExcused(read(p), p, r.id) {
 			return true
@@ -149,18 +149,18 @@ func (r *round) hadFinding(e *code.Evaluation) bool {
 		return false
 	}
 	// Evaluate the code as it was at the opening, without discharges or later negatives.
-	then := colour.Input{Now: r.Opens, Known: true}
+	atOpening := colour.Input{Now: r.Opens, Known: true}
 	for _, t := range e.Input.Tests {
 		if t.Single && t.Outcome == colour.OutcomePositive && recent(t.Sampled) {
 			return true
 		}
 		t.Discharged = false
 		if laterNegative := t.Outcome == colour.OutcomeNegative && t.Reported > r.Opens; !laterNegative {
-			then.Tests = append(then.Tests, t)
+			atOpening.Tests = append(atOpening.Tests, t)
 		}
 	}
 	var v colour.Verdict
-	e.Rules.Evaluate(&then, &v)
+	e.Rules.Evaluate(&atOpening, &v)
 	return slices.ContainsFunc(v.Reasons, r.keepsHome)
 }
 
@@ -170,7 +170,7 @@ func (r *round) wasRestricted(c *core.Core, e *code.Evaluation, until int64) boo
 		f := &h.Fact
 		confines := f.Level >= displaypb.Orange && f.Cause != displaypb.MissedTest
 		overlaps := f.From <= until && f.Until > r.Opens
-		return confines && overlaps && r.isOutlastedBy(r.asShown(c, e, h), e)
+		return confines && overlaps && r.lastedBeyondOpening(r.asShown(c, e, h), e)
 	}
 	withdrawnLater := func(h rules.Held) bool {
 		return keptHome(h) && r.withdrawnAfter(c, cmp.Or(h.List, h.Matched), max(h.Fact.From, r.Opens))
@@ -189,14 +189,14 @@ func reportedBy(tests []colour.Test, at int64) []colour.Test {
 
 // keepsHome reports whether a reason on a code requires isolation after the opening: it is a test result or a
 // restriction, at orange or higher. A restriction for a missed test does not count.
-func (r *round) keepsHome(why colour.Reason) bool {
-	if why.Level < colour.Orange || cmp.Or(why.Until, latest) <= r.Opens {
+func (r *round) keepsHome(reason colour.Reason) bool {
+	if reason.Level < colour.Orange || cmp.Or(reason.Until, latest) <= r.Opens {
 		return false
 	}
-	switch why.Code {
+	switch reason.Code {
 	case colour.Positive, colour.PoolPositive, colour.ResultsConflict, colour.Inconclusive:
 		return true
 	}
-	otherDisease, imposed := why.Other != nil, why.Source != "" && why.Code != colour.MissedTest
+	otherDisease, imposed := reason.Other != nil, reason.Source != "" && reason.Code != colour.MissedTest
 	return otherDisease || imposed
 }

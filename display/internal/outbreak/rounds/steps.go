@@ -19,7 +19,7 @@ var (
 	textVaccinated = colour.Text{ZH: "%s：接种疫苗不久，不用参加", EN: "%s: Not needed so soon after a dose"}
 )
 
-// addSteps says what the round asks of the person, until it closes and afterwards.
+// addSteps adds the round's instructions to the person's code: for the time until the round closes, and afterwards.
 func (n notice) addSteps(e *code.Evaluation, lang colour.Lang) {
 	opens, closes := time.UnixMilli(n.Opens).UTC(), time.UnixMilli(n.Closes).UTC()
 	if text, exempt := n.exemption(e); exempt {
@@ -33,7 +33,7 @@ func (n notice) addSteps(e *code.Evaluation, lang colour.Lang) {
 			text = textDue
 		}
 		e.AddStep(code.AnswerStep{
-			Code: "round", Text: fmt.Sprintf(text.In(lang), n.Title, civil(opens), civil(closes)),
+			Code: "round", Text: fmt.Sprintf(text.In(lang), n.Title, formatLocal(opens), formatLocal(closes)),
 			Bookable: true, Notice: certain, From: opens, Until: closes, ExpiresAt: closes,
 		})
 		missed.AppearsAt = closes
@@ -55,4 +55,4 @@ func (n notice) exemption(e *code.Evaluation) (_ colour.Text, exempt bool) {
 	return textVaccinated, n.status == vaccinated
 }
 
-func civil(t time.Time) string { return t.In(moment.Zone).Format("01-02 15:04") }
+func formatLocal(t time.Time) string { return t.In(moment.Zone).Format("01-02 15:04") }

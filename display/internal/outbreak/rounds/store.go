@@ -29,12 +29,12 @@ func excusePrefix(p displaypb.Person) []byte {
 // the same id from any officer at either carrier, and a scan by id can skip past rounds.
 func idOf(f *displaypb.RoundCalled) displaypb.ID {
 	id := displaypb.IDOf(displaypb.Append(nil, &displaypb.RoundCalled{Title: f.Title, Divisions: f.Divisions, Opens: f.Opens, Closes: f.Closes, Source: f.Source}))
-	copy(id[:], stamp(f.Closes))
+	copy(id[:], encodeTime(f.Closes))
 	return id
 }
 
-// stamp is a time in six bytes.
-func stamp(at int64) []byte { return binary.BigEndian.AppendUint64(nil, uint64(at))[2:] }
+// encodeTime encodes a time in six bytes.
+func encodeTime(at int64) []byte { return binary.BigEndian.AppendUint64(nil, uint64(at))[2:] }
 
 // closingOf returns the closing time in the first six bytes of a round's id.
 func closingOf(round displaypb.ID) int64 { return int64(binary.BigEndian.Uint64(round[:]) >> 16) }
@@ -44,8 +44,8 @@ type round struct {
 	*displaypb.RoundCalled
 	id        displaypb.ID
 	divisions []string
-	ended     *displaypb.RoundEnded // nil: it was not called off
-	past      *history              // of one request; nil on codes
+	ended     *displaypb.RoundEnded // nil unless the round was cancelled or its outbreak has ended
+	history   *history              // the approval times that one request reads; nil when a code is shown
 }
 
 func roundOf(f *displaypb.RoundCalled, id displaypb.ID) *round {
@@ -62,7 +62,7 @@ func (r *round) covers(division string) bool {
 	return slices.ContainsFunc(r.divisions, func(d string) bool { return colour.Within(division, d) })
 }
 
-func (r *round) meets(division string) bool {
+func (r *round) overlaps(division string) bool {
 	return division != "" && slices.ContainsFunc(r.divisions, func(d string) bool { return colour.Meet(division, d) })
 }
 
@@ -89,7 +89,7 @@ func scan(reader machine.Reader, start, end []byte) (all []*round) {
 
 // closingFrom returns the rounds that close at or after the given time, earliest first.
 func closingFrom(reader machine.Reader, at int64) []*round {
-	return scan(reader, slices.Concat(roundPrefix, stamp(at)), stored.After(roundPrefix))
+	return scan(reader, slices.Concat(roundPrefix, encodeTime(at)), stored.After(roundPrefix))
 }
 
 // find returns the round with the given id, or nil.

@@ -31,30 +31,30 @@ const (
 
 const townshipDigits = 9 // the length of a township's code
 
-// page is a part of those who live in a round and in one office's territory.
+// page is one page of the residents who live both in a round's area and in one office's territory.
 type page struct {
 	Round  answer                      `json:"round"`
 	Counts map[string]map[standing]int `json:"counts"` // by township, or by county where a home says no more
-	People []owing                     `json:"people"`
+	People []duePerson                 `json:"people"`
 	AsOf   *string                     `json:"as_of"` // how far the data of both carriers reaches
 	Next   string                      `json:"next,omitempty"`
 
 	// The remaining fields are set only by GET /v1/rounds/{round}/missed.
 	List    *listOpening `json:"list,omitempty"`
 	Row     *listRow     `json:"row,omitempty"`
-	Cleared []listed     `json:"cleared,omitempty"`
-	Unread  []listed     `json:"unread,omitempty"` // they stay on the list, since nobody who is taken off comes back
+	Cleared []pendingRow `json:"cleared,omitempty"`
+	Unread  []pendingRow `json:"unread,omitempty"` // they stay on the list, since nobody who is taken off comes back
 }
 
-// owing is somebody who is due.
-type owing struct {
+// duePerson is a resident who still has to be tested in the round.
+type duePerson struct {
 	Person string `json:"person"`
 	office.Masked
 	Division string `json:"division"`
 }
 
-// listed is somebody on a list that is not in force.
-type listed struct {
+// pendingRow is a person's row on a list that is not approved yet.
+type pendingRow struct {
 	List   string `json:"list"`
 	Person string `json:"person"`
 }
@@ -63,16 +63,16 @@ type listed struct {
 type walk struct {
 	handler
 	page
-	round    *round
-	division string // of the office
-	names    bool
-	listing  bool // it finds who missed the round
-	after    identity.Person
-	now      int64
-	asOf     int64
-	tx       *core.Tx
-	named    []identity.Person
-	awaiting []resident // whose place depends on a swab that is yet to be looked up
+	round       *round
+	division    string // of the office
+	names       bool
+	findsMissed bool // the walk collects the people who missed the round
+	after       identity.Person
+	now         int64
+	asOf        int64
+	tx          *core.Tx
+	named       []identity.Person
+	awaiting    []resident // residents whose county depends on a swab that is not looked up yet
 }
 
 func (h handler) openWalk(r *http.Request, names bool) (w *walk, err error) {
@@ -91,7 +91,7 @@ func (h handler) openWalk(r *http.Request, names bool) (w *walk, err error) {
 	if !rules.IsDivision(division) || colour.Within(w.round.Source, division) { // offices above make the same list as the round's own
 		w.division = w.round.Source
 	}
-	w.page = page{Round: w.round.answerAt(w.now), Counts: map[string]map[standing]int{}, People: []owing{}}
+	w.page = page{Round: w.round.answerAt(w.now), Counts: map[string]map[standing]int{}, People: []duePerson{}}
 	w.after, err = h.parseCursor(q.Get("after"))
 	return w, err
 }
@@ -114,7 +114,7 @@ func (h handler) showMissed(out http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if w.listing = true; w.Round.State != stateClosed {
+	if w.findsMissed = true; w.Round.State != stateClosed {
 		return h.Explain(codeNotOver)
 	}
 	if err := w.run(r.Context()); err != nil {
@@ -148,7 +148,7 @@ func (h handler) decisionsAsOf() int64 {
 
 func (w *walk) run(ctx context.Context) (err error) {
 	w.asOf, w.tx = w.decisionsAsOf(), w.Begin(ctx)
-	defer func() { err = cmp.Or(err, w.tx.Close(), w.round.past.err) }()
+	defer func() { err = cmp.Or(err, w.tx.Close(), w.round.history.err) }()
 	read := w.readProvince
 	if rules.IsDivision(w.division) && core.NamesCounty(w.division) {
 		read = w.readCounty
@@ -165,7 +165,7 @@ func (w *walk) readProvince(ctx context.Context) (done bool, err error) {
 	pacer := pace.Loop{Share: jobs.ScanShare}
 	take := func(who *rules.Entry, e *code.Evaluation) {
 		_ = pacer.Next(ctx)
-		w.take(who, e)
+		w.addResident(who, e)
 	}
 	for seen := 0; seen < pagePeople && len(w.People) < rest.PageRows; seen += stepPeople {
 		n, last, err := w.codes.EvaluateAll(ctx, w.after, stepPeople, w.RuleSets.Active(w.now), source.Full, w.now, take)
@@ -181,14 +181,14 @@ func (w *walk) readProvince(ctx context.Context) (done bool, err error) {
 func (w *walk) readCounty(ctx context.Context) (done bool, err error) {
 	state := w.NewState()
 	people := code.Selection{County: core.County(w.division), After: w.after, Selects: func(who *rules.Entry) bool {
-		if here := w.mayLiveHere(who); here || !w.listing {
+		if here := w.mayLiveHere(who); here || !w.findsMissed {
 			return here
 		}
 		who.Fill(&state)
 		return slices.ContainsFunc(state.Waiting, func(row rules.Held) bool { return row.Fact.Reference == w.round.reference() })
 	}}
 	for !people.PageFull(pagePeople) && len(w.People) < rest.PageRows {
-		err := w.codes.EvaluateSelected(ctx, &people, w.now, w.take)
+		err := w.codes.EvaluateSelected(ctx, &people, w.now, w.addResident)
 		if w.placeBySwabs(ctx); err != nil || people.Done() {
 			return true, err
 		}
@@ -198,7 +198,7 @@ func (w *walk) readCounty(ctx context.Context) (done bool, err error) {
 }
 
 func (w *walk) concerns(home string) bool {
-	return w.round.meets(home) && colour.Within(home, w.division)
+	return w.round.overlaps(home) && colour.Within(home, w.division)
 }
 
 // mayLiveHere rules out most of the province by the entry alone.

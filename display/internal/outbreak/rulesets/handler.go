@@ -14,7 +14,6 @@ type Handler struct {
 	checkRetention RetentionCheck
 }
 
-// New returns the handler.
 func New(o *office.Office, check RetentionCheck) *Handler {
 	return &Handler{Office: o, checkRetention: check}
 }

@@ -7,13 +7,12 @@ import (
 	"qianma/display/internal/service/core"
 )
 
-// Part is the routes.
 func (h *Handler) Part() core.Part {
 	return core.Part{
 		Routes: []web.Route{
 			{Pattern: "POST /v1/rule-sets", Class: web.Normal, Access: access.Only(access.Operator).Within(access.ScopeDivision), Handler: office.Write(h.Office, h.publish)},
 			{Pattern: "GET /v1/rule-sets", Class: web.Normal, Access: access.Anyone, Handler: h.showRuleSets},
-			{Pattern: "POST /v1/rule-sets/withdrawal", Class: web.Normal, Access: access.Only(access.Operator).Within(access.ScopeDivision), Handler: office.Write(h.Office, h.takeBack)},
+			{Pattern: "POST /v1/rule-sets/withdrawal", Class: web.Normal, Access: access.Only(access.Operator).Within(access.ScopeDivision), Handler: office.Write(h.Office, h.revert)},
 		},
 	}
 }

@@ -64,19 +64,19 @@ type publisher struct {
 }
 
 // sign checks that the caller has authority over the whole province, and fills in the office and the signers.
-func (by *publisher) sign(req *office.Request) error {
+func (signers *publisher) sign(req *office.Request) error {
 	if bad := req.Visit.Over(kinds.Province); bad != nil {
 		return problem.New(bad.Code, "rules are the province's, and this access token is for a part of it; nothing was done", "give the draft to an operator of the whole province")
 	}
-	if bad := req.Source(&by.Source); bad != nil {
+	if bad := req.Source(&signers.Source); bad != nil {
 		return bad
 	}
-	return req.Sign(&by.Operator, &by.Approver)
+	return req.Sign(&signers.Operator, &signers.Approver)
 }
 
 // publishSet validates a rule set, and commits or proposes it. For a revert, takesBackFrom is the start of the
 // reverted rule set; otherwise it is 0.
-func (h *Handler) publishSet(req *office.Request, document jsontext.Value, takesBackFrom int64, by *publisher) error {
+func (h *Handler) publishSet(req *office.Request, document jsontext.Value, takesBackFrom int64, signers *publisher) error {
 	document = document.Clone()
 	if err := document.Canonicalize(); err != nil { // so that formatting does not change the fact
 		return problem.New(problem.Malformed, "the rule set is not JSON", "see GET /v1/rule-sets for one that is")
@@ -90,15 +90,15 @@ func (h *Handler) publishSet(req *office.Request, document jsontext.Value, takes
 		return err
 	}
 	all, published, _, err := h.published(req.Context)
-	spread := slices.Clone(published)
-	if err = cmp.Or(err, spreadStarts(all, spread)); err != nil {
+	separated := slices.Clone(published)
+	if err = cmp.Or(err, separateEqualStarts(all, separated)); err != nil {
 		return err
 	}
-	rows := []office.Row{h.rowOf(req, spread, rs, document, by)}
+	rows := []office.Row{h.rowOf(req, separated, rs, document, signers)}
 	if rs.TakesBack == "" || !rows[0].Awaits() {
 		return req.SubmitOne(rows[0])
 	}
-	cancellations, err := h.cancellationRows(req, published, rs, by)
+	cancellations, err := h.cancellationRows(req, published, rs, signers)
 	if err != nil {
 		return err
 	}
@@ -143,10 +143,10 @@ func (h *Handler) validateGrace(rs *colour.RuleSet, now int64) error {
 }
 
 // rowOf returns the row that publishes rs. known has the rule sets that this carrier knows.
-func (h *Handler) rowOf(req *office.Request, known []*colour.RuleSet, rs *colour.RuleSet, document jsontext.Value, by *publisher) office.Row {
+func (h *Handler) rowOf(req *office.Request, known []*colour.RuleSet, rs *colour.RuleSet, document jsontext.Value, signers *publisher) office.Row {
 	f := &displaypb.RuleSetPublished{
-		Name: rs.Name, Version: rs.Version, EffectiveFrom: rs.EffectiveFrom.UnixMilli(), At: rest.TimeOr(by.At, req.At),
-		Operator: by.Operator, Approver: by.Approver, Source: by.Source, Document: document,
+		Name: rs.Name, Version: rs.Version, EffectiveFrom: rs.EffectiveFrom.UnixMilli(), At: rest.TimeOr(signers.At, req.At),
+		Operator: signers.Operator, Approver: signers.Approver, Source: signers.Source, Document: document,
 	}
 	if h.Version(rules.RuleSetShard) >= versionApprovedAt {
 		f.TakesBackFrom = rs.TakesBackFrom
@@ -161,7 +161,7 @@ func (h *Handler) rowOf(req *office.Request, known []*colour.RuleSet, rs *colour
 
 // cancellationRows returns the rows that cancel each scheduled rule set which would bring back a change that revert
 // removes.
-func (h *Handler) cancellationRows(req *office.Request, published []*colour.RuleSet, revert *colour.RuleSet, by *publisher) (rows []office.Row, err error) {
+func (h *Handler) cancellationRows(req *office.Request, published []*colour.RuleSet, revert *colour.RuleSet, signers *publisher) (rows []office.Row, err error) {
 	sets := append(slices.Clone(published), revert)
 	for _, rs := range published { // in order of start, so that no cancellation restores a cancelled rule set
 		scheduled := rs.Begins() > max(req.At, revert.Begins()) && colour.Active(sets, rs.Begins()) == rs
@@ -177,7 +177,7 @@ func (h *Handler) cancellationRows(req *office.Request, published []*colour.Rule
 			return nil, err
 		}
 		cancellation.TakesBackFrom, cancellation.Digest = rs.Begins(), displaypb.IDOf(document)
-		rows = append(rows, h.rowOf(req, sets, cancellation, document, by))
+		rows = append(rows, h.rowOf(req, sets, cancellation, document, signers))
 		sets = append(sets, cancellation)
 	}
 	return rows, nil
@@ -189,9 +189,9 @@ type revertInput struct {
 	publisher
 }
 
-// takeBack is POST /v1/rule-sets/withdrawal. It publishes the previous rules as a new version, which also
+// revert is POST /v1/rule-sets/withdrawal. It publishes the previous rules as a new version, which also
 // restores the terms that the reverted rule set shortened. No publication is ever removed.
-func (h *Handler) takeBack(req *office.Request, in *revertInput) error {
+func (h *Handler) revert(req *office.Request, in *revertInput) error {
 	if err := in.sign(req); err != nil {
 		return err
 	}
@@ -204,7 +204,7 @@ func (h *Handler) takeBack(req *office.Request, in *revertInput) error {
 	if err != nil {
 		return err
 	}
-	if err := spreadStarts(all, sets); err != nil {
+	if err := separateEqualStarts(all, sets); err != nil {
 		return err
 	}
 	rs, err := revertOf(req, sets, in)
@@ -262,10 +262,10 @@ func successorOf(sets []*colour.RuleSet, ref string, now int64) string {
 	return ""
 }
 
-// spreadStarts handles a rule set that was in force until another was published with the same, backdated start.
+// separateEqualStarts handles a rule set that was in force until another was published with the same, backdated start.
 // By its start alone, the earlier rule set would seem never to have applied, and a revert could not restore it.
-// spreadStarts replaces it in sets with a copy that begins a few milliseconds sooner.
-func spreadStarts(all []publication, sets []*colour.RuleSet) error {
+// separateEqualStarts replaces it in sets with a copy that begins a few milliseconds sooner.
+func separateEqualStarts(all []publication, sets []*colour.RuleSet) error {
 	published := slices.Clone(sets)
 	for _, p := range all {
 		f := &p.Fact

@@ -57,12 +57,12 @@ func (g guardedLists) check(ctx context.Context, id displaypb.ID) error {
 	if !awaitsApproval || !strings.HasPrefix(l.Opened.Reference, placespb.ReferencePrefix) {
 		return nil
 	}
-	var b placespb.Grounds
+	var grounds placespb.Grounds
 	raw, err := g.basis(ctx, []byte(l.Opened.Reference))
-	if err != nil || json.Unmarshal(raw, &b) != nil {
+	if err != nil || json.Unmarshal(raw, &grounds) != nil {
 		return problem.New(problem.Unavailable, "places does not say which positive this list rests on; nothing was approved", "approve it at the other carrier, or again later")
 	}
-	if b.SampledAt == 0 {
+	if grounds.SampledAt == 0 {
 		return errSearchMissing
 	}
 	if g.office.AnyShard(g.office.IsUnknown) {
@@ -70,20 +70,20 @@ func (g guardedLists) check(ctx context.Context, id displaypb.ID) error {
 	}
 	snap := g.office.Open(ctx)
 	defer snap.Close()
-	c, err := caseOf(snap, b.Person)
+	c, err := caseOf(snap, grounds.Person)
 	if err != nil {
 		return err
 	}
-	if !c.Stands(b.SampledAt) {
+	if !c.Stands(grounds.SampledAt) {
 		return errPositiveRetracted
 	}
-	return checkRows(snap, id, b.Left)
+	return checkRows(snap, id, grounds.Left)
 }
 
-// checkRows refuses a list with a row that its search no longer finds. left is placespb.Grounds.Left: for each
+// checkRows refuses a list with a row that its search no longer finds. remaining is placespb.Grounds.Left: for each
 // person of whom the search has dropped a meeting, the contacts that remain.
-func checkRows(snap *office.Snapshot, list displaypb.ID, left map[string][]string) error {
-	for name, contacts := range left {
+func checkRows(snap *office.Snapshot, list displaypb.ID, remaining map[string][]string) error {
+	for name, contacts := range remaining {
 		p, err := identity.ParsePerson(name)
 		if err != nil {
 			return err

@@ -25,10 +25,10 @@ import (
 )
 
 const (
-	// caseLife is how long after the first positive a search can start.
-	caseLife = 14 * retention.Day
-	// episode is how far back a positive belongs to the same infection.
-	episode = 28 * retention.Day
+	// searchWindow is how long after the first positive a search can start.
+	searchWindow = 14 * retention.Day
+	// sameInfectionWithin is how far back a positive belongs to the same infection.
+	sameInfectionWithin = 28 * retention.Day
 	// retestWithin is how long before a person's own positive a positive pool counts as the first sign of the case.
 	retestWithin = 3 * retention.Day
 )
@@ -135,17 +135,17 @@ func toPlacesPeople(people []identity.Person) (all []placespb.Person) {
 // positivesOf returns the document's undischarged positives from the province's labs. It ignores linked documents
 // and paper reports, because officers can create both. It never uses the last-known copy.
 func positivesOf(snap *office.Snapshot, p identity.Person) ([]middlestorepb.Tube, error) {
-	tested, ok := snap.Office.Source.Since(snap.Context, middlestorepb.PersonID(p), snap.At-episode)
+	tested, ok := snap.Office.Source.Since(snap.Context, middlestorepb.PersonID(p), snap.At-sameInfectionWithin)
 	if !ok || tested == nil {
 		return nil, office.ErrTestsUnknown
 	}
 	states := snap.Tx.Person(p)
-	lifted := func(tube string, at int64, doubt uint32) bool {
+	isDischarged := func(tube string, at int64, doubt uint32) bool {
 		return slices.ContainsFunc(states, func(s *rules.State) bool { return s.DischargedOf(tube, at, doubt) })
 	}
 	return slices.DeleteFunc(slices.Clone(tested.Tubes), func(t middlestorepb.Tube) bool {
 		positive := t.Outcome == middlestorepb.OutcomePositive && !t.Conflict
-		return !positive || t.SampledAt < snap.At-episode || core.Discharged(&t, lifted)
+		return !positive || t.SampledAt < snap.At-sameInfectionWithin || core.Discharged(&t, isDischarged)
 	}), nil
 }
 
@@ -154,27 +154,27 @@ func positivesOf(snap *office.Snapshot, p identity.Person) ([]middlestorepb.Tube
 // false visits, and a later positive would make those visits count.
 func caseOf(snap *office.Snapshot, p identity.Person) (c placespb.Case, err error) {
 	positives, err := positivesOf(snap, p)
-	first, own := snap.At, []middlestorepb.Positive{}
+	firstSampledAt, ownPositives := snap.At, []middlestorepb.Positive{}
 	for _, t := range positives {
 		if core.IsOwn(&t) {
-			first = min(first, t.SampledAt)
-			own = append(own, middlestorepb.Positive{Tube: t.Tube})
+			firstSampledAt = min(firstSampledAt, t.SampledAt)
+			ownPositives = append(ownPositives, middlestorepb.Positive{Tube: t.Tube})
 		}
 	}
-	if len(own) == 0 {
+	if len(ownPositives) == 0 {
 		return c, cmp.Or(err, snap.Err())
 	}
-	swabs, err := snap.Office.Source.Swabs(snap.Context, own)
+	swabs, err := snap.Office.Source.Swabs(snap.Context, ownPositives)
 	i := slices.IndexFunc(swabs, func(s middlestorepb.Swab) bool {
-		return identity.Person(s.Person) == p && s.SampledAt >= first && !s.Reassigned
+		return identity.Person(s.Person) == p && s.SampledAt >= firstSampledAt && !s.Reassigned
 	})
 	if err != nil || i < 0 {
 		return c, err
 	}
 	masked := snap.MaskedOf(p)
 	c = placespb.Case{SampledAt: swabs[i].SampledAt, ReportedAt: snap.At, Documents: toPlacesPeople(snap.Documents(p)), Name: strings.TrimSpace(masked.Name + " " + masked.Number)}
-	addPositives(&c, positives, first)
-	if first < snap.At-caseLife {
+	addPositives(&c, positives, firstSampledAt)
+	if firstSampledAt < snap.At-searchWindow {
 		c.SampledAt, c.ReportedAt = 0, 0
 	}
 	c.Counties, err = snap.CountiesOf(p, nil, swabs[i].Division)

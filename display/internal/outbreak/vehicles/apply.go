@@ -54,8 +54,8 @@ type Haul struct {
 	Cargo       string `json:"cargo,omitempty"`
 }
 
-// sealed is the encrypted part of an application.
-type sealed struct {
+// sealedDetails is the encrypted part of an application.
+type sealedDetails struct {
 	Haul
 	Numbers []string `json:"numbers"` // of the crew's documents, masked
 }
@@ -163,7 +163,7 @@ func (h handler) factOf(req *office.Request, in *application) (f *displaypb.Vehi
 	if err = cmp.Or(in.normalize(), err); err != nil {
 		return nil, err
 	}
-	secret := sealed{Haul: in.Haul}
+	secret := sealedDetails{Haul: in.Haul}
 	f.Crew = slices.SortedFunc(maps.Keys(numbers), func(a, b displaypb.ID) int { return bytes.Compare(a[:], b[:]) })
 	for _, p := range f.Crew {
 		secret.Numbers = append(secret.Numbers, numbers[p])
@@ -202,16 +202,16 @@ func (h handler) officeOf(req *office.Request, in Haul) (county string, err erro
 	if in.Origin == synthetic.County && in.Destination == synthetic.County {
 		return synthetic.County, nil
 	}
-	for _, end := range []string{in.Destination, in.Origin} {
-		city, known := divisions.CityOf(end)
-		isCounty := core.NamesCounty(end) || slices.Contains(countyless, end)
-		isCountyOrCity := isCounty || end == city.Code && city != divisions.Abroad
-		if !known || len(end) != 6 || !isCountyOrCity {
+	for _, routeEnd := range []string{in.Destination, in.Origin} {
+		city, known := divisions.CityOf(routeEnd)
+		isCounty := core.NamesCounty(routeEnd) || slices.Contains(citiesWithoutCounties, routeEnd)
+		isCountyOrCity := isCounty || routeEnd == city.Code && city != divisions.Abroad
+		if !known || len(routeEnd) != 6 || !isCountyOrCity {
 			return "", errRoute
 		}
-		if strings.HasPrefix(cmp.Or(h.Division, guizhou), end[:2]) {
-			county = end
-			if !isCounty || req.Recipient(end) != nil {
+		if strings.HasPrefix(cmp.Or(h.Division, guizhou), routeEnd[:2]) {
+			county = routeEnd
+			if !isCounty || req.Recipient(routeEnd) != nil {
 				return "", errRoute
 			}
 		}
@@ -222,8 +222,8 @@ func (h handler) officeOf(req *office.Request, in Haul) (county string, err erro
 	return county, nil
 }
 
-// countyless are the cities without counties: Dongguan, Zhongshan, Danzhou and Jiayuguan.
-var countyless = []string{"441900", "442000", "460400", "620200"}
+// citiesWithoutCounties are the cities without counties: Dongguan, Zhongshan, Danzhou and Jiayuguan.
+var citiesWithoutCounties = []string{"441900", "442000", "460400", "620200"}
 
 // crewOf maps each crew member's pseudonym to their masked document number.
 func (h handler) crewOf(req *office.Request, in *application) (map[displaypb.ID]string, error) {

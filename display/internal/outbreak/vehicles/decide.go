@@ -50,9 +50,9 @@ type crewInput struct {
 	author
 }
 
-// byCrew handles a crew member's agreement or withdrawal. The deciding county enters it for a member without a
+// crewActHandler handles a crew member's agreement or withdrawal. The deciding county enters it for a member without a
 // phone.
-func (h handler) byCrew(act string) web.HandlerFunc {
+func (h handler) crewActHandler(act string) web.HandlerFunc {
 	return office.Write(h.Office, func(req *office.Request, in *crewInput) error {
 		person, _, bad := h.Identify(&in.Who)
 		if bad == nil {
@@ -81,7 +81,7 @@ func (p pass) actingMember(documents []identity.Person, act string) (member uint
 		if position == 0 {
 			continue
 		}
-		alreadyAgreed := act == agreed && p.find(agreed, member) != nil
+		alreadyAgreed := act == agreed && p.findAct(agreed, member) != nil
 		if member == 0 || alreadyAgreed {
 			member = position
 		}
@@ -89,8 +89,8 @@ func (p pass) actingMember(documents []identity.Person, act string) (member uint
 	return member
 }
 
-// byOffice begins an act of the deciding county.
-func (h handler) byOffice(req *office.Request, in *author, act string) (*displaypb.VehicleDecided, error) {
+// beginOfficeAct begins an act of the deciding county.
+func (h handler) beginOfficeAct(req *office.Request, in *author, act string) (*displaypb.VehicleDecided, error) {
 	if bad := req.Source(&in.Source); bad != nil {
 		return nil, bad
 	}
@@ -115,18 +115,18 @@ func (h handler) submit(req *office.Request, f *displaypb.VehicleDecided) error 
 
 // approve is POST /v1/vehicles/{pass}/approval.
 func (h handler) approve(req *office.Request, in *author) error {
-	f, err := h.byOffice(req, in, approved)
+	f, err := h.beginOfficeAct(req, in, approved)
 	if err != nil {
 		return err
 	}
 	if caller := req.Visit.Caller; caller != nil {
 		tx := h.Begin(req.Context)
-		conflicted := slices.ContainsFunc(h.Interests(tx, caller), func(p identity.Person) bool { return slices.Contains(f.Crew, displaypb.ID(p)) })
-		conflicted = conflicted || h.mayHaveAgreedAsCrew(tx, caller.Principal, f)
+		hasInterest := slices.ContainsFunc(h.Interests(tx, caller), func(p identity.Person) bool { return slices.Contains(f.Crew, displaypb.ID(p)) })
+		hasInterest = hasInterest || h.mayHaveAgreedAsCrew(tx, caller.Principal, f)
 		if err := tx.Close(); err != nil {
 			return err
 		}
-		if conflicted {
+		if hasInterest {
 			return h.Explain(codeOwn)
 		}
 	}
@@ -158,7 +158,7 @@ type revocation struct {
 
 // revoke is POST /v1/vehicles/{pass}/revocation. It also refuses an application.
 func (h handler) revoke(req *office.Request, in *revocation) error {
-	f, err := h.byOffice(req, &in.author, revoked)
+	f, err := h.beginOfficeAct(req, &in.author, revoked)
 	if err != nil {
 		return err
 	}

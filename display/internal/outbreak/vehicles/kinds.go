@@ -12,10 +12,10 @@ import (
 )
 
 const (
-	since   = 7
-	maxCrew = 3
-	maxTerm = 14 * retention.Day
-	maxOwn  = 30 // a person who has agreed to this many unexpired passes cannot apply for another
+	rulesVersion    = 7
+	maxCrew         = 3
+	maxTerm         = 14 * retention.Day
+	maxAgreedPasses = 30 // a person who has agreed to this many unexpired passes cannot apply for another
 )
 
 const (
@@ -28,10 +28,9 @@ const (
 	codeTooMany = "too_many_vehicles"
 )
 
-// Kinds are the kinds of fact of this package.
 var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.VehicleApplied]{
-		Since: since, About: kinds.Office, Signers: machine.OnePerson, Retention: retention.Travel,
+		Since: rulesVersion, About: kinds.Office, Signers: machine.OnePerson, Retention: retention.Travel,
 		Lifetime: func(f *displaypb.VehicleApplied) kinds.Lifetime {
 			return kinds.From(f.At).ErasedWithAny(f.Crew).NeededUntil(f.Until)
 		},
@@ -44,7 +43,7 @@ var Kinds = []*kinds.Kind{
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.VehicleDecided]{
-		Since: since, About: kinds.Office, Signers: machine.OnePerson, Retention: retention.Travel,
+		Since: rulesVersion, About: kinds.Office, Signers: machine.OnePerson, Retention: retention.Travel,
 		Lifetime: func(f *displaypb.VehicleDecided) kinds.Lifetime {
 			return kinds.From(f.At).ErasedWithAny(f.Crew).NeededUntil(f.Until)
 		},
@@ -71,20 +70,20 @@ func validateApplied(c *kinds.Command, f *displaypb.VehicleApplied) (machine.Sta
 		return machine.Rejected, rules.CodeText
 	case f.Until <= max(f.From, c.Now) || f.Until > f.From+maxTerm || f.From > c.Now+maxTerm:
 		return machine.Rejected, codeDates
-	case existing.ending(c.Now) != "":
+	case existing.endState(c.Now) != "":
 		return machine.Rejected, codeEnded
-	case existing.VehicleApplied != nil && existing.find(agreed, f.Member) != nil:
+	case existing.VehicleApplied != nil && existing.findAct(agreed, f.Member) != nil:
 		return machine.Duplicate, ""
-	case f.Member != 0 && agreements(c, f.Crew[f.Member-1]) >= maxOwn:
+	case f.Member != 0 && countAgreements(c, f.Crew[f.Member-1]) >= maxAgreedPasses:
 		return machine.Rejected, codeTooMany
 	}
 	return machine.Accepted, ""
 }
 
-// agreements counts the unexpired passes that a person has agreed to. Being named by another applicant does not count.
-func agreements(c *kinds.Command, person displaypb.ID) (n int) {
+// countAgreements counts the unexpired passes that a person has agreed to. Being named by another applicant does not count.
+func countAgreements(c *kinds.Command, person displaypb.ID) (n int) {
 	for _, p := range passesOfMember(c, person) {
-		if p.Until > c.Now && p.find(agreed, p.member(person)) != nil {
+		if p.Until > c.Now && p.findAct(agreed, p.member(person)) != nil {
 			n++
 		}
 	}
@@ -108,9 +107,9 @@ func validateDecided(c *kinds.Command, f *displaypb.VehicleDecided) (machine.Sta
 		return machine.Rejected, rules.CodeMalformed
 	case rules.Length(f.Operator) > rules.MaxText, byOffice && signer.Blank(f.Operator):
 		return machine.Rejected, rules.CodeText
-	case advancesPass && p.ending(c.Now) != "":
+	case advancesPass && p.endState(c.Now) != "":
 		return machine.Rejected, codeEnded
-	case p.find(f.Act, f.Member) != nil:
+	case p.findAct(f.Act, f.Member) != nil:
 		return machine.Duplicate, ""
 	case f.Act == approved && p.state(c.Now) == awaitsCrew:
 		return machine.Rejected, codeWaits

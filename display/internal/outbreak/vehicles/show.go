@@ -50,21 +50,21 @@ type page struct {
 
 func dayOf(ms int64) string { return moment.DayOf(ms).String() }
 
-// answer decrypts the pass for a response. own has the documents of the person who reads it. Failures are
+// answer decrypts the pass for a response. readersDocuments has the documents of the person who reads it. Failures are
 // recorded in tx, so the answer is valid only if tx.Close returns nil.
-func (p pass) answer(c *core.Core, tx *core.Tx, own []identity.Person) Answer {
-	var secret sealed
+func (p pass) answer(c *core.Core, tx *core.Tx, readersDocuments []identity.Person) Answer {
+	var secret sealedDetails
 	plain, err := c.Vault.OpenBytes(sealName(p.Pass), p.KeyID, p.Sealed)
 	tx.Fail(cmp.Or(err, json.Unmarshal(plain, &secret)))
 	out := Answer{Pass: p.Pass.String(), Haul: secret.Haul, From: dayOf(p.From), Until: dayOf(p.Until - 1), Office: p.Office, State: p.state(c.Now())}
 	for i, number := range secret.Numbers {
-		m := Member{Number: number, Own: slices.Contains(own, identity.Person(p.Crew[i]))}
-		if f := p.find(agreed, uint32(i+1)); f != nil {
+		m := Member{Number: number, Own: slices.Contains(readersDocuments, identity.Person(p.Crew[i]))}
+		if f := p.findAct(agreed, uint32(i+1)); f != nil {
 			m.Agreed, m.EnteredBy = true, f.Operator
 		}
 		out.Crew = append(out.Crew, m)
 	}
-	if f := p.find(revoked, 0); f != nil {
+	if f := p.findAct(revoked, 0); f != nil {
 		reason, err := c.Vault.OpenBytes(sealName(p.Pass), f.KeyID, f.Sealed)
 		tx.Fail(err)
 		out.Reason = string(reason)
@@ -102,11 +102,11 @@ func (h handler) signToken(p pass, a Answer) (string, error) {
 }
 
 // writePasses closes tx, and responds with out, to which it adds the passes.
-func (h handler) writePasses(w http.ResponseWriter, tx *core.Tx, all []pass, own []identity.Person, out page) (err error) {
+func (h handler) writePasses(w http.ResponseWriter, tx *core.Tx, all []pass, readersDocuments []identity.Person, out page) (err error) {
 	out.Passes = []Answer{}
 	for _, p := range all {
-		entry := p.answer(h.Core, tx, own)
-		if entry.State == approved && !h.IsUnknown(shard) { // else a revocation may be missing
+		entry := p.answer(h.Core, tx, readersDocuments)
+		if entry.State == approved && !h.IsUnknown(shard) { // a replica that is catching up may lack a revocation
 			entry.Token, err = h.signToken(p, entry)
 			tx.Fail(err)
 		}
@@ -133,14 +133,14 @@ func (h handler) showOwn(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	tx := h.Begin(r.Context())
-	own := tx.Documents(person)
+	readersDocuments := tx.Documents(person)
 	var all []pass
-	for _, document := range own {
+	for _, document := range readersDocuments {
 		all = slices.DeleteFunc(all, func(p pass) bool { return p.member(document) != 0 }) // avoids duplicates: the next line adds them again
 		all = append(all, passesFrom(tx, document, min(from, h.Now()))...)
 	}
 	all = slices.DeleteFunc(all, func(p pass) bool { return core.ByOfficer(v, person) && !v.Covers(p.Office) })
-	return h.writePasses(w, tx, all, own, page{Masked: from > 0})
+	return h.writePasses(w, tx, all, readersDocuments, page{Masked: from > 0})
 }
 
 // showOffice is GET /v1/vehicles/office.

@@ -76,8 +76,8 @@ func passOf(r machine.Reader, id displaypb.ID) (p pass) {
 	return p
 }
 
-// find returns the given act of a crew member, or nil. Members count from 1, and 0 matches anybody.
-func (p pass) find(act string, member uint32) *displaypb.VehicleDecided {
+// findAct returns the given act of a crew member, or nil. Members count from 1, and 0 matches anybody.
+func (p pass) findAct(act string, member uint32) *displaypb.VehicleDecided {
 	for _, f := range p.acts {
 		if f.Act == act && (member == 0 || f.Member == member) {
 			return f
@@ -86,12 +86,12 @@ func (p pass) find(act string, member uint32) *displaypb.VehicleDecided {
 	return nil
 }
 
-// ending returns the state of a pass that is over, or "" for any other pass.
-func (p pass) ending(now int64) string {
+// endState returns the state of a pass that is over, or "" for any other pass.
+func (p pass) endState(now int64) string {
 	switch {
-	case p.find(revoked, 0) != nil:
+	case p.findAct(revoked, 0) != nil:
 		return revoked
-	case p.find(withdrawn, 0) != nil:
+	case p.findAct(withdrawn, 0) != nil:
 		return withdrawn
 	case p.VehicleApplied != nil && now >= p.Until:
 		return expired
@@ -100,15 +100,15 @@ func (p pass) ending(now int64) string {
 }
 
 func (p pass) state(now int64) string {
-	if end := p.ending(now); end != "" {
+	if end := p.endState(now); end != "" {
 		return end
 	}
 	for i := range p.Crew {
-		if p.find(agreed, uint32(i+1)) == nil {
+		if p.findAct(agreed, uint32(i+1)) == nil {
 			return awaitsCrew
 		}
 	}
-	if p.find(approved, 0) == nil {
+	if p.findAct(approved, 0) == nil {
 		return awaitsOffice
 	}
 	return approved

@@ -30,13 +30,13 @@ type verdict struct {
 }
 
 var (
-	passes      = verdict{"pass", ""}
-	untested    = verdict{"ask", "crew_test"}
-	unknown     = verdict{"ask", "unknown"}
-	crewAsked   = verdict{"ask", "crew_code"}
-	crewStopped = verdict{"stop", "crew_code"}
+	verdictPass     = verdict{"pass", ""}
+	verdictUntested = verdict{"ask", "crew_test"}
+	verdictUnknown  = verdict{"ask", "unknown"}
+	verdictAskCrew  = verdict{"ask", "crew_code"}
+	verdictStopCrew = verdict{"stop", "crew_code"}
 
-	bySeverity = []verdict{passes, untested, unknown, crewAsked, crewStopped}
+	bySeverity = []verdict{verdictPass, verdictUntested, verdictUnknown, verdictAskCrew, verdictStopCrew}
 )
 
 type sheet struct {
@@ -72,25 +72,25 @@ func (h handler) verify(w http.ResponseWriter, r *http.Request) error {
 }
 
 // checkPass checks that the pass is valid now, and returns the most severe verdict among the crew's codes.
-func (h handler) checkPass(ctx context.Context, v token.Vehicle, in verifyInput) verdict {
+func (h handler) checkPass(ctx context.Context, claims token.Vehicle, in verifyInput) verdict {
 	var p pass
-	now, behind := h.Now(), h.IsUnknown(shard)
-	err := h.ReadLocal(shard, func(r machine.Reader) { p = passOf(r, v.Pass) })
+	now, catchingUp := h.Now(), h.IsUnknown(shard)
+	err := h.ReadLocal(shard, func(r machine.Reader) { p = passOf(r, claims.Pass) })
 	switch {
-	case now >= 1000*v.Until:
+	case now >= 1000*claims.Until:
 		return verdict{"stop", expired}
-	case p.ending(now) != "":
-		return verdict{"stop", p.ending(now)}
-	case now < 1000*v.From:
+	case p.endState(now) != "":
+		return verdict{"stop", p.endState(now)}
+	case now < 1000*claims.From:
 		return verdict{"stop", string(token.NotYetValid)}
-	case err != nil || behind:
-		return unknown
+	case err != nil || catchingUp:
+		return verdictUnknown
 	case p.VehicleApplied == nil || p.state(now) != approved: // the approval may not have reached this replica
-		return unknown
+		return verdictUnknown
 	}
 	worst := 0
-	if slices.Contains(strings.Fields(v.Crew), "*") { // without a number, the guard cannot tell whose code was read
-		worst = slices.Index(bySeverity, unknown)
+	if slices.Contains(strings.Fields(claims.Crew), "*") { // without a number, the guard cannot tell whose code was read
+		worst = slices.Index(bySeverity, verdictUnknown)
 	}
 	for _, member := range p.Crew {
 		h.codes.Evaluate(ctx, identity.Person(member), func(c *code.Evaluation) {
@@ -106,15 +106,15 @@ func (h handler) checkPass(ctx context.Context, v token.Vehicle, in verifyInput)
 func (in verifyInput) verdictOn(c *code.Presence) verdict {
 	switch {
 	case c.Instruction == "stop":
-		return crewStopped
+		return verdictStopCrew
 	case c.Stale || !c.Known:
-		return unknown
+		return verdictUnknown
 	case c.Instruction != "pass":
-		return crewAsked
+		return verdictAskCrew
 	case in.ValidTest && !c.TestValid:
-		return untested
+		return verdictUntested
 	case in.NegativeWithin > 0 && (c.NegativeWithin == 0 || c.NegativeWithin > int(in.NegativeWithin)):
-		return untested
+		return verdictUntested
 	}
-	return passes
+	return verdictPass
 }

@@ -18,7 +18,7 @@ const (
 	takenOver change = "taken_over" // from another county's register
 )
 
-// changeOf returns what a row does that is not a duplicate.
+// changeOf classifies a row that is not a duplicate.
 func (b *register) changeOf(in *resident) change {
 	switch {
 	case in.Action == remove:
@@ -30,11 +30,11 @@ func (b *register) changeOf(in *resident) change {
 	}
 	person := displaypb.Person(in.person)
 	shard := b.req.Tx.Reader(person)
-	held, _, known := rules.Citizen(shard, person)
+	current, _, hasApplication := rules.Citizen(shard, person)
 	switch {
-	case !known:
+	case !hasApplication:
 		return added
-	case core.County(held.Division) == core.County(in.Division), overtakenEntry(b.Core, shard, held, in.Division) != nil:
+	case core.County(current.Division) == core.County(in.Division), overtakenEntry(b.Core, shard, current, in.Division) != nil:
 		return changed
 	}
 	return takenOver
@@ -44,7 +44,7 @@ func (b *register) changeOf(in *resident) change {
 func (b *register) changes(outcomes []web.Outcome) map[change][]int {
 	rows := map[change][]int{}
 	for _, in := range b.changed {
-		isRepeat := in.Action == enter && b.first[in.person] != in
+		isRepeat := in.Action == enter && b.firstRowOf[in.person] != in
 		if !isRepeat && outcomes[in.index].Status != machine.Rejected {
 			rows[in.change] = append(rows[in.change], in.index)
 		}

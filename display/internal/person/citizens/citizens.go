@@ -23,7 +23,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// resolve is POST /v1/persons/resolve: the pseudonym of a document.
+// resolve is POST /v1/persons/resolve. It returns the pseudonym of a document.
 func (h *Handler) resolve(w http.ResponseWriter, r *http.Request) error {
 	var in struct {
 		Document *identity.Document `json:"document"`
@@ -69,17 +69,17 @@ func (h *Handler) apply(req *office.Request, in *application) error {
 	if err := MayApplyFor(req, person, in.Document); err != nil {
 		return err
 	}
-	var slip core.Slip
+	var signIn core.Slip
 	if core.Owns(req.Visit, person) {
 		var err error
-		if slip, err = h.SlipUnder(req.Context, req.Visit, person); err != nil {
+		if signIn, err = h.SlipUnder(req.Context, req.Visit, person); err != nil {
 			return err
 		}
 	}
-	if err := h.mayReplace(req, person, slip); err != nil {
+	if err := h.mayReplace(req, person, signIn); err != nil {
 		return err
 	}
-	at := max(appliedAt(req, person, in.At), slip.UsedAt) // a sign-in code does not change where the person lived before
+	at := max(appliedAt(req, person, in.At), signIn.UsedAt) // a sign-in code does not change where the person lived before
 	row := h.application(req, in, person, flags, at)
 	if row.Problem == nil && req.Visit.Enforced() {
 		if applied, err := h.appliedElsewhere(req, in, person, at); err != nil {
@@ -90,7 +90,7 @@ func (h *Handler) apply(req *office.Request, in *application) error {
 		}
 	}
 	if core.Owns(req.Visit, person) {
-		row = withConfirmStep(row, auditDevice(req, "applied", slip, person))
+		row = withConfirmStep(row, auditDevice(req, "applied", signIn, person))
 	} else if core.ByOfficer(req.Visit, person) {
 		row = withAudit(req, row, "application entered", person)
 	}
@@ -102,15 +102,15 @@ var errAppliedElsewhere = problem.New("applied_elsewhere", "this person has appl
 
 // mayReplace keeps the issuer of a sign-in code from redirecting a person's calls. A booth serves anybody, so its code
 // replaces only a register's entry, unless the device has applied for the person before.
-func (h *Handler) mayReplace(req *office.Request, p identity.Person, slip core.Slip) error {
-	if slip.VerifiedElsewhere {
+func (h *Handler) mayReplace(req *office.Request, p identity.Person, signIn core.Slip) error {
+	if signIn.VerifiedElsewhere {
 		return core.ErrVerifiedElsewhere
 	}
-	if !slip.ByBooth {
+	if !signIn.ByBooth {
 		return nil
 	}
 	shard, readErr := req.ViewOf(p)
-	own, err := disclosure.OwnOf(req.Context, h.Core, req.Visit, p)
+	purpose, err := disclosure.OwnOf(req.Context, h.Core, req.Visit, p)
 	if err := cmp.Or(readErr, err); err != nil {
 		return err
 	}
@@ -119,7 +119,7 @@ func (h *Handler) mayReplace(req *office.Request, p identity.Person, slip core.S
 		details, readErr := h.Unseal(f.Person, f.KeyID, f.Sealed)
 		err = cmp.Or(err, readErr)
 		hasApplied = hasApplied || details.Origin != vault.RegisterOrigin
-		hasAppliedHere = hasAppliedHere || disclosure.To(req.Visit).Permits(own.ForSent(f.At, details))
+		hasAppliedHere = hasAppliedHere || disclosure.To(req.Visit).Permits(purpose.ForSent(f.At, details))
 	})
 	if err == nil && hasApplied && !hasAppliedHere {
 		return errAppliedElsewhere
@@ -159,13 +159,13 @@ func MayApplyFor(req *office.Request, p identity.Person, doc *identity.Document)
 	if v.Covers(kinds.Province) || !core.ByOfficer(v, p) {
 		return nil
 	}
-	since := req.RestrictedSince(p)
-	known, err := req.SourcesAt(p, since)
+	restrictedSince := req.RestrictedSince(p)
+	sources, err := req.SourcesAt(p, restrictedSince)
 	if err := cmp.Or(err, req.Err()); err != nil {
 		return err
 	}
-	hasStatedHome := known.IsStated() && roster.SameProvince(known.Home("").Division, v.Home())
-	if !hasStatedHome && since == never {
+	hasStatedHome := sources.IsStated() && roster.SameProvince(sources.Home("").Division, v.Home())
+	if !hasStatedHome && restrictedSince == neverRestricted {
 		return nil
 	}
 	return req.InCounty(p, doc)
@@ -177,7 +177,7 @@ func MayApplyFor(req *office.Request, p identity.Person, doc *identity.Document)
 func appliedAt(req *office.Request, p identity.Person, stated web.Time) int64 {
 	at := rest.TimeOr(stated, req.At)
 	if at < req.At && req.Visit.Enforced() {
-		if since := req.RestrictedSince(p); since != never && at <= since {
+		if since := req.RestrictedSince(p); since != neverRestricted && at <= since {
 			return req.At
 		}
 	}
@@ -315,7 +315,7 @@ type bindInput struct {
 // Doubtful reports whether either number cannot be right.
 func (b *bindInput) Doubtful() bool { return b.Who.Doubtful() || b.Guardian.Doubtful() }
 
-// bind is POST /v1/guardians: a guardian may show the child's code.
+// bind is POST /v1/guardians. It records that a guardian may show a child's code.
 func (h *Handler) bind(req *office.Request, in *bindInput) error {
 	child, _, bad := h.Identify(&in.Who)
 	if bad != nil {

@@ -29,7 +29,7 @@ var symptoms = map[string]displaypb.Symptom{
 	"loss_of_taste": displaypb.LossOfTaste, "breathless": displaypb.Breathless, "diarrhoea": displaypb.Diarrhoea, "other": displaypb.OtherSymptom,
 }
 
-var errNotOwn = problem.New(problem.ScopeForbidden, "a declaration changes a colour on one person's word, so it is the person's own to make and to retract",
+var errOfficerDeclares = problem.New(problem.ScopeForbidden, "a declaration changes a colour on one person's word, so it is the person's own to make and to retract",
 	"have the person or who acts for them send it; an officer proposes a restriction (symptomatic) or a correction")
 
 type declareInput struct {
@@ -41,7 +41,7 @@ type declareInput struct {
 	At          web.Time `json:"at"`
 }
 
-// declare is POST /v1/declarations: what a person says about their own health.
+// declare is POST /v1/declarations. It stores a person's own report of symptoms or contact.
 func (h *Handler) declare(req *office.Request, in *declareInput) error {
 	person, _, bad := h.Identify(&in.Who)
 	if bad != nil {
@@ -55,12 +55,12 @@ func (h *Handler) declare(req *office.Request, in *declareInput) error {
 		return err
 	}
 	if f.Ill() && req.Visit.Enforced() && core.ByOfficer(req.Visit, person) {
-		return errNotOwn
+		return errOfficerDeclares
 	}
-	f.Apart = f.Ill() && h.Version(h.ShardOf(person)) >= versionMarks
-	var slip core.Slip
+	f.Apart = f.Ill() && h.Version(h.ShardOf(person)) >= rulesV6
+	var signIn core.Slip
 	if f.Ill() {
-		if slip, err = h.SlipUnder(req.Context, req.Visit, person); err != nil {
+		if signIn, err = h.SlipUnder(req.Context, req.Visit, person); err != nil {
 			return err
 		}
 		if in.At.IsZero() {
@@ -68,9 +68,9 @@ func (h *Handler) declare(req *office.Request, in *declareInput) error {
 				return err
 			}
 		}
-		f.At = max(f.At, slip.UsedAt) // otherwise the person's older devices could not retract the declaration
+		f.At = max(f.At, signIn.UsedAt) // otherwise the person's older devices could not retract the declaration
 	}
-	return h.submitDeclaration(req, f, slip)
+	return h.submitDeclaration(req, f, signIn)
 }
 
 // declarationOf validates the body of a declaration, and converts it to a fact.
@@ -100,29 +100,29 @@ func (h *Handler) declarationOf(req *office.Request, in *declareInput, person id
 
 // submitDeclaration commits and audits a declaration. For an illness that is declared on the person's own
 // device, it first records when that device signed in.
-func (h *Handler) submitDeclaration(req *office.Request, f *displaypb.Declared, slip core.Slip) error {
+func (h *Handler) submitDeclaration(req *office.Request, f *displaypb.Declared, signIn core.Slip) error {
 	person := identity.Person(f.Person)
 	row := h.RowOf(f)
-	if f.Apart && slip.Device && core.Owns(req.Visit, person) {
-		detail := &displaypb.DeclarationDetailed{Person: f.Person, Declaration: displaypb.FactID(row.Command), SignedInAt: slip.UsedAt, At: f.At}
+	if f.Apart && signIn.Device && core.Owns(req.Visit, person) {
+		detail := &displaypb.DeclarationDetailed{Person: f.Person, Declaration: displaypb.FactID(row.Command), SignedInAt: signIn.UsedAt, At: f.At}
 		if _, err := h.Intake.One(req.Context, web.Options{}, h.RowOf(detail).Row); err != nil {
 			return err
 		}
 	}
-	row.Confirm = auditDevice(req, "declared", slip, person)
+	row.Confirm = auditDevice(req, "declared", signIn, person)
 	err := req.SubmitOne(row)
-	if slip.Issuer != "" && problem.Is(err, problem.Unknown) { // otherwise disconnecting early would avoid the audit entry
-		req.Visit.Did("declared (outcome unknown)"+OnDevice(req.Visit, slip), person)
+	if signIn.Issuer != "" && problem.Is(err, problem.Unknown) { // otherwise disconnecting early would avoid the audit entry
+		req.Visit.Did("declared (outcome unknown)"+OnDevice(req.Visit, signIn), person)
 	}
 	return err
 }
 
 // auditDevice returns a Confirm function that audits an accepted action, if the device was signed in with
 // a code from a member of staff. The person can then see who issued the code.
-func auditDevice(req *office.Request, action string, slip core.Slip, person identity.Person) func(*machine.Receipt) error {
+func auditDevice(req *office.Request, action string, signIn core.Slip, person identity.Person) func(*machine.Receipt) error {
 	return func(r *machine.Receipt) error {
-		if slip.Issuer != "" && r.Rows[0].Status == machine.Accepted && !r.Replayed {
-			req.Visit.Did(action+OnDevice(req.Visit, slip), person)
+		if signIn.Issuer != "" && r.Rows[0].Status == machine.Accepted && !r.Replayed {
+			req.Visit.Did(action+OnDevice(req.Visit, signIn), person)
 		}
 		return nil
 	}
@@ -130,15 +130,15 @@ func auditDevice(req *office.Request, action string, slip core.Slip, person iden
 
 // OnDevice returns a suffix for an audit entry that names the member of staff who issued the device's
 // sign-in code or grant, or "" if there is none.
-func OnDevice(v *access.Visit, slip core.Slip) string {
-	if slip.Issuer == "" {
+func OnDevice(v *access.Visit, signIn core.Slip) string {
+	if signIn.Issuer == "" {
 		return ""
 	}
 	by := "slip"
 	if v.Caller.Grant != "" {
 		by = "grant"
 	}
-	return " on a device that a " + by + " of " + slip.Issuer + " signed in"
+	return " on a device that a " + by + " of " + signIn.Issuer + " signed in"
 }
 
 type correctInput struct {
@@ -168,13 +168,13 @@ func (h *Handler) correct(req *office.Request, in *correctInput) error {
 	if bad := req.Source(&source); bad != nil {
 		return bad
 	}
-	targetDocument, declaration := documentWith(req, person, target)
-	if targetDocument != person && !declaration { // correcting a binding needs no approver, so require the county of the binding's own document
+	targetDocument, isDeclaration := documentWith(req, person, target)
+	if targetDocument != person && !isDeclaration { // correcting a binding needs no approver, so require the county of the binding's own document
 		person, in.Document = targetDocument, nil
 	}
-	if known, err := req.ConcernsDocument(person, in.Document, source); err != nil {
+	if countyKnown, err := req.ConcernsDocument(person, in.Document, source); err != nil {
 		return err
-	} else if !known {
+	} else if !countyKnown {
 		req.Offices = []string{req.Visit.Home()}
 	}
 	document := req.DocumentFact(person, in.Document)
@@ -191,10 +191,10 @@ func submitCorrection(req *office.Request, row office.Row, person identity.Perso
 	if req.Visit.Waits() {
 		isDeclaration := stored.IsDeclaration(shard, displaypb.Person(person), target)
 		if isDeclaration && stored.RecordOf(shard, displaypb.Person(person)).Has(stored.TagWithdrawn, target[:]) {
-			return req.SubmitHeld(row)
+			return req.SubmitDuplicate(row)
 		}
 		isApplication := hasApplication(shard, person, target)
-		if isDeclaration || (isApplication && req.RestrictedSince(person) != never) {
+		if isDeclaration || (isApplication && req.RestrictedSince(person) != neverRestricted) {
 			return req.Propose([]office.Row{row}, document)
 		}
 	}

@@ -36,26 +36,26 @@ func detailKey(p displaypb.Person, declaration displaypb.ID, signedInAt int64) [
 	return binary.BigEndian.AppendUint64(slices.Concat([]byte{stored.SpaceRequest}, p[:], []byte{'d'}, declaration[:]), uint64(signedInAt))
 }
 
-var errPushedOut = problem.New(core.ErrSignedInLater.Code, "so many declarations say the same that one from before this device may have given way to them; nothing was done",
+var errOlderEvicted = problem.New(core.ErrSignedInLater.Code, "so many declarations say the same that one from before this device may have given way to them; nothing was done",
 	"ask an officer of the person's county to correct them")
 
-// retractable returns the ids to retract: the declaration that f names, which was made at the given time,
+// retractableIDs returns the ids to retract: the declaration that f names, which was made at the given time,
 // and those of its repeats that the caller may retract too.
 //
 // The member of staff who issues a sign-in code could use it, even in advance of a declaration. So a
 // caller cannot retract a declaration from before the caller's sign-in, or from a device that signed in
 // earlier.
-func retractable(req *office.Request, slip core.Slip, f *displaypb.DeclarationWithdrawn, at int64) ([]displaypb.ID, error) {
+func retractableIDs(req *office.Request, signIn core.Slip, f *displaypb.DeclarationWithdrawn, at int64) ([]displaypb.ID, error) {
 	shard, err := req.ViewOf(identity.Person(f.Person))
 	if err != nil {
 		return nil, err
 	}
 	isProtected := func(id displaypb.ID, at int64) (fromOlderDevice bool) {
-		shard.Scan(detailKey(f.Person, id, 0), detailKey(f.Person, id, slip.Since), func(_, _ []byte) bool {
+		shard.Scan(detailKey(f.Person, id, 0), detailKey(f.Person, id, signIn.Since), func(_, _ []byte) bool {
 			fromOlderDevice = true
 			return false
 		})
-		return fromOlderDevice || at < slip.UsedAt
+		return fromOlderDevice || at < signIn.UsedAt
 	}
 	if isProtected(f.Declaration, at) {
 		return nil, core.ErrSignedInLater
@@ -66,8 +66,8 @@ func retractable(req *office.Request, slip core.Slip, f *displaypb.DeclarationWi
 			ids = append(ids, id)
 		}
 	}
-	if slip.Since > 0 && stored.RecordOf(shard, f.Person).EmptiedBy(ids) {
-		return nil, errPushedOut
+	if signIn.Since > 0 && stored.RecordOf(shard, f.Person).EmptiedBy(ids) {
+		return nil, errOlderEvicted
 	}
 	return ids, nil
 }

@@ -6,9 +6,9 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// versionMarks is the rules version from which Declared.Apart and Joined.Owned may be set. Replicas of
+// rulesV6 is the rules version from which Declared.Apart and Joined.Owned may be set. Replicas of
 // release 0.2 would apply such facts differently.
-const versionMarks = 6
+const rulesV6 = 6
 
 // Handler serves the package's routes. It is safe for concurrent use.
 type Handler struct {
@@ -20,7 +20,6 @@ type Handler struct {
 // BeforeBinding is called before a guardian is bound. An error prevents the binding.
 type BeforeBinding func(req *office.Request, ward, guardian identity.Person) error
 
-// New returns the handler.
 func New(o *office.Office, codes *code.Handler, b BeforeBinding) *Handler {
 	return &Handler{o, codes, b}
 }

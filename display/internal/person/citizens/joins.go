@@ -16,8 +16,8 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// pair is the body of POST /v1/joins and /v1/partings: two documents, and who signs the decision.
-type pair struct {
+// pairInput is the body of POST /v1/joins and /v1/partings: two documents, and who signs the decision.
+type pairInput struct {
 	rest.Who
 	Other    rest.Who `json:"other"`
 	Evidence string   `json:"evidence"`
@@ -28,12 +28,12 @@ type pair struct {
 }
 
 // Doubtful reports whether either number cannot be right.
-func (p *pair) Doubtful() bool { return p.Who.Doubtful() || p.Other.Doubtful() }
+func (p *pairInput) Doubtful() bool { return p.Who.Doubtful() || p.Other.Doubtful() }
 
 // preparePair signs the request, and adds both documents' counties to its responsible offices. It returns
 // the two pseudonyms in ascending order, so that either order in the request gives the same fact, and
 // swaps in.Who and in.Other to match.
-func (h *Handler) preparePair(req *office.Request, in *pair) (one, other displaypb.Person, err error) {
+func (h *Handler) preparePair(req *office.Request, in *pairInput) (one, other displaypb.Person, err error) {
 	if err := req.Sign(&in.Operator, &in.Approver); err != nil {
 		return one, other, err
 	}
@@ -60,8 +60,8 @@ func (h *Handler) preparePair(req *office.Request, in *pair) (one, other display
 	return displaypb.Person(p), displaypb.Person(q), err
 }
 
-// join is POST /v1/joins: two documents are of one person.
-func (h *Handler) join(req *office.Request, in *pair) error {
+// link is POST /v1/joins. It records that two documents belong to one person.
+func (h *Handler) link(req *office.Request, in *pairInput) error {
 	one, other, err := h.preparePair(req, in)
 	if err != nil {
 		return err
@@ -72,10 +72,10 @@ func (h *Handler) join(req *office.Request, in *pair) error {
 	}
 	f := &displaypb.Joined{
 		Person: one, Other: other, Evidence: in.Evidence, Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: rest.TimeOr(in.At, req.At),
-		Owned: min(h.Version(h.ShardOf(identity.Person(one))), h.Version(h.ShardOf(identity.Person(other)))) >= versionMarks,
+		Owned: min(h.Version(h.ShardOf(identity.Person(one))), h.Version(h.ShardOf(identity.Person(other)))) >= rulesV6,
 	}
 	if h.Awaits(f) && isLinked(req, one, other) && isLinked(req, other, one) { // a second join would survive a pending parting of the first
-		return req.SubmitHeld(h.RowOf(f))
+		return req.SubmitDuplicate(h.RowOf(f))
 	}
 	if h.Awaits(f) && wasUnlinked(req, one, other) {
 		f.At = max(f.At, req.At) // otherwise f could be identical to the parted join, and have no effect
@@ -113,9 +113,9 @@ func isLinked(req *office.Request, document, other displaypb.Person) bool {
 	return slices.ContainsFunc(req.StateOf(identity.Person(document)).Joins, func(j rules.Join) bool { return j.Other == other && !j.Parted })
 }
 
-// part is POST /v1/partings. It unlinks two documents. The office that linked them is among the
+// unlink is POST /v1/partings. It unlinks two documents. The office that linked them is among the
 // responsible offices.
-func (h *Handler) part(req *office.Request, in *pair) error {
+func (h *Handler) unlink(req *office.Request, in *pairInput) error {
 	one, other, err := h.preparePair(req, in)
 	if err != nil {
 		return err
@@ -135,13 +135,13 @@ func (h *Handler) part(req *office.Request, in *pair) error {
 	req.Doubt = "" // no warning: a mistyped number is a normal reason to unlink
 	slices.SortFunc(f.Joins, func(a, b displaypb.ID) int { return bytes.Compare(a[:], b[:]) })
 	if h.Awaits(f) && !isLinked(req, one, other) && !isLinked(req, other, one) {
-		return req.SubmitHeld(h.RowOf(f))
+		return req.SubmitDuplicate(h.RowOf(f))
 	}
 	return h.submitBoth(req, in, one, other, f)
 }
 
 // submitBoth commits or proposes f in the shards of both documents, and writes the response.
-func (h *Handler) submitBoth(req *office.Request, in *pair, one, other displaypb.Person, f displaypb.Body) error {
+func (h *Handler) submitBoth(req *office.Request, in *pairInput, one, other displaypb.Person, f displaypb.Body) error {
 	rows := []office.Row{h.RowOf(f), h.RowOf(f)}
 	rows[1].Shard = h.ShardOf(identity.Person(other))
 	if h.Awaits(f) {
@@ -186,7 +186,7 @@ type joinAnswer struct {
 	Source string `json:"source,omitempty"`
 }
 
-// showJoins is GET /v1/joins: which documents are of the same person.
+// showJoins is GET /v1/joins. It lists the documents that are linked to a given document.
 func (h *Handler) showJoins(w http.ResponseWriter, r *http.Request) error {
 	person, err := code.PersonOf(r)
 	if err != nil {

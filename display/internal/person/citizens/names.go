@@ -10,7 +10,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// maxNames is how many people one request names: more than a tube holds.
+// maxNames limits the people in one request. It exceeds the number of people that a tube can hold.
 const maxNames = 200
 
 type namedPerson struct {

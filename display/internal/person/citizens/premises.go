@@ -18,9 +18,9 @@ func RecheckCounties(offices []string) office.Check {
 			return nil
 		}
 		for _, f := range facts {
-			if within, err := isWithin(snap, f, offices); err != nil {
+			if responsible, err := stillResponsible(snap, f, offices); err != nil {
 				return err
-			} else if !within {
+			} else if !responsible {
 				return office.Outdated("another office has come to answer for the person")
 			}
 		}
@@ -28,19 +28,19 @@ func RecheckCounties(offices []string) office.Check {
 	}
 }
 
-// isWithin reports whether the offices are still responsible for a fact. Each case repeats the check that
+// stillResponsible reports whether the offices are still responsible for a fact. Each case repeats the check that
 // the fact's route made at proposal.
-func isWithin(snap *office.Snapshot, fact displaypb.Body, offices []string) (bool, error) {
-	person, within := identity.Person(displaypb.PersonOf(fact)), func(p identity.Person) bool { return !snap.IsOutside(p, offices, true) }
+func stillResponsible(snap *office.Snapshot, fact displaypb.Body, offices []string) (bool, error) {
+	person, inTerritory := identity.Person(displaypb.PersonOf(fact)), func(p identity.Person) bool { return !snap.IsOutside(p, offices, true) }
 	switch f := fact.(type) {
 	case *displaypb.Joined:
-		return within(person) && within(identity.Person(f.Other)), nil
+		return inTerritory(person) && inTerritory(identity.Person(f.Other)), nil
 	case *displaypb.Parted:
-		return within(person) && within(identity.Person(f.Other)), nil
+		return inTerritory(person) && inTerritory(identity.Person(f.Other)), nil
 	case *displaypb.Corrected: // the request may have named any linked document
-		return slices.ContainsFunc(snap.Documents(person), within), nil
+		return slices.ContainsFunc(snap.Documents(person), inTerritory), nil
 	case *displaypb.TestEntered: // a positive frees nobody, and is not held up
-		return f.Test.Positive || within(person), nil
+		return f.Test.Positive || inTerritory(person), nil
 	case *displaypb.SetAside:
 		return slices.ContainsFunc(snap.Documents(person), func(p identity.Person) bool { return !snap.IsOutside(p, offices, false) }), nil
 	case *displaypb.Consented:
@@ -55,8 +55,8 @@ func isWithin(snap *office.Snapshot, fact displaypb.Body, offices []string) (boo
 // RecheckEffect checks that a join or a parting does nothing that it would not have done when it was proposed.
 func RecheckEffect(p *preview.Previewer, effect string) office.Check {
 	return func(snap *office.Snapshot, facts []displaypb.Body) error {
-		departs, err := p.Departs(snap.Context, facts, effect)
-		if departs {
+		changed, err := p.Departs(snap.Context, facts, effect)
+		if changed {
 			return office.Outdated("what restricts its documents has changed, or some of them were parted")
 		}
 		return err

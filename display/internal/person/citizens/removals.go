@@ -43,7 +43,7 @@ var errResidentAction = rest.Invalid("the row's action is unknown, or does not g
 
 func (in *resident) withdraws() bool { return in.Action == remove || in.Action == undo }
 
-// entry is a stored application. Unless a person has died, a register changes only those that came from a register.
+// entry is a stored application. A register can change only applications that came from a register, except after a death.
 type entry struct {
 	*displaypb.CitizenApplied
 	id        displaypb.ID
@@ -88,8 +88,8 @@ func (b *register) amend(req *office.Request, in *resident) office.Row {
 	return b.remove(req, in)
 }
 
-// remove returns the row that withdraws a person's entries in the row's county. A register says who exists, and
-// not where they are, so only a death also withdraws what the person has entered there themselves.
+// remove returns the row that withdraws a person's entries in the row's county. A register does not say where people
+// live, so the person's own applications in that county stay, unless the person has died.
 func (b *register) remove(req *office.Request, in *resident) office.Row {
 	home, bad := b.homeOf(req, in)
 	if bad != nil {
@@ -100,24 +100,24 @@ func (b *register) remove(req *office.Request, in *resident) office.Row {
 	entries := entriesOf(b.Core, shard, person, county)
 	if in.Deceased {
 		entries = applicationsOf(shard, person, county)
-	} else if own, _, ok := rules.Citizen(shard, person); ok && core.County(own.Division) == county && !residence.IsEntry(b.Core, own) {
-		b.staying = append(b.staying, in)
+	} else if application, _, ok := rules.Citizen(shard, person); ok && core.County(application.Division) == county && !residence.IsEntry(b.Core, application) {
+		b.selfApplied = append(b.selfApplied, in)
 	}
 	if len(entries) == 0 {
 		return office.Held()
 	}
-	standing := slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.withdrawn })
-	if len(standing) == 0 {
+	unwithdrawn := slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.withdrawn })
+	if len(unwithdrawn) == 0 {
 		return b.withdrawal(req, in, entries[len(entries)-1:])
 	}
-	current := standing[len(standing)-1]
+	current := unwithdrawn[len(unwithdrawn)-1]
 	if !in.Deceased && inOtherTownship(current.Division, home) { // the person has moved within the county
 		return office.Held()
 	}
 	if bad := req.Visit.Over(current.Division); bad != nil {
 		return office.Refused(bad)
 	}
-	return b.withdrawal(req, in, standing)
+	return b.withdrawal(req, in, unwithdrawn)
 }
 
 func inOtherTownship(a, b string) bool {
@@ -183,20 +183,20 @@ func (b *register) amendEntry(req *office.Request, in *resident) office.Row {
 }
 
 // wasRemoved reports whether a register's removal has withdrawn an application.
-func wasRemoved(r machine.Reader, p displaypb.Person, application displaypb.ID) (was bool) {
+func wasRemoved(r machine.Reader, p displaypb.Person, application displaypb.ID) (removed bool) {
 	index.Each(r, p, func(_ displaypb.ID, _ int64, body displaypb.Body) {
 		if f, ok := body.(*displaypb.Corrected); ok && f.Target == application && f.Reason == withdrawalReasons[remove] {
-			was = true
+			removed = true
 		}
 	})
-	return was
+	return removed
 }
 
-// keepEntered cancels the removal of anybody whom another row of the request enters. A register has both rows
+// cancelRemovalsOfEntered cancels the removal of anybody whom another row of the request enters. A register has both rows
 // for a person who has moved away and come back.
-func (b *register) keepEntered() {
+func (b *register) cancelRemovalsOfEntered() {
 	b.changed = slices.DeleteFunc(b.changed, func(in *resident) bool {
-		cancelled := in.Action == remove && b.first[in.person] != nil
+		cancelled := in.Action == remove && b.firstRowOf[in.person] != nil
 		if cancelled {
 			b.rows[in.index] = office.Held()
 		}
@@ -204,10 +204,10 @@ func (b *register) keepEntered() {
 	})
 }
 
-// warnOfStaying puts a warning on each removal of somebody who has applied in the county. A response lists no
+// warnOfOwnApplications puts a warning on each removal of somebody who has applied in the county. A response lists no
 // duplicates, so the row counts as accepted even if the register had no entry to withdraw.
-func (b *register) warnOfStaying(outcomes []web.Outcome) {
-	for _, in := range b.staying {
+func (b *register) warnOfOwnApplications(outcomes []web.Outcome) {
+	for _, in := range b.selfApplied {
 		if out := outcomes[in.index]; out.Problem == nil && out.Status != machine.Rejected {
 			outcomes[in.index] = web.Outcome{Status: machine.Accepted, Code: rest.CodeOwnApplication}
 		}

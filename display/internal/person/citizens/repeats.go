@@ -22,8 +22,8 @@ import (
 // So the time of each attempt is committed as a RequestDated fact, which both carriers receive. The retry
 // finds that fact, and is dated 09:00.
 
-// keyLife is how long an idempotency key identifies a request.
-const keyLife = 24 * time.Hour
+// idempotencyKeyLife is how long an idempotency key identifies a request.
+const idempotencyKeyLife = 24 * time.Hour
 
 // maxAttempts limits the attempts that a carrier records for one request.
 const maxAttempts = 16
@@ -64,11 +64,11 @@ func Attempt(req *office.Request, person identity.Person, at int64, succeeded fu
 
 // attemptSince is like Attempt, for a request whose earlier attempts may be dated as far back as earliest.
 func attemptSince(req *office.Request, person identity.Person, earliest, at int64, succeeded func(machine.Reader, int64) bool) (Attempts, error) {
-	o, attempts := req.Options, Attempts{First: at}
-	if !o.HasKey || req.Office.Version(req.Office.ShardOf(person)) < versionMarks {
+	options, attempts := req.Options, Attempts{First: at}
+	if !options.HasKey || req.Office.Version(req.Office.ShardOf(person)) < rulesV6 {
 		return attempts, nil
 	}
-	request := slices.Concat(o.Key[:], o.Body[:])
+	request := slices.Concat(options.Key[:], options.Body[:])
 	if c := req.Visit.Caller; c != nil {
 		request = append(request, c.Principal...)
 	}
@@ -78,8 +78,8 @@ func attemptSince(req *office.Request, person identity.Person, earliest, at int6
 		return attempts, err
 	}
 	var localTimes, remoteTimes []int64
-	from := datedKey(f, max(0, earliest-keyLife.Milliseconds()))
-	shard.Scan(from, datedKey(f, max(at, req.At)+keyLife.Milliseconds()), func(key, _ []byte) bool {
+	from := datedKey(f, max(0, earliest-idempotencyKeyLife.Milliseconds()))
+	shard.Scan(from, datedKey(f, max(at, req.At)+idempotencyKeyLife.Milliseconds()), func(key, _ []byte) bool {
 		const timeBytes = 8 // the last field of a datedKey
 		attemptAt := int64(binary.BigEndian.Uint64(key[len(from)-timeBytes:]))
 		if len(localTimes)+len(remoteTimes) == 0 {

@@ -19,7 +19,6 @@ import (
 // Origin says where an application came from. It is stored inside the encrypted details.
 type Origin string
 
-// The origins.
 const (
 	FromRegister Origin = vault.RegisterOrigin
 	FromRealName Origin = "realname"
@@ -57,25 +56,25 @@ func (in *Reported) Validate() *problem.Problem {
 // a telephone or a township from an unchanged county.
 func (in Reported) Application(c *core.Core, r machine.Reader, p identity.Person, origin Origin) (f *displaypb.CitizenApplied, isNew bool, err error) {
 	at := c.Now()
-	if held, _, ok := rules.Citizen(r, displaypb.Person(p)); ok {
-		if own := overtakenEntry(c, r, held, in.Division); own != nil && origin == FromRegister {
-			held, at = own, own.At // so that a county's next edition does not take the person back
+	if current, _, ok := rules.Citizen(r, displaypb.Person(p)); ok {
+		if countyEntry := overtakenEntry(c, r, current, in.Division); countyEntry != nil && origin == FromRegister {
+			current, at = countyEntry, countyEntry.At // so that a county's next edition does not take the person back
 		}
-		details, err := c.Unseal(held.Person, held.KeyID, held.Sealed)
+		details, err := c.Unseal(current.Person, current.KeyID, current.Sealed)
 		if err != nil {
 			return nil, false, err
 		}
-		if strings.HasPrefix(held.Division, in.Division) {
-			in.Division = held.Division
+		if strings.HasPrefix(current.Division, in.Division) {
+			in.Division = current.Division
 		}
-		if origin != FromRegister || core.County(held.Division) == core.County(in.Division) { // another county's register must not inherit the telephone
+		if origin != FromRegister || core.County(current.Division) == core.County(in.Division) { // another county's register must not inherit the telephone
 			in.Phone = cmp.Or(in.Phone, details.Phone)
 		}
-		unchanged := in.Name == details.Name && in.Phone == details.Phone && in.Division == held.Division
+		unchanged := in.Name == details.Name && in.Phone == details.Phone && in.Division == current.Division
 		if unchanged || Origin(details.Origin).outranks(origin) {
-			return held, false, nil
+			return current, false, nil
 		}
-		at = max(at, held.At+1)
+		at = max(at, current.At+1)
 	}
 	document, flags, err := in.Document.Normalize()
 	if err != nil {

@@ -47,7 +47,7 @@ type resident struct {
 	Entry    string    `json:"entry"`    // the id of the application to undo or restore
 
 	index            int    // in the request
-	warning          string // the code of what is odd about an optional cell
+	warning          string // the warning code for a bad optional cell, or ""
 	person, guardian identity.Person
 	application      *displaypb.CitizenApplied
 	isNew            bool // the application is not stored yet
@@ -62,11 +62,11 @@ func (in *resident) Doubtful() bool { return rest.Doubtful(in.Document) || in.Gu
 // register is one request with rows of a household register.
 type register struct {
 	*Handler
-	req     *office.Request
-	rows    []office.Row
-	first   map[identity.Person]*resident // of the rows that enter somebody
-	changed []*resident
-	staying []*resident // whom a row removes, although they have applied in the county
+	req         *office.Request
+	rows        []office.Row
+	firstRowOf  map[identity.Person]*resident // each person's first row that enters them
+	changed     []*resident
+	selfApplied []*resident // removed people who have an own application in the county
 
 	townships map[string]*townships // by county
 }
@@ -88,8 +88,8 @@ func (h *Handler) addResidents(w http.ResponseWriter, r *http.Request) error {
 	}
 	batch.changed = slices.DeleteFunc(batch.changed, func(in *resident) bool { return sent.Outcomes[in.index].Status == machine.Rejected })
 	batch.audit("")
-	batch.warnOfStaying(sent.Outcomes)
-	if len(receipts) == 0 && slices.ContainsFunc(batch.rows, office.Row.IsHeld) {
+	batch.warnOfOwnApplications(sent.Outcomes)
+	if len(receipts) == 0 && slices.ContainsFunc(batch.rows, office.Row.IsDuplicate) {
 		receipts = []machine.Receipt{{Level: machine.Committed}}
 		if req.Options.Ack == machine.Replicated { // nothing was stored, so the sender has nothing to wait for
 			receipts[0].Level = machine.Replicated
@@ -109,11 +109,11 @@ func (h *Handler) checkResidents(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	for i, row := range batch.rows {
-		if row.IsHeld() {
+		if row.IsDuplicate() {
 			outcomes[i] = web.Outcome{Status: machine.Duplicate}
 		}
 	}
-	batch.warnOfStaying(outcomes)
+	batch.warnOfOwnApplications(outcomes)
 	return web.WriteRowsWith(w, outcomes, h.Explain, "changes", batch.changes(outcomes))
 }
 
@@ -124,7 +124,7 @@ func (h *Handler) readRegister(w http.ResponseWriter, r *http.Request, beforeBin
 		return nil, err
 	}
 	defer release()
-	batch := &register{Handler: h, first: map[identity.Person]*resident{}, townships: map[string]*townships{}}
+	batch := &register{Handler: h, firstRowOf: map[identity.Person]*resident{}, townships: map[string]*townships{}}
 	if batch.req, batch.rows, err = office.ReadBatch(h.Office, w, r, office.Interactive, batch.rowOf); err != nil {
 		return nil, err
 	}
@@ -133,7 +133,7 @@ func (h *Handler) readRegister(w http.ResponseWriter, r *http.Request, beforeBin
 	}
 	batch.req.Snapshot = h.Open(r.Context())
 	defer batch.req.Close()
-	batch.keepEntered()
+	batch.cancelRemovalsOfEntered()
 	if err := batch.refuseForbidden(); err != nil {
 		return nil, err
 	}
@@ -161,7 +161,7 @@ func (b *register) rowOf(req *office.Request, in *resident) office.Row {
 	if bad := b.validate(req, in); bad != nil {
 		return office.Refused(bad)
 	}
-	if first := b.first[in.person]; first != nil {
+	if first := b.firstRowOf[in.person]; first != nil {
 		if first.Name != in.Name || first.Phone != in.Phone || first.Division != in.Division {
 			return office.Refused(errResidentTwice)
 		}
@@ -173,7 +173,7 @@ func (b *register) rowOf(req *office.Request, in *resident) office.Row {
 		if in.application, in.isNew, err = in.Application(b.Core, shard, in.person, FromRegister); err != nil {
 			return office.Refused(problem.From(err))
 		}
-		b.first[in.person] = in
+		b.firstRowOf[in.person] = in
 	}
 	row := b.RowOf(in.application)
 	if in.Guardian != nil {
@@ -187,14 +187,14 @@ func (b *register) rowOf(req *office.Request, in *resident) office.Row {
 	if !in.Doubtful() { // a mistyped number matters more
 		row.Doubt = in.warning
 	}
-	if b.first[in.person].isNew || in.binds {
+	if b.firstRowOf[in.person].isNew || in.binds {
 		b.changed = append(b.changed, in)
 	}
 	return row
 }
 
-// validate checks a row that enters somebody, and sets its pseudonyms and its Division. An optional cell that
-// cannot be read costs a warning, and never the person.
+// validate checks a row that enters somebody, and sets its pseudonyms and its Division. An unreadable optional cell
+// causes only a warning, and never rejects the row.
 func (b *register) validate(req *office.Request, in *resident) (bad *problem.Problem) {
 	if in.Person != "" || in.Entry != "" || in.Deceased {
 		return errResidentAction
@@ -231,13 +231,13 @@ func (b *register) validate(req *office.Request, in *resident) (bad *problem.Pro
 
 // dropUnknownCounty empties a county that is misspelt or abolished, so that the row gets the clerk's own county.
 func (b *register) dropUnknownCounty(req *office.Request, in *resident) {
-	own := req.Visit.Home()
-	if in.Division == "" || !IsHomeInProvince(b.Core, own) {
+	callersHome := req.Visit.Home()
+	if in.Division == "" || !IsHomeInProvince(b.Core, callersHome) {
 		return
 	}
 	if rules.IsDivision(in.Division) {
 		countyIsKnown := IsHomeInProvince(b.Core, core.County(in.Division))
-		if countyIsKnown || !roster.SameProvince(in.Division, own) {
+		if countyIsKnown || !roster.SameProvince(in.Division, callersHome) {
 			return
 		}
 	}
@@ -272,12 +272,12 @@ func IsHomeInProvince(c *core.Core, division string) bool {
 	return residence.IsHome(c, division) && (c.Division == "" || roster.SameProvince(division, c.Division))
 }
 
-// wholeNumber has the digits of a landline without its area code, or more.
-var wholeNumber = regexp.MustCompile(`\+?[0-9][0-9-]{5,18}[0-9]`)
+// telephonePattern matches a telephone number with at least the digits of a landline without its area code.
+var telephonePattern = regexp.MustCompile(`\+?[0-9][0-9-]{5,18}[0-9]`)
 
 // shortenPhone returns as many of a cell's telephone numbers as can be stored, without the words between them.
 func shortenPhone(cell string) string {
-	numbers := wholeNumber.FindAllString(width.Narrow.String(cell), rest.MaxPhone)
+	numbers := telephonePattern.FindAllString(width.Narrow.String(cell), rest.MaxPhone)
 	for len(strings.Join(numbers, "/")) > rest.MaxPhone {
 		numbers = numbers[:len(numbers)-1]
 	}
@@ -298,7 +298,7 @@ func (b *register) refuseForbidden() error {
 	}
 	err := b.codes.EvaluateMany(req.Context, people, req.At, func(i int, c *code.Evaluation) {
 		c.Judge(req.At, b.Division, "")
-		restricted[i] = ColouredSince(req.Tx, people[i], c) != never
+		restricted[i] = ColouredSince(req.Tx, people[i], c) != neverRestricted
 	})
 	if err != nil {
 		return err
@@ -323,13 +323,13 @@ func (b *register) refuseForbidden() error {
 // mayEnter is MayApplyFor, with a shortcut for the many who are free and have no stated home elsewhere. A
 // county may also update its own entry of somebody who is positive in another county.
 func (b *register) mayEnter(in *resident, restricted bool) error {
-	known, err := b.req.SourcesAt(in.person, residence.Latest)
-	livesElsewhere := known.IsStated() && !b.req.Visit.Covers(known.Home("").Division)
+	sources, err := b.req.SourcesAt(in.person, residence.Latest)
+	livesElsewhere := sources.IsStated() && !b.req.Visit.Covers(sources.Home("").Division)
 	if err != nil || !restricted && !livesElsewhere {
 		return err
 	}
-	home := known.Home("").Division
-	movesNobody := known.IsOnlyRegistered() && core.County(home) == core.County(in.Division)
+	home := sources.Home("").Division
+	movesNobody := sources.IsOnlyRegistered() && core.County(home) == core.County(in.Division)
 	if movesNobody && !in.binds && b.req.Visit.Covers(home) {
 		return nil
 	}

@@ -12,8 +12,8 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// never is the value of RestrictedSince for a person who is not restricted.
-const never = math.MaxInt64
+// neverRestricted is the value of RestrictedSince for a person who is not restricted.
+const neverRestricted = math.MaxInt64
 
 // RestrictedSince returns the implementation of office.Office.RestrictedSince.
 func RestrictedSince(codes *code.Handler) func(context.Context, identity.Person) (int64, error) {
@@ -31,7 +31,7 @@ func ColouredSince(tx *core.Tx, p identity.Person, c *code.Evaluation) int64 {
 	since := DeclaredSince(c, c.Input.Now)
 	for _, r := range c.Verdict.Reasons {
 		if restricts(r) && r.Code != colour.Positive && r.Code != colour.PoolPositive {
-			since = min(since, cmp.Or(began(tx, p, r), r.Since, c.Input.Now))
+			since = min(since, cmp.Or(earliestStart(tx, p, r), r.Since, c.Input.Now))
 		}
 	}
 	for _, t := range c.Positives() { // the reasons mention only one of several positives
@@ -40,14 +40,14 @@ func ColouredSince(tx *core.Tx, p identity.Person, c *code.Evaluation) int64 {
 	return since
 }
 
-// began returns the earliest core.Began of the restrictions behind a reason, or 0 if there are none.
-func began(tx *core.Tx, p identity.Person, r colour.Reason) (at int64) {
+// earliestStart returns the earliest core.Began of the restrictions behind a reason, or 0 if there are none.
+func earliestStart(tx *core.Tx, p identity.Person, r colour.Reason) (at int64) {
 	for _, document := range tx.Documents(p) {
 		s := tx.State(displaypb.Person(document))
 		for i := range s.Held {
 			if h := &s.Held[i]; h.Fact.From == r.Since && h.Fact.Source == r.Source {
-				one := core.Began(s, h)
-				at = min(cmp.Or(at, one), one)
+				start := core.Began(s, h)
+				at = min(cmp.Or(at, start), start)
 			}
 		}
 	}
@@ -56,7 +56,7 @@ func began(tx *core.Tx, p identity.Person, r colour.Reason) (at int64) {
 
 // DeclaredSince returns the time of the oldest declaration that colours a code, or math.MaxInt64.
 func DeclaredSince(c *code.Evaluation, now int64) int64 {
-	since := int64(never)
+	since := int64(neverRestricted)
 	for _, r := range c.Verdict.Reasons {
 		for _, d := range c.Input.Declarations {
 			bySymptoms := d.Symptoms && r.Code == colour.DeclaredSymptoms

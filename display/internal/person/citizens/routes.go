@@ -7,7 +7,6 @@ import (
 	"qianma/display/internal/service/core"
 )
 
-// Part returns the package's routes.
 func (h *Handler) Part() core.Part {
 	return core.Part{
 		PhoneRoutes: []web.Route{
@@ -22,9 +21,9 @@ func (h *Handler) Part() core.Part {
 			{Pattern: "POST /v1/residents/batch", Class: web.Normal, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: h.addResidents},
 			{Pattern: "POST /v1/residents/check", Class: web.Normal, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: h.checkResidents},
 			{Pattern: "POST /v1/guardians", Class: web.Normal, Access: access.Only(access.Officer), Handler: office.Write(h.Office, h.bind)},
-			{Pattern: "POST /v1/joins", Class: web.Normal, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: office.Write(h.Office, h.join)},
+			{Pattern: "POST /v1/joins", Class: web.Normal, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: office.Write(h.Office, h.link)},
 			{Pattern: "GET /v1/joins", Class: web.Normal, Access: access.Only(access.Officer, access.Approver).Within(access.ScopePerson), Handler: h.showJoins},
-			{Pattern: "POST /v1/partings", Class: web.Normal, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: office.Write(h.Office, h.part)},
+			{Pattern: "POST /v1/partings", Class: web.Normal, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: office.Write(h.Office, h.unlink)},
 			{Pattern: "POST /v1/corrections", Class: web.Normal, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: office.Write(h.Office, h.correct)},
 		},
 	}

@@ -21,29 +21,29 @@ const (
 
 // townships finds the townships of one county by name.
 type townships struct {
-	all    []divisions.Division
-	stems  []string          // in the order of all
-	above  []string          // the spellings of the province, the prefecture and the county, in this order
-	groups map[string]bool   // the ethnic groups that the table names
-	levels map[string]bool   // the last characters of its townships' names
-	found  map[string]string // what codeOf has returned
+	all         []divisions.Division
+	stems       []string          // in the order of all
+	parentNames []string          // the spellings of the province, the prefecture and the county, in this order
+	groups      map[string]bool   // the ethnic groups that the table names
+	levels      map[string]bool   // the last characters of its townships' names
+	cache       map[string]string // the results of codeOf, by cell
 }
 
 func townshipsOf(table divisions.Table, county string) *townships {
-	t := &townships{groups: map[string]bool{}, levels: map[string]bool{}, found: map[string]string{}}
+	t := &townships{groups: map[string]bool{}, levels: map[string]bool{}, cache: map[string]string{}}
 	for _, d := range table {
 		parts := strings.Split(d.Name, ethnic)
 		for i := 1; i < len(parts)-1; i++ { // the first group runs on from the stem
 			t.groups[parts[i]] = true
 		}
 		if _, isTownship := divisions.Code(d.Code).Township(); isTownship {
-			t.levels[lastOf(d.Name)] = true
+			t.levels[lastCharacter(d.Name)] = true
 		}
 	}
 	for _, d := range table {
 		if strings.HasPrefix(county, d.Code) {
 			stem := t.stemOf(d.Name)
-			t.above = append(t.above, d.Name, stem+autonomy+lastOf(d.Name), stem+lastOf(d.Name))
+			t.parentNames = append(t.parentNames, d.Name, stem+autonomy+lastCharacter(d.Name), stem+lastCharacter(d.Name))
 		} else if strings.HasPrefix(d.Code, county) {
 			t.all, t.stems = append(t.all, d), append(t.stems, t.stemOf(d.Name))
 		}
@@ -51,7 +51,7 @@ func townshipsOf(table divisions.Table, county string) *townships {
 	return t
 }
 
-func lastOf(name string) string {
+func lastCharacter(name string) string {
 	_, size := utf8.DecodeLastRuneInString(name)
 	return name[len(name)-size:]
 }
@@ -63,7 +63,7 @@ func (t *townships) stemOf(name string) string {
 		if stem, ok := strings.CutSuffix(name, street); ok {
 			return stem
 		}
-		return strings.TrimSuffix(name, lastOf(name))
+		return strings.TrimSuffix(name, lastCharacter(name))
 	}
 	characters := []rune(head)
 	for n := shortestStem; n < len(characters); n++ {
@@ -76,22 +76,22 @@ func (t *townships) stemOf(name string) string {
 
 // codeOf returns the code of the township that a name means, or "" if it means none or several.
 func (t *townships) codeOf(cell string) string {
-	code, known := t.found[cell]
+	code, known := t.cache[cell]
 	if known {
 		return code
 	}
 	name := strings.Join(strings.Fields(cell), "")
 	if code = t.match(name); code == "" {
-		for _, spelling := range t.above {
+		for _, spelling := range t.parentNames {
 			name = strings.TrimPrefix(name, spelling)
 		}
 		code = t.match(name)
 	}
-	t.found[cell] = code
+	t.cache[cell] = code
 	return code
 }
 
-// match tries ever looser comparisons, until any township fits.
+// match returns the code of the only township that fits the name, or "". It tries ever looser comparisons.
 func (t *townships) match(name string) string {
 	if stem, ok := strings.CutSuffix(name, bureau); ok {
 		name = strings.TrimSuffix(stem, street) + street
@@ -99,15 +99,17 @@ func (t *townships) match(name string) string {
 	if name == "" {
 		return ""
 	}
-	stem, level := t.stemOf(name), lastOf(name)
+	stem, level := t.stemOf(name), lastCharacter(name)
 	for _, fits := range []func(d divisions.Division, ownStem string) bool{
 		func(d divisions.Division, _ string) bool { return d.Name == name || d.Code == name },
-		func(d divisions.Division, own string) bool { return own == stem && lastOf(d.Name) == level },
-		func(_ divisions.Division, own string) bool { return own == name },
-		func(d divisions.Division, own string) bool { // a village follows, or the name is cut short
-			return strings.HasPrefix(name, d.Name) || strings.HasPrefix(name, own+lastOf(d.Name)) || strings.HasPrefix(d.Name, name)
+		func(d divisions.Division, townshipStem string) bool {
+			return townshipStem == stem && lastCharacter(d.Name) == level
 		},
-		func(_ divisions.Division, own string) bool { return own == stem && t.levels[level] }, // the level has changed
+		func(_ divisions.Division, townshipStem string) bool { return townshipStem == name },
+		func(d divisions.Division, townshipStem string) bool { // a village follows, or the name is cut short
+			return strings.HasPrefix(name, d.Name) || strings.HasPrefix(name, townshipStem+lastCharacter(d.Name)) || strings.HasPrefix(d.Name, name)
+		},
+		func(_ divisions.Division, townshipStem string) bool { return townshipStem == stem && t.levels[level] }, // the level has changed
 	} {
 		var codes []string
 		for i, d := range t.all {

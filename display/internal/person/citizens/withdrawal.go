@@ -20,17 +20,16 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Codes of refusals.
 const (
 	codeNoDeclaration = "declaration_unknown"
 	codeOnceADay      = "once_a_day"
 )
 
-// withdrawalPause is the least time between two withdrawals of one person.
-const withdrawalPause = 24 * time.Hour
+// minWithdrawalInterval is the least time between two withdrawals of one person.
+const minWithdrawalInterval = 24 * time.Hour
 
-// repeatWithin is the interval within which an identical declaration counts as a repeat.
-const repeatWithin = 10 * time.Minute
+// repeatWindow is the interval within which an identical declaration counts as a repeat.
+const repeatWindow = 10 * time.Minute
 
 // withdrawalKind records that a person has withdrawn a declaration.
 var withdrawalKind = kinds.Declare(kinds.Of[*displaypb.DeclarationWithdrawn]{
@@ -47,7 +46,6 @@ var withdrawalKind = kinds.Declare(kinds.Of[*displaypb.DeclarationWithdrawn]{
 	},
 })
 
-// Kinds are the kinds of fact of this package.
 var Kinds = []*kinds.Kind{withdrawalKind, detailKind, datedKind}
 
 // withdrawalKey is 'D', person, time.
@@ -55,9 +53,9 @@ func withdrawalKey(p displaypb.Person, at int64) []byte {
 	return binary.BigEndian.AppendUint64(append([]byte{stored.SpaceRequest}, p[:]...), uint64(at))
 }
 
-// hasRecentWithdrawal reports whether the document has a withdrawal within withdrawalPause of the given time.
+// hasRecentWithdrawal reports whether the document has a withdrawal within minWithdrawalInterval of the given time.
 func hasRecentWithdrawal(r machine.Reader, p displaypb.Person, at int64) (recent bool) {
-	pause := withdrawalPause.Milliseconds()
+	pause := minWithdrawalInterval.Milliseconds()
 	r.Scan(withdrawalKey(p, max(0, at-pause+1)), withdrawalKey(p, at+pause), func(_, _ []byte) bool {
 		recent = true
 		return false
@@ -86,8 +84,8 @@ func validateWithdrawal(c *kinds.Command, f *displaypb.DeclarationWithdrawn) (ma
 	return machine.Accepted, ""
 }
 
-// withdraw is POST /v1/declarations/withdrawal: the person's newest declaration of symptoms or
-// contact, under any joined document, was a mistake.
+// withdraw is POST /v1/declarations/withdrawal. It retracts the person's newest declaration of symptoms or contact, under
+// any linked document.
 func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 	person, _, bad := h.Identify(in)
 	if bad != nil {
@@ -97,9 +95,9 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 		return bad
 	}
 	if req.Visit.Enforced() && core.ByOfficer(req.Visit, person) { // an officer whose access token also has the citizen role
-		return errNotOwn
+		return errOfficerDeclares
 	}
-	slip, err := h.SlipUnder(req.Context, req.Visit, person)
+	signIn, err := h.SlipUnder(req.Context, req.Visit, person)
 	if err != nil {
 		return err
 	}
@@ -110,16 +108,16 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 	if attempts.Elsewhere {
 		return req.SubmitOne(office.Held())
 	}
-	rows, err := h.withdrawalRows(req, person, slip, attempts)
+	rows, err := h.withdrawalRows(req, person, signIn, attempts)
 	if err != nil {
 		return err
 	}
-	return h.commitWithdrawals(req, person, slip, rows)
+	return h.commitWithdrawals(req, person, signIn, rows)
 }
 
 // withdrawalRows returns the row that withdraws the person's newest declaration, followed by a row for each repeat
 // of that declaration.
-func (h *Handler) withdrawalRows(req *office.Request, person identity.Person, slip core.Slip, attempts Attempts) ([]office.Row, error) {
+func (h *Handler) withdrawalRows(req *office.Request, person identity.Person, signIn core.Slip, attempts Attempts) ([]office.Row, error) {
 	f, at, err := newestWithdrawal(req, person)
 	if err != nil {
 		return nil, err
@@ -129,7 +127,7 @@ func (h *Handler) withdrawalRows(req *office.Request, person identity.Person, sl
 	}
 	ids := []displaypb.ID{f.Declaration}
 	if f.Declaration != (displaypb.ID{}) {
-		if ids, err = retractable(req, slip, f, at); err != nil {
+		if ids, err = retractableIDs(req, signIn, f, at); err != nil {
 			return nil, err
 		}
 	}
@@ -142,7 +140,7 @@ func (h *Handler) withdrawalRows(req *office.Request, person identity.Person, sl
 
 // commitWithdrawals commits the first row, and responds with its outcome. It commits the other rows only if the
 // first row is newly accepted.
-func (h *Handler) commitWithdrawals(req *office.Request, person identity.Person, slip core.Slip, rows []office.Row) error {
+func (h *Handler) commitWithdrawals(req *office.Request, person identity.Person, signIn core.Slip, rows []office.Row) error {
 	receipt, err := h.Intake.One(req.Context, req.Options, rows[0].Row)
 	if err != nil {
 		return err
@@ -154,7 +152,7 @@ func (h *Handler) commitWithdrawals(req *office.Request, person identity.Person,
 		}
 	}
 	if accepted {
-		req.Visit.Did("declaration withdrawn"+OnDevice(req.Visit, slip), person)
+		req.Visit.Did("declaration withdrawn"+OnDevice(req.Visit, signIn), person)
 	}
 	return req.WriteOne(receipt)
 }
@@ -174,7 +172,7 @@ func withdrewAt(req *office.Request, person identity.Person, at int64) bool {
 // document instead, so that its shard rejects the fact or recognises the idempotency key.
 func newestWithdrawal(req *office.Request, person identity.Person) (f *displaypb.DeclarationWithdrawn, at int64, err error) {
 	f = &displaypb.DeclarationWithdrawn{Person: displaypb.Person(person), At: req.At}
-	var recent *displaypb.DeclarationWithdrawn
+	var rateLimited *displaypb.DeclarationWithdrawn
 	chosenActive := false
 	for _, document := range req.Documents(person) {
 		v, err := req.ViewOf(document)
@@ -182,7 +180,7 @@ func newestWithdrawal(req *office.Request, person identity.Person) (f *displaypb
 			return nil, 0, err
 		}
 		if hasRecentWithdrawal(v, displaypb.Person(document), req.At) {
-			recent = &displaypb.DeclarationWithdrawn{Person: displaypb.Person(document), At: req.At}
+			rateLimited = &displaypb.DeclarationWithdrawn{Person: displaypb.Person(document), At: req.At}
 		}
 		s := req.StateOf(document)
 		for i, d := range s.Declarations[:len(s.Ill)] {
@@ -200,7 +198,7 @@ func newestWithdrawal(req *office.Request, person identity.Person) (f *displaypb
 			}
 		}
 	}
-	return cmp.Or(recent, f), at, nil
+	return cmp.Or(rateLimited, f), at, nil
 }
 
 // repeatsOf returns the times of the earlier declarations that the given declaration repeats, as after a double tap.
@@ -208,7 +206,7 @@ func repeatsOf(s *rules.State, id displaypb.ID) map[displaypb.ID]int64 {
 	repeats, newest := map[displaypb.ID]int64{}, slices.Index(s.Ill, id)
 	for i := range newest {
 		d, latest := s.Declarations[i], s.Declarations[newest]
-		if d.Symptoms == latest.Symptoms && d.Contact == latest.Contact && latest.At-d.At < repeatWithin.Milliseconds() {
+		if d.Symptoms == latest.Symptoms && d.Contact == latest.Contact && latest.At-d.At < repeatWindow.Milliseconds() {
 			repeats[s.Ill[i]] = d.At
 		}
 	}

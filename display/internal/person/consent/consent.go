@@ -26,16 +26,16 @@ const (
 	vaccines  = "vaccines" // a school that checks vaccinations at enrolment
 )
 
-// terms gives, for each role, the longest duration of a consent and the most people for one holder. Zero
+// roleLimits gives, for each role, the longest duration of a consent and the most people for one holder. Zero
 // means no limit.
-var terms = map[string]struct{ days, people int }{
+var roleLimits = map[string]struct{ days, people int }{
 	guardian:  {},
 	community: {days: 90, people: 200},
 	group:     {days: 30},
 	vaccines:  {days: 30},
 }
 
-// actsForPerson reports whether the holders of a role act for a person. The others are groups.
+// actsForPerson reports whether the holders of a role can act for a person. The other roles are groups, which only check.
 func actsForPerson(role string) bool { return role == guardian || role == community }
 
 const (
@@ -44,7 +44,6 @@ const (
 	maxHolders = 32
 )
 
-// Codes of refusals.
 const (
 	codeInvalid        = "consent_invalid"
 	codeTooMany        = "consent_limit"
@@ -53,7 +52,6 @@ const (
 	codeEndUnconfirmed = "end_unconfirmed" // a warning
 )
 
-// Kinds are the kinds of fact of this package.
 var Kinds = []*kinds.Kind{kinds.Declare(kinds.Of[*displaypb.Consented]{
 	Since: 6, About: kinds.Office, Signers: machine.OnePerson, Retention: retention.Declarations,
 	Lifetime: func(f *displaypb.Consented) kinds.Lifetime {
@@ -158,7 +156,7 @@ func scanActive(r machine.Reader, prefix, after []byte, now int64, limit int) (o
 }
 
 func validateConsent(c *kinds.Command, f *displaypb.Consented) (machine.Status, string) {
-	t, known := terms[f.Role]
+	limits, known := roleLimits[f.Role]
 	switch {
 	case f.Person == displaypb.Person{}:
 		return machine.Rejected, rules.CodePerson
@@ -173,7 +171,7 @@ func validateConsent(c *kinds.Command, f *displaypb.Consented) (machine.Status, 
 	case previous != nil && (*previous == *f || previous.At > f.At): // a retry, possibly after a newer decision
 		return machine.Duplicate, ""
 	case f.Ended: // always accepted: the consent may not have arrived from the other carrier yet
-	case t.days > 0 && (f.Until <= f.At || f.Until > f.At+int64(t.days)*day):
+	case limits.days > 0 && (f.Until <= f.At || f.Until > f.At+int64(limits.days)*day):
 		return machine.Rejected, codeInvalid
 	}
 	return machine.Accepted, ""

@@ -39,7 +39,7 @@ type giveInput struct {
 	Evidence string `json:"evidence"`
 }
 
-// maxDays is the longest term that a request may ask for: until a newborn is of age.
+// maxDays is the longest term that a request may ask for. It lasts until a newborn is of age.
 const maxDays = 18 * 366
 
 // draft builds the consent between two parties, dated after their last consent. existed reports whether
@@ -93,11 +93,11 @@ func (h *Handler) mayDecide(req *office.Request, f *displaypb.Consented, doc *id
 	if v.Caller == nil {
 		return nil
 	}
-	m, err := h.Delegation(v.Caller, person)
+	mandate, err := h.Delegation(v.Caller, person)
 	if err != nil {
 		return err
 	}
-	byGuardian := m.Role == guardian && f.Role != guardian
+	byGuardian := mandate.Role == guardian && f.Role != guardian
 	if core.Owns(v, person) || byGuardian {
 		_, err := h.SlipUnder(req.Context, v, person) // refuses a device that no longer speaks for the person
 		return err
@@ -174,11 +174,11 @@ func (h *Handler) give(req *office.Request, in *giveInput) error {
 		}
 	}
 	local := h.replica()
-	by := local.mandate(req.Visit.Caller, person)
-	byGuardian := by != nil && by.Role == guardian && !core.Owns(req.Visit, person)
+	mandate := local.mandate(req.Visit.Caller, person)
+	byGuardian := mandate != nil && mandate.Role == guardian && !core.Owns(req.Visit, person)
 	if byGuardian && f.Role != guardian {
-		f.Person = by.Person // the ward's own document: a join may turn out to be wrong
-		f.By = access.Proven + by.Holder
+		f.Person = mandate.Person // the ward's own document: a join may turn out to be wrong
+		f.By = access.Proven + mandate.Holder
 	}
 	return h.store(req, &in.parties, local, f)
 }
@@ -189,11 +189,11 @@ func (h *Handler) setTerm(req *office.Request, f *displaypb.Consented, days int)
 		return h.Explain(codeInvalid)
 	}
 	if days == 0 {
-		days = terms[f.Role].days
+		days = roleLimits[f.Role].days
 	}
-	owner := tenureOf(req.Visit.Caller, holderOf(f))
-	f.Grant = owner.grant
-	f.At = max(f.At, owner.since) // not before the grant, whose time may be rounded or from another clock
+	tenure := tenureOf(req.Visit.Caller, holderOf(f))
+	f.Grant = tenure.grant
+	f.At = max(f.At, tenure.since) // not before the grant, whose time may be rounded or from another clock
 	if !needsApproval(req, f) {
 		if f.At, err = citizens.DateOnce(req, identity.Person(f.Person), f.At); err != nil {
 			return err
@@ -215,9 +215,9 @@ func (h *Handler) store(req *office.Request, in *parties, local *replica, f *dis
 	unlock := h.lockLimits(f)
 	defer unlock()
 	person := identity.Person(f.Person)
-	lapsed, err := h.lapsedWith(req, local, f)
+	lapsed, err := h.lapsedConsentEndings(req, local, f)
 	err = cmp.Or(err, h.checkLimits(req, local, f))
-	bound := local.bound(holderOf(f), person)
+	bound := local.hasBinding(holderOf(f), person)
 	if err := cmp.Or(local.err, req.Err(), err); err != nil {
 		return err
 	}
@@ -234,11 +234,11 @@ func (h *Handler) store(req *office.Request, in *parties, local *replica, f *dis
 			return err
 		}
 	}
-	remark := ""
-	if !granted(req.Visit, holderOf(f)) {
-		remark = codeHolderUnknown
+	warning := ""
+	if !holderHasGrant(req.Visit, holderOf(f)) {
+		warning = codeHolderUnknown
 	}
-	return h.submit(req, remark, f)
+	return h.submit(req, warning, f)
 }
 
 // checkDelegable checks that the caller could retract every declaration that colours the person's code.
@@ -256,9 +256,9 @@ func (h *Handler) checkDelegable(req *office.Request, p identity.Person) error {
 // cannot revive the consent. If the other carrier is unreachable, it may have a consent that is unknown here.
 // The ending is then stored anyway, and wins because it is newer.
 func (h *Handler) end(req *office.Request, in *parties) error {
-	remark := ""
+	warning := ""
 	if !h.syncConsents(req.Context) {
-		remark = codeEndUnconfirmed
+		warning = codeEndUnconfirmed
 	}
 	f, existed, err := h.draft(req, in)
 	if err != nil {
@@ -270,7 +270,7 @@ func (h *Handler) end(req *office.Request, in *parties) error {
 			return err
 		}
 	}
-	if !existed && remark == "" {
+	if !existed && warning == "" {
 		return h.Explain(codeMissing)
 	}
 	if f.At, err = citizens.DateOnce(req, identity.Person(f.Person), f.At); err != nil {
@@ -285,7 +285,7 @@ func (h *Handler) end(req *office.Request, in *parties) error {
 	if err := req.Err(); err != nil {
 		return err
 	}
-	return h.submit(req, remark, all...)
+	return h.submit(req, warning, all...)
 }
 
 // syncWait bounds how long an ending waits for the consents of the other carrier.
@@ -298,9 +298,9 @@ func (h *Handler) syncConsents(ctx context.Context) bool {
 	return h.Alone() || h.Linked() && h.Remote.Sync(ctx, shard)
 }
 
-// submit commits facts about one person together, and responds with the first fact's outcome. remark is a
-// warning code to add, or "".
-func (h *Handler) submit(req *office.Request, remark string, facts ...*displaypb.Consented) error {
+// submit commits facts about one person together, and responds with the first fact's outcome. warning is a code to add,
+// or "".
+func (h *Handler) submit(req *office.Request, warning string, facts ...*displaypb.Consented) error {
 	slip, _ := h.SlipUnder(req.Context, req.Visit, identity.Person(facts[0].Person)) // only for the audit entry; access was checked earlier
 	var rows []office.Row
 	for _, f := range facts {
@@ -321,14 +321,14 @@ func (h *Handler) submit(req *office.Request, remark string, facts ...*displaypb
 		}
 	}
 	receipt.Rows = receipt.Rows[:1]
-	if receipt.Rows[0].Status != machine.Rejected && remark != "" {
-		receipt.Rows = []machine.Row{{Status: receipt.Rows[0].Status, Code: remark}}
+	if receipt.Rows[0].Status != machine.Rejected && warning != "" {
+		receipt.Rows = []machine.Row{{Status: receipt.Rows[0].Status, Code: warning}}
 	}
 	return req.WriteOne(receipt)
 }
 
-// granted reports whether somebody can act as a holder. A guardian needs no grant.
-func granted(v *access.Visit, grantee holder) bool {
+// holderHasGrant reports whether somebody can act as a holder. A guardian needs no grant.
+func holderHasGrant(v *access.Visit, grantee holder) bool {
 	switch grantee.role {
 	case community:
 		return v.Granted(access.Community, grantee.name, false)

@@ -13,7 +13,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Checked is all that a group learns of one member.
+// Checked is the result for one member. It is all that the group learns about that member.
 type Checked struct {
 	Row      int    `json:"row"`
 	Result   string `json:"result,omitempty"`  // pass, or ask the person
@@ -41,14 +41,13 @@ func (h *Handler) members(r *http.Request, role string, people []identity.Person
 		owner := tenureOf(caller, grantee)
 		for i, p := range people {
 			f := grantee.newestAmong(view, local.documents(p))
-			consented[i] = local.isSupported(f) && owner.has(f)
+			consented[i] = local.isSupported(f) && owner.covers(f)
 		}
 	})
 	return consented, cmp.Or(err, local.err)
 }
 
-// checkGroup is POST /v1/groups/check: which of the people who consented to the caller's group
-// may pass.
+// checkGroup is POST /v1/groups/check. For each person who has consented to the caller's group, it says "pass" or "ask".
 func (h *Handler) checkGroup(w http.ResponseWriter, r *http.Request) error {
 	rows, requested := []Checked{}, []identity.Person{}
 	err := web.EachRow(r, rest.MaxRows, func(i int, raw []byte) error {
@@ -70,7 +69,7 @@ func (h *Handler) checkGroup(w http.ResponseWriter, r *http.Request) error {
 	}
 	v, now := web.Visit(r), h.Now()
 	var members []identity.Person
-	var rowIndexes []int // places[i] is the index of members[i] in rows
+	var rowIndexes []int // rowIndexes[i] is the index of members[i] in rows
 	consented, err := h.members(r, group, requested)
 	if err != nil {
 		return err

@@ -52,13 +52,13 @@ func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 			continue
 		}
 		local, grantee, p := &replica{core: snap.Office.Core}, holderOf(f), identity.Person(f.Person)
-		var last *displaypb.Consented
-		err := snap.Office.ReadNewest(snap.Context, shard, func(v machine.View) { last = grantee.newestAmong(v, local.documents(p)) })
+		var newest *displaypb.Consented
+		err := snap.Office.ReadNewest(snap.Context, shard, func(v machine.View) { newest = grantee.newestAmong(v, local.documents(p)) })
 		bound := len(facts) > 1 || slices.Contains(snap.StateOf(p).Guardians, bindingOf(f).Guardian) // a second fact is the proposed binding
 		switch {
 		case err != nil || local.err != nil:
 			return cmp.Or(err, local.err)
-		case last != nil && last.At >= f.At && *last != *f:
+		case newest != nil && newest.At >= f.At && *newest != *f:
 			return office.Outdated("the consent to this guardian was ended or given anew")
 		case !isActive(f, snap.At):
 			return office.Outdated("the days of the consent have passed")

@@ -22,10 +22,8 @@ type Handler struct {
 	limitLocks [256]sync.Mutex // see lockLimits
 }
 
-// New returns the handler.
 func New(o *office.Office, codes *code.Handler) *Handler { return &Handler{Office: o, codes: codes} }
 
-// Part returns the package's routes.
 func (h *Handler) Part() core.Part {
 	anyParty := access.Only(access.Officer, access.Citizen, access.Community, access.Group).Within(access.ScopePerson)
 	return core.Part{Routes: []web.Route{
@@ -100,22 +98,22 @@ func (r *replica) documents(p identity.Person) []identity.Person {
 func (r *replica) mandate(c *access.Caller, p identity.Person) *displaypb.Consented {
 	documents := r.documents(p)
 	for _, grantee := range holdersOf(c) {
-		if f := grantee.newestAmong(r, documents); actsForPerson(grantee.role) && r.isSupported(f) && tenureOf(c, grantee).has(f) {
+		if f := grantee.newestAmong(r, documents); actsForPerson(grantee.role) && r.isSupported(f) && tenureOf(c, grantee).covers(f) {
 			return f
 		}
 	}
 	return nil
 }
 
-// tenure identifies the current owner of a holder's name, since a name can be granted again to somebody else.
+// nameOwnership identifies the current owner of a holder's name, since a name can be granted again to somebody else.
 // A guardian's tenure is zero.
-type tenure struct {
+type nameOwnership struct {
 	since  int64 // Unix ms
 	grant  string
 	others []string // see access.Caller.HeldBy
 }
 
-func tenureOf(c *access.Caller, grantee holder) (t tenure) {
+func tenureOf(c *access.Caller, grantee holder) (t nameOwnership) {
 	var role access.Role
 	switch grantee.role {
 	case community:
@@ -123,15 +121,15 @@ func tenureOf(c *access.Caller, grantee holder) (t tenure) {
 	case group, vaccines:
 		role = access.Group
 	default:
-		return tenure{}
+		return nameOwnership{}
 	}
 	t.since = max(0, c.HeldSince(role, grantee.name).UnixMilli())
 	t.grant, t.others = c.HeldBy(role, grantee.name)
 	return t
 }
 
-// has reports whether a consent was given to the current owner of the name.
-func (t tenure) has(f *displaypb.Consented) bool {
+// covers reports whether a consent was given to the current owner of the name.
+func (t nameOwnership) covers(f *displaypb.Consented) bool {
 	return f.At >= t.since && !slices.Contains(t.others, f.Grant)
 }
 
@@ -145,14 +143,14 @@ func (r *replica) isSupported(f *displaypb.Consented) bool {
 	if giver, ok := giverOf(f); ok {
 		return r.isSupported(giver.newestAmong(r, r.documents(p)))
 	}
-	return r.bound(holderOf(f), p)
+	return r.hasBinding(holderOf(f), p)
 }
 
 // endOf returns when a consent ends, or 0 for never. A consent given by a guardian ends no later than the consent to that guardian.
 func (r *replica) endOf(f *displaypb.Consented) int64 {
 	if giver, ok := giverOf(f); ok {
-		if own := giver.newestAmong(r, r.documents(identity.Person(f.Person))); own != nil && own.Until != 0 {
-			return min(own.Until, f.Until)
+		if guardianConsent := giver.newestAmong(r, r.documents(identity.Person(f.Person))); guardianConsent != nil && guardianConsent.Until != 0 {
+			return min(guardianConsent.Until, f.Until)
 		}
 	}
 	return f.Until
@@ -171,13 +169,13 @@ func (r *replica) isCurrent(consents getter, f *displaypb.Consented) bool {
 	return last != nil && last.Person == f.Person && r.isSupported(f)
 }
 
-// usable reports whether a consent is current, and belongs to the current owner of its holder's name.
-func (r *replica) usable(c *access.Caller, f *displaypb.Consented) bool {
-	return tenureOf(c, holderOf(f)).has(f) && r.isCurrent(r, f)
+// isUsable reports whether a consent is current, and belongs to the current owner of its holder's name.
+func (r *replica) isUsable(c *access.Caller, f *displaypb.Consented) bool {
+	return tenureOf(c, holderOf(f)).covers(f) && r.isCurrent(r, f)
 }
 
-// bound reports whether a holder needs no binding to a person, or has one.
-func (r *replica) bound(grantee holder, p identity.Person) bool {
+// hasBinding reports whether a holder needs no binding to a person, or has one.
+func (r *replica) hasBinding(grantee holder, p identity.Person) bool {
 	if grantee.role != guardian {
 		return true
 	}

@@ -15,7 +15,7 @@ import (
 // person. The first byte of the holder's or person's hash selects the mutex.
 func (h *Handler) lockLimits(f *displaypb.Consented) (unlock func()) {
 	mu := &h.limitLocks[f.Person[0]]
-	if terms[f.Role].people > 0 {
+	if roleLimits[f.Role].people > 0 {
 		mu = &h.limitLocks[holderOf(f).prefix()[spaceBytes]]
 	}
 	mu.Lock()
@@ -34,7 +34,7 @@ func (h *Handler) readActive(req *office.Request, prefix []byte) (all []*display
 func (h *Handler) checkLimits(req *office.Request, local *replica, f *displaypb.Consented) error {
 	grantee, documents := holderOf(f), local.documents(identity.Person(f.Person))
 	limits := map[string]int{ // by key prefix; 0 means no limit
-		string(grantee.prefix()):       terms[f.Role].people,
+		string(grantee.prefix()):       roleLimits[f.Role].people,
 		string(personPrefix(f.Person)): maxHolders,
 	}
 	for prefix, limit := range limits {
@@ -48,9 +48,9 @@ func (h *Handler) checkLimits(req *office.Request, local *replica, f *displaypb.
 		if len(all) < limit {
 			continue
 		}
-		all = slices.DeleteFunc(all, func(o *displaypb.Consented) bool { return !local.usable(req.Visit.Caller, o) })
-		renews := slices.ContainsFunc(all, func(o *displaypb.Consented) bool {
-			return holderOf(o) == grantee && slices.Contains(documents, identity.Person(o.Person))
+		all = slices.DeleteFunc(all, func(other *displaypb.Consented) bool { return !local.isUsable(req.Visit.Caller, other) })
+		renews := slices.ContainsFunc(all, func(other *displaypb.Consented) bool {
+			return holderOf(other) == grantee && slices.Contains(documents, identity.Person(other.Person))
 		})
 		if len(all) >= limit && !renews {
 			return h.Explain(codeTooMany)
@@ -59,10 +59,10 @@ func (h *Handler) checkLimits(req *office.Request, local *replica, f *displaypb.
 	return nil
 }
 
-// lapsedWith returns the endings to commit before f, a new consent to a guardian. They end the consents
+// lapsedConsentEndings returns the endings to commit before f, a new consent to a guardian. They end the consents
 // that this guardian gave, and that lapsed with the guardian's previous consent. Without them, f would
 // revive those consents.
-func (h *Handler) lapsedWith(req *office.Request, local *replica, f *displaypb.Consented) (endings []*displaypb.Consented, err error) {
+func (h *Handler) lapsedConsentEndings(req *office.Request, local *replica, f *displaypb.Consented) (endings []*displaypb.Consented, err error) {
 	if f.Role != guardian {
 		return nil, nil
 	}
@@ -71,9 +71,9 @@ func (h *Handler) lapsedWith(req *office.Request, local *replica, f *displaypb.C
 		if err != nil {
 			return nil, err
 		}
-		for _, o := range all {
-			if giver, ok := giverOf(o); ok && giver == holderOf(f) && !local.isSupported(o) {
-				endings = append(endings, endingOf(o))
+		for _, other := range all {
+			if giver, ok := giverOf(other); ok && giver == holderOf(f) && !local.isSupported(other) {
+				endings = append(endings, endingOf(other))
 			}
 		}
 	}

@@ -88,11 +88,11 @@ func (h *Handler) show(w http.ResponseWriter, r *http.Request) error {
 // maySee lets only the person, their guardian or an officer list the person's consents. Other holders
 // must not learn of each other.
 func (h *Handler) maySee(v *access.Visit, p identity.Person) error {
-	m, err := h.Delegation(v.Caller, p)
+	mandate, err := h.Delegation(v.Caller, p)
 	if err != nil {
 		return err
 	}
-	if !core.Owns(v, p) && m.Role != guardian {
+	if !core.Owns(v, p) && mandate.Role != guardian {
 		if bad := asOfficer(v, p); bad != nil {
 			return bad
 		}
@@ -103,7 +103,7 @@ func (h *Handler) maySee(v *access.Visit, p identity.Person) error {
 	return nil
 }
 
-func pageOf(snap *office.Snapshot, local *replica, v *access.Visit, found []*displaypb.Consented, ofPerson bool) *page {
+func pageOf(snap *office.Snapshot, local *replica, v *access.Visit, found []*displaypb.Consented, byPerson bool) *page {
 	out := &page{Consents: []Answer{}}
 	slices.SortStableFunc(found, func(a, b *displaypb.Consented) int { return bytes.Compare(a.Person[:], b.Person[:]) })
 	if len(found) > rest.PageRows {
@@ -116,15 +116,15 @@ func pageOf(snap *office.Snapshot, local *replica, v *access.Visit, found []*dis
 	}
 	for _, f := range found {
 		p := identity.Person(f.Person)
-		if !local.usable(v.Caller, f) {
+		if !local.isUsable(v.Caller, f) {
 			continue
 		}
 		entry := Answer{Person: p.String(), Role: f.Role, Holder: f.Holder, At: rest.FormatTime(f.At)}
 		if end := local.endOf(f); end != 0 {
 			entry.Until = rest.FormatTime(end)
 		}
-		if ofPerson {
-			entry.By, entry.Evidence, entry.HolderUnknown = f.By, f.Evidence, !granted(v, holderOf(f))
+		if byPerson {
+			entry.By, entry.Evidence, entry.HolderUnknown = f.By, f.Evidence, !holderHasGrant(v, holderOf(f))
 		}
 		if actsForPerson(f.Role) {
 			entry.Name = snap.MaskedOf(p).Name

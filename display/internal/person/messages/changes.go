@@ -16,7 +16,7 @@ import (
 // remindBefore is how long before its deadline a required test is announced. Deadlines fall at midnight, so this is 08:00.
 const remindBefore = 16 * time.Hour
 
-// check evaluates people's codes, and queues a message for whatever they have not been told.
+// check evaluates people's codes, and queues a message for each change that the person has not been told about.
 func (s *Service) check(ctx context.Context, people []identity.Person) error {
 	if len(people) == 0 {
 		return nil
@@ -28,13 +28,13 @@ func (s *Service) check(ctx context.Context, people []identity.Person) error {
 	err := s.sources.Codes.EvaluateWave(ctx, people, now, func(_ int, e *code.Evaluation) {
 		e.Judge(now, s.Division, "")
 		if isCertain(e) && !hasSyntheticCause(e) {
-			failure = cmp.Or(failure, s.noteColour(e), s.noteTestDue(e))
+			failure = cmp.Or(failure, s.queueColourChange(e), s.queueTestReminder(e))
 		}
 	})
 	return cmp.Or(err, failure)
 }
 
-// isCertain reports whether a colour rests on data, and not on its absence.
+// isCertain reports whether the code was evaluated from current data, so that its colour is not caused by missing data.
 func isCertain(e *code.Evaluation) bool {
 	return e.Unread == nil && !e.Verdict.Blind && !e.Input.Behind && !e.Unheard()
 }
@@ -60,9 +60,9 @@ func lowestDocument(e *code.Evaluation) identity.Person {
 	return lowest
 }
 
-// noteColour queues a message if the colour is not that of the last message. Without a message it was plain green.
-func (s *Service) noteColour(e *code.Evaluation) error {
-	key, shown := s.keyOf(topicCode, e.Who), news{Colour: e.Verdict.Colour.String(), Managed: e.Verdict.Managed}
+// queueColourChange queues a message if the colour differs from the last message's. No message counts as plain green.
+func (s *Service) queueColourChange(e *code.Evaluation) error {
+	key, shown := s.keyOf(topicCode, e.Who), content{Colour: e.Verdict.Colour.String(), Managed: e.Verdict.Managed}
 	return s.outbox.update(key, func(stored *message) *message {
 		last := cmp.Or(stored, &message{News: plainGreen})
 		if last.News == shown {
@@ -83,15 +83,15 @@ func (s *Service) noteColour(e *code.Evaluation) error {
 	})
 }
 
-// firstCause returns the earliest of the gravest reasons.
+// firstCause returns the earliest of the reasons with the highest level.
 func firstCause(v *colour.Verdict) colour.Reason {
 	return slices.MinFunc(v.Reasons, func(a, b colour.Reason) int {
 		return cmp.Or(cmp.Compare(b.Level, a.Level), cmp.Compare(a.Since, b.Since))
 	})
 }
 
-// noteTestDue queues a reminder of a test that a restriction requires today. It withdraws a reminder that is no longer true.
-func (s *Service) noteTestDue(e *code.Evaluation) error {
+// queueTestReminder queues a reminder of a test that a restriction requires today. It withdraws a reminder that is no longer true.
+func (s *Service) queueTestReminder(e *code.Evaluation) error {
 	var due colour.Reason
 	for _, r := range e.Verdict.Reasons {
 		isToday := e.Input.Now < r.TestBy && r.TestBy <= e.Input.Now+remindBefore.Milliseconds()
@@ -107,6 +107,6 @@ func (s *Service) noteTestDue(e *code.Evaluation) error {
 		case stored != nil && stored.News.TestBy == due.TestBy:
 			return stored
 		}
-		return s.newMessage(key, e.Who, news{TestBy: due.TestBy}, due.Source, fmt.Sprintln(lowestDocument(e), due.TestBy))
+		return s.newMessage(key, e.Who, content{TestBy: due.TestBy}, due.Source, fmt.Sprintln(lowestDocument(e), due.TestBy))
 	})
 }

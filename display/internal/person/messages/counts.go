@@ -93,7 +93,7 @@ func (s *Service) countList(r *http.Request, list displaypb.ID, counts *Counts) 
 	var failure error
 	_, err := s.sources.Roster.Find(r.Context(), roster.Filter{List: list}, identity.Person{}, roster.Everybody, func(found *roster.Found) bool {
 		var last *message
-		if last, failure = s.outbox.get(s.keyOf(topicCode, found.Person)); last != nil && last.tellsOfRestriction() {
+		if last, failure = s.outbox.get(s.keyOf(topicCode, found.Person)); last != nil && last.reportsRestriction() {
 			counts.add(last.State)
 		} else {
 			counts.add(waiting)

@@ -38,13 +38,13 @@ type delivery struct {
 	inFlight map[string]bool // by the messages' keys
 	answered bool            // the gateway has given a final answer
 	failures int             // signs of an outage since its last final answer
-	cause    error           // of the last of those failures
-	err      error           // of the outbox
+	cause    error           // the error of the last of those failures
+	err      error           // the first error of the outbox
 }
 
 type reply struct {
-	to  *message
-	err error
+	sent *message
+	err  error
 }
 
 // suggestsOutage reports whether a failed attempt says something about the gateway. If a working gateway
@@ -52,7 +52,7 @@ type reply struct {
 func (r reply) suggestsOutage() bool {
 	refusal, isRefusal := errors.AsType[*statusError](r.err)
 	isUnavailable := !isRefusal || refusal.status == http.StatusTooManyRequests || refusal.status >= http.StatusBadGateway
-	isFirstAttempt := r.to.NextTry == r.to.At
+	isFirstAttempt := r.sent.NextTry == r.sent.At
 	return isUnavailable || isFirstAttempt
 }
 
@@ -74,7 +74,8 @@ func (s *Service) deliver(ctx context.Context) (done bool, err error) {
 	return true, cmp.Or(d.err, err)
 }
 
-// gatewayFailing stays 1 between retries. Without a failure for two of the longest pauses, no message waits any more.
+// gatewayFailing is the value of the metric: 1 if the gateway failed within two of the longest pauses, and otherwise 0.
+// After that long without a failure, no message is waiting any more.
 func (s *Service) gatewayFailing() float64 {
 	if s.Now()-s.failedAt.Load() < 2*maxRetryPause.Milliseconds() {
 		return 1
@@ -82,13 +83,13 @@ func (s *Service) gatewayFailing() float64 {
 	return 0
 }
 
-func (d *delivery) sendDue(ctx context.Context) (unreadable error) {
+func (d *delivery) sendDue(ctx context.Context) (firstReadErr error) {
 	var after message
 	for end := time.Now().Add(deliveryPeriod); d.mayContinue(ctx) && time.Now().Before(end); {
 		began := time.Now()
 		page, err := d.outbox.due(after, d.Now())
 		if err != nil || len(page) == 0 && len(d.inFlight) == 0 {
-			return cmp.Or(err, unreadable)
+			return cmp.Or(err, firstReadErr)
 		}
 		if len(page) == 0 {
 			select {
@@ -103,15 +104,15 @@ func (d *delivery) sendDue(ctx context.Context) (unreadable error) {
 			return err
 		}
 		requests, err := d.prepare(ctx, page)
-		unreadable = cmp.Or(unreadable, err)
+		firstReadErr = cmp.Or(firstReadErr, err)
 		_ = pace.Rest(ctx, deliveryShare, time.Since(began))
 		for _, r := range requests {
 			if !d.start(ctx, r) {
-				return unreadable
+				return firstReadErr
 			}
 		}
 	}
-	return unreadable
+	return firstReadErr
 }
 
 func (d *delivery) mayContinue(ctx context.Context) bool {
@@ -135,9 +136,9 @@ func (d *delivery) start(ctx context.Context, r request) bool {
 
 // receive records a reply, and obeys its Retry-After.
 func (d *delivery) receive(r reply) {
-	delete(d.inFlight, r.to.Key)
+	delete(d.inFlight, r.sent.Key)
 	outcome, retryAfter := outcomeOf(r.err)
-	d.err = cmp.Or(d.err, d.record(r.to, outcome))
+	d.err = cmp.Or(d.err, d.record(r.sent, outcome))
 	d.pauseFor(retryAfter)
 	isThrottled := 0 < retryAfter && retryAfter < gatewayPause
 	if outcome != waiting {
@@ -207,32 +208,32 @@ func outcomeOf(err error) (_ state, retryAfter time.Duration) {
 // record stores and counts the outcome of an attempt.
 func (s *Service) record(m *message, outcome state) error {
 	next := *m
-	next.settle(outcome, s.Now())
+	next.setOutcome(outcome, s.Now())
 	s.attempts.WithLabelValues(string(next.State)).Inc()
 	return s.outbox.replace(m, &next)
 }
 
 // followLeader copies the leader's outcomes, and returns the messages that this display must send itself.
-func (s *Service) followLeader(ctx context.Context, page []*message) (own []*message, err error) {
-	ofLeader, leads := s.askLeader(ctx, page)
+func (s *Service) followLeader(ctx context.Context, page []*message) (toSend []*message, err error) {
+	leaderMessages, leads := s.askLeader(ctx, page)
 	if leads {
 		return page, nil
 	}
 	now := s.Now()
 	for _, m := range page {
 		next := *m
-		if theirs := ofLeader[m.Key]; theirs.standsFor(m) {
-			next.ID, next.State = theirs.ID, theirs.State
+		if leaders := leaderMessages[m.Key]; leaders.makesRedundant(m) {
+			next.ID, next.State = leaders.ID, leaders.State
 		} else if m.age(now) >= leaderGrace {
-			own = append(own, m)
+			toSend = append(toSend, m)
 			continue
 		}
-		next.settle(next.State, now)
+		next.setOutcome(next.State, now)
 		if err := s.outbox.replace(m, &next); err != nil {
 			return nil, err
 		}
 	}
-	return own, nil
+	return toSend, nil
 }
 
 // askLeader returns the leader's messages under the same keys. A leader that does not answer has none.

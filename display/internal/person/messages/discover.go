@@ -18,9 +18,9 @@ import (
 // beginRecords checks the people whose records have changed, so that a single decision is told within seconds.
 func (s *Service) beginRecords() jobs.Step {
 	return func(ctx context.Context) (done bool, err error) {
-		touched, whole := s.sources.Touched.Pending()
+		touched, complete := s.sources.Touched.Pending()
 		if len(touched) == 0 {
-			if !whole { // the other jobs make up for the changes that were lost
+			if !complete { // the other jobs make up for the changes that were lost
 				s.sources.Touched.Begin()
 			}
 			return true, nil
@@ -45,7 +45,7 @@ func (s *Service) beginRestricted() jobs.Step {
 		if len(people) == 0 {
 			return true, nil
 		}
-		if err := s.checkUntold(ctx, people); err != nil {
+		if err := s.checkNotNotified(ctx, people); err != nil {
 			return false, err
 		}
 		after = people[len(people)-1]
@@ -61,7 +61,7 @@ func (s *Service) beginPositives() jobs.Step {
 		if err != nil {
 			return false, err
 		}
-		if err := s.checkUntold(ctx, people); err != nil {
+		if err := s.checkNotNotified(ctx, people); err != nil {
 			return false, err
 		}
 		after = next
@@ -69,19 +69,19 @@ func (s *Service) beginPositives() jobs.Step {
 	}
 }
 
-// checkUntold skips the people who were told of a restriction. The review checks those.
-func (s *Service) checkUntold(ctx context.Context, people []identity.Person) error {
-	var untold []identity.Person
+// checkNotNotified skips the people who were told of a restriction. The review checks those.
+func (s *Service) checkNotNotified(ctx context.Context, people []identity.Person) error {
+	var notNotified []identity.Person
 	for _, p := range people {
 		last, err := s.outbox.get(s.keyOf(topicCode, p))
 		if err != nil {
 			return err
 		}
 		if last == nil || last.News == plainGreen {
-			untold = append(untold, p)
+			notNotified = append(notNotified, p)
 		}
 	}
-	return s.check(ctx, untold)
+	return s.check(ctx, notNotified)
 }
 
 // beginSearches asks the contacts of the last day's searches to test, one search in each step.
@@ -106,7 +106,7 @@ func (s *Service) beginSearches() jobs.Step {
 		}
 		for _, p := range found.People {
 			key := s.keyOf(found.Search, p)
-			m := s.newMessage(key, p, news{}, found.Office, key)
+			m := s.newMessage(key, p, content{}, found.Office, key)
 			if err := s.outbox.update(key, func(stored *message) *message { return cmp.Or(stored, m) }); err != nil {
 				return false, err
 			}
@@ -116,8 +116,8 @@ func (s *Service) beginSearches() jobs.Step {
 	}
 }
 
-// searchKept is how long the outcomes of a search's messages are counted. Places keeps a search no longer.
-const searchKept = 14 * 24 * time.Hour
+// searchRetention is how long the outcomes of a search's messages are counted. Places keeps a search no longer.
+const searchRetention = 14 * 24 * time.Hour
 
 // beginReview goes through the outbox. It checks everybody who is restricted, because time, tests and the
 // withdrawal of a list free people without a change of their records. It also deletes old messages.
@@ -125,7 +125,7 @@ func (s *Service) beginReview() jobs.Step {
 	return s.walk(func(ctx context.Context, page []*message) error {
 		var restricted []identity.Person
 		for _, m := range page {
-			if m.tellsOfRestriction() {
+			if m.reportsRestriction() {
 				restricted = append(restricted, m.Person)
 			}
 			if err := s.expire(m); err != nil {
@@ -143,13 +143,13 @@ func (s *Service) expire(m *message) error {
 		return nil
 	case m.NextTry != 0:
 		return s.record(m, m.State)
-	case m.tellsOfRestriction(), m.isOfSearch() && age < searchKept:
+	case m.reportsRestriction(), m.isOfSearch() && age < searchRetention:
 		return nil
 	}
 	return s.outbox.replace(m, nil)
 }
 
-var errUnswept = errors.New("the outbox is not open, so erased people may remain in it: see the failures of the job webhook-settings")
+var errOutboxClosed = errors.New("the outbox is not open, so erased people may remain in it: see the failures of the job webhook-settings")
 
 // Sweep returns the steps of a pass that takes erased people off the disk. The steps fail while an outbox
 // exists that is not open.
@@ -164,7 +164,7 @@ func (s *Service) Sweep(terms *retention.Terms) jobs.Step {
 			if _, err := s.config.FS.Stat(s.config.Dir); errors.Is(err, fs.ErrNotExist) {
 				return true, nil
 			}
-			return false, errUnswept
+			return false, errOutboxClosed
 		}
 		if swept != s.outbox { // reopening loses the last deletions
 			swept, step = s.outbox, s.deleteErased(terms)

@@ -34,22 +34,22 @@ const (
 	maxRetryPause = 15 * time.Minute
 )
 
-// news is what a message says. Without a colour, it asks for a test.
-type news struct {
+// content is what a message says. Without a colour, it asks for a test.
+type content struct {
 	Colour  string `json:"colour,omitzero"`
 	Managed bool   `json:"managed,omitzero"`
 	TestBy  int64  `json:"test_by,omitzero"`
 }
 
-var plainGreen = news{Colour: "green"}
+var plainGreen = content{Colour: "green"}
 
 // message is a row of the outbox. Times are Unix milliseconds.
 type message struct {
 	Key    string          `json:"-"`
 	ID     string          `json:"id"`
 	Person identity.Person `json:"person,omitzero"`
-	News   news            `json:"news"`
-	// Office has made the search or the restriction.
+	News   content         `json:"news"`
+	// Office is the office that made the search or the restriction.
 	Office  string `json:"office,omitzero"`
 	State   state  `json:"state"`
 	At      int64  `json:"at"`                // when this display noticed the news
@@ -58,23 +58,23 @@ type message struct {
 	After int64 `json:"after,omitzero"`
 }
 
-// standsFor reports whether another display's message makes it needless to send own. The ids differ if the
+// makesRedundant reports whether another display's message makes it needless to send local. The ids differ if the
 // displays have seen different colours before. Equal news then suffices, unless the person has had other news since.
-func (m *message) standsFor(own *message) bool {
-	if m == nil || m.News != own.News {
+func (m *message) makesRedundant(local *message) bool {
+	if m == nil || m.News != local.News {
 		return false
 	}
-	return m.ID == own.ID || m.At > own.After
+	return m.ID == local.ID || m.At > local.After
 }
 
 func (m *message) age(now int64) time.Duration { return time.Duration(now-m.At) * time.Millisecond }
 
-func (m *message) isOfSearch() bool { return m.News == news{} }
+func (m *message) isOfSearch() bool { return m.News == content{} }
 
-func (m *message) tellsOfRestriction() bool { return m.News.Colour != "" && m.News != plainGreen }
+func (m *message) reportsRestriction() bool { return m.News.Colour != "" && m.News != plainGreen }
 
-// settle sets the state, and plans the next attempt if there is to be one.
-func (m *message) settle(s state, now int64) {
+// setOutcome sets the state, and plans the next attempt if there is to be one.
+func (m *message) setOutcome(s state, now int64) {
 	m.State, m.NextTry = s, 0
 	if mayRetry := s == waiting || s == noTelephone; mayRetry && m.age(now) < lifetime {
 		m.NextTry = now + min(max(m.age(now)/4, minRetryPause), maxRetryPause).Milliseconds()

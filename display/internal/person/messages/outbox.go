@@ -95,8 +95,8 @@ func (o *outbox) purge(ctx context.Context) error {
 	return o.pace.Purge(ctx, o.db)
 }
 
-// checked reports an error as a failure of the outbox, which is then reopened.
-func (o *outbox) checked(err error) error {
+// reportFailure reports an error as a failure of the outbox, which is then reopened.
+func (o *outbox) reportFailure(err error) error {
 	if err != nil {
 		o.failure.Report(err)
 	}
@@ -110,11 +110,11 @@ func (o *outbox) get(key string) (*message, error) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, o.checked(err)
+		return nil, o.reportFailure(err)
 	}
 	defer closer.Close()
 	m := &message{Key: key}
-	return m, o.checked(json.Unmarshal(value, m))
+	return m, o.reportFailure(json.Unmarshal(value, m))
 }
 
 func dueKey(at int64, key string) []byte {
@@ -146,7 +146,7 @@ func (o *outbox) update(key string, change func(stored *message) *message) error
 	}
 	o.unflushed.Add(int64(batch.Len()))
 	if err := batch.Commit(pebble.NoSync); err != nil {
-		return o.checked(err)
+		return o.reportFailure(err)
 	}
 	return o.flush(2 * memTableBytes)
 }
@@ -163,9 +163,9 @@ func addMessage(batch *pebble.Batch, m *message) error {
 }
 
 // replace stores next in place of a message, unless that has changed since it was read.
-func (o *outbox) replace(read, next *message) error {
-	return o.update(read.Key, func(stored *message) *message {
-		if stored == nil || *stored != *read {
+func (o *outbox) replace(old, next *message) error {
+	return o.update(old.Key, func(stored *message) *message {
+		if stored == nil || *stored != *old {
 			return stored
 		}
 		return next
@@ -199,12 +199,12 @@ func (o *outbox) due(after message, now int64) (page []*message, err error) {
 func (o *outbox) scan(first, end []byte, fn func(key, value []byte) error) error {
 	it, err := o.db.NewIter(&pebble.IterOptions{LowerBound: first, UpperBound: end})
 	if err != nil {
-		return o.checked(err)
+		return o.reportFailure(err)
 	}
 	it.First()
 	for n := 0; n < pageSize && it.Valid() && err == nil; n++ {
 		err = fn(it.Key(), it.Value())
 		it.Next()
 	}
-	return o.checked(errors.Join(err, it.Close()))
+	return o.reportFailure(errors.Join(err, it.Close()))
 }

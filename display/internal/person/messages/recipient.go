@@ -40,25 +40,25 @@ const swabsLimit = 10 * time.Second
 // swab. Nucleic is not asked again once it has had none.
 func (s *Service) recipientsOf(snap *office.Snapshot, page []*message) []recipient {
 	all := make([]recipient, len(page))
-	lacking := map[identity.Person][]*recipient{}
+	withoutPhone := map[identity.Person][]*recipient{}
 	for i, m := range page {
 		to, err := s.recipientOf(snap, m)
 		to.err = err
 		if all[i] = to; err == nil && to.phone == "" && m.State == waiting {
-			lacking[m.Person] = append(lacking[m.Person], &all[i])
+			withoutPhone[m.Person] = append(withoutPhone[m.Person], &all[i])
 		}
 	}
 	ctx, cancel := context.WithTimeout(snap.Context, swabsLimit)
 	defer cancel()
-	swabs, err := s.Swabbed.Recent(ctx, slices.Collect(maps.Keys(lacking)))
+	swabs, err := s.Swabbed.Recent(ctx, slices.Collect(maps.Keys(withoutPhone)))
 	for _, swab := range swabs {
-		for _, to := range lacking[swab.Person] {
+		for _, to := range withoutPhone[swab.Person] {
 			to.phone, to.ofGuardian = cmp.Or(to.phone, swab.Given.Phone), false
 			to.maskedName = cmp.Or(to.maskedName, vault.Citizen{Name: swab.Given.Name}.Masked())
 			to.synthetic = to.synthetic || synthetic.IsLabel(swab.Barcode) || isSyntheticNumber(swab.Given.Document.Number)
 		}
 	}
-	for _, recipients := range lacking {
+	for _, recipients := range withoutPhone {
 		for _, to := range recipients {
 			if to.phone == "" {
 				to.err = err
@@ -75,9 +75,9 @@ func (s *Service) recipientOf(snap *office.Snapshot, m *message) (recipient, err
 		return to, err
 	}
 	if guardian := identity.Person(snap.StateOf(m.Person).Guardian); !guardian.IsZero() {
-		var theirs recipient
-		theirs, err = s.contactOf(snap, guardian, "")
-		to.phone, to.ofGuardian = theirs.phone, true
+		var guardianContact recipient
+		guardianContact, err = s.contactOf(snap, guardian, "")
+		to.phone, to.ofGuardian = guardianContact.phone, true
 	}
 	return to, err
 }

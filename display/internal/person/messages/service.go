@@ -66,7 +66,7 @@ type Service struct {
 
 	checking    sync.Mutex   // keeps an older evaluation from overwriting a newer
 	pausedUntil atomic.Int64 // no request is made before this time
-	failedAt    atomic.Int64 // of the last pass that found the gateway out; 0 once it has taken a message
+	failedAt    atomic.Int64 // when a pass last found the gateway down; 0 once it accepts a message
 }
 
 // New returns a service that is off until its first job has read the settings.
@@ -90,18 +90,18 @@ func (s *Service) Part() core.Part {
 		}, s.gatewayFailing)},
 		Jobs: []jobs.Job{
 			{Name: "webhook-settings", Every: 5 * time.Second, Share: 0.1, Begin: jobs.Single(s.configure)},
-			{Name: "webhook-records", Every: 2 * time.Second, Share: 0.05, Begin: s.whileOn(s.beginRecords)},
-			{Name: "webhook-restricted", Every: 10 * time.Second, Share: 0.1, Begin: s.whileOn(s.beginRestricted)},
-			{Name: "webhook-positives", Every: 10 * time.Second, Share: 0.05, Begin: s.whileOn(s.beginPositives)},
-			{Name: "webhook-searches", Every: 10 * time.Second, Share: 0.05, Begin: s.whileOn(s.beginSearches)},
-			{Name: "webhook-review", Every: time.Minute, Share: 0.02, Begin: s.whileOn(s.beginReview)},
-			{Name: "webhook-deliver", Every: 2 * time.Second, Share: 0.1, Deadline: deliveryDeadline, Begin: s.whileOn(func() jobs.Step { return s.deliver })},
+			{Name: "webhook-records", Every: 2 * time.Second, Share: 0.05, Begin: s.whileOutboxOpen(s.beginRecords)},
+			{Name: "webhook-restricted", Every: 10 * time.Second, Share: 0.1, Begin: s.whileOutboxOpen(s.beginRestricted)},
+			{Name: "webhook-positives", Every: 10 * time.Second, Share: 0.05, Begin: s.whileOutboxOpen(s.beginPositives)},
+			{Name: "webhook-searches", Every: 10 * time.Second, Share: 0.05, Begin: s.whileOutboxOpen(s.beginSearches)},
+			{Name: "webhook-review", Every: time.Minute, Share: 0.02, Begin: s.whileOutboxOpen(s.beginReview)},
+			{Name: "webhook-deliver", Every: 2 * time.Second, Share: 0.1, Deadline: deliveryDeadline, Begin: s.whileOutboxOpen(func() jobs.Step { return s.deliver })},
 		},
 	}
 }
 
-// whileOn makes a job's steps run only while the outbox is open and healthy.
-func (s *Service) whileOn(begin func() jobs.Step) func() jobs.Step {
+// whileOutboxOpen makes a job's steps run only while the outbox is open and healthy.
+func (s *Service) whileOutboxOpen(begin func() jobs.Step) func() jobs.Step {
 	return func() jobs.Step {
 		step := begin()
 		return func(ctx context.Context) (done bool, err error) {
@@ -120,15 +120,15 @@ func (s *Service) whileOn(begin func() jobs.Step) func() jobs.Step {
 func (s *Service) configure(context.Context) error {
 	s.configuring.Lock()
 	defer s.configuring.Unlock()
-	g, invalid := webhook.Load(s.config.File)
-	if invalid == nil {
-		s.gateway.Store(g)
+	gateway, loadErr := webhook.Load(s.config.File)
+	if loadErr == nil {
+		s.gateway.Store(gateway)
 	}
-	wanted := g != nil || invalid != nil
+	wanted := gateway != nil || loadErr != nil
 	if wanted && s.outbox.isUsable() {
-		return errors.Join(invalid, s.outbox.flush(0))
+		return errors.Join(loadErr, s.outbox.flush(0))
 	}
-	return errors.Join(invalid, s.reopen(wanted))
+	return errors.Join(loadErr, s.reopen(wanted))
 }
 
 // reopen closes the outbox, and opens it again if it is wanted. A full disk or a failed read passes, so
@@ -180,7 +180,7 @@ func (s *Service) keyOf(topic string, p identity.Person) string {
 }
 
 // newMessage returns a message that is due now. Its id is the hash of occasion.
-func (s *Service) newMessage(key string, p identity.Person, n news, office, occasion string) *message {
+func (s *Service) newMessage(key string, p identity.Person, n content, office, occasion string) *message {
 	now := s.Now()
 	return &message{Key: key, ID: "msg_" + s.hash(occasion), Person: p, News: n, Office: office, State: waiting, At: now, NextTry: now}
 }

@@ -46,17 +46,17 @@ func (Reader) Slip(ctx context.Context, c *core.Core, caller *access.Caller, p i
 	return (&Devices{core: c}).lastSlip(ctx, caller, p)
 }
 
-// reader calls fn with a view of a shard. It is either Core.ReadLocal, or the linearizable Devices.newest.
-type reader func(shard int, fn func(machine.Reader)) error
+// shardReader calls fn with a view of a shard. It is either Core.ReadLocal, or the linearizable Devices.newest.
+type shardReader func(shard int, fn func(machine.Reader)) error
 
-func (ds *Devices) newest(ctx context.Context) reader {
+func (ds *Devices) newest(ctx context.Context) shardReader {
 	return func(shard int, fn func(machine.Reader)) error {
 		return ds.core.ReadNewest(ctx, shard, func(v machine.View) { fn(v) })
 	}
 }
 
-// confirmed is like newest, but fails where newest would fall back to the local replica.
-func (ds *Devices) confirmed(ctx context.Context) reader {
+// quorumReader is like newest, but fails where newest would fall back to the local replica.
+func (ds *Devices) quorumReader(ctx context.Context) shardReader {
 	return func(shard int, fn func(machine.Reader)) error {
 		view, stale, err := ds.core.Intake.View(ctx, shard)
 		if err != nil {
@@ -70,15 +70,15 @@ func (ds *Devices) confirmed(ctx context.Context) reader {
 	}
 }
 
-// signedIn returns nil if the person has a session on the device. A child's session that rests only on
+// checkSignedIn returns nil if the person has a session on the device. A child's session that rests only on
 // the owner's document number (byGuardian) counts only while no other guardian is recorded.
-func (ds *Devices) signedIn(read reader, d device, p identity.Person) error {
+func (ds *Devices) checkSignedIn(read shardReader, d device, p identity.Person) error {
 	var all []session
 	shard := ds.core.ShardOf(p)
 	err := read(shard, func(r machine.Reader) { all = liveSessions(r, displaypb.Person(p), d.id[:], ds.core.Now()) })
 	ok := slices.ContainsFunc(all, session.isUnconditional)
 	if err == nil && !ok && len(all) > 0 {
-		ok, err = ds.soleGuardian(read, d.owner, p)
+		ok, err = ds.isSoleGuardian(read, d.owner, p)
 	}
 	switch {
 	case err != nil || ok:
@@ -92,12 +92,12 @@ func (ds *Devices) signedIn(read reader, d device, p identity.Person) error {
 // permit returns the identity with which a device may show p's code. The device's owner must be signed
 // in. p must either be signed in too, or have given the owner a consent; in that case the identity is the
 // owner's.
-func (ds *Devices) permit(read reader, d device, p identity.Person) (access.Caller, error) {
+func (ds *Devices) permit(read shardReader, d device, p identity.Person) (access.Caller, error) {
 	owner := d.caller(d.owner)
-	if err := ds.signedIn(read, d, d.owner); err != nil || p == d.owner {
+	if err := ds.checkSignedIn(read, d, d.owner); err != nil || p == d.owner {
 		return owner, err
 	}
-	err := ds.signedIn(read, d, p)
+	err := ds.checkSignedIn(read, d, p)
 	if err != nil {
 		if m, readErr := ds.core.Delegation(&owner, p); m.Role != "" || readErr != nil {
 			return owner, readErr
@@ -114,7 +114,7 @@ func (ds *Devices) admit(ctx context.Context, d device, p identity.Person) (acce
 		return caller, err
 	}
 	if !ds.core.Mirrored {
-		return ds.permit(ds.confirmed(ctx), d, p)
+		return ds.permit(ds.quorumReader(ctx), d, p)
 	}
 	newest, err := ds.core.Proposer.View(ctx, ds.core.ShardOf(p), true) // a mirror catches up in all shards
 	if err != nil || newest.Close() != nil {
@@ -126,7 +126,7 @@ func (ds *Devices) admit(ctx context.Context, d device, p identity.Person) (acce
 // isUnconditional reports whether a live session counts whatever is recorded about other people.
 func (s session) isUnconditional() bool { return s.Proof != byGuardian }
 
-// Unconditional returns a person's sessions on all devices that signedIn accepts without a further read.
+// Unconditional returns a person's sessions on all devices that checkSignedIn accepts without a further read.
 func Unconditional(r machine.Reader, p displaypb.Person, now int64) (all []signedin.Session) {
 	for _, s := range liveSessions(r, p, nil, now) {
 		if s.isUnconditional() {
@@ -140,9 +140,9 @@ func Unconditional(r machine.Reader, p displaypb.Person, now int64) (all []signe
 // It returns p's session. If it returns false, permit decides.
 func (ds *Devices) findInTable(d device, p identity.Person) (signedin.Ref, bool) {
 	now := ds.core.Now()
-	own, ok := ds.Table.Find(displaypb.Person(d.owner), d.id, now)
+	ownerSession, ok := ds.Table.Find(displaypb.Person(d.owner), d.id, now)
 	if !ok || p == d.owner {
-		return own, ok
+		return ownerSession, ok
 	}
 	return ds.Table.Find(displaypb.Person(p), d.id, now)
 }
@@ -221,8 +221,8 @@ func (ds *Devices) lastSlip(ctx context.Context, c *access.Caller, p identity.Pe
 		var isVerified, isVerifiedHere, hasBoothsCode, hasOfficersCode bool
 		for _, s := range liveSessions(r, displaypb.Person(p), nil, ds.core.Now()) {
 			isVerified = isVerified || s.Proof == byProvider
-			isVerifiedHere = isVerifiedHere || s.Proof == byProvider && d.current(s)
-			if slip := slipOf(r, s.Person, s.Slip); slip != nil && d.current(s) {
+			isVerifiedHere = isVerifiedHere || s.Proof == byProvider && d.hasSession(s)
+			if slip := slipOf(r, s.Person, s.Slip); slip != nil && d.hasSession(s) {
 				byOfficer := strings.HasPrefix(slip.Operator, access.Proven) // see access.Visit.Operator
 				hasBoothsCode, hasOfficersCode = hasBoothsCode || !byOfficer, hasOfficersCode || byOfficer
 			}
@@ -236,7 +236,7 @@ func (ds *Devices) lastSlip(ctx context.Context, c *access.Caller, p identity.Pe
 // firstSlip returns the oldest slip with which p is signed in on the device, or the zero Slip if p also
 // has a session there that needed none. It takes the oldest so that a second slip does not make the
 // device count as newer than a device that signed in between the two.
-func (ds *Devices) firstSlip(read reader, d device, p identity.Person) (first core.Slip, err error) {
+func (ds *Devices) firstSlip(read shardReader, d device, p identity.Person) (first core.Slip, err error) {
 	var provenByProvider, child bool
 	err = read(ds.core.ShardOf(p), func(r machine.Reader) {
 		for _, s := range liveSessions(r, displaypb.Person(p), d.id[:], ds.core.Now()) {
@@ -253,7 +253,7 @@ func (ds *Devices) firstSlip(read reader, d device, p identity.Person) (first co
 		}
 	})
 	if err == nil && child {
-		child, err = ds.soleGuardian(read, d.owner, p)
+		child, err = ds.isSoleGuardian(read, d.owner, p)
 	}
 	if provenByProvider || child {
 		return core.Slip{}, err
@@ -261,18 +261,18 @@ func (ds *Devices) firstSlip(read reader, d device, p identity.Person) (first co
 	return first, err
 }
 
-// soleGuardian reports whether a child has no guardian on record but a device's owner, under any
+// isSoleGuardian reports whether a child has no guardian on record but a device's owner, under any
 // document of either.
-func (ds *Devices) soleGuardian(read reader, owner, child identity.Person) (bool, error) {
-	own, readErr := ds.core.Documents(owner)
-	documents, err := ds.core.Documents(child)
+func (ds *Devices) isSoleGuardian(read shardReader, owner, child identity.Person) (bool, error) {
+	ownerDocuments, readErr := ds.core.Documents(owner)
+	childDocuments, err := ds.core.Documents(child)
 	if err := cmp.Or(err, readErr); err != nil {
 		return false, err
 	}
-	for _, p := range documents {
+	for _, p := range childDocuments {
 		var s rules.State
 		err := read(ds.core.ShardOf(p), func(r machine.Reader) { s.Read(r, displaypb.Person(p)) })
-		if err != nil || slices.ContainsFunc(s.Guardians, func(g displaypb.Person) bool { return !slices.Contains(own, identity.Person(g)) }) {
+		if err != nil || slices.ContainsFunc(s.Guardians, func(g displaypb.Person) bool { return !slices.Contains(ownerDocuments, identity.Person(g)) }) {
 			return false, err
 		}
 	}

@@ -8,13 +8,13 @@ import (
 // Each calls fn with every SlipIssued and SessionOpened of a person. spent is true if the slip was used,
 // or the session was ended early.
 func Each(r machine.Reader, p displaypb.Person, fn func(f displaypb.Body, spent bool)) {
-	for _, kind := range []byte{issued, opened} {
+	for _, kind := range []byte{keyIssued, keyOpened} {
 		scan(r, key(p, kind), func(id displaypb.ID, fact []byte) bool {
 			switch f, _ := displaypb.Decode(fact); f := f.(type) {
 			case *displaypb.SlipIssued:
-				fn(f, redeemer(r, p, f.Slip) != displaypb.ID{})
+				fn(f, redeemingSession(r, p, f.Slip) != displaypb.ID{})
 			case *displaypb.SessionOpened:
-				_, gone := r.Get(key(p, ended, id[:]))
+				_, gone := r.Get(key(p, keyEnded, id[:]))
 				fn(f, gone)
 			}
 			return true

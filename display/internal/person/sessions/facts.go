@@ -23,10 +23,10 @@ import (
 var space = stored.SpaceSession
 
 const (
-	issued   = 's'
-	redeemed = 'u'
-	opened   = 'o'
-	ended    = 'e'
+	keyIssued   = 's'
+	keyRedeemed = 'u'
+	keyOpened   = 'o'
+	keyEnded    = 'e'
 )
 
 func key(p displaypb.Person, kind byte, rest ...[]byte) []byte {
@@ -41,23 +41,22 @@ func scan(r machine.Reader, prefix []byte, fn func(id displaypb.ID, value []byte
 	})
 }
 
-// since is the rules version that introduced these kinds of fact.
-const since = 6
+// rulesVersion is the rules version that introduced these kinds of fact.
+const rulesVersion = 6
 
 const codeSlip = "slip_invalid"
 
-// Kinds are the kinds of fact of this package.
 var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.SlipIssued]{
-		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Declarations,
+		Since: rulesVersion, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Declarations,
 		Lifetime: func(f *displaypb.SlipIssued) kinds.Lifetime { return kinds.From(f.At).NeededUntil(f.Until) },
 		Judge:    validateSlip,
 		Fold: func(c kinds.Change, f *displaypb.SlipIssued) {
-			c.Tx.Set(key(f.Person, issued, f.Slip[:], c.ID[:]), c.Fact)
+			c.Tx.Set(key(f.Person, keyIssued, f.Slip[:], c.ID[:]), c.Fact)
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.SessionOpened]{
-		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Declarations,
+		Since: rulesVersion, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Declarations,
 		Lifetime: func(f *displaypb.SessionOpened) kinds.Lifetime { return kinds.From(f.At).NeededUntil(f.Until) },
 		Judge: func(c *kinds.Command, f *displaypb.SessionOpened) (machine.Status, string) {
 			return validateOpening(c, f, c.Now)
@@ -69,12 +68,12 @@ var Kinds = []*kinds.Kind{
 		}},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.SessionEnded]{
-		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Declarations,
+		Since: rulesVersion, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Declarations,
 		Lifetime: func(f *displaypb.SessionEnded) kinds.Lifetime {
 			return kinds.From(f.At).NeededUntil(f.At + kinds.SessionTime)
 		},
 		Judge: validateEnding,
-		Fold:  func(c kinds.Change, f *displaypb.SessionEnded) { c.Tx.Set(key(f.Person, ended, f.Session[:]), nil) },
+		Fold:  func(c kinds.Change, f *displaypb.SessionEnded) { c.Tx.Set(key(f.Person, keyEnded, f.Session[:]), nil) },
 	}),
 }
 
@@ -101,21 +100,21 @@ func validateOpening(r machine.Reader, f *displaypb.SessionOpened, now int64) (m
 		return machine.Accepted, ""
 	}
 	slip := slipOf(r, f.Person, f.Slip)
-	if slip == nil || now >= slip.Until || redeemer(r, f.Person, f.Slip) != (displaypb.ID{}) {
+	if slip == nil || now >= slip.Until || redeemingSession(r, f.Person, f.Slip) != (displaypb.ID{}) {
 		return machine.Rejected, codeSlip
 	}
 	return machine.Accepted, ""
 }
 
 func foldOpening(c kinds.Change, f *displaypb.SessionOpened) {
-	c.Tx.Set(key(f.Person, opened, f.Device[:], c.ID[:]), c.Fact)
+	c.Tx.Set(key(f.Person, keyOpened, f.Device[:], c.ID[:]), c.Fact)
 	if f.Slip != (displaypb.ID{}) {
-		c.Tx.Set(key(f.Person, redeemed, f.Slip[:], binary.BigEndian.AppendUint64(nil, uint64(f.At)), c.ID[:]), nil)
+		c.Tx.Set(key(f.Person, keyRedeemed, f.Slip[:], binary.BigEndian.AppendUint64(nil, uint64(f.At)), c.ID[:]), nil)
 	}
 }
 
 func validateEnding(c *kinds.Command, f *displaypb.SessionEnded) (machine.Status, string) {
-	if _, exists := c.Get(key(f.Person, ended, f.Session[:])); exists {
+	if _, exists := c.Get(key(f.Person, keyEnded, f.Session[:])); exists {
 		return machine.Duplicate, ""
 	}
 	return machine.Accepted, ""
@@ -123,7 +122,7 @@ func validateEnding(c *kinds.Command, f *displaypb.SessionEnded) (machine.Status
 
 // slipOf returns the person's slip with the given digest, or nil.
 func slipOf(r machine.Reader, p displaypb.Person, digest displaypb.ID) (slip *displaypb.SlipIssued) {
-	scan(r, key(p, issued, digest[:]), func(_ displaypb.ID, fact []byte) bool {
+	scan(r, key(p, keyIssued, digest[:]), func(_ displaypb.ID, fact []byte) bool {
 		f, _ := displaypb.Decode(fact)
 		slip, _ = f.(*displaypb.SlipIssued)
 		return false
@@ -131,10 +130,10 @@ func slipOf(r machine.Reader, p displaypb.Person, digest displaypb.ID) (slip *di
 	return slip
 }
 
-// redeemer returns the id of the session that a slip opened, or zero if the slip is unused. During a
+// redeemingSession returns the id of the session that a slip opened, or zero if the slip is unused. During a
 // partition each carrier may accept the slip; the earlier session wins.
-func redeemer(r machine.Reader, p displaypb.Person, slip displaypb.ID) (first displaypb.ID) {
-	scan(r, key(p, redeemed, slip[:]), func(id displaypb.ID, _ []byte) bool {
+func redeemingSession(r machine.Reader, p displaypb.Person, slip displaypb.ID) (first displaypb.ID) {
+	scan(r, key(p, keyRedeemed, slip[:]), func(id displaypb.ID, _ []byte) bool {
 		first = id
 		return false
 	})
@@ -149,7 +148,7 @@ type session struct {
 
 // unexpiredSessions returns a person's sessions on a device, or on all devices if device is nil, also those that were ended.
 func unexpiredSessions(r machine.Reader, p displaypb.Person, device []byte, now int64) (all []session) {
-	scan(r, key(p, opened, device), func(id displaypb.ID, fact []byte) bool {
+	scan(r, key(p, keyOpened, device), func(id displaypb.ID, fact []byte) bool {
 		f, _ := displaypb.Decode(fact)
 		if s, ok := f.(*displaypb.SessionOpened); ok && now < s.Until {
 			all = append(all, session{s, id})
@@ -159,14 +158,14 @@ func unexpiredSessions(r machine.Reader, p displaypb.Person, device []byte, now 
 	return all
 }
 
-// liveSessions returns those of unexpiredSessions that are valid.
+// liveSessions is like unexpiredSessions, but omits the sessions that were ended or lost their sign-in code to another.
 func liveSessions(r machine.Reader, p displaypb.Person, device []byte, now int64) []session {
 	return slices.DeleteFunc(unexpiredSessions(r, p, device, now), func(s session) bool {
-		if _, hasEnded := r.Get(key(p, ended, s.id[:])); hasEnded {
+		if _, hasEnded := r.Get(key(p, keyEnded, s.id[:])); hasEnded {
 			return true
 		}
 		// If both carriers accepted one slip, only the earlier session is valid.
-		return s.Slip != (displaypb.ID{}) && redeemer(r, p, s.Slip) != s.id
+		return s.Slip != (displaypb.ID{}) && redeemingSession(r, p, s.Slip) != s.id
 	})
 }
 

@@ -13,7 +13,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Somebody who has signed in shows a code at booths, and no card. So signing in stores the document, or
+// A person who has signed in shows a code at booths instead of a card. So signing in stores the document, or
 // nobody could identify the person after a positive result.
 
 // documentFacts returns a fact with a person's document, unless document is nil or this replica has it.
@@ -21,9 +21,9 @@ func (h *Handler) documentFacts(p identity.Person, document *identity.Document) 
 	if document == nil {
 		return nil
 	}
-	var held bool
-	unread := h.ReadLocal(h.ShardOf(p), func(r machine.Reader) { _, _, _, held = rules.DocumentOf(r, displaypb.Person(p)) })
-	if held && unread == nil {
+	var isStored bool
+	readErr := h.ReadLocal(h.ShardOf(p), func(r machine.Reader) { _, _, _, isStored = rules.DocumentOf(r, displaypb.Person(p)) })
+	if isStored && readErr == nil {
 		return nil
 	}
 	if f := h.SealDocument(p, document, h.Now()); f != nil {

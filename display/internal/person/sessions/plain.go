@@ -53,14 +53,14 @@ func readCookie(r *http.Request) (c cookie, d device) {
 
 // write sets the cookie, or deletes an empty one.
 func (c cookie) write(w http.ResponseWriter, r *http.Request) {
-	set := &http.Cookie{Name: cookieName, Path: "/plain", MaxAge: -1, HttpOnly: true, Secure: web.Secure(r), SameSite: http.SameSiteLaxMode}
+	httpCookie := &http.Cookie{Name: cookieName, Path: "/plain", MaxAge: -1, HttpOnly: true, Secure: web.Secure(r), SameSite: http.SameSiteLaxMode}
 	if c.secret != "" {
-		set.Value, set.MaxAge = c.secret, int(sessionLife.Seconds())
+		httpCookie.Value, httpCookie.MaxAge = c.secret, int(sessionLife.Seconds())
 	}
 	for _, p := range c.people {
-		set.Value += "." + p.String()
+		httpCookie.Value += "." + p.String()
 	}
-	http.SetCookie(w, set)
+	http.SetCookie(w, httpCookie)
 }
 
 // nextSecret returns the device secret for a new owner of the browser. It is derived from the slip and
@@ -144,10 +144,10 @@ func (h *Handler) signInPlain(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	c, d := readCookie(r)
-	if len(c.people) > 0 && errors.Is(h.signedIn(h.newest(r.Context()), d, d.owner), errEnded) {
+	if len(c.people) > 0 && errors.Is(h.checkSignedIn(h.newest(r.Context()), d, d.owner), errEnded) {
 		c.people = nil
 	}
-	in := opening{Who: rest.Who{Document: document}, Slip: form.Get("slip"), Secret: c.nextSecret(form.Get("slip"))}
+	in := signInInput{Who: rest.Who{Document: document}, Slip: form.Get("slip"), Secret: c.nextSecret(form.Get("slip"))}
 	if len(c.people) > 0 {
 		in.Owner, in.Secret = d.owner.String(), c.secret
 	}
@@ -176,7 +176,7 @@ func (h *Handler) signOutPlain(w http.ResponseWriter, r *http.Request) error {
 	if len(c.people) == 0 {
 		return c.redirect(w, r, 0)
 	}
-	if err := h.signedIn(h.newest(r.Context()), d, d.owner); errors.Is(err, errEnded) {
+	if err := h.checkSignedIn(h.newest(r.Context()), d, d.owner); errors.Is(err, errEnded) {
 		return cookie{}.redirect(w, r, 0)
 	} else if err != nil {
 		return h.refuse(w, r, c, err)
@@ -184,19 +184,19 @@ func (h *Handler) signOutPlain(w http.ResponseWriter, r *http.Request) error {
 	caller := d.caller(d.owner)
 	web.Visit(r).Caller = &caller // proved by the cookie
 	if form.Has("others") {
-		done, err := h.endOnOtherDevices(r, d.owner, d.others)
+		result, err := h.endOnOtherDevices(r, d.owner, d.isOtherDevice)
 		if err != nil {
 			return h.refuse(w, r, c, err)
 		}
-		count := strconv.Itoa(done.Ended)
+		count := strconv.Itoa(result.Ended)
 		notice := "已退出其他设备 " + count + " 台。Other devices shut out: " + count + "."
-		if done.Unconfirmed {
+		if result.Unconfirmed {
 			notice += " " + noteUnconfirmed
 		}
 		return h.codes.WritePlain(w, r, code.PlainPage{Status: http.StatusOK, Person: d.owner, SignIn: true, Family: len(c.people), Shown: 1, Notice: notice})
 	}
 	for _, p := range slices.Backward(c.people) {
-		if _, err := h.end(r, p, d.current); err != nil {
+		if _, err := h.end(r, p, d.hasSession); err != nil {
 			return h.refuse(w, r, c, err)
 		}
 	}

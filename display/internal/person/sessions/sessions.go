@@ -28,7 +28,6 @@ type Handler struct {
 	codes *code.Handler
 }
 
-// New returns the handler.
 func New(o *office.Office, codes *code.Handler, devices *Devices) *Handler {
 	return &Handler{o, devices, codes}
 }
@@ -95,9 +94,9 @@ func (d device) caller(p identity.Person) access.Caller {
 // deviceIn returns the device to which the caller's pass was issued. ok is false if the pass did not come
 // from a session.
 func deviceIn(c *access.Caller) (d device, ok bool) {
-	first, second, _ := strings.Cut(c.Principal, ".")
-	owner, ownerErr := identity.ParsePerson(first)
-	id, idErr := displaypb.ParseID(second)
+	ownerText, deviceText, _ := strings.Cut(c.Principal, ".")
+	owner, ownerErr := identity.ParsePerson(ownerText)
+	id, idErr := displaypb.ParseID(deviceText)
 	return device{owner, id}, idErr == nil && ownerErr == nil
 }
 
@@ -105,15 +104,15 @@ func deviceIn(c *access.Caller) (d device, ok bool) {
 const replicaWait = time.Second
 
 // commit commits a fact, and reports whether the other carrier has it. A rejection is returned as an
-// error; a duplicate counts as success. beside are facts about the same person, which join the commit, and whose
+// error; a duplicate counts as success. extra are facts about the same person, which join the commit, and whose
 // rejection is ignored.
-func (h *Handler) commit(ctx context.Context, f displaypb.Body, beside ...displaypb.Body) (replicated bool, err error) {
+func (h *Handler) commit(ctx context.Context, f displaypb.Body, extra ...displaypb.Body) (replicated bool, err error) {
 	options := web.Options{Ack: machine.Committed}
 	if h.Linked() {
 		options = web.Options{Ack: machine.Replicated, Wait: replicaWait}
 	}
 	rows := []intake.Row{h.RowOf(f).Row}
-	for _, other := range beside {
+	for _, other := range extra {
 		rows = append(rows, h.RowOf(other).Row)
 	}
 	receipts, outcomes, err := h.Intake.Many(ctx, options, rows)

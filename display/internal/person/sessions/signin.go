@@ -25,8 +25,8 @@ const (
 	byGuardian = "guardian" // a child's document that is derived from the number of the device's owner
 )
 
-// opening is a request to open a session.
-type opening struct {
+// signInInput is a request to open a session.
+type signInInput struct {
 	rest.Who
 	Slip   string `json:"slip"`
 	Owner  string `json:"owner"` // the device's owner; defaults to the person who signs in
@@ -35,7 +35,7 @@ type opening struct {
 
 // signIn is POST /v1/sessions.
 func (h *Handler) signIn(w http.ResponseWriter, r *http.Request) error {
-	var in opening
+	var in signInInput
 	if err := web.ReadJSON(r, &in); err != nil {
 		return err
 	}
@@ -67,7 +67,7 @@ func (h *Handler) storedDocument(ctx context.Context, p identity.Person) *identi
 
 // open opens a session, and returns its device and person. It stores nothing for a retry, or if the
 // request has no proof but the device may already show the person's code.
-func (h *Handler) open(r *http.Request, in *opening) (d device, p identity.Person, err error) {
+func (h *Handler) open(r *http.Request, in *signInInput) (d device, p identity.Person, err error) {
 	p, _, bad := h.Identify(&in.Who)
 	if bad != nil {
 		return d, p, bad
@@ -76,9 +76,9 @@ func (h *Handler) open(r *http.Request, in *opening) (d device, p identity.Perso
 	if d, err = h.deviceFor(read, in, p); err != nil {
 		return d, p, err
 	}
-	child := h.childOf(d.owner, in.Document)
-	if child {
-		if child, err = h.soleGuardian(read, d.owner, p); err != nil {
+	isChild := h.isChildDocument(d.owner, in.Document)
+	if isChild {
+		if isChild, err = h.isSoleGuardian(read, d.owner, p); err != nil {
 			return d, p, err
 		}
 	}
@@ -89,7 +89,7 @@ func (h *Handler) open(r *http.Request, in *opening) (d device, p identity.Perso
 		f.Proof, f.Slip = bySlip, slipDigest(p, in.Slip)
 	case h.provenByProvider(v.Caller, p):
 		f.Proof = byProvider
-	case child:
+	case isChild:
 		f.Proof = byGuardian
 	default: // a ward, or somebody who is signed in here
 		if _, err = h.permit(read, d, p); errors.Is(err, errEnded) {
@@ -112,7 +112,7 @@ func (h *Handler) open(r *http.Request, in *opening) (d device, p identity.Perso
 
 // deviceFor returns the device on which p signs in. If somebody else owns the device, that owner must be signed
 // in: otherwise p's slip would be spent on a session that cannot be used.
-func (h *Handler) deviceFor(read reader, in *opening, p identity.Person) (d device, err error) {
+func (h *Handler) deviceFor(read shardReader, in *signInInput, p identity.Person) (d device, err error) {
 	owner := p
 	if in.Owner != "" {
 		if owner, err = identity.ParsePerson(in.Owner); err != nil {
@@ -123,11 +123,11 @@ func (h *Handler) deviceFor(read reader, in *opening, p identity.Person) (d devi
 	if err != nil || p == owner {
 		return d, err
 	}
-	return d, h.signedIn(read, d, owner)
+	return d, h.checkSignedIn(read, d, owner)
 }
 
 // precheck validates a session without committing it. isNew is false for a retry.
-func (h *Handler) precheck(read reader, v *access.Visit, f *displaypb.SessionOpened) (isNew bool, err error) {
+func (h *Handler) precheck(read shardReader, v *access.Visit, f *displaypb.SessionOpened) (isNew bool, err error) {
 	p := identity.Person(f.Person)
 	status, refusal := machine.Accepted, ""
 	behind := h.IsUnknown(h.ShardOf(p))
@@ -163,9 +163,9 @@ func (h *Handler) provenByProvider(c *access.Caller, p identity.Person) bool {
 	return isPerson && h.Clock.Now().Sub(c.Issued) < proofLife
 }
 
-// childOf reports whether d is a child's document that consists of the owner's resident number and one
+// isChildDocument reports whether d is a child's document that consists of the owner's resident number and one
 // further character.
-func (h *Handler) childOf(owner identity.Person, d *identity.Document) bool {
+func (h *Handler) isChildDocument(owner identity.Person, d *identity.Document) bool {
 	if d == nil || d.Kind != identity.GuardianChild {
 		return false
 	}

@@ -27,7 +27,7 @@ func (h *Handler) admit(r *http.Request, p identity.Person) (device, error) {
 		return device{}, nil
 	}
 	read := h.newest(r.Context())
-	return d, cmp.Or(h.signedIn(read, d, d.owner), h.signedIn(read, d, p))
+	return d, cmp.Or(h.checkSignedIn(read, d, d.owner), h.checkSignedIn(read, d, p))
 }
 
 // listedSession is a session as its person sees it.
@@ -41,8 +41,8 @@ type listedSession struct {
 	Until    string `json:"until"`
 }
 
-// listing is the response of GET /v1/sessions.
-type listing struct {
+// sessionList is the response of GET /v1/sessions.
+type sessionList struct {
 	Sessions    []listedSession `json:"sessions"`
 	More        int             `json:"more,omitzero"`        // the number of older sessions that are omitted
 	Unconfirmed bool            `json:"unconfirmed,omitzero"` // the other carrier may have more sessions
@@ -64,7 +64,7 @@ func (h *Handler) list(w http.ResponseWriter, r *http.Request) error {
 	if h.IsUnknown(h.ShardOf(p)) {
 		return errBehind
 	}
-	out := listing{Sessions: []listedSession{}, Unconfirmed: !h.Alone() && !h.Linked()}
+	out := sessionList{Sessions: []listedSession{}, Unconfirmed: !h.Alone() && !h.Linked()}
 	err = h.ReadNewest(r.Context(), h.ShardOf(p), func(v machine.View) { h.addSessions(&out, v, p, d) })
 	if err != nil {
 		return err
@@ -73,7 +73,7 @@ func (h *Handler) list(w http.ResponseWriter, r *http.Request) error {
 }
 
 // addSessions adds the person's newest sessions to out. d is the caller's device.
-func (h *Handler) addSessions(out *listing, v machine.View, p identity.Person, d device) {
+func (h *Handler) addSessions(out *sessionList, v machine.View, p identity.Person, d device) {
 	all := liveSessions(v, displaypb.Person(p), nil, h.Now())
 	slices.SortStableFunc(all, func(a, b session) int { return cmp.Compare(b.At, a.At) })
 	out.More = max(0, len(all)-maxListed)
@@ -103,81 +103,81 @@ func (h *Handler) signOut(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	done, err := h.endNamed(r, p, d, in.Session)
+	result, err := h.endNamed(r, p, d, in.Session)
 	if err != nil {
 		return err
 	}
-	done.Doubtful = in.Doubtful()
-	return web.WriteJSON(w, http.StatusOK, &done)
+	result.Doubtful = in.Doubtful()
+	return web.WriteJSON(w, http.StatusOK, &result)
 }
 
 // endNamed ends the sessions that name selects: "current", "others" or a session's id. d is the caller's device.
-func (h *Handler) endNamed(r *http.Request, p identity.Person, d device, name string) (ending, error) {
+func (h *Handler) endNamed(r *http.Request, p identity.Person, d device, name string) (signOutResult, error) {
 	switch name {
 	case "current":
-		return h.end(r, p, d.current)
+		return h.end(r, p, d.hasSession)
 	case "others":
-		return h.endOnOtherDevices(r, p, d.others)
+		return h.endOnOtherDevices(r, p, d.isOtherDevice)
 	}
 	id, err := displaypb.ParseID(name)
 	if err != nil {
-		return ending{}, problem.New(problem.Invalid, "it is not said which session ends", "send an id from GET /v1/sessions, or current, or others")
+		return signOutResult{}, problem.New(problem.Invalid, "it is not said which session ends", "send an id from GET /v1/sessions, or current, or others")
 	}
 	return h.endOnOtherDevices(r, p, func(s session) bool { return s.id == id })
 }
 
-func (d device) current(s session) bool { return s.Device == d.id }
-func (d device) others(s session) bool  { return s.Device != d.id }
+func (d device) hasSession(s session) bool    { return s.Device == d.id }
+func (d device) isOtherDevice(s session) bool { return s.Device != d.id }
 
-// ending is the response to a request to end sessions.
-type ending struct {
+// signOutResult is the response to a request to end sessions.
+type signOutResult struct {
 	Ended int `json:"ended"`
 	// Unconfirmed warns that the other carrier may still honour the sessions, or have further sessions.
 	Unconfirmed bool `json:"unconfirmed,omitempty"`
-	// Doubtful: the document's number cannot be right.
+	// Doubtful warns that the document's number cannot be right.
 	Doubtful bool `json:"doubtful,omitzero"`
 }
 
 // endOnOtherDevices is like end, for the sessions of other devices. If the replica is catching up, it ends the
 // known sessions and then returns errBehind, because there may be more.
-func (h *Handler) endOnOtherDevices(r *http.Request, p identity.Person, match func(session) bool) (ending, error) {
+func (h *Handler) endOnOtherDevices(r *http.Request, p identity.Person, match func(session) bool) (signOutResult, error) {
 	slip, err := h.lastSlip(r.Context(), web.Visit(r).Caller, p)
 	if err != nil {
-		return ending{}, err
+		return signOutResult{}, err
 	}
 	if slip.VerifiedElsewhere {
-		return ending{}, core.ErrVerifiedElsewhere
+		return signOutResult{}, core.ErrVerifiedElsewhere
 	}
 	behind := h.IsUnknown(h.ShardOf(p))
-	done, err := h.end(r, p, match)
+	result, err := h.end(r, p, match)
 	if err == nil && behind {
 		err = errBehind
 	}
-	return done, err
+	return result, err
 }
 
 // end ends the person's sessions for which selected is true, in the caller's name.
-func (h *Handler) end(r *http.Request, p identity.Person, selected func(session) bool) (done ending, err error) {
+func (h *Handler) end(r *http.Request, p identity.Person, selected func(session) bool) (result signOutResult, err error) {
 	var all []session
 	if err := h.ReadNewest(r.Context(), h.ShardOf(p), func(v machine.View) { all = liveSessions(v, displaypb.Person(p), nil, h.Now()) }); err != nil {
-		return done, err
+		return result, err
 	}
 	v := web.Visit(r)
 	_, hasOtherCarrier := h.Others(h.ShardOf(p))
-	done.Unconfirmed = hasOtherCarrier && !h.Linked()
+	result.Unconfirmed = hasOtherCarrier && !h.Linked()
 	for _, s := range all {
 		if !selected(s) {
 			continue
 		}
 		replicated, err := h.commit(r.Context(), &displaypb.SessionEnded{Person: s.Person, Session: s.id, By: v.Caller.Principal, At: h.Now()})
 		if err != nil {
-			return done, err
+			return result, err
 		}
 		v.Did("ended session "+s.id.String(), p)
-		done.Ended++
+		result.Ended++
 		if hasOtherCarrier && !replicated {
-			done.Unconfirmed = true
+			result.Unconfirmed = true
 		}
 	}
-	return done, nil
+	return result, nil
 }

@@ -20,8 +20,8 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// newSlip returns sixteen random digits in groups of four, like a bank card's number. A slip has 53 bits
-// and lasts a day, so it needs no limit on attempts, which an attacker could use to lock the person out.
+// newSlip returns a slip (a sign-in code): sixteen random digits in groups of four, like a bank card's number. A slip has
+// 53 bits and lasts a day, so it needs no limit on attempts, which an attacker could use to lock the person out.
 func newSlip() (string, error) {
 	n, err := rand.Int(rand.Reader, big.NewInt(1e16))
 	if err != nil {
@@ -95,7 +95,7 @@ const maxOperator = 64
 func (Reader) SignedInBy(tx *core.Tx, issuer string, p identity.Person, at int64) (found bool, err error) {
 	r := tx.Reader(displaypb.Person(p))
 	var slips []displaypb.ID
-	scan(r, key(displaypb.Person(p), opened), func(_ displaypb.ID, fact []byte) bool {
+	scan(r, key(displaypb.Person(p), keyOpened), func(_ displaypb.ID, fact []byte) bool {
 		f, _ := displaypb.Decode(fact)
 		if s, ok := f.(*displaypb.SessionOpened); !ok {
 			err = core.ErrFilerUnknown

@@ -15,7 +15,7 @@ import (
 	"qianma/internal/domain/moment"
 )
 
-const never = math.MaxInt64
+const noHistory = math.MaxInt64
 
 // TrailFrom returns the time, in Unix ms, from which the caller may see where p's code was looked up. 0
 // means the whole history, and math.MaxInt64 none of it.
@@ -30,10 +30,10 @@ func (ds *Devices) TrailFrom(ctx context.Context, c *access.Caller, p identity.P
 		return 0, nil
 	}
 	read := ds.newest(ctx)
-	if err := cmp.Or(ds.signedIn(read, d, d.owner), ds.signedIn(read, d, p)); errors.Is(err, errEnded) {
-		return never, nil
+	if err := cmp.Or(ds.checkSignedIn(read, d, d.owner), ds.checkSignedIn(read, d, p)); errors.Is(err, errEnded) {
+		return noHistory, nil
 	} else if err != nil {
-		return never, err
+		return noHistory, err
 	}
 	from, child, err := ds.trailFrom(read, d, p)
 	if err != nil || !child {
@@ -66,37 +66,37 @@ func (ds *Devices) historyFrom(ctx context.Context, c *access.Caller, p identity
 	}
 	m, err := ds.core.Delegation(c, p)
 	if err != nil || m.Role == "" {
-		return never, err
+		return noHistory, err
 	}
 	from := m.GivenAt
 	for _, name := range c.Persons {
 		person, err := identity.ParsePerson(name)
 		if err != nil {
-			return never, err
+			return noHistory, err
 		}
 		at, err := ds.TrailFrom(ctx, c, person)
 		if err != nil {
-			return never, err
+			return noHistory, err
 		}
 		from = max(from, at)
 	}
 	return from, nil
 }
 
-// trailFrom computes TrailFrom from p's own sessions. child reports whether p is signed in as the child
+// trailFrom computes TrailFrom from p's own sessions. isChild reports whether p is signed in as the child
 // of the device's owner, in which case the owner's sessions count too.
-func (ds *Devices) trailFrom(read reader, d device, p identity.Person) (from int64, child bool, err error) {
-	from = never
+func (ds *Devices) trailFrom(read shardReader, d device, p identity.Person) (from int64, isChild bool, err error) {
+	from = noHistory
 	err = read(ds.core.ShardOf(p), func(r machine.Reader) {
 		all := liveSessions(r, displaypb.Person(p), nil, ds.core.Now())
 		var byProvince, byOthers bool // who has issued the device's slips
 		// Any device can end the others. So while the person has another device, ended sessions count as older too.
-		rivals := all
-		if slices.ContainsFunc(all, d.others) {
-			rivals = unexpiredSessions(r, displaypb.Person(p), nil, ds.core.Now())
+		competing := all
+		if slices.ContainsFunc(all, d.isOtherDevice) {
+			competing = unexpiredSessions(r, displaypb.Person(p), nil, ds.core.Now())
 		}
 		for _, s := range all {
-			if d.others(s) {
+			if d.isOtherDevice(s) {
 				continue
 			}
 			if slip := slipOf(r, s.Person, s.Slip); slip != nil {
@@ -104,15 +104,15 @@ func (ds *Devices) trailFrom(read reader, d device, p identity.Person) (from int
 			}
 			switch {
 			case s.Proof == byGuardian:
-				child = true
+				isChild = true
 			case s.Proof == byProvider, byProvince && byOthers:
 				from = 0
-			case !slices.ContainsFunc(rivals, func(o session) bool { return d.others(o) && o.At < s.At }):
+			case !slices.ContainsFunc(competing, func(o session) bool { return d.isOtherDevice(o) && o.At < s.At }):
 				from = min(from, s.At)
 			}
 		}
 	})
-	return from, child, err
+	return from, isChild, err
 }
 
 // SharedDevices implements core.Sessions.

@@ -12,8 +12,8 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// signInVerified is POST /v1/sessions/verified: a real-name service has verified that a document is
-// its user's. That counts as a sign-in at the identity provider.
+// signInVerified is POST /v1/sessions/verified. A real-name service calls it after verifying that a document belongs to
+// its user. That counts as a sign-in at the identity provider.
 func (h *Handler) signInVerified(w http.ResponseWriter, r *http.Request) error {
 	var in struct {
 		citizens.Reported

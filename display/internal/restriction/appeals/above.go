@@ -12,14 +12,14 @@ import (
 )
 
 // officeAbove returns the office above both the appellant's county and the office that has restricted the appellant.
-// It returns "" if the appellant lives in that office's county or territory, or nobody knows where.
+// It returns "" if the appellant lives in that office's county or territory, or if the home is unknown.
 func (a Appeal) officeAbove(snap *office.Snapshot, against *displaypb.AppealDetailed) (string, error) {
 	imposer := a.Fact.Division
 	if len(against.Restrictions)+len(against.Measures) == 0 {
 		return "", nil
 	}
-	known, err := snap.SourcesDoubting(a.person(), a.Fact.At, imposer)
-	home := known.Home("").Division
+	sources, err := snap.SourcesDoubting(a.person(), a.Fact.At, imposer)
+	home := sources.Home("").Division
 	if err != nil || !rules.IsDivision(home) || colour.Meet(home, core.County(imposer)) {
 		return "", err
 	}
@@ -34,9 +34,9 @@ func (a Appeal) officeAbove(snap *office.Snapshot, against *displaypb.AppealDeta
 	return above, nil
 }
 
-// passUp turns an answer that would close an appeal against the appellant into a handover, if the caller is below the
+// escalate turns a refusal or an office's withdrawal into a handover, if the caller is below the
 // appeal's officeAbove. The office that has restricted an outsider can free them, but cannot have the last word.
-func passUp(req *office.Request, a Appeal, against *displaypb.AppealDetailed, f *displaypb.AppealAnswered) error {
+func escalate(req *office.Request, a Appeal, against *displaypb.AppealDetailed, f *displaypb.AppealAnswered) error {
 	closes := f.Outcome == displaypb.AppealRefused || f.Outcome == displaypb.AppealWithdrawn
 	if !closes || !req.Visit.Enforced() {
 		return nil

@@ -32,11 +32,11 @@ type answerInput struct {
 	Division string `json:"division"`
 }
 
-// byPerson is stored as the operator when appellants withdraw their own appeal. It is also the default reason.
-const byPerson = "appellant"
+// operatorAppellant is stored as the operator when appellants withdraw their own appeal. It is also the default reason.
+const operatorAppellant = "appellant"
 
-// answer is POST /v1/appeals/{appeal}/answer. An accepted appeal lifts what it is against in
-// the same step. The person can only withdraw.
+// answer is POST /v1/appeals/{appeal}/answer. An office accepts, refuses, hands on or withdraws an appeal; the appellant
+// can only withdraw it. An acceptance also lifts the appealed items, in the same decision.
 func (h *Handler) answer(req *office.Request, in *answerInput) error {
 	person, _, bad := h.Identify(&in.Who)
 	if bad != nil {
@@ -55,24 +55,24 @@ func (h *Handler) answer(req *office.Request, in *answerInput) error {
 	if bad != nil {
 		return bad
 	}
-	a, err := find(req, person)
+	appeal, err := find(req, person)
 	if err != nil {
 		return err
 	}
-	f := &displaypb.AppealAnswered{Person: a.Fact.Person, Appeal: a.ID, Outcome: outcome, Reason: in.Reason, At: req.At}
+	f := &displaypb.AppealAnswered{Person: appeal.Fact.Person, Appeal: appeal.ID, Outcome: outcome, Reason: in.Reason, At: req.At}
 	var effects []office.Row
 	if withdraws {
-		f.Operator, f.Reason = byPerson, cmp.Or(f.Reason, byPerson)
-	} else if effects, err = decide(req, a, in, f); err != nil {
+		f.Operator, f.Reason = operatorAppellant, cmp.Or(f.Reason, operatorAppellant)
+	} else if effects, err = decide(req, appeal, in, f); err != nil {
 		return err
 	}
-	if outcome == displaypb.AppealHandedOn && a.Closed == nil && territory.Office(f.Division) == territory.Office(a.Division) {
-		return req.SubmitHeld(h.RowOf(f)) // already assigned to that office; the deadline must not restart
+	if outcome == displaypb.AppealHandedOn && appeal.Closed == nil && territory.Office(f.Division) == territory.Office(appeal.Division) {
+		return req.SubmitDuplicate(h.RowOf(f)) // already assigned to that office; the deadline must not restart
 	}
 	if h.Awaits(f) {
 		return req.Propose(append([]office.Row{h.RowOf(f)}, effects...), req.DocumentFact(person, in.Document))
 	}
-	return h.commitDecision(req, a, f, effects)
+	return h.commitDecision(req, appeal, f, effects)
 }
 
 // find returns the appeal named in the request's path. It searches all of the person's linked documents.
@@ -82,7 +82,7 @@ func find(req *office.Request, person identity.Person) (Appeal, error) {
 		return Appeal{}, rest.Explain(rest.CodeInvalidFact)
 	}
 	all, err := ofPerson(req.Snapshot, person)
-	if i := slices.IndexFunc(all, func(a Appeal) bool { return a.ID == id }); i >= 0 {
+	if i := slices.IndexFunc(all, func(appeal Appeal) bool { return appeal.ID == id }); i >= 0 {
 		return all[i], nil
 	}
 	return Appeal{}, cmp.Or(err, error(rest.Explain(rules.CodeAppealUnknown)))
@@ -118,7 +118,7 @@ func decide(req *office.Request, a Appeal, in *answerInput, f *displaypb.AppealA
 	if err != nil {
 		return nil, err
 	}
-	if err := passUp(req, a, against, f); err != nil {
+	if err := escalate(req, a, against, f); err != nil {
 		return nil, err
 	}
 	if v.Enforced() {
@@ -140,36 +140,36 @@ func decide(req *office.Request, a Appeal, in *answerInput, f *displaypb.AppealA
 }
 
 // accept signs the acceptance f, and returns the rows that lift what was appealed.
-func accept(req *office.Request, a Appeal, f *displaypb.AppealAnswered, against *displaypb.AppealDetailed) ([]office.Row, error) {
+func accept(req *office.Request, appeal Appeal, f *displaypb.AppealAnswered, against *displaypb.AppealDetailed) ([]office.Row, error) {
 	if err := req.Sign(&f.Operator, &f.Approver); err != nil {
 		return nil, err
 	}
 	if !rules.TwoPeople(f.Operator, f.Approver) {
 		return nil, rest.Explain(rules.CodeTwoPeople)
 	}
-	for _, j := range activeJoins(req.StateOf(a.person()), against) { // unlinking concerns the counties of both documents
-		for _, document := range []identity.Person{a.person(), identity.Person(j.Other)} {
+	for _, j := range activeJoins(req.StateOf(appeal.person()), against) { // unlinking concerns the counties of both documents
+		for _, document := range []identity.Person{appeal.person(), identity.Person(j.Other)} {
 			if _, err := req.Concerns(document, nil, f.Source); err != nil {
 				return nil, err
 			}
 		}
 	}
-	return effectsOf(req.Snapshot, a, f, against)
+	return effectsOf(req.Snapshot, appeal, f, against)
 }
 
 // checkImpartial refuses an officer who is the appellant or acts for the appellant. An officer who only
 // entered the appeal may answer it.
-func checkImpartial(req *office.Request, a Appeal) error {
-	c := req.Visit.Caller
-	if c == nil {
+func checkImpartial(req *office.Request, appeal Appeal) error {
+	caller := req.Visit.Caller
+	if caller == nil {
 		return nil
 	}
 	tx := req.Office.Begin(req.Context)
-	own := slices.Contains(req.Office.Interests(tx, c), a.person())
-	if err := tx.Close(); err != nil || !own {
+	hasInterest := slices.Contains(req.Office.Interests(tx, caller), appeal.person())
+	if err := tx.Close(); err != nil || !hasInterest {
 		return err
 	}
-	if bad := req.Visit.Approve(c.Principal, nil); bad != nil { // observe mode counts the violation, and returns nil
+	if bad := req.Visit.Approve(caller.Principal, nil); bad != nil { // observe mode counts the violation, and returns nil
 		return problem.New(bad.Code, "nobody answers an appeal that is about themselves or somebody for whom they act; nothing was done", "have another officer answer it")
 	}
 	return nil
@@ -178,23 +178,23 @@ func checkImpartial(req *office.Request, a Appeal) error {
 // checkMayLift checks that the office decider has the authority to lift everything that was appealed. It must
 // cover each office that imposed a restriction or measure, or made a link. For tests and links, it must
 // also cover one of the person's counties.
-func checkMayLift(snap *office.Snapshot, decider string, a Appeal, against *displaypb.AppealDetailed) error {
+func checkMayLift(snap *office.Snapshot, decider string, appeal Appeal, against *displaypb.AppealDetailed) error {
 	covers := func(office string) bool { return access.Above(decider, office) }
-	s := snap.StateOf(a.person())
-	foreignRestriction := slices.ContainsFunc(withReleased(snap, a, against.Restrictions, nil), func(h *rules.Held) bool { return !covers(h.Fact.Source) })
+	s := snap.StateOf(appeal.person())
+	foreignRestriction := slices.ContainsFunc(withReleased(snap, appeal, against.Restrictions, nil), func(h *rules.Held) bool { return !covers(h.Fact.Source) })
 	foreignMeasure := slices.ContainsFunc(against.Measures, func(m displaypb.NamedMeasure) bool { return !covers(m.Office) })
 	foreignJoin := slices.ContainsFunc(activeJoins(s, against), func(j rules.Join) bool { return j.Source != "" && !covers(j.Source) })
 	if foreignRestriction || foreignMeasure || foreignJoin {
 		return errOffice
 	}
-	if len(against.Tests)+len(against.Joins) == 0 || covers(a.Fact.Division) { // a.Fact.Division had that authority when the appeal was filed
+	if len(against.Tests)+len(against.Joins) == 0 || covers(appeal.Fact.Division) { // a.Fact.Division had that authority when the appeal was filed
 		return nil
 	}
 	var tests []office.Finding
 	for _, t := range against.Tests {
 		tests = append(tests, office.Finding{Tube: t.Tube, SampledAt: t.SampledAt})
 	}
-	counties, err := snap.CountiesOf(a.person(), nil, snap.Swabbed(a.person(), tests...)...)
+	counties, err := snap.CountiesOf(appeal.person(), nil, snap.Swabbed(appeal.person(), tests...)...)
 	if err == nil && !slices.ContainsFunc(counties, covers) {
 		return errOffice
 	}
@@ -209,14 +209,14 @@ func activeJoins(s *rules.State, against *displaypb.AppealDetailed) []rules.Join
 // effectsOf returns the rows that carry out an acceptance. They release the appealed restrictions, lift
 // the measures, discharge the results regardless of their tube's present outcome, and unlink the
 // documents.
-func effectsOf(snap *office.Snapshot, a Appeal, f *displaypb.AppealAnswered, against *displaypb.AppealDetailed) (rows []office.Row, err error) {
+func effectsOf(snap *office.Snapshot, appeal Appeal, f *displaypb.AppealAnswered, against *displaypb.AppealDetailed) (rows []office.Row, err error) {
 	o, person, evidence := snap.Office, identity.Person(f.Person), "appeal "+f.Appeal.String()
 	release := &restrictions.Release{Reason: f.Reason, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source}
-	ended := liftedBy(snap, a, against.Restrictions)
-	if o.Awaits(f) && restrictions.MarksKnown(snap, f.Person) {
-		ended = withReleased(snap, a, against.Restrictions, ended)
+	toRelease := rowsToReleaseFor(snap, appeal, against.Restrictions)
+	if o.Awaits(f) && restrictions.SupportsV6Fields(snap, f.Person) {
+		toRelease = withReleased(snap, appeal, against.Restrictions, toRelease)
 	}
-	rows = restrictions.ReleaseEvents(snap, release, person, ended)
+	rows = restrictions.ReleaseEvents(snap, release, person, toRelease)
 	if len(against.Measures) > 0 {
 		rows = append(rows, o.RowOf(&displaypb.MeasureLifted{Person: f.Person, Measures: against.Measures, Evidence: evidence, Source: f.Source, Operator: f.Operator, Approver: f.Approver, At: f.At}))
 	}
@@ -237,7 +237,7 @@ func dischargeRows(snap *office.Snapshot, f *displaypb.AppealAnswered, against *
 			return nil, err
 		}
 		for _, t := range found {
-			if !restrictions.MarksKnown(snap, displaypb.Person(t.Person)) {
+			if !restrictions.SupportsV6Fields(snap, displaypb.Person(t.Person)) {
 				return nil, rest.Explain(rules.CodeUnsupported)
 			}
 			discharge := &displaypb.Discharged{
@@ -295,21 +295,21 @@ func swabsOf(snap *office.Snapshot, person identity.Person, test displaypb.Appea
 // be cancelled if f is contested. The id is zero if f is not a proposal, and so cannot be contested, or
 // if the rules version of a document's shard is too old to store it.
 func acceptanceFor(o *office.Office, f *displaypb.AppealAnswered, documents ...displaypb.Person) displaypb.ID {
-	older := func(p displaypb.Person) bool { return o.Version(o.ShardOf(identity.Person(p))) < versionDetails }
-	if f.Approver != kinds.Awaited || slices.ContainsFunc(documents, older) {
+	shardTooOld := func(p displaypb.Person) bool { return o.Version(o.ShardOf(identity.Person(p))) < versionDetails }
+	if f.Approver != kinds.Awaited || slices.ContainsFunc(documents, shardTooOld) {
 		return displaypb.ID{}
 	}
 	return decisions.AcceptanceID(*f)
 }
 
-func sameDecision(a, b *displaypb.AppealAnswered) bool {
-	return a.Outcome == b.Outcome && a.Operator == b.Operator && a.Approver == b.Approver
+func sameDecision(appeal, b *displaypb.AppealAnswered) bool {
+	return appeal.Outcome == b.Outcome && appeal.Operator == b.Operator && appeal.Approver == b.Approver
 }
 
 // commitDecision stores a decision that needs no further approval, and then its effects unless it was rejected.
 // Repeating the decision commits the effects again, because the first request may have died in between.
-func (h *Handler) commitDecision(req *office.Request, a Appeal, f *displaypb.AppealAnswered, effects []office.Row) error {
-	if previous := a.Closed; previous != nil && sameDecision(previous, f) {
+func (h *Handler) commitDecision(req *office.Request, appeal Appeal, f *displaypb.AppealAnswered, effects []office.Row) error {
+	if previous := appeal.Closed; previous != nil && sameDecision(previous, f) {
 		f = previous
 	}
 	receipt, err := commit(req, req.Options, []office.Row{h.RowOf(f)})
@@ -319,19 +319,19 @@ func (h *Handler) commitDecision(req *office.Request, a Appeal, f *displaypb.App
 	if receipt.Rows[0].Status == machine.Rejected {
 		return req.WriteOne(receipt)
 	}
-	req.Visit.Did("appeal "+f.Outcome.String(), a.person())
+	req.Visit.Did("appeal "+f.Outcome.String(), appeal.person())
 	if len(effects) > 0 {
 		unkeyed := req.Options
 		unkeyed.HasKey = false
 		req.Context = context.WithoutCancel(req.Context)
-		lifted, err := commit(req, unkeyed, effects)
+		effectsReceipt, err := commit(req, unkeyed, effects)
 		if err != nil {
 			return err
 		}
-		if lifted.Rows[0].Status != machine.Rejected {
-			lifted.Rows = receipt.Rows
+		if effectsReceipt.Rows[0].Status != machine.Rejected {
+			effectsReceipt.Rows = receipt.Rows
 		}
-		receipt = lifted
+		receipt = effectsReceipt
 	}
 	return req.WriteOne(receipt)
 }

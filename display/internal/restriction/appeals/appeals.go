@@ -22,7 +22,7 @@ const versionDetails = 6
 // half of the ids that a release can hold, because a release also names its restrictions' references.
 const maxAppealedItems = rules.MaxNamed / 2
 
-// Kinds are the kinds of fact of this package. Appeals and answers are those of package rules.
+// Kinds declares the fact that holds an appeal's details. Package rules declares appeals and their answers.
 var Kinds = []*kinds.Kind{kinds.Declare(kinds.Of[*displaypb.AppealDetailed]{
 	Since: versionDetails, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
 	Lifetime: func(f *displaypb.AppealDetailed) kinds.Lifetime { return kinds.From(f.At) },
@@ -48,7 +48,7 @@ func validateDetail(c *kinds.Command, f *displaypb.AppealDetailed) (machine.Stat
 	return machine.Accepted, ""
 }
 
-// Appeal is an appeal with its details.
+// Appeal is a stored appeal, with the list of items that it is against.
 type Appeal struct {
 	*rules.Appeal
 	detail *displaypb.AppealDetailed // nil if the appeal was filed before versionDetails
@@ -84,13 +84,13 @@ func (a Appeal) urgent() bool { return a.detail != nil && a.detail.Urgent }
 // Due returns the deadline for answering an open appeal, in Unix ms.
 func (a Appeal) Due() int64 {
 	const countyDigits = 6
-	within := 48 * time.Hour
+	allowed := 48 * time.Hour
 	if a.urgent() {
-		within = time.Hour
+		allowed = time.Hour
 	} else if len(a.Division) > countyDigits { // a township or a village
-		within = 24 * time.Hour
+		allowed = 24 * time.Hour
 	}
-	return a.Since + within.Milliseconds()
+	return a.Since + allowed.Milliseconds()
 }
 
 // against returns what was appealed. An old appeal has no stored details: it covers the restriction that
@@ -106,11 +106,11 @@ func (a Appeal) against(snap *office.Snapshot) (*displaypb.AppealDetailed, error
 	if err != nil {
 		return nil, err
 	}
-	then, out := snap.Office.NewState(), new(displaypb.AppealDetailed)
-	then.Lists, then.Until = snap.Office.Lists.AsOf(a.Fact.At), a.Fact.At
-	then.Read(v, a.Fact.Person)
-	for i := range then.Held {
-		if h := &then.Held[i]; core.InForce(h, a.Fact.At) {
+	stateAtFiling, out := snap.Office.NewState(), new(displaypb.AppealDetailed)
+	stateAtFiling.Lists, stateAtFiling.Until = snap.Office.Lists.AsOf(a.Fact.At), a.Fact.At
+	stateAtFiling.Read(v, a.Fact.Person)
+	for i := range stateAtFiling.Held {
+		if h := &stateAtFiling.Held[i]; core.InForce(h, a.Fact.At) {
 			out.Restrictions = append(out.Restrictions, h.ID)
 		}
 	}

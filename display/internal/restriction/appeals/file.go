@@ -96,12 +96,12 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 		return rest.Invalid("an appeal is against what stands when it is entered, and takes no time of its own",
 			"check which restriction or test the person means, name it, and leave at out")
 	}
-	filed, err := attempt(req, person, rest.TimeOr(in.At, req.At))
+	attempts, err := recordAttempt(req, person, rest.TimeOr(in.At, req.At))
 	if err != nil {
 		return err
 	}
-	all, err := h.draftsOf(req, person, in)
-	isRetry := filed.Elsewhere || (filed.Here && err != nil) // the person may have been freed since the first attempt
+	appealDrafts, err := h.draftsOf(req, person, in)
+	isRetry := attempts.Elsewhere || (attempts.Here && err != nil) // the person may have been freed since the first attempt
 	if isRetry {
 		req.Writer.Header().Set("Location", "/v1/appeals?person="+person.String())
 		return req.SubmitOne(office.Held())
@@ -109,7 +109,7 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 	if err != nil {
 		return err
 	}
-	rows, first, err := h.rowsOf(req, person, in, all)
+	rows, first, err := h.rowsOf(req, person, in, appealDrafts)
 	if err != nil {
 		return err
 	}
@@ -121,7 +121,7 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 		h.CommitDocuments(req.Context, []office.Row{{Document: req.DocumentFact(person, in.Document)}}) // the number may be unknown, since swabs do not store it
 		req.Visit.Did("appealed", person)
 		location := "/v1/appeals?person=" + person.String()
-		if !receipt.Replayed { // else the appeal is the first request's, and has another id
+		if !receipt.Replayed { // after a replay, the stored appeal has the first request's id
 			location += "#" + first.String()
 		}
 		req.Writer.Header().Set("Location", location)
@@ -129,49 +129,49 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 	return req.WriteOne(receipt)
 }
 
-// rowsOf returns the rows that store the drafts, and the id of the first appeal.
-func (h *Handler) rowsOf(req *office.Request, person identity.Person, in *appealInput, all drafts) (rows []office.Row, first displaypb.ID, err error) {
+// rowsOf returns the rows that store the drafts, and the first appeal's id.
+func (h *Handler) rowsOf(req *office.Request, person identity.Person, in *appealInput, all drafts) (rows []office.Row, firstID displaypb.ID, err error) {
 	details := vault.Citizen{Name: in.Declarant, Note: in.Text, By: core.Filer(req.Visit, person)}
-	if details.By == "" { // else By names the sender, and the longest text leaves no room for both
+	if details.By == "" { // By already names the sender, and a long text leaves no room for both
 		details.Sender = disclosure.SenderOf(req.Visit)
 	}
 	for _, d := range all {
 		if req.Visit.Enforced() && in.Division != "" && !access.Above(in.Division, d.office) {
-			return nil, first, errOffice
+			return nil, firstID, errOffice
 		}
 		d.Person = displaypb.Person(person)
-		detailed := h.Version(h.ShardOf(person)) >= versionDetails
+		storesDetails := h.Version(h.ShardOf(person)) >= versionDetails
 		f := &displaypb.Appealed{Person: d.Person, Division: cmp.Or(in.Division, d.office), Reference: in.Reference, At: rest.TimeOr(in.At, req.At)}
 		// Without details, an appeal that names nothing covers only its own document's restrictions.
-		mustName := func(id displaypb.ID) bool { return !detailed && req.Restriction(person, id) == nil }
+		mustName := func(id displaypb.ID) bool { return !storesDetails && req.Restriction(person, id) == nil }
 		if len(d.Restrictions) > 0 && (in.Restriction != "" || mustName(d.Restrictions[0])) {
-			named, _ := displaypb.ParseID(in.Restriction) // which may have copies, or a later edition in its place
+			named, _ := displaypb.ParseID(in.Restriction) // d may also hold its copies, or a later edition instead
 			f.Restriction = d.Restrictions[max(0, slices.Index(d.Restrictions, named))]
 		}
-		if detailed {
+		if storesDetails {
 			f.Filer = core.GuardianIn(details.By, person)
 		}
 		if f.KeyID, f.Sealed, err = h.Vault.Seal(d.Person, details); err != nil {
-			return nil, first, err
+			return nil, firstID, err
 		}
 		row := h.RowOf(f)
 		d.Appeal, d.Urgent, d.At = displaypb.FactID(row.Command), in.Urgent, f.At
 		rows = append(rows, row)
-		first = cmp.Or(first, d.Appeal)
-		if detailed {
+		firstID = cmp.Or(firstID, d.Appeal)
+		if storesDetails {
 			rows = append(rows, h.RowOf(&d.AppealDetailed))
 		} else if d.Urgent || len(d.Tests)+len(d.Joins) > 0 {
-			return nil, first, rest.Explain(rules.CodeUnsupported)
+			return nil, firstID, rest.Explain(rules.CodeUnsupported)
 		} else {
-			break // without details it is against the restrictions of all offices
+			break // one appeal without details covers the restrictions of all offices
 		}
 	}
-	return rows, first, nil
+	return rows, firstID, nil
 }
 
-// attempt records this request, and reports whether either carrier has already accepted it. A retry must
+// recordAttempt records this request, and reports whether either carrier has already accepted it. A retry must
 // not be filed again, because it would then also cover facts that arrived since the first attempt.
-func attempt(req *office.Request, person identity.Person, at int64) (citizens.Attempts, error) {
+func recordAttempt(req *office.Request, person identity.Person, at int64) (citizens.Attempts, error) {
 	return citizens.Attempt(req, person, at, func(shard machine.Reader, at int64) (filed bool) {
 		rules.EachAppeal(shard, displaypb.Person(person), func(a *rules.Appeal) bool {
 			filed = a.Fact.At == at
@@ -188,9 +188,9 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 		return nil, rest.Invalid("the appeal names more than one thing", "send one of restriction, tube and joined, or none for all that restricts the person")
 	}
 	againstAll := len(named) == 0
-	tests, findings, others, covid := h.readCode(req, person, in)
-	all.addMeasures(others, in, againstAll)
-	againstAllRestrictions := againstAll && covid
+	tests, findings, otherMeasures, covidApplies := h.readCode(req, person, in)
+	all.addMeasures(otherMeasures, in, againstAll)
+	againstAllRestrictions := againstAll && covidApplies
 	namesRestriction := in.Restriction != "" && len(all) == 0 // the id is not a measure's
 	if againstAllRestrictions || namesRestriction {
 		if err := all.addRestrictions(req.Snapshot, person, in.Restriction, tests.Tests); err != nil {
@@ -227,19 +227,19 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 
 // readCode returns the person's tests, the results and other diseases' measures that can be appealed, and
 // whether an outbreak of COVID-19 covers the person.
-func (h *Handler) readCode(req *office.Request, person identity.Person, in *appealInput) (tests roster.Tested, findings []displaypb.AppealedTest, others []displaypb.NamedMeasure, covid bool) {
+func (h *Handler) readCode(req *office.Request, person identity.Person, in *appealInput) (tests roster.Tested, findings []displaypb.AppealedTest, otherMeasures []displaypb.NamedMeasure, covidApplies bool) {
 	h.codes.Evaluate(req.Context, person, func(c *code.Evaluation) {
-		tests, others, covid = roster.TestedOf(c), measures.Standing(c), !c.Input.Outbreaks.NoCovid
+		tests, otherMeasures, covidApplies = roster.TestedOf(c), measures.Standing(c), !c.Input.Outbreaks.NoCovid
 		for _, r := range c.Verdict.Reasons {
 			if r.Other != nil && in.Tube != "" && !in.matchesSampling(r.Since) {
-				others = slices.DeleteFunc(others, func(m displaypb.NamedMeasure) bool { return m.ID == displaypb.ID(r.Other.ID) })
+				otherMeasures = slices.DeleteFunc(otherMeasures, func(m displaypb.NamedMeasure) bool { return m.ID == displaypb.ID(r.Other.ID) })
 			}
 		}
-		if covid {
+		if covidApplies {
 			findings = findingsOf(c)
 		}
 	})
-	return tests, findings, others, covid
+	return tests, findings, otherMeasures, covidApplies
 }
 
 // addMeasures adds the standing measures that the request names, or all of them.
@@ -324,7 +324,7 @@ func (x *history) namedAndCopies(snap *office.Snapshot, id displaypb.ID, tests [
 	isRunning := func(h *rules.Held) bool {
 		return h.Is(id) && core.InForce(h, snap.At) && !roster.Freed(&h.Fact, tests, snap.At)
 	}
-	if len(x.imposed(isRunning)) == 0 { // the named row has ended, so an apparent copy with another start may be a new event
+	if len(x.imposedRows(isRunning)) == 0 { // the named row has ended, so an apparent copy with another start may be a new event
 		eventRows = slices.DeleteFunc(eventRows, func(h *rules.Held) bool {
 			return h.Fact.Reference == "" && !x.anyNamed([]displaypb.ID{id}, func(named *rules.Held) bool { return named.Fact.From == h.Fact.From })
 		})

@@ -33,11 +33,11 @@ func historyOf(snap *office.Snapshot, p identity.Person, filed int64) *history {
 	return &history{states, references.Rows(states), snap.Office.Lists, snap.At, filed, snap.At, false}
 }
 
-// imposed returns the rows that were ever put in force and satisfy fits.
-func (x *history) imposed(fits func(*rules.Held) bool) (out []*rules.Held) {
+// imposedRows returns the rows that were ever put in force and satisfy matches.
+func (x *history) imposedRows(matches func(*rules.Held) bool) (out []*rules.Held) {
 	for _, s := range x.states {
 		for i := range s.Held {
-			if fits(&s.Held[i]) {
+			if matches(&s.Held[i]) {
 				out = append(out, &s.Held[i])
 			}
 		}
@@ -45,20 +45,22 @@ func (x *history) imposed(fits func(*rules.Held) bool) (out []*rules.Held) {
 	return out
 }
 
-// anyImposed reports whether any row that was ever put in force satisfies fits.
-func (x *history) anyImposed(fits func(*rules.Held) bool) bool { return len(x.imposed(fits)) > 0 }
+// anyImposed reports whether any row that was ever put in force satisfies matches.
+func (x *history) anyImposed(matches func(*rules.Held) bool) bool {
+	return len(x.imposedRows(matches)) > 0
+}
 
-// anyNamed reports whether any row with one of the given ids satisfies fits. fits receives a copy, which
+// anyNamed reports whether any row with one of the given ids satisfies matches. matches receives a copy, which
 // it may modify.
-func (x *history) anyNamed(named []displaypb.ID, fits func(appealedRow *rules.Held) bool) bool {
+func (x *history) anyNamed(named []displaypb.ID, matches func(appealedRow *rules.Held) bool) bool {
 	return slices.ContainsFunc(x.rows, func(appealedRow rules.Held) bool {
-		return slices.ContainsFunc(named, appealedRow.Is) && fits(&appealedRow)
+		return slices.ContainsFunc(named, appealedRow.Is) && matches(&appealedRow)
 	})
 }
 
 // rowsOfEvents returns the named restrictions with their copies and editions, except released rows.
 func (x *history) rowsOfEvents(named []displaypb.ID) []*rules.Held {
-	return x.imposed(func(h *rules.Held) bool {
+	return x.imposedRows(func(h *rules.Held) bool {
 		return h.ReleasedAt == 0 && x.anyNamed(named, func(appealedRow *rules.Held) bool {
 			copied := x.isCopy(&h.Fact, &appealedRow.Fact) && !x.isNewDecision(&h.Fact, appealedRow)
 			appealedRow.Fact.Reference = x.referenceOf(&appealedRow.Fact) // a row without a reference borrows its event's, to find the editions
@@ -167,13 +169,13 @@ func (x *history) unexpired(named []displaypb.ID) []*rules.Held {
 	return out[:min(len(out), maxAppealedItems)]
 }
 
-// lifted returns the rows that an acceptance releases: the unexpired rows, and a row for each other start
+// rowsToRelease returns the rows that an acceptance releases: the unexpired rows, and a row for each other start
 // or level that their event has had. Such a row could return if it is extended, or if the edition or
 // rule set that ended it is withdrawn.
-func (x *history) lifted(named []displaypb.ID) []*rules.Held {
+func (x *history) rowsToRelease(named []displaypb.ID) []*rules.Held {
 	out, rowsOfEvents := x.unexpired(named), x.rowsOfEvents(named)
 	table := editions.Table{States: x.states}
-	earlier := x.imposed(func(h *rules.Held) bool { // rows with another document or start end only if the release names them
+	earlier := x.imposedRows(func(h *rules.Held) bool { // rows with another document or start end only if the release names them
 		return h.ReleasedAt == 0 && slices.ContainsFunc(rowsOfEvents, func(row *rules.Held) bool {
 			otherDocument := row.Fact.Person != h.Fact.Person
 			if otherDocument && row.Fact.Cause == h.Fact.Cause && references.Follows(row, h) {
@@ -190,17 +192,17 @@ func (x *history) lifted(named []displaypb.ID) []*rules.Held {
 	return out[:min(len(out), maxAppealedItems)]
 }
 
-// liftedBy is lifted, plus the appellant's own rows that only a linked document's release has ended.
+// rowsToReleaseFor is rowsToRelease, plus the appellant's own rows that only a linked document's release has ended.
 // The link may be wrong, and those rows would return without it.
-func liftedBy(snap *office.Snapshot, a Appeal, named []displaypb.ID) []*rules.Held {
+func rowsToReleaseFor(snap *office.Snapshot, a Appeal, named []displaypb.ID) []*rules.Held {
 	x := historyOf(snap, a.person(), a.Fact.At)
-	out := x.lifted(named)
+	out := x.rowsToRelease(named)
 	if len(x.states) == 1 {
 		return out
 	}
 	own := snap.StateAlone(a.person())
 	alone := history{[]*rules.State{own}, slices.Concat(own.Held, own.Waiting), x.lists, x.now, x.filed, x.answered, false}
-	for _, h := range alone.lifted(named) {
+	for _, h := range alone.rowsToRelease(named) {
 		if x.anyImposed(func(row *rules.Held) bool { return row.ID == h.ID && row.ReleasedAt != 0 }) {
 			out = append(out, h)
 		}
@@ -212,17 +214,17 @@ func liftedBy(snap *office.Snapshot, a Appeal, named []displaypb.ID) []*rules.He
 // other release stops counting if the other carrier has withdrawn it.
 func withReleased(snap *office.Snapshot, a Appeal, named []displaypb.ID, out []*rules.Held) []*rules.Held {
 	x := historyOf(snap, a.person(), a.Fact.At)
-	unreleased := *x
-	unreleased.states = nil
+	withoutReleases := *x
+	withoutReleases.states = nil
 	for _, s := range x.states {
 		copied := *s
 		copied.Held = slices.Clone(s.Held)
 		for i := range copied.Held {
 			copied.Held[i].ReleasedAt = 0
 		}
-		unreleased.states = append(unreleased.states, &copied)
+		withoutReleases.states = append(withoutReleases.states, &copied)
 	}
-	for _, h := range unreleased.lifted(named) {
+	for _, h := range withoutReleases.rowsToRelease(named) {
 		if !slices.ContainsFunc(out, func(row *rules.Held) bool { return releaseEnds(row, h) }) {
 			out = append(out, h)
 		}

@@ -7,7 +7,6 @@ import (
 	"qianma/display/internal/service/core"
 )
 
-// Part returns the package's routes.
 func (h *Handler) Part() core.Part {
 	return core.Part{
 		Routes: []web.Route{

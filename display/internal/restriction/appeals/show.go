@@ -74,25 +74,25 @@ type page struct {
 
 // showAppeals is GET /v1/appeals. It lists all appeals of a person, or the open appeals of a division.
 func (h *Handler) showAppeals(w http.ResponseWriter, r *http.Request) error {
-	q, v := r.URL.Query(), web.Visit(r)
+	query, visit := r.URL.Query(), web.Visit(r)
 	snap := h.Open(r.Context())
 	defer snap.Close()
-	if q.Get("person") == "" {
-		out, err := h.queue(snap, v, q.Get("division"), q.Get("after"), q.Get("counts") == "true")
+	if query.Get("person") == "" {
+		out, err := h.queue(snap, visit, query.Get("division"), query.Get("after"), query.Get("counts") == "true")
 		if err != nil {
 			return err
 		}
 		return web.WriteJSON(w, http.StatusOK, out)
 	}
-	person, err := identity.ParsePerson(q.Get("person"))
+	person, err := identity.ParsePerson(query.Get("person"))
 	if err != nil {
 		return err
 	}
-	if bad := h.ActFor(v, person); bad != nil {
+	if bad := h.ActFor(visit, person); bad != nil {
 		return bad
 	}
 	var out page
-	if out.Appeals, err = Of(snap, v, person); err != nil {
+	if out.Appeals, err = Of(snap, visit, person); err != nil {
 		return err
 	}
 	if err := snap.Err(); err != nil {
@@ -141,7 +141,7 @@ func ForExport(snap *office.Snapshot, response *disclosure.Response, own disclos
 }
 
 func withTexts(snap *office.Snapshot, response *disclosure.Response, purposeOf disclosure.RequestPurpose, person identity.Person, all []Appeal, toOffice bool) (_ []Answer, err error) {
-	slices.SortFunc(all, compareRank)
+	slices.SortFunc(all, compareSortKeys)
 	out := make([]Answer, len(all))
 	for i, a := range all {
 		if out[i], err = a.show(snap, toOffice); err != nil {
@@ -151,8 +151,8 @@ func withTexts(snap *office.Snapshot, response *disclosure.Response, purposeOf d
 		out[i].Sealed = a.Fact.KeyID != ""
 		if details, err := snap.Office.Vault.Open(a.person(), a.Fact.KeyID, a.Fact.Sealed); err == nil {
 			details.Name += a.Fact.Declarant // release 0.1 stored the name in the fact instead
-			why := purposeOf(disclosure.OpenRequest{Division: a.Division, Closed: a.Closed != nil}, a.Fact.At, details)
-			details = response.Disclose(why, person, details)
+			purpose := purposeOf(disclosure.OpenRequest{Division: a.Division, Closed: a.Closed != nil}, a.Fact.At, details)
+			details = response.Disclose(purpose, person, details)
 			if details.Note == disclosure.Withheld && out[i].Reference != "" { // the person wrote both
 				out[i].Reference = disclosure.Withheld
 			}
@@ -179,17 +179,17 @@ func (h *Handler) queue(snap *office.Snapshot, v *access.Visit, division, after 
 		out.count(true, snap.At > a.Due())
 		if onlyCounts {
 			out.Digest += crc32.ChecksumIEEE(append(a.ID[:], a.Division...))
-		} else if a.rank() > after {
+		} else if a.sortKey() > after {
 			open = append(open, a)
 		}
 	})
 	if err != nil {
 		return nil, err
 	}
-	slices.SortFunc(open, compareRank)
+	slices.SortFunc(open, compareSortKeys)
 	if len(open) > rest.PageRows {
 		open = open[:rest.PageRows]
-		out.Next = open[len(open)-1].rank()
+		out.Next = open[len(open)-1].sortKey()
 	}
 	people := make([]identity.Person, len(open))
 	for i, a := range open {
@@ -218,8 +218,8 @@ func (h *Handler) eachOpen(snap *office.Snapshot, division string, fn func(Appea
 }
 
 // readOpen is the caseload.Reader of appeals.
-func readOpen(shard machine.Reader, of displaypb.Person, add func(caseload.Case[Appeal])) {
-	Each(shard, of, func(a Appeal) bool {
+func readOpen(shard machine.Reader, document displaypb.Person, add func(caseload.Case[Appeal])) {
+	Each(shard, document, func(a Appeal) bool {
 		if a.Closed == nil {
 			add(caseload.Case[Appeal]{Person: a.Fact.Person, Division: a.Division, Value: a})
 		}
@@ -227,9 +227,9 @@ func readOpen(shard machine.Reader, of displaypb.Person, add func(caseload.Case[
 	})
 }
 
-// rank returns an appeal's sort key, which is also the paging cursor. Open urgent appeals sort first, and
+// sortKey returns an appeal's sort key, which is also the paging cursor. Open urgent appeals sort first, and
 // within each class the oldest.
-func (a Appeal) rank() string {
+func (a Appeal) sortKey() string {
 	class := 1
 	if a.urgent() && a.Closed == nil {
 		class = 0
@@ -237,7 +237,7 @@ func (a Appeal) rank() string {
 	return fmt.Sprintf("%d.%014d.%s", class, a.Fact.At, a.ID)
 }
 
-func compareRank(a, b Appeal) int { return strings.Compare(a.rank(), b.rank()) }
+func compareSortKeys(a, b Appeal) int { return strings.Compare(a.sortKey(), b.sortKey()) }
 
 func (a Appeal) show(snap *office.Snapshot, toOffice bool) (Answer, error) {
 	f := a.Fact
@@ -248,27 +248,27 @@ func (a Appeal) show(snap *office.Snapshot, toOffice bool) (Answer, error) {
 	if f.Restriction != (displaypb.ID{}) {
 		out.Restriction = f.Restriction.String()
 	}
-	until := snap.At
+	waitedUntil := snap.At
 	if a.Closed != nil {
-		until = a.Closed.At
-		out.State, out.AnsweredAt, out.Reason = a.Closed.Outcome.String(), rest.FormatTime(until), a.Closed.Reason
+		waitedUntil = a.Closed.At
+		out.State, out.AnsweredAt, out.Reason = a.Closed.Outcome.String(), rest.FormatTime(waitedUntil), a.Closed.Reason
 	} else {
 		out.Due, out.Late = rest.FormatTime(a.Due()), snap.At > a.Due()
 	}
 	const tenthOfHour = 360_000 // ms
-	out.Hours = float64(max(0, until-f.At)/tenthOfHour) / 10
+	out.Hours = float64(max(0, waitedUntil-f.At)/tenthOfHour) / 10
 	against, err := a.against(snap)
 	if err != nil {
 		return out, err
 	}
-	out.Against = targets(snap.Tx.Person(a.person()), against, toOffice)
+	out.Against = targetsOf(snap.Tx.Person(a.person()), against, toOffice)
 	out.Above, err = a.officeAbove(snap, against)
 	return out, err
 }
 
-// targets converts the appealed items to their JSON form. states has the appellant's linked documents,
+// targetsOf converts the appealed items to their JSON form. states has the appellant's linked documents,
 // starting with the document that has the appeal.
-func targets(states []*rules.State, against *displaypb.AppealDetailed, toOffice bool) []Target {
+func targetsOf(states []*rules.State, against *displaypb.AppealDetailed, toOffice bool) []Target {
 	out, s := []Target{}, states[0]
 	for _, document := range states {
 		for i := range document.Held {

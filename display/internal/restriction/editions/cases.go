@@ -12,7 +12,7 @@ import (
 	"qianma/display/rules"
 )
 
-// maxOthers bounds the other rows that a statement keeps.
+// maxOthers limits how many of a person's other rows in the same file one row's statement records.
 const maxOthers = 32
 
 func otherRow(f *displaypb.Restricted) displaypb.OtherRow {
@@ -38,10 +38,10 @@ func (t *Table) Others(f *displaypb.Restricted) (others []displaypb.OtherRow) {
 	return others
 }
 
-// WithOthers returns the rows in sent, followed by the rows in noted that duplicate none of them. A noted
-// row is known only from another row's statement. If it has no contact day, it matches any day.
-func WithOthers(sent, noted []*displaypb.Restricted) []*displaypb.Restricted {
-	return slices.Concat(sent, slices.DeleteFunc(slices.Clone(noted), func(o *displaypb.Restricted) bool {
+// WithOthers returns the rows in sent, followed by the mentioned rows that duplicate none of them. A mentioned row is
+// known only from another row's statement. If it has no contact day, it matches any day.
+func WithOthers(sent, mentioned []*displaypb.Restricted) []*displaypb.Restricted {
+	return slices.Concat(sent, slices.DeleteFunc(slices.Clone(mentioned), func(o *displaypb.Restricted) bool {
 		return slices.ContainsFunc(sent, func(f *displaypb.Restricted) bool {
 			return f.Cause == o.Cause && displaypb.SameText(f.Evidence, o.Evidence) && cmp.Or(o.LastContact, f.LastContact) == f.LastContact
 		})
@@ -51,7 +51,7 @@ func WithOthers(sent, noted []*displaypb.Restricted) []*displaypb.Restricted {
 // SaidOn returns a person's rows on a list as they were sent, and the other rows that their statements
 // mention. If keepEpisodes is set, the sent rows retain their stored episode ids, and rows that are kept
 // out are skipped.
-func SaidOn(states []*rules.State, list displaypb.ID, statement func(*rules.Held) []byte, keepEpisodes bool) (sent, noted []*displaypb.Restricted) {
+func SaidOn(states []*rules.State, list displaypb.ID, statement func(*rules.Held) []byte, keepEpisodes bool) (sent, mentioned []*displaypb.Restricted) {
 	if list == (displaypb.ID{}) {
 		return nil, nil
 	}
@@ -61,23 +61,23 @@ func SaidOn(states []*rules.State, list displaypb.ID, statement func(*rules.Held
 			if h.Beside || (h.KeptOut && keepEpisodes) {
 				continue
 			}
-			said, ok := SaidOf(s, h, statement(h))
+			statedRow, ok := SaidOf(s, h, statement(h))
 			if !ok {
-				said.Fact = h.Fact
+				statedRow.Fact = h.Fact
 			}
-			sent = append(sent, &said.Fact)
+			sent = append(sent, &statedRow.Fact)
 			if keepEpisodes {
-				said.Fact.Episode = h.Fact.Episode
+				statedRow.Fact.Episode = h.Fact.Episode
 			}
-			for _, o := range said.Others {
+			for _, o := range statedRow.Others {
 				if !seen[o] {
 					seen[o] = true
-					noted = append(noted, factOf(o))
+					mentioned = append(mentioned, factOf(o))
 				}
 			}
 		}
 	}
-	return sent, noted
+	return sent, mentioned
 }
 
 // dropsCase reports whether the file omits a case that the table has had. The new case in f may then
@@ -87,7 +87,7 @@ func (t *Table) dropsCase(in Stated, f *displaypb.Restricted) bool {
 		return false
 	}
 	return slices.ContainsFunc(t.paired.episodes, func(e *episode) bool {
-		if e.taken || !event.SameOrLowerCause(f, &e.newest.Fact) {
+		if e.isPaired || !event.SameOrLowerCause(f, &e.newest.Fact) {
 			return false
 		}
 		releasedAndDayFits := e.newest.ReleasedAt != 0 && !t.contactOf(f).otherDay(e.latest())
@@ -130,8 +130,8 @@ func (t *Table) statesCase(h *rules.Held) bool {
 	if !displaypb.SameText(h.Fact.Evidence, titleOf(t.States[0], h.List)) {
 		return true
 	}
-	var said displaypb.Statement
-	return t.Statement != nil && said.Decode(t.Statement(h)) == nil && said.Evidence
+	var statedRow displaypb.Statement
+	return t.Statement != nil && statedRow.Decode(t.Statement(h)) == nil && statedRow.Evidence
 }
 
 // titleOf returns the default evidence for a list's rows, or "" if the list is unknown.

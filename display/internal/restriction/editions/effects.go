@@ -17,14 +17,14 @@ func (r *Revision) OnLater(rec *roster.Record, at int64) (changes, softens bool)
 		}
 		return references.OwnEnd(h) > at && !roster.Freed(&h.Fact, rec.Tests, at)
 	}
-	for _, c := range r.Later {
-		covers := func(other Change) bool {
-			return restricts(&other.Now) && references.Covers(&other.Now.Fact, c.Was) && other.Now.Fact.From <= max(at, c.Was.Fact.From)
+	for _, change := range r.Later {
+		coversOldRow := func(other Change) bool {
+			return restricts(&other.Now) && references.Covers(&other.Now.Fact, change.Was) && other.Now.Fact.From <= max(at, change.Was.Fact.From)
 		}
-		if c.Was != nil && restricts(c.Was) && !slices.ContainsFunc(r.Later, covers) {
+		if change.Was != nil && restricts(change.Was) && !slices.ContainsFunc(r.Later, coversOldRow) {
 			return true, true
 		}
-		changes = changes || restricts(&c.Now) || c.Now.KeptOut // if the later row is kept out, this list's row may apply instead
+		changes = changes || restricts(&change.Now) || change.Now.KeptOut // if the later row is kept out, this list's row may apply instead
 	}
 	return changes, false
 }

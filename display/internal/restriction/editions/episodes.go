@@ -67,24 +67,24 @@ func (c contact) otherDay(old contact) bool { return min(c.day, old.day) != 0 &&
 
 // episode is one of a person's rows, followed through the editions.
 type episode struct {
-	id       uint32
-	newest   *rules.Held
-	contacts []contact // every version of the row, newest first
-	current  bool      // the last edition has the episode
-	kept     bool      // the last edition only carried it over, beside another row
-	listed   bool      // it has been on a list
-	taken    bool      // a row of the file is paired with it
+	id          uint32
+	newest      *rules.Held
+	contacts    []contact // every version of the row, newest first
+	current     bool      // the last edition has the episode
+	carriedOver bool      // the last edition only carried it over, beside another row
+	listed      bool      // it has been on a list
+	isPaired    bool      // a row of the file is paired with it
 }
 
 func (e *episode) latest() contact { return e.contacts[0] }
 
 // pairing says which episode each of a person's rows in a file is.
 type pairing struct {
-	rows     []contact
-	noted    []contact // the rows of the last edition's file, also those that were rejected
-	episodes []*episode
-	ids      map[contact]uint32 // by row
-	same     map[uint32]uint32  // maps an episode's second id, from a partition or a later link, to its main id
+	rows         []contact
+	lastFileRows []contact // the rows of the last edition's file, also those that were rejected
+	episodes     []*episode
+	ids          map[contact]uint32 // by row
+	aliases      map[uint32]uint32  // maps an episode's second id, from a partition or a later link, to its main id
 }
 
 func (p *pairing) find(id uint32) *episode {
@@ -102,7 +102,7 @@ func (p *pairing) isOnly(c contact) bool {
 // episodeOf returns the id of h's episode. A restriction without an id belongs to the episode with its case.
 func (t *Table) episodeOf(h *rules.Held) uint32 {
 	if h.Fact.Episode != 0 {
-		return cmp.Or(t.paired.same[h.Fact.Episode], h.Fact.Episode)
+		return cmp.Or(t.paired.aliases[h.Fact.Episode], h.Fact.Episode)
 	}
 	c := t.contactOf(&h.Fact)
 	for _, e := range t.paired.episodes {
@@ -117,9 +117,9 @@ func (t *Table) episodeOf(h *rules.Held) uint32 {
 // rows of the last edition.
 func (t *Table) collectEpisodes(last []*rules.Held, inTable func(*displaypb.Restricted) bool) {
 	rows := slices.DeleteFunc(t.imposedOrReleased(), func(h *rules.Held) bool { return !inTable(&h.Fact) })
-	stated := func(h *rules.Held) bool { return h.IsListRow() && !h.Beside }
+	sentOnList := func(h *rules.Held) bool { return h.IsListRow() && !h.Beside }
 	slices.SortStableFunc(rows, func(a, b *rules.Held) int {
-		return cmp.Or(trueFirst(a.Fact.Episode != 0, b.Fact.Episode != 0), trueFirst(stated(a), stated(b)), cmp.Compare(b.Fact.At, a.Fact.At))
+		return cmp.Or(trueFirst(a.Fact.Episode != 0, b.Fact.Episode != 0), trueFirst(sentOnList(a), sentOnList(b)), cmp.Compare(b.Fact.At, a.Fact.At))
 	})
 	for _, h := range rows {
 		c := t.contactOf(&h.Fact)
@@ -128,11 +128,11 @@ func (t *Table) collectEpisodes(last []*rules.Held, inTable func(*displaypb.Rest
 			e.contacts = append(e.contacts, c)
 		}
 		carriedFromList := h.IsListRow() && h.Fact.Episode != 0
-		if stated(h) || carriedFromList {
+		if sentOnList(h) || carriedFromList {
 			e.listed = true
 		}
 		if slices.ContainsFunc(last, func(row *rules.Held) bool { return row.ID == h.ID }) {
-			e.current, e.kept = true, e.kept || h.Beside
+			e.current, e.carriedOver = true, e.carriedOver || h.Beside
 			t.noteOthers(h)
 		}
 	}
@@ -160,7 +160,7 @@ func (p *pairing) findOrAdd(id uint32, c contact, h *rules.Held) *episode {
 	}
 	for _, e := range p.episodes {
 		if h.Fact.Episode != 0 && e.latest() == c {
-			p.same[id] = e.id
+			p.aliases[id] = e.id
 			return e
 		}
 	}
@@ -171,7 +171,7 @@ func (p *pairing) findOrAdd(id uint32, c contact, h *rules.Held) *episode {
 
 // noteOthers records the person's other rows in the file that h came in.
 func (t *Table) noteOthers(h *rules.Held) {
-	if t.Statement == nil || h.Fact.Episode == 0 || len(t.paired.noted) > 0 {
+	if t.Statement == nil || h.Fact.Episode == 0 || len(t.paired.lastFileRows) > 0 {
 		return
 	}
 	var said displaypb.Statement
@@ -179,7 +179,7 @@ func (t *Table) noteOthers(h *rules.Held) {
 		return
 	}
 	for _, o := range said.Others {
-		t.paired.noted = append(t.paired.noted, t.contactOf(factOf(o)))
+		t.paired.lastFileRows = append(t.paired.lastFileRows, t.contactOf(factOf(o)))
 	}
 }
 
@@ -195,15 +195,15 @@ func trueFirst(a, b bool) int {
 }
 
 // pair assigns episodes to f and to the person's other rows in the file. A row that has an id keeps it.
-func (t *Table) pair(in Stated, f *displaypb.Restricted, last []*rules.Held, handed bool) {
-	p := &pairing{ids: map[contact]uint32{}, same: map[uint32]uint32{}}
+func (t *Table) pair(stated Stated, f *displaypb.Restricted, last []*rules.Held, handedOver bool) {
+	p := &pairing{ids: map[contact]uint32{}, aliases: map[uint32]uint32{}}
 	t.paired = p
-	t.collectEpisodes(slices.Concat(last, t.standing(f, t.States...)), func(was *displaypb.Restricted) bool { return t.inSameTable(was, f, handed) })
+	t.collectEpisodes(slices.Concat(last, t.currentRows(f, t.States...)), func(was *displaypb.Restricted) bool { return t.inSameTable(was, f, handedOver) })
 	for _, row := range append(slices.Clip(t.Listed), f) {
 		c := t.contactOf(row)
 		p.rows = append(p.rows, c)
 		if row.Episode != 0 {
-			known := p.find(cmp.Or(p.same[row.Episode], row.Episode))
+			known := p.find(cmp.Or(p.aliases[row.Episode], row.Episode))
 			p.take(c, cmp.Or(known, &episode{id: row.Episode}))
 		}
 	}
@@ -211,7 +211,7 @@ func (t *Table) pair(in Stated, f *displaypb.Restricted, last []*rules.Held, han
 		return cmp.Or(cmp.Compare(a.cause, b.cause), cmp.Compare(a.place, b.place), cmp.Compare(b.caseName, a.caseName), cmp.Compare(a.day, b.day))
 	})
 	p.rows = slices.Compact(p.rows)
-	p.applyRules(f, !in.Adds)
+	p.applyRules(f, !stated.Adds)
 }
 
 // isRunning reports whether the episode is in the last edition, and is not released.

@@ -9,24 +9,24 @@ import (
 	"qianma/display/rules"
 )
 
-// Follow matches a row of a list with the previous edition. handed says that another office handed
+// Follow matches a row of a list with the previous edition. handedOver says that another office handed
 // the row over to the list.
-func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, handed bool) (r Reading) {
+func (t *Table) Follow(stated Stated, f displaypb.Restricted, list displaypb.ID, handedOver bool) (r Reading) {
 	t.list, t.titles = list, nil
-	if in.Evidence && !t.NamesCase(&f) { // a list is named after the row's case
+	if stated.Evidence && !t.NamesCase(&f) { // a list is named after the row's case
 		delete(t.titles, displaypb.Redacted(f.Evidence))
 	}
 
 	// Find the previous edition. If the person has moved, read the row as if it were in the old county.
 	edition, last, closed := t.Last(&f)
-	t.pair(in, &f, edition, handed)
-	if old := t.movedFrom(&f, handed, len(edition) > 0); old != nil {
-		refused := closed && t.keptOut(in, &f)
+	t.pair(stated, &f, edition, handedOver)
+	if old := t.movedFrom(&f, handedOver, len(edition) > 0); old != nil {
+		refused := closed && t.isRefusedByRelease(stated, &f)
 		if !refused && !hasTakenOver(edition, old) {
-			r.Moved, handed = true, false
+			r.Moved, handedOver = true, false
 			f.Source, f.Reference = old.Source, old.Reference
 			edition, last, closed = t.Last(&f)
-			t.pair(in, &f, edition, handed)
+			t.pair(stated, &f, edition, handedOver)
 		}
 	}
 	r.Last = last
@@ -34,27 +34,27 @@ func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, han
 	// Ignore the cells that the office did not update.
 	sent := f
 	episode := t.episodeToStore(&f)
-	hadLeftOver := dropLeftOver(t, &in, &f, handed)
+	hadLeftOver := dropLeftOver(t, &stated, &f, handedOver)
 	f.Episode = episode
-	hasStaleStart := func(s *rules.State) bool { return t.hasStaleStart(in, &f, s) }
+	hasStaleStart := func(s *rules.State) bool { return t.hasStaleStart(stated, &f, s) }
 	if f.Until > f.At && slices.ContainsFunc(t.States, hasStaleStart) {
-		in.From, f.From = false, f.At
+		stated.From, f.From = false, f.At
 	}
 
-	r.Fact, r.Continued = t.continueEdition(in, &f, t.followed(in, &f, edition))
-	sameTable := func(earlier, row *displaypb.Restricted) bool { return t.inSameTable(earlier, row, handed) }
+	r.Fact, r.Continued = t.continueEdition(stated, &f, t.predecessorsOf(stated, &f, edition))
+	sameTable := func(earlier, row *displaypb.Restricted) bool { return t.inSameTable(earlier, row, handedOver) }
 	switch {
 	case r.Continued != nil: // any release has spared the continued row
 		r.Closed = closed && t.States[0].Ends(&rules.Held{Fact: *r.Fact, List: list})
-	case closed && t.keptOut(in, r.Fact):
+	case closed && t.isRefusedByRelease(stated, r.Fact):
 		r.Closed = true
-	case t.Strict && t.repeatsReleasedRow(in, r.Fact, sameTable):
+	case t.Strict && t.repeatsReleasedRow(stated, r.Fact, sameTable):
 		r.Closed = true
 	default:
-		r.Closed = t.repeatsReleased(in, r.Fact, last, edition)
+		r.Closed = t.repeatsReleased(stated, r.Fact, last, edition)
 	}
 	r.LeftOver = hadLeftOver && isTightened(r.Fact, &sent) // the row may have inherited the same values
-	r.Again = t.restarts(in, &f, &r)
+	r.Again = t.restarts(stated, &f, &r)
 	return r
 }
 
@@ -70,16 +70,16 @@ func isTightened(f, sent *displaypb.Restricted) bool {
 }
 
 // restarts computes Reading.Again.
-func (t *Table) restarts(in Stated, f *displaypb.Restricted, r *Reading) bool {
+func (t *Table) restarts(stated Stated, f *displaypb.Restricted, r *Reading) bool {
 	if r.Continued != nil && r.Continued.Fact.Cause == f.Cause {
 		return false
 	}
-	if r.Continued == nil && t.dropsCase(in, f) {
+	if r.Continued == nil && t.dropsCase(stated, f) {
 		return true
 	}
 	return slices.ContainsFunc(t.States, func(s *rules.State) bool {
 		return slices.ContainsFunc(s.Held, func(h rules.Held) bool {
-			return sameReferenceAndCause(&h.Fact, f) && h.Fact.From < r.Fact.From && t.continues(in, f, &h)
+			return sameReferenceAndCause(&h.Fact, f) && h.Fact.From < r.Fact.From && t.continues(stated, f, &h)
 		})
 	})
 }
@@ -88,14 +88,14 @@ func sameReferenceAndCause(a, b *displaypb.Restricted) bool {
 	return a.Cause == b.Cause && event.SameReference(a, b)
 }
 
-// followed returns the rows that f may continue, usually the last edition. If f identifies a known
+// predecessorsOf returns the rows that f may continue, usually the last edition. If f identifies a known
 // exposure, it continues only that exposure, even if the last edition left the exposure out.
-func (t *Table) followed(in Stated, f *displaypb.Restricted, last []*rules.Held) []*rules.Held {
-	continued := func(h *rules.Held) bool { return t.continues(in, f, h) }
+func (t *Table) predecessorsOf(stated Stated, f *displaypb.Restricted, last []*rules.Held) []*rules.Held {
+	continued := func(h *rules.Held) bool { return t.continues(stated, f, h) }
 	if len(t.States) > 1 && !slices.ContainsFunc(last, continued) {
-		last = slices.Concat(last, t.standing(f, t.States...))
+		last = slices.Concat(last, t.currentRows(f, t.States...))
 	}
-	known := t.knownExposure(in, f)
+	known := t.knownExposure(stated, f)
 	if known == nil {
 		return last
 	}
@@ -108,21 +108,21 @@ func (t *Table) followed(in Stated, f *displaypb.Restricted, last []*rules.Held)
 
 // knownExposure returns the newest row of the exposure that f identifies, or nil. A row identifies an
 // exposure by its contact day or, if it has no day and the person has several exposures, by its case.
-func (t *Table) knownExposure(in Stated, f *displaypb.Restricted) (known *rules.Held) {
+func (t *Table) knownExposure(stated Stated, f *displaypb.Restricted) (known *rules.Held) {
 	if !event.IsExposure(f.Cause) {
 		return nil
 	}
-	byDay := in.Contact != 0
+	byDay := stated.Contact != 0
 	if !byDay && (t.paired.isOnly(t.contactOf(f)) || !t.NamesCase(f)) {
 		return nil
 	}
 	for _, s := range t.States {
 		for i := range s.Held {
 			h := &s.Held[i]
-			if byDay && contactDay(h.Fact.LastContact) != contactDay(in.Contact) {
+			if byDay && contactDay(h.Fact.LastContact) != contactDay(stated.Contact) {
 				continue
 			}
-			if !sameReferenceAndCause(&h.Fact, f) || !t.continues(in, f, h) {
+			if !sameReferenceAndCause(&h.Fact, f) || !t.continues(stated, f, h) {
 				continue
 			}
 			if known == nil || h.Fact.At > known.Fact.At {
@@ -133,25 +133,25 @@ func (t *Table) knownExposure(in Stated, f *displaypb.Restricted) (known *rules.
 	return known
 }
 
-// keptOut reports whether a closed reference refuses a row that continues nothing in force: the
+// isRefusedByRelease reports whether a closed reference refuses a row that continues nothing in force: the
 // reference is closed to new events, or the row repeats a released event.
-func (t *Table) keptOut(in Stated, f *displaypb.Restricted) bool {
+func (t *Table) isRefusedByRelease(stated Stated, f *displaypb.Restricted) bool {
 	closedToNew := func(s *rules.State) bool { return s.ClosedToNew(f) }
-	if !t.stored && slices.ContainsFunc(t.States, closedToNew) {
+	if !t.rereading && slices.ContainsFunc(t.States, closedToNew) {
 		return true
 	}
-	return t.repeatsReleasedRow(in, f, event.SameReference)
+	return t.repeatsReleasedRow(stated, f, event.SameReference)
 }
 
 // repeatsReleasedRow reports whether f repeats a released row that is related to it. A later stated start makes
 // f a new event only if the start is after the release, or f was already waiting at the release.
-func (t *Table) repeatsReleasedRow(in Stated, f *displaypb.Restricted, related func(a, b *displaypb.Restricted) bool) bool {
+func (t *Table) repeatsReleasedRow(stated Stated, f *displaypb.Restricted, related func(a, b *displaypb.Restricted) bool) bool {
 	return t.anyReleased(func(h *rules.Held) bool {
-		statesLaterStart := in.From && f.From > h.Fact.From
-		wasWaiting := t.stored && f.At <= h.ReleasedAt
-		stated := in
-		stated.From = statesLaterStart && (f.From >= h.ReleasedAt || wasWaiting)
-		return related(&h.Fact, f) && t.continues(stated, f, h)
+		statesLaterStart := stated.From && f.From > h.Fact.From
+		wasWaiting := t.rereading && f.At <= h.ReleasedAt
+		effective := stated
+		effective.From = statesLaterStart && (f.From >= h.ReleasedAt || wasWaiting)
+		return related(&h.Fact, f) && t.continues(effective, f, h)
 	})
 }
 
@@ -187,9 +187,9 @@ func releasedWhilePending(states []*rules.State, h *rules.Held) bool {
 // movedFrom returns the newest row that the table has put in force through a handover or, for a row
 // that is handed over, under the sender's own reference. It returns nil if there is no such row.
 // Once the person has been listed here, only rows of lists count.
-func (t *Table) movedFrom(row *displaypb.Restricted, handed, listedHere bool) (newest *displaypb.Restricted) {
+func (t *Table) movedFrom(row *displaypb.Restricted, handedOver, listedHere bool) (newest *displaypb.Restricted) {
 	reference := row.Reference
-	if !handed {
+	if !handedOver {
 		reference = references.Handed(row.Source, row.Reference)
 	}
 	for _, s := range t.States {
@@ -199,7 +199,7 @@ func (t *Table) movedFrom(row *displaypb.Restricted, handed, listedHere bool) (n
 				continue
 			}
 			atCounty := h.Fact.Reference == reference && t.Handed(h.List)
-			atSender := handed && references.Handed(h.Fact.Source, h.Fact.Reference) == reference
+			atSender := handedOver && references.Handed(h.Fact.Source, h.Fact.Reference) == reference
 			if !atCounty && !atSender {
 				continue
 			}

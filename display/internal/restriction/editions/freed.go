@@ -18,9 +18,9 @@ import (
 // edition asks for three. Its row also keeps "two negatives among the swabs so far", so the person stays
 // free.
 
-// nucleicSkew is how far ahead a lab's clock may be, in milliseconds. Within this bound, reading a row
+// labClockSkew is how far ahead a lab's clock may be, in milliseconds. Within this bound, reading a row
 // again later gives the same result.
-const nucleicSkew = int64(time.Hour / time.Millisecond)
+const labClockSkew = int64(time.Hour / time.Millisecond)
 
 // KeepFree adds to f.Met the test condition of old, the restriction that f continues, if the results
 // known at the given time could meet that condition.
@@ -29,16 +29,16 @@ const nucleicSkew = int64(time.Hour / time.Millisecond)
 // swab's time may be corrected too, up to the time of its result, so the condition covers swabs until
 // then.
 func KeepFree(f, old *displaypb.Restricted, tests []colour.Test, at int64) {
-	condition, lastSwab, atBest := core.OwnEnding(old), f.At, slices.Clone(tests)
+	condition, lastSwab, asIfNegative := core.OwnEnding(old), f.At, slices.Clone(tests)
 	for i, t := range tests {
 		if t.Outcome != colour.OutcomeNone {
-			atBest[i].Outcome, atBest[i].Discharged = colour.OutcomeNegative, false
+			asIfNegative[i].Outcome, asIfNegative[i].Discharged = colour.OutcomeNegative, false
 		}
 		if t.Sampled <= at {
-			lastSwab = max(lastSwab, t.Sampled, min(t.Reported, at+nucleicSkew))
+			lastSwab = max(lastSwab, t.Sampled, min(t.Reported, at+labClockSkew))
 		}
 	}
-	if condition.Reached(atBest, at) {
+	if condition.Reached(asIfNegative, at) {
 		condition.By = lastSwab
 		addMet(f, condition)
 	}

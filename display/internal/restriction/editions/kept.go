@@ -53,9 +53,9 @@ func statedTerms(tx *core.Tx, s *rules.State, row *rules.Held, f *displaypb.Rest
 	if !references.OneTable(&row.Fact, f) {
 		return 0
 	}
-	said, _ := SaidOf(s, row, rules.RowStatement(tx.Reader(row.Fact.Person), row))
-	before := row.Fact.At <= f.At
-	return termsOf(said.From, said.Until && before, said.EndsWith && before) & sharedTerms(&said.Fact, f)
+	statedRow, _ := SaidOf(s, row, rules.RowStatement(tx.Reader(row.Fact.Person), row))
+	sentEarlier := row.Fact.At <= f.At
+	return termsOf(statedRow.From, statedRow.Until && sentEarlier, statedRow.EndsWith && sentEarlier) & sharedTerms(&statedRow.Fact, f)
 }
 
 // withdrawnTerms returns the terms of f that a row on a withdrawn list stated, and that no row in force states.
@@ -157,33 +157,33 @@ func recheckMatch(snap *office.Snapshot, facts []displaypb.Body, misplaced Mispl
 }
 
 // checkMatchUnchanged refuses a waiting match if matching its lead now would give a different restriction.
-func checkMatchUnchanged(snap *office.Snapshot, states []*rules.State, f *displaypb.Restricted, act *displaypb.FollowedUp, misplaced Misplaced) error {
-	l, err := snap.List(act.About)
+func checkMatchUnchanged(snap *office.Snapshot, states []*rules.State, f *displaypb.Restricted, followUp *displaypb.FollowedUp, misplaced Misplaced) error {
+	l, err := snap.List(followUp.About)
 	if err != nil || l.Opened == nil {
 		return err
 	}
-	v, err := snap.ViewOf(identity.Person(act.Person))
+	v, err := snap.ViewOf(identity.Person(followUp.Person))
 	if err != nil {
 		return err
 	}
-	lead := rules.TaskOf(v, act.About, act.Person).Lead
+	lead := rules.TaskOf(v, followUp.About, followUp.Person).Lead
 	if lead == nil || slices.ContainsFunc(states[0].Held, func(h rules.Held) bool { return h.Row == rowset.Unsigned(*f) }) { // the match is already stored: let an interrupted approval finish
 		return nil
 	}
 	if moved, err := misplaced(snap, f, &l, lead); err != nil || moved {
 		return cmp.Or[error](err, errMatchOvertaken)
 	}
-	t := Table{Sets: snap.Office.RuleSets, States: states, erasedUntil: snap.Office.Erased, Handed: snap.Office.Lists.IsHanded, Waits: func(displaypb.ID) bool { return false }, Strict: true, stored: true}
-	given := *f
-	given.At, given.TermAt = snap.At, 0
-	r := t.Found(saidByMatch(given, t.Sets).Fact, &l, lead.At)
-	current, differs := r.Fact, false
+	t := Table{Sets: snap.Office.RuleSets, States: states, erasedUntil: snap.Office.Erased, Handed: snap.Office.Lists.IsHanded, Waits: func(displaypb.ID) bool { return false }, Strict: true, rereading: true}
+	asSentNow := *f
+	asSentNow.At, asSentNow.TermAt = snap.At, 0
+	reading := t.Found(saidByMatch(asSentNow, t.Sets).Fact, &l, lead.At)
+	current, differs := reading.Fact, false
 	switch {
-	case r.Closed:
+	case reading.Closed:
 		differs = !states[0].Ends(&rules.Held{Fact: *f, Matched: l.ID})
-	case r.Continued != nil:
+	case reading.Continued != nil:
 		differs = current.From != f.From || current.Until != f.Until || core.OwnEnding(current) != core.OwnEnding(f)
-	case r.Last != states[0]: // an edition under a linked document replaces only rows with the same start
+	case reading.Last != states[0]: // an edition under a linked document replaces only rows with the same start
 		differs = current.From != snap.At && current.From != f.From
 	}
 	if differs {

@@ -21,45 +21,47 @@ import (
 // Found reads the match of a lead that was added to list l at sentAt. f is the restriction that the rule
 // set prescribes now. The result has the list's reference.
 func (t *Table) Found(f displaypb.Restricted, l *rules.List, sentAt int64) Reading {
-	at := t.dateOf(&f, l, sentAt)
-	r := t.Follow(Stated{}, f, l.ID, t.Handed(l.ID))
-	isLaterEdition := func(h *rules.Held) bool { return !r.Moved && h.Fact.At > at && replacesLead(h, r.Last == t.States[0]) }
-	if r.Continued == nil || isLaterEdition(r.Continued) { // inherit from the edition before the lead's list
+	matchTime := t.dateOf(&f, l, sentAt)
+	reading := t.Follow(Stated{}, f, l.ID, t.Handed(l.ID))
+	isLaterEdition := func(h *rules.Held) bool {
+		return !reading.Moved && h.Fact.At > matchTime && replacesLead(h, reading.Last == t.States[0])
+	}
+	if reading.Continued == nil || isLaterEdition(reading.Continued) { // inherit from the edition before the lead's list
 		var before []*rules.Held
 		for _, s := range t.States {
-			edition, _ := references.Previous(s, &rules.Held{Fact: displaypb.Restricted{Source: f.Source, Reference: f.Reference, At: at}})
+			edition, _ := references.Previous(s, &rules.Held{Fact: displaypb.Restricted{Source: f.Source, Reference: f.Reference, At: matchTime}})
 			before = append(before, asDocument(edition, f.Person)...)
 		}
-		r.Fact, r.Continued = t.continueEdition(Stated{}, &f, before)
+		reading.Fact, reading.Continued = t.continueEdition(Stated{}, &f, before)
 	}
-	match := r.Fact
-	if r.Continued == nil {
-		from := t.startOfMatch(match, at)
+	match := reading.Fact
+	if reading.Continued == nil {
+		from := t.startOfMatch(match, matchTime)
 		match.From, match.Until = from, match.Until-match.From+from
 	}
 	match.Source, match.Reference, match.Approver = f.Source, f.Reference, f.Approver
-	if term := event.TermAt(match); term != at {
+	if term := event.TermAt(match); term != matchTime {
 		match.TermAt = term
 	}
-	match.At = at
-	r.Closed = r.Closed || t.States[0].Ends(&rules.Held{Fact: *match, Matched: l.ID})
-	return r
+	match.At = matchTime
+	reading.Closed = reading.Closed || t.States[0].Ends(&rules.Held{Fact: *match, Matched: l.ID})
+	return reading
 }
 
 // FoundAlone returns how the match f would read if the person's documents were unlinked, or nil if
 // it would not change.
-func (t *Table) FoundAlone(rec *roster.Record, given displaypb.Restricted, l *rules.List, sent int64, f *displaypb.Restricted) *displaypb.ReadAlone {
+func (t *Table) FoundAlone(rec *roster.Record, prescribed displaypb.Restricted, l *rules.List, sentAt int64, f *displaypb.Restricted) *displaypb.ReadAlone {
 	if len(t.States) == 1 {
 		return nil
 	}
-	own := *t
-	own.States = []*rules.State{readAlone(rec)}
-	alone := own.Found(given, l, sent).Fact
+	unlinked := *t
+	unlinked.States = []*rules.State{readAlone(rec)}
+	alone := unlinked.Found(prescribed, l, sentAt).Fact
 	if alone.Same(f) {
 		return nil
 	}
 	id := rowset.Unsigned(*f)
-	return &displaypb.ReadAlone{Person: f.Person, Documents: withRows(t.States[1:]), Restriction: displaypb.Append(nil, alone), Event: id, InPlaceOf: id}
+	return &displaypb.ReadAlone{Person: f.Person, Documents: documentsWithRows(t.States[1:]), Restriction: displaypb.Append(nil, alone), Event: id, InPlaceOf: id}
 }
 
 // HasRowFor reports whether a pending list already has a row for the person that makes the match f redundant.
@@ -93,14 +95,14 @@ func replacesLead(h *rules.Held, sameDocument bool) bool {
 
 // dateOf returns the time of a match: the time of its list, but after every row that must not replace
 // the match. Those rows are on the same list, or about another event.
-func (t *Table) dateOf(f *displaypb.Restricted, l *rules.List, sent int64) int64 {
+func (t *Table) dateOf(f *displaypb.Restricted, l *rules.List, sentAt int64) int64 {
 	at := max(l.Opened.At, t.erasedUntil(f.Person)+1) // a match is a new decision, also after an erasure
 	for _, h := range references.Rows(t.States) {
 		row := &h.Fact
 		if !event.SameReference(row, f) {
 			continue
 		}
-		laterExposure := row.At > sent && event.IsExposure(row.Cause) && event.IsExposure(f.Cause)
+		laterExposure := row.At > sentAt && event.IsExposure(row.Cause) && event.IsExposure(f.Cause)
 		mayReplace := row.Cause == f.Cause || laterExposure
 		tiesWithList := row.At == l.Opened.At && h.Matched != l.ID
 		if h.List == l.ID || tiesWithList || !mayReplace {

@@ -26,14 +26,14 @@ func becomesCase(cause, earlier displaypb.Cause) bool {
 
 // rowsBeforeCase returns the table's rows from before f's person became a case. It includes rows that
 // are not in force, so that a later approval or withdrawal does not change how f is read.
-func (t *Table) rowsBeforeCase(f *displaypb.Restricted, handed bool) []rules.Held {
-	rows := slices.DeleteFunc(references.Rows(t.States), func(h rules.Held) bool { return h.IsListRow() && h.List == t.list })
+func (t *Table) rowsBeforeCase(f *displaypb.Restricted, handedOver bool) []rules.Held {
+	earlier := slices.DeleteFunc(references.Rows(t.States), func(h rules.Held) bool { return h.IsListRow() && h.List == t.list })
 	for _, s := range t.States {
-		rows = append(rows, s.TakenOff...)
+		earlier = append(earlier, s.TakenOff...)
 	}
-	return slices.DeleteFunc(rows, func(h rules.Held) bool {
+	return slices.DeleteFunc(earlier, func(h rules.Held) bool {
 		beforeCase := h.Fact.At < f.At && becomesCase(f.Cause, h.Fact.Cause)
-		if !beforeCase || !t.inSameTable(&h.Fact, f, handed) {
+		if !beforeCase || !t.inSameTable(&h.Fact, f, handedOver) {
 			return true
 		}
 		return t.withdrawnUnapproved != nil && h.IsListRow() && t.withdrawnUnapproved(h.List, f.At)
@@ -44,53 +44,53 @@ func (t *Table) rowsBeforeCase(f *displaypb.Restricted, handed bool) []rules.Hel
 type cells struct{ start, end, tests, level bool }
 
 // unchangedCells returns the cells in which f equals any of the earlier rows.
-func (t *Table) unchangedCells(in *Stated, f *displaypb.Restricted, earlier []rules.Held) (same cells) {
-	statesPastStart := in.From && f.From < f.At
-	statesTests := in.EndsWith && f.Negatives > 0
+func (t *Table) unchangedCells(stated *Stated, f *displaypb.Restricted, earlier []rules.Held) (unchanged cells) {
+	statesPastStart := stated.From && f.From < f.At
+	statesTests := stated.EndsWith && f.Negatives > 0
 	for i := range earlier {
-		was := &earlier[i].Fact
-		if statesPastStart && f.From == was.From {
-			same.start = true
+		old := &earlier[i].Fact
+		if statesPastStart && f.From == old.From {
+			unchanged.start = true
 		}
-		if in.Until && f.Until == was.Until {
-			same.end = true
+		if stated.Until && f.Until == old.Until {
+			unchanged.end = true
 		}
-		if statesTests && f.Negatives == was.Negatives && f.HoursApart == was.HoursApart {
-			same.tests = true
+		if statesTests && f.Negatives == old.Negatives && f.HoursApart == old.HoursApart {
+			unchanged.tests = true
 		}
-		if !same.level && f.Level == was.Level {
-			same.level = statesLevel(t, &earlier[i])
+		if !unchanged.level && f.Level == old.Level {
+			unchanged.level = statesLevel(t, &earlier[i])
 		}
 	}
-	return same
+	return unchanged
 }
 
 // dropLeftOver resets the left-over cells of a case's row, where they are more lenient than the rule
 // set. It reports whether it reset any.
-func dropLeftOver(t *Table, in *Stated, f *displaypb.Restricted, handed bool) (dropped bool) {
+func dropLeftOver(t *Table, stated *Stated, f *displaypb.Restricted, handedOver bool) (dropped bool) {
 	if !t.Strict || !core.IsCase(f.Cause) {
 		return false
 	}
-	same := t.unchangedCells(in, f, t.rowsBeforeCase(f, handed))
-	statesNewPastEnd := in.Until && !same.end && f.Until <= f.At
-	if same.start && !statesNewPastEnd {
-		if !in.Until {
+	unchanged := t.unchangedCells(stated, f, t.rowsBeforeCase(f, handedOver))
+	statesNewPastEnd := stated.Until && !unchanged.end && f.Until <= f.At
+	if unchanged.start && !statesNewPastEnd {
+		if !stated.Until {
 			f.Until += f.At - f.From
 		}
-		in.From, f.From = false, f.At
+		stated.From, f.From = false, f.At
 		dropped = true
 	}
 	level, term, _ := t.Sets.SoundAt(f.At).For(f.Cause.String())
-	if end := f.From + term.Milliseconds(); same.end && f.Until < end {
-		in.Until, f.Until = false, end
+	if end := f.From + term.Milliseconds(); unchanged.end && f.Until < end {
+		stated.Until, f.Until = false, end
 		dropped = true
 	}
-	if same.tests {
-		in.EndsWith = false
+	if unchanged.tests {
+		stated.EndsWith = false
 		f.Negatives, f.NegativesAfter, f.HoursApart, f.PoolsCount = 0, 0, 0, false
 		dropped = true
 	}
-	if same.level && f.Level < min(displaypb.Level(level), displaypb.Red) {
+	if unchanged.level && f.Level < min(displaypb.Level(level), displaypb.Red) {
 		f.Level = displaypb.Level(level)
 		dropped = true
 	}
@@ -109,8 +109,8 @@ func statesLevel(t *Table, h *rules.Held) bool {
 
 // KeepsEnd reports whether a new exposure states the same end as a live restriction, earlier than its
 // own term would give. The office may intend that, so the cell is not reset.
-func KeepsEnd(in Stated, r *Reading, live []*rules.Held, term time.Duration) bool {
-	if !in.Until || r.Continued != nil {
+func KeepsEnd(stated Stated, r *Reading, live []*rules.Held, term time.Duration) bool {
+	if !stated.Until || r.Continued != nil {
 		return false
 	}
 	f := r.Fact

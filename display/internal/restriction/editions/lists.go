@@ -55,8 +55,8 @@ func areTwins(l, other *rules.List, editions []rules.List) bool {
 func Kin(lists listindex.Finder, r machine.Reader, l *displaypb.ListOpened) []rules.List {
 	senders := listindex.Senders(r, l)
 	return lists.Select(r, func(h listindex.Head) bool {
-		of := func(f *displaypb.ListOpened) bool { return Of(h.ListOpened, f.Source, f.Reference) }
-		return of(l) || h.Upload != displaypb.ID{} && slices.ContainsFunc(senders, of)
+		isEditionOf := func(f *displaypb.ListOpened) bool { return Of(h.ListOpened, f.Source, f.Reference) }
+		return isEditionOf(l) || h.Upload != displaypb.ID{} && slices.ContainsFunc(senders, isEditionOf)
 	})
 }
 
@@ -81,12 +81,12 @@ func OneFile(a, b *rules.List) bool {
 // the same number.
 func Number(l *rules.List, lists []rules.List) uint32 {
 	n := uint32(1)
-	for _, e := range lists {
-		if e.Approved == nil || e.ID == l.ID {
+	for _, edition := range lists {
+		if edition.Approved == nil || edition.ID == l.ID {
 			continue
 		}
-		earlierEdition := e.Opened.At <= l.Opened.At && Of(e.Opened, l.Opened.Source, l.Opened.Reference)
-		if earlierEdition && !rowset.SameUpload(e.Opened, l.Opened) {
+		earlierEdition := edition.Opened.At <= l.Opened.At && Of(edition.Opened, l.Opened.Source, l.Opened.Reference)
+		if earlierEdition && !rowset.SameUpload(edition.Opened, l.Opened) {
 			n++
 		}
 	}

@@ -117,8 +117,8 @@ func (p *pairing) pairRenamed() {
 		case row.day == 0 && latest.caseName != "":
 			return false
 		}
-		sentLastTime := e.current && !e.kept
-		return sentLastTime || slices.Contains(p.noted, latest)
+		sentLastTime := e.current && !e.carriedOver
+		return sentLastTime || slices.Contains(p.lastFileRows, latest)
 	})
 	for _, c := range all {
 		rival := func(other candidate) bool {
@@ -152,7 +152,7 @@ func (p *pairing) candidates(matches pairingRule) (all []candidate) {
 			continue
 		}
 		for _, e := range p.episodes {
-			if e.taken || row.cause != e.latest().cause || !matches(row, e) {
+			if e.isPaired || row.cause != e.latest().cause || !matches(row, e) {
 				continue
 			}
 			if e.listed || !p.isOnly(row) {
@@ -178,13 +178,13 @@ func (p *pairing) pairClosest(matches pairingRule) {
 		)
 	})
 	for _, c := range all {
-		if p.ids[c.row] == 0 && !c.taken {
+		if p.ids[c.row] == 0 && !c.isPaired {
 			p.take(c.row, c.episode)
 		}
 	}
 }
 
-func (p *pairing) take(row contact, e *episode) { p.ids[row], e.taken = e.id, true }
+func (p *pairing) take(row contact, e *episode) { p.ids[row], e.isPaired = e.id, true }
 
 // assignRemaining gives each unpaired row a new episode, unless the row only repeats a known episode.
 func (p *pairing) assignRemaining() {
@@ -202,7 +202,7 @@ func (p *pairing) assignRemaining() {
 		}
 		for attempt := int64(0); p.ids[row] == 0; attempt++ {
 			id := row.id(attempt)
-			if free := !used[id] && p.same[id] == 0 && p.find(id) == nil; free {
+			if free := !used[id] && p.aliases[id] == 0 && p.find(id) == nil; free {
 				p.ids[row], used[id] = id, true
 			}
 		}

@@ -19,7 +19,7 @@ type pass struct {
 	rec     *roster.Record
 	list    displaypb.ID
 	states  []*rules.State
-	fresh   []rules.Held // new readings: the list's own rows, and the later rows that changed
+	reread  []rules.Held // new readings: the list's own rows, and the later rows that changed
 	changes []Change
 
 	listed   []*displaypb.Restricted // cached Table.Listed for the list listedOn
@@ -29,42 +29,42 @@ type pass struct {
 // pass runs a pass over states, which has the record's own document first, and returns the finished pass.
 func (v *Reviser) pass(rec *roster.Record, list displaypb.ID, states []*rules.State) *pass {
 	p := &pass{Reviser: v, rec: rec, list: list, states: states}
-	if len(v.undone) > 0 {
+	if len(v.withdrawing) > 0 {
 		p.moveMatches()
 	}
-	for _, row := range p.order(v.decided(states[0], list)) {
-		if len(v.undone) == 0 {
-			p.read(row.state, row.Held)
-		} else if !v.isUndone(row.Held) {
-			p.readWithout(row.state, row.Held)
+	for _, row := range p.rowsInOrder(v.decidedRows(states[0], list)) {
+		if len(v.withdrawing) == 0 {
+			p.rereadRow(row.state, row.Held)
+		} else if !v.isBeingWithdrawn(row.Held) {
+			p.rereadWithout(row.state, row.Held)
 		}
 	}
-	if len(v.undone) > 0 {
+	if len(v.withdrawing) > 0 {
 		p.moveWithdrawn()
 	}
 	return p
 }
 
-type heldRow struct {
+type rowInState struct {
 	*rules.Held
 	state *rules.State
 }
 
-// order returns the rows to read, oldest first: the list's own rows, and the revisable rows that were
+// rowsInOrder returns the rows to read, oldest first: the list's own rows, and the revisable rows that were
 // sent later under the same reference and put in force.
-func (p *pass) order(own []*rules.Held) (rows []heldRow) {
+func (p *pass) rowsInOrder(own []*rules.Held) (rows []rowInState) {
 	for _, h := range own {
-		rows = append(rows, heldRow{h, p.states[0]})
+		rows = append(rows, rowInState{h, p.states[0]})
 	}
 	for _, s := range p.states {
 		for i := range s.Held {
 			h := &s.Held[i]
 			if isRevisable(h) && !h.Beside && slices.ContainsFunc(own, func(row *rules.Held) bool { return isAfter(h, &row.Fact) }) {
-				rows = append(rows, heldRow{h, s})
+				rows = append(rows, rowInState{h, s})
 			}
 		}
 	}
-	slices.SortStableFunc(rows, func(a, b heldRow) int { return cmp.Compare(a.Fact.At, b.Fact.At) })
+	slices.SortStableFunc(rows, func(a, b rowInState) int { return cmp.Compare(a.Fact.At, b.Fact.At) })
 	return rows
 }
 
@@ -95,22 +95,22 @@ func (p *pass) staying(t *Table, said *Said, row *rules.Held, at int64) []*rules
 	return t.Staying(said.Adds, &row.Fact, at)
 }
 
-// said returns h as it was sent. If the rule set that supplied its defaults has been reverted or was a
+// asSent returns h as it was sent. If the rule set that supplied its defaults has been reverted or was a
 // merged rule set, the current rule set supplies them instead. ok is false if h has no stored statement
 // and is on another list than p.list; such a row is left unchanged.
-func (p *pass) said(s *rules.State, h *rules.Held) (said Said, ok bool) {
+func (p *pass) asSent(s *rules.State, h *rules.Held) (said Said, ok bool) {
 	sets := p.office.RuleSets
 	if h.IsMatch() {
 		said = saidByMatch(unsigned(h), sets)
 	} else if said, ok = SaidOf(s, h, p.statement(h)); !ok {
 		return inferStatement(h.Fact, sets.Active(h.Fact.At)), h.List == p.list
 	}
-	by := ruleSet{said.Rule, said.RuleVersion}
-	if _, known := p.mistaken[by]; !known {
-		rs := sets.Named(by.name, by.version)
-		p.mistaken[by] = rs != nil && (sets.TakenBack(rs) || sets.IsMerged(rs))
+	citedRules := ruleSet{said.Rule, said.RuleVersion}
+	if _, known := p.replacedDefaults[citedRules]; !known {
+		rs := sets.Named(citedRules.name, citedRules.version)
+		p.replacedDefaults[citedRules] = rs != nil && (sets.TakenBack(rs) || sets.IsMerged(rs))
 	}
-	if p.mistaken[by] {
+	if p.replacedDefaults[citedRules] {
 		said.Under(sets.Active(p.now))
 	}
 	return said, true
@@ -121,9 +121,9 @@ func (p *pass) said(s *rules.State, h *rules.Held) (said Said, ok bool) {
 // State.Waiting, where only their releases matter. withRemnants adds what row may still inherit from
 // withdrawn lists.
 func (p *pass) tableBefore(own *rules.State, row *rules.Held, said *Said, withRemnants bool) *Table {
-	t := &Table{Sets: p.office.RuleSets, Handed: p.isHanded, Strict: said.Enforced, Statement: p.statement, stored: true, withdrawnUnapproved: p.office.Lists.Dropped}
+	t := &Table{Sets: p.office.RuleSets, Handed: p.isHanded, Strict: said.Enforced, Statement: p.statement, rereading: true, withdrawnUnapproved: p.office.Lists.Dropped}
 	if p.listed == nil || p.listedOn != row.List {
-		p.listed, p.listedOn = WithOthers(SaidOn(p.states, row.List, p.statement, len(p.undone) > 0)), row.List
+		p.listed, p.listedOn = WithOthers(SaidOn(p.states, row.List, p.statement, len(p.withdrawing) > 0)), row.List
 	}
 	t.Listed = p.listed
 	for _, s := range p.states {
@@ -147,7 +147,7 @@ func (p *pass) stateBefore(s *rules.State, row *rules.Held, said *Said, withRemn
 	for _, h := range s.Held {
 		switch {
 		case editionOf(&h) == editionOf(row), p.hasChanged(&h): // omitted; new readings are added below
-		case p.isUndone(&h):
+		case p.isBeingWithdrawn(&h):
 			before.Waiting = append(before.Waiting, h)
 		case h.Fact.At <= row.Fact.At:
 			before.Held = append(before.Held, h)
@@ -155,14 +155,14 @@ func (p *pass) stateBefore(s *rules.State, row *rules.Held, said *Said, withRemn
 			before.Waiting = append(before.Waiting, h)
 		}
 	}
-	for _, h := range p.fresh {
+	for _, h := range p.reread {
 		if editionOf(&h) != editionOf(row) && p.stateOf(&h) == s {
 			before.Held = append(before.Held, h)
 		}
 	}
 	for i := range before.Held {
 		h := &before.Held[i]
-		releasedAfterRow := row.List != p.list && (row.ReleasedAt != 0 || p.isFresh(h))
+		releasedAfterRow := row.List != p.list && (row.ReleasedAt != 0 || p.wasReread(h))
 		if releasedAfterRow {
 			h.ReleasedAt = 0
 		}
@@ -198,9 +198,9 @@ func (p *pass) firstInForce(fits func(*rules.Held) bool) (first *rules.Held) {
 	return first
 }
 
-// unfollowing returns a later restriction of f's table that would have continued f, but that this
+// unrevisedSuccessor returns a later restriction of f's table that would have continued f, but that this
 // pass does not read again because it is another office's or not revisable. It may return nil.
-func (p *pass) unfollowing(f *displaypb.Restricted) *rules.Held {
+func (p *pass) unrevisedSuccessor(f *displaypb.Restricted) *rules.Held {
 	t, row := Table{States: p.states, Handed: p.isHanded}, &rules.Held{Fact: *f}
 	return p.firstInForce(func(h *rules.Held) bool {
 		if h.Fact.At <= f.At || !t.inSameTable(&h.Fact, f, false) {
@@ -211,8 +211,8 @@ func (p *pass) unfollowing(f *displaypb.Restricted) *rules.Held {
 	})
 }
 
-func (p *pass) isFresh(h *rules.Held) bool {
-	return slices.ContainsFunc(p.fresh, func(reading rules.Held) bool { return isSame(&reading, h) })
+func (p *pass) wasReread(h *rules.Held) bool {
+	return slices.ContainsFunc(p.reread, func(reading rules.Held) bool { return isSame(&reading, h) })
 }
 
 // stateOf returns the state of the document that has h's row.
@@ -225,10 +225,10 @@ func (p *pass) stateOf(h *rules.Held) *rules.State {
 	return p.states[0]
 }
 
-// read matches a stored row again. A row of a later edition changes only if this pass has changed
+// rereadRow matches a stored row again. A row of a later edition changes only if this pass has changed
 // the edition before it.
-func (p *pass) read(s *rules.State, h *rules.Held) {
-	said, ok := p.said(s, h)
+func (p *pass) rereadRow(s *rules.State, h *rules.Held) {
+	said, ok := p.asSent(s, h)
 	if !ok {
 		return
 	}
@@ -238,7 +238,7 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 	}
 	t, r := p.follow(s, h, &said)
 	f := p.keepingFreed(h, r)
-	if later := p.unfollowing(f); onOwnList && later != nil { // align f with the later row, so that both are one event
+	if later := p.unrevisedSuccessor(f); onOwnList && later != nil { // align f with the later row, so that both are one event
 		sameCause := later.Fact.Cause == f.Cause // the end of a lower-risk exposure does not end a higher-risk one
 		if t.Strict && sameCause && later.ReleasedAt != 0 {
 			r.Closed = true
@@ -257,11 +257,11 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 		p.keepOut(h)
 		return
 	case onOwnList:
-		p.set(h, f)
-	case !p.followsFresh(t, r, f): // the previous edition is unchanged, so h is too
+		p.recordReading(h, f)
+	case !p.followsReread(t, r, f): // the previous edition is unchanged, so h is too
 	case h.IsMatch(): // a match keeps its id, and changes only if it continues a row
 		if r.Continued != nil {
-			p.set(h, f)
+			p.recordReading(h, f)
 		}
 	case h.ReleasedAt != 0 && r.Continued == nil && f.From > h.Fact.From: // a released event does not begin again
 		p.keepOut(h)
@@ -270,11 +270,11 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 		p.keepOut(h)
 		p.add(h, f, false)
 	default:
-		p.set(h, f)
+		p.recordReading(h, f)
 	}
 	staying := p.staying(t, &said, h, at)
 	p.carryOver(s, h, staying)
-	if !onOwnList && p.followsFresh(t, r, f) {
+	if !onOwnList && p.followsReread(t, r, f) {
 		p.dropCarriedOver(s, h, staying)
 	}
 }
@@ -329,10 +329,10 @@ func (p *pass) takeoverTime(row *rules.Held) int64 {
 	return at
 }
 
-// followsFresh reports whether the edition before f, or the row that f continues, has a new reading in p.fresh.
-func (p *pass) followsFresh(t *Table, r Reading, f *displaypb.Restricted) bool {
+// followsReread reports whether the edition before f, or the row that f continues, has a new reading in p.reread.
+func (p *pass) followsReread(t *Table, r Reading, f *displaypb.Restricted) bool {
 	last, _, _ := t.Last(f)
-	return slices.ContainsFunc(last, p.isFresh) || r.Continued != nil && p.isFresh(r.Continued)
+	return slices.ContainsFunc(last, p.wasReread) || r.Continued != nil && p.wasReread(r.Continued)
 }
 
 // carryOver copies the standing restrictions into h's edition, beside h.
@@ -346,28 +346,28 @@ func (p *pass) carryOver(s *rules.State, h *rules.Held, standing []*rules.Held) 
 			otherRowOfList := row.List == h.List && row.Row != h.Row
 			return row.Beside && otherRowOfList && sameContact(s, &earlier.Fact, &row)
 		}
-		if affected := h.List == p.list || p.isFresh(earlier) || len(p.undone) > 0; !affected {
+		if affected := h.List == p.list || p.wasReread(earlier) || len(p.withdrawing) > 0; !affected {
 			continue
 		}
-		if slices.ContainsFunc(p.fresh, restated) || slices.ContainsFunc(s.Held, besideOther) {
+		if slices.ContainsFunc(p.reread, restated) || slices.ContainsFunc(s.Held, besideOther) {
 			continue // the edition has it already
 		}
 		f := references.Restated(earlier, &h.Fact)
-		if kept := p.beside(s, h, f); kept != nil {
-			p.set(kept, f)
+		if kept := p.carriedCopyOf(s, h, f); kept != nil {
+			p.recordReading(kept, f)
 		} else {
 			p.add(h, f, true)
 		}
 	}
 }
 
-// beside returns the restriction about f's event that row already carries over and that this pass has not
+// carriedCopyOf returns the restriction about f's event that row already carries over and that this pass has not
 // yet updated, or nil.
-func (p *pass) beside(s *rules.State, row *rules.Held, f *displaypb.Restricted) *rules.Held {
+func (p *pass) carriedCopyOf(s *rules.State, row *rules.Held, f *displaypb.Restricted) *rules.Held {
 	for i := range s.Held {
 		h := &s.Held[i]
 		carriedByRow := h.Beside && h.Row == row.Row
-		if carriedByRow && sameContact(s, f, h) && !p.isFresh(h) {
+		if carriedByRow && sameContact(s, f, h) && !p.wasReread(h) {
 			return h
 		}
 	}
@@ -379,15 +379,15 @@ func sameContact(s *rules.State, f *displaypb.Restricted, h *rules.Held) bool {
 	return event.Same(f, true, &h.Fact) && !event.BothListed(f, &h.Fact, s.Held, rules.PlaceOf)
 }
 
-// set records f as the new reading of the restriction old.
-func (p *pass) set(old *rules.Held, f *displaypb.Restricted) {
+// recordReading records f as the new reading of the restriction old.
+func (p *pass) recordReading(old *rules.Held, f *displaypb.Restricted) {
 	updated, changed := *old, !f.Same(new(unsigned(old)))
 	updated.Fact, updated.ShortenedTo = *f, p.office.RuleSets.ShortenedTo(f)
 	if changed {
 		p.changes = append(p.changes, Change{old, updated})
 	}
 	if changed || old.List == p.list {
-		p.fresh = append(p.fresh, updated)
+		p.reread = append(p.reread, updated)
 	}
 }
 
@@ -400,7 +400,7 @@ func (p *pass) add(row *rules.Held, f *displaypb.Restricted, beside bool) {
 	added.ReleasedAt = 0
 	added.ShortenedTo = p.office.RuleSets.ShortenedTo(f)
 	p.changes = append(p.changes, Change{nil, added})
-	p.fresh = append(p.fresh, added)
+	p.reread = append(p.reread, added)
 }
 
 // keepOut records that the restriction old must never take effect.

@@ -23,14 +23,14 @@ import (
 // Reviser computes what a pending list's rows would be if the list were approved now. It is not safe for
 // concurrent use.
 type Reviser struct {
-	office   *office.Office
-	tx       *core.Tx
-	now      int64
-	mistaken map[ruleSet]bool // cache: whether a rule set's defaults must be replaced
-	lists    *core.ListBatch
-	undone   []displaypb.ID // the lists being withdrawn; empty for an approval
-	last     Revision       // cached result of Revise for lastOf
-	lastOf   rowsOf
+	office           *office.Office
+	tx               *core.Tx
+	now              int64
+	replacedDefaults map[ruleSet]bool // cache: whether a rule set's defaults must be replaced
+	lists            *core.ListBatch
+	withdrawing      []displaypb.ID // the lists being withdrawn; empty for an approval
+	last             Revision       // cached result of Revise for lastOf
+	lastOf           rowGroup
 }
 
 type ruleSet struct {
@@ -40,7 +40,7 @@ type ruleSet struct {
 
 // NewReviser returns a Reviser that reads linked documents through tx.
 func NewReviser(o *office.Office, tx *core.Tx, now int64) *Reviser {
-	return &Reviser{office: o, tx: tx, now: now, mistaken: map[ruleSet]bool{}, lists: o.Lists.Batch()}
+	return &Reviser{office: o, tx: tx, now: now, replacedDefaults: map[ruleSet]bool{}, lists: o.Lists.Batch()}
 }
 
 // isHanded is core.Lists.IsHanded, which would read a pending list again for every row.
@@ -64,8 +64,8 @@ type Change struct {
 // Revise returns the revision that approving the pending list would make for rec's person. It also
 // modifies rec, so that the list's rows there appear as revised.
 func (v *Reviser) Revise(rec *roster.Record, list displaypb.ID) Revision {
-	if of := (rowsOf{displaypb.Person(rec.Person), list}); of != v.lastOf { // a page of rows calls Revise once for each row of a person
-		v.last, v.lastOf = v.revision(rec, list), of
+	if group := (rowGroup{displaypb.Person(rec.Person), list}); group != v.lastOf { // a page of rows calls Revise once for each row of a person
+		v.last, v.lastOf = v.revision(rec, list), group
 	}
 	for _, f := range v.last.Facts {
 		if f.Of == list {
@@ -76,7 +76,7 @@ func (v *Reviser) Revise(rec *roster.Record, list displaypb.ID) Revision {
 }
 
 func (v *Reviser) revision(rec *roster.Record, list displaypb.ID) (out Revision) {
-	if len(v.decided(&rec.State, list)) == 0 || !v.office.KnowsMarks(rec.Person) {
+	if len(v.decidedRows(&rec.State, list)) == 0 || !v.office.SupportsV6Fields(rec.Person) {
 		return out
 	}
 	others, err := v.office.JoinedStates(rec.Person, &rec.State)
@@ -101,10 +101,10 @@ func (v *Reviser) revision(rec *roster.Record, list displaypb.ID) (out Revision)
 	return out
 }
 
-// decided returns the rows of s that are being approved or withdrawn.
-func (v *Reviser) decided(s *rules.State, list displaypb.ID) []*rules.Held {
-	if len(v.undone) > 0 {
-		return v.undoneRows(s)
+// decidedRows returns the rows of s that are being approved or withdrawn.
+func (v *Reviser) decidedRows(s *rules.State, list displaypb.ID) []*rules.Held {
+	if len(v.withdrawing) > 0 {
+		return v.rowsBeingWithdrawn(s)
 	}
 	return references.RowsOn(s, list)
 }
@@ -123,7 +123,7 @@ func (v *Reviser) dependencies(rec *roster.Record, states []*rules.State) (docum
 	if len(states) == 1 {
 		return nil
 	}
-	documents = withRows(states)
+	documents = documentsWithRows(states)
 	if len(documents) == 1 {
 		for _, other := range v.tx.Documents(rec.Person)[1:] {
 			documents = append(documents, displaypb.ID(other))
@@ -132,8 +132,8 @@ func (v *Reviser) dependencies(rec *roster.Record, states []*rules.State) (docum
 	return documents
 }
 
-// withRows returns the documents that have rows, sorted.
-func withRows(states []*rules.State) (documents []displaypb.ID) {
+// documentsWithRows returns the documents that have rows, sorted.
+func documentsWithRows(states []*rules.State) (documents []displaypb.ID) {
 	for _, h := range references.Rows(states) {
 		documents = append(documents, displaypb.ID(h.Fact.Person))
 	}
@@ -141,8 +141,8 @@ func withRows(states []*rules.State) (documents []displaypb.ID) {
 	return slices.Compact(documents)
 }
 
-// rowsOf names what is revised together: a document's rows of a list, or one match.
-type rowsOf struct {
+// rowGroup identifies rows that are revised together: one document's rows on a list, or one lead's match.
+type rowGroup struct {
 	person displaypb.Person
 	list   displaypb.ID
 }
@@ -150,7 +150,7 @@ type rowsOf struct {
 // editionOf returns the id of h's list. A lead's match counts as an edition by itself, identified by h.Row.
 func editionOf(h *rules.Held) displaypb.ID { return cmp.Or(h.List, h.Row) }
 
-func rowsWith(h *rules.Held) rowsOf { return rowsOf{h.Fact.Person, editionOf(h)} }
+func groupOf(h *rules.Held) rowGroup { return rowGroup{h.Fact.Person, editionOf(h)} }
 
 // rowsIn returns the rows of s that belong to an edition, whether or not it is in force.
 func rowsIn(s *rules.State, edition displaypb.ID) (rows []*rules.Held) {
@@ -158,9 +158,9 @@ func rowsIn(s *rules.State, edition displaypb.ID) (rows []*rules.Held) {
 }
 
 // appendRevised appends to all each group of rows that the pass has changed, unless all already has it.
-func (p *pass) appendRevised(all []rowsOf) []rowsOf {
+func (p *pass) appendRevised(all []rowGroup) []rowGroup {
 	for _, c := range p.changes {
-		if rows := rowsWith(&c.Now); !slices.Contains(all, rows) {
+		if rows := groupOf(&c.Now); !slices.Contains(all, rows) {
 			all = append(all, rows)
 		}
 	}
@@ -170,22 +170,22 @@ func (p *pass) appendRevised(all []rowsOf) []rowsOf {
 // fact returns the revision of a group of rows. It includes the unchanged rows, because only the revision
 // with the highest number counts. A revision that depends on linked documents gets a number one higher,
 // so that it overrides the revision without links for as long as the links last.
-func (p *pass) fact(group rowsOf, documents []displaypb.ID) *displaypb.RowsRevised {
+func (p *pass) fact(group rowGroup, documents []displaypb.ID) *displaypb.RowsRevised {
 	var rows []*rules.Held
 	for _, s := range p.states {
 		rows = append(rows, slices.DeleteFunc(rowsIn(s, group.list), func(h *rules.Held) bool { return h.Fact.Person != group.person })...)
 	}
-	f := &displaypb.RowsRevised{Person: group.person, List: p.list, Of: group.list, Documents: documents, Undoes: len(p.undone) > 0}
+	f := &displaypb.RowsRevised{Person: group.person, List: p.list, Of: group.list, Documents: documents, Undoes: len(p.withdrawing) > 0}
 	increment := uint32(1)
 	if len(documents) > 0 {
 		increment = 2
 	}
-	for _, h := range slices.Concat(rowsIn(&p.rec.State, group.list), rows, p.dormant(group)) {
+	for _, h := range slices.Concat(rowsIn(&p.rec.State, group.list), rows, p.dormantReadings(group)) {
 		f.Revision = max(f.Revision, h.Revision+increment)
 	}
 	for i := range p.changes {
 		switch c := &p.changes[i]; {
-		case group != rowsWith(&c.Now):
+		case group != groupOf(&c.Now):
 		case c.Was == nil:
 			rows = append(rows, &c.Now)
 		default:
@@ -198,13 +198,13 @@ func (p *pass) fact(group rowsOf, documents []displaypb.ID) *displaypb.RowsRevis
 	return f
 }
 
-// dormant returns a group's stored readings that do not apply at present. An earlier attempt to withdraw
+// dormantReadings returns a group's stored readings that do not apply at present. An earlier attempt to withdraw
 // the list may have left them, and this withdrawal would activate them. It returns nil during an
 // approval.
-func (p *pass) dormant(group rowsOf) (rows []*rules.Held) {
+func (p *pass) dormantReadings(group rowGroup) (rows []*rules.Held) {
 	for _, s := range p.states {
 		for i := range s.Otherwise {
-			if h := &s.Otherwise[i]; len(p.undone) > 0 && group == rowsWith(h) {
+			if h := &s.Otherwise[i]; len(p.withdrawing) > 0 && group == groupOf(h) {
 				rows = append(rows, h)
 			}
 		}

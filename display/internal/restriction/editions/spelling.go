@@ -17,11 +17,11 @@ import (
 // differ in case, spaces and character width, as "G1-0301" and "ｇ1 -0301" do, and their office codes in
 // trailing zeros.
 func Alike(a, b *displaypb.ListOpened) bool {
-	return strings.EqualFold(strings.Map(narrow, a.Reference), strings.Map(narrow, b.Reference)) && access.Above(a.Source, b.Source) && access.Above(b.Source, a.Source)
+	return strings.EqualFold(strings.Map(normaliseRune, a.Reference), strings.Map(normaliseRune, b.Reference)) && access.Above(a.Source, b.Source) && access.Above(b.Source, a.Source)
 }
 
-// narrow drops a blank, and gives a full-width character its ASCII form.
-func narrow(r rune) rune {
+// normaliseRune drops white space, and converts a full-width character to its ASCII form.
+func normaliseRune(r rune) rune {
 	switch {
 	case unicode.IsSpace(r):
 		return -1
@@ -40,8 +40,8 @@ func SpeltAs(alike []rules.List, f *displaypb.ListOpened, strict bool) ([]rules.
 	same := slices.DeleteFunc(slices.Clone(alike), func(l rules.List) bool {
 		return l.Opened.Reference != f.Reference || territory.Office(l.Opened.Source) != territory.Office(f.Source)
 	})
-	stands := func(l rules.List) bool { return l.Approved != nil && l.Withdrawn == nil }
-	if i := slices.IndexFunc(alike, stands); strict && i >= 0 && !slices.ContainsFunc(same, stands) {
+	inForce := func(l rules.List) bool { return l.Approved != nil && l.Withdrawn == nil }
+	if i := slices.IndexFunc(alike, inForce); strict && i >= 0 && !slices.ContainsFunc(same, inForce) {
 		return nil, problem.New(problem.Invalid, fmt.Sprintf("the list %s is spelt almost the same, with the reference %q and the source %s; nothing was done", alike[i].ID, alike[i].Opened.Reference, alike[i].Opened.Source),
 			"for a new version send exactly these; for another list, a reference that differs clearly")
 	}

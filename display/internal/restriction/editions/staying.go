@@ -29,22 +29,22 @@ func (t *Table) lacksReplacement(h *rules.Held) bool {
 	if references.OfSearch(&h.Fact) {
 		return !slices.ContainsFunc(t.Listed, func(row *displaypb.Restricted) bool { return isSent(row) && references.SearchReplaces(row, &h.Fact) })
 	}
-	p, was, id := t.paired, t.contactOf(&h.Fact), t.episodeOf(h)
+	p, oldContact, id := t.paired, t.contactOf(&h.Fact), t.episodeOf(h)
 	// If rows of the file are paired with h's episode, the closest of them must have been sent.
-	if own := slices.DeleteFunc(slices.Clone(t.Listed), func(row *displaypb.Restricted) bool { return p.ids[t.contactOf(row)] != id }); len(own) > 0 {
-		return !isSent(slices.MinFunc(own, func(a, b *displaypb.Restricted) int {
-			return cmp.Or(trueFirst(t.contactOf(a) == was, t.contactOf(b) == was), trueFirst(a.Cause == h.Fact.Cause, b.Cause == h.Fact.Cause), trueFirst(isSent(a), isSent(b)))
+	if pairedRows := slices.DeleteFunc(slices.Clone(t.Listed), func(row *displaypb.Restricted) bool { return p.ids[t.contactOf(row)] != id }); len(pairedRows) > 0 {
+		return !isSent(slices.MinFunc(pairedRows, func(a, b *displaypb.Restricted) int {
+			return cmp.Or(trueFirst(t.contactOf(a) == oldContact, t.contactOf(b) == oldContact), trueFirst(a.Cause == h.Fact.Cause, b.Cause == h.Fact.Cause), trueFirst(isSent(a), isSent(b)))
 		}))
 	}
 	// No row is paired with h's episode. A known episode then stays, unless a row replaces it with another cause.
-	stays := h.Fact.Episode != 0 || was.caseName != "" && cmp.Or(p.find(id), &episode{}).listed
+	stays := h.Fact.Episode != 0 || oldContact.caseName != "" && cmp.Or(p.find(id), &episode{}).listed
 	for _, row := range t.Listed {
 		switch e := p.find(p.ids[t.contactOf(row)]); {
 		case e != nil && e.current: // the row continues another episode
 		case !isSent(row): // possibly h's own row, rejected because of its new cause
 			stays = stays || e == nil || displaypb.SameText(row.Evidence, h.Fact.Evidence)
-		case t.contactOf(row).cause == was.cause:
-		case displaypb.SameText(was.caseName, row.Evidence), len(p.rows) == 1 && p.only(was.cause) != nil: // h's cause has changed, as from contact to case
+		case t.contactOf(row).cause == oldContact.cause:
+		case displaypb.SameText(oldContact.caseName, row.Evidence), len(p.rows) == 1 && p.only(oldContact.cause) != nil: // h's cause has changed, as from contact to case
 			return false
 		}
 	}

@@ -37,11 +37,11 @@ type Table struct {
 	withdrawnUnapproved func(list displaypb.ID, by int64) bool
 	// erasedUntil returns the time up to which a person is erased. Only Found needs it.
 	erasedUntil func(displaypb.Person) int64
-	// stored says that the row was accepted earlier, so a reference that was closed since refuses no new event.
-	stored bool
+	// rereading says that the row was accepted earlier, so a reference that was closed since refuses no new event.
+	rereading bool
 
-	list   displaypb.ID    // being read
-	titles map[string]bool // of all the person's lists, cached by NamesCase
+	list   displaypb.ID    // the list being read
+	titles map[string]bool // the titles of the person's lists, cached by NamesCase
 	paired *pairing        // for the row that was read last
 }
 
@@ -127,17 +127,17 @@ func (t *Table) Live(f *displaypb.Restricted, tests []colour.Test, at int64) []*
 }
 
 // inSameTable reports whether old and row belong to the same table, even if either went to another county.
-// handed says that row is being handed over.
-func (t *Table) inSameTable(old, row *displaypb.Restricted, handed bool) bool {
-	return event.SameReference(old, row) || references.OneTable(old, row) && t.nameOf(old, false) == t.nameOf(row, handed)
+// handedOver says that row is being handed over.
+func (t *Table) inSameTable(old, row *displaypb.Restricted, handedOver bool) bool {
+	return event.SameReference(old, row) || references.OneTable(old, row) && t.nameOf(old, false) == t.nameOf(row, handedOver)
 }
 
 // nameOf returns the name of f's table: the sending office and its reference, such as "520103/G1-0301". A
 // handed-over row already has that name as its reference. An office's own reference may look the same, so
 // nameOf consults the row's list to tell them apart.
-func (t *Table) nameOf(f *displaypb.Restricted, handed bool) string {
+func (t *Table) nameOf(f *displaypb.Restricted, handedOver bool) string {
 	onHandedList := func(h rules.Held) bool { return event.SameReference(&h.Fact, f) && t.Handed(references.ListOf(&h)) }
-	if handed || slices.ContainsFunc(references.Rows(t.States), onHandedList) {
+	if handedOver || slices.ContainsFunc(references.Rows(t.States), onHandedList) {
 		return f.Reference
 	}
 	return references.Handed(f.Source, f.Reference)
@@ -145,10 +145,10 @@ func (t *Table) nameOf(f *displaypb.Restricted, handed bool) string {
 
 // IsOlder reports whether all of the person's rows in f's table predate the given edition, so that a row
 // on that edition would have replaced them all. It ignores the rows on ownList.
-func (t *Table) IsOlder(f *displaypb.Restricted, edition *rules.List, ownList displaypb.ID, handed bool) bool {
+func (t *Table) IsOlder(f *displaypb.Restricted, edition *rules.List, ownList displaypb.ID, handedOver bool) bool {
 	return !slices.ContainsFunc(references.Rows(t.States), func(h rules.Held) bool {
 		sinceEdition := h.List == edition.ID || h.Fact.At >= edition.Opened.At
-		return h.List != ownList && sinceEdition && t.inSameTable(&h.Fact, f, handed)
+		return h.List != ownList && sinceEdition && t.inSameTable(&h.Fact, f, handedOver)
 	})
 }
 
@@ -156,13 +156,13 @@ func (t *Table) IsOlder(f *displaypb.Restricted, edition *rules.List, ownList di
 // if a negative is voided or the rule set is taken back.
 func (t *Table) unexpired(f *displaypb.Restricted, at int64) []*rules.Held {
 	_, last, _ := t.Last(f)
-	edition := t.standing(f, slices.Compact([]*rules.State{last, t.States[0]})...)
+	edition := t.currentRows(f, slices.Compact([]*rules.State{last, t.States[0]})...)
 	return slices.DeleteFunc(edition, func(h *rules.Held) bool { return h.ReleasedAt != 0 || h.Fact.Until <= at })
 }
 
-// standing returns the last edition of f's reference under each of the documents, rewritten to f's
+// currentRows returns the last edition of f's reference under each of the documents, rewritten to f's
 // document. It leaves out rows that an edition under another document has replaced.
-func (t *Table) standing(f *displaypb.Restricted, documents ...*rules.State) (rows []*rules.Held) {
+func (t *Table) currentRows(f *displaypb.Restricted, documents ...*rules.State) (rows []*rules.Held) {
 	for _, s := range documents {
 		rows = append(rows, references.LastEdition(s, f)...)
 	}

@@ -41,7 +41,7 @@ func (u Undoer) Revisions(ctx context.Context, lists []displaypb.ID, people []di
 	}
 	tx := u.Office.Begin(ctx)
 	v := NewReviser(u.Office, tx, u.Office.Now())
-	v.undone = lists
+	v.withdrawing = lists
 	each := func(yield func(identity.Person) bool) {
 		for _, p := range people {
 			if !yield(identity.Person(p)) {
@@ -81,9 +81,9 @@ func (u Undoer) affectedPeople(ctx context.Context, lists []displaypb.ID) ([]dis
 		return true
 	}
 	for _, id := range lists {
-		followed, err := u.mayHaveSuccessors(ctx, id)
+		hasSuccessors, err := u.mayHaveSuccessors(ctx, id)
 		var matched []identity.Person
-		if followed {
+		if hasSuccessors {
 			matched, err = u.Office.Matched(id, u.Office.Newest(ctx))
 			err = cmp.Or(err, u.Office.EachRow(ctx, id, "", func(r rules.Row, _ int) bool { return add(r.Person) }))
 		}
@@ -101,7 +101,7 @@ func (u Undoer) affectedPeople(ctx context.Context, lists []displaypb.ID) ([]dis
 // its office must have either another edition (even a pending edition can have matched leads), or any
 // list in force that was approved since this list was opened (a row can have a different reference from
 // its list).
-func (u Undoer) mayHaveSuccessors(ctx context.Context, id displaypb.ID) (followed bool, err error) {
+func (u Undoer) mayHaveSuccessors(ctx context.Context, id displaypb.ID) (hasSuccessors bool, err error) {
 	err = u.Office.ReadNewest(ctx, rules.ListShard, func(v machine.View) {
 		l := rules.ListOf(v, id)
 		if l.Opened == nil || l.Approved == nil {
@@ -116,32 +116,32 @@ func (u Undoer) mayHaveSuccessors(ctx context.Context, id displaypb.ID) (followe
 			}
 			approvedSince := other.Approved != nil && other.Withdrawn == nil && other.Approved.At >= l.Opened.At
 			if approvedSince || other.Opened.Reference == l.Opened.Reference {
-				followed = true
+				hasSuccessors = true
 			}
 		}
 	})
-	return followed, err
+	return hasSuccessors, err
 }
 
-// isUndone reports whether a restriction is of a list that is being withdrawn.
-func (v *Reviser) isUndone(h *rules.Held) bool {
-	return slices.Contains(v.undone, references.ListOf(h))
+// isBeingWithdrawn reports whether a restriction is of a list that is being withdrawn.
+func (v *Reviser) isBeingWithdrawn(h *rules.Held) bool {
+	return slices.Contains(v.withdrawing, references.ListOf(h))
 }
 
-// undoneRows returns a state's restrictions from the lists that are being withdrawn.
-func (v *Reviser) undoneRows(s *rules.State) (rows []*rules.Held) {
+// rowsBeingWithdrawn returns a state's restrictions from the lists that are being withdrawn.
+func (v *Reviser) rowsBeingWithdrawn(s *rules.State) (rows []*rules.Held) {
 	for i := range s.Held {
-		if v.isUndone(&s.Held[i]) {
+		if v.isBeingWithdrawn(&s.Held[i]) {
 			rows = append(rows, &s.Held[i])
 		}
 	}
 	return rows
 }
 
-// readWithout reads a later edition's row or match again, as if the lists being withdrawn were gone. The
+// rereadWithout reads a later edition's row or match again, as if the lists being withdrawn were gone. The
 // restriction keeps its id.
-func (p *pass) readWithout(s *rules.State, h *rules.Held) {
-	said, ok := p.said(s, h)
+func (p *pass) rereadWithout(s *rules.State, h *rules.Held) {
+	said, ok := p.asSent(s, h)
 	if !ok {
 		return
 	}
@@ -150,8 +150,8 @@ func (p *pass) readWithout(s *rules.State, h *rules.Held) {
 		return
 	}
 	f := p.keepingFreed(h, r)
-	keptOut := slices.ContainsFunc(p.changes, func(c Change) bool { return c.Now.Beside && c.Now.KeptOut && isAfter(h, &c.Now.Fact) })
-	if !keptOut && !p.followsUndone(h) && !p.followsFresh(t, r, f) {
+	lostCarriedRow := slices.ContainsFunc(p.changes, func(c Change) bool { return c.Now.Beside && c.Now.KeptOut && isAfter(h, &c.Now.Fact) })
+	if !lostCarriedRow && !p.followsWithdrawn(h) && !p.followsReread(t, r, f) {
 		return
 	}
 	f.Until = max(f.Until, f.From+1)
@@ -160,14 +160,14 @@ func (p *pass) readWithout(s *rules.State, h *rules.Held) {
 	case r.Closed && r.Continued == nil:
 		p.keepOut(h)
 	default:
-		p.set(h, f)
+		p.recordReading(h, f)
 	}
 	staying := p.staying(t, &said, h, h.Fact.At)
 	p.carryOver(s, h, staying)
 	p.dropCarriedOver(s, h, staying)
 	// Even an unchanged row needs a new revision if a dormant revision would otherwise override it.
 	stale := func(other *rules.Held) bool { return other.Revision > h.Revision }
-	if !p.hasChanged(h) && slices.ContainsFunc(p.dormant(rowsWith(h)), stale) {
+	if !p.hasChanged(h) && slices.ContainsFunc(p.dormantReadings(groupOf(h)), stale) {
 		p.changes = append(p.changes, Change{h, *h})
 	}
 }
@@ -177,16 +177,16 @@ func (p *pass) moveMatches() {
 	for _, s := range p.states {
 		for i := range s.Held {
 			h := &s.Held[i]
-			if !h.IsMatch() || h.ReleasedAt != 0 || p.isUndone(h) {
+			if !h.IsMatch() || h.ReleasedAt != 0 || p.isBeingWithdrawn(h) {
 				continue
 			}
-			withdrawn := p.firstInForce(func(row *rules.Held) bool { return p.isUndone(row) && references.Continues(row, h) })
+			withdrawn := p.firstInForce(func(row *rules.Held) bool { return p.isBeingWithdrawn(row) && references.Continues(row, h) })
 			if withdrawn == nil || p.firstInForce(func(row *rules.Held) bool { return p.justifiesStart(row, h) }) != nil {
 				continue
 			}
-			f, first := unsigned(h), p.firstListed(withdrawn)
-			f.From, f.Until = first, f.Until+first-f.From
-			p.set(h, &f)
+			f, firstListedAt := unsigned(h), p.firstListed(withdrawn)
+			f.From, f.Until = firstListedAt, f.Until+firstListedAt-f.From
+			p.recordReading(h, &f)
 		}
 	}
 }
@@ -197,8 +197,8 @@ func (p *pass) justifiesStart(row, match *rules.Held) bool {
 	if row.IsMatch() || row.Fact.From != match.Fact.From || !references.OneTable(&row.Fact, &match.Fact) {
 		return false
 	}
-	said, _ := p.said(p.stateOf(row), row)
-	return row.Fact.At <= match.Fact.At || said.From && !p.isUndone(row)
+	said, _ := p.asSent(p.stateOf(row), row)
+	return row.Fact.At <= match.Fact.At || said.From && !p.isBeingWithdrawn(row)
 }
 
 // moveWithdrawn gives withdrawn rows the new start of their event, where this pass has reset the start
@@ -219,21 +219,21 @@ func (p *pass) moveWithdrawn() {
 		if first != withdrawn.Fact.From && slices.ContainsFunc(later, resetsStart) {
 			f := unsigned(&withdrawn)
 			f.From, f.Until = first, max(f.Until, first+1)
-			p.set(&withdrawn, &f)
+			p.recordReading(&withdrawn, &f)
 		}
 	}
 }
 
 // isWithdrawn reports whether h's list has been withdrawn, or is being withdrawn now.
 func (p *pass) isWithdrawn(h *rules.Held) bool {
-	return p.isUndone(h) || p.lists.Undone(references.ListOf(h))
+	return p.isBeingWithdrawn(h) || p.lists.Undone(references.ListOf(h))
 }
 
-// followsUndone reports whether row continues or replaces a row on a list that is being withdrawn.
-func (p *pass) followsUndone(row *rules.Held) bool {
+// followsWithdrawn reports whether row continues or replaces a row on a list that is being withdrawn.
+func (p *pass) followsWithdrawn(row *rules.Held) bool {
 	return slices.ContainsFunc(p.states, func(s *rules.State) bool {
 		before, _ := references.Previous(s, row)
-		return slices.ContainsFunc(p.undoneRows(s), func(withdrawn *rules.Held) bool {
+		return slices.ContainsFunc(p.rowsBeingWithdrawn(s), func(withdrawn *rules.Held) bool {
 			return references.Continues(row, withdrawn) || slices.Contains(before, withdrawn)
 		})
 	})

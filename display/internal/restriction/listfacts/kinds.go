@@ -13,10 +13,10 @@ import (
 	"qianma/display/rules"
 )
 
-// rulesVersion is the version of the rules that brought these kinds.
+// rulesVersion is the version of the rules that introduced these kinds of fact.
 const rulesVersion = 6
 
-// Kinds are the kinds of fact about lists. Those that release 0.2 knows are in package rules.
+// Kinds declares the facts about lists that rules version 6 added. Package rules declares the older facts.
 var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.RowWithdrawn]{
 		Since: rulesVersion, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,

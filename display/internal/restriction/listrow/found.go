@@ -24,14 +24,14 @@ var errNotFound = problem.New("not_of_search", "the list of a search takes only 
 //
 // If the person was only at the same place and time as a case, CheckFound also sets in.EndsWith to two
 // negative tests.
-func (in *Input) CheckFound(l *displaypb.ListOpened, h *identity.Hasher, rs *colour.RuleSet) *problem.Problem {
-	if !strings.HasPrefix(l.Reference, placespb.ReferencePrefix) && !strings.HasPrefix(in.Reference, placespb.ReferencePrefix) {
+func (in *Input) CheckFound(list *displaypb.ListOpened, hasher *identity.Hasher, rs *colour.RuleSet) *problem.Problem {
+	if !strings.HasPrefix(list.Reference, placespb.ReferencePrefix) && !strings.HasPrefix(in.Reference, placespb.ReferencePrefix) {
 		return nil
 	}
-	bare := Input{List: in.List, LastContact: in.LastContact, Proof: in.Proof}
-	bare.Who, bare.Reason, bare.Operator = rest.Who{Person: in.Person}, in.Reason, in.Operator
-	proof := h.Person(identity.Document{Kind: placespb.ProofKind, Number: placespb.Claim(l.Source, l.Reference, in.Person, in.Reason, in.LastContact.UnixMilli())})
-	if !reflect.DeepEqual(*in, bare) || !hmac.Equal([]byte("p_"+in.Proof), proof.Append(nil)) {
+	allowed := Input{List: in.List, LastContact: in.LastContact, Proof: in.Proof}
+	allowed.Who, allowed.Reason, allowed.Operator = rest.Who{Person: in.Person}, in.Reason, in.Operator
+	proof := hasher.Person(identity.Document{Kind: placespb.ProofKind, Number: placespb.Claim(list.Source, list.Reference, in.Person, in.Reason, in.LastContact.UnixMilli())})
+	if !reflect.DeepEqual(*in, allowed) || !hmac.Equal([]byte("p_"+in.Proof), proof.Append(nil)) {
 		return errNotFound
 	}
 	if in.Reason == displaypb.Spacetime.String() {

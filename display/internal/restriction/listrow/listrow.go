@@ -25,7 +25,7 @@ type Input struct {
 	List      string `json:"list"`
 	Division  string `json:"division"`  // where the person lives
 	Territory string `json:"territory"` // the list's territory, for checking a row before the list is opened
-	Title     string `json:"title"`     // the list's title, likewise
+	Title     string `json:"title"`     // the list's title, for the same purpose
 	Name      string `json:"name"`
 	Phone     string `json:"phone"`
 	// LevelAtLeast is for an ambiguous colour in the file, which may be either the colour to impose or the
@@ -46,39 +46,39 @@ type Input struct {
 	OtherContacts []OtherContact `json:"other_contacts"`
 	// OwnEvidence says that Evidence names a case, even though it equals the list's title.
 	OwnEvidence bool `json:"own_evidence"`
-	// Proof says that a search has found the person: see CheckFound.
+	// Proof is a keyed hash that shows that a contact search found the person: see CheckFound.
 	Proof string `json:"proof"`
 
-	contact int64
-	counted bool // Until was computed from LastContact
+	contactMillis    int64
+	untilFromContact bool // Until was computed from LastContact
 }
 
 // Said returns the row's statement, which records the cells that the sender filled in. f is the parsed
 // restriction, and least the parsed LevelAtLeast.
 func (in *Input) Said(f *displaypb.Restricted, least displaypb.Level, rs *colour.RuleSet, enforced bool) editions.Said {
 	return editions.Said{Fact: *f, Statement: displaypb.Statement{
-		Level: in.Level != "", From: !in.From.IsZero(), Until: !in.Until.IsZero(), Counted: in.counted, EndsWith: in.EndsWith != nil,
+		Level: in.Level != "", From: !in.From.IsZero(), Until: !in.Until.IsZero(), Counted: in.untilFromContact, EndsWith: in.EndsWith != nil,
 		Evidence: in.OwnEvidence && in.Mends == "", Adds: in.Adds, Enforced: enforced, Least: least, Rule: rs.Name, RuleVersion: rs.Version,
 	}}
 }
 
-// contactAhead is how far in the future a last contact may be. A date means the end of that day, so
+// maxContactAhead is how far in the future a last contact may be. A date means the end of that day, so
 // today's date is up to 24 hours ahead.
-const contactAhead = 24*time.Hour + rules.Skew
+const maxContactAhead = 24*time.Hour + rules.Skew
 
 // CountFromContact sets in.Until, for an exposure without an end, to the last contact plus the rule set's
 // term. It refuses to count from a contact in the future.
 func (in *Input) CountFromContact(rs *colour.RuleSet, now int64) *problem.Problem {
 	cause, _ := displaypb.ParseCause(in.Reason)
 	_, term, hasTerm := rs.For(in.Reason)
-	inFuture := in.LastContact.UnixMilli() > now+contactAhead.Milliseconds()
+	inFuture := in.LastContact.UnixMilli() > now+maxContactAhead.Milliseconds()
 	if !inFuture {
-		in.contact = rest.TimeOr(in.LastContact, 0)
+		in.contactMillis = rest.TimeOr(in.LastContact, 0)
 	}
 	if in.LastContact.IsZero() || !in.Until.IsZero() || !hasTerm || !event.IsExposure(cause) {
 		return nil
 	}
-	in.Until.Time, in.counted = in.LastContact.Add(term), true
+	in.Until.Time, in.untilFromContact = in.LastContact.Add(term), true
 	if inFuture {
 		return rest.Explain(rest.CodeContactAhead)
 	}
@@ -87,10 +87,10 @@ func (in *Input) CountFromContact(rs *colour.RuleSet, now int64) *problem.Proble
 
 // Contact returns the last contact in Unix ms, or 0 if it is absent or in the future. Call
 // CountFromContact first.
-func (in *Input) Contact() int64 { return in.contact }
+func (in *Input) Contact() int64 { return in.contactMillis }
 
 // Expired reports whether the term that follows from the last contact is over.
-func (in *Input) Expired(now int64) bool { return in.counted && in.Until.UnixMilli() <= now }
+func (in *Input) Expired(now int64) bool { return in.untilFromContact && in.Until.UnixMilli() <= now }
 
 // Fill sets the omitted fields to the list's defaults, and clears the fields that a list's row may not set.
 func (in *Input) Fill(l *displaypb.ListOpened) {

@@ -102,12 +102,12 @@ func (h listApprovals) Shown(ctx context.Context, v *access.Visit, id displaypb.
 // EachPerson visits the people who have rows, and then, for an approved list, the people who were found
 // through its leads.
 func (h listApprovals) EachPerson(ctx context.Context, list displaypb.ID, after string, fn func(displaypb.Person, string) bool) error {
-	snap, seen, goOn := h.Open(ctx), map[displaypb.Person]bool{}, true
+	snap, seen, more := h.Open(ctx), map[displaypb.Person]bool{}, true
 	defer snap.Close()
 	snap.State.Lists = h.Lists.Batch()
 	l := h.Lists.Find(list, true)
-	hasRemovals := map[int]bool{}                   // by shard; without removals, no record has to be read
-	takenOff := func(r rules.Row, shard int) bool { // for a withdrawn list, only its approval tells whether a removed row counted
+	hasRemovals := map[int]bool{}                    // by shard; without removals, no record has to be read
+	isRemoved := func(r rules.Row, shard int) bool { // for a withdrawn list, only its approval tells whether a removed row counted
 		if _, known := hasRemovals[shard]; !known {
 			hasRemovals[shard] = len(rowset.Withdrawn(snap.Tx.Shard(shard), list)) > 0
 		}
@@ -118,14 +118,14 @@ func (h listApprovals) EachPerson(ctx context.Context, list displaypb.ID, after 
 		return !withdrawnAfterApproval || l.Omits(rowset.Row{ID: r.ID, At: r.At})
 	}
 	err := h.EachRow(ctx, list, after, func(r rules.Row, shard int) bool {
-		if seen[r.Person] || r.Says && takenOff(r, shard) {
+		if seen[r.Person] || r.Says && isRemoved(r, shard) {
 			return true
 		}
 		seen[r.Person] = true
-		goOn = fn(r.Person, core.RowPlace(r, shard))
-		return goOn
+		more = fn(r.Person, core.RowPlace(r, shard))
+		return more
 	})
-	if err != nil || !goOn || l.Approved == nil {
+	if err != nil || !more || l.Approved == nil {
 		return err
 	}
 	matched, err := h.Matched(list, h.Newest(ctx))
@@ -154,13 +154,13 @@ func (h listApprovals) Revisions(ctx context.Context, id displaypb.ID) (preview.
 var errRowsChanged = problem.New(rest.CodeRowsDiffer, "the list has changed since you looked at it; nothing was approved",
 	"read its rows again (qianma list rows), then send the approval again, or approve the id that GET /v1/approvals (qianma access waiting) gives it now")
 
-func (h listApprovals) Approval(ctx context.Context, id displaypb.ID, seen approvals.Seen, approver string, enforced bool, allow func([]string) error) (*displaypb.ListApproved, error) {
+func (h listApprovals) Approval(ctx context.Context, id displaypb.ID, seen approvals.Seen, approver string, enforced bool, checkSenders func([]string) error) (*displaypb.ListApproved, error) {
 	f := &displaypb.ListApproved{List: id, Approver: approver, At: h.Now()}
 	list, err := h.list(ctx, id)
 	if err != nil {
 		return nil, err
 	}
-	others, err := h.editions(ctx, list.Opened.Source, list.Opened.Reference)
+	allEditions, err := h.editions(ctx, list.Opened.Source, list.Opened.Reference)
 	if err != nil {
 		return nil, err
 	}
@@ -179,18 +179,18 @@ func (h listApprovals) Approval(ctx context.Context, id displaypb.ID, seen appro
 	if err := h.checkSeen(ctx, id, approver, seen, c.seen()); err != nil {
 		return nil, err
 	}
-	if err := allow(c.senders); err != nil {
+	if err := checkSenders(c.senders); err != nil {
 		return nil, err
 	}
-	f.Rows, f.At = uint32(c.rows+len(c.kept)), max(f.At, c.last)
+	f.Rows, f.At = uint32(c.rows+len(c.kept)), max(f.At, c.lastRowAt)
 	if !isPending(&list) || !rules.TwoPeople(list.Opened.Operator, approver) { // the state machine will report these cases
 		return f, nil
 	}
 	if err := h.sign(ctx, f, c); err != nil || f.Signed == (displaypb.ID{}) {
 		return f, err
 	}
-	f.Edition = editions.Number(&list, others)
-	return f, h.checkNoConcurrentApproval(ctx, &list, others)
+	f.Edition = editions.Number(&list, allEditions)
+	return f, h.checkNoConcurrentApproval(ctx, &list, allEditions)
 }
 
 // checkSeen refuses an approval if the content that the approver saw differs from the list's current
@@ -218,26 +218,26 @@ func (h listApprovals) checkSeen(ctx context.Context, list displaypb.ID, approve
 //
 // Until an upgrade from release 0.2 is finished, the set cannot be stored, and f covers all rows sent up to f.At.
 func (h listApprovals) sign(ctx context.Context, f *displaypb.ListApproved, c *census) error {
-	rows, kept := slices.Clone(c.live), make([]office.Row, len(c.kept))
+	rowIDs, prerequisites := slices.Clone(c.live), make([]office.Row, len(c.kept))
 	for i, row := range c.kept {
-		kept[i] = h.RowOf(row)
-		rows.Add(displaypb.FactID(kept[i].Command))
+		prerequisites[i] = h.RowOf(row)
+		rowIDs.Add(displaypb.FactID(prerequisites[i].Command))
 	}
-	rows.Sort()
+	rowIDs.Sort()
 	for _, facts := range c.revisions {
 		for _, revision := range facts {
-			kept = append(kept, h.RowOf(revision))
+			prerequisites = append(prerequisites, h.RowOf(revision))
 		}
 	}
-	signed := slices.Concat(rows, c.revised)
+	signed := slices.Concat(rowIDs, c.revised)
 	signed.Sort()
-	if err := h.commit(ctx, kept); err != nil {
+	if err := h.commit(ctx, prerequisites); err != nil {
 		return err
 	}
 	if err := h.commitSigned(ctx, f, signed); err != nil {
 		return err
 	}
-	same, err := hasRows(ctx, h.Core, f.List, rows)
+	same, err := hasRows(ctx, h.Core, f.List, rowIDs)
 	if err == nil && !same {
 		return errRowsChanged
 	}
@@ -246,7 +246,7 @@ func (h listApprovals) sign(ctx context.Context, f *displaypb.ListApproved, c *c
 
 // commitSigned commits the set of approved ids in parts, and stores the set's digest and size in f.
 func (h listApprovals) commitSigned(ctx context.Context, f *displaypb.ListApproved, signed rowset.Set) error {
-	var last []machine.Receipt
+	var lastReceipts []machine.Receipt
 	for _, part := range signed.Facts(f.List) {
 		part.At = h.Now()
 		receipts, outcomes, err := h.Intake.Many(ctx, web.Options{}, office.IntakeRows([]office.Row{h.RowIn(rules.ListShard, part)}))
@@ -259,9 +259,9 @@ func (h listApprovals) commitSigned(ctx context.Context, f *displaypb.ListApprov
 		if outcomes[0].Status == machine.Rejected {
 			return h.Explain(outcomes[0].Code)
 		}
-		last, f.Signed, f.Rows = receipts, part.Digest, uint32(len(signed))
+		lastReceipts, f.Signed, f.Rows = receipts, part.Digest, uint32(len(signed))
 	}
-	for _, receipt := range last {
+	for _, receipt := range lastReceipts {
 		h.Remote.Exchange(ctx, receipt)
 	}
 	return nil

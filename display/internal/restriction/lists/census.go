@@ -34,22 +34,22 @@ const (
 
 // census summarises the effect of a list on its people. The counters count people, unless stated otherwise.
 type census struct {
-	effects        map[identity.Person]effect
-	changed, known int               // effect is changed or milder; effect is unchanged
-	milder, marked int               // effect is milder; a row exceeds the rule set
-	staying        int               // keep an earlier restriction for which the list has no row
-	byTests        int               // changed, with a row that tests can end
-	fewest         uint32            // the fewest negatives that end such a row
-	ended          int               // unchanged, and no longer restricted under the reference
-	renews         bool              // some unchanged person would be restricted by this list instead of an earlier one
-	testsUnknown   int               // changed, but possibly freed by tests that cannot be read
-	orphaned       int               // their unstated row (see kept) relies on a withdrawn list
-	late           int               // people with a row that missed the approval
-	live           rowset.Set        // the rows that hold a restriction, and are not withdrawn
-	missing        []identity.Person // see findMissing
-	rows           int               // number of rows that contain a restriction
-	last           int64             // time of the newest such row
-	senders        []string
+	effects             map[identity.Person]effect
+	changed, unchanged  int               // effect is changed or milder; effect is unchanged
+	milder, exceedRules int               // effect is milder; a row exceeds the rule set
+	staying             int               // keep an earlier restriction for which the list has no row
+	endByTests          int               // changed, with a row that tests can end
+	fewestNegatives     uint32            // the fewest negatives that end such a row
+	ended               int               // unchanged, and no longer restricted under the reference
+	renews              bool              // some unchanged person would be restricted by this list instead of an earlier one
+	testsUnknown        int               // changed, but possibly freed by tests that cannot be read
+	orphaned            int               // their unstated row (see kept) relies on a withdrawn list
+	late                int               // people with a row that missed the approval
+	live                rowset.Set        // the rows that hold a restriction, and are not withdrawn
+	missing             []identity.Person // see findMissing
+	rows                int               // number of rows that contain a restriction
+	lastRowAt           int64             // time of the newest such row
+	senders             []string
 	// kept holds rows that the approval must add. Release 0.2 stored an unchanged row "unstated": without
 	// its restriction, relying on the previous edition. Another row for the same person would replace that
 	// edition, so its restrictions are copied onto this list.
@@ -76,10 +76,10 @@ func hasRows(ctx context.Context, c *core.Core, list displaypb.ID, rows rowset.S
 	return same && live == len(rows), err
 }
 
-// ownRows returns a person's rows on a list, except those that arrived too late for its approval. late
-// reports whether any omitted row differs from all returned rows. An identical row is harmless: an upload
-// that resumes at the other carrier sends some rows twice.
-func ownRows(c *core.Core, r machine.Reader, s *rules.State, l *rules.List) (rows []*rules.Held, late bool) {
+// ownRows returns a person's rows on a list, except those that arrived too late for its approval. anyLate reports whether
+// any omitted row differs from all returned rows. An identical row is harmless: an upload that resumes at the other
+// carrier sends some rows twice.
+func ownRows(c *core.Core, r machine.Reader, s *rules.State, l *rules.List) (rows []*rules.Held, anyLate bool) {
 	var missed []*rules.Held
 	for _, row := range references.RowsOn(s, l.ID) {
 		if l.Approved != nil && row.Fact.Approver == "" && c.Lists.Find(l.ID, true).Omits(rowset.Row{ID: row.Row, At: row.Fact.At}) {
@@ -143,7 +143,7 @@ func (h *Handler) countPerson(tx *core.Tx, c *census, l *rules.List, rec *roster
 	}
 	c.effects[rec.Person] = e
 	c.kept = append(c.kept, kept...)
-	if isPending(l) && unstated && orphaned(h.Core, rec, l, at) {
+	if isPending(l) && unstated && isOrphaned(h.Core, rec, l, at) {
 		c.orphaned++
 	}
 	if slices.ContainsFunc(rows, func(row *rules.Held) bool { return row.Beside && wouldRestrict(rec, row, at) }) {
@@ -174,7 +174,7 @@ func (h *Handler) scanRows(ctx context.Context, l *rules.List, c *census) (peopl
 			return
 		}
 		c.rows++
-		c.last = max(c.last, r.At)
+		c.lastRowAt = max(c.lastRowAt, r.At)
 		if !row.TakenOff {
 			c.live.Add(r.ID)
 		}
@@ -191,7 +191,7 @@ func (c *census) countUnchanged(rec *roster.Record, l *rules.List, rows []*rules
 	restrictsUnderReference := func(h rules.Held) bool {
 		return event.Under(&h.Fact, l.Opened.Source, l.Opened.Reference) && rec.Restricts(&h, at)
 	}
-	c.known++
+	c.unchanged++
 	if slices.ContainsFunc(rows, renews) {
 		c.renews = true
 	} else if !slices.ContainsFunc(rec.Held, restrictsUnderReference) {
@@ -203,7 +203,7 @@ func (c *census) countUnchanged(rec *roster.Record, l *rules.List, rows []*rules
 func (c *census) countChanged(rec *roster.Record, sets *core.RuleSets, rows []*rules.Held, at int64) {
 	c.changed++
 	if slices.ContainsFunc(rows, func(row *rules.Held) bool { return sets.Marks(&row.Fact) != nil }) {
-		c.marked++
+		c.exceedRules++
 	}
 	c.countTests(rows)
 	if slices.ContainsFunc(rows, func(row *rules.Held) bool { return mayBeFreed(rec, row, at) }) {
@@ -211,17 +211,17 @@ func (c *census) countChanged(rec *roster.Record, sets *core.RuleSets, rows []*r
 	}
 }
 
-// countTests updates byTests and fewest with one person's rows.
+// countTests updates endByTests and fewest with one person's rows.
 func (c *census) countTests(rows []*rules.Held) {
 	endsByTests := false
 	for _, row := range rows {
 		if n := row.Fact.Negatives; n > 0 {
 			endsByTests = true
-			c.fewest = min(n, cmp.Or(c.fewest, n))
+			c.fewestNegatives = min(n, cmp.Or(c.fewestNegatives, n))
 		}
 	}
 	if endsByTests {
-		c.byTests++
+		c.endByTests++
 	}
 }
 
@@ -241,10 +241,10 @@ func hasEnded(rec *roster.Record, row *rules.Held, at int64) bool {
 	return references.OwnEnd(row) <= at || roster.Freed(&row.Fact, rec.Tests, at)
 }
 
-// orphaned reports whether the person has lost a restriction on which an unstated row of l may rely. That
+// isOrphaned reports whether the person has lost a restriction on which an unstated row of l may rely. That
 // is a row under l's reference that would still be running, but whose list was withdrawn, and that no
 // other row repeats or succeeds.
-func orphaned(c *core.Core, rec *roster.Record, l *rules.List, at int64) bool {
+func isOrphaned(c *core.Core, rec *roster.Record, l *rules.List, at int64) bool {
 	return slices.ContainsFunc(rec.Waiting, func(lost rules.Held) bool {
 		if !event.Under(&lost.Fact, l.Opened.Source, l.Opened.Reference) || hasEnded(rec, &lost, at) || rec.Ends(&lost) {
 			return false
@@ -352,14 +352,14 @@ func restates(row *displaypb.Restricted, h *rules.Held) bool {
 	return references.Restates(&sent, h)
 }
 
-// counts caches the census of large lists, so that a page that polls a list costs at most a tenth of a
+// censusCache caches the census of large lists, so that a page that polls a list costs at most a tenth of a
 // processor. An approval never uses the cache.
-type counts struct {
+type censusCache struct {
 	mu     sync.Mutex
-	byList map[displaypb.ID]counted
+	byList map[displaypb.ID]cachedCensus
 }
 
-type counted struct {
+type cachedCensus struct {
 	*census
 	changes int64         // value of Changes.Shared when the census began
 	until   time.Duration // expiry, by Clock.Elapsed
@@ -392,20 +392,20 @@ func (h *Handler) recentCensus(ctx context.Context, l *rules.List) (*census, err
 // freshCensus takes a new census, and caches it if the list is large.
 func (h *Handler) freshCensus(ctx context.Context, l *rules.List) (*census, error) {
 	h.counts.forget(l.ID)
-	began, changes := h.Clock.Elapsed(), h.Changes.Shared.Load()
+	startedAt, changes := h.Clock.Elapsed(), h.Changes.Shared.Load()
 	c, err := h.takeCensus(ctx, l)
-	if took := h.Clock.Elapsed() - began; err == nil && len(c.effects) > cacheAbovePeople {
+	if took := h.Clock.Elapsed() - startedAt; err == nil && len(c.effects) > cacheAbovePeople {
 		h.counts.mu.Lock()
 		defer h.counts.mu.Unlock()
 		if h.counts.byList == nil {
-			h.counts.byList = map[displaypb.ID]counted{}
+			h.counts.byList = map[displaypb.ID]cachedCensus{}
 		}
-		h.counts.byList[l.ID] = counted{c, changes, began + took*(1+cacheTimeFactor)}
+		h.counts.byList[l.ID] = cachedCensus{c, changes, startedAt + took*(1+cacheTimeFactor)}
 	}
 	return c, err
 }
 
-func (c *counts) forget(list displaypb.ID) {
+func (c *censusCache) forget(list displaypb.ID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.byList, list)

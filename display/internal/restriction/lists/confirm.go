@@ -33,10 +33,10 @@ const (
 )
 
 // readDecision reads a list, and reports whether an approval of it has begun and may still be committed.
-func readDecision(ctx context.Context, h *core.Core, id displaypb.ID) (l rules.List, underWay bool, err error) {
-	var began int64
-	err = h.ReadNewest(ctx, rules.ListShard, func(v machine.View) { l, began = rules.ListOf(v, id), rowset.SignedAt(v, id) })
-	return l, err == nil && isPending(&l) && h.Now()-began <= decisionWait.Milliseconds(), err
+func readDecision(ctx context.Context, c *core.Core, id displaypb.ID) (l rules.List, underWay bool, err error) {
+	var signedAt int64
+	err = c.ReadNewest(ctx, rules.ListShard, func(v machine.View) { l, signedAt = rules.ListOf(v, id), rowset.SignedAt(v, id) })
+	return l, err == nil && isPending(&l) && c.Now()-signedAt <= decisionWait.Milliseconds(), err
 }
 
 // awaitDecision waits up to decisionWait until no approval of the list is under way, and returns the list.
@@ -57,14 +57,14 @@ func (h *Handler) awaitDecision(ctx context.Context, id displaypb.ID) (rules.Lis
 var errOtherEdition = problem.New(rest.CodeRowsDiffer, "another version of the list was being approved at the same time; nothing was approved",
 	"look at the list again in a few seconds, and send the approval again")
 
-// checkNoConcurrentApproval fails if another edition of l is being approved, or has been approved since the editions in
-// before were read. To break the tie between two concurrent approvals, the older list waits for the newer
-// list's outcome, and the newer list fails at once.
-func (h listApprovals) checkNoConcurrentApproval(ctx context.Context, l *rules.List, before []rules.List) error {
+// checkNoConcurrentApproval fails if another edition of l is being approved, or has been approved since earlierRead was
+// made. To break the tie between two concurrent approvals, the older list waits for the newer list's outcome, and the
+// newer list fails at once.
+func (h listApprovals) checkNoConcurrentApproval(ctx context.Context, l *rules.List, earlierRead []rules.List) error {
 	current, err := h.editions(ctx, l.Opened.Source, l.Opened.Reference)
 	for position, other := range current {
-		i := editions.Index(before, other.ID)
-		decidedBefore := i >= 0 && !isPending(&before[i])
+		i := editions.Index(earlierRead, other.ID)
+		decidedBefore := i >= 0 && !isPending(&earlierRead[i])
 		if err != nil || other.ID == l.ID || decidedBefore {
 			continue
 		}
@@ -87,9 +87,9 @@ func (h *Handler) Send(req *office.Request, rows []office.Row) ([]machine.Receip
 	return h.send(req, rows, nil)
 }
 
-// send implements Send. ahead holds rows that the request has already committed. They are checked in the
+// send implements Send. committedEarlier holds rows that the request has already committed. They are checked in the
 // same way, but get no outcome.
-func (h *Handler) send(req *office.Request, rows, ahead []office.Row) ([]machine.Receipt, []web.Outcome, error) {
+func (h *Handler) send(req *office.Request, rows, committedEarlier []office.Row) ([]machine.Receipt, []web.Outcome, error) {
 	receipts, outcomes, err := h.Intake.Many(req.Context, req.Options, office.IntakeRows(rows))
 	if err != nil {
 		return nil, nil, err
@@ -100,7 +100,7 @@ func (h *Handler) send(req *office.Request, rows, ahead []office.Row) ([]machine
 			outcomes[i] = web.Outcome{Status: machine.Rejected, Code: rest.CodeListClosed}
 		}
 	}
-	for _, row := range ahead {
+	for _, row := range committedEarlier {
 		c.noteIfMissed(row)
 	}
 	if c.err == nil {

@@ -45,7 +45,6 @@ type conflictFinder struct {
 	found map[displaypb.ID][]approvals.Conflict // by their lists
 }
 
-// newConflictFinder returns a finder that has found nothing yet.
 func newConflictFinder(c *core.Core, census conflictCensus) *conflictFinder {
 	return &conflictFinder{Core: c, census: census, found: map[displaypb.ID][]approvals.Conflict{}}
 }
@@ -69,29 +68,29 @@ func (h *conflictFinder) All() []approvals.Conflict {
 // Job scans the recently changed lists for conflicts, one list in each step.
 func (h *conflictFinder) Job() jobs.Job {
 	return jobs.Job{Name: "lists", Every: 2 * time.Second, Share: 0.03, Begin: func() jobs.Step {
-		var left []rules.List
+		var toScan []rules.List
 		byID, byReference := map[displaypb.ID]rules.List{}, map[[2]string][]rules.List{}
 		reference := func(l *rules.List) [2]string { return [2]string{territory.Office(l.Opened.Source), l.Opened.Reference} }
 		return func(ctx context.Context) (done bool, err error) {
-			if len(left) == 0 {
-				left, err = h.Lists.Lately(h.Now() - 2*approvals.ConflictsLast) // look further back, because a list lapses a week after its last fact
-				for _, l := range left {
+			if len(toScan) == 0 {
+				toScan, err = h.Lists.Lately(h.Now() - 2*approvals.ConflictsLast) // look further back, because a list lapses a week after its last fact
+				for _, l := range toScan {
 					byID[l.ID], byReference[reference(&l)] = l, append(byReference[reference(&l)], l)
 				}
-				left = h.dueLists(left)
-				return len(left) == 0, err
+				toScan = h.dueLists(toScan)
+				return len(toScan) == 0, err
 			}
-			parent, others := byID[left[0].Opened.Parent], byReference[reference(&left[0])]
+			parent, others := byID[toScan[0].Opened.Parent], byReference[reference(&toScan[0])]
 			if parent.Opened != nil {
 				others = slices.Concat(others, byReference[reference(&parent)])
 			}
-			found, err := h.conflictsOf(ctx, &left[0], parent.Withdrawn, others)
+			found, err := h.conflictsOf(ctx, &toScan[0], parent.Withdrawn, others)
 			if err != nil {
 				return false, err
 			}
-			h.set(left[0].ID, append(found, notTaken(&left[0], &parent, h.Now())...))
-			left = left[1:]
-			return len(left) == 0, nil
+			h.set(toScan[0].ID, append(found, notTaken(&toScan[0], &parent, h.Now())...))
+			toScan = toScan[1:]
+			return len(toScan) == 0, nil
 		}
 	}}
 }
@@ -131,26 +130,26 @@ func notTaken(l, parent *rules.List, now int64) []approvals.Conflict {
 	return []approvals.Conflict{{Proposal: id, List: parent.ID.String(), Why: whyNotTaken, Office: parent.Opened.Source, At: at}}
 }
 
-// finding collects the ids of the rows or lists in one conflict. The conflict's id is derived from them,
+// conflictIDs collects the ids of the rows or lists in one conflict. The conflict's id is derived from them,
 // so a further id creates a new task.
-type finding struct {
-	about rowset.Set
-	at    int64
+type conflictIDs struct {
+	ids rowset.Set
+	at  int64
 }
 
-// findings holds the findings about one list, by cause.
-type findings map[string]*finding
+// conflictsByCause holds the conflicts of one list, by cause.
+type conflictsByCause map[string]*conflictIDs
 
-func (found findings) add(why string, about displaypb.ID, at int64) {
-	if found[why] == nil {
-		found[why] = new(finding)
+func (found conflictsByCause) add(cause string, id displaypb.ID, at int64) {
+	if found[cause] == nil {
+		found[cause] = new(conflictIDs)
 	}
-	found[why].about.Add(about)
-	found[why].at = max(found[why].at, at)
+	found[cause].ids.Add(id)
+	found[cause].at = max(found[cause].at, at)
 }
 
 // addWithdrawnTwins adds the withdrawn duplicates of the approved list l.
-func (found findings) addWithdrawnTwins(l *rules.List, others []rules.List) {
+func (found conflictsByCause) addWithdrawnTwins(l *rules.List, others []rules.List) {
 	for _, twin := range editions.Twins(l, others) {
 		if twin.Withdrawn == nil {
 			continue
@@ -166,7 +165,7 @@ func (found findings) addWithdrawnTwins(l *rules.List, others []rules.List) {
 // parentWithdrawal is the withdrawal of the list that handed l over, or nil. others has the editions of
 // both lists.
 func (h *conflictFinder) conflictsOf(ctx context.Context, l *rules.List, parentWithdrawal *displaypb.ListWithdrawn, others []rules.List) (out []approvals.Conflict, err error) {
-	found, since := findings{}, h.Now()-approvals.ConflictsLast
+	found, since := conflictsByCause{}, h.Now()-approvals.ConflictsLast
 	switch {
 	case l.Withdrawn != nil && l.Withdrawn.At >= since:
 		err = h.eachKeptLead(ctx, l, func(kept *rules.Held) { found.add(whyLeadsKept, kept.ID, max(l.Withdrawn.At, kept.Fact.At)) })
@@ -175,7 +174,7 @@ func (h *conflictFinder) conflictsOf(ctx context.Context, l *rules.List, parentW
 		}
 	case l.Withdrawn == nil && l.Approved != nil && l.Approved.At >= since:
 		found.addWithdrawnTwins(l, others)
-		if counted := l.Approved.Edition; counted != 0 && editions.Number(l, others) > counted {
+		if numberAtApproval := l.Approved.Edition; numberAtApproval != 0 && editions.Number(l, others) > numberAtApproval {
 			milder, _, err := h.census(ctx, l)
 			if err != nil {
 				return nil, err
@@ -190,15 +189,15 @@ func (h *conflictFinder) conflictsOf(ctx context.Context, l *rules.List, parentW
 		found.add(whySenderWithdrew, parentWithdrawal.List, max(parentWithdrawal.At, l.Approved.At))
 	}
 	for why, f := range found {
-		f.about.Sort()
-		id := approvals.ListID(l.ID, approvals.Seen{Digest: shortDigest(f.about.Digest())})
+		f.ids.Sort()
+		id := approvals.ListID(l.ID, approvals.Seen{Digest: shortDigest(f.ids.Digest())})
 		out = append(out, approvals.Conflict{Proposal: id, List: l.ID.String(), Why: why, Office: l.Opened.Source, At: f.at})
 	}
 	return out, err
 }
 
 // findRowConflicts adds to found the accepted rows that l's approval omits, and the removed rows that it includes.
-func (h *conflictFinder) findRowConflicts(ctx context.Context, l *rules.List, found findings) error {
+func (h *conflictFinder) findRowConflicts(ctx context.Context, l *rules.List, found conflictsByCause) error {
 	approved := h.Lists.Find(l.ID, true)
 	err := core.EachSent(h.Core, l.ID, h.ReadLocal, func(r rules.Row, row rowset.Row) {
 		switch {

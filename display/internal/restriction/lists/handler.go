@@ -14,11 +14,10 @@ type Handler struct {
 	*office.Office
 	roster    *roster.Roster
 	preview   *preview.Previewer
-	counts    counts
+	counts    censusCache
 	conflicts *conflictFinder
 }
 
-// New returns the handler.
 func New(o *office.Office, r *roster.Roster, p *preview.Previewer) *Handler {
 	h := &Handler{Office: o, roster: r, preview: p}
 	h.conflicts = newConflictFinder(o.Core, func(ctx context.Context, l *rules.List) (milder, late int, err error) {

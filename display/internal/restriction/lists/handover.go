@@ -20,25 +20,25 @@ import (
 // list, further rows need a new list.
 const maxHandovers = 64
 
-// openHanded adds to b.first the opening of the list to which d is handed over, unless that list is already open.
+// openHanded adds to b.prerequisites the opening of the list to which d is handed over, unless that list is already open.
 func (b *batch) openHanded(d *draft) {
-	if d.handed && !b.opened[d.list.ID] {
-		b.first, b.opened[d.list.ID] = append(b.first, b.h.RowIn(rules.ListShard, d.list.Opened)), true
+	if d.handedOver && !b.opened[d.list.ID] {
+		b.prerequisites, b.opened[d.list.ID] = append(b.prerequisites, b.h.RowIn(rules.ListShard, d.list.Opened)), true
 	}
 }
 
 // handOver returns the list to which a row is handed over. The list may not be opened yet.
-func (b *batch) handOver(from *rules.List, in *listrow.Input) (rules.List, *problem.Problem) {
+func (b *batch) handOver(senderList *rules.List, in *listrow.Input) (rules.List, *problem.Problem) {
 	if bad := b.req.Recipient(in.Division); bad != nil {
 		return rules.List{}, bad
 	}
-	f := *from.Opened
-	f.Source, f.Reference = cmp.Or(f.Source, in.Source), cmp.Or(f.Reference, in.Reference) // of a list that is not opened yet
-	f.Reference, f.Sender, f.Parent = references.Handed(f.Source, f.Reference), f.Source, from.ID
-	f.Source, f.Territory = core.County(in.Division), core.County(in.Division)
-	if f.Former != "" { // an erasure has changed the title, and with it the derived id, so search instead
-		f.Former = ""
-		handed, err := b.h.newest(b.req.Context, func(l *displaypb.ListOpened) bool { return l.Parent == f.Parent && l.Source == f.Source })
+	opening := *senderList.Opened
+	opening.Source, opening.Reference = cmp.Or(opening.Source, in.Source), cmp.Or(opening.Reference, in.Reference) // both are empty if the sender's list is not opened yet
+	opening.Reference, opening.Sender, opening.Parent = references.Handed(opening.Source, opening.Reference), opening.Source, senderList.ID
+	opening.Source, opening.Territory = core.County(in.Division), core.County(in.Division)
+	if opening.Former != "" { // an erasure has changed the title, and with it the derived id, so search instead
+		opening.Former = ""
+		handed, err := b.h.selectLists(b.req.Context, func(l *displaypb.ListOpened) bool { return l.Parent == opening.Parent && l.Source == opening.Source })
 		if err != nil {
 			return rules.List{}, problem.From(err)
 		}
@@ -50,16 +50,16 @@ func (b *batch) handOver(from *rules.List, in *listrow.Input) (rules.List, *prob
 		}
 	}
 	for range maxHandovers {
-		id := displaypb.FactID(displaypb.Append(nil, &f))
+		id := displaypb.FactID(displaypb.Append(nil, &opening))
 		l, err := b.snap.List(id)
 		if err != nil {
 			return l, problem.From(err)
 		}
 		if isPending(&l) && !Lapsed(b.req, &l) {
 			b.opened[id] = b.opened[id] || l.Opened != nil
-			return rules.List{ID: id, Opened: &f}, nil
+			return rules.List{ID: id, Opened: &opening}, nil
 		}
-		f.At++ // this list is closed; derive the next id
+		opening.At++ // this list is closed; derive the next id
 	}
 	return rules.List{}, rest.Explain(rest.CodeTerritory)
 }

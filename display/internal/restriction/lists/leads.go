@@ -33,26 +33,26 @@ func (h *Handler) Found(req *office.Request, in *listrow.Input, l *rules.List, s
 	}
 	var prerequisites []office.Row
 	err = h.roster.Each(req.Context, slices.Values([]identity.Person{person}), func(rec *roster.Record) bool {
-		table, given := editions.TableOf(req.Snapshot, rec, req.Visit.Enforced()), *f
+		table, prescribed := editions.TableOf(req.Snapshot, rec, req.Visit.Enforced()), *f
 		table.Waits = func(id displaypb.ID) bool {
 			other, err := req.List(id)
 			return err == nil && isPending(&other) && !Lapsed(req, &other)
 		}
-		read := table.Found(given, l, sentAt)
-		f = read.Fact
-		switch was := read.Continued; {
-		case read.Closed:
+		reading := table.Found(prescribed, l, sentAt)
+		f = reading.Fact
+		switch continued := reading.Continued; {
+		case reading.Closed:
 			out = office.Refused(rest.Explain(rest.CodeReferenceClosed))
 		case h.RuleSets.EndBy(f, req.At) <= req.At || roster.Freed(f, rec.Tests, req.At):
 			out = office.Held()
 			out.Doubt = rest.CodeAlreadyEnded
-		case was != nil && references.ListOf(was) == l.ID && references.Covers(&was.Fact, &rules.Held{Fact: *f}):
+		case continued != nil && references.ListOf(continued) == l.ID && references.Covers(&continued.Fact, &rules.Held{Fact: *f}):
 			out = office.Held()
 		default:
 			out = h.RowOf(f)
 			out.Softens, out.Document = restrictions.Softens(req.Snapshot, f), req.DocumentFact(person, in.Document)
 			prerequisites = append(h.contactRow(in, rec.Reader, f.Person, in.Source), h.RowOf(&displaypb.LeadMatched{Person: f.Person, List: l.ID, Restriction: rowset.Unsigned(*f), Division: in.Division, At: f.At}))
-			if alone := table.FoundAlone(rec, given, l, sentAt, f); alone != nil {
+			if alone := table.FoundAlone(rec, prescribed, l, sentAt, f); alone != nil {
 				prerequisites = append(prerequisites, h.RowOf(alone))
 			}
 		}
@@ -61,7 +61,7 @@ func (h *Handler) Found(req *office.Request, in *listrow.Input, l *rules.List, s
 	switch err := cmp.Or(err, req.Err()); {
 	case err != nil:
 		return out, err
-	case out.Problem != nil && !out.IsHeld():
+	case out.Problem != nil && !out.IsDuplicate():
 		return out, out.Problem
 	}
 	return out, h.commit(req.Context, prerequisites)

@@ -17,8 +17,8 @@ import (
 	"qianma/display/rules"
 )
 
-// LeadInput is a row of POST /v1/leads/batch: a telephone, and perhaps a name, of somebody on
-// a list of whom no document is known.
+// LeadInput is a row of POST /v1/leads/batch. It gives the telephone number, and perhaps the name, of a listed person
+// whose identity document is unknown.
 type LeadInput struct {
 	List     string `json:"list"`
 	Phone    string `json:"phone"`
@@ -40,12 +40,12 @@ func (in *LeadInput) Read(v *access.Visit, l *rules.List) (hours uint32, bad *pr
 	if bad := v.Over(l.Opened.Source); bad != nil {
 		return 0, bad
 	}
-	named := rules.IsDivision(in.Division)
+	statesDivision := rules.IsDivision(in.Division)
 	in.Division = cmp.Or(in.Division, l.Opened.Territory, l.Opened.Source)
 	switch {
 	case l.Withdrawn != nil:
 		return 0, rest.Explain(rest.CodeListClosed)
-	case named && !v.Knows(in.Division):
+	case statesDivision && !v.Knows(in.Division):
 		return 0, rest.Explain(rest.CodeDivisionUnknown)
 	case rules.IsDivision(in.Division) && v.Waits() && !roster.SameProvince(in.Division, l.Opened.Source):
 		return 0, rest.Explain(rest.CodeTerritory)
@@ -71,7 +71,7 @@ func (in *LeadInput) Read(v *access.Visit, l *rules.List) (hours uint32, bad *pr
 // leadCheckInput is a row of POST /v1/leads/check.
 type leadCheckInput struct {
 	LeadInput
-	Source string `json:"source"` // of a list that is not opened yet
+	Source string `json:"source"` // the list's office, if the list is not opened yet
 }
 
 // LeadsPart is the route that validates leads before they are sent. It writes nothing.

@@ -21,27 +21,27 @@ import (
 	"qianma/internal/domain/synthetic"
 )
 
-// view returns a listView for the caller, and the lists that satisfy fits, newest first.
-func (h *Handler) view(ctx context.Context, v *access.Visit, fits func(*displaypb.ListOpened) bool) (*listView, []rules.List, error) {
+// view returns a listView for the caller, and the lists that satisfy matches, newest first.
+func (h *Handler) view(ctx context.Context, v *access.Visit, matches func(*displaypb.ListOpened) bool) (*listView, []rules.List, error) {
 	if err := h.ReadNewest(ctx, rules.ListShard, func(machine.View) {}); err != nil { // waits for acknowledged writes
 		return nil, nil, err
 	}
-	return h.localView(ctx, v, fits)
+	return h.localView(ctx, v, matches)
 }
 
 // localView is view without a wait for a quorum.
-func (h *Handler) localView(ctx context.Context, v *access.Visit, fits func(*displaypb.ListOpened) bool) (_ *listView, all []rules.List, err error) {
+func (h *Handler) localView(ctx context.Context, v *access.Visit, matches func(*displaypb.ListOpened) bool) (_ *listView, all []rules.List, err error) {
 	err = h.ReadLocal(rules.ListShard, func(v machine.Reader) {
-		all = h.Lists.WithHanded(v, func(l listindex.Head) bool { return fits(l.ListOpened) })
+		all = h.Lists.WithHanded(v, func(l listindex.Head) bool { return matches(l.ListOpened) })
 	})
 	view := newListView(v, h.Now(), h.Lists, all, func(id displaypb.ID) (found bool, err error) {
 		err = listApprovals{h}.EachPerson(ctx, id, "", func(displaypb.Person, string) bool { found = true; return false })
 		return found, err
 	})
-	return view, slices.DeleteFunc(all, func(l rules.List) bool { return !fits(l.Opened) }), err
+	return view, slices.DeleteFunc(all, func(l rules.List) bool { return !matches(l.Opened) }), err
 }
 
-// maxLists is how many lists one answer has.
+// maxLists limits the lists in one response.
 const maxLists = 500
 
 // showLists is GET /v1/lists. It returns the lists of the caller's office and of lower offices, newest first.
@@ -52,7 +52,7 @@ func (h *Handler) showLists(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	source, state := q.Get("source"), q.Get("state")
-	fits := func(l listindex.Head) bool {
+	matches := func(l listindex.Head) bool {
 		if synthetic.Hidden(l.Source, cmp.Or(source, v.Home())) {
 			return false
 		}
@@ -61,7 +61,7 @@ func (h *Handler) showLists(w http.ResponseWriter, r *http.Request) error {
 	var pages []listindex.Page
 	var found bool
 	err = h.ReadNewest(r.Context(), rules.ListShard, func(shard machine.View) {
-		pages, found = h.Lists.Pages(shard, fits, q.Get("after"), state == core.ListWaiting, limit+1)
+		pages, found = h.Lists.Pages(shard, matches, q.Get("after"), state == core.ListWaiting, limit+1)
 	})
 	if err != nil || !found {
 		return cmp.Or[error](err, rest.Invalid("after is not one of these lists", "send the next of the last answer, with the same source"))
@@ -83,8 +83,8 @@ func (h *Handler) showLists(w http.ResponseWriter, r *http.Request) error {
 			if state == core.ListWaiting && !view.Awaited(&all[i]) { // without counting its rows
 				continue
 			}
-			if one := view.Answer(&all[i]); state == "" || state == one.State {
-				out.Lists = append(out.Lists, one)
+			if answer := view.Answer(&all[i]); state == "" || state == answer.State {
+				out.Lists = append(out.Lists, answer)
 			}
 		}
 	}
@@ -121,9 +121,9 @@ func (h *Handler) showList(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	out := view.Answer(&l)
-	out.Rows, out.Known, out.Missing = &c.changed, &c.known, new(len(c.missing))
+	out.Rows, out.Known, out.Missing = &c.changed, &c.unchanged, new(len(c.missing))
 	if isPending(&l) {
-		out.Milder, out.Marked, out.EndsByTests, out.FewestNegatives, out.Staying = c.milder, c.marked, c.byTests, c.fewest, c.staying
+		out.Milder, out.Marked, out.EndsByTests, out.FewestNegatives, out.Staying = c.milder, c.exceedRules, c.endByTests, c.fewestNegatives, c.staying
 	}
 	out.Ended, out.Late, out.TestsUnknown = c.ended, c.late, c.testsUnknown
 	if isDeciding(web.Visit(r), &l) {
@@ -182,6 +182,6 @@ func HasNothingNew(ctx context.Context, h *Handler, l *rules.List) (bool, error)
 	if err != nil || c.changed > 0 {
 		return false, err
 	}
-	handed, err := h.newest(ctx, func(o *displaypb.ListOpened) bool { return o.Parent == l.ID })
-	return c.known+len(handed) > 0, err
+	handed, err := h.selectLists(ctx, func(o *displaypb.ListOpened) bool { return o.Parent == l.ID })
+	return c.unchanged+len(handed) > 0, err
 }

@@ -61,7 +61,7 @@ func (h *Handler) opening(req *office.Request, in *openListInput) (row office.Ro
 	if in.Upload != "" {
 		f.Upload = hash(in.Upload)
 	}
-	if file, _, again := strings.Cut(in.Upload, " after f_"); again {
+	if file, _, isResend := strings.Cut(in.Upload, " after f_"); isResend {
 		f.File = hash(file)
 	}
 	if f, err = h.resume(req, f, !in.At.IsZero()); err != nil {
@@ -97,8 +97,8 @@ func openHandler(h *Handler, submit func(*office.Request, office.Row) error) web
 // For a new list, resume moves f.At after all earlier editions, unless statesTime says that the sender
 // chose the time.
 func (h *Handler) resume(req *office.Request, f *displaypb.ListOpened, statesTime bool) (*displaypb.ListOpened, error) {
-	alike, err := h.newest(req.Context, func(l *displaypb.ListOpened) bool { return editions.Alike(l, f) })
-	earlier, misspelt := editions.SpeltAs(alike, f, req.Visit.Enforced())
+	similar, err := h.selectLists(req.Context, func(l *displaypb.ListOpened) bool { return editions.Alike(l, f) })
+	earlier, misspelt := editions.SpeltAs(similar, f, req.Visit.Enforced())
 	if err := cmp.Or(err, misspelt); err != nil {
 		return nil, err
 	}
@@ -115,7 +115,7 @@ func (h *Handler) resume(req *office.Request, f *displaypb.ListOpened, statesTim
 			return l.Opened, nil
 		case same && l.Approved == nil:
 			c, err := h.recentCensus(req.Context, &l)
-			if err != nil || c.changed > 0 || c.known == 0 {
+			if err != nil || c.changed > 0 || c.unchanged == 0 {
 				return l.Opened, err
 			}
 			if renews, err := (listApprovals{h}).renews(req.Context, &l, c); err != nil || renews && f.Adds {
@@ -151,13 +151,13 @@ func repeatsOpening(f *displaypb.ListOpened, l *rules.List, named bool) bool {
 
 // editions returns the lists with the given source and reference, newest first.
 func (h *Handler) editions(ctx context.Context, source, reference string) ([]rules.List, error) {
-	return h.newest(ctx, func(l *displaypb.ListOpened) bool { return editions.Of(l, source, reference) })
+	return h.selectLists(ctx, func(l *displaypb.ListOpened) bool { return editions.Of(l, source, reference) })
 }
 
-// newest returns the lists that satisfy fits, newest first. The read is linearizable.
-func (h *Handler) newest(ctx context.Context, fits func(*displaypb.ListOpened) bool) (out []rules.List, err error) {
+// selectLists returns the lists that satisfy matches, newest first. The read is linearizable.
+func (h *Handler) selectLists(ctx context.Context, matches func(*displaypb.ListOpened) bool) (out []rules.List, err error) {
 	err = h.ReadNewest(ctx, rules.ListShard, func(v machine.View) {
-		out = h.Lists.Select(v, func(l listindex.Head) bool { return fits(l.ListOpened) })
+		out = h.Lists.Select(v, func(l listindex.Head) bool { return matches(l.ListOpened) })
 	})
 	return out, err
 }

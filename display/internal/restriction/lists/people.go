@@ -41,24 +41,24 @@ func (h *Handler) showListRows(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	var found page
-	missing := q.Get("missing") == "true"
-	if !missing && q.Get("after") == "" {
+	var rowPage page
+	onlyMissing := q.Get("missing") == "true"
+	if !onlyMissing && q.Get("after") == "" {
 		if err := (listApprovals{h}).noteRowsShown(r.Context(), v, &l); err != nil {
 			return err
 		}
 	}
-	if missing {
-		found, err = h.missingPage(r.Context(), &l, q.Get("after"), limit)
+	if onlyMissing {
+		rowPage, err = h.missingPage(r.Context(), &l, q.Get("after"), limit)
 	} else {
-		found, err = h.rowsPage(r.Context(), &l, q.Get("after"), limit, q.Get("milder") == "true")
+		rowPage, err = h.rowsPage(r.Context(), &l, q.Get("after"), limit, q.Get("milder") == "true")
 	}
 	if err != nil {
 		return err
 	}
-	people := make([]identity.Person, len(found.rows))
+	people := make([]identity.Person, len(rowPage.rows))
 	for i := range people {
-		people[i] = identity.Person(found.rows[i].Person)
+		people[i] = identity.Person(rowPage.rows[i].Person)
 	}
 	if bad := v.People(people); bad != nil {
 		return bad
@@ -66,15 +66,15 @@ func (h *Handler) showListRows(w http.ResponseWriter, r *http.Request) error {
 	out := struct {
 		Rows []RowAnswer `json:"rows"`
 		Next string      `json:"next,omitempty"`
-	}{[]RowAnswer{}, found.next}
+	}{[]RowAnswer{}, rowPage.next}
 	tx, response := h.Begin(r.Context()), disclosure.To(v)
 	reviser, revisions := editions.NewReviser(h.Office, tx, snap.At), preview.Revisions{}
 	err = h.roster.Each(r.Context(), slices.Values(people), func(rec *roster.Record) bool {
 		answer, ok := RowAnswer{State: "missing"}, true
-		if !missing {
-			answer, ok = h.rowAnswerOf(reviser, revisions, rec, &l, &found.rows[0], snap.At)
+		if !onlyMissing {
+			answer, ok = h.rowAnswerOf(reviser, revisions, rec, &l, &rowPage.rows[0], snap.At)
 		}
-		found.rows = found.rows[1:] // Each visits the people in the order of the rows
+		rowPage.rows = rowPage.rows[1:] // Each visits the people in the order of the rows
 		if ok {
 			answer.Kind, answer.Person = "restriction", rec.Person.String()
 			if v.Caller != nil {
@@ -181,8 +181,8 @@ func (h *Handler) addContact(out *RowAnswer, response *disclosure.Response, rec 
 	out.ContactUnreadable = err != nil // one such row must not hide the others from the approver
 	sent, _ := h.SentBy(rec.Reader, person, source)
 	sent = response.Disclose(disclosure.Sender{Office: source}, rec.Person, sent)
-	if why := (disclosure.Registrar{Sender: disclosure.Sender{Office: source}}); response.Permits(why) && (sent.Name == "" || sent.Phone == "") {
-		entered := response.Disclose(why, rec.Person, residence.EnteredBy(h.Core, rec.Reader, person, source))
+	if registrar := (disclosure.Registrar{Sender: disclosure.Sender{Office: source}}); response.Permits(registrar) && (sent.Name == "" || sent.Phone == "") {
+		entered := response.Disclose(registrar, rec.Person, residence.EnteredBy(h.Core, rec.Reader, person, source))
 		sent.Name, sent.Phone = cmp.Or(sent.Name, entered.Name), cmp.Or(sent.Phone, entered.Phone)
 	}
 	out.Name, out.Phone, out.Number = cmp.Or(sent.Name, known.Masked()), sent.Phone, identity.MaskNumber(known.Number)

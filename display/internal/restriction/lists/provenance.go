@@ -33,11 +33,11 @@ func (r *provenance) removals(s *rules.State, f *displaypb.Restricted, fits func
 	for i := range s.TakenOff {
 		h := &s.TakenOff[i]
 		missed := h.ReleasedAt == h.Fact.At && r.Lookup(h.List).Approved != nil // removed automatically, for missing the approval
-		from := r.Origin(h)
-		if missed || from.Opened == nil || from.Withdrawn != nil {
+		origin := r.Origin(h)
+		if missed || origin.Opened == nil || origin.Withdrawn != nil {
 			continue
 		}
-		if references.OneTable(&h.Fact, f) && fits(&from) {
+		if references.OneTable(&h.Fact, f) && fits(&origin) {
 			rows = append(rows, h)
 		}
 	}
@@ -50,19 +50,19 @@ func (r *provenance) Removed(s *rules.State, f *displaypb.Restricted) []*rules.H
 	return r.removals(s, f, func(l *rules.List) bool { return editions.OneFile(l, &r.SentTo) })
 }
 
-// MendsRemoved reports whether f is a corrected row whose person an officer removed from a list of the
+// CorrectsRemoved reports whether f is a corrected row whose person an officer removed from a list of the
 // original file, or from a later list.
-func (r *provenance) MendsRemoved(states []*rules.State, f *displaypb.Restricted) bool {
+func (r *provenance) CorrectsRemoved(states []*rules.State, f *displaypb.Restricted) bool {
 	since := func(l *rules.List) bool { return editions.OneFile(l, &r.Mends) || l.Opened.At >= r.Mends.Opened.At }
 	return r.Mends.Opened != nil && slices.ContainsFunc(states, func(s *rules.State) bool { return len(r.removals(s, f, since)) > 0 })
 }
 
-// Brought reports whether h came from the same upload as the new row, or from the list that the new row corrects.
-func (r *provenance) Brought(h *rules.Held) bool {
-	from := r.Origin(h)
-	if from.Opened == nil {
+// IsFromSameUpload reports whether h came from the same upload as the new row, or from the list that the new row corrects.
+func (r *provenance) IsFromSameUpload(h *rules.Held) bool {
+	origin := r.Origin(h)
+	if origin.Opened == nil {
 		return false
 	}
-	sameUpload := from.ID == r.SentTo.ID && from.Opened.Upload != displaypb.ID{}
-	return sameUpload || from.ID == r.Mends.ID
+	sameUpload := origin.ID == r.SentTo.ID && origin.Opened.Upload != displaypb.ID{}
+	return sameUpload || origin.ID == r.Mends.ID
 }

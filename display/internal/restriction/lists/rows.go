@@ -32,10 +32,10 @@ func (h *Handler) listRows(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if err := h.commit(req.Context, b.first); err != nil {
+	if err := h.commit(req.Context, b.prerequisites); err != nil {
 		return err
 	}
-	receipts, outcomes, err := h.send(req, b.rows, b.first)
+	receipts, outcomes, err := h.send(req, b.rows, b.prerequisites)
 	if err != nil {
 		return err
 	}
@@ -79,8 +79,8 @@ func termsOf(rows []office.Row) []*terms {
 	return all
 }
 
-// readRows reads a request's rows, and matches them with earlier editions. check selects a dry run.
-func (h *Handler) readRows(w http.ResponseWriter, r *http.Request, check bool) (*office.Request, *batch, error) {
+// readRows reads a request's rows, and matches them with earlier editions. A dry run commits nothing.
+func (h *Handler) readRows(w http.ResponseWriter, r *http.Request, dryRun bool) (*office.Request, *batch, error) {
 	inputs := map[int]*listrow.Input{}
 	req, rows, err := office.ReadBatch(h.Office, w, r, office.Interactive, func(req *office.Request, in *listrow.Input) office.Row {
 		inputs[req.Index] = in
@@ -96,22 +96,22 @@ func (h *Handler) readRows(w http.ResponseWriter, r *http.Request, check bool) (
 	defer release()
 	req.Snapshot = h.Open(req.Context)
 	defer req.Close()
-	b := h.newBatch(req, rows, check)
+	b := h.newBatch(req, rows, dryRun)
 	return req, b, b.read(inputs)
 }
 
 // Row returns the row that adds a lead's identified person to a pending list. It commits the row's
-// prerequisites (batch.first), but not the row itself.
+// prerequisites (batch.prerequisites), but not the row itself.
 func (h *Handler) Row(req *office.Request, in *listrow.Input) (office.Row, error) {
 	b := h.newBatch(req, make([]office.Row, 1), false)
-	b.matched, req.Waits = true, rest.Explain(rest.CodeListWaits).With("list", in.List)
+	b.fromLead, req.Waits = true, rest.Explain(rest.CodeListWaits).With("list", in.List)
 	if err := b.read(map[int]*listrow.Input{0: in}); err != nil {
 		return office.Row{}, err
 	}
-	if bad := b.rows[0].Problem; bad != nil && !b.rows[0].IsHeld() {
+	if bad := b.rows[0].Problem; bad != nil && !b.rows[0].IsDuplicate() {
 		return office.Row{}, bad
 	}
-	return b.rows[0], h.commit(req.Context, b.first)
+	return b.rows[0], h.commit(req.Context, b.prerequisites)
 }
 
 // commit commits auxiliary facts, which have no outcome in the response. A rejection is an error, except
@@ -133,32 +133,32 @@ func (h *Handler) commit(ctx context.Context, rows []office.Row) error {
 type rowStatus uint8
 
 const (
-	rowIsNew   rowStatus = iota
-	rowInForce           // the same restriction is already in force
-	rowPending           // the list already has the same row
-	rowSettled           // the same file's row was already approved or removed; nothing is stored
+	rowIsNew          rowStatus = iota
+	rowInForce                  // the same restriction is already in force
+	rowPending                  // the list already has the same row
+	rowAlreadyDecided           // the same file's row was already approved or removed; nothing is stored
 )
 
 // batch reads the rows of one request.
 type batch struct {
-	h       *Handler
-	req     *office.Request
-	snap    *office.Snapshot
-	check   bool // dry run; the list may not be opened yet
-	matched bool // the row is for a person identified from a lead
+	h        *Handler
+	req      *office.Request
+	snap     *office.Snapshot
+	dryRun   bool // dry run; the list may not be opened yet
+	fromLead bool // the row is for a person identified from a lead
 
-	rows  []office.Row
-	known []rowStatus // parallel to rows
-	// first holds the prerequisites, which are committed before the rows: names and telephone numbers, and
+	rows     []office.Row
+	statuses []rowStatus // parallel to rows
+	// prerequisites are committed before the rows: names and telephone numbers, and
 	// the openings of handed-over lists.
-	first  []office.Row
-	opened map[displaypb.ID]bool
-	seen   map[listedPerson]bool
-	listed map[listedPerson][]*displaypb.Restricted // each person's rows in this request
-	err    error
+	prerequisites []office.Row
+	opened        map[displaypb.ID]bool
+	seen          map[listedPerson]bool
+	listed        map[listedPerson][]*displaypb.Restricted // each person's rows in this request
+	err           error
 }
 
-// listedPerson is somebody on a list.
+// listedPerson identifies one person on one list.
 type listedPerson struct {
 	list   displaypb.ID
 	person displaypb.Person
@@ -166,15 +166,15 @@ type listedPerson struct {
 
 // draft is a parsed row that has not yet been matched with earlier editions.
 type draft struct {
-	index  int
-	in     *listrow.Input
-	file   provenance
-	list   rules.List // where the row goes; differs from file.SentTo after a handover
-	fact   *displaypb.Restricted
-	others []*displaypb.Restricted // the person's other rows in the file
-	least  displaypb.Level
-	flags  identity.Flags
-	handed bool // to another county
+	index      int
+	in         *listrow.Input
+	file       provenance
+	list       rules.List // where the row goes; differs from file.SentTo after a handover
+	fact       *displaypb.Restricted
+	others     []*displaypb.Restricted // the person's other rows in the file
+	minLevel   displaypb.Level
+	flags      identity.Flags
+	handedOver bool // to another county
 }
 
 // countsPastTests reports whether tests taken before now can count towards ending the row.
@@ -182,8 +182,8 @@ func (d *draft) countsPastTests(now int64) bool {
 	return d.fact.Negatives > 0 && (d.in.Mends != "" || cmp.Or(d.fact.NegativesAfter, d.fact.From) < now)
 }
 
-func (h *Handler) newBatch(req *office.Request, rows []office.Row, check bool) *batch {
-	return &batch{h: h, req: req, snap: req.Snapshot, check: check, rows: rows, known: make([]rowStatus, len(rows)), opened: map[displaypb.ID]bool{}, seen: map[listedPerson]bool{}, listed: map[listedPerson][]*displaypb.Restricted{}}
+func (h *Handler) newBatch(req *office.Request, rows []office.Row, dryRun bool) *batch {
+	return &batch{h: h, req: req, snap: req.Snapshot, dryRun: dryRun, rows: rows, statuses: make([]rowStatus, len(rows)), opened: map[displaypb.ID]bool{}, seen: map[listedPerson]bool{}, listed: map[listedPerson][]*displaypb.Restricted{}}
 }
 
 // read converts each input to the element of b.rows with the same index. An invalid input refuses only
@@ -193,13 +193,13 @@ func (b *batch) read(inputs map[int]*listrow.Input) error {
 	if bad != nil {
 		return bad
 	}
-	if b.check && len(people) > 0 { // audited, because the outcomes reveal who is restricted
+	if b.dryRun && len(people) > 0 { // audited, because the outcomes reveal who is restricted
 		b.req.Visit.Did("compared with a list", people...)
 	}
 	var backdated []identity.Person // tests may have ended their rows already
 	for _, d := range drafts {
 		who := listedPerson{d.file.SentTo.ID, d.fact.Person}
-		if !b.check && len(b.listed[who]) == 0 { // before the commit, whose outcome may stay unknown
+		if !b.dryRun && len(b.listed[who]) == 0 { // before the commit, whose outcome may stay unknown
 			b.req.Visit.Did("sent for list "+d.list.ID.String(), identity.Person(who.person))
 		}
 		b.listed[who] = append(b.listed[who], d.fact)
@@ -214,11 +214,11 @@ func (b *batch) read(inputs map[int]*listrow.Input) error {
 			rec.Tested, tested = tested[0], tested[1:]
 		}
 		wasMasked := b.rows[d.index].Doubt == rest.CodeNumberMasked
-		b.rows[d.index], b.known[d.index] = b.place(d, rec)
+		b.rows[d.index], b.statuses[d.index] = b.matchDraft(d, rec)
 		if wasMasked {
 			b.rows[d.index].Doubt = cmp.Or(b.rows[d.index].Doubt, rest.CodeNumberMasked)
 		}
-		if b.known[d.index] != rowSettled {
+		if b.statuses[d.index] != rowAlreadyDecided {
 			b.openHanded(d)
 		}
 		drafts = drafts[1:]
@@ -257,8 +257,8 @@ func (b *batch) markDuplicates(outcomes []web.Outcome, replayed bool) []web.Outc
 		if outcomes[i].Status != machine.Accepted {
 			continue
 		}
-		sentBefore := b.known[i] == rowPending && !replayed
-		if sentBefore || b.known[i] == rowInForce {
+		sentBefore := b.statuses[i] == rowPending && !replayed
+		if sentBefore || b.statuses[i] == rowInForce {
 			outcomes[i] = web.Outcome{Status: machine.Duplicate}
 		}
 	}
@@ -278,10 +278,10 @@ var unopenedList = displaypb.ID{1}
 // listOf returns the list that a row names, if the caller may add to it. For a dry run of a list that is
 // not opened yet, it returns a placeholder.
 func (b *batch) listOf(in *listrow.Input) (rules.List, *problem.Problem) {
-	if in.List == "" && b.check {
+	if in.List == "" && b.dryRun {
 		return rules.List{ID: unopenedList, Opened: &displaypb.ListOpened{}}, b.req.Imposer(&in.Source)
 	}
-	if earlier, again := strings.CutPrefix(in.List, "after "); again && b.check { // a new list of the same file
+	if earlier, again := strings.CutPrefix(in.List, "after "); again && b.dryRun { // a new list of the same file
 		l, bad := b.h.Find(b.snap, earlier)
 		if bad != nil {
 			return l, bad
@@ -301,7 +301,7 @@ func (b *batch) listOf(in *listrow.Input) (rules.List, *problem.Problem) {
 	if in.Source != "" && v.Waits() && !access.Above(l.Opened.Source, in.Source) {
 		return l, problem.New(problem.ScopeForbidden, "the row's source is not the office of its list, nor one below it", "leave the source out, or send the row on a list of that office")
 	}
-	if (!isPending(&l) || Lapsed(b.req, &l)) && !b.check {
+	if (!isPending(&l) || Lapsed(b.req, &l)) && !b.dryRun {
 		return l, rest.Explain(rest.CodeListClosed)
 	}
 	return l, nil
@@ -334,7 +334,7 @@ func (b *batch) parse(d *draft) *problem.Problem {
 	if d.others, bad = in.Others(); bad != nil {
 		return bad
 	}
-	if bad = b.snap.TooLate(d.fact, l.Opened, cmp.Or(in.Contact(), rest.TimeOr(in.From, 0))); bad != nil && !b.matched { // a lead's match is a new decision, not a resent row
+	if bad = b.snap.TooLate(d.fact, l.Opened, cmp.Or(in.Contact(), rest.TimeOr(in.From, 0))); bad != nil && !b.fromLead { // a lead's match is a new decision, not a resent row
 		return bad
 	}
 	d.fact.LastContact = in.Contact()
@@ -343,7 +343,7 @@ func (b *batch) parse(d *draft) *problem.Problem {
 		if !ok {
 			return rest.Explain(rules.CodeLevel)
 		}
-		d.fact.Level, d.least = max(d.fact.Level, displaypb.Level(least)), displaypb.Level(least)
+		d.fact.Level, d.minLevel = max(d.fact.Level, displaypb.Level(least)), displaypb.Level(least)
 	}
 	return b.chooseList(d, l)
 }
@@ -351,8 +351,8 @@ func (b *batch) parse(d *draft) *problem.Problem {
 // chooseList sets d.list to l or, if the person lives outside l's territory, to a list of their county.
 func (b *batch) chooseList(d *draft, l rules.List) (bad *problem.Problem) {
 	in, v := d.in, b.req.Visit
-	d.handed = in.Territory != "" && rules.IsDivision(in.Division) && !colour.Meet(in.Territory, in.Division)
-	if d.handed {
+	d.handedOver = in.Territory != "" && rules.IsDivision(in.Division) && !colour.Meet(in.Territory, in.Division)
+	if d.handedOver {
 		if v.Caller == nil || !roster.SameProvince(in.Division, in.Source) { // the county has to know who sent it
 			return rest.Explain(rest.CodeTerritory)
 		}
@@ -378,58 +378,58 @@ func (b *batch) setTime(d *draft, rec *roster.Record, table *editions.Table, edi
 	for _, h := range edition {
 		f.At = max(f.At, h.Fact.At+1)
 	}
-	for _, h := range takenOff(&rec.State, d.list.ID) { // not before a removal, even if this display's clock is behind
+	for _, h := range removedRows(&rec.State, d.list.ID) { // not before a removal, even if this display's clock is behind
 		f.At = max(f.At, h.ReleasedAt)
 	}
 	corrected := &d.file.Mends
 	fixesLiveList := corrected.Opened != nil && corrected.Withdrawn == nil && !Lapsed(b.req, corrected)
-	if fixesLiveList && table.IsOlder(f, corrected, d.list.ID, d.handed) {
+	if fixesLiveList && table.IsOlder(f, corrected, d.list.ID, d.handedOver) {
 		d.in.Adds = false
 		d.in.Backdate(f, min(corrected.Opened.At, b.snap.At))
 	}
 }
 
-// place matches a draft with the person's earlier rows. It returns the row to commit, with any
+// matchDraft matches a draft with the person's earlier rows. It returns the row to commit, with any
 // warning for its sender, and whether the row is new.
-func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, status rowStatus) {
+func (b *batch) matchDraft(d *draft, rec *roster.Record) (out office.Row, status rowStatus) {
 	in, f, now := d.in, d.fact, b.snap.At
-	own := references.LastEdition(&rec.State, f)
+	ownEdition := references.LastEdition(&rec.State, f)
 	table := editions.TableOf(b.snap, rec, b.req.Visit.Enforced())
 	table.Title = in.Title
-	if b.matched && table.HasRowFor(f, d.list.ID) {
+	if b.fromLead && table.HasRowFor(f, d.list.ID) {
 		return office.Held(), rowPending
 	}
 	edition, _, _ := table.Last(f)
 	b.setTime(d, rec, table, edition)
 
-	said, revisable := in.Said(f, d.least, b.snap.RuleSet, table.Strict), b.h.KnowsMarks(rec.Person)
-	if d.handed && slices.ContainsFunc(edition, d.file.Brought) {
+	said, revisable := in.Said(f, d.minLevel, b.snap.RuleSet, table.Strict), b.h.SupportsV6Fields(rec.Person)
+	if d.handedOver && slices.ContainsFunc(edition, d.file.IsFromSameUpload) {
 		said.Adds = true // all rows of one file apply, whenever their county approved the first
 	}
 	// Match the row with the previous edition.
 	onList, _ := ownRows(b.h.Core, rec.Reader, &rec.State, &d.list)
-	sent, noted := editions.SaidOn(table.States, d.list.ID, table.Statement, false)
-	table.Listed = editions.WithOthers(append(sent, b.listed[listedPerson{d.file.SentTo.ID, f.Person}]...), append(noted, d.others...))
-	read := table.Follow(said.Stated(), *f, d.list.ID, d.handed)
+	sent, mentioned := editions.SaidOn(table.States, d.list.ID, table.Statement, false)
+	table.Listed = editions.WithOthers(append(sent, b.listed[listedPerson{d.file.SentTo.ID, f.Person}]...), append(mentioned, d.others...))
+	reading := table.Follow(said.Stated(), *f, d.list.ID, d.handedOver)
 	said.Others = table.Others(f)
 	if !revisable {
-		read.Fact.Episode = 0
+		reading.Fact.Episode = 0
 	}
-	if in.Expired(now) && !read.Closed {
-		if !read.Amends(now) {
+	if in.Expired(now) && !reading.Closed {
+		if !reading.Amends(now) {
 			return office.Refused(rest.Explain(rest.CodeContactOver)), rowIsNew
 		}
-		read.Fact.Until = max(read.Fact.Until, read.Fact.From+1)
+		reading.Fact.Until = max(reading.Fact.Until, reading.Fact.From+1)
 	}
-	if read.Closed {
+	if reading.Closed {
 		return office.Refused(rest.Explain(rest.CodeReferenceClosed)), rowIsNew
 	}
-	continued, last := read.Continued, read.Last
-	f, bad := keepFree(read.Fact, continued, rec, revisable, now)
+	continued, last := reading.Continued, reading.Last
+	f, bad := keepFree(reading.Fact, continued, rec, revisable, now)
 	if bad != nil {
 		return office.Refused(bad), rowIsNew
 	}
-	in.Division = cmp.Or(in.Division, b.snap.ListedDivision(references.LastEdition(last, f), own))
+	in.Division = cmp.Or(in.Division, b.snap.ListedDivision(references.LastEdition(last, f), ownEdition))
 	f.Source, f.Reference = d.fact.Source, d.fact.Reference
 	alreadyListed := b.seen[listedPerson{d.list.ID, f.Person}] || len(onList) > 0
 	b.seen[listedPerson{d.list.ID, f.Person}] = true
@@ -437,45 +437,45 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, status rowS
 	if in.Adds && len(live) > 0 && !revisable {
 		return office.Refused(b.h.Explain(rules.CodeUnsupported)), rowIsNew
 	}
-	over := b.h.RuleSets.EndBy(f, now) <= now || roster.Freed(f, rec.Tests, now)
+	alreadyEnded := b.h.RuleSets.EndBy(f, now) <= now || roster.Freed(f, rec.Tests, now)
 	row := proposedRow(f, d.list.ID, in.Division)
 	if revisable {
 		row.Statement = said.Encode(f)
 	}
 	// Decide whether the row repeats a row that is pending, in force or removed.
-	restates := slices.Contains(edition, continued) && references.Restates(f, continued) && !relocates(rec, in.Division, edition)
+	repeatsInForce := slices.Contains(edition, continued) && references.Restates(f, continued) && !relocates(rec, in.Division, edition)
 	unread := continued != nil && in.InheritsUnread(f)
-	needsWarning := over || unread || read.LeftOver
+	needsWarning := alreadyEnded || unread || reading.LeftOver
 	switch h := b.repeatedOn(onList, rec, in, &said, f); {
 	case h != nil:
 		sent := h.Fact
 		sent.Approver = ""
 		row, status = proposedRow(&sent, d.list.ID, in.Division), rowPending
 		row.Statement = rules.RowStatement(rec.Reader, h)
-	case restates && d.file.Brought(continued):
-		status = rowSettled
-	case d.file.MendsRemoved(table.States, f):
-		return office.Refused(rest.Explain(rest.CodeTakenOff)), rowSettled
-	case table.Strict && !b.matched && b.wasRemoved(d, rec, said, f):
-		return office.Refused(rest.Explain(rest.CodeTakenOff)), rowSettled
-	case restates && !needsWarning:
+	case repeatsInForce && d.file.IsFromSameUpload(continued):
+		status = rowAlreadyDecided
+	case d.file.CorrectsRemoved(table.States, f):
+		return office.Refused(rest.Explain(rest.CodeTakenOff)), rowAlreadyDecided
+	case table.Strict && !b.fromLead && b.wasRemoved(d, rec, said, f):
+		return office.Refused(rest.Explain(rest.CodeTakenOff)), rowAlreadyDecided
+	case repeatsInForce && !needsWarning:
 		if said.Adds || !endsOthers(f, continued, live) {
 			status = rowInForce
 		}
 	}
 	out = b.h.RowOf(row)
-	if status == rowSettled {
+	if status == rowAlreadyDecided {
 		out = b.h.RowIn(rules.ListShard, d.file.Origin(continued).Opened) // resubmit the list's opening: it stores nothing, but yields a receipt
 	}
 	if status == rowIsNew {
-		out.Doubt = b.warningFor(d, rec, table, &said, &newRow{fact: f, reading: read, live: live, listedTwice: alreadyListed, over: over, cellUnread: unread})
+		out.Doubt = b.warningFor(d, rec, table, &said, &newRow{fact: f, reading: reading, live: live, listedTwice: alreadyListed, alreadyEnded: alreadyEnded, cellUnread: unread})
 	}
-	if yieldsToCaseCorrection(out.Doubt) && !b.matched && listrow.CorrectsCase(table, &read) {
+	if yieldsToCaseCorrection(out.Doubt) && !b.fromLead && listrow.CorrectsCase(table, &reading) {
 		out.Doubt = rest.CodeCaseCorrected
 	}
-	if !b.check {
+	if !b.dryRun {
 		out.Document = b.snap.DocumentFact(rec.Person, in.Document)
-		b.first = append(b.first, b.h.contactRow(in, rec.Reader, f.Person, f.Source)...)
+		b.prerequisites = append(b.prerequisites, b.h.contactRow(in, rec.Reader, f.Person, f.Source)...)
 	}
 	return out, status
 }
@@ -556,8 +556,8 @@ func (b *batch) wasRemoved(d *draft, rec *roster.Record, said editions.Said, f *
 	})
 }
 
-// takenOff returns a person's rows that were removed from a list.
-func takenOff(s *rules.State, list displaypb.ID) []*rules.Held {
+// removedRows returns a person's rows that were removed from a list.
+func removedRows(s *rules.State, list displaypb.ID) []*rules.Held {
 	return references.RowsOn(&rules.State{Waiting: s.TakenOff}, list)
 }
 

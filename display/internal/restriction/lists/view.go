@@ -75,21 +75,21 @@ type Related struct {
 
 // listView shows lists to one caller at one moment. It serves one request.
 type listView struct {
-	visit     *access.Visit
-	now       int64
-	lists     *core.Lists
-	handed    map[displaypb.ID][]rules.List // by the list that they came from
-	hasPeople func(displaypb.ID) (bool, error)
-	unread    bool // hasPeople has failed, and is not called again
+	visit          *access.Visit
+	now            int64
+	lists          *core.Lists
+	handedOver     map[displaypb.ID][]rules.List // by the list that they came from
+	hasPeople      func(displaypb.ID) (bool, error)
+	rowsUnreadable bool // hasPeople has failed, and is not called again
 }
 
 // newListView returns a view. known must include every list that was handed over by a list to be shown.
 // hasPeople reports whether anybody is on a list.
 func newListView(visit *access.Visit, now int64, lists *core.Lists, known []rules.List, hasPeople func(displaypb.ID) (bool, error)) *listView {
-	v := &listView{visit: visit, now: now, lists: lists, handed: map[displaypb.ID][]rules.List{}, hasPeople: hasPeople}
+	v := &listView{visit: visit, now: now, lists: lists, handedOver: map[displaypb.ID][]rules.List{}, hasPeople: hasPeople}
 	for _, l := range known {
 		if from := l.Opened.Parent; from != (displaypb.ID{}) {
-			v.handed[from] = append(v.handed[from], l)
+			v.handedOver[from] = append(v.handedOver[from], l)
 		}
 	}
 	return v
@@ -121,22 +121,22 @@ func (v *listView) Answer(l *rules.List) Answer {
 // Relate adds to out the lists that l handed over, and l's other editions. An edition that handed
 // everybody over has no approval of its own, so the handed-over lists decide whether it counts as pending
 // or approved.
-func (v *listView) Relate(out *Answer, l *rules.List, others []rules.List) {
-	for _, handed := range v.handed[l.ID] {
+func (v *listView) Relate(out *Answer, l *rules.List, otherEditions []rules.List) {
+	for _, handed := range v.handedOver[l.ID] {
 		out.HandedOver = append(out.HandedOver, v.related(&handed))
 	}
-	for _, other := range others {
+	for _, other := range otherEditions {
 		if other.ID == l.ID || other.Withdrawn != nil || editions.SameOpening(l, &other) { // omit twins: withdrawing a twin would withdraw l too
 			continue
 		}
 		related, deciding := v.related(&other), []rules.List{other}
 		if related.AllHandedOver {
-			deciding = v.handed[other.ID]
+			deciding = v.handedOver[other.ID]
 		}
 		switch {
-		case slices.ContainsFunc(deciding, v.open):
+		case slices.ContainsFunc(deciding, v.isOpen):
 			out.AlsoWaiting = append(out.AlsoWaiting, related)
-		case other.Opened.At > l.Opened.At && slices.ContainsFunc(deciding, approved):
+		case other.Opened.At > l.Opened.At && slices.ContainsFunc(deciding, isInForce):
 			out.Later = append(out.Later, related)
 		}
 	}
@@ -153,25 +153,25 @@ func (v *listView) related(l *rules.List) Related {
 }
 
 // Awaited reports whether a list waits for an approver of its office.
-func (v *listView) Awaited(l *rules.List) bool { return v.open(*l) && !v.allHandedOver(l) }
+func (v *listView) Awaited(l *rules.List) bool { return v.isOpen(*l) && !v.allHandedOver(l) }
 
-// open reports whether a list is undecided, and has not lapsed.
-func (v *listView) open(l rules.List) bool { return undecided(&l) && !hasLapsed(v.visit, &l, v.now) }
+// isOpen reports whether a list is undecided, and has not lapsed.
+func (v *listView) isOpen(l rules.List) bool { return undecided(&l) && !hasLapsed(v.visit, &l, v.now) }
 
 func undecided(l *rules.List) bool { return l.Approved == nil && l.Withdrawn == nil }
 
-func approved(l rules.List) bool { return l.Approved != nil && l.Withdrawn == nil }
+func isInForce(l rules.List) bool { return l.Approved != nil && l.Withdrawn == nil }
 
 // allHandedOver reports whether a pending list has handed all of its people over. If its rows cannot be
 // read, the result is false. That hides no pending work, and keeps the listing available while a shard is
 // unreachable.
 func (v *listView) allHandedOver(l *rules.List) bool {
-	if !undecided(l) || len(v.handed[l.ID]) == 0 || v.unread {
+	if !undecided(l) || len(v.handedOver[l.ID]) == 0 || v.rowsUnreadable {
 		return false
 	}
 	found, err := v.hasPeople(l.ID)
-	v.unread = err != nil
-	return !found && !v.unread
+	v.rowsUnreadable = err != nil
+	return !found && !v.rowsUnreadable
 }
 
 // hasLapsed reports whether a list has waited too long to be approved. Lists lapse only in enforce mode.

@@ -29,19 +29,19 @@ type RowAnswer struct {
 func addEffects(ctx context.Context, p *preview.Previewer, list displaypb.ID, rows []RowAnswer, revisions preview.Revisions) error {
 	proposed, err := p.List(ctx, list, slices.Collect(maps.Keys(revisions)), revisions, nil, true)
 	byPerson := map[string][]preview.Row{}
-	for _, full := range proposed {
-		person := cmp.Or(full.Follows, full.Person)
-		byPerson[person] = append(byPerson[person], full)
+	for _, previewed := range proposed {
+		person := cmp.Or(previewed.Follows, previewed.Person)
+		byPerson[person] = append(byPerson[person], previewed)
 	}
 	for i := range rows {
 		row := &rows[i]
-		for _, full := range byPerson[row.Person] {
-			if full.Follows != "" {
-				full.Name, full.Number = "", ""
-				row.Later = append(row.Later, full)
-			} else if reflect.DeepEqual(full.Summary, row.Summary) && full.Ending == row.Ending {
-				full.Name, full.Number = row.Name, row.Number // as the caller may see them
-				row.Row = full
+		for _, previewed := range byPerson[row.Person] {
+			if previewed.Follows != "" {
+				previewed.Name, previewed.Number = "", ""
+				row.Later = append(row.Later, previewed)
+			} else if reflect.DeepEqual(previewed.Summary, row.Summary) && previewed.Ending == row.Ending {
+				previewed.Name, previewed.Number = row.Name, row.Number // as the caller may see them
+				row.Row = previewed
 			}
 		}
 	}

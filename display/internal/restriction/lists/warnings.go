@@ -10,14 +10,14 @@ import (
 	"qianma/display/rules"
 )
 
-// newRow holds what batch.place has found out about a row that is not a duplicate.
+// newRow holds what batch.matchDraft has found out about a row that is not a duplicate.
 type newRow struct {
-	fact        *displaypb.Restricted // as it will be stored
-	reading     editions.Reading
-	live        []*rules.Held // the running restrictions that the row could replace
-	listedTwice bool          // the person has another row on this list
-	over        bool          // time or tests have already ended the row
-	cellUnread  bool          // the row inherits a value in place of a cell that could not be read
+	fact         *displaypb.Restricted // as it will be stored
+	reading      editions.Reading
+	live         []*rules.Held // the running restrictions that the row could replace
+	listedTwice  bool          // the person has another row on this list
+	alreadyEnded bool          // time or tests have already ended the row
+	cellUnread   bool          // the row inherits a value in place of a cell that could not be read
 }
 
 // warningFor returns the code of the warning for a row's sender, or "". A row gets only one warning, so
@@ -26,22 +26,22 @@ func (b *batch) warningFor(d *draft, rec *roster.Record, table *editions.Table, 
 	in, f, now := d.in, row.fact, b.snap.At
 	read, continued, live := &row.reading, row.reading.Continued, row.live
 	level, term, _ := b.snap.RuleSet.For(in.Reason)
-	mild := f.Level < displaypb.Level(level)
-	mildAndBelowRed := mild && f.Level < displaypb.Red
-	continuesAndIsOver := row.over && continued != nil
+	belowRules := f.Level < displaypb.Level(level)
+	belowRulesAndNotRed := belowRules && f.Level < displaypb.Red
+	continuesAndIsOver := row.alreadyEnded && continued != nil
 	newBesideLive := continued == nil && len(live) > 0
 	switch {
 	case row.cellUnread:
 		return rest.CodeCellUnread
-	case mildAndBelowRed && (d.handed || read.LeftOver):
+	case belowRulesAndNotRed && (d.handedOver || read.LeftOver):
 		return rest.CodeBelowRules
-	case d.handed && !read.LeftOver:
+	case d.handedOver && !read.LeftOver:
 		return rest.CodeHandedOver
 	case continuesAndIsOver && !slices.ContainsFunc(live, func(h *rules.Held) bool { return h.ID == continued.ID }):
 		return rest.CodeAlreadyEnded
-	case continuesAndIsOver && f.Cause != continued.Fact.Cause && !in.Adds: // it ends what runs
+	case continuesAndIsOver && f.Cause != continued.Fact.Cause && !in.Adds: // the row ends a running restriction
 		return rest.CodeChanged
-	case row.over || f.From > now+rules.Skew.Milliseconds():
+	case row.alreadyEnded || f.From > now+rules.Skew.Milliseconds():
 		return rest.CodeOutsidePeriod
 	case d.flags.Doubt() != "":
 		return rest.CodeDoubtful
@@ -49,7 +49,7 @@ func (b *batch) warningFor(d *draft, rec *roster.Record, table *editions.Table, 
 		return rest.CodeLeftOver
 	case read.Again:
 		return rest.CodeBeginsAgain
-	case mild:
+	case belowRules:
 		return rest.CodeBelowRules
 	case !row.listedTwice && !in.Adds && editions.KeepsEnd(said.Stated(), read, live, term):
 		return rest.CodeEndKept

@@ -29,7 +29,7 @@ type withdrawListInput struct {
 	Approver string `json:"approver"`
 }
 
-// withdrawList is POST /v1/lists/{list}/withdrawal. It withdraws the list and its twins. Whoever opened a
+// withdrawList is POST /v1/lists/{list}/withdrawal. It withdraws the list and its twins. The officer who opened a
 // pending list can withdraw it alone. Any other withdrawal needs two people of the list's office.
 func (h *Handler) withdrawList(req *office.Request, in *withdrawListInput) error {
 	l, err := h.listInPath(req.Snapshot, req.HTTP)
@@ -47,7 +47,9 @@ func (h *Handler) withdrawList(req *office.Request, in *withdrawListInput) error
 		all = append(all, l) // already withdrawn; continue, so that the response reports the duplicate
 	}
 	f := displaypb.ListWithdrawn{Reason: in.Reason, Evidence: in.Evidence, Operator: in.Operator, Approver: in.Approver, At: req.At}
-	needsApprover := func(one rules.List) bool { return one.Approved != nil || !sameSender(in.Operator, one.Opened.Operator) }
+	needsApprover := func(list rules.List) bool {
+		return list.Approved != nil || !sameSender(in.Operator, list.Opened.Operator)
+	}
 	if !slices.ContainsFunc(all, needsApprover) {
 		return h.withdrawOwn(req, all, f)
 	}
@@ -60,13 +62,13 @@ func (h *Handler) withdrawList(req *office.Request, in *withdrawListInput) error
 		if err := h.checkLaterEditions(req.Snapshot, &all[i]); err != nil {
 			return err
 		}
-		one := f
-		one.List = all[i].ID
-		rows, ids = append(rows, h.RowIn(rules.ListShard, &one)), append(ids, one.List)
+		list := f
+		list.List = all[i].ID
+		rows, ids = append(rows, h.RowIn(rules.ListShard, &list)), append(ids, list.List)
 	}
 	last := len(rows) - 1
 	if rows[last].Awaits() && all[last].Withdrawn != nil { // the list and all its twins are already withdrawn
-		return req.SubmitHeld(rows[last])
+		return req.SubmitDuplicate(rows[last])
 	} else if rows[last].Awaits() {
 		return req.Propose(rows)
 	}
@@ -86,26 +88,26 @@ var errInForce = problem.New(problem.Conflict, "the withdrawal came too late: th
 // withdrawOwn withdraws the caller's own pending lists in order: the twins, and last the list itself.
 // Each withdrawal's evidence starts with its list's proposal id. That marks it as the withdrawal of a
 // proposal, which loses against an approval at the other carrier.
-func (h *Handler) withdrawOwn(req *office.Request, all []rules.List, f displaypb.ListWithdrawn) error {
-	l, own := &all[0], f
+func (h *Handler) withdrawOwn(req *office.Request, lists []rules.List, f displaypb.ListWithdrawn) error {
+	l, withdrawal := &lists[0], f
 	evidence := []rune(strings.TrimSpace(approvals.ListID(l.ID, approvals.Seen{}) + " " + f.Evidence))
-	own.List, own.Evidence, own.Approver = l.ID, string(evidence[:min(len(evidence), rules.MaxSentence)]), ""
+	withdrawal.List, withdrawal.Evidence, withdrawal.Approver = l.ID, string(evidence[:min(len(evidence), rules.MaxSentence)]), ""
 	if l.Opened.Parent != (displaypb.ID{}) { // the sender of a handed-over list need not cover the receiving office
 		req.Delegated = l.Opened.Source
 	}
-	row := h.RowIn(rules.ListShard, &own)
+	row := h.RowIn(rules.ListShard, &withdrawal)
 	row.Confirm = func(r *machine.Receipt) error {
 		switch out := r.Rows[0]; {
 		case out.Code == rules.CodeTwoPeople:
 			return errInForce
-		case out.Status == machine.Rejected && len(all) > 1:
+		case out.Status == machine.Rejected && len(lists) > 1:
 			return h.Explain(out.Code)
 		case out.Status == machine.Rejected:
 			return nil // SubmitOne reports the rejection
 		}
 		return h.Approvals.ConfirmListWithdrawal(req.Context, l.ID, r)
 	}
-	if len(all) == 1 {
+	if len(lists) == 1 {
 		return req.SubmitOne(row)
 	}
 	receipt, err := h.Intake.One(req.Context, web.Options{Ack: machine.Committed}, row.Row)
@@ -115,7 +117,7 @@ func (h *Handler) withdrawOwn(req *office.Request, all []rules.List, f displaypb
 	if err != nil {
 		return err
 	}
-	return h.withdrawOwn(req, all[1:], f)
+	return h.withdrawOwn(req, lists[1:], f)
 }
 
 // reviseLater commits the revisions of later editions that withdrawing the lists requires, and then the
@@ -184,7 +186,7 @@ func (h *Handler) checkLaterEditions(snap *office.Snapshot, l *rules.List) error
 	return nil
 }
 
-var errRowStays = problem.New(rest.CodeListClosed, "the list does not wait any more, so no row can be withdrawn", "where it is in force, release the person with POST /v1/releases")
+var errListDecided = problem.New(rest.CodeListClosed, "the list does not wait any more, so no row can be withdrawn", "where it is in force, release the person with POST /v1/releases")
 
 var errTwinInForce = problem.New(rest.CodeListClosed, "the same file went to the other carrier too, and is in force with this person; nothing was done", "release the person with POST /v1/releases")
 
@@ -222,20 +224,20 @@ func (h *Handler) withdrawRows(req *office.Request, in *withdrawRowsInput) error
 		return bad
 	}
 	if !isPending(&l) {
-		return errRowStays
+		return errListDecided
 	}
 	if _, err := req.ViewOf(person); err != nil {
 		return err
 	}
-	all, err := h.withTwins(req.Context, &l)
+	lists, err := h.withTwins(req.Context, &l)
 	if err != nil {
 		return err
 	}
-	listed := listedAs(req.Tx.Person(person), all)
+	listed := listedAs(req.Tx.Person(person), lists)
 	if len(listed) == 0 {
 		return cmp.Or[error](req.Err(), errNoRow)
 	}
-	rows, withdrawn, err := h.removalRows(req, in, listed[0], all)
+	rows, withdrawn, err := h.removalRows(req, in, listed[0], lists)
 	if err != nil {
 		return err
 	}
@@ -275,17 +277,17 @@ func (h *Handler) confirmRemovals(req *office.Request, withdrawn map[displaypb.I
 			return problem.Wrap(err, problem.Unknown, "the withdrawal is stored, and it is not known whether the list still waited", "look at the list's rows")
 		}
 		if list.Approved != nil && slices.ContainsFunc(sent, h.Lists.Find(id, true).Includes) {
-			return errRowStays
+			return errListDecided
 		}
 	}
 	return nil
 }
 
-// removalRows returns the rows that remove a document from the pending lists in all, and the rows to be removed, by list.
-func (h *Handler) removalRows(req *office.Request, in *withdrawRowsInput, s *rules.State, all []rules.List) ([]office.Row, map[displaypb.ID][]rowset.Row, error) {
+// removalRows returns the rows that remove a document from the given pending lists, and the rows to be removed, by list.
+func (h *Handler) removalRows(req *office.Request, in *withdrawRowsInput, s *rules.State, lists []rules.List) ([]office.Row, map[displaypb.ID][]rowset.Row, error) {
 	var rows []office.Row
 	withdrawn := map[displaypb.ID][]rowset.Row{}
-	for _, list := range all {
+	for _, list := range lists {
 		for _, row := range references.RowsOn(s, list.ID) {
 			sent := rowset.Row{ID: row.Row, At: row.Fact.At, WithdrawnAt: req.At}
 			switch {

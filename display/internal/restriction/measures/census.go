@@ -31,116 +31,116 @@ import (
 // measure, and people in tubes with a finding. It records its progress, so a failed step can be retried.
 type candidateScan struct {
 	*Service
-	people  map[identity.Person]bool
-	shard   int           // the next shard to scan for measures
-	after   pb.Positive   // cursor in the middle store's positive tubes
-	listed  bool          // the last page of positive tubes has been fetched
-	tubes   []pb.Positive // fetched tubes whose people have not been read yet
-	strays  []entry
-	results map[string]tasks.Result // by tube, without tasks
-	asOf    int64                   // the time up to which the results are complete
+	people     map[identity.Person]bool
+	shard      int           // the next shard to scan for measures
+	after      pb.Positive   // cursor in the middle store's positive tubes
+	fetchedAll bool          // the last page of positive tubes has been fetched
+	tubes      []pb.Positive // fetched tubes whose people have not been read yet
+	strays     []entry
+	results    map[string]tasks.Result // by tube, without tasks
+	asOf       int64                   // the time up to which the results are complete
 }
 
-// gather starts a scan that includes the results of the last lookback milliseconds.
-func (s *Service) gather(lookback int64) *candidateScan {
+// newScan starts a scan that includes the results of the last lookback milliseconds.
+func (s *Service) newScan(lookback int64) *candidateScan {
 	return &candidateScan{Service: s, people: map[identity.Person]bool{}, results: map[string]tasks.Result{}, asOf: s.Now(), after: pb.Positive{ReportedAt: s.Now() - lookback}}
 }
 
 // step scans one shard, reads the people of one batch of tubes, or fetches one page of tubes.
-func (g *candidateScan) step(ctx context.Context) (done bool, err error) {
-	stores := source.OtherDiseases{Source: g.Source}
+func (scan *candidateScan) step(ctx context.Context) (done bool, err error) {
+	stores := source.OtherDiseases{Source: scan.Source}
 	switch {
-	case g.shard < g.Proposer.Shards():
-		return false, g.scanShard()
-	case len(g.tubes) > 0:
-		return false, g.readTubes(ctx, stores)
-	case !g.listed:
-		return false, g.fetchTubes(ctx, stores)
+	case scan.shard < scan.Proposer.Shards():
+		return false, scan.scanShard()
+	case len(scan.tubes) > 0:
+		return false, scan.readTubes(ctx, stores)
+	case !scan.fetchedAll:
+		return false, scan.fetchTubes(ctx, stores)
 	}
 	return true, nil
 }
 
 // scanShard adds the people of the next shard who have an unexpired measure.
-func (g *candidateScan) scanShard() (err error) {
-	if g.IsUnknown(g.shard) {
-		return errUnknown
+func (scan *candidateScan) scanShard() (err error) {
+	if scan.IsUnknown(scan.shard) {
+		return errCensusIncomplete
 	}
-	now := g.Now()
-	err = g.ReadLocal(g.shard, func(r machine.Reader) {
+	now := scan.Now()
+	err = scan.ReadLocal(scan.shard, func(r machine.Reader) {
 		r.Scan([]byte{stored.SpaceMeasure}, []byte{stored.SpaceMeasure + 1}, func(key, value []byte) bool {
 			const spaceBytes, timeBytes = 1, 8 // see Kinds for the layout
 			if until := stored.DateOf(value[timeBytes:]); until > now {
-				g.people[identity.Person(key[spaceBytes:])] = true
+				scan.people[identity.Person(key[spaceBytes:])] = true
 			}
 			return true
 		})
 	})
 	if err == nil {
-		g.shard++
+		scan.shard++
 	}
 	return err
 }
 
-// readTubes adds the people in the next batch of g.tubes.
-func (g *candidateScan) readTubes(ctx context.Context, stores source.OtherDiseases) error {
-	batch := g.tubes[:min(len(g.tubes), pb.MaxSwabTubes)]
+// readTubes adds the people in the next batch of scan.tubes.
+func (scan *candidateScan) readTubes(ctx context.Context, stores source.OtherDiseases) error {
+	batch := scan.tubes[:min(len(scan.tubes), pb.MaxSwabTubes)]
 	swabs, err := stores.Swabs(ctx, batch)
 	if err != nil {
 		return err
 	}
 	for _, tube := range batch {
-		g.results[tube.Tube] = tasks.Result{Tube: tube.Tube, Division: g.Division, ReportedAt: tube.ReportedAt}
+		scan.results[tube.Tube] = tasks.Result{Tube: tube.Tube, Division: scan.Division, ReportedAt: tube.ReportedAt}
 	}
 	for _, swab := range swabs {
-		if result, ok := g.results[swab.Tube]; ok && rules.IsDivision(swab.Division) && roster.SameProvince(swab.Division, g.Division) {
+		if result, ok := scan.results[swab.Tube]; ok && rules.IsDivision(swab.Division) && roster.SameProvince(swab.Division, scan.Division) {
 			result.Division = swab.Division
-			g.results[swab.Tube] = result
+			scan.results[swab.Tube] = result
 		}
 		if swab.Person == (pb.PersonID{}) {
-			g.addStray(&swab)
+			scan.addStray(&swab)
 		} else {
-			g.people[identity.Person(swab.Person)] = true
+			scan.people[identity.Person(swab.Person)] = true
 		}
 	}
-	g.tubes = g.tubes[len(batch):]
+	scan.tubes = scan.tubes[len(batch):]
 	return nil
 }
 
-// fetchTubes fills g.tubes with the next page of positive tubes.
-func (g *candidateScan) fetchTubes(ctx context.Context, stores source.OtherDiseases) (err error) {
+// fetchTubes fills scan.tubes with the next page of positive tubes.
+func (scan *candidateScan) fetchTubes(ctx context.Context, stores source.OtherDiseases) (err error) {
 	var asOf int64
-	if g.tubes, asOf, err = stores.Positives(ctx, g.after); err != nil {
+	if scan.tubes, asOf, err = stores.Positives(ctx, scan.after); err != nil {
 		return err
 	}
-	if len(g.tubes) > 0 {
-		g.after = g.tubes[len(g.tubes)-1]
+	if len(scan.tubes) > 0 {
+		scan.after = scan.tubes[len(scan.tubes)-1]
 	}
-	g.listed, g.asOf = len(g.tubes) < pb.MaxPositives, min(g.asOf, asOf)
+	scan.fetchedAll, scan.asOf = len(scan.tubes) < pb.MaxPositives, min(scan.asOf, asOf)
 	return nil
 }
 
 // addStray records a positive tube that belongs to nobody, because all its swabs were voided. The entry
 // uses its task's id in place of a person.
-func (g *candidateScan) addStray(s *pb.Swab) {
+func (scan *candidateScan) addStray(s *pb.Swab) {
 	id := stored.TestID(s.Tube+"\x00"+taskKind, s.SampledAt, 0)
 	e := entry{person: identity.Person(id), reportedAt: s.SampledAt, stray: true}
-	e.Since, e.Other = s.SampledAt, &colour.OtherDisease{ID: id, Tube: s.Tube, Home: cmp.Or(g.Division, s.Division)}
-	if rules.IsDivision(s.Division) && roster.SameProvince(s.Division, g.Division) {
+	e.Since, e.Other = s.SampledAt, &colour.OtherDisease{ID: id, Tube: s.Tube, Home: cmp.Or(scan.Division, s.Division)}
+	if rules.IsDivision(s.Division) && roster.SameProvince(s.Division, scan.Division) {
 		e.Other.Home = s.Division
 	}
-	if !slices.ContainsFunc(g.strays, func(o entry) bool { return o.person == e.person }) {
-		g.strays = append(g.strays, e)
+	if !slices.ContainsFunc(scan.strays, func(o entry) bool { return o.person == e.person }) {
+		scan.strays = append(scan.strays, e)
 	}
 }
 
 // isFresh reports whether results that are complete up to asOf are recent enough to count as current.
 func (s *Service) isFresh(asOf int64) bool { return s.RuleSets.Active(s.Now()).Fresh(s.Now(), asOf) }
 
-func (g *candidateScan) sorted() []identity.Person {
-	return slices.SortedFunc(maps.Keys(g.people), func(a, b identity.Person) int { return bytes.Compare(a[:], b[:]) })
+func (scan *candidateScan) sorted() []identity.Person {
+	return slices.SortedFunc(maps.Keys(scan.people), func(a, b identity.Person) int { return bytes.Compare(a[:], b[:]) })
 }
 
-var errUnknown = problem.New(problem.Unavailable, "this display has not yet seen whom other diseases colour, or no middle store is up to date", "ask again in a moment, or ask another display").After(5 * time.Second)
+var errCensusIncomplete = problem.New(problem.Unavailable, "this display has not yet seen whom other diseases colour, or no middle store is up to date", "ask again in a moment, or ask another display").After(5 * time.Second)
 
 // census is the result of one run of the background job. Its entries are the strays, followed by the
 // others ordered by person.
@@ -152,7 +152,7 @@ type census struct {
 	results  map[string]tasks.Result // as in candidateScan
 }
 
-// entry is a reason of another disease on somebody's code.
+// entry is one reason on a person's code that comes from a disease other than COVID-19.
 type entry struct {
 	person       identity.Person
 	reportedAt   int64  // when its result was reported
@@ -175,7 +175,7 @@ func (s *Service) currentLookback() int64 {
 	return max(s.board.Reach(now), minLookback.Milliseconds())
 }
 
-// job gathers the candidates, evaluates them in batches, and publishes the census in s.found.
+// job gathers the candidates, evaluates them in batches, and publishes the census in s.lastCensus.
 func (s *Service) job() jobs.Job {
 	return jobs.Job{Name: "measures", Every: 2 * time.Second, Share: 0.1, Begin: s.beginCensus}
 }
@@ -183,13 +183,13 @@ func (s *Service) job() jobs.Job {
 // beginCensus returns the steps of one run of the job.
 func (s *Service) beginCensus() jobs.Step {
 	found, lookback := &census{revision: s.board.Period(s.Now()).Revision}, s.currentLookback()
-	g, gathered := s.gather(lookback), lookback == 0
+	scan, gathered := s.newScan(lookback), lookback == 0
 	var people []identity.Person
 	return func(ctx context.Context) (done bool, err error) {
 		if !gathered {
-			if gathered, err = g.step(ctx); gathered {
-				people, found.entries, found.asOf, found.fresh = g.sorted(), g.strays, g.asOf, s.isFresh(g.asOf)
-				found.results = g.results
+			if gathered, err = scan.step(ctx); gathered {
+				people, found.entries, found.asOf, found.fresh = scan.sorted(), scan.strays, scan.asOf, s.isFresh(scan.asOf)
+				found.results = scan.results
 			}
 		} else {
 			batch := people[:min(len(people), source.Batch)]
@@ -199,7 +199,7 @@ func (s *Service) beginCensus() jobs.Step {
 		}
 		done = err == nil && gathered && len(people) == 0
 		if done {
-			s.found.Store(found)
+			s.lastCensus.Store(found)
 		}
 		stillFailing := !done && s.failing.Load()
 		s.failing.Store(err != nil || stillFailing)
@@ -220,7 +220,7 @@ func (s *Service) addToCensus(ctx context.Context, people []identity.Person, int
 		c.Judge(now, s.Division, "")
 		homes, homesKnown := homesOf(s.Core, c.States())
 		if !homesKnown || c.Unread != nil || c.Input.Reach() == 0 {
-			unknownErr = errUnknown
+			unknownErr = errCensusIncomplete
 		}
 		for _, r := range c.Verdict.Reasons {
 			if r.Other == nil || r.Other.Home == "" {
@@ -244,30 +244,30 @@ func (s *Service) addToCensus(ctx context.Context, people []identity.Person, int
 	return err
 }
 
-// current returns the last census, and whether it is complete. Without an outbreak the census is empty.
-func (s *Service) current() (found *census, whole bool) {
+// currentCensus returns the last census, and whether it is complete. Without an outbreak the census is empty.
+func (s *Service) currentCensus() (found *census, complete bool) {
 	now := s.Now()
-	r, known := s.board.Known()
-	if r != nil && !r.HasOther(now) {
+	declared, known := s.board.Known()
+	if declared != nil && !declared.HasOther(now) {
 		return &census{asOf: now}, known
 	}
-	found = s.found.Load()
+	found = s.lastCensus.Load()
 	if found == nil {
 		return new(census), false
 	}
-	upToDate := known && found.fresh && found.revision == r.Period.Revision
+	upToDate := known && found.fresh && found.revision == declared.Period.Revision
 	return found, upToDate && !s.failing.Load()
 }
 
 // IsWhole implements tasks.Lister.
 func (s *Service) IsWhole() bool {
-	_, whole := s.current()
-	return whole
+	_, complete := s.currentCensus()
+	return complete
 }
 
 // Listed implements tasks.Lister.
 func (s *Service) Listed(add func(division string, p displaypb.Person)) {
-	found, _ := s.current()
+	found, _ := s.currentCensus()
 	for _, e := range found.entries {
 		if e.Level > colour.Green {
 			for _, division := range slices.Compact([]string{e.division(), cmp.Or(e.homeDivision, e.division())}) {
@@ -287,8 +287,8 @@ func (e *entry) division() string {
 }
 
 const (
-	taskKind   = "disease"
-	callWithin = int64(2 * time.Hour / time.Millisecond)
+	taskKind     = "disease"
+	callDeadline = int64(2 * time.Hour / time.Millisecond)
 )
 
 // task returns the follow-up task for a lab result. It returns nil for a measure that officers imposed,
@@ -302,14 +302,14 @@ func (s *Service) task(e *entry) *tasks.Task {
 		kind, cause = tasks.KindStray, ""
 	}
 	return &tasks.Task{
-		Kind: kind, About: e.Other.ID, Person: displaypb.Person(e.person), Division: e.division(), Since: e.reportedAt, Due: e.reportedAt + callWithin,
+		Kind: kind, About: e.Other.ID, Person: displaypb.Person(e.person), Division: e.division(), Since: e.reportedAt, Due: e.reportedAt + callDeadline,
 		Details: &tasks.Details{Disease: e.Other.Disease, Cause: cause, Tube: e.Other.Tube, SampledAt: rest.FormatTime(e.Since)},
 	}
 }
 
 // Results returns the tubes of the last census with their tasks, for the ledger of positives.
 func (s *Service) Results() []tasks.Result {
-	found, _ := s.current()
+	found, _ := s.currentCensus()
 	results := maps.Clone(found.results)
 	for i := range found.entries {
 		e := &found.entries[i]
@@ -325,7 +325,7 @@ func (s *Service) Results() []tasks.Result {
 // Tasks implements tasks.Source.
 func (s *Service) Tasks(snap *office.Snapshot, division string) (iter.Seq[*tasks.Task], error) {
 	var open []*tasks.Task
-	found, _ := s.current()
+	found, _ := s.currentCensus()
 	for i := range found.entries {
 		task := s.task(&found.entries[i])
 		if task == nil {
@@ -346,7 +346,7 @@ func (s *Service) Tasks(snap *office.Snapshot, division string) (iter.Seq[*tasks
 
 // Find implements tasks.Source.
 func (s *Service) Find(_ *office.Snapshot, t *rules.Task) (*tasks.Task, error) {
-	found, _ := s.current()
+	found, _ := s.currentCensus()
 	for i := range found.entries {
 		if e := &found.entries[i]; e.Other.ID == t.About && displaypb.Person(e.person) == t.Person {
 			return s.task(e), nil

@@ -37,7 +37,7 @@ func NewEvaluator(c *core.Core, board *outbreaks.Board, schedules *immunisation.
 // Contributor applies the declared outbreaks to codes. It must run after the contributors that add restrictions and tests.
 func (e *Evaluator) Contributor() code.Contributor { return code.Contributor{Find: e.find} }
 
-// home is where an application has said that a person lives.
+// home is a division in which a person has lived since the given time, according to an application.
 type home struct {
 	division string
 	since    int64
@@ -79,9 +79,9 @@ func (s *Service) documentsOf(p identity.Person, state *rules.State) residence.D
 	}
 }
 
-// livesIn returns the newest home in the outbreak's territory that a person has had since the outbreak began, or "".
+// homeInOutbreak returns the newest home in the outbreak's territory that a person has had since the outbreak began, or "".
 // Former homes count, so that nobody escapes an outbreak by sending a new application.
-func livesIn(o *outbreaks.Outbreak, homes []home) string {
+func homeInOutbreak(o *outbreaks.Outbreak, homes []home) string {
 	for _, h := range homes {
 		if o.Covers(h.division) {
 			return h.division
@@ -93,18 +93,18 @@ func livesIn(o *outbreaks.Outbreak, homes []home) string {
 	return ""
 }
 
-// placeOf returns the division through which any of the outbreaks covers a person, or "". swabbed is the
+// placeOf returns the division through which any of the outbreaks covers a person, or "". swabDivision is the
 // division of a swab, if known. A person whose location is unknown is covered. They stay covered if they
 // give their first home only after colouredAt, when their code first changed.
-func (e *Evaluator) placeOf(all []*outbreaks.Outbreak, homes []home, swabbed string, colouredAt int64) string {
-	for _, o := range all {
+func (e *Evaluator) placeOf(relevant []*outbreaks.Outbreak, homes []home, swabDivision string, colouredAt int64) string {
+	for _, o := range relevant {
 		homeUnknown := len(homes) == 0 || homes[len(homes)-1].since > max(o.FirstFrom, colouredAt)
-		switch homeDivision := livesIn(o, homes); {
+		switch homeDivision := homeInOutbreak(o, homes); {
 		case homeDivision != "":
 			return homeDivision
-		case core.NamesCounty(swabbed) && o.Covers(swabbed):
-			return swabbed
-		case o.Division == "", homeUnknown && !isCountyInProvinceOf(swabbed, o.Division):
+		case core.NamesCounty(swabDivision) && o.Covers(swabDivision):
+			return swabDivision
+		case o.Division == "", homeUnknown && !isCountyInProvinceOf(swabDivision, o.Division):
 			return cmp.Or(o.Division, e.core.Division, kinds.Province)
 		}
 	}
@@ -124,17 +124,18 @@ func placeOfMeasure(relevant []*outbreaks.Outbreak, homes []home, f *displaypb.M
 	return division
 }
 
-// never is the start of the restriction of a person who is not restricted.
-const never = math.MaxInt64
+// neverRestricted is the start of the restriction of a person who is not restricted.
+const neverRestricted = math.MaxInt64
 
 func isCountyInProvinceOf(division, other string) bool {
 	const provinceDigits = 2
 	return core.NamesCounty(division) && division[:provinceDigits] == other[:provinceDigits]
 }
 
-// covidSince returns the earliest start among a person's restrictions in force and recent non-negative results, or never.
+// covidSince returns the earliest start among a person's restrictions in force and recent non-negative results, or
+// neverRestricted.
 func (e *Evaluator) covidSince(documents residence.Documents, received []colour.Restriction, tubes []pb.Tube, now int64) int64 {
-	since := int64(never)
+	since := int64(neverRestricted)
 	for i := range received {
 		if now < received[i].Until {
 			since = min(since, received[i].From)
@@ -161,25 +162,25 @@ func ofDisease(all []*outbreaks.Outbreak, id string) []*outbreaks.Outbreak {
 
 // find implements code.Contributor.Find.
 func (e *Evaluator) find(c *code.Evaluation, now int64) {
-	switch r := e.board.Recent(now); {
-	case r == nil:
+	switch declared := e.board.Recent(now); {
+	case declared == nil:
 		c.AddBasis(core.Basis{}) // the outbreaks are unreadable; an empty basis marks the code's data as unknown
-	case !r.CovidEverywhere(now) || r.HasOther(now):
-		e.applyOutbreaks(c, r, nil, now)
+	case !declared.CovidEverywhere(now) || declared.HasOther(now):
+		e.applyOutbreaks(c, declared, nil, now)
 	}
 }
 
 // applyOutbreaks applies the outbreaks to an evaluation. If draft is not nil, it replaces the published file of its disease.
-func (e *Evaluator) applyOutbreaks(c *code.Evaluation, r *outbreaks.Reading, draft *disease.File, now int64) {
-	var held Held
+func (e *Evaluator) applyOutbreaks(c *code.Evaluation, declared *outbreaks.Reading, draft *disease.File, now int64) {
+	var records Held
 	for _, state := range c.States() {
-		held.Add(state.Extra)
+		records.Add(state.Extra)
 	}
-	tested, inForce := cmp.Or(c.Person, new(pb.Person)), r.InForce(now)
+	tested, inForce := cmp.Or(c.Person, new(pb.Person)), declared.InForce(now)
 	var homes []home
 	unasked := c.UnaskedAt()
-	mayHaveOtherDisease := len(tested.Assays)+len(held.Imposed) > 0 || unasked > 0
-	coverageIsLocal := len(inForce) > 0 && !r.CovidEverywhere(now)
+	mayHaveOtherDisease := len(tested.Assays)+len(records.Imposed) > 0 || unasked > 0
+	coverageIsLocal := len(inForce) > 0 && !declared.CovidEverywhere(now)
 	if mayHaveOtherDisease || coverageIsLocal {
 		var ok bool
 		homes, ok = homesOf(e.core, c.States())
@@ -187,8 +188,8 @@ func (e *Evaluator) applyOutbreaks(c *code.Evaluation, r *outbreaks.Reading, dra
 			c.AddBasis(core.Basis{})
 		}
 	}
-	out := colour.Outbreaks{NoCovid: !e.coversCode(ofDisease(inForce, disease.Covid), c, homes, tested.Tubes, now), Cut: tested.AssaysCut && r.HasOther(now)}
-	for _, d := range r.Diseases {
+	out := colour.Outbreaks{NoCovid: !e.coversCode(ofDisease(inForce, disease.Covid), c, homes, tested.Tubes, now), Cut: tested.AssaysCut && declared.HasOther(now)}
+	for _, d := range declared.Diseases {
 		relevant, file := ofDisease(inForce, d.Disease), d.File
 		if draft != nil && draft.ID == d.Disease {
 			file = draft
@@ -196,14 +197,14 @@ func (e *Evaluator) applyOutbreaks(c *code.Evaluation, r *outbreaks.Reading, dra
 		if len(relevant) > 0 && file == nil {
 			c.AddBasis(core.Basis{})
 		} else if len(relevant) > 0 {
-			out.Reasons = append(out.Reasons, file.Weigh(e.personUnder(c, r, relevant, &held, tested, homes), now)...)
+			out.Reasons = append(out.Reasons, file.Weigh(e.personUnder(c, declared, relevant, &records, tested, homes), now)...)
 		}
-		if unasked > 0 && e.placeOf(relevant, homes, "", never) != "" {
-			began, _ := r.Began(relevant)
+		if unasked > 0 && e.placeOf(relevant, homes, "", neverRestricted) != "" {
+			began, _ := declared.Began(relevant)
 			out.Unasked = out.Unasked || began < unasked
 		}
 	}
-	out.None = out.NoCovid && len(out.Reasons) == 0 && e.placeOf(inForce, homes, "", never) == ""
+	out.None = out.NoCovid && len(out.Reasons) == 0 && e.placeOf(inForce, homes, "", neverRestricted) == ""
 	c.SetOutbreaks(out)
 }
 
@@ -211,11 +212,11 @@ func (e *Evaluator) applyOutbreaks(c *code.Evaluation, r *outbreaks.Reading, dra
 // be determined.
 func (s *Service) CovidCovers(p identity.Person, state *rules.State) bool {
 	now := s.Now()
-	r := s.board.Recent(now)
-	if r == nil || r.CovidEverywhere(now) {
+	declared := s.board.Recent(now)
+	if declared == nil || declared.CovidEverywhere(now) {
 		return true
 	}
-	relevant := ofDisease(r.InForce(now), disease.Covid)
+	relevant := ofDisease(declared.InForce(now), disease.Covid)
 	if len(relevant) == 0 {
 		return false
 	}
@@ -233,9 +234,9 @@ func (s *Service) CovidCovers(p identity.Person, state *rules.State) bool {
 }
 
 // personUnder collects a person's measures, results and doses for the relevant outbreaks, all of one disease.
-func (e *Evaluator) personUnder(c *code.Evaluation, declared *outbreaks.Reading, relevant []*outbreaks.Outbreak, held *Held, tested *pb.Person, homes []home) (p disease.Person) {
+func (e *Evaluator) personUnder(c *code.Evaluation, declared *outbreaks.Reading, relevant []*outbreaks.Outbreak, records *Held, tested *pb.Person, homes []home) (p disease.Person) {
 	id := relevant[0].Disease
-	for _, f := range held.Imposed {
+	for _, f := range records.Imposed {
 		if f.Disease != id {
 			continue
 		}
@@ -269,7 +270,7 @@ func (e *Evaluator) personUnder(c *code.Evaluation, declared *outbreaks.Reading,
 			p.Doses = append(p.Doses, int64(day)*retention.Day-chinaOffset) // midnight in China
 		}
 	}
-	p.Lifted = held.lifted()
+	p.Lifted = records.liftedIDs()
 	return p
 }
 

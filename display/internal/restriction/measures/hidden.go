@@ -13,29 +13,29 @@ import (
 // only that tube's measures are added.
 func (s *Service) withHidden(c *code.Evaluation, toLift []displaypb.NamedMeasure, tube string) []displaypb.NamedMeasure {
 	now := s.Now()
-	r := s.board.Recent(now)
-	if r == nil || c.Person == nil || len(toLift) == 0 {
+	declared := s.board.Recent(now)
+	if declared == nil || c.Person == nil || len(toLift) == 0 {
 		return toLift
 	}
-	d, relevant := r.Diseases.Find(toLift[0].Disease), ofDisease(r.InForce(now), toLift[0].Disease)
+	d, relevant := declared.Diseases.Find(toLift[0].Disease), ofDisease(declared.InForce(now), toLift[0].Disease)
 	if d == nil || d.File == nil || len(relevant) == 0 {
 		return toLift
 	}
-	var held Held
+	var records Held
 	for _, state := range c.States() {
-		held.Add(state.Extra)
+		records.Add(state.Extra)
 	}
 	homes, _ := homesOf(s.Core, c.States()) // if the homes are unreadable, the person counts as covered
-	p := s.personUnder(c, r, relevant, &Held{Lifts: held.Lifts}, c.Person, homes)
-	standing := Standing(c)
-	stays := func(m displaypb.NamedMeasure) bool {
-		return cmp.Or(tube, m.Tube) != m.Tube || slices.ContainsFunc(standing, func(o displaypb.NamedMeasure) bool { return o.ID == m.ID })
+	p := s.personUnder(c, declared, relevant, &Held{Lifts: records.Lifts}, c.Person, homes)
+	visible := Standing(c)
+	isSkipped := func(m displaypb.NamedMeasure) bool {
+		return cmp.Or(tube, m.Tube) != m.Tube || slices.ContainsFunc(visible, func(o displaypb.NamedMeasure) bool { return o.ID == m.ID })
 	}
 	for next := toLift; len(next) > 0; toLift = append(toLift, next...) {
 		for _, m := range next {
 			p.Lifted = append(p.Lifted, m.ID)
 		}
-		next = slices.DeleteFunc(measuresOf(d.File.Weigh(p, now)), stays)
+		next = slices.DeleteFunc(measuresOf(d.File.Weigh(p, now)), isSkipped)
 	}
 	return toLift
 }

@@ -18,15 +18,14 @@ import (
 	"qianma/display/rules"
 )
 
-const since = 7 // version of the rules
+const rulesVersion = 7 // the first version of the rules with these kinds of fact
 
-// Codes of refusals.
 const (
 	codeCause   = "measure_cause"
 	codeTimes   = "measure_times"
 	codeOutside = "measure_outside"
 	codeLifted  = "measure_lifted"
-	codeDormant = "measure_dormant" // with Accepted
+	codeDormant = "measure_dormant" // a warning on an accepted measure
 )
 
 // Kinds are the kinds of fact of this package. They are stored in the person's record. An index lets the
@@ -35,7 +34,7 @@ const (
 //	'M', person, fact id -> At (8 bytes), Until (8 bytes)
 var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.MeasureImposed]{
-		Since: since, About: kinds.Person, Signers: machine.TwoPeople, Retention: retention.Measures,
+		Since: rulesVersion, About: kinds.Person, Signers: machine.TwoPeople, Retention: retention.Measures,
 		Lifetime: func(f *displaypb.MeasureImposed) kinds.Lifetime { return kinds.From(f.At).InForceUntil(f.Until) },
 		Mentions: func(f *displaypb.MeasureImposed) kinds.Mentions { return kinds.InTexts(&f.Evidence) },
 		Judge:    validateImposed,
@@ -64,7 +63,7 @@ var Kinds = []*kinds.Kind{
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.MeasureLifted]{
-		Since: since, About: kinds.Person, Signers: machine.TwoPeople, Retention: retention.Measures,
+		Since: rulesVersion, About: kinds.Person, Signers: machine.TwoPeople, Retention: retention.Measures,
 		Lifetime: func(f *displaypb.MeasureLifted) kinds.Lifetime {
 			return kinds.From(f.At).NeededUntil(f.At + stored.MeasureTerm) // a lift must be kept as long as the measures that it ends
 		},
@@ -90,7 +89,7 @@ var Kinds = []*kinds.Kind{
 		Summary: summarizeLift,
 	}),
 	kinds.Declare(kinds.Of[*displaypb.LiftContested]{
-		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
+		Since: rulesVersion, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
 		Lifetime: func(f *displaypb.LiftContested) kinds.Lifetime {
 			return kinds.From(f.At).NeededUntil(f.At + stored.MeasureTerm).AsDependent()
 		},
@@ -167,7 +166,7 @@ func (h *Held) All() iter.Seq2[int64, displaypb.Body] {
 	}
 }
 
-func (h *Held) lifted() (ids []displaypb.ID) {
+func (h *Held) liftedIDs() (ids []displaypb.ID) {
 	for _, f := range h.Lifts {
 		for _, m := range f.Measures {
 			ids = append(ids, m.ID)
@@ -179,7 +178,7 @@ func (h *Held) lifted() (ids []displaypb.ID) {
 // repeats reports whether a stored measure that is not lifted already covers f.
 func (h *Held) repeats(f *displaypb.MeasureImposed) bool {
 	id := disease.IDOf(f)
-	if slices.Contains(h.lifted(), id) {
+	if slices.Contains(h.liftedIDs(), id) {
 		return false
 	}
 	return slices.ContainsFunc(h.Imposed, func(o *displaypb.MeasureImposed) bool {
@@ -188,7 +187,7 @@ func (h *Held) repeats(f *displaypb.MeasureImposed) bool {
 	})
 }
 
-func heldIn(r machine.Reader, p displaypb.Person) (h Held) {
+func recordsOf(r machine.Reader, p displaypb.Person) (h Held) {
 	h.Add(slices.Collect(stored.RecordOf(r, p).All()))
 	return h
 }
@@ -206,30 +205,30 @@ func checkSigned(evidence, source, operator, approver string) (code string) {
 }
 
 func validateImposed(c *kinds.Command, f *displaypb.MeasureImposed) (machine.Status, string) {
-	held, id := heldIn(c, f.Person), disease.IDOf(f)
+	records, id := recordsOf(c, f.Person), disease.IDOf(f)
 	switch code := checkSigned(f.Evidence, f.Source, f.Operator, f.Approver); {
 	case code != "":
 		return machine.Rejected, code
-	case slices.Contains(held.lifted(), id):
+	case slices.Contains(records.liftedIDs(), id):
 		return machine.Rejected, codeLifted
-	case held.repeats(f):
+	case records.repeats(f):
 		return machine.Duplicate, ""
 	case f.From > c.Now+rules.Skew.Milliseconds() || f.Until <= c.Now || f.Until-f.From > stored.MeasureTerm:
 		return machine.Rejected, codeTimes
-	case len(held.Imposed) >= rules.MaxRestrictions:
+	case len(records.Imposed) >= rules.MaxRestrictions:
 		return machine.Rejected, rules.CodeTooMany
 	}
 	return machine.Accepted, ""
 }
 
 func validateLifted(c *kinds.Command, f *displaypb.MeasureLifted) (machine.Status, string) {
-	held := heldIn(c, f.Person)
+	records := recordsOf(c, f.Person)
 	switch code := checkSigned(f.Evidence, f.Source, f.Operator, f.Approver); {
 	case code != "":
 		return machine.Rejected, code
 	case len(f.Measures) == 0 || len(f.Measures) > rules.MaxNamed:
 		return machine.Rejected, rules.CodeNoNames
-	case slices.ContainsFunc(held.Lifts, func(o *displaypb.MeasureLifted) bool { return liftID(*o) == liftID(*f) }):
+	case slices.ContainsFunc(records.Lifts, func(o *displaypb.MeasureLifted) bool { return liftID(*o) == liftID(*f) }):
 		return machine.Duplicate, "" // only an identical lift is a duplicate, because an earlier lift may yet be contested
 	}
 	return machine.Accepted, ""

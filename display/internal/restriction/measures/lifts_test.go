@@ -23,7 +23,7 @@ func TestAWeakPositiveAfterALiftedOne(t *testing.T) {
 		reasons  int
 	}{{"appeal 01", 50, 1}, {"ruled out", 35, 1}, {"ruled out", 50, 1}} {
 		held := Held{Lifts: []*displaypb.MeasureLifted{{Measures: []displaypb.NamedMeasure{{ID: strong.ID("flu")}}, Evidence: c.evidence, At: c.at}}}
-		p := disease.Person{Results: []disease.Result{strong, weak}, Lifted: held.lifted()}
+		p := disease.Person{Results: []disease.Result{strong, weak}, Lifted: held.liftedIDs()}
 		if got := file.Weigh(p, 60); len(got) != c.reasons {
 			t.Errorf("%s: %+v", c.evidence, got)
 		}

@@ -15,26 +15,26 @@ import (
 // KeptHome reports whether a disease other than COVID-19 put a person at orange or above at any time in
 // [from, until], even if the measure has ended since. liftedAt returns when a lift took effect.
 func (e *Evaluator) KeptHome(c *code.Evaluation, from, until int64, liftedAt func(*displaypb.MeasureLifted) int64) bool {
-	var held Held
+	var records Held
 	for _, state := range c.States() {
-		held.Add(state.Extra)
+		records.Add(state.Extra)
 	}
-	r := e.board.Recent(e.core.Now())
+	declared := e.board.Recent(e.core.Now())
 	tested := c.Person != nil && len(c.Person.Assays) > 0
-	if !tested && len(held.Imposed) == 0 {
+	if !tested && len(records.Imposed) == 0 {
 		return false
 	}
-	if r == nil {
+	if declared == nil {
 		return false // the outbreaks are unreadable, and Evaluator.find has marked the code as unknown
 	}
-	held.Lifts = slices.DeleteFunc(held.Lifts, func(f *displaypb.MeasureLifted) bool { return liftedAt(f) > from })
+	records.Lifts = slices.DeleteFunc(records.Lifts, func(f *displaypb.MeasureLifted) bool { return liftedAt(f) > from })
 	homes, _ := homesOf(e.core, c.States()) // if the homes are unreadable, the person counts as covered
-	for _, d := range r.Diseases {
-		relevant := slices.DeleteFunc(ofDisease(r.Outbreaks, d.Disease), func(o *outbreaks.Outbreak) bool { return o.Until <= from || o.From > until })
+	for _, d := range declared.Diseases {
+		relevant := slices.DeleteFunc(ofDisease(declared.Outbreaks, d.Disease), func(o *outbreaks.Outbreak) bool { return o.Until <= from || o.From > until })
 		if len(relevant) == 0 || d.File == nil {
 			continue
 		}
-		person := e.personUnder(c, r, relevant, &held, cmp.Or(c.Person, new(pb.Person)), homes)
+		person := e.personUnder(c, declared, relevant, &records, cmp.Or(c.Person, new(pb.Person)), homes)
 		if keptHome(d.File, person, from, until) {
 			return true
 		}
@@ -46,9 +46,9 @@ func (e *Evaluator) KeptHome(c *code.Evaluation, from, until int64, liftedAt fun
 // Each evaluation uses only the results known at its time.
 func keptHome(file *disease.File, p disease.Person, from, until int64) bool {
 	restrictedAt := func(moment int64) bool {
-		then := p
-		then.Results = slices.DeleteFunc(slices.Clone(p.Results), func(r disease.Result) bool { return r.Tested > moment })
-		return slices.ContainsFunc(file.Weigh(then, moment), func(why colour.Reason) bool { return why.Level >= colour.Orange && why.Since <= until })
+		asKnownThen := p
+		asKnownThen.Results = slices.DeleteFunc(slices.Clone(p.Results), func(r disease.Result) bool { return r.Tested > moment })
+		return slices.ContainsFunc(file.Weigh(asKnownThen, moment), func(reason colour.Reason) bool { return reason.Level >= colour.Orange && reason.Since <= until })
 	}
 	if restrictedAt(from) {
 		return true

@@ -31,11 +31,10 @@ type Service struct {
 	codes  *code.Handler
 	drafts outbreaks.Drafts
 
-	found   atomic.Pointer[census] // the job's last result; nil before the first
-	failing atomic.Bool            // a step of the job has failed since that result
+	lastCensus atomic.Pointer[census] // the job's last result; nil before the first
+	failing    atomic.Bool            // a step of the job has failed since that result
 }
 
-// New returns a Service.
 func New(o *office.Office, codes *code.Handler, e *Evaluator, drafts outbreaks.Drafts) *Service {
 	return &Service{Office: o, Evaluator: e, codes: codes, drafts: drafts}
 }
@@ -60,7 +59,7 @@ func (s *Service) Part() core.Part {
 func singleRow[T any](rowOf func(*office.Request, *T) office.Row) func(*office.Request, *T) error {
 	return func(req *office.Request, in *T) error {
 		row := rowOf(req, in)
-		if row.Problem != nil && !row.IsHeld() {
+		if row.Problem != nil && !row.IsDuplicate() {
 			return row.Problem
 		}
 		return req.SubmitOne(row)
@@ -135,7 +134,7 @@ func (s *Service) impose(req *office.Request, in *imposeInput) office.Row {
 		return office.Refused(s.Explain(codeLifted))
 	}
 	row := s.RowOf(f)
-	if existing := s.heldOf(req.Snapshot, person); row.Awaits() && existing.repeats(f) {
+	if existing := s.recordsOf(req.Snapshot, person); row.Awaits() && existing.repeats(f) {
 		return office.Held()
 	}
 	row.Document = req.DocumentFact(person, in.Document) // for the approver, and for the gates' offline list
@@ -149,10 +148,10 @@ func (s *Service) isLifted(snap *office.Snapshot, f *displaypb.MeasureImposed) b
 	for _, state := range s.documentsOf(identity.Person(f.Person), snap.StateOf(identity.Person(f.Person))) {
 		all.Add(state.Extra)
 	}
-	return slices.Contains(all.lifted(), disease.IDOf(f))
+	return slices.Contains(all.liftedIDs(), disease.IDOf(f))
 }
 
-func (s *Service) heldOf(snap *office.Snapshot, p identity.Person) (h Held) {
+func (s *Service) recordsOf(snap *office.Snapshot, p identity.Person) (h Held) {
 	h.Add(snap.StateOf(p).Extra)
 	return h
 }
@@ -187,7 +186,7 @@ func (s *Service) jurisdiction(snap *office.Snapshot, p identity.Person, relevan
 // jurisdictionByHome is the part of jurisdiction that uses only homes. It returns "" if no division qualifies.
 func jurisdictionByHome(relevant []*outbreaks.Outbreak, homes []home, source string) string {
 	for _, o := range relevant {
-		switch homeDivision := livesIn(o, homes); {
+		switch homeDivision := homeInOutbreak(o, homes); {
 		case homeDivision != "" && colour.Meet(homeDivision, source):
 			return homeDivision
 		case len(homes) == 0 && o.Covers(source):

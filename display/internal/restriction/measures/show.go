@@ -16,8 +16,8 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// shown is a row of GET /v1/measures.
-type shown struct {
+// measureRow is a row of GET /v1/measures.
+type measureRow struct {
 	Person string `json:"person"`
 	office.Masked
 	Disease  string     `json:"disease"`
@@ -42,9 +42,9 @@ func (s *Service) show(w http.ResponseWriter, r *http.Request) error {
 	if bad := v.Over(division); bad != nil {
 		return bad
 	}
-	found, whole := s.current()
-	if !whole {
-		return errUnknown
+	found, complete := s.currentCensus()
+	if !complete {
+		return errCensusIncomplete
 	}
 	if declared, known := s.board.Known(); known && q.Get("disease") != "" && declared.Diseases.Find(q.Get("disease")) == nil {
 		return s.Explain(outbreaks.CodeDiseaseUnknown)
@@ -54,10 +54,10 @@ func (s *Service) show(w http.ResponseWriter, r *http.Request) error {
 		return rest.Invalid("after is not the next of an earlier answer", "begin without after, and then send each next as it came")
 	}
 	out := struct {
-		Measures []shown    `json:"measures"`
-		AsOf     kinds.Time `json:"as_of"`
-		Next     string     `json:"next,omitempty"`
-	}{Measures: []shown{}, AsOf: kinds.Time(found.asOf)}
+		Measures []measureRow `json:"measures"`
+		AsOf     kinds.Time   `json:"as_of"`
+		Next     string       `json:"next,omitempty"`
+	}{Measures: []measureRow{}, AsOf: kinds.Time(found.asOf)}
 	snap := s.Open(r.Context())
 	defer snap.Close()
 	var people []identity.Person
@@ -71,7 +71,7 @@ func (s *Service) show(w http.ResponseWriter, r *http.Request) error {
 		case len(people) >= rest.PageRows && e.person != people[len(people)-1]:
 			out.Next = people[len(people)-1].String()
 		default:
-			row := shown{e.person.String(), snap.MaskedOf(e.person), o.Disease, o.Cause, "", kinds.Time(e.Since), kinds.Time(e.Until), o.Home, o.Tube}
+			row := measureRow{e.person.String(), snap.MaskedOf(e.person), o.Disease, o.Cause, "", kinds.Time(e.Since), kinds.Time(e.Until), o.Home, o.Tube}
 			if e.Level != 0 {
 				row.Level = e.Level.String()
 			}

@@ -21,7 +21,6 @@ import (
 	"qianma/internal/jsondiff"
 )
 
-// whatIfTimeout is the timeout of whatIf.
 const whatIfTimeout = 20 * time.Second
 
 // whatIf counts the people whose risk level would change if a draft disease file were in force now.
@@ -33,25 +32,25 @@ func (s *Service) whatIf(ctx context.Context, declared *outbreaks.Reading, draft
 	}
 	ctx, cancel := context.WithTimeout(ctx, whatIfTimeout)
 	defer cancel()
-	g, counts := s.gather(stored.MeasureTerm), map[preview.Turn]int{}
-	err := jobs.Step(g.step).Finish(ctx)
+	scan, counts := s.newScan(stored.MeasureTerm), map[preview.Turn]int{}
+	err := jobs.Step(scan.step).Finish(ctx)
 	if err == nil {
-		err = s.codes.EvaluateMany(ctx, g.sorted(), now, func(_ int, c *code.Evaluation) {
+		err = s.codes.EvaluateMany(ctx, scan.sorted(), now, func(_ int, c *code.Evaluation) {
 			evaluate := func(draft *disease.File) (colour, level string) {
 				s.applyOutbreaks(c, declared, draft, now)
 				c.Judge(now, s.Division, "")
 				out.Unknown = out.Unknown || c.Verdict.Blind
 				return c.Verdict.Colour.String(), c.Verdict.Level.String()
 			}
-			var t preview.Turn
-			t.From, t.FromLevel = evaluate(nil)
-			t.To, t.ToLevel = evaluate(draft)
-			if t.FromLevel != t.ToLevel {
-				counts[t]++
+			var change preview.Turn
+			change.From, change.FromLevel = evaluate(nil)
+			change.To, change.ToLevel = evaluate(draft)
+			if change.FromLevel != change.ToLevel {
+				counts[change]++
 			}
 		})
 	}
-	out.Unknown = out.Unknown || err != nil || !s.isFresh(g.asOf)
+	out.Unknown = out.Unknown || err != nil || !s.isFresh(scan.asOf)
 	addTurns(out, counts)
 	return out
 }

@@ -17,7 +17,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Kinds are the kinds of fact of this package. Those that release 0.2 knows are in package rules.
+// Kinds declares ReadAlone, which stores the form that a restriction takes if its person's documents are unlinked.
 var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.ReadAlone]{
 		Since: 6, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
@@ -52,10 +52,10 @@ func validateAlone(c *kinds.Command, f *displaypb.ReadAlone) (machine.Status, st
 }
 
 // commitFallback commits a fallback for an officer's restriction f that inherited values from a linked
-// document. alone is f without those values, and replaces f if the documents are unlinked. Nothing is
-// committed if alone is nil or equals f. The fallback has no effect unless f is approved.
-func commitFallback(req *office.Request, f, alone *displaypb.Restricted) error {
-	if alone == nil || alone.Same(f) {
+// document. fallback is f without those values, and replaces f if the documents are unlinked. Nothing is
+// committed if fallback is nil or equals f. The fallback has no effect unless f is approved.
+func commitFallback(req *office.Request, f, fallback *displaypb.Restricted) error {
+	if fallback == nil || fallback.Same(f) {
 		return nil
 	}
 	var documents []displaypb.ID
@@ -65,7 +65,7 @@ func commitFallback(req *office.Request, f, alone *displaypb.Restricted) error {
 		}
 	}
 	id := rowset.Unsigned(*f)
-	return commitAlone(req, req.Office.RowOf(&displaypb.ReadAlone{Person: f.Person, Documents: documents, Restriction: displaypb.Append(nil, alone), Event: id, InPlaceOf: id}))
+	return commitAlone(req, req.Office.RowOf(&displaypb.ReadAlone{Person: f.Person, Documents: documents, Restriction: displaypb.Append(nil, fallback), Event: id, InPlaceOf: id}))
 }
 
 func commitAlone(req *office.Request, rows ...office.Row) error {

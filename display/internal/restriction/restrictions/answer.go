@@ -33,7 +33,7 @@ type Answer struct {
 	LastContact string `json:"last_contact,omitempty"`
 	// ReplacedAt is when a newer restriction with the same source and reference replaces this restriction.
 	ReplacedAt  string        `json:"replaced_at,omitempty"`
-	ShortenedTo string        `json:"shortened_to,omitempty"` // when later rules end it
+	ShortenedTo string        `json:"shortened_to,omitempty"` // the earlier end that a later rule set gives the restriction
 	EndsWith    *endingAnswer `json:"ends_with,omitempty"`
 	Joined      string        `json:"joined,omitempty"` // the person's other document that it was imposed on
 	// TestsUnknown says that tests may have ended it, and no middle store answers.
@@ -88,8 +88,8 @@ func AnswerOf(h *rules.Held, now int64) Answer {
 	return out
 }
 
-// ShownFrom returns the answer for a caller who sees the person's history from a time (core.Core.HistoryFrom). Of the
-// restrictions that were imposed earlier, it returns only those that still count, and without their texts.
+// ShownFrom returns the answer for a caller who may see the person's history only since from (core.Core.HistoryFrom). An
+// earlier restriction is shown only if it is in force or not begun, and then without its evidence and reference.
 func (a Answer) ShownFrom(from int64, h *rules.Held) (_ Answer, isShown bool) {
 	if h.Fact.At >= from {
 		return a, true

@@ -50,20 +50,20 @@ func Softens(snap *office.Snapshot, f *displaypb.Restricted) bool {
 	})
 }
 
-// softens reports whether f is milder than any running restriction under its reference for which counts is true.
-func softens(snap *office.Snapshot, f *displaypb.Restricted, counts func(*rules.Held) bool) bool {
+// softens reports whether f is milder than any running restriction under its reference that satisfies isRelevant.
+func softens(snap *office.Snapshot, f *displaypb.Restricted, isRelevant func(*rules.Held) bool) bool {
 	return f.Reference != "" && slices.ContainsFunc(snap.StateOf(identity.Person(f.Person)).Speakers(f.Source, f.Reference, snap.At), func(h *rules.Held) bool {
 		running := h.Fact
 		running.Until = h.End()
-		return counts(h) && decisions.Milder(f, &running)
+		return isRelevant(h) && decisions.Milder(f, &running)
 	})
 }
 
 // softensOther reports whether an officer's repeated row would replace a stricter restriction, which is either
 // under a linked document or was added since by a rule service or a lead.
 func softensOther(snap *office.Snapshot, f *displaypb.Restricted, repeated *rules.Held) bool {
-	added := func(h *rules.Held) bool { return h.List == displaypb.ID{} && h.Fact.At > repeated.Fact.At }
-	if f.Follows != 0 && !event.ByRule(f) && softens(snap, f, added) {
+	addedSince := func(h *rules.Held) bool { return h.List == displaypb.ID{} && h.Fact.At > repeated.Fact.At }
+	if f.Follows != 0 && !event.ByRule(f) && softens(snap, f, addedSince) {
 		return true
 	}
 	return f.FollowsJoined != 0 && slices.ContainsFunc(snap.Tx.Person(identity.Person(f.Person))[1:], func(s *rules.State) bool {
@@ -76,7 +76,7 @@ func softensOther(snap *office.Snapshot, f *displaypb.Restricted, repeated *rule
 // checkRuleService returns row, or a refusal if the caller is a rule service and the row relaxes a
 // restriction or cites an invalid rule set.
 func checkRuleService(req *office.Request, in *Input, row office.Row) office.Row {
-	refused := row.Problem != nil && !row.IsHeld()
+	refused := row.Problem != nil && !row.IsDuplicate()
 	if !req.Visit.ByRule() || refused {
 		return row
 	}
@@ -106,10 +106,10 @@ func checkCited(snap *office.Snapshot, in *Input) *problem.Problem {
 
 // checkDate refuses backdating that would hide from the approver that a restriction exceeds the current rules.
 func checkDate(snap *office.Snapshot, f *displaypb.Restricted) *problem.Problem {
-	today := *f
-	today.At = snap.At
+	datedNow := *f
+	datedNow.At = snap.At
 	sets := snap.Office.RuleSets
-	if f.At >= snap.At || len(sets.Marks(&today)) <= len(sets.Marks(f)) {
+	if f.At >= snap.At || len(sets.Marks(&datedNow)) <= len(sets.Marks(f)) {
 		return nil
 	}
 	isRepeat := func(h rules.Held) bool {
@@ -134,7 +134,7 @@ func isSuperseded(snap *office.Snapshot, f *displaypb.Restricted) bool {
 }
 
 // findRepeat returns the restriction with the same reference that f repeats, or nil. It refuses f if the reference is closed.
-func findRepeat(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (same *rules.Held, refused *problem.Problem) {
+func findRepeat(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (repeated *rules.Held, refused *problem.Problem) {
 	if f.Reference == "" {
 		return nil, nil
 	}

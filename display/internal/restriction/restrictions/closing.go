@@ -25,7 +25,7 @@ import (
 // that sending a list again brings nothing back. It reports whether this carrier has all named restrictions.
 func closeReferences(snap *office.Snapshot, f *displaypb.Released, horizonOf func(*rules.State, *rules.Held) int64) (allKnown bool) {
 	s := snap.StateOf(identity.Person(f.Person))
-	var closed []displaypb.ID
+	var closingIDs []displaypb.ID
 	allKnown = true
 	for _, id := range f.Restrictions {
 		i := slices.IndexFunc(s.Held, func(h rules.Held) bool { return h.Is(id) })
@@ -37,9 +37,9 @@ func closeReferences(snap *office.Snapshot, f *displaypb.Released, horizonOf fun
 			continue
 		}
 		r := &s.Held[i].Fact
-		closed = append(closed, displaypb.ReferenceID(r.Source, r.Reference, r.Level), decisions.HorizonID(r, r.Level, horizonOf(s, &s.Held[i])))
+		closingIDs = append(closingIDs, displaypb.ReferenceID(r.Source, r.Reference, r.Level), decisions.HorizonID(r, r.Level, horizonOf(s, &s.Held[i])))
 	}
-	for _, id := range closed {
+	for _, id := range closingIDs {
 		if len(f.Restrictions) < rules.MaxNamed && !slices.Contains(f.Restrictions, id) {
 			f.Restrictions = append(f.Restrictions, id)
 		}
@@ -127,12 +127,12 @@ func horizonOf(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted, s
 		}
 	}
 	table := editions.Table{States: []*rules.State{s}}
-	continues := func(w *rules.Held) bool {
-		return slices.ContainsFunc(imposed, func(h rules.Held) bool { return table.SaysNoMore(&w.Fact, &h) })
+	continues := func(pending *rules.Held) bool {
+		return slices.ContainsFunc(imposed, func(h rules.Held) bool { return table.SaysNoMore(&pending.Fact, &h) })
 	}
-	for _, w := range s.Waiting {
-		if event.SameReference(&w.Fact, r) && !continues(&w) && isListPending(snap, w.List) {
-			limit = min(limit, w.Fact.At-1)
+	for _, pending := range s.Waiting {
+		if event.SameReference(&pending.Fact, r) && !continues(&pending) && isListPending(snap, pending.List) {
+			limit = min(limit, pending.Fact.At-1)
 		}
 	}
 	return min(horizon, limit)
@@ -189,8 +189,8 @@ func closesWithoutHorizon(f *displaypb.Released, r *displaypb.Restricted) bool {
 	for level := r.Level; level <= displaypb.Purple && r.Reference != ""; level++ {
 		ids := decisions.ReferenceIDs(r.Source, r.Reference, level)
 		closes := func(id displaypb.ID) bool { return slices.Contains(ids, id) }
-		bounds := func(id displaypb.ID) bool { return decisions.HorizonOf(id, decisions.HorizonID(r, level, 0)) != 0 }
-		if slices.ContainsFunc(f.Restrictions, closes) && !slices.ContainsFunc(f.Restrictions, bounds) {
+		isHorizon := func(id displaypb.ID) bool { return decisions.HorizonOf(id, decisions.HorizonID(r, level, 0)) != 0 }
+		if slices.ContainsFunc(f.Restrictions, closes) && !slices.ContainsFunc(f.Restrictions, isHorizon) {
 			return true
 		}
 	}

@@ -15,8 +15,8 @@ import (
 // Once officers have imposed a restriction for an event, a rule service cannot add rows about that event.
 // So the officers' later editions, releases and appeals need not search for rows that they never saw.
 
-// decidedRows returns the rows that officers imposed for the event that a rule service reports in f.
-func decidedRows(now int64, f *displaypb.Restricted, undated bool, states ...*rules.State) (rows []rules.Held) {
+// officersRows returns the rows that officers imposed for the event that a rule service reports in f.
+func officersRows(now int64, f *displaypb.Restricted, undated bool, states ...*rules.State) (rows []rules.Held) {
 	for _, s := range states {
 		for i, h := range slices.Concat(s.Held, s.Waiting) {
 			counts := i < len(s.Held) || h.ReleasedAt != 0 // a release outlasts the withdrawal of its row's list
@@ -51,25 +51,25 @@ func isBlockedByRelease(f *displaypb.Restricted, h *rules.Held) bool {
 
 // coversReport reports whether the officers' row covers the document, level, scope and term of a rule
 // service's row f. If f states no start, its term counts from the officers' start or contact day.
-func coversReport(decided *displaypb.Restricted, in *Input, f *displaypb.Restricted) bool {
-	if f.Person != decided.Person || f.Level > decided.Level {
+func coversReport(byOfficers *displaypb.Restricted, in *Input, f *displaypb.Restricted) bool {
+	if f.Person != byOfficers.Person || f.Level > byOfficers.Level {
 		return false
 	}
-	widerScope := f.Scope != "national" && access.Above(decided.Scope, f.Scope)
-	if !widerScope && !sameScope(f, decided) {
+	widerScope := f.Scope != "national" && access.Above(byOfficers.Scope, f.Scope)
+	if !widerScope && !sameScope(f, byOfficers) {
 		return false
 	}
-	if f.Until <= decided.Until {
+	if f.Until <= byOfficers.Until {
 		return true
 	}
-	return in.From.IsZero() && lastsAsLong(decided, f)
+	return in.From.IsZero() && lastsAsLong(byOfficers, f)
 }
 
-// answerDecided returns the outcome of a rule service's row about an event that officers have imposed: a
+// outcomeUnderOfficers returns the outcome of a rule service's row about an event that officers have imposed: a
 // duplicate if one of their rows covers it, and otherwise a refusal. Nothing new is stored.
-func answerDecided(req *office.Request, in *Input, f *displaypb.Restricted, decided []rules.Held) office.Row {
-	released := slices.ContainsFunc(decided, func(h rules.Held) bool { return h.ReleasedAt != 0 })
-	for _, h := range decided {
+func outcomeUnderOfficers(req *office.Request, in *Input, f *displaypb.Restricted, byOfficers []rules.Held) office.Row {
+	released := slices.ContainsFunc(byOfficers, func(h rules.Held) bool { return h.ReleasedAt != 0 })
+	for _, h := range byOfficers {
 		if coversReport(&h.Fact, in, f) && (!released || core.InForce(&h, req.At)) {
 			return checkRuleService(req, in, duplicateOf(req.Snapshot, f, &h))
 		}

@@ -28,14 +28,19 @@ type dischargeInput struct {
 	At        web.Time `json:"at"`
 }
 
-var errWhichPositive = problem.New(problem.Conflict, "the person's newest positive under this label is discharged, and an earlier one is not",
+var errEarlierPositive = problem.New(problem.Conflict, "the person's newest positive under this label is discharged, and an earlier one is not",
 	"name the earlier one by its sampled_at, which GET /v1/record shows")
 
 var errNoPositive = problem.New(rest.CodeTestUnknown, "no positive test of this person is known here",
 	"check the document; name the tube to discharge results that conflict. A result of a moment ago is on its way")
 
-// discharge is POST /v1/discharges. It records that a person has recovered from a positive test. The
-// result itself is unchanged, but no longer affects the code. Without a tube, it covers all of their positives.
+// discharge is POST /v1/discharges. It records that a person has recovered from a positive test. The result itself is
+// unchanged, but no longer affects the code. The cases are:
+//   - The request names no tube and no time: recordRecovery discharges all of the person's positives.
+//   - The result is found: the discharge is stored under the document that was swabbed.
+//   - The result is not found: the request fails, unless it states sampled_at and access is only observed.
+//   - The result is already discharged: a proposal is a duplicate, or fails if another matching positive is not
+//     discharged.
 func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 	if err := req.Sign(&in.Operator, &in.Approver); err != nil {
 		return err
@@ -50,44 +55,44 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 	if in.Tube == "" && in.SampledAt == (web.Time{}) {
 		return h.recordRecovery(req, in, person)
 	}
-	found, readErr := req.FindingsIn(person, in.Tube, rest.TimeOr(in.SampledAt, 0), func(t *pb.Tube) bool {
-		return t.Outcome == pb.OutcomePositive || t.Conflict && MarksKnown(req.Snapshot, displaypb.Person(person))
+	positives, readErr := req.FindingsIn(person, in.Tube, rest.TimeOr(in.SampledAt, 0), func(result *pb.Tube) bool {
+		return result.Outcome == pb.OutcomePositive || result.Conflict && SupportsV6Fields(req.Snapshot, displaypb.Person(person))
 	})
 	test := office.Finding{Tube: in.Tube, SampledAt: rest.TimeOr(in.SampledAt, 0)}
-	if len(found) > 0 {
-		test = found[0]
+	if len(positives) > 0 {
+		test = positives[0]
 	}
 	if err := addDischargingOffice(req, in, person, test); err != nil {
 		return err
 	}
-	f := in.factOf(req, person, in.Tube, rest.TimeOr(in.SampledAt, 0))
+	discharge := in.dischargeFact(req, person, in.Tube, rest.TimeOr(in.SampledAt, 0))
 	var alreadyDischarged bool
 	switch {
-	case len(found) > 0: // store it under the swabbed document, so that it survives unlinking
-		t := &found[0].Test
-		f.Person, f.SampledAt = displaypb.Person(found[0].Person), t.SampledAt
-		alreadyDischarged = core.Discharged(t, req.StateAlone(found[0].Person).DischargedOf) // ignore a linked document's appeal, which unlinking would undo
-		if MarksKnown(req.Snapshot, f.Person) {
-			limitDischarge(f, t, req.Visit.Enforced())
-		} else if t.Conflict {
+	case len(positives) > 0: // the swabbed document keeps the discharge after unlinking
+		result := &positives[0].Test
+		discharge.Person, discharge.SampledAt = displaypb.Person(positives[0].Person), result.SampledAt
+		alreadyDischarged = core.Discharged(result, req.StateAlone(positives[0].Person).DischargedOf) // ignore a linked document's appeal, which unlinking would undo
+		if SupportsV6Fields(req.Snapshot, discharge.Person) {
+			setCoveredResults(discharge, result, req.Visit.Enforced())
+		} else if result.Conflict {
 			return rest.Explain(rest.CodeTestUnknown)
 		}
-	case f.SampledAt == 0 || req.Visit.Enforced():
+	case discharge.SampledAt == 0 || req.Visit.Enforced():
 		return cmp.Or(readErr, error(rest.Explain(rest.CodeTestUnknown)))
 	default:
-		alreadyDischarged = req.StateOf(person).Discharged(f.Tube, f.SampledAt)
+		alreadyDischarged = req.StateOf(person).Discharged(discharge.Tube, discharge.SampledAt)
 	}
-	row := h.RowOf(f)
+	row := h.RowOf(discharge)
 	if row.Awaits() && alreadyDischarged {
-		isOtherUndischarged := func(t office.Finding) bool {
-			return t.SampledAt != f.SampledAt && !core.Discharged(&t.Test, req.StateAlone(t.Person).DischargedOf)
+		isOtherUndischarged := func(result office.Finding) bool {
+			return result.SampledAt != discharge.SampledAt && !core.Discharged(&result.Test, req.StateAlone(result.Person).DischargedOf)
 		}
-		if slices.ContainsFunc(found, isOtherUndischarged) {
-			return errWhichPositive
+		if slices.ContainsFunc(positives, isOtherUndischarged) {
+			return errEarlierPositive
 		}
-		return req.SubmitHeld(row)
+		return req.SubmitDuplicate(row)
 	}
-	if len(found) == 0 { // where access is observed, a discharge may come before its result
+	if len(positives) == 0 { // where access is observed, a discharge may come before its result
 		row.Doubt = rest.CodeTestUnknown
 	}
 	if row.Awaits() { // the approver is shown the number
@@ -96,7 +101,7 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 	return req.SubmitOne(row)
 }
 
-func (in *dischargeInput) factOf(req *office.Request, document identity.Person, tube string, sampledAt int64) *displaypb.Discharged {
+func (in *dischargeInput) dischargeFact(req *office.Request, document identity.Person, tube string, sampledAt int64) *displaypb.Discharged {
 	return &displaypb.Discharged{
 		Person: displaypb.Person(document), Tube: tube, SampledAt: sampledAt, Evidence: in.Evidence,
 		Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: rest.TimeOr(in.At, req.At),
@@ -121,16 +126,16 @@ func (h *Handler) recordRecovery(req *office.Request, in *dischargeInput, person
 		if core.Discharged(&t.Test, req.StateAlone(t.Person).DischargedOf) {
 			continue
 		}
-		f := in.factOf(req, t.Person, t.Tube, t.SampledAt)
-		if MarksKnown(req.Snapshot, f.Person) {
-			limitDischarge(f, &t.Test, req.Visit.Enforced())
+		f := in.dischargeFact(req, t.Person, t.Tube, t.SampledAt)
+		if SupportsV6Fields(req.Snapshot, f.Person) {
+			setCoveredResults(f, &t.Test, req.Visit.Enforced())
 		}
 		rows = append(rows, h.RowOf(f))
 	}
 	rows = append(rows, releaseDiagnoses(req, in, person)...)
 	switch {
 	case len(rows) == 0:
-		return req.SubmitHeld(h.RowOf(in.factOf(req, positives[0].Person, positives[0].Tube, positives[0].SampledAt)))
+		return req.SubmitDuplicate(h.RowOf(in.dischargeFact(req, positives[0].Person, positives[0].Tube, positives[0].SampledAt)))
 	case rows[0].Awaits():
 		return req.Propose(rows, req.DocumentFact(person, in.Document))
 	case len(rows) == 1:
@@ -139,8 +144,8 @@ func (h *Handler) recordRecovery(req *office.Request, in *dischargeInput, person
 	return req.Submit(rows)
 }
 
-// releaseDiagnoses returns the rows that end a recovered person's restrictions as a case. It leaves those of an office
-// outside the caller's territory, which only that office can end.
+// releaseDiagnoses returns the rows that end a recovered person's restrictions as a case. It skips restrictions by an
+// office outside the caller's territory, because only that office can end them.
 func releaseDiagnoses(req *office.Request, in *dischargeInput, person identity.Person) []office.Row {
 	var diagnoses []*rules.Held
 	for _, state := range req.Tx.Person(person) {
@@ -157,20 +162,20 @@ func releaseDiagnoses(req *office.Request, in *dischargeInput, person identity.P
 // addDischargingOffice adds the office that is responsible for a discharge to the request: the county in
 // which the person lives or was swabbed, or the province if that county is unknown.
 func addDischargingOffice(req *office.Request, in *dischargeInput, person identity.Person, tests ...office.Finding) error {
-	var swabbed []string
+	var swabDivisions []string
 	if req.Visit.Caller != nil { // without an access token, no office is checked
-		swabbed = req.Swabbed(person, tests...)
+		swabDivisions = req.Swabbed(person, tests...)
 	}
-	known, err := req.Concerns(person, in.Document, in.Source, swabbed...)
+	countyKnown, err := req.Concerns(person, in.Document, in.Source, swabDivisions...)
 	if err != nil {
 		return err
 	}
-	if v := req.Visit; req.SwabsUnknown && v.Enforced() && !v.Covers(kinds.Province) {
-		if inCallersCounty := known && v.Covers(req.Offices[0]); !inCallersCounty {
+	if visit := req.Visit; req.SwabsUnknown && visit.Enforced() && !visit.Covers(kinds.Province) {
+		if inCallersCounty := countyKnown && visit.Covers(req.Offices[0]); !inCallersCounty {
 			return office.ErrPlaceUnknown // the unread swab may be this county's after all
 		}
 	}
-	if !known {
+	if !countyKnown {
 		if bad := req.Visit.Over(kinds.Province); bad != nil {
 			return problem.New(bad.Code, "it is not known in which county this person lives or was swabbed, so the province discharges them", "name them by their resident's number, or have an officer of the province send it")
 		}
@@ -179,8 +184,8 @@ func addDischargingOffice(req *office.Request, in *dischargeInput, person identi
 	return nil
 }
 
-// limitDischarge records in f which results of the tube the discharge covers.
-func limitDischarge(f *displaypb.Discharged, t *pb.Tube, enforced bool) {
+// setCoveredResults records in f which results of the tube the discharge covers.
+func setCoveredResults(f *displaypb.Discharged, t *pb.Tube, enforced bool) {
 	f.Findings = core.Findings(t)
 	if !t.Conflict { // discharging a conflict covers only its present results, not a later positive
 		f.TestedAt = core.TestedAt(t)

@@ -15,8 +15,8 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// relate sets the fields that relate an officer's restriction to the earlier events with its reference.
-func (h *Handler) relate(snap *office.Snapshot, states []*rules.State, in *Input, f *displaypb.Restricted) {
+// relateToEarlier sets the fields that relate an officer's restriction to the earlier events with its reference.
+func (h *Handler) relateToEarlier(snap *office.Snapshot, states []*rules.State, in *Input, f *displaypb.Restricted) {
 	inheritStart(snap, states, in, f)
 	f.RecursFrom = h.recursFrom(snap, states, f)
 	f.EventFrom = references.EventFrom(states, f)
@@ -31,7 +31,7 @@ func inheritStart(snap *office.Snapshot, states []*rules.State, in *Input, f *di
 	if !in.From.IsZero() {
 		return
 	}
-	h := continued(snap, states, f)
+	h := continuedEvent(snap, states, f)
 	if h == nil || !in.Until.IsZero() && h.Fact.Negatives == 0 { // with a stated end and no test condition, the start does not matter
 		return
 	}
@@ -59,9 +59,9 @@ func inheritEnd(snap *office.Snapshot, in *Input, f *displaypb.Restricted, h *ru
 	}
 }
 
-// continued returns the latest running event that f continues, or nil. The event has f's reference
+// continuedEvent returns the latest running event that f continues, or nil. The event has f's reference
 // and evidence, and f's cause or an exposure of higher risk.
-func continued(snap *office.Snapshot, states []*rules.State, f *displaypb.Restricted) (latest *rules.Held) {
+func continuedEvent(snap *office.Snapshot, states []*rules.State, f *displaypb.Restricted) (latest *rules.Held) {
 	for _, s := range states {
 		for _, h := range s.Speakers(f.Source, f.Reference, snap.At) {
 			sameEvent := displaypb.SameText(h.Fact.Evidence, f.Evidence) && event.SameOrLowerCause(f, &h.Fact)
@@ -85,18 +85,18 @@ func lastsAsLong(f, other *displaypb.Restricted) bool {
 // recursFrom computes f.RecursFrom. f is a new event if it begins after every restriction with its reference,
 // cause and evidence was imposed, and after time, rules or tests have ended those restrictions.
 func (h *Handler) recursFrom(snap *office.Snapshot, states []*rules.State, f *displaypb.Restricted) (from int64) {
-	var last int64
+	var latestEarlier int64
 	for _, s := range states {
 		for i := range s.Held {
 			if earlier := &s.Held[i].Fact; event.SameReference(f, earlier) && displaypb.SameText(earlier.Evidence, f.Evidence) && event.SameOrLowerCause(f, earlier) {
-				last, from = max(last, earlier.From, earlier.At), max(from, earlier.RecursFrom)
+				latestEarlier, from = max(latestEarlier, earlier.From, earlier.At), max(from, earlier.RecursFrom)
 			}
 		}
 	}
-	if last == 0 || min(f.From, f.At) <= last {
+	if latestEarlier == 0 || min(f.From, f.At) <= latestEarlier {
 		return from
 	}
-	earlier := continued(snap, states, f)
+	earlier := continuedEvent(snap, states, f)
 	if earlier == nil || snap.Office.RuleSets.EndBy(&earlier.Fact, snap.At) < f.From || h.endedByTests(snap, &earlier.Fact) {
 		return f.From
 	}

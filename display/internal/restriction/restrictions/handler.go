@@ -11,5 +11,4 @@ type Handler struct {
 	roster *roster.Roster
 }
 
-// New returns the handler.
 func New(o *office.Office, r *roster.Roster) *Handler { return &Handler{o, r} }

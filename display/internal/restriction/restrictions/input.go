@@ -44,7 +44,7 @@ func (in *Input) EndWith(negatives, hoursApart uint32) {
 	in.EndsWith = &endsWith{Negatives: negatives, HoursApart: hoursApart, Pools: true}
 }
 
-// Bounds of an ending.
+// Limits on the test condition in endsWith.
 const (
 	maxNegatives  = 10
 	maxHoursApart = 14 * 24
@@ -74,13 +74,13 @@ func Parse(snap *office.Snapshot, in *Input) (f *displaypb.Restricted, person id
 			rs = named
 		}
 	}
-	level, ruleTerm, stated := rs.For(in.Reason)
+	level, ruleTerm, hasTerm := rs.For(in.Reason)
 	if in.Level != "" {
 		if level, ok = colour.ParseLevel(in.Level); !ok {
 			return nil, person, 0, rest.Explain(rules.CodeLevel)
 		}
 	}
-	if in.Until.IsZero() && !stated {
+	if in.Until.IsZero() && !hasTerm {
 		return nil, person, 0, rest.Explain(rules.CodePeriod)
 	}
 	f.Level, f.Until = displaypb.Level(level), rest.TimeOr(in.Until, f.From+ruleTerm.Milliseconds())

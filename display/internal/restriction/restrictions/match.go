@@ -19,8 +19,8 @@ import (
 	"qianma/internal/domain/synthetic"
 )
 
-// match is a filter for restrictions in force. A restriction must satisfy every non-empty field.
-type match struct {
+// restrictionFilter is a filter for restrictions in force. A restriction must satisfy every non-empty field.
+type restrictionFilter struct {
 	List      string `json:"list"`
 	Source    string `json:"source"`
 	Reference string `json:"reference"`
@@ -31,49 +31,48 @@ type match struct {
 	filter roster.Filter
 }
 
-// compile validates the fields, and builds m.filter from them. It refuses an empty match, which would
+// compile validates the fields, and builds the roster's filter from them. It refuses an empty match, which would
 // select everybody.
-func (m *match) compile(hasher *identity.Hasher) error {
-	if *m == (match{}) {
+func (query *restrictionFilter) compile(hasher *identity.Hasher) error {
+	if *query == (restrictionFilter{}) {
 		return problem.New(problem.Invalid, "it is not said which restrictions are meant", "send a list, source, reference, reason, level or division")
 	}
-	cause, known := displaypb.ParseCause(m.Reason)
-	if m.Reason != "" && !known {
+	cause, known := displaypb.ParseCause(query.Reason)
+	if query.Reason != "" && !known {
 		return rest.Explain(rules.CodeCause)
 	}
-	m.filter = roster.Filter{Source: m.Source, Reference: hasher.HideNumbers(m.Reference), Cause: cause, Division: m.Division, Hasher: hasher}
-	if m.List != "" {
+	query.filter = roster.Filter{Source: query.Source, Reference: hasher.HideNumbers(query.Reference), Cause: cause, Division: query.Division, Hasher: hasher}
+	if query.List != "" {
 		var err error
-		if m.filter.List, err = displaypb.ParseID(m.List); err != nil {
+		if query.filter.List, err = displaypb.ParseID(query.List); err != nil {
 			return rest.Explain(rest.CodeInvalidFact)
 		}
 	}
-	if m.Level != "" {
-		level, known := colour.ParseLevel(m.Level)
+	if query.Level != "" {
+		level, known := colour.ParseLevel(query.Level)
 		if !known {
 			return rest.Explain(rules.CodeLevel)
 		}
-		m.filter.Level = displaypb.Level(level)
+		query.filter.Level = displaypb.Level(level)
 	}
-	if m.Division != "" && !rules.IsDivision(m.Division) {
+	if query.Division != "" && !rules.IsDivision(query.Division) {
 		return rest.Explain(rules.CodeDivision)
 	}
 	return nil
 }
 
-// fits reports whether a restriction of one person is in force or going to be, and has the list, source and
-// reference of the match.
-func (m *match) fits(documents []*rules.State, h *rules.Held, now int64) bool {
-	standsOn := func(s *rules.State) bool { return roster.StandsOn(s, h, m.filter.List) }
+// fits reports whether h is in force or announced, and has the filter's list, source and reference.
+func (query *restrictionFilter) fits(documents []*rules.State, h *rules.Held, now int64) bool {
+	standsOn := func(s *rules.State) bool { return roster.StandsOn(s, h, query.filter.List) }
 	switch {
 	case !core.InForce(h, max(now, h.Fact.From)):
 		return false
-	case m.List != "" && !slices.ContainsFunc(documents, standsOn):
+	case query.List != "" && !slices.ContainsFunc(documents, standsOn):
 		return false
-	case m.Source != "" && territory.Office(h.Fact.Source) != territory.Office(m.Source):
+	case query.Source != "" && territory.Office(h.Fact.Source) != territory.Office(query.Source):
 		return false
 	}
-	return m.filter.FitsReference(h.Fact.Reference)
+	return query.filter.FitsReference(h.Fact.Reference)
 }
 
 // RestrictedAnswer is the JSON form of a person and their restrictions that match a query.
@@ -85,10 +84,10 @@ type RestrictedAnswer struct {
 	Restrictions []Answer `json:"restrictions"`
 }
 
-// showRestricted is GET /v1/restricted: who is restricted, by place, reason and source. An office
-// sees whom it restricts, and who lives in its territory.
+// showRestricted is GET /v1/restricted: it lists restricted people, filtered by place, reason and source. An office sees
+// the people whom it restricts, and the restricted people who live in its territory.
 func (h *Handler) showRestricted(w http.ResponseWriter, r *http.Request) error {
-	m, after, err := h.matchOf(r.URL.Query())
+	query, after, err := h.parseFilter(r.URL.Query())
 	if err != nil {
 		return err
 	}
@@ -97,13 +96,13 @@ func (h *Handler) showRestricted(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	v := web.Visit(r)
-	if m.Division != "" && m.Source+m.List == "" && !access.Above(m.Division, v.Home()) {
-		if bad := v.Over(m.Division); bad != nil {
+	if query.Division != "" && query.Source+query.List == "" && !access.Above(query.Division, v.Home()) {
+		if bad := v.Over(query.Division); bad != nil {
 			return bad
 		}
 	}
 	if v.Waits() {
-		m.filter.Office = v.Home()
+		query.filter.Office = v.Home()
 	}
 	out := struct {
 		People []RestrictedAnswer `json:"people"`
@@ -111,8 +110,8 @@ func (h *Handler) showRestricted(w http.ResponseWriter, r *http.Request) error {
 	}{People: []RestrictedAnswer{}}
 	var shown []identity.Person
 	now := h.Now()
-	showsSynthetic := m.List != "" || slices.ContainsFunc([]string{m.Source, m.Division, v.Home()}, synthetic.IsDivision)
-	next, err := h.roster.Find(r.Context(), m.filter, after, roster.Page, func(f *roster.Found) bool {
+	showsSynthetic := query.List != "" || slices.ContainsFunc([]string{query.Source, query.Division, v.Home()}, synthetic.IsDivision)
+	next, err := h.roster.Find(r.Context(), query.filter, after, roster.Page, func(f *roster.Found) bool {
 		isReal := func(h rules.Held) bool { return !synthetic.IsDivision(h.Fact.Source) }
 		if !showsSynthetic && !slices.ContainsFunc(f.Fitting, isReal) {
 			return true
@@ -140,10 +139,10 @@ func (h *Handler) showRestricted(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-func (h *Handler) matchOf(q url.Values) (m match, after identity.Person, err error) {
-	m = match{List: q.Get("list"), Source: q.Get("source"), Reference: q.Get("reference"), Reason: q.Get("reason"), Level: q.Get("level"), Division: q.Get("division")}
-	if err = m.compile(h.Hasher); err == nil && q.Get("after") != "" {
+func (h *Handler) parseFilter(q url.Values) (query restrictionFilter, after identity.Person, err error) {
+	query = restrictionFilter{List: q.Get("list"), Source: q.Get("source"), Reference: q.Get("reference"), Reason: q.Get("reason"), Level: q.Get("level"), Division: q.Get("division")}
+	if err = query.compile(h.Hasher); err == nil && q.Get("after") != "" {
 		after, err = identity.ParsePerson(q.Get("after"))
 	}
-	return m, after, err
+	return query, after, err
 }

@@ -17,7 +17,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// maxReleased is how many people one request frees by a match.
+// maxReleased limits the people whom one POST /v1/releases/matching can free.
 const maxReleased = 200_000
 
 // ReleaseResult is the response of POST /v1/releases/matching. A failure for one person does not stop the
@@ -38,8 +38,8 @@ type releaseFailure struct {
 
 type releaseMatchingInput struct {
 	Release
-	Match  match `json:"match"`
-	People *int  `json:"people"`
+	Match  restrictionFilter `json:"match"`
+	People *int              `json:"people"`
 }
 
 // releaseMatching is POST /v1/releases/matching. It releases everybody who matches a filter. The request
@@ -57,11 +57,11 @@ func (h *Handler) releaseMatching(req *office.Request, in *releaseMatchingInput)
 	if in.People != nil && !rules.TwoPeople(in.Operator, in.Approver) {
 		return rest.Explain(rules.CodeTwoPeople)
 	}
-	release, err := h.AcquireBulkSlot(req.Context)
+	releaseSlot, err := h.AcquireBulkSlot(req.Context)
 	if err != nil {
 		return err
 	}
-	defer release()
+	defer releaseSlot()
 	people, err := h.findMatches(req, &in.Match)
 	if err != nil {
 		return err
@@ -83,8 +83,8 @@ func (h *Handler) releaseMatching(req *office.Request, in *releaseMatchingInput)
 	return web.WriteJSON(req.Writer, http.StatusOK, &out)
 }
 
-// findMatches finds the restrictions that a match fits and that are the caller's to release.
-func (h *Handler) findMatches(req *office.Request, m *match) (out []documentIDs, err error) {
+// findMatches returns, by document, the restrictions that match the filter and that the caller may release.
+func (h *Handler) findMatches(req *office.Request, m *restrictionFilter) (out []documentIDs, err error) {
 	m.filter.Coming = true
 	if req.Visit.Waits() {
 		m.filter.Under = req.Visit.Home()
@@ -98,7 +98,7 @@ func (h *Handler) findMatches(req *office.Request, m *match) (out []documentIDs,
 	_, err = h.roster.Find(req.Context, m.filter, identity.Person{}, roster.Everybody, func(f *roster.Found) bool {
 		ids := documentIDs{person: f.Person}
 		for i := range f.Fitting[:min(len(f.Fitting), rules.MaxNamed/2)] {
-			ids.named = append(ids.named, f.Fitting[i].ID)
+			ids.ids = append(ids.ids, f.Fitting[i].ID)
 		}
 		out = append(out, ids)
 		return len(out) <= maxReleased
@@ -109,12 +109,12 @@ func (h *Handler) findMatches(req *office.Request, m *match) (out []documentIDs,
 	return out, err
 }
 
-// partKey derives the idempotency key for one chunk of a request. The key includes the restrictions' ids,
+// chunkKey derives the idempotency key for one chunk of a request. The key includes the restrictions' ids,
 // so a retry that matches other restrictions creates a new proposal.
-func partKey(key [16]byte, part []documentIDs) [16]byte {
+func chunkKey(key [16]byte, chunk []documentIDs) [16]byte {
 	all := key[:]
-	for _, p := range part {
-		for _, id := range p.named {
+	for _, p := range chunk {
+		for _, id := range p.ids {
 			all = append(all, id[:]...)
 		}
 	}
@@ -124,15 +124,15 @@ func partKey(key [16]byte, part []documentIDs) [16]byte {
 // releaseAll commits the releases, MaxRows at a time.
 func (h *Handler) releaseAll(req *office.Request, in *Release, people []documentIDs, out *ReleaseResult) error {
 	requested := req.Options
-	for part := range slices.Chunk(people, rest.MaxRows) {
+	for chunk := range slices.Chunk(people, rest.MaxRows) {
 		req.Options = web.Options{Ack: machine.Committed}
 		if requested.HasKey && req.Visit.Waits() { // only proposals need a key: people who are already released do not match a retry
-			req.Options.HasKey, req.Options.Key, req.Options.Body = true, partKey(requested.Key, part), requested.Body
+			req.Options.HasKey, req.Options.Key, req.Options.Body = true, chunkKey(requested.Key, chunk), requested.Body
 		}
 		snap := h.Open(req.Context)
-		rows := make([]office.Row, len(part))
-		for i, p := range part {
-			rows[i] = combineRows(releaseRows(snap, in, p.person, p.named))
+		rows := make([]office.Row, len(chunk))
+		for i, p := range chunk {
+			rows[i] = combineRows(releaseRows(snap, in, p.person, p.ids))
 		}
 		snap.Close()
 		if snap.Err() != nil {
@@ -142,13 +142,13 @@ func (h *Handler) releaseAll(req *office.Request, in *Release, people []document
 		if err != nil {
 			return err // a retry releases the remaining people
 		}
-		out.add(sent, part)
+		out.add(sent, chunk)
 	}
 	return nil
 }
 
-// add counts the outcomes of one chunk of releases. sent.Outcomes is parallel to part.
-func (out *ReleaseResult) add(sent approvals.Proposed, part []documentIDs) {
+// add counts the outcomes of one chunk of releases. sent.Outcomes is parallel to chunk.
+func (out *ReleaseResult) add(sent approvals.Proposed, chunk []documentIDs) {
 	if sent.ID != "" {
 		out.Waiting = append(out.Waiting, sent.ID)
 	}
@@ -164,6 +164,6 @@ func (out *ReleaseResult) add(sent approvals.Proposed, part []documentIDs) {
 		if p == nil {
 			p = rest.Explain(o.Code)
 		}
-		out.Failed = append(out.Failed, releaseFailure{part[i].person.String(), string(p.Code), p.Message})
+		out.Failed = append(out.Failed, releaseFailure{chunk[i].person.String(), string(p.Code), p.Message})
 	}
 }

@@ -73,8 +73,8 @@ func releasesOf(snap *office.Snapshot, template displaypb.Released, p identity.P
 		spared := addLinkedRows(&f, s, ids, named)
 		if len(f.Restrictions) > 0 {
 			rows = append(rows, releaseOf(snap, p, &f, func(s *rules.State, h *rules.Held) int64 {
-				elsewhere := slices.ContainsFunc(partial, func(n rules.Held) bool { return event.SameReference(&n.Fact, &h.Fact) })
-				if elsewhere || omitsOtherEvent(s, &f, h, snap.At) {
+				keepsOtherEvent := slices.ContainsFunc(partial, func(namedRow rules.Held) bool { return event.SameReference(&namedRow.Fact, &h.Fact) })
+				if keepsOtherEvent || omitsOtherEvent(s, &f, h, snap.At) {
 					return decisions.NamedOnly
 				}
 				if f.Approver == kinds.Awaited && omitsOtherCase(states, ids, h, snap.At) {
@@ -89,13 +89,13 @@ func releasesOf(snap *office.Snapshot, template displaypb.Released, p identity.P
 
 // partlyReleased returns the list rows in named whose reference has another event that must stay in force.
 func partlyReleased(states []*rules.State, named []rules.Held, proposed *displaypb.Released, now int64) (rows []rules.Held) {
-	for _, n := range named {
+	for _, namedRow := range named {
 		keepsOtherEvent := func(s *rules.State) bool {
-			sameDocument := len(s.Held) > 0 && s.Held[0].Fact.Person == n.Fact.Person
-			return sameDocument && omitsOtherEvent(s, proposed, &n, now)
+			sameDocument := len(s.Held) > 0 && s.Held[0].Fact.Person == namedRow.Fact.Person
+			return sameDocument && omitsOtherEvent(s, proposed, &namedRow, now)
 		}
-		if n.List != (displaypb.ID{}) && slices.ContainsFunc(states, keepsOtherEvent) {
-			rows = append(rows, n)
+		if namedRow.List != (displaypb.ID{}) && slices.ContainsFunc(states, keepsOtherEvent) {
+			rows = append(rows, namedRow)
 		}
 	}
 	return rows
@@ -120,7 +120,9 @@ func addOwnIDs(f *displaypb.Released, ids []displaypb.ID, named []rules.Held, ta
 func addLinkedRows(f *displaypb.Released, s *rules.State, ids []displaypb.ID, named []rules.Held) (spared []displaypb.ID) {
 	hadNoIDs := len(f.Restrictions) == 0
 	for _, h := range s.Held {
-		endsWith := func(n rules.Held) bool { return n.Fact.Person != f.Person && references.EndsWith(&h, &n) }
+		endsWith := func(namedRow rules.Held) bool {
+			return namedRow.Fact.Person != f.Person && references.EndsWith(&h, &namedRow)
+		}
 		switch {
 		case h.ReleasedAt != 0 || slices.ContainsFunc(ids, h.Is): // already released or named
 		case len(f.Restrictions) < rules.MaxNamed/2 && slices.ContainsFunc(named, endsWith):
@@ -143,7 +145,7 @@ func combineRows(rows []office.Row) office.Row {
 // named; f may be for a linked document.
 func releaseOf(snap *office.Snapshot, requested identity.Person, f *displaypb.Released, horizon func(*rules.State, *rules.Held) int64) office.Row {
 	allKnown := closeReferences(snap, f, horizon)
-	if f.Approver == kinds.Awaited && MarksKnown(snap, f.Person) {
+	if f.Approver == kinds.Awaited && SupportsV6Fields(snap, f.Person) {
 		f.ProposedAt = snap.At
 		if f.Person != displaypb.Person(requested) {
 			f.Through = displaypb.Person(requested)
@@ -158,10 +160,10 @@ func releaseOf(snap *office.Snapshot, requested identity.Person, f *displaypb.Re
 	return row
 }
 
-// documentIDs are restrictions of one of a person's documents.
+// documentIDs holds the ids of restrictions that are stored under one identity document.
 type documentIDs struct {
 	person identity.Person
-	named  []displaypb.ID
+	ids    []displaypb.ID
 }
 
 // parseIDs parses the restriction ids in a release. An id that none of the person's documents has could
@@ -248,8 +250,8 @@ func releaseRow(req *office.Request, in *releaseRowInput) office.Row {
 
 // releaseBySource returns the release for a row that names no restriction: see releaseRowInput.
 func releaseBySource(req *office.Request, in *releaseRowInput, person identity.Person) office.Row {
-	m := match{List: in.List, Source: in.Source, Reference: in.Reference}
-	if err := m.compile(req.Office.Hasher); err != nil {
+	query := restrictionFilter{List: in.List, Source: in.Source, Reference: in.Reference}
+	if err := query.compile(req.Office.Hasher); err != nil {
 		return office.Refused(problem.From(err))
 	}
 	var named []displaypb.ID
@@ -257,7 +259,7 @@ func releaseBySource(req *office.Request, in *releaseRowInput, person identity.P
 	for _, s := range states {
 		limit := len(named) + rules.MaxNamed/2
 		for _, h := range s.Held {
-			if m.fits(states, &h, req.At) && len(named) < limit {
+			if query.fits(states, &h, req.At) && len(named) < limit {
 				named = append(named, h.ID)
 			}
 		}

@@ -33,9 +33,9 @@ type eventReports struct {
 // eventOf finds the earlier reports of f's event among a person's documents. f repeats a report if it
 // has the same start, starts before the report's release, or states no start while the report runs
 // or after its release.
-func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, states ...*rules.State) (e eventReports) {
+func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, states ...*rules.State) (reports eventReports) {
 	for _, s := range states {
-		e.all = append(e.all, s.Held...)
+		reports.all = append(reports.all, s.Held...)
 	}
 	enforced := req.Visit.Enforced()
 	undated := in.From.IsZero() && (enforced || in.Until.IsZero())
@@ -48,14 +48,14 @@ func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, states ...
 		case enforced && isBlockedByRelease(f, h):
 			return true
 		}
-		return e.isRunning(req.Snapshot, h, f)
+		return reports.isRunning(req.Snapshot, h, f)
 	}
 	var repeatedStarts, releasedStarts []int64
-	for _, h := range e.all {
-		if !e.isCandidate(f, &h, enforced) {
+	for _, h := range reports.all {
+		if !reports.isCandidate(f, &h, enforced) {
 			continue
 		}
-		e.rows = append(e.rows, h)
+		reports.rows = append(reports.rows, h)
 		if !repeats(&h) {
 			continue
 		}
@@ -65,18 +65,18 @@ func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, states ...
 			repeatedStarts = append(repeatedStarts, h.Fact.From)
 		}
 	}
-	e.rows = slices.DeleteFunc(e.rows, func(h rules.Held) bool {
+	reports.rows = slices.DeleteFunc(reports.rows, func(h rules.Held) bool {
 		released := h.ReleasedAt != 0 || slices.Contains(releasedStarts, h.Fact.From)
 		return released || !slices.Contains(repeatedStarts, h.Fact.From)
 	})
-	slices.SortStableFunc(e.rows, func(a, b rules.Held) int { return cmp.Compare(a.Fact.From, b.Fact.From) })
-	e.released = enforced && len(releasedStarts) > 0 && len(e.rows) == 0
-	return e
+	slices.SortStableFunc(reports.rows, func(a, b rules.Held) int { return cmp.Compare(a.Fact.From, b.Fact.From) })
+	reports.released = enforced && len(releasedStarts) > 0 && len(reports.rows) == 0
+	return reports
 }
 
 // isCandidate reports whether f could repeat h, leaving their times aside. Where access is only
 // observed, a repeat must have the same reference and scope.
-func (e eventReports) isCandidate(f *displaypb.Restricted, h *rules.Held, enforced bool) bool {
+func (reports eventReports) isCandidate(f *displaypb.Restricted, h *rules.Held, enforced bool) bool {
 	switch {
 	case h.Corrected, !event.SameMatter(f, &h.Fact):
 		return false
@@ -85,7 +85,7 @@ func (e eventReports) isCandidate(f *displaypb.Restricted, h *rules.Held, enforc
 	case !enforced && !sameReferenceAndScope(f, &h.Fact):
 		return false
 	}
-	reference := event.Reference(&h.Fact, e.all, rules.FactOf)
+	reference := event.Reference(&h.Fact, reports.all, rules.FactOf)
 	return reference == "" || reference == f.Reference
 }
 
@@ -104,13 +104,13 @@ func term(f *displaypb.Restricted) int64 { return f.Until - f.From }
 // isRunning reports whether h has begun and not expired, for a repeat f that states no start. If a mistaken
 // rule set gave h too short a term, f's term counts instead. A term that was too long still counts,
 // up to one correct term after its correction.
-func (e eventReports) isRunning(snap *office.Snapshot, h *rules.Held, f *displaypb.Restricted) bool {
+func (reports eventReports) isRunning(snap *office.Snapshot, h *rules.Held, f *displaypb.Restricted) bool {
 	end := h.Fact.Until
 	if citesCurrentRules(snap, f) && snap.Office.RuleSets.Misruled(&h.Fact) {
 		end = max(end, h.Fact.From+term(f))
 	}
-	for i := range e.all {
-		if earlier := &e.all[i].Fact; event.Corrects(&h.Fact, earlier) {
+	for i := range reports.all {
+		if earlier := &reports.all[i].Fact; event.Corrects(&h.Fact, earlier) {
 			end = max(end, min(earlier.Until, h.Fact.At+term(&h.Fact)))
 		}
 	}
@@ -124,16 +124,16 @@ func citesCurrentRules(snap *office.Snapshot, f *displaypb.Restricted) bool {
 
 // inheritStart moves f back to the start of its event, and keeps its length, so that a repeat does not
 // restart the term.
-func (e eventReports) inheritStart(f *displaypb.Restricted) {
-	if len(e.rows) > 0 && e.rows[0].Fact.From < f.From {
-		f.From, f.Until = e.rows[0].Fact.From, e.rows[0].Fact.From+term(f)
+func (reports eventReports) inheritStart(f *displaypb.Restricted) {
+	if len(reports.rows) > 0 && reports.rows[0].Fact.From < f.From {
+		f.From, f.Until = reports.rows[0].Fact.From, reports.rows[0].Fact.From+term(f)
 	}
 }
 
-// known reports whether the person has a row that f repeats, a row that would end together with f
+// isKnownEvent reports whether the person has a row that f repeats, a row that would end together with f
 // (event.Tied), or an officers' row that would replace f despite having another cause.
-func (e eventReports) known(f *displaypb.Restricted) bool {
-	return len(e.rows) > 0 || slices.ContainsFunc(e.all, func(h rules.Held) bool {
+func (reports eventReports) isKnownEvent(f *displaypb.Restricted) bool {
+	return len(reports.rows) > 0 || slices.ContainsFunc(reports.all, func(h rules.Held) bool {
 		return event.Tied(f, &h.Fact) || h.Overrules(&rules.Held{Fact: *f}) && !event.SameOrLowerCause(&h.Fact, f)
 	})
 }
@@ -141,13 +141,13 @@ func (e eventReports) known(f *displaypb.Restricted) bool {
 // addsTo reports whether f adds to stored rows that have its reference, or of which it is a copy. A
 // delayed report does not count as an addition. f is delayed if it is dated before the service's next row
 // began, or if it is not a new event and officers have decided about the event since f's date.
-func (e eventReports) addsTo(f displaypb.Restricted, now int64) bool {
-	if f.Reference != "" && slices.ContainsFunc(e.all, func(h rules.Held) bool { return sameSeries(&f, &h.Fact) && f.At < min(h.Fact.At, h.Fact.From) }) {
+func (reports eventReports) addsTo(f displaypb.Restricted, now int64) bool {
+	if f.Reference != "" && slices.ContainsFunc(reports.all, func(h rules.Held) bool { return sameSeries(&f, &h.Fact) && f.At < min(h.Fact.At, h.Fact.From) }) {
 		return false
 	}
-	overruled := slices.ContainsFunc(e.all, func(h rules.Held) bool { return h.Overrules(&rules.Held{Fact: f}) })
+	overruled := slices.ContainsFunc(reports.all, func(h rules.Held) bool { return h.Overrules(&rules.Held{Fact: f}) })
 	f.At = now
-	return slices.ContainsFunc(e.all, func(h rules.Held) bool {
+	return slices.ContainsFunc(reports.all, func(h rules.Held) bool {
 		sameReference := f.Reference != "" && event.SameReference(&f, &h.Fact)
 		if !sameReference && !event.IsCopy(&f, &h.Fact) {
 			return false
@@ -157,14 +157,14 @@ func (e eventReports) addsTo(f displaypb.Restricted, now int64) bool {
 	})
 }
 
-// mayCount reports whether h is not replaced yet, or is replaced only by a list, which may be withdrawn.
-func (e eventReports) mayCount(h *rules.Held, now int64) bool {
+// mayStillApply reports whether h is not replaced yet, or is replaced only by a list, which may be withdrawn.
+func (reports eventReports) mayStillApply(h *rules.Held, now int64) bool {
 	if h.ReplacedAt == 0 || h.ReplacedAt > now+core.RuleSlack {
 		return true
 	}
 	replacedByList := false
-	for _, later := range e.all {
-		overrules := slices.ContainsFunc(e.rows, func(row rules.Held) bool { return event.Tied(&row.Fact, &h.Fact) && later.Overrules(&row) })
+	for _, later := range reports.all {
+		overrules := slices.ContainsFunc(reports.rows, func(row rules.Held) bool { return event.Tied(&row.Fact, &h.Fact) && later.Overrules(&row) })
 		switch {
 		case overrules && later.IsListRow():
 			replacedByList = true
@@ -188,20 +188,20 @@ func sameSeries(a, b *displaypb.Restricted) bool {
 	return a.Person == b.Person && event.SameMatter(a, b) && sameReferenceAndScope(a, b)
 }
 
-// settled reports whether officers have replaced h, or a rule set has shortened it. A repeat cannot add
+// isFinal reports whether officers have replaced h, or a rule set has shortened it. A repeat cannot add
 // to such a row.
-func (e eventReports) settled(h rules.Held) bool {
-	return shortened(&h) || slices.ContainsFunc(e.all, func(later rules.Held) bool { return later.Overrules(&h) })
+func (reports eventReports) isFinal(h rules.Held) bool {
+	return shortened(&h) || slices.ContainsFunc(reports.all, func(later rules.Held) bool { return later.Overrules(&h) })
 }
 
-// covering returns a row that makes the repeat f redundant, or nil. It prefers a row that is not replaced.
-func (e eventReports) covering(f *displaypb.Restricted) (found *rules.Held) {
-	addsReference := f.Reference != "" && !slices.ContainsFunc(e.rows, func(h rules.Held) bool { return h.Fact.Reference != "" })
-	for i := range e.rows {
-		h := &e.rows[i]
+// coveringRow returns a row that makes the repeat f redundant, or nil. It prefers a row that is not replaced.
+func (reports eventReports) coveringRow(f *displaypb.Restricted) (found *rules.Held) {
+	addsReference := f.Reference != "" && !slices.ContainsFunc(reports.rows, func(h rules.Held) bool { return h.Fact.Reference != "" })
+	for i := range reports.rows {
+		h := &reports.rows[i]
 		stricter := f.Level > h.Fact.Level || f.Until > h.Fact.Until
 		addsSomething := addsReference || stricter || !sameScope(f, &h.Fact)
-		if addsSomething && !e.settled(*h) {
+		if addsSomething && !reports.isFinal(*h) {
 			continue
 		}
 		if found == nil || found.ReplacedAt != 0 {
@@ -214,14 +214,14 @@ func (e eventReports) covering(f *displaypb.Restricted) (found *rules.Held) {
 // corrections returns replacements for the event's rows whose level or term came from a rule set that was
 // taken back. A correction has the level and term of the repeat f. It keeps the document, reference, scope
 // and start of the mistaken row, and later rule sets shorten it as they would have shortened that row.
-func (e eventReports) corrections(snap *office.Snapshot, f *displaypb.Restricted) (out []*displaypb.Restricted) {
-	for _, h := range e.rows {
+func (reports eventReports) corrections(snap *office.Snapshot, f *displaypb.Restricted) (out []*displaypb.Restricted) {
+	for _, h := range reports.rows {
 		mistaken := &h.Fact
 		fixesMistake := citesCurrentRules(snap, f) && snap.Office.RuleSets.Misruled(mistaken)
-		if !fixesMistake || !e.mayCount(&h, snap.At) || !MarksKnown(snap, mistaken.Person) {
+		if !fixesMistake || !reports.mayStillApply(&h, snap.At) || !SupportsV6Fields(snap, mistaken.Person) {
 			continue
 		}
-		c := e.correctionOf(snap, mistaken, f)
+		c := reports.correctionOf(snap, mistaken, f)
 		if !event.Corrects(&c, mistaken) {
 			continue
 		}
@@ -242,25 +242,25 @@ func (e eventReports) corrections(snap *office.Snapshot, f *displaypb.Restricted
 }
 
 // correctionOf returns the mistaken row, with the level and term of the repeat f.
-func (e eventReports) correctionOf(snap *office.Snapshot, mistaken, f *displaypb.Restricted) displaypb.Restricted {
-	c := *f
-	c.Person, c.Reference, c.Scope, c.Request = mistaken.Person, mistaken.Reference, mistaken.Scope, displaypb.ID{}
-	c.Corrects, c.At, c.TermAt = e.firstMistake(snap, mistaken), max(snap.At, f.At, mistaken.At), event.TermAt(mistaken)
-	earliest := slices.IndexFunc(e.rows, func(first rules.Held) bool { return sameSeries(&first.Fact, mistaken) })
-	c.From = e.rows[earliest].Fact.From
-	c.Until = c.From + term(f)
-	if !event.Corrects(&c, mistaken) { // the mistaken row has its own start
-		c.From, c.Until = mistaken.From, mistaken.From+term(f)
+func (reports eventReports) correctionOf(snap *office.Snapshot, mistaken, f *displaypb.Restricted) displaypb.Restricted {
+	correction := *f
+	correction.Person, correction.Reference, correction.Scope, correction.Request = mistaken.Person, mistaken.Reference, mistaken.Scope, displaypb.ID{}
+	correction.Corrects, correction.At, correction.TermAt = reports.firstMistake(snap, mistaken), max(snap.At, f.At, mistaken.At), event.TermAt(mistaken)
+	earliest := slices.IndexFunc(reports.rows, func(first rules.Held) bool { return sameSeries(&first.Fact, mistaken) })
+	correction.From = reports.rows[earliest].Fact.From
+	correction.Until = correction.From + term(f)
+	if !event.Corrects(&correction, mistaken) { // the mistaken row has its own start
+		correction.From, correction.Until = mistaken.From, mistaken.From+term(f)
 	}
-	return c
+	return correction
 }
 
 // firstMistake returns the value of Restricted.Corrects for a correction of the mistaken row old. That is
 // the lowest rule version among old and the rows that it replaced, going back no further than the last
 // row from a valid rule set. The correction covers all those rows, so none of them comes back into force.
-func (e eventReports) firstMistake(snap *office.Snapshot, old *displaypb.Restricted) int64 {
+func (reports eventReports) firstMistake(snap *office.Snapshot, old *displaypb.Restricted) int64 {
 	first := old.RuleVersion
-	before := slices.DeleteFunc(slices.Clone(e.all), func(h rules.Held) bool {
+	before := slices.DeleteFunc(slices.Clone(reports.all), func(h rules.Held) bool {
 		return h.Corrected || !sameSeries(old, &h.Fact)
 	})
 	for _, h := range before {
@@ -274,16 +274,16 @@ func (e eventReports) firstMistake(snap *office.Snapshot, old *displaypb.Restric
 	return int64(first)
 }
 
-// repeat returns what to commit for f, which already has its event's start: the corrections, and f
+// rowsForRepeat returns what to commit for f, which already has its event's start: the corrections, and f
 // itself if it adds anything beyond them. With neither, f is a duplicate.
-func (e eventReports) repeat(req *office.Request, f *displaypb.Restricted) (row office.Row, adds bool) {
+func (reports eventReports) rowsForRepeat(req *office.Request, f *displaypb.Restricted) (row office.Row, adds bool) {
 	snap := req.Snapshot
 	var rows []office.Row
-	for _, c := range e.corrections(snap, f) {
+	for _, c := range reports.corrections(snap, f) {
 		rows = append(rows, newRow(req, c))
-		e.rows = append(e.rows, rules.Held{Fact: *c, ShortenedTo: snap.Office.RuleSets.ShortenedTo(c)})
+		reports.rows = append(reports.rows, rules.Held{Fact: *c, ShortenedTo: snap.Office.RuleSets.ShortenedTo(c)})
 	}
-	switch h := e.covering(f); {
+	switch h := reports.coveringRow(f); {
 	case h != nil && len(rows) == 0:
 		return duplicateOf(snap, f, h), false
 	case h != nil: // only the corrections are new

@@ -41,13 +41,13 @@ func (h *Handler) restrictRow(req *office.Request, in *Input) office.Row {
 	if bad != nil {
 		return office.Refused(bad)
 	}
-	var alone *displaypb.Restricted
+	var unlinked *displaypb.Restricted
 	if req.Visit.Enforced() {
 		markUndated(req, in, f)
 		markStated(req, in, f)
-		if MarksKnown(req.Snapshot, f.Person) {
+		if SupportsV6Fields(req.Snapshot, f.Person) {
 			markRequest(req.Options, in, f)
-			alone = h.markPredecessors(req, in, f, person)
+			unlinked = h.markPredecessors(req, in, f, person)
 		}
 		bad = checkDate(req.Snapshot, f)
 	}
@@ -58,7 +58,7 @@ func (h *Handler) restrictRow(req *office.Request, in *Input) office.Row {
 	if row.Problem != nil {
 		return row
 	}
-	if err := commitFallback(req, f, alone); err != nil {
+	if err := commitFallback(req, f, unlinked); err != nil {
 		return office.Refused(problem.From(err))
 	}
 	row.Document = req.DocumentFact(person, in.Document)
@@ -100,7 +100,7 @@ func markRequest(o web.Options, in *Input, f *displaypb.Restricted) {
 
 // markPredecessors records in f which rows its sender could see, and which event it continues. For an
 // officer's edition about linked documents, it also returns f as it would be without the links.
-func (h *Handler) markPredecessors(req *office.Request, in *Input, f *displaypb.Restricted, person identity.Person) (alone *displaypb.Restricted) {
+func (h *Handler) markPredecessors(req *office.Request, in *Input, f *displaypb.Restricted, person identity.Person) (unlinked *displaypb.Restricted) {
 	newestEdition := f.Reference != "" && in.At.IsZero()
 	if newestEdition || event.ByRule(f) {
 		f.Follows = references.Newest(req.StateOf(person), f)
@@ -110,62 +110,62 @@ func (h *Handler) markPredecessors(req *office.Request, in *Input, f *displaypb.
 		return nil
 	}
 	if len(req.StateOf(person).Joins) > 0 {
-		alone = new(*f)
-		h.relate(req.Snapshot, []*rules.State{req.StateAlone(person)}, new(*in), alone)
+		unlinked = new(*f)
+		h.relateToEarlier(req.Snapshot, []*rules.State{req.StateAlone(person)}, new(*in), unlinked)
 	}
-	h.relate(req.Snapshot, req.Tx.Person(person), in, f)
-	return alone
+	h.relateToEarlier(req.Snapshot, req.Tx.Person(person), in, f)
+	return unlinked
 }
 
-// MarksKnown is office.Office.KnowsMarks.
-func MarksKnown(snap *office.Snapshot, p displaypb.Person) bool {
-	return snap.Office.KnowsMarks(identity.Person(p))
+// SupportsV6Fields reports whether p's shard can store the fields that rules version 6 added to facts.
+func SupportsV6Fields(snap *office.Snapshot, p displaypb.Person) bool {
+	return snap.Office.SupportsV6Fields(identity.Person(p))
 }
 
 // impose compares f with the person's stored restrictions, and returns a new row, a duplicate or a
 // refusal. It may adjust f's times.
 func (h *Handler) impose(req *office.Request, in *Input, f *displaypb.Restricted) office.Row {
-	var e eventReports
+	var reports eventReports
 	if event.ByRule(f) {
-		e = eventOf(req, in, f, req.Tx.Person(identity.Person(f.Person))...)
+		reports = eventOf(req, in, f, req.Tx.Person(identity.Person(f.Person))...)
 	}
-	if req.Visit.Enforced() && (e.known(f) || e.addsTo(*f, req.At)) { // if backdated, f would fall under a decision whose authors never saw it
+	if req.Visit.Enforced() && (reports.isKnownEvent(f) || reports.addsTo(*f, req.At)) { // if backdated, f would fall under a decision whose authors never saw it
 		f.At = max(f.At, req.At)
 		markStated(req, in, f)
 	}
 	switch {
-	case e.released: // at any level: a new rule set does not make a new event
+	case reports.released: // at any level: a new rule set does not make a new event
 		return office.Refused(errReleased)
-	case len(e.rows) == 0:
+	case len(reports.rows) == 0:
 		if bad := req.ErasedEvent(f, !in.From.IsZero()); bad != nil {
 			return office.Refused(bad)
 		}
 		return h.firstRow(req, in, f)
 	}
-	return checkRuleService(req, in, e.repeatRow(req, in, f))
+	return checkRuleService(req, in, reports.repeatRow(req, in, f))
 }
 
 // repeatRow returns the row for a rule service's repeat of an event. A link may be wrong, so in enforce
 // mode the repeat is compared only with its own document's rows, and changes no other document. Linked
 // documents and officers' decisions can only cause a refusal.
-func (e eventReports) repeatRow(req *office.Request, in *Input, f *displaypb.Restricted) office.Row {
-	own, person := e, identity.Person(f.Person)
+func (reports eventReports) repeatRow(req *office.Request, in *Input, f *displaypb.Restricted) office.Row {
+	ownReports, person := reports, identity.Person(f.Person)
 	if req.Visit.Enforced() && len(req.StateOf(person).Joins) > 0 {
-		own = eventOf(req, in, f, req.StateAlone(person))
+		ownReports = eventOf(req, in, f, req.StateAlone(person))
 	}
 	switch {
-	case own.released:
+	case ownReports.released:
 		return office.Refused(errReleased)
-	case len(own.rows) == 0:
+	case len(ownReports.rows) == 0:
 		return office.Refused(rest.Explain(rest.CodeEventJoined))
 	}
-	own.inheritStart(f)
-	row, adds := own.repeat(req, f)
+	ownReports.inheritStart(f)
+	row, adds := ownReports.rowsForRepeat(req, f)
 	switch {
 	case !adds || !req.Visit.Enforced():
-	case len(decidedRows(req.At, f, false, req.Tx.Person(person)...)) > 0:
+	case len(officersRows(req.At, f, false, req.Tx.Person(person)...)) > 0:
 		return office.Refused(rest.Explain(rest.CodeEventDecided))
-	case slices.ContainsFunc(e.rows, e.settled):
+	case slices.ContainsFunc(reports.rows, reports.isFinal):
 		return office.Refused(rest.Explain(rest.CodeEventJoined))
 	}
 	return row
@@ -174,8 +174,8 @@ func (e eventReports) repeatRow(req *office.Request, in *Input, f *displaypb.Res
 // firstRow returns the row for a restriction that does not repeat a rule service's earlier report.
 func (h *Handler) firstRow(req *office.Request, in *Input, f *displaypb.Restricted) office.Row {
 	if req.Visit.Enforced() && event.ByRule(f) {
-		if decided := decidedRows(req.At, f, in.From.IsZero(), req.Tx.Person(identity.Person(f.Person))...); len(decided) > 0 {
-			return answerDecided(req, in, f, decided)
+		if decided := officersRows(req.At, f, in.From.IsZero(), req.Tx.Person(identity.Person(f.Person))...); len(decided) > 0 {
+			return outcomeUnderOfficers(req, in, f, decided)
 		}
 		if f.Follows != 0 && f.At == f.From && h.comesAfterDecisions(req.Snapshot, f) {
 			f.At++ // a new event, as if it had stated its beginning
@@ -188,7 +188,7 @@ func (h *Handler) firstRow(req *office.Request, in *Input, f *displaypb.Restrict
 // closed or f is a duplicate.
 func editionRow(req *office.Request, in *Input, f *displaypb.Restricted) office.Row {
 	snap := req.Snapshot
-	if closedElsewhere(snap, f) {
+	if closedUnderLinkedDocument(snap, f) {
 		return office.Refused(rest.Explain(rest.CodeReferenceClosed))
 	}
 	switch same, bad := findRepeat(snap, in, f); {
@@ -241,9 +241,9 @@ func rowOf(snap *office.Snapshot, f *displaypb.Restricted) office.Row {
 	return row
 }
 
-// closedElsewhere reports whether a release under a joined document has closed a restriction's reference,
+// closedUnderLinkedDocument reports whether a release under a joined document has closed a restriction's reference,
 // and the restriction is about no event that is still in force.
-func closedElsewhere(snap *office.Snapshot, f *displaypb.Restricted) bool {
+func closedUnderLinkedDocument(snap *office.Snapshot, f *displaypb.Restricted) bool {
 	person := identity.Person(f.Person)
 	if f.Reference == "" || len(snap.StateOf(person).Joins) == 0 {
 		return false
@@ -260,8 +260,8 @@ func continuesEvent(snap *office.Snapshot, f *displaypb.Restricted) bool {
 	})
 }
 
-// showRestrictions is GET /v1/restrictions: everything that was ever imposed
-// on a person, under any joined document, with who did it and why, so that it can be appealed.
+// showRestrictions is GET /v1/restrictions. It lists every restriction that was ever imposed on a person, under any
+// linked document, with its signers and reason, so that the person can appeal.
 func (h *Handler) showRestrictions(w http.ResponseWriter, r *http.Request) error {
 	person, err := code.PersonOf(r)
 	if err != nil {

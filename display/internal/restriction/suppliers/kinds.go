@@ -24,7 +24,7 @@ const (
 	maxDueHours  = 31 * 24
 )
 
-// The keys, which lie in the shard of lists:
+// The package stores these keys in rules.ListShard. ^ inverts a time, so that later times sort first.
 //
 //	'S' 'n' supplier                       -> time, and the newest SupplierNamed
 //	'S' 'd' supplier, 0, ^as of, list, id  -> SupplierDelivered, newest first
@@ -51,7 +51,6 @@ const (
 	codeTooMany  = "too_many_suppliers"
 )
 
-// Kinds are the kinds of fact of this package.
 var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.SupplierNamed]{
 		Since: rulesVersion, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
@@ -104,7 +103,7 @@ func validateSupplier(c *kinds.Command, f *displaypb.SupplierNamed) (machine.Sta
 		return machine.Duplicate, ""
 	case existing != nil && existing.At >= f.At:
 		return machine.Rejected, codeOutdated
-	case (existing == nil || existing.Retired) && len(active(c)) >= maxSuppliers:
+	case (existing == nil || existing.Retired) && len(activeSuppliers(c)) >= maxSuppliers:
 		return machine.Rejected, codeTooMany
 	}
 	return machine.Accepted, ""
@@ -118,14 +117,14 @@ func withoutSigners(f displaypb.SupplierNamed) displaypb.SupplierNamed {
 
 func isText(s string) bool { return !signer.Blank(s) && rules.Length(s) <= rules.MaxText }
 
-// oldestDelivery is how far back a delivery may be dated.
-const oldestDelivery = 366 * retention.Day
+// maxDeliveryAge is how far back a delivery may be dated.
+const maxDeliveryAge = 366 * retention.Day
 
 func validateDelivery(c *kinds.Command, f *displaypb.SupplierDelivered) (status machine.Status, code string) {
 	switch existing := latestDecision(c, f.Supplier); {
 	case existing == nil || existing.Retired:
 		return machine.Rejected, codeUnknown
-	case f.AsOf > c.Now+rules.Skew.Milliseconds() || f.AsOf < c.Now-oldestDelivery:
+	case f.AsOf > c.Now+rules.Skew.Milliseconds() || f.AsOf < c.Now-maxDeliveryAge:
 		return machine.Rejected, rules.CodeTime
 	case !isText(f.Operator):
 		return machine.Rejected, rules.CodeText
@@ -153,8 +152,8 @@ func latestDecision(r machine.Reader, supplier string) *displaypb.SupplierNamed 
 	return f
 }
 
-// active returns the suppliers that are not retired, ordered by id.
-func active(r machine.Reader) (all []*displaypb.SupplierNamed) {
+// activeSuppliers returns the suppliers that are not retired, ordered by id.
+func activeSuppliers(r machine.Reader) (all []*displaypb.SupplierNamed) {
 	r.Scan(nameKey(""), stored.After(nameKey("")), func(_, row []byte) bool {
 		if f, ok := stored.DatedFact[*displaypb.SupplierNamed](row); ok && !f.Retired {
 			all = append(all, f)

@@ -32,7 +32,7 @@ func Part(l *lists.Handler, watch *Watch) core.Part {
 	operators, officers := access.Only(access.Operator).Within(access.ScopeDivision), access.Only(access.Officer).Within(access.ScopeDivision)
 	return core.Part{Metrics: []prometheus.Collector{watch}, Routes: []web.Route{
 		{Pattern: "GET /v1/suppliers", Class: web.Normal, Access: access.Only(access.Officer, access.Approver, access.Operator, access.SRE), Handler: h.show},
-		{Pattern: "POST /v1/suppliers/names", Class: web.Normal, Access: operators, Handler: office.Write(h.Office, h.name)},
+		{Pattern: "POST /v1/suppliers/names", Class: web.Normal, Access: operators, Handler: office.Write(h.Office, h.addOrChange)},
 		{Pattern: "POST /v1/suppliers/retirements", Class: web.Normal, Access: operators, Handler: office.Write(h.Office, h.retire)},
 		{Pattern: "POST /v1/suppliers/deliveries", Class: web.Normal, Access: officers, Handler: h.Bulk(h.deliver((*office.Request).SubmitOne))},
 		{Pattern: "POST /v1/suppliers/deliveries/check", Class: web.Normal, Access: officers, Handler: h.Bulk(h.deliver((*office.Request).CheckOne))},
@@ -55,18 +55,18 @@ func (h *handler) show(w http.ResponseWriter, r *http.Request) error {
 }
 
 // lookUp reads the newest decision about a supplier linearizably. It returns nil if there is none.
-func (h *handler) lookUp(req *office.Request, supplier string) (f *displaypb.SupplierNamed, err error) {
-	err = h.ReadNewest(req.Context, rules.ListShard, func(v machine.View) { f = latestDecision(v, supplier) })
-	return f, err
+func (h *handler) lookUp(req *office.Request, supplier string) (fact *displaypb.SupplierNamed, err error) {
+	err = h.ReadNewest(req.Context, rules.ListShard, func(v machine.View) { fact = latestDecision(v, supplier) })
+	return fact, err
 }
 
 // requireSupplier is like lookUp, but fails for an unknown supplier.
 func (h *handler) requireSupplier(req *office.Request, supplier string) (*displaypb.SupplierNamed, error) {
-	f, err := h.lookUp(req, supplier)
-	if err == nil && f == nil {
+	fact, err := h.lookUp(req, supplier)
+	if err == nil && fact == nil {
 		return nil, h.Explain(codeUnknown)
 	}
-	return f, err
+	return fact, err
 }
 
 type decisionInput struct {
@@ -82,8 +82,8 @@ type nameInput struct {
 	Source   string      `json:"source"`
 }
 
-// name is POST /v1/suppliers/names. It adds a supplier, or changes an existing supplier.
-func (h *handler) name(req *office.Request, in *nameInput) error {
+// addOrChange is POST /v1/suppliers/names. It adds a supplier, or changes an existing supplier.
+func (h *handler) addOrChange(req *office.Request, in *nameInput) error {
 	existing, err := h.lookUp(req, in.Supplier)
 	if err != nil {
 		return err
@@ -103,22 +103,22 @@ func (h *handler) retire(req *office.Request, in *decisionInput) error {
 	if bad := req.Visit.Over(kinds.Province); bad != nil {
 		return bad
 	}
-	f, err := h.requireSupplier(req, in.Supplier)
+	fact, err := h.requireSupplier(req, in.Supplier)
 	if err != nil {
 		return err
 	}
-	f.Retired = true
-	return h.decide(req, in, f)
+	fact.Retired = true
+	return h.decide(req, in, fact)
 }
 
-// decide signs and submits f. On entry, f.At is the time of the previous decision about the supplier;
+// decide signs and submits fact. On entry, fact.At is the time of the previous decision about the supplier;
 // decide sets a later time.
-func (h *handler) decide(req *office.Request, in *decisionInput, f *displaypb.SupplierNamed) error {
+func (h *handler) decide(req *office.Request, in *decisionInput, fact *displaypb.SupplierNamed) error {
 	if err := req.Sign(&in.Operator, &in.Approver); err != nil {
 		return err
 	}
-	f.Operator, f.Approver, f.At = in.Operator, in.Approver, max(req.At, f.At+1)
-	return req.SubmitOne(h.RowIn(rules.ListShard, f))
+	fact.Operator, fact.Approver, fact.At = in.Operator, in.Approver, max(req.At, fact.At+1)
+	return req.SubmitOne(h.RowIn(rules.ListShard, fact))
 }
 
 type deliveryInput struct {
@@ -134,9 +134,9 @@ func (h *handler) deliver(submit func(*office.Request, office.Row) error) web.Ha
 		if err := req.Visit.Named(&in.Operator); err != nil {
 			return err
 		}
-		f := &displaypb.SupplierDelivered{Supplier: in.Supplier, AsOf: req.At, NothingNew: true, Operator: in.Operator, At: req.At}
+		fact := &displaypb.SupplierDelivered{Supplier: in.Supplier, AsOf: req.At, NothingNew: true, Operator: in.Operator, At: req.At}
 		if in.List != "" {
-			if err := h.addList(req, f, in.List); err != nil {
+			if err := h.addList(req, fact, in.List); err != nil {
 				return err
 			}
 		}
@@ -147,13 +147,13 @@ func (h *handler) deliver(submit func(*office.Request, office.Row) error) web.Ha
 		if bad := req.Visit.Over(supplier.Source); bad != nil {
 			return bad
 		}
-		f.AsOf = rest.TimeOr(in.AsOf, f.AsOf)
-		return submit(req, h.RowIn(rules.ListShard, f))
+		fact.AsOf = rest.TimeOr(in.AsOf, fact.AsOf)
+		return submit(req, h.RowIn(rules.ListShard, fact))
 	})
 }
 
 // addList dates a delivery by its list, so that yesterday's file does not pass for today's.
-func (h *handler) addList(req *office.Request, f *displaypb.SupplierDelivered, id string) (err error) {
+func (h *handler) addList(req *office.Request, fact *displaypb.SupplierDelivered, id string) (err error) {
 	l, bad := h.lists.Find(req.Snapshot, id)
 	if bad != nil {
 		return bad
@@ -164,7 +164,7 @@ func (h *handler) addList(req *office.Request, f *displaypb.SupplierDelivered, i
 	if l.Withdrawn != nil {
 		return h.Explain(rules.CodeListWithdrawn)
 	}
-	f.List, f.AsOf = l.ID, l.Opened.At
-	f.NothingNew, err = lists.HasNothingNew(req.Context, h.lists, &l)
+	fact.List, fact.AsOf = l.ID, l.Opened.At
+	fact.NothingNew, err = lists.HasNothingNew(req.Context, h.lists, &l)
 	return err
 }

@@ -39,8 +39,8 @@ type Standing struct {
 	Waiting  string      `json:"waiting,omitempty"` // a newer list, which is not approved
 }
 
-// board is all suppliers and peers at one moment.
-type board struct {
+// statuses holds the Standing of all suppliers and peers at one moment. silent lists the overdue ones.
+type statuses struct {
 	all, silent []Standing
 	peers       peers.List
 }
@@ -50,7 +50,7 @@ type Watch struct {
 	core     *core.Core
 	book     *peers.Book
 	declared *outbreaks.Board
-	recent   *core.Recent[board]
+	recent   *core.Recent[statuses]
 }
 
 // NewWatch returns a Watch, which reads its data on first use.
@@ -66,8 +66,8 @@ func (w *Watch) Contributor() code.Contributor {
 }
 
 // read computes the deadline of each supplier and peer, and whether it has passed.
-func (w *Watch) read(r machine.Reader) board {
-	b, now := board{all: []Standing{}, peers: w.book.In(r)}, w.core.Now()
+func (w *Watch) read(r machine.Reader) statuses {
+	b, now := statuses{all: []Standing{}, peers: w.book.In(r)}, w.core.Now()
 	period := w.declared.In(r).Period // no delivery is due outside the period of an outbreak
 	add := func(s Standing, from int64, due time.Duration) {
 		s.DueHours, s.DueAt = due.Hours(), kinds.Time(max(from, period.From)+due.Milliseconds())
@@ -77,7 +77,7 @@ func (w *Watch) read(r machine.Reader) board {
 		}
 		b.all = append(b.all, s)
 	}
-	for _, f := range active(r) {
+	for _, f := range activeSuppliers(r) {
 		asOf, waiting := lastDelivery(r, f.Supplier)
 		s := Standing{Kind: kindSupplier, ID: f.Supplier, Name: colour.Text{ZH: f.Chinese, EN: f.English}, Source: f.Source, AsOf: kinds.Time(asOf), Waiting: waiting}
 		add(s, cmp.Or(asOf, f.At), time.Duration(f.DueHours)*time.Hour)
@@ -113,11 +113,11 @@ func lastDelivery(r machine.Reader, supplier string) (asOf int64, waiting string
 // appendSilent appends the JSON member "silent" to a code's response, if an overdue supplier or peer
 // concerns the person.
 func (w *Watch) appendSilent(b []byte, c *code.Evaluation, l colour.Lang) []byte {
-	board, start := w.recent.Get(c.Input.Now), len(b)
+	current, start := w.recent.Get(c.Input.Now), len(b)
 	separator := `,"silent":[`
-	for i := range board.silent {
-		s := &board.silent[i]
-		if !board.concerns(s, c, w.core.Division) {
+	for i := range current.silent {
+		s := &current.silent[i]
+		if !current.concerns(s, c, w.core.Division) {
 			continue
 		}
 		b = append(b, separator...)
@@ -136,9 +136,9 @@ func (w *Watch) appendSilent(b []byte, c *code.Evaluation, l colour.Lang) []byte
 // plainLines returns a sentence for the plain page about each overdue supplier or peer that concerns the
 // person.
 func (w *Watch) plainLines(c *code.Evaluation) (lines []string) {
-	board := w.recent.Get(c.Input.Now)
-	for _, s := range board.silent {
-		if board.concerns(&s, c, w.core.Division) {
+	current := w.recent.Get(c.Input.Now)
+	for _, s := range current.silent {
+		if current.concerns(&s, c, w.core.Division) {
 			lines = append(lines, s.Name.ZH+"的数据未按时更新，不影响您的码")
 		}
 	}
@@ -147,11 +147,11 @@ func (w *Watch) plainLines(c *code.Evaluation) (lines []string) {
 
 // concerns reports whether a code should mention an overdue supplier or peer. A supplier concerns
 // everybody. A peer concerns only the people about whom it is currently queried.
-func (b *board) concerns(silent *Standing, c *code.Evaluation, own string) bool {
+func (b *statuses) concerns(silent *Standing, c *code.Evaluation, ownProvince string) bool {
 	if silent.Kind == kindSupplier {
 		return true
 	}
-	asked := func(f travel.Following) bool {
+	isQueried := func(f travel.Following) bool {
 		return f.Peer.Province == silent.ID && (f.Open || f.Follows(c.Input.Now))
 	}
 	var entries []stored.Entry
@@ -159,7 +159,7 @@ func (b *board) concerns(silent *Standing, c *code.Evaluation, own string) bool 
 		entries = travel.AppendEntries(entries, s)
 	}
 	for _, a := range travel.Arrivals(entries, c.Input.Now) {
-		if slices.ContainsFunc(a.Followings(entries, b.peers, c.Rules, own, c.Input.Now), asked) {
+		if slices.ContainsFunc(a.Followings(entries, b.peers, c.Rules, ownProvince, c.Input.Now), isQueried) {
 			return true
 		}
 	}

@@ -25,7 +25,7 @@ type Case[T any] struct {
 }
 
 // Reader calls add with a person's open cases. The zero Person stands for everybody in the shard.
-type Reader[T any] func(shard machine.Reader, of displaypb.Person, add func(Case[T]))
+type Reader[T any] func(shard machine.Reader, person displaypb.Person, add func(Case[T]))
 
 const (
 	// maxChanged is the number of changed people above which the index reads all cases instead.

@@ -9,7 +9,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// ForPerson is the access rule of a route for a person and whoever may act for them. The handler must call
+// ForPerson is the access rule of a route for a person and that person's delegates. The handler must call
 // ActFor.
 var ForPerson = access.Only(access.Officer, access.Citizen, access.Community).Within(access.ScopePerson)
 
@@ -45,23 +45,23 @@ type Mandate struct {
 	EnteredAt int64
 }
 
-// ActFor returns nil if the caller may act for p. It admits whomever Visit.Person admits, and also a
+// ActFor returns nil if the caller may act for p. It admits the callers that Visit.Person admits, and also a
 // guardian or community worker who has the person's consent. Every route that is open to community workers
 // must call it.
 func (c *Core) ActFor(v *access.Visit, p identity.Person) *problem.Problem {
 	if v.Caller == nil || v.Caller.Roles.Has(access.Officer) || Owns(v, p) {
 		return v.Person(p)
 	}
-	m, err := c.Delegation(v.Caller, p)
+	mandate, err := c.Delegation(v.Caller, p)
 	if err != nil {
 		return problem.From(err)
 	}
-	if m.Role != "" {
-		did := "with consent, as " + m.Role
-		if m.Officer != "" {
-			did += ", entered by " + m.Officer
+	if mandate.Role != "" {
+		auditText := "with consent, as " + mandate.Role
+		if mandate.Officer != "" {
+			auditText += ", entered by " + mandate.Officer
 		}
-		v.Did(did, p)
+		v.Did(auditText, p)
 		return nil
 	}
 	if !v.Caller.Roles.Has(access.Community) {

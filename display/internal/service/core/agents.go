@@ -38,23 +38,22 @@ type SharedDevice struct {
 	IsVerified bool // the owner signed in there at the identity provider or a real-name service
 }
 
-// Delegation is Consents.Mandate.
+// Delegation returns the consent by which the caller may act for p. Its Role is "" if there is no such consent.
 func (c *Core) Delegation(caller *access.Caller, p identity.Person) (Mandate, error) {
 	return c.consents.Mandate(c, caller, p)
 }
 
-// SlipOf is Sessions.Slip.
+// SlipOf describes the sign-in code with which the caller's device signed in for p: see Sessions.Slip.
 func (c *Core) SlipOf(ctx context.Context, caller *access.Caller, p identity.Person) (Slip, error) {
 	return c.sessions.Slip(ctx, c, caller, p)
 }
 
-// DetailsFrom is Sessions.DetailsFrom.
 func (c *Core) DetailsFrom(ctx context.Context, caller *access.Caller, p identity.Person) (int64, error) {
 	return c.sessions.DetailsFrom(ctx, c, caller, p)
 }
 
-// HistoryFrom returns the time, in Unix ms, from which a caller who may act for p may see p's history: all but what the
-// colour rests on. Only a caller who rests on sign-in codes, or on a consent, is limited.
+// HistoryFrom returns the time, in Unix ms, from which a caller who may act for p may see p's history, or 0 for all of
+// it. The reasons for the colour are always visible. Only callers who rely on sign-in codes or a consent are limited.
 func (c *Core) HistoryFrom(ctx context.Context, caller *access.Caller, p identity.Person) (int64, error) {
 	if caller == nil || slices.Contains(caller.Persons, access.EveryPerson) {
 		return 0, nil
@@ -73,12 +72,10 @@ func SiteShown(v *access.Visit, site string) string {
 	return site
 }
 
-// SignedInBy is Sessions.SignedInBy.
 func (c *Core) SignedInBy(tx *Tx, issuer string, p identity.Person, at int64) (bool, error) {
 	return c.sessions.SignedInBy(tx, issuer, p, at)
 }
 
-// SharedDevices is Sessions.SharedDevices.
 func (c *Core) SharedDevices(tx *Tx, owner, p identity.Person) []SharedDevice {
 	return c.sessions.SharedDevices(tx, owner, p, c.Now())
 }

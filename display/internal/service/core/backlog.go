@@ -9,9 +9,9 @@ import (
 // calls Add, and a single reader calls Pending and Done. If changes are lost, the reader calls Begin and
 // rebuilds its index. The zero Backlog ignores changes until Begin is called.
 type Backlog[T any] struct {
-	mu      sync.Mutex
-	whole   bool // no change was lost since Begin
-	pending []T
+	mu       sync.Mutex
+	complete bool // no change was lost since Begin
+	pending  []T
 }
 
 // maxBacklog is the capacity of a Backlog. Further changes are lost.
@@ -21,15 +21,14 @@ const maxBacklog = 1 << 20
 func (b *Backlog[T]) Begin() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.whole, b.pending = true, nil
+	b.complete, b.pending = true, nil
 }
 
-// Add notes a change.
 func (b *Backlog[T]) Add(change T) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.whole = b.whole && len(b.pending) < maxBacklog
-	if b.whole {
+	b.complete = b.complete && len(b.pending) < maxBacklog
+	if b.complete {
 		b.pending = append(b.pending, change)
 	}
 }
@@ -38,18 +37,18 @@ func (b *Backlog[T]) Add(change T) {
 func (b *Backlog[T]) Lose() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.whole = false
+	b.complete = false
 }
 
-// Pending returns the queued changes, the oldest first. The caller must not modify them. If whole is false,
+// Pending returns the queued changes, the oldest first. The caller must not modify them. If complete is false,
 // changes were lost and the index must be rebuilt.
 //
 // A change is queued before views show it. So read the changed data from a linearizable view that was
 // opened after this call.
-func (b *Backlog[T]) Pending() (changes []T, whole bool) {
+func (b *Backlog[T]) Pending() (changes []T, complete bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return slices.Clip(b.pending), b.whole
+	return slices.Clip(b.pending), b.complete
 }
 
 // Done drops the oldest n changes.

@@ -27,19 +27,19 @@ func (b Basis) And(o Basis) Basis {
 
 // BasisOf returns the Basis of any read from the shard that starts after this call.
 func (c *Config) BasisOf(shard int) Basis {
-	heard := c.Heard(shard)
-	others, applies := c.Others(shard)
-	if heard.IsZero() || applies && others.IsZero() {
+	ownAsOf := c.Heard(shard)
+	othersAsOf, hasOtherCarrier := c.Others(shard)
+	if ownAsOf.IsZero() || hasOtherCarrier && othersAsOf.IsZero() {
 		return Basis{}
 	}
-	if !applies {
-		others = time.UnixMilli(0)
+	if !hasOtherCarrier {
+		othersAsOf = time.UnixMilli(0)
 	}
-	basis := Basis{AsOf: heard.UnixMilli(), OthersAsOf: others.UnixMilli(), CodesAsOf: heard.UnixMilli()}
+	basis := Basis{AsOf: ownAsOf.UnixMilli(), OthersAsOf: othersAsOf.UnixMilli(), CodesAsOf: ownAsOf.UnixMilli()}
 	if !c.CatchingUp(shard) {
 		return basis
 	}
-	if c.Starting(shard) || c.Clock.Now().Sub(heard) > StallLimit {
+	if c.Starting(shard) || c.Clock.Now().Sub(ownAsOf) > StallLimit {
 		return Basis{}
 	}
 	basis.AsOf = 0

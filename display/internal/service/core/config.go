@@ -32,7 +32,7 @@ type Config struct {
 	CatchingUp func(shard int) bool
 	Starting   func(shard int) bool
 	Sync       func(ctx context.Context, shard int) bool
-	Erased     func(displaypb.Person) int64 // up to when a person is erased; Proposer already hides those facts
+	Erased     func(displaypb.Person) int64 // the time up to which a person is erased; Proposer already hides those facts
 	Changes    *Changes
 	Source     *source.Source
 	Hasher     *identity.Hasher

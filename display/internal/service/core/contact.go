@@ -69,12 +69,12 @@ func (c *Config) SentBy(r machine.Reader, p displaypb.Person, office string) (va
 		return vault.Citizen{}, nil
 	}
 	stored, err := c.ListedContact(r, p, office)
-	return c.sentPart(stored, office), err
+	return c.sentByOffice(stored, office), err
 }
 
-// sentPart returns the name and telephone that an office has sent, of those that are stored under its code. Stored data
+// sentByOffice returns the name and telephone that an office has sent, of those that are stored under its code. Stored data
 // can have a real-name service's report under the province's code, so the province has sent only what Relisted has marked.
-func (c *Config) sentPart(stored vault.Citizen, office string) (sent vault.Citizen) {
+func (c *Config) sentByOffice(stored vault.Citizen, office string) (sent vault.Citizen) {
 	if stored.NameListed || !c.isProvince(office) {
 		sent.Name = stored.Name
 	}
@@ -84,7 +84,8 @@ func (c *Config) sentPart(stored vault.Citizen, office string) (sent vault.Citiz
 	return sent
 }
 
-// Relisted returns an office's stored contact details after a row of its list. An empty cell changes nothing.
+// Relisted returns an office's stored contact details, updated with a list row's name and phone. An empty cell changes
+// nothing.
 func (c *Config) Relisted(stored vault.Citizen, office, name, phone string) vault.Citizen {
 	if name != "" {
 		stored.Name, stored.NameListed = name, c.isProvince(office)
@@ -160,7 +161,7 @@ func (c *Config) LocalContact(r machine.Reader, p displaypb.Person, division str
 	EachContact(r, p, func(f *displaypb.ContactListed) {
 		if IsLocalTo(f.Source, division) {
 			stored, readErr := c.Unseal(p, f.KeyID, f.Sealed)
-			sent := c.sentPart(stored, f.Source)
+			sent := c.sentByOffice(stored, f.Source)
 			out.Name, out.Phone, err = cmp.Or(out.Name, sent.Name), cmp.Or(out.Phone, sent.Phone), cmp.Or(err, readErr)
 		}
 	})

@@ -17,7 +17,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Core is what the parts share.
+// Core gives every part of display access to the replica, the lists, the rule sets and the write path.
 type Core struct {
 	Config
 	Intake   *intake.Intake

@@ -46,8 +46,8 @@ func Filer(v *access.Visit, p identity.Person) string {
 		return ""
 	}
 	if c.Grant != "" && c.Roles.Has(access.Citizen) && !ByOfficer(v, p) {
-		by, _ := c.Origin()
-		return c.Principal + " " + by
+		grantor, _ := c.Origin()
+		return c.Principal + " " + grantor
 	}
 	return c.Principal
 }
@@ -69,11 +69,11 @@ func (c *Core) Filed(tx *Tx, caller *access.Caller, f *displaypb.Appealed) (bool
 	if err != nil && len(f.Sealed) > 0 {
 		return false, ErrFilerUnknown
 	}
-	owner, _, _ := strings.Cut(details.By, ".")
+	deviceOwner, _, _ := strings.Cut(details.By, ".")
 	var deviceOwners []identity.Person
 	if details.By == "" {
 		deviceOwners = []identity.Person{identity.Person(f.Person)}
-	} else if guardian, err := identity.ParsePerson(owner); err == nil {
+	} else if guardian, err := identity.ParsePerson(deviceOwner); err == nil {
 		deviceOwners = []identity.Person{identity.Person(f.Person), guardian}
 	}
 	var readErr error
@@ -88,5 +88,5 @@ func (c *Core) Filed(tx *Tx, caller *access.Caller, f *displaypb.Appealed) (bool
 		return false, readErr
 	}
 	isCaller := func(name string) bool { return strings.EqualFold(name, caller.Principal) }
-	return slices.ContainsFunc(strings.Fields(details.By), isCaller) || slices.Contains(caller.Persons, owner), readErr
+	return slices.ContainsFunc(strings.Fields(details.By), isCaller) || slices.Contains(caller.Persons, deviceOwner), readErr
 }

@@ -14,8 +14,8 @@ import (
 // MaxDocuments limits the linked documents that are read for a code. A person with more documents is never green.
 const MaxDocuments = 8
 
-// documents are the documents that are linked to a given document, directly or indirectly.
-type documents struct {
+// linkedDocuments are the documents that are linked to a given document, directly or indirectly.
+type linkedDocuments struct {
 	Persons []identity.Person
 	States  []rules.State // of each document in Persons
 	Basis   Basis
@@ -23,27 +23,27 @@ type documents struct {
 	Err     error // a document could not be read, so there may be more
 }
 
-// Joined reads the documents linked to p. own is p's state, and on is the Basis of that state.
-func (c *Core) Joined(p identity.Person, own *rules.State, on Basis) documents {
-	return c.JoinedAs(p, own, on, nil)
+// Joined reads the documents linked to p. own is p's state, and basis is the Basis of that state.
+func (c *Core) Joined(p identity.Person, own *rules.State, basis Basis) linkedDocuments {
+	return c.JoinedAs(p, own, basis, nil)
 }
 
 // JoinedAs is Joined, but lets reread replace each state after it is read. reread may be nil.
-func (c *Core) JoinedAs(p identity.Person, own *rules.State, on Basis, reread func(identity.Person, *rules.State)) documents {
-	out, seen := documents{Basis: on}, appendJoined([]identity.Person{p}, own)
-	for at := 1; at < len(seen); at++ {
-		out.Cut = at == MaxDocuments
+func (c *Core) JoinedAs(p identity.Person, own *rules.State, basis Basis, reread func(identity.Person, *rules.State)) linkedDocuments {
+	out, seen := linkedDocuments{Basis: basis}, appendJoined([]identity.Person{p}, own)
+	for i := 1; i < len(seen); i++ {
+		out.Cut = i == MaxDocuments
 		if out.Cut {
 			break
 		}
-		s, shard := rules.State{Lists: own.Lists, Editions: own.Editions}, c.ShardOf(seen[at])
+		s, shard := rules.State{Lists: own.Lists, Editions: own.Editions}, c.ShardOf(seen[i])
 		out.Basis = out.Basis.And(c.BasisOf(shard))
-		if err := s.Peek(c.Proposer, shard, displaypb.Person(seen[at])); err != nil {
+		if err := s.Peek(c.Proposer, shard, displaypb.Person(seen[i])); err != nil {
 			out.Basis, out.Err = Basis{}, err
 		} else if reread != nil {
-			reread(seen[at], &s)
+			reread(seen[i], &s)
 		}
-		out.Persons = append(out.Persons, seen[at])
+		out.Persons = append(out.Persons, seen[i])
 		out.States = append(out.States, s)
 		seen = appendJoined(seen, &s)
 	}
@@ -62,7 +62,6 @@ func (c *Core) Documents(p identity.Person) ([]identity.Person, error) {
 // document replaces, and releases the rows whose event was released under a linked document.
 func (l *Lists) ReplaceJoined(s *rules.State) { l.ReplaceJoinedBy(s, l.peek) }
 
-// ReplaceJoined calls Lists.ReplaceJoined.
 func (r *ListReader) ReplaceJoined(s *rules.State) { r.lists.ReplaceJoined(s) }
 
 // Documents implements rowset.Lists.
@@ -75,19 +74,19 @@ func (r *ListReader) Documents(p displaypb.Person) []displaypb.Person { return r
 // fills in the state of a document.
 func DocumentsBy(p displaypb.Person, read func(identity.Person, *rules.State)) (all []displaypb.Person) {
 	seen, s := []identity.Person{identity.Person(p)}, rules.State{}
-	for at := 0; at < min(len(seen), MaxDocuments); at++ {
-		read(seen[at], &s)
-		seen, all = appendJoined(seen, &s), append(all, displaypb.Person(seen[at]))
+	for i := 0; i < min(len(seen), MaxDocuments); i++ {
+		read(seen[i], &s)
+		seen, all = appendJoined(seen, &s), append(all, displaypb.Person(seen[i]))
 	}
 	return all
 }
 
 func (l *Lists) peek(p identity.Person, into *rules.State) {
-	_ = into.Peek(l.config.Proposer, l.config.ShardOf(p), displaypb.Person(p)) // what cannot be read replaces nothing
+	_ = into.Peek(l.config.Proposer, l.config.ShardOf(p), displaypb.Person(p)) // a document that cannot be read replaces nothing
 }
 
-// oneDocument hides the method ReplaceJoined of a set of lists, so that reading a state follows no links.
-type oneDocument struct {
+// listsWithoutLinks hides the method ReplaceJoined of a set of lists, so that reading a state follows no links.
+type listsWithoutLinks struct {
 	rowset.Lists
 	rowset.ByTime
 }
@@ -95,17 +94,17 @@ type oneDocument struct {
 // ReplaceJoinedBy is ReplaceJoined with a custom function for reading the linked documents. Editions approved under
 // release 0.2 replace nothing across documents, because their approvers were told that the old row stays.
 func (l *Lists) ReplaceJoinedBy(s *rules.State, read func(identity.Person, *rules.State)) {
-	exact, _ := s.Lists.(rowset.Lists)
-	other := rules.State{Lists: oneDocument{exact, s.Lists}, Until: s.Until}
+	rowLists, _ := s.Lists.(rowset.Lists)
+	linked := rules.State{Lists: listsWithoutLinks{rowLists, s.Lists}, Until: s.Until}
 	seen := appendJoined([]identity.Person{identity.Person(s.Held[0].Fact.Person)}, s)
 	all := slices.Clone(s.Held)
-	for at := 1; at < min(len(seen), MaxDocuments); at++ {
-		read(seen[at], &other)
-		seen = appendJoined(seen, &other)
-		all = append(all, other.Held...)
+	for i := 1; i < min(len(seen), MaxDocuments); i++ {
+		read(seen[i], &linked)
+		seen = appendJoined(seen, &linked)
+		all = append(all, linked.Held...)
 		// Waiting rows are included because a release outlasts the withdrawal of its edition.
-		for n, row := range slices.Concat(other.Held, other.Waiting) {
-			inForce := n < len(other.Held)
+		for n, row := range slices.Concat(linked.Held, linked.Waiting) {
+			inForce := n < len(linked.Held)
 			l.applyLinkedRow(s, &row, inForce)
 		}
 	}
@@ -129,7 +128,7 @@ func (l *Lists) applyLinkedRow(s *rules.State, row *rules.Held, inForce bool) {
 
 // isLegacyRow reports whether h is on a list that was approved under release 0.2.
 func (l *Lists) isLegacyRow(h *rules.Held) bool {
-	return h.List != (displaypb.ID{}) && l.Find(h.List, false).byTime()
+	return h.List != (displaypb.ID{}) && l.Find(h.List, false).isApprovedByTime()
 }
 
 // inheritsRelease reports whether the release of a linked document's restriction also releases h.
@@ -144,7 +143,7 @@ func inheritsRelease(h, linked *rules.Held) bool {
 	return linked.Matched != (displaypb.ID{}) && references.Continues(linked, h) // a matched lead does not replace the row before it
 }
 
-// appendJoined adds the documents that a state is joined to.
+// appendJoined appends to seen the documents that s is linked to, unless seen already has them.
 func appendJoined(seen []identity.Person, s *rules.State) []identity.Person {
 	for _, j := range s.Joins {
 		if other := identity.Person(j.Other); !j.Parted && !slices.Contains(seen, other) {

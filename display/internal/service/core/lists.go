@@ -41,8 +41,8 @@ type Lists struct {
 // list is a list with what this replica knows about its rows.
 type list struct {
 	rules.List
-	whole  bool // all approved rows have arrived
-	signed signedRows
+	complete bool // all approved rows have arrived
+	signed   signedRows
 }
 
 // signedRows maps the digest in an approval to the rows that it covers. The map is replaced, never modified.
@@ -82,8 +82,8 @@ func (l list) Omits(row rowset.Row) bool {
 	return a == nil && known
 }
 
-// unloaded returns the digest of an approved set of rows that is not loaded yet, or zero.
-func (l list) unloaded() displaypb.ID {
+// unloadedDigest returns the digest of an approved set of rows that is not loaded yet, or zero.
+func (l list) unloadedDigest() displaypb.ID {
 	for _, a := range [...]*displaypb.ListApproved{l.Approved, l.Second} {
 		if a != nil && a.Signed != (displaypb.ID{}) && l.signed[a.Signed] == nil {
 			return a.Signed
@@ -92,8 +92,10 @@ func (l list) unloaded() displaypb.ID {
 	return displaypb.ID{}
 }
 
-// byTime reports whether the list was approved as release 0.2 does: for all rows up to a time.
-func (l list) byTime() bool { return l.Approved != nil && l.Approved.Signed == displaypb.ID{} }
+// isApprovedByTime reports whether the list was approved as release 0.2 does: for all rows up to a time.
+func (l list) isApprovedByTime() bool {
+	return l.Approved != nil && l.Approved.Signed == displaypb.ID{}
+}
 
 // undone reports whether two people have withdrawn the list after its approval.
 func (l list) undone() bool {
@@ -102,16 +104,16 @@ func (l list) undone() bool {
 
 // decidedList is the cache entry of an approved or withdrawn list.
 type decidedList struct {
-	last   atomic.Pointer[listRead]
-	whole  atomic.Bool
-	signed atomic.Pointer[signedRows]
-	mu     sync.Mutex // held while its rows are read
+	last     atomic.Pointer[listRead]
+	complete atomic.Bool
+	signed   atomic.Pointer[signedRows]
+	mu       sync.Mutex // held while its rows are read
 	recount
 }
 
 // with combines a list's facts with the cached state of its rows.
 func (d *decidedList) with(found *rules.List) list {
-	l := list{List: *found, whole: d.whole.Load()}
+	l := list{List: *found, complete: d.complete.Load()}
 	if signed := d.signed.Load(); signed != nil {
 		l.signed = *signed
 	}
@@ -125,28 +127,28 @@ type listRead struct {
 	changes int64 // Changes.Shared at that time
 }
 
-// recount schedules the counting of a list whose rows are still arriving. The next count is due at the time
-// soon if facts have arrived since the last count, and at the time late in any case. Times are Unix ms.
+// recount schedules the counting of a list whose rows are still arriving. The next count is due at
+// dueIfChanged if facts have arrived since the last count, and at dueAnyway in any case. Times are Unix ms.
 type recount struct {
-	soon, late int64
-	folded     int64 // Changes.People at the last count
+	dueIfChanged, dueAnyway int64
+	peopleChanges           int64 // Changes.People at the last count
 }
 
 // due reports whether the rows are to be counted.
-func (l *recount) due(now, folded int64) bool {
-	factsArrived := folded != l.folded
-	return now >= l.late || (factsArrived && now >= l.soon)
+func (l *recount) due(now, peopleChanges int64) bool {
+	factsArrived := peopleChanges != l.peopleChanges
+	return now >= l.dueAnyway || (factsArrived && now >= l.dueIfChanged)
 }
 
 // schedule sets the times of the next count, after a count that lasted took. A fact becomes visible a
 // moment after it is folded, so a count that follows new facts is always repeated soon.
-func (l *recount) schedule(now, folded int64, took time.Duration) {
-	l.soon = now + max(listReadInterval, 2*took.Milliseconds())
-	l.late = l.soon
-	if folded == l.folded {
-		l.late = now + listIdleInterval
+func (l *recount) schedule(now, peopleChanges int64, took time.Duration) {
+	l.dueIfChanged = now + max(listReadInterval, 2*took.Milliseconds())
+	l.dueAnyway = l.dueIfChanged
+	if peopleChanges == l.peopleChanges {
+		l.dueAnyway = now + listIdleInterval
 	}
-	l.folded = folded
+	l.peopleChanges = peopleChanges
 }
 
 const (
@@ -210,7 +212,7 @@ func (r *ListReader) RowInForce(row rowset.Row) (approver string, ok bool) {
 	case row.Revises && a != nil && l.Withdrawn != nil:
 		return a.Approver, true
 	case l.Withdrawn != nil, waiting, omitted: // certainly not in force
-	case a != nil && l.whole:
+	case a != nil && l.complete:
 		return a.Approver, true
 	default:
 		r.unknown = append(r.unknown, row.List)
@@ -258,7 +260,7 @@ func (l listsAsOf) RowInForce(row rowset.Row) (approver string, ok bool) {
 	if found.Withdrawn != nil { // a withdrawn list is no longer counted, and is taken to have been complete
 		return a.Approver, row.Revises || found.Withdrawn.At > l.moment
 	}
-	return a.Approver, found.whole
+	return a.Approver, found.complete
 }
 
 // Undone implements rowset.Lists.
@@ -295,7 +297,7 @@ func (l *Lists) Find(id displaypb.ID, wait bool) list {
 // arrived. It loads missing sets and counts the rows if a count is due, and caches both results in d.
 func (l *Lists) withRows(d *decidedList, found *rules.List, wait bool) list {
 	out := d.with(found)
-	if !out.isArriving() && out.unloaded() == (displaypb.ID{}) {
+	if !out.isArriving() && out.unloadedDigest() == (displaypb.ID{}) {
 		return out
 	}
 	if wait {
@@ -308,12 +310,12 @@ func (l *Lists) withRows(d *decidedList, found *rules.List, wait bool) list {
 	if !loaded {
 		return out
 	}
-	now, folded := l.config.Now(), l.config.Changes.People.Load()
-	if out.isArriving() && d.due(now, folded) {
+	now, peopleChanges := l.config.Now(), l.config.Changes.People.Load()
+	if out.isArriving() && d.due(now, peopleChanges) {
 		began := l.config.Clock.Elapsed()
 		rows, err := l.count(out)
-		d.whole.Store(err == nil && rows >= int(found.Approved.Rows))
-		d.schedule(now, folded, l.config.Clock.Elapsed()-began)
+		d.complete.Store(err == nil && rows >= int(found.Approved.Rows))
+		d.schedule(now, peopleChanges, l.config.Clock.Elapsed()-began)
 	}
 	return d.with(found)
 }
@@ -323,7 +325,7 @@ func (l *Lists) withRows(d *decidedList, found *rules.List, wait bool) list {
 func (l *Lists) loadSets(d *decidedList, found *rules.List) (list, bool) {
 	for {
 		out := d.with(found)
-		digest := out.unloaded()
+		digest := out.unloadedDigest()
 		if digest == (displaypb.ID{}) {
 			return out, true
 		}
@@ -339,7 +341,7 @@ func (l *Lists) loadSets(d *decidedList, found *rules.List) (list, bool) {
 }
 
 // isArriving reports whether the list is approved and not withdrawn, but its rows have not all been counted.
-func (l list) isArriving() bool { return l.Approved != nil && l.Withdrawn == nil && !l.whole }
+func (l list) isArriving() bool { return l.Approved != nil && l.Withdrawn == nil && !l.complete }
 
 // evict drops, once a day, the lists that nobody has asked about for a week. They are read again as after a start.
 func (l *Lists) evict(now int64) {
@@ -359,7 +361,7 @@ func (l *Lists) StateOf(found *rules.List) string {
 		return ListWithdrawn
 	case found.Approved == nil:
 		return ListWaiting
-	case !l.Find(found.ID, true).whole:
+	case !l.Find(found.ID, true).complete:
 		return ListArriving
 	}
 	return ListInForce

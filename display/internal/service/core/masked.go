@@ -22,8 +22,8 @@ func (c *Core) Holder(r machine.Reader, p displaypb.Person) vault.Citizen {
 func (c *Core) Masked(r machine.Reader, p displaypb.Person) (name, number string) {
 	holder := c.Holder(r, p)
 	if holder.Name == "" {
-		listed, _ := c.ListedContact(r, p, "") // empty if the key has not arrived
-		holder.Name = listed.Name
+		fromList, _ := c.ListedContact(r, p, "") // empty if the key has not arrived
+		holder.Name = fromList.Name
 	}
 	return holder.Masked(), identity.MaskNumber(holder.Number)
 }

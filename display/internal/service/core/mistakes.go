@@ -20,45 +20,45 @@ func (s *RuleSets) RepeatsTakingBack(rs *colour.RuleSet) bool {
 // Revives returns the name of a retracted rule set whose changes rs would bring back, or "". It
 // considers the retractions that rs's author could not see: later ones, and those behind a partition.
 func (s *RuleSets) Revives(rs *colour.RuleSet, made int64) string {
-	read := s.last.Load()
-	if colour.Active(append(slices.Clone(read.sets), rs), rs.Begins()) != rs {
+	cached := s.last.Load()
+	if colour.Active(append(slices.Clone(cached.sets), rs), rs.Begins()) != rs {
 		return "" // it never begins
 	}
-	for _, back := range read.sets {
-		unseen := read.decidedAt[back] > made || (rs.Missed != nil && rs.Missed(back))
-		if unseen && rulemerge.Carries(read.sets, rs, back) {
-			return back.TakesBack
+	for _, retraction := range cached.sets {
+		unseen := cached.decidedAt[retraction] > made || (rs.Missed != nil && rs.Missed(retraction))
+		if unseen && rulemerge.Carries(cached.sets, rs, retraction) {
+			return retraction.TakesBack
 		}
 	}
 	return ""
 }
 
-// Defies reports whether rs contains a change that the proposed retraction back would remove. It returns
-// false if back's version is already taken, because back can then no longer be published.
-func (s *RuleSets) Defies(rs, back *colour.RuleSet) bool {
-	return rulemerge.Carries(s.last.Load().sets, rs, back) && s.Named(back.Name, back.Version) == nil
+// Defies reports whether rs contains a change that the proposed retraction would remove. It returns
+// false if the retraction's version is already taken, because it can then no longer be published.
+func (s *RuleSets) Defies(rs, retraction *colour.RuleSet) bool {
+	return rulemerge.Carries(s.last.Load().sets, rs, retraction) && s.Named(retraction.Name, retraction.Version) == nil
 }
 
 // Misled reports whether a proposed restriction has its level or term from a rule set that was retracted
 // after the row was sent. The value must differ from both the previous rules and today's, and must be
 // new to the row's event in states, the person's documents.
 func (s *RuleSets) Misled(f *displaypb.Restricted, states []*rules.State, sent, now int64) bool {
-	read := s.recent(now)
-	known := slices.DeleteFunc(slices.Clone(read.sets), func(rs *colour.RuleSet) bool { return read.decidedAt[rs] > sent })
-	then, today := cmp.Or(colour.Active(known, sent), Builtin), cmp.Or(colour.Active(read.sets, now), Builtin)
-	level, lasts, _ := read.asPublished(then).For(f.Cause.String())
+	cached := s.recent(now)
+	known := slices.DeleteFunc(slices.Clone(cached.sets), func(rs *colour.RuleSet) bool { return cached.decidedAt[rs] > sent })
+	rulesThen, rulesNow := cmp.Or(colour.Active(known, sent), Builtin), cmp.Or(colour.Active(cached.sets, now), Builtin)
+	level, term, _ := cached.asPublished(rulesThen).For(f.Cause.String())
 	rowLevel, hasLevel := colour.Level(f.Level), colour.Level(f.Level) >= level // a column of colours may have raised it
-	hasTerm := f.Until == f.From+lasts.Milliseconds() || f.Until == f.LastContact+lasts.Milliseconds()
+	hasTerm := f.Until == f.From+term.Milliseconds() || f.Until == f.LastContact+term.Milliseconds()
 	// stillDiffers clears hasLevel and hasTerm if rs would have given the same value, and reports whether
 	// either is left.
 	stillDiffers := func(rs *colour.RuleSet) bool {
-		otherLevel, otherLasts, _ := rs.For(f.Cause.String())
+		otherLevel, otherTerm, _ := rs.For(f.Cause.String())
 		levelDiffers := otherLevel > rowLevel || (rowLevel == level && otherLevel != level)
 		hasLevel = hasLevel && levelDiffers
-		hasTerm = hasTerm && otherLasts != lasts
+		hasTerm = hasTerm && otherTerm != term
 		return hasLevel || hasTerm
 	}
-	if !stillDiffers(today) {
+	if !stillDiffers(rulesNow) {
 		return false
 	}
 	for _, state := range states {
@@ -68,7 +68,7 @@ func (s *RuleSets) Misled(f *displaypb.Restricted, states []*rules.State, sent, 
 			}
 		}
 	}
-	return stillDiffers(rulemerge.SoundBefore(read.sets, known, then))
+	return stillDiffers(rulemerge.SoundBefore(cached.sets, known, rulesThen))
 }
 
 // Misruled reports whether a rule service's row has its level or term from a change that was retracted.
@@ -77,14 +77,14 @@ func (s *RuleSets) Misruled(f *displaypb.Restricted) bool {
 	if cited == nil {
 		return false
 	}
-	read, cause := s.last.Load(), f.Cause.String()
-	sound := rulemerge.SoundBefore(read.sets, read.sets, cited).Restrictions[cause]
-	level, lasts, _ := cited.For(cause)
-	excess := f.Until - f.From - lasts.Milliseconds()
+	cached, cause := s.last.Load(), f.Cause.String()
+	validRule := rulemerge.SoundBefore(cached.sets, cached.sets, cited).Restrictions[cause]
+	level, term, _ := cited.For(cause)
+	excess := f.Until - f.From - term.Milliseconds()
 	if colour.Level(f.Level) != level || max(excess, -excess) > RuleSlack {
-		cited = read.asPublished(cited) // the row came before a merge
+		cited = cached.asPublished(cited) // the row came before a merge
 	}
-	return sound != cited.Restrictions[cause]
+	return validRule != cited.Restrictions[cause]
 }
 
 // IsMerged reports whether a merge has changed rs from its published form.
@@ -105,11 +105,11 @@ func (s *RuleSets) SoundAt(at int64) *colour.RuleSet {
 // p, or "". If there is such a rule set, p's approver would be shown other rules than those that would
 // apply.
 func (s *RuleSets) Crossed(p *colour.RuleSet) string {
-	read := s.last.Load()
-	if slices.ContainsFunc(read.sets, func(o *colour.RuleSet) bool { return rulemerge.Same(o, p) }) {
+	cached := s.last.Load()
+	if slices.ContainsFunc(cached.sets, func(o *colour.RuleSet) bool { return rulemerge.Same(o, p) }) {
 		return ""
 	}
-	all := append(slices.Clone(read.published), p)
+	all := append(slices.Clone(cached.published), p)
 	slices.SortStableFunc(all, func(a, b *colour.RuleSet) int { return cmp.Compare(a.Begins(), b.Begins()) })
 	for i, m := range rulemerge.Merge(all) {
 		switch {

@@ -14,13 +14,13 @@ import (
 // Requests wait briefly for such a period to end, so that green people are not shown yellow. Times are
 // values of Clock.Elapsed.
 type readiness struct {
-	at      time.Duration                 // when the process started
-	empty   atomic.Int64                  // when a shard was last found empty
-	over    atomic.Bool                   // startupOver has returned true
-	lagging atomic.Pointer[time.Duration] // when requests began to wait for a replica to catch up, or nil
-	ready   atomic.Bool
-	warm    sync.Once
-	turns   sync.Map // shard -> chan struct{}, a lock held by the request that polls the shard
+	at           time.Duration                 // when the process started
+	lastEmptyAt  atomic.Int64                  // when a shard was last found empty
+	startupDone  atomic.Bool                   // startupOver has returned true
+	laggingSince atomic.Pointer[time.Duration] // when requests began to wait for a replica to catch up, or nil
+	ready        atomic.Bool
+	warm         sync.Once
+	pollLocks    sync.Map // shard -> chan struct{}, a lock held by the request that polls the shard
 }
 
 const (
@@ -34,9 +34,9 @@ const (
 )
 
 // AnyShard reports whether the predicate holds for any shard.
-func (c *Core) AnyShard(is func(shard int) bool) bool {
+func (c *Core) AnyShard(predicate func(shard int) bool) bool {
 	for shard := range c.Proposer.Shards() {
-		if is(shard) {
+		if predicate(shard) {
 			return true
 		}
 	}
@@ -54,18 +54,18 @@ func (c *Core) isEmpty(shard int) bool {
 // shard is empty, and then up to BeginLimit while a shard is unknown. The function records its progress in
 // c.readiness, and a true result is final.
 func (c *Core) startupOver() bool {
-	if c.readiness.over.Load() {
+	if c.readiness.startupDone.Load() {
 		return true
 	}
 	now := c.Clock.Elapsed()
 	if now-c.readiness.at < FillLimit && c.AnyShard(c.isEmpty) {
-		c.readiness.empty.Store(int64(now))
+		c.readiness.lastEmptyAt.Store(int64(now))
 		return false
 	}
-	if now-max(c.readiness.at, time.Duration(c.readiness.empty.Load())) < BeginLimit && c.AnyShard(c.IsUnknown) {
+	if now-max(c.readiness.at, time.Duration(c.readiness.lastEmptyAt.Load())) < BeginLimit && c.AnyShard(c.IsUnknown) {
 		return false
 	}
-	c.readiness.over.Store(true)
+	c.readiness.startupDone.Store(true)
 	return true
 }
 
@@ -89,22 +89,22 @@ func (c *Core) isFilling() bool {
 }
 
 // worthWaiting reports whether a shard is unknown now but may be known in a moment. It also starts and
-// resets the timer readiness.lagging, which all requests share.
+// resets the timer readiness.laggingSince, which all requests share.
 func (c *Core) worthWaiting(shard int) bool {
 	if !c.startupOver() {
 		return c.IsUnknown(shard)
 	}
 	if !c.CatchingUp(shard) {
-		if c.readiness.lagging.Load() != nil && !c.AnyShard(c.CatchingUp) {
-			c.readiness.lagging.Store(nil)
+		if c.readiness.laggingSince.Load() != nil && !c.AnyShard(c.CatchingUp) {
+			c.readiness.laggingSince.Store(nil)
 		}
 		return false
 	}
 	now := c.Clock.Elapsed()
-	if c.readiness.lagging.CompareAndSwap(nil, &now) {
+	if c.readiness.laggingSince.CompareAndSwap(nil, &now) {
 		return true
 	}
-	since := c.readiness.lagging.Load()
+	since := c.readiness.laggingSince.Load()
 	return since != nil && now-*since < BeginLimit
 }
 
@@ -112,24 +112,24 @@ func (c *Core) worthWaiting(shard int) bool {
 // waiting for. Only one request polls a shard at a time: a thousand polling requests would leave the
 // replica no CPU to catch up with.
 func (c *Core) Await(ctx context.Context, shard int) {
-	unknown := func() bool {
+	mustWait := func() bool {
 		if c.worthWaiting(shard) {
 			return true
 		}
 		return shard != rules.RuleSetShard && c.worthWaiting(rules.RuleSetShard)
 	}
-	if !unknown() {
+	if !mustWait() {
 		return
 	}
-	kept, _ := c.readiness.turns.LoadOrStore(shard, make(chan struct{}, 1))
-	turn := kept.(chan struct{})
+	stored, _ := c.readiness.pollLocks.LoadOrStore(shard, make(chan struct{}, 1))
+	pollLock := stored.(chan struct{})
 	select {
-	case turn <- struct{}{}:
-		defer func() { <-turn }()
+	case pollLock <- struct{}{}:
+		defer func() { <-pollLock }()
 	case <-ctx.Done():
 		return
 	}
-	for unknown() {
+	for mustWait() {
 		select {
 		case <-c.Clock.After(BeginPace):
 		case <-ctx.Done():

@@ -40,8 +40,8 @@ func RestrictionOf(f *displaypb.Restricted) colour.Restriction {
 	return r
 }
 
-// Start returns when a restriction begins, as seen now. One that was to begin at once has begun, even if a fast clock
-// dated it ahead.
+// Start returns when a restriction begins, as seen now. A restriction that was to begin at once has begun, even if a fast
+// clock dated it ahead.
 func Start(f *displaypb.Restricted, now int64) int64 {
 	if f.From <= f.At {
 		return min(f.From, now)
@@ -69,15 +69,15 @@ func IsCase(c displaypb.Cause) bool {
 // first edition with that start if that is later. For example, a contact from 1 March that was first listed
 // on 3 March began on 3 March.
 func Began(s *rules.State, h *rules.Held) int64 {
-	first := h.Fact.At
+	firstSentAt := h.Fact.At
 	for _, rows := range [][]rules.Held{s.Held, s.Waiting} {
 		for i := range rows {
-			if e := &rows[i].Fact; e.From == h.Fact.From && references.OneTable(e, &h.Fact) {
-				first = min(first, e.At)
+			if edition := &rows[i].Fact; edition.From == h.Fact.From && references.OneTable(edition, &h.Fact) {
+				firstSentAt = min(firstSentAt, edition.At)
 			}
 		}
 	}
-	return max(first, h.Fact.From)
+	return max(firstSentAt, h.Fact.From)
 }
 
 // AppendRestrictions appends a document's unreleased restrictions to dst. A replaced or shortened

@@ -26,11 +26,11 @@ import (
 type RuleSets struct {
 	config *Config
 	mu     sync.Mutex // held while they are read
-	last   atomic.Pointer[reading]
+	last   atomic.Pointer[ruleSetsSnapshot]
 }
 
-// reading is an immutable snapshot of the replica's rule sets.
-type reading struct {
+// ruleSetsSnapshot is an immutable snapshot of the replica's rule sets.
+type ruleSetsSnapshot struct {
 	sets       []*colour.RuleSet
 	published  []*colour.RuleSet // sets, before any merge
 	shortening []shortening
@@ -85,46 +85,46 @@ var Builtin = rulemerge.Builtin
 
 func newRuleSets(c *Config) *RuleSets {
 	s := &RuleSets{config: c}
-	s.last.Store(&reading{sets: []*colour.RuleSet{Builtin}, published: []*colour.RuleSet{Builtin}})
+	s.last.Store(&ruleSetsSnapshot{sets: []*colour.RuleSet{Builtin}, published: []*colour.RuleSet{Builtin}})
 	return s
 }
 
 // Current returns the rule set in force. If that rule set cannot be read, Current returns the last known rule set and a zero Basis.
 func (s *RuleSets) Current(now int64) (*colour.RuleSet, Basis) {
-	read := s.recent(now)
-	in := colour.Active(read.sets, now)
-	s.config.Source.Reach(in.Reach())
-	for i := range read.unreadable {
-		f := &read.unreadable[i]
-		supersedes := cmp.Or(cmp.Compare(f.EffectiveFrom, in.Begins()), cmp.Compare(f.Version, in.Version)) > 0
+	cached := s.recent(now)
+	active := colour.Active(cached.sets, now)
+	s.config.Source.Reach(active.Reach())
+	for i := range cached.unreadable {
+		f := &cached.unreadable[i]
+		supersedes := cmp.Or(cmp.Compare(f.EffectiveFrom, active.Begins()), cmp.Compare(f.Version, active.Version)) > 0
 		if supersedes && f.EffectiveFrom <= now {
-			return in, Basis{}
+			return active, Basis{}
 		}
 	}
-	return in, read.basis
+	return active, cached.basis
 }
 
 // Active is Current without the Basis, for callers that decide no colour.
 func (s *RuleSets) Active(now int64) *colour.RuleSet {
-	in, _ := s.Current(now)
-	return in
+	active, _ := s.Current(now)
+	return active
 }
 
 // Coming returns the rule set in force and the scheduled rule sets, and whether all of them could be read.
 func (s *RuleSets) Coming(now int64) (sets []*colour.RuleSet, known bool) {
-	read := s.recent(now)
-	sets = slices.DeleteFunc(slices.Clone(read.sets), func(rs *colour.RuleSet) bool { return colour.Active(read.sets, max(now, rs.Begins())) != rs })
+	cached := s.recent(now)
+	sets = slices.DeleteFunc(slices.Clone(cached.sets), func(rs *colour.RuleSet) bool { return colour.Active(cached.sets, max(now, rs.Begins())) != rs })
 	counts := func(f displaypb.RuleSetPublished) bool {
-		return f.EffectiveFrom >= colour.Active(read.sets, now).Begins()
+		return f.EffectiveFrom >= colour.Active(cached.sets, now).Begins()
 	}
-	return sets, read.basis.Known() && !slices.ContainsFunc(read.unreadable, counts)
+	return sets, cached.basis.Known() && !slices.ContainsFunc(cached.unreadable, counts)
 }
 
 // Refresh updates the cache if it is stale. Call it before reading restrictions, because ShortenedTo uses the cache as it is.
 func (s *RuleSets) Refresh() { s.recent(s.config.Now()) }
 
-// recent returns a current reading. While one goroutine does a periodic refresh, the others use the previous reading.
-func (s *RuleSets) recent(now int64) *reading {
+// recent returns a current snapshot. While one goroutine does a periodic refresh, the others use the previous snapshot.
+func (s *RuleSets) recent(now int64) *ruleSetsSnapshot {
 	last := s.last.Load()
 	switch {
 	case !s.isFresh(last, now, 2*ruleSetReadInterval):
@@ -140,8 +140,8 @@ func (s *RuleSets) recent(now int64) *reading {
 	return s.read(now)
 }
 
-// isFresh reports whether a reading is younger than age, and nothing has outdated it.
-func (s *RuleSets) isFresh(r *reading, now, age int64) bool {
+// isFresh reports whether a snapshot is younger than age, and nothing has outdated it.
+func (s *RuleSets) isFresh(r *ruleSetsSnapshot, now, age int64) bool {
 	if max(now-r.at, r.at-now) >= age || r.changes != s.config.Changes.Shared.Load() {
 		return false
 	}
@@ -184,8 +184,8 @@ func (s *RuleSets) Overtaking(rs *colour.RuleSet, now int64) *colour.RuleSet {
 	if rs.TakesBack != "" || s.Named(rs.Name, rs.Version) != nil {
 		return nil
 	}
-	if in := colour.Active(append(slices.Clone(s.last.Load().sets), rs), max(now, rs.Begins())); in != rs {
-		return in
+	if active := colour.Active(append(slices.Clone(s.last.Load().sets), rs), max(now, rs.Begins())); active != rs {
+		return active
 	}
 	return nil
 }
@@ -206,11 +206,11 @@ func (s *RuleSets) Outlook(f *displaypb.RuleSetPublished, all []displaypb.Body, 
 		return "", nil
 	}
 	sets, from := slices.Concat(s.recent(now).sets, RuleSetsOf(all)), max(now, proposed.Begins())
-	in := func(at int64) bool { rs := colour.Active(sets, at); return rs != nil && rulemerge.Same(rs, proposed) }
+	isActiveAt := func(at int64) bool { rs := colour.Active(sets, at); return rs != nil && rulemerge.Same(rs, proposed) }
 	switch {
-	case proposed.Begins() > now && !in(proposed.Begins()):
+	case proposed.Begins() > now && !isActiveAt(proposed.Begins()):
 		return proposed.TakesBack, nil
-	case !in(from):
+	case !isActiveAt(from):
 		return "", nil // the proposal is superseded, or the rule set that it would cancel has begun
 	}
 	for _, rs := range sets {
@@ -269,13 +269,13 @@ func (s *RuleSets) Marks(f *displaypb.Restricted) (marks []string) {
 		return colour.Level(f.Level) > level
 	}
 	longer := func(rs *colour.RuleSet) bool {
-		_, lasts, _ := rs.For(f.Cause.String())
+		_, term, _ := rs.For(f.Cause.String())
 		since := f.From
-		keepsOldStart := f.FormerCauses != 0 && f.Until == f.From+lasts.Milliseconds() // after a change to a milder exposure
+		keepsOldStart := f.FormerCauses != 0 && f.Until == f.From+term.Milliseconds() // after a change to a milder exposure
 		if f.LastContact != 0 && event.IsExposure(f.Cause) && !keepsOldStart {
 			since = f.LastContact
 		}
-		return f.Until-since > lasts.Milliseconds()+RuleSlack
+		return f.Until-since > term.Milliseconds()+RuleSlack
 	}
 	if s.exceeded(f.At, graver) {
 		marks = append(marks, MarkGraver)
@@ -357,7 +357,7 @@ func (s *RuleSets) Copy(ctx context.Context, shard int, name string, version uin
 }
 
 // read refreshes the cache. If the replica cannot be read, the cache keeps its rule sets with a zero Basis. The caller holds mu.
-func (s *RuleSets) read(now int64) *reading {
+func (s *RuleSets) read(now int64) *ruleSetsSnapshot {
 	next := *s.last.Load()
 	next.at, next.changes, next.basis = now, s.config.Changes.Shared.Load(), s.config.BasisOf(rules.RuleSetShard)
 	var published []rules.Published
@@ -372,7 +372,7 @@ func (s *RuleSets) read(now int64) *reading {
 
 // parse fills r from the published rule sets and merges them. It does nothing if r already has exactly
 // those rule sets.
-func (r *reading) parse(published []rules.Published, log *slog.Logger) {
+func (r *ruleSetsSnapshot) parse(published []rules.Published, log *slog.Logger) {
 	parsed := r.byID
 	isNew := func(p rules.Published) bool {
 		_, ok := parsed[p.ID]
@@ -406,7 +406,7 @@ func (r *reading) parse(published []rules.Published, log *slog.Logger) {
 }
 
 // merge fills r with the merged form of the readable rule sets. facts[i] is the publication of all[i].
-func (r *reading) merge(all []*colour.RuleSet, facts []*displaypb.RuleSetPublished) {
+func (r *ruleSetsSnapshot) merge(all []*colour.RuleSet, facts []*displaypb.RuleSetPublished) {
 	for i, m := range rulemerge.Merge(all) {
 		r.sets = append(r.sets, m.RuleSet)
 		r.decidedAt[m.RuleSet] = cmp.Or(facts[i].ApprovedAt, facts[i].At)
@@ -420,4 +420,6 @@ func (r *reading) merge(all []*colour.RuleSet, facts []*displaypb.RuleSetPublish
 	}
 }
 
-func (r *reading) asPublished(rs *colour.RuleSet) *colour.RuleSet { return cmp.Or(r.unmerged[rs], rs) }
+func (r *ruleSetsSnapshot) asPublished(rs *colour.RuleSet) *colour.RuleSet {
+	return cmp.Or(r.unmerged[rs], rs)
+}

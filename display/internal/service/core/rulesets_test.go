@@ -12,7 +12,7 @@ import (
 func TestARuleSetOfANewerBuildIsUnknownFromItsDay(t *testing.T) {
 	const now = 1_646_136_000_000
 	s := newRuleSets(&Config{Changes: new(Changes), Source: new(source.Source)})
-	read := reading{at: now, basis: Basis{AsOf: now}}
+	read := ruleSetsSnapshot{at: now, basis: Basis{AsOf: now}}
 	read.parse([]rules.Published{{Fact: displaypb.RuleSetPublished{Version: 1, EffectiveFrom: now + 500, Document: []byte(`{"new":1}`)}}}, slog.New(slog.DiscardHandler))
 	s.last.Store(&read)
 	for after, want := range map[int64]bool{499: true, 500: false} {

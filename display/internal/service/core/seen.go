@@ -15,7 +15,7 @@ import (
 // It returns false if the read fails. If facts are still missing after a sync with the other carrier,
 // they were deleted, and ReadSeen lowers *facts.
 func (c *Core) ReadSeen(ctx context.Context, s *rules.State, p identity.Person, facts *int) bool {
-	forgets := false
+	mayDelete := false
 	read := func() bool {
 		s.Reset()
 		v, err := c.Proposer.View(ctx, c.ShardOf(p), true)
@@ -23,13 +23,13 @@ func (c *Core) ReadSeen(ctx context.Context, s *rules.State, p identity.Person, 
 			return false
 		}
 		s.Read(v, displaypb.Person(p))
-		forgets = retention.HeadOf(v).VotesSum != 0 || c.Erased(displaypb.Person(p)) > 0
+		mayDelete = retention.HeadOf(v).VotesSum != 0 || c.Erased(displaypb.Person(p)) > 0
 		return v.Close() == nil
 	}
 	if !read() {
 		return false
 	}
-	mayHaveBeenDeleted := forgets && s.Facts < *facts
+	mayHaveBeenDeleted := mayDelete && s.Facts < *facts
 	if mayHaveBeenDeleted && c.Sync(ctx, c.ShardOf(p)) {
 		if !read() {
 			return false

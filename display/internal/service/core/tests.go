@@ -12,13 +12,13 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// skew is how far the clocks of a booth and a lab may differ. A result that precedes its swab by more than
+// labClockSkew is how far the clocks of a booth and a lab may differ. A result that precedes its swab by more than
 // this cannot belong to the swab.
-const skew = int64(time.Hour / time.Millisecond)
+const labClockSkew = int64(time.Hour / time.Millisecond)
 
 // The first bytes of the names of other provinces' tests. No barcode has them.
 const (
-	heardMark   = "@" // received from a peer
+	peerMark    = "@" // received from a peer
 	enteredMark = "#" // entered by officers from a report
 )
 
@@ -28,12 +28,12 @@ func OutsideTube(province, id string, entered bool) string {
 	if entered {
 		return enteredMark + province + "-" + id
 	}
-	return heardMark + province + "-" + id
+	return peerMark + province + "-" + id
 }
 
 // IsOutside reports whether a tube's name comes from OutsideTube.
 func IsOutside(tube string) bool {
-	return strings.HasPrefix(tube, heardMark) || strings.HasPrefix(tube, enteredMark)
+	return strings.HasPrefix(tube, peerMark) || strings.HasPrefix(tube, enteredMark)
 }
 
 // SetLapse sets the time that TestOf returns as Lapses for an outside tube. It reuses the field Outlives,
@@ -47,7 +47,7 @@ func TestOf(t *pb.Tube) colour.Test {
 		out.Entered, out.Lapses = strings.HasPrefix(t.Tube, enteredMark), t.Outlives
 		out.Province, _, _ = strings.Cut(t.Tube[1:], "-")
 	}
-	testedBeforeSwab := t.Outcome != pb.OutcomePending && t.TestedAt != 0 && t.TestedAt < t.SampledAt-skew
+	testedBeforeSwab := t.Outcome != pb.OutcomePending && t.TestedAt != 0 && t.TestedAt < t.SampledAt-labClockSkew
 	switch {
 	case t.Conflict || testedBeforeSwab:
 		out.Outcome = colour.OutcomeConflict
@@ -107,9 +107,9 @@ func IsOwn(t *pb.Tube) bool { return t.Pool == 1 }
 // findings are real names, t's current outcome does not matter, because an overruled result may count
 // again. A substitute name (see Findings) must match, because a later result may have the same time.
 func Reaches(t *pb.Tube, doubt uint32, findings string) bool {
-	named := findings != "" && !strings.Contains(findings, ".")
+	hasRealNames := findings != "" && !strings.Contains(findings, ".")
 	noLongerPooled := stored.OfPool(doubt) && IsOwn(t)
-	return !noLongerPooled && (named || RestsOn(t, findings))
+	return !noLongerPooled && (hasRealNames || RestsOn(t, findings))
 }
 
 // Lifted returns those of a test's Findings that are discharged, and whether all are. hasDischarge looks up

@@ -22,13 +22,13 @@ func Unread(err error) error { return readguard.Refusal(err) }
 // A failed read returns nothing and fails the transaction. In a handler, package readguard then
 // withholds the answer and refuses commits. A background job must check Err or Close itself.
 type Tx struct {
-	core    *Core
-	ctx     context.Context
-	views   map[int]machine.View
-	state   rules.State
-	err     error
-	openErr error // once a shard cannot be opened, no further shard is waited for
-	ahead   bool  // see ReadAhead
+	core       *Core
+	ctx        context.Context
+	views      map[int]machine.View
+	state      rules.State
+	err        error
+	openErr    error // once a shard cannot be opened, no further shard is waited for
+	readsAhead bool  // see ReadAhead
 }
 
 var _ kinds.Lookup = (*Tx)(nil)
@@ -40,7 +40,7 @@ func (c *Core) Begin(ctx context.Context) *Tx {
 }
 
 // ReadAhead prepares a new transaction for reading many people in the order of their ids.
-func (tx *Tx) ReadAhead() { tx.ahead = true }
+func (tx *Tx) ReadAhead() { tx.readsAhead = true }
 
 // Close releases the shards and returns Err.
 func (tx *Tx) Close() error {
@@ -81,7 +81,7 @@ func (tx *Tx) View(shard int) (machine.View, error) {
 		tx.Fail(err)
 		return nil, err
 	}
-	if tx.ahead {
+	if tx.readsAhead {
 		v = readahead.New(v)
 	}
 	tx.views[shard] = v
@@ -99,7 +99,7 @@ func (tx *Tx) ViewAll() {
 func (tx *Tx) Shard(shard int) machine.Reader {
 	v, err := tx.View(shard)
 	if err != nil {
-		return noKeys{}
+		return emptyReader{}
 	}
 	return v
 }
@@ -159,7 +159,7 @@ func (tx *Tx) Restrictions(document displaypb.Person) (all []kinds.Restriction) 
 // Now implements kinds.Lookup.
 func (tx *Tx) Now() int64 { return tx.core.Now() }
 
-type noKeys struct{}
+type emptyReader struct{}
 
-func (noKeys) Get([]byte) ([]byte, bool)                  { return nil, false }
-func (noKeys) Scan(_, _ []byte, _ func(_, _ []byte) bool) {}
+func (emptyReader) Get([]byte) ([]byte, bool)                  { return nil, false }
+func (emptyReader) Scan(_, _ []byte, _ func(_, _ []byte) bool) {}

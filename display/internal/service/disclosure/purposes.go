@@ -44,7 +44,7 @@ func senderNamed(principal string) string {
 	return base64.RawURLEncoding.EncodeToString(digest[:9])
 }
 
-// OwnOf returns the caller's purpose for p's details. It holds for nobody but p and those who act for p.
+// OwnOf returns the caller's purpose for p's details. It holds only for p and for p's delegates.
 func OwnOf(ctx context.Context, c *core.Core, v *access.Visit, p identity.Person) (Own, error) {
 	if v.Caller == nil {
 		return Own{}, nil
@@ -60,9 +60,9 @@ func AsRequest(ctx context.Context, c *core.Core, v *access.Visit, p identity.Pe
 	return details, err
 }
 
-// RequestsOfGuardian returns what stands for a request when a ward's task shows a bound guardian. The guardian counts as
-// having sent one from each of their phones that shows the ward. One more has no sender, and reveals only what an office
-// has entered.
+// RequestsOfGuardian returns the placeholder requests that decide which details of a bound guardian a ward's task shows
+// to an officer. There is one for each of the guardian's phones that shows the ward. A further placeholder has no sender,
+// and reveals only details that an office has entered.
 func RequestsOfGuardian(c *core.Core, tx *core.Tx, guardian, ward identity.Person) []vault.Citizen {
 	requests := []vault.Citizen{{SenderLimited: true}}
 	for _, d := range c.SharedDevices(tx, guardian, ward) {
@@ -96,7 +96,7 @@ func (Own) auditText(vault.Citizen) string { return "own details opened" }
 // ClaimedTask is the purpose of the officer who has claimed an open task, and has to call its person.
 type ClaimedTask struct {
 	Officer    string // the caller's name, from access.Visit.Operator
-	Division   string // that has the task now
+	Division   string // the division that is responsible for the task now
 	Acts       *rules.Task
 	OfGuardian bool // the details are those of the person's guardian
 }
@@ -119,7 +119,7 @@ func (t ClaimedTask) auditText(details vault.Citizen) string {
 // OpenRequest is the purpose of the office that has to answer an appeal or a request for help. It covers only
 // what was sent with the request.
 type OpenRequest struct {
-	Division string // that has the request now
+	Division string // the division that is responsible for the request now
 	Closed   bool
 }
 
@@ -131,7 +131,7 @@ func (OpenRequest) auditText(vault.Citizen) string { return "contact opened: the
 
 // Sender is the purpose of an officer who reads the details that their office, or an office below, has sent.
 type Sender struct {
-	Office string // that sent the details
+	Office string // the office that sent the details
 }
 
 func (s Sender) holdsFor(v *access.Visit) bool {

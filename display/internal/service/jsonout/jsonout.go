@@ -28,8 +28,7 @@ func String(b []byte, s string) []byte {
 	return b
 }
 
-// Quoted quotes what fn appends, in place when nothing in it needs to be
-// escaped, as in nearly every sentence.
+// Quoted appends the output of fn as a JSON string. It copies nothing unless the text needs escaping, which is rare.
 func Quoted(b []byte, fn func([]byte) []byte) []byte {
 	b = append(b, '"')
 	start := len(b)

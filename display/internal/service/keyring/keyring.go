@@ -22,14 +22,14 @@ type Keyring struct {
 	dir, carrier string
 	current      atomic.Pointer[Keys]
 
-	mu      sync.Mutex
-	check   atomic.Int64 // when the files were looked at last, Unix seconds
-	stamp   [2]time.Time // modification times of the loaded files
-	log     *slog.Logger
-	failure string // of the last reload; empty if it succeeded
+	mu        sync.Mutex
+	checkedAt atomic.Int64 // when the files were looked at last, Unix seconds
+	modTimes  [2]time.Time // modification times of the loaded files
+	log       *slog.Logger
+	failure   string // the error of the last reload; empty if it succeeded
 }
 
-// Keys is one reading of the files.
+// Keys holds the keys that were loaded from the files at one time.
 type Keys struct {
 	Signer    token.Signer
 	Set       *token.KeySet
@@ -52,15 +52,15 @@ func (k *Keyring) files() [2]string {
 }
 
 func (k *Keyring) read() error {
-	var stamp [2]time.Time
+	var modTimes [2]time.Time
 	for i, name := range k.files() {
 		info, err := os.Stat(name)
 		if err != nil {
 			return fmt.Errorf("token keys: %w", err)
 		}
-		stamp[i] = info.ModTime()
+		modTimes[i] = info.ModTime()
 	}
-	if stamp == k.stamp {
+	if modTimes == k.modTimes {
 		return nil
 	}
 	signer, err := token.LoadSigner(k.files()[0])
@@ -84,7 +84,7 @@ func (k *Keyring) read() error {
 		return errors.New("token keys: the private key is not among the published ones: nobody could check its tokens")
 	}
 	k.current.Store(next)
-	k.stamp = stamp
+	k.modTimes = modTimes
 	return nil
 }
 
@@ -109,9 +109,9 @@ func (k *Keyring) reload() {
 // At returns the current keys, after reloading the files if a check is due. unix is the current time in seconds.
 func (k *Keyring) At(unix int64) *Keys {
 	// If the clock was set back, check at once, rather than when it reaches the last check's time again.
-	if at := k.check.Load(); (unix >= at+Pace || unix < at) && k.mu.TryLock() {
+	if at := k.checkedAt.Load(); (unix >= at+Pace || unix < at) && k.mu.TryLock() {
 		defer k.mu.Unlock()
-		k.check.Store(unix)
+		k.checkedAt.Store(unix)
 		k.reload()
 	}
 	return k.current.Load()
@@ -122,7 +122,7 @@ func (k *Keyring) Expiry(now time.Time) time.Time { return k.At(now.Unix()).notA
 
 // Check returns an error if the signing key has expired or is not valid yet.
 func (k *Keyring) Check(now time.Time) error {
-	if in := k.At(now.Unix()); now.Before(in.notBefore) || !now.Before(in.notAfter) {
+	if keys := k.At(now.Unix()); now.Before(keys.notBefore) || !now.Before(keys.notAfter) {
 		return errors.New("the token key does not count at this time: renew it (qianma renew)")
 	}
 	return nil

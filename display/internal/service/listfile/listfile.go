@@ -40,10 +40,10 @@ type Options struct {
 // File is a parsed file.
 type File struct {
 	Columns []Column `json:"columns"`
-	Notes   []string `json:"notes"` // what people should know about the file
+	Notes   []string `json:"notes"` // remarks on the file, for its sender
 	Rows    []Row    `json:"rows"`
 
-	Upload      string            `json:"upload,omitempty"`       // its name for POST /v1/lists
+	Upload      string            `json:"upload,omitempty"`       // the upload's name for POST /v1/lists
 	Mends       map[string]string `json:"mends,omitempty"`        // of a file of rejected rows: title, sender and territory of their list
 	NoteDetails []Note            `json:"note_details,omitempty"` // one for each note
 	Texts       []Text            `json:"texts,omitempty"`
@@ -86,14 +86,14 @@ type Column struct {
 
 // Row is a row of the list, a lead, or the reason why it is neither.
 type Row struct {
-	Line    int            `json:"line"`            // where the file's user finds it
+	Line    int            `json:"line"`            // the line number in the file
 	Sheet   string         `json:"sheet,omitempty"` // worksheet, where several have rows
 	Row     jsontext.Value `json:"row,omitzero"`    // for POST /v1/lists/rows/batch
 	Lead    *Lead          `json:"lead,omitempty"`
 	Code    string         `json:"code,omitempty"`
 	Message string         `json:"message,omitempty"`
 	Fix     string         `json:"fix,omitempty"`
-	Field   string         `json:"field,omitempty"`   // whose cell is at fault
+	Field   string         `json:"field,omitempty"`   // the field whose cell is invalid
 	Subject string         `json:"subject,omitempty"` // that field's Chinese header
 	Omitted bool           `json:"omitted,omitempty"` // the file itself excludes the row, so there is nothing to fix
 }
@@ -103,7 +103,7 @@ type Lead struct {
 	Name     string `json:"name"`
 	Phone    string `json:"phone"`
 	Note     string `json:"note,omitempty"`     // all telephones, if the row has several
-	Division string `json:"division,omitempty"` // that is to find the person, if the row says
+	Division string `json:"division,omitempty"` // the division that must find the person, if the row names it
 
 	Reference string `json:"reference,omitempty"` // if the row has its own
 }
@@ -225,9 +225,9 @@ func (h handler) answer(ctx context.Context, raw []byte, opt Options) ([]byte, e
 		return nil, err
 	case err != nil && file != nil && opt.Columns != nil:
 		p := unreadable(err)
-		var open interface{ Settle() string }
-		if errors.As(err, &open) {
-			p = p.With("settle", open.Settle())
+		var resolvable interface{ Settle() string }
+		if errors.As(err, &resolvable) {
+			p = p.With("settle", resolvable.Settle())
 		}
 		file.Refusal = &Refusal{p.Code, p.Message, maps.Collect(p.Details)}
 	case err != nil:

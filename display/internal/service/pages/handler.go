@@ -15,7 +15,6 @@ type Handler struct {
 	runs    map[string]fs.FS // folders of reports, by kind: "drill" or "load"
 }
 
-// New returns the handler.
 func New(files *web.Static, origins func() []string, runs map[string]fs.FS) *Handler {
 	return &Handler{files, origins, runs}
 }

@@ -6,7 +6,6 @@ import (
 	"qianma/display/internal/service/core"
 )
 
-// Part is the routes.
 func (h *Handler) Part() core.Part {
 	return core.Part{
 		PhoneRoutes: []web.Route{

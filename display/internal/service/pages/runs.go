@@ -35,12 +35,12 @@ type Run struct {
 	Ended   string `json:"ended_at"`
 	Folder  string `json:"folder"`
 
-	at time.Time
+	endedAt time.Time
 }
 
-// title matches a report's name and verdict. The verdict of a passed run ends in "held". A canary is a
+// titlePattern matches a report's name and verdict. The verdict of a passed run ends in "held". A canary is a
 // drill that must fail, and its verdict ends in "as it must be" if it did.
-var title = regexp.MustCompile(`<title>(.+): (.+)</title>`)
+var titlePattern = regexp.MustCompile(`<title>(.+): (.+)</title>`)
 
 func runOf(kind string, reports fs.FS, file string) (r Run, err error) {
 	f, err := reports.Open(file)
@@ -53,13 +53,13 @@ func runOf(kind string, reports fs.FS, file string) (r Run, err error) {
 		return r, err
 	}
 	head, err := io.ReadAll(io.LimitReader(f, 1024))
-	match := title.FindSubmatch(head)
+	match := titlePattern.FindSubmatch(head)
 	if match == nil {
 		return r, cmp.Or(err, fs.ErrInvalid)
 	}
-	r = Run{Kind: kind, Name: html.UnescapeString(string(match[1])), Verdict: strings.ToLower(html.UnescapeString(string(match[2]))), Folder: path.Dir(file), at: info.ModTime()}
+	r = Run{Kind: kind, Name: html.UnescapeString(string(match[1])), Verdict: strings.ToLower(html.UnescapeString(string(match[2]))), Folder: path.Dir(file), endedAt: info.ModTime()}
 	r.Held = strings.HasSuffix(r.Verdict, "held") || strings.HasSuffix(r.Verdict, "as it must be")
-	r.Ended = rest.FormatTime(r.at.UnixMilli())
+	r.Ended = rest.FormatTime(r.endedAt.UnixMilli())
 	return r, nil
 }
 
@@ -80,7 +80,7 @@ func (h *Handler) showRuns(w http.ResponseWriter, _ *http.Request) error {
 			return nil
 		})
 	}
-	slices.SortFunc(all, func(a, b Run) int { return cmp.Or(b.at.Compare(a.at), cmp.Compare(a.Folder, b.Folder)) })
+	slices.SortFunc(all, func(a, b Run) int { return cmp.Or(b.endedAt.Compare(a.endedAt), cmp.Compare(a.Folder, b.Folder)) })
 	return web.WriteJSON(w, http.StatusOK, struct {
 		Runs []Run `json:"runs"`
 	}{all[:min(len(all), maxRuns)]})

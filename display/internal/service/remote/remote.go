@@ -36,15 +36,15 @@ type Carrier struct {
 // Share waits until the other carrier has a receipt's facts, and returns the receipt with the level that
 // was reached. It waits as the request asks. If that asks for no replication, it waits up to
 // shareWait, and not at all during a partition.
-func (c *Carrier) Share(ctx context.Context, o web.Options, r machine.Receipt) machine.Receipt {
-	if o.Ack != machine.Replicated && !c.Linked() {
+func (c *Carrier) Share(ctx context.Context, options web.Options, r machine.Receipt) machine.Receipt {
+	if options.Ack != machine.Replicated && !c.Linked() {
 		return r
 	}
 	want, wait := machine.Replicated, shareWait
-	if o.Ack >= machine.Replicated {
-		want, wait = o.Ack, o.Wait
+	if options.Ack >= machine.Replicated {
+		want, wait = options.Ack, options.Wait
 	}
-	o.Rest()
+	options.Rest()
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	r.Level = c.Proposer.Await(ctx, r, want, time.Time{})
@@ -69,8 +69,8 @@ func (c *Carrier) Exchange(ctx context.Context, r machine.Receipt) {
 // Confirm replicates a withdrawal, and then fetches the other carrier's decisions. That carrier accepts no
 // approval once it has the withdrawal, but may have accepted an approval just before. If it is unreachable,
 // the receipt is marked as unconfirmed.
-func (c *Carrier) Confirm(ctx context.Context, o web.Options, r machine.Receipt) machine.Receipt {
-	r = c.Share(ctx, o, r)
+func (c *Carrier) Confirm(ctx context.Context, options web.Options, r machine.Receipt) machine.Receipt {
+	r = c.Share(ctx, options, r)
 	if c.Alone() {
 		return r
 	}
@@ -82,14 +82,14 @@ func (c *Carrier) Confirm(ctx context.Context, o web.Options, r machine.Receipt)
 	return r
 }
 
-// ConfirmAgain is Confirm for a withdrawal that is repeated, and whose receipt is not kept.
-func (c *Carrier) ConfirmAgain(ctx context.Context, o web.Options) machine.Receipt {
+// ConfirmAgain is like Confirm, for the retry of a withdrawal whose receipt was not stored.
+func (c *Carrier) ConfirmAgain(ctx context.Context, options web.Options) machine.Receipt {
 	// A receipt without facts names only a shard. It counts as replicated once all facts of that shard are
 	// replicated.
 	shard := fact.Origin{Carrier: "any", Subsystem: "display", Shard: rules.ListShard}
-	r := c.Confirm(ctx, o, machine.Receipt{Origin: shard.String(), Level: machine.Committed, Replayed: true})
+	r := c.Confirm(ctx, options, machine.Receipt{Origin: shard.String(), Level: machine.Committed, Replayed: true})
 	r.Origin = ""
-	if o.Ack < machine.Replicated {
+	if options.Ack < machine.Replicated {
 		r.Level = machine.Committed
 	}
 	return r

@@ -25,7 +25,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// Reader gives a reader of a document's shard.
+// Reader returns a reader of the shard that holds a document.
 type Reader = func(displaypb.Person) machine.Reader
 
 // Documents yields each of a person's documents with its state.
@@ -57,8 +57,8 @@ func IsHome(c *core.Core, division string) bool {
 	return core.NamesCounty(division) && c.Knows(division)
 }
 
-// IsOfRehearsal reports whether a division lies in one of the two synthetic counties of the rehearsal. No office can
-// be granted there, but they are known, so that the rehearsal meets the rule that real people meet.
+// IsOfRehearsal reports whether a division lies in one of the rehearsal's two synthetic counties. No office can be
+// granted there, but they count as known, so that the rehearsal follows the same rule as real people.
 func IsOfRehearsal(division string) bool {
 	county := core.County(division)
 	return county == "529897" || county == "529898"
@@ -69,13 +69,13 @@ func IsOfRehearsal(division string) bool {
 func Local(c *core.Core, all Documents, fn func(Home, Reader)) {
 	views := map[int]machine.Reader{}
 	for document := range all {
-		if at := c.ShardOf(document); views[at] == nil {
-			v, err := c.Proposer.View(context.Background(), at, false)
+		if shard := c.ShardOf(document); views[shard] == nil {
+			v, err := c.Proposer.View(context.Background(), shard, false)
 			if err != nil {
 				return
 			}
 			defer v.Close()
-			views[at] = v
+			views[shard] = v
 		}
 	}
 	read := func(p displaypb.Person) machine.Reader { return views[c.ShardOf(identity.Person(p))] }

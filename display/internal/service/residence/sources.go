@@ -44,7 +44,7 @@ func EnteredBy(c *core.Core, r machine.Reader, p displaypb.Person, office string
 	return entered
 }
 
-// Sources has what is stored about where a person lives. The zero value has nothing.
+// Sources holds the stored records of where a person lives. The zero value has none.
 type Sources struct {
 	applied    Home
 	listed     Home
@@ -57,9 +57,9 @@ func Of(c *core.Core, r machine.Reader, state *rules.State, p displaypb.Person, 
 	return OfDoubting(c, r, state, p, at, "")
 }
 
-// OfDoubting is Of without the homes in an office's county that the county has written itself: in a list's row, a
-// register or an officer's application. It tells whether the office has restricted an outsider. An empty office
-// doubts nothing.
+// OfDoubting is like Of, but ignores the homes in office's county that the county has written itself: in a list's row, a
+// register or an officer's application. Callers use it to tell whether the office has restricted an outsider. An empty
+// office ignores nothing.
 func OfDoubting(c *core.Core, r machine.Reader, state *rules.State, p displaypb.Person, at int64, office string) (s Sources) {
 	rules.EachApplication(r, p, func(a *displaypb.CitizenApplied, _ displaypb.ID) {
 		isDoubted := inCountyOf(office, a.Division) && openDetails(c, a).IsByOffice()
@@ -103,14 +103,14 @@ func newestListed(c *core.Core, r machine.Reader, s *rules.State, at int64, doub
 // linked document: the newest application counts, and the higher document id breaks a tie.
 func Read(c *core.Core, read Reader, all Documents, at int64) (s Sources) {
 	for document, state := range all {
-		one := Of(c, read(displaypb.Person(document)), state, displaypb.Person(document), at)
-		if compareAge(one.applied, s.applied) > 0 {
-			s.applied = one.applied
+		ofDocument := Of(c, read(displaypb.Person(document)), state, displaypb.Person(document), at)
+		if compareAge(ofDocument.applied, s.applied) > 0 {
+			s.applied = ofDocument.applied
 		}
-		if compareAge(one.listed, s.listed) > 0 {
-			s.listed, s.listEnded = one.listed, one.listEnded
+		if compareAge(ofDocument.listed, s.listed) > 0 {
+			s.listed, s.listEnded = ofDocument.listed, ofDocument.listEnded
 		}
-		s.addEntries(one.registered...)
+		s.addEntries(ofDocument.registered...)
 	}
 	return s
 }
@@ -165,7 +165,8 @@ func (s Sources) IsOnlyRegistered() bool { return len(s.registered) > 0 && !s.Is
 // IsRegisteredIn reports whether a register has the person in a division.
 func (s Sources) IsRegisteredIn(division string) bool { return s.entryIn(division) >= 0 }
 
-// Home applies the rule. metIn is the county or township where the person was met, or "".
+// Home returns the home by the rule in the package comment. metIn is the county or township where the person was met, or
+// "".
 func (s Sources) Home(metIn string) Home {
 	switch {
 	case s.applied.Division != "":

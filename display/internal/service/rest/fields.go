@@ -70,7 +70,7 @@ func Telephone(s string) string {
 // MaxRows is the most rows one request may carry.
 const MaxRows = 1000
 
-// PageRows is how many rows one answer has.
+// PageRows limits the rows in one response.
 const PageRows = 1000
 
 // People formats a number of people, such as "12 people", for an approver to compare.
@@ -85,19 +85,19 @@ func Invalid(message, fix string) *problem.Problem {
 // encrypted record.
 const maxStatement = 300
 
-// IsStatement reports whether what a person writes is neither blank nor too long.
+// IsStatement reports whether a text that a person wrote is neither blank nor too long.
 func IsStatement(text string) bool {
 	return strings.TrimSpace(text) != "" && utf8.RuneCountInString(text) <= maxStatement
 }
 
-// Limit parses the query parameter limit. most is both its maximum and its default.
-func Limit(q url.Values, most int) (int, error) {
+// Limit parses the query parameter limit. maximum is both its maximum and its default.
+func Limit(q url.Values, maximum int) (int, error) {
 	if q.Get("limit") == "" {
-		return most, nil
+		return maximum, nil
 	}
 	n, err := strconv.Atoi(q.Get("limit"))
-	if err != nil || n < 1 || n > most {
-		return 0, Invalid("the limit is not a number from 1 to "+strconv.Itoa(most), "send such a number, or leave it out")
+	if err != nil || n < 1 || n > maximum {
+		return 0, Invalid("the limit is not a number from 1 to "+strconv.Itoa(maximum), "send such a number, or leave it out")
 	}
 	return n, nil
 }

@@ -8,7 +8,7 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// wordDigestLength is that of a resident number's digest. It may never change.
+// wordDigestLength is the length of a word's digest, the same as for a resident number. It must never change.
 const wordDigestLength = 18
 
 // wordInReference finds a digest, or a word that may be the number of a passport or permit.

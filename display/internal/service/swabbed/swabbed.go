@@ -25,7 +25,7 @@ type Reader struct {
 	Carriers []Ask // this carrier first
 }
 
-// Swab is what was given with one swab.
+// Swab holds the document, name and telephone that were given with one swab.
 type Swab struct {
 	particulars.Query
 	Given     particulars.Particulars
@@ -37,20 +37,20 @@ type Swab struct {
 // Read still returns what it has found.
 func (r Reader) Read(ctx context.Context, queries []particulars.Query) (swabs []Swab, err error) {
 	for batch := range slices.Chunk(queries, particulars.MaxQueries) {
-		found, answered, unreachable := r.find(ctx, slices.Clone(batch))
-		if unreachable != nil {
-			err = unavailable(unreachable)
+		found, answered, findErr := r.find(ctx, slices.Clone(batch))
+		if findErr != nil {
+			err = unavailable(findErr)
 		}
 		if !answered {
 			break
 		}
-		for _, one := range found {
-			given, unopened := r.Core.Vault.OpenParticulars(one.Person, one.Sealed)
-			if unopened != nil {
-				err = unavailable(unopened)
+		for _, swab := range found {
+			given, decryptErr := r.Core.Vault.OpenParticulars(swab.Person, swab.Sealed)
+			if decryptErr != nil {
+				err = unavailable(decryptErr)
 				continue
 			}
-			swabs = append(swabs, Swab{Query: one.Query, Given: given, SampledAt: one.At})
+			swabs = append(swabs, Swab{Query: swab.Query, Given: given, SampledAt: swab.At})
 		}
 	}
 	return swabs, err
@@ -100,8 +100,8 @@ func (ask Ask) find(ctx context.Context, queries []particulars.Query) (found []p
 	return found, err
 }
 
-// kept is how long after a swab nucleic keeps its particulars at most.
-const kept = 31 * retention.Day
+// particularsRetention is how long after a swab nucleic keeps its particulars at most.
+const particularsRetention = 31 * retention.Day
 
 // Recent is Read for all recent swabs of some people, whose tubes it gets from a middle store. It finds
 // somebody who showed a code for one swab, and a card for another.
@@ -115,7 +115,7 @@ func (r Reader) Recent(ctx context.Context, people []identity.Person) ([]Swab, e
 		for i, p := range batch {
 			ids[i] = pb.PersonID(p)
 		}
-		answer, _, err := r.Core.Source.ManyPatiently(ctx, ids, r.Core.Now()-kept)
+		answer, _, err := r.Core.Source.ManyPatiently(ctx, ids, r.Core.Now()-particularsRetention)
 		if err != nil {
 			return nil, unavailable(err)
 		}

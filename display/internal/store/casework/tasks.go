@@ -43,7 +43,7 @@ const (
 // The second id is the person in a task's key, and the appeal in an appeal's key.
 const secondIDOffset = 1 + len(displaypb.ID{})
 
-// Why an act is refused.
+// Error codes for an act that is refused.
 const (
 	CodeTaskUnknown = "task_unknown"
 	CodeTaskClosed  = "task_closed"
@@ -56,7 +56,6 @@ const (
 // TaskState is where a task stands.
 type TaskState uint8
 
-// The states.
 const (
 	TaskOpen     TaskState = iota // nobody is in charge
 	TaskClaimed                   // an officer is in charge
@@ -102,37 +101,37 @@ func (t *Task) computeState() {
 	if t.Lead != nil {
 		t.Division, t.Since = t.Lead.Division, t.Lead.At
 	}
-	slices.SortFunc(t.Acts, func(x, y displaypb.FollowedUp) int {
-		return cmp.Or(cmp.Compare(x.At, y.At), cmp.Compare(x.Act, y.Act), bytes.Compare(displaypb.Append(nil, &x), displaypb.Append(nil, &y)))
+	slices.SortFunc(t.Acts, func(action, y displaypb.FollowedUp) int {
+		return cmp.Or(cmp.Compare(action.At, y.At), cmp.Compare(action.Act, y.Act), bytes.Compare(displaypb.Append(nil, &action), displaypb.Append(nil, &y)))
 	})
-	for _, x := range t.Acts {
-		switch act := x.Act; {
-		case t.isFromFormerDivision(&x):
+	for _, action := range t.Acts {
+		switch act := action.Act; {
+		case t.isFromFormerDivision(&action):
 		case act == displaypb.Claimed || act == displaypb.TakenOver:
 			if t.State != TaskReturned {
-				t.State, t.Operator = TaskClaimed, x.Operator
+				t.State, t.Operator = TaskClaimed, action.Operator
 			}
 		case act == displaypb.HandedOn:
-			t.State, t.Operator, t.Division, t.Since = TaskOpen, "", x.Division, max(t.Since, x.At)
+			t.State, t.Operator, t.Division, t.Since = TaskOpen, "", action.Division, max(t.Since, action.At)
 			t.DoneAt, t.handedOn = 0, true
 		case act == displaypb.Returned:
-			t.State, t.Returned = TaskReturned, x.Returned
+			t.State, t.Returned = TaskReturned, action.Returned
 		case act == displaypb.Matched:
-			t.State, t.Match, t.Operator = TaskMatched, x.Match, x.Operator
+			t.State, t.Match, t.Operator = TaskMatched, action.Match, action.Operator
 			return
 		case act == displaypb.Done:
-			t.State, t.Operator, t.DoneAt = TaskOpen, "", x.At
+			t.State, t.Operator, t.DoneAt = TaskOpen, "", action.At
 		}
 	}
 }
 
 // isFromFormerDivision reports whether an act was made in a division from which the task had already been
 // handed on. That can happen during a partition. Such acts are ignored, except for handovers and matches.
-func (t *Task) isFromFormerDivision(x *displaypb.FollowedUp) bool {
-	if !t.handedOn || x.Act == displaypb.HandedOn || x.Act == displaypb.Matched {
+func (t *Task) isFromFormerDivision(action *displaypb.FollowedUp) bool {
+	if !t.handedOn || action.Act == displaypb.HandedOn || action.Act == displaypb.Matched {
 		return false
 	}
-	return x.Division != "" && x.Division != t.Division
+	return action.Division != "" && action.Division != t.Division
 }
 
 // TaskOf reads a task. It never returns nil: a task without facts is open.
@@ -175,14 +174,14 @@ func EachLead(r machine.Reader, list displaypb.ID, fn func(*Task) bool) {
 
 // Repeats reports whether the act f would leave the task unchanged, and is therefore taken as a resent request.
 func (t *Task) Repeats(f *displaypb.FollowedUp) bool {
-	same := f.Operator == t.Operator
+	sameOperator := f.Operator == t.Operator
 	switch f.Act {
 	case displaypb.Claimed, displaypb.TakenOver:
-		return same && t.State == TaskClaimed
+		return sameOperator && t.State == TaskClaimed
 	case displaypb.HandedOn:
 		return t.State == TaskOpen && t.DoneAt == 0 && len(t.Acts) > 0 && f.Division == t.Division
 	case displaypb.Returned:
-		return same && t.State == TaskReturned && f.Returned == t.Returned
+		return sameOperator && t.State == TaskReturned && f.Returned == t.Returned
 	case displaypb.Matched:
 		return t.State == TaskMatched && f.Match == t.Match
 	case displaypb.Done:
@@ -190,7 +189,7 @@ func (t *Task) Repeats(f *displaypb.FollowedUp) bool {
 		return t.State == TaskOpen && justDone && t.Acts[len(t.Acts)-1].Operator == f.Operator
 	}
 	raw := displaypb.Append(nil, f)
-	return slices.ContainsFunc(t.Acts, func(x displaypb.FollowedUp) bool { return bytes.Equal(displaypb.Append(nil, &x), raw) })
+	return slices.ContainsFunc(t.Acts, func(action displaypb.FollowedUp) bool { return bytes.Equal(displaypb.Append(nil, &action), raw) })
 }
 
 // Refuses returns the error code for an act that the task's state does not allow, or "" if f is allowed.

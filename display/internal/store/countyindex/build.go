@@ -20,17 +20,17 @@ func (x *Index) Job(replica machine.Proposer) jobs.Job {
 		if x.complete {
 			return func(context.Context) (bool, error) { return true, nil }
 		}
-		return (&build{index: x, replica: replica, replaced: x.replaced}).step
+		return (&build{index: x, replica: replica, generation: x.generation}).step
 	}}
 }
 
 // build is a pass over all shards.
 type build struct {
-	index    *Index
-	replica  machine.Proposer
-	replaced int // Index.replaced when the pass began
-	shard    int
-	next     []byte // where the shard's scan continues
+	index      *Index
+	replica    machine.Proposer
+	generation int // Index.generation when the pass began
+	shard      int
+	next       []byte // where the shard's scan continues
 }
 
 func (b *build) step(ctx context.Context) (done bool, err error) {
@@ -51,6 +51,6 @@ func (b *build) step(ctx context.Context) (done bool, err error) {
 	}
 	b.index.mu.Lock()
 	defer b.index.mu.Unlock()
-	b.index.complete = b.replaced == b.index.replaced
+	b.index.complete = b.generation == b.index.generation
 	return true, nil
 }

@@ -58,11 +58,11 @@ func (set *slotSet) seek(from slot) (_ slot, ok bool) {
 
 // Index is safe for concurrent use. The zero Index is empty and incomplete.
 type Index struct {
-	mu       sync.Mutex
-	counties map[string]*slotSet
-	size     int  // of all counties
-	complete bool // all stored rows were read since the replica was last replaced
-	replaced int  // how often the replica was replaced
+	mu         sync.Mutex
+	counties   map[string]*slotSet
+	size       int  // the number of slots in all counties
+	complete   bool // all stored rows were read since the replica was last replaced
+	generation int  // how often the replica was replaced
 }
 
 const countyDigits = 6
@@ -92,7 +92,7 @@ func (x *Index) Replaced() {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.complete = false
-	x.replaced++
+	x.generation++
 }
 
 // Narrows reports whether the index is complete, and leaves at most one person in n to read for a county.

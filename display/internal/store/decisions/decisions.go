@@ -26,7 +26,6 @@ var Discharge = &kinds.Approval[*displaypb.Discharged]{
 	Restore: func(f *displaypb.Discharged) []displaypb.Body { return contestAccepted(f.Acceptance, f.At, f.Person) },
 }
 
-// SummarizeDischarge is the summary of a discharge.
 func SummarizeDischarge(f *displaypb.Discharged) kinds.Summary {
 	return kinds.Summary{Kind: "discharge", Reason: DoubtName(f.Doubt), Evidence: f.Evidence, Source: f.Source, Tube: f.Tube}
 }
@@ -52,7 +51,6 @@ var Join = &kinds.Approval[*displaypb.Joined]{
 	Offices: func(_ kinds.Lookup, f *displaypb.Joined) []string { return []string{f.Source} },
 }
 
-// SummarizeJoin is the summary of a join.
 func SummarizeJoin(f *displaypb.Joined) kinds.Summary {
 	return kinds.Summary{Kind: "join", Other: identity.Person(f.Other).String(), Evidence: f.Evidence, Source: f.Source}
 }
@@ -67,7 +65,6 @@ var Parting = &kinds.Approval[*displaypb.Parted]{
 	},
 }
 
-// SummarizeParting is the summary of a parting.
 func SummarizeParting(f *displaypb.Parted) kinds.Summary {
 	return kinds.Summary{Kind: "parting", Other: identity.Person(f.Other).String(), Evidence: f.Evidence, Source: f.Source}
 }
@@ -79,7 +76,6 @@ var RuleSet = &kinds.Approval[*displaypb.RuleSetPublished]{
 	Offices: func(kinds.Lookup, *displaypb.RuleSetPublished) []string { return []string{kinds.Province} },
 }
 
-// SummarizeRuleSet is the summary of a rule set.
 func SummarizeRuleSet(f *displaypb.RuleSetPublished) kinds.Summary {
 	s := kinds.Summary{Kind: "rule_set", RuleSet: f.Name + "@" + strconv.FormatUint(uint64(f.Version), 10), From: kinds.Time(f.EffectiveFrom), Source: f.Source}
 	if rs, err := colour.ParseRuleSet(f.Document); err == nil {

@@ -31,10 +31,10 @@ func HorizonID(f *displaypb.Restricted, level displaypb.Level, at int64) display
 	return id
 }
 
-// HorizonOf returns the time that id encodes, if id is a horizon with the same reference and level as the
-// horizon like. Otherwise it returns 0.
-func HorizonOf(id, like displaypb.ID) int64 {
-	if [horizonPrefixSize]byte(id[:]) != [horizonPrefixSize]byte(like[:]) {
+// HorizonOf returns the time that id encodes, if id is a horizon with the same reference and level as template. Otherwise
+// it returns 0.
+func HorizonOf(id, template displaypb.ID) int64 {
+	if [horizonPrefixSize]byte(id[:]) != [horizonPrefixSize]byte(template[:]) {
 		return 0
 	}
 	return int64(binary.BigEndian.Uint64(id[8:]) << 16 >> 16) // the last six bytes

@@ -28,7 +28,6 @@ var Restriction = &kinds.Approval[*displaypb.Restricted]{
 	Review:  reviewRestricted,
 }
 
-// SummarizeRestriction is the summary of a restriction.
 func SummarizeRestriction(f *displaypb.Restricted) kinds.Summary {
 	return kinds.Summary{
 		Kind: "restriction", Level: colour.Level(f.Level).String(), Reason: f.Cause.String(), Evidence: f.Evidence, From: kinds.Time(f.From), Until: kinds.Time(f.Until),
@@ -61,11 +60,10 @@ var Release = &kinds.Approval[*displaypb.Released]{
 	Names:   func(f *displaypb.Released) (string, *string) { return f.Operator, &f.Approver },
 	Exempt:  func(_ machine.Reader, f *displaypb.Released) bool { return f.Rule != "" },
 	Offices: releaseOffices,
-	Restore: contest,
+	Restore: contestRelease,
 	Review:  reviewReleased,
 }
 
-// SummarizeRelease is the summary of a release.
 func SummarizeRelease(f *displaypb.Released) kinds.Summary {
 	s := kinds.Summary{Kind: "release", Reason: f.Reason, Evidence: f.Evidence, Source: f.Source}
 	for _, id := range f.Restrictions {
@@ -74,9 +72,9 @@ func SummarizeRelease(f *displaypb.Released) kinds.Summary {
 	return s
 }
 
-// sourcesOf returns the offices that imposed the restrictions and references that a release names. all is
+// sourcesOf returns the offices that imposed the restrictions and references that a release names. allKnown is
 // false if this replica does not know one of the ids.
-func sourcesOf(lookup kinds.Lookup, f *displaypb.Released) (sources []string, all bool) {
+func sourcesOf(lookup kinds.Lookup, f *displaypb.Released) (sources []string, allKnown bool) {
 	known := lookup.Restrictions(f.Person)
 	for _, id := range f.Restrictions {
 		at := slices.IndexFunc(known, func(h kinds.Restriction) bool { return h.ID == id })
@@ -96,8 +94,8 @@ func sourcesOf(lookup kinds.Lookup, f *displaypb.Released) (sources []string, al
 // releaseOffices returns the releasing office and the offices that imposed the restrictions. An unknown id
 // could belong to any office, so it adds the province.
 func releaseOffices(lookup kinds.Lookup, f *displaypb.Released) []string {
-	sources, all := sourcesOf(lookup, f)
-	if !all {
+	sources, allKnown := sourcesOf(lookup, f)
+	if !allKnown {
 		sources = append(sources, kinds.Province)
 	}
 	return append(sources, f.Source)
@@ -107,7 +105,7 @@ func releaseOffices(lookup kinds.Lookup, f *displaypb.Released) []string {
 // kind's Judge warns too often, because it cannot see references or the rows of lists.
 func reviewReleased(lookup kinds.Lookup, f *displaypb.Released, answer machine.Row) machine.Row {
 	if answer.Code == CodeNotHereYet {
-		if _, all := sourcesOf(lookup, f); all {
+		if _, allKnown := sourcesOf(lookup, f); allKnown {
 			answer.Code = ""
 		}
 	}
@@ -120,9 +118,9 @@ func ReleaseID(f displaypb.Released) displaypb.ID {
 	return displaypb.FactID(displaypb.Append(nil, &f))
 }
 
-// contest returns the fact that undoes a release. A release from older rules has no ProposedAt, and so no
+// contestRelease returns the fact that undoes a release. A release from older rules has no ProposedAt, and so no
 // entry of its own (see FoldReleased). It cannot be undone.
-func contest(f *displaypb.Released) []displaypb.Body {
+func contestRelease(f *displaypb.Released) []displaypb.Body {
 	if f.ProposedAt == 0 {
 		return nil
 	}
@@ -136,7 +134,7 @@ func AcceptanceID(f displaypb.AppealAnswered) displaypb.ID {
 }
 
 // ContestAcceptance returns the fact that undoes the acceptance of an appeal. The acceptance's releases are
-// undone separately, by contest.
+// undone separately, by contestRelease.
 func ContestAcceptance(f *displaypb.AppealAnswered) []displaypb.Body {
 	return []displaypb.Body{&displaypb.ReleaseContested{Person: f.Person, Release: AcceptanceID(*f), At: f.At}}
 }
@@ -153,19 +151,19 @@ func contestAccepted(acceptance displaypb.ID, at int64, documents ...displaypb.P
 	return out
 }
 
-// KeepTerm copies the history of the term from was to f, so that a rule set which shortens was also shortens f.
-func KeepTerm(f, was *displaypb.Restricted) {
-	f.TermAt, f.FormerCauses, f.FormerAt = was.TermAt, was.FormerCauses, was.FormerAt
+// KeepTerm copies the history of the term from old to f, so that a rule set which shortens old also shortens f.
+func KeepTerm(f, old *displaypb.Restricted) {
+	f.TermAt, f.FormerCauses, f.FormerAt = old.TermAt, old.FormerCauses, old.FormerAt
 }
 
-// CausesAt returns the causes under which a rule set that took effect at the time came may shorten f, with
+// CausesAt returns the causes under which a rule set that took effect at effectiveAt may shorten f, with
 // the bit 1<<cause set for each. That is f's own cause if its term was imposed before then, or else its
 // former causes if they date from before then.
-func CausesAt(f *displaypb.Restricted, came int64) uint32 {
+func CausesAt(f *displaypb.Restricted, effectiveAt int64) uint32 {
 	switch {
-	case event.TermAt(f) < came:
+	case event.TermAt(f) < effectiveAt:
 		return 1 << f.Cause
-	case f.FormerAt < came:
+	case f.FormerAt < effectiveAt:
 		return f.FormerCauses
 	}
 	return 0

@@ -9,19 +9,19 @@ import (
 // CoversSubjects reports whether each of rows has its own counterpart in existing that is about the same
 // person. If exact is set, the counterpart must also be about the same restriction or measure.
 func CoversSubjects(existing, rows []displaypb.ProposedRow, exact bool) bool {
-	has := countSubjects(existing, exact)
+	available := countSubjects(existing, exact)
 	for about, n := range countSubjects(rows, exact) {
-		if n > has[about] {
+		if n > available[about] {
 			return false
 		}
 	}
 	return true
 }
 
-// subject identifies what a proposed row is about. The field what is empty if only people are compared.
+// subject identifies what a proposed row is about. The field detail is empty if only people are compared.
 type subject struct {
 	person displaypb.Person
-	what   string
+	detail string
 }
 
 func countSubjects(rows []displaypb.ProposedRow, exact bool) map[subject]int {
@@ -35,13 +35,13 @@ func countSubjects(rows []displaypb.ProposedRow, exact bool) map[subject]int {
 		if exact {
 			switch f := f.(type) { // the kinds that come in batches
 			case *displaypb.Released:
-				about.what = fmt.Sprint(f.Restrictions)
+				about.detail = fmt.Sprint(f.Restrictions)
 			case *displaypb.MeasureImposed:
-				about.what = fmt.Sprintf("%q %q %q %d", f.Source, f.Disease, f.Cause, f.From)
+				about.detail = fmt.Sprintf("%q %q %q %d", f.Source, f.Disease, f.Cause, f.From)
 			case *displaypb.MeasureLifted:
-				about.what = fmt.Sprint(f.Measures)
+				about.detail = fmt.Sprint(f.Measures)
 			case *displaypb.Restricted:
-				about.what = fmt.Sprintf("%q %q %q %d", f.Source, f.Reference, f.Evidence, f.Cause)
+				about.detail = fmt.Sprintf("%q %q %q %d", f.Source, f.Reference, f.Evidence, f.Cause)
 			}
 		}
 		count[about]++

@@ -18,14 +18,14 @@ func twoApprovers(a, b string) bool {
 	return a != b && strings.HasPrefix(a, access.Proven) && strings.HasPrefix(b, access.Proven)
 }
 
-// repeatWithin is how soon, in milliseconds, a request under the same key is a repeat.
-const repeatWithin = int64(24 * time.Hour / time.Millisecond)
+// retryWindow is the time, in milliseconds, within which a request under the same idempotency key is a retry.
+const retryWindow = int64(24 * time.Hour / time.Millisecond)
 
 // TwinRestrictions reports whether a and b are the same restriction, approved or sent twice.
 func TwinRestrictions(a, b *displaypb.Restricted) bool {
 	if a.At != b.At {
 		sameRequest := a.Request != displaypb.ID{} && a.Request == b.Request
-		return sameRequest && max(a.At-b.At, b.At-a.At) < repeatWithin
+		return sameRequest && max(a.At-b.At, b.At-a.At) < retryWindow
 	}
 	same := *b
 	same.Approver = a.Approver

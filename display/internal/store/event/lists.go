@@ -34,15 +34,15 @@ func BothListed[R any](row, earlier *displaypb.Restricted, all []R, listed func(
 }
 
 // listedApart reports whether two exposures are not alike, and one list has a row like each.
-func listedApart[R any](row, earlier *displaypb.Restricted, all []R, listed func(*R) Listed, alike func(a, b *displaypb.Restricted) bool) bool {
-	if alike(row, earlier) || !bothExposures(row, earlier) {
+func listedApart[R any](row, earlier *displaypb.Restricted, all []R, listed func(*R) Listed, areAlike func(a, b *displaypb.Restricted) bool) bool {
+	if areAlike(row, earlier) || !bothExposures(row, earlier) {
 		return false
 	}
 	rowsLike := func(sought *displaypb.Restricted) (found []Listed) {
 		for i := range all {
 			l := listed(&all[i])
 			inTable := l.List != displaypb.ID{} && IsExposure(l.Cause) && SameReference(l.Restricted, earlier)
-			if inTable && alike(l.Restricted, sought) && !OtherEpisode(l.Restricted, sought) {
+			if inTable && areAlike(l.Restricted, sought) && !OtherEpisode(l.Restricted, sought) {
 				found = append(found, l)
 			}
 		}
@@ -51,7 +51,7 @@ func listedApart[R any](row, earlier *displaypb.Restricted, all []R, listed func
 	likeEarlier := rowsLike(earlier)
 	for _, a := range rowsLike(row) {
 		for _, b := range likeEarlier {
-			if a.List == b.List && !continuesKept(a, b) {
+			if a.List == b.List && !continuesCarriedOver(a, b) {
 				return true
 			}
 		}
@@ -59,8 +59,8 @@ func listedApart[R any](row, earlier *displaypb.Restricted, all []R, listed func
 	return false
 }
 
-// continuesKept reports whether one of two rows only continues the other, which was carried over.
-func continuesKept(a, b Listed) bool {
+// continuesCarriedOver reports whether one of two rows only continues the other, which was carried over.
+func continuesCarriedOver(a, b Listed) bool {
 	eitherKept := a.Kept || b.Kept
 	daysDiffer := bothDated(a.Restricted, b.Restricted) && !sameDay(a.Restricted, b.Restricted)
 	return a.From == b.From && eitherKept && !daysDiffer

@@ -84,14 +84,16 @@ func SecondReport[R any](row, imposed *displaypb.Restricted, all []R, fact func(
 
 // SameMatter reports whether two rows of a rule service have the same office, cause and evidence,
 // and do not name different references.
-func SameMatter(a, b *displaypb.Restricted) bool { return bothByRule(a, b) && compatible(a, b) }
+func SameMatter(a, b *displaypb.Restricted) bool {
+	return bothByRule(a, b) && sameGroundsAndReference(a, b)
+}
 
 // ReportsImposed is SameMatter for a rule service's row and a row that an officer imposed.
 func ReportsImposed(row, imposed *displaypb.Restricted) bool {
-	return !ByRule(imposed) && compatible(row, imposed)
+	return !ByRule(imposed) && sameGroundsAndReference(row, imposed)
 }
 
-func compatible(a, b *displaypb.Restricted) bool {
+func sameGroundsAndReference(a, b *displaypb.Restricted) bool {
 	referencesAgree := a.Reference == b.Reference || a.Reference == "" || b.Reference == ""
 	return referencesAgree && sameGrounds(a, b)
 }
@@ -114,17 +116,17 @@ func Reference[R any](row *displaypb.Restricted, all []R, fact func(*R) *display
 		}
 		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Reference, b.Reference)) < 0
 	}
-	lender := row
+	source := row
 	for i := range all {
 		other := fact(&all[i])
 		if other.Reference == "" || !Tied(other, row) {
 			continue
 		}
-		if lender == row || precedes(other, lender) {
-			lender = other
+		if source == row || precedes(other, source) {
+			source = other
 		}
 	}
-	return lender.Reference
+	return source.Reference
 }
 
 // Corrects reports whether a rule service's row replaces an earlier row about its event, because

@@ -15,10 +15,10 @@ import (
 // the steps of one pass.
 func (r Replica) Job(name string, begin func(*retention.Terms) jobs.Step) jobs.Job {
 	var cache retention.TermsCache
-	var swept string
+	var lastSweptKey string
 	return jobs.Job{Name: name, Every: 5 * time.Second, Share: 0.1, Deferrable: true, Deadline: 6 * time.Hour, Begin: func() jobs.Step {
 		var step jobs.Step
-		var round string
+		var passKey string
 		return func(ctx context.Context) (done bool, err error) {
 			if step == nil {
 				v, err := r.Proposer.View(ctx, firstShard, false)
@@ -30,14 +30,14 @@ func (r Replica) Job(name string, begin func(*retention.Terms) jobs.Step) jobs.J
 					cache = retention.TermsCache{}
 					return true, err
 				}
-				round = roundOf(t)
-				if round == swept {
+				passKey = passKeyOf(t)
+				if passKey == lastSweptKey {
 					return true, nil
 				}
 				step = begin(t)
 			}
 			if done, err = step(ctx); done && err == nil {
-				swept = round
+				lastSweptKey = passKey
 			}
 			return done, err
 		}
@@ -59,8 +59,8 @@ func (r Replica) SourceJob(s *source.Source, assaysFrom func(midnight int64) map
 	return r.Job("sweep-last-known", func(t *retention.Terms) jobs.Step { return s.Sweep(t, assaysFrom(t.Horizons[retention.Brief])) })
 }
 
-// roundOf returns a string that changes when another pass is due. Unlike Terms.Round, it ignores what is
+// passKeyOf returns a string that changes when another pass is due. Unlike Terms.Round, it ignores what is
 // preserved, because that changes throughout the day.
-func roundOf(t *retention.Terms) string {
+func passKeyOf(t *retention.Terms) string {
 	return (&retention.Terms{At: t.At, Horizons: t.Horizons, ErasedSum: t.ErasedSum}).Round()
 }

@@ -32,7 +32,7 @@ func TestAMeasureOutlivesAnErasureThatNeverSawIt(t *testing.T) {
 		t.Errorf("its entry ends at %d", term)
 	}
 	for measured, want := range map[int64]bool{1: true, 5: false} {
-		h := hiding{erased: func(displaypb.Person) retention.Erasure { return retention.Erasure{Until: 10, Measured: measured} }}
+		h := hidingReader{erased: func(displaypb.Person) retention.Erasure { return retention.Erasure{Until: 10, Measured: measured} }}
 		_, listed := h.row(append([]byte{stored.SpaceMeasure}, f.Person[:]...), stored.Dated(f.At, stored.Dated(f.Until, nil)))
 		if kept := !h.erased.covers(kinds.LifetimeOf(f)); kept != want || listed != want {
 			t.Errorf("seen up to %d: kept %v, listed %v", measured, kept, listed)

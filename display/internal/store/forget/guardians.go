@@ -8,10 +8,10 @@ import (
 // erasedName stands for the name of somebody who is erased.
 const erasedName = "erased"
 
-// withoutGuardian returns a ward's encoded fact without the guardian's identity, if gone reports that the
+// withoutGuardian returns a ward's encoded fact without the guardian's identity, if isErased reports that the
 // guardian is erased. Otherwise it returns fact unchanged. body is the decoded fact, and may be modified in
 // either case.
-func withoutGuardian(fact []byte, body displaypb.Body, gone func(displaypb.Person) bool) []byte {
+func withoutGuardian(fact []byte, body displaypb.Body, isErased func(displaypb.Person) bool) []byte {
 	var guardian displaypb.Person
 	switch f := body.(type) {
 	case *displaypb.CitizenApplied:
@@ -28,7 +28,7 @@ func withoutGuardian(fact []byte, body displaypb.Body, gone func(displaypb.Perso
 			guardian, f.Operator = kinds.PersonIn(f.Operator), erasedName
 		}
 	}
-	if guardian == (displaypb.Person{}) || !gone(guardian) {
+	if guardian == (displaypb.Person{}) || !isErased(guardian) {
 		return fact
 	}
 	return displaypb.Append(nil, body)

@@ -22,8 +22,8 @@ func erasedIn(r machine.Reader) Erased {
 	return func(p displaypb.Person) retention.Erasure { return retention.ErasureOf(r, p) }
 }
 
-// at reports whether p's erasure covers a fact of the given time that is not a measure.
-func (e Erased) at(p displaypb.Person, at int64) bool { return e(p).Covers(at, 0) }
+// coversTime reports whether p's erasure covers a fact of the given time that is not a measure.
+func (e Erased) coversTime(p displaypb.Person, at int64) bool { return e(p).Covers(at, 0) }
 
 // covers reports whether the erasure of any of a fact's people covers the fact.
 func (e Erased) covers(l kinds.Lifetime) bool {
@@ -59,28 +59,28 @@ func IsErasedLead(t *rules.Task) bool { return t.Match == erasedMatch }
 
 // MayHaveListed reports whether the person may have been on a list. That is so if they have a row on the list, even
 // a hidden row, or if the list has a row in their shard whose person was deleted.
-func MayHaveListed(r machine.Reader, list displaypb.ID, p displaypb.Person) (may bool) {
+func MayHaveListed(r machine.Reader, list displaypb.ID, p displaypb.Person) (listed bool) {
 	r = unhidden(r)
 	for e := range stored.RecordOf(r, p).All() {
 		if e.Tag == stored.TagProposed && displaypb.ID(e.Value) == list {
-			may = true
+			listed = true
 		}
 	}
-	rowset.EachErased(r, list, func(rowset.Row) { may = true })
-	return may
+	rowset.EachErased(r, list, func(rowset.Row) { listed = true })
+	return listed
 }
 
 // Hide returns a reader of a shard without the people whom that shard knows to be erased.
-func Hide(r machine.Reader) machine.Reader { return hiding{r, erasedIn(r)} }
+func Hide(r machine.Reader) machine.Reader { return hidingReader{r, erasedIn(r)} }
 
-// hiding is a machine.Reader that shows rows as they will be after the sweep. It does not hide rows that
+// hidingReader is a machine.Reader that shows rows as they will be after the sweep. It does not hide rows that
 // merely refer to a hidden fact by its id. Proposals are encrypted, so package approvals hides their rows.
-type hiding struct {
+type hidingReader struct {
 	raw    machine.Reader
 	erased Erased
 }
 
-func (h hiding) Get(key []byte) ([]byte, bool) {
+func (h hidingReader) Get(key []byte) ([]byte, bool) {
 	if value, ok := h.raw.Get(key); ok {
 		if value, ok = h.row(key, value); ok {
 			return value, true
@@ -89,7 +89,7 @@ func (h hiding) Get(key []byte) ([]byte, bool) {
 	return nil, false
 }
 
-func (h hiding) Scan(start, end []byte, fn func(key, value []byte) bool) {
+func (h hidingReader) Scan(start, end []byte, fn func(key, value []byte) bool) {
 	h.raw.Scan(start, end, func(key, value []byte) bool {
 		value, shown := h.row(key, value)
 		return !shown || fn(key, value)
@@ -104,7 +104,7 @@ const (
 func timeIn(p []byte) int64 { return int64(binary.BigEndian.Uint64(p)) }
 
 // row returns a stored value without its erased parts. shown is false if the whole row is hidden.
-func (h hiding) row(key, value []byte) (_ []byte, shown bool) {
+func (h hidingReader) row(key, value []byte) (_ []byte, shown bool) {
 	if len(key) < 1+idSize {
 		return value, true
 	}
@@ -112,7 +112,7 @@ func (h hiding) row(key, value []byte) (_ []byte, shown bool) {
 	case keyspace.PeopleOfFact:
 		return h.fact(value)
 	case keyspace.PersonInKey:
-		return value, !h.erased.at(displaypb.Person(key[1:]), timeIn(value))
+		return value, !h.erased.coversTime(displaypb.Person(key[1:]), timeIn(value))
 	case keyspace.Custom:
 		return h.customRow(key, value)
 	}
@@ -120,7 +120,7 @@ func (h hiding) row(key, value []byte) (_ []byte, shown bool) {
 }
 
 // customRow implements row for the tables whose owner is keyspace.Custom. Package stored describes their keys.
-func (h hiding) customRow(key, value []byte) (_ []byte, shown bool) {
+func (h hidingReader) customRow(key, value []byte) (_ []byte, shown bool) {
 	first, rest := displaypb.Person(key[1:]), key[1+idSize:] // first is a list's or task's id in some tables
 	switch key[0] {
 	case stored.SpacePerson:
@@ -129,16 +129,16 @@ func (h hiding) customRow(key, value []byte) (_ []byte, shown bool) {
 	case stored.SpaceMeasure:
 		return value, !h.erased(first).Covers(timeIn(value), timeIn(value[timeSize:]))
 	case stored.SpaceExchange:
-		names := key[1] == stored.TableHandles || key[1] == stored.TableQuestions
-		return value, !names || !h.erased.at(displaypb.Person(value[timeSize:]), timeIn(value))
+		namesPerson := key[1] == stored.TableHandles || key[1] == stored.TableQuestions
+		return value, !namesPerson || !h.erased.coversTime(displaypb.Person(value[timeSize:]), timeIn(value))
 	case stored.SpaceRow:
 		p := displaypb.Person(rest[timeSize:])
-		return value, !h.erased.at(p, timeIn(rest)) || stored.RecordOf(h, p).Has(stored.TagProposed, rest[timeSize+idSize:])
+		return value, !h.erased.coversTime(p, timeIn(rest)) || stored.RecordOf(h, p).Has(stored.TagProposed, rest[timeSize+idSize:])
 	case stored.SpaceRequest:
 		if len(rest) > timeSize && rest[0] == 'r' {
-			return value, !h.erased.at(first, timeIn(rest[1+idSize:]))
+			return value, !h.erased.coversTime(first, timeIn(rest[1+idSize:]))
 		}
-		return value, len(rest) != timeSize || !h.erased.at(first, timeIn(rest))
+		return value, len(rest) != timeSize || !h.erased.coversTime(first, timeIn(rest))
 	case index.SpacePerson:
 		return h.indexed(value)
 	case stored.SpaceKeeping:
@@ -151,7 +151,7 @@ func (h hiding) customRow(key, value []byte) (_ []byte, shown bool) {
 
 // taskRow implements row for a lead or an act. If the lead was matched to an erased person, only the match
 // is shown, without the person.
-func (h hiding) taskRow(about displaypb.ID, p displaypb.Person, value []byte) (_ []byte, shown bool) {
+func (h hidingReader) taskRow(about displaypb.ID, p displaypb.Person, value []byte) (_ []byte, shown bool) {
 	if !isErasedTask(rules.TaskOf(h.raw, about, p), h.erased.covers) {
 		return h.fact(value)
 	}
@@ -164,20 +164,20 @@ func (h hiding) taskRow(about displaypb.ID, p displaypb.Person, value []byte) (_
 
 // isErasedOrder reports whether a row is a finished preservation order of an erased person.
 // An order that is still running must stay visible, so that it is obeyed.
-func (h hiding) isErasedOrder(value []byte) bool {
+func (h hidingReader) isErasedOrder(value []byte) bool {
 	body, _ := displaypb.Decode(value) // the table also has rows that are not facts
 	f, ok := body.(*displaypb.PreservationOrdered)
 	if !ok || !h.erased.covers(kinds.LifetimeOf(f)) {
 		return false
 	}
-	endedBeforeErasure := h.erased.at(f.Person, f.Ends)
+	endedBeforeErasure := h.erased.coversTime(f.Person, f.Ends)
 	return endedBeforeErasure || hasKey(h.raw, stored.LiftKey(stored.TermID(*f)))
 }
 
 // indexed implements row for the index of facts by person. It also hides the acts on a lead that was
 // matched to an erased person. Those acts name the telephone's pseudonym, so the person's erasure does not
 // cover them directly.
-func (h hiding) indexed(fact []byte) (_ []byte, shown bool) {
+func (h hidingReader) indexed(fact []byte) (_ []byte, shown bool) {
 	body, _ := displaypb.Decode(fact) // the table also has rows that are not facts
 	if f, ok := body.(*displaypb.FollowedUp); ok && isErasedTask(rules.TaskOf(h.raw, f.About, f.Person), h.erased.covers) {
 		return nil, false
@@ -186,17 +186,17 @@ func (h hiding) indexed(fact []byte) (_ []byte, shown bool) {
 }
 
 // fact implements row for a value that is an encoded fact.
-func (h hiding) fact(fact []byte) (_ []byte, shown bool) {
+func (h hidingReader) fact(fact []byte) (_ []byte, shown bool) {
 	f, _ := displaypb.Decode(fact) // any other value gets the zero Lifetime, and is shown
 	l := kinds.LifetimeOf(f)
 	if h.erased.covers(l) {
 		return nil, false
 	}
-	return withoutGuardian(fact, f, func(p displaypb.Person) bool { return h.erased.at(p, l.At) }), true
+	return withoutGuardian(fact, f, func(p displaypb.Person) bool { return h.erased.coversTime(p, l.At) }), true
 }
 
 // record returns a person's record without the entries covered by the erasure of the person, a guardian or a linked document.
-func (h hiding) record(p displaypb.Person, rec stored.Record) stored.Record {
+func (h hidingReader) record(p displaypb.Person, rec stored.Record) stored.Record {
 	own := h.erased(p)
 	var hiddenIDs []displaypb.ID // ids of hidden entries; an entry sorts before the entries that refer to it
 	return rec.Without(func(e stored.Entry) bool {
@@ -230,7 +230,7 @@ func (h hiding) record(p displaypb.Person, rec stored.Record) stored.Record {
 }
 
 // timeOf returns the time of the fact that wrote an entry, if the entry has a time.
-func (h hiding) timeOf(e stored.Entry) (at int64, dated bool) {
+func (h hidingReader) timeOf(e stored.Entry) (at int64, dated bool) {
 	if e.Tag >= stored.TagExtra {
 		return timeIn(e.Value), true
 	}

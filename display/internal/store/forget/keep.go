@@ -28,7 +28,7 @@ func (m *Machine) Dated(fact []byte) (retention.Class, int64) {
 // loses its mentions of erased people.
 func (m *Machine) Keep(r machine.Reader, t *retention.Terms, fact []byte) []byte {
 	f, k := m.decode(fact)
-	c := candidate{m: m, r: r, t: t, fact: fact, body: f, kind: k, Lifetime: kinds.LifetimeOf(f)}
+	c := candidate{machine: m, reader: r, t: t, fact: fact, body: f, kind: k, Lifetime: kinds.LifetimeOf(f)}
 	if k == nil || !c.Finite {
 		return fact
 	}
@@ -40,14 +40,14 @@ func (m *Machine) Keep(r machine.Reader, t *retention.Terms, fact []byte) []byte
 	case made != nil && made.KeyID != "":
 		return c.keepProposal(made)
 	case erased && !c.keptByMeasure(false) && !Erased(c.erasureOf).spares(r, f):
-		return c.remainder()
+		return c.tombstone()
 	case c.hasExpired():
 		return nil
 	case t.ErasedSum == 0:
 		return fact
 	}
 	fact = withoutGuardian(fact, f, func(p displaypb.Person) bool { return t.Erases(k.Retention, p, c.At) })
-	return index.Redact(fact, m.gone(t, k.Retention, c.At))
+	return index.Redact(fact, m.erasedIdentifiers(t, k.Retention, c.At))
 }
 
 // isErased reports whether an erasure covers the candidate, or the person to whom its lead was matched.
@@ -61,36 +61,36 @@ func (c *candidate) isErased() bool {
 // candidate is a fact that a sweep considers for deletion.
 type candidate struct {
 	kinds.Lifetime
-	m    *Machine
-	r    machine.Reader
-	t    *retention.Terms
-	fact []byte
-	body displaypb.Body
-	kind *kinds.Kind
-	task *rules.Task // the task of a lead or an act, or nil
+	machine *Machine
+	reader  machine.Reader
+	t       *retention.Terms
+	fact    []byte
+	body    displaypb.Body
+	kind    *kinds.Kind
+	task    *rules.Task // the task of a lead or an act, or nil
 }
 
 // The next methods apply the sweep's terms to a time or Lifetime. That may be the candidate's own, or
 // belong to another fact of the same retention class.
 
-func (c *candidate) passed(at int64) bool { return c.t.Horizons.Passed(c.kind.Retention, at) }
+func (c *candidate) isPastHorizon(at int64) bool { return c.t.Horizons.Passed(c.kind.Retention, at) }
 
 func (c *candidate) erases(l kinds.Lifetime) bool { return Erased(c.erasureOf).covers(l) }
 
 func (c *candidate) erasureOf(p displaypb.Person) retention.Erasure { return c.t.ErasureOf(p) }
 
 func (c *candidate) preserves(l kinds.Lifetime) bool {
-	of := func(p displaypb.Person) bool { return c.t.Preserves(c.kind.Retention, p, l.At, l.Until) }
-	return c.t.PreservedSum != 0 && (of(displaypb.Person{}) || slices.ContainsFunc(l.People, of))
+	isPreserved := func(p displaypb.Person) bool { return c.t.Preserves(c.kind.Retention, p, l.At, l.Until) }
+	return c.t.PreservedSum != 0 && (isPreserved(displaypb.Person{}) || slices.ContainsFunc(l.People, isPreserved))
 }
 
-// stays reports whether a fact is kept regardless of other facts: it is preserved, or neither erased nor
+// isKept reports whether a fact is kept regardless of other facts: it is preserved, or neither erased nor
 // expired. The result does not depend on stored rows, so it is the same at every point of a sweep.
-func (c *candidate) stays(l kinds.Lifetime) bool {
+func (c *candidate) isKept(l kinds.Lifetime) bool {
 	if c.preserves(l) {
 		return true
 	}
-	return !c.erases(l) && !c.passed(l.Until)
+	return !c.erases(l) && !c.isPastHorizon(l.Until)
 }
 
 // loadTask sets c.task if the candidate is a lead or an act. It also adds the matched person to the
@@ -98,9 +98,9 @@ func (c *candidate) stays(l kinds.Lifetime) bool {
 func (c *candidate) loadTask() {
 	switch f := c.body.(type) {
 	case *displaypb.Lead:
-		c.task = rules.TaskOf(c.r, f.List, f.Person)
+		c.task = rules.TaskOf(c.reader, f.List, f.Person)
 	case *displaypb.FollowedUp:
-		c.task = rules.TaskOf(c.r, f.About, f.Person)
+		c.task = rules.TaskOf(c.reader, f.About, f.Person)
 	default:
 		return
 	}
@@ -125,15 +125,15 @@ func isErasedTask(t *rules.Task, erased func(kinds.Lifetime) bool) bool {
 
 // hasExpired reports whether the fact's retention period is over, and no other fact depends on it.
 func (c *candidate) hasExpired() bool {
-	if c.At == 0 || !c.passed(c.Until) {
+	if c.At == 0 || !c.isPastHorizon(c.Until) {
 		return false
 	}
-	return !c.keptByMeasure(true) && !c.needed()
+	return !c.keptByMeasure(true) && !c.isNeeded()
 }
 
-// remainder returns the part of an erased fact that other facts still need, or nil.
-func (c *candidate) remainder() []byte {
-	if c.passed(c.Until) && c.task == nil {
+// tombstone returns the part of an erased fact that other facts still need, or nil.
+func (c *candidate) tombstone() []byte {
+	if c.isPastHorizon(c.Until) && c.task == nil {
 		return nil
 	}
 	row := displaypb.RowErased{Row: displaypb.FactID(c.fact), At: c.At, Until: c.Until}
@@ -145,8 +145,8 @@ func (c *candidate) remainder() []byte {
 	case *displaypb.PreservationLifted:
 		return displaypb.Append(nil, &displaypb.PreservationLifted{Terms: f.Terms, At: f.At})
 	case *displaypb.Proposed:
-		if said, err := displaypb.Decode(f.Restriction); err == nil && said.Kind() == displaypb.KindRestricted {
-			row.Events = eventsOf(said.(*displaypb.Restricted))
+		if restriction, err := displaypb.Decode(f.Restriction); err == nil && restriction.Kind() == displaypb.KindRestricted {
+			row.Events = eventDigests(restriction.(*displaypb.Restricted))
 		}
 		row.List = f.List
 		if len(f.Restriction) > 0 {
@@ -154,7 +154,7 @@ func (c *candidate) remainder() []byte {
 		}
 	case *displaypb.Restricted:
 		if event.ByRule(f) {
-			row.Events = []displaypb.ID{eventOf(f, 0)}
+			row.Events = []displaypb.ID{eventDigest(f, 0)}
 			return displaypb.Append(nil, &row)
 		}
 	case *displaypb.MeasureImposed:
@@ -169,11 +169,11 @@ func (c *candidate) remainder() []byte {
 			return displaypb.Append(nil, &row)
 		}
 	case *displaypb.FollowedUp:
-		other := func(x displaypb.FollowedUp) bool { return x.Match != erasedMatch && x.Match != f.Match }
+		matchesOtherPerson := func(x displaypb.FollowedUp) bool { return x.Match != erasedMatch && x.Match != f.Match }
 		if f.Act != displaypb.Matched {
 			return nil
 		}
-		if !c.passed(c.Until) || c.task.Lead != nil || slices.ContainsFunc(c.task.Acts, other) {
+		if !c.isPastHorizon(c.Until) || c.task.Lead != nil || slices.ContainsFunc(c.task.Acts, matchesOtherPerson) {
 			return anonymousMatch(f)
 		}
 	}

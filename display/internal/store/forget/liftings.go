@@ -16,21 +16,21 @@ import (
 // the measure would colour the code again. A contest of the lifting has the same time, so it is spared as
 // well.
 func sparesLifting(rec stored.Record, erasure retention.Erasure, at int64) bool {
-	var outlasting []displaypb.ID
-	var named []displaypb.NamedMeasure
+	var survivingIDs []displaypb.ID
+	var lifted []displaypb.NamedMeasure
 	for e := range rec.All() {
 		switch e.Tag {
 		case stored.TagImposed:
 			if f, ok := stored.DatedFact[*displaypb.MeasureImposed](e.Value); ok && f.At <= erasure.Until && !erasure.Covers(f.At, f.Until) {
-				outlasting = append(outlasting, disease.IDOf(f))
+				survivingIDs = append(survivingIDs, disease.IDOf(f))
 			}
 		case stored.TagLifted:
 			if f, ok := stored.DatedFact[*displaypb.MeasureLifted](e.Value); ok && f.At == at {
-				named = append(named, f.Measures...)
+				lifted = append(lifted, f.Measures...)
 			}
 		}
 	}
-	return slices.ContainsFunc(named, func(m displaypb.NamedMeasure) bool { return slices.Contains(outlasting, m.ID) })
+	return slices.ContainsFunc(lifted, func(m displaypb.NamedMeasure) bool { return slices.Contains(survivingIDs, m.ID) })
 }
 
 // spares reports whether f is a lifting, or a contest of a lifting, that sparesLifting keeps. r reads the

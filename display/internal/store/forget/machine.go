@@ -16,7 +16,6 @@ var (
 	_           = keyspace.Declare(retention.Table, "erasures and horizons", keyspace.Nobody)
 )
 
-// Kinds are the kinds of fact of this package.
 var Kinds = []*kinds.Kind{erasedKind, clearedKind}
 
 // erasedKind is the placeholder that a sweep leaves for an erased row. It is rejected as a command.
@@ -122,7 +121,7 @@ func (*Machine) CanonicalRows(key, value []byte, emit func(key, value []byte)) {
 	}
 }
 
-// decode returns no kind for a fact that this build does not understand.
+// decode returns a nil kind for a fact that this build does not understand.
 func (m *Machine) decode(fact []byte) (displaypb.Body, *kinds.Kind) {
 	f, err := displaypb.Decode(fact)
 	if err != nil {

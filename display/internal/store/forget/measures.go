@@ -73,10 +73,10 @@ func PeriodFrom(r machine.Reader, f displaypb.Body) int64 {
 	return from + kinds.ApprovalTime // the fact's proposal is kept this much longer
 }
 
-// eventOf returns a digest by which a row is recognised on any list. It covers the person, office and
+// eventDigest returns a digest by which a row is recognised on any list. It covers the person, office and
 // cause, and stated, which is the row's last contact or start. If stated is 0, it covers the evidence
 // instead.
-func eventOf(f *displaypb.Restricted, stated int64) displaypb.ID {
+func eventDigest(f *displaypb.Restricted, stated int64) displaypb.ID {
 	text := fmt.Appendf(nil, "%x %s %d %d ", f.Person[:], territory.Office(f.Source), f.Cause, stated)
 	if stated == 0 {
 		text = append(text, displaypb.Redacted(f.Evidence)...)
@@ -84,9 +84,9 @@ func eventOf(f *displaypb.Restricted, stated int64) displaypb.ID {
 	return displaypb.IDOf(text)
 }
 
-// eventsOf returns both digests of a row: by its date, and by its evidence.
-func eventsOf(f *displaypb.Restricted) []displaypb.ID {
-	return []displaypb.ID{eventOf(f, cmp.Or(f.LastContact, f.From)), eventOf(f, 0)}
+// eventDigests returns both digests of a row: by its date, and by its evidence.
+func eventDigests(f *displaypb.Restricted) []displaypb.ID {
+	return []displaypb.ID{eventDigest(f, cmp.Or(f.LastContact, f.From)), eventDigest(f, 0)}
 }
 
 // eventPrefix begins the keys of the erased rows with a digest. Each key continues with a row's id, and its
@@ -105,7 +105,7 @@ func foldErased(c kinds.Change, f *displaypb.RowErased) {
 // repeat only when it is sent within the erased row's term.
 func RepeatsErased(r machine.Reader, e retention.Erasure, f *displaypb.Restricted, stated int64) bool {
 	r = unhidden(r)
-	digest := eventOf(f, stated)
+	digest := eventDigest(f, stated)
 	var until int64 // the latest end of an erased row with the digest
 	for entry := range stored.RecordOf(r, f.Person).All() {
 		old, ok := stored.MeasureIn(entry).(*displaypb.Restricted)
@@ -114,7 +114,7 @@ func RepeatsErased(r machine.Reader, e retention.Erasure, f *displaypb.Restricte
 		}
 		undatedReport := entry.Tag == stored.TagRestricted && event.ByRule(old) && stated == 0
 		leavesDigest := entry.Tag == stored.TagProposed || undatedReport
-		if leavesDigest && e.Covers(old.At, old.Until) && slices.Contains(eventsOf(old), digest) {
+		if leavesDigest && e.Covers(old.At, old.Until) && slices.Contains(eventDigests(old), digest) {
 			until = max(until, old.Until)
 		}
 	}
@@ -148,19 +148,19 @@ func RepeatsErasedMeasure(r machine.Reader, body displaypb.Body) bool {
 
 // WasErased reports whether a fact under prefix is erased but still stored, or a sweep has replaced it by digest.
 func WasErased(r machine.Reader, prefix []byte, digest displaypb.ID) bool {
-	var lives []kinds.Lifetime
+	var lifetimes []kinds.Lifetime
 	r = unhidden(r)
 	r.Scan(prefix, stored.After(prefix), func(_, fact []byte) bool {
 		f, _ := displaypb.Decode(fact) // it was decoded before it was stored
-		lives = append(lives, kinds.LifetimeOf(f))
+		lifetimes = append(lifetimes, kinds.LifetimeOf(f))
 		return true
 	})
-	return slices.ContainsFunc(lives, erasedIn(r).covers) || wasSwept(r, digest)
+	return slices.ContainsFunc(lifetimes, erasedIn(r).covers) || wasSwept(r, digest)
 }
 
-func wasSwept(r machine.Reader, digest displaypb.ID) (was bool) {
-	r.Scan(eventPrefix(digest), stored.After(eventPrefix(digest)), func(_, _ []byte) bool { was = true; return false })
-	return was
+func wasSwept(r machine.Reader, digest displaypb.ID) (found bool) {
+	r.Scan(eventPrefix(digest), stored.After(eventPrefix(digest)), func(_, _ []byte) bool { found = true; return false })
+	return found
 }
 
 // unhidden returns a reader that includes erased people if r is or wraps a view from Replica, and otherwise r.

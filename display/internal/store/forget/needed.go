@@ -25,7 +25,7 @@ func (c *candidate) keptByMeasure(expiring bool) bool {
 	if c.kind.Retention != retention.Measures || c.kind.About != kinds.Person {
 		return false
 	}
-	keeps := c.stays
+	keeps := c.isKept
 	if !expiring && endsNothing(c.body) { // only a preserved measure keeps such a fact from an erasure
 		keeps = c.preserves
 	}
@@ -39,7 +39,7 @@ func (c *candidate) keptByMeasure(expiring bool) bool {
 			return true
 		}
 		withinTerm := measure.Until >= c.t.At-retention.Margin
-		if expiring && (withinTerm || c.closes(f)) {
+		if expiring && (withinTerm || c.closesReferenceOf(f)) {
 			return true
 		}
 	}
@@ -55,7 +55,9 @@ func endsNothing(f displaypb.Body) bool {
 	return false
 }
 
-func (c *candidate) record() stored.Record { return stored.RecordOf(c.r, displaypb.PersonOf(c.body)) }
+func (c *candidate) record() stored.Record {
+	return stored.RecordOf(c.reader, displaypb.PersonOf(c.body))
+}
 
 // enteredStays reports whether a manually entered test stays, in which case its voiding must stay too.
 func (c *candidate) enteredStays(test displaypb.ReportedTest) bool {
@@ -63,15 +65,15 @@ func (c *candidate) enteredStays(test displaypb.ReportedTest) bool {
 		if e.Tag != stored.TagEntered {
 			continue
 		}
-		if f, ok := stored.DatedFact[*displaypb.TestEntered](e.Value); ok && f.Test == test && c.stays(kinds.LifetimeOf(f)) {
+		if f, ok := stored.DatedFact[*displaypb.TestEntered](e.Value); ok && f.Test == test && c.isKept(kinds.LifetimeOf(f)) {
 			return true
 		}
 	}
 	return false
 }
 
-// closes reports whether the candidate is a release of a restriction's reference.
-func (c *candidate) closes(measure displaypb.Body) bool {
+// closesReferenceOf reports whether the candidate is a release of a restriction's reference.
+func (c *candidate) closesReferenceOf(measure displaypb.Body) bool {
 	release, _ := c.body.(*displaypb.Released)
 	f, _ := measure.(*displaypb.Restricted)
 	if release == nil || f == nil {
@@ -87,8 +89,8 @@ func (c *candidate) closes(measure displaypb.Body) bool {
 	return false
 }
 
-// needed reports whether an expired candidate must be kept because another fact that stays depends on it.
-func (c *candidate) needed() bool {
+// isNeeded reports whether an expired candidate must be kept because another fact that stays depends on it.
+func (c *candidate) isNeeded() bool {
 	switch f := c.body.(type) {
 	case *displaypb.Declared:
 		return c.displacesPreserved() && c.record().MayHaveDisplaced(displaypb.FactID(c.fact))
@@ -100,7 +102,7 @@ func (c *candidate) needed() bool {
 	case *displaypb.DeclarationWithdrawn:
 		return c.targetStays(f.Declaration)
 	case *displaypb.Corrected:
-		return c.targetStays(f.Target) || stored.HoldsCitizen(c.r, f.Person, f.Target)
+		return c.targetStays(f.Target) || stored.HoldsCitizen(c.reader, f.Person, f.Target)
 	case *displaypb.SlipIssued:
 		return c.anySession(func(s *displaypb.SessionOpened, _ displaypb.ID) bool { return s.Slip == f.Slip })
 	case *displaypb.SessionEnded:
@@ -108,13 +110,13 @@ func (c *candidate) needed() bool {
 	case *displaypb.Discharged:
 		return !c.t.Expires(retention.Tests, f.Person, f.SampledAt)
 	case *displaypb.Arrived:
-		return c.stays(c.NeededUntil(stored.KeptUntil(c.record(), f.Arrival, f.Until)))
+		return c.isKept(c.NeededUntil(stored.KeptUntil(c.record(), f.Arrival, f.Until)))
 	case *displaypb.PeerReached: // the newest fact overwrites the earlier facts
 		return c.displacesPreserved()
 	case *displaypb.Heard:
-		return c.stays(c.NeededUntil(max(stored.KeptUntil(c.record(), f.Arrival, f.Until), stored.TestsKeptUntil(c.record()))))
+		return c.isKept(c.NeededUntil(max(stored.KeptUntil(c.record(), f.Arrival, f.Until), stored.TestsKeptUntil(c.record()))))
 	case *displaypb.SetAside:
-		return c.stays(c.NeededUntil(stored.TestsKeptUntil(c.record())))
+		return c.isKept(c.NeededUntil(stored.TestsKeptUntil(c.record())))
 	case *displaypb.EnteredTestVoided:
 		return c.enteredStays(f.Test)
 	case *displaypb.ReleaseContested:
@@ -138,7 +140,7 @@ func (c *candidate) needed() bool {
 	case *displaypb.ListSeen:
 		return c.listStays(f.List)
 	case *displaypb.ProposalCleared:
-		return hasKey(c.r, stored.ProposalContentKey(f.Made))
+		return hasKey(c.reader, stored.ProposalContentKey(f.Made))
 	case *displaypb.ProposalDecided:
 		return c.proposalIsStored(f.Proposal)
 	case *displaypb.ProposalApplied:
@@ -149,10 +151,10 @@ func (c *candidate) needed() bool {
 
 // taskStays reports whether the lead or any act of the candidate's task stays.
 func (c *candidate) taskStays() bool {
-	if c.task.Lead != nil && c.stays(kinds.LifetimeOf(c.task.Lead)) {
+	if c.task.Lead != nil && c.isKept(kinds.LifetimeOf(c.task.Lead)) {
 		return true
 	}
-	return slices.ContainsFunc(c.task.Acts, func(x displaypb.FollowedUp) bool { return c.stays(kinds.LifetimeOf(&x)) })
+	return slices.ContainsFunc(c.task.Acts, func(x displaypb.FollowedUp) bool { return c.isKept(kinds.LifetimeOf(&x)) })
 }
 
 // targetStays reports whether id names a guardian's binding, or a declaration that is unexpired or preserved.
@@ -160,7 +162,7 @@ func (c *candidate) targetStays(id displaypb.ID) bool {
 	for e := range c.record().All() {
 		if stored.KeepsNewest(e.Tag) && bytes.HasSuffix(e.Key, id[:]) {
 			at := timeIn(e.Key)
-			return e.Tag == stored.TagGuardian || !c.passed(at) || c.preserves(kinds.Lifetime{People: c.People, Until: at})
+			return e.Tag == stored.TagGuardian || !c.isPastHorizon(at) || c.preserves(kinds.Lifetime{People: c.People, Until: at})
 		}
 	}
 	return false
@@ -168,7 +170,7 @@ func (c *candidate) targetStays(id displaypb.ID) bool {
 
 // isStored reports whether the shard still has any of the candidate's rows. A newer fact may have
 // overwritten them.
-func (c *candidate) isStored() bool { return c.m.rowsOf(c.fact).anyIn(c.r) }
+func (c *candidate) isStored() bool { return c.machine.rowsOf(c.fact).anyIn(c.reader) }
 
 // displacesPreserved reports whether the candidate may have overwritten an older fact that is preserved. If
 // the candidate were deleted, a replica that is rebuilt from the remaining facts would show the older fact
@@ -177,21 +179,21 @@ func (c *candidate) displacesPreserved() bool {
 	return c.preserves(kinds.Lifetime{People: c.People, Until: c.Until}) && c.isStored()
 }
 
-// anyFact reports whether fits returns true for any fact under a prefix.
-func (c *candidate) anyFact(prefix []byte, fits func(displaypb.Body, []byte) bool) (found bool) {
-	c.r.Scan(prefix, stored.After(prefix), func(_, fact []byte) bool {
+// anyFact reports whether matches returns true for any fact under a prefix.
+func (c *candidate) anyFact(prefix []byte, matches func(displaypb.Body, []byte) bool) (found bool) {
+	c.reader.Scan(prefix, stored.After(prefix), func(_, fact []byte) bool {
 		f, err := displaypb.Decode(fact)
-		found = err == nil && fits(f, fact)
+		found = err == nil && matches(f, fact)
 		return !found
 	})
 	return found
 }
 
-func (c *candidate) anySession(fits func(*displaypb.SessionOpened, displaypb.ID) bool) bool {
+func (c *candidate) anySession(matches func(*displaypb.SessionOpened, displaypb.ID) bool) bool {
 	p := displaypb.PersonOf(c.body)
 	return c.anyFact(slices.Concat([]byte{stored.SpaceSession}, p[:]), func(f displaypb.Body, fact []byte) bool {
 		s, ok := f.(*displaypb.SessionOpened)
-		return ok && fits(s, displaypb.FactID(fact)) && c.stays(kinds.LifetimeOf(s))
+		return ok && matches(s, displaypb.FactID(fact)) && c.isKept(kinds.LifetimeOf(s))
 	})
 }
 
@@ -216,14 +218,14 @@ func (c *candidate) undoesEnding(id displaypb.ID) bool {
 
 func (c *candidate) appealStays(id displaypb.ID) bool {
 	p := displaypb.PersonOf(c.body)
-	return c.anyFact(slices.Concat([]byte{stored.SpaceAppeal}, p[:], id[:]), func(f displaypb.Body, _ []byte) bool { return c.stays(kinds.LifetimeOf(f)) })
+	return c.anyFact(slices.Concat([]byte{stored.SpaceAppeal}, p[:], id[:]), func(f displaypb.Body, _ []byte) bool { return c.isKept(kinds.LifetimeOf(f)) })
 }
 
 // listStays reports whether any decision about a list stays. The list's people are in other shards and
 // cannot be checked here, so the list also stays while anybody's measures from that time are preserved.
 func (c *candidate) listStays(id displaypb.ID) bool {
-	stays := func(l kinds.Lifetime) bool { return c.stays(l) || c.mayBePreserved(l) }
-	signed := rowset.SignedAt(c.r, id)
+	stays := func(l kinds.Lifetime) bool { return c.isKept(l) || c.mayBePreserved(l) }
+	signed := rowset.SignedAt(c.reader, id)
 	if signed != 0 && stays(kinds.LifetimeOf(&displaypb.RowsSigned{At: signed})) {
 		return true
 	}
@@ -232,7 +234,7 @@ func (c *candidate) listStays(id displaypb.ID) bool {
 
 // mayBePreserved reports whether anybody's measures are preserved during the lifetime l.
 func (c *candidate) mayBePreserved(l kinds.Lifetime) bool {
-	return c.preserves(l.ErasedWith(c.m.preserved.in(c.t)...))
+	return c.preserves(l.ErasedWith(c.machine.preserved.in(c.t)...))
 }
 
 // preservedCache caches, for one value of Terms, the people whose measures are preserved.

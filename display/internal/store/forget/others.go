@@ -22,25 +22,25 @@ func Passport(h *identity.Hasher, number string) displaypb.Person {
 	return displaypb.Person(h.Person(identity.Document{Kind: identity.Passport, Number: number}))
 }
 
-// Names reports whether an identifier from index.Identifiers belongs to a person for whom fits returns true.
+// Names reports whether an identifier from index.Identifiers belongs to a person for whom matches returns true.
 // If h is nil, only pseudonyms can match.
-func Names(h *identity.Hasher, identifier string, fits func(displaypb.Person) bool) bool {
+func Names(h *identity.Hasher, identifier string, matches func(displaypb.Person) bool) bool {
 	if p, err := identity.ParsePerson(strings.ToLower(identifier)); err == nil {
-		return fits(displaypb.Person(p))
+		return matches(displaypb.Person(p))
 	}
 	if h == nil {
 		return false
 	}
 	for _, kind := range identity.Kinds() {
-		if fits(displaypb.Person(h.Person(identity.Document{Kind: kind, Number: identifier}))) {
+		if matches(displaypb.Person(h.Person(identity.Document{Kind: kind, Number: identifier}))) {
 			return true
 		}
 	}
 	return false
 }
 
-// gone returns a function that reports whether an identifier must be erased from a fact dated at.
-func (m *Machine) gone(t *retention.Terms, class retention.Class, at int64) func(string) bool {
+// erasedIdentifiers returns a function that reports whether an identifier must be erased from a fact dated at.
+func (m *Machine) erasedIdentifiers(t *retention.Terms, class retention.Class, at int64) func(string) bool {
 	erased := func(p displaypb.Person) bool { return t.Erases(class, p, at) }
 	return func(identifier string) bool { return Names(m.hasher, identifier, erased) }
 }

@@ -50,7 +50,7 @@ func (c *candidate) keepProposal(f *displaypb.ProposalMade) []byte {
 	id := displaypb.FactID(c.fact)
 	cleared := c.isCleared(id)
 	switch {
-	case c.passed(c.Until) && (cleared || !c.mayBePreserved(c.Lifetime)):
+	case c.isPastHorizon(c.Until) && (cleared || !c.mayBePreserved(c.Lifetime)):
 		return nil
 	case cleared:
 		f.KeyID, f.Sealed = "", nil
@@ -61,10 +61,10 @@ func (c *candidate) keepProposal(f *displaypb.ProposalMade) []byte {
 
 // isCleared reports whether a mark allows deleting the rows of the candidate, a proposal with the given id.
 func (c *candidate) isCleared(id displaypb.ID) bool {
-	if hasKey(c.r, clearedKey(id, true)) {
+	if hasKey(c.reader, clearedKey(id, true)) {
 		return true
 	}
-	return hasKey(c.r, clearedKey(id, false)) && !c.isOpen()
+	return hasKey(c.reader, clearedKey(id, false)) && !c.isOpen()
 }
 
 // isOpen reports whether the candidate, a proposal, may still be decided or applied at either carrier.
@@ -73,7 +73,7 @@ func (c *candidate) isOpen() bool {
 		return true
 	}
 	withinLifetime := c.t.At < c.At+stored.ProposalLifetime.Milliseconds()
-	return withinLifetime && len(c.kind.Indexes(c.r, c.body)) > 0
+	return withinLifetime && len(c.kind.Indexes(c.reader, c.body)) > 0
 }
 
 // proposalsStep is how many keys one step reads.
@@ -81,13 +81,13 @@ const proposalsStep = 1000
 
 // ProposalsJob returns the job that marks proposals. It marks a proposal that names an erased person or has
 // expired, unless the proposal also names a preserved person.
-func (r Replica) ProposalsJob(safe *vault.Vault, hasher *identity.Hasher) jobs.Job {
+func (r Replica) ProposalsJob(secrets *vault.Vault, hasher *identity.Hasher) jobs.Job {
 	return r.Job("sweep-proposals", func(t *retention.Terms) jobs.Step {
 		table := stored.ProposalPrefix("")[:2] // the bytes that all proposals' prefixes share
 		pass := &proposalsPass{
 			replica:   r,
-			vault:     safe,
-			candidate: &candidate{m: new(Machine).Keyed(hasher), t: t, kind: clearedKind},
+			vault:     secrets,
+			candidate: &candidate{machine: new(Machine).Keyed(hasher), t: t, kind: clearedKind},
 			from:      table,
 			end:       stored.After(table),
 		}
@@ -129,7 +129,7 @@ func (p *proposalsPass) step(ctx context.Context) (done bool, err error) {
 // findMarks reads up to proposalsStep keys, and returns the encoded marks that are due. next is the first
 // unread key, or nil at the end of the table. Both results are valid even if there is an error.
 func (p *proposalsPass) findMarks(r machine.Reader) (marks [][]byte, next []byte, decryptErr error) {
-	p.candidate.r = r
+	p.candidate.reader = r
 	read := 0
 	r.Scan(p.from, p.end, func(key, value []byte) bool {
 		read++
@@ -137,7 +137,7 @@ func (p *proposalsPass) findMarks(r machine.Reader) (marks [][]byte, next []byte
 			next = bytes.Clone(key)
 			return false
 		}
-		mark, err := p.candidate.clearance(p.vault, displaypb.ID(key[len(key)-idSize:]), value)
+		mark, err := p.candidate.markFor(p.vault, displaypb.ID(key[len(key)-idSize:]), value)
 		decryptErr = errors.Join(decryptErr, err)
 		if mark != nil {
 			marks = append(marks, displaypb.Append(nil, mark))
@@ -147,20 +147,20 @@ func (p *proposalsPass) findMarks(r machine.Reader) (marks [][]byte, next []byte
 	return marks, next, decryptErr
 }
 
-// clearance returns the mark to commit for one fact of the table of proposals, or nil if no new mark is due.
-func (c *candidate) clearance(safe *vault.Vault, id displaypb.ID, fact []byte) (*displaypb.ProposalCleared, error) {
+// markFor returns the mark to commit for one fact of the table of proposals, or nil if no new mark is due.
+func (c *candidate) markFor(secrets *vault.Vault, id displaypb.ID, fact []byte) (*displaypb.ProposalCleared, error) {
 	body, _ := displaypb.Decode(fact) // it was decoded before it was stored
 	made, ok := body.(*displaypb.ProposalMade)
-	l := kinds.LifetimeOf(body)
-	overdue := c.passed(l.Until) && c.mayBePreserved(l) // if nobody is preserved, it expires without a mark
+	proposalLife := kinds.LifetimeOf(body)
+	overdue := c.isPastHorizon(proposalLife.Until) && c.mayBePreserved(proposalLife) // if nobody is preserved, it expires without a mark
 	hasRows := ok && made.KeyID != ""
 	mayBeDue := overdue || c.t.ErasedSum != 0
 	if !hasRows || !mayBeDue {
 		return nil, nil
 	}
 	var content displaypb.ProposalContent
-	sealed, _ := c.r.Get(stored.ProposalContentKey(id))
-	raw, err := safe.OpenBytes(made.Proposal, made.KeyID, sealed)
+	sealed, _ := c.reader.Get(stored.ProposalContentKey(id))
+	raw, err := secrets.OpenBytes(made.Proposal, made.KeyID, sealed)
 	if err = errors.Join(err, content.Decode(raw)); err != nil {
 		return nil, fmt.Errorf("the proposal %s cannot be opened, and is kept; check that this process has all keys of the province: %w", made.Proposal, err)
 	}
@@ -169,15 +169,15 @@ func (c *candidate) clearance(safe *vault.Vault, id displaypb.ID, fact []byte) (
 	anyErased, allErased := false, true
 	for _, row := range content.Rows {
 		f, _ := displaypb.Decode(row.Command) // an invalid command gets the zero Lifetime
-		life := kinds.LifetimeOf(f)
-		mentionsErased := slices.ContainsFunc(index.MentionsIn(f), c.m.gone(c.t, c.kind.Retention, made.At))
-		l = l.ErasedWith(life.People...)
-		anyErased = anyErased || mentionsErased || c.erases(life.InForceUntil(0))
-		allErased = allErased && c.erases(life)
+		rowLife := kinds.LifetimeOf(f)
+		mentionsErased := slices.ContainsFunc(index.MentionsIn(f), c.machine.erasedIdentifiers(c.t, c.kind.Retention, made.At))
+		proposalLife = proposalLife.ErasedWith(rowLife.People...)
+		anyErased = anyErased || mentionsErased || c.erases(rowLife.InForceUntil(0))
+		allErased = allErased && c.erases(rowLife)
 	}
 	mark := &displaypb.ProposalCleared{Made: id, At: made.At, Whole: overdue || allErased}
 	due := overdue || anyErased
-	if !due || c.preserves(l) || hasKey(c.r, clearedKey(id, mark.Whole)) {
+	if !due || c.preserves(proposalLife) || hasKey(c.reader, clearedKey(id, mark.Whole)) {
 		return nil, nil
 	}
 	return mark, nil

@@ -31,10 +31,10 @@ func (r Replica) Peek(shard int, key []byte) (value []byte, found bool, err erro
 	if value, found, err = r.Proposer.Peek(shard, key); !found || err != nil {
 		return value, found, err
 	}
-	own := &peeker{from: r.Proposer, shard: shard}
-	value, found = (hiding{own, own.erased}).row(key, value)
-	if !found || own.err != nil {
-		return nil, false, own.err
+	erasures := &peeker{from: r.Proposer, shard: shard}
+	value, found = (hidingReader{erasures, erasures.erased}).row(key, value)
+	if !found || erasures.err != nil {
+		return nil, false, erasures.err
 	}
 	return value, true, nil
 }
@@ -45,30 +45,30 @@ func (r Replica) View(ctx context.Context, shard int, linearizable bool) (machin
 	if err != nil {
 		return nil, err
 	}
-	own := &peeker{from: r.Proposer, shard: shard}
-	return &view{hiding{v, own.erased}, v, own}, nil
+	erasures := &peeker{from: r.Proposer, shard: shard}
+	return &view{hidingReader{v, erasures.erased}, v, erasures}, nil
 }
 
 // view is a machine.View that hides erased people.
 type view struct {
-	hiding
-	whole machine.View
-	own   *peeker
+	hidingReader
+	unfiltered machine.View
+	erasures   *peeker
 }
 
-func (v *view) AsOf() int64  { return v.whole.AsOf() }
-func (v *view) Close() error { return cmp.Or(v.whole.Close(), v.own.err) }
+func (v *view) AsOf() int64  { return v.unfiltered.AsOf() }
+func (v *view) Close() error { return cmp.Or(v.unfiltered.Close(), v.erasures.err) }
 
 // Unhidden returns a reader that includes erased people. Counting a list's rows needs it, because hidden
 // rows count too.
-func (v *view) Unhidden() machine.Reader { return v.whole }
+func (v *view) Unhidden() machine.Reader { return v.unfiltered }
 
 // Err returns the error of the first failed read, or nil.
 func (v *view) Err() error {
-	if open, ok := v.whole.(interface{ Err() error }); ok {
-		return cmp.Or(open.Err(), v.own.err)
+	if open, ok := v.unfiltered.(interface{ Err() error }); ok {
+		return cmp.Or(open.Err(), v.erasures.err)
 	}
-	return v.own.err
+	return v.erasures.err
 }
 
 // peeker is a machine.Reader that reads single keys without opening a view, and cannot scan. Looking up an

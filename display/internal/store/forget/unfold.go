@@ -13,46 +13,46 @@ import (
 
 // Forget implements retention.Forgetter. It finds a fact's rows by folding the fact into an empty store,
 // and removes them from tx. Index keys depend on other facts too, so they are deleted first and then
-// computed again. Finally it folds kept, the fact's redacted replacement, if there is one.
-func (m *Machine) Forget(tx machine.Tx, _ *retention.Terms, fact, kept []byte) {
+// computed again. Finally it folds replacement, the redacted fact, unless that is nil.
+func (m *Machine) Forget(tx machine.Tx, _ *retention.Terms, fact, replacement []byte) {
 	f, k := m.decode(fact)
 	for _, key := range k.Indexes(tx, f) {
 		tx.Delete(key)
 	}
-	own := rows{}
-	_ = m.Fold(own, fact) // Keep has decoded the fact. Folding also notifies the watcher
-	own.removeFrom(tx)
+	written := factRows{}
+	_ = m.Fold(written, fact) // Keep has decoded the fact. Folding also notifies the watcher
+	written.removeFrom(tx)
 	for _, key := range k.Indexes(tx, f) {
 		tx.Set(key, []byte{1})
 	}
-	if kept != nil {
-		_ = m.Fold(tx, kept) // Keep has just encoded it
+	if replacement != nil {
+		_ = m.Fold(tx, replacement) // Keep has just encoded it
 	}
 }
 
-// rows is a machine.Tx in memory, which collects what one fact writes into an empty store. Its Scan finds
+// factRows is a machine.Tx in memory, which collects what one fact writes into an empty store. Its Scan finds
 // nothing.
-type rows map[string][]byte
+type factRows map[string][]byte
 
-func (m *Machine) rowsOf(fact []byte) rows {
-	own := rows{}
+func (m *Machine) rowsOf(fact []byte) factRows {
+	own := factRows{}
 	_ = rules.NewWith(m.kinds, nil).Fold(own, fact) // an unknown fact has no rows
 	return own
 }
 
-func (s rows) Get(key []byte) ([]byte, bool) {
+func (s factRows) Get(key []byte) ([]byte, bool) {
 	value, ok := s[string(key)]
 	return value, ok
 }
 
-func (s rows) Set(key, value []byte)                    { s[string(key)] = bytes.Clone(value) }
-func (s rows) Delete(key []byte)                        { delete(s, string(key)) }
-func (rows) Scan(_, _ []byte, _ func(_, _ []byte) bool) {}
+func (s factRows) Set(key, value []byte)                    { s[string(key)] = bytes.Clone(value) }
+func (s factRows) Delete(key []byte)                        { delete(s, string(key)) }
+func (factRows) Scan(_, _ []byte, _ func(_, _ []byte) bool) {}
 
 // without returns what is left of the stored row at key when the fact's part is removed. Only a person's
 // record is shared by several facts, so rest is nil for other rows. had is false if the row has nothing
 // from the fact, for example because a newer fact has overwritten it.
-func (s rows) without(r machine.Reader, key string) (rest []byte, had bool) {
+func (s factRows) without(r machine.Reader, key string) (rest []byte, had bool) {
 	current, ok := r.Get([]byte(key))
 	if key[0] != stored.SpacePerson {
 		return nil, ok && bytes.Equal(current, s[key])
@@ -62,7 +62,7 @@ func (s rows) without(r machine.Reader, key string) (rest []byte, had bool) {
 	return rest, len(rest) < len(current)
 }
 
-func (s rows) anyIn(r machine.Reader) bool {
+func (s factRows) anyIn(r machine.Reader) bool {
 	for key := range s {
 		if _, had := s.without(r, key); had {
 			return true
@@ -71,7 +71,7 @@ func (s rows) anyIn(r machine.Reader) bool {
 	return false
 }
 
-func (s rows) removeFrom(tx machine.Tx) {
+func (s factRows) removeFrom(tx machine.Tx) {
 	for _, key := range slices.Sorted(maps.Keys(s)) {
 		switch rest, had := s.without(tx, key); {
 		case had && len(rest) > 0:

@@ -53,7 +53,7 @@ func Fold(tx machine.Tx, fact []byte) {
 		foldRunning(tx, body, displaypb.PersonOf(body), id)
 	}
 	for _, identifier := range MentionsIn(body) {
-		set(0, mentioned(identifier))
+		set(0, mentionKey(identifier))
 	}
 	switch f := body.(type) {
 	case *displaypb.Declared:

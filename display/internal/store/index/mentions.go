@@ -18,10 +18,10 @@ import (
 var (
 	identifier = regexp.MustCompile(`P_[A-Z2-7]{26}|\d{15,}X?|1[3-9]\d{9}|\b[A-Z]{1,2}\d{7,9}\b`)
 	digitGap   = regexp.MustCompile(`(\d)[\s\x{a0}—-]+(\d|X\b)`)
-	// otherNumber matches the remaining permits and passports, but also many dates and words. noNumber and
+	// otherDocumentPattern matches the remaining permits and passports, but also many dates and words. notADocument and
 	// minDigits rule those out.
-	otherNumber = regexp.MustCompile(`\b([A-Z\d]{7,10}|[HM]\d{10}|[A-Z]{3}\d{12})\b`)
-	noNumber    = regexp.MustCompile(`^(20[2-9]\d[01]\d[0-3]\d+|\d{7})$`)
+	otherDocumentPattern = regexp.MustCompile(`\b([A-Z\d]{7,10}|[HM]\d{10}|[A-Z]{3}\d{12})\b`)
+	notADocument         = regexp.MustCompile(`^(20[2-9]\d[01]\d[0-3]\d+|\d{7})$`)
 )
 
 // Identifiers returns the resident numbers, mobile numbers, passport and permit numbers and pseudonyms in a
@@ -45,13 +45,13 @@ var withoutIdentifiers [256]atomic.Pointer[string]
 var slotSeed = maphash.MakeSeed()
 
 func findIdentifiers(text string) []string {
-	if text = width.Narrow.String(text); !mayIdentify(text) {
+	if text = width.Narrow.String(text); !mayHaveIdentifier(text) {
 		return nil
 	}
 	text = strings.ReplaceAll(strings.ToUpper(text), "×", "X")
 	all := identifier.FindAllString(text+"\n"+digitGap.ReplaceAllString(text, "$1$2"), -1)
-	for _, word := range otherNumber.FindAllString(text, -1) {
-		if digitsIn(word) >= minDigits && !noNumber.MatchString(word) {
+	for _, word := range otherDocumentPattern.FindAllString(text, -1) {
+		if digitsIn(word) >= minDigits && !notADocument.MatchString(word) {
 			all = append(all, word)
 		}
 	}
@@ -83,8 +83,10 @@ func appendNormal(all []string, written string) []string {
 	return all
 }
 
-// mayIdentify is a cheap check that rules out most texts before the regular expressions run.
-func mayIdentify(text string) bool { return digitsIn(text) >= minDigits || strings.Contains(text, "_") }
+// mayHaveIdentifier is a cheap check that rules out most texts before the regular expressions run.
+func mayHaveIdentifier(text string) bool {
+	return digitsIn(text) >= minDigits || strings.Contains(text, "_")
+}
 
 func digitsIn(text string) (digits int) {
 	for _, r := range text {
@@ -95,22 +97,22 @@ func digitsIn(text string) (digits int) {
 	return digits
 }
 
-// mentioned returns the digest of an identifier, which takes the person's place in an index key.
-func mentioned(identifier string) displaypb.Person {
+// mentionKey returns the digest of an identifier, which takes the person's place in an index key.
+func mentionKey(identifier string) displaypb.Person {
 	return displaypb.Person(displaypb.IDOf([]byte("mention " + strings.ToUpper(identifier))))
 }
 
 // EachMention calls fn with each of a shard's measures, and decisions about measures, that mentions the
 // identifier.
 func EachMention(r machine.Reader, identifier string, fn func(displaypb.Body)) {
-	Each(r, mentioned(identifier), func(_ displaypb.ID, _ int64, f displaypb.Body) { fn(f) })
+	Each(r, mentionKey(identifier), func(_ displaypb.ID, _ int64, f displaypb.Body) { fn(f) })
 }
 
 // MentionsIn returns the identifiers in a fact's texts, linked documents and nested facts. It does not read
 // the field Person.
 func MentionsIn(body displaypb.Body) (all []string) {
-	n := kinds.MentionsOf(body)
-	for _, texts := range [...][]*string{n.Texts, n.Words} {
+	mentions := kinds.MentionsOf(body)
+	for _, texts := range [...][]*string{mentions.Texts, mentions.Words} {
 		for _, text := range texts {
 			all = append(all, Identifiers(*text)...)
 		}
@@ -118,21 +120,21 @@ func MentionsIn(body displaypb.Body) (all []string) {
 	if f, ok := body.(*displaypb.Proposed); ok {
 		var statement displaypb.Statement
 		if statement.Decode(f.Statement) == nil {
-			n.Facts = append(n.Facts, &statement.Restriction)
+			mentions.Facts = append(mentions.Facts, &statement.Restriction)
 			for _, other := range statement.Others {
-				n.Keys = append(n.Keys, other.Evidence)
+				mentions.Keys = append(mentions.Keys, other.Evidence)
 			}
 		}
 	}
-	for _, text := range n.Keys {
+	for _, text := range mentions.Keys {
 		all = append(all, Identifiers(text)...)
 	}
-	for _, p := range n.Documents {
+	for _, p := range mentions.Documents {
 		if *p != (displaypb.Person{}) && *p != nobody {
 			all = append(all, strings.ToUpper(identity.Person(*p).String()))
 		}
 	}
-	for _, inner := range n.Facts {
+	for _, inner := range mentions.Facts {
 		if f, err := displaypb.Decode(*inner); err == nil {
 			all = append(all, MentionsIn(f)...)
 		}
@@ -140,9 +142,9 @@ func MentionsIn(body displaypb.Body) (all []string) {
 	return all
 }
 
-// Outlasts reports whether f would still mention the identifier after Redact with gone. Some fields, such
+// Outlasts reports whether f would still mention the identifier after Redact with isErased. Some fields, such
 // as a reference, are never redacted.
-func Outlasts(f displaypb.Body, identifier string, gone func(string) bool) bool {
-	left, _ := displaypb.Decode(Redact(displaypb.Append(nil, f), gone)) // it was just encoded
-	return slices.Contains(MentionsIn(left), strings.ToUpper(identifier))
+func Outlasts(f displaypb.Body, identifier string, isErased func(string) bool) bool {
+	redacted, _ := displaypb.Decode(Redact(displaypb.Append(nil, f), isErased)) // it was just encoded
+	return slices.Contains(MentionsIn(redacted), strings.ToUpper(identifier))
 }

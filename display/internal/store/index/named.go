@@ -12,15 +12,15 @@ import (
 // nobody replaces the pseudonym of an erased document. No document is linked to it.
 var nobody = displaypb.Person{15: 1}
 
-// Redact returns an encoded fact without its mentions of erased people. gone reports whether an identifier
+// Redact returns an encoded fact without its mentions of erased people. isErased reports whether an identifier
 // (see Identifiers) belongs to an erased person. The result keeps the original's ids. A fact without such
 // mentions is returned unchanged.
-func Redact(fact []byte, gone func(identifier string) bool) []byte {
+func Redact(fact []byte, isErased func(identifier string) bool) []byte {
 	body, err := displaypb.Decode(fact)
 	if err != nil {
 		return fact
 	}
-	r := redactor{gone: gone}
+	r := redactor{isErasedIdentifier: isErased}
 	r.redactBody(body)
 	if !r.changed {
 		return fact
@@ -30,26 +30,26 @@ func Redact(fact []byte, gone func(identifier string) bool) []byte {
 
 // redactor removes erased people from a decoded fact, in place.
 type redactor struct {
-	gone    func(string) bool
-	changed bool
+	isErasedIdentifier func(string) bool
+	changed            bool
 }
 
 func (r *redactor) redactBody(body displaypb.Body) {
-	n := kinds.MentionsOf(body)
-	for _, text := range n.Texts {
+	mentions := kinds.MentionsOf(body)
+	for _, text := range mentions.Texts {
 		r.redactText(text)
 	}
-	for _, words := range n.Words {
+	for _, words := range mentions.Words {
 		if r.mentionsErased(*words) {
 			*words, r.changed = strings.Join(slices.DeleteFunc(strings.Fields(*words), r.mentionsErased), " "), true
 		}
 	}
-	for _, p := range n.Documents {
+	for _, p := range mentions.Documents {
 		if r.isErased(*p) {
 			*p, r.changed = nobody, true
 		}
 	}
-	for _, inner := range n.Facts {
+	for _, inner := range mentions.Facts {
 		r.redactFact(inner)
 	}
 	switch f := body.(type) {
@@ -63,11 +63,11 @@ func (r *redactor) redactBody(body displaypb.Body) {
 }
 
 func (r *redactor) mentionsErased(text string) bool {
-	return slices.ContainsFunc(Identifiers(text), r.gone)
+	return slices.ContainsFunc(Identifiers(text), r.isErasedIdentifier)
 }
 
 func (r *redactor) isErased(p displaypb.Person) bool {
-	return p != displaypb.Person{} && r.gone(strings.ToUpper(identity.Person(p).String()))
+	return p != displaypb.Person{} && r.isErasedIdentifier(strings.ToUpper(identity.Person(p).String()))
 }
 
 // redactText replaces a whole text if it mentions an erased person. It keeps a proposal's id (q_…) at the
@@ -84,7 +84,7 @@ func (r *redactor) redactText(text *string) {
 }
 
 func (r *redactor) redactFact(fact *[]byte) {
-	if kept := Redact(*fact, r.gone); !slices.Equal(kept, *fact) {
+	if kept := Redact(*fact, r.isErasedIdentifier); !slices.Equal(kept, *fact) {
 		*fact, r.changed = kept, true
 	}
 }
@@ -94,12 +94,12 @@ func (r *redactor) redactStatement(encoded *[]byte) {
 	if statement.Decode(*encoded) != nil {
 		return
 	}
-	own := redactor{gone: r.gone}
-	own.redactFact(&statement.Restriction)
+	inner := redactor{isErasedIdentifier: r.isErasedIdentifier}
+	inner.redactFact(&statement.Restriction)
 	for i := range statement.Others {
-		own.redactText(&statement.Others[i].Evidence)
+		inner.redactText(&statement.Others[i].Evidence)
 	}
-	if own.changed {
+	if inner.changed {
 		*encoded, r.changed = statement.Append(nil), true
 	}
 }

@@ -15,12 +15,12 @@ import (
 // could otherwise be deleted after 800 days.
 const OldRow = 700 * retention.Day
 
-// running takes the person's place in the index keys of running measures. Those are restrictions that need
+// runningOwner takes the person's place in the index keys of running measures. Those are restrictions that need
 // other records, their tests or their list, to be kept until they end.
-var running = mentioned("running measures")
+var runningOwner = mentionKey("running measures")
 
 func runningKey(until int64) []byte {
-	return binary.BigEndian.AppendUint64(prefix(running), uint64(max(until, 0)))
+	return binary.BigEndian.AppendUint64(prefix(runningOwner), uint64(max(until, 0)))
 }
 
 // foldRunning indexes, by their ends, the restrictions in a fact that tests can end or that may outlive
@@ -44,7 +44,7 @@ func foldRunning(tx machine.Tx, body displaypb.Body, p displaypb.Person, factID 
 // earlier than the given time.
 func EachRunning(r machine.Reader, after int64, fn func(displaypb.Person)) {
 	from := runningKey(after)
-	r.Scan(from, stored.After(prefix(running)), func(key, _ []byte) bool {
+	r.Scan(from, stored.After(prefix(runningOwner)), func(key, _ []byte) bool {
 		fn(displaypb.Person(key[len(from):]))
 		return true
 	})

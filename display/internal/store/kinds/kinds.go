@@ -21,7 +21,7 @@ type Of[F displaypb.Body] struct {
 	About     Subject
 	Signers   machine.Signers
 	Retention machine.Retention
-	Refusals  []machine.Refusal // those that are not common to all kinds
+	Refusals  []machine.Refusal // the kind's own error codes
 
 	// Lifetime says when a fact expires, and whose erasure deletes it. Only a kind that is
 	// about no person and is kept for ever may leave it out.
@@ -52,7 +52,6 @@ type Of[F displaypb.Body] struct {
 // Subject says whom a fact is about, which selects its shard. The zero value is invalid.
 type Subject uint8
 
-// The subjects.
 const (
 	Person    Subject = iota + 1 // stored in the shard of the fact's field Person, and may change that person's code
 	Everybody                    // stored in shard 0, and may change every code
@@ -106,16 +105,16 @@ type Restriction struct {
 // Command is the context in which Judge validates a command.
 type Command struct {
 	machine.Reader              // of the command's shard
-	ID             displaypb.ID // that the fact will have
+	ID             displaypb.ID // the id that the fact will have
 	Now            int64        // the proposer's time, Unix ms
-	Version        uint32       // of the rules
+	Version        uint32       // the shard's rules version
 }
 
 // Change is the context in which Fold applies a fact.
 type Change struct {
 	Tx      machine.Tx
 	ID      displaypb.ID
-	Fact    []byte  // as it is encoded; valid during the call
+	Fact    []byte  // the encoded fact; valid only during the call
 	Watcher Watcher // never nil. The machine tells it of the fact's subject
 }
 
@@ -150,7 +149,7 @@ func (c Change) SetHead(key []byte, fact displaypb.Body) {
 type Kind struct {
 	machine.Kind
 	About   Subject
-	Role    access.Role // of the approver, where it takes two people
+	Role    access.Role // the approver's role, if the kind needs two signers
 	Depends string
 	typed
 }

@@ -24,7 +24,7 @@ type Lifetime struct {
 	Finite    bool               // false for a kind that is never deleted
 	People    []displaypb.Person // erasing any of them erases the fact
 	At        int64              // an erasure covers facts up to its own time; 0 never expires
-	Until     int64              // the retention period runs from here
+	Until     int64              // the start of the retention period
 	Term      int64              // the end of a restriction or measure
 	Dependent bool               // dated by the fact that it belongs to, so never refused as too old
 }
@@ -45,7 +45,6 @@ func (l Lifetime) InForceUntil(term int64) Lifetime {
 	return l.NeededUntil(term)
 }
 
-// AsDependent sets Dependent.
 func (l Lifetime) AsDependent() Lifetime {
 	l.Dependent = true
 	return l

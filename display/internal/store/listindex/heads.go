@@ -28,11 +28,11 @@ type Head struct {
 
 // Index has the heads of all lists that a replica has held since the process began.
 type Index struct {
-	mu       sync.Mutex
-	heads    map[displaypb.ID]Head
-	shared   bool // readers have the map, so it must be copied before a change
-	complete bool // the replica was scanned since it was last replaced
-	replaced int  // incremented to invalidate a scan that is under way
+	mu         sync.Mutex
+	heads      map[displaypb.ID]Head
+	shared     bool // readers have the map, so it must be copied before a change
+	complete   bool // the replica was scanned since it was last replaced
+	generation int  // incremented to invalidate a scan that is under way
 }
 
 // Note records that a list was opened, approved or withdrawn at the given time. opened is nil unless the
@@ -55,7 +55,7 @@ func (x *Index) Replaced() {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.complete = false
-	x.replaced++
+	x.generation++
 }
 
 func (x *Index) scan(r machine.Reader) {
@@ -90,13 +90,13 @@ func (f Finder) indexed() (_ map[displaypb.ID]Head, ok bool) {
 		return nil, false
 	}
 	x.mu.Lock()
-	complete, replaced := x.complete, x.replaced
+	complete, generation := x.complete, x.generation
 	x.mu.Unlock()
 	// The scan opens its own view, because the caller's view may predate a replacement of the state.
 	complete = complete || f.Read(rules.ListShard, x.scan) == nil
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if complete && replaced == x.replaced {
+	if complete && generation == x.generation {
 		x.complete = true
 	}
 	x.shared = true
@@ -113,17 +113,17 @@ func (f Finder) headsOf(r machine.Reader) map[displaypb.ID]Head {
 	return own.heads
 }
 
-// Select returns the lists in r for which fits returns true, the newest first.
-func (f Finder) Select(r machine.Reader, fits func(Head) bool) []rules.List {
-	return read(r, pick(f.headsOf(r), fits))
+// Select returns the lists in r for which matches returns true, the newest first.
+func (f Finder) Select(r machine.Reader, matches func(Head) bool) []rules.List {
+	return readLists(r, matchingIDs(f.headsOf(r), matches))
 }
 
 // WithHanded is like Select, but also returns the descendants of the selected lists. A list hands the rows
 // of other counties' residents over to child lists, which name it as their Parent.
-func (f Finder) WithHanded(r machine.Reader, fits func(Head) bool) []rules.List {
+func (f Finder) WithHanded(r machine.Reader, matches func(Head) bool) []rules.List {
 	all := f.headsOf(r)
-	return read(r, pick(all, func(h Head) bool {
-		for h.ListOpened != nil && !fits(h) {
+	return readLists(r, matchingIDs(all, func(h Head) bool {
+		for h.ListOpened != nil && !matches(h) {
 			h = all[h.Parent]
 		}
 		return h.ListOpened != nil
@@ -142,7 +142,7 @@ func (f Finder) Lately(since int64) (out []rules.List, err error) {
 	err = f.Read(rules.ListShard, func(r machine.Reader) {
 		all := f.headsOf(r)
 		wanted := referencesSince(all, since)
-		out = read(r, pick(all, func(h Head) bool { return wanted[reference(h)] }))
+		out = readLists(r, matchingIDs(all, func(h Head) bool { return wanted[reference(h)] }))
 	})
 	return out, err
 }
@@ -182,16 +182,16 @@ func (p Page) Has(l *displaypb.ListOpened) bool {
 	return false
 }
 
-// Pages divides the lists for which fits returns true into pages, using only their heads. The first page
+// Pages divides the lists for which matches returns true into pages, using only their heads. The first page
 // has size lists, and each further page twice as many as the page before.
 //
 // If after is not empty, the pages start behind the list with that id, and found reports whether there is
 // such a list. If undecided is set, most approved or withdrawn lists are omitted; the caller must check the
 // rest.
-func (f Finder) Pages(r machine.Reader, fits func(Head) bool, after string, undecided bool, size int) (pages []Page, found bool) {
+func (f Finder) Pages(r machine.Reader, matches func(Head) bool, after string, undecided bool, size int) (pages []Page, found bool) {
 	all := f.headsOf(r)
 	found = after == ""
-	for _, id := range pick(all, fits) {
+	for _, id := range matchingIDs(all, matches) {
 		switch h, n := all[id], len(pages)-1; {
 		case !found:
 			found = id.String() == after
@@ -215,25 +215,25 @@ func (f Finder) Newest() (ids []displaypb.ID) {
 		return ids
 	}
 	all, _ := f.indexed()
-	return pick(all, func(Head) bool { return true })
+	return matchingIDs(all, func(Head) bool { return true })
 }
 
 // Senders returns the openings of a list's ancestors: the list that handed it over, that list's parent, and
 // so on.
-func Senders(r machine.Reader, of *displaypb.ListOpened) (all []*displaypb.ListOpened) {
-	for of.Parent != (displaypb.ID{}) {
-		if of = rules.ListOf(r, of.Parent).Opened; of == nil {
+func Senders(r machine.Reader, list *displaypb.ListOpened) (all []*displaypb.ListOpened) {
+	for list.Parent != (displaypb.ID{}) {
+		if list = rules.ListOf(r, list.Parent).Opened; list == nil {
 			break
 		}
-		all = append(all, of)
+		all = append(all, list)
 	}
 	return all
 }
 
-// pick returns the ids of the opened lists for which fits returns true, the newest first.
-func pick(all map[displaypb.ID]Head, fits func(Head) bool) (ids []displaypb.ID) {
+// matchingIDs returns the ids of the opened lists for which matches returns true, the newest first.
+func matchingIDs(all map[displaypb.ID]Head, matches func(Head) bool) (ids []displaypb.ID) {
 	for id, h := range all {
-		if h.ListOpened != nil && fits(h) {
+		if h.ListOpened != nil && matches(h) {
 			ids = append(ids, id)
 		}
 	}
@@ -243,8 +243,8 @@ func pick(all map[displaypb.ID]Head, fits func(Head) bool) (ids []displaypb.ID) 
 	return ids
 }
 
-// read returns the lists with the given ids, skipping those whose opening r does not have.
-func read(r machine.Reader, ids []displaypb.ID) (out []rules.List) {
+// readLists returns the lists with the given ids, skipping those whose opening r does not have.
+func readLists(r machine.Reader, ids []displaypb.ID) (out []rules.List) {
 	for _, id := range ids {
 		if l := rules.ListOf(r, id); l.Opened != nil {
 			out = append(out, l)

@@ -39,6 +39,6 @@ func (x *Index) drop(gone map[displaypb.ID]Head) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.heads, x.shared, x.complete = maps.Clone(x.heads), false, false
-	x.replaced++
+	x.generation++
 	maps.DeleteFunc(x.heads, func(id displaypb.ID, h Head) bool { return gone[id] == h })
 }

@@ -39,7 +39,7 @@ type window struct {
 	rows       []row // never modified, because callers keep values and scans can be nested
 	size       int   // of the rows, in bytes
 	hits       int
-	direct     int // lookups that go to the store before the next window is read
+	directLeft int // lookups that go to the store before the next window is read
 }
 
 type row struct{ key, value []byte }
@@ -48,7 +48,7 @@ type row struct{ key, value []byte }
 func New(v machine.View) *View {
 	ahead := &View{View: v}
 	for i := range ahead.windows {
-		ahead.windows[i].direct = directFirst
+		ahead.windows[i].directLeft = directFirst
 	}
 	return ahead
 }
@@ -112,10 +112,10 @@ func (v *View) windowAt(key []byte) *window {
 		return w
 	}
 	if worthwhile := w.hits*rowsPerLookup >= len(w.rows); !worthwhile {
-		*w = window{size: w.size, direct: directAfter}
+		*w = window{size: w.size, directLeft: directAfter}
 	}
-	if w.direct > 0 {
-		w.direct--
+	if w.directLeft > 0 {
+		w.directLeft--
 		return nil
 	}
 	*w = w.next(v.View, key)
@@ -126,7 +126,7 @@ func (v *View) windowAt(key []byte) *window {
 func (w *window) next(r machine.Reader, start []byte) window {
 	next := window{start: bytes.Clone(start), end: []byte{start[0] + 1}, rows: make([]row, 0, len(w.rows))}
 	arena := make([]byte, 0, w.size+w.size/8)
-	keep := func(p []byte) []byte {
+	copyToArena := func(p []byte) []byte {
 		arena = append(arena, p...)
 		return slices.Clip(arena[len(arena)-len(p):])
 	}
@@ -135,7 +135,7 @@ func (w *window) next(r machine.Reader, start []byte) window {
 			next.end = bytes.Clone(key)
 			return false
 		}
-		next.rows = append(next.rows, row{keep(key), keep(value)})
+		next.rows = append(next.rows, row{copyToArena(key), copyToArena(value)})
 		return true
 	})
 	next.size = len(arena)

@@ -16,7 +16,7 @@ var answerHeaders = []string{"Content-Length", "Content-Encoding", "Content-Disp
 // Guard returns a handler that neither answers nor commits after a read of the replica has failed.
 func (r *Replica) Guard(handle web.HandlerFunc) web.HandlerFunc {
 	return func(w http.ResponseWriter, in *http.Request) error {
-		req := &request{ResponseWriter: w, replica: r, before: r.last.Load()}
+		req := &request{ResponseWriter: w, replica: r, failureAtStart: r.last.Load()}
 		err := handle(req, in.WithContext(context.WithValue(in.Context(), requestKey{}, req)))
 		if req.mayAnswer() {
 			return err
@@ -24,14 +24,14 @@ func (r *Replica) Guard(handle web.HandlerFunc) web.HandlerFunc {
 		for _, name := range answerHeaders {
 			w.Header().Del(name)
 		}
-		return req.refusal()
+		return req.readFailure()
 	}
 }
 
 // Propose implements machine.Proposer. It refuses the commit of a guarded request after a failed read.
 func (r *Replica) Propose(ctx context.Context, shard int, p machine.Proposal) (machine.Receipt, error) {
 	if req, guarded := ctx.Value(requestKey{}).(*request); guarded {
-		if err := req.refusal(); err != nil {
+		if err := req.readFailure(); err != nil {
 			return machine.Receipt{}, err
 		}
 		req.proposed.Store(true)
@@ -44,16 +44,16 @@ type requestKey struct{}
 // request is the response writer of a guarded request.
 type request struct {
 	http.ResponseWriter
-	replica   *Replica
-	before    *failure // the last failure before the request began
-	proposed  atomic.Bool
-	answering bool
+	replica        *Replica
+	failureAtStart *failure // the last failure before the request began
+	proposed       atomic.Bool
+	answering      bool
 }
 
-// refusal returns nil if no read has failed since the request began.
-func (r *request) refusal() error {
+// readFailure returns nil if no read has failed since the request began.
+func (r *request) readFailure() error {
 	switch last := r.replica.last.Load(); {
-	case last == r.before:
+	case last == r.failureAtStart:
 		return nil
 	case r.proposed.Load():
 		return problem.Wrap(last.err, problem.Unknown, "a read failed after this display had begun to store the request", "send the request again with the same Idempotency-Key")
@@ -64,7 +64,7 @@ func (r *request) refusal() error {
 
 // mayAnswer reports whether the handler's answer goes out. An answer that has begun is completed.
 func (r *request) mayAnswer() bool {
-	r.answering = r.answering || r.refusal() == nil
+	r.answering = r.answering || r.readFailure() == nil
 	return r.answering
 }
 
@@ -76,7 +76,7 @@ func (r *request) WriteHeader(status int) {
 
 func (r *request) Write(p []byte) (int, error) {
 	if !r.mayAnswer() {
-		return 0, r.refusal()
+		return 0, r.readFailure()
 	}
 	return r.ResponseWriter.Write(p)
 }

@@ -120,16 +120,16 @@ func Restated(h *rules.Held, row *displaypb.Restricted) *displaypb.Restricted {
 
 // Restates reports whether row changes none of the terms of h.
 func Restates(row *displaypb.Restricted, h *rules.Held) bool {
-	same := Restated(h, row)
-	same.LastContact = row.LastContact // it matters only by the times that follow from it
-	if row.Until == OwnEnd(h) {        // row states h's current end, so it does not matter when that term was imposed
-		same.Until = row.Until
-		decisions.KeepTerm(same, row)
+	restated := Restated(h, row)
+	restated.LastContact = row.LastContact // it matters only by the times that follow from it
+	if row.Until == OwnEnd(h) {            // row states h's current end, so it does not matter when that term was imposed
+		restated.Until = row.Until
+		decisions.KeepTerm(restated, row)
 	}
-	if !event.OtherEpisode(row, same) {
-		same.Episode = row.Episode
+	if !event.OtherEpisode(row, restated) {
+		restated.Episode = row.Episode
 	}
-	return same.Same(row)
+	return restated.Same(row)
 }
 
 // Covers reports whether f has at least the level of h, and ends no sooner, by time or by tests.

@@ -40,9 +40,9 @@ func NewestJoined(states []*rules.State, f *displaypb.Restricted) (newest int64,
 	var documents []string
 	for _, s := range states[1:] {
 		for i := range s.Held {
-			if was := &s.Held[i].Fact; !event.ByRule(f) && event.SameReference(f, was) {
-				newest = max(newest, was.At)
-				documents = append(documents, identity.Person(was.Person).String())
+			if old := &s.Held[i].Fact; !event.ByRule(f) && event.SameReference(f, old) {
+				newest = max(newest, old.At)
+				documents = append(documents, identity.Person(old.Person).String())
 			}
 		}
 	}
@@ -64,9 +64,9 @@ func EventFrom(states []*rules.State, f *displaypb.Restricted) (from int64) {
 	}
 	for _, h := range earlier {
 		row := &h.Fact
-		continuesOfficers := func(was *rules.Held) bool {
-			decidedBefore := !event.ByRule(&was.Fact) && was.Fact.At < row.At
-			return decidedBefore && event.Same(row, false, &was.Fact) && !rules.Apart(row, was, states...)
+		continuesOfficers := func(old *rules.Held) bool {
+			decidedBefore := !event.ByRule(&old.Fact) && old.Fact.At < row.At
+			return decidedBefore && event.Same(row, false, &old.Fact) && !rules.Apart(row, old, states...)
 		}
 		isEvent := event.ByRule(row) && row.Follows != 0 && !slices.ContainsFunc(earlier, continuesOfficers)
 		if isEvent && row.From == f.From {
@@ -96,23 +96,23 @@ func ReplacedFrom(states []*rules.State, f *displaypb.Restricted) (from int64) {
 // SoftensUnseen reports whether h has replaced a stricter restriction that would still be running,
 // and that neither h's author nor the authors of the editions in between had seen.
 func SoftensUnseen(s *rules.State, h *rules.Held, now int64) bool {
-	follows, unseen := h.Fact.Follows, int64(0) // the time of the last edition that was missed
+	follows, unseenAt := h.Fact.Follows, int64(0) // the time of the last edition that was missed
 	if follows == 0 {
 		return false
 	}
-	for _, was := range editions(s, &h.Fact) {
-		switch at := was.Fact.At; {
+	for _, old := range editions(s, &h.Fact) {
+		switch at := old.Fact.At; {
 		case at >= h.Fact.At: // h itself, or a later edition
-		case follows == 0, at < unseen:
+		case follows == 0, at < unseenAt:
 			return false
 		case at <= follows: // this edition was seen, so continue with what its own author saw
-			follows = was.Fact.Follows
+			follows = old.Fact.Follows
 		default: // this edition was not seen
-			unseen = at
-			replaced := was.Fact
-			replaced.Until = OwnEnd(was)
-			wouldStillRun := was.ReleasedAt == 0 && now < replaced.Until
-			if was.ReplacedAt != 0 && wouldStillRun && decisions.Milder(&h.Fact, &replaced) {
+			unseenAt = at
+			replaced := old.Fact
+			replaced.Until = OwnEnd(old)
+			wouldStillRun := old.ReleasedAt == 0 && now < replaced.Until
+			if old.ReplacedAt != 0 && wouldStillRun && decisions.Milder(&h.Fact, &replaced) {
 				return true
 			}
 		}

@@ -45,12 +45,12 @@ func (j *Joined) Reaches(rec stored.Record, decision []byte) bool {
 const idBytes = len(displaypb.ID{})
 
 // ReadAlone decodes a stored.TagAlone entry, which has the restriction that a document would have without
-// its links. counts is true if that restriction applies now, because one of those links no longer exists.
-func (j *Joined) ReadAlone(e stored.Entry) (f *displaypb.ReadAlone, r *displaypb.Restricted, counts bool) {
+// its links. applies is true if that restriction applies now, because one of those links no longer exists.
+func (j *Joined) ReadAlone(e stored.Entry) (f *displaypb.ReadAlone, r *displaypb.Restricted, applies bool) {
 	body, _ := displaypb.Decode(e.Value[numberBytes:])
-	f, counts = body.(*displaypb.ReadAlone)
-	if counts {
-		r, counts = stored.DecodeRestricted(f.Restriction)
+	f, applies = body.(*displaypb.ReadAlone)
+	if applies {
+		r, applies = stored.DecodeRestricted(f.Restriction)
 	}
-	return f, r, counts && !j.Has(f.Person, f.Documents...)
+	return f, r, applies && !j.Has(f.Person, f.Documents...)
 }

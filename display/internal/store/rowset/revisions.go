@@ -27,10 +27,10 @@ func EachRevision(r machine.Reader, list displaypb.ID, fn func(Row)) {
 	scan(r, key('v', list), func(id, _ []byte) { fn(Row{List: list, ID: displaypb.ID(id), Revises: true}) })
 }
 
-// Revisions decodes a record's stored.TagRevised entries. counting has, for each revised list, the highest
+// Revisions decodes a record's stored.TagRevised entries. effective has, for each revised list, the highest
 // revision that has taken effect. A revision stays in effect after its list is withdrawn, until the
 // revision made for that withdrawal replaces it.
-func Revisions(entries []stored.Entry, joined *Joined) (all, counting []*displaypb.RowsRevised) {
+func Revisions(entries []stored.Entry, joined *Joined) (all, effective []*displaypb.RowsRevised) {
 	for _, e := range entries {
 		body, _ := displaypb.Decode(e.Value)
 		f, ok := body.(*displaypb.RowsRevised)
@@ -41,13 +41,13 @@ func Revisions(entries []stored.Entry, joined *Joined) (all, counting []*display
 		if !isDecided(f, displaypb.ID(e.Key), joined.Lists) || !joined.Has(f.Person, f.Documents...) {
 			continue
 		}
-		if i := slices.IndexFunc(counting, func(other *displaypb.RowsRevised) bool { return other.Of == f.Of }); i < 0 {
-			counting = append(counting, f)
-		} else if counting[i].Revision < f.Revision {
-			counting[i] = f
+		if i := slices.IndexFunc(effective, func(other *displaypb.RowsRevised) bool { return other.Of == f.Of }); i < 0 {
+			effective = append(effective, f)
+		} else if effective[i].Revision < f.Revision {
+			effective[i] = f
 		}
 	}
-	return all, counting
+	return all, effective
 }
 
 // isDecided reports whether the approval or withdrawal for which a revision was made has taken place.

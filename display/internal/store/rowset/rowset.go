@@ -16,7 +16,6 @@ import (
 // Set is a set of rows, identified by the first eight bytes of their ids. Call Sort before Has or Digest.
 type Set []uint64
 
-// Add adds a row.
 func (s *Set) Add(row displaypb.ID) { *s = append(*s, binary.BigEndian.Uint64(row[:])) }
 
 // Sort sorts the set and removes duplicates.
@@ -74,8 +73,8 @@ func SameUpload(a, b *displaypb.ListOpened) bool {
 
 // SameFile is SameUpload by the ids of the editions.
 func SameFile(lists ByTime, a, b displaypb.ID) bool {
-	exact, ok := lists.(Lists)
-	return ok && a != displaypb.ID{} && b != displaypb.ID{} && SameUpload(exact.Opening(a), exact.Opening(b))
+	rowLists, ok := lists.(Lists)
+	return ok && a != displaypb.ID{} && b != displaypb.ID{} && SameUpload(rowLists.Opening(a), rowLists.Opening(b))
 }
 
 // ByTime has the method of rules.Lists, which decides by a row's time alone whether it is in force.
@@ -85,8 +84,8 @@ type ByTime interface {
 
 // InForce reports whether a row is in force. If lists does not implement Lists, the row's times decide.
 func InForce(lists ByTime, row Row) (approver string, ok bool) {
-	if exact, ok := lists.(Lists); ok {
-		return exact.RowInForce(row)
+	if rowLists, ok := lists.(Lists); ok {
+		return rowLists.RowInForce(row)
 	}
 	if row.WithdrawnAt != 0 {
 		if _, inTime := lists.InForce(row.List, row.WithdrawnAt); inTime {

@@ -9,7 +9,7 @@ import (
 )
 
 func TestASetIsReadOnceAllOfItsPartsAreHere(t *testing.T) {
-	id := func(n int) displaypb.ID { return displaypb.IDOf(number(int64(n))) }
+	id := func(n int) displaypb.ID { return displaypb.IDOf(encodeInt(int64(n))) }
 	var rows Set
 	for n := range partRows + 1 {
 		rows.Add(id(n))

@@ -31,9 +31,9 @@ const (
 	partRows    = 50_000 // in one fact
 )
 
-func number(n int64) []byte { return binary.BigEndian.AppendUint64(nil, uint64(n)) }
+func encodeInt(n int64) []byte { return binary.BigEndian.AppendUint64(nil, uint64(n)) }
 
-func numberAt(value []byte, at int) int64 {
+func intAt(value []byte, at int) int64 {
 	if len(value) < at+numberBytes {
 		return 0
 	}
@@ -72,7 +72,7 @@ func IsPart(f *displaypb.RowsSigned) bool {
 // FoldSigned stores a part of a set.
 func FoldSigned(tx machine.Tx, f *displaypb.RowsSigned) {
 	setIfGreater(tx, key('r', f.List, f.Digest[:], f.Rows[:min(len(f.Rows), rowBytes)]), f.Rows)
-	setIfGreater(tx, key('t', f.List), number(f.At))
+	setIfGreater(tx, key('t', f.List), encodeInt(f.At))
 }
 
 // Load returns a list's set with the given digest, or nil if some of its parts have not arrived.
@@ -91,38 +91,38 @@ func Load(r machine.Reader, list, digest displaypb.ID) (s Set) {
 // SignedAt returns when rows of a list were last signed, which is the first step of an approval, or 0.
 func SignedAt(r machine.Reader, list displaypb.ID) int64 {
 	value, _ := r.Get(key('t', list))
-	return numberAt(value, 0)
+	return intAt(value, 0)
 }
 
 func seenKey(f *displaypb.ListSeen) []byte {
 	approver := displaypb.IDOf([]byte(f.By))
-	return key('s', f.List, approver[:], number(int64(f.People)))
+	return key('s', f.List, approver[:], encodeInt(int64(f.People)))
 }
 
 // FoldSeen records that an approver was shown a list, unless a newer ListSeen has the same key.
 func FoldSeen(tx machine.Tx, f *displaypb.ListSeen) {
-	setIfGreater(tx, seenKey(f), append(number(f.At), number(f.Digest)...))
+	setIfGreater(tx, seenKey(f), append(encodeInt(f.At), encodeInt(f.Digest)...))
 }
 
 // LastSeen returns the time and digest of the newest ListSeen with f's list, approver and number of people.
 // at is 0 if there is none.
 func LastSeen(r machine.Reader, f *displaypb.ListSeen) (at, digest int64) {
 	value, _ := r.Get(seenKey(f))
-	return numberAt(value, 0), numberAt(value, numberBytes)
+	return intAt(value, 0), intAt(value, numberBytes)
 }
 
 // FoldWithdrawn notes a withdrawn row under its list.
 func FoldWithdrawn(tx machine.Tx, f *displaypb.RowWithdrawn) {
 	k := key('w', f.List, f.Row[:])
-	if current, ok := tx.Get(k); !ok || f.At < numberAt(current, 0) {
-		tx.Set(k, number(f.At))
+	if current, ok := tx.Get(k); !ok || f.At < intAt(current, 0) {
+		tx.Set(k, encodeInt(f.At))
 	}
 }
 
 // Withdrawn returns the withdrawn rows of a list in one shard, each with the time of its first withdrawal.
 func Withdrawn(r machine.Reader, list displaypb.ID) map[displaypb.ID]int64 {
 	rows := map[displaypb.ID]int64{}
-	scan(r, key('w', list), func(row, at []byte) { rows[displaypb.ID(row)] = numberAt(at, 0) })
+	scan(r, key('w', list), func(row, at []byte) { rows[displaypb.ID(row)] = intAt(at, 0) })
 	return rows
 }
 
@@ -132,11 +132,11 @@ func FoldErased(tx machine.Tx, f *displaypb.RowErased) {
 	if f.Revises {
 		tx.Set(key('v', f.List, f.Row[:]), []byte{1})
 	} else {
-		tx.Set(key('n', f.List, f.Row[:]), number(f.At))
+		tx.Set(key('n', f.List, f.Row[:]), encodeInt(f.At))
 	}
 }
 
 // EachErased calls fn with each row of a list in one shard whose person a sweep has removed.
 func EachErased(r machine.Reader, list displaypb.ID, fn func(Row)) {
-	scan(r, key('n', list), func(id, at []byte) { fn(Row{List: list, ID: displaypb.ID(id), At: numberAt(at, 0)}) })
+	scan(r, key('n', list), func(id, at []byte) { fn(Row{List: list, ID: displaypb.ID(id), At: intAt(at, 0)}) })
 }

@@ -17,20 +17,20 @@ import (
 // merge, which every display computes from the same facts.
 
 // Knowing returns the digests of rule sets. A publication stores them to record what its carrier knew.
-func Knowing(sets []*colour.RuleSet) (knew []displaypb.ID) {
+func Knowing(sets []*colour.RuleSet) (digests []displaypb.ID) {
 	for _, rs := range sets {
-		knew = append(knew, rs.Digest)
+		digests = append(digests, rs.Digest)
 	}
-	return knew
+	return digests
 }
 
-// Retracting returns the digests of the rule sets that back retracts. The publication stores them,
+// Retracting returns the digests of the rule sets that retraction reverts. The publication stores them,
 // because copies of a rule set are no longer recognisable after a merge.
-func Retracting(sets []*colour.RuleSet, back *colour.RuleSet) []displaypb.ID {
-	if back.TakesBack == "" {
+func Retracting(sets []*colour.RuleSet, retraction *colour.RuleSet) []displaypb.ID {
+	if retraction.TakesBack == "" {
 		return nil
 	}
-	after := append(slices.Clone(sets), back)
+	after := append(slices.Clone(sets), retraction)
 	return Knowing(slices.DeleteFunc(slices.Clone(sets), func(rs *colour.RuleSet) bool {
 		if in := colour.Active(sets, rs.Begins()); in != nil && in.Begins() == rs.Begins() {
 			rs = in // a rule set that was superseded at its own start is retracted with its successor
@@ -64,8 +64,8 @@ type signedChanges map[*colour.RuleSet]values
 // changesOf returns the paths in which p differs from the preceding rules, as p's carrier had merged them. If p is to follow
 // scheduled rules, it was drafted from the rules in force, and the values that it merely kept belong to their original authors.
 func (s signedChanges) changesOf(all []*colour.RuleSet, p *colour.RuleSet) values {
-	if made, ok := s[p]; ok {
-		return made
+	if ownChanges, ok := s[p]; ok {
+		return ownChanges
 	}
 	seen := slices.DeleteFunc(slices.Clone(all), func(o *colour.RuleSet) bool { return o != Builtin && !p.Follows(o) })
 	changesFrom := func(rs *colour.RuleSet) values {
@@ -77,17 +77,17 @@ func (s signedChanges) changesOf(all []*colour.RuleSet, p *colour.RuleSet) value
 		return changes
 	}
 	before, inForce := cmp.Or(colour.Active(seen, p.Begins()), Builtin), cmp.Or(colour.Active(seen, p.Proposed), Builtin)
-	made := changesFrom(before)
+	ownChanges := changesFrom(before)
 	if inForce.Begins() < before.Begins() {
 		edited := changesFrom(inForce)
 		for path, author := range s.authors(seen, inForce) {
-			if made[path] != nil && edited[path] == nil {
-				made[path] = s.changesOf(all, author)[path]
+			if ownChanges[path] != nil && edited[path] == nil {
+				ownChanges[path] = s.changesOf(all, author)[path]
 			}
 		}
 	}
-	s[p] = made
-	return made
+	s[p] = ownChanges
+	return ownChanges
 }
 
 // merged merges p with its concurrent publications. It ignores publications that already knew p.
@@ -95,15 +95,15 @@ func (s signedChanges) merged(all []*colour.RuleSet, p *colour.RuleSet) Merged {
 	if !slices.ContainsFunc(all, p.Concurrent) || p.Begins() == p.TakesBackFrom { // the retraction of a scheduled rule set never takes effect itself
 		return Merged{RuleSet: p}
 	}
-	then := slices.DeleteFunc(slices.Clone(all), func(o *colour.RuleSet) bool { return o.Follows(p) })
-	known := slices.DeleteFunc(slices.Clone(then), p.Concurrent)
+	notAfter := slices.DeleteFunc(slices.Clone(all), func(o *colour.RuleSet) bool { return o.Follows(p) })
+	knownToCarrier := slices.DeleteFunc(slices.Clone(notAfter), p.Concurrent)
 	// knownAuthors has the author of each value as p's carrier knew it, and allAuthors includes the concurrent
 	// publications too.
-	knownAuthors, allAuthors := s.authors(known, p), s.authors(then, p)
+	knownAuthors, allAuthors := s.authors(knownToCarrier, p), s.authors(notAfter, p)
 	out, restored, gained := Merged{RuleSet: p}, values{}, values{}
 	for path, author := range knownAuthors {
 		for _, rs := range []*colour.RuleSet{author, s.changesOf(all, author)[path]} {
-			if allAuthors[path] != author && !stands(then, rs) {
+			if allAuthors[path] != author && !isUnretracted(notAfter, rs) {
 				restored[path] = cmp.Or(allAuthors[path], Builtin)
 				out.Without = max(out.Without, rs.Ref())
 			}
@@ -118,7 +118,7 @@ func (s signedChanges) merged(all []*colour.RuleSet, p *colour.RuleSet) Merged {
 	}
 	without := restored.appliedTo(p)
 	if without == nil { // p's own changes are invalid without the retracted values
-		s.restoreDependent(restored, all, then, p)
+		s.restoreDependent(restored, all, notAfter, p)
 		without = cmp.Or(restored.appliedTo(p), p)
 	}
 	out.RuleSet = gained.appliedWhereValid(without)
@@ -132,13 +132,13 @@ func (s signedChanges) merged(all []*colour.RuleSet, p *colour.RuleSet) Merged {
 }
 
 // restoreDependent extends restored so that it also undoes p's own changes in the sections that it touches.
-// then has the rule sets of all that did not know p.
-func (s signedChanges) restoreDependent(restored values, all, then []*colour.RuleSet, p *colour.RuleSet) {
-	sound := s.authors(slices.DeleteFunc(slices.Clone(then), func(o *colour.RuleSet) bool { return o == p }), p)
+// notAfter has the rule sets of all that did not know p.
+func (s signedChanges) restoreDependent(restored values, all, notAfter []*colour.RuleSet, p *colour.RuleSet) {
+	validAuthors := s.authors(slices.DeleteFunc(slices.Clone(notAfter), func(o *colour.RuleSet) bool { return o == p }), p)
 	for path := range s.changesOf(all, p) {
 		for mistaken := range restored {
 			if section(path) == section(mistaken) {
-				restored[path] = cmp.Or(sound[path], Builtin)
+				restored[path] = cmp.Or(validAuthors[path], Builtin)
 			}
 		}
 	}
@@ -152,7 +152,7 @@ func (s signedChanges) authors(all []*colour.RuleSet, p *colour.RuleSet) values 
 	last := values{}
 	standing := slices.DeleteFunc(slices.Clone(all), func(o *colour.RuleSet) bool {
 		makesChanges := o != Builtin && o.TakesBack == ""
-		return !makesChanges || precedes(all, p, o) || !stands(all, o)
+		return !makesChanges || precedes(all, p, o) || !isUnretracted(all, o)
 	})
 	for _, o := range standing {
 		if slices.ContainsFunc(standing, func(next *colour.RuleSet) bool { return o.Begins() < next.Begins() && o.Follows(next) }) {
@@ -162,7 +162,7 @@ func (s signedChanges) authors(all []*colour.RuleSet, p *colour.RuleSet) values 
 			if strings.HasPrefix(path, "shorten.") && o.Begins() < p.Begins() {
 				continue // a shortening happens once, when its rule set begins
 			}
-			if maker != o && !stands(all, maker) {
+			if maker != o && !isUnretracted(all, maker) {
 				continue // o only copied a change that has been retracted
 			}
 			if last[path] == nil || precedes(all, last[path], o) {
@@ -179,8 +179,8 @@ func precedes(all []*colour.RuleSet, a, b *colour.RuleSet) bool {
 	return cmp.Or(cmp.Compare(a.Begins(), b.Begins()), cmp.Compare(a.Version, b.Version), cmp.Compare(slices.Index(all, b), slices.Index(all, a))) < 0
 }
 
-// stands reports whether no publication in all has retracted rs.
-func stands(all []*colour.RuleSet, rs *colour.RuleSet) bool {
+// isUnretracted reports whether no publication in all has retracted rs.
+func isUnretracted(all []*colour.RuleSet, rs *colour.RuleSet) bool {
 	var unmarked []*colour.RuleSet
 	for _, p := range all {
 		if p.Retracted == nil {

@@ -14,40 +14,40 @@ import (
 var Builtin = colour.Builtin()
 
 // Carries reports whether rs would reintroduce a value or a shortening that a retraction removes.
-// back is the retraction. sets need not include rs or back.
-func Carries(sets []*colour.RuleSet, rs, back *colour.RuleSet) bool {
-	return len(carried(sets, rs, back)) > 0
+// sets need not include rs or retraction.
+func Carries(sets []*colour.RuleSet, rs, retraction *colour.RuleSet) bool {
+	return len(carried(sets, rs, retraction)) > 0
 }
 
-// carried returns the changes that rs shares with the rule sets that back retracts.
-func carried(sets []*colour.RuleSet, rs, back *colour.RuleSet) []jsondiff.Change {
-	others := slices.DeleteFunc(slices.Clone(sets), func(o *colour.RuleSet) bool { return Same(o, back) })
-	named := slices.DeleteFunc(slices.Clone(others), func(o *colour.RuleSet) bool { return !colour.Retracts(others, back, o) })
-	if len(named) == 0 {
+// carried returns the changes that rs shares with the rule sets that retraction reverts.
+func carried(sets []*colour.RuleSet, rs, retraction *colour.RuleSet) []jsondiff.Change {
+	others := slices.DeleteFunc(slices.Clone(sets), func(o *colour.RuleSet) bool { return Same(o, retraction) })
+	retracted := slices.DeleteFunc(slices.Clone(others), func(o *colour.RuleSet) bool { return !colour.Retracts(others, retraction, o) })
+	if len(retracted) == 0 {
 		return nil
 	}
 	var mistaken []jsondiff.Change
-	undone := WithUndone(nil, others, back)
-	for _, o := range named { // several, if both carriers published that version
+	undone := WithUndone(nil, others, retraction)
+	for _, o := range retracted { // several, if both carriers published that version
 		mistake := *o
 		if len(undone) > 0 {
 			mistake.Shorten = undone
 		}
-		mistaken = append(mistaken, valueDifferences(back, mistake)...)
+		mistaken = append(mistaken, valueDifferences(retraction, mistake)...)
 	}
-	return slices.DeleteFunc(valueDifferences(back, *rs), func(c jsondiff.Change) bool { return !slices.Contains(mistaken, c) })
+	return slices.DeleteFunc(valueDifferences(retraction, *rs), func(c jsondiff.Change) bool { return !slices.Contains(mistaken, c) })
 }
 
 // Revived returns the name of a retracted rule set whose change rs still has, because rs's carrier had missed
 // the retraction. It returns "" if there is no such rule set.
 func Revived(sets []*colour.RuleSet, rs *colour.RuleSet) string {
-	for _, back := range sets {
-		if back.TakesBack == "" || back == rs {
+	for _, retraction := range sets {
+		if retraction.TakesBack == "" || retraction == rs {
 			continue
 		}
-		missedRetraction := back.Version >= rs.Version && back.Begins() <= rs.Begins()
-		if missedRetraction && Carries(sets, rs, back) {
-			return back.TakesBack
+		missedRetraction := retraction.Version >= rs.Version && retraction.Begins() <= rs.Begins()
+		if missedRetraction && Carries(sets, rs, retraction) {
+			return retraction.TakesBack
 		}
 	}
 	return ""
@@ -72,9 +72,9 @@ func Differences(a, b *colour.RuleSet) []jsondiff.Change {
 func SoundBefore(sets, known []*colour.RuleSet, rs *colour.RuleSet) *colour.RuleSet {
 	for rs != Builtin && colour.Mistaken(sets, rs) {
 		sameStart := slices.ContainsFunc(known, func(o *colour.RuleSet) bool { return o.Begins() == rs.Begins() && o.Version < rs.Version })
-		for _, back := range sets { // only the retraction shows whether the lower version was ever in force
-			if sameStart && colour.Retracts(sets, back, rs) && !colour.Mistaken(sets, back) {
-				return back
+		for _, retraction := range sets { // only the retraction shows whether the lower version was ever in force
+			if sameStart && colour.Retracts(sets, retraction, rs) && !colour.Mistaken(sets, retraction) {
+				return retraction
 			}
 		}
 		rs = cmp.Or(colour.Active(known, rs.Begins()-1), Builtin)

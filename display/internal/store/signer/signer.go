@@ -8,23 +8,23 @@ import (
 )
 
 // samePerson reports whether two names are equal apart from case, spaces and character width.
-func samePerson(a, b string) bool { return plain(a) == plain(b) }
+func samePerson(a, b string) bool { return normalise(a) == normalise(b) }
 
-// TwoPeople reports whether an approver is named who is not the operator.
+// TwoPeople reports whether an approver is named, and is a different person from the operator.
 func TwoPeople(operator, approver string) bool {
-	return plain(approver) != "" && !samePerson(operator, approver)
+	return normalise(approver) != "" && !samePerson(operator, approver)
 }
 
 // Blank reports whether a name has only white space and invisible characters.
-func Blank(name string) bool { return plain(name) == "" }
+func Blank(name string) bool { return normalise(name) == "" }
 
-func plain(s string) string { return strings.Map(plainRune, s) }
+func normalise(s string) string { return strings.Map(normaliseRune, s) }
 
 // fullWidthOffset is the distance from a printable ASCII character to its full-width form.
 const fullWidthOffset = 0xfee0
 
-// plainRune folds one character by the tables of this package; -1 drops it.
-func plainRune(r rune) rune {
+// normaliseRune folds one character's case and width by the tables of this package. It returns -1 for an invisible one.
+func normaliseRune(r rune) rune {
 	if r >= '!'+fullWidthOffset && r <= '~'+fullWidthOffset {
 		r -= fullWidthOffset
 	}

@@ -14,7 +14,7 @@ import (
 func TestSamePersonKeepsItsTables(t *testing.T) {
 	h := sha256.New()
 	for r := rune(0); r <= unicode.MaxRune; r++ {
-		h.Write(binary.BigEndian.AppendUint32(nil, uint32(plainRune(r))))
+		h.Write(binary.BigEndian.AppendUint32(nil, uint32(normaliseRune(r))))
 	}
 	if got, want := hex.EncodeToString(h.Sum(nil)), "390dfcffe931f227164187e3e8c776f987116eba656c105ab80b56abf7d82423"; got != want {
 		t.Errorf("characters fold to %s, want %s: replicas of two builds would judge differently", got, want)

@@ -7,7 +7,7 @@ import (
 	"qianma/display/internal/store/keyspace"
 )
 
-// The keys of a shard:
+// A shard has these keys:
 //
 //	'p' person                      -> record
 //	'c' person, time, id            -> CitizenApplied, newest last
@@ -19,7 +19,7 @@ import (
 //	'j' join                        -> its time, from version 6 of the rules
 //	'd' person                      -> time, and where a list says that the person lives
 //	'n' person                      -> time, and the newest Documented
-//	'l' list, time, person, id      -> 1 where something new is said, where the person lives, and after a 0 the Statement
+//	'l' list, time, person, id      -> 1 if the row has a restriction; the home division; a 0 byte and the Statement
 //
 // The other tables are described by the packages that write them. A table that only one package
 // uses is declared there: search for keyspace.Declare.

@@ -48,19 +48,19 @@ func IsDeclaration(r machine.Reader, p displaypb.Person, id displaypb.ID) bool {
 // EmptiedBy reports whether withdrawing ids leaves no valid declaration in a class that is full.
 // A record keeps only the newest declarations of each class, so a full class may have evicted valid declarations.
 func (r Record) EmptiedBy(ids []displaypb.ID) bool {
-	var gone [256]int
-	var named []byte
+	var withdrawnByClass [256]int
+	var classes []byte
 	for e, rest, ok := r.Next(); ok; e, rest, ok = rest.Next() {
 		switch {
 		case e.Tag != TagIll:
 		case slices.Contains(ids, displaypb.ID(e.Key[timeSize:])):
-			named = append(named, e.class())
-			gone[e.class()]++
+			classes = append(classes, e.class())
+			withdrawnByClass[e.class()]++
 		case r.Has(TagWithdrawn, e.Key[timeSize:]):
-			gone[e.class()]++
+			withdrawnByClass[e.class()]++
 		}
 	}
-	return slices.ContainsFunc(named, func(class byte) bool { return gone[class] == maxPerClass })
+	return slices.ContainsFunc(classes, func(class byte) bool { return withdrawnByClass[class] == maxPerClass })
 }
 
 // MayHaveDisplaced reports whether the record has so many entries with the id's tag that older entries may have been evicted.
@@ -80,12 +80,12 @@ func (r Record) tagOf(id displaypb.ID) byte {
 // A refused match also leaves an entry, so the entry of the given restriction takes precedence.
 func (r Record) FoundIn(list, restriction displaypb.ID) (division string) {
 	for e, rest, ok := r.Next(); ok; e, rest, ok = rest.Next() {
-		in, ofList := bytes.CutPrefix(e.Value, list[:])
+		leadDivision, ofList := bytes.CutPrefix(e.Value, list[:])
 		if e.Tag != TagMatched || !ofList {
 			continue
 		}
 		if division == "" || bytes.Equal(e.Key, restriction[:]) {
-			division = string(in)
+			division = string(leadDivision)
 		}
 	}
 	return division

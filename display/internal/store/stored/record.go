@@ -28,7 +28,7 @@ const (
 	TagDischarged = 9  // id of a test -> time and id of its first discharge
 	TagProposed   = 10 // id -> list, time, Restricted fact
 	TagRetracted  = 11 // id of a row of a list -> when it was first withdrawn
-	TagMatched    = 13 // id of a restriction without its approver -> the list whose lead it came of, and the lead's division
+	TagMatched    = 13 // id of a restriction without its approver -> the list of the lead that it came from, and the lead's division
 	TagRelease    = 14 // id of a proposed release without its approver -> its time and id, and the ids that it names
 	TagAccepted   = 15 // digest of the value -> id of an appeal's acceptance, and tag and key of the parting or discharge that it brings
 	TagRevised    = 20 // id -> RowsRevised fact
@@ -138,11 +138,11 @@ func (e *Entry) class() byte {
 }
 
 // trim drops the oldest entry of a tag and class when there are too many.
-func (r Record) trim(like *Entry) Record {
+func (r Record) trim(added *Entry) Record {
 	var n, from, to, at int
 	for e, rest, ok := r.Next(); ok; e, rest, ok = rest.Next() {
 		end := len(r) - len(rest)
-		if e.Tag == like.Tag && e.class() == like.class() {
+		if e.Tag == added.Tag && e.class() == added.class() {
 			n++
 			if n == 1 {
 				from, to = at, end

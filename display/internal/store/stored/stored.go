@@ -94,14 +94,14 @@ func After(prefix []byte) []byte {
 	return nil
 }
 
-// Ascending reports whether the ids are strictly ascending, and their number is in [1, most].
-func Ascending(named []displaypb.ID, most int) bool {
-	for i := 1; i < len(named); i++ {
-		if bytes.Compare(named[i-1][:], named[i][:]) >= 0 {
+// Ascending reports whether the ids are strictly ascending, and their number is in [1, maxCount].
+func Ascending(ids []displaypb.ID, maxCount int) bool {
+	for i := 1; i < len(ids); i++ {
+		if bytes.Compare(ids[i-1][:], ids[i][:]) >= 0 {
 			return false
 		}
 	}
-	return len(named) > 0 && len(named) <= most
+	return len(ids) > 0 && len(ids) <= maxCount
 }
 
 // Ordered reports whether two documents are in the order in which a link stores them.
@@ -109,11 +109,11 @@ func Ordered(a, b displaypb.Person) bool { return bytes.Compare(a[:], b[:]) < 0 
 
 // Ending returns the entry for an unlinking or a discharge. If an accepted appeal caused it, the entry has its own key,
 // so that contesting the acceptance undoes no other decision.
-func Ending(tag byte, what, acceptance displaypb.ID, first []byte) Entry {
+func Ending(tag byte, target, acceptance displaypb.ID, firstDecision []byte) Entry {
 	if acceptance == (displaypb.ID{}) {
-		return Entry{Tag: tag, Key: what[:], Value: first}
+		return Entry{Tag: tag, Key: target[:], Value: firstDecision}
 	}
-	value := append(append(acceptance[:], tag), what[:]...)
+	value := append(append(acceptance[:], tag), target[:]...)
 	key := displaypb.IDOf(value)
 	return Entry{Tag: TagAccepted, Key: key[:], Value: value}
 }
@@ -125,7 +125,7 @@ func (r Record) Brought(e Entry) (_ Entry, counts bool) {
 }
 
 // HasEnding reports whether the record already has an unlinking or a discharge.
-func (r Record) HasEnding(tag byte, what, acceptance displaypb.ID) bool {
-	e := Ending(tag, what, acceptance, nil)
-	return r.Has(tag, what[:]) || r.Has(e.Tag, e.Key)
+func (r Record) HasEnding(tag byte, target, acceptance displaypb.ID) bool {
+	e := Ending(tag, target, acceptance, nil)
+	return r.Has(tag, target[:]) || r.Has(e.Tag, e.Key)
 }

@@ -94,7 +94,7 @@ func FollowedUntil(entries []Entry, arrival displaypb.ID, term int64) int64 {
 			continue
 		}
 		if f, ok := DatedFact[*displaypb.Heard](e.Value); ok && f.Arrival == arrival {
-			until = max(until, f.MadeAt, max(measuredUntil(entries, f), reliedOnUntil(entries, f))-travelPeriod)
+			until = max(until, f.MadeAt, max(receivedRestrictionsUntil(entries, f), reliedOnUntil(entries, f))-travelPeriod)
 		}
 	}
 	return min(until, term)
@@ -123,7 +123,7 @@ func KeptUntil(rec Record, arrival displaypb.ID, term int64) int64 {
 // RestartedUntil returns the latest end of the local restrictions whose count of negatives a received result has restarted.
 // No received test expires before then, or the negatives before and after that result would count together.
 func RestartedUntil(entries []Entry) int64 {
-	return countedUntil(entries, lastFinding(entries), math.MaxInt64)
+	return countedUntil(entries, lastNonNegativeSwab(entries), math.MaxInt64)
 }
 
 // TestsKeptUntil returns the earliest start of the retention period of a record's received tests. A sweep cannot see
@@ -132,7 +132,7 @@ func TestsKeptUntil(rec Record) int64 {
 	entries := slices.Collect(rec.All())
 	until := RestartedUntil(entries) - travelPeriod
 	if isJoined(entries) {
-		until = max(until, lastFinding(entries)+travelPeriod)
+		until = max(until, lastNonNegativeSwab(entries)+travelPeriod)
 	}
 	return until
 }
@@ -141,9 +141,9 @@ func isJoined(entries []Entry) bool {
 	return slices.ContainsFunc(entries, func(e Entry) bool { return e.Tag == TagJoined })
 }
 
-// lastFinding returns the swab time of the newest received test that is positive, conflicting or
+// lastNonNegativeSwab returns the swab time of the newest received test that is positive, conflicting or
 // inconclusive, or 0.
-func lastFinding(entries []Entry) (sampled int64) {
+func lastNonNegativeSwab(entries []Entry) (sampled int64) {
 	for _, e := range entries {
 		if e.Tag != TagHeard {
 			continue
@@ -172,13 +172,13 @@ func reliedOnUntil(entries []Entry, f *displaypb.Heard) int64 {
 // countedUntil returns the latest end of the local restrictions for which a swab taken at sampled counts.
 // It ignores restrictions that end after latest, and returns 0 if sampled is 0.
 func countedUntil(entries []Entry, sampled, latest int64) (until int64) {
-	take := func(f displaypb.Body) {
-		m, ok := f.(*displaypb.Restricted)
-		if !ok || !EndsByTests(m) || m.Until > latest {
+	consider := func(f displaypb.Body) {
+		restriction, ok := f.(*displaypb.Restricted)
+		if !ok || !EndsByTests(restriction) || restriction.Until > latest {
 			return
 		}
-		if m.Met != "" || sampled > cmp.Or(m.NegativesAfter, m.From) {
-			until = max(until, m.Until)
+		if restriction.Met != "" || sampled > cmp.Or(restriction.NegativesAfter, restriction.From) {
+			until = max(until, restriction.Until)
 		}
 	}
 	if sampled == 0 {
@@ -188,17 +188,17 @@ func countedUntil(entries []Entry, sampled, latest int64) (until int64) {
 		f := MeasureIn(e)
 		if revised, ok := f.(*displaypb.RowsRevised); ok {
 			for _, row := range revised.Rows {
-				m, _ := displaypb.Decode(row.Restriction) // it was decoded before it was stored
-				take(m)
+				restriction, _ := displaypb.Decode(row.Restriction) // it was decoded before it was stored
+				consider(restriction)
 			}
 		}
-		take(f)
+		consider(f)
 	}
 	return until
 }
 
-// measuredUntil returns the latest end of a statement's restrictions that are not set aside.
-func measuredUntil(entries []Entry, f *displaypb.Heard) (until int64) {
+// receivedRestrictionsUntil returns the latest end of a statement's restrictions that are not set aside.
+func receivedRestrictionsUntil(entries []Entry, f *displaypb.Heard) (until int64) {
 	for _, m := range f.Measures {
 		setsAside := func(e Entry) bool {
 			if e.Tag != TagSetAside {

@@ -141,7 +141,7 @@ func (h *Handler) matchLead(req *office.Request, in *leadMatch) error {
 	if imposed.Doubt == rest.CodeAlreadyEnded { // the officer expects a restriction
 		closes.Doubt = imposed.Doubt
 	}
-	if imposed.IsHeld() {
+	if imposed.IsDuplicate() {
 		return req.SubmitOne(closes)
 	}
 	if imposed.Awaits() {
