@@ -19,31 +19,31 @@ import (
 type breakdown struct {
 	meaning *mapping.Meaning
 	rows    int
-	sheets  []group
-	columns []*tally
-	tallies map[mapping.OtherColumn]*tally // nil for a column that is not counted
+	sheets  []valueGroup
+	columns []*columnTally
+	tallies map[mapping.OtherColumn]*columnTally // nil for a column that is not counted
 }
 
-// group counts the rows that share a value.
-type group struct {
+// valueGroup counts the rows that share a value.
+type valueGroup struct {
 	value string
 	rows  int
 	sheet string // with line, the position of the group's first row
 	line  int
 }
 
-func (g group) String() string {
+func (g valueGroup) String() string {
 	if g.sheet == "" {
 		return fmt.Sprintf("%d as in line %d", g.rows, g.line)
 	}
 	return fmt.Sprintf("%d as in line %d of %q", g.rows, g.line, celltext.Clip(g.sheet))
 }
 
-// tally counts the filled cells of a column, and its first MaxSeen values.
-type tally struct {
+// columnTally counts the filled cells of a column, and its first MaxSeen values.
+type columnTally struct {
 	mapping.OtherColumn
 	filled  int
-	groups  []group
+	groups  []valueGroup
 	first   string // the first filled cell
 	differs bool   // some cell differs from first, even if both are in one group
 }
@@ -57,7 +57,7 @@ const (
 func (b *breakdown) add(row *record.Row) {
 	b.rows++
 	if n := len(b.sheets); n == 0 || b.sheets[n-1].value != row.Sheet {
-		b.sheets = append(b.sheets, group{value: row.Sheet})
+		b.sheets = append(b.sheets, valueGroup{value: row.Sheet})
 	}
 	b.sheets[len(b.sheets)-1].rows++
 	for _, o := range row.Others {
@@ -65,7 +65,7 @@ func (b *breakdown) add(row *record.Row) {
 		t, known := b.tallies[o.OtherColumn]
 		if !known && len(b.tallies) < grid.MaxColumns {
 			if o.Name = strings.Clone(o.Name); !b.meaning.IsSilenced(o.Name) && !hints.RoutineHeader.MatchString(celltext.Spaced(o.Name)) {
-				t = &tally{OtherColumn: o.OtherColumn}
+				t = &columnTally{OtherColumn: o.OtherColumn}
 				b.columns = append(b.columns, t)
 			}
 			b.tallies[o.OtherColumn] = t
@@ -76,7 +76,7 @@ func (b *breakdown) add(row *record.Row) {
 	}
 }
 
-func (t *tally) add(cell string, row *record.Row) {
+func (t *columnTally) add(cell string, row *record.Row) {
 	if t.filled == 0 {
 		t.first = strings.Clone(cell)
 	}
@@ -85,14 +85,15 @@ func (t *tally) add(cell string, row *record.Row) {
 		cell = "" // all numbers and times count as one value
 	}
 	t.filled++
-	if i := slices.IndexFunc(t.groups, func(g group) bool { return g.value == cell }); i >= 0 {
+	if i := slices.IndexFunc(t.groups, func(g valueGroup) bool { return g.value == cell }); i >= 0 {
 		t.groups[i].rows++
 	} else if len(t.groups) < hints.MaxSeen {
-		t.groups = append(t.groups, group{strings.Clone(cell), 1, row.Sheet, row.Line})
+		t.groups = append(t.groups, valueGroup{strings.Clone(cell), 1, row.Sheet, row.Line})
 	}
 }
 
-// note warns about worksheets and unread columns. Notes are limited, so columns with the fewest outlying rows come first.
+// note adds warnings about worksheets and unread columns to the summary. A summary holds a limited number of notes, so the
+// columns with the fewest outlying rows come first.
 func (b *breakdown) note(s *record.Summary) {
 	if len(b.sheets) > 1 || len(b.sheets) == 1 && b.sheets[0].value != "" {
 		var parts []string
@@ -104,25 +105,25 @@ func (b *breakdown) note(s *record.Summary) {
 		}
 		s.Warn("worksheets", "rows were taken from %d worksheets: %s", len(b.sheets), strings.Join(parts, ", "))
 	}
-	slices.SortStableFunc(b.columns, func(t, u *tally) int { return cmp.Compare(t.apart(b.rows), u.apart(b.rows)) })
+	slices.SortStableFunc(b.columns, func(t, u *columnTally) int { return cmp.Compare(t.outlierRows(b.rows), u.outlierRows(b.rows)) })
 	var constant []string
 	for _, t := range b.columns {
-		apart := t.apart(b.rows)
-		varied := len(t.groups) > maxGroupsNamed && 2*apart > b.rows
-		routine := t.filled == b.rows && !slices.ContainsFunc(t.groups, func(g group) bool { return !hints.RoutineValue.MatchString(g.value) })
-		switch h := celltext.Spaced(t.Name); {
-		case t.filled == 0 || routine || b.isAnswered(t):
+		outliers := t.outlierRows(b.rows)
+		varied := len(t.groups) > maxGroupsNamed && 2*outliers > b.rows
+		routine := t.filled == b.rows && !slices.ContainsFunc(t.groups, func(g valueGroup) bool { return !hints.RoutineValue.MatchString(g.value) })
+		switch header := celltext.Spaced(t.Name); {
+		case t.filled == 0 || routine || b.allRowsConfirmCounting(t):
 			continue
-		case hints.AboutRow.MatchString(h), apart > 0 && hints.ChannelHeader.MatchString(h), t.Name == "": // no other note names a column without a header
-		case apart == 0 && (hints.ChannelHeader.MatchString(h) || b.meaning.IsList() || !hints.IsRoutine(b.meaning, t.Name, t.groups[0].value)):
+		case hints.AboutRow.MatchString(header), outliers > 0 && hints.ChannelHeader.MatchString(header), t.Name == "": // no other note names a column without a header
+		case outliers == 0 && (hints.ChannelHeader.MatchString(header) || b.meaning.IsList() || !hints.IsRoutine(b.meaning, t.Name, t.groups[0].value)):
 			if !t.differs {
 				constant = append(constant, fmt.Sprintf("%q", celltext.Clip(t.Name)))
 				continue
 			}
-		case (apart == 0 || varied) && !b.meaning.IsList(): // in a list, any date, number or word may matter
+		case (outliers == 0 || varied) && !b.meaning.IsList(): // in a list, any date, number or word may matter
 			continue
 		}
-		slices.SortStableFunc(t.groups, func(g, h group) int { return cmp.Compare(g.rows, h.rows) })
+		slices.SortStableFunc(t.groups, func(g, h valueGroup) int { return cmp.Compare(g.rows, h.rows) })
 		parts, rest := []string{}, t.filled
 		for _, g := range t.groups[:min(len(t.groups), maxGroupsNamed)] {
 			parts, rest = append(parts, g.String()), rest-g.rows
@@ -142,16 +143,16 @@ func (b *breakdown) note(s *record.Summary) {
 	}
 }
 
-// isAnswered reports whether a column says if a row counts, and all accepted rows have a plain yes or no that counts.
-func (b *breakdown) isAnswered(t *tally) bool {
+// allRowsConfirmCounting reports whether a column says if a row counts, and all accepted rows have a plain yes or no that counts.
+func (b *breakdown) allRowsConfirmCounting(t *columnTally) bool {
 	c := hints.NewStatusColumn(b.meaning, t.Name)
-	return c.Screens && c.Cause == "" && len(t.groups) < hints.MaxSeen && !slices.ContainsFunc(t.groups, func(g group) bool {
+	return c.Screens && c.Cause == "" && len(t.groups) < hints.MaxSeen && !slices.ContainsFunc(t.groups, func(g valueGroup) bool {
 		return !slices.Contains([]string{"是", "否", "y", "n", "yes", "no", "true", "false"}, celltext.Spaced(g.value)) || c.VerdictOf(g.value) != hints.Counts
 	})
 }
 
-// apart returns the number of rows that lack the column's most common value, which may be the empty value.
-func (t *tally) apart(rows int) int {
+// outlierRows returns the number of rows that lack the column's most common value, which may be the empty value.
+func (t *columnTally) outlierRows(rows int) int {
 	usual := rows - t.filled
 	for _, g := range t.groups {
 		usual = max(usual, g.rows)
@@ -179,6 +180,6 @@ func (f *File) skipColumnsReadElsewhere() {
 	}
 	for _, i := range columns {
 		f.summary.Unignore(layout.Head[i])
-		f.taken.tallies[layout.Column(i)] = nil
+		f.accepted.tallies[layout.Column(i)] = nil
 	}
 }

@@ -30,10 +30,10 @@ func CarriedBy(path string, kind schema.Kind) mapping.Carried {
 	return c
 }
 
-// carry returns the options to store with rejected rows. It omits the list and the operator, which belong to one upload.
-func carry(m *mapping.Meaning, opt Options) mapping.Carried {
+// optionsToStore returns the options to store with rejected rows. It omits the list and the operator, which belong to one upload.
+func optionsToStore(m *mapping.Meaning, opt Options) mapping.Carried {
 	c := mapping.Carried{Set: map[string]string{}, Columns: map[string]string{}}
-	own, _ := mapping.New(m.Kind, nil)
+	builtin, _ := mapping.New(m.Kind, nil)
 	set := func(words map[string]int, field, value string) {
 		if at, ok := words[celltext.HeaderKey(field)]; ok && at >= 0 && value != "" {
 			c.Set[m.Kind.Columns[at].Headers[0]] = value
@@ -41,7 +41,7 @@ func carry(m *mapping.Meaning, opt Options) mapping.Carried {
 	}
 	for word, field := range opt.Columns {
 		if value, fixed := strings.CutPrefix(field, "="); fixed {
-			set(own.Words, word, value)
+			set(builtin.Words, word, value)
 		} else {
 			c.Columns[word] = field
 		}
@@ -56,27 +56,27 @@ func carry(m *mapping.Meaning, opt Options) mapping.Carried {
 	return c
 }
 
-// merged returns the options for a file of rejected rows: the stored options, overridden by opt. changed names the fields in
+// mergeStoredOptions returns the options for a file of rejected rows: the stored options, overridden by opt. changed names the fields in
 // which the two differ. It fails if opt gives a reason that differs from the list's.
-func merged(m *mapping.Meaning, first mapping.Carried, opt Options) (_ Options, changed []string, err error) {
-	given := carry(m, opt)
-	if reason, _ := parse.Cause(given.Set["reason"], nil); reason != "" && reason != cmp.Or(first.List["reason"], reason) {
-		return opt, nil, reject.Invalid(fmt.Sprintf("the rows were rejected from a list of the reason %s, and are sent as %s", celltext.Clip(first.List["reason"]), reason),
+func mergeStoredOptions(m *mapping.Meaning, stored mapping.Carried, opt Options) (_ Options, changed []string, err error) {
+	given := optionsToStore(m, opt)
+	if reason, _ := parse.Cause(given.Set["reason"], nil); reason != "" && reason != cmp.Or(stored.List["reason"], reason) {
+		return opt, nil, reject.Invalid(fmt.Sprintf("the rows were rejected from a list of the reason %s, and are sent as %s", celltext.Clip(stored.List["reason"]), reason),
 			"name the reason of their list, or none; to give a row another, write it into the row's cell")
 	}
 	columns, set := map[string]string{}, map[string]string{}
 	maps.Copy(set, opt.Set)
-	maps.Copy(columns, first.Columns)
+	maps.Copy(columns, stored.Columns)
 	maps.DeleteFunc(columns, func(word, _ string) bool { return m.Saved[m.Key(word)] })
 	maps.Copy(columns, opt.Columns)
 	for i := range m.Kind.Columns {
 		c := &m.Kind.Columns[i]
 		field := c.Headers[0]
-		switch was, now := first.Set[field], given.Set[field]; {
-		case now == "" && was != "":
-			set[field] = was
-		case now == was, was == "" && (field == "reason" || field == "evidence"): // the first upload took these from the list's description
-		case !readsAlike(c, was, now, opt):
+		switch storedValue, givenValue := stored.Set[field], given.Set[field]; {
+		case givenValue == "" && storedValue != "":
+			set[field] = storedValue
+		case givenValue == storedValue, storedValue == "" && (field == "reason" || field == "evidence"): // the first upload took these from the list's description
+		case !parseToSameValue(c, storedValue, givenValue, opt):
 			changed = append(changed, field)
 		}
 	}
@@ -84,13 +84,13 @@ func merged(m *mapping.Meaning, first mapping.Carried, opt Options) (_ Options, 
 	return opt, changed, nil
 }
 
-func readsAlike(c *schema.Column, a, b string, opt Options) bool {
+func parseToSameValue(c *schema.Column, a, b string, opt Options) bool {
 	if c.Read == nil || a == "" {
 		return false
 	}
-	x, wrongX := c.Read(celltext.Clean(a), opt.Zone)
-	y, wrongY := c.Read(celltext.Clean(b), opt.Zone)
-	return wrongX == nil && wrongY == nil && x == y
+	x, errX := c.Read(celltext.Clean(a), opt.Zone)
+	y, errY := c.Read(celltext.Clean(b), opt.Zone)
+	return errX == nil && errY == nil && x == y
 }
 
 // open opens a file with opt, merged with any options that an earlier upload stored in its rows.
@@ -101,22 +101,22 @@ func open(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 		return f, err
 	}
 	text := f.meaning.Carried
-	first, err := mapping.ParseCarried(text)
+	stored, err := mapping.ParseCarried(text)
 	if err != nil {
 		return nil, err
 	}
 	if kind.Name == schema.Leads.Name { // leads may be sent to another list
-		delete(first.Set, "reference")
+		delete(stored.Set, "reference")
 	}
 	if opt.Combined && opt.Profile != nil { // the rows may have been rejected as the other kind, which ignores this kind's columns
-		first.Columns = nil
+		stored.Columns = nil
 	}
 	given := f.meaning
-	opt, changed, err := merged(given, first, opt)
+	opt, changed, err := mergeStoredOptions(given, stored, opt)
 	if err != nil {
 		return nil, err
 	}
-	if kind.Name != schema.Restrictions.Name && first.List != nil { // a list's rejected rows are now read as leads, or to look up codes
+	if kind.Name != schema.Restrictions.Name && stored.List != nil { // a list's rejected rows are now read as leads, or to look up codes
 		maps.DeleteFunc(opt.Columns, func(word, field string) bool {
 			_, err := mapping.New(&kind, map[string]string{word: field})
 			return err != nil
@@ -125,21 +125,21 @@ func open(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	if f, err = openWith(in, kind, opt); err != nil {
 		return f, err
 	}
-	f.carried, f.summary.Carried.List = text, first.List
-	f.noteCarried(given, first)
+	f.storedOptions, f.summary.Carried.List = text, stored.List
+	f.noteStoredOptions(given, stored)
 	if len(changed) > 0 {
 		f.summary.NoteOpened("options_changed", "the rows are sent with another %s than in their first upload; to have them as they were, use the options that their column fix names", strings.Join(changed, ", "))
 	}
 	return f, nil
 }
 
-// noteCarried records the stored options that may no longer fit a corrected row. given has only this upload's own options.
-func (f *File) noteCarried(given *mapping.Meaning, first mapping.Carried) {
+// noteStoredOptions records the stored options that may no longer fit a corrected row. given has only this upload's own options.
+func (f *File) noteStoredOptions(given *mapping.Meaning, stored mapping.Carried) {
 	m, terms := f.meaning, &f.terms
 	if m.Kind.At("reason") < 0 {
 		return
 	}
-	terms.Reason, _ = parse.Cause(cmp.Or(first.List["reason"], first.Set["reason"]), nil) // a list may have no reason
+	terms.Reason, _ = parse.Cause(cmp.Or(stored.List["reason"], stored.Set["reason"]), nil) // a list may have no reason
 	for i, c := range m.Kind.Columns {
 		isTerm := c.Field == "level" || c.Field == "until" || c.Field == "last_contact" || strings.HasPrefix(c.Field, schema.EndsWith)
 		if isTerm && m.Fixed[i] != "" && given.Fixed[i] == "" {
@@ -148,14 +148,14 @@ func (f *File) noteCarried(given *mapping.Meaning, first mapping.Carried) {
 	}
 	for i, header := range f.summary.Header {
 		if at, known := given.Words[given.Key(header)]; known && at == m.Kind.At("reason") && m.IsIgnored(header) {
-			f.muted = append(f.muted, i)
+			f.ignoredReasons = append(f.ignoredReasons, i)
 		}
 	}
 }
 
-// doubtMuted rejects a row if a reason column that the first upload ignored names a different reason than the row has.
-func (f *File) doubtMuted(row *record.Row) {
-	for _, i := range f.muted {
+// checkIgnoredReasons rejects a row if a reason column that the first upload ignored names a different reason than the row has.
+func (f *File) checkIgnoredReasons(row *record.Row) {
+	for _, i := range f.ignoredReasons {
 		if row.Reject != nil || i >= len(row.Cells) {
 			return
 		}
@@ -194,13 +194,13 @@ func JoinCarried(swabs, results string) string {
 	return joined.String()
 }
 
-// keepApart rejects a row whose stored options differ from the file's. A row with an empty fix cell uses the file's options.
-func (f *File) keepApart(row *record.Row) {
+// rejectOtherOptions rejects a row whose stored options differ from the file's. A row with an empty fix cell uses the file's options.
+func (f *File) rejectOtherOptions(row *record.Row) {
 	at := slices.Index(f.summary.Header, "fix")
 	if !f.meaning.Mended || at < 0 || at >= len(row.Cells) || celltext.Clean(row.Cells[at]) == "" {
 		return
 	}
-	if mapping.CarriedIn(row.Cells) != f.carried {
+	if mapping.CarriedIn(row.Cells) != f.storedOptions {
 		row.JSON, row.Reject = nil, &reject.Reject{Row: row.Number, Code: reject.CodeOtherOptions, Message: "the row comes from an upload with other options than the first rows of this file",
 			Fix: "upload the rejected rows of each upload in a file of their own"}
 	}

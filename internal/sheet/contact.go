@@ -18,26 +18,26 @@ type Contact struct {
 	LastContact string `json:"last_contact,omitempty"`
 }
 
-// ContactOf returns the contact of the row that Each is yielding, even if the row is omitted or rejected. who is a key
-// shared by the rows with the same document and reference. It is "" if the row identifies no person.
-func (f *File) ContactOf(r *record.Row) (who string, c Contact) {
+// ContactOf returns the contact of the row that Each is yielding, even if the row is omitted or rejected. personKey is a key
+// that the rows with the same document and reference share. It is "" if the row identifies no person.
+func (f *File) ContactOf(r *record.Row) (personKey string, c Contact) {
 	if len(r.Stated) == 0 {
 		return "", c
 	}
-	j := &f.judge
+	enc := &f.encoder
 	value := func(field string) string {
-		i := j.Kind.At(field)
-		v, read := r.Stated[i], j.Kind.Columns[i].Read
+		i := enc.Kind.At(field)
+		v, read := r.Stated[i], enc.Kind.Columns[i].Read
 		if v == "" || schema.StatesNothing(field, v) {
-			v = j.Fixed[i]
+			v = enc.Fixed[i]
 		}
 		if v == "" || read == nil {
 			return v
 		}
-		if v == j.Last[i][0] {
-			return j.Last[i][1]
+		if v == enc.Last[i][0] {
+			return enc.Last[i][1]
 		}
-		if v, err := read(v, j.Zone); err == nil {
+		if v, err := read(v, enc.Zone); err == nil {
 			return v
 		}
 		return ""
@@ -46,13 +46,13 @@ func (f *File) ContactOf(r *record.Row) (who string, c Contact) {
 		if normal, _, err := d.Normalize(); err == nil {
 			d = normal
 		}
-		who = strings.Join([]string{string(d.Kind), d.Country, d.Number}, celltext.PartsApart)
+		personKey = strings.Join([]string{string(d.Kind), d.Country, d.Number}, celltext.PartsApart)
 	} else if _, err := identity.ParsePerson(value("person")); err == nil {
-		who = value("person")
+		personKey = value("person")
 	} else {
 		return "", c
 	}
-	return who + celltext.PartsApart + value("reference"), Contact{value("reason"), value("evidence"), value("last_contact")}
+	return personKey + celltext.PartsApart + value("reference"), Contact{value("reason"), value("evidence"), value("last_contact")}
 }
 
 // NamesTitle reports whether a row's evidence cell equals the list's default evidence, or its reference if it has no
@@ -61,6 +61,6 @@ func (f *File) NamesTitle(r *record.Row) bool {
 	if len(r.Stated) == 0 {
 		return false
 	}
-	j, i := &f.judge, f.judge.Kind.At("evidence")
-	return r.Stated[i] != "" && r.Stated[i] == cmp.Or(j.Fixed[i], j.Fixed[j.Kind.At("reference")])
+	enc, i := &f.encoder, f.encoder.Kind.At("evidence")
+	return r.Stated[i] != "" && r.Stated[i] == cmp.Or(enc.Fixed[i], enc.Fixed[enc.Kind.At("reference")])
 }

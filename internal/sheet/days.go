@@ -16,7 +16,9 @@ import (
 // A simple system exports dates without times. Once its sender has confirmed that, such a date is read as the
 // start of its day, so that no negative is valid for longer than it should be.
 
-func (o *Options) readsDays() bool { return o.Profile != nil && o.Profile.DayOnly == profile.Earliest }
+func (o *Options) acceptsBareDays() bool {
+	return o.Profile != nil && o.Profile.DayOnly == profile.Earliest
+}
 
 // withBareDays returns the kind with time columns that also read a date alone.
 func withBareDays(kind schema.Kind) schema.Kind {
@@ -49,9 +51,9 @@ func markBareDay(row *record.Row) {
 	}
 }
 
-// timeAtFault returns the time field to check in a rejected row. A row names only its first fault, which can hide
+// timeFieldToCheck returns the time field to check in a rejected row. A row names only its first fault, which can hide
 // a date without a time.
-func (s *surveyor) timeAtFault(rejectedField string) string {
+func (s *surveyor) timeFieldToCheck(rejectedField string) string {
 	switch {
 	case strings.HasSuffix(rejectedField, "_at"):
 		return rejectedField

@@ -18,14 +18,14 @@ func Probe(path string, kind schema.Kind, opt Options) (f *File, likely bool, er
 	if f, err = openAs(in, kind, opt); f == nil {
 		return nil, false, err
 	}
-	likely = f.seemsToHold()
+	likely = f.hasEssentialColumns()
 	if p := opt.Profile; p != nil && p.Mismatch != nil {
 		return nil, likely || err == nil, mismatchError(p.Mismatch)
 	}
 	return f, likely, err
 }
 
-func (f *File) seemsToHold() bool {
+func (f *File) hasEssentialColumns() bool {
 	if f.meaning.Shown == nil {
 		return false
 	}

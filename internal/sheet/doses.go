@@ -17,20 +17,20 @@ func openDoses(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	opt.Vaccines = func() *schedule.Catalogue { return catalogue }
 	f, err := open(in, doses.AnyVaccine(kind, false), opt)
 	if err == nil {
-		f.surveyVaccines()
+		f.hasOtherVaccine()
 		return f, nil
 	} else if grid.IsPastLimit(err) {
 		return f, err
 	}
-	bare, unread := open(in, doses.AnyVaccine(kind, true), opt)
-	if unread == nil && bare.surveyVaccines() || errors.As(unread, new(mapping.ColumnMissing)) {
-		return bare, unread
+	lenient, lenientErr := open(in, doses.AnyVaccine(kind, true), opt)
+	if lenientErr == nil && lenient.hasOtherVaccine() || errors.As(lenientErr, new(mapping.ColumnMissing)) {
+		return lenient, lenientErr
 	}
 	return f, err
 }
 
-// surveyVaccines reports whether a file has a vaccine other than COVID-19's, or holds the rejected rows of such a file.
-func (f *File) surveyVaccines() bool {
+// hasOtherVaccine reports whether a file has a vaccine other than COVID-19's, or holds the rejected rows of such a file.
+func (f *File) hasOtherVaccine() bool {
 	_ = f.Each(func(record.Row) error { return nil }) // the caller's own Each returns the same errors
 	return f.meaning.Lexicon.MetAnother
 }

@@ -85,15 +85,15 @@ func (o Options) Check(kinds ...schema.Kind) error {
 
 // File is a file whose format and columns are known. It is not safe for concurrent use.
 type File struct {
-	summary record.Summary
-	rows    record.Source
-	meaning *mapping.Meaning
-	judge   record.Encoder
-	limits  grid.Limits
-	taken   breakdown
-	terms   lists.CarriedTerms
-	carried string // the upload options stored in its rows
-	muted   []int  // indexes of reason columns that only the stored options ignore
+	summary        record.Summary
+	rows           record.Source
+	meaning        *mapping.Meaning
+	encoder        record.Encoder
+	limits         grid.Limits
+	accepted       breakdown
+	terms          lists.CarriedTerms
+	storedOptions  string // the upload options stored in its rows
+	ignoredReasons []int  // indexes of reason columns that only the stored options ignore
 
 	options            Options
 	contacts           contactColumns
@@ -179,7 +179,7 @@ func openWith(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 		kind.Columns = slices.Clone(kind.Columns)
 		kind.Columns[at].Read = lexicon.SwabbedFor(published)
 	}
-	if opt.readsDays() {
+	if opt.acceptsBareDays() {
 		kind = withBareDays(kind)
 	}
 	m, err := mapping.New(&kind, opt.Columns)
@@ -203,10 +203,10 @@ func openWith(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	if kind.Name == "doses" && opt.Vaccines != nil {
 		m.Lexicon.Catalogue = opt.Vaccines()
 	}
-	f := &File{meaning: m, options: opt, limits: in.Limits, judge: record.NewEncoder(m, opt.Zone)}
-	f.judge.Rules = rulesOf(f)
-	f.summary.Carried = carry(m, opt)
-	o := table.Opener{Meaning: m, Judge: f.judge, Summary: &f.summary, Hidden: opt.Hidden, Columns: opt.Columns, Encoding: opt.Encoding, MaxLines: opt.maxLines}
+	f := &File{meaning: m, options: opt, limits: in.Limits, encoder: record.NewEncoder(m, opt.Zone)}
+	f.encoder.Rules = rulesOf(f)
+	f.summary.Carried = optionsToStore(m, opt)
+	o := table.Opener{Meaning: m, Judge: f.encoder, Summary: &f.summary, Hidden: opt.Hidden, Columns: opt.Columns, Encoding: opt.Encoding, MaxLines: opt.maxLines}
 	o.OpenHL7 = func(in grid.Input, how grid.Text) (record.Source, error) { return lab.OpenHL7(&o, in, how) }
 	if f.rows, err = o.Open(in); err == nil && kind.Tested() {
 		results := lab.Open(&o, f.rows)
@@ -227,45 +227,45 @@ func (f *File) Each(fn func(record.Row) error) error {
 	f.summary.Lines, f.summary.Rows, f.summary.Notes, f.summary.NoteDetails = 0, 0, nil, nil
 	f.summary.Add(f.summary.Opened...)
 	f.summary.Unread, f.summary.Places, f.summary.Names, f.summary.Warned = false, nil, nil, 0
-	clear(f.judge.Unread)
-	clear(f.judge.Kept)
-	f.judge.Rules.Begin()
+	clear(f.encoder.Unread)
+	clear(f.encoder.Kept)
+	f.encoder.Rules.Begin()
 	f.meaning.Texts = nil
-	unread := slices.Clone(f.judge.Unread)
-	f.taken = breakdown{meaning: f.meaning, tallies: map[mapping.OtherColumn]*tally{}}
+	unread := slices.Clone(f.encoder.Unread)
+	f.accepted = breakdown{meaning: f.meaning, tallies: map[mapping.OtherColumn]*columnTally{}}
 	f.skipColumnsReadElsewhere()
-	changes := hints.ExclusionsOf(f.meaning) != nil // false for a lookup of codes, which changes nothing
+	changesRecords := hints.ExclusionsOf(f.meaning) != nil // false for a lookup of codes, which changes nothing
 	err := f.rows.Each(limitRows(f.limits.Rows, func(row record.Row) error {
-		f.keepApart(&row)
-		f.judge.Rules.Review(&row)
-		if f.doubtMuted(&row); row.Reject == nil && changes {
-			f.taken.add(&row)
+		f.rejectOtherOptions(&row)
+		f.encoder.Rules.Review(&row)
+		if f.checkIgnoredReasons(&row); row.Reject == nil && changesRecords {
+			f.accepted.add(&row)
 		}
-		if f.meaning.IsList() && !slices.Equal(unread, f.judge.Unread) {
-			row.Unread = f.judge.UnreadSince(unread)
-			copy(unread, f.judge.Unread)
-			f.summary.PointOut(record.InLine("a cell in", &grid.Record{Sheet: row.Sheet, Line: row.Line}))
+		if f.meaning.IsList() && !slices.Equal(unread, f.encoder.Unread) {
+			row.Unread = f.encoder.UnreadSince(unread)
+			copy(unread, f.encoder.Unread)
+			f.summary.ReportUnread(record.InLine("a cell in", &grid.Record{Sheet: row.Sheet, Line: row.Line}))
 		}
 		f.applyAnswers(&row)
-		row.TellHolds()
+		row.DescribeHolds()
 		return fn(row)
 	}))
 	if err != nil {
 		return err
 	}
-	for c, rows := range f.judge.Unread {
+	for c, rows := range f.encoder.Unread {
 		if rows > 0 {
-			f.summary.Note("cells_unread", "%s cannot be read in %d rows: they were taken without it", &f.judge.Kind.Columns[c], rows)
+			f.summary.Note("cells_unread", "%s cannot be read in %d rows: they were taken without it", &f.encoder.Kind.Columns[c], rows)
 		}
 	}
-	for c, rows := range f.judge.Kept {
+	for c, rows := range f.encoder.Kept {
 		if rows > 0 {
-			f.summary.Note("own_values", "%d rows have their own %s, and keep it; to replace it with that of --set, ignore its column with --ignore", rows, &f.judge.Kind.Columns[c])
+			f.summary.Note("own_values", "%d rows have their own %s, and keep it; to replace it with that of --set, ignore its column with --ignore", rows, &f.encoder.Kind.Columns[c])
 		}
 	}
-	f.judge.Rules.End(&f.summary)
+	f.encoder.Rules.End(&f.summary)
 	f.summary.NotePlaces()
-	f.taken.note(&f.summary)
+	f.accepted.note(&f.summary)
 	if f.summary.Rows == 0 {
 		f.summary.Note("no_rows", "the file has a header and no rows")
 	}
@@ -273,7 +273,7 @@ func (f *File) Each(fn func(record.Row) error) error {
 }
 
 // Take includes a rejected row in the summary's notes. Call it for a rejected row that is used anyway.
-func (f *File) Take(r *record.Row) { f.taken.add(r) }
+func (f *File) Take(r *record.Row) { f.accepted.add(r) }
 
 // Summary returns the facts gathered so far about the whole file.
 func (f *File) Summary() record.Summary { return f.summary }

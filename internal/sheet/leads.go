@@ -38,7 +38,7 @@ func (f *File) NamesGraverColour(r *record.Row, reason string) bool {
 	for i, header := range f.summary.Header {
 		cell := celltext.Clean(r.Cells[i])
 		colour := hints.ColourIn(mapping.Label{Colour: strings.HasSuffix(cell, "码")}, cell)
-		if !f.meaning.IsSilenced(header) && parse.IsGraver(colour, parse.UsualLevel(reason)) {
+		if !f.meaning.IsSilenced(header) && parse.IsHigherLevel(colour, parse.UsualLevel(reason)) {
 			return true
 		}
 	}
@@ -69,6 +69,6 @@ func OrdersMore(reason string, cell func(field string) string) bool {
 	ordered, _ := parse.Colour(cell("level"), nil)
 	least, _ := parse.PresentLevel(strings.ReplaceAll(cell(schema.LeastLevel), " / ", celltext.PartsApart), nil)
 	filled := func(field string) bool { return cell(field) != "" && !celltext.IsNothing(cell(field)) }
-	return ordered != "" && ordered != parse.UsualLevel(reason) || parse.IsGraver(least, parse.UsualLevel(reason)) ||
+	return ordered != "" && ordered != parse.UsualLevel(reason) || parse.IsHigherLevel(least, parse.UsualLevel(reason)) ||
 		slices.ContainsFunc([]string{"from", "until", "last_contact", schema.EndsWith, schema.EndsNegatives}, filled)
 }

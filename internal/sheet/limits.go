@@ -14,8 +14,8 @@ const (
 )
 
 // limitRows wraps fn so that it fails once the rows exceed the size limits.
-func limitRows(most int64, fn func(record.Row) error) func(record.Row) error {
-	all := grid.Meter{Most: most}
+func limitRows(maxBytes int64, fn func(record.Row) error) func(record.Row) error {
+	total := grid.Meter{Most: maxBytes}
 	var sizes [batchRows]int // ring buffer of the latest rows' sizes
 	n, batch := 0, 0
 	return func(r record.Row) error {
@@ -26,7 +26,7 @@ func limitRows(most int64, fn func(record.Row) error) func(record.Row) error {
 		if batch > maxBatch {
 			return grid.PastLimit("the %d rows up to line %d come to more than %d MiB; delete the columns that are not needed", min(n, batchRows), r.Line, maxBatch>>20)
 		}
-		if err := all.Add(size); err != nil {
+		if err := total.Add(size); err != nil {
 			return err
 		}
 		return fn(r)

@@ -53,7 +53,7 @@ func NewMessages(opt Options, site string) (*Messages, error) {
 		return nil, err
 	}
 	m, _ := mapping.New(new(schema.Kinds["registrations"]), nil) // New fails only for an invalid column mapping
-	return &Messages{file: f, swabs: record.NewEncoder(m, f.judge.Zone), site: site, sendsNames: opt.sendsNames()}, nil
+	return &Messages{file: f, swabs: record.NewEncoder(m, f.encoder.Zone), site: site, sendsNames: opt.sendsNames()}, nil
 }
 
 // Summary has the header of the rows' cells, and the options that they carry.
@@ -73,7 +73,7 @@ func (m *Messages) Read(message []byte) ([]record.Row, error) {
 			row.Cells = nil
 		} else if row.Reject == nil {
 			row.Cells[slices.Index(lab.HL7Columns, hints.CommentColumn)] = "" // a comment may be about any test
-			swabs = m.register(swabs, &row)
+			swabs = m.appendSwab(swabs, &row)
 		}
 		rows = append(rows, row)
 		return nil
@@ -95,7 +95,7 @@ func (m *Messages) Read(message []byte) ([]record.Row, error) {
 			s.JSON, s.Reject = nil, doubt
 		}
 		if s.Reject == nil {
-			s.JSON = askAlone(s.JSON, rows)
+			s.JSON = addResultTimes(s.JSON, rows)
 		}
 		if s.Reject == nil && m.sendsNames {
 			s.JSON = withContact(s.JSON, s.Swab.Name, s.Swab.Phone)
@@ -113,9 +113,9 @@ func onlyWithdraws(rows []record.Row, tube string) bool {
 	})
 }
 
-// register appends a row's swab. Each disease gets its own swab, since the province keeps only swabs for an outbreak's
+// appendSwab appends a row's swab. Each disease gets its own swab, since the province keeps only swabs for an outbreak's
 // disease.
-func (m *Messages) register(swabs []record.Row, row *record.Row) []record.Row {
+func (m *Messages) appendSwab(swabs []record.Row, row *record.Row) []record.Row {
 	var sent struct{ Tube, Disease string }
 	if m.site == "" || json.Unmarshal(row.JSON, &sent) != nil {
 		return swabs
@@ -127,31 +127,31 @@ func (m *Messages) register(swabs []record.Row, row *record.Row) []record.Row {
 	return swabs
 }
 
-// askAlone adds the times of a swab's results to its registration, so that the province reports whether they could match
+// addResultTimes adds the times of a swab's results to its registration, so that the province reports whether they could match
 // another person. A first SARS-CoV-2 result that names its patient needs no such check: the province separates it from other
 // people's swabs, as in a backlog of daily serial numbers.
-func askAlone(registration []byte, rows []record.Row) []byte {
+func addResultTimes(registration []byte, rows []record.Row) []byte {
 	type subject struct {
 		Tube, Disease, Status string
 		Document              json.RawMessage
 		Tested                json.RawMessage `json:"tested_at"`
 		Received              json.RawMessage `json:"received_at"`
 	}
-	var own subject
-	_ = json.Unmarshal(registration, &own) // Encode wrote it, so it parses
+	var swab subject
+	_ = json.Unmarshal(registration, &swab) // Encode wrote it, so it parses
 	var times []string
-	needsAsking := own.Disease != ""
+	needsCheck := swab.Disease != ""
 	for i := range rows {
-		var of subject
-		if rows[i].Reject != nil || json.Unmarshal(rows[i].JSON, &of) != nil || of.Tube != own.Tube || of.Disease != own.Disease {
+		var result subject
+		if rows[i].Reject != nil || json.Unmarshal(rows[i].JSON, &result) != nil || result.Tube != swab.Tube || result.Disease != swab.Disease {
 			continue
 		}
-		needsAsking = needsAsking || of.Status != "" || of.Document == nil
-		if times = append(times, cmp.Or(string(of.Tested), "null")); of.Received != nil {
-			times = append(times, string(of.Received))
+		needsCheck = needsCheck || result.Status != "" || result.Document == nil
+		if times = append(times, cmp.Or(string(result.Tested), "null")); result.Received != nil {
+			times = append(times, string(result.Received))
 		}
 	}
-	if !needsAsking {
+	if !needsCheck {
 		return registration
 	}
 	slices.Sort(times)

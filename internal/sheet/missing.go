@@ -18,8 +18,8 @@ const townshipField = "township"
 // telephoneDigits matches a telephone number, and no date.
 var telephoneDigits = lazyregexp.New(`[0-9]{7}|[0-9]{3}[ -][0-9]{4}[ -][0-9]{4}`)
 
-// takeMissing applies an answer that names the column of a field.
-func (s *surveyor) takeMissing(field, header string, headers []string) {
+// applyColumnAnswer applies an answer that names the column of a field.
+func (s *surveyor) applyColumnAnswer(field, header string, headers []string) {
 	if slices.Contains(headers, header) {
 		s.Profile.Columns[header] = profile.Column{Role: field}
 	}
@@ -41,34 +41,34 @@ func (s *surveyor) askAboutMissing() {
 func (s *surveyor) askWhichColumn(field, subject string, settled bool) {
 	q := profile.Question{ID: "column:" + field, Topic: profile.AboutMissing, Subject: subject}
 	q.Answer = s.answers[q.ID]
-	possible := false
+	hasCandidate := false
 	for i, header := range s.file.header() {
 		isFree := s.fieldAt(i) == schema.Unknown && s.Profile.Columns[header].Role != profile.Watched
 		if !isFree && header != q.Answer || !slices.Contains(s.file.ownHeaders(), header) {
 			continue
 		}
 		q.Choices = append(q.Choices, profile.Choice{Value: header, Label: header})
-		possible = possible || field != phoneRole || slices.ContainsFunc(s.columns[i].samples, telephoneDigits.MatchString)
+		hasCandidate = hasCandidate || field != phoneRole || slices.ContainsFunc(s.columns[i].samples, telephoneDigits.MatchString)
 	}
-	if q.Answer == "" && (settled || !possible || slices.Contains(s.Profile.Chosen, field)) {
+	if q.Answer == "" && (settled || !hasCandidate || slices.Contains(s.Profile.Chosen, field)) {
 		return
 	}
 	if q.Answer != "" {
-		s.choose(field)
+		s.markChosen(field)
 	}
 	q.Choices = append(q.Choices, profile.Choice{Value: profile.None, Label: "没有这一列"})
 	s.ask(q)
 }
 
-// choose records that the sender has said which column holds a field.
-func (s *surveyor) choose(field string) {
+// markChosen records that the sender has said which column holds a field.
+func (s *surveyor) markChosen(field string) {
 	if !slices.Contains(s.Profile.Chosen, field) {
 		s.Profile.Chosen = append(s.Profile.Chosen, field)
 	}
 }
 
-// withoutHeadAsName returns a register's profile without a proposal to read the household head's name as each
-// member's. It stays if the sender has chosen it, as in a register of heads. p may be nil.
+// withoutHeadAsName removes from a register's profile the proposal to read the household head's name as each member's name.
+// The mapping stays if the sender has chosen it, as in a register of heads. p may be nil.
 func withoutHeadAsName(p *profile.Profile) *profile.Profile {
 	if p == nil || p.Kind != Residents.Name || slices.Contains(p.Chosen, nameRole) {
 		return p

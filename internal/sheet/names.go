@@ -67,7 +67,7 @@ func (f *File) contactsAmong(headers []string) contactColumns {
 		for _, word := range words {
 			if at < 0 {
 				wordKey := celltext.HeaderKey(word)
-				at = slices.IndexFunc(keys, func(key string) bool { return isOwnHeader(key, wordKey) })
+				at = slices.IndexFunc(keys, func(key string) bool { return isPatientHeader(key, wordKey) })
 			}
 		}
 		if at >= 0 {
@@ -84,10 +84,10 @@ func (f *File) roleOf(header string) string {
 	return f.options.Profile.Columns[header].Role
 }
 
-// isOwnHeader reports whether a header is the word, said of the swabbed person: 患者姓名, but not 采样员姓名.
-func isOwnHeader(headerKey, wordKey string) bool {
-	whose, found := strings.CutSuffix(headerKey, wordKey)
-	return found && mapping.IsTheSubject(whose)
+// isPatientHeader reports whether a header is the word, and refers to the swabbed person: 患者姓名, but not 采样员姓名.
+func isPatientHeader(headerKey, wordKey string) bool {
+	prefix, found := strings.CutSuffix(headerKey, wordKey)
+	return found && mapping.RefersToOwnPerson(prefix)
 }
 
 // HasUnconfirmedNames reports whether the file has names or telephones about which its sender has not decided.

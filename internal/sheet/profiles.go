@@ -184,7 +184,7 @@ func (f *File) applyAnswers(row *record.Row) {
 		row.JSON = append(row.JSON[:len(row.JSON)-1], `,"action":"remove"}`...)
 	}
 	f.addContact(row)
-	if f.options.readsDays() {
+	if f.options.acceptsBareDays() {
 		markBareDay(row)
 	}
 }

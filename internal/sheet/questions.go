@@ -88,16 +88,16 @@ func masked(cell string, isName bool) string {
 // askAboutFields asks for each field that the rows need and no column holds.
 func (s *surveyor) askAboutFields() {
 	m := s.file.meaning
-	held := map[string]bool{}
+	hasColumn := map[string]bool{}
 	for i := range s.columns {
-		held[s.fieldAt(i)] = true
+		hasColumn[s.fieldAt(i)] = true
 	}
-	needed := map[string]bool{"test": s.needsTest, schema.CodeSystem: s.needsCodeSystem, parse.DocumentNumber: !held["person"]}
+	needed := map[string]bool{"test": s.needsTest, schema.CodeSystem: s.needsCodeSystem, parse.DocumentNumber: !hasColumn["person"]}
 	for i := range m.Kind.Columns {
 		c := &m.Kind.Columns[i]
-		q := profile.Question{ID: "set:" + c.Field, Topic: profile.AboutField, Subject: c.Chinese(), NeedsColumn: !slices.Contains(lastingFields, c.Field)}
+		q := profile.Question{ID: "set:" + c.Field, Topic: profile.AboutField, Subject: c.Chinese(), NeedsColumn: !slices.Contains(storableFields, c.Field)}
 		_, answered := s.answers[q.ID]
-		missing := !held[c.Field] && m.Fixed[i] == "" && (needed[c.Field] || c.Required && s.Refusal != "")
+		missing := !hasColumn[c.Field] && m.Fixed[i] == "" && (needed[c.Field] || c.Required && s.Refusal != "")
 		copied := c.SameAs != "" && s.Profile.Set[c.Field] == c.SameAs
 		inherited := s.Mismatch != nil && s.Profile.Set[c.Field] != "" // from another layout, so it may be wrong here
 		proposed := inherited || s.proposedField != "" && c.Field == s.proposedField
@@ -154,7 +154,7 @@ func (s *surveyor) askAboutCell(topic, header string, v *valueCount, choices []p
 func (s *surveyor) askAboutRemarks(header string, found *columnValues) {
 	m, values := s.file.meaning, found.values
 	choices := []profile.Choice{{Value: profile.Take, Label: "照常上报（写明作废等的除外）"}, {Value: profile.Omit, Label: "不上报"}, {Value: profile.Hold, Label: "留下待核对"}}
-	if m.SendsInDoubt() {
+	if m.SendsDoubtfulRows() {
 		choices = append(choices, profile.Choice{Value: profile.List, Label: "照常上报，并列出供核对"})
 	}
 	before := s.confirmed.Columns[header]
@@ -177,7 +177,7 @@ func (s *surveyor) askAboutRemarks(header string, found *columnValues) {
 			s.askAboutCell(profile.AboutValue, header, v, decisions, s.proposeDecision(header, v))
 		}
 	}
-	s.askAboutOthers(header, choices, other, m.UsualForOtherValues())
+	s.askAboutOthers(header, choices, other, m.DefaultDecision())
 }
 
 // askAboutOthers asks how to handle the values that have no question of their own. An empty decision means usual.
@@ -212,7 +212,7 @@ func (s *surveyor) isUnitField(field string) bool {
 	if m.Kind.Tested() {
 		return field == "lab"
 	}
-	return field == "site" && m.SendsInDoubt()
+	return field == "site" && m.SendsDoubtfulRows()
 }
 
 // proposeUnit proposes the sender's own lab or site for a table that names none, and reports whether it did.
@@ -266,9 +266,9 @@ func (s *surveyor) proposeDecision(header string, v *valueCount) string {
 	switch {
 	case decision == profile.Omit:
 		return profile.Omit
-	case m.SendsInDoubt() && (doubtful || celltext.IsDitto(v.cell)):
+	case m.SendsDoubtfulRows() && (doubtful || celltext.IsDitto(v.cell)):
 		return profile.Auto
-	case m.SendsInDoubt():
+	case m.SendsDoubtfulRows():
 		return profile.Take
 	case doubtful, s.confirmed.Columns[header].Role == profile.Watched, hints.NeedsConfirming(m, header, v.cell):
 		return profile.Hold

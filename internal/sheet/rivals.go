@@ -9,14 +9,15 @@ import (
 	"qianma/internal/sheet/profile"
 )
 
-// rivalry is a field that several columns of a file map to. Their order never decides which column is read.
-type rivalry struct {
+// rivalColumns are several columns of a file that map to one field. The sender must choose the column to read: their order
+// never decides it.
+type rivalColumns struct {
 	field   string
 	headers []string
 }
 
 // rivals returns the fields that have several columns by the built-in headers.
-func (f *File) rivals() []rivalry {
+func (f *File) rivals() []rivalColumns {
 	if f.meaning.Shown == nil {
 		return nil
 	}
@@ -25,9 +26,9 @@ func (f *File) rivals() []rivalry {
 	return rivalsIn(builtin, layout)
 }
 
-func rivalsIn(m *mapping.Meaning, layout *mapping.Layout) (all []rivalry) {
+func rivalsIn(m *mapping.Meaning, layout *mapping.Layout) (all []rivalColumns) {
 	for c := range m.Kind.Columns {
-		r := rivalry{field: m.Kind.Columns[c].Field}
+		r := rivalColumns{field: m.Kind.Columns[c].Field}
 		for _, i := range m.RivalsFor(layout, c) {
 			r.headers = append(r.headers, layout.Head[i])
 		}
@@ -38,9 +39,9 @@ func rivalsIn(m *mapping.Meaning, layout *mapping.Layout) (all []rivalry) {
 	return all
 }
 
-// settleRivals makes the other columns of a field descriptive, once the sender has named the column to read.
+// applyRivalAnswers makes the other columns of a field descriptive, once the sender has named the column to read.
 // It also names the column of documents, if exactly one header means the document number.
-func (s *surveyor) settleRivals() {
+func (s *surveyor) applyRivalAnswers() {
 	m := s.file.meaning
 	if c := m.Kind.At(parse.DocumentNumber); c >= 0 && m.RivalsFor(m.Shown, c) == nil && m.Kind.Name != Vehicles.Name { // a vehicle's crew has several document columns
 		if i := slices.Index(m.Shown.Columns, c); i >= 0 {
@@ -80,7 +81,7 @@ func (s *surveyor) askAboutRivals() {
 }
 
 // reopen marks the questions about rival columns as unconfirmed, and returns them.
-func (s *surveyor) reopen(r rivalry) (questions []*profile.Question) {
+func (s *surveyor) reopen(r rivalColumns) (questions []*profile.Question) {
 	for i := range s.Questions {
 		if q := &s.Questions[i]; slices.Contains(r.headers, q.ID) {
 			q.Rival, q.Confirmed, s.Open = r.field, false, true

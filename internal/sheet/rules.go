@@ -17,15 +17,15 @@ func rulesOf(f *File) record.Rules {
 	case "registrations":
 		return newSwabRules(m, &f.options)
 	case "doses":
-		return doses.NewRules(m, f.judge.Zone, &f.summary)
+		return doses.NewRules(m, f.encoder.Zone, &f.summary)
 	case schema.Restrictions.Name:
 		return lists.NewRestrictionRules(m, &f.terms)
 	case schema.Residents.Name:
 		return lists.NewResidentRules(m.Kind)
 	case schema.Sites.Name:
-		return lists.NewSiteRules(&f.judge)
+		return lists.NewSiteRules(&f.encoder)
 	case schema.RiskAreas.Name:
-		return lists.NewAreaRules(m, &f.judge)
+		return lists.NewAreaRules(m, &f.encoder)
 	case schema.Measures.Name, schema.Liftings.Name, schema.Excuses.Name:
 		return lists.NewRosterRules(m)
 	}
@@ -88,6 +88,6 @@ func rejectDoubtfulID(kind, number string) *reject.Reject {
 // Review adds a warning to a row that names a new ward.
 func (s *swabRules) Review(row *record.Row) {
 	if s.isNewWard && row.Reject == nil {
-		row.Warning = newWard(s.wardHeader)
+		row.Warning = newWardWarning(s.wardHeader)
 	}
 }

@@ -41,8 +41,8 @@ const (
 	maxValueBytes = 400
 )
 
-// lastingFields are the fields for which a profile may store a fixed value. Days and batches change from file to file.
-var lastingFields = []string{"site", "lab", "pool", "test", "disease", "means", "source", "division", "position.datum", schema.CodeSystem}
+// storableFields are the fields for which a profile may store a fixed value. Days and batches change from file to file.
+var storableFields = []string{"site", "lab", "pool", "test", "disease", "means", "source", "division", "position.datum", schema.CodeSystem}
 
 // senderFields are the fields that a profile also takes from Options.Set. A pool, a test or a disease may differ between
 // files of one layout and decides colours, so it is kept only as an explicit answer.
@@ -90,15 +90,15 @@ func surveyInput(in grid.Input, kind schema.Kind, opt Options, answers profile.A
 	s.Mismatch, s.Open = s.confirmed.Mismatch, s.confirmed.Mismatch != nil
 	s.Profile = profile.New(kind.Name, headers)
 	s.Profile.Merge(s.confirmed)
-	s.takeOptions(opt, headers)
-	s.takeAnswers(headers)
+	s.applyOptions(opt, headers)
+	s.applyOpeningAnswers(headers)
 	if opt.Profile = s.Profile; len(answers) > 0 {
 		if s.file, refusal = openSample(in, kind, opt); s.file == nil {
 			return nil, refusal
 		}
 	}
 	if refusal != nil && s.hasRivals(refusal) {
-		s.settleRivals()
+		s.applyRivalAnswers()
 		if s.file, refusal = openSample(in, kind, opt); s.file == nil {
 			return nil, refusal
 		}
@@ -114,7 +114,7 @@ func surveyInput(in grid.Input, kind schema.Kind, opt Options, answers profile.A
 	if refusal != nil {
 		s.Refusal, s.Open = refusal.Error(), true
 	}
-	s.Recognised = s.file.seemsToHold()
+	s.Recognised = s.file.hasEssentialColumns()
 	s.Roles = rolesOf(s.file.meaning.Kind)
 	s.askAboutColumns()
 	s.askAboutRivals()
@@ -128,8 +128,8 @@ func surveyInput(in grid.Input, kind schema.Kind, opt Options, answers profile.A
 	return &s.Survey, s.validate()
 }
 
-// takeOptions copies into the draft the options that apply to every file of this layout: ignored texts and senderFields.
-func (s *surveyor) takeOptions(opt Options, headers []string) {
+// applyOptions copies into the draft the options that apply to every file of this layout: ignored texts and senderFields.
+func (s *surveyor) applyOptions(opt Options, headers []string) {
 	m := s.file.meaning
 	for word, field := range opt.Columns {
 		if field == "" && !slices.Contains(headers, word) {
@@ -143,8 +143,8 @@ func (s *surveyor) takeOptions(opt Options, headers []string) {
 	}
 }
 
-// takeAnswers applies the answers that change how the file opens.
-func (s *surveyor) takeAnswers(headers []string) {
+// applyOpeningAnswers applies the answers that change how the file opens.
+func (s *surveyor) applyOpeningAnswers(headers []string) {
 	for id, answer := range s.answers {
 		switch topic, subject, _ := strings.Cut(id, ":"); {
 		case slices.Contains(headers, id):
@@ -152,12 +152,12 @@ func (s *surveyor) takeAnswers(headers []string) {
 				s.Profile.Columns[id] = profile.Column{Role: cmp.Or(answer, profile.Descriptive)}
 			}
 			if answer == nameRole && mapping.IsOfHouseholdHead(id) {
-				s.choose(nameRole)
+				s.markChosen(nameRole)
 			}
 		case topic == "set":
 			s.setField(subject, answer)
 		case topic == "column" && (subject == phoneRole || subject == townshipField):
-			s.takeMissing(subject, answer, headers)
+			s.applyColumnAnswer(subject, answer, headers)
 		case topic == "text":
 			s.setIgnored(subject, answer == profile.Ignore)
 		}
@@ -170,7 +170,7 @@ func (s *surveyor) setField(field, value string) {
 		s.Profile.CodeSystem = value
 	case value == "":
 		delete(s.Profile.Set, field)
-	case slices.Contains(lastingFields, field), value == s.sameAs(field):
+	case slices.Contains(storableFields, field), value == s.sameAs(field):
 		s.Profile.Set[field] = value
 	}
 }
@@ -203,9 +203,9 @@ func (s *surveyor) count(refusal error) error {
 }
 
 func (s *surveyor) countRow(row *record.Row) {
-	bad, header, m := cmp.Or(row.Reject, new(reject.Reject)), s.file.header(), s.file.meaning
+	rejection, header, m := cmp.Or(row.Reject, new(reject.Reject)), s.file.header(), s.file.meaning
 	s.needsCodeSystem = s.needsCodeSystem || errors.Is(row.Vaccine.Unlisted, schedule.ErrCodeSystem)
-	s.needsTest = s.needsTest || bad.Code == reject.CodeUnknownTest && bad.Subject == ""
+	s.needsTest = s.needsTest || rejection.Code == reject.CodeUnknownTest && rejection.Subject == ""
 	for i, cell := range row.Cells[:min(len(row.Cells), len(header))] {
 		if cell = celltext.Clean(cell); cell == "" || len(cell) > maxValueBytes {
 			continue
@@ -214,10 +214,10 @@ func (s *surveyor) countRow(row *record.Row) {
 		if len(c.samples) < maxSamples && !slices.Contains(c.samples, cell) {
 			c.samples = append(c.samples, strings.Clone(cell))
 		}
-		if row.Reject != nil && s.fieldAt(i) == s.sourceOf(s.timeAtFault(bad.Field)) && isBareDay(cell) {
+		if row.Reject != nil && s.fieldAt(i) == s.sourceOf(s.timeFieldToCheck(rejection.Field)) && isBareDay(cell) {
 			s.bareDays = valueCount{cell: strings.Clone(cell), rows: s.bareDays.rows + 1}
 		}
-		if isUnknownWord(m, s.fieldAt(i), cell, bad) {
+		if isUnknownWord(m, s.fieldAt(i), cell, rejection) {
 			countValue(&c.unknown, cell)
 		}
 		if decided := s.Profile.Columns[header[i]].Values[cell]; celltext.IsNothing(cell) || decided != "" && decided != profile.Hold {
@@ -225,7 +225,7 @@ func (s *surveyor) countRow(row *record.Row) {
 		}
 		if v := countValue(&c.values, cell); v == nil {
 			c.more = true
-		} else if bad.Held == "" && (bad.Code == reject.CodeInDoubt || bad.Code == "results_differ") {
+		} else if rejection.Held == "" && (rejection.Code == reject.CodeInDoubt || rejection.Code == "results_differ") {
 			v.doubted++
 		}
 	}
@@ -245,29 +245,29 @@ func countValue(list *[]*valueCount, cell string) *valueCount {
 }
 
 // isUnknownWord reports whether a cell of a rejected row is a word that the sender can map to a term of its field.
-func isUnknownWord(m *mapping.Meaning, field, cell string, bad *reject.Reject) bool {
-	if field == "product" && bad.Code == "" { // it was taken as a vaccine against COVID-19
+func isUnknownWord(m *mapping.Meaning, field, cell string, rejection *reject.Reject) bool {
+	if field == "product" && rejection.Code == "" { // it was taken as a vaccine against COVID-19
 		v := m.Lexicon.Vaccine(cell)
 		return !v.IsAnother() && v.Doubt == lexicon.Annotated
 	}
-	if bad.Code == "" || bad.Omitted {
+	if rejection.Code == "" || rejection.Omitted {
 		return false
 	}
 	var err error
 	switch field {
 	case "product":
 		v := m.Lexicon.Vaccine(cell)
-		return bad.Field == field || v.Doubt == lexicon.Unexplained
+		return rejection.Field == field || v.Doubt == lexicon.Unexplained
 	case "test", "order":
-		return bad.Code == reject.CodeUnknownTest && strings.Contains(bad.Subject, lexicon.TestName(cell))
+		return rejection.Code == reject.CodeUnknownTest && strings.Contains(rejection.Subject, lexicon.TestName(cell))
 	case "outcome":
 		_, err = m.Lexicon.Outcome(cell)
 	case "status":
 		_, err = m.Lexicon.Status(cell)
 	case "city", "from", "to":
-		return bad.Field == field && m.Kind.Subsystem == schema.Stays.Subsystem
+		return rejection.Field == field && m.Kind.Subsystem == schema.Stays.Subsystem
 	default:
-		return bad.Field == field && slices.Contains(lexicon.AliasedFields, field)
+		return rejection.Field == field && slices.Contains(lexicon.AliasedFields, field)
 	}
 	return err != nil && !strings.Contains(cell, ".") // a measurement is not a word
 }

@@ -16,15 +16,15 @@ func (o *Options) wardColumn() string {
 		return ""
 	}
 	for header, column := range o.Profile.Columns {
-		isOthers := func(site string) bool { return site != o.Unit }
-		if column.Role == "site" && len(column.Values) > 0 && !slices.ContainsFunc(slices.Collect(maps.Values(column.Values)), isOthers) {
+		isOtherSite := func(site string) bool { return site != o.Unit }
+		if column.Role == "site" && len(column.Values) > 0 && !slices.ContainsFunc(slices.Collect(maps.Values(column.Values)), isOtherSite) {
 			return header
 		}
 	}
 	return ""
 }
 
-func newWard(header string) *reject.Reject {
+func newWardWarning(header string) *reject.Reject {
 	return &reject.Reject{Code: "new_value", Subject: celltext.Clip(header),
 		Message: fmt.Sprintf("the row is taken as your own site's, and the column %q has a name that nobody has confirmed", celltext.Clip(header)),
 		Fix:     "see the name with --check, and confirm it; if it is another site's, retract the row"}

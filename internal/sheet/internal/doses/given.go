@@ -27,15 +27,15 @@ var (
 
 const amongOthers = "the file has other vaccines, and this name does not say that it is against COVID-19"
 
-// doubtDose rejects a dose of another vaccine whose row says that it was not given. It also rejects a
+// rejectDoubtfulDose rejects a dose of another vaccine whose row says that it was not given. It also rejects a
 // sender's own code in a file of several vaccines: nothing says that such a code means COVID-19.
-func doubtDose(m *mapping.Meaning, row *record.Row) {
+func rejectDoubtfulDose(m *mapping.Meaning, row *record.Row) {
 	bad := row.Reject
-	mendable := bad == nil || bad.Field != "" && !bad.Omitted
+	fixable := bad == nil || bad.Field != "" && !bad.Omitted
 	switch {
 	case bad == nil && row.Vaccine.IsAnother():
 		row.RejectWith(notGiven(m, row))
-	case row.Vaccine.Presumed && m.Lexicon.MetAnother && mendable:
+	case row.Vaccine.Presumed && m.Lexicon.MetAnother && fixable:
 		row.RejectWith(m.Kind.Columns[m.Kind.At("product")].Rejects(problem.New(reject.CodeUnknownVaccine, amongOthers,
 			`say with --columns what it is: {"NAME": "product=covid"}, or "vaccine=ID" for one of qianma vaccines products`)))
 		row.Reject.Cause.Says = reject.SaysMixedVaccines

@@ -14,7 +14,7 @@ import (
 // maxChildren limits the number of people in a file whose names are compared.
 const maxChildren = 1 << 20
 
-// childNames finds document numbers that appear under several names, as twins' may. It is complete once surveyVaccines has
+// childNames finds document numbers that appear under several names, as twins' may. It is complete once hasOtherVaccine has
 // read the file, so the first child's doses are rejected too.
 type childNames map[uint64]uint64 // hash of the number → hash of the name, or 0 for several names
 

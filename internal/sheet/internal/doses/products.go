@@ -16,14 +16,14 @@ import (
 	"qianma/vaccine/schedule"
 )
 
-// AnyVaccine adapts the kind of doses to accept vaccines other than COVID-19's. bare makes the batch and dose number columns
+// AnyVaccine adapts the kind of doses to accept vaccines other than COVID-19's. lenient makes the batch and dose number columns
 // optional, since those vaccines do not need them.
-func AnyVaccine(k schema.Kind, bare bool) schema.Kind {
+func AnyVaccine(k schema.Kind, lenient bool) schema.Kind {
 	k.Columns = slices.Concat(k.Columns[:k.At(parse.DocumentKind)], schema.Pupils.Columns)
 	k.Columns[k.At("born")].Lenient = true
 	product := &k.Columns[k.At("product")]
 	product.StandIns = slices.Concat(product.StandIns, []string{"cvx", "cvx code", "cvx代码", "cvx编码"})
-	k.Columns[k.At("batch")].Required, k.Columns[k.At("dose")].Required = !bare, !bare
+	k.Columns[k.At("batch")].Required, k.Columns[k.At("dose")].Required = !lenient, !lenient
 	return k
 }
 
@@ -64,8 +64,8 @@ func (d *doseRules) vaccineOf(values []string) (v lexicon.Vaccine) {
 	return v
 }
 
-// spares reports whether a dose may omit a field. Other vaccines need no batch, and their dose number is computed.
-func spares(v lexicon.Vaccine, field, cell string) bool {
+// isOptional reports whether a dose may omit a field. Other vaccines need no batch, and their dose number is computed.
+func isOptional(v lexicon.Vaccine, field, cell string) bool {
 	return v.IsAnother() && (field == "dose" || field == "batch" && isUnstated(cell))
 }
 
@@ -75,12 +75,12 @@ func (d *doseRules) checkBirthDate(values []string, v lexicon.Vaccine) *reject.R
 	if values[day] < values[born] {
 		return d.meaning.Kind.Columns[day].Rejects(problem.New("before_birth", "the dose's day is before the birth date of the row", "compare both with the vaccination record"))
 	}
-	written, ok := schedule.BirthDateIn(values[d.meaning.Kind.At(parse.DocumentKind)], values[d.meaning.Kind.At(parse.DocumentNumber)])
-	if ok && v.IsAnother() && values[born] > written.String() {
+	dateInNumber, ok := schedule.BirthDateIn(values[d.meaning.Kind.At(parse.DocumentKind)], values[d.meaning.Kind.At(parse.DocumentNumber)])
+	if ok && v.IsAnother() && values[born] > dateInNumber.String() {
 		return d.meaning.Kind.Columns[born].Rejects(reject.Invalid("the date is later than that in the document's number, which may be a parent's",
 			"write the child's own number, or a guardian's as guardian_child; if the number is the person's own, empty the birth date"))
 	}
-	if !ok || !v.IsAnother() || written.String() <= values[day] {
+	if !ok || !v.IsAnother() || dateInNumber.String() <= values[day] {
 		values[born] = ""
 	}
 	return nil

@@ -20,8 +20,8 @@ type doseRules struct {
 	children childNames
 
 	// State of the current row:
-	vaccine lexicon.Vaccine
-	twins   *reject.Reject // set if the document number has another name elsewhere; the row's own errors come first
+	vaccine      lexicon.Vaccine
+	nameConflict *reject.Reject // set if the document number has another name elsewhere; the row's own errors come first
 }
 
 // Screen holds a dose whose vaccine is unknown.
@@ -47,7 +47,7 @@ func (d *doseRules) Screen(row *record.Row, values []string) *reject.Reject {
 		return m.Kind.Columns[c].Rejects(problem.New(reject.CodeUnknownVaccine, "this is not known as a vaccine against COVID-19", settle+`; "product=other" has it omitted`))
 	case v.Doubt == lexicon.Annotated && !lexicon.IsCode(values[c]) && hints.ExclusionsOf(m).Text(values[c]) != hints.Counts:
 		return hints.InDoubt.Reject("the name of the vaccine", "write that name alone")
-	case v.Presumed && m.Lexicon.MetAnother: // doubtDose rejects it
+	case v.Presumed && m.Lexicon.MetAnother: // rejectDoubtfulDose rejects it
 	case v.Doubt == lexicon.Annotated:
 		d.summary.NoteName("vaccine_unexplained", "the vaccine in line %d has a code or words that are not known here; it was taken as one against COVID-19, and --columns can say what it is", values[c], row.Line)
 	}
@@ -61,18 +61,18 @@ func NewRules(m *mapping.Meaning, zone *time.Location, s *record.Summary) record
 
 func (d *doseRules) Prepare(values []string) *reject.Reject {
 	d.vaccine = d.vaccineOf(values)
-	d.twins = d.checkName(values, d.vaccine)
+	d.nameConflict = d.checkName(values, d.vaccine)
 	return d.checkDoseCells(values, d.vaccine)
 }
 
 func (d *doseRules) Fill(values []string, column int, preset string) bool {
 	d.CommonRules.Fill(values, column, preset)
-	return !spares(d.vaccine, d.meaning.Kind.Columns[column].Field, values[column])
+	return !isOptional(d.vaccine, d.meaning.Kind.Columns[column].Field, values[column])
 }
 
 func (d *doseRules) Validate(values []string) *reject.Reject {
-	if d.twins != nil || d.meaning.Lexicon.Catalogue == nil {
-		return d.twins
+	if d.nameConflict != nil || d.meaning.Lexicon.Catalogue == nil {
+		return d.nameConflict
 	}
 	values[d.meaning.Kind.At(schema.CodeSystem)] = "" // it is part of the product by now
 	return d.checkBirthDate(values, d.vaccine)
@@ -86,4 +86,4 @@ func (d *doseRules) Extend(object []byte) []byte {
 	return append(record.Quote(append(object[:len(object)-1], `,"vaccine":`...), d.vaccine.Id), '}')
 }
 
-func (d *doseRules) Review(row *record.Row) { doubtDose(d.meaning, row) }
+func (d *doseRules) Review(row *record.Row) { rejectDoubtfulDose(d.meaning, row) }

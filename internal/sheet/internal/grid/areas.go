@@ -61,9 +61,9 @@ func (a *areas) mark(r *Record) {
 
 var errAreas = TooMany(maxAreas, "merged ranges")
 
-// areasOf finds the merged cells in a worksheet's XML. They are listed after the rows, and XML text never contains a "<", so
+// findMergedAreas finds the merged cells in a worksheet's XML. They are listed after the rows, and XML text never contains a "<", so
 // it searches for their elements without parsing the rest.
-func areasOf(in io.Reader, most int) ([]packedArea, error) {
+func findMergedAreas(in io.Reader, most int) ([]packedArea, error) {
 	const element, longest, window = "mergeCell ", 100, 1 << 16
 	r := bufio.NewReaderSize(in, 2*window)
 	var out []packedArea
@@ -86,7 +86,7 @@ func areasOf(in io.Reader, most int) ([]packedArea, error) {
 			if i == 0 || piece[i-1] != '<' && piece[i-1] != ':' {
 				break
 			}
-			if a, ok := areaOf(piece[done:min(i+longest, len(piece))]); ok {
+			if a, ok := parseArea(piece[done:min(i+longest, len(piece))]); ok {
 				out = append(out, a.pack())
 			}
 		}
@@ -97,18 +97,18 @@ func areasOf(in io.Reader, most int) ([]packedArea, error) {
 	}
 }
 
-// areaOf reads `ref="A2:B9"/>`.
-func areaOf(attributes []byte) (a area, ok bool) {
+// parseArea reads `ref="A2:B9"/>`.
+func parseArea(attributes []byte) (a area, ok bool) {
 	attributes, _, _ = bytes.Cut(attributes, []byte(">"))
 	_, ref, _ := bytes.Cut(attributes, []byte("ref="))
 	first, last, _ := strings.Cut(string(bytes.Trim(ref, "\"'/ \r\n")), ":")
-	a.Column, a.top = placeOf(first)
-	_, a.bottom = placeOf(last)
+	a.Column, a.top = parseCellRef(first)
+	_, a.bottom = parseCellRef(last)
 	return a, a.top > 0 && a.bottom > a.top && a.bottom < 1<<24 && a.Column >= 0 && a.Column < MaxColumns
 }
 
-// placeOf parses "B7" or "$B$7". The column counts from 0, and is -1 if absent. The row counts from 1, and is 0 if absent.
-func placeOf(ref string) (column, row int) {
+// parseCellRef parses "B7" or "$B$7". The column counts from 0, and is -1 if absent. The row counts from 1, and is 0 if absent.
+func parseCellRef(ref string) (column, row int) {
 	ref = strings.TrimPrefix(ref, "$")
 	for i := 0; ref != "" && isLetter(ref[0]); i, ref = i+1, ref[1:] {
 		if i == 3 {

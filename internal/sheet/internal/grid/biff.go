@@ -39,9 +39,9 @@ const (
 
 // biffReader reads the records that an .xls is made of.
 type biffReader struct {
-	stream io.ReaderAt
-	in     *bufio.Reader
-	room   []byte
+	stream  io.ReaderAt
+	in      *bufio.Reader
+	scratch []byte
 
 	// The current record, and its start and end offsets in the stream.
 	kind    uint16
@@ -50,7 +50,7 @@ type biffReader struct {
 }
 
 func newBIFFReader(stream io.ReaderAt) *biffReader {
-	return &biffReader{stream: stream, in: bufio.NewReaderSize(nil, 32<<10), room: make([]byte, 1<<16)}
+	return &biffReader{stream: stream, in: bufio.NewReaderSize(nil, 32<<10), scratch: make([]byte, 1<<16)}
 }
 
 // seek positions the reader at offset from, and limits it to offset to.
@@ -60,9 +60,9 @@ func (r *biffReader) seek(from, to int64) {
 }
 
 func (r *biffReader) next() error {
-	_, err := io.ReadFull(r.in, r.room[:4])
+	_, err := io.ReadFull(r.in, r.scratch[:4])
 	if err == nil {
-		r.kind, r.data = binary.LittleEndian.Uint16(r.room), r.room[:binary.LittleEndian.Uint16(r.room[2:])]
+		r.kind, r.data = binary.LittleEndian.Uint16(r.scratch), r.scratch[:binary.LittleEndian.Uint16(r.scratch[2:])]
 		r.at, r.end = r.end, r.end+4+int64(len(r.data))
 		_, err = io.ReadFull(r.in, r.data)
 	}
@@ -93,8 +93,8 @@ func (r *biffReader) substream(fn func() error) error {
 	}
 }
 
-// word returns the uint16 at an offset in the record, or 0 if the record is too short.
-func (r *biffReader) word(at int) int {
+// uint16At returns the uint16 at an offset in the record, or 0 if the record is too short.
+func (r *biffReader) uint16At(at int) int {
 	if at+2 > len(r.data) {
 		return 0
 	}
@@ -121,8 +121,8 @@ func (r *biffReader) take(n int) (v int, ok bool) {
 	return v, true
 }
 
-// drop skips n bytes.
-func (r *biffReader) drop(n int) {
+// skip skips n bytes.
+func (r *biffReader) skip(n int) {
 	for n > len(r.data) {
 		if n, r.data = n-len(r.data), nil; !r.continued() {
 			return
@@ -133,7 +133,7 @@ func (r *biffReader) drop(n int) {
 
 // unicodeString consumes a string of n characters, starting at its flags. struck reports whether it uses any of the given
 // fonts.
-func (r *biffReader) unicodeString(n int, fonts marks) (text string, struck bool) {
+func (r *biffReader) unicodeString(n int, fonts indexSet) (text string, struck bool) {
 	flags, _ := r.take(1) // a truncated string is read as far as it goes
 	var runs, phonetic int
 	if flags&8 != 0 {
@@ -161,6 +161,6 @@ func (r *biffReader) unicodeString(n int, fonts marks) (text string, struck bool
 		}
 		struck = struck || run&0xffff < n && fonts.Has(run>>16)
 	}
-	r.drop(phonetic)
+	r.skip(phonetic)
 	return string(utf16.Decode(units)), struck
 }

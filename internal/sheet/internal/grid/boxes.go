@@ -30,11 +30,11 @@ func (b *xlsxBook) boxes(s *Worksheet) (texts []string, err error) {
 			return nil
 		}
 		err := t.read(x)
-		texts = keep(texts, string(t.text))
+		texts = appendRecent(texts, string(t.text))
 		return err
 	})
 	if errors.Is(err, errEnough) {
-		return keep(texts, "further shapes"), nil
+		return appendRecent(texts, "further shapes"), nil
 	}
 	return texts, err
 }
@@ -50,7 +50,7 @@ func (c *comments) take(line int) []string {
 func (c *comments) rest() (texts []string) {
 	for _, line := range slices.Sorted(maps.Keys(c.byLine)) {
 		for _, text := range c.byLine[line] {
-			texts = keep(texts, text)
+			texts = appendRecent(texts, text)
 		}
 	}
 	return texts

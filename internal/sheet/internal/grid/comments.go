@@ -34,8 +34,8 @@ func cutComment(text string) string {
 	return strings.Clone(strings.ToValidUTF8(text[:min(len(text), maxCommentBytes)], ""))
 }
 
-// keep appends a comment or a web page's text to texts, dropping the oldest beyond MaxTexts.
-func keep(texts []string, text string) []string {
+// appendRecent appends a comment or a web page's text to texts, dropping the oldest beyond MaxTexts.
+func appendRecent(texts []string, text string) []string {
 	if text = celltext.Clean(text); text == "" {
 		return texts
 	}
@@ -61,7 +61,7 @@ func (b *xlsxBook) comments(s *Worksheet) (all comments, err error) {
 		if name != "comment" {
 			return nil
 		}
-		_, line := placeOf(x.attribute("ref"))
+		_, line := parseCellRef(x.attribute("ref"))
 		if err := t.read(x); err != nil {
 			return err
 		}

@@ -46,7 +46,7 @@ func (t *Separated) Each(fn func(*Record) error) error {
 		if err := used.record(&rec); err != nil {
 			return err
 		}
-		rec.Cut = l.cut && len(l.back) == 0
+		rec.Cut = l.cut && len(l.pushedBack) == 0
 		if err := fn(&rec); err != nil {
 			return err
 		}
@@ -65,20 +65,20 @@ func (t *Separated) read(r *Record, l *Lines, text string, width int) error {
 			commas = strings.Count(text, string(t.Comma))
 		}
 		var err error
-		if text, r.Loose, err = t.longer(l, open, width, width > 1 && commas >= width-1, maxRecord-size); err != nil {
+		if text, r.Loose, err = t.extendQuoted(l, open, width, width > 1 && commas >= width-1, maxRecord-size); err != nil {
 			return err
 		}
 		size, commas = size+len(text)-len(open), commas+strings.Count(text[len(open):], string(t.Comma))
 	}
 }
 
-// longer extends first, which starts with an unclosed quoted cell, by about room bytes of further lines at most. If those
+// extendQuoted extends first, which starts with an unclosed quoted cell, by about bytesLeft bytes of further lines at most. If those
 // lines look like rows of their own, or the quote is never closed, it returns first unchanged and loose: the quote is then
-// an ordinary character. whole says that the record already has enough separators.
-func (t *Separated) longer(l *Lines, first string, width int, whole bool, room int) (text string, loose bool, err error) {
+// an ordinary character. hasAllSeparators says that the record is already as wide as the table.
+func (t *Separated) extendQuoted(l *Lines, first string, width int, hasAllSeparators bool, bytesLeft int) (text string, loose bool, err error) {
 	comma := string(t.Comma)
-	var held []string
-	for len(held) < maxLines && room > 0 {
+	var readAhead []string
+	for len(readAhead) < maxLines && bytesLeft > 0 {
 		more, ok, err := l.Next()
 		if err != nil {
 			return "", false, err
@@ -86,21 +86,21 @@ func (t *Separated) longer(l *Lines, first string, width int, whole bool, room i
 		if !ok {
 			break
 		}
-		held = append(held, more)
-		inside, closed, ends := closing(more, t.Comma)
-		if whole && strings.Count(more, comma) >= width-1 || width <= 1 && strings.Contains(inside, comma) || closed && !ends {
+		readAhead = append(readAhead, more)
+		inside, closed, ends := findClosingQuote(more, t.Comma)
+		if hasAllSeparators && strings.Count(more, comma) >= width-1 || width <= 1 && strings.Contains(inside, comma) || closed && !ends {
 			break
 		}
-		if room -= 1 + len(more); closed {
-			return first + "\n" + strings.Join(held, "\n"), false, nil
+		if bytesLeft -= 1 + len(more); closed {
+			return first + "\n" + strings.Join(readAhead, "\n"), false, nil
 		}
 	}
-	l.unread(held)
+	l.unread(readAhead)
 	return first, true, nil
 }
 
-// closing finds the quote that closes a cell which continues in line. ends is false if more of the cell seems to follow it.
-func closing(line string, comma byte) (inside string, closed, ends bool) {
+// findClosingQuote finds the quote that closes a cell which continues in line. ends is false if more of the cell seems to follow it.
+func findClosingQuote(line string, comma byte) (inside string, closed, ends bool) {
 	for i := 0; i < len(line); i++ {
 		if line[i] != '"' {
 			continue
@@ -109,8 +109,8 @@ func closing(line string, comma byte) (inside string, closed, ends bool) {
 			i++
 			continue
 		}
-		behind := strings.TrimLeft(line[i+1:], " ")
-		return line[:i], true, behind == "" || behind[0] == comma
+		rest := strings.TrimLeft(line[i+1:], " ")
+		return line[:i], true, rest == "" || rest[0] == comma
 	}
 	return line, false, false
 }
@@ -118,9 +118,9 @@ func closing(line string, comma byte) (inside string, closed, ends bool) {
 // split splits a line into cells. If a quoted cell is not closed, open is the rest of the line from that cell. With loose,
 // that quote and all later quotes are ordinary characters instead.
 func split(cells []string, s string, comma byte, loose bool) (_ []string, open string) {
-	for marks := true; ; {
-		if quoted := strings.TrimLeft(s, " "); marks && quoted != "" && quoted[0] == '"' {
-			inside, closed, ends := closing(quoted[1:], comma)
+	for honourQuotes := true; ; {
+		if quoted := strings.TrimLeft(s, " "); honourQuotes && quoted != "" && quoted[0] == '"' {
+			inside, closed, ends := findClosingQuote(quoted[1:], comma)
 			switch {
 			case closed && ends:
 				cells = append(cells, strings.ReplaceAll(inside, `""`, `"`))
@@ -133,7 +133,7 @@ func split(cells []string, s string, comma byte, loose bool) (_ []string, open s
 			case !closed && !loose:
 				return cells, s
 			case !closed:
-				marks = false
+				honourQuotes = false
 			}
 		}
 		i := strings.IndexByte(s, comma)
@@ -147,12 +147,12 @@ func split(cells []string, s string, comma byte, loose bool) (_ []string, open s
 
 // Lines reads a text line by line, counts the lines, and lets the caller push lines back.
 type Lines struct {
-	in     *bufio.Reader
-	end    byte
-	Number int      // of the last line returned, from 1
-	cut    bool     // that line is the last, and has no line end
-	back   []string // lines pushed back, to be returned again
-	wide   bool     // replace each full-width comma by WideComma
+	in         *bufio.Reader
+	end        byte
+	Number     int      // of the last line returned, from 1
+	cut        bool     // that line is the last, and has no line end
+	pushedBack []string // lines pushed back, to be returned again
+	wide       bool     // replace each full-width comma by WideComma
 }
 
 // WideComma is a one-byte substitute for the three-byte full-width comma, which a Chinese keyboard types.
@@ -166,8 +166,8 @@ func NewLines(in *bufio.Reader, lf bool) *Lines {
 }
 
 func (l *Lines) Next() (line string, ok bool, err error) {
-	if len(l.back) > 0 {
-		line, l.back = l.back[0], l.back[1:]
+	if len(l.pushedBack) > 0 {
+		line, l.pushedBack = l.pushedBack[0], l.pushedBack[1:]
 		l.Number++
 		return line, true, nil
 	}
@@ -189,7 +189,7 @@ func (l *Lines) Next() (line string, ok bool, err error) {
 }
 
 // unread pushes back the lines that were returned last.
-func (l *Lines) unread(held []string) {
-	l.back = append(held, l.back...)
-	l.Number -= len(held)
+func (l *Lines) unread(lines []string) {
+	l.pushedBack = append(lines, l.pushedBack...)
+	l.Number -= len(lines)
 }

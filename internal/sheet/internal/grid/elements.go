@@ -24,8 +24,8 @@ type elements struct {
 type tokenKind int
 
 const (
-	opens tokenKind = iota
-	closes
+	startTag tokenKind = iota
+	endTag
 	chars
 )
 
@@ -76,10 +76,10 @@ func (x *elements) next() (tokenKind, string, error) {
 				return 0, "", TooMany(MaxDepth, "elements within one another")
 			}
 			x.attrs = t.Attr
-			return opens, t.Name.Local, nil
+			return startTag, t.Name.Local, nil
 		case xml.EndElement:
 			x.depth--
-			return closes, t.Name.Local, nil
+			return endTag, t.Name.Local, nil
 		case xml.CharData:
 			x.chars = t
 			return chars, "", nil
@@ -104,7 +104,7 @@ func (x *elements) failed(err error) error {
 func (x *elements) Each(fn func(name string) error) error {
 	for {
 		kind, name, err := x.next()
-		if err == nil && kind == opens {
+		if err == nil && kind == startTag {
 			err = fn(name)
 		}
 		if errors.Is(err, io.EOF) {

@@ -115,32 +115,32 @@ func (r *limitedReaderAt) ReadAt(p []byte, at int64) (int, error) {
 	return r.ReaderAt.ReadAt(p, at)
 }
 
-func tooMuch(bound int64) error {
+func errArchiveTooLarge(bound int64) error {
 	return PastLimit("the archive holds more than %d MiB; unpack it, and upload it in parts", bound>>20)
 }
 
-// unpacking reads decompressed content, and fails after bound bytes.
-type unpacking struct {
+// limitedUnpacker reads decompressed content, and fails after bound bytes.
+type limitedUnpacker struct {
 	io.Reader
 	bound  int64
 	left   int64
-	closes []io.Closer
+	endTag []io.Closer
 }
 
-func unpacked(bound int64, r io.Reader, closes ...io.Closer) *unpacking {
-	return &unpacking{Reader: r, bound: bound, left: bound, closes: closes}
+func unpacked(bound int64, r io.Reader, endTag ...io.Closer) *limitedUnpacker {
+	return &limitedUnpacker{Reader: r, bound: bound, left: bound, endTag: endTag}
 }
 
-func (u *unpacking) Read(p []byte) (int, error) {
+func (u *limitedUnpacker) Read(p []byte) (int, error) {
 	n, err := u.Reader.Read(p)
 	if u.left -= int64(n); u.left < 0 {
-		return 0, tooMuch(u.bound)
+		return 0, errArchiveTooLarge(u.bound)
 	}
 	return n, err
 }
 
-func (u *unpacking) Close() (err error) {
-	for _, c := range u.closes {
+func (u *limitedUnpacker) Close() (err error) {
+	for _, c := range u.endTag {
 		err = errors.Join(err, c.Close())
 	}
 	return err
@@ -161,8 +161,8 @@ func (in Input) Head(n int) ([]byte, error) {
 	return p[:n], err
 }
 
-// strangers lists the magic numbers of unsupported formats that users mistake for tables.
-var strangers = []struct {
+// unsupportedFormats lists the magic numbers of unsupported formats that users mistake for tables.
+var unsupportedFormats = []struct {
 	begins, name string
 	archive      bool
 }{
@@ -186,17 +186,17 @@ const (
 	tarMarkAt = 257
 )
 
-func Stranger(head []byte) error {
-	for _, s := range strangers {
+func CheckSupported(head []byte) error {
+	for _, s := range unsupportedFormats {
 		if bytes.HasPrefix(head, []byte(s.begins)) {
 			if s.archive {
-				return toUnpack(s.name)
+				return errMustUnpack(s.name)
 			}
 			return notTable(s.name)
 		}
 	}
 	if len(head) > tarMarkAt && bytes.HasPrefix(head[tarMarkAt:], []byte(tarMark)) {
-		return toUnpack("a tar archive")
+		return errMustUnpack("a tar archive")
 	}
 	return nil
 }
@@ -205,12 +205,12 @@ func notTable(name string) error {
 	return fmt.Errorf("this is %s, which is not read here; %s", name, saveAs)
 }
 
-func toUnpack(name string) error {
+func errMustUnpack(name string) error {
 	return fmt.Errorf("this is %s, which is not read here; unpack it, and upload the files in it", name)
 }
 
-// NotOurs returns the error for another system's table or message, which has the wrong content.
-func NotOurs(name string) error {
+// WrongContent returns the error for another system's table or message, which has the wrong content.
+func WrongContent(name string) error {
 	return fmt.Errorf("this is %s, which is not read here; export a table with the columns that the file's kind has", name)
 }
 
@@ -228,7 +228,7 @@ func (in Input) archive() (*zip.Reader, io.Closer, error) {
 	left := uint64(in.Limits.unpacked)
 	for _, entry := range z.File {
 		if entry.UncompressedSize64 > left {
-			return nil, nil, errors.Join(tooMuch(in.Limits.unpacked), f.Close())
+			return nil, nil, errors.Join(errArchiveTooLarge(in.Limits.unpacked), f.Close())
 		}
 		left -= entry.UncompressedSize64
 	}
@@ -243,8 +243,8 @@ func damaged(err error) error {
 	return fmt.Errorf("the file is damaged (%w); copy it again, or open it in the program that wrote it and save it again", err)
 }
 
-// companion matches the names of auxiliary files in an archive, such as a readme, which are not the table.
-var companion = lazyregexp.New(`(?i)(^|/)(__MACOSX/|\.|thumbs\.db$|desktop\.ini$|[^/]*(readme|说明)[^/]*$)|\.(pdf|docx?|png|jpe?g|lnk|url)$`)
+// auxiliaryFile matches the names of auxiliary files in an archive, such as a readme, which are not the table.
+var auxiliaryFile = lazyregexp.New(`(?i)(^|/)(__MACOSX/|\.|thumbs\.db$|desktop\.ini$|[^/]*(readme|说明)[^/]*$)|\.(pdf|docx?|png|jpe?g|lnk|url)$`)
 
 var tableName = lazyregexp.New(`(?i)(^|/)[^./][^/]*\.(csv|xlsx?|ods|json|hl7)$`)
 
@@ -284,7 +284,7 @@ func (in Input) Look(left func(name string)) (entry int, of packing, err error) 
 		switch {
 		case strings.HasPrefix(name, "Index/") && strings.HasSuffix(name, ".iwa"):
 			return 0, packsFile, notTable("a Numbers spreadsheet")
-		case f.FileInfo().IsDir(), companion.MatchString(name):
+		case f.FileInfo().IsDir(), auxiliaryFile.MatchString(name):
 			if tableName.MatchString(name) {
 				left(name)
 			}
@@ -299,7 +299,7 @@ func (in Input) Look(left func(name string)) (entry int, of packing, err error) 
 	case files != 1:
 		return 0, packsFile, fmt.Errorf("the archive holds %d files, and one is read at a time; unpack it, and upload them one by one or as a folder", files)
 	case in.Packed():
-		return 0, packsFile, toUnpack("an archive in an archive")
+		return 0, packsFile, errMustUnpack("an archive in an archive")
 	}
 	return entry, packsFile, nil
 }

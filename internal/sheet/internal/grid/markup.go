@@ -67,8 +67,8 @@ func (b *MarkupBook) tokens(fn func(z *html.Tokenizer, kind html.TokenType, tag 
 
 // sheets returns the worksheet names of an Excel 2003 file, and the indexes, from 1, of the hidden worksheets. The file
 // marks a worksheet as hidden only after its rows.
-func (b *MarkupBook) sheets() (names []string, hidden marks, err error) {
-	sheet, in := 0, ""
+func (b *MarkupBook) sheets() (names []string, hidden indexSet, err error) {
+	sheet, lastTag := 0, ""
 	err = b.tokens(func(z *html.Tokenizer, kind html.TokenType, tag string) error {
 		switch {
 		case kind == html.StartTagToken && tag == "worksheet":
@@ -81,10 +81,10 @@ func (b *MarkupBook) sheets() (names []string, hidden marks, err error) {
 					names[sheet-1] = celltext.Clip(string(value))
 				}
 			}
-		case kind == html.TextToken && strings.TrimPrefix(in, "x:") == "visible" && bytes.Contains(z.Text(), []byte("Hidden")):
+		case kind == html.TextToken && strings.TrimPrefix(lastTag, "x:") == "visible" && bytes.Contains(z.Text(), []byte("Hidden")):
 			hidden.Set(sheet)
 		}
-		in = tag
+		lastTag = tag
 		return nil
 	})
 	return names, hidden, err
@@ -112,12 +112,12 @@ func (b *MarkupBook) Rows(_ *Worksheet, fn func(*Record) error) (err error) {
 // page assigns the cells of markup to columns. It builds no tree, because web pages leave elements unclosed and nest them
 // arbitrarily deep.
 type page struct {
-	fn     func(*Record) error
-	record Record
-	inRow  bool
-	seen   bool // some cell of the row is not hidden
-	column int
-	down   []spanned // cells that span down from earlier rows, by column
+	fn             func(*Record) error
+	record         Record
+	inRow          bool
+	hasVisibleCell bool // some cell of the row is not hidden
+	column         int
+	rowSpans       []spanned // cells that span down from earlier rows, by column
 
 	inCell bool
 	cell   tag
@@ -129,13 +129,13 @@ type page struct {
 	hidden, struck scope
 	columns        int // the number of columns declared so far
 	sheet          int
-	hiddenSheets   marks
+	hiddenSheets   indexSet
 	names          []string // of the worksheets
 
 	excel     bool
 	inScript  bool
 	inComment bool
-	loose     []byte   // unfinished text outside the cells, or of a comment
+	outerText []byte   // unfinished text outside the cells, or of a comment
 	before    []string // finished texts of that kind
 }
 
@@ -167,27 +167,27 @@ func (s *scope) follow(kind html.TokenType, tag string, begins, inCell bool) {
 
 // tag has the parsed attributes of an element.
 type tag struct {
-	look         look
-	across, down int // the further columns and rows that the cell spans
-	index        int // the cell's column, from 1; 0 means the next column
-	id           string
+	look                    look
+	extraColumns, extraRows int // the further columns and rows that the cell spans
+	index                   int // the cell's column, from 1; 0 means the next column
+	id                      string
 }
 
 func (p *page) readTag(z *html.Tokenizer, name string) (t tag) {
 	for key, value, _ := z.TagAttr(); key != nil; key, value, _ = z.TagAttr() {
 		switch key, value := strings.TrimPrefix(string(key), "ss:"), string(value); key {
 		case "colspan":
-			t.across = WholeNumber(value) - 1
+			t.extraColumns = WholeNumber(value) - 1
 		case "span":
-			if t.across = WholeNumber(value); name == "col" {
-				t.across--
+			if t.extraColumns = WholeNumber(value); name == "col" {
+				t.extraColumns--
 			}
 		case "mergeacross":
-			t.across = WholeNumber(value)
+			t.extraColumns = WholeNumber(value)
 		case "rowspan":
-			t.down = WholeNumber(value) - 1
+			t.extraRows = WholeNumber(value) - 1
 		case "mergedown":
-			t.down = WholeNumber(value)
+			t.extraRows = WholeNumber(value)
 		case "index":
 			t.index = WholeNumber(value)
 		case "id":
@@ -206,13 +206,13 @@ func (p *page) readTag(z *html.Tokenizer, name string) (t tag) {
 			}
 		}
 	}
-	t.across, t.down = max(t.across, 0), max(t.down, 0)
+	t.extraColumns, t.extraRows = max(t.extraColumns, 0), max(t.extraRows, 0)
 	return t
 }
 
 func (p *page) take(z *html.Tokenizer, kind html.TokenType, name string) (err error) {
 	if kind == html.TextToken {
-		return p.takeText(z.Text())
+		return p.handleText(z.Text())
 	}
 	var t tag
 	begins := kind != html.EndTagToken
@@ -220,12 +220,12 @@ func (p *page) take(z *html.Tokenizer, kind html.TokenType, name string) (err er
 		t = p.readTag(z, name)
 	}
 	if !p.inCell && !slices.Contains([]string{"span", "b", "i", "u", "font", "strong", "em", "a"}, name) {
-		p.before, p.loose = keep(p.before, string(p.loose)), p.loose[:0]
+		p.before, p.outerText = appendRecent(p.before, string(p.outerText)), p.outerText[:0]
 	}
 	switch name {
 	case "comment":
 		if p.inComment = kind == html.StartTagToken && p.inCell; kind == html.EndTagToken {
-			p.record.Comments, p.loose = keep(p.record.Comments, string(p.loose)), p.loose[:0]
+			p.record.Comments, p.outerText = appendRecent(p.record.Comments, string(p.outerText)), p.outerText[:0]
 		}
 	case "script", "title", "select", "button":
 		p.inScript = kind == html.StartTagToken && !p.inCell || kind == html.StartTagToken && name == "script"
@@ -244,7 +244,7 @@ func (p *page) take(z *html.Tokenizer, kind html.TokenType, name string) (err er
 	case "col", "column":
 		if begins {
 			from := max(p.columns, t.index-1)
-			if p.columns = from + t.across + 1; t.look&lookHidden != 0 {
+			if p.columns = from + t.extraColumns + 1; t.look&lookHidden != 0 {
 				p.record.hiddenColumns.span(from, p.columns)
 			}
 		}
@@ -258,15 +258,15 @@ func (p *page) take(z *html.Tokenizer, kind html.TokenType, name string) (err er
 		}
 	case "input", "img", "hr", "meta", "link": // these contain no table content
 	case "br":
-		err = p.takeText([]byte(" "))
+		err = p.handleText([]byte(" "))
 	default:
-		err = p.takeOther(kind, name, t.look)
+		err = p.handleOtherTag(kind, name, t.look)
 	}
 	return err
 }
 
-// takeOther tracks the formatting of elements around rows and within cells.
-func (p *page) takeOther(kind html.TokenType, name string, l look) error {
+// handleOtherTag tracks the formatting of elements around rows and within cells.
+func (p *page) handleOtherTag(kind html.TokenType, name string, l look) error {
 	switch name {
 	case "table", "thead", "tbody", "tfoot":
 		for _, s := range []*scope{&p.hidden, &p.struck} {
@@ -284,19 +284,19 @@ func (p *page) takeOther(kind html.TokenType, name string, l look) error {
 	p.hidden.follow(kind, name, l&lookHidden != 0, p.inCell && name != "tbody" && name != "tfoot")
 	p.struck.follow(kind, name, l&lookStruck != 0, p.inCell && name != "tbody" && name != "tfoot")
 	if name == "p" || name == "div" {
-		return p.takeText([]byte(" "))
+		return p.handleText([]byte(" "))
 	}
 	return nil
 }
 
-func (p *page) takeText(text []byte) (err error) {
+func (p *page) handleText(text []byte) (err error) {
 	switch {
 	case p.inStyle:
 		return p.classes.readCSS(string(text))
 	case p.inScript, p.excel && !p.inCell:
 		return nil
 	case p.inComment || !p.inCell:
-		p.loose = append(p.loose, text[:min(len(text), max(maxCommentBytes-len(p.loose), 0))]...)
+		p.outerText = append(p.outerText, text[:min(len(text), max(maxCommentBytes-len(p.outerText), 0))]...)
 		return nil
 	case p.struck.depth > 0 && len(bytes.TrimSpace(text)) > 0:
 		p.cell.look |= lookStruck
@@ -308,8 +308,8 @@ func (p *page) takeText(text []byte) (err error) {
 func (p *page) beginRow(t tag) {
 	l := t.look&lookStruck | lookIf(t.look&(lookHidden|lookFlat) != 0 || p.hidden.depth > 0, lookHidden)
 	p.record.begin(p.record.Line+1, l|lookIf(p.hiddenSheets.Has(p.sheet), lookHiddenSheet))
-	p.inRow, p.seen, p.column = true, false, 0
-	p.record.Before, p.before, p.loose = keep(p.before, string(p.loose)), nil, p.loose[:0]
+	p.inRow, p.hasVisibleCell, p.column = true, false, 0
+	p.record.Before, p.before, p.outerText = appendRecent(p.before, string(p.outerText)), nil, p.outerText[:0]
 	if len(p.names) > 1 && p.sheet > 0 && p.sheet <= len(p.names) {
 		p.record.Sheet = p.names[p.sheet-1]
 	}
@@ -329,29 +329,29 @@ func (p *page) endCell() error {
 		return nil
 	}
 	at := max(p.column, p.cell.index-1)
-	for at < len(p.down) && p.down[at].rows > 0 {
+	for at < len(p.rowSpans) && p.rowSpans[at].rows > 0 {
 		at++
 	}
-	p.column = at + p.cell.across + 1
+	p.column = at + p.cell.extraColumns + 1
 	text, struck := strings.Join(strings.Fields(string(p.text)), " "), (p.cell.look|p.record.look)&lookStruck != 0
 	if p.cell.look&lookHidden != 0 {
 		p.record.hiddenColumns.span(at, p.column)
 	} else {
-		p.seen = true
+		p.hasVisibleCell = true
 	}
-	if p.cell.down == 0 {
+	if p.cell.extraRows == 0 {
 		return p.record.put(at, text, struck)
 	}
 	if at >= MaxColumns {
 		return tooWide(p.record.Line)
 	}
 	for i := at; i < min(p.column, MaxColumns); i++ {
-		for len(p.down) <= i {
-			p.down = append(p.down, spanned{})
+		for len(p.rowSpans) <= i {
+			p.rowSpans = append(p.rowSpans, spanned{})
 		}
-		p.down[i] = spanned{rows: p.cell.down + 1}
+		p.rowSpans[i] = spanned{rows: p.cell.extraRows + 1}
 	}
-	p.down[at].text, p.down[at].struck = text, struck
+	p.rowSpans[at].text, p.rowSpans[at].struck = text, struck
 	return p.record.put(at, text, struck)
 }
 
@@ -362,12 +362,12 @@ func (p *page) endRow() error {
 	}
 	p.inRow = false
 	r, width := &p.record, 0
-	r.look |= lookIf(!p.seen && p.column > 0, lookHidden)
-	for len(r.Cells) < len(p.down) { // so that the meter counts this work
+	r.look |= lookIf(!p.hasVisibleCell && p.column > 0, lookHidden)
+	for len(r.Cells) < len(p.rowSpans) { // so that the meter counts this work
 		r.Cells = append(r.Cells, "")
 	}
-	for i := range p.down {
-		above := &p.down[i]
+	for i := range p.rowSpans {
+		above := &p.rowSpans[i]
 		if above.rows > 0 && r.Cells[i] == "" {
 			if err := r.put(i, above.text, above.struck); err != nil {
 				return err
@@ -379,6 +379,6 @@ func (p *page) endRow() error {
 			*above = spanned{}
 		}
 	}
-	p.down = p.down[:width]
+	p.rowSpans = p.rowSpans[:width]
 	return p.fn(r)
 }

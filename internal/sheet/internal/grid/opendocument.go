@@ -124,7 +124,7 @@ func (b *odsBook) nextTable() (err error) {
 		switch {
 		case err != nil:
 			return err
-		case kind != opens:
+		case kind != startTag:
 		case name == "table" && b.x.depth <= worksheetDepth:
 			b.tables++
 			return nil
@@ -166,10 +166,10 @@ type odsRows struct {
 	record Record
 	merged areas
 
-	columns       int   // the number of columns declared so far
-	struckColumns marks // columns whose cells are struck through unless they have their own style
-	struckRow     bool  // the same default for the current row
-	repeat        int   // the row's repeat count
+	columns       int      // the number of columns declared so far
+	struckColumns indexSet // columns whose cells are struck through unless they have their own style
+	struckRow     bool     // the same default for the current row
+	repeat        int      // the row's repeat count
 	column        int
 	text          []byte
 	stray         []string // comments in empty rows
@@ -191,17 +191,17 @@ func (b *odsBook) Rows(s *Worksheet, fn func(*Record) error) error {
 		kind, name, err := x.next()
 		switch {
 		case err != nil:
-		case kind == opens && name == "shapes":
+		case kind == startTag && name == "shapes":
 			err = r.readShapes()
-		case kind == opens && name == "table-column":
+		case kind == startTag && name == "table-column":
 			r.readColumn()
-		case kind == opens && name == "table-row":
+		case kind == startTag && name == "table-row":
 			r.record.begin(r.record.Line+1, b.lookOf("style-name")&lookHidden)
 			r.column, r.repeat, r.struckRow = 0, x.times("number-rows-repeated"), b.lookOf("default-cell-style-name")&lookStruck != 0
-		case kind == opens && (name == "table-cell" || name == "covered-table-cell"):
+		case kind == startTag && (name == "table-cell" || name == "covered-table-cell"):
 			err = r.readCell()
-		case kind == closes && name == "table-row":
-			err = r.hand(fn)
+		case kind == endTag && name == "table-row":
+			err = r.emit(fn)
 		}
 		if err != nil {
 			return err
@@ -223,8 +223,8 @@ func (r *odsRows) readShapes() error {
 			return err
 		case kind == chars && len(text) < maxCommentBytes:
 			text = append(text, x.chars...)
-		case kind == closes && x.depth == depth:
-			r.record.Boxes, text = keep(r.record.Boxes, string(text)), text[:0]
+		case kind == endTag && x.depth == depth:
+			r.record.Boxes, text = appendRecent(r.record.Boxes, string(text)), text[:0]
 		}
 	}
 	return nil
@@ -270,28 +270,28 @@ func (r *odsRows) readText() (struck bool, err error) {
 	x, inText := r.x, false
 	var comment []byte
 	inComment, inParagraph := false, false
-	defer func() { r.record.Comments = keep(r.record.Comments, string(comment)) }()
+	defer func() { r.record.Comments = appendRecent(r.record.Comments, string(comment)) }()
 	r.text = r.text[:0]
 	for depth := x.depth; x.depth >= depth; {
 		kind, name, err := x.next()
 		switch {
 		case err != nil:
-		case kind == opens && x.depth == depth+1:
+		case kind == startTag && x.depth == depth+1:
 			inText = name == "p" || name == "h"
 			if inComment = !inText; inText { // a shape anchored in the cell counts as a comment too
 				r.text, err = appendText(r.text, []byte(" "))
 			}
 		case inComment && name == "p":
-			inParagraph = kind == opens
+			inParagraph = kind == startTag
 			comment, err = appendText(comment, []byte("\n"))
 		case inParagraph && kind == chars:
 			comment, err = appendText(comment, x.chars)
 		case !inText || x.depth <= depth:
 		case kind == chars:
 			r.text, err = appendText(r.text, x.chars)
-		case kind == opens && name == "span":
+		case kind == startTag && name == "span":
 			struck = struck || r.lookOf("style-name")&lookStruck != 0
-		case kind == opens && (name == "s" || name == "tab" || name == "line-break"):
+		case kind == startTag && (name == "s" || name == "tab" || name == "line-break"):
 			r.text, err = appendText(r.text, []byte(" "))
 		}
 		if err != nil {
@@ -321,7 +321,7 @@ func odsValue(cell *elements, shown string) string {
 			return numberFormat{}.show(v, false)
 		}
 	case "boolean":
-		return truth(cell.isTrue("boolean-value"))
+		return formatBool(cell.isTrue("boolean-value"))
 	case "string":
 		if shown == "" {
 			return cell.attribute("string-value")
@@ -334,12 +334,12 @@ func odsValue(cell *elements, shown string) string {
 	return shown
 }
 
-// hand yields the row once for each repeat. It skips empty rows, which repeat a million times at the end of a worksheet.
-func (r *odsRows) hand(fn func(*Record) error) error {
+// emit yields the row once for each repeat. It skips empty rows, which repeat a million times at the end of a worksheet.
+func (r *odsRows) emit(fn func(*Record) error) error {
 	row := &r.record
 	if len(row.Cells) == 0 {
 		for _, text := range row.Comments {
-			r.stray = keep(r.stray, text)
+			r.stray = appendRecent(r.stray, text)
 		}
 		row.Line += max(r.repeat-1, 0)
 		return nil

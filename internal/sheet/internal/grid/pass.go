@@ -19,7 +19,7 @@ type Pass struct {
 // ColumnWatch is a table that remembers which of its columns are hidden.
 type ColumnWatch struct {
 	Table
-	Hidden marks
+	Hidden indexSet
 }
 
 func (t *ColumnWatch) Each(fn func(*Record) error) error {
@@ -50,7 +50,7 @@ func (w *Selection) Each(fn func(*Record) error) error {
 			if s.Hidden {
 				r.look |= lookHiddenSheet
 			}
-			r.Placed, r.Unseen = true, r.whyUnseen(s.Meant)
+			r.Placed, r.Unseen = true, r.hiddenReason(s.Meant)
 			return fn(r)
 		})
 		if err != nil {

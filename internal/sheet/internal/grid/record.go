@@ -25,12 +25,12 @@ func lookIf(is bool, l look) look {
 	return 0
 }
 
-// marks is a set of columns or of rows, counted from 0.
-type marks []bool
+// indexSet is a set of columns or of rows, counted from 0.
+type indexSet []bool
 
-func (m marks) Has(i int) bool { return i >= 0 && i < len(m) && m[i] }
+func (m indexSet) Has(i int) bool { return i >= 0 && i < len(m) && m[i] }
 
-func (m *marks) Set(i int) {
+func (m *indexSet) Set(i int) {
 	for len(*m) <= i {
 		*m = append(*m, false)
 	}
@@ -38,7 +38,7 @@ func (m *marks) Set(i int) {
 }
 
 // span adds the columns from..to-1, up to MaxColumns. Spans arrive in order, so it skips columns before the last span's end.
-func (m *marks) span(from, to int) {
+func (m *indexSet) span(from, to int) {
 	for i := max(from, len(*m)); i < min(to, MaxColumns); i++ {
 		m.Set(i)
 	}
@@ -65,14 +65,14 @@ type Record struct {
 
 	// The formatting that the workbook's reader found.
 	look          look
-	struck        marks
-	hiddenColumns marks
+	struck        indexSet
+	hiddenColumns indexSet
 	text          int // bytes in the cells
 }
 
-// whyUnseen describes how a record is hidden, or returns "". Strike-through counts only in the mapped columns, meant:
+// hiddenReason describes how a record is hidden, or returns "". Strike-through counts only in the mapped columns:
 // striking through a remark retracts only the remark.
-func (r *Record) whyUnseen(meant marks) string {
+func (r *Record) hiddenReason(mapped indexSet) string {
 	switch {
 	case r.look&lookHiddenSheet != 0:
 		return "the row is on a hidden worksheet"
@@ -80,7 +80,7 @@ func (r *Record) whyUnseen(meant marks) string {
 		return "the row is hidden or filtered out"
 	}
 	for i, struck := range r.struck {
-		if struck && meant.Has(i) {
+		if struck && mapped.Has(i) {
 			return "the row is struck through, in whole or in part"
 		}
 	}
@@ -119,8 +119,8 @@ func (r *Record) put(column int, cell string, struck bool) error {
 	return nil
 }
 
-// handRest ends a worksheet by yielding an empty record with the comments and text boxes that no row has carried.
-func (r *Record) handRest(c *comments, boxes []string, fn func(*Record) error) error {
+// emitRemainingTexts ends a worksheet by yielding an empty record with the comments and text boxes that no row has carried.
+func (r *Record) emitRemainingTexts(c *comments, boxes []string, fn func(*Record) error) error {
 	if len(c.byLine) == 0 && boxes == nil {
 		return nil
 	}

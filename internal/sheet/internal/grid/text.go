@@ -18,8 +18,8 @@ type Text struct {
 	LF       bool              // lines end with \n; else with \r, as on old Macs
 }
 
-// sniffed is the number of bytes inspected to detect a text's format.
-const sniffed = 64 << 10
+// sniffBytes is the number of bytes inspected to detect a text's format.
+const sniffBytes = 64 << 10
 
 const saveAs = `open it in a spreadsheet program and save it as an Excel workbook (.xlsx) or as "CSV UTF-8"`
 
@@ -36,7 +36,7 @@ func SniffText(in Input, named encoding.Encoding) (t Text, begins string, err er
 		return t, "", err
 	}
 	defer f.Close()
-	head, err := io.ReadAll(io.LimitReader(t.Decode(f), sniffed))
+	head, err := io.ReadAll(io.LimitReader(t.Decode(f), sniffBytes))
 	if err != nil {
 		return t, "", err
 	}

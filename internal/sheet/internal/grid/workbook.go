@@ -22,7 +22,7 @@ type Book interface {
 type Worksheet struct {
 	Name   string
 	Hidden bool
-	Meant  marks // the columns that are mapped to a meaning
+	Meant  indexSet // the columns that are mapped to a meaning
 
 	// The worksheet's location: a part of an .xlsx, a byte range of an .xls, or a table number in an .ods.
 	part    string
@@ -83,11 +83,11 @@ func (s *styles) of(style int) cellStyle {
 	if !own {
 		format = builtinFormat(id)
 	}
-	return cellStyle{format, marks(s.fonts).Has(font)}
+	return cellStyle{format, indexSet(s.fonts).Has(font)}
 }
 
-// truth formats a boolean cell as TRUE or FALSE, because 1 would be mistaken for a number.
-func truth(is bool) string {
+// formatBool formats a boolean cell as TRUE or FALSE, because 1 would be mistaken for a number.
+func formatBool(is bool) string {
 	if is {
 		return "TRUE"
 	}

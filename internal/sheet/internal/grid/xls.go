@@ -22,11 +22,11 @@ import (
 // laboratory systems write it.
 type xlsBook struct {
 	styles
-	stream *buffer
-	r      *biffReader
-	narrow encoding.Encoding // the text encoding of Excel 5 and 95; nil means UTF-16
-	shared *sharedStrings
-	sheets []*Worksheet
+	stream         *buffer
+	r              *biffReader
+	legacyEncoding encoding.Encoding // the text encoding of Excel 5 and 95; nil means UTF-16
+	shared         *sharedStrings
+	sheets         []*Worksheet
 }
 
 // xlsColumns is the number of columns in an .xls worksheet.
@@ -63,7 +63,7 @@ func (in Input) copyWorkbookStream(to io.Writer) error {
 	if err != nil {
 		return damaged(err)
 	}
-	why := errNoWorksheet
+	notFound := errNoWorksheet
 	var stream *mscfb.File
 	for _, entry := range files.File {
 		switch name := strings.ToLower(entry.Name); {
@@ -73,11 +73,11 @@ func (in Input) copyWorkbookStream(to io.Writer) error {
 		case name == "encryptedpackage":
 			return errLocked
 		case name == "worddocument":
-			why = notTable("a Word document")
+			notFound = notTable("a Word document")
 		}
 	}
 	if stream == nil {
-		return why
+		return notFound
 	}
 	_, err = io.Copy(to, io.LimitReader(stream, f.size)) // the sector chain may have a cycle
 	return damaged(err)
@@ -90,35 +90,35 @@ func (b *xlsBook) readGlobals() error {
 	return r.substream(func() (err error) {
 		switch r.kind {
 		case recBegin:
-			if r.at == 0 && r.word(0) < 0x600 {
-				b.narrow = simplifiedchinese.GB18030
+			if r.at == 0 && r.uint16At(0) < 0x600 {
+				b.legacyEncoding = simplifiedchinese.GB18030
 			}
 		case recCode:
-			if e, ok := codePages[r.word(0)]; ok && b.narrow != nil {
-				b.narrow = e
+			if e, ok := codePages[r.uint16At(0)]; ok && b.legacyEncoding != nil {
+				b.legacyEncoding = e
 			}
 		case recLocked:
 			return errLocked
 		case recDate:
-			b.from1904 = r.word(0) == 1
+			b.from1904 = r.uint16At(0) == 1
 		case recFont:
 			if len(b.fonts) == 4 { // BIFF skips font index 4
 				b.fonts = append(b.fonts, false)
 			}
-			b.fonts = append(b.fonts, r.word(2)&8 != 0)
+			b.fonts = append(b.fonts, r.uint16At(2)&8 != 0)
 		case recFormat:
-			id, width := r.word(0), 2
-			if b.narrow != nil {
+			id, width := r.uint16At(0), 2
+			if b.legacyEncoding != nil {
 				width = 1
 			}
 			code, _ := b.text(2, width)
 			b.addFormat(id, code)
 		case recStyle:
-			b.cells = append(b.cells, [2]int32{int32(r.word(2)), int32(r.word(0))})
+			b.cells = append(b.cells, [2]int32{int32(r.uint16At(2)), int32(r.uint16At(0))})
 		case recTexts:
 			err = b.readShared()
 		case recSheet:
-			if s := (Worksheet{at: int64(r.word(0) | r.word(2)<<16), Hidden: r.word(4)&3 != 0}); r.word(4)>>8 == 0 { // no chart, no macros
+			if s := (Worksheet{at: int64(r.uint16At(0) | r.uint16At(2)<<16), Hidden: r.uint16At(4)&3 != 0}); r.uint16At(4)>>8 == 0 { // no chart, no macros
 				s.Name, _ = b.text(6, 1)
 				b.sheets, err = addWorksheet(b.sheets, s)
 			}
@@ -132,12 +132,12 @@ var codePages = map[int]encoding.Encoding{950: traditionalchinese.Big5, 1252: ch
 
 // text consumes the string at an offset in the record. Its length prefix has width bytes, 1 or 2.
 func (b *xlsBook) text(at, width int) (text string, struck bool) {
-	b.r.drop(at)
+	b.r.skip(at)
 	n, _ := b.r.take(width) // a missing length means an empty string
-	if b.narrow == nil {
+	if b.legacyEncoding == nil {
 		return b.r.unicodeString(n, b.fonts)
 	}
-	s, err := b.narrow.NewDecoder().Bytes(b.r.data[:min(n, len(b.r.data))])
+	s, err := b.legacyEncoding.NewDecoder().Bytes(b.r.data[:min(n, len(b.r.data))])
 	if err != nil {
 		return string(utf8.RuneError), false
 	}
@@ -146,7 +146,7 @@ func (b *xlsBook) text(at, width int) (text string, struck bool) {
 
 // readShared reads all shared strings. It ignores the declared count, which some programs get wrong.
 func (b *xlsBook) readShared() error {
-	b.r.drop(8)
+	b.r.skip(8)
 	for {
 		n, ok := b.r.take(2)
 		if !ok {
@@ -175,7 +175,7 @@ func (b *xlsBook) Worksheets() ([]*Worksheet, error) {
 type xlsIndex struct {
 	runs                      []cellRun // sorted by row
 	merged                    []packedArea
-	hiddenRows, hiddenColumns marks
+	hiddenRows, hiddenColumns indexSet
 	comments                  comments
 	boxes                     []string
 }
@@ -197,37 +197,37 @@ func (b *xlsBook) index(s *Worksheet) (*xlsIndex, error) {
 		case recBegin:
 			run = nil
 		case recShared, recLabel, recRich, recNumber, recFormula, recRK, recNumbers, recBoolErr:
-			if row := uint32(r.word(0)); run == nil || run.row != row {
+			if row := uint32(r.uint16At(0)); run == nil || run.row != row {
 				ix.runs = append(ix.runs, cellRun{row: row, from: uint32(r.at)})
 				run = &ix.runs[len(ix.runs)-1]
 			}
 		case recRow:
 			const hidden, ownHeight = 0x20, 0x40
-			if flags := r.word(12); flags&hidden != 0 || flags&ownHeight != 0 && r.word(6) == 0 {
-				ix.hiddenRows.Set(r.word(0))
+			if flags := r.uint16At(12); flags&hidden != 0 || flags&ownHeight != 0 && r.uint16At(6) == 0 {
+				ix.hiddenRows.Set(r.uint16At(0))
 			}
 		case recColumns:
-			if r.word(8)&1 != 0 || r.word(4) == 0 {
-				ix.hiddenColumns.span(r.word(0), r.word(2)+1)
+			if r.uint16At(8)&1 != 0 || r.uint16At(4) == 0 {
+				ix.hiddenColumns.span(r.uint16At(0), r.uint16At(2)+1)
 			}
 		case recObject:
-			object = r.word(6)
+			object = r.uint16At(6)
 		case recText:
-			if n := r.word(10); n > 0 {
+			if n := r.uint16At(10); n > 0 {
 				r.data = nil // the text is in the records that continue this one
 				text, _ := r.unicodeString(n, nil)
 				return texts.add(object, text)
 			}
 		case recNote:
-			line, text := r.word(0)+1, strings.Join(texts.byLine[r.word(6)], " ")
-			if b.narrow != nil {
+			line, text := r.uint16At(0)+1, strings.Join(texts.byLine[r.uint16At(6)], " ")
+			if b.legacyEncoding != nil {
 				text, _ = b.text(4, 2)
 			}
-			delete(texts.byLine, r.word(6))
+			delete(texts.byLine, r.uint16At(6))
 			return ix.comments.add(line, text)
 		case recMerged:
 			for i := 2; i+8 <= len(r.data); i += 8 {
-				if a := (area{r.word(i) + 1, r.word(i+2) + 1, r.word(i + 4)}); a.bottom > a.top {
+				if a := (area{r.uint16At(i) + 1, r.uint16At(i+2) + 1, r.uint16At(i + 4)}); a.bottom > a.top {
 					ix.merged = append(ix.merged, a.pack())
 				}
 			}
@@ -268,7 +268,7 @@ func (b *xlsBook) Rows(s *Worksheet, fn func(*Record) error) error {
 			return err
 		}
 	}
-	return r.handRest(&ix.comments, ix.boxes, fn)
+	return r.emitRemainingTexts(&ix.comments, ix.boxes, fn)
 }
 
 func (b *xlsBook) readRun(to *Record, run cellRun) error {
@@ -290,18 +290,18 @@ func (b *xlsBook) readRun(to *Record, run cellRun) error {
 		case recString:
 			err = put(b.text(0, 2))
 		case recLabel, recRich:
-			column, style = r.word(2), b.of(r.word(4))
+			column, style = r.uint16At(2), b.of(r.uint16At(4))
 			err = put(b.text(6, 2))
 		case recShared:
-			column, style = r.word(2), b.of(r.word(4))
-			text, struck, missing := b.shared.get(r.word(6) | r.word(8)<<16)
+			column, style = r.uint16At(2), b.of(r.uint16At(4))
+			text, struck, missing := b.shared.get(r.uint16At(6) | r.uint16At(8)<<16)
 			err = cmp.Or(missing, put(text, struck))
 		case recNumber, recFormula, recBoolErr:
-			column, style = r.word(2), b.of(r.word(4))
+			column, style = r.uint16At(2), b.of(r.uint16At(4))
 			err = put(b.value(style.format), false)
 		case recRK, recNumbers:
 			for i := 4; i+6 <= len(r.data) && err == nil; i += 6 {
-				column, style = r.word(2)+i/6, b.of(r.word(i))
+				column, style = r.uint16At(2)+i/6, b.of(r.uint16At(i))
 				err = put(style.format.show(rk(r.data[i+2:]), b.from1904), false)
 			}
 		}
@@ -318,7 +318,7 @@ func (b *xlsBook) value(format numberFormat) string {
 	case b.r.kind == recBoolErr && len(d) >= 8:
 		return boolOrError(d[6], d[7] != 0)
 	case len(d) < 14:
-	case b.r.kind == recNumber || b.r.word(12) != 0xffff:
+	case b.r.kind == recNumber || b.r.uint16At(12) != 0xffff:
 		return format.show(math.Float64frombits(binary.LittleEndian.Uint64(d[6:])), b.from1904)
 	case d[6] == 1 || d[6] == 2: // the other results of a formula are texts
 		return boolOrError(d[8], d[6] == 2)
@@ -332,7 +332,7 @@ func boolOrError(value byte, isError bool) string {
 	if isError {
 		return cmp.Or(errorCodes[value], "#N/A")
 	}
-	return truth(value != 0)
+	return formatBool(value != 0)
 }
 
 // rk decodes a four-byte RK number: an integer or the upper half of a float64, optionally multiplied by 100.

@@ -119,7 +119,7 @@ func (b *xlsxBook) Worksheets() (out []*Worksheet, err error) {
 		if err != nil {
 			return nil, err
 		}
-		s.merged, err = areasOf(f, maxAreas-merged)
+		s.merged, err = findMergedAreas(f, maxAreas-merged)
 		if err = errors.Join(err, f.Close()); err != nil {
 			return nil, damaged(err)
 		}
@@ -152,7 +152,7 @@ func (b *xlsxBook) sharedString(index string) (text string, struck bool, err err
 	var t richText
 	for b.shared.count <= i {
 		kind, name, err := b.unread.next()
-		if err == nil && kind == opens && name == "si" {
+		if err == nil && kind == startTag && name == "si" {
 			if err = t.read(b.unread); err == nil {
 				err = b.shared.add(t.text, t.struck)
 			}
@@ -183,12 +183,12 @@ func (t *richText) read(x *elements) error {
 		case err != nil:
 			return err
 		case name == "rPh": // a phonetic guide
-			phonetic = kind == opens
+			phonetic = kind == startTag
 		case name == "t":
-			inText = kind == opens && !phonetic
+			inText = kind == startTag && !phonetic
 		case name == "r":
 			struck = false
-		case name == "strike" && kind == opens:
+		case name == "strike" && kind == startTag:
 			struck = x.isOn()
 		case kind == chars && inText:
 			if t.text, err = appendText(t.text, x.chars); err != nil {
@@ -244,12 +244,12 @@ func (b *xlsxBook) Rows(s *Worksheet, fn func(*Record) error) error {
 	for {
 		kind, name, err := x.next()
 		switch {
-		case errors.Is(err, io.EOF), kind == closes && name == "sheetData":
-			return r.handRest(&comments, boxes, fn)
+		case errors.Is(err, io.EOF), kind == endTag && name == "sheetData":
+			return r.emitRemainingTexts(&comments, boxes, fn)
 		case err != nil:
-		case kind == opens && name == "col" && (x.isTrue("hidden") || isZero(x.attribute("width"))):
+		case kind == startTag && name == "col" && (x.isTrue("hidden") || isZero(x.attribute("width"))):
 			r.hiddenColumns.span(x.number("min")-1, x.number("max"))
-		case kind == opens && name == "row":
+		case kind == startTag && name == "row":
 			line := x.number("r")
 			if line < 1 {
 				line = r.Line + 1
@@ -258,11 +258,11 @@ func (b *xlsxBook) Rows(s *Worksheet, fn func(*Record) error) error {
 				r.look = lookHidden
 			}
 			c.column = -1
-		case kind == opens && name == "c":
+		case kind == startTag && name == "c":
 			if err = c.read(x); err == nil {
 				err = b.put(&r, &c)
 			}
-		case kind == closes && name == "row":
+		case kind == endTag && name == "row":
 			merged.mark(&r)
 			r.Comments, r.Boxes, boxes = comments.take(r.Line), boxes, nil
 			err = fn(&r)
@@ -280,29 +280,29 @@ type xlsxCell struct {
 	style  int
 	value  []byte
 	inline richText
-	// open is set if the cell has a formula and no result has been read yet. Some programs omit the result.
-	open bool
+	// lacksResult is set if the cell has a formula and no result has been read yet. Some programs omit the result.
+	lacksResult bool
 }
 
 // read parses the cell just opened. A cell without a reference is in the next column.
 func (c *xlsxCell) read(x *elements) error {
 	c.column++
 	if ref := x.attribute("r"); ref != "" {
-		c.column, _ = placeOf(ref)
+		c.column, _ = parseCellRef(ref)
 	}
-	c.kind, c.style, c.open = x.attribute("t"), x.number("s"), false
+	c.kind, c.style, c.lacksResult = x.attribute("t"), x.number("s"), false
 	c.value, c.inline.text = c.value[:0], c.inline.text[:0]
 	for depth, inValue := x.depth, false; x.depth >= depth; {
 		kind, name, err := x.next()
 		switch {
 		case err != nil:
-		case kind == opens && name == "is":
+		case kind == startTag && name == "is":
 			err = c.inline.read(x)
-		case kind == opens && name == "f":
-			c.open = true
+		case kind == startTag && name == "f":
+			c.lacksResult = true
 		case name == "v", name == "t":
-			inValue = kind == opens
-			c.open = c.open && c.kind != "str" // an empty text is a result
+			inValue = kind == startTag
+			c.lacksResult = c.lacksResult && c.kind != "str" // an empty text is a result
 		case kind == chars && inValue:
 			c.value, err = appendText(c.value, x.chars)
 		}
@@ -325,7 +325,7 @@ func (b *xlsxBook) put(r *Record, c *xlsxCell) (err error) {
 	switch {
 	case len(c.inline.text) > 0: // some programs write it as the value too
 		cell, struck = string(c.inline.text), c.inline.struck
-	case cell == "" && c.open:
+	case cell == "" && c.lacksResult:
 		cell = NoResult
 	case cell == "":
 	case c.kind == "s":
@@ -333,7 +333,7 @@ func (b *xlsxBook) put(r *Record, c *xlsxCell) (err error) {
 			return err
 		}
 	case c.kind == "b":
-		cell = truth(cell != "0" && !strings.EqualFold(cell, "false"))
+		cell = formatBool(cell != "0" && !strings.EqualFold(cell, "false"))
 	case c.kind == "d" && style.format.time:
 		cell = showISO(cell, style.format.clock)
 	case c.kind == "" || c.kind == "n":

@@ -59,7 +59,7 @@ func IsRoutine(m *mapping.Meaning, name, text string) bool {
 	if RoutineValue.MatchString(text) || routineLabel.MatchString(h) || RoutineHeader.MatchString(h) {
 		return true
 	}
-	if reason := HeadedReason(lexicon.RoutinePlace.ReplaceAllString(text, "")); reason != "" && reason == m.PresetReason() {
+	if reason := ReasonOfHeading(lexicon.RoutinePlace.ReplaceAllString(text, "")); reason != "" && reason == m.PresetReason() {
 		return true
 	}
 	s := lexicon.RoutinePlace.ReplaceAllString(celltext.Spaced(text), "")
@@ -91,109 +91,109 @@ type asideText struct {
 	own         bool
 }
 
-// Add evaluates a text, warns of it, and appends it to to if it may affect rows. own means that it belongs to one row.
-func (a *Asides) Add(to []Aside, name, text string, own bool, place func() string) []Aside {
+// Add evaluates a text, warns of it, and appends it to asides if it may affect rows.
+func (a *Asides) Add(asides []Aside, name, text string, ofOneRow bool, place func() string) []Aside {
 	m := a.Meaning
 	text = celltext.Clean(text)
 	if stopAtAreaText(m, name, text, place); text == "" || ExclusionsOf(m) == nil {
-		return to
+		return asides
 	}
-	key := asideText{name, text, own}
+	key := asideText{name, text, ofOneRow}
 	r, known := a.Known[key]
 	if !known {
 		short := strings.ToValidUTF8(text[:min(len(text), lexicon.MaxNameBytes)], "")
 		if r.routine, r.ignored = true, m.IsIgnored(name) || m.IsIgnored(text) || m.IsIgnored(labelledText(name, text)); !r.ignored {
-			if r.Sense = senseOf(m, name, short, own); r.Other {
+			if r.Sense = senseOf(m, name, short, ofOneRow); r.Other {
 				m.NoteHeading(short)
 			}
-			if m.Kind.Tested() && !own {
+			if m.Kind.Tested() && !ofOneRow {
 				noteRemarked(m, name, text, place)
 			}
 			atMostReason, readWhole := r.Sense == Sense{reason: r.reason}, short == text
 			r.routine = atMostReason && readWhole && IsRoutine(m, name, text)
 			if r.routine && m.IsList() {
-				r.routine = saysNothing(m, name, text)
+				r.routine = isHarmlessListText(m, name, text)
 			}
 		}
 		if a.Known == nil || len(a.Known) > lexicon.MaxNames {
 			a.Known = map[asideText]reading{}
 		}
 		if len(name)+len(text) <= lexicon.MaxNameBytes {
-			a.Known[asideText{strings.Clone(name), strings.Clone(text), own}] = r
+			a.Known[asideText{strings.Clone(name), strings.Clone(text), ofOneRow}] = r
 		}
 	}
 	if !r.routine || r.ignored {
 		m.Account(labelledText(name, text), r.ignored)
 	}
 	if !r.routine {
-		a.Summary.PointOut(place)
+		a.Summary.ReportUnread(place)
 	}
-	if r.Sense == (Sense{}) || slices.ContainsFunc(to, func(b Aside) bool { return b.Sense == r.Sense }) || len(to) >= grid.MaxTexts {
-		return to
+	if r.Sense == (Sense{}) || slices.ContainsFunc(asides, func(b Aside) bool { return b.Sense == r.Sense }) || len(asides) >= grid.MaxTexts {
+		return asides
 	}
 	if r.Out || r.contrary {
 		m.NoteObstacle(labelledText(name, text))
 	}
-	return append(to, Aside{place(), name, r.Sense})
+	return append(asides, Aside{place(), name, r.Sense})
 }
 
 // AddComment is Add for a comment in an HL7 message. Labs print long notices under every result,
 // broken into lines, so only a short comment is about the row.
 // If pointOut is set, the upload's summary reports the comment as unread text.
-func (a *Asides) AddComment(to []Aside, text string, pointOut bool, place func() string) []Aside {
+func (a *Asides) AddComment(asides []Aside, text string, pointOut bool, place func() string) []Aside {
 	if a.Meaning.IsIgnored(CommentColumn) || a.Meaning.IsConfirmed(CommentColumn, text) {
-		return to
+		return asides
 	}
 	if summary := a.Summary; !pointOut {
 		a.Summary = new(record.Summary)
 		defer func() { a.Summary = summary }()
 	}
-	before := len(to)
-	if to = a.Add(to, "", text, true, place); len(to) == before {
-		return to
+	before := len(asides)
+	if asides = a.Add(asides, "", text, true, place); len(asides) == before {
+		return asides
 	}
 	const hanBytes = 3
 	isShortRemark := len(text) <= maxHeading*hanBytes && !celltext.IsASCII(text) && !guidance.MatchString(text)
 	isAboutRow := isShortRemark || ExclusionsOf(a.Meaning).IsPhrase(text)
-	said := &to[before].Sense
-	*said = Sense{Out: said.Out && isAboutRow, Prose: said.Prose, Other: said.Other && isAboutRow}
-	return to
+	sense := &asides[before].Sense
+	*sense = Sense{Out: sense.Out && isAboutRow, Prose: sense.Prose, Other: sense.Other && isAboutRow}
+	return asides
 }
 
 func labelledText(name, text string) string { return strings.TrimPrefix(name+":"+text, ":") }
 
 // InBrackets adds the bracketed parts of a header, name or test as asides. The rest of such a text is read normally.
-func (a *Asides) InBrackets(to []Aside, text string, header bool, place func() string) []Aside {
+func (a *Asides) InBrackets(asides []Aside, text string, header bool, place func() string) []Aside {
 	if !strings.ContainsAny(text, "([【（［") && !(a.Meaning.IsList() && strings.ContainsAny(text, "<＜")) {
-		return to
+		return asides
 	}
 	m := a.Meaning
-	for _, said := range celltext.Brackets.FindAllString(celltext.Plain(text), maxBrackets) {
-		said = strings.Trim(said, "()[]【】<>")
-		t := m.Lexicon.Test(said)
+	for _, bracketed := range celltext.Brackets.FindAllString(celltext.Plain(text), maxBrackets) {
+		bracketed = strings.Trim(bracketed, "()[]【】<>")
+		t := m.Lexicon.Test(bracketed)
 		knownTest := t.Class >= lexicon.Panel && t.Class <= lexicon.Control && t.Doubt == lexicon.Explained
 		unnamedInCell := t.Class == lexicon.Unnamed && !header
 		if m.Kind.Tested() && (knownTest || unnamedInCell) {
 			continue
 		}
-		if m.Kind.Tested() && m.Lexicon.Test(text).IsPlain() && m.Lexicon.Test("新冠核酸 "+said).IsPlain() {
+		if m.Kind.Tested() && m.Lexicon.Test(text).IsPlain() && m.Lexicon.Test("新冠核酸 "+bracketed).IsPlain() {
 			continue
 		}
 		if header {
-			_, translated := m.Words[celltext.HeaderKey(said)]
-			_, zone := parse.CutZone(said)
+			_, translated := m.Words[celltext.HeaderKey(bracketed)]
+			_, zone := parse.CutZone(bracketed)
 			if translated || zone != nil || m.Saved[m.Key(text)] {
 				continue
 			}
-			isInstruction := instruction.MatchString(said) && (!m.IsField(text, "outcome") || ofOutcomes.MatchString(said))
+			isInstruction := instruction.MatchString(bracketed) && (!m.IsField(text, "outcome") || ofOutcomes.MatchString(bracketed))
 			if isInstruction {
-				a.Point(said, place)
+				a.Point(bracketed, place)
 				continue
 			}
 		}
-		to = a.Add(to, "", said, true, place)
+		asides = a.Add(asides, "", bracketed, true, place)
 	}
-	return to
+	return asides
 }
 
 // HasBrackets reports whether bracketed text in a field's values is left unread, and so counts as an aside.
@@ -206,7 +206,7 @@ func HasBrackets(field string) bool {
 }
 
 // Line adds the texts of a line that is not a row.
-func (a *Asides) Line(to []Aside, cells []string, place func() string) []Aside {
+func (a *Asides) Line(asides []Aside, cells []string, place func() string) []Aside {
 	cells = slices.DeleteFunc(slices.Clone(cells), func(cell string) bool { return celltext.Clean(cell) == "" })
 	for i := 0; i < len(cells); i++ {
 		cell := celltext.Plain(celltext.Clean(cells[i]))
@@ -224,19 +224,19 @@ func (a *Asides) Line(to []Aside, cells []string, place func() string) []Aside {
 		}
 		name, from := "", 0
 		for _, at := range append(mapping.Labelled.FindAllStringSubmatchIndex(cell, grid.MaxTexts), []int{len(cell), len(cell), 0, 0}) {
-			text, before := strings.Trim(cell[from:at[0]], " ,;"), len(to)
+			text, before := strings.Trim(cell[from:at[0]], " ,;"), len(asides)
 			if text == "" && isHeadingLabel(name) {
 				name, text = "", name
-			} else if text == "" && a.Meaning.IsList() && !saysNothing(a.Meaning, name, "") {
+			} else if text == "" && a.Meaning.IsList() && !isHarmlessListText(a.Meaning, name, "") {
 				a.Point(name, place)
 			}
-			if to = a.Add(to, name, text, false, place); name == "" && len(cells) > 1 && !celltext.IsTitle(text) {
-				to = to[:before] // it may name a group of columns
+			if asides = a.Add(asides, name, text, false, place); name == "" && len(cells) > 1 && !celltext.IsTitle(text) {
+				asides = asides[:before] // it may name a group of columns
 			}
 			name, from = cell[at[2]:at[3]], at[1]
 		}
 	}
-	return to
+	return asides
 }
 
 // isHeadingLabel reports whether a label without a value is a heading, such as "以下人员已解除:".
@@ -244,8 +244,8 @@ func isHeadingLabel(label string) bool {
 	return !routineLabel.MatchString(celltext.Spaced(label)) && (AllRows.MatchString(label) || celltext.IsTitle(label))
 }
 
-// IsNoName reports whether a lone text is a heading about other rows, even if it is in the name column.
-func IsNoName(text string) bool {
+// IsHeadingText reports whether a lone text is a heading about other rows, even if it is in the name column.
+func IsHeadingText(text string) bool {
 	if text == "" || celltext.HoldsNumber(text) {
 		return false
 	}
@@ -262,21 +262,21 @@ func (a *Asides) Hold(row *record.Row, values []string, lists ...[]Aside) (bad *
 		a.Negatives = a.Negatives || negative
 	}
 	for _, list := range lists {
-		for _, b := range list {
-			if b.Other {
-				row.Heading = cmp.Or(row.Heading, b.place)
+		for _, aside := range list {
+			if aside.Other {
+				row.Heading = cmp.Or(row.Heading, aside.place)
 			}
-			if b.contrary && negative {
-				row.Hold(b.place, reject.SaysContrary)
+			if aside.contrary && negative {
+				row.Hold(aside.place, reject.SaysContrary)
 			}
-			switch says, fix := against(m, b.Sense, values); {
+			switch objection, fix := objectionTo(m, aside.Sense, values); {
 			case m.IsWithdrawal(values):
-			case says != "":
-				row.Hold(b.place, says)
-				bad = cmp.Or(bad, reject.Hold{Place: b.place, Says: says}.Reject(reject.CodeInDoubt, "", fix+"; "+reject.IgnoreIt))
+			case objection != "":
+				row.Hold(aside.place, objection)
+				bad = cmp.Or(bad, reject.Hold{Place: aside.place, Says: objection}.Reject(reject.CodeInDoubt, "", fix+"; "+reject.IgnoreIt))
 			default:
-				if says := a.unweighed(b.Sense, values); says != "" {
-					row.Hold(b.place, says)
+				if objection := a.deferredObjection(aside.Sense, values); objection != "" {
+					row.Hold(aside.place, objection)
 				}
 			}
 		}
@@ -284,17 +284,17 @@ func (a *Asides) Hold(row *record.Row, values []string, lists ...[]Aside) (bad *
 	return bad
 }
 
-// unweighed returns the objection that s may raise later, once the unreadable cell to compare it with has been corrected.
-func (a *Asides) unweighed(s Sense, values []string) reject.Objection {
+// deferredObjection returns the objection that s may raise later, once the unreadable cell to compare it with has been corrected.
+func (a *Asides) deferredObjection(s Sense, values []string) reject.Objection {
 	m := a.Meaning
 	if m.Kind.At("level") >= 0 {
 		c := m.Kind.At("reason")
-		_, unread := parse.Cause(cmp.Or(values[c], m.Fixed[c]), nil)
-		graver := s.level != "" || s.named != "" || s.longer
-		if !graver && s.reason != "" {
-			graver = parse.IsGraver(parse.UsualLevel(s.reason), parse.UsualLevel(m.PresetReason()))
+		_, reasonErr := parse.Cause(cmp.Or(values[c], m.Fixed[c]), nil)
+		ordersMore := s.level != "" || s.named != "" || s.postponesEnd
+		if !ordersMore && s.reason != "" {
+			ordersMore = parse.IsHigherLevel(parse.UsualLevel(s.reason), parse.UsualLevel(m.PresetReason()))
 		}
-		if graver && (unread != nil || !slices.ContainsFunc(values, func(v string) bool { return v != "" })) {
+		if ordersMore && (reasonErr != nil || !slices.ContainsFunc(values, func(v string) bool { return v != "" })) {
 			return reject.SaysOrdersMore
 		}
 		return ""
@@ -314,20 +314,20 @@ func (a *Asides) unweighed(s Sense, values []string) reject.Objection {
 
 // HoldAbove returns an error for the file if an aside contradicts rows that were already yielded. values are the last such
 // row's values.
-func (a *Asides) HoldAbove(list []Aside, values []string, testUnsaid bool) error {
-	for _, b := range list {
-		says, fix := against(a.Meaning, b.Sense, values)
+func (a *Asides) HoldAbove(list []Aside, values []string, testUnnamed bool) error {
+	for _, aside := range list {
+		objection, fix := objectionTo(a.Meaning, aside.Sense, values)
 		switch tested := a.Meaning.Kind.Tested(); {
-		case says != "":
-		case tested && b.Other && testUnsaid:
-			says, fix = reject.SaysOtherSwab, "name each row's test in a column 检测项目"
-		case b.contrary && a.Negatives:
-			noteContraryFooter(a.Meaning, b.place, a.Summary.Rows)
+		case objection != "":
+		case tested && aside.Other && testUnnamed:
+			objection, fix = reject.SaysOtherSwab, "name each row's test in a column 检测项目"
+		case aside.contrary && a.Negatives:
+			noteContraryFooter(a.Meaning, aside.place, a.Summary.Rows)
 			continue
 		default:
 			continue
 		}
-		return textError{fmt.Errorf("%s speaks of the rows above it, and of the last of them it %s; %s; %s", b.place, says, fix, reject.IgnoreIt)}
+		return textError{fmt.Errorf("%s speaks of the rows above it, and of the last of them it %s; %s; %s", aside.place, objection, fix, reject.IgnoreIt)}
 	}
 	return nil
 }
@@ -354,10 +354,10 @@ var SomeNumber = lazyregexp.New(`[0-9]{9}|[A-Za-z][0-9]{7}|(?:[0-9]{3,}[ -]){2}[
 // maxNameRunes is the length up to which a Chinese name is too short to contain a remark.
 const maxNameRunes = 3
 
-// saysNothing reports whether a list's text is harmless. Lists require this in addition to IsRoutine.
-func saysNothing(m *mapping.Meaning, name, text string) bool {
+// isHarmlessListText reports whether a list's text is harmless. Lists require this in addition to IsRoutine.
+func isHarmlessListText(m *mapping.Meaning, name, text string) bool {
 	label := celltext.Spaced(name)
-	signs := routineLabel.MatchString(label)
+	labelsSigner := routineLabel.MatchString(label)
 	for routineLabel.MatchString(label) {
 		label = routineLabel.ReplaceAllString(label, "")
 	}
@@ -367,13 +367,13 @@ func saysNothing(m *mapping.Meaning, name, text string) bool {
 	}
 	office := lexicon.Issuer.FindString(text)
 	rest := text[len(office):]
-	if reason := HeadedReason(rest); reason != "" && reason == m.PresetReason() {
+	if reason := ReasonOfHeading(rest); reason != "" && reason == m.PresetReason() {
 		text, rest = office, strings.Join(celltext.Brackets.FindAllString(celltext.Plain(rest), -1), "")
 	}
 	if len(mentions(text)) > 0 || ExclusionsOf(m).Text(text) != Counts {
 		return false
 	}
-	isSignature := signs && label == "" && utf8.RuneCountInString(text) <= maxNameRunes
+	isSignature := labelsSigner && label == "" && utf8.RuneCountInString(text) <= maxNameRunes
 	return isSignature || celltext.IsNothing(rest) || !celltext.Leaves(lexicon.RoutineWords, celltext.Spaced(rest))
 }
 
@@ -383,54 +383,54 @@ func (a *Asides) Point(text string, place func() string) {
 	if !m.IsList() || len(m.Texts) == mapping.MaxTexts && len(a.Summary.Places) > record.MaxPlaces { // both reports are full
 		return
 	}
-	if text = celltext.Clean(text); text == "" || len(text) <= lexicon.MaxNameBytes && saysNothing(m, "", text) {
+	if text = celltext.Clean(text); text == "" || len(text) <= lexicon.MaxNameBytes && isHarmlessListText(m, "", text) {
 		return
 	}
 	ignored := m.IsIgnored(text)
 	if m.Account(text, ignored); !ignored {
-		a.Summary.PointOut(place)
+		a.Summary.ReportUnread(place)
 	}
 }
 
 // InCell checks a list's cell of a free-text or optional field, and warns if the cell has more than the field needs.
-func (a *Asides) InCell(to []Aside, field, cell string, place func() string) []Aside {
+func (a *Asides) InCell(asides []Aside, field, cell string, place func() string) []Aside {
 	if !a.Meaning.IsList() {
-		return to
+		return asides
 	}
 	if cell = celltext.Clean(cell); cell == "" || celltext.IsNothing(cell) || celltext.IsDitto(cell) {
-		return to
+		return asides
 	}
-	var more bool
+	var hasExtraText bool
 	switch field {
 	case "name":
 		if strings.ContainsAny(cell, "([【（［<＜") { // InBrackets handles these
 			cell = celltext.Brackets.ReplaceAllString(celltext.Plain(cell), "")
 		}
-		more = celltext.HoldsNumber(cell) || !celltext.IsASCII(cell) && isLongName(cell)
+		hasExtraText = celltext.HoldsNumber(cell) || !celltext.IsASCII(cell) && isLongName(cell)
 	case "phone":
-		more = strings.ContainsFunc(cell, unicode.IsLetter) || celltext.HoldsNumber(cell)
+		hasExtraText = strings.ContainsFunc(cell, unicode.IsLetter) || celltext.HoldsNumber(cell)
 	case "person":
-		more = !celltext.IsASCII(cell)
+		hasExtraText = !celltext.IsASCII(cell)
 	case parse.DocumentCountry:
-		more = len(parse.CountryOf(cell)) > len("CHN")
+		hasExtraText = len(parse.CountryOf(cell)) > len("CHN")
 	case parse.DocumentKind:
-		more = celltext.HoldsNumber(cell)
+		hasExtraText = celltext.HoldsNumber(cell)
 	case schema.LeastLevel:
 		_, err := parse.PresentLevel(cell, nil)
-		more = err != nil
+		hasExtraText = err != nil
 	case "evidence":
 		if cell != a.evidence {
 			a.evidence = strings.Clone(cell)
-			more = ExclusionsOf(a.Meaning).Text(cell) != Counts || prolongs(cell) || ColourIn(mapping.Label{}, cell) != ""
+			hasExtraText = ExclusionsOf(a.Meaning).Text(cell) != Counts || prolongs(cell) || ColourIn(mapping.Label{}, cell) != ""
 		}
 	}
 	switch isContactDetail := field == "name" || field == "phone"; {
-	case more && isContactDetail && len(mentions(cell)) > 0:
-		return a.Add(to, "", cell, true, place)
-	case more:
+	case hasExtraText && isContactDetail && len(mentions(cell)) > 0:
+		return a.Add(asides, "", cell, true, place)
+	case hasExtraText:
 		a.Point(cell, place)
 	}
-	return to
+	return asides
 }
 
 // isLongName reports whether a name may contain a remark or a second name. Length does not count for a name with a "·".

@@ -46,7 +46,7 @@ func Included() Claim {
 			return false
 		}
 		h, text := celltext.Spaced(header), celltext.Spaced(cell)
-		declined := asks.MatchString(h) && answers[false].MatchString(text)
+		declined := yesNoHeader.MatchString(h) && answers[false].MatchString(text)
 		remarked := ownState.MatchString(h) && !RoutineValue.MatchString(cell)
 		return declined || remarked || absent.MatchString(text) || ExclusionsOf(m).IsPhrase(cell)
 	}}

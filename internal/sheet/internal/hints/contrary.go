@@ -64,15 +64,15 @@ func IsContraryRemark(text string) bool {
 	}
 	return slices.ContainsFunc(clause.FindAllString(celltext.Spaced(text), clauses), func(c string) bool {
 		c = strings.TrimSpace(c)
-		return (tellsOfFinding(c) || tellsOfFailure(c)) && !guidance.MatchString(c)
+		return (reportsFinding(c) || reportsFailure(c)) && !guidance.MatchString(c)
 	})
 }
 
-func tellsOfFinding(text string) bool {
+func reportsFinding(text string) bool {
 	return contraryRemark.MatchString(text) && !mapping.ElsewhereHeader.MatchString(text)
 }
 
-func tellsOfFailure(text string) bool {
+func reportsFailure(text string) bool {
 	return failedRemark.MatchString(text) && !notFailed.MatchString(strings.ReplaceAll(text, "原因", ""))
 }
 
@@ -143,8 +143,8 @@ func isIncidental(text string) bool {
 // newUnknownColumn classifies the header of an unmapped column of results.
 func newUnknownColumn(m *mapping.Meaning, header string) UnknownColumn {
 	h := celltext.Spaced(header)
-	_, meant := m.Words[m.Key(header)]
-	irrelevant := meant || m.IsSilenced(header) || mapping.ElsewhereHeader.MatchString(h)
+	_, isMapped := m.Words[m.Key(header)]
+	irrelevant := isMapped || m.IsSilenced(header) || mapping.ElsewhereHeader.MatchString(h)
 	c := UnknownColumn{
 		Watched:     !irrelevant && m.Lexicon.Test(header).Class < lexicon.Control,
 		Finding:     findingHeader.MatchString(h),

@@ -28,14 +28,14 @@ const (
 
 // exclusions has the patterns that exclude a row in one kind of file.
 type exclusions struct {
-	Word     *lazyregexp.Regexp // an excluding word anywhere in a text
-	phrase   *lazyregexp.Regexp // a text that consists only of such a word
-	question *lazyregexp.Regexp // a header under which "no" excludes the row
-	foreign  *lazyregexp.Regexp // a header about something other than the row
-	act      *lazyregexp.Regexp // a header about the swab or injection itself; nil for other kinds
-	state    *lazyregexp.Regexp // a header for the row's own status in this kind only; may be nil
-	beside   *lazyregexp.Regexp // words that cancel something other than the row; may be nil
-	initials string             // every character that a phrase may begin with, as a cheap filter
+	Word       *lazyregexp.Regexp // an excluding word anywhere in a text
+	phrase     *lazyregexp.Regexp // a text that consists only of such a word
+	question   *lazyregexp.Regexp // a header under which "no" excludes the row
+	unrelated  *lazyregexp.Regexp // a header about something other than the row
+	actHeader  *lazyregexp.Regexp // a header about the swab or injection itself; nil for other kinds
+	state      *lazyregexp.Regexp // a header for the row's own status in this kind only; may be nil
+	voidsOther *lazyregexp.Regexp // words that cancel something other than the row; may be nil
+	initials   string             // every character that a phrase may begin with, as a cheap filter
 }
 
 // voidWords exclude a row of any kind.
@@ -48,24 +48,24 @@ func newExclusions(chinese, english, question, foreign string) *exclusions {
 	word := `(?:` + voidWords + `|` + chinese +
 		`|\b(?:void(?:ed)?|cancell?ed|deleted?|del|withdrawn|revoked|discarded|entered in error|` + english + `)\b)`
 	return &exclusions{
-		Word:     lazyregexp.New(word),
-		phrase:   lazyregexp.New(`^(?:已经?|予以|被)?` + word + `(?:居家|医学|健康|隔离|观察|监测|管控|管理|赋码|密接|次密接?|密切接触者?|[红黄橙]?码|记录|登记|报告|接种|采样|人员|名单|了|[ /])*$`),
-		question: lazyregexp.New(`^(?:实际)?(?:是否|is |was |has )?(?:实际)?已?(?:有效|valid|active|` + question + `)(?:成功|与否|标志|标记|标识|状态|情况| flag| status)?$`),
-		foreign:  lazyregexp.New(foreign),
-		initials: "已予被刪誤無ABCDEFGHIJKLMNOPQRSTUVWXYZ" + word,
+		Word:      lazyregexp.New(word),
+		phrase:    lazyregexp.New(`^(?:已经?|予以|被)?` + word + `(?:居家|医学|健康|隔离|观察|监测|管控|管理|赋码|密接|次密接?|密切接触者?|[红黄橙]?码|记录|登记|报告|接种|采样|人员|名单|了|[ /])*$`),
+		question:  lazyregexp.New(`^(?:实际)?(?:是否|is |was |has )?(?:实际)?已?(?:有效|valid|active|` + question + `)(?:成功|与否|标志|标记|标识|状态|情况| flag| status)?$`),
+		unrelated: lazyregexp.New(foreign),
+		initials:  "已予被刪誤無ABCDEFGHIJKLMNOPQRSTUVWXYZ" + word,
 	}
 }
 
-// anyOthers matches subjects in files of people, such as a document or a flight, whose status is not the row's status.
-const anyOthers = `证件|户籍|联系|手机|短信|抗原|缴费|支付|发票|身份证|医保|航班|车次`
+// otherSubjects matches subjects in files of people, such as a document or a flight, whose status is not the row's status.
+const otherSubjects = `证件|户籍|联系|手机|短信|抗原|缴费|支付|发票|身份证|医保|航班|车次`
 
 // exclusionsByKind has no entry for a group's lookup of codes, which changes nothing.
 var exclusionsByKind = sync.OnceValue(func() map[string]*exclusions {
-	const others = anyOthers + `|转运|车票|行程|诊断|感染|病例|阳性|核酸(?:[^阴]|$)|检测|疫苗|接种|电话|\b(?:case|test|flight|phone)\b`
+	const others = otherSubjects + `|转运|车票|行程|诊断|感染|病例|阳性|核酸(?:[^阴]|$)|检测|疫苗|接种|电话|\b(?:case|test|flight|phone)\b`
 	lists := newExclusions(`排除|解除|期满|结束(?:隔离|观察|管控)|(?:隔离|观察|管控)已?(?:结束|完成)|解封|解码|转绿|剔除|误判|误推|演练|无效|非密切?接触?者?|不(?:是|属于)密切?接触?者?|(?:无需|不需要?|不予|不)(?:赋码|管控|纳入)`,
 		`excluded?|ruled out|released|lifted|dropped|invalid|not a contact|no contact`,
 		`仍?需要?(?:赋码|管控)|仍需(?:隔离|观察)|restricted`, others)
-	reliefs := newExclusions(`驳回|不予`, `rejected`, `批准`, anyOthers)
+	reliefs := newExclusions(`驳回|不予`, `rejected`, `批准`, otherSubjects)
 	trips := newExclusions(`退票|废票|已改签|未(?:乘[车机坐]|登机|成行)|误机|停运|无效`, `refunded|no show|not boarded|invalid`,
 		`乘[车机坐]|登机|成行|boarded`, `证件|身份证|户籍|联系|短信|支付|发票|号码|用户|手机|保险|核酸|健康码|费`)
 	trips.state = lazyregexp.New(`^(?:[车客机]?票|订单)状态$|^ticket status$`)
@@ -73,27 +73,27 @@ var exclusionsByKind = sync.OnceValue(func() map[string]*exclusions {
 		"restrictions": lists, "leads": lists, "stays": trips, "passengers": trips,
 		"measures": lists, "liftings": reliefs, "excuses": reliefs,
 		"areas":     newExclusions(`解除|解封|(?:降|调整?|转)为低风险(?:地?区)?`, `lifted`, `管控|in force`, others),
-		"sites":     newExclusions(`(?:^|已)(?:停用|关闭|关停|撤点|暂停(?:开放|服务|采样)?)$`, `^closed$`, `启用|开放`, anyOthers),
-		"residents": newExclusions(voidWords, `invalid`, `valid`, anyOthers), // the sender confirms its own status values
-		"vehicles":  newExclusions(`驳回`, `rejected`, `申请`, anyOthers),
+		"sites":     newExclusions(`(?:^|已)(?:停用|关闭|关停|撤点|暂停(?:开放|服务|采样)?)$`, `^closed$`, `启用|开放`, otherSubjects),
+		"residents": newExclusions(voidWords, `invalid`, `valid`, otherSubjects), // the sender confirms its own status values
+		"vehicles":  newExclusions(`驳回`, `rejected`, `申请`, otherSubjects),
 		"recovered": newExclusions(`排除|转绿|剔除|无效|复阳|未出院|未治愈|仍在院|暂[不缓]出院`, `excluded?|invalid`, `需要?赋码|需要?管控|出院|治愈|康复`, others),
 		"registrations": newExclusions(`[未待]采样?集?|采[样集]失败|退[费检]|拒采|拒检|拒绝采样|弃检|缺检|未到场?|未参加|无效`, `not (?:sampled|collected|swabbed)|refused|no show|absent|invalid`,
-			`采|采样|采集|完成采样|sampled|collected|swabbed`, anyOthers+`|健康码|上次|上一?轮|疫苗|接种|结果|隔离|\b(?:last|previous|result|vaccin\w*)\b`),
-		"results": newExclusions(`退检|弃检|演练`, `retracted`, `valid result`, anyOthers+`|上次|流感|[甲乙]流|抗体|\b(?:last|previous|flu|influenza|ig[gm]|antigen|hl7)\b`),
+			`采|采样|采集|完成采样|sampled|collected|swabbed`, otherSubjects+`|健康码|上次|上一?轮|疫苗|接种|结果|隔离|\b(?:last|previous|result|vaccin\w*)\b`),
+		"results": newExclusions(`退检|弃检|演练`, `retracted`, `valid result`, otherSubjects+`|上次|流感|[甲乙]流|抗体|\b(?:last|previous|flu|influenza|ig[gm]|antigen|hl7)\b`),
 		"doses": newExclusions(`未接?种|没有?接?种|未能接种|[未没]打(?:针|疫苗|$)|未注射|接种失败|漏种|爽约|拒种|拒绝|暂缓|缓种|待接种|已?预约|未到场?|无效`, `not (?:vaccinated|given|administered|done)|unvaccinated|scheduled|booked|refused|declined|deferred|contraindicated|no show|absent|invalid`,
-			`接种|接种疫苗|注射|vaccinated|given|administered`, anyOthers+`|随访|留观|加强|第.[针剂]|下一?[次针剂]|流感|核酸|预约(?:[^状]|$)|[方形]式|来源|类型|渠道|\b(?:booster|next|flu)\b`),
+			`接种|接种疫苗|注射|vaccinated|given|administered`, otherSubjects+`|随访|留观|加强|第.[针剂]|下一?[次针剂]|流感|核酸|预约(?:[^状]|$)|[方形]式|来源|类型|渠道|\b(?:booster|next|flu)\b`),
 	}
-	byKind["registrations"].act = lazyregexp.New(`^(?:采[样集](?:状态|情况|结果)|(?:sampling|collection) status)$`)
-	byKind["doses"].act = lazyregexp.New(`^(?:(?:疫苗)?(?:接种|注射)(?:状态|情况|结果)|状态|(?:vaccination )?status)$`)
+	byKind["registrations"].actHeader = lazyregexp.New(`^(?:采[样集](?:状态|情况|结果)|(?:sampling|collection) status)$`)
+	byKind["doses"].actHeader = lazyregexp.New(`^(?:(?:疫苗)?(?:接种|注射)(?:状态|情况|结果)|状态|(?:vaccination )?status)$`)
 	const plans = `(?:手术|[出入住转]院|行程|打印)` // plans that a positive result may cancel
-	byKind["results"].beside = lazyregexp.New(`取消` + plans + `|` + plans + `已?取消|健康码已?失效`)
-	byKind["registrations"].beside = lazyregexp.New(`未采样?(?:人员|,?今[日天]已?|,?已)补采(?:登记表?)?$`)
+	byKind["results"].voidsOther = lazyregexp.New(`取消` + plans + `|` + plans + `已?取消|健康码已?失效`)
+	byKind["registrations"].voidsOther = lazyregexp.New(`未采样?(?:人员|,?今[日天]已?|,?已)补采(?:登记表?)?$`)
 	return byKind
 })
 
-// happened matches a status that says that a swab was taken or an injection given. The ways to say the opposite are endless,
+// actCompleted matches a status that says that a swab was taken or an injection given. The ways to say the opposite are endless,
 // so any other status puts the row in doubt.
-var happened = lazyregexp.New(`^(?:接种|注射|采样|采集|留观)?已?(?:完[成毕]|成功|正常|有效|结束|合格|良好)` +
+var actCompleted = lazyregexp.New(`^(?:接种|注射|采样|采集|留观)?已?(?:完[成毕]|成功|正常|有效|结束|合格|良好)` +
 	`|^已(?:接?种|注射|打|登记|录入|上[传报]|审|确认|留观|离|[接签]?收|出|全程)|^[已待未]?(?:送检?|转运|运[送输]|检[测验]|上[传报])|^待(?:[接签]收|检|出)` +
 	`|^(?:留观|全程|部分接种|加强|补种|第?[0-9一二两三四]+[针剂]|(?:无|未见|未[发出][生现])(?:异常|不良|不适)|[阴阳]性)` +
 	`|^(?:[是√✓✔]|接种|采样|y|yes|true|1|1\.0|ok|done|completed?|success(?:ful)?|valid|active|normal|given|administered|(?:fully |partially )?vaccinated|collected|sampled|received)$`)
@@ -118,14 +118,14 @@ var (
 	AboutRow = lazyregexp.New(`状态|转归|情况|备注|说明|结果|结论|原因|意见|处[置理]|标[记志识注]|status|state|outcome|remark|note|comment|reason|classification`)
 	ownState = lazyregexp.New(`^(?:当前|目前|现|最[终新])?(人员|记录|数据|密接|管[控理]|隔离|(?:医学)?观察|赋码|处[置理]|[核排]查|核实|甄别|判定|研判|[复审]核|采[样集]|登记|[样标]本|试管|接种|报告)?(?:状态|情况|结[果论]|意见|转归|备注|说明|标[记志识注])?[0-9]?$` +
 		`|^(?:(?:record|row|contact|follow up|sample|vaccination) )?(?:status|state|outcome|remarks?|notes?|comments?|classification)$`)
-	diagnosis = lazyregexp.New(`^(?:本人|临床|初步|最终|目前|入院)?诊断(?:结[果论]|类型)?$|^患者类[型别]$|^(?:clinical )?diagnosis$`)
-	ordered   = lazyregexp.New(`^是否(?:赋码|纳入(?:管控|管理)?)$`)
-	flagWords = lazyregexp.New(`^(?:is|was|has) |(?:与否|状态|情况|标[记志识]| flag| status)$`)
-	asks      = lazyregexp.New(`是否|与否|^(?:is|was|has) |标[记志识]$| flag$`)
-	explains  = lazyregexp.New(`原因|理由|实际|(?:作废|[删排剔]除|[撤注]销|撤回|取消|^[退废]票)(?:时间|日期|人)$|\b(?:reason|actual)\b|(?:void|cancel|delet|exclu)\w* (?:at|on|by|date|time)$`)
-	becomes   = lazyregexp.New(`^(?:已?(?:转|升级|判定)[为成]?|已)`)
-	liesIn    = lazyregexp.New(`^(?:(?:居住|住|处)?[在于]|[位属]于|来自)`)
-	answers   = map[bool]*lazyregexp.Regexp{
+	diagnosis             = lazyregexp.New(`^(?:本人|临床|初步|最终|目前|入院)?诊断(?:结[果论]|类型)?$|^患者类[型别]$|^(?:clinical )?diagnosis$`)
+	orderedHeader         = lazyregexp.New(`^是否(?:赋码|纳入(?:管控|管理)?)$`)
+	flagWords             = lazyregexp.New(`^(?:is|was|has) |(?:与否|状态|情况|标[记志识]| flag| status)$`)
+	yesNoHeader           = lazyregexp.New(`是否|与否|^(?:is|was|has) |标[记志识]$| flag$`)
+	exclusionDetailHeader = lazyregexp.New(`原因|理由|实际|(?:作废|[删排剔]除|[撤注]销|撤回|取消|^[退废]票)(?:时间|日期|人)$|\b(?:reason|actual)\b|(?:void|cancel|delet|exclu)\w* (?:at|on|by|date|time)$`)
+	becamePrefix          = lazyregexp.New(`^(?:已?(?:转|升级|判定)[为成]?|已)`)
+	locatedInPrefix       = lazyregexp.New(`^(?:(?:居住|住|处)?[在于]|[位属]于|来自)`)
+	answers               = map[bool]*lazyregexp.Regexp{
 		true:  lazyregexp.New(`^(?:[是对有已√✓✔☑●]|(?:y|yes|t|true|1|1\.0)(?:$|[ (,-]))`),
 		false: lazyregexp.New(`^(?:[否不未没非×✗✘]|(?:n|no|f|false|0|0\.0)(?:$|[ (,-]))`),
 	}
@@ -145,10 +145,10 @@ func (e *exclusions) IsPhrase(cell string) bool {
 // superseded matches text that voids an earlier report in favour of this report.
 var superseded = lazyregexp.New(`(?:原|[此之先]前|[前上]一?[次份])\p{Han}{0,6}(?:作废|撤[回销]|无效)[ ,;]*请?以[本此][次份条]?(?:报告|结果|表|名单)?为准`)
 
-// ownPart returns a Spaced text without the phrases that void something other than its row.
-func (e *exclusions) ownPart(s string) string {
-	if s = superseded.ReplaceAllString(s, ""); e.beside != nil {
-		s = e.beside.ReplaceAllString(s, "")
+// withoutOtherVoids returns a Spaced text without the phrases that void something other than its row.
+func (e *exclusions) withoutOtherVoids(s string) string {
+	if s = superseded.ReplaceAllString(s, ""); e.voidsOther != nil {
+		s = e.voidsOther.ReplaceAllString(s, "")
 	}
 	return s
 }
@@ -158,12 +158,12 @@ func (e *exclusions) Text(s string) Verdict {
 	if s = celltext.Spaced(s); e.phrase.MatchString(s) {
 		return excluded
 	}
-	for _, c := range clause.FindAllString(e.ownPart(s), -1) {
+	for _, c := range clause.FindAllString(e.withoutOtherVoids(s), -1) {
 		at := e.Word.FindStringIndex(c)
 		if at == nil {
 			continue
 		}
-		if rest := c[:at[0]] + " " + c[at[1]:]; strings.HasSuffix(c[:at[0]], "已") || !hedge.MatchString(rest) && !e.foreign.MatchString(rest) {
+		if rest := c[:at[0]] + " " + c[at[1]:]; strings.HasSuffix(c[:at[0]], "已") || !hedge.MatchString(rest) && !e.unrelated.MatchString(rest) {
 			return InDoubt
 		}
 	}
@@ -172,27 +172,27 @@ func (e *exclusions) Text(s string) Verdict {
 
 // StatusColumn is an unmapped column, with the rules that its header implies for its cells.
 type StatusColumn struct {
-	Header     string // short enough for a message
-	fullHeader string
-	meaning    *mapping.Meaning // nil if its cells are not passed to cellSense
-	label      mapping.Label
-	words      map[string]string         // the header's legend: digit → word
-	weigh      func(cell string) Verdict // evaluates a non-empty cell; nil if the column never excludes a row
-	Screens    bool                      // its header asks whether a row counts
-	otherState bool                      // it holds the state of something else, such as an appointment
-	Cause      string                    // if set, it applies only to rows with this reason: 是否密接
-	reason     int                       // the index of the reason among a row's values
-	ticked     Sense                     // the meaning of a yes in this column
-	witness    *witness                  // nil if the categories of people that it mentions do not affect the row
+	Header        string // short enough for a message
+	fullHeader    string
+	meaning       *mapping.Meaning // nil if its cells are not passed to cellSense
+	label         mapping.Label
+	words         map[string]string         // the header's legend: digit → word
+	evaluate      func(cell string) Verdict // evaluates a non-empty cell; nil if the column never excludes a row
+	Screens       bool                      // its header asks whether a row counts
+	otherState    bool                      // it holds the state of something else, such as an appointment
+	Cause         string                    // if set, it applies only to rows with this reason: 是否密接
+	reason        int                       // the index of the reason among a row's values
+	yesMeans      Sense                     // the meaning of a yes in this column
+	categoryCheck *categoryCheck            // nil if the categories of people that it mentions do not affect the row
 
-	of        *mapping.Meaning               // the file's Meaning; set together with keepsOpen
-	keepsOpen func(cell, reason string) bool // whether a Spaced cell may say that the person must stay restricted; may be nil
-	amends    func(values []string) bool     // whether the column only explains why this row was corrected; may be nil
+	fileMeaning        *mapping.Meaning               // the file's Meaning; set together with mayStayRestricted
+	mayStayRestricted  func(cell, reason string) bool // whether a Spaced cell may say that the person must stay restricted; may be nil
+	explainsCorrection func(values []string) bool     // whether the column only explains why this row was corrected; may be nil
 
-	Numbers *LateNumbers       // nil if document numbers in it cause no doubt
-	above   string             // the last cell other than a ditto mark, if keepsOpen is set
-	verdict Verdict            // of the cell above
-	seen    map[string]Verdict // a cache, since most columns have few distinct values
+	Numbers  *LateNumbers       // nil if document numbers in it cause no doubt
+	lastCell string             // the last cell other than a ditto mark, if mayStayRestricted is set
+	verdict  Verdict            // of the cell above
+	seen     map[string]Verdict // a cache, since most columns have few distinct values
 }
 
 // Limits of a column's cache of verdicts.
@@ -209,7 +209,7 @@ func (c *StatusColumn) VerdictOf(cell string) Verdict {
 	if ok {
 		return v
 	}
-	if v = c.weigh(cmp.Or(c.words[cell], cell)); len(cell) <= MaxSeenBytes && len(c.seen) < MaxSeen {
+	if v = c.evaluate(cmp.Or(c.words[cell], cell)); len(cell) <= MaxSeenBytes && len(c.seen) < MaxSeen {
 		if c.seen == nil {
 			c.seen = map[string]Verdict{}
 		}
@@ -223,7 +223,7 @@ func bareHeader(header string) string {
 	return strings.TrimSpace(celltext.Spaced(celltext.Brackets.ReplaceAllString(celltext.Plain(header), "")))
 }
 
-// NewStatusColumn classifies the header of an unmapped column.
+// NewStatusColumn classifies the header of an unmapped column, and picks the function that evaluates its cells.
 func NewStatusColumn(m *mapping.Meaning, header string) *StatusColumn {
 	c, e := &StatusColumn{Header: celltext.Clip(header), fullHeader: header}, ExclusionsOf(m)
 	h := bareHeader(header)
@@ -244,22 +244,22 @@ func NewStatusColumn(m *mapping.Meaning, header string) *StatusColumn {
 	listColumnOfLead := m.Kind.Name == schema.Leads.Name && mapping.IsListHeader(m.Key(header))
 	if c.reason >= 0 && !listColumnOfLead {
 		if m.PresetReason() != "recovered" {
-			c.of, c.keepsOpen = m, keepsOpenBy(m, h)
+			c.fileMeaning, c.mayStayRestricted = m, stayRestrictedTest(m, h)
 		}
-		c.witness = witnessOf(header)
+		c.categoryCheck = newCategoryCheck(header)
 	}
 	if c.reason >= 0 && diagnosis.MatchString(h) {
 		return c
 	}
-	if e.foreign.MatchString(h) {
+	if e.unrelated.MatchString(h) {
 		c.label.Foreign = c.label.Foreign || m.Kind.Name == "registrations"
 		return c
 	}
-	if isClinical := m.Kind.Tested() || e.act != nil; isClinical && isClericalState(h) {
+	if isClinical := m.Kind.Tested() || e.actHeader != nil; isClinical && isClericalState(h) {
 		return c
 	}
 	if m.Kind.Tested() && whyCorrected.MatchString(h) {
-		c.amends = func(values []string) bool { return isCorrectedToPositive(m, values) }
+		c.explainsCorrection = func(values []string) bool { return isCorrectedToPositive(m, values) }
 	}
 	bare := strings.Replace(h, "是否", "", 1)
 	subject, _ := strings.CutPrefix(strings.TrimPrefix(strings.TrimPrefix(bare, "is "), "判定"), "为")
@@ -267,64 +267,64 @@ func NewStatusColumn(m *mapping.Meaning, header string) *StatusColumn {
 	if cause, err := parse.Cause(subject, nil); err == nil && mayAskForCause && !partOfCause.MatchString(subject) {
 		c.Cause = cause
 	}
-	if cause, err := parse.Cause(liesIn.ReplaceAllString(becomes.ReplaceAllString(subject, ""), ""), nil); err == nil && c.reason >= 0 && !slices.Contains(gravest, cause) {
-		c.ticked.level = parse.UsualLevel(cause)
+	if cause, err := parse.Cause(locatedInPrefix.ReplaceAllString(becamePrefix.ReplaceAllString(subject, ""), ""), nil); err == nil && c.reason >= 0 && !slices.Contains(highestRiskReasons, cause) {
+		c.yesMeans.level = parse.UsualLevel(cause)
 	}
 	if colour, err := parse.Colour(strings.TrimPrefix(subject, "赋"), nil); err == nil {
-		c.ticked.level = colour
+		c.yesMeans.level = colour
 	}
-	c.ticked.longer = c.reason >= 0 && prolongs(bare)
-	isQuestion := asks.MatchString(h)
-	excludes, confirms, orders := e.Text(bare) != Counts, c.Cause != "" || e.question.MatchString(h), c.reason >= 0 && ordered.MatchString(h)
-	recordsExclusion := excludes && (isQuestion || explains.MatchString(h))
+	c.yesMeans.postponesEnd = c.reason >= 0 && prolongs(bare)
+	isQuestion := yesNoHeader.MatchString(h)
+	excludes, confirms, orders := e.Text(bare) != Counts, c.Cause != "" || e.question.MatchString(h), c.reason >= 0 && orderedHeader.MatchString(h)
+	recordsExclusion := excludes && (isQuestion || exclusionDetailHeader.MatchString(h))
 	c.Screens = confirms || orders || recordsExclusion
 	switch {
 	case confirms:
-		c.weigh = func(cell string) Verdict { return e.answer(cell, false, isQuestion && c.Cause == "") }
+		c.evaluate = func(cell string) Verdict { return e.answer(cell, false, isQuestion && c.Cause == "") }
 	case orders: // no may also mean "not yet"
-		c.weigh = func(cell string) Verdict { return min(e.answer(cell, false, false), InDoubt) }
-	case excludes && explains.MatchString(h) && !isQuestion:
-		c.weigh = func(cell string) Verdict {
+		c.evaluate = func(cell string) Verdict { return min(e.answer(cell, false, false), InDoubt) }
+	case excludes && exclusionDetailHeader.MatchString(h) && !isQuestion:
+		c.evaluate = func(cell string) Verdict {
 			return doubtIf(!answers[false].MatchString(celltext.Spaced(cell)) || utf8.RuneCountInString(cell) > 1)
 		}
 	case excludes:
-		most := InDoubt
+		maxVerdict := InDoubt
 		if e.phrase.MatchString(flagWords.ReplaceAllString(bare, "")) {
-			most = excluded
+			maxVerdict = excluded
 		}
-		c.weigh = func(cell string) Verdict {
-			return min(most, e.answer(cell, true, isQuestion && (cell[0] <= '9' || strings.HasPrefix(cell, "已"))))
+		c.evaluate = func(cell string) Verdict {
+			return min(maxVerdict, e.answer(cell, true, isQuestion && (cell[0] <= '9' || strings.HasPrefix(cell, "已"))))
 		}
 	case ownState.MatchString(h), e.state != nil && e.state.MatchString(h):
-		c.weigh = e.Text
+		c.evaluate = e.Text
 	case isOtherState(h) && m.Kind.Name == "registrations": // the tube and the time show that the swab was taken
-		c.weigh = func(cell string) Verdict { return doubtIf(voidsAnyRow.MatchString(cell)) } // 条码状态: 作废
+		c.evaluate = func(cell string) Verdict { return doubtIf(voidsAnyRow.MatchString(cell)) } // 条码状态: 作废
 	case AboutRow.MatchString(h):
 		c.otherState = isOtherState(h)
-		c.weigh = func(cell string) Verdict { return min(e.Text(cell), InDoubt) }
+		c.evaluate = func(cell string) Verdict { return min(e.Text(cell), InDoubt) }
 	default:
-		c.weigh = func(cell string) Verdict { return doubtIf(e.IsPhrase(cell)) }
+		c.evaluate = func(cell string) Verdict { return doubtIf(e.IsPhrase(cell)) }
 	}
 	if own := ownState.FindStringSubmatch(h); own != nil && own[1] != "" { // 管控状态: 已结束
-		alone := c.weigh
-		c.weigh = func(cell string) Verdict { return max(alone(cell), doubtIf(e.IsPhrase(own[1]+cell))) }
+		base := c.evaluate
+		c.evaluate = func(cell string) Verdict { return max(base(cell), doubtIf(e.IsPhrase(own[1]+cell))) }
 	}
-	if e.act != nil && e.act.MatchString(h) {
-		c.weigh = e.actStatus
+	if e.actHeader != nil && e.actHeader.MatchString(h) {
+		c.evaluate = e.actStatus
 		if m.Kind.Name == "registrations" || h == "状态" {
-			c.weigh = e.workflowStatus
+			c.evaluate = e.workflowStatus
 		}
-	} else if other := c.weigh; e.act != nil && mayTellOfAbsence(h) {
-		c.weigh = func(cell string) Verdict { return max(other(cell), doubtIf(e.tellsOfAbsence(cell))) }
+	} else if base := c.evaluate; e.actHeader != nil && mayReportAbsence(h) {
+		c.evaluate = func(cell string) Verdict { return max(base(cell), doubtIf(e.reportsAbsence(cell))) }
 	}
-	if other := c.weigh; m.Kind.At("tube") >= 0 && specimenHeader.MatchString(h) {
-		c.weigh = func(cell string) Verdict { return max(other(cell), SpecimenType(cell)) }
+	if base := c.evaluate; m.Kind.At("tube") >= 0 && specimenHeader.MatchString(h) {
+		c.evaluate = func(cell string) Verdict { return max(base(cell), SpecimenType(cell)) }
 	} else if m.Kind.At("tube") >= 0 && (mapping.Classifies.MatchString(h) || ownState.MatchString(h)) {
-		c.weigh = func(cell string) Verdict {
-			return max(other(cell), doubtIf(QualitySample.MatchString(celltext.Spaced(cell))))
+		c.evaluate = func(cell string) Verdict {
+			return max(base(cell), doubtIf(QualitySample.MatchString(celltext.Spaced(cell))))
 		}
 	} else if m.Kind.At("tube") >= 0 && isQuestion && QualitySample.MatchString(flagWords.ReplaceAllString(subject, "")) {
-		c.weigh = func(cell string) Verdict {
+		c.evaluate = func(cell string) Verdict {
 			return doubtIf(bare != h && answers[true].MatchString(celltext.Spaced(cell)))
 		}
 	}
@@ -363,7 +363,7 @@ func SpecimenType(cell string) Verdict {
 // actStatus evaluates the status of a swab or an injection.
 func (e *exclusions) actStatus(cell string) Verdict {
 	switch s := celltext.Spaced(cell); {
-	case happened.MatchString(s):
+	case actCompleted.MatchString(s):
 		return e.Text(cell)
 	case slices.Contains([]string{"否", "未", "n", "no", "false", "0"}, s):
 		return excluded
@@ -375,7 +375,7 @@ func (e *exclusions) actStatus(cell string) Verdict {
 // A completed step, such as 已交接 or 已同步, counts unless it voids the row.
 func (e *exclusions) workflowStatus(cell string) Verdict {
 	refusedOrBooked := func() bool { return exclusionsByKind()["doses"].Text(cell) != Counts } // 已拒绝, 已预约
-	if strings.HasPrefix(cell, "已") && !e.tellsOfAbsence(cell) && !refusedOrBooked() {
+	if strings.HasPrefix(cell, "已") && !e.reportsAbsence(cell) && !refusedOrBooked() {
 		return e.Text(cell)
 	}
 	return e.actStatus(cell)
@@ -385,7 +385,7 @@ func (e *exclusions) workflowStatus(cell string) Verdict {
 func NameColumn(m *mapping.Meaning, header string) *StatusColumn {
 	c, e := &StatusColumn{Header: celltext.Clip(header)}, ExclusionsOf(m)
 	if e != nil {
-		c.weigh = func(cell string) Verdict {
+		c.evaluate = func(cell string) Verdict {
 			if m.Kind.At("tube") >= 0 && nobodysSpecimen.MatchString(strings.ToLower(cell)) {
 				return excluded
 			}
@@ -398,17 +398,16 @@ func NameColumn(m *mapping.Meaning, header string) *StatusColumn {
 	return c
 }
 
-// answer evaluates a yes/no cell. out is the answer that excludes the row. With strict, a cell that is neither yes nor no
-// puts the row in doubt.
-func (e *exclusions) answer(cell string, out, strict bool) Verdict {
+// answer evaluates a yes/no cell. With strict, a cell that is neither yes nor no puts the row in doubt.
+func (e *exclusions) answer(cell string, excludingAnswer, strict bool) Verdict {
 	s := celltext.Spaced(cell)
 	switch v := e.Text(cell); {
 	case v != Counts:
 		return v
 	case strings.HasPrefix(s, "不详"), strings.HasPrefix(s, "未知"), strings.HasPrefix(s, "不确定"):
-	case answers[!out].MatchString(s):
+	case answers[!excludingAnswer].MatchString(s):
 		return Counts
-	case answers[out].MatchString(s) && (s == "已" || !strings.HasPrefix(s, "已")): // 解除状态: 已隔离
+	case answers[excludingAnswer].MatchString(s) && (s == "已" || !strings.HasPrefix(s, "已")): // 解除状态: 已隔离
 		return excluded
 	}
 	return doubtIf(strict)
@@ -416,48 +415,48 @@ func (e *exclusions) answer(cell string, out, strict bool) Verdict {
 
 // Reject returns the Reject that a cell causes for a row with these values, or nil if the row counts.
 func (c *StatusColumn) Reject(cell string, values []string) *reject.Reject {
-	if s := celltext.Clean(cell); c.keepsOpen != nil && s != c.above && !celltext.IsDitto(s) {
-		c.above = strings.Clone(s)
+	if s := celltext.Clean(cell); c.mayStayRestricted != nil && s != c.lastCell && !celltext.IsDitto(s) {
+		c.lastCell = strings.Clone(s)
 	}
-	bad := c.takesOut(cell, values)
+	bad := c.rejectByVerdict(cell, values)
 	if bad == nil && c.otherKind(celltext.Clean(cell), values) != "" {
 		return c.rejectOtherKind()
 	}
 	if bad != nil || c.meaning == nil {
 		return bad
 	}
-	said := cellSense(c.meaning, c.label, celltext.Clean(cell))
+	sense := cellSense(c.meaning, c.label, celltext.Clean(cell))
 	if c.isTicked(celltext.Clean(cell)) {
-		said = c.ticked
+		sense = c.yesMeans
 	}
-	says, fix := against(c.meaning, said, values)
+	objection, fix := objectionTo(c.meaning, sense, values)
 	switch {
-	case says == "":
+	case objection == "":
 		return nil
 	case c.Header == "":
-		return &reject.Reject{Code: reject.CodeInDoubt, Message: "a cell without a header " + says.String(), Fix: fix + ", or empty that cell"}
+		return &reject.Reject{Code: reject.CodeInDoubt, Message: "a cell without a header " + objection.String(), Fix: fix + ", or empty that cell"}
 	}
-	return &reject.Reject{Code: reject.CodeInDoubt, Message: fmt.Sprintf("the column %q %s", c.Header, says), Fix: fix + "; if it is about something else, " + c.remedy()}
+	return &reject.Reject{Code: reject.CodeInDoubt, Message: fmt.Sprintf("the column %q %s", c.Header, objection), Fix: fix + "; if it is about something else, " + c.remedy()}
 }
 
 // isTicked reports whether a cell affirms what its header orders: with a yes or, for an extension, with a number.
 func (c *StatusColumn) isTicked(cell string) bool {
-	if c.ticked == (Sense{}) || cell == "" || celltext.IsNothing(cell) {
+	if c.yesMeans == (Sense{}) || cell == "" || celltext.IsNothing(cell) {
 		return false
 	}
-	givesExtension := c.ticked.longer && cell[0] >= '1' && cell[0] <= '9'
+	givesExtension := c.yesMeans.postponesEnd && cell[0] >= '1' && cell[0] <= '9'
 	return givesExtension || answers[true].MatchString(celltext.Spaced(cell))
 }
 
-func (c *StatusColumn) takesOut(cell string, values []string) *reject.Reject {
-	if c.weigh == nil {
+func (c *StatusColumn) rejectByVerdict(cell string, values []string) *reject.Reject {
+	if c.evaluate == nil {
 		return nil
 	}
 	if cell = celltext.Clean(cell); !celltext.IsDitto(cell) {
 		c.verdict = c.VerdictOf(cell)
 	}
 	switch {
-	case c.verdict == Counts, c.Cause != "" && c.Cause != values[c.reason], c.amends != nil && c.amends(values):
+	case c.verdict == Counts, c.Cause != "" && c.Cause != values[c.reason], c.explainsCorrection != nil && c.explainsCorrection(values):
 		return nil
 	}
 	return c.verdict.Reject(c.place(), c.remedy())
@@ -488,8 +487,8 @@ func isCorrectedToPositive(m *mapping.Meaning, values []string) bool {
 // maxHeading limits the characters of a heading above rows.
 const maxHeading = 30
 
-// mayHead reports whether a text may be a heading for the rows below it, rather than a legend or a sentence.
-func mayHead(m *mapping.Meaning, text string) bool {
+// mayBeHeading reports whether a text may be a heading for the rows below it, rather than a legend or a sentence.
+func mayBeHeading(m *mapping.Meaning, text string) bool {
 	return !m.IsSilenced(text) && utf8.RuneCountInString(text) <= maxHeading && !strings.ContainsAny(strings.TrimRight(text, ":："), ":：")
 }
 
@@ -503,7 +502,7 @@ func titleVerdict(m *mapping.Meaning, text string) Verdict {
 // "以下人员已排除". A line never excludes rows; at most it puts them in doubt.
 func Heading(m *mapping.Meaning, text string, line int) *reject.Reject {
 	e := ExclusionsOf(m)
-	if e == nil || !mayHead(m, text) || strings.Contains(text, "含") {
+	if e == nil || !mayBeHeading(m, text) || strings.Contains(text, "含") {
 		return nil
 	}
 	assumesCovid := !m.Kind.Tested() && !m.NamesDiseases() && m.Lexicon.Catalogue == nil
@@ -534,15 +533,15 @@ func isClericalState(header string) bool {
 	return isOtherState(header) && RoutineHeader.MatchString(header)
 }
 
-// mayTellOfAbsence reports whether a column has remarks on the row itself, unlike 居住情况.
-func mayTellOfAbsence(header string) bool {
+// mayReportAbsence reports whether a column has remarks on the row itself, unlike 居住情况.
+func mayReportAbsence(header string) bool {
 	return matchesAny(header, ownState, mapping.FreeLabel)
 }
 
-// tellsOfAbsence reports whether a remark says that the person did not come. 未做抗原 is about another test.
-func (e *exclusions) tellsOfAbsence(cell string) bool {
+// reportsAbsence reports whether a remark says that the person did not come. 未做抗原 is about another test.
+func (e *exclusions) reportsAbsence(cell string) bool {
 	return slices.ContainsFunc(clause.FindAllString(celltext.Spaced(cell), -1), func(c string) bool {
-		return absent.MatchString(c) && !e.foreign.MatchString(c)
+		return absent.MatchString(c) && !e.unrelated.MatchString(c)
 	})
 }
 

@@ -38,12 +38,12 @@ var (
 		`|检测|核酸|抗原|结果|结束|完成|到期|自动|人工|[返回][回家乡校岗]|家中|社区|复[工学]|转?为?绿码|核实|判定|记录|人员|名单` +
 		`|次?密切?接触?者?|同[住事学车乘行餐班楼]人?|家[人属]|亲[属戚]|朋友|邻居|[0-9一二两三]+ ?[年月日号天次]|[0-9]{4}[ ./][0-9]+[ ./][0-9]+|[0-9]+:[0-9:]+|[已经于后均为的第满且并了]|予以|连续` +
 		`|\b(?:negative|neg|not detected|normal|healthy|well|completed)\b|[_ ,;:.。、/()]`)
-	// undone matches text that has excluding words but ends no restriction, such as a revoked release.
-	undone = lazyregexp.New(`无效|\binvalid\b|(?:取消|撤[销回]|作废)[解排]除|[解排]除已?(?:取消|撤[销回]|作废|失效)`)
-	// ills matches the topics of a yes/no column in which a no is good news.
-	ills = celltext.Vocabulary(infectedWord, aMeasure, `异常|症状|不适|发[热病]|[住入转]院|就[医诊]|死亡|继续|在管|仍然?|需要?|曾经?|出现|[转成]为?|升级|病例|患者|者|有|或|和|核心|一般|标[记志识]|\b(?:is|was|has|flag|symptomatic|hospitali[sz]ed)\b`)
-	// goodNews matches the topics of a yes/no column in which a no is bad news.
-	goodNews = lazyregexp.New(anEnd + `|[期已]满|到期|解[封码]|绿|阴|正常|健康|良好|合格|[未不没无返回]|复[工学]|\b(?:released|lifted|completed|neg(?:ative)?|normal|healthy|well|not?)\b`)
+	// revokedRelease matches text that has excluding words but ends no restriction, such as a revoked release.
+	revokedRelease = lazyregexp.New(`无效|\binvalid\b|(?:取消|撤[销回]|作废)[解排]除|[解排]除已?(?:取消|撤[销回]|作废|失效)`)
+	// badNewsTopics matches the topics of a yes/no column in which a no is good news.
+	badNewsTopics = celltext.Vocabulary(infectedWord, aMeasure, `异常|症状|不适|发[热病]|[住入转]院|就[医诊]|死亡|继续|在管|仍然?|需要?|曾经?|出现|[转成]为?|升级|病例|患者|者|有|或|和|核心|一般|标[记志识]|\b(?:is|was|has|flag|symptomatic|hospitali[sz]ed)\b`)
+	// goodNewsTopics matches the topics of a yes/no column in which a no is bad news.
+	goodNewsTopics = lazyregexp.New(anEnd + `|[期已]满|到期|解[封码]|绿|阴|正常|健康|良好|合格|[未不没无返回]|复[工学]|\b(?:released|lifted|completed|neg(?:ative)?|normal|healthy|well|not?)\b`)
 	// othersContact matches a mention of a contact that is negated, or that refers to another person.
 	othersContact    = lazyregexp.New(`(?:非|不是|不属于|[排解]除|与|接触过?)次?密切?接触?者?|次?密切?接触?者?(?:已?[排解]除|的|同|家[人属]|亲[属戚]|朋友|邻居)`)
 	secondaryContact = lazyregexp.New(`(?:次|密切?接触?者?的)密切?接?触?者?`)
@@ -77,8 +77,8 @@ func namesOtherContact(s, reason string) bool {
 	return reason != "close_contact" && !parse.IsInfection(reason) && closeContact.MatchString(othersContact.ReplaceAllString(rest, "_"))
 }
 
-// unknownIn returns the remainder of a Spaced text after removing its harmless words.
-func unknownIn(m *mapping.Meaning, s string) string {
+// unknownWords returns the remainder of a Spaced text after removing its harmless words.
+func unknownWords(m *mapping.Meaning, s string) string {
 	s = endedMeasure.ReplaceAllString(notInfected.ReplaceAllString(s, "_"), "_")
 	return harmless.ReplaceAllString(ExclusionsOf(m).Word.ReplaceAllString(s, "_"), "")
 }
@@ -89,31 +89,31 @@ func isHarmless(m *mapping.Meaning, s, reason string) bool {
 	switch {
 	case outcome == "negative":
 		return true
-	case undone.MatchString(s):
+	case revokedRelease.MatchString(s):
 		return false
 	case ExclusionsOf(m).phrase.MatchString(s):
 		return true
 	}
-	return unknownIn(m, s) == "" && !namesOtherContact(s, reason)
+	return unknownWords(m, s) == "" && !namesOtherContact(s, reason)
 }
 
-// keepsOpenBy returns StatusColumn.keepsOpen for a Spaced header, or nil if the column is about another person.
-func keepsOpenBy(m *mapping.Meaning, h string) func(cell, reason string) bool {
+// stayRestrictedTest returns StatusColumn.mayStayRestricted for a Spaced header, or nil if the column is about another person.
+func stayRestrictedTest(m *mapping.Meaning, h string) func(cell, reason string) bool {
 	own := slices.DeleteFunc(strings.Split(h, "及"), othersHeader.MatchString) // 感染来源及转归
 	if len(own) == 0 {
 		return nil
 	}
 	h = strings.Join(own, "及")
 	topic := strings.NewReplacer("是否", "", "与否", "").Replace(h)
-	question, grave := asks.MatchString(h), mentionsInfection(topic) || careHeader.MatchString(h)
-	circumstanceOfTest := !grave && testHeader.MatchString(h) && circumstanceHeader.MatchString(h)
+	question, suggestsInfection := yesNoHeader.MatchString(h), mentionsInfection(topic) || careHeader.MatchString(h)
+	circumstanceOfTest := !suggestsInfection && testHeader.MatchString(h) && circumstanceHeader.MatchString(h)
 	if !question && (circumstanceOfTest || unrelatedHeader.MatchString(h)) {
 		return func(cell, _ string) bool { return mentionsInfection(cell) }
 	}
 	// Under any other header, a date or a yes affirms the header.
 	aboutProgress := courseHeader.MatchString(h) || testHeader.MatchString(h) || ownState.MatchString(h)
-	neutral := aboutProgress && !question && !grave
-	ill := !goodNews.MatchString(topic) && (ExclusionsOf(m).phrase.MatchString(topic) || unknownIn(m, ills.ReplaceAllString(topic, "_")) == "")
+	neutral := aboutProgress && !question && !suggestsInfection
+	noIsGoodNews := !goodNewsTopics.MatchString(topic) && (ExclusionsOf(m).phrase.MatchString(topic) || unknownWords(m, badNewsTopics.ReplaceAllString(topic, "_")) == "")
 	return func(cell, reason string) bool {
 		named, _ := parse.Cause(cell, nil)
 		repeatsReason := neutral && named != "" && named == reason
@@ -126,7 +126,7 @@ func keepsOpenBy(m *mapping.Meaning, h string) func(cell, reason string) bool {
 		case !isHarmless(m, cell[len(answer):], reason):
 			return true
 		case answers[false].MatchString(answer):
-			return !ill && (!neutral || cell != "否")
+			return !noIsGoodNews && (!neutral || cell != "否")
 		case answer != "":
 			return !question || !isHarmless(m, topic, reason)
 		}
@@ -138,11 +138,11 @@ func keepsOpenBy(m *mapping.Meaning, h string) func(cell, reason string) bool {
 
 // DoubtOmission puts an omitted row in doubt instead, if the cell may say that its person must stay restricted.
 func (c *StatusColumn) DoubtOmission(bad *reject.Reject, cell string, values []string) *reject.Reject {
-	if bad == nil || !bad.Omitted || c.keepsOpen == nil {
+	if bad == nil || !bad.Omitted || c.mayStayRestricted == nil {
 		return bad
 	}
 	if cell = celltext.Clean(cell); celltext.IsDitto(cell) {
-		cell = cmp.Or(c.above, cell)
+		cell = cmp.Or(c.lastCell, cell)
 	}
 	if cell == "" || celltext.IsNothing(cell) {
 		return bad
@@ -155,21 +155,21 @@ func (c *StatusColumn) DoubtOmission(bad *reject.Reject, cell string, values []s
 	other := c.otherKind(cell, values)
 	restrictedOtherwise := other != "" && other != notRestricted && other != unzoned
 	if restrictedOtherwise && !parse.IsInfection(reason) {
-		return c.stillOpen(bad)
+		return c.omissionToDoubt(bad)
 	}
 	aboutOwnReason := c.Cause == "" || c.Cause == reason
-	if c.weigh != nil && c.VerdictOf(cell) == excluded && aboutOwnReason { // this cell excluded the row, so check only the rest of it
-		if said = strings.TrimPrefix(said, bareAnswer.FindString(said)); ExclusionsOf(c.of).phrase.MatchString(said) || isHarmless(c.of, said, reason) {
+	if c.evaluate != nil && c.VerdictOf(cell) == excluded && aboutOwnReason { // this cell excluded the row, so check only the rest of it
+		if said = strings.TrimPrefix(said, bareAnswer.FindString(said)); ExclusionsOf(c.fileMeaning).phrase.MatchString(said) || isHarmless(c.fileMeaning, said, reason) {
 			return bad
 		}
-	} else if !c.keepsOpen(said, reason) {
+	} else if !c.mayStayRestricted(said, reason) {
 		return bad
 	}
-	return c.stillOpen(bad)
+	return c.omissionToDoubt(bad)
 }
 
-func (c *StatusColumn) stillOpen(omission *reject.Reject) *reject.Reject {
-	bad := stillOpen(omission, c.place(), c.remedy())
+func (c *StatusColumn) omissionToDoubt(omission *reject.Reject) *reject.Reject {
+	bad := omissionToDoubt(omission, c.place(), c.remedy())
 	bad.Subject = c.Header
 	return bad
 }
@@ -179,7 +179,7 @@ func (c *StatusColumn) remedy() string {
 	switch {
 	case c.Header == "":
 		return "empty that cell"
-	case c.weigh != nil && c.weigh("作废") == excluded:
+	case c.evaluate != nil && c.evaluate("作废") == excluded:
 		return fmt.Sprintf("empty that cell (--ignore %q would also send every row that this column takes out)", c.Header)
 	}
 	return "empty that cell, or " + reject.HowToIgnore(c.Header)
@@ -202,16 +202,16 @@ func DoubtOmission(m *mapping.Meaning, bad *reject.Reject, values []string, comm
 	}
 	reason, err := parse.Cause(values[c], nil)
 	if err != nil && !celltext.IsNothing(values[c]) && !isHarmless(m, celltext.Spaced(values[c]), "") {
-		return stillOpen(bad, "its reason", "correct that cell")
+		return omissionToDoubt(bad, "its reason", "correct that cell")
 	}
 	if outranksList(reason, m.PresetReason()) {
-		return stillOpen(bad, "its reason, which has a higher risk than the list's,", "empty that cell")
+		return omissionToDoubt(bad, "its reason, which has a higher risk than the list's,", "empty that cell")
 	}
 	if slices.ContainsFunc(comments, func(s string) bool {
 		s = CommentText(s)
 		return !m.IsSilenced(s) && !isHarmless(m, celltext.Spaced(s), reason)
 	}) {
-		return stillOpen(bad, "a comment on it", "take that comment out")
+		return omissionToDoubt(bad, "a comment on it", "take that comment out")
 	}
 	return bad
 }
@@ -224,9 +224,9 @@ func outranksList(reason, list string) bool {
 	return parse.IsInfection(reason) || reason == "close_contact"
 }
 
-// stillOpen turns an omission into a doubt. Its Field is "reason", which distinguishes it from doubts about rows not
+// omissionToDoubt turns an omission into a doubt. Its Field is "reason", which distinguishes it from doubts about rows not
 // omitted.
-func stillOpen(omission *reject.Reject, where, otherwise string) *reject.Reject {
+func omissionToDoubt(omission *reject.Reject, where, otherwise string) *reject.Reject {
 	return &reject.Reject{Code: reject.CodeInDoubt, Field: "reason", Cause: omission.Cause, Message: omission.Message + ", but " + where + " may say that the person became a case, or is still to be restricted",
 		Fix: "if so, send the row with the reason that they have now and without what takes it out; if not, " + otherwise}
 }

@@ -108,38 +108,38 @@ func isZone(reason string) bool {
 
 func isContact(reason string) bool { return reason == "close_contact" || reason == "secondary_contact" }
 
-// differs reports whether a mentioned category conflicts with a row's reason. A case was once a contact, and a contact lives
+// conflictsWith reports whether a mentioned category conflicts with a row's reason. A case was once a contact, and a contact lives
 // in some zone, so such mentions conflict only if they have a higher risk, or are stated as the person's category.
-func differs(named, listed string, stated bool) bool {
+func conflictsWith(mentioned, rowReason string, stated bool) bool {
 	switch {
-	case named == listed:
+	case mentioned == rowReason:
 		return false
-	case listed == "recovered":
-		return stated && !parse.IsInfection(named) && named != someInfection
-	case named == someInfection:
-		return !parse.IsInfection(listed)
-	case isZone(named) && isZone(listed):
+	case rowReason == "recovered":
+		return stated && !parse.IsInfection(mentioned) && mentioned != someInfection
+	case mentioned == someInfection:
+		return !parse.IsInfection(rowReason)
+	case isZone(mentioned) && isZone(rowReason):
 		return true
-	case named == notRestricted, named == unzoned:
-		return stated || named == notRestricted && !parse.IsInfection(listed)
-	case parse.IsInfection(listed), isZone(named), slices.Contains([]string{"risk_area", "symptomatic", "missed_test", "recovered"}, named):
-		return stated || parse.IsGraver(parse.UsualLevel(named), parse.UsualLevel(listed))
+	case mentioned == notRestricted, mentioned == unzoned:
+		return stated || mentioned == notRestricted && !parse.IsInfection(rowReason)
+	case parse.IsInfection(rowReason), isZone(mentioned), slices.Contains([]string{"risk_area", "symptomatic", "missed_test", "recovered"}, mentioned):
+		return stated || parse.IsHigherLevel(parse.UsualLevel(mentioned), parse.UsualLevel(rowReason))
 	}
 	return true
 }
 
-// witness checks an unread column of a list for mentions of other categories of people.
-type witness struct {
+// categoryCheck checks an unread column of a list for mentions of other categories of people.
+type categoryCheck struct {
 	named                  []string // the categories that the header names; a filled cell affirms them
 	source, stated, graded bool
 	either                 bool // the header is for close and secondary contacts alike
 	tests                  bool // the column holds test results
 
-	read map[[2]string]string // caches other by cell and reason, since most columns have few distinct values
+	cache map[[2]string]string // the results of conflict by cell and reason, since most columns have few distinct values
 }
 
-// witnessOf returns the witness for a header, or nil if the column is about the past.
-func witnessOf(header string) *witness {
+// newCategoryCheck returns the categoryCheck for a header, or nil if the column is about the past.
+func newCategoryCheck(header string) *categoryCheck {
 	h := celltext.Spaced(celltext.Brackets.ReplaceAllStringFunc(celltext.Plain(header), func(said string) string {
 		if instruction.MatchString(said) {
 			return ""
@@ -149,8 +149,8 @@ func witnessOf(header string) *witness {
 	if mapping.OfPast.MatchString(h) {
 		return nil
 	}
-	w := &witness{source: sourceHeader.MatchString(h), stated: verdictHeader.MatchString(h) || mapping.Classifies.MatchString(h) && !mapping.OfState.MatchString(h),
-		graded: gradesPlace.MatchString(h), either: bothContacts.MatchString(h), read: map[[2]string]string{}}
+	w := &categoryCheck{source: sourceHeader.MatchString(h), stated: verdictHeader.MatchString(h) || mapping.Classifies.MatchString(h) && !mapping.OfState.MatchString(h),
+		graded: gradesPlace.MatchString(h), either: bothContacts.MatchString(h), cache: map[[2]string]string{}}
 	if !w.source && !whoHeader.MatchString(h) {
 		w.named = mentions(strings.Replace(h, "是否", " ", 1))
 		w.tests = headsTestResults(h)
@@ -166,28 +166,28 @@ func headsTestResults(h string) bool {
 	case circumstanceHeader.MatchString(h), planHeader.MatchString(h), othersHeader.MatchString(h):
 		return false
 	}
-	return !asks.MatchString(h) || celltext.ContainsAny(h, "异常", "检出")
+	return !yesNoHeader.MatchString(h) || celltext.ContainsAny(h, "异常", "检出")
 }
 
-// other returns a category that the cell assigns to the row's person and that conflicts with the listed reason, or "".
-func (w *witness) other(cell, listed string) string {
+// conflict returns a category that the cell assigns to the row's person and that conflicts with the listed reason, or "".
+func (w *categoryCheck) conflict(cell, listed string) string {
 	if w == nil || cell == "" || celltext.IsNothing(cell) {
 		return ""
 	}
 	key := [2]string{cell, listed}
-	other, known := w.read[key]
+	other, known := w.cache[key]
 	if !known {
-		if other = w.judge(cell, listed); len(w.read) < maxRead && len(cell) <= maxRead {
-			w.read[[2]string{strings.Clone(cell), strings.Clone(listed)}] = other
+		if other = w.findConflict(cell, listed); len(w.cache) < maxCachedCells && len(cell) <= maxCachedCells {
+			w.cache[[2]string{strings.Clone(cell), strings.Clone(listed)}] = other
 		}
 	}
 	return other
 }
 
-// maxRead limits the number of cells that a witness caches, and the length of each.
-const maxRead = 256
+// maxCachedCells limits the number of cells that a categoryCheck caches, and the length of each.
+const maxCachedCells = 256
 
-func (w *witness) judge(cell, listed string) string {
+func (w *categoryCheck) findConflict(cell, listed string) string {
 	named := mentions(cell)
 	if len(named) == 0 && w.stated {
 		if reason, err := parse.Cause(cell, nil); err == nil {
@@ -214,7 +214,7 @@ func (w *witness) judge(cell, listed string) string {
 		case w.source && mayBeSourceOf(reason, listed):
 		case w.graded && reason == "risk_area":
 		case affirmed && w.either && bothAreContacts:
-		case differs(reason, listed, w.stated && !affirmed && !w.source):
+		case conflictsWith(reason, listed, w.stated && !affirmed && !w.source):
 			return reason
 		}
 	}
@@ -229,12 +229,12 @@ func mayBeSourceOf(reason, listed string) bool {
 	return !isContact(reason) && reason != "spacetime"
 }
 
-// otherKind returns the conflicting category that a cell of this column names, or "". See witness.other.
+// otherKind returns the conflicting category that a cell of this column names, or "". See categoryCheck.conflict.
 func (c *StatusColumn) otherKind(cell string, values []string) string {
-	if c.witness == nil {
+	if c.categoryCheck == nil {
 		return ""
 	}
-	return c.witness.other(cmp.Or(c.words[cell], cell), values[c.reason])
+	return c.categoryCheck.conflict(cmp.Or(c.words[cell], cell), values[c.reason])
 }
 
 func (c *StatusColumn) rejectOtherKind() *reject.Reject {

@@ -23,7 +23,7 @@ func ProposeRole(m *mapping.Meaning, header string, cells []string) string {
 	switch {
 	case ExclusionsOf(m) == nil:
 		return profile.Descriptive
-	case m.Kind.Name == schema.Residents.Name && (isOtherState(bareHeader(header)) || matchesAny(h, AboutRow, asks)): // it may say who has died or left
+	case m.Kind.Name == schema.Residents.Name && (isOtherState(bareHeader(header)) || matchesAny(h, AboutRow, yesNoHeader)): // it may say who has died or left
 		return profile.Watched
 	case isTest, m.IsList(), mapping.LabelOf(header).Zone, m.Kind.Name == schema.Vehicles.Name:
 		return profile.Auto
@@ -38,7 +38,7 @@ func ProposeRole(m *mapping.Meaning, header string, cells []string) string {
 		return profile.Watched
 	case slices.ContainsFunc(cells, func(cell string) bool { return ProposeDecision(m, header, cell) != profile.Take }):
 		return profile.Watched
-	case len(cells) == 0, matchesAny(h, AboutRow, asks, mapping.SubjectLabel), ExclusionsOf(m).Word.MatchString(h):
+	case len(cells) == 0, matchesAny(h, AboutRow, yesNoHeader, mapping.SubjectLabel), ExclusionsOf(m).Word.MatchString(h):
 		return profile.Auto
 	case slices.ContainsFunc(cells, namesCovidTest): // a later file may name another test there
 		if m.Kind.Tested() {
@@ -68,7 +68,7 @@ func matchesAny(text string, patterns ...*lazyregexp.Regexp) bool {
 // profile.
 func ProposeDecision(m *mapping.Meaning, header, cell string) string {
 	column, v := NewStatusColumn(m, header), Counts
-	if column.weigh != nil {
+	if column.evaluate != nil {
 		v = column.VerdictOf(cell)
 	}
 	alone := []record.OtherCell{{OtherColumn: mapping.OtherColumn{Name: header}, Cell: cell}}

@@ -28,24 +28,24 @@ var (
 	headingRest = lazyregexp.New(`\([^()]*\)|第.批|^[一二三四五六七八九十]+、|^(?:以下|下列)(?:人员)?[为是]?|新增|名单|名册|信息|登记|汇总|统计|一览|明细|台账|[0-9]+人?|[年月日表共、.:_-]`)
 )
 
-// gravest are the highest-risk reasons. Each keeps a person in isolation, so a heading that confuses them causes no doubt.
-var gravest = []string{"confirmed", "asymptomatic", "initial_positive", "close_contact", "entrant"}
+// highestRiskReasons are the highest-risk reasons. Each keeps a person in isolation, so a heading that confuses them causes no doubt.
+var highestRiskReasons = []string{"confirmed", "asymptomatic", "initial_positive", "close_contact", "entrant"}
 
 // contradicts reports whether there are categories, and all of them differ from the reason in the options.
 func contradicts(m *mapping.Meaning, categories ...string) bool {
 	preset := m.PresetReason()
 	return len(categories) > 0 && !slices.ContainsFunc(categories, func(word string) bool {
 		reason, _ := parse.Cause(word, nil)
-		return reason == preset || slices.Contains(gravest, reason) && slices.Contains(gravest, preset)
+		return reason == preset || slices.Contains(highestRiskReasons, reason) && slices.Contains(highestRiskReasons, preset)
 	})
 }
 
 // ReasonIn returns the reason for the rows under a heading, or "" if the heading mentions none.
 func ReasonIn(m *mapping.Meaning, heading string) string {
-	if m.Kind.At("reason") < 0 || !mayHead(m, heading) {
+	if m.Kind.At("reason") < 0 || !mayBeHeading(m, heading) {
 		return ""
 	}
-	if reason := HeadedReason(heading); reason != "" {
+	if reason := ReasonOfHeading(heading); reason != "" {
 		return reason
 	}
 	switch categories := category.FindAllString(celltext.Solid(celltext.Plain(heading)), -1); {
@@ -57,8 +57,8 @@ func ReasonIn(m *mapping.Meaning, heading string) string {
 	return ""
 }
 
-// HeadedReason returns the reason of a heading that consists only of a reason, or else "".
-func HeadedReason(heading string) string {
+// ReasonOfHeading returns the reason of a heading that consists only of a reason, or else "".
+func ReasonOfHeading(heading string) string {
 	word := strings.TrimSuffix(headingRest.ReplaceAllString(celltext.Solid(celltext.Plain(heading)), ""), "人员")
 	for _, word := range []string{word, word + "人员"} {
 		if reason, err := parse.Cause(word, nil); err == nil {

@@ -42,8 +42,8 @@ func cutLabels(text string) (labels []string, rest string) {
 	return labels, rest
 }
 
-// tellsOfTube reports whether a text reports a finding for some tube. free means that the text is a remark, not a title.
-func tellsOfTube(text string, free bool) bool {
+// reportsTubeFinding reports whether a text reports a finding for some tube. isRemark means that the text is a remark, not a title.
+func reportsTubeFinding(text string, isRemark bool) bool {
 	labels, rest := cutLabels(text)
 	if len(labels) > 0 && SpeaksAgainstNegative(rest) {
 		return true
@@ -59,7 +59,7 @@ func tellsOfTube(text string, free bool) bool {
 		if tubePlace.MatchString(s) {
 			return true
 		}
-		return free && !someRows.MatchString(s) && !ofPositives.MatchString(c)
+		return isRemark && !someRows.MatchString(s) && !ofPositives.MatchString(c)
 	})
 }
 
@@ -82,7 +82,7 @@ func noteRemarked(m *mapping.Meaning, name, text string, place func() string) {
 	}
 	where := place()
 	for _, label := range labels {
-		if tube := AnyReport(label); tube != AnyReport("") && len(m.Remarked) <= MaxDoubts {
+		if tube := TubeKey(label); tube != TubeKey("") && len(m.Remarked) <= MaxDoubts {
 			m.Remarked[tube] = where
 		}
 	}
@@ -113,8 +113,8 @@ const MaxDoubts = 1 << 18
 
 var DoubtSeed = maphash.MakeSeed()
 
-// AnyReport returns the hash of a tube's barcode, as the key that covers all reports of that tube.
-func AnyReport(cell string) uint64 {
+// TubeKey returns the hash of a tube's barcode, as the key that covers all reports of that tube.
+func TubeKey(cell string) uint64 {
 	tube, _ := parse.TubeCode(celltext.Clean(cell), nil) // an invalid barcode matches no tube
 	return maphash.Comparable(DoubtSeed, tube)
 }

@@ -18,21 +18,21 @@ func IsSecondResult(m *mapping.Meaning, header string) bool {
 	if !m.Kind.Tested() {
 		return false
 	}
-	is, known := m.SecondResults[header]
+	isResult, known := m.SecondResults[header]
 	if known {
-		return is
+		return isResult
 	}
-	is = m.BuiltinField(header) == "outcome"
-	if !is && LaterResult.MatchString(header) {
-		is = !m.Lexicon.Test(header).IsForeign() && !mapping.ElsewhereHeader.MatchString(celltext.Spaced(header))
+	isResult = m.BuiltinField(header) == "outcome"
+	if !isResult && LaterResult.MatchString(header) {
+		isResult = !m.Lexicon.Test(header).IsForeign() && !mapping.ElsewhereHeader.MatchString(celltext.Spaced(header))
 	}
 	if m.SecondResults == nil || len(m.SecondResults) > lexicon.MaxNames {
 		m.SecondResults = map[string]bool{}
 	}
 	if len(header) <= lexicon.MaxNameBytes {
-		m.SecondResults[strings.Clone(header)] = is
+		m.SecondResults[strings.Clone(header)] = isResult
 	}
-	return is
+	return isResult
 }
 
 // IsWaived reports whether the sender's profile exempts a cell from all checks. A second result is never exempt.

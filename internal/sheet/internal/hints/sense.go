@@ -23,16 +23,16 @@ import (
 
 // Sense is the meaning of such a text for the rows that it applies to.
 type Sense struct {
-	Out      bool           // the rows may not count
-	Prose    bool           // with Out: the text belongs to one row, and does not plainly exclude it
-	Other    bool           // the rows are for another test or vaccine
-	contrary bool           // the text contradicts a negative
-	Tube     bool           // with contrary: the text refers to a tube, whose row may be anywhere
-	named    string         // the categories of people that the text mentions, separated by spaces
-	longer   bool           // the text postpones the end of a restriction
-	reason   string         // the reason that the text gives to a whole table
-	level    string         // the colour that it orders
-	Zone     *time.Location // the zone of the rows' times, if it is not China's
+	Out          bool           // the rows may not count
+	Prose        bool           // with Out: the text belongs to one row, and does not plainly exclude it
+	Other        bool           // the rows are for another test or vaccine
+	contrary     bool           // the text contradicts a negative
+	Tube         bool           // with contrary: the text refers to a tube, whose row may be anywhere
+	named        string         // the categories of people that the text mentions, separated by spaces
+	postponesEnd bool           // the text postpones the end of a restriction
+	reason       string         // the reason that the text gives to a whole table
+	level        string         // the colour that it orders
+	Zone         *time.Location // the zone of the rows' times, if it is not China's
 }
 
 var (
@@ -52,7 +52,7 @@ func cellSense(m *mapping.Meaning, l mapping.Label, text string) (s Sense) {
 	case l.Zone:
 		s.Zone = zoneNamed(text)
 	case m.Kind.At("level") >= 0:
-		s.level, s.longer = ColourIn(l, text), prolongs(text)
+		s.level, s.postponesEnd = ColourIn(l, text), prolongs(text)
 	case m.Kind.At("product") >= 0:
 		aboutVaccine := l.Subject || strings.Contains(text, "疫苗")
 		s.Other = aboutVaccine && lexicon.IsOtherVaccine(celltext.Spaced(text)) && !besideVaccine.MatchString(text)
@@ -117,10 +117,10 @@ var (
 // titleSource matches the prefix before a title's subject: 云岩区, 新冠肺炎病例.
 var titleSource = lazyregexp.New(`(?:` + lexicon.RoutinePlace.String() + `)?(?:新冠(?:肺炎)?(?:病例)?)?`)
 
-// isOfOthers reports whether each clause of a remark that would exclude rows is about rows that are not in the table, or is
+// isAboutAbsentRows reports whether each clause of a remark that would exclude rows is about rows that are not in the table, or is
 // a count: 已删除重复数据, 作废试管2支.
-func (e *exclusions) isOfOthers(text string) bool {
-	s := e.ownPart(celltext.Spaced(text))
+func (e *exclusions) isAboutAbsentRows(text string) bool {
+	s := e.withoutOtherVoids(celltext.Spaced(text))
 	return !slices.ContainsFunc(clause.FindAllString(s, -1), func(c string) bool {
 		switch {
 		case leftOut.MatchString(c) && !e.IsPhrase(c):
@@ -132,48 +132,48 @@ func (e *exclusions) isOfOthers(text string) bool {
 	})
 }
 
-// senseOf evaluates a text with its label, which may be empty. own means that the text belongs to one row.
-func senseOf(m *mapping.Meaning, name, text string, own bool) Sense {
+// senseOf evaluates a text with its label, which may be empty.
+func senseOf(m *mapping.Meaning, name, text string, ofOneRow bool) Sense {
 	l, h, e := mapping.LabelOf(name), celltext.Spaced(name), ExclusionsOf(m)
 	s := cellSense(m, l, text)
 	if l.Foreign || !strings.ContainsFunc(text, unicode.IsLetter) {
 		return s
 	}
 	length := utf8.RuneCountInString(text)
-	switch free := mapping.FreeLabel.MatchString(h); {
-	case own:
-		s.Out, s.contrary, s.longer = titleVerdict(m, text) != Counts, SpeaksAgainstNegative(text), prolongs(text)
+	switch isFreeText := mapping.FreeLabel.MatchString(h); {
+	case ofOneRow:
+		s.Out, s.contrary, s.postponesEnd = titleVerdict(m, text) != Counts, SpeaksAgainstNegative(text), prolongs(text)
 		s.Prose = e.isProse(text)
 		if m.Kind.At("reason") >= 0 {
 			s.named = strings.Join(mentions(text), " ")
 		}
-	case m.Kind.Tested() && tellsOfTube(text, free):
+	case m.Kind.Tested() && reportsTubeFinding(text, isFreeText):
 		s.contrary, s.Tube = true, true
-	case strings.Contains(text, "含"), free && isOfSomeRows(text):
+	case strings.Contains(text, "含"), isFreeText && isAboutSomeRows(text):
 		return Sense{}
 	case name == "" && length > maxHeading && !AllRows.MatchString(celltext.Spaced(text)):
 		return Sense{level: s.level}
-	case name == "", free, titleLabel.MatchString(h) && !specimenHeader.MatchString(h):
-		s.Out, s.contrary = titleVerdict(m, text) != Counts && !(free && e.isOfOthers(text)), IsContraryRemark(text)
-		if !s.Other && !free && m.Kind.At("tube") >= 0 {
+	case name == "", isFreeText, titleLabel.MatchString(h) && !specimenHeader.MatchString(h):
+		s.Out, s.contrary = titleVerdict(m, text) != Counts && !(isFreeText && e.isAboutAbsentRows(text)), IsContraryRemark(text)
+		if !s.Other && !isFreeText && m.Kind.At("tube") >= 0 {
 			subject := text
 			if !m.Lexicon.Test(text).Virus && (!strings.Contains(text, "核酸") || strings.Contains(lexicon.TestedPeople.ReplaceAllString(text, ""), "核酸")) {
 				subject = lexicon.TestedPeople.ReplaceAllString(text, "") // 住院患者乙肝检测结果
 			}
 			s.Other = m.Lexicon.TitlesOtherTest(subject) && !isIncidental(subject)
 		}
-		s.reason = cmp.Or(HeadedReason(text), HeadedReason(titleSource.ReplaceAllString(text, "")))
+		s.reason = cmp.Or(ReasonOfHeading(text), ReasonOfHeading(titleSource.ReplaceAllString(text, "")))
 	case text[0] <= '9' || strings.ContainsAny(text, "/、"): // a count or a legend
-	case ownState.MatchString(h), specimenHeader.MatchString(h), asks.MatchString(h), lexicon.ControlWords.MatchString(h), m.IsField(name, "status"):
-		unknownAct := e.act != nil && e.act.MatchString(h) && e.Text(text) == Counts
+	case ownState.MatchString(h), specimenHeader.MatchString(h), yesNoHeader.MatchString(h), lexicon.ControlWords.MatchString(h), m.IsField(name, "status"):
+		unknownAct := e.actHeader != nil && e.actHeader.MatchString(h) && e.Text(text) == Counts
 		c := NewStatusColumn(m, name)
-		s.Out = c.weigh != nil && !unknownAct && c.VerdictOf(text) != Counts
+		s.Out = c.evaluate != nil && !unknownAct && c.VerdictOf(text) != Counts
 		s.contrary = IsContraryRemark(strings.TrimRight(h, "结果状态情况") + text)
 		if state, err := m.Lexicon.Status(text); m.Kind.Tested() && err == nil && state >= lexicon.Preliminary {
 			s.Out = true
 		}
 	case m.IsField(name, "reason"):
-		s.reason = HeadedReason(text)
+		s.reason = ReasonOfHeading(text)
 	case routineLabel.MatchString(h):
 		s.Other = false // 送检单位: 抗体研究中心
 	}
@@ -183,15 +183,15 @@ func senseOf(m *mapping.Meaning, name, text string, own bool) Sense {
 	return s
 }
 
-// isOfSomeRows reports whether a remark is about only some rows. A long remark is, unless it says otherwise.
-func isOfSomeRows(remark string) bool {
+// isAboutSomeRows reports whether a remark is about only some rows. A long remark is, unless it says otherwise.
+func isAboutSomeRows(remark string) bool {
 	long := utf8.RuneCountInString(remark) > maxHeading/3
 	return someRows.MatchString(remark) || long && !AllRows.MatchString(celltext.Spaced(remark))
 }
 
-// against compares a sense with a row's values. It returns the objection, or "", and a fix other than ignoring the text.
+// objectionTo compares a sense with a row's values. It returns the objection, or "", and a fix other than ignoring the text.
 // Objections to a result's test and outcome are evaluated later, with the tube's other rows.
-func against(m *mapping.Meaning, s Sense, values []string) (says reject.Objection, fix string) {
+func objectionTo(m *mapping.Meaning, s Sense, values []string) (objection reject.Objection, fix string) {
 	if s == (Sense{}) {
 		return "", ""
 	}
@@ -202,9 +202,9 @@ func against(m *mapping.Meaning, s Sense, values []string) (says reject.Objectio
 		return ""
 	}
 	reason, _ := parse.Cause(value("reason"), nil) // a row without a valid reason is rejected anyway
-	has := value("level")
-	if has == "" {
-		has = parse.UsualLevel(reason)
+	level := value("level")
+	if level == "" {
+		level = parse.UsualLevel(reason)
 	}
 	switch {
 	case s.Out && !(s.Prose && m.IsPositive(values)):
@@ -216,13 +216,13 @@ func against(m *mapping.Meaning, s Sense, values []string) (says reject.Objectio
 	case s.Zone != nil && value("time_zone") == "" && hasChinaTime(m, values):
 		return reject.SaysOtherZone, "write the zone into the times or their headers, such as 时间(UTC)"
 	case reason == "":
-	case s.longer && value("until") != "":
+	case s.postponesEnd && value("until") != "":
 		return reject.SaysLaterEnd, "write the later day as its end"
-	case parse.IsGraver(s.level, has) && parse.IsGraver(s.level, value(schema.LeastLevel)):
+	case parse.IsHigherLevel(s.level, level) && parse.IsHigherLevel(s.level, value(schema.LeastLevel)):
 		return reject.SaysGraverColour, "add --level " + s.level + " or write the colour into a column 赋码颜色"
-	case slices.ContainsFunc(strings.Fields(s.named), func(named string) bool { return differs(named, reason, false) }):
+	case slices.ContainsFunc(strings.Fields(s.named), func(named string) bool { return conflictsWith(named, reason, false) }):
 		return reject.SaysOtherPerson, "write what the person is now in a column 人员类别"
-	case s.reason != "" && reason == m.PresetReason() && parse.IsGraver(parse.UsualLevel(s.reason), parse.UsualLevel(reason)):
+	case s.reason != "" && reason == m.PresetReason() && parse.IsHigherLevel(parse.UsualLevel(s.reason), parse.UsualLevel(reason)):
 		return reject.SaysGraverReason, "give that reason with --reason or in a column 人员类别"
 	}
 	return "", ""

@@ -56,15 +56,15 @@ type orderBuilder struct {
 	controlFollows bool // ORC follows its OBR
 	resultsLast    bool // results follow all specimens of their order
 
-	orders  []*Order
-	patient int        // the index of the current patient's first order
-	open    *Order     // takes the next observation
-	person  *Segment   // PID
-	control *Segment   // waits for its OBR
-	waiting []*Segment // comments on the message, the patient or the specimen, which the next order gets
-	ahead   Order      // the specimen and container that precede their orders
-	leading bool       // specimens precede their orders
-	used    bool       // an order or an observation has followed ahead
+	orders          []*Order
+	patientStart    int        // the index of the current patient's first order
+	current         *Order     // takes the next observation
+	person          *Segment   // PID
+	control         *Segment   // waits for its OBR
+	pendingComments []*Segment // comments on the message, the patient or the specimen, which the next order gets
+	leadingSpecimen Order      // the specimen and container that precede their orders
+	leading         bool       // specimens precede their orders
+	leadingUsed     bool       // an order or an observation has followed leadingSpecimen
 }
 
 func (b *orderBuilder) add(s *Segment) {
@@ -73,7 +73,7 @@ func (b *orderBuilder) add(s *Segment) {
 		b.endPatient()
 		b.person = s
 	case "ORC":
-		if o := b.open; b.controlFollows && o != nil && o.Request != nil && o.Control == nil && o.Observations == nil {
+		if o := b.current; b.controlFollows && o != nil && o.Request != nil && o.Control == nil && o.Observations == nil {
 			o.Control = s
 		} else {
 			b.control = s
@@ -81,54 +81,54 @@ func (b *orderBuilder) add(s *Segment) {
 	case "OBR":
 		b.begin(s)
 	case "OBX":
-		if b.open == nil {
+		if b.current == nil {
 			b.begin(nil)
 		}
-		b.open.Observations = append(b.open.Observations, s)
+		b.current.Observations = append(b.current.Observations, s)
 	case "SPM", "SAC":
-		if b.leading = b.leading || len(b.orders) == b.patient; b.leading {
-			b.lead(s)
+		if b.leading = b.leading || len(b.orders) == b.patientStart; b.leading {
+			b.addLeading(s)
 		} else {
-			b.follow(s)
+			b.addFollowing(s)
 		}
 	default: // NTE, or a segment that is not known
-		if b.open != nil {
-			b.open.Comments = append(b.open.Comments, s)
-		} else if len(b.waiting) < maxWaiting {
-			b.waiting = append(b.waiting, s)
+		if b.current != nil {
+			b.current.Comments = append(b.current.Comments, s)
+		} else if len(b.pendingComments) < maxWaiting {
+			b.pendingComments = append(b.pendingComments, s)
 		}
 	}
 }
 
 func (b *orderBuilder) begin(request *Segment) {
-	o := b.ahead
+	o := b.leadingSpecimen
 	o.Request, o.Control, o.Person = request, b.control, b.person
-	o.Comments, b.waiting = b.waiting, nil
-	b.orders, b.open, b.control, b.used = append(b.orders, &o), &o, nil, true
+	o.Comments, b.pendingComments = b.pendingComments, nil
+	b.orders, b.current, b.control, b.leadingUsed = append(b.orders, &o), &o, nil, true
 }
 
-// lead adds a specimen or a container that precedes its orders.
-func (b *orderBuilder) lead(s *Segment) {
-	switch b.open = nil; {
+// addLeading adds a specimen or a container that precedes its orders.
+func (b *orderBuilder) addLeading(s *Segment) {
+	switch b.current = nil; {
 	case s.Name() == "SAC":
-		b.ahead.Container = s
-	case b.used:
-		b.ahead, b.used = Order{Specimens: []*Segment{s}}, false
+		b.leadingSpecimen.Container = s
+	case b.leadingUsed:
+		b.leadingSpecimen, b.leadingUsed = Order{Specimens: []*Segment{s}}, false
 	default:
-		b.ahead.Specimens = withSpecimen(b.ahead.Specimens, s)
+		b.leadingSpecimen.Specimens = withSpecimen(b.leadingSpecimen.Specimens, s)
 	}
 }
 
-// follow adds a specimen or a container to the current order. If each specimen of an order is followed by results, and no
+// addFollowing adds a specimen or a container to the current order. If each specimen of an order is followed by results, and no
 // result precedes the first specimen, the results belong to the specimen before them.
-func (b *orderBuilder) follow(s *Segment) {
-	o := b.open
+func (b *orderBuilder) addFollowing(s *Segment) {
+	o := b.current
 	switch {
 	case s.Name() == "SAC":
 		o.Container = cmp.Or(o.Container, s)
 	case !b.resultsLast && len(o.Specimens) == 1 && len(o.Observations) > 0 && o.Observations[0].Line > o.Specimens[0].Line:
-		b.open = &Order{Person: o.Person, Control: o.Control, Request: o.Request, Specimens: []*Segment{s}}
-		b.orders = append(b.orders, b.open)
+		b.current = &Order{Person: o.Person, Control: o.Control, Request: o.Request, Specimens: []*Segment{s}}
+		b.orders = append(b.orders, b.current)
 	default:
 		o.Specimens = withSpecimen(o.Specimens, s)
 	}
@@ -145,26 +145,26 @@ func withSpecimen(specimens []*Segment, s *Segment) []*Segment {
 // endPatient keeps specimens from reaching the next patient's orders. An order without a specimen gets the specimen of an
 // order with the same number.
 func (b *orderBuilder) endPatient() {
-	if b.open != nil && b.open.Control == nil {
-		b.open.Control = b.control
+	if b.current != nil && b.current.Control == nil {
+		b.current.Control = b.control
 	}
 	byNumber := map[string][]*Segment{}
-	for _, o := range b.orders[b.patient:] {
+	for _, o := range b.orders[b.patientStart:] {
 		if number := o.Request.Get(3, 1); number != "" {
 			for _, s := range o.Specimens {
 				byNumber[number] = withSpecimen(byNumber[number], s)
 			}
 		}
 	}
-	for _, o := range b.orders[b.patient:] {
+	for _, o := range b.orders[b.patientStart:] {
 		if o.Specimens == nil && o.Container == nil {
 			o.Specimens = byNumber[o.Request.Get(3, 1)]
 		}
 	}
-	if len(b.orders) > b.patient { // otherwise the specimen may precede its patient
-		b.ahead, b.leading, b.used = Order{}, false, false
+	if len(b.orders) > b.patientStart { // otherwise the specimen may precede its patient
+		b.leadingSpecimen, b.leading, b.leadingUsed = Order{}, false, false
 	}
-	b.patient, b.open, b.control = len(b.orders), nil, nil
+	b.patientStart, b.current, b.control = len(b.orders), nil, nil
 }
 
 // maxWaiting bounds the comments that wait for their order.

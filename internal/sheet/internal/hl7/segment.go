@@ -63,9 +63,9 @@ func (s *Segment) Get(field, component int) string {
 	return d.Text(Piece(Piece(Piece(text, d.Repetition, 1), d.Component, component), d.subcomponent, 1))
 }
 
-// Piece splits text at the separator apart, and returns the nth piece, from 1.
-func Piece(text, apart string, n int) string {
-	for p := range strings.SplitSeq(text, apart) {
+// Piece splits text at the separator, and returns the nth piece, from 1.
+func Piece(text, separator string, n int) string {
+	for p := range strings.SplitSeq(text, separator) {
 		if n--; n == 0 {
 			return p
 		}

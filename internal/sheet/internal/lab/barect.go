@@ -34,13 +34,13 @@ func (o *ctOrder) add(name string, t lexicon.Test) {
 
 func (o *ctOrder) isClear() bool { return !o.several || o.unpaired == 0 }
 
-// doubtCt rejects a bare Ct value that could belong to several tests of its tube. The hold persists in a file of rejected
+// rejectAmbiguousCt rejects a bare Ct value that could belong to several tests of its tube. The hold persists in a file of rejected
 // rows.
-func (f *finding) doubtCt() {
-	if f.among == nil {
+func (f *finding) rejectAmbiguousCt() {
+	if f.tubeCtOrder == nil {
 		return
 	}
-	testIsClear := f.among.isClear() && !f.test.Methods.Immuno
+	testIsClear := f.tubeCtOrder.isClear() && !f.test.Methods.Immuno
 	if testIsClear && f.row.HeldBy(reject.SaysOtherDisease) == "" {
 		return
 	}
@@ -53,16 +53,16 @@ func (f *finding) doubtCt() {
 	f.reject(bad)
 }
 
-// hasRival reports whether a line has a column or field for a test other than own, to which a bare number may belong.
-func (r *findingReader) hasRival(row *labRow, own *lexicon.PublishedTest) bool {
+// hasCompetingTest reports whether a line has a column or field for a test other than own, to which a bare number may belong.
+func (r *findingReader) hasCompetingTest(row *labRow, own *lexicon.PublishedTest) bool {
 	isRival := func(name string, t lexicon.Test) bool { return t.Listed.Test != own && t.MayHaveCt(name) }
 	return slices.ContainsFunc(slices.Concat(r.columns, r.ResultRows.columns), func(c testColumn) bool { return isRival(r.summary.Header[c.cell], c.test) }) ||
 		slices.ContainsFunc(row.findings, func(o observation) bool { return isRival(o.name, o.test) })
 }
 
-// leaveStrayCts leaves bare Ct values beside published tests unread, so that they do not produce a SARS-CoV-2 row in a line
+// skipStrayCts leaves bare Ct values beside published tests unread, so that they do not produce a SARS-CoV-2 row in a line
 // without other SARS-CoV-2 data. It reports whether there are any.
-func (r *findingReader) leaveStrayCts(row *labRow, beside []observation) bool {
+func (r *findingReader) skipStrayCts(row *labRow, beside []observation) bool {
 	var stray []string
 	published := len(r.columns) > 0
 	for _, o := range beside {
@@ -77,6 +77,6 @@ func (r *findingReader) leaveStrayCts(row *labRow, beside []observation) bool {
 	if !published || len(r.lexicon.Published.All) == 0 {
 		return false
 	}
-	row.line.left = append(row.line.left, slices.Compact(stray)...)
+	row.line.unreadHeaders = append(row.line.unreadHeaders, slices.Compact(stray)...)
 	return stray != nil
 }

@@ -20,7 +20,7 @@ type observation struct {
 	status      lexicon.Status
 	inferred    bool   // only the order says that it is about SARS-CoV-2
 	row         int    // index among the specimen's rows
-	lacks       string // a column whose missing value prevents a negative gene from deciding; see lacking
+	incomplete  string // a column whose missing value prevents a negative gene from deciding; see incompleteColumn
 	unexplained string // the name of its test, order or method, if that name has unknown words
 
 	outcome string // the parsed value; "" if it cannot be parsed
@@ -64,21 +64,21 @@ func (o *observation) rank() rank {
 
 // contradictsNegative reports whether a non-deciding observation, such as a Ct value or a second result, contradicts a
 // negative.
-func (o *observation) contradictsNegative(bound float64) bool {
+func (o *observation) contradictsNegative(ctLimit float64) bool {
 	if o.outcome != "" {
 		return o.outcome == "positive" || o.outcome != "negative" && hints.LaterResult.MatchString(o.name)
 	}
 	ct, ok := lexicon.LowestCt(o.value)
-	return ok && ct < bound || hints.SpeaksAgainstNegative(o.value)
+	return ok && ct < ctLimit || hints.SpeaksAgainstNegative(o.value)
 }
 
-// isPassedOver reports whether the observation neither decides the outcome nor is known to agree with it.
-func (o *observation) isPassedOver(outcome string) bool {
+// isUnaccounted reports whether the observation neither decides the outcome nor is known to agree with it.
+func (o *observation) isUnaccounted(outcome string) bool {
 	switch r := o.rank(); {
 	case r > rankThreshold, o.inferred, o.status == lexicon.Withdrawn, o.value == "", celltext.IsNothing(o.value):
 		return false
 	case r == rankNone:
-		return outcome == "negative" && !o.cameUp()
+		return outcome == "negative" && !o.controlAmplified()
 	case o.outcome != "":
 		return o.outcome != outcome
 	}
@@ -86,14 +86,14 @@ func (o *observation) isPassedOver(outcome string) bool {
 	return !ok && !hints.RoutineValue.MatchString(o.value)
 }
 
-// failed reports whether this is an internal control that did not amplify.
-func (o *observation) failed() bool {
+// controlFailed reports whether this is an internal control that did not amplify.
+func (o *observation) controlFailed() bool {
 	if o.test.Class != lexicon.Control {
 		return false
 	}
 	key := celltext.WordKey(o.value)
 	switch {
-	case o.outcome == "negative" && !o.isBlank(), o.outcome == "invalid":
+	case o.outcome == "negative" && !o.isNegativeRunControl(), o.outcome == "invalid":
 		return true
 	case slices.Contains(lexicon.NoSignal, key), key == "fail":
 		return true
@@ -104,15 +104,15 @@ func (o *observation) failed() bool {
 // runControl matches the name of a whole run's control, as opposed to a tube's internal control.
 var runControl = lazyregexp.New(`(?i)^(?:质控|qc)`)
 
-// isBlank reports whether this is the run's negative control, which is expected to be negative.
-func (o *observation) isBlank() bool {
+// isNegativeRunControl reports whether this is the run's negative control, which is expected to be negative.
+func (o *observation) isNegativeRunControl() bool {
 	return o.outcome == "negative" && runControl.MatchString(o.name)
 }
 
-// cameUp reports whether an internal control is acceptable: it is known to have amplified, or has no value.
-func (o *observation) cameUp() bool {
+// controlAmplified reports whether an internal control is acceptable: it is known to have amplified, or has no value.
+func (o *observation) controlAmplified() bool {
 	placeholder := celltext.IsNothing(o.value) && !mayMeanNegative(o.value)
-	if o.value == "" || o.isBlank() || placeholder {
+	if o.value == "" || o.isNegativeRunControl() || placeholder {
 		return true
 	}
 	amplified := o.outcome == "positive" || parse.IsCtBelow(strings.TrimLeft(o.value, "CcTt值=:： "), parse.CtControl)
@@ -125,9 +125,9 @@ var controlPassed = []string{"正常", "有", "符合", "已检出", "合格", "
 // mayMeanNegative reports whether a placeholder for an empty cell can also mean "not detected".
 func mayMeanNegative(value string) bool { return celltext.Plain(value) == "-" || value == "无" }
 
-// lacking returns the column that prevents a row's genes from giving a negative: an empty second gene, or a control that may
+// incompleteColumn returns the column that prevents a row's genes from giving a negative: an empty second gene, or a control that may
 // not have amplified. An empty third gene is allowed, because the kit may not test for it.
-func lacking(findings []observation) string {
+func incompleteColumn(findings []observation) string {
 	genes, empty := 0, ""
 	for _, o := range findings {
 		switch {
@@ -148,11 +148,11 @@ func lacking(findings []observation) string {
 
 // conclusion is the combined result of one specimen's observations.
 type conclusion struct {
-	rank    rank
-	lead    *observation // the observation that represents the specimen
-	outcome string
-	status  lexicon.Status
-	split   bool // the genes differ
+	rank        rank
+	lead        *observation // the observation that represents the specimen
+	outcome     string
+	status      lexicon.Status
+	genesDiffer bool // the genes differ
 }
 
 // conclude combines the SARS-CoV-2 observations of one specimen, of which there must be at least one. A doubt about any
@@ -162,13 +162,13 @@ func conclude(all []observation) (conclusion, *reject.Reject) {
 	for i := range all {
 		c.rank = max(c.rank, all[i].rank())
 	}
-	var gone *observation
+	var withdrawn *observation
 	for i := range all {
 		switch o := &all[i]; {
 		case o.rank() != c.rank:
 		case o.status == lexicon.Withdrawn:
-			if gone == nil || gone.outcome == "negative" { // a withdrawn negative retracts only negatives, so prefer any other
-				gone = o
+			if withdrawn == nil || withdrawn.outcome == "negative" { // a withdrawn negative retracts only negatives, so prefer any other
+				withdrawn = o
 			}
 		case o.status == lexicon.Preliminary:
 			return c, notFinal()
@@ -179,14 +179,14 @@ func conclude(all []observation) (conclusion, *reject.Reject) {
 		}
 	}
 	switch {
-	case c.lead == nil && c.rank <= rankThreshold && !gone.inferred:
-		return c, noConclusion(gone)
+	case c.lead == nil && c.rank <= rankThreshold && !withdrawn.inferred:
+		return c, noConclusion(withdrawn)
 	case c.lead == nil:
-		c.lead, c.outcome, c.status = gone, gone.outcome, lexicon.Withdrawn
+		c.lead, c.outcome, c.status = withdrawn, withdrawn.outcome, lexicon.Withdrawn
 		return c, nil
-	case gone != nil && c.rank == rankGene && !isReplaced(gone, all):
-		return c, contradiction(gone, "is withdrawn, and another gene is not")
-	case gone != nil:
+	case withdrawn != nil && c.rank == rankGene && !isReplaced(withdrawn, all):
+		return c, contradiction(withdrawn, "is withdrawn, and another gene is not")
+	case withdrawn != nil:
 		c.status = lexicon.Corrected
 	}
 	if c.outcome == "positive" && c.lead.inferred && genesAreNegative(all) { // the lab's own code may be its control
@@ -210,15 +210,15 @@ func isReplaced(withdrawn *observation, all []observation) bool {
 
 // genesAreNegative reports whether a specimen has gene results, and all of them are negative.
 func genesAreNegative(all []observation) bool {
-	some := false
+	hasGene := false
 	for i := range all {
 		if o := &all[i]; o.rank() == rankGene && o.status != lexicon.Withdrawn {
-			if some = true; o.outcome != "negative" {
+			if hasGene = true; o.outcome != "negative" {
 				return false
 			}
 		}
 	}
-	return some
+	return hasGene
 }
 
 // add merges an observation of the deciding rank into the conclusion.
@@ -238,7 +238,7 @@ func (c *conclusion) add(o *observation) *reject.Reject {
 		if c.lead.outcome == "negative" {
 			c.lead = o
 		}
-		c.outcome, c.split = "inconclusive", true
+		c.outcome, c.genesDiffer = "inconclusive", true
 	case o.name != c.lead.name:
 		return contradiction(o, "says otherwise than "+lexicon.Named(c.lead.name))
 	}
@@ -247,23 +247,23 @@ func (c *conclusion) add(o *observation) *reject.Reject {
 
 // check returns a Reject if an observation contradicts the conclusion.
 func (c *conclusion) check(o *observation) *reject.Reject {
-	bound := float64(parse.CtPositive)
+	ctLimit := float64(parse.CtPositive)
 	if c.rank != rankVerdict { // the lab stated no verdict, so a late signal counts too
-		bound = parse.CtHighest
+		ctLimit = parse.CtHighest
 	}
 	switch r := o.rank(); {
 	case r == rankGene && o.outcome == "" && o.value != "":
 		return unreadable(o)
 	case c.outcome != "negative":
-	case o.lacks != "" && c.rank == rankGene:
-		return &reject.Reject{Code: "no_conclusion", Message: lexicon.Named(o.lacks) + " has no clear value, so " + lexicon.Named(o.name) + " does not make the tube negative",
-			Fix: fmt.Sprintf("fill it in, or write the lab's conclusion; if the kit does not test for it, add --ignore %q", celltext.Clip(o.lacks))}
-	case o.failed():
+	case o.incomplete != "" && c.rank == rankGene:
+		return &reject.Reject{Code: "no_conclusion", Message: lexicon.Named(o.incomplete) + " has no clear value, so " + lexicon.Named(o.name) + " does not make the tube negative",
+			Fix: fmt.Sprintf("fill it in, or write the lab's conclusion; if the kit does not test for it, add --ignore %q", celltext.Clip(o.incomplete))}
+	case o.controlFailed():
 		return contradiction(o, "has failed, so the negative is not valid")
-	case o.test.Class == lexicon.Control && c.rank != rankVerdict && !o.cameUp():
+	case o.test.Class == lexicon.Control && c.rank != rankVerdict && !o.controlAmplified():
 		return contradiction(o, "is not known to have amplified, so the negative may not be valid")
 	case r == rankGene && o.isReadAsNonNegative(),
-		r == rankThreshold && !o.inferred && o.contradictsNegative(bound):
+		r == rankThreshold && !o.inferred && o.contradictsNegative(ctLimit):
 		return contradiction(o, "does not fit a negative result")
 	}
 	return nil

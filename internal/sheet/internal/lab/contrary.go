@@ -11,22 +11,22 @@ func (r *ResultRows) unknownColumn(header string) hints.UnknownColumn {
 	return r.headers.Named(r.meaning, header)
 }
 
-// contraryColumn rejects the current specimen's negative if an unknown column of its rows contradicts it.
-func (r *ResultRows) contraryColumn(concluded bool) *reject.Reject {
+// findContradiction rejects the current specimen's negative if an unknown column of its rows contradicts it.
+func (r *ResultRows) findContradiction(concluded bool) *reject.Reject {
 	for i := range r.observations {
 		o := &r.observations[i]
 		if o.test.Class == lexicon.Control || o.status == lexicon.Withdrawn {
 			continue
 		}
-		if bad := r.contraryIn(&r.rows[o.row], concluded); bad != nil {
+		if bad := r.findContradictionIn(&r.rows[o.row], concluded); bad != nil {
 			return bad
 		}
 	}
 	return nil
 }
 
-// contraryIn is contraryColumn for one row.
-func (r *ResultRows) contraryIn(row *labRow, concluded bool) *reject.Reject {
+// findContradictionIn is findContradiction for one row.
+func (r *ResultRows) findContradictionIn(row *labRow, concluded bool) *reject.Reject {
 	if row.line != nil && row.line.unread != nil {
 		return row.line.unread
 	}
@@ -57,8 +57,8 @@ func (r *ResultRows) contraryIn(row *labRow, concluded bool) *reject.Reject {
 
 // disagrees reports whether a second result contradicts the negative in a row's own outcome, or in its genes.
 func (r *ResultRows) disagrees(row *labRow, second string) bool {
-	own := row.Values[r.at.outcome]
-	if outcome, _ := r.lexicon.Outcome(own); outcome != "" && outcome != "negative" {
+	ownOutcome := row.Values[r.at.outcome]
+	if outcome, _ := r.lexicon.Outcome(ownOutcome); outcome != "" && outcome != "negative" {
 		return false // the negative belongs to another test in this row
 	}
 	if celltext.IsNothing(second) {
@@ -67,7 +67,7 @@ func (r *ResultRows) disagrees(row *labRow, second string) bool {
 	if outcome, err := r.lexicon.Outcome(second); err == nil {
 		return outcome != "negative"
 	}
-	if usesOwnCodes := r.lexicon.Term("outcome", own) != own; usesOwnCodes {
+	if usesOwnCodes := r.lexicon.Term("outcome", ownOutcome) != ownOutcome; usesOwnCodes {
 		return true
 	}
 	return lexicon.SoundsPositive(second) || hints.SpeaksAgainstNegative(second)
@@ -110,7 +110,7 @@ func (r *ResultRows) holdRemarked(row *labRow) {
 	if len(r.meaning.Remarked) == 0 {
 		return
 	}
-	if place := r.meaning.Remarked[hints.AnyReport(row.Values[r.at.tube])]; place != "" {
+	if place := r.meaning.Remarked[hints.TubeKey(row.Values[r.at.tube])]; place != "" {
 		row.Hold(place, reject.SaysContrary)
 	}
 }

@@ -19,17 +19,17 @@ import (
 // rank of negative to hold.
 type doubts map[uint64]rank
 
-// report is the hash of the tube, the lab and the time of the report that a row belongs to.
-func (r *ResultRows) report(values []string) uint64 {
+// reportHash identifies the report that a row belongs to, by its tube, its lab and its report time.
+func (r *ResultRows) reportHash(values []string) uint64 {
 	tube, _ := parse.TubeCode(values[r.at.tube], nil) // a tube that cannot be read is rejected anyway
 	return maphash.Comparable(hints.DoubtSeed, [...]string{tube, values[r.at.lab], values[r.at.reported]})
 }
 
-func (r *ResultRows) doubt(values []string) rank {
-	if len(r.doubts) == 0 || hints.AnyReport(values[r.at.tube]) == hints.AnyReport("") {
+func (r *ResultRows) highestDoubtedRank(values []string) rank {
+	if len(r.doubts) == 0 || hints.TubeKey(values[r.at.tube]) == hints.TubeKey("") {
 		return rankNone
 	}
-	return max(r.doubts[r.report(values)], r.doubts[hints.AnyReport(values[r.at.tube])])
+	return max(r.doubts[r.reportHash(values)], r.doubts[hints.TubeKey(values[r.at.tube])])
 }
 
 // noteUnreadable records doubts for a table row whose cells have shifted. Any cell may be its tube or its test, and the row
@@ -38,7 +38,7 @@ func (r *ResultRows) noteUnreadable(row *labRow) {
 	if r.table == nil {
 		return
 	}
-	r.foreign = r.foreign || slices.Contains(r.summary.Fields, "test") && slices.ContainsFunc(row.Cells, func(cell string) bool { return r.lexicon.Test(celltext.Clean(cell)).IsForeign() })
+	r.lastTestIsOther = r.lastTestIsOther || slices.Contains(r.summary.Fields, "test") && slices.ContainsFunc(row.Cells, func(cell string) bool { return r.lexicon.Test(celltext.Clean(cell)).IsForeign() })
 	if !r.surveying {
 		return
 	}
@@ -50,7 +50,7 @@ func (r *ResultRows) noteUnreadable(row *labRow) {
 		if cell = celltext.Clean(cell); (cell == "" || celltext.IsDitto(cell)) && len(r.observations) > 0 {
 			cell = r.rows[r.observations[0].row].Values[r.at.tube]
 		}
-		r.doubts[hints.AnyReport(cell)] = rankVerdict
+		r.doubts[hints.TubeKey(cell)] = rankVerdict
 	}
 }
 
@@ -82,7 +82,7 @@ func (r *ResultRows) noteDoubt() {
 	}
 	row := &r.rows[r.observations[i].row]
 	if _, bad := conclude(r.observations); bad != nil && row.Values[r.at.test] != "" {
-		report := r.report(row.Values)
+		report := r.reportHash(row.Values)
 		r.doubts[report] = max(r.doubts[report], limit)
 	}
 }
@@ -100,8 +100,8 @@ func (r *ResultRows) noteRejected() {
 	if i < 0 {
 		return
 	}
-	tube := hints.AnyReport(r.rows[r.observations[0].row].Values[r.at.tube])
-	r.judge()
+	tube := hints.TubeKey(r.rows[r.observations[0].row].Values[r.at.tube])
+	r.evaluateSpecimen()
 	if slices.ContainsFunc(r.observations[i:], func(o observation) bool {
 		bad := r.rows[o.row].Reject
 		return o.mayBeFinding() && bad != nil && !bad.Omitted
@@ -118,7 +118,7 @@ func (r *ResultRows) noteUnknown(values []string, value string) {
 		return
 	}
 	if err == nil || lexicon.SoundsPositive(value) || parse.IsCtBelow(value, parse.CtHighest) {
-		report := r.report(values)
+		report := r.reportHash(values)
 		r.doubts[report] = max(r.doubts[report], rankGene)
 	}
 }

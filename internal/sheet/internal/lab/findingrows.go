@@ -17,7 +17,7 @@ import (
 // Consecutive lines of one tube are evaluated together.
 type findingRows struct {
 	*findingReader
-	taken, withdrawn record.Encoder
+	resultEncoder, withdrawalEncoder record.Encoder
 
 	lines  []labRow // of the current tube
 	bytes  int
@@ -29,17 +29,17 @@ type findingRows struct {
 var findingColumns = []schema.Column{{Field: "disease"}, {Field: "value"}, {Field: "unit"}}
 
 func newFindingRows(r *ResultRows) *findingRows {
-	of := func(j *record.Encoder) record.Encoder {
-		k := &schema.Kind{Name: "findings", Columns: slices.Concat(j.Kind.Columns, findingColumns)}
-		return record.NewEncoder(&mapping.Meaning{Kind: k, Fixed: make([]string, len(k.Columns))}, j.Zone)
+	encoderFor := func(enc *record.Encoder) record.Encoder {
+		k := &schema.Kind{Name: "findings", Columns: slices.Concat(enc.Kind.Columns, findingColumns)}
+		return record.NewEncoder(&mapping.Meaning{Kind: k, Fixed: make([]string, len(k.Columns))}, enc.Zone)
 	}
-	f := &findingRows{findingReader: &findingReader{ResultRows: r}, taken: of(&r.results), withdrawn: of(&r.withdrawals)}
-	f.takeColumns()
+	f := &findingRows{findingReader: &findingReader{ResultRows: r}, resultEncoder: encoderFor(&r.results), withdrawalEncoder: encoderFor(&r.withdrawals)}
+	f.claimColumns()
 	return f
 }
 
 func (r *findingRows) Each(fn func(record.Row) error) error {
-	r.lines, r.bytes, r.number, r.before, r.lastTube = r.lines[:0], 0, 0, nil, ""
+	r.lines, r.bytes, r.number, r.previous, r.lastTube = r.lines[:0], 0, 0, nil, ""
 	r.order = new(ctOrder)
 	err := r.eachResult(func(row labRow) error {
 		line := cmp.Or(row.line, &findingLine{})
@@ -51,9 +51,9 @@ func (r *findingRows) Each(fn func(record.Row) error) error {
 			}
 			r.tube = line.tube
 		}
-		onlyCovid := line.findings == nil && !line.failed && line.unread == nil
+		onlyCovid := line.findings == nil && !line.controlFailed && line.unread == nil
 		if len(r.lines) == 0 && onlyCovid {
-			return r.hand(row, fn)
+			return r.emit(row, fn)
 		}
 		row.line, row.Cells, row.Others = line, slices.Clone(row.Cells), slices.Clone(row.Others)
 		r.lines, r.bytes = append(r.lines, row), r.bytes+row.Size()
@@ -66,13 +66,13 @@ func (r *findingRows) Each(fn func(record.Row) error) error {
 	return err
 }
 
-// hand renumbers a row and yields it. One line may produce several rows.
-func (r *findingRows) hand(row labRow, fn func(record.Row) error) error {
+// emit renumbers a row and yields it. One line may produce several rows.
+func (r *findingRows) emit(row labRow, fn func(record.Row) error) error {
 	r.number++
 	r.noteRejected(row.Reject)
 	if row.Number = r.number; row.Reject != nil {
-		own := *row.Reject
-		own.Row, row.Reject = row.Number, &own
+		copied := *row.Reject
+		copied.Row, row.Reject = row.Number, &copied
 	}
 	r.nameOrigin(&row.Row)
 	return fn(row.Row)
@@ -81,54 +81,54 @@ func (r *findingRows) hand(row labRow, fn func(record.Row) error) error {
 // flush validates the current tube's findings, and yields its rows.
 func (r *findingRows) flush(fn func(record.Row) error) error {
 	var all []*finding
-	failed := false
+	controlFailed := false
 	for _, row := range r.lines {
 		for _, f := range row.line.findings {
 			bad := f.row.Reject
 			f.row = row
 			f.row.JSON, f.row.Reject, f.row.Cells, f.row.Path, f.row.Wanted = nil, bad, r.cellsOf(&row, f), FindingsPath, f.test.IsKnown()
 			f.row.Held = nil
-			f.doubtCt()
+			f.rejectAmbiguousCt()
 			f.row.Release(reject.SaysOtherDisease)
 		}
-		all, failed = append(all, row.line.findings...), failed || row.line.failed
+		all, controlFailed = append(all, row.line.findings...), controlFailed || row.line.controlFailed
 		r.noteRejected(row.Reject)
 		r.noteRejected(row.line.unread)
 	}
 	for _, f := range all {
-		if f.remarked != nil && !slices.ContainsFunc(all, func(g *finding) bool {
+		if f.commentReject != nil && !slices.ContainsFunc(all, func(g *finding) bool {
 			return g.Outcome == "positive" && g.test.Disease == f.test.Disease && !g.test.Methods.Excludes(f.test.Methods)
 		}) {
-			f.reject(f.remarked)
+			f.reject(f.commentReject)
 		}
 	}
 	for _, f := range all {
-		if f.measure || f.part {
-			r.join(f, all)
+		if f.isMeasurement || f.isOrderPart {
+			r.attachMeasurement(f, all)
 		}
 	}
-	r.holdNegatives(all, failed)
+	r.holdNegatives(all, controlFailed)
 	for i, f := range all {
 		if f.row.Reject == nil {
-			r.conclude(f, all[:i], all[i+1:], failed)
+			r.conclude(f, all[:i], all[i+1:], controlFailed)
 		}
 	}
 	for _, f := range all {
 		r.holdFinding(f, all)
 	}
 	for _, row := range r.lines {
-		whole := row
-		if row.Cells = r.cellsOf(&row, nil); !row.line.whole {
-			if err := r.hand(row, fn); err != nil {
+		original := row
+		if row.Cells = r.cellsOf(&row, nil); !row.line.onlyFindings {
+			if err := r.emit(row, fn); err != nil {
 				return err
 			}
 		}
 		for _, f := range row.line.findings {
-			if err := r.hand(f.row, fn); err != nil {
+			if err := r.emit(f.row, fn); err != nil {
 				return err
 			}
 		}
-		if err := r.handUnread(whole, fn); err != nil {
+		if err := r.emitUnread(original, fn); err != nil {
 			return err
 		}
 	}
@@ -145,23 +145,23 @@ func (r *findingRows) noteRejected(bad *reject.Reject) {
 	if r.seen.rejected == nil {
 		r.seen.rejected = map[uint64]bool{}
 	}
-	r.seen.rejected[hints.AnyReport(r.tube)] = true
+	r.seen.rejected[hints.TubeKey(r.tube)] = true
 }
 
 // holdNegatives rejects the negative findings of a tube that has any rejected row.
-func (r *findingRows) holdNegatives(all []*finding, failed bool) {
+func (r *findingRows) holdNegatives(all []*finding, controlFailed bool) {
 	var negatives []*finding
 	for i, f := range all {
-		tried := *f
-		if tried.row.Reject == nil {
-			r.conclude(&tried, all[:i], all[i+1:], failed)
+		trial := *f
+		if trial.row.Reject == nil {
+			r.conclude(&trial, all[:i], all[i+1:], controlFailed)
 		}
-		if r.noteRejected(tried.row.Reject); tried.row.Reject == nil && f.Outcome == "negative" && f.status != lexicon.Withdrawn {
+		if r.noteRejected(trial.row.Reject); trial.row.Reject == nil && f.Outcome == "negative" && f.status != lexicon.Withdrawn {
 			negatives = append(negatives, f)
 		}
 	}
 	for _, f := range negatives {
-		if r.seen.rejected[hints.AnyReport(r.tube)] || len(r.seen.rejected) > hints.MaxDoubts {
+		if r.seen.rejected[hints.TubeKey(r.tube)] || len(r.seen.rejected) > hints.MaxDoubts {
 			f.reject(&reject.Reject{Code: "results_differ", Message: lexicon.Named(f.name) + " is negative, and another row of its tube is rejected", Fix: "fix that row, and upload both again"})
 		}
 	}
@@ -186,7 +186,7 @@ func (r *findingRows) cellsOf(row *labRow, f *finding) []string {
 			continue
 		}
 		own := slices.Contains(f.cells, i)
-		unread := slices.Contains(row.line.left, r.summary.Header[i])
+		unread := slices.Contains(row.line.unreadHeaders, r.summary.Header[i])
 		isControl := func(c testColumn) bool { return c.cell == i && c.test.Class == lexicon.Control }
 		if !own && !unread && !slices.ContainsFunc(r.ResultRows.columns, isControl) {
 			cells[i] = ""
@@ -200,9 +200,9 @@ func (r *findingRows) sameTest(f, g *finding) bool {
 	return f.test == g.test && (f.values[r.at.lab] == g.values[r.at.lab] || f.values[r.at.lab] == "")
 }
 
-// join attaches a measured value to its report's conclusion: the last conclusion above it, or else the first below. An error
+// attachMeasurement attaches a measured value to its report's conclusion: the last conclusion above it, or else the first below. An error
 // in either rejects both.
-func (r *findingRows) join(f *finding, all []*finding) {
+func (r *findingRows) attachMeasurement(f *finding, all []*finding) {
 	var lead *finding
 	below := false
 	for _, g := range all {
@@ -213,7 +213,7 @@ func (r *findingRows) join(f *finding, all []*finding) {
 	}
 	switch bad := f.row.Reject; {
 	case !f.test.IsKnown(), bad != nil && (bad.Omitted || lead == nil):
-	case lead == nil && f.part:
+	case lead == nil && f.isOrderPart:
 		f.reject(&reject.Reject{Code: reject.CodeUnknownTest, Subject: lexicon.TestName(f.name), Message: "it is not clear whether " + lexicon.Named(f.name) + " is the test of its order",
 			Fix: `say with --columns what it is: {"NAME OR CODE": "test=` + f.test.Disease + "/" + f.test.ID + `"} or "test=other"`})
 	case lead == nil && f.Outcome == "":
@@ -222,8 +222,8 @@ func (r *findingRows) join(f *finding, all []*finding) {
 	case bad != nil:
 		lead.reject(bad)
 	case f.lowCt && lead.Outcome == "negative" && lead.status != lexicon.Withdrawn,
-		f.part && lead.Outcome == "negative" && f.isReadAsNonNegative(),
-		!f.part && !lead.Add(f.Statement):
+		f.isOrderPart && lead.Outcome == "negative" && f.isReadAsNonNegative(),
+		!f.isOrderPart && !lead.Add(f.Statement):
 		lead.reject(contradiction(&observation{name: f.name}, "says otherwise than "+lexicon.Named(lead.name)))
 		f.reject(lead.row.Reject)
 	default:
@@ -246,7 +246,7 @@ func (r *findingRows) concludes(lead, f *finding) bool {
 	return sameTime && (f.status == lexicon.Withdrawn) == (lead.status == lexicon.Withdrawn)
 }
 
-func (f *finding) isConclusion() bool { return !f.measure && !f.part }
+func (f *finding) isConclusion() bool { return !f.isMeasurement && !f.isOrderPart }
 
 func (f *finding) isReadAsNonNegative() bool { return f.Outcome != "" && f.Outcome != "negative" }
 
@@ -256,7 +256,7 @@ func (f *finding) hasPositiveCt() bool {
 }
 
 // conclude validates and encodes a finding that represents its test, given the tube's findings above and below it.
-func (r *findingRows) conclude(f *finding, above, below []*finding, failed bool) {
+func (r *findingRows) conclude(f *finding, above, below []*finding, controlFailed bool) {
 	replaces := func(old, next *finding) bool {
 		bothConclude := old.isConclusion() && next.isConclusion()
 		reissued := old.status == lexicon.Withdrawn && next.status <= lexicon.Corrected
@@ -268,7 +268,7 @@ func (r *findingRows) conclude(f *finding, above, below []*finding, failed bool)
 	switch negative := f.Outcome == "negative" && f.status != lexicon.Withdrawn; {
 	case slices.ContainsFunc(below, func(g *finding) bool { return replaces(f, g) && g.row.Reject == nil }):
 		f.reject(partOfResult(f.name))
-	case negative && failed:
+	case negative && controlFailed:
 		f.reject(contradiction(&observation{name: "内标"}, "has failed, so the negative is not valid"))
 	case negative && f.hasPositiveCt():
 		f.reject(contradiction(&observation{name: f.name}, "has a Ct value that does not fit a negative result"))
@@ -278,9 +278,9 @@ func (r *findingRows) conclude(f *finding, above, below []*finding, failed bool)
 }
 
 func (r *findingRows) encode(f *finding) {
-	v, j := slices.Clone(f.values), &r.taken
+	v, enc := slices.Clone(f.values), &r.resultEncoder
 	if err := mapping.InZone(v[r.at.zone], r.results.Kind, v); err != nil {
-		f.reject(j.Kind.Columns[r.at.zone].Rejects(err))
+		f.reject(enc.Kind.Columns[r.at.zone].Rejects(err))
 		return
 	}
 	v[r.at.test], v[r.at.outcome] = f.test.ID, f.Outcome
@@ -294,7 +294,7 @@ func (r *findingRows) encode(f *finding) {
 		v[r.at.status] = f.status.String()
 	}
 	if f.status == lexicon.Withdrawn {
-		j, f.Number, f.Unit = &r.withdrawn, "", ""
+		enc, f.Number, f.Unit = &r.withdrawalEncoder, "", ""
 	}
-	f.row.JSON, f.row.Reject = j.Encode(append(v, f.test.Disease, f.Number, f.Unit))
+	f.row.JSON, f.row.Reject = enc.Encode(append(v, f.test.Disease, f.Number, f.Unit))
 }

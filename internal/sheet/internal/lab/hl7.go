@@ -34,11 +34,11 @@ type hl7Rows struct {
 	fn    func(record.Row) error
 	batch *hl7.Segment // BHS or FHS
 
-	asides hints.Asides
-	own    []hints.Aside // of the current order
-	swab   record.Swab   // of the current order
+	asides         hints.Asides
+	outcomeFinding []hints.Aside // of the current order
+	swab           record.Swab   // of the current order
 
-	passed func(name, value string) // called for each test that yields no row; may be nil
+	onSkippedTest func(name, value string) // called for each test that yields no row; may be nil
 }
 
 const specimenColumn = "specimen_type"
@@ -48,7 +48,7 @@ var HL7Columns = []string{"tube", "lab", "test", "order", "outcome", "status", "
 func OpenHL7(o *table.Opener, in grid.Input, how grid.Text) (record.Source, error) {
 	m := o.Meaning
 	if !m.Kind.Tested() {
-		return nil, grid.NotOurs("a file of HL7 messages, which hold results alone,")
+		return nil, grid.WrongContent("a file of HL7 messages, which hold results alone,")
 	}
 	o.Summary.Format, o.Summary.Header, o.Summary.Fields = "HL7", HL7Columns, slices.Clone(HL7Columns)
 	clear(o.Summary.Fields[slices.Index(HL7Columns, specimenColumn):])
@@ -80,12 +80,12 @@ func (h *hl7Rows) Each(fn func(record.Row) error) error {
 			if unclosed {
 				h.summary.Note("batch_cut", "the last batch has no BTS segment, so the file may be cut short")
 			}
-			return h.message(&m)
+			return h.emitMessage(&m)
 		}
 		h.summary.Lines++
 		switch s.Name() {
 		case "MSH", "BHS", "BTS", "FHS", "FTS":
-			if err := h.message(&m); err != nil {
+			if err := h.emitMessage(&m); err != nil {
 				return err
 			}
 			m = hl7.Message{}
@@ -96,7 +96,7 @@ func (h *hl7Rows) Each(fn func(record.Row) error) error {
 				m.Body = append(m.Body, s)
 			}
 		default:
-			if h.passOver(s) && m.Header != nil {
+			if h.skipSegment(s) && m.Header != nil {
 				m.Body = append(m.Body, s)
 			}
 		}
@@ -107,7 +107,7 @@ func (h *hl7Rows) Each(fn func(record.Row) error) error {
 		case "BHS", "FHS":
 			h.batch, messages, unclosed = s, 0, s.Name() == "BHS"
 		case "BTS":
-			if err := h.trailer(s, messages); err != nil {
+			if err := h.checkTrailer(s, messages); err != nil {
 				return err
 			}
 			messages, unclosed = 0, false
@@ -124,36 +124,36 @@ var (
 	plainSegments = strings.Fields("SFT UAC EVN PD1 NK1 PV1 PV2 PRT ARV GT1 IN1 IN2 AL1 DG1 TQ1 TQ2 CTD CTI FT1 TCD SID INV MSA ERR")
 )
 
-// passOver lists an unread segment in the summary. It reports whether the segment may be about a result, as a lab's own Z
+// skipSegment lists an unread segment in the summary. It reports whether the segment may be about a result, as a lab's own Z
 // segment or the rest of a broken line may be.
-func (h *hl7Rows) passOver(s *hl7.Segment) bool {
+func (h *hl7Rows) skipSegment(s *hl7.Segment) bool {
 	name := s.Name()
 	switch {
 	case !segmentName.MatchString(name):
-		h.summary.PointOut(func() string { return fmt.Sprintf("line %d", s.Line) })
+		h.summary.ReportUnread(func() string { return fmt.Sprintf("line %d", s.Line) })
 		return true
 	case slices.Contains(plainSegments, name), h.asides.Meaning.IsIgnored(name):
 		h.summary.Ignore(name)
 		return false
 	}
 	h.summary.Ignore(name)
-	h.summary.PointOut(func() string { return "the segments " + name })
+	h.summary.ReportUnread(func() string { return "the segments " + name })
 	return true
 }
 
-// trailer compares a batch's declared count with the number of messages read. A mismatch yields a rejected row, so that it
+// checkTrailer compares a batch's declared count with the number of messages read. A mismatch yields a rejected row, so that it
 // is not overlooked.
-func (h *hl7Rows) trailer(s *hl7.Segment, read int) error {
-	said, err := strconv.Atoi(s.Get(1, 1))
-	if err != nil || said == read {
+func (h *hl7Rows) checkTrailer(s *hl7.Segment, read int) error {
+	declared, err := strconv.Atoi(s.Get(1, 1))
+	if err != nil || declared == read {
 		return nil
 	}
-	return h.hand(s.Line, make([]string, len(HL7Columns)), &reject.Reject{Code: "batch_count",
-		Message: fmt.Sprintf("BTS-1 says that the batch has %d messages, and it has %d", said, read), Fix: "export the batch again and upload it: results that are already stored count as duplicates"})
+	return h.emit(s.Line, make([]string, len(HL7Columns)), &reject.Reject{Code: "batch_count",
+		Message: fmt.Sprintf("BTS-1 says that the batch has %d messages, and it has %d", declared, read), Fix: "export the batch again and upload it: results that are already stored count as duplicates"})
 }
 
-// message yields the rows of a message. It yields at least one row, so that no message is lost silently.
-func (h *hl7Rows) message(m *hl7.Message) error {
+// emitMessage yields the rows of a message. It yields at least one row, so that no message is lost silently.
+func (h *hl7Rows) emitMessage(m *hl7.Message) error {
 	if m.Header == nil && m.Body == nil {
 		return nil
 	}
@@ -166,11 +166,11 @@ func (h *hl7Rows) message(m *hl7.Message) error {
 	line := cmp.Or(append([]*hl7.Segment{m.Header}, m.Body...)...).Line
 	switch {
 	case m.Header == nil:
-		return h.hand(line, whole.unread(), reject.Malformed("these segments stand outside any message", "export the file again: a message begins with MSH"))
+		return h.emit(line, whole.identifyingCells(), reject.Malformed("these segments stand outside any message", "export the file again: a message begins with MSH"))
 	case m.Header.Get(9, 1) == "ACK":
-		return h.hand(line, whole.unread(), &reject.Reject{Code: "not_a_result", Message: "this is an acknowledgement (ACK)", Fix: "nothing", Omitted: true})
+		return h.emit(line, whole.identifyingCells(), &reject.Reject{Code: "not_a_result", Message: "this is an acknowledgement (ACK)", Fix: "nothing", Omitted: true})
 	case !m.HoldsResults():
-		return h.hand(line, whole.unread(), &reject.Reject{Code: "unsupported_message", Message: fmt.Sprintf("a message of the type %q is not read here", kind), Fix: "send results as ORU^R01 or OUL^R22"})
+		return h.emit(line, whole.identifyingCells(), &reject.Reject{Code: "unsupported_message", Message: fmt.Sprintf("a message of the type %q is not read here", kind), Fix: "send results as ORU^R01 or OUL^R22"})
 	}
 	before := h.summary.Rows
 	for _, o := range orders {
@@ -179,7 +179,7 @@ func (h *hl7Rows) message(m *hl7.Message) error {
 		}
 	}
 	if h.summary.Rows == before {
-		return h.hand(line, whole.unread(), reject.Malformed("the message has no order (OBR) and no result (OBX)", "export it again"))
+		return h.emit(line, whole.identifyingCells(), reject.Malformed("the message has no order (OBR) and no result (OBX)", "export it again"))
 	}
 	return nil
 }
@@ -195,64 +195,64 @@ func (h *hl7Rows) order(header *hl7.Segment, o *hl7.Order) error {
 	var results []*hl7.Segment
 	var measurement *hl7.Segment
 	h.swab = r.swab()
-	defer func() { h.own, h.swab = nil, record.Swab{} }()
+	defer func() { h.outcomeFinding, h.swab = nil, record.Swab{} }()
 	comment := h.comment(o, ordered)
-	for _, x := range o.Observations {
-		if x.Get(29, 1) == "QST" || x.Get(11, 1) == "N" || slices.Contains([]string{"ED", "RP"}, x.Get(2, 1)) {
-			h.ignore(x)
+	for _, obx := range o.Observations {
+		if obx.Get(29, 1) == "QST" || obx.Get(11, 1) == "N" || slices.Contains([]string{"ED", "RP"}, obx.Get(2, 1)) {
+			h.ignore(obx)
 			continue // a question, a test that was not asked for, an attachment
 		}
-		t, _ := h.lexicon.Test(codedNames(x, 3)).Under(ordered)
-		value := h.value(x)
+		t, _ := h.lexicon.Test(codedNames(obx, 3)).Under(ordered)
+		value := h.value(obx)
 		_, err := h.lexicon.Outcome(value)
 		ofCovid := !t.IsForeign() && t.Class != lexicon.Remark && t.Class != lexicon.Unidentified
 		switch {
 		case err == nil, t.Listed.Test != nil, ofCovid, t.Class == lexicon.Unidentified && lexicon.SoundsPositive(value):
-			results = append(results, x)
+			results = append(results, obx)
 			continue
 		case t.Class != lexicon.Remark:
-			if h.passed != nil {
-				h.passed(codedNames(x, 3), value)
+			if h.onSkippedTest != nil {
+				h.onSkippedTest(codedNames(obx, 3), value)
 			}
-			if measurement = cmp.Or(measurement, x); t.Class == lexicon.Unidentified {
-				h.weigh(value, x.Line, true)
+			if measurement = cmp.Or(measurement, obx); t.Class == lexicon.Unidentified {
+				h.addComment(value, obx.Line, true)
 			}
-		case h.disputes(value, hints.NothingFound(x.Get(2, 1) == "CWE" || x.Get(2, 1) == "CE")):
+		case h.disputes(value, hints.NothingFound(obx.Get(2, 1) == "CWE" || obx.Get(2, 1) == "CE")):
 			comment = value
-		case slices.Contains([]string{"ST", "TX", "FT", ""}, x.Get(2, 1)):
-			h.weigh(value, x.Line, true)
+		case slices.Contains([]string{"ST", "TX", "FT", ""}, obx.Get(2, 1)):
+			h.addComment(value, obx.Line, true)
 		}
-		h.ignore(x)
+		h.ignore(obx)
 	}
 	if results == nil && o.Request != nil {
 		results = []*hl7.Segment{measurement}
 	}
 	comment = cutToComment(comment)
 	for _, r.observation = range results {
-		specimen, v := r.specimen()
+		specimen, verdict := r.specimen()
 		cells := append(r.cells(), specimen, comment)
 		if h.isFlagged(r.observation, ordered) {
 			cells[len(cells)-1] = "OBX-8 (positive)"
 		}
 		if t, _ := h.lexicon.Test(codedNames(r.observation, 3)).Under(ordered); t.Listed.Test != nil && r.observation != nil {
 			cells[slices.Index(HL7Columns, "outcome")] = h.findingValue(r.observation)
-			cells[len(cells)-1] = h.againstFinding(o, r.observation, comment)
+			cells[len(cells)-1] = h.contradictingComment(o, r.observation, comment)
 			if hints.IsBlood(specimen) {
-				v = hints.Counts
+				verdict = hints.Counts
 			}
 		}
 		var bad *reject.Reject
-		if v != hints.Counts && r.status() != lexicon.Withdrawn.String() && !h.asides.Meaning.IsConfirmed(specimenColumn, specimen) {
-			bad = v.Reject("the type of specimen", "empty "+specimenColumn+" in the file of such rows, or add --ignore SPM-4 --ignore OBR-15")
+		if verdict != hints.Counts && r.status() != lexicon.Withdrawn.String() && !h.asides.Meaning.IsConfirmed(specimenColumn, specimen) {
+			bad = verdict.Reject("the type of specimen", "empty "+specimenColumn+" in the file of such rows, or add --ignore SPM-4 --ignore OBR-15")
 		}
 		if len(o.Specimens) > 1 {
 			bad = &reject.Reject{Code: "several_specimens", Message: "the order has several specimens, and does not say which one this result is of", Fix: "write the tube that was tested"}
 		}
-		if err := h.hand(cmp.Or(r.observation, o.Request).Line, cells, bad); err != nil {
+		if err := h.emit(cmp.Or(r.observation, o.Request).Line, cells, bad); err != nil {
 			return err
 		}
 	}
-	return r.doubtCancellation(ordered, results)
+	return r.rejectPartialCancellation(ordered, results)
 }
 
 // ignore lists in the summary an observation that yields no row.
@@ -274,7 +274,7 @@ func (h *hl7Rows) comment(o *hl7.Order, ordered lexicon.Test) (text string) {
 		return "specimen rejected (SPM-21)"
 	}
 	negative := hints.NothingFound(false)
-	take := func(s *hl7.Segment, field int, pointOut, last bool) {
+	consider := func(s *hl7.Segment, field int, pointOut, last bool) {
 		if s.Field(field) == "" {
 			return
 		}
@@ -283,7 +283,7 @@ func (h *hl7Rows) comment(o *hl7.Order, ordered lexicon.Test) (text string) {
 			if h.asides.Meaning.IsConfirmed(hints.CommentColumn, cutToComment(part)) {
 				continue
 			}
-			h.weigh(part, s.Line, pointOut)
+			h.addComment(part, s.Line, pointOut)
 			isCandidate := part != "" && (last || h.disputes(part, negative))
 			if isCandidate && !h.disputes(text, negative) {
 				text = part
@@ -299,24 +299,24 @@ func (h *hl7Rows) comment(o *hl7.Order, ordered lexicon.Test) (text string) {
 		}
 		if s.Name() != "NTE" {
 			for n := range s.Fields {
-				take(s, n, false, false)
+				consider(s, n, false, false)
 			}
 			continue
 		}
-		take(s, 3, s != o.Comments[len(o.Comments)-1], true)
+		consider(s, 3, s != o.Comments[len(o.Comments)-1], true)
 	}
 	specimen := cmp.Or(o.Specimens...)
-	take(specimen, 14, true, false)  // its description
-	take(specimen, 24, true, false)  // its condition
-	take(o.Request, 13, true, false) // clinical information
-	take(o.Request, 39, true, false) // the collector's comment
+	consider(specimen, 14, true, false)  // its description
+	consider(specimen, 24, true, false)  // its condition
+	consider(o.Request, 13, true, false) // clinical information
+	consider(o.Request, 39, true, false) // the collector's comment
 	return text
 }
 
-// weigh adds a comment to the current order. Set pointOut if no row stores the comment, so that
+// addComment adds a comment to the current order. Set pointOut if no row stores the comment, so that
 // the sender is warned of it.
-func (h *hl7Rows) weigh(text string, line int, pointOut bool) {
-	h.own = h.asides.AddComment(h.own, text, pointOut, func() string { return fmt.Sprintf("the comment in line %d", line) })
+func (h *hl7Rows) addComment(text string, line int, pointOut bool) {
+	h.outcomeFinding = h.asides.AddComment(h.outcomeFinding, text, pointOut, func() string { return fmt.Sprintf("the comment in line %d", line) })
 }
 
 // disputes reports whether a comment speaks against a claim.
@@ -325,7 +325,7 @@ func (h *hl7Rows) disputes(comment string, claim hints.Claim) bool {
 	return hints.Dispute(h.asides.Meaning, []record.OtherCell{cell}, claim) != nil
 }
 
-func (h *hl7Rows) hand(line int, cells []string, bad *reject.Reject) error {
+func (h *hl7Rows) emit(line int, cells []string, bad *reject.Reject) error {
 	h.summary.Rows++
 	row := record.Row{Number: h.summary.Rows, Line: line, Cells: cells, Reject: bad, Swab: h.swab, Values: make([]string, len(h.kind.Columns))}
 	for i, field := range HL7Columns {
@@ -333,18 +333,18 @@ func (h *hl7Rows) hand(line int, cells []string, bad *reject.Reject) error {
 			row.Values[c] = cells[i]
 		} else if m := h.asides.Meaning; cells[i] != "" && !m.IsConfirmed(field, cells[i]) {
 			if !m.IsWithdrawal(row.Values) {
-				row.Reject = reject.Firmer(row.Reject, m.OmitByProfile(field, cells[i], row.Values))
+				row.Reject = reject.MoreFinal(row.Reject, m.OmitByProfile(field, cells[i], row.Values))
 			}
 			row.Others = append(row.Others, record.OtherCell{OtherColumn: mapping.OtherColumn{Name: field, Number: i + 1}, Cell: cells[i]})
 		}
 	}
-	row.Reject = reject.Firmer(row.Reject, h.asides.Hold(&row, row.Values, h.own))
+	row.Reject = reject.MoreFinal(row.Reject, h.asides.Hold(&row, row.Values, h.outcomeFinding))
 	return h.fn(row)
 }
 
-// SetMessage points an HL7 reader at another message. passed is called for each test that yields no row.
-func (r *ResultRows) SetMessage(message []byte, passed func(name, value string)) {
+// SetMessage points an HL7 reader at another message. onSkippedTest is called for each test that yields no row.
+func (r *ResultRows) SetMessage(message []byte, onSkippedTest func(name, value string)) {
 	source := r.source.(*hl7Rows)
-	source.in.Raw, source.passed = message, passed
+	source.in.Raw, source.onSkippedTest = message, onSkippedTest
 	r.doubts, r.meaning.Remarked = nil, nil
 }

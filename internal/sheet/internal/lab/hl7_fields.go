@@ -150,8 +150,8 @@ func (r *hl7Row) specimen() (name string, v hints.Verdict) {
 	return name, v
 }
 
-// unread returns the cells for a message that is not read: only the tube and the lab.
-func (r *hl7Row) unread() []string {
+// identifyingCells returns the cells for a message that is not read: only the tube and the lab.
+func (r *hl7Row) identifyingCells() []string {
 	cells := make([]string, len(HL7Columns))
 	cells[0], cells[1] = r.first("tube", ""), r.first("lab", "")
 	return cells
@@ -183,7 +183,7 @@ func (h *hl7Rows) value(x *hl7.Segment) string {
 			if word := part(n); word != "" {
 				term, err := h.lexicon.Outcome(word)
 				if known = known || err == nil; err == nil && !slices.Contains(terms, term) {
-					words, terms = append(words, h.legible(word, part(n+1), term)), append(terms, term)
+					words, terms = append(words, h.readableOutcome(word, part(n+1), term)), append(terms, term)
 				}
 			}
 		}
@@ -198,8 +198,8 @@ func (h *hl7Rows) value(x *hl7.Segment) string {
 	return strings.Join(words, " and ")
 }
 
-// legible returns a code's text if that means the same outcome, and otherwise the code.
-func (h *hl7Rows) legible(code, text, term string) string {
+// readableOutcome returns a code's text if that means the same outcome, and otherwise the code.
+func (h *hl7Rows) readableOutcome(code, text, term string) string {
 	if t, _ := h.lexicon.Outcome(text); t == term && code != parse.SnomedVirus {
 		return text
 	}
@@ -210,7 +210,7 @@ func (h *hl7Rows) legible(code, text, term string) string {
 // returned unchanged.
 func (r *hl7Row) status() string {
 	o := r.order
-	processing, whole, own := r.header.Get(11, 1), o.Request.Get(25, 1), r.observation.Get(11, 1)
+	processing, orderStatus, obxStatus := r.header.Get(11, 1), o.Request.Get(25, 1), r.observation.Get(11, 1)
 	role := r.get(position{"SPM", 11, 1})
 	switch {
 	case slices.Contains([]string{"T", "D", "N", "V", "Q"}, processing), slices.Contains([]string{"Q", "C", "E", "F", "O", "V"}, role):
@@ -219,14 +219,14 @@ func (r *hl7Row) status() string {
 		return "MSH-11 " + processing
 	case o.IsCancelled():
 		return lexicon.Withdrawn.String()
-	case own == "" && slices.Contains([]string{"A", "M", "N"}, whole): // order statuses for partial results
+	case obxStatus == "" && slices.Contains([]string{"A", "M", "N"}, orderStatus): // order statuses for partial results
 		return lexicon.Preliminary.String()
 	}
-	s, err := r.lexicon.Status(cmp.Or(own, whole))
+	s, err := r.lexicon.Status(cmp.Or(obxStatus, orderStatus))
 	if err != nil {
-		return cmp.Or(own, whole)
+		return cmp.Or(obxStatus, orderStatus)
 	}
-	if whole == "C" || whole == "M" {
+	if orderStatus == "C" || orderStatus == "M" {
 		s = max(s, lexicon.Corrected)
 	}
 	return s.String()
@@ -299,16 +299,16 @@ func (r *hl7Row) times() (received, tested, reported string) {
 		}
 		return s
 	}
-	in := pick("received_at", func(position, time.Time) bool { return true })
-	if !in.valid() {
-		in = stamp{}
+	receipt := pick("received_at", func(position, time.Time) bool { return true })
+	if !receipt.valid() {
+		receipt = stamp{}
 	}
 	collected := newStamp(cmp.Or(r.get(position{"SPM", 17, 1}), r.order.Request.Get(7, 1)), offset)
 	test := pick("tested_at", func(p position, at time.Time) bool {
-		return p != observedAt || at.After(collected.at) && !at.Before(in.at)
+		return p != observedAt || at.After(collected.at) && !at.Before(receipt.at)
 	})
 	report := pick("reported_at", func(_ position, at time.Time) bool { return !at.Before(test.at) })
-	return in.text, test.text, report.text
+	return receipt.text, test.text, report.text
 }
 
 // flagOf returns the most severe flag in OBX-8. If a code is unknown, its text is used.
@@ -345,7 +345,7 @@ func (h *hl7Rows) isFlagged(x *hl7.Segment, ordered lexicon.Test) bool {
 	unclearNegative := outcome == "negative" && f == lexicon.FlagUnknown
 	normalPositive := outcome == "positive" && f == lexicon.FlagNormal
 	if (unclearNegative || normalPositive) && !h.asides.Meaning.IsIgnored(hints.CommentColumn) {
-		h.summary.PointOut(func() string { return fmt.Sprintf("OBX-8 in line %d", x.Line) })
+		h.summary.ReportUnread(func() string { return fmt.Sprintf("OBX-8 in line %d", x.Line) })
 	}
 	if outcome == "" {
 		return f == lexicon.FlagFinding

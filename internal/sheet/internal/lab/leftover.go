@@ -18,19 +18,19 @@ import (
 // hadFindings reports whether this is a file of rejected rows whose lines may have had findings in the original file.
 func (r *findingReader) hadFindings() bool { return r.meaning.Mended && len(r.columns) > 0 }
 
-// leave records a cell that was not read into any row.
-func (r *findingReader) leave(row *labRow, header string) {
+// markUnread records a cell that was not read into any row.
+func (r *findingReader) markUnread(row *labRow, header string) {
 	if len(r.lexicon.Published.All) > 0 && !r.meaning.IsSilenced(header) {
-		row.line.left = append(row.line.left, header)
+		row.line.unreadHeaders = append(row.line.unreadHeaders, header)
 	}
 }
 
-// accountFor finds the results in a line that were not read into any row.
-func (r *findingReader) accountFor(row *labRow, beside []observation) {
+// findUnreadResults finds the results in a line that were not read into any row.
+func (r *findingReader) findUnreadResults(row *labRow, beside []observation) {
 	line := row.line
-	defer line.rejectLeft()
+	defer line.rejectUnread()
 	if len(line.findings) == 0 && !r.hadFindings() {
-		r.leaveVirusColumns(row)
+		r.markVirusColumnsUnread(row)
 		return
 	}
 	if _, isHL7 := r.source.(*hl7Rows); isHL7 {
@@ -45,7 +45,7 @@ func (r *findingReader) accountFor(row *labRow, beside []observation) {
 		}
 		signal := (column.Channel || column.Finding) && parse.IsCtBelow(o.Cell, parse.CtPositive)
 		if r.isNonNegative(o.Cell) || r.isLaterResult(o) || signal {
-			r.leave(row, o.Name)
+			r.markUnread(row, o.Name)
 		}
 	}
 }
@@ -56,23 +56,23 @@ func (r *findingReader) isNonNegative(cell string) bool {
 	return err == nil && outcome != "negative"
 }
 
-// leaveVirusColumns keeps a result of SARS-CoV-2 from being omitted with a line of another test.
-func (r *findingReader) leaveVirusColumns(row *labRow) {
+// markVirusColumnsUnread keeps a result of SARS-CoV-2 from being omitted with a line of another test.
+func (r *findingReader) markVirusColumnsUnread(row *labRow) {
 	if len(row.Others) == 0 || !r.lexicon.Test(row.Values[r.at.test]).IsForeign() {
 		return
 	}
 	for _, o := range row.Others {
 		if t := r.lexicon.Test(o.Name); t.Virus && t.Class == lexicon.NucleicAcid && !r.meaning.IsSilenced(o.Name) {
 			if said, _ := r.lexicon.Outcome(o.Cell); said != "" { // any other cell is not a result
-				row.line.left = append(row.line.left, o.Name)
+				row.line.unreadHeaders = append(row.line.unreadHeaders, o.Name)
 			}
 		}
 	}
 }
 
-func (line *findingLine) rejectLeft() {
+func (line *findingLine) rejectUnread() {
 	var names, fixes []string
-	for _, header := range line.left {
+	for _, header := range line.unreadHeaders {
 		names, fixes = append(names, lexicon.Named(header)), append(fixes, reject.HowToIgnore(header))
 	}
 	if names != nil {
@@ -81,20 +81,20 @@ func (line *findingLine) rejectLeft() {
 	}
 }
 
-// handUnread yields a rejected row for a line's unread results, unless another of its rows already reports them.
-func (r *findingRows) handUnread(row labRow, fn func(record.Row) error) error {
+// emitUnread yields a rejected row for a line's unread results, unless another of its rows already reports them.
+func (r *findingRows) emitUnread(row labRow, fn func(record.Row) error) error {
 	bad := row.line.unread
-	says := func(b *reject.Reject) bool {
+	coversUnread := func(b *reject.Reject) bool {
 		if b == nil {
 			return false
 		}
 		return strings.Contains(b.Message, bad.Message) || b.Code == reject.CodeExcluded || b.Code == notProduction().Code
 	}
-	if bad == nil || says(row.Reject) || slices.ContainsFunc(row.line.findings, func(f *finding) bool { return says(f.row.Reject) }) {
+	if bad == nil || coversUnread(row.Reject) || slices.ContainsFunc(row.line.findings, func(f *finding) bool { return coversUnread(f.row.Reject) }) {
 		return nil
 	}
 	row.JSON, row.Reject, row.Wanted = nil, bad, false
-	return r.hand(row, fn)
+	return r.emit(row, fn)
 }
 
 // takeVirusColumn finds the result of SARS-CoV-2 in a line whose own outcome is a finding.
@@ -123,8 +123,8 @@ func (r *findingReader) hasLowCtAfter(row *labRow, c testColumn) bool {
 	})
 }
 
-// doubtDashes gives a rejected row to each bare - in the column of a test: it may be a negative.
-func (r *findingReader) doubtDashes(row *labRow, beside []observation) {
+// rejectBareDashes gives a rejected row to each bare - in the column of a test: it may be a negative.
+func (r *findingReader) rejectBareDashes(row *labRow, beside []observation) {
 	line, v := row.line, row.Values
 	check := func(name, text string, cells ...int) {
 		if celltext.Plain(celltext.Clean(text)) != "-" {
@@ -151,7 +151,7 @@ func (r *findingReader) doubtDashes(row *labRow, beside []observation) {
 				check(o.Name, o.Cell)
 			}
 		}
-	case !line.whole || len(line.findings) == 0 || v[r.at.test] != "":
+	case !line.onlyFindings || len(line.findings) == 0 || v[r.at.test] != "":
 	case row.OfVirus:
 		check("outcome", v[r.at.outcome])
 	case r.outcome >= 0 && r.lexicon.Test(r.summary.Header[r.outcome]).Virus:

@@ -41,14 +41,14 @@ type ResultRows struct {
 	countryCell   int   // the column of document countries, or -1
 	patientCells  []int // the columns of ID numbers
 
-	rows         []labRow // of the current specimen
-	bytes        int      // of their cells
-	observations []observation
-	foreign      bool // the last test named was not for SARS-CoV-2 nucleic acid
-	otherLab     bool // a row has named a lab other than the options' lab
+	rows            []labRow // of the current specimen
+	bytes           int      // of their cells
+	observations    []observation
+	lastTestIsOther bool // the last test named was not for SARS-CoV-2 nucleic acid
+	notedOtherLab   bool // a row has named a lab other than the options' lab
 
-	method   string // of the last row
-	byMethod lexicon.Doubt
+	method          string // of the last row
+	lastMethodDoubt lexicon.Doubt
 
 	surveying bool   // set during Survey, which only collects doubts
 	doubts    doubts // of the whole file
@@ -89,8 +89,8 @@ func Open(o *table.Opener, source record.Source) *ResultRows {
 	r.withdrawals.Kind = &lenient
 	for i, header := range s.Header {
 		t, ok := m.TestColumn(header)
-		_, meant := m.Words[m.Key(header)]
-		if unknown := !ok && !meant; unknown && r.outcome >= 0 && hints.LaterResult.MatchString(header) {
+		_, isMapped := m.Words[m.Key(header)]
+		if unknown := !ok && !isMapped; unknown && r.outcome >= 0 && hints.LaterResult.MatchString(header) {
 			t, ok = lexicon.Test{Class: lexicon.Threshold}, true // like a Ct value it decides nothing, but may contradict a negative
 		}
 		if s.Fields[i] != "" || !ok {
@@ -111,27 +111,27 @@ func (r *ResultRows) Each(fn func(record.Row) error) error {
 
 // eachResult yields a row for each line, validated as a SARS-CoV-2 result.
 func (r *ResultRows) eachResult(fn func(labRow) error) error {
-	r.rows, r.observations, r.bytes, r.foreign, r.otherLab = r.rows[:0], r.observations[:0], 0, false, false
-	var seen []observation
+	r.rows, r.observations, r.bytes, r.lastTestIsOther, r.notedOtherLab = r.rows[:0], r.observations[:0], 0, false, false
+	var observed []observation
 	err := r.source.Each(func(read record.Row) error {
 		row := labRow{Row: read}
 		for _, c := range read.TestCells {
 			row.findings = append(row.findings, observation{name: c.Name, value: c.Value, test: c.Test})
 		}
-		seen = r.observe(&row, seen[:0])
-		alone := len(seen) > 0 && row.Values[r.at.test] == ""
-		nextSpecimen := alone || len(seen) > 0 && !r.continues(&row, &seen[0])
+		observed = r.observe(&row, observed[:0])
+		namesNoTest := len(observed) > 0 && row.Values[r.at.test] == ""
+		nextSpecimen := namesNoTest || len(observed) > 0 && !r.continuesSpecimen(&row, &observed[0])
 		full := len(r.rows) == mapping.MaxSpecimenRows || r.bytes > maxSpecimenBytes
 		if nextSpecimen || full {
 			if err := r.flush(fn); err != nil {
 				return err
 			}
 		}
-		for _, o := range seen {
+		for _, o := range observed {
 			o.row = len(r.rows)
 			r.observations = append(r.observations, o)
 		}
-		if alone || len(r.observations) == 0 {
+		if namesNoTest || len(r.observations) == 0 {
 			r.rows = append(r.rows, row)
 			return r.flush(fn)
 		}
@@ -172,7 +172,7 @@ func (r *ResultRows) observe(row *labRow, seen []observation) []observation {
 	v[r.at.lab] = r.lexicon.Term("lab", v[r.at.lab])
 	r.noteOtherLab(row)
 	r.holdRemarked(row)
-	if r.published.take(row) {
+	if r.published.extractFindings(row) {
 		return seen
 	}
 	own, bad := r.identify(row)
@@ -189,7 +189,7 @@ func (r *ResultRows) observe(row *labRow, seen []observation) []observation {
 		}
 		if row.Wanted {
 			if own.outcome, _ = r.lexicon.Outcome(own.value); own.mayBeFinding() { // an unknown word may be a finding
-				r.doubts[hints.AnyReport(v[r.at.tube])] = rankVerdict
+				r.doubts[hints.TubeKey(v[r.at.tube])] = rankVerdict
 			}
 		}
 		return seen
@@ -198,7 +198,7 @@ func (r *ResultRows) observe(row *labRow, seen []observation) []observation {
 		row.findings = append(row.findings, observation{name: r.summary.Header[c.cell], value: celltext.Clean(row.Cells[c.cell]), test: c.test})
 	}
 	var other *observation
-	lacks := lacking(row.findings)
+	incomplete := incompleteColumn(row.findings)
 	for i := range row.findings {
 		switch o := &row.findings[i]; {
 		case o.value == "" || celltext.IsNothing(o.value):
@@ -212,7 +212,7 @@ func (r *ResultRows) observe(row *labRow, seen []observation) []observation {
 			if o.test.Class == lexicon.Ambiguous || o.test.Class == lexicon.Threshold && own.test.Class == lexicon.Control {
 				o.test = own.test
 			}
-			if o.status, o.lacks, o.unexplained = own.status, lacks, own.unexplained; o.test.Doubt != lexicon.Explained {
+			if o.status, o.incomplete, o.unexplained = own.status, incomplete, own.unexplained; o.test.Doubt != lexicon.Explained {
 				o.unexplained = o.name
 			}
 			seen = append(seen, *o)
@@ -234,10 +234,10 @@ func (r *ResultRows) observe(row *labRow, seen []observation) []observation {
 
 // noteOtherLab notes, once, that the lab in the options does not replace a row's own lab.
 func (r *ResultRows) noteOtherLab(row *labRow) {
-	if given := r.fixed[r.at.lab]; given == "" || given == row.Values[r.at.lab] || r.otherLab {
+	if given := r.fixed[r.at.lab]; given == "" || given == row.Values[r.at.lab] || r.notedOtherLab {
 		return
 	}
-	r.otherLab = true
+	r.notedOtherLab = true
 	how := "ignore its column with --ignore"
 	if _, ok := r.source.(*hl7Rows); ok {
 		how = "add --ignore MSH-4 --ignore OBX-23 --ignore OBX-15"
@@ -260,7 +260,7 @@ func (r *ResultRows) identify(row *labRow) (observation, *reject.Reject) {
 	method := v[r.at.method]
 	o.test.Scan = o.test.Scan && order.Class != lexicon.NucleicAcid && !r.impliesNucleicAcid(method)
 	namesNoMethod := o.test.Class == lexicon.Unnamed || o.test.Class == lexicon.Disease
-	open := namesNoMethod && !r.impliesNucleicAcid(method)
+	methodUnknown := namesNoMethod && !r.impliesNucleicAcid(method)
 	foreignByOrder := o.test.IsForeign() && !line.IsForeign()
 	if foreignByOrder && r.orderMayBeReason(line, name) {
 		o.test = lexicon.Test{Class: lexicon.Ambiguous}
@@ -277,20 +277,20 @@ func (r *ResultRows) identify(row *labRow) (observation, *reject.Reject) {
 		}
 	}
 	immuno := r.lexicon.Test(method).Class >= lexicon.Immunoassay && nucleicpb.NotNucleicAcid(method) // the first check is cached, and rarely true
-	elsewhere := ""                                                                                   // the place that names another test, if the row names none
-	unnamed := open && o.test.Class == lexicon.Unnamed
+	otherTestPlace := ""                                                                              // the place that names another test, if the row names none
+	unnamed := methodUnknown && o.test.Class == lexicon.Unnamed
 	hasOutcomeField := r.outcome >= 0 || r.table == nil && o.value != ""
 	switch {
 	case unnamed && hasOutcomeField && row.Heading != "": // only a doubt: the heading may say why people were tested
-		elsewhere = row.Heading
+		otherTestPlace = row.Heading
 	case o.name == "" && v[r.at.order] == "":
-		elsewhere = cmp.Or(row.HeldBy(reject.SaysOtherTest), r.otherAbove())
+		otherTestPlace = cmp.Or(row.HeldBy(reject.SaysOtherTest), r.otherAbove())
 	}
-	if row.Release(reject.SaysOtherTest); elsewhere != "" {
-		row.Hold(elsewhere, reject.SaysOtherTest)
+	if row.Release(reject.SaysOtherTest); otherTestPlace != "" {
+		row.Hold(otherTestPlace, reject.SaysOtherTest)
 	}
 	if o.name != "" {
-		r.foreign = o.test.IsForeign()
+		r.lastTestIsOther = o.test.IsForeign()
 	}
 	var err error
 	switch o.status, err = r.lexicon.Status(v[r.at.status]); {
@@ -302,22 +302,22 @@ func (r *ResultRows) identify(row *labRow) (observation, *reject.Reject) {
 		return o, omittedTest(lexicon.Test{Class: lexicon.Immunoassay}, method)
 	case immuno:
 		return o, &reject.Reject{Code: reject.CodeUnknownTest, Subject: lexicon.TestName(name), Message: lexicon.Named(name) + " and its method " + lexicon.Named(method) + " do not fit: that is one for antigen or antibodies", Fix: "fix whichever is wrong"}
-	case open && r.methodDoubt(method) == lexicon.Unexplained:
+	case methodUnknown && r.methodDoubt(method) == lexicon.Unexplained:
 		return o, &reject.Reject{Code: reject.CodeUnknownTest, Message: "the method " + lexicon.Named(method) + " is not known as one for nucleic acid", Fix: "where it is SARS-CoV-2 nucleic acid, write 新冠核酸 in a column 检测项目"}
 	case o.test.Class == lexicon.Unidentified, o.test.Class == lexicon.Ambiguous, o.test.Doubt == lexicon.Unexplained:
 		return o, unknownTest(name)
-	case elsewhere != "":
-		return o, reject.Hold{Place: elsewhere, Says: reject.SaysOtherTest}.Reject(reject.CodeUnknownTest, ", and the row names none",
+	case otherTestPlace != "":
+		return o, reject.Hold{Place: otherTestPlace, Says: reject.SaysOtherTest}.Reject(reject.CodeUnknownTest, ", and the row names none",
 			"where it is SARS-CoV-2 nucleic acid, write 新冠核酸 in a column 检测项目, or add --set test=新冠核酸")
 	case err != nil:
 		return o, r.results.Kind.Columns[r.at.status].Rejects(err)
 	}
-	if open && r.methodDoubt(method) == lexicon.Annotated {
+	if methodUnknown && r.methodDoubt(method) == lexicon.Annotated {
 		o.unexplained = method
 	} else if o.test.Doubt == lexicon.Annotated {
 		o.unexplained = name
 	}
-	if open && o.value != "" {
+	if methodUnknown && o.value != "" {
 		return o, r.otherTestColumn(row)
 	}
 	return o, nil
@@ -350,7 +350,7 @@ func (r *ResultRows) confirmsTest(t lexicon.Test, method string) bool {
 
 // otherAbove returns "a row above" if a table's row could inherit another test from the row above, or else "".
 func (r *ResultRows) otherAbove() string {
-	if r.table != nil && r.foreign {
+	if r.table != nil && r.lastTestIsOther {
 		return "a row above"
 	}
 	return ""
@@ -359,9 +359,9 @@ func (r *ResultRows) otherAbove() string {
 // methodDoubt is lexicon.MethodDoubt with the last result cached, since most files have one method.
 func (r *ResultRows) methodDoubt(method string) lexicon.Doubt {
 	if method != r.method {
-		r.method, r.byMethod = strings.Clone(method), lexicon.MethodDoubt(method)
+		r.method, r.lastMethodDoubt = strings.Clone(method), lexicon.MethodDoubt(method)
 	}
-	return r.byMethod
+	return r.lastMethodDoubt
 }
 
 func (r *ResultRows) headerSaysNucleicAcid() bool {
@@ -399,14 +399,14 @@ func unknownTest(name string) *reject.Reject {
 		Fix: `where it is one, write 新冠核酸 in the column 检测项目; or say with --columns what it is: {"NAME OR CODE": "test=nucleic_acid"} or "test=other"`}
 }
 
-// continues reports whether a row belongs to the current specimen. A repeated test with other times or another status starts
+// continuesSpecimen reports whether a row belongs to the current specimen. A repeated test with other times or another status starts
 // a new report, unless it replaces a withdrawn result, or casts doubt within the same report.
-func (r *ResultRows) continues(row *labRow, o *observation) bool {
+func (r *ResultRows) continuesSpecimen(row *labRow, o *observation) bool {
 	if len(r.observations) == 0 {
 		return true
 	}
 	v, first := row.Values, r.rows[r.observations[0].row].Values
-	if row.line.under != r.rows[r.observations[0].row].line.under {
+	if row.line.effectiveTube != r.rows[r.observations[0].row].line.effectiveTube {
 		return false
 	}
 	for _, c := range []int{r.at.tube, r.at.lab, r.at.revision} {
@@ -416,16 +416,16 @@ func (r *ResultRows) continues(row *labRow, o *observation) bool {
 		}
 	}
 	return !slices.ContainsFunc(r.observations, func(before observation) bool {
-		w := r.rows[before.row].Values
+		earlier := r.rows[before.row].Values
 		switch {
 		case before.name != o.name || before.status == lexicon.Withdrawn:
 			return false
-		case w[r.at.reported] != v[r.at.reported]:
+		case earlier[r.at.reported] != v[r.at.reported]:
 			return true
 		case before.status != o.status:
 			return o.status != lexicon.Preliminary
 		}
-		return w[r.at.tested] != v[r.at.tested] && before.outcome != "" && o.outcome != ""
+		return earlier[r.at.tested] != v[r.at.tested] && before.outcome != "" && o.outcome != ""
 	})
 }
 
@@ -437,7 +437,7 @@ func (r *ResultRows) flush(fn func(labRow) error) error {
 		r.noteDoubt()
 		r.noteRejected()
 	default:
-		r.judge()
+		r.evaluateSpecimen()
 		r.holdPositive()
 	}
 	if max(len(r.doubts), len(r.meaning.Remarked)) > hints.MaxDoubts {
@@ -445,8 +445,8 @@ func (r *ResultRows) flush(fn func(labRow) error) error {
 	}
 	for _, row := range r.rows {
 		if row.Values, row.findings = nil, nil; row.Reject != nil {
-			own := *row.Reject
-			own.Row, row.Reject = row.Number, &own
+			copied := *row.Reject
+			copied.Row, row.Reject = row.Number, &copied
 		}
 		if err := fn(row); err != nil {
 			return err
@@ -456,9 +456,9 @@ func (r *ResultRows) flush(fn func(labRow) error) error {
 	return nil
 }
 
-// judge encodes each of the lab's conclusions unchanged, so that the province can detect duplicates and conflicts. If there
+// evaluateSpecimen encodes each of the lab's conclusions unchanged, so that the province can detect duplicates and conflicts. If there
 // is no conclusion, it encodes one row for all genes.
-func (r *ResultRows) judge() {
+func (r *ResultRows) evaluateSpecimen() {
 	first := &r.observations[0]
 	unreadableResult := first.outcome == "" && first.status <= lexicon.Corrected && first.test.Class <= lexicon.NucleicAcid
 	if len(r.observations) == 1 && unreadableResult {
@@ -474,7 +474,7 @@ func (r *ResultRows) judge() {
 		bad = r.unnamedConclusion(c)
 	}
 	if !slices.ContainsFunc(r.observations, func(o observation) bool {
-		return o.test.Class != lexicon.Control || !o.cameUp() || r.rows[o.row].Values[r.at.test] == ""
+		return o.test.Class != lexicon.Control || !o.controlAmplified() || r.rows[o.row].Values[r.at.test] == ""
 	}) { // a control that amplified, separated from its tube's other rows
 		c, bad = conclusion{}, nil
 	}
@@ -496,13 +496,13 @@ func (r *ResultRows) judge() {
 		}
 	}
 	for _, o := range r.observations {
-		if row := &r.rows[o.row]; row.JSON != nil && o.isPassedOver(c.outcome) {
-			r.summary.PointOut(func() string {
+		if row := &r.rows[o.row]; row.JSON != nil && o.isUnaccounted(c.outcome) {
+			r.summary.ReportUnread(func() string {
 				return record.InLine(lexicon.Named(o.name)+" in", &grid.Record{Sheet: row.Sheet, Line: row.Line})()
 			})
 		}
 	}
-	if bad == nil && c.split {
+	if bad == nil && c.genesDiffer {
 		row := &r.rows[c.lead.row]
 		r.summary.Note("genes_differ", "line %d: the genes of the tube differ, so its result is inconclusive", row.Line)
 		if r.outcome >= 0 { // so that the row is self-contained if the province rejects it
@@ -519,9 +519,9 @@ func (c *conclusion) hasFurtherVerdict(o *observation) bool {
 
 func (r *ResultRows) encode(o *observation, outcome string, s lexicon.Status) {
 	row := &r.rows[o.row]
-	v, j := row.Values, &r.results
+	v, enc := row.Values, &r.results
 	if outcome == "negative" && s != lexicon.Withdrawn {
-		if row.Reject = r.contraryColumn(o.rank() == rankVerdict); row.Reject == nil && o.rank() <= r.doubt(v) {
+		if row.Reject = r.findContradiction(o.rank() == rankVerdict); row.Reject == nil && o.rank() <= r.highestDoubtedRank(v) {
 			row.Reject = &reject.Reject{Code: "results_differ", Message: "another row of this tube, such as a gene, a Ct value or the control, is rejected and does not fit a negative result",
 				Fix: "ask the lab, and leave one row with its conclusion for the tube"}
 		}
@@ -529,8 +529,8 @@ func (r *ResultRows) encode(o *observation, outcome string, s lexicon.Status) {
 			return
 		}
 	}
-	if err := mapping.InZone(v[r.at.zone], j.Kind, v); err != nil {
-		row.Reject = j.Kind.Columns[r.at.zone].Rejects(err)
+	if err := mapping.InZone(v[r.at.zone], enc.Kind, v); err != nil {
+		row.Reject = enc.Kind.Columns[r.at.zone].Rejects(err)
 		return
 	}
 	v[r.at.test], v[r.at.order], v[r.at.zone], v[r.at.outcome], v[r.at.status] = "", "", "", outcome, ""
@@ -538,9 +538,9 @@ func (r *ResultRows) encode(o *observation, outcome string, s lexicon.Status) {
 		v[r.at.status] = s.String()
 	}
 	if s == lexicon.Withdrawn {
-		j = &r.withdrawals
+		enc = &r.withdrawals
 	}
-	if row.JSON, row.Reject = j.Encode(v); row.Reject == nil && o.unexplained != "" {
+	if row.JSON, row.Reject = enc.Encode(v); row.Reject == nil && o.unexplained != "" {
 		r.summary.NoteName("test_unexplained", "the test in line %d has a code or words that are not known here; it was taken as SARS-CoV-2 nucleic acid, and --columns can say what it is", o.unexplained, row.Line)
 	}
 }

@@ -15,8 +15,8 @@ func unlistedName(name string) *reject.Reject {
 		Fix: `name the test as it is published, or as 新冠核酸; or say with --columns what it is: {"NAME OR CODE": "test=DISEASE/TEST"} or "test=other"`}
 }
 
-// doubtWithdrawal adds a rejected row to a line that withdraws a possible panel. Only the lab knows which tests that covers.
-func (r *findingReader) doubtWithdrawal(row *labRow) {
+// rejectPanelWithdrawal adds a rejected row to a line that withdraws a possible panel. Only the lab knows which tests that covers.
+func (r *findingReader) rejectPanelWithdrawal(row *labRow) {
 	v, p := row.Values, r.lexicon.Published
 	if len(row.line.findings) > 0 || len(p.All) == 0 && !p.Unknown {
 		return
@@ -38,11 +38,11 @@ func (r *findingReader) doubtWithdrawal(row *labRow) {
 	}
 	f.reject(&reject.Reject{Code: reject.CodeUnknownTest, Subject: lexicon.TestName(name), Message: lexicon.Named(name) + " is withdrawn without a list of its tests, so results of other diseases than COVID-19 still stand",
 		Fix: "withdraw each published test that was reported, in a row or an OBX of its own"})
-	row.line.findings, row.line.whole = []*finding{f}, t.Class == lexicon.OtherTest
+	row.line.findings, row.line.onlyFindings = []*finding{f}, t.Class == lexicon.OtherTest
 }
 
-// doubtPanel adds a rejected row to the negative of a panel with a published disease, which counts for SARS-CoV-2 alone.
-func (r *findingReader) doubtPanel(row *labRow) {
+// rejectPanelNegative adds a rejected row to the negative of a panel with a published disease, which counts for SARS-CoV-2 alone.
+func (r *findingReader) rejectPanelNegative(row *labRow) {
 	v := row.Values
 	name := v[r.at.test]
 	if len(row.line.findings) > 0 || r.lexicon.Test(name).Class != lexicon.Panel || !hints.MentionsDisease(r.meaning, name) {

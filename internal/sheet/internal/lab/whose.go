@@ -19,26 +19,26 @@ import (
 type otherDiseases struct {
 	everywhere bool            // too many tubes have another disease to track them singly
 	rejected   map[uint64]bool // tubes with a rejected row
-	tubes      map[uint64]bool // with a test of any other pathogen, by AnyReport
+	tubes      map[uint64]bool // with a test of any other pathogen, by TubeKey
 }
 
 // noteDiseases records whether a line's tube has another pathogen's test. beside has the line's other results.
 func (r *findingReader) noteDiseases(row *labRow, beside []observation) {
 	name := row.Values[r.at.test]
-	shown := r.lexicon.Test(name).IsForeign() && lexicon.NamesPathogen(name) || slices.ContainsFunc(beside, r.isOtherPositive)
+	hasOtherPathogen := r.lexicon.Test(name).IsForeign() && lexicon.NamesPathogen(name) || slices.ContainsFunc(beside, r.isOtherPositive)
 	for _, f := range row.line.findings {
 		if f.test.Methods.Immuno && r.headerSaysNucleicAcid() { // 核酸结果 is not the result of 甲流抗原
 			continue
 		}
-		shown = shown || f.test != lexicon.AnyTest || lexicon.NamesPathogen(f.name)
+		hasOtherPathogen = hasOtherPathogen || f.test != lexicon.AnyTest || lexicon.NamesPathogen(f.name)
 	}
-	if !shown || r.seen.everywhere {
+	if !hasOtherPathogen || r.seen.everywhere {
 		return
 	}
 	if r.seen.tubes == nil {
 		r.seen.tubes = map[uint64]bool{}
 	}
-	r.seen.tubes[hints.AnyReport(r.lastTube)] = true
+	r.seen.tubes[hints.TubeKey(r.lastTube)] = true
 	r.seen.everywhere = len(r.seen.tubes) > hints.MaxDoubts
 }
 
@@ -81,7 +81,7 @@ func (r *findingReader) otherDisease(row *labRow) string {
 		return r.meaning.Mention
 	case r.seen.everywhere:
 		return "another result of the file or message"
-	case r.seen.tubes != nil && r.seen.tubes[hints.AnyReport(r.lastTube)]:
+	case r.seen.tubes != nil && r.seen.tubes[hints.TubeKey(r.lastTube)]:
 		return "another result of the tube"
 	case row.Heading != "" && r.meaning.HeadsPathogen:
 		return row.Heading
@@ -108,33 +108,33 @@ func (r *ResultRows) unnamedConclusion(c conclusion) *reject.Reject {
 	if len(r.lexicon.Published.All) > 0 && inconclusivePanel {
 		return &reject.Reject{Code: "no_conclusion", Message: lexicon.Named(c.lead.name) + " does not say which pathogen is in doubt", Fix: "write a row for SARS-CoV-2 alone"}
 	}
-	place, borne := "", false
+	place, supported := "", false
 	for i := range r.observations {
 		o := &r.observations[i]
 		held := r.rows[o.row].HeldBy(reject.SaysOtherDisease)
 		place = cmp.Or(place, held)
 		ofCovid := held == "" || o.test.Virus
-		borne = borne || ofCovid && o.bearsOut(c)
+		supported = supported || ofCovid && o.supports(c)
 	}
 	if place == "" {
 		return nil
 	}
 	for _, o := range r.observations {
-		if row := &r.rows[o.row]; borne {
+		if row := &r.rows[o.row]; supported {
 			row.Release(reject.SaysOtherDisease)
 		} else {
 			row.Wanted = false
 		}
 	}
-	if borne {
+	if supported {
 		return nil
 	}
 	return reject.Hold{Place: place, Says: reject.SaysOtherDisease}.Reject(reject.CodeUnknownTest, ", and "+lexicon.Named(c.lead.name)+" does not name SARS-CoV-2",
 		`write what was tested in a column 检测项目, such as 新冠核酸 or 新冠N基因; or say it with --columns: {"NAME": "test=nucleic_acid"}, "test=gene" or "test=other"`)
 }
 
-// bearsOut reports whether an observation of SARS-CoV-2 supports a conclusion that it has not contradicted.
-func (o *observation) bearsOut(c conclusion) bool {
+// supports reports whether an observation of SARS-CoV-2 supports a conclusion that it has not contradicted.
+func (o *observation) supports(c conclusion) bool {
 	switch {
 	case o == c.lead:
 		return true
@@ -148,8 +148,8 @@ func (o *observation) bearsOut(c conclusion) bool {
 	return o.rank() != rankPanel && (o.outcome == c.outcome || o.contradictsNegative(parse.CtControl))
 }
 
-// follow remembers the tube for the lines below, which may omit it.
-func (r *findingReader) follow(tube string) {
+// rememberTube remembers the tube for the lines below, which may omit it.
+func (r *findingReader) rememberTube(tube string) {
 	if tube != "" && tube != r.lastTube {
 		r.lastTube, r.order = strings.Clone(tube), new(ctOrder)
 	}

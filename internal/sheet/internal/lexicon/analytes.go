@@ -125,12 +125,12 @@ var (
 
 // identify classifies the test that some joined names refer to: a code and its text, or the cells of several columns.
 func identify(names string) Test {
-	var coded, worded Test
+	var byLoinc, byWords Test
 	var unlisted string
 	for name := range strings.SplitSeq(strings.ReplaceAll(strings.ToLower(celltext.Plain(names)), "_", " "), celltext.PartsApart) {
 		name = LoincCode.ReplaceAllStringFunc(name, func(code string) string {
 			if t, ok := loinc[code]; ok {
-				coded = coded.and(t)
+				byLoinc = byLoinc.combine(t)
 			} else if strings.HasPrefix(name, code) && isLOINC(code) {
 				unlisted = code
 			} else {
@@ -138,19 +138,19 @@ func identify(names string) Test {
 			}
 			return ""
 		})
-		worded = worded.and(identifyWords(name))
+		byWords = byWords.combine(identifyWords(name))
 	}
 	switch {
-	case coded.Class == OtherTest, coded.Class == Remark:
-		return coded
-	case coded.Class == Unnamed && unlisted != "" && worded.Class <= Unidentified:
+	case byLoinc.Class == OtherTest, byLoinc.Class == Remark:
+		return byLoinc
+	case byLoinc.Class == Unnamed && unlisted != "" && byWords.Class <= Unidentified:
 		number, _ := strconv.Atoi(unlisted[:len(unlisted)-2]) // six digits at most
-		if number < firstCovidCode || worded.Class == Unidentified {
+		if number < firstCovidCode || byWords.Class == Unidentified {
 			return Test{Class: OtherTest}
 		}
 		return Test{Class: Ambiguous}
 	}
-	return coded.and(worded)
+	return byLoinc.combine(byWords)
 }
 
 // isLOINC reports whether the check digit of a code is right.
@@ -167,22 +167,22 @@ func isLOINC(code string) bool {
 // words: "EV71 RNA" is not identified. Next to SARS-CoV-2, unknown words cause a doubt.
 func identifyWords(name string) (t Test) {
 	rest := name
-	has := func(words *lazyregexp.Regexp) bool {
+	consume := func(words *lazyregexp.Regexp) bool {
 		before := rest
 		rest = words.ReplaceAllString(rest, " ")
 		return rest != before
 	}
-	denied := has(deniedVirus)
-	virus, ownGene, other := has(VirusWords), has(ownGeneWords), has(OtherWords)
-	isControl, isThreshold, nucleic := has(ControlWords), has(thresholdWords), has(nucleicWords)
-	isGene := has(geneWords) || has(geneLetter) || ownGene
+	denied := consume(deniedVirus)
+	virus, ownGene, other := consume(VirusWords), consume(ownGeneWords), consume(OtherWords)
+	isControl, isThreshold, nucleic := consume(ControlWords), consume(thresholdWords), consume(nucleicWords)
+	isGene := consume(geneWords) || consume(geneLetter) || ownGene
 	virus = virus || ownGene
-	measure := has(measureWords)
+	measure := consume(measureWords)
 	if nucleic && !virus { // 云岩区全员核酸筛查
 		rest = rest[len(Issuer.FindString(rest)):]
 	}
 	if isGene {
-		has(dyeWords)
+		consume(dyeWords)
 	}
 	if virus || nucleic {
 		t.Doubt = doubtOf(rest, nucleic || isGene || isThreshold)
@@ -236,8 +236,8 @@ func isUnlistedPanel(name string) bool {
 	return panel != nil && virus != nil && (virus[0] < panel[0] || celltext.ContainsAny(name[:virus[0]], "含", "包括", "with", "incl", "+"))
 }
 
-// and combines the classifications of two names of the same line.
-func (t Test) and(u Test) Test {
+// combine combines the classifications of two names of the same line.
+func (t Test) combine(u Test) Test {
 	if t.Class > u.Class {
 		t, u = u, t
 	}

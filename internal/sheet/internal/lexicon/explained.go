@@ -44,13 +44,13 @@ var (
 	conjunction = lazyregexp.New(`[+/&、及和与]|联[检合]|\band\b`)
 )
 
-// doubtOf evaluates the rest of a name after its virus, method and gene have been removed. clear means that those alone
+// doubtOf evaluates the rest of a name after its virus, method and gene have been removed. isNucleicAcid means that those alone
 // identify a nucleic-acid test.
-func doubtOf(rest string, clear bool) Doubt {
+func doubtOf(rest string, isNucleicAcid bool) Doubt {
 	switch {
 	case !celltext.Leaves(testWords, rest):
 		return Explained
-	case clear && !celltext.Leaves(testWords, annotation.ReplaceAllString(rest, " ")):
+	case isNucleicAcid && !celltext.Leaves(testWords, annotation.ReplaceAllString(rest, " ")):
 		return Annotated
 	}
 	return Unexplained

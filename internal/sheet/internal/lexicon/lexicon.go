@@ -138,7 +138,7 @@ func (l *Lexicon) Test(names string) Test {
 	for name := range strings.SplitSeq(names, celltext.PartsApart) {
 		term := l.Own[[2]string{"test", celltext.WordKey(name)}]
 		if own, ok := ownTests[term]; ok {
-			t, known = t.and(own), true
+			t, known = t.combine(own), true
 		} else if term != "" {
 			t, known = l.Published.list(term, Test{Class: OtherTest}), true
 			break

@@ -51,7 +51,7 @@ func (l *Lexicon) FindingOutcome(word string) (string, error) {
 	}
 	term, err := parse.OneOutcome(l.Term("outcome", word), nil)
 	if err != nil {
-		return parse.Twice(word, err)
+		return parse.RepeatedOutcome(word, err)
 	}
 	return term, nil
 }

@@ -16,8 +16,8 @@ import (
 // exampleArea matches a template's example entry: 例：甲小区, XX街道XX小区.
 var exampleArea = lazyregexp.New(`(?i)[示样范举]例|例如|(?:^|[(\[【])(?:例子?|比?如)[0-9]*[:)\]】 、]|[x×*某]{2}|某(?:小区|村|街道|社区)|\bexample\b`)
 
-// doubtArea rejects the example of a template, and a row with an unread cell that lifts the area or names another grade.
-func doubtArea(m *mapping.Meaning, row *record.Row) {
+// rejectDoubtfulArea rejects the example of a template, and a row with an unread cell that lifts the area or names another grade.
+func rejectDoubtfulArea(m *mapping.Meaning, row *record.Row) {
 	if bad := row.Reject; bad != nil && bad.Code == reject.CodeExcluded && len(row.Holds) == 0 { // omitting the row would not lift its area
 		bad.Code, bad.Omitted = reject.CodeInDoubt, false
 	}
@@ -40,15 +40,15 @@ func doubtArea(m *mapping.Meaning, row *record.Row) {
 type areaRules struct {
 	record.CommonRules
 	meaning *mapping.Meaning
-	judge   *record.Encoder
+	encoder *record.Encoder
 }
 
 // NewAreaRules returns the rules of risk areas.
 func NewAreaRules(m *mapping.Meaning, j *record.Encoder) record.Rules {
-	return areaRules{meaning: m, judge: j}
+	return areaRules{meaning: m, encoder: j}
 }
 
 func (a areaRules) Review(row *record.Row) {
-	doubtDefaults(a.judge, row)
-	doubtArea(a.meaning, row)
+	rejectContradictedDefaults(a.encoder, row)
+	rejectDoubtfulArea(a.meaning, row)
 }

@@ -12,9 +12,9 @@ import (
 	"qianma/internal/sheet/internal/schema"
 )
 
-// doubtDefaults rejects the last encoded row if it took its grade or county from the options, and other text contradicts
+// rejectContradictedDefaults rejects the last encoded row if it took its grade or county from the options, and other text contradicts
 // that.
-func doubtDefaults(j *record.Encoder, row *record.Row) {
+func rejectContradictedDefaults(j *record.Encoder, row *record.Row) {
 	reject := func(c *schema.Column, message string) {
 		if row.Reject == nil {
 			row.JSON, row.Reject = nil, &reject.Reject{Row: row.Number, Code: reject.CodeInDoubt, Message: message, Fix: "say it for each row, in a column " + c.Chinese(), Field: c.Field, Subject: c.Chinese()}

@@ -29,7 +29,7 @@ func NewRestrictionRules(m *mapping.Meaning, terms *CarriedTerms) record.Rules {
 	return &restrictionRules{meaning: m, terms: terms}
 }
 
-func (r *restrictionRules) Begin() { r.terms.left = false }
+func (r *restrictionRules) Begin() { r.terms.someRowSkipped = false }
 
 func (r *restrictionRules) Prepare(values []string) *reject.Reject {
 	r.endsUnread, r.untilUnread = false, false
@@ -40,14 +40,14 @@ func (r *restrictionRules) Prepare(values []string) *reject.Reject {
 func (r *restrictionRules) Fill(values []string, column int, preset string) bool {
 	field := r.meaning.Kind.Columns[column].Field
 	hasOwnCondition := r.endsUnread && strings.HasPrefix(field, schema.EndsWith)
-	if values[column] == "" && !hasOwnCondition && !r.leavesOut(column, values) {
+	if values[column] == "" && !hasOwnCondition && !r.skipsStoredValue(column, values) {
 		values[column] = preset
 	}
 	return field != "last_contact" || !r.untilUnread
 }
 
-// DoWithout lets a row be sent without its unreadable end, unless the cell says that the restriction is over.
-func (r *restrictionRules) DoWithout(values []string, column int) bool {
+// CanSendWithout lets a row be sent without its unreadable end, unless the cell says that the restriction is over.
+func (r *restrictionRules) CanSendWithout(values []string, column int) bool {
 	field := r.meaning.Kind.Columns[column].Field
 	if field == "until" {
 		if hints.IsOver(values[column]) {
@@ -63,43 +63,43 @@ func (r *restrictionRules) DoWithout(values []string, column int) bool {
 }
 
 func (r *restrictionRules) End(s *record.Summary) {
-	if r.terms.left {
+	if r.terms.someRowSkipped {
 		s.Note("terms_left", "rows of another reason than their list's get the term of the rules, and at least its colour, not those of the first upload; to give them others, name the options again or write them into the rows")
 	}
 }
 
 // CarriedTerms are the colour and the end that an upload chose for the reason of its list.
 type CarriedTerms struct {
-	Reason  string // "": the list had several
-	Columns []int  // the kind's columns whose values come from the stored options, not from this upload
-	left    bool   // some row did not get these terms
+	Reason         string // "": the list had several
+	Columns        []int  // the kind's columns whose values come from the stored options, not from this upload
+	someRowSkipped bool   // some row did not get these terms
 }
 
-// fit reports whether the terms apply to a row: its reason is the list's, or has a lower risk.
-func (t *CarriedTerms) fit(reason string) bool {
+// applyTo reports whether the terms apply to a row: its reason is the list's, or has a lower risk.
+func (t *CarriedTerms) applyTo(reason string) bool {
 	if t.Reason == "" {
 		return !parse.IsInfection(reason)
 	}
-	return reason == t.Reason || parse.IsGraver(parse.UsualLevel(t.Reason), parse.UsualLevel(reason)) || t.Reason == "close_contact" && reason == "secondary_contact"
+	return reason == t.Reason || parse.IsHigherLevel(parse.UsualLevel(t.Reason), parse.UsualLevel(reason)) || t.Reason == "close_contact" && reason == "secondary_contact"
 }
 
-// leavesOut reports whether a row, whose reason has been parsed, must not get a column's stored value. A stored colour still
+// skipsStoredValue reports whether a row, whose reason has been parsed, must not get a column's stored value. A stored colour still
 // applies as the row's minimum level.
-func (r *restrictionRules) leavesOut(column int, values []string) bool {
-	if !slices.Contains(r.terms.Columns, column) || r.terms.fit(values[r.meaning.Kind.At("reason")]) {
+func (r *restrictionRules) skipsStoredValue(column int, values []string) bool {
+	if !slices.Contains(r.terms.Columns, column) || r.terms.applyTo(values[r.meaning.Kind.At("reason")]) {
 		return false
 	}
 	if least := r.meaning.Kind.At(schema.LeastLevel); column == r.meaning.Kind.At("level") {
 		values[least] = strings.TrimPrefix(cmp.Or(values[least], r.meaning.Fixed[least])+celltext.PartsApart+r.meaning.Fixed[column], celltext.PartsApart)
 	}
-	r.terms.left = true
+	r.terms.someRowSkipped = true
 	return true
 }
 
 // dropTests clears a row's ending tests if its end or condition, in column c, is unreadable and may require more. The tests
 // alone would release the person too early.
 func dropTests(k *schema.Kind, values []string, c int) {
-	if k.Columns[c].Field == "until" && parse.SomeDay.MatchString(values[c]) || !parse.AsksMore(values[c], values[k.At(schema.EndsApart)]) {
+	if k.Columns[c].Field == "until" && parse.SomeDay.MatchString(values[c]) || !parse.MayRequireMore(values[c], values[k.At(schema.EndsApart)]) {
 		return
 	}
 	for i := range k.Columns {

@@ -12,8 +12,8 @@ import (
 	"qianma/internal/sheet/internal/schema"
 )
 
-// doubtClosed rejects a site that would be omitted as void, because a site that is already published would stay open.
-func doubtClosed(row *record.Row) {
+// rejectVoidedSite rejects a site that would be omitted as void, because a site that is already published would stay open.
+func rejectVoidedSite(row *record.Row) {
 	if bad := row.Reject; bad != nil && bad.Code == reject.CodeExcluded {
 		bad.Code, bad.Omitted = reject.CodeInDoubt, false
 		bad.Message = strings.Replace(bad.Message, "says that the row does not count", "may say that the site is closed", 1)
@@ -44,29 +44,29 @@ func splitCoordinates(k *schema.Kind, values []string) {
 
 type siteRules struct {
 	record.CommonRules
-	judge *record.Encoder
-	seen  siteIDs
+	encoder *record.Encoder
+	seen    siteIDs
 }
 
 // NewSiteRules returns the rules of testing sites.
-func NewSiteRules(j *record.Encoder) record.Rules { return &siteRules{judge: j} }
+func NewSiteRules(j *record.Encoder) record.Rules { return &siteRules{encoder: j} }
 
 func (s *siteRules) Begin() { s.seen = siteIDs{} }
 
 func (s *siteRules) Prepare(values []string) *reject.Reject {
-	splitCoordinates(s.judge.Kind, values)
+	splitCoordinates(s.encoder.Kind, values)
 	return nil
 }
 
 // Fill does not require opening hours for a site that is closing.
 func (s *siteRules) Fill(values []string, column int, preset string) bool {
 	s.CommonRules.Fill(values, column, preset)
-	lacksHours := s.judge.Kind.Columns[column].Field == "hours" && values[column] == ""
-	return !lacksHours || !mapping.ClosesSite(s.judge.Kind, values)
+	lacksHours := s.encoder.Kind.Columns[column].Field == "hours" && values[column] == ""
+	return !lacksHours || !mapping.ClosesSite(s.encoder.Kind, values)
 }
 
 func (s *siteRules) Review(row *record.Row) {
-	doubtClosed(row)
-	doubtDefaults(s.judge, row)
+	rejectVoidedSite(row)
+	rejectContradictedDefaults(s.encoder, row)
 	s.seen.refuseRepeat(row)
 }

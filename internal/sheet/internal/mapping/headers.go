@@ -18,7 +18,7 @@ func (m *Meaning) TestColumn(header string) (lexicon.Test, bool) {
 	if !m.Kind.Tested() {
 		return lexicon.Test{}, false
 	}
-	if _, meant := m.Words[m.Key(header)]; meant {
+	if _, isMapped := m.Words[m.Key(header)]; isMapped {
 		return lexicon.Test{}, false
 	}
 	return m.Lexicon.Column(header)
@@ -59,25 +59,25 @@ func (m *Meaning) hasFindings(l *Layout) bool {
 	})
 }
 
-// bothRows merges a valid header of results with the row below, if that row subdivides its columns:
+// mergeSubheader merges a valid header of results with the row below, if that row subdivides its columns:
 // 检测结果 above 甲型流感 and 新冠核酸, or those tests above 结果 and Ct值. Otherwise it returns nil.
-func (m *Meaning) bothRows(l *Layout, below []string) []string {
+func (m *Meaning) mergeSubheader(l *Layout, below []string) []string {
 	if !m.Kind.Tested() {
 		return nil
 	}
 	head := append(slices.Clone(l.Head), make([]string, max(len(below)-len(l.Head), 0))...)
-	group, field, findings, divided := "", -1, false, false
+	group, field, inResultGroup, subdivided := "", -1, false, false
 	for i, lower := range below {
 		upper := head[i]
 		if upper != "" {
 			_, named := m.TestColumn(upper)
 			group, field = upper, l.Columns[i]
-			findings = named || field == m.Kind.At("outcome")
+			inResultGroup = named || field == m.Kind.At("outcome")
 		}
 		if lower = strings.Join(strings.Fields(celltext.Clean(lower)), " "); lower == "" || lower == upper {
 			continue
 		}
-		if bare := strings.Trim(celltext.Plain(lower), "()"); findings && celltext.Brackets.FindString(celltext.Plain(lower)) == celltext.Plain(lower) && m.Lexicon.Test(bare).IsForeign() {
+		if bare := strings.Trim(celltext.Plain(lower), "()"); inResultGroup && celltext.Brackets.FindString(celltext.Plain(lower)) == celltext.Plain(lower) && m.Lexicon.Test(bare).IsForeign() {
 			lower = bare
 		}
 		if _, err := m.Lexicon.Outcome(lower); err == nil || celltext.IsAmount(lower) || upper != "" && field == m.Kind.At("tube") {
@@ -85,18 +85,18 @@ func (m *Meaning) bothRows(l *Layout, below []string) []string {
 		}
 		_, known := m.Words[m.Key(lower)]
 		switch {
-		case findings && known:
+		case inResultGroup && known:
 			head[i] = lower + "(" + group + ")"
-		case findings:
+		case inResultGroup:
 			head[i] = group + "(" + lower + ")"
 		case celltext.HasCode(lower):
 			return nil
 		case upper == "" || field < 0:
 			head[i] = lower
 		}
-		divided = divided || findings && !celltext.IsRemark(lower) && (upper == "" || m.Lexicon.Test(lower).Class >= lexicon.Panel)
+		subdivided = subdivided || inResultGroup && !celltext.IsRemark(lower) && (upper == "" || m.Lexicon.Test(lower).Class >= lexicon.Panel)
 	}
-	if !divided {
+	if !subdivided {
 		return nil
 	}
 	return head
@@ -105,9 +105,9 @@ func (m *Meaning) bothRows(l *Layout, below []string) []string {
 // casesGroup matches the group header over a list's columns about the case whom the listed people met.
 var casesGroup = lazyregexp.New(`^(?:关联|确诊|阳性|指示)?(?:病例|感染者)(?:基本)?(?:信息|情况)?$`)
 
-// inGroups adds the group name from the row above to each header that it assigns to another test or another person: 甲型流感
+// withGroupNames adds the group name from the row above to each header that it assigns to another test or another person: 甲型流感
 // over 结果, 病例信息 over 身份证号.
-func (m *Meaning) inGroups(above, head []string) []string {
+func (m *Meaning) withGroupNames(above, head []string) []string {
 	first := slices.IndexFunc(above, func(cell string) bool { return celltext.Clean(cell) != "" })
 	if first < 0 || first == 0 && !slices.ContainsFunc(above, func(cell string) bool { return celltext.Clean(cell) != "" && cell != above[0] }) { // a title
 		return head
@@ -133,9 +133,9 @@ func (m *Meaning) inGroups(above, head []string) []string {
 	return head
 }
 
-// OtherTitle returns the line of a title or heading that names another test, or 0. A sentence counts as a remark, not a
+// OtherTestTitleLine returns the line of a title or heading that names another test, or 0. A sentence counts as a remark, not a
 // title, and labelled text is evaluated elsewhere, with its label.
-func (m *Meaning) OtherTitle(r *grid.Record) int {
+func (m *Meaning) OtherTestTitleLine(r *grid.Record) int {
 	for _, cell := range r.Cells {
 		if cell = celltext.Clean(cell); m.Kind.Tested() && !strings.ContainsAny(cell, "，。") && !Labelled.MatchString(strings.TrimRight(celltext.Plain(cell), ":")) && m.Lexicon.TitlesOtherTest(cell) && !m.IsSilenced(cell) {
 			m.NoteHeading(cell)

@@ -25,7 +25,7 @@ func LabelOf(name string) Label {
 	h := celltext.Spaced(name)
 	colour := colourLabel.MatchString(h)
 	return Label{Zone: zoneLabel.MatchString(h), Colour: colour, Subject: SubjectLabel.MatchString(h) && !lexicon.AboutTest.MatchString(strings.NewReplacer("项目", "", "类型", "", "type", "").Replace(h)),
-		Foreign: foreignLabel.MatchString(h) || !SubjectLabel.MatchString(h) && (bystander.MatchString(h) || otherColour.MatchString(h))}
+		Foreign: foreignLabel.MatchString(h) || !SubjectLabel.MatchString(h) && (otherPersonHeader.MatchString(h) || otherColour.MatchString(h))}
 }
 
 // FreeLabel matches a label of free text, such as "remark".

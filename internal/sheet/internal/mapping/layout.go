@@ -31,8 +31,8 @@ type Layout struct {
 	// Sparse: the table was recognised by a single column. Headless: it has no header, and was recognised by its cells.
 	Sparse, Headless bool
 	// Set for a refused table: whether it contains ID numbers, and whether it is empty.
-	numbered, blank bool
-	Below           [][]string // the first records below its header
+	hasIDNumbers, blank bool
+	Below               [][]string // the first records below its header
 }
 
 // maxTitle bounds the records before a header: a title, who made the file, how
@@ -44,21 +44,21 @@ var (
 	ErrEmpty = errors.New("the file is empty")
 )
 
-// FindLayout looks for the row that names the columns. It need not be the first
-// row, and it may be two rows: groups of columns, and their names below.
+// FindLayout finds the header, which need not be the first row, and may be two rows: groups of columns above their names.
+// If no row is a usable header, it returns the best candidate and its error. Other errors come with a nil Layout.
 func FindLayout(t grid.Table, m *Meaning) (*Layout, error) {
 	var found, best *Layout
-	var why error
+	var bestErr error
 	var above []string
 	var s sample
-	n, people := 0, m.Kind.At(parse.DocumentNumber) >= 0
+	n, hasDocuments := 0, m.Kind.At(parse.DocumentNumber) >= 0
 	try := func(head []string) {
 		l, err := m.Layout(head)
 		switch {
 		case err == nil:
 			found = l
 		case best == nil || l.Known > best.Known, l.Known == best.Known && best.filled() <= l.filled()/2 && l.Known < 2:
-			best, why, l.Skip = l, err, n
+			best, bestErr, l.Skip = l, err, n
 		}
 	}
 	err := t.Each(func(r *grid.Record) error {
@@ -66,7 +66,7 @@ func FindLayout(t grid.Table, m *Meaning) (*Layout, error) {
 		s.add(r.Cells)
 		m.Carried = cmp.Or(m.Carried, CarriedIn(r.Cells))
 		if found != nil && n == found.Skip+1 {
-			if head := m.bothRows(found, r.Cells); head != nil {
+			if head := m.mergeSubheader(found, r.Cells); head != nil {
 				found, best = nil, nil
 				if try(head); found != nil {
 					found.Skip = n
@@ -75,8 +75,8 @@ func FindLayout(t grid.Table, m *Meaning) (*Layout, error) {
 			}
 		}
 		if found == nil && n <= maxTitle {
-			if try(m.inGroups(above, r.Cells)); found == nil && len(above) > 0 {
-				try(m.inGroups(above, over(above, r.Cells)))
+			if try(m.withGroupNames(above, r.Cells)); found == nil && len(above) > 0 {
+				try(m.withGroupNames(above, mergeHeaderRows(above, r.Cells)))
 			}
 			if above = slices.Clone(r.Cells); found != nil {
 				found.Skip = n
@@ -85,7 +85,7 @@ func FindLayout(t grid.Table, m *Meaning) (*Layout, error) {
 		if found != nil && n == found.Skip && m.Kind.Tested() { // the header may have a second row
 			return nil
 		}
-		if (found != nil || n >= maxTitle) && (!people && (!m.Mended || m.Carried != "") || s.isFull()) {
+		if (found != nil || n >= maxTitle) && (!hasDocuments && (!m.Mended || m.Carried != "") || s.isFull()) {
 			return errFound
 		}
 		return nil
@@ -102,14 +102,14 @@ func FindLayout(t grid.Table, m *Meaning) (*Layout, error) {
 		found = m.sparseLayout(&s)
 	}
 	if found == nil {
-		best.numbered = slices.ContainsFunc(s.records, func(cells []string) bool { return slices.ContainsFunc(cells, parse.IsResident) })
+		best.hasIDNumbers = slices.ContainsFunc(s.records, func(cells []string) bool { return slices.ContainsFunc(cells, parse.IsResident) })
 		best.blank = !s.isFull() && !slices.ContainsFunc(s.records, func(cells []string) bool { return !celltext.IsBlank(cells) })
 		best.Below = s.below(best)
-		m.refuse(best)
-		return best, why
+		m.recordRefused(best)
+		return best, bestErr
 	}
 	found.inZoneOfTitle(m.Kind, &s)
-	if people {
+	if hasDocuments {
 		if err := m.findDocument(found, &s); err != nil {
 			m.Shown, found.Below = found, s.below(found)
 			return nil, err
@@ -117,14 +117,14 @@ func FindLayout(t grid.Table, m *Meaning) (*Layout, error) {
 		m.findReason(found, &s)
 	}
 	if found.Sparse && !slices.ContainsFunc(found.Columns, func(c int) bool { return c >= 0 && m.Kind.Identifies(c) }) {
-		m.refuse(found)
-		return best, why
+		m.recordRefused(found)
+		return best, bestErr
 	}
 	return found, nil
 }
 
-// over merges two header rows. Each column gets its lower cell, or its upper cell if the lower is empty.
-func over(above, below []string) []string {
+// mergeHeaderRows merges two header rows. Each column gets its lower cell, or its upper cell if the lower is empty.
+func mergeHeaderRows(above, below []string) []string {
 	out := make([]string, max(len(above), len(below)))
 	copy(out, above)
 	for i, cell := range below {
@@ -150,27 +150,27 @@ func (m *Meaning) Layout(head []string) (*Layout, error) {
 			l.Known++
 		}
 	}
-	mended := ToldAt(keys) >= 0
-	m.Mended = m.Mended || mended
+	isRejectsFile := UploadColumnsAt(keys) >= 0
+	m.Mended = m.Mended || isRejectsFile
 	m.preferSaved(l)
-	stood := slices.Clone(taken)
+	covered := slices.Clone(taken)
 	for i, key := range keys {
-		_, meant := m.Words[key]
-		if c, ok := m.StandIns[key]; ok && !meant && !taken[c] {
+		_, isMapped := m.Words[key]
+		if c, ok := m.StandIns[key]; ok && !isMapped && !taken[c] {
 			l.Columns[i] = c
-			if stood[c] = true; m.Kind.Name == schema.RiskAreas.Name { // flags supply all fields but 区县 and the area's description
+			if covered[c] = true; m.Kind.Name == schema.RiskAreas.Name { // flags supply all fields but 区县 and the area's description
 				l.Known++
 			}
 		}
 	}
 	for c := range m.Kind.Columns {
-		stood[c] = m.takeFallback(l, c) || stood[c]
+		covered[c] = m.takeFallback(l, c) || covered[c]
 	}
-	m.guess(l, stood)
+	m.mapBySynonyms(l, covered)
 	l.Zones = zonesOf(l)
 	for i, cell := range l.Head {
 		l.Head[i] = strings.Join(strings.Fields(celltext.Clean(cell)), " ")
-		if l.Columns[i] < 0 && keys[i] != "" && !(mended && slices.Contains(Told, keys[i])) {
+		if l.Columns[i] < 0 && keys[i] != "" && !(isRejectsFile && slices.Contains(Told, keys[i])) {
 			l.Ignored = append(l.Ignored, celltext.Clip(l.Head[i]))
 		}
 	}
@@ -209,19 +209,19 @@ var Told = []string{"row", "code", "message", "fix"}
 
 // headless is the error of a table in which no row names the columns.
 type headless struct {
-	kind   string
-	needed []string
+	kind            string
+	requiredHeaders []string
 }
 
 func (e headless) Error() string {
 	if e.kind == schema.RiskAreas.Name {
 		return "no row names two columns of areas; beside 风险区域 a table needs another, such as 区县 or 风险等级, even where options give those"
 	}
-	return fmt.Sprintf("no row names the columns of %s; the first row has to, such as %s", e.kind, strings.Join(e.needed, ", "))
+	return fmt.Sprintf("no row names the columns of %s; the first row has to, such as %s", e.kind, strings.Join(e.requiredHeaders, ", "))
 }
 
 // Columns are the Chinese headers that the table needs.
-func (e headless) Columns() []string { return e.needed }
+func (e headless) Columns() []string { return e.requiredHeaders }
 
 // ColumnMissing is the error of a table whose header lacks a column that every row needs.
 type ColumnMissing struct {
@@ -252,7 +252,7 @@ func (l *Layout) rivals(err error, cells []int) error {
 // check rejects a table that has two columns for one field, or lacks a required column.
 func (m *Meaning) check(l *Layout) error {
 	if l.Known < 2 && !l.Sparse {
-		return headless{m.Kind.Name, m.needed()}
+		return headless{m.Kind.Name, m.requiredHeaders()}
 	}
 	for c := range m.Kind.Columns {
 		col := &m.Kind.Columns[c]
@@ -264,22 +264,22 @@ func (m *Meaning) check(l *Layout) error {
 			}
 		}
 		switch {
-		case len(names) > 1 && !col.Many && !l.pair(c, col):
-			way := "have the other ignored with --ignore HEADER"
+		case len(names) > 1 && !col.Many && !l.isDayAndTimePair(c, col):
+			advice := "have the other ignored with --ignore HEADER"
 			if names[0] == names[1] {
-				way = "give the other its own name"
+				advice = "give the other its own name"
 			}
-			return l.rivals(fmt.Errorf("%d columns mean %s: %s; leave one, or %s", len(names), col.Called(), strings.Join(names, " and "), way), cells)
+			return l.rivals(fmt.Errorf("%d columns mean %s: %s; leave one, or %s", len(names), col.Called(), strings.Join(names, " and "), advice), cells)
 		case len(names) == 0 && m.onlyWithdraws(l) && col.Field != "tube" && col.Field != "lab":
 		case len(names) == 0 && col.Required && m.Fixed[c] == "" && (col.Field != "outcome" || !m.hasFindings(l)):
-			way := "name it with --column HEADER=" + col.Field
+			advice := "name it with --column HEADER=" + col.Field
 			if col.IsShared() {
-				way += ", or give all rows one value with --set " + col.Field + "=VALUE"
+				advice += ", or give all rows one value with --set " + col.Field + "=VALUE"
 			}
 			if col.SameAs != "" {
-				way += "; if the file has only one time, add --set " + col.Field + "=" + col.SameAs
+				advice += "; if the file has only one time, add --set " + col.Field + "=" + col.SameAs
 			}
-			return ColumnMissing{fmt.Errorf("the column %s is missing%s; %s", col.Called(), l.names(), way), col.Chinese()}
+			return ColumnMissing{fmt.Errorf("the column %s is missing%s; %s", col.Called(), l.headersForMessage(), advice), col.Chinese()}
 		}
 	}
 	return nil
@@ -307,8 +307,8 @@ func (m *Meaning) FieldsOf(l *Layout) []string {
 	return out
 }
 
-// pair reports whether a time stands in two columns: its day and its time of day, in either order.
-func (l *Layout) pair(c int, col *schema.Column) bool {
+// isDayAndTimePair reports whether a time stands in two columns: its day and its time of day, in either order.
+func (l *Layout) isDayAndTimePair(c int, col *schema.Column) bool {
 	first := slices.Index(l.Columns, c)
 	second := first + 1 + slices.Index(l.Columns[first+1:], c)
 	if !strings.HasSuffix(col.Field, "_at") || slices.Contains(l.Columns[second+1:], c) {
@@ -326,9 +326,9 @@ func (l *Layout) IsDay(cell int) bool {
 	return strings.Contains(head, "期") && strings.HasSuffix(celltext.HeaderKey(head), "日期")
 }
 
-// names lists the headers for an error message. It returns nothing if fewer than three are recognised,
+// headersForMessage lists the headers for an error message. It returns nothing if fewer than three are recognised,
 // because the row may then be data that includes people's names.
-func (l *Layout) names() string {
+func (l *Layout) headersForMessage() string {
 	if l.Known < 3 {
 		return ""
 	}
@@ -341,8 +341,8 @@ func (l *Layout) names() string {
 	return "; the file has: " + strings.Join(out, ", ")
 }
 
-// needed returns the Chinese headers of the required columns that no option supplies.
-func (m *Meaning) needed() (out []string) {
+// requiredHeaders returns the Chinese headers of the required columns that no option supplies.
+func (m *Meaning) requiredHeaders() (out []string) {
 	for i := range m.Kind.Columns {
 		if c := &m.Kind.Columns[i]; (c.Required || c.Field == parse.DocumentNumber) && m.Fixed[i] == "" {
 			out = append(out, c.Chinese())
@@ -368,7 +368,7 @@ func (m *Meaning) RivalsFor(l *Layout, column int) (cells []int) {
 			cells = append(cells, i)
 		}
 	}
-	if c := &m.Kind.Columns[column]; len(cells) < 2 || c.Many || c.Field == schema.Dropped || l.pair(column, c) {
+	if c := &m.Kind.Columns[column]; len(cells) < 2 || c.Many || c.Field == schema.Dropped || l.isDayAndTimePair(column, c) {
 		return nil
 	}
 	return cells
@@ -423,11 +423,11 @@ func (l *Layout) Arrange(o *Layout) *Arrangement {
 // LeaveOut records an error for the first worksheet that lacks a complete table but may hold rows. In a class list or a
 // roster any worksheet may; an export also has worksheets of summaries and settings.
 func (m *Meaning) LeaveOut(name string, l *Layout) {
-	if !l.numbered && FreeLabel.MatchString(celltext.Spaced(name)) { // 填表说明
+	if !l.hasIDNumbers && FreeLabel.MatchString(celltext.Spaced(name)) { // 填表说明
 		return
 	}
-	rows := m.IsClassList() || m.IsRoster() || l.numbered || l.Headless || m.Kind.Tested() && l.Known > 1
-	if !rows || l.blank || m.IsIgnored(name) {
+	mayHoldRows := m.IsClassList() || m.IsRoster() || l.hasIDNumbers || l.Headless || m.Kind.Tested() && l.Known > 1
+	if !mayHoldRows || l.blank || m.IsIgnored(name) {
 		return
 	}
 	if m.NoteObstacle(name); m.LeftOut == nil {
@@ -459,15 +459,15 @@ func IsOfHeader(err error) bool {
 	return errors.As(err, new(headless)) || errors.As(err, new(ColumnMissing)) || errors.As(err, new(RivalColumns)) || errors.As(err, new(casesColumn))
 }
 
-// refuse records an unusable header in m.Shown, if it is the best candidate so far.
-func (m *Meaning) refuse(l *Layout) {
+// recordRefused records an unusable header in m.Shown, if it is the best candidate so far.
+func (m *Meaning) recordRefused(l *Layout) {
 	if m.Shown == nil || cmp.Or(cmp.Compare(l.Known, m.Shown.Known), cmp.Compare(l.filled(), m.Shown.filled())) > 0 {
 		m.Shown = l
 	}
 }
 
-// ToldAt returns the index of the first column that an earlier upload added (see Told), or -1.
-func ToldAt(keys []string) int {
+// UploadColumnsAt returns the index of the first column that an earlier upload added (see Told), or -1.
+func UploadColumnsAt(keys []string) int {
 	for i := range keys {
 		if slices.Equal(keys[i:min(i+len(Told), len(keys))], Told) {
 			return i

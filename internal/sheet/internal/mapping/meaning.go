@@ -33,22 +33,22 @@ type Meaning struct {
 	profiled         map[string]profile.Column
 	Mended           bool                      // this is a file of rejected rows, with the columns that an upload adds
 	Carried          string                    // the first options that such a file has; see Carried
-	Remarked         map[uint64]string         // places of the remarks that name a tube, by AnyReport
+	Remarked         map[uint64]string         // places of the remarks that name a tube, by TubeKey
 	Footers          map[string]ContraryFooter // by worksheet
 	Lexicon          lexicon.Lexicon
 	HeadsPathogen    bool               // a title, heading or worksheet names a test for another pathogen
 	Mention          string             // the title or worksheet above the current row that mentions a published disease
 	Sought           *lexicon.Published // the diseases whose mention matters; set for results and swabs
-	Mentioning       map[string]bool    // see MentionsDisease
+	Mentioning       map[string]bool    // the cache of hints.MentionsDisease
 	HeadsImmuno      bool               // a title, heading or worksheet names an antigen or antibody test
 	FindingColumns   bool               // the table has columns of published tests
 	OnlyFindings     bool               // the table has columns of published tests, and none of SARS-CoV-2
 	Cells            map[string]bool    // the cells that the sender has ignored, as HEADER=CELL
-	LeftOut          error              // see LeaveOut
-	UnreadText       error              // see stopAtAreaText
+	LeftOut          error              // for the first skipped worksheet that may hold rows
+	UnreadText       error              // for the first unread text outside the rows of risk areas
 
-	Watched   map[string]*profile.Column // see decisionOn; nil: there is no profile
-	Obstacles []string                   // see NoteObstacle
+	Watched   map[string]*profile.Column // the profile's watched columns by header; nil without a profile
+	Obstacles []string                   // texts outside the rows that hold rows back
 
 	OmitsUnknownTests bool // set by the profile
 	omittedWords      []omittedWord
@@ -77,9 +77,9 @@ func New(k *schema.Kind, columns map[string]string) (*Meaning, error) {
 			m.StandIns[celltext.HeaderKey(w)] = i
 		}
 	}
-	saved, alike := map[string]int{}, map[string]int{}
+	saved, keyCounts := map[string]int{}, map[string]int{}
 	for word := range columns {
-		alike[celltext.HeaderKey(word)]++
+		keyCounts[celltext.HeaderKey(word)]++
 	}
 	m.Cells = map[string]bool{}
 	for word, field := range columns {
@@ -105,7 +105,7 @@ func New(k *schema.Kind, columns map[string]string) (*Meaning, error) {
 			return nil, fmt.Errorf("the mapping of columns names the field %q, which %s do not have; they have: %s", celltext.Clip(field), k.Name, strings.Join(k.Fields(), ", "))
 		}
 		key := celltext.HeaderKey(word)
-		if _, own := m.Words[key]; (own || key == "" || alike[key] > 1 || strings.Contains(celltext.Plain(word), ":(")) && celltext.Brackets.MatchString(celltext.Plain(word)) {
+		if _, own := m.Words[key]; (own || key == "" || keyCounts[key] > 1 || strings.Contains(celltext.Plain(word), ":(")) && celltext.Brackets.MatchString(celltext.Plain(word)) {
 			m.exact = append(m.exact, celltext.WordKey(word))
 		}
 		saved[m.Key(word)] = at
@@ -263,7 +263,7 @@ func (m *Meaning) IsIgnored(text string) bool {
 	return m.Saved[key] && m.Words[key] < 0
 }
 
-func (m *Meaning) IsTestUnsaid(values []string) bool {
+func (m *Meaning) LacksTestName(values []string) bool {
 	c := m.Kind.At("test")
 	return c >= 0 && values[c] == "" && m.Fixed[c] == ""
 }

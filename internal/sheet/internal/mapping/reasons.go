@@ -13,18 +13,18 @@ import (
 var (
 	// Headers of columns that, in order: classify people; say why they are listed; may describe the case whom they met; give
 	// their former category; have notes that apply to contacts too, such as symptoms.
-	Classifies = lazyregexp.New(`类[别型]|[分种]类|[判认]定|研判|甄别|性质|属性|身份$|人群|category|type|class|kind`)
-	WhyListed  = lazyregexp.New(`(?:^|隔离|管控|赋码|观察|[纳列]入|风险)(?:原因|[理事]由)|(?:人员|对象)(?:类[别型]|分类)`)
-	ofSource   = lazyregexp.New(`病例|患者|关联|[触随]对象|源|上级|同住|家[属人]|配偶|case|source`)
-	OfPast     = lazyregexp.New(`^(?:原[^因始]|曾|既往|former|previous)`)
-	OfState    = lazyregexp.New(`症状|临床|健康|风险|对象|[地住]|区|symptom|risk|area`)
+	Classifies      = lazyregexp.New(`类[别型]|[分种]类|[判认]定|研判|甄别|性质|属性|身份$|人群|category|type|class|kind`)
+	WhyListed       = lazyregexp.New(`(?:^|隔离|管控|赋码|观察|[纳列]入|风险)(?:原因|[理事]由)|(?:人员|对象)(?:类[别型]|分类)`)
+	aboutSourceCase = lazyregexp.New(`病例|患者|关联|[触随]对象|源|上级|同住|家[属人]|配偶|case|source`)
+	OfPast          = lazyregexp.New(`^(?:原[^因始]|曾|既往|former|previous)`)
+	OfState         = lazyregexp.New(`症状|临床|健康|风险|对象|[地住]|区|symptom|risk|area`)
 )
 
 // holdsReasons reports whether a column says why each person is listed. If the header may be about health or a place, some
 // cell must name a category of contact.
 func (m *Meaning) holdsReasons(l *Layout, s *sample, i int) bool {
 	key := l.Keys[i]
-	if !l.Headless && !Classifies.MatchString(key) && !WhyListed.MatchString(key) || ofSource.MatchString(key) || OfPast.MatchString(key) {
+	if !l.Headless && !Classifies.MatchString(key) && !WhyListed.MatchString(key) || aboutSourceCase.MatchString(key) || OfPast.MatchString(key) {
 		return false
 	}
 	filled, causes := s.count(l, i, func(_ int, cell string) bool { _, err := parse.Cause(cell, nil); return err == nil })
@@ -50,13 +50,13 @@ func (m *Meaning) findReason(l *Layout, s *sample) {
 		})
 		switch day := m.dayColumn(l.Head[i]); {
 		case day >= 0:
-			m.take(l, i, day, m.Kind.Columns[day].Called())
+			m.mapInferred(l, i, day, m.Kind.Columns[day].Called())
 		case !slices.Contains(l.Columns, c) && m.holdsReasons(l, s, i):
-			m.take(l, i, c, "the reasons")
+			m.mapInferred(l, i, c, "the reasons")
 		case laterEnd.MatchString(key) && slices.Contains(l.Columns, m.Kind.At("until")):
-			m.take(l, i, m.Kind.At("until"), "later ends")
-		case 2*colours > filled && !bystander.MatchString(key) && !ElsewhereHeader.MatchString(key) && !otherColour.MatchString(key):
-			m.take(l, i, m.Kind.At(schema.LeastLevel), "the colours of their codes")
+			m.mapInferred(l, i, m.Kind.At("until"), "later ends")
+		case 2*colours > filled && !otherPersonHeader.MatchString(key) && !ElsewhereHeader.MatchString(key) && !otherColour.MatchString(key):
+			m.mapInferred(l, i, m.Kind.At(schema.LeastLevel), "the colours of their codes")
 		}
 	}
 }

@@ -48,7 +48,7 @@ func (s *sample) cell(record, column int) string {
 	return ""
 }
 
-// count is how many cells of a column below a header are filled, and how many of these fit.
+// count returns the number of filled cells in a column below the header, and the number of those for which fits is true.
 func (s *sample) count(l *Layout, column int, fits func(record int, cell string) bool) (filled, fit int) {
 	for r := l.Skip; r < len(s.records); r++ {
 		if cell := s.cell(r, column); cell != "" && cell != l.Head[column] {
@@ -63,33 +63,33 @@ func (s *sample) count(l *Layout, column int, fits func(record int, cell string)
 // Patterns for header keys: a document number, and the people other than the row's person to whom a number may belong. On a
 // list, that may be the case whom the person met.
 var (
-	numberHeader = lazyregexp.New(`(?:身份证件?|护照|(?:身份证?|证件|护照)(?:号码?|编号)|sfzh?|zjhm|idcard(?:no|number)?|(?:id|passport|document)(?:no|number))[0-9]?$`)
-	bystander    = lazyregexp.New(`监护|家长|父|母|户主|紧急联系人|陪同|代办|医[生师]|护士|(?:采样|采集|接种|操作|录入|登记|填报|负责|经办|审核|工作|网格|流调)[人员]|其[他它]|曾用|原|旧|guardian|parent|operator|collector|nurse|doctor|other|former`)
-	ContactName  = lazyregexp.New(`^(?:密接|密切接触|接触)(?:者|人员?)?姓名$|^contactname$`)
-	indexCase    = lazyregexp.New(`病例|患者|病人|感染者|阳性|确诊|case|patient|index`)
+	numberHeader      = lazyregexp.New(`(?:身份证件?|护照|(?:身份证?|证件|护照)(?:号码?|编号)|sfzh?|zjhm|idcard(?:no|number)?|(?:id|passport|document)(?:no|number))[0-9]?$`)
+	otherPersonHeader = lazyregexp.New(`监护|家长|父|母|户主|紧急联系人|陪同|代办|医[生师]|护士|(?:采样|采集|接种|操作|录入|登记|填报|负责|经办|审核|工作|网格|流调)[人员]|其[他它]|曾用|原|旧|guardian|parent|operator|collector|nurse|doctor|other|former`)
+	ContactName       = lazyregexp.New(`^(?:密接|密切接触|接触)(?:者|人员?)?姓名$|^contactname$`)
+	indexCase         = lazyregexp.New(`病例|患者|病人|感染者|阳性|确诊|case|patient|index`)
 )
 
-// isOthers reports whether a header says that its numbers do not belong to the rows' people. own is the key of the header of
+// isOtherPersons reports whether a header says that its numbers do not belong to the rows' people. own is the key of the header of
 // their own numbers, or "" if there is none.
-func (m *Meaning) isOthers(key, own string) bool {
+func (m *Meaning) isOtherPersons(key, own string) bool {
 	if own != "" && m.IsClassList() && schema.IsDescriptive(key) { // 成员1身份证件号, 学籍号
 		return true
 	}
 	if m.Kind.At("reason") < 0 {
-		return bystander.MatchString(key) || strings.Contains(key, "联系人") // on a list, 联系人 may be the contact
+		return otherPersonHeader.MatchString(key) || strings.Contains(key, "联系人") // on a list, 联系人 may be the contact
 	}
 	_, plainOwn := m.Words[own]
-	return bystander.MatchString(key) || isCases(key) && (plainOwn || strings.Contains(key, "关联"))
+	return otherPersonHeader.MatchString(key) || refersToCase(key) && (plainOwn || strings.Contains(key, "关联"))
 }
 
-// isCases reports whether a header refers to a case, and not to the case's contact.
-func isCases(key string) bool {
+// refersToCase reports whether a header refers to a case, and not to the case's contact.
+func refersToCase(key string) bool {
 	return indexCase.MatchString(key) && !strings.Contains(key, "接") && !strings.Contains(key, "contact")
 }
 
-// namesCases reports whether the numbers in a list of contacts may belong to the cases: their header says so, or the table
+// mayHoldCaseNumbers reports whether the numbers in a list of contacts may belong to the cases: their header says so, or the table
 // has a column of contacts' names and a second column of names.
-func (m *Meaning) namesCases(l *Layout, cell int) bool {
+func (m *Meaning) mayHoldCaseNumbers(l *Layout, cell int) bool {
 	if m.PresetReason() != "close_contact" || strings.Contains(l.Keys[cell], "接") {
 		return false
 	}
@@ -99,12 +99,12 @@ func (m *Meaning) namesCases(l *Layout, cell int) bool {
 			names++
 		}
 	}
-	return l.Columns[cell] < 0 && isCases(l.Keys[cell]) || names > 1 && slices.ContainsFunc(l.Keys, ContactName.MatchString)
+	return l.Columns[cell] < 0 && refersToCase(l.Keys[cell]) || names > 1 && slices.ContainsFunc(l.Keys, ContactName.MatchString)
 }
 
-// IsSettled reports whether a document number in the named JSON field cannot be mistaken for the number of the row's person.
-func (m *Meaning) IsSettled(name string) bool {
-	return m.documentNamed || m.IsSilenced(name) || m.isOthers(celltext.HeaderKey(name), "document")
+// IsUnambiguousNumber reports whether a document number in the named JSON field cannot be mistaken for the number of the row's person.
+func (m *Meaning) IsUnambiguousNumber(name string) bool {
+	return m.documentNamed || m.IsSilenced(name) || m.isOtherPersons(celltext.HeaderKey(name), "document")
 }
 
 // SecondNumber rejects a row that has the number of another document somewhere.
@@ -126,7 +126,7 @@ func (m *Meaning) findDocument(l *Layout, s *sample) error {
 	}
 	var found []int
 	for i, key := range l.Keys {
-		if l.Columns[i] >= 0 && i != own || m.IsSilenced(l.Head[i]) || i != own && m.isOthers(key, ownKey) {
+		if l.Columns[i] >= 0 && i != own || m.IsSilenced(l.Head[i]) || i != own && m.isOtherPersons(key, ownKey) {
 			continue
 		}
 		filled, numbers := s.count(l, i, func(_ int, cell string) bool { return parse.IsResident(cell) })
@@ -144,16 +144,16 @@ func (m *Meaning) findDocument(l *Layout, s *sample) error {
 			return l.rivals(fmt.Errorf("%s and %s both hold numbers of documents; name each of the crew with --column HEADER=document for the driver, HEADER=mate or HEADER=second_mate", a, b), found)
 		}
 		return l.rivals(fmt.Errorf("%s and %s both hold numbers of documents; say whose the rows are with --column HEADER=document, or take the other column out", a, b), found)
-	case len(found) == 1 && m.namesCases(l, found[0]):
+	case len(found) == 1 && m.mayHoldCaseNumbers(l, found[0]):
 		return casesColumn{fmt.Errorf("%s may hold the numbers of the cases and not of their contacts; if it holds the contacts', say so with --column HEADER=document", l.Called(found[0]))}
 	case len(found) == 1 && own < 0:
-		m.take(l, found[0], c, "the people's documents")
+		m.mapInferred(l, found[0], c, "the people's documents")
 	}
 	return nil
 }
 
-// take maps a column whose meaning was inferred, and adds a note about it.
-func (m *Meaning) take(l *Layout, cell, column int, what string) {
+// mapInferred maps a column whose meaning was inferred, and adds a note about it.
+func (m *Meaning) mapInferred(l *Layout, cell, column int, what string) {
 	l.Columns[cell] = column
 	l.Ignored = slices.DeleteFunc(l.Ignored, func(name string) bool { return name == celltext.Clip(l.Head[cell]) })
 	l.Notes = append(l.Notes, fmt.Sprintf("%s was read as %s", l.Called(cell), what))

@@ -55,8 +55,8 @@ func (m *Meaning) looseWords() map[string]int {
 	return out
 }
 
-// guess maps unknown headers to missing required columns by LooseKey. If two headers match a column, neither is used.
-func (m *Meaning) guess(l *Layout, taken []bool) {
+// mapBySynonyms maps unknown headers to missing required columns by LooseKey. If two headers match a column, neither is used.
+func (m *Meaning) mapBySynonyms(l *Layout, taken []bool) {
 	if m.loose == nil {
 		m.loose = m.looseWords()
 	}
@@ -65,7 +65,7 @@ func (m *Meaning) guess(l *Layout, taken []bool) {
 		if _, meant := m.Words[key]; meant || l.Columns[i] >= 0 || key == "" {
 			continue
 		}
-		if m.Kind.Name == "doses" && bystander.MatchString(key) { // under 医生姓名, one child would seem to have several names
+		if m.Kind.Name == "doses" && otherPersonHeader.MatchString(key) { // under 医生姓名, one child would seem to have several names
 			continue
 		}
 		if m.Kind.Name == "residents" && IsOfHouseholdHead(key) {
@@ -83,8 +83,8 @@ func (m *Meaning) guess(l *Layout, taken []bool) {
 	}
 }
 
-// IsTheSubject reports whether part of a header's key refers only to the row's own person, as 患者 (patient) does.
-func IsTheSubject(key string) bool { return synonyms.Replace(key) == "" }
+// RefersToOwnPerson reports whether part of a header's key refers only to the row's own person, as 患者 (patient) does.
+func RefersToOwnPerson(key string) bool { return synonyms.Replace(key) == "" }
 
 // IsOfHouseholdHead reports whether a register's column is about the head of the household, and not about the row's member.
 func IsOfHouseholdHead(header string) bool { return strings.Contains(header, "户主") }

@@ -26,7 +26,7 @@ func (m *Meaning) Watch(p *profile.Profile) {
 		if c.Role != profile.Watched || m.Saved[key] {
 			continue
 		}
-		c.Other = cmp.Or(c.Other, m.UsualForOtherValues())
+		c.Other = cmp.Or(c.Other, m.DefaultDecision())
 		m.Watched[header] = &c
 		_, isField := m.Words[key]
 		if _, standsIn := m.StandIns[key]; isField || standsIn {
@@ -62,15 +62,15 @@ func (m *Meaning) OmitByWord(values []string) *reject.Reject {
 	return nil
 }
 
-// SendsInDoubt reports whether sending a doubtful row is safer than holding it: a person whose swab is held
+// SendsDoubtfulRows reports whether sending a doubtful row is safer than holding it: a person whose swab is held
 // stays green when the pool is positive.
-func (m *Meaning) SendsInDoubt() bool {
+func (m *Meaning) SendsDoubtfulRows() bool {
 	return m.Kind.Name == "registrations" || m.Kind.Name == "doses"
 }
 
-// UsualForOtherValues returns the default decision for a new value in a watched column.
-func (m *Meaning) UsualForOtherValues() string {
-	if m.SendsInDoubt() {
+// DefaultDecision returns the default decision for a new value in a watched column.
+func (m *Meaning) DefaultDecision() string {
+	if m.SendsDoubtfulRows() {
 		return profile.List
 	}
 	return profile.Hold

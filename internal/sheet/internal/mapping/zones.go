@@ -39,8 +39,8 @@ func zonesOf(l *Layout) zones {
 	return z
 }
 
-// inZoneOfTitle writes UTC, or an offset from it, from a title into the headers of times that name
-// no zone. So a file of rejected rows keeps it.
+// inZoneOfTitle copies a time zone (UTC, or an offset from it) from a title into each time header that names no zone.
+// A file of rejected rows has no title, and so keeps the zone in its headers.
 func (l *Layout) inZoneOfTitle(k *schema.Kind, s *sample) {
 	for _, title := range s.records[:min(max(l.Skip-1, 0), len(s.records))] {
 		text := celltext.Plain(strings.Join(title, " "))

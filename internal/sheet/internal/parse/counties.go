@@ -29,9 +29,9 @@ var CountyCodes = sync.OnceValue(func() map[string]string {
 	return codes
 })
 
-// home parses a place of residence: a division's code, or exactly a county's name. Any other text is passed on for the
+// residence parses a place of residence: a division's code, or exactly a county's name. Any other text is passed on for the
 // province to reject.
-func home(s string, zone *time.Location) (string, error) {
+func residence(s string, zone *time.Location) (string, error) {
 	if county, ok := CountyCodes()[strings.TrimPrefix(strings.Join(strings.Fields(s), ""), divisions.Own()[0].Name)]; ok {
 		return county, nil
 	}

@@ -46,13 +46,13 @@ func Document(kind, number, country string) (d identity.Document, field string, 
 	if rest, ok := strings.CutPrefix(number, "G"); ok && IsResident(rest) { // a pupil's number in the national register, 学籍号
 		number = rest
 	}
-	number = lastX(number)
+	number = normalizeCheckX(number)
 	d = identity.Document{Number: number, Country: CountryOf(country)}
 	word := kind
-	known, ok := documentKinds[word]
+	knownKind, ok := documentKinds[word]
 	if !ok {
 		word = celltext.WordKey(kind)
-		known, ok = documentKinds[word]
+		knownKind, ok = documentKinds[word]
 	}
 	switch {
 	case strings.Contains(number, "*"):
@@ -60,7 +60,7 @@ func Document(kind, number, country string) (d identity.Document, field string, 
 	case number == "":
 		return d, DocumentNumber, reject.Invalid("the document's number is missing", "fill it in; a child without a document is registered under a guardian's number, as guardian_child")
 	case ok:
-		d.Kind = known
+		d.Kind = knownKind
 	case strings.HasSuffix(word, "护照"): // 中国护照, 韩国护照
 		d.Kind = identity.Passport
 		if d.Country == "" {
@@ -84,11 +84,11 @@ func Document(kind, number, country string) (d identity.Document, field string, 
 	if d.Kind != identity.Passport { // everything else is issued in China, whatever was typed
 		d.Country = ""
 	}
-	return d, DocumentNumber, cutShort(&d)
+	return d, DocumentNumber, rejectTruncated(&d)
 }
 
-// lastX replaces a look-alike of the check character X at the end of a number.
-func lastX(number string) string {
+// normalizeCheckX replaces a look-alike of the check character X at the end of a number.
+func normalizeCheckX(number string) string {
 	if len(number) <= 17 || !celltext.IsDigits(number[:17]) || !strings.Contains("×ХхΧχⅩⅹ✕", number[17:]) {
 		return number
 	}
@@ -117,9 +117,9 @@ func kindOf(number string) identity.Kind {
 	return ""
 }
 
-// cutShort rejects a number that a spreadsheet has truncated. A spreadsheet keeps 15 digits, which include the birth date,
+// rejectTruncated rejects a number that a spreadsheet has truncated. A spreadsheet keeps 15 digits, which include the birth date,
 // and turns the last three into zeros, so only the check digit is wrong.
-func cutShort(d *identity.Document) error {
+func rejectTruncated(d *identity.Document) error {
 	switch {
 	case len(d.Number) == 18 && strings.HasSuffix(d.Number, "000"):
 		if _, flags, err := d.Normalize(); err == nil && flags == identity.CheckDigit {
@@ -175,7 +175,7 @@ func ResidentFlags(cell string) (flags identity.Flags, hasForm bool) {
 		return 0, false
 	}
 	number, err := Code(celltext.Clean(cell), nil)
-	if number = lastX(number); err != nil || len(number) != 18 {
+	if number = normalizeCheckX(number); err != nil || len(number) != 18 {
 		return 0, false
 	}
 	_, flags, err = identity.Document{Kind: identity.Resident, Number: number}.Normalize()

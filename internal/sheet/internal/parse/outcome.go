@@ -25,9 +25,9 @@ func Outcome(s string, zone *time.Location) (string, error) {
 		return "", reject.Invalid("the Ct value is 100 or more, which no test gives", "ask the lab, and fix the value")
 	}
 	if measures := ctValue.FindAllStringSubmatch(celltext.Plain(s), -1); measures != nil {
-		return measured(ctValue.ReplaceAllString(celltext.Plain(s), ""), measures)
+		return outcomeWithCt(ctValue.ReplaceAllString(celltext.Plain(s), ""), measures)
 	}
-	return Twice(s, err)
+	return RepeatedOutcome(s, err)
 }
 
 // ctValue matches a Ct value beside a result: "Ct 31.4", "N:30", "Ct>40", or a bare "31.4".
@@ -35,9 +35,9 @@ var ctValue = lazyregexp.New(`(?i)(?:(?:orf1ab|rdrp|\b[nes]|\bct值?)(?:基因)?
 
 var hugeCt = lazyregexp.New(`(?i)\bct值?[ :=]*[1-9][0-9]{2}`)
 
-// measured reads an outcome that had Ct values beside it.
-func measured(s string, measures [][]string) (string, error) {
-	term, err := Twice(s, reject.Invalid("a Ct value is no result by itself, and no known word stands beside it", "write 阴性, 阳性, 可疑 or 无效"))
+// outcomeWithCt reads an outcome that had Ct values beside it.
+func outcomeWithCt(s string, measures [][]string) (string, error) {
+	term, err := RepeatedOutcome(s, reject.Invalid("a Ct value is no result by itself, and no known word stands beside it", "write 阴性, 阳性, 可疑 or 无效"))
 	for _, m := range measures {
 		if term == "negative" && m[1] != ">" && m[1] != "≥" && IsCtBelow(m[2]+m[4], CtPositive) {
 			return "", reject.Invalid("this Ct value does not fit a negative result", "ask the lab, and write 阴性, 阳性, 可疑 or 无效")
@@ -46,9 +46,9 @@ func measured(s string, measures [][]string) (string, error) {
 	return term, err
 }
 
-// Twice parses a cell whose parts must all state the same outcome. If they do not, it returns err.
-func Twice(s string, err error) (term string, _ error) {
-	said, word := "", false // a "-" alone is not an outcome
+// RepeatedOutcome parses a cell whose parts must all state the same outcome. If they do not, it returns err.
+func RepeatedOutcome(s string, err error) (term string, _ error) {
+	agreed, hasWord := "", false // a "-" alone is not an outcome
 	for _, part := range strings.FieldsFunc(subjects.Replace(strings.ToLower(celltext.Plain(s))), func(r rune) bool { return strings.ContainsRune("/,、;:。!()[]|", r) }) {
 		switch part = celltext.Solid(part); part {
 		case "":
@@ -60,17 +60,17 @@ func Twice(s string, err error) (term string, _ error) {
 			if term, unknown = OneOutcome(part, nil); unknown != nil {
 				return "", err
 			}
-			word = true
+			hasWord = true
 		}
-		if said != "" && said != term {
+		if agreed != "" && agreed != term {
 			return "", err
 		}
-		said = term
+		agreed = term
 	}
-	if !word {
+	if !hasWord {
 		return "", err
 	}
-	return said, nil
+	return agreed, nil
 }
 
 // unclearOutcomes maps each ambiguous or pending outcome to the reason for rejecting it.

@@ -37,7 +37,7 @@ func Division(s string) (string, error) {
 	if s = celltext.Clean(s); celltext.IsNothing(s) {
 		return "", nil
 	}
-	return home(s, nil)
+	return residence(s, nil)
 }
 
 // Reference reads a row's own reference.
@@ -54,8 +54,8 @@ func PresentLevel(cells string, zone *time.Location) (out string, err error) {
 		if celltext.IsNothing(cell) || slices.Contains([]string{"绿", "绿码", "绿色", "正常", "green"}, celltext.WordKey(cell)) {
 			continue
 		}
-		v, unread := Colour(cell, zone)
-		if err = cmp.Or(err, unread); IsGraver(v, out) {
+		v, cellErr := Colour(cell, zone)
+		if err = cmp.Or(err, cellErr); IsHigherLevel(v, out) {
 			out = v
 		}
 	}
@@ -66,14 +66,14 @@ func PresentLevel(cells string, zone *time.Location) (out string, err error) {
 }
 
 // firstDay parses a time, or a date as the start of that day.
-func firstDay(s string, zone *time.Location) (string, error) { return dayOr(s, zone, 0) }
+func firstDay(s string, zone *time.Location) (string, error) { return instantOrDay(s, zone, 0) }
 
 // lastDay parses a time, or a date as the end of that day. An open end, such as 待定, gives "".
 func lastDay(s string, zone *time.Location) (string, error) {
 	if celltext.IsUnknown(s) || slices.Contains([]string{"待通知", "另行通知", "未解除"}, s) {
 		return "", nil
 	}
-	return dayOr(noTimeOfDay.ReplaceAllString(s, "$1"), zone, 1)
+	return instantOrDay(noTimeOfDay.ReplaceAllString(s, "$1"), zone, 1)
 }
 
 // noTimeOfDay matches the midnight that a timestamp column appends to a date. Midnight with a zone, 0时 and 24:00 are
@@ -100,13 +100,13 @@ func latest(read func(string, *time.Location) (string, error)) func(string, *tim
 	}
 }
 
-func dayOr(s string, zone *time.Location, days int) (string, error) {
+func instantOrDay(s string, zone *time.Location, days int) (string, error) {
 	v, err := Instant(s, zone)
 	if err == nil {
 		return v, nil
 	}
-	day, wrong := moment.ParseDay(s, zone)
-	if wrong != nil {
+	day, dayErr := moment.ParseDay(s, zone)
+	if dayErr != nil {
 		return "", err
 	}
 	return time.Date(day.Year(), day.Month(), day.Day()+days, 0, 0, 0, 0, zone).Format(time.RFC3339), nil
@@ -130,7 +130,7 @@ func UsualLevel(reason string) string {
 	return "red"
 }
 
-func IsGraver(a, b string) bool { return slices.Index(levels, a) > slices.Index(levels, b) }
+func IsHigherLevel(a, b string) bool { return slices.Index(levels, a) > slices.Index(levels, b) }
 
 func IsInfection(reason string) bool {
 	return slices.Contains([]string{"confirmed", "asymptomatic", "initial_positive"}, reason)

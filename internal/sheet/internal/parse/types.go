@@ -15,7 +15,7 @@ var ByType = map[string]func(cell string, zone *time.Location) (string, error){
 	"date":          date,
 	"datum":         datum,
 	"degrees":       degrees,
-	"division":      home,
+	"division":      residence,
 	"end":           latest(lastDay),
 	"ending":        unknownEnding,
 	"first_day":     firstDay,

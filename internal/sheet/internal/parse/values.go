@@ -27,7 +27,7 @@ func text(s string, _ *time.Location) (string, error) {
 	if strings.ContainsAny(s, "\r\n\t") {
 		s = strings.Join(strings.Fields(s), " ")
 	}
-	return whole(s)
+	return expandScientific(s)
 }
 
 // grouped is a number with a separator for each thousand.
@@ -50,13 +50,13 @@ func Code(s string, _ *time.Location) (string, error) {
 	if len(s) > 4 && (s[len(s)-4] == ',' || s[len(s)-4] == '.') && grouped.MatchString(s) {
 		return strings.NewReplacer(",", "", ".", "").Replace(s), nil
 	}
-	return whole(s)
+	return expandScientific(s)
 }
 
 var powerOfTen = lazyregexp.New(`^([0-9])(?:\.([0-9]+))?[eE]\+([0-9]{1,3})$`)
 
-// whole expands scientific notation to its digits. It rejects a number such as 5.2E+17, which has lost digits.
-func whole(s string) (string, error) {
+// expandScientific expands scientific notation to its digits. It rejects a number such as 5.2E+17, which has lost digits.
+func expandScientific(s string) (string, error) {
 	if len(s) < 4 || s[1] != '.' && s[1]|0x20 != 'e' {
 		return s, nil
 	}

@@ -93,7 +93,7 @@ func (j *Encoder) Encode(values []string) ([]byte, *reject.Reject) {
 				Field: c.Field, Subject: c.Chinese()}
 		}
 		v, err := c.Read(values[i], j.Zone)
-		if err != nil && c.Lenient && j.Rules.DoWithout(values, i) {
+		if err != nil && c.Lenient && j.Rules.CanSendWithout(values, i) {
 			values[i] = ""
 			j.Unread[i]++
 			continue
@@ -108,7 +108,7 @@ func (j *Encoder) Encode(values []string) ([]byte, *reject.Reject) {
 		j.Last[i] = [2]string{values[i], v}
 		values[i] = v
 	}
-	if field, err := j.person(values); err != nil {
+	if field, err := j.parseDocument(values); err != nil {
 		return nil, j.Kind.Columns[j.Kind.At(field)].Rejects(err)
 	}
 	if bad := j.Rules.Validate(values); bad != nil {
@@ -119,12 +119,12 @@ func (j *Encoder) Encode(values []string) ([]byte, *reject.Reject) {
 			j.Kept[i]++
 		}
 	}
-	return j.Rules.Extend(j.write(values)), nil
+	return j.Rules.Extend(j.marshal(values)), nil
 }
 
-// person parses the row's document, unless the row has only this system's person ID. field names the cell that caused an
+// parseDocument parses the row's document, unless the row has only this system's person ID. field names the cell that caused an
 // error.
-func (j *Encoder) person(values []string) (field string, err error) {
+func (j *Encoder) parseDocument(values []string) (field string, err error) {
 	kind, number, country := j.Kind.At(parse.DocumentKind), j.Kind.At(parse.DocumentNumber), j.Kind.At(parse.DocumentCountry)
 	if number < 0 {
 		return "", nil
@@ -146,10 +146,10 @@ func (j *Encoder) person(values []string) (field string, err error) {
 	return "", nil
 }
 
-// write formats the row as JSON for the batch endpoint, with its fields sorted.
-func (j *Encoder) write(values []string) []byte {
+// marshal formats the row as JSON for the batch endpoint, with its fields sorted.
+func (j *Encoder) marshal(values []string) []byte {
 	out := append(make([]byte, 0, 320), '{')
-	inside := ""
+	openObject := ""
 	for _, i := range j.order {
 		v, c := values[i], &j.Kind.Columns[i]
 		if v == "" {
@@ -159,11 +159,11 @@ func (j *Encoder) write(values []string) []byte {
 		if !nested {
 			outer, field = "", c.Field
 		}
-		if outer != inside {
-			if inside != "" {
+		if outer != openObject {
+			if openObject != "" {
 				out = append(out, '}')
 			}
-			if inside = outer; outer != "" {
+			if openObject = outer; outer != "" {
 				out = append(Comma(out), '"')
 				out = append(append(out, outer...), `":{`...)
 			}
@@ -176,7 +176,7 @@ func (j *Encoder) write(values []string) []byte {
 			out = Quote(out, v)
 		}
 	}
-	if inside != "" {
+	if openObject != "" {
 		out = append(out, '}')
 	}
 	return append(out, '}')

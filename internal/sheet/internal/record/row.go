@@ -65,59 +65,59 @@ func (r *Row) HeldBy(says reject.Objection) string {
 	return ""
 }
 
-// HoldAgain restores the holds of a row in a file of rejected rows. unseen rejects it for having been hidden. doubt rejects
+// RestoreHolds restores the holds of a row in a file of rejected rows. unseen rejects it for having been hidden. doubt rejects
 // it for any other hold that is not evaluated with the rows of its tube.
-func HoldAgain(m *mapping.Meaning, row *Row, code, message, fix string, hidden reject.Hidden) (unseen, doubt *reject.Reject) {
+func RestoreHolds(m *mapping.Meaning, row *Row, code, message, fix string, hidden reject.Hidden) (unseen, doubt *reject.Reject) {
 	if code == "" && message == "" && fix == "" {
 		return nil, nil
 	}
 	if celltext.Clean(code) == reject.CodeUnconfirmed && m.Watched == nil {
 		doubt = &reject.Reject{Code: reject.CodeUnconfirmed, Message: "a profile held this row back, and the file is now read without it", Fix: "name that profile with --columns; or, " + reject.EmptyCode}
 	}
-	for _, says := range reject.ParseHolds(celltext.Clean(code), message, fix) {
+	for _, objection := range reject.ParseHolds(celltext.Clean(code), message, fix) {
 		switch {
-		case says == reject.SaysMixedVaccines:
+		case objection == reject.SaysMixedVaccines:
 			m.Lexicon.MetAnother = true
 			continue
-		case says == reject.SaysHidden:
+		case objection == reject.SaysHidden:
 			unseen = hidden.Reject("the row was hidden, filtered out or struck through in the first file")
 			continue
-		case m.Kind.Tested() && (says == reject.SaysOtherTest || says == reject.SaysOtherDisease || says == reject.SaysContrary):
+		case m.Kind.Tested() && (objection == reject.SaysOtherTest || objection == reject.SaysOtherDisease || objection == reject.SaysContrary):
 		default:
-			doubt = cmp.Or(doubt, reject.Hold{Place: reject.FirstFile, Says: says}.Reject(reject.CodeInDoubt, "", reject.EmptyCode))
+			doubt = cmp.Or(doubt, reject.Hold{Place: reject.FirstFile, Says: objection}.Reject(reject.CodeInDoubt, "", reject.EmptyCode))
 		}
-		row.Hold(reject.FirstFile, says)
+		row.Hold(reject.FirstFile, objection)
 	}
 	return unseen, doubt
 }
 
-// TellHolds adds all of a row's holds to its Reject, in the message and as codes in the fix.
-func (r *Row) TellHolds() {
+// DescribeHolds adds all of a row's holds to its Reject, in the message and as codes in the fix.
+func (r *Row) DescribeHolds() {
 	if r.Reject == nil {
 		return
 	}
-	own := *r.Reject
-	var named []reject.Objection
-	if own.Cause.Says != "" {
-		named = append(named, own.Cause.Says)
+	copied := *r.Reject
+	var described []reject.Objection
+	if copied.Cause.Says != "" {
+		described = append(described, copied.Cause.Says)
 	}
 	for _, h := range r.Holds {
-		if !slices.Contains(named, h.Says) {
-			own.Message, named = own.Message+"; also "+h.String(), append(named, h.Says)
-			if !strings.Contains(own.Fix, reject.EmptyCode) {
-				own.Fix += "; for what is no cell of the row: " + reject.EmptyCode
+		if !slices.Contains(described, h.Says) {
+			copied.Message, described = copied.Message+"; also "+h.String(), append(described, h.Says)
+			if !strings.Contains(copied.Fix, reject.EmptyCode) {
+				copied.Fix += "; for what is no cell of the row: " + reject.EmptyCode
 			}
 		}
 	}
-	for _, says := range named {
-		if code := reject.CodeOfHold(says); code != "" && (own.Held == "" || code == reject.CodeInDoubt) {
-			own.Held = code
+	for _, says := range described {
+		if code := reject.CodeOfHold(says); code != "" && (copied.Held == "" || code == reject.CodeInDoubt) {
+			copied.Held = code
 		}
 	}
-	if named != nil {
-		own.Fix += " " + reject.FormatHolds(named)
+	if described != nil {
+		copied.Fix += " " + reject.FormatHolds(described)
 	}
-	r.Reject = &own
+	r.Reject = &copied
 }
 
 // RejectWith keeps the row from being sent, unless why is nil.
@@ -133,8 +133,8 @@ type Source interface {
 	Each(fn func(Row) error) error
 }
 
-// WithholdUnseen rejects a hidden or struck-through row, unless it is omitted anyway.
-func (r *Row) WithholdUnseen(why *reject.Reject) {
+// RejectHidden rejects a hidden or struck-through row, unless it is omitted anyway.
+func (r *Row) RejectHidden(why *reject.Reject) {
 	if why == nil {
 		return
 	}

@@ -15,8 +15,8 @@ type Rules interface {
 	Prepare(values []string) *reject.Reject
 	// Fill gives an empty cell the value of the options, and reports whether the row has any use for the column.
 	Fill(values []string, column int, preset string) (wanted bool)
-	// DoWithout reports whether the row is sent although a cell of a lenient column cannot be parsed.
-	DoWithout(values []string, column int) bool
+	// CanSendWithout reports whether the row is sent although a cell of a lenient column cannot be parsed.
+	CanSendWithout(values []string, column int) bool
 	// Validate sees the parsed values.
 	Validate(values []string) *reject.Reject
 	// Extend adds fields that come from no column to the row's JSON.
@@ -34,7 +34,7 @@ type CommonRules struct{}
 
 func (CommonRules) Begin()                               {}
 func (CommonRules) Prepare([]string) *reject.Reject      { return nil }
-func (CommonRules) DoWithout([]string, int) bool         { return true }
+func (CommonRules) CanSendWithout([]string, int) bool    { return true }
 func (CommonRules) Validate([]string) *reject.Reject     { return nil }
 func (CommonRules) Extend(object []byte) []byte          { return object }
 func (CommonRules) Screen(*Row, []string) *reject.Reject { return nil }

@@ -81,7 +81,7 @@ func (s *Summary) Told() []string {
 // MaxPlaces bounds the places that one note names.
 const MaxPlaces = 8
 
-func (s *Summary) PointOut(place func() string) {
+func (s *Summary) ReportUnread(place func() string) {
 	if s.Unread = true; len(s.Places) > MaxPlaces {
 		return
 	}

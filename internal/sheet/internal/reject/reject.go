@@ -59,8 +59,8 @@ const (
 	CodeInDoubt  = "row_in_doubt"
 )
 
-// Firmer returns the more final of two rejects. An omission wins, since an omitted row needs no fix; otherwise a wins.
-func Firmer(a, b *Reject) *Reject {
+// MoreFinal returns the more final of two rejects. An omission wins, since an omitted row needs no fix; otherwise a wins.
+func MoreFinal(a, b *Reject) *Reject {
 	if a == nil || b != nil && b.Omitted && !a.Omitted {
 		return b
 	}

@@ -13,13 +13,14 @@ import (
 	"qianma/internal/sheet/internal/record"
 )
 
-// weighHeader collects the bracketed text in the headers of mapped columns as asides. Unmapped columns are reported under
+// collectHeaderAsides collects the bracketed text in the headers of mapped columns as asides. Unmapped columns are reported under
 // their names in the first header, so it warns if a later header has different text in their place.
-func (t *tableRows) weighHeader(r *grid.Record) {
+func (t *tableRows) collectHeaderAsides(r *grid.Record) {
 	for i, cell := range r.Cells {
-		_, word := t.meaning.Words[t.meaning.Key(cell)]
+		_, isHeaderWord := t.meaning.Words[t.meaning.Key(cell)]
 		guessed := t.field(i) == "name" && !mapping.ContactName.MatchString(celltext.HeaderKey(cell)) // by its last word alone
-		if !(word && t.isKnown(i)) && (guessed || celltext.HoldsNumber(cell) || !strings.HasSuffix(celltext.Solid(t.layout.Column(i).Name), celltext.Solid(celltext.Clean(cell)))) {
+		if !(isHeaderWord && t.isKnown(i)) && (guessed || celltext.HoldsNumber(cell) ||
+			!strings.HasSuffix(celltext.Solid(t.layout.Column(i).Name), celltext.Solid(celltext.Clean(cell)))) {
 			t.asides.Point(cell, record.InLine("the header in", r))
 		}
 		if t.isKnown(i) {
@@ -28,8 +29,8 @@ func (t *tableRows) weighHeader(r *grid.Record) {
 	}
 }
 
-// weighTitle collects the asides in a line above the header, or in the upper row of a two-row header.
-func (t *tableRows) weighTitle(r *grid.Record) {
+// collectTitleAsides collects the asides in a line above the header, or in the upper row of a two-row header.
+func (t *tableRows) collectTitleAsides(r *grid.Record) {
 	cells := slices.Clone(r.Cells)
 	for i, key := range t.layout.Keys[:min(len(cells), len(t.layout.Keys))] {
 		if key != "" && t.meaning.Key(cells[i]) == key {
@@ -43,9 +44,9 @@ func (t *tableRows) weighTitle(r *grid.Record) {
 	t.section.asides = t.asides.Line(t.section.asides, cells, record.InLine("the title in", r))
 }
 
-// weighLine collects the asides in a line among or below the rows. They replace the asides of the last line of the same
+// collectLineAsides collects the asides in a line among or below the rows. They replace the asides of the last line of the same
 // kind.
-func (t *tableRows) weighLine(cells []string, place func() string, heads bool) error {
+func (t *tableRows) collectLineAsides(cells []string, place func() string, isHeading bool) error {
 	text, s := celltext.AloneIn(cells), &t.section
 	if isSum(cells) {
 		for _, cell := range cells {
@@ -58,30 +59,30 @@ func (t *tableRows) weighLine(cells []string, place func() string, heads bool) e
 		}
 		return nil
 	}
-	said := t.asides.Line(nil, cells, place)
-	back := slices.Clone(said)
+	asides := t.asides.Line(nil, cells, place)
+	forRowsAbove := slices.Clone(asides)
 	if !celltext.ContainsAny(strings.Join(cells, ""), "已", "均", "作废", "演练", "测试", "环境", "未") { // 以上人员3月8日解除隔离, 本表涂改无效
-		back = slices.DeleteFunc(back, func(a hints.Aside) bool {
+		forRowsAbove = slices.DeleteFunc(forRowsAbove, func(a hints.Aside) bool {
 			return a.Out && (a.Label == "" || mapping.FreeLabel.MatchString(celltext.Spaced(a.Label)))
 		})
 	}
 	if hints.RowsAbove.MatchString(text) {
-		return t.holdAbove(back)
+		return t.holdAbove(forRowsAbove)
 	}
-	if err := t.holdAbove(slices.DeleteFunc(slices.Clone(said), func(a hints.Aside) bool { return !a.Tube })); err != nil {
+	if err := t.holdAbove(slices.DeleteFunc(slices.Clone(asides), func(a hints.Aside) bool { return !a.Tube })); err != nil {
 		return err
 	}
-	heads = heads || hints.Enumerated.MatchString(celltext.Plain(text)) || hints.ColourIn(mapping.Label{}, text) != ""
+	isHeading = isHeading || hints.Enumerated.MatchString(celltext.Plain(text)) || hints.ColourIn(mapping.Label{}, text) != ""
 	line := celltext.Plain(strings.Join(cells, " "))
 	s.asides = slices.DeleteFunc(s.asides, func(a hints.Aside) bool {
-		return a.Label == "" && heads && a.Zone == nil || a.Label != "" && strings.Contains(line, a.Label+":")
+		return a.Label == "" && isHeading && a.Zone == nil || a.Label != "" && strings.Contains(line, a.Label+":")
 	})
-	for _, a := range said {
+	for _, a := range asides {
 		if len(s.asides) < grid.MaxTexts {
 			s.asides = append(s.asides, a)
 		}
 	}
-	for _, a := range back {
+	for _, a := range forRowsAbove {
 		if (a.Label != "" || a.Zone != nil || hints.AllRows.MatchString(text)) && !celltext.ContainsAny(text, "以下", "下列") && len(s.trailing) < grid.MaxTexts {
 			s.trailing = append(s.trailing, a)
 		}
@@ -94,15 +95,15 @@ func (t *tableRows) holdAbove(list []hints.Aside) error {
 	if !t.section.rows {
 		return nil
 	}
-	unsaid := t.place("test") < 0 && t.place("method") < 0 && t.meaning.IsTestUnsaid(t.values)
-	if i := t.place("outcome"); i >= 0 && t.meaning.Lexicon.Test(t.layout.Head[i]).Class == lexicon.NucleicAcid {
-		unsaid = false
+	testUnnamed := t.columnOf("test") < 0 && t.columnOf("method") < 0 && t.meaning.LacksTestName(t.values)
+	if i := t.columnOf("outcome"); i >= 0 && t.meaning.Lexicon.Test(t.layout.Head[i]).Class == lexicon.NucleicAcid {
+		testUnnamed = false
 	}
-	return t.asides.HoldAbove(list, t.values, unsaid)
+	return t.asides.HoldAbove(list, t.values, testUnnamed)
 }
 
-// weighOwn returns a record's own asides: its comments and, for a row, extra or bracketed text in its cells.
-func (t *tableRows) weighOwn(r *grid.Record, isRow bool) (own []hints.Aside) {
+// recordAsides returns a record's own asides: its comments and, for a row, extra or bracketed text in its cells.
+func (t *tableRows) recordAsides(r *grid.Record, isRow bool) (own []hints.Aside) {
 	for _, text := range r.Comments {
 		own = t.asides.Add(own, "", hints.CommentText(text), true, record.InLine("a comment in", r))
 	}

@@ -32,12 +32,12 @@ func wordsOfLine(cells []string) string {
 // isFooter reports whether a line signs or dates a table of doses. A date right below a row may belong to the next dose, so
 // it has to follow a total or a signature.
 func (t *tableRows) isFooter(r *grid.Record) bool {
-	if t.judge.Kind.Name != "doses" || slices.ContainsFunc(r.Cells, celltext.HoldsNumber) || t.isMergedInto(r) {
+	if t.encoder.Kind.Name != "doses" || slices.ContainsFunc(r.Cells, celltext.HoldsNumber) || t.isMergedInto(r) {
 		return false
 	}
 	words := wordsOfLine(r.Cells)
-	footer := signatures.MatchString(words) && !celltext.ContainsAny(words, "苗", "新冠") && !t.isOfAnother(r.Cells) || t.closed && dayAlone.MatchString(words)
-	t.closed = t.closed || footer || isTotal(words)
+	footer := signatures.MatchString(words) && !celltext.ContainsAny(words, "苗", "新冠") && !t.namesOtherVaccineOrTest(r.Cells) || t.afterTotal && dayAlone.MatchString(words)
+	t.afterTotal = t.afterTotal || footer || isTotal(words)
 	return footer
 }
 
@@ -46,9 +46,9 @@ func (t *tableRows) isPrintedClass(i int, cell string) bool {
 	return t.meaning.IsClassList() && i < len(t.layout.Keys) && classHeader.MatchString(t.layout.Keys[i]) && i < len(t.above) && cell == celltext.Clean(t.above[i])
 }
 
-// isOwnTitle reports whether a line above the first header of doses only names the child of the first row.
-func (t *tableRows) isOwnTitle(title *grid.Record) (own bool, err error) {
-	if t.judge.Kind.Name != "doses" || t.above != nil {
+// isTitleOfFirstChild reports whether a line above the first header of doses only names the child of the first row.
+func (t *tableRows) isTitleOfFirstChild(title *grid.Record) (own bool, err error) {
+	if t.encoder.Kind.Name != "doses" || t.above != nil {
 		return false, nil
 	}
 	if t.firstChildren == nil {

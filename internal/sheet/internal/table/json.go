@@ -22,69 +22,69 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-const oneALine = "export the rows alone, one object a line"
+const fixOneObjectPerLine = "export the rows alone, one object a line"
 
-var errLongValue = grid.PastLimit("a row or a value is longer than %d KiB; %s", grid.MaxRowText>>10, oneALine)
+var errLongValue = grid.PastLimit("a row or a value is longer than %d KiB; %s", grid.MaxRowText>>10, fixOneObjectPerLine)
 
 // objects reads the rows of a JSON file: one object per line, or a list of objects, either alone or wrapped in an object as
 // the batch endpoints accept it.
 type objects struct {
-	in      grid.Input
-	text    grid.Text
-	meaning *mapping.Meaning
-	judge   record.Encoder
-	summary *record.Summary
-	byLine  bool // one object per line, so a broken line affects no other row
-	whole   bool // the first object is a row, so lists within one hold no rows
-	hidden  reject.Hidden
+	in            grid.Input
+	text          grid.Text
+	meaning       *mapping.Meaning
+	encoder       record.Encoder
+	summary       *record.Summary
+	byLine        bool // one object per line, so a broken line affects no other row
+	topLevelIsRow bool // the first object is a row, so lists within one hold no rows
+	hidden        reject.Hidden
 
-	asides   hints.Asides
-	envelope []hints.Aside // the fields read so far beside the current list
-	path     []string      // the names of the current list and of its enclosing objects
-	named    []hints.Aside // the asides in those names
-	own      []hints.Aside // of the current row
-	last     []string      // values of the last row
-	total    int           // the row count that the file states
+	asides     hints.Asides
+	envelope   []hints.Aside // the fields read so far beside the current list
+	path       []string      // the names of the current list and of its enclosing objects
+	pathAsides []hints.Aside // the asides in those names
+	own        []hints.Aside // of the current row
+	last       []string      // values of the last row
+	total      int           // the row count that the file states
 
 	row    jsontext.Decoder
 	values []string
 	names  mapping.FieldNames // of the current row
 
-	all      []record.OtherCell             // the fields of the current row
-	others   []record.OtherCell             // its unread fields
-	told     map[string]string              // its fields that an earlier upload added
-	name     record.OtherCell               // its person's name
-	statuses map[string]*hints.StatusColumn // by the names of unread fields
+	all          []record.OtherCell             // the fields of the current row
+	others       []record.OtherCell             // its unread fields
+	uploadFields map[string]string              // its fields that an earlier upload added
+	name         record.OtherCell               // its person's name
+	statuses     map[string]*hints.StatusColumn // by the names of unread fields
 }
 
 func (o *Opener) json(in grid.Input, how grid.Text, begins string) (record.Source, error) {
 	o.Summary.Format = "JSON"
 	if strings.Contains(begins, `"resourceType"`) {
-		return nil, grid.NotOurs("a FHIR document")
+		return nil, grid.WrongContent("a FHIR document")
 	}
-	byLine := strings.HasPrefix(begins, "{") && oneByLine(begins)
-	rows := &objects{in: in, text: how, meaning: o.Meaning, judge: o.Judge, summary: o.Summary, byLine: byLine, hidden: o.Hidden, told: map[string]string{},
+	byLine := strings.HasPrefix(begins, "{") && isObjectPerLine(begins)
+	rows := &objects{in: in, text: how, meaning: o.Meaning, encoder: o.Judge, summary: o.Summary, byLine: byLine, hidden: o.Hidden, uploadFields: map[string]string{},
 		asides: hints.Asides{Meaning: o.Meaning, Summary: o.Summary}}
 	first, err := jsontext.NewDecoder(strings.NewReader(begins), jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true)).ReadValue()
-	rows.whole = err == nil && first.Kind() == '{' && rows.isRow(first)
+	rows.topLevelIsRow = err == nil && first.Kind() == '{' && rows.isRow(first)
 	return rows, nil
 }
 
 // isRow reports whether an object identifies a person or a tube, and has further fields of a row.
 func (o *objects) isRow(raw []byte) bool {
-	o.means(raw)
+	o.hasRowField(raw)
 	fields, identified := 0, false
 	for c, v := range o.values {
 		if v != "" {
-			fields, identified = fields+1, identified || o.judge.Kind.Identifies(c) && o.judge.Kind.Columns[c].Field != "phone" && len(v) > 1 && celltext.HasCode(v)
+			fields, identified = fields+1, identified || o.encoder.Kind.Identifies(c) && o.encoder.Kind.Columns[c].Field != "phone" && len(v) > 1 && celltext.HasCode(v)
 		}
 	}
-	number := o.judge.Kind.At(parse.DocumentNumber)
+	number := o.encoder.Kind.At(parse.DocumentNumber)
 	return identified && fields > 2 || number >= 0 && parse.IsResident(o.values[number])
 }
 
-// oneByLine reports whether the first line that is a complete object is a row, rather than a wrapper around a list of rows.
-func oneByLine(text string) bool {
+// isObjectPerLine reports whether the first line that is a complete object is a row, rather than a wrapper around a list of rows.
+func isObjectPerLine(text string) bool {
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
 		if strings.HasPrefix(line, "{") && jsontext.Value(line).IsValid() {
@@ -124,7 +124,7 @@ func (o *objects) eachLine(l *grid.Lines, fn func(record.Row) error) error {
 		if line == "" {
 			continue
 		}
-		if err := o.hand([]byte(line), l.Number, fn); err != nil {
+		if err := o.emit([]byte(line), l.Number, fn); err != nil {
 			return err
 		}
 	}
@@ -140,20 +140,20 @@ func (o *objects) eachValue(text io.Reader, fn func(record.Row) error) error {
 		case '[':
 			err = o.list(d, c, nil, fn)
 		case '{':
-			err = o.single(d, c, fn)
+			err = o.readTopLevelObject(d, c, fn)
 		default:
 			if _, err = d.ReadToken(); errors.Is(err, io.EOF) {
 				return nil
 			}
 		}
 		if err != nil {
-			return o.broken(err, c.line(d))
+			return o.syntaxError(err, c.line(d))
 		}
 	}
 }
 
-// broken rewords a JSON syntax error with its line number. Other errors are returned unchanged.
-func (o *objects) broken(err error, line int) error {
+// syntaxError rewords a JSON syntax error with its line number. Other errors are returned unchanged.
+func (o *objects) syntaxError(err error, line int) error {
 	if past, is := errors.AsType[grid.LimitError](err); is { // the decoder adds where it was, which may quote the file
 		return past
 	}
@@ -165,30 +165,30 @@ func (o *objects) broken(err error, line int) error {
 }
 
 // list yields the elements of a list. A list inside an object may hold anything, so only its objects are rows, and its first
-// strings and numbers are appended to within.
-func (o *objects) list(d *jsontext.Decoder, c *lineCounter, within *[]byte, fn func(record.Row) error) error {
+// strings and numbers are appended to scalars.
+func (o *objects) list(d *jsontext.Decoder, c *lineCounter, scalars *[]byte, fn func(record.Row) error) error {
 	if _, err := d.ReadToken(); err != nil {
 		return err
 	}
-	for weighed := false; d.PeekKind() != ']'; {
+	for envelopeCollected := false; d.PeekKind() != ']'; {
 		raw, err := d.ReadValue()
 		if err != nil {
 			return err
 		}
-		if c.in.Renew(); within != nil && raw.Kind() != '{' {
-			if raw.Kind() != '[' && len(*within)+len(raw) < grid.MaxRowText/2 {
-				*within = append(append(*within, ','), raw...)
+		if c.in.Renew(); scalars != nil && raw.Kind() != '{' {
+			if raw.Kind() != '[' && len(*scalars)+len(raw) < grid.MaxRowText/2 {
+				*scalars = append(append(*scalars, ','), raw...)
 			}
 			continue
 		}
-		if within != nil && !weighed {
-			weighed = true
-			o.weighEnvelope(*within)
+		if scalars != nil && !envelopeCollected {
+			envelopeCollected = true
+			o.collectEnvelopeAsides(*scalars)
 			for _, name := range o.path {
-				o.named = o.asides.Add(o.named, "", name, false, func() string { return fmt.Sprintf("the name %q above a list", celltext.Clip(name)) })
+				o.pathAsides = o.asides.Add(o.pathAsides, "", name, false, func() string { return fmt.Sprintf("the name %q above a list", celltext.Clip(name)) })
 			}
 		}
-		if err := o.hand(raw, c.line(d)-bytes.Count(raw, []byte("\n")), fn); err != nil {
+		if err := o.emit(raw, c.line(d)-bytes.Count(raw, []byte("\n")), fn); err != nil {
 			return err
 		}
 	}
@@ -196,40 +196,40 @@ func (o *objects) list(d *jsontext.Decoder, c *lineCounter, within *[]byte, fn f
 	return err
 }
 
-// single reads a top-level object, which is either a row or a wrapper around a list of rows.
-func (o *objects) single(d *jsontext.Decoder, c *lineCounter, fn func(record.Row) error) error {
+// readTopLevelObject reads a top-level object, which is either a row or a wrapper around a list of rows.
+func (o *objects) readTopLevelObject(d *jsontext.Decoder, c *lineCounter, fn func(record.Row) error) error {
 	d.PeekKind()
 	first := c.line(d)
-	if o.whole {
+	if o.topLevelIsRow {
 		row, err := d.ReadValue()
 		if err != nil {
 			return err
 		}
-		return o.hand(row, c.line(d)-bytes.Count(row, []byte("\n")), fn)
+		return o.emit(row, c.line(d)-bytes.Count(row, []byte("\n")), fn)
 	}
 	o.envelope, o.last = nil, nil
-	row, lists, err := o.object(nil, d, c, fn)
+	row, hasList, err := o.object(nil, d, c, fn)
 	switch {
 	case err != nil:
 		return err
-	case !lists || o.last == nil && o.means(row):
+	case !hasList || o.last == nil && o.hasRowField(row):
 		o.envelope = nil
-		return o.hand(row, first, fn)
+		return o.emit(row, first, fn)
 	}
-	held := len(o.envelope)
-	if o.weighEnvelope(row); o.last != nil {
-		err = o.asides.HoldAbove(o.envelope[held:], o.last, o.meaning.IsTestUnsaid(o.last))
+	asidesBefore := len(o.envelope)
+	if o.collectEnvelopeAsides(row); o.last != nil {
+		err = o.asides.HoldAbove(o.envelope[asidesBefore:], o.last, o.meaning.LacksTestName(o.last))
 	}
 	if o.envelope = nil; err == nil && o.isRow(row) {
-		return o.hand(row, first, fn)
+		return o.emit(row, first, fn)
 	}
 	return err
 }
 
 var totalName = lazyregexp.New(`^(?:total(?: count| rows| records| elements| size| num)?|(?:records? )?count|总数|总条数|总记录数|总人数)$`)
 
-// weighEnvelope collects the fields beside a list of rows as asides. raw may be truncated anywhere.
-func (o *objects) weighEnvelope(raw []byte) {
+// collectEnvelopeAsides collects the fields beside a list of rows as asides. raw may be truncated anywhere.
+func (o *objects) collectEnvelopeAsides(raw []byte) {
 	d, name := jsontext.NewDecoder(bytes.NewReader(raw), jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true)), ""
 	for {
 		t, err := d.ReadToken()
@@ -247,26 +247,26 @@ func (o *objects) weighEnvelope(raw []byte) {
 	}
 }
 
-// means reports whether an object has a field of a row.
-func (o *objects) means(row []byte) bool {
-	clear(o.ready())
+// hasRowField reports whether an object has a field of a row.
+func (o *objects) hasRowField(row []byte) bool {
+	clear(o.valueBuffer())
 	summary := *o.summary
 	o.parse(row) // a row's errors are reported when it is yielded
 	*o.summary = summary
-	if at := o.judge.Kind.At("status"); at >= 0 { // a wrapper often has a status of its own
+	if at := o.encoder.Kind.At("status"); at >= 0 { // a wrapper often has a status of its own
 		o.values[at] = ""
 	}
 	return slices.ContainsFunc(o.values, func(v string) bool { return v != "" })
 }
 
-// object appends an object to row, and yields the rows of its lists at any depth: {"code":0,"data":{"records":[…]}}. lists
+// object appends an object to row, and yields the rows of its lists at any depth: {"code":0,"data":{"records":[…]}}. hasList
 // reports whether it had a list.
-func (o *objects) object(row []byte, d *jsontext.Decoder, c *lineCounter, fn func(record.Row) error) (_ []byte, lists bool, err error) {
+func (o *objects) object(row []byte, d *jsontext.Decoder, c *lineCounter, fn func(record.Row) error) (_ []byte, hasList bool, err error) {
 	if _, err := d.ReadToken(); err != nil {
 		return nil, false, err
 	}
 	if d.StackDepth() > grid.MaxDepth {
-		return nil, false, grid.PastLimit("more than %d objects lie within one another near line %d; %s", grid.MaxDepth, c.line(d), oneALine)
+		return nil, false, grid.PastLimit("more than %d objects lie within one another near line %d; %s", grid.MaxDepth, c.line(d), fixOneObjectPerLine)
 	}
 	row = append(row, '{')
 	for d.PeekKind() != '}' {
@@ -281,72 +281,72 @@ func (o *objects) object(row []byte, d *jsontext.Decoder, c *lineCounter, fn fun
 		o.path = append(o.path, cellOf(name))
 		switch d.PeekKind() {
 		case '[':
-			lists = true
+			hasList = true
 			row = append(row, "[null"...)
 			err = o.list(d, c, &row, fn)
 			row = append(row, ']')
 		case '{':
 			var more bool
 			row, more, err = o.object(row, d, c, fn)
-			lists = lists || more
+			hasList = hasList || more
 		default:
 			var value jsontext.Value
 			value, err = d.ReadValue()
 			row = append(row, value...)
 		}
-		if o.path, o.named = o.path[:len(o.path)-1], nil; err != nil {
+		if o.path, o.pathAsides = o.path[:len(o.path)-1], nil; err != nil {
 			return nil, false, err
 		}
 	}
 	_, err = d.ReadToken()
-	return append(row, '}'), lists, err
+	return append(row, '}'), hasList, err
 }
 
-// hand validates one object and yields it as a row.
-func (o *objects) hand(raw []byte, line int, fn func(record.Row) error) error {
+// emit validates one object and yields it as a row.
+func (o *objects) emit(raw []byte, line int, fn func(record.Row) error) error {
 	o.summary.Lines++
 	o.summary.Rows++
 	row := record.Row{Number: o.summary.Rows, Line: line, Cells: []string{string(raw)}}
-	clear(o.told)
-	o.judge.KeepStated(nil)
-	row.JSON, row.Reject = o.read(raw)
-	row.Stated, row.Fields = o.judge.Stated, o.all
+	clear(o.uploadFields)
+	o.encoder.KeepStated(nil)
+	row.JSON, row.Reject = o.readRow(raw)
+	row.Stated, row.Fields = o.encoder.Stated, o.all
 	for _, f := range o.others {
 		if !o.meaning.Mended && slices.Contains(mapping.Told, f.Name) {
 			o.summary.Ignore(f.Name)
 		}
 	}
 	o.last = append(o.last[:0], o.values...)
-	unseen, before := record.HoldAgain(o.meaning, &row, o.told["code"], o.told["message"], o.told["fix"], o.hidden)
-	byKind := o.judge.Rules.Screen(&row, o.values)
-	byTexts := o.asides.Hold(&row, o.values, o.envelope, o.named, o.own)
-	if bad := reject.Firmer(before, cmp.Or(byKind, byTexts)); bad != nil {
-		row.JSON, row.Reject = nil, reject.Firmer(bad, row.Reject)
+	unseen, before := record.RestoreHolds(o.meaning, &row, o.uploadFields["code"], o.uploadFields["message"], o.uploadFields["fix"], o.hidden)
+	byKind := o.encoder.Rules.Screen(&row, o.values)
+	byTexts := o.asides.Hold(&row, o.values, o.envelope, o.pathAsides, o.own)
+	if bad := reject.MoreFinal(before, cmp.Or(byKind, byTexts)); bad != nil {
+		row.JSON, row.Reject = nil, reject.MoreFinal(bad, row.Reject)
 	}
-	row.WithholdUnseen(unseen)
+	row.RejectHidden(unseen)
 	if row.Others = o.others; row.Reject != nil {
 		row.Reject.Row = row.Number
-	} else if o.judge.Deferred {
+	} else if o.encoder.Deferred {
 		row.Values, row.TestCells = o.values, o.names.Findings
 		row.OfVirus = o.names.OfVirus
 	}
 	return fn(row)
 }
 
-func (o *objects) read(raw []byte) ([]byte, *reject.Reject) {
-	clear(o.ready())
+func (o *objects) readRow(raw []byte) ([]byte, *reject.Reject) {
+	clear(o.valueBuffer())
 	inner, bad := o.parse(raw)
 	switch {
 	case bad != nil:
 		return nil, bad
 	case inner != "":
-		return o.read([]byte(inner))
+		return o.readRow([]byte(inner))
 	}
-	o.names.Zones.Apply(o.judge.Kind, o.values)
-	o.judge.KeepStated(o.values)
-	encoded, bad := o.judge.Encode(o.values)
+	o.names.Zones.Apply(o.encoder.Kind, o.values)
+	o.encoder.KeepStated(o.values)
+	encoded, bad := o.encoder.Encode(o.values)
 	if out := o.excluded(); out != nil && !o.meaning.IsWithdrawal(o.values) {
-		return nil, reject.Firmer(out, bad)
+		return nil, reject.MoreFinal(out, bad)
 	}
 	return encoded, bad
 }
@@ -356,7 +356,7 @@ const maxStatuses = 1000
 
 // excluded returns the Reject that a parsed row's unread fields cause, or nil.
 func (o *objects) excluded() (bad *reject.Reject) {
-	number := o.judge.Kind.At(parse.DocumentNumber)
+	number := o.encoder.Kind.At(parse.DocumentNumber)
 	if o.name.Cell != "" {
 		bad = hints.NameColumn(o.meaning, o.name.Name).Reject(o.name.Cell, o.values)
 	}
@@ -367,9 +367,9 @@ func (o *objects) excluded() (bad *reject.Reject) {
 		if o.statuses[f.Name] == nil {
 			o.statuses[f.Name] = hints.NewStatusColumn(o.meaning, f.Name)
 		}
-		bad = reject.Firmer(bad, hints.Screen(o.meaning, o.statuses[f.Name], f.Cell, o.values))
-		if number >= 0 && !strings.EqualFold(f.Cell, o.values[number]) && parse.IsResident(f.Cell) && !o.meaning.IsSettled(f.Name) {
-			bad = reject.Firmer(bad, mapping.SecondNumber(f.String()))
+		bad = reject.MoreFinal(bad, hints.Screen(o.meaning, o.statuses[f.Name], f.Cell, o.values))
+		if number >= 0 && !strings.EqualFold(f.Cell, o.values[number]) && parse.IsResident(f.Cell) && !o.meaning.IsUnambiguousNumber(f.Name) {
+			bad = reject.MoreFinal(bad, mapping.SecondNumber(f.String()))
 		}
 	}
 	for _, f := range o.others {
@@ -380,10 +380,10 @@ func (o *objects) excluded() (bad *reject.Reject) {
 	return hints.DoubtOmission(o.meaning, bad, o.values)
 }
 
-// ready returns the buffer for a row's values, allocating it on first use.
-func (o *objects) ready() []string {
+// valueBuffer returns the buffer for a row's values, allocating it on first use.
+func (o *objects) valueBuffer() []string {
 	if o.values == nil {
-		o.values = make([]string, len(o.judge.Kind.Columns))
+		o.values = make([]string, len(o.encoder.Kind.Columns))
 	}
 	return o.values
 }
@@ -455,13 +455,13 @@ func (o *objects) set(name, cell string) *reject.Reject {
 	cell = celltext.Clean(cell)
 	o.all = append(o.all, record.OtherCell{OtherColumn: mapping.OtherColumn{Name: name}, Cell: cell})
 	at, read := o.names.Take(o.meaning, name, cell)
-	if at >= 0 && schema.IsName(o.judge.Kind.Columns[at].Field) {
+	if at >= 0 && schema.IsName(o.encoder.Kind.Columns[at].Field) {
 		o.name = record.OtherCell{OtherColumn: mapping.OtherColumn{Name: name}, Cell: cell}
 	}
 	if at >= 0 {
-		o.own = o.asides.InCell(o.own, o.judge.Kind.Columns[at].Field, cell, func() string { return fmt.Sprintf("the field %q", celltext.Clip(name)) })
+		o.own = o.asides.InCell(o.own, o.encoder.Kind.Columns[at].Field, cell, func() string { return fmt.Sprintf("the field %q", celltext.Clip(name)) })
 		place := func() string { return fmt.Sprintf("brackets in the field %q", celltext.Clip(name)) }
-		if o.own = o.asides.InBrackets(o.own, name, true, place); hints.HasBrackets(o.judge.Kind.Columns[at].Field) {
+		if o.own = o.asides.InBrackets(o.own, name, true, place); hints.HasBrackets(o.encoder.Kind.Columns[at].Field) {
 			o.own = o.asides.InBrackets(o.own, cell, false, place)
 		}
 	}
@@ -474,13 +474,13 @@ func (o *objects) set(name, cell string) *reject.Reject {
 		if o.meaning.Mended = o.meaning.Mended || name == "fix"; !slices.Contains(mapping.Told, name) {
 			o.summary.Ignore(name)
 		} else {
-			o.told[name] = cell
+			o.uploadFields[name] = cell
 		}
-	case cell == "" || o.judge.Kind.Columns[at].Field == schema.Dropped:
-	case o.values[at] != "" && o.judge.Kind.Columns[at].Many && len(o.values[at]) <= lexicon.MaxNameBytes:
+	case cell == "" || o.encoder.Kind.Columns[at].Field == schema.Dropped:
+	case o.values[at] != "" && o.encoder.Kind.Columns[at].Many && len(o.values[at]) <= lexicon.MaxNameBytes:
 		o.values[at] += celltext.PartsApart + cell
 	case o.values[at] != "":
-		return reject.Malformed("two fields mean "+o.judge.Kind.Columns[at].Called(), "send each field once")
+		return reject.Malformed("two fields mean "+o.encoder.Kind.Columns[at].Called(), "send each field once")
 	default:
 		o.values[at] = cell
 	}

@@ -13,9 +13,9 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// isOfAnother reports whether a line names a vaccine other than COVID-19's, or a published test.
-func (t *tableRows) isOfAnother(cells []string) bool {
-	l := t.judge.Lexicon
+// namesOtherVaccineOrTest reports whether a line names a vaccine other than COVID-19's, or a published test.
+func (t *tableRows) namesOtherVaccineOrTest(cells []string) bool {
+	l := t.encoder.Lexicon
 	for i, cell := range cells {
 		switch t.field(i) {
 		case "product":
@@ -31,8 +31,8 @@ func (t *tableRows) isOfAnother(cells []string) bool {
 	return t.meaning.OnlyFindings
 }
 
-// tellingFields has, by kind, the fields whose values make a line a row in a file that is not strict (see IsStrict).
-var tellingFields = map[string][]string{
+// rowDefiningFields has, by kind, the fields whose values make a line a row in a file that is not strict (see IsStrict).
+var rowDefiningFields = map[string][]string{
 	"doses":        {"day", "dose"},
 	"restrictions": {"reason", "level", schema.LeastLevel, "from", "until", "last_contact", schema.EndsWith, schema.EndsNegatives},
 	"areas":        {"division", "grade", "from", "until", "state"},
@@ -41,38 +41,38 @@ var tellingFields = map[string][]string{
 // classHeading matches a heading between the classes of a class list, or a class's signature line.
 var classHeading = lazyregexp.New(`(?:班|年级|名[单册])\)?:?$|^(?:班级|班主任|学校|校医|日期):|(?:签[字名章]|[盖公]章)\)?(?::|$)`)
 
-// saysMore reports whether a line that would be skipped has data that the rows above lack.
-func (t *tableRows) saysMore(r *grid.Record) bool {
+// hasNewData reports whether a line that would be skipped has data that the rows above lack.
+func (t *tableRows) hasNewData(r *grid.Record) bool {
 	unused := t.isUnused(r.Cells)
 	if !unused && !t.isNote(r.Cells) {
 		return false
 	}
 	first := slices.IndexFunc(r.Cells, func(cell string) bool { return celltext.Clean(cell) != "" })
-	begins := celltext.Solid(celltext.Plain(celltext.Clean(r.Cells[first])))
-	if isTotal(begins) || IsExample(begins) || formRemark.MatchString(begins) || hints.RowsAbove.MatchString(begins) {
+	firstText := celltext.Solid(celltext.Plain(celltext.Clean(r.Cells[first])))
+	if isTotal(firstText) || IsExample(firstText) || formRemark.MatchString(firstText) || hints.RowsAbove.MatchString(firstText) {
 		return false
 	}
-	strict, merged, alone := t.meaning.IsStrict() || t.isOfAnother(r.Cells), t.isMergedInto(r), celltext.AloneIn(r.Cells) != ""
-	if alone && (celltext.ContainsAny(begins, "以下", "下列") || t.heading(r) != nil) {
+	strict, merged, alone := t.meaning.IsStrict() || t.namesOtherVaccineOrTest(r.Cells), t.isMergedInto(r), celltext.AloneIn(r.Cells) != ""
+	if alone && (celltext.ContainsAny(firstText, "以下", "下列") || t.heading(r) != nil) {
 		return false
 	}
 	for i, cell := range r.Cells {
 		cell, field := celltext.Clean(cell), t.field(i)
-		var more bool
+		var isNew bool
 		switch {
 		case cell == "", schema.StatesNothing(field, cell), field == parse.DocumentKind && unused && !alone, t.isRunningNumber(i, cell):
-		case !strict && !slices.Contains(tellingFields[t.judge.Kind.Name], field):
+		case !strict && !slices.Contains(rowDefiningFields[t.encoder.Kind.Name], field):
 		case merged:
-			more = true
+			isNew = true
 		case t.isPreprinted(i, cell), t.isPrintedClass(i, cell):
 		case t.meaning.IsClassList():
-			more = !classHeading.MatchString(celltext.Solid(celltext.Plain(cell)))
+			isNew = !classHeading.MatchString(celltext.Solid(celltext.Plain(cell)))
 		case alone: // a lone word may be a heading, which is checked against other rows
-			more = i > 0 && (t.isValue(i, cell) || (field == "product" || field == "test") && t.isOfAnother(r.Cells))
+			isNew = i > 0 && (t.isValue(i, cell) || (field == "product" || field == "test") && t.namesOtherVaccineOrTest(r.Cells))
 		default:
-			more = unused && !celltext.IsRemark(cell) || t.isValue(i, cell)
+			isNew = unused && !celltext.IsRemark(cell) || t.isValue(i, cell)
 		}
-		if more {
+		if isNew {
 			return true
 		}
 	}
@@ -101,7 +101,7 @@ func (t *tableRows) isPreprinted(i int, cell string) bool {
 	case field == "reason" && (i >= len(t.above) || celltext.Clean(t.above[i]) == ""):
 		reason, err := parse.Cause(cell, nil)
 		return err == nil && reason == t.presetReason
-	case t.judge.Kind.Name == schema.RiskAreas.Name && (field == "from" || field == "until"):
+	case t.encoder.Kind.Name == schema.RiskAreas.Name && (field == "from" || field == "until"):
 		return false
 	}
 	return i < len(t.above) && (cell == celltext.Clean(t.above[i]) || celltext.IsDitto(cell))
@@ -110,7 +110,7 @@ func (t *tableRows) isPreprinted(i int, cell string) bool {
 // isValue reports whether a cell is a number, or is a date or an outcome in a column of that type.
 func (t *tableRows) isValue(i int, cell string) bool {
 	if i < len(t.summary.Fields) && t.summary.Fields[i] == "outcome" {
-		_, err := t.judge.Lexicon.Outcome(cell)
+		_, err := t.encoder.Lexicon.Outcome(cell)
 		return err == nil || celltext.HasCode(cell)
 	}
 	return celltext.IsAmount(cell) || slices.Contains([]string{"day", "from", "until", "last_contact"}, t.field(i)) && celltext.IsDigits(celltext.Plain(cell)[:1])
@@ -119,10 +119,10 @@ func (t *tableRows) isValue(i int, cell string) bool {
 // refuseAboveHeader rejects a strict table of people if a document number appears above its header.
 func (t *tableRows) refuseAboveHeader(r *grid.Record) error {
 	m := t.meaning
-	if !m.IsStrict() || t.place(parse.DocumentNumber) < 0 || !slices.ContainsFunc(r.Cells, func(cell string) bool { return celltext.HoldsNumber(cell) && !m.IsIgnored(cell) }) {
+	if !m.IsStrict() || t.columnOf(parse.DocumentNumber) < 0 || !slices.ContainsFunc(r.Cells, func(cell string) bool { return celltext.HoldsNumber(cell) && !m.IsIgnored(cell) }) {
 		return nil
 	}
-	if own, err := t.isOwnTitle(r); own || err != nil {
+	if own, err := t.isTitleOfFirstChild(r); own || err != nil {
 		return err
 	}
 	return reject.Invalid(record.InLine("the number of a document in", r)()+" is not below the header, and would be left out", "move that line below the header, or take the number out")
@@ -133,16 +133,16 @@ var formRemark = lazyregexp.New(`^\(?(?:备?注|说明|\p{Han}{0,4}(?:人员?|�
 
 // mayBeArea reports whether a record's only cell is an area's description that looks like a remark: 花果园：M区.
 func (t *tableRows) mayBeArea(cells []string) bool {
-	if t.judge.Kind.Name != schema.RiskAreas.Name {
+	if t.encoder.Kind.Name != schema.RiskAreas.Name {
 		return false
 	}
-	text, i := celltext.AloneIn(cells), t.place("words")
-	return text != "" && i >= 0 && i < len(cells) && celltext.Clean(cells[i]) == text && (celltext.IsRemark(text) || hints.IsNoName(text)) &&
+	text, i := celltext.AloneIn(cells), t.columnOf("words")
+	return text != "" && i >= 0 && i < len(cells) && celltext.Clean(cells[i]) == text && (celltext.IsRemark(text) || hints.IsHeadingText(text)) &&
 		!isTotal(text) && !hints.RowsAbove.MatchString(text) && !formRemark.MatchString(celltext.Solid(celltext.Plain(text)))
 }
 
-// doubtArea rejects a record that mayBeArea: a remark sent as an area would be public for ever.
-func (t *tableRows) doubtArea(cells []string) *reject.Reject {
+// rejectAreaOrRemark rejects a record that mayBeArea: a remark sent as an area would be public for ever.
+func (t *tableRows) rejectAreaOrRemark(cells []string) *reject.Reject {
 	if !t.mayBeArea(cells) {
 		return nil
 	}

@@ -12,25 +12,25 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// fill copies values from the row above into merged cells, which a text file has only in their first row, and into ditto
+// fillMerged copies values from the row above into merged cells, which a text file has only in their first row, and into ditto
 // marks. It modifies the record, so that a rejected row is self-contained.
-func (t *tableRows) fill(r *grid.Record) {
+func (t *tableRows) fillMerged(r *grid.Record) {
 	r.Unmerge(func(cell int) bool { return cell < len(t.layout.Head) })
-	tube, follows := t.place("tube"), t.above != nil
-	if t.beginsGroup(r) && follows && celltext.Clean(r.Cells[tube]) == "" {
+	tube, hasRowAbove := t.columnOf("tube"), t.above != nil
+	if t.beginsGroup(r) && hasRowAbove && celltext.Clean(r.Cells[tube]) == "" {
 		t.above[tube] = ""
 	}
-	shared := follows && tube >= 0 && (celltext.IsDitto(celltext.Clean(r.Cells[tube])) || celltext.Clean(r.Cells[tube]) == "" && t.fills(t.layout.Columns[tube]))
+	sameTube := hasRowAbove && tube >= 0 && (celltext.IsDitto(celltext.Clean(r.Cells[tube])) || celltext.Clean(r.Cells[tube]) == "" && t.inherits(t.layout.Columns[tube]))
 	for i, c := range t.layout.Columns {
 		if c < 0 {
-			if follows && celltext.IsDitto(celltext.Clean(r.Cells[i])) {
+			if hasRowAbove && celltext.IsDitto(celltext.Clean(r.Cells[i])) {
 				r.Cells[i] = t.above[i]
 			}
 			continue
 		}
-		preset := t.judge.Fixed[c] != "" && (t.sectionReason() == "" || t.field(i) != "reason")
+		preset := t.encoder.Fixed[c] != "" && (t.sectionReason() == "" || t.field(i) != "reason")
 		if t.isCase(c) && celltext.Clean(r.Cells[i]) == "" {
-			if preset = false; !follows || celltext.Clean(t.above[i]) == "" || !t.fills(c) {
+			if preset = false; !hasRowAbove || celltext.Clean(t.above[i]) == "" || !t.inherits(c) {
 				t.preset[c]++
 			}
 		}
@@ -38,10 +38,10 @@ func (t *tableRows) fill(r *grid.Record) {
 		case preset && schema.StatesNothing(t.field(i), cell):
 			t.preset[c]++
 		case cell != "":
-			if follows && celltext.IsDitto(cell) && !isPersonal(t.judge.Kind, c) {
+			if hasRowAbove && celltext.IsDitto(cell) && !isPersonal(t.encoder.Kind, c) {
 				r.Cells[i] = t.above[i]
 			}
-		case follows && repeats(t.judge.Kind, c) && celltext.Clean(t.above[i]) != "" && (shared || t.fills(c)) && t.mayGuess(r, i):
+		case hasRowAbove && isInheritable(t.encoder.Kind, c) && celltext.Clean(t.above[i]) != "" && (sameTube || t.inherits(c)) && t.mayInherit(r, i):
 			r.Cells[i] = t.above[i]
 			t.filled[c]++
 		case preset:
@@ -51,9 +51,9 @@ func (t *tableRows) fill(r *grid.Record) {
 	t.above = append(t.above[:0], r.Cells...)
 }
 
-// mayGuess reports whether an empty cell may be treated as merged at all. Nothing is inherited in a roster or by a dose of
+// mayInherit reports whether an empty cell may be treated as merged at all. Nothing is inherited in a roster or by a dose of
 // another vaccine, nor an outcome from another test. A finding inherits only from its own tube.
-func (t *tableRows) mayGuess(r *grid.Record, cell int) bool {
+func (t *tableRows) mayInherit(r *grid.Record, cell int) bool {
 	differs := func(i int) bool {
 		return !celltext.IsDitto(celltext.Clean(r.Cells[i])) && celltext.Clean(r.Cells[i]) != celltext.Clean(t.above[i])
 	}
@@ -62,8 +62,8 @@ func (t *tableRows) mayGuess(r *grid.Record, cell int) bool {
 			return false
 		}
 	}
-	if t.meaning.IsRoster() || t.isOfAnother(r.Cells) {
-		tube := t.place("tube")
+	if t.meaning.IsRoster() || t.namesOtherVaccineOrTest(r.Cells) {
+		tube := t.columnOf("tube")
 		return tube >= 0 && !differs(tube) && t.field(cell) != "outcome"
 	}
 	return true
@@ -75,14 +75,14 @@ var runningNumber = lazyregexp.New(`序号?$|^(?:编号|号|位次|no|seq|sn)$`)
 // beginsGroup reports whether a row is the first of a tube's people: its running number restarts at 1, or it has a pool or
 // time that the row above omitted. Call it exactly once for each row.
 func (t *tableRows) beginsGroup(r *grid.Record) (begins bool) {
-	if t.place("tube") < 0 || t.judge.Kind.At("pool") < 0 {
+	if t.columnOf("tube") < 0 || t.encoder.Kind.At("pool") < 0 {
 		return false
 	}
 	for n, field := range []string{"pool", "sampled_at"} {
-		i := t.place(field)
-		left := i >= 0 && celltext.Clean(r.Cells[i]) == ""
-		begins = begins || t.leftOut[n] && !left && !celltext.IsDitto(celltext.Clean(r.Cells[i]))
-		t.leftOut[n] = left
+		i := t.columnOf(field)
+		omitted := i >= 0 && celltext.Clean(r.Cells[i]) == ""
+		begins = begins || t.lastOmitted[n] && !omitted && !celltext.IsDitto(celltext.Clean(r.Cells[i]))
+		t.lastOmitted[n] = omitted
 	}
 	for i, key := range t.layout.Keys {
 		begins = begins || t.above != nil && !t.isKnown(i) && isFirst(r.Cells[i]) && !isFirst(t.above[i]) && runningNumber.MatchString(key)
@@ -94,8 +94,8 @@ func isFirst(cell string) bool {
 	return strings.TrimLeft(strings.TrimSuffix(celltext.Clean(cell), ".0"), "0") == "1"
 }
 
-// forget clears the values above that a row with shifted cells may have replaced, so that later rows do not inherit them.
-func (t *tableRows) forget(r *grid.Record, moved int) {
+// forgetShifted clears the values above that a row with shifted cells may have replaced, so that later rows do not inherit them.
+func (t *tableRows) forgetShifted(r *grid.Record, moved int) {
 	for i := range min(len(t.above), len(t.layout.Head)) {
 		if moved < 0 || !celltext.IsBlank(r.Cells[i:i+moved+1]) {
 			t.above[i] = ""
@@ -120,9 +120,9 @@ func (t *tableRows) noteFilled() {
 	}
 }
 
-// place returns the index of a field's first column, or -1 if the table or the kind lacks the field.
-func (t *tableRows) place(field string) int {
-	c := t.judge.Kind.At(field)
+// columnOf returns the index of a field's first column, or -1 if the table or the kind lacks the field.
+func (t *tableRows) columnOf(field string) int {
+	c := t.encoder.Kind.At(field)
 	if c < 0 {
 		return -1
 	}
@@ -132,11 +132,13 @@ func (t *tableRows) place(field string) int {
 // isKnown reports whether a cell is in a mapped column.
 func (t *tableRows) isKnown(cell int) bool { return t.field(cell) != schema.Unknown }
 
-// repeats reports whether a column's value may carry over to later rows: evidence, or a required column. A document number
+// isInheritable reports whether a column's value may carry over to later rows: evidence, or a required column. A document number
 // never does, and neither does a cell of a site, a risk area, a vehicle, a trip or a venue.
-func repeats(k *schema.Kind, c int) bool {
+func isInheritable(k *schema.Kind, c int) bool {
 	field := k.Columns[c].Field
-	return k.Columns[c].Required && field != parse.DocumentNumber && k.Name != schema.Sites.Name && k.Name != schema.RiskAreas.Name && k.Name != schema.Vehicles.Name && k.Subsystem != schema.Stays.Subsystem || field == "evidence"
+	kindNeverInherits := k.Name == schema.Sites.Name || k.Name == schema.RiskAreas.Name || k.Name == schema.Vehicles.Name ||
+		k.Subsystem == schema.Stays.Subsystem
+	return k.Columns[c].Required && field != parse.DocumentNumber && !kindNeverInherits || field == "evidence"
 }
 
 // isPersonal reports whether a column identifies a person.
@@ -145,35 +147,35 @@ func isPersonal(k *schema.Kind, c int) bool {
 	return schema.IsName(field) || field != "tube" && k.Identifies(c)
 }
 
-// fills reports whether an empty cell of a column inherits the value above it. An outcome, a reason, the tube of a single
+// inherits reports whether an empty cell of a column inherits the value above it. An outcome, a reason, the tube of a single
 // swab, and a field set by an option are never inherited. Nothing is inherited in a file of rejected rows, whose rows were
 // not adjacent in the original file.
-func (t *tableRows) fills(c int) bool {
-	if t.judge.Fixed[c] != "" && !t.isCase(c) || t.told >= 0 {
+func (t *tableRows) inherits(c int) bool {
+	if t.encoder.Fixed[c] != "" && !t.isCase(c) || t.uploadColumnsAt >= 0 {
 		return false
 	}
-	switch t.judge.Kind.Columns[c].Field {
+	switch t.encoder.Kind.Columns[c].Field {
 	case "outcome", "dose", "reason", "phone":
 		return false
 	case "day", "product": // a child's record also lists doses that were not given
-		return !t.judge.Lexicon.MetAnother && t.isMerged(c)
+		return !t.encoder.Lexicon.MetAnother && t.isMerged(c)
 	case "batch":
 		return !t.followsAnotherVaccine() && t.isMerged(c)
 	case "tube":
-		return t.judge.Kind.At("pool") >= 0 && !t.single() && t.isMerged(c)
+		return t.encoder.Kind.At("pool") >= 0 && !t.followsSingleSwab() && t.isMerged(c)
 	}
 	return t.isMerged(c)
 }
 
 // isCase reports whether a column is a list's evidence. The list's title fills only the cells that inherit nothing.
 func (t *tableRows) isCase(c int) bool {
-	return t.judge.Kind.Name == schema.Restrictions.Name && t.judge.Kind.Columns[c].Field == "evidence"
+	return t.encoder.Kind.Name == schema.Restrictions.Name && t.encoder.Kind.Columns[c].Field == "evidence"
 }
 
-// single reports whether the tube in the row above is a single person's, not a pool.
-func (t *tableRows) single() bool {
-	cell := t.judge.Fixed[t.judge.Kind.At("pool")]
-	if i := t.place("pool"); i >= 0 {
+// followsSingleSwab reports whether the tube in the row above is a single person's, not a pool.
+func (t *tableRows) followsSingleSwab() bool {
+	cell := t.encoder.Fixed[t.encoder.Kind.At("pool")]
+	if i := t.columnOf("pool"); i >= 0 {
 		cell = cmp.Or(celltext.Clean(t.above[i]), cell)
 	}
 	size, err := parse.Pool(cell, nil)
@@ -192,14 +194,14 @@ func (t *tableRows) isMerged(c int) bool {
 }
 
 func (t *tableRows) findMerged() []bool {
-	columns := len(t.judge.Kind.Columns)
-	twice, last, full, n, rows := make([]bool, columns), make([]string, columns), make([]int, columns), 0, 0
-	placed := false
+	columns := len(t.encoder.Kind.Columns)
+	repeatsAdjacent, last, filledCells, n, rows := make([]bool, columns), make([]string, columns), make([]int, columns), 0, 0
+	isWorkbook := false
 	err := t.table.Each(func(r *grid.Record) error {
 		if n++; n <= t.layout.Skip || r.Title || t.isUnused(r.Cells) || t.isHeader(r.Cells) || t.isNote(r.Cells) {
 			return nil
 		}
-		rows, placed = rows+1, r.Placed
+		rows, isWorkbook = rows+1, r.Placed
 		r.Unmerge(t.isKnown)
 		for i, c := range t.layout.Columns {
 			if c < 0 || i >= len(r.Cells) {
@@ -207,8 +209,8 @@ func (t *tableRows) findMerged() []bool {
 			}
 			cell := celltext.Clean(r.Cells[i])
 			if cell != "" {
-				full[c]++
-				twice[c] = twice[c] || cell == last[c]
+				filledCells[c]++
+				repeatsAdjacent[c] = repeatsAdjacent[c] || cell == last[c]
 			}
 			last[c] = cell
 		}
@@ -216,16 +218,16 @@ func (t *tableRows) findMerged() []bool {
 	})
 	merged := make([]bool, columns)
 	for c := range merged {
-		var few bool
-		switch field := t.judge.Kind.Columns[c].Field; {
+		var sparseEnough bool
+		switch field := t.encoder.Kind.Columns[c].Field; {
 		case field == "tube":
-			few = !placed || full[c]*2 <= rows+1
-		case placed && (field == "pool" || strings.HasSuffix(field, "_at")):
-			few = full[c] == 1 && rows >= 3
+			sparseEnough = !isWorkbook || filledCells[c]*2 <= rows+1
+		case isWorkbook && (field == "pool" || strings.HasSuffix(field, "_at")):
+			sparseEnough = filledCells[c] == 1 && rows >= 3
 		default:
-			few = full[c]*3 <= rows
+			sparseEnough = filledCells[c]*3 <= rows
 		}
-		merged[c] = err == nil && !twice[c] && full[c] > 0 && few
+		merged[c] = err == nil && !repeatsAdjacent[c] && filledCells[c] > 0 && sparseEnough
 	}
 	return merged
 }
@@ -233,6 +235,6 @@ func (t *tableRows) findMerged() []bool {
 // followsAnotherVaccine reports whether the row above is a dose that needs no batch, so that an empty batch is not a merged
 // cell.
 func (t *tableRows) followsAnotherVaccine() bool {
-	i := t.place("product")
+	i := t.columnOf("product")
 	return i >= 0 && i < len(t.above) && t.meaning.Lexicon.Vaccine(celltext.Clean(t.above[i])).IsAnother()
 }

@@ -36,22 +36,22 @@ func (o *Opener) Open(in grid.Input) (record.Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := grid.Stranger(head); err != nil {
+	if err := grid.CheckSupported(head); err != nil {
 		return nil, err
 	}
 	switch {
 	case len(head) == 0:
 		return nil, mapping.ErrEmpty
 	case bytes.HasPrefix(head, []byte("PK\x03\x04")):
-		entry, of, err := in.Look(func(name string) {
+		entry, content, err := in.Look(func(name string) {
 			o.Summary.NoteOpened("archive_left", "%q in the archive was left out", celltext.Clip(name))
 		})
 		switch {
 		case err != nil:
 			return nil, err
-		case of == grid.PacksWorkbook:
+		case content == grid.PacksWorkbook:
 			return o.workbook(in, "xlsx", in.XLSX)
-		case of == grid.PacksDocument:
+		case content == grid.PacksDocument:
 			return o.workbook(in, "ods", in.ODS)
 		}
 		in.Entry = entry
@@ -87,18 +87,18 @@ func (o *Opener) text(in grid.Input) (record.Source, error) {
 // separated tries each separator, and uses the separator that yields a valid header.
 func (o *Opener) separated(in grid.Input, how grid.Text, begins string) (record.Source, error) {
 	o.Summary.Format = "CSV"
-	commas, skip := ",\t;|"+string(rune(grid.WideComma)), 0
+	separators, skip := ",\t;|"+string(rune(grid.WideComma)), 0
 	if first, _, _ := strings.Cut(begins, "\n"); len(first) >= 5 && strings.EqualFold(first[:4], "sep=") {
-		commas, skip = first[4:5], 1
+		separators, skip = first[4:5], 1
 	}
 	if strings.HasPrefix(begins, "NHS_NUMBER") {
-		return nil, grid.NotOurs("a vaccination extract of the NHS")
+		return nil, grid.WrongContent("a vaccination extract of the NHS")
 	}
 	var best, sparse *mapping.Layout
 	var sparseTable grid.Table
-	var why error
-	for i := range len(commas) {
-		t := &grid.Separated{In: in, Text: how, Comma: commas[i], Skip: skip}
+	var bestErr error
+	for i := range len(separators) {
+		t := &grid.Separated{In: in, Text: how, Comma: separators[i], Skip: skip}
 		l, err := mapping.FindLayout(t, o.Meaning)
 		switch {
 		case l == nil:
@@ -108,13 +108,13 @@ func (o *Opener) separated(in grid.Input, how grid.Text, begins string) (record.
 		case err == nil && (sparse == nil || len(l.Head) > len(sparse.Head)):
 			sparse, sparseTable = l, t
 		case err != nil && (best == nil || l.Known > best.Known):
-			best, why = l, err
+			best, bestErr = l, err
 		}
 	}
 	if sparse != nil && (best == nil || best.Known < 2) {
 		return o.table(sparseTable, sparse), nil
 	}
-	return nil, why
+	return nil, bestErr
 }
 
 // table returns the reader for a table whose layout is known.
@@ -137,11 +137,11 @@ func (o *Opener) table(t grid.Table, l *mapping.Layout) record.Source {
 			o.Summary.NoteOpened("later_day", "%s and another both mean %s: the later day counts", l.Column(i), field)
 		}
 	}
-	if c := o.Meaning.Kind.At(schema.Adds); c >= 0 && mapping.ToldAt(l.Keys) >= 0 && o.Judge.Fixed[c] == "" {
+	if c := o.Meaning.Kind.At(schema.Adds); c >= 0 && mapping.UploadColumnsAt(l.Keys) >= 0 && o.Judge.Fixed[c] == "" {
 		o.Judge.Fixed[c] = "true"
 	}
-	return &tableRows{table: t, meaning: o.Meaning, layout: l, judge: o.Judge, summary: o.Summary, asides: hints.Asides{Meaning: o.Meaning, Summary: o.Summary, Zoned: len(l.Zones) > 0},
-		hidden: o.Hidden, told: mapping.ToldAt(l.Keys), presetReason: o.Meaning.PresetReason()}
+	return &tableRows{table: t, meaning: o.Meaning, layout: l, encoder: o.Judge, summary: o.Summary, asides: hints.Asides{Meaning: o.Meaning, Summary: o.Summary, Zoned: len(l.Zones) > 0},
+		hidden: o.Hidden, uploadColumnsAt: mapping.UploadColumnsAt(l.Keys), presetReason: o.Meaning.PresetReason()}
 }
 
 func (o *Opener) markup(in grid.Input, how grid.Text, begins string) (record.Source, error) {
@@ -151,7 +151,7 @@ func (o *Opener) markup(in grid.Input, how grid.Text, begins string) (record.Sou
 	lower := strings.ToLower(begins)
 	excel := strings.Contains(lower, "<workbook") || strings.Contains(lower, "<ss:workbook")
 	if !excel && !strings.Contains(lower, "<table") && !strings.Contains(lower, "<html") {
-		return nil, grid.NotOurs("an XML document")
+		return nil, grid.WrongContent("an XML document")
 	}
 	return o.workbook(in, "HTML", func() (grid.Book, error) { return &grid.MarkupBook{In: in, Text: how, Excel: excel}, nil })
 }

@@ -12,7 +12,7 @@ import (
 
 // sectionReason returns the reason that the current row's heading or worksheet gives, or "" if that is the options' reason.
 func (t *tableRows) sectionReason() string {
-	if reason := cmp.Or(t.section.headed, t.section.reason); reason != t.presetReason {
+	if reason := cmp.Or(t.section.headingReason, t.section.reason); reason != t.presetReason {
 		return reason
 	}
 	return ""
@@ -20,12 +20,12 @@ func (t *tableRows) sectionReason() string {
 
 // fillReason gives the section's reason to a row that has none.
 func (t *tableRows) fillReason(r *grid.Record) *reject.Reject {
-	c := t.judge.Kind.At("reason")
+	c := t.encoder.Kind.At("reason")
 	if c < 0 || t.values[c] != "" && !celltext.IsNothing(t.values[c]) && t.values[c] != hints.UnclearReason {
 		return nil
 	}
 	t.values[c] = cmp.Or(t.sectionReason(), t.values[c])
-	if i := t.place("reason"); i >= 0 {
+	if i := t.columnOf("reason"); i >= 0 {
 		r.Cells[i] = t.values[c]
 	}
 	if t.values[c] == hints.UnclearReason {

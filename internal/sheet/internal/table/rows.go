@@ -23,17 +23,17 @@ type tableRows struct {
 	table   grid.Table
 	meaning *mapping.Meaning
 	layout  *mapping.Layout
-	judge   record.Encoder
+	encoder record.Encoder
 	summary *record.Summary
 
-	values  []string // by the kind's columns
-	above   []string // the previous row's cells, for merged cells and ditto marks
-	leftOut [2]bool  // whether the previous row omitted its pool, and its time
-	merged  []bool   // by the kind's columns, whether their cells are merged; nil: not known yet
-	filled  []int    // by the kind's columns, rows whose empty cell was given the value above
-	preset  []int    // likewise, rows whose empty cell was given an option's value
-	closed  bool     // a total or a signature follows the last row
-	unused  span     // the unused lines of a form
+	values      []string // by the kind's columns
+	above       []string // the previous row's cells, for merged cells and ditto marks
+	lastOmitted [2]bool  // whether the previous row omitted its pool, and its time
+	merged      []bool   // by the kind's columns, whether their cells are merged; nil: not known yet
+	filled      []int    // by the kind's columns, rows whose empty cell was given the value above
+	preset      []int    // likewise, rows whose empty cell was given an option's value
+	afterTotal  bool     // a total or a signature follows the last row
+	unused      span     // the unused lines of a form
 
 	firstChildren map[string][]string // see findFirstChildren; nil: not known yet
 
@@ -41,44 +41,44 @@ type tableRows struct {
 	section  section
 	asides   hints.Asides
 
-	hidden       reject.Hidden
-	told         int                // see ToldAt
-	presetReason string             // of the options
-	cells        []string           // a reused buffer for Row.Cells
-	others       []record.OtherCell // a reused buffer for Row.Others
+	hidden          reject.Hidden
+	uploadColumnsAt int                // see UploadColumnsAt
+	presetReason    string             // of the options
+	cells           []string           // a reused buffer for Row.Cells
+	others          []record.OtherCell // a reused buffer for Row.Others
 }
 
 func (t *tableRows) Each(fn func(record.Row) error) error {
 	if t.meaning.LeftOut != nil && t.meaning.IsStrict() {
 		return t.meaning.LeftOut
 	}
-	n, number := 0, 0
-	t.closed = false
-	t.above, t.filled, t.unused = nil, make([]int, len(t.judge.Kind.Columns)), span{}
+	records, rows := 0, 0
+	t.afterTotal = false
+	t.above, t.filled, t.unused = nil, make([]int, len(t.encoder.Kind.Columns)), span{}
 	t.preset, t.statuses, t.section = make([]int, len(t.filled)), t.statusColumns(), section{}
 	err := t.table.Each(func(r *grid.Record) error {
-		n++
-		isRow, err := t.sort(r, n, number > 0)
-		own := t.weighOwn(r, isRow)
+		records++
+		isRow, err := t.classify(r, records, rows > 0)
+		ownAsides := t.recordAsides(r, isRow)
 		if err != nil || !isRow {
-			hints.FollowHeading(&t.section.terms, t.judge.Kind, r.Cells...)
+			hints.FollowHeading(&t.section.terms, t.encoder.Kind, r.Cells...)
 			hints.NoteMention(t.meaning, celltext.AloneIn(r.Cells), record.InLine("a text in", r))
 			return err
 		}
-		t.section.rows, t.section.trailing, t.closed = true, nil, false
-		number++
-		t.summary.Rows = number
-		row := record.Row{Number: number, Sheet: r.Sheet, Line: r.Line, Terms: t.section.terms}
-		if row.JSON, row.Reject = t.read(r); t.judge.Deferred {
+		t.section.rows, t.section.trailing, t.afterTotal = true, nil, false
+		rows++
+		t.summary.Rows = rows
+		row := record.Row{Number: rows, Sheet: r.Sheet, Line: r.Line, Terms: t.section.terms}
+		if row.JSON, row.Reject = t.readRow(r); t.encoder.Deferred {
 			if row.Heading = t.otherHeading(r); row.Reject == nil {
 				row.Values = t.values
 			}
 		}
-		t.withhold(&row, r, own)
-		row.Cells, row.Others, row.Stated = t.cellsOf(r), t.othersOf(r), t.judge.Stated
+		t.withhold(&row, r, ownAsides)
+		row.Cells, row.Others, row.Stated = t.cellsOf(r), t.othersOf(r), t.encoder.Stated
 		t.holdSwab(&row, r)
 		if row.Reject != nil {
-			row.Reject.Row = number
+			row.Reject.Row = rows
 		}
 		return fn(row)
 	})
@@ -92,17 +92,17 @@ func (t *tableRows) Each(fn func(record.Row) error) error {
 	return err
 }
 
-// sort reports whether the nth record is a row. Any other record updates the state of the section.
-func (t *tableRows) sort(r *grid.Record, n int, belowRows bool) (isRow bool, err error) {
+// classify reports whether the nth record is a row. Any other record updates the state of the section.
+func (t *tableRows) classify(r *grid.Record, n int, belowRows bool) (isRow bool, err error) {
 	t.meaning.Line = 0
-	if err := t.enter(r); err != nil {
+	if err := t.enterWorksheet(r); err != nil {
 		return false, err
 	}
 	t.meaning.Line = r.Line
 	for i, text := range r.Before {
-		hints.FollowHeading(&t.section.terms, t.judge.Kind, text)
+		hints.FollowHeading(&t.section.terms, t.encoder.Kind, text)
 		hints.NoteMention(t.meaning, text, record.InLine("a text near", r))
-		if err := t.weighLine([]string{text}, record.InLine("the text before", r), i == 0 && celltext.IsTitle(text)); err != nil {
+		if err := t.collectLineAsides([]string{text}, record.InLine("the text before", r), i == 0 && celltext.IsTitle(text)); err != nil {
 			return false, err
 		}
 	}
@@ -118,25 +118,25 @@ func (t *tableRows) sort(r *grid.Record, n int, belowRows bool) (isRow bool, err
 	text := celltext.AloneIn(r.Cells)
 	switch {
 	case n <= t.layout.Skip, r.Title:
-		if t.title(r); r.Header || n == t.layout.Skip && !t.layout.Headless {
-			t.weighHeader(r)
+		if t.applyTitle(r); r.Header || n == t.layout.Skip && !t.layout.Headless {
+			t.collectHeaderAsides(r)
 		} else {
-			t.weighTitle(r)
+			t.collectTitleAsides(r)
 		}
 		return false, t.refuseAboveHeader(r)
 	case belowRows && t.beginsTable(r), t.isHeader(r.Cells):
 		t.section.trailing = nil
-		t.weighHeader(r)
+		t.collectHeaderAsides(r)
 		return false, nil
 	case t.isFooter(r):
-	case t.saysMore(r):
+	case t.hasNewData(r):
 		return true, nil
 	case !hints.RowsAbove.MatchString(text) && t.isHeading(r):
-		return false, t.weighLine(r.Cells, record.InLine("the heading in", r), true)
-	case t.judge.Kind.Name == schema.RiskAreas.Name && hints.GradeHeading.MatchString(hints.BareHeading(text)):
+		return false, t.collectLineAsides(r.Cells, record.InLine("the heading in", r), true)
+	case t.encoder.Kind.Name == schema.RiskAreas.Name && hints.GradeHeading.MatchString(hints.BareHeading(text)):
 	case t.mayBeArea(r.Cells):
 		return true, nil
-	case hints.IsNoName(text):
+	case hints.IsHeadingText(text):
 	case t.isUnused(r.Cells) && !strings.Contains(text, "："):
 		if t.unused.add(r.Line); text == "" {
 			for _, cell := range r.Cells {
@@ -144,12 +144,12 @@ func (t *tableRows) sort(r *grid.Record, n int, belowRows bool) (isRow bool, err
 			}
 			return false, nil
 		}
-		return false, t.weighLine(r.Cells, record.InLine("the remark in", r), false)
+		return false, t.collectLineAsides(r.Cells, record.InLine("the remark in", r), false)
 	case !t.isNote(r.Cells):
 		return true, nil
 	}
 	t.summary.Note("remark", "line %d is a total or a remark, and no row", r.Line)
-	return false, t.weighLine(r.Cells, record.InLine("the remark in", r), false)
+	return false, t.collectLineAsides(r.Cells, record.InLine("the remark in", r), false)
 }
 
 // othersOf returns the cells of a record that map to no field and no finding.
@@ -216,7 +216,7 @@ func (t *tableRows) isUnused(cells []string) bool {
 		case "tube", "outcome", "person", "phone", "name", "hours", "words", "township", "city", "sim", "to", "venue", "plate", "mate.number", "second_mate.number", parse.DocumentNumber, schema.Dropped:
 			return false
 		case "site":
-			if t.judge.Kind.Name == schema.Sites.Name {
+			if t.encoder.Kind.Name == schema.Sites.Name {
 				return false
 			}
 		case schema.Unknown:
@@ -234,12 +234,12 @@ func (t *tableRows) isNote(cells []string) bool {
 	if isSum(cells) {
 		return true
 	}
-	full, remarks, first := 0, 0, ""
+	filled, remarks, first := 0, 0, ""
 	for i, cell := range cells {
 		if cell = celltext.Clean(cell); cell == "" {
 			continue
 		}
-		if full++; full == 1 {
+		if filled++; filled == 1 {
 			first = strings.TrimRight(cell, ":：")
 		}
 		if IsExample(first) {
@@ -257,7 +257,7 @@ func (t *tableRows) isNote(cells []string) bool {
 			remarks++
 		}
 	}
-	return isTotal(first) || remarks == full || full == 1 && !celltext.IsASCII(first)
+	return isTotal(first) || remarks == filled || filled == 1 && !celltext.IsASCII(first)
 }
 
 func IsExample(cell string) bool {
@@ -289,7 +289,7 @@ func (t *tableRows) field(cell int) string {
 	if cell >= len(t.layout.Columns) || t.layout.Columns[cell] < 0 {
 		return schema.Unknown
 	}
-	return t.judge.Kind.Columns[t.layout.Columns[cell]].Field
+	return t.encoder.Kind.Columns[t.layout.Columns[cell]].Field
 }
 
 // isTotal reports whether a cell starts a table's closing line, such as a total.
@@ -299,8 +299,8 @@ func isTotal(cell string) bool {
 	}
 	cell = strings.ToLower(celltext.Solid(cell))
 	for _, word := range []string{"合计", "总计", "小计", "共计", "总数", "累计", "以下空白", "以下无", "total", "subtotal", "sum"} {
-		behind, found := strings.CutPrefix(cell, word)
-		if found && (word[0] >= 0x80 || behind == "" || behind[0] < 'a' || behind[0] > 'z') { // Sumaya is a person
+		rest, found := strings.CutPrefix(cell, word)
+		if found && (word[0] >= 0x80 || rest == "" || rest[0] < 'a' || rest[0] > 'z') { // Sumaya is a person
 			return true
 		}
 	}
@@ -310,14 +310,14 @@ func isTotal(cell string) bool {
 // totalCount matches 共30人 or 共采样人数, but not a place such as 共和村人民路1号.
 var totalCount = lazyregexp.New(`[共0-9一二三四五六七八九十百千两余多_)][名个位支]?[人条份管行]|[人条份管行][数次员]?(?:\P{Han}|$)`)
 
-// read validates and encodes one record.
-func (t *tableRows) read(r *grid.Record) ([]byte, *reject.Reject) {
+// readRow validates and encodes one record.
+func (t *tableRows) readRow(r *grid.Record) ([]byte, *reject.Reject) {
 	if t.values == nil {
-		t.values = make([]string, len(t.judge.Kind.Columns))
+		t.values = make([]string, len(t.encoder.Kind.Columns))
 	}
 	clear(t.values)
-	t.judge.KeepStated(nil)
-	if bad := cmp.Or(t.fit(r), t.doubtArea(r.Cells)); bad != nil {
+	t.encoder.KeepStated(nil)
+	if bad := cmp.Or(t.fitToHeader(r), t.rejectAreaOrRemark(r.Cells)); bad != nil {
 		return nil, bad
 	}
 	for i, c := range t.layout.Columns {
@@ -326,7 +326,7 @@ func (t *tableRows) read(r *grid.Record) ([]byte, *reject.Reject) {
 		}
 		cell := t.asCVX(i, celltext.Clean(r.Cells[i]))
 		if t.isStateNumber(i, cell) {
-			t.summary.PointOut(func() string { return "the numbers in " + t.layout.Called(i) })
+			t.summary.ReportUnread(func() string { return "the numbers in " + t.layout.Called(i) })
 			continue
 		}
 		if t.values[c] != "" && cell != "" {
@@ -334,31 +334,31 @@ func (t *tableRows) read(r *grid.Record) ([]byte, *reject.Reject) {
 			if t.layout.IsDay(i) {
 				first, second = second, first
 			}
-			cell = t.judge.Kind.Columns[c].Join(first, second)
+			cell = t.encoder.Kind.Columns[c].Join(first, second)
 		}
 		if cell != "" {
 			t.values[c] = cell
 		}
 	}
-	t.layout.Zones.Apply(t.judge.Kind, t.values)
+	t.layout.Zones.Apply(t.encoder.Kind, t.values)
 	bad := t.fillReason(r)
-	if t.judge.KeepStated(t.values); bad != nil {
+	if t.encoder.KeepStated(t.values); bad != nil {
 		return nil, bad
 	}
-	return t.judge.Encode(t.values)
+	return t.encoder.Encode(t.values)
 }
 
 // isStateNumber reports whether a cell is an unexplained number under a bare 状态, which each system counts in its own way.
 // A zero is still rejected: it often marks a record that is void.
 func (t *tableRows) isStateNumber(i int, cell string) bool {
-	if t.layout.Keys[i] != "状态" || !t.judge.Kind.Tested() {
+	if t.layout.Keys[i] != "状态" || !t.encoder.Kind.Tested() {
 		return false
 	}
-	return celltext.IsDigits(cell) && cell != "0" && t.judge.Lexicon.Term("status", cell) == cell
+	return celltext.IsDigits(cell) && cell != "0" && t.encoder.Lexicon.Term("status", cell) == cell
 }
 
-// fit brings a record to the width of the header.
-func (t *tableRows) fit(r *grid.Record) *reject.Reject {
+// fitToHeader brings a record to the width of the header.
+func (t *tableRows) fitToHeader(r *grid.Record) *reject.Reject {
 	width, cells := len(t.layout.Head), len(r.Cells)
 	for cells > width && celltext.Clean(r.Cells[cells-1]) == "" {
 		cells--
@@ -372,7 +372,7 @@ func (t *tableRows) fit(r *grid.Record) *reject.Reject {
 		if r.Loose {
 			fix = "close the quotation mark, or take it out"
 		}
-		t.forget(r, cells-width)
+		t.forgetShifted(r, cells-width)
 		return reject.Malformed(fmt.Sprintf("the row has %d cells, the header %d", cells, width), fix)
 	case cells < width && r.Cut:
 		bad := reject.Malformed("the file ends in the middle of this row", "export the file again, and compare how many rows it has")
@@ -381,7 +381,7 @@ func (t *tableRows) fit(r *grid.Record) *reject.Reject {
 	case r.Loose:
 		t.summary.Note("quote_open", "line %d has a quotation mark that is not closed; it was read as a character", r.Line)
 	}
-	t.fill(r)
+	t.fillMerged(r)
 	return nil
 }
 
@@ -390,6 +390,6 @@ func (t *tableRows) asCVX(i int, cell string) string {
 	if t.field(i) != "product" || !strings.Contains(t.layout.Keys[i], "cvx") {
 		return cell
 	}
-	return t.judge.Lexicon.InSystem("cvx", cell)
+	return t.encoder.Lexicon.InSystem("cvx", cell)
 }
 func (s span) Bare() string { return strconv.Itoa(s.lines) }

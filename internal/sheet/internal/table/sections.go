@@ -20,16 +20,16 @@ import (
 
 // section is the state that applies to the current rows because of their position in the file.
 type section struct {
-	entered bool
-	sheet   string
-	named   *reject.Reject // caused by the name of their worksheet
-	below   *reject.Reject // caused by the heading above them
-	foreign *reject.Reject // caused by a header above them that differs from the table's
-	reason  string         // that their worksheet names
-	headed  string         // that the heading names
-	test    int            // line of the title or heading that names another test
-	last    int            // the same for the latest title line, which is the header unless another follows
-	terms   record.HeadedTerms
+	entered         bool
+	sheet           string
+	worksheetReject *reject.Reject // caused by the name of their worksheet
+	headingReject   *reject.Reject // caused by the heading above them
+	headerReject    *reject.Reject // caused by a header above them that differs from the table's
+	reason          string         // that their worksheet names
+	headingReason   string         // that the heading names
+	test            int            // line of the title or heading that names another test
+	last            int            // the same for the latest title line, which is the header unless another follows
+	terms           record.HeadedTerms
 
 	asides   []hints.Aside // those that apply to the current rows
 	boxed    []hints.Aside // from text boxes, which may cover any row
@@ -37,8 +37,8 @@ type section struct {
 	rows     bool          // the section has had a row
 }
 
-// enter starts a new section at the first record of a worksheet. Nothing carries over from the previous worksheet.
-func (t *tableRows) enter(r *grid.Record) error {
+// enterWorksheet starts a new section at the first record of a worksheet. Nothing carries over from the previous worksheet.
+func (t *tableRows) enterWorksheet(r *grid.Record) error {
 	if t.section.entered && r.Sheet == t.section.sheet {
 		return nil
 	}
@@ -46,31 +46,31 @@ func (t *tableRows) enter(r *grid.Record) error {
 		return err
 	}
 	t.meaning.Sheet = r.Sheet
-	t.above, t.section = nil, section{entered: true, sheet: r.Sheet, reason: hints.ReasonIn(t.meaning, r.Sheet), named: hints.Heading(t.meaning, cmp.Or(r.Sheet, t.layout.Sheet), 0)}
+	t.above, t.section = nil, section{entered: true, sheet: r.Sheet, reason: hints.ReasonIn(t.meaning, r.Sheet), worksheetReject: hints.Heading(t.meaning, cmp.Or(r.Sheet, t.layout.Sheet), 0)}
 	if reason := t.sectionReason(); reason != "" && reason != hints.UnclearReason {
 		t.summary.Note("worksheet_reason", "rows of the worksheet %[1]q that name no reason have that of its name; if that is wrong, add --ignore %[1]q", r.Sheet)
 	}
 	t.asides.Negatives = false
 	name := cmp.Or(r.Sheet, t.layout.Sheet)
-	hints.FollowHeading(&t.section.terms, t.judge.Kind, name)
+	hints.FollowHeading(&t.section.terms, t.encoder.Kind, name)
 	t.meaning.Mention = ""
 	hints.NoteMention(t.meaning, name, record.InLine("the name of the worksheet of", r))
-	named := t.asides
-	if r.Sheet != "" && (!t.meaning.IsList() || hints.HeadedReason(name) != "") { // with several worksheets, another note already names each
-		named.Summary = new(record.Summary)
+	collector := t.asides
+	if r.Sheet != "" && (!t.meaning.IsList() || hints.ReasonOfHeading(name) != "") { // with several worksheets, another note already names each
+		collector.Summary = new(record.Summary)
 	}
-	t.section.asides = named.Add(nil, "", name, false, func() string { return fmt.Sprintf("%s %q", reject.ByWorksheet, celltext.Clip(name)) })
+	t.section.asides = collector.Add(nil, "", name, false, func() string { return fmt.Sprintf("%s %q", reject.ByWorksheet, celltext.Clip(name)) })
 	return nil
 }
 
-// title processes a record above the header. Its reason counts only if it heads one of several parts. The title of a whole
+// applyTitle processes a record above the header. Its reason counts only if it heads one of several parts. The title of a whole
 // file is just the form's title, so the options take precedence.
-func (t *tableRows) title(r *grid.Record) {
-	t.section.below = reject.Firmer(t.section.below, t.heading(r))
-	t.section.test, t.section.last = cmp.Or(t.section.test, t.section.last), t.meaning.OtherTitle(r)
+func (t *tableRows) applyTitle(r *grid.Record) {
+	t.section.headingReject = reject.MoreFinal(t.section.headingReject, t.heading(r))
+	t.section.test, t.section.last = cmp.Or(t.section.test, t.section.last), t.meaning.OtherTestTitleLine(r)
 	text := celltext.AloneIn(r.Cells)
 	if reason := hints.ReasonIn(t.meaning, text); reason != "" && (r.Sheet != "" && t.section.reason == "" || hints.Enumerated.MatchString(celltext.Plain(text))) {
-		t.head(r.Line, reason)
+		t.applyHeading(r.Line, reason)
 	}
 }
 
@@ -80,21 +80,21 @@ func (t *tableRows) isHeading(r *grid.Record) bool {
 	if celltext.IsASCII(celltext.Plain(text)) || isTotal(text) {
 		return false
 	}
-	below, reason, test := t.heading(r), hints.ReasonIn(t.meaning, text), t.meaning.OtherTitle(r)
-	changes := cmp.Or(reason, t.section.reason, t.presetReason) != cmp.Or(t.sectionReason(), t.presetReason)
+	rejection, reason, test := t.heading(r), hints.ReasonIn(t.meaning, text), t.meaning.OtherTestTitleLine(r)
+	changesReason := cmp.Or(reason, t.section.reason, t.presetReason) != cmp.Or(t.sectionReason(), t.presetReason)
 	numbered := hints.Enumerated.MatchString(celltext.Plain(text))
 	announces := strings.HasPrefix(text, "以下") || strings.HasPrefix(text, "下列")
-	turns := test > 0 && !lexicon.ReasonWords.MatchString(text) || t.section.test > 0 && t.meaning.Lexicon.Test(text).Class == lexicon.NucleicAcid
-	if heads := below != nil || turns || announces || changes && (reason != "" || numbered) || numbered && reason != ""; !heads {
+	changesTest := test > 0 && !lexicon.ReasonWords.MatchString(text) || t.section.test > 0 && t.meaning.Lexicon.Test(text).Class == lexicon.NucleicAcid
+	if startsSection := rejection != nil || changesTest || announces || changesReason && (reason != "" || numbered) || numbered && reason != ""; !startsSection {
 		return false
 	}
-	t.section.below, t.section.test = below, test
-	t.head(r.Line, reason)
+	t.section.headingReject, t.section.test = rejection, test
+	t.applyHeading(r.Line, reason)
 	return true
 }
 
-// beginsTable reports whether a record among the rows is a header. Where it names other columns
-// than the first one, the rows below it would be misread, and are left in doubt.
+// beginsTable reports whether a record among the rows is a header. If it names other columns than the first header, the
+// rows below it would be misread, so they are rejected as in doubt.
 func (t *tableRows) beginsTable(r *grid.Record) bool {
 	if slices.ContainsFunc(r.Cells, func(cell string) bool {
 		return cell != "" && cell[0] >= '0' && cell[0] <= '9' || celltext.HasCode(cell)
@@ -114,11 +114,11 @@ func (t *tableRows) beginsTable(r *grid.Record) bool {
 		}
 		_, zone := parse.CutZone(cell)
 		switch own := t.layout.Zones[at]; {
-		case ok && zone != nil && parse.OffsetOf(zone) != parse.OffsetOf(cmp.Or(own, t.judge.Zone)):
+		case ok && zone != nil && parse.OffsetOf(zone) != parse.OffsetOf(cmp.Or(own, t.encoder.Zone)):
 			differs = true
 		case key == "", i < len(t.layout.Keys) && key == t.layout.Keys[i]:
 		case ok && at >= 0:
-			differs = differs || t.judge.Kind.Columns[at].Field != t.field(i) && !schema.IsName(t.judge.Kind.Columns[at].Field)
+			differs = differs || t.encoder.Kind.Columns[at].Field != t.field(i) && !schema.IsName(t.encoder.Kind.Columns[at].Field)
 		case t.isKnown(i):
 			differs = differs || !schema.IsName(t.field(i)) && !celltext.IsASCII(key) // it may be a translation
 		default:
@@ -129,16 +129,16 @@ func (t *tableRows) beginsTable(r *grid.Record) bool {
 	if known < 2 || !shared {
 		return false
 	}
-	if t.section.foreign = nil; differs {
-		t.section.foreign = reject.Hold{Place: fmt.Sprintf("%s in line %d", reject.ByHeading, r.Line), Says: reject.SaysOtherColumns}.Reject(reject.CodeInDoubt, "",
+	if t.section.headerReject = nil; differs {
+		t.section.headerReject = reject.Hold{Place: fmt.Sprintf("%s in line %d", reject.ByHeading, r.Line), Says: reject.SaysOtherColumns}.Reject(reject.CodeInDoubt, "",
 			"move the table that begins there to a worksheet or a file of its own")
 	}
 	return true
 }
 
-// head gives the rows below a line their reason.
-func (t *tableRows) head(line int, reason string) {
-	if t.section.headed = reason; reason != "" && reason != hints.UnclearReason {
+// applyHeading sets the reason of the rows below a heading, and notes the heading in the summary.
+func (t *tableRows) applyHeading(line int, reason string) {
+	if t.section.headingReason = reason; reason != "" && reason != hints.UnclearReason {
 		t.summary.Note("heading_reason", "line %d is a heading: rows below it that name no reason have %s", line, reason)
 	} else {
 		t.summary.Note("heading", "line %d is a heading, and no row", line)
@@ -167,12 +167,12 @@ func (t *tableRows) statusColumns() []*hints.StatusColumn {
 	for i, header := range t.layout.Head {
 		if t.layout.Columns[i] < 0 {
 			out[i] = hints.NewStatusColumn(t.meaning, header)
-			if t.place(parse.DocumentNumber) >= 0 && !t.meaning.IsSettled(header) {
+			if t.columnOf(parse.DocumentNumber) >= 0 && !t.meaning.IsUnambiguousNumber(header) {
 				out[i].Numbers = new(hints.LateNumbers)
 			}
 		} else if schema.IsName(t.field(i)) || t.field(i) == "words" {
 			out[i] = hints.NameColumn(t.meaning, header)
-		} else if t.field(i) == "note" && t.judge.Kind.Name != schema.Sites.Name { // a lead's note is evaluated as in the list's table
+		} else if t.field(i) == "note" && t.encoder.Kind.Name != schema.Sites.Name { // a lead's note is evaluated as in the list's table
 			out[i] = hints.NewStatusColumn(t.meaning, header)
 		}
 	}
@@ -181,9 +181,9 @@ func (t *tableRows) statusColumns() []*hints.StatusColumn {
 
 // withhold rejects a parsed row if its unread cells or its position in the file require that.
 func (t *tableRows) withhold(row *record.Row, r *grid.Record, own []hints.Aside) {
-	unseen, before := record.HoldAgain(t.meaning, row, t.toldCell(r, "code"), t.toldCell(r, "message"), t.toldCell(r, "fix"), t.hidden)
-	for _, bad := range []*reject.Reject{t.section.foreign, t.section.named, t.section.below} {
-		if bad != nil && (bad == t.section.foreign || !t.meaning.IsWithdrawal(t.values)) {
+	hiddenHold, earlierHold := record.RestoreHolds(t.meaning, row, t.uploadCell(r, "code"), t.uploadCell(r, "message"), t.uploadCell(r, "fix"), t.hidden)
+	for _, bad := range []*reject.Reject{t.section.headerReject, t.section.worksheetReject, t.section.headingReject} {
+		if bad != nil && (bad == t.section.headerReject || !t.meaning.IsWithdrawal(t.values)) {
 			row.Hold(bad.Cause.Place, bad.Cause.Says)
 		}
 	}
@@ -191,35 +191,35 @@ func (t *tableRows) withhold(row *record.Row, r *grid.Record, own []hints.Aside)
 		if bad.Cause.Says == reject.SaysCut {
 			row.Hold(bad.Cause.Place, reject.SaysCut)
 		}
-		if t.sectionReason() != "" && t.place("reason") >= 0 { // it is not known which cell that is
+		if t.sectionReason() != "" && t.columnOf("reason") >= 0 { // it is not known which cell that is
 			row.Hold(reject.ByHeading+" or worksheet", reject.SaysOtherReason)
 		}
 	}
-	byCells := t.excluded(r, before)
-	byKind := t.judge.Rules.Screen(row, t.values)
+	byCells := t.excluded(r, earlierHold)
+	byKind := t.encoder.Rules.Screen(row, t.values)
 	byTexts := t.asides.Hold(row, t.values, t.section.asides, t.section.boxed, own)
-	if bad := reject.Firmer(byCells, cmp.Or(byKind, byTexts)); bad != nil {
-		row.JSON, row.Reject = nil, reject.Firmer(bad, row.Reject)
+	if bad := reject.MoreFinal(byCells, cmp.Or(byKind, byTexts)); bad != nil {
+		row.JSON, row.Reject = nil, reject.MoreFinal(bad, row.Reject)
 	}
-	row.WithholdUnseen(cmp.Or(t.hidden.Reject(r.Unseen), unseen))
+	row.RejectHidden(cmp.Or(t.hidden.Reject(r.Unseen), hiddenHold))
 }
 
-// excluded returns the Reject for a parsed record that does not count or may not count, or else nil. before is the hold from
+// excluded returns the Reject for a parsed record that does not count or may not count, or else nil. earlierHold is the hold from
 // the row's original file.
-func (t *tableRows) excluded(r *grid.Record, before *reject.Reject) *reject.Reject {
-	if t.section.foreign != nil {
-		return new(*t.section.foreign)
+func (t *tableRows) excluded(r *grid.Record, earlierHold *reject.Reject) *reject.Reject {
+	if t.section.headerReject != nil {
+		return new(*t.section.headerReject)
 	}
-	bad := reject.Firmer(reject.Firmer(t.section.named, t.section.below), before)
+	bad := reject.MoreFinal(reject.MoreFinal(t.section.worksheetReject, t.section.headingReject), earlierHold)
 	for i, cell := range r.Cells {
 		if c := t.statuses[min(i, len(t.statuses)-1)]; c != nil {
-			bad = reject.Firmer(bad, t.weighCell(c, cell))
-			if c.Numbers != nil && c.Numbers.Doubts(cell, t.values[t.judge.Kind.At(parse.DocumentNumber)], r.Line) {
-				bad = reject.Firmer(bad, mapping.SecondNumber(t.layout.Called(i)))
+			bad = reject.MoreFinal(bad, t.screenCell(c, cell))
+			if c.Numbers != nil && c.Numbers.Doubts(cell, t.values[t.encoder.Kind.At(parse.DocumentNumber)], r.Line) {
+				bad = reject.MoreFinal(bad, mapping.SecondNumber(t.layout.Called(i)))
 			}
 		}
 	}
-	if bad = reject.Firmer(bad, t.missingMate(r)); bad == nil || t.meaning.IsWithdrawal(t.values) {
+	if bad = reject.MoreFinal(bad, t.missingMate(r)); bad == nil || t.meaning.IsWithdrawal(t.values) {
 		return nil
 	}
 	for i, cell := range r.Cells {
@@ -227,13 +227,13 @@ func (t *tableRows) excluded(r *grid.Record, before *reject.Reject) *reject.Reje
 			bad = c.DoubtOmission(bad, cell, t.values)
 		}
 	}
-	own := *hints.DoubtOmission(t.meaning, bad, t.values, r.Comments...) // copy it, since each row's Reject has its own row number
-	return &own
+	copied := *hints.DoubtOmission(t.meaning, bad, t.values, r.Comments...) // copy it, since each row's Reject has its own row number
+	return &copied
 }
 
-// toldCell returns the cell in a column that an earlier upload added, even if that column has been moved since.
-func (t *tableRows) toldCell(r *grid.Record, name string) string {
-	from := max(t.told, 0)
+// uploadCell returns the cell in a column that an earlier upload added, even if that column has been moved since.
+func (t *tableRows) uploadCell(r *grid.Record, name string) string {
+	from := max(t.uploadColumnsAt, 0)
 	if i := slices.Index(t.layout.Keys[from:], name); i >= 0 {
 		return r.Cells[from+i]
 	}
@@ -269,17 +269,17 @@ func (t *tableRows) holdSwab(row *record.Row, r *grid.Record) {
 	}
 }
 
-// weighCell returns the Reject that an unread cell causes, unless the sender has ignored this exact value under its header.
-func (t *tableRows) weighCell(c *hints.StatusColumn, cell string) *reject.Reject {
+// screenCell returns the Reject that an unread cell causes, unless the sender has ignored this exact value under its header.
+func (t *tableRows) screenCell(c *hints.StatusColumn, cell string) *reject.Reject {
 	m := t.meaning
-	named := func() string { return c.Header + "=" + celltext.Clean(cell) }
-	if len(m.Cells) > 0 && m.Cells[named()] {
-		m.Account(named(), true)
+	cellKey := func() string { return c.Header + "=" + celltext.Clean(cell) }
+	if len(m.Cells) > 0 && m.Cells[cellKey()] {
+		m.Account(cellKey(), true)
 		return c.Reject("", t.values)
 	}
 	bad := hints.Screen(m, c, cell, t.values)
 	if bad != nil && !bad.Omitted && !celltext.IsDitto(celltext.Clean(cell)) {
-		m.Account(named(), false)
+		m.Account(cellKey(), false)
 	}
 	return bad
 }

@@ -31,13 +31,13 @@ func matesIn(header, cell string) int {
 
 // missingMate rejects a haulier's row that names more mates than it has numbers for: no check would read their codes.
 func (t *tableRows) missingMate(r *grid.Record) *reject.Reject {
-	if plate := t.judge.Kind.At("plate"); plate < 0 || t.values[plate] == "" { // a malformed row has no values, and its own reason
+	if plate := t.encoder.Kind.At("plate"); plate < 0 || t.values[plate] == "" { // a malformed row has no values, and its own reason
 		return nil
 	}
 	filled := func(cell string) bool { return celltext.Clean(cell) != "" && !celltext.IsNothing(celltext.Clean(cell)) }
 	numbers := 0
 	for _, field := range []string{"mate.number", "second_mate.number"} {
-		if filled(t.values[t.judge.Kind.At(field)]) {
+		if filled(t.values[t.encoder.Kind.At(field)]) {
 			numbers++
 		}
 	}

@@ -18,9 +18,9 @@ import (
 // the worksheets that t reads.
 func (o *Opener) worksheets(t grid.Table, names []string, use func(sheets []int)) (record.Source, error) {
 	var used []int
-	var left []string
+	var skipped []string
 	layouts := map[int]*mapping.Layout{}
-	why, headed := mapping.ErrEmpty, false
+	lastErr, anyHasHeader := mapping.ErrEmpty, false
 	for i, name := range names {
 		use([]int{i})
 		found, err := mapping.FindLayout(t, o.Meaning)
@@ -33,31 +33,31 @@ func (o *Opener) worksheets(t grid.Table, names []string, use func(sheets []int)
 			return nil, fmt.Errorf("the worksheet %q: %w; if it holds no %s, leave it out with --ignore %[1]q", celltext.Clip(name), err, o.Meaning.Kind.Name)
 		case err != nil:
 			o.Meaning.LeaveOut(name, found)
-			why, left = err, append(left, celltext.Clip(name))
+			lastErr, skipped = err, append(skipped, celltext.Clip(name))
 		default:
-			layouts[i], used, headed = found, append(used, i), headed || !found.Headless
+			layouts[i], used, anyHasHeader = found, append(used, i), anyHasHeader || !found.Headless
 		}
 	}
 	used = slices.DeleteFunc(used, func(i int) bool { // next to a real table, a headerless list of numbers is ambiguous
-		bare := headed && layouts[i].Headless
-		if bare {
+		ambiguous := anyHasHeader && layouts[i].Headless
+		if ambiguous {
 			o.Meaning.LeaveOut(names[i], layouts[i])
-			left = append(left, celltext.Clip(names[i]))
+			skipped = append(skipped, celltext.Clip(names[i]))
 		}
-		return bare
+		return ambiguous
 	})
 	if len(used) == 0 {
-		return nil, why
+		return nil, lastErr
 	}
-	if len(left) > 0 {
-		o.Summary.Opened = append(o.Summary.Opened, record.NewNote("worksheets_left", "worksheets without such a table were left out: %s", strings.Join(left, ", ")))
+	if len(skipped) > 0 {
+		o.Summary.Opened = append(o.Summary.Opened, record.NewNote("worksheets_left", "worksheets without such a table were left out: %s", strings.Join(skipped, ", ")))
 	}
 	use(used)
 	l := layouts[used[0]]
 	if l.Sheet = names[used[0]]; len(used) == 1 {
 		return o.table(t, l), nil
 	}
-	a := &arranged{Table: t, sheets: map[string]*mapping.Arrangement{}}
+	a := &alignedTable{Table: t, sheets: map[string]*mapping.Arrangement{}}
 	for _, i := range used {
 		if !l.Zones.Equal(layouts[i].Zones) {
 			return nil, fmt.Errorf("the headers of the worksheet %q name other time zones than those before it; upload it by itself", celltext.Clip(names[i]))
@@ -70,38 +70,38 @@ func (o *Opener) worksheets(t grid.Table, names []string, use func(sheets []int)
 	return o.table(a, l), nil
 }
 
-// arranged brings the rows of several worksheets into the same columns.
-type arranged struct {
+// alignedTable brings the rows of several worksheets into the same columns.
+type alignedTable struct {
 	grid.Table
 	width  int
 	sheets map[string]*mapping.Arrangement // by their names
 }
 
-func (a *arranged) Each(fn func(*grid.Record) error) error {
+func (a *alignedTable) Each(fn func(*grid.Record) error) error {
 	sheet, n := "", 0
-	var moved grid.Record
+	var aligned grid.Record
 	return a.Table.Each(func(r *grid.Record) error {
 		if r.Sheet != sheet {
 			sheet, n = r.Sheet, 0
 		}
 		n++
-		own := a.sheets[r.Sheet]
+		arrangement := a.sheets[r.Sheet]
 		place := func(cell int) int {
-			if cell < len(own.Places) {
-				return own.Places[cell]
+			if cell < len(arrangement.Places) {
+				return arrangement.Places[cell]
 			}
-			return a.width + cell - len(own.Places) // beside the table
+			return a.width + cell - len(arrangement.Places) // beside the table
 		}
-		cells := append(moved.Cells[:0], make([]string, a.width+max(len(r.Cells)-len(own.Places), 0))...)
+		cells := append(aligned.Cells[:0], make([]string, a.width+max(len(r.Cells)-len(arrangement.Places), 0))...)
 		for i, cell := range r.Cells {
 			cells[place(i)] = cell
 		}
-		merged := append(moved.Merged[:0], r.Merged...)
+		merged := append(aligned.Merged[:0], r.Merged...)
 		for i := range merged {
 			merged[i].Column = place(merged[i].Column)
 		}
-		moved = grid.Record{Sheet: r.Sheet, Line: r.Line, Cells: cells, Merged: merged, Placed: r.Placed, Title: n <= own.Skip, Header: n == own.Skip, Comments: r.Comments, Boxes: r.Boxes, Before: r.Before, Unseen: r.Unseen}
-		return fn(&moved)
+		aligned = grid.Record{Sheet: r.Sheet, Line: r.Line, Cells: cells, Merged: merged, Placed: r.Placed, Title: n <= arrangement.Skip, Header: n == arrangement.Skip, Comments: r.Comments, Boxes: r.Boxes, Before: r.Before, Unseen: r.Unseen}
+		return fn(&aligned)
 	})
 }
 
@@ -122,7 +122,7 @@ func (o *Opener) workbook(in grid.Input, format string, open func() (grid.Book, 
 	var sheets []*grid.Worksheet
 	var names []string
 	for _, s := range all {
-		switch wanted, err := o.survey(w, s); {
+		switch wanted, err := o.inspectWorksheet(w, s); {
 		case err != nil:
 			return nil, err
 		case wanted:
@@ -137,9 +137,9 @@ func (o *Opener) workbook(in grid.Input, format string, open func() (grid.Book, 
 	})
 }
 
-// survey finds a worksheet's mapped columns, and notes any that are hidden. A hidden worksheet is wanted only if it has a
+// inspectWorksheet finds a worksheet's mapped columns, and notes any that are hidden. A hidden worksheet is wanted only if it has a
 // complete table, because most hold a form's drop-down lists.
-func (o *Opener) survey(w *grid.Selection, s *grid.Worksheet) (wanted bool, err error) {
+func (o *Opener) inspectWorksheet(w *grid.Selection, s *grid.Worksheet) (wanted bool, err error) {
 	w.Sheets = []*grid.Worksheet{s}
 	t := &grid.ColumnWatch{Table: w}
 	l, err := mapping.FindLayout(t, o.Meaning)
