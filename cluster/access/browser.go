@@ -91,13 +91,13 @@ func ShortCode(code string) string {
 	return s[:4] + "-" + s[4:8] + "-" + s[8:12] + "-" + s[12:]
 }
 
-// typed drops separators, and reads the digits that no code has as the letters they look like.
-var typed = strings.NewReplacer(" ", "", "-", "", "0", "o", "1", "i", "8", "b")
+// normalizeTyped drops separators, and reads the digits that no code has as the letters they look like.
+var normalizeTyped = strings.NewReplacer(" ", "", "-", "", "0", "o", "1", "i", "8", "b")
 
 // FullCode expands a typed ShortCode to the whole one-time code. Any other text is returned as it
 // is.
 func FullCode(text string) string {
-	if secret := typed.Replace(strings.ToLower(text)); len(secret) == 16 {
+	if secret := normalizeTyped.Replace(strings.ToLower(text)); len(secret) == 16 {
 		return codeOf(secret)
 	}
 	return text

@@ -27,7 +27,7 @@ func (g *Grants) Enrol(code string, key []byte, now time.Time) (line, id string,
 	e := g.byID[id]
 	r := e.terms()
 	if r == nil || subtle.ConstantTimeCompare([]byte(digest(secret)), []byte(r.Code)) != 1 {
-		return "", "", g.unsettled(errCode)
+		return "", "", g.refuseOnceSettled(errCode)
 	}
 	switch state := g.state(e, now); {
 	case state == Waiting:
@@ -39,9 +39,9 @@ func (g *Grants) Enrol(code string, key []byte, now time.Time) (line, id string,
 	return line, id, err
 }
 
-// unsettled returns the given refusal of a possibly mistyped value, or "unavailable" if the process
+// refuseOnceSettled returns the given refusal of a possibly mistyped value, or "unavailable" if the process
 // has just started and may lack records.
-func (g *Grants) unsettled(refusal error) error {
+func (g *Grants) refuseOnceSettled(refusal error) error {
 	if g.Sync != nil && !g.Sync.Settled() {
 		return refusals[unjudged]
 	}
@@ -93,7 +93,7 @@ func (g *Grants) RenewDevice(p DeviceProof, now time.Time) (string, error) {
 		return !badSignature
 	})
 	if badSignature {
-		return "", g.unsettled(errSignature)
+		return "", g.refuseOnceSettled(errSignature)
 	}
 	return pass, err
 }
@@ -116,9 +116,9 @@ func (g *Grants) renew(id string, at, now time.Time, proves func(enrolled []byte
 	case proves(key):
 		return g.Pass(id, now)
 	case e == nil:
-		return "", g.unknown(refusals[revoked])
+		return "", g.refuseOnceComplete(refusals[revoked])
 	}
-	return "", g.unsettled(refusals[revoked])
+	return "", g.refuseOnceSettled(refusals[revoked])
 }
 
 // Pass issues a pass for a grant that is in force.
@@ -127,7 +127,7 @@ func (g *Grants) Pass(id string, now time.Time) (string, error) {
 	defer g.mu.RUnlock()
 	switch e := g.byID[id]; {
 	case e.terms() == nil:
-		return "", g.unknown(refusals[revoked])
+		return "", g.refuseOnceComplete(refusals[revoked])
 	case g.inForce(e, now):
 		return g.issue(e.grant.caller(), now, e.grant.ExpiresAt.Sub(now))
 	case g.state(e, now) == Excluded:

@@ -14,26 +14,26 @@ type Naming struct {
 	Staff   bool      // it has another role too
 }
 
-// Namings lists the grants that name a person for whom fits returns true.
-func (g *Grants) Namings(now time.Time, fits func(person string) bool) (all []Naming) {
+// Namings lists the grants that name a person for whom matches returns true.
+func (g *Grants) Namings(now time.Time, matches func(person string) bool) (all []Naming) {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
 	for id, e := range g.byID {
-		if r := e.terms(); r != nil && slices.ContainsFunc(r.Persons, fits) {
+		if r := e.terms(); r != nil && slices.ContainsFunc(r.Persons, matches) {
 			state := g.ownState(e, now)
-			all = append(all, Naming{id, r.Persons, r.began(), state == Granted || state == Waiting, len(r.roles().Names()) > 1})
+			all = append(all, Naming{id, r.Persons, r.requestedAt(), state == Granted || state == Waiting, len(r.roles().Names()) > 1})
 		}
 	}
 	return all
 }
 
-// Erase signs a revocation that names nobody, and replaces all other records of a grant.
+// Erase signs a revocation that names no person, and that replaces all other records of a grant.
 func (g *Grants) Erase(id string, now time.Time) (line string, err error) {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
 	r := record{Kind: revoking, Grant: id, Erases: true}
 	if e := g.byID[id]; e != nil && e.grant != nil && e.revocation != nil && len(e.grant.roles().Names()) > 1 {
-		r.Staff, r.Revoked = digest(fold(e.grant.Subject)), e.revocation.at().Unix() // their slips and proposals stay suspect
+		r.Staff, r.Revoked = digest(foldName(e.grant.Subject)), e.revocation.at().Unix() // their slips and proposals stay suspect
 	}
 	return g.sign(r, "", now, now.AddDate(0, 0, maxDays))
 }
@@ -42,8 +42,8 @@ func (g *Grants) Erase(id string, now time.Time) (line string, err error) {
 func (g *Grants) erase(e *entry) {
 	if e.terms() != nil {
 		gone := map[*entry]bool{e: true}
-		unlist(g.byName, gone)
-		unlist(g.byHolder, gone)
+		removeFromIndex(g.byName, gone)
+		removeFromIndex(g.byHolder, gone)
 	}
 	g.void = append(g.void, e.lines...)
 	*e = entry{erased: true}

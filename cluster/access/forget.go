@@ -11,7 +11,7 @@ import (
 // replace it.
 func (r *record) keptUntil() time.Time {
 	if r.Kind == revoking { // it must outlast a grant that was confirmed during a partition
-		return r.ExpiresAt.Add(consentMax + requestLasts)
+		return r.ExpiresAt.Add(consentMax + requestLifetime)
 	}
 	return r.ExpiresAt.Add(consentMax)
 }
@@ -28,10 +28,10 @@ func (e *entry) keep(line string, until time.Time) {
 	}
 }
 
-// matters reports whether a grant is kept after a time. A revoked grant stays as long as its
+// mustKeep reports whether a grant is kept after a time. A revoked grant stays as long as its
 // revocation, or a repeat of its request would give it again.
-func (g *Grants) matters(e *entry, horizon time.Time) bool {
-	if e.keptUntil.After(horizon) || g.contested(e, horizon) {
+func (g *Grants) mustKeep(e *entry, horizon time.Time) bool {
+	if e.keptUntil.After(horizon) || g.hasRivalHolder(e, horizon) {
 		return true
 	}
 	if e.terms() == nil {
@@ -47,7 +47,7 @@ func (g *Grants) Needed(horizon time.Time) (lines []string) {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
 	for _, e := range g.byID {
-		if !e.firstEnd.After(horizon) && g.matters(e, horizon) {
+		if !e.firstEnd.After(horizon) && g.mustKeep(e, horizon) {
 			lines = append(lines, e.lines...)
 		}
 	}
@@ -67,30 +67,30 @@ func (g *Grants) Forget(horizon time.Time) {
 	defer g.mu.Unlock()
 	gone := map[*entry]bool{}
 	for id, e := range g.byID {
-		if !g.matters(e, horizon) {
+		if !g.mustKeep(e, horizon) {
 			gone[e] = true
 			delete(g.byID, id)
 		}
 	}
 	if len(gone) > 0 {
-		unlist(g.byName, gone)
-		unlist(g.byHolder, gone)
+		removeFromIndex(g.byName, gone)
+		removeFromIndex(g.byHolder, gone)
 		g.changes.Add(1)
 	}
-	over := func(_ string, r *record) bool { return !r.keptUntil().After(horizon) }
-	maps.DeleteFunc(g.ended, over)
-	maps.DeleteFunc(g.staff, over)
+	expired := func(_ string, r *record) bool { return !r.keptUntil().After(horizon) }
+	maps.DeleteFunc(g.ended, expired)
+	maps.DeleteFunc(g.staff, expired)
 }
 
-// contested reports whether another holder has a grant of the same name. This grant may then show
+// hasRivalHolder reports whether another holder has a grant of the same name. This grant may then show
 // who had the name first.
-func (g *Grants) contested(e *entry, now time.Time) bool {
-	return e.grant != nil && slices.ContainsFunc(e.grant.holds(), func(h holder) bool {
-		return slices.ContainsFunc(g.byHolder[h], func(o *entry) bool { return !o.grant.sameHolder(e.grant) && g.stands(o, now) })
+func (g *Grants) hasRivalHolder(e *entry, now time.Time) bool {
+	return e.grant != nil && slices.ContainsFunc(e.grant.consentHolders(), func(h holder) bool {
+		return slices.ContainsFunc(g.byHolder[h], func(o *entry) bool { return !o.grant.sameHolder(e.grant) && g.isUnended(o, now) })
 	})
 }
 
-func unlist[K comparable](index map[K][]*entry, gone map[*entry]bool) {
+func removeFromIndex[K comparable](index map[K][]*entry, gone map[*entry]bool) {
 	for key, all := range index {
 		if index[key] = slices.DeleteFunc(all, func(e *entry) bool { return gone[e] }); len(index[key]) == 0 {
 			delete(index, key)

@@ -44,7 +44,7 @@ func TestAGrantThatIsOverNeverReturns(t *testing.T) {
 						_, _ = started.Take(line)
 					}
 				}
-				if len(g.live("li", day(n)))+len(started.live("li", day(n))) > 0 {
+				if len(g.liveTerms("li", day(n)))+len(started.liveTerms("li", day(n))) > 0 {
 					t.Fatalf("it is back on day %d", n)
 				}
 			}

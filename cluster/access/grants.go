@@ -15,11 +15,11 @@ import (
 
 // Bounds of a grant.
 const (
-	maxPrincipal = 63 // leaves room for Proven in the 64 bytes of a fact's operator
-	maxUnit      = 200
-	maxReason    = 300
-	maxDays      = 3 * 366
-	requestLasts = 7 * 24 * time.Hour
+	maxPrincipal    = 63 // leaves room for Proven in the 64 bytes of a fact's operator
+	maxUnit         = 200
+	maxReason       = 300
+	maxDays         = 3 * 366
+	requestLifetime = 7 * 24 * time.Hour
 )
 
 // Wish is a request for a grant.
@@ -52,11 +52,11 @@ func (w *Wish) check(p Policy) error {
 		return invalid("role_unknown", "a role is missing or not known", "the roles are "+Roles(1<<numRoles-1).String())
 	case !roles.Compatible():
 		return invalid("roles_exclusive", "one principal cannot have these roles", "operator, sre and auditor exclude one another")
-	case !name(w.Principal):
+	case !isValidName(w.Principal):
 		return invalid("name_form", "the principal is not a name of 1 to 63 letters, digits, dots, dashes and underscores", "send one that stays the same for this person or device")
 	case IsLocal(w.Principal):
 		return invalid("name_reserved", "this name belongs to a pass of the data directory", "choose another")
-	case w.Division != "" && !p.knows(w.Division):
+	case w.Division != "" && !p.isValidDivision(w.Division):
 		return invalid("territory_form", "the division is not the code of one in this province", "send its 6 digits of GB/T 2260, such as 520103, or the 9 or 12 of a township")
 	case len(w.Unit) > maxUnit || strings.ContainsFunc(w.Unit, unicode.IsControl):
 		return invalid("unit_form", "the unit is not one line of at most 200 bytes", "send the id by which rows name the unit")
@@ -64,7 +64,7 @@ func (w *Wish) check(p Policy) error {
 		return invalid("code_unusable", "the one-time code is not of its form", "leave it out: the answer has one")
 	case w.Days < 0 || w.Days > maxDays:
 		return invalid("days_range", "a grant lasts for 1 to 1098 days", "send fewer days; a grant can be given again")
-	case roles.Has(Self) && !fitPass(w.Persons) || !roles.Has(Self) && len(w.Persons) > 0:
+	case roles.Has(Self) && !fitInPass(w.Persons) || !roles.Has(Self) && len(w.Persons) > 0:
 		return invalid("persons_role", "persons go with the role "+Self.String(), "send the pseudonyms of the "+Self.String()+" and the wards, 32 at most, for this role alone")
 	case roles.Has(RealName):
 		return w.checkRealName(roles)
@@ -72,7 +72,7 @@ func (w *Wish) check(p Policy) error {
 	return nil
 }
 
-func name(s string) bool {
+func isValidName(s string) bool {
 	if len(s) == 0 || len(s) > maxPrincipal {
 		return false
 	}
@@ -94,7 +94,7 @@ func (g *Grants) Grant(w Wish, by *Caller, now time.Time) (line, id, code string
 	defer g.mu.RUnlock()
 	r := record{
 		Kind: requested, Grant: id, Roles: w.Roles, Division: territory(w.Division), Unit: w.Unit, Persons: w.Persons,
-		Days: cmp.Or(w.Days, 365), By: principal(by), Code: digest(secret),
+		Days: cmp.Or(w.Days, 365), By: principalOf(by), Code: digest(secret),
 	}
 	r.Subject = g.spelling(w.Principal)
 	if err := g.mayGive(&r, by, now); err != nil {
@@ -110,8 +110,8 @@ func (g *Grants) Grant(w Wish, by *Caller, now time.Time) (line, id, code string
 		return "", "", "", problem.New(problem.Conflict, "the one-time code is that of a grant which is revoked; nothing was granted", "leave it out: the answer has one").With("cause", "code_unusable")
 	}
 	now = g.afterRevocation(r.Subject, now)
-	if g.waits(&r, by, now) {
-		line, err = g.sign(r, r.Subject, now, now.Add(requestLasts))
+	if g.needsSecondOperator(&r, by, now) {
+		line, err = g.sign(r, r.Subject, now, now.Add(requestLifetime))
 	} else {
 		line, err = g.give(r, now)
 	}
@@ -149,7 +149,7 @@ func (g *Grants) Countersign(id string, by *Caller, now time.Time) (line string,
 	defer g.mu.RUnlock()
 	e := g.byID[id]
 	if e.terms() == nil {
-		return "", g.unknown(problem.New(problem.NotFound, "there is no grant with this id", "see what waits with: qianma access list --state waiting").
+		return "", g.refuseOnceComplete(problem.New(problem.NotFound, "there is no grant with this id", "see what waits with: qianma access list --state waiting").
 			With("cause", "grant_unknown"))
 	}
 	r := *cmp.Or(e.request, e.grant)
@@ -171,9 +171,9 @@ func (g *Grants) Countersign(id string, by *Caller, now time.Time) (line string,
 	return g.give(r, g.afterRevocation(r.Subject, now))
 }
 
-// unknown returns the given refusal for a missing record, or "unavailable" if the record may yet
+// refuseOnceComplete returns the given refusal for a missing record, or "unavailable" if the record may yet
 // arrive.
-func (g *Grants) unknown(refusal error) error {
+func (g *Grants) refuseOnceComplete(refusal error) error {
 	if !g.complete() {
 		return refusals[unjudged]
 	}
@@ -182,35 +182,35 @@ func (g *Grants) unknown(refusal error) error {
 
 // Revoke signs the end of one grant, or of all that a principal was given until now. Only a
 // province-wide operator may revoke a name without a grant in force.
-func (g *Grants) Revoke(what, reason string, by *Caller, now time.Time) (string, error) {
-	if !name(what) || len(reason) > maxReason {
+func (g *Grants) Revoke(target, reason string, by *Caller, now time.Time) (string, error) {
+	if !isValidName(target) || len(reason) > maxReason {
 		return "", problem.New(problem.Invalid, "it is not said what is revoked, or the reason is too long", "send a grant or a principal, and a reason of at most 300 bytes").
 			With("cause", "revocation_form")
 	}
 	g.mu.RLock()
 	defer g.mu.RUnlock()
-	r, subject, ends := record{Kind: revoking, By: principal(by), Reason: reason}, g.spelling(what), g.live(what, now)
-	if one := g.byID[what].terms(); one != nil {
-		r.Grant, subject, ends = what, one.Subject, []*record{one}
+	r, subject, affected := record{Kind: revoking, By: principalOf(by), Reason: reason}, g.spelling(target), g.liveTerms(target, now)
+	if grant := g.byID[target].terms(); grant != nil {
+		r.Grant, subject, affected = target, grant.Subject, []*record{grant}
 	}
-	own := by.administers("")
-	for _, e := range g.named(what) {
-		own = own || by.administers(e.terms().Division)
+	allowed := by.administers("")
+	for _, e := range g.named(target) {
+		allowed = allowed || by.administers(e.terms().Division)
 	}
 	at := now
-	for _, held := range ends {
-		if own = own && by.administers(held.Division); held.at().After(at) {
-			at = held.at() // by another process's clock
+	for _, terms := range affected {
+		if allowed = allowed && by.administers(terms.Division); terms.at().After(at) {
+			at = terms.at() // by another process's clock
 		}
 	}
-	if !own {
+	if !allowed {
 		return "", problem.New(problem.ScopeForbidden, "this would end what was not granted within your territory",
 			"revoke a grant of your territory by its id, or ask an operator of the whole province").With("cause", "revocation_beyond")
 	}
 	return g.sign(r, subject, at, at.AddDate(0, 0, maxDays))
 }
 
-func principal(c *Caller) string {
+func principalOf(c *Caller) string {
 	if c == nil {
 		return ""
 	}

@@ -109,12 +109,12 @@ func TestACountysOperatorKeepsToItsTerritory(t *testing.T) {
 func TestADivisionIsOneOfTheProvince(t *testing.T) {
 	p := Policy{Division: "520000"}
 	for _, good := range []string{"52", "5201", "520000", "520103", "522701", "520103001", "520103001000"} {
-		if !p.knows(good) {
+		if !p.isValidDivision(good) {
 			t.Errorf("%s is refused", good)
 		}
 	}
 	for _, bad := range []string{"云岩区", "5", "52010", "5201030", "530102", "529999", "520003", " 520103", "520103\n", "province"} {
-		if p.knows(bad) {
+		if p.isValidDivision(bad) {
 			t.Errorf("%q is taken", bad)
 		}
 	}
@@ -208,7 +208,7 @@ func TestAGrantTakesTwoOperators(t *testing.T) {
 			t.Errorf("%s confirms: %v, want %s", by.Principal, err, want)
 		}
 	}
-	if _, err := h.grants.Countersign(id, wu, noon.Add(requestLasts)); codeOfError(err) != problem.Conflict {
+	if _, err := h.grants.Countersign(id, wu, noon.Add(requestLifetime)); codeOfError(err) != problem.Conflict {
 		t.Errorf("it is confirmed after a week: %v", err)
 	}
 	h.clock.Advance(3 * 24 * time.Hour)

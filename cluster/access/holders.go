@@ -13,7 +13,7 @@ import (
 // much longer than they count: HeldSince reads them.
 const consentMax = 90 * 24 * time.Hour
 
-// holderName is the name that consents to a role go by: a group's unit if it has one, else the principal.
+// holderName returns the name under which a role receives consents: a group's unit if it has one, else the principal.
 func holderName(role Role, principal, unit string) string {
 	if role == Group && unit != "" {
 		return unit
@@ -27,25 +27,25 @@ type holder struct {
 	name string // folded
 }
 
-// holds returns the consent recipients that a grant makes its principal.
-func (r *record) holds() (all []holder) {
+// consentHolders returns the consent recipients that a grant makes its principal.
+func (r *record) consentHolders() (all []holder) {
 	for _, role := range []Role{Community, Group} {
 		if r.roles().Has(role) {
-			all = append(all, holder{role, fold(holderName(role, r.Subject, r.Unit))})
+			all = append(all, holder{role, foldName(holderName(role, r.Subject, r.Unit))})
 		}
 	}
 	return all
 }
 
-// near reports whether one of two grants lies in the territory of the other.
-func (r *record) near(o *record) bool {
+// overlapsTerritory reports whether one of two grants lies in the territory of the other.
+func (r *record) overlapsTerritory(o *record) bool {
 	return strings.HasPrefix(o.Division, r.Division) || strings.HasPrefix(r.Division, o.Division)
 }
 
 // sameHolder reports whether two grants of a name can belong to one holder. Two operators who each
 // granted a worker's name without seeing the other's grant have named two people.
 func (r *record) sameHolder(o *record) bool {
-	return r.near(o) && (r.NamedBy == o.NamedBy || r.NamedBy == "" || o.NamedBy == "" || fold(r.Subject) != fold(o.Subject))
+	return r.overlapsTerritory(o) && (r.NamedBy == o.NamedBy || r.NamedBy == "" || o.NamedBy == "" || foldName(r.Subject) != foldName(o.Subject))
 }
 
 // namedBy is the NamedBy of a new grant.
@@ -53,44 +53,44 @@ func (g *Grants) namedBy(r *record, now time.Time) string {
 	if !r.roles().Has(Community) {
 		return ""
 	}
-	for _, o := range g.byHolder[holder{Community, fold(r.Subject)}] {
-		if g.stands(o, now) && !g.displaced(o, now) {
+	for _, o := range g.byHolder[holder{Community, foldName(r.Subject)}] {
+		if g.isUnended(o, now) && !g.lostHolderName(o, now) {
 			return o.grant.NamedBy
 		}
 	}
-	return fold(r.By)
+	return foldName(r.By)
 }
 
-// stands reports whether a grant is neither revoked nor expired. A grant signed by a distrusted key
+// isUnended reports whether a grant is neither revoked nor expired. A grant signed by a distrusted key
 // still stands: it is to be granted again, and no record says since when it has been invalid.
-func (g *Grants) stands(e *entry, now time.Time) bool {
+func (g *Grants) isUnended(e *entry, now time.Time) bool {
 	return g.revocation(e) == nil && now.Before(e.grant.ExpiresAt.Time)
 }
 
-// rivals returns the grants, in any state, that gave the same name to another holder before e.
-func (g *Grants) rivals(e *entry, all []*entry) []*entry {
+// earlierRivals returns the grants, in any state, that gave the same name to another holder before e.
+func (g *Grants) earlierRivals(e *entry, all []*entry) []*entry {
 	return slices.DeleteFunc(slices.Clone(all), func(o *entry) bool {
 		if o.grant.sameHolder(e.grant) {
 			return true
 		}
-		theirs, own := g.tenure(o, all), g.tenure(e, all)
+		theirs, own := g.tenureStart(o, all), g.tenureStart(e, all)
 		return !theirs.before(own) && (theirs != own || !o.grant.before(e.grant))
 	})
 }
 
-// displaced reports whether the name of a grant's consents belongs to another holder, for example
+// lostHolderName reports whether the name of a grant's consents belongs to another holder, for example
 // because both carriers granted it during a partition.
-func (g *Grants) displaced(e *entry, now time.Time) bool {
-	return slices.ContainsFunc(e.grant.holds(), func(h holder) bool {
-		return slices.ContainsFunc(g.rivals(e, g.byHolder[h]), func(o *entry) bool { return g.stands(o, now) })
+func (g *Grants) lostHolderName(e *entry, now time.Time) bool {
+	return slices.ContainsFunc(e.grant.consentHolders(), func(h holder) bool {
+		return slices.ContainsFunc(g.earlierRivals(e, g.byHolder[h]), func(o *entry) bool { return g.isUnended(o, now) })
 	})
 }
 
 // mayHold refuses a grant that would share its consents with one of another territory.
 func (g *Grants) mayHold(r *record, now time.Time) error {
-	for _, h := range r.holds() {
+	for _, h := range r.consentHolders() {
 		for _, o := range g.byHolder[h] {
-			if !o.grant.near(r) && g.stands(o, now) {
+			if !o.grant.overlapsTerritory(r) && g.isUnended(o, now) {
 				return problem.New(problem.Conflict, "consents to the "+h.role.String()+" "+h.name+" go to its grant in another territory, and a consent has one holder",
 					"choose another name or unit, such as one that begins with the county's code; if it is the same holder, grant a territory that contains both, or first: qianma access revoke "+o.grant.Grant).
 					With("cause", "holder_taken")
@@ -119,7 +119,7 @@ func (c *Caller) HeldSince(role Role, name string) (since time.Time) {
 	g, now := c.guard.cfg.Grants, c.guard.cfg.Clock.Now()
 	g.mu.RLock()
 	defer g.mu.RUnlock()
-	all := g.byHolder[holder{role, fold(name)}]
+	all := g.byHolder[holder{role, foldName(name)}]
 	if own := g.byID[c.Grant]; slices.Contains(all, own) {
 		return g.heldSince(own, all)
 	}
@@ -132,11 +132,11 @@ func (c *Caller) HeldSince(role Role, name string) (since time.Time) {
 			if at := g.heldSince(e, all); since.IsZero() || at.Before(since) {
 				since = at
 			}
-		} else if !g.stands(e, now) && g.after(e).After(vacant) {
-			vacant = g.after(e)
+		} else if !g.isUnended(e, now) && g.justAfterEnd(e).After(vacant) {
+			vacant = g.justAfterEnd(e)
 		}
 	}
-	if since.IsZero() && slices.ContainsFunc(all, func(e *entry) bool { return g.stands(e, now) }) {
+	if since.IsZero() && slices.ContainsFunc(all, func(e *entry) bool { return g.isUnended(e, now) }) {
 		return since // its key is distrusted: the consents return with the grant
 	}
 	return cmp.Or(since, vacant)
@@ -152,7 +152,7 @@ func (c *Caller) HeldBy(role Role, name string) (grant string, others []string) 
 	g, now := c.guard.cfg.Grants, c.guard.cfg.Clock.Now()
 	g.mu.RLock()
 	defer g.mu.RUnlock()
-	all := g.byHolder[holder{role, fold(name)}]
+	all := g.byHolder[holder{role, foldName(name)}]
 	i := slices.IndexFunc(all, func(e *entry) bool { return g.inForce(e, now) })
 	if i < 0 {
 		return "", nil
@@ -165,30 +165,30 @@ func (c *Caller) HeldBy(role Role, name string) (grant string, others []string) 
 	return all[i].grant.Grant, others
 }
 
-// after returns the first moment that is certainly after a grant's end. Records count whole
+// justAfterEnd returns the first moment that is certainly after a grant's end. Records count whole
 // seconds.
-func (g *Grants) after(e *entry) time.Time { return g.end(e).Add(time.Second) }
+func (g *Grants) justAfterEnd(e *entry) time.Time { return g.end(e).Add(time.Second) }
 
 // heldSince is when a grant's tenure began, or else when the last rival left the name to it.
 func (g *Grants) heldSince(e *entry, all []*entry) time.Time {
-	since := g.tenure(e, all).at()
-	for _, o := range g.rivals(e, all) {
-		if g.after(o).After(since) {
-			since = g.after(o)
+	since := g.tenureStart(e, all).at()
+	for _, o := range g.earlierRivals(e, all) {
+		if g.justAfterEnd(o).After(since) {
+			since = g.justAfterEnd(o)
 		}
 	}
 	return since
 }
 
-// tenure returns the first grant of the unbroken run that leads to e. Each grant of the run has the
+// tenureStart returns the first grant of the unbroken run that leads to e. Each grant of the run has the
 // same holder, and was given before the previous one ended.
-func (g *Grants) tenure(e *entry, all []*entry) *record {
+func (g *Grants) tenureStart(e *entry, all []*entry) *record {
 	first := e.grant
-	for longer := true; longer; {
-		longer = false
+	for extended := true; extended; {
+		extended = false
 		for _, o := range all {
 			if o.grant.sameHolder(e.grant) && o.grant.before(first) && !g.end(o).Before(first.at()) {
-				first, longer = o.grant, true
+				first, extended = o.grant, true
 			}
 		}
 	}
@@ -198,18 +198,17 @@ func (g *Grants) tenure(e *entry, all []*entry) *record {
 // afterHolders returns the issue time for a new grant. Records count whole seconds, and a grant
 // that follows the revocation of its name's holder must not seem to continue that holder's run.
 func (g *Grants) afterHolders(r *record, now time.Time) time.Time {
-	for _, h := range r.holds() {
+	for _, h := range r.consentHolders() {
 		for _, e := range g.byHolder[h] {
 			if g.revocation(e) != nil && !g.end(e).Before(now.Truncate(time.Second)) {
-				now = g.after(e)
+				now = g.justAfterEnd(e)
 			}
 		}
 	}
 	return now
 }
 
-// Origin is who gave the grant of a pass, and the latest moment at which its device can have been
-// let in by it.
+// Origin returns who gave the grant behind a pass, and the latest time at which that grant can have admitted the device.
 func (c *Caller) Origin() (by string, at time.Time) {
 	if c.guard != nil && c.guard.cfg.Grants != nil {
 		g := c.guard.cfg.Grants

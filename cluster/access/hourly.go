@@ -132,12 +132,12 @@ func (h *hourly) lock(now time.Time) {
 	if hour.Equal(h.hour) {
 		return
 	}
-	h.past = slices.DeleteFunc(h.notable(), func(r Reader) bool { return hour.Sub(r.Hour) > readersKept })
+	h.past = slices.DeleteFunc(h.possiblyUnusual(), func(r Reader) bool { return hour.Sub(r.Hour) > readersKept })
 	h.past = h.past[max(0, len(h.past)-maxReadersKept):]
 	h.hour, h.readers, h.seen = hour, map[string]Reader{}, map[uint64]struct{}{}
 }
 
-func (h *hourly) notable() []Reader {
+func (h *hourly) possiblyUnusual() []Reader {
 	all := slices.Clone(h.past)
 	for _, r := range h.readers {
 		if r.reachesShare(maxProcesses) {
@@ -165,7 +165,7 @@ func (h *hourly) unseen(principal string, people []identity.Person, now time.Tim
 func (g *Guard) Readers() []Reader {
 	g.hourly.lock(g.cfg.Clock.Now())
 	defer g.hourly.mu.Unlock()
-	return g.hourly.notable()
+	return g.hourly.possiblyUnusual()
 }
 
 // unusualReaders is the number of principals that are unusual at this process, in this hour or the last.
@@ -189,7 +189,8 @@ func (g *Guard) UseHomes(homes Homes) {
 	}
 }
 
-// isCounted leaves out the data directory's tokens, whose holder has every key, and groups, whose members have consented.
+// isCounted reports whether hourly limits apply to the caller. They do not apply to the data directory's tokens, whose
+// holder has every key, or to groups, whose members have consented.
 func (v *Visit) isCounted() bool {
 	c := v.Caller
 	if c == nil || v.door == nil || c.Roles == RolesOf(Group) {
@@ -206,7 +207,7 @@ func (v *Visit) countPeople(people []identity.Person) *problem.Problem {
 	g, c := v.door.guard, v.Caller
 	fresh := g.hourly.unseen(c.Principal, people, g.cfg.Clock.Now())
 	more := Counts{People: len(fresh)}
-	if homes := g.homes.Load(); homes != nil && len(fresh) > 0 && !c.reaches("") {
+	if homes := g.homes.Load(); homes != nil && len(fresh) > 0 && !c.coversScope("") {
 		for _, home := range (*homes)(fresh) {
 			if home != "" && !Above(home, v.Home()) && !v.Covers(home) {
 				more.Outsiders++
@@ -262,7 +263,7 @@ func (v *Visit) count(more Counts, fresh []identity.Person) *problem.Problem {
 
 // office is the caller's territory, or else the county of its unit, or "".
 func (v *Visit) office() string {
-	if v.Caller.reaches("") {
+	if v.Caller.coversScope("") {
 		return CountyInID(v.Caller.Unit)
 	}
 	return v.Home()

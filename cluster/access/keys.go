@@ -85,7 +85,7 @@ func OpenKeys(dir, carrier string) (*Keys, error) {
 func (k *Keys) Refresh() (news bool, err error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	now := [2]time.Time{changed(filepath.Join(k.dir, IssuersFile)), changed(filepath.Join(k.dir, IssuerFile(k.carrier)))}
+	now := [2]time.Time{modTime(filepath.Join(k.dir, IssuersFile)), modTime(filepath.Join(k.dir, IssuerFile(k.carrier)))}
 	if now == k.stamps {
 		return false, nil
 	}
@@ -107,7 +107,7 @@ func (k *Keys) Refresh() (news bool, err error) {
 	return true, nil
 }
 
-func changed(path string) time.Time {
+func modTime(path string) time.Time {
 	st, err := os.Stat(path)
 	if err != nil {
 		return time.Time{}

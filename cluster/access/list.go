@@ -59,7 +59,7 @@ func (g *Grants) Find(f Filter, now time.Time) (page []Grant, next string) {
 			continue
 		}
 		// A comma sorts before every character of a name.
-		if position := fmt.Sprintf("%s,%012d,%s", fold(r.Subject), r.at().Unix(), r.Grant); position > f.After {
+		if position := fmt.Sprintf("%s,%012d,%s", foldName(r.Subject), r.at().Unix(), r.Grant); position > f.After {
 			all = append(all, listed{position, e})
 		}
 	}
@@ -69,26 +69,26 @@ func (g *Grants) Find(f Filter, now time.Time) (page []Grant, next string) {
 	}
 	page = make([]Grant, len(all))
 	for i, one := range all {
-		page[i] = g.view(one.entry, now)
+		page[i] = g.describe(one.entry, now)
 	}
 	return page, next
 }
 
-// endingNotice is how long before its end a grant counts as ending.
-const endingNotice = 30 * 24 * time.Hour
+// expiryNotice is how long before its end a grant counts as ending.
+const expiryNotice = 30 * 24 * time.Hour
 
 // Ending counts the enrolled grants that end soon, and whose principal has no grant that lasts longer.
 // A grant that was given for a short time ends on purpose, and does not count.
 func (g *Grants) Ending(now time.Time) (count int) {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
-	lasts := func(r *record) bool { return r.ExpiresAt.Sub(now) > endingNotice }
+	outlastsNotice := func(r *record) bool { return r.ExpiresAt.Sub(now) > expiryNotice }
 	for _, e := range g.byID {
 		r := e.grant
-		if r == nil || lasts(r) || r.ExpiresAt.Sub(r.at()) <= 2*endingNotice || r.roles().Has(Citizen) {
+		if r == nil || outlastsNotice(r) || r.ExpiresAt.Sub(r.at()) <= 2*expiryNotice || r.roles().Has(Citizen) {
 			continue
 		}
-		if g.state(e, now) == Enrolled && !slices.ContainsFunc(g.live(r.Subject, now), lasts) {
+		if g.state(e, now) == Enrolled && !slices.ContainsFunc(g.liveTerms(r.Subject, now), outlastsNotice) {
 			count++
 		}
 	}
@@ -112,8 +112,8 @@ func (v *Visit) GrantsOf(role Role) []Grant {
 	return all
 }
 
-// Granted reports whether a grant in force gives a role to a name: to its unit where byUnit is set and
-// it has one, else to its principal. Where grants are not kept, or not all are held yet, it may be so.
+// Granted reports whether a grant in force gives a role to a name. With byUnit, the name is the grant's unit if it has one;
+// otherwise it is the principal. It also returns true if this process keeps no grants, or may still lack some.
 func (v *Visit) Granted(role Role, name string, byUnit bool) bool {
 	if v == nil || v.door == nil || v.door.guard.cfg.Grants == nil {
 		return true
@@ -122,8 +122,12 @@ func (v *Visit) Granted(role Role, name string, byUnit bool) bool {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
 	holds := func(e *entry) bool {
-		return e.grant != nil && (strings.EqualFold(e.grant.Subject, name) && (!byUnit || e.grant.Unit == "") || byUnit && strings.EqualFold(e.grant.Unit, name)) &&
-			e.grant.roles().Has(role) && g.inForce(e, now)
+		if e.grant == nil {
+			return false
+		}
+		namesPrincipal := strings.EqualFold(e.grant.Subject, name) && (!byUnit || e.grant.Unit == "")
+		namesUnit := byUnit && strings.EqualFold(e.grant.Unit, name)
+		return (namesPrincipal || namesUnit) && e.grant.roles().Has(role) && g.inForce(e, now)
 	}
 	return slices.ContainsFunc(g.named(name), holds) || byUnit && slices.ContainsFunc(g.named(""), holds) || g.Sync != nil && !g.Sync.Settled()
 }
@@ -152,12 +156,12 @@ func (v *Visit) UnitHas(role Role) bool {
 
 // named returns the grant with this id, or else the grants of this principal. For "" it returns all
 // grants.
-func (g *Grants) named(what string) (all []*entry) {
-	if e := g.byID[what]; e.terms() != nil {
+func (g *Grants) named(idOrPrincipal string) (all []*entry) {
+	if e := g.byID[idOrPrincipal]; e.terms() != nil {
 		return []*entry{e}
 	}
-	if what != "" {
-		return g.byName[fold(what)]
+	if idOrPrincipal != "" {
+		return g.byName[foldName(idOrPrincipal)]
 	}
 	for _, e := range g.byID {
 		if e.terms() != nil {
@@ -167,17 +171,17 @@ func (g *Grants) named(what string) (all []*entry) {
 	return all
 }
 
-func (g *Grants) view(e *entry, now time.Time) Grant {
+func (g *Grants) describe(e *entry, now time.Time) Grant {
 	r := e.terms()
-	n := Grant{
+	grant := Grant{
 		ID: r.Grant, Principal: r.Subject, Roles: r.Roles, Division: r.Division, Unit: r.Unit, Persons: r.Persons, Days: r.Days,
 		By: r.By, ConfirmedBy: r.ConfirmedBy, At: r.at(), Until: r.ExpiresAt.UTC(), State: g.state(e, now), Enrolled: g.deviceKey(e) != nil,
 	}
-	n.Revoked = n.State == Distrusted
+	grant.Revoked = grant.State == Distrusted
 	if end := g.revocation(e); end != nil {
-		n.Revoked, n.RevokedBy, n.Reason = true, end.By, end.Reason
+		grant.Revoked, grant.RevokedBy, grant.Reason = true, end.By, end.Reason
 	}
-	return n
+	return grant
 }
 
 // Spelling is a principal's name as its grants have it; one without any is returned as it is.
@@ -188,7 +192,7 @@ func (g *Grants) Spelling(principal string) string {
 }
 
 func (g *Grants) spelling(principal string) (found string) {
-	for _, e := range g.byName[fold(principal)] {
+	for _, e := range g.byName[foldName(principal)] {
 		if found = e.terms().Subject; found == principal {
 			break
 		}

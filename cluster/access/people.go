@@ -12,8 +12,8 @@ import (
 	"qianma/cluster/problem"
 )
 
-// person reports whether all roles are for people, who can sign in with their name.
-func (s Roles) person() bool {
+// areForPeople reports whether all roles are for people, who can sign in with their name.
+func (s Roles) areForPeople() bool {
 	for r := range numRoles {
 		if s.Has(r) && !table[r].named {
 			return false
@@ -22,18 +22,18 @@ func (s Roles) person() bool {
 	return s != 0
 }
 
-// standing returns the newest grant in force of a person who proved the principal's name, and its
+// personalGrant returns the newest grant in force of a person who proved the principal's name, and its
 // remaining time. If role lists roles (a,b), the grant must have one of them. Grants to devices are
 // ignored.
-func (g *Grants) standing(principal, role string, now time.Time) (c Caller, left time.Duration, ok bool) {
+func (g *Grants) personalGrant(principal, role string, now time.Time) (c Caller, left time.Duration, ok bool) {
 	wanted, _ := ParseRoles(strings.Split(role, ",")) // none, if one is unknown
 	var newest *record
-	for _, e := range g.byName[fold(principal)] {
+	for _, e := range g.byName[foldName(principal)] {
 		if !g.inForce(e, now) {
 			continue
 		}
 		roles := e.grant.roles()
-		if roles.person() && (role == "" || roles&wanted != 0) && (newest == nil || !e.grant.at().Before(newest.at())) {
+		if roles.areForPeople() && (role == "" || roles&wanted != 0) && (newest == nil || !e.grant.at().Before(newest.at())) {
 			newest = e.grant
 		}
 	}
@@ -43,8 +43,8 @@ func (g *Grants) standing(principal, role string, now time.Time) (c Caller, left
 	return newest.caller(), newest.ExpiresAt.Sub(now), true
 }
 
-// errStanding tells an authenticated person that they lack a grant.
-func errStanding(principal string) error {
+// errNoGrant tells an authenticated person that they lack a grant.
+func errNoGrant(principal string) error {
 	return problem.New(problem.RoleForbidden, principal+" has no grant that counts for this", "ask an operator for: qianma access grant "+principal+" --role ROLE")
 }
 
@@ -52,22 +52,22 @@ func errStanding(principal string) error {
 // that the identity provider vouches for: a citizen needs no grant for them, and may have a name of
 // any form, such as auth0|5f7c: the pass then has its digest.
 func (g *Grants) SignedIn(principal, role string, persons []string, now time.Time) (Caller, string, error) {
-	self := fitPass(persons) && (role == "" || role == Self.String())
-	if !name(principal) && (!self || principal == "") {
+	self := fitInPass(persons) && (role == "" || role == Self.String())
+	if !isValidName(principal) && (!self || principal == "") {
 		return Caller{}, "", problem.New(problem.Invalid, "the identity provider names somebody in a form that no grant has", "choose another claim as principal in the provider's file: 1 to 63 letters, digits, dots, dashes and underscores")
 	}
 	g.mu.RLock()
 	defer g.mu.RUnlock()
-	if !name(principal) { // no grant has it, so none is looked for
+	if !isValidName(principal) { // no grant has it, so none is looked for
 		sum := sha256.Sum256([]byte(principal))
 		c := Caller{Principal: Self.String() + "-" + hex.EncodeToString(sum[:16]), Roles: RolesOf(Self), Persons: persons}
 		pass, err := g.issue(c, now, 0)
 		return c, pass, err
 	}
-	c, left, ok := g.standing(principal, role, now)
+	c, left, ok := g.personalGrant(principal, role, now)
 	if !ok {
 		if !self {
-			return c, "", g.unsettled(errStanding(principal))
+			return c, "", g.refuseOnceSettled(errNoGrant(principal))
 		}
 		c = Caller{Principal: principal, Roles: RolesOf(Self), Persons: persons}
 	}
@@ -75,8 +75,8 @@ func (g *Grants) SignedIn(principal, role string, persons []string, now time.Tim
 	return c, pass, err
 }
 
-// fitPass reports whether these are pseudonyms that a pass can have.
-func fitPass(names []string) bool {
+// fitInPass reports whether these are pseudonyms that a pass can have.
+func fitInPass(names []string) bool {
 	_, ok := persons(names)
 	return ok && len(names) > 0 && len(names) <= maxPersons && !slices.Contains(names, EveryPerson)
 }
@@ -95,22 +95,22 @@ type Emergency struct {
 	By     string `json:"by"`
 }
 
-// emergencyLasts is how long the second operator has.
-const emergencyLasts = 15 * time.Minute
+// emergencyRequestLifetime is how long the second operator has.
+const emergencyRequestLifetime = 15 * time.Minute
 
-// emergencyLife is how long the pass is good at most.
-const emergencyLife = time.Hour
+// emergencyPassLifetime is how long the pass is good at most.
+const emergencyPassLifetime = time.Hour
 
 // Vouch signs that an operator knows a person who cannot sign in. It gives nothing
 // before a second operator confirms it.
 func (g *Grants) Vouch(principal, role, reason string, by *Caller, now time.Time) (string, error) {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
-	switch c, _, ok := g.standing(principal, role, now); {
+	switch c, _, ok := g.personalGrant(principal, role, now); {
 	case strings.TrimSpace(reason) == "" || len(reason) > maxReason:
 		return "", problem.New(problem.Invalid, "it is not said why, or in more than 300 bytes", "send a reason")
 	case !ok:
-		return "", errStanding(principal)
+		return "", errNoGrant(principal)
 	case !by.administers(c.Division):
 		return "", refusals[wrongScope]
 	case strings.EqualFold(by.Principal, principal):
@@ -118,7 +118,7 @@ func (g *Grants) Vouch(principal, role, reason string, by *Caller, now time.Time
 	}
 	return g.keys.sign(emergencyType, Emergency{
 		RegisteredClaims: jwt.RegisteredClaims{
-			Subject: principal, Audience: jwt.ClaimStrings{g.province}, ID: NewID(), IssuedAt: jwt.NewNumericDate(now), ExpiresAt: jwt.NewNumericDate(now.Add(emergencyLasts)),
+			Subject: principal, Audience: jwt.ClaimStrings{g.province}, ID: NewID(), IssuedAt: jwt.NewNumericDate(now), ExpiresAt: jwt.NewNumericDate(now.Add(emergencyRequestLifetime)),
 		}, Role: role, Reason: reason, By: by.Principal,
 	})
 }
@@ -134,13 +134,13 @@ func (g *Grants) Confirm(request string, by *Caller, now time.Time) (e Emergency
 	}
 	g.mu.RLock()
 	defer g.mu.RUnlock()
-	c, left, ok := g.standing(e.Subject, e.Role, now)
+	c, left, ok := g.personalGrant(e.Subject, e.Role, now)
 	if !ok {
-		return e, "", errStanding(e.Subject)
+		return e, "", errNoGrant(e.Subject)
 	}
 	if !by.administers(c.Division) {
 		return e, "", refusals[wrongScope]
 	}
-	pass, err = g.issue(c, now, min(left, emergencyLife))
+	pass, err = g.issue(c, now, min(left, emergencyPassLifetime))
 	return e, pass, err
 }

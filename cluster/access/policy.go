@@ -51,13 +51,13 @@ func (c *Caller) administers(territory string) bool {
 // 70, or 90), county, township and village.
 var divisionForm = regexp.MustCompile(`^[1-8][0-9](([0-6][0-9]|70|90)([0-9]{2}([0-9]{3}){0,2})?)?$`)
 
-// knows reports whether a division can be one of the province.
-func (p Policy) knows(division string) bool {
+// isValidDivision reports whether a division can be one of the province.
+func (p Policy) isValidDivision(division string) bool {
 	t := territory(division)
 	return divisionForm.MatchString(division) && strings.HasPrefix(t, territory(p.Division)) && !strings.HasPrefix(t[2:], "00")
 }
 
-// mayGive says why a caller cannot give or confirm a grant with these terms.
+// mayGive returns an error if the caller may not give or confirm a grant with these terms.
 func (g *Grants) mayGive(r *record, by *Caller, now time.Time) error {
 	if by != nil && strings.EqualFold(by.Principal, r.Subject) {
 		return problem.New(problem.OwnProposal, "nobody grants roles to themselves", "ask another operator").With("cause", "own_grant")
@@ -70,7 +70,7 @@ func (g *Grants) mayGive(r *record, by *Caller, now time.Time) error {
 	if !by.administers(r.Division) {
 		return refusals[wrongScope].With("cause", "territory_beyond")
 	}
-	for _, held := range g.live(r.Subject, now) {
+	for _, held := range g.liveTerms(r.Subject, now) {
 		if !(held.roles() | r.roles()).Compatible() {
 			return problem.New(problem.Conflict, fmt.Sprintf("%s has the role %s, and nobody holds two of operator, sre and auditor", r.Subject, held.roles()&administrators),
 				"revoke that first: qianma access revoke "+held.Grant).With("cause", "roles_exclusive")
@@ -82,18 +82,18 @@ func (g *Grants) mayGive(r *record, by *Caller, now time.Time) error {
 // mayGiveLocally checks the limits that apply only to the operator of a prefecture, county or
 // township.
 func (g *Grants) mayGiveLocally(r *record, by *Caller, now time.Time) error {
-	foreign := func(held *record) bool { return !by.administers(held.Division) }
+	outsideTerritory := func(held *record) bool { return !by.administers(held.Division) }
 	refuse := func(cause, why string) error {
 		return problem.New(problem.ScopeForbidden, why, "ask an operator of the whole province").With("cause", cause)
 	}
 	switch roles := r.roles(); {
-	case foreign(r):
+	case outsideTerritory(r):
 		return problem.New(problem.ScopeForbidden, "the grant reaches beyond your territory", "name a division within it").With("cause", "territory_beyond")
 	case roles&provinceWide != 0:
 		return refuse("role_provincial", "the role "+(roles&provinceWide).String()+" reaches people of the whole province")
 	case roles&unitBound != 0 && r.Unit == "":
 		return refuse("unit_missing", "without a unit, the role "+(roles&unitBound).String()+" is good for every one in the province")
-	case slices.ContainsFunc(g.lastHolders(g.byName[fold(r.Subject)], now), foreign):
+	case slices.ContainsFunc(g.lastHolders(g.byName[foldName(r.Subject)], now), outsideTerritory):
 		return refuse("name_taken", "the name "+r.Subject+" has a grant outside your territory, or last had one there")
 	case r.unit() == "":
 		return nil
@@ -101,8 +101,8 @@ func (g *Grants) mayGiveLocally(r *record, by *Caller, now time.Time) error {
 	if code := CountyInID(r.Unit); strings.HasPrefix(code, by.Division[:2]) && !covers(by.Division, code) && !strings.HasPrefix(by.Division, territory(code)) {
 		return refuse("unit_beyond", "the unit "+r.Unit+" begins with a division outside your territory")
 	}
-	same := slices.DeleteFunc(g.named(""), func(e *entry) bool { return !strings.EqualFold(e.terms().unit(), r.unit()) })
-	if slices.ContainsFunc(g.lastHolders(same, now), foreign) {
+	sameUnit := slices.DeleteFunc(g.named(""), func(e *entry) bool { return !strings.EqualFold(e.terms().unit(), r.unit()) })
+	if slices.ContainsFunc(g.lastHolders(sameUnit, now), outsideTerritory) {
 		return refuse("unit_taken", "the unit "+r.unit()+" has a grant outside your territory, or last had one there")
 	}
 	return nil
@@ -140,9 +140,9 @@ func (r *record) unit() string {
 	return strings.TrimSpace(r.Unit)
 }
 
-// waits reports whether a grant needs a second operator. The pass of the data directory,
+// needsSecondOperator reports whether a grant needs a second operator. The pass of the data directory,
 // whose holder has the issuers' keys anyway, grants the first two operators alone.
-func (g *Grants) waits(r *record, by *Caller, now time.Time) bool {
+func (g *Grants) needsSecondOperator(r *record, by *Caller, now time.Time) bool {
 	if by != nil && r.roles().Has(RealName) { // it can become any citizen, so the policy does not matter
 		return true
 	}
@@ -156,7 +156,7 @@ func (g *Grants) waits(r *record, by *Caller, now time.Time) bool {
 	for id, e := range g.byID {
 		if id != r.Grant && e.grant != nil && e.grant.roles().Has(Operator) && g.inForce(e, now) &&
 			(&Caller{Division: e.grant.Division}).administers(r.Division) {
-			others[fold(e.grant.Subject)] = true
+			others[foldName(e.grant.Subject)] = true
 		}
 	}
 	return len(others) >= 2

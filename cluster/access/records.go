@@ -48,9 +48,9 @@ type record struct {
 
 func (r *record) at() time.Time { return r.IssuedAt.UTC() }
 
-// began is when a grant was first asked for. A revocation of its principal since then ends it,
-// also if a carrier that had not heard of that confirmed it later.
-func (r *record) began() time.Time {
+// requestedAt returns when a grant was first requested. A revocation of its principal after that time ends the grant, even
+// if a carrier that did not know of the revocation confirmed the grant later.
+func (r *record) requestedAt() time.Time {
 	if r.Requested != 0 {
 		return time.Unix(r.Requested, 0)
 	}
@@ -62,7 +62,7 @@ func (r *record) roles() Roles {
 	return roles
 }
 
-// before orders records alike at every process.
+// before orders records in the same way at every process.
 func (r *record) before(o *record) bool {
 	return cmp.Or(r.at().Compare(o.at()), bytes.Compare(r.Key, o.Key), strings.Compare(r.ID, o.ID)) < 0
 }
@@ -123,8 +123,7 @@ func NewGrants(keys *Keys, province string) *Grants {
 	return &Grants{keys: keys, province: province, byID: map[string]*entry{}, byName: map[string][]*entry{}, byHolder: map[holder][]*entry{}, ended: map[string]*record{}, staff: map[string]*record{}}
 }
 
-// fold is the form in which names are compared.
-func fold(principal string) string { return strings.ToLower(principal) }
+func foldName(principal string) string { return strings.ToLower(principal) }
 
 var errRecord = errors.New("not a record that an issuer of this province signed")
 
@@ -149,7 +148,7 @@ func (g *Grants) Take(line string) (until time.Time, err error) {
 }
 
 func (g *Grants) add(r *record, line string) {
-	name := fold(r.Subject)
+	name := foldName(r.Subject)
 	if r.Grant == "" {
 		if old := g.ended[name]; r.Kind == revoking && (old == nil || old.before(r)) {
 			g.ended[name] = r
@@ -170,11 +169,11 @@ func (g *Grants) add(r *record, line string) {
 	e.keep(line, r.keptUntil())
 	switch r.Kind {
 	case granted:
-		g.setGrant(e, g.first(e.grant, r))
+		g.setGrant(e, g.preferredRecord(e.grant, r))
 	case requested:
-		e.request = g.first(e.request, r)
+		e.request = g.preferredRecord(e.request, r)
 	case revoking: // even from a distrusted key, because accepting a revocation is safe
-		e.revocation = g.first(e.revocation, r)
+		e.revocation = g.preferredRecord(e.revocation, r)
 	case enrolled:
 		e.enrolments = append(e.enrolments, r)
 	}
@@ -185,18 +184,18 @@ func (g *Grants) add(r *record, line string) {
 
 func (g *Grants) setGrant(e *entry, r *record) {
 	if e.grant != nil {
-		for _, h := range e.grant.holds() {
+		for _, h := range e.grant.consentHolders() {
 			g.byHolder[h] = slices.DeleteFunc(g.byHolder[h], func(o *entry) bool { return o == e })
 		}
 	}
 	e.grant = r
-	for _, h := range r.holds() {
+	for _, h := range r.consentHolders() {
 		g.byHolder[h] = append(g.byHolder[h], e)
 	}
 }
 
-// first chooses between two records of the same kind: the earlier, unless its key is distrusted.
-func (g *Grants) first(old, r *record) *record {
+// preferredRecord chooses between two records of the same kind: the earlier, unless its key is distrusted.
+func (g *Grants) preferredRecord(old, r *record) *record {
 	if old == nil || g.trusts(r) && (!g.trusts(old) || r.before(old)) {
 		return r
 	}
@@ -220,14 +219,14 @@ const (
 	Excluded   = "excluded"   // an earlier grant has another administrator's role of the principal, or the name of its consents
 )
 
-// state is that of an entry with terms. The caller holds mu, as for all that reads entries.
+// state returns the state of an entry that has terms. Like every reader of entries, the caller holds mu.
 func (g *Grants) state(e *entry, now time.Time) string {
 	switch state := g.ownState(e, now); {
 	case state != Granted:
 		return state
-	case slices.ContainsFunc(g.byName[fold(e.grant.Subject)], func(o *entry) bool {
+	case slices.ContainsFunc(g.byName[foldName(e.grant.Subject)], func(o *entry) bool {
 		return g.ownState(o, now) == Granted && o.grant.before(e.grant) && !(o.grant.roles() | e.grant.roles()).Compatible()
-	}), g.displaced(e, now):
+	}), g.lostHolderName(e, now):
 		return Excluded
 	case g.deviceKey(e) != nil:
 		return Enrolled
@@ -260,9 +259,9 @@ func (g *Grants) inForce(e *entry, now time.Time) bool {
 	return state == Granted || state == Enrolled
 }
 
-// live are the terms of a principal's grants that are in force, or may come to be.
-func (g *Grants) live(principal string, now time.Time) (all []*record) {
-	for _, e := range g.byName[fold(principal)] {
+// liveTerms returns the terms of a principal's grants that are in force or await a second operator.
+func (g *Grants) liveTerms(principal string, now time.Time) (all []*record) {
+	for _, e := range g.byName[foldName(principal)] {
 		if state := g.ownState(e, now); state == Granted || state == Waiting {
 			all = append(all, e.terms())
 		}
@@ -272,12 +271,12 @@ func (g *Grants) live(principal string, now time.Time) (all []*record) {
 
 // revocation returns the record that revoked a grant or its principal, or nil.
 func (g *Grants) revocation(e *entry) *record {
-	return cmp.Or(e.revocation, g.endedSince(e.terms().Subject, e.terms().began()))
+	return cmp.Or(e.revocation, g.endedSince(e.terms().Subject, e.terms().requestedAt()))
 }
 
 // endedSince is a revocation of the whole principal at that time or later; nil: there is none.
 func (g *Grants) endedSince(principal string, at time.Time) *record {
-	if r := g.ended[fold(principal)]; r != nil && !r.at().Before(at.Truncate(time.Second)) {
+	if r := g.ended[foldName(principal)]; r != nil && !r.at().Before(at.Truncate(time.Second)) {
 		return r
 	}
 	return nil
@@ -285,10 +284,10 @@ func (g *Grants) endedSince(principal string, at time.Time) *record {
 
 // revokedSince reports whether a principal, or one of its grants, was revoked at that time or later.
 func (g *Grants) revokedSince(principal string, at time.Time) bool {
-	if r := g.staff[digest(fold(principal))]; r != nil && r.Revoked >= at.Unix() {
+	if r := g.staff[digest(foldName(principal))]; r != nil && r.Revoked >= at.Unix() {
 		return true
 	}
-	return g.endedSince(principal, at) != nil || slices.ContainsFunc(g.byName[fold(principal)], func(e *entry) bool {
+	return g.endedSince(principal, at) != nil || slices.ContainsFunc(g.byName[foldName(principal)], func(e *entry) bool {
 		return e.grant != nil && e.revocation != nil && !e.revocation.at().Before(at.Truncate(time.Second))
 	})
 }
@@ -319,7 +318,7 @@ func (g *Grants) afterRevocation(principal string, now time.Time) time.Time {
 func (g *Grants) deviceKey(e *entry) []byte {
 	var first *record
 	for _, r := range e.enrolments {
-		first = g.first(first, r)
+		first = g.preferredRecord(first, r)
 	}
 	if first == nil || !g.trusts(first) {
 		return nil
@@ -353,18 +352,20 @@ func (g *Grants) judge(c *Caller, now time.Time) fault {
 	}
 	held := e != nil && e.grant != nil
 	if held {
-		if why := faults[g.state(e, now)]; why != fine {
+		if why := faultByState[g.state(e, now)]; why != fine {
 			return why
 		}
 	}
-	if g.Sync != nil && !g.Sync.Settled() || c.Grant != "" && !held && (!g.complete() || c.Issued.Before(g.Started.Truncate(time.Second))) {
+	grantMissing := c.Grant != "" && !held
+	issuedBeforeStart := c.Issued.Before(g.Started.Truncate(time.Second))
+	if g.Sync != nil && !g.Sync.Settled() || grantMissing && (!g.complete() || issuedBeforeStart) {
 		return unjudged
 	}
 	return fine
 }
 
-// faults are the states of a grant that end its passes before their time.
-var faults = map[string]fault{Revoked: revoked, Distrusted: unknownIssuer, Excluded: excluded}
+// faultByState are the states of a grant that end its passes before their time.
+var faultByState = map[string]fault{Revoked: revoked, Distrusted: unknownIssuer, Excluded: excluded}
 
 func (g *Grants) sign(r record, subject string, now, until time.Time) (string, error) {
 	r.RegisteredClaims = jwt.RegisteredClaims{

@@ -29,7 +29,7 @@ func TestRecordsOfRelease03AreRead(t *testing.T) {
 		t.Fatalf("%+v", e)
 	}
 	if r := e.grant; r.Subject != "zhang" || r.roles() != RolesOf(Officer) || r.Division != "520103" || r.Unit != "520103-01" || r.Code != "c0de" ||
-		r.By != "li" || r.ConfirmedBy != "wu" || !r.began().Equal(noon.Add(-time.Hour)) {
+		r.By != "li" || r.ConfirmedBy != "wu" || !r.requestedAt().Equal(noon.Add(-time.Hour)) {
 		t.Errorf("the grant: %+v", r)
 	}
 	if r := g.byID["g2"].terms(); r == nil || r.NamedBy != "li" {

@@ -72,8 +72,8 @@ var table = [numRoles]role{
 	RealName:    {"realname", time.Hour, false, "signs in the people whose documents it has verified, and nothing else"},
 }
 
-// usual is which role asks for a path; the longest prefix counts.
-var usual = map[string]Role{
+// usualRoleByPath is which role asks for a path; the longest prefix counts.
+var usualRoleByPath = map[string]Role{
 	"/v1/registrations": Booth, "/v1/tubes": Booth, "/v1/boxes": Booth, "/v1/doses": Booth, "/v1/worklists": Booth,
 	"/v1/bookings": Citizen, "/v1/sessions/verified": RealName,
 	"/v1/stays": Feeder, "/v1/passengers": Feeder, "/v1/days": Operator,
@@ -91,7 +91,7 @@ func UsualRole(path string) Role {
 		return Approver
 	}
 	best, role := "", Officer
-	for prefix, r := range usual {
+	for prefix, r := range usualRoleByPath {
 		if strings.HasPrefix(path, prefix) && len(prefix) > len(best) {
 			best, role = prefix, r
 		}

@@ -31,7 +31,7 @@ func (g *Grants) shareSponsor(a, b string) bool {
 // sponsors appends an operator's name and, recursively, each operator who granted them the role
 // without a second operator. Grants that have ended count too.
 func (g *Grants) sponsors(name string, all []string) []string {
-	name = fold(strings.TrimLeft(name, Proven))
+	name = foldName(strings.TrimLeft(name, Proven))
 	if name == "" || name == LocalPrincipal(Operator) || slices.Contains(all, name) {
 		return all
 	}

@@ -23,18 +23,18 @@ func (v *Visit) Place(unit, division string) *problem.Problem {
 		return nil
 	}
 	c := v.Caller
-	if (c.Unit == "" || c.Unit == unit) && within(division, c.Division) {
+	if (c.Unit == "" || c.Unit == unit) && inTerritory(division, c.Division) {
 		return nil
 	}
 	return v.refuse(wrongScope)
 }
 
-// within reports whether a division is in a territory. An empty division always is.
-func within(division, territory string) bool {
+// inTerritory reports whether a division is in a territory. An empty division always is.
+func inTerritory(division, territory string) bool {
 	return division == "" || strings.HasPrefix(division, territory)
 }
 
-// Named puts the caller's name into a request's field, as Operator does.
+// Named replaces a request's operator field with the result of Operator.
 func (v *Visit) Named(operator *string) error {
 	name, bad := v.Operator(*operator)
 	if bad != nil {
@@ -98,13 +98,13 @@ func (v *Visit) Approve(proposer string, scopes []string) *problem.Problem {
 // "national", which need a whole province as territory.
 func (v *Visit) Reach(scope string) *problem.Problem {
 	c := v.Caller
-	if c == nil || c.reaches(scope) {
+	if c == nil || c.coversScope(scope) {
 		return nil
 	}
 	return v.refuse(wrongScope)
 }
 
-func (c *Caller) reaches(scope string) bool {
+func (c *Caller) coversScope(scope string) bool {
 	if scope == "" || scope == "province" || scope == "national" {
 		return len(c.Division) <= 2
 	}
@@ -124,11 +124,11 @@ func (v *Visit) People(list []identity.Person) *problem.Problem {
 	if c == nil || v.door == nil || c.every || !slices.ContainsFunc(list, func(p identity.Person) bool { return !own(p) }) {
 		return nil
 	}
-	looks := v.door.rule.Roles
+	allowedRoles := v.door.rule.Roles
 	if v.door.rule.Anyone {
-		looks = RolesOf(staff)
+		allowedRoles = RolesOf(staff)
 	}
-	if c.Roles&looks&^RolesOf(Self) == 0 {
+	if c.Roles&allowedRoles&^RolesOf(Self) == 0 {
 		return v.refuse(wrongScope)
 	}
 	g := v.door.guard
@@ -152,8 +152,8 @@ func (v *Visit) People(list []identity.Person) *problem.Problem {
 	return nil
 }
 
-// Operator is the name that a fact gives its author: that of the pass, where the
-// caller is a person. A device names its staff. An unproved name never looks proved.
+// Operator returns the author's name for a fact. If the caller is a person, that is the name in the pass, prefixed with
+// Proven. A device may claim a staff member's name, which never gets that prefix.
 func (v *Visit) Operator(claimed string) (string, *problem.Problem) {
 	claimed = strings.TrimLeft(claimed, Proven)
 	if v == nil || v.Caller == nil || !v.Caller.Roles.named() {
@@ -177,8 +177,8 @@ func (v *Visit) Wrote(what string) {
 // desk has one every few seconds, and the load generator has none of this.
 const LooksPerMinute = 600
 
-// LooksPerAddress is how many all principals of one address may look at in a minute: ten desks
-// behind one router, each as fast as it may be. It stops a client that has many passes.
+// LooksPerAddress is how many people all principals at one address may look up in a minute: ten desks behind one router,
+// each at its own limit. It stops a client that has many passes.
 const LooksPerAddress = 10 * LooksPerMinute
 
 // rates counts lookups by minute and by caller.
@@ -188,9 +188,9 @@ type rates struct {
 	looks  map[string]int
 }
 
-// take counts one lookup, and returns how long to wait if there were more than most.
-func (r *rates) take(who string, most int, now time.Duration) time.Duration {
-	if who == "" {
+// take counts one lookup, and returns how long to wait if there were more than limit.
+func (r *rates) take(caller string, limit int, now time.Duration) time.Duration {
+	if caller == "" {
 		return 0
 	}
 	r.mu.Lock()
@@ -198,8 +198,8 @@ func (r *rates) take(who string, most int, now time.Duration) time.Duration {
 	if minute := now.Truncate(time.Minute); minute != r.minute || r.looks == nil {
 		r.minute, r.looks = minute, map[string]int{}
 	}
-	r.looks[who]++
-	if r.looks[who] <= most {
+	r.looks[caller]++
+	if r.looks[caller] <= limit {
 		return 0
 	}
 	return r.minute + time.Minute - now

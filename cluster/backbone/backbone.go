@@ -112,15 +112,15 @@ func (b *Backbone) openNATS() error {
 	b.nats = h
 	j, err := broker.Connect(broker.Config{
 		Name: b.cfg.Name, Carrier: b.cfg.Carrier, Others: b.layout.otherCarriers(), InProcess: h,
-		Replicas: copies(len(b.layout.members)), MaxBytes: int64(b.cfg.StoreMiB) << 20,
+		Replicas: replicaCount(len(b.layout.members)), MaxBytes: int64(b.cfg.StoreMiB) << 20,
 		Logger: b.log.With("part", "broker"), Metrics: b.reg,
 	})
 	b.broker = j
 	return err
 }
 
-// copies is how many replicas the streams of so many servers have.
-func copies(members int) int {
+// replicaCount is how many replicas the streams of so many servers have.
+func replicaCount(members int) int {
 	if members >= 3 {
 		return 3
 	}
@@ -136,7 +136,7 @@ func (b *Backbone) openEtcd(ctx context.Context) error {
 		if addr == "" {
 			continue
 		}
-		if err := free("etcd", b.layout.bind(addr)); err != nil {
+		if err := checkPortFree("etcd", b.layout.bind(addr)); err != nil {
 			return err
 		}
 	}
@@ -247,17 +247,17 @@ func (b *Backbone) storeGone(streams []broker.Stream) bool {
 
 // keepEtcd restarts a member that stopped or lost its store, and frees space in a full member.
 func (b *Backbone) keepEtcd(ctx context.Context) error {
-	why, clean := b.etcd.trouble()
+	why, clean := b.etcd.restartReason()
 	if why == "" {
 		return b.note("etcd", b.etcd.makeRoom(ctx))
 	}
 	return b.note("etcd", b.etcd.restart(ctx, why, clean))
 }
 
-// missedMost is how many heartbeats in a row our own stream may refuse before
+// maxMissedHeartbeats is how many heartbeats in a row our own stream may refuse before
 // the server is restarted: a stream that met an I/O error stays frozen until
 // then.
-const missedMost = 4
+const maxMissedHeartbeats = 4
 
 // keepLinks sends our heartbeat and looks for the others'.
 func (b *Backbone) keepLinks(ctx context.Context) error {
@@ -282,7 +282,7 @@ func (b *Backbone) beat(ctx context.Context) error {
 		return b.note("beat", nil)
 	}
 	b.missed++
-	if b.missed >= missedMost && len(b.layout.members) == 1 {
+	if b.missed >= maxMissedHeartbeats && len(b.layout.members) == 1 {
 		b.missed = 0
 		return b.note("nats", b.nats.restart(s, "its own stream takes nothing", false))
 	}
@@ -295,14 +295,14 @@ func (b *Backbone) keepLink(ctx context.Context, k *link) error {
 	seq, err := b.broker.Arrived(asked, k.other)
 	now := time.Now()
 	if err == nil {
-		k.heard(seq, now)
+		k.recordHeartbeat(seq, now)
 	}
 	if k.quiet(now) < b.cfg.QuietMax {
 		return b.note("link "+k.other, nil)
 	}
-	r := k.judge(b.look(ctx, k, now), now, b.cfg.QuietMax, b.cfg.ActAfter)
+	r := k.chooseRemedy(b.inspectLink(ctx, k, now), now, b.cfg.QuietMax, b.cfg.ActAfter)
 	if r == noRemedy {
 		return nil
 	}
-	return b.note("link "+k.other, b.treat(ctx, k, r))
+	return b.note("link "+k.other, b.applyRemedy(ctx, k, r))
 }

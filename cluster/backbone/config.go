@@ -178,10 +178,10 @@ func (c *Config) layout() (layout, error) {
 // bind is where this backbone listens for one of its advertised addresses.
 func (l *layout) bind(addr string) string { return topology.Bind(l.self.Listen, addr) }
 
-// solicits says whether this carrier dials the leaf link to the other. Of two carriers exactly one
+// dials says whether this carrier dials the leaf link to the other. Of two carriers exactly one
 // does, because two links would carry everything twice: the carrier that comes later in the list of
 // carriers.
-func (l *layout) solicits(other string) bool { return l.rank > l.ranks[other] }
+func (l *layout) dials(other string) bool { return l.rank > l.ranks[other] }
 
 func (l *layout) otherCarriers() []string {
 	var names []string

@@ -47,7 +47,7 @@ func newEtcd(c *Config, l layout) *etcdHost {
 func (h *etcdHost) start(ctx context.Context) error {
 	h.muted.Store(false)
 	cfg := h.options()
-	if h.blank() && len(h.l.members) > 1 {
+	if h.hasNoStore() && len(h.l.members) > 1 {
 		if err := h.rejoin(ctx, cfg); err != nil {
 			return err
 		}
@@ -97,8 +97,8 @@ func (h *etcdHost) restart(ctx context.Context, why string, clean bool) error {
 	return h.start(ctx)
 }
 
-// trouble says why the member should be restarted; empty: no reason.
-func (h *etcdHost) trouble() (why string, clean bool) {
+// restartReason says why the member should be restarted; empty: no reason.
+func (h *etcdHost) restartReason() (why string, clean bool) {
 	h.mu.Lock()
 	e, ca := h.e, h.ca
 	h.mu.Unlock()
@@ -112,7 +112,7 @@ func (h *etcdHost) trouble() (why string, clean bool) {
 		return "it stopped by itself", false
 	default:
 	}
-	if h.blank() {
+	if h.hasNoStore() {
 		return "its store was deleted", true
 	}
 	// etcd reads certificates at every handshake, but the authority only once.
@@ -122,16 +122,16 @@ func (h *etcdHost) trouble() (why string, clean bool) {
 	return "", false
 }
 
-// turn is the delay between the members' restarts for a new authority, so that the others stay
+// restartStagger is the delay between the members' restarts for a new authority, so that the others stay
 // available.
-const turn = 20 * time.Second
+const restartStagger = 20 * time.Second
 
 func (h *etcdHost) myTurn() bool {
 	if h.rotated.IsZero() {
 		h.rotated = time.Now()
 	}
 	before := slices.IndexFunc(h.l.members, func(p topology.Process) bool { return p.Name == h.cfg.Name })
-	if time.Since(h.rotated) < time.Duration(before)*turn {
+	if time.Since(h.rotated) < time.Duration(before)*restartStagger {
 		return false
 	}
 	h.rotated = time.Time{}
@@ -157,8 +157,7 @@ func (h *etcdHost) ready() error {
 	return nil
 }
 
-// blank says whether the member has no store.
-func (h *etcdHost) blank() bool {
+func (h *etcdHost) hasNoStore() bool {
 	_, err := os.Stat(filepath.Join(h.dir, "member", "wal"))
 	return errors.Is(err, os.ErrNotExist)
 }

@@ -13,12 +13,11 @@ const (
 	checksum    = "meta.sum"
 )
 
-// finish finds the streams and consumers that were being made when the server
-// died: their description is there, and its checksum is not. The server passes over
-// such a one. Made anew in the same place it still gets no checksum, because there is
-// a description: the server would pass over it at every start, with all that was
-// stored meanwhile. Without the description it gets both, and keeps its messages.
-func finish(store string) (names []string, err error) {
+// repairHalfMade deletes the description of each stream or consumer whose checksum is missing, because the server died
+// while creating it. The server skips such a stream at every start. Creating it again does not help while the description
+// exists: no checksum is written, so everything stored meanwhile would be skipped too. Without the description, the
+// server writes both files, and keeps the messages.
+func repairHalfMade(store string) (names []string, err error) {
 	err = filepath.WalkDir(store, func(path string, d fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil

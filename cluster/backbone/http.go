@@ -231,7 +231,7 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
 	for _, one := range c.b.checks() {
-		ch <- prometheus.MustNewConstMetric(readyDesc, prometheus.GaugeValue, truth(one.fn(ctx) == nil), one.name)
+		ch <- prometheus.MustNewConstMetric(readyDesc, prometheus.GaugeValue, boolToFloat(one.fn(ctx) == nil), one.name)
 	}
 	s := c.b.Status(ctx)
 	if s.NATS != nil {
@@ -240,7 +240,7 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 	if s.Etcd != nil {
 		ch <- prometheus.MustNewConstMetric(restartsDesc, prometheus.CounterValue, float64(s.Etcd.Restarts), "etcd")
 		for _, name := range []string{"nospace", "corrupt"} {
-			ch <- prometheus.MustNewConstMetric(alarmDesc, prometheus.GaugeValue, truth(slices.Contains(s.Etcd.Alarms, name)), name)
+			ch <- prometheus.MustNewConstMetric(alarmDesc, prometheus.GaugeValue, boolToFloat(slices.Contains(s.Etcd.Alarms, name)), name)
 		}
 		for what, n := range map[string]int64{"file": s.Etcd.Bytes, "used": s.Etcd.Used, "quota": s.Etcd.Quota} {
 			ch <- prometheus.MustNewConstMetric(bytesDesc, prometheus.GaugeValue, float64(n), what)
@@ -254,7 +254,7 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 	}
 }
 
-func truth(b bool) float64 {
+func boolToFloat(b bool) float64 {
 	if b {
 		return 1
 	}

@@ -32,10 +32,10 @@ const (
 	restartServer remedy = "restart the NATS server"
 )
 
-// sight is the watchdog's observation of one link at one moment.
-type sight struct {
+// observation is the watchdog's observation of one link at one moment.
+type observation struct {
 	quiet     time.Duration // since the last heartbeat from there
-	solicits  bool          // we dial; else it dials us
+	dials     bool          // we dial; else it dials us
 	reachable bool          // its leaf listener greets us; on the side that is dialled: a connection stands
 	connected bool          // a leaf connection stands
 	answers   bool          // its JetStream answers through the link
@@ -45,22 +45,22 @@ type sight struct {
 type link struct {
 	other string
 
-	mu    sync.Mutex
-	seq   uint64    // place of the newest message heard
-	beat  time.Time // when it was heard
-	down  time.Time // when the line was last seen down
-	acted time.Time
-	tries int
-	sight sight
-	done  map[remedy]int
+	mu          sync.Mutex
+	seq         uint64    // place of the newest message heard
+	beat        time.Time // when it was heard
+	down        time.Time // when the line was last seen down
+	acted       time.Time
+	tries       int
+	observation observation
+	done        map[remedy]int
 }
 
 func newLink(other string, now time.Time) *link {
 	return &link{other: other, beat: now, done: map[remedy]int{}}
 }
 
-// heard records the position of the newest heartbeat or facts. An unchanged position is ignored.
-func (k *link) heard(seq uint64, now time.Time) {
+// recordHeartbeat records the position of the newest heartbeat or facts. An unchanged position is ignored.
+func (k *link) recordHeartbeat(seq uint64, now time.Time) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if seq != 0 && seq != k.seq {
@@ -74,19 +74,19 @@ func (k *link) quiet(now time.Time) time.Duration {
 	return now.Sub(k.beat)
 }
 
-// judge picks the remedy for an observation, at most one per actAfter and each time after a longer
+// chooseRemedy picks the remedy for an observation, at most one per actAfter and each time after a longer
 // wait: a remedy that did not help must not become the next outage.
-func (k *link) judge(s sight, now time.Time, quietMax, actAfter time.Duration) remedy {
+func (k *link) chooseRemedy(s observation, now time.Time, quietMax, actAfter time.Duration) remedy {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.sight = s
+	k.observation = s
 	if !s.reachable {
 		k.down = now
 	}
 	if s.quiet < quietMax || now.Sub(k.acted) < actAfter<<min(k.tries, 5) {
 		return noRemedy
 	}
-	r := k.pick(s, now.Sub(k.down) < actAfter)
+	r := k.mildestRemedy(s, now.Sub(k.down) < actAfter)
 	if r != noRemedy {
 		k.acted = now
 		k.tries++
@@ -95,40 +95,40 @@ func (k *link) judge(s sight, now time.Time, quietMax, actAfter time.Duration) r
 	return r
 }
 
-// pick goes from the mildest remedy to the strongest. Only the side that dials
+// mildestRemedy goes from the mildest remedy to the strongest. Only the side that dials
 // restarts its server: the other cannot know whether it is to blame. A line that
 // has just come back is for the server to dial.
-func (k *link) pick(s sight, back bool) remedy {
+func (k *link) mildestRemedy(s observation, justRecovered bool) remedy {
 	switch {
 	case !s.reachable:
 		return noRemedy // the line or the other side is down
-	case !s.connected && back:
+	case !s.connected && justRecovered:
 		return noRemedy
 	case !s.connected:
 		return restartServer // it should have dialled long ago
 	case s.answers && k.tries%2 == 0:
 		return remakeStream // the link works, the sourcing does not
-	case k.tries == 0 || !s.solicits:
+	case k.tries == 0 || !s.dials:
 		return kickLink
 	}
 	return restartServer
 }
 
-func (k *link) report() (s sight, done map[remedy]int) {
+func (k *link) report() (s observation, done map[remedy]int) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	done = map[remedy]int{}
 	for r, n := range k.done {
 		done[r] = n
 	}
-	return k.sight, done
+	return k.observation, done
 }
 
-// look inspects the link. Only called while it is quiet.
-func (b *Backbone) look(ctx context.Context, k *link, now time.Time) sight {
-	s := sight{quiet: k.quiet(now), connected: len(b.leafIDs(k.other)) > 0, solicits: b.layout.solicits(k.other)}
-	if s.reachable = s.connected; s.solicits {
-		s.reachable = b.greets(ctx, k.other)
+// inspectLink inspects the link. Only called while it is quiet.
+func (b *Backbone) inspectLink(ctx context.Context, k *link, now time.Time) observation {
+	s := observation{quiet: k.quiet(now), connected: len(b.leafIDs(k.other)) > 0, dials: b.layout.dials(k.other)}
+	if s.reachable = s.connected; s.dials {
+		s.reachable = b.leafListenerAnswers(ctx, k.other)
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
@@ -136,18 +136,18 @@ func (b *Backbone) look(ctx context.Context, k *link, now time.Time) sight {
 	return s
 }
 
-// greets says whether a leaf listener of the other carrier speaks first, as
+// leafListenerAnswers says whether a leaf listener of the other carrier speaks first, as
 // they do. A port that merely opens may be a line that swallows everything.
-func (b *Backbone) greets(ctx context.Context, other string) bool {
+func (b *Backbone) leafListenerAnswers(ctx context.Context, other string) bool {
 	for _, p := range b.layout.others[other] {
-		if addr := b.cfg.leafOf(p); addr != "" && greeted(ctx, addr) {
+		if addr := b.cfg.leafOf(p); addr != "" && sendsGreeting(ctx, addr) {
 			return true
 		}
 	}
 	return false
 }
 
-func greeted(ctx context.Context, addr string) bool {
+func sendsGreeting(ctx context.Context, addr string) bool {
 	d := net.Dialer{Timeout: time.Second}
 	c, err := d.DialContext(ctx, "tcp", addr)
 	if err != nil {
@@ -178,8 +178,7 @@ func (b *Backbone) leafIDs(other string) []uint64 {
 	return ids
 }
 
-// treat carries out a remedy.
-func (b *Backbone) treat(ctx context.Context, k *link, r remedy) error {
+func (b *Backbone) applyRemedy(ctx context.Context, k *link, r remedy) error {
 	b.log.Warn("the link to the other carrier is stale", "other", k.other, "remedy", string(r))
 	switch r {
 	case kickLink:

@@ -10,14 +10,14 @@ import (
 func TestWatchdogPicksTheMildestRemedyThatCouldHelp(t *testing.T) {
 	start := time.Unix(1000, 0)
 	const quietMax, actAfter = 15 * time.Second, 20 * time.Second
-	up := sight{solicits: true, reachable: true, connected: true, answers: true}
-	down := sight{solicits: true}
-	mute := sight{solicits: true, reachable: true, connected: true}
-	gone := sight{solicits: true, reachable: true}
-	dialled := sight{reachable: true, connected: true}
+	up := observation{dials: true, reachable: true, connected: true, answers: true}
+	down := observation{dials: true}
+	mute := observation{dials: true, reachable: true, connected: true}
+	gone := observation{dials: true, reachable: true}
+	dialled := observation{reachable: true, connected: true}
 	type look struct {
 		at   time.Duration
-		s    sight
+		s    observation
 		want remedy
 	}
 	for name, looks := range map[string][]look{
@@ -40,7 +40,7 @@ func TestWatchdogPicksTheMildestRemedyThatCouldHelp(t *testing.T) {
 			k := newLink("mobile", start)
 			for _, l := range looks {
 				l.s.quiet = l.at
-				if got := k.judge(l.s, start.Add(l.at), quietMax, actAfter); got != l.want {
+				if got := k.chooseRemedy(l.s, start.Add(l.at), quietMax, actAfter); got != l.want {
 					t.Fatalf("after %v: %q, want %q", l.at, got, l.want)
 				}
 			}
@@ -52,17 +52,17 @@ func TestWatchdogPicksTheMildestRemedyThatCouldHelp(t *testing.T) {
 func TestHeartbeatResetsTheWatchdog(t *testing.T) {
 	start := time.Unix(1000, 0)
 	k := newLink("mobile", start)
-	mute := sight{solicits: true, reachable: true, connected: true, quiet: 20 * time.Second}
-	k.judge(mute, start.Add(20*time.Second), time.Second, time.Second)
-	k.heard(7, start.Add(21*time.Second))
+	mute := observation{dials: true, reachable: true, connected: true, quiet: 20 * time.Second}
+	k.chooseRemedy(mute, start.Add(20*time.Second), time.Second, time.Second)
+	k.recordHeartbeat(7, start.Add(21*time.Second))
 	if k.quiet(start.Add(22*time.Second)) != time.Second {
 		t.Error("a heartbeat was not heard")
 	}
-	k.heard(7, start.Add(40*time.Second))
+	k.recordHeartbeat(7, start.Add(40*time.Second))
 	if k.quiet(start.Add(41*time.Second)) != 20*time.Second {
 		t.Error("an old heartbeat passed for a new one")
 	}
-	if got := k.judge(mute, start.Add(60*time.Second), time.Second, time.Second); got != kickLink {
+	if got := k.chooseRemedy(mute, start.Add(60*time.Second), time.Second, time.Second); got != kickLink {
 		t.Errorf("after a heartbeat the mildest remedy is due, got %q", got)
 	}
 }

@@ -49,10 +49,10 @@ func (h *natsHost) start() error {
 	if err != nil {
 		return err
 	}
-	if err := free("nats", net.JoinHostPort(opts.Host, strconv.Itoa(opts.Port))); err != nil {
+	if err := checkPortFree("nats", net.JoinHostPort(opts.Host, strconv.Itoa(opts.Port))); err != nil {
 		return err
 	}
-	switch made, err := finish(filepath.Join(h.dir, "jetstream")); {
+	switch made, err := repairHalfMade(filepath.Join(h.dir, "jetstream")); {
 	case err != nil:
 		return fmt.Errorf("backbone: nats: looking for half-made streams: %w", err)
 	case len(made) > 0:
@@ -75,9 +75,9 @@ func (h *natsHost) start() error {
 	return nil
 }
 
-// free says in words that a port is taken, which the servers themselves would
+// checkPortFree says in words that a port is taken, which the servers themselves would
 // only log.
-func free(part, addr string) error {
+func checkPortFree(part, addr string) error {
 	l, err := net.Listen("tcp", addr)
 	if err != nil {
 		return fmt.Errorf("backbone: %s cannot listen: %w", part, err)
@@ -171,7 +171,7 @@ func natsOptions(c *Config, l layout) (*server.Options, error) {
 	o.LeafNode.ReconnectInterval = time.Second
 	o.LeafNode.Compression.Mode = server.CompressionOff
 	for _, other := range l.otherCarriers() {
-		if r := remote(c, l.others[other]); l.solicits(other) && len(r.URLs) > 0 {
+		if r := remote(c, l.others[other]); l.dials(other) && len(r.URLs) > 0 {
 			o.LeafNode.Remotes = append(o.LeafNode.Remotes, r)
 		}
 	}

@@ -12,13 +12,11 @@ import (
 	"go.etcd.io/etcd/server/v3/storage/mvcc"
 )
 
-// etcdQuota is the size at which etcd takes no more writes, and raises an alarm
-// that stays until somebody ends it.
+// etcdQuota is the size at which etcd refuses writes, and raises an alarm that stays until it is cleared.
 const etcdQuota = 128 << 20
 
-// roomAfter is how much of the quota may be in use, in percent, for the alarm to
-// be ended: with less room it would be raised again at once.
-const roomAfter = 80
+// alarmClearPercent is the highest use of the quota at which the alarm is cleared. With less room it would return at once.
+const alarmClearPercent = 80
 
 func (h *etcdHost) quota() int64 {
 	if h.cfg.EtcdQuota > 0 {
@@ -51,7 +49,7 @@ func (h *etcdHost) makeRoom(ctx context.Context) error {
 	if err := e.Server.Backend().Defrag(); err != nil {
 		return fmt.Errorf("making room: %w", err)
 	}
-	if used := e.Server.Backend().SizeInUse(); used > h.quota()/100*roomAfter {
+	if used := e.Server.Backend().SizeInUse(); used > h.quota()/100*alarmClearPercent {
 		return fmt.Errorf("etcd takes no writes: %d of %d MiB hold what is stored now, not its history; delete the keys outside /qianma/ and it goes on by itself", used>>20, h.quota()>>20)
 	}
 	_, err = e.Server.Alarm(ctx, &pb.AlarmRequest{Action: pb.AlarmRequest_DEACTIVATE, MemberID: uint64(e.Server.MemberID()), Alarm: pb.AlarmType_NOSPACE})

@@ -64,7 +64,7 @@ type Set struct {
 	cfg Config
 
 	mu        sync.RWMutex
-	breakers  map[key]*one
+	breakers  map[key]*trackedBreaker
 	fallbacks map[string]string
 
 	refused *prometheus.CounterVec
@@ -74,11 +74,11 @@ type Set struct {
 
 type key struct{ peer, kind string }
 
-// one is a breaker with its statistics.
-type one struct {
+// trackedBreaker is a breaker with its statistics.
+type trackedBreaker struct {
 	cb       *gobreaker.TwoStepCircuitBreaker[struct{}]
 	since    atomic.Int64 // of its state, Unix nanoseconds
-	asked    atomic.Int64 // when it was last used
+	lastUsed atomic.Int64 // when it was last used
 	refused  atomic.Uint64
 	failures atomic.Uint64 // that have counted
 }
@@ -96,7 +96,7 @@ func NewSet(cfg Config) *Set {
 		return prometheus.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help}, labels)
 	}
 	s := &Set{
-		cfg: cfg, breakers: map[key]*one{}, fallbacks: map[string]string{},
+		cfg: cfg, breakers: map[key]*trackedBreaker{}, fallbacks: map[string]string{},
 		refused: counter("qianma_breaker_refused_total", "Calls not made because the circuit breaker was open.", "peer", "kind"),
 		opened:  counter("qianma_breaker_opened_total", "Times a circuit breaker opened.", "peer", "kind"),
 		fell:    counter("qianma_breaker_fallbacks_total", "Answers by a fallback.", "kind", "fallback"),
@@ -111,7 +111,7 @@ func NewSet(cfg Config) *Set {
 // either its own or from ctx. Its error is returned as it is.
 func (s *Set) Do(ctx context.Context, peer, kind string, fn func(ctx context.Context) error) error {
 	b := s.get(key{peer, kind})
-	b.asked.Store(time.Now().UnixNano())
+	b.lastUsed.Store(time.Now().UnixNano())
 	tell, err := b.cb.Allow()
 	if err != nil {
 		b.refused.Add(1)
@@ -123,12 +123,12 @@ func (s *Set) Do(ctx context.Context, peer, kind string, fn func(ctx context.Con
 	defer func() {
 		// One pause of a healthy peer fails every call in flight. Only the first of them counts.
 		if verdictOf(outcome) == failure && !b.failures.CompareAndSwap(failuresBefore, failuresBefore+1) {
-			outcome = &judged{outcome, nobody}
+			outcome = &classifiedError{outcome, nobody}
 		}
 		tell(outcome)
 	}()
 	err = fn(ctx)
-	outcome = judge(ctx, err)
+	outcome = classify(ctx, err)
 	return err
 }
 
@@ -159,7 +159,7 @@ func (s *Set) States() []State {
 	stale := time.Now().Add(-s.cfg.Window).UnixNano()
 	for k, b := range s.breakers {
 		state, counts := b.cb.State(), b.cb.Counts()
-		if state != gobreaker.StateClosed && b.asked.Load() < stale {
+		if state != gobreaker.StateClosed && b.lastUsed.Load() < stale {
 			delete(s.breakers, k)
 			continue
 		}
@@ -175,7 +175,7 @@ func (s *Set) States() []State {
 	return out
 }
 
-func (s *Set) get(k key) *one {
+func (s *Set) get(k key) *trackedBreaker {
 	s.mu.RLock()
 	b := s.breakers[k]
 	s.mu.RUnlock()
@@ -191,8 +191,8 @@ func (s *Set) get(k key) *one {
 	return b
 }
 
-func (s *Set) make(k key) *one {
-	b := &one{}
+func (s *Set) make(k key) *trackedBreaker {
+	b := &trackedBreaker{}
 	b.since.Store(time.Now().UnixNano())
 	b.cb = gobreaker.NewTwoStepCircuitBreaker[struct{}](gobreaker.Settings{
 		Name:         k.kind,
@@ -230,40 +230,40 @@ const (
 	nobody                 // the caller gave up: nothing is known
 )
 
-// judged carries the verdict through gobreaker beside the caller's error.
-type judged struct {
+// classifiedError carries the verdict through gobreaker beside the caller's error.
+type classifiedError struct {
 	err     error
 	verdict verdict
 }
 
-func (j *judged) Error() string { return j.err.Error() }
-func (j *judged) Unwrap() error { return j.err }
+func (j *classifiedError) Error() string { return j.err.Error() }
+func (j *classifiedError) Unwrap() error { return j.err }
 
-func judge(ctx context.Context, err error) error {
+func classify(ctx context.Context, err error) error {
 	if err == nil {
 		return nil
 	}
 	// A deadline that passed counts against the peer: that is how a slow one
 	// looks. A caller that hung up says nothing about anybody.
 	if errors.Is(ctx.Err(), context.Canceled) {
-		return &judged{err, nobody}
+		return &classifiedError{err, nobody}
 	}
 	var p *problem.Problem
 	if !errors.As(err, &p) {
-		return &judged{err, failure}
+		return &classifiedError{err, failure}
 	}
 	switch p.Code {
 	case problem.Unavailable, problem.Unknown, problem.Overloaded, problem.Internal:
-		return &judged{err, failure}
+		return &classifiedError{err, failure}
 	}
-	return &judged{err, success}
+	return &classifiedError{err, success}
 }
 
 func verdictOf(err error) verdict {
 	switch v := err.(type) {
 	case nil:
 		return success
-	case *judged:
+	case *classifiedError:
 		return v.verdict
 	}
 	return failure

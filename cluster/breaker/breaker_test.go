@@ -157,7 +157,7 @@ func TestFailuresAreWhatSaysNothingOrCannot(t *testing.T) {
 		{down, failure}, {problem.New(problem.Unknown, "", ""), failure}, {problem.New(problem.Overloaded, "", ""), failure},
 		{problem.New(problem.Internal, "", ""), failure}, {errors.New("odd"), failure}, {context.DeadlineExceeded, failure},
 	} {
-		if got := verdictOf(judge(context.Background(), c.err)); got != c.want {
+		if got := verdictOf(classify(context.Background(), c.err)); got != c.want {
 			t.Errorf("%v: verdict %d, want %d", c.err, got, c.want)
 		}
 	}

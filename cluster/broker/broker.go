@@ -63,9 +63,9 @@ type Config struct {
 	Metrics prometheus.Registerer // nil: none
 }
 
-// payloadMost bounds a message, even if the server would accept more, and thus bounds a
+// maxPayload bounds a message, even if the server would accept more, and thus bounds a
 // subscriber's buffer.
-const payloadMost = 2 << 20
+const maxPayload = 2 << 20
 
 func (c *Config) fill() error {
 	var faults []error
@@ -136,7 +136,7 @@ func Connect(cfg Config) (*JetStream, error) {
 		return nil, fmt.Errorf("broker: %w", err)
 	}
 	j := &JetStream{cfg: cfg, conn: conn, js: js, done: make(chan struct{})}
-	if j.unhook, err = j.hook(); err != nil {
+	if j.unhook, err = j.registerMetrics(); err != nil {
 		conn.Close()
 		return nil, err
 	}

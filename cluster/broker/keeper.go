@@ -54,7 +54,7 @@ func (k *Keeper) Keep(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	err := k.j.Beat(ctx)
-	if streamless(err) {
+	if isNoStream(err) {
 		k.j.remake(ctx)
 	}
 	faults := []error{err}
@@ -66,7 +66,7 @@ func (k *Keeper) Keep(ctx context.Context) error {
 
 func (k *Keeper) keep(ctx context.Context, other string, r *pathState) error {
 	seq, err := k.j.Arrived(ctx, other)
-	if streamless(err) {
+	if isNoStream(err) {
 		k.j.remake(ctx)
 	}
 	now := time.Now()

@@ -49,7 +49,7 @@ func (c collector) Collect(ch chan<- prometheus.Metric) {
 	}
 }
 
-func (j *JetStream) hook() (func(), error) {
+func (j *JetStream) registerMetrics() (func(), error) {
 	if j.cfg.Metrics == nil {
 		return func() {}, nil
 	}

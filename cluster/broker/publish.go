@@ -54,26 +54,26 @@ func (j *JetStream) Publish(ctx context.Context, blocks []fact.Block) error {
 		return nil
 	}
 	j.stats.refused.Add(1)
-	if streamless(faults[0]) {
+	if isNoStream(faults[0]) {
 		j.remake(ctx)
 	}
 	return fmt.Errorf("broker: publish: %w", faults[0])
 }
 
-// streamless says whether an error means that no stream listens.
-func streamless(err error) bool {
+// isNoStream says whether an error means that no stream listens.
+func isNoStream(err error) bool {
 	return errors.Is(err, nats.ErrNoResponders) || errors.Is(err, jetstream.ErrNoStreamResponse) || errors.Is(err, jetstream.ErrStreamNotFound)
 }
 
 // pack groups whole blocks into messages. A block that no message can hold is
 // left out.
 func (j *JetStream) pack(blocks []fact.Block) []*nats.Msg {
-	most := min(int(j.conn.MaxPayload()), payloadMost) - 1024 // room for headers
+	most := min(int(j.conn.MaxPayload()), maxPayload) - 1024 // room for headers
 	var msgs []*nats.Msg
 	for len(blocks) > 0 {
-		n, size := 1, weight(&blocks[0])
-		for n < len(blocks) && blocks[n].Origin == blocks[0].Origin && size+weight(&blocks[n]) <= min(j.cfg.MessageBytes, most) {
-			size += weight(&blocks[n])
+		n, size := 1, sizeBound(&blocks[0])
+		for n < len(blocks) && blocks[n].Origin == blocks[0].Origin && size+sizeBound(&blocks[n]) <= min(j.cfg.MessageBytes, most) {
+			size += sizeBound(&blocks[n])
 			n++
 		}
 		if size <= most || most <= 0 {
@@ -86,8 +86,8 @@ func (j *JetStream) pack(blocks []fact.Block) []*nats.Msg {
 	return msgs
 }
 
-// weight is at least the encoded size of a block.
-func weight(b *fact.Block) int {
+// sizeBound is at least the encoded size of a block.
+func sizeBound(b *fact.Block) int {
 	return len(b.Body) + len(b.Origin.Carrier) + len(b.Origin.Subsystem) + 128
 }
 
@@ -124,7 +124,7 @@ func unpack(header nats.Header, data []byte) (blocks []fact.Block, ok bool) {
 // Last implements feed.Broker.
 func (j *JetStream) Last(ctx context.Context, o fact.Origin) (uint64, error) {
 	stream, err := j.js.Stream(ctx, j.streamOf(o.Carrier))
-	if streamless(err) {
+	if isNoStream(err) {
 		j.remake(ctx)
 		return 0, nil
 	}

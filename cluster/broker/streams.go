@@ -16,12 +16,12 @@ const sourceSince = 15 * time.Second
 
 // streams are the streams this carrier should have.
 func (j *JetStream) streams() []jetstream.StreamConfig {
-	out := j.shape(Out(j.cfg.Carrier))
+	out := j.baseConfig(Out(j.cfg.Carrier))
 	out.Description = "facts born at " + j.cfg.Carrier
 	out.Subjects = []string{"fact." + j.cfg.Carrier + ".>"}
 	all := []jetstream.StreamConfig{out}
 	for _, other := range j.cfg.Others {
-		in := j.shape(In(other))
+		in := j.baseConfig(In(other))
 		in.Description = "facts born at " + other + ", sourced from there"
 		// A new IN starts a little before now: followers that need history pull it, so it is not
 		// sent to all.
@@ -36,8 +36,8 @@ func (j *JetStream) streams() []jetstream.StreamConfig {
 	return all
 }
 
-// shape returns the configuration that all our streams share.
-func (j *JetStream) shape(name string) jetstream.StreamConfig {
+// baseConfig returns the configuration that all our streams share.
+func (j *JetStream) baseConfig(name string) jetstream.StreamConfig {
 	return jetstream.StreamConfig{
 		Name: name, Storage: jetstream.FileStorage, Retention: jetstream.LimitsPolicy, Discard: jetstream.DiscardOld,
 		MaxAge: j.cfg.MaxAge, MaxBytes: j.cfg.MaxBytes, Replicas: j.replicas(), Duplicates: 2 * time.Minute, AllowDirect: true,
@@ -75,7 +75,7 @@ func (j *JetStream) ensure(ctx context.Context, want jetstream.StreamConfig, men
 	if errors.Is(err, jetstream.ErrStreamNotFound) {
 		return j.create(ctx, want)
 	}
-	if err != nil || !mend || alike(want, s.CachedInfo().Config) {
+	if err != nil || !mend || sameConfig(want, s.CachedInfo().Config) {
 		return false, err
 	}
 	if have := s.CachedInfo().Config; len(have.Sources) == len(want.Sources) {
@@ -107,8 +107,8 @@ func (j *JetStream) create(ctx context.Context, want jetstream.StreamConfig) (bo
 	return err == nil, err
 }
 
-// alike compares the fields that we set; a server fills in the rest.
-func alike(want, have jetstream.StreamConfig) bool {
+// sameConfig compares the fields that we set; a server fills in the rest.
+func sameConfig(want, have jetstream.StreamConfig) bool {
 	sameSource := func(a, b *jetstream.StreamSource) bool {
 		return a.Name == b.Name && (a.External == nil) == (b.External == nil) && (a.External == nil || a.External.APIPrefix == b.External.APIPrefix)
 	}
@@ -180,7 +180,7 @@ func (j *JetStream) Streams(ctx context.Context) ([]Stream, error) {
 		}
 		info := s.CachedInfo()
 		one := Stream{Name: want.Name, Messages: info.State.Msgs, Bytes: info.State.Bytes, Last: info.State.LastSeq}
-		one.Copies, one.Current = info.Config.Replicas, current(info.Cluster)
+		one.Copies, one.Current = info.Config.Replicas, currentReplicas(info.Cluster)
 		for _, src := range info.Sources {
 			one.Sourced, one.Lag, one.SilentMS = true, src.Lag, src.Active.Milliseconds()
 		}
@@ -196,9 +196,9 @@ func (j *JetStream) OtherAnswers(ctx context.Context, carrier string) error {
 	return err
 }
 
-// current counts a stream's up-to-date copies; a server without a cluster has
+// currentReplicas counts a stream's up-to-date copies; a server without a cluster has
 // the only one.
-func current(c *jetstream.ClusterInfo) int {
+func currentReplicas(c *jetstream.ClusterInfo) int {
 	n := 1
 	if c == nil {
 		return n

@@ -17,7 +17,7 @@ import (
 // follower is busy.
 const (
 	aheadMessages = 64
-	aheadBytes    = 2 * payloadMost
+	aheadBytes    = 2 * maxPayload
 )
 
 // Subscribe implements feed.Broker. It fails when the stream cannot be reached
@@ -62,7 +62,7 @@ func (s *subscription) open(ctx context.Context) (jetstream.MessagesContext, err
 		Replicas:          1,
 		InactiveThreshold: 30 * time.Second,
 	})
-	if streamless(err) {
+	if isNoStream(err) {
 		s.j.remake(ctx)
 	}
 	if err != nil {

@@ -70,7 +70,7 @@ func Open(dir string, o *pebble.Options) (*pebble.DB, *Pace, error) {
 	s.pace.opening.Store(true)
 	db, err := openOrAbandon(dir, o, s)
 	if err != nil {
-		return nil, nil, explained(dir, err)
+		return nil, nil, explainError(dir, err)
 	}
 	s.pace.dir, s.pace.options = dir, o.Clone()
 	s.pace.options.EnsureDefaults()
@@ -83,14 +83,14 @@ func Open(dir string, o *pebble.Options) (*pebble.DB, *Pace, error) {
 func Exists(fs vfs.FS, dir string) (bool, error) {
 	found, err := pebble.Peek(dir, fs)
 	if err != nil {
-		return false, explained(dir, err)
+		return false, explainError(dir, err)
 	}
 	return found.Exists, nil
 }
 
-// explained converts the one error that an operator can fix into a problem. Pebble reports it only
+// explainError converts the one error that an operator can fix into a problem. Pebble reports it only
 // as text.
-func explained(dir string, err error) error {
+func explainError(dir string, err error) error {
 	if !strings.Contains(err.Error(), "unknown format major version") {
 		return err
 	}
@@ -111,7 +111,7 @@ func configure(o *pebble.Options) *scheduler {
 	s.pace.memTableBytes = o.MemTableSize
 	o.Experimental.CompactionScheduler = s
 	o.CompactionConcurrencyRange = func() (int, int) { return 1, 1 }
-	o.FS = paced{o.FS, &s.pace}
+	o.FS = throttledFS{o.FS, &s.pace}
 	listener := s.pace.listener()
 	if o.EventListener != nil {
 		listener = pebble.TeeEventListener(*o.EventListener, listener)

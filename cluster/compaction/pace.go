@@ -36,14 +36,14 @@ const (
 // stops while a caller waits for a flush. It learns of a backlog from Pebble's events, which arrive
 // with Pebble's locks held. It is safe for concurrent use.
 type Pace struct {
-	limit   int32        // flushes that one compaction may let come
-	stalled atomic.Bool  // writers wait for a flush or a compaction
-	opening atomic.Bool  // Open waits for running compactions
-	closing atomic.Bool  // Close waits for them too
-	factor  atomic.Int32 // of SetRestFactor; 0: none
-	waiting atomic.Int32 // callers of Hurry
-	queued  atomic.Bool  // the flush under way is a backlog
-	owed    atomic.Int32 // flushes since the first level was last compacted
+	limit              int32        // flushes that one compaction may let come
+	stalled            atomic.Bool  // writers wait for a flush or a compaction
+	opening            atomic.Bool  // Open waits for running compactions
+	closing            atomic.Bool  // Close waits for them too
+	factor             atomic.Int32 // of SetRestFactor; 0: none
+	waiting            atomic.Int32 // callers of Hurry
+	queued             atomic.Bool  // the flush under way is a backlog
+	uncompactedFlushes atomic.Int32 // flushes since the first level was last compacted
 
 	memTableBytes uint64
 
@@ -89,12 +89,12 @@ func (p *Pace) Compact(ctx context.Context, db *pebble.DB, first, end []byte) er
 // Create makes the file of a table for a store that flushes by itself, and hands its
 // tables to Ingest. It is written at the pace of a flush.
 func (p *Pace) Create(fs vfs.FS, path string) (vfs.File, error) {
-	return paced{fs, p}.Create(path, categoryFlush)
+	return throttledFS{fs, p}.Create(path, categoryFlush)
 }
 
 // Ingest is db.Ingest of the tables of one such flush.
 func (p *Pace) Ingest(db *pebble.DB, paths []string) error {
-	p.owed.Add(1)
+	p.uncompactedFlushes.Add(1)
 	return db.Ingest(context.Background(), paths)
 }
 
@@ -103,10 +103,10 @@ func (p *Pace) listener() pebble.EventListener {
 		WriteStallBegin: func(pebble.WriteStallBeginInfo) { p.stalled.Store(true) },
 		WriteStallEnd:   func() { p.stalled.Store(false) },
 		FlushBegin:      func(i pebble.FlushInfo) { p.queued.Store(p.isBacklog(i)) },
-		FlushEnd:        func(pebble.FlushInfo) { p.owed.Add(1) },
+		FlushEnd:        func(pebble.FlushInfo) { p.uncompactedFlushes.Add(1) },
 		CompactionBegin: func(i pebble.CompactionInfo) {
 			if len(i.Input) > 0 && i.Input[0].Level == 0 {
-				p.owed.Store(0)
+				p.uncompactedFlushes.Store(0)
 			}
 		},
 	}
@@ -137,7 +137,7 @@ func (p *Pace) share(category vfs.DiskWriteCategory) pace.Share {
 	if len(p.purging) > 0 {
 		least, most = compactionShare, max(most, purgeShare)
 	}
-	left := float64(max(0, p.limit-p.owed.Load())) / float64(p.limit) // of each rest
+	left := float64(max(0, p.limit-p.uncompactedFlushes.Load())) / float64(p.limit) // of each rest
 	raised := func(share float64) float64 { return 1 / (1 + left*(1/share-1)) }
 	return pace.Share{Least: raised(least), Most: raised(most), MaxRest: time.Duration(left * float64(compactionMax))}
 }
@@ -148,15 +148,15 @@ const (
 	categoryCompaction vfs.DiskWriteCategory = "pebble-compaction"
 )
 
-// paced is a store's file system, on which flushes and compactions are throttled. As usual, data
+// throttledFS is a store's file system, on which flushes and compactions are throttled. As usual, data
 // has been written once Sync or Close succeeds.
-type paced struct {
+type throttledFS struct {
 	vfs.FS
 	pace *Pace
 }
 
 // Create implements vfs.FS.
-func (p paced) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+func (p throttledFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	f, err := p.FS.Create(name, category)
 	if err != nil || category != categoryFlush && category != categoryCompaction {
 		return f, err
@@ -165,7 +165,7 @@ func (p paced) Create(name string, category vfs.DiskWriteCategory) (vfs.File, er
 }
 
 // Unwrap implements vfs.FS.
-func (p paced) Unwrap() vfs.FS { return p.FS }
+func (p throttledFS) Unwrap() vfs.FS { return p.FS }
 
 var steps = sync.Pool{New: func() any { return new([stepBytes]byte) }}
 

@@ -92,7 +92,7 @@ func TestTablesAreWrittenAtAWalk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := newDisk()
 		d.takes = time.Millisecond
-		fs := paced{d, &Pace{limit: 8}}
+		fs := throttledFS{d, &Pace{limit: 8}}
 		for c, factor := range map[vfs.DiskWriteCategory]int{categoryFlush: flushFactor, categoryCompaction: compactionFactor} {
 			if took, want := write(t, fs, c, 10), time.Duration(10*(1+factor))*time.Millisecond; took != want {
 				t.Errorf("%s: %v, want %v", c, took, want)
@@ -175,7 +175,7 @@ func TestWhatACloseWaitsForDoesNotRest(t *testing.T) {
 		s.pace.limit = 8
 		s.Register(1, &store{})
 		s.Unregister()
-		if took, want := write(t, paced{d, &s.pace}, categoryCompaction, 10), 10*time.Millisecond; took != want {
+		if took, want := write(t, throttledFS{d, &s.pace}, categoryCompaction, 10), 10*time.Millisecond; took != want {
 			t.Errorf("%v, want %v", took, want)
 		}
 	})
@@ -226,7 +226,7 @@ func TestWhatIsSyncedHasBeenWritten(t *testing.T) {
 		"Close":    vfs.File.Close,
 	} {
 		mem := vfs.NewMem()
-		f, err := paced{mem, &Pace{limit: 8}}.Create("table", categoryFlush)
+		f, err := throttledFS{mem, &Pace{limit: 8}}.Create("table", categoryFlush)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -266,7 +266,7 @@ func TestAFailedWriteIsTold(t *testing.T) {
 	} {
 		d := newDisk()
 		d.fails = broken
-		f, err := paced{d, &Pace{limit: 8}}.Create("table", categoryFlush)
+		f, err := throttledFS{d, &Pace{limit: 8}}.Create("table", categoryFlush)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -334,8 +334,8 @@ func TestCalmHearsTheStoreAndLetsOthersHear(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if s := o.Experimental.CompactionScheduler.(*scheduler); heard != 8 || s.pace.owed.Load() == 0 {
-		t.Errorf("%d flushes were heard of outside, %d inside", heard, s.pace.owed.Load())
+	if s := o.Experimental.CompactionScheduler.(*scheduler); heard != 8 || s.pace.uncompactedFlushes.Load() == 0 {
+		t.Errorf("%d flushes were heard of outside, %d inside", heard, s.pace.uncompactedFlushes.Load())
 	}
 	if err := db.Close(); err != nil {
 		t.Error(err)

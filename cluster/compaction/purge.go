@@ -79,7 +79,7 @@ func (p purge) settle(ctx context.Context) (newest pebble.SeqNum, err error) {
 	for _, t := range slices.Concat(levels...) {
 		newest = max(newest, t.LargestSeqNum)
 	}
-	return newest, until(ctx, func() (bool, error) {
+	return newest, pollUntil(ctx, func() (bool, error) {
 		open := p.db.Metrics().Snapshots
 		return open.Count == 0 || open.EarliestSeqNum > newest, nil
 	})
@@ -123,7 +123,7 @@ func (p purge) prefix(key []byte) []byte { return p.options.Comparer.Split.Prefi
 // nothing and has such a table rewritten.
 func (p purge) clean(ctx context.Context, span pebble.KeyRange, newest pebble.SeqNum) error {
 	for first := true; ; first = false {
-		if err := p.sink(ctx, span, newest); err != nil {
+		if err := p.compactToLastLevel(ctx, span, newest); err != nil {
 			return err
 		}
 		levels, err := p.db.SSTables(pebble.WithKeyRangeFilter(span.Start, span.End), pebble.WithProperties())
@@ -159,8 +159,8 @@ func after(prefix, end []byte) []byte {
 	return end
 }
 
-// sink compacts a span until its writes up to newest are in the last level.
-func (p purge) sink(ctx context.Context, span pebble.KeyRange, newest pebble.SeqNum) error {
+// compactToLastLevel compacts a span until its writes up to newest are in the last level.
+func (p purge) compactToLastLevel(ctx context.Context, span pebble.KeyRange, newest pebble.SeqNum) error {
 	old := func(t pebble.SSTableInfo) bool { return t.SmallestSeqNum <= newest }
 	for ctx.Err() == nil {
 		levels, err := p.db.SSTables(pebble.WithKeyRangeFilter(span.Start, span.End))
@@ -186,8 +186,8 @@ func compact(ctx context.Context, db *pebble.DB, span pebble.KeyRange) error {
 	return db.Compact(late, span.Start, span.End, false)
 }
 
-// until polls done, because Pebble does not report when a snapshot or an iterator is closed.
-func until(ctx context.Context, done func() (bool, error)) error {
+// pollUntil polls done, because Pebble does not report when a snapshot or an iterator is closed.
+func pollUntil(ctx context.Context, done func() (bool, error)) error {
 	for wait := time.Millisecond; ; wait = min(2*wait, lookAgain) {
 		if ok, err := done(); ok || err != nil {
 			return err

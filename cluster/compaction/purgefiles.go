@@ -13,11 +13,11 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// outlive calls step until the files that now match a pattern are gone, except for the files that
+// awaitFilesGone calls step until the files that now match a pattern are gone, except for the files that
 // step exempts.
-func (p purge) outlive(ctx context.Context, pattern string, step func(old map[string]bool) error) error {
+func (p purge) awaitFilesGone(ctx context.Context, pattern string, step func(old map[string]bool) error) error {
 	var old map[string]bool
-	return until(ctx, func() (bool, error) {
+	return pollUntil(ctx, func() (bool, error) {
 		names, err := p.options.FS.List(p.dir)
 		left := map[string]bool{}
 		for _, name := range names {
@@ -34,7 +34,7 @@ func (p purge) outlive(ctx context.Context, pattern string, step func(old map[st
 
 // awaitTables waits for the removal of replaced tables, which an iterator may still read.
 func (p purge) awaitTables(ctx context.Context) error {
-	return p.outlive(ctx, "*.sst", func(old map[string]bool) error {
+	return p.awaitFilesGone(ctx, "*.sst", func(old map[string]bool) error {
 		levels, err := p.db.SSTables()
 		for _, t := range slices.Concat(levels...) {
 			delete(old, t.BackingSSTNum.String()+".sst")
@@ -53,12 +53,12 @@ func (p purge) replaceLogs(ctx context.Context) error {
 	if p.options.DisableWAL {
 		return nil
 	}
-	return p.outlive(ctx, "*.log", func(map[string]bool) error { return p.flush(ctx) })
+	return p.awaitFilesGone(ctx, "*.log", func(map[string]bool) error { return p.flush(ctx) })
 }
 
 // ReuseForWrite implements vfs.FS. A log that is reused keeps its old bytes behind the new ones,
 // so during a purge none is.
-func (p paced) ReuseForWrite(old, name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+func (p throttledFS) ReuseForWrite(old, name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	if len(p.pace.purging) == 0 {
 		return p.FS.ReuseForWrite(old, name, category)
 	}
@@ -81,7 +81,7 @@ const (
 // has begun two more: it keeps the last but one.
 func (p purge) replaceManifests(ctx context.Context) error {
 	beyond := pebble.KeyRange{Start: keyEnd, End: append(slices.Clone(keyEnd), 0xff)}
-	return p.outlive(ctx, "MANIFEST-*", func(map[string]bool) error {
+	return p.awaitFilesGone(ctx, "MANIFEST-*", func(map[string]bool) error {
 		paths := make([]string, min(fillersMax, 1+p.db.Metrics().Total().TablesCount/2))
 		for i := range paths {
 			paths[i] = p.options.FS.PathJoin(p.dir, fmt.Sprint("filler-", i))

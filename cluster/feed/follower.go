@@ -175,7 +175,7 @@ func OpenFollower(cfg FollowerConfig) (*Follower, error) {
 		subs:    map[Topic]*subscription{},
 	}
 	for _, p := range cfg.Sources {
-		f.sources = append(f.sources, &source{Peer: p, told: map[fact.Origin]uint64{}})
+		f.sources = append(f.sources, &source{Peer: p, reported: map[fact.Origin]uint64{}})
 	}
 	unhook, err := registerCollector(cfg.Metrics, cfg.Name, &followerCollector{f})
 	if err != nil {
@@ -375,16 +375,16 @@ func (f *Follower) takeOne(t *track, it item, now time.Duration) {
 			f.markLive(t)
 		}
 	case kept:
-		t.arm(now + f.cfg.GapDelay)
+		t.scheduleCheck(now + f.cfg.GapDelay)
 	case dropped:
 		f.count.Overflow++
-		t.arm(now + f.cfg.GapDelay)
+		t.scheduleCheck(now + f.cfg.GapDelay)
 	case refused:
 		// Distrust the broker: return to the sink's mark, and pull the following blocks from a
 		// source.
-		t.reset(t.held)
+		t.reset(t.sinkMark)
 		t.want = max(t.want, it.block.Last())
-		t.arm(now)
+		t.scheduleCheck(now)
 	}
 }
 
@@ -505,7 +505,7 @@ func (f *Follower) foldFailed(p foldBatch, err error, now time.Duration) {
 		}
 		if len(p.parts) == 1 && errors.Is(err, fact.ErrDivergent) {
 			t.foldAt = now + f.cfg.BarDelay
-			f.diverged(t, nil, p.blocks[0].Mark(), now)
+			f.reportDivergence(t, nil, p.blocks[0].Mark(), now)
 		}
 	}
 	f.readSinkMarks()
@@ -579,7 +579,7 @@ func (f *Follower) Status() Status {
 	defer f.mu.Unlock()
 	s := Status{counts: f.count, Polling: f.polling()}
 	for _, t := range f.order {
-		l := Lag{Origin: t.origin, Held: t.held.Seq, Known: max(t.known, t.held.Seq), Confirmed: t.confirmed, Diverged: len(t.barred) > 0}
+		l := Lag{Origin: t.origin, Held: t.sinkMark.Seq, Known: max(t.known, t.sinkMark.Seq), Confirmed: t.confirmed, Diverged: len(t.barred) > 0}
 		if t.newest > 0 {
 			l.Stamp = time.Unix(0, t.newest)
 		}

@@ -53,7 +53,7 @@ const leaderlessAfter = 3 * time.Second
 
 // hasLocalCopy reports whether replicas of this carrier are fetching the same facts as this follower.
 func (f *Follower) hasLocalCopy() bool {
-	works := func(s *source) bool { return !s.Far && s.answers() && !s.leaderless }
+	works := func(s *source) bool { return !s.Far && s.isHealthy() && !s.leaderless }
 	return f.cfg.LocalWait > 0 && slices.ContainsFunc(f.sources, works)
 }
 
@@ -63,7 +63,7 @@ func (f *Follower) awaitsLocalCopy(t *track, now time.Duration) bool {
 	if !f.hasLocalCopy() || len(t.barred) > 0 {
 		return false
 	}
-	linkUp := slices.ContainsFunc(f.sources, func(s *source) bool { return s.Far && s.answers() })
+	linkUp := slices.ContainsFunc(f.sources, func(s *source) bool { return s.Far && s.isHealthy() })
 	if t.bypassAt == 0 || !linkUp {
 		t.bypassAt = now + f.cfg.LocalWait
 	}

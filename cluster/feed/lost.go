@@ -47,6 +47,6 @@ func (f *Follower) waitsInVain(t *track) bool {
 		return false
 	}
 	retired := slices.ContainsFunc(f.order, func(other *track) bool { return replaces(other.origin, t.origin) })
-	offered := slices.ContainsFunc(f.sources, func(s *source) bool { return s.told[t.origin] > t.tail.Seq })
+	offered := slices.ContainsFunc(f.sources, func(s *source) bool { return s.reported[t.origin] > t.tail.Seq })
 	return retired && !offered
 }

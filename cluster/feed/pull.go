@@ -13,21 +13,21 @@ import (
 // source is a Peer with the follower's state for it.
 type source struct {
 	Peer
-	told    map[fact.Origin]uint64 // its marks in its last catalog
-	asking  bool                   // a catalog call is under way
-	retryAt time.Duration          // not asked before then, after a failure
-	delay   time.Duration
+	reported map[fact.Origin]uint64 // its marks in its last catalog
+	asking   bool                   // a catalog call is under way
+	retryAt  time.Duration          // not asked before then, after a failure
+	delay    time.Duration
 
 	leaderless bool // its last catalog vouched for no recent moment
 }
 
-func (s *source) answers() bool { return s.delay == 0 }
+func (s *source) isHealthy() bool { return s.delay == 0 }
 
 func (s *source) answered() { s.delay, s.retryAt = 0, 0 }
 
-// speaksFor reports whether the source can confirm that no newer facts exist. Only the origin's own
+// canConfirm reports whether the source can confirm that no newer facts exist. Only the origin's own
 // carrier can know, and only a replica that vouches.
-func (s *source) speaksFor(o fact.Origin) bool { return s.Carrier == "" || s.Carrier == o.Carrier }
+func (s *source) canConfirm(o fact.Origin) bool { return s.Carrier == "" || s.Carrier == o.Carrier }
 
 // failed records a source's failure, and backs off.
 func (f *Follower) failed(s *source, now time.Duration, call string, err error) {
@@ -58,15 +58,15 @@ func (f *Follower) watch(ctx context.Context, now time.Duration) {
 	if now < f.watchAt {
 		return
 	}
-	f.watchAt = now + f.pace()
+	f.watchAt = now + f.roundInterval()
 	f.renewSources()
 	f.readSinkMarks()
 	for _, t := range f.order {
 		t.sweep()
 		f.forgetLost(t, now)
-		if t.needs() && !t.pulling && t.due == 0 {
+		if t.needsPull() && !t.pulling && t.due == 0 {
 			t.tried = nil
-			t.arm(now + f.cfg.StallDelay)
+			t.scheduleCheck(now + f.cfg.StallDelay)
 		}
 	}
 	f.rounds++
@@ -100,7 +100,7 @@ func (f *Follower) renewSources() {
 		if i := slices.IndexFunc(f.sources, func(s *source) bool { return s.Name == p.Name }); i >= 0 {
 			next = append(next, f.sources[i])
 		} else {
-			next = append(next, &source{Peer: p, told: map[fact.Origin]uint64{}})
+			next = append(next, &source{Peer: p, reported: map[fact.Origin]uint64{}})
 		}
 	}
 	f.sources = next
@@ -109,9 +109,9 @@ func (f *Follower) renewSources() {
 	}
 }
 
-// pace is the time between two rounds. Polling slows down while it finds
+// roundInterval is the time between two rounds. Polling slows down while it finds
 // nothing.
-func (f *Follower) pace() time.Duration {
+func (f *Follower) roundInterval() time.Duration {
 	if !f.polling() {
 		return f.cfg.WatchInterval
 	}
@@ -122,9 +122,9 @@ func (f *Follower) pace() time.Duration {
 // ask starts a catalog call.
 func (f *Follower) ask(ctx context.Context, s *source) {
 	s.asking = true
-	asked := f.cfg.Clock.Now() // wall time, because the vouched time is shown to people
+	askedAt := f.cfg.Clock.Now() // wall time, because the vouched time is shown to people
 	f.call(ctx, f.cfg.CallTimeout, func(ctx context.Context) func(time.Duration) {
-		told, err := s.Source.Catalog(ctx)
+		catalog, err := s.Source.Catalog(ctx)
 		return func(now time.Duration) {
 			s.asking = false
 			if err != nil {
@@ -132,7 +132,7 @@ func (f *Follower) ask(ctx context.Context, s *source) {
 				return
 			}
 			s.answered()
-			f.compare(s, told, asked, now)
+			f.compareCatalog(s, catalog, askedAt, now)
 		}
 	})
 }
@@ -150,44 +150,44 @@ func (f *Follower) call(ctx context.Context, timeout time.Duration, do func(cont
 	})
 }
 
-// compare checks a source's catalog against the sink's marks.
-func (f *Follower) compare(s *source, told fact.Catalog, asked time.Time, now time.Duration) {
-	vouched := told.Since(asked)
-	s.leaderless = !told.Vouched || told.Age > leaderlessAfter
-	clear(s.told)
-	for o, m := range told.Marks {
+// compareCatalog checks a source's catalog against the sink's marks.
+func (f *Follower) compareCatalog(s *source, catalog fact.Catalog, askedAt time.Time, now time.Duration) {
+	vouched := catalog.Since(askedAt)
+	s.leaderless = !catalog.Vouched || catalog.Age > leaderlessAfter
+	clear(s.reported)
+	for o, m := range catalog.Marks {
 		if !f.cfg.Want(o) {
 			continue
 		}
 		t := f.track(o)
-		s.told[o] = m.Seq
+		s.reported[o] = m.Seq
 		if !s.Far {
 			t.nearHolds(m.Seq)
 		}
 		t.known, t.want = max(t.known, m.Seq), max(t.want, m.Seq)
 		switch {
 		case m.Seq > t.tail.Seq:
-			f.behind(t, now)
-		case m.Seq == t.held.Seq && m.Digest != t.held.Digest:
-			f.diverged(t, s, m, now)
+			f.schedulePull(t, now)
+		case m.Seq == t.sinkMark.Seq && m.Digest != t.sinkMark.Digest:
+			f.reportDivergence(t, s, m, now)
 			continue
-		case m.Seq == t.held.Seq:
+		case m.Seq == t.sinkMark.Seq:
 			delete(t.barred, s)
 		}
-		if s.speaksFor(o) && t.held.Seq >= t.known && vouched.After(t.confirmed) {
+		if s.canConfirm(o) && t.sinkMark.Seq >= t.known && vouched.After(t.confirmed) {
 			t.confirmed = vouched
 		}
 	}
 }
 
-// behind schedules a pull: at once for history and while the broker does not deliver, else only if
+// schedulePull schedules a pull: at once for history and while the broker does not deliver, else only if
 // the broker has not brought the blocks a little later.
-func (f *Follower) behind(t *track, now time.Duration) {
+func (f *Follower) schedulePull(t *track, now time.Duration) {
 	if t.settled && t.liveExpected() {
-		t.arm(now + f.cfg.StallDelay)
+		t.scheduleCheck(now + f.cfg.StallDelay)
 		return
 	}
-	t.arm(now)
+	t.scheduleCheck(now)
 }
 
 // pull starts the pulls that are due and still needed.
@@ -198,32 +198,32 @@ func (f *Follower) pull(ctx context.Context, now time.Duration) {
 			continue
 		}
 		t.due = 0
-		if !t.needs() {
+		if !t.needsPull() {
 			t.settled = true
 			continue
 		}
 		if ready >= f.cfg.BufferBytes || f.pulls >= f.cfg.PullsMax {
-			t.arm(now + f.cfg.GapDelay)
+			t.scheduleCheck(now + f.cfg.GapDelay)
 			continue
 		}
 		if t.settled && len(t.ahead) == 0 && t.liveExpected() {
 			t.sub.stalled = true // the broker had its time
 			f.watchAt = now
 		}
-		f.pullFrom(ctx, t, f.choose(t, now), now)
+		f.pullFrom(ctx, t, f.chooseSource(t, now), now)
 	}
 }
 
-// choose picks the source to pull from: the first near source that is known to hold more, else the
+// chooseSource picks the source to pull from: the first near source that is known to hold more, else the
 // first such far source, else the first source that might.
-func (f *Follower) choose(t *track, now time.Duration) *source {
+func (f *Follower) chooseSource(t *track, now time.Duration) *source {
 	var far, maybe *source
 	nearOnly := f.awaitsLocalCopy(t, now)
 	for _, s := range f.sources {
-		rests := now < s.retryAt || now < t.barred[s]
+		backingOff := now < s.retryAt || now < t.barred[s]
 		switch {
-		case t.tried[s], rests, s.Far && nearOnly:
-		case s.told[t.origin] <= t.tail.Seq:
+		case t.tried[s], backingOff, s.Far && nearOnly:
+		case s.reported[t.origin] <= t.tail.Seq:
 			maybe = cmp.Or(maybe, s)
 		case s.Far:
 			far = cmp.Or(far, s)
@@ -253,7 +253,7 @@ func (f *Follower) pullFrom(ctx context.Context, t *track, s *source, now time.D
 		return func(now time.Duration) {
 			t.pulling = false
 			f.pulls--
-			t.arm(now) // look again at once: there is more, or another to ask
+			t.scheduleCheck(now) // look again at once: there is more, or another to ask
 			if err != nil {
 				if s.Far {
 					f.farPull.failed(timedOut)
@@ -265,13 +265,12 @@ func (f *Follower) pullFrom(ctx context.Context, t *track, s *source, now time.D
 				f.farPull.arrived(SizeOf(blocks), took)
 			}
 			s.answered()
-			f.pulled(t, s, blocks, now)
+			f.acceptPulled(t, s, blocks, now)
 		}
 	})
 }
 
-// pulled processes the blocks that a source returned.
-func (f *Follower) pulled(t *track, s *source, blocks []fact.Block, now time.Duration) {
+func (f *Follower) acceptPulled(t *track, s *source, blocks []fact.Block, now time.Duration) {
 	before := t.tail.Seq
 	for _, b := range blocks {
 		if b.Origin != t.origin {
@@ -281,15 +280,15 @@ func (f *Follower) pulled(t *track, s *source, blocks []fact.Block, now time.Dur
 		if t.offer(item{b, false}, f.cfg.BufferBytes-ahead) != refused {
 			continue
 		}
-		if t.tail == t.held {
-			f.diverged(t, s, b.Mark(), now)
+		if t.tail == t.sinkMark {
+			f.reportDivergence(t, s, b.Mark(), now)
 		}
-		t.reset(t.held) // the waiting blocks may be wrong, so restart from the sink's mark
+		t.reset(t.sinkMark) // the waiting blocks may be wrong, so restart from the sink's mark
 		return
 	}
 	t.sweep()
 	if t.tail.Seq <= before {
-		t.try(s)
+		t.markTried(s)
 		return
 	}
 	f.quiet = 0
@@ -302,18 +301,18 @@ func (f *Follower) pulled(t *track, s *source, blocks []fact.Block, now time.Dur
 	}
 }
 
-// diverged reports that a source (nil: the sink itself) contradicts the sink, once until they agree
+// reportDivergence reports that a source (nil: the sink itself) contradicts the sink, once until they agree
 // again, and leaves the source alone for a while.
-func (f *Follower) diverged(t *track, s *source, told fact.Mark, now time.Duration) {
-	_, known := t.barred[s]
+func (f *Follower) reportDivergence(t *track, s *source, sourceMark fact.Mark, now time.Duration) {
+	_, alreadyReported := t.barred[s]
 	if t.barred == nil {
 		t.barred = map[*source]time.Duration{}
 	}
 	t.barred[s] = now + f.cfg.BarDelay
-	if known {
+	if alreadyReported {
 		return
 	}
-	d := Divergence{Origin: t.origin, Held: t.held, Told: told, Source: "sink"}
+	d := Divergence{Origin: t.origin, Held: t.sinkMark, Told: sourceMark, Source: "sink"}
 	if s != nil {
 		d.Source = s.Name
 	}

@@ -9,15 +9,15 @@ import (
 
 // track is a follower's state for one origin. It is plain data: the follower's loop drives it.
 //
-//	sink holds ..held | ready: chained, waiting for the sink ..tail | (hole) ahead
+//	sink holds ..sinkMark | ready: chained, waiting for the sink ..tail | (hole) ahead
 type track struct {
 	origin fact.Origin
 	sub    *subscription // the subscription that delivers its live blocks; nil: none
 
-	held  fact.Mark // the sink's mark
-	tail  fact.Mark // end of ready; held when ready is empty
-	ready []item
-	ahead map[uint64]item // blocks behind a hole, by First
+	sinkMark fact.Mark // the sink's mark
+	tail     fact.Mark // end of ready; sinkMark when ready is empty
+	ready    []item
+	ahead    map[uint64]item // blocks behind a hole, by First
 
 	readyBytes, aheadBytes int
 
@@ -74,7 +74,7 @@ func (t *track) offer(it item, room int) offerResult {
 	case err == nil:
 		it.block = b.After(t.tail)
 		t.push(it)
-		t.join()
+		t.promoteAhead()
 		return taken
 	case errors.Is(err, fact.ErrRepeat):
 		return repeated
@@ -91,9 +91,9 @@ func (t *track) push(it item) {
 	t.tried = nil
 }
 
-// join moves blocks that the tail has reached. A block that contradicts the tail is dropped: it
-// came from the broker, and a source will supply the right block.
-func (t *track) join() {
+// promoteAhead moves the blocks that the tail has reached from ahead to ready. A block that contradicts the tail is dropped:
+// it came from the broker, and a source will supply the right block.
+func (t *track) promoteAhead() {
 	for {
 		it, ok := t.ahead[t.tail.Seq+1]
 		if !ok {
@@ -127,8 +127,8 @@ func (t *track) forget(it item) {
 	t.aheadBytes -= sizeOf(&it.block)
 }
 
-// try notes that a source had nothing for us.
-func (t *track) try(s *source) {
+// markTried notes that a source had nothing for us.
+func (t *track) markTried(s *source) {
 	if t.tried == nil {
 		t.tried = map[*source]bool{}
 	}
@@ -152,11 +152,10 @@ func (t *track) sweep() {
 	}
 }
 
-// needs says whether a pull would help.
-func (t *track) needs() bool { return t.tail.Seq < t.want || len(t.ahead) > 0 }
+func (t *track) needsPull() bool { return t.tail.Seq < t.want || len(t.ahead) > 0 }
 
-// arm schedules a check for a pull no later than at.
-func (t *track) arm(at time.Duration) {
+// scheduleCheck schedules a check for a pull no later than at.
+func (t *track) scheduleCheck(at time.Duration) {
 	if t.due == 0 || at < t.due {
 		t.due = at
 	}
@@ -168,7 +167,7 @@ func (t *track) liveExpected() bool { return t.sub != nil && t.sub.subscribed &&
 
 // follow moves to the sink's mark. Ready blocks beyond that mark stay, if they still chain.
 func (t *track) follow(m fact.Mark) {
-	if m == t.held {
+	if m == t.sinkMark {
 		return
 	}
 	for i := range t.ready {
@@ -188,9 +187,9 @@ func (t *track) digestAfter(i int) fact.Digest {
 	return t.tail.Digest
 }
 
-// cut moves the front of ready behind held.
+// cut removes the first n ready blocks, which the sink now holds, and advances sinkMark past them.
 func (t *track) cut(n int) {
-	t.held = fact.Mark{Seq: t.ready[n-1].block.Last(), Digest: t.digestAfter(n - 1)}
+	t.sinkMark = fact.Mark{Seq: t.ready[n-1].block.Last(), Digest: t.digestAfter(n - 1)}
 	t.newest = max(t.newest, t.ready[n-1].block.Stamp)
 	t.readyBytes -= bytesOf(t.ready[:n])
 	clear(t.ready[:n]) // let go of the bodies
@@ -202,10 +201,10 @@ func (t *track) cut(n int) {
 
 // reset moves to the sink's mark, and drops the blocks that were chained to the old mark.
 func (t *track) reset(m fact.Mark) {
-	t.held, t.tail, t.ready, t.readyBytes = m, m, nil, 0
+	t.sinkMark, t.tail, t.ready, t.readyBytes = m, m, nil, 0
 	t.known = max(t.known, m.Seq)
 	t.sweep()
-	t.join()
+	t.promoteAhead()
 }
 
 // folded notes that the sink took the first n ready blocks.

@@ -36,14 +36,14 @@ import (
 
 // Bounds.
 const (
-	MaxLine  = 1 << 20
-	maxLines = 1 << 20         // number of lines from which Add refuses
-	maxPart  = 4 << 20         // bytes of one answer
-	pace     = 5 * time.Second // polling interval while all peers answer
-	eager    = time.Second     // the same after a call that failed
-	pushMax  = time.Second     // how long an answer waits for all to have a line
-	callMax  = 5 * time.Second // on a machine that is busy a second is too short
-	settle   = 5 * time.Second // how long a process that starts waits for most others
+	MaxLine       = 1 << 20
+	maxLines      = 1 << 20         // number of lines from which Add refuses
+	maxPart       = 4 << 20         // bytes of one answer
+	pollInterval  = 5 * time.Second // polling interval while all peers answer
+	retryInterval = time.Second     // the same after a call that failed
+	pushMax       = time.Second     // how long an answer waits for all to have a line
+	callMax       = 5 * time.Second // on a machine that is busy a second is too short
+	settleTimeout = 5 * time.Second // how long a process that starts waits for most others
 )
 
 // Caller makes a call to a named process; *rpc.Pool does.
@@ -75,15 +75,15 @@ type Config struct {
 // Set is the lines as this process holds them.
 type Set struct {
 	cfg   Config
-	birth uint64 // of this run: positions in lines count for it alone
+	runID uint64 // random; positions of lines are valid only within one run
 	start start
 
-	mu    sync.Mutex
-	lines []entry
-	last  uint64 // the last position that was given
-	held  map[string]bool
-	file  *os.File
-	heard time.Duration // when a peer last answered, as elapsed; 0: none has
+	mu         sync.Mutex
+	lines      []entry
+	last       uint64 // the last position that was given
+	held       map[string]bool
+	file       *os.File
+	lastAnswer time.Duration // when a peer last answered, as elapsed; 0: none has
 
 	damaged bool          // the file is to be written anew before anything is appended
 	dropped bool          // it has lines that are no longer held
@@ -109,11 +109,11 @@ func Open(cfg Config) (*Set, error) {
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)
 	}
-	s := &Set{cfg: cfg, birth: rand.Uint64() | 1, held: map[string]bool{}, positions: map[string][2]uint64{}, asking: map[string]bool{}, missed: make(chan struct{}, 1)}
+	s := &Set{cfg: cfg, runID: rand.Uint64() | 1, held: map[string]bool{}, positions: map[string][2]uint64{}, asking: map[string]bool{}, missed: make(chan struct{}, 1)}
 	s.ctx, s.stop = context.WithCancel(context.Background())
 	s.swept = cfg.Clock.Elapsed()
 	s.compared = map[string]bool{}
-	s.progress()
+	s.updateProgress()
 	return s, s.load()
 }
 
@@ -123,7 +123,7 @@ func (s *Set) Register(r *rpc.Server) {
 		_, err := s.take(strings.Split(string(req), "\n"))
 		return nil, err
 	})
-	r.Handle(s.method("Pull"), func(_ context.Context, req []byte) ([]byte, error) { return s.since(string(req)) })
+	r.Handle(s.method("Pull"), func(_ context.Context, req []byte) ([]byte, error) { return s.servePull(string(req)) })
 }
 
 func (s *Set) method(name string) string { return "gossip." + s.cfg.Name + "." + name }
@@ -134,21 +134,21 @@ func (s *Set) Run() {
 		began := s.cfg.Clock.Elapsed()
 		for next := rand.IntN(max(1, len(s.Peers()))); ; next++ {
 			s.sweep()
-			if s.cfg.Clock.Elapsed()-began >= settle && s.reading.Load() == 0 {
+			if s.cfg.Clock.Elapsed()-began >= settleTimeout && s.reading.Load() == 0 {
 				s.settled.Store(true)
 			}
 			// A peer that hangs delays no other.
 			peers := s.Peers()
 			for i, peer := range peers {
-				if s.begin(peer, i == next%len(peers)) {
-					s.wg.Go(func() { s.end(peer, s.pull(s.ctx, peer)) })
+				if s.beginPull(peer, i == next%len(peers)) {
+					s.wg.Go(func() { s.endPull(peer, s.pull(s.ctx, peer)) })
 				}
 			}
 			select {
-			case <-s.cfg.Clock.After(pace):
+			case <-s.cfg.Clock.After(pollInterval):
 			case <-s.missed:
 				select {
-				case <-s.cfg.Clock.After(eager):
+				case <-s.cfg.Clock.After(retryInterval):
 				case <-s.ctx.Done():
 				}
 			case <-s.ctx.Done():
@@ -167,8 +167,8 @@ func (s *Set) Settled() bool { return s.settled.Load() }
 // Complete reports whether it has read the lines of every other process since it started.
 func (s *Set) Complete() bool { return s.complete.Load() }
 
-// progress derives both from the peers that were read. The caller holds mu.
-func (s *Set) progress() {
+// updateProgress derives Settled and Complete from the peers that were read. The caller holds mu.
+func (s *Set) updateProgress() {
 	maps.DeleteFunc(s.compared, func(peer string, _ bool) bool { return !slices.Contains(s.cfg.Peers, peer) })
 	if 2*(len(s.compared)+1) > len(s.cfg.Peers)+1 {
 		s.settled.Store(true)
@@ -176,9 +176,9 @@ func (s *Set) progress() {
 	s.complete.Store(len(s.compared) == len(s.cfg.Peers))
 }
 
-// begin reports whether a peer is to be asked now, and notes that it is: it is its turn or
-// it was never read, and it is not being asked already.
-func (s *Set) begin(peer string, turn bool) bool {
+// beginPull reports whether to pull from a peer now, and if so marks the pull as running. A peer is due if it is its turn or
+// it was never read completely, unless a pull from it is running.
+func (s *Set) beginPull(peer string, turn bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.asking[peer] || s.compared[peer] && !turn {
@@ -188,8 +188,7 @@ func (s *Set) begin(peer string, turn bool) bool {
 	return true
 }
 
-// end notes that a peer was asked, and whether it was in reach.
-func (s *Set) end(peer string, answered bool) {
+func (s *Set) endPull(peer string, answered bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.asking, peer)
@@ -201,7 +200,7 @@ func (s *Set) end(peer string, answered bool) {
 	}
 }
 
-// Close ends the asking. It may be called twice.
+// Close stops the polling and closes the file. It may be called twice.
 func (s *Set) Close() error {
 	s.stop()
 	s.wg.Wait()
@@ -219,7 +218,7 @@ func (s *Set) Close() error {
 func (s *Set) Heard() (ago time.Duration, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.cfg.Clock.Elapsed() - s.heard, s.heard != 0
+	return s.cfg.Clock.Elapsed() - s.lastAnswer, s.lastAnswer != 0
 }
 
 // Peers are the other processes.
@@ -229,24 +228,23 @@ func (s *Set) Peers() []string {
 	return s.cfg.Peers
 }
 
-// SetPeers replaces them.
+// SetPeers replaces the list of the other processes.
 func (s *Set) SetPeers(peers []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.cfg.Peers = peers
-	s.progress()
+	s.updateProgress()
 }
 
-// Lines is how many are held.
+// Lines returns the number of lines held.
 func (s *Set) Lines() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return len(s.lines)
 }
 
-// Add holds a line here and tells all others, and returns who has it by now. Peers that did not
-// answer ask for it themselves once they can.
-func (s *Set) Add(ctx context.Context, line string) (with []string, err error) {
+// Add stores a line here, sends it to all peers, and returns the peers that have it so far. The others pull it later.
+func (s *Set) Add(ctx context.Context, line string) (holders []string, err error) {
 	if !s.holds(line) && s.Lines() >= maxLines { // a peer's line is never refused: it was acknowledged
 		return nil, problem.New(problem.Unavailable, "this process holds as many records as it can; nothing was stored", "try again when older ones have ended")
 	}
@@ -254,7 +252,7 @@ func (s *Set) Add(ctx context.Context, line string) (with []string, err error) {
 }
 
 // AddUrgent is Add for a line that a full set takes too.
-func (s *Set) AddUrgent(ctx context.Context, line string) (with []string, err error) {
+func (s *Set) AddUrgent(ctx context.Context, line string) (holders []string, err error) {
 	if len(line) > MaxLine || strings.ContainsRune(line, '\n') {
 		return nil, problem.New(problem.TooLarge, "this is too large to be shared by all processes", "send less at a time")
 	}
@@ -262,51 +260,51 @@ func (s *Set) AddUrgent(ctx context.Context, line string) (with []string, err er
 		return nil, err
 	}
 	peers := s.Peers()
-	told := make(chan string, len(peers))
+	acks := make(chan string, len(peers))
 	for _, peer := range peers {
-		s.wg.Go(func() { s.push(peer, line, told) })
+		s.wg.Go(func() { s.push(peer, line, acks) })
 	}
-	enough := time.After(pushMax)
+	deadline := time.After(pushMax)
 	for range peers {
 		select {
-		case peer := <-told:
+		case peer := <-acks:
 			if peer != "" {
-				with = append(with, peer)
+				holders = append(holders, peer)
 			}
-		case <-enough:
-			return with, nil
+		case <-deadline:
+			return holders, nil
 		case <-ctx.Done():
-			return with, nil
+			return holders, nil
 		}
 	}
-	return with, nil
+	return holders, nil
 }
 
-// push sends a line to a peer, and says once who has it. A peer that is busy, or out of reach for a
-// moment, is told after the answer.
-func (s *Set) push(peer, line string, told chan<- string) {
+// push sends a line to a peer. After the first attempt it sends the peer's name to acks, or "" if that attempt failed.
+// It then keeps retrying until callMax has passed.
+func (s *Set) push(peer, line string, acks chan<- string) {
 	ctx, cancel := context.WithTimeout(s.ctx, callMax)
 	defer cancel()
 	for tries := 0; ctx.Err() == nil; tries++ {
 		_, err := s.cfg.Calls.Call(ctx, peer, s.method("Push"), []byte(line))
 		switch {
 		case err == nil && tries == 0:
-			told <- peer
+			acks <- peer
 		case tries == 0:
-			told <- ""
+			acks <- ""
 		}
 		if err == nil {
 			return
 		}
 		select {
-		case <-s.cfg.Clock.After(eager):
+		case <-s.cfg.Clock.After(retryInterval):
 		case <-ctx.Done():
 		}
 	}
 }
 
 // take holds lines that are new, on disk before it returns.
-func (s *Set) take(lines []string) (news int, err error) {
+func (s *Set) take(lines []string) (added int, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.file == nil {
@@ -319,8 +317,8 @@ func (s *Set) take(lines []string) (news int, err error) {
 			continue
 		}
 		taken[line] = true
-		if until, refused := s.cfg.Take(line); refused != nil {
-			err = refused
+		if until, takeErr := s.cfg.Take(line); takeErr != nil {
+			err = takeErr
 		} else if until.After(now) {
 			fresh = append(fresh, entry{text: line, until: until})
 		}
@@ -328,8 +326,8 @@ func (s *Set) take(lines []string) (news int, err error) {
 	if len(fresh) == 0 {
 		return 0, err
 	}
-	if failed := s.store(fresh); failed != nil {
-		return 0, failed
+	if storeErr := s.store(fresh); storeErr != nil {
+		return 0, storeErr
 	}
 	if s.dropVoid() {
 		s.compact()
@@ -354,15 +352,15 @@ func (s *Set) holds(line string) bool {
 	return s.held[line]
 }
 
-// since answers "RUN POSITION" with "RUN POSITION" and the lines in between.
-func (s *Set) since(req string) ([]byte, error) {
+// servePull answers "RUN POSITION" with "RUN POSITION" and the lines in between.
+func (s *Set) servePull(req string) ([]byte, error) {
 	run, after, err := position(req)
 	if err != nil {
 		return nil, err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if run != s.birth || after > s.last {
+	if run != s.runID || after > s.last {
 		after = 0
 	}
 	rest := s.lines[sort.Search(len(s.lines), func(i int) bool { return s.lines[i].position > after }):]
@@ -371,7 +369,7 @@ func (s *Set) since(req string) ([]byte, error) {
 		size, end = size+len(rest[n].text)+1, rest[n].position
 	}
 	out := make([]byte, 0, size+64)
-	out = fmt.Appendf(out, "%d %d", s.birth, end)
+	out = fmt.Appendf(out, "%d %d", s.runID, end)
 	for _, l := range rest[:n] {
 		out = append(append(out, '\n'), l.text...)
 	}
@@ -407,7 +405,7 @@ func (s *Set) pull(ctx context.Context, peer string) (answered bool) {
 			defer s.reading.Add(-1)
 		}
 		s.mu.Lock()
-		s.heard = s.cfg.Clock.Elapsed()
+		s.lastAnswer = s.cfg.Clock.Elapsed()
 		s.mu.Unlock()
 		head, lines, _ := strings.Cut(string(raw), "\n")
 		run, end, err := position(head)
@@ -426,7 +424,7 @@ func (s *Set) pull(ctx context.Context, peer string) (answered bool) {
 		s.mu.Lock()
 		if s.positions[peer] = at; done {
 			s.compared[peer] = true
-			s.progress()
+			s.updateProgress()
 		}
 		s.mu.Unlock()
 		if done {

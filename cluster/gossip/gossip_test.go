@@ -40,7 +40,7 @@ func (w *town) Call(_ context.Context, peer, method string, req []byte) ([]byte,
 		_, err := s.take(strings.Split(string(req), "\n"))
 		return nil, err
 	}
-	return s.since(string(req))
+	return s.servePull(string(req))
 }
 
 func (w *town) open(name string, peers ...string) *Set {
@@ -154,7 +154,7 @@ func TestOneThatWasAwaySoonAsksAgain(t *testing.T) {
 		for manual.Waiting() < turn+2 { // each usual turn so far, and the sooner one
 			runtime.Gosched()
 		}
-		manual.Advance(eager)
+		manual.Advance(retryInterval)
 	}
 }
 
@@ -173,7 +173,7 @@ func TestOneThatWasBusyIsToldAgain(t *testing.T) {
 	for manual.Waiting() == 0 {
 		runtime.Gosched()
 	}
-	manual.Advance(eager)
+	manual.Advance(retryInterval)
 	<-asked
 	answer <- nil
 }
@@ -207,7 +207,7 @@ func TestOneThatIsAloneSettlesInTime(t *testing.T) {
 	for a.Run(); !a.Settled(); runtime.Gosched() {
 		manual.Advance(time.Millisecond)
 	}
-	if waited := manual.Elapsed() - began; waited < settle || a.Complete() {
+	if waited := manual.Elapsed() - began; waited < settleTimeout || a.Complete() {
 		t.Errorf("settled after %v, complete %v", waited, a.Complete())
 	}
 }

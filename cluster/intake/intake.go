@@ -23,8 +23,7 @@ type Row struct {
 	Doubt string
 }
 
-// doubted adds the row's doubt to its outcome.
-func (r *Row) doubted(row machine.Row) machine.Row {
+func (r *Row) withDoubt(row machine.Row) machine.Row {
 	if row.Status == machine.Accepted && row.Code == "" {
 		row.Code = r.Doubt
 	}
@@ -57,10 +56,10 @@ func (in *Intake) One(ctx context.Context, o web.Options, row Row) (machine.Rece
 	if o.Key, err = in.ownKey(ctx, o); err != nil {
 		return machine.Receipt{}, err
 	}
-	receipt, err := in.keyed(ctx, o, part{shard: row.Shard, commands: [][]byte{row.Command}, rows: firstRow, whole: true})
+	receipt, err := in.commitKeyed(ctx, o, part{shard: row.Shard, commands: [][]byte{row.Command}, rows: firstRow, whole: true})
 	if err == nil {
 		if row.Doubt != "" {
-			receipt.Rows = []machine.Row{row.doubted(receipt.Rows[0])}
+			receipt.Rows = []machine.Row{row.withDoubt(receipt.Rows[0])}
 		}
 		in.await(ctx, o, &receipt)
 	}
@@ -77,7 +76,7 @@ func (in *Intake) Many(ctx context.Context, o web.Options, rows []Row) ([]machin
 		short, cancel = context.WithTimeout(ctx, in.Wait)
 		defer cancel()
 	}
-	receipts, err := in.all(short, o, parts)
+	receipts, err := in.commitAll(short, o, parts)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -87,7 +86,7 @@ func (in *Intake) Many(ctx context.Context, o web.Options, rows []Row) ([]machin
 	}
 	for i, p := range parts {
 		for j, at := range p.rows {
-			row := rows[at].doubted(receipts[i].Rows[j])
+			row := rows[at].withDoubt(receipts[i].Rows[j])
 			outcomes[at] = web.Outcome{Status: row.Status, Code: row.Code}
 		}
 	}
@@ -133,10 +132,10 @@ func split(rows []Row, shards int) (parts []part) {
 	return parts
 }
 
-// all commits the parts side by side. When some are committed and others are
+// commitAll commits the parts side by side. When some are committed and others are
 // not, the outcome of the request is unknown: a repeat under the same key
 // completes it.
-func (in *Intake) all(ctx context.Context, o web.Options, parts []part) (_ []machine.Receipt, err error) {
+func (in *Intake) commitAll(ctx context.Context, o web.Options, parts []part) (_ []machine.Receipt, err error) {
 	if len(parts) == 0 {
 		return []machine.Receipt{}, nil
 	}
@@ -144,14 +143,14 @@ func (in *Intake) all(ctx context.Context, o web.Options, parts []part) (_ []mac
 		return nil, err
 	}
 	if len(parts) == 1 {
-		receipt, err := in.keyed(ctx, o, parts[0])
+		receipt, err := in.commitKeyed(ctx, o, parts[0])
 		return []machine.Receipt{receipt}, err
 	}
 	return in.claimAndCommit(ctx, o, parts)
 }
 
-// together combines the errors of several shards.
-func together(errs []error) error {
+// combineErrors combines the errors of several shards.
+func combineErrors(errs []error) error {
 	var first error
 	failed := 0
 	for _, err := range errs {
@@ -174,7 +173,7 @@ func (in *Intake) propose(ctx context.Context, shard int, p machine.Proposal) (m
 	}
 	receipt, err := in.Proposer.Propose(ctx, shard, p)
 	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
-		err = unknown(err)
+		err = outcomeUnknown(err)
 	}
 	if err == nil && !receipt.Replayed && len(receipt.Rows) != len(p.Commands) {
 		err = in.otherRows()
@@ -189,9 +188,9 @@ func (in *Intake) otherRows() error {
 		in.Look+", or send the rows again under a new Idempotency-Key: repeats do no harm")
 }
 
-// unknown is a wait that ended before the answer came. A problem that knows
+// outcomeUnknown is a wait that ended before the answer came. A problem that knows
 // better, such as that nothing was done, is left as it is.
-func unknown(err error) error {
+func outcomeUnknown(err error) error {
 	var known *problem.Problem
 	if errors.As(err, &known) {
 		return err

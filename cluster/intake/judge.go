@@ -31,7 +31,7 @@ func Judge(ctx context.Context, rows []Row, at int64, rules func() machine.Machi
 			if row, err = tx.judge(m, at, rows[i].Command); err != nil {
 				break
 			}
-			row = rows[i].doubted(row)
+			row = rows[i].withDoubt(row)
 			outcomes[i] = web.Outcome{Status: row.Status, Code: row.Code}
 		}
 		if err := errors.Join(err, v.Close()); err != nil {

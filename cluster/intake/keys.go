@@ -37,9 +37,9 @@ func (in *Intake) ownKey(ctx context.Context, o web.Options) ([16]byte, error) {
 // the stored data, and so change before a repeat. With Replays a receipt is therefore kept for the
 // rows that it answers, and other rows are validated again.
 
-// keyed commits the only part of a request. A key is kept with the facts when it
+// commitKeyed commits the only part of a request. A key is kept with the facts when it
 // belongs to the same shard, and claimed in its own shard when not.
-func (in *Intake) keyed(ctx context.Context, o web.Options, p part) (machine.Receipt, error) {
+func (in *Intake) commitKeyed(ctx context.Context, o web.Options, p part) (machine.Receipt, error) {
 	if !o.HasKey {
 		return in.propose(ctx, p.shard, machine.Proposal{Commands: p.commands, Wait: in.Wait})
 	}
@@ -55,7 +55,7 @@ func (in *Intake) keyed(ctx context.Context, o web.Options, p part) (machine.Rec
 		if !in.Replays {
 			return receipt, in.otherRows()
 		}
-		return in.claimed(ctx, o, p)
+		return in.commitClaimed(ctx, o, p)
 	}
 	short, cancel := context.WithTimeout(ctx, in.Wait) // both together take no longer
 	defer cancel()
@@ -86,7 +86,7 @@ func (in *Intake) claimAndCommit(ctx context.Context, o web.Options, parts []par
 	}
 	receipts, errs := make([]machine.Receipt, len(parts)), make([]error, len(parts))
 	for i, p := range parts {
-		wg.Go(func() { receipts[i], errs[i] = in.claimed(ctx, o, p) })
+		wg.Go(func() { receipts[i], errs[i] = in.commitClaimed(ctx, o, p) })
 	}
 	wg.Wait()
 	switch {
@@ -95,12 +95,12 @@ func (in *Intake) claimAndCommit(ctx context.Context, o web.Options, parts []par
 	case claimErr != nil:
 		errs = append(errs, claimErr)
 	}
-	return receipts, together(errs)
+	return receipts, combineErrors(errs)
 }
 
-// claimed commits a part of a request whose key is claimed. It gets a key that is derived from
+// commitClaimed commits a part of a request whose key is claimed. It gets a key that is derived from
 // that one and its rows, because under the key itself it would be a repeat of the claim.
-func (in *Intake) claimed(ctx context.Context, o web.Options, p part) (machine.Receipt, error) {
+func (in *Intake) commitClaimed(ctx context.Context, o web.Options, p part) (machine.Receipt, error) {
 	proposal := machine.Proposal{Commands: p.commands, Wait: in.Wait}
 	if in.Replays && o.HasKey {
 		digest, places := fnv.New64a(), make([]byte, 0, 2*len(p.rows))

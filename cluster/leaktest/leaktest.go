@@ -14,9 +14,9 @@ import (
 	"go.uber.org/goleak"
 )
 
-// patience is how long goroutines may take to end. It costs nothing where none
+// exitTimeout is how long goroutines may take to end. It costs nothing where none
 // is left.
-const patience = 30 * time.Second
+const exitTimeout = 30 * time.Second
 
 // UnclosedStream ignores the goroutines of a NATS stream that was being created while its embedded server
 // shut down. nats-server never closes the file of such a stream, so its flush loops and the shared
@@ -34,7 +34,7 @@ func UnclosedStream() []goleak.Option {
 func Main(m *testing.M, ignore ...goleak.Option) {
 	code := m.Run()
 	if code == 0 {
-		if err := left(ignore); err != nil {
+		if err := findLeaks(ignore); err != nil {
 			fmt.Fprintln(os.Stderr, "leaktest: the tests passed and left goroutines:", err)
 			code = 1
 		}
@@ -45,15 +45,15 @@ func Main(m *testing.M, ignore ...goleak.Option) {
 // None fails the test when goroutines are left.
 func None(t testing.TB, ignore ...goleak.Option) {
 	t.Helper()
-	if err := left(ignore); err != nil {
+	if err := findLeaks(ignore); err != nil {
 		t.Error(err)
 	}
 }
 
-// left looks, which takes goleak a moment when it finds something, until
+// findLeaks looks, which takes goleak a moment when it finds something, until
 // nothing is left or the time is over.
-func left(ignore []goleak.Option) error {
-	for end := time.Now().Add(patience); ; {
+func findLeaks(ignore []goleak.Option) error {
+	for end := time.Now().Add(exitTimeout); ; {
 		err := goleak.Find(ignore...)
 		if err == nil || time.Now().After(end) {
 			return err

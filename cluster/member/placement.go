@@ -58,14 +58,14 @@ func Pending(ctx context.Context, c Calls, t *topology.Topology, carrier, subsys
 	out := map[int]string{}
 	for shard := range m.Holders {
 		if why := pending(&m, shard, names, answers); why != "" {
-			out[shard] = cmp.Or(told(shard, answers), why)
+			out[shard] = cmp.Or(reportedReason(shard, answers), why)
 		}
 	}
 	return out
 }
 
-// told returns the reason that a shard's own processes give for its wait.
-func told(shard int, answers []Holding) string {
+// reportedReason returns the reason that a shard's own processes give for its wait.
+func reportedReason(shard int, answers []Holding) string {
 	for _, a := range answers {
 		for _, h := range a.Shards {
 			if h.Shard == shard && h.Waits != "" {

@@ -32,7 +32,7 @@ func (c wrongClock) Elapsed() time.Duration { return clock.Real.Elapsed() }
 func (c wrongClock) After(d time.Duration) <-chan time.Time { return clock.Real.After(d) }
 
 // skew is how far the clock is ahead.
-func (f *force) skew(now time.Time) (d time.Duration) {
+func (f *activeFaults) skew(now time.Time) (d time.Duration) {
 	for _, o := range f.orders {
 		switch o.Kind {
 		case ClockJump:

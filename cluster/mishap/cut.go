@@ -12,9 +12,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// disk tracks the unsynced parts of a process's files. It holds the disk to no more than it
-// promises: bytes are there after a power cut if their file was synced after they were written, and
-// a name is there if its directory was synced after it was made. Removed files never come back.
+// disk tracks the unsynced parts of a process's files, and keeps only what a real disk guarantees. Bytes survive a power cut
+// if their file was synced after they were written, and a name survives if its directory was synced after it was created.
+// Removed files never come back.
 type disk struct {
 	kit *Kit
 	// power is held for reading during every change. A power cut locks it for good, so that nothing
@@ -78,7 +78,7 @@ func (e *extent) clean() bool {
 	return e.lo == e.hi
 }
 
-// change is a name that a power cut takes back.
+// change is an unsynced creation or rename, which a power cut undoes.
 type change struct {
 	n        int
 	made     string // this name, file or directory
@@ -93,7 +93,7 @@ func (d *disk) note(c change) {
 	c.n = d.n
 	at := filepath.Dir(c.made + c.to)
 	if list := d.names[at]; len(list) == namesMax { // nobody syncs this directory: the oldest counts as synced
-		forget(list[:1])
+		deleteSaved(list[:1])
 		d.names[at] = append(list[:0], list[1:]...)
 	}
 	d.names[at] = append(d.names[at], c)
@@ -152,14 +152,14 @@ func (d *disk) moved(from, to string) {
 		}
 		delete(d.names, at)
 		for i := range list {
-			list[i].made = follow(list[i].made, from, to)
-			list[i].from, list[i].to = follow(list[i].from, from, to), follow(list[i].to, from, to)
+			list[i].made = renamedPath(list[i].made, from, to)
+			list[i].from, list[i].to = renamedPath(list[i].from, from, to), renamedPath(list[i].to, from, to)
 		}
 		d.names[to+rest] = list
 	}
 }
 
-func follow(name, from, to string) string {
+func renamedPath(name, from, to string) string {
 	if rest, ok := strings.CutPrefix(name, from+"/"); ok {
 		return filepath.Join(to, rest)
 	}
@@ -174,7 +174,7 @@ func (d *disk) removed(name string) {
 	}
 	for at, list := range d.names {
 		if at == name || strings.HasPrefix(at, name+"/") {
-			forget(list)
+			deleteSaved(list)
 			delete(d.names, at)
 			continue
 		}
@@ -182,8 +182,8 @@ func (d *disk) removed(name string) {
 	}
 }
 
-// forget deletes the files that were saved in case of a power cut.
-func forget(list []change) {
+// deleteSaved deletes the files that were saved in case of a power cut.
+func deleteSaved(list []change) {
 	for _, c := range list {
 		if c.aside != "" {
 			_ = os.Remove(c.aside)
@@ -191,12 +191,12 @@ func forget(list []change) {
 	}
 }
 
-// settled hears that a directory's names are on disk.
-func (d *disk) settled(name string) {
+// dirSynced records that a directory's names are on disk.
+func (d *disk) dirSynced(name string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	name = filepath.Clean(name)
-	forget(d.names[name])
+	deleteSaved(d.names[name])
 	delete(d.names, name)
 }
 
@@ -234,19 +234,18 @@ func (d *disk) aside(fs vfs.FS, name string) (string, error) {
 	return path, fs.Link(name, path)
 }
 
-// lost counts the losses of a power cut.
-type lost struct {
+type lossCounts struct {
 	files, names int
 	bytes        int64
 }
 
-func (l lost) String() string {
+func (l lossCounts) String() string {
 	return fmt.Sprintf("%d bytes of %d files and %d names were never synced and are gone", l.bytes, l.files, l.names)
 }
 
 // cut puts the files in the state that a power failure would leave now. Every later write blocks
 // for ever.
-func (d *disk) cut() (l lost) {
+func (d *disk) cut() (l lossCounts) {
 	d.power.Lock()
 	d.mu.Lock()
 	seen := map[*extent]bool{}
@@ -255,7 +254,7 @@ func (d *disk) cut() (l lost) {
 			seen[e] = true
 			l.files++
 			l.bytes += e.hi - e.lo
-			d.shorten(name, e)
+			d.dropUnsynced(name, e)
 		}
 	}
 	var all []change
@@ -270,9 +269,9 @@ func (d *disk) cut() (l lost) {
 	return l
 }
 
-// shorten removes the unsynced bytes from a file. Bytes over older ones, as in a log file that is
+// dropUnsynced removes the unsynced bytes from a file. Bytes over older ones, as in a log file that is
 // used again, become zeros: the disk promises neither.
-func (d *disk) shorten(name string, e *extent) {
+func (d *disk) dropUnsynced(name string, e *extent) {
 	f, err := os.OpenFile(name, os.O_RDWR, 0)
 	if err != nil {
 		return

@@ -40,7 +40,7 @@ func (d *disk) refuse() error {
 }
 
 // wait is a slow disk.
-func (f *force) wait() {
+func (f *activeFaults) wait() {
 	if f.delay > 0 {
 		<-time.After(f.delay)
 	}
@@ -208,7 +208,7 @@ func (d *dir) Sync() error {
 	defer d.power.RUnlock()
 	done, err := d.sync(d.File.Sync)
 	if done {
-		d.settled(d.name)
+		d.dirSynced(d.name)
 	}
 	return err
 }

@@ -200,11 +200,11 @@ type Kit struct {
 	looking sync.Mutex
 	timer   *time.Timer
 	closed  bool
-	force   atomic.Pointer[force] // nil: nothing is wrong
+	force   atomic.Pointer[activeFaults] // nil: nothing is wrong
 }
 
-// force holds the faults that are active now.
-type force struct {
+// activeFaults holds the faults that are active now.
+type activeFaults struct {
 	orders              []Order
 	points              map[Point]Order
 	jobs                map[Job]*omission
@@ -290,7 +290,7 @@ func (k *Kit) enforce(orders []Order) {
 		armed.CompareAndSwap(k, nil)
 		return
 	}
-	f := &force{orders: orders, points: map[Point]Order{}, jobs: map[Job]*omission{}}
+	f := &activeFaults{orders: orders, points: map[Point]Order{}, jobs: map[Job]*omission{}}
 	for _, o := range orders {
 		switch o.Kind {
 		case Panic:

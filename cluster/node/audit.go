@@ -36,15 +36,15 @@ const (
 // auditing holds a process's audit log, and its witness records and copies of other processes'
 // logs.
 type auditing struct {
-	log       *audit.Log
-	records   *audit.Recorder
-	witness   *audit.Witness
-	copies    *audit.Copies
-	copying   sync.WaitGroup                  // waits for followAuditHorizon and copyLog; only copyLog uses held while it runs
-	held      map[string]audit.Position       // where each holder's copy of this log was last known to end
-	successor atomic.Pointer[member.HandOver] // nil unless this process is leaving
-	own       OwnSearch
-	joined    func(identity.Person) ([]identity.Person, error)
+	log           *audit.Log
+	records       *audit.Recorder
+	witness       *audit.Witness
+	copies        *audit.Copies
+	copying       sync.WaitGroup                  // waits for followAuditHorizon and copyLog; only copyLog uses copyPositions while it runs
+	copyPositions map[string]audit.Position       // where each holder's copy of this log was last known to end
+	successor     atomic.Pointer[member.HandOver] // nil unless this process is leaving
+	ownSearch     OwnSearch
+	joined        func(identity.Person) ([]identity.Person, error)
 }
 
 // openAudit opens the audit log, and starts recording callers' actions.
@@ -68,7 +68,7 @@ func (b *Base) openAudit() error {
 	if b.audit.copies, err = audit.OpenCopies(filepath.Join(b.Config.Dir, audit.CopiesDir)); err != nil {
 		return fmt.Errorf("the copies of other audit logs: %w", err)
 	}
-	b.audit.held = map[string]audit.Position{}
+	b.audit.copyPositions = map[string]audit.Position{}
 	b.RPC.Handle(methodCopy, b.serveCopy)
 	b.RPC.Handle(member.MethodHandOver, b.serveHandOver)
 	b.RPC.Handle(member.MethodLostLog, b.serveLostLog)
@@ -77,7 +77,7 @@ func (b *Base) openAudit() error {
 	b.RPC.Handle(methodWitness, b.serveWitness)
 	b.RPC.Handle(methodAuditHorizon, b.serveAuditHorizon)
 	b.RPC.Handle(methodSearch, b.serveSearch)
-	b.Web.HandleClass(web.Operations, "GET /v1/audit", b.showAudit)
+	b.Web.HandleClass(web.Operations, "GET /v1/audit", b.serveAudit)
 	return nil
 }
 
@@ -88,7 +88,7 @@ func (b *Base) closeAudit() error {
 	}
 	b.audit.records.Stop()
 	b.audit.copying.Wait()
-	if peers := b.auditPeers(); len(peers) > 0 && len(b.audit.held) > 0 {
+	if peers := b.auditPeers(); len(peers) > 0 && len(b.audit.copyPositions) > 0 {
 		ctx, cancel := context.WithTimeout(context.Background(), copyLastMax)
 		defer cancel()
 		_ = b.copyTo(ctx, peers[0]) // the rest is sent after the next start
@@ -112,7 +112,7 @@ type OwnSearch func(context.Context, *access.Caller, audit.Query) (entries []aud
 
 // OnOwnSearch adds entries to GET /v1/audit when a citizen asks about a person named in their pass.
 // Auditors never get them. It is called before Serve.
-func (b *Base) OnOwnSearch(search OwnSearch) { b.audit.own = search }
+func (b *Base) OnOwnSearch(search OwnSearch) { b.audit.ownSearch = search }
 
 // OnJoined makes a search by person cover all pseudonyms that joined returns, which include the
 // person's own. It is called before Serve.
@@ -152,12 +152,12 @@ const witnessInterval = 5 * time.Second
 
 // runWitness reports this log's growth to a witness at another carrier, until ctx ends.
 func (b *Base) runWitness(ctx context.Context) {
-	others := b.auditPeers()
-	if len(others) == 0 {
+	witnesses := b.auditPeers()
+	if len(witnesses) == 0 {
 		return
 	}
 	// Keep the same witness while it answers, because proofs start from the size that it has seen.
-	at, told := 0, int64(0)
+	current, reportedSize := 0, int64(0)
 	for {
 		select {
 		case <-b.Clock.After(witnessInterval):
@@ -165,21 +165,21 @@ func (b *Base) runWitness(ctx context.Context) {
 			return
 		}
 		m, err := b.audit.log.Mark(b.Config.Name)
-		if err != nil || m.Size == told {
+		if err != nil || m.Size == reportedSize {
 			continue
 		}
-		if now := b.auditPeers(); len(now) > 0 {
-			others = now
+		if peers := b.auditPeers(); len(peers) > 0 {
+			witnesses = peers
 		}
-		if b.tellWitness(ctx, others[at%len(others)], m) {
-			told = m.Size
+		if b.reportToWitness(ctx, witnesses[current%len(witnesses)], m) {
+			reportedSize = m.Size
 		} else {
-			at++
+			current++
 		}
 	}
 }
 
-func (b *Base) tellWitness(ctx context.Context, who string, m audit.Mark) bool {
+func (b *Base) reportToWitness(ctx context.Context, witness string, m audit.Mark) bool {
 	ctx, cancel := context.WithTimeout(ctx, witnessInterval)
 	defer cancel()
 	s := audit.Statement{Mark: m}
@@ -188,7 +188,7 @@ func (b *Base) tellWitness(ctx context.Context, who string, m audit.Mark) bool {
 		if err != nil {
 			return false
 		}
-		answer, err := b.Calls.Call(ctx, who, methodWitness, raw)
+		answer, err := b.Calls.Call(ctx, witness, methodWitness, raw)
 		if err != nil {
 			return false
 		}
@@ -244,9 +244,9 @@ type AuditAnswer struct {
 	Next time.Time `json:"next,omitzero"`
 }
 
-// showAudit serves GET /v1/audit. The search is itself audited. Citizens can see who looked at
+// serveAudit serves GET /v1/audit. The search is itself audited. Citizens can see who looked at
 // their own code.
-func (b *Base) showAudit(w http.ResponseWriter, r *http.Request) error {
+func (b *Base) serveAudit(w http.ResponseWriter, r *http.Request) error {
 	q, err := auditQuery(r.URL.Query())
 	if err != nil {
 		return err
@@ -271,8 +271,8 @@ func (b *Base) showAudit(w http.ResponseWriter, r *http.Request) error {
 	q.By = b.access.Grants.Spelling(q.By)
 	out := auditPage(q, func(q audit.Query) AuditAnswer {
 		found := b.searchJoined(r.Context(), q, persons)
-		if b.audit.own != nil && v.Caller != nil && slices.Contains(v.Caller.Persons, q.Person) {
-			entries, silent := b.audit.own(r.Context(), v.Caller, q)
+		if b.audit.ownSearch != nil && v.Caller != nil && slices.Contains(v.Caller.Persons, q.Person) {
+			entries, silent := b.audit.ownSearch(r.Context(), v.Caller, q)
 			found.add(AuditAnswer{Entries: entries, Silent: silent}, q.Most())
 		}
 		return found
@@ -299,42 +299,42 @@ func (a *AuditAnswer) hideAddresses() {
 
 // SearchAudit returns a page of all processes' entries, AuditAnswer.Next, and whether every entry
 // that still exists was searched. The caller decides who may see it. Addresses are left out.
-func (b *Base) SearchAudit(ctx context.Context, q audit.Query) (entries []audit.Entry, next time.Time, whole bool) {
+func (b *Base) SearchAudit(ctx context.Context, q audit.Query) (entries []audit.Entry, next time.Time, complete bool) {
 	page := auditPage(q, func(q audit.Query) AuditAnswer { return b.searchAll(ctx, q) })
 	page.maskNumbers()
 	page.hideAddresses()
-	return page.Entries, page.Next, page.isAllHeld()
+	return page.Entries, page.Next, page.isComplete()
 }
 
-// isAllHeld reports whether the search was complete, except for logs that are lost: no later search
+// isComplete reports whether the search was complete, except for logs that are lost: no later search
 // would find more.
-func (a *AuditAnswer) isAllHeld() bool {
+func (a *AuditAnswer) isComplete() bool {
 	return len(a.Silent) == 0 && !slices.ContainsFunc(a.Missing, func(g audit.Gap) bool { return g.Before.IsZero() })
 }
 
 // auditPage returns one page of a search. The next page begins before a time, so this page has all
 // entries of its last instant, even beyond the limit.
 func auditPage(q audit.Query, search func(audit.Query) AuditAnswer) AuditAnswer {
-	most := q.Most()
-	q.Limit = most + 1 // an extra entry shows whether there are more
+	pageSize := q.Most()
+	q.Limit = pageSize + 1 // an extra entry shows whether there are more
 	out := search(q)
 	if len(out.Entries) < q.Most() {
 		return out
 	}
-	last := out.Entries[most-1].At
-	if len(out.Entries) > most && out.Entries[most].At.Before(last) {
-		out.Entries = out.Entries[:most]
+	last := out.Entries[pageSize-1].At
+	if len(out.Entries) > pageSize && out.Entries[pageSize].At.Before(last) {
+		out.Entries = out.Entries[:pageSize]
 	} else {
 		q.From, q.To, q.Limit = last, last.Add(1), audit.MaxFound
-		out.add(search(q), most+audit.MaxFound)
+		out.add(search(q), pageSize+audit.MaxFound)
 	}
 	out.Next = last
 	return out
 }
 
-// add merges another search's results, and keeps the newest most entries.
-func (a *AuditAnswer) add(more AuditAnswer, most int) {
-	a.Entries, a.Silent = audit.Newest(append(a.Entries, more.Entries...), most), append(a.Silent, more.Silent...)
+// add merges another search's results, and keeps the newest entries up to the limit.
+func (a *AuditAnswer) add(more AuditAnswer, limit int) {
+	a.Entries, a.Silent = audit.Newest(append(a.Entries, more.Entries...), limit), append(a.Silent, more.Silent...)
 	slices.Sort(a.Silent)
 	a.Silent = slices.Compact(a.Silent)
 	for _, gap := range more.Missing { // one process's gaps differ by how far each copy had got
@@ -355,7 +355,7 @@ func (b *Base) joinedTo(p identity.Person) (persons []string, err error) {
 	return persons, err
 }
 
-// searchJoined is searchAll for each of some persons in place of the query's, if there are any.
+// searchJoined runs searchAll once for each of persons, and merges the results. Without persons, it runs q unchanged.
 func (b *Base) searchJoined(ctx context.Context, q audit.Query, persons []string) AuditAnswer {
 	if len(persons) == 0 {
 		return b.searchAll(ctx, q)
@@ -406,7 +406,7 @@ func (b *Base) searchAll(ctx context.Context, q audit.Query) AuditAnswer {
 	var wg sync.WaitGroup
 	var lines []audit.Line
 	var copies []audit.Coverage
-	take := func(name string, answer []byte, err error) {
+	collect := func(name string, answer []byte, err error) {
 		var found audit.Found
 		if err == nil {
 			err = jsonv2.Unmarshal(answer, &found)
@@ -421,11 +421,11 @@ func (b *Base) searchAll(ctx context.Context, q audit.Query) AuditAnswer {
 	for _, name := range b.access.Lines.Peers() {
 		wg.Go(func() {
 			answer, err := b.Calls.Call(ctx, name, methodSearch, raw)
-			take(name, answer, err)
+			collect(name, answer, err)
 		})
 	}
 	answer, err := b.serveSearch(ctx, raw)
-	take(b.Config.Name, answer, err)
+	collect(b.Config.Name, answer, err)
 	wg.Wait()
 	entries, damaged := audit.DecodeNewest(lines, q.Most())
 	out.add(AuditAnswer{Silent: damaged}, 0)

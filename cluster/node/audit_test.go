@@ -54,7 +54,7 @@ func TestAnAuditEntryOutlivesItsDisk(t *testing.T) {
 		return !slices.Contains(a.Silent, writer.Name) && !gap.Before.IsZero()
 	})
 	for gap, want := range map[audit.Gap]bool{{}: false, {Before: time.Now()}: true} {
-		if a := (AuditAnswer{Missing: []audit.Gap{gap}}); a.isAllHeld() != want {
+		if a := (AuditAnswer{Missing: []audit.Gap{gap}}); a.isComplete() != want {
 			t.Errorf("beside %+v a copy is whole: %v", gap, !want)
 		}
 	}

@@ -43,10 +43,10 @@ func (b *Base) copyLog(ctx context.Context) {
 	if len(peers) == 0 {
 		return
 	}
-	lastGood, told := b.Clock.Elapsed(), false
+	lastGood, warned := b.Clock.Elapsed(), false
 	for {
-		if now := b.auditPeers(); len(now) > 0 {
-			peers = now
+		if current := b.auditPeers(); len(current) > 0 {
+			peers = current
 		}
 		holders := peers[:1]
 		if b.Clock.Elapsed()-lastGood >= copyFailover {
@@ -55,7 +55,7 @@ func (b *Base) copyLog(ctx context.Context) {
 		var err error
 		for i, holder := range holders {
 			if err = b.copyTo(ctx, holder); err == nil {
-				if told = false; i == 0 {
+				if warned = false; i == 0 {
 					lastGood = b.Clock.Elapsed()
 				}
 				break
@@ -64,9 +64,9 @@ func (b *Base) copyLog(ctx context.Context) {
 		pause := copyIdle
 		if err != nil {
 			pause = copyRetry
-			if !told && b.Clock.Elapsed()-lastGood >= copyFailover {
+			if !warned && b.Clock.Elapsed()-lastGood >= copyFailover {
 				b.Log.Warn("new entries of the audit log have no copy at the other carrier", "error", err)
-				told = true
+				warned = true
 			}
 		}
 		select {
@@ -81,7 +81,7 @@ func (b *Base) copyLog(ctx context.Context) {
 // copyTo brings one holder up to date.
 func (b *Base) copyTo(ctx context.Context, holder string) (err error) {
 	send := b.sendCopy(ctx, holder)
-	b.audit.held[holder], err = b.audit.log.CopyTo(b.Config.Name, b.audit.records.Until(), b.audit.held[holder], func(batch *audit.Batch) (audit.Position, error) {
+	b.audit.copyPositions[holder], err = b.audit.log.CopyTo(b.Config.Name, b.audit.records.Until(), b.audit.copyPositions[holder], func(batch *audit.Batch) (audit.Position, error) {
 		batch.Holds = b.audit.copies.Held(b.Clock.Now().UTC())
 		return send(batch)
 	})

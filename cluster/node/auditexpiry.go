@@ -93,7 +93,7 @@ func (b *Base) expireDamagedLogs(before time.Time) error {
 	all, err := os.ReadDir(b.Config.Dir)
 	for _, e := range all {
 		stamp, damaged := strings.CutPrefix(e.Name(), "audit.damaged-")
-		if at, bad := strconv.ParseInt(stamp, 10, 64); damaged && bad == nil && at < before.Unix() {
+		if at, parseErr := strconv.ParseInt(stamp, 10, 64); damaged && parseErr == nil && at < before.Unix() {
 			err = errors.Join(err, os.RemoveAll(filepath.Join(b.Config.Dir, e.Name())))
 		}
 	}

@@ -66,7 +66,7 @@ func (n *Node) serveErase(ctx context.Context, req []byte) ([]byte, error) {
 }
 
 func (n *Node) erase(ctx context.Context, shard int, all []retention.Erasure) error {
-	facts, err := n.lackedErasures(ctx, shard, all)
+	facts, err := n.missingErasures(ctx, shard, all)
 	if err != nil || len(facts) == 0 {
 		return err
 	}
@@ -76,13 +76,13 @@ func (n *Node) erase(ctx context.Context, shard int, all []retention.Erasure) er
 	if _, err := n.Replica.Propose(ctx, shard, machine.Proposal{Commands: facts}); err != nil {
 		return err
 	}
-	if facts, err = n.lackedErasures(ctx, shard, all); err == nil && len(facts) > 0 {
+	if facts, err = n.missingErasures(ctx, shard, all); err == nil && len(facts) > 0 {
 		return problem.New(problem.Conflict, n.Config.Subsystem+" has refused an erasure", "run the same build on both sides")
 	}
 	return err
 }
 
-func (n *Node) lackedErasures(ctx context.Context, shard int, all []retention.Erasure) (facts [][]byte, err error) {
+func (n *Node) missingErasures(ctx context.Context, shard int, all []retention.Erasure) (facts [][]byte, err error) {
 	v, err := n.Replica.View(ctx, shard, true)
 	if err != nil {
 		return nil, err

@@ -132,7 +132,7 @@ func (b *Base) open() (err error) {
 		b.Web.Ends("authority", func() (time.Time, error) { return pki.AuthorityExpiry(files) })
 	}
 	b.Web.Metrics().MustRegister(diskCollector{b.FS, b.Config.Dir})
-	b.showDoors()
+	b.serveDoors()
 	b.openMonitor()
 	b.serveMishaps()
 	if b.Registry, err = registry.Open(registry.Config{

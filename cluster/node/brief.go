@@ -39,13 +39,13 @@ func (n *Node) ExpireBrief(ctx context.Context, shard int) error {
 		return err
 	}
 	for _, p := range n.Current().Holders(n.Config.Carrier, catalog.Governor, 0) {
-		_, refused := n.callBriefly(ctx, p.Name, methodExpireBrief, nil)
-		err = errors.Join(err, refused)
+		_, callErr := n.callWithTimeout(ctx, p.Name, methodExpireBrief, nil)
+		err = errors.Join(err, callErr)
 	}
 	return err
 }
 
-func (n *Node) callBriefly(ctx context.Context, process, method string, req []byte) ([]byte, error) {
+func (n *Node) callWithTimeout(ctx context.Context, process, method string, req []byte) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	return n.Calls.Call(ctx, process, method, req)
@@ -69,7 +69,7 @@ func (n *Node) BriefOf(ctx context.Context, subsystem string, p identity.Person)
 		return nil, err
 	}
 	for _, holder := range n.Current().Holders(n.Config.Carrier, subsystem, 0) {
-		if answer, err = n.callBriefly(ctx, holder.Name, methodBriefOf, p[:]); err == nil {
+		if answer, err = n.callWithTimeout(ctx, holder.Name, methodBriefOf, p[:]); err == nil {
 			break
 		}
 	}

@@ -46,8 +46,8 @@ func (b *Base) Doors() []Door {
 // DoorsVersion is a digest of Doors. It is the same at all processes that have the same topology.
 func (b *Base) DoorsVersion() string { return *b.doorsVersion.Load() }
 
-// showDoors serves GET /v1/doors, and trusts the origins of all these endpoints.
-func (b *Base) showDoors() {
+// serveDoors serves GET /v1/doors, and trusts the origins of all these endpoints.
+func (b *Base) serveDoors() {
 	var plain, secure atomic.Pointer[DoorsAnswer]
 	b.OnTopology(func(t *topology.Topology) {
 		b.Web.TrustOnly(append(t.URLs(), t.PageOrigins()...))

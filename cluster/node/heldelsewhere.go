@@ -56,7 +56,7 @@ func (n *Node) expectShard(subsystem string, shard int) {
 		if !known {
 			again = n.Clock.After(sharedInterval)
 			holders := n.Current().Holders(n.Config.Carrier, subsystem, shard)
-			raw, _ := n.callBriefly(context.Background(), holders[turn%len(holders)].Name, methodShared, []byte(strconv.Itoa(shard))) // an unreachable holder names no origin
+			raw, _ := n.callWithTimeout(context.Background(), holders[turn%len(holders)].Name, methodShared, []byte(strconv.Itoa(shard))) // an unreachable holder names no origin
 			o, err := fact.ParseOrigin(string(raw))
 			if err == nil && found {
 				if err := n.expected.noteAndNotify(o); err != nil {

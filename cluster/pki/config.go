@@ -193,7 +193,7 @@ func (s *source) own() (*tls.Certificate, error) {
 	cert, _ := s.current()
 	if now := s.files.now(); now.After(cert.Leaf.NotAfter) {
 		return nil, fmt.Errorf("pki: our own certificate (%s) ended %s, and it is %s here; issue a new one (qianma renew), or put the clock right",
-			cert.Leaf.Subject.CommonName, stamped(cert.Leaf.NotAfter), stamped(now))
+			cert.Leaf.Subject.CommonName, formatTime(cert.Leaf.NotAfter), formatTime(now))
 	}
 	return cert, nil
 }
@@ -222,7 +222,7 @@ func (s *source) verifyAt(now time.Time, cs tls.ConnectionState, usage x509.ExtK
 	return explain(leaf, host, now, err)
 }
 
-func stamped(at time.Time) string { return at.UTC().Format(time.RFC3339) }
+func formatTime(at time.Time) string { return at.UTC().Format(time.RFC3339) }
 
 // explain turns a failed verification into a message for operators.
 func explain(leaf *x509.Certificate, host string, now time.Time, err error) error {
@@ -236,7 +236,7 @@ func explain(leaf *x509.Certificate, host string, now time.Time, err error) erro
 		return nil
 	case now.After(leaf.NotAfter):
 		return fmt.Errorf("pki: the certificate of %q ended %s, and it is %s here; issue a new one (qianma renew), or put the clock right: %w",
-			who, stamped(leaf.NotAfter), stamped(now), err)
+			who, formatTime(leaf.NotAfter), formatTime(now), err)
 	case errors.As(err, &unknown):
 		return fmt.Errorf("pki: the certificate of %q was issued by an authority we do not trust; is it of another province, or was its authority retired? %w", who, err)
 	case errors.As(err, &name):

@@ -105,18 +105,18 @@ func (a *Authority) load() error {
 	if a.key, err = readKey(filepath.Join(a.dir, authorityKey)); err != nil {
 		return err
 	}
-	if a.cert = belongs(certs, a.key); a.cert == nil {
+	if a.cert = certificateOfKey(certs, a.key); a.cert == nil {
 		return fmt.Errorf("pki: no certificate in %s belongs to %s", authorityCert, authorityKey)
 	}
 	a.next = nil
 	if key, err := readKey(filepath.Join(a.dir, successorKey)); err == nil {
-		a.next = belongs(certs, key) // nil after a crash before it was trusted: another is made
+		a.next = certificateOfKey(certs, key) // nil after a crash before it was trusted: another is made
 	}
 	return nil
 }
 
-// belongs is the certificate of a key, nil when it is not there.
-func belongs(certs []*x509.Certificate, key crypto.Signer) *x509.Certificate {
+// certificateOfKey is the certificate of a key, nil when it is not there.
+func certificateOfKey(certs []*x509.Certificate, key crypto.Signer) *x509.Certificate {
 	for _, c := range certs {
 		if pub, ok := key.Public().(*ecdsa.PublicKey); ok && pub.Equal(c.PublicKey) {
 			return c

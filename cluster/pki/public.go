@@ -32,7 +32,7 @@ func Public(f Files, own *Files) (*tls.Config, error) {
 		Time:       f.now,
 		GetCertificate: func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
 			if o != nil {
-				if cert, _ := o.current(); cert.Leaf.VerifyHostname(asked(hello)) == nil {
+				if cert, _ := o.current(); cert.Leaf.VerifyHostname(requestedName(hello)) == nil {
 					return cert, nil
 				}
 			}
@@ -41,8 +41,8 @@ func Public(f Files, own *Files) (*tls.Config, error) {
 	}, nil
 }
 
-// asked is the name that a caller asks for; without one, the address that it reached.
-func asked(hello *tls.ClientHelloInfo) string {
+// requestedName is the name that a caller asks for; without one, the address that it reached.
+func requestedName(hello *tls.ClientHelloInfo) string {
 	if hello.ServerName != "" {
 		return hello.ServerName
 	}

@@ -7,47 +7,47 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// EntryOf returns the command in a key and value of a store's files, if they are of an entry.
+// EntryOf returns the command in a key and value from a store's files. ok is false if they are not a log entry's command.
 func EntryOf(key, value []byte) (data []byte, ok bool) {
 	var l raft.Log
 	ok = len(key) == 3+8 && key[2] == spaceLog && decodeLog(0, value, &l) == nil && l.Type == raft.LogCommand
 	return l.Data, ok
 }
 
-// Batches reads a write-ahead log for all that it holds: also behind damage, and behind its end,
-// where a reused file has batches of its earlier lives. Remnants are the bytes of no whole batch.
+// Batches returns every batch in a write-ahead log file, also after damage and after the log's end, where a reused file
+// still has batches of earlier logs. remnants are the bytes that belong to no complete batch.
 func Batches(file []byte) (batches, remnants [][]byte) {
 	const full, first, last = walEncoding, walEncoding + 1, walEncoding + 3
 	var batch []byte
-	var of uint32 // the log in which batch began; 0: its beginning is lost
-	leave := func(p []byte) {
+	var batchLog uint32 // the log in which batch began; 0: its beginning is lost
+	addRemnant := func(p []byte) {
 		if len(bytes.Trim(p, "\x00")) > walHead { // more than padding and the mark of the end
 			remnants = append(remnants, p)
 		}
 	}
-	read := 0
+	consumed := 0
 	for at := 0; at+walHead <= len(file); {
 		number := binary.LittleEndian.Uint32(file[at+7:])
-		size, _, ok := chunk(file[at:], number)
+		size, _, ok := parseChunk(file[at:], number)
 		if !ok {
 			at++
 			continue
 		}
-		leave(file[read:at])
+		addRemnant(file[consumed:at])
 		kind := file[at+6]
-		if begins := kind == full || kind == first; begins || at-read > walHead || of != 0 && of != number {
-			leave(batch)
-			if batch, of = nil, 0; begins {
-				of = number
+		if begins := kind == full || kind == first; begins || at-consumed > walHead || batchLog != 0 && batchLog != number {
+			addRemnant(batch)
+			if batch, batchLog = nil, 0; begins {
+				batchLog = number
 			}
 		}
 		batch = append(batch, file[at+walHead:at+size]...)
-		if of != 0 && (kind == full || kind == last) {
-			batches, batch, of = append(batches, batch), nil, 0
+		if batchLog != 0 && (kind == full || kind == last) {
+			batches, batch, batchLog = append(batches, batch), nil, 0
 		}
-		at, read = at+size, at+size
+		at, consumed = at+size, at+size
 	}
-	leave(batch)
-	leave(file[read:])
+	addRemnant(batch)
+	addRemnant(file[consumed:])
 	return batches, remnants
 }

@@ -47,7 +47,7 @@ func checkTail(fs vfs.FS, dir string) error {
 	for at := int64(0); ; at += walBlock {
 		n, err := io.ReadFull(f, block)
 		if n > 0 {
-			if end := readable(block[:n], number); end < n && vouched(block[end:n], number, at+int64(end)) {
+			if end := readableLength(block[:n], number); end < n && laterChunkProvesSync(block[end:n], number, at+int64(end)) {
 				return &CorruptError{Path: path, Err: errTail}
 			}
 		}
@@ -76,10 +76,10 @@ func newestLog(fs vfs.FS, dir string) (path string, number uint32, err error) {
 	return path, number, nil
 }
 
-// readable is how far a block's chunks can be read.
-func readable(block []byte, number uint32) (at int) {
+// readableLength is how far a block's chunks can be read.
+func readableLength(block []byte, number uint32) (at int) {
 	for {
-		size, _, ok := chunk(block[at:], number)
+		size, _, ok := parseChunk(block[at:], number)
 		if !ok {
 			return at
 		}
@@ -87,11 +87,11 @@ func readable(block []byte, number uint32) (at int) {
 	}
 }
 
-// vouched reports whether a later chunk records that the file was synced beyond the chunk header at
+// laterChunkProvesSync reports whether a later chunk records that the file was synced beyond the chunk header at
 // this offset.
-func vouched(rest []byte, number uint32, offset int64) bool {
+func laterChunkProvesSync(rest []byte, number uint32, offset int64) bool {
 	for at := 1; at+walHead <= len(rest); at++ {
-		if _, synced, ok := chunk(rest[at:], number); ok && int64(synced) > offset+walHead {
+		if _, synced, ok := parseChunk(rest[at:], number); ok && int64(synced) > offset+walHead {
 			return true
 		}
 	}
@@ -100,9 +100,9 @@ func vouched(rest []byte, number uint32, offset int64) bool {
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// chunk reads the chunk at the start of b, and returns its size and the synced offset that it
+// parseChunk reads the chunk at the start of b, and returns its size and the synced offset that it
 // records.
-func chunk(b []byte, number uint32) (size int, synced uint64, ok bool) {
+func parseChunk(b []byte, number uint32) (size int, synced uint64, ok bool) {
 	if len(b) < walHead || b[6] < walEncoding || b[6] >= walEncoding+walEncodings || binary.LittleEndian.Uint32(b[7:]) != number {
 		return 0, 0, false
 	}

@@ -11,8 +11,8 @@ import (
 	"qianma/cluster/atomicfile"
 )
 
-// remembered is the cache file's content: the last known state, for a start without etcd.
-type remembered struct {
+// cachedState is the cache file's content: the last known state, for a start without etcd.
+type cachedState struct {
 	Entries  map[string]*entry  `json:"entries"`
 	Pointers map[string]Pointer `json:"pointers"`
 }
@@ -30,7 +30,7 @@ func (r *Registry) readFile() error {
 	if err != nil {
 		return err
 	}
-	var m remembered
+	var m cachedState
 	if err := json.Unmarshal(raw, &m); err != nil {
 		return err
 	}
@@ -56,7 +56,7 @@ func (r *Registry) keepFile() {
 		if err := r.writeFile(); err != nil {
 			r.cfg.Logger.Warn("cannot write down what the registry says", "err", err)
 		}
-		if !r.rest(500 * time.Millisecond) {
+		if !r.sleep(500 * time.Millisecond) {
 			return
 		}
 	}
@@ -68,7 +68,7 @@ func (r *Registry) writeFile() error {
 		return nil
 	}
 	r.mu.Lock()
-	raw, err := json.Marshal(remembered{r.entries, r.pointers})
+	raw, err := json.Marshal(cachedState{r.entries, r.pointers})
 	r.mu.Unlock()
 	if err != nil {
 		return err

@@ -33,7 +33,7 @@ func (r *Registry) follow() {
 		rev, err := r.list()
 		if err != nil {
 			r.down(err)
-			if !r.rest(wait) {
+			if !r.sleep(wait) {
 				return
 			}
 			wait = min(2*wait, r.cfg.RetryMax)
@@ -72,12 +72,12 @@ func (r *Registry) list() (rev int64, err error) {
 	}
 	for name := range r.entries {
 		if !seen[endpointKeys+name] {
-			r.vanish(name, now)
+			r.markGone(name, now)
 		}
 	}
 	r.sweep(now)
 	r.change()
-	lost := r.lost(stored)
+	lost := r.lostPointers(stored)
 	r.mu.Unlock()
 	r.restore(lost)
 	return got.Header.Revision, nil
@@ -113,7 +113,7 @@ func (r *Registry) apply(events []*clientv3.Event) {
 		if e.Type == clientv3.EventTypePut {
 			r.put(key, e.Kv.Value)
 		} else if name, ok := strings.CutPrefix(key, endpointKeys); ok {
-			r.vanish(name, now)
+			r.markGone(name, now)
 		}
 	}
 	r.sweep(now)
@@ -138,8 +138,8 @@ func (r *Registry) put(key string, value []byte) {
 	}
 }
 
-// vanish notes that a registration is gone. A process that announced its stop is removed at once.
-func (r *Registry) vanish(name string, now time.Time) {
+// markGone notes that a registration is gone. A process that announced its stop is removed at once.
+func (r *Registry) markGone(name string, now time.Time) {
 	e := r.entries[name]
 	switch {
 	case e == nil:

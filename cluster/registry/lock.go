@@ -47,41 +47,41 @@ func (r *Registry) Lock(ctx context.Context, name string, ttl time.Duration) (*L
 		}
 		select {
 		case <-ctx.Done():
-			return nil, held(name, holder)
+			return nil, errLockHeld(name, holder)
 		case <-r.ctx.Done():
-			return nil, away(r.ctx.Err())
+			return nil, errUnreachable(r.ctx.Err())
 		case <-r.cfg.Clock.After(200 * time.Millisecond):
 		}
 	}
 }
 
-func held(name, holder string) error {
+func errLockHeld(name, holder string) error {
 	return problem.New(problem.Conflict, fmt.Sprintf("the lock %q is held by %s", name, holder), "wait until it is released, or for its lease to run out")
 }
 
 // tryLock tries once. No lock, a holder and no error: it is held.
 func (r *Registry) tryLock(ctx context.Context, name string, ttl time.Duration) (l *Lock, holder string, err error) {
 	if ctx.Err() != nil {
-		return nil, "", away(ctx.Err())
+		return nil, "", errUnreachable(ctx.Err())
 	}
 	ctx, cancel := r.call(ctx)
 	defer cancel()
 	key := r.prefix + lockKeys + name
 	if got, err := r.cli.Get(ctx, key); err != nil {
-		return nil, "", away(err)
+		return nil, "", errUnreachable(err)
 	} else if got.Count > 0 {
 		return nil, string(got.Kvs[0].Value), nil
 	}
 	asked := r.cfg.Clock.Elapsed()
 	lease, err := r.cli.Grant(ctx, int64(ttl/time.Second))
 	if err != nil {
-		return nil, "", away(err)
+		return nil, "", errUnreachable(err)
 	}
 	token, done, err := r.claim(ctx, key, name, lease.ID)
 	if err != nil || !done {
 		r.revoke(lease.ID)
 		if err != nil {
-			return nil, "", away(err)
+			return nil, "", errUnreachable(err)
 		}
 		return nil, "another process", nil
 	}
@@ -98,7 +98,7 @@ func (r *Registry) claim(ctx context.Context, key, name string, lease clientv3.L
 	fence.Version = version + 1
 	// The lock itself is compared too: somebody may have taken it, and moved the fence, between our
 	// reads of the lock and of the fence.
-	done, err = r.swap(ctx, fence, rev, rider{
+	done, err = r.swap(ctx, fence, rev, attachedOp{
 		when: clientv3.Compare(clientv3.CreateRevision(key), "=", 0), // no such key
 		then: clientv3.OpPut(key, r.cfg.Name, clientv3.WithLease(lease)),
 	})
@@ -173,9 +173,9 @@ func (r *Registry) lockLocal(ctx context.Context, name string) (*Lock, error) {
 		r.mu.Unlock()
 		select {
 		case <-ctx.Done():
-			return nil, held(name, "this process")
+			return nil, errLockHeld(name, "this process")
 		case <-r.ctx.Done():
-			return nil, away(r.ctx.Err())
+			return nil, errUnreachable(r.ctx.Err())
 		case <-holder.done:
 		}
 	}

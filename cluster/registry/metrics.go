@@ -65,7 +65,7 @@ func (e *entry) state() string {
 	return "live"
 }
 
-func (r *Registry) hook() error {
+func (r *Registry) registerMetrics() error {
 	if r.cfg.Metrics == nil {
 		return nil
 	}

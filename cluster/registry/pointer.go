@@ -24,8 +24,8 @@ type Pointer struct {
 // Newest makes Put replace any version.
 const Newest = ^uint64(0)
 
-// valueMost bounds a pointer's value. A pointer points; it does not hold.
-const valueMost = 64 << 10
+// maxValueBytes bounds a pointer's value. A pointer points; it does not hold.
+const maxValueBytes = 64 << 10
 
 // Get is the newest that is known of a pointer. It never asks etcd.
 func (r *Registry) Get(key string) (Pointer, bool) {
@@ -39,8 +39,8 @@ func (r *Registry) Get(key string) (Pointer, bool) {
 // problem.Conflict (somebody else changed it first), problem.Unavailable (etcd is away; nothing was
 // done), problem.Unknown (etcd went away while it was asked: read, then repeat).
 func (r *Registry) Put(ctx context.Context, key string, value []byte, after uint64) (Pointer, error) {
-	if len(value) > valueMost || key == "" {
-		return Pointer{}, problem.New(problem.TooLarge, fmt.Sprintf("a pointer needs a key and holds at most %d bytes", valueMost), "store the value elsewhere and point to it")
+	if len(value) > maxValueBytes || key == "" {
+		return Pointer{}, problem.New(problem.TooLarge, fmt.Sprintf("a pointer needs a key and holds at most %d bytes", maxValueBytes), "store the value elsewhere and point to it")
 	}
 	p := Pointer{Key: key, Value: value, At: r.cfg.Clock.Now().UTC(), By: r.cfg.Name}
 	if r.cli == nil {
@@ -71,7 +71,7 @@ func (r *Registry) putShared(ctx context.Context, p Pointer, after uint64) (Poin
 	defer cancel()
 	stored, rev, err := r.stored(ctx, p.Key)
 	if err != nil {
-		return Pointer{}, away(err)
+		return Pointer{}, errUnreachable(err)
 	}
 	if after != Newest && after != stored {
 		return Pointer{}, changedMeanwhile(stored)
@@ -111,15 +111,15 @@ func versionOf(value []byte) uint64 {
 	return p.Version
 }
 
-// rider is an operation that is written together with a pointer, only if its own condition holds
+// attachedOp is an operation that is written together with a pointer, only if its own condition holds
 // too.
-type rider struct {
+type attachedOp struct {
 	when clientv3.Cmp
 	then clientv3.Op
 }
 
 // swap writes p, and its riders, if etcd's revision of p is still rev.
-func (r *Registry) swap(ctx context.Context, p Pointer, rev int64, riders ...rider) (bool, error) {
+func (r *Registry) swap(ctx context.Context, p Pointer, rev int64, riders ...attachedOp) (bool, error) {
 	raw, err := json.Marshal(p)
 	if err != nil {
 		return false, err
@@ -146,9 +146,9 @@ func (r *Registry) learn(p Pointer) {
 	}
 }
 
-// lost are the pointers that etcd holds in an older version than we remember,
+// lostPointers are the pointers that etcd holds in an older version than we remember,
 // or not at all: its store was lost. mu is held.
-func (r *Registry) lost(stored map[string]uint64) []Pointer {
+func (r *Registry) lostPointers(stored map[string]uint64) []Pointer {
 	var lost []Pointer
 	for key, p := range r.pointers {
 		if p.Version > stored[key] {

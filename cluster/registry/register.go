@@ -27,10 +27,10 @@ func (r *Registry) Register(p topology.Process) {
 	r.wg.Go(func() {
 		wait := 100 * time.Millisecond
 		for {
-			if r.stay(p) {
+			if r.stayRegistered(p) {
 				wait = 100 * time.Millisecond
 			}
-			if !r.rest(wait/2 + rand.N(wait)) {
+			if !r.sleep(wait/2 + rand.N(wait)) {
 				return
 			}
 			wait = min(2*wait, r.cfg.RetryMax)
@@ -38,9 +38,9 @@ func (r *Registry) Register(p topology.Process) {
 	})
 }
 
-// stay registers and keeps the lease alive until it is lost or the end; it
+// stayRegistered registers and keeps the lease alive until it is lost or the end; it
 // reports whether it was registered at all.
-func (r *Registry) stay(p topology.Process) bool {
+func (r *Registry) stayRegistered(p topology.Process) bool {
 	lease, err := r.enrol(p)
 	if err != nil {
 		return false
@@ -60,11 +60,11 @@ func (r *Registry) stay(p topology.Process) bool {
 // etcd is away.
 func (r *Registry) keep(lease clientv3.LeaseID) {
 	for last := r.cfg.Clock.Elapsed(); r.cfg.Clock.Elapsed()-last < r.cfg.TTL; {
-		if !r.rest(r.cfg.TTL / 6) {
+		if !r.sleep(r.cfg.TTL / 6) {
 			return
 		}
 		asked := r.cfg.Clock.Elapsed()
-		switch left, err := r.prolong(lease); {
+		switch left, err := r.renewLease(lease); {
 		case err != nil:
 		case left <= 0:
 			return
@@ -74,8 +74,8 @@ func (r *Registry) keep(lease clientv3.LeaseID) {
 	}
 }
 
-// prolong returns how many seconds the lease has from now on; 0: it is lost.
-func (r *Registry) prolong(lease clientv3.LeaseID) (left int64, err error) {
+// renewLease returns how many seconds the lease has from now on; 0: it is lost.
+func (r *Registry) renewLease(lease clientv3.LeaseID) (left int64, err error) {
 	ctx, cancel := r.call(r.ctx)
 	defer cancel()
 	stream, err := etcdserverpb.NewLeaseClient(r.cli.ActiveConnection()).LeaseKeepAlive(ctx)

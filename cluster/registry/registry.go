@@ -125,7 +125,7 @@ func Open(cfg Config) (*Registry, error) {
 		r.cancel()
 		return nil, err
 	}
-	if err := r.hook(); err != nil {
+	if err := r.registerMetrics(); err != nil {
 		r.Close()
 		return nil, err
 	}
@@ -248,8 +248,8 @@ func (r *Registry) call(ctx context.Context) (context.Context, context.CancelFun
 	return context.WithTimeout(ctx, r.cfg.CallTimeout)
 }
 
-// rest waits for d or the end; it reports whether there is time left.
-func (r *Registry) rest(d time.Duration) bool {
+// sleep waits for d or the end; it reports whether there is time left.
+func (r *Registry) sleep(d time.Duration) bool {
 	select {
 	case <-r.ctx.Done():
 		return false
@@ -258,7 +258,7 @@ func (r *Registry) rest(d time.Duration) bool {
 	}
 }
 
-// away is the error for a call that needs etcd while it is unreachable.
-func away(err error) error {
+// errUnreachable is the error for a call that needs etcd while it is unreachable.
+func errUnreachable(err error) error {
 	return problem.Wrap(err, problem.Unavailable, "the registry cannot be reached", "nothing was changed; try again in a few seconds").After(2 * time.Second)
 }

@@ -29,22 +29,22 @@ func (n *raftNode) confirmTerm(term, applied uint64) error {
 		return errNotLeader
 	}
 	in.trans.commits.announce(term, applied)
-	asked := f.begun()
+	lastBefore := f.lastBegun()
 	if in.await(ra.VerifyLeader()) != nil {
 		return errNotLeader
 	}
 	timeout := time.NewTimer(n.cfg.Tuning.RPCTimeout)
 	defer timeout.Stop()
 	for {
-		heard, change := f.wait(), n.changed.wait()
+		acked, change := f.wait(), n.changed.wait()
 		if n.ready.Load() != term || ra.CurrentTerm() != term {
 			return errNotLeader
 		}
-		if f.majority(ra.GetConfiguration().Configuration().Servers, n.self, term, asked) {
+		if f.majority(ra.GetConfiguration().Configuration().Servers, n.self, term, lastBefore) {
 			return nil
 		}
 		select {
-		case <-heard:
+		case <-acked:
 		case <-change:
 		case <-timeout.C:
 			return errNotLeader

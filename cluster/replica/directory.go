@@ -55,9 +55,8 @@ func damaged(err error) bool {
 
 const damagedDir = "damaged"
 
-// setAside moves damaged data out of the way; one such copy is kept, for inspection. The new
-// directory will have a new life, so nothing this replica promised in its old one can be held
-// against the group.
+// setAside moves damaged data into damagedDir, which keeps only the latest such copy, for inspection. The replica then
+// starts with a new life (see the package comment), so the group does not rely on its earlier votes and acknowledgements.
 func setAside(cfg *Config) error {
 	fs := cfg.FS
 	aside := fs.PathJoin(cfg.Dir, damagedDir)

@@ -45,7 +45,7 @@ func (n *raftNode) watchLeader() {
 			return
 		}
 		pause(n.ctx, wait+rand.N(n.cfg.Tuning.Heartbeat/24))
-		if _, now := in.raft.LeaderWithID(); now == leader && n.missesLeader(in) {
+		if _, current := in.raft.LeaderWithID(); current == leader && n.missesLeader(in) {
 			n.log.Info("standing for election", "leader", leader, "why", why)
 			n.campaign()
 		}

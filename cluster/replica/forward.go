@@ -50,7 +50,7 @@ const leaderCheckInterval = 50 * time.Millisecond
 
 // cancelOnNewLeader cancels a forwarded call once the group has a different leader, because the old
 // leader will commit nothing more.
-func (w *writer) cancelOnNewLeader(ctx context.Context, give context.CancelFunc, from string) {
+func (w *writer) cancelOnNewLeader(ctx context.Context, cancel context.CancelFunc, target string) {
 	// A call that is answered in its usual time causes no wake-up.
 	began := time.Now()
 	for pause(ctx, 2*w.cfg.Tuning.Gather); ctx.Err() == nil; pause(ctx, leaderCheckInterval) {
@@ -58,8 +58,8 @@ func (w *writer) cancelOnNewLeader(ctx context.Context, give context.CancelFunc,
 			w.router.suspectLeader()
 			began = time.Now()
 		}
-		if now, _ := w.router.raft.leader(); now != "" && now != from {
-			give()
+		if leader, _ := w.router.raft.leader(); leader != "" && leader != target {
+			cancel()
 			return
 		}
 	}

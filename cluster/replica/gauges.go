@@ -12,14 +12,14 @@ func gaugeDesc(name, help string, labels ...string) *prometheus.Desc {
 }
 
 var (
-	ledDesc    = gaugeDesc("has_leader", "1 while this replica knows who leads the group.", "shard")
-	leadsDesc  = gaugeDesc("leads", "1 while this replica leads the group.", "shard")
-	termDesc   = gaugeDesc("term", "Raft term; it grows with each election.", "shard")
-	votersDesc = gaugeDesc("voters", "Members of the group that have a vote.", "shard")
-	queueDesc  = gaugeDesc("queue", "Callers that wait for a write.", "shard")
-	asideGauge = gaugeDesc("aside_facts", "Facts that this build does not understand; they are kept and tried again.", "shard")
-	lostDesc   = gaugeDesc("lost_majority", "1 while most members are back without their disks: qianma recover.", "shard")
-	syncDesc   = gaugeDesc("sync_seconds", "Seconds that syncs of the log to the disk took.")
+	hasLeaderDesc   = gaugeDesc("has_leader", "1 while this replica knows who leads the group.", "shard")
+	leadsDesc       = gaugeDesc("leads", "1 while this replica leads the group.", "shard")
+	termDesc        = gaugeDesc("term", "Raft term; it grows with each election.", "shard")
+	votersDesc      = gaugeDesc("voters", "Members of the group that have a vote.", "shard")
+	queueDesc       = gaugeDesc("queue", "Callers that wait for a write.", "shard")
+	quarantinedDesc = gaugeDesc("aside_facts", "Facts that this build does not understand; they are kept and tried again.", "shard")
+	lostDesc        = gaugeDesc("lost_majority", "1 while most members are back without their disks: qianma recover.", "shard")
+	syncDesc        = gaugeDesc("sync_seconds", "Seconds that syncs of the log to the disk took.")
 )
 
 // gauges collects the groups' status when metrics are scraped.
@@ -30,7 +30,7 @@ type gauges struct {
 
 // Describe implements prometheus.Collector.
 func (gauges) Describe(ch chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{ledDesc, leadsDesc, termDesc, votersDesc, queueDesc, asideGauge, lostDesc, syncDesc} {
+	for _, d := range []*prometheus.Desc{hasLeaderDesc, leadsDesc, termDesc, votersDesc, queueDesc, quarantinedDesc, lostDesc, syncDesc} {
 		ch <- d
 	}
 }
@@ -39,7 +39,7 @@ func (gauges) Describe(ch chan<- *prometheus.Desc) {
 func (c gauges) Collect(ch chan<- prometheus.Metric) {
 	for _, s := range c.groups() {
 		shard := strconv.Itoa(s.Shard)
-		tell := func(d *prometheus.Desc, v float64) {
+		emit := func(d *prometheus.Desc, v float64) {
 			ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, shard)
 		}
 		voters := 0
@@ -48,13 +48,13 @@ func (c gauges) Collect(ch chan<- prometheus.Metric) {
 				voters++
 			}
 		}
-		tell(ledDesc, boolToFloat(s.Leader != ""))
-		tell(leadsDesc, boolToFloat(s.Role == "leader"))
-		tell(termDesc, float64(s.Term))
-		tell(votersDesc, float64(voters))
-		tell(queueDesc, float64(s.Queue))
-		tell(asideGauge, float64(s.Quarantined))
-		tell(lostDesc, boolToFloat(len(s.Lost) > 0))
+		emit(hasLeaderDesc, boolToFloat(s.Leader != ""))
+		emit(leadsDesc, boolToFloat(s.Role == "leader"))
+		emit(termDesc, float64(s.Term))
+		emit(votersDesc, float64(voters))
+		emit(queueDesc, float64(s.Queue))
+		emit(quarantinedDesc, float64(s.Quarantined))
+		emit(lostDesc, boolToFloat(len(s.Lost) > 0))
 	}
 	if h := c.syncs(); h != nil {
 		ch <- seconds(h)

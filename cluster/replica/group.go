@@ -140,7 +140,7 @@ func (g *raftGroup) status() Status {
 		s.Swept = time.Unix(0, m.Swept.Stamp)
 	}
 	s.SweepStuck = g.sweeper.stuckSince()
-	s.MoveWaits = g.mover.waits()
+	s.MoveWaits = g.mover.waitReason()
 	s.Purged = g.purger.through()
 	s.Leader, _ = g.raft.leader()
 	s.Role, s.Term, s.Commit = g.raft.role()

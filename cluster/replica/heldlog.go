@@ -43,7 +43,7 @@ func newHeldLog(under raft.LogStore, limit int64, log *slog.Logger) *heldLog {
 	return &heldLog{LogStore: under, limit: limit, log: log, holds: map[raft.ServerID]*logHold{}}
 }
 
-var errOvertaken = errors.New("replica: the log was cut while a snapshot was opened; a newer one will be sent")
+var errLogTruncated = errors.New("replica: the log was cut while a snapshot was opened; a newer one will be sent")
 
 // hold keeps the entries after a snapshot that is about to be sent. The caller calls sent to report
 // whether the snapshot was installed.
@@ -51,7 +51,7 @@ func (l *heldLog) hold(id raft.ServerID, index uint64) (sent func(installed bool
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if first, _ := l.FirstIndex(); first > index+1 {
-		return nil, errOvertaken
+		return nil, errLogTruncated
 	}
 	h := &logHold{index: index}
 	h.began, _ = l.LastIndex()

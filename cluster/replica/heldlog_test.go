@@ -52,7 +52,7 @@ func TestTheLogIsHeldWhileItHelps(t *testing.T) {
 			if first, _ := l.FirstIndex(); err != nil || first != c.first {
 				t.Errorf("%s: the log begins at %d, want %d: %v", name, first, c.first, err)
 			}
-			if _, err := l.hold("d", 10); errors.Is(err, errOvertaken) != (c.first > 11) {
+			if _, err := l.hold("d", 10); errors.Is(err, errLogTruncated) != (c.first > 11) {
 				t.Errorf("%s: the same snapshot for another member: %v", name, err)
 			}
 		})

@@ -34,10 +34,10 @@ func (l *ingestLimit) next() int {
 func (l *ingestLimit) took(bytes int, d time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	now := max(l.bytes, ingestMin)
-	if bytes < now/2 {
+	current := max(l.bytes, ingestMin)
+	if bytes < current/2 {
 		return
 	}
 	fits := float64(bytes) * float64(ingestTime) / float64(max(d, time.Microsecond))
-	l.bytes = int(min(max(fits, ingestMin), float64(2*now), ingestMax))
+	l.bytes = int(min(max(fits, ingestMin), float64(2*current), ingestMax))
 }

@@ -46,25 +46,25 @@ type mover struct {
 	releaseErr atomic.Pointer[error] // error of the last request to delete this copy
 
 	// Owned by the goroutine that set running.
-	successor Member
-	steady    time.Time // since when the successor has kept up
-	handed    time.Time
-	handedBy  uint64 // the map's version at the last transfer
+	successor       Member
+	steadySince     time.Time // since when the successor has kept up
+	transferredAt   time.Time
+	transferVersion uint64 // the map's version at the last transfer
 }
 
 func (m *mover) upkeep() {
 	if l := m.layout.Load(); l.placed() && m.raft.leads() {
 		m.spawnOnce(&m.running, func() {
-			was, err := m.waits(), m.step(l)
-			if m.stepErr.Store(&err); err != nil && m.waits() != was {
+			previous, err := m.waitReason(), m.step(l)
+			if m.stepErr.Store(&err); err != nil && m.waitReason() != previous {
 				m.log.Info("the shard is not in its place yet", "error", err)
 			}
 		})
 	}
 }
 
-// waits returns Status.MoveWaits.
-func (m *mover) waits() string {
+// waitReason returns Status.MoveWaits.
+func (m *mover) waitReason() string {
 	if err := m.stepErr.Load(); err != nil && *err != nil && m.raft.leads() {
 		return (*err).Error()
 	}
@@ -75,10 +75,10 @@ func (m *mover) waits() string {
 }
 
 // whyUnfit returns an error that explains the first holder missing from fit.
-func whyUnfit(holders []string, fit []Member, heard map[string]hello, version uint64) error {
+func whyUnfit(holders []string, fit []Member, hellos map[string]hello, version uint64) error {
 	for _, name := range holders {
-		switch h, answers := heard[name]; {
-		case votes(fit, name):
+		switch h, answers := hellos[name]; {
+		case isVotingMember(fit, name):
 		case !answers:
 			return fmt.Errorf("%s does not answer the leader", name)
 		case h.version != version:
@@ -95,42 +95,42 @@ func whyUnfit(holders []string, fit []Member, heard map[string]hello, version ui
 // step adds, then hands over, then removes: a group never has fewer copies for moving.
 func (m *mover) step(l *Layout) error {
 	holders, members := l.holders(m.shard), m.raft.members()
-	leaving := slices.DeleteFunc(slices.Clone(members), func(one Member) bool { return l.wants(m.shard, one.Name) })
-	whole := !slices.ContainsFunc(holders, func(name string) bool { return !votes(members, name) })
-	inPlace := whole && len(leaving) == 0 && holders[0] == m.cfg.Name
+	leaving := slices.DeleteFunc(slices.Clone(members), func(member Member) bool { return l.wants(m.shard, member.Name) })
+	allHoldersVote := !slices.ContainsFunc(holders, func(name string) bool { return !isVotingMember(members, name) })
+	inPlace := allHoldersVote && len(leaving) == 0 && holders[0] == m.cfg.Name
 	if !m.changes.wasAsked() && inPlace {
 		return nil
 	}
 	reached := m.applied()
-	heard := maps.Collect(m.hellos(union(holders, l.Nonvoters, namesOf(members)), m.cfg.Tuning.Heartbeat))
-	for name, h := range heard {
+	hellos := maps.Collect(m.hellos(union(holders, l.Nonvoters, namesOf(members)), m.cfg.Tuning.Heartbeat))
+	for name, h := range hellos {
 		if h.version > l.Version {
 			return fmt.Errorf("%s has a newer map", name)
 		}
 	}
-	if i := slices.IndexFunc(leaving, func(one Member) bool { return !one.Voter }); i >= 0 {
+	if i := slices.IndexFunc(leaving, func(member Member) bool { return !member.Voter }); i >= 0 {
 		return m.changes.remove(leaving[i].Name)
 	}
-	var added []error
+	var addErrs []error
 	var fit []Member // holders that vote, answer and keep up
 	for _, name := range union(holders, l.Nonvoters) {
-		h := heard[name]
-		switch one := (Member{Name: name, Life: h.life, Voter: !l.isNonvoter(name)}); {
-		case slices.Contains(members, one):
-			if one.Voter && h.applied+maxPromotionLag > reached {
-				fit = append(fit, one)
+		h := hellos[name]
+		switch member := (Member{Name: name, Life: h.life, Voter: !l.isNonvoter(name)}); {
+		case slices.Contains(members, member):
+			if member.Voter && h.applied+maxPromotionLag > reached {
+				fit = append(fit, member)
 			}
 		case h.life != "" && h.version == l.Version:
-			added = append(added, m.add(one))
+			addErrs = append(addErrs, m.add(member))
 		}
 	}
-	mayHandOverAgain := m.handedBy != l.Version || time.Since(m.handed) > handOverPause*m.cfg.Tuning.Heartbeat
+	mayHandOverAgain := m.transferVersion != l.Version || time.Since(m.transferredAt) > handOverPause*m.cfg.Tuning.Heartbeat
 	switch {
-	case len(added) > 0:
-		return cmp.Or(added...)
-	case !whole || len(fit) <= len(holders)/2:
+	case len(addErrs) > 0:
+		return cmp.Or(addErrs...)
+	case !allHoldersVote || len(fit) <= len(holders)/2:
 		m.successor = Member{}
-		return whyUnfit(holders, fit, heard, l.Version)
+		return whyUnfit(holders, fit, hellos, l.Version)
 	case !slices.Contains(holders, m.cfg.Name):
 		return m.handOver(fit[0], l)
 	case len(leaving) > 0:
@@ -144,16 +144,16 @@ func (m *mover) step(l *Layout) error {
 }
 
 // add waits only a little for the process to catch up: the map may change meanwhile.
-func (m *mover) add(one Member) error {
+func (m *mover) add(member Member) error {
 	ctx, cancel := context.WithTimeout(m.ctx, m.cfg.Tuning.RPCTimeout)
 	defer cancel()
-	switch err := m.changes.addLife(ctx, one.Name, one.Life); {
+	switch err := m.changes.addLife(ctx, member.Name, member.Life); {
 	case err == nil:
 		return nil
 	case ctx.Err() != nil:
-		return fmt.Errorf("%s is catching up", one.Name)
+		return fmt.Errorf("%s is catching up", member.Name)
 	default:
-		return fmt.Errorf("%s is not taken in: %w", one.Name, err)
+		return fmt.Errorf("%s is not taken in: %w", member.Name, err)
 	}
 }
 
@@ -161,9 +161,9 @@ func (m *mover) add(one Member) error {
 // is lost.
 func (m *mover) handOver(to Member, l *Layout) error {
 	if m.successor != to {
-		m.successor, m.steady = to, time.Now()
+		m.successor, m.steadySince = to, time.Now()
 	}
-	if time.Since(m.steady) < steadyFor*m.cfg.Tuning.Heartbeat {
+	if time.Since(m.steadySince) < steadyFor*m.cfg.Tuning.Heartbeat {
 		return nil
 	}
 	release, err := m.writes.reserve(m.ctx)
@@ -171,7 +171,7 @@ func (m *mover) handOver(to Member, l *Layout) error {
 		return err
 	}
 	defer release()
-	m.successor, m.handed, m.handedBy = Member{}, time.Now(), l.Version
+	m.successor, m.transferredAt, m.transferVersion = Member{}, time.Now(), l.Version
 	m.log.Info("the lead is handed over", "to", to.Name, "placement", l.Version)
 	return m.raft.handOver(to)
 }
@@ -197,6 +197,6 @@ func (m *mover) release(name string, has map[fact.Origin]fact.Mark) error {
 	return nil
 }
 
-func votes(members []Member, name string) bool {
-	return slices.ContainsFunc(members, func(one Member) bool { return one.Name == name && one.Voter })
+func isVotingMember(members []Member, name string) bool {
+	return slices.ContainsFunc(members, func(member Member) bool { return member.Name == name && member.Voter })
 }

@@ -116,9 +116,9 @@ func TestAMoveSurvivesACrashAtEachStep(t *testing.T) {
 	for step, reached := range map[string]func(*placedWorld) bool{
 		"opened":  func(w *placedWorld) bool { return w.node("d").Holds(0) },
 		"added":   func(w *placedWorld) bool { return slices.Contains(namesOf(members(w)), "d") },
-		"voting":  func(w *placedWorld) bool { return votes(members(w), "d") },
+		"voting":  func(w *placedWorld) bool { return isVotingMember(members(w), "d") },
 		"leading": func(w *placedWorld) bool { name, _ := w.node("d").Leader(0); return name == "d" },
-		"removed": func(w *placedWorld) bool { return !votes(members(w), "a") },
+		"removed": func(w *placedWorld) bool { return !isVotingMember(members(w), "a") },
 		"closed":  func(w *placedWorld) bool { return !w.node("a").Holds(0) },
 	} {
 		for _, victim := range []string{"a", "d"} {

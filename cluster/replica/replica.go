@@ -208,7 +208,7 @@ func (r *Replica) Holding() member.Holding {
 	h := member.Holding{Version: r.layout.Load().Version}
 	for shard, s := range r.slots {
 		if g := s.group.Load(); g != nil {
-			h.Shards = append(h.Shards, member.Held{Shard: shard, Leads: g.raft.leads(), Members: g.raft.members(), Waits: g.mover.waits()})
+			h.Shards = append(h.Shards, member.Held{Shard: shard, Leads: g.raft.leads(), Members: g.raft.members(), Waits: g.mover.waitReason()})
 		} else if s.onDisk.Load() {
 			h.Shards = append(h.Shards, member.Held{Shard: shard})
 		}

@@ -38,7 +38,7 @@ type sweeper struct {
 	raft    originLog
 	writes  reserver
 	running atomic.Bool
-	stuck   atomic.Pointer[leftover] // nil: its last round left nothing
+	stuck   atomic.Pointer[unfinishedRound] // nil: its last round left nothing
 
 	// Owned by the goroutine that set running.
 	rules   retention.Forgetter // its own machine, made at the first sweep
@@ -53,13 +53,13 @@ type reserver interface {
 	reserve(context.Context) (release func(), err error)
 }
 
-// waiter is a retention.Forgetter with facts that an erasure deletes only after something else has
+// delayedForgetter is a retention.Forgetter with facts that an erasure deletes only after something else has
 // happened. Each sweep reads these facts, because the weekly full scan would miss the day of the
 // erasure's receipt.
-type waiter interface{ Waits(fact []byte) bool }
+type delayedForgetter interface{ Waits(fact []byte) bool }
 
-// leftover is a round that left facts which were due, and since when every round has.
-type leftover struct {
+// unfinishedRound names a round that left expired facts behind, and the time since which every round has done so.
+type unfinishedRound struct {
 	round string
 	since time.Time
 }
@@ -72,8 +72,8 @@ func (s *sweeper) stuckSince() time.Time {
 	return time.Time{}
 }
 
-// span is a part of a chain, and when it is worth reading again. So a fact is read when it is new
-// and when it expires, and not on each day between.
+// span is a part of a chain, with the dates that say when to read it again. A fact is therefore read when it is new and
+// when it expires, and not on each day in between.
 type span struct {
 	after, last uint64
 	oldest      retention.Horizons // the earliest time in each class
@@ -125,7 +125,7 @@ func (s *sweeper) round() error {
 	}
 	if found { // the round ends all the same, so that the deleted facts are purged
 		s.log.Warn("the sweep has left facts that are due; the next one tries again")
-		s.stuck.Store(&leftover{round, cmp.Or(s.stuckSince(), s.cfg.Clock.Now())})
+		s.stuck.Store(&unfinishedRound{round, cmp.Or(s.stuckSince(), s.cfg.Clock.Now())})
 	} else {
 		s.stuck.Store(nil)
 	}
@@ -148,12 +148,12 @@ func (s *sweeper) openRules() bool {
 // forgetSpans forces a full scan when an erasure may find something: an erased person's facts have
 // any date. A full scan also runs once a week, for facts that the rules had to keep a while.
 func (s *sweeper) forgetSpans(t *retention.Terms) {
-	var of [3]uint64
+	var key [3]uint64
 	if t.ErasedSum != 0 {
-		of = [3]uint64{t.ErasedSum, t.PreservedSum, uint64(t.At / (7 * retention.Day))}
+		key = [3]uint64{t.ErasedSum, t.PreservedSum, uint64(t.At / (7 * retention.Day))}
 	}
-	if s.spans == nil || of != s.spansOf {
-		s.spans, s.spansOf = map[fact.Origin][]span{}, of
+	if s.spans == nil || key != s.spansOf {
+		s.spans, s.spansOf = map[fact.Origin][]span{}, key
 	}
 }
 
@@ -199,7 +199,7 @@ func (s *sweeper) step(t *retention.Terms, o fact.Origin, after uint64, paced bo
 }
 
 // read reports whether there is something to delete in the blocks after a sequence number.
-func (s *sweeper) read(t *retention.Terms, o fact.Origin, after uint64) (out span, goes bool, err error) {
+func (s *sweeper) read(t *retention.Terms, o fact.Origin, after uint64) (out span, hasDeletion bool, err error) {
 	blocks, err := s.fsm.Blocks(o, after, sweepBytes)
 	if err != nil || len(blocks) == 0 {
 		return out, false, cmp.Or(err, state.ErrDamaged)
@@ -210,20 +210,20 @@ func (s *sweeper) read(t *retention.Terms, o fact.Origin, after uint64) (out spa
 	}
 	defer func() {
 		if recover() != nil { // the replicas meet the fact too, log it, and sweep the others
-			goes = true
+			hasDeletion = true
 		}
-		out.always = out.always || goes
+		out.always = out.always || hasDeletion
 		err = errors.Join(err, v.Close())
 	}()
 	s.rules.Reset()
 	out = span{after: after, last: blocks[len(blocks)-1].Last(), oldest: retention.Horizons{}}
-	for i := 0; i < len(blocks) && !goes && err == nil; i++ {
+	for i := 0; i < len(blocks) && !hasDeletion && err == nil; i++ {
 		err = blocks[i].Facts(func(_ uint64, data []byte) bool {
-			goes = s.note(&out, t, data) && !bytes.Equal(t.Keep(s.rules, v, data), data)
-			return !goes
+			hasDeletion = s.note(&out, t, data) && !bytes.Equal(t.Keep(s.rules, v, data), data)
+			return !hasDeletion
 		})
 	}
-	return out, goes, err
+	return out, hasDeletion, err
 }
 
 // note adds a fact to a span, and reports whether it may be due for deletion.
@@ -233,7 +233,7 @@ func (s *sweeper) note(in *span, t *retention.Terms, data []byte) bool {
 		in.always = in.always || v.Transient()
 		return v.Transient()
 	}
-	if w, ok := s.rules.(waiter); ok && t.ErasedSum != 0 && w.Waits(data) {
+	if w, ok := s.rules.(delayedForgetter); ok && t.ErasedSum != 0 && w.Waits(data) {
 		in.always = true
 	}
 	class, at := s.rules.Dated(data)

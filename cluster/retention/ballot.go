@@ -29,13 +29,13 @@ const (
 	// briefAhead is how far ahead Brief facts are dated. So many days stay expired when all clocks
 	// come back from the future: their swept facts would otherwise count as never having existed.
 	briefAhead = 3 * Day
-	// renewal is the age at which a vote is cast again, though it allows the same.
-	renewal = Day / 2
-	// zone is that of the calendar by which horizons move.
-	zone = Day / 3
+	// voteRenewal is the age at which a vote is repeated, even if it is unchanged.
+	voteRenewal = Day / 2
+	// chinaOffset is UTC+8. Horizons move at midnight in China.
+	chinaOffset = Day / 3
 )
 
-func dayOf(at int64) int64 { return (at+zone)/Day*Day - zone }
+func dayOf(at int64) int64 { return (at+chinaOffset)/Day*Day - chinaOffset }
 
 // HorizonAt is the horizon of a period at a time: a midnight in China.
 func HorizonAt(now int64, days int) int64 { return dayOf(now - Margin - int64(days)*Day) }
@@ -76,13 +76,13 @@ func (b *Ballot) Next(r machine.Reader) (*Vote, error) {
 	v.setFloors(&last)
 	// A clock that shows a time before the policy finds no period, and is not trusted for that.
 	expires := len(v.Horizons) > 0 || b.Now < b.Confirmed
-	if expires && (!b.plausible(votes) || head.Restore.Pauses(b.Confirmed)) {
+	if expires && (!b.clockIsPlausible(votes) || head.Restore.Pauses(b.Confirmed)) {
 		v.pause(&last)
 	}
-	if v.fit(); len(v.Preserved) > MaxPreserved {
+	if v.trimPreserved(); len(v.Preserved) > MaxPreserved {
 		return nil, fmt.Errorf("%d preservations are in force, and a vote holds %d: nothing more expires until some end", len(v.Preserved), MaxPreserved)
 	}
-	fresh := voted && max(b.Now-last.At, last.At-b.Now) < renewal
+	fresh := voted && max(b.Now-last.At, last.At-b.Now) < voteRenewal
 	if fresh && v.Paused() == last.Paused() && maps.Equal(v.Horizons, last.Horizons) && slices.Equal(v.Preserved, last.Preserved) {
 		return nil, nil
 	}
@@ -98,9 +98,9 @@ func (b *Ballot) briefHorizon(last int64) int64 {
 	return max(HorizonAt(b.Now, 0), min(last, dayOf(b.Now)))
 }
 
-// plausible reports whether the clock is near a time that a carrier trusted, or people confirmed.
+// clockIsPlausible reports whether the clock is near a time that a carrier trusted, or people confirmed.
 // The first vote of a province without a policy has nothing to go by.
-func (b *Ballot) plausible(votes []Vote) bool {
+func (b *Ballot) clockIsPlausible(votes []Vote) bool {
 	near := func(at int64) bool { return max(b.Now-at, at-b.Now) <= Margin }
 	return len(votes) == 0 && b.Confirmed == 0 || near(b.Confirmed) || slices.ContainsFunc(votes, func(v Vote) bool { return near(v.Trusted) })
 }
@@ -119,9 +119,9 @@ func (v *Vote) pause(last *Vote) {
 	})
 }
 
-// fit leaves out the latest tests that measures count, where a vote cannot name them all, and
-// holds the horizon back for those. Without a vote no erasure or order would take effect.
-func (v *Vote) fit() {
+// trimPreserved shrinks a vote that has too many preservations: it drops the latest tests that measures rely on, and holds
+// the horizon of tests back in their place. A vote must be cast, or no erasure or order would take effect.
+func (v *Vote) trimPreserved() {
 	if len(v.Preserved) <= MaxPreserved {
 		return
 	}

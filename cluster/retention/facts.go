@@ -76,7 +76,7 @@ type (
 	}
 )
 
-// MaxPreserved is how many fit into a vote.
+// MaxPreserved is the number of preservations that fit into a vote.
 const MaxPreserved = 100_000
 
 func (p *Preserved) covers(c Class, from, until int64) bool {
@@ -121,8 +121,8 @@ func (v *Vote) Fact() []byte {
 		if p.BriefFrom != 0 {
 			stored.BriefFrom[i] = p.BriefFrom
 		}
-		for n, floors := range [len(lapsing)]map[int]int64{stored.TestsFrom, stored.DeclarationsFrom, stored.TravelFrom} {
-			if at := *p.floor(lapsing[n]); at != 0 {
+		for n, floors := range [len(classesWithFloor)]map[int]int64{stored.TestsFrom, stored.DeclarationsFrom, stored.TravelFrom} {
+			if at := *p.floor(classesWithFloor[n]); at != 0 {
 				floors[i] = at
 			}
 		}
@@ -221,15 +221,15 @@ func DecodeErasure(fact []byte) (Erasure, bool) {
 	return e, e.Until > 0 && e.Person != Person{}
 }
 
-// CutErasure reads the first of several that stand one after the other.
+// CutErasure decodes the first of several concatenated erasures, and returns the rest.
 func CutErasure(facts []byte) (e Erasure, rest []byte, ok bool) {
 	_, _, n := protowire.ConsumeField(facts)
 	e, ok = DecodeErasure(facts[:max(n, 0)])
 	return e, facts[max(n, 0):], ok
 }
 
-// Restore says that the shard where people decide was filled from a backup of that time. It may
-// lack later orders, so nothing more expires until people publish a policy after it.
+// Restore records that the shard which holds retention decisions was restored from a backup of this time. The backup may
+// lack later orders, so nothing more expires until a policy is published after it.
 type Restore int64
 
 // Fact encodes the restore.

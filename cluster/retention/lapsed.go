@@ -8,8 +8,9 @@ import "slices"
 // last vote allowed to expire. A fact is then deleted if both carriers once allowed it, whichever
 // votes a replica has seen.
 
-// lapsing are the classes that this holds for. An old measure can be kept by a newer one, so an order keeps all of those.
-var lapsing = [...]Class{Tests, Declarations, Travel}
+// classesWithFloor are the classes to which that rule applies. An order keeps all measures, since a newer measure can keep
+// an old one.
+var classesWithFloor = [...]Class{Tests, Declarations, Travel}
 
 // floor is the time before which facts of a class had expired when the order came; nil: the class has none.
 func (p *Preserved) floor(c Class) *int64 {
@@ -42,11 +43,13 @@ func (v *Vote) setFloors(last *Vote) {
 		}
 		p.BriefFrom = min(last.Horizons[Brief], v.Horizons[Brief])
 		for _, e := range earlier {
-			if at := max(p.From, e.From); (e.Class == 0 || e.Class == Tests) && (e.Until == 0 || at < e.Until) && (p.Until == 0 || at < p.Until) {
+			start := max(p.From, e.From)
+			overlaps := (e.Until == 0 || start < e.Until) && (p.Until == 0 || start < p.Until)
+			if overlaps && (e.Class == 0 || e.Class == Tests) {
 				p.BriefFrom = min(p.BriefFrom, e.BriefFrom)
 			}
 		}
-		for _, c := range lapsing {
+		for _, c := range classesWithFloor {
 			if from := p.heldFrom(c, min(last.Horizons[c], v.Horizons[c]), earlier); from > p.From {
 				*p.floor(c) = from
 			}

@@ -27,46 +27,46 @@ type Latecomers struct {
 	Blocks func(shard int, o fact.Origin, after uint64, maxBytes int) ([]fact.Block, error)
 	Now    func() time.Time
 
-	done map[Erasure]bool
-	of   uint64                 // the Head.ErasuresSum that read is for
-	read map[fact.Origin]uint64 // where an interrupted search goes on
+	done        map[Erasure]bool
+	erasuresSum uint64                 // the Head.ErasuresSum that read is for
+	read        map[fact.Origin]uint64 // where an interrupted search goes on
 }
 
 const (
-	// overtaken is how long before a vote an erasure may be dated that arrives after it.
-	overtaken = Day / 24
-	lateBytes = 256 << 10
+	// erasureDelayMax is how much earlier than a vote an erasure may be dated, although it arrives after that vote.
+	erasureDelayMax = Day / 24
+	lateBytes       = 256 << 10
 )
 
 // restate reads the facts that this carrier has committed since each erasure that its vote may not
 // have waited for.
 func (l *Latecomers) restate(ctx context.Context, v *Voter) error {
-	recent, open, from := map[Erasure]bool{}, map[Person]int64{}, int64(0)
+	recent, pending, from := map[Erasure]bool{}, map[Person]int64{}, int64(0)
 	if err := v.read(ctx, func(r machine.Reader) {
-		if sum := HeadOf(r).ErasuresSum; sum != l.of || l.read == nil {
-			l.of, l.read = sum, map[fact.Origin]uint64{}
+		if sum := HeadOf(r).ErasuresSum; sum != l.erasuresSum || l.read == nil {
+			l.erasuresSum, l.read = sum, map[fact.Origin]uint64{}
 		}
 		last, _ := VoteOf(r, v.Carrier)
 		Erasures(r, Erasure{}, func(e Erasure) bool {
-			if e.Until <= min(last.Erasures, last.At-overtaken) {
+			if e.Until <= min(last.Erasures, last.At-erasureDelayMax) {
 				return false
 			}
 			if recent[e] = true; !l.done[e] {
-				open[e.Person], from = ErasedUntil(r, e.Person), e.Until
+				pending[e.Person], from = ErasedUntil(r, e.Person), e.Until
 			}
 			return true
 		})
-	}); err != nil || len(open) == 0 {
+	}); err != nil || len(pending) == 0 {
 		return err
 	}
 	for o, mark := range v.Group.Marks(v.Shard) {
 		if o.Carrier != v.Carrier {
 			continue
 		}
-		after, err := l.seek(v.Shard, o, mark.Seq, from)
+		after, err := l.countCommittedBy(v.Shard, o, mark.Seq, from)
 		for after = max(after, l.read[o]); err == nil && after < mark.Seq; {
 			l.read[o] = after
-			after, err = l.step(ctx, v, o, after, open)
+			after, err = l.step(ctx, v, o, after, pending)
 		}
 		if err != nil {
 			return err
@@ -78,8 +78,8 @@ func (l *Latecomers) restate(ctx context.Context, v *Voter) error {
 
 func committedAt(b *fact.Block) int64 { return b.Stamp / int64(time.Millisecond) }
 
-// seek is how many facts of a chain were committed up to a time.
-func (l *Latecomers) seek(shard int, o fact.Origin, all uint64, at int64) (_ uint64, failed error) {
+// countCommittedBy is how many facts of a chain were committed up to a time.
+func (l *Latecomers) countCommittedBy(shard int, o fact.Origin, all uint64, at int64) (_ uint64, failed error) {
 	n := sort.Search(int(all), func(after int) bool {
 		blocks, err := l.Blocks(shard, o, uint64(after), 1)
 		failed = cmp.Or(failed, err)
@@ -94,8 +94,8 @@ func (l *Latecomers) step(ctx context.Context, v *Voter, o fact.Origin, after ui
 	if err != nil || len(blocks) == 0 {
 		return 0, cmp.Or(err, fact.ErrGap)
 	}
-	var again [][]byte
-	unread := v.read(ctx, func(r machine.Reader) {
+	var restated [][]byte
+	readErr := v.read(ctx, func(r machine.Reader) {
 		for _, b := range blocks {
 			if b.Compacted() || b.Stamp > l.Now().Add(time.Minute).UnixNano() { // the stamp of another block, or of a wrong clock
 				continue
@@ -108,14 +108,14 @@ func (l *Latecomers) step(ctx context.Context, v *Voter, o fact.Origin, after ui
 			}
 			err = cmp.Or(err, b.Facts(func(_ uint64, data []byte) bool {
 				if f := l.Rules.Restate(r, data, missed); f != nil {
-					again = append(again, wrap(tagRestated, f))
+					restated = append(restated, wrap(tagRestated, f))
 				}
 				return true
 			}))
 		}
 	})
-	if err = cmp.Or(err, unread, ctx.Err()); err == nil && len(again) > 0 {
-		err = v.commit(ctx, again...)
+	if err = cmp.Or(err, readErr, ctx.Err()); err == nil && len(restated) > 0 {
+		err = v.commit(ctx, restated...)
 	}
 	return blocks[len(blocks)-1].Last(), err
 }

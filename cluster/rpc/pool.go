@@ -162,11 +162,11 @@ func (p *Pool) link(peer string) (*link, error) {
 
 // link is the connection to one peer.
 type link struct {
-	cc       *grpc.ClientConn
-	inFlight atomic.Int64 // calls in flight
-	heard    atomic.Int64 // when bytes last came from the peer, Unix nanoseconds
-	asked    atomic.Int64 // when it was pinged; 0: it was not
-	current  atomic.Pointer[heardConn]
+	cc           *grpc.ClientConn
+	inFlight     atomic.Int64 // calls in flight
+	lastReceived atomic.Int64 // when bytes last came from the peer, Unix nanoseconds
+	pingedAt     atomic.Int64 // when it was pinged; 0: it was not
+	current      atomic.Pointer[heardConn]
 
 	timeouts timeouts
 
@@ -202,15 +202,15 @@ type heardConn struct {
 func (c *heardConn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
 	if n > 0 {
-		c.link.heard.Store(time.Now().UnixNano())
+		c.link.lastReceived.Store(time.Now().UnixNano())
 	}
 	return n, err
 }
 
 func (l *link) hold(c net.Conn) net.Conn {
 	h := &heardConn{Conn: c, link: l}
-	l.heard.Store(time.Now().UnixNano())
-	l.asked.Store(0)
+	l.lastReceived.Store(time.Now().UnixNano())
+	l.pingedAt.Store(0)
 	l.current.Store(h)
 	return h
 }
@@ -230,7 +230,7 @@ func (p *Pool) watch() {
 		case <-p.ctx.Done():
 			return
 		}
-		for p.look(time.Now().UnixNano()) {
+		for p.checkPeers(time.Now().UnixNano()) {
 			select {
 			case <-time.After(watch):
 			case <-p.ctx.Done():
@@ -240,8 +240,8 @@ func (p *Pool) watch() {
 	}
 }
 
-// look pings quiet peers, and closes the connections of peers that did not answer.
-func (p *Pool) look(now int64) (busy bool) {
+// checkPeers pings quiet peers, and closes the connections of peers that did not answer.
+func (p *Pool) checkPeers(now int64) (busy bool) {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	for _, l := range p.peers {
@@ -268,16 +268,16 @@ const (
 )
 
 func (l *link) judge(now int64) verdict {
-	heard, asked := l.heard.Load(), l.asked.Load()
+	heard, asked := l.lastReceived.Load(), l.pingedAt.Load()
 	switch {
 	case l.inFlight.Load() == 0:
-		l.asked.Store(0)
+		l.pingedAt.Store(0)
 	case asked > heard && now-asked >= int64(l.timeouts.ping(now)):
-		l.asked.Store(0)
+		l.pingedAt.Store(0)
 		l.timeouts.pingExpired(now)
 		return cut
 	case asked <= heard && now-heard >= int64(quiet):
-		l.asked.Store(now)
+		l.pingedAt.Store(now)
 		return ask
 	}
 	return leave

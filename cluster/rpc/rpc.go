@@ -83,8 +83,8 @@ func (codec) Unmarshal(data mem.BufferSlice, v any) error {
 	return nil
 }
 
-// wire is a problem between two processes. The cause is not sent.
-type wire struct {
+// wireProblem is a problem between two processes. The cause is not sent.
+type wireProblem struct {
 	Code    problem.Code `json:"code"`
 	Message string       `json:"message,omitempty"`
 	Fix     string       `json:"fix,omitempty"`
@@ -93,7 +93,7 @@ type wire struct {
 }
 
 func encodeProblem(p *problem.Problem) []byte {
-	raw, err := json.Marshal(wire{p.Code, p.Message, p.Fix, p.Op, p.RetryAfter.Milliseconds()})
+	raw, err := json.Marshal(wireProblem{p.Code, p.Message, p.Fix, p.Op, p.RetryAfter.Milliseconds()})
 	if err != nil { // strings and a number cannot fail
 		panic(err)
 	}
@@ -109,7 +109,7 @@ func open(answer []byte) ([]byte, error) {
 	case kindAnswer:
 		return answer[1:], nil
 	case kindProblem:
-		var w wire
+		var w wireProblem
 		if err := json.Unmarshal(answer[1:], &w); err != nil || w.Code == "" {
 			return nil, malformed("a problem that cannot be read")
 		}

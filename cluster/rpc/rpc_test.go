@@ -356,10 +356,10 @@ func TestSlowHandlerIsNotCut(t *testing.T) {
 	<-began
 	l, err := f.link("b")
 	must(t, err)
-	heard := l.heard.Load()
+	heard := l.lastReceived.Load()
 	eventually(t, func() bool { // each question has a second
 		f.ping(l)
-		return l.heard.Load() > heard
+		return l.lastReceived.Load() > heard
 	})
 	close(finish)
 	wg.Wait()
@@ -374,13 +374,13 @@ func TestVerdicts(t *testing.T) {
 			t.Fatalf("at %v: verdict %d, want %d", time.Duration(now), got, want)
 		}
 	}
-	l.heard.Store(10 * s)
+	l.lastReceived.Store(10 * s)
 	step(99*s, leave) // nobody waits
 	l.inFlight.Store(1)
 	step(10*s+s/2, leave)
 	step(11*s, ask)
 	step(11*s+s/2, leave)
-	l.heard.Store(11*s + s/2) // it answered
+	l.lastReceived.Store(11*s + s/2) // it answered
 	step(12*s, leave)
 	step(12*s+s/2, ask)
 	step(13*s, leave)

@@ -177,7 +177,7 @@ func (s *Server) answer(ctx context.Context, method string, req []byte) (answer 
 		ctx, cancel = context.WithTimeout(ctx, HandleTimeout)
 		defer cancel()
 	}
-	defer s.rescue(method, &err)
+	defer s.recoverPanic(method, &err)
 	answer, err = h(ctx, req)
 	if err == nil && len(answer) > MaxMessage {
 		return nil, problem.New(problem.TooLarge, "the answer is too large for one message", "ask for less at a time")
@@ -185,8 +185,8 @@ func (s *Server) answer(ctx context.Context, method string, req []byte) (answer 
 	return answer, timeoutAsUnknown(err)
 }
 
-// rescue turns a panic into an answer: one bad call must not end the process.
-func (s *Server) rescue(method string, err *error) {
+// recoverPanic turns a panic into an answer: one bad call must not end the process.
+func (s *Server) recoverPanic(method string, err *error) {
 	if r := recover(); r != nil {
 		s.cfg.Logger.Error("rpc handler panicked", "method", method, "stack", string(debug.Stack()))
 		*err = problem.New(problem.Internal, "something went wrong on our side", "try again; if it stays, tell operations the time and this code")

@@ -52,8 +52,8 @@ type keys struct {
 	files  [2]os.FileInfo    // as they were read; nil: it was not there
 }
 
-// seen is how the files of a ring are now.
-func seen(path string) (files [2]os.FileInfo, err error) {
+// statFiles is how the files of a ring are now.
+func statFiles(path string) (files [2]os.FileInfo, err error) {
 	if files[0], err = os.Stat(path); err != nil {
 		return files, err
 	}
@@ -92,7 +92,7 @@ func (r *Ring) read() error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	files, err := seen(r.path)
+	files, err := statFiles(r.path)
 	if err != nil {
 		return err
 	}

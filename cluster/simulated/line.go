@@ -24,7 +24,7 @@ type line struct {
 	r     *replica.Replica
 	boot  *contract.Boot
 	calls *rpc.Pool
-	road  *road
+	road  *hostBroker
 	log   *slog.Logger
 }
 
@@ -150,8 +150,8 @@ func (i ingest) Fold(ctx context.Context, blocks []fact.Block) error {
 	return i.r.Ingest(ctx, 0, blocks)
 }
 
-// road is a feed.Broker. The host carries the blocks, and owes them nothing.
-type road struct {
+// hostBroker is a feed.Broker. The host carries the blocks, and owes them nothing.
+type hostBroker struct {
 	mu   sync.Mutex
 	next int
 	subs map[int]*subscription
@@ -164,10 +164,10 @@ type subscription struct {
 
 var errRoad = errors.New("simulated: the road is closed")
 
-func newRoad() *road { return &road{subs: map[int]*subscription{}} }
+func newRoad() *hostBroker { return &hostBroker{subs: map[int]*subscription{}} }
 
 // Publish implements feed.Broker.
-func (r *road) Publish(_ context.Context, blocks []fact.Block) error {
+func (r *hostBroker) Publish(_ context.Context, blocks []fact.Block) error {
 	for i := range blocks {
 		b := &blocks[i]
 		raw := b.Append(nil)
@@ -180,7 +180,7 @@ func (r *road) Publish(_ context.Context, blocks []fact.Block) error {
 }
 
 // Last implements feed.Broker.
-func (r *road) Last(_ context.Context, o fact.Origin) (uint64, error) {
+func (r *hostBroker) Last(_ context.Context, o fact.Origin) (uint64, error) {
 	time.Sleep(time.Millisecond)
 	n := hostPublished(o.String())
 	if n < 0 {
@@ -190,7 +190,7 @@ func (r *road) Last(_ context.Context, o fact.Origin) (uint64, error) {
 }
 
 // Subscribe implements feed.Broker. A slow subscriber misses blocks.
-func (r *road) Subscribe(_ context.Context, carrier, _ string, _ int, fn func([]fact.Block)) (func(), error) {
+func (r *hostBroker) Subscribe(_ context.Context, carrier, _ string, _ int, fn func([]fact.Block)) (func(), error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s := &subscription{carrier, make(chan []fact.Block, 64)}
@@ -214,7 +214,7 @@ func (r *road) Subscribe(_ context.Context, carrier, _ string, _ int, fn func([]
 }
 
 // brought takes a block that the host brings.
-func (r *road) brought(raw []byte) {
+func (r *hostBroker) brought(raw []byte) {
 	b, _, err := fact.Decode(raw)
 	if err != nil {
 		end(exitBoot, err)

@@ -28,8 +28,8 @@ func newNetwork(name string, asked func(uint64, []byte)) *network {
 	return &network{name: name, incoming: make(chan net.Conn, 1024), asked: asked, conns: map[uint64]*conn{}}
 }
 
-// hear dispatches the host's frames until the input ends.
-func (n *network) hear(from io.Reader) error {
+// dispatchFrames dispatches the host's frames until the input ends.
+func (n *network) dispatchFrames(from io.Reader) error {
 	var head [contract.FrameHead]byte
 	for {
 		if _, err := io.ReadFull(from, head[:]); err != nil {

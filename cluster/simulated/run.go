@@ -48,7 +48,7 @@ func Run(rules func(shard int) machine.Machine) {
 	p := &process{rules: rules, asked: make(chan asked, 1024)}
 	n := newNetwork(boot.Name, func(id uint64, raw []byte) { p.asked <- asked{id, raw} })
 	n.brought = func([]byte) {} // nobody follows yet
-	go func() { end(exitBoot, n.hear(os.Stdin)) }()
+	go func() { end(exitBoot, n.dispatchFrames(os.Stdin)) }()
 	if err := p.open(&boot, n); err != nil {
 		end(exitBoot, err)
 	}

@@ -19,11 +19,11 @@ import (
 type conn struct {
 	*net.TCPConn
 	raw     syscall.RawConn
-	in, out way
+	in, out direction
 }
 
-// way is one direction.
-type way struct {
+// direction is the reading or the writing half of a connection.
+type direction struct {
 	mu   sync.Mutex
 	p    []byte // the remaining buffer to read into, or to write
 	n    int    // bytes transferred
@@ -51,7 +51,7 @@ func direct(tcp *net.TCPConn) net.Conn {
 
 // try makes one call; false when it would have to wait. The calls for sockets skip the
 // checks that read and write make of any file.
-func (w *way) try(call, fd, flags uintptr) bool {
+func (w *direction) try(call, fd, flags uintptr) bool {
 	for {
 		n, _, errno := syscall.RawSyscall6(call, fd, uintptr(unsafe.Pointer(unsafe.SliceData(w.p))), uintptr(len(w.p)), flags, 0, 0)
 		switch errno {
@@ -70,12 +70,12 @@ func (w *way) try(call, fd, flags uintptr) bool {
 }
 
 // begin takes the way for one call, and end returns its result.
-func (w *way) begin(p []byte) {
+func (w *direction) begin(p []byte) {
 	w.mu.Lock()
 	w.p, w.n, w.err = p, 0, 0
 }
 
-func (w *way) end(c *conn, op string, err error) (int, error) {
+func (w *direction) end(c *conn, op string, err error) (int, error) {
 	n, errno := w.n, w.err
 	w.p = nil
 	w.mu.Unlock()

@@ -1,14 +1,11 @@
 // Package trace follows single subjects, such as a tube, through the processes of both
 // carriers: as OpenTelemetry traces.
 //
-// The id of a trace follows from the subject's name, and the id of the span that others
-// hang on from the fact that was committed. So nothing that travels carries ids: each
-// process that handles a fact adds its span to the same trace, and all of them pick the
-// same subjects.
+// A trace's id is derived from the subject's name, and the parent span's id from the committed fact. So no message carries
+// ids: every process samples the same subjects, and adds its span to the same trace.
 //
-// It promises that nothing waits for a collector, that a span holds no name, number or
-// pseudonym and nothing that a fact says, and that a nil Tracer, which follows nobody, costs a
-// comparison. A Tracer is safe for concurrent use.
+// No call waits for a collector. A span holds no name, number, pseudonym or content of a fact. A nil Tracer traces nothing,
+// and costs one comparison. A Tracer is safe for concurrent use.
 package trace
 
 import (
@@ -34,11 +31,11 @@ import (
 	"qianma/cluster/problem"
 )
 
-// Ratio is the share of subjects that are followed where nobody says another.
+// Ratio is the default share of subjects that are traced.
 const Ratio = 0.001
 
-// Lasts is how old a fact may be that still gets spans: a store that is filled anew folds
-// years of them, and a code is looked at for weeks.
+// Lasts is the age up to which a fact gets spans. Without this limit, a rebuilt store would trace years of facts, and a code
+// would be traced for weeks.
 const Lasts = 15 * time.Minute
 
 // Config selects the traced subjects, and the destination of spans.
@@ -57,12 +54,12 @@ type Config struct {
 // Tracer adds spans to traces.
 type Tracer struct {
 	subject  func(fact []byte) (name []byte, kind string)
-	picks    sdk.Sampler
+	sampler  sdk.Sampler
 	provider *sdk.TracerProvider
 	spans    otel.Tracer
 }
 
-// Open returns nil where there is no endpoint. Nobody needs to answer there yet.
+// Open returns a nil Tracer if there is no endpoint. The collector need not be running yet.
 func Open(c Config) (*Tracer, error) {
 	if c.Endpoint == "" {
 		return nil, nil
@@ -78,15 +75,15 @@ func Open(c Config) (*Tracer, error) {
 		c.Ratio = Ratio
 	}
 	u.Path, u.RawPath = strings.TrimSuffix(strings.TrimRight(u.Path, "/"), "/v1/traces")+"/v1/traces", ""
-	road, err := otlptracehttp.New(context.Background(), otlptracehttp.WithEndpointURL(u.String()))
+	otlp, err := otlptracehttp.New(context.Background(), otlptracehttp.WithEndpointURL(u.String()))
 	if err != nil {
 		return nil, err
 	}
-	t := &Tracer{subject: c.Subject, picks: sdk.TraceIDRatioBased(c.Ratio)}
+	t := &Tracer{subject: c.Subject, sampler: sdk.TraceIDRatioBased(c.Ratio)}
 	t.provider = sdk.NewTracerProvider(
 		sdk.WithSampler(sdk.AlwaysSample()), // a subject that is not picked gets no span at all
-		sdk.WithIDGenerator(ids{}),
-		sdk.WithBatcher(&exporter{SpanExporter: road, log: c.Logger}),
+		sdk.WithIDGenerator(idGenerator{}),
+		sdk.WithBatcher(&exporter{SpanExporter: otlp, log: c.Logger}),
 		sdk.WithResource(resource.NewSchemaless(
 			attribute.String("service.namespace", "qianma"), attribute.String("service.name", c.Carrier+"-"+c.Subsystem),
 			attribute.String("service.instance.id", c.Process), attribute.String("service.version", c.Version),
@@ -96,15 +93,15 @@ func Open(c Config) (*Tracer, error) {
 	return t, nil
 }
 
-// closing bounds the wait for a collector when a process ends.
-const closing = time.Second
+// closeTimeout bounds the wait for a collector when a process ends.
+const closeTimeout = time.Second
 
 // Close sends the remaining spans, if the collector accepts them soon.
 func (t *Tracer) Close() {
 	if t == nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), closing)
+	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 	defer cancel()
 	_ = t.provider.Shutdown(ctx) // a failure loses only spans
 }
@@ -115,22 +112,22 @@ func ID(name []byte) otel.TraceID {
 	return otel.TraceID(sum[:16])
 }
 
-// picked returns the id of the subject's trace, if the subject is traced.
-func (t *Tracer) picked(name []byte) (id otel.TraceID, ok bool) {
+// sampledTrace returns the id of the subject's trace, if the subject is traced.
+func (t *Tracer) sampledTrace(name []byte) (id otel.TraceID, ok bool) {
 	if t == nil || len(name) == 0 {
 		return id, false
 	}
 	id = ID(name)
-	return id, t.picks.ShouldSample(sdk.SamplingParameters{ParentContext: context.Background(), TraceID: id}).Decision == sdk.RecordAndSample
+	return id, t.sampler.ShouldSample(sdk.SamplingParameters{ParentContext: context.Background(), TraceID: id}).Decision == sdk.RecordAndSample
 }
 
-// about finds the trace that a fact belongs to.
-func (t *Tracer) about(fact []byte) (id otel.TraceID, kind string, ok bool) {
+// traceOfFact finds the trace that a fact belongs to.
+func (t *Tracer) traceOfFact(fact []byte) (id otel.TraceID, kind string, ok bool) {
 	if t == nil || t.subject == nil {
 		return id, "", false
 	}
 	name, kind := t.subject(fact)
-	id, ok = t.picked(name)
+	id, ok = t.sampledTrace(name)
 	return id, kind, ok
 }
 
@@ -140,31 +137,31 @@ func spanOf(fact []byte) otel.SpanID {
 	return otel.SpanID(sum[:8])
 }
 
-// Committed adds the span of a fact that somebody sent and that was committed here, or why it was
-// not. The spans of the processes that receive the fact are its children.
+// Committed adds the span of a fact's commit at this process, or of its failure. The spans of the processes that receive
+// the fact are its children.
 func (t *Tracer) Committed(fact []byte, from, to time.Time, failed error) {
-	id, kind, ok := t.about(fact)
+	id, kind, ok := t.traceOfFact(fact)
 	if !ok {
 		return
 	}
-	begin := beginning{trace: id}
+	begin := rootIDs{trace: id}
 	if failed == nil {
 		begin.span = spanOf(fact)
 	}
-	_, span := t.spans.Start(context.WithValue(context.Background(), beginning{}, begin), "commit "+kind, otel.WithTimestamp(from), otel.WithSpanKind(otel.SpanKindServer))
+	_, span := t.spans.Start(context.WithValue(context.Background(), rootIDs{}, begin), "commit "+kind, otel.WithTimestamp(from), otel.WithSpanKind(otel.SpanKindServer))
 	if failed != nil {
 		span.SetStatus(codes.Error, string(problem.From(failed).Code))
 	}
 	span.End(otel.WithTimestamp(to))
 }
 
-// Took adds the span of a fact that was committed elsewhere, from then until it was taken over
-// here. Facts that are older than Lasts have none.
+// Took adds the span of a fact that was committed elsewhere, from its commit until it was applied here. A fact that is older
+// than Lasts gets no span.
 func (t *Tracer) Took(step string, fact []byte, from, to time.Time) {
 	if t == nil || to.Sub(from) > Lasts {
 		return
 	}
-	id, kind, ok := t.about(fact)
+	id, kind, ok := t.traceOfFact(fact)
 	if !ok {
 		return
 	}
@@ -173,41 +170,41 @@ func (t *Tracer) Took(step string, fact []byte, from, to time.Time) {
 	span.End(otel.WithTimestamp(to))
 }
 
-// Shown adds the span of an answer that rests on a subject. news is when the subject last
-// changed: after Lasts there are none.
-func (t *Tracer) Shown(name, what string, news, from, to time.Time) {
-	if t == nil || to.Sub(news) > Lasts {
+// Shown adds the span of a response that depends on a subject. changedAt is when the subject last changed; once that is
+// longer ago than Lasts, no span is added.
+func (t *Tracer) Shown(name, what string, changedAt, from, to time.Time) {
+	if t == nil || to.Sub(changedAt) > Lasts {
 		return
 	}
-	id, ok := t.picked([]byte(name))
+	id, ok := t.sampledTrace([]byte(name))
 	if !ok {
 		return
 	}
-	_, span := t.spans.Start(context.WithValue(context.Background(), beginning{}, beginning{trace: id}), "show "+what, otel.WithTimestamp(from), otel.WithSpanKind(otel.SpanKindServer))
+	_, span := t.spans.Start(context.WithValue(context.Background(), rootIDs{}, rootIDs{trace: id}), "show "+what, otel.WithTimestamp(from), otel.WithSpanKind(otel.SpanKindServer))
 	span.End(otel.WithTimestamp(to))
 }
 
-// beginning holds the ids for a span without a parent. It is its own key in a context. A span id of
+// rootIDs holds the ids for a span without a parent. It is its own key in a context. A span id of
 // zero leaves it to chance.
-type beginning struct {
+type rootIDs struct {
 	trace otel.TraceID
 	span  otel.SpanID
 }
 
-// ids derives the ids of spans from their subjects.
-type ids struct{}
+// idGenerator derives the ids of spans from their subjects.
+type idGenerator struct{}
 
 // NewIDs implements sdk.IDGenerator.
-func (ids) NewIDs(ctx context.Context) (otel.TraceID, otel.SpanID) {
-	b, _ := ctx.Value(beginning{}).(beginning)
+func (idGenerator) NewIDs(ctx context.Context) (otel.TraceID, otel.SpanID) {
+	b, _ := ctx.Value(rootIDs{}).(rootIDs)
 	if !b.span.IsValid() {
-		b.span = ids{}.NewSpanID(ctx, b.trace)
+		b.span = idGenerator{}.NewSpanID(ctx, b.trace)
 	}
 	return b.trace, b.span
 }
 
 // NewSpanID implements sdk.IDGenerator.
-func (ids) NewSpanID(context.Context, otel.TraceID) (id otel.SpanID) {
+func (idGenerator) NewSpanID(context.Context, otel.TraceID) (id otel.SpanID) {
 	for !id.IsValid() {
 		binary.NativeEndian.PutUint64(id[:], rand.Uint64())
 	}

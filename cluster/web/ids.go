@@ -25,7 +25,7 @@ func newRequestIDs() requestIDs {
 }
 
 func (i requestIDs) take(r *http.Request) string {
-	if v := r.Header["X-Request-Id"]; len(v) == 1 && len(v[0]) > 0 && len(v[0]) <= maxID && visible(v[0]) {
+	if v := r.Header["X-Request-Id"]; len(v) == 1 && len(v[0]) > 0 && len(v[0]) <= maxID && isVisibleASCII(v[0]) {
 		return v[0]
 	}
 	buf := make([]byte, 0, 24)
@@ -33,8 +33,8 @@ func (i requestIDs) take(r *http.Request) string {
 	return string(strconv.AppendUint(buf, i.count.Add(1), 36))
 }
 
-// visible reports whether s is printable ASCII without spaces.
-func visible(s string) bool {
+// isVisibleASCII reports whether s is printable ASCII without spaces.
+func isVisibleASCII(s string) bool {
 	for i := 0; i < len(s); i++ {
 		if s[i] <= ' ' || s[i] > '~' {
 			return false

@@ -55,7 +55,7 @@ func WriteOptions(r *http.Request) (Options, error) {
 	switch keys := r.Header["Idempotency-Key"]; {
 	case len(keys) == 0:
 		return o, nil
-	case len(keys) > 1 || len(keys[0]) == 0 || len(keys[0]) > MaxKey || !visible(keys[0]):
+	case len(keys) > 1 || len(keys[0]) == 0 || len(keys[0]) > MaxKey || !isVisibleASCII(keys[0]):
 		return Options{}, problem.New(problem.Malformed, "the Idempotency-Key is not 1 to 128 visible ASCII characters", "send one key for each request, such as a UUID of version 7")
 	default:
 		raw, err := Body(r)

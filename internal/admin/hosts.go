@@ -199,7 +199,7 @@ func (w *World) cut(ctx context.Context, r link.Rule, d time.Duration) error {
 	})
 }
 
-func (w *World) mend(ctx context.Context, id string) error {
+func (w *World) healCut(ctx context.Context, id string) error {
 	return w.onHosts(func(h *Host) error {
 		_, err := h.run(ctx, mendThere, url.PathEscape(id), cutDir)
 		return err

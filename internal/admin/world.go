@@ -248,7 +248,7 @@ func (w *World) SetRule(ctx context.Context, r link.Rule, d time.Duration) error
 // RemoveRule removes a link fault. A rule that does not exist is not an error.
 func (w *World) RemoveRule(ctx context.Context, id string) error {
 	if w.Hosts != nil {
-		return w.mend(ctx, id)
+		return w.healCut(ctx, id)
 	}
 	return call(ctx, w.proxy, http.MethodDelete, w.links+"/rules/"+url.PathEscape(id), nil, nil)
 }

@@ -88,7 +88,7 @@ func (o *Observation) Diagnose(now time.Time) []Finding {
 	}
 	var found []monitor.Alert
 	for _, c := range Conditions() {
-		found = append(found, slices.DeleteFunc(o.holding(now, c), func(a monitor.Alert) bool {
+		found = append(found, slices.DeleteFunc(o.activeAlerts(now, c), func(a monitor.Alert) bool {
 			mayOutlast := c.Backlog || !a.Since.IsZero() // only alerts that a process reports have a Since
 			return c.isExplained(a, found) || mayOutlast && c.isExplained(a, repaired)
 		})...)
@@ -99,22 +99,22 @@ func (o *Observation) Diagnose(now time.Time) []Finding {
 
 // Overloaded names the carriers that are overloaded, whether or not their alert fires yet. A name may repeat.
 func (o *Observation) Overloaded(now time.Time) (carriers []string) {
-	for _, a := range o.holding(now, Named("QianmaOverloaded")) {
+	for _, a := range o.activeAlerts(now, Named("QianmaOverloaded")) {
 		carriers = append(carriers, a.Labels["carrier"])
 	}
 	return carriers
 }
 
-// holding returns a condition's alerts, before any cause inhibits them.
-func (o *Observation) holding(now time.Time, c *Condition) []monitor.Alert {
-	all := slices.Concat(c.evaluate(now, o.metrics), named(o.suspected, c.Name))
+// activeAlerts returns a condition's alerts, before any cause inhibits them.
+func (o *Observation) activeAlerts(now time.Time, c *Condition) []monitor.Alert {
+	all := slices.Concat(c.evaluate(now, o.metrics), alertsNamed(o.suspected, c.Name))
 	if c.IsCheckedBy(Status) {
 		return all
 	}
-	return append(all, named(o.reported, c.Name)...)
+	return append(all, alertsNamed(o.reported, c.Name)...)
 }
 
-func named(all []monitor.Alert, name string) []monitor.Alert {
+func alertsNamed(all []monitor.Alert, name string) []monitor.Alert {
 	return slices.DeleteFunc(slices.Clone(all), func(a monitor.Alert) bool { return a.Name != name })
 }
 
@@ -160,7 +160,7 @@ func (c *Condition) isExplained(symptom monitor.Alert, alerts []monitor.Alert) b
 			return false
 		}
 		inTime := cause.Firing || !symptom.Firing || c.yieldsToPending(cause.Name)
-		return inTime && maps.Equal(only(cause.Labels, equal), only(symptom.Labels, equal))
+		return inTime && maps.Equal(selectLabels(cause.Labels, equal), selectLabels(symptom.Labels, equal))
 	})
 }
 

@@ -57,7 +57,7 @@ func (o *Observation) AddMaintenance(data string) {
 
 // Drained names the hosts whose alerts a drain silences.
 func (o *Observation) Drained(now time.Time) (hosts []string) {
-	for _, a := range o.holding(now, Named("QianmaDrain")) {
+	for _, a := range o.activeAlerts(now, Named("QianmaDrain")) {
 		hosts = append(hosts, a.Labels["host"])
 	}
 	return hosts

@@ -86,7 +86,7 @@ func Judge(now time.Time, t *topology.Topology, look monitor.Look) Diagnosis {
 		o.Suspect("QianmaOverloaded", s.Labels)
 	}
 	d := Diagnosis{Findings: o.Diagnose(now)}
-	d.Findings = append(d.Findings, o.merge(o.holding(now, Named("QianmaDrain")))...)
+	d.Findings = append(d.Findings, o.merge(o.activeAlerts(now, Named("QianmaDrain")))...)
 	if look.Runbook {
 		for _, c := range Conditions() {
 			_, byDrill := c.CausedBy["QianmaDrill"]

@@ -158,7 +158,7 @@ func compileAggregation(e *metricsql.AggrFuncExpr) query {
 			if e.Name == "count" {
 				s.Value = 1
 			}
-			s.Labels = only(s.Labels, e.Modifier.Args)
+			s.Labels = selectLabels(s.Labels, e.Modifier.Args)
 			if i, seen := index[keyOf(s.Labels)]; seen {
 				out[i].Value = combine(out[i].Value, s.Value)
 			} else {
@@ -194,7 +194,7 @@ func compileOperator(e *metricsql.BinaryOpExpr) query {
 		case isScalar(e.Left) || isScalar(e.Right):
 			return ""
 		case e.GroupModifier.Op == "on":
-			return keyOf(only(s.Labels, e.GroupModifier.Args))
+			return keyOf(selectLabels(s.Labels, e.GroupModifier.Args))
 		}
 		return keyOf(s.Labels)
 	}
@@ -243,8 +243,8 @@ func isScalar(e metricsql.Expr) bool {
 	return isNumber || isFunction && function.Name == "time"
 }
 
-// only returns those of the named labels that are set.
-func only(labels map[string]string, names []string) map[string]string {
+// selectLabels returns those of the named labels that are set.
+func selectLabels(labels map[string]string, names []string) map[string]string {
 	kept := map[string]string{}
 	for _, name := range names {
 		if labels[name] != "" {

@@ -8,7 +8,7 @@ import (
 )
 
 // labCell has its header, and the one above that where there are two rows of them.
-type labCell struct{ valueGroup, header, text string }
+type labCell struct{ group, header, text string }
 
 // labLine is groups of cells that stay together in any order of columns.
 type labLine [][]labCell
@@ -182,7 +182,7 @@ func (l *drawnLab) observations(tube []trueResult, numbers string, genes bool) (
 }
 
 func (l *drawnLab) table(lines []labLine) (text string) {
-	order, mergeStoredOptions, above := l.Perm(len(lines[0])), l.quirk("merged", 8), ""
+	order, merged, above := l.Perm(len(lines[0])), l.quirk("merged", 8), ""
 	if l.Intn(2) == 0 {
 		slices.Sort(order)
 	}
@@ -190,10 +190,10 @@ func (l *drawnLab) table(lines []labLine) (text string) {
 		var upper, lower, cells []string
 		for _, i := range order {
 			for _, c := range line[i] {
-				if upper = append(upper, strings.TrimSpace(cmp.Or(c.valueGroup, c.header))); c.valueGroup == "" {
+				if upper = append(upper, strings.TrimSpace(cmp.Or(c.group, c.header))); c.group == "" {
 					c.header = ""
 				}
-				if mergeStoredOptions && c.text == above {
+				if merged && c.text == above {
 					c.text = ""
 				}
 				lower, cells = append(lower, c.header), append(cells, c.text)

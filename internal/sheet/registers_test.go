@@ -67,18 +67,18 @@ func TestTheClerkSaysWhatEachStatusMeans(t *testing.T) {
 }
 
 func TestTheConfirmationAsksForTelephoneAndTownship(t *testing.T) {
-	const appendSwab = "姓名,身份证号,移动电话,乡镇名称\n甲," + member + ",19900000001 19900000002,青岩镇\n"
-	survey, _ := confirmAndRead(t, sheet.Residents, appendSwab, sheet.Options{}, nil)
+	const register = "姓名,身份证号,移动电话,乡镇名称\n甲," + member + ",19900000001 19900000002,青岩镇\n"
+	survey, _ := confirmAndRead(t, sheet.Residents, register, sheet.Options{}, nil)
 	if !openQuestion(survey, "column:phone") || !openQuestion(survey, "column:township") {
 		t.Errorf("%+v", survey.Questions)
 	}
-	survey, rows := confirmAndRead(t, sheet.Residents, appendSwab, sheet.Options{}, profile.Answers{"column:phone": "移动电话", "column:township": "乡镇名称"})
+	survey, rows := confirmAndRead(t, sheet.Residents, register, sheet.Options{}, profile.Answers{"column:phone": "移动电话", "column:township": "乡镇名称"})
 	if len(rows) != 1 || !strings.HasSuffix(rows[0], `"phone":"19900000001 19900000002","township":"青岩镇"}`) {
 		t.Error(rows)
 	}
-	none, _ := confirmAndRead(t, sheet.Residents, appendSwab, sheet.Options{}, profile.Answers{"column:phone": profile.None, "column:township": profile.None})
+	none, _ := confirmAndRead(t, sheet.Residents, register, sheet.Options{}, profile.Answers{"column:phone": profile.None, "column:township": profile.None})
 	for _, answered := range []*profile.Profile{survey.Profile, none.Profile} {
-		if again, _ := confirmAndRead(t, sheet.Residents, appendSwab, sheet.Options{Profile: answered}, nil); again.Open {
+		if again, _ := confirmAndRead(t, sheet.Residents, register, sheet.Options{Profile: answered}, nil); again.Open {
 			t.Errorf("asked again: %+v", again.Questions)
 		}
 	}
@@ -97,17 +97,17 @@ func TestTheConfirmationAsksForTelephoneAndTownship(t *testing.T) {
 }
 
 func TestAHouseholdHeadsNameIsNoMembers(t *testing.T) {
-	const appendSwab = "户主姓名,家庭成员,身份证号\n王户主,王小例," + member + "\n"
+	const register = "户主姓名,家庭成员,身份证号\n王户主,王小例," + member + "\n"
 	proposed := &profile.Profile{Version: 1, Kind: "residents", Columns: map[string]profile.Column{
 		"户主姓名": {Role: "name"}, "家庭成员": {Role: profile.Descriptive}, "身份证号": {Role: "document.number"},
 	}}
 	for _, opt := range []sheet.Options{{}, {Profile: proposed}} {
-		survey, rows := confirmAndRead(t, sheet.Residents, appendSwab, opt, nil)
-		if unconfirmed := readAll(sheet.Residents, appendSwab, opt); rows != nil || unconfirmed != nil || !openQuestion(survey, "set:name") {
+		survey, rows := confirmAndRead(t, sheet.Residents, register, opt, nil)
+		if unconfirmed := readAll(sheet.Residents, register, opt); rows != nil || unconfirmed != nil || !openQuestion(survey, "set:name") {
 			t.Errorf("%s, %s, %+v", rows, unconfirmed, survey.Questions)
 		}
 		for header, want := range map[string]string{"家庭成员": "王小例", "户主姓名": "王户主"} {
-			if _, rows := confirmAndRead(t, sheet.Residents, appendSwab, opt, profile.Answers{header: "name"}); len(rows) != 1 || !strings.Contains(rows[0], want) {
+			if _, rows := confirmAndRead(t, sheet.Residents, register, opt, profile.Answers{header: "name"}); len(rows) != 1 || !strings.Contains(rows[0], want) {
 				t.Errorf("with %s as the name: %s", header, rows)
 			}
 		}

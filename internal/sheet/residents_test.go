@@ -11,7 +11,7 @@ import (
 )
 
 func TestAHouseholdRegister(t *testing.T) {
-	const appendSwab = `云岩区常住人口花名册
+	const register = `云岩区常住人口花名册
 序号,户号,户主姓名,户主身份证号,与户主关系,姓名,性别,公民身份号码,联系电话,区县,乡镇（街道）,户籍地址,监护人身份证号,户籍状态,备注
 1,001,王示例,11010519491231002X,户主,王示例,女,11010519491231002X,19900000001,云岩区,黔灵镇,青禾路1号,,正常,配偶死亡
 2,001,王示例,11010519491231002X,孙子,王小例,男,110101199003070011,无,云岩区,,青禾路1号,11010519491231002X,正常,外出务工
@@ -19,7 +19,7 @@ func TestAHouseholdRegister(t *testing.T) {
 4,002,赵示例,,户主,赵示例,男,1101011990030700,,云岩区,黔灵镇,青禾路2号,,正常,
 `
 	path := filepath.Join(t.TempDir(), "register.csv")
-	if err := os.WriteFile(path, []byte(appendSwab), 0o600); err != nil {
+	if err := os.WriteFile(path, []byte(register), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	survey, err := sheet.Survey(path, sheet.Residents, sheet.Options{}, profile.Answers{"户籍状态:死亡": profile.Omit, "户籍状态:正常": profile.Take, "备注:配偶死亡": profile.Take, "备注:外出务工": profile.Take})

@@ -23,16 +23,16 @@ func keyDigest(text string) ([]byte, error) {
 
 // failed answers a sign-in that did not succeed. A page that brought a key gets a redirect, and
 // says why in its reader's language.
-func (b *begun) failed(w http.ResponseWriter, err error) error {
+func (b *signInState) failed(w http.ResponseWriter, err error) error {
 	if b.Key == nil {
 		return err
 	}
 	return redirect(w, b.To+"#refused="+url.QueryEscape(string(problem.From(err).Code)))
 }
 
-// arrive redirects a browser to its page with the pass. If the page sent a key, it adds the binding
+// redirectWithPass redirects a browser to its page with the pass. If the page sent a key, it adds the binding
 // that renews the pass.
-func (d *Desk) arrive(w http.ResponseWriter, b *begun, grant, pass string) error {
+func (d *Desk) redirectWithPass(w http.ResponseWriter, b *signInState, grant, pass string) error {
 	to := b.To + "#pass=" + url.QueryEscape(pass)
 	if b.Key != nil && grant != "" {
 		binding, err := d.Grants.BindAt(grant, b.Key, d.Clock.Now())

@@ -54,7 +54,7 @@ func (d *Desk) Register(s *web.Server) {
 		d.Lines.OnSweep(d.Grants.Forget)
 	}
 	s.Permit(Rules)
-	for pattern, h := range d.people() {
+	for pattern, h := range d.signInRoutes() {
 		s.HandleClass(web.Operations, pattern, h)
 	}
 	for pattern, h := range map[string]web.HandlerFunc{

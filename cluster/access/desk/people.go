@@ -21,24 +21,24 @@ const (
 	cookie   = "qianma-sign-in"
 )
 
-// begun is the state that a browser carries from the first step of a sign-in to the second.
-type begun struct {
+// signInState is the state that a browser carries from the first step of a sign-in to the second.
+type signInState struct {
 	signin.Attempt
 	To   string `json:"to"`
 	Role string `json:"role,omitempty"`
 	Key  []byte `json:"key,omitempty"` // SHA-256 of the browser's
 }
 
-// pages are where a browser may end: a page of the province itself.
-var pages = regexp.MustCompile(`^/[a-z]*$`)
+// pagePath matches the paths to which a browser may return after signing in: the province's own pages.
+var pagePath = regexp.MustCompile(`^/[a-z]*$`)
 
-// browse is GET /v1/access/sign-in?to=&role=: it leads a browser to the provider.
-func (d *Desk) browse(w http.ResponseWriter, r *http.Request) error {
-	b := begun{To: r.URL.Query().Get("to"), Role: r.URL.Query().Get("role")}
+// beginInBrowser is GET /v1/access/sign-in?to=&role=: it leads a browser to the provider.
+func (d *Desk) beginInBrowser(w http.ResponseWriter, r *http.Request) error {
+	b := signInState{To: r.URL.Query().Get("to"), Role: r.URL.Query().Get("role")}
 	if b.To == "" {
 		b.To = "/"
 	}
-	if !pages.MatchString(b.To) {
+	if !pagePath.MatchString(b.To) {
 		return problem.New(problem.Invalid, "the parameter to is no page of the province", "send the path of a page, such as / or /ops")
 	}
 	var err error
@@ -94,10 +94,10 @@ func redirect(w http.ResponseWriter, address string) error {
 	return nil
 }
 
-// browsed is GET /v1/access/sign-in/done, where the provider sends the browser. The pass goes in
+// finishInBrowser is GET /v1/access/sign-in/done, where the provider sends the browser. The pass goes in
 // the URL fragment, which a browser never sends.
-func (d *Desk) browsed(w http.ResponseWriter, r *http.Request) error {
-	var b begun
+func (d *Desk) finishInBrowser(w http.ResponseWriter, r *http.Request) error {
+	var b signInState
 	c, err := r.Cookie(cookie)
 	if err == nil {
 		var raw []byte
@@ -105,7 +105,7 @@ func (d *Desk) browsed(w http.ResponseWriter, r *http.Request) error {
 			err = json.Unmarshal(raw, &b)
 		}
 	}
-	if err != nil || !pages.MatchString(b.To) {
+	if err != nil || !pagePath.MatchString(b.To) {
 		return problem.New(problem.Unauthenticated, "this browser has not begun to sign in, or more than ten minutes ago", "begin again at /v1/access/sign-in")
 	}
 	if code := r.URL.Query().Get("error"); code != "" {
@@ -116,7 +116,7 @@ func (d *Desk) browsed(w http.ResponseWriter, r *http.Request) error {
 		return b.failed(w, err)
 	}
 	http.SetCookie(w, &http.Cookie{Name: cookie, Path: "/v1/access/sign-in", MaxAge: -1, HttpOnly: true, SameSite: http.SameSiteLaxMode})
-	return d.arrive(w, &b, web.Visit(r).Caller.Grant, pass)
+	return d.redirectWithPass(w, &b, web.Visit(r).Caller.Grant, pass)
 }
 
 // Attempted answers POST /v1/access/sign-in: a program's attempt, and where its user
@@ -223,11 +223,11 @@ type Requested struct {
 	Request string `json:"request"`
 }
 
-// people are the routes of people who sign in, and of operators who vouch for them.
-func (d *Desk) people() map[string]web.HandlerFunc {
+// signInRoutes are the routes of people who sign in, and of operators who vouch for them.
+func (d *Desk) signInRoutes() map[string]web.HandlerFunc {
 	return map[string]web.HandlerFunc{
-		"GET /v1/access/sign-in":       d.browse,
-		"GET /v1/access/sign-in/done":  d.browsed,
+		"GET /v1/access/sign-in":       d.beginInBrowser,
+		"GET /v1/access/sign-in/done":  d.finishInBrowser,
 		"POST /v1/access/sign-in":      d.begin,
 		"POST /v1/access/sign-in/done": d.finish,
 		"POST /v1/access/emergency":    d.emergency,

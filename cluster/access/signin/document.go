@@ -24,7 +24,7 @@ func (p *Provider) addDocument(who *Person, claim any) error {
 	default:
 		raw, err := json.Marshal(claim)
 		if err != nil || json.Unmarshal(raw, &document) != nil {
-			return p.mistake("the claim that the field document names is neither text nor a document", "have the provider send the number as text")
+			return p.configError("the claim that the field document names is neither text nor a document", "have the provider send the number as text")
 		}
 	}
 	if document.Number == "" {
@@ -37,7 +37,7 @@ func (p *Provider) addDocument(who *Person, claim any) error {
 	}
 	hasher, err := identity.LoadHasher(filepath.Join(filepath.Dir(p.path), "person.key"))
 	if err != nil {
-		return p.mistake("the field document is set, and this process cannot read person.key", "sign in at the address of the pages")
+		return p.configError("the field document is set, and this process cannot read person.key", "sign in at the address of the pages")
 	}
 	person := hasher.Person(document).String()
 	wards := slices.DeleteFunc(who.Persons, func(other string) bool { return other == person })

@@ -29,9 +29,9 @@ func (p *Provider) log(cause string, detail error) {
 	p.Log.Error("sign-in: "+cause, "error", fmt.Sprintf("%.400v", detail))
 }
 
-// mistake logs a configuration error, and returns the problem that names it. The details go only to
+// configError logs a configuration error, and returns the problem that names it. The details go only to
 // the log.
-func (p *Provider) mistake(what, fix string, details ...error) error {
+func (p *Provider) configError(what, fix string, details ...error) error {
 	p.log(File+": "+what, errors.Join(append(details, errors.New(fix))...))
 	return problem.New(problem.Internal, "signing in is not set up rightly ("+File+"): "+what, "for the province's operators: "+fix)
 }
@@ -39,22 +39,22 @@ func (p *Provider) mistake(what, fix string, details ...error) error {
 // unreachable is the answer where a request to the provider got none.
 func (p *Provider) unreachable(err error) error {
 	if _, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
-		return p.mistake("the provider's certificate is of an unknown authority, for another name, or expired", "name its authority in the field authority", err)
+		return p.configError("the provider's certificate is of an unknown authority, for another name, or expired", "name its authority in the field authority", err)
 	}
 	p.log("the provider does not answer", err)
 	return errAway
 }
 
-// undiscovered is the answer where the provider did not describe itself.
-func (p *Provider) undiscovered(err error) error {
+// discoveryError is the answer where the provider did not describe itself.
+func (p *Provider) discoveryError(err error) error {
 	if other, ok := errors.AsType[*oidc.IssuerMismatchError](err); ok {
-		return p.mistake(fmt.Sprintf("the field issuer is %q, and the provider calls itself %.200q", other.Provided, other.Discovered), "write the issuer exactly so, to the last slash")
+		return p.configError(fmt.Sprintf("the field issuer is %q, and the provider calls itself %.200q", other.Provided, other.Discovered), "write the issuer exactly so, to the last slash")
 	}
 	// The library gives a refusal as text, which begins with its status.
 	if _, ok := errors.AsType[*url.Error](err); ok || strings.HasPrefix(err.Error(), "5") || strings.HasPrefix(err.Error(), "429") {
 		return p.unreachable(err)
 	}
-	return p.mistake("there is no OpenID configuration below the issuer", "correct the field issuer: /.well-known/openid-configuration has to lie below it", err)
+	return p.configError("there is no OpenID configuration below the issuer", "correct the field issuer: /.well-known/openid-configuration has to lie below it", err)
 }
 
 // causes are the errors of RFC 6749 that are not the user's.
@@ -70,7 +70,7 @@ var causes = map[string][2]string{
 // Refusal is the answer where the provider sent an error code.
 func (p *Provider) Refusal(code string) error {
 	if cause, ok := causes[code]; ok {
-		return p.mistake(cause[0]+" ("+code+")", cause[1])
+		return p.configError(cause[0]+" ("+code+")", cause[1])
 	}
 	if code == "server_error" || code == "temporarily_unavailable" {
 		return p.unreachable(errors.New(code))

@@ -105,7 +105,7 @@ type Provider struct {
 	path      string
 	clock     clock.Clock
 	discovery singleflight.Group
-	known     atomic.Pointer[known]
+	known     atomic.Pointer[discoveredProvider]
 
 	mu     sync.Mutex
 	logged map[string]time.Duration // when, by cause
@@ -124,8 +124,8 @@ var (
 	errOld  = problem.New(problem.Unauthenticated, "your session at the identity provider is too old", "sign out there, then sign in again")
 )
 
-// private reports whether a URL is safe from eavesdropping.
-func private(s string) bool {
+// isConfidentialURL reports whether a URL is safe from eavesdropping.
+func isConfidentialURL(s string) bool {
 	u, err := url.Parse(s)
 	return err == nil && (u.Scheme == "https" || u.Scheme == "http" && Loopback(s))
 }
@@ -145,7 +145,7 @@ func redirectTo(address string) oauth2.AuthCodeOption {
 // Host is the name in the address that the file of a provider has browsers come back to; "":
 // there is none.
 func Host(path string) string {
-	public, err := url.Parse(peek(path).Public)
+	public, err := url.Parse(readPartially(path).Public)
 	if err != nil {
 		return ""
 	}
@@ -154,14 +154,14 @@ func Host(path string) string {
 
 // Files are the names of a provider's file and of the CA file that it refers to, if any.
 func Files(path string) []string {
-	if name := peek(path).Authority; beside(name) {
+	if name := readPartially(path).Authority; beside(name) {
 		return []string{File, name}
 	}
 	return []string{File}
 }
 
-// peek is as much of a file as can be read.
-func peek(path string) (c Config) {
+// readPartially is as much of a file as can be read.
+func readPartially(path string) (c Config) {
 	if raw, err := textfile.Read(path); err == nil {
 		_ = json.Unmarshal(raw, &c) // a sign-in reports the error
 	}
@@ -223,7 +223,7 @@ func (p *Provider) Finish(ctx context.Context, a Attempt, state, code string) (w
 	}
 	raw, _ := token.Extra("id_token").(string)
 	if raw == "" {
-		return who, p.mistake("the provider gives no ID token", "allow the scope openid for the client")
+		return who, p.configError("the provider gives no ID token", "allow the scope openid for the client")
 	}
 	id, err := k.found.Verifier(&oidc.Config{ClientID: k.Client, Now: p.clock.Now}).Verify(ctx, raw)
 	if err != nil {
@@ -243,7 +243,7 @@ func (p *Provider) Finish(ctx context.Context, a Attempt, state, code string) (w
 // addUserInfo adds the configured claims that the ID token lacks, since a provider may send them only from its UserInfo
 // endpoint (OpenID Connect Core 5.4). It returns false if that answer is about somebody else. Without an answer the ID
 // token decides, which is enough for staff.
-func (p *Provider) addUserInfo(ctx context.Context, k *known, token *oauth2.Token, claims map[string]any) bool {
+func (p *Provider) addUserInfo(ctx context.Context, k *discoveredProvider, token *oauth2.Token, claims map[string]any) bool {
 	missing := slices.DeleteFunc([]string{k.Principal, k.Persons, k.Document}, func(name string) bool { return name == "" || claims[name] != nil })
 	if len(missing) == 0 || k.found.UserInfoEndpoint() == "" {
 		return true
@@ -271,15 +271,15 @@ func (a authentication) isOlderThan(seconds int, now time.Time) bool {
 	return a.AuthTime != 0 && now.Sub(time.Unix(int64(a.AuthTime), 0)) > time.Duration(seconds)*time.Second+attemptMax
 }
 
-func (p *Provider) checkStaff(k *known, a authentication) error {
+func (p *Provider) checkStaff(k *discoveredProvider, a authentication) error {
 	switch {
-	case !two(k.ACR, a.ACR, a.AMR):
+	case !hasTwoFactors(k.ACR, a.ACR, a.AMR):
 		if len(k.ACR) > 0 || len(a.AMR) == 0 {
 			p.log("the provider does not confirm two factors: compare the field acr", fmt.Errorf("it says acr %.64q and amr %.16q", a.ACR, a.AMR))
 		}
 		return errOne
 	case a.AuthTime == 0 && k.MaxAge != nil:
-		return p.mistake("max_age is set, and the provider does not send the claim auth_time", "have the provider send it, or leave max_age out")
+		return p.configError("max_age is set, and the provider does not send the claim auth_time", "have the provider send it, or leave max_age out")
 	case a.isOlderThan(k.maxAgeStaff(), p.clock.Now()):
 		return errOld
 	}
@@ -287,7 +287,7 @@ func (p *Provider) checkStaff(k *known, a authentication) error {
 }
 
 // read extracts the person from the identity's claims.
-func (p *Provider) read(k *known, id *oidc.IDToken, all map[string]any) (who Person, err error) {
+func (p *Provider) read(k *discoveredProvider, id *oidc.IDToken, all map[string]any) (who Person, err error) {
 	var shown authentication
 	if id.Claims(&shown) != nil {
 		return who, errNot
@@ -299,7 +299,7 @@ func (p *Provider) read(k *known, id *oidc.IDToken, all map[string]any) (who Per
 	who.Principal = id.Subject
 	if k.Principal != "" {
 		if who.Principal, _ = all[k.Principal].(string); who.Principal == "" {
-			return who, p.mistake("the provider's ID token has no text in the claim "+strconv.Quote(k.Principal), "correct the field principal, or add the claim's scope to scopes")
+			return who, p.configError("the provider's ID token has no text in the claim "+strconv.Quote(k.Principal), "correct the field principal, or add the claim's scope to scopes")
 		}
 	}
 	switch persons := all[k.Persons].(type) {
@@ -319,21 +319,20 @@ func (p *Provider) read(k *known, id *oidc.IDToken, all map[string]any) (who Per
 	return who, err
 }
 
-// kinds groups the methods of RFC 8176 by factor: knowledge, possession or inherence.
-var kinds = map[string]int{
+// factorOfMethod groups the methods of RFC 8176 by factor: knowledge, possession or inherence.
+var factorOfMethod = map[string]int{
 	"pwd": 1, "pin": 1, "kba": 1,
 	"otp": 2, "hwk": 2, "swk": 2, "sms": 2, "sc": 2, "tel": 2, "pop": 2,
 	"face": 3, "fpt": 3, "iris": 3, "retina": 3, "vbm": 3,
 }
 
-// two reports whether there were two factors.
-func two(wanted []string, acr string, amr []string) bool {
+func hasTwoFactors(wanted []string, acr string, amr []string) bool {
 	if len(wanted) > 0 {
 		return slices.Contains(wanted, acr)
 	}
 	seen := map[int]bool{}
 	for _, method := range amr {
-		if kind := kinds[method]; kind > 0 {
+		if kind := factorOfMethod[method]; kind > 0 {
 			seen[kind] = true
 		}
 	}

@@ -52,15 +52,15 @@ func bounded(t *testing.T) context.Context {
 	return ctx
 }
 
-// ear collects the blocks that a subscription delivers.
-type ear struct {
+// collector collects the blocks that a subscription delivers.
+type collector struct {
 	mu     sync.Mutex
 	blocks []fact.Block
 }
 
-func listen(t *testing.T, h Harness, o fact.Origin) (*ear, func()) {
+func listen(t *testing.T, h Harness, o fact.Origin) (*collector, func()) {
 	t.Helper()
-	e := new(ear)
+	e := new(collector)
 	var stop func()
 	Eventually(t, "subscribed", func() (ok bool) {
 		var err error
@@ -76,7 +76,7 @@ func listen(t *testing.T, h Harness, o fact.Origin) (*ear, func()) {
 }
 
 // reach is the highest mark that the blocks heard so far chain up to.
-func (e *ear) reach(o fact.Origin) fact.Mark {
+func (e *collector) reach(o fact.Origin) fact.Mark {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	m := fact.Mark{}
@@ -88,7 +88,7 @@ func (e *ear) reach(o fact.Origin) fact.Mark {
 	return m
 }
 
-func (e *ear) len() int {
+func (e *collector) len() int {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return len(e.blocks)
@@ -98,13 +98,13 @@ func (e *ear) len() int {
 func publish(t *testing.T, h Harness, blocks ...fact.Block) {
 	t.Helper()
 	for _, b := range blocks {
-		together(t, h, b)
+		publishTogether(t, h, b)
 	}
 }
 
-// together publishes blocks in one call, and repeats it: a broker owes no more
+// publishTogether publishes blocks in one call, and repeats it: a broker owes no more
 // than an honest try.
-func together(t *testing.T, h Harness, blocks ...fact.Block) {
+func publishTogether(t *testing.T, h Harness, blocks ...fact.Block) {
 	t.Helper()
 	Eventually(t, "published", func() bool { return h.Publisher.Publish(bounded(t), blocks) == nil })
 }
@@ -122,7 +122,7 @@ func carriesInOrder(t *testing.T, h Harness) {
 	e, _ := listen(t, h, o)
 	blocks, want := grow(o, 50)
 	publish(t, h, blocks[:10]...)
-	together(t, h, blocks[10:]...)
+	publishTogether(t, h, blocks[10:]...)
 	Eventually(t, "all blocks heard in order", func() bool { return e.reach(o) == want })
 }
 
@@ -186,7 +186,7 @@ func takesRepeats(t *testing.T, h Harness) {
 	blocks, want := grow(o, 6)
 	publish(t, h, blocks[:4]...)
 	publish(t, h, blocks[2:]...)
-	together(t, h, blocks...)
+	publishTogether(t, h, blocks...)
 	Eventually(t, "repeats do not hide what is new", func() bool { return e.reach(o) == want })
 }
 

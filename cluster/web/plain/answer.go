@@ -12,13 +12,13 @@ import (
 // answer implements http.ResponseWriter. It buffers the whole response before the first byte is
 // sent, and is reused.
 type answer struct {
-	header http.Header
-	status int
-	out    *[]byte  // the status and the header, as they were at WriteHeader
-	body   *[]byte  // nil: nothing was written
-	way    []string // values of the Connection header
-	typed  bool     // the type of the body needs no guess
-	dated  bool     // the handler has set Date
+	header         http.Header
+	status         int
+	out            *[]byte  // the status and the header, as they were at WriteHeader
+	body           *[]byte  // nil: nothing was written
+	way            []string // values of the Connection header
+	hasContentType bool     // the type of the body needs no guess
+	hasDate        bool     // the handler has set Date
 }
 
 var buffers = sync.Pool{New: func() any { b := make([]byte, 0, 2<<10); return &b }}
@@ -59,20 +59,20 @@ func (a *answer) WriteHeader(status int) {
 		case "Content-Length": // replaced by the body's actual length
 			continue
 		case "Transfer-Encoding":
-			a.typed = true
+			a.hasContentType = true
 			continue
 		case "Connection":
 			a.way = values
 			continue
 		case "Content-Type":
-			a.typed = true
+			a.hasContentType = true
 			if status == http.StatusNotModified {
 				continue
 			}
 		case "Content-Encoding":
-			a.typed = a.typed || a.header.Get(name) != ""
+			a.hasContentType = a.hasContentType || a.header.Get(name) != ""
 		case "Date":
-			a.dated = true
+			a.hasDate = true
 		}
 		*a.out = appendField(*a.out, name, values)
 	}
@@ -109,7 +109,7 @@ func (a *answer) end(now time.Time, last bool) *[]byte {
 		defer putBack(a.body)
 	}
 	b := *a.out
-	if !a.dated {
+	if !a.hasDate {
 		b = append(append(append(b, "Date: "...), date(now)...), "\r\n"...)
 	}
 	if last {
@@ -118,7 +118,7 @@ func (a *answer) end(now time.Time, last bool) *[]byte {
 		b = appendField(b, "Connection", a.way)
 	}
 	if !a.bodiless() {
-		if !a.typed && len(body) > 0 {
+		if !a.hasContentType && len(body) > 0 {
 			b = append(append(append(b, "Content-Type: "...), http.DetectContentType(body)...), "\r\n"...)
 		}
 		b = append(strconv.AppendInt(append(b, "Content-Length: "...), int64(len(body)), 10), "\r\n"...)
@@ -141,7 +141,7 @@ func appendStatus(b []byte, status int) []byte {
 // appendField appends a header's lines. It skips an invalid name, and replaces line breaks with
 // spaces.
 func appendField(b []byte, name string, values []string) []byte {
-	if !named(name) && !token(name) {
+	if !isHeaderName(name) && !isToken(name) {
 		return b
 	}
 	for _, v := range values {
@@ -151,8 +151,8 @@ func appendField(b []byte, name string, values []string) []byte {
 	return b
 }
 
-// token reports whether s is a header's name, however odd.
-func token(s string) bool {
+// isToken reports whether s is a header's name, however odd.
+func isToken(s string) bool {
 	for i := 0; i < len(s); i++ {
 		if s[i] <= ' ' || s[i] > '~' || strings.IndexByte("\"(),/:;<=>?@[\\]{}", s[i]) >= 0 {
 			return false
@@ -169,18 +169,18 @@ func oneLine(v string) string {
 	return strings.Trim(v, " \t")
 }
 
-// dated is the header Date of one second.
-type dated struct {
+// cachedDate is the header Date of one second.
+type cachedDate struct {
 	second int64
 	text   string
 }
 
-var lastDate atomic.Pointer[dated]
+var lastDate atomic.Pointer[cachedDate]
 
 func date(now time.Time) string {
 	d := lastDate.Load()
 	if d == nil || d.second != now.Unix() {
-		d = &dated{now.Unix(), now.UTC().Format(http.TimeFormat)}
+		d = &cachedDate{now.Unix(), now.UTC().Format(http.TimeFormat)}
 		lastDate.Store(d)
 	}
 	return d.text

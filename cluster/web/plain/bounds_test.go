@@ -35,7 +35,9 @@ func (c *conn) is(t *testing.T, state int32) {
 }
 
 // lookAfter has the watchdog look so long after the connection came to be at what it is at.
-func (c *conn) lookAfter(took time.Duration) { c.s.look(time.Unix(0, c.since.Load()).Add(took)) }
+func (c *conn) lookAfter(took time.Duration) {
+	c.s.checkTimeouts(time.Unix(0, c.since.Load()).Add(took))
+}
 
 const bound = time.Hour
 
@@ -150,7 +152,7 @@ func TestWhoWakesHasItsTime(t *testing.T) {
 			case <-stop:
 				return
 			default:
-				s.look(time.Now())
+				s.checkTimeouts(time.Now())
 			}
 		}
 	}()
@@ -185,7 +187,7 @@ func TestAnAnswerBeginsTheIdleTime(t *testing.T) {
 		close(o.free)
 		p.hears("done")
 		c.is(t, state)
-		s.look(time.Now())
+		s.checkTimeouts(time.Now())
 		if is := c.state.Load(); is != state {
 			t.Errorf("cut: %d", is)
 		}

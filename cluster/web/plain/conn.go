@@ -106,7 +106,7 @@ func (c *conn) next() bool {
 			case v == plain:
 				return c.state.CompareAndSwap(reading, serving) || c.state.CompareAndSwap(filling, serving)
 			case v == other, size > bufSizeMax, size == 0 && c.held >= bufSize:
-				c.hand()
+				c.handToNetHTTP()
 				return false
 			case size > 0:
 				c.state.CompareAndSwap(reading, filling)
@@ -183,8 +183,8 @@ func (c *conn) answer() bool {
 	return true
 }
 
-// hand gives the connection to net/http, with the bytes already read.
-func (c *conn) hand() {
+// handToNetHTTP gives the connection to net/http, with the bytes already read.
+func (c *conn) handToNetHTTP() {
 	rest := resumed{Conn: c.stream, ahead: c.buf[:c.held]}
 	if c.encrypted.Load() {
 		c.handOver(&resumedTLS{rest, c.blank.TLS})

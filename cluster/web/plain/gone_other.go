@@ -8,4 +8,4 @@ import "syscall"
 // serves.
 const supported = false
 
-func gone(syscall.RawConn) bool { return false }
+func peerClosed(syscall.RawConn) bool { return false }

@@ -29,7 +29,7 @@ func TestWhoGoesEndsItsRequest(t *testing.T) {
 			r := <-o.began
 			c.since.Store(time.Now().Add(bound).UnixNano()) // the watchdog that looks by itself is early
 			leave(p)
-			until(t, "it is gone", func() bool { return gone(c.raw) })
+			until(t, "it is gone", func() bool { return peerClosed(c.raw) })
 			c.lookAfter(goneAfter)
 			if err := r.Context().Err(); err != nil {
 				t.Errorf("looked too early: %v", err)

@@ -6,8 +6,8 @@ import "syscall"
 
 const supported = true
 
-// gone reports whether the other side of a socket has ended it.
-func gone(socket syscall.RawConn) bool {
+// peerClosed reports whether the other side of a socket has ended it.
+func peerClosed(socket syscall.RawConn) bool {
 	ended := false
 	err := socket.Control(func(fd uintptr) {
 		var b [1]byte

@@ -8,13 +8,13 @@ import (
 	"syscall"
 )
 
-// turns bounds how many TLS handshakes compute their first answer at once. The limit is GOMAXPROCS-1, and at least 1.
+// handshakeSlots bounds how many TLS handshakes compute their first answer at once. The limit is GOMAXPROCS-1, and at least 1.
 //
 // A client that times out connects again. Without a bound, those handshakes delay raft's heartbeats, the
 // shards lose their leaders, and so every client keeps timing out.
-type turns chan struct{}
+type handshakeSlots chan struct{}
 
-func newTurns() turns { return make(turns, max(1, runtime.GOMAXPROCS(0)-1)) }
+func newTurns() handshakeSlots { return make(handshakeSlots, max(1, runtime.GOMAXPROCS(0)-1)) }
 
 var errClientLeft = errors.New("the client left before its turn")
 
@@ -26,7 +26,7 @@ var errClientLeft = errors.New("the client left before its turn")
 type handshakeConn struct {
 	net.Conn
 	raw     syscall.RawConn
-	turns   turns // nil after the first write
+	turns   handshakeSlots // nil after the first write
 	hasTurn bool
 }
 

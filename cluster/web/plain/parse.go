@@ -69,14 +69,14 @@ func Whole(r io.Reader) (all []byte, ok bool) {
 func (m *message) parse(buf []byte, prefix string, r *http.Request) (v verdict, size int) {
 	end := bytes.Index(buf, []byte("\r\n\r\n"))
 	if end < 0 {
-		return m.begun(buf, prefix, r), 0
+		return m.checkPartialHead(buf, prefix, r), 0
 	}
 	head := string(buf[:end+2])
 	line, lines, _ := strings.Cut(head, "\r\n")
-	if !m.target(line, prefix, r) {
+	if !m.parseRequestLine(line, prefix, r) {
 		return other, 0
 	}
-	length, sized, ok := m.fields(lines, r)
+	length, sized, ok := m.parseFields(lines, r)
 	if !ok || r.Host == "" || (r.Method == http.MethodGet && length > 0) || (r.Method == http.MethodPost && !sized) {
 		return other, 0
 	}
@@ -95,26 +95,25 @@ func (m *message) parse(buf []byte, prefix string, r *http.Request) (v verdict, 
 	return plain, m.size
 }
 
-// begun decides from the complete lines of an unfinished head whether it may still
+// checkPartialHead decides from the complete lines of an unfinished head whether it may still
 // become a plain request. So a malformed request is refused at once, and a client that
 // ends its lines differently does not wait for the end of a head that never comes.
-func (m *message) begun(buf []byte, prefix string, r *http.Request) verdict {
+func (m *message) checkPartialHead(buf []byte, prefix string, r *http.Request) verdict {
 	head := string(buf[:bytes.LastIndexByte(buf, '\n')+1])
 	if head == "" {
 		return unfinished
 	}
 	line, lines, _ := strings.Cut(head, "\r\n")
-	if !m.target(line, prefix, r) {
+	if !m.parseRequestLine(line, prefix, r) {
 		return other
 	}
-	if _, _, ok := m.fields(lines, r); !ok {
+	if _, _, ok := m.parseFields(lines, r); !ok {
 		return other
 	}
 	return unfinished
 }
 
-// target reads the first line.
-func (m *message) target(line, prefix string, r *http.Request) bool {
+func (m *message) parseRequestLine(line, prefix string, r *http.Request) bool {
 	method, rest, _ := strings.Cut(line, " ")
 	uri, version, _ := strings.Cut(rest, " ")
 	switch method {
@@ -124,7 +123,7 @@ func (m *message) target(line, prefix string, r *http.Request) bool {
 		return false
 	}
 	path, query, asked := strings.Cut(uri, "?")
-	if version != "HTTP/1.1" || !isServed(path, prefix) || !clean(path) || !printed(query) || strings.IndexByte(query, '#') >= 0 {
+	if version != "HTTP/1.1" || !isServed(path, prefix) || !isCleanPath(path) || !isPrintableWord(query) || strings.IndexByte(query, '#') >= 0 {
 		return false
 	}
 	m.url = url.URL{Path: path, RawQuery: query, ForceQuery: asked && query == ""}
@@ -137,10 +136,10 @@ func (m *message) target(line, prefix string, r *http.Request) bool {
 // it keeps for the API, and net/http would never give these connections back.
 func isServed(path, prefix string) bool { return strings.HasPrefix(path, prefix) || path == "/livez" }
 
-// clean reports whether a path stands for itself: it begins at the root, nothing in
+// isCleanPath reports whether a path stands for itself: it begins at the root, nothing in
 // it is escaped, and no part is empty or dots, which a mux would answer with another
 // path.
-func clean(path string) bool {
+func isCleanPath(path string) bool {
 	if !strings.HasPrefix(path, "/") {
 		return false
 	}
@@ -161,8 +160,8 @@ func clean(path string) bool {
 	return true
 }
 
-// fields reads the header lines. length is the body's length, if sized is true.
-func (m *message) fields(lines string, r *http.Request) (length int, sized, ok bool) {
+// parseFields reads the header lines. length is the body's length, if sized is true.
+func (m *message) parseFields(lines string, r *http.Request) (length int, sized, ok bool) {
 	if m.header == nil {
 		m.header = make(http.Header, 8)
 	}
@@ -172,19 +171,19 @@ func (m *message) fields(lines string, r *http.Request) (length int, sized, ok b
 		var line string
 		line, lines, _ = strings.Cut(lines, "\r\n")
 		name, value, found := strings.Cut(line, ":")
-		if !found || !named(name) || !text(value) {
+		if !found || !isHeaderName(name) || !isPrintable(value) {
 			return 0, false, false
 		}
 		name, value = canonical(name), strings.Trim(value, " \t")
 		switch name {
 		case "Host":
-			if r.Host != "" || !host(value) {
+			if r.Host != "" || !isHost(value) {
 				return 0, false, false
 			}
 			r.Host = value
 			continue
 		case "Content-Length":
-			if length, ok = decimal(value); !ok || sized {
+			if length, ok = parseLength(value); !ok || sized {
 				return 0, false, false
 			}
 			sized = true
@@ -226,8 +225,7 @@ func canonical(name string) string {
 	return textproto.CanonicalMIMEHeaderKey(name)
 }
 
-// named reports whether s is a header's name.
-func named(s string) bool {
+func isHeaderName(s string) bool {
 	for i := 0; i < len(s); i++ {
 		c := s[i]
 		if (c < '0' || c > '9') && (c < 'A' || c > 'Z') && (c < 'a' || c > 'z') && c != '-' && c != '_' {
@@ -237,8 +235,8 @@ func named(s string) bool {
 	return s != ""
 }
 
-// text reports whether s is printable ASCII with blanks.
-func text(s string) bool {
+// isPrintable reports whether s is printable ASCII with blanks.
+func isPrintable(s string) bool {
 	for i := 0; i < len(s); i++ {
 		if (s[i] < ' ' || s[i] > '~') && s[i] != '\t' {
 			return false
@@ -247,8 +245,8 @@ func text(s string) bool {
 	return true
 }
 
-// host reports whether s is a name or address with or without a port.
-func host(s string) bool {
+// isHost reports whether s is a name or address with or without a port.
+func isHost(s string) bool {
 	for i := 0; i < len(s); i++ {
 		c := s[i]
 		if (c < '0' || c > '9') && (c < 'A' || c > 'Z') && (c < 'a' || c > 'z') && c != '-' && c != '.' && c != ':' && c != '[' && c != ']' {
@@ -258,8 +256,8 @@ func host(s string) bool {
 	return s != ""
 }
 
-// decimal reads a length of at most seven digits.
-func decimal(s string) (n int, ok bool) {
+// parseLength reads a length of at most seven digits.
+func parseLength(s string) (n int, ok bool) {
 	for i := 0; i < len(s); i++ {
 		if s[i] < '0' || s[i] > '9' {
 			return 0, false
@@ -269,8 +267,8 @@ func decimal(s string) (n int, ok bool) {
 	return n, len(s) > 0 && len(s) < 8
 }
 
-// printed reports whether s is printable ASCII without blanks.
-func printed(s string) bool {
+// isPrintableWord reports whether s is printable ASCII without blanks.
+func isPrintableWord(s string) bool {
 	for i := 0; i < len(s); i++ {
 		if s[i] <= ' ' || s[i] > '~' {
 			return false

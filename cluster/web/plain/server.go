@@ -36,7 +36,7 @@ type Server struct {
 	http     *http.Server
 	prefix   string
 	fallback *fallbackListener
-	turns    turns
+	turns    handshakeSlots
 
 	closing atomic.Bool
 	emptied sync.Once

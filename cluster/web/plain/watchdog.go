@@ -19,41 +19,41 @@ func (s *Server) watch() {
 	tick := time.NewTicker(watchInterval)
 	defer tick.Stop()
 	for now := range tick.C {
-		if !s.look(now) {
+		if !s.checkTimeouts(now) {
 			return
 		}
 	}
 }
 
-// look closes connections that have timed out, and cancels the requests of clients that have gone.
+// checkTimeouts closes connections that have timed out, and cancels the requests of clients that have gone.
 // It returns false when no connection is open, and the watchdog then stops.
-func (s *Server) look(now time.Time) bool {
+func (s *Server) checkTimeouts(now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for c := range s.open {
-		c.look(now)
+		c.checkTimeouts(now)
 	}
 	s.watched = len(s.open) > 0
 	return s.watched
 }
 
-func (c *conn) look(now time.Time) {
+func (c *conn) checkTimeouts(now time.Time) {
 	hs, state := c.s.http, c.state.Load()
 	switch took := now.Sub(time.Unix(0, c.since.Load())); state {
 	case idle:
-		if beyond(took, cmp.Or(hs.IdleTimeout, hs.ReadTimeout)) {
+		if isPastDeadline(took, cmp.Or(hs.IdleTimeout, hs.ReadTimeout)) {
 			c.endIdle()
 		}
 	case reading:
-		if beyond(took, cmp.Or(hs.ReadHeaderTimeout, hs.ReadTimeout)) {
+		if isPastDeadline(took, cmp.Or(hs.ReadHeaderTimeout, hs.ReadTimeout)) {
 			c.end()
 		}
 	case filling:
-		if beyond(took, hs.ReadTimeout) {
+		if isPastDeadline(took, hs.ReadTimeout) {
 			c.end()
 		}
 	case serving:
-		if beyond(took, hs.WriteTimeout) {
+		if isPastDeadline(took, hs.WriteTimeout) {
 			c.end()
 		} else if took > goneAfter && c.clientGone() {
 			c.cancel()
@@ -65,8 +65,8 @@ func (c *conn) clientGone() bool {
 	if c.encrypted.Load() {
 		return hungUp(c.raw)
 	}
-	return gone(c.raw)
+	return peerClosed(c.raw)
 }
 
-// beyond reports whether a bound that is set has been passed.
-func beyond(took, bound time.Duration) bool { return bound > 0 && took > bound }
+// isPastDeadline reports whether a bound that is set has been passed.
+func isPastDeadline(took, bound time.Duration) bool { return bound > 0 && took > bound }

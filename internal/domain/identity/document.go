@@ -124,7 +124,7 @@ func (d Document) Normalize() (Document, Flags, error) {
 		if country, ok = clean(strings.TrimRight(d.Country, "<")); country == "D" {
 			country = "DEU" // Germany alone prints one letter
 		}
-		if !ok || !alpha3(country) {
+		if !ok || !isAlpha3(country) {
 			return Document{}, 0, problem.New(problem.Invalid, "the passport's issuing country is missing or not a three-letter code",
 				"give the three letters printed on the passport, such as GBR")
 		}
@@ -141,7 +141,7 @@ func clean(s string) (string, bool) {
 	if len(s) > MaxNumber {
 		return "", false
 	}
-	if plain(s) {
+	if isNormalized(s) {
 		return s, true
 	}
 	var b strings.Builder
@@ -170,20 +170,20 @@ func clean(s string) (string, bool) {
 	return b.String(), true
 }
 
-// plain reports whether s is already in its plain form: nearly always.
-func plain(s string) bool {
+// isNormalized reports whether s is already in its plain form: nearly always.
+func isNormalized(s string) bool {
 	for i := 0; i < len(s); i++ {
-		if c := s[i]; !digit(c) && !letter(c) {
+		if c := s[i]; !digit(c) && !isLetter(c) {
 			return false
 		}
 	}
 	return true
 }
 
-func digit(c byte) bool  { return c-'0' <= 9 }
-func letter(c byte) bool { return c-'A' <= 'Z'-'A' }
+func digit(c byte) bool    { return c-'0' <= 9 }
+func isLetter(c byte) bool { return c-'A' <= 'Z'-'A' }
 
-func digits(s string) bool {
+func allDigits(s string) bool {
 	for i := 0; i < len(s); i++ {
 		if !digit(s[i]) {
 			return false
@@ -211,27 +211,27 @@ var forms = map[Kind]form{
 	GuardianChild:    {"child of a guardian", "the guardian's own number with the child's place among the children, 1 to 9, right behind it, such as 5201031990030745141", guardianChild},
 }
 
-func alpha3(country string) bool {
-	return len(country) == 3 && letter(country[0]) && letter(country[1]) && letter(country[2])
+func isAlpha3(country string) bool {
+	return len(country) == 3 && isLetter(country[0]) && isLetter(country[1]) && isLetter(country[2])
 }
 
 // resident converts the old 15-digit form to 18 characters, so that a person has one pseudonym with either card.
 func resident(n string) (string, Flags, bool) {
 	switch {
-	case len(n) == 15 && digits(n) && n[0] != '0':
+	case len(n) == 15 && allDigits(n) && n[0] != '0':
 		long := n[:6] + "19" + n[6:]
-		return long + string(mod11Digit(long)), OldForm | day(long[6:]), true
+		return long + string(mod11Digit(long)), OldForm | checkBirthDate(long[6:]), true
 	case mod11Form(n) && n[0] != '0':
 		if _, _, permit := residencePermit(n); permit || n[0] == '9' {
-			return n, mod11(n) | day(n[6:]) | OtherKind, true
+			return n, mod11(n) | checkBirthDate(n[6:]) | OtherKind, true
 		}
-		return n, mod11(n) | day(n[6:]), true
+		return n, mod11(n) | checkBirthDate(n[6:]), true
 	}
 	return "", 0, false
 }
 
-// day returns BirthDate unless s starts with a valid date, YYYYMMDD.
-func day(s string) Flags {
+// checkBirthDate returns BirthDate unless s starts with a valid date, YYYYMMDD.
+func checkBirthDate(s string) Flags {
 	year, month, d := number(s[:4]), time.Month(number(s[4:6])), number(s[6:8])
 	t := time.Date(year, month, d, 0, 0, 0, 0, time.UTC)
 	if t.Year() != year || t.Month() != month || t.Day() != d {
@@ -249,7 +249,7 @@ func number(digits string) (n int) {
 
 // mod11Form: 17 digits, and a digit or X.
 func mod11Form(n string) bool {
-	return len(n) == 18 && digits(n[:17]) && (digit(n[17]) || n[17] == 'X')
+	return len(n) == 18 && allDigits(n[:17]) && (digit(n[17]) || n[17] == 'X')
 }
 
 var weights = [17]int{7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2}
@@ -272,22 +272,22 @@ func mod11(n string) Flags {
 
 // hkMacau keeps the first nine characters, which a holder has for life. An old permit appends its issue count.
 func hkMacau(n string) (string, Flags, bool) {
-	if len(n) < 9 || (n[0] != 'H' && n[0] != 'M') || !digits(n[1:]) {
+	if len(n) < 9 || (n[0] != 'H' && n[0] != 'M') || !allDigits(n[1:]) {
 		return "", 0, false
 	}
-	odd, ok := old(len(n), 9, 11)
+	odd, ok := checkLength(len(n), 9, 11)
 	return n[:9], odd, ok
 }
 
 // taiwan keeps all ten digits of an old permit. No reliable source says that the first eight are for life, and merging two
 // people is worse than giving one person two pseudonyms.
 func taiwan(n string) (string, Flags, bool) {
-	odd, ok := old(len(n), 8, 10)
-	return n, odd, ok && digits(n)
+	odd, ok := checkLength(len(n), 8, 10)
+	return n, odd, ok && allDigits(n)
 }
 
-// old accepts the current length now, and flags the length then, which is no longer issued.
-func old(n, now, then int) (Flags, bool) {
+// checkLength accepts the current length now, and flags the length then, which is no longer issued.
+func checkLength(n, now, then int) (Flags, bool) {
 	switch n {
 	case now:
 		return 0, true
@@ -303,7 +303,7 @@ func residencePermit(n string) (string, Flags, bool) {
 	}
 	switch n[:6] {
 	case "810000", "820000", "830000":
-		return n, mod11(n) | day(n[6:]), true
+		return n, mod11(n) | checkBirthDate(n[6:]), true
 	}
 	return "", 0, false
 }
@@ -311,22 +311,22 @@ func residencePermit(n string) (string, Flags, bool) {
 func foreignPermanent(n string) (string, Flags, bool) {
 	switch {
 	case mod11Form(n) && n[0] == '9':
-		return n, mod11(n) | day(n[6:]), true
-	case len(n) == 15 && letter(n[0]) && letter(n[1]) && letter(n[2]) && digits(n[3:]):
+		return n, mod11(n) | checkBirthDate(n[6:]), true
+	case len(n) == 15 && isLetter(n[0]) && isLetter(n[1]) && isLetter(n[2]) && allDigits(n[3:]):
 		return n, OldForm, true
 	}
 	return "", 0, false
 }
 
 func passport(n string) (string, Flags, bool) {
-	if mod11Form(n) && mod11(n)|day(n[6:]) == 0 {
+	if mod11Form(n) && mod11(n)|checkBirthDate(n[6:]) == 0 {
 		return n, OtherKind, true
 	}
 	return n, 0, len(n) >= 5 && len(n) <= 20
 }
 
 func birthCertificate(n string) (string, Flags, bool) {
-	return n, 0, len(n) == 10 && letter(n[0]) && digits(n[1:])
+	return n, 0, len(n) == 10 && isLetter(n[0]) && allDigits(n[1:])
 }
 
 // guardianChild: the guardian's number, and one digit.

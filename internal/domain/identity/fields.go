@@ -92,7 +92,7 @@ func isOwnID(text string) bool {
 
 // maskWord masks a number wherever it stands as a whole word, in either case.
 func maskWord(text, number string) string {
-	isInWord := func(i int) bool { return i >= 0 && i < len(text) && (digit(text[i]) || letter(text[i]&^' ')) }
+	isInWord := func(i int) bool { return i >= 0 && i < len(text) && (digit(text[i]) || isLetter(text[i]&^' ')) }
 	for i := 0; i+len(number) <= len(text); i++ {
 		if end := i + len(number); !isInWord(i-1) && !isInWord(end) && strings.EqualFold(text[i:end], number) {
 			text = text[:i] + MaskNumber(number) + text[end:]

@@ -385,7 +385,7 @@ func FuzzNormalize(f *testing.F) {
 			}
 			return
 		}
-		if !plain(d.Number) || len(d.Number) < 5 || len(d.Number) > 24 || (kind == Passport) != (d.Country != "") {
+		if !isNormalized(d.Number) || len(d.Number) < 5 || len(d.Number) > 24 || (kind == Passport) != (d.Country != "") {
 			t.Fatalf("%q became %q %q", number, d.Number, d.Country)
 		}
 		if again, _, err := d.Normalize(); err != nil || again != d {

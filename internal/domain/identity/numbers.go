@@ -101,7 +101,7 @@ scan:
 	var found bool
 	switch n := string(read[:count]); count {
 	case oldResidentLength: // it has no check digit, so only years from 1930 count
-		found = !afterDigit && !hasGaps && hasProvince(n) && n[6] >= '3' && day("19"+n[6:]) == 0
+		found = !afterDigit && !hasGaps && hasProvince(n) && n[6] >= '3' && checkBirthDate("19"+n[6:]) == 0
 	case residentLength:
 		isValid, isEarlier := mod11(n) == 0, hasProvince(n) && n[6:10] < "2020"
 		if afterDigit || following > 1 { // one digit may follow: a typo, or a child's birth order after the guardian's number
@@ -116,7 +116,9 @@ scan:
 	return string(read[:count]), size
 }
 
-func hasBirthDate(n string) bool { return (n[6:8] == "19" || n[6:8] == "20") && day(n[6:]) == 0 }
+func hasBirthDate(n string) bool {
+	return (n[6:8] == "19" || n[6:8] == "20") && checkBirthDate(n[6:]) == 0
+}
 
 // hasProvince reports whether a number begins with a province's code of GB/T 2260, or as a foreigner's does.
 func hasProvince(n string) bool {
@@ -193,7 +195,7 @@ func (h *Hasher) PrintedBarcode(code string) string {
 }
 
 func isBarcodeOfPerson(n string) bool {
-	return len(n) == residentLength && digits(n[:17]) && hasProvince(n) && hasBirthDate(n) && mod11Digit(n) == narrow(rune(n[17]))
+	return len(n) == residentLength && allDigits(n[:17]) && hasProvince(n) && hasBirthDate(n) && mod11Digit(n) == narrow(rune(n[17]))
 }
 
 const rounds, halfBits = 10, 5 * aliasLetters / 2

@@ -15,7 +15,7 @@ var Zone = time.FixedZone("CST", 8*3600)
 
 // Parse parses a time. A date without a time of day is an error.
 func Parse(text string, zone *time.Location) (time.Time, error) {
-	if t, ok := plain(text, zone); ok {
+	if t, ok := parseUsualForm(text, zone); ok {
 		return t, nil
 	}
 	t, clock, err := read(text, zone)
@@ -27,7 +27,7 @@ func Parse(text string, zone *time.Location) (time.Time, error) {
 
 // ParseDay parses a date, and returns its midnight in zone. Any time of day is dropped.
 func ParseDay(text string, zone *time.Location) (time.Time, error) {
-	if t, err := time.ParseInLocation(time.DateOnly, text, zone); err == nil && sensible(t) {
+	if t, err := time.ParseInLocation(time.DateOnly, text, zone); err == nil && isPlausibleYear(t) {
 		return t, nil
 	}
 	t, _, err := read(text, zone)
@@ -44,17 +44,17 @@ func ParseDay(text string, zone *time.Location) (time.Time, error) {
 // endOfDay matches hour 24, which belongs to the day that it ends.
 var endOfDay = regexp.MustCompile(`[ Tt]24(:|00)|^[12][0-9]{7}24(00){1,2}$`)
 
-// plain reads the one form that most files have, "2022-01-10 08:30:00".
-func plain(s string, zone *time.Location) (time.Time, bool) {
+// parseUsualForm reads the one form that most files have, "2022-01-10 08:30:00".
+func parseUsualForm(s string, zone *time.Location) (time.Time, bool) {
 	if len(s) != len(time.DateTime) || s[10] != ' ' {
 		return time.Time{}, false
 	}
 	t, err := time.ParseInLocation(time.DateTime, s, zone)
-	return t, err == nil && sensible(t)
+	return t, err == nil && isPlausibleYear(t)
 }
 
-// sensible reports whether the year is plausible. Outside this range, a number is not a date.
-func sensible(t time.Time) bool { return t.Year() >= 1900 && t.Year() < 2200 }
+// isPlausibleYear reports whether the year is plausible. Outside this range, a number is not a date.
+func isPlausibleYear(t time.Time) bool { return t.Year() >= 1900 && t.Year() < 2200 }
 
 func read(text string, zone *time.Location) (t time.Time, clock bool, err error) {
 	s := fold(text)
@@ -62,17 +62,17 @@ func read(text string, zone *time.Location) (t time.Time, clock bool, err error)
 		return t, false, problem.New(problem.Invalid, "there is no time", example)
 	}
 	if isNumber(s) {
-		return number(s, zone)
+		return parseNumeric(s, zone)
 	}
-	if s, ok := unname(s); ok {
-		return parts(s, zone)
+	if s, ok := numericMonth(s); ok {
+		return parseParts(s, zone)
 	}
-	return t, false, unreadable()
+	return t, false, errUnreadable()
 }
 
 const example = "write it like 2022-01-10 08:30:00"
 
-func unreadable() error {
+func errUnreadable() error {
 	return problem.New(problem.Invalid, "this is not a time that can be read", example)
 }
 
@@ -85,7 +85,7 @@ var weekday = regexp.MustCompile(`(星期|礼拜|周)[一二三四五六日天]`
 
 // fold brings full-width signs, Chinese units and blanks to their plain form.
 func fold(s string) string {
-	if !ascii(s) {
+	if !isASCII(s) {
 		s = strings.Map(func(r rune) rune {
 			if r >= '！' && r <= '～' {
 				r -= '！' - '!'
@@ -97,7 +97,7 @@ func fold(s string) string {
 	return strings.Join(strings.Fields(strings.Trim(s, "'\" ")), " ")
 }
 
-func ascii(s string) bool {
+func isASCII(s string) bool {
 	for i := range len(s) {
 		if s[i] >= 0x80 || s[i] == '\t' {
 			return false
@@ -122,45 +122,45 @@ func isNumber(s string) bool {
 // compact are the forms that are nothing but digits.
 var compact = map[int]string{8: "20060102", 12: "200601021504", 14: "20060102150405"}
 
-// number parses a numeric text: 20261217073139, Unix seconds or milliseconds, or a spreadsheet's serial day number.
-func number(s string, zone *time.Location) (t time.Time, clock bool, err error) {
+// parseNumeric parses a numeric text: 20261217073139, Unix seconds or milliseconds, or a spreadsheet's serial day number.
+func parseNumeric(s string, zone *time.Location) (t time.Time, clock bool, err error) {
 	whole, fraction, _ := strings.Cut(s, ".")
 	if len(whole) == 17 && fraction == "" { // with milliseconds
 		whole, fraction = whole[:14], whole[14:]
 	}
 	switch layout := compact[len(whole)]; {
 	case len(whole) == 5:
-		return serial(s, zone)
+		return parseSerial(s, zone)
 	case layout != "" && len(whole) > 8 && whole[8:10] == "24":
-		return parts(s, zone)
+		return parseParts(s, zone)
 	case layout != "" && (fraction == "" || len(whole) == 14):
 		t, err := time.ParseInLocation(layout, whole, zone)
-		if err != nil || !sensible(t) {
-			return t, false, unreadable()
+		if err != nil || !isPlausibleYear(t) {
+			return t, false, errUnreadable()
 		}
 		return t.Add(fractionOf(fraction)), len(whole) > 8, nil
 	case len(whole) == 10 || len(whole) == 13 && fraction == "":
-		return unix(whole, fraction, zone)
+		return parseUnix(whole, fraction, zone)
 	}
-	return t, false, unreadable()
+	return t, false, errUnreadable()
 }
 
-// unix parses Unix seconds or milliseconds. It rejects ten digits that are also a valid date and hour, which cannot happen
+// parseUnix parses Unix seconds or milliseconds. It rejects ten digits that are also a valid date and hour, which cannot happen
 // while Unix seconds begin with 17 or 18.
-func unix(whole, fraction string, zone *time.Location) (time.Time, bool, error) {
+func parseUnix(whole, fraction string, zone *time.Location) (time.Time, bool, error) {
 	n, err := strconv.ParseInt(whole, 10, 64)
 	if err != nil {
-		return time.Time{}, false, unreadable()
+		return time.Time{}, false, errUnreadable()
 	}
 	t := time.UnixMilli(n).In(zone)
 	if len(whole) == 10 {
-		if t, err := time.Parse("2006010215", whole); err == nil && sensible(t) {
+		if t, err := time.Parse("2006010215", whole); err == nil && isPlausibleYear(t) {
 			return t, false, problem.New(problem.Invalid, "these ten digits are a day and an hour, or seconds since 1970", example)
 		}
 		t = time.Unix(n, 0).Add(fractionOf(fraction)).In(zone)
 	}
-	if !sensible(t) {
-		return t, false, unreadable()
+	if !isPlausibleYear(t) {
+		return t, false, errUnreadable()
 	}
 	return t, true, nil
 }
@@ -180,11 +180,11 @@ func fractionOf(digits string) time.Duration {
 // The accepted range of a spreadsheet's serial day numbers, 1990 to 2099. No fact has a date outside it.
 const serialMin, serialMax = 32874, 73050
 
-// serial reads a spreadsheet's date: days since 1899-12-30, and a fraction.
-func serial(s string, zone *time.Location) (t time.Time, clock bool, err error) {
+// parseSerial reads a spreadsheet's date: days since 1899-12-30, and a fraction.
+func parseSerial(s string, zone *time.Location) (t time.Time, clock bool, err error) {
 	days, err := strconv.ParseFloat(s, 64)
 	if err != nil || days < serialMin || days > serialMax {
-		return t, false, unreadable()
+		return t, false, errUnreadable()
 	}
 	whole, part := math.Modf(days)
 	ms := math.Round(part * 86400e3)

@@ -8,16 +8,16 @@ import (
 	"qianma/cluster/problem"
 )
 
-// parts parses a date of three numbers, with an optional time of day and zone.
-func parts(s string, zone *time.Location) (t time.Time, clock bool, err error) {
+// parseParts parses a date of three numbers, with an optional time of day and zone.
+func parseParts(s string, zone *time.Location) (t time.Time, clock bool, err error) {
 	date, rest := cutDate(s)
-	year, month, day, err := calendar(date)
+	year, month, day, err := splitDate(date)
 	if err != nil {
 		return t, false, err
 	}
 	c, ok := clockOf(rest)
 	if !ok {
-		return t, false, unreadable()
+		return t, false, errUnreadable()
 	}
 	if c.zone != nil {
 		zone = c.zone
@@ -25,7 +25,7 @@ func parts(s string, zone *time.Location) (t time.Time, clock bool, err error) {
 	t = time.Date(year, time.Month(month), day, c.hour%24, c.minute, c.second, 0, zone)
 	dayExists := t.Day() == day && int(t.Month()) == month
 	t = t.AddDate(0, 0, c.hour/24).Add(c.fraction)
-	if !dayExists || !sensible(t) {
+	if !dayExists || !isPlausibleYear(t) {
 		return t, false, problem.New(problem.Invalid, "no calendar has this day", example)
 	}
 	return t, c.given, nil
@@ -43,8 +43,8 @@ func cutDate(s string) (date, rest string) {
 	return s[:i], strings.TrimSpace(s[i+1:])
 }
 
-// calendar splits a date into year, month and day. It fails if their order is ambiguous.
-func calendar(date string) (year, month, day int, err error) {
+// splitDate splits a date into year, month and day. It fails if their order is ambiguous.
+func splitDate(date string) (year, month, day int, err error) {
 	if len(date) == 8 && isNumber(date) {
 		date = date[:4] + "-" + date[4:6] + "-" + date[6:]
 	}
@@ -57,7 +57,7 @@ func calendar(date string) (year, month, day int, err error) {
 		var n [3]int
 		for i := range p {
 			if n[i], err = strconv.Atoi(p[i]); err != nil || n[i] < 0 || len(p[i]) > 4 || p[i][0] == '+' {
-				return 0, 0, 0, unreadable()
+				return 0, 0, 0, errUnreadable()
 			}
 		}
 		switch {
@@ -68,7 +68,7 @@ func calendar(date string) (year, month, day int, err error) {
 		}
 		return 0, 0, 0, problem.New(problem.Invalid, "the year has two digits, so it may be any of three numbers", "write the year with four digits, like 2022-01-10")
 	}
-	return 0, 0, 0, unreadable()
+	return 0, 0, 0, errUnreadable()
 }
 
 // yearLast reads 17/12/2026 and 12/17/2026; 03/12/2026 may be either.
@@ -100,10 +100,10 @@ type clockTime struct {
 // clockOf reads "7:31", "07:31:39.123", "AM 7:31", "7:31:39 PM +0800",
 // "073139", "24:00" for the end of the day, and nothing at all.
 func clockOf(s string) (c clockTime, ok bool) {
-	s, half := cutHalf(strings.ToUpper(s))
+	s, meridiem := cutMeridiem(strings.ToUpper(s))
 	s, c.zone, ok = cutZone(s)
 	if s == "" || !ok {
-		return c, ok && c.zone == nil && half == ""
+		return c, ok && c.zone == nil && meridiem == ""
 	}
 	s, fraction, _ := strings.Cut(strings.Replace(s, ",", ".", 1), ".")
 	if !strings.Contains(s, ":") && (len(s) == 4 || len(s) == 6) {
@@ -121,27 +121,27 @@ func clockOf(s string) (c clockTime, ok bool) {
 		*at = n
 	}
 	c.fraction, c.given = fractionOf(fraction), true
-	return c, c.turn(half) && (c.hour < 24 || c.minute+c.second == 0 && c.fraction == 0)
+	return c, c.applyMeridiem(meridiem) && (c.hour < 24 || c.minute+c.second == 0 && c.fraction == 0)
 }
 
-// cutHalf removes AM or PM from before or after a time of day.
-func cutHalf(s string) (rest, half string) {
-	for _, half := range []string{"AM", "PM", "A.M.", "P.M."} {
-		if before, behind, ok := strings.Cut(s, half); ok {
-			return strings.TrimSpace(strings.TrimSpace(before) + " " + strings.TrimSpace(behind)), half[:1]
+// cutMeridiem removes AM or PM from before or after a time of day.
+func cutMeridiem(s string) (rest, meridiem string) {
+	for _, meridiem := range []string{"AM", "PM", "A.M.", "P.M."} {
+		if before, behind, ok := strings.Cut(s, meridiem); ok {
+			return strings.TrimSpace(strings.TrimSpace(before) + " " + strings.TrimSpace(behind)), meridiem[:1]
 		}
 	}
 	return s, ""
 }
 
-// turn applies AM or PM to the hour. It accepts a redundant PM, as in 下午13:31.
-func (c *clockTime) turn(half string) bool {
+// applyMeridiem applies AM or PM to the hour. It accepts a redundant PM, as in 下午13:31.
+func (c *clockTime) applyMeridiem(meridiem string) bool {
 	switch {
-	case half == "P" && c.hour < 12:
+	case meridiem == "P" && c.hour < 12:
 		c.hour += 12
-	case half == "A" && c.hour == 12:
+	case meridiem == "A" && c.hour == 12:
 		c.hour = 0
-	case half == "A" && c.hour > 12:
+	case meridiem == "A" && c.hour > 12:
 		return false
 	}
 	return true
@@ -185,10 +185,10 @@ func cutZone(s string) (rest string, zone *time.Location, ok bool) {
 
 var months = []string{"jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"}
 
-// unname converts a date with an English month name to numeric form: "Thu Dec 17 07:31:39 CST 2026" to "2026-12-17 07:31:39
+// numericMonth converts a date with an English month name to numeric form: "Thu Dec 17 07:31:39 CST 2026" to "2026-12-17 07:31:39
 // CST". Text without such a name is returned unchanged. It returns false if the words do not form a date.
-func unname(s string) (string, bool) {
-	if !named(s) {
+func numericMonth(s string) (string, bool) {
+	if !hasMonthName(s) {
 		return s, true
 	}
 	if i := strings.IndexByte(s, '('); i > 0 { // JavaScript appends the zone's name in brackets
@@ -197,7 +197,7 @@ func unname(s string) (string, bool) {
 	var year, month, day string
 	var rest []string
 	for i, word := range strings.FieldsFunc(s, func(r rune) bool { return r == ' ' || r == ',' }) {
-		if date := strings.Split(word, "-"); len(date) == 3 && named(date[1]) { // 17-Dec-2026
+		if date := strings.Split(word, "-"); len(date) == 3 && hasMonthName(date[1]) { // 17-Dec-2026
 			day, month, year = date[0], monthOf(date[1]), date[2]
 			continue
 		}
@@ -220,8 +220,8 @@ func unname(s string) (string, bool) {
 	return year + "-" + month + "-" + day + " " + strings.Join(rest, " "), true
 }
 
-// named reports whether s contains the three-letter English name of a month.
-func named(s string) bool {
+// hasMonthName reports whether s contains the three-letter English name of a month.
+func hasMonthName(s string) bool {
 	s = strings.ToLower(s)
 	for _, m := range months {
 		if strings.Contains(s, m) {

@@ -10,8 +10,8 @@ import (
 	"qianma/internal/domain/divisions"
 )
 
-// elsewhere are names of Guizhou's counties that may also mean a station or a district of another province.
-var elsewhere = strings.Fields("白云 白云区 碧江 赤水 江口 金沙 普安 三都 绥阳 台江 万山 钟山")
+// ambiguousNames are names of Guizhou's counties that may also mean a station or a district of another province.
+var ambiguousNames = strings.Fields("白云 白云区 碧江 赤水 江口 金沙 普安 三都 绥阳 台江 万山 钟山")
 
 var (
 	county    = regexp.MustCompile(`(?m)^(\d{6}),((.{2,}?)(?:.+族自治(县)|特区|[市县区])),`)
@@ -23,7 +23,7 @@ var counties = sync.OnceValue(func() map[string]string {
 	codes := map[string]string{}
 	for _, m := range county.FindAllStringSubmatch(divisions.Guizhou, -1) {
 		for _, name := range []string{m[2], m[3] + m[4], m[3]} {
-			if !slices.Contains(elsewhere, name) {
+			if !slices.Contains(ambiguousNames, name) {
 				codes[name] = m[1]
 			}
 		}

@@ -204,7 +204,7 @@ func (p *Proxy) handshake(c *conn) bool {
 	ctx, cancel := context.WithTimeout(c.ctx, holdMax)
 	defer cancel()
 	for _, way := range [][2]string{{c.from, c.to}, {c.to, c.from}} {
-		if p.rules.passable(ctx, p, way[0], way[1], c.kind) != nil {
+		if p.rules.awaitUncut(ctx, p, way[0], way[1], c.kind) != nil {
 			return false
 		}
 	}
@@ -244,8 +244,8 @@ const (
 	piecesMax = 64
 )
 
-// piece is a chunk of bytes in flight. An empty piece means EOF.
-type piece struct {
+// chunk is a run of bytes in flight. An empty chunk means EOF.
+type chunk struct {
 	bytes []byte
 	due   time.Time // the earliest delivery time
 }
@@ -253,7 +253,7 @@ type piece struct {
 // pump copies bytes in one direction under that direction's rules, until an end closes. It reads and writes concurrently, so
 // that a delay adds latency without reducing bandwidth.
 func (p *Proxy) pump(g *gate, c *conn, src, dst net.Conn, from, to string) {
-	way := make(chan piece, piecesMax)
+	way := make(chan chunk, piecesMax)
 	var reader sync.WaitGroup
 	reader.Go(func() {
 		defer close(way)
@@ -271,7 +271,7 @@ func (p *Proxy) pump(g *gate, c *conn, src, dst net.Conn, from, to string) {
 }
 
 // read queues the sender's bytes, with their due times, until EOF.
-func (p *Proxy) read(c *conn, src net.Conn, way chan<- piece, from, to string) error {
+func (p *Proxy) read(c *conn, src net.Conn, way chan<- chunk, from, to string) error {
 	var last time.Time
 	for {
 		buf := make([]byte, pieceSize)
@@ -285,7 +285,7 @@ func (p *Proxy) read(c *conn, src net.Conn, way chan<- piece, from, to string) e
 		}
 		last = due
 		select {
-		case way <- piece{buf[:n], due}:
+		case way <- chunk{buf[:n], due}:
 		case <-c.ctx.Done():
 			return c.ctx.Err()
 		}
@@ -296,17 +296,17 @@ func (p *Proxy) read(c *conn, src net.Conn, way chan<- piece, from, to string) e
 }
 
 // deliver writes a piece once the rules let it pass.
-func (p *Proxy) deliver(g *gate, c *conn, dst net.Conn, x piece, from, to string) error {
+func (p *Proxy) deliver(g *gate, c *conn, dst net.Conn, x chunk, from, to string) error {
 	if !clock.Wait(c.ctx, clock.Real, time.Until(x.due)) {
 		return c.ctx.Err()
 	}
-	if err := p.rules.passable(c.ctx, p, from, to, c.kind); err != nil {
+	if err := p.rules.awaitUncut(c.ctx, p, from, to, c.kind); err != nil {
 		return err
 	}
 	if len(x.bytes) == 0 {
 		return closeWrite(dst)
 	}
-	if !clock.Wait(c.ctx, clock.Real, p.rules.of(p, from, to, c.kind).toll(len(x.bytes))) {
+	if !clock.Wait(c.ctx, clock.Real, p.rules.of(p, from, to, c.kind).sendTime(len(x.bytes))) {
 		return c.ctx.Err()
 	}
 	g.bytes.Add(int64(len(x.bytes))) // count them before the receiver can see them

@@ -57,10 +57,10 @@ func (r Rule) matches(p *Proxy, a, b, kind string) bool {
 	if r.Kind != "" && r.Kind != kind {
 		return false
 	}
-	return p.picks(r.From, a) && p.picks(r.To, b) || r.Both && p.picks(r.From, b) && p.picks(r.To, a)
+	return p.selects(r.From, a) && p.selects(r.To, b) || r.Both && p.selects(r.From, b) && p.selects(r.To, a)
 }
 
-func (p *Proxy) picks(s Selector, name string) bool {
+func (p *Proxy) selects(s Selector, name string) bool {
 	end := p.cfg.Ends[name]
 	return (s.Name == "" || s.Name == name) &&
 		(s.Carrier == "" || s.Carrier == end.Carrier) &&
@@ -120,8 +120,8 @@ func (r *rules) now() []Rule {
 	return r.list
 }
 
-// force is the combined effect of all rules on one direction.
-type force struct {
+// effect is the combined effect of all rules on one direction.
+type effect struct {
 	cut, refuse bool
 	loss        float64
 	delay       time.Duration
@@ -131,13 +131,13 @@ type force struct {
 	changed     <-chan struct{} // closed when any rule changes
 }
 
-func (f force) refuses() bool { return f.refuse || f.loss > 0 && rand.Float64() < f.loss }
+func (f effect) refuses() bool { return f.refuse || f.loss > 0 && rand.Float64() < f.loss }
 
 // of combines the rules for the direction from a to b.
-func (r *rules) of(p *Proxy, a, b, kind string) force {
+func (r *rules) of(p *Proxy, a, b, kind string) effect {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	f := force{changed: r.changed}
+	f := effect{changed: r.changed}
 	for _, x := range r.now() {
 		if !x.matches(p, a, b, kind) {
 			continue
@@ -156,23 +156,23 @@ func (r *rules) of(p *Proxy, a, b, kind string) force {
 }
 
 // latency returns the delay for one piece, with random jitter.
-func (f force) latency() time.Duration {
+func (f effect) latency() time.Duration {
 	if f.jitter > 0 {
 		return f.delay + rand.N(f.jitter)
 	}
 	return f.delay
 }
 
-// toll returns how long it takes to send n bytes under the rate limit.
-func (f force) toll(n int) time.Duration {
+// sendTime returns how long it takes to send n bytes under the rate limit.
+func (f effect) sendTime(n int) time.Duration {
 	if f.rate == 0 {
 		return 0
 	}
 	return time.Duration(float64(n) / float64(f.rate) * float64(time.Second))
 }
 
-// passable blocks while the direction from a to b is cut.
-func (r *rules) passable(ctx context.Context, p *Proxy, a, b, kind string) error {
+// awaitUncut blocks while the direction from a to b is cut.
+func (r *rules) awaitUncut(ctx context.Context, p *Proxy, a, b, kind string) error {
 	for {
 		f := r.of(p, a, b, kind)
 		if !f.cut {
@@ -185,7 +185,7 @@ func (r *rules) passable(ctx context.Context, p *Proxy, a, b, kind string) error
 }
 
 // changes blocks until a rule is set, is removed or expires.
-func (f force) changes(ctx context.Context) error {
+func (f effect) changes(ctx context.Context) error {
 	var over <-chan time.Time
 	if !f.until.IsZero() {
 		t := time.NewTimer(time.Until(f.until))

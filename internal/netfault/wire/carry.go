@@ -11,28 +11,28 @@ import (
 // waitMax is how many packets may queue in one direction. Further packets are dropped, as on a link whose buffer is full.
 const waitMax = 4096
 
-// way forwards packets in one direction. Packets leave in the order of their due times, and in arrival order for equal
+// direction forwards packets in one direction. Packets leave in the order of their due times, and in arrival order for equal
 // times.
-type way struct {
+type direction struct {
 	shape *shape
 	in    io.Reader
 	out   io.Writer
 
 	mu     sync.Mutex // protects the fields below
-	queue  parcels
+	queue  packetHeap
 	closed bool
 	more   chan struct{} // capacity 1: the head of the queue has changed
 }
 
-func newWay(s *shape, in io.Reader, out io.Writer) *way {
-	return &way{shape: s, in: in, out: out, more: make(chan struct{}, 1)}
+func newWay(s *shape, in io.Reader, out io.Writer) *direction {
+	return &direction{shape: s, in: in, out: out, more: make(chan struct{}, 1)}
 }
 
 // packetMax is the size of the read buffer: enough for any device's MTU.
 const packetMax = 64 << 10
 
 // read queues packets until the device closes.
-func (w *way) read() error {
+func (w *direction) read() error {
 	defer w.end()
 	buf := make([]byte, packetMax)
 	for {
@@ -46,21 +46,21 @@ func (w *way) read() error {
 	}
 }
 
-func (w *way) end() {
+func (w *direction) end() {
 	w.mu.Lock()
 	w.closed = true
 	w.mu.Unlock()
 	w.ring()
 }
 
-func (w *way) ring() {
+func (w *direction) ring() {
 	select {
 	case w.more <- struct{}{}:
 	default:
 	}
 }
 
-func (w *way) put(p parcel) {
+func (w *direction) put(p timedPacket) {
 	w.mu.Lock()
 	full := len(w.queue.list) >= waitMax
 	if !full {
@@ -75,7 +75,7 @@ func (w *way) put(p parcel) {
 }
 
 // send writes packets when they are due, until read has ended.
-func (w *way) send() {
+func (w *direction) send() {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
@@ -98,7 +98,7 @@ func (w *way) send() {
 }
 
 // next returns the packet that is due, or else the time until the next packet is due, or 0 if the queue is empty.
-func (w *way) next() (packet []byte, wait time.Duration, more bool) {
+func (w *direction) next() (packet []byte, wait time.Duration, more bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.closed {
@@ -113,28 +113,28 @@ func (w *way) next() (packet []byte, wait time.Duration, more bool) {
 	return heap.Pop(&w.queue).(waiting).packet, 0, true
 }
 
-// parcels is a heap by time, then by arrival.
-type parcels struct {
+// packetHeap is a heap by time, then by arrival.
+type packetHeap struct {
 	list []waiting
 	n    uint64
 }
 
 type waiting struct {
-	parcel
+	timedPacket
 	n uint64
 }
 
-func (p *parcels) Len() int { return len(p.list) }
-func (p *parcels) Less(i, j int) bool {
+func (p *packetHeap) Len() int { return len(p.list) }
+func (p *packetHeap) Less(i, j int) bool {
 	a, b := p.list[i], p.list[j]
 	return a.at.Before(b.at) || a.at.Equal(b.at) && a.n < b.n
 }
-func (p *parcels) Swap(i, j int) { p.list[i], p.list[j] = p.list[j], p.list[i] }
-func (p *parcels) Push(x any) {
+func (p *packetHeap) Swap(i, j int) { p.list[i], p.list[j] = p.list[j], p.list[i] }
+func (p *packetHeap) Push(x any) {
 	p.n++
-	p.list = append(p.list, waiting{x.(parcel), p.n})
+	p.list = append(p.list, waiting{x.(timedPacket), p.n})
 }
-func (p *parcels) Pop() any {
+func (p *packetHeap) Pop() any {
 	last := p.list[len(p.list)-1]
 	p.list = p.list[:len(p.list)-1]
 	return last

@@ -70,27 +70,27 @@ func write(w http.ResponseWriter, v any) {
 	_ = json.NewEncoder(w).Encode(v)
 }
 
-// own is the client of the userspace link's control API.
-type own struct{ *Config }
+// userspaceClient is the client of the userspace link's control API.
+type userspaceClient struct{ *Config }
 
-func (o own) Set(ctx context.Context, r Rule, lease time.Duration) error {
+func (o userspaceClient) Set(ctx context.Context, r Rule, lease time.Duration) error {
 	return o.call(ctx, http.MethodPost, "/rules", request{r, lease.String()}, nil)
 }
 
-func (o own) Remove(ctx context.Context, r Rule) error {
+func (o userspaceClient) Remove(ctx context.Context, r Rule) error {
 	return o.call(ctx, http.MethodDelete, "/rules/"+url.PathEscape(r.ID), nil, nil)
 }
 
-func (o own) Rules(ctx context.Context) (out []Rule, err error) {
+func (o userspaceClient) Rules(ctx context.Context) (out []Rule, err error) {
 	return out, o.call(ctx, http.MethodGet, "/rules", nil, &out)
 }
 
 // Harm fetches the userspace link's packet counters.
-func (o own) Harm(ctx context.Context) (out []Harm, err error) {
+func (o userspaceClient) Harm(ctx context.Context) (out []Harm, err error) {
 	return out, o.call(ctx, http.MethodGet, "/harm", nil, &out)
 }
 
-func (o own) call(ctx context.Context, method, path string, in, out any) error {
+func (o userspaceClient) call(ctx context.Context, method, path string, in, out any) error {
 	ctx, cancel := context.WithTimeout(ctx, askMax)
 	defer cancel()
 	res, err := client.Send(ctx, http.DefaultClient, "http://"+o.HTTP, client.Request{Method: method, Path: path, Body: in})

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// parcel is a packet and when it is to arrive.
-type parcel struct {
+// timedPacket is a packet and when it is to arrive.
+type timedPacket struct {
 	at     time.Time
 	packet []byte
 }
@@ -58,22 +58,22 @@ func (s *shape) counts() Harm {
 }
 
 // pass returns the deliveries of a packet: none if it is lost, two if it is duplicated. It may modify and retain packet.
-func (s *shape) pass(packet []byte) []parcel {
+func (s *shape) pass(packet []byte) []timedPacket {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.harm.Packets++
 	now, r := s.clock(), s.current()
 	if r == nil {
-		return []parcel{{now, packet}}
+		return []timedPacket{{now, packet}}
 	}
 	if s.hit(r.Loss) {
 		s.harm.Lost++
 		return nil
 	}
-	out := []parcel{{s.due(now, r, len(packet)), packet}}
+	out := []timedPacket{{s.due(now, r, len(packet)), packet}}
 	if s.hit(r.Duplicate) {
 		s.harm.Duplicated++
-		out = append(out, parcel{s.due(now, r, len(packet)), append([]byte(nil), packet...)})
+		out = append(out, timedPacket{s.due(now, r, len(packet)), append([]byte(nil), packet...)})
 	}
 	if s.hit(r.Corrupt) && len(packet) > 0 {
 		s.harm.Corrupted++

@@ -75,7 +75,7 @@ func (c *Config) Make(ctx context.Context) error {
 	if err := Able(); err != nil {
 		return err
 	}
-	if c.whole(ctx) {
+	if c.isComplete(ctx) {
 		return nil
 	}
 	if busy := c.Busy(ctx); busy {
@@ -86,7 +86,7 @@ func (c *Config) Make(ctx context.Context) error {
 		return err
 	}
 	for _, e := range c.Ends {
-		if err := c.room(ctx, e); err != nil {
+		if err := c.createNamespace(ctx, e); err != nil {
 			return errors.Join(err, c.Remove(ctx))
 		}
 	}
@@ -100,8 +100,8 @@ func (c *Config) Make(ctx context.Context) error {
 	return nil
 }
 
-// room creates one namespace with its door, the veth pair to the host.
-func (c *Config) room(ctx context.Context, e End) error {
+// createNamespace creates one namespace with its door, the veth pair to the host.
+func (c *Config) createNamespace(ctx context.Context, e End) error {
 	in := "-n " + e.NetNS + " "
 	return c.all(ctx,
 		"netns add "+e.NetNS,
@@ -139,11 +139,11 @@ func (c *Config) veth(ctx context.Context) error {
 	if err := ip(ctx, "-n "+a.NetNS+" link add "+lineDevice+" type veth peer name "+lineDevice+" netns "+b.NetNS); err != nil {
 		return err
 	}
-	return errors.Join(c.tie(ctx, 0), c.tie(ctx, 1))
+	return errors.Join(c.bringUp(ctx, 0), c.bringUp(ctx, 1))
 }
 
-// tie brings up one end of the link and adds its route. Its device must already be in its namespace.
-func (c *Config) tie(ctx context.Context, i int) error {
+// bringUp brings up one end of the link and adds its route. Its device must already be in its namespace.
+func (c *Config) bringUp(ctx context.Context, i int) error {
 	here, there := c.Ends[i], c.Ends[1-i]
 	in := "-n " + here.NetNS + " "
 	return c.all(ctx,
@@ -152,8 +152,8 @@ func (c *Config) tie(ctx context.Context, i int) error {
 	)
 }
 
-// whole reports whether everything that Make creates exists.
-func (c *Config) whole(ctx context.Context) bool {
+// isComplete reports whether everything that Make creates exists.
+func (c *Config) isComplete(ctx context.Context) bool {
 	for _, e := range c.Ends {
 		if ip(ctx, "link show dev "+e.Door+" up") != nil || ip(ctx, "-n "+e.NetNS+" link show dev "+doorDevice+" up") != nil {
 			return false
@@ -181,14 +181,14 @@ func (c *Config) Remove(ctx context.Context) error {
 	var faults []error
 	for _, e := range c.Ends {
 		faults = append(faults,
-			away(func() bool { return ip(ctx, "link show dev "+e.Door) == nil }, func() error { return ip(ctx, "link del "+e.Door) }),
-			away(func() bool { return spaceThere(e.NetNS) }, func() error { return ip(ctx, "netns del "+e.NetNS) }))
+			deleteIfExists(func() bool { return ip(ctx, "link show dev "+e.Door) == nil }, func() error { return ip(ctx, "link del "+e.Door) }),
+			deleteIfExists(func() bool { return spaceThere(e.NetNS) }, func() error { return ip(ctx, "netns del "+e.NetNS) }))
 	}
 	return errors.Join(faults...)
 }
 
-// away deletes a resource if it exists. It ignores an error if the resource is gone afterwards.
-func away(there func() bool, take func() error) error {
+// deleteIfExists deletes a resource if it exists. It ignores an error if the resource is gone afterwards.
+func deleteIfExists(there func() bool, take func() error) error {
 	if !there() {
 		return nil
 	}

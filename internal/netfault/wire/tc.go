@@ -25,15 +25,15 @@ func (k kernel) Set(ctx context.Context, r Rule, _ time.Duration) error {
 	if i < 0 {
 		return errors.New("no carrier is called " + r.From)
 	}
-	if on, err := k.harmed(ctx, i); err != nil || on {
+	if on, err := k.hasFaults(ctx, i); err != nil || on {
 		return errors.Join(err, fmt.Errorf("the packets of %s bear a rule already", r.From))
 	}
-	return tc(ctx, slices.Concat([]string{"-n", k.Ends[i].NetNS, "qdisc", "replace", "dev", lineDevice, "root", "handle", handle}, discipline(r))...)
+	return tc(ctx, slices.Concat([]string{"-n", k.Ends[i].NetNS, "qdisc", "replace", "dev", lineDevice, "root", "handle", handle}, qdiscArgs(r))...)
 }
 
-// discipline converts a rule to tc's arguments: netem, or a token bucket (tbf) for a rule that only limits the rate, since
+// qdiscArgs converts a rule to tc's arguments: netem, or a token bucket (tbf) for a rule that only limits the rate, since
 // kernels without netem have tbf too.
-func discipline(r Rule) []string {
+func qdiscArgs(r Rule) []string {
 	if r.BytesRate > 0 && r.Loss+r.Duplicate+r.Corrupt+r.Reorder == 0 && r.Delay == 0 {
 		return []string{"tbf", "rate", strconv.Itoa(r.BytesRate*8) + "bit", "burst", "16kb", "latency", "400ms"}
 	}
@@ -66,7 +66,7 @@ func (k kernel) Remove(ctx context.Context, r Rule) error {
 	if i < 0 {
 		return errors.New("no carrier is called " + r.From)
 	}
-	if on, err := k.harmed(ctx, i); err != nil || !on {
+	if on, err := k.hasFaults(ctx, i); err != nil || !on {
 		return err
 	}
 	return tc(ctx, "-n", k.Ends[i].NetNS, "qdisc", "del", "dev", lineDevice, "root")
@@ -75,7 +75,7 @@ func (k kernel) Remove(ctx context.Context, r Rule) error {
 // Rules reads `tc qdisc show` back.
 func (k kernel) Rules(ctx context.Context) (out []Rule, err error) {
 	for i, e := range k.Ends {
-		on, err := k.harmed(ctx, i)
+		on, err := k.hasFaults(ctx, i)
 		if err != nil {
 			return nil, err
 		}
@@ -86,16 +86,16 @@ func (k kernel) Rules(ctx context.Context) (out []Rule, err error) {
 	return out, nil
 }
 
-func (k kernel) harmed(ctx context.Context, i int) (bool, error) {
+func (k kernel) hasFaults(ctx context.Context, i int) (bool, error) {
 	raw, err := run(ctx, "tc", "-n", k.Ends[i].NetNS, "-j", "qdisc", "show", "dev", lineDevice)
 	if err != nil {
 		return false, err
 	}
-	return harms(raw)
+	return injectsFaults(raw)
 }
 
-// harms reports whether tc's list of qdiscs has any that injects faults: ours, or netem under any handle.
-func harms(raw []byte) (bool, error) {
+// injectsFaults reports whether tc's list of qdiscs has any that injects faults: ours, or netem under any handle.
+func injectsFaults(raw []byte) (bool, error) {
 	var list []struct {
 		Kind   string `json:"kind"`
 		Handle string `json:"handle"`

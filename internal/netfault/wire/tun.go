@@ -44,7 +44,7 @@ func (c *Config) device(ctx context.Context, i int) (*os.File, error) {
 	if err := ip(ctx, "link set "+name+" netns "+c.Ends[i].NetNS+" name "+lineDevice); err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
-	if err := c.tie(ctx, i); err != nil {
+	if err := c.bringUp(ctx, i); err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
 	return f, nil

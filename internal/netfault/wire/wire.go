@@ -149,7 +149,7 @@ func (c *Config) Open() Line {
 	if c.Kind == Kernel {
 		return kernel{c}
 	}
-	return own{c}
+	return userspaceClient{c}
 }
 
 // percent is a share as tc reads it.

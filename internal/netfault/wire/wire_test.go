@@ -17,7 +17,7 @@ import (
 )
 
 // shaped runs n packets through a shape at one instant.
-func shaped(r *Rule, n int) (out []parcel, h Harm) {
+func shaped(r *Rule, n int) (out []timedPacket, h Harm) {
 	at := time.Unix(1_700_000_000, 0)
 	s := newShape("unicom", func() time.Time { return at })
 	s.set(r)
@@ -55,7 +55,7 @@ func TestHarmIsWhatWasAsked(t *testing.T) {
 		t.Errorf("%d packets are damaged, %d were counted", wrong, h.Corrupted)
 	}
 	again, _ := shaped(&Rule{Loss: .1, Duplicate: .05, Corrupt: .02, Seed: 7}, n)
-	if !slices.EqualFunc(out, again, func(a, b parcel) bool { return a.at.Equal(b.at) && bytes.Equal(a.packet, b.packet) }) {
+	if !slices.EqualFunc(out, again, func(a, b timedPacket) bool { return a.at.Equal(b.at) && bytes.Equal(a.packet, b.packet) }) {
 		t.Error("the same seed did other harm")
 	}
 	_, h = shaped(&Rule{Delay: time.Second, Reorder: .25}, n)
@@ -192,7 +192,7 @@ func TestWhatTheKernelIsTold(t *testing.T) {
 		"tbf rate 800000bit burst 16kb latency 400ms":            {BytesRate: 100_000},
 		"netem limit 4096 delay 1500us loss 100% duplicate 100%": {Delay: 1500 * time.Microsecond, Loss: 1, Duplicate: 1},
 	} {
-		if got := strings.Join(discipline(r), " "); got != want {
+		if got := strings.Join(qdiscArgs(r), " "); got != want {
 			t.Errorf("told %q, want %q", got, want)
 		}
 	}
@@ -204,11 +204,11 @@ func TestWhatTheKernelIsTold(t *testing.T) {
 		`[{"kind":"tbf","handle":"7717:","root":true,"refcnt":2,"options":{"rate":100000,"burst":16384,"lat":400000}}]`:                             true,
 		`[{"kind":"fq_codel","handle":"0:","root":true,"refcnt":2,"options":{"limit":10240,"flows":1024,"quantum":1514,"target":4999,"ecn":true}}]`: false,
 	} {
-		if got, err := harms([]byte(raw)); err != nil || got != want {
+		if got, err := injectsFaults([]byte(raw)); err != nil || got != want {
 			t.Errorf("%s: %v, %v", raw, got, err)
 		}
 	}
-	if _, err := harms([]byte("no qdisc")); err == nil {
+	if _, err := injectsFaults([]byte("no qdisc")); err == nil {
 		t.Error("an answer that cannot be read counts as no harm")
 	}
 }
@@ -392,7 +392,7 @@ func TestTwoMayTakeAwayTheSame(t *testing.T) {
 	} {
 		seen := c.there
 		there := func() bool { now := seen[0]; seen = seen[1:]; return now }
-		if err := away(there, func() error { return c.took }); !errors.Is(err, c.want) {
+		if err := deleteIfExists(there, func() error { return c.took }); !errors.Is(err, c.want) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -61,9 +61,9 @@ func (c *Core) Hash(kind identity.Kind, text string) string {
 // Invalid returns the error for an invalid request.
 func Invalid(message, fix string) *problem.Problem { return problem.New(problem.Invalid, message, fix) }
 
-// IsText reports whether s is a single line of at most most characters.
-func IsText(s string, most int) bool {
-	return utf8.RuneCountInString(s) <= most && !strings.ContainsFunc(s, unicode.IsControl)
+// IsText reports whether s is a single line of at most maxRunes characters.
+func IsText(s string, maxRunes int) bool {
+	return utf8.RuneCountInString(s) <= maxRunes && !strings.ContainsFunc(s, unicode.IsControl)
 }
 
 // Errors of a process that cannot serve requests yet.
@@ -154,9 +154,9 @@ func (c *Core) Own(r *http.Request, w Who) (identity.Person, error) {
 	case slices.Contains(caller.Persons, p.String()):
 		return p, nil
 	}
-	if is, err := c.IsGuardian(r.Context(), caller, p); err != nil {
+	if isGuardian, err := c.IsGuardian(r.Context(), caller, p); err != nil {
 		return p, problem.Wrap(err, problem.Unavailable, "guardians cannot be looked up at the moment; nothing was done", "ask the other carrier, or again later")
-	} else if !is {
+	} else if !isGuardian {
 		return p, errNotTheirs
 	}
 	return p, nil

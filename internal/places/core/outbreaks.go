@@ -44,19 +44,19 @@ func (c *Core) InOutbreak(ctx context.Context) error {
 // LearnOutbreaks fetches the outbreak period from display, and commits it if it is newer. Requests use the last committed
 // period, so they do not depend on display.
 func (c *Core) LearnOutbreaks(ctx context.Context) error {
-	var told placespb.Outbreaks
-	if err := c.Ask(ctx, placespb.MethodOutbreaks, nil, &told); err != nil {
+	var fetched placespb.Outbreaks
+	if err := c.Ask(ctx, placespb.MethodOutbreaks, nil, &fetched); err != nil {
 		return err
 	}
 	v, err := c.Intake.Proposer.View(ctx, store.Shard, false)
 	if err != nil {
 		return err
 	}
-	held := store.Held{Rows: v}.Outbreaks()
-	if err := v.Close(); err != nil || told.Revision <= held.Revision {
+	stored := store.Held{Rows: v}.Outbreaks()
+	if err := v.Close(); err != nil || fetched.Revision <= stored.Revision {
 		return err
 	}
-	f := &factpb.Outbreaks{From: told.From, Until: told.Until, Revision: told.Revision, CovidFrom: told.CovidFrom, CovidUntil: told.CovidUntil}
+	f := &factpb.Outbreaks{From: fetched.From, Until: fetched.Until, Revision: fetched.Revision, CovidFrom: fetched.CovidFrom, CovidUntil: fetched.CovidUntil}
 	_, _, err = c.Intake.Many(ctx, web.Options{}, []intake.Row{{Command: factpb.Append(nil, f)}})
 	return err
 }

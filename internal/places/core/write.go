@@ -48,20 +48,20 @@ func (c *Core) send(r *http.Request, rows []intake.Row, last bool) ([]machine.Re
 
 // Commit writes facts in order, in batches of up to maxRows.
 func (c *Core) Commit(r *http.Request, facts ...[]byte) (Written, error) {
-	level, left := machine.Committed, len(facts)
-	for some := range slices.Chunk(facts, maxRows) {
-		rows := make([]intake.Row, len(some))
-		for i := range some {
-			rows[i].Command = some[i]
+	level, remaining := machine.Committed, len(facts)
+	for chunk := range slices.Chunk(facts, maxRows) {
+		rows := make([]intake.Row, len(chunk))
+		for i := range chunk {
+			rows[i].Command = chunk[i]
 		}
-		receipts, _, err := c.send(r, rows, left == len(some))
-		if err != nil && left < len(facts) {
+		receipts, _, err := c.send(r, rows, remaining == len(chunk))
+		if err != nil && remaining < len(facts) {
 			err = problem.Wrap(err, problem.Unknown, "a part of it is done", "send the same request again")
 		}
 		if err != nil {
 			return Written{}, err
 		}
-		level, left = receipts[0].Level, left-len(some)
+		level, remaining = receipts[0].Level, remaining-len(chunk)
 	}
 	return Written{level.String()}, nil
 }
@@ -120,11 +120,11 @@ func Batch[T any](c *Core, path string, who access.Rule, rowOf func(*access.Visi
 }
 
 type batch struct {
-	claimed  map[string]string // by Claim.Key
-	outcomes []web.Outcome     // of the rows
-	remarks  []*problem.Problem
-	facts    []intake.Row
-	of       []int // each fact's row
+	claimed   map[string]string // by Claim.Key
+	outcomes  []web.Outcome     // of the rows
+	remarks   []*problem.Problem
+	facts     []intake.Row
+	rowOfFact []int // each fact's row
 }
 
 // add records a row's outcome. It returns an error, failing the whole request, only for a server-side error.
@@ -144,7 +144,7 @@ func (b *batch) add(row Row, err error) error {
 		b.claimed[c.Key] = c.Value
 	}
 	for _, f := range row.Facts {
-		b.facts, b.of = append(b.facts, intake.Row{Command: f}), append(b.of, len(b.outcomes))
+		b.facts, b.rowOfFact = append(b.facts, intake.Row{Command: f}), append(b.rowOfFact, len(b.outcomes))
 	}
 	b.outcomes, b.remarks = append(b.outcomes, outcome), append(b.remarks, row.Remark)
 	return nil
@@ -165,11 +165,11 @@ func (c *Core) answer(w http.ResponseWriter, r *http.Request, b *batch, commits 
 		return err
 	}
 	for i, o := range judged {
-		if remark := b.remarks[b.of[i]]; remark != nil {
+		if remark := b.remarks[b.rowOfFact[i]]; remark != nil {
 			o.Code, o.Problem = string(remark.Code), remark
 		}
 		if o.Status != machine.Duplicate {
-			b.outcomes[b.of[i]] = o
+			b.outcomes[b.rowOfFact[i]] = o
 		}
 	}
 	return web.WriteRows(w, receipts, b.outcomes, func(string) *problem.Problem { return nil })

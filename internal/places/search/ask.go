@@ -118,8 +118,8 @@ var (
 		"ask a case of another disease for their contacts, and use qianma measure impose")
 )
 
-// inPath returns the search that the URL path names, if the caller's territory includes the search's office.
-func (h *Handler) inPath(r *http.Request) (*state, error) {
+// searchInPath returns the search that the URL path names, if the caller's territory includes the search's office.
+func (h *Handler) searchInPath(r *http.Request) (*state, error) {
 	s := new(state)
 	return s, h.Read(r.Context(), func(held store.Held) error {
 		if *s = stateOf(held, r.PathValue("search")); s.hidden(held) {
@@ -160,7 +160,7 @@ func (h *Handler) ask(r *http.Request, in *askInput) (*answer, error) {
 	if err := h.InOutbreak(r.Context()); err != nil {
 		return nil, err
 	}
-	f, err := h.asked(r, in)
+	f, err := h.newRequest(r, in)
 	if err != nil {
 		return nil, err
 	}
@@ -181,12 +181,12 @@ func (h *Handler) ask(r *http.Request, in *askInput) (*answer, error) {
 	return s.answerAt(f.At), err
 }
 
-func (h *Handler) asked(r *http.Request, in *askInput) (*factpb.Asked, error) {
+func (h *Handler) newRequest(r *http.Request, in *askInput) (*factpb.Asked, error) {
 	v := web.Visit(r)
-	p, unnamed := h.Identify(in.Who)
+	p, identifyErr := h.Identify(in.Who)
 	office, err := h.Office(v, in.Source)
 	f := &factpb.Asked{Person: p, Office: office, Metres: cmp.Or(in.Metres, maxMetres), At: h.Now()}
-	if err = cmp.Or(unnamed, err, v.Named(&f.Operator)); err != nil {
+	if err = cmp.Or(identifyErr, err, v.Named(&f.Operator)); err != nil {
 		return nil, err
 	}
 	if f.Metres < minMetres || f.Metres > maxMetres {

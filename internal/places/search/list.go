@@ -97,7 +97,7 @@ func (in *listInput) rows(found []*factpb.Found) (rows []listRow) {
 
 // list is POST /v1/searches/{search}/list. Display accepts a row on such a list only with its proof.
 func (h *Handler) list(r *http.Request, in *listInput) (*listing, error) {
-	s, err := h.inPath(r)
+	s, err := h.searchInPath(r)
 	if err != nil || s.ran == nil {
 		return nil, cmp.Or[error](err, errNotRun)
 	}
@@ -105,7 +105,7 @@ func (h *Handler) list(r *http.Request, in *listInput) (*listing, error) {
 	if err != nil || !c.Stands(s.SampledAt) {
 		return nil, cmp.Or[error](err, errOutdated)
 	}
-	found, err := h.found(r.Context(), s, c)
+	found, err := h.validMeetings(r.Context(), s, c)
 	if err = cmp.Or(err, in.check(found)); err != nil {
 		return nil, err
 	}

@@ -18,21 +18,21 @@ import (
 	"qianma/internal/places/visits"
 )
 
-// infectious is how long before the swab a case's visits count.
-const infectious = 4 * retention.Day
+// infectiousPeriod is how long before the swab a case's visits count.
+const infectiousPeriod = 4 * retention.Day
 
 var (
-	errLapsed    = problem.New("search_lapsed", "the search was not approved within a day; nothing was opened", "have it asked for again")
-	errOutdated  = problem.New("case_unconfirmed", "the positive that this search rests on no longer counts; nothing was done", "withdraw any list of it; another positive takes another search")
-	errOvertaken = problem.New("search_overtaken", "the positive stands, but is over 14 days old, or an earlier one has been reported; nothing more was opened", "keep its list; for an earlier positive, ask for another search")
-	errWide      = problem.New("search_needs_province", "the search finds more than 5,000 people; nobody was told or named", "ask for fewer metres, or have an approver of the province approve it")
-	errCity      = problem.New("search_too_wide", "the search finds more than 50,000 people; nobody was told or named", "ask for fewer metres, or call a round of tests")
+	errLapsed        = problem.New("search_lapsed", "the search was not approved within a day; nothing was opened", "have it asked for again")
+	errOutdated      = problem.New("case_unconfirmed", "the positive that this search rests on no longer counts; nothing was done", "withdraw any list of it; another positive takes another search")
+	errOvertaken     = problem.New("search_overtaken", "the positive stands, but is over 14 days old, or an earlier one has been reported; nothing more was opened", "keep its list; for an earlier positive, ask for another search")
+	errNeedsProvince = problem.New("search_needs_province", "the search finds more than 5,000 people; nobody was told or named", "ask for fewer metres, or have an approver of the province approve it")
+	errTooWide       = problem.New("search_too_wide", "the search finds more than 50,000 people; nobody was told or named", "ask for fewer metres, or call a round of tests")
 )
 
 // approve is POST /v1/searches/{search}/approval. It runs the search; a rerun adds people whose visits arrived later.
 func (h *Handler) approve(r *http.Request, _ *struct{}) (*answer, error) {
 	v, synced := web.Visit(r), h.Sync(r.Context())
-	s, err := h.inPath(r)
+	s, err := h.searchInPath(r)
 	if err = cmp.Or(err, h.InOutbreak(r.Context())); err != nil {
 		return nil, err
 	}
@@ -59,7 +59,7 @@ func (h *Handler) approve(r *http.Request, _ *struct{}) (*answer, error) {
 	var people int
 	err = h.Read(r.Context(), func(held store.Held) error {
 		found, people, ran.Whole = h.Find(held, s.Asked, c)
-		found = s.news(held, found, ran.At)
+		found = s.newMeetings(held, found, ran.At)
 		ran.Whole = ran.Whole && synced && !h.lacksKey(held, s, c)
 		return nil
 	})
@@ -67,21 +67,21 @@ func (h *Handler) approve(r *http.Request, _ *struct{}) (*answer, error) {
 	case err != nil:
 		return nil, err
 	case people > h.Most:
-		return nil, h.refuse(r, s.Asked, errCity)
+		return nil, h.refuse(r, s.Asked, errTooWide)
 	case people > h.Local && !v.Covers("province"):
-		return nil, h.refuse(r, s.Asked, errWide)
+		return nil, h.refuse(r, s.Asked, errNeedsProvince)
 	}
-	if err := h.tell(r, s, ran, found, people); err != nil {
+	if err := h.commitRun(r, s, ran, found, people); err != nil {
 		return nil, err
 	}
 	return h.details(r.Context(), s, c)
 }
 
-// news returns the records from Find whose meetings the search does not have yet, stamped with ranAt.
-func (s *state) news(held store.Held, found []store.Record, ranAt int64) (records []store.Record) {
-	standing, _ := s.meetings(held)
+// newMeetings returns the records from Find whose meetings the search does not have yet, stamped with ranAt.
+func (s *state) newMeetings(held store.Held, found []store.Record, ranAt int64) (records []store.Record) {
+	valid, _ := s.meetings(held)
 	has := map[factpb.Found]bool{}
-	for _, f := range standing {
+	for _, f := range valid {
 		f.RanAt = 0
 		has[*f] = true
 	}
@@ -96,12 +96,12 @@ func (s *state) news(held store.Held, found []store.Record, ranAt int64) (record
 
 // lacksKey reports whether some visits of a search's days cannot be decrypted here. Stays cross midnight.
 func (h *Handler) lacksKey(held store.Held, s *state, c placespb.Case) bool {
-	return held.LacksKey(max(daykeys.DayOf(s.SampledAt-infectious)-1, h.Today()-daykeys.Life+1), daykeys.DayOf(c.ReportedAt)+1)
+	return held.LacksKey(max(daykeys.DayOf(s.SampledAt-infectiousPeriod)-1, h.Today()-daykeys.Life+1), daykeys.DayOf(c.ReportedAt)+1)
 }
 
-// tell commits a run: the public tally first, then the notices, and last the Ran fact, without which no office sees
+// commitRun commits a run: the public tally first, then the notices, and last the Ran fact, without which no office sees
 // anything.
-func (h *Handler) tell(r *http.Request, s *state, ran *factpb.Ran, found []store.Record, people int) error {
+func (h *Handler) commitRun(r *http.Request, s *state, ran *factpb.Ran, found []store.Record, people int) error {
 	if s.ran != nil {
 		ran.At = max(ran.At, s.ran.At+1)
 	}
@@ -123,20 +123,20 @@ func recordOf(day daykeys.Day, f *factpb.Found) store.Record {
 }
 
 // Find returns a record for each person and stay, which expires no later than the visits that it is based on. It stops once
-// it finds more than Most people. whole is false if two venues shared the code of a stay.
-func (h *Handler) Find(held store.Held, s *factpb.Asked, c placespb.Case) (records []store.Record, people int, whole bool) {
+// it finds more than Most people. complete is false if two venues shared the code of a stay.
+func (h *Handler) Find(held store.Held, s *factpb.Asked, c placespb.Case) (records []store.Record, people int, complete bool) {
 	type meeting struct {
 		person factpb.Person
 		stay   string
 	}
-	now, whole := h.Now(), true
+	now, complete := h.Now(), true
 	last, seen, stays := map[meeting][2]*factpb.Visit{}, map[factpb.Person]bool{}, map[*factpb.Visit]string{}
-	for own, other := range visits.Near(held, s.Person, c.SampledAt-infectious, c.ReportedAt, s.Metres) {
+	for own, other := range visits.Near(held, s.Person, c.SampledAt-infectiousPeriod, c.ReportedAt, s.Metres) {
 		if slices.Contains(c.Documents, other.Person) {
 			continue
 		}
 		if visits.MayBeApart(held, own, other) {
-			whole = false
+			complete = false
 			continue
 		}
 		if seen[other.Person] = true; len(seen) > h.Most {
@@ -153,12 +153,12 @@ func (h *Handler) Find(held store.Held, s *factpb.Asked, c placespb.Case) (recor
 		f := &factpb.Found{Person: m.person, Search: s.Search, Office: s.Office, Stay: m.stay, Type: cmp.Or(pair[0].Type, visits.Position), At: visits.LastMet(pair[0], pair[1], now)}
 		records = append(records, recordOf(daykeys.DayOf(min(pair[0].At, pair[1].At)), f))
 	}
-	return records, len(seen), whole
+	return records, len(seen), complete
 }
 
-// found returns the meetings that a search has notified. It omits the case, and people who had withdrawn consent earlier,
+// validMeetings returns the meetings that a search has notified. It omits the case, and people who had withdrawn consent earlier,
 // even if a partition hid that from the search.
-func (h *Handler) found(ctx context.Context, s *state, c placespb.Case) (all []*factpb.Found, err error) {
+func (h *Handler) validMeetings(ctx context.Context, s *state, c placespb.Case) (all []*factpb.Found, err error) {
 	if s.ran == nil {
 		return nil, nil
 	}
@@ -174,7 +174,7 @@ func (h *Handler) found(ctx context.Context, s *state, c placespb.Case) (all []*
 
 // meetings splits a search's notified meetings into those still valid, and those hidden by an erasure or a withdrawal. A
 // withdrawal counts if it came before the run that found the meeting.
-func (s *state) meetings(held store.Held) (standing, dropped []*factpb.Found) {
+func (s *state) meetings(held store.Held) (valid, dropped []*factpb.Found) {
 	var all []*factpb.Found
 	for _, body := range held.Group("found " + s.Search) {
 		if f, ok := body.(*factpb.Found); ok && f.Stay != "" {
@@ -190,8 +190,8 @@ func (s *state) meetings(held store.Held) (standing, dropped []*factpb.Found) {
 		if f.At <= held.Erased(f.Person) || byCase[run](f) || visits.HadWithdrawn(held, f.Person, run)(f) {
 			dropped = append(dropped, f)
 		} else {
-			standing = append(standing, f)
+			valid = append(valid, f)
 		}
 	}
-	return standing, dropped
+	return valid, dropped
 }

@@ -67,7 +67,7 @@ func (s *state) answerAt(now int64) *answer {
 func (h *Handler) details(ctx context.Context, s *state, c placespb.Case) (*answer, error) {
 	a := s.answerAt(h.Now())
 	a.Case = &subject{identity.Person(s.Person).String(), c.Name, core.Time(s.SampledAt), c.Stands(s.SampledAt), max(0, len(c.Documents)-1)}
-	found, err := h.found(ctx, s, c)
+	found, err := h.validMeetings(ctx, s, c)
 	byStay := map[string][]*factpb.Found{}
 	for _, f := range found {
 		byStay[f.Stay] = append(byStay[f.Stay], f)
@@ -89,7 +89,7 @@ func peopleIn(found []*factpb.Found) int {
 
 // show is GET /v1/searches/{search}.
 func (h *Handler) show(r *http.Request) (*answer, error) {
-	s, err := h.inPath(r)
+	s, err := h.searchInPath(r)
 	if err != nil {
 		return nil, err
 	}
@@ -108,8 +108,8 @@ type page struct {
 	Next     string    `json:"next,omitempty"`
 }
 
-// selected returns all searches, or with ?person= one case's searches, which is an audited lookup of that person.
-func (h *Handler) selected(r *http.Request) ([]*state, error) {
+// selectedSearches returns all searches, or with ?person= one case's searches, which is an audited lookup of that person.
+func (h *Handler) selectedSearches(r *http.Request) ([]*state, error) {
 	all, err := h.all(r.Context())
 	if err != nil || !r.URL.Query().Has("person") {
 		return all, err
@@ -126,7 +126,7 @@ func (h *Handler) selected(r *http.Request) ([]*state, error) {
 
 // showAll is GET /v1/searches. It names no case.
 func (h *Handler) showAll(r *http.Request) (out page, err error) {
-	all, err := h.selected(r)
+	all, err := h.selectedSearches(r)
 	after, only := r.URL.Query().Get("after"), r.URL.Query().Get("state")
 	for _, s := range all[1+slices.IndexFunc(all, func(s *state) bool { return s.Search == after }):] {
 		if len(out.Searches) == pageSize {
@@ -198,16 +198,16 @@ func (h *Handler) report(r *http.Request) (*report, error) {
 		return nil, core.Invalid("month is none", "write it as 2022-09")
 	}
 	return out, h.Read(r.Context(), func(held store.Held) error {
-		offices, most := map[string]officeCount{}, map[string]uint32{}
+		offices, largest := map[string]officeCount{}, map[string]uint32{}
 		for t := range held.Tallies(first, next-1) {
 			c := offices[t.Office]
-			was, again := most[t.Name]
-			if most[t.Name] = max(was, t.Found); t.Refused {
+			previous, counted := largest[t.Name]
+			if largest[t.Name] = max(previous, t.Found); t.Refused {
 				c.Refused++
-			} else if !again {
+			} else if !counted {
 				c.Searches++
 			}
-			c.Office, c.Found = t.Office, c.Found+most[t.Name]-was
+			c.Office, c.Found = t.Office, c.Found+largest[t.Name]-previous
 			offices[t.Office] = c
 		}
 		out.Offices = slices.SortedFunc(maps.Values(offices), func(a, b officeCount) int { return cmp.Compare(a.Office, b.Office) })

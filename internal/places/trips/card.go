@@ -19,7 +19,7 @@ import (
 // termsLife is how long the rules and risk areas from display are cached.
 const termsLife = 5 * time.Second
 
-type heardTerms struct {
+type cachedTerms struct {
 	placespb.Terms
 	at time.Duration
 }
@@ -27,7 +27,7 @@ type heardTerms struct {
 func (h *Handler) termsNow(ctx context.Context) (placespb.Terms, error) {
 	t := h.terms.Load()
 	if now := h.Clock.Elapsed(); t == nil || now-t.at > termsLife {
-		t = &heardTerms{at: now}
+		t = &cachedTerms{at: now}
 		if err := h.Ask(ctx, placespb.MethodTerms, nil, &t.Terms); err != nil {
 			return t.Terms, err
 		}

@@ -41,7 +41,7 @@ const silenceNamed = 90
 // Handler answers the routes. It is safe for concurrent use.
 type Handler struct {
 	*core.Core
-	terms atomic.Pointer[heardTerms]
+	terms atomic.Pointer[cachedTerms]
 }
 
 // Routes returns the HTTP routes of trips.

@@ -142,16 +142,16 @@ func (h Handler) withdraw(r *http.Request, p factpb.Person, purpose string) (out
 	ctx, cancel := context.WithTimeout(r.Context(), 3*time.Second) // a hung display must not block this document's withdrawal
 	defer cancel()
 	documents := []factpb.Person{p}
-	unheard := h.Ask(ctx, placespb.MethodDocuments, p[:], &documents)
+	lookupErr := h.Ask(ctx, placespb.MethodDocuments, p[:], &documents)
 	var facts [][]byte
-	for _, one := range documents {
-		c, err := h.consentOf(r.Context(), one)
+	for _, document := range documents {
+		c, err := h.consentOf(r.Context(), document)
 		if err != nil {
 			return out, err
 		}
-		facts = append(facts, c.next(one, purpose, false, h.Now()))
+		facts = append(facts, c.next(document, purpose, false, h.Now()))
 	}
-	if out, err = h.Commit(r, facts...); err == nil && unheard != nil {
+	if out, err = h.Commit(r, facts...); err == nil && lookupErr != nil {
 		err = errPartlyWithdrawn
 	}
 	return out, err

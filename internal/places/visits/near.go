@@ -34,8 +34,8 @@ func LastMet(a, b *factpb.Visit, now int64) int64 {
 	return max(a.At, b.At, daykeys.DayOf(min(endOf(a)-1, endOf(b)-1, now)).Start())
 }
 
-// around returns the buckets that may hold visits which overlap v.
-func around(v *factpb.Visit, radius s1.Angle) (all []bucket) {
+// bucketsAround returns the buckets that may hold visits which overlap v.
+func bucketsAround(v *factpb.Visit, radius s1.Angle) (all []bucket) {
 	from, until, cells := v.At-maxMinutes*minute, endOf(v), s2.CellUnion{0}
 	if v.Venue == "" {
 		coverer := s2.RegionCoverer{MinLevel: groupLevel, MaxLevel: groupLevel, MaxCells: 64}
@@ -49,20 +49,20 @@ func around(v *factpb.Visit, radius s1.Angle) (all []bucket) {
 	return all
 }
 
-func met(a, b *factpb.Visit, radius s1.Angle) bool {
+func overlap(a, b *factpb.Visit, radius s1.Angle) bool {
 	if a.Venue != "" || b.Venue != "" {
 		return a.Venue == b.Venue && a.At < endOf(b) && b.At < endOf(a)
 	}
 	return max(a.At-b.At, b.At-a.At) <= nearTime && s2.CellID(a.Cell).Point().Distance(s2.CellID(b.Cell).Point()) <= radius
 }
 
-// shorten caps a visit's length at the longest stay that its venue's posters now state. A correction never lengthens a
+// capLength caps a visit's length at the longest stay that its venue's posters now state. A correction never lengthens a
 // visit, or an officer could choose the hours that a search decrypts.
-func shorten(v *factpb.Visit, said []*factpb.Venue) {
+func capLength(v *factpb.Visit, history []*factpb.Venue) {
 	var longest *factpb.Venue
-	for _, poster := range said {
-		if now := standing(said, poster); v.At < now.Until && (longest == nil || now.Minutes > longest.Minutes) {
-			longest = now
+	for _, poster := range history {
+		if current := currentPoster(history, poster); v.At < current.Until && (longest == nil || current.Minutes > longest.Minutes) {
+			longest = current
 		}
 	}
 	if longest != nil && longest.Minutes < v.Minutes {
@@ -75,8 +75,8 @@ func MayBeApart(held store.Held, a, b *factpb.Visit) bool {
 	if a.Venue == "" {
 		return false
 	}
-	said := held.Venue(a.Venue)
-	return isShared(said, a.At) || isShared(said, b.At)
+	history := held.Venue(a.Venue)
+	return isShared(history, a.At) || isShared(history, b.At)
 }
 
 // Near yields each pair of a person's visit and an overlapping visit. The person's visits must start at or after from, and
@@ -93,8 +93,8 @@ func Near(held store.Held, p factpb.Person, from, received int64, metres uint32)
 	for _, v := range Of(held, p) {
 		venues[v.Venue] = held.Venue(v.Venue)
 		if v.At >= from && v.Received < received && covered(v) && !slices.ContainsFunc(venues[v.Venue], isPrivate) {
-			shorten(v, venues[v.Venue])
-			for _, b := range around(v, radius) {
+			capLength(v, venues[v.Venue])
+			for _, b := range bucketsAround(v, radius) {
 				buckets[b] = append(buckets[b], v)
 			}
 		}
@@ -102,9 +102,9 @@ func Near(held store.Held, p factpb.Person, from, received int64, metres uint32)
 	return func(yield func(own, other *factpb.Visit) bool) {
 		for b, own := range buckets {
 			for _, other := range b.open(held) {
-				shorten(other, venues[b.venue])
+				capLength(other, venues[b.venue])
 				for _, v := range own {
-					if other.Person != p && met(v, other, radius) && covered(other) && !yield(v, other) {
+					if other.Person != p && overlap(v, other, radius) && covered(other) && !yield(v, other) {
 						return
 					}
 				}

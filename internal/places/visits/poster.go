@@ -24,7 +24,7 @@ var errPoster = problem.New("poster_invalid", "the poster is not this province's
 
 var errShared = problem.New(errPoster.Code, "two venues were registered under this poster's code; no visit was kept", "have the county end the poster, and give each venue a code of its own")
 
-func (h Handler) poster(t terms) string {
+func (h Handler) poster(t posterTerms) string {
 	raw, _ := json.Marshal(t) // it cannot fail on these types
 	body := base64.RawURLEncoding.EncodeToString(raw)
 	return body + "." + h.Hash(posterKind, body)
@@ -37,16 +37,16 @@ func (h Handler) venueOf(held store.Held, poster string, at int64) (*factpb.Venu
 	if len(poster) > maxPoster || !hmac.Equal([]byte(proof), []byte(h.Hash(posterKind, body))) {
 		return nil, errPoster
 	}
-	var t terms
+	var t posterTerms
 	if raw, err := base64.RawURLEncoding.DecodeString(body); err != nil || json.Unmarshal(raw, &t) != nil {
 		return nil, errPoster
 	}
-	said := held.Venue(t.Division + t.Venue)
-	v := standing(said, t.fact())
-	if hadEnded(said, v, at) {
+	history := held.Venue(t.Division + t.Venue)
+	v := currentPoster(history, t.fact())
+	if hadEnded(history, v, at) {
 		return nil, errPoster
 	}
-	if isShared(said, at) {
+	if isShared(history, at) {
 		return nil, errShared
 	}
 	return v, nil
@@ -57,7 +57,7 @@ type posterInput struct {
 }
 
 // check is POST /v1/posters/check. It identifies no person, and stores nothing.
-func (h Handler) check(r *http.Request, in *posterInput) (out terms, err error) {
+func (h Handler) check(r *http.Request, in *posterInput) (out posterTerms, err error) {
 	err = h.ReadInOutbreak(r.Context(), func(held store.Held) error {
 		v, err := h.venueOf(held, in.Poster, h.Now())
 		if err == nil {

@@ -46,8 +46,8 @@ var simplified = strings.NewReplacer(strings.Split("醫医診诊門门衛卫務�
 
 func isPrivate(v *factpb.Venue) bool { return usualMinutes[v.Type] == 0 }
 
-// terms is a venue as it appears in rows, responses and posters.
-type terms struct {
+// posterTerms is a venue as it appears in rows, responses and posters.
+type posterTerms struct {
 	Division string `json:"division"`
 	Venue    string `json:"venue"`
 	Name     string `json:"name"`
@@ -56,43 +56,43 @@ type terms struct {
 	Until    string `json:"until"` // the poster's last day
 }
 
-func termsOf(v *factpb.Venue) terms {
-	return terms{v.County, v.Code, v.Name, v.Type, v.Minutes, daykeys.DayOf(v.Until - 1).String()}
+func termsOf(v *factpb.Venue) posterTerms {
+	return posterTerms{v.County, v.Code, v.Name, v.Type, v.Minutes, daykeys.DayOf(v.Until - 1).String()}
 }
 
-func (t terms) fact() *factpb.Venue {
+func (t posterTerms) fact() *factpb.Venue {
 	last, _ := daykeys.ParseDay(t.Until)
 	return &factpb.Venue{County: t.Division[:6], Code: t.Venue, Name: t.Name, Type: t.Kind, Minutes: t.Minutes, Until: (last + 1).Start()}
 }
 
-// standing returns a poster's current state, given all facts about its venue. A venue that was ever private stays private.
-func standing(said []*factpb.Venue, poster *factpb.Venue) *factpb.Venue {
-	now, ended := *poster, false
-	for _, v := range said {
+// currentPoster returns a poster's current state, given all facts about its venue. A venue that was ever private stays private.
+func currentPoster(history []*factpb.Venue, poster *factpb.Venue) *factpb.Venue {
+	current, ended := *poster, false
+	for _, v := range history {
 		if v.Until == poster.Until {
-			if ended = ended || v.Ended; v.At >= now.At {
-				now = *v
+			if ended = ended || v.Ended; v.At >= current.At {
+				current = *v
 			}
 		}
 	}
-	if i := slices.IndexFunc(said, isPrivate); i >= 0 {
-		now.Type, now.Minutes = said[i].Type, 0
+	if i := slices.IndexFunc(history, isPrivate); i >= 0 {
+		current.Type, current.Minutes = history[i].Type, 0
 	}
-	now.Ended = ended
-	return &now
+	current.Ended = ended
+	return &current
 }
 
 // hadEnded reports whether a poster had expired, or been ended by an officer, by the given time.
-func hadEnded(said []*factpb.Venue, poster *factpb.Venue, at int64) bool {
+func hadEnded(history []*factpb.Venue, poster *factpb.Venue, at int64) bool {
 	ends := func(end *factpb.Venue) bool { return end.Ended && end.Until == poster.Until && end.At <= at }
-	return at >= poster.Until || slices.ContainsFunc(said, ends)
+	return at >= poster.Until || slices.ContainsFunc(history, ends)
 }
 
 // isShared reports whether two venues with different names had one code at the given time, as can happen during a partition.
-func isShared(said []*factpb.Venue, at int64) bool {
+func isShared(history []*factpb.Venue, at int64) bool {
 	names := map[string]bool{}
-	for _, v := range said {
-		if v.At <= at && !hadEnded(said, v, at) {
+	for _, v := range history {
+		if v.At <= at && !hadEnded(history, v, at) {
 			names[v.Name] = true
 		}
 	}
@@ -109,8 +109,8 @@ var (
 	remarkPrivate = problem.New("diary_only", "by its name or an earlier row it is a place of worship, a clinic or a law office: visits stay on the phones", "if it is none, register it under another code and name")
 )
 
-// county checks that a division is a county in the caller's territory.
-func (h Handler) county(v *access.Visit, division string) error {
+// checkCounty checks that a division is a county in the caller's territory.
+func (h Handler) checkCounty(v *access.Visit, division string) error {
 	namesCounty := access.IsDivision(division) && division[4:6] != "00"
 	known := division == synthetic.County || access.Above(h.Division, division) && v.Knows(division)
 	if !namesCounty || !known {
@@ -123,18 +123,18 @@ func (h Handler) county(v *access.Visit, division string) error {
 }
 
 // register handles one row of POST /v1/venues/batch.
-func (h Handler) register(v *access.Visit, held store.Held, in *terms) (row core.Row, err error) {
+func (h Handler) register(v *access.Visit, held store.Held, in *posterTerms) (row core.Row, err error) {
 	in.Division = cmp.Or(in.Division, v.Home())
 	usual, known := usualMinutes[in.Kind]
-	last, dated := daykeys.ParseDay(in.Until)
-	switch err := h.county(v, in.Division); {
+	last, validDay := daykeys.ParseDay(in.Until)
+	switch err := h.checkCounty(v, in.Division); {
 	case err != nil:
 		return row, err
 	case strings.TrimSpace(in.Venue) == "" || strings.TrimSpace(in.Name) == "" || !core.IsText(in.Venue, 40) || !core.IsText(in.Name, 60):
 		return row, core.Invalid("venue or name is empty, or too long", "give a code of up to 40 characters, and a name of up to 60")
 	case !known || in.Minutes > maxMinutes:
 		return row, core.Invalid("the kind is not known, or minutes is over 720", "the kinds are "+strings.Join(slices.Sorted(maps.Keys(usualMinutes)), ", "))
-	case !dated || last < h.Today() || last > h.Today()+maxDays:
+	case !validDay || last < h.Today() || last > h.Today()+maxDays:
 		return row, core.Invalid("until is no day of the next 366", "write the poster's last day, as 2022-12-31")
 	}
 	f := in.fact()
@@ -144,29 +144,29 @@ func (h Handler) register(v *access.Visit, held store.Held, in *terms) (row core
 			f.Type = p.kind
 		}
 	}
-	said := held.Venue(f.County + f.Code)
+	history := held.Venue(f.County + f.Code)
 	isAnother := func(v *factpb.Venue) bool {
-		v = standing(said, v)
+		v = currentPoster(history, v)
 		return v.Name != f.Name && !v.Ended && f.At < v.Until
 	}
-	switch now := standing(said, f); {
-	case now.Ended:
+	switch current := currentPoster(history, f); {
+	case current.Ended:
 		return row, errEnded
-	case slices.ContainsFunc(said, isAnother):
+	case slices.ContainsFunc(history, isAnother):
 		return row, errCodeTaken
-	case isPrivate(now) && !isPrivate(f):
-		f.Type = now.Type
+	case isPrivate(current) && !isPrivate(f):
+		f.Type = current.Type
 	}
 	if isPrivate(f) {
 		if f.Minutes = 0; usual > 0 {
 			row.Remark = remarkPrivate
 		}
 	}
-	was := standing(said, in.fact())
-	if !isPrivate(f) && termsOf(was) != termsOf(f) && slices.ContainsFunc(said, func(old *factpb.Venue) bool { return termsOf(old) == termsOf(f) }) {
+	previous := currentPoster(history, in.fact())
+	if !isPrivate(f) && termsOf(previous) != termsOf(f) && slices.ContainsFunc(history, func(old *factpb.Venue) bool { return termsOf(old) == termsOf(f) }) {
 		return row, errCorrected
 	}
-	f.At = max(f.At, was.At+1) // supersede the earlier row, even if its clock was ahead
+	f.At = max(f.At, previous.At+1) // supersede the earlier row, even if its clock was ahead
 	err = v.Named(&f.Operator)
 	row.Facts, row.Claims = [][]byte{factpb.Append(nil, f)}, claimsOf(f)
 	return row, err
@@ -190,17 +190,17 @@ type endInput struct {
 func (h Handler) end(r *http.Request, in *endInput) (core.Written, error) {
 	v := web.Visit(r)
 	in.Division = cmp.Or(in.Division, v.Home())
-	if err := h.county(v, in.Division); err != nil {
+	if err := h.checkCounty(v, in.Division); err != nil {
 		return core.Written{}, err
 	}
 	var f *factpb.Venue
 	err := h.Read(r.Context(), func(held store.Held) error {
-		said := held.Venue(in.Division[:6] + in.Venue)
-		i := slices.IndexFunc(said, func(f *factpb.Venue) bool { return termsOf(f).Until == in.Until })
+		history := held.Venue(in.Division[:6] + in.Venue)
+		i := slices.IndexFunc(history, func(f *factpb.Venue) bool { return termsOf(f).Until == in.Until })
 		if i < 0 {
 			return errNoVenue
 		}
-		f = standing(said, said[i])
+		f = currentPoster(history, history[i])
 		f.Ended, f.Operator, f.At = true, "", h.Now()
 		return v.Named(&f.Operator)
 	})
@@ -210,14 +210,14 @@ func (h Handler) end(r *http.Request, in *endInput) (core.Written, error) {
 	return h.Commit(r, factpb.Append(nil, f))
 }
 
-type listed struct {
-	terms
+type listedPoster struct {
+	posterTerms
 	Poster string `json:"poster,omitempty"` // empty once the poster has ended
 }
 
 type venuePage struct {
-	Venues []listed `json:"venues"`
-	Next   string   `json:"next,omitempty"`
+	Venues []listedPoster `json:"venues"`
+	Next   string         `json:"next,omitempty"`
 }
 
 var trailingZeros = regexp.MustCompile(`(00)+$`)
@@ -230,36 +230,36 @@ func (h Handler) showVenues(r *http.Request) (*venuePage, error) {
 		return nil, err
 	}
 	return out, h.Read(r.Context(), func(held store.Held) error {
-		var said []*factpb.Venue // of one venue
+		var history []*factpb.Venue // of one venue
 		prefix := trailingZeros.ReplaceAllString(office[:6], "")
 		if after := q.Get("after"); after != "" && !strings.HasPrefix(after, prefix) {
 			return core.Invalid("after is not the next of an earlier answer", "begin without it")
 		}
 		for v := range held.Venues(prefix, q.Get("after")) {
-			if len(said) > 0 && said[0].County+said[0].Code != v.County+v.Code {
-				if out.Venues, said = append(out.Venues, h.posters(said, q.Get("q"))...), nil; len(out.Venues) >= pageSize {
+			if len(history) > 0 && history[0].County+history[0].Code != v.County+v.Code {
+				if out.Venues, history = append(out.Venues, h.posters(history, q.Get("q"))...), nil; len(out.Venues) >= pageSize {
 					out.Next = v.County + v.Code
 					break
 				}
 			}
-			said = append(said, v)
+			history = append(history, v)
 		}
-		out.Venues = append(out.Venues, h.posters(said, q.Get("q"))...)
+		out.Venues = append(out.Venues, h.posters(history, q.Get("q"))...)
 		return nil
 	})
 }
 
 // posters lists one venue's posters whose code equals text, or whose name contains it.
-func (h Handler) posters(said []*factpb.Venue, text string) (all []listed) {
-	for _, v := range said {
-		if v = standing(said, v); v.Code == text || strings.Contains(v.Name, text) {
-			one := listed{terms: termsOf(v)}
+func (h Handler) posters(history []*factpb.Venue, text string) (all []listedPoster) {
+	for _, v := range history {
+		if v = currentPoster(history, v); v.Code == text || strings.Contains(v.Name, text) {
+			one := listedPoster{posterTerms: termsOf(v)}
 			if !v.Ended && h.Now() < v.Until {
-				one.Poster = h.poster(one.terms)
+				one.Poster = h.poster(one.posterTerms)
 			}
 			all = append(all, one)
 		}
 	}
-	slices.SortFunc(all, func(a, b listed) int { return cmp.Compare(b.Until, a.Until) })
+	slices.SortFunc(all, func(a, b listedPoster) int { return cmp.Compare(b.Until, a.Until) })
 	return slices.Compact(all)
 }

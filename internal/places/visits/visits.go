@@ -69,14 +69,14 @@ var (
 	errTooMany   = problem.New("too_many_visits", "a person has 200 visits of this day; this one was not kept", "keep it in the phone's diary")
 )
 
-type recorded struct {
+type visitResponse struct {
 	core.Written
 	People int `json:"recorded"`
 }
 
 // visit is POST /v1/visits. It skips family members who have not consented, or have too many visits.
-func (h Handler) visit(r *http.Request, in *visitInput) (out recorded, err error) {
-	people, err := h.party(r, in)
+func (h Handler) visit(r *http.Request, in *visitInput) (out visitResponse, err error) {
+	people, err := h.peopleOf(r, in)
 	if err != nil {
 		return out, err
 	}
@@ -107,7 +107,7 @@ func (h Handler) visit(r *http.Request, in *visitInput) (out recorded, err error
 	return out, err
 }
 
-func (h Handler) party(r *http.Request, in *visitInput) (people []factpb.Person, err error) {
+func (h Handler) peopleOf(r *http.Request, in *visitInput) (people []factpb.Person, err error) {
 	if len(in.With) > maxWards {
 		return nil, core.Invalid("with names more than eight people", "send a second visit")
 	}

@@ -92,13 +92,13 @@ func (w *writer) enum(e protoreflect.EnumDescriptor) {
 	w.p("type %s %s\n\n// The values of %s.\nconst (", e.Name(), cmp.Or(w.note(e).typ, "int32"), e.Name())
 	for v := range each(e.Values()) {
 		w.doc(w.note(v).above)
-		w.p("%s %s = %d %s", camel(string(v.Name())), e.Name(), v.Number(), aside(w.note(v).beside))
+		w.p("%s %s = %d %s", camel(string(v.Name())), e.Name(), v.Number(), trailingComment(w.note(v).beside))
 	}
 	w.p(")")
 }
 
-// aside is a comment behind a declaration.
-func aside(text string) string {
+// trailingComment is a comment behind a declaration.
+func trailingComment(text string) string {
 	if text == "" {
 		return ""
 	}
@@ -175,7 +175,7 @@ func (w *writer) member(f field) {
 	if f.IsList() {
 		typ = "[]" + typ
 	}
-	w.p("%s %s %s", f.name, typ, aside(n.beside))
+	w.p("%s %s %s", f.name, typ, trailingComment(n.beside))
 }
 
 // present reports whether a bool says that the message in the field is there.

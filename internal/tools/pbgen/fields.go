@@ -65,7 +65,7 @@ func (w *writer) append(f field, v string) string {
 	case protoreflect.Int32Kind, protoreflect.Int64Kind, protoreflect.Uint32Kind, protoreflect.Uint64Kind, protoreflect.EnumKind:
 		return fmt.Sprintf("dst = protowire.AppendVarint(append(dst, %s), uint64(%s))", tag(f, protowire.VarintType), v)
 	}
-	w.err = strange(f)
+	w.err = unsupported(f)
 	return ""
 }
 
@@ -85,7 +85,7 @@ func (w *writer) decode(f field) {
 	case f.IsList() && w.array(f):
 		on("length", "%s = grow(%s)\nr.fill(%s[:])", v, v, last)
 	case f.IsList():
-		w.err = strange(f)
+		w.err = unsupported(f)
 	case w.present(f):
 		on("length", "m.Has%s = true\nr.check(%s.read(r.message()))", f.name, v)
 	case f.Message() != nil:

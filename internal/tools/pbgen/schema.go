@@ -137,7 +137,7 @@ func camel(s string) string {
 	return strings.Join(words, "")
 }
 
-// strange names what this generator has no code for.
-func strange(f field) error {
+// unsupported names what this generator has no code for.
+func unsupported(f field) error {
 	return fmt.Errorf("field %s: no contract has a %s %s so far; teach internal/tools/pbgen/code.go to write it", f.FullName(), f.Cardinality(), f.Kind())
 }

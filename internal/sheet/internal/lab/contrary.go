@@ -25,7 +25,6 @@ func (r *ResultRows) findContradiction(concluded bool) *reject.Reject {
 	return nil
 }
 
-// findContradictionIn is findContradiction for one row.
 func (r *ResultRows) findContradictionIn(row *labRow, concluded bool) *reject.Reject {
 	if row.line != nil && row.line.unread != nil {
 		return row.line.unread

@@ -34,9 +34,9 @@ type hl7Rows struct {
 	fn    func(record.Row) error
 	batch *hl7.Segment // BHS or FHS
 
-	asides         hints.Asides
-	outcomeFinding []hints.Aside // of the current order
-	swab           record.Swab   // of the current order
+	asides      hints.Asides
+	orderAsides []hints.Aside // of the current order
+	swab        record.Swab   // of the current order
 
 	onSkippedTest func(name, value string) // called for each test that yields no row; may be nil
 }
@@ -195,7 +195,7 @@ func (h *hl7Rows) order(header *hl7.Segment, o *hl7.Order) error {
 	var results []*hl7.Segment
 	var measurement *hl7.Segment
 	h.swab = r.swab()
-	defer func() { h.outcomeFinding, h.swab = nil, record.Swab{} }()
+	defer func() { h.orderAsides, h.swab = nil, record.Swab{} }()
 	comment := h.comment(o, ordered)
 	for _, obx := range o.Observations {
 		if obx.Get(29, 1) == "QST" || obx.Get(11, 1) == "N" || slices.Contains([]string{"ED", "RP"}, obx.Get(2, 1)) {
@@ -316,7 +316,7 @@ func (h *hl7Rows) comment(o *hl7.Order, ordered lexicon.Test) (text string) {
 // addComment adds a comment to the current order. Set pointOut if no row stores the comment, so that
 // the sender is warned of it.
 func (h *hl7Rows) addComment(text string, line int, pointOut bool) {
-	h.outcomeFinding = h.asides.AddComment(h.outcomeFinding, text, pointOut, func() string { return fmt.Sprintf("the comment in line %d", line) })
+	h.orderAsides = h.asides.AddComment(h.orderAsides, text, pointOut, func() string { return fmt.Sprintf("the comment in line %d", line) })
 }
 
 // disputes reports whether a comment speaks against a claim.
@@ -338,7 +338,7 @@ func (h *hl7Rows) emit(line int, cells []string, bad *reject.Reject) error {
 			row.Others = append(row.Others, record.OtherCell{OtherColumn: mapping.OtherColumn{Name: field, Number: i + 1}, Cell: cells[i]})
 		}
 	}
-	row.Reject = reject.MoreFinal(row.Reject, h.asides.Hold(&row, row.Values, h.outcomeFinding))
+	row.Reject = reject.MoreFinal(row.Reject, h.asides.Hold(&row, row.Values, h.orderAsides))
 	return h.fn(row)
 }
 
