@@ -29,22 +29,22 @@ func (n *raftNode) confirmTerm(term, applied uint64) error {
 		return errNotLeader
 	}
 	in.trans.commits.announce(term, applied)
-	lastBefore := f.lastBegun()
+	asked := f.begun()
 	if in.await(ra.VerifyLeader()) != nil {
 		return errNotLeader
 	}
 	timeout := time.NewTimer(n.cfg.Tuning.RPCTimeout)
 	defer timeout.Stop()
 	for {
-		acked, change := f.wait(), n.changed.wait()
+		heard, change := f.wait(), n.changed.wait()
 		if n.ready.Load() != term || ra.CurrentTerm() != term {
 			return errNotLeader
 		}
-		if f.majority(ra.GetConfiguration().Configuration().Servers, n.self, term, lastBefore) {
+		if f.majority(ra.GetConfiguration().Configuration().Servers, n.self, term, asked) {
 			return nil
 		}
 		select {
-		case <-acked:
+		case <-heard:
 		case <-change:
 		case <-timeout.C:
 			return errNotLeader

@@ -26,14 +26,14 @@ type lastAck struct{ term, message uint64 }
 // begin numbers a message that is about to be sent.
 func (f *followers) begin() (message uint64) { return f.sent.Add(1) }
 
-// lastBegun is the number of the last message that was begun.
-func (f *followers) lastBegun() (message uint64) { return f.sent.Load() }
+// begun is the number of the last message that was begun.
+func (f *followers) begun() (message uint64) { return f.sent.Load() }
 
 // wait returns a channel that is closed at the next answer.
 func (f *followers) wait() <-chan struct{} { return f.changed.wait() }
 
-// recordAck notes that a member follows in a term, as of an answered message.
-func (f *followers) recordAck(id raft.ServerID, term, message uint64) {
+// follows notes that a member follows in a term, as of an answered message.
+func (f *followers) follows(id raft.ServerID, term, message uint64) {
 	f.mu.Lock()
 	if f.answered == nil {
 		f.answered = map[raft.ServerID]lastAck{}
@@ -50,7 +50,7 @@ func (f *followers) recordAck(id raft.ServerID, term, message uint64) {
 func (f *followers) majority(members []raft.Server, self raft.ServerID, term, after uint64) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	voters, acked := 0, 0
+	voters, agree := 0, 0
 	for _, m := range members {
 		if m.Suffrage != raft.Voter {
 			continue
@@ -58,8 +58,8 @@ func (f *followers) majority(members []raft.Server, self raft.ServerID, term, af
 		voters++
 		a := f.answered[m.ID]
 		if ackedSince := a.term == term && a.message > after; m.ID == self || ackedSince {
-			acked++
+			agree++
 		}
 	}
-	return acked > voters/2
+	return agree > voters/2
 }

@@ -22,14 +22,14 @@ func TestOnlyAnswersToWhatCameAfterTheQuestionCount(t *testing.T) {
 		}
 	}
 	want("nobody has answered", false)
-	f.recordAck("b", 3, 10)
+	f.follows("b", 3, 10)
 	want("an answer to what was sent before", false)
-	f.recordAck("d", 3, 12)
+	f.follows("d", 3, 12)
 	want("a member without a vote", false)
-	f.recordAck("c", 2, 13)
+	f.follows("c", 2, 13)
 	want("an answer of an earlier term", false)
-	f.recordAck("b", 3, 11)
-	f.recordAck("b", 3, 9) // overtaken on another connection
+	f.follows("b", 3, 11)
+	f.follows("b", 3, 9) // overtaken on another connection
 	want("one of two followers", true)
 	if f.majority(members, "d", 3, 10) {
 		t.Error("a leader without a vote was counted")

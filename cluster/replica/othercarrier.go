@@ -98,31 +98,31 @@ func (c *otherCarrier) setMarksHandled() {
 
 // lostFacts reports whether a peer's mark of our current origin is ahead of ours, or contradicts
 // it.
-func (c *otherCarrier) lostFacts(own fact.Origin, peerMark fact.Mark) bool {
-	if peerMark.Seq == 0 {
+func (c *otherCarrier) lostFacts(own fact.Origin, there fact.Mark) bool {
+	if there.Seq == 0 {
 		return false
 	}
-	same, known := c.inHistory(own, peerMark)
+	same, known := c.inHistory(own, there)
 	return known && !same // a mark that cannot be checked now will be reported again
 }
 
 // inHistory reports whether a peer's mark of an origin occurs in our own history of that origin.
 // known is false if that history cannot be read now.
-func (c *otherCarrier) inHistory(o fact.Origin, peerMark fact.Mark) (same, known bool) {
-	ownMark := c.fsm.Marks()[o]
-	if peerMark == ownMark || peerMark.Seq >= ownMark.Seq {
-		return peerMark == ownMark, true
+func (c *otherCarrier) inHistory(o fact.Origin, there fact.Mark) (same, known bool) {
+	here := c.fsm.Marks()[o]
+	if there == here || there.Seq >= here.Seq {
+		return there == here, true
 	}
 	if own, _ := c.fsm.Own(); o == own {
-		if m, ok := c.fsm.MarkAt(peerMark.Seq); ok {
-			return m == peerMark, true
+		if m, ok := c.fsm.MarkAt(there.Seq); ok {
+			return m == there, true
 		}
 	}
-	next, err := c.fsm.Blocks(o, peerMark.Seq, 1)
-	if err != nil || len(next) == 0 || next[0].Compacted() && next[0].First <= peerMark.Seq {
+	next, err := c.fsm.Blocks(o, there.Seq, 1)
+	if err != nil || len(next) == 0 || next[0].Compacted() && next[0].First <= there.Seq {
 		return false, false
 	}
-	return next[0].First == peerMark.Seq+1 && next[0].Prev == peerMark.Digest, true
+	return next[0].First == there.Seq+1 && next[0].Prev == there.Digest, true
 }
 
 // reincarnate ends an origin's incarnation, if this replica leads. A mark that was read while an
@@ -133,14 +133,14 @@ func (c *otherCarrier) reincarnate(from fact.Origin) {
 		return
 	}
 	c.mu.Lock()
-	peerMark := c.reported[from]
+	there := c.reported[from]
 	c.mu.Unlock()
-	if own, _ := c.fsm.Own(); own != from || !c.lostFacts(from, peerMark) {
+	if own, _ := c.fsm.Own(); own != from || !c.lostFacts(from, there) {
 		return
 	}
 	if _, err := c.raft.apply(state.KindReincarnate, appendLives(nil, from, c.cfg.Clock.Now())); err == nil {
 		c.log.Warn("the other carrier remembers facts of ours that we do not; this origin has ended and a new one begun",
-			"ended", from.String(), "ours", c.fsm.Marks()[from].Seq, "theirs", peerMark.Seq)
+			"ended", from.String(), "ours", c.fsm.Marks()[from].Seq, "theirs", there.Seq)
 	}
 }
 
@@ -173,13 +173,13 @@ func (c *otherCarrier) awaitMarks(ctx context.Context) {
 func (c *otherCarrier) checkMarks() error {
 	own, _ := c.fsm.Own()
 	c.mu.Lock()
-	peerMark := c.reported[own]
+	there := c.reported[own]
 	c.mu.Unlock()
-	if !c.lostFacts(own, peerMark) {
+	if !c.lostFacts(own, there) {
 		return nil
 	}
 	c.reincarnate(own)
-	if current, _ := c.fsm.Own(); current == own {
+	if now, _ := c.fsm.Own(); now == own {
 		return errors.New("replica: the other carrier remembers more of this origin, which has not ended yet")
 	}
 	return nil
@@ -230,8 +230,8 @@ func (c *otherCarrier) holds(marks map[fact.Origin]fact.Mark) bool {
 // lacks counts the facts of this carrier that the other is not known to hold.
 func (c *otherCarrier) lacks() (n uint64) {
 	for o, m := range c.fsm.Marks() {
-		if peerMark := c.seq(o); o.Carrier == c.cfg.Carrier && peerMark < m.Seq {
-			n += m.Seq - peerMark
+		if there := c.seq(o); o.Carrier == c.cfg.Carrier && there < m.Seq {
+			n += m.Seq - there
 		}
 	}
 	return n

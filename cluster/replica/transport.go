@@ -57,7 +57,7 @@ func (t *transport) AppendEntries(id raft.ServerID, to raft.ServerAddress, req *
 		t.commits.forget(id)
 	} else if resp.Success && resp.Term == req.Term {
 		t.accepted(id, req)
-		t.followers.recordAck(id, req.Term, message)
+		t.followers.follows(id, req.Term, message)
 	}
 	return err
 }

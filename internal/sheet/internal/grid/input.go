@@ -122,13 +122,13 @@ func errArchiveTooLarge(bound int64) error {
 // limitedUnpacker reads decompressed content, and fails after bound bytes.
 type limitedUnpacker struct {
 	io.Reader
-	bound  int64
-	left   int64
-	endTag []io.Closer
+	bound   int64
+	left    int64
+	closers []io.Closer
 }
 
-func unpacked(bound int64, r io.Reader, endTag ...io.Closer) *limitedUnpacker {
-	return &limitedUnpacker{Reader: r, bound: bound, left: bound, endTag: endTag}
+func unpacked(bound int64, r io.Reader, closers ...io.Closer) *limitedUnpacker {
+	return &limitedUnpacker{Reader: r, bound: bound, left: bound, closers: closers}
 }
 
 func (u *limitedUnpacker) Read(p []byte) (int, error) {
@@ -140,7 +140,7 @@ func (u *limitedUnpacker) Read(p []byte) (int, error) {
 }
 
 func (u *limitedUnpacker) Close() (err error) {
-	for _, c := range u.endTag {
+	for _, c := range u.closers {
 		err = errors.Join(err, c.Close())
 	}
 	return err
