@@ -59,7 +59,7 @@ func (s *Server) assaySwabs(ctx context.Context, raw []byte) ([]byte, error) {
 func (s *Server) swabs(ctx context.Context, raw []byte, method string) ([]byte, error) {
 	var req middlestorepb.SwabsRequest
 	if req.Decode(raw) != nil || max(len(req.Tubes), len(req.Only)) > middlestorepb.MaxSwabTubes {
-		return nil, notACopy()
+		return nil, errMalformedRequest()
 	}
 	if len(req.Only) > 0 && method == nucleicpb.MethodSwabs {
 		only := make([]nucleicpb.Swab, len(req.Only))
@@ -80,7 +80,7 @@ func (s *Server) swabs(ctx context.Context, raw []byte, method string) ([]byte, 
 }
 
 func (s *Server) askNucleic(ctx context.Context, method string, about any) ([]byte, error) {
-	question, err := json.Marshal(about)
+	request, err := json.Marshal(about)
 	if err != nil {
 		return nil, err
 	}

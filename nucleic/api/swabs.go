@@ -36,7 +36,7 @@ func (a *API) Places(ctx context.Context, request []byte) ([]byte, error) {
 		return nil, errNotSwabs
 	}
 	q := &query{api: a, ctx: ctx, views: map[int]machine.View{}}
-	codes := each(asked, func(s *nucleicpb.Swab) []byte { return []byte(s.Tube) })
+	codes := mapSlice(asked, func(s *nucleicpb.Swab) []byte { return []byte(s.Tube) })
 	q.prefetchCodes(codes, func(ahead machine.Reader, code []byte) { rules.ReadMember(ahead, code, nil) })
 	found, others := asked[:0], []string(nil)
 	for i, s := range asked {
@@ -53,7 +53,7 @@ func (a *API) Places(ctx context.Context, request []byte) ([]byte, error) {
 
 // answerSwabs adds the swabs of some tubes to an answer, and closes the query.
 func (q *query) answerSwabs(tubes []string, swabs []nucleicpb.Swab) ([]byte, error) {
-	q.prefetch(each(tubes, func(code *string) rules.Entry { return rules.Entry{Tube: []byte(*code)} }))
+	q.prefetch(mapSlice(tubes, func(code *string) rules.Entry { return rules.Entry{Tube: []byte(*code)} }))
 	q.prefetchSiteTubes(tubes, false)
 	lacking := false
 	for _, code := range tubes {

@@ -246,7 +246,7 @@ func freshAsOf(at time.Time) []pb.Freshness {
 
 func NewDisplay(t testing.TB, shards int, options ...func(*api.Config)) *Display {
 	t.Helper()
-	h := &Display{T: t, Clock: clocktest.NewManual(Now), Heard: new(atomic.Pointer[time.Time]), Secrets: memoryDir(t), router: described(t)}
+	h := &Display{T: t, Clock: clocktest.NewManual(Now), Heard: new(atomic.Pointer[time.Time]), Secrets: memoryDir(t), router: openAPIRouter(t)}
 	h.Stores = &Stores{people: map[pb.PersonID]pb.Person{}, Fresh: freshAsOf(Now.Add(-time.Second)), dead: map[string]bool{}}
 	must := func(err error) {
 		t.Helper()

@@ -113,12 +113,12 @@ func (w *walk) placeBySwabs(ctx context.Context) {
 				places[swab{s.Tube, s.SampledAt}] = s.Division
 			}
 		}
-		for i := range chunk {
-			home := w.locate(&chunk[i], places[chunk[i].lastSwab])
+		for i := range some {
+			home := w.locate(&some[i], places[some[i].lastSwab])
 			if err != nil && home.status == due {
 				home.status = unknown
 			}
-			w.count(&chunk[i], home)
+			w.count(&some[i], home)
 		}
 	}
 	w.awaiting = w.awaiting[:0]

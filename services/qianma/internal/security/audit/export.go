@@ -126,7 +126,7 @@ func eachPage(from, to time.Time, fetch fetchFunc, take func([]audit.Line) error
 			}
 		}
 		filled := float64(len(page.Entries)) / pageSize
-		window = max(time.Duration(float64(to.Sub(begin))/max(filled, 0.25)), time.Microsecond)
+		reach = max(time.Duration(float64(to.Sub(begin))/max(filled, 0.25)), time.Microsecond)
 		if err := take(page.Entries); err != nil {
 			return err
 		}
