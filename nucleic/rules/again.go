@@ -43,16 +43,16 @@ type handling struct {
 	pool nucleicpb.Pool // of an opening
 }
 
-// historyOf reads a barcode's history from well before at onwards, or all of it if at is 0. Only unusual cases need
-// it.
+// historyOf reads a barcode's history from well before at onwards, or all of it if at is 0. Most commands do without it.
 func historyOf(r machine.Reader, t *tube, at int64) *history { return new(history).read(r, t, at) }
 
 // historyOf reads the history that the current version of the rules validates against.
 func (m *Machine) historyOf(r machine.Reader, t *tube, at int64) *history {
 	l := (&history{legacyTimes: m.version < versionAmendments}).read(r, t, at)
-	held, expiring := len(l.handlings), min(periodBegin(m.retention(r)), at-nucleicpb.Apart.Milliseconds())
+	stored := len(l.handlings)
+	expiring := min(periodBegin(m.retention(r)), at-nucleicpb.Apart.Milliseconds())
 	l.handlings = slices.DeleteFunc(l.handlings, func(h handling) bool { return h.at < expiring }) // their swabs may be gone
-	l.partial = t.overflowed || len(l.handlings) < held
+	l.partial = t.overflowed || len(l.handlings) < stored
 	return l
 }
 
@@ -153,56 +153,57 @@ func (l *history) handlingOf(kind nucleicpb.Kind, use int) *handling {
 	return nil
 }
 
-// decideByUse validates a fact against its own use of the barcode. plain is the decision that ignores reuse.
-func (m *Machine) decideByUse(r machine.Reader, f *nucleicpb.Fact, command []byte, plain machine.Decision) machine.Decision {
+// decideByUse validates a fact against its own use of the barcode. basic is the judge's decision, which ignores reuse.
+func (m *Machine) decideByUse(r machine.Reader, f *nucleicpb.Fact, command []byte, basic machine.Decision) machine.Decision {
 	overflow := m.version >= versionAmendments && f.Kind == nucleicpb.KindRegistered && m.tube(r, f.Tube()).overflows()
-	if !overflow && (plain.Status == machine.Accepted || plain.Code == TubeCrowded) {
-		return plain
+	if !overflow && (basic.Status == machine.Accepted || basic.Code == TubeCrowded) {
+		return basic
 	}
 	switch f.Kind {
 	case nucleicpb.KindRegistered:
-		return m.decideSwabByUse(r, f, command, plain, overflow)
+		return m.decideSwabByUse(r, f, command, basic, overflow)
 	case nucleicpb.KindResulted:
-		return m.decideResultByUse(r, f, command, plain)
+		return m.decideResultByUse(r, f, command, basic)
 	case nucleicpb.KindTubeSealed:
-		return m.decideSealByUse(r, f, plain)
+		return m.decideSealByUse(r, f, basic)
 	case nucleicpb.KindTubeOpened:
-		return m.decideOpeningByUse(r, f, plain)
+		return m.decideOpeningByUse(r, f, basic)
 	case nucleicpb.KindLabReceived:
-		return m.decideReceptionByUse(r, f, plain)
+		return m.decideReceptionByUse(r, f, basic)
 	}
-	return plain
+	return basic
 }
 
-func (m *Machine) decideSwabByUse(r machine.Reader, f *nucleicpb.Fact, command []byte, plain machine.Decision, overflow bool) machine.Decision {
+func (m *Machine) decideSwabByUse(r machine.Reader, f *nucleicpb.Fact, command []byte, basic machine.Decision, overflow bool) machine.Decision {
 	reg := &f.Registered
 	t := m.tube(r, reg.Tube)
 	held := t.find(reg.Person)
 	if held != nil && held.voided >= reg.Rev() {
-		return plain // voids name the tube and the person, not the day
+		return basic // voids name the tube and the person, not the day
 	}
 	l := m.historyOf(r, t, reg.SampledAt)
 	l.computeUses(reg.SampledAt, nil)
 	use := nucleicpb.UseAt(l.uses, reg.SampledAt)
 	// Negatives that are too old for this use belong to an earlier use whose swabs have not arrived.
-	followsNegatives := plain.Code == SampledAfterTest && !t.sum.hasNonNegative
+	followsNegatives := basic.Code == SampledAfterTest && !t.sum.hasNonNegative
 	reused := !l.legacyTimes && followsNegatives && !nucleicpb.Stale(reg.SampledAt, l.uses[use].Verdict.TestedAt)
 	usedOnce := len(l.uses) < 2 && !l.partial && !reused
-	if usedOnce && plain.Code != TubeCrowded {
-		return plain
+	if usedOnce && basic.Code != TubeCrowded {
+		return basic
 	}
-	mates := l.swabsOfUse(use)
-	if i := slices.IndexFunc(mates, func(o nucleicpb.Registered) bool { return bytes.Equal(o.Person, reg.Person) && o.Rev() >= reg.Rev() }); i >= 0 {
-		return m.repeatedSwab(reg, mates[i].Rev(), mates[i].Pool)
+	tubeMates := l.swabsOfUse(use)
+	isRepeated := func(o nucleicpb.Registered) bool { return bytes.Equal(o.Person, reg.Person) && o.Rev() >= reg.Rev() }
+	if i := slices.IndexFunc(tubeMates, isRepeated); i >= 0 {
+		return m.repeatedSwab(reg, tubeMates[i].Rev(), tubeMates[i].Pool)
 	}
 	pool := reg.Pool
 	if opened := l.handlingOf(nucleicpb.KindTubeOpened, use); opened != nil {
 		pool = opened.pool
-	} else if len(mates) > 0 {
-		pool = mates[0].Pool
+	} else if len(tubeMates) > 0 {
+		pool = tubeMates[0].Pool
 	}
 	if m.version >= versionAmendments { // a revision replaces its person's swab, so it needs no room
-		mates = slices.DeleteFunc(mates, func(o nucleicpb.Registered) bool { return bytes.Equal(o.Person, reg.Person) })
+		tubeMates = slices.DeleteFunc(tubeMates, func(o nucleicpb.Registered) bool { return bytes.Equal(o.Person, reg.Person) })
 	}
 	takenOfflineBefore := func(at int64) bool {
 		return reg.Channel == nucleicpb.ChannelOffline && reg.SampledAt <= at+Ahead.Milliseconds()
@@ -212,7 +213,7 @@ func (m *Machine) decideSwabByUse(r machine.Reader, f *nucleicpb.Fact, command [
 		return rejected(TubeSealed)
 	case pool != reg.Pool:
 		return rejected(PoolMismatch)
-	case len(mates) >= reg.Pool.Cap():
+	case len(tubeMates) >= reg.Pool.Cap():
 		return rejected(TubeFull)
 	case overflow && t.sum.facts < MaxLabelFacts && t.membersNear(reg.SampledAt) < MaxMembers:
 		reg.Again = againOverflow
@@ -226,8 +227,7 @@ func (m *Machine) decideSwabByUse(r machine.Reader, f *nucleicpb.Fact, command [
 	return accepted(command)
 }
 
-// membersNear counts the people of the roster who were swabbed within Apart of a time, void
-// ones too.
+// membersNear counts the people of the roster who were swabbed within Apart of a time, even if the swab is void.
 func (t *tube) membersNear(at int64) (n int) {
 	for i := range t.members {
 		if !nucleicpb.MoreThanApart(t.members[i].sampledAt, at) {
@@ -238,20 +238,20 @@ func (t *tube) membersNear(at int64) (n int) {
 }
 
 // decideResultByUse validates a result under version 1 of the rules. Later versions use decideReport.
-func (m *Machine) decideResultByUse(r machine.Reader, f *nucleicpb.Fact, command []byte, plain machine.Decision) machine.Decision {
+func (m *Machine) decideResultByUse(r machine.Reader, f *nucleicpb.Fact, command []byte, basic machine.Decision) machine.Decision {
 	res := &f.Resulted
 	t := m.tube(r, res.Tube)
 	l := m.historyOf(r, t, res.TestedAt)
 	l.computeUses(0, res)
 	use := nucleicpb.UseOf(l.uses, res)
-	contradicted, taken := false, false
+	contradicted, identityTaken := false, false
 	for i := range l.results {
 		h := &l.results[i]
 		same := h.Outcome == res.Outcome && bytes.Equal(h.Lab, res.Lab)
 		switch {
 		case h.Revision != res.Revision:
 		case nucleicpb.UseOf(l.uses, h) != use || use < 0 && nucleicpb.MoreThanApart(h.TestedAt, res.TestedAt):
-			taken = taken || same
+			identityTaken = identityTaken || same
 		case same && l.void(h):
 			return rejected(ResultVoid)
 		case same:
@@ -260,7 +260,7 @@ func (m *Machine) decideResultByUse(r machine.Reader, f *nucleicpb.Fact, command
 			contradicted = contradicted || !l.void(h)
 		}
 	}
-	if taken {
+	if identityTaken {
 		res.Again = 1
 		command = f.Append(nil)
 	}
@@ -277,13 +277,13 @@ func (m *Machine) decideResultByUse(r machine.Reader, f *nucleicpb.Fact, command
 	return accepted(command)
 }
 
-func (m *Machine) decideSealByUse(r machine.Reader, f *nucleicpb.Fact, plain machine.Decision) machine.Decision {
+func (m *Machine) decideSealByUse(r machine.Reader, f *nucleicpb.Fact, basic machine.Decision) machine.Decision {
 	t := m.tube(r, f.TubeSealed.Tube)
 	l := m.historyOf(r, t, f.At())
 	l.computeUses(0, nil)
 	use := nucleicpb.UseAt(l.uses, f.TubeSealed.SealedAt)
 	if len(l.uses) < 2 && !l.partial || use < 0 {
-		return plain
+		return basic
 	}
 	switch count := f.TubeSealed.Count; {
 	case l.handlingOf(nucleicpb.KindTubeSealed, use) != nil:
@@ -296,7 +296,7 @@ func (m *Machine) decideSealByUse(r machine.Reader, f *nucleicpb.Fact, plain mac
 	return accepted(f.Append(nil))
 }
 
-func (m *Machine) decideOpeningByUse(r machine.Reader, f *nucleicpb.Fact, plain machine.Decision) machine.Decision {
+func (m *Machine) decideOpeningByUse(r machine.Reader, f *nucleicpb.Fact, basic machine.Decision) machine.Decision {
 	at := f.TubeOpened.OpenedAt
 	t := m.tube(r, f.TubeOpened.Tube)
 	l := m.historyOf(r, t, at)
@@ -305,21 +305,21 @@ func (m *Machine) decideOpeningByUse(r machine.Reader, f *nucleicpb.Fact, plain 
 	held := l.handlingOf(nucleicpb.KindTubeOpened, use)
 	switch {
 	case use < 1 && !l.partial: // the label's first use
-		return plain
+		return basic
 	case held != nil && held.pool != f.TubeOpened.Pool:
-		return plain
+		return basic
 	case held != nil:
 		return duplicate
 	}
-	if mates := l.swabsOfUse(use); len(mates) > 0 && mates[0].Pool != f.TubeOpened.Pool {
-		return plain
+	if tubeMates := l.swabsOfUse(use); len(tubeMates) > 0 && tubeMates[0].Pool != f.TubeOpened.Pool {
+		return basic
 	}
 	f.TubeOpened.Again = 1
 	return accepted(f.Append(nil))
 }
 
 // decideReceptionByUse accepts a repeated reception if its time is far from the stored receptions.
-func (m *Machine) decideReceptionByUse(r machine.Reader, f *nucleicpb.Fact, plain machine.Decision) machine.Decision {
+func (m *Machine) decideReceptionByUse(r machine.Reader, f *nucleicpb.Fact, basic machine.Decision) machine.Decision {
 	m.value = append(m.value[:0], m.receptionsOf(r, f)...)
 	near, within := false, nucleicpb.Apart.Milliseconds()
 	if len(f.LabReceived.Box) > 0 && m.version >= versionAmendments { // a box makes several trips a day
@@ -336,7 +336,7 @@ func (m *Machine) decideReceptionByUse(r machine.Reader, f *nucleicpb.Fact, plai
 		return !near
 	})
 	if near {
-		return plain
+		return basic
 	}
 	f.LabReceived.Again = 1
 	return accepted(f.Append(nil))

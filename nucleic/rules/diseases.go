@@ -50,12 +50,12 @@ func Twins(r machine.Reader, now time.Time, from []byte) (commands [][]byte, nex
 // decideByDisease validates commands that concern another disease, or arrive after the end of COVID-19. ok is
 // false for all other commands, which cost only an in-memory lookup.
 func decideByDisease(m *Machine, r machine.Reader, at int64, f *nucleicpb.Fact, enforced bool) (d machine.Decision, ok bool) {
-	own := f.Kind == nucleicpb.KindListed || f.Kind == nucleicpb.KindFound || f.Kind == nucleicpb.KindSampled
+	isDiseaseFact := f.Kind == nucleicpb.KindListed || f.Kind == nucleicpb.KindFound || f.Kind == nucleicpb.KindSampled
 	if m.version < VersionFindings {
-		return rejected(UpgradeUnfinished), own
+		return rejected(UpgradeUnfinished), isDiseaseFact
 	}
 	x := &m.findings
-	if !own && (len(x.Listing(r).Outbreaks) == 0 || Check(f, at) != "") {
+	if !isDiseaseFact && (len(x.Listing(r).Outbreaks) == 0 || Check(f, at) != "") {
 		return d, false
 	}
 	q := findings.Request{Reader: r, Now: at / int64(time.Millisecond), Head: m.retention(r), Enforced: enforced}
@@ -91,11 +91,11 @@ func decideByDisease(m *Machine, r machine.Reader, at int64, f *nucleicpb.Fact, 
 		}) {
 			return d, true
 		}
-		answer, held := x.HoldResult(q, res)
+		instead, cannotStore := x.HoldResult(q, res)
 		if ok && !mayOverrule(res) {
-			return d, held
+			return d, cannotStore
 		}
-		return answer, held
+		return instead, cannotStore
 	}
 	return d, false
 }
@@ -139,8 +139,9 @@ func mayBeginUse(m *Machine, r machine.Reader, s *nucleicpb.Registered) bool {
 	return m.findings.MayBeginUse(r, s, first)
 }
 
-// keepCounted accepts a COVID-19 swab that does not fit its tube, if the swab was counted or the previous test may have been.
-func keepCounted(m *Machine, r machine.Reader, f *nucleicpb.Fact, command []byte, d machine.Decision) machine.Decision {
+// acceptMisfitSwab overrules d if it rejects a COVID-19 swab only because the tube's history has gaps: outside an outbreak,
+// rows are counted and not stored. The swab may be in the tube already, or begin a new use after a test that was not stored.
+func acceptMisfitSwab(m *Machine, r machine.Reader, f *nucleicpb.Fact, command []byte, d machine.Decision) machine.Decision {
 	s, misfit := &f.Registered, d.Code == TubeFull || d.Code == PoolMismatch || d.Code == TubeSealed
 	if !misfit || f.Kind != nucleicpb.KindRegistered || m.version < VersionFindings || len(m.findings.Listing(r).Outbreaks) == 0 ||
 		!isInByDisease(m, r, s) && !mayBeginUse(m, r, s) {
@@ -161,7 +162,7 @@ func askForDisease(m *Machine, r machine.Reader, at int64, f *nucleicpb.Fact, d 
 	return d
 }
 
-// takesFindingAway reports whether a change of a swab for COVID-19 may take the finding of another disease from its person.
+// takesFindingAway reports whether voiding or revising a COVID-19 swab may remove its person's finding of another disease.
 func takesFindingAway(m *Machine, r machine.Reader, f *nucleicpb.Fact) bool {
 	switch {
 	case f.Kind == nucleicpb.KindCorrected && len(f.Corrected.Person) > 0:

@@ -238,7 +238,7 @@ func (l *history) labOwns(lab []byte, res *nucleicpb.Resulted) bool {
 		}
 		return max(0, nucleicpb.UseAt(l.uses, at)) == use
 	}
-	own, others := int64(math.MaxInt64), int64(math.MaxInt64)
+	own, others := int64(math.MaxInt64), int64(math.MaxInt64) // when the first result arrived: from lab, from another lab
 	for i := range l.results {
 		switch h := &l.results[i]; {
 		case !sameUse(nucleicpb.PlacedAt(l.uses, h)):
@@ -255,17 +255,17 @@ func (l *history) labOwns(lab []byte, res *nucleicpb.Resulted) bool {
 		}
 		return h.ReceivedAt < res.TestedAt && nucleicpb.Stale(h.ReceivedAt, l.uses[last].Verdict.TestedAt)
 	}
-	elsewhere := false
+	receivedElsewhere := false
 	for i := range l.receptions {
 		switch h := &l.receptions[i]; {
 		case !sameUse(h.ReceivedAt) && !nextUse(h):
 		case !bytes.Equal(h.Lab, lab):
-			elsewhere = elsewhere || h.DoorAt < own
+			receivedElsewhere = receivedElsewhere || h.DoorAt < own
 		case h.DoorAt < others:
 			return true
 		}
 	}
-	return !elsewhere && own <= others
+	return !receivedElsewhere && own <= others
 }
 
 // takenBack returns the time of the last change that may have removed a positive without an approver seeing it, or

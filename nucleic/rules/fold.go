@@ -33,7 +33,7 @@ func (m *Machine) foldSwab(tx machine.Tx, raw, body, sealed []byte) error {
 		m.foldOverflow(tx, reg, body)
 		return nil
 	}
-	if reg.Again != 0 { // the person has a place in the tube already, from an earlier use
+	if reg.Again != 0 { // an earlier use holds the person's slot in the roster, so this swab goes into the head
 		m.fact.Kind = nucleicpb.KindRegistered
 		m.foldHead(tx, m.tube(tx, reg.Tube), &m.fact, raw)
 		return nil
@@ -159,11 +159,11 @@ func (t *tube) isReplacedBy(tx machine.Tx, reg *nucleicpb.Registered, body []byt
 	if old == nil || held.Decode(old) != nil {
 		return true
 	}
-	yields := reg.StandsOver(body, &held, old)
+	wins := reg.StandsOver(body, &held, old)
 	if reg.SampledAt != held.SampledAt {
-		t.shadow(tx, contestOf(yields, swabFact(body), swabFact(old)))
+		t.shadow(tx, contestOf(wins, swabFact(body), swabFact(old)))
 	}
-	return yields
+	return wins
 }
 
 // foldHead merges a fact into a tube's head.
@@ -266,7 +266,8 @@ func (m *Machine) foldBoxReceived(tx machine.Tx, f *nucleicpb.Fact, raw []byte) 
 	box := f.LabReceived.Box
 	count, receptions := readBox(tx, m.key[:], box)
 	receptions, changed, contest := mergeFact(receptions, f, raw)
-	if contest.storeLoser(tx, tableBox, box); !changed {
+	contest.storeLoser(tx, tableBox, box)
+	if !changed {
 		return
 	}
 	m.storeBox(tx, box, count, receptions)

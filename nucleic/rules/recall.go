@@ -7,15 +7,15 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// To keep swabs cheap, a roster holds one swab per person, and a middle store does not record who was swabbed in a span.
-// If that would lose swabs that the uses depend on, the fact carries copies of them ("recalls"), and both stores keep the
-// copies. A single swab always carries a copy of itself, because the other carrier may hold a row that replaces it, or
-// another person in its tube.
+// To keep swabs cheap, a roster holds one swab per person, and a middle store does not record who was swabbed in a span
+// (five minutes). If that would lose swabs that the uses depend on, the fact carries copies of them ("recalls"), and both
+// stores keep the copies. A single swab always carries a copy of itself, because the other carrier may hold a row that
+// replaces it, or another person in its tube.
 
 // withRecalls adds Recalls to the fact that was just validated.
 func (m *Machine) withRecalls(r machine.Reader, raw []byte) []byte {
 	switch f := &m.fact; {
-	case f.Kind == nucleicpb.KindCorrected, f.Kind == nucleicpb.KindDecided:
+	case f.Kind == nucleicpb.KindCorrected, f.Kind == nucleicpb.KindDecided: // raw may void or reassign a swab
 	case f.Kind != nucleicpb.KindRegistered, !f.Registered.Pool.Single() && !m.tube(r, f.Registered.Tube).mayRecall(r, &f.Registered):
 		return raw
 	}

@@ -29,7 +29,8 @@ func (m *Machine) decideReport(r machine.Reader, f *nucleicpb.Fact, now int64) m
 	}
 	bound := MaxTubeFacts
 	if res.Status != nucleicpb.StatusFinal {
-		res.Again, res.Revision, bound = res.Revision-1, l.nextRevision(res), correctionFactsMax
+		res.Again, res.Revision = res.Revision-1, l.nextRevision(res) // Again preserves the revision that the lab sent
+		bound = correctionFactsMax
 		res.ReceivedAt = cmp.Or(res.ReceivedAt, l.receptionOfRerun(res))
 	} else {
 		res.Again = nucleicpb.AgainByTest // the other carrier may hold an equal result, and a withdrawal between the two
@@ -74,7 +75,7 @@ func (l *history) decideRepeat(res *nucleicpb.Resulted) (d machine.Decision, ok 
 	void, repeats := false, 0
 	for i := range l.results {
 		h := &l.results[i]
-		switch {
+		switch { // the empty cases skip the reports that res does not repeat
 		case h.Status != res.Status || h.Outcome != res.Outcome || !bytes.Equal(h.Lab, res.Lab):
 		case res.Status != nucleicpb.StatusFinal && (h.TestedAt != res.TestedAt || h.ReportedAt != res.ReportedAt):
 		case res.Status == nucleicpb.StatusFinal && h.Revision != res.Revision:

@@ -34,7 +34,6 @@ var (
 	_ machine.Seeker    = (*Machine)(nil)
 )
 
-// Versions of the rules.
 const (
 	// Version 0 validates as the first release did, byte for byte: before log format 2, every replica validates commands.
 	versionUses       = 1 // a barcode may be reused; a result for an unknown tube gets a warning
@@ -88,7 +87,15 @@ func (m *Machine) tube(r machine.Reader, code []byte) *tube {
 	return t
 }
 
-// decideBare is Decide for a command without particulars.
+// decideBare validates a command from which Decide has cut the particulars (the encrypted document, name and telephone).
+// Retention and booking commands go to their own packages. Every other command passes through these steps:
+//
+//  1. decideByDisease may decide instead of steps 2 and 3, if another disease is concerned, or COVID-19 has no outbreak.
+//  2. decide checks the fields and the age, and then the fit with the tube.
+//  3. withRecalls attaches copies of swabs that the stores would otherwise lose (recall.go).
+//  4. askForDisease replaces some rejections with a request to name the swab's disease.
+//
+// A command that is wrapped with its sender gets steps 1 and 2 from decideSubmitted, which may turn it into a proposal.
 func (m *Machine) decideBare(r machine.Reader, at int64, command []byte) (d machine.Decision) {
 	if retention.Is(command) {
 		return retention.Decide(r, at, command)
@@ -113,7 +120,9 @@ func (m *Machine) decideBare(r machine.Reader, at int64, command []byte) (d mach
 	return askForDisease(m, r, at, f, d)
 }
 
-// decide validates a fact, without regard to its sender or to approval.
+// decide validates a fact, without regard to its sender or to approval. Amendments, non-negative results, and results for
+// a tube that needsFullHistory go to decideReport. Other facts go to their kind's judge (kinds.go), which assumes that the
+// barcode was used once; decideByUse and acceptMisfitSwab may then overrule the judge.
 func (m *Machine) decide(r machine.Reader, at int64, f *nucleicpb.Fact, command []byte) machine.Decision {
 	if code := Check(f, at); code != "" {
 		return rejected(code)
@@ -122,8 +131,9 @@ func (m *Machine) decide(r machine.Reader, at int64, f *nucleicpb.Fact, command 
 		return rejected(code)
 	}
 	if f.Kind == nucleicpb.KindRegistered {
-		if until := m.findings.Outlives(r, m.retention(r), &f.Registered); until != f.Registered.Outlives {
-			f.Registered.Outlives = until
+		// A swab that was taken before its person's erasure, but first uploaded after it, survives ("outlives") the erasure.
+		if erasedAt := m.findings.Outlives(r, m.retention(r), &f.Registered); erasedAt != f.Registered.Outlives {
+			f.Registered.Outlives = erasedAt
 			command = f.Append(nil)
 		}
 	}
@@ -131,19 +141,22 @@ func (m *Machine) decide(r machine.Reader, at int64, f *nucleicpb.Fact, command 
 		return rejected(code)
 	}
 	k, known := kinds.Accepts(uint8(f.Kind), m.version)
+	isResult := f.Kind == nucleicpb.KindResulted && m.version >= versionAmendments
 	switch {
 	case !known:
 		return rejected(UpgradeUnfinished)
 	case m.version < versionUses:
 		return k.judge(m, r, f, command)
 	case f.Kind == nucleicpb.KindAmended,
-		f.Kind == nucleicpb.KindResulted && m.version >= versionAmendments && (f.Resulted.Outcome != nucleicpb.OutcomeNegative || m.tube(r, f.Tube()).needsFullHistory()):
+		isResult && (f.Resulted.Outcome != nucleicpb.OutcomeNegative || m.tube(r, f.Tube()).needsFullHistory()):
 		return m.decideReport(r, f, at/int64(time.Millisecond))
-	case f.Kind == nucleicpb.KindResulted && m.version >= versionAmendments:
+	case isResult: // the usual case: a negative that is its tube's first result
 		f.Resulted.Again = nucleicpb.AgainByTest // as in decideReport
 		command = f.Append(make([]byte, 0, len(command)+4))
 	}
-	return keepCounted(m, r, f, command, m.decideByUse(r, f, command, k.judge(m, r, f, command)))
+	basic := k.judge(m, r, f, command)
+	d := m.decideByUse(r, f, command, basic)
+	return acceptMisfitSwab(m, r, f, command, d)
 }
 
 // needsFullHistory reports whether the roster alone is not enough to validate a result.
@@ -210,7 +223,7 @@ func (m *Machine) decideRegistered(r machine.Reader, reg *nucleicpb.Registered, 
 			return m.repeatedSwab(reg, held.revision, held.pool)
 		case held.live() && m.version >= versionAmendments && held.pool.Single() != reg.Pool.Single(): // both would count
 			return rejected(PoolMismatch)
-		case held.live() && m.version >= versionAmendments: // a revision takes its own place
+		case held.live() && m.version >= versionAmendments: // a revision replaces its person's swab, so it needs no room
 			others--
 		}
 	}

@@ -11,9 +11,15 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// A row holds only one of two facts with the same identity. The loser is stored separately ("shadowed"), and replaces
-// the winner when that expires: a carrier that has swept a barcode treats its next use as the first, while the other
-// carrier may still hold the old use. Facts of one day expire together, so one loser is kept for each other day.
+// A row has one slot for each fact identity. If two facts compete for a slot, the loser is stored in a separate row
+// ("shadowed"), and takes the slot when the winner expires. For example:
+//
+//  1. A is swabbed in tube T on 1 March. Weeks later, unicom has swept that swab, and mobile has not yet.
+//  2. A is swabbed in T again on 20 April. Unicom sees the barcode's first use, so it does not mark the swab as Again.
+//  3. At mobile, the two swabs have the same identity. The earlier one wins, and the swab of 20 April is shadowed.
+//  4. Mobile sweeps 1 March. The swab of 20 April takes the slot, and both carriers hold the same row.
+//
+// Facts of one day expire together, so only the best loser of each day is kept, and none of the winner's day.
 
 func shadowKey(table byte, id []byte) []byte { return append([]byte{tableShadowed, table}, id...) }
 
@@ -29,33 +35,34 @@ func contestOf(wins bool, fact, held []byte) contest {
 
 // storeLoser stores the loser in the shadow row of the winner's row.
 func (c contest) storeLoser(tx machine.Tx, table byte, id []byte) {
-	if c.loser == nil || slotOf(c.winner) == slotOf(c.loser) {
+	if c.loser == nil || slotAndDayOf(c.winner) == slotAndDayOf(c.loser) {
 		return
 	}
 	key := shadowKey(table, id)
 	row, _ := tx.Get(key)
 	all := append(factsOf(row), c.loser)
-	best := map[string][]byte{slotOf(c.winner): c.winner}
+	best := map[string][]byte{slotAndDayOf(c.winner): c.winner}
 	for _, raw := range all {
-		if slot := slotOf(raw); best[slot] == nil || standsOver(raw, best[slot]) {
-			best[slot] = raw
+		if group := slotAndDayOf(raw); best[group] == nil || winsOver(raw, best[group]) {
+			best[group] = raw
 		}
 	}
-	all = slices.DeleteFunc(all, func(raw []byte) bool { return !bytes.Equal(raw, best[slotOf(raw)]) })
+	all = slices.DeleteFunc(all, func(raw []byte) bool { return !bytes.Equal(raw, best[slotAndDayOf(raw)]) })
 	slices.SortFunc(all, bytes.Compare)
 	tx.Set(key, rowOf(slices.CompactFunc(all, bytes.Equal)))
 }
 
-// slotOf returns a key made of a fact's slot and day.
-func slotOf(raw []byte) string {
+// slotAndDayOf returns a key that is equal for facts that compete for one slot and expire on the same day. A swab with
+// Again == 0 is stored in the roster, which has one slot for each person, so its revision is left out of the key.
+func slotAndDayOf(raw []byte) string {
 	f := decoded(raw)
-	if f.Registered.Again == 0 { // a roster has one slot for all revisions
+	if f.Registered.Again == 0 {
 		f.Registered = nucleicpb.Registered{Person: f.Registered.Person, SampledAt: f.Registered.SampledAt}
 	}
 	return string(appendPlace(f.AppendIdentity(nil), dayOf(f.At()), nil))
 }
 
-func standsOver(a, b []byte) bool {
+func winsOver(a, b []byte) bool {
 	f, g := decoded(a), decoded(b)
 	if f.Kind == nucleicpb.KindRegistered {
 		return f.Registered.StandsOver(bodyOf(a), &g.Registered, bodyOf(b))
@@ -63,7 +70,7 @@ func standsOver(a, b []byte) bool {
 	return nucleicpb.Stands(f, a, g, b)
 }
 
-// takeShadowed deletes a row's shadowed facts, and returns all of them except one.
+// takeShadowed deletes a row's shadowed facts, and returns them without the fact except.
 func takeShadowed(tx machine.Tx, table byte, id, except []byte) [][]byte {
 	row, ok := tx.Get(shadowKey(table, id))
 	if ok {

@@ -9,8 +9,8 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// tube is the in-memory state of one tube. It is enough to validate commands and compute the index without reading
-// the store.
+// tube is the in-memory state of one tube: its roster (the swabs) and its head (all other facts). It is enough to
+// validate commands and compute the index without reading the store.
 type tube struct {
 	code        []byte
 	exists      bool        // a head is stored
@@ -133,7 +133,7 @@ type liveMembers struct {
 	nameless    bool           // the use also has anonymised swabs
 }
 
-// recount recomputes the crowd after a member has changed.
+// recount recomputes liveMembers after a member has changed.
 func (t *tube) recount() {
 	t.liveMembers = liveMembers{}
 	for i := range t.members {
@@ -228,7 +228,7 @@ func mergeFact(head []byte, f *nucleicpb.Fact, raw []byte) (merged []byte, chang
 	var held nucleicpb.Fact
 	var room, mine [128]byte
 	identity := f.AppendIdentity(mine[:0])
-	at, end, keep := 0, 0, false
+	at, end, keep := 0, 0, false // raw replaces head[at:end], unless the stored fact wins
 	eachFact(head, func(old []byte) bool {
 		next := end + uvarintLen(len(old)) + len(old)
 		_, _ = held.Decode(old)
@@ -274,8 +274,7 @@ func (v *verdicts) valid() []nucleicpb.Resulted {
 	return slices.DeleteFunc(slices.Clone(v.results), func(r nucleicpb.Resulted) bool { return v.void(&r) })
 }
 
-// readVerdicts collects a head's results and corrections and hands every other
-// fact to rest.
+// readVerdicts collects a head's results and corrections, and passes every other fact to rest.
 func readVerdicts(head []byte, rest func(f *nucleicpb.Fact)) (v verdicts) {
 	if len(head) == 0 {
 		return v // most tubes have only registrations, so avoid allocating a Fact
