@@ -21,7 +21,7 @@ type wrongClock struct{ k *Kit }
 
 func (c wrongClock) Now() time.Time {
 	now := clock.Real.Now()
-	if f := c.k.force.Load(); f != nil {
+	if f := c.k.active.Load(); f != nil {
 		return now.Add(f.skew(now))
 	}
 	return now

@@ -22,7 +22,7 @@ type disk struct {
 	power sync.RWMutex
 
 	mu    sync.Mutex
-	files map[string]*extent  // with bytes that were never synced, or open
+	files map[string]*extent  // by path: the files that are open or have unsynced bytes
 	names map[string][]change // by directory, since it was last synced
 	n     int                 // changes so far
 }
@@ -50,7 +50,7 @@ func (e *extent) wrote(from, to int64) {
 	e.lo, e.hi = min(e.lo, from), max(e.hi, to)
 }
 
-// syncing takes the range that a sync that begins now would make durable.
+// syncing is called before a sync. It clears and returns the unsynced range, which synced puts back if the sync fails.
 func (e *extent) syncing() (mark [2]int64) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -80,9 +80,9 @@ func (e *extent) clean() bool {
 
 // change is an unsynced creation or rename, which a power cut undoes.
 type change struct {
-	n        int
-	made     string // this name, file or directory
-	from, to string // or this renaming
+	n        int    // sequence number: a power cut undoes the newest change first
+	made     string // the file or directory that was created; "" for a rename
+	from, to string // the paths of a rename
 	aside    string // the saved file that to named before; "" if there was none
 }
 
@@ -217,7 +217,7 @@ func (d *disk) closed(e *extent) {
 // asideDir keeps the files that a rename replaced, until its directory is synced.
 const asideDir = "aside"
 
-// aside saves the file with a name, before another file takes that name.
+// aside hard-links a file into asideDir before a rename replaces it, so that a power cut can bring it back.
 func (d *disk) aside(fs vfs.FS, name string) (string, error) {
 	info, err := fs.Stat(name)
 	if err != nil || info.IsDir() {

@@ -28,7 +28,7 @@ var _ vfs.FS = (*diskFS)(nil)
 
 // refuse applies the orders in force to a write: it may delay it, or return an error.
 func (d *disk) refuse() error {
-	f := d.kit.force.Load()
+	f := d.kit.active.Load()
 	if f == nil {
 		return nil
 	}
@@ -48,7 +48,7 @@ func (f *activeFaults) wait() {
 
 // sync is a sync as an order makes it: done tells whether the disk did it.
 func (d *disk) sync(do func() error) (done bool, err error) {
-	if f := d.kit.force.Load(); f != nil {
+	if f := d.kit.active.Load(); f != nil {
 		f.wait()
 		switch {
 		case f.fail:
@@ -251,7 +251,7 @@ func (h *handle) write(at int64, size int, do func() (int, error)) (int, error) 
 
 // Preallocate implements vfs.File.
 func (h *handle) Preallocate(offset, length int64) error {
-	if f := h.kit.force.Load(); f != nil && f.full {
+	if f := h.kit.active.Load(); f != nil && f.full {
 		return syscall.ENOSPC
 	}
 	return h.File.Preallocate(offset, length)

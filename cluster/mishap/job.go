@@ -8,8 +8,8 @@ import (
 	"qianma/cluster/catalog"
 )
 
-// Job is a kind of work of which a process can be made to leave some pieces out
-// in silence, as a build with a fault in it would. The names are stable.
+// Job is a repeated piece of work, such as folding a fact. An Omit order makes a process silently skip every Nth
+// piece, as a bug might, to test that a drill's checks notice. The names are stable.
 type Job string
 
 // The jobs.
@@ -38,24 +38,23 @@ func withSubsystems(jobs map[Job]string) map[Job]string {
 	return jobs
 }
 
-// JobNames are the jobs in order.
+// JobNames returns all jobs, sorted by name.
 func JobNames() []Job { return slices.Sorted(maps.Keys(Jobs)) }
 
-// omission is an order to leave pieces of a job out, and how many have come by.
+// omission counts the pieces of a job, so that every Nth can be skipped.
 type omission struct {
 	every uint64
 	seen  atomic.Uint64
 }
 
-// Omitted reports whether an order has this piece of the work left out. Like a
-// point it costs one load where nothing is ordered.
+// Omitted reports whether the caller must skip this piece of the job. Without an active Order it costs one atomic load.
 func (j Job) Omitted() bool {
 	k := armed.Load()
 	return k != nil && k.omits(j)
 }
 
 func (k *Kit) omits(j Job) bool {
-	f := k.force.Load()
+	f := k.active.Load()
 	if f == nil {
 		return false
 	}

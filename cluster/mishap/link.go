@@ -50,7 +50,7 @@ func (l *link) Read(p []byte) (int, error) {
 }
 
 func (l *link) delay() (longest time.Duration) {
-	f := l.kit.force.Load()
+	f := l.kit.active.Load()
 	if f == nil {
 		return 0
 	}

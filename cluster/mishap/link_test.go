@@ -12,7 +12,7 @@ import (
 func TestOnlyTheNamedLinksAreSlow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k := new(Kit)
-		k.enforce([]Order{{Kind: LinkDelay, Peers: "a b-10", Delay: Span(time.Second)}})
+		k.activate([]Order{{Kind: LinkDelay, Peers: "a b-10", Delay: Span(time.Second)}})
 		for peer, want := range map[string]time.Duration{"b-10": time.Second, "b-1": 0} {
 			near, far := net.Pipe()
 			go func() {

@@ -2,11 +2,10 @@
 // is full, slow, failing or lying, a power cut that loses unsynced data, a clock that is wrong,
 // work that is left out in silence, a background scan that panics or never ends.
 //
-// An order is a file in the process's own directory. It comes into force when the process starts on
-// it or is asked for its orders, and it ends when the file is gone and the process is asked again,
-// or at its own end, which every order has. So an order outlives the process that it ends (a full
-// disk is still full for the next one), can be taken back while no process runs, and the process
-// itself reports whether it is in force.
+// An Order is an instruction to inject one fault, stored as mishaps/ID.json in the process's directory. The process
+// reads these files when it starts, and whenever Kit.Look is called. A fault ends at its Until time, or at the first
+// Look after its file was removed. So an order survives the crash that it causes (a full disk is still full after the
+// restart), can be cancelled while the process is down, and the process itself reports whether it is active.
 //
 // Invariants: only a process that was started for drills has a Kit, and no order reaches a process
 // without one, even if order files are in its directory. Without an order in force, a point or a
@@ -41,11 +40,11 @@ const (
 	DiskFull   Kind = "disk-full"   // every write: no space left
 	DiskSlow   Kind = "disk-slow"   // every write and sync waits for Delay
 	SyncError  Kind = "fsync-error" // every sync fails
-	SyncLie    Kind = "fsync-lie"   // every sync says that it was done, and nothing is
+	SyncLie    Kind = "fsync-lie"   // every sync reports success, and does nothing
 	PowerCut   Kind = "power-cut"   // at At: unsynced data is lost, and the process ends
 	ClockJump  Kind = "clock-jump"  // the wall clock is Jump ahead
 	ClockDrift Kind = "clock-drift" // it gains Rate seconds each second
-	Omit       Kind = "omit"        // of Job, every Nth piece is left out in silence
+	Omit       Kind = "omit"        // every Nth piece of Job is silently skipped
 	LinkDelay  Kind = "link-delay"  // replies of Peers are late by Delay, and up to Jitter more
 	ScanPanic  Kind = "scan-panic"  // a background scan panics
 	ScanLoop   Kind = "scan-loop"   // it loops, and keeps a processor busy
@@ -55,7 +54,7 @@ const (
 // checks of drills, and a deployed province refuses them.
 func (k Kind) Corrupts() bool { return k == SyncLie || k == Omit }
 
-// Order is one mishap, as it is written into a file.
+// Order is an instruction to inject one fault, as stored in its file.
 type Order struct {
 	ID     string    `json:"id"`
 	Kind   Kind      `json:"kind"`
@@ -68,9 +67,8 @@ type Order struct {
 	Jump   Span      `json:"jump,omitempty"`  // behind if negative
 	Rate   float64   `json:"rate,omitempty"`  // loses if negative
 	At     time.Time `json:"at"`              // in force from then on
-	Until  time.Time `json:"until"`           // over by itself
-	// Once: the process that it befalls takes the order with it, and the next
-	// one starts sound. A power cut always does.
+	Until  time.Time `json:"until"`           // when the fault ends by itself
+	// Once deletes the order when it strikes, so that the restarted process is healthy. A power cut always strikes once.
 	Once bool `json:"once,omitempty"`
 }
 
@@ -95,7 +93,7 @@ const (
 	ext          = ".json"
 )
 
-// Validate reports every fault of an order at once.
+// Validate reports everything that is wrong with an order.
 func (o *Order) Validate() error {
 	var faults []error
 	need := func(ok bool, format string, args ...any) {
@@ -127,10 +125,10 @@ func (o *Order) Validate() error {
 	return errors.Join(faults...)
 }
 
-// Dir is where the orders to a process lie, in its own directory.
+// Dir returns the folder for orders, given the directory of a process.
 func Dir(process string) string { return filepath.Join(process, "mishaps") }
 
-// Write gives an order, in a file that is there whole or not at all.
+// Write validates an order, and writes its file atomically.
 func Write(dir string, o Order) error {
 	raw, err := json.Marshal(o)
 	if err = errors.Join(err, o.Validate()); err != nil {
@@ -152,7 +150,7 @@ func Remove(dir, id string) error {
 
 func file(dir, id string) string { return filepath.Join(dir, id+ext) }
 
-// Read returns the orders that lie in a directory, in force or not.
+// Read returns the orders in a directory, whether active or not.
 func Read(dir string) (out []Order, err error) {
 	names, err := os.ReadDir(dir)
 	if errors.Is(err, os.ErrNotExist) {
@@ -165,7 +163,7 @@ func Read(dir string) (out []Order, err error) {
 		}
 		o, e := read(file(dir, id))
 		switch {
-		case errors.Is(e, fs.ErrNotExist): // taken back while we looked
+		case errors.Is(e, fs.ErrNotExist): // cancelled since ReadDir
 		case e == nil && o.ID != id:
 			err = errors.Join(err, fmt.Errorf("the order in %s calls itself %s", d.Name(), o.ID))
 		case e == nil:
@@ -195,12 +193,12 @@ type Kit struct {
 	dir  string
 	log  *slog.Logger
 	disk *disk
-	end  func(why string) // the process, at once
+	end  func(why string) // exits the process at once
 
-	looking sync.Mutex
-	timer   *time.Timer
-	closed  bool
-	force   atomic.Pointer[activeFaults] // nil: nothing is wrong
+	mu     sync.Mutex // guards timer and closed, and serialises Look
+	timer  *time.Timer
+	closed bool
+	active atomic.Pointer[activeFaults] // nil: no fault is active
 }
 
 // activeFaults holds the faults that are active now.
@@ -213,8 +211,7 @@ type activeFaults struct {
 	scanPanic, scanLoop bool
 }
 
-// Open reads the orders to a process whose directory is given. A process has
-// one Kit.
+// Open creates the one Kit of a process, given its directory, and activates the orders that are due.
 func Open(process string, log *slog.Logger) (*Kit, error) {
 	k := &Kit{dir: Dir(process), log: log, end: end}
 	if err := os.MkdirAll(k.dir, 0o700); err != nil {
@@ -228,24 +225,24 @@ func Open(process string, log *slog.Logger) (*Kit, error) {
 	return k, nil
 }
 
-// Close ends the orders' hold on this process.
+// Close deactivates all orders, and leaves their files.
 func (k *Kit) Close() {
 	if k == nil {
 		return
 	}
-	k.looking.Lock()
-	defer k.looking.Unlock()
+	k.mu.Lock()
+	defer k.mu.Unlock()
 	k.closed = true
 	if k.timer != nil {
 		k.timer.Stop()
 	}
-	k.enforce(nil)
+	k.activate(nil)
 }
 
 // Look rereads the orders, and returns the orders that are in force or will be.
 func (k *Kit) Look() ([]Order, error) {
-	k.looking.Lock()
-	defer k.looking.Unlock()
+	k.mu.Lock()
+	defer k.mu.Unlock()
 	orders, err := Read(k.dir)
 	if k.closed {
 		return nil, err
@@ -253,8 +250,8 @@ func (k *Kit) Look() ([]Order, error) {
 	now := time.Now()
 	orders = slices.DeleteFunc(orders, func(o Order) bool { return !now.Before(o.Until) })
 	due := slices.DeleteFunc(slices.Clone(orders), func(o Order) bool { return now.Before(o.At) })
-	k.enforce(due)
-	k.wake(now, orders)
+	k.activate(due)
+	k.scheduleLook(now, orders)
 	return orders, err
 }
 
@@ -262,8 +259,8 @@ func (k *Kit) Look() ([]Order, error) {
 // take every access token for expired, so a drill cannot ask it to look.
 const clockRecheck = time.Second
 
-// wake looks again when the next order begins or ends, or is due for a recheck.
-func (k *Kit) wake(now time.Time, orders []Order) {
+// scheduleLook calls Look again when the next order begins or ends, or is due for a recheck.
+func (k *Kit) scheduleLook(now time.Time, orders []Order) {
 	if k.timer != nil {
 		k.timer.Stop()
 	}
@@ -284,9 +281,9 @@ func (k *Kit) wake(now time.Time, orders []Order) {
 	}
 }
 
-func (k *Kit) enforce(orders []Order) {
+func (k *Kit) activate(orders []Order) {
 	if len(orders) == 0 {
-		k.force.Store(nil)
+		k.active.Store(nil)
 		armed.CompareAndSwap(k, nil)
 		return
 	}
@@ -313,7 +310,7 @@ func (k *Kit) enforce(orders []Order) {
 			k.cut(o)
 		}
 	}
-	k.force.Store(f)
+	k.active.Store(f)
 	if len(f.points)+len(f.jobs) > 0 || f.scanPanic || f.scanLoop {
 		armed.Store(k)
 	} else {
@@ -321,11 +318,10 @@ func (k *Kit) enforce(orders []Order) {
 	}
 }
 
-// claim takes an order that is for one process alone; false: somebody has
-// taken it, or taken it back.
+// claim deletes the file of an order that strikes once. It returns false if the order has already struck or was cancelled.
 func (k *Kit) claim(o Order) bool { return os.Remove(file(k.dir, o.ID)) == nil }
 
-// cut is the power that fails.
+// cut simulates a power cut: it drops all unsynced data, and exits.
 func (k *Kit) cut(o Order) {
 	if !k.claim(o) {
 		return

@@ -6,8 +6,8 @@ import (
 	"sync/atomic"
 )
 
-// Point is a named place in the code where a process can be made to die. The
-// names are stable; each lies between two steps whose order is a promise.
+// Point is a named place in the code where a drill can crash the process. Each point lies between two steps whose sequence
+// matters for safety: BeforeReply.Hit(), for example, stands between a commit and its reply. The names are stable.
 type Point string
 
 // The points.
@@ -44,15 +44,14 @@ var Points = map[Point]string{
 	BeforePeerMark: "the other carrier has said what it holds, no receipt shows it",
 }
 
-// PointNames are the points in order.
+// PointNames returns all points, sorted by name.
 func PointNames() []Point { return slices.Sorted(maps.Keys(Points)) }
 
-// armed is the Kit with an order that takes effect at places in the code; nil,
-// and a place costs one load. It is the process's because places lie where no
-// Kit is at hand.
+// armed is the process's Kit while an Order for a point, a job or a scan is active. Otherwise it is nil, so that Hit
+// costs one atomic load. It is global because the callers of Hit, Omitted and InScan have no Kit.
 var armed atomic.Pointer[Kit]
 
-// Hit is the point. It returns, unless an order says that this process dies here.
+// Hit crashes the process if an active Order names this point. Otherwise it returns at once.
 func (p Point) Hit() {
 	if k := armed.Load(); k != nil {
 		k.hit(p)
@@ -60,15 +59,15 @@ func (p Point) Hit() {
 }
 
 func (k *Kit) hit(p Point) {
-	f := k.force.Load()
-	if f == nil {
+	faults := k.active.Load()
+	if faults == nil {
 		return
 	}
-	o, ok := f.points[p]
-	if !ok || o.Once && !k.claim(o) {
+	order, ok := faults.points[p]
+	if !ok || order.Once && !k.claim(order) {
 		return
 	}
-	// On a goroutine of its own, where no handler's recover can catch it.
+	// Panic on a new goroutine, where no handler can recover. The caller blocks, so it never takes its next step.
 	go func() { panic("a drill ordered a panic at " + string(p)) }()
 	select {}
 }

@@ -4,6 +4,6 @@ package mishap
 // processes (cluster/simulated), which have no directory for orders.
 func DieAt(p Point) {
 	k := &Kit{}
-	k.force.Store(&activeFaults{points: map[Point]Order{p: {Kind: Panic, Point: p}}})
+	k.active.Store(&activeFaults{points: map[Point]Order{p: {Kind: Panic, Point: p}}})
 	armed.Store(k)
 }

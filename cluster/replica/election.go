@@ -71,8 +71,8 @@ func votersOf(ra *raft.Raft) (ids []raft.ServerID) {
 // reasonToCampaign returns why this follower should campaign, or "", and how long it should wait
 // first. The leader is "" if none is known: after a start, or after an election without a winner.
 //
-// Each rank waits one turn, so that the members do not split the vote. A turn exceeds the time by which their
-// probes can differ: a tick, and the wait for a silent leader.
+// The followers campaign one after another, so that they do not split the vote: rank 0 at once, rank 1 a turn later, and
+// so on. A turn exceeds the time by which their probes can differ: a tick, and the wait for a silent leader.
 func (n *raftNode) reasonToCampaign(ra *raft.Raft, leader raft.ServerID) (why string, wait time.Duration) {
 	state, turn := leaderGone, n.cfg.Tuning.Heartbeat/3
 	if leader != "" {

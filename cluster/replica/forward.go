@@ -30,18 +30,18 @@ func (w *writer) forward(to string, calls []*call) {
 		w.retry(calls, errors.Join(errWire, err), false)
 		return
 	}
-	var notDone, unknown []*call
+	var notWritten, unknown []*call
 	for i, c := range calls {
 		switch v := out[i]; {
 		case problem.Is(v.err, problem.Unavailable):
-			notDone = append(notDone, c)
+			notWritten = append(notWritten, c)
 		case problem.Is(v.err, problem.Unknown):
 			unknown = append(unknown, c)
 		default:
 			c.result <- c.forCaller(v)
 		}
 	}
-	w.retry(notDone, errNotLeader, true)
+	w.retry(notWritten, errNotLeader, true)
 	w.retry(unknown, errLost, false)
 }
 

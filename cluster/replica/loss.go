@@ -11,7 +11,7 @@ import (
 	"qianma/cluster/problem"
 )
 
-// loss asks the other voters whether they have the disks they voted with.
+// loss asks each voter for its disk, and sorts the voters into Kept (same disk), Lost (new disk) and Away (no answer).
 func (m *membership) loss(ctx context.Context) member.Loss {
 	l := member.Loss{Shard: m.shard, Alone: m.carrier.lacks()}
 	l.Leader, _ = m.raft.leader()

@@ -10,7 +10,7 @@ import (
 	"qianma/cluster/problem"
 )
 
-// form brings this replica into its group.
+// form brings this replica into its group. A "life" is the random id of a replica's directory: a lost disk means a new life.
 //
 // A group is formed once, by the first of its Peers, when every other peer has said that it has
 // never been part of one. Members are named with the life of their directory, so a peer that later
@@ -18,8 +18,8 @@ import (
 // to put its new life in the place of the old one. It asks until it is a voter, because the leader
 // that added it may have lost leadership before the last step.
 //
-// A placed group is formed by the first of its holders, when every process of the carrier has said
-// so under the same map: the group may still be where an earlier map placed it.
+// A placed group is formed by the first of its holders, when every process of the carrier has the same
+// placement map and has never been part of the group: the group may still be where an earlier map placed it.
 func (m *membership) form() {
 	for m.ctx.Err() == nil {
 		members := m.raft.members()
@@ -47,11 +47,13 @@ func (m *membership) isSelf(one Member) bool { return one.Name == m.cfg.Name && 
 
 var errWaiting = errors.New("replica: waiting for the other peers")
 
+// formOnce asks the peers once. It rejoins their group if they have one, and otherwise bootstraps it if this process is first.
 func (m *membership) formOnce(known []Member) error {
 	var missing error
 	fresh := []Member{{Name: m.cfg.Name, Life: m.life, Voter: true}}
 	l := m.layout.Load()
-	asked, first := union(l.holders(m.shard), namesOf(known)), l.holders(m.shard)[0] == m.cfg.Name
+	asked := union(l.holders(m.shard), namesOf(known))
+	first := l.holders(m.shard)[0] == m.cfg.Name
 	slices.Sort(asked)
 	if first && l.placed() {
 		asked = union(asked, l.Peers)
@@ -120,6 +122,8 @@ func (m *membership) add(ctx context.Context, name string) error {
 	return m.addLife(ctx, name, h.life)
 }
 
+// addLife adds one life of a process as a non-voter, removes the process's former lives, and promotes the new life when it
+// has caught up, unless the layout wants a non-voter. It skips the steps that an earlier call has done.
 func (m *membership) addLife(ctx context.Context, name, life string) error {
 	if !m.changing.CompareAndSwap(false, true) {
 		return problem.New(problem.Overloaded, "another change of the membership is under way", "wait for it, then try again").After(millis(1000))

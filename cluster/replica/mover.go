@@ -74,11 +74,11 @@ func (m *mover) waitReason() string {
 	return ""
 }
 
-// whyUnfit returns an error that explains the first holder missing from fit.
-func whyUnfit(holders []string, fit []Member, hellos map[string]hello, version uint64) error {
+// whyUnhealthy returns an error that explains the first holder missing from healthy.
+func whyUnhealthy(holders []string, healthy []Member, hellos map[string]hello, version uint64) error {
 	for _, name := range holders {
 		switch h, answers := hellos[name]; {
-		case isVotingMember(fit, name):
+		case isVotingMember(healthy, name):
 		case !answers:
 			return fmt.Errorf("%s does not answer the leader", name)
 		case h.version != version:
@@ -92,7 +92,8 @@ func whyUnfit(holders []string, fit []Member, hellos map[string]hello, version u
 	return nil
 }
 
-// step adds, then hands over, then removes: a group never has fewer copies for moving.
+// step takes the next step of a move. To move from A, B, C to B, C, D under leader A: A adds D, and hands the lead to
+// a holder, which then removes A. Adding comes first, so a move never reduces the number of copies.
 func (m *mover) step(l *Layout) error {
 	holders, members := l.holders(m.shard), m.raft.members()
 	leaving := slices.DeleteFunc(slices.Clone(members), func(member Member) bool { return l.wants(m.shard, member.Name) })
@@ -101,7 +102,7 @@ func (m *mover) step(l *Layout) error {
 	if !m.changes.wasAsked() && inPlace {
 		return nil
 	}
-	reached := m.applied()
+	leaderApplied := m.applied()
 	hellos := maps.Collect(m.hellos(union(holders, l.Nonvoters, namesOf(members)), m.cfg.Tuning.Heartbeat))
 	for name, h := range hellos {
 		if h.version > l.Version {
@@ -112,13 +113,13 @@ func (m *mover) step(l *Layout) error {
 		return m.changes.remove(leaving[i].Name)
 	}
 	var addErrs []error
-	var fit []Member // holders that vote, answer and keep up
+	var healthy []Member // holders that vote, answer and keep up
 	for _, name := range union(holders, l.Nonvoters) {
 		h := hellos[name]
 		switch member := (Member{Name: name, Life: h.life, Voter: !l.isNonvoter(name)}); {
 		case slices.Contains(members, member):
-			if member.Voter && h.applied+maxPromotionLag > reached {
-				fit = append(fit, member)
+			if member.Voter && h.applied+maxPromotionLag > leaderApplied {
+				healthy = append(healthy, member)
 			}
 		case h.life != "" && h.version == l.Version:
 			addErrs = append(addErrs, m.add(member))
@@ -128,16 +129,16 @@ func (m *mover) step(l *Layout) error {
 	switch {
 	case len(addErrs) > 0:
 		return cmp.Or(addErrs...)
-	case !allHoldersVote || len(fit) <= len(holders)/2:
+	case !allHoldersVote || len(healthy) <= len(holders)/2:
 		m.successor = Member{}
-		return whyUnfit(holders, fit, hellos, l.Version)
+		return whyUnhealthy(holders, healthy, hellos, l.Version)
 	case !slices.Contains(holders, m.cfg.Name):
-		return m.handOver(fit[0], l)
+		return m.handOver(healthy[0], l)
 	case len(leaving) > 0:
 		m.log.Info("a former holder leaves the group", "member", leaving[0].Name, "placement", l.Version)
 		return m.changes.remove(leaving[0].Name)
-	case fit[0].Name == holders[0] && holders[0] != m.cfg.Name && mayHandOverAgain:
-		return m.handOver(fit[0], l)
+	case healthy[0].Name == holders[0] && holders[0] != m.cfg.Name && mayHandOverAgain:
+		return m.handOver(healthy[0], l)
 	}
 	m.successor = Member{}
 	return nil

@@ -17,8 +17,8 @@ const orphanKey = "orphan"
 
 var errOrphan = errors.New("replica: this copy is of a group whose voters have all lost their disks; it begins again empty")
 
-// isOrphan reports whether a copy, whose configuration is known, belongs to a different group than
-// the leader's.
+// isOrphan reports whether a copy belongs to a different group than the leader's. known is the copy's own list of
+// members, and group is the leader's.
 func isOrphan(life string, known, group []Member) bool {
 	has := func(life string) bool {
 		return slices.ContainsFunc(group, func(m Member) bool { return m.Life == life })
@@ -38,6 +38,7 @@ func (m *membership) refuseOrphan(ctx context.Context, name string) error {
 	return err
 }
 
+// isCoveredBy reports whether the leader holds every fact of this copy, so that emptying the copy loses nothing.
 func (s *shared) isCoveredBy(leader string) bool {
 	ctx, cancel := context.WithTimeout(s.ctx, s.cfg.Tuning.RPCTimeout)
 	defer cancel()

@@ -29,7 +29,8 @@ type writeTurns interface {
 type freshState interface{ catchUp(context.Context) error }
 
 // otherCarrier tracks how many of the local facts the other carrier has committed, which decides
-// when a receipt is "replicated". It also ingests the other carrier's facts.
+// when a receipt is "replicated". It also ingests the other carrier's facts. A mark (watermark) is the sequence number
+// and digest of the last fact that a store holds of an origin.
 type otherCarrier struct {
 	*shared
 	raft         originLog
@@ -62,7 +63,8 @@ func (c *otherCarrier) noteReport() { c.lastReport.Store(int64(time.Since(c.star
 
 // mergeMarks records the marks that the other carrier has committed. A mark ahead of ours in our
 // own current origin means that we have forgotten facts that others remember: this store was
-// restored from a backup. Its next addresses are taken, so the origin must end and a new one begin.
+// restored from a backup. For example, the backup ends at fact 900 and the other carrier reports 950. A new fact
+// would get the number 901 a second time, so the origin must end and a new incarnation begin.
 func (c *otherCarrier) mergeMarks(marks map[fact.Origin]fact.Mark) {
 	c.mu.Lock()
 	changed := false
@@ -96,8 +98,7 @@ func (c *otherCarrier) setMarksHandled() {
 	}
 }
 
-// lostFacts reports whether a peer's mark of our current origin is ahead of ours, or contradicts
-// it.
+// lostFacts reports whether a peer's mark of our current origin is ahead of ours, or contradicts it.
 func (c *otherCarrier) lostFacts(own fact.Origin, there fact.Mark) bool {
 	if there.Seq == 0 {
 		return false
@@ -138,7 +139,7 @@ func (c *otherCarrier) reincarnate(from fact.Origin) {
 	if own, _ := c.fsm.Own(); own != from || !c.lostFacts(from, there) {
 		return
 	}
-	if _, err := c.raft.apply(state.KindReincarnate, appendLives(nil, from, c.cfg.Clock.Now())); err == nil {
+	if _, err := c.raft.apply(state.KindReincarnate, appendIncarnations(nil, from, c.cfg.Clock.Now())); err == nil {
 		c.log.Warn("the other carrier remembers facts of ours that we do not; this origin has ended and a new one begun",
 			"ended", from.String(), "ours", c.fsm.Marks()[from].Seq, "theirs", there.Seq)
 	}
@@ -200,20 +201,20 @@ func (c *otherCarrier) isKnown() bool {
 // the same numbers, so only a mark that occurs in our history counts.
 func (c *otherCarrier) seq(o fact.Origin) uint64 {
 	c.mu.Lock()
-	told, agreed := c.reported[o], c.agreed[o]
+	reported, agreed := c.reported[o], c.agreed[o]
 	c.mu.Unlock()
-	if told == agreed {
+	if reported == agreed {
 		return agreed.Seq
 	}
-	if same, _ := c.inHistory(o, told); !same {
+	if same, _ := c.inHistory(o, reported); !same {
 		return agreed.Seq
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if told.Seq > c.agreed[o].Seq {
-		c.agreed[o] = told
+	if reported.Seq > c.agreed[o].Seq {
+		c.agreed[o] = reported
 	}
-	return told.Seq
+	return reported.Seq
 }
 
 // holds reports whether the other carrier has all of our own carrier's origins up to the given

@@ -22,7 +22,7 @@ type callResult struct {
 type call struct {
 	proposal       machine.Proposal
 	size           int
-	expedited      bool // a claim that does not wait for a round
+	expedited      bool // it only claims an idempotency key, and is sent without waiting for other calls
 	forwarded      bool // came from another replica: must not be forwarded again
 	tries          int
 	since          time.Time
@@ -259,9 +259,8 @@ func answerClosing(calls []*call) {
 	}
 }
 
-// enqueue queues a proposal.
-func (q *callQueue) enqueue(p machine.Proposal, here bool) (*call, error) {
-	c := &call{proposal: p, size: state.ProposalSize(&p), forwarded: here, since: time.Now(), result: make(chan callResult, 1)}
+func (q *callQueue) enqueue(p machine.Proposal, forwarded bool) (*call, error) {
+	c := &call{proposal: p, size: state.ProposalSize(&p), forwarded: forwarded, since: time.Now(), result: make(chan callResult, 1)}
 	return c, q.push(c)
 }
 
@@ -273,12 +272,12 @@ func (q *callQueue) wait(ctx context.Context, c *call) (machine.Receipt, error) 
 		return v.receipt, v.err
 	}
 	c.abandoned.Store(true)
-	switch left := q.remove(c); {
-	case left && c.maybeCommitted:
+	switch removed := q.remove(c); {
+	case removed && c.maybeCommitted:
 		return machine.Receipt{}, outcomeUnknown(err)
-	case left && errors.Is(err, context.DeadlineExceeded):
+	case removed && errors.Is(err, context.DeadlineExceeded):
 		return machine.Receipt{}, errNoLeader
-	case left:
+	case removed:
 		return machine.Receipt{}, problem.Wrap(err, problem.Unavailable, "the caller left; nothing was written", "send it again")
 	}
 	select {

@@ -19,10 +19,10 @@ const (
 	prefetchRounds = 6       // depth of dependent reads that are still batched
 )
 
-// rowPage is the beginning of a keyRange.
+// rowPage holds the first rows of a keyRange.
 type rowPage struct {
 	rows [][2][]byte // key, value
-	more bool
+	more bool        // the range has further rows
 }
 
 // remoteView reads a view that another process holds open. After a failure it reads as empty,
@@ -80,28 +80,33 @@ func (v *remoteView) Scan(start, end []byte, fn func(key, value []byte) bool) {
 	}
 }
 
-// Prefetch implements machine.Prefetcher.
+// Prefetch implements machine.Prefetcher. It dry-runs reads: a range that is not cached reads as empty, and is noted in
+// missed. It fetches all missed ranges together, and repeats, because the new rows may lead reads to further ranges.
 func (v *remoteView) Prefetch(reads func(machine.Reader)) {
 	v.makeRoom()
 	for range prefetchRounds {
 		v.missed = map[keyRange]bool{}
 		reads(v)
 		ranges := slices.Collect(maps.Keys(v.missed))
-		if v.missed = nil; len(ranges) == 0 {
+		v.missed = nil
+		if len(ranges) == 0 {
 			return
 		}
 		for len(ranges) > 0 {
 			if v.err != nil || v.bytes > keptBytes {
 				return
 			}
-			ranges = ranges[v.fetch(ranges[:min(len(ranges), fetchRanges)], pageFirst):]
+			batch := ranges[:min(len(ranges), fetchRanges)]
+			fetched := v.fetch(batch, pageFirst)
+			ranges = ranges[fetched:]
 		}
 	}
 }
 
+// page returns the first rows of a range from the cache, and fetches them if necessary, except during a dry run.
 func (v *remoteView) page(r keyRange, rows uint64) rowPage {
-	switch _, kept := v.pages[r]; {
-	case kept || v.err != nil:
+	switch _, cached := v.pages[r]; {
+	case cached || v.err != nil:
 	case v.missed != nil:
 		v.missed[r] = true
 	default:
@@ -118,7 +123,7 @@ func (v *remoteView) makeRoom() {
 	}
 }
 
-// fetch is one round trip, and returns how many of the ranges it brought.
+// fetch caches pages in one round trip. The holder may answer only the first n ranges. A failure sets v.err.
 func (v *remoteView) fetch(ranges []keyRange, rows uint64) (n int) {
 	e := v.request()
 	e.num(v.id)

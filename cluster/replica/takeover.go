@@ -36,9 +36,9 @@ func (n *raftNode) rewrite() error {
 	if err == nil {
 		err = n.logs.StoreLogs(entries) // replaces the old tail in the same write
 	}
-	if again := n.start(); again != nil {
-		n.fatal(again)
-		return again
+	if startErr := n.start(); startErr != nil {
+		n.fatal(startErr)
+		return startErr
 	}
 	if err != nil {
 		return err
@@ -61,7 +61,7 @@ func (n *raftNode) recoveryEntries(members []raft.Server) ([]*raft.Log, error) {
 	out := []*raft.Log{{Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(conf)}}
 	if own, ok := n.fsm.Own(); ok {
 		h := n.header(state.KindReincarnate)
-		out = append(out, &raft.Log{Type: raft.LogCommand, Data: appendLives(h.Append(nil), own, n.cfg.Clock.Now())})
+		out = append(out, &raft.Log{Type: raft.LogCommand, Data: appendIncarnations(h.Append(nil), own, n.cfg.Clock.Now())})
 	}
 	at := n.applied()
 	last, err := n.logs.LastIndex()
@@ -78,9 +78,9 @@ func (n *raftNode) recoveryEntries(members []raft.Server) ([]*raft.Log, error) {
 		if l.Type != raft.LogCommand {
 			continue
 		}
-		if counts, err := old.Keeps(l); err != nil {
+		if keep, err := old.Keeps(l); err != nil {
 			return nil, err
-		} else if counts {
+		} else if keep {
 			out = append(out, l)
 		}
 	}
@@ -91,9 +91,8 @@ func (n *raftNode) recoveryEntries(members []raft.Server) ([]*raft.Log, error) {
 	return out, err
 }
 
-// appendLives adds the payload of state.KindReincarnate: the incarnation to end and the one
-// to begin.
-func appendLives(dst []byte, from fact.Origin, now time.Time) []byte {
+// appendIncarnations adds the payload of state.KindReincarnate: the incarnations to end and to begin.
+func appendIncarnations(dst []byte, from fact.Origin, now time.Time) []byte {
 	dst = binary.BigEndian.AppendUint64(dst, from.Incarnation)
 	return binary.BigEndian.AppendUint64(dst, max(uint64(now.UnixNano()), from.Incarnation+1))
 }

@@ -67,8 +67,8 @@ func (r *reader) catalog(ctx context.Context) fact.Catalog {
 	return fact.Catalog{Marks: marks, Vouched: true, Age: time.Since(at)}
 }
 
-// vouch waits briefly for a new or running round, unless the last round is recent. A round that
-// takes longer serves the next call.
+// vouch refreshes completeAt, unless it is recent. It waits briefly for a round (one catchUp that concurrent
+// callers share). A round that takes longer serves the next call.
 func (r *reader) vouch(ctx context.Context) {
 	done := r.vouchRound()
 	if done == nil {

@@ -126,16 +126,16 @@ const maxTries = 1000
 const retryBackoff = 20 * time.Millisecond
 
 // retry requeues the calls that were certainly not written, and the calls that are idempotent. The
-// other calls fail with an unknown outcome.
-func (w *writer) retry(calls []*call, why error, notDone bool) {
+// other calls fail with an unknown outcome. notWritten says that this attempt certainly wrote nothing.
+func (w *writer) retry(calls []*call, why error, notWritten bool) {
 	var again []*call
 	for _, c := range calls {
 		c.tries++
-		c.maybeCommitted = c.maybeCommitted || !notDone
-		repeatable := notDone || w.cfg.Repeatable || c.proposal.Key != ([16]byte{})
-		senderRetries := c.forwarded && notDone
+		c.maybeCommitted = c.maybeCommitted || !notWritten
+		repeatable := notWritten || w.cfg.Repeatable || c.proposal.Key != ([16]byte{})
+		senderRetries := c.forwarded && notWritten
 		switch {
-		case notDone && time.Since(c.since) > w.cfg.Tuning.Leaderless && !c.maybeCommitted:
+		case notWritten && time.Since(c.since) > w.cfg.Tuning.Leaderless && !c.maybeCommitted:
 			c.result <- callResult{err: errNoLeader} // the supposed leader has refused for too long
 		case repeatable && c.tries < maxTries && !c.abandoned.Load() && !senderRetries:
 			again = append(again, c)
