@@ -12,9 +12,9 @@ import (
 // floorTTL is how long a silent display's last floor is still merged with the floors of the other displays.
 const floorTTL = time.Minute
 
-// floors merges the floors of the displays. A floor is how many tests the province is known to have
-// had: a middle store with fewer has lost data, and is not believed. Each display reads its floor from
-// its own host, so floors differ, and the highest counts. A restore may lower them all.
+// floors merges the floors (lower bounds) that the displays report. A floor is how many tests the province is
+// known to have had: a middle store with fewer has lost data, and is not believed. Each display reads its floor
+// from its own host, so floors differ, and the highest counts. A restore may lower them all.
 //
 // One goroutine calls note; any may read.
 type floors struct {

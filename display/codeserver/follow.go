@@ -26,8 +26,8 @@ const (
 	pollInterval  = time.Second            // between two rounds of asking for checkpoints
 	startInterval = 250 * time.Millisecond // replaces pollInterval until the first catch-up
 	askTimeout    = 2 * time.Second
-	// foldBytes bounds one fold and what waits for it, so that a list of a million people passes
-	// through in pieces.
+	// foldBytes bounds the facts that are applied at once, and the buffer before them, so that a list of a million
+	// people is applied in pieces.
 	foldBytes = 1 << 20
 )
 
@@ -43,7 +43,7 @@ type follower struct {
 	syncs     chan struct{}                     // a semaphore for the calls of catchUp
 
 	path   string     // of the saved checkpoint
-	saving sync.Mutex // orders the notes and saves of folds
+	saving sync.Mutex // serialises save
 }
 
 // openFollower opens the mirror and starts its feeds. The caller runs poll.

@@ -31,31 +31,35 @@ type report struct {
 	asked time.Duration
 }
 
-// basis is when the mirror last had all facts of some carrier, and of the other carriers.
-type basis struct{ newest, others time.Duration }
+// freshAt says when a set of facts was last known to be complete.
+type freshAt struct {
+	newest time.Duration // for the carrier of the process that reported them
+	others time.Duration // for the other carriers
+}
 
-func (r *report) basis() basis { return basis{r.asked - r.Age, r.asked - r.OthersAge} }
+func (r *report) freshAt() freshAt { return freshAt{r.asked - r.Age, r.asked - r.OthersAge} }
 
 // reportTTL is how long a process counts as reachable after it has reported.
 const reportTTL = 5 * time.Second
 
-// freshness decides how old the mirror's data is, and whether codes may rest on it.
+// freshness decides how old the mirror's data is, and whether codes may be served from it.
 //
-// The mirror inherits the ages of a checkpoint as soon as it holds that checkpoint's facts. While
-// nobody reports, its data only grows older. Codes may not rest on it:
+// The mirror inherits the ages of a checkpoint as soon as it holds that checkpoint's facts. For example, at 10:00:05 a
+// display reports 900 facts, 2 s old. Once the mirror has those 900, its data is as of 10:00:03. While nobody reports,
+// its data only grows older. No codes are served:
 //
-//   - until it has inherited an age, from another process or from its own last run;
+//   - until the mirror has inherited an age, from another process or from its own last run;
 //   - after a start, until it has caught up with every process that answers;
-//   - while it is older than core.StallLimit, and a reachable process has newer data.
+//   - while a reachable process has data that is newer by more than core.StallLimit.
 //
 // It is safe for concurrent use, and asOf takes no lock.
 type freshness struct {
-	clock  clock.Clock
-	usable atomic.Pointer[basis] // nil: codes may not rest on the mirror
+	clock    clock.Clock
+	servable atomic.Pointer[freshAt] // nil: no codes may be served
 
 	mu        sync.Mutex
 	held      counts
-	inherited *basis   // nil until the mirror has held all facts of some report
+	inherited *freshAt // nil until the mirror has held all facts of some report
 	pending   []report // reports with facts that the mirror still lacks
 	lastRun   *report  // the saved checkpoint, until the mirror is as new again; a crash may have lost facts
 	started   bool     // the mirror has caught up once since the process started
@@ -71,7 +75,7 @@ func newFreshness(c clock.Clock, held counts, lastRun *report) *freshness {
 
 // asOf implements Facts.AsOf.
 func (f *freshness) asOf() (newest, others time.Time) {
-	b := f.usable.Load()
+	b := f.servable.Load()
 	if b == nil {
 		return time.Time{}, time.Time{}
 	}
@@ -107,8 +111,8 @@ func (f *freshness) reported(round []report) {
 	f.update()
 }
 
-// noteTarget keeps the first target and the latest. Neither is enough alone: in a busy province the
-// mirror may never reach the latest, and the facts of the first may have died with their holder.
+// noteTarget records the counts that the mirror must reach after a start. It keeps those of the first round and of the latest,
+// and either will do: a busy mirror may never reach the latest, and the facts of the first may have died with their holder.
 func (f *freshness) noteTarget(latest counts) {
 	switch {
 	case !f.factsAreKnown():
@@ -129,42 +133,42 @@ func (f *freshness) hasStarted() bool {
 	return f.started
 }
 
-// isCatchingUp reports whether codes may not rest on the mirror, although some process knows the facts.
+// isCatchingUp reports whether no codes may be served, although some process knows the facts.
 func (f *freshness) isCatchingUp() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.usable.Load() == nil && f.factsAreKnown()
+	return f.servable.Load() == nil && f.factsAreKnown()
 }
 
 // update inherits the ages of the reports that the mirror now covers, and publishes the result. The caller holds mu.
 func (f *freshness) update() {
 	now := f.clock.Elapsed()
 	if f.lastRun != nil && f.held.cover(f.lastRun.Facts) {
-		f.inherit(f.lastRun.basis())
+		f.inherit(f.lastRun.freshAt())
 	}
 	f.pending = slices.DeleteFunc(f.pending, func(r report) bool {
 		if !f.held.cover(r.Facts) {
 			return now-r.asked > core.StallLimit
 		}
-		f.inherit(r.basis())
+		f.inherit(r.freshAt())
 		return true
 	})
 	if f.inherited != nil && slices.ContainsFunc(f.targets, f.held.cover) {
 		f.started, f.targets = true, nil
 	}
 	if !f.started || f.isOvertaken(now) {
-		f.usable.Store(nil)
+		f.servable.Store(nil)
 		return
 	}
-	f.usable.Store(f.inherited)
+	f.servable.Store(f.inherited)
 }
 
-func (f *freshness) inherit(b basis) {
-	if f.lastRun != nil && b.newest < f.lastRun.basis().newest {
+func (f *freshness) inherit(b freshAt) {
+	if f.lastRun != nil && b.newest < f.lastRun.freshAt().newest {
 		return // the last run may have shown a restriction that this data lacks
 	}
 	if f.inherited != nil {
-		b = basis{max(b.newest, f.inherited.newest), max(b.others, f.inherited.others)}
+		b = freshAt{max(b.newest, f.inherited.newest), max(b.others, f.inherited.others)}
 	}
 	f.inherited, f.lastRun = &b, nil
 }
@@ -174,11 +178,11 @@ func (f *freshness) inherit(b basis) {
 func (f *freshness) isOvertaken(now time.Duration) bool {
 	return slices.ContainsFunc(f.pending, func(r report) bool {
 		reachable := now-r.asked < reportTTL
-		return reachable && r.basis().newest-f.inherited.newest > core.StallLimit
+		return reachable && r.freshAt().newest-f.inherited.newest > core.StallLimit
 	})
 }
 
-// checkpoint returns the mirror's own checkpoint, without a floor.
+// checkpoint returns the mirror's own checkpoint. The caller adds Floor, the least number of tests (floor.go).
 func (f *freshness) checkpoint() codepath.Checkpoint {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -42,7 +42,9 @@ var datedKind = kinds.Declare(kinds.Of[*displaypb.RequestDated]{
 	},
 })
 
-// datedKey returns the prefix 'D', person, 'r', request, time. The full key ends with the carrier's name.
+// datedKey returns an attempt's key without its last part, the carrier. A request's attempts sort by time:
+//
+//	'D' | person | 'r' | hash of idempotency key, body and caller | time (8 bytes) | carrier's name
 func datedKey(f *displaypb.RequestDated, at int64) []byte {
 	return binary.BigEndian.AppendUint64(slices.Concat([]byte{stored.SpaceRequest}, f.Person[:], []byte{'r'}, f.Request[:]), uint64(at))
 }
@@ -79,13 +81,14 @@ func attemptSince(req *office.Request, person identity.Person, earliest, at int6
 	}
 	var localTimes, remoteTimes []int64
 	from := datedKey(f, max(0, earliest-idempotencyKeyLife.Milliseconds()))
-	shard.Scan(from, datedKey(f, max(at, req.At)+idempotencyKeyLife.Milliseconds()), func(key, _ []byte) bool {
+	to := datedKey(f, max(at, req.At)+idempotencyKeyLife.Milliseconds())
+	shard.Scan(from, to, func(key, _ []byte) bool {
 		const timeBytes = 8 // the last field of a datedKey
 		attemptAt := int64(binary.BigEndian.Uint64(key[len(from)-timeBytes:]))
 		if len(localTimes)+len(remoteTimes) == 0 {
 			attempts.First = attemptAt
 		}
-		if string(key[len(from):]) != f.Carrier {
+		if carrier := string(key[len(from):]); carrier != f.Carrier {
 			remoteTimes = append(remoteTimes, attemptAt)
 		} else {
 			localTimes = append(localTimes, attemptAt)

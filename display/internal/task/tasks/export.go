@@ -19,7 +19,7 @@ func AboutTest(snap *office.Snapshot, p identity.Person, t *pb.Tube) (all []disp
 		states[document] = new(snap.Office.NewState())
 		states[document].Read(snap.Tx.Reader(displaypb.Person(document)), displaypb.Person(document))
 	}
-	for _, name := range []string{t.Tube, t.Tube + liftedIn(maps.All(states), t)} {
+	for _, name := range []string{t.Tube, t.Tube + dischargedSuffix(maps.All(states), t)} {
 		for _, o := range []colour.Outcome{colour.OutcomePositive, colour.OutcomeInconclusive, colour.OutcomeConflict} {
 			for _, single := range []bool{true, false} {
 				all = append(all, aboutOf(name, &colour.Test{Sampled: t.SampledAt, Outcome: o, Single: single}))

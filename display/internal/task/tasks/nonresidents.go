@@ -21,7 +21,7 @@ func (p *tubeReader) nonresidentTask(snap *office.Snapshot, swab *pb.Swab, e *co
 	if isStray || callsItself {
 		return nil, nil
 	}
-	place, at := p.knownPlaceOf(swab), findingOf(swab, e)
+	place, at := p.knownPlaceOf(swab), indexOfPositive(swab, e)
 	if place == "" || at < 0 || e.Input.Tests[at].Outcome != colour.OutcomePositive {
 		return nil, nil
 	}

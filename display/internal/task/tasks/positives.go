@@ -41,18 +41,18 @@ func (p *tubeReader) taskOf(snap *office.Snapshot, swab *pb.Swab, e *code.Evalua
 		}
 		return p.strayTask(snap, swab, r.ReportedAt)
 	}
-	at := findingOf(swab, e)
+	at := indexOfPositive(swab, e)
 	if at < 0 {
 		return nil, nil
 	}
 	person, test, tube := displaypb.Person(swab.Person), &e.Input.Tests[at], &e.Person.Tubes[at]
-	lifted := liftedIn(e.States(), tube)
+	suffix := dischargedSuffix(e.States(), tube)
 	reported := beginningOf(test, tube)
-	if lifted != "" {
+	if suffix != "" {
 		reported = max(reported, r.ReportedAt)
 	}
 	task := &taskstore.Task{
-		Queue: taskstore.Queue{Kind: KindPositive}, Position: taskstore.Position{About: aboutOf(swab.Tube+lifted, test), Person: person},
+		Queue: taskstore.Queue{Kind: KindPositive}, Position: taskstore.Position{About: aboutOf(swab.Tube+suffix, test), Person: person},
 		Since: min(reported, snap.At), SampledAt: swab.SampledAt, Conflict: test.Outcome == colour.OutcomeConflict,
 	}
 	acts, err := taskOf(snap, taskKey{task.Position.About, person})
@@ -65,7 +65,7 @@ func (p *tubeReader) taskOf(snap *office.Snapshot, swab *pb.Swab, e *code.Evalua
 		task.Retested, task.RetestFailedAt = retested(e.Input.Tests[:at], snap.At)
 		r.countInPool(core.TestedAt(tube), task, called)
 	}
-	if !decides(e, at) {
+	if !needsTask(e, at) {
 		return nil, nil
 	}
 	colouredAt := min(citizens.ColouredSince(snap.Tx, e.Who, e), max(test.Sampled, test.Reported))
@@ -84,12 +84,12 @@ func (p *tubeReader) taskOf(snap *office.Snapshot, swab *pb.Swab, e *code.Evalua
 	return task, nil
 }
 
-// beginningOf returns when a test's task begins. A swab that came after an erasure is not hidden with it.
+// beginningOf returns when a test's task begins: at the report, but after any erasure that the swab has survived.
 func beginningOf(test *colour.Test, tube *pb.Tube) int64 { return max(test.Reported, tube.Outlives+1) }
 
-// findingOf returns the index of a swab among its person's tests, or -1 unless the test is positive or
-// in conflict. A person can be in a tube under two documents; the test that decides is preferred.
-func findingOf(swab *pb.Swab, e *code.Evaluation) int {
+// indexOfPositive returns the index of a swab among its person's tests, or -1 unless the test is positive or
+// in conflict. A person can be in a tube under two documents; the test that needs a task is preferred.
+func indexOfPositive(swab *pb.Swab, e *code.Evaluation) int {
 	found := -1
 	for i := range e.Input.Tests {
 		test := &e.Input.Tests[i]
@@ -98,7 +98,7 @@ func findingOf(swab *pb.Swab, e *code.Evaluation) int {
 		if !sameSwab || !needsCall {
 			continue
 		}
-		if decides(e, i) {
+		if needsTask(e, i) {
 			return i
 		}
 		found = i
@@ -206,10 +206,10 @@ func aboutOf(tube string, t *colour.Test) displaypb.ID {
 	return stored.TestID(tube, t.Sampled, doubt)
 }
 
-// liftedIn returns a suffix for the tube's name in aboutOf. It lists the test's discharged results if some
+// dischargedSuffix returns a suffix for the tube's name in aboutOf. It lists the test's discharged results if some
 // but not all are discharged, and is otherwise empty. So a person whose appeal against one result was
 // accepted is called again about the next result.
-func liftedIn(documents residence.Documents, t *pb.Tube) string {
+func dischargedSuffix(documents residence.Documents, t *pb.Tube) string {
 	names, all := core.Lifted(t, func(tube string, at int64, doubt uint32) bool {
 		for _, state := range documents {
 			if state.DischargedOf(tube, at, doubt) {
@@ -243,7 +243,8 @@ func calledBefore(snap *office.Snapshot, e *code.Evaluation, at int) (*taskstore
 				return nil, err
 			}
 			coloured = coloured || stored.RecordOf(v, displaypb.Person(document)).DischargedAt(tube, t.Sampled, core.TestedAt(&e.Person.Tubes[i])) > reported
-			if task := rules.TaskOf(v, aboutOf(tube+liftedIn(e.States(), &e.Person.Tubes[i]), t), displaypb.Person(document)); task.DoneAt != 0 {
+			about := aboutOf(tube+dischargedSuffix(e.States(), &e.Person.Tubes[i]), t)
+			if task := rules.TaskOf(v, about, displaypb.Person(document)); task.DoneAt != 0 {
 				done = task
 			}
 		}
@@ -269,11 +270,11 @@ func positiveLasts(e *code.Evaluation) int64 {
 	return int64(e.Rules.Positive.Hours) * time.Hour.Milliseconds()
 }
 
-// decides reports whether the test at index at needs a task. Normally that is the test that determines the
+// needsTask reports whether the test at index at needs a task. Normally that is the test that determines the
 // code. Of several individual positives it is the oldest that still colours the code, so that a case is
 // called once. Conflicts and pools do not hide each other: where a conflict is involved, each tube that
 // still colours the code gets a task.
-func decides(e *code.Evaluation, at int) bool {
+func needsTask(e *code.Evaluation, at int) bool {
 	test := &e.Input.Tests[at]
 	if e.Input.Outbreaks.NoCovid {
 		return false
@@ -297,7 +298,7 @@ func decides(e *code.Evaluation, at int) bool {
 // retested reports whether the tests after a pool include an individual swab that has a clear result or
 // still awaits its result. If not, failed is when the last individual swab was reported inconclusive or
 // invalid, or counted as lost. It is 0 if there was no such swab.
-func retested(later []colour.Test, now int64) (is bool, failed int64) {
+func retested(later []colour.Test, now int64) (isRetested bool, failed int64) {
 	for i := range later {
 		switch t := &later[i]; {
 		case !t.Single:

@@ -52,7 +52,7 @@ func entryWithoutSwabs(tube *taskstore.Tube, province string, now int64) tasksto
 
 // stateOfSwab returns the state of a swab that has no task.
 func stateOfSwab(swab *pb.Swab, e *code.Evaluation) string {
-	if swab.Person == (pb.PersonID{}) || findingOf(swab, e) >= 0 {
+	if swab.Person == (pb.PersonID{}) || indexOfPositive(swab, e) >= 0 {
 		return stateSettled
 	}
 	for i, test := range e.Input.Tests {
