@@ -11,13 +11,13 @@ import (
 )
 
 const (
-	roundRobin  = 2
-	resetOnFork = 0x40000000
+	roundRobin  = 2          // SCHED_RR
+	resetOnFork = 0x40000000 // SCHED_RESET_ON_FORK
 	nicer       = -10
 	rescanEvery = time.Second // a new thread has normal priority until the next scan
 )
 
-// raisePriority gives this process priority over the servers that share its CPUs, if it is permitted to. It returns the
+// raisePriority gives the generator priority over the servers that share its CPUs, if it is permitted to. It returns the
 // priority's name, and a function that undoes the change.
 //
 // The priority imitates a separate machine for the generator. Without it, a busy machine delays arrivals, which makes the run
@@ -53,7 +53,9 @@ func raisePriority() (how string, restore func()) {
 	}
 }
 
-// raisePriorityFairly is raisePriority without real-time scheduling.
+// raisePriorityFairly is the fallback without real-time scheduling. On Linux, Setpriority changes only the calling thread,
+// despite the name PRIO_PROCESS. The caller must stay locked to that thread until it has called restore. Threads that it
+// started would inherit the priority, but Go starts none from a locked thread.
 func raisePriorityFairly() (how string, restore func()) {
 	restoreProcs := addSpareProcs()
 	if syscall.Setpriority(syscall.PRIO_PROCESS, 0, nicer) != nil {

@@ -191,8 +191,8 @@ func (r *run) load(ctx context.Context) (*report.Result, error) {
 	return r.result(b), nil
 }
 
-// drive runs the driver on its own thread. It raises the whole process's priority, so that
-// the system under load cannot starve the generator and distort its timing.
+// drive runs the driver on its own thread. So that the system under load cannot starve the generator, it raises the
+// priority of all threads where real-time scheduling is permitted, and otherwise tries to raise this thread's alone.
 func (r *run) drive(ctx context.Context) error {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()

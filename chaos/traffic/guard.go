@@ -57,7 +57,7 @@ func (c *probe) randomCarrier() string { return c.topo.Carriers[c.rand.IntN(len(
 
 // writeUnrecorded makes one write at a carrier without recording it in the history, and reports whether it succeeded.
 func (c *probe) writeUnrecorded(carrier string, write request) bool {
-	op := model.Op{Client: c.id, Kind: model.Restrict, Carrier: carrier, Key: c.key()}
+	op := model.Op{Client: c.id, Kind: unrecorded, Carrier: carrier, Key: c.key()}
 	c.do(&op, write, nil)
 	return op.Outcome == model.OK
 }

@@ -21,11 +21,18 @@ type officer struct{ lists int }
 const (
 	listEvery = 2 * time.Second
 	listSize  = 6
-	everybody = 1<<listSize - 1
 	rowsMax   = 1000 // in a request
+
+	// Values of model.Op.Members, in which bit n stands for the nth person of the list.
+	firstPerson  = 1 << 0
+	secondPerson = 1 << 1
+	everybody    = 1<<listSize - 1
+
+	unrecorded = model.Restrict // probe.do leaves operations of this kind out of the history
 )
 
 // listed returns the nth person of a list. It is deterministic, so the final read finds the same person.
+// Each probe (client) has its own range of 1<<24 person numbers. The ranges begin at 1<<40, clear of other probes' people.
 func (p *Probes) listed(reference string, n int) identity.Person {
 	var client, list int
 	_, _ = fmt.Sscanf(reference, "drill-%d-%d", &client, &list)
@@ -54,7 +61,7 @@ func (c *probe) runList(o *officer) {
 		Person: c.listed(reference, 0).String(), List: list, Reason: drillReason, Evidence: drillReason,
 		Operator: localOfficer, Approver: secondOfficer, Source: synthetic.Prefecture,
 	}
-	c.recordDecision(model.Lift, reference, 1, c.randomCarrier(), displayapi.ReleaseBatch(displayapi.ReleaseBatchRequest{Rows: []displayapi.Freeing{first}}))
+	c.recordDecision(model.Lift, reference, firstPerson, c.randomCarrier(), displayapi.ReleaseBatch(displayapi.ReleaseBatchRequest{Rows: []displayapi.Freeing{first}}))
 	c.appeal(reference)
 	if o.lists%3 == 0 {
 		c.recordDecision(model.Lift, reference, everybody, c.randomCarrier(), listWithdrawal(list))
@@ -96,7 +103,7 @@ func (c *probe) appeal(reference string) {
 	}
 	all := fetch(c, displayapi.ShowAppeals(displayapi.ShowAppealsParams{Person: who}))
 	if len(all.Appeals) > 0 {
-		c.recordDecision(model.Lift, reference, 2, c.carrier, displayapi.AnswerAppeal(all.Appeals[0].Appeal, displayapi.AnswerAppealRequest{
+		c.recordDecision(model.Lift, reference, secondPerson, c.carrier, displayapi.AnswerAppeal(all.Appeals[0].Appeal, displayapi.AnswerAppealRequest{
 			Person: who, Outcome: "accepted", Reason: drillReason, Operator: localOfficer, Approver: secondOfficer, Source: synthetic.Prefecture,
 		}))
 	}
@@ -120,7 +127,7 @@ func (c *probe) sendOutcome(carrier string, write displayWrite) model.Outcome {
 // refused write is retried. Each retry has a new idempotency key, because the old key would replay the refusal.
 func (c *probe) sendDecision(carrier string, write displayWrite) (model.Outcome, *model.Receipt) {
 	for until := c.h.Now() + operationMax; ; c.sleep(pace) {
-		op := model.Op{Client: c.id, Kind: model.Restrict, Carrier: carrier, Key: c.key()}
+		op := model.Op{Client: c.id, Kind: unrecorded, Carrier: carrier, Key: c.key()}
 		c.do(&op, write.Replicated(replicationWait), func(raw []byte) error { return readReceipt(&op, raw) })
 		if op.Outcome != model.Refused || c.ctx.Err() != nil || c.h.Now() > until {
 			return op.Outcome, op.Receipt
@@ -156,7 +163,7 @@ func readReceipt(op *model.Op, raw []byte) error {
 
 // fetch returns the response of the probe's carrier, or zero if no process responds in time.
 func fetch[T any](c *probe, read displayapi.Operation[T]) (response T) {
-	op := model.Op{Client: c.id, Kind: model.Restrict, Carrier: c.carrier}
+	op := model.Op{Client: c.id, Kind: unrecorded, Carrier: c.carrier}
 	c.do(&op, read, func(raw []byte) error { return json.Unmarshal(raw, &response) })
 	return response
 }

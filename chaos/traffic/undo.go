@@ -36,7 +36,7 @@ func (c *probe) withdrawLists() error {
 	for after := ""; ; {
 		var page displayapi.Lists
 		show := displayapi.ShowLists(displayapi.ShowListsParams{Source: synthetic.Prefecture, After: after})
-		op := model.Op{Client: c.id, Kind: model.Restrict, Carrier: c.carrier}
+		op := model.Op{Client: c.id, Kind: unrecorded, Carrier: c.carrier}
 		c.do(&op, show, func(raw []byte) error { return json.Unmarshal(raw, &page) })
 		if op.Outcome != model.OK {
 			return errors.New("the lists of drills could not be read: " + op.Code)

@@ -64,7 +64,7 @@ func (c *probe) do(op *model.Op, r request, read func([]byte) error) {
 		c.sleep(pace / 3)
 	}
 	op.End = c.h.Now()
-	if op.Kind != model.Restrict { // callers use this kind for requests that are not to be recorded
+	if op.Kind != unrecorded {
 		c.h.Add(*op)
 	}
 }

@@ -27,11 +27,14 @@ const correctionsHeader = `# The answers of the last release that this tree chan
 
 const examplePrefix = "#     "
 
-// correction is a line of corrections.txt, with the example below it.
+// correction is an accepted difference: an answer of the last release that this tree changes on purpose. It is a line
+// of corrections.txt, with an example on the next line. This one accepts that a status of 200 has become 422:
+//
+//	data nucleic GET /v1/worklists/{list} status.200.422 any 4db9c9ef36ba  # an after that is no page's next is refused
 type correction struct {
 	suite           Suite
-	where           string // route and field
-	count, digest   string
+	where           string // subsystem, method, path and field
+	count, digest   string // of the differences; in the suite Data, count is "any"
 	reason, example string
 }
 

@@ -100,7 +100,7 @@ func (w *worklists) findNone(ctx context.Context, matches func(task) bool) error
 
 // checkOffice has the offices find the task of each positive person and stray tube, and open the people's details.
 func (r *Rehearsal) checkOffice(ctx context.Context, tubes []*tube) {
-	lists, people := &worklists{province: r.province}, filter(watched(tubes), (*person).isPositive)
+	lists, people := &worklists{province: r.province}, filter(watchedPeople(tubes), (*person).isPositive)
 	expect(ctx, r.tally, checkTask, people, func(p *person) (err error) {
 		p.task, err = lists.find(ctx, func(t task) bool {
 			return t.Person == p.pseudonym && t.Tube == p.positiveTube().barcode && t.Kind != nonresident && t.Kind != household
@@ -223,7 +223,7 @@ func (r *Rehearsal) traceHouseholds(ctx context.Context) {
 		isRegisteredCommuter := p.role == commuter && len(p.registers) > 0 && !p.declaredOutsideHome()
 		return p.isPositive() && (p.isOnlyInVillageRegister() || isRegisteredCommuter) && p.task.Kind == "positive"
 	}
-	expect(ctx, r.tally, checkTownTold, filter(watched(r.town.tubes), isOthersCase), func(p *person) error {
+	expect(ctx, r.tally, checkTownTold, filter(watchedPeople(r.town.tubes), isOthersCase), func(p *person) error {
 		homeTask, err := lists.find(ctx, func(t task) bool { return t.Kind == household && t.Person == p.pseudonym })
 		if err != nil {
 			return err

@@ -82,7 +82,7 @@ func (r *Rehearsal) uploadRegister(ctx context.Context, county string, e edition
 // checkWhoIsDue calls a round in the town and another in the migrants' village, and looks at who is due. The rounds
 // open after all swabs so far, so everybody who lives in their area is due.
 func (r *Rehearsal) checkWhoIsDue(ctx context.Context) error {
-	free := filter(watched(r.town.tubes), func(p *person) bool { return !p.everRestricted && p.isFree() && p.tube.mistake == noMistake })
+	free := filter(watchedPeople(r.town.tubes), func(p *person) bool { return !p.everRestricted && p.isFree() && p.tube.mistake == noMistake })
 	departed := map[departure]string{}
 	for _, d := range r.town.departed {
 		var err error

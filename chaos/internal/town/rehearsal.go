@@ -97,7 +97,7 @@ func (r *Rehearsal) prepare(ctx context.Context) error {
 	if err := r.enrol(ctx); err != nil {
 		return err
 	}
-	return forEach(ctx, watched(r.town.tubes), func(p *person) (err error) {
+	return forEach(ctx, watchedPeople(r.town.tubes), func(p *person) (err error) {
 		p.pseudonym, err = r.resolve(ctx, p.document, p.index)
 		return err
 	})
@@ -110,6 +110,8 @@ func (r *Rehearsal) resolve(ctx context.Context, d document, n int) (string, err
 	return resolved.Person, err
 }
 
+// testDistricts tests district 0 without a fault, and then two districts for each fault: 1 just before the first fault
+// and 2 during it, 3 and 4 for the second fault, and so on. An audit follows each fault.
 func (r *Rehearsal) testDistricts(ctx context.Context) error {
 	r.begin("first results")
 	districts := r.town.districts
@@ -119,19 +121,20 @@ func (r *Rehearsal) testDistricts(ctx context.Context) error {
 	r.audit(ctx, districts[0])
 	r.tally.record(checkAccepted, topic("the second edition of the register"), r.uploadRegister(ctx, townCounty, secondEdition))
 	for i, fault := range r.config.Faults {
-		before, during := districts[1+2*i], districts[2+2*i]
+		first := 1 + 2*i
+		before, during := districts[first], districts[first+1]
 		r.begin("before " + fault.Name)
-		r.checkGates(ctx, watched(during))
+		r.checkGates(ctx, watchedPeople(during))
 		if err := r.testDistrict(ctx, before); err != nil {
 			return err
 		}
 		clock.Wait(ctx, clock.Real, r.config.StopWithin)
 		r.begin("during " + fault.Name)
-		if err := r.testDuringFault(ctx, fault, watched(before), during); err != nil {
+		if err := r.testDuringFault(ctx, fault, watchedPeople(before), during); err != nil {
 			return err
 		}
 		r.begin("after " + fault.Name)
-		r.audit(ctx, slices.Concat(districts[:3+2*i]...))
+		r.audit(ctx, slices.Concat(districts[:first+2]...)) // all districts that were tested so far
 	}
 	return nil
 }
@@ -143,7 +146,7 @@ func (r *Rehearsal) testDistrict(ctx context.Context, tubes []*tube) error {
 	if err := r.sendSwabs(ctx, filter(tubes, isOnline), roundTimes, replicated); err != nil {
 		return err
 	}
-	r.checkGates(ctx, watched(tubes))
+	r.checkGates(ctx, watchedPeople(tubes))
 	return r.sendResults(ctx, tubes, roundTimes, replicated)
 }
 
@@ -184,7 +187,7 @@ func (r *Rehearsal) testDuringFault(ctx context.Context, fault Fault, people []*
 // audit waits for the gates' deadline, and then compares gates and offices with the truth.
 func (r *Rehearsal) audit(ctx context.Context, tubes []*tube) {
 	clock.Wait(ctx, clock.Real, r.config.StopWithin)
-	r.checkGates(ctx, watched(tubes))
+	r.checkGates(ctx, watchedPeople(tubes))
 	r.checkOffice(ctx, tubes)
 	r.checkCounts(ctx)
 }
@@ -196,7 +199,7 @@ func (r *Rehearsal) correct(ctx context.Context) error {
 	}
 	r.checkWrongNumbers(ctx)
 	r.audit(ctx, filter(r.town.tubes, func(t *tube) bool { return t.mistake != noMistake }))
-	if err := r.checkOfflineLists(ctx, watched(r.town.tubes)); err != nil {
+	if err := r.checkOfflineLists(ctx, watchedPeople(r.town.tubes)); err != nil {
 		return err
 	}
 	r.begin("the offices' rounds")
@@ -207,7 +210,7 @@ func (r *Rehearsal) correct(ctx context.Context) error {
 // retest calls the members of positive pools, and gives each a single tube.
 func (r *Rehearsal) retest(ctx context.Context) error {
 	r.begin("retests")
-	people := watched(r.town.tubes)
+	people := watchedPeople(r.town.tubes)
 	pooled := filter(people, func(p *person) bool { return p.isPositive() && p.tube.size > 1 })
 	if err := r.callPeople(ctx, pooled); err != nil {
 		return err
@@ -233,7 +236,7 @@ func (r *Rehearsal) retest(ctx context.Context) error {
 // isolateAndRelease calls the cases and retests them, restricts a few people and frees them again. Then the whole town goes to the gates.
 func (r *Rehearsal) isolateAndRelease(ctx context.Context) error {
 	r.begin("isolation")
-	people := watched(r.town.tubes)
+	people := watchedPeople(r.town.tubes)
 	cases := filter(people, (*person).isPositive)
 	if err := errors.Join(r.callPeople(ctx, cases), r.traceNonresidents(ctx, cases)); err != nil {
 		return err

@@ -215,8 +215,8 @@ func barcodePrefix(run int) string { return fmt.Sprintf("%sR%04d-", synthetic.La
 
 func barcode(run, n int) string { return fmt.Sprintf("%s%05d", barcodePrefix(run), n) }
 
-// watched returns the people of some tubes who are checked at every server.
-func watched(tubes []*tube) (people []*person) {
+// watchedPeople returns the people who are checked at every server: those in tubes with a case, and a sample of the rest.
+func watchedPeople(tubes []*tube) (people []*person) {
 	for _, t := range tubes {
 		if t.watched {
 			people = append(people, t.people...)

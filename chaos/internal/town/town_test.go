@@ -94,7 +94,7 @@ func TestTheSmallestTownMeetsEveryMistake(t *testing.T) {
 
 func TestEveryHardCaseIsInAPositivePoolAndInAWatchedHealthyPool(t *testing.T) {
 	for seed := range uint64(20) {
-		people := watched(newTown(seed, 1, 1000, 1).tubes)
+		people := watchedPeople(newTown(seed, 1, 1000, 1).tubes)
 		for _, outcome := range []string{positive, negative} {
 			pooled := filter(people, func(p *person) bool { return p.tube.size > 1 && p.tube.trueOutcome() == outcome })
 			for i, isCase := range hardCases {

@@ -180,7 +180,7 @@ func (w *writer) member(f field) {
 
 // present reports whether a bool says that the message in the field is there.
 func (w *writer) present(f field) bool {
-	return f.Message() != nil && !f.own && f.HasOptionalKeyword()
+	return f.Message() != nil && !f.annotated && f.HasOptionalKeyword()
 }
 
 // empty is an empty message that keeps the memory of v.
@@ -190,7 +190,7 @@ func (w *writer) empty(m protoreflect.MessageDescriptor, v string) string {
 		switch at := v + "." + f.name; {
 		case f.IsList():
 			kept += fmt.Sprintf("%s: %s[:0], ", f.name, at)
-		case f.Message() != nil && f.own:
+		case f.Message() != nil && f.annotated:
 			kept += fmt.Sprintf("%s: %s.emptied(), ", f.name, at)
 		case f.Message() != nil:
 			kept += fmt.Sprintf("%s: %s, ", f.name, w.empty(f.Message(), at))

@@ -16,7 +16,7 @@ func (w *writer) encode(f field) {
 		w.p("for _, x := range %s {\ndst = protowire.AppendFixed32(dst, x)\n}\n}", v)
 	case f.IsList():
 		w.p("for i := range %s {\n%s\n}", v, w.append(f, v+"[i]"))
-	case f.Message() != nil && !f.own && !f.HasOptionalKeyword():
+	case f.Message() != nil && !f.annotated && !f.HasOptionalKeyword():
 		w.p("{\n%s\n}", w.append(f, v))
 	case w.array(f) && !f.HasOptionalKeyword():
 		w.p("%s", w.append(f, v))
@@ -26,7 +26,7 @@ func (w *writer) encode(f field) {
 }
 
 // array reports whether the field is an id: bytes of one length.
-func (w *writer) array(f field) bool { return f.own && f.Kind() == protoreflect.BytesKind }
+func (w *writer) array(f field) bool { return f.annotated && f.Kind() == protoreflect.BytesKind }
 
 // filled is the condition on which a field is written.
 func (w *writer) filled(f field, v string) string {

@@ -13,7 +13,7 @@ func (w *writer) ordered(name string, fields []field) {
 	w.p("func (m *%s) readOrdered(p []byte) []byte {", name)
 	for _, f := range fields {
 		switch kind := f.Kind(); {
-		case f.IsList() || f.own || f.Number() > 15:
+		case f.IsList() || f.annotated || f.Number() > 15:
 		case f.typ == "[]byte":
 			valid := ""
 			if kind == protoreflect.StringKind {

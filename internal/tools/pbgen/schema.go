@@ -13,21 +13,21 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
-// schema is a .proto file with what its comments say about Go.
+// schema is a parsed .proto file, with the Go types that its comments ask for.
 type schema struct {
 	contract
 	protoreflect.FileDescriptor
 	handmade map[protoreflect.Name]bool // messages whose Go type is written by hand
 	embedded map[protoreflect.Name]bool // messages that are decoded as a field of another
-	reused   map[protoreflect.Name]bool // those of them that a decoder reads into used memory
+	reused   map[protoreflect.Name]bool // embedded messages that are decoded over an earlier value
 }
 
-// field is a field of a message as a field of a struct.
+// field is a field of a message, with its name and type in the generated struct.
 type field struct {
 	protoreflect.FieldDescriptor
-	name string // in Go
-	typ  string // in Go, of one element
-	own  bool   // typ is named in the comment
+	name      string // in Go
+	typ       string // in Go, of one element
+	annotated bool   // typ comes from a typeAnnotation
 }
 
 func parse(root string, c contract) (*schema, error) {
@@ -47,7 +47,7 @@ func parse(root string, c contract) (*schema, error) {
 				continue
 			}
 			name := f.Message().Name()
-			if f.own && f.typ == string(name) {
+			if f.annotated && f.typ == string(name) {
 				s.handmade[name] = true
 			}
 			s.embedded[name] = true
@@ -81,7 +81,7 @@ func (s *schema) fields(m protoreflect.MessageDescriptor) (all []field) {
 	for fd := range each(m.Fields()) {
 		f := field{FieldDescriptor: fd, name: camel(string(fd.Name())), typ: s.goType(fd)}
 		if n := s.note(fd); n.typ != "" {
-			f.typ, f.own = n.typ, true
+			f.typ, f.annotated = n.typ, true
 			f.name = cmp.Or(n.name, f.name)
 		}
 		all = append(all, f)
@@ -105,25 +105,25 @@ func (s *schema) goType(fd protoreflect.FieldDescriptor) string {
 	return fd.Kind().String()
 }
 
-// typed is how a comment begins that names a type, and before it perhaps another name
-// for the field: [Person], [Cause Cause].
-var typed = regexp.MustCompile(`^\[(?:(\w+) )?(\w+)\]\s*`)
+// typeAnnotation matches [Type] or [Name Type] at the start of a comment in a .proto file. It overrides the Go type,
+// and the Go name if given: `uint32 reason = 3; // [Cause Cause]` becomes the field `Cause Cause`, not `Reason uint32`.
+var typeAnnotation = regexp.MustCompile(`^\[(?:(\w+) )?(\w+)\]\s*`)
 
-// note is what the comments of a declaration say: a Go type, a Go name, and text.
+// note holds a declaration's typeAnnotation, and the rest of the comments above and beside it.
 type note struct{ name, typ, above, beside string }
 
 func (s *schema) note(d protoreflect.Descriptor) note {
 	at := s.SourceLocations().ByDescriptor(d)
 	n := note{above: strings.TrimSpace(at.LeadingComments), beside: strings.TrimSpace(at.TrailingComments)}
 	for _, text := range []*string{&n.above, &n.beside} {
-		if found := typed.FindStringSubmatch(*text); found != nil {
+		if found := typeAnnotation.FindStringSubmatch(*text); found != nil {
 			n.name, n.typ, *text = found[1], found[2], (*text)[len(found[0]):]
 		}
 	}
 	return n
 }
 
-// camel writes a name of a .proto file as Go does.
+// camel converts a protobuf name to a Go name: list_id becomes ListID.
 func camel(s string) string {
 	words := strings.Split(strings.ToLower(s), "_")
 	for i, w := range words {
@@ -137,7 +137,7 @@ func camel(s string) string {
 	return strings.Join(words, "")
 }
 
-// unsupported names what this generator has no code for.
+// unsupported returns the error for a field that this generator cannot encode.
 func unsupported(f field) error {
 	return fmt.Errorf("field %s: no contract has a %s %s so far; teach internal/tools/pbgen/code.go to write it", f.FullName(), f.Cardinality(), f.Kind())
 }

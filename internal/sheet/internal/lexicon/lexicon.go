@@ -32,8 +32,8 @@ func (s Status) String() string { return statusTerms[s] }
 // statusWord reads the words of labs, and the letters of HL7's table 0085.
 var statusWord = parse.Choice(parse.ValueWords["status"], map[string]string{"无效": "this may speak of the test or of the report"}, `已审核, 已更正, 已作废 or 初步, or say with --columns what the word means: {"WORD": "status=final"}`)
 
-// finished matches statuses that consist of steps that a final result has passed, and of its report's later handling:
-// "审核完毕", "报告已发布", "已审核/未打印".
+// finished matches statuses that mean Final, because they name only completed reviews or the report's later handling:
+// "审核完毕" (reviewed), "报告已发布" (published), "已审核/未打印" (reviewed, not printed).
 var finished = lazyregexp.New(`^(?:(?:报告|结果)?(?:` +
 	`已?(?:审核?|[二终]审|复核|批准|确认|签发|发布|出具|报告|完成|归档)(?:完[成毕]|通过|成功)?|已(?:检|出|发|报|结束|处理)(?:检测)?|检[测验]完[成毕]|` +
 	`[已未待]?(?:(?:自助)?打印|阅读|查看|上传|上报|推送|同步|发送|回传|反馈|领取|导[入出])(?:成功|失败|完成)?` +
@@ -47,14 +47,16 @@ var ownTests = map[string]Test{
 
 // Lexicon reads tests, statuses and outcomes: first by a lab's own words, then by the usual ones.
 type Lexicon struct {
-	Own   map[[2]string]string // terms, by field and WordKey
+	Own   map[[2]string]string // the sender's mapping: {"test", WordKey("XG01")} gives "nucleic_acid"
 	Tests map[string]Test      // a cache of identified names
 
 	Published *Published // nil if no other disease is published
 
-	vaccines   map[string]Vaccine  // a cache of identified vaccine names
-	Catalogue  *schedule.Catalogue // nil: COVID-19 alone is known
-	MetAnother bool                // a row was of another vaccine
+	vaccines  map[string]Vaccine  // a cache of identified vaccine names
+	Catalogue *schedule.Catalogue // nil: COVID-19 alone is known
+	// MetAnother is set once a row has named a vaccine other than COVID-19's. From then on, a row
+	// whose vaccine is only presumed to be COVID-19's is rejected.
+	MetAnother bool
 }
 
 // Limits on the names of tests.
@@ -69,14 +71,20 @@ var AliasedFields = []string{"pool", "dose", "channel", "site", "lab", "division
 // Add records an entry of a saved mapping, such as "XG01": "test=nucleic_acid". It returns false for other kinds of entry.
 func (l *Lexicon) Add(word, meaning string) (bool, error) {
 	field, term, _ := strings.Cut(meaning, "=")
-	terms := map[string][]string{"vaccine": {term}, "city": {term}, "test": slices.Sorted(maps.Keys(ownTests)), "status": statusTerms, "product": {"covid", "other"}, "outcome": slices.Sorted(maps.Keys(parse.Outcomes))}[field]
+	allowedByField := map[string][]string{
+		"vaccine": {term}, "city": {term}, // any term; a city is checked below
+		"test": slices.Sorted(maps.Keys(ownTests)), "outcome": slices.Sorted(maps.Keys(parse.Outcomes)),
+		"status": statusTerms, "product": {"covid", "other"},
+	}
+	terms := allowedByField[field]
 	if slices.Contains(AliasedFields, field) {
 		terms = []string{term}
 	}
-	if terms == nil || field == meaning {
+	if terms == nil || field == meaning { // an unknown field, or no "="
 		return false, nil
 	}
-	if !slices.Contains(terms, term) && (field != "test" || !strings.Contains(term, "/")) { // or DISEASE/TEST
+	isOtherDiseasesTest := field == "test" && strings.Contains(term, "/") // DISEASE/TEST
+	if !slices.Contains(terms, term) && !isOtherDiseasesTest {
 		return true, fmt.Errorf("the saved mapping calls %q %q; after %s= may stand: %s", celltext.Clip(word), celltext.Clip(meaning), field, strings.Join(terms, ", "))
 	}
 	if field == "city" {
@@ -161,8 +169,9 @@ var AboutTest = lazyregexp.New(`(?i)时间|日期|方法|方式|类型|项目|�
 // the control, antibodies, influenza.
 func (l *Lexicon) Column(header string) (Test, bool) {
 	t := l.Test(header)
-	_, own := l.Own[[2]string{"test", celltext.WordKey(header)}]
-	return t, own || t.Listed.Test.IsKnown() || (t.Class == Panel || t.Class >= Gene) && !AboutTest.MatchString(header)
+	_, isMapped := l.Own[[2]string{"test", celltext.WordKey(header)}]
+	isSpecific := t.Class == Panel || t.Class >= Gene // from Gene on, no class is the lab's conclusion on COVID-19
+	return t, isMapped || t.Listed.Test.IsKnown() || isSpecific && !AboutTest.MatchString(header)
 }
 
 // WithOwnCities makes a kind's city columns apply the sender's own words first.
