@@ -43,23 +43,23 @@ func sortLines(lines []Line) []Line {
 	return slices.CompactFunc(lines, func(a, b Line) bool { return bytes.Equal(a.Raw, b.Raw) })
 }
 
-// DecodeNewest is Newest for lines. It also names the processes of lines that are not entries.
-func DecodeNewest(lines []Line, most int) (entries []Entry, damaged []string) {
+// DecodeNewest returns the newest distinct entries, up to most. If it meets a line that is not an entry, it returns
+// that line instead, because a page without it would look like the last page.
+func DecodeNewest(lines []Line, most int) (entries []Entry, damaged []byte) {
 	entries = make([]Entry, 0, min(len(lines), most))
-	moment := 0 // the index of the first entry with the current time
-	for lines = sortLines(lines); len(lines) > 0 && moment < most; lines = lines[1:] {
+	settled := 0 // how many entries are already sorted and distinct
+	for lines = sortLines(lines); len(lines) > 0 && settled < most; lines = lines[1:] {
 		var e Entry
-		if json.Unmarshal(lines[0].Raw, &e) == nil {
-			entries = append(entries, e)
-		} else {
-			damaged = append(damaged, string(textAfter(lines[0].Raw, `,"process":"`)))
+		if json.Unmarshal(lines[0].Raw, &e) != nil {
+			return nil, lines[0].Raw
 		}
+		entries = append(entries, e)
 		if len(lines) == 1 || lines[1].At.Before(lines[0].At) {
-			moment += len(Newest(entries[moment:], most-moment))
-			entries = entries[:moment]
+			settled += len(Newest(entries[settled:], most-settled))
+			entries = entries[:settled]
 		}
 	}
-	return entries, damaged
+	return entries, nil
 }
 
 // Newest sorts entries, the newest first, and keeps that many. An entry found in both a log and its

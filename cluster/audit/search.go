@@ -208,7 +208,8 @@ func inSpans(f *os.File, x index, spans []int, size int64, q *Query, most int) (
 			}
 			begin := bytes.LastIndexByte(raw[:len(raw)-1], '\n') + 1
 			line, err := parseLine(bytes.TrimSuffix(raw[begin:], newline))
-			if raw = raw[:begin]; err == nil && !q.covers(line.At) {
+			raw = raw[:begin]
+			if err == nil && !q.covers(line.At) {
 				continue
 			}
 			if err != nil || !jsontext.Value(line.Raw).IsValid() {

@@ -1,11 +1,13 @@
 package node
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"os"
@@ -401,22 +403,17 @@ func (b *Base) searchAll(ctx context.Context, q audit.Query) AuditAnswer {
 	ctx, cancel := context.WithTimeout(ctx, searchWait)
 	defer cancel()
 	raw, _ := json.Marshal(&auditSearch{q, true}) // strings, times and a number cannot fail
-	out := AuditAnswer{Silent: []string{}}
 	var mu sync.Mutex
 	var wg sync.WaitGroup
-	var lines []audit.Line
-	var copies []audit.Coverage
+	answers := map[string]*audit.Found{}
 	collect := func(name string, answer []byte, err error) {
-		var found audit.Found
-		if err == nil {
-			err = jsonv2.Unmarshal(answer, &found)
+		found := new(audit.Found)
+		if err != nil || jsonv2.Unmarshal(answer, found) != nil {
+			found = nil
 		}
 		mu.Lock()
 		defer mu.Unlock()
-		lines, copies = append(lines, found.Entries...), append(copies, found.Copies...)
-		if err != nil {
-			out.Silent = append(out.Silent, name)
-		}
+		answers[name] = found
 	}
 	for _, name := range b.access.Lines.Peers() {
 		wg.Go(func() {
@@ -427,8 +424,31 @@ func (b *Base) searchAll(ctx context.Context, q audit.Query) AuditAnswer {
 	answer, err := b.serveSearch(ctx, raw)
 	collect(b.Config.Name, answer, err)
 	wg.Wait()
+	return mergeAnswers(q, answers)
+}
+
+// mergeAnswers merges the processes' answers; nil stands for a silent process. A process whose answer has a damaged
+// line counts as silent too, so its entries come from another process, or are reported as missing.
+func mergeAnswers(q audit.Query, answers map[string]*audit.Found) AuditAnswer {
+	out := AuditAnswer{Silent: []string{}}
+	var lines []audit.Line
+	var copies []audit.Coverage
+	for _, name := range slices.Sorted(maps.Keys(answers)) {
+		if found := answers[name]; found == nil {
+			out.Silent = append(out.Silent, name)
+		} else {
+			lines, copies = append(lines, found.Entries...), append(copies, found.Copies...)
+		}
+	}
 	entries, damaged := audit.DecodeNewest(lines, q.Most())
-	out.add(AuditAnswer{Silent: damaged}, 0)
-	out.Entries, out.Missing = entries, audit.Gaps(q, out.Silent, copies)
-	return out
+	if damaged == nil {
+		out.Entries, out.Missing = entries, audit.Gaps(q, out.Silent, copies)
+		return out
+	}
+	for name, found := range answers {
+		if found != nil && slices.ContainsFunc(found.Entries, func(l audit.Line) bool { return bytes.Equal(l.Raw, damaged) }) {
+			answers[name] = nil
+		}
+	}
+	return mergeAnswers(q, answers)
 }

@@ -1,10 +1,12 @@
 package node
 
 import (
+	"encoding/json"
 	"maps"
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -197,5 +199,30 @@ func TestTheAuditLogKeepsNoIDNumber(t *testing.T) {
 			t.Fatalf("%+v", a)
 		}
 		return
+	}
+}
+
+// Goal: a damaged line neither shortens a page, which would end an export early, nor goes unreported.
+func TestADamagedLineSilencesItsProcess(t *testing.T) {
+	found := func(lines ...string) *audit.Found {
+		var f audit.Found
+		if err := json.Unmarshal([]byte(`{"entries":[`+strings.Join(lines, ",")+`]}`), &f); err != nil {
+			t.Fatal(err)
+		}
+		return &f
+	}
+	const (
+		newer   = `{"at":"2022-09-05T12:00:02Z","process":"a"}`
+		older   = `{"at":"2022-09-05T12:00:01Z","process":"a"}`
+		damaged = `{"at":"2022-09-05T12:00:01Z","process":"a","roles":7}`
+	)
+	got := mergeAnswers(audit.Query{}, map[string]*audit.Found{"a": found(newer, damaged), "b": found(newer, older)})
+	if len(got.Entries) != 2 || !slices.Equal(got.Silent, []string{"a"}) {
+		t.Errorf("with an intact copy: %+v", got)
+	}
+	got = mergeAnswers(audit.Query{}, map[string]*audit.Found{"a": found(newer, damaged), "b": found(newer, damaged)})
+	wholeLog := func(g audit.Gap) bool { return g.After.IsZero() && g.Before.IsZero() }
+	if len(got.Silent) != 2 || !slices.ContainsFunc(got.Missing, wholeLog) {
+		t.Errorf("with a damaged copy: %+v", got)
 	}
 }
