@@ -13,7 +13,7 @@ import (
 // its facts have arrived.
 type floor map[fact.Origin]uint64
 
-// retire takes out the origins whose shards a restore into fewer has left behind, and returns their keys.
+// retire removes the origins of shards that no longer exist after a restore into fewer shards, and returns their keys.
 func (f floor) retire(shardsOf func(subsystem string) int) map[uint64]bool {
 	keys := map[uint64]bool{}
 	for o, seq := range f {

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -9,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"qianma/cluster/atomicfile"
 	"qianma/cluster/fact"
 	"qianma/cluster/member"
 	"qianma/cluster/replica"
@@ -21,6 +23,7 @@ const heldInterval = 250 * time.Millisecond
 // expected holds, by origin, the number of facts that the province is known to have had.
 type expected struct {
 	mu       sync.Mutex
+	dir      string // the process's directory
 	held     topology.Held
 	restored map[fact.Origin]uint64       // from topology.RestoredFile
 	all      map[fact.Origin]uint64       // restored, merged with held
@@ -50,7 +53,7 @@ func (n *Node) IsRestoring(ctx context.Context) bool {
 			}
 			continue
 		}
-		holder := replica.Remote{Calls: n.Calls, Process: n.Config.Name, Shard: shard} // this process relays the request
+		holder := replica.Remote{Calls: n.Calls, Process: n.Config.Name, Shard: shard} // the local replica forwards the call to a holder
 		short, cancel := context.WithTimeout(ctx, callTimeout)
 		told, err := holder.Catalog(short)
 		cancel()
@@ -62,7 +65,8 @@ func (n *Node) IsRestoring(ctx context.Context) bool {
 	return false
 }
 
-// unreached returns the expected numbers of a subsystem, without those that were passed to noteReached.
+// unreached returns the expected numbers of a subsystem, without those that were passed to noteReached,
+// and without origins that a restore into fewer shards has retired, whose number is 0.
 func (e *expected) unreached(subsystem string) map[fact.Origin]uint64 {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -85,6 +89,7 @@ func (e *expected) noteReached(o fact.Origin, seq uint64) {
 func (e *expected) open(cfg Config) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	e.dir = cfg.Dir
 	e.held, e.restored, e.changed = topology.HeldBeside(cfg.Topology), map[fact.Origin]uint64{}, make(chan struct{})
 	counts, err := topology.ReadRestored(cfg.Dir)
 	for name, seq := range counts {
@@ -139,7 +144,24 @@ func (e *expected) serve(_ context.Context, raw []byte) ([]byte, error) {
 	if err := e.held.Replace(req.Subsystem, req.Facts); err != nil {
 		return nil, err
 	}
-	return nil, e.read()
+	return nil, errors.Join(e.lowerRestored(req), e.read())
+}
+
+// lowerRestored makes an older backup replace the backup from which the province was made. Otherwise the process
+// would wait for ever for facts that only the first backup had. The caller holds mu.
+func (e *expected) lowerRestored(backup member.Expect) error {
+	counts, lowered := map[string]uint64{}, false
+	for o, seq := range e.restored {
+		if has := backup.Facts[o.String()]; o.Subsystem == backup.Subsystem && has < seq {
+			e.restored[o], lowered = has, true
+		}
+		counts[o.String()] = e.restored[o]
+	}
+	if !lowered {
+		return nil
+	}
+	raw, _ := json.Marshal(counts) // strings and numbers cannot fail
+	return atomicfile.Replace(filepath.Join(e.dir, topology.RestoredFile), raw, 0o600)
 }
 
 // note adds an origin to the folder and to the status. It does not call onChange, because a lagging
