@@ -68,7 +68,7 @@ func (s *Server) swabs(ctx context.Context, raw []byte, method string) ([]byte, 
 			only[i] = nucleicpb.Swab{Tube: one.Tube, Person: one.Person[:], SampledAt: one.SampledAt}
 		}
 		// The nucleic of release 0.6 lacks this method, and is asked for the whole tubes.
-		if answer, err := s.askNucleic(ctx, nucleicpb.MethodPlaces, only); err == nil || ctx.Err() != nil {
+		if answer, err := s.askNucleic(ctx, nucleicpb.MethodPlaces, only); !problem.Is(err, problem.Unsupported) {
 			return answer, err
 		}
 	}
@@ -95,6 +95,9 @@ func (s *Server) askNucleic(ctx context.Context, method string, about any) ([]by
 		}
 		if err == nil {
 			return s.answerSwabs(swabs)
+		}
+		if problem.Is(err, problem.Unsupported) {
+			return nil, err
 		}
 		errs = errors.Join(errs, err)
 		s.replica.CompareAndSwap(at, at+1)

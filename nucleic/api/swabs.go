@@ -38,17 +38,18 @@ func (a *API) Places(ctx context.Context, request []byte) ([]byte, error) {
 	q := &query{api: a, ctx: ctx, views: map[int]machine.View{}}
 	codes := mapSlice(asked, func(s *nucleicpb.Swab) []byte { return []byte(s.Tube) })
 	q.prefetchCodes(codes, func(ahead machine.Reader, code []byte) { rules.ReadMember(ahead, code, nil) })
-	found, others := asked[:0], []string(nil)
+	found := make([]nucleicpb.Swab, 0, len(asked))
+	var missedTubes []string
 	for i, s := range asked {
 		m := rules.ReadMember(q.view(a.shardOf(codes[i])), codes[i], s.Person)
 		if m.Live && m.SampledAt == s.SampledAt {
 			s.Division, s.Outlives = q.countyOf(&m.Registered), m.Outlives
 			found = append(found, s)
 		} else {
-			others = append(others, s.Tube)
+			missedTubes = append(missedTubes, s.Tube)
 		}
 	}
-	return q.answerSwabs(slices.Compact(others), found)
+	return q.answerSwabs(slices.Compact(missedTubes), found)
 }
 
 // answerSwabs adds the swabs of some tubes to an answer, and closes the query.

@@ -95,8 +95,9 @@ func (h *Handler) showVaccinations(w http.ResponseWriter, r *http.Request) error
 	h.setDataAge(&out, &got)
 	for _, linked := range c.joined {
 		var age Vaccinations
-		h.setDataAge(&age, &linked)
-		out.Data.Stale = out.Data.Stale || age.Data.Stale
+		if h.setDataAge(&age, &linked); age.Data.Stale && !out.Data.Stale {
+			out.Data = age.Data
+		}
 	}
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
