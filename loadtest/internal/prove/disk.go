@@ -8,8 +8,8 @@ import (
 
 var (
 	codeDiskOps  = &goal{name: "disk operations for a cold code, without a page cache", wanted: "for comparison"}
-	testDiskOps  = &goal{name: "the same for single tests", wanted: "for comparison"}
-	boothDiskOps = &goal{name: "the same for booths' batches", wanted: "for comparison"}
+	testDiskOps  = &goal{name: "disk operations for a single test, without a page cache", wanted: "for comparison"}
+	boothDiskOps = &goal{name: "disk operations for a booth's test, without a page cache", wanted: "for comparison"}
 	diskGoals    = []*goal{codeDiskOps, testDiskOps, boothDiskOps}
 )
 

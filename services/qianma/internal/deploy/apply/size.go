@@ -11,7 +11,7 @@ import (
 
 // Sizing holds the flags with which plan sizes a province instead of listing changes.
 type Sizing struct {
-	Population     *int `help:"Print the hosts, memory, disks and proxies for so many people, and read no file. The next four flags print the same, by default for the file's population." placeholder:"N"`
+	Population     *int `help:"Print the hosts, memory, disks and proxies for so many people, and read no file. With another sizing flag alone, the file's population is used." placeholder:"N"`
 	TestsPerDay    *int `help:"Size for so many tests a day. Default: half the population." placeholder:"N"`
 	TestsPerSecond *int `help:"Size for this peak rate of tests. Default: six times the average." placeholder:"N"`
 	CodesPerSecond *int `help:"Size for this peak rate of codes. Default: 30,000 for 38 million people." placeholder:"N"`
