@@ -1,7 +1,6 @@
 package lab
 
 import (
-	"cmp"
 	"encoding/json"
 	"slices"
 
@@ -15,26 +14,26 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
-// NameOrigins has each result carry the document in its ID column or in PID-3, and the site's ID under 送检单位
-// or in ORC-21, so that the province can find its tube among others with that number.
+// NameOrigins has each result carry the document in its ID column or in PID-3, and the site's ID under 送检单位,
+// under a swab's header for its site, or in ORC-21, so that the province can find its tube among others with that number.
 func (r *ResultRows) NameOrigins() {
 	r.namesPatients = true
-	r.siteCell = slices.IndexFunc(r.summary.Header, func(header string) bool { return r.meaning.Key(header) == r.meaning.Key(siteHeader) })
 	swabs := schema.Kinds["registrations"]
-	cellsOf := func(field string) (cells []int) {
+	cellsOf := func(field string, moreHeaders ...string) (cells []int) {
+		headers := slices.Concat(swabs.Columns[swabs.At(field)].Headers, moreHeaders)
 		for i, header := range r.summary.Header {
 			isSame := func(name string) bool { return r.meaning.Key(name) == r.meaning.Key(header) }
-			if r.summary.Fields[i] == "" && slices.ContainsFunc(swabs.Columns[swabs.At(field)].Headers, isSame) {
+			if r.summary.Fields[i] == "" && slices.ContainsFunc(headers, isSame) {
 				cells = append(cells, i)
 			}
 		}
 		return cells
 	}
-	r.patientCells = cellsOf(parse.DocumentNumber)
+	r.patientCells, r.siteCells = cellsOf(parse.DocumentNumber), cellsOf("site", siteHeader)
 	r.kindCell, r.countryCell = append(cellsOf(parse.DocumentKind), -1)[0], append(cellsOf(parse.DocumentCountry), -1)[0]
 	for i, header := range r.summary.Header {
 		explainsPatient := r.patientCells != nil && (i == r.kindCell || i == r.countryCell)
-		if slices.Contains(r.patientCells, i) || explainsPatient || i == r.siteCell {
+		if slices.Contains(r.patientCells, i) || explainsPatient || slices.Contains(r.siteCells, i) {
 			r.summary.Ignored = slices.DeleteFunc(slices.Clone(r.summary.Ignored), func(name string) bool { return name == celltext.Clip(header) })
 		}
 	}
@@ -53,7 +52,7 @@ func (r *ResultRows) nameOrigin(row *record.Row) {
 	if patient != nil {
 		fields = append([]byte(`,"document":`), patient...)
 	}
-	if site := cmp.Or(cellAt(row, r.siteCell), row.Swab.Site); siteID.MatchString(site) {
+	if site := r.siteOf(row); site != "" {
 		fields = append(fields, `,"site":"`+site+`"`...)
 	}
 	if isUnclear && fields == nil && row.JSON != nil {
@@ -68,6 +67,21 @@ func (r *ResultRows) nameOrigin(row *record.Row) {
 		})
 	}
 	row.JSON, row.Held = withFields(row.JSON, fields), withFields(row.Held, fields)
+}
+
+// siteOf returns the first site's ID in a row, or "".
+func (r *ResultRows) siteOf(row *record.Row) string {
+	var cells []string
+	for _, i := range r.siteCells {
+		cells = append(cells, cellAt(row, i))
+	}
+	if !slices.ContainsFunc(cells, func(cell string) bool { return cell != "" }) {
+		cells = []string{row.Swab.Site}
+	}
+	if i := slices.IndexFunc(cells, siteID.MatchString); i >= 0 {
+		return cells[i]
+	}
+	return ""
 }
 
 func withFields(object, fields []byte) []byte {

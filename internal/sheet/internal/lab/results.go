@@ -36,7 +36,7 @@ type ResultRows struct {
 	published *findingRows
 
 	namesPatients bool
-	siteCell      int   // the column of sites, or -1
+	siteCells     []int // the columns that may name a site
 	kindCell      int   // the column of document kinds, or -1
 	countryCell   int   // the column of document countries, or -1
 	patientCells  []int // the columns of ID numbers

@@ -98,11 +98,13 @@ func TestAResultNamesTheSiteAndPatientOfItsSwab(t *testing.T) {
 }
 
 func TestAResultNamesTheSiteThatSentItsSpecimen(t *testing.T) {
-	n := newNucleic(t, influenza)
 	const times = ",L,阴性,2022-01-10 12:00,2022-01-10 13:00\n"
-	uploadCombined(t, n, "files", "条码,送检单位,实验室,结果,检测时间,报告时间\nT0001,520103-01"+times+"T0002,发热门诊"+times)
-	if named := n.stored(`"site"`); len(n.stored("T000")) != 2 || len(named) != 1 || !strings.Contains(named[0], `"site":"520103-01"`) {
-		t.Error(n.stored("T000"))
+	for _, header := range []string{"送检单位", "site", "采样点"} {
+		n := newNucleic(t, influenza)
+		uploadCombined(t, n, "files", "条码,"+header+",实验室,结果,检测时间,报告时间\nT0001,520103-01"+times+"T0002,发热门诊"+times)
+		if named := n.stored(`"site"`); len(n.stored("T000")) != 2 || len(named) != 1 || !strings.Contains(named[0], `"site":"520103-01"`) {
+			t.Error(header, n.stored("T000"))
+		}
 	}
 }
 

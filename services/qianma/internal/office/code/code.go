@@ -72,6 +72,7 @@ type codeResponse struct {
 	Colour  string `json:"colour"`
 	Level   string `json:"level"`
 	Word    string `json:"word"`
+	Known   *bool  `json:"known"`
 	Reasons []struct {
 		Code string `json:"code"`
 		Text string `json:"text"`
@@ -167,6 +168,9 @@ func printCode(out *term.Output, carrier string, raw json.RawMessage) error {
 		return fmt.Errorf("%s: the answer cannot be read", carrier)
 	}
 	out.Printf("%s: %s  %s (level %s)  %s\n", carrier, strings.ToUpper(code.Colour), code.Word, code.Level, code.Person)
+	if code.Known != nil && !*code.Known {
+		out.Println("  note      the province has no record of this person: check the number")
+	}
 	for _, late := range code.Silent {
 		out.Printf("  data of %s is overdue; the colour is without it\n", late.Name)
 	}

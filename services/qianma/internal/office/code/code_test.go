@@ -32,7 +32,7 @@ func display(t *testing.T, keys []byte) string {
 		_, _ = io.WriteString(w, `{"person":"`+person+`","doubtful":false}`)
 	})
 	mux.HandleFunc("GET /v1/code", func(w http.ResponseWriter, r *http.Request) {
-		_, _ = io.WriteString(w, `{"person":"`+r.FormValue("person")+`","colour":"green","level":"green","word":"绿码"}`)
+		_, _ = io.WriteString(w, `{"person":"`+r.FormValue("person")+`","colour":"green","level":"green","word":"绿码","known":false}`)
 	})
 	mux.HandleFunc("GET /v1/keys", func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(keys) })
 	s := httptest.NewServer(mux)
@@ -74,7 +74,7 @@ func TestShowTakesEitherName(t *testing.T) {
 			t.Fatal(err)
 		}
 		out, err := output(t, func() error { return c.Run(t.Context(), term.New(os.Stdout, os.Stderr)) })
-		if err != nil || !strings.Contains(out, "unicom: GREEN  绿码 (level green)  "+person) || !strings.Contains(out, "mobile: GREEN") {
+		if err != nil || !strings.Contains(out, "unicom: GREEN  绿码 (level green)  "+person) || !strings.Contains(out, "mobile: GREEN") || !strings.Contains(out, "no record") {
 			t.Errorf("%+v: %q, %v", c, out, err)
 		}
 	}
