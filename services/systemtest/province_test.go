@@ -316,7 +316,7 @@ func (a answer) gist() string {
 // code asks both carriers for a person's code.
 func (w *world) code(d document) (map[string]answer, error) {
 	out, err := w.try("code", "show", "--kind", d.kind, "--number", d.number, "--country", d.country, "-o", "json")
-	if err != nil {
+	if err != nil && out == "" { // if no carrier answers, the command fails, but still prints its JSON
 		return nil, err
 	}
 	var both struct {
