@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"qianma/cluster/problem"
 	"qianma/middle-store/middlestorepb"
 	"qianma/middle-store/serve"
 	"qianma/nucleic/nucleicpb"
@@ -15,7 +16,10 @@ import (
 // nucleic plays replicas that have one person in every tube, and a void one.
 type nucleic struct{}
 
-func (nucleic) Call(_ context.Context, peer, _ string, request []byte) ([]byte, error) {
+func (nucleic) Call(_ context.Context, peer, method string, request []byte) ([]byte, error) {
+	if method == nucleicpb.MethodPlaces && peer != "dead" { // as in release 0.6
+		return nil, problem.New(problem.Unsupported, "this process has no method "+method, "upgrade it")
+	}
 	var tubes []string
 	if err := json.Unmarshal(request, &tubes); err != nil || peer == "dead" {
 		return nil, errors.New("connection refused")

@@ -31,7 +31,7 @@ func planned(t *testing.T, args ...string) (string, error) {
 
 func TestPlanSizesAPopulationWithoutAFile(t *testing.T) {
 	said, err := planned(t, "--population=38000000", "--tests-per-second=10000")
-	for _, want := range []string{`Hosts per carrier.* 6\n`, `IOPS per host +9,000`, `note: measured, with 38 million .* restore`, `note: assumed: .*IOPS`} {
+	for _, want := range []string{`Hosts per carrier.* 6\n`, `IOPS per host +10,000`, `note: measured, with 38 million .* restore`, `note: measured, .* disk operations`} {
 		if !regexp.MustCompile(want).MatchString(said) {
 			t.Errorf("no %s in\n%s%v", want, said, err)
 		}

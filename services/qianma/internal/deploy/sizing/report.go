@@ -15,11 +15,11 @@ import (
 // Basis says what a size rests on.
 var Basis = []string{
 	"measured, with 38 million people on one machine: the CPU of a code; the rates of a backup, a refill and a restore",
-	"measured, with at most 760,000 people: the CPU of a test, of a deletion and of an opening at the proxy; the seeks of a code",
+	"measured, with 8 million people and no page cache: the disk operations of a code and of a test",
+	"measured, with at most 760,000 people: the CPU of a test, of a deletion and of an opening at the proxy",
 	"measured, with at most 100,000 records of a kind: their bytes; the bytes and the memory of a connection at the proxy",
 	"inputs about use: the peak factor, the pool size, first visits, and each person's doses, sessions, rows of lists and audit entries",
 	"settings, which mostly size caches: the memory of displays, nucleic, vaccine and the backbone",
-	"assumed: IOPS, as one read for each seek",
 }
 
 // Rows returns a name and a value for each figure.

@@ -12,10 +12,13 @@ import (
 
 // Measured costs. CPU is in seconds.
 const (
-	codeCPU      = 370e-6 // with 38 million people, read from disk
-	testCPU      = 530e-6
-	deletionCPU  = 30e-6
-	seeksPerCode = 1.23
+	codeCPU     = 370e-6 // with 38 million people, read from disk
+	testCPU     = 530e-6
+	deletionCPU = 30e-6
+
+	// Operations of a disk, without a page cache. Each host of a local province stores every test.
+	readsPerCode, readsPerTest = 1.55, 0.1
+	writesPerTest              = 0.04 // at each host
 
 	// One opening at a proxy with an ECDSA certificate, with TLS 1.3 and a new connection: the dearer of two runs.
 	fullOpeningCPU    = 940e-6
@@ -25,11 +28,6 @@ const (
 	backupTestsPerSecond  = 670_000
 	refillTestsPerSecond  = 1_300_000
 	restoreTestsPerSecond = 25_000
-)
-
-// Assumed sizes.
-const (
-	writeIOPS = 1000 // of a host: syncs of raft logs, flushes and compactions
 )
 
 // Measured bytes, by BenchmarkSizes and BenchmarkConnection. A code server's mirror is as large as a display's state.
@@ -135,7 +133,7 @@ func (s *Size) sizeHosts() {
 	codes, tests := float64(s.Load.CodesPerSecond), float64(s.Load.TestsPerSecond)
 	s.CoresInUse = roundUp(codes*codeCPU+tests*(testCPU+deletionCPU), 1)
 	s.Hosts = max(3, roundUp(float64(s.CoresInUse)/(hostCores/2), 1)+1)
-	s.HostIOPS = roundUp(codes*seeksPerCode/float64(s.Hosts-1)+writeIOPS, 1000)
+	s.HostIOPS = roundUp((codes*readsPerCode+tests*readsPerTest)/float64(s.Hosts-1)+tests*writesPerTest, 1000)
 }
 
 func (s *Size) sizeMemory() {
