@@ -29,13 +29,14 @@ func (r *stepRun) disk(ctx context.Context) error {
 		if _, err := r.coldCodes(ctx, r.residents, "--rate", rate, "--duration", r.probe); err != nil { // opens the stores' files
 			return err
 		}
+		// Tests are of other people than the residents, whose documents would change what the step december counts.
 		tests := []any{"--duration", 3 * r.length, "--positive", 0, "--watch=-1", "--shared"}
 		return errors.Join(
 			r.recordDiskOps(ctx, codeDiskOps, func() (load, error) {
 				return r.coldCodes(ctx, r.residents, "--rate", rate, "--duration", 3*r.length)
 			}),
 			r.recordDiskOps(ctx, testDiskOps, func() (load, error) {
-				return r.evenIfLate(r.load(ctx, "scan", append(tests, "--scheme", "https", "--people", r.residents, "--rate", min(r.rate, 1300))...))
+				return r.evenIfLate(r.load(ctx, "scan", append(tests, "--scheme", "https", "--seed", 2, "--people", r.residents, "--rate", min(r.rate, 1300))...))
 			}),
 			r.recordDiskOps(ctx, boothDiskOps, func() (load, error) {
 				return r.evenIfLate(r.pageLoad(ctx, "booth", append(tests, "--rate", min(r.rate, r.plain/6))...))
