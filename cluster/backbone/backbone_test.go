@@ -40,13 +40,19 @@ import (
 func TestMain(m *testing.M) {
 	flag.Parse()
 	_ = flag.Set("test.parallel", "8")
-	leaktest.Main(m, append(leaktest.UnclosedStream(),
+	const natsServer = "github.com/nats-io/nats-server/v2/server"
+	leaktest.Main(m,
+		// nats-server never closes a stream that it creates during its shutdown.
+		goleak.IgnoreAnyFunction(natsServer+".(*fileStore).flushStreamStateLoop"),
+		goleak.IgnoreAnyFunction(natsServer+".(*msgBlock).flushLoop"),
+		goleak.IgnoreAnyFunction(natsServer+"/ats.Register.func1"),
+
 		goleak.IgnoreAnyFunction("net/http.(*persistConn).readLoop"),
 		goleak.IgnoreAnyFunction("net/http.(*persistConn).writeLoop"),
 		goleak.IgnoreAnyFunction("net/http.(*conn).serve"),
 		goleak.IgnoreAnyFunction("net/http.(*connReader).backgroundRead"),
-		goleak.IgnoreAnyFunction("github.com/nats-io/nats-server/v2/server.(*stream).trySetupSourceConsumer.func3"),
-	)...)
+		goleak.IgnoreAnyFunction(natsServer+".(*stream).trySetupSourceConsumer.func3"),
+	)
 }
 
 // province is the backbones of two carriers on this machine, joined by a line

@@ -14,8 +14,19 @@ import (
 	"qianma/cluster/topology/topologytest"
 )
 
-// A client creates a missing stream at any moment, also while a test stops the server.
-func TestMain(m *testing.M) { leaktest.Main(m, leaktest.UnclosedStream()...) }
+func TestMain(m *testing.M) { leaktest.Main(m) }
+
+// shutDown stops a server after its clients have left and their requests are done.
+// nats-server never closes a stream that it creates during its shutdown.
+func shutDown(t *testing.T, s *server.Server) {
+	feedtest.Eventually(t, "the server is idle", func() bool {
+		clients := s.NumClients()
+		info, err := s.Jsz(nil)
+		return clients == 0 && err == nil && info.API.Inflight == 0
+	})
+	s.Shutdown()
+	s.WaitForShutdown()
+}
 
 // host is a NATS server in this process that can be stopped, started again on
 // the same port, and made to lose its store.
@@ -37,12 +48,16 @@ func newHost(t *testing.T) *host {
 	return h
 }
 
-func (h *host) start() {
-	h.t.Helper()
-	s, err := server.NewServer(&server.Options{
+func (h *host) options() *server.Options {
+	return &server.Options{
 		ServerName: "host", Host: "127.0.0.1", Port: h.port, NoLog: true, NoSigs: true,
 		JetStream: true, StoreDir: h.dir, JetStreamDomain: "unicom", SyncAlways: true, MaxPayload: 2 << 20,
-	})
+	}
+}
+
+func (h *host) start() {
+	h.t.Helper()
+	s, err := server.NewServer(h.options())
 	if err != nil {
 		h.t.Fatal(err)
 	}
@@ -54,8 +69,15 @@ func (h *host) start() {
 }
 
 func (h *host) stop() {
-	h.s.Shutdown()
-	h.s.WaitForShutdown()
+	if !h.s.Running() {
+		return
+	}
+	closed := h.options()
+	closed.MaxConn = -1 // disconnects and refuses every client
+	if err := h.s.ReloadOptions(closed); err != nil {
+		h.t.Fatal(err)
+	}
+	shutDown(h.t, h.s)
 }
 
 // wipe loses the store as a replaced disk would: the server comes back empty.

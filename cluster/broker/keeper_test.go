@@ -29,7 +29,7 @@ func pair(t *testing.T) (unicom, mobile *broker.JetStream, raw jetstream.JetStre
 			t.Fatal(err)
 		}
 		s.Start()
-		t.Cleanup(func() { s.Shutdown(); s.WaitForShutdown() })
+		t.Cleanup(func() { shutDown(t, s) })
 		if !s.ReadyForConnections(time.Minute) {
 			t.Fatal("the server never became ready")
 		}

@@ -18,18 +18,6 @@ import (
 // is left.
 const exitTimeout = 30 * time.Second
 
-// UnclosedStream ignores the goroutines of a NATS stream that was being created while its embedded server
-// shut down. nats-server never closes the file of such a stream, so its flush loops and the shared
-// access-time goroutine keep running.
-func UnclosedStream() []goleak.Option {
-	const server = "github.com/nats-io/nats-server/v2/server"
-	return []goleak.Option{
-		goleak.IgnoreAnyFunction(server + ".(*fileStore).flushStreamStateLoop"),
-		goleak.IgnoreAnyFunction(server + ".(*msgBlock).flushLoop"),
-		goleak.IgnoreAnyFunction(server + "/ats.Register.func1"),
-	}
-}
-
 // Main is a TestMain: it runs the tests and fails when they leave goroutines.
 func Main(m *testing.M, ignore ...goleak.Option) {
 	code := m.Run()
