@@ -8,6 +8,12 @@ function ownSiteQuery(profile) {
   return site && "own_site=" + encodeURIComponent(site);
 }
 
+// withOwnSite names the lab's own site in a result, if the profile says that the numbers are that site's own.
+function withOwnSite(result, profile) {
+  const site = $("ownSite").value.trim();
+  return site && profile && profile.numbers === "own" ? Object.assign({ site }, result) : result;
+}
+
 const needsOffice = (result) => ["positive", "inconclusive"].includes(result.outcome) && result.status !== "withdrawn";
 
 // heldPositive returns the row that tells the province of a rejected row, or nothing if nobody needs to be called.

@@ -57,10 +57,10 @@ const batchRouteOf = (part) => isFinding(part[0]) ? "/v1/findings" : "/v1/result
 
 // inParts hands rows to the province, some at a time, and notes what it refuses or finds odd.
 async function inParts(route, rows, each) {
-  const sum = { accepted: 0, duplicate: 0, conflict: 0, rejected: 0 }, site = ownSiteQuery(file.survey && file.survey.profile);
+  const sum = { accepted: 0, duplicate: 0, conflict: 0, rejected: 0 }, profile = file.survey && file.survey.profile, site = ownSiteQuery(profile);
   const query = site && (route.includes("?") ? "&" : "?") + site;
   for (const part of partsOf(rows)) {
-    const answer = await patient(batchRouteOf(part) + route + query, { body: { rows: part.map((r) => r.result) }, key: newKey() });
+    const answer = await patient(batchRouteOf(part) + route + query, { body: { rows: part.map((r) => withOwnSite(r.result, profile)) }, key: newKey() });
     for (const name of Object.keys(sum)) sum[name] += answer[name];
     for (const r of part) r.odd = null;
     for (const { row, status, code, message, fix } of answer.rows) {

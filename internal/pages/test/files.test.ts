@@ -189,6 +189,19 @@ test("/lab reports a positive finding whose row it cannot read", async () => {
   );
 });
 
+test("/lab names its site in a file's results if the profile says that the numbers are its own", async () => {
+  const { device, sent } = await openRejecting([]);
+  device.$("ownSite").value = "S1";
+  for (const numbers of ["own", "shared", "unknown"]) {
+    device.run(`file = { survey: { profile: { numbers: "${numbers}" } } }; inParts("/batch", [{ result: { tube: "T1" } }], () => {})`);
+    await device.wait(2000);
+  }
+  assert.deepEqual(
+    sent.map(({ row }) => row.site),
+    ["S1", undefined, undefined],
+  );
+});
+
 test("a typed positive names its site and patient, and can be sent although it is rejected", async () => {
   const { device, sent } = await openRejecting([]);
   const typed = { oneTube: "TUBE1", oneStatus: "final", oneOutcome: "positive", oneSite: "S2", onePatient: "810000198001017179" };

@@ -58,7 +58,7 @@
 //
 // A computer that is also enrolled as a site sends that site as `own_site`. A profile with `tube:numbers=shared`, or a
 // listener with `--numbers shared`, sends none, and sends a result even if its swab is unreadable or another site's.
-// `own` refuses results without swabs from a computer that knows no site.
+// With `own`, each result names that site, and a computer that knows no site refuses results without swabs.
 //
 // # Watching a folder
 //

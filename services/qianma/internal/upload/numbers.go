@@ -104,6 +104,16 @@ func withOrigin(result, swab []byte) []byte {
 	return result
 }
 
+// withOwnSite adds the sender's site to a result that names none, if the sender has said that its numbers are its own.
+// Such a result then never counts for a booth's tube with the same number.
+func (n numbering) withOwnSite(result []byte) []byte {
+	if n.Numbers != profile.Own || n.Site == "" {
+		return result
+	}
+	origin, _ := json.Marshal(map[string]string{"site": n.Site}) // strings always encode
+	return withOrigin(result, origin)
+}
+
 // positiveWithoutSwab is the province's warning about a positive that counts for nobody.
 const positiveWithoutSwab = "positive_without_swab"
 

@@ -119,6 +119,24 @@ func TestResultsFollowTheSendersSiteUnlessItsBarcodesAreShared(t *testing.T) {
 	}
 }
 
+// Without its site, a result whose swab has not arrived would count for a booth's tube with the same number.
+func TestAResultWithTheSendersOwnNumberNamesItsSite(t *testing.T) {
+	rows := []sheet.Row{{Number: 1, JSON: []byte(`{"tube":"T0001"}`)}, {Number: 2, JSON: []byte(`{"tube":"T0002","site":"other"}`)}}
+	for numbers, want := range map[string]int{numbersUnknown: 0, profile.Own: 1, profile.Shared: 0} {
+		province := newSite(t)
+		cfg := combinedConfig(t.TempDir(), province)
+		s := newSender(&cfg, cfg.Kind.Path)
+		s.numbering = numbering{Numbers: numbers, Site: "S"}
+		if _, sendErr := s.deliverRows(t.Context(), &batch{key: "key", rows: rows}); sendErr != nil {
+			t.Fatal(sendErr)
+		}
+		s.close()
+		if len(province.stored(`"site":"S"`)) != want || len(province.stored(`"site":"other"`)) != 1 {
+			t.Errorf("%s: sent %s", numbers, province.stored("T000"))
+		}
+	}
+}
+
 // The first row has a mistyped ID number, the second a result that cannot be read, and the third is in order.
 func TestACombinedFileHasOneRejectedFileThatMendsBothHalves(t *testing.T) {
 	const right, third = "520102195001150012", "520102195001150004"

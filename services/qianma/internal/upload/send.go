@@ -211,6 +211,7 @@ const (
 func (s *sender) deliverRows(ctx context.Context, b *batch) (*answer, *sendError) {
 	results, findings := b.part("", nil), b.part("f", nil)
 	for _, row := range b.rows {
+		row.JSON = s.numbering.withOwnSite(row.JSON)
 		if row.Path == sheet.FindingsPath {
 			findings.rows = append(findings.rows, row)
 		} else {
