@@ -14,6 +14,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"qianma/cluster/problem"
+	"qianma/internal/alerts"
 )
 
 // explanation is one message that comes with a code.
@@ -77,8 +78,19 @@ func explanationAt(s *source, f *goFile, node ast.Node) (string, explanation) {
 	return s.text(f, values["code"]), explanation{s.text(f, message), s.text(f, values["fix"])}
 }
 
+// addStatusProblems adds the codes under which `qianma status` lists alerts among its problems.
+func addStatusProblems(codes map[string]codeEntry) {
+	for _, c := range alerts.Conditions() {
+		if entry := codes[c.Problem]; c.Problem != "" {
+			entry.explanations = append(entry.explanations, explanation{c.En.Title, "see the alert " + c.Name})
+			codes[c.Problem] = entry
+		}
+	}
+}
+
 func writeCodes(p *page, s *source) error {
 	codes := findCodes(s)
+	addStatusProblems(codes)
 	causes, err := parseCauses(causesFile, codes)
 	if err != nil {
 		return err

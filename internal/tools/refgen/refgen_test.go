@@ -52,6 +52,15 @@ func TestCodesAreFoundWithTheirMessages(t *testing.T) {
 	}
 }
 
+func TestProblemsOfStatusAreCodes(t *testing.T) {
+	codes := map[string]codeEntry{}
+	addStatusProblems(codes)
+	want := []explanation{{"A carrier is down", "see the alert QianmaCarrierDown"}}
+	if got := codes["carrier_down"].explanations; !reflect.DeepEqual(got, want) {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestACauseNeedsItsCode(t *testing.T) {
 	codes := findCodes(sample(t))
 	if got, err := parseCauses([]byte("late: Over a day old."), codes); err != nil || got["late"] != "Over a day old." {
