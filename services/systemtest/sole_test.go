@@ -15,6 +15,10 @@ import (
 	"testing"
 )
 
+// resultsByBarcode stores a result without a swab under its barcode. The tests' lab has the ID of a site, so the
+// result would otherwise wait under that site's suffix.
+const resultsByBarcode = "/v1/results?own_site="
+
 // rewrite changes texts in the file of a command.
 func (l *leavers) rewrite(command []string, pairs ...string) []string {
 	raw, _ := os.ReadFile(command[1])
@@ -50,7 +54,7 @@ func TestMovesOfASoleHolderAreRefusedUnseen(t *testing.T) {
 // TestMovesOfASoleHolderLoseNoUpload sends results to it until it has gone.
 func TestMovesOfASoleHolderLoseNoUpload(t *testing.T) {
 	l := newLeavers(t, map[int]string{2: runsNucleic})
-	url, lab := l.url("unicom-nucleic-1")+"/v1/results", l.pass("lab", home)
+	url, lab := l.url("unicom-nucleic-1")+resultsByBarcode, l.pass("lab", home)
 	l.must("stop", "unicom-backbone-1", "mobile-backbone-1") // facts are pulled, which takes longer
 	var senders sync.WaitGroup
 	var moved atomic.Bool
@@ -118,7 +122,7 @@ func TestMovesOfAnHeirKeepWhatItInherited(t *testing.T) {
 // TestMovesByFoldersFetchASoleHoldersFacts installs folders that lack it. Then it takes a positive.
 func TestMovesByFoldersFetchASoleHoldersFacts(t *testing.T) {
 	l := newLeavers(t, map[int]string{2: runsNucleic})
-	url, lab := l.url("unicom-nucleic-1")+"/v1/results", l.pass("lab", home)
+	url, lab := l.url("unicom-nucleic-1")+resultsByBarcode, l.pass("lab", home)
 	l.must("stop", "unicom-backbone-1", "mobile-backbone-1", "unicom-middlestore-1", "mobile-middlestore-1", "mobile-nucleic-1")
 	move := l.with(map[int]string{3: runsNucleic})
 	if out := l.must(append(move, "--folders")...); !strings.Contains(out, "unicom-nucleic-1 may have") {
