@@ -137,9 +137,7 @@ func (f *File) findContactFields(fields []record.OtherCell) {
 
 // withContact adds a name and a telephone to a registration, unless they are unusable.
 func withContact(registration []byte, name, phone string) []byte {
-	if digits, err := parse.Code(phone, nil); err == nil && len(digits) <= len("+8613800000000") { // undoes a spreadsheet's number format
-		phone = digits
-	}
+	phone, _ = parse.Telephones(phone, nil) // an unreadable telephone is left out
 	out := registration[:len(registration)-1]
 	if isUsableContact(name) {
 		out = record.Quote(append(out, `,"name":`...), name)
@@ -152,7 +150,7 @@ func withContact(registration []byte, name, phone string) []byte {
 
 func isUsableContact(cell string) bool {
 	saysNothing := cell == "" || celltext.IsNothing(cell) || celltext.IsDitto(cell)
-	return !saysNothing && len(cell) <= maxContactBytes && !celltext.IsGarbled(cell)
+	return !saysNothing && len(cell) <= maxContactBytes && !celltext.IsGarbled(cell) && !celltext.IsError(cell)
 }
 
 // askAboutNames asks whether names and telephones may be sent. Only a new layout of swabs gets a proposal: a sender who has

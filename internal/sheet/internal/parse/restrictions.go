@@ -13,7 +13,13 @@ import (
 
 // joined reads the cells of several columns as one text.
 func joined(cells string, _ *time.Location) (string, error) {
-	return strings.Join(slices.Compact(slices.DeleteFunc(strings.Split(cells, celltext.PartsApart), func(s string) bool { return s == "" || celltext.IsNothing(s) })), " / "), nil
+	return joinValues(strings.Split(cells, celltext.PartsApart)), nil
+}
+
+// joinValues joins the cells that have a value, without repeats.
+func joinValues(cells []string) string {
+	lacksValue := func(s string) bool { return s == "" || celltext.IsNothing(s) || celltext.IsError(s) }
+	return strings.Join(slices.Compact(slices.DeleteFunc(cells, lacksValue)), " / ")
 }
 
 // Cause parses the reason for a restriction.

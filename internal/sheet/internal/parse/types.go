@@ -34,7 +34,7 @@ var ByType = map[string]func(cell string, zone *time.Location) (string, error){
 	"seats":         seats,
 	"site_state":    SiteState,
 	"stop":          Stop,
-	"telephones":    telephones,
+	"telephones":    Telephones,
 	"text":          text,
 	"time":          Instant,
 	"transport":     transport,

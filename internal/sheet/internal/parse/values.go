@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -208,16 +209,30 @@ func BirthDate(s string, zone *time.Location) (string, error) {
 
 var CodeSystem = Choice(ValueWords["code_system"], nil, "cn for China's vaccine codes, or cvx")
 
-// telephoneSizeMax is the length of a telephone number with its country's code.
-const telephoneSizeMax = len("+8613800000000")
+// telephoneSizeMax is the length of a telephone number with its country's code, and without a plus sign.
+const telephoneSizeMax = len("8613800000000")
 
-// telephones reads a cell with one number as Code does. Several numbers, or a number with a remark, stay as they are.
-func telephones(s string, zone *time.Location) (string, error) {
-	if celltext.IsGarbled(s) {
+// Telephones joins the readable cells of one or more columns. It fails only if no readable cell has a value.
+func Telephones(cells string, zone *time.Location) (string, error) {
+	var readable []string
+	var fault error
+	for cell := range strings.SplitSeq(cells, celltext.PartsApart) {
+		number, err := telephone(cell, zone)
+		readable, fault = append(readable, number), cmp.Or(fault, err)
+	}
+	if all := joinValues(readable); all != "" {
+		return all, nil
+	}
+	return "", fault
+}
+
+// telephone reads a cell with one number as Code does. Several numbers, or a number with a remark, stay as they are.
+func telephone(s string, zone *time.Location) (string, error) {
+	if celltext.IsGarbled(s) || s != "" && celltext.IsError(s) {
 		return "", reject.Invalid("some characters are lost", "type the cell again")
 	}
 	one, err := Code(s, zone)
-	if hasSeveralParts := len(strings.Fields(s)) > 1; hasSeveralParts && (err != nil || len(one) > telephoneSizeMax) {
+	if hasSeveralParts := len(strings.Fields(s)) > 1; hasSeveralParts && (err != nil || len(strings.TrimPrefix(one, "+")) > telephoneSizeMax) {
 		return s, nil
 	}
 	return one, err
