@@ -53,7 +53,6 @@ func TestMovesToHostsThatNobodyKnew(t *testing.T) {
 		t.Skip("make moves runs it")
 	}
 	f := newFarm(t)
-	f.enforced = true
 	f.renew(1)
 	m := &table{t: t, bases: map[string]string{"display": f.url("unicom-display-1")}, passes: map[string]string{}}
 	raw, _ := os.ReadFile(filepath.Join(f.data, "secrets", "passes", "operator.pass"))

@@ -27,7 +27,6 @@ func newLeavers(t *testing.T, more map[int]string) *leavers {
 		t.Skip("make moves runs it")
 	}
 	l := &leavers{farm: newFarm(t), t: t}
-	l.enforced = true
 	l.must(l.with(more)...)
 	l.table = newTable(t, l.world)
 	return l

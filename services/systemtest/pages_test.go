@@ -246,9 +246,15 @@ func (w *world) restrict(process string, d document) {
 func (w *world) restrictWith(process string, d document, row map[string]any) {
 	w.t.Helper()
 	var receipt any
-	person := w.person(d)
 	row["document"], row["reason"], row["source"] = d.json(), "close_contact", "520103"
 	w.post(process, "/v1/restrictions", row, &receipt)
+	w.approveRestriction(process, w.person(d))
+}
+
+// approveRestriction approves the restriction that waits for a person.
+func (w *world) approveRestriction(process, person string) {
+	w.t.Helper()
+	var receipt any
 	var waiting struct {
 		Proposals []struct {
 			Proposal string

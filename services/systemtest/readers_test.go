@@ -39,7 +39,8 @@ func TestReadersComeAndGo(t *testing.T) {
 	h.void(f.world, 0)
 	var receipt any
 	f.post("unicom-display-4", "/v1/restrictions", map[string]any{"document": residentOf(0).whole(), "reason": "close_contact",
-		"evidence": "flight 7", "source": "520100", "operator": "op-1", "approver": "op-2"}, &receipt)
+		"evidence": "flight 7", "source": "520100"}, &receipt)
+	f.approveRestriction("unicom-display-4", h.persons[0])
 	eventually(t, "the display without a vote shows the restriction", func() bool {
 		var a answer
 		f.get("unicom-display-4", "/v1/code?person="+h.persons[0], &a)

@@ -117,7 +117,11 @@ func writeHistory(w *world) *oldRows {
 		w.upload(kind, h.files[kind], "--carrier", []string{"unicom", "mobile"}[i%2])
 	}
 	for n := range 4 {
-		w.post("mobile-nucleic-1", "/v1/sites", map[string]any{"site": fmt.Sprint("gy-", n), "name": "Square", "division": "520103", "operator": "op-1"}, &receipt)
+		site := map[string]any{"site": fmt.Sprint("gy-", n), "name": "Square", "division": "520103"}
+		if !w.enforced { // otherwise the access token names the officer
+			site["operator"] = "op-1"
+		}
+		w.post("mobile-nucleic-1", "/v1/sites", site, &receipt)
 	}
 	for box, packed := range map[string][]string{"BOX-1": tubes[:13], "BOX-2": tubes[13:]} {
 		w.post("unicom-nucleic-1", "/v1/boxes", map[string]any{"box": box, "tubes": packed, "packed_at": ago(7), "operator": "op-1"}, &receipt)
@@ -135,7 +139,12 @@ func (h *oldRows) void(w *world, n int) {
 }
 
 func (h *oldRows) erase(w *world, n int) {
-	w.must(append([]string{"person", "erase", residentOf(n).number, "--kind", "passport", "--country", "FRA"}, twoPeople...)...)
+	erase := []string{"person", "erase", residentOf(n).number, "--kind", "passport", "--country", "FRA"}
+	if w.enforced {
+		w.must("access", "approve", regexp.MustCompile(`q_\w+`).FindString(w.must(erase...)))
+	} else {
+		w.must(append(erase, twoPeople...)...)
+	}
 	h.awaitUntested(w, n)
 }
 

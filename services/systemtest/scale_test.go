@@ -36,7 +36,7 @@ type farm struct {
 }
 
 func newFarm(t testing.TB) *farm {
-	f := &farm{&world{t: t, data: filepath.Join(t.TempDir(), "data")}, map[string]bool{}}
+	f := &farm{&world{t: t, data: filepath.Join(t.TempDir(), "data"), enforced: true}, map[string]bool{}}
 	t.Cleanup(f.down)
 	return f
 }

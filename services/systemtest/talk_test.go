@@ -37,7 +37,7 @@ func (w *world) url(process string) string {
 
 // marks is GET /v1/marks of a process; the zero value when it does not answer.
 func (w *world) marks(process string) (m marks) {
-	res, err := client.Get(w.url(process) + "/v1/marks")
+	res, err := w.client().Get(w.url(process) + "/v1/marks")
 	if err != nil {
 		return m
 	}
