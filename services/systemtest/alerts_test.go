@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -68,14 +69,31 @@ func startMonitor(t *testing.T, name string, args ...string) string {
 	return addr
 }
 
+// textfileCollector serves the metrics that backups and the probe write to files, as node_exporter does.
+func textfileCollector(data string) http.HandlerFunc {
+	return func(out http.ResponseWriter, _ *http.Request) {
+		files, _ := filepath.Glob(filepath.Join(data, "metrics", "*.prom"))
+		for _, file := range files {
+			raw, _ := os.ReadFile(file)
+			_, _ = out.Write(raw)
+		}
+	}
+}
+
 func watchOver(t *testing.T, data string) *watcher {
 	t.Helper()
 	dir := t.TempDir()
 	p := &watcher{t: t, rules: filepath.Join(dir, "alerts.yaml"), client: http.Client{Timeout: 5 * time.Second}}
 	p.rule("", "")
 	config := filepath.Join(dir, "prometheus.yaml")
-	write(t, config, fmt.Sprintf("global: {scrape_interval: 2s, scrape_timeout: 2s, evaluation_interval: 2s}\nrule_files: [%s]\nscrape_configs:\n  - job_name: qianma\n    file_sd_configs: [{files: [%s]}]\n",
-		p.rules, filepath.Join(data, "targets.json")))
+	exporter := httptest.NewServer(textfileCollector(data))
+	t.Cleanup(exporter.Close)
+	write(t, config, fmt.Sprintf(`global: {scrape_interval: 2s, scrape_timeout: 2s, evaluation_interval: 2s}
+rule_files: [%s]
+scrape_configs:
+  - {job_name: qianma, file_sd_configs: [{files: [%s]}]}
+  - {job_name: node, static_configs: [{targets: ['%s']}]}
+`, p.rules, filepath.Join(data, "targets.json"), exporter.Listener.Addr()))
 	p.url = "http://" + startMonitor(t, "prometheus", "--config.file="+config, "--storage.tsdb.path="+filepath.Join(dir, "data"), "--web.enable-lifecycle")
 	return p
 }
@@ -136,7 +154,7 @@ func TestAlerts(t *testing.T) {
 		var a struct {
 			Data struct{ Result []struct{ Value []any } }
 		}
-		return get(&p.client, p.url+"/api/v1/query?query=count(up==1)", &a) == nil && len(a.Data.Result) == 1 && a.Data.Result[0].Value[1] == fmt.Sprint(targets(t, w))
+		return get(&p.client, p.url+"/api/v1/query?query=count(up==1)", &a) == nil && len(a.Data.Result) == 1 && a.Data.Result[0].Value[1] == fmt.Sprint(targets(t, w)+1) // and the exporter
 	})
 	var rehearsal *background
 	// drill has one fault last until the alert has been seen, or half a minute.
@@ -166,6 +184,12 @@ func TestAlerts(t *testing.T) {
 		}
 	}
 	ballast := filepath.Join(w.data, "ballast")
+	eventually(t, "only QianmaBackupUnknown fires before the first backup", func() bool {
+		now, _ := p.firing()
+		return slices.Equal(now, []string{"QianmaBackupUnknown"})
+	})
+	w.must("backup", w.backups())
+	w.must("backup", w.backups(), "--verify")
 	p.quiet("in the beginning", 30)
 	for _, c := range []struct {
 		alert       string

@@ -300,13 +300,7 @@ func startPager(t *testing.T, w *world) *pager {
 	p, dir := &pager{t: t, announced: map[string]bool{}}, t.TempDir()
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /notify", p.receive)
-	mux.HandleFunc("GET /metrics", func(out http.ResponseWriter, _ *http.Request) { // as node_exporter's textfile collector
-		files, _ := filepath.Glob(filepath.Join(w.data, "metrics", "*.prom"))
-		for _, file := range files {
-			raw, _ := os.ReadFile(file)
-			_, _ = out.Write(raw)
-		}
-	})
+	mux.Handle("GET /metrics", textfileCollector(w.data))
 	server := httptest.NewServer(mux)
 	t.Cleanup(server.Close)
 
