@@ -5,6 +5,8 @@ package systemtest
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
 	"fmt"
 	"net"
@@ -133,7 +135,7 @@ func (r *realm) look(client *http.Client, p shown) (answers int, wrong string) {
 		here := 0
 		for _, base := range subsystems["display"] {
 			var a struct{ Colour, Level string }
-			if get(client, strings.Replace(base, "https:", "http:", 1)+"/v1/code?person="+p.person, &a) != nil {
+			if get(client, base+"/v1/code?person="+p.person, &a) != nil {
 				continue // whoever asked goes to the next one
 			}
 			here++
@@ -174,16 +176,22 @@ func (p phone) RoundTrip(r *http.Request) (*http.Response, error) {
 	return p.next.RoundTrip(r)
 }
 
-// client asks from where the machine stands, with the pass of a data directory.
+// client asks from the machine's network over HTTPS, with the CA and the officer's token of a data directory.
 func (m *machine) client(data string) *http.Client {
 	dial := func(ctx context.Context, network, address string) (c net.Conn, err error) {
+		authority, err := os.ReadFile(filepath.Join(data, "ca", "ca.pem")) // at each dial, because the CA may be replaced
+		if err != nil {
+			return nil, err
+		}
+		dialer := tls.Dialer{Config: &tls.Config{RootCAs: x509.NewCertPool()}}
+		dialer.Config.RootCAs.AppendCertsFromPEM(authority)
 		err = m.inside(func() error {
-			c, err = (&net.Dialer{}).DialContext(ctx, network, address)
+			c, err = dialer.DialContext(ctx, network, address)
 			return err
 		})
 		return c, err
 	}
-	return &http.Client{Timeout: 2 * time.Second, Transport: phone{filepath.Join(data, "secrets", "passes", "officer.pass"), &http.Transport{DialContext: dial}}}
+	return &http.Client{Timeout: 2 * time.Second, Transport: phone{filepath.Join(data, "secrets", "passes", "officer.pass"), &http.Transport{DialTLSContext: dial}}}
 }
 
 // inside does something in the machine's network. A thread that cannot come back is kept:
