@@ -23,7 +23,6 @@ import (
 	"qianma/chaos/internal/compare"
 	"qianma/chaos/internal/history"
 	"qianma/cluster/access"
-	"qianma/cluster/clock/clocktest"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/web"
@@ -223,8 +222,15 @@ func (p *repeatable) signIn(c *carrier, r *http.Request) *http.Response {
 
 func (p *repeatable) newServer(name string) *web.Server {
 	guard := must(access.NewGuard(access.Config{Province: provinceName, Mode: access.Enforce, Keys: p.issuers[0], Clock: p.clock}))
-	return must(web.New(web.Config{Addr: "127.0.0.1:0", Name: name, Guard: guard, Clock: clocktest.NewManual(epoch)}))
+	return must(web.New(web.Config{Addr: "127.0.0.1:0", Name: name, Guard: guard, Clock: stoppedClock{}}))
 }
+
+// stoppedClock stays at the epoch. The older tree lacks the package clocktest.
+type stoppedClock struct{}
+
+func (stoppedClock) Now() time.Time                       { return epoch }
+func (stoppedClock) Elapsed() time.Duration               { return time.Nanosecond }
+func (stoppedClock) After(time.Duration) <-chan time.Time { return nil }
 
 func (p *repeatable) Close() {
 	check(p.vaccine.Close(context.Background()))
