@@ -166,7 +166,8 @@ func TestAPoolThatWouldNotCountIsRefused(t *testing.T) {
 
 	c.lab.atOnce("/v1/results", resultAt("positive", -2))
 	waited := c.booth.waits("/v1/corrections", rebind(2, 3, "pool", 1))
-	c.booth.atOnce("/v1/registrations", c.swabAt(3, -6))
+	joined := c.booth.waits("/v1/registrations", c.swabAt(3, -6)) // although it is dated before the other swabs of its use
+	c.approver.atOnce("/v1/approvals", m{"proposal": joined})
 	c.approver.refused(422, rules.ProposalOutdated, "POST", "/v1/approvals", m{"proposal": waited})
 	c.booth.refused(422, rules.PoolMismatch, "POST", "/v1/corrections", rebind(2, 3, "pool", 1))
 	c.booth.refused(422, rules.PoolMismatch, "POST", "/v1/corrections", rebind(2, 9, "pool", 1))

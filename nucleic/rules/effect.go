@@ -40,6 +40,7 @@ func (a swabKey) compare(b swabKey) int {
 // impact is the computed effect of a fact on its tube.
 type impact struct {
 	before  *history
+	after   *history
 	reports []nucleicpb.Resulted // the results that the fact reports or voids
 	effects []Effect             // on the swabs whose outcome changes, or that the reports are about
 }
@@ -68,6 +69,7 @@ func (l *history) weigh(f *nucleicpb.Fact) *impact {
 	if len(w.reports) == 0 && !l.legacyRecalls {
 		after.recalled = slices.Concat(l.recalled, after.sharingSpanWithVoid())
 	}
+	w.after = after
 	was, becomes := l.outcomes(), after.outcomes()
 	if res := f.Result(); res != nil { // uses computed without the result do not recognise it as a rerun
 		w.reports[0].TestedAt = nucleicpb.PlacedAt(after.uses, res)
@@ -198,7 +200,7 @@ func (w *impact) joinsReportedTube(reg *nucleicpb.Registered) bool {
 		wasThere := func(s nucleicpb.Registered) bool {
 			return (s.DoorAt < res.DoorAt || reg.DoorAt-s.DoorAt > swabsTogether.Milliseconds()) && l.isAbout(&res, s.SampledAt)
 		}
-		isItsResult := res.Outcome != nucleicpb.OutcomePending && nucleicpb.UseOf(l.uses, &res) == l.useAround(reg.SampledAt)
+		isItsResult := res.Outcome != nucleicpb.OutcomePending && w.after.isAbout(&res, reg.SampledAt)
 		return isItsResult && !nucleicpb.Stale(reg.SampledAt, res.TestedAt) && slices.ContainsFunc(l.swabs, wasThere)
 	})
 }
