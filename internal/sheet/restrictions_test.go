@@ -14,7 +14,7 @@ import (
 // lasts to its end.
 func TestAListAsAnOfficeSendsIt(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "list.csv")
-	file := "区域协查名单\n姓名,证件号,手机号,来源类型,应解除观察日期,行政区划\n王,11010519491231002X,139,密接,2022-03-08,520103\n李,110101202311012000,139,密接,2022-03-08,520103\n张,11010519491231002X,139,灰名单,2022-03-08,520103\n"
+	file := "区域协查名单\n姓名,证件号,手机号,来源类型,应解除观察日期,行政区划\n王,11010519491231002X,13985550100,密接,2022-03-08,520103\n李,110101202311012000,139,密接,2022-03-08,520103\n张,11010519491231002X,139,灰名单,2022-03-08,520103\n"
 	if err := os.WriteFile(path, []byte(file), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -34,7 +34,7 @@ func TestAListAsAnOfficeSendsIt(t *testing.T) {
 		rows = append(rows, string(r.JSON))
 		return nil
 	})
-	want := []string{`{"division":"520103","document":{"kind":"resident","number":"11010519491231002X"},"list":"f_1","name":"王","phone":"139","reason":"close_contact","reference":"G1","source":"520100","until":"2022-03-09T00:00:00+08:00"}`, "rounded", "invalid"}
+	want := []string{`{"division":"520103","document":{"kind":"resident","number":"11010519491231002X"},"list":"f_1","name":"王","phone":"13985550100","reason":"close_contact","reference":"G1","source":"520100","until":"2022-03-09T00:00:00+08:00"}`, "rounded", "invalid"}
 	if err != nil || strings.Join(rows, "\n") != strings.Join(want, "\n") {
 		t.Errorf("%v\n%s", err, strings.Join(rows, "\n"))
 	}

@@ -105,7 +105,7 @@ func TestASwabOfAnEarlierUseJoinsNobody(t *testing.T) {
 	c.booth.atOnce("/v1/registrations", c.swab(1, "pool", 1, "sampled_at", stamp(-7*time.Hour)))
 	c.lab.atOnce("/v1/results", result("TUBE1", "revision", 2))
 	positive := result("TUBE1", "outcome", "positive", "received_at", nil, "tested_at", stamp(-20*time.Hour), "reported_at", stamp(-20*time.Hour))
-	c.lab.refused(409, "tube_used_again", "POST", "/v1/results", positive) // it is kept until its swab arrives
+	c.lab.refused(409, "tube_used_again", "POST", "/v1/results", positive) // a conflict, which is stored until its swab arrives
 	c.booth.atOnce("/v1/registrations", c.swab(2, "pool", 1, "sampled_at", stamp(-22*time.Hour)))
 	c.officer.showsCode("/v1/tubes/TUBE1", true, c.someone(2), `"positive"`)
 }

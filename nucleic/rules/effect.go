@@ -40,7 +40,7 @@ func (a swabKey) compare(b swabKey) int {
 // impact is the computed effect of a fact on its tube.
 type impact struct {
 	before  *history
-	after   *history
+	after   *history             // with the fact applied
 	reports []nucleicpb.Resulted // the results that the fact reports or voids
 	effects []Effect             // on the swabs whose outcome changes, or that the reports are about
 }
@@ -187,7 +187,9 @@ func (w *impact) revisesSwab(reg *nucleicpb.Registered) bool {
 // swabsTogether is how long after the first swab the others may arrive, in a tube whose result came before them all.
 const swabsTogether = 10 * time.Minute
 
-// joinsReportedTube reports whether reg adds a person to a use that has both people and a result.
+// joinsReportedTube reports whether reg adds a person to a use that has both people and a result. Since reg may open
+// a use or move its start, the history after reg decides which result is reg's. A result that counts for other swabs
+// until then is theirs, so reg waits also if it would take that result into a use of its own.
 func (w *impact) joinsReportedTube(reg *nucleicpb.Registered) bool {
 	l := w.before
 	gainsResult := func(e Effect) bool {

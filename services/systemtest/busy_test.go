@@ -176,7 +176,7 @@ func (p phone) RoundTrip(r *http.Request) (*http.Response, error) {
 	return p.next.RoundTrip(r)
 }
 
-// client asks from the machine's network over HTTPS, with the CA and the officer's token of a data directory.
+// client returns an HTTPS client in the machine's network namespace, with the CA and the officer's token of a data directory.
 func (m *machine) client(data string) *http.Client {
 	dial := func(ctx context.Context, network, address string) (c net.Conn, err error) {
 		authority, err := os.ReadFile(filepath.Join(data, "ca", "ca.pem")) // at each dial, because the CA may be replaced

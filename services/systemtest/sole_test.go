@@ -15,8 +15,8 @@ import (
 	"testing"
 )
 
-// resultsByBarcode stores a result without a swab under its barcode. The tests' lab has the ID of a site, so the
-// result would otherwise wait under that site's suffix.
+// resultsByBarcode is the path that stores a result without a swab under its barcode. The tests' lab has the ID of a
+// site, so the result would otherwise wait under that site's suffix.
 const resultsByBarcode = "/v1/results?own_site="
 
 // rewrite changes texts in the file of a command.

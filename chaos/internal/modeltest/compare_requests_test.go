@@ -225,7 +225,8 @@ func (p *repeatable) newServer(name string) *web.Server {
 	return must(web.New(web.Config{Addr: "127.0.0.1:0", Name: name, Guard: guard, Clock: stoppedClock{}}))
 }
 
-// stoppedClock stays at the epoch. The older tree lacks the package clocktest.
+// stoppedClock stays at the epoch. This file also compiles in the last release, which lacks the package clocktest.
+// Elapsed is above zero, as clock.Clock requires.
 type stoppedClock struct{}
 
 func (stoppedClock) Now() time.Time                       { return epoch }

@@ -14,6 +14,12 @@ function withOwnSite(result, profile) {
   return site && profile && profile.numbers === "own" ? Object.assign({ site }, result) : result;
 }
 
+// holdWithoutSite holds the results that only the lab's own site could place, until that site is entered.
+function holdWithoutSite(rows, profile) {
+  if (!profile || profile.numbers !== "own" || $("ownSite").value.trim()) return;
+  for (const r of rows) if (!r.result.site && !r.result.document) Object.assign(r, NUMBER_AMBIGUOUS);
+}
+
 const needsOffice = (result) => ["positive", "inconclusive"].includes(result.outcome) && result.status !== "withdrawn";
 
 // heldPositive returns the row that tells the province of a rejected row, or nothing if nobody needs to be called.

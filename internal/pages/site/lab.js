@@ -93,6 +93,7 @@ function replaceRows(old, fresh, keyOf) {
 }
 
 async function judge() {
+  holdWithoutSite(good(), file.survey && file.survey.profile);
   const sum = await inParts("/check", good(), () => {});
   said = () => ({ tone: "info", text: ui.t("judged", sum.accepted, sum.duplicate, sum.conflict) });
 }

@@ -193,13 +193,24 @@ test("/lab names its site in a file's results if the profile says that the numbe
   const { device, sent } = await openRejecting([]);
   device.$("ownSite").value = "S1";
   for (const numbers of ["own", "shared", "unknown"]) {
-    device.run(`file = { survey: { profile: { numbers: "${numbers}" } } }; inParts("/batch", [{ result: { tube: "T1" } }], () => {})`);
+    device.run(
+      `file = { survey: { profile: { numbers: "${numbers}" } } }; inParts("/batch", [{ result: { tube: "T1" } }], () => {})`,
+    );
     await device.wait(2000);
   }
   assert.deepEqual(
     sent.map(({ row }) => row.site),
     ["S1", undefined, undefined],
   );
+});
+
+test("/lab holds a file's results with the site's own numbers until the site is entered", async () => {
+  const { device } = await openRejecting([]);
+  device.run(
+    `file = { survey: { profile: { numbers: "own" } }, rows: [{ result: { tube: "T1" } }, { result: { tube: "T2", site: "S2" } }] }; judge()`,
+  );
+  await device.wait(2000);
+  assert.deepEqual([device.run("file.rows[0].code"), device.run("file.rows[1].code")], ["number_ambiguous", "other_patient"]);
 });
 
 test("a typed positive names its site and patient, and can be sent although it is rejected", async () => {

@@ -81,7 +81,8 @@ func explanationAt(s *source, f *goFile, node ast.Node) (string, explanation) {
 // addStatusProblems adds the codes under which `qianma status` lists alerts among its problems.
 func addStatusProblems(codes map[string]codeEntry) {
 	for _, c := range alerts.Conditions() {
-		if entry := codes[c.Problem]; c.Problem != "" {
+		if c.Problem != "" {
+			entry := codes[c.Problem]
 			entry.explanations = append(entry.explanations, explanation{c.En.Title, "see the alert " + c.Name})
 			codes[c.Problem] = entry
 		}

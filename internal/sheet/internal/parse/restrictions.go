@@ -16,7 +16,7 @@ func joined(cells string, _ *time.Location) (string, error) {
 	return joinValues(strings.Split(cells, celltext.PartsApart)), nil
 }
 
-// joinValues joins the cells that have a value, without repeats.
+// joinValues joins the cells that have a value, without adjacent repeats.
 func joinValues(cells []string) string {
 	lacksValue := func(s string) bool { return s == "" || celltext.IsNothing(s) || celltext.IsError(s) }
 	return strings.Join(slices.Compact(slices.DeleteFunc(cells, lacksValue)), " / ")

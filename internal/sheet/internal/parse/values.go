@@ -209,10 +209,13 @@ func BirthDate(s string, zone *time.Location) (string, error) {
 
 var CodeSystem = Choice(ValueWords["code_system"], nil, "cn for China's vaccine codes, or cvx")
 
-// telephoneSizeMax is the length of a telephone number with its country's code, and without a plus sign.
-const telephoneSizeMax = len("8613800000000")
+// hasNumber matches five digits, the least that a telephone number has.
+var hasNumber = lazyregexp.New(`([0-9][^0-9]*){5}`)
 
-// Telephones joins the readable cells of one or more columns. It fails only if no readable cell has a value.
+// oneTelephone matches a mobile number, or a landline with its area code.
+var oneTelephone = lazyregexp.New(`^((\+?86)?1[0-9]{10}|0[0-9-]{9,12})$`)
+
+// Telephones joins the readable cells of one or more columns. It fails only if a cell is unreadable, and no other cell has a number.
 func Telephones(cells string, zone *time.Location) (string, error) {
 	var readable []string
 	var fault error
@@ -228,11 +231,14 @@ func Telephones(cells string, zone *time.Location) (string, error) {
 
 // telephone reads a cell with one number as Code does. Several numbers, or a number with a remark, stay as they are.
 func telephone(s string, zone *time.Location) (string, error) {
-	if celltext.IsGarbled(s) || s != "" && celltext.IsError(s) {
-		return "", reject.Invalid("some characters are lost", "type the cell again")
+	if s == "" || celltext.IsNothing(s) {
+		return "", nil
+	}
+	if celltext.IsGarbled(s) || !hasNumber.MatchString(celltext.Plain(s)) {
+		return "", reject.Invalid("the cell has no telephone number", "type the cell again")
 	}
 	one, err := Code(s, zone)
-	if hasSeveralParts := len(strings.Fields(s)) > 1; hasSeveralParts && (err != nil || len(strings.TrimPrefix(one, "+")) > telephoneSizeMax) {
+	if hasSeveralParts := len(strings.Fields(s)) > 1; hasSeveralParts && !oneTelephone.MatchString(one) {
 		return s, nil
 	}
 	return one, err

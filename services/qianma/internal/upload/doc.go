@@ -58,7 +58,7 @@
 //
 // A computer that is also enrolled as a site sends that site as `own_site`. A profile with `tube:numbers=shared`, or a
 // listener with `--numbers shared`, sends none, and sends a result even if its swab is unreadable or another site's.
-// With `own`, each result names that site, and a computer that knows no site refuses results without swabs.
+// With `own`, a result that names no site gets the sender's, and a computer that knows no site refuses results without swabs.
 //
 // # Watching a folder
 //

@@ -104,14 +104,18 @@ func withOrigin(result, swab []byte) []byte {
 	return result
 }
 
-// withOwnSite adds the sender's site to a result that names none, if the sender has said that its numbers are its own.
-// Such a result then never counts for a booth's tube with the same number.
-func (n numbering) withOwnSite(result []byte) []byte {
+// withOwnSite adds the sender's site to results that name none, if the profile or --numbers says `own`. Such a result
+// counts for a booth's tube with the same number only if it names a patient in that tube.
+func (n numbering) withOwnSite(results []sheet.Row) []sheet.Row {
 	if n.Numbers != profile.Own || n.Site == "" {
-		return result
+		return results
 	}
 	origin, _ := json.Marshal(map[string]string{"site": n.Site}) // strings always encode
-	return withOrigin(result, origin)
+	results = slices.Clone(results)
+	for i := range results {
+		results[i].JSON = withOrigin(results[i].JSON, origin)
+	}
+	return results
 }
 
 // positiveWithoutSwab is the province's warning about a positive that counts for nobody.

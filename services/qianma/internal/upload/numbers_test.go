@@ -137,6 +137,21 @@ func TestAResultWithTheSendersOwnNumberNamesItsSite(t *testing.T) {
 	}
 }
 
+// With a site, the task of a held positive would not end when the mended row counts at another site.
+func TestAHeldPositiveGetsNoDefaultSite(t *testing.T) {
+	province := newSite(t)
+	cfg := combinedConfig(t.TempDir(), province)
+	s := newSender(&cfg, cfg.Kind.Path)
+	defer s.close()
+	s.numbering = numbering{Numbers: profile.Own, Site: "S"}
+	if _, sendErr := s.reportHeld(t.Context(), &batch{key: "key"}, []sheet.Row{{Number: 1, Held: []byte(`{"tube":"T0001"}`)}}); sendErr != nil {
+		t.Fatal(sendErr)
+	}
+	if sent := province.stored("T0001"); len(sent) != 1 || strings.Contains(sent[0], "site") {
+		t.Errorf("sent %s", sent)
+	}
+}
+
 // The first row has a mistyped ID number, the second a result that cannot be read, and the third is in order.
 func TestACombinedFileHasOneRejectedFileThatMendsBothHalves(t *testing.T) {
 	const right, third = "520102195001150012", "520102195001150004"

@@ -49,7 +49,7 @@ func (s *sender) reportHeld(ctx context.Context, b *batch, rows []sheet.Row) ([]
 			held.rows = append(held.rows, sheet.Row{Number: row.Number, Path: row.Path, JSON: row.Held})
 		}
 	}
-	a, sendErr := s.deliverRows(ctx, held)
+	a, sendErr := s.deliverAsIs(ctx, held)
 	if sendErr != nil {
 		return nil, sendErr
 	}

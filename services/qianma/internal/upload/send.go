@@ -206,12 +206,17 @@ const (
 	committedOnlyFor = 10 * time.Second
 )
 
-// deliverRows sends a batch as it is. Findings have their own endpoint and idempotency key, and are sent after the other
-// rows.
+// deliverRows sends a batch without registering its swabs.
 func (s *sender) deliverRows(ctx context.Context, b *batch) (*answer, *sendError) {
+	sited := *b
+	sited.rows = s.numbering.withOwnSite(b.rows)
+	return s.deliverAsIs(ctx, &sited)
+}
+
+// deliverAsIs sends a batch's rows unchanged. Findings have their own endpoint and idempotency key, and are sent last.
+func (s *sender) deliverAsIs(ctx context.Context, b *batch) (*answer, *sendError) {
 	results, findings := b.part("", nil), b.part("f", nil)
 	for _, row := range b.rows {
-		row.JSON = s.numbering.withOwnSite(row.JSON)
 		if row.Path == sheet.FindingsPath {
 			findings.rows = append(findings.rows, row)
 		} else {
