@@ -221,7 +221,9 @@ func (r *Rehearsal) traceHouseholds(ctx context.Context) {
 	lists := &worklists{province: r.province}
 	isOthersCase := func(p *person) bool {
 		isRegisteredCommuter := p.role == commuter && len(p.registers) > 0 && !p.declaredOutsideHome()
-		return p.isPositive() && (p.isOnlyInVillageRegister() || isRegisteredCommuter) && p.task.Kind == "positive"
+		isCase := p.isPositive() && p.task.Kind == "positive"
+		precedesRegister := isCase && p.positiveTube().mistake == lateSwabs // see reportedAt; a later register tells nobody
+		return isCase && !precedesRegister && (p.isOnlyInVillageRegister() || isRegisteredCommuter)
 	}
 	expect(ctx, r.tally, checkTownTold, filter(watchedPeople(r.town.tubes), isOthersCase), func(p *person) error {
 		homeTask, err := lists.find(ctx, func(t task) bool { return t.Kind == household && t.Person == p.pseudonym })
