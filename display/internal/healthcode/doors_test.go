@@ -88,7 +88,10 @@ func TestABoothIsNotReassuredByACopyThatMayLackPositives(t *testing.T) {
 	g.Stores.Kill("own", "other")
 	g.LastKnown(p, "green")
 	g.API.Source.Follow() // as at a code server that has just started
-	g.Told(nurse, "/v1/booths/looks", "may have missed a positive", `{"person":%q}`, p)
+	said := g.Told(nurse, "/v1/booths/looks", "may have missed a positive", `{"person":%q}`, p)
+	if !strings.Contains(said, `"retry_after_ms"`) {
+		t.Errorf("the refusal does not say when to ask again: %s", said)
+	}
 }
 
 // The proxy asks a display when a code server refuses, so the display must not be more trusting.

@@ -9,13 +9,16 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
+// briefPause is short, because clients avoid the server meanwhile, although it may know other people.
+const briefPause = 100 * time.Millisecond
+
 var (
 	errCatchingUp = problem.New(problem.Unavailable, "this display is catching up, and cannot tell the person's colour yet",
 		"ask another display, or show the saved code")
 	errLacksData = problem.New(problem.Unavailable, "this code server lacks data about the person, and cannot tell their colour",
-		"ask another code server or a display, or show the saved code")
+		"ask another code server or a display, or show the saved code").After(briefPause)
 	errPositivesUnknown = problem.New(problem.Unavailable, "no middle store answers, and this server may have missed a positive result",
-		"ask another code server or a display, or show the saved code")
+		"ask another code server or a display, or show the saved code").After(briefPause)
 	// errSlowStores reports an overload, so that the client does not retry at a display, which uses the same stores.
 	errSlowStores = problem.New(problem.Overloaded, "the middle stores are too slow to tell the person's tests",
 		"show the saved code, and ask again later").After(3 * time.Second)
