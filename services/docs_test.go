@@ -37,20 +37,20 @@ func TestPagesAreTrue(t *testing.T) {
 	if !tree.leads("README.md", schedulesPage) {
 		t.Errorf("%s is missing, and the built-in schedules name it", schedulesPage)
 	}
-	for _, file := range strays(t, tree.root) {
+	for _, file := range tree.strays(t) {
 		t.Errorf("%s: what explains the project stands in README.md and docs/", file)
 	}
 }
 
 // strays are the pages in other folders.
-func strays(t *testing.T, root string) (out []string) {
+func (w *tree) strays(t *testing.T) (out []string) {
 	t.Helper()
-	err := filepath.WalkDir(root, func(file string, d os.DirEntry, err error) error {
-		rel, _ := filepath.Rel(root, file)
+	err := filepath.WalkDir(w.root, func(file string, d os.DirEntry, err error) error {
+		rel, _ := filepath.Rel(w.root, file)
 		switch {
 		case err != nil:
 			return err
-		case d.IsDir() && rel != "." && (strings.HasPrefix(d.Name(), ".") || slices.Contains([]string{"testdata", "data", "bin", "dist", "docs", "drill-reports", "node_modules"}, d.Name())):
+		case d.IsDir() && rel != "." && (strings.HasPrefix(d.Name(), ".") || w.outputs[rel] || slices.Contains([]string{"testdata", "docs", "node_modules"}, d.Name())):
 			return filepath.SkipDir
 		case !d.IsDir() && strings.HasSuffix(rel, ".md") && strings.ContainsRune(rel, filepath.Separator):
 			out = append(out, rel)
@@ -69,12 +69,14 @@ type tree struct {
 	pages   []string // Markdown files, by their paths within root
 	tests   map[string]bool
 	targets map[string]bool // of make
+	outputs map[string]bool // top-level folders that git ignores, because builds and runs write them
 }
 
 var (
 	testName   = regexp.MustCompile(`(?m)^func ((?:Test|Benchmark|Fuzz)\w+)\(`)
 	target     = regexp.MustCompile(`(?m)^([a-z][a-z-]*):`)
 	suiteRow   = regexp.MustCompile(`(?m)^row ([a-z0-9-]+) `)
+	ignoredTop = regexp.MustCompile(`(?m)^/([^/]+)/$`)
 	fence      = regexp.MustCompile("^ *```")
 	span       = regexp.MustCompile("`[^`]+`")
 	link       = regexp.MustCompile(`\]\(([^)\s]+)\)`)
@@ -87,7 +89,7 @@ var (
 
 func open(t *testing.T, root string) *tree {
 	t.Helper()
-	w := &tree{root: root, tests: map[string]bool{}, targets: map[string]bool{}}
+	w := &tree{root: root, tests: map[string]bool{}, targets: map[string]bool{}, outputs: map[string]bool{}}
 	files := os.DirFS(root)
 	w.pages, _ = fs.Glob(files, "*.md") // the pattern is valid
 	err := fs.WalkDir(files, "docs", func(file string, _ fs.DirEntry, err error) error {
@@ -106,6 +108,7 @@ func open(t *testing.T, root string) *tree {
 	}
 	collect(t, filepath.Join(root, "Makefile"), target, w.targets)
 	collect(t, filepath.Join(root, ".ci/suites"), suiteRow, w.targets)
+	collect(t, filepath.Join(root, ".gitignore"), ignoredTop, w.outputs)
 	return w
 }
 
@@ -219,7 +222,7 @@ func (w *tree) has(word string) bool {
 	if !deeper || top == "" || strings.ContainsAny(word, "…{$:") {
 		return true
 	}
-	if info, err := os.Stat(filepath.Join(w.root, top)); err != nil || !info.IsDir() || slices.Contains([]string{"data", "bin"}, top) {
+	if info, err := os.Stat(filepath.Join(w.root, top)); err != nil || !info.IsDir() || w.outputs[top] {
 		return true
 	}
 	if strings.Contains(word, ".md#") { // as commands print their runbooks
