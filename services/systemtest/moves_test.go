@@ -23,9 +23,17 @@ type estate struct {
 }
 
 func newEstate(t *testing.T, shards, hosts int) *estate {
-	e := &estate{root: t.TempDir(), shards: shards}
-	e.world = &world{t: t, data: filepath.Join(e.root, "data"), enforced: true}
+	e := emptyEstate(t)
+	e.shards = shards
 	writeFile(t, filepath.Join(e.root, "login"), "#!/bin/sh\nshift\nexec sh -c \"$1\"\n")
+	e.must(e.apply(hosts)...)
+	return e
+}
+
+// emptyEstate has no hosts yet. It switches off those that the test adds.
+func emptyEstate(t *testing.T) *estate {
+	e := &estate{root: t.TempDir()}
+	e.world = &world{t: t, data: filepath.Join(e.root, "data"), enforced: true}
 	t.Cleanup(func() {
 		if t.Failed() {
 			e.explain()
@@ -35,7 +43,6 @@ func newEstate(t *testing.T, shards, hosts int) *estate {
 			e.switchOff(filepath.Base(folder))
 		}
 	})
-	e.must(e.apply(hosts)...)
 	return e
 }
 

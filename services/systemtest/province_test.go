@@ -4,6 +4,7 @@ package systemtest
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/csv"
 	"encoding/json"
@@ -48,7 +49,8 @@ func run(m *testing.M) int {
 type world struct {
 	t        testing.TB
 	data     string
-	enforced bool // access is: post and get send passes
+	enforced bool   // access is: post and get send passes
+	build    string // the directory of the qianma that runs commands; "": bin
 }
 
 // start brings a province up and takes it down with the test.
@@ -114,7 +116,7 @@ func (w *world) command(ctx context.Context, args ...string) *exec.Cmd {
 	if args[0] == "apply" { // it creates no province without a decision about backups
 		writeFile(w.t, filepath.Join(filepath.Dir(w.data), "backup.env"), "BACKUP_FOLDER=none\n")
 	}
-	c := exec.CommandContext(ctx, filepath.Join(bin, "qianma"), append(args, "--data", w.data)...)
+	c := exec.CommandContext(ctx, filepath.Join(cmp.Or(w.build, bin), "qianma"), append(args, "--data", w.data)...)
 	c.Env = environment()
 	return c
 }

@@ -61,7 +61,7 @@ func (r *realm) copy(path, name string) {
 func TestSixHosts(t *testing.T) {
 	r := newRealm(t)
 	defer r.explain() // while the machines are on
-	r.step("deploy", func() { r.deploy("qianma", r.pack); r.serve() })
+	r.step("deploy", func() { r.deploy(); r.serve() })
 	r.busy("replace", r.replace)
 	r.busy("rotate", r.rotate)
 	r.busy("upgrade", r.upgrade)
@@ -71,38 +71,6 @@ func TestSixHosts(t *testing.T) {
 	r.step("carrier", func() { r.rebuild("m1", "m2", "m3") })
 	r.step("majority", func() { r.rebuild("u1", "u3") })
 	r.step("restore", r.restore)
-	r.told()
-}
-
-// TestSixHostsFromRelease06 has six hosts begin with the programs of release 0.6, which come
-// to this build, go back, and come again for good.
-func TestSixHostsFromRelease06(t *testing.T) {
-	r := newRealm(t)
-	older := olderBuild(t, release06)
-	defer r.explain()
-	r.step("deploy", func() {
-		r.unpack()
-		r.types("cp -al next/qianma-next next/qianma-0.6")
-		for _, name := range daemonsIn(older) {
-			r.copy(filepath.Join(older, name), name)
-			r.types("install -m 755 " + name + " next/qianma-0.6/lib/qianma/" + name)
-		}
-		r.types(packed("0.6"))
-		r.copy(filepath.Join(older, "qianma"), "qianma-0.6")
-		r.types("chmod +x qianma-0.6")
-		r.deploy("./qianma-0.6", "0.6.tar.gz")
-		r.serve()
-	})
-	for _, way := range []struct{ name, build string }{{"forward", "next"}, {"back", "0.6"}, {"again", "next"}} {
-		r.busy(way.name, func() {
-			if out := r.types("qianma upgrade " + way.build + ".tar.gz"); !strings.Contains(out, "all processes run qianma-"+way.build) {
-				r.t.Error("the upgrade did not end well")
-			}
-			r.healthy()
-		})
-	}
-	r.busy("finish", func() { r.types("qianma upgrade --finish") })
-	r.step("whole", func() { r.holds("data") })
 	r.told()
 }
 
@@ -135,23 +103,20 @@ func (r *realm) explain() {
 var aHost = regexp.MustCompile(`(?m)^  (\w+): \{carrier: \w+, address: ([\d.]+)`)
 
 // deploy does what the page says under "First deployment".
-func (r *realm) deploy(command, pack string, more ...string) {
+func (r *realm) deploy() {
 	r.t.Helper()
 	begun := time.Now()
 	r.types("dpkg -i " + r.pack)
-	example := r.types(command + " plan --example | tee province.yaml")
+	example := r.types("qianma plan --example | tee province.yaml")
 	for _, h := range aHost.FindAllStringSubmatch(example, -1) {
 		r.hosts[h[1]] = r.machine(h[1], h[2])
 	}
 	if len(r.hosts) != 6 {
 		r.t.Fatalf("the example has %d hosts", len(r.hosts))
 	}
-	for _, line := range more {
-		r.types("echo '" + line + "' >>province.yaml")
-	}
 	r.types("echo BACKUP_FOLDER=none >backup.env")
-	r.types(command + " plan")
-	r.types(command + " apply --package " + pack)
+	r.types("qianma plan")
+	r.types("qianma apply --package " + r.pack)
 	r.healthy()
 	r.t.Logf("deployed in %s", time.Since(begun).Round(time.Second))
 }
