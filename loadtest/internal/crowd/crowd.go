@@ -30,10 +30,11 @@ type Crowd struct {
 	// NewConnections gives each person a connection of their own, with a full handshake.
 	NewConnections bool
 
-	phones  []Phone
-	trust   *tls.Config
-	kept    [keptConnections]*http.Transport
-	proxies atomic.Pointer[[]Proxy]
+	measuring bool // Capacity is running. Nobody hedges, because a hedged request is served twice and counted once.
+	phones    []Phone
+	trust     *tls.Config
+	kept      [keptConnections]*http.Transport
+	proxies   atomic.Pointer[[]Proxy]
 
 	mu     sync.Mutex
 	served []bool
@@ -99,6 +100,8 @@ func (c *Crowd) arrive(ctx context.Context, due time.Time, urgent bool) Outcome 
 // Capacity returns how many people are served in a second while inFlight of them ask at all times.
 // It does not count the warm-up, in which a slowed process opens its connections and fills its caches.
 func (c *Crowd) Capacity(ctx context.Context, inFlight int, warmUp, length time.Duration) float64 {
+	c.measuring = true
+	defer func() { c.measuring = false }()
 	from := time.Now().Add(warmUp)
 	ctx, cancel := context.WithDeadline(ctx, from.Add(length))
 	defer cancel()

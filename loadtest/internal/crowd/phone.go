@@ -24,7 +24,10 @@ func (c *Crowd) open(ctx context.Context, person int, urgent bool) Outcome {
 	path := "/v1/opening?lang=zh&person=" + phone.Person
 	signedIn := http.Header{"Authorization": {"Device " + phone.Credential}}
 	if !urgent {
-		return request(ctx, transport, http.MethodGet, proxy.Shared+path+"&seen=.0", signedIn)
+		path += "&seen=.0"
+	}
+	if !urgent || c.measuring {
+		return request(ctx, transport, http.MethodGet, proxy.Shared+path, signedIn)
 	}
 
 	first, hedged := make(chan Outcome, 1), make(chan Outcome, 1)

@@ -264,7 +264,7 @@ func (r *stepRun) crowdedBooths(ctx context.Context) error {
 		var all []measurement
 		for _, times := range r.overloads {
 			plan := append(schedule.Constant(math.Ceil(times*capacity), r.length), schedule.Constant(math.Ceil(capacity/3), r.after)...)
-			l, err := slowed("--plan", plan, "--connections", boothConnections)
+			l, err := slowed("--impatient", "--plan", plan, "--connections", boothConnections)
 			if err != nil {
 				return err
 			}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -92,5 +93,25 @@ func TestAGateMustStopWhoeverTurnedRed(t *testing.T) {
 		}
 		g := gate{holders: []*holder{healthy, red}}
 		expect(t, name, g.judge(), c.want, "of 1 were stopped")
+	}
+}
+
+// A hedged request is served twice and counted once, so the capacity of a slow tier would seem lower than it is.
+func TestCapacityIsMeasuredWithoutHedging(t *testing.T) {
+	var hedged atomic.Int64
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/reserved/v1/opening" {
+			hedged.Add(1)
+		}
+		<-r.Context().Done()
+	}))
+	server.EnableHTTP2 = true
+	server.StartTLS()
+	defer server.Close()
+	c := crowd.New(make([]crowd.Phone, 10), server.Client().Transport.(*http.Transport).TLSClientConfig)
+	c.NewConnections = true
+	c.Route(crowd.Proxy{Shared: server.URL, Reserved: server.URL + "/reserved"})
+	if c.Capacity(t.Context(), 2, 0, crowd.Patience/2); hedged.Load() > 0 {
+		t.Errorf("%d requests were hedged", hedged.Load())
 	}
 }
