@@ -98,9 +98,12 @@ func TestAGateMustStopWhoeverTurnedRed(t *testing.T) {
 
 // A hedged request is served twice and counted once, so the capacity of a slow tier would seem lower than it is.
 func TestCapacityIsMeasuredWithoutHedging(t *testing.T) {
-	var hedged atomic.Int64
+	var first, hedged atomic.Int64
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == "/reserved/v1/opening" {
+		switch r.URL.Path {
+		case "/v1/opening":
+			first.Add(1)
+		case "/reserved/v1/opening":
 			hedged.Add(1)
 		}
 		<-r.Context().Done()
@@ -111,7 +114,10 @@ func TestCapacityIsMeasuredWithoutHedging(t *testing.T) {
 	c := crowd.New(make([]crowd.Phone, 10), server.Client().Transport.(*http.Transport).TLSClientConfig)
 	c.NewConnections = true
 	c.Route(crowd.Proxy{Shared: server.URL, Reserved: server.URL + "/reserved"})
-	if c.Capacity(t.Context(), 2, 0, crowd.Patience/2); hedged.Load() > 0 {
-		t.Errorf("%d requests were hedged", hedged.Load())
+	for try := 0; first.Load() == 0 && try < 20; try++ { // a starved host may send nothing in one try
+		c.Capacity(t.Context(), 2, 0, crowd.Patience/2)
+	}
+	if first.Load() == 0 || hedged.Load() > 0 {
+		t.Errorf("%d of %d requests were hedged", hedged.Load(), first.Load())
 	}
 }
